@@ -15,6 +15,9 @@ import (
 //
 // The users of data stand by epoch: this takes one look into each epoch that has any.
 func (s *Store) HeightOfPayload(commitment types.Hash) (types.Height, error) {
+	if empty, err := s.carries(0, commitment); empty || err != nil {
+		return 0, err // the empty payload has no data and so no users, and the genesis is the first to carry it
+	}
 	from := []byte{kindUser}
 	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: from, UpperBound: after(from)})
 	if err != nil {
