@@ -28,6 +28,8 @@ account:
   # from that account.
   web3signer: ""
   address: ""
+  # Or a key in AWS KMS: its id, alias or ARN. Credentials come from AWS's variables and profiles.
+  kms_key: ""
   # L1 blocks on top of a receipt before a case counts as final.
   confirmations: 2
   # L1 blocks that a transaction may wait before both its fees are raised by at least a tenth.

@@ -23,14 +23,20 @@ type Settings struct {
 	// URL of a block builder that takes eth_sendRawTransaction; empty: none
 	PrivateRelay string `yaml:"private_relay"`
 	PublicAfter  uint64 `yaml:"public_after_blocks"` // that the relay has
+	// id, alias or ARN of a key in AWS KMS, instead of keystore and web3signer
+	KMSKey string `yaml:"kms_key"`
 }
 
 // Check finds all faults; the settings stand under "account".
 func (s *Settings) Check(f *configfile.Faults) {
-	if s.Web3Signer == "" {
+	switch {
+	case s.KMSKey != "":
+		f.Check(s.Keystore == "" && s.Web3Signer == "", "account.kms_key: leave keystore and web3signer out beside it")
+		f.Check(s.Address == "" || common.IsHexAddress(s.Address), "account.address: no Ethereum address")
+	case s.Web3Signer == "":
 		f.Check(s.Keystore != "", "account.keystore: name the file of the Ethereum account that pays")
 		f.Check(s.PasswordFile != "", "account.password_file: name the file with the keystore's password")
-	} else {
+	default:
 		f.Check(s.Keystore == "", "account.keystore: leave it out, the key is in the web3signer")
 		f.Check(isHTTP(s.Web3Signer), "account.web3signer: no http(s) URL")
 		f.Check(common.IsHexAddress(s.Address), "account.address: name the account that the web3signer signs for")

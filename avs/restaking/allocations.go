@@ -1,9 +1,6 @@
 package restaking
 
-import (
-	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/AllocationManager"
-	"github.com/ethereum/go-ethereum/common"
-)
+import "github.com/ethereum/go-ethereum/common"
 
 // Allocation is the share of the stake in one strategy that one operator set can slash.
 type Allocation struct {
@@ -17,20 +14,19 @@ type Allocation struct {
 
 // Allocations lists what the operator has allocated to operator sets of any AVS from the strategies.
 func (a *Account) Allocations(strategies []common.Address) ([]Allocation, error) {
-	manager, err := AllocationManager.NewAllocationManagerCaller(a.Deployment.AllocationManager, a.Chain)
+	reader, err := a.reader()
 	if err != nil {
 		return nil, err
 	}
 	out := []Allocation{}
 	for _, strategy := range strategies {
-		all, err := manager.GetStrategyAllocations(a.At, a.Operator, strategy)
+		all, err := reader.GetAllocationInfo(a.At.Context, a.Operator, strategy)
 		if err != nil {
 			return nil, unread("AllocationManager.getStrategyAllocations", err)
 		}
-		for i, set := range all.OperatorSets {
-			one := all.Allocations[i]
-			out = append(out, Allocation{AVS: set.Avs, OperatorSet: set.Id, Strategy: strategy,
-				Magnitude: amount(one.CurrentMagnitude), Pending: Amount{one.PendingDiff},
+		for _, one := range all {
+			out = append(out, Allocation{AVS: one.AvsAddress, OperatorSet: one.OperatorSetId, Strategy: strategy,
+				Magnitude: Amount{one.CurrentMagnitude}, Pending: Amount{one.PendingDiff},
 				EffectBlock: uint64(one.EffectBlock)})
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/PermissionController"
+	"github.com/Layr-Labs/eigensdk-go/chainio/clients/elcontracts"
 	"github.com/ethereum/go-ethereum"
 	"github.com/ethereum/go-ethereum/common"
 
@@ -28,11 +29,11 @@ type Admins struct {
 	Pending []common.Address `json:"pending"` // proposed, and not accepted yet
 }
 
-func (a *Account) permissions() (*PermissionController.PermissionControllerCaller, error) {
+func (a *Account) permissions() (*elcontracts.ChainReader, error) {
 	if a.Deployment.PermissionController == (common.Address{}) {
 		return nil, errNoContract("permission_controller")
 	}
-	return PermissionController.NewPermissionControllerCaller(a.Deployment.PermissionController, a.Chain)
+	return a.reader()
 }
 
 // Admins are the operator's, itself when it has never named one.
@@ -41,10 +42,10 @@ func (a *Account) Admins() (all Admins, err error) {
 	if err != nil {
 		return all, err
 	}
-	if all.Admins, err = c.GetAdmins(a.At, a.Operator); err != nil {
+	if all.Admins, err = c.ListAdmins(a.At.Context, a.Operator); err != nil {
 		return all, unread("PermissionController.getAdmins", err)
 	}
-	if all.Pending, err = c.GetPendingAdmins(a.At, a.Operator); err != nil {
+	if all.Pending, err = c.ListPendingAdmins(a.At.Context, a.Operator); err != nil {
 		return all, unread("PermissionController.getPendingAdmins", err)
 	}
 	return all, nil
@@ -133,7 +134,7 @@ func (a *Account) Appointed(appointee common.Address) ([]Right, error) {
 	if err != nil {
 		return nil, err
 	}
-	targets, selectors, err := c.GetAppointeePermissions(a.At, a.Operator, appointee)
+	targets, selectors, err := c.ListAppointeePermissions(a.At.Context, a.Operator, appointee)
 	if err != nil {
 		return nil, unread("PermissionController.getAppointeePermissions", err)
 	}
@@ -152,7 +153,7 @@ func (a *Account) Appointees() (map[string][]common.Address, error) {
 	}
 	out := map[string][]common.Address{}
 	for _, r := range Rights(a.Deployment) {
-		who, err := c.GetAppointees(a.At, a.Operator, r.Target, r.selector())
+		who, err := c.ListAppointees(a.At.Context, a.Operator, r.Target, r.selector())
 		if err != nil {
 			return nil, unread("PermissionController.getAppointees", err)
 		}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/RewardsCoordinator"
+	"github.com/Layr-Labs/eigensdk-go/chainio/clients/elcontracts"
 	"github.com/ethereum/go-ethereum/common"
 
 	"github.com/espresso-avs/espresso/avs/enroll"
@@ -34,11 +35,11 @@ type Earnings struct {
 // Left is what can be claimed.
 func (e Earnings) Left() *big.Int { return new(big.Int).Sub(e.Earned.Int, e.Claimed.Int) }
 
-func (a *Account) coordinator() (*RewardsCoordinator.RewardsCoordinatorCaller, error) {
+func (a *Account) coordinator() (*elcontracts.ChainReader, error) {
 	if a.Deployment.RewardsCoordinator == (common.Address{}) {
 		return nil, errNoContract("rewards_coordinator")
 	}
-	return RewardsCoordinator.NewRewardsCoordinatorCaller(a.Deployment.RewardsCoordinator, a.Chain)
+	return a.reader()
 }
 
 // NewestRoot is the newest distribution that can be claimed from; Exists is false before the first.
@@ -47,7 +48,7 @@ func (a *Account) NewestRoot() (Root, error) {
 	if err != nil {
 		return Root{}, err
 	}
-	r, err := c.GetCurrentClaimableDistributionRoot(a.At)
+	r, err := c.GetCurrentClaimableDistributionRoot(a.At.Context)
 	if err != nil {
 		return Root{}, unread("RewardsCoordinator.getCurrentClaimableDistributionRoot", err)
 	}
@@ -60,7 +61,7 @@ func (a *Account) Claimer() (common.Address, error) {
 	if err != nil {
 		return common.Address{}, err
 	}
-	claimer, err := c.ClaimerFor(a.At, a.Operator)
+	claimer, err := c.GetClaimerFor(a.At.Context, a.Operator)
 	if err != nil {
 		return common.Address{}, unread("RewardsCoordinator.claimerFor", err)
 	}
@@ -82,7 +83,7 @@ func (a *Account) Earnings(d *Distribution) ([]Earnings, error) {
 		return out, nil
 	}
 	for _, t := range d.earners[i].tokens {
-		claimed, err := c.CumulativeClaimed(a.At, a.Operator, t.token)
+		claimed, err := c.GetCumulativeClaimed(a.At.Context, a.Operator, t.token)
 		if err != nil {
 			return nil, unread("RewardsCoordinator.cumulativeClaimed", err)
 		}
@@ -137,7 +138,7 @@ func (a *Account) rootIndex(d *Distribution) (uint32, error) {
 	if err != nil {
 		return 0, err
 	}
-	index, err := c.GetRootIndexFromHash(a.At, d.Root())
+	index, err := c.GetRootIndexFromHash(a.At.Context, d.Root())
 	switch {
 	case err != nil && !newest.Exists:
 		return 0, refused("EigenLayer has published no rewards on this chain yet")

@@ -187,5 +187,3 @@ func one(s enroll.Step, err error) ([]enroll.Step, error) {
 	}
 	return []enroll.Step{s}, nil
 }
-
-func amount(n uint64) Amount { return Amount{new(big.Int).SetUint64(n)} }

@@ -17,6 +17,8 @@ func signerFlags() []cli.Flag {
 	return []cli.Flag{
 		&cli.StringFlag{Name: "web3signer",
 			Usage: "signer at this `URL` instead of a keystore: web3signer, Clef, or another with eth_signTransaction"},
+		&cli.StringFlag{Name: "kms-key",
+			Usage: "sign with this `KEY` of AWS KMS (id, alias/… or ARN); credentials come from AWS_PROFILE or AWS_…"},
 		&cli.StringFlag{Name: "account", Usage: "`ADDRESS` of the account that sends, where no keystore names it"},
 	}
 }
@@ -33,9 +35,13 @@ func openAccount(c *cli.Context, sign bool, from common.Address) (w enroll.Walle
 			return w, err
 		}
 	}
-	url, path := c.String("web3signer"), c.Path("ecdsa-keystore")
+	url, path, kms := c.String("web3signer"), c.Path("ecdsa-keystore"), c.String("kms-key")
 	w.Address = from
 	switch {
+	case kms != "" && (url != "" || path != ""):
+		return w, errors.New("--kms-key, --ecdsa-keystore and --web3signer are three ways to sign: choose one")
+	case kms != "":
+		w.Address, w.Sign, err = signer.KMS(c.Context, kms)
 	case url != "" && path != "":
 		return w, errors.New("--ecdsa-keystore and --web3signer are two ways to sign: choose one")
 	case url == "" && path == "" && !sign && from != (common.Address{}):
@@ -49,7 +55,7 @@ func openAccount(c *cli.Context, sign bool, from common.Address) (w enroll.Walle
 		w, err = openKeystore(c, path, sign)
 	default:
 		return w, errors.New("--ecdsa-keystore is missing: the Ethereum account (make one with `espresso keys new " +
-			"--kind ecdsa`), or --web3signer")
+			"--kind ecdsa`), or --web3signer or --kms-key")
 	}
 	if err == nil && c.String("account") != "" && w.Address != from {
 		return w, fmt.Errorf("--account is %s, and the key is that of %s", from, w.Address)
@@ -77,7 +83,8 @@ func openKeystore(c *cli.Context, path string, sign bool) (enroll.Wallet, error)
 	if err != nil {
 		return enroll.Wallet{}, err
 	}
-	return enroll.FromKey(key), nil
+	account, signs := signer.Key(key)
+	return enroll.Wallet{Address: account, Sign: signs}, nil
 }
 
 // openOperator reads who sends, and for which operator: by default for itself.
@@ -92,7 +99,7 @@ func (e *enrolment) openOperator(c *cli.Context) (err error) {
 		switch {
 		case broadcast(c):
 			return errors.New("--calldata is for an account that sends by itself: leave --broadcast out")
-		case operator == (common.Address{}) && c.String("account") == "" && c.Path("ecdsa-keystore") == "":
+		case operator == (common.Address{}) && c.String("account")+c.Path("ecdsa-keystore")+c.String("kms-key") == "":
 			return errors.New("--operator is missing: the address of the account that will send the transactions")
 		}
 	}

@@ -39,7 +39,7 @@ func resumeLightClient(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	signer, err := daemon.OpenAccount(&cfg.Account)
+	signer, err := daemon.OpenAccount(c.Context, &cfg.Account)
 	if err != nil {
 		return err
 	}

@@ -46,8 +46,8 @@ It is a dry run unless --broadcast is given: every step is simulated on the stat
 before leaves, with its gas; nothing is sent.
 
 A multisig or a hardware wallet needs no keystore here: --calldata --operator 0x… prints target, value
-and data of each transaction, and --safe-file writes them for Safe. --web3signer signs with a key that
-is elsewhere.
+and data of each transaction, and --safe-file writes them for Safe. --web3signer and --kms-key sign
+with a key that is elsewhere.
 
   espresso operator register --rpc https://… --rpc https://… --deployment config-files/deployments/mainnet.json \
       --ecdsa-keystore keys/ethereum.json --bls-keystore keys/bls.json --socket node.example.org:9470 --deposit 32`

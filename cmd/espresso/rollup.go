@@ -32,14 +32,14 @@ func rollupCommand() *cli.Command {
 		}, {
 			Name: "send", Usage: "send ether to an address on the rollup",
 			Description: "A dry run unless --broadcast is given: it shows what the transfer costs at most.",
-			Flags: []cli.Flag{
+			Flags: append([]cli.Flag{
 				&cli.StringFlag{Name: "rpc", Value: "http://127.0.0.1:8645", Usage: "JSON-RPC of a rollup node"},
 				&cli.PathFlag{Name: "ecdsa-keystore", Usage: "the account that pays"},
 				&cli.PathFlag{Name: "ecdsa-password-file", Usage: "its password (default: ask)"},
 				&cli.StringFlag{Name: "to", Required: true, Usage: "address"},
 				&cli.StringFlag{Name: "amount", Required: true, Usage: "ETH, e.g. 0.5"},
 				jsonFlag(), dryRunFlag(), broadcastFlag(),
-			},
+			}, signerFlags()...),
 			Action: refusing(sendOnRollup),
 		}}, bridgeCommands()...),
 	}

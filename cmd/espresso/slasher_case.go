@@ -166,7 +166,7 @@ func broadcastEvidence(c *cli.Context, cfg *slasher.Config, eth *daemon.Ethereum
 	ctx, done := context.WithCancel(c.Context)
 	defer done()
 	cfg.Broadcast = true
-	signer, err := daemon.OpenAccount(&cfg.Account)
+	signer, err := daemon.OpenAccount(c.Context, &cfg.Account)
 	if err != nil {
 		return err
 	}

@@ -25,7 +25,7 @@ func Aggregator(ctx context.Context, config string) error {
 }
 
 func postCheckpoints(ctx context.Context, cfg *aggregator.Config, log zerolog.Logger) error {
-	signer, err := OpenAccount(&cfg.Account)
+	signer, err := OpenAccount(ctx, &cfg.Account)
 	if err != nil {
 		return err
 	}

@@ -118,7 +118,14 @@ func TableSources(nodes []*operatorapi.Node) []operatorapi.TableSource {
 
 // OpenAccount reads the key that pays, with the checks that every keystore of this program gets, or names the signer
 // that has it.
-func OpenAccount(s *poster.Settings) (poster.Signer, error) {
+func OpenAccount(ctx context.Context, s *poster.Settings) (poster.Signer, error) {
+	if s.KMSKey != "" {
+		account, sign, err := signer.KMS(ctx, s.KMSKey)
+		if err == nil && s.Address != "" && common.HexToAddress(s.Address) != account {
+			err = fmt.Errorf("account.address is %s, and account.kms_key is the key of %s", s.Address, account)
+		}
+		return poster.Signer{Address: account, Sign: sign}, err
+	}
 	if s.Web3Signer != "" {
 		account := common.HexToAddress(s.Address)
 		return poster.Signer{Address: account, Sign: signer.Remote(s.Web3Signer, account)}, nil
@@ -131,9 +138,8 @@ func OpenAccount(s *poster.Settings) (poster.Signer, error) {
 	if err != nil {
 		return poster.Signer{}, err
 	}
-	account := poster.FromKey(key)
-	account.File = s.Keystore
-	return account, nil
+	account, sign := signer.Key(key)
+	return poster.Signer{Address: account, Sign: sign, File: s.Keystore}, nil
 }
 
 // OpenPoster opens the account's journal. Callers read the key before they wait for Ethereum, so that a missing file is

@@ -29,7 +29,7 @@ func TestAWrongDeploymentIsAnErrorOfPostingPrograms(t *testing.T) {
 	}
 }
 
-// A posting program's key is in a file or in a web3signer, never half in both.
+// A posting program's key is in a file, in a web3signer or in KMS, never half in two.
 func TestAnAccountIsAFileOrASigner(t *testing.T) {
 	const url, address = "http://127.0.0.1:9000", "0x00000000000000000000000000000000000000aa"
 	for name, c := range map[string]struct {
@@ -38,6 +38,8 @@ func TestAnAccountIsAFileOrASigner(t *testing.T) {
 	}{
 		"a signer":     {poster.Settings{Web3Signer: url, Address: address}, ""},
 		"a file":       {poster.Settings{Keystore: "key.json", PasswordFile: "password"}, ""},
+		"KMS":          {poster.Settings{KMSKey: "alias/key"}, ""},
+		"KMS, a file":  {poster.Settings{KMSKey: "alias/key", Keystore: "key.json"}, "account.kms_key"},
 		"nothing":      {poster.Settings{}, "account.keystore"},
 		"no account":   {poster.Settings{Web3Signer: url}, "account.address"},
 		"no URL":       {poster.Settings{Web3Signer: "localhost", Address: address}, "account.web3signer"},
@@ -49,7 +51,7 @@ func TestAnAccountIsAFileOrASigner(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	account, err := OpenAccount(&poster.Settings{Web3Signer: url, Address: address})
+	account, err := OpenAccount(t.Context(), &poster.Settings{Web3Signer: url, Address: address})
 	if err != nil || account.Address != common.HexToAddress(address) || account.Sign == nil {
 		t.Errorf("%+v, %v", account, err)
 	}

@@ -15,7 +15,7 @@ func Slasher(ctx context.Context, config string, broadcast bool) error {
 	if err != nil {
 		return err
 	}
-	signer, err := OpenAccount(&cfg.Account)
+	signer, err := OpenAccount(ctx, &cfg.Account)
 	if err != nil {
 		return err
 	}

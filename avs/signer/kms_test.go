@@ -1,0 +1,60 @@
+package signer
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/ethereum/go-ethereum/crypto"
+
+	"github.com/espresso-avs/espresso/avs/signer/kmstest"
+)
+
+func TestAKeyInKMSSignsAsItDoesFromAKeystore(t *testing.T) {
+	key, want := newKey(t)
+	kmstest.Start(t, &key.PublicKey, key)
+	t.Setenv("AWS_REGION", "") // an ARN has it
+	account, sign, err := KMS(t.Context(), "arn:aws:kms:eu-west-1:111122223333:"+kmstest.Alias+"\r\n")
+	if err != nil || account != want {
+		t.Fatalf("account %s, %v; want %s", account, err, want)
+	}
+	remote, err := sign(t.Context(), chainID, transaction())
+	if err != nil {
+		t.Fatal(err)
+	}
+	account, sign = Key(key)
+	local, err := sign(t.Context(), chainID, transaction())
+	if err != nil || account != want || local.Hash() != remote.Hash() {
+		t.Errorf("the key of %s signs %v (%v), KMS %v", account, local, err, remote)
+	}
+}
+
+func TestAnotherKeysSignatureFromKMSIsRefused(t *testing.T) {
+	key, _ := newKey(t)
+	other, err := crypto.GenerateKey()
+	if err != nil {
+		t.Fatal(err)
+	}
+	kmstest.Start(t, &key.PublicKey, other) // as when an alias is moved
+	_, sign, err := KMS(t.Context(), kmstest.Alias)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := sign(t.Context(), chainID, transaction()); err == nil {
+		t.Error("it was taken")
+	}
+}
+
+func TestWhatKMSLacksIsNamed(t *testing.T) {
+	key, _ := newKey(t)
+	for _, c := range []struct{ id, unset, want string }{
+		{kmstest.Alias, "AWS_REGION", "set AWS_REGION"},
+		{kmstest.Alias, "AWS_ACCESS_KEY_ID", "set AWS_PROFILE"},
+		{"alias/another", "AWS_PROFILE", "NotFoundException"},
+	} {
+		kmstest.Start(t, &key.PublicKey, key)
+		t.Setenv(c.unset, "")
+		if _, _, err := KMS(t.Context(), c.id); err == nil || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%s without %s: %v, want %q", c.id, c.unset, err, c.want)
+		}
+	}
+}
