@@ -439,6 +439,15 @@ paths:
         '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Totals'}}}}
         '429': {$ref: '#/components/responses/Error'}
         '503': {$ref: '#/components/responses/Error'}
+  /v0/explorer/account:
+    get:
+      tags: [explorer]
+      summary: 'Delays and rewards of this node''s operator; read from finalized L1 while somebody asks'
+      operationId: explorer_account
+      responses:
+        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Account'}}}}
+        '404': {$ref: '#/components/responses/Error'}
+        '429': {$ref: '#/components/responses/Error'}
   /v0/explorer/operator/{operator}:
     get:
       tags: [explorer]
@@ -2519,6 +2528,43 @@ components:
           description: 'on finalized L1, the latest 16, oldest first; read while somebody looks'}
         ejection: {oneOf: [{$ref: '#/components/schemas/Ejection'}, {type: 'null'}],
           description: 'of this node''s operator; null: nobody wants it out'}
+    Account:
+      type: object
+      required: [l1_block, from_l1_block, complete, delays, changes, rewards]
+      properties:
+        l1_block: {type: integer, description: 'that it was read at; 0: not yet, ask again'}
+        from_l1_block: {type: integer, description: 'logs were read from here on'}
+        complete: {type: boolean, description: 'that is 30 days back, or since the deployment'}
+        delays: {type: array, items: {$ref: '#/components/schemas/Delay'}, description: 'the nearest end first'}
+        changes: {type: array, items: {$ref: '#/components/schemas/TableChange'}}
+        rewards: {type: array, items: {$ref: '#/components/schemas/Reward'}, description: 'the latest 64, newest first'}
+    Delay:
+      type: object
+      description: 'Withdrawals and ejections stay until somebody completes them.'
+      required: [kind, ends_l1_block, ends_millis]
+      properties:
+        kind: {type: string, enum: [allocation, deallocation, withdrawal, allocation_delay, leaving, ejection]}
+        ends_l1_block: {type: integer}
+        ends_millis: {type: integer, description: 'estimated'}
+    TableChange:
+      type: object
+      description: 'It is on Ethereum, and not yet in the stake table.'
+      required: [kind, epochs]
+      properties:
+        kind: {type: string, enum: [joins, leaves, key, stake]}
+        epochs: {type: integer, description: 'until it is, at least'}
+    Reward:
+      type: object
+      description: 'What the AVS handed to EigenLayer for an operator and those who delegate to it.'
+      required: [token, symbol, decimals, amount, start, duration_seconds, l1_block]
+      properties:
+        token: {$ref: '#/components/schemas/Address'}
+        symbol: {type: string, description: 'the token''s own word; may be empty'}
+        decimals: {type: integer}
+        amount: {type: string, description: 'in its smallest unit'}
+        start: {type: integer, description: 'of the time that is paid, unix seconds'}
+        duration_seconds: {type: integer}
+        l1_block: {type: integer}
     Ejection:
       type: object
       description: 'It is on its way until the operator contests it.'

@@ -47,6 +47,8 @@ type apiView struct {
 	peers       func() []types.Address // connected operators
 	upgrade     *upgrade.Coordinator
 	news        *newsReader
+	account     *accountReader
+	standing    *standing
 	links       func() []p2p.Status // to the other operators
 	clockOffset func() time.Duration
 	socket      func() string // what is wrong with the registered one
@@ -62,7 +64,7 @@ func (n *Node) newAPIView() *apiView {
 		params: n.deps.Start.Params, tables: n.tables, disk: n.disk, dir: n.cfg.DataDir, data: n.data,
 		soundness: n.soundness, pool: n.pool, batches: n.batches, evidence: n.evidence, progress: n.progress,
 		resumptions: n.newResumptionSigner(), retain: retention(n.cfg.Storage, n.deps.Start.Window),
-		observing: n.silent, upgrade: n.upgrade, news: n.news,
+		observing: n.silent, upgrade: n.upgrade, news: n.news, account: n.account, standing: n.standing,
 		peers: n.connectedPeers, links: n.network.Peers, clockOffset: n.network.ClockOffset,
 		socket:    n.network.SocketProblem,
 		leavesOut: n.deps.LeavesOut,

@@ -64,6 +64,13 @@ func (r *newsReader) seen(ref types.L1Ref) {
 	r.head = ref
 }
 
+// finalized is the newest block that was seen.
+func (r *newsReader) finalized() types.L1Ref {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.head
+}
+
 // latest gives what is known, and has the rest read.
 func (r *newsReader) latest() explorer.News {
 	select {

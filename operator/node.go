@@ -62,6 +62,7 @@ type Node struct {
 	upgrade      *upgrade.Coordinator
 	releases     *releaseWatcher
 	news         *newsReader
+	account      *accountReader
 	standing     *standing
 	consensus    *consensus.Consensus
 
@@ -88,7 +89,7 @@ func (n *Node) Run(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
 	for _, run := range []func(context.Context) error{
 		n.network.Run, n.serveAPI, n.consensus.Run, n.batches.Run, n.soundness.Run, n.indexer.run,
-		n.doppelganger.Run, n.recoverRecord, n.followL1, n.releases.run, n.news.run, n.standing.run,
+		n.doppelganger.Run, n.recoverRecord, n.followL1, n.releases.run, n.news.run, n.standing.run, n.account.run,
 		n.progress.Traces.Run,
 	} {
 		group.Go(func() error { return run(ctx) })

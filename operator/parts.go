@@ -185,6 +185,7 @@ func (n *Node) openIndexer() (err error) {
 func (n *Node) openL1Readers() error {
 	n.joinUpgrades()
 	n.news = newNewsReader(n.deps.L1, n.self, n.deps.Log)
+	n.account = newAccountReader(n.deps.L1, n.self, n.news.finalized, n.deps.Now, n.deps.Log)
 	changes := func() (map[epochs.Change]int, error) { return n.epochs.Changes(n.progress.Epoch()) }
 	n.standing = newStanding(n.deps.L1, n.self, changes, n.cfg.P2P.Refresh, n.deps.Log)
 	return n.registry.Register(n.standing)

@@ -106,6 +106,13 @@ func (s *standing) read(ctx context.Context, at types.L1Ref) error {
 	return nil
 }
 
+// epochsLeft is what was read last; nobody changes it.
+func (s *standing) epochsLeft() map[epochs.Change]int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.left
+}
+
 // Describe implements prometheus.Collector.
 func (s *standing) Describe(out chan<- *prometheus.Desc) {
 	out <- slashingStatus

@@ -109,6 +109,7 @@ func (s *Server) explorerRoutes() []route {
 		{method: get, path: "/", raw: s.page},
 		{method: get, path: explorer + "/live", answer: s.live},
 		{method: get, path: explorer + "/totals", answer: s.totals},
+		{method: get, path: explorer + "/account", answer: s.account},
 		{method: get, path: explorer + "/operator/{operator}", answer: s.attendance, heavy: true},
 		{method: get, path: explorer + "/blocks/{from}/{until}", answer: s.summaries},
 		{method: get, path: explorer + "/contents/{height}", answer: s.contents, heavy: true},

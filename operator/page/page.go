@@ -28,7 +28,7 @@ var parts embed.FS
 
 // scripts are the parts of the program, which share one scope, in this order.
 var scripts = []string{"dom", "format", "node", "band", "plot", "table", "payload", "overview", "blocks", "transaction",
-	"namespaces", "operators", "evidence", "search", "views"}
+	"namespaces", "account", "operators", "evidence", "search", "views"}
 
 // Page is the document as it is served.
 type Page struct {
@@ -75,8 +75,11 @@ func load() (*Page, error) {
 	return p, nil
 }
 
+var tight = strings.NewReplacer(" => ", "=>", " = ", "=", " === ", "===", " !== ", "!==", " && ", "&&", " || ", "||",
+	" ? ", "?", " : ", ":", ") {", "){", "if (", "if(", ", el(", ",el(")
+
 // part reads a file without its indentation, empty lines and comments. No string in it goes over a line, or has " // "
-// or " => ".
+// or one of the operators that lose their spaces.
 func part(name string) (string, error) {
 	text, err := parts.ReadFile("parts/" + name)
 	if err != nil {
@@ -88,7 +91,7 @@ func part(name string) (string, error) {
 		if line == "" || strings.HasPrefix(line, "//") {
 			continue
 		}
-		out.WriteString(strings.ReplaceAll(line, " => ", "=>"))
+		out.WriteString(tight.Replace(line))
 		if !strings.ContainsAny(line[len(line)-1:], "{([,;") { // after these a line's end means nothing
 			out.WriteByte('\n')
 		}

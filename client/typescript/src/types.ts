@@ -316,6 +316,36 @@ export type Totals = {
   ejection: Ejection | null;
 };
 
+export type Account = {
+  l1_block: Integer;
+  from_l1_block: Integer;
+  complete: boolean;
+  delays: Array<Delay>;
+  changes: Array<TableChange>;
+  rewards: Array<Reward>;
+};
+
+export type Delay = {
+  kind: string;
+  ends_l1_block: Integer;
+  ends_millis: Integer;
+};
+
+export type TableChange = {
+  kind: string;
+  epochs: Integer;
+};
+
+export type Reward = {
+  token: Address;
+  symbol: string;
+  decimals: Integer;
+  amount: string;
+  start: Integer;
+  duration_seconds: Integer;
+  l1_block: Integer;
+};
+
 export type Ejection = {
   after_l1_block: Integer;
   l1_block: Integer;

@@ -93,15 +93,17 @@ views.operator = (root, id) => {
     ['Signed by', 'w', b => `${b.signers.length} of ${members(b.epoch).length}`],
     ['Transactions', 'r', b => num(b.num_transactions)]], b => 'block/' + b.height, true)
   const attended = attendance(id)
+  const own = account(id)
   const rest = el('div', el('section.pair', certificates.root, info), attended.root,
     part('Blocks that it led lately', led.root))
-  put(root, el('div.head', title), lead, rest)
+  put(root, el('div.head', title), lead, rest, own.root)
 
   const update = () => {
     const all = members()
     const m = all[index()]
     const o = record(id)
     say(title, name(id))
+    own.update()
     rest.hidden = !m
     if (!m) return say(lead, all.length ? 'Not in the stake table of this epoch.' : '')
     const above = all.filter(x => Number(x.stake_gwei) > Number(m.stake_gwei)).length

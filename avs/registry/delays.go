@@ -1,0 +1,160 @@
+package registry
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/AllocationManager"
+	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/DelegationManager"
+	"github.com/ethereum/go-ethereum/common"
+
+	"github.com/espresso-avs/espresso/avs/chain"
+	"github.com/espresso-avs/espresso/avs/deploy"
+	"github.com/espresso-avs/espresso/core/types"
+)
+
+// DelayKind says what happens when a delay is over.
+type DelayKind string
+
+// The delays of EigenLayer and of the AVS.
+const (
+	DelayAllocation    DelayKind = "allocation"       // more stake counts
+	DelayDeallocation  DelayKind = "deallocation"     // stake is free again
+	DelayWithdrawal    DelayKind = "withdrawal"       // it can be completed
+	DelayConfiguration DelayKind = "allocation_delay" // another allocation delay holds
+	DelayLeaving       DelayKind = "leaving"          // an operator set that was left can slash no more
+	DelayEjection      DelayKind = "ejection"         // anybody may remove the operator
+)
+
+// Delay is something that an operator waits for.
+type Delay struct {
+	Kind DelayKind
+	Ends uint64 // the first L1 block in which it is over
+}
+
+// operatorSets are those of the AVS.
+var operatorSets = []uint32{0, 1}
+
+// ReadDelays are those of an operator at a block, the nearest end first. Withdrawals and ejections stay until somebody
+// completes them. Two delays have no view function: they come from the history, which should reach up to that block.
+func ReadDelays(ctx context.Context, c *chain.Chain, d *deploy.Deployment, operator types.Address, at types.L1Ref,
+	history *History) ([]Delay, error) {
+	r, err := open(ctx, c, d, at)
+	if err != nil {
+		return nil, err
+	}
+	account := common.Address(operator)
+	delays, err := r.allocationDelays(ctx, account, history)
+	if err != nil {
+		return nil, fmt.Errorf("read allocations: %w", err)
+	}
+	delays = slices.DeleteFunc(delays, func(d Delay) bool { return d.Ends <= at.Number })
+	withdrawals, err := r.withdrawalDelays(ctx, account)
+	if err != nil {
+		return nil, fmt.Errorf("read withdrawals: %w", err)
+	}
+	delays = append(delays, withdrawals...)
+	ejection, err := r.avs.EjectionOf(options(ctx), account)
+	if err != nil {
+		return nil, fmt.Errorf("read whether the operator is being ejected: %w", err)
+	}
+	if ejection.ExecutableAt != 0 {
+		delays = append(delays, Delay{DelayEjection, ejection.ExecutableAt})
+	}
+	slices.SortFunc(delays, func(a, b Delay) int {
+		return cmp.Or(cmp.Compare(a.Ends, b.Ends), cmp.Compare(a.Kind, b.Kind))
+	})
+	return slices.Compact(delays), nil
+}
+
+// allocationDelays are AllocationManager's, also some that are over.
+func (r *contracts) allocationDelays(ctx context.Context, operator common.Address, h *History) ([]Delay, error) {
+	manager, err := AllocationManager.NewAllocationManagerCaller(r.d.AllocationManager, r.view)
+	if err != nil {
+		return nil, err
+	}
+	delays := []Delay{{DelayConfiguration, h.delayFrom}}
+	if h.leftAt != 0 {
+		blocks, err := manager.DEALLOCATIONDELAY(options(ctx))
+		if err != nil {
+			return nil, err
+		}
+		delays = append(delays, Delay{DelayLeaving, h.leftAt + uint64(blocks) + 1})
+	}
+	for _, id := range operatorSets {
+		set := AllocationManager.OperatorSet{Avs: r.d.EspressoAVS, Id: id}
+		strategies, err := manager.GetAllocatedStrategies(options(ctx), operator, set)
+		if err != nil {
+			return nil, err
+		}
+		for _, strategy := range strategies {
+			a, err := manager.GetAllocation(options(ctx), operator, set, strategy)
+			if err != nil {
+				return nil, err
+			}
+			kind := DelayAllocation
+			if a.PendingDiff.Sign() < 0 {
+				kind = DelayDeallocation
+			}
+			delays = append(delays, Delay{kind, uint64(a.EffectBlock)})
+		}
+	}
+	return delays, nil
+}
+
+func (r *contracts) withdrawalDelays(ctx context.Context, operator common.Address) ([]Delay, error) {
+	manager, err := DelegationManager.NewDelegationManagerCaller(r.d.DelegationManager, r.view)
+	if err != nil {
+		return nil, err
+	}
+	queue, err := manager.GetQueuedWithdrawals(options(ctx), operator)
+	if err != nil || len(queue.Withdrawals) == 0 {
+		return nil, err
+	}
+	blocks, err := manager.MinWithdrawalDelayBlocks(options(ctx))
+	if err != nil {
+		return nil, err
+	}
+	delays := make([]Delay, len(queue.Withdrawals))
+	for i, w := range queue.Withdrawals {
+		delays[i] = Delay{DelayWithdrawal, uint64(w.StartBlock) + uint64(blocks) + 1}
+	}
+	return delays, nil
+}
+
+// paceBlocks are how many blocks tell how long one takes: enough that a missed slot changes it by a few per cent.
+const paceBlocks = 32
+
+// Pace turns numbers of L1 blocks into times.
+type Pace struct {
+	Block uint64
+	Time  time.Time     // of that block
+	Each  time.Duration // between two of those before it
+}
+
+// At estimates the time of a block.
+func (p Pace) At(block uint64) time.Time {
+	return time.UnixMilli(p.Time.UnixMilli() + (int64(block)-int64(p.Block))*p.Each.Milliseconds())
+}
+
+// ReadPace measures the blocks before a finalized one.
+func ReadPace(ctx context.Context, c *chain.Chain, at types.L1Ref) (Pace, error) {
+	newest, err := c.Header(ctx, at.Hash)
+	if err != nil {
+		return Pace{}, err
+	}
+	blocks := min(paceBlocks, at.Number)
+	before, err := c.Number(ctx, at.Number-blocks)
+	if err != nil {
+		return Pace{}, err
+	}
+	oldest, err := c.Header(ctx, before.Hash)
+	if err != nil {
+		return Pace{}, err
+	}
+	span := time.Duration(newest.Time-oldest.Time) * time.Second
+	return Pace{at.Number, time.Unix(int64(newest.Time), 0), span / time.Duration(max(1, blocks))}, nil
+}
