@@ -195,7 +195,7 @@ func (p *Pool) MarkBatched(txs []types.Hash) {
 // setAside takes certain transactions out of their lines.
 func (p *Pool) setAside(txs []types.Hash, mark func(*entry)) {
 	charge := map[*queue]int{}
-	for _, h := range txs {
+	for _, h := range p.entries.Prefetched(txs) {
 		e, _ := p.entries.Get(h)
 		if e == nil || e.state != queued {
 			continue
@@ -224,7 +224,7 @@ func (p *Pool) Reclaim(txs []types.Hash) {
 
 // Drop removes transactions that a decided block holds and remembers them, whether they were here or not.
 func (p *Pool) Drop(decided []types.Hash) {
-	for _, h := range decided {
+	for _, h := range p.entries.Prefetched(decided) {
 		if e := p.entries.Decide(h); e != nil {
 			p.remove(e)
 		}

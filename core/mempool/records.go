@@ -1,6 +1,10 @@
 package mempool
 
-import "github.com/espresso-avs/espresso/core/types"
+import (
+	"iter"
+
+	"github.com/espresso-avs/espresso/core/types"
+)
 
 // Records has one record of each transaction that somebody waits for, and remembers the last ones that were decided, so
 // that nothing is ordered again soon after. Both stand in one table, for under load every further look at a large one
@@ -31,6 +35,28 @@ func (r *Records[V]) Get(tx types.Hash) (record *V, decided bool) {
 	return record, false
 }
 
+// Prefetched yields transactions with their places, each when its record is in the cache.
+func (r *Records[V]) Prefetched(txs []types.Hash) iter.Seq2[int, types.Hash] {
+	return func(yield func(int, types.Hash) bool) {
+		for i := range txs {
+			if i%prefetched == 0 {
+				r.prefetch(txs[i:min(i+prefetched, len(txs))])
+			}
+			if !yield(i, txs[i]) {
+				return
+			}
+		}
+	}
+}
+
+func (r *Records[V]) prefetch(txs []types.Hash) {
+	var keys [prefetched]half
+	for i := range txs {
+		keys[i] = halfOf(txs[i])
+	}
+	r.of.prefetch(keys[:len(txs)])
+}
+
 // Set puts a record in the place of the one before.
 func (r *Records[V]) Set(tx types.Hash, record *V) { r.of.set(halfOf(tx), record) }
 
@@ -59,6 +85,9 @@ func (r *Records[V]) Decide(tx types.Hash) (was *V) {
 	if len(r.decided) < r.size {
 		r.decided = append(r.decided, key)
 		return was
+	}
+	if r.next%prefetched == 0 {
+		r.of.prefetch(r.decided[r.next:min(r.next+prefetched, r.size)])
 	}
 	r.of.delete(r.decided[r.next])
 	r.decided[r.next] = key

@@ -8,11 +8,13 @@ import "hash/maphash"
 type table[V any] struct {
 	seed  maphash.Seed // nobody can choose transactions that get in each other's way
 	parts [tableParts]tablePart[V]
+	read  byte // what prefetch read, so that the compiler keeps the reading
 }
 
 const (
 	tableParts = 64
 	leastSlots = 16
+	prefetched = 64 // keys at a time
 )
 
 // tablePart is open addressing: a key stands in the first free slot from its own on. Their number is a power of two,
@@ -42,6 +44,24 @@ func (t *table[V]) find(key half) (*tablePart[V], *cell[V]) {
 			return p, s
 		}
 	}
+}
+
+// prefetch brings the slots of some keys into the cache. None of these loads depends on another, so the processor waits
+// for all of them at once, where find waits for each.
+func (t *table[V]) prefetch(keys []half) {
+	slots := make([]*cell[V], 0, 2*prefetched)
+	for i := range keys {
+		h := maphash.Bytes(t.seed, keys[i][:])
+		if p := t.parts[h%tableParts].slots; len(p) > 0 {
+			own, mask := h/tableParts, uint64(len(p)-1)
+			slots = append(slots, &p[own&mask], &p[(own+3)&mask]) // a search often goes on in the next cache line
+		}
+	}
+	var read byte
+	for _, s := range slots {
+		read ^= s.key[0]
+	}
+	t.read = read
 }
 
 func (t *table[V]) get(key half) *V {

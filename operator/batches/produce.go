@@ -131,6 +131,7 @@ func (x *Exchange) compose(a batch.Author) (b *batch.Batch, digest types.Hash, e
 func (x *Exchange) fitNamespaces(txs []payload.Transaction,
 	hashes []types.Hash) (fit []payload.Transaction, names []types.Hash) {
 	rows := map[types.NamespaceID]bool{}
+	fit, names = make([]payload.Transaction, 0, len(txs)), make([]types.Hash, 0, len(txs))
 	var back []types.Hash
 	for i, tx := range txs {
 		if !rows[tx.Namespace] && len(rows) == batch.MaxRows {

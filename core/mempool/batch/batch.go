@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
@@ -106,6 +107,10 @@ func (b *Batch) parse() error {
 }
 
 func (b *Batch) distinct() error {
+	tags := newTagSet(len(b.hashes))
+	if !slices.ContainsFunc(b.hashes, func(h types.Hash) bool { return !tags.add(TagOf(h)) }) {
+		return nil // else whole hashes decide: two transactions may share a tag
+	}
 	seen := make(map[types.Hash]struct{}, len(b.hashes))
 	for _, h := range b.hashes {
 		if _, twice := seen[h]; twice {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
@@ -129,16 +130,51 @@ func TestPiecesAreThePayload(t *testing.T) {
 			}
 			batches = append(batches, newBatch(t, Author{0, types.OperatorIndex(i)}, 0, txs...))
 		}
-		want, _, _, err := Merge(refs, batches, 1<<20)
-		if err != nil {
-			t.Fatal(err)
-		}
+		want := mergedAsBuilt(t, refs, batches)
 		var got []byte
 		for _, p := range Pieces(refs, batches) {
 			got = append(got, batches[p.Batch].data[p.At:p.At+p.Size]...)
 		}
 		if !bytes.Equal(got, want) {
 			t.Fatalf("pieces %q, payload %q", got, want)
+		}
+	}
+}
+
+// mergedAsBuilt is what Merge gives, which must be what a leader builds of the same transactions.
+func mergedAsBuilt(t *testing.T, refs []Ref, batches []*Batch) []byte {
+	t.Helper()
+	var taken []payload.Transaction
+	for i, b := range batches {
+		for j, tx := range b.txs {
+			if !refs[i].Skip.Has(types.OperatorIndex(j)) {
+				taken = append(taken, tx)
+			}
+		}
+	}
+	want, rows, err := payload.Build(taken, 1<<20)
+	if err != nil {
+		t.Fatal(err)
+	}
+	data, table, hashes, err := Merge(refs, batches, len(want))
+	if err != nil || !bytes.Equal(data, want) || !slices.Equal(table, rows) ||
+		!slices.Equal(hashes, payload.HashAll(want, rows)) {
+		t.Fatalf("merged %q %v (%v), built %q %v", data, table, err, want, rows)
+	}
+	if _, _, _, err := Merge(refs, batches, len(want)-1); !errors.Is(err, ErrRefs) {
+		t.Fatalf("a byte too many: %v", err)
+	}
+	return data
+}
+
+func TestTransactionsThatShareATagAreDistinct(t *testing.T) {
+	for _, first := range []byte{0, 1} { // the tag 0 is kept apart
+		a, b := types.Hash{0: first, 31: 1}, types.Hash{0: first, 31: 2}
+		if err := (&Batch{hashes: []types.Hash{a, {9}, b}}).distinct(); err != nil {
+			t.Error(err)
+		}
+		if err := (&Batch{hashes: []types.Hash{a, {9}, a}}).distinct(); !errors.Is(err, ErrBatch) {
+			t.Errorf("%s twice: %v", a, err)
 		}
 	}
 }

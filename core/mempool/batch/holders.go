@@ -63,15 +63,13 @@ func all(first *entry, others []*entry) iter.Seq[*entry] {
 	}
 }
 
-// decide gives the batches that had the transaction.
-func (h *holders) decide(tx types.Hash) iter.Seq[*entry] {
-	first := h.first.Decide(tx)
-	if first == nil || len(h.others) == 0 {
-		return all(first, nil)
+// decide gives the batches that had the transaction; first is nil when none had.
+func (h *holders) decide(tx types.Hash) (first *entry, others []*entry) {
+	if first = h.first.Decide(tx); first != nil && len(h.others) > 0 {
+		others = h.others[tx]
+		delete(h.others, tx)
 	}
-	others := h.others[tx]
-	delete(h.others, tx)
-	return all(first, others)
+	return first, others
 }
 
 // drop takes a batch off a transaction; false when that was decided.

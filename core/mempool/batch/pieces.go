@@ -1,6 +1,11 @@
 package batch
 
-import "github.com/espresso-avs/espresso/core/types"
+import (
+	"cmp"
+	"slices"
+
+	"github.com/espresso-avs/espresso/core/types"
+)
 
 // Piece is a run of bytes that a payload has of one batch: of what its transactions take, each with its prefix.
 type Piece struct {
@@ -11,43 +16,39 @@ type Piece struct {
 // Pieces says where everything stands that Merge gives, in its order: a node that keeps the batches need not keep the
 // payload as well. The references have passed Merge.
 func Pieces(refs []Ref, batches []*Batch) (out []Piece) {
-	cursors := make([]cursor, len(batches))
-	for {
-		next := -1
-		for i, b := range batches {
-			if c := &cursors[i]; c.row < len(b.table) &&
-				(next < 0 || b.table[c.row].ID < batches[next].table[cursors[next].row].ID) {
-				next = i
-			}
-		}
-		if next < 0 {
-			return out
-		}
-		id := batches[next].table[cursors[next].row].ID
-		for i, b := range batches {
-			if c := &cursors[i]; c.row < len(b.table) && b.table[c.row].ID == id {
-				out = c.takeRow(out, i, refs[i], b)
-			}
+	for _, s := range spans(refs, batches) {
+		if n := len(out); n > 0 && out[n-1].Batch == s.Batch && out[n-1].At+out[n-1].Size == s.At {
+			out[n-1].Size += s.Size
+		} else {
+			out = append(out, s.Piece)
 		}
 	}
+	return out
 }
 
-// cursor is a place in a batch: a namespace, its next transaction, and where that begins.
-type cursor struct{ row, tx, at int }
+// span is a piece within one namespace.
+type span struct {
+	Piece
+	namespace   types.NamespaceID
+	from, until int // its transactions, by their places in the batch
+}
 
-// takeRow adds a namespace's transactions, and goes on to the next one.
-func (c *cursor) takeRow(out []Piece, i int, ref Ref, b *Batch) []Piece {
-	for range b.table[c.row].Count {
-		size := b.txs[c.tx].Size()
-		if !ref.Skip.Has(types.OperatorIndex(c.tx)) {
-			if n := len(out); n > 0 && out[n-1].Batch == i && out[n-1].At+out[n-1].Size == c.at {
-				out[n-1].Size += size
-			} else {
-				out = append(out, Piece{i, c.at, size})
+// spans are what references take of their batches, in the order of a payload.
+func spans(refs []Ref, batches []*Batch) (out []span) {
+	for i, b := range batches {
+		at, open := 0, false
+		for j, tx := range b.txs {
+			taken := !refs[i].Skip.Has(types.OperatorIndex(j))
+			if taken {
+				if !open || out[len(out)-1].namespace != tx.Namespace {
+					out = append(out, span{Piece{i, at, 0}, tx.Namespace, j, j})
+				}
+				last := &out[len(out)-1]
+				last.Size, last.until = last.Size+tx.Size(), j+1
 			}
+			at, open = at+tx.Size(), taken
 		}
-		c.tx, c.at = c.tx+1, c.at+size
 	}
-	c.row++
+	slices.SortStableFunc(out, func(a, b span) int { return cmp.Compare(a.namespace, b.namespace) })
 	return out
 }

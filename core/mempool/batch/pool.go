@@ -77,7 +77,7 @@ func (l *Pool) Add(digest types.Hash, b *Batch) error {
 		return err
 	}
 	e := &entry{batch: b, digest: digest}
-	for _, h := range b.hashes {
+	for _, h := range l.holders.first.Prefetched(b.hashes) {
 		if l.holders.add(h, e) {
 			e.undecided++
 		}
@@ -112,8 +112,8 @@ func (l *Pool) Get(digest types.Hash) (*Batch, *types.AvailabilityCert) {
 // MarkDecided takes transactions for decided, whatever block has them: also what was decided before this pool was
 // made, or too long ago for its memory. It returns the batches of which nothing waits any longer.
 func (l *Pool) MarkDecided(txs []types.Hash) (done []types.Hash) {
-	for _, h := range txs {
-		for e := range l.holders.decide(h) {
+	for _, h := range l.holders.first.Prefetched(txs) {
+		for e := range all(l.holders.decide(h)) {
 			if e.undecided--; e.undecided == 0 {
 				l.remove(e)
 				done = append(done, e.digest)
@@ -127,19 +127,18 @@ func (l *Pool) MarkDecided(txs []types.Hash) (done []types.Hash) {
 // made when somebody asks.
 type blockTags struct {
 	list []Tag
-	set  map[Tag]struct{}
+	set  *tagSet
 }
 
 func (b *blockTags) has(t Tag) bool {
 	if b.set == nil {
-		b.set = make(map[Tag]struct{}, len(b.list))
+		b.set = newTagSet(len(b.list))
 		for _, t := range b.list {
-			b.set[t] = struct{}{}
+			b.set.add(t)
 		}
 		b.list = nil
 	}
-	_, ok := b.set[t]
-	return ok
+	return b.set.has(t)
 }
 
 // NoteBlock says which transactions an undecided block has: one that this node proposed, rebuilt or retrieved, or whose
@@ -190,6 +189,9 @@ func (l *Pool) Propose(undecided []types.Hash, limit int) (refs []Ref, batches [
 		return nil, nil
 	}
 	p := payloadBuild{room: limit, rows: map[types.NamespaceID]bool{}, shared: map[types.Hash]bool{}}
+	for _, b := range undecided {
+		p.below = append(p.below, l.blocks[b])
+	}
 	for queues := l.queues(); len(queues) > 0; {
 		next := queues[:0]
 		for _, q := range queues {
@@ -197,7 +199,7 @@ func (l *Pool) Propose(undecided []types.Hash, limit int) (refs []Ref, batches [
 				return refs, batches
 			}
 			e := q[0]
-			skip, some, all := p.pick(l, undecided, e.batch)
+			skip, some, all := p.pick(l, e.batch)
 			if some {
 				refs, batches = append(refs, Ref{e.digest, skip}), append(batches, e.batch)
 				l.lastAuthor = e.batch.Author
@@ -251,6 +253,7 @@ func compare(a, b Author) int {
 
 // payloadBuild is a payload that is being put together.
 type payloadBuild struct {
+	below  []*blockTags // of the undecided blocks
 	room   int
 	count  int
 	rows   map[types.NamespaceID]bool
@@ -259,20 +262,21 @@ type payloadBuild struct {
 
 // pick takes of a batch what is not ordered already, up to the first transaction that has no room. some: anything; all:
 // nothing is left for another payload.
-func (p *payloadBuild) pick(l *Pool, undecided []types.Hash, b *Batch) (skip types.Bitmap, some, all bool) {
-	all = true
-	for j, h := range b.hashes {
+func (p *payloadBuild) pick(l *Pool, b *Batch) (skip types.Bitmap, some, all bool) {
+	for j, h := range l.holders.first.Prefetched(b.hashes) {
 		tx := &b.txs[j]
 		// without a holder it is decided, however long ago
 		waits, shared := l.holders.waits(h)
-		if !waits || shared && p.shared[h] || l.isInBlocks(undecided, h) {
+		if !waits || shared && p.shared[h] || p.isBelow(TagOf(h)) {
 			skip = skip.With(types.OperatorIndex(j))
 			continue
 		}
-		if all = all && tx.Size() <= p.room && p.count < payload.MaxTransactions &&
-			(p.rows[tx.Namespace] || len(p.rows) < types.MaxNamespaces); !all {
-			skip = skip.With(types.OperatorIndex(j))
-			continue
+		if tx.Size() > p.room || p.count == payload.MaxTransactions ||
+			len(p.rows) == types.MaxNamespaces && !p.rows[tx.Namespace] {
+			for rest := j; rest < len(b.txs); rest++ {
+				skip = skip.With(types.OperatorIndex(rest))
+			}
+			return skip, some, false
 		}
 		some = true
 		p.room, p.count = p.room-tx.Size(), p.count+1
@@ -281,7 +285,11 @@ func (p *payloadBuild) pick(l *Pool, undecided []types.Hash, b *Batch) (skip typ
 			p.shared[h] = true
 		}
 	}
-	return skip, some, all
+	return skip, some, true
+}
+
+func (p *payloadBuild) isBelow(t Tag) bool {
+	return slices.ContainsFunc(p.below, func(b *blockTags) bool { return b.has(t) })
 }
 
 // NoteDecided tells that a block and its transactions are final. It returns the batches of which nothing waits any

@@ -1,10 +1,12 @@
 package batch
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
+	"github.com/espresso-avs/espresso/core/tiramisu/savoiardi"
 	"github.com/espresso-avs/espresso/core/types"
 )
 
@@ -30,34 +32,50 @@ var ErrRefs = errors.New("bad references")
 // hashes of what is in it, in its order.
 func Merge(refs []Ref, batches []*Batch,
 	limit int) (data []byte, table []types.Namespace, txs []types.Hash, err error) {
+	count, err := countTransactions(refs, batches, min(limit, savoiardi.MaxPayload))
+	if err != nil {
+		return nil, nil, nil, err
+	}
+	var parts [][]byte
+	txs, end := make([]types.Hash, 0, count), 0
+	for _, s := range spans(refs, batches) {
+		b := batches[s.Batch]
+		parts, txs, end = append(parts, b.data[s.At:][:s.Size]), append(txs, b.hashes[s.from:s.until]...), end+s.Size
+		if n := len(table); n == 0 || table[n-1].ID != s.namespace {
+			table = append(table, types.Namespace{ID: s.namespace})
+		}
+		row := &table[len(table)-1]
+		row.End, row.Count = uint32(end), row.Count+uint32(s.until-s.from)
+	}
+	if len(table) > types.MaxNamespaces {
+		return nil, nil, nil, fmt.Errorf("%w: %w: %d namespaces", ErrRefs, payload.ErrOversize, len(table))
+	}
+	return bytes.Join(parts, nil), table, txs, nil // Join does not clear the memory first
+}
+
+// countTransactions refuses references that name too much, before memory is taken for it.
+func countTransactions(refs []Ref, batches []*Batch, limit int) (count int, err error) {
 	if len(refs) == 0 || len(refs) > MaxRefs || len(refs) != len(batches) {
-		return nil, nil, nil, fmt.Errorf("%w: %d references, %d batches", ErrRefs, len(refs), len(batches))
+		return 0, fmt.Errorf("%w: %d references, %d batches", ErrRefs, len(refs), len(batches))
 	}
-	most, size := 0, 0
-	for _, b := range batches {
-		most += len(b.txs)
-	}
-	all := make([]payload.Transaction, 0, most)
-	txs = make([]types.Hash, 0, most)
+	size := 0
 	for i, ref := range refs {
-		if int(ref.Skip.Max()) > len(batches[i].txs) {
-			return nil, nil, nil, fmt.Errorf("%w: batch %s has no transaction %d", ErrRefs, ref.Digest.Short(),
-				ref.Skip.Max()-1)
+		b := batches[i]
+		if int(ref.Skip.Max()) > len(b.txs) {
+			return 0, fmt.Errorf("%w: batch %s has no transaction %d", ErrRefs, ref.Digest.Short(), ref.Skip.Max()-1)
 		}
-		for j, tx := range batches[i].txs {
-			if ref.Skip.Has(types.OperatorIndex(j)) {
-				continue
-			}
-			if size += tx.Size(); size > limit {
-				return nil, nil, nil, fmt.Errorf("%w: more than %d bytes", ErrRefs, limit)
-			}
-			all, txs = append(all, tx), append(txs, batches[i].hashes[j])
+		size, count = size+len(b.data), count+len(b.txs)
+		for j := range ref.Skip.All() {
+			size, count = size-b.txs[j].Size(), count-1
+		}
+		if size > limit {
+			return 0, fmt.Errorf("%w: more than %d bytes", ErrRefs, limit)
 		}
 	}
-	if data, table, txs, err = payload.BuildHashed(all, txs, limit); err != nil {
-		return nil, nil, nil, fmt.Errorf("%w: %w", ErrRefs, err)
+	if count > payload.MaxTransactions {
+		return 0, fmt.Errorf("%w: %w: %d transactions", ErrRefs, payload.ErrOversize, count)
 	}
-	return data, table, txs, nil
+	return count, nil
 }
 
 // EncodeRefs is version u8 ‖ count u32 ‖ (digest ‖ skip length u32 ‖ skip bits, least significant first, without zero
