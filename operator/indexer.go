@@ -211,10 +211,12 @@ func (x *indexer) indexTransactions(h types.Height, data *availability.Data) ([]
 	}
 	hashes := data.Transactions()
 	rows := make([]store.Tx, 0, len(hashes))
-	in := map[types.NamespaceID]uint32{}
 	for tx := range payload.All(data.Payload, data.Namespaces) {
-		rows = append(rows, store.Tx{Hash: hashes[len(rows)], Namespace: tx.Namespace, Index: in[tx.Namespace]})
-		in[tx.Namespace]++
+		row := store.Tx{Hash: hashes[len(rows)], Namespace: tx.Namespace}
+		if n := len(rows); n > 0 && rows[n-1].Namespace == tx.Namespace {
+			row.Index = rows[n-1].Index + 1
+		}
+		rows = append(rows, row)
 	}
 	if err := x.disk.PutTransactions(h, rows); err != nil {
 		return nil, err

@@ -55,13 +55,13 @@ func (s *Store) openIndex(dir string, fs vfs.FS) (err error) {
 
 // PutTransactions indexes the transactions of a decided block, once its payload is known.
 func (s *Store) PutTransactions(h types.Height, txs []Tx) error {
-	hashes := make([]types.Hash, len(txs))
-	for i := range txs {
-		hashes[i] = txs[i].Hash
-	}
-	err := s.db.Set(heightKey(kindRun, h), encodeRun(txs), pebble.NoSync)
+	row := encodeRun(txs)
+	sorted, err := decodeRun(row)
 	if err == nil {
-		err = s.index.Add(h, hashes)
+		err = s.db.Set(heightKey(kindRun, h), row, pebble.NoSync)
+	}
+	if err == nil {
+		err = s.index.Add(h, sorted.hashes())
 	}
 	if err != nil {
 		return fmt.Errorf("index transactions of height %d: %w", h, err)

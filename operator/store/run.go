@@ -5,10 +5,10 @@ import (
 	"cmp"
 	"encoding/binary"
 	"errors"
-	"slices"
 	"sort"
 
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/hashsort"
 )
 
 // A run has a decided block's transactions in order of their hashes: version u8 ‖ (half of the hash ‖ namespace u64 ‖
@@ -29,7 +29,7 @@ func encodeRun(txs []Tx) []byte {
 	for i := range txs {
 		order[i] = place{binary.BigEndian.Uint64(txs[i].Hash[:]), i}
 	}
-	slices.SortFunc(order, func(a, b place) int {
+	order = hashsort.Sorted(order, func(p place) uint64 { return p.first }, func(a, b place) int {
 		if c := cmp.Compare(a.first, b.first); c != 0 {
 			return c
 		}

@@ -89,20 +89,18 @@ func (f *segmentFiles) write(limit int, fill func(add func(entry) error) error) 
 	if err != nil {
 		return nil, err
 	}
-	out, sum := bufio.NewWriterSize(file, 1<<16), crc32.New(castagnoli)
+	sum := crc32.New(castagnoli)
+	out := bufio.NewWriterSize(io.MultiWriter(sum, file), 1<<16) // the sum first: a vfs.File may change what it writes
 	err = fill(func(e entry) error {
 		s.note(e)
-		var b [entryBytes]byte
-		binary.BigEndian.PutUint64(b[:], uint64(e.tag))
-		binary.BigEndian.PutUint64(b[8:], uint64(e.height))
-		_, _ = sum.Write(b[:])
-		_, err := out.Write(b[:])
+		b := binary.BigEndian.AppendUint64(out.AvailableBuffer(), uint64(e.tag))
+		_, err := out.Write(binary.BigEndian.AppendUint64(b, uint64(e.height)))
 		return err
 	})
-	if err == nil {
-		_, err = out.Write(s.footer(sum))
-	}
 	if err = errors.Join(err, out.Flush()); err == nil {
+		_, err = file.Write(s.footer(sum))
+	}
+	if err == nil {
 		err = file.Sync()
 	}
 	if err = errors.Join(err, file.Close()); err != nil {

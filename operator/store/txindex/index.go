@@ -37,15 +37,13 @@ type Index struct {
 	change sync.Mutex // one Add or Prune after the other
 
 	mu       sync.RWMutex // guards what follows
-	recent   map[tag]types.Height
-	repeated map[tag][]types.Height // further blocks of what stands in recent
-	segments []*segment             // the oldest first
+	recent   recent
+	segments []*segment // the oldest first
 }
 
 // Open reads the segments of a directory. When one cannot be read all are removed, and the index begins anew.
 func Open(fs vfs.FS, dir string) (*Index, error) {
-	x := &Index{files: segmentFiles{fs: fs, dir: dir}, limit: recentLimit, recent: map[tag]types.Height{},
-		repeated: map[tag][]types.Height{}}
+	x := &Index{files: segmentFiles{fs: fs, dir: dir}, limit: recentLimit, recent: newRecent()}
 	segments, err := x.files.open()
 	if err != nil {
 		return nil, fmt.Errorf("open the index of transactions: %w", err)
@@ -76,20 +74,15 @@ func (x *Index) Covered() (h types.Height, any bool) {
 	return h, len(x.segments) > 0
 }
 
-// Add takes the transactions of a block. The same block may come again.
+// Add takes the transactions of a block, best sorted: then repetitions cost nothing. The same block may come again.
 func (x *Index) Add(h types.Height, txs []types.Hash) error {
 	x.change.Lock()
 	defer x.change.Unlock()
 	x.mu.Lock()
 	for i := range txs {
-		t := tagOf(txs[i])
-		if first, known := x.recent[t]; !known {
-			x.recent[t] = h
-		} else if first != h && !slices.Contains(x.repeated[t], h) {
-			x.repeated[t] = append(x.repeated[t], h)
-		}
+		x.recent.add(entry{tagOf(txs[i]), h})
 	}
-	full := len(x.recent)+len(x.repeated) >= x.limit
+	full := len(x.recent.entries) >= x.limit
 	x.mu.Unlock()
 	if !full {
 		return nil
@@ -109,9 +102,7 @@ func (x *Index) Heights(tx types.Hash) (out []types.Height, err error) {
 			}
 		}
 	}
-	if first, ok := x.recent[t]; ok {
-		out = append(append(out, first), x.repeated[t]...)
-	}
+	out = x.recent.find(out, t)
 	if len(out) > 1 {
 		slices.Sort(out)
 		out = slices.Compact(out)
@@ -137,16 +128,7 @@ func (x *Index) Prune(keep types.Height) error {
 
 // flush writes what is in memory to a segment, and merges those that are enough of one size. The caller holds change.
 func (x *Index) flush() error {
-	entries := make([]entry, 0, len(x.recent)+len(x.repeated)) // only who holds change writes to the maps
-	for t, h := range x.recent {
-		entries = append(entries, entry{t, h})
-	}
-	for t, list := range x.repeated {
-		for _, h := range list {
-			entries = append(entries, entry{t, h})
-		}
-	}
-	slices.SortFunc(entries, entry.compare)
+	entries := x.recent.sorted() // only who holds change writes to it
 	made, err := x.files.write(len(entries), func(add func(entry) error) error {
 		for _, e := range entries {
 			if err := add(e); err != nil {
@@ -160,8 +142,7 @@ func (x *Index) flush() error {
 	}
 	x.mu.Lock()
 	x.segments = append(x.segments, made)
-	clear(x.recent)
-	clear(x.repeated)
+	x.recent.clear()
 	x.mu.Unlock()
 	return x.merge()
 }

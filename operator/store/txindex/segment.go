@@ -85,13 +85,14 @@ func decodeEntry(b []byte) entry {
 type reader struct {
 	entry // the last one that next read
 	in    *bufio.Reader
-	sum   hash.Hash32
+	sum   hash.Hash32 // of all entries, once the last one is read
 	left  int
 }
 
 func (s *segment) reader() *reader {
-	in := io.NewSectionReader(s.file, 0, int64(s.count*entryBytes)+footerBytes)
-	return &reader{in: bufio.NewReaderSize(in, 1<<16), sum: crc32.New(castagnoli), left: s.count}
+	sum := crc32.New(castagnoli)
+	in := io.TeeReader(io.NewSectionReader(s.file, 0, int64(s.count*entryBytes)), sum)
+	return &reader{in: bufio.NewReaderSize(in, 1<<16), sum: sum, left: s.count}
 }
 
 // next gives io.EOF after the last one.
@@ -100,13 +101,15 @@ func (r *reader) next() error {
 		return io.EOF
 	}
 	r.left--
-	var b [entryBytes]byte
-	if _, err := io.ReadFull(r.in, b[:]); err != nil {
+	b, err := r.in.Peek(entryBytes)
+	if errors.Is(err, io.EOF) {
+		return errDamaged
+	} else if err != nil {
 		return err
 	}
-	_, _ = r.sum.Write(b[:])
-	r.entry = decodeEntry(b[:])
-	return nil
+	r.entry = decodeEntry(b)
+	_, err = r.in.Discard(entryBytes)
+	return err
 }
 
 // load reads a whole file, and makes what is in memory of it.
@@ -128,7 +131,7 @@ func (s *segment) load() error {
 		s.note(in.entry)
 	}
 	var footer [footerBytes]byte
-	if _, err := io.ReadFull(in.in, footer[:]); err != nil {
+	if _, err := io.ReadFull(io.NewSectionReader(s.file, count*entryBytes, footerBytes), footer[:]); err != nil {
 		return err
 	}
 	if want := s.footer(in.sum); string(want) != string(footer[:]) {

@@ -1,0 +1,53 @@
+package txindex
+
+import (
+	"hash/maphash"
+	"slices"
+
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/hashsort"
+)
+
+// recent holds the entries that no segment has yet, in the order of their coming, chained by bucket. Adding compares
+// with nothing that is out of the cache, so the processor waits for the memory of many entries at once.
+type recent struct {
+	seed    maphash.Seed // nobody can choose transactions that share a bucket
+	newest  []uint32     // by bucket: a place in entries, counted from 1; 0: none
+	entries []entry
+	earlier []uint32 // by entry: the one before it in its bucket
+}
+
+func newRecent() recent {
+	return recent{seed: maphash.MakeSeed(), newest: make([]uint32, recentLimit)}
+}
+
+func (r *recent) bucket(t tag) *uint32 { return &r.newest[maphash.Comparable(r.seed, t)%recentLimit] }
+
+func (r *recent) add(e entry) {
+	if n := len(r.entries); n > 0 && r.entries[n-1] == e {
+		return
+	}
+	newest := r.bucket(e.tag)
+	r.entries, r.earlier = append(r.entries, e), append(r.earlier, *newest)
+	*newest = uint32(len(r.entries))
+}
+
+// find appends the heights under a tag.
+func (r *recent) find(out []types.Height, t tag) []types.Height {
+	for at := *r.bucket(t); at != 0; at = r.earlier[at-1] {
+		if e := r.entries[at-1]; e.tag == t {
+			out = append(out, e.height)
+		}
+	}
+	return out
+}
+
+// sorted has each entry once.
+func (r *recent) sorted() []entry {
+	return slices.Compact(hashsort.Sorted(r.entries, func(e entry) uint64 { return uint64(e.tag) }, entry.compare))
+}
+
+func (r *recent) clear() {
+	clear(r.newest)
+	r.entries, r.earlier = r.entries[:0], r.earlier[:0]
+}
