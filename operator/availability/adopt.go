@@ -28,11 +28,6 @@ func (l *Layer) Adopt(ctx context.Context, b *types.Block, data []byte, table []
 	return l.adopt(ctx, l.checking, b, &Data{Payload: data, Namespaces: table}, nil)
 }
 
-// linker is a Store that keeps a payload where others wrote its bytes.
-type linker interface {
-	PutLinkedPayload(epoch types.Epoch, commitment types.Hash, head, data []byte, parts []store.Part) error
-}
-
 // AdoptLinked is Adopt of a payload that is on disk already, in the given parts of batches. Its bytes are not written
 // again, and the own share is cut out of them when somebody asks for it.
 func (l *Layer) AdoptLinked(ctx context.Context, b *types.Block, data []byte, table []types.Namespace,
@@ -76,9 +71,5 @@ func (l *Layer) adopt(ctx context.Context, tokens chan struct{}, b *types.Block,
 	if !linked {
 		return l.storeData(k, d, share, true)
 	}
-	if err := disk.PutLinkedPayload(k.Epoch, k.Commitment, recordHead(d), d.Payload, parts); err != nil {
-		return fmt.Errorf("store payload %s: %w", k.Commitment.Short(), err)
-	}
-	l.addToCache(k, d)
-	return nil
+	return l.storeLinked(disk, k, d, parts)
 }

@@ -102,21 +102,9 @@ func (d *Dispersal) appendShare(dst []byte, i types.OperatorIndex) []byte {
 // afterwards.
 func (l *Layer) Disperse(ctx context.Context, ep types.Epoch, data []byte,
 	table []types.Namespace) (*Dispersal, error) {
-	e, err := l.epoch(ep)
-	if err != nil {
-		return nil, err
-	}
-	if uint64(len(data)) > l.cfg.MaxPayload {
-		return nil, refuse(fmt.Errorf("%w: %d bytes, this chain allows %d", savoiardi.ErrOversize, len(data),
-			l.cfg.MaxPayload))
-	}
-	if err := payload.CheckTable(table, uint64(len(data))); err != nil {
-		return nil, refuse(err)
-	}
-	d := &Dispersal{Epoch: ep, Namespaces: table, Claim: savoiardi.Claim{Commitment: savoiardi.EmptyCommitment,
-		Table: payload.HashTable(table)}}
-	if len(data) == 0 {
-		return d, nil
+	e, d, err := l.newDispersal(ep, data, table)
+	if err != nil || len(data) == 0 {
+		return d, err
 	}
 	kept, err := l.encodeShares(ctx, e, d, data)
 	if err != nil {
@@ -131,6 +119,23 @@ func (l *Layer) Disperse(ctx context.Context, ep types.Epoch, data []byte,
 	}
 	l.rememberDispersal(d)
 	return d, nil
+}
+
+// newDispersal checks a payload. The claim is that of the empty one, until it is encoded.
+func (l *Layer) newDispersal(ep types.Epoch, data []byte, table []types.Namespace) (*epoch, *Dispersal, error) {
+	e, err := l.epoch(ep)
+	if err != nil {
+		return nil, nil, err
+	}
+	if uint64(len(data)) > l.cfg.MaxPayload {
+		return nil, nil, refuse(fmt.Errorf("%w: %d bytes, this chain allows %d", savoiardi.ErrOversize, len(data),
+			l.cfg.MaxPayload))
+	}
+	if err := payload.CheckTable(table, uint64(len(data))); err != nil {
+		return nil, nil, refuse(err)
+	}
+	return e, &Dispersal{Epoch: ep, Namespaces: table, Claim: savoiardi.Claim{Commitment: savoiardi.EmptyCommitment,
+		Table: payload.HashTable(table)}}, nil
 }
 
 // Dispersed gives the dispersal of a block that this node proposed, from memory or by encoding the stored payload again

@@ -237,8 +237,8 @@ func (l *Layer) admit(b *types.Block) (*epoch, error) {
 	return l.epoch(b.Slot.Epoch)
 }
 
-// Serve answers a peer's request from what is on disk or was dispersed lately. It encodes a payload once at most, to
-// cut the own share out of it: every other request costs no more than its answer.
+// Serve answers a peer's request from what is on disk or was dispersed lately. It encodes a payload twice at most, to
+// cut shares out of it: every other request costs no more than its answer.
 func (l *Layer) Serve(ctx context.Context, raw []byte) ([]byte, error) {
 	q, err := decodeRequest(raw)
 	if err != nil {

@@ -255,6 +255,31 @@ func TestAPayloadThatIsOnDiskIsNotWrittenAgain(t *testing.T) {
 	}
 }
 
+// A leader does the same, and has everybody's share for those who lack a batch; after a restart, too.
+func TestALeaderOfBatchesCutsSharesWhenAsked(t *testing.T) {
+	w := newCluster(t, 1, 1, 1, 1)
+	b, want, data := w.propose(0, 50_000)
+	disk, k := w.stores[2], key{testEpoch, b.Header.Payload}
+	parts := []store.Part{{File: "batches", At: 5, Size: len(data)}}
+	d, err := w.layers[2].DisperseLinked(t.Context(), testEpoch, data, b.Namespaces, parts)
+	if err != nil || d.Claim != want.Claim || len(disk.shares) != 0 || !slices.Equal(disk.linked[k], parts) {
+		t.Fatalf("%v; %d shares were written, the payload stands in %v", err, len(disk.shares), disk.linked[k])
+	}
+	for range 2 {
+		if _, err := w.layers[2].Dispersed(t.Context(), b); err != nil {
+			t.Fatal(err)
+		}
+		for i := range types.OperatorIndex(4) {
+			got, err := w.layers[2].Serve(t.Context(), encodeRequest(request{askShare, k, i}))
+			if err != nil || !bytes.Equal(got, found(want.Share(i))) {
+				t.Errorf("share %d: %d bytes, %v", i, len(got), err)
+			}
+		}
+		w.restart(2)
+	}
+	w.asksForShare(2, b, want)
+}
+
 // Memory is bounded: of many payloads only the newest few are kept there, and all are on disk.
 func TestOldPayloadsLeaveMemory(t *testing.T) {
 	w := newCluster(t, 1, 1, 1, 1)

@@ -172,10 +172,7 @@ func (o *executor) resolveBatches(ctx context.Context, r hotshot.ObtainShares, r
 		return &availability.Refusal{Reason: availability.WrongData, Err: err}
 	}
 	o.batches.NoteBlock(r.Hash, batch.Tags(got.Txs))
-	var parts []store.Part
-	if com, ok := o.tables.Table(b.Slot.Epoch); ok && com.Protocol() >= types.ProtocolSuspension {
-		parts = o.batches.Parts(got) // a release that cannot read such a payload cannot follow the chain either
-	}
+	parts := o.proposer.Parts(b.Slot.Epoch, got)
 	if err := o.data.AdoptLinked(ctx, b, got.Data, got.Table, parts); err != nil {
 		return err
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/batches"
 	"github.com/espresso-avs/espresso/operator/builders"
+	"github.com/espresso-avs/espresso/operator/store"
 )
 
 // Payload is what a payload is made of.
@@ -18,6 +19,7 @@ type Payload struct {
 	table       []types.Namespace
 	txs         []types.Hash       // of its transactions, in order
 	refs        []batch.Ref        // that data resolves from; none: operators get shares
+	parts       []store.Part       // where data stands in their files; none: it is written again
 	moreBatches bool               // certified batches may have more
 	bought      *builders.Purchase // from a builder (buyer.go); nil: this node made it
 }
@@ -50,6 +52,7 @@ type payloadComposer struct {
 	forwarded *forwardedTransactions
 	batches   reliableMempool
 	market    Buyer // nil: no builders
+	parts     func(types.Epoch, *batches.Resolved) []store.Part
 	ancestors func(context.Context, []hotshot.Store) (above []types.Hash, known bool, err error)
 }
 
@@ -75,7 +78,7 @@ func (o *payloadComposer) Compose(ctx context.Context,
 	if certified != nil && len(certified.Data) >= largePayload {
 		o.forwarded.take(r.Slot)
 		return &Payload{data: certified.Data, table: certified.Table, txs: certified.Txs, refs: certified.Refs,
-			moreBatches: true}, true, nil
+			parts: o.parts(r.Slot.Epoch, certified), moreBatches: true}, true, nil
 	}
 	d, err = o.composeMixed(r.Slot, above, certified)
 	return d, true, err

@@ -48,13 +48,17 @@ func newPayloadDisperser(d *availability.Dispatcher, l *availability.Layer,
 // many bytes.
 func (a *payloadDisperser) Disperse(ctx context.Context, slot types.Slot,
 	d *Payload) (types.Hash, certificateFunc, error) {
+	if len(d.refs) > 0 {
+		commitment, err := a.disperseReferences(ctx, slot.Epoch, d)
+		return commitment, nil, err
+	}
 	p, err := a.dispatcher.Prepare(ctx, slot, d.data, d.table)
 	if err != nil {
 		return types.Hash{}, nil, err
 	}
 	a.layer.SetTransactions(slot.Epoch, p.Claim.Commitment, d.data, d.txs)
-	p.Annotate(d.note().Encode(), len(d.refs) > 0)
-	if len(d.refs) > 0 || len(d.data) < largePayload || !slot.Era.Steady() {
+	p.Annotate(d.note().Encode(), false)
+	if len(d.data) < largePayload || !slot.Era.Steady() {
 		return p.Claim.Commitment, nil, nil
 	}
 	select {
@@ -73,6 +77,17 @@ func (a *payloadDisperser) Disperse(ctx context.Context, slot types.Slot,
 		}
 		return p.DA()
 	}, nil
+}
+
+// disperseReferences sends nothing: the references go with the proposal.
+func (a *payloadDisperser) disperseReferences(ctx context.Context, e types.Epoch, d *Payload) (types.Hash, error) {
+	p, err := a.layer.DisperseLinked(ctx, e, d.data, d.table, d.parts)
+	if err != nil {
+		return types.Hash{}, err
+	}
+	a.layer.SetTransactions(e, p.Claim.Commitment, d.data, d.txs)
+	p.Annotate(d.note().Encode(), true)
+	return p.Claim.Commitment, nil
 }
 
 // run sends what was prepared until ctx ends. Errors are of the disk or the signer.

@@ -67,7 +67,7 @@ func New(cfg Config) *Proposer {
 	ancestors := &undecidedAncestors{disk: cfg.Disk, data: cfg.Data, progress: cfg.Progress, batches: cfg.Batches,
 		patience: cfg.ViewTimeout / 8}
 	p.own = &payloadComposer{limit: cfg.Limit, pool: cfg.Pool, forwarded: p.forwarded, batches: cfg.Batches,
-		market: cfg.Buyer, ancestors: ancestors.list}
+		market: cfg.Buyer, ancestors: ancestors.list, parts: p.Parts}
 	p.composer = p.own
 	if cfg.Wrap != nil {
 		p.composer = cfg.Wrap(p.own)
@@ -147,3 +147,12 @@ func (p *Proposer) HasProposal(s types.Slot) bool { return p.forwarder.hasPropos
 
 // IsDue says that a slot is the current one or the next, whose proposal this node may have to vote for.
 func (p *Proposer) IsDue(s types.Slot) bool { return p.forwarder.isDue(s) }
+
+// Parts are where a payload stands in the files of batches; nil: it must be written again. That is so under protocol 1,
+// whose releases could not read it there.
+func (p *Proposer) Parts(e types.Epoch, r *batches.Resolved) []store.Part {
+	if com, ok := p.cfg.Tables.Table(e); !ok || com.Protocol() < types.ProtocolSuspension {
+		return nil
+	}
+	return p.cfg.Batches.Parts(r)
+}

@@ -1,0 +1,75 @@
+package availability
+
+import (
+	"context"
+	"fmt"
+	"sync"
+
+	"github.com/espresso-avs/espresso/core/tiramisu/savoiardi"
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/operator/store"
+)
+
+// linker is a Store that keeps a payload where others wrote its bytes.
+type linker interface {
+	PutLinkedPayload(epoch types.Epoch, commitment types.Hash, head, data []byte, parts []store.Part) error
+}
+
+// DisperseLinked is Disperse of a payload that is on disk already, in the given parts of batches. Voters make it of
+// their own batches, so no share is kept until one of them asks.
+func (l *Layer) DisperseLinked(ctx context.Context, ep types.Epoch, data []byte, table []types.Namespace,
+	parts []store.Part) (*Dispersal, error) {
+	disk, ok := l.store.(linker)
+	if !ok || len(parts) == 0 {
+		return l.Disperse(ctx, ep, data, table)
+	}
+	e, d, err := l.newDispersal(ep, data, table)
+	if err != nil {
+		return nil, err
+	}
+	kept := &Data{Payload: data, Namespaces: table, Sound: true}
+	if err := withEncoder(ctx, l.leading, e, func(enc *savoiardi.Encoder) (err error) {
+		d.Claim, err = l.encode(ctx, enc, data, d.Claim.Table, e.params.KeepNone(), nil)
+		kept.Roots = enc.ShardRoots()
+		return err
+	}); err != nil {
+		return nil, fmt.Errorf("disperse %d bytes in epoch %d: %w", len(data), ep, err)
+	}
+	if err := l.storeLinked(disk, key{ep, d.Claim.Commitment}, kept, parts); err != nil {
+		return nil, err
+	}
+	d.params, d.shards = e.params, newLazyShards(e.params, data, d.Claim.Table)
+	l.rememberDispersal(d)
+	return d, nil
+}
+
+func (l *Layer) storeLinked(disk linker, k key, d *Data, parts []store.Part) error {
+	if err := disk.PutLinkedPayload(k.Epoch, k.Commitment, recordHead(d), d.Payload, parts); err != nil {
+		return fmt.Errorf("store payload %s: %w", k.Commitment.Short(), err)
+	}
+	l.addToCache(k, d)
+	return nil
+}
+
+// lazyShards encodes a payload once more, when the first share is asked for.
+type lazyShards func() (*savoiardi.Shards, error)
+
+func newLazyShards(p *savoiardi.Params, data []byte, table types.Hash) lazyShards {
+	return sync.OnceValues(func() (*savoiardi.Shards, error) {
+		enc, err := savoiardi.NewEncoder(p)
+		if err != nil {
+			return nil, err
+		}
+		_, err = enc.Encode(data, table, p.KeepAll())
+		return enc.Detach(), err
+	})
+}
+
+// AppendShare implements sharer.
+func (encode lazyShards) AppendShare(dst []byte, i types.OperatorIndex) ([]byte, error) {
+	shards, err := encode()
+	if err != nil {
+		return nil, err
+	}
+	return shards.AppendShare(dst, i)
+}
