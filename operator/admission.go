@@ -13,7 +13,7 @@ const (
 	admitSeconds = 2
 	// slowSeconds of it may wait where that is less than a block: else a chain without strength would take a block's
 	// bytes of everybody and need half a minute for them.
-	slowSeconds = 4
+	slowSeconds = 3
 	// leastAdmitted may always wait, or an eighth of a block.
 	leastAdmitted = 128 << 10
 	// rateSpan is over how long the throughput is measured.

@@ -59,16 +59,16 @@ func TestWhoComesTooLateHearsIt(t *testing.T) {
 
 // A chain without strength takes no block's worth that it would need half a minute for. What it did while hardly
 // anything waited says nothing of its strength.
-func TestASlowChainTakesFourSecondsWorth(t *testing.T) {
+func TestASlowChainTakesThreeSecondsWorth(t *testing.T) {
 	a := newAdmissionTest(1000)
 	a.refuses(10)
 	a.run(10*time.Second, 20)
 	if a.refuses(1000) {
 		t.Fatal("a chain that was asked for little refuses a block")
 	}
-	a.run(10*time.Second, 40)
-	if a.refuses(160) || !a.refuses(161) {
-		t.Fatal("four seconds' worth may wait, and no more")
+	a.run(10*time.Second, 60)
+	if a.refuses(180) || !a.refuses(181) {
+		t.Fatal("three seconds' worth may wait, and no more")
 	}
 	a.run(10*time.Second, 4)
 	if a.refuses(125) {

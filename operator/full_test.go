@@ -34,6 +34,7 @@ func BenchmarkFullBlocks(b *testing.B) {
 			})
 			w.start.Params.MaxPayload = uint64(size)
 			w.followLatest()
+			w.passEpochs()
 			w.quiet = true
 			w.runAll()
 			stop := w.submitLoad(2*size/tx, tx)
@@ -54,6 +55,14 @@ func (w *cluster) followLatest() {
 	for i, c := range w.start.Tables {
 		w.start.Tables[i] = c.WithTerms(committee.Terms{Expires: c.Expires(), Protocol: types.ProtocolLatest})
 	}
+}
+
+// passEpochs gives the chain an L1 that goes on. Without one no stake table follows the first two, and the chain ends
+// with them.
+func (w *cluster) passEpochs() {
+	l1 := newChangingL1(w, w.members)
+	l1.every = time.Second
+	w.l1 = l1
 }
 
 // codingCosts is the processor time, in ms for a MB, that no node can spare: each hashes every transaction, and encodes

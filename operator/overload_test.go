@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/binary"
 	"fmt"
+	"runtime/debug"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -18,6 +19,7 @@ import (
 // twice what the chain orders, to all operators alike. It reports how long it took from the acceptance of a transaction
 // until an operator had it in its index, and fails if one is never there.
 func BenchmarkOverload(b *testing.B) {
+	defer debug.SetGCPercent(debug.SetGCPercent(400)) // like a node's program (internal/daemon)
 	for _, n := range []int{4, 16} {
 		b.Run(fmt.Sprintf("n=%d", n), func(b *testing.B) {
 			const size = 1_000_000
@@ -27,6 +29,7 @@ func BenchmarkOverload(b *testing.B) {
 			})
 			w.start.Params.MaxPayload = size
 			w.followLatest()
+			w.passEpochs()
 			w.quiet = true
 			w.runAll()
 			c := &userLoad{w: w, waiting: map[types.Hash]time.Time{}}
@@ -189,6 +192,7 @@ func (c *userLoad) report(b *testing.B, offered uint64) {
 	b.ReportMetric(c.latencies[n-1].Seconds(), "max-s")
 	b.ReportMetric(c.gap.Seconds(), "longest-gap-s")
 	b.ReportMetric(float64(c.eras), "eras")
+	b.ReportMetric(float64(c.w.nodes[0].progress.Epoch()), "epochs")
 	b.ReportMetric(float64(n)/b.Elapsed().Seconds(), "tx/s")
 	b.ReportMetric(float64(offered)/float64(n), "offered/taken")
 	b.ReportMetric(0, "ns/op")
