@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/espresso-avs/espresso/avs/ethrpc"
 	"github.com/espresso-avs/espresso/core/types"
 )
 
@@ -55,13 +56,13 @@ type rhythm struct {
 	epoch  time.Duration
 }
 
-// beat notes that finality has moved.
+// beat notes that finality has moved. When it had stalled, the next epoch takes no longer for that.
 func (r *rhythm) beat(number uint64, now time.Time) {
 	blocks := number - min(number, r.number)
 	if first := r.at.IsZero(); first || blocks < slots/2 {
 		r.epoch = 0
 	} else {
-		r.epoch = min(now.Sub(r.at), now.Sub(r.at)*slots/time.Duration(blocks))
+		r.epoch = min(now.Sub(r.at), now.Sub(r.at)*slots/time.Duration(blocks), slots*ethrpc.Slot)
 	}
 	r.number, r.at = number, now
 }

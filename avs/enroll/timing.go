@@ -14,8 +14,8 @@ import (
 )
 
 // paceBlocks are how many of the newest blocks tell how long one takes. Ethereum that stood still for a while, as a
-// devnet does, is slow over one of them only.
-var paceBlocks = []uint64{16, 1_000}
+// devnet does, is not slow over all of them.
+var paceBlocks = []uint64{1, 16, 1_000}
 
 // Pace is how long a block has taken lately; 0 when the chain does not tell.
 func Pace(ctx context.Context, chain Chain) (pace time.Duration) {

@@ -6,6 +6,9 @@ import (
 	"github.com/ethereum/go-ethereum/core/types"
 )
 
+// Slot is the time between two blocks of Ethereum. What takes longer is a pause, which says nothing of the next block.
+const Slot = 12 * time.Second
+
 // Blocks tells when a chain can have its next block: until then there is nothing new to ask for. The zero value knows
 // of none yet. It is for one goroutine.
 type Blocks struct {
@@ -24,7 +27,9 @@ func (b *Blocks) Saw(head *types.Header, now time.Time) {
 	case b.number == 0 || number < b.number:
 		b.pace = 0
 	default:
-		b.pace = made.Sub(b.made) / time.Duration(number-b.number)
+		if pace := made.Sub(b.made) / time.Duration(number-b.number); pace <= Slot {
+			b.pace = pace
+		}
 	}
 	b.number, b.made, b.seen = number, made, now
 }

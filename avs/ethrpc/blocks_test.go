@@ -30,3 +30,19 @@ func TestNobodyAsksBeforeTheNextBlock(t *testing.T) {
 		t.Errorf("a chain of the past is waited for %v", wait)
 	}
 }
+
+// Aggregators and slashers would sleep for as long again as the chain had stood still.
+func TestAPauseOfTheChainIsNotItsPace(t *testing.T) {
+	now := time.Unix(1_800_000_000, 0)
+	var b ethrpc.Blocks
+	for i, c := range []struct{ after, wait time.Duration }{
+		{0, 0}, {time.Hour, 0}, {time.Second, time.Second}, {time.Hour, time.Second},
+		{ethrpc.Slot, ethrpc.Slot}, {2 * ethrpc.Slot, ethrpc.Slot},
+	} {
+		now = now.Add(c.after)
+		b.Saw(&types.Header{Number: big.NewInt(int64(1 + i)), Time: uint64(now.Unix())}, now)
+		if wait := b.Next().Sub(now); wait != c.wait {
+			t.Errorf("block %d came after %v, and the next is awaited for %v, want %v", 1+i, c.after, wait, c.wait)
+		}
+	}
+}

@@ -125,8 +125,8 @@ func (r *contracts) withdrawalDelays(ctx context.Context, operator common.Addres
 	return delays, nil
 }
 
-// paceBlocks are how many blocks tell how long one takes: enough that a missed slot changes it by a few per cent.
-const paceBlocks = 32
+// paceBlocks are how many blocks tell how long one takes. The fastest counts: the others may have followed a pause.
+const paceBlocks = 3
 
 // Pace turns numbers of L1 blocks into times.
 type Pace struct {
@@ -142,19 +142,20 @@ func (p Pace) At(block uint64) time.Time {
 
 // ReadPace measures the blocks before a finalized one.
 func ReadPace(ctx context.Context, c *chain.Chain, at types.L1Ref) (Pace, error) {
-	newest, err := c.Header(ctx, at.Hash)
+	child, err := c.Header(ctx, at.Hash)
 	if err != nil {
 		return Pace{}, err
 	}
-	blocks := min(paceBlocks, at.Number)
-	before, err := c.Number(ctx, at.Number-blocks)
-	if err != nil {
-		return Pace{}, err
+	pace := Pace{Block: at.Number, Time: time.Unix(int64(child.Time), 0)}
+	for i := range min(paceBlocks, at.Number) {
+		parent, err := c.Header(ctx, types.Hash(child.ParentHash))
+		if err != nil {
+			return Pace{}, err
+		}
+		if took := time.Duration(child.Time-parent.Time) * time.Second; i == 0 || took < pace.Each {
+			pace.Each = took
+		}
+		child = parent
 	}
-	oldest, err := c.Header(ctx, before.Hash)
-	if err != nil {
-		return Pace{}, err
-	}
-	span := time.Duration(newest.Time-oldest.Time) * time.Second
-	return Pace{at.Number, time.Unix(int64(newest.Time), 0), span / time.Duration(max(1, blocks))}, nil
+	return pace, nil
 }
