@@ -706,7 +706,7 @@ paths:
   /v1/status/block-height:
     get:
       tags: [v1]
-      summary: Height of the latest block
+      summary: 'Number of blocks, as on Espresso: one more than the height of the latest'
       operationId: v1_status_block_height
       responses:
         '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}

@@ -210,6 +210,7 @@ func TestWhatThisChainDoesNotHave(t *testing.T) {
 		"/reward-state/reward-balance/2/" + account:         nil,
 		"/reward-state-v2/reward-amounts/2/0/100":           []any{},
 		"/reward-state-v2/block-height":                     2.0,
+		"/status/block-height":                              3.0,
 		"/node/payloads/size/namespace/42":                  18.0,
 	} {
 		var got any

@@ -35,7 +35,7 @@ func (s *server) statusRoutes() []api.Route {
 	count, size := s.sum(countOf), s.sum(sizeOf)
 	const sizes = "/node/payloads/size"
 	return []api.Route{
-		{Path: "/status/block-height", Answer: s.height},
+		{Path: "/status/block-height", Answer: s.blockCount},
 		{Path: "/status/success-rate", Same: "/v0/status/success-rate"},
 		{Path: "/status/time-since-last-decide", Same: "/v0/status/time-since-last-decide"},
 		{Path: "/status/metrics", Same: "/v0/status/metrics"},
