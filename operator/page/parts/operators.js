@@ -71,19 +71,20 @@ views.operator = (root, id) => {
   const info = el('div')
   let cases = []
   const index = () => members().findIndex(m => m.operator === id)
-  // The share of certificates with its signature, in each of the last seconds.
+  // The share of certificates with its signature, over ten seconds each: an idle chain has one or two a second.
   const share = () => {
     const by = {}
     for (const b of node.blocks) {
       const s = by[Math.floor(b.timestamp_millis / 1000)] ??= [0, 0]
       s[0]++
-      if (b.signers.includes(index())) s[1]++
+      if (b.signers.some(i => members(b.epoch)[i]?.operator === id)) s[1]++
     }
-    return Object.entries(by).map(([t, s]) => [t * 1000, s[1] / s[0]])
+    const lately = (t, k) => Array.from({ length: 10 }, (_, i) => by[t - i]?.[k] ?? 0).reduce((a, b) => a + b)
+    return Object.keys(by).map(t => [t * 1000, lately(t, 1) / lately(t, 0)])
   }
   const certificates = plot('In certificates', t => {
     const at = t && share().find(([x]) => x === t)
-    if (at) return [percent(at[1]), 'of that second', '']
+    if (at) return [percent(at[1]), 'of ten seconds', '']
     return [ratio(record(id).signed, record(id).blocks), `of the last ${many(record(id).blocks, 'block')}`,
       'A certificate closes at two thirds of the stake, often without the slowest.']
   }, [{ kind: 'a', points: share }, { kind: '', points: share }], percent)
