@@ -29,7 +29,7 @@ import (
 // the disk takes nothing any more. Only the devnet changes what the node is given.
 func Operator(ctx context.Context, config string, fatal func(error),
 	changes ...func(*operator.Dependencies)) (err error) {
-	spareCollector()
+	go paceCollector(ctx)
 	cfg, err := operator.LoadConfig(config)
 	if err != nil {
 		return InputError{err}
