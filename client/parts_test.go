@@ -24,10 +24,16 @@ func TestNamespacesOfManyBlocksAreNotBelieved(t *testing.T) {
 	honest := serve(t, apitest.NewNode(c, mempool.Limits{}))
 	v := client.NewFollower(client.NewChain(c.Domain, c.Epochs, c.Table(0)))
 	for name, lie := range map[string]func([]schema.BlockParts) []schema.BlockParts{
-		"other bytes":           func(b []schema.BlockParts) []schema.BlockParts { b[1].Proofs[1][8]++; return b },
-		"another block's":       func(b []schema.BlockParts) []schema.BlockParts { b[1].Proofs = b[2].Proofs; return b },
-		"another table":         func(b []schema.BlockParts) []schema.BlockParts { b[1].Table[0].ID = 43; return b },
-		"another's proof":       func(b []schema.BlockParts) []schema.BlockParts { b[1].Proofs[1] = b[1].Proofs[0]; return b },
+		"other bytes": func(b []schema.BlockParts) []schema.BlockParts { b[1].Proofs[1][8]++; return b },
+		"another block's": func(b []schema.BlockParts) []schema.BlockParts {
+			b[1].Proofs = b[2].Proofs
+			return b
+		},
+		"another table": func(b []schema.BlockParts) []schema.BlockParts { b[1].Table[0].ID = 43; return b },
+		"another's proof": func(b []schema.BlockParts) []schema.BlockParts {
+			b[1].Proofs[1] = b[1].Proofs[0]
+			return b
+		},
 		"nothing":               func([]schema.BlockParts) []schema.BlockParts { return nil },
 		"more than asked for":   func(b []schema.BlockParts) []schema.BlockParts { return append(b, b...) },
 		"the truth, in portion": func(b []schema.BlockParts) []schema.BlockParts { return b[:1] },
@@ -53,7 +59,8 @@ func TestNamespacesOfManyBlocksAreNotBelieved(t *testing.T) {
 				t.Fatal(err)
 			}
 			parts, err := nodes.Parts(t.Context(), v, blocks, []types.NamespaceID{42, 7})
-			if honest := len(urls) > 1 || strings.HasPrefix(name, "the truth"); !honest && !errors.Is(err, client.ErrProof) ||
+			honest := len(urls) > 1 || strings.HasPrefix(name, "the truth")
+			if !honest && !errors.Is(err, client.ErrProof) ||
 				honest && (err != nil || len(parts) != 9 || len(parts[8].Proofs) != 2) {
 				t.Errorf("%s, %d nodes: %v", name, len(urls), err)
 			}

@@ -192,7 +192,8 @@ func (f *follower) noteKeep(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if next := f.view.next(); data.Raw == nil && (len(f.keep.Namespaces) == 0 || slices.ContainsFunc(f.keep.Namespaces,
+		next := f.view.next()
+		if data.Raw == nil && (len(f.keep.Namespaces) == 0 || slices.ContainsFunc(f.keep.Namespaces,
 			func(ns types.NamespaceID) bool { return data.Parts[ns] == nil })) {
 			f.log.Warn().Msgf("keep asks for namespaces that this archive does not have below height %d: to have them "+
 				"from the beginning, start with an empty data_dir or database", next)

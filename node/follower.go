@@ -155,8 +155,8 @@ type archiveError struct{ error }
 // take fetches what is to be kept of verified blocks, and keeps it, as much at once as memory has room for.
 func (f *follower) take(ctx context.Context, s *source, got *client.Blocks) error {
 	if tip, _, _ := f.view.state(); tip != nil && got.Blocks[0].Parent != tip.Hash {
-		return fmt.Errorf("%s: the block at height %d does not follow the chain that this node keeps: a network that was "+
-			"started anew takes an empty data_dir or database", s.url, got.Blocks[0].Height)
+		return fmt.Errorf("%s: the block at height %d does not follow the chain that this node keeps: a network "+
+			"that was started anew takes an empty data_dir or database", s.url, got.Blocks[0].Height)
 	}
 	for from := 0; from < len(got.Blocks); {
 		until, size := from, uint64(0)

@@ -29,8 +29,8 @@ var (
 	slashingStatus = prometheus.NewDesc("eigen_slashing_status",
 		"Whether the operator has been slashed, by any AVS.", nil, nil)
 	epochsLeft = prometheus.NewDesc("espresso_epochs_left",
-		"Epochs until the stake table has what this operator changed on Ethereum, by change; none when nothing is under "+
-			"way.", []string{"change"}, nil)
+		"Epochs until the stake table has what this operator changed on Ethereum, by change; none when nothing is "+
+			"under way.", []string{"change"}, nil)
 )
 
 // standing is how Ethereum sees this operator, as metrics. It is read when L1 finalized more: two small requests.

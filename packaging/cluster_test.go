@@ -37,7 +37,8 @@ func TestAClusterTakesTheChartAndItsUpgrade(t *testing.T) {
 	if err := os.WriteFile(objects, []byte(rendered), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	tool(t, ".", "kubectl", "apply", "--namespace", "espresso", "--dry-run=server", "--warnings-as-errors", "-f", objects)
+	tool(t, ".", "kubectl", "apply", "--namespace", "espresso", "--dry-run=server", "--warnings-as-errors",
+		"-f", objects)
 
 	tool(t, ".", "helm", append([]string{"install", "mine", chart}, values...)...)
 	tool(t, ".", "helm", append([]string{"upgrade", "mine", chart, "--set", "image.tag=next,config.name=next",
@@ -49,8 +50,8 @@ func TestAClusterTakesTheChartAndItsUpgrade(t *testing.T) {
 	}
 }
 
-// newCluster starts etcd and an API server, which need no machines to judge what they are told, and lets kubectl and helm
-// speak to them alone.
+// newCluster starts etcd and an API server, which need no machines to judge what they are told, and lets kubectl and
+// helm speak to them alone.
 func newCluster(t *testing.T) {
 	t.Helper()
 	for _, name := range []string{"etcd", "kube-apiserver", "kubectl", "helm"} {
@@ -72,7 +73,8 @@ func newCluster(t *testing.T) {
 		&pem.Block{Type: "RSA PRIVATE KEY", Bytes: x509.MarshalPKCS1PrivateKey(key)})))
 	write(t, dir+"/tokens.csv", `of-this-test,admin,admin,"system:masters"`)
 	_, number, _ := strings.Cut(port, ":")
-	start(t, dir, "kube-apiserver", "--etcd-servers=http://"+store, "--cert-dir="+dir, "--token-auth-file="+dir+"/tokens.csv",
+	start(t, dir, "kube-apiserver", "--etcd-servers=http://"+store, "--cert-dir="+dir,
+		"--token-auth-file="+dir+"/tokens.csv",
 		"--bind-address=127.0.0.1", "--advertise-address=127.0.0.1", "--secure-port="+number,
 		"--endpoint-reconciler-type=none", "--service-cluster-ip-range=10.0.0.0/24",
 		"--disable-admission-plugins=ServiceAccount", // no controller makes one

@@ -12,8 +12,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// SlashedPart is what an operator has lost of its stake to slashes of any AVS, in the strategy of ours that lost most: 0
-// when it was never slashed, 1 when everything is gone. It takes two requests.
+// SlashedPart is what an operator has lost of its stake to slashes of any AVS, in the strategy of ours that lost most:
+// 0 when it was never slashed, 1 when everything is gone. It takes two requests.
 func SlashedPart(
 	ctx context.Context, c *chain.Chain, d *deploy.Deployment, operator types.Address, at types.L1Ref,
 ) (float64, error) {

@@ -59,8 +59,8 @@ func openArchive(ctx context.Context, cfg *node.Config, log zerolog.Logger, fata
 		return archive.OpenDisk(dir, log, fatal)
 	}
 	if _, err := os.Stat(dir); err == nil {
-		log.Info().Str("dir", dir).Msg("the chain stands in PostgreSQL from now on and is fetched for it; this directory " +
-			"is not used any more")
+		log.Info().Str("dir", dir).Msg("the chain stands in PostgreSQL from now on and is fetched for it; " +
+			"this directory is not used any more")
 	}
 	url, err := postgres.ReadURL(cfg.Postgres.URLFile)
 	if err != nil {

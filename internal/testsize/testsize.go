@@ -43,7 +43,7 @@ func Pick[T any](plain, raced T) T {
 // go test's -parallel wins.
 func AtOnce(tests int) {
 	if err := flag.Set("test.parallel", strconv.Itoa(tests)); err != nil {
-		panic(err)
+		panic(err) //nolint:forbidigo // the flag is missing only outside a test binary
 	}
 }
 

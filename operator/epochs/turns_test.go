@@ -57,7 +57,8 @@ func TestMembersTakeTurnsAtTheBeacon(t *testing.T) {
 func TestTheNextEvaluatesWhatNobodyDelivered(t *testing.T) {
 	var turn atomic.Bool
 	e := hotshot.EvaluateBeacon{Epoch: 5, Input: types.Hash{7}}
-	b := newBeaconEvaluator(t.TempDir(), testDelay, func(types.Epoch) bool { return turn.Load() }, time.Now, zerolog.Nop())
+	b := newBeaconEvaluator(t.TempDir(), testDelay, func(types.Epoch) bool { return turn.Load() }, time.Now,
+		zerolog.Nop())
 	b.enqueue(e)
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()

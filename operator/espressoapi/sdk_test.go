@@ -131,8 +131,8 @@ func TestTheSDKDecodesEveryAnswer(t *testing.T) {
 		"block-state/2/1":          record{"proof": raw}, // FetchBlockMerkleProof
 		"explorer/blocks/latest/3": record{"block_summaries": list{theirSummary}},
 		"explorer/blocks/1/2":      record{"block_summaries": list{theirSummary}},
-		"availability/payload/1": record{"height": number, "block_hash": tagged("BLOCK", 32), "hash": tagged("HASH", 32),
-			"size": number, "data": record{"raw_payload": bytes, "ns_table": theirTable}},
+		"availability/payload/1": record{"height": number, "block_hash": tagged("BLOCK", 32),
+			"hash": tagged("HASH", 32), "size": number, "data": record{"raw_payload": bytes, "ns_table": theirTable}},
 		"availability/transaction/1/1":           theirPlace,
 		"availability/transaction/hash/" + hello: theirPlace,
 		"availability/block/1/namespace/42":      record{"proof": raw, "transactions": list{theirTransaction}},
