@@ -14,7 +14,6 @@ import (
 // the light client has every table. A view may last long here, for the machine is busy. It plays without the race
 // detector, under which five nodes and an L1 do in a minute what takes them seconds.
 func TestAChurnShowsInTheTablesAndOnL1(t *testing.T) {
-	t.Parallel()
 	out := &events{}
 	cfg := testDevnet(func(c *devnet.Config) {
 		c.Churn, c.Load, c.Epoch, c.Timeout = true, 20, types.MinEpochBlocks, 10*time.Second
@@ -31,7 +30,6 @@ func TestAChurnShowsInTheTablesAndOnL1(t *testing.T) {
 // The relay's process inside the devnet: large payloads go through it, and everything is proven as without. Not under
 // the race detector either: it encodes megabytes a second.
 func TestADevnetsLargePayloadsGoThroughCocoa(t *testing.T) {
-	t.Parallel()
 	out := &events{}
 	cfg := testDevnet(func(c *devnet.Config) { c.Cocoa, c.Load, c.TxBytes, c.For = true, 10, 200_000, 2*time.Second })
 	if err := liveDevnet(t.Context(), cfg, out); err != nil {

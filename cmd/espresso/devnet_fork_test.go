@@ -10,7 +10,6 @@ import (
 // Three keys that run twice fork the chain: the slasher finds it by itself, and they lose everything, nobody else. How
 // the honest go on takes two epochs more: `espresso devnet --fork`.
 func TestAForkCostsItsMakersEverything(t *testing.T) {
-	t.Parallel()
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	out := &events{watch: func(e map[string]any) {

@@ -32,7 +32,8 @@ func TestMain(m *testing.M) {
 	if err := os.Setenv(asEspresso, "1"); err != nil { // for what tests start
 		panic(err)
 	}
-	testsize.AtOnce(4) // devnets mostly wait for Ethereum
+	// Most devnets wait for Ethereum. Those that must carry a load are not parallel: starved, they rightly refuse it.
+	testsize.AtOnce(3)
 	os.Exit(m.Run())
 }
 
@@ -105,7 +106,6 @@ func testDevnet(change func(*devnet.Config)) devnet.Config {
 // Real contracts, real nodes, real sockets: what was submitted is decided once and proven, checkpoints arrive, nobody
 // is slashed. The same directory takes the chain up again where it stopped.
 func TestADevnetProvesItsLoadAndResumes(t *testing.T) {
-	t.Parallel()
 	dir := t.TempDir()
 	life := func(length time.Duration) (*events, map[string]any) {
 		out := &events{}
@@ -197,7 +197,6 @@ func TestTransactionsGetPastBribedLeaders(t *testing.T) {
 // kill -9 of an operator's process: the chain goes on, the operator comes back by its own command line, and at the end
 // all agree. Its vault would have refused a second signature for a slot; here the slasher shows that nobody saw one.
 func TestAKilledOperatorRejoinsAndNobodyIsSlashed(t *testing.T) {
-	t.Parallel()
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)

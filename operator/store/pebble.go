@@ -60,8 +60,8 @@ func pebbleOptions(o Options, lock *pebble.Lock, cache *pebble.Cache) *pebble.Op
 	return options
 }
 
-// rowCompression halves the rows, which repeat each other's hashes. Nearly all bytes are payloads and their codes, which
-// are no rows but separated values: compressing those costs a tenth of the node and gains nothing.
+// rowCompression halves the rows, which repeat each other's hashes. Nearly all bytes are payloads and their codes,
+// which are no rows but separated values: compressing those costs a tenth of the node and gains nothing.
 var rowCompression = func() sstable.CompressionProfile {
 	p := *sstable.SnappyCompression
 	p.ValueBlocks = sstable.NoCompression.ValueBlocks
