@@ -337,7 +337,7 @@ func TestAnotherIdentityTakesNothingFromTheFirst(t *testing.T) {
 		}
 		eventually(t, "the newest identity is shown", func() bool {
 			p := a.Peers()
-			return len(p) == 1 && p[0].ID == n.ID()
+			return len(p) == 1 && p[0].ID == n.ID() && n.Connected() == 1 // who dials admits last
 		})
 		return n
 	}
@@ -352,7 +352,9 @@ func TestAnotherIdentityTakesNothingFromTheFirst(t *testing.T) {
 			if f := to.next(t); f.body[0] != round {
 				t.Fatalf("round %d: got %v", round, f.body)
 			}
-			to.Broadcast(p2p.ClassConsensus, []byte{10 + round})
+			if to.Broadcast(p2p.ClassConsensus, []byte{10 + round}) != 1 {
+				t.Fatalf("round %d: no answer was sent", round)
+			}
 			if f := a.next(t); f.from != operatorAddress(0) || f.body[0] != 10+round {
 				t.Fatalf("round %d: got %+v", round, f)
 			}
