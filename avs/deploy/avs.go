@@ -138,6 +138,9 @@ func AVS(ctx context.Context, backend Backend, signer *bind.TransactOpts, cfg AV
 	if err != nil {
 		return nil, fmt.Errorf("deploy the AVS: %w", err)
 	}
+	if cfg.Begun != nil { // under any other nonce a contract would stand where the others do not look for it
+		s.nonce = cfg.Begun.Nonce + uint64(len(steps)-len(rest))
+	}
 	err = s.run(ctx, rest)
 	if err == nil {
 		err = waitForContracts(ctx, backend, steps)
@@ -173,14 +176,24 @@ func planRemaining(ctx context.Context, backend Backend, from common.Address,
 	if d, steps, err = plan(ctx, backend, from, begun.Nonce, cfg); err != nil {
 		return nil, nil, nil, fmt.Errorf("plan the deployment of the AVS: %w", err)
 	}
-	if rest, err = begun.remaining(steps, nonce); err != nil {
-		return nil, nil, nil, err
+	for {
+		if rest, err = begun.remaining(steps, nonce); err != nil {
+			return nil, nil, nil, err
+		}
+		// The rest is simulated on what the first steps leave, so they must be mined.
+		if err := waitForContracts(ctx, backend, steps[:len(steps)-len(rest)]); err != nil {
+			return nil, nil, nil, err
+		}
+		// A pool counts a transaction a moment after it took it.
+		counted, err := backend.PendingNonceAt(ctx, from)
+		if err != nil {
+			return nil, nil, nil, fmt.Errorf("read the nonce of %s: %w", from, err)
+		}
+		if counted <= nonce || cfg.Begun == nil {
+			return d, steps, rest, Simulate(ctx, backend, from, rest)
+		}
+		nonce = counted
 	}
-	// The rest is simulated on what the first steps leave, so they must be mined.
-	if err := waitForContracts(ctx, backend, steps[:len(steps)-len(rest)]); err != nil {
-		return nil, nil, nil, err
-	}
-	return d, steps, rest, Simulate(ctx, backend, from, rest)
 }
 
 func plan(ctx context.Context, backend Backend, from common.Address, nonce uint64,

@@ -30,6 +30,18 @@ func (c *killedBackend) SendTransaction(ctx context.Context, tx *types.Transacti
 	return c.Backend.SendTransaction(ctx, tx)
 }
 
+// laggingBackend has not counted the last transactions, every other time that it is asked.
+type laggingBackend struct {
+	deploy.Backend
+	behind, asked uint64
+}
+
+func (c *laggingBackend) PendingNonceAt(ctx context.Context, account common.Address) (uint64, error) {
+	nonce, err := c.Backend.PendingNonceAt(ctx, account)
+	c.asked++
+	return nonce - c.asked%2*c.behind, err
+}
+
 // TestAnInterruptedDeploymentGoesOn: killed after any number of transactions, the next run sends only the others.
 func TestAnInterruptedDeploymentGoesOn(t *testing.T) {
 	l1, signer := chain(t)
@@ -53,6 +65,9 @@ func TestAnInterruptedDeploymentGoesOn(t *testing.T) {
 		if _, err := begin("b"); err == nil || !strings.Contains(err.Error(), "another configuration") {
 			t.Fatalf("another configuration: %v", err)
 		}
+		if err := l1.Mine(1); err != nil {
+			t.Fatal(err)
+		}
 		before, err := client.PendingNonceAt(t.Context(), signer.From)
 		if err != nil {
 			t.Fatal(err)
@@ -60,7 +75,7 @@ func TestAnInterruptedDeploymentGoesOn(t *testing.T) {
 		if config.Begun, err = begin("a"); err != nil {
 			t.Fatal(err)
 		}
-		d, err := deploy.AVS(t.Context(), client, signer, config)
+		d, err := deploy.AVS(t.Context(), &laggingBackend{Backend: client, behind: uint64(sent / 4)}, signer, config)
 		if err != nil {
 			t.Fatal(err)
 		}
