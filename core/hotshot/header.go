@@ -70,7 +70,7 @@ func (m *Machine) isVisible(n *blockNode) bool {
 		late = h.L1.Number > m.committee.Expires()
 	}
 	if h.TimestampMs > m.nowMs+maxAheadMs || h.PayloadSize > 0 && late || !m.rootTableMatches(n) ||
-		!m.holdsNamedCoin(n) {
+		!m.holdsNamedCoin(n) || m.holdsL1Back(n.block) {
 		return false
 	}
 	return n.parent != nil && h.L1 == n.parent.block.Header.L1 || m.l1.has(h.L1)

@@ -57,6 +57,12 @@ func (l *l1Chain) contradicts(r types.L1Ref) bool {
 	return known && mine != r
 }
 
+// seenBy reports whether a block of this number or a higher one was seen final by a time.
+func (l *l1Chain) seenBy(number, ms uint64) bool {
+	head, known := l.head()
+	return known && number <= head && l.seenMs[number-min(number, l.refs[0].Number)] <= ms
+}
+
 // choose is the newest block that was seen long enough ago, or the parent's.
 func (l *l1Chain) choose(parent types.L1Ref, nowMs, delayMs uint64) types.L1Ref {
 	for i := len(l.refs) - 1; i >= 0 && l.refs[i].Number > max(parent.Number, l.failed); i-- {
@@ -74,6 +80,14 @@ func (m *Machine) nextL1(s types.Slot, parent *types.Block) types.L1Ref {
 		return parent.Header.L1
 	}
 	return m.l1.choose(parent.Header.L1, m.nowMs, m.cfg.L1DelayMs)
+}
+
+// holdsL1Back reports whether a block of a steady era names an L1 block more than RootLag behind one that this node saw
+// final for twice as long as its leader had to wait. Who found no quorum for a newer one demands none: too many others
+// may have lost Ethereum, and that must not stop the chain.
+func (m *Machine) holdsL1Back(b *types.Block) bool {
+	named, waited := b.Header.L1.Number, min(2*m.cfg.L1DelayMs, m.nowMs)
+	return b.Slot.Era.Steady() && m.l1.failed <= named && m.l1.seenBy(named+m.cfg.Params.RootLag+1, m.nowMs-waited)
 }
 
 // giveUpL1 notes that the views up to one came to nothing. When this node led one of them with an L1 block that its

@@ -58,3 +58,59 @@ func TestASilentEthereumCostsEachLeaderOneView(t *testing.T) {
 		t.Fatalf("the chain names L1 block %d", got)
 	}
 }
+
+// TestNoVoteForABlockThatHoldsEthereumBack: its leader names the parent's L1 block while the voters know better.
+func TestNoVoteForABlockThatHoldsEthereumBack(t *testing.T) {
+	for name, c := range map[string]struct {
+		ahead, seenMs uint64
+		certified     bool
+	}{
+		"within the lag":          {64, 3_600_000, true},
+		"finality has just leapt": {100, 59_999, true},
+		"beyond the lag":          {65, 60_000, false},
+	} {
+		h := newEpochCluster(t, 4, nil)
+		h.run(3)
+		leader := h.leader()
+		for _, voter := range h.nodes {
+			if voter != leader {
+				h.finalized(voter.index, 121, 120+c.ahead)
+			}
+		}
+		h.nowMs += c.seenMs
+		before := leader.Rank()
+		h.answerBuild(leader.index, 3)
+		h.deliverAll()
+		if got := h.leader().Rank() != before; got != c.certified {
+			t.Errorf("%s: certified is %t", name, got)
+		}
+	}
+}
+
+// TestWhoCouldNotNameANewerL1BlockDemandsNone: half of the operators lost their endpoints long ago.
+func TestWhoCouldNotNameANewerL1BlockDemandsNone(t *testing.T) {
+	h := newClusterOf(t, 4, 600, nil)
+	h.silent = true
+	h.startEpochs()
+	h.run(3)
+	h.finalized(0, 121, 250)
+	h.finalized(1, 121, 250)
+	h.nowMs += 3_600_000
+	for failed := 0; h.nodes[0].height() < 40; {
+		before := h.leader().Rank()
+		h.answerBuild(h.leader().index, 3)
+		h.deliverAll()
+		if h.leader().Rank() == before {
+			if failed++; failed > 8 {
+				t.Fatalf("%d views failed: %s", failed, h.heights())
+			}
+			h.giveUpAll()
+		}
+		if !h.nodes[0].Rank().Era.Steady() {
+			h.runLanes()
+		}
+	}
+	if got := h.nodes[0].Rank(); got.Era > 2 || got.View < 3 {
+		t.Fatalf("the chain is at %s: it lives on fallback eras", got)
+	}
+}
