@@ -2436,6 +2436,7 @@ components:
         streams_per_client: {type: integer}
         requests_per_second: {type: number}
         requests_burst: {type: integer}
+        beacon_steps: {type: integer, description: 'squarings between input and output of the beacon'}
     Resumption:
       type: object
       description: The first block of an epoch, the tables of that epoch and of the next one, and the L1 block at which the older of them was read

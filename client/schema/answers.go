@@ -165,6 +165,7 @@ type Limits struct {
 	Streams     int     `json:"streams_per_client"`
 	Rate        float64 `json:"requests_per_second"`
 	Burst       int     `json:"requests_burst"`
+	BeaconSteps uint64  `json:"beacon_steps,omitempty"` // the chain's: squarings between the beacon's input and output
 }
 
 // Evidence is one case of equivocation; Bytes is the canonical form of slashing/evidence.

@@ -26,7 +26,7 @@ func clientCommand() *cli.Command {
 		Usage: "submit transactions, read blocks, follow a namespace, verify it against the stake table",
 		Subcommands: []*cli.Command{
 			clientSubmitCommand(), clientGetCommand(), clientWatchCommand(), clientVerifyCommand(),
-			clientTableCommand(), clientFinalCommand(),
+			clientTableCommand(), clientFinalCommand(), clientRandomnessCommand(),
 		},
 	}
 }
@@ -54,7 +54,7 @@ func clientExit(err error) error {
 	case err == nil, errors.As(err, &coded):
 		return err
 	case errors.Is(err, client.ErrProof), errors.Is(err, client.ErrNotYetKnown), errors.Is(err, client.ErrTable),
-		errors.Is(err, schema.ErrForm),
+		errors.Is(err, client.ErrNoBeacon), errors.Is(err, schema.ErrForm),
 		errors.As(err, &answer) && answer.Status < 500:
 		return cli.Exit(err, exitRefused)
 	default:

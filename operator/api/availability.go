@@ -215,6 +215,6 @@ func (s *Server) leafOf(ctx context.Context, b *types.Block) (out schema.Leaf, e
 func (s *Server) answerLimits(*http.Request) (any, error) {
 	l := s.limits
 	return schema.Limits{Headers: l.Headers, Blocks: l.Blocks, RangeBytes: l.RangeBytes, SubmitBytes: l.BodyBytes,
-		TxBytes: l.TxBytes, Streams: l.Streams,
-		Rate: l.Rate, Burst: l.Burst}, nil
+		TxBytes: l.TxBytes, Streams: l.Streams, Rate: l.Rate, Burst: l.Burst,
+		BeaconSteps: s.node.Status().Params.BeaconSteps}, nil
 }

@@ -4,9 +4,9 @@
 //  1. The first sequencer block of a later second than the newest rollup block's timestamp closes a rollup block, empty
 //     or not. That second is the new block's timestamp. Seconds without a sequencer block have none.
 //  2. Number, parent, base fee and blob fee follow from the parent as on Ethereum; gas limit and fee recipient are the
-//     genesis block's. PREVRANDAO is the hash of the closing sequencer block: its leader can choose among a few.
-//     parentBeaconBlockRoot is the hash of the L1 block which that one names as final, so contracts read it by
-//     EIP-4788.
+//     genesis block's. PREVRANDAO is the hash of the closing sequencer block: its leader can try many, unlike with
+//     client.Randomness. parentBeaconBlockRoot is the hash of the L1 block which that one names as final, so contracts
+//     read it by EIP-4788.
 //  3. First come the entries of the inbox on L1 that are not done, by number: from L1 blocks up to the named one, and,
 //     if that one is old, all that are older than Rules.Deadline. So no leader can hold them back. Deposits are
 //     withdrawals as Ethereum's own blocks have them. An entry for which gas, bytes or MaxDeposits leave no room waits

@@ -242,6 +242,7 @@ export type Limits = {
   streams_per_client: Integer;
   requests_per_second: number;
   requests_burst: Integer;
+  beacon_steps?: Integer;
 };
 
 export type Resumption = {

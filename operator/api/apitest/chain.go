@@ -33,6 +33,7 @@ type Chain struct {
 	Sound     map[types.Hash]*types.AvailabilityCert // of every payload, right or wrong, by everybody
 	Bad       map[types.Hash][]byte                  // commitments that are no codeword, with the proof of it
 	Keys      []*bls.SecretKey
+	Amend     func(*types.Block) // when set, changes each block before it is certified
 
 	t          testing.TB
 	genesis    *committee.Committee
@@ -171,6 +172,9 @@ func (c *Chain) AppendCommitment(commitment types.Hash, raw []byte, roots []type
 	}
 	c.extraDelay = 0
 	b := &types.Block{Words: w, Cert: cert, Namespaces: table}
+	if c.Amend != nil {
+		c.Amend(b)
+	}
 	c.Blocks = append(c.Blocks, b)
 	c.Payloads, c.Roots = append(c.Payloads, raw), append(c.Roots, roots)
 	c.Certs = append(c.Certs, c.Certify(&b.Words, c.Everybody()))

@@ -1,0 +1,118 @@
+package client_test
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"math"
+	"strings"
+	"testing"
+
+	"github.com/espresso-avs/espresso/client"
+	"github.com/espresso-avs/espresso/client/schema"
+	"github.com/espresso-avs/espresso/core/beacon"
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/operator/api/apitest"
+)
+
+const beaconSteps = 777
+
+// beacons is a chain with epochs of 20 blocks, whose roots are at 15, 35, 55 and 75. The output for the first root is
+// so late that it stands where the second one's could, and that for the third root never comes.
+func beacons(t *testing.T) *apitest.Chain {
+	t.Helper()
+	c := apitest.NewChain(t, 3, 5, 5, 5, 5)
+	c.Epochs.EpochBlocks, c.Epochs.BeaconSteps = 20, beaconSteps
+	carried := map[types.Height]types.Height{37: 16, 39: 36, 90: 76}
+	c.Amend = func(b *types.Block) {
+		if b.Height == c.Epochs.Root(b.Slot.Epoch)+1 {
+			b.Header.BeaconInput = beacon.Input(&b.Cert)
+		}
+		if child, carries := carried[b.Height]; carries {
+			out := evaluated(t, c.Blocks[child].Header.BeaconInput)
+			b.Header.BeaconOutput, b.Header.BeaconProof = out.Result.OutputHash(), out.Result.ProofHash()
+			b.Beacon = out.Encode()
+		}
+	}
+	for range 99 {
+		c.Append()
+	}
+	return c
+}
+
+func evaluated(t *testing.T, input types.Hash) beacon.Output {
+	t.Helper()
+	e, err := beacon.New(input, beaconSteps)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for !e.Finished() {
+		e = e.Advance(beaconSteps)
+	}
+	result, err := e.Result()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return beacon.Output{Input: input, Result: result}
+}
+
+// fromTableFile knows of a chain what a table file says, which is not the beacon's delay.
+func fromTableFile(c *apitest.Chain) *client.Verifier {
+	return client.Trust(c.Domain, types.Params{EpochBlocks: c.Epochs.EpochBlocks}, c.Table(0))
+}
+
+func TestRandomnessIsTheFirstBeaconUnknownAtAHeight(t *testing.T) {
+	c := beacons(t)
+	nodes, v := dial(t, serve(t, node(c)).URL), fromTableFile(c)
+	for after, want := range map[types.Height]client.Randomness{
+		0:  {Epoch: 2, After: 15, Height: 37},
+		15: {Epoch: 2, After: 15, Height: 37},
+		16: {Epoch: 3, After: 35, Height: 39},
+		60: {Epoch: 5, After: 75, Height: 90},
+	} {
+		want.Value = beacon.Seed(want.Epoch, c.Blocks[want.Height].Header.BeaconOutput)
+		if got, err := nodes.Randomness(t.Context(), v, after); err != nil || *got != want {
+			t.Errorf("after %d: %+v, %v; want %+v", after, got, err, want)
+		}
+	}
+	for _, after := range []types.Height{36, 76, 1000, math.MaxUint64 - 20, math.MaxUint64} {
+		if got, err := nodes.Randomness(t.Context(), v, after); !errors.Is(err, client.ErrNoBeacon) {
+			t.Errorf("after %d: %+v, %v", after, got, err)
+		}
+	}
+	if _, err := nodes.Randomness(t.Context(), verifier(c), 0); !errors.Is(err, client.ErrTable) {
+		t.Errorf("with one epoch's table: %v", err)
+	}
+}
+
+func TestLiesAboutTheBeaconAreRefused(t *testing.T) {
+	c := beacons(t)
+	honest, input := serve(t, node(c)).URL, c.Blocks[36].Header.BeaconInput
+	carrying := func(output []byte) func(string, []byte) []byte {
+		return func(path string, body []byte) []byte {
+			if !strings.HasSuffix(path, "/leaf/37") {
+				return body
+			}
+			forged := *c.Blocks[37]
+			forged.Beacon = output
+			out, _ := json.Marshal(map[string]any{"bytes": schema.Hex(types.EncodeBlock(&forged))})
+			return out
+		}
+	}
+	for name, lie := range map[string]func(string, []byte) []byte{
+		"the earlier output under this input": carrying(append(input[:], c.Blocks[37].Beacon[len(input):]...)),
+		"this output in the earlier block":    carrying(c.Blocks[39].Beacon),
+		"another delay": func(_ string, body []byte) []byte {
+			return bytes.ReplaceAll(body, []byte(`"beacon_steps":777`), []byte(`"beacon_steps":1`))
+		},
+	} {
+		liar := tamperingServer(t, honest, lie).URL
+		if got, err := dial(t, liar).Randomness(t.Context(), fromTableFile(c), 16); !errors.Is(err, client.ErrProof) {
+			t.Errorf("%s: %+v, %v", name, got, err)
+		}
+		got, err := dial(t, liar, honest).Randomness(t.Context(), fromTableFile(c), 16)
+		if err != nil || got.Height != 39 {
+			t.Errorf("%s, with an honest node beside: %+v, %v", name, got, err)
+		}
+	}
+}
