@@ -86,7 +86,7 @@ payload:
   mempool_bytes: 268435456
   namespace_bytes: 67108864
   max_transaction: 1048576
-  # A transaction among this many of the latest decided ones is refused as a duplicate.
+  # So many of the latest decided transactions are known from memory, the others from the store: none is ordered again.
   remember_decided: 131072
 
 storage:

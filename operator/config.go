@@ -92,7 +92,7 @@ type Payload struct {
 	MempoolBytes    int `yaml:"mempool_bytes"`    // all namespaces
 	NamespaceBytes  int `yaml:"namespace_bytes"`  // one namespace
 	MaxTransaction  int `yaml:"max_transaction"`  // one transaction
-	RememberDecided int `yaml:"remember_decided"` // hashes that are refused as duplicates
+	RememberDecided int `yaml:"remember_decided"` // hashes in memory; the index knows older ones
 }
 
 // Storage bounds the disk.

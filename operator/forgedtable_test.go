@@ -98,7 +98,7 @@ func TestAForgedTableDoesNotHoldUpTheIndex(t *testing.T) {
 	}
 	s := progress.New(time.Now)
 	x, err := newIndexer(disks[0], peers[0], nil, epochs.NewTables(com.Member(0).Operator, types.DefaultParams(), com),
-		proposer.NewPool(mempool.Limits{}),
+		proposer.NewPool(mempool.Limits{}, nil),
 		func(types.Hash, []types.Hash) error { return nil }, s, store.Retention{L1Blocks: 50}, zerolog.Nop())
 	if err != nil {
 		t.Fatal(err)

@@ -64,7 +64,7 @@ func TestPrunedPayloadsDoNotHoldUpTheIndex(t *testing.T) {
 				}
 			}
 			known, s := epochs.NewTables(members[0].Operator, types.DefaultParams(), com), progress.New(time.Now)
-			x, err := newIndexer(disk, data, nil, known, proposer.NewPool(mempool.Limits{}),
+			x, err := newIndexer(disk, data, nil, known, proposer.NewPool(mempool.Limits{}, nil),
 				func(types.Hash, []types.Hash) error { return nil }, s, r, zerolog.Nop())
 			if err != nil {
 				t.Fatal(err)

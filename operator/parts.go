@@ -90,7 +90,7 @@ func (n *Node) receiveEvidence(ctx context.Context, from types.Address, body []b
 func (n *Node) openBatches() (err error) {
 	limits := &n.cfg.Payload
 	n.pool = proposer.NewPool(mempool.Limits{Bytes: limits.MempoolBytes, NamespaceBytes: limits.NamespaceBytes,
-		TxBytes: n.txLimit(), Decided: limits.RememberDecided})
+		TxBytes: n.txLimit()}, decidedIndex{n.disk})
 	n.batches, err = n.newBatches(n.pool)
 	return err
 }

@@ -75,7 +75,9 @@ func (r *Records[V]) Decide(tx types.Hash) (was *V) {
 	case was == r.done:
 		return nil
 	case r.size <= 0:
-		r.of.delete(key)
+		if was != nil {
+			r.of.delete(key)
+		}
 		return was
 	case was != nil:
 		s.value = r.done

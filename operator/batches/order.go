@@ -50,14 +50,22 @@ func (x *Exchange) Propose(above []types.Hash, limit int) (r *Resolved, unseen [
 
 // Ordered reports for each transaction whether it is decided or stands in one of the blocks above: for what a leader
 // orders beside batches.
-func (x *Exchange) Ordered(above, txs []types.Hash) []bool {
+func (x *Exchange) Ordered(above, txs []types.Hash) ([]bool, error) {
+	found, err := x.cfg.Chain.Decided(txs)
+	if err != nil {
+		return nil, fmt.Errorf("look for a payload's transactions: %w", err)
+	}
+	decided := make(map[types.Hash]bool, len(found))
+	for _, tx := range found {
+		decided[tx] = true
+	}
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	out := make([]bool, len(txs))
 	for i := range txs {
-		out[i] = x.pool.Ordered(above, txs[i])
+		out[i] = decided[txs[i]] || x.pool.Ordered(above, txs[i])
 	}
-	return out
+	return out, nil
 }
 
 // UnknownBlocks are those of the blocks above that nobody told of with Saw.

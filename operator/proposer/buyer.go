@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/espresso-avs/espresso/core/hotshot"
@@ -42,10 +43,8 @@ func (o *payloadComposer) buyPayload(ctx context.Context, r *hotshot.BuildPayloa
 		return nil // the buyer has told why; this node has a payload of its own
 	}
 	txs := payload.HashAll(p.Payload, p.Namespaces)
-	for _, taken := range o.batches.Ordered(above, txs) {
-		if taken {
-			return nil
-		}
+	if ordered, err := o.batches.Ordered(above, txs); err != nil || slices.Contains(ordered, true) {
+		return nil
 	}
 	return &Payload{data: p.Payload, table: p.Namespaces, txs: txs, bought: p}
 }

@@ -39,7 +39,7 @@ func (d *Payload) note() batch.Note {
 // reliableMempool is what a leader needs of the reliable mempool; *batches.Exchange is one.
 type reliableMempool interface {
 	Propose(above []types.Hash, limit int) (*batches.Resolved, []types.Hash, error)
-	Ordered(above, txs []types.Hash) []bool
+	Ordered(above, txs []types.Hash) ([]bool, error)
 	Bytes() int
 }
 
@@ -101,7 +101,11 @@ func (o *payloadComposer) composeMixed(slot types.Slot, above []types.Hash,
 	// first, for others may offer more than there is room
 	txs, hashes := o.pool.take(slot, max(p.room-totalSize(forwarded), p.room/2))
 	txs, hashes = append(txs, forwarded...), append(hashes, forwardedHashes...)
-	for i, taken := range o.batches.Ordered(above, hashes) {
+	ordered, err := o.batches.Ordered(above, hashes)
+	if err != nil {
+		return nil, err
+	}
+	for i, taken := range ordered {
 		if !taken {
 			p.add(txs[i], hashes[i])
 		}

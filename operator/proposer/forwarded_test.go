@@ -35,8 +35,8 @@ type noBatches struct{}
 func (noBatches) Propose([]types.Hash, int) (*batches.Resolved, []types.Hash, error) {
 	return nil, nil, nil
 }
-func (noBatches) Bytes() int                         { return 0 }
-func (noBatches) Ordered(_, txs []types.Hash) []bool { return make([]bool, len(txs)) }
+func (noBatches) Bytes() int                                  { return 0 }
+func (noBatches) Ordered(_, txs []types.Hash) ([]bool, error) { return make([]bool, len(txs)), nil }
 
 // requestFunc sees the body of a request and answers that it was taken.
 type requestFunc func(body []byte)
@@ -47,7 +47,8 @@ func (f requestFunc) Request(_ context.Context, _ types.Address, _ p2p.Protocol,
 }
 
 func testPool() *Pool {
-	return NewPool(mempool.Limits{Bytes: 64 << 20, NamespaceBytes: 64 << 20, TxBytes: 1 << 20, Decided: 10})
+	return NewPool(mempool.Limits{Bytes: 64 << 20, NamespaceBytes: 64 << 20, TxBytes: 1 << 20},
+		chainFunc(func([]types.Hash) []types.Hash { return nil }))
 }
 
 // numbered are different transactions, each of its own namespace or all of namespace 7.

@@ -3,6 +3,7 @@ package proposer
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/espresso-avs/espresso/core/mempool"
@@ -20,6 +21,8 @@ import (
 type Pool struct {
 	watchers []chan struct{}
 	aged     chan struct{} // holds a token when there may be something to lend
+	chain    batches.Chain
+	settles  atomic.Uint64 // how often decided transactions were dropped; written under mu
 
 	mu          sync.Mutex
 	value       *mempool.Pool
@@ -38,9 +41,9 @@ const (
 
 var _ batches.Pool = (*Pool)(nil)
 
-// NewPool is empty.
-func NewPool(l mempool.Limits) *Pool {
-	return &Pool{value: mempool.New(l), aged: make(chan struct{}, 1)}
+// NewPool is empty. It needs no memory of decided transactions: chain has them before SettleSlots is told.
+func NewPool(l mempool.Limits, chain batches.Chain) *Pool {
+	return &Pool{value: mempool.New(l), chain: chain, aged: make(chan struct{}, 1)}
 }
 
 // watch adds a watcher; it is called while the node is wired, before anything is added.
@@ -52,11 +55,29 @@ func (p *Pool) watch() <-chan struct{} {
 
 // Add takes a transaction with its hash, or says with a *mempool.Refusal why not.
 func (p *Pool) Add(tx payload.Transaction, h types.Hash) error {
+	settles := p.settles.Load()
+	err := p.refuseDecided(h) // may read the disk, so others do not wait for it
+	if err != nil {
+		return err
+	}
 	p.mu.Lock()
-	err := p.value.AddHashed(tx, h)
+	if p.settles.Load() != settles { // if it was among those, nobody would drop it any more
+		err = p.refuseDecided(h)
+	}
+	if err == nil {
+		err = p.value.AddHashed(tx, h)
+	}
 	p.mu.Unlock()
 	if err == nil {
 		p.notifyWatchers()
+	}
+	return err
+}
+
+func (p *Pool) refuseDecided(tx types.Hash) error {
+	decided, err := p.chain.Decided([]types.Hash{tx})
+	if len(decided) > 0 {
+		return &mempool.Refusal{Reason: mempool.Decided}
 	}
 	return err
 }
@@ -160,6 +181,7 @@ func (p *Pool) Restore(tx payload.Transaction) { _ = p.Add(tx, tx.Hash()) }
 // again.
 func (p *Pool) SettleSlots(decided []types.Hash, through types.Rank) {
 	p.mu.Lock()
+	p.settles.Add(1)
 	p.value.Drop(decided)
 	p.value.ReturnUndecided(through)
 	ready := p.value.Ready()

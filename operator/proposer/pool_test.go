@@ -6,6 +6,25 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
+type chainFunc func(txs []types.Hash) (decided []types.Hash)
+
+func (f chainFunc) Decided(txs []types.Hash) ([]types.Hash, error) { return f(txs), nil }
+
+func TestWhatIsDecidedWhileItIsSubmittedDoesNotWaitForEver(t *testing.T) {
+	p, tx := testPool(), numbered(0, 1, 10, false)[0]
+	var decided []types.Hash
+	p.chain = chainFunc(func(txs []types.Hash) []types.Hash {
+		before := decided
+		if decided = txs; before == nil {
+			p.SettleSlots(txs, types.Rank{})
+		}
+		return before
+	})
+	if err := p.Add(tx, tx.Hash()); err == nil || p.Waits(tx.Hash()) {
+		t.Fatalf("it waits: %v", err)
+	}
+}
+
 // A batch is for what leaders had their chance to order, or for a chain that stands still: a transaction that is new
 // goes to the next leader alone.
 func TestABatchTakesWhatLeadersLeftOut(t *testing.T) {

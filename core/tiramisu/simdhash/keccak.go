@@ -16,7 +16,7 @@ const (
 // parts of the i-th; the first is shorter than 136 bytes, and may change with the next call.
 func Keccak(n int, message func(i int) (head, body []byte)) []types.Hash {
 	out := make([]types.Hash, n)
-	if !wide && !halfWide || n == 1 {
+	if !wide && !halfWide || n <= 1 {
 		for i := range out {
 			out[i] = types.Keccak(message(i))
 		}
