@@ -108,7 +108,8 @@ func (p *Pool) Aged() <-chan struct{} { return p.aged }
 // run makes what waits old, as long as this node makes batches. A batch costs every operator a signature, a write and
 // several messages, and the slower the chain is for its load or its size, the more transactions would need one that the
 // next leader orders anyway: so views count, and time where there are none.
-func (p *Pool) run(ctx context.Context, timeout time.Duration, at func() (views uint64, batching bool)) error {
+func (p *Pool) run(ctx context.Context, timeout time.Duration, limit int,
+	at func() (views uint64, batching bool)) error {
 	ticker := time.NewTicker(timeout / ticksPerTimeout)
 	defer ticker.Stop()
 	for {
@@ -117,14 +118,14 @@ func (p *Pool) run(ctx context.Context, timeout time.Duration, at func() (views 
 			return ctx.Err()
 		case <-ticker.C:
 		}
-		if p.advance(at()) {
+		if views, batching := at(); p.advance(views, batching, limit) {
 			notify(p.aged)
 		}
 	}
 }
 
-// advance is a tick. It says whether something waits.
-func (p *Pool) advance(views uint64, batching bool) bool {
+// advance is a tick; limit is the bytes of a payload. It says whether something waits.
+func (p *Pool) advance(views uint64, batching bool, limit int) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if !batching {
@@ -133,6 +134,9 @@ func (p *Pool) advance(views uint64, batching bool) bool {
 	}
 	for len(p.ticks) > 0 && (views-p.ticks[0].views >= leaderChances || len(p.ticks) >= maxTicks) {
 		p.batchBefore, p.ticks = p.ticks[0].arrived, p.ticks[1:]
+	}
+	if p.value.Bytes() > limit { // no leader has room for it, and to wait for one would leave its blocks half empty
+		p.batchBefore, p.ticks = p.value.Arrived(), nil
 	}
 	p.ticks = append(p.ticks, poolTick{p.value.Arrived(), views})
 	return p.value.Ready() > 0

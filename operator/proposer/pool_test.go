@@ -31,11 +31,13 @@ func TestABatchTakesWhatLeadersLeftOut(t *testing.T) {
 	for name, c := range map[string]struct {
 		views uint64 // that a tick takes
 		ticks int    // until the transaction is old
+		limit int    // of a payload
 	}{
-		"many views a tick": {10, 2},
-		"two views a tick":  {2, 3},
-		"the chain stands":  {0, 5},
-		"one view a tick":   {1, 5},
+		"many views a tick":               {10, 2, 1000},
+		"two views a tick":                {2, 3, 1000},
+		"the chain stands":                {0, 5, 1000},
+		"one view a tick":                 {1, 5, 1000},
+		"more waits than a payload holds": {1, 1, 100},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := testPool()
@@ -47,7 +49,7 @@ func TestABatchTakesWhatLeadersLeftOut(t *testing.T) {
 				if txs, _ := p.Lend(100, 1); len(txs) > 0 {
 					t.Fatalf("old after %d ticks, want %d", tick-1, c.ticks)
 				}
-				if !p.advance(uint64(tick)*c.views, true) {
+				if !p.advance(uint64(tick)*c.views, true, c.limit) {
 					t.Fatal("nothing waits")
 				}
 			}

@@ -103,7 +103,7 @@ func (p *Proposer) Run(ctx context.Context, deliver func(context.Context, hotsho
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return p.builder.run(ctx, deliver) })
 	group.Go(func() error { return p.forwarder.run(ctx) })
-	group.Go(func() error { return p.cfg.Pool.run(ctx, p.cfg.ViewTimeout, p.batchState) })
+	group.Go(func() error { return p.cfg.Pool.run(ctx, p.cfg.ViewTimeout, p.cfg.Limit, p.batchState) })
 	group.Go(func() error { return p.reportWaiting(ctx, deliver) })
 	for range maxDispersals {
 		group.Go(func() error { return p.disperser.run(ctx) })
