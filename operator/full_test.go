@@ -100,10 +100,27 @@ func (w *cluster) codingCosts(b *testing.B, size, tx int) float64 {
 	return (processor(b) - before).Seconds() * 1000 / (rounds * float64(len(data)) / 1e6) * float64(len(w.nodes))
 }
 
-// measureCosts lets the chain run for b.N heights of node 0 after a few. It gives the processor time for a MB, in ms.
+// warmUp lets the chain run until the heap has grown by less than a twentieth between two collections. Memory that the
+// system hands out for the first time costs more than the work that is done in it, and a node pays that once.
+func (w *cluster) warmUp() {
+	w.await(0, 16)
+	var last, now runtime.MemStats
+	for {
+		w.await(0, w.status(0).Height+2)
+		if runtime.ReadMemStats(&now); now.NumGC == last.NumGC {
+			continue
+		}
+		if now.NextGC < last.NextGC+last.NextGC/20 {
+			return
+		}
+		last = now
+	}
+}
+
+// measureCosts lets a warm chain run for b.N heights of node 0. It gives the processor time for a MB, in ms.
 func (w *cluster) measureCosts(b *testing.B) float64 {
 	b.Helper()
-	w.await(0, 16) // until the heap has grown
+	w.warmUp()
 	defer profile(b)()
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
