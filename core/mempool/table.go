@@ -1,12 +1,16 @@
 package mempool
 
-import "hash/maphash"
+import (
+	"encoding/binary"
+	"hash/maphash"
+	"math/bits"
+)
 
 // table maps halves of hashes to records, as a Go map does, with one look at memory where that takes three: a busy node
 // asks for every transaction several times, and none of the answers is in a cache. It is cut into parts, so that none
 // takes long to grow.
 type table[V any] struct {
-	seed  maphash.Seed // nobody can choose transactions that get in each other's way
+	seed  [2]uint64 // nobody can choose transactions that get in each other's way
 	parts [tableParts]tablePart[V]
 	read  byte // what prefetch read, so that the compiler keeps the reading
 }
@@ -29,11 +33,20 @@ type cell[V any] struct {
 	value *V // nil: free
 }
 
-func newTable[V any]() table[V] { return table[V]{seed: maphash.MakeSeed()} }
+func newTable[V any]() table[V] {
+	seed := maphash.MakeSeed()
+	return table[V]{seed: [2]uint64{maphash.Comparable(seed, 0), maphash.Comparable(seed, 1)}}
+}
+
+// hash needs only to hide where a key goes: keys are Keccak's output, whose bits nobody can choose but a few.
+func (t *table[V]) hash(key *half) uint64 {
+	hi, lo := bits.Mul64(binary.LittleEndian.Uint64(key[:])^t.seed[0], binary.LittleEndian.Uint64(key[8:])^t.seed[1])
+	return hi ^ lo
+}
 
 // find gives a key's part, and its slot there or the free one that it would take. A part that has none yet gives nil.
 func (t *table[V]) find(key half) (*tablePart[V], *cell[V]) {
-	h := maphash.Bytes(t.seed, key[:])
+	h := t.hash(&key)
 	p := &t.parts[h%tableParts]
 	if len(p.slots) == 0 {
 		return p, nil
@@ -51,7 +64,7 @@ func (t *table[V]) find(key half) (*tablePart[V], *cell[V]) {
 func (t *table[V]) prefetch(keys []half) {
 	slots := make([]*cell[V], 0, 2*prefetched)
 	for i := range keys {
-		h := maphash.Bytes(t.seed, keys[i][:])
+		h := t.hash(&keys[i])
 		if p := t.parts[h%tableParts].slots; len(p) > 0 {
 			own, mask := h/tableParts, uint64(len(p)-1)
 			slots = append(slots, &p[own&mask], &p[(own+3)&mask]) // a search often goes on in the next cache line
@@ -103,12 +116,12 @@ func (t *table[V]) delete(key half) {
 	}
 	p.taken--
 	mask := uint64(len(p.slots) - 1)
-	free := maphash.Bytes(t.seed, key[:]) / tableParts & mask
+	free := t.hash(&key) / tableParts & mask
 	for p.slots[free].key != key {
 		free = (free + 1) & mask
 	}
 	for i := (free + 1) & mask; p.slots[i].value != nil; i = (i + 1) & mask {
-		own := maphash.Bytes(t.seed, p.slots[i].key[:]) / tableParts & mask
+		own := t.hash(&p.slots[i].key) / tableParts & mask
 		if (i-own)&mask >= (i-free)&mask { // its own slot is not behind the free one
 			p.slots[free], free = p.slots[i], i
 		}

@@ -51,7 +51,7 @@ type Signer interface {
 	Sign(types.Statement) (types.Signature, error)
 }
 
-// Pool is where accepted transactions wait (core/mempool behind its lock).
+// Pool is where accepted transactions wait (core/mempool behind its lock). It accepts nothing that Chain has.
 type Pool interface {
 	Lend(limit, count int) ([]payload.Transaction, []types.Hash)
 	MarkBatched(txs []types.Hash)

@@ -111,9 +111,6 @@ func (x *Exchange) compose(a batch.Author) (b *batch.Batch, digest types.Hash, e
 	if err != nil {
 		return nil, digest, nil, fmt.Errorf("batch of %d transactions: %w", len(txs), err)
 	}
-	if _, err := x.noteDecided(hashes); err != nil { // what the pool has forgotten may be submitted again
-		return nil, digest, nil, err
-	}
 	encoded = b.Encode()
 	digest = batch.Digest(encoded)
 	if err := x.admit(digest, b, encoded); err != nil {

@@ -30,13 +30,13 @@ func (f filter) add(t tag) {
 	}
 }
 
+// has does not branch on a single bit, which no processor could predict: so it waits for several filters at once.
 func (f filter) has(t tag) bool {
 	line, probes := f.line(t)
+	all := uint64(1)
 	for range filterProbes {
-		if line[probes>>6&7]&(1<<(probes&63)) == 0 {
-			return false
-		}
+		all &= line[probes>>6&7] >> (probes & 63)
 		probes >>= 9
 	}
-	return true
+	return all != 0
 }

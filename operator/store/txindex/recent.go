@@ -15,10 +15,11 @@ type recent struct {
 	newest  []uint32     // by bucket: a place in entries, counted from 1; 0: none
 	entries []entry
 	earlier []uint32 // by entry: the one before it in its bucket
+	filter  filter   // small enough for a cache, which the chains are not
 }
 
 func newRecent() recent {
-	return recent{seed: maphash.MakeSeed(), newest: make([]uint32, recentLimit)}
+	return recent{seed: maphash.MakeSeed(), newest: make([]uint32, recentLimit), filter: newFilter(recentLimit)}
 }
 
 func (r *recent) bucket(t tag) *uint32 { return &r.newest[maphash.Comparable(r.seed, t)%recentLimit] }
@@ -27,6 +28,7 @@ func (r *recent) add(e entry) {
 	if n := len(r.entries); n > 0 && r.entries[n-1] == e {
 		return
 	}
+	r.filter.add(e.tag)
 	newest := r.bucket(e.tag)
 	r.entries, r.earlier = append(r.entries, e), append(r.earlier, *newest)
 	*newest = uint32(len(r.entries))
@@ -34,6 +36,9 @@ func (r *recent) add(e entry) {
 
 // find appends the heights under a tag.
 func (r *recent) find(out []types.Height, t tag) []types.Height {
+	if !r.filter.has(t) {
+		return out
+	}
 	for at := *r.bucket(t); at != 0; at = r.earlier[at-1] {
 		if e := r.entries[at-1]; e.tag == t {
 			out = append(out, e.height)
@@ -48,6 +53,7 @@ func (r *recent) sorted() []entry {
 }
 
 func (r *recent) clear() {
+	clear(r.filter)
 	clear(r.newest)
 	r.entries, r.earlier = r.entries[:0], r.earlier[:0]
 }
