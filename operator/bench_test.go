@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/binary"
 	"fmt"
-	"math/rand/v2"
 	"runtime/debug"
 	"syscall"
 	"testing"
@@ -12,7 +11,6 @@ import (
 
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/core/verify"
 	"github.com/espresso-avs/espresso/operator/api"
 )
 
@@ -32,16 +30,14 @@ func BenchmarkViews(b *testing.B) {
 	for _, n := range []int{4, 7, 16} {
 		b.Run(fmt.Sprintf("n=%d", n), func(b *testing.B) {
 			w := newCluster(b, n, saturated)
+			w.followLatest()
+			w.passEpochs()
 			w.quiet = true
 			w.runAll()
-			stop := w.submitLoad(1, 16)
-			defer stop()
-			view := w.measure(b, 50)
-			stop()
-			for i := range w.nodes {
-				w.stop(i)
-			}
-			b.ReportMetric(float64(view)/float64(w.cryptography(b)), "cpu/crypto")
+			defer w.submitLoad(1, 16)()
+			probe := newCryptoProbe(b, w)
+			view := w.measure(b, 50, probe.sample)
+			b.ReportMetric(float64(view)/float64(probe.mean()), "cpu/crypto")
 		})
 	}
 }
@@ -51,11 +47,13 @@ func BenchmarkThroughput(b *testing.B) {
 	for _, n := range []int{4, 16} {
 		b.Run(fmt.Sprintf("n=%d", n), func(b *testing.B) {
 			w := newCluster(b, n, saturated)
+			w.followLatest()
+			w.passEpochs()
 			w.quiet = true
 			w.runAll()
 			stop := w.submitLoad(4096, 512)
 			defer stop()
-			w.measure(b, 5)
+			w.measure(b, 5, func() time.Duration { return 0 })
 		})
 	}
 }
@@ -147,13 +145,18 @@ func processor(b *testing.B) time.Duration {
 }
 
 // measure lets the chain run for b.N heights of node 0 after a warm-up of so many, and returns the processor time of a
-// view.
-func (w *cluster) measure(b *testing.B, warm types.Height) time.Duration {
+// view. Every few heights it calls beside, which says how much of the processor it took for itself.
+func (w *cluster) measure(b *testing.B, warm types.Height, beside func() time.Duration) time.Duration {
 	b.Helper()
+	const every = 10
 	w.await(0, warm)
+	defer profile(b)()
 	from, began, cpu := w.status(0), time.Now(), processor(b)
 	b.ResetTimer()
-	w.await(0, from.Height+types.Height(b.N))
+	for done := 0; done < b.N; done += every {
+		cpu += beside()
+		w.await(0, from.Height+types.Height(min(done+every, b.N)))
+	}
 	b.StopTimer()
 	cpu = processor(b) - cpu
 	to, took := w.status(0), time.Since(began).Seconds()
@@ -164,47 +167,6 @@ func (w *cluster) measure(b *testing.B, warm types.Height) time.Duration {
 	b.ReportMetric(float64(to.LatencyP50.Microseconds())/1000, "p50-ms")
 	b.ReportMetric(float64(to.LatencyP99.Microseconds())/1000, "p99-ms")
 	return time.Duration(float64(cpu) / views)
-}
-
-// cryptography is the processor time of what a view cannot do without: its leader signs the block, everybody else
-// checks that signature together with the certificate below it, everybody signs a vote, and the next leader checks
-// their sum.
-func (w *cluster) cryptography(b *testing.B) time.Duration {
-	b.Helper()
-	const views = 100
-	table, domain, n := w.start.Tables[0], w.start.Domain, len(w.keys)
-	random := rand.New(rand.NewPCG(1, 1))
-	var below []verify.Claim
-	began := processor(b)
-	for v := range types.View(views) {
-		slot := types.Slot{View: v + 1}
-		proposal, vote := domain.Digest(types.Proposal{Slot: slot}), domain.Digest(types.Vote{Slot: slot})
-		leader := verify.Claim{Committee: table, Signers: types.NewBitmap(0), Digest: proposal,
-			Sig: w.keys[0].Sign(proposal)}
-		for range n - 1 {
-			w.verify(b, append(below, leader)...)
-		}
-		cert, sigs := verify.Claim{Committee: table, Digest: vote}, make([]types.Signature, 0, n)
-		for _, i := range random.Perm(n) { // the first ones to arrive
-			if sig := w.keys[i].Sign(vote); len(sigs) < 2*n/3+1 {
-				cert.Signers, sigs = cert.Signers.With(types.OperatorIndex(i)), append(sigs, sig)
-			}
-		}
-		var err error
-		if cert.Sig, err = (verify.BLS{}).Aggregate(sigs); err != nil {
-			b.Fatal(err)
-		}
-		w.verify(b, cert)
-		below = []verify.Claim{cert}
-	}
-	return (processor(b) - began) / views
-}
-
-func (w *cluster) verify(b *testing.B, claims ...verify.Claim) {
-	b.Helper()
-	if err := (verify.BLS{}).Verify(claims...); err != nil {
-		b.Fatal(err)
-	}
 }
 
 // status is what a node knows of its progress.

@@ -1,0 +1,79 @@
+package operator
+
+import (
+	"math/rand/v2"
+	"runtime"
+	"testing"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/core/verify"
+)
+
+// cryptoProbe times the cryptography that a view cannot do without. It is asked while the chain runs, for the speed of
+// a shared core changes by half within seconds.
+type cryptoProbe struct {
+	b       *testing.B
+	w       *cluster
+	random  *rand.Rand
+	slot    types.Slot
+	below   []verify.Claim
+	spent   time.Duration
+	samples int
+}
+
+func newCryptoProbe(b *testing.B, w *cluster) *cryptoProbe {
+	p := &cryptoProbe{b: b, w: w, random: rand.New(rand.NewPCG(1, 1))}
+	p.view() // the first has no certificate below it
+	return p
+}
+
+func (p *cryptoProbe) mean() time.Duration { return p.spent / time.Duration(p.samples) }
+
+// sample is the processor time of one more view.
+func (p *cryptoProbe) sample() time.Duration {
+	runtime.LockOSThread()
+	defer runtime.UnlockOSThread()
+	began := p.threadTime()
+	p.view()
+	took := p.threadTime() - began
+	p.spent, p.samples = p.spent+took, p.samples+1
+	return took
+}
+
+// view: the leader signs the block, everybody else checks that signature together with the certificate below it,
+// everybody signs a vote, and the next leader checks their sum.
+func (p *cryptoProbe) view() {
+	table, domain, keys := p.w.start.Tables[0], p.w.start.Domain, p.w.keys
+	p.slot.View++
+	proposal, vote := domain.Digest(types.Proposal{Slot: p.slot}), domain.Digest(types.Vote{Slot: p.slot})
+	leader := verify.Claim{Committee: table, Signers: types.NewBitmap(0), Digest: proposal, Sig: keys[0].Sign(proposal)}
+	for range keys[1:] {
+		p.must(verify.BLS{}.Verify(append(p.below, leader)...))
+	}
+	cert, sigs := verify.Claim{Committee: table, Digest: vote}, make([]types.Signature, 0, len(keys))
+	for _, i := range p.random.Perm(len(keys)) { // the first ones to arrive
+		if sig := keys[i].Sign(vote); len(sigs) < 2*len(keys)/3+1 {
+			cert.Signers, sigs = cert.Signers.With(types.OperatorIndex(i)), append(sigs, sig)
+		}
+	}
+	var err error
+	cert.Sig, err = verify.BLS{}.Aggregate(sigs)
+	p.must(err)
+	p.must(verify.BLS{}.Verify(cert))
+	p.below = []verify.Claim{cert}
+}
+
+func (p *cryptoProbe) threadTime() time.Duration {
+	var now unix.Timespec
+	p.must(unix.ClockGettime(unix.CLOCK_THREAD_CPUTIME_ID, &now))
+	return time.Duration(now.Nano())
+}
+
+func (p *cryptoProbe) must(err error) {
+	if err != nil {
+		p.b.Fatal(err)
+	}
+}
