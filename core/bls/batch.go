@@ -3,7 +3,6 @@ package bls
 import (
 	"encoding/binary"
 	"fmt"
-	"math/big"
 
 	"github.com/consensys/gnark-crypto/ecc/bn254"
 
@@ -30,49 +29,46 @@ func VerifyAll(claims ...Claim) error {
 	if len(claims) == 1 {
 		return claims[0].Key.Verify(claims[0].Digest, claims[0].Sig)
 	}
-	sum, points, err := combine(claims)
-	if err != nil || len(claims) == 0 {
+	if len(claims) == 0 {
+		return nil
+	}
+	points, keys, err := combine(claims)
+	if err != nil {
 		return err
 	}
-	left := append(make([]bn254.G1Affine, 0, len(claims)+1), sum)
-	keys := append(make([]*lines, 0, len(claims)+1), &g2GenLines)
-	at := make(map[types.Hash]int, len(claims)) // of a key in left
-	for i := range claims {
-		if claims[i].Key.identity {
-			return fmt.Errorf("%w: the key is the identity", ErrSignature)
-		}
-		if k, again := at[claims[i].Key.id]; again {
-			left[k].Add(&left[k], &points[i])
-			continue
-		}
-		at[claims[i].Key.id] = len(left)
-		left, keys = append(left, points[i]), append(keys, claims[i].Key.lines())
-	}
-	return pairingIsOne(left, keys)
+	return pairingIsOne(points, keys)
 }
 
-// combine is Σ rᵢσᵢ and the points −rᵢH(mᵢ).
-func combine(claims []Claim) (sum bn254.G1Affine, points []bn254.G1Affine, err error) {
+// combine pairs Σ rᵢσᵢ with g2, and each key with −Σ rᵢH(mᵢ) over its claims.
+func combine(claims []Claim) (points []bn254.G1Affine, keys []*lines, err error) {
 	seed := transcript(claims)
-	points = make([]bn254.G1Affine, len(claims))
-	var total bn254.G1Jac
-	total.FromAffine(new(bn254.G1Affine))
-	for i := range claims {
-		s, err := ParseG1(claims[i].Sig)
+	sums, keys := [][]term{nil}, []*lines{&g2GenLines}
+	at := make(map[types.Hash]int, len(claims)) // of a key in keys
+	for i, c := range claims {
+		s, err := ParseG1(c.Sig)
 		if err != nil {
-			return sum, nil, err
+			return nil, nil, err
 		}
-		h := MapToG1(claims[i].Digest)
+		if c.Key.identity {
+			return nil, nil, fmt.Errorf("%w: the key is the identity", ErrSignature)
+		}
+		r := weight{a: 1}
 		if i > 0 {
-			r := weight(seed, i)
-			s.ScalarMultiplication(&s, r)
-			h.ScalarMultiplication(&h, r)
+			r = drawWeight(seed, i)
 		}
-		total.AddMixed(&s)
-		points[i].Neg(&h)
+		k, again := at[c.Key.id]
+		if !again {
+			k, at[c.Key.id] = len(keys), len(keys)
+			sums, keys = append(sums, nil), append(keys, c.Key.lines())
+		}
+		h := MapToG1(c.Digest)
+		h.Neg(&h)
+		sums[0], sums[k] = append(sums[0], r.of(s)), append(sums[k], r.of(h))
 	}
-	sum.FromJacobian(&total)
-	return sum, points, nil
+	for _, terms := range sums {
+		points = append(points, weightedSum(terms))
+	}
+	return points, keys, nil
 }
 
 // transcript is a hash over all claims.
@@ -84,18 +80,6 @@ func transcript(claims []Claim) types.Hash {
 		b = append(b, claims[i].Sig[:]...)
 	}
 	return types.Keccak(b)
-}
-
-// eigenvalue is of the curve's cheap endomorphism: (x, y) times it is (βx, y), β a cube root of one.
-var eigenvalue, _ = new(big.Int).SetString("4407920970296243842393367215006156084916469457145843978461", 10)
-
-// weight is a + b·eigenvalue for halves a and b of 128 bits: 2^128 different numbers, since no combination of the two
-// that is this short is zero, and a multiplication splits them again, so it takes half of the doublings that a number
-// of 128 bits would.
-func weight(seed types.Hash, i int) *big.Int {
-	h := draw(seed, i)
-	r := new(big.Int).SetBytes(h[8:])
-	return r.Mul(r, eigenvalue).Add(r, new(big.Int).SetBytes(h[:8]))
 }
 
 // draw is the i-th 128 bits after a seed.

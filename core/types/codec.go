@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 )
 
 // Writer appends canonical bytes. The zero value is ready.
@@ -11,6 +12,9 @@ type Writer struct{ b []byte }
 
 // Bytes is what was written; the writer must not be used afterwards.
 func (w *Writer) Bytes() []byte { return w.b }
+
+// Grow makes room for n more bytes.
+func (w *Writer) Grow(n int) { w.b = slices.Grow(w.b, n) }
 
 // U8 appends one byte.
 func (w *Writer) U8(v uint8) { w.b = append(w.b, v) }

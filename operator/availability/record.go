@@ -13,6 +13,7 @@ const recordVersion = 1
 // table.
 func recordHead(d *Data) []byte {
 	w := types.Writer{}
+	w.Grow(16 + len(d.Roots)*len(types.Hash{}) + 16*len(d.Namespaces))
 	w.U8(recordVersion)
 	w.Option(d.Sound)
 	w.U32(uint32(len(d.Roots)))
