@@ -140,6 +140,19 @@ func TestAnAuthorPausesWhenMuchWaits(t *testing.T) {
 	w.nodes[0].certified(10 - backlog/size)
 }
 
+// While the others have much waiting, an author pauses earlier, but never with nothing of its own in the line.
+func TestAnAuthorAmongManyPausesEarlier(t *testing.T) {
+	w := newCluster(t, 4)
+	const size = backlog / 5
+	for k, author := range []int{1, 1, 1, 1, 1, 2, 2, 2, 2, 2, 0, 0} {
+		must(t, w.nodes[author].submit(tx(1, fmt.Sprint(k, strings.Repeat("x", size)))))
+		w.nodes[0].certified(k + 1)
+	}
+	if x := w.nodes[0].x; !x.hasBacklog(batch.Author{}) || x.hasBacklog(batch.Author{Operator: 3}) {
+		t.Error("want operator 0 to pause at two fifths of its bound, and operator 3 to go on")
+	}
+}
+
 // A quorum must have the batch on disk: with too few answers there is no certificate, and it comes when they are back.
 func TestACertificateNeedsAQuorum(t *testing.T) {
 	w := newCluster(t, 4)

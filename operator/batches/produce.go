@@ -90,11 +90,13 @@ func (x *Exchange) makeBatch(ctx context.Context, group *errgroup.Group) (bool, 
 }
 
 // hasBacklog reports whether so much of this node waits that one more batch would cost everybody a write and be ordered
-// no earlier. The others' batches do not count: whoever pauses for them has its users wait longest.
+// no earlier. Where many authors take turns, a third of the bound is enough to miss none, and the pause makes batches
+// large. The others' batches alone stop nobody: whoever pauses for them has its users wait longest.
 func (x *Exchange) hasBacklog(a batch.Author) bool {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	return x.pool.Backlog(a) >= x.cfg.Backlog
+	own, bound := x.pool.Backlog(a), x.cfg.Backlog
+	return own >= bound || 3*own >= bound && x.pool.CertifiedBytes()-own >= 2*bound
 }
 
 // compose lends transactions, lays them out and has them on disk; nil when there is nothing to do.
