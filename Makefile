@@ -55,9 +55,12 @@ bench-rivals: ## the data layer beside other Go modules that do the same
 bench-consensus: ## whole nodes beside CometBFT's, in turn, ROUNDS times (3)
 	go test -c -o bin/operator.test ./operator
 	cd bench/consensus && go test -c -o ../../bin/cometbft.test .
-	for round in $$(seq $(ROUNDS)); do for test in operator cometbft; do echo "$$test"; \
-	  bin/$$test.test -test.run '^$$' -test.bench '(Views|Throughput|FullBlocks)/n=(4|16)$$' -test.benchtime 20x -test.timeout 30m | grep -E '^Bench|FAIL' || exit 1; \
-	done; done
+	run() { echo $$1; bin/$$1.test -test.run '^$$' -test.bench $$2 -test.benchtime $$3 | grep -E '^Bench|FAIL'; }; \
+	for round in $$(seq $(ROUNDS)); do \
+	  run operator 'Views/n=(4|16)$$' 400x && run cometbft 'Views/n=4$$' 100x && \
+	  run operator Throughput 40x && run cometbft 'Throughput/n=4$$' 20x && \
+	  run operator FullBlocks 150x || exit 1; \
+	done
 
 contracts: ## compile and test Solidity, write artifacts and bindings (needs npm)
 	contracts/build.sh

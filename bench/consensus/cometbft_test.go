@@ -10,6 +10,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"net"
+	"os"
 	"path/filepath"
 	"strings"
 	"syscall"
@@ -56,7 +57,7 @@ func start(b *testing.B, n int) []*node.Node {
 	var keys []*p2p.NodeKey
 	var peers []string
 	for i, address := range free(b, n) {
-		c := configure(b.TempDir(), address)
+		c := configure(tempDir(b), address)
 		signer := privval.GenFilePV(c.PrivValidatorKeyFile(), c.PrivValidatorStateFile())
 		signer.Save()
 		public, err := signer.GetPubKey()
@@ -83,6 +84,18 @@ func start(b *testing.B, n int) []*node.Node {
 		nodes = append(nodes, nd)
 	}
 	return nodes
+}
+
+// tempDir is b.TempDir for databases that stay open, and may still write while it is removed.
+func tempDir(b *testing.B) string {
+	b.Helper()
+	dir := b.TempDir()
+	b.Cleanup(func() {
+		for try := 0; try < 10 && os.RemoveAll(dir) != nil; try++ {
+			time.Sleep(100 * time.Millisecond)
+		}
+	})
+	return dir
 }
 
 // lasting is not closed: CometBFT's goroutines still read when a node has stopped, and would end the process.
