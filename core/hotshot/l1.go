@@ -84,7 +84,7 @@ func (m *Machine) nextL1(s types.Slot, parent *types.Block) types.L1Ref {
 
 // holdsL1Back reports whether a block of a steady era names an L1 block more than RootLag behind one that this node saw
 // final for twice as long as its leader had to wait. Who found no quorum for a newer one demands none: too many others
-// may have lost Ethereum, and that must not stop the chain.
+// may have lost Ethereum, and that must not stop the chain (docs/protocol.md, section 5).
 func (m *Machine) holdsL1Back(b *types.Block) bool {
 	named, waited := b.Header.L1.Number, min(2*m.cfg.L1DelayMs, m.nowMs)
 	return b.Slot.Era.Steady() && m.l1.failed <= named && m.l1.seenBy(named+m.cfg.Params.RootLag+1, m.nowMs-waited)
