@@ -110,6 +110,7 @@ type cluster struct {
 	mu      sync.Mutex
 	acts    map[types.OperatorIndex]behaviour
 	sent    int
+	asked   int
 	reports map[report]bool
 }
 
@@ -134,6 +135,7 @@ func (l link) Send(to types.OperatorIndex, m *types.AvailabilityMsg) {
 
 func (l link) Fetch(ctx context.Context, _ types.Epoch, to types.OperatorIndex, raw []byte, limit int) ([]byte, error) {
 	l.w.mu.Lock()
+	l.w.asked++
 	act, node := l.w.acts[to], l.w.nodes[to]
 	l.w.mu.Unlock()
 	if act == nil {
@@ -147,6 +149,11 @@ func (l link) Fetch(ctx context.Context, _ types.Epoch, to types.OperatorIndex, 
 }
 
 func newCluster(t testing.TB, weights ...types.Weight) *cluster {
+	t.Helper()
+	return newClusterOf(t, types.ProtocolLatest, weights)
+}
+
+func newClusterOf(t testing.TB, p types.Protocol, weights []types.Weight) *cluster {
 	t.Helper()
 	w := &cluster{t: t, domain: types.Domain{ChainID: 1, AVS: types.Address{9}},
 		acts: map[types.OperatorIndex]behaviour{}, reports: map[report]bool{}}
@@ -164,6 +171,7 @@ func newCluster(t testing.TB, weights ...types.Weight) *cluster {
 	if w.com, err = committee.New(testEpoch, types.Hash{1}, rows); err != nil {
 		t.Fatal(err)
 	}
+	w.com = w.com.WithTerms(committee.Terms{Protocol: p})
 	w.table = verify.FixedCommittees{w.com, w.com.WithEpoch(testEpoch+1, types.Hash{1})}
 	for i := range weights {
 		w.make(i, Config{})

@@ -89,6 +89,7 @@ type Collector struct {
 	cfg       Config
 	certifier *availability.Certifier
 	woken     chan struct{} // holds a token when ready is not empty
+	adding    sync.Mutex    // held while signatures are added up, so that nobody does it again beside
 
 	mu       sync.Mutex // guards what follows
 	open     map[types.Availability]*tally
@@ -97,6 +98,7 @@ type Collector struct {
 	unwanted map[types.Address][]types.Availability
 	closed   map[types.Availability]bool
 	order    []types.Availability // of closed, oldest first
+	failed   map[target]time.Time // when, within passOver
 	loaded   types.Availability   // the disk's list was read up to here
 	more     bool                 // the disk wants more than memory has
 }
@@ -111,7 +113,7 @@ func New(cfg Config) (*Collector, error) {
 		cfg: cfg, certifier: availability.NewCertifier(cfg.Domain, cfg.Crypto), woken: make(chan struct{}, 1),
 		more: true,
 		open: map[types.Availability]*tally{}, unwanted: map[types.Address][]types.Availability{},
-		closed: map[types.Availability]bool{},
+		closed: map[types.Availability]bool{}, failed: map[target]time.Time{},
 	}, nil
 }
 
@@ -132,15 +134,19 @@ func (c *Collector) MarkSound(a types.Availability) error {
 }
 
 // Certificate is the soundness certificate of a payload dispersed in an epoch; nil: not yet known. One that waits to be
-// verified is verified now.
+// added up or verified is so now.
 func (c *Collector) Certificate(e types.Epoch, payload types.Hash) (*types.AvailabilityCert, error) {
+	a := types.Availability{Epoch: e, Payload: payload}
+	if err := c.closeAskedFor(a); err != nil {
+		return nil, err
+	}
 	cert, err := c.cfg.Store.Soundness(e, payload)
 	if cert != nil || err != nil {
 		return cert, err
 	}
 	c.mu.Lock()
 	var held *unverifiedCert
-	if t := c.open[types.Availability{Epoch: e, Payload: payload}]; t != nil {
+	if t := c.open[a]; t != nil {
 		held = t.unverified
 	}
 	c.mu.Unlock()
@@ -215,7 +221,7 @@ func (c *Collector) put(com verify.Committee, a types.Availability, t *tally, i 
 	if err != nil {
 		return &availability.Refusal{Reason: availability.WrongSigner, Err: err}
 	}
-	if t.add(i, sig, weight); t.weight >= com.Blocking() {
+	if t.add(i, sig, weight); c.addsUp(com, a, t) {
 		c.queue(a, t)
 	}
 	return nil
@@ -279,22 +285,24 @@ func (c *Collector) Run(ctx context.Context) error {
 	return group.Wait()
 }
 
-// work signs what is ready at once; what has blocking weight is added up with all the others that have it a little
-// later.
+// work signs what is ready at once; what has blocking weight is added up with others, after one or two Gathers.
 func (c *Collector) work(ctx context.Context) error {
 	timer := time.NewTimer(c.cfg.Gather)
 	defer timer.Stop()
 	var heavy []types.Availability
+	gathered := 0 // of them were there when the timer was set
 	for {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-c.woken:
 		case <-timer.C:
-			if err := c.closeHeavy(heavy); err != nil {
+			if err := c.closeHeavy(heavy[:gathered]); err != nil {
 				return err
 			}
-			heavy = nil
+			if heavy, gathered = heavy[gathered:], len(heavy)-gathered; gathered > 0 {
+				timer.Reset(c.cfg.Gather)
+			}
 		}
 		for a, ok := c.pop(); ok; a, ok = c.pop() {
 			if err := ctx.Err(); err != nil {
@@ -304,6 +312,7 @@ func (c *Collector) work(ctx context.Context) error {
 				continue
 			}
 			if len(heavy) == 0 {
+				gathered = 1
 				timer.Reset(c.cfg.Gather)
 			}
 			if heavy = append(heavy, a); len(heavy) < maxBatch {
@@ -312,7 +321,7 @@ func (c *Collector) work(ctx context.Context) error {
 			if err := c.closeHeavy(heavy); err != nil {
 				return err
 			}
-			heavy = nil
+			heavy, gathered = nil, 0
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -85,6 +86,7 @@ func (c *Collector) due() map[target][]types.Availability {
 	out, now := map[target][]types.Availability{}, time.Now()
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	maps.DeleteFunc(c.failed, func(_ target, at time.Time) bool { return now.Sub(at) > passOver })
 	for a, t := range c.open {
 		if !t.wanted {
 			continue
@@ -122,9 +124,10 @@ func (c *Collector) next(com verify.Committee, a types.Availability, t *tally, s
 		t.tries++
 		to := types.OperatorIndex((int(self) + 1 + k - collectors + n) % n)
 		if k < collectors {
-			to = collector(a, n, k)
+			to = collector(com, a, k)
 		}
-		if member && to == self || k >= collectors && t.has(to) {
+		_, failed := c.failed[target{a.Epoch, to}]
+		if member && to == self || t.tries == 1 && failed || k >= collectors && t.has(to) {
 			continue
 		}
 		return to, true
@@ -145,6 +148,7 @@ func (c *Collector) round(ctx context.Context, ask map[target][]types.Availabili
 			err := c.fetch(ctx, com, at, list)
 			var refusal *availability.Refusal
 			if errors.As(err, &refusal) {
+				c.noteFailure(at)
 				c.cfg.Report(at.epoch, at.index, refusal)
 				return nil
 			}
@@ -160,6 +164,7 @@ func (c *Collector) fetch(ctx context.Context, com verify.Committee, at target, 
 	defer cancel()
 	raw, err := c.cfg.Network.Fetch(asking, at.epoch, at.index, encodeRequest(list), answerLimit(len(list)))
 	if err != nil {
+		c.noteFailure(at)
 		return nil //nolint:nilerr // the next round asks somebody else
 	}
 	answers, err := decodeAnswer(raw, list)

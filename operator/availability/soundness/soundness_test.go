@@ -37,7 +37,7 @@ func TestEverybodyGetsTheCertificateInAFewMessages(t *testing.T) {
 		// Of eleven signatures the first six count, so that many certificates have the same signers.
 		var first types.Bitmap
 		for k := range 6 {
-			first = first.With(collector(statement, 16, k))
+			first = first.With((collector(w.com, statement, 0) + types.OperatorIndex(k)) % 16)
 		}
 		if cert, err := w.nodes[0].Certificate(testEpoch, statement.Payload); err != nil || !slices.Equal(cert.Signers,
 			first) {
@@ -74,7 +74,7 @@ func TestCertificateWithoutCollectors(t *testing.T) {
 		defer w.close()
 		var alive []int
 		for k := range 3 {
-			w.acts[collector(statement, 10, k)] = crashed
+			w.acts[collector(w.com, statement, k)] = crashed
 		}
 		for i := range 10 {
 			if w.acts[types.OperatorIndex(i)] == nil {
@@ -95,7 +95,7 @@ func TestTheLastOperatorSignsWhenItIsNeeded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newCluster(t, ones(4)...)
 		defer w.close()
-		first := int(collector(statement, 4, 0))
+		first := int(collector(w.com, statement, 0))
 		third, last := (first+2)%4, (first+3)%4
 		w.acts[types.OperatorIndex(first)], w.acts[types.OperatorIndex((first+1)%4)] = crashed, crashed
 		w.run(third, last)
@@ -114,7 +114,7 @@ func TestBadSignaturesAreFoundAndNamed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newCluster(t, ones(7)...)
 		defer w.close()
-		first := collector(statement, 7, 0)
+		first := collector(w.com, statement, 0)
 		var liars, honest []int
 		for i := range 7 {
 			if types.OperatorIndex(i) != first && len(liars) < 2 {
@@ -174,7 +174,7 @@ func TestLyingCollectorsAreRefused(t *testing.T) {
 			encodeAnswer([]answer{{cert: outside}})}
 		var alive []int
 		for k, lie := range lies {
-			w.acts[collector(statement, 7, k)] = func(context.Context, []byte) ([]byte, error) { return lie, nil }
+			w.acts[collector(w.com, statement, k)] = func(context.Context, []byte) ([]byte, error) { return lie, nil }
 		}
 		for i := range 7 {
 			if w.acts[types.OperatorIndex(i)] == nil {
@@ -188,7 +188,7 @@ func TestLyingCollectorsAreRefused(t *testing.T) {
 			w.wantCertificate(i, statement)
 		}
 		for k := range lies {
-			if !w.reports[report{collector(statement, 7, k), availability.BadSignature}] {
+			if !w.reports[report{collector(w.com, statement, k), availability.BadSignature}] {
 				t.Errorf("lie %d was not refused: %v", k, w.reports)
 			}
 		}

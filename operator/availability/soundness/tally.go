@@ -2,6 +2,7 @@ package soundness
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/espresso-avs/espresso/core/types"
@@ -51,7 +52,7 @@ func (t *tally) drop(i types.OperatorIndex) {
 }
 
 // sign signs a wanted payload once and sends the signature to its collectors, when it is this node's turn. It reports
-// whether the payload's signatures have blocking weight.
+// whether the payload's signatures are to be added up.
 func (c *Collector) sign(a types.Availability) (heavy bool) {
 	com, ok := c.cfg.Committees.Committee(a.Epoch)
 	if !ok {
@@ -60,8 +61,8 @@ func (c *Collector) sign(a types.Availability) (heavy bool) {
 	self, member := com.Index(c.cfg.Self)
 	c.mu.Lock()
 	t := c.open[a]
-	due := member && t != nil && t.wanted && !t.signed && (t.tries > c.cfg.Collectors || c.signsFirst(com, a, self))
-	heavy = t != nil && t.weight >= com.Blocking()
+	due := member && t != nil && t.wanted && !t.signed && (t.tries > c.cfg.Collectors || signsFirst(com, a, self))
+	heavy = t != nil && c.addsUp(com, a, t)
 	c.mu.Unlock()
 	if !due {
 		return heavy
@@ -79,38 +80,16 @@ func (c *Collector) sign(a types.Availability) (heavy bool) {
 	if t = c.open[a]; t != nil {
 		t.signed = true
 		t.add(self, sig, weight)
-		heavy = t.weight >= com.Blocking()
+		heavy = c.addsUp(com, a, t)
 	}
 	c.mu.Unlock()
 	m := &types.AvailabilityMsg{Signed: types.Signed[types.Availability]{Body: a, Signer: self, Sig: sig}}
 	for k := range min(c.cfg.Collectors, com.N()) {
-		if to := collector(a, com.N(), k); to != self {
+		if to := collector(com, a, k); to != self {
 			c.cfg.Network.Send(to, m)
 		}
 	}
 	return heavy
-}
-
-// signsFirst reports whether an operator is of those who sign at once: the first ones of quorum weight, counted from
-// the first collector on. Blocking weight of them is honest, so the others' signatures are needed only when collectors
-// are silent or many operators are away.
-func (c *Collector) signsFirst(com verify.Committee, a types.Availability, self types.OperatorIndex) bool {
-	weights, before := com.Weights(), types.Weight(0)
-	for i := collector(a, com.N(), 0); i != self; i = (i + 1) % types.OperatorIndex(com.N()) {
-		if before += weights[i]; before >= com.Quorum() {
-			return false
-		}
-	}
-	return true
-}
-
-// collector is the k-th operator that adds a payload's signatures up.
-func collector(a types.Availability, n, k int) types.OperatorIndex {
-	first := uint64(0)
-	for _, b := range a.Payload[:8] {
-		first = first<<8 | uint64(b)
-	}
-	return types.OperatorIndex((first%uint64(n) + uint64(k)) % uint64(n))
 }
 
 // sum is a payload whose signatures were added up and not verified yet.
@@ -120,9 +99,32 @@ type sum struct {
 	cert   *types.AvailabilityCert // nil: a signature is no point
 }
 
+// closeAskedFor makes those certificates of which this node keeps the signatures in case somebody asks. That happens
+// once for a payload, however many do.
+func (c *Collector) closeAskedFor(list ...types.Availability) error {
+	var heavy []types.Availability
+	c.mu.Lock()
+	for _, a := range list {
+		t := c.open[a]
+		if t == nil || slices.Contains(heavy, a) {
+			continue
+		}
+		if com, ok := c.cfg.Committees.Committee(a.Epoch); ok && t.weight >= com.Blocking() {
+			heavy = append(heavy, a)
+		}
+	}
+	c.mu.Unlock()
+	if len(heavy) == 0 {
+		return nil
+	}
+	return c.closeHeavy(heavy)
+}
+
 // closeHeavy adds up payloads with blocking weight, verifies all sums together, one by one only when that fails, and
 // keeps the good ones. Errors are the disk's.
 func (c *Collector) closeHeavy(heavy []types.Availability) error {
+	c.adding.Lock()
+	defer c.adding.Unlock()
 	var sums []sum
 	var claims []verify.Claim
 	good := true
@@ -170,7 +172,7 @@ func (c *Collector) shares(com verify.Committee, a types.Availability) (out []ty
 		return nil
 	}
 	n, weight := types.OperatorIndex(com.N()), types.Weight(0)
-	for k, first := types.OperatorIndex(0), collector(a, com.N(), 0); k < n && weight < com.Blocking(); k++ {
+	for k, first := types.OperatorIndex(0), collector(com, a, 0); k < n && weight < com.Blocking(); k++ {
 		i := (first + k) % n
 		if sig, ok := t.sigs[i]; ok {
 			out, weight = append(out, types.Signed[types.Availability]{Body: a, Signer: i, Sig: sig}),

@@ -74,6 +74,7 @@ func (c *Collector) prove(list []*unverifiedCert) error {
 		}
 		c.mu.Unlock()
 		if blame {
+			c.noteFailure(o.by)
 			c.cfg.Report(o.by.epoch, o.by.index, &availability.Refusal{Reason: availability.BadSignature,
 				Err: fmt.Errorf("certificate: %w", errSignature)})
 		}

@@ -101,12 +101,15 @@ func decodeAnswer(b []byte, list []types.Availability) ([]answer, error) {
 	return out, r.Finish()
 }
 
-// Serve answers a peer: for every payload the certificate, else this node's own signature, else nothing. It signs and
-// verifies nothing.
+// Serve answers a peer: for every payload the certificate, else this node's own signature, else nothing. It signs
+// nothing.
 func (c *Collector) Serve(ctx context.Context, raw []byte) ([]byte, error) {
 	list, err := decodeRequest(raw)
 	if err != nil {
 		return nil, &availability.Refusal{Reason: availability.Malformed, Err: err}
+	}
+	if err := c.closeAskedFor(list...); err != nil {
+		return nil, err
 	}
 	out := make([]answer, len(list))
 	for i, a := range list {
