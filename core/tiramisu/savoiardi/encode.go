@@ -204,7 +204,7 @@ func (w *Worker) Stripe(j int) error {
 // encode computes the parity of the stripe in the windows.
 func (w *Worker) encode(width int) error {
 	points := w.e.points
-	if points == nil || width < ChunkSize { // each call of the evaluator takes one row
+	if points == nil {
 		return w.e.rs.Encode(w.windows)
 	}
 	points.encode(w.windows, w.points.of(points.scratchRows(), width))

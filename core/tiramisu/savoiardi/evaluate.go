@@ -39,18 +39,12 @@ func makeEvaluator(c Code) *evaluator {
 	for j := range bits.Len(uint(e.span - 1)) {
 		scale, level := reedsolomon.Inv(next[1<<j]), [256]byte{}
 		for x := range level {
-			level[x] = e.times(scale, next[x])
-			next[x] = e.times(level[x], level[x]^1)
+			level[x] = factors[scale].times(next[x])
+			next[x] = factors[level[x]].times(level[x]^1)
 		}
 		e.vanishing = append(e.vanishing, level)
 	}
 	return e
-}
-
-func (e *evaluator) times(a, b byte) byte {
-	var out [1]byte
-	e.mul.GalMulSlice(a, []byte{b}, out[:])
-	return out[0]
 }
 
 // scratchRows is how many rows encode needs beside the shards: the coefficients, and the points behind the last shard.
@@ -67,21 +61,19 @@ func (e *evaluator) encode(shards, scratch [][]byte) {
 		}
 	}
 	e.interpolate(coefficients, 0, e.k)
-	rows := make([][]byte, e.span)
+	rows := make([][]byte, maxMatrix)[:e.span] // on the stack
 	for base := (e.n - 1) / e.span * e.span; base >= 0; base -= e.span {
 		for i := range rows {
 			switch s := base + i; {
 			case s < e.k: // nobody needs the coefficients after the first points, which come last
 				rows[i] = coefficients[i]
-				continue
 			case s < e.n:
 				rows[i] = shards[s]
 			default:
 				rows[i] = behind[s-e.n]
 			}
-			copy(rows[i], coefficients[i])
 		}
-		e.evaluate(rows, base, max(e.k-base, 0), min(e.n-base, e.span))
+		e.evaluate(rows, coefficients, base, max(e.k-base, 0), min(e.n-base, e.span))
 	}
 }
 
@@ -137,24 +129,27 @@ func (e *evaluator) interpolate(rows [][]byte, base, k int) {
 	}
 	e.interpolate(high, base+half, k-half)
 	for i := range low {
-		e.add(1, low[i], high[i])
-		e.add(t, high[i], low[i])
+		factors[t].unbutterfly(low[i], high[i])
 	}
 }
 
-// evaluate replaces coefficients by the values at the points from base on, of which only [lo, hi) are wanted.
-func (e *evaluator) evaluate(rows [][]byte, base, lo, hi int) {
-	if lo >= hi || len(rows) == 1 {
+// evaluate writes a polynomial's values at the points from base on, of which only [lo, hi) are wanted. A row may be
+// that of its coefficient.
+func (e *evaluator) evaluate(rows, coefficients [][]byte, base, lo, hi int) {
+	if lo >= hi {
+		return
+	}
+	if len(rows) == 1 {
+		copy(rows[0], coefficients[0])
 		return
 	}
 	low, high, t := e.halves(rows, base)
 	half := len(low)
 	for i := range low {
-		e.add(t, high[i], low[i])
-		if hi > half {
-			e.add(1, low[i], high[i])
-		}
+		factors[t].butterfly(low[i], high[i], coefficients[i], coefficients[half+i])
 	}
-	e.evaluate(low, base, lo, min(hi, half))
-	e.evaluate(high, base+half, max(lo-half, 0), hi-half)
+	if half > 1 {
+		e.evaluate(low, low, base, lo, min(hi, half))
+		e.evaluate(high, high, base+half, max(lo-half, 0), hi-half)
+	}
 }

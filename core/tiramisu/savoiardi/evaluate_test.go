@@ -80,3 +80,26 @@ func BenchmarkParity(b *testing.B) {
 		run("points", func() { e.encode(shards, scratch) })
 	}
 }
+
+// Rows of other lengths go the way of processors without AVX2.
+func TestButterfliesAreTheFieldsArithmetic(t *testing.T) {
+	random := rand.NewChaCha8([32]byte{4})
+	for c := range factors {
+		for _, size := range []int{3 * align, 3*align + 1} {
+			from, got := rowsOf(2, size), rowsOf(2, size)
+			_, _ = random.Read(from[0])
+			_, _ = random.Read(from[1])
+			low, high := bytes.Clone(from[0]), bytes.Clone(from[1])
+			reedsolomon.LowLevel{}.GalMulSliceXor(byte(c), high, low)
+			reedsolomon.LowLevel{}.GalMulSliceXor(1, low, high)
+			factors[c].butterfly(got[0], got[1], from[0], from[1])
+			if !bytes.Equal(got[0], low) || !bytes.Equal(got[1], high) {
+				t.Fatalf("factor %d, %d bytes: wrong values", c, size)
+			}
+			factors[c].unbutterfly(low, high)
+			if !bytes.Equal(from[0], low) || !bytes.Equal(from[1], high) {
+				t.Fatalf("factor %d, %d bytes: not undone", c, size)
+			}
+		}
+	}
+}
