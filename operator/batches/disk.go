@@ -1,11 +1,8 @@
 package batches
 
 import (
-	"bufio"
-	"bytes"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"path/filepath"
 	"slices"
@@ -37,7 +34,7 @@ type disk struct {
 
 	writing sync.Mutex // held by who writes for all that wait; guards out, and changes of newest
 	file    vfs.File   // nil: the next record begins one
-	out     *bufio.Writer
+	out     appender
 
 	mu        sync.Mutex // guards what follows
 	queue     []*pendingWrite
@@ -77,8 +74,7 @@ type storedBatch struct {
 // openDisk reads what a former process left. What that one had written and not synced is durable afterwards: this node
 // will sign for it without writing it again.
 func openDisk(f vfs.FS, dir string) (*disk, []storedBatch, error) {
-	d := &disk{fs: f, dir: dir, full: fullFile, out: bufio.NewWriterSize(io.Discard, 1<<18),
-		files: map[uint64]*fileUse{}, positions: map[types.Hash]*positions{}}
+	d := &disk{fs: f, dir: dir, full: fullFile, files: map[uint64]*fileUse{}, positions: map[types.Hash]*positions{}}
 	if err := errors.Join(f.MkdirAll(dir, 0o700), d.sync(f.PathDir(dir))); err != nil {
 		return nil, nil, fmt.Errorf("create directory of batches: %w", err)
 	}
@@ -247,9 +243,9 @@ func (d *disk) close() error {
 	d.writing.Lock()
 	defer d.writing.Unlock()
 	if d.file == nil {
-		return nil
+		return d.out.close()
 	}
-	return d.end()
+	return errors.Join(d.end(), d.out.close())
 }
 
 // append writes records behind each other, with one fsync if any of them asks for it. After a failure nobody knows what
@@ -258,14 +254,14 @@ func (d *disk) append(list []*pendingWrite) error {
 	d.mu.Lock()
 	number, at := d.newest, d.files[d.newest].size
 	d.mu.Unlock()
-	d.out.Reset(d.file)
+	d.out.begin(d.file, at)
 	durable, end := false, at
-	for _, e := range list { // the writer keeps the first error for Flush
-		_, _ = d.out.Write(e.head())
-		_, _ = d.out.ReadFrom(bytes.NewReader(e.bytes)) // copies them: a vfs.File may change what it writes
+	for _, e := range list {
+		d.out.add(e.head())
+		d.out.add(e.bytes)
 		durable, end = durable || e.durable, end+e.size()
 	}
-	err := d.out.Flush()
+	err := d.out.flush()
 	if err == nil && durable {
 		if err = d.file.SyncData(); err == nil {
 			letGo(d.file, at, end)

@@ -294,7 +294,7 @@ func FuzzRecords(f *testing.F) {
 
 // BenchmarkPut is a batch on its way to the disk beside a few others.
 func BenchmarkPut(b *testing.B) {
-	for _, size := range []int{400, 20_000, 600_000} {
+	for _, size := range []int{400, 20_000, 200_000, 1_000_000} {
 		b.Run(fmt.Sprint(size), func(b *testing.B) {
 			d, _, err := openDisk(vfs.Default, b.TempDir())
 			must(b, err)

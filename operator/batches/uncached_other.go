@@ -2,6 +2,14 @@
 
 package batches
 
-import "github.com/cockroachdb/pebble/v2/vfs"
+import (
+	"errors"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+)
 
 func letGo(vfs.File, int64, int64) {}
+
+func setDirect(vfs.File, bool) error { return errors.ErrUnsupported }
+
+func newAppendBuffer() (buffer []byte, free func() error) { return make([]byte, appendBytes), nil }
