@@ -22,7 +22,7 @@ const (
 // tag is what is kept of a hash.
 type tag uint64
 
-func tagOf(tx types.Hash) tag { return tag(binary.BigEndian.Uint64(tx[:])) }
+func tagOf(tx *types.Hash) tag { return tag(binary.BigEndian.Uint64(tx[:])) }
 
 // entry is a transaction of a block.
 type entry struct {
@@ -79,8 +79,8 @@ func (x *Index) Add(h types.Height, txs []types.Hash) error {
 	x.change.Lock()
 	defer x.change.Unlock()
 	x.mu.Lock()
-	for i := range txs {
-		x.recent.add(entry{tagOf(txs[i]), h})
+	for some := range slices.Chunk(txs, prefetched) {
+		x.recent.add(h, some)
 	}
 	full := len(x.recent.entries) >= x.limit
 	x.mu.Unlock()
@@ -90,9 +90,31 @@ func (x *Index) Add(h types.Height, txs []types.Hash) error {
 	return x.flush()
 }
 
+// Candidates are the places of those transactions for which Heights may have an answer. It reads no file.
+func (x *Index) Candidates(txs []types.Hash) (places []int) {
+	sift := func(f filter) {
+		for i := range txs {
+			if i%prefetched == 0 && len(txs) > 1 {
+				f.prefetch(txs[i:min(i+prefetched, len(txs))])
+			}
+			if f.has(tagOf(&txs[i])) {
+				places = append(places, i)
+			}
+		}
+	}
+	x.mu.RLock()
+	defer x.mu.RUnlock()
+	for _, s := range x.segments {
+		sift(s.filter)
+	}
+	sift(x.recent.filter)
+	slices.Sort(places)
+	return slices.Compact(places)
+}
+
 // Heights are the blocks that may have a transaction, ascending.
 func (x *Index) Heights(tx types.Hash) (out []types.Height, err error) {
-	t := tagOf(tx)
+	t := tagOf(&tx)
 	x.mu.RLock()
 	defer x.mu.RUnlock()
 	for _, s := range x.segments {

@@ -2,6 +2,7 @@ package txindex
 
 import (
 	"encoding/binary"
+	"math/rand/v2"
 	"slices"
 	"testing"
 
@@ -168,4 +169,22 @@ func BenchmarkIndex(b *testing.B) {
 		}
 		b.ReportMetric(float64(len(x.segments)), "segments")
 	})
+}
+
+func TestCandidatesAreAllThatWereAddedAndFewOthers(t *testing.T) {
+	const added = 60_000
+	x, random := open(t, vfs.NewMem()), rand.NewChaCha8([32]byte{1})
+	x.limit = 50_000 // one segment, and the rest in memory
+	txs := make([]types.Hash, 2*added)
+	for i := range txs {
+		_, _ = random.Read(txs[i][:])
+	}
+	for h := range added / 1000 {
+		if err := x.Add(types.Height(h), txs[h*1000:][:1000]); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if got := x.Candidates(txs); len(got) < added || got[added-1] != added-1 || len(got) > added+added/150 {
+		t.Errorf("%d candidates where %d were added", len(got), added)
+	}
 }

@@ -22,16 +22,23 @@ func newRecent() recent {
 	return recent{seed: maphash.MakeSeed(), newest: make([]uint32, recentLimit), filter: newFilter(recentLimit)}
 }
 
-func (r *recent) bucket(t tag) *uint32 { return &r.newest[maphash.Comparable(r.seed, t)%recentLimit] }
+func (r *recent) bucket(t tag) uint32 { return uint32(maphash.Comparable(r.seed, t) % recentLimit) }
 
-func (r *recent) add(e entry) {
-	if n := len(r.entries); n > 0 && r.entries[n-1] == e {
-		return
+func (r *recent) add(h types.Height, txs []types.Hash) {
+	first := len(r.entries)
+	r.filter.prefetch(txs)
+	for i := range txs {
+		e := entry{tagOf(&txs[i]), h}
+		if n := len(r.entries); n == 0 || r.entries[n-1] != e {
+			r.filter.add(e.tag)
+			r.entries, r.earlier = append(r.entries, e), append(r.earlier, r.bucket(e.tag))
+		}
 	}
-	r.filter.add(e.tag)
-	newest := r.bucket(e.tag)
-	r.entries, r.earlier = append(r.entries, e), append(r.earlier, *newest)
-	*newest = uint32(len(r.entries))
+	newest, earlier := r.newest, r.earlier
+	for i := first; i < len(earlier); i++ { // by itself, so that its loads overlap
+		bucket := earlier[i]
+		earlier[i], newest[bucket] = newest[bucket], uint32(i+1)
+	}
 }
 
 // find appends the heights under a tag.
@@ -39,7 +46,7 @@ func (r *recent) find(out []types.Height, t tag) []types.Height {
 	if !r.filter.has(t) {
 		return out
 	}
-	for at := *r.bucket(t); at != 0; at = r.earlier[at-1] {
+	for at := r.newest[r.bucket(t)]; at != 0; at = r.earlier[at-1] {
 		if e := r.entries[at-1]; e.tag == t {
 			out = append(out, e.height)
 		}

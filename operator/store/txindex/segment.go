@@ -10,6 +10,7 @@ import (
 	"hash/crc32"
 	"io"
 	"slices"
+	"sync"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -59,11 +60,16 @@ func (s *segment) note(e entry) {
 	s.count++
 }
 
+type pageBuffer [pageEntries * entryBytes]byte
+
+var pageBuffers = sync.Pool{New: func() any { return new(pageBuffer) }}
+
 // find appends the heights under a tag.
 func (s *segment) find(out []types.Height, t tag) ([]types.Height, error) {
 	page, _ := slices.BinarySearch(s.pages, t) // the first that begins with it or behind it
+	buf := pageBuffers.Get().(*pageBuffer)
+	defer pageBuffers.Put(buf)
 	for page = max(page-1, 0); page < len(s.pages) && s.pages[page] <= t; page++ {
-		var buf [pageEntries * entryBytes]byte
 		n := min(s.count-page*pageEntries, pageEntries) * entryBytes
 		if _, err := s.file.ReadAt(buf[:n], int64(page*len(buf))); err != nil {
 			return nil, fmt.Errorf("read the index of transactions: %w", err)
