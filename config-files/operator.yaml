@@ -87,7 +87,8 @@ payload:
   namespace_bytes: 67108864
   max_transaction: 1048576
   # So many of the latest decided transactions are known from memory, the others from the store: none is ordered again.
-  remember_decided: 131072
+  # More than fit into the processor's cache make a busy node slower.
+  remember_decided: 8192
 
 storage:
   cache_mb: 32

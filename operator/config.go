@@ -114,7 +114,7 @@ func DefaultConfig() Config {
 		Consensus: Timing{ViewTimeout: 2 * time.Second, MinBlockInterval: 20 * time.Millisecond,
 			L1Delay: 30 * time.Second},
 		Payload: Payload{MaxBytes: 4 << 20, MempoolBytes: 256 << 20, NamespaceBytes: 64 << 20, MaxTransaction: 1 << 20,
-			RememberDecided: 1 << 17},
+			RememberDecided: 1 << 13},
 		Storage:  Storage{CacheMB: 32},
 		LogLevel: "info",
 		Traces:   traces.DefaultSettings(),

@@ -160,6 +160,9 @@ func (s *Operator) configure(d *Network, api string) error {
 	c.Payload.MaxBytes, c.Payload.MaxTransaction = d.cfg.Payload, min(c.Payload.MaxTransaction, d.cfg.Payload)
 	c.Storage.CacheMB, c.LogLevel = 8, d.cfg.LogLevel
 	file := filepath.Join(s.dir, "operator.yaml")
+	if was, err := operator.LoadConfig(file); err == nil {
+		c.Payload.RememberDecided = was.Payload.RememberDecided // releases have different defaults
+	}
 	if err := keepYAML(file, c, operator.LoadConfig); err != nil {
 		return err
 	}

@@ -92,7 +92,7 @@ type Config struct {
 	Room    int           // bytes of waiting batches of all authors together; default 512 MiB
 	Asking  int           // requests at once for one batch; default 16
 	Pause   time.Duration // before an operator that did not answer is asked again; doubles; default 100 ms
-	Decided int           // hashes of decided transactions in memory; default 131,072
+	Decided int           // hashes of decided transactions in memory; default batch.MaxTxs
 }
 
 func (c Config) withDefaults() Config {
@@ -104,7 +104,7 @@ func (c Config) withDefaults() Config {
 	set(&c.Room, 512<<20)
 	set(&c.Asking, 16)
 	set(&c.Pause, 100*time.Millisecond)
-	set(&c.Decided, 1<<17)
+	set(&c.Decided, batch.MaxTxs)
 	c.Bytes = min(c.Bytes, batch.MaxBytes)
 	return c
 }

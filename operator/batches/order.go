@@ -51,6 +51,12 @@ func (x *Exchange) Propose(above []types.Hash, limit int) (r *Resolved, unseen [
 // Ordered reports for each transaction whether it is decided or stands in one of the blocks above: for what a leader
 // orders beside batches.
 func (x *Exchange) Ordered(above, txs []types.Hash) ([]bool, error) {
+	out := make([]bool, len(txs))
+	x.mu.Lock() // the pool first: it forgets a block once the chain has it
+	for i := range txs {
+		out[i] = x.pool.Ordered(above, txs[i])
+	}
+	x.mu.Unlock()
 	found, err := x.cfg.Chain.Decided(txs)
 	if err != nil {
 		return nil, fmt.Errorf("look for a payload's transactions: %w", err)
@@ -59,11 +65,8 @@ func (x *Exchange) Ordered(above, txs []types.Hash) ([]bool, error) {
 	for _, tx := range found {
 		decided[tx] = true
 	}
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	out := make([]bool, len(txs))
 	for i := range txs {
-		out[i] = decided[txs[i]] || x.pool.Ordered(above, txs[i])
+		out[i] = out[i] || decided[txs[i]]
 	}
 	return out, nil
 }

@@ -1,0 +1,27 @@
+package batches
+
+import (
+	"testing"
+
+	"github.com/espresso-avs/espresso/core/mempool/batch"
+	"github.com/espresso-avs/espresso/core/types"
+)
+
+// lateChain knows of nothing, and lets something happen while it says so.
+type lateChain func()
+
+func (meanwhile lateChain) Decided([]types.Hash) ([]types.Hash, error) {
+	meanwhile()
+	return nil, nil
+}
+
+func TestABlockThatIsDecidedWhileALeaderAsksStaysOrdered(t *testing.T) {
+	block, txs := types.Hash{1}, []types.Hash{{2}, {3}} // more than the pool remembers
+	x, err := New(Config{Dir: t.TempDir(), Decided: 1}, 1)
+	must(t, err)
+	x.cfg.Chain = lateChain(func() { must(t, x.NoteDecided(block, txs)) })
+	x.NoteBlock(block, batch.Tags(txs))
+	if got, err := x.Ordered([]types.Hash{block}, txs); err != nil || !got[0] || !got[1] {
+		t.Errorf("ordered: %v, %v", got, err)
+	}
+}
