@@ -21,6 +21,15 @@ func (x *Exchange) storeCertificate(cert *types.AvailabilityCert) error {
 	return x.disk.putCert(cert)
 }
 
+// storeVerified keeps a certificate that this node has made, and so has verified.
+func (x *Exchange) storeVerified(cert *types.AvailabilityCert) error {
+	err := x.storeCertificate(cert)
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	x.pool.Certify(cert)
+	return err
+}
+
 // claim checks a certificate's weight, and gives what is left to verify.
 func (x *Exchange) claim(com verify.Committee, cert *types.AvailabilityCert) (verify.Claim, error) {
 	weight, err := com.Weight(cert.Signers)

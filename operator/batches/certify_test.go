@@ -18,7 +18,7 @@ func (w *cluster) receivedBatch(to *replica, author types.OperatorIndex, txs []p
 	must(w.t, err)
 	_, err = to.x.Serve(w.t.Context(), Disperse, address(author), b.Encode())
 	must(w.t, err)
-	c := &types.AvailabilityCert{Payload: batch.Digest(b.Encode()), Signers: types.NewBitmap(0, 1, 2)}
+	c := &types.AvailabilityCert{Payload: b.Digest(), Signers: types.NewBitmap(0, 1, 2)}
 	var sigs []types.Signature
 	for _, i := range signers {
 		sigs = append(sigs, w.nodes[i].key.Sign(domain.Digest(batch.Statement(0, c.Payload))))

@@ -74,8 +74,9 @@ func newCluster(t *testing.T, n int) *cluster {
 	}
 	first, err := committee.New(0, types.Hash{7}, members)
 	must(t, err)
-	for e := range types.Epoch(3) {
+	for e := range types.Epoch(3) { // the rules change with the first hand-over
 		w.tables = append(w.tables, first.WithEpoch(e, types.Hash{8}))
+		first = first.WithTerms(committee.Terms{Protocol: types.ProtocolLatest})
 	}
 	for _, a := range w.nodes {
 		a.start(0)

@@ -25,7 +25,7 @@ func sample(t testing.TB, seq uint64, size int) (digest types.Hash, encoded []by
 		[]payload.Transaction{{Namespace: 1, Data: fmt.Appendf(make([]byte, size), "%d", seq)}})
 	must(t, err)
 	encoded = b.Encode()
-	return batch.Digest(encoded), encoded
+	return b.Digest(), encoded
 }
 
 func reopen(t testing.TB, f vfs.FS) (*disk, map[types.Hash]storedBatch) {
@@ -34,7 +34,7 @@ func reopen(t testing.TB, f vfs.FS) (*disk, map[types.Hash]storedBatch) {
 	must(t, err)
 	found := map[types.Hash]storedBatch{}
 	for _, k := range list {
-		if got := batch.Digest(k.batch.Encode()); got != k.digest {
+		if got := k.batch.Digest(); got != k.digest {
 			t.Errorf("batch %s is kept as %s", got.Short(), k.digest.Short())
 		}
 		found[k.digest] = k

@@ -237,10 +237,12 @@ func TestPeersAreBelievedNothing(t *testing.T) {
 	must(t, err)
 	future, err := batch.Make(batch.Author{Epoch: 1, Operator: 0}, 1, []payload.Transaction{tx(1, "x")})
 	must(t, err)
+	early, err := batch.MakeHashed(types.ProtocolLatest, b.Author, 1, b.Transactions(), b.Hashes())
+	must(t, err)
 	huge, err := batch.Make(batch.Author{Operator: 0}, 1,
 		[]payload.Transaction{{Namespace: 1, Data: make([]byte, 1<<16)}})
 	must(t, err)
-	digest := batch.Digest(b.Encode())
+	digest := b.Digest()
 	statement := domain.Digest(batch.Statement(0, digest))
 	cert := func(signers []types.OperatorIndex, by ...int) []byte {
 		c := &types.AvailabilityCert{Payload: digest, Signers: types.NewBitmap(signers...)}
@@ -262,6 +264,7 @@ func TestPeersAreBelievedNothing(t *testing.T) {
 		"a stranger":                {Disperse, 200, b.Encode(), ErrOffence},
 		"no batch":                  {Disperse, 0, []byte("x"), ErrOffence},
 		"what no payload can hold":  {Disperse, 0, huge.Encode(), ErrOffence},
+		"a coming protocol":         {Disperse, 0, early.Encode(), ErrOffence},
 		"a coming epoch":            {Disperse, 0, future.Encode(), ErrEpoch},
 		"too little weight":         {Announce, 0, cert([]types.OperatorIndex{0, 1}, 0, 1), ErrOffence},
 		"another signer":            {Announce, 0, cert([]types.OperatorIndex{0, 1, 2}, 0, 1, 3), ErrOffence},
@@ -365,7 +368,7 @@ func TestCertifiedTransactionsOutliveTheirEpoch(t *testing.T) {
 func FuzzServe(f *testing.F) {
 	b, err := batch.Make(batch.Author{Operator: 0}, 1, []payload.Transaction{tx(1, "x")})
 	must(f, err)
-	digest := batch.Digest(b.Encode())
+	digest := b.Digest()
 	f.Add(uint8(Disperse), b.Encode())
 	f.Add(uint8(Announce), batch.EncodeCertificate(&types.AvailabilityCert{Payload: digest, Signers: types.NewBitmap(0,
 		1, 2)}))
@@ -377,4 +380,38 @@ func FuzzServe(f *testing.F) {
 			t.Errorf("an answer of %d bytes, limit %d", len(answer), most)
 		}
 	})
+}
+
+func TestBatchesOfBothProtocolsSurviveARestartAndShareAPayload(t *testing.T) {
+	w := newCluster(t, 4)
+	leader := w.nodes[1]
+	must(t, w.nodes[0].submit(tx(1, "before")))
+	leader.certified(1)
+	for _, a := range w.nodes {
+		must(t, a.x.EnterEpoch(1))
+	}
+	must(t, w.nodes[0].submit(tx(1, "after")))
+	leader.certified(2)
+	until(t, "both certificates are on disk", func() bool {
+		d := leader.x.disk
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		for _, p := range d.positions {
+			if p[certificateRecord].size == 0 {
+				return false
+			}
+		}
+		return true
+	})
+	leader.stop()
+	leader.start(1)
+	r, _, err := leader.x.Propose(nil, 1<<20)
+	must(t, err)
+	if len(r.batches) != 2 || r.batches[0].Fits(types.ProtocolBase) == r.batches[1].Fits(types.ProtocolBase) {
+		t.Fatalf("proposed %+v", r.batches)
+	}
+	got, err := w.nodes[2].x.Resolve(t.Context(), 1, leader.i, r.Refs, 1<<20)
+	if must(t, err); string(got.Data) != string(r.Data) {
+		t.Error("a voter makes another payload")
+	}
 }

@@ -77,7 +77,7 @@ func (x *Exchange) makeBatch(ctx context.Context, group *errgroup.Group) (bool, 
 	case <-ctx.Done():
 		return false, ctx.Err()
 	}
-	b, digest, encoded, err := x.compose(author)
+	b, digest, encoded, err := x.compose(com.Protocol(), author)
 	if b == nil || err != nil {
 		<-x.making
 		return false, err
@@ -100,7 +100,8 @@ func (x *Exchange) hasBacklog(a batch.Author) bool {
 }
 
 // compose lends transactions, lays them out and has them on disk; nil when there is nothing to do.
-func (x *Exchange) compose(a batch.Author) (b *batch.Batch, digest types.Hash, encoded []byte, err error) {
+func (x *Exchange) compose(p types.Protocol,
+	a batch.Author) (b *batch.Batch, digest types.Hash, encoded []byte, err error) {
 	txs, hashes := x.fitNamespaces(x.cfg.Pool.Lend(x.cfg.Bytes, batch.MaxTxs))
 	if len(txs) == 0 {
 		return nil, digest, nil, nil
@@ -109,12 +110,11 @@ func (x *Exchange) compose(a batch.Author) (b *batch.Batch, digest types.Hash, e
 	x.seq = max(x.seq+1, uint64(time.Now().UnixMicro())) // ascending over restarts, too
 	seq := x.seq
 	x.mu.Unlock()
-	b, err = batch.MakeHashed(a, seq, txs, hashes)
+	b, err = batch.MakeHashed(p, a, seq, txs, hashes)
 	if err != nil {
 		return nil, digest, nil, fmt.Errorf("batch of %d transactions: %w", len(txs), err)
 	}
-	encoded = b.Encode()
-	digest = batch.Digest(encoded)
+	encoded, digest = b.Encode(), b.Digest()
 	if err := x.admit(digest, b, encoded); err != nil {
 		var refusal *batch.Refusal
 		if errors.As(err, &refusal) { // this node has too much waiting: its users wait, too
@@ -191,32 +191,26 @@ func (x *Exchange) certify(ctx context.Context, com verify.Committee, digest typ
 	} else { // a remote signer may be away; the others' signatures may suffice
 		x.cfg.Log.Warn().Err(err).Stringer("batch", digest).Msg("own batch not signed")
 	}
-	var asking errgroup.Group
+	var asking sync.WaitGroup
 	places := make(chan struct{}, x.cfg.Asking)
 	for i := range com.N() {
 		if to := types.OperatorIndex(i); to != b.Author.Operator {
-			asking.Go(func() error {
-				x.disperseTo(ctx, com, digest, to, encoded, places, t, finished)
-				return nil
-			})
+			asking.Go(func() { x.disperseTo(ctx, com, digest, to, encoded, places, t, finished) })
 		}
 	}
-	over := make(chan error, 1)
-	go func() { over <- asking.Wait() }() // its jobs report through the tally, and end with ctx
-	select {
-	case cert := <-finished:
-		err := x.storeCertificate(cert)
-		x.announceCertificate(ctx, com, b.Author.Operator, cert)
-		stop() // whoever does not have the batch by now asks for it
-		return errors.Join(err, <-over)
-	case err := <-over: // nobody is left to ask
-		select {
-		case cert := <-finished: // the last answer completed it
-			return errors.Join(err, x.storeCertificate(cert))
-		default:
-			return err
-		}
+	go func() {
+		asking.Wait()
+		close(finished)
+	}()
+	cert, ok := <-finished
+	if !ok { // nobody is left to ask
+		return nil
 	}
+	err := x.storeVerified(cert)
+	x.announceCertificate(ctx, com, b.Author.Operator, cert)
+	stop() // whoever does not have the batch by now asks for it
+	<-finished
+	return err
 }
 
 // disperseTo sends a batch to one operator until it answers with its signature.

@@ -48,11 +48,11 @@ func TestBatchesOfEveryReleaseAreRead(t *testing.T) {
 func TestANewerRecordIsRefusedAndLeftAlone(t *testing.T) {
 	digest, encoded := sample(t, 1, 100)
 	other := bytes.Clone(encoded)
-	other[0]++
+	other[0] = 99
 	for name, r := range map[string]record{
 		"kind":            {certificateRecord + 1, digest, []byte("new")},
 		"larger batch":    {batchRecord, digest, make([]byte, batch.MaxEncoded+1)},
-		"batch's version": {batchRecord, batch.Digest(other), other},
+		"batch's version": {batchRecord, digest, other},
 		"certificate's own": {certificateRecord, digest,
 			append([]byte{99}, batch.EncodeCertificate(&types.AvailabilityCert{})[1:]...)},
 	} {

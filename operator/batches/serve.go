@@ -37,6 +37,9 @@ func (x *Exchange) receiveBatch(from types.Address, encoded []byte) ([]byte, err
 	if author, ok := com.Index(from); !ok || author != b.Author.Operator {
 		return nil, fmt.Errorf("%w: batch of operator %d over the link of %s", ErrOffence, b.Author.Operator, from)
 	}
+	if !b.Fits(com.Protocol()) {
+		return nil, fmt.Errorf("%w: batch of a later protocol than %d", ErrOffence, com.Protocol())
+	}
 	if _, member := com.Index(x.cfg.Self); !member {
 		return nil, fmt.Errorf("%w: this node is not in the committee of %d", ErrEpoch, b.Author.Epoch)
 	}
@@ -49,7 +52,7 @@ func (x *Exchange) receiveBatch(from types.Address, encoded []byte) ([]byte, err
 	if err := x.refreshDecided(b); err != nil {
 		return nil, err
 	}
-	digest := batch.Digest(encoded)
+	digest := b.Digest()
 	var refusal *batch.Refusal
 	if err := x.admit(digest, b, encoded); err != nil && (!errors.As(err, &refusal) || refusal.Reason != batch.Known) {
 		return nil, err
@@ -175,12 +178,15 @@ func (x *Exchange) fetch(ctx context.Context, e types.Epoch, digest types.Hash,
 		if ctx.Err() != nil {
 			return nil, nil, ctx.Err()
 		}
-		if err != nil || batch.Digest(encoded) != digest {
-			continue // it has it no longer, or lies
+		if err != nil {
+			continue // it has it no longer
 		}
 		b, err := batch.Decode(encoded)
-		if err != nil || b.Author.Epoch > e {
-			return nil, nil, fmt.Errorf("%w: a digest of what is no batch: %w", ErrOffence, err)
+		if err != nil || b.Digest() != digest {
+			continue // it lies
+		}
+		if b.Author.Epoch > e || !b.Fits(com.Protocol()) {
+			return nil, nil, fmt.Errorf("%w: a digest of what is no batch of epoch %d", ErrOffence, e)
 		}
 		return b, encoded, nil
 	}

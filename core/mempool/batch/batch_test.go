@@ -40,7 +40,7 @@ func TestABatchIsReadAsItWasMade(t *testing.T) {
 		}
 	}
 	// A digest is no payload commitment: savoiardi's begin with 0x02.
-	if Digest(b.Encode()) == Digest(newBatch(t, Author{3, 2}, 10, tx(7, "x")).Encode()) || digestPrefix[0] <= 0x03 {
+	if b.Digest() == newBatch(t, Author{3, 2}, 10, tx(7, "x")).Digest() || digestPrefix[0] <= 0x03 {
 		t.Error("digests collide")
 	}
 }
@@ -50,7 +50,7 @@ func TestABatchParsesToItsLastByte(t *testing.T) {
 	good := newBatch(t, Author{}, 0, tx(1, "aa"), tx(1, "bb"), tx(2, "cc")).Encode()
 	row := func(i int) int { return head + i*rowBytes }
 	for name, spoil := range map[string]func(b []byte) []byte{
-		"version":      func(b []byte) []byte { b[0]++; return b },
+		"version":      func(b []byte) []byte { b[0] = hashesVersion + 1; return b },
 		"cut":          func(b []byte) []byte { return b[:len(b)-1] },
 		"longer":       func(b []byte) []byte { return append(b, 0) },
 		"count":        func(b []byte) []byte { b[row(0)+15]--; return b },
@@ -85,7 +85,7 @@ func TestReferencesResolveIntoAPayload(t *testing.T) {
 	a := newBatch(t, Author{0, 1}, 0, tx(5, "a5"), tx(1, "a1"), tx(9, "a9"))
 	b := newBatch(t, Author{0, 2}, 0, tx(1, "b1"), tx(5, "a5"), tx(5, "b5"))
 	// a5 stands in both
-	refs := []Ref{{Digest: Digest(a.Encode())}, {Digest: Digest(b.Encode()), Skip: types.NewBitmap(1)}}
+	refs := []Ref{{Digest: a.Digest()}, {Digest: b.Digest(), Skip: types.NewBitmap(1)}}
 	data, table, txs, err := Merge(refs, []*Batch{a, b}, 1<<20)
 	if err != nil {
 		t.Fatal(err)

@@ -18,7 +18,7 @@ func newTestPool() *Pool {
 // addCertified adds a batch and certifies it.
 func addCertified(t *testing.T, l *Pool, b *Batch) types.Hash {
 	t.Helper()
-	d := Digest(b.Encode())
+	d := b.Digest()
 	if err := l.Add(d, b); err != nil {
 		t.Fatal(err)
 	}
@@ -94,18 +94,18 @@ func TestATransactionOfTwoOperatorsIsOrderedOnce(t *testing.T) {
 func TestOnlyCertifiedBatchesAreProposedAndTheLongestCertifiedWaits(t *testing.T) {
 	l := newTestPool()
 	late := newBatch(t, Author{0, 0}, 0, tx(1, "late"))
-	if err := l.Add(Digest(late.Encode()), late); err != nil {
+	if err := l.Add(late.Digest(), late); err != nil {
 		t.Fatal(err)
 	}
 	addCertified(t, l, newBatch(t, Author{0, 1}, 0, tx(1, "first"), tx(2, "first too")))
 	if got, _ := proposal(t, l, nil, 1<<20); !slices.Equal(got, []string{"first", "first too"}) {
 		t.Errorf("proposed %q", got)
 	}
-	if l.AddUnverified(&types.AvailabilityCert{Epoch: 1, Payload: Digest(late.Encode())}) {
+	if l.AddUnverified(&types.AvailabilityCert{Epoch: 1, Payload: late.Digest()}) {
 		t.Error("a certificate of another epoch's committee counts")
 	}
-	if !l.AddUnverified(&types.AvailabilityCert{Payload: Digest(late.Encode())}) ||
-		l.AddUnverified(&types.AvailabilityCert{Payload: Digest(late.Encode())}) {
+	if !l.AddUnverified(&types.AvailabilityCert{Payload: late.Digest()}) ||
+		l.AddUnverified(&types.AvailabilityCert{Payload: late.Digest()}) {
 		t.Error("a certificate counts once")
 	}
 	want := []types.Hash{tx(1, "first").Hash(), tx(2, "first too").Hash(), tx(1, "late").Hash()}
@@ -127,14 +127,14 @@ func TestAuthorsAreBoundedAndTakeTurns(t *testing.T) {
 	var ref *Refusal
 	for i := range uint64(6) {
 		b := newBatch(t, Author{0, 0}, i, tx(1, fmt.Sprint("flood", i)))
-		err := l.Add(Digest(b.Encode()), b)
+		err := l.Add(b.Digest(), b)
 		if want := i == 5; want != (errors.As(err, &ref) && ref.Reason == AuthorFull) {
 			t.Fatalf("batch %d: %v", i, err)
 		}
-		l.AddUnverified(&types.AvailabilityCert{Payload: Digest(b.Encode())})
+		l.AddUnverified(&types.AvailabilityCert{Payload: b.Digest()})
 	}
 	big := newBatch(t, Author{0, 1}, 0, tx(1, string(make([]byte, 97))))
-	if err := l.Add(Digest(big.Encode()), big); !errors.As(err, &ref) || ref.Reason != AuthorFull {
+	if err := l.Add(big.Digest(), big); !errors.As(err, &ref) || ref.Reason != AuthorFull {
 		t.Errorf("a batch above its author's room: %v", err)
 	}
 	for _, a := range []types.OperatorIndex{2, 3} {
@@ -173,7 +173,7 @@ func TestExpiredBatchesGiveTheirTransactionsBack(t *testing.T) {
 	addCertified(t, l, newBatch(t, Author{0, 0}, 0, tx(1, "both"), tx(1, "decided"), tx(1, "a")))
 	addCertified(t, l, newBatch(t, Author{0, 1}, 0, tx(1, "both")))
 	loose := newBatch(t, Author{0, 2}, 0, tx(1, "never certified"))
-	if err := l.Add(Digest(loose.Encode()), loose); err != nil {
+	if err := l.Add(loose.Digest(), loose); err != nil {
 		t.Fatal(err)
 	}
 	addCertified(t, l, newBatch(t, Author{1, 0}, 0, tx(1, "young")))
@@ -270,7 +270,7 @@ func (s *poolStory) certify(view int) {
 		return a.Hash().Compare(b.Hash())
 	}), func(a, b payload.Transaction) bool { return a.Hash() == b.Hash() })
 	b := newBatch(s.t, Author{0, types.OperatorIndex(s.r.IntN(len(s.pools)))}, uint64(view), txs...)
-	d := Digest(b.Encode())
+	d := b.Digest()
 	for _, l := range s.pools {
 		if l.Add(d, b) == nil {
 			l.AddUnverified(&types.AvailabilityCert{Payload: d})

@@ -29,7 +29,7 @@ var ErrRefs = errors.New("bad references")
 
 // Merge resolves references, given their batches in the same order, into a payload of at most limit bytes and its
 // table: the transactions in order of the references, grouped by namespace. Everybody gets the same bytes. txs are the
-// hashes of what is in it, in its order.
+// hashes of what is in it, in its order. data may be a batch's own: do not change it.
 func Merge(refs []Ref, batches []*Batch,
 	limit int) (data []byte, table []types.Namespace, txs []types.Hash, err error) {
 	count, err := countTransactions(refs, batches, min(limit, savoiardi.MaxPayload))
@@ -49,6 +49,9 @@ func Merge(refs []Ref, batches []*Batch,
 	}
 	if len(table) > types.MaxNamespaces {
 		return nil, nil, nil, fmt.Errorf("%w: %w: %d namespaces", ErrRefs, payload.ErrOversize, len(table))
+	}
+	if len(refs) == 1 && end == len(batches[0].data) {
+		return batches[0].data[:end:end], table, txs, nil
 	}
 	return bytes.Join(parts, nil), table, txs, nil // Join does not clear the memory first
 }
