@@ -35,6 +35,7 @@ type Pool struct {
 	waiting   fairQueue               // queues with something to take
 	inFlight  map[types.Slot][]*entry // by the proposal that took them
 	bytes     int
+	readySize int // of the queued ones, in a payload
 	settled   uint64
 	arrived   uint64
 	maxServed uint64 // the most service that a queue had when its turn came
@@ -94,6 +95,7 @@ func (p *Pool) AddHashed(tx payload.Transaction, hash types.Hash) error {
 	q := p.queueOf(tx.Namespace)
 	p.entries.Set(hash, e)
 	p.bytes += e.cost()
+	p.readySize += tx.Size()
 	q.bytes += e.cost()
 	q.entries = append(q.entries, e)
 	p.updateQueue(q)
@@ -169,6 +171,7 @@ func (p *Pool) pick(a takeRequest, mark func(*entry)) (txs []payload.Transaction
 			continue
 		}
 		a.limit -= need
+		p.readySize -= need
 		txs, hashes = append(txs, e.tx), append(hashes, e.hash)
 		mark(q.popEntry())
 		p.maxServed = max(p.maxServed, q.served)
@@ -201,6 +204,7 @@ func (p *Pool) setAside(txs []types.Hash, mark func(*entry)) {
 			continue
 		}
 		charge[p.queues[e.tx.Namespace]] += e.cost()
+		p.readySize -= e.tx.Size()
 		mark(e)
 	}
 	for q, cost := range charge { // in any order, but one after the other: the heap bears one changed queue at a time
@@ -239,6 +243,7 @@ func (p *Pool) remove(e *entry) {
 	q.bytes -= e.cost()
 	if e.state == queued {
 		q.dropped++
+		p.readySize -= e.tx.Size()
 	}
 	e.state = dropped
 	p.updateQueue(q)
@@ -298,6 +303,9 @@ func collectReturned(back map[types.NamespaceID][]*entry, e *entry) {
 func (p *Pool) returnEntries(back map[types.NamespaceID][]*entry) {
 	for ns, entries := range back { // the order does not matter: one queue each
 		q := p.queues[ns]
+		for _, e := range entries {
+			p.readySize += e.tx.Size()
+		}
 		q.returnEntries(entries)
 		p.updateQueue(q)
 	}
@@ -320,6 +328,9 @@ func (p *Pool) Ready() int {
 	}
 	return n
 }
+
+// ReadySize is what they take in a payload.
+func (p *Pool) ReadySize() int { return p.readySize }
 
 // Decided reports whether the transaction was dropped a short while ago.
 func (p *Pool) Decided(tx types.Hash) bool {

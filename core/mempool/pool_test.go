@@ -96,6 +96,9 @@ func TestPoolEqualsOracle(t *testing.T) {
 					p.Ready(), p.Bytes(), len(o.items), o.ready())
 			}
 		}
+		if p.Take(slot(view), p.ReadySize()); p.Ready() != 0 || p.ReadySize() != 0 {
+			t.Fatalf("seed %d: %d transactions and %d bytes are left", seed, p.Ready(), p.ReadySize())
+		}
 	}
 }
 

@@ -30,9 +30,10 @@ var domain = types.Domain{ChainID: 31337, AVS: types.Address{1}}
 
 // cluster is a committee in epochs 0 to 2, its operators' exchanges, and a network in memory.
 type cluster struct {
-	t      *testing.T
-	tables verify.FixedCommittees
-	nodes  []*replica
+	t          *testing.T
+	tables     verify.FixedCommittees
+	nodes      []*replica
+	batchBytes int // 0: the default
 
 	mu    sync.Mutex // guards fault
 	fault func(k Kind, from, to types.OperatorIndex, answer []byte) ([]byte, error)
@@ -62,7 +63,12 @@ func address(i types.OperatorIndex) types.Address { return types.Address{0xAA, b
 
 func newCluster(t *testing.T, n int) *cluster {
 	t.Helper()
-	w := &cluster{t: t}
+	return newClusterWith(t, n, 0)
+}
+
+func newClusterWith(t *testing.T, n, batchBytes int) *cluster {
+	t.Helper()
+	w := &cluster{t: t, batchBytes: batchBytes}
 	var members []committee.Member
 	for i := range n {
 		key, err := bls.NewSecretKey(rand.Reader)
@@ -92,7 +98,7 @@ func (a *replica) start(e types.Epoch) {
 	x, err := New(Config{Self: address(a.i), Domain: domain, Committees: a.w.tables, Crypto: a, Signer: a, Network: a,
 		Pool: a, Filled: a.filled,
 		Chain: a, Dir: a.dir, Blame: a.blame, Log: zerolog.Nop(), Payload: 1 << 16, Linger: time.Millisecond,
-		Pause: time.Millisecond, Backlog: backlog}, len(a.w.nodes))
+		Pause: time.Millisecond, Backlog: backlog, Bytes: a.w.batchBytes}, len(a.w.nodes))
 	must(t, err)
 	must(t, x.EnterEpoch(e))
 	a.w.mu.Lock()
@@ -172,6 +178,13 @@ func (a *replica) Lend(limit, count int) ([]payload.Transaction, []types.Hash) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.pool.Lend(limit, count, a.pool.Arrived())
+}
+
+// Fills implements Pool.
+func (a *replica) Fills(limit, count int) bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.pool.ReadySize() >= limit || a.pool.Ready() >= count
 }
 
 // MarkBatched implements Pool.

@@ -54,6 +54,7 @@ type Signer interface {
 // Pool is where accepted transactions wait (core/mempool behind its lock). It accepts nothing that Chain has.
 type Pool interface {
 	Lend(limit, count int) ([]payload.Transaction, []types.Hash)
+	Fills(limit, count int) bool // at least so many bytes, or transactions, are free to be lent
 	MarkBatched(txs []types.Hash)
 	Reclaim(txs []types.Hash)
 	// Restore accepts a transaction again that another operator accepted once. What waits already, or has no room, is

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/espresso-avs/espresso/core/mempool/batch"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
@@ -142,15 +144,43 @@ func TestAnAuthorPausesWhenMuchWaits(t *testing.T) {
 
 // While the others have much waiting, an author pauses earlier, but never with nothing of its own in the line.
 func TestAnAuthorAmongManyPausesEarlier(t *testing.T) {
-	w := newCluster(t, 4)
 	const size = backlog / 5
+	w := newClusterWith(t, 4, size)
 	for k, author := range []int{1, 1, 1, 1, 1, 2, 2, 2, 2, 2, 0, 0} {
-		must(t, w.nodes[author].submit(tx(1, fmt.Sprint(k, strings.Repeat("x", size)))))
+		must(t, w.nodes[author].submit(sizedTx(k, size)))
 		w.nodes[0].certified(k + 1)
 	}
 	if x := w.nodes[0].x; !x.hasBacklog(batch.Author{}) || x.hasBacklog(batch.Author{Operator: 3}) {
 		t.Error("want operator 0 to pause at two fifths of its bound, and operator 3 to go on")
 	}
+}
+
+// sizedTx takes so many bytes of a payload.
+func sizedTx(k, size int) payload.Transaction {
+	return tx(1, fmt.Sprintf("%*d", size-payload.PrefixSize, k))
+}
+
+func TestBehindALongLineABatchGoesWhenItIsFullOrItsAuthorsOnlyOne(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const size = backlog / 5
+		w := newClusterWith(t, 4, size)
+		for k := range 5 {
+			must(t, w.nodes[1].submit(sizedTx(k, size)))
+		}
+		w.nodes[0].certified(5)
+		var own []types.Hash
+		for k, want := range []int{0, 1, 0, 1} { // the only one; a half; full; a half
+			half := sizedTx(k, size/2)
+			own = append(own, half.Hash())
+			must(t, w.nodes[0].submit(half))
+			time.Sleep(time.Second) // a bubble's clock
+			if got := w.nodes[0].waitingInPool(); got != want {
+				t.Fatalf("after transaction %d, %d are in no batch", k, got)
+			}
+		}
+		w.decide(types.Hash{1}, own[:3])
+		w.nodes[0].certified(5 + 1)
+	})
 }
 
 // A quorum must have the batch on disk: with too few answers there is no certificate, and it comes when they are back.

@@ -69,7 +69,7 @@ func (x *Exchange) makeBatch(ctx context.Context, group *errgroup.Group) (bool, 
 	}
 	self, member := com.Index(x.cfg.Self)
 	author := batch.Author{Epoch: e, Operator: self}
-	if !member || x.hasBacklog(author) {
+	if !member || x.hasBacklog(author) || x.canWait(author) && !x.cfg.Pool.Fills(x.cfg.Bytes, batch.MaxTxs) {
 		return false, nil
 	}
 	select {
@@ -97,6 +97,14 @@ func (x *Exchange) hasBacklog(a batch.Author) bool {
 	defer x.mu.Unlock()
 	own, bound := x.pool.Backlog(a), x.cfg.Backlog
 	return own >= bound || 3*own >= bound && x.pool.CertifiedBytes()-own >= 2*bound
+}
+
+// canWait reports whether this node has a batch in line while leaders have more than they can order. Then the next one
+// goes when it is full, or when that one is decided: signatures, pairings and fsyncs cost the same for a small one.
+func (x *Exchange) canWait(a batch.Author) bool {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	return x.pool.Backlog(a) > 0 && x.pool.CertifiedBytes() >= x.cfg.Backlog
 }
 
 // compose lends transactions, lays them out and has them on disk; nil when there is nothing to do.

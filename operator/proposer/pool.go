@@ -27,6 +27,7 @@ type Pool struct {
 	mu          sync.Mutex
 	value       *mempool.Pool
 	batchBefore uint64     // what arrived before goes into batches
+	crowded     bool       // more than a payload waited at the last tick
 	ticks       []poolTick // of the last ticks, oldest first
 }
 
@@ -128,6 +129,7 @@ func (p *Pool) run(ctx context.Context, timeout time.Duration, limit int,
 func (p *Pool) advance(views uint64, batching bool, limit int) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	p.crowded = batching && p.value.Bytes() > limit
 	if !batching {
 		p.batchBefore, p.ticks = 0, nil // everything goes to leaders
 		return false
@@ -135,7 +137,7 @@ func (p *Pool) advance(views uint64, batching bool, limit int) bool {
 	for len(p.ticks) > 0 && (views-p.ticks[0].views >= leaderChances || len(p.ticks) >= maxTicks) {
 		p.batchBefore, p.ticks = p.ticks[0].arrived, p.ticks[1:]
 	}
-	if p.value.Bytes() > limit { // no leader has room for it, and to wait for one would leave its blocks half empty
+	if p.crowded { // no leader has room for it, and to wait for one would leave its blocks half empty
 		p.batchBefore, p.ticks = p.value.Arrived(), nil
 	}
 	p.ticks = append(p.ticks, poolTick{p.value.Arrived(), views})
@@ -160,7 +162,17 @@ func (p *Pool) takeToForward(slot types.Slot, limit, count int) ([]payload.Trans
 func (p *Pool) Lend(limit, count int) ([]payload.Transaction, []types.Hash) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	if p.crowded { // else what came since the last tick would be missing from a full batch
+		p.batchBefore, p.ticks = p.value.Arrived(), nil
+	}
 	return p.value.Lend(limit, count, p.batchBefore)
+}
+
+// Fills implements batches.Pool.
+func (p *Pool) Fills(limit, count int) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.value.ReadySize() >= limit || p.value.Ready() >= count
 }
 
 // MarkBatched implements batches.Pool.
