@@ -234,7 +234,25 @@ round:
 
 // Four permutations side by side, for processors without AVX-512: sixteen registers do not hold the states, so a round
 // reads them from one place and writes them to another.
-//   Y0-Y4 parities, then scratch      Y5-Y9 what a column is mixed with      Y10-Y14 a row      Y15 scratch
+//   Y0-Y4 parities of the columns     Y5-Y9 what a column is mixed with      Y10-Y14 a row      Y15 scratch
+
+DATA by8<>+0(SB)/8, $0x0605040302010007
+DATA by8<>+8(SB)/8, $0x0e0d0c0b0a09080f
+DATA by8<>+16(SB)/8, $0x0605040302010007
+DATA by8<>+24(SB)/8, $0x0e0d0c0b0a09080f
+GLOBL by8<>(SB), RODATA|NOPTR, $32
+
+DATA by56<>+0(SB)/8, $0x0007060504030201
+DATA by56<>+8(SB)/8, $0x080f0e0d0c0b0a09
+DATA by56<>+16(SB)/8, $0x0007060504030201
+DATA by56<>+24(SB)/8, $0x080f0e0d0c0b0a09
+GLOBL by56<>(SB), RODATA|NOPTR, $32
+
+// AHEAD fetches what a stream takes next while this block is permuted.
+#define AHEAD(at) \
+	PREFETCHT0 192(at)(DX*1) \
+	PREFETCHT0 256(at)(DX*1) \
+	PREFETCHT0 320(at)(DX*1)
 
 // TAKE4 puts four words of every stream, at an offset into its block, into the states from a word on.
 #define TAKE4(off, word) \
@@ -279,29 +297,46 @@ round:
 	VPSRLQ $(64-r), b, b       \
 	VPOR   Y15, b, b
 
+// BYTES4 is TURN4 by whole bytes.
+#define BYTES4(from, i, d, order, b) \
+	VPXOR   (i*32)(from), d, b \
+	VPSHUFB order, b, b
+
 #define CHI4(a, b, c, t) \
 	VPANDN c, b, t \
 	VPXOR  a, t, t
 
-// ROW4 writes a row of the next states.
+// FIRST4 writes the first row of the next states, with iota. It begins their parities: read back from memory, these
+// would hold the next round up.
+#define FIRST4(to) \
+	VPBROADCASTQ (BX), Y15    \
+	ADDQ    $8, BX            \
+	CHI4(Y10, Y11, Y12, Y0)   \
+	CHI4(Y11, Y12, Y13, Y1)   \
+	CHI4(Y12, Y13, Y14, Y2)   \
+	CHI4(Y13, Y14, Y10, Y3)   \
+	CHI4(Y14, Y10, Y11, Y4)   \
+	VPXOR   Y15, Y0, Y0       \
+	VMOVDQU Y0, 0(to)         \
+	VMOVDQU Y1, 32(to)        \
+	VMOVDQU Y2, 64(to)        \
+	VMOVDQU Y3, 96(to)        \
+	VMOVDQU Y4, 128(to)
+
+#define WORD4(a, b, c, at, parity) \
+	CHI4(a, b, c, Y15) \
+	VMOVDQU Y15, at    \
+	VPXOR   Y15, parity, parity
+
+// ROW4 writes another row.
 #define ROW4(to, i) \
-	CHI4(Y10, Y11, Y12, Y0)          \
-	CHI4(Y11, Y12, Y13, Y1)          \
-	CHI4(Y12, Y13, Y14, Y2)          \
-	CHI4(Y13, Y14, Y10, Y3)          \
-	CHI4(Y14, Y10, Y11, Y4)          \
-	VMOVDQU Y0, (i*32)(to)           \
-	VMOVDQU Y1, (i*32+32)(to)        \
-	VMOVDQU Y2, (i*32+64)(to)       \
-	VMOVDQU Y3, (i*32+96)(to)       \
-	VMOVDQU Y4, (i*32+128)(to)
+	WORD4(Y10, Y11, Y12, (i*32)(to), Y0)    \
+	WORD4(Y11, Y12, Y13, (i*32+32)(to), Y1) \
+	WORD4(Y12, Y13, Y14, (i*32+64)(to), Y2) \
+	WORD4(Y13, Y14, Y10, (i*32+96)(to), Y3) \
+	WORD4(Y14, Y10, Y11, (i*32+128)(to), Y4)
 
 #define ROUND4(from, to) \
-	COLUMN4(from, 0, Y0)           \
-	COLUMN4(from, 1, Y1)           \
-	COLUMN4(from, 2, Y2)           \
-	COLUMN4(from, 3, Y3)           \
-	COLUMN4(from, 4, Y4)           \
 	MIXER4(Y4, Y1, Y5)             \
 	MIXER4(Y0, Y2, Y6)             \
 	MIXER4(Y1, Y3, Y7)             \
@@ -312,11 +347,7 @@ round:
 	TURN4(from, 12, Y7, 43, Y12)   \
 	TURN4(from, 18, Y8, 21, Y13)   \
 	TURN4(from, 24, Y9, 14, Y14)   \
-	ROW4(to, 0)                    \
-	VPBROADCASTQ (BX), Y15         \
-	ADDQ    $8, BX                 \
-	VPXOR   Y15, Y0, Y0            \
-	VMOVDQU Y0, 0(to)              \
+	FIRST4(to)                     \
 	TURN4(from, 3, Y8, 28, Y10)    \
 	TURN4(from, 9, Y9, 20, Y11)    \
 	TURN4(from, 10, Y5, 3, Y12)    \
@@ -326,14 +357,14 @@ round:
 	TURN4(from, 1, Y6, 1, Y10)     \
 	TURN4(from, 7, Y7, 6, Y11)     \
 	TURN4(from, 13, Y8, 25, Y12)   \
-	TURN4(from, 19, Y9, 8, Y13)    \
+	BYTES4(from, 19, Y9, by8<>(SB), Y13) \
 	TURN4(from, 20, Y5, 18, Y14)   \
 	ROW4(to, 10)                   \
 	TURN4(from, 4, Y9, 27, Y10)    \
 	TURN4(from, 5, Y5, 36, Y11)    \
 	TURN4(from, 11, Y6, 10, Y12)   \
 	TURN4(from, 17, Y7, 15, Y13)   \
-	TURN4(from, 23, Y8, 56, Y14)   \
+	BYTES4(from, 23, Y8, by56<>(SB), Y14) \
 	ROW4(to, 15)                   \
 	TURN4(from, 2, Y7, 62, Y10)    \
 	TURN4(from, 8, Y8, 55, Y11)    \
@@ -384,6 +415,10 @@ block4:
 	TAKE4(32, 4)
 	TAKE4(64, 8)
 	TAKE4(96, 12)
+	AHEAD(R10)
+	AHEAD(R11)
+	AHEAD(R12)
+	AHEAD(R13)
 	MOVQ 128(R10)(DX*1), AX
 	XORQ AX, 512(SI)
 	MOVQ 128(R11)(DX*1), AX
@@ -394,6 +429,11 @@ block4:
 	XORQ AX, 536(SI)
 	LEAQ rc<>(SB), BX
 	MOVQ $12, R8
+	COLUMN4(SI, 0, Y0)
+	COLUMN4(SI, 1, Y1)
+	COLUMN4(SI, 2, Y2)
+	COLUMN4(SI, 3, Y3)
+	COLUMN4(SI, 4, Y4)
 
 rounds4:
 	ROUND4(SI, R9)

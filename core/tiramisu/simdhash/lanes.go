@@ -137,10 +137,11 @@ var initialPair = func() (s [2][8]uint32) {
 
 // flushPairs runs two messages at a time, an odd last one twice.
 func (q *Queue) flushPairs() {
+	for l := range q.n { // beforehand: a block that was just written byte by byte is slow to read
+		q.frame(l, l)
+	}
 	for a := 0; a < q.n; a += 2 {
 		b := min(a+1, q.n-1)
-		q.frame(a, a)
-		q.frame(b, b)
 		state := initialPair
 		pair(&state, &q.head[a][0], &q.head[b][0], 1)
 		if inside := q.size/block - 1; inside > 0 {
