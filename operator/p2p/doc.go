@@ -10,8 +10,8 @@
 //
 // Three ways to talk. Frames: one persistent stream per peer, class and direction, with a bounded queue that drops its
 // oldest frame when it is full, so that a caller never blocks and a slow peer slows nobody (network.go, link.go).
-// Requests: one stream each, bounded in size, time, number and rate (request.go). Gossip: small announcements that
-// everybody relays once; payloads are never gossiped (gossip.go).
+// Requests: one at a time on a stream, bounded in size, time, number and rate (request.go, idle.go). Gossip: small
+// announcements that everybody relays once; payloads are never gossiped (gossip.go).
 //
 // Every length is checked before memory is taken, every read and write of a started message has a deadline, every peer
 // has a budget, and every cut and drop has a Reason, which is a log field and a metric label. Sockets come from the

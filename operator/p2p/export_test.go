@@ -22,3 +22,6 @@ func Prove(s Signer, id peer.ID, operator types.Address, expiry uint64, challeng
 	p := proof{0, operator, expiry, sig}
 	return p.encode(), err
 }
+
+// MaxIdle bounds the streams that a node keeps for later requests.
+const MaxIdle = maxIdle

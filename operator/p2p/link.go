@@ -342,6 +342,7 @@ func (n *Network) closeLink(l *link) {
 func (n *Network) drain(l *link, class Class, s network.Stream) error {
 	q := l.queues[class]
 	var frames [][]byte
+	var deadline time.Time
 	buf := make([]byte, 0, 4096)
 	for l.ctx.Err() == nil {
 		frames = q.take(frames, writeBatch)
@@ -358,8 +359,11 @@ func (n *Network) drain(l *link, class Class, s network.Stream) error {
 		for _, body := range frames {
 			size += frameHeader + len(body)
 		}
-		if err := s.SetWriteDeadline(time.Now().Add(n.cfg.Limits.patience(size))); err != nil {
-			return err
+		if patience := n.cfg.Limits.patience(size); time.Until(deadline) < patience {
+			deadline = time.Now().Add(patience + patience/8) // spares a new timer for every frame
+			if err := s.SetWriteDeadline(deadline); err != nil {
+				return err
+			}
 		}
 		if err := writeFrames(s, buf, frames); err != nil {
 			return err

@@ -33,6 +33,8 @@ type Network struct {
 	metrics    *metrics
 	gossip     *gossip
 	proofSlots chan struct{} // bounds the signatures and pairings of admissions at once
+	idle       idleStreams
+	offers     chan struct{} // bounds the streams that this node keeps for others
 
 	started chan struct{}   // closed when the two fields below are set
 	ctx     context.Context //nolint:containedctx // Run's: libp2p calls stream handlers without one
@@ -71,7 +73,7 @@ func New(cfg Config) (*Network, error) {
 	}
 	n := &Network{
 		cfg: cfg, separator: cfg.Domain.Separator(), host: h, metrics: m, gossip: newGossip(cfg.Topics),
-		proofSlots: make(chan struct{}, 16), started: make(chan struct{}),
+		proofSlots: make(chan struct{}, 16), offers: make(chan struct{}, maxIdle), started: make(chan struct{}),
 		targets: map[types.Address]*target{}, links: map[peer.ID]*link{}, operators: map[types.Address]*link{},
 		bans: map[types.Address]time.Time{}, clients: map[peer.ID]*client{},
 		clocks: map[types.Address]clockReading{}, clockWarning: rate.Sometimes{Interval: time.Minute},

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"sync"
 	"time"
 
@@ -93,20 +94,28 @@ func (c *client) leave(p *Protocol) {
 // Handle serves a protocol. It is called before Run.
 func (n *Network) Handle(p Protocol, serve Serve) {
 	places := &requestSlots{limit: p.Concurrent}
-	n.handle("request/"+p.Name, func(ctx context.Context, s network.Stream) {
-		status, err := n.answer(ctx, s, &p, places, serve)
-		n.metrics.served(p.Name, status)
-		if err != nil {
-			n.cfg.Log.Debug().Err(err).Str("protocol", p.Name).Stringer("peer", s.Conn().RemotePeer()).Msg("request")
-			reset(s)
-			return
+	n.handle("request/"+p.Name, func(ctx context.Context, stream network.Stream) {
+		s := &servedStream{Stream: stream, offers: n.offers}
+		defer s.withdraw()
+		for {
+			status, err := n.answer(ctx, s, &p, places, serve)
+			n.metrics.served(p.Name, status)
+			if err != nil {
+				n.cfg.Log.Debug().Err(err).Str("protocol", p.Name).Stringer("peer", s.Conn().RemotePeer()).
+					Msg("request")
+				reset(s)
+				return
+			}
+			if status != "ok" || !s.offered || !s.awaitRequest(ctx, p.Timeout) {
+				closeStream(s)
+				return
+			}
 		}
-		closeStream(s)
 	})
 }
 
 // answer serves one request; status is a metric label.
-func (n *Network) answer(ctx context.Context, s network.Stream, p *Protocol, places *requestSlots,
+func (n *Network) answer(ctx context.Context, s *servedStream, p *Protocol, places *requestSlots,
 	serve Serve) (status string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, p.Timeout)
 	defer cancel()
@@ -117,15 +126,15 @@ func (n *Network) answer(ctx context.Context, s network.Stream, p *Protocol, pla
 	}
 	from, who, reason := n.caller(s.Conn().RemotePeer(), p)
 	if reason != "" {
-		return string(reason), writeAnswer(s, statusRefused, []byte(reason))
+		return string(reason), s.refuse(statusRefused, reason, p.MaxRequest)
 	}
 	if reason := who.enter(p); reason != "" {
-		return string(reason), writeAnswer(s, statusBusy, []byte(reason))
+		return string(reason), s.refuse(statusBusy, reason, p.MaxRequest)
 	}
 	defer who.leave(p)
 	place := places.acquire(who, cancel)
 	if place == nil {
-		return string(ReasonBusy), writeAnswer(s, statusBusy, []byte(ReasonBusy))
+		return string(ReasonBusy), s.refuse(statusBusy, ReasonBusy, p.MaxRequest)
 	}
 	defer places.release(place)
 	stop := context.AfterFunc(ctx, func() { reset(s) }) // reading and writing end with the place
@@ -147,7 +156,10 @@ func (n *Network) answer(ctx context.Context, s network.Stream, p *Protocol, pla
 		text := err.Error()
 		return "refused", writeAnswer(s, statusRefused, []byte(text[:min(len(text), maxText)]))
 	}
-	return "ok", writeAnswer(s, statusOK, response)
+	if from.Operator == (types.Address{}) {
+		return "ok", writeAnswer(s, statusOK, response)
+	}
+	return "ok", writeAnswer(s, statusOK, response, s.offer()...)
 }
 
 // caller finds the account of a peer, or the reason not to serve it.
@@ -207,42 +219,62 @@ func (n *Network) ask(ctx context.Context, l *link, p *Protocol, request []byte)
 	if len(request) > p.MaxRequest {
 		return nil, fmt.Errorf("request of %d bytes, limit %d", len(request), p.MaxRequest)
 	}
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	s, named, err := n.requestStream(ctx, l, p)
+	if err != nil {
+		return nil, err
+	}
+	stop := context.AfterFunc(ctx, func() { reset(s) })
+	deadline, _ := ctx.Deadline()
+	var answer []byte
+	if err = s.SetDeadline(deadline); err == nil {
+		answer, err = exchange(named, request, p.MaxResponse)
+	}
+	offered := err == nil && readOffer(s)
+	if !stop() || !offered || !n.idle.keep(idleKey{l, p.Name}, s) {
+		reset(s) // after a whole answer there is nothing left to lose
+	}
+	return answer, err
+}
+
+// requestStream is an idle stream or a new one, and the way to talk on it.
+func (n *Network) requestStream(ctx context.Context, l *link, p *Protocol) (network.Stream, io.ReadWriter, error) {
+	if s := n.idle.take(idleKey{l, p.Name}); s != nil {
+		return s, s, nil
+	}
 	s, err := l.conn.NewStream(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("open stream: %w", err)
-	}
-	defer reset(s) // ends the exchange on every path; after a whole answer there is nothing left to lose
-	stop := context.AfterFunc(ctx, func() { reset(s) })
-	defer stop()
-	if deadline, ok := ctx.Deadline(); ok {
-		if err := s.SetDeadline(deadline); err != nil {
-			return nil, err
-		}
+		return nil, nil, fmt.Errorf("open stream: %w", err)
 	}
 	id := protocolID(n.separator, "request/"+p.Name)
 	if err := s.SetProtocol(id); err != nil {
-		return nil, fmt.Errorf("name the protocol: %w", err)
+		reset(s)
+		return nil, nil, fmt.Errorf("name the protocol: %w", err)
 	}
-	named := multistream.NewMSSelect(s, id) // the protocol's name goes with the request: one round trip, not two
-	if err := writeFrames(named, nil, [][]byte{request}); err != nil {
-		return nil, fmt.Errorf("send: %w", err)
-	}
-	return readAnswer(named, p.MaxResponse)
+	return s, multistream.NewMSSelect(s, id), nil // the protocol's name goes with the request: one round trip, not two
 }
 
-func writeAnswer(s network.Stream, status byte, body []byte) error {
-	head := binary.BigEndian.AppendUint32([]byte{status}, uint32(len(body)))
+func exchange(s io.ReadWriter, request []byte, limit int) ([]byte, error) {
+	if err := writeFrames(s, nil, [][]byte{request}); err != nil {
+		return nil, fmt.Errorf("send: %w", err)
+	}
+	return readAnswer(s, limit)
+}
+
+func writeAnswer(s io.Writer, status byte, body []byte, behind ...byte) error {
+	parts := [][]byte{binary.BigEndian.AppendUint32([]byte{status}, uint32(len(body))), body, behind}
 	if len(body) <= writeBatch/2 {
-		head, body = append(head, body...), nil
+		parts = [][]byte{slices.Concat(parts...)}
 	}
-	if _, err := s.Write(head); err != nil {
-		return fmt.Errorf("send answer: %w", err)
-	}
-	if len(body) == 0 {
-		return nil
-	}
-	if _, err := s.Write(body); err != nil {
-		return fmt.Errorf("send answer: %w", err)
+	for _, part := range parts {
+		if len(part) == 0 {
+			continue
+		}
+		if _, err := s.Write(part); err != nil {
+			return fmt.Errorf("send answer: %w", err)
+		}
 	}
 	return nil
 }
