@@ -13,6 +13,7 @@ import (
 
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
+	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/operator/availability"
 )
 
@@ -53,7 +54,7 @@ type Config struct {
 	Open       int // wanted payloads in memory, the others wait on disk; default 1024
 	Unwanted   int // signatures kept per operator for payloads that are not wanted here; default 32
 	Collectors int // operators that each signature is sent to; default 3
-	// before signatures are added up: more come meanwhile, and certificates of the same signers share a pairing;
+	// between two rounds of signing and adding up: more comes meanwhile, and shares packets and pairings;
 	// default 100 ms
 	Gather time.Duration
 	// before a pulled certificate that nobody needs yet is verified, with all others that came meanwhile; default 8 s
@@ -211,7 +212,7 @@ func (c *Collector) makeRoom(from types.Address) {
 			delete(c.open, oldest)
 		}
 	}
-	c.unwanted[from] = append([]types.Availability(nil), list...)
+	c.unwanted[from] = list
 }
 
 // put adds a signature and has the tally added up once it is heavy enough. The caller holds mu.
@@ -285,57 +286,61 @@ func (c *Collector) Run(ctx context.Context) error {
 	return group.Wait()
 }
 
-// work signs what is ready at once; what has blocking weight is added up with others, after one or two Gathers.
+// work goes in rounds, at most one in a Gather: it signs what is ready, and adds up what had blocking weight in the
+// round before.
 func (c *Collector) work(ctx context.Context) error {
-	timer := time.NewTimer(c.cfg.Gather)
-	defer timer.Stop()
 	var heavy []types.Availability
-	gathered := 0 // of them were there when the timer was set
 	for {
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-c.woken:
-		case <-timer.C:
-			if err := c.closeHeavy(heavy[:gathered]); err != nil {
-				return err
-			}
-			if heavy, gathered = heavy[gathered:], len(heavy)-gathered; gathered > 0 {
-				timer.Reset(c.cfg.Gather)
+		if len(heavy) == 0 {
+			select {
+			case <-ctx.Done():
+				return ctx.Err()
+			case <-c.woken:
 			}
 		}
-		for a, ok := c.pop(); ok; a, ok = c.pop() {
-			if err := ctx.Err(); err != nil {
+		for some := range slices.Chunk(heavy, maxBatch) {
+			if err := c.closeHeavy(some); err != nil {
 				return err
 			}
-			if !c.sign(a) || slices.Contains(heavy, a) {
-				continue
-			}
-			if len(heavy) == 0 {
-				gathered = 1
-				timer.Reset(c.cfg.Gather)
-			}
-			if heavy = append(heavy, a); len(heavy) < maxBatch {
-				continue
-			}
-			if err := c.closeHeavy(heavy); err != nil {
-				return err
-			}
-			heavy, gathered = nil, 0
+		}
+		heavy = c.signReady(ctx)
+		if err := clock.Sleep(ctx, c.cfg.Gather); err != nil {
+			return err
 		}
 	}
 }
 
-func (c *Collector) pop() (types.Availability, bool) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for len(c.ready) > 0 {
-		a := c.ready[0]
-		c.ready = c.ready[1:]
-		if t := c.open[a]; t != nil {
-			t.queued = false
-			return a, true
+// signReady gives the payloads that are to be added up. Signatures are sent together, so that they share packets.
+func (c *Collector) signReady(ctx context.Context) (heavy []types.Availability) {
+	for some := range slices.Chunk(c.takeReady(), maxBatch) {
+		var signed []*types.AvailabilityMsg
+		for _, a := range some {
+			if ctx.Err() != nil {
+				return nil
+			}
+			m, adds := c.sign(a)
+			if m != nil {
+				signed = append(signed, m)
+			}
+			if adds {
+				heavy = append(heavy, a)
+			}
+		}
+		for _, m := range signed {
+			c.send(m)
 		}
 	}
-	return types.Availability{}, false
+	return heavy
+}
+
+func (c *Collector) takeReady() (ready []types.Availability) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, a := range c.ready {
+		if t := c.open[a]; t != nil && t.queued {
+			t.queued, ready = false, append(ready, a)
+		}
+	}
+	c.ready = nil
+	return ready
 }

@@ -127,7 +127,7 @@ func (c *Collector) next(com verify.Committee, a types.Availability, t *tally, s
 			to = collector(com, a, k)
 		}
 		_, failed := c.failed[target{a.Epoch, to}]
-		if member && to == self || t.tries == 1 && failed || k >= collectors && t.has(to) {
+		if member && to == self || t.tries <= steady && failed || k >= collectors && t.has(to) {
 			continue
 		}
 		return to, true

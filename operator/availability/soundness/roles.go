@@ -9,15 +9,16 @@ import (
 )
 
 const (
-	// steadyUpTo operators have one first collector for a whole epoch. More would be too many for it to answer, and
-	// make too few blocks for a request to name several.
+	// steady collectors are the same for a whole epoch, among steadyUpTo operators. More would be too many for them to
+	// answer, and make too few blocks for a request to name several.
+	steady     = 2
 	steadyUpTo = 64
-	// passOver is for how long a first collector that failed is not asked.
+	// passOver is for how long one of them that failed is not asked first.
 	passOver = 30 * time.Second
 )
 
-// collector is the k-th operator that gets a payload's signatures, k being below their number. Where the first is the
-// same for a whole epoch, one request fetches many certificates, and they have the same signers and so share a pairing.
+// collector is the k-th operator that gets a payload's signatures, k being below their number. With steady ones a
+// packet carries many signatures, a request fetches many certificates, and these have the same signers and one pairing.
 // The others change with every payload, so that no few operators can hold an epoch up.
 func collector(com verify.Committee, a types.Availability, k int) types.OperatorIndex {
 	n, draw := uint64(com.N()), binary.BigEndian.Uint64(a.Payload[:])
@@ -25,10 +26,10 @@ func collector(com verify.Committee, a types.Availability, k int) types.Operator
 		return types.OperatorIndex((draw%n + uint64(k)) % n)
 	}
 	first := uint64(a.Epoch) % n
-	if k == 0 {
-		return types.OperatorIndex(first)
+	if k < steady {
+		return types.OperatorIndex((first + uint64(k)) % n)
 	}
-	return types.OperatorIndex((first + 1 + (draw%(n-1)+uint64(k))%(n-1)) % n)
+	return types.OperatorIndex((first + steady + (draw%(n-steady)+uint64(k))%(n-steady)) % n)
 }
 
 // signsFirst reports whether an operator is of those who sign at once: the first ones of quorum weight, counted from
@@ -50,7 +51,7 @@ func (c *Collector) addsUp(com verify.Committee, a types.Availability, t *tally)
 	return t.weight >= com.Blocking() && (t.tries > 1 || com.Operator(collector(com, a, 0)) == c.cfg.Self)
 }
 
-// noteFailure passes over an operator as the first collector: it could not be reached, or lied.
+// noteFailure passes over an operator as a steady collector: it could not be reached, or lied.
 func (c *Collector) noteFailure(at target) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

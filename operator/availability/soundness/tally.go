@@ -51,12 +51,11 @@ func (t *tally) drop(i types.OperatorIndex) {
 	delete(t.from, i)
 }
 
-// sign signs a wanted payload once and sends the signature to its collectors, when it is this node's turn. It reports
-// whether the payload's signatures are to be added up.
-func (c *Collector) sign(a types.Availability) (heavy bool) {
+// sign signs a wanted payload once, when it is this node's turn. heavy: its signatures are to be added up.
+func (c *Collector) sign(a types.Availability) (own *types.AvailabilityMsg, heavy bool) {
 	com, ok := c.cfg.Committees.Committee(a.Epoch)
 	if !ok {
-		return false // pull comes back to it
+		return nil, false // pull comes back to it
 	}
 	self, member := com.Index(c.cfg.Self)
 	c.mu.Lock()
@@ -65,16 +64,16 @@ func (c *Collector) sign(a types.Availability) (heavy bool) {
 	heavy = t != nil && c.addsUp(com, a, t)
 	c.mu.Unlock()
 	if !due {
-		return heavy
+		return nil, heavy
 	}
 	sig, err := c.cfg.Signer.Sign(a)
 	if err != nil { // a remote signer may be away: pull comes back to it
 		c.cfg.Log.Debug().Err(err).Stringer("payload", a.Payload).Msg("availability not signed yet")
-		return heavy
+		return nil, heavy
 	}
 	weight, err := com.Weight(types.NewBitmap(self))
 	if err != nil {
-		return heavy // com.Index gave it
+		return nil, heavy // com.Index gave it
 	}
 	c.mu.Lock()
 	if t = c.open[a]; t != nil {
@@ -83,13 +82,20 @@ func (c *Collector) sign(a types.Availability) (heavy bool) {
 		heavy = c.addsUp(com, a, t)
 	}
 	c.mu.Unlock()
-	m := &types.AvailabilityMsg{Signed: types.Signed[types.Availability]{Body: a, Signer: self, Sig: sig}}
+	return &types.AvailabilityMsg{Signed: types.Signed[types.Availability]{Body: a, Signer: self, Sig: sig}}, heavy
+}
+
+// send hands this node's signature to the payload's collectors.
+func (c *Collector) send(m *types.AvailabilityMsg) {
+	com, ok := c.cfg.Committees.Committee(m.Body.Epoch)
+	if !ok {
+		return
+	}
 	for k := range min(c.cfg.Collectors, com.N()) {
-		if to := collector(com, a, k); to != self {
+		if to := collector(com, m.Body, k); to != m.Signer {
 			c.cfg.Network.Send(to, m)
 		}
 	}
-	return heavy
 }
 
 // sum is a payload whose signatures were added up and not verified yet.
