@@ -25,7 +25,7 @@ var _ soundness.Network = soundnessNetwork{}
 // Send implements soundness.Network.
 func (s soundnessNetwork) Send(to types.OperatorIndex, m *types.AvailabilityMsg) {
 	if operator, ok := s.links.Tables.Operator(m.Body.Epoch, to); ok {
-		s.network.Send(operator, p2p.ClassConsensus, types.EncodeMessage(m))
+		s.network.Send(operator, p2p.ClassConsensus, types.AppendMessage(make([]byte, 0, 128), m))
 	}
 }
 

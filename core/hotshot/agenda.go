@@ -123,6 +123,7 @@ var ErrAgenda = errors.New("bad agenda")
 // EncodeAgenda is the canonical form, which the shell stores with the tip.
 func EncodeAgenda(a Agenda) []byte {
 	w := types.Writer{}
+	w.Grow(640)
 	version := a.version()
 	w.U8(version)
 	w.Raw(a.Seed[:])

@@ -94,6 +94,7 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 // EncodeRecord is the canonical form: version, fields, CRC-32C of everything before it.
 func EncodeRecord(r *Record) []byte {
 	w := types.Writer{}
+	w.Grow(512)
 	w.U8(recordVersion)
 	w.Rank(types.Rank{Epoch: r.Epoch, Era: r.Era, View: r.Voted})
 	w.U64(uint64(r.TimedOut))

@@ -146,7 +146,7 @@ func (m *VoteRequestMsg) encode(w *Writer) {
 
 // EncodeBlock is the canonical form of a block with its certificates.
 func EncodeBlock(b *Block) []byte {
-	w := Writer{b: make([]byte, 0, 1024)}
+	w := Writer{b: make([]byte, 0, 1280)}
 	w.U8(CanonicalVersion)
 	w.Block(b)
 	return w.Bytes()

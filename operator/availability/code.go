@@ -90,20 +90,24 @@ func (l *Layer) decode(ctx context.Context, enc *savoiardi.Encoder, r *savoiardi
 
 // parallel runs jobs 0 to n-1 on so many workers and waits for them.
 func (l *Layer) parallel(ctx context.Context, workers, n int, job func(worker, j int) error) error {
-	g, ctx := errgroup.WithContext(ctx)
 	var next atomic.Int64
-	for w := range min(workers, n) {
-		g.Go(func() error {
-			for j := int(next.Add(1)) - 1; j < n; j = int(next.Add(1)) - 1 {
-				if err := ctx.Err(); err != nil {
-					return err
-				}
-				if err := job(w, j); err != nil {
-					return err
-				}
+	work := func(ctx context.Context, w int) error {
+		for j := int(next.Add(1)) - 1; j < n; j = int(next.Add(1)) - 1 {
+			if err := ctx.Err(); err != nil {
+				return err
 			}
-			return nil
-		})
+			if err := job(w, j); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+	if workers = min(workers, n); workers == 1 {
+		return work(ctx, 0)
+	}
+	g, ctx := errgroup.WithContext(ctx)
+	for w := range workers {
+		g.Go(func() error { return work(ctx, w) })
 	}
 	return g.Wait()
 }

@@ -172,7 +172,7 @@ func (g *admission) open(l *wire.Login, ends time.Time) (string, time.Time, erro
 	}
 	if len(a.tokens) >= maxSessions {
 		delete(g.sessions, a.tokens[0])
-		a.tokens = append([]tokenHash(nil), a.tokens[1:]...)
+		a.tokens = a.tokens[1:]
 	}
 	a.tokens = append(a.tokens, key)
 	g.sessions[key] = session{a, ends}

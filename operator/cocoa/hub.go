@@ -167,7 +167,7 @@ func (h *hub) notePushed(e types.Epoch, commitment types.Hash) {
 	h.order = append(h.order, k)
 	if len(h.order) > maxPushed {
 		delete(h.done, h.order[0])
-		h.order = append([]pushKey(nil), h.order[1:]...)
+		h.order = h.order[1:]
 	}
 }
 

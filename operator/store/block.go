@@ -16,14 +16,28 @@ func (s *Store) PutBlocks(blocks ...*types.Block) error {
 	}
 	b := s.db.NewBatch()
 	for _, block := range blocks {
-		if err := putBlock(b, block.Hash(), block); err != nil {
+		hash := block.Hash()
+		defer s.forgetNewest(hash) // this copy may differ beside its hashed words
+		if err := putBlock(b, hash, block); err != nil {
 			return fmt.Errorf("store block %s: %w", block.Slot, err)
 		}
 	}
-	if err := b.Commit(pebble.Sync); err != nil {
+	if err := commit(b, pebble.Sync); err != nil {
 		return fmt.Errorf("store %d blocks: %w", len(blocks), err)
 	}
 	return nil
+}
+
+// blockRow is a block as the database has it.
+type blockRow struct {
+	hash    types.Hash
+	encoded []byte
+}
+
+func (s *Store) forgetNewest(hash types.Hash) {
+	if row := s.newest.Load(); row != nil && row.hash == hash {
+		s.newest.CompareAndSwap(row, nil)
+	}
 }
 
 func putBlock(b *pebble.Batch, hash types.Hash, block *types.Block) error {
@@ -41,6 +55,7 @@ func putEncoded(b *pebble.Batch, hash types.Hash, height types.Height, block []b
 // tell: another copy may have another certificate for its parent.
 func (s *Store) putNewBlock(b *pebble.Batch, hash types.Hash, block *types.Block) error {
 	encoded := types.EncodeBlock(block)
+	s.newest.Store(&blockRow{hash, encoded})
 	kept, closer, err := s.db.Get(hashKey(kindBlock, hash))
 	if err != nil { // not there, or not to be read: then it is written anew
 		return putEncoded(b, hash, block.Height, encoded)

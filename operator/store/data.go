@@ -30,7 +30,7 @@ func (s *Store) putData(kind byte, e types.Epoch, commitment types.Hash, sync *p
 	}
 	s.use.RLock()
 	defer s.use.RUnlock()
-	b, set := s.db.NewBatchWithSize(min(size, inline)+512), setInline
+	b, set := s.db.NewBatch(), setInline
 	if size > inline {
 		s.bulkMu.Lock()
 		defer s.bulkMu.Unlock()
@@ -41,7 +41,7 @@ func (s *Store) putData(kind byte, e types.Epoch, commitment types.Hash, sync *p
 		err = s.bulk.sync() // before the row that speaks of it
 	}
 	if err == nil {
-		err = b.Commit(sync)
+		err = commit(b, sync)
 	}
 	if err != nil {
 		return fmt.Errorf("store data of %s: %w", commitment, err)

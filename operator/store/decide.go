@@ -66,7 +66,7 @@ func (s *Store) Decide(blocks []Decided, child *types.Block, cert types.QC) erro
 	if err := b.Set(metaTip, encodeTip(tip), nil); err != nil {
 		return fmt.Errorf("decide height %d: %w", tip.Height, err)
 	}
-	if err := b.Commit(pebble.NoSync); err != nil {
+	if err := commit(b, pebble.NoSync); err != nil {
 		return fmt.Errorf("decide height %d: %w", tip.Height, err)
 	}
 	s.tip.Store(tip)
@@ -133,6 +133,9 @@ func (s *Store) Path(h, anchor types.Height) ([]types.Hash, error) {
 
 // BlockAt is the decided block at a height.
 func (s *Store) BlockAt(h types.Height) (*types.Block, error) {
+	if tip, row := s.tip.Load(), s.newest.Load(); tip != nil && row != nil && tip.Height == h && tip.Hash == row.hash {
+		return types.DecodeBlock(row.encoded)
+	}
 	hash, err := s.HashAt(h)
 	if err != nil {
 		return nil, err

@@ -180,7 +180,7 @@ func (s *Store) putLinked(e types.Epoch, commitment types.Hash, head, data []byt
 	}
 	err := errors.Join(b.Set(key, row.encode(), nil), setUser(b, s.nextHeight(), e, commitment))
 	if err == nil {
-		err = b.Commit(pebble.NoSync)
+		err = commit(b, pebble.NoSync)
 	}
 	if err != nil {
 		return false, fmt.Errorf("store payload %s: %w", commitment, err)

@@ -28,6 +28,7 @@ type Tip struct {
 
 func encodeTip(t *Tip) []byte {
 	w := types.Writer{}
+	w.Grow(len(t.Agenda) + 2048)
 	w.U8(recordVersion)
 	w.U64(uint64(t.Height))
 	w.Raw(t.Hash[:])

@@ -45,7 +45,7 @@ func (s *Store) PutSoundness(c *types.AvailabilityCert) error {
 		b.Delete(dataKey(kindWanted, c.Epoch, c.Payload), nil),
 	)
 	if err == nil {
-		err = b.Commit(pebble.NoSync)
+		err = commit(b, pebble.NoSync)
 	}
 	if err != nil {
 		return fmt.Errorf("store soundness certificate of %s: %w", c.Payload, err)

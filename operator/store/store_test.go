@@ -445,3 +445,17 @@ func TestEveryBlockIsProvenByEveryLaterOne(t *testing.T) {
 		}
 	}
 }
+
+// The tip is read from memory, and its namespace table may be mended like any other block's.
+func TestAMendedTipIsReadMended(t *testing.T) {
+	s, c := testStore(t), chain(3)
+	decideAll(t, s, c)
+	mended := *c[s.Tip().Height].Block
+	mended.Namespaces = []types.Namespace{{ID: 77, End: 8, Count: 1}}
+	if err := s.PutBlocks(&mended); err != nil {
+		t.Fatal(err)
+	}
+	if got, err := s.BlockAt(mended.Height); err != nil || len(got.Namespaces) != 1 || got.Namespaces[0].ID != 77 {
+		t.Errorf("%+v, %v", got, err)
+	}
+}

@@ -150,7 +150,7 @@ func (l *Pool) NoteBlock(block types.Hash, txs []Tag) {
 	l.blocks[block] = &blockTags{list: txs}
 	if l.order = append(l.order, block); len(l.order) > l.limits.Blocks {
 		delete(l.blocks, l.order[0])
-		l.order = append([]types.Hash(nil), l.order[1:]...)
+		l.order = l.order[1:]
 	}
 }
 

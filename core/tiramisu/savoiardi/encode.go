@@ -125,8 +125,7 @@ func (e *Encoder) Stripes() int { return (e.shard + e.width - 1) / e.width }
 
 // Finish is the claim of the payload, once all stripes and roots are done.
 func (e *Encoder) Finish() Claim {
-	var h hasher
-	e.tree = h.tree(e.roots)
+	e.tree = e.Worker(0).h.tree(e.roots)
 	e.claim.Commitment = Commit(e.params.Code, e.claim.Size, e.claim.Table, e.tree.root())
 	return e.claim
 }

@@ -40,7 +40,7 @@ func makeEvaluator(c Code) *evaluator {
 		scale, level := reedsolomon.Inv(next[1<<j]), [256]byte{}
 		for x := range level {
 			level[x] = factors[scale].times(next[x])
-			next[x] = factors[level[x]].times(level[x]^1)
+			next[x] = factors[level[x]].times(level[x] ^ 1)
 		}
 		e.vanishing = append(e.vanishing, level)
 	}

@@ -2,22 +2,26 @@ package savoiardi
 
 import (
 	"fmt"
+	"math/bits"
 
 	"github.com/espresso-avs/espresso/core/types"
 )
 
 // up replaces a level of a tree by the one above it, in place, once the hasher is flushed. An odd last node is promoted
 // unchanged.
-func (h *hasher) up(level []types.Hash) []types.Hash {
+func (h *hasher) up(level []types.Hash) []types.Hash { return h.upTo(level, level) }
+
+// upTo is up into other memory.
+func (h *hasher) upTo(above, level []types.Hash) []types.Hash {
 	pairs := len(level) / 2
 	for i := range pairs {
-		h.node(&level[i], &level[2*i], &level[2*i+1])
+		h.node(&above[i], &level[2*i], &level[2*i+1])
 	}
 	if len(level)%2 == 1 {
-		level[pairs] = level[len(level)-1]
+		above[pairs] = level[len(level)-1]
 		pairs++
 	}
-	return level[:pairs]
+	return above[:pairs]
 }
 
 // root is the root over leaves, which it consumes. There is at least one.
@@ -48,9 +52,9 @@ func (h *hasher) forest(dst, leaves []types.Hash) {
 type tree [][]types.Hash
 
 func (h *hasher) tree(leaves []types.Hash) tree {
-	t := tree{leaves}
+	t := append(make(tree, 0, bits.Len(uint(len(leaves)))+1), leaves)
 	for len(leaves) > 1 {
-		leaves = h.up(append([]types.Hash(nil), leaves...))
+		leaves = h.upTo(make([]types.Hash, (len(leaves)+1)/2), leaves)
 		h.flush()
 		t = append(t, leaves)
 	}

@@ -3,6 +3,7 @@ package simdhash
 import (
 	"encoding/binary"
 	"slices"
+	"sync"
 
 	"github.com/espresso-avs/espresso/core/types"
 )
@@ -22,7 +23,11 @@ func Keccak(n int, message func(i int) (head, body []byte)) []types.Hash {
 		}
 		return out
 	}
-	var s sponge
+	s := sponges.Get().(*sponge)
+	defer func() {
+		s.inputs = [streams]stream{} // lets go of the messages
+		sponges.Put(s)
+	}()
 	for next, open := 0, 0; next < n || open > 0; {
 		for l := range s.inputs {
 			if line := &s.inputs[l]; line.nextBlocks == nil && next < n {
@@ -42,6 +47,8 @@ func Keccak(n int, message func(i int) (head, body []byte)) []types.Hash {
 	}
 	return out
 }
+
+var sponges = sync.Pool{New: func() any { return new(sponge) }}
 
 // sponge is eight states. A message takes the place of one that is done, so that long and short ones mix.
 type sponge struct {

@@ -16,7 +16,7 @@ type filterLine [8]uint64
 const (
 	filterBits   = 12
 	filterProbes = 6
-	prefetched   = 256 // transactions at a time
+	prefetched   = 256 // lines at a time
 )
 
 func newFilter(tags int) filter { return make(filter, tags*filterBits/512+1) }
@@ -29,11 +29,14 @@ func (f filter) line(t tag) (*filterLine, uint64) {
 }
 
 // prefetch brings the lines of some transactions into the cache. In so short a loop their loads overlap.
-func (f filter) prefetch(txs []types.Hash) {
+func prefetch(txs []types.Hash, filters ...filter) {
 	var read uint64
 	for i := range txs {
-		line, _ := f.line(tagOf(&txs[i]))
-		read ^= line[0]
+		t := tagOf(&txs[i])
+		for _, f := range filters {
+			line, _ := f.line(t)
+			read ^= line[0]
+		}
 	}
 	runtime.KeepAlive(read)
 }

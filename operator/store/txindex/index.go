@@ -92,24 +92,22 @@ func (x *Index) Add(h types.Height, txs []types.Hash) error {
 
 // Candidates are the places of those transactions for which Heights may have an answer. It reads no file.
 func (x *Index) Candidates(txs []types.Hash) (places []int) {
-	sift := func(f filter) {
-		for i := range txs {
-			if i%prefetched == 0 && len(txs) > 1 {
-				f.prefetch(txs[i:min(i+prefetched, len(txs))])
-			}
-			if f.has(tagOf(&txs[i])) {
-				places = append(places, i)
-			}
-		}
-	}
 	x.mu.RLock()
 	defer x.mu.RUnlock()
+	filters := append(make([]filter, 0, 3*fanOut), x.recent.filter)
 	for _, s := range x.segments {
-		sift(s.filter)
+		filters = append(filters, s.filter)
 	}
-	sift(x.recent.filter)
-	slices.Sort(places)
-	return slices.Compact(places)
+	step := max(prefetched/len(filters), 1)
+	for i := range txs {
+		if i%step == 0 {
+			prefetch(txs[i:min(i+step, len(txs))], filters...)
+		}
+		if t := tagOf(&txs[i]); slices.ContainsFunc(filters, func(f filter) bool { return f.has(t) }) {
+			places = append(places, i)
+		}
+	}
+	return places
 }
 
 // Heights are the blocks that may have a transaction, ascending.

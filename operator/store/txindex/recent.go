@@ -26,7 +26,7 @@ func (r *recent) bucket(t tag) uint32 { return uint32(maphash.Comparable(r.seed,
 
 func (r *recent) add(h types.Height, txs []types.Hash) {
 	first := len(r.entries)
-	r.filter.prefetch(txs)
+	prefetch(txs, r.filter)
 	for i := range txs {
 		e := entry{tagOf(&txs[i]), h}
 		if n := len(r.entries); n == 0 || r.entries[n-1] != e {
