@@ -199,7 +199,7 @@ func (l *Pool) Propose(undecided []types.Hash, limit int) (refs []Ref, batches [
 				return refs, batches
 			}
 			e := q[0]
-			skip, some, all := p.pick(l, e.batch)
+			skip, some, all := p.pick(l, e)
 			if some {
 				refs, batches = append(refs, Ref{e.digest, skip}), append(batches, e.batch)
 				l.lastAuthor = e.batch.Author
@@ -262,11 +262,18 @@ type payloadBuild struct {
 
 // pick takes of a batch what is not ordered already, up to the first transaction that has no room. some: anything; all:
 // nothing is left for another payload.
-func (p *payloadBuild) pick(l *Pool, b *Batch) (skip types.Bitmap, some, all bool) {
-	for j, h := range l.holders.first.Prefetched(b.hashes) {
-		tx := &b.txs[j]
-		// without a holder it is decided, however long ago
-		waits, shared := l.holders.waits(h)
+func (p *payloadBuild) pick(l *Pool, e *entry) (skip types.Bitmap, some, all bool) {
+	b := e.batch
+	hashes := l.holders.first.Prefetched(b.hashes)
+	untouched := e.undecided == len(b.hashes) && len(l.holders.others) == 0 // the holders have nothing to tell
+	if untouched {
+		hashes = slices.All(b.hashes)
+	}
+	for j, h := range hashes {
+		tx, waits, shared := &b.txs[j], true, false
+		if !untouched { // without a holder it is decided, however long ago
+			waits, shared = l.holders.waits(h)
+		}
 		if !waits || shared && p.shared[h] || p.isBelow(TagOf(h)) {
 			skip = skip.With(types.OperatorIndex(j))
 			continue
