@@ -55,7 +55,11 @@ bench-rivals: ## the data layer beside other Go modules that do the same
 bench-consensus: ## whole nodes beside CometBFT's, in turn, ROUNDS times (3)
 	go test -c -o bin/operator.test ./operator
 	cd bench/consensus && go test -c -o ../../bin/cometbft.test .
-	run() { echo $$1; bin/$$1.test -test.run '^$$' -test.bench $$2 -test.benchtime $$3 | grep -E '^Bench|FAIL'; }; \
+	run() { \
+	  echo $$1; \
+	  out=$$(bin/$$1.test -test.run '^$$' -test.bench $$2 -test.benchtime $$3) || { echo "$$out"; return 1; }; \
+	  echo "$$out" | grep '^Bench'; \
+	}; \
 	for round in $$(seq $(ROUNDS)); do \
 	  run operator 'Views/n=(4|16)$$' 400x && run cometbft 'Views/n=4$$' 100x && \
 	  run operator Throughput 40x && run cometbft 'Throughput/n=4$$' 20x && \
