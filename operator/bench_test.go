@@ -19,6 +19,7 @@ import (
 func saturated(c *Config) {
 	c.Storage = DefaultConfig().Storage
 	c.Consensus.MinBlockInterval = 0
+	c.Consensus.L1Delay = 2 * time.Second // two looks at L1 (passEpochs), or voters wait for their next
 	c.Payload.MaxBytes = 4 << 20
 }
 

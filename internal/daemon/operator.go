@@ -45,7 +45,8 @@ func Operator(ctx context.Context, config string, fatal func(error),
 	}
 	defer func() { err = errors.Join(err, signer.Close()) }()
 	rpc := progress.NewRPC()
-	l1, err := chain.New(chain.Config{URLs: cfg.L1RPC, ChainID: deployment.ChainID, Log: log, Observe: rpc.Observe})
+	l1, err := chain.New(chain.Config{URLs: cfg.L1RPC, ChainID: deployment.ChainID, Log: log, Observe: rpc.Observe,
+		Interval: l1Interval(cfg.Consensus.L1Delay)})
 	if err != nil {
 		return InputError{err}
 	}
@@ -115,4 +116,13 @@ func openVault(dir string, key *bls.SecretKey, domain types.Domain) (*vault.Vaul
 		return vault.Observe(dir, key, domain)
 	}
 	return v, err
+}
+
+// l1Interval is between two looks at Ethereum: a voter must have looked before a leader names what it saw a delay ago,
+// or the chain stands still until it has. Without a delay no interval is short enough.
+func l1Interval(delay time.Duration) time.Duration {
+	if delay == 0 {
+		return chain.DefaultInterval
+	}
+	return min(max(delay/2, 100*time.Millisecond), chain.DefaultInterval)
 }
