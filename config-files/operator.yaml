@@ -76,7 +76,7 @@ consensus:
   # A leader gathers transactions for so long after the block before. 0 proposes at once.
   min_block_interval: 20ms
   # A leader names an L1 block in its header when it has seen it finalized for so long, so that the voters see it, too.
-  # They look twice in that time; on Ethereum once a slot, so less than 24s there can make the chain wait for them.
+  # On Ethereum they look once a slot (12s): with less than two slots the chain may have to wait for them.
   l1_delay: 30s
 
 payload:
