@@ -81,7 +81,6 @@ type servedStream struct {
 	network.Stream
 	offers  chan struct{} // the network's: a token for each stream that was offered
 	offered bool
-	again   bool   // the request is not its first
 	ahead   []byte // of the request, read while waiting for it
 }
 
@@ -120,17 +119,7 @@ func (s *servedStream) awaitRequest(ctx context.Context, timeout time.Duration) 
 	if s.SetDeadline(time.Now().Add(timeout+2*idleFor)) != nil {
 		return false
 	}
-	s.ahead, s.again = make([]byte, frameHeader), true
+	s.ahead = make([]byte, frameHeader)
 	_, err := io.ReadFull(s.Stream, s.ahead)
 	return err == nil
-}
-
-// refuse answers a request without keeping any of it. On a used stream the sender's window may end within the request,
-// and it would wait for its timeout if nobody read on.
-func (s *servedStream) refuse(status byte, why Reason, limit int) error {
-	err := writeAnswer(s, status, []byte(why))
-	if err == nil && s.again {
-		_, _ = io.CopyN(io.Discard, s, int64(frameHeader+limit)) // ends when the sender has the answer
-	}
-	return err
 }

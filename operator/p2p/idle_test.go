@@ -129,15 +129,19 @@ func TestTheLateAnswerToACancelledRequestReachesNobody(t *testing.T) {
 	echo("after")
 }
 
-func TestALargeRequestOnAUsedStreamHearsThatThePeerIsBusy(t *testing.T) {
+func TestARequestBeyondTheWindowHearsThatThePeerIsBusy(t *testing.T) {
 	w, p := newCluster(t, 2), echoProtocol
-	p.Rate = 1
-	a := w.asking(t, w.serving(t, p, serveEcho))
-	for size := 400_000; ; size = p.MaxRequest {
-		if _, err := a.Request(t.Context(), operatorAddress(1), p, make([]byte, size)); errors.Is(err, p2p.ErrBusy) {
-			return
-		} else if err != nil {
+	p.Rate, p.MaxRequest = 1, 4<<20
+	a := w.asking(t, w.serving(t, p, func(context.Context, p2p.Caller, []byte) ([]byte, error) { return nil, nil }))
+	// The first refusal ends the stream that was used, so the second comes on a new one.
+	for size, refusals := 1, 0; refusals < 2; size = p.MaxRequest {
+		switch _, err := a.Request(t.Context(), operatorAddress(1), p, make([]byte, size)); {
+		case errors.Is(err, p2p.ErrBusy):
+			refusals++
+		case err != nil:
 			t.Fatal(err)
+		default:
+			refusals = 0
 		}
 	}
 }

@@ -126,15 +126,15 @@ func (n *Network) answer(ctx context.Context, s *servedStream, p *Protocol, plac
 	}
 	from, who, reason := n.caller(s.Conn().RemotePeer(), p)
 	if reason != "" {
-		return string(reason), s.refuse(statusRefused, reason, p.MaxRequest)
+		return string(reason), writeAnswer(s, statusRefused, []byte(reason))
 	}
 	if reason := who.enter(p); reason != "" {
-		return string(reason), s.refuse(statusBusy, reason, p.MaxRequest)
+		return string(reason), writeAnswer(s, statusBusy, []byte(reason))
 	}
 	defer who.leave(p)
 	place := places.acquire(who, cancel)
 	if place == nil {
-		return string(ReasonBusy), s.refuse(statusBusy, ReasonBusy, p.MaxRequest)
+		return string(ReasonBusy), writeAnswer(s, statusBusy, []byte(ReasonBusy))
 	}
 	defer places.release(place)
 	stop := context.AfterFunc(ctx, func() { reset(s) }) // reading and writing end with the place
@@ -230,7 +230,7 @@ func (n *Network) ask(ctx context.Context, l *link, p *Protocol, request []byte)
 	deadline, _ := ctx.Deadline()
 	var answer []byte
 	if err = s.SetDeadline(deadline); err == nil {
-		answer, err = exchange(named, request, p.MaxResponse)
+		answer, err = exchange(s, named, request, p.MaxResponse)
 	}
 	offered := err == nil && readOffer(s)
 	if !stop() || !offered || !n.idle.keep(idleKey{l, p.Name}, s) {
@@ -256,11 +256,21 @@ func (n *Network) requestStream(ctx context.Context, l *link, p *Protocol) (netw
 	return s, multistream.NewMSSelect(s, id), nil // the protocol's name goes with the request: one round trip, not two
 }
 
-func exchange(s io.ReadWriter, request []byte, limit int) ([]byte, error) {
-	if err := writeFrames(s, nil, [][]byte{request}); err != nil {
+// exchange listens while it sends: a peer that refuses reads nothing, and a request beyond the stream's window would
+// wait for its timeout.
+func exchange(s network.Stream, named io.ReadWriter, request []byte, limit int) ([]byte, error) {
+	sent := make(chan error, 1)
+	go func() { sent <- writeFrames(named, nil, [][]byte{request}) }()
+	answer, err := readAnswer(named, limit)
+	if err != nil {
+		reset(s)
+		<-sent // the request is the caller's again
+		return nil, err
+	}
+	if err := <-sent; err != nil {
 		return nil, fmt.Errorf("send: %w", err)
 	}
-	return readAnswer(s, limit)
+	return answer, nil
 }
 
 func writeAnswer(s io.Writer, status byte, body []byte, behind ...byte) error {
