@@ -264,7 +264,7 @@ func exchange(s network.Stream, named io.ReadWriter, request []byte, limit int) 
 	answer, err := readAnswer(named, limit)
 	if err != nil {
 		reset(s)
-		<-sent // the request is the caller's again
+		_ = <-sent // the request is the caller's again; the answer's error says more
 		return nil, err
 	}
 	if err := <-sent; err != nil {
