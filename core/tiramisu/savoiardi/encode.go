@@ -28,7 +28,7 @@ func WithGoroutines(n int) Option { return func(o *options) { o.goroutines = n }
 type Encoder struct {
 	Shards
 	rs     reedsolomon.Encoder
-	points *evaluator // the same code, faster; nil: rs is
+	points *schedule // the same code, faster; nil: rs is
 
 	claim   Claim // the payload under way; its commitment is known after Finish
 	width   int   // columns of a stripe, a multiple of ChunkSize
@@ -52,7 +52,7 @@ func NewEncoder(p *Params, opts ...Option) (*Encoder, error) {
 	if err != nil {
 		return nil, fmt.Errorf("build the code for %d of %d shards: %w", p.K, p.N, err)
 	}
-	return &Encoder{Shards: Shards{params: p}, rs: rs, points: newEvaluator(p.Code)}, nil
+	return &Encoder{Shards: Shards{params: p}, rs: rs, points: fasterSchedule(p.Code)}, nil
 }
 
 // Params is the committee's code.
@@ -155,8 +155,8 @@ type Worker struct {
 	e       *Encoder
 	h       hasher
 	windows [][]byte
-	scratch []byte // the stripe's parity that is not kept, and one window of zeros
-	points  pointScratch
+	scratch []byte   // parity that is not kept, and one window of zeros
+	rows    [][]byte // of the schedule
 }
 
 // Worker is the i-th worker. Workers are made by the encoder's owner, before they run side by side.
@@ -166,26 +166,50 @@ func (e *Encoder) Worker(i int) *Worker {
 	}
 	w := e.workers[i]
 	w.windows = grow(w.windows, e.params.N)
-	w.scratch = grow(w.scratch, (e.params.N-e.params.K+1)*e.width)
+	w.scratch = grow(w.scratch, (e.params.N-e.params.K+1)*e.passWidth())
+	if e.points != nil && w.rows == nil {
+		w.rows = e.points.newRows(e.params.N)
+	}
 	return w
+}
+
+// passWidth is how many columns of a stripe are encoded at a time. A schedule costs nothing to begin, so it takes few
+// enough for a core's own cache.
+func (e *Encoder) passWidth() int {
+	if e.points != nil {
+		return ChunkSize
+	}
+	return e.width
 }
 
 // Stripe encodes stripe j and hashes its chunks while they are in the cache.
 func (w *Worker) Stripe(j int) error {
 	e := w.e
-	a, b := j*e.width, min((j+1)*e.width, e.shard)
-	zeros, parity := w.scratch[:b-a], w.scratch[e.width:]
+	for at, end := j*e.width, min((j+1)*e.width, e.shard); at < end; at += e.passWidth() {
+		if err := w.pass(at, min(at+e.passWidth(), end)); err != nil {
+			return fmt.Errorf("encode stripe %d: %w", j, err)
+		}
+	}
+	return nil
+}
+
+// pass encodes and hashes the columns [a, b).
+func (w *Worker) pass(a, b int) error {
+	e := w.e
+	zeros, parity := w.scratch[:b-a], w.scratch[b-a:]
 	clear(zeros)
 	for s := range w.windows {
 		w.windows[s] = e.window(s, a, b)
 		if w.windows[s] == nil && s < e.params.K {
 			w.windows[s] = zeros
 		} else if w.windows[s] == nil {
-			w.windows[s], parity = parity[:b-a:b-a], parity[e.width:]
+			w.windows[s], parity = parity[:b-a:b-a], parity[b-a:]
 		}
 	}
-	if err := w.encode(b - a); err != nil {
-		return fmt.Errorf("encode stripe %d: %w", j, err)
+	if e.points != nil {
+		e.points.run(w.windows, w.rows)
+	} else if err := e.rs.Encode(w.windows); err != nil {
+		return err
 	}
 	count := chunks(e.shard)
 	for at := a; at < b; at += ChunkSize { // equally long chunks stand side by side
@@ -197,16 +221,6 @@ func (w *Worker) Stripe(j int) error {
 		}
 	}
 	w.h.flush()
-	return nil
-}
-
-// encode computes the parity of the stripe in the windows.
-func (w *Worker) encode(width int) error {
-	points := w.e.points
-	if points == nil {
-		return w.e.rs.Encode(w.windows)
-	}
-	points.encode(w.windows, w.points.of(points.scratchRows(), width))
 	return nil
 }
 

@@ -30,7 +30,7 @@ func TestPointsGiveTheMatrixCode(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			want, got := rowsOf(n, align), rowsOf(n, align)
+			want, got := rowsOf(n, 2*align), rowsOf(n, 2*align)
 			for i := range k {
 				_, _ = random.Read(want[i])
 				copy(got[i], want[i])
@@ -38,8 +38,8 @@ func TestPointsGiveTheMatrixCode(t *testing.T) {
 			if err := matrix.Encode(want); err != nil {
 				t.Fatal(err)
 			}
-			e := makeEvaluator(Code{k, n})
-			e.encode(got, rowsOf(e.scratchRows(), align))
+			points := newSchedule(Code{k, n})
+			points.run(got, points.newRows(n))
 			for i := range want {
 				if !bytes.Equal(want[i], got[i]) {
 					t.Fatalf("%d of %d shards: shard %d differs", k, n, i)
@@ -75,30 +75,29 @@ func BenchmarkParity(b *testing.B) {
 				b.Fatal(err)
 			}
 		})
-		e := makeEvaluator(c)
-		scratch := rowsOf(e.scratchRows(), width)
-		run("points", func() { e.encode(shards, scratch) })
+		points, chunk := newSchedule(c), rowsOf(c.N, ChunkSize)
+		rows := points.newRows(c.N)
+		run("points", func() {
+			for range width / ChunkSize {
+				points.run(chunk, rows)
+			}
+		})
 	}
 }
 
 // Rows of other lengths go the way of processors without AVX2.
-func TestButterfliesAreTheFieldsArithmetic(t *testing.T) {
+func TestStepsAreTheFieldsArithmetic(t *testing.T) {
 	random := rand.NewChaCha8([32]byte{4})
 	for c := range factors {
 		for _, size := range []int{3 * align, 3*align + 1} {
-			from, got := rowsOf(2, size), rowsOf(2, size)
-			_, _ = random.Read(from[0])
-			_, _ = random.Read(from[1])
-			low, high := bytes.Clone(from[0]), bytes.Clone(from[1])
-			reedsolomon.LowLevel{}.GalMulSliceXor(byte(c), high, low)
-			reedsolomon.LowLevel{}.GalMulSliceXor(1, low, high)
-			factors[c].butterfly(got[0], got[1], from[0], from[1])
-			if !bytes.Equal(got[0], low) || !bytes.Equal(got[1], high) {
+			rows := rowsOf(3, size)
+			_, _ = random.Read(rows[0])
+			_, _ = random.Read(rows[1])
+			want := bytes.Clone(rows[0])
+			reedsolomon.LowLevel{}.GalMulSliceXor(byte(c), rows[1], want)
+			runSteps([]step{{2, 0, 1, byte(c)}, {1, 0, 1, byte(c)}}, rows, size)
+			if !bytes.Equal(rows[2], want) || !bytes.Equal(rows[1], want) {
 				t.Fatalf("factor %d, %d bytes: wrong values", c, size)
-			}
-			factors[c].unbutterfly(low, high)
-			if !bytes.Equal(from[0], low) || !bytes.Equal(from[1], high) {
-				t.Fatalf("factor %d, %d bytes: not undone", c, size)
 			}
 		}
 	}

@@ -2,7 +2,6 @@ package simdhash
 
 import (
 	"encoding/binary"
-	"slices"
 	"sync"
 
 	"github.com/espresso-avs/espresso/core/types"
@@ -136,7 +135,12 @@ func (s *sponge) absorb() {
 
 // busy reports whether any stream of the half that begins at l has a message.
 func (s *sponge) busy(l int) bool {
-	return slices.ContainsFunc(s.inputs[l:l+streams/2], func(i stream) bool { return i.nextBlocks != nil })
+	for i := range streams / 2 {
+		if s.inputs[l+i].nextBlocks != nil {
+			return true
+		}
+	}
+	return false
 }
 
 func (s *sponge) clear(l int) {
