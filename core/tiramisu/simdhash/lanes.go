@@ -45,16 +45,17 @@ func worthwhile(size int) int {
 // them is faster.
 func LacksGFNI() bool { return halfWide && !galois }
 
-// initial is SHA-256's initial state, every word for every lane.
-var initial = func() (s [8][width]uint32) {
-	for w, v := range [8]uint32{0x6a09e667, 0xbb67ae85, 0x3c6ef372, 0xa54ff53a, 0x510e527f, 0x9b05688c, 0x1f83d9ab,
-		0x5be0cd19} {
-		for l := range s[w] {
-			s[w][l] = v
-		}
-	}
-	return s
-}()
+// initial is SHA-256's initial state.
+var initial = [8]uint32{0x6a09e667, 0xbb67ae85, 0x3c6ef372, 0xa54ff53a, 0x510e527f, 0x9b05688c, 0x1f83d9ab, 0x5be0cd19}
+
+// lanes is what sixteen works on.
+type lanes struct {
+	state   [8][width]uint32
+	first   [width]uint32 // the prefix, in its place in the first word
+	last    [width]uint32 // the last block's first word
+	message [width]*byte
+	sum     [width]*[32]byte
+}
 
 // Queue collects messages of one length and hashes them together. The zero value is ready.
 type Queue struct {
@@ -64,9 +65,8 @@ type Queue struct {
 	message [width][]byte
 	dst     [width]*[32]byte
 
-	state      [8][width]uint32
+	lanes      lanes
 	head, tail [width][block]byte
-	at         [width]*byte
 	pair       [width][block]byte
 	scalar     hash.Hash
 	sums       [width][32]byte
@@ -90,8 +90,7 @@ func (q *Queue) AddPair(dst *[32]byte, prefix byte, left, right *[32]byte) {
 		q.Flush()
 	}
 	pair := q.pair[q.n][:]
-	copy(pair, left[:])
-	copy(pair[32:], right[:])
+	*(*[32]byte)(pair), *(*[32]byte)(pair[32:]) = *left, *right
 	q.Add(dst, prefix, pair)
 }
 
@@ -130,7 +129,7 @@ var pairWords = [8]int{3, 2, 7, 6, 1, 0, 5, 4}
 
 var initialPair = func() (s [2][8]uint32) {
 	for w, at := range pairWords {
-		s[0][at], s[1][at] = initial[w][0], initial[w][0]
+		s[0][at], s[1][at] = initial[w], initial[w]
 	}
 	return s
 }()
@@ -138,7 +137,7 @@ var initialPair = func() (s [2][8]uint32) {
 // flushPairs runs two messages at a time, an odd last one twice.
 func (q *Queue) flushPairs() {
 	for l := range q.n { // beforehand: a block that was just written byte by byte is slow to read
-		q.frame(l, l)
+		q.frame(l)
 	}
 	for a := 0; a < q.n; a += 2 {
 		b := min(a+1, q.n-1)
@@ -160,47 +159,23 @@ func (q *Queue) flushPairs() {
 
 // frame makes a lane's first and last block of a message: the one that the prefix stands in, and the one with the last
 // byte and the padding.
-func (q *Queue) frame(lane, from int) {
-	m := q.message[from]
-	q.head[lane][0] = q.prefix[from]
+func (q *Queue) frame(lane int) {
+	m := q.message[lane]
+	q.head[lane][0] = q.prefix[lane]
 	copy(q.head[lane][1:], m)
 	clear(q.tail[lane][:])
 	q.tail[lane][0], q.tail[lane][1] = m[len(m)-1], 0x80
 	binary.BigEndian.PutUint64(q.tail[lane][block-8:], uint64(1+len(m))*8)
 }
 
-// flushWide runs the lanes: the block that the prefix stands in, the blocks inside the message, the block with the last
-// byte and the padding. Lanes without a message repeat the first.
+// flushWide runs the lanes. Those without a message repeat the last one.
 func (q *Queue) flushWide() {
-	for l := range width {
-		from := l
-		if l >= q.n {
-			from = 0
-		}
-		q.frame(l, from)
+	l := &q.lanes
+	for lane := range width {
+		from := min(lane, q.n-1)
+		m := q.message[from]
+		l.message[lane], l.sum[lane] = &m[0], q.dst[from]
+		l.first[lane], l.last[lane] = uint32(q.prefix[from])<<24, uint32(m[q.size-1])<<24|0x80<<16
 	}
-	q.state = initial
-	for l := range width {
-		q.at[l] = &q.head[l][0]
-	}
-	blocks(&q.state, &q.at, 1)
-	if inside := q.size/block - 1; inside > 0 {
-		for l := range width {
-			from := l
-			if l >= q.n {
-				from = 0
-			}
-			q.at[l] = &q.message[from][block-1]
-		}
-		blocks(&q.state, &q.at, inside)
-	}
-	for l := range width {
-		q.at[l] = &q.tail[l][0]
-	}
-	blocks(&q.state, &q.at, 1)
-	for l := range q.n {
-		for w := range q.state {
-			binary.BigEndian.PutUint32(q.dst[l][4*w:], q.state[w][l])
-		}
-	}
+	sixteen(l, q.size)
 }

@@ -1,12 +1,12 @@
 package simdhash
 
-// blocks runs SHA-256's compression over n consecutive 64-byte blocks at each of the sixteen addresses.
+// sixteen hashes messages of one size, a multiple of 64. It writes the sums after it has read them all.
 //
 //go:noescape
-func blocks(state *[8][width]uint32, at *[width]*byte, n int)
+func sixteen(l *lanes, size int)
 
-// pair runs it over n consecutive blocks at each of two addresses, with the instructions that extended stands for. A
-// state is in the order of pairWords.
+// pair runs SHA-256's compression over n consecutive blocks at each of two addresses, with the instructions that
+// extended stands for. A state is in the order of pairWords.
 //
 //go:noescape
 func pair(state *[2][8]uint32, first, second *byte, n int)

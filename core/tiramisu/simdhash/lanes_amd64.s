@@ -1,7 +1,9 @@
+#include "go_asm.h"
 #include "textflag.h"
 
-// Sixteen SHA-256 compressions side by side (FIPS 180-4, section 6.2.2): register Zi holds one word of all sixteen states or messages.
-//   Z0-Z7    a to h          Z8-Z14  scratch
+// Sixteen SHA-256 hashes side by side (FIPS 180-4, section 6.2.2): register Zi holds one word of all sixteen states or
+// messages.
+//   Z0-Z7    a to h          Z8-Z13  scratch          Z14  the prefixes, until the first block has them
 //   Z15      byte order      Z16-Z31 the message schedule, a ring of sixteen words
 
 DATA swap<>+0(SB)/8, $0x0405060700010203
@@ -42,11 +44,12 @@ DATA k<>+240(SB)/8, $0xa4506ceb90befffa
 DATA k<>+248(SB)/8, $0xc67178f2bef9a3f7
 GLOBL k<>(SB), RODATA|NOPTR, $256
 
-// LOAD reads lane i's block, big-endian words.
+// LOAD reads lane i's block, big-endian words. The prefix moves every block by a byte; K1 leaves out the one before the
+// message, which is not read.
 #define LOAD(i, z) \
-	MOVQ      (i*8)(SI), AX    \
-	VMOVDQU32 (AX)(DX*1), z    \
-	VPSHUFB   Z15, z, z
+	MOVQ       (i*8)(SI), AX       \
+	VMOVDQU8.Z -1(AX)(DX*1), K1, z \
+	VPSHUFB    Z15, z, z
 
 // ROWS transposes four rows inside each 128-bit lane.
 #define ROWS(a, b, c, d) \
@@ -106,27 +109,49 @@ GLOBL k<>(SB), RODATA|NOPTR, $256
 	VPADDD     Z8, w0, w0          \
 	VPADDD     Z11, w0, w0
 
+// TRANSPOSE turns sixteen blocks into sixteen words of each, and back.
+#define TRANSPOSE \
+	ROWS(Z16, Z17, Z18, Z19)    \
+	ROWS(Z20, Z21, Z22, Z23)    \
+	ROWS(Z24, Z25, Z26, Z27)    \
+	ROWS(Z28, Z29, Z30, Z31)    \
+	COLUMNS(Z16, Z20, Z24, Z28) \
+	COLUMNS(Z17, Z21, Z25, Z29) \
+	COLUMNS(Z18, Z22, Z26, Z30) \
+	COLUMNS(Z19, Z23, Z27, Z31)
+
+#define SETSTATE(i, z) \
+	VPBROADCASTD ·initial+(i*4)(SB), z \
+	VMOVDQU32    z, (lanes_state+i*64)(DI)
+
 #define ADDSTATE(i, z) \
-	VPADDD    (i*64)(DI), z, z  \
-	VMOVDQU32 z, (i*64)(DI)
+	VPADDD    (lanes_state+i*64)(DI), z, z \
+	VMOVDQU32 z, (lanes_state+i*64)(DI)
 
-// func blocks(state *[8][width]uint32, at *[width]*byte, n int)
-TEXT ·blocks(SB), NOSPLIT, $0-24
-	MOVQ state+0(FP), DI
-	MOVQ at+8(FP), SI
-	MOVQ n+16(FP), CX
-	XORQ DX, DX
+#define STORE(i, z) \
+	MOVQ      (lanes_sum+i*8)(DI), AX \
+	VMOVDQU32 z, K2, (AX)
+
+// func sixteen(l *lanes, size int)
+TEXT ·sixteen(SB), NOSPLIT, $0-16
+	MOVQ            l+0(FP), DI
+	MOVQ            size+8(FP), CX
+	LEAQ            lanes_message(DI), SI
+	XORQ            DX, DX
+	MOVQ            $-2, AX
+	KMOVQ           AX, K1
 	VBROADCASTI32X4 swap<>(SB), Z15
-	VMOVDQU32 0(DI), Z0
-	VMOVDQU32 64(DI), Z1
-	VMOVDQU32 128(DI), Z2
-	VMOVDQU32 192(DI), Z3
-	VMOVDQU32 256(DI), Z4
-	VMOVDQU32 320(DI), Z5
-	VMOVDQU32 384(DI), Z6
-	VMOVDQU32 448(DI), Z7
+	VMOVDQU32       lanes_first(DI), Z14
+	SETSTATE(0, Z0)
+	SETSTATE(1, Z1)
+	SETSTATE(2, Z2)
+	SETSTATE(3, Z3)
+	SETSTATE(4, Z4)
+	SETSTATE(5, Z5)
+	SETSTATE(6, Z6)
+	SETSTATE(7, Z7)
 
-compress:
+inside:
 	LOAD(0, Z16)
 	LOAD(1, Z17)
 	LOAD(2, Z18)
@@ -143,14 +168,12 @@ compress:
 	LOAD(13, Z29)
 	LOAD(14, Z30)
 	LOAD(15, Z31)
-	ROWS(Z16, Z17, Z18, Z19)
-	ROWS(Z20, Z21, Z22, Z23)
-	ROWS(Z24, Z25, Z26, Z27)
-	ROWS(Z28, Z29, Z30, Z31)
-	COLUMNS(Z16, Z20, Z24, Z28)
-	COLUMNS(Z17, Z21, Z25, Z29)
-	COLUMNS(Z18, Z22, Z26, Z30)
-	COLUMNS(Z19, Z23, Z27, Z31)
+	TRANSPOSE
+	VPORD  Z14, Z16, Z16
+	VPXORD Z14, Z14, Z14
+	KXNORQ K1, K1, K1
+
+compress:
 	LEAQ k<>(SB), BX
 	MOVQ $3, R8
 
@@ -216,8 +239,58 @@ rounds:
 	ADDSTATE(6, Z6)
 	ADDSTATE(7, Z7)
 	ADDQ $64, DX
-	DECQ CX
-	JNZ  compress
+	CMPQ DX, CX
+	JB   inside
+	JA   summed
+
+	// the last block: a byte of the message, the padding, the length in bits
+	VMOVDQU32    lanes_last(DI), Z16
+	VPXORD       Z17, Z17, Z17
+	VPXORD       Z18, Z18, Z18
+	VPXORD       Z19, Z19, Z19
+	VPXORD       Z20, Z20, Z20
+	VPXORD       Z21, Z21, Z21
+	VPXORD       Z22, Z22, Z22
+	VPXORD       Z23, Z23, Z23
+	VPXORD       Z24, Z24, Z24
+	VPXORD       Z25, Z25, Z25
+	VPXORD       Z26, Z26, Z26
+	VPXORD       Z27, Z27, Z27
+	VPXORD       Z28, Z28, Z28
+	VPXORD       Z29, Z29, Z29
+	VPXORD       Z30, Z30, Z30
+	LEAQ         8(CX*8), AX
+	VPBROADCASTD AX, Z31
+	JMP          compress
+
+summed:
+	VPSHUFB Z15, Z0, Z16
+	VPSHUFB Z15, Z1, Z17
+	VPSHUFB Z15, Z2, Z18
+	VPSHUFB Z15, Z3, Z19
+	VPSHUFB Z15, Z4, Z20
+	VPSHUFB Z15, Z5, Z21
+	VPSHUFB Z15, Z6, Z22
+	VPSHUFB Z15, Z7, Z23
+	TRANSPOSE
+	MOVL  $0xff, AX
+	KMOVW AX, K2
+	STORE(0, Z16)
+	STORE(1, Z17)
+	STORE(2, Z18)
+	STORE(3, Z19)
+	STORE(4, Z20)
+	STORE(5, Z21)
+	STORE(6, Z22)
+	STORE(7, Z23)
+	STORE(8, Z24)
+	STORE(9, Z25)
+	STORE(10, Z26)
+	STORE(11, Z27)
+	STORE(12, Z28)
+	STORE(13, Z29)
+	STORE(14, Z30)
+	STORE(15, Z31)
 	VZEROUPPER
 	RET
 

@@ -4,8 +4,8 @@ package simdhash
 
 const wide, halfWide, extended, galois = false, false, false, false
 
-// blocks is never called without wide.
-func blocks(*[8][width]uint32, *[width]*byte, int) {}
+// sixteen is never called without wide.
+func sixteen(*lanes, int) {}
 
 // pair is never called without extended.
 func pair(*[2][8]uint32, *byte, *byte, int) {}

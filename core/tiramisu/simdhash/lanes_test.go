@@ -134,3 +134,16 @@ func BenchmarkOneLane(b *testing.B) {
 		}
 	}
 }
+
+// BenchmarkNodes is a level of a tree.
+func BenchmarkNodes(b *testing.B) {
+	level, above := make([][32]byte, 512), make([][32]byte, 256)
+	b.SetBytes(int64(32 * len(level)))
+	var q Queue
+	for b.Loop() {
+		for i := range above {
+			q.AddPair(&above[i], 1, &level[2*i], &level[2*i+1])
+		}
+		q.Flush()
+	}
+}
