@@ -33,9 +33,14 @@ func TestDigestsAreWhatTheirProtocolSays(t *testing.T) {
 	second := batchUnder(t, types.ProtocolSuspension)
 	raw := second.Encode()
 	hashed := slices.Concat(prefix, raw[:len(raw)-second.Size()])
-	for _, tx := range second.Transactions() {
-		h := tx.Hash()
-		hashed = append(hashed, h[:]...)
+	for txs := range slices.Chunk(second.Transactions(), 32) {
+		run := [1 + 32*32]byte{4}
+		for i, tx := range txs {
+			h := tx.Hash()
+			copy(run[1+32*i:], h[:])
+		}
+		sum := sha256.Sum256(run[:])
+		hashed = append(hashed, sum[:]...)
 	}
 	if raw[0] != 2 || second.Digest() != sha256.Sum256(hashed) {
 		t.Errorf("protocol 2: version %d, digest %s", raw[0], second.Digest())
@@ -57,5 +62,20 @@ func TestADigestBindsEveryBit(t *testing.T) {
 		if other, err := Decode(bent); err == nil && other.Digest() == digest {
 			t.Errorf("bit %d is free", bit)
 		}
+	}
+}
+
+// BenchmarkDigest is of a full batch of transactions of 512 bytes.
+func BenchmarkDigest(b *testing.B) {
+	var txs []payload.Transaction
+	for i := range 2000 {
+		txs = append(txs, tx(0, fmt.Sprintf("%512d", i)))
+	}
+	full, err := MakeHashed(types.ProtocolLatest, Author{}, 1, txs, payload.Hashes(txs))
+	if err != nil {
+		b.Fatal(err)
+	}
+	for b.Loop() {
+		full.Digest()
 	}
 }

@@ -16,7 +16,7 @@
 //
 //   - A batch is laid out as a payload, at most 1 MiB and 8,192 transactions, with epoch, author and an ascending
 //     number. Its digest is SHA-256 under a prefix that no commitment has: over its encoding, in which from protocol 2
-//     on the hashes of the transactions take the place of their bytes.
+//     on the transactions are replaced by SHA-256(0x04 ‖ run) of each run of 32 of their hashes, filled up with zeros.
 //   - A certificate counts in its epoch and the next one. With any third of the stake lost or lying an honest operator
 //     is left that serves the batch.
 //   - References travel beside a proposal, unhashed, as the namespace table does: a voter resolves them, encodes, and
