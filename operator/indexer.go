@@ -210,18 +210,31 @@ func (x *indexer) indexTransactions(h types.Height, data *availability.Data) ([]
 		return nil, nil
 	}
 	hashes := data.Transactions()
-	rows := make([]store.Tx, 0, len(hashes))
-	for tx := range payload.All(data.Payload, data.Namespaces) {
-		row := store.Tx{Hash: hashes[len(rows)], Namespace: tx.Namespace}
-		if n := len(rows); n > 0 && rows[n-1].Namespace == tx.Namespace {
-			row.Index = rows[n-1].Index + 1
-		}
-		rows = append(rows, row)
-	}
-	if err := x.disk.PutTransactions(h, rows); err != nil {
+	if err := x.disk.PutTransactions(h, locate(data.Payload, data.Namespaces, hashes)); err != nil {
 		return nil, err
 	}
 	return hashes, nil
+}
+
+// locate gives the hashes of a payload's transactions their places. Where there are as many as the table counts, no
+// namespace has a bad prefix, and the payload, which has left the processor's cache by now, is not read again.
+func locate(data []byte, table []types.Namespace, hashes []types.Hash) []store.Tx {
+	counted := 0
+	for _, ns := range table {
+		counted += int(ns.Count)
+	}
+	rows, start := make([]store.Tx, 0, len(hashes)), uint32(0)
+	for _, ns := range table {
+		count := ns.Count
+		if counted != len(hashes) {
+			count = uint32(len(slices.Collect(payload.Transactions(data[start:ns.End], ns.Count))))
+		}
+		for i := range count {
+			rows = append(rows, store.Tx{Hash: hashes[len(rows)], Namespace: ns.ID, Index: i})
+		}
+		start = ns.End
+	}
+	return rows
 }
 
 // prune forgets what is older than the retention, now and then.

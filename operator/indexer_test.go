@@ -3,6 +3,7 @@ package operator
 import (
 	"context"
 	"errors"
+	"slices"
 	"testing"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/mempool"
+	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/operator/availability"
 	"github.com/espresso-avs/espresso/operator/epochs"
@@ -80,5 +82,26 @@ func TestPrunedPayloadsDoNotHoldUpTheIndex(t *testing.T) {
 				t.Errorf("height %d, %v; asked: %t", s.IndexedHeight(), err, ctx.Err() != nil)
 			}
 		})
+	}
+}
+
+func TestTransactionsBehindABadPrefixHaveNoPlace(t *testing.T) {
+	txs := []payload.Transaction{{Namespace: 1, Data: []byte("a")}, {Namespace: 1, Data: []byte("b")},
+		{Namespace: 7, Data: []byte("c")}, {Namespace: 7, Data: []byte("d")}}
+	data, table, err := payload.Build(txs, 1024)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var want []store.Tx
+	for i, tx := range txs {
+		want = append(want, store.Tx{Hash: tx.Hash(), Namespace: tx.Namespace, Index: uint32(i % 2)})
+	}
+	if got := locate(data, table, payload.HashAll(data, table)); !slices.Equal(got, want) {
+		t.Errorf("a payload that parses whole: %v, want %v", got, want)
+	}
+	data[txs[0].Size()] = 0xff // the second one's length
+	want = slices.Delete(want, 1, 2)
+	if got := locate(data, table, payload.HashAll(data, table)); !slices.Equal(got, want) {
+		t.Errorf("with a bad prefix: %v, want %v", got, want)
 	}
 }

@@ -77,7 +77,7 @@ func (l *Pool) Waiting(limit int) (txs []types.Hash, heard []*types.Availability
 		if !e.verified {
 			heard = append(heard, e.cert)
 		}
-		for _, h := range e.batch.hashes {
+		for _, h := range l.holders.first.Prefetched(e.batch.hashes) {
 			if len(txs) == limit {
 				break
 			}
