@@ -31,8 +31,9 @@ func TestADevnetOfEveryReleaseGoesOn(t *testing.T) {
 				dir := r.Unpack(t, ".")
 				awaitSockets(t, dir)
 				cfg := testDevnet(func(c *devnet.Config) {
-					c.DataDir, c.Processes, c.Timeout = dir, processes,
-						time.Second
+					c.DataDir, c.Processes, c.Timeout = dir, processes, time.Second
+					// Its payloads are kept for its window, under 300 L1 blocks: faster ones outrun a busy machine.
+					c.BlockTime = time.Second
 				})
 				resumed(t, cfg, func(ctx context.Context, out *events) error { return provesAll(ctx, t, r, dir, out) })
 				for _, path := range []string{"operator-0/data/evidence", "slasher/data/docket"} {
