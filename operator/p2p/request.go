@@ -264,13 +264,12 @@ func exchange(s network.Stream, named io.ReadWriter, request []byte, limit int) 
 	answer, err := readAnswer(named, limit)
 	if err != nil {
 		reset(s)
-		_ = <-sent // the request is the caller's again; the answer's error says more
-		return nil, err
 	}
-	if err := <-sent; err != nil {
-		return nil, fmt.Errorf("send: %w", err)
+	failed := <-sent // only now the request is the caller's again
+	if err == nil && failed != nil {
+		return nil, fmt.Errorf("send: %w", failed)
 	}
-	return answer, nil
+	return answer, err
 }
 
 func writeAnswer(s io.Writer, status byte, body []byte, behind ...byte) error {
