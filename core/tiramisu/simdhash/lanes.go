@@ -50,7 +50,6 @@ var initial = [8]uint32{0x6a09e667, 0xbb67ae85, 0x3c6ef372, 0xa54ff53a, 0x510e52
 
 // lanes is what sixteen works on.
 type lanes struct {
-	state   [8][width]uint32
 	first   [width]uint32 // the prefix, in its place in the first word
 	last    [width]uint32 // the last block's first word
 	message [width]*byte

@@ -122,18 +122,20 @@ GLOBL k<>(SB), RODATA|NOPTR, $256
 
 #define SETSTATE(i, z) \
 	VPBROADCASTD ·initial+(i*4)(SB), z \
-	VMOVDQU32    z, (lanes_state+i*64)(DI)
+	VMOVDQU32    z, (i*64)(R9)
 
 #define ADDSTATE(i, z) \
-	VPADDD    (lanes_state+i*64)(DI), z, z \
-	VMOVDQU32 z, (lanes_state+i*64)(DI)
+	VPADDD    (i*64)(R9), z, z \
+	VMOVDQU32 z, (i*64)(R9)
 
 #define STORE(i, z) \
 	MOVQ      (lanes_sum+i*8)(DI), AX \
 	VMOVDQU32 z, K2, (AX)
 
 // func sixteen(l *lanes, size int)
-TEXT ·sixteen(SB), NOSPLIT, $0-16
+TEXT ·sixteen(SB), 0, $576-16
+	LEAQ            63(SP), R9 // the state before a block, in cache lines of its own
+	ANDQ            $~63, R9
 	MOVQ            l+0(FP), DI
 	MOVQ            size+8(FP), CX
 	LEAQ            lanes_message(DI), SI
