@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/klauspost/reedsolomon"
+
+	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
 func rowsOf(n, size int) [][]byte {
@@ -21,7 +23,7 @@ func rowsOf(n, size int) [][]byte {
 // Every number of data shards, and every number of parity shards of some: the points give what the matrix gives.
 func TestPointsGiveTheMatrixCode(t *testing.T) {
 	random := rand.NewChaCha8([32]byte{3})
-	for k := 1; k < maxMatrix; k++ {
+	for k := 1; k < maxMatrix; k += testsize.Pick(1, 42) { // under the race detector all matrices take ten minutes
 		for _, n := range []int{k + 1, 2 * k, 3*k - 1, 3*k + 5, maxMatrix} {
 			if n <= k || n > maxMatrix {
 				continue
