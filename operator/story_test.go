@@ -12,6 +12,7 @@ import (
 	"github.com/rs/zerolog"
 
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testsize"
 	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/consensus"
 	"github.com/espresso-avs/espresso/operator/p2p"
@@ -19,7 +20,9 @@ import (
 )
 
 // fastViews makes views short, so that a dead leader costs little test time.
-func fastViews(c *Config) { c.Consensus.ViewTimeout = 400 * time.Millisecond }
+func fastViews(c *Config) {
+	c.Consensus.ViewTimeout = testsize.Pick[time.Duration](400, 800) * time.Millisecond
+}
 
 // One of four is gone: the chain goes on. It comes back from its disk, catches up, votes again, and all have one chain.
 func TestADeadOperatorLeavesTheChainLiveAndRejoins(t *testing.T) {
@@ -152,7 +155,7 @@ func (s stolenKey) Sign(st types.Statement) (types.Signature, error) {
 
 func (w *cluster) eventually(what string, holds func() bool) {
 	w.t.Helper()
-	ctx, cancel := context.WithTimeout(w.t.Context(), 60*time.Second)
+	ctx, cancel := context.WithTimeout(w.t.Context(), testsize.Pick(time.Minute, 3*time.Minute))
 	defer cancel()
 	tick := time.NewTicker(10 * time.Millisecond)
 	defer tick.Stop()
