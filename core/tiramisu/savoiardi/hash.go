@@ -13,7 +13,8 @@ import (
 // Version is the version of the commitment.
 const Version = 1
 
-// Prefixes of everything that is hashed: nothing hashed for one purpose stands for another.
+// Prefixes of everything that is hashed: nothing hashed for one purpose stands for another. core/mempool/batch has
+// taken 0x04.
 const (
 	prefixLeaf       = 0x00
 	prefixNode       = 0x01

@@ -8,9 +8,9 @@
 // crypto/sha256 is about ten times slower without SHA extensions, and half as fast with them. So a few waiting messages
 // go without lanes: how few depends on the processor.
 //
-// A Queue hashes prefix ‖ message for messages of a multiple of 64 bytes and nothing else: chunks and pairs of hashes,
-// under the prefixes of core/tiramisu/savoiardi. It belongs to one goroutine. Keccak takes messages of any length: the
-// transactions of core/tiramisu/payload.
+// A Queue hashes prefix ‖ message for messages of a multiple of 64 bytes and nothing else: chunks and pairs of hashes
+// of core/tiramisu/savoiardi, runs of hashes of core/mempool/batch. It belongs to one goroutine. Keccak takes
+// messages of any length: the transactions of core/tiramisu/payload.
 package simdhash
 
 import (
