@@ -24,7 +24,7 @@ func (c *circuit) mulAdd(a row, by byte, b row) row {
 
 func (c *circuit) record(a row, by byte, b row) row {
 	to := c.zero() + 1 + row(len(c.steps))
-	c.steps = append(c.steps, step{to, a, b, by})
+	c.steps = append(c.steps, step{to: to, a: a, b: b, c: by})
 	return to
 }
 
@@ -60,8 +60,25 @@ func (c *circuit) compile(parity []row) *schedule {
 		if to > c.zero() {
 			free = append(free, to)
 		}
-		out.steps = append(out.steps, step{to, place(s.a), place(s.b), s.c})
+		out.steps = append(out.steps, step{to: to, a: place(s.a), b: place(s.b), c: s.c})
 	}
 	slices.Reverse(out.steps)
+	out.steps = butterflies(out.steps)
 	return out
+}
+
+// butterflies joins each step with the next one, where the two are one.
+func butterflies(steps []step) (out []step) {
+	for _, next := range steps {
+		if len(out) > 0 && out[len(out)-1].goesOnWith(next) {
+			out[len(out)-1].then, out[len(out)-1].d = next.to, next.c
+		} else {
+			out = append(out, next)
+		}
+	}
+	return out
+}
+
+func (s step) goesOnWith(next step) bool {
+	return s.d == 0 && s.to != s.b && next.a == s.b && next.b == s.to && (s.c == 1 || next.c == 1)
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"github.com/klauspost/reedsolomon"
@@ -90,16 +91,29 @@ func BenchmarkParity(b *testing.B) {
 // Rows of other lengths go the way of processors without AVX2.
 func TestStepsAreTheFieldsArithmetic(t *testing.T) {
 	random := rand.NewChaCha8([32]byte{4})
-	for c := range factors {
-		for _, size := range []int{3 * align, 3*align + 1} {
-			rows := rowsOf(3, size)
-			_, _ = random.Read(rows[0])
-			_, _ = random.Read(rows[1])
-			want := bytes.Clone(rows[0])
-			reedsolomon.LowLevel{}.GalMulSliceXor(byte(c), rows[1], want)
-			runSteps([]step{{2, 0, 1, byte(c)}, {1, 0, 1, byte(c)}}, rows, size)
-			if !bytes.Equal(rows[2], want) || !bytes.Equal(rows[1], want) {
-				t.Fatalf("factor %d, %d bytes: wrong values", c, size)
+	mulAdd := func(a []byte, c byte, b []byte) []byte {
+		sum := bytes.Clone(a)
+		reedsolomon.LowLevel{}.GalMulSliceXor(c, b, sum)
+		return sum
+	}
+	for i := range factors {
+		for _, s := range []step{
+			{to: 2, b: 1, c: byte(i)}, {to: 1, b: 1, c: byte(i)},
+			{to: 2, b: 1, c: byte(i), then: 3, d: 1}, {to: 0, b: 1, c: byte(i), then: 1, d: 1},
+			{to: 2, b: 1, c: 1, then: 3, d: byte(i)}, {to: 2, b: 1, c: 1, then: 2, d: byte(i)},
+		} {
+			for _, size := range []int{3 * align, 3*align + 1} {
+				got := rowsOf(4, size)
+				_, _ = random.Read(got[0])
+				_, _ = random.Read(got[1])
+				want := [][]byte{bytes.Clone(got[0]), bytes.Clone(got[1]), make([]byte, size), make([]byte, size)}
+				want[s.to] = mulAdd(want[s.a], s.c, want[s.b])
+				if s.d != 0 {
+					want[s.then] = mulAdd(want[s.b], s.d, want[s.to])
+				}
+				if runSteps([]step{s}, got, size); !slices.EqualFunc(got, want, bytes.Equal) {
+					t.Fatalf("step %+v, %d bytes: wrong values", s, size)
+				}
 			}
 		}
 	}

@@ -27,10 +27,10 @@ func (f *factor) times(b byte) byte { return f[0][b&15] ^ f[1][b>>4] }
 // row is a row of bytes, by number.
 type row uint16
 
-// step is to = a + c·b, for every column. The assembly knows this layout.
+// step is to = a + c·b, for every column. A butterfly goes on with then = b + d·to, while both are in registers.
 type step struct {
-	to, a, b row
-	c        byte
+	to, a, b, then row
+	c, d           byte // d is 0 in a step that is no butterfly; in one that is, c or d is 1
 }
 
 // schedule computes parity shards from data shards. Its rows are the shards, one of zeros, and scratch. Immutable.
@@ -58,7 +58,11 @@ func (s *schedule) run(shards, rows [][]byte) {
 func runStepsGeneric(steps []step, rows [][]byte, width int) {
 	for _, s := range steps {
 		for i := range width {
-			rows[s.to][i] = rows[s.a][i] ^ factors[s.c].times(rows[s.b][i])
+			b := rows[s.b][i]
+			rows[s.to][i] = rows[s.a][i] ^ factors[s.c].times(b)
+			if s.d != 0 {
+				rows[s.then][i] = b ^ factors[s.d].times(rows[s.to][i])
+			}
 		}
 	}
 }

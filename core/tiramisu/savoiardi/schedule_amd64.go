@@ -5,10 +5,19 @@ import "github.com/espresso-avs/espresso/core/tiramisu/simdhash"
 //go:noescape
 func runStepsAVX2(table *[256]factor, steps []step, rows [][]byte, width int)
 
+//go:noescape
+func runStepsAVX512(table *[256]factor, steps []step, rows [][]byte, width int)
+
+// wide is a variable so that tests run the narrower registers too.
+var wide = simdhash.HasAVX512()
+
 func runSteps(steps []step, rows [][]byte, width int) {
-	if !simdhash.LacksGFNI() || width%align != 0 {
+	switch {
+	case !simdhash.LacksGFNI() || width%align != 0:
 		runStepsGeneric(steps, rows, width)
-		return
+	case wide:
+		runStepsAVX512(&factors, steps, rows, width)
+	default:
+		runStepsAVX2(&factors, steps, rows, width)
 	}
-	runStepsAVX2(&factors, steps, rows, width)
 }

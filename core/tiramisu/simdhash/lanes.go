@@ -45,6 +45,9 @@ func worthwhile(size int) int {
 // them is faster.
 func LacksGFNI() bool { return halfWide && !galois }
 
+// HasAVX512 says that the processor has AVX-512 F and BW, and that the system lets programs use them.
+func HasAVX512() bool { return wide }
+
 // initial is SHA-256's initial state.
 var initial = [8]uint32{0x6a09e667, 0xbb67ae85, 0x3c6ef372, 0xa54ff53a, 0x510e527f, 0x9b05688c, 0x1f83d9ab, 0x5be0cd19}
 
