@@ -82,12 +82,14 @@ GLOBL rc<>(SB), RODATA|NOPTR, $192
 	VPTERNLOGQ $0x96, b, c, p \
 	VPTERNLOGQ $0x96, d, e, p
 
-#define MIX(d, v, w, x, y, z) \
-	VPXORQ d, v, v \
-	VPXORQ d, w, w \
-	VPXORQ d, x, x \
-	VPXORQ d, y, y \
-	VPXORQ d, z, z
+// MIX adds to a column the parity of the column before and, turned by one, that of the column behind.
+#define MIX(before, behind, v, w, x, y, z) \
+	VPROLQ     $1, behind, Z30       \
+	VPTERNLOGQ $0x96, before, Z30, v \
+	VPTERNLOGQ $0x96, before, Z30, w \
+	VPTERNLOGQ $0x96, before, Z30, x \
+	VPTERNLOGQ $0x96, before, Z30, y \
+	VPTERNLOGQ $0x96, before, Z30, z
 
 // CHI is a row; 0xd2 is a xor (not b and c).
 #define CHI(a, b, c, d, e) \
@@ -149,21 +151,11 @@ round:
 	COLUMN(Z2, Z7, Z12, Z17, Z22, Z27)
 	COLUMN(Z3, Z8, Z13, Z18, Z23, Z28)
 	COLUMN(Z4, Z9, Z14, Z19, Z24, Z29)
-	VPROLQ $1, Z26, Z30 // D[x] is the parity of the column before and, turned by one, of the column behind
-	VPXORQ Z29, Z30, Z30
-	VPROLQ $1, Z27, Z31
-	VPXORQ Z25, Z31, Z31
-	VPROLQ $1, Z25, Z25
-	VPXORQ Z28, Z25, Z25
-	VPROLQ $1, Z28, Z28
-	VPXORQ Z28, Z26, Z26
-	VPROLQ $1, Z29, Z29
-	VPXORQ Z29, Z27, Z27
-	MIX(Z30, Z0, Z5, Z10, Z15, Z20)
-	MIX(Z31, Z1, Z6, Z11, Z16, Z21)
-	MIX(Z26, Z2, Z7, Z12, Z17, Z22)
-	MIX(Z27, Z3, Z8, Z13, Z18, Z23)
-	MIX(Z25, Z4, Z9, Z14, Z19, Z24)
+	MIX(Z29, Z26, Z0, Z5, Z10, Z15, Z20)
+	MIX(Z25, Z27, Z1, Z6, Z11, Z16, Z21)
+	MIX(Z26, Z28, Z2, Z7, Z12, Z17, Z22)
+	MIX(Z27, Z29, Z3, Z8, Z13, Z18, Z23)
+	MIX(Z28, Z25, Z4, Z9, Z14, Z19, Z24)
 
 	VMOVDQA64 Z1, Z28 // rho and pi: every word turned, in the place that it goes to
 	VPROLQ $44, Z6, Z1
