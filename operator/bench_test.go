@@ -149,15 +149,11 @@ func processor(b *testing.B) time.Duration {
 // view. Every few heights it calls beside, which says how much of the processor it took for itself.
 func (w *cluster) measure(b *testing.B, warm types.Height, beside func() time.Duration) time.Duration {
 	b.Helper()
-	const every = 10
 	w.await(0, warm)
 	defer profile(b)()
 	from, began, cpu := w.status(0), time.Now(), processor(b)
 	b.ResetTimer()
-	for done := 0; done < b.N; done += every {
-		cpu += beside()
-		w.await(0, from.Height+types.Height(min(done+every, b.N)))
-	}
+	cpu += w.awaitBeside(from.Height, b.N, beside)
 	b.StopTimer()
 	cpu = processor(b) - cpu
 	to, took := w.status(0), time.Since(began).Seconds()
@@ -168,6 +164,16 @@ func (w *cluster) measure(b *testing.B, warm types.Height, beside func() time.Du
 	b.ReportMetric(float64(to.LatencyP50.Microseconds())/1000, "p50-ms")
 	b.ReportMetric(float64(to.LatencyP99.Microseconds())/1000, "p99-ms")
 	return time.Duration(float64(cpu) / views)
+}
+
+// awaitBeside waits for n heights of node 0, calls beside every few of them, and adds up what that returns.
+func (w *cluster) awaitBeside(from types.Height, n int, beside func() time.Duration) (sum time.Duration) {
+	const every = 10
+	for done := 0; done < n; done += every {
+		sum += beside()
+		w.await(0, from+types.Height(min(done+every, n)))
+	}
+	return sum
 }
 
 // status is what a node knows of its progress.

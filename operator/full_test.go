@@ -13,15 +13,13 @@ import (
 	"time"
 
 	"github.com/espresso-avs/espresso/core/committee"
-	"github.com/espresso-avs/espresso/core/tiramisu/payload"
-	"github.com/espresso-avs/espresso/core/tiramisu/savoiardi"
 	"github.com/espresso-avs/espresso/core/types"
 )
 
 // BenchmarkFullBlocks (docs/performance.md, "Full blocks"): blocks full of transactions of 512 bytes, batched, decided,
-// stored and indexed by every node. It reports the processor time that all nodes together need for a committed MB, how
-// often that is what coding and hashing take alone in the same run, and the bytes that a node writes to disk for a
-// committed byte. A CPU profile of what is measured goes to the file that FULL_PROFILE names.
+// stored and indexed by every node. It reports the processor time that all nodes together need for a committed MB, the
+// least that they could need in the same run (blockProbe), and the bytes that a node writes to disk for a committed
+// byte. A CPU profile of what is measured goes to the file that FULL_PROFILE names.
 func BenchmarkFullBlocks(b *testing.B) {
 	const tx = 512
 	defer debug.SetGCPercent(debug.SetGCPercent(400)) // like a node's program (internal/daemon)
@@ -37,14 +35,10 @@ func BenchmarkFullBlocks(b *testing.B) {
 			w.passEpochs()
 			w.quiet = true
 			w.runAll()
-			stop := w.submitLoad(2*size/tx, tx)
-			defer stop()
-			cpu := w.measureCosts(b)
-			stop()
-			for i := range w.nodes {
-				w.stop(i)
-			}
-			b.ReportMetric(cpu/w.codingCosts(b, size, tx), "cpu/coding")
+			defer w.submitLoad(2*size/tx, tx)()
+			probe := newBlockProbe(b, w, size, tx)
+			cpu := w.measureCosts(b, probe.sample)
+			b.ReportMetric(cpu/probe.report(), "cpu/least")
 		})
 	}
 }
@@ -65,41 +59,6 @@ func (w *cluster) passEpochs() {
 	w.l1 = l1
 }
 
-// codingCosts is the processor time, in ms for a MB, that no node can spare: each hashes every transaction, and encodes
-// the payload and hashes its shards. It is measured when the nodes have stopped.
-func (w *cluster) codingCosts(b *testing.B, size, tx int) float64 {
-	b.Helper()
-	txs := make([]payload.Transaction, size/tx)
-	for i := range txs {
-		txs[i].Data = make([]byte, tx-payload.PrefixSize)
-	}
-	data, table, err := payload.Build(txs, size)
-	if err != nil {
-		b.Fatal(err)
-	}
-	weights := make([]types.Weight, len(w.nodes))
-	for i := range weights {
-		weights[i] = 1
-	}
-	params, err := savoiardi.NewParams(weights)
-	if err != nil {
-		b.Fatal(err)
-	}
-	encoder, err := savoiardi.NewEncoder(params)
-	if err != nil {
-		b.Fatal(err)
-	}
-	const rounds = 20
-	before := processor(b)
-	for range rounds {
-		payload.Hashes(txs)
-		if _, err := encoder.Encode(data, payload.HashTable(table), params.KeepNone()); err != nil {
-			b.Fatal(err)
-		}
-	}
-	return (processor(b) - before).Seconds() * 1000 / (rounds * float64(len(data)) / 1e6) * float64(len(w.nodes))
-}
-
 // warmUp lets the chain run until the heap has grown by less than a twentieth between two collections. Memory that the
 // system hands out for the first time costs more than the work that is done in it, and a node pays that once.
 func (w *cluster) warmUp() {
@@ -117,8 +76,9 @@ func (w *cluster) warmUp() {
 	}
 }
 
-// measureCosts lets a warm chain run for b.N heights of node 0. It gives the processor time for a MB, in ms.
-func (w *cluster) measureCosts(b *testing.B) float64 {
+// measureCosts lets a warm chain run for b.N heights of node 0, with beside as in measure. It gives the processor time
+// for a MB, in ms.
+func (w *cluster) measureCosts(b *testing.B, beside func() time.Duration) float64 {
 	b.Helper()
 	w.warmUp()
 	defer profile(b)()
@@ -126,7 +86,7 @@ func (w *cluster) measureCosts(b *testing.B) float64 {
 	runtime.ReadMemStats(&before)
 	from, began, cpu, disk := w.status(0), time.Now(), processor(b), written(b)
 	b.ResetTimer()
-	w.await(0, from.Height+types.Height(b.N))
+	cpu += w.awaitBeside(from.Height, b.N, beside)
 	b.StopTimer()
 	cpu, disk = processor(b)-cpu, written(b)-disk
 	to, took := w.status(0), time.Since(began).Seconds()
