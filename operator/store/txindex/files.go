@@ -1,7 +1,6 @@
 package txindex
 
 import (
-	"bufio"
 	"cmp"
 	"encoding/binary"
 	"errors"
@@ -89,15 +88,22 @@ func (f *segmentFiles) write(limit int, fill func(add func(entry) error) error) 
 	if err != nil {
 		return nil, err
 	}
-	sum := crc32.New(castagnoli)
-	out := bufio.NewWriterSize(io.MultiWriter(sum, file), 1<<16) // the sum first: a vfs.File may change what it writes
+	out, sum := make([]byte, 0, bufferBytes), uint32(0)
+	flush := func() error {
+		sum = crc32.Update(sum, castagnoli, out) // first: a vfs.File may change what it writes
+		_, err := file.Write(out)
+		out = out[:0]
+		return err
+	}
 	err = fill(func(e entry) error {
 		s.note(e)
-		b := binary.BigEndian.AppendUint64(out.AvailableBuffer(), uint64(e.tag))
-		_, err := out.Write(binary.BigEndian.AppendUint64(b, uint64(e.height)))
-		return err
+		out = binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(out, uint64(e.tag)), uint64(e.height))
+		if len(out) < bufferBytes {
+			return nil
+		}
+		return flush()
 	})
-	if err = errors.Join(err, out.Flush()); err == nil {
+	if err = errors.Join(err, flush()); err == nil {
 		_, err = file.Write(s.footer(sum))
 	}
 	if err == nil {
@@ -126,11 +132,11 @@ func (f *segmentFiles) publish(s *segment) error {
 	return err
 }
 
-// merge makes one segment of several.
+// merge makes one segment of several. Damage in one of them is errDamaged: under a new sum it would stay for good.
 func (f *segmentFiles) merge(list []*segment) (*segment, error) {
 	count, from := 0, make([]*reader, len(list))
 	for i, s := range list {
-		count, from[i] = count+s.count, s.reader()
+		count, from[i] = count+s.count, s.reader(s.count)
 		if err := from[i].next(); err != nil { // a segment is never empty
 			return nil, err
 		}

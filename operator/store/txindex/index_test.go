@@ -2,6 +2,7 @@ package txindex
 
 import (
 	"encoding/binary"
+	"errors"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -107,22 +108,39 @@ func TestADamagedSegmentIsMadeAgain(t *testing.T) {
 	if err := x.Close(); err != nil {
 		t.Fatal(err)
 	}
-	f, err := fs.OpenReadWrite(path, vfs.WriteCategoryUnspecified)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := f.WriteAt([]byte{1, 2, 3}, 100); err != nil {
-		t.Fatal(err)
-	}
-	if err := f.Close(); err != nil {
-		t.Fatal(err)
-	}
+	damage(t, fs, path)
 	x = open(t, fs)
 	if h, ok := x.Covered(); ok {
 		t.Fatalf("a damaged segment covers height %d", h)
 	}
 	fill(t, x, 1, 100)
 	check(t, x, 1, 100)
+}
+
+// Under the sum of a merged segment nobody would notice the damage any more, and a transaction would be lost for good.
+func TestDamageIsNotMergedIntoAGoodSegment(t *testing.T) {
+	fs := vfs.NewMem()
+	x := open(t, fs)
+	fill(t, x, 1, 60)
+	damage(t, fs, x.files.path(x.segments[1].number))
+	if _, err := x.files.merge(x.segments); !errors.Is(err, errDamaged) {
+		t.Fatalf("merging a damaged segment: %v", err)
+	}
+	if h, ok := open(t, fs).Covered(); ok {
+		t.Fatalf("height %d is covered after a restart", h)
+	}
+}
+
+func damage(t *testing.T, fs vfs.FS, path string) {
+	t.Helper()
+	f, err := fs.OpenReadWrite(path, vfs.WriteCategoryUnspecified)
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, err = f.WriteAt([]byte{1, 2, 3}, 100)
+	if err := errors.Join(err, f.Close()); err != nil {
+		t.Fatal(err)
+	}
 }
 
 // A process that ends between writing a merged segment and removing its parts leaves both.

@@ -1,12 +1,11 @@
 package txindex
 
 import (
-	"bufio"
+	"bytes"
 	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"hash"
 	"hash/crc32"
 	"io"
 	"slices"
@@ -23,12 +22,13 @@ const (
 	version     = 1
 	entryBytes  = 16
 	footerBytes = 3*8 + 4
-	pageEntries = 256 // read at once; the first tag of each page is in memory
+	pageEntries = 256      // read at once; the first tag of each page is in memory
+	bufferBytes = 64 << 10 // of whole files that are read or written
 )
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-var errDamaged = errors.New("damaged segment")
+var errDamaged = errors.New("a segment is damaged; the next start makes the index anew")
 
 // segment is a file of entries that does not change any more.
 type segment struct {
@@ -87,35 +87,53 @@ func decodeEntry(b []byte) entry {
 	return entry{tag(binary.BigEndian.Uint64(b)), types.Height(binary.BigEndian.Uint64(b[8:]))}
 }
 
-// reader gives the entries of a file one after the other.
+// reader gives the entries of a segment one after the other.
 type reader struct {
-	entry // the last one that next read
-	in    *bufio.Reader
-	sum   hash.Hash32 // of all entries, once the last one is read
-	left  int
+	entry   // the last one that next read
+	segment *segment
+	buffer  []byte
+	unread  []byte // of buffer
+	at, end int64  // in the file: what is not in buffer yet
+	sum     uint32 // of all before at
 }
 
-func (s *segment) reader() *reader {
-	sum := crc32.New(castagnoli)
-	in := io.TeeReader(io.NewSectionReader(s.file, 0, int64(s.count*entryBytes)), sum)
-	return &reader{in: bufio.NewReaderSize(in, 1<<16), sum: sum, left: s.count}
+func (s *segment) reader(count int) *reader {
+	return &reader{segment: s, buffer: make([]byte, bufferBytes), end: int64(count) * entryBytes}
 }
 
-// next gives io.EOF after the last one.
+// next gives io.EOF after the last one, if the footer is that of all that was read.
 func (r *reader) next() error {
-	if r.left == 0 {
-		return io.EOF
+	if len(r.unread) == 0 {
+		if err := r.fill(); err != nil {
+			return err
+		}
 	}
-	r.left--
-	b, err := r.in.Peek(entryBytes)
-	if errors.Is(err, io.EOF) {
-		return errDamaged
-	} else if err != nil {
+	r.entry, r.unread = decodeEntry(r.unread), r.unread[entryBytes:]
+	return nil
+}
+
+func (r *reader) fill() error {
+	if r.at == r.end {
+		footer, err := r.read(footerBytes)
+		if err == nil && !bytes.Equal(footer, r.segment.footer(r.sum)) {
+			err = errDamaged
+		}
+		return cmp.Or(err, io.EOF)
+	}
+	b, err := r.read(min(bufferBytes, r.end-r.at))
+	if err != nil {
 		return err
 	}
-	r.entry = decodeEntry(b)
-	_, err = r.in.Discard(entryBytes)
-	return err
+	r.unread, r.at, r.sum = b, r.at+int64(len(b)), crc32.Update(r.sum, castagnoli, b)
+	return nil
+}
+
+func (r *reader) read(n int64) ([]byte, error) {
+	_, err := io.ReadFull(io.NewSectionReader(r.segment.file, r.at, n), r.buffer[:n])
+	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
+		return nil, errDamaged
+	}
+	return r.buffer[:n], err
 }
 
 // load reads a whole file, and makes what is in memory of it.
@@ -128,29 +146,20 @@ func (s *segment) load() error {
 	if count < 1 || info.Size() != count*entryBytes+footerBytes {
 		return errDamaged
 	}
-	in := (&segment{file: s.file, count: int(count)}).reader()
 	s.filter = newFilter(int(count))
-	for range count {
-		if err := in.next(); err != nil {
+	for in := s.reader(int(count)); ; s.note(in.entry) {
+		if err := in.next(); errors.Is(err, io.EOF) {
+			return nil
+		} else if err != nil {
 			return err
 		}
-		s.note(in.entry)
 	}
-	var footer [footerBytes]byte
-	if _, err := io.ReadFull(io.NewSectionReader(s.file, count*entryBytes, footerBytes), footer[:]); err != nil {
-		return err
-	}
-	if want := s.footer(in.sum); string(want) != string(footer[:]) {
-		return errDamaged
-	}
-	return nil
 }
 
 // footer ends the file, given the sum of its entries.
-func (s *segment) footer(sum hash.Hash32) []byte {
+func (s *segment) footer(sum uint32) []byte {
 	b := binary.BigEndian.AppendUint64(nil, version)
 	b = binary.BigEndian.AppendUint64(b, uint64(s.from))
 	b = binary.BigEndian.AppendUint64(b, uint64(s.to))
-	_, _ = sum.Write(b)
-	return binary.BigEndian.AppendUint32(b, sum.Sum32())
+	return binary.BigEndian.AppendUint32(b, crc32.Update(sum, castagnoli, b))
 }
