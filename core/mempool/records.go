@@ -93,7 +93,9 @@ func (r *Records[V]) Decide(tx types.Hash) (was *V) {
 	}
 	r.of.delete(r.decided[r.next])
 	r.decided[r.next] = key
-	r.next = (r.next + 1) % r.size
+	if r.next++; r.next == r.size { // spares a division for every transaction
+		r.next = 0
+	}
 	return was
 }
 

@@ -134,11 +134,11 @@ func (x *Exchange) compose(p types.Protocol,
 	return b, digest, encoded, nil
 }
 
-// fitNamespaces keeps what fits the namespaces of one batch, and gives the rest back.
+// fitNamespaces keeps what fits the namespaces of one batch, in the memory of the lists, and gives the rest back.
 func (x *Exchange) fitNamespaces(txs []payload.Transaction,
 	hashes []types.Hash) (fit []payload.Transaction, names []types.Hash) {
 	rows := map[types.NamespaceID]bool{}
-	fit, names = make([]payload.Transaction, 0, len(txs)), make([]types.Hash, 0, len(txs))
+	fit, names = txs[:0], hashes[:0]
 	var back []types.Hash
 	for i, tx := range txs {
 		if !rows[tx.Namespace] && len(rows) == batch.MaxRows {
