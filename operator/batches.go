@@ -48,7 +48,8 @@ func (n *Node) newBatches(p *proposer.Pool) (*batches.Exchange, error) {
 		},
 		Dir: filepath.Join(n.cfg.DataDir, "batches"), Payload: maxTransactionBytes(n.deps.Start.Params),
 		Decided: n.cfg.Payload.RememberDecided, Backlog: backlogBlocks * n.cfg.Payload.MaxBytes, Log: n.deps.Log,
-		Bytes: n.cfg.Payload.MaxBytes, // a batch in two blocks has its certificate verified by two leaders
+		Bytes:  n.cfg.Payload.MaxBytes, // a batch in two blocks has its certificate verified by two leaders
+		Gather: n.cfg.Consensus.ViewTimeout / 2,
 	}, n.tables.Newest().N())
 	if err != nil {
 		return nil, err

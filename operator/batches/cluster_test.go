@@ -34,6 +34,7 @@ type cluster struct {
 	tables     verify.FixedCommittees
 	nodes      []*replica
 	batchBytes int // 0: the default
+	gather     time.Duration
 
 	mu    sync.Mutex // guards fault
 	fault func(k Kind, from, to types.OperatorIndex, answer []byte) ([]byte, error)
@@ -98,7 +99,7 @@ func (a *replica) start(e types.Epoch) {
 	x, err := New(Config{Self: address(a.i), Domain: domain, Committees: a.w.tables, Crypto: a, Signer: a, Network: a,
 		Pool: a, Filled: a.filled,
 		Chain: a, Dir: a.dir, Blame: a.blame, Log: zerolog.Nop(), Payload: 1 << 16, Linger: time.Millisecond,
-		Pause: time.Millisecond, Backlog: backlog, Bytes: a.w.batchBytes}, len(a.w.nodes))
+		Pause: time.Millisecond, Backlog: backlog, Bytes: a.w.batchBytes, Gather: a.w.gather}, len(a.w.nodes))
 	must(t, err)
 	must(t, x.EnterEpoch(e))
 	a.w.mu.Lock()

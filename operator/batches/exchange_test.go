@@ -183,6 +183,42 @@ func TestBehindALongLineABatchGoesWhenItIsFullOrItsAuthorsOnlyOne(t *testing.T) 
 	})
 }
 
+// The wait is bounded: on a chain that orders nothing, what was accepted must still reach the others' disks.
+func TestBehindItsOwnBatchAnAuthorGathersForAWhile(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const size, gather = 10_000, time.Minute
+		w := newClusterWith(t, 4, size)
+		w.gather = gather
+		a := w.nodes[0]
+		a.stop()
+		a.start(0)
+		var own []types.Hash
+		submit := func(size int) {
+			next := sizedTx(len(own), size)
+			own = append(own, next.Hash())
+			must(t, a.submit(next))
+		}
+		for _, step := range []struct {
+			name string
+			do   func()
+			left int
+		}{
+			{"the first goes at once", func() { submit(100) }, 0},
+			{"the second waits", func() { submit(100) }, 1},
+			{"but not for ever", func() { time.Sleep(gather) }, 0},
+			{"a full one goes at once", func() { submit(size) }, 0},
+			{"the next waits", func() { submit(100) }, 1},
+			{"until those before it are decided", func() { w.decide(types.Hash{1}, own[:3]) }, 0},
+		} {
+			step.do()
+			time.Sleep(time.Second) // a bubble's clock
+			if got := a.waitingInPool(); got != step.left {
+				t.Fatalf("%s: %d transactions are in no batch, want %d", step.name, got, step.left)
+			}
+		}
+	})
+}
+
 // A quorum must have the batch on disk: with too few answers there is no certificate, and it comes when they are back.
 func TestACertificateNeedsAQuorum(t *testing.T) {
 	w := newCluster(t, 4)

@@ -17,8 +17,9 @@ import (
 
 // produce makes batches of what the pool lends: at once after a pause, a bounded number without a certificate.
 func (x *Exchange) produce(ctx context.Context, group *errgroup.Group) error {
-	pace := time.NewTimer(0)
+	pace, gathered := time.NewTimer(0), time.NewTimer(0)
 	defer pace.Stop()
+	defer gathered.Stop()
 	for {
 		select {
 		case <-ctx.Done():
@@ -30,12 +31,15 @@ func (x *Exchange) produce(ctx context.Context, group *errgroup.Group) error {
 		if err != nil {
 			return err
 		}
-		if !made {
+		if made {
+			gathered.Reset(x.cfg.Gather)
+		} else {
 			select {
 			case <-ctx.Done():
 				return ctx.Err()
 			case <-x.cfg.Filled:
 			case <-x.freed:
+			case <-gathered.C:
 			}
 		}
 		pace.Reset(x.cfg.Linger)
@@ -99,12 +103,13 @@ func (x *Exchange) hasBacklog(a batch.Author) bool {
 	return own >= bound || 3*own >= bound && x.pool.CertifiedBytes()-own >= 2*bound
 }
 
-// canWait reports whether this node has a batch in line while leaders have more than they can order. Then the next one
-// goes when it is full, or when that one is decided: signatures, pairings and fsyncs cost the same for a small one.
+// canWait reports whether this node has a batch in line, and has just made it or leaders have more than they can order.
+// Then the next one goes when it is full, or when that one is decided: signatures, pairings and fsyncs cost the same
+// for a small one, and the slower they make the chain, the less a node accepts and the smaller its batches get.
 func (x *Exchange) canWait(a batch.Author) bool {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	return x.pool.Backlog(a) > 0 && x.pool.CertifiedBytes() >= x.cfg.Backlog
+	return x.pool.Backlog(a) > 0 && (time.Since(x.composed) < x.cfg.Gather || x.pool.CertifiedBytes() >= x.cfg.Backlog)
 }
 
 // compose lends transactions, lays them out and has them on disk; nil when there is nothing to do.
@@ -115,7 +120,8 @@ func (x *Exchange) compose(p types.Protocol,
 		return nil, digest, nil, nil
 	}
 	x.mu.Lock()
-	x.seq = max(x.seq+1, uint64(time.Now().UnixMicro())) // ascending over restarts, too
+	x.composed = time.Now()
+	x.seq = max(x.seq+1, uint64(x.composed.UnixMicro())) // ascending over restarts, too
 	seq := x.seq
 	x.mu.Unlock()
 	b, err = batch.MakeHashed(p, a, seq, txs, hashes)
