@@ -123,6 +123,7 @@ func (p *patient) serve(t *testing.T, account int, socket, dir string) {
 }
 
 // examine runs the doctor on a configuration that has something replaced, on a machine with plenty of everything.
+// Only its line is really measured, against the view timeout: a long one keeps a busy machine from being warned.
 func (p *patient) examine(t *testing.T, from, to string, change func(*doctor.Machine)) *doctor.Report {
 	t.Helper()
 	text := fmt.Sprintf(`deployment: deployment.json
@@ -131,6 +132,7 @@ data_dir: data
 key: {keystore: bls.json, password_file: password, vault: vault}
 p2p: {listen: [%q]}
 api: {listen: %q}
+consensus: {view_timeout: 1m}
 `, p.L1.HTTP(), p.own, p.api)
 	if !strings.Contains(text, from) {
 		t.Fatalf("%q is not in the configuration", from)
