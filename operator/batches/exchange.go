@@ -88,7 +88,7 @@ type Config struct {
 	Payload int
 	Bytes   int           // of one batch; at most batch.MaxBytes, the default: a larger transaction would wait for ever
 	Linger  time.Duration // between two batches of this node, to gather transactions; default 20 ms
-	Gather  time.Duration // the same, unless the next one is full or none of this node waits; default none
+	Gather  time.Duration // after a batch of this node that still waits, only a full one goes so long; default none
 	Making  int           // batches of this node without a certificate; default 4
 	Backlog int           // bytes of this node's waiting batches at which it makes no more; default 3 MiB
 	Room    int           // bytes of waiting batches of all authors together; default 512 MiB

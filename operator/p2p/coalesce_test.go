@@ -98,15 +98,14 @@ func TestAWriteThatNobodyReadsEnds(t *testing.T) {
 		"with Close":      {sec.SecureConn.Close, io.ErrClosedPipe},
 	} {
 		t.Run(name, func(t *testing.T) {
-			sender, _, socket := coalescingPair(t)
-			socket.writes.Store(0)
+			sender, receiver, _ := coalescingPair(t)
 			var writing errgroup.Group
 			writing.Go(func() error {
-				_, err := sender.Write(make([]byte, coalesced))
+				_, err := sender.Write(make([]byte, 4*coalesced))
 				return err
 			})
-			for socket.writes.Load() == 0 {
-				time.Sleep(time.Millisecond)
+			if _, err := receiver.Read(make([]byte, 1)); err != nil { // the write is under way, and stays so
+				t.Fatal(err)
 			}
 			if err := c.end(sender); err != nil {
 				t.Fatal(err)
