@@ -1,16 +1,13 @@
 package evmnode
 
 import (
-	"context"
 	"fmt"
 	"net"
 	"net/http"
 	"strings"
 	"time"
 
-	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/common/hexutil"
-	"github.com/ethereum/go-ethereum/core"
 	"github.com/ethereum/go-ethereum/crypto"
 	"github.com/ethereum/go-ethereum/eth"
 	"github.com/ethereum/go-ethereum/eth/ethconfig"
@@ -54,8 +51,8 @@ func newServer(backend *eth.Ethereum, s Settings) (*Server, error) {
 		if api.Namespace == "eth" || api.Namespace == "net" || api.Namespace == "txpool" {
 			apis = append(apis, api)
 		}
-		if all, ok := api.Service.(receipts); ok { // takes the place of the method registered before
-			apis = append(apis, rpc.API{Namespace: "eth", Service: &headReceipts{all, backend.BlockChain()}})
+		if geth, ok := api.Service.(transactionAPI); ok { // takes the place of the methods registered before
+			apis = append(apis, rpc.API{Namespace: "eth", Service: &atHead{geth, backend.BlockChain()}})
 		}
 	}
 	for _, api := range apis {
@@ -84,31 +81,6 @@ func (s *Server) handler(anyHost bool) http.Handler {
 			s.rpc.ServeHTTP(w, r)
 		}
 	})
-}
-
-// receipts is the part of geth's transaction API that headReceipts stands before.
-type receipts interface {
-	GetTransactionReceipt(ctx context.Context, hash common.Hash) (map[string]any, error)
-}
-
-// headReceipts keeps receipts back until their block is the head. geth writes a block's index of transactions just
-// before it moves the head, so that whoever saw a receipt could read the state of the block before as the latest.
-type headReceipts struct {
-	all   receipts
-	chain *core.BlockChain
-}
-
-// GetTransactionReceipt is eth_getTransactionReceipt.
-func (s *headReceipts) GetTransactionReceipt(ctx context.Context, hash common.Hash) (map[string]any, error) {
-	receipt, err := s.all.GetTransactionReceipt(ctx, hash)
-	if err != nil || receipt == nil {
-		return nil, err
-	}
-	if number, ok := receipt["blockNumber"].(hexutil.Uint64); !ok || uint64(number) > s.chain.CurrentBlock().
-		Number.Uint64() {
-		return nil, nil //nolint:nilnil // JSON-RPC's answer for "not mined yet"
-	}
-	return receipt, nil
 }
 
 // localHost keeps web pages of other hosts out (DNS rebinding).
