@@ -4,7 +4,8 @@ import { readFileSync } from "node:fs";
 import { ContractFactory, JsonRpcProvider, Wallet } from "ethers";
 
 const [rpc, key, count = "1000", rate = "100"] = process.argv.slice(2);
-const provider = new JsonRpcProvider(rpc, undefined, { staticNetwork: true, pollingInterval: 250 });
+// ethers repeats an answer for 250 ms unless told not to. A receipt can come sooner, and the old nonce would follow it.
+const provider = new JsonRpcProvider(rpc, undefined, { staticNetwork: true, pollingInterval: 250, cacheTimeout: -1 });
 const wallet = new Wallet(key, provider);
 const artifact = JSON.parse(readFileSync(new URL("../../../contracts/artifacts/DevToken.json", import.meta.url)));
 
