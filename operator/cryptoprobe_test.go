@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
 )
@@ -17,6 +18,7 @@ import (
 type cryptoProbe struct {
 	b       *testing.B
 	w       *cluster
+	tables  []*committee.Committee // one for each node
 	random  *rand.Rand
 	slot    types.Slot
 	below   []verify.Claim
@@ -26,6 +28,9 @@ type cryptoProbe struct {
 
 func newCryptoProbe(b *testing.B, w *cluster) *cryptoProbe {
 	p := &cryptoProbe{b: b, w: w, random: rand.New(rand.NewPCG(1, 1))}
+	for range w.keys {
+		p.tables = append(p.tables, ownTable(w.start.Tables[0]))
+	}
 	p.view() // the first has no certificate below it
 	return p
 }
@@ -46,14 +51,18 @@ func (p *cryptoProbe) sample() time.Duration {
 // view: the leader signs the block, everybody else checks that signature together with the certificate below it,
 // everybody signs a vote, and the next leader checks their sum.
 func (p *cryptoProbe) view() {
-	table, domain, keys := p.w.start.Tables[0], p.w.start.Domain, p.w.keys
+	domain, keys := p.w.start.Domain, p.w.keys
 	p.slot.View++
 	proposal, vote := domain.Digest(types.Proposal{Slot: p.slot}), domain.Digest(types.Vote{Slot: p.slot})
-	leader := verify.Claim{Committee: table, Signers: types.NewBitmap(0), Digest: proposal, Sig: keys[0].Sign(proposal)}
-	for range keys[1:] {
-		p.must(verify.BLS{}.Verify(append(p.below, leader)...))
+	leader := verify.Claim{Signers: types.NewBitmap(0), Digest: proposal, Sig: keys[0].Sign(proposal)}
+	for _, table := range p.tables[1:] {
+		claims := append(p.below, leader)
+		for i := range claims {
+			claims[i].Committee = table
+		}
+		p.must(verify.BLS{}.Verify(claims...))
 	}
-	cert, sigs := verify.Claim{Committee: table, Digest: vote}, make([]types.Signature, 0, len(keys))
+	cert, sigs := verify.Claim{Committee: p.tables[0], Digest: vote}, make([]types.Signature, 0, len(keys))
 	for _, i := range p.random.Perm(len(keys)) { // the first ones to arrive
 		if sig := keys[i].Sign(vote); len(sigs) < 2*len(keys)/3+1 {
 			cert.Signers, sigs = cert.Signers.With(types.OperatorIndex(i)), append(sigs, sig)

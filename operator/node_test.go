@@ -46,7 +46,7 @@ func (s staticL1) Header(context.Context, types.Hash) (*gethtypes.Header, error)
 	return nil, fmt.Errorf("there is no other block")
 }
 
-// net4 is a committee of running nodes on loopback.
+// cluster is a committee of running nodes on loopback.
 type cluster struct {
 	t        testing.TB
 	start    Start
@@ -145,7 +145,12 @@ func (w *cluster) run(i int) {
 	if w.signed != nil {
 		signer = heard{key, func(s types.Statement) { w.signed(i, s) }}
 	}
-	node, err := New(cfg, Dependencies{Start: w.start, L1: l1, Members: w.members, Keeper: signer, Version: "test",
+	start := w.start
+	start.Tables = nil
+	for _, c := range w.start.Tables {
+		start.Tables = append(start.Tables, ownTable(c))
+	}
+	node, err := New(cfg, Dependencies{Start: start, L1: l1, Members: w.members, Keeper: signer, Version: "test",
 		Now: time.Now, Log: log, Empty: w.empty, Escrow: w.escrow, TreeFrom: w.treeFrom})
 	if err != nil {
 		w.t.Fatal(err)
@@ -155,6 +160,10 @@ func (w *cluster) run(i int) {
 	w.nodes[i], w.stops[i], w.done[i] = node, stop, done
 	go func() { done <- errors.Join(node.Run(ctx), key.Close()) }()
 }
+
+// ownTable is a table as another process has it. A shared one would let one node prepare the keys of a certificate's
+// signers for all.
+func ownTable(c *committee.Committee) *committee.Committee { return c.WithEpoch(c.Epoch(), c.Seed()) }
 
 func (w *cluster) stop(i int) {
 	w.t.Helper()

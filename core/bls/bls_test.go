@@ -307,6 +307,11 @@ func BenchmarkVerify(b *testing.B) {
 			_ = bls.Verify(k.Public(), digest(1), s)
 		}
 	})
+	b.Run("first", func(b *testing.B) { // as for a set of signers that is new
+		for b.Loop() {
+			_ = k.Public().Prepare().Verify(digest(1), s)
+		}
+	})
 	p := k.Public().Prepare()
 	b.Run("prepared", func(b *testing.B) {
 		for b.Loop() {
