@@ -123,7 +123,7 @@ func (p *patient) serve(t *testing.T, account int, socket, dir string) {
 }
 
 // examine runs the doctor on a configuration that has something replaced, on a machine with plenty of everything.
-// Only its line is really measured, against the view timeout: a long one keeps a busy machine from being warned.
+// Only its network is really measured, against the view timeout: a long one keeps a busy machine from being warned.
 func (p *patient) examine(t *testing.T, from, to string, change func(*doctor.Machine)) *doctor.Report {
 	t.Helper()
 	text := fmt.Sprintf(`deployment: deployment.json

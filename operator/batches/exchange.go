@@ -88,7 +88,7 @@ type Config struct {
 	Payload int
 	Bytes   int           // of one batch; at most batch.MaxBytes, the default: a larger transaction would wait for ever
 	Linger  time.Duration // between two batches of this node, to gather transactions; default 20 ms
-	Gather  time.Duration // after a batch of this node that still waits, only a full one goes so long; default none
+	Gather  time.Duration // how long a batch that is not full is held behind a waiting one of this node; default 0
 	Making  int           // batches of this node without a certificate; default 4
 	Backlog int           // bytes of this node's waiting batches at which it makes no more; default 3 MiB
 	Room    int           // bytes of waiting batches of all authors together; default 512 MiB
