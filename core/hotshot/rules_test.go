@@ -268,6 +268,33 @@ func TestTheOldLeaderMakesTheCertificate(t *testing.T) {
 	}
 }
 
+// TestTheOldLeaderShowsACertificateThatItMadeAtOnce: each decides for itself whether votes go to everybody, so the
+// others may have none, and would give up a view that has its certificate (Rule R3).
+func TestTheOldLeaderShowsACertificateThatItMadeAtOnce(t *testing.T) {
+	h := newCluster(t, 4)
+	h.cfg.ExchangeUpTo = 4
+	leader := h.restart(2)
+	h.start()
+	h.answerBuild(1, 10) // from this view it knows that views are long
+	h.deliverAll()
+	h.cutOff(3)
+	h.answerBuild(2, 10)
+	h.deliverAll()
+	if leader.Rank().View != 3 || h.nodes[0].Rank().View != 2 {
+		t.Fatalf("the leader is in %v and a voter in %v, want the leader alone ahead", leader.Rank(), h.nodes[0].Rank())
+	}
+	if leader.timers[hotshot.TimerCert].Slot.View != 2 {
+		t.Fatal("the leader does not wait for its successor")
+	}
+	h.fire(2, hotshot.TimerCert)
+	h.deliverAll()
+	for _, r := range h.nodes[:2] {
+		if r.Rank().View != 3 {
+			t.Fatalf("node %d in %v", r.index, r.Rank())
+		}
+	}
+}
+
 func (h *cluster) cutOff(i types.OperatorIndex) { h.nodes[i].disconnected = true }
 
 // TestALostRecordObserves: section 7. It follows and decides, and never signs.

@@ -208,8 +208,8 @@ func (t *tally) disjoint(weights []types.Weight) (parts []types.Part, sum tally)
 	return parts, sum
 }
 
-// certifyIfDue asks for the certificate once its votes are there: at once as the next leader; as the leader of the view
-// only when no proposal follows in time.
+// certifyIfDue asks for the certificate once its votes are there: at once as the next leader, or when everybody does;
+// else as the leader of the view, only when no proposal follows in time.
 func (m *Machine) certifyIfDue(t *tally) {
 	m.waitForSubtree(t)
 	s := t.vote.Slot
@@ -218,13 +218,31 @@ func (m *Machine) certifyIfDue(t *tally) {
 	case t.certifying || t.weight < m.committee.Quorum() || !makes:
 	case next:
 		m.requestQC(t)
+		if m.owesCertificate(t.vote) {
+			m.awaitSuccessor(t)
+		}
 	case m.highestProposal > s.View:
 	case m.treeOf(s) != nil && m.nowMs >= t.sinceMs+m.cfg.TauMs/2: // they were sent because it did not follow
 		t.broadcast = true
 		m.requestQC(t)
-	case !t.timerSet:
+	default:
+		m.awaitSuccessor(t)
+	}
+}
+
+// owesCertificate reports whether this node proposed a vote's block, and another one has yet to propose on top of it.
+// That it has the certificate says nothing of the others: each decides for itself whether votes go to everybody.
+func (m *Machine) owesCertificate(v types.Vote) bool {
+	n := m.forks.nodes[v.Block]
+	return v.Slot.Lane == 0 && n != nil && n.block.Header.Proposer == m.self && !m.leadsAfter(n) &&
+		m.highestProposal <= v.Slot.View
+}
+
+// awaitSuccessor gives the next leader half of tau to show the certificate (onCertTimer).
+func (m *Machine) awaitSuccessor(t *tally) {
+	if !t.timerSet {
 		t.timerSet = true
-		m.out.add(SetTimer{Timer{TimerCert, s}, m.cfg.TauMs / 2})
+		m.out.add(SetTimer{Timer{TimerCert, t.vote.Slot}, m.cfg.TauMs / 2})
 	}
 }
 

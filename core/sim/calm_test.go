@@ -69,6 +69,18 @@ func latency(t *testing.T, n int, seed uint64) {
 	}
 }
 
+// withoutExchange makes machines of which the first so many never send their votes to everybody.
+func withoutExchange(first int) func(hotshot.Config, hotshot.DiskState) (*hotshot.Machine, error) {
+	return func(c hotshot.Config, found hotshot.DiskState) (*hotshot.Machine, error) {
+		if com, _ := c.Committees.Committee(0); com != nil {
+			if i, _ := com.Index(c.Operator); int(i) < first {
+				c.ExchangeUpTo = -1
+			}
+		}
+		return hotshot.New(c, found)
+	}
+}
+
 // TestLongLinesCostFourDelays is G9 where operators are far apart: votes go to everybody, so a block is final after
 // four delays, and with operators that only know the rule of before, among them or alone, after five.
 func TestLongLinesCostFourDelays(t *testing.T) {
@@ -77,14 +89,7 @@ func TestLongLinesCostFourDelays(t *testing.T) {
 		for old, limit := range map[int]float64{0: 4, n / 3: 5, n: 5} {
 			cfg := calmNetwork(t, n)
 			cfg.Blocks, cfg.Busy, cfg.DelayMs, cfg.Exchange = 40, true, delay, n
-			cfg.Honest = func(c hotshot.Config, found hotshot.DiskState) (*hotshot.Machine, error) {
-				if com, _ := c.Committees.Committee(0); com != nil {
-					if i, _ := com.Index(c.Operator); int(i) < old {
-						c.ExchangeUpTo = -1
-					}
-				}
-				return hotshot.New(c, found)
-			}
+			cfg.Honest = withoutExchange(old)
 			res := sound(t, cfg, 1)
 			if took := mean(res.LatencyMs[8:]); took > (limit+0.2)*delay {
 				t.Errorf("n=%d, %d of them old: a block took %.0f ms, want %.0f", n, old, took, limit*delay)

@@ -2,6 +2,7 @@ package sim_test
 
 import (
 	"encoding/binary"
+	"slices"
 	"testing"
 
 	"github.com/espresso-avs/espresso/core/hotshot"
@@ -71,6 +72,26 @@ func TestEachDeadOperatorCostsOneView(t *testing.T) {
 		sound(t, cfg, 1)
 		if len(w.lost) > len(dead) || w.blocks < 245 {
 			t.Errorf("n=%d: %d views lost, then %d blocks in ten seconds", n, len(w.lost), w.blocks)
+		}
+	}
+}
+
+// TestTheViewBeforeADeadLeaderIsNotLost, whoever sends its votes to everybody and whoever does not: its leader would be
+// suspended for it.
+func TestTheViewBeforeADeadLeaderIsNotLost(t *testing.T) {
+	for _, n := range []int{4, 7, 16} {
+		for _, old := range []int{0, n / 2, n - 2, n - 1, n} {
+			for seed := range uint64(4) {
+				cfg := leading(t, n, 15)
+				cfg.DelayMs, cfg.Honest = 50, withoutExchange(old)
+				cfg.Script = func(s *sim.Control) { s.After(2_000+100*seed, func() { s.Cut(0, 1) }) }
+				w := watch(&cfg)
+				sound(t, cfg, seed)
+				if len(w.lost) > 1 || w.failed.Count() != 1 || !w.failed.Has(0) {
+					t.Errorf("n=%d, %d without, seed %d: one dead operator lost %d views, and %v were suspended", n,
+						old, seed, len(w.lost), slices.Collect(w.failed.All()))
+				}
+			}
 		}
 	}
 }
