@@ -386,7 +386,8 @@ func (n *Network) serveFrames(_ context.Context, s network.Stream, class Class) 
 	defer leave()
 	err := n.readFrames(l, s, class)
 	reset(s)
-	if reason := reasonOf(err); reason != "" {
+	// When this node stops, its receivers fail whatever was sent.
+	if reason := reasonOf(err); reason != "" && n.ctx.Err() == nil {
 		n.cut(l, reason, err.Error(), true)
 	}
 }

@@ -325,6 +325,24 @@ func TestRestartedPeerIsFoundAgain(t *testing.T) {
 	}
 }
 
+// A receiver that is interrupted because its own node stops has refused nothing.
+func TestANodeThatStopsBlamesNobody(t *testing.T) {
+	waiting := make(chan struct{})
+	_, nodes := mesh(t, 2, func(c *p2p.Config) {
+		c.Handler = func(ctx context.Context, _ types.Address, _ p2p.Class, _ []byte) error {
+			close(waiting)
+			<-ctx.Done()
+			return ctx.Err()
+		}
+	})
+	nodes[0].Broadcast(p2p.ClassConsensus, []byte("vote"))
+	<-waiting
+	nodes[1].stop()
+	if cuts := nodes[1].cuts(t, p2p.ReasonHandler); cuts != 0 {
+		t.Fatalf("%v operators cut", cuts)
+	}
+}
+
 // A thief of a key, or the operator's new machine, is heard beside the identity that was there first: that one loses no
 // frame either way, however many others come.
 func TestAnotherIdentityTakesNothingFromTheFirst(t *testing.T) {
