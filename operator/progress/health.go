@@ -16,6 +16,7 @@ type Health struct {
 	now func() time.Time
 
 	mu       sync.Mutex // guards what follows
+	inView   bool       // consensus has begun
 	gaveUpAt *types.Rank
 	l1SeenAt time.Time // the start until l1Read
 	l1Read   bool
@@ -58,6 +59,7 @@ func (t *Health) NoteGaveUp(r types.Rank) {
 func (t *Health) enterRank(r types.Rank) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	t.inView = true
 	if t.gaveUpAt != nil && (r.Epoch != t.gaveUpAt.Epoch || r.Era != t.gaveUpAt.Era) {
 		t.gaveUpAt = nil
 	}

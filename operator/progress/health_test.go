@@ -39,6 +39,7 @@ func wantDown(t *testing.T, s *Progress, when string, now Conditions, want strin
 func TestHealthNamesWhatIsWrong(t *testing.T) {
 	clock := time.Unix(1_000_000, 0)
 	s := New(func() time.Time { return clock })
+	wantDown(t, s, "while it asks and listens", atWork, "signing ethereum ")
 	s.EnterRank(types.Rank{Epoch: 1, View: 7})
 	wantDown(t, s, "before Ethereum was read", atWork, "ethereum ")
 	s.Health.NoteFinalizedL1(6)

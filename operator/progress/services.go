@@ -14,7 +14,7 @@ type Reason string
 // The services, and what else a status shows.
 const (
 	Network         Reason = "network"          // This node is not connected with a quorum of the stake.
-	Signing         Reason = "signing"          // The safety record is lost or outdated, so this node signs nothing.
+	Signing         Reason = "signing"          // This node signs nothing: it starts, or its record is lost or old.
 	Protocol        Reason = "protocol"         // The network has announced a protocol that this program does not know.
 	Membership      Reason = "membership"       // This node is not in the stake table of the current epoch.
 	StakeTable      Reason = "stake-table"      // The epoch's stake table expires before the epoch is over.
@@ -45,9 +45,7 @@ func (t *Health) Services(c Conditions) []api.Service {
 	return []api.Service{
 		service(Network, "Network", "connected with a quorum of the stake", c.Quorum, api.Down,
 			"fewer operators than a quorum are in reach: look at this machine's network, firewall and clock"),
-		service(Signing, "Signing", "the safety record is there, so this node votes", c.Signing, api.Down,
-			"the safety record is lost or outdated; this node signs again by itself once the others have said how far "+
-				"it may have signed"),
+		t.signing(c.Signing),
 		service(Protocol, "Protocol", "this program can follow the protocol that the network has announced", c.Protocol,
 			api.Down, "install the newest release"),
 		service(Membership, "Membership", "in the stake table of the current epoch", c.Member, api.Initializing,
@@ -67,6 +65,19 @@ func (c *Conditions) joining() string {
 	}
 	return "register with `espresso operator register`; of who is registered, `espresso operator status` says from " +
 		"which epoch on it votes"
+}
+
+// signing is down without a good record, and not up before the first view: whoever restarts one machine after the
+// other must not take the next one away while this one is still silent. mu is held.
+func (t *Health) signing(hasRecord bool) api.Service {
+	otherwise, why := api.Initializing, "this node has just started: it votes once it has asked the others about its "+
+		"key, and has listened for key.doppelganger"
+	if !hasRecord {
+		otherwise, why = api.Down, "the safety record is lost or outdated; this node signs again by itself once the "+
+			"others have said how far it may have signed"
+	}
+	return service(Signing, "Signing", "the safety record is there, so this node votes", hasRecord && t.inView,
+		otherwise, why)
 }
 
 // ethereum is down when nothing was read for long, and not up before the first block. mu is held.
