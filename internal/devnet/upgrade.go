@@ -29,10 +29,15 @@ const (
 	drain = 2 * time.Second
 	// nearTip is how many blocks a restarted operator may be behind the others to count as back.
 	nearTip = 30
+	// upgradeBlockTime makes l1_delay, which is two blocks, longer than the 4 s between two looks of cafb310 at
+	// Ethereum. Else its operators hold votes for blocks that they have not seen, until the view is lost.
+	upgradeBlockTime = 2500 * time.Millisecond
 )
 
 // PrepareUpgrade is what an upgrade changes in the defaults.
-func (c *Config) PrepareUpgrade() { c.Processes, c.Load = true, upgradeLoad }
+func (c *Config) PrepareUpgrade() {
+	c.Processes, c.Load, c.BlockTime = true, upgradeLoad, upgradeBlockTime
+}
 
 // startOldRelease lets the older program make the network: its contracts, keys, configuration files and first blocks.
 func (c *Config) startOldRelease(ctx context.Context, dir string, say *eventWriter) error {
