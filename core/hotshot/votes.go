@@ -231,14 +231,14 @@ func (m *Machine) certifyIfDue(t *tally) {
 }
 
 // owesCertificate reports whether this node proposed a vote's block, and another one has yet to propose on top of it.
-// That it has the certificate says nothing of the others: each decides for itself whether votes go to everybody.
+// That it has the certificate says nothing of the others: each decides whether votes go to everybody (Rule R3).
 func (m *Machine) owesCertificate(v types.Vote) bool {
 	n := m.forks.nodes[v.Block]
 	return v.Slot.Lane == 0 && n != nil && n.block.Header.Proposer == m.self && !m.leadsAfter(n) &&
 		m.highestProposal <= v.Slot.View
 }
 
-// awaitSuccessor gives the next leader half of tau to show the certificate (onCertTimer).
+// awaitSuccessor. Rule R3: the next leader has half of tau to show the certificate (onCertTimer).
 func (m *Machine) awaitSuccessor(t *tally) {
 	if !t.timerSet {
 		t.timerSet = true

@@ -36,7 +36,7 @@ const (
 
 // PrepareUpgrade is what an upgrade changes in the defaults.
 func (c *Config) PrepareUpgrade() {
-	c.Processes, c.Load, c.BlockTime = true, upgradeLoad, upgradeBlockTime
+	c.Processes, c.Load, c.BlockTime = true, upgradeLoad, max(c.BlockTime, upgradeBlockTime)
 }
 
 // startOldRelease lets the older program make the network: its contracts, keys, configuration files and first blocks.
