@@ -35,6 +35,7 @@ type Machine struct {
 
 	// Pacemaker.
 	view            types.View // current
+	viewSinceMs     uint64     // when its timer began
 	pace            pace
 	timeouts        []*types.TimeoutMsg // by signer, its highest view
 	timeoutsChanged bool                // timeouts or view changed

@@ -104,6 +104,7 @@ func (m *Machine) enterView(v types.View) {
 }
 
 func (m *Machine) restartView() {
+	m.viewSinceMs = m.nowMs
 	leaders, patient := m.coming()
 	m.out.add(EnteredView{m.Rank(), leaders, patient})
 	m.out.add(SetTimer{Timer{TimerView, m.slotOf(m.view)}, m.cfg.TauMs})

@@ -238,12 +238,15 @@ func (m *Machine) owesCertificate(v types.Vote) bool {
 		m.highestProposal <= v.Slot.View
 }
 
-// awaitSuccessor. Rule R3: the next leader has half of tau to show the certificate (onCertTimer).
+// awaitSuccessor. Rule R3: the next leader has half of tau to show the certificate (onCertTimer), and less when the
+// votes came late: the last eighth of the view is for the certificate to reach those who would give the view up.
 func (m *Machine) awaitSuccessor(t *tally) {
-	if !t.timerSet {
-		t.timerSet = true
-		m.out.add(SetTimer{Timer{TimerCert, t.vote.Slot}, m.cfg.TauMs / 2})
+	if t.timerSet {
+		return
 	}
+	t.timerSet = true
+	latestMs := max(m.viewSinceMs+m.cfg.TauMs-m.cfg.TauMs/8, m.nowMs)
+	m.out.add(SetTimer{Timer{TimerCert, t.vote.Slot}, min(m.cfg.TauMs/2, latestMs-m.nowMs)})
 }
 
 func (m *Machine) requestQC(t *tally) {

@@ -96,6 +96,25 @@ func TestTheViewBeforeADeadLeaderIsNotLost(t *testing.T) {
 	}
 }
 
+// TestLateVotesBeforeADeadLeaderAreNotLost: the quorum needs an operator whose vote comes when more than half of the
+// view is over, so its leader cannot wait another half for the dead one.
+func TestLateVotesBeforeADeadLeaderAreNotLost(t *testing.T) {
+	for _, slowMs := range []uint64{550, 700} {
+		for seed := range uint64(8) {
+			cfg := leading(t, 4, 40)
+			cfg.Exchange = -1
+			cfg.SlowOf = func(op types.OperatorIndex) uint64 { return []uint64{0, 0, 0, slowMs}[op] }
+			cfg.Script = func(s *sim.Control) { s.After(2_000+500*seed, func() { s.Cut(0, 1) }) }
+			w := watch(&cfg)
+			sound(t, cfg, seed)
+			if len(w.lost) > 1 || w.failed.Count() != 1 || !w.failed.Has(0) {
+				t.Errorf("slower by %d ms, seed %d: one dead operator lost %d views, and %v were suspended", slowMs,
+					seed, len(w.lost), slices.Collect(w.failed.All()))
+			}
+		}
+	}
+}
+
 // TestABlinkBesideTheDeadCostsNoDeadTurns: with as many dead as there may be, a living operator loses a view. To make
 // room it returns itself, and not one of the dead.
 func TestABlinkBesideTheDeadCostsNoDeadTurns(t *testing.T) {
