@@ -10,6 +10,10 @@ import (
 const (
 	streams = 8   // Keccak messages side by side
 	rate    = 136 // bytes of a message that Keccak-256 takes at a time
+
+	// A message below this size is copied and padded in one piece. That costs less than coming back twice for the
+	// states, after its first block and before its last one.
+	short = 8 * rate
 )
 
 // Keccak is the Keccak-256 hash (types.Keccak) of each of n messages, which are of any length. message gives the two
@@ -24,15 +28,24 @@ func Keccak(n int, message func(i int) (head, body []byte)) []types.Hash {
 	}
 	s := sponges.Get().(*sponge)
 	defer func() {
-		s.inputs = [streams]stream{} // lets go of the messages
+		for l := range s.inputs { // lets go of the messages
+			line := &s.inputs[l]
+			line.nextBlocks, line.wholeBlocks, line.rest = nil, nil, nil
+		}
 		sponges.Put(s)
 	}()
 	for next, open := 0, 0; next < n || open > 0; {
+		inStep := open == 0 // as messages of one length are
+		if inStep {
+			clear(s.state[:])
+		}
 		for l := range s.inputs {
 			if line := &s.inputs[l]; line.nextBlocks == nil && next < n {
 				line.begin(message(next))
 				line.message = next
-				s.clear(l)
+				if !inStep {
+					s.clear(l)
+				}
 				next, open = next+1, open+1
 			}
 		}
@@ -55,41 +68,40 @@ type sponge struct {
 	inputs [streams]stream
 }
 
-// stream is a message on its way into a state: its first block is put together, the whole ones after it are read where
-// they are, the last one is padded.
+// stream is a message on its way into a state. Of a long one the first block is put together, the whole ones after it
+// are read where they are, the last one is padded.
 type stream struct {
 	message     int
 	nextBlocks  []byte // whole blocks that are next, nil: the line is free
 	wholeBlocks []byte // after them
 	rest        []byte // after these
-	last        bool   // now is the last block
-	block       [rate]byte
+	last        bool   // nextBlocks end the message
+	buffer      [short]byte
 }
 
 func (l *stream) begin(head, body []byte) {
 	l.last, l.wholeBlocks, l.rest = false, nil, nil
-	if len(head)+len(body) < rate {
+	if len(head)+len(body) < short {
 		l.end(head, body)
 		return
 	}
-	n := copy(l.block[:], head)
-	body = body[copy(l.block[n:], body):]
+	first := l.buffer[:rate]
+	body = body[copy(first[copy(first, head):], body):]
 	whole := len(body) / rate * rate
-	l.nextBlocks, l.wholeBlocks, l.rest = l.block[:], body[:whole], body[whole:]
+	l.nextBlocks, l.wholeBlocks, l.rest = first, body[:whole], body[whole:]
 }
 
-func (l *stream) end(parts ...[]byte) {
-	clear(l.block[:])
-	n := 0
-	for _, p := range parts {
-		n += copy(l.block[n:], p)
-	}
-	l.block[n] = 0x01
-	l.block[rate-1] |= 0x80
-	l.nextBlocks, l.last = l.block[:], true
+func (l *stream) end(head, body []byte) {
+	n := copy(l.buffer[:], head)
+	n += copy(l.buffer[n:], body)
+	padded := l.buffer[:n/rate*rate+rate]
+	clear(padded[n:])
+	padded[n] = 0x01
+	padded[len(padded)-1] |= 0x80
+	l.nextBlocks, l.last = padded, true
 }
 
-// advance goes on when everything in now was taken; false: that was all.
+// advance goes on when all of nextBlocks was taken; false: that was all.
 func (l *stream) advance() bool {
 	switch {
 	case l.last:
@@ -97,7 +109,7 @@ func (l *stream) advance() bool {
 	case len(l.wholeBlocks) > 0:
 		l.nextBlocks, l.wholeBlocks = l.wholeBlocks, nil
 	default:
-		l.end(l.rest)
+		l.end(nil, l.rest)
 	}
 	return true
 }

@@ -11,11 +11,11 @@ import (
 // gives.
 func TestStreamsAreKeccak(t *testing.T) {
 	rng := rand.New(rand.NewPCG(6, 6))
-	sizes := make([]int, 0, 600)
-	for size := range 3*rate + 2 {
+	sizes := make([]int, 0, 1500)
+	for size := range short + 2*rate {
 		sizes = append(sizes, size)
 	}
-	for range 100 {
+	for range 300 {
 		sizes = append(sizes, rng.IntN(5000))
 	}
 	for n := 0; n <= 2*streams+1; n++ {
@@ -37,7 +37,7 @@ func TestStreamsAreKeccak(t *testing.T) {
 }
 
 func TestStreamsTakeEveryLength(t *testing.T) {
-	data := random(rand.New(rand.NewPCG(7, 7)), 4*rate)
+	data := random(rand.New(rand.NewPCG(7, 7)), short+3*rate)
 	got := Keccak(len(data), func(i int) ([]byte, []byte) { return data[:i%rate], data[:i] })
 	for i := range got {
 		if got[i] != types.Keccak(data[:i%rate], data[:i]) {
@@ -48,7 +48,7 @@ func TestStreamsTakeEveryLength(t *testing.T) {
 
 func BenchmarkKeccak(b *testing.B) {
 	data := random(rand.New(rand.NewPCG(8, 8)), 1<<20)
-	for _, size := range []int{512, 1 << 17} {
+	for _, size := range []int{552, 1 << 17} {
 		n := len(data) / size
 		part := func(i int) ([]byte, []byte) { return nil, data[size*i : size*(i+1)] }
 		b.Run("together", func(b *testing.B) {
