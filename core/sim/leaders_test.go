@@ -115,6 +115,30 @@ func TestLateVotesBeforeADeadLeaderAreNotLost(t *testing.T) {
 	}
 }
 
+// TestADeathCostsOneViewWhereverVotesGo, on an idle chain too, whose leaders hold their proposals.
+func TestADeathCostsOneViewWhereverVotesGo(t *testing.T) {
+	for name, route := range map[string]func(*sim.Config){
+		"to two leaders": func(c *sim.Config) { c.Exchange = -1 },
+		"to everybody":   func(c *sim.Config) { c.Exchange = 7 },
+		"up a tree":      func(c *sim.Config) { c.TreeFrom = 7 },
+	} {
+		for _, idle := range []bool{false, true} {
+			for seed, delayMs := range []uint64{50, 150, 300} {
+				cfg := leading(t, 7, 40)
+				cfg.DelayMs, cfg.Quiet, cfg.Busy = delayMs, idle, !idle
+				cfg.Script = func(s *sim.Control) { s.After(6_000, func() { s.Cut(0, 1) }) }
+				route(&cfg)
+				w := watch(&cfg)
+				sound(t, cfg, uint64(seed))
+				if len(w.lost) != 1 || w.failed.Count() != 1 || !w.failed.Has(0) {
+					t.Errorf("%s, idle %t, %d ms: one dead operator lost %d views, and %v were suspended", name, idle,
+						delayMs, len(w.lost), slices.Collect(w.failed.All()))
+				}
+			}
+		}
+	}
+}
+
 // TestABlinkBesideTheDeadCostsNoDeadTurns: with as many dead as there may be, a living operator loses a view. To make
 // room it returns itself, and not one of the dead.
 func TestABlinkBesideTheDeadCostsNoDeadTurns(t *testing.T) {
