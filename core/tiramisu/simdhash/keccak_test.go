@@ -48,7 +48,7 @@ func TestStreamsTakeEveryLength(t *testing.T) {
 
 func BenchmarkKeccak(b *testing.B) {
 	data := random(rand.New(rand.NewPCG(8, 8)), 1<<20)
-	for _, size := range []int{552, 1 << 17} {
+	for _, size := range []int{552, 1 << 17} { // a transaction of 512 bytes with its head, and a large one
 		n := len(data) / size
 		part := func(i int) ([]byte, []byte) { return nil, data[size*i : size*(i+1)] }
 		b.Run("together", func(b *testing.B) {
