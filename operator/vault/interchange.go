@@ -37,7 +37,8 @@ import (
 // A file that lacks pubkey, epoch, era or one of the three lists, or has null somewhere, is refused. One that lacks
 // record, a mark or a digest, or is put together from two files, comes back as after a loss; so does one that knows
 // something that this vault does not, and the other way round; and one that shows no signature at all, as it cannot be
-// told from one whose marks somebody took out. From epoch 2 of a chain on that costs nothing.
+// told from one whose marks somebody took out. From epoch 2 of a chain on that costs nothing. An old file that is whole
+// cannot be told from a new one: against that a node asks its peers before it signs.
 const (
 	interchangeFormat  = "espresso-protection"
 	interchangeVersion = "1"

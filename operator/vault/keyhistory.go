@@ -89,16 +89,22 @@ func (j journal) matchRecord(separator types.Hash, r *hotshot.Record) (_ journal
 	}
 	switch at := shown.at(); {
 	case j.at().Less(at): // the machine entered this era and has signed nothing in it
-		whole = r.Voted == 0 && len(shown.votes)+len(shown.proposals)+len(shown.timeouts) == 0
+		whole = r.Voted == 0 && !shown.hasMarks()
 	case j.at() == at:
 		whole = sameMarks(j.votes, shown.votes) && sameMarks(j.proposals, shown.proposals) &&
 			sameMarks(j.timeouts, shown.timeouts) &&
-			(r.Voted == 0 || len(shown.votes) > 0)
+			(r.Voted == 0 || len(shown.votes) > 0) && !j.lacksMarks()
 	}
 	// Whoever votes takes the certificate into the record that the vote is justified by.
 	whole = whole && (j.epoch != r.Epoch || !r.HighQC.Rank().Less(j.justify))
 	return j.merge(shown), whole
 }
+
+func (j journal) hasMarks() bool { return len(j.votes)+len(j.proposals)+len(j.timeouts) > 0 }
+
+// lacksMarks reports that the journal is in an era without the statement that took it there. Only a coin leaves no
+// mark, and a steady era has none.
+func (j journal) lacksMarks() bool { return j.era.Steady() && j.at() != types.Rank{} && !j.hasMarks() }
 
 func sameMarks(a, b []mark) bool {
 	if len(a) != len(b) {

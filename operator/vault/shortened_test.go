@@ -75,7 +75,8 @@ func snapshots(t *testing.T, scenario string, seed uint64) map[types.OperatorInd
 }
 
 // shorten takes away from the newest of two exported files, or mixes it with the older one: one change at least.
-func shorten(t *testing.T, random *rand.Rand, newest, older []byte) []byte {
+// oldRecord: the machine's record is the older file's.
+func shorten(t *testing.T, random *rand.Rand, newest, older []byte) (text []byte, oldRecord bool) {
 	t.Helper()
 	var file, old map[string]any
 	for text, into := range map[*[]byte]*map[string]any{&newest: &file, &older: &old} {
@@ -87,7 +88,7 @@ func shorten(t *testing.T, random *rand.Rand, newest, older []byte) []byte {
 	if random.IntN(3) == 0 { // one part of it is the older file's
 		name := pick(random, was)
 		if name != "epoch" && name != "era" {
-			entry[name] = was[name]
+			entry[name], oldRecord = was[name], name == "record"
 		}
 	}
 	for range 1 + random.IntN(4) {
@@ -102,7 +103,15 @@ func shorten(t *testing.T, random *rand.Rand, newest, older []byte) []byte {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return text
+	return text, oldRecord
+}
+
+// couldExport reports whether a file shows no statement but those of the moment's record. With that record it is an old
+// copy, which no reader can tell from a new one: a node asks its peers before it signs (operator/doppelganger).
+func (m *snapshot) couldExport(in Portable) bool {
+	j, shown := in.Protection.journal, journalOf(domain.Separator(), m.record)
+	return in.Whole() && j.at() == shown.at() && sameMarks(j.votes, shown.votes) &&
+		sameMarks(j.proposals, shown.proposals) && sameMarks(j.timeouts, shown.timeouts)
 }
 
 func pick(random *rand.Rand, from map[string]any) string {
@@ -180,14 +189,19 @@ func TestNoPartOfAFileLetsAKeyContradictItself(t *testing.T) {
 	for seed := uint64(0); testsize.More(t, cases < all); seed++ {
 		random := rand.New(rand.NewPCG(seed, 22))
 		scenario := scenarios[seed%uint64(len(scenarios))]
-		for op, life := range snapshots(t, scenario, seed) {
+		lives := snapshots(t, scenario, seed)
+		for _, op := range slices.Sorted(maps.Keys(lives)) { // in order, or a seed would not repeat its files
+			life := lives[op]
 			for range min(40, 2*len(life)) {
 				at := random.IntN(len(life))
 				newest, older := life[at], life[random.IntN(at+1)]
-				text := shorten(t, random, newest.export(t), older.export(t))
+				text, oldRecord := shorten(t, random, newest.export(t), older.export(t))
 				in, _, err := DecodeInterchange(text, newKey(t, 1).Public(), domain)
 				if cases++; err != nil {
 					refused++
+					continue
+				}
+				if oldRecord && older.couldExport(in) {
 					continue
 				}
 				into := Observer(newKey(t, 1), domain)
