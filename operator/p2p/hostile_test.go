@@ -67,18 +67,24 @@ func (a *attacker) listen(handle func(network.Stream)) {
 // stream opens a protocol of the node by name.
 func (a *attacker) stream(n *replica, name string) network.Stream {
 	a.t.Helper()
-	id, err := peer.Decode(n.ID())
+	s, err := a.open(n, name)
 	if err != nil {
-		a.t.Fatal(err)
-	}
-	s, err := a.NewStream(a.t.Context(), id, p2p.ProtocolID(domain, name))
-	if err != nil {
-		a.t.Fatal(err)
-	}
-	if err := s.SetDeadline(time.Now().Add(20 * time.Second)); err != nil {
 		a.t.Fatal(err)
 	}
 	return s
+}
+
+// open is stream where the node may refuse: its reset can overtake its answer to the name.
+func (a *attacker) open(n *replica, name string) (network.Stream, error) {
+	id, err := peer.Decode(n.ID())
+	if err != nil {
+		return nil, err
+	}
+	s, err := a.NewStream(a.t.Context(), id, p2p.ProtocolID(domain, name))
+	if err != nil {
+		return nil, err
+	}
+	return s, s.SetDeadline(time.Now().Add(20 * time.Second))
 }
 
 // handshake runs admission with a proof that prove returns for the listener's challenge; it reports the verdict.
@@ -201,8 +207,13 @@ func TestPeersWithoutAProofAreCut(t *testing.T) {
 	a := newAttacker(t)
 	a.connect(n)
 	for _, name := range []string{"consensus", "bulk"} {
-		s := a.stream(n, name)
-		_, err := s.Write([]byte{0, 0, 0, 1, 1})
+		s, err := a.open(n, name)
+		if errors.Is(err, network.ErrReset) {
+			continue
+		} else if err != nil {
+			t.Fatal(err)
+		}
+		_, err = s.Write([]byte{0, 0, 0, 1, 1})
 		_, rerr := s.Read(make([]byte, 1))
 		if err == nil && rerr == nil {
 			t.Errorf("%s answered a stranger", name)
