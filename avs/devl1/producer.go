@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/ethereum/go-ethereum/common"
@@ -54,7 +55,9 @@ func newBlockProducer(backend *eth.Ethereum, cfg Config) (*blockProducer, error)
 func (m *blockProducer) run(ctx context.Context) {
 	defer close(m.ended)
 	arrived := make(chan struct{}, 1)
-	go m.listen(ctx, arrived)
+	var listening sync.WaitGroup
+	defer listening.Wait() // the pool is closed after this, and a closed one gives a nil subscription
+	listening.Go(func() { m.listen(ctx, arrived) })
 	var tick <-chan time.Time
 	if m.interval > 0 {
 		ticker := time.NewTicker(m.interval)

@@ -1,8 +1,10 @@
 package devl1
 
 import (
+	"bytes"
 	"context"
 	"math/big"
+	"runtime"
 	"testing"
 	"time"
 
@@ -54,6 +56,28 @@ func TestATransactionFromBeforeTheFirstListenerIsMined(t *testing.T) {
 	}
 	cancel()
 	<-ended
+}
+
+// Who stops a chain at once closes the pool next, and a listener that comes later than that would end the process.
+func TestAProducerThatStopsAtOnceLeavesNoListener(t *testing.T) {
+	cfg := Config{BlockTime: -1, Seed: "test", Accounts: 1}.withDefaults()
+	genesis, err := loadGenesis(cfg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	l1, err := open(cfg, genesis)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l1.node.Close()
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // a goroutine runs when this one waits for it
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	l1.producer.run(ctx)
+	stacks := make([]byte, 1<<20)
+	if bytes.Contains(stacks[:runtime.Stack(stacks, true)], []byte("(*blockProducer).run")) {
+		t.Error("a goroutine of the producer outlives it")
+	}
 }
 
 // The pool takes a transaction in before it counts it. Mine(0) has to wait for that, or it leaves the transaction for
