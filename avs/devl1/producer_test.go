@@ -12,9 +12,9 @@ import (
 	"github.com/ethereum/go-ethereum/params"
 )
 
-// A transaction may be in the pool before anybody listens: the server takes calls before the maker runs, and a pool
-// outlives a restart.
-func TestATransactionFromBeforeTheFirstListenerIsMined(t *testing.T) {
+// unstarted is a chain in fast mode whose producer the test runs.
+func unstarted(t *testing.T) *L1 {
+	t.Helper()
 	cfg := Config{BlockTime: -1, Fast: true, Seed: "test", Accounts: 1}.withDefaults()
 	genesis, err := loadGenesis(cfg)
 	if err != nil {
@@ -24,7 +24,18 @@ func TestATransactionFromBeforeTheFirstListenerIsMined(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer l1.node.Close()
+	t.Cleanup(func() {
+		if err := l1.node.Close(); err != nil {
+			t.Error(err)
+		}
+	})
+	return l1
+}
+
+// A transaction may be in the pool before anybody listens: the server takes calls before the maker runs, and a pool
+// outlives a restart.
+func TestATransactionFromBeforeTheFirstListenerIsMined(t *testing.T) {
+	l1 := unstarted(t)
 	signer, err := l1.Signer(0)
 	if err != nil {
 		t.Fatal(err)
@@ -60,16 +71,7 @@ func TestATransactionFromBeforeTheFirstListenerIsMined(t *testing.T) {
 
 // Who stops a chain at once closes the pool next, and a listener that comes later than that would end the process.
 func TestAProducerThatStopsAtOnceLeavesNoListener(t *testing.T) {
-	cfg := Config{BlockTime: -1, Seed: "test", Accounts: 1}.withDefaults()
-	genesis, err := loadGenesis(cfg)
-	if err != nil {
-		t.Fatal(err)
-	}
-	l1, err := open(cfg, genesis)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l1.node.Close()
+	l1 := unstarted(t)
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // a goroutine runs when this one waits for it
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()

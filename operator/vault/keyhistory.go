@@ -102,8 +102,8 @@ func (j journal) matchRecord(separator types.Hash, r *hotshot.Record) (_ journal
 
 func (j journal) hasMarks() bool { return len(j.votes)+len(j.proposals)+len(j.timeouts) > 0 }
 
-// lacksMarks reports that the journal is in an era without the statement that took it there. Only a coin leaves no
-// mark, and a steady era has none.
+// lacksMarks reports that the journal is in an era without the statement that took it there. Of a fallback era nobody
+// can tell: that statement may be the coin, which leaves no mark.
 func (j journal) lacksMarks() bool { return j.era.Steady() && j.at() != types.Rank{} && !j.hasMarks() }
 
 func sameMarks(a, b []mark) bool {

@@ -202,6 +202,7 @@ func TestNoPartOfAFileLetsAKeyContradictItself(t *testing.T) {
 					continue
 				}
 				if oldRecord && older.couldExport(in) {
+					cases-- // it shows nothing
 					continue
 				}
 				into := Observer(newKey(t, 1), domain)
