@@ -17,6 +17,10 @@ func (Store) Get(int) error { return nil }
 type Source interface { Ask() Store }
 func Open(path string) (*Store, error) { return nil, nil }
 const Full = "full"
+const Limit uint64 = 5
+var Default Store
+type options struct { Retries int }
+type Client struct { options }
 `
 
 // What a source offers, and what its aliases stand for.
@@ -48,6 +52,14 @@ func TestOnlyWhatBreaksProgramsIsAFault(t *testing.T) {
 			"type Store = Shelf\ntype Shelf struct { Path string; Size int }\nfunc (Shelf)", ""},
 		"a function in a variable": {"func Open(path string) (*Store, error) { return nil, nil }",
 			"var Open = func(string) (*Store, error) { return nil, nil }", ""},
+		"new names":                    {"const Full", "func (Store) Put() {}\nfunc New() {}\nconst Full", ""},
+		"another limit":                {"= 5", "= 6", ""},
+		"a removed function":           {"func Open", "func open", "p.Open (func"},
+		"a removed method":             {") Get(", ") get(", "p.Store.Get (method"},
+		"a removed constant":           {"Limit", "limit", "p.Limit (const uint64) is gone"},
+		"a removed variable":           {"Default", "fallback", "p.Default (var p.Store) is gone"},
+		"a removed promoted field":     {"Retries int", "", "p.Client.Retries (field int) is gone"},
+		"a removed interface method":   {"Ask() Store", "", "p.Source.Ask (method"},
 		"a type that is gone":          {"Store", "Shelf", "p.Store (type struct) is gone"},
 		"a field that is gone":         {"Path string", "", "p.Store.Path (field string) is gone"},
 		"another type of a field":      {"Path string", "Path []string", `was "field string" and is "field []string"`},

@@ -12,7 +12,6 @@ import (
 // api collects the exported names of packages, each with what it means.
 type api struct {
 	entries []compat.Entry
-	grows   map[string]bool // interfaces that only the product implements, see reach
 }
 
 func (a *api) add(name, meaning string, also ...string) {
@@ -35,20 +34,24 @@ func (a *api) object(name string, o types.Object) {
 	case *types.Var: // a function may become a variable that holds it
 		a.add(name, "var "+text(o.Type()), text(o.Type()))
 	case *types.Const:
-		a.add(name, "const "+value(o))
+		a.constant(name, o)
 	case *types.TypeName:
 		a.typ(name, o.Type())
 	}
 }
 
-// value is a constant's type, and what it is where that is its meaning: numbers without a type are limits and
-// versions.
-func value(c *types.Const) string {
-	basic, ok := c.Type().(*types.Basic)
-	if ok && basic.Info()&types.IsUntyped != 0 && c.Val().Kind() != constant.String {
-		return text(c.Type())
+// constant records a constant's type. It also records the value of strings and enumerations. Other numbers are
+// limits, defaults and versions, which a release may change. So is a constant such as types.ProtocolLatest.
+func (a *api) constant(name string, c *types.Const) {
+	kind := "const " + text(c.Type())
+	exact := kind + " " + c.Val().ExactString()
+	named, ok := types.Unalias(c.Type()).(*types.Named)
+	enumeration := ok && ours(named.Obj().Pkg()) && !strings.HasSuffix(c.Name(), "Latest")
+	if c.Val().Kind() == constant.String || enumeration {
+		a.add(name, exact)
+	} else {
+		a.add(name, kind, exact)
 	}
-	return text(c.Type()) + " " + c.Val().ExactString()
 }
 
 // typ has a type's own fields and methods. An alias has those of the type that it stands for, under its own name.
@@ -72,6 +75,9 @@ func (a *api) fields(name string, s *types.Struct) {
 	for i := range s.NumFields() {
 		f := s.Field(i)
 		if !f.Exported() {
+			if inner, ok := f.Type().Underlying().(*types.Struct); ok && f.Embedded() {
+				a.fields(name, inner) // its exported fields are promoted
+			}
 			continue
 		}
 		meaning := "field " + text(f.Type())
@@ -122,7 +128,7 @@ func (a *api) methods(name string, t types.Type) {
 // not grow.
 func (a *api) face(name string, t *types.Interface) {
 	var names []string
-	others := !a.grows[name]
+	others := true
 	for m := range t.Methods() {
 		names = append(names, m.Name())
 		others = others && m.Exported()

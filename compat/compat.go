@@ -1,12 +1,12 @@
-// Package compat holds what releases offered to other people's programs, and checks that all of it is still there.
+// Package compat records the public API of all releases, and checks that it still exists.
 //
-// The directory offered has one list for each kind: the Go API, contract ABIs, REST, commands, configuration keys and
-// metrics. An entry is a line, a name and what it means. Tests take the same entries from the code as it stands.
-// Whatever is new is free; whatever is gone or means something else fails, and the way out is to keep the old name as
-// an alias beside the new one. `make offered` adds what a new release offers; nothing ever takes a line away but a
-// person.
+// The directory offered has one list for each kind of interface: every exported name of every Go package outside
+// internal/, the exports of the TypeScript client, contract ABIs, REST routes, commands, configuration keys and
+// metrics. Each line holds a name and its type. Tests extract the same entries from the current code. A new name is
+// always allowed. If a name was removed or its type changed, the test fails, and the fix is to keep the old name as
+// an alias. `make offered` adds the names of a new release, and never removes a line.
 //
-// The package is for tests only; no program imports it.
+// The package is for tests only.
 package compat
 
 import (
@@ -47,7 +47,7 @@ type List struct {
 	Rename func(meaning string) string // puts new names for old ones that are their aliases; nil: there are none
 }
 
-// Check fails with a sentence for each thing that is gone or changed.
+// Check reports an error for each recorded name that was removed or changed.
 func Check(t testing.TB, l List) {
 	t.Helper()
 	if *update {
@@ -56,6 +56,14 @@ func Check(t testing.TB, l List) {
 		}
 		return
 	}
+	for _, message := range l.lost(l.recorded(t)) {
+		t.Error(message)
+	}
+}
+
+// recorded returns the entries of earlier releases.
+func (l List) recorded(t testing.TB) []Entry {
+	t.Helper()
 	text, err := offered.ReadFile("offered/" + l.File)
 	if err != nil {
 		t.Fatal(err)
@@ -64,9 +72,7 @@ func Check(t testing.TB, l List) {
 	if len(old) == 0 {
 		t.Fatalf("compat/offered/%s has no entries that begin with %q", l.File, l.Of)
 	}
-	for _, sentence := range l.lost(old) {
-		t.Error(sentence)
-	}
+	return old
 }
 
 // entries reads the lines of this list.

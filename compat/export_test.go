@@ -1,4 +1,9 @@
 package compat
 
-// Lost is what Check says of entries that were offered.
+import "testing"
+
+// Lost returns the errors that Check would report if old were the recorded entries.
 func (l List) Lost(old []Entry) []string { return l.lost(old) }
+
+// Recorded returns the entries of earlier releases.
+func (l List) Recorded(t *testing.T) []Entry { return l.recorded(t) }

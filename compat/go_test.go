@@ -1,56 +1,62 @@
 package compat_test
 
 import (
+	"go/build"
 	"go/types"
-	"maps"
-	"os"
+	"io/fs"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
-	// Whatever the programs are built from is a part of this test's binary: go test runs it again when any of it
-	// changed.
-	_ "github.com/espresso-avs/espresso/aggregator"
-	_ "github.com/espresso-avs/espresso/avs/market"
-	_ "github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/compat"
-	_ "github.com/espresso-avs/espresso/operator"
-	_ "github.com/espresso-avs/espresso/operator/vault/keystore"
-	_ "github.com/espresso-avs/espresso/slashing/slasher"
 )
 
 const bindings = "contracts/bindings."
 
 // A program that was built with an earlier release builds with this one.
 func TestTheGoAPIIsWhatWasOffered(t *testing.T) {
-	packages := listed(t)
-	for _, p := range whole {
-		packages[p] = true
+	for _, list := range goLists(t) {
+		compat.Check(t, list)
 	}
-	for _, name := range wiring {
-		packages[name[:strings.LastIndexByte(name, '.')]] = true
-	}
-	x := load(t, slices.Collect(maps.Keys(packages))...)
-	promised := func(string) bool { return true }
-	if compat.Updating() {
-		r := &reach{types: map[string]bool{}, names: map[string]bool{}, done: map[types.Type]bool{}}
-		promised = r.promised(func(path string) *types.Package { return x.get(t, path) })
-		for name := range r.types {
-			packages[name[:strings.LastIndexByte(name, '.')]] = true
+}
+
+// Every recorded name is removed in turn from the real packages, and the check must report each of them.
+func TestCheckReportsEveryRemovedName(t *testing.T) {
+	for _, list := range append(goLists(t), typeScriptList(t)) {
+		now := map[string][]compat.Entry{}
+		for _, e := range list.Now {
+			now[e.Name] = append(now[e.Name], e)
+		}
+		for _, old := range list.Recorded(t) {
+			if list.Now = now[old.Name]; len(list.Lost([]compat.Entry{old})) != 0 {
+				continue // the tests that call Check report this name
+			}
+			list.Now = nil
+			if lost := list.Lost([]compat.Entry{old}); len(lost) != 1 || !strings.HasPrefix(lost[0], old.Name) {
+				t.Errorf("removing %s is reported as %q", old.Name, lost)
+			}
 		}
 	}
-	a, aliases := &api{grows: productOnly}, map[string]string{}
-	for path := range packages {
-		if p := x.get(t, path); p != nil {
-			a.pkg(p)
-			addAliases(aliases, p)
+}
+
+// goLists returns the exported names of all public packages. The generated bindings have a list of their own.
+func goLists(t *testing.T) []compat.List {
+	t.Helper()
+	packages := publicPackages(t)
+	x := load(t, packages...)
+	a, aliases := new(api), map[string]string{}
+	for _, path := range packages {
+		p := x.get(t, path)
+		if p == nil {
+			t.Fatalf("package %s does not compile", path)
 		}
+		a.pkg(p)
+		addAliases(aliases, p)
 	}
 	var rest, generated []compat.Entry
 	for _, e := range a.entries {
-		e.Beyond = !promised(e.Name)
 		if strings.HasPrefix(e.Name, bindings) {
 			generated = append(generated, e)
 		} else {
@@ -58,26 +64,36 @@ func TestTheGoAPIIsWhatWasOffered(t *testing.T) {
 		}
 	}
 	rename := func(meaning string) string { return renamed(aliases, meaning) }
-	compat.Check(t, compat.List{File: "go.txt", Now: rest, Rename: rename})
-	compat.Check(t, compat.List{File: "bindings.txt", Now: generated, Rename: rename})
+	return []compat.List{
+		{File: "go.txt", Now: rest, Rename: rename},
+		{File: "bindings.txt", Now: generated, Rename: rename},
+	}
 }
 
-// listed are the packages that the lists name.
-func listed(t *testing.T) map[string]bool {
+// publicPackages returns the packages that another module can import. It reads all source directories in this
+// process, including the internal ones, so that a change to any of them invalidates the cached test result.
+func publicPackages(t *testing.T) (packages []string) {
 	t.Helper()
-	packages := map[string]bool{}
-	for _, file := range []string{"go.txt", "bindings.txt"} {
-		raw, err := os.ReadFile(filepath.Join("offered", file))
-		if err != nil {
-			t.Fatal(err)
+	err := filepath.WalkDir("..", func(dir string, d fs.DirEntry, err error) error {
+		if err != nil || !d.IsDir() || dir == ".." {
+			return err
 		}
-		for line := range strings.Lines(string(raw)) {
-			name, _, ok := strings.Cut(line, ": ")
-			if slash := strings.LastIndexByte(name, '/') + 1; ok && line[0] != '#' {
-				p, _, _ := strings.Cut(name[slash:], ".")
-				packages[name[:slash]+p] = true
-			}
+		modules, _ := filepath.Glob(filepath.Join(dir, "go.mod"))
+		if name := d.Name(); name[0] == '.' || name == "testdata" || name == "node_modules" || len(modules) > 0 {
+			return fs.SkipDir
 		}
+		path := strings.TrimPrefix(filepath.ToSlash(dir), "../")
+		if slices.Contains(strings.Split(path, "/"), "internal") {
+			return nil
+		}
+		// A directory without Go files is an error here. The compiler reports all other errors.
+		if p, _ := build.ImportDir(dir, 0); len(p.GoFiles) > 0 && !p.IsCommand() {
+			packages = append(packages, path)
+		}
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
 	}
 	return packages
 }

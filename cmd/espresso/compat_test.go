@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
@@ -19,6 +20,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/daemon"
 	"github.com/espresso-avs/espresso/internal/devnet"
 	"github.com/espresso-avs/espresso/internal/doctor"
+	"github.com/espresso-avs/espresso/node"
 	"github.com/espresso-avs/espresso/operator"
 	"github.com/espresso-avs/espresso/operator/builders"
 	"github.com/espresso-avs/espresso/operator/cocoa"
@@ -118,14 +120,32 @@ func defaultOf(f cli.Flag) string {
 // What was configured for an earlier release starts this one.
 func TestTheConfigurationKeysAreWhatWasOffered(t *testing.T) {
 	var now []compat.Entry
-	for file, v := range map[string]any{
-		"aggregator": aggregator.Config{}, "builder": builders.Config{}, "cocoa": cocoa.Config{},
-		"deploy": deployConfig{},
-		"devnet": devnet.Config{}, "operator": operator.Config{}, "rollup": rollup.Config{},
-		"signer":  daemon.SignerConfig{},
-		"slasher": slasher.Config{},
-	} {
-		now = append(now, compat.Fields(file+".yaml", v, "yaml")...)
+	files := map[string]any{
+		"aggregator.yaml": aggregator.Config{},
+		"builder.yaml":    builders.Config{},
+		"cocoa.yaml":      cocoa.Config{},
+		"deploy.yaml":     deployConfig{},
+		"deployment.json": deploy.Deployment{},
+		"devnet.yaml":     devnet.Config{},
+		"node.yaml":       node.Config{},
+		"operator.yaml":   operator.Config{},
+		"rollup.yaml":     rollup.Config{},
+		"signer.yaml":     daemon.SignerConfig{},
+		"slasher.yaml":    slasher.Config{},
 	}
+	for file, v := range files {
+		now = append(now, compat.Fields(file, v, filepath.Ext(file)[1:])...)
+	}
+	now = append(now, compat.Fields("genesis.json espresso", rollup.Terms{}, "json")...)
 	compat.Check(t, compat.List{File: "config.txt", Now: now})
+
+	examples, err := filepath.Glob("../../config-files/*.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, example := range examples {
+		if files[filepath.Base(example)] == nil {
+			t.Errorf("the keys of %s are not checked: add its type to this test", example)
+		}
+	}
 }
