@@ -10,6 +10,9 @@ l1_block_time: 1s
 l1_finality: 2          # blocks that the finalized one is behind the head; 64 to 96 on mainnet
 l1_port: 0
 
+# Run the private Ethereum under the Amsterdam (Glamsterdam) rules instead of Osaka. The choice is stored in data_dir.
+amsterdam: false
+
 # The first operator's API; the others follow. 0: 8770 when they are free, else any.
 api_port: 0
 

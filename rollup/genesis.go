@@ -14,6 +14,7 @@ import (
 	"github.com/ethereum/go-ethereum/params"
 
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/evmnode"
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
 
@@ -44,14 +45,6 @@ type Genesis struct {
 	Partners []*Genesis // as LoadGenesis found them, in the order of Terms
 }
 
-// rules are those of mainnet since Osaka.
-func rules(chainID uint64) *params.ChainConfig {
-	c := *params.AllDevChainProtocolChanges
-	c.ChainID = new(big.Int).SetUint64(chainID)
-	c.BogotaTime = nil
-	return &c
-}
-
 // NewGenesis is a rollup that begins behind a cursor, with some ether in accounts. Nothing on Ethereum covers that
 // ether.
 func NewGenesis(chainID uint64, terms Terms, at derive.Cursor, seconds uint64,
@@ -65,7 +58,7 @@ func NewGenesis(chainID uint64, terms Terms, at derive.Cursor, seconds uint64,
 	for account, balance := range balances {
 		alloc[account] = gethtypes.Account{Balance: balance}
 	}
-	return &Genesis{Terms: terms, Ethereum: &core.Genesis{Config: rules(chainID), Timestamp: seconds,
+	return &Genesis{Terms: terms, Ethereum: &core.Genesis{Config: evmnode.OsakaRules(chainID), Timestamp: seconds,
 		ExtraData: at.Extra(), GasLimit: 60_000_000, Difficulty: common.Big0,
 		BaseFee: big.NewInt(params.InitialBaseFee), Alloc: alloc}}, nil
 }

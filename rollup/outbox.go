@@ -16,6 +16,7 @@ import (
 	"github.com/ethereum/go-ethereum/rpc"
 
 	"github.com/espresso-avs/espresso/contracts/bindings"
+	"github.com/espresso-avs/espresso/internal/evmnode"
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
 
@@ -25,7 +26,7 @@ var OutboxAddress = derive.Outbox
 // outboxCode is what the Outbox's constructor leaves.
 func outboxCode() ([]byte, error) {
 	code, _, _, err := runtime.Create(common.FromHex(bindings.OutboxMetaData.Bin),
-		&runtime.Config{ChainConfig: rules(1)})
+		&runtime.Config{ChainConfig: evmnode.OsakaRules(1)})
 	if err != nil {
 		return nil, fmt.Errorf("the Outbox's code: %w", err)
 	}

@@ -38,6 +38,9 @@ type Config struct {
 	Accounts  int           // how many are funded with Balance; 0: DefaultAccounts
 	Age       time.Duration // how far in the past a fresh chain begins; 0: GenesisAge
 	DataDir   string        // empty: in memory; otherwise a second start resumes the chain found there
+	// Amsterdam runs a new chain under the Amsterdam (Glamsterdam) rules instead of Osaka. The choice is stored in
+	// DataDir, so a resumed chain keeps its fork.
+	Amsterdam bool
 }
 
 // Validate lists every fault at once.

@@ -15,6 +15,8 @@ import (
 	"github.com/ethereum/go-ethereum/core/types"
 	"github.com/ethereum/go-ethereum/eth/ethconfig"
 	"github.com/ethereum/go-ethereum/params"
+
+	"github.com/espresso-avs/espresso/internal/evmnode"
 )
 
 // genesisInputs is what must be the same at every start of one data directory; genesis follows from it.
@@ -24,18 +26,30 @@ type genesisInputs struct {
 	Time     uint64 `json:"genesis_time"`
 	Seed     string `json:"seed"`
 	Accounts int    `json:"accounts"`
+	// Amsterdam activates that fork at the genesis block.
+	Amsterdam bool `json:"amsterdam,omitempty"`
 }
 
 const genesisInputsFile = "l1.json"
 
-// genesisInputsVersion goes up when another genesis follows from the same origin: then the former way to make it stays
-// for the directories that have it. Version 2 has the deposit contract, without which nobody can stake.
-const genesisInputsVersion = 2
+// Versions of genesisInputs. A release rejects a version that it does not know, so a chain is stored with the lowest
+// version that describes it.
+const (
+	// versionDeposits adds the deposit contract, which native restaking needs.
+	versionDeposits = 2
+	// versionAmsterdam adds the Amsterdam field. A release that ignored it would run the chain under the wrong rules.
+	versionAmsterdam = 3
+	// genesisInputsVersion is the highest version that this release reads.
+	genesisInputsVersion = versionAmsterdam
+)
 
 // loadGenesis reads the origin of the chain in the data directory, or writes the one of a new chain.
 func loadGenesis(cfg Config) (*core.Genesis, error) {
-	fresh := genesisInputs{Version: genesisInputsVersion, ChainID: cfg.ChainID, Seed: cfg.Seed, Accounts: cfg.Accounts,
+	fresh := genesisInputs{Version: versionDeposits, ChainID: cfg.ChainID, Seed: cfg.Seed, Accounts: cfg.Accounts,
 		Time: uint64(time.Now().Add(-cfg.Age).Unix())}
+	if cfg.Amsterdam {
+		fresh.Version, fresh.Amsterdam = versionAmsterdam, true
+	}
 	if cfg.DataDir == "" {
 		return fresh.genesis(), nil
 	}
@@ -60,6 +74,10 @@ func loadGenesis(cfg Config) (*core.Genesis, error) {
 		return nil, fmt.Errorf("%s holds a devnet with chain id %d, seed %q and %d accounts, not %d, %q and %d: "+
 			"use the same settings, or another data directory",
 			cfg.DataDir, kept.ChainID, kept.Seed, kept.Accounts, cfg.ChainID, cfg.Seed, cfg.Accounts)
+	}
+	if cfg.Amsterdam && !kept.Amsterdam {
+		return nil, fmt.Errorf("%s holds a chain with the Osaka rules, and the fork of an existing chain cannot be "+
+			"changed: use another data directory for Amsterdam", cfg.DataDir)
 	}
 	return kept.genesis(), nil
 }
@@ -87,8 +105,11 @@ func (o genesisInputs) genesis() *core.Genesis {
 	for i := range o.Accounts {
 		alloc[NewAccount(o.Seed, i).Address] = types.Account{Balance: Balance}
 	}
-	config := chainConfig(o.ChainID)
-	if o.Version >= 2 {
+	config := evmnode.OsakaRules(o.ChainID)
+	if o.Amsterdam {
+		config.AmsterdamTime = new(uint64)
+	}
+	if o.Version >= versionDeposits {
 		alloc[DepositContract] = core.DefaultHoodiGenesisBlock().Alloc[DepositContract] // as it stands on every network
 		config.DepositContractAddress = DepositContract
 	}
@@ -100,13 +121,4 @@ func (o genesisInputs) genesis() *core.Genesis {
 		BaseFee:    big.NewInt(params.InitialBaseFee),
 		Alloc:      alloc,
 	}
-}
-
-// chainConfig has every rule up to Osaka, as mainnet has. Bogota is switched off: it reprices new state by a factor of
-// two to four, and figures measured here must hold there.
-func chainConfig(chainID uint64) *params.ChainConfig {
-	c := *params.AllDevChainProtocolChanges
-	c.ChainID = new(big.Int).SetUint64(chainID)
-	c.BogotaTime = nil
-	return &c
 }

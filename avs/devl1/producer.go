@@ -204,6 +204,10 @@ func (m *blockProducer) build(parent *types.Header, timestamp uint64, empty bool
 		Withdrawals: append(types.Withdrawals{}, m.beacon.at(parent).Due...),
 		BeaconRoot:  &root,
 	}
+	if parent.SlotNumber != nil { // Amsterdam is active from the genesis block or not at all
+		next := *parent.SlotNumber + 1
+		args.SlotNum = &next
+	}
 	block, envelope, err := m.eth.Miner().BuildTestingPayload(args, nil, empty, nil)
 	if err != nil {
 		return nil, err

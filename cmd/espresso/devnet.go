@@ -49,6 +49,9 @@ func networkFlags(d devnet.Config) []cli.Flag {
 		&cli.DurationFlag{Name: "l1-block-time", Value: d.BlockTime, Usage: "of the private Ethereum"},
 		&cli.Uint64Flag{Name: "l1-finality", Value: d.Finality,
 			Usage: "blocks that its finalized one is behind the head; 64 to 96 on mainnet"},
+		&cli.BoolFlag{Name: "amsterdam",
+			Usage: "run the private Ethereum under the Amsterdam (Glamsterdam) rules instead of Osaka; stored in " +
+				"--data-dir"},
 		&cli.IntFlag{Name: "l1-port", Usage: "JSON-RPC over HTTP and WebSocket; 0: 8545 when it is free, else any"},
 		&cli.IntFlag{Name: "api-port",
 			Usage: "of the first operator's API, the others follow; 0: 8770 when they are free, else any"},
@@ -141,6 +144,7 @@ func devnetFrom(c *cli.Context) (devnet.Config, error) {
 	set("operators", func() { cfg.Operators = c.Int("operators") })
 	set("l1-block-time", func() { cfg.BlockTime = c.Duration("l1-block-time") })
 	set("l1-finality", func() { cfg.Finality = c.Uint64("l1-finality") })
+	set("amsterdam", func() { cfg.Amsterdam = c.Bool("amsterdam") })
 	set("l1-port", func() { cfg.L1Port = c.Int("l1-port") })
 	set("api-port", func() { cfg.APIPort = c.Int("api-port") })
 	set("load", func() { cfg.Load = c.Float64("load") })

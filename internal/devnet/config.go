@@ -16,6 +16,7 @@ type Config struct {
 	Operators  int           `yaml:"operators"`
 	BlockTime  time.Duration `yaml:"l1_block_time"`
 	Finality   uint64        `yaml:"l1_finality"` // L1 blocks that the finalized one is behind the head
+	Amsterdam  bool          `yaml:"amsterdam"`   // run L1 under the Amsterdam rules instead of Osaka
 	L1Port     int           `yaml:"l1_port"`
 	APIPort    int           `yaml:"api_port"`
 	Load       float64       `yaml:"load"`

@@ -106,7 +106,7 @@ func setUp(
 	}
 	var err error
 	d.l1, err = devl1.Start(ctx, devl1.Config{BlockTime: cfg.BlockTime, Finality: cfg.Finality, Fast: true,
-		Port:    uint16(cfg.L1Port),
+		Port: uint16(cfg.L1Port), Amsterdam: cfg.Amsterdam,
 		DataDir: filepath.Join(dir, "l1"), Age: cfg.l1Age(),
 		Accounts: accountOperators + cfg.operatorDirs() + 1}) // the last is the builder's
 	if err != nil {
