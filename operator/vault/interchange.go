@@ -34,11 +34,15 @@ import (
 //	  }]
 //	}
 //
-// A file that lacks pubkey, epoch, era or one of the three lists, or has null somewhere, is refused. One that lacks
-// record, a mark or a digest, or is put together from two files, comes back as after a loss; so does one that knows
-// something that this vault does not, and the other way round; and one that shows no signature at all, as it cannot be
-// told from one whose marks somebody took out. From epoch 2 of a chain on that costs nothing. An old file that is whole
-// cannot be told from a new one: against that a node asks its peers before it signs.
+// A file is rejected if it lacks pubkey, epoch, era or one of the three lists, or if it contains a null. An import is
+// treated as a lost record in each of these cases:
+//
+//   - The file lacks the record, a mark or a digest, or was put together from two files.
+//   - The file and the database each contain something that the other does not.
+//   - The file contains no signature, because it cannot be told apart from a file whose signatures were removed.
+//
+// An outdated but complete export cannot be told apart from a current one. To guard against that, a node asks its peers
+// what they have seen from its key before it signs.
 const (
 	interchangeFormat  = "espresso-protection"
 	interchangeVersion = "1"

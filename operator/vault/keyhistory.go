@@ -93,18 +93,16 @@ func (j journal) matchRecord(separator types.Hash, r *hotshot.Record) (_ journal
 	case j.at() == at:
 		whole = sameMarks(j.votes, shown.votes) && sameMarks(j.proposals, shown.proposals) &&
 			sameMarks(j.timeouts, shown.timeouts) &&
-			(r.Voted == 0 || len(shown.votes) > 0) && !j.lacksMarks()
+			(r.Voted == 0 || len(shown.votes) > 0)
 	}
+	// A journal without any signature cannot be told apart from one whose signatures were removed.
+	whole = whole && j.hasMarks()
 	// Whoever votes takes the certificate into the record that the vote is justified by.
 	whole = whole && (j.epoch != r.Epoch || !r.HighQC.Rank().Less(j.justify))
 	return j.merge(shown), whole
 }
 
 func (j journal) hasMarks() bool { return len(j.votes)+len(j.proposals)+len(j.timeouts) > 0 }
-
-// lacksMarks reports that the journal is in an era without the statement that took it there. Of a fallback era nobody
-// can tell: that statement may be the coin, which leaves no mark.
-func (j journal) lacksMarks() bool { return j.era.Steady() && j.at() != types.Rank{} && !j.hasMarks() }
 
 func sameMarks(a, b []mark) bool {
 	if len(a) != len(b) {

@@ -75,8 +75,7 @@ func snapshots(t *testing.T, scenario string, seed uint64) map[types.OperatorInd
 }
 
 // shorten takes away from the newest of two exported files, or mixes it with the older one: one change at least.
-// oldRecord: the machine's record is the older file's.
-func shorten(t *testing.T, random *rand.Rand, newest, older []byte) (text []byte, oldRecord bool) {
+func shorten(t *testing.T, random *rand.Rand, newest, older []byte) []byte {
 	t.Helper()
 	var file, old map[string]any
 	for text, into := range map[*[]byte]*map[string]any{&newest: &file, &older: &old} {
@@ -88,7 +87,7 @@ func shorten(t *testing.T, random *rand.Rand, newest, older []byte) (text []byte
 	if random.IntN(3) == 0 { // one part of it is the older file's
 		name := pick(random, was)
 		if name != "epoch" && name != "era" {
-			entry[name], oldRecord = was[name], name == "record"
+			entry[name] = was[name]
 		}
 	}
 	for range 1 + random.IntN(4) {
@@ -103,15 +102,14 @@ func shorten(t *testing.T, random *rand.Rand, newest, older []byte) (text []byte
 	if err != nil {
 		t.Fatal(err)
 	}
-	return text, oldRecord
+	return text
 }
 
-// couldExport reports whether a file shows no statement but those of the moment's record. With that record it is an old
-// copy, which no reader can tell from a new one: a node asks its peers before it signs (operator/doppelganger).
-func (m *snapshot) couldExport(in Portable) bool {
-	j, shown := in.Protection.journal, journalOf(domain.Separator(), m.record)
-	return in.Whole() && j.at() == shown.at() && sameMarks(j.votes, shown.votes) &&
-		sameMarks(j.proposals, shown.proposals) && sameMarks(j.timeouts, shown.timeouts)
+// isCopiedBy reports whether an imported file is a complete export of this moment, with at least one signature.
+func (m *snapshot) isCopiedBy(in Portable) bool {
+	j := in.Protection.journal
+	return j.hasMarks() && bytes.Equal(in.Record, m.keyHistory().record) && sameMarks(j.votes, m.journal.votes) &&
+		sameMarks(j.proposals, m.journal.proposals) && sameMarks(j.timeouts, m.journal.timeouts)
 }
 
 func pick(random *rand.Rand, from map[string]any) string {
@@ -195,15 +193,14 @@ func TestNoPartOfAFileLetsAKeyContradictItself(t *testing.T) {
 			for range min(40, 2*len(life)) {
 				at := random.IntN(len(life))
 				newest, older := life[at], life[random.IntN(at+1)]
-				text, oldRecord := shorten(t, random, newest.export(t), older.export(t))
+				text := shorten(t, random, newest.export(t), older.export(t))
 				in, _, err := DecodeInterchange(text, newKey(t, 1).Public(), domain)
 				if cases++; err != nil {
 					refused++
 					continue
 				}
-				if oldRecord && older.couldExport(in) {
-					cases-- // it shows nothing
-					continue
+				if older.isCopiedBy(in) {
+					newest = older // the changes reproduced the older export, which only has to protect its own moment
 				}
 				into := Observer(newKey(t, 1), domain)
 				if random.IntN(2) == 0 {
@@ -234,13 +231,13 @@ func TestNoPartOfAFileLetsAKeyContradictItself(t *testing.T) {
 	}
 }
 
-// TestWholeFilesGoOnWhereTheyStopped: what a vault exports with the record of a real machine is never taken for a part.
+// TestWholeFilesGoOnWhereTheyStopped checks that a real export is accepted as intact if it contains a signature.
 func TestWholeFilesGoOnWhereTheyStopped(t *testing.T) {
 	odd := 0
 	for seed := range uint64(testsize.Pick(16, 4)) {
 		for _, scenario := range []string{"epochs", "eras", "async", "twins"} {
 			for op, life := range snapshots(t, scenario, seed) {
-				for _, m := range life {
+				for _, m := range slices.DeleteFunc(life, func(m *snapshot) bool { return !m.journal.hasMarks() }) {
 					in, _, err := DecodeInterchange(m.export(t), newKey(t, 1).Public(), domain)
 					if err != nil || !in.Whole() {
 						t.Fatalf("%s, seed %d, operator %d: %v, whole %v:\n%s", scenario, seed, op, err, in.Whole(),
