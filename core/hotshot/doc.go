@@ -34,6 +34,8 @@
 //	R12 Hand-over. Closing blocks certify the last block of an epoch; whatever pair proves it,
 //	              it is one certificate, (e+1, 0, 0, 0). Roots fix tables, a delay function the
 //	              leaders' seed.                                              epochs.go, roots.go, agenda.go
+//	R13 Root.     A voter reads the root's stake table from Ethereum itself. In a lane, a root may
+//	              keep the current table instead, so that the era ends without Ethereum.   roots.go, laneroot.go
 //	5   Leaders:  a chain suspends those whose views it skipped, until it shows their vote. leaders.go, reinstate.go
 //	7   Lost record: observe, and sign again only where the key cannot have signed.        recovery.go
 //	8   Evidence: E1, E2, E3, by messages and by certificates.                             evidence.go
@@ -49,9 +51,9 @@
 // observes it.
 //
 //   - At the root, the leader chooses the L1 block first, reads the table there, and proposes when it is read. A voter
-//     reads it itself; until then it holds its vote; a root with another table it refuses for good. What was kept for
-//     want of stake has the commitment of the table before and counts as read at this root: the header alone cannot
-//     tell one from the other.
+//     reads the table itself and holds its vote until then. It never votes for a root with a different table. A root
+//     that names table zero keeps the current table, with its expiry. That happens if there is too little stake on L1,
+//     and in a fallback era, which must end without Ethereum (Rule R13, laneroot.go).
 //   - At the end, whoever finishes L (by L and c1 at consecutive views, or by a later pair of closing blocks when a
 //     view failed in between) makes the hand-over, *persists its record in e+1*, and from there on signs nothing of e.
 //     Then it makes the committee of e+1 known (table by commitment, seed from the agenda) and begins. Whoever receives

@@ -31,6 +31,9 @@ func Broken(change func(*Rules, Config)) func(Config, DiskState) (*Machine, erro
 // Rules is the ruleset, for tests.
 type Rules = ruleset
 
+// LaneRootNeedsL1 makes a root in a lane read its stake table from Ethereum, as release 0.2.0 did.
+func LaneRootNeedsL1(r *Rules, _ Config) { r.laneRootNeedsL1 = true }
+
 // The mutations.
 var (
 	NoTCMax = func(r *Rules, _ Config) {

@@ -73,5 +73,11 @@ func (m *Machine) isVisible(n *blockNode) bool {
 		!m.holdsNamedCoin(n) || m.holdsL1Back(n.block) {
 		return false
 	}
-	return n.parent != nil && h.L1 == n.parent.block.Header.L1 || m.l1.has(h.L1)
+	return m.namesFinalL1(n)
+}
+
+// namesFinalL1 reports whether a block names its parent's L1 block, or one that this node has seen finalized.
+func (m *Machine) namesFinalL1(n *blockNode) bool {
+	named := n.block.Header.L1
+	return n.parent != nil && named == n.parent.block.Header.L1 || m.l1.has(named)
 }

@@ -15,9 +15,14 @@ type lanes struct {
 	ownShare     *types.CoinShareMsg
 	shares       []types.Signed[types.Coin]
 	shareSigners types.Bitmap // signers of shares
+
+	tables       map[namedTable]tableProposers // the stake tables that the lanes' roots name
+	readTimeouts int                           // view timeouts for which this node's root has waited for pruned state
 }
 
-func newLanes() lanes { return lanes{best: map[types.Lane]*types.QC{}} }
+func newLanes() lanes {
+	return lanes{best: map[types.Lane]*types.QC{}, tables: map[namedTable]tableProposers{}}
+}
 
 // mayVoteLane. Rule R9: once per lane and height, in this era; its coin ends it.
 func mayVoteLane(r *Record, s types.Slot) bool {

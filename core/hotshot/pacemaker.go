@@ -138,6 +138,7 @@ func (m *Machine) onViewTimer() error {
 	m.progress.idleTicks++
 	if !m.rec.Era.Steady() {
 		m.resendFallback()
+		m.onLaneReadTimeout()
 		return nil
 	}
 	if m.ownTimeout != nil {

@@ -62,7 +62,7 @@ func (m *Machine) startProposal(b pendingProposal) {
 		m.proposeEmpty()
 		return
 	}
-	if m.beforeRoot(b.parent) {
+	if m.beforeRoot(b.parent) && !m.alwaysKeepsTable(b.slot) {
 		m.tableCommitment(tableQuery{m.rec.Epoch + 2, b.l1})
 	}
 	if !m.isTableExpired(b.l1) {
@@ -251,6 +251,7 @@ func (m *Machine) addCandidate(from Peer, hash types.Hash) {
 	}
 	n.isCandidate, n.from = true, from
 	m.candidates = append(m.candidates, n)
+	m.noteLaneRoot(n.block)
 	if n.block.Header.TimestampMs > m.nowMs+maxAheadMs {
 		m.reject(from, verify.HeaderTime)
 	}

@@ -91,6 +91,11 @@ func (m *Machine) onTableRead(e TableRead) {
 		return
 	}
 	m.roots.tables[r] = tableAnswer{e.Table, true}
+	m.proposeHeldPayload()
+}
+
+// proposeHeldPayload tries again to propose this node's root, if it was waiting for its stake table.
+func (m *Machine) proposeHeldPayload() {
 	if p := m.roots.heldPayload; p != nil {
 		m.roots.heldPayload = nil
 		m.onPayload(*p)
@@ -102,20 +107,28 @@ func (m *Machine) isRoot(b *types.Block) bool {
 	return !b.Closing() && b.Height == m.cfg.Params.Root(b.Slot.Epoch)
 }
 
-// rootTableMatches: a voter of a root reads the table itself. While it cannot, it holds its vote; a root with another
-// table it never votes for.
+// rootTableMatches reports whether this node may vote for the stake table that a block names (Rule R13). In a steady
+// era, the voter reads the table itself, at a recent L1 block. It holds its vote until it has done so.
 func (m *Machine) rootTableMatches(n *blockNode) bool {
-	h := &n.block.Header
+	h, steady := &n.block.Header, n.block.Slot.Era.Steady()
 	if !m.isRoot(n.block) {
 		return true
 	}
-	head, known := m.l1.head()
-	// The lag binds steady eras alone: a lane's block is proposed once, and nobody could vote for any lane again once
-	// L1 had moved on.
-	lags := n.block.Slot.Era.Steady() && h.L1.Number+m.cfg.Params.RootLag < head
-	if !known || n.isRefused || !m.l1.has(h.L1) || lags {
+	if !steady && !m.rules.laneRootNeedsL1 {
+		return m.laneRootMatches(n)
+	}
+	head, _ := m.l1.head()
+	lags := steady && h.L1.Number+m.cfg.Params.RootLag < head
+	return !lags && m.l1.has(h.L1) && m.readTableMatches(n)
+}
+
+// readTableMatches reports whether this node has read the table that a root names. It requests the table if necessary.
+// If it has read a different table, it rejects the root permanently.
+func (m *Machine) readTableMatches(n *blockNode) bool {
+	if n.isRefused {
 		return false
 	}
+	h := &n.block.Header
 	t, known := m.tableCommitment(tableQuery{n.block.Slot.Epoch + 2, h.L1})
 	if known && t != h.NextTable {
 		n.isRefused = true
@@ -159,7 +172,7 @@ func (m *Machine) fillEpochFields(b *types.Block, parent *blockNode) bool {
 	case b.Closing():
 		return true
 	case b.Height == root:
-		t, known := m.tableCommitment(tableQuery{a.After.Epoch, h.L1})
+		t, known := m.ownRootTable(b.Slot, h.L1)
 		if !known {
 			return false
 		}

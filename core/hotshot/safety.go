@@ -30,6 +30,9 @@ type ruleset struct {
 	mayRecover    func(r *Record, m types.Rank) bool
 	leaders       func(l committee.Leaders, t committee.Table, parent *types.Words, s types.Slot) committee.Leaders
 	reinstate     func(l committee.Leaders, operator types.Address, voted types.Rank) bool
+
+	// laneRootNeedsL1 switches off Rule R13 for lanes. It is set by tests, to behave like release 0.2.0.
+	laneRootNeedsL1 bool
 }
 
 var theRules = ruleset{isEndorsed: isEndorsed, justify: justify, mayVote: mayVote, justified: justified, highQC: highQC,

@@ -94,28 +94,6 @@ func (r *replica) onDecide(e hotshot.Decide) {
 	}
 }
 
-// lookAtL1 shows the node what became final, now and then.
-func (r *replica) lookAtL1() {
-	if r.w.cfg.EpochBlocks == 0 {
-		return // nothing reads the L1
-	}
-	r.sendFinalizedL1()
-	r.w.after(l1Tick, r.lookAtL1)
-}
-
-func (r *replica) sendFinalizedL1() {
-	head := l1Head(r.w.nowMs)
-	if r.machine == nil || r.w.cfg.EpochBlocks == 0 || head <= r.seenL1 {
-		return
-	}
-	var refs []types.L1Ref
-	for n := r.seenL1 + 1; n <= head; n++ {
-		refs = append(refs, l1Ref(n))
-	}
-	r.seenL1 = head
-	r.step("", hotshot.L1Finalized{L1: refs})
-}
-
 // sendWaiting tells a node of a transaction that bribed leaders leave out, until it is in.
 func (r *replica) sendWaiting() {
 	if !r.w.cfg.Censoring || r.machine == nil {

@@ -34,8 +34,8 @@ type Config struct {
 
 	Costs *Costs // of the nodes' own work; nil: it takes no time
 
-	// Protocol is that of epoch 0; 0: half of the seeds have each. With epochs, those that begin with the first one
-	// change.
+	// Protocol is the protocol of epoch 0. If it is zero, half of the seeds begin with the first protocol and half with
+	// the latest. With epochs, the former then upgrade to the latest.
 	Protocol types.Protocol
 
 	// Epochs.
@@ -44,6 +44,11 @@ type Config struct {
 	Away         bool   // an operator is away for three epochs
 	UndealtCoins bool   // no epoch's coin is dealt: everybody can tell which lane an era will elect
 	WindowL1     uint64 // half the slashable window in L1 blocks, after which a table expires; 0: never
+
+	// Providers gives operators a faulty Ethereum endpoint. If DrawProviders is set, the seed draws one for every
+	// operator instead. Both require EpochBlocks.
+	Providers     map[types.OperatorIndex]Provider
+	DrawProviders bool
 
 	Faults   Faults
 	Restarts float64 // share of effects before which a node crashes, after GST too

@@ -22,6 +22,7 @@ type oracle struct {
 	lastMs       uint64                    // when the chain grew
 	goal         types.Height              // at GST
 	marked       bool
+	l1BackMs     uint64       // when the last outage of a provider ends
 	received     statementLog // what honest replicas received
 	signedLog    statementLog // what honest operators signed
 	judged       map[types.Message]error
@@ -43,8 +44,21 @@ func newOracle(w *Simulation) oracle {
 	return o
 }
 
-// deadline is when the world has waited long enough for the next block.
-func (o *oracle) deadline() uint64 { return max(o.lastMs, o.w.gstMs) + o.w.cfg.GapTau*o.w.cfg.TauMs }
+// deadline returns the time by which the next block must be decided. Before protocol 3, the chain may wait at an epoch
+// root while providers are offline.
+func (o *oracle) deadline() uint64 {
+	since := max(o.lastMs, o.w.gstMs)
+	if o.w.protocol < types.ProtocolKeptTable {
+		since = max(since, o.l1BackMs)
+	}
+	return since + o.w.cfg.GapTau*o.w.cfg.TauMs
+}
+
+// noteOutage records that a provider is offline until the given time. The schedule does not end before then.
+func (o *oracle) noteOutage(untilMs uint64) { o.l1BackMs = max(o.l1BackMs, untilMs) }
+
+// noteOutageOver makes the blocks that the schedule must decide count from the end of an outage.
+func (o *oracle) noteOutageOver() { o.goal = o.highest() }
 
 // onSigned checks what an honest key signs against all that it signed before, in all its lives.
 func (o *oracle) onSigned(r *replica, s types.Statement) {
@@ -134,6 +148,7 @@ func (o *oracle) extendChain(d *hotshot.Decided) {
 		w.res.GapMs = max(w.res.GapMs, w.nowMs-max(o.lastMs, w.gstMs))
 	}
 	o.lastMs = w.nowMs
+	w.startOutages(b.Height)
 	o.led(b)
 	if len(o.fallbackEras) > 0 && w.nowMs > w.gstMs {
 		w.res.Fallbacks = append(w.res.Fallbacks, len(o.fallbackEras))
@@ -246,7 +261,7 @@ func (o *oracle) highest() types.Height { return types.Height(len(o.chain) - 1) 
 // satisfied: every honest replica of the newest committee decided so many blocks above the highest of GST.
 func (o *oracle) satisfied(blocks int) bool {
 	goal := o.goal + types.Height(blocks)
-	if !o.marked || o.highest() < goal || o.w.nowMs < o.w.gstMs+o.w.cfg.PlayMs {
+	if !o.marked || o.highest() < goal || o.w.nowMs < o.w.gstMs+o.w.cfg.PlayMs || o.w.nowMs <= o.l1BackMs {
 		return false
 	}
 	now := o.w.epochs[o.w.res.Epoch]

@@ -5,8 +5,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// showReady tells a node that all operators of its epoch can follow the newest protocol, as soon as it may be proposed:
-// once in tau, until this node's epoch has it.
+// showReady passes a readiness certificate for the newest protocol to a node, once per view timeout, until the node's
+// epoch runs that protocol. The certificate only exists if enough operators have seen the release notice.
 func (r *replica) showReady() {
 	w := r.w
 	if w.cfg.EpochBlocks == 0 || w.cfg.Protocol != 0 || r.machine == nil {
@@ -20,7 +20,13 @@ func (r *replica) showReady() {
 	var sigs []types.Signature
 	var signers types.Bitmap
 	for index, op := range e.operatorOf {
-		sigs, signers = append(sigs, w.scheme.sign(op, w.digest(said))), signers.With(types.OperatorIndex(index))
+		if w.hasSeenNotice(op) {
+			sigs, signers = append(sigs, w.scheme.sign(op, w.digest(said))), signers.With(types.OperatorIndex(index))
+		}
+	}
+	if weight, err := e.com.Weight(signers); err != nil || weight < types.ReadyWeight(e.table.Total()) {
+		r.afterMs(w.cfg.TauMs, r.showReady)
+		return
 	}
 	sum, err := w.scheme.Aggregate(sigs)
 	if err != nil {

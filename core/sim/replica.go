@@ -23,6 +23,7 @@ type replica struct {
 	disk          disk
 	inbox         []hotshot.Input // of this replica's own answers, before anything from outside
 	seenL1        uint64
+	provider      provider
 	signedFalsely map[types.Statement]bool
 	count         int    // effects that a crash can be planned at
 	busy          uint64 // until then, in ns, with Config.Costs

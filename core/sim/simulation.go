@@ -81,6 +81,9 @@ func newSimulation(cfg Config, seed uint64) (*Simulation, error) {
 	if cfg.GapTau == 0 {
 		cfg.GapTau = 60
 	}
+	if cfg.DrawProviders && cfg.EpochBlocks > 0 {
+		cfg.Providers = drawProviders(seed, len(cfg.Operators.members), cfg.EpochBlocks)
+	}
 	w := &Simulation{cfg: cfg, rng: rand.New(rand.NewPCG(seed, 0x657370726573736f)), nowMs: startMs, trace: traceStart,
 		proposed: map[types.Hash]uint64{},
 		epochs:   map[types.Epoch]*epoch{}, planned: map[types.Epoch]*committee.Committee{},
@@ -145,7 +148,7 @@ func (w *Simulation) makeGenesis(seed uint64) error {
 		expires = l1Start + cfg.WindowL1
 	}
 	if w.protocol = cfg.Protocol; w.protocol == 0 {
-		w.protocol = types.ProtocolBase + types.Protocol(seed/2%2) // the coin goes with seed%2
+		w.protocol = []types.Protocol{types.ProtocolBase, types.ProtocolLatest}[seed/2%2] // the coin goes with seed%2
 	}
 	terms := committee.Terms{ReadAt: at, Expires: expires, CoinSeed: leaders, Protocol: w.protocol}
 	if seed%2 == 1 && !cfg.UndealtCoins { // at genesis nobody had dealt; but most schedules end in epoch 0
@@ -207,7 +210,7 @@ func (w *Simulation) startReplicas() {
 func (w *Simulation) addReplica(op types.OperatorIndex, twin bool, name string) {
 	r := &replica{w: w, op: op, twin: twin, name: hotshot.Peer(name), id: len(w.replicas),
 		timers: map[hotshot.TimerKind]uint64{}}
-	r.disk = newDisk(w.genesis.Hash())
+	r.disk, r.provider = newDisk(w.genesis.Hash()), provider{Provider: w.cfg.Providers[op]}
 	w.replicas = append(w.replicas, r)
 }
 
@@ -232,6 +235,7 @@ func (w *Simulation) play() {
 		w.after(w.rng.Uint64N(10), r.boot)
 		w.after(w.rng.Uint64N(l1Tick), r.lookAtL1)
 	}
+	w.startOutages(0)
 	if w.cfg.Away {
 		w.takeOneOffline()
 	}

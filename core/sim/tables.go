@@ -62,8 +62,14 @@ func (k replicaCommittees) Committee(e types.Epoch) (verify.Committee, bool) {
 func (r *replica) knowsEpoch(e types.Epoch) bool { return r.disk.epochs[e] }
 
 // answerReadTable answers ReadTable: the table of an epoch as it stands at an L1 block, or the one before when there is
-// too little stake.
+// too little stake. If the provider does not serve that block's state, it retries until the root is decided.
 func (r *replica) answerReadTable(e hotshot.ReadTable) {
+	if p := &r.provider; !p.serves(r.w.nowMs, e.L1.Number, p.StateBlocks) {
+		if r.w.oracle.top[r.id] < r.w.params.Root(e.Epoch-2) {
+			r.afterMs(tableRetryMs, func() { r.answerReadTable(e) })
+		}
+		return
+	}
 	table, err := r.w.successor(e.Epoch, e.L1)
 	if err != nil {
 		r.w.violate("replica %s: read table: %v", r.name, err)
@@ -104,6 +110,10 @@ func (w *Simulation) tableFieldOf(e types.Epoch, at types.L1Ref, table *committe
 // decidedRoot checks the table that a decided root fixes and plans the epoch with it.
 func (w *Simulation) decidedRoot(b *types.Block) {
 	e := b.Slot.Epoch + 2
+	if b.Slot.Lane != 0 && b.Header.NextTable.IsZero() { // Rule R13: a lane may keep the table
+		w.planned[e] = w.planned[e-1].WithEpoch(e, types.Hash{})
+		return
+	}
 	want, err := w.successor(e, b.Header.L1)
 	switch {
 	case err != nil:

@@ -10,8 +10,11 @@ const (
 	ProtocolBase Protocol = 1
 	// ProtocolSuspension passes over leaders whose views the chain skipped.
 	ProtocolSuspension Protocol = 2
+	// ProtocolKeptTable makes an epoch root in a fallback era keep the current stake table, so that the era can end
+	// without Ethereum.
+	ProtocolKeptTable Protocol = 3
 	// ProtocolLatest is the newest that this program speaks.
-	ProtocolLatest = ProtocolSuspension
+	ProtocolLatest = ProtocolKeptTable
 )
 
 // Bits of Header.Flags.

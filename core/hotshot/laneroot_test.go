@@ -1,0 +1,173 @@
+package hotshot_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/espresso-avs/espresso/core/hotshot"
+	"github.com/espresso-avs/espresso/core/sim"
+	"github.com/espresso-avs/espresso/core/types"
+)
+
+// rootL1 is the L1 block that the chain of newRootFallback names.
+const rootL1 = 120
+
+// newRootFallback returns four nodes that have just entered a fallback era whose lanes must contain the epoch root.
+// The nodes listed in released behave like release 0.2.0.
+func newRootFallback(t *testing.T, protocol types.Protocol, released ...types.OperatorIndex) *cluster {
+	t.Helper()
+	h := newClusterWith(t, 4, epochBlocks, nil, protocol)
+	h.silent, h.newMachine = true, hotshot.Broken(hotshot.LaneRootNeedsL1)
+	for _, i := range released {
+		h.restart(i)
+	}
+	h.newMachine = hotshot.New
+	h.startEpochs()
+	for _, r := range h.nodes {
+		r.readsByHand = true
+	}
+	for range h.cfg.Params.Root(0) - 1 {
+		h.deliverAll()
+		h.answerBuild(h.leader().index, 3)
+	}
+	h.deliverAll()
+	h.giveUpEra(0, 1, 2, 3)
+	h.deliverAll()
+	return h
+}
+
+// advanceL1 lets Ethereum finalize more blocks. The given nodes restart with the current rules in the meantime.
+func (h *cluster) advanceL1(blocks uint64, restarted ...types.OperatorIndex) {
+	final := rootL1 + blocks
+	h.nowMs += 12_000 * blocks
+	for _, i := range restarted {
+		h.restart(i)
+		h.step(i, "", hotshot.Start{})
+		h.finalized(i, max(rootL1, final-min(final, 511)), final) // a node reads at most 512 blocks at its start
+	}
+	for i := range h.nodes {
+		h.finalized(types.OperatorIndex(i), rootL1+1, final)
+	}
+}
+
+// runUntilRoot runs up to 50 view timeouts, in which only the given nodes can read the stake table at rootL1. It
+// returns the decided root, or nil if there is none.
+func (h *cluster) runUntilRoot(readers ...types.OperatorIndex) *types.Block {
+	root := h.cfg.Params.Root(0)
+	for range 50 {
+		h.nowMs += h.cfg.TauMs
+		for _, i := range readers {
+			h.answerTableRead(i, h.table(2).Commitment())
+		}
+		h.runLanes()
+		if h.nodes[0].height() >= root {
+			h.wantAgreement()
+			return h.nodes[0].decided[root-1].Block
+		}
+		h.giveUpAll()
+	}
+	return nil
+}
+
+func TestFallbackEraAtRootEndsAfterEthereumOutage(t *testing.T) {
+	all := []types.OperatorIndex{0, 1, 2, 3}
+	for name, c := range map[string]struct {
+		blocks             uint64
+		readers, restarted []types.OperatorIndex
+	}{
+		"6 minutes":                         {32, all, nil},
+		"19 minutes, state pruned":          {96, nil, nil},
+		"80 minutes, archives, two restart": {400, all, all[2:]},
+		"2 hours, archives, two restart":    {600, all, all[2:]},
+		"2 hours, state pruned, restart":    {600, nil, all},
+	} {
+		for protocol := types.ProtocolBase; protocol <= types.ProtocolLatest; protocol++ {
+			t.Run(fmt.Sprintf("%s, protocol %d", name, protocol), func(t *testing.T) {
+				h := newRootFallback(t, protocol)
+				h.advanceL1(c.blocks, c.restarted...)
+				root := h.runUntilRoot(c.readers...)
+				if root == nil {
+					t.Fatalf("the chain has halted: %s", h.heights())
+				}
+				wantKept := protocol >= types.ProtocolKeptTable || c.readers == nil
+				if kept := root.Header.NextTable.IsZero(); kept != wantKept {
+					t.Fatalf("the root keeps the table: %t, want %t", kept, wantKept)
+				}
+			})
+		}
+	}
+}
+
+// TestHaltedNetworkResumesAfterUpgrade halts release 0.2.0 after some lanes have already proposed the table. Those
+// proposals are recorded and cannot be replaced, and no provider can confirm them any more.
+func TestHaltedNetworkResumesAfterUpgrade(t *testing.T) {
+	all := []types.OperatorIndex{0, 1, 2, 3}
+	for proposers := range 5 {
+		t.Run(fmt.Sprintf("%d lanes proposed", proposers), func(t *testing.T) {
+			h := newRootFallback(t, types.ProtocolSuspension, all...)
+			for _, i := range all[:proposers] {
+				h.answerTableRead(i, h.table(2).Commitment())
+			}
+			h.answerLaneBuilds()
+			h.deliveries = nil
+			h.newMachine = hotshot.Broken(hotshot.LaneRootNeedsL1)
+			h.advanceL1(96, all...)
+			if h.runUntilRoot() != nil {
+				t.Fatal("the released rules did not halt")
+			}
+			h.newMachine = hotshot.New
+			h.advanceL1(600, all...)
+			if h.runUntilRoot() == nil {
+				t.Fatalf("the chain is still halted: %s", h.heights())
+			}
+		})
+	}
+}
+
+// TestFallbackEraAtRootEndsDuringRollingUpgrade checks that upgraded and released nodes vote for each other's lanes.
+func TestFallbackEraAtRootEndsDuringRollingUpgrade(t *testing.T) {
+	h := newRootFallback(t, types.ProtocolSuspension, 0, 1)
+	if h.runUntilRoot() != nil {
+		t.Fatal("a root was decided while Ethereum was offline")
+	}
+	h.advanceL1(32)
+	if root := h.runUntilRoot(0, 1, 2, 3); root == nil || root.Header.NextTable.IsZero() {
+		t.Fatalf("no root with the new table was decided: %s", h.heights())
+	}
+}
+
+// TestLaneRootWithUnreadTableGetsNoVote checks that one operator of four cannot make the others accept a table.
+func TestLaneRootWithUnreadTableGetsNoVote(t *testing.T) {
+	const liar = 3
+	h := newRootFallback(t, types.ProtocolSuspension)
+	h.answerTableRead(liar, types.Hash{0xba, 0xd})
+	h.advanceL1(96)
+	if root := h.runUntilRoot(); root == nil || !root.Header.NextTable.IsZero() {
+		t.Fatalf("decided the root %v: %s", root, h.heights())
+	}
+	for _, r := range h.nodes[:liar] {
+		if slices.ContainsFunc(votes(r), func(v types.Vote) bool {
+			return v.Slot.Era == 1 && v.Slot.Lane == types.LaneOf(liar)
+		}) {
+			t.Errorf("node %d voted for a table that it could not read", r.index)
+		}
+	}
+}
+
+// TestSimulatorFindsHaltWhenLaneRootNeedsL1 removes the rule, and expects random provider faults to halt the chain.
+// It runs protocol 2, where a stall only counts as a violation if it lasts after all providers are back.
+func TestSimulatorFindsHaltWhenLaneRootNeedsL1(t *testing.T) {
+	operators, err := sim.NewOperators(1, 1, 1, 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	wantViolation(t, sim.Config{
+		Operators:     operators,
+		EpochBlocks:   16,
+		Blocks:        40,
+		Protocol:      types.ProtocolSuspension,
+		DrawProviders: true,
+		Honest:        hotshot.Broken(hotshot.LaneRootNeedsL1),
+	}, 0, 100, "liveness")
+}
