@@ -1,52 +1,74 @@
-// Package configfile reads the YAML files of config-files, the same way for every program: over the program's defaults,
-// an unknown key is an error, relative paths are relative to the file, and all faults are told at once, each with what
-// to write instead.
+// Package configfile reads the files that people edit: the YAML configuration of every program, and JSON input files.
+// A value is either read as its author meant it, or rejected with the line number and the reason.
 //
-// It knows no program's keys; each keeps its own plain struct and checks it with Faults. Nothing here is shared between
-// goroutines.
+// A YAML file is read over the program's defaults. An unknown key is an error, relative paths are relative to the file,
+// and all errors are reported at once. The package knows no program's keys. Each program has its own struct, and
+// validates it with Faults.
 package configfile
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"net/url"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/rs/zerolog"
-	"gopkg.in/yaml.v3"
 )
 
-// Load reads a file over the defaults in out, makes the paths in it relative to the file, and asks validate for its
-// faults.
+// Load reads a file over the defaults in out, makes the paths in it relative to the file, and calls validate. It adds
+// the line number to each validation error that starts with a key of the file.
 func Load(path, example string, out any, validate func() error, paths ...*string) error {
-	if err := Read(path, example, out); err != nil {
+	lines, err := read(path, example, out)
+	if err != nil {
 		return err
 	}
 	Beside(path, paths...)
 	if err := validate(); err != nil {
-		return fmt.Errorf("configuration %s:\n%w", path, err)
+		return fmt.Errorf("configuration %s:\n%w", path, locatedError{err, lines})
 	}
 	return nil
 }
 
-// Read decodes a file strictly. An empty one changes nothing. Example names a commented file for who has none yet.
+// Read decodes a YAML file into out. It rejects unknown keys and ambiguous values. An empty file changes nothing. If
+// the file is missing, the error refers the user to the example file.
 func Read(path, example string, out any) error {
+	_, err := read(path, example, out)
+	return err
+}
+
+func read(path, example string, out any) (lines map[string]int, err error) {
 	raw, err := os.ReadFile(path)
 	if err != nil {
-		return fmt.Errorf("read the configuration (%s is a commented example): %w", example, err)
+		return nil, fmt.Errorf("read the configuration (%s is a commented example): %w", example, err)
 	}
 	text := Text(raw)
-	d := yaml.NewDecoder(bytes.NewReader(withPlainSpaces(text)))
-	d.KnownFields(true)
-	if err := d.Decode(out); err != nil && !errors.Is(err, io.EOF) {
-		return fmt.Errorf("configuration %s: %w%s", path, err, habit(text))
+	if lines, err = decodeYAML(withPlainSpaces(text), out); err != nil {
+		return nil, fmt.Errorf("configuration %s: %w%s", path, err, habit(text))
 	}
-	return nil
+	return lines, nil
+}
+
+// locatedError adds line numbers to validation errors of the form "key: reason".
+type locatedError struct {
+	err   error
+	lines map[string]int
+}
+
+func (e locatedError) Unwrap() error { return e.err }
+
+func (e locatedError) Error() string {
+	messages := strings.Split(e.err.Error(), "\n")
+	for i, message := range messages {
+		key, _, _ := strings.Cut(strings.TrimSpace(message), ":")
+		if line, ok := e.lines[key]; ok {
+			messages[i] = fmt.Sprintf("%s (line %d)", message, line)
+		}
+	}
+	return strings.Join(messages, "\n")
 }
 
 // Beside makes relative paths relative to a file's directory. Empty ones stay empty.
@@ -92,7 +114,11 @@ func (f *Faults) Operators(urls []string) {
 	}
 }
 
+// isURL reports whether the text is exactly one URL. url.Parse would read a second URL as part of the first one's path.
 func isURL(text string, schemes ...string) bool {
+	if strings.ContainsAny(text, " \t") || strings.Contains(text, ",http") || strings.Contains(text, ",ws") {
+		return false
+	}
 	u, err := url.Parse(text)
 	return err == nil && u.Host != "" && slices.Contains(schemes, u.Scheme)
 }

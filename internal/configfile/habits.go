@@ -8,7 +8,7 @@ import (
 
 // withPlainSpaces turns the spaces that word processors and web pages put between words into those that YAML knows.
 func withPlainSpaces(text []byte) []byte {
-	if !utf8.Valid(text) {
+	if !utf8.Valid(text) || !bytes.Contains(text, []byte("\u00a0")) {
 		return text
 	}
 	return bytes.ReplaceAll(text, []byte("\u00a0"), []byte(" "))
