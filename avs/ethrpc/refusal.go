@@ -28,6 +28,9 @@ func (f *fault) isRateLimit() bool {
 		return false
 	}
 	said := strings.ToLower(f.Message)
+	if strings.Contains(said, "in-flight transaction limit") { // a pool's limit for an EIP-7702 account
+		return false
+	}
 	for _, words := range limitWords {
 		if strings.Contains(said, words) {
 			return true

@@ -14,6 +14,7 @@ var (
 	knownWords       = []string{"alreadyknown", "knowntransaction", "alreadyimported", "alreadyexists"}
 	outdatedWords    = []string{"noncetoolow", "oldnonce", "noncelessthan"}
 	underpricedWords = []string{"underpriced", "replacementnotallowed", "feetoolow", "couldnotreplace"}
+	replacementWords = []string{"replacement", "couldnotreplace"}
 )
 
 // Known reports an error that says that the pool has this very transaction: it is sent.
@@ -25,6 +26,12 @@ func Outdated(err error) bool { return containsAny(err, outdatedWords) }
 
 // Underpriced reports an error that says that another fee would do.
 func Underpriced(err error) bool { return containsAny(err, underpricedWords) }
+
+// ReplacementUnderpriced reports whether a pool rejected a transaction because it holds another one with the same
+// nonce, and the new one does not pay enough to replace it.
+func ReplacementUnderpriced(err error) bool {
+	return Underpriced(err) && containsAny(err, replacementWords)
+}
 
 func containsAny(err error, list []string) bool {
 	if err == nil {

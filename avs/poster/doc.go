@@ -1,18 +1,17 @@
-// Package poster turns calldata into confirmed Ethereum transactions (docs/ethereum.md, "Writing Ethereum").
+// Package poster is the transaction manager. Every command and service sends its Ethereum transactions through it
+// (docs/transactions.md).
 //
-// There is one nonce owner per key: the process that holds the locks of the key's file and journal. Every transaction
-// is signed, written to the journal and fsynced before it is sent, so a restart sends the same bytes again or a
-// replacement with the same nonce, and never pays twice. Fees follow EIP-1559; a transaction that waits too long is
-// replaced with both fees raised by at least a tenth, inside the job's budget. A receipt counts when its status is 1
-// and N blocks stand on it; a transaction that a reorg took out is sent again, also one that was settled, for 128
-// blocks.
+// It estimates gas, checks the balance, signs, writes the transaction to a journal, and only then broadcasts it. After
+// a restart it sends the same bytes again, or a replacement with the same nonce, so a call is never executed twice. A
+// pending transaction is broadcast again in every block, in case a pool dropped it. If a pool accepted it and it is
+// still pending after a few blocks, it is replaced with fees that are at least 10% higher, up to a limit. A
+// transaction that a reorg removes is sent again.
 //
-// What is sent goes to every endpoint (Several), and again once in every block while it waits, so that a pool that
-// drops it is found out; a private job goes to a block builder first. A job with a lane is skippable: a later job of
-// the lane takes its nonce over while it waits (a newer checkpoint supersedes an older one). A job without a lane is
-// never skipped (evidence). The clock is the chain: "too long" is counted in blocks.
+// There are two interfaces to the same mechanism:
 //
-// The poster refuses to send what reverts in simulation. It knows nothing of checkpoints or evidence. Aggregator,
-// slasher and enrolment call it. All methods may be called from any goroutine; Run or Step does the work, one at a
-// time.
+//   - A [Poster] is for services. It owns the account while the process runs, queues jobs, retries forever, and reports
+//     problems through [Poster.Health]. A job with a lane is superseded by a later job of the same lane, which reuses
+//     its nonce. A private job goes to a block builder first. All methods are safe for concurrent use.
+//   - A [Sender] is for commands. It sends calls in order, waits for their receipts, and returns an error if it cannot
+//     continue. With [Plan] and [Call.ID], a second run of an interrupted command completes the original action.
 package poster

@@ -271,6 +271,13 @@ func (s *Endpoints) NonceAt(ctx context.Context, a common.Address, number *big.I
 	return askInTurn(ctx, s, func(ctx context.Context, c Chain) (uint64, error) { return c.NonceAt(ctx, a, number) })
 }
 
+// BalanceAt returns the account's balance from the best endpoint that responds.
+func (s *Endpoints) BalanceAt(ctx context.Context, a common.Address, number *big.Int) (*big.Int, error) {
+	return askInTurn(ctx, s, func(ctx context.Context, c Chain) (*big.Int, error) {
+		return balanceAt(ctx, c, a, number)
+	})
+}
+
 // SuggestGasTipCap fails over.
 func (s *Endpoints) SuggestGasTipCap(ctx context.Context) (*big.Int, error) {
 	return askInTurn(ctx, s, func(ctx context.Context, c Chain) (*big.Int, error) { return c.SuggestGasTipCap(ctx) })

@@ -35,6 +35,12 @@ func (f fees) within(limit, base *big.Int) (fees, bool) {
 	return fees{tip: smaller(f.tip, limit), cap: limit}, true
 }
 
+// farFrom reports whether either field is more than twice or less than half of the other's.
+func (f fees) farFrom(other fees) bool {
+	far := func(a, b *big.Int) bool { return larger(a, b).Cmp(new(big.Int).Lsh(smaller(a, b), 1)) > 0 }
+	return far(f.tip, other.tip) || far(f.cap, other.cap)
+}
+
 func larger(a, b *big.Int) *big.Int {
 	if a.Cmp(b) >= 0 {
 		return a

@@ -13,7 +13,8 @@ import (
 const (
 	// MaxData bounds calldata: Ethereum's pools refuse transactions above 128 KiB.
 	MaxData = 120 << 10
-	// MaxGas bounds the gas limit (EIP-7825): pools refuse more.
+	// MaxGas is the most execution gas that one transaction may use (EIP-7825). Use it to split work into
+	// transactions. It is not the cap on the gas limit, which depends on the fork and is read from the chain.
 	MaxGas = 1 << 24
 	// maxBudgetFactor bounds the budget of one job.
 	maxBudgetFactor = 1000
@@ -33,10 +34,32 @@ type Job struct {
 	// Private hides the transaction from the public pool while the relay has time to bring it in (Config.Relay,
 	// Config.PublicAfter).
 	Private bool `json:"private,omitempty"`
+	// Value is the amount of wei to send with the call. It does not count against the budget for fees.
+	Value *hexutil.Big `json:"value,omitempty"`
+	// Create makes the job create a contract from Data. To is ignored.
+	Create bool `json:"create,omitempty"`
+}
+
+// recipient returns the transaction's To field, which is nil for a contract creation.
+func (j *Job) recipient() *common.Address {
+	if j.Create {
+		return nil
+	}
+	to := j.To
+	return &to
+}
+
+// cost returns the balance that a pool requires before it accepts the job at this gas limit and fee cap.
+func (j *Job) cost(gas uint64, feeCap *big.Int) *big.Int {
+	cost := new(big.Int).Mul(new(big.Int).SetUint64(gas), feeCap)
+	if j.Value != nil {
+		cost.Add(cost, j.Value.ToInt())
+	}
+	return cost
 }
 
 func (j *Job) check() error {
-	if j.ID == (common.Hash{}) || j.To == (common.Address{}) {
+	if j.ID == (common.Hash{}) || j.To == (common.Address{}) && !j.Create {
 		return errors.New("a job needs an id and a contract")
 	}
 	if len(j.Data) > MaxData || len(j.Lane) > 64 {

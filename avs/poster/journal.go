@@ -9,14 +9,19 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/common/hexutil"
+	"github.com/ethereum/go-ethereum/core/types"
 )
 
 // ErrJournal means that this process can no longer remember what it sent: it must stop, the disk must be kept.
 var ErrJournal = errors.New("poster journal")
+
+// errLocked means that another process holds the journal's lock.
+var errLocked = errors.New("another process posts with this journal")
 
 // errNewer: a later version of this package wrote the journal.
 var errNewer = errors.New("a newer release of this program wrote it: start that release again")
@@ -47,6 +52,8 @@ type journal struct {
 	Nonces   []*nonceEntry  `json:"seats"` // ascending by nonce
 	Outcomes []Outcome      `json:"outcomes"`
 	Settled  []*nonceEntry  `json:"settled,omitempty"` // ascending by nonce, see settled.go
+	// Actions are the unfinished commands of a Sender. A service's journal has none.
+	Actions []*action `json:"actions,omitempty"`
 }
 
 // nonceEntry is one nonce of the account: the job that sits on it and every transaction that was signed for it. At most
@@ -57,9 +64,16 @@ type nonceEntry struct {
 	Gas      uint64    `json:"gas"`
 	Attempts []attempt `json:"attempts"`
 	Mined    *mined    `json:"mined,omitempty"`
+	// Abandoned means that a Sender no longer broadcasts the attempts, because no pool accepted them. They are kept in
+	// case one is mined after all, and the next call reuses the nonce, so that at most one of the two is executed.
+	Abandoned bool `json:"abandoned,omitempty"`
 
+	pooled        *attempt    // the newest attempt that a pool accepted from this process
+	rejection     error       // why the newest attempt was not accepted when it was last broadcast
+	overtaken     bool        // the nonce is used, but no attempt has a receipt; only set for a Sender
+	atLimit       bool        // a replacement is due, but would exceed the fee limit
 	resend        bool        // the network may have lost it
-	underpriced   bool        // the network wants a larger rise
+	underpriced   bool        // a pool has another transaction with this nonce, and wants a higher fee to replace it
 	lastSentBlock uint64      // block at which the network last heard of it in this process
 	lastSentTx    common.Hash // what it heard then
 	missingSince  uint64      // block at which no receipt was found first, although the nonce is taken
@@ -83,6 +97,8 @@ type mined struct {
 	OK       bool         `json:"ok"`
 	GasUsed  uint64       `json:"gas_used"`
 	GasPrice *hexutil.Big `json:"gas_price"`
+
+	receipt *types.Receipt // nil if the entry was loaded from disk
 }
 
 func encodeJournal(j *journal) ([]byte, error) {
@@ -143,6 +159,9 @@ func (j *journal) check() error {
 		if s == nil || s.Mined == nil || len(s.Attempts) == 0 {
 			return errors.New("settled transaction malformed")
 		}
+	}
+	if slices.Contains(j.Actions, nil) {
+		return errors.New("malformed action")
 	}
 	return errors.Join(checkNonces(j.Nonces), checkNonces(j.Settled))
 }
@@ -218,6 +237,11 @@ func writeDurably(path string, b []byte) error {
 }
 
 func (j *journal) addOutcome(o Outcome) {
+	for _, a := range j.Actions {
+		if _, ours := a.Outcomes[o.ID]; ours {
+			a.Outcomes[o.ID] = &o
+		}
+	}
 	for i := range j.Outcomes {
 		if j.Outcomes[i].ID == o.ID {
 			j.Outcomes = append(j.Outcomes[:i], j.Outcomes[i+1:]...)

@@ -17,7 +17,7 @@ func lock(path string) (io.Closer, error) {
 	}
 	if err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
 		_ = f.Close()
-		return nil, fmt.Errorf("another process posts with this journal (%s): %w", path, err)
+		return nil, fmt.Errorf("%w (%s): %w", errLocked, path, err)
 	}
 	return f, nil
 }

@@ -140,7 +140,8 @@ func (e *modelEndpoint) ChainID(context.Context) (*big.Int, error) {
 func (e *modelEndpoint) HeaderByNumber(_ context.Context, _ *big.Int) (*types.Header, error) {
 	e.modelChain.mu.Lock()
 	defer e.modelChain.mu.Unlock()
-	return &types.Header{Number: big.NewInt(int64(e.top())), BaseFee: new(big.Int).Set(e.base)}, e.broken()
+	head := &types.Header{Number: big.NewInt(int64(e.top())), BaseFee: new(big.Int).Set(e.base), GasLimit: 60_000_000}
+	return head, e.broken()
 }
 
 func (e *modelEndpoint) NonceAt(_ context.Context, _ common.Address, n *big.Int) (uint64, error) {

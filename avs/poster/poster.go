@@ -84,7 +84,10 @@ type Poster struct {
 	signer Signer
 	log    zerolog.Logger
 	locks  []io.Closer
-	store  disk
+	store  disk // nil keeps the journal in memory
+	// feeLimit is set only by a Sender. It limits the fee per gas, and replaces the budget in Config.MaxCost.
+	feeLimit *big.Int
+	health   health
 
 	token        chan struct{} // one token: who holds it may touch what follows
 	j            *journal
@@ -138,6 +141,10 @@ func open(cfg Config, chain Chain, signer Signer, store disk, log zerolog.Logger
 		return nil, fmt.Errorf("%w %s belongs to account %s, the key is %s", ErrJournal, cfg.Journal, j.Account,
 			signer.Address)
 	}
+	return newPoster(cfg, chain, signer, store, j, log), nil
+}
+
+func newPoster(cfg Config, chain Chain, signer Signer, store disk, j *journal, log zerolog.Logger) *Poster {
 	j.Account = signer.Address
 	for _, s := range j.Nonces {
 		s.resend = true
@@ -149,7 +156,7 @@ func open(cfg Config, chain Chain, signer Signer, store disk, log zerolog.Logger
 	}
 	p.token <- struct{}{}
 	p.publish()
-	return p, nil
+	return p
 }
 
 func closeAll(list []io.Closer) error {
@@ -243,6 +250,7 @@ func (p *Poster) Run(ctx context.Context) error {
 			p.log.Warn().Err(err).Msg("posting is held up")
 		}
 		for waiting := true; waiting; {
+			p.watchBalance(ctx)
 			select {
 			case <-ctx.Done():
 				return nil
@@ -268,6 +276,10 @@ func (p *Poster) release() { p.token <- struct{}{} }
 
 // save makes the journal durable and shows the world what it says.
 func (p *Poster) save() error {
+	if p.store == nil {
+		p.publish()
+		return nil
+	}
 	b, err := encodeJournal(p.j)
 	if err != nil {
 		return fmt.Errorf("%w: encode: %w", ErrJournal, err)

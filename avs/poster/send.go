@@ -11,11 +11,17 @@ import (
 	"github.com/espresso-avs/espresso/avs/ethrpc"
 )
 
+// maxRejectedAttempts is how many attempts a nonce collects before a rejected one makes room for its successor.
+const maxRejectedAttempts = 32
+
+// errOverBudget means that a replacement is due but would cost more than the limit.
+var errOverBudget = errors.New("the fee is at the limit")
+
 func (p *Poster) sendAll(ctx context.Context, v *chainState) error {
 	var faults error
 	for _, s := range p.j.Nonces {
-		// mined, or taken by a stranger: a pool that lags behind the head would refuse it as a cheap replacement
-		if v.used > s.Nonce {
+		// A used nonce is skipped, because a pool that lags behind the head would reject it as a cheap replacement.
+		if v.used > s.Nonce || s.Abandoned {
 			continue
 		}
 		if err := p.send(ctx, v, s); err != nil {
@@ -28,88 +34,150 @@ func (p *Poster) sendAll(ctx context.Context, v *chainState) error {
 	return faults
 }
 
-// send does what a waiting nonce needs: a first transaction, a replacement, or, once in every block, the same bytes
-// again, in case a pool dropped them.
+// send signs a first transaction or a replacement for a pending nonce if one is due. It broadcasts the newest attempt
+// at least once per block, in case a pool dropped it.
 func (p *Poster) send(ctx context.Context, v *chainState, s *nonceEntry) error {
 	head := v.head.Number.Uint64()
-	n := len(s.Attempts)
-	fresh := n == 0 || s.Attempts[n-1].Job != s.Job.ID
-	late := n > 0 && head >= s.Attempts[n-1].SentAt+p.cfg.BumpAfter
-	if !fresh && !late && !s.underpriced && !s.resend && head <= s.lastSentBlock {
+	due := p.needsAttempt(v, s)
+	if !due && !s.resend && head <= s.lastSentBlock {
 		return nil
 	}
-	if fresh || late || s.underpriced {
-		if f, ok := p.quoteFees(v, s, s.Job, s.Gas); ok && n < maxAttempts {
-			if err := p.sign(ctx, s, f, head); err != nil {
-				return err
-			}
-		} else {
-			p.log.Warn().Uint64("nonce", s.Nonce).Stringer("job", s.Job.ID).Stringer("base_fee", v.head.BaseFee).
-				Msg("fees are above the budget; waiting")
-		}
+	var unsigned error
+	if due {
+		unsigned = p.addAttempt(ctx, v, s)
 	}
-	if len(s.Attempts) == 0 {
-		return nil
+	if s.atLimit = errors.Is(unsigned, errOverBudget); s.atLimit {
+		unsigned = nil
+		p.log.Warn().Uint64("nonce", s.Nonce).Stringer("job", s.Job.ID).Stringer("base_fee", v.head.BaseFee).
+			Msg("fees are above the budget; waiting")
 	}
-	return p.broadcast(ctx, s, head)
+	if len(s.Attempts) == 0 || errors.Is(unsigned, ErrJournal) {
+		return unsigned
+	}
+	return errors.Join(unsigned, p.broadcast(ctx, s, head))
 }
 
-// sign adds an attempt and makes it durable, before anybody can see it.
+// needsAttempt reports whether a new transaction should be signed for the nonce.
+func (p *Poster) needsAttempt(v *chainState, s *nonceEntry) bool {
+	if len(s.Attempts) == 0 || s.last().Job != s.Job.ID || s.underpriced {
+		return true
+	}
+	if v.head.Number.Uint64() < s.last().SentAt+p.cfg.BumpAfter {
+		return false
+	}
+	if s.accepted() {
+		return true
+	}
+	// A higher fee does not help a rejected transaction. It is signed again only if the market has moved so far that
+	// its fee may be the reason for the rejection.
+	f, ok := p.quoteFees(v, s, s.Job, s.Gas)
+	return s.rejection != nil && ok && s.last().fees().farFrom(f)
+}
+
+// addAttempt checks the budget and the balance, and then signs the nonce's next transaction.
+func (p *Poster) addAttempt(ctx context.Context, v *chainState, s *nonceEntry) error {
+	f, ok := p.quoteFees(v, s, s.Job, s.Gas)
+	if !ok || len(s.Attempts) >= maxAttempts && s.rejection == nil {
+		return errOverBudget
+	}
+	if err := p.checkBalance(ctx, v, s, s.Job.cost(s.Gas, f.cap)); err != nil {
+		return err
+	}
+	return p.sign(ctx, s, f, v.head.Number.Uint64())
+}
+
+// sign adds an attempt and writes it to the journal, before anything is broadcast.
 func (p *Poster) sign(ctx context.Context, s *nonceEntry, f fees, head uint64) error {
-	to := s.Job.To
 	tx, err := p.signer.Sign(ctx, p.chainID, types.NewTx(&types.DynamicFeeTx{
-		ChainID: p.chainID, Nonce: s.Nonce, GasTipCap: f.tip, GasFeeCap: f.cap, Gas: s.Gas, To: &to, Data: s.Job.Data,
+		ChainID:   p.chainID,
+		Nonce:     s.Nonce,
+		GasTipCap: f.tip,
+		GasFeeCap: f.cap,
+		Gas:       s.Gas,
+		To:        s.Job.recipient(),
+		Value:     s.Job.Value.ToInt(),
+		Data:      s.Job.Data,
 	}))
 	if err != nil {
-		return fmt.Errorf("sign: %w", err)
+		return fmt.Errorf("sign the transaction: %w", err)
 	}
 	raw, err := tx.MarshalBinary()
 	if err != nil {
 		return fmt.Errorf("encode transaction: %w", err)
 	}
+	// A pool that rejects every new checkpoint for days must not fill the journal. Forgetting an attempt is safe here
+	// because no pool ever accepted it, and because a checkpoint that is posted twice reverts in simulation.
+	if n := len(s.Attempts); s.rejection != nil && !s.accepted() &&
+		(n >= maxRejectedAttempts && s.Job.Lane != "" || n >= maxAttempts) {
+		s.Attempts = s.Attempts[:n-1]
+	}
 	s.Attempts = append(s.Attempts, attempt{
 		Tx: tx.Hash(), Job: s.Job.ID, Tip: (*hexutil.Big)(f.tip), Cap: (*hexutil.Big)(f.cap), SentAt: head, Raw: raw,
 	})
+	s.underpriced, s.rejection = false, nil
 	return p.save()
 }
 
-// broadcast hands the newest attempt to the network, or to the relay alone while it may still be hidden. Whatever the
-// answer, the receipt decides.
+// broadcast sends the newest attempt to the network, or only to the private relay while it may still be hidden. It
+// records whether a pool accepted the attempt. Only a receipt shows whether it was executed.
 func (p *Poster) broadcast(ctx context.Context, s *nonceEntry, head uint64) error {
 	ctx, cancel := context.WithTimeout(ctx, p.cfg.CallTimeout)
 	defer cancel()
-	a := &s.Attempts[len(s.Attempts)-1]
-	var tx types.Transaction
-	if err := tx.UnmarshalBinary(a.Raw); err != nil {
-		return fmt.Errorf("%w: transaction of nonce %d: %w", ErrJournal, s.Nonce, err)
+	a := *s.last()
+	tx, err := a.transaction()
+	if err != nil {
+		return err
 	}
 	again := s.lastSentBlock != 0 && s.lastSentTx == a.Tx
 	hidden := p.isRelayOnly(s, head)
-	err := p.submit(ctx, &tx, hidden)
-	s.resend, s.underpriced = false, false
-	if err != nil {
-		switch {
-		case ethrpc.Known(err), ethrpc.Outdated(err):
-			err = nil
-		case ethrpc.Underpriced(err):
-			s.underpriced = true
-		default:
-			s.resend = true
-		}
-		if err == nil {
-			s.lastSentBlock, s.lastSentTx = head, a.Tx
-		}
+	err = p.submit(ctx, tx, hidden)
+	s.resend, s.underpriced, s.rejection = false, false, nil
+	switch {
+	case err == nil, ethrpc.Known(err):
+		s.pooled, s.lastSentBlock, s.lastSentTx = &a, head, a.Tx
+	case ethrpc.Outdated(err): // the next step finds the receipt, or finds that the nonce is taken
+		s.rejection, s.lastSentBlock, s.lastSentTx = err, head, a.Tx
+	default:
+		s.resend, s.underpriced, s.rejection = true, ethrpc.ReplacementUnderpriced(err), err
 		return err
 	}
-	s.lastSentBlock, s.lastSentTx = head, a.Tx
-	what := "transaction sent"
-	if again {
-		what = "a pool had dropped the transaction; sent again"
+	if err == nil {
+		what := "transaction sent"
+		if again {
+			what = "a pool had dropped the transaction; sent again"
+		}
+		p.log.Info().Uint64("nonce", s.Nonce).Stringer("job", s.Job.ID).Stringer("tx", a.Tx).
+			Stringer("fee_cap", a.Cap.ToInt()).Int("attempt", len(s.Attempts)).Bool("private", hidden).Msg(what)
 	}
-	p.log.Info().Uint64("nonce", s.Nonce).Stringer("job", s.Job.ID).Stringer("tx", a.Tx).Stringer("fee_cap",
-		a.Cap.ToInt()).
-		Int("attempt", len(s.Attempts)).Bool("private", hidden).Msg(what)
 	return nil
+}
+
+// last returns the newest attempt. There must be one.
+func (s *nonceEntry) last() *attempt { return &s.Attempts[len(s.Attempts)-1] }
+
+// accepted reports whether a pool has accepted the newest attempt.
+func (s *nonceEntry) accepted() bool { return s.pooled != nil && s.pooled.Tx == s.last().Tx }
+
+// toOutbid returns the attempt whose fees a replacement must exceed, or nil if no pool is known to hold the nonce.
+func (s *nonceEntry) toOutbid() *attempt {
+	switch {
+	case s == nil || len(s.Attempts) == 0:
+		return nil
+	case s.underpriced:
+		return s.last()
+	default:
+		return s.pooled
+	}
+}
+
+func (a *attempt) fees() fees { return fees{tip: a.Tip.ToInt(), cap: a.Cap.ToInt()} }
+
+func (a *attempt) transaction() (*types.Transaction, error) {
+	tx := new(types.Transaction)
+	if err := tx.UnmarshalBinary(a.Raw); err != nil {
+		return nil, fmt.Errorf("%w: decode transaction %s: %w", ErrJournal, a.Tx, err)
+	}
+	return tx, nil
 }
 
 // isRelayOnly reports whether a nonce's transaction may go to the relay alone: its job asks for it and the relay still

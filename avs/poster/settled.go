@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/ethereum/go-ethereum/common/hexutil"
 	"github.com/ethereum/go-ethereum/core/types"
 )
 
@@ -55,7 +56,17 @@ func (p *Poster) restoreReorged(v *chainState) error {
 		}
 		p.log.Warn().Uint64("nonce", s.Nonce).Stringer("tx", s.Mined.Tx).Uint64("block", s.Mined.Block).
 			Msg("a deep reorg took a settled transaction out; sending it again")
-		s.Job.To, s.Job.Data = *tx.To(), tx.Data()
+		for _, a := range p.j.Actions {
+			if _, ours := a.Outcomes[s.Mined.Job]; ours {
+				a.Outcomes[s.Mined.Job] = nil
+			}
+		}
+		if s.Job.Data = tx.Data(); tx.To() != nil {
+			s.Job.To = *tx.To()
+		}
+		if s.Job.Value, s.Job.Create = nil, tx.To() == nil; tx.Value().Sign() > 0 {
+			s.Job.Value = (*hexutil.Big)(tx.Value())
+		}
 		s.Mined, s.resend, last.SentAt = nil, true, head
 		p.j.Nonces = insertNonce(p.j.Nonces, s)
 	}

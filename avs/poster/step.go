@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"math/big"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/ethereum/go-ethereum"
@@ -15,6 +14,7 @@ import (
 	"github.com/ethereum/go-ethereum/core/types"
 
 	"github.com/espresso-avs/espresso/avs/revert"
+	"github.com/espresso-avs/espresso/internal/gaslimit"
 )
 
 // chainState is what one Step knows of the chain.
@@ -22,6 +22,8 @@ type chainState struct {
 	head *types.Header
 	used uint64 // nonces below are taken at the head
 	tip  *big.Int
+	// balance is read only when a transaction is about to be signed.
+	balance *big.Int
 }
 
 // Step looks at the chain once and does what is due: settle what was mined, give waiting jobs their nonce, send,
@@ -31,9 +33,17 @@ func (p *Poster) Step(ctx context.Context) error {
 		return err
 	}
 	defer p.release()
-	if len(p.j.Queue) == 0 && len(p.j.Nonces) == 0 && len(p.j.Settled) == 0 {
-		return nil
+	var err error
+	if len(p.j.Queue) > 0 || len(p.j.Nonces) > 0 || len(p.j.Settled) > 0 {
+		err = p.step(ctx)
 	}
+	if ctx.Err() == nil {
+		p.health.recordStep(err, len(p.j.Queue) > 0 && len(p.tooExpensive.jobs) > 0)
+	}
+	return err
+}
+
+func (p *Poster) step(ctx context.Context) error {
 	p.next.Store(0)
 	v, err := p.readChain(ctx)
 	if err != nil {
@@ -114,12 +124,16 @@ func (p *Poster) settleAll(ctx context.Context, v *chainState) error {
 // settle compares one nonce with the chain.
 func (p *Poster) settle(ctx context.Context, v *chainState, s *nonceEntry) error {
 	was := s.Mined
-	s.Mined = nil
+	s.Mined, s.overtaken = nil, false
 	if v.used > s.Nonce {
 		m, err := p.receipt(ctx, s)
 		if err != nil {
 			s.Mined = was
 			return err
+		}
+		if m == nil && p.feeLimit != nil {
+			s.overtaken = true // see session.dropOvertaken
+			return nil
 		}
 		if m == nil {
 			return p.nonceTaken(ctx, v, s)
@@ -156,7 +170,7 @@ func (p *Poster) receipt(ctx context.Context, s *nonceEntry) (*mined, error) {
 		return &mined{
 			Tx: a.Tx, Job: a.Job, Block: r.BlockNumber.Uint64(), Hash: r.BlockHash,
 			OK:      r.Status == types.ReceiptStatusSuccessful,
-			GasUsed: r.GasUsed, GasPrice: (*hexutil.Big)(r.EffectiveGasPrice),
+			GasUsed: r.GasUsed, GasPrice: (*hexutil.Big)(r.EffectiveGasPrice), receipt: r,
 		}, nil
 	}
 	return nil, fault
@@ -199,7 +213,8 @@ func (p *Poster) finishJob(s *nonceEntry) {
 	p.removeNonce(s)
 	p.keepSettled(s)
 	p.j.addOutcome(o)
-	if m.Job != s.Job.ID { // the superseded job won the race: the later one still has to be posted
+	// If a superseded job won the race, the later one still has to be posted. A Sender's caller plans again instead.
+	if m.Job != s.Job.ID && p.feeLimit == nil {
 		p.j.Queue = append([]Job{s.Job}, p.j.Queue...)
 	}
 	p.log.Info().Stringer("job", o.ID).Str("state", string(o.State)).Stringer("tx", o.Tx).Uint64("block", o.Block).
@@ -226,7 +241,7 @@ func (p *Poster) assignNonces(ctx context.Context, v *chainState) error {
 			waiting = append(waiting, job)
 			continue
 		}
-		gas, refusal, err := p.simulate(ctx, job)
+		gas, refusal, err := p.simulate(ctx, v, job)
 		if err != nil {
 			faults = errors.Join(faults, err)
 			waiting = append(waiting, job)
@@ -237,8 +252,14 @@ func (p *Poster) assignNonces(ctx context.Context, v *chainState) error {
 			p.log.Warn().Stringer("job", job.ID).Str("reason", refusal.Reason).Msg("not sent: it would revert")
 			continue
 		}
-		if _, ok := p.quoteFees(v, s, job, gas); !ok {
+		f, ok := p.quoteFees(v, s, job, gas)
+		if !ok {
 			p.tooExpensive.jobs[job.ID] = true
+			waiting = append(waiting, job)
+			continue
+		}
+		if err := p.checkBalance(ctx, v, s, job.cost(gas, f.cap)); err != nil {
+			faults = errors.Join(faults, err)
 			waiting = append(waiting, job)
 			continue
 		}
@@ -280,34 +301,54 @@ func (p *Poster) assignJob(v *chainState, s *nonceEntry, job Job, gas uint64) {
 	p.j.Nonces = insertNonce(p.j.Nonces, &nonceEntry{Nonce: p.firstFreeNonce(v.used), Job: job, Gas: gas})
 }
 
-// simulate asks what the call costs; a revert is a refusal with the contract's error data.
-func (p *Poster) simulate(ctx context.Context, job Job) (gas uint64, refusal *Outcome, err error) {
-	ctx, cancel := context.WithTimeout(ctx, p.cfg.CallTimeout)
-	defer cancel()
-	to := job.To
-	gas, err = p.chain.EstimateGas(ctx, ethereum.CallMsg{From: p.signer.Address, To: &to, Data: job.Data, Gas: MaxGas})
+// simulate returns the gas limit for a job, or a Refused outcome with the contract's error data if the call reverts.
+func (p *Poster) simulate(ctx context.Context, v *chainState, job Job) (gas uint64, refusal *Outcome, err error) {
+	gas, err = p.estimate(ctx, v, job)
 	if err == nil {
-		// EigenLayer's histories are cheaper to write in a block that has written them already, as the estimate sees it
-		// right after another slash of the same operator; the transaction itself may meet the dearer case.
-		return min(gas+gas/2, MaxGas), nil, nil
+		// The margin is larger than usual. The estimate may see a block in which another slash of the same operator
+		// has already written EigenLayer's histories, which makes them cheaper than they will be for the transaction.
+		return gaslimit.WithMargin(gas+gas/5, v.head), nil, nil
 	}
-	data, ok := revert.Data(err)
-	if !ok && !strings.Contains(err.Error(), "execution reverted") {
+	if !Reverts(err) {
 		return 0, nil, fmt.Errorf("simulate job %s: %w", job.ID, err)
 	}
+	data, _ := revert.Data(err)
 	return 0, &Outcome{ID: job.ID, State: Refused, Reason: revert.Explain(err).Error(), Revert: data, To: job.To}, nil
 }
 
-// quoteFees is the price of the nonce's next transaction; false when the job's budget does not carry it.
+// estimate returns the gas that a job uses on the newest state.
+func (p *Poster) estimate(ctx context.Context, v *chainState, job Job) (uint64, error) {
+	// Nodes report a value above the balance as a failed estimate, each in its own words.
+	if value := job.cost(0, common.Big0); value.Sign() > 0 {
+		if err := p.checkBalance(ctx, v, p.replaceable(job.Lane), value); err != nil {
+			return 0, err
+		}
+	}
+	ctx, cancel := context.WithTimeout(ctx, p.cfg.CallTimeout)
+	defer cancel()
+	return p.chain.EstimateGas(ctx, ethereum.CallMsg{
+		From:  p.signer.Address,
+		To:    job.recipient(),
+		Data:  job.Data,
+		Value: job.Value.ToInt(),
+		Gas:   gaslimit.Cap(v.head),
+	})
+}
+
+// quoteFees returns the fees for the next transaction with the nonce of s, which is nil for a new nonce. It returns
+// false if they exceed the job's budget. Fees rise above the market only to replace a transaction that is in a pool.
 func (p *Poster) quoteFees(v *chainState, s *nonceEntry, job Job, gas uint64) (fees, bool) {
-	budget := new(big.Int).Mul(p.cfg.MaxCost, new(big.Int).SetUint64(max(job.Deeds, 1)))
-	limit := budget.Div(budget, new(big.Int).SetUint64(max(gas, 1)))
+	limit := p.feeLimit
+	if limit == nil {
+		budget := new(big.Int).Mul(p.cfg.MaxCost, new(big.Int).SetUint64(max(job.Deeds, 1)))
+		limit = budget.Div(budget, new(big.Int).SetUint64(max(gas, 1)))
+	}
 	want := quote(v.head.BaseFee, v.tip)
-	if s == nil || len(s.Attempts) == 0 {
+	last := s.toOutbid()
+	if last == nil {
 		return want.within(limit, v.head.BaseFee)
 	}
-	last := &s.Attempts[len(s.Attempts)-1]
-	sent := fees{tip: last.Tip.ToInt(), cap: last.Cap.ToInt()}
+	sent := last.fees()
 	least := fees{tip: raise(sent.tip), cap: raise(sent.cap)}
 	want = replace(sent, want)
 	if want.cap.Cmp(limit) > 0 {

@@ -43,13 +43,14 @@ type testChain struct {
 // flakyClient is the way to the node: it may lose or refuse what is sent.
 type flakyClient struct {
 	simulated.Client
-	drop   bool         // swallow transactions silently
-	refuse error        // answer with this instead of sending
-	onSend func()       // called when the network has the transaction and the caller does not know it yet
-	fault  func() error // asked before every call
-	spike  int64        // the base fee that is shown is so many times the real one; 0: the real one
-	sent   int
-	asked  int // for the gas of a call
+	drop    bool         // swallow transactions silently
+	refuse  error        // answer with this instead of sending
+	onSend  func()       // called when the network has the transaction and the caller does not know it yet
+	fault   func() error // asked before every call
+	spike   int64        // the base fee that is shown is so many times the real one; 0: the real one
+	balance *big.Int     // reported instead of the real one, unless it is nil
+	sent    int
+	asked   int // for the gas of a call
 }
 
 func (w *flakyClient) broken() error {
@@ -87,6 +88,13 @@ func (w *flakyClient) NonceAt(ctx context.Context, a common.Address, n *big.Int)
 func (w *flakyClient) EstimateGas(ctx context.Context, call ethereum.CallMsg) (uint64, error) {
 	w.asked++
 	return w.Client.EstimateGas(ctx, call)
+}
+
+func (w *flakyClient) BalanceAt(ctx context.Context, a common.Address, n *big.Int) (*big.Int, error) {
+	if w.balance != nil {
+		return w.balance, nil
+	}
+	return w.Client.BalanceAt(ctx, a, n)
 }
 
 func (w *flakyClient) SendTransaction(ctx context.Context, tx *types.Transaction) error {

@@ -1,0 +1,125 @@
+package poster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/big"
+	"sync"
+	"time"
+
+	"github.com/ethereum/go-ethereum/common"
+)
+
+const (
+	// failuresBeforeUnhealthy is how many steps or balance checks must fail in a row before Health reports the error.
+	failuresBeforeUnhealthy = 3
+	// reserveGas is the gas that an idle account must be able to pay for. It is about that of one checkpoint.
+	reserveGas = 500_000
+
+	// The balance is read more often while there is a problem, so that a refill is noticed quickly.
+	balanceInterval          = time.Minute
+	balanceIntervalOnProblem = 5 * time.Second
+)
+
+var errFeesAboveBudget = errors.New("gas costs more than account.max_cost_gwei allows")
+
+// health is what Poster.Health and Poster.Balance report. Its mutex guards all fields, so that a health check never
+// waits for a step.
+type health struct {
+	mu      sync.Mutex
+	balance *big.Int
+	low     error // the balance does not cover reserveGas
+	checked time.Time
+	steps   streak
+	reads   streak // of the balance
+}
+
+// streak counts consecutive failures.
+type streak struct {
+	count int
+	last  error
+}
+
+func (s *streak) record(err error) {
+	if s.count, s.last = s.count+1, err; err == nil {
+		s.count = 0
+	}
+}
+
+// Health returns nil if the account can send transactions. Otherwise, the error names the account and the reason: the
+// balance is too low, fees exceed the budget, or the pool, the signer or the Ethereum endpoints keep failing.
+func (p *Poster) Health() error {
+	h := &p.health
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	switch {
+	case h.low != nil:
+		return h.low
+	case errors.Is(h.steps.last, ErrInsufficientFunds):
+		return h.steps.last
+	case h.steps.count >= failuresBeforeUnhealthy:
+		return fmt.Errorf("account %s cannot send transactions: %w", p.signer.Address, h.steps.last)
+	case h.reads.count >= failuresBeforeUnhealthy:
+		return fmt.Errorf("account %s cannot reach Ethereum: %w", p.signer.Address, h.reads.last)
+	default:
+		return nil
+	}
+}
+
+// Balance returns the account's last known balance in wei, or nil if it has not been read yet. Run refreshes it at
+// least once a minute.
+func (p *Poster) Balance() *big.Int {
+	p.health.mu.Lock()
+	defer p.health.mu.Unlock()
+	if p.health.balance == nil {
+		return nil
+	}
+	return new(big.Int).Set(p.health.balance)
+}
+
+// watchBalance reads the balance if that is due. A slasher may send nothing for months, and must not find out only
+// then that it cannot pay.
+func (p *Poster) watchBalance(ctx context.Context) {
+	if !p.health.balanceDue(time.Now()) || p.acquire(ctx) != nil {
+		return
+	}
+	defer p.release()
+	v, err := p.readChain(ctx)
+	if err == nil {
+		err = p.checkBalance(ctx, v, nil, new(big.Int))
+	}
+	if errors.Is(err, ErrInsufficientFunds) { // the read succeeded, and recordBalance has judged the result
+		err = nil
+	}
+	p.health.mu.Lock()
+	defer p.health.mu.Unlock()
+	p.health.checked = time.Now()
+	p.health.reads.record(err)
+}
+
+func (h *health) balanceDue(now time.Time) bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if h.low != nil || h.reads.count > 0 {
+		return now.Sub(h.checked) >= balanceIntervalOnProblem
+	}
+	return now.Sub(h.checked) >= balanceInterval
+}
+
+func (h *health) recordBalance(account common.Address, balance *big.Int, v *chainState) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	reserve := new(big.Int).Mul(big.NewInt(reserveGas), new(big.Int).Add(v.head.BaseFee, v.tip))
+	h.balance, h.low = balance, covers(account, balance, reserve)
+	h.reads.record(nil)
+}
+
+func (h *health) recordStep(err error, overBudget bool) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if err == nil && overBudget {
+		err = errFeesAboveBudget
+	}
+	h.steps.record(err)
+}

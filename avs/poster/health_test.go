@@ -1,0 +1,134 @@
+package poster
+
+import (
+	"errors"
+	"math/big"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/ethereum/go-ethereum/common"
+	"github.com/ethereum/go-ethereum/common/hexutil"
+)
+
+// failingBlocks mines n blocks. Before each one, it submits a new checkpoint and runs a step that must fail.
+func (w *testChain) failingBlocks(n int) (last common.Hash) {
+	w.t.Helper()
+	for i := range n {
+		last = w.submit(byte(i+1), "checkpoint", byte(i))
+		if err := w.p.Step(w.t.Context()); err == nil {
+			w.t.Fatal("the step did not report the failure")
+		}
+		w.chain.Commit()
+	}
+	return last
+}
+
+func (w *testChain) wantUnhealthy(reason string) {
+	w.t.Helper()
+	err := w.p.Health()
+	if err == nil || !strings.Contains(err.Error(), reason) || !strings.Contains(err.Error(), w.p.Address().Hex()) {
+		w.t.Fatalf("health is %v, want the account and %q", err, reason)
+	}
+}
+
+// wantMarketPrice confirms the job, and checks that it paid no more than the suggested tip.
+func (w *testChain) wantMarketPrice(id common.Hash) {
+	w.t.Helper()
+	tip, err := w.wire.SuggestGasTipCap(w.t.Context())
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	w.step()
+	w.mine(3)
+	tx, _, err := w.wire.TransactionByHash(w.t.Context(), w.want(id, Confirmed).Tx)
+	if err != nil || tx.GasTipCap().Cmp(tip) > 0 || w.effects() != 1 {
+		w.t.Fatalf("paid a tip of %v instead of %v for %d calls (%v)", tx.GasTipCap(), tip, w.effects(), err)
+	}
+	if err := w.p.Health(); err != nil {
+		w.t.Fatalf("still unhealthy: %v", err)
+	}
+}
+
+func TestPosterWithoutEtherIsUnhealthyAndSignsNothing(t *testing.T) {
+	w := newTestChain(t)
+	w.wire.balance = new(big.Int)
+	id := w.failingBlocks(20)
+	w.wantUnhealthy("insufficient funds")
+	if w.wire.sent != 0 || w.p.Balance().Sign() != 0 {
+		t.Fatalf("sent %d transactions with a balance of %v", w.wire.sent, w.p.Balance())
+	}
+	w.wire.balance = nil
+	w.wantMarketPrice(id)
+}
+
+func TestPosterDoesNotRaiseTheFeeOfARejectedTransaction(t *testing.T) {
+	for _, reason := range []string{"sender is blocked", "transaction underpriced"} {
+		w := newTestChain(t)
+		w.wire.refuse = errors.New(reason)
+		id := w.failingBlocks(maxRejectedAttempts + 5)
+		w.wantUnhealthy(reason)
+		if n := len(w.p.j.Nonces[0].Attempts); n > maxRejectedAttempts {
+			t.Errorf("the journal holds %d rejected attempts", n)
+		}
+		w.wire.refuse = nil
+		w.wantMarketPrice(id)
+	}
+}
+
+// Earlier releases raised the fee of rejected transactions, so their journals can hold a very expensive one.
+func TestPosterLowersAnInflatedFeeThatIsRejected(t *testing.T) {
+	w := newTestChain(t)
+	w.wire.refuse = errors.New("insufficient funds for gas * price + value")
+	id := w.failingBlocks(1)
+	high := big.NewInt(400e9)
+	if err := w.p.sign(t.Context(), w.p.j.Nonces[0], fees{tip: high, cap: high}, 0); err != nil {
+		t.Fatal(err)
+	}
+	w.kill()
+	w.open()
+	for range 3 {
+		_ = w.p.Step(t.Context())
+		w.chain.Commit()
+	}
+	w.wire.refuse = nil
+	w.wantMarketPrice(id)
+}
+
+func TestIdlePosterWatchesItsBalanceAndItsEndpoint(t *testing.T) {
+	w := newTestChain(t)
+	check := func() {
+		w.p.health.checked = time.Time{}
+		w.p.watchBalance(t.Context())
+	}
+	w.wire.balance = big.NewInt(1)
+	check()
+	w.wantUnhealthy("insufficient funds")
+	w.wire.balance = nil
+	if check(); w.p.Health() != nil || w.p.Balance().Cmp(big.NewInt(1e18)) < 0 {
+		t.Fatalf("after a refill: health %v, balance %v", w.p.Health(), w.p.Balance())
+	}
+	w.wire.fault = func() error { return errGateway }
+	for range failuresBeforeUnhealthy {
+		check()
+	}
+	w.wantUnhealthy("cannot reach Ethereum")
+}
+
+func TestPosterSendsValueAndCreatesContracts(t *testing.T) {
+	w := newTestChain(t)
+	job := Job{ID: common.Hash{1}, Create: true, Data: common.FromHex("60015ff3"), Value: (*hexutil.Big)(big.NewInt(7))}
+	if err := w.p.Submit(t.Context(), job); err != nil {
+		t.Fatal(err)
+	}
+	w.kill()
+	w.open()
+	w.mine(4)
+	receipt, err := w.wire.TransactionReceipt(t.Context(), w.want(job.ID, Confirmed).Tx)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, err := w.wire.BalanceAt(t.Context(), receipt.ContractAddress, nil); err != nil || got.Int64() != 7 {
+		t.Fatalf("the contract has %v wei (%v)", got, err)
+	}
+}

@@ -1,0 +1,151 @@
+package poster
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/ethereum/go-ethereum/common"
+	"github.com/ethereum/go-ethereum/crypto"
+)
+
+// action is the journal's record of a command that has signed a call with an ID and has not finished.
+type action struct {
+	// Key is the hash of SenderConfig.Action.
+	Key common.Hash `json:"key"`
+	// Salt makes the job IDs differ from those of a finished action with the same key.
+	Salt  common.Hash `json:"salt"`
+	Plans plans       `json:"plans,omitempty"`
+	// Outcomes has an entry for each job of the action. The entry is nil until the job has ended.
+	Outcomes map[common.Hash]*Outcome `json:"outcomes"`
+}
+
+// plans are the results of Plan, by name.
+type plans map[string]json.RawMessage
+
+// Plan settles the account and then returns the result of plan. If an interrupted run of the same action has already
+// executed a call with an ID, Plan returns that run's result instead, because a new plan would see the call's effect
+// and either fail or repeat it. T must survive a JSON round trip. With a nil Sender, Plan only calls plan.
+func Plan[T any](ctx context.Context, s *Sender, name string, plan func() (T, error)) (T, error) {
+	if s == nil {
+		return plan()
+	}
+	var result T
+	var stored json.RawMessage
+	err := s.withJournal(ctx, func(x *session) error {
+		if err := x.settle(ctx); err != nil {
+			return err
+		}
+		if a := x.action(); a != nil && a.started() {
+			stored = a.Plans[name]
+		}
+		return nil
+	})
+	if err != nil {
+		return result, err
+	}
+	if stored != nil {
+		if err := json.Unmarshal(stored, &result); err != nil {
+			return result, fmt.Errorf("%w: decode the plan of the interrupted run: %w", ErrJournal, err)
+		}
+		return result, nil
+	}
+	if result, err = plan(); err != nil {
+		return result, err
+	}
+	if s.plans[name], err = json.Marshal(result); err != nil {
+		return result, fmt.Errorf("encode the plan: %w", err)
+	}
+	return result, nil
+}
+
+// started reports whether one of the action's calls was executed, or may have been.
+func (a *action) started() bool {
+	for _, o := range a.Outcomes {
+		if o != nil && o.State != Reverted {
+			return true
+		}
+	}
+	return false
+}
+
+func (a *action) jobID(callID string) common.Hash {
+	return crypto.Keccak256Hash(a.Salt[:], []byte(callID))
+}
+
+func randomID() (id common.Hash) {
+	_, _ = rand.Read(id[:]) // never fails
+	return id
+}
+
+func (s *Sender) actionKey() common.Hash { return crypto.Keccak256Hash([]byte(s.cfg.Action)) }
+
+// action returns the record of this Sender's action, or nil if there is none.
+func (x *session) action() *action {
+	key := x.actionKey()
+	for _, a := range x.p.j.Actions {
+		if a.Key == key {
+			return a
+		}
+	}
+	return nil
+}
+
+// previous returns the outcome of the call in an interrupted run, or nil if the call still has to be sent.
+func (x *session) previous(call *Call) *Outcome {
+	a := x.action()
+	if a == nil || call.ID == "" {
+		return nil
+	}
+	if o := a.Outcomes[a.jobID(call.ID)]; o != nil && o.State != Reverted {
+		return o
+	}
+	return nil
+}
+
+// register returns the job ID for a call that is about to be signed. If the call has an ID, register adds it and the
+// plans to the action's record, which is then written to disk together with the signed transaction.
+func (x *session) register(call *Call) common.Hash {
+	if call.ID == "" {
+		return randomID()
+	}
+	a := x.action()
+	if a == nil {
+		a = &action{Key: x.actionKey(), Salt: randomID()}
+		x.p.j.Actions = append(x.p.j.Actions, a)
+	}
+	if a.Plans == nil {
+		a.Plans = plans{}
+	}
+	if a.Outcomes == nil {
+		a.Outcomes = map[common.Hash]*Outcome{}
+	}
+	maps.Copy(a.Plans, x.plans)
+	id := a.jobID(call.ID)
+	a.Outcomes[id] = nil
+	return id
+}
+
+// forgetAction removes the record of this Sender's action.
+func (x *session) forgetAction() {
+	own := x.action()
+	x.p.j.Actions = slices.DeleteFunc(x.p.j.Actions, func(a *action) bool { return a == own })
+	clear(x.plans)
+}
+
+// pruneActions removes the records of actions that have executed nothing and have no signed transaction left.
+func (j *journal) pruneActions() {
+	j.Actions = slices.DeleteFunc(j.Actions, func(a *action) bool {
+		for _, s := range j.Nonces {
+			for i := range s.Attempts {
+				if _, ours := a.Outcomes[s.Attempts[i].Job]; ours {
+					return false
+				}
+			}
+		}
+		return !a.started()
+	})
+}

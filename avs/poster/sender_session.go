@@ -1,0 +1,159 @@
+package poster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/ethereum/go-ethereum/common"
+	"github.com/rs/zerolog"
+
+	"github.com/espresso-avs/espresso/internal/clock"
+)
+
+// The polling interval grows from pollFirst, which suits a devnet that mines instantly, to pollLast.
+const (
+	pollFirst = 500 * time.Microsecond
+	pollLast  = time.Second
+)
+
+// commandConfig is how a Sender configures the Poster that does its work.
+var commandConfig = Config{Confirmations: 1, BumpAfter: 4, CallTimeout: time.Minute}
+
+// session is one method call of a Sender, during which it holds the journal's lock.
+type session struct {
+	*Sender
+	p        *Poster
+	watches  map[*nonceEntry]*watch
+	failures map[common.Hash]error // why jobs were abandoned
+	lastNote string
+}
+
+// withJournal locks and loads the journal, runs work, and saves the journal.
+func (s *Sender) withJournal(ctx context.Context, work func(*session) error) (err error) {
+	if s.chainID == nil {
+		if s.chainID, err = s.chain.ChainID(ctx); err != nil {
+			return fmt.Errorf("read the chain ID: %w", err)
+		}
+	}
+	j, store := &s.memory, disk(nil)
+	if s.cfg.Dir != "" {
+		held, err := s.lock(ctx)
+		if err != nil {
+			return err
+		}
+		defer func() { _ = held.Close() }() // nothing was written to the lock file
+		store = file(s.path())
+		if j, err = loadJournal(store); err != nil {
+			return err
+		}
+		if len(j.Settled) == 0 {
+			j.Settled = s.memory.Settled
+		}
+	}
+	j.ChainID = s.chainID.Uint64()
+	p := newPoster(commandConfig, s.chain, s.signer, store, j, zerolog.Nop())
+	p.chainID, p.feeLimit = s.chainID, s.cfg.MaxFee
+	x := &session{Sender: s, p: p, watches: map[*nonceEntry]*watch{}, failures: map[common.Hash]error{}}
+	err = work(x)
+	if saveErr := x.close(); err == nil {
+		return saveErr
+	}
+	return err
+}
+
+// path returns the journal's file. There is one per chain and account, shared by all commands.
+func (s *Sender) path() string {
+	return filepath.Join(s.cfg.Dir, fmt.Sprintf("%d-%s.json", s.chainID, s.signer.Address))
+}
+
+// lock waits until no other command uses the journal.
+func (s *Sender) lock(ctx context.Context) (io.Closer, error) {
+	if err := os.MkdirAll(s.cfg.Dir, 0o700); err != nil {
+		return nil, fmt.Errorf("create the directory of the transaction journal: %w", err)
+	}
+	for first := true; ; first = false {
+		held, err := lock(s.path() + ".lock")
+		if !errors.Is(err, errLocked) {
+			return held, err
+		}
+		if first {
+			s.notef("waiting for another command that is sending from %s", s.signer.Address)
+		}
+		if err := clock.Sleep(ctx, pollLast/10); err != nil {
+			return nil, err
+		}
+	}
+}
+
+// close saves the journal, or removes its file if nothing is unfinished. Without the file, a later command never
+// resends a finished command's transaction, for example on a devnet that was reset.
+func (x *session) close() error {
+	j := x.p.j
+	j.pruneActions()
+	j.Outcomes, x.memory.Settled = nil, j.Settled
+	if len(j.Actions) > 0 || len(j.Nonces) > 0 || x.p.store == nil {
+		return x.p.save()
+	}
+	if err := os.Remove(x.path()); err != nil && !errors.Is(err, os.ErrNotExist) {
+		return fmt.Errorf("%w: %w", ErrJournal, err)
+	}
+	return nil
+}
+
+// settle implements Sender.Settle.
+func (x *session) settle(ctx context.Context) error {
+	for _, s := range x.inFlight() {
+		x.notef("completing transaction %s of an interrupted run", s.last().Tx)
+	}
+	for pause := pollFirst; ; pause = min(2*pause, pollLast) {
+		mined, err := x.chain.NonceAt(ctx, x.signer.Address, nil)
+		if err != nil {
+			return fmt.Errorf("read the account's nonce: %w", err)
+		}
+		// This follows the read of the nonce, so that it sees an abandoned transaction that was mined after all.
+		if err := x.drive(ctx, func() bool { return len(x.inFlight()) == 0 }); err != nil {
+			return err
+		}
+		pending, err := x.chain.PendingNonceAt(ctx, x.signer.Address)
+		if err != nil {
+			return fmt.Errorf("read the account's pending nonce: %w", err)
+		}
+		for _, s := range x.p.j.Settled { // behind a load balancer, a node may not have seen these yet
+			pending = max(pending, s.Nonce+1)
+		}
+		if mined >= pending {
+			x.next = &mined
+			return nil
+		}
+		if x.p.firstFreeNonce(mined) < pending {
+			x.noteOnce("waiting until %d earlier transactions of %s are mined (if nonce %d is stuck, replace it in "+
+				"your wallet)", pending-mined, x.signer.Address, mined)
+		}
+		if err := clock.Sleep(ctx, pause); err != nil {
+			return err
+		}
+	}
+}
+
+// inFlight returns the nonces whose transactions are still being broadcast.
+func (x *session) inFlight() (entries []*nonceEntry) {
+	for _, s := range x.p.j.Nonces {
+		if !s.Abandoned && len(s.Attempts) > 0 {
+			entries = append(entries, s)
+		}
+	}
+	return entries
+}
+
+// noteOnce reports progress, unless the message is the same as the previous one.
+func (x *session) noteOnce(format string, args ...any) {
+	if text := fmt.Sprintf(format, args...); text != x.lastNote {
+		x.lastNote = text
+		x.cfg.Note(text)
+	}
+}

@@ -1,0 +1,165 @@
+package poster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/ethereum/go-ethereum/common"
+	"github.com/ethereum/go-ethereum/core/types"
+	"github.com/ethereum/go-ethereum/rpc"
+
+	"github.com/espresso-avs/espresso/avs/revert"
+	"github.com/espresso-avs/espresso/internal/clock"
+)
+
+const (
+	// A transaction is abandoned after it has been rejected for this many polls in a row, which takes a few seconds. A
+	// single rejection is not enough, because a pool can lag behind its chain for a moment.
+	maxRejections = 14
+	// A used nonce without a receipt counts as taken by another transaction after this many polls. Behind a load
+	// balancer, the receipt can appear later than the nonce.
+	maxMissingReceipts = 20
+	// Errors while waiting are reported after this many polls. A node that is indexing fails briefly all the time.
+	quietFailures = 12
+)
+
+// watch is what a session has seen of one nonce.
+type watch struct {
+	onSend     func(*types.Transaction)
+	announced  common.Hash // the last transaction that was passed to onSend
+	rejections int
+	missing    int
+}
+
+func (x *session) watchOf(s *nonceEntry) *watch {
+	if x.watches[s] == nil {
+		x.watches[s] = new(watch)
+	}
+	return x.watches[s]
+}
+
+// drive runs the Poster's steps until done returns true. While a transaction is in flight, it retries after every
+// error except ErrJournal, because the transaction may be mined whether or not the RPC responds.
+func (x *session) drive(ctx context.Context, done func() bool) error {
+	failures := 0
+	for pause := pollFirst; ; pause = min(2*pause, pollLast) {
+		signed := x.attempts()
+		err := x.p.Step(ctx)
+		if x.attempts() > signed && err == nil { // a replacement may be mined at once
+			pause = pollFirst
+		}
+		if !errors.Is(err, ErrJournal) {
+			err = errors.Join(err, x.review(ctx))
+		}
+		switch {
+		case errors.Is(err, ErrJournal):
+			return err
+		case done() && (err == nil || len(x.failures) > 0):
+			return nil
+		case err == nil:
+			failures = 0
+		case failures < quietFailures:
+			failures++
+		case len(x.inFlight()) == 0:
+			return err
+		default:
+			x.noteOnce("retrying after an error: %v", err)
+		}
+		if err := clock.Sleep(ctx, pause); err != nil {
+			if pending := x.inFlight(); len(pending) > 0 {
+				return fmt.Errorf("stopped waiting for transaction %s, which may still be mined; run the same "+
+					"command again to complete it: %w", pending[0].last().Tx, err)
+			}
+			return err
+		}
+	}
+}
+
+// attempts returns the number of signed transactions for the pending nonces.
+func (x *session) attempts() (n int) {
+	for _, s := range x.p.j.Nonces {
+		n += len(s.Attempts)
+	}
+	return n
+}
+
+// review makes the decisions in which a command differs from a service, which would retry forever.
+func (x *session) review(ctx context.Context) error {
+	for _, s := range slices.Clone(x.p.j.Nonces) {
+		if err := x.announce(s); err != nil {
+			return err
+		}
+		if s.overtaken {
+			x.dropOvertaken(s)
+			continue
+		}
+		x.watchOf(s).missing = 0
+		if s.atLimit {
+			x.noteOnce("waiting until transaction %s is mined: its fee is at the limit of %s gwei", s.last().Tx,
+				decimal(x.cfg.MaxFee, 9))
+		}
+		if err := x.abandonRejected(ctx, s); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// announce reports a transaction that a pool has accepted, once.
+func (x *session) announce(s *nonceEntry) error {
+	w := x.watchOf(s)
+	if s.pooled == nil || s.pooled.Tx == w.announced {
+		return nil
+	}
+	tx, err := s.pooled.transaction()
+	if err != nil {
+		return err
+	}
+	if w.announced != (common.Hash{}) {
+		x.notef("transaction %s is stuck; replaced it with %s, for up to %s gwei per gas", w.announced, tx.Hash(),
+			decimal(tx.GasFeeCap(), 9))
+	}
+	if w.announced = tx.Hash(); w.onSend != nil {
+		w.onSend(tx)
+	}
+	return nil
+}
+
+// dropOvertaken ends a job whose nonce was used by a transaction that is not in the journal. The job is never sent
+// again automatically, because that transaction may be the same call, sped up in a wallet.
+func (x *session) dropOvertaken(s *nonceEntry) {
+	w := x.watchOf(s)
+	if w.missing++; !s.Abandoned && w.missing < maxMissingReceipts {
+		return
+	}
+	x.p.removeNonce(s)
+	if !s.Abandoned {
+		x.p.j.addOutcome(Outcome{ID: s.Job.ID, State: Superseded, Tx: s.last().Tx, To: s.Job.To})
+	}
+}
+
+// abandonRejected stops broadcasting a transaction that pools keep rejecting, so that it does not block the account.
+func (x *session) abandonRejected(ctx context.Context, s *nonceEntry) error {
+	w := x.watchOf(s)
+	var response rpc.Error // without a response, the pool may have the transaction
+	if s.Abandoned || s.underpriced || !errors.As(s.rejection, &response) {
+		w.rejections = 0
+		return nil
+	}
+	if w.rejections++; w.rejections < maxRejections {
+		return nil
+	}
+	pending, err := x.chain.PendingNonceAt(ctx, x.signer.Address)
+	if err != nil {
+		return fmt.Errorf("read the account's pending nonce: %w", err)
+	}
+	// A pool that has an earlier attempt, or still has an earlier nonce, may yet execute the job.
+	if waiting := x.inFlight(); pending > s.Nonce || waiting[0] != s {
+		return nil
+	}
+	s.Abandoned = true
+	x.failures[s.Job.ID] = fmt.Errorf("%w, so it was not sent: %w", ErrRejected, revert.Explain(s.rejection))
+	return nil
+}
