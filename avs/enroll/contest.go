@@ -11,10 +11,9 @@ import (
 // only says what that takes. One for too little stake ends only with the stake. Without an ejection there is nothing to
 // do.
 func (o *Operator) Contest(ctx context.Context, broadcast bool) ([]Step, error) {
-	if broadcast {
-		if err := o.waitForPending(ctx); err != nil {
-			return nil, err
-		}
+	sender := o.sender(broadcast)
+	if err := sender.Settle(ctx); err != nil {
+		return nil, err
 	}
 	v, err := o.readState(ctx)
 	if err != nil || v.ejection == 0 {
@@ -28,7 +27,7 @@ func (o *Operator) Contest(ctx context.Context, broadcast bool) ([]Step, error) 
 	if !broadcast {
 		return steps, o.simulate(ctx, steps)
 	}
-	if err := o.doStep(ctx, &steps[0]); err != nil {
+	if err := o.doStep(ctx, sender, &steps[0], o.planned()); err != nil {
 		return nil, fmt.Errorf("%s: %w", step.Text, err)
 	}
 	return steps, nil

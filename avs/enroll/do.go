@@ -7,58 +7,39 @@ import (
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
 
-	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/avs/poster"
 )
 
-// Do carries out what is no target to reach, such as a withdrawal: the plan is made once, on the state that opts name,
-// and each step is sent once, in order. With broadcast false it only says what that takes.
+// Do executes an action that is not a target to reach, such as a withdrawal. The plan is made once, on the state that
+// opts names, and each step is sent once, in order. If Config.Sender has the record of an interrupted run, Do completes
+// that run's plan instead of making a new one. With broadcast false, it only simulates the plan.
 func (o *Operator) Do(ctx context.Context, broadcast bool, plan func(opts *bind.CallOpts) ([]Step, error)) ([]Step,
 	error) {
-	if broadcast {
-		if err := o.waitForPending(ctx); err != nil {
+	sender := o.sender(broadcast)
+	var call poster.Call
+	steps, err := poster.Plan(ctx, sender, "steps", func() ([]Step, error) {
+		opts, err := o.lookAtAccount(ctx)
+		if err != nil {
 			return nil, err
 		}
-	}
-	opts, err := o.lookAtAccount(ctx)
-	if err != nil {
-		return nil, err
-	}
-	steps, err := plan(opts)
-	if err != nil || len(steps) == 0 {
-		return nil, err
-	}
-	if err := o.simulate(ctx, steps); err != nil || !broadcast {
+		call = o.planned()
+		steps, err := plan(opts)
+		if err != nil || len(steps) == 0 {
+			return nil, err
+		}
+		return steps, o.simulate(ctx, steps)
+	})
+	if err != nil || !broadcast {
 		return steps, err
 	}
-	if err := o.checkFunds(ctx); err != nil {
-		return nil, err
-	}
 	for i := range steps {
-		if err := o.doStep(ctx, &steps[i]); err != nil {
+		call.ID = fmt.Sprint("step ", i)
+		if err := o.doStep(ctx, sender, &steps[i], call); err != nil {
 			return steps[:i], fmt.Errorf("%s: %w", steps[i].Text, err)
 		}
-		o.nonce++
-		if err := o.waitForNonce(ctx); err != nil {
-			return steps[:i+1], err
-		}
+		call.Nonce = nil // the sender counts from here on
 	}
 	return steps, nil
-}
-
-// waitForNonce waits until the RPC knows of our last transaction: behind a load balancer another node may answer.
-func (o *Operator) waitForNonce(ctx context.Context) error {
-	for pause := pollFirst; ; pause = longerPause(pause) {
-		pending, err := o.chain.PendingNonceAt(ctx, o.cfg.Wallet.Address)
-		if err != nil {
-			return fmt.Errorf("read the account's pending nonce: %w", err)
-		}
-		if pending >= o.nonce {
-			return nil
-		}
-		if err := clock.Sleep(ctx, pause); err != nil {
-			return err
-		}
-	}
 }
 
 // NewStep is one transaction of a plan for Do: a call of a contract's method, and a sentence that says what it does.

@@ -15,6 +15,7 @@ import (
 	"github.com/ethereum/go-ethereum/crypto"
 
 	"github.com/espresso-avs/espresso/avs/deploy"
+	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/core/bls"
 	core "github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/clock"
@@ -81,6 +82,9 @@ type Config struct {
 	MetadataURI     string      // where the operator describes itself; empty: as it is
 	MaxFee          *big.Int    // what a unit of gas may cost at most, in wei; nil: DefaultMaxFee
 	Observe         func(Event) // called in order as things happen; may be nil
+	// Sender sends the wallet's transactions, with its own fee limit. The caller calls its Finish after each Do. If
+	// Sender is nil, each operation uses one that keeps its journal in memory.
+	Sender *poster.Sender
 }
 
 func (c Config) validate() error {
@@ -205,15 +209,13 @@ func (o *Operator) Run(ctx context.Context, broadcast bool) ([]Step, error) {
 // carryOut does the first missing step until none is missing.
 func (o *Operator) carryOut(ctx context.Context, missing func(context.Context) ([]Step, error)) ([]Step, error) {
 	var done []Step
+	sender := o.sender(true)
 	for pause := pollFirst; ; {
-		if err := o.waitForPending(ctx); err != nil {
+		if err := sender.Settle(ctx); err != nil {
 			return done, err
 		}
 		steps, err := missing(ctx)
 		if err != nil || len(steps) == 0 {
-			return done, err
-		}
-		if err := o.checkFunds(ctx); err != nil {
 			return done, err
 		}
 		next := steps[0]
@@ -222,8 +224,8 @@ func (o *Operator) carryOut(ctx context.Context, missing func(context.Context) (
 				fmt.Errorf("%q was mined but the chain does not show it: is another program using the account, or "+
 					"does the RPC mix several nodes?", next.Kind)
 		}
-		err = o.doStep(ctx, &next)
-		if errors.Is(err, errNonceUsed) {
+		err = o.doStep(ctx, sender, &next, o.planned())
+		if errors.Is(err, poster.ErrNonceUsed) {
 			if err := clock.Sleep(ctx, pause); err != nil {
 				return done, err
 			}
@@ -241,10 +243,9 @@ func (o *Operator) carryOut(ctx context.Context, missing func(context.Context) (
 // says what that would cost and mean. Leaving twice is no error. The stake stays slashable for the deallocation delay,
 // and the node must keep its safety record: signatures from before still count.
 func (o *Operator) Deregister(ctx context.Context, broadcast bool) ([]Step, error) {
-	if broadcast {
-		if err := o.waitForPending(ctx); err != nil {
-			return nil, err
-		}
+	sender := o.sender(broadcast)
+	if err := sender.Settle(ctx); err != nil {
+		return nil, err
 	}
 	v, err := o.readState(ctx)
 	if err != nil || len(setsToLeave(v, o.cfg)) == 0 {
@@ -258,7 +259,7 @@ func (o *Operator) Deregister(ctx context.Context, broadcast bool) ([]Step, erro
 	if !broadcast {
 		return steps, o.simulate(ctx, steps)
 	}
-	if err := o.doStep(ctx, &steps[0]); err != nil {
+	if err := o.doStep(ctx, sender, &steps[0], o.planned()); err != nil {
 		return nil, fmt.Errorf("%s: %w", leave.Text, err)
 	}
 	return steps, nil

@@ -36,7 +36,7 @@ func TestMistakesAreRefusedBeforeSending(t *testing.T) {
 		}, "another BLS key registered"},
 		{"no ether", func() { w.mintTo(t, poor.Address, stake) }, func(c *enroll.Config) {
 			c.Wallet = enroll.FromKey(poor.Key)
-		}, "has no ether"},
+		}, "has 0 ETH and needs"},
 		{"strategy outside the set", nil, func(c *enroll.Config) { c.Strategy = w.deployment.EspressoAVS }, "strategy"},
 		{"below the minimum", func() {
 			w.mint(t, 2, stake)

@@ -8,11 +8,10 @@ import (
 	"time"
 
 	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/KeyRegistrar"
-	"github.com/ethereum/go-ethereum"
-	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/core/types"
+	"github.com/ethereum/go-ethereum/params"
 
-	"github.com/espresso-avs/espresso/avs/revert"
+	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/internal/clock"
 )
 
@@ -24,44 +23,32 @@ const (
 
 func longerPause(pause time.Duration) time.Duration { return min(2*pause, pollLast) }
 
-// waitForPending waits until no transaction of the account is unmined: a plan made over one would do its work twice.
-func (o *Operator) waitForPending(ctx context.Context) error {
-	for pause := pollFirst; ; pause = longerPause(pause) {
-		pending, err := o.chain.PendingNonceAt(ctx, o.cfg.Wallet.Address)
-		if err != nil {
-			return fmt.Errorf("read the account's pending nonce: %w", err)
-		}
-		mined, err := o.chain.NonceAt(ctx, o.cfg.Wallet.Address, nil)
-		if err != nil {
-			return fmt.Errorf("read the account's nonce: %w", err)
-		}
-		if mined >= pending {
-			return nil
-		}
-		text := fmt.Sprintf(
-			"until %d earlier transactions of %s are mined (if nonce %d is stuck, replace it in your wallet)",
-			pending-mined, o.cfg.Wallet.Address, mined)
-		o.cfg.Observe(Event{State: Waiting, Step: Step{Kind: Wait, Text: text}})
-		if err := clock.Sleep(ctx, pause); err != nil {
-			return err
-		}
+// DefaultMaxFee is the highest fee per gas unless Config.MaxFee is set, in wei: 500 gwei.
+var DefaultMaxFee = big.NewInt(500 * params.GWei)
+
+// sender returns the transaction manager for one operation, or nil for a dry run.
+func (o *Operator) sender(broadcast bool) *poster.Sender {
+	switch {
+	case !broadcast:
+		return nil
+	case o.cfg.Sender != nil:
+		return o.cfg.Sender
 	}
+	signer := poster.Signer{Address: o.cfg.Wallet.Address, Sign: o.cfg.Wallet.Sign}
+	return poster.NewSender(o.chain, signer, poster.SenderConfig{MaxFee: o.cfg.MaxFee, Note: func(message string) {
+		o.cfg.Observe(Event{State: Waiting, Step: Step{Kind: Wait, Text: message}})
+	}})
 }
 
-// checkFunds refuses an account that cannot pay for anything; the node says so too, but after the first steps.
-func (o *Operator) checkFunds(ctx context.Context) error {
-	ether, err := o.chain.BalanceAt(ctx, o.cfg.Wallet.Address, nil)
-	if err != nil {
-		return fmt.Errorf("read the account's ether: %w", err)
-	}
-	if ether.Sign() == 0 {
-		return refused("%s has no ether to pay for transactions: send some to it", o.cfg.Wallet.Address)
-	}
-	return nil
+// planned returns a call that can only be sent with the nonce of the state that was read last. It can therefore never
+// follow a transaction that the plan did not see, and repeat its work.
+func (o *Operator) planned() poster.Call {
+	nonce := o.nonce
+	return poster.Call{Nonce: &nonce}
 }
 
-// doStep carries a step out and completes its record.
-func (o *Operator) doStep(ctx context.Context, s *Step) error {
+// doStep executes a step and completes its record. call supplies the ID and the nonce of the transaction.
+func (o *Operator) doStep(ctx context.Context, sender *poster.Sender, s *Step, call poster.Call) error {
 	if s.Kind == Wait {
 		return o.waitUntil(ctx, s)
 	}
@@ -69,20 +56,14 @@ func (o *Operator) doStep(ctx context.Context, s *Step) error {
 		return err
 	}
 	o.cfg.Observe(Event{State: Sending, Step: *s})
-	tx, err := o.send(ctx, s)
+	call.To, call.Data = &s.To, s.Data
+	call.OnSend = func(tx *types.Transaction) { s.Gas, s.Simulated = tx.Gas(), true }
+	receipts, err := sender.Send(ctx, call)
 	if err != nil {
 		return err
 	}
-	tx, receipt, err := o.waitMined(ctx, s, tx)
-	if err != nil {
-		return err
-	}
-	hash := tx.Hash()
-	s.Tx, s.Block, s.GasUsed, s.Gas, s.Simulated = &hash, receipt.BlockNumber.Uint64(), receipt.GasUsed, tx.Gas(), true
-	if receipt.Status != types.ReceiptStatusSuccessful {
-		return fmt.Errorf("transaction %s reverted in block %d: %w", hash, s.Block,
-			o.revertReason(ctx, s, receipt.BlockNumber))
-	}
+	receipt := receipts[0]
+	s.Tx, s.Block, s.GasUsed = &receipt.TxHash, receipt.BlockNumber.Uint64(), receipt.GasUsed
 	o.lastReceiptBlock = s.Block
 	if s.Kind == BecomeOperator || s.Kind == UpdateMetadata {
 		o.metadataURI = o.cfg.MetadataURI
@@ -109,85 +90,6 @@ func (o *Operator) signRegistration(ctx context.Context, s *Step) error {
 	}
 	s.Data = b.steps[0].Data
 	return nil
-}
-
-// errNonceUsed says that the account has sent something since the plan was made (or that another node of a load
-// balancer has not seen it yet).
-var errNonceUsed = errors.New(
-	"another transaction of the account came between the plan and this step: run the command again")
-
-// send signs and sends one transaction with the nonce of the state that it was planned on: it can never follow a
-// transaction that the plan did not see, and do its work twice.
-func (o *Operator) send(ctx context.Context, s *Step) (*types.Transaction, error) {
-	if o.cfg.Wallet.Sign == nil {
-		return nil, errors.New("this account cannot sign: give its keystore")
-	}
-	from := o.cfg.Wallet.Address
-	pending, err := o.chain.PendingNonceAt(ctx, from)
-	if err != nil {
-		return nil, fmt.Errorf("read the account's pending nonce: %w", err)
-	}
-	if pending != o.nonce {
-		return nil, errNonceUsed
-	}
-	gas, err := o.chain.EstimateGas(ctx, ethereum.CallMsg{From: from, To: &s.To, Data: s.Data})
-	if err != nil {
-		return nil, revert.Explain(err)
-	}
-	tip, feeCap, err := o.fees(ctx)
-	if err != nil {
-		return nil, err
-	}
-	if feeCap.Cmp(o.cfg.MaxFee) > 0 {
-		return nil, fmt.Errorf("%w: gas costs up to %s gwei now and the limit is %s: try again later, or raise it",
-			errFeeLimit, FormatUnits(feeCap, 9), FormatUnits(o.cfg.MaxFee, 9))
-	}
-	tx, err := o.sign(ctx, &types.DynamicFeeTx{
-		ChainID: new(big.Int).SetUint64(o.cfg.Deployment.ChainID), Nonce: o.nonce, To: &s.To, Data: s.Data,
-		GasTipCap: tip, GasFeeCap: feeCap,
-		Gas: gas + gas/4, // others change the same sets meanwhile
-	})
-	if err != nil {
-		return nil, err
-	}
-	if err := o.chain.SendTransaction(ctx, tx); err != nil {
-		return nil, revert.Explain(fmt.Errorf("send the transaction: %w", err))
-	}
-	return tx, nil
-}
-
-func (o *Operator) sign(ctx context.Context, tx *types.DynamicFeeTx) (*types.Transaction, error) {
-	signed, err := o.cfg.Wallet.Sign(ctx, tx.ChainID, types.NewTx(tx))
-	if err != nil {
-		return nil, fmt.Errorf("sign the transaction: %w", err)
-	}
-	return signed, nil
-}
-
-// fees are the node's tip, and a cap that lasts for about six full blocks.
-func (o *Operator) fees(ctx context.Context) (tip, feeCap *big.Int, err error) {
-	if tip, err = o.chain.SuggestGasTipCap(ctx); err != nil {
-		return nil, nil, fmt.Errorf("ask the RPC for a gas tip: %w", err)
-	}
-	head, err := o.chain.HeaderByNumber(ctx, nil)
-	if err != nil {
-		return nil, nil, fmt.Errorf("read the newest block: %w", err)
-	}
-	if head.BaseFee == nil {
-		return nil, nil, errors.New("this chain has no base fee: a chain with EIP-1559 is needed")
-	}
-	return tip, new(big.Int).Add(tip, new(big.Int).Mul(head.BaseFee, big.NewInt(2))), nil
-}
-
-// revertReason runs a reverted transaction again on the state before its block; the receipt is what counts, this only
-// finds the words.
-func (o *Operator) revertReason(ctx context.Context, s *Step, block *big.Int) error {
-	_, err := o.chain.CallContract(ctx, ethereum.CallMsg{From: o.cfg.Wallet.Address, To: &s.To, Data: s.Data},
-		new(big.Int).Sub(block, common.Big1))
-	if err == nil {
-		return errors.New("the same call succeeds one block earlier; run the command again")
-	}
-	return revert.Explain(err)
 }
 
 // waitUntil counts blocks.

@@ -105,6 +105,9 @@ type lowFeeChain struct {
 }
 
 func (c *lowFeeChain) HeaderByNumber(ctx context.Context, number *big.Int) (*types.Header, error) {
+	if err := c.w.l1.Mine(1); err != nil {
+		return nil, err
+	}
 	h, err := c.Client.HeaderByNumber(ctx, number)
 	if err == nil && number == nil && c.answers > 0 {
 		c.answers--
@@ -118,13 +121,6 @@ func (c *lowFeeChain) SuggestGasTipCap(ctx context.Context) (*big.Int, error) {
 		return c.tip, nil
 	}
 	return c.Client.SuggestGasTipCap(ctx)
-}
-
-func (c *lowFeeChain) BlockNumber(ctx context.Context) (uint64, error) {
-	if err := c.w.l1.Mine(1); err != nil {
-		return 0, err
-	}
-	return c.Client.BlockNumber(ctx)
 }
 
 func TestAStuckTransactionIsSentAgainForMore(t *testing.T) {

@@ -20,7 +20,7 @@ import (
 const (
 	// maxPipelined is how many calls may be pending at once. Pools guarantee this many slots per account.
 	maxPipelined = 16
-	// extraGas is added to every estimate, because a percentage of a small one does not cover even one new storage slot.
+	// extraGas is added to every estimate, because a percentage of a small estimate is too little margin.
 	extraGas = 24_000
 )
 

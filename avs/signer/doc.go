@@ -1,5 +1,5 @@
 // Package signer signs Ethereum transactions: with the key of a keystore, or with one that never comes to this machine,
-// in AWS KMS, a web3signer, a Clef, or an Ethereum node that holds accounts. The first two are eigensdk-go's signers.
+// in AWS KMS, a web3signer, or an Ethereum node that holds accounts. The first two are eigensdk-go's signers.
 //
 // A signer that answers with another transaction than it was asked for, or another account's signature, is refused.
 // cmd/espresso puts it behind every command that sends; a keystore is opened by operator/vault/keystore.

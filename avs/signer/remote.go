@@ -48,7 +48,7 @@ func ask(ctx context.Context, url string, account common.Address, tx *types.Tran
 	}); err != nil {
 		return nil, err
 	}
-	var raw hexutil.Bytes // web3signer answers with the transaction, Clef and nodes with an object that has it
+	var raw hexutil.Bytes // web3signer answers with the transaction, Ethereum nodes with an object that has it
 	if json.Unmarshal(answer, &raw) == nil {
 		return raw, nil
 	}

@@ -16,7 +16,7 @@ import (
 func signerFlags() []cli.Flag {
 	return []cli.Flag{
 		&cli.StringFlag{Name: "web3signer",
-			Usage: "signer at this `URL` instead of a keystore: web3signer, Clef, or another with eth_signTransaction"},
+			Usage: "`URL` of web3signer, or of another signer that serves eth_signTransaction, instead of a keystore"},
 		&cli.StringFlag{Name: "kms-key",
 			Usage: "sign with this `KEY` of AWS KMS (id, alias/… or ARN); credentials come from AWS_PROFILE or AWS_…"},
 		&cli.StringFlag{Name: "account", Usage: "`ADDRESS` of the account that sends, where no keystore names it"},
@@ -107,5 +107,6 @@ func (e *enrolment) openOperator(c *cli.Context) (err error) {
 		return err
 	}
 	e.cfg.Operator, e.cfg.Observe = operator, observer(c)
-	return nil
+	e.cfg.Sender, err = newSender(c, e.client, e.cfg.Wallet)
+	return err
 }

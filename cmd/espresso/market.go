@@ -49,8 +49,7 @@ func marketCommand() *cli.Command {
 		Description: marketHelp,
 		Subcommands: []*cli.Command{
 			{Name: "show", Usage: "an account's money, and the current auction period", Action: refusing(showMarket),
-				Flags: append(chainFlags(), &cli.StringFlag{Name: "account",
-					Usage: "address (instead of --ecdsa-keystore)"})},
+				Flags: chainFlags()},
 			command("deposit", "cover a builder's offers", deposit, amount, &cli.StringFlag{Name: "builder",
 				Usage: "account to cover (default: the own one)"}),
 			command("leave", "announce a withdrawal of a builder's deposit", leaveEscrow, amount),
@@ -74,7 +73,7 @@ func marketCommand() *cli.Command {
 // marketCall is one transaction in the making.
 type marketCall struct {
 	*enrolment
-	opts   *bind.TransactOpts // does not send in a dry run
+	opts   *bind.TransactOpts // only encodes the call
 	escrow *bindings.BuilderEscrow
 	market *bindings.SequencingMarket
 }
@@ -90,18 +89,33 @@ func runMarketCall(c *cli.Context, act func(*cli.Context, *marketCall) (*gethtyp
 	if err != nil {
 		return err
 	}
-	t.opts = &bind.TransactOpts{From: w.Address, Context: c.Context, NoSend: !broadcast(c),
-		Signer: func(_ common.Address, tx *gethtypes.Transaction) (*gethtypes.Transaction, error) {
-			if !broadcast(c) {
-				return tx, nil
-			}
-			return w.Sign(c.Context, new(big.Int).SetUint64(t.cfg.Deployment.ChainID), tx)
-		}}
-	tx, err := act(c, t)
+	on, err := newPayer(c, t.client, w)
 	if err != nil {
-		return revert.Explain(err)
+		return err
 	}
-	return t.follow(c, tx)
+	call, err := on.plan(c.Context, "call", func(opts *bind.TransactOpts) (*gethtypes.Transaction, error) {
+		t.opts = opts
+		return act(c, t)
+	})
+	if err != nil {
+		return err
+	}
+	out := marketResult{Sent: broadcast(c), To: call.To, Value: call.Value, Data: call.Data, Gas: call.Gas}
+	text := fmt.Sprintf("to %s with %s ETH, gas %d (simulated)\nNothing was sent. Add --broadcast to do it.\n", out.To,
+		enroll.FormatUnits(call.Value.ToInt(), 18), out.Gas)
+	if out.Sent {
+		receipt, err := on.send(c.Context, call, func(tx *gethtypes.Transaction) { note(c, "sent %s …\n", tx.Hash()) })
+		if err != nil {
+			return err
+		}
+		out.Tx, out.Block, out.Gas = &receipt.TxHash, receipt.BlockNumber.Uint64(), receipt.GasUsed
+		text = fmt.Sprintf("done in block %d with %d gas\n", out.Block, out.Gas)
+	}
+	if c.Bool("json") {
+		return printJSON(c.App.Writer, out)
+	}
+	_, err = io.WriteString(c.App.Writer, text)
+	return err
 }
 
 func newMarketCall(c *cli.Context) (*marketCall, error) {
@@ -134,34 +148,6 @@ type marketResult struct {
 	Gas   uint64         `json:"gas"`
 	Tx    *common.Hash   `json:"tx,omitempty"`
 	Block uint64         `json:"block,omitempty"`
-}
-
-// follow shows a simulated transaction, or waits until a sent one is mined.
-func (t *marketCall) follow(c *cli.Context, tx *gethtypes.Transaction) error {
-	out := marketResult{Sent: broadcast(c), To: *tx.To(), Value: (*hexutil.Big)(tx.Value()), Data: tx.Data(),
-		Gas: tx.Gas()}
-	text := fmt.Sprintf("to %s with %s ETH, gas %d (simulated)\nNothing was sent. Add --broadcast to do it.\n", out.To,
-		enroll.FormatUnits(tx.Value(), 18), out.Gas)
-	if out.Sent {
-		hash := tx.Hash()
-		note(c, "sent %s …\n", hash)
-		receipt, err := bind.WaitMined(c.Context, t.client, tx)
-		if err != nil {
-			return fmt.Errorf("transaction %s was sent and not seen mined: %w", hash, err)
-		}
-		if receipt.Status != gethtypes.ReceiptStatusSuccessful {
-			return fmt.Errorf(
-				"transaction %s reverted in block %v: something changed in between, run the command again", hash,
-				receipt.BlockNumber)
-		}
-		out.Tx, out.Block, out.Gas = &hash, receipt.BlockNumber.Uint64(), receipt.GasUsed
-		text = fmt.Sprintf("done in block %d with %d gas\n", out.Block, out.Gas)
-	}
-	if c.Bool("json") {
-		return printJSON(c.App.Writer, out)
-	}
-	_, err := io.WriteString(c.App.Writer, text)
-	return err
 }
 
 func ethers(c *cli.Context, flag string) (*big.Int, error) {

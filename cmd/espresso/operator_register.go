@@ -150,10 +150,8 @@ func openEnrolment(c *cli.Context) (*enrolment, error) {
 		return nil, err
 	}
 	e := &enrolment{cfg: enroll.Config{Deployment: d, Set: uint32(min(c.Uint("set"), 2))}} // enroll refuses 2
-	if text := c.String("max-fee"); text != "" {                                           // status has no such flag
-		if e.cfg.MaxFee, err = enroll.ParseUnits(text, 9); err != nil || e.cfg.MaxFee.Sign() == 0 {
-			return nil, fmt.Errorf("--max-fee %q: write gwei for a unit of gas, e.g. 100", text)
-		}
+	if e.cfg.MaxFee, err = feeLimit(c); err != nil {
+		return nil, err
 	}
 	if text := c.String("strategy"); text != "" {
 		if !common.IsHexAddress(text) {

@@ -1,9 +1,10 @@
 package main
 
 import (
+	"context"
+	"errors"
 	"fmt"
 
-	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/common/hexutil"
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
@@ -11,6 +12,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/espresso-avs/espresso/avs/enroll"
+	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/internal/daemon"
 	"github.com/espresso-avs/espresso/rollup"
 )
@@ -80,33 +82,50 @@ func sendOnRollup(c *cli.Context) error {
 		return err
 	}
 	defer node.Close()
-	tx, err := rollup.NewTransfer(c.Context, node, wallet.Address, common.HexToAddress(c.String("to")), amount)
+	sender, err := newSender(c, node, wallet)
 	if err != nil {
 		return err
 	}
-	out := rollupTransfer{From: wallet.Address, To: *tx.To(), Value: (*hexutil.Big)(amount),
-		MaxCost: (*hexutil.Big)(tx.Cost())}
+	to := common.HexToAddress(c.String("to"))
+	out, err := poster.Plan(c.Context, sender, "transfer", func() (rollupTransfer, error) {
+		if err := poster.CheckFunds(c.Context, node, wallet.Address, []poster.Call{{Value: amount}}); err != nil {
+			return rollupTransfer{}, err
+		}
+		tx, err := rollup.NewTransfer(c.Context, node, wallet.Address, to, amount)
+		if err != nil {
+			return rollupTransfer{}, err
+		}
+		return rollupTransfer{From: wallet.Address, To: to, Value: (*hexutil.Big)(amount),
+			MaxCost: (*hexutil.Big)(tx.Cost())}, nil
+	})
+	if err != nil {
+		return err
+	}
 	if !broadcast(c) {
 		return showClient(c, out, "dry run: %s would pay at most %s wei in all; send it with --broadcast", out.From,
-			tx.Cost())
+			out.MaxCost.ToInt())
 	}
-	tx, err = rollup.SendTransfer(c.Context, node, out.From, out.To, amount,
-		func(tx *gethtypes.Transaction) (*gethtypes.Transaction, error) {
-			return wallet.Sign(c.Context, tx.ChainId(), tx)
-		})
+	receipt, err := transfer(c.Context, sender, poster.Call{ID: "transfer", To: &to, Value: amount,
+		OnSend: func(tx *gethtypes.Transaction) { out.MaxCost = (*hexutil.Big)(tx.Cost()) }})
 	if err != nil {
 		return err
 	}
-	receipt, err := bind.WaitMined(c.Context, node, tx)
-	if err != nil {
-		return fmt.Errorf("transaction %s was sent and not seen in a block: %w", tx.Hash(), err)
-	}
-	if receipt.Status != gethtypes.ReceiptStatusSuccessful {
-		return fmt.Errorf("transaction %s stands in block %d and failed: %s did not take the ether", tx.Hash(),
-			receipt.BlockNumber, out.To)
-	}
-	hash := tx.Hash()
-	out.Sent, out.Tx, out.Block = true, &hash, receipt.BlockNumber.Uint64()
-	return showClient(c, out, "sent %s ETH to %s: transaction %s in block %d", c.String("amount"), out.To, hash,
+	out.Sent, out.Tx, out.Block = true, &receipt.TxHash, receipt.BlockNumber.Uint64()
+	return showClient(c, out, "sent %s ETH to %s: transaction %s in block %d", c.String("amount"), out.To, out.Tx,
 		out.Block)
+}
+
+// transfer sends a transfer on the rollup. It retries if the nonce was used, because a rollup node that has just
+// started may still be learning of the account's earlier transactions.
+func transfer(ctx context.Context, sender *poster.Sender, call poster.Call) (*gethtypes.Receipt, error) {
+	const tries = 10
+	for try := 1; ; try++ {
+		receipts, err := sender.Send(ctx, call)
+		if err == nil {
+			return receipts[0], nil
+		}
+		if try == tries || !errors.Is(err, poster.ErrNonceUsed) {
+			return nil, err
+		}
+	}
 }

@@ -4,9 +4,9 @@ import (
 	"errors"
 	"fmt"
 	"math/big"
+	"strings"
 	"time"
 
-	"github.com/ethereum/go-ethereum"
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/common/hexutil"
@@ -16,7 +16,6 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/avs/revert"
-	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/rollup"
 )
 
@@ -40,7 +39,8 @@ func bridgeCommands() []*cli.Command {
 			&cli.StringFlag{Name: "transaction", Usage: "signed, in `HEX`, as for eth_sendRawTransaction"}),
 		command("withdraw", "bring ether from the rollup to Ethereum",
 			"It waits for the operators' word on the rollup's state, and for the exit delay. "+
-				"--id goes on with one that was interrupted.", (*crossing).withdraw, amount(false), to,
+				"If it is interrupted, run the same command again, or use --id from any machine.",
+			(*crossing).withdraw, amount(false), to,
 			&cli.StringFlag{Name: "id", Usage: "number of ether that left the rollup before"}),
 		command("move", "bring ether to a partner of the rollup, within a block", "",
 			(*crossing).move, amount(true), to,
@@ -61,7 +61,8 @@ func rollupRPCFlag() cli.Flag {
 
 func bridgeFlags() []cli.Flag {
 	return append([]cli.Flag{rollupRPCFlag(),
-		&cli.StringFlag{Name: "l1-rpc", Value: "http://127.0.0.1:8545", Usage: "JSON-RPC of Ethereum"},
+		&cli.StringFlag{Name: "l1-rpc", Value: "http://127.0.0.1:8545",
+			Usage: "Ethereum JSON-RPC `URL`; separate several with commas to fail over between them"},
 		&cli.PathFlag{Name: "ecdsa-keystore", Usage: "the account that pays"},
 		&cli.PathFlag{Name: "ecdsa-password-file", Usage: "its password (default: ask)"},
 		jsonFlag(), dryRunFlag(), broadcastFlag()}, signerFlags()...)
@@ -92,7 +93,9 @@ type crossing struct {
 	*rollup.Bridge
 	*cli.Context
 	wallet enroll.Wallet
-	out    crossingResult
+	// The wallet's account on each chain. onL1 is not set for a command that stays on the rollup.
+	onRollup, onL1 payer
+	out            crossingResult
 }
 
 // crossingResult is what they print.
@@ -120,19 +123,20 @@ func cross(c *cli.Context, act func(*crossing) error) error {
 		return err
 	}
 	defer node.Close()
-	l1, err := ethclient.DialContext(c.Context, c.String("l1-rpc"))
-	if err != nil {
-		return fmt.Errorf("--l1-rpc: %w", err)
-	}
-	defer l1.Close()
-	if c.Command.Name == "move" {
-		l1 = nil
-	}
-	bridge, err := rollup.OpenBridge(c.Context, node, l1)
-	if err != nil {
+	x := &crossing{Context: c, wallet: wallet, out: crossingResult{From: wallet.Address, Steps: []crossingStep{}}}
+	if x.Bridge, err = rollup.OpenBridge(c.Context, node, nil); err != nil {
 		return err
 	}
-	x := &crossing{bridge, c, wallet, crossingResult{From: wallet.Address, Steps: []crossingStep{}}}
+	if x.onRollup, err = newPayer(c, node, wallet); err != nil {
+		return err
+	}
+	if c.Command.Name != "move" {
+		l1, err := x.connectL1()
+		if err != nil {
+			return err
+		}
+		defer l1.Close()
+	}
 	if err := act(x); err != nil {
 		return revert.Explain(err)
 	}
@@ -166,235 +170,55 @@ func (x *crossing) wait(what string, wait func() (block uint64, err error)) erro
 	return nil
 }
 
-// send simulates a call, and with --broadcast sends it and waits for its block. The receipt is nil in a dry run.
-func (x *crossing) send(what string, on *ethclient.Client, value *big.Int,
-	call func(*bind.TransactOpts) (*gethtypes.Transaction, error)) (receipt *gethtypes.Receipt, err error) {
-	id, err := on.ChainID(x.Context.Context)
+// connectL1 adds Ethereum to the bridge. The caller closes the client.
+func (x *crossing) connectL1() (*ethclient.Client, error) {
+	if x.Status.Contract == (common.Address{}) {
+		return nil, errors.New("this rollup has no contract on Ethereum")
+	}
+	l1, warnings, err := enroll.Dial(x.Context.Context, strings.Split(x.String("l1-rpc"), ","), x.Status.L1Chain)
 	if err != nil {
+		return nil, fmt.Errorf("--l1-rpc: %w", err)
+	}
+	for _, w := range warnings {
+		note(x.Context, "left out: %v\n", w)
+	}
+	if x.Bridge, err = rollup.OpenBridge(x.Context.Context, x.Node, l1); err == nil {
+		x.onL1, err = newPayer(x.Context, l1, x.wallet)
+	}
+	if err != nil {
+		l1.Close()
 		return nil, err
 	}
-	really := broadcast(x.Context)
-	tx, err := call(&bind.TransactOpts{From: x.wallet.Address, Context: x.Context.Context, Value: value,
-		NoSend: !really, Signer: func(_ common.Address, tx *gethtypes.Transaction) (*gethtypes.Transaction, error) {
-			if !really {
-				return tx, nil
-			}
-			return x.wallet.Sign(x.Context.Context, id, tx)
-		}})
+	return l1, nil
+}
+
+// send simulates a call, and with --broadcast sends it and waits for its block. The receipt is nil in a dry run.
+func (x *crossing) send(what string, on payer, value *big.Int, encode encoder) (*gethtypes.Receipt, error) {
+	return x.sendNamed(what, what, on, value, encode)
+}
+
+// sendNamed is send for a call whose name in the journal differs from its description.
+func (x *crossing) sendNamed(name, what string, on payer, value *big.Int,
+	encode encoder) (receipt *gethtypes.Receipt, err error) {
+	call, err := on.plan(x.Context.Context, name, func(opts *bind.TransactOpts) (*gethtypes.Transaction, error) {
+		opts.Value = value
+		return encode(opts)
+	})
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", what, err)
 	}
-	x.out.To, x.out.Value, x.out.Gas, x.out.Sent = *tx.To(), (*hexutil.Big)(tx.Value()), tx.Gas(), really
-	if !really {
-		return nil, nil //nolint:nilnil // as the comment says
+	x.out.To, x.out.Value, x.out.Gas, x.out.Sent = call.To, call.Value, call.Gas, broadcast(x.Context)
+	if !x.out.Sent {
+		return nil, nil //nolint:nilnil // a dry run has no receipt
 	}
 	err = x.wait(what, func() (uint64, error) {
-		if receipt, err = rollup.Mined(x.Context.Context, on, tx); err != nil {
+		if receipt, err = on.send(x.Context.Context, call, nil); err != nil {
 			return 0, err
 		}
 		return receipt.BlockNumber.Uint64(), nil
 	})
 	if err == nil {
-		hash := tx.Hash()
-		x.out.Steps[len(x.out.Steps)-1].Tx, x.out.Gas = &hash, receipt.GasUsed
+		x.out.Steps[len(x.out.Steps)-1].Tx, x.out.Gas = &receipt.TxHash, receipt.GasUsed
 	}
 	return receipt, err
-}
-
-// receiver is --to or the own account.
-func (x *crossing) receiver() (common.Address, error) {
-	return addressFlag(x.Context, "to", x.wallet.Address)
-}
-
-// enter waits for the rollup to do what stands in the inbox.
-func (x *crossing) enter(receipt *gethtypes.Receipt) error {
-	return x.wait("arrives on the rollup", func() (uint64, error) { return x.Entered(x.Context.Context, receipt) })
-}
-
-func (x *crossing) deposit() error {
-	wei, err := ethers(x.Context, "amount")
-	if err != nil {
-		return err
-	}
-	to, err := x.receiver()
-	if err != nil {
-		return err
-	}
-	deposit := func(o *bind.TransactOpts) (*gethtypes.Transaction, error) { return x.Rollup.Deposit(o, to) }
-	receipt, err := x.send("deposit on Ethereum", x.L1, wei, deposit)
-	if err != nil || receipt == nil {
-		return err
-	}
-	return x.enter(receipt)
-}
-
-func (x *crossing) force() error {
-	tx, err := x.forcedTransaction()
-	if err != nil {
-		return err
-	}
-	raw, err := tx.MarshalBinary()
-	if err != nil {
-		return err
-	}
-	receipt, err := x.send("into the inbox on Ethereum", x.L1, nil,
-		func(o *bind.TransactOpts) (*gethtypes.Transaction, error) { return x.Rollup.Force(o, raw) })
-	if err != nil || receipt == nil {
-		return err
-	}
-	if err := x.enter(receipt); err != nil {
-		return err
-	}
-	done, err := x.Node.TransactionReceipt(x.Context.Context, tx.Hash())
-	switch {
-	case errors.Is(err, ethereum.NotFound):
-		return fmt.Errorf("transaction %s had its turn and was invalid: look at its nonce and at the account's ether",
-			tx.Hash())
-	case err == nil && done.Status != gethtypes.ReceiptStatusSuccessful:
-		return fmt.Errorf("transaction %s was executed in block %s and failed", tx.Hash(), done.BlockNumber)
-	}
-	return err
-}
-
-// forcedTransaction is --transaction, or a transfer.
-func (x *crossing) forcedTransaction() (*gethtypes.Transaction, error) {
-	if text := x.String("transaction"); text != "" {
-		tx, raw := new(gethtypes.Transaction), common.FromHex(text)
-		if err := tx.UnmarshalBinary(raw); err != nil {
-			return nil, fmt.Errorf("--transaction: %w", err)
-		}
-		return tx, nil
-	}
-	if x.String("amount") == "" {
-		return nil, errors.New("--amount is missing, or --transaction: what to execute")
-	}
-	wei, err := ethers(x.Context, "amount")
-	if err != nil {
-		return nil, err
-	}
-	to, err := x.receiver()
-	if err != nil {
-		return nil, err
-	}
-	tx, err := rollup.NewForcedTransfer(x.Context.Context, x.Node, x.wallet.Address, to, wei)
-	if err != nil || !broadcast(x.Context) {
-		return tx, err
-	}
-	return x.wallet.Sign(x.Context.Context, tx.ChainId(), tx)
-}
-
-// leave sends ether through the Outbox. The number is nil in a dry run.
-func (x *crossing) leave(chain uint64) (id *big.Int, block uint64, err error) {
-	wei, err := ethers(x.Context, "amount")
-	if err != nil {
-		return nil, 0, err
-	}
-	to, err := x.receiver()
-	if err != nil {
-		return nil, 0, err
-	}
-	leave := func(o *bind.TransactOpts) (*gethtypes.Transaction, error) {
-		return x.Outbox.Send(o, new(big.Int).SetUint64(chain), to)
-	}
-	receipt, err := x.send("leaves the rollup", x.Node, wei, leave)
-	if err != nil || receipt == nil {
-		return nil, 0, err
-	}
-	sent, err := x.Left(receipt)
-	if err != nil {
-		return nil, 0, err
-	}
-	x.out.ID = (*hexutil.Big)(sent.Id)
-	return sent.Id, receipt.BlockNumber.Uint64(), nil
-}
-
-func (x *crossing) move() error {
-	_, block, err := x.leave(x.Uint64("to-chain"))
-	if err == nil && block > 0 {
-		x.out.Steps = append(x.out.Steps, crossingStep{What: fmt.Sprintf("arrives on chain %d", x.Uint64("to-chain")),
-			Block: block}) // partners have their blocks together
-	}
-	return err
-}
-
-func (x *crossing) withdraw() error {
-	var (
-		id    *big.Int
-		block uint64
-		err   error
-	)
-	switch text := x.String("id"); {
-	case text != "" && x.String("amount") != "":
-		return errors.New("--id goes on with what left before, --amount begins: choose one")
-	case text != "":
-		var ok bool
-		if id, ok = new(big.Int).SetString(text, 0); !ok {
-			return fmt.Errorf("--id: %q is no number", text)
-		}
-	case x.String("amount") == "":
-		return errors.New("--amount is missing, or --id")
-	default:
-		if id, block, err = x.leave(x.Status.L1Chain); err != nil || id == nil {
-			return err
-		}
-		note(x.Context, "if this is interrupted, go on with --id %s\n", id)
-	}
-	exit, err := x.provableExit(id, block)
-	if err != nil {
-		return err
-	}
-	_, err = x.send("withdrawal on Ethereum", x.L1, nil, func(o *bind.TransactOpts) (*gethtypes.Transaction, error) {
-		return x.Rollup.Withdraw(o, exit.ID, exit.To, exit.AmountGwei, exit.Block, exit.Account, exit.Slot)
-	})
-	return err
-}
-
-// provableExit waits until Ethereum pays ether that left the rollup in a block; zero: look for it.
-func (x *crossing) provableExit(id *big.Int, block uint64) (exit *rollup.Exit, err error) {
-	ctx := x.Context.Context
-	if block == 0 {
-		if block, err = x.LeftIn(ctx, id); err != nil {
-			return nil, err
-		}
-	}
-	number, exitsFrom := uint64(0), uint64(0)
-	if err := x.wait("operators attest to the state", func() (uint64, error) {
-		number, exitsFrom, err = x.Accepted(ctx, block)
-		return number, err
-	}); err != nil {
-		return nil, err
-	}
-	if err := x.wait("the exit delay ends", func() (uint64, error) {
-		return exitsFrom, x.Reached(ctx, exitsFrom)
-	}); err != nil {
-		return nil, err
-	}
-	return rollup.ProveExit(ctx, x.Node.Client(), id, number)
-}
-
-func (x *crossing) attest() error {
-	operator, err := addressFlag(x.Context, "operator", x.wallet.Address)
-	if err != nil {
-		return err
-	}
-	for last := uint64(0); ; {
-		state, err := x.Final(x.Context.Context, last+1)
-		if err != nil {
-			return err
-		}
-		last = state.Number.Uint64()
-		if _, err := x.send(fmt.Sprintf("attest to block %d", last), x.L1, nil,
-			func(o *bind.TransactOpts) (*gethtypes.Transaction, error) {
-				return x.Rollup.Attest(o, operator, last, state.Root)
-			}); err != nil {
-			return err
-		}
-		if !x.IsSet("every") || !broadcast(x.Context) {
-			return nil
-		}
-		x.out.Steps = nil
-		if clock.Sleep(x.Context.Context, x.Duration("every")) != nil {
-			return nil
-		}
-	}
 }

@@ -54,6 +54,7 @@ func refuseMisuse(commands []*cli.Command) {
 		if c.Action == nil {
 			c.Action = pickCommand
 		} else {
+			journalTransactions(c)
 			c.Action = refuseStray(c.Action, c.ArgsUsage != "")
 		}
 		refuseMisuse(c.Subcommands)

@@ -1,0 +1,168 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/big"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/espresso-avs/espresso/avs/enroll"
+	"github.com/espresso-avs/espresso/avs/poster"
+)
+
+// transportFlags change how a command reaches the chain, signs or prints, but not what it does. They may differ
+// between an interrupted run and the run that completes it. The account is not part of the action either, because each
+// account has its own journal.
+var transportFlags = []string{
+	"rpc", "l1-rpc", "url", "beacon", "sidecar", "deployment", "journal-dir", "max-fee", "max-request-fee",
+	"ecdsa-keystore", "ecdsa-password-file", "bls-password-file", "web3signer", "kms-key", "account",
+	"json", "broadcast", "dry-run", "calldata", "safe-file", "timeout", "wait", "help",
+}
+
+// sendersKey is the context key of the senders that a command has created.
+type sendersKey struct{}
+
+// journalTransactions prepares a command that sends from an account given by flags. It adds the flags of the
+// transaction manager, and marks the command's action as finished once the command has succeeded.
+func journalTransactions(command *cli.Command) {
+	if !definesFlag(command, "broadcast") || !definesFlag(command, "ecdsa-keystore") {
+		return
+	}
+	command.Flags = append(slices.Clone(command.Flags), &cli.PathFlag{
+		Name:    "journal-dir",
+		EnvVars: []string{"ESPRESSO_JOURNAL_DIR"},
+		Usage: "`DIR` that records unfinished transactions, so that a second run completes an interrupted one " +
+			"(default: espresso-journal next to the keystore, or ~/.local/state/espresso/journal)",
+	})
+	if !definesFlag(command, "max-fee") {
+		command.Flags = append(command.Flags, maxFeeFlag())
+	}
+	action := command.Action
+	command.Action = func(c *cli.Context) error {
+		var senders []*poster.Sender
+		c.Context = context.WithValue(c.Context, sendersKey{}, &senders)
+		if err := action(c); err != nil {
+			return err
+		}
+		for _, s := range senders {
+			// The result has been printed, so an interrupt must not leave the action unfinished now.
+			if err := s.Finish(context.WithoutCancel(c.Context)); err != nil {
+				return fmt.Errorf("the command succeeded, but its journal could not be updated: %w", err)
+			}
+		}
+		return nil
+	}
+}
+
+func definesFlag(command *cli.Command, name string) bool {
+	return slices.ContainsFunc(command.Flags, func(f cli.Flag) bool { return f.Names()[0] == name })
+}
+
+// newSender returns the transaction manager for the command's account on one chain. It returns nil in a dry run.
+func newSender(c *cli.Context, chain poster.Client, wallet enroll.Wallet) (sender *poster.Sender, err error) {
+	cfg := poster.SenderConfig{Action: actionOf(c), Note: func(message string) { note(c, "%s\n", message) }}
+	if cfg.MaxFee, err = feeLimit(c); err != nil || !broadcast(c) {
+		return nil, err
+	}
+	// A record that nothing marks as finished would make every later run of the command look like a repetition.
+	senders, journaled := c.Context.Value(sendersKey{}).(*[]*poster.Sender)
+	if journaled {
+		if cfg.Dir, err = journalDir(c); err != nil {
+			return nil, err
+		}
+	}
+	sender = poster.NewSender(chain, poster.Signer{Address: wallet.Address, Sign: wallet.Sign}, cfg)
+	if journaled {
+		*senders = append(*senders, sender)
+	}
+	return sender, nil
+}
+
+// feeLimit returns --max-fee in wei per gas, or the default if the command has no such flag.
+func feeLimit(c *cli.Context) (*big.Int, error) {
+	text := c.String("max-fee")
+	if text == "" {
+		return enroll.DefaultMaxFee, nil
+	}
+	limit, err := enroll.ParseUnits(text, 9)
+	if err != nil || limit.Sign() == 0 {
+		return nil, fmt.Errorf("--max-fee %q: write gwei for a unit of gas, e.g. 100", text)
+	}
+	return limit, nil
+}
+
+// journalDir returns the directory of the account's journal. The default is next to the keystore, because that
+// directory outlives a container and is the same from every working directory.
+func journalDir(c *cli.Context) (string, error) {
+	if dir := c.Path("journal-dir"); dir != "" {
+		return dir, nil
+	}
+	if keystore := c.Path("ecdsa-keystore"); keystore != "" {
+		dir := filepath.Join(filepath.Dir(keystore), "espresso-journal")
+		if os.MkdirAll(dir, 0o700) == nil {
+			return dir, nil
+		}
+	}
+	state := os.Getenv("XDG_STATE_HOME")
+	if state == "" {
+		home, err := os.UserHomeDir()
+		if err != nil {
+			return "", errors.New("no directory for the transaction journal: set --journal-dir")
+		}
+		state = filepath.Join(home, ".local", "state")
+	}
+	return filepath.Join(state, "espresso", "journal"), nil
+}
+
+// actionOf identifies what a command line does, so that a second run can recognize an interrupted one.
+func actionOf(c *cli.Context) string {
+	var parts []string
+	for _, f := range c.Command.Flags {
+		name := f.Names()[0]
+		if slices.Contains(transportFlags, name) {
+			continue
+		}
+		value := c.String(name)
+		switch f.(type) {
+		case *cli.StringSliceFlag:
+			value = strings.Join(c.StringSlice(name), ",")
+		case *cli.PathFlag:
+			if path, err := filepath.Abs(value); err == nil && value != "" {
+				value = path
+			}
+		}
+		// A flag at its default is left out, so that a release with a new flag still resumes an older run.
+		if d, ok := f.(cli.DocGenerationFlag); c.IsSet(name) && (!ok || canonical(value) != canonical(d.GetValue())) {
+			parts = append(parts, fmt.Sprintf("--%s=%q", name, canonical(value)))
+		}
+	}
+	slices.Sort(parts)
+	_, command, _ := strings.Cut(c.Command.HelpName, " ") // without the name of the binary
+	return strings.Join(slices.Concat([]string{command}, parts, c.Args().Slice()), " ")
+}
+
+var (
+	decimalNumber = regexp.MustCompile(`^[0-9]*\.?[0-9]*$`)
+	hexBytes      = regexp.MustCompile(`^(?i)(?:0x)?([0-9a-f]{40,})$`)
+)
+
+// canonical gives different spellings of a number or an address, such as 1 and 1.0, the same form.
+func canonical(value string) string {
+	value = strings.TrimSpace(value)
+	if digits := hexBytes.FindStringSubmatch(value); digits != nil {
+		return strings.ToLower(digits[1])
+	}
+	if decimalNumber.MatchString(value) {
+		if number, ok := new(big.Rat).SetString(value); ok {
+			return number.RatString()
+		}
+	}
+	return value
+}
