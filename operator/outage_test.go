@@ -66,7 +66,7 @@ func (l *unreliableL1) Table(ctx context.Context, at types.L1Ref) ([]committee.M
 // outage is a failure of all Ethereum endpoints.
 type outage struct {
 	protocol types.Protocol
-	from     types.Height  // the endpoints fail just before a block of this height is proposed
+	from     types.Height  // the endpoints fail when the first vote for a block of this height is signed
 	length   time.Duration // on Ethereum's clock
 	restart  bool          // all nodes restart during the outage
 	archive  bool
@@ -98,7 +98,7 @@ func TestChainContinuesAfterEthereumOutage(t *testing.T) {
 	outages := []outage{
 		{types.ProtocolLatest, 10, 20 * time.Minute, false, false},
 		{types.ProtocolSuspension, 9, 20 * time.Minute, false, false},
-		{types.ProtocolSuspension, 10, 2 * time.Hour, true, true},
+		{types.ProtocolSuspension, 11, 2 * time.Hour, true, true},
 		{types.ProtocolLatest, 16, 48 * time.Hour, true, false},
 	}[:testsize.Pick(4, 2)]
 	if os.Getenv("L1_OUTAGES") == "all" {
@@ -125,8 +125,10 @@ func runOutage(t *testing.T, o outage) {
 	}
 	w.eventually("the outage reaches a root", func() bool {
 		height := w.nodes[0].disk.Tip().Height
-		return height >= root && o.protocol >= types.ProtocolKeptTable ||
-			height+3 >= root && !w.status(0).Rank.Era.Steady()
+		if o.protocol >= types.ProtocolKeptTable {
+			return height >= root
+		}
+		return height+3 >= params.Root(params.EpochOf(height)) && !w.status(0).Rank.Era.Steady()
 	})
 	for i := range w.nodes {
 		if o.restart {
@@ -169,12 +171,11 @@ func newOutageCluster(t *testing.T, o outage) (*cluster, *unreliableL1) {
 	l1.finalized.Store(100)
 	w.l1, w.quiet = l1, true
 
-	// The first vote for the block before the outage's height starts the outage. Heights are counted along the votes'
-	// justify ranks, because views can be skipped.
+	// Heights are counted along the votes' justify ranks, because views can be skipped.
 	var began atomic.Bool
 	heights := newVotedHeights()
 	w.signed = func(_ int, s types.Statement) {
-		if v, ok := s.(types.Vote); ok && heights.add(v)+1 >= o.from && !began.Swap(true) {
+		if v, ok := s.(types.Vote); ok && heights.add(v) >= o.from && !began.Swap(true) {
 			l1.offline.Store(true)
 		}
 	}
