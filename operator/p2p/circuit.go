@@ -14,14 +14,16 @@ import (
 	circuit "github.com/libp2p/go-libp2p/p2p/protocol/circuitv2/client"
 	"github.com/libp2p/go-libp2p/p2p/protocol/circuitv2/relay"
 	ma "github.com/multiformats/go-multiaddr"
+	"github.com/multiformats/go-multistream"
 	"golang.org/x/time/rate"
 
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/clock"
 )
 
 // Two operators that cannot dial each other connect through a third one: a libp2p circuit, inside of which they do TLS
 // and admission as on any connection (docs/adr/0013-circuits-between-operators.md). Whoever lies between can read,
-// change and forge nothing. Operators of commit cafb310 carry no circuits and are not asked twice.
+// change and forge nothing. Operators of version 0.1.0 carry no circuits and are not asked twice.
 const (
 	maxCarriers     = 3                         // are tried before the next pause between dials
 	maxCircuits     = 32                        // of one operator through this node
@@ -124,15 +126,24 @@ func (s *meteredStream) Read(b []byte) (int, error) {
 
 func newCarried() *rate.Limiter { return rate.NewLimiter(circuitRate, circuitBurst) }
 
-// reserve lets others reach this node through the peer of a new link.
+// reserve lets others reach this node through the peer of a new link. It retries with backoff until it succeeds or
+// the link ends. The first attempt can fail because it arrives before the peer has finished admitting this node.
 func (n *Network) reserve(l *link) {
 	if isCircuit(l.conn) {
 		return
 	}
-	ctx, cancel := context.WithTimeout(l.ctx, n.cfg.Limits.Handshake)
-	defer cancel()
-	if _, err := circuit.Reserve(network.WithNoDial(ctx, "connected"), n.host, peer.AddrInfo{ID: l.id}); err != nil {
-		n.cfg.Log.Debug().Err(err).Stringer("operator", l.operator).Msg("carries no circuits")
+	limits := &n.cfg.Limits
+	for backoff := limits.Backoff; ; backoff = min(2*backoff, limits.BackoffTo) {
+		ctx, cancel := context.WithTimeout(l.ctx, limits.Handshake)
+		_, err := circuit.Reserve(network.WithNoDial(ctx, "connected"), n.host, peer.AddrInfo{ID: l.id})
+		cancel()
+		if err == nil {
+			return
+		}
+		n.cfg.Log.Debug().Err(err).Stringer("operator", l.operator).Msg("circuit reservation failed")
+		if errors.Is(err, multistream.ErrNotSupported[protocol.ID]{}) || clock.Sleep(l.ctx, jitter(backoff)) != nil {
+			return
+		}
 	}
 }
 

@@ -23,7 +23,7 @@ func deadSocket(t *testing.T) string {
 }
 
 // apart starts operators of whom the first two know no way to each other.
-func apart(t *testing.T, count int, change func(*p2p.Config)) []*replica {
+func apart(t *testing.T, count int, change func(*p2p.Config), prepare ...func(*p2p.Network)) []*replica {
 	t.Helper()
 	w := newCluster(t, count)
 	var nodes []*replica
@@ -34,6 +34,9 @@ func apart(t *testing.T, count int, change func(*p2p.Config)) []*replica {
 			t.Fatal(err)
 		}
 		n.Network = network
+		for _, f := range prepare {
+			f(network)
+		}
 		n.Handle(echo, func(_ context.Context, _ p2p.Caller, b []byte) ([]byte, error) { return b, nil })
 		n.run(t)
 		nodes = append(nodes, n)
@@ -90,6 +93,15 @@ func TestOperatorsWithoutADirectWayTalkThroughOthers(t *testing.T) {
 			t.Errorf("operator %s: circuit %v", p.Operator, p.Circuit)
 		}
 	}
+}
+
+func TestCircuitReservationIsRetried(t *testing.T) {
+	nodes := apart(t, 3, nil, func(n *p2p.Network) {
+		if err := n.RejectFirstReservations(); err != nil {
+			t.Fatal(err)
+		}
+	})
+	eventually(t, "connected through the third operator", func() bool { return nodes[0].Connected() == 2 })
 }
 
 func TestCircuitsAreForOperatorsOnly(t *testing.T) {

@@ -1,8 +1,13 @@
 package p2p
 
 import (
+	"sync"
+	"sync/atomic"
+
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/core/protocol"
+	"github.com/libp2p/go-libp2p/p2p/protocol/circuitv2/relay"
+	ma "github.com/multiformats/go-multiaddr"
 
 	"github.com/espresso-avs/espresso/core/types"
 )
@@ -25,3 +30,24 @@ func Prove(s Signer, id peer.ID, operator types.Address, expiry uint64, challeng
 
 // MaxIdle bounds the streams that a node keeps for later requests.
 const MaxIdle = maxIdle
+
+// RejectFirstReservations makes a network that does not run yet reject the first three circuit
+// reservations of each peer. Peers that dial each other at the same time make more than one even without retries.
+func (n *Network) RejectFirstReservations() (err error) {
+	if err := n.carrier.Close(); err != nil {
+		return err
+	}
+	n.carrier, err = relay.New(&meteredHost{Host: n.host, network: n}, relay.WithInfiniteLimits(),
+		relay.WithACL(&rejectFirst{circuitRules: circuitRules{n}}))
+	return err
+}
+
+type rejectFirst struct {
+	circuitRules
+	attempts sync.Map
+}
+
+func (r *rejectFirst) AllowReserve(id peer.ID, _ ma.Multiaddr) bool {
+	count, _ := r.attempts.LoadOrStore(id, new(atomic.Int32))
+	return count.(*atomic.Int32).Add(1) > 3
+}
