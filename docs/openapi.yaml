@@ -635,7 +635,7 @@ paths:
     get:
       tags: [status]
       summary: Whether the node can serve rollups
-      description: 'For load balancers: whether it is connected, reads Ethereum and knows the protocol.'
+      description: 'For load balancers: whether it is connected, reads Ethereum and supports the protocol that the chain currently runs.'
       operationId: readyz
       responses:
         '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Checks'}}}}

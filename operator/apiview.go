@@ -248,9 +248,11 @@ func (v *apiView) Status() api.Status {
 	s := api.Status{Name: v.name, Version: v.version, Operator: v.self, Domain: v.domain, Params: v.params,
 		Peers: len(v.peers())}
 	epoch := v.progress.Epoch()
-	s.Upgrade = upgradeStatus(v.upgrade.Status())
+	versions := v.upgrade.Status()
+	s.Upgrade = upgradeStatus(versions)
 	s.Services = append(v.progress.Health.Services(v.conditions(epoch, s.Upgrade.Outdated)),
 		reachServices(v.clockOffset(), v.socket())...)
+	markProtocolAdvisory(s.Services, versions)
 	s.Health = progress.Overall(s.Services)
 	v.progress.NoteServices(s.Services)
 	v.progress.FillStatus(&s)

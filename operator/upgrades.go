@@ -9,7 +9,9 @@ import (
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/p2p"
+	"github.com/espresso-avs/espresso/operator/progress"
 	"github.com/espresso-avs/espresso/operator/upgrade"
 )
 
@@ -33,6 +35,16 @@ func (n *Node) joinUpgrades() {
 	n.network.Handle(protoUpgrade, func(_ context.Context, _ p2p.Caller, b []byte) ([]byte, error) {
 		return n.upgrade.Serve(b)
 	})
+}
+
+// markProtocolAdvisory keeps an outdated node ready until the chain runs a protocol that the node does not support.
+// Otherwise one announcement would remove all nodes that are not yet upgraded from their load balancers.
+func markProtocolAdvisory(services []api.Service, s upgrade.Status) {
+	for i := range services {
+		if services[i].ID == string(progress.Protocol) {
+			services[i].Advisory = s.Outdated && !s.Unsupported
+		}
+	}
 }
 
 // upgradeStatus is the JSON form, operators in the order of their addresses.

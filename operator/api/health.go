@@ -17,7 +17,7 @@ func (s *Server) healthz(w http.ResponseWriter, r *http.Request) {
 
 // readyz says whether the node can serve rollups, and why not.
 func (s *Server) readyz(w http.ResponseWriter, r *http.Request) {
-	s.checks(w, r, func(v Service) bool { return slices.Contains(needed, v.ID) })
+	s.checks(w, r, func(v Service) bool { return slices.Contains(needed, v.ID) && !v.Advisory })
 }
 
 func (s *Server) checks(w http.ResponseWriter, r *http.Request, counts func(Service) bool) {

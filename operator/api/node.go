@@ -174,4 +174,7 @@ type Service struct {
 	Description string
 	Status      ServiceStatus
 	Reason      string // why it is not up, and what to do; empty when it is
+	// Advisory is set if the service is down because of a problem that lies in the future, such as an announced
+	// protocol version. It then fails /healthz, which is for alerts, but not /readyz.
+	Advisory bool
 }

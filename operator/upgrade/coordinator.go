@@ -49,14 +49,15 @@ type Peer struct {
 type Coordinator struct {
 	cfg Config
 
-	mu       sync.Mutex // guards what follows
-	release  *registry.Release
-	peers    map[types.Address]Peer
-	asked    map[types.Address]time.Time
-	ballot   types.Ready // that the signatures are for
-	signed   map[types.OperatorIndex]types.Signature
-	warned   types.Protocol // that this program was said not to speak
-	outdated *hotshot.UnsupportedProtocol
+	mu           sync.Mutex        // guards what follows
+	release      *registry.Release // the newest notice
+	announcement *registry.Release // the newest notice that names a protocol
+	peers        map[types.Address]Peer
+	asked        map[types.Address]time.Time
+	ballot       types.Ready // that the signatures are for
+	signed       map[types.OperatorIndex]types.Signature
+	warned       types.Protocol // that this program was said not to speak
+	outdated     *hotshot.UnsupportedProtocol
 }
 
 // New makes a Coordinator.
@@ -64,14 +65,22 @@ func New(cfg Config) *Coordinator {
 	return &Coordinator{cfg: cfg, peers: map[types.Address]Peer{}, asked: map[types.Address]time.Time{}}
 }
 
-// NoteRelease takes the newest release that stands on finalized L1.
+// NoteRelease records a release notice from finalized L1. Notices may arrive in any order. A protocol announcement
+// remains in force until a later notice names a protocol, so that a bug fix release does not cancel an upgrade.
 func (c *Coordinator) NoteRelease(r registry.Release) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.release != nil && c.release.L1Block > r.L1Block {
+	newerThan := func(known *registry.Release) bool { return known == nil || known.L1Block <= r.L1Block }
+	newest, announces := newerThan(c.release), r.Protocol != 0 && newerThan(c.announcement)
+	if !newest && !announces {
 		return
 	}
-	c.release = &r
+	if newest {
+		c.release = &r
+	}
+	if announces {
+		c.announcement = &r
+	}
 	log := c.cfg.Log.Info()
 	if r.Protocol > c.cfg.Latest {
 		log = c.cfg.Log.Error().Str("cure",
@@ -100,7 +109,7 @@ func (c *Coordinator) Serve(request []byte) ([]byte, error) {
 // its time has come and while no header of the chain proposed it.
 func (c *Coordinator) wanted() (types.Ready, bool) {
 	c.mu.Lock()
-	r := c.release
+	r := c.announcement
 	c.mu.Unlock()
 	if r == nil || r.Protocol > c.cfg.Latest || c.cfg.Now().Before(r.Time()) {
 		return types.Ready{}, false

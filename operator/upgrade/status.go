@@ -18,12 +18,20 @@ type Status struct {
 	Operators map[types.Address]Peer
 	// Outdated: the network goes on with a protocol that this program does not speak, now or from an epoch on.
 	Outdated bool
+	// Unsupported is set once the chain actually runs such a protocol. It implies Outdated.
+	Unsupported bool
 }
 
 // Status is cheap and waits for nobody.
 func (c *Coordinator) Status() Status {
 	c.mu.Lock()
-	s := Status{Latest: c.cfg.Latest, Release: c.release, Operators: maps.Clone(c.peers), Outdated: c.outdated != nil}
+	s := Status{
+		Latest:      c.cfg.Latest,
+		Release:     c.release,
+		Operators:   maps.Clone(c.peers),
+		Outdated:    c.outdated != nil || c.announcement != nil && c.announcement.Protocol > c.cfg.Latest,
+		Unsupported: c.outdated != nil,
+	}
 	c.mu.Unlock()
 	agenda, err := c.cfg.Agenda()
 	if err != nil {
@@ -33,7 +41,8 @@ func (c *Coordinator) Status() Status {
 	if agenda.Next.Protocol == s.Next {
 		s.From = agenda.Next.Epoch
 	}
-	s.Outdated = s.Outdated || s.Next > s.Latest || s.Release != nil && s.Release.Protocol > s.Latest
+	s.Unsupported = s.Unsupported || s.Protocol > s.Latest
+	s.Outdated = s.Outdated || s.Unsupported || s.Next > s.Latest
 	return s
 }
 
