@@ -48,6 +48,37 @@ func TestAClusterTakesTheChartAndItsUpgrade(t *testing.T) {
 	if got != "1 espresso:next" {
 		t.Errorf("after the upgrade there is %s", got)
 	}
+	upgradeFromOrderedReady(t, values)
+}
+
+// upgradeFromOrderedReady installs the chart without podManagementPolicy, as versions up to 0.2.0 shipped it, and
+// follows the steps in docs/upgrading.md.
+func upgradeFromOrderedReady(t *testing.T, values []string) {
+	t.Helper()
+	old := t.TempDir()
+	if err := os.CopyFS(old, os.DirFS(chart)); err != nil {
+		t.Fatal(err)
+	}
+	file := filepath.Join(old, "templates", "statefulset.yaml")
+	text, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	write(t, file, strings.Replace(string(text), "  podManagementPolicy: Parallel\n", "", 1))
+	tool(t, ".", "helm", append([]string{"install", "older", old}, values...)...)
+
+	upgrade := append([]string{"upgrade", "older", chart}, values...)
+	if out, err := exec.CommandContext(t.Context(), "helm", upgrade...).CombinedOutput(); err == nil ||
+		!strings.Contains(string(out), "StatefulSet") {
+		t.Fatalf("an upgrade that changes the immutable field should fail: %v\n%s", err, out)
+	}
+	tool(t, ".", "kubectl", "delete", "statefulset", "older", "--namespace", "espresso")
+	tool(t, ".", "helm", upgrade...)
+	got := tool(t, ".", "kubectl", "get", "statefulset", "older", "--namespace", "espresso", "-o",
+		"jsonpath={.spec.podManagementPolicy} {.spec.persistentVolumeClaimRetentionPolicy.whenDeleted}")
+	if got != "Parallel Retain" {
+		t.Errorf("after the upgrade, the pod policy and the volume policy are %s", got)
+	}
 }
 
 // newCluster starts etcd and an API server, which need no machines to judge what they are told, and lets kubectl and

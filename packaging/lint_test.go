@@ -93,14 +93,17 @@ func TestTheChartRunsAKeyOnce(t *testing.T) {
 	for d := yaml.NewDecoder(strings.NewReader(out)); ; {
 		var object struct {
 			Kind string
-			Spec struct{ Replicas int }
+			Spec struct {
+				Replicas int
+				Policy   string `yaml:"podManagementPolicy"`
+			}
 		}
 		if d.Decode(&object) != nil {
 			break
 		}
 		kinds[object.Kind]++
-		if object.Kind == "StatefulSet" && object.Spec.Replicas != 1 {
-			t.Errorf("%d replicas", object.Spec.Replicas)
+		if object.Kind == "StatefulSet" && (object.Spec.Replicas != 1 || object.Spec.Policy != "Parallel") {
+			t.Errorf("%d replicas with the policy %q", object.Spec.Replicas, object.Spec.Policy)
 		}
 	}
 	if kinds["StatefulSet"] != 1 || kinds["Service"] != 2 || kinds["PodDisruptionBudget"] != 1 ||

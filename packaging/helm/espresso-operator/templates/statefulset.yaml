@@ -5,6 +5,9 @@ metadata:
   labels: {{- include "labels" . | nindent 4 }}
 spec:
   replicas: 1 # a key never runs twice
+  # With the default policy, an update waits for a pod that is not ready, even if the update would fix it. Kubernetes
+  # still deletes the old pod before it creates the new one.
+  podManagementPolicy: Parallel
   serviceName: {{ .Release.Name }}
   selector:
     matchLabels: {{- include "selector" . | nindent 6 }}
