@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"slices"
 	"strconv"
 	"time"
 
@@ -15,6 +16,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/contracts/bindings"
+	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/internal/daemon"
@@ -29,8 +31,8 @@ const (
 	drain = 2 * time.Second
 	// nearTip is how many blocks a restarted operator may be behind the others to count as back.
 	nearTip = 30
-	// upgradeBlockTime makes l1_delay, which is two blocks, longer than the 4 s between two looks of cafb310 at
-	// Ethereum. Else its operators hold votes for blocks that they have not seen, until the view is lost.
+	// upgradeBlockTime makes l1_delay, which is two blocks, longer than the 4 s between two polls of Ethereum by
+	// version 0.1.0. Else its operators hold votes for blocks that they have not seen, until the view is lost.
 	upgradeBlockTime = 2500 * time.Millisecond
 )
 
@@ -72,9 +74,17 @@ type absence struct {
 	from, to time.Time
 }
 
-// upgrade replaces every program of the older release by this one, one after the other under load, and then changes the
-// protocol.
+// upgrade replaces every program of the older release by this one, one after the other under load. It then announces
+// this release, and waits until the network runs its newest protocol, which the older release may run already.
 func (d *Network) upgrade(ctx context.Context, group *errgroup.Group) error {
+	var before *schema.Status
+	if err := waitUntil(ctx, patience, func() (bool, error) {
+		var err error
+		before, err = d.nodes[0].Status(ctx)
+		return err == nil && before.Height > 0, nil
+	}); err != nil {
+		return fmt.Errorf("read the status of the older release: %w", err)
+	}
 	for i, s := range d.operators[:d.cfg.Operators] {
 		if err := d.replaceOperator(ctx, group, i); err != nil {
 			return fmt.Errorf("replace %s: %w", s.name, err)
@@ -87,7 +97,7 @@ func (d *Network) upgrade(ctx context.Context, group *errgroup.Group) error {
 	if err := d.changeProtocol(ctx); err != nil {
 		return err
 	}
-	return d.wantLivingLeaders(ctx)
+	return d.wantLivingLeaders(ctx, max(before.Upgrade.Protocol, types.ProtocolBase)) // 0.1.0 reports no protocol
 }
 
 // replace stops a program and starts this one in its stead.
@@ -173,27 +183,36 @@ func (d *Network) changeProtocol(ctx context.Context) error {
 	return nil
 }
 
-// wantLivingLeaders fails when a view was lost whose leader ran. Leaders of the first protocol are drawn by the table
-// alone, and nobody was away after the change.
-func (d *Network) wantLivingLeaders(ctx context.Context) error {
+// wantLivingLeaders returns an error if a view was lost although its leader was running. It computes the leaders,
+// including suspensions, under the protocol that the network ran before the upgrade. That is sufficient because no
+// operator is stopped after the protocol changes.
+func (d *Network) wantLivingLeaders(ctx context.Context, protocol types.Protocol) error {
 	tip, err := d.unchangedOperators()[0].Height(ctx)
 	if err != nil {
 		return err
 	}
 	var last types.Words
+	var leaders committee.Leaders
 	lost := 0
 	done := errors.New("that was the last one")
-	err = d.unchangedOperators()[0].Headers(ctx, 1, func(h *schema.Header) error {
+	err = d.unchangedOperators()[0].Headers(ctx, 0, func(h *schema.Header) error {
 		words := h.Words()
+		table, err := d.tables.Reached(ctx, d.unchangedOperators()[0], words.Slot.Epoch)
+		if err != nil {
+			return err
+		}
+		table = table.WithTerms(committee.Terms{Protocol: protocol})
 		if words.Slot.Epoch == last.Slot.Epoch && words.Slot.Era == last.Slot.Era {
 			for v := last.Slot.View + 1; v < words.Slot.View; v++ {
 				lost++
-				if err := d.wasAway(ctx, types.Slot{Epoch: words.Slot.Epoch, Era: words.Slot.Era, View: v}, &last,
-					&words); err != nil {
-					return err
+				slot := types.Slot{Epoch: words.Slot.Epoch, Era: words.Slot.Era, View: v}
+				leader := table.Operator(leaders.At(table, last.Slot, slot).Of(table, slot))
+				if !d.wasStopped(leader, &last, &words) {
+					return fmt.Errorf("view %s was lost although its leader %s was running", slot, leader)
 				}
 			}
 		}
+		leaders = leaders.Next(table, &last, words.Slot)
 		if last = words; words.Height >= tip {
 			return done
 		}
@@ -207,21 +226,13 @@ func (d *Network) wantLivingLeaders(ctx context.Context) error {
 	return nil
 }
 
-// wasAway is nil when the leader of a view between two blocks was away at some time between them.
-func (d *Network) wasAway(ctx context.Context, s types.Slot, before, after *types.Words) error {
-	table, err := d.tables.Reached(ctx, d.unchangedOperators()[0], s.Epoch)
-	if err != nil {
-		return err
-	}
-	leader := table.Operator(table.Leader(s))
+// wasStopped reports whether an operator was stopped at some time between two blocks.
+func (d *Network) wasStopped(operator types.Address, before, after *types.Words) bool {
 	from, to := time.UnixMilli(int64(before.Header.TimestampMs)), time.UnixMilli(int64(after.Header.TimestampMs))
 	if from.Before(d.resumed) {
-		return nil // nobody ran between the older program's devnet and this one
+		return true // no operator ran between the older release's devnet and this one
 	}
-	for _, a := range d.absences {
-		if a.operator == leader && from.Before(a.to) && to.After(a.from) {
-			return nil
-		}
-	}
-	return fmt.Errorf("view %s was lost, and its leader %s ran", s, leader)
+	return slices.ContainsFunc(d.absences, func(a absence) bool {
+		return a.operator == operator && from.Before(a.to) && to.After(a.from)
+	})
 }
