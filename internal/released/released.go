@@ -18,15 +18,23 @@ import (
 
 // Devnet is the data directory that `espresso devnet --data-dir` of one release left.
 type Devnet struct {
-	Release      string // the commit
+	Release      string // the version
 	Height       uint64 // of the last decided block, which operator-3 has
 	Transactions int    // in all blocks
 	Cases        int    // of slashing that each evidence store has
+
+	// Linked is set if the operators' stores have payloads that refer to batch files, which protocol 2 introduced.
+	Linked bool
+	// FullNodes is set if the directory has the full nodes node-disk and node-postgres. Both have reached Height.
+	FullNodes bool
+	// Rollups is set if the directory has the rollup nodes rollup and partner.
+	Rollups bool
 }
 
 // All are the releases, the oldest first. A new one is added when it is made, and none ever removed.
 var All = []Devnet{
-	{Release: "cafb310", Height: 65, Transactions: 24, Cases: 1},
+	{Release: "0.1.0", Height: 65, Transactions: 24, Cases: 1},
+	{Release: "0.2.0", Height: 143, Transactions: 57, Cases: 1, Linked: true, FullNodes: true, Rollups: true},
 }
 
 //go:embed *.tar.zst

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/released"
 )
@@ -25,9 +26,9 @@ func TestStoresOfEveryReleaseOpenWhole(t *testing.T) {
 			if tip := s.Tip(); tip == nil || uint64(tip.Height) < r.Height {
 				t.Fatalf("the tip is %+v, want height %d", tip, r.Height)
 			}
-			epochs, payloads := wholeChain(t, s)
-			if epochs < 3 || payloads == 0 {
-				t.Errorf("%d epochs with %d payloads", epochs, payloads)
+			epochs, payloads, linked := wholeChain(t, s)
+			if epochs < 3 || payloads == 0 || (linked > 0) != r.Linked {
+				t.Errorf("%d epochs with %d payloads, of which %d refer to batch files", epochs, payloads, linked)
 			}
 			kinds := map[byte]int{}
 			if err := s.scan(nil, nil, func(key, value []byte) (bool, error) {
@@ -37,8 +38,7 @@ func TestStoresOfEveryReleaseOpenWhole(t *testing.T) {
 				t.Error(err)
 			}
 			for _, k := range []byte{kindMeta, kindBlock, kindHeight, kindTable, kindHandOver, kindSoundness, kindShare,
-				kindPayload,
-				kindBulk, kindUse, kindUser, kindTransaction, kindNode, kindContents} {
+				kindPayload, kindBulk, kindUse, kindUser, kindNode} {
 				if kinds[k] == 0 {
 					t.Errorf("no rows of kind %q", k)
 				}
@@ -61,15 +61,11 @@ func TestTransactionsOfEveryReleaseAreFound(t *testing.T) {
 				t.Fatal(err)
 			}
 			hashes, want := []types.Hash{{1}}, []Location{{tip + 1, 2, 3}}
-			from := []byte{kindTransaction}
-			if err := s.scan(from, after(from), func(key, _ []byte) (bool, error) {
-				row := types.NewReader(key[1:])
-				hashes = append(hashes, row.Hash())
-				want = append(want, Location{types.Height(row.U64()), types.NamespaceID(row.U64()), row.U32()})
-				return true, row.Finish()
-			}); err != nil || len(hashes) != 1+r.Transactions {
-				t.Fatalf("%d transactions, %v", len(hashes), err)
+			stored, places := storedTransactions(t, s)
+			if len(stored) != r.Transactions {
+				t.Fatalf("%d transactions, want %d", len(stored), r.Transactions)
 			}
+			hashes, want = append(hashes, stored...), append(want, places...)
 			for i, h := range hashes {
 				if got, err := s.Transaction(h); err != nil || got != want[i] {
 					t.Errorf("transaction %s is at %+v, want %+v: %v", h, got, want[i], err)
@@ -88,8 +84,48 @@ func TestTransactionsOfEveryReleaseAreFound(t *testing.T) {
 	}
 }
 
+// storedTransactions lists the transactions in the payloads of all decided blocks, without using the index.
+func storedTransactions(t *testing.T, s *Store) (hashes []types.Hash, places []Location) {
+	t.Helper()
+	for h := range s.Tip().Height + 1 {
+		b, err := s.BlockAt(h)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if b.Header.PayloadSize == 0 {
+			continue
+		}
+		record, err := s.Payload(b.Slot.Epoch, b.Header.Payload)
+		if err != nil {
+			t.Fatal(err)
+		}
+		raw, start := record[len(record)-int(b.Header.PayloadSize):], uint32(0) // the record ends with the payload
+		for _, n := range b.Namespaces {
+			for i, tx := range slices.Collect(payload.Transactions(raw[start:n.End], n.Count)) {
+				hashes = append(hashes, payload.Transaction{Namespace: n.ID, Data: tx}.Hash())
+				places = append(places, Location{h, n.ID, uint32(i)})
+			}
+			start = n.End
+		}
+	}
+	return hashes, places
+}
+
+// refersToBatches reports whether a payload is stored in batch files. Such a payload has no stored share.
+func refersToBatches(t *testing.T, s *Store, b *types.Block) (linked bool) {
+	t.Helper()
+	key := dataKey(kindPayload, b.Slot.Epoch, b.Header.Payload)
+	if err := s.scan(key, after(key), func(_, value []byte) (bool, error) {
+		linked = isLinked(value)
+		return false, nil
+	}); err != nil {
+		t.Fatal(err)
+	}
+	return linked
+}
+
 // wholeChain reads every decided block, what proves it, and its shares and payload.
-func wholeChain(t *testing.T, s *Store) (epochs, payloads int) {
+func wholeChain(t *testing.T, s *Store) (epochs, payloads, linked int) {
 	t.Helper()
 	tip := s.Tip()
 	for h := range tip.Height + 1 {
@@ -114,13 +150,17 @@ func wholeChain(t *testing.T, s *Store) (epochs, payloads int) {
 		}
 		payloads++
 		share, err := s.Share(b.Slot.Epoch, b.Header.Payload)
-		payload, perr := s.Payload(b.Slot.Epoch, b.Header.Payload)
-		if len(share) == 0 || len(payload) == 0 {
-			t.Errorf("height %d: %d bytes of shares, %d of payload, %v", h, len(share), len(payload),
+		record, perr := s.Payload(b.Slot.Epoch, b.Header.Payload)
+		refers := refersToBatches(t, s, b)
+		if refers {
+			linked++
+		}
+		if len(share) == 0 && !refers || len(record) == 0 {
+			t.Errorf("height %d: %d bytes of shares, %d of payload, %v", h, len(share), len(record),
 				errors.Join(err, perr))
 		}
 	}
-	return epochs, payloads
+	return epochs, payloads, linked
 }
 
 // sameBytes decodes a row and compares what this release would write for it.
@@ -155,6 +195,8 @@ func sameBytes(s *Store, key, value []byte) error {
 		var p position
 		if p, err = decodePosition(value); err == nil {
 			again = p.encode()
+		} else if row, notLinked := decodeLinked(value); notLinked == nil {
+			again, err = row.encode(), nil
 		} else if again, err = opaque(value, maxData); err == nil {
 			again = encodeData(again)
 		}
