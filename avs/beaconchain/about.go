@@ -14,18 +14,22 @@ import (
 // and one validator with its balance takes some 23.
 const provenAtOnce = 40
 
-// About is Block for who wants to prove these validators only. Where the node serves multiproofs, as Lodestar does, it
-// sends some kilobytes, else the whole state.
+// About is like Block, but the result only needs to prove the given validators. If the node serves multiproofs, as
+// Lodestar can, About downloads a few kilobytes. Otherwise, it reports the reason and downloads the whole state.
 func (n *Node) About(ctx context.Context, root Root, validators ...int) (Header, View, error) {
 	h, err := n.header(ctx, root)
 	if err != nil {
 		return h, nil, err
 	}
-	if e, err := n.excerpt(ctx, h, validators); err == nil {
+	e, err := n.excerpt(ctx, h, validators)
+	if err == nil {
 		return h, e, nil
-	} else if ctx.Err() != nil {
+	}
+	if ctx.Err() != nil {
 		return h, nil, err
 	}
+	n.notify(fmt.Sprintf("downloading the whole beacon state, because the beacon node served no usable proof (%v). "+
+		"Only Lodestar serves proofs, and only if --rest.namespace includes \"proof\"", err))
 	h, s, err := n.Block(ctx, root)
 	if err != nil {
 		return h, nil, err
@@ -105,7 +109,7 @@ func (n *Node) ByIndex(ctx context.Context, indices ...int) (out []Listed, err e
 		for k, i := range some {
 			ids[k] = strconv.Itoa(i)
 		}
-		found, err := n.validators(ctx, "id="+strings.Join(ids, ","))
+		found, err := n.validators(ctx, "head", "id="+strings.Join(ids, ","))
 		if err != nil {
 			return nil, err
 		}

@@ -72,10 +72,10 @@ func (d *Deposit) Verify(genesisFork [4]byte) error {
 	var key bls.G1Affine
 	var signature bls.G2Affine
 	if _, err := key.SetBytes(d.Pubkey[:]); err != nil || key.IsInfinity() {
-		return errors.New("the public key is none")
+		return errors.New("the public key is not a valid BLS key")
 	}
 	if _, err := signature.SetBytes(d.Signature[:]); err != nil {
-		return errors.New("the signature is none")
+		return errors.New("the signature is not a valid BLS signature")
 	}
 	point, err := d.signed(genesisFork)
 	if err != nil {
@@ -85,7 +85,7 @@ func (d *Deposit) Verify(genesisFork [4]byte) error {
 	g1.Neg(&g1)
 	ok, err := bls.PairingCheck([]bls.G1Affine{key, g1}, []bls.G2Affine{point, signature})
 	if err != nil || !ok {
-		return errors.New("the signature does not fit the rest")
+		return errors.New("the signature does not match the deposit's key, credentials, amount and fork version")
 	}
 	return nil
 }

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"golang.org/x/text/encoding/unicode"
+
 	"github.com/espresso-avs/espresso/avs/beaconchain"
 )
 
@@ -49,11 +51,11 @@ func TestADepositThatWouldLoseTheEtherIsRefused(t *testing.T) {
 		return string(raw)
 	}
 	for want, text := range map[string]string{
-		"no deposit_data file": "hello",
-		"no deposit in it":     "[]",
-		"signature does not":   change(func(d map[string]any) { d["fork_version"] = "00000000" }),
-		"roots do not fit":     change(func(d map[string]any) { d["amount"] = 31000000000 }),
-		"96 hexadecimal":       change(func(d map[string]any) { d["pubkey"] = "b96b" }),
+		"not a deposit_data file": "hello",
+		"no deposit in it":        "[]",
+		"signature does not":      change(func(d map[string]any) { d["fork_version"] = "00000000" }),
+		"roots do not fit":        change(func(d map[string]any) { d["amount"] = 31000000000 }),
+		"96 hexadecimal":          change(func(d map[string]any) { d["pubkey"] = "b96b" }),
 	} {
 		if _, err := beaconchain.ParseDeposits([]byte(text)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("want %q: %v", want, err)
@@ -73,5 +75,48 @@ func TestASignedDepositComesBackFromItsFile(t *testing.T) {
 	}
 	if got, err := beaconchain.ParseDeposits(raw); err != nil || len(got) != 1 || got[0] != entry {
 		t.Errorf("%+v, %v", got, err)
+	}
+}
+
+// indentedDepositFile returns a deposit file that has the public key in line 3 and the amount in line 5.
+func indentedDepositFile(t *testing.T) string {
+	t.Helper()
+	entries, err := beaconchain.ParseDeposits([]byte(depositFile(t)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	raw, err := beaconchain.WriteDeposits(entries...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(raw)
+}
+
+func TestParseDepositsAcceptsUTF16AndAQuotedAmount(t *testing.T) {
+	file := strings.Replace(indentedDepositFile(t), "32000000000", `"32000000000"`, 1)
+	for _, order := range []unicode.Endianness{unicode.LittleEndian, unicode.BigEndian} {
+		raw, err := unicode.UTF16(order, unicode.UseBOM).NewEncoder().Bytes([]byte(file))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, err := beaconchain.ParseDeposits(raw); err != nil || got[0].Gwei != 32e9 {
+			t.Errorf("%+v, %v", got, err)
+		}
+	}
+}
+
+func TestParseDepositsErrorsNameTheLine(t *testing.T) {
+	for _, c := range []struct{ old, replacement, want string }{
+		{"32000000000,", "32000000000", "line 6"},
+		{"32000000000", "32.5", "line 5: [0].amount"},
+		{"32000000000", `"32 ETH"`, "line 5: [0].amount"},
+		{`"amount"`, `"value"`, `line 2: [0]: "amount" is missing`},
+		{`"pubkey": "b9`, `"pubkey": "`, "line 3: [0].pubkey: expected 96"},
+		{`"pubkey"`, `"crypto": {}, "pubkey"`, "validator keystore"},
+	} {
+		_, err := beaconchain.ParseDeposits([]byte(strings.Replace(indentedDepositFile(t), c.old, c.replacement, 1)))
+		if err == nil || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%s: got %v, want %q", c.replacement, err, c.want)
+		}
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+
+	"github.com/espresso-avs/espresso/internal/configfile"
 )
 
 // DepositEntry is an entry of a deposit_data file, as Ethereum's deposit tools write it.
@@ -27,32 +29,38 @@ type entryFile struct {
 	Tool        string `json:"deposit_cli_version,omitempty"`
 }
 
-// ParseDeposits reads a deposit_data file and checks each entry whole: its roots, and its signature for the fork that
-// it names. Whether that is the right chain, and the credentials the right pod's, is the caller's to compare.
+// ParseDeposits reads a deposit_data file in UTF-8 or UTF-16. It checks each entry's roots, and its signature for the
+// fork that the entry names. The caller must check that the fork and the withdrawal credentials are the intended ones.
 func ParseDeposits(raw []byte) ([]DepositEntry, error) {
-	raw = []byte(strings.TrimSpace(strings.TrimPrefix(string(raw), "\ufeff")))
-	var files []entryFile
-	err := json.Unmarshal(raw, &files)
-	if err != nil && len(raw) > 0 && raw[0] == '{' { // one deposit, taken out of its list
-		files = make([]entryFile, 1)
-		err = json.Unmarshal(raw, &files[0])
+	file, err := configfile.ParseJSON(raw)
+	items := []configfile.JSONValue{file} // one deposit without the surrounding list is accepted too
+	if err == nil && !file.IsObject() {
+		items, err = file.Items()
 	}
 	if err != nil {
-		return nil, fmt.Errorf("it is no deposit_data file, which a deposit tool writes beside the keystores: %w", err)
+		return nil, fmt.Errorf("not a deposit_data file: %w", err)
 	}
-	if len(files) == 0 {
-		return nil, errors.New("there is no deposit in it")
+	if len(items) == 0 {
+		return nil, errors.New("the file has no deposit in it")
 	}
-	out := make([]DepositEntry, len(files))
-	for i, f := range files {
-		if out[i], err = f.parse(); err != nil {
-			return nil, fmt.Errorf("deposit %d (public key %.20s…): %w", i+1, f.Pubkey, err)
+	out := make([]DepositEntry, len(items))
+	for i, item := range items {
+		if _, isKeystore := item.Member("crypto"); isKeystore {
+			return nil, errors.New("this is a validator keystore: use the deposit_data file from the same directory")
+		}
+		var f entryFile
+		if err := item.Decode(&f); err != nil {
+			return nil, err
+		}
+		if out[i], err = f.parse(item); err != nil {
+			return nil, err
 		}
 	}
 	return out, nil
 }
 
-func (f *entryFile) parse() (e DepositEntry, err error) {
+// parse checks an entry. item is the same entry in the file, which provides the line numbers for errors.
+func (f *entryFile) parse(item configfile.JSONValue) (e DepositEntry, err error) {
 	var messageRoot, dataRoot Root
 	for _, field := range []struct {
 		name, text string
@@ -66,17 +74,27 @@ func (f *entryFile) parse() (e DepositEntry, err error) {
 			continue // some tools leave it out
 		}
 		if err := decodeHex(field.into, field.text); err != nil {
-			return e, fmt.Errorf("%s: %w", field.name, err)
+			if value, ok := item.Member(field.name); ok {
+				return e, value.Errorf("%w", err)
+			}
+			return e, item.Errorf("%q is missing", field.name)
 		}
+	}
+	if _, ok := item.Member("amount"); !ok {
+		return e, item.Errorf(`"amount" is missing`)
 	}
 	e.Gwei, e.Network = f.Amount, f.Network
 	if f.MessageRoot == "" {
 		messageRoot = e.MessageRoot()
 	}
 	if e.MessageRoot() != messageRoot || e.Root() != dataRoot {
-		return e, errors.New("its roots do not fit it: the file was changed after the deposit tool wrote it")
+		return e, item.Errorf("the roots do not fit the other fields: the file was changed after the deposit tool " +
+			"wrote it")
 	}
-	return e, e.Verify(e.Fork)
+	if err := e.Verify(e.Fork); err != nil {
+		return e, item.Errorf("%w", err)
+	}
+	return e, nil
 }
 
 // decodeHex takes any letter case, with or without 0x.
@@ -87,7 +105,7 @@ func decodeHex(into []byte, text string) error {
 	}
 	raw, err := hex.DecodeString(text)
 	if err != nil || len(raw) != len(into) {
-		return fmt.Errorf("%d hexadecimal digits are due", 2*len(into))
+		return fmt.Errorf("expected %d hexadecimal digits", 2*len(into))
 	}
 	copy(into, raw)
 	return nil

@@ -3,10 +3,8 @@ package beaconchain
 import (
 	"context"
 	"encoding/hex"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -14,45 +12,59 @@ import (
 	"time"
 )
 
-// Limits of a beacon node's answers. A state of mainnet had 280 MB in 2026.
-const (
-	maxState  = 2 << 30
-	maxAnswer = 256 << 20
-	patience  = 30 * time.Second // for the beginning of an answer other than a state
-)
-
-// Node is a beacon node, asked by Ethereum's standard beacon API.
+// Node is a client for Ethereum's standard beacon node API.
 type Node struct {
-	url      string
-	http     *http.Client
-	progress func(received, total int64) // total is 0 where the node does not say
+	base         *url.URL
+	http         *http.Client
+	stallTimeout time.Duration
+	progress     func(received, total int64)
+	notify       func(message string)
 }
 
-// NewNode checks the address and asks nothing. progress is told now and then how much of a state has come; nil: nobody.
+// NewNode checks the URL and returns a client. It sends no request. If progress is not nil, it is called while a beacon
+// state is downloaded, with a total of 0 if the node does not report the size.
 func NewNode(address string, progress func(received, total int64)) (*Node, error) {
 	u, err := url.Parse(strings.TrimSpace(address))
 	if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
-		return nil, errors.New("a beacon node's address looks like http://127.0.0.1:5052")
+		return nil, errors.New("invalid beacon node URL: expected a URL such as http://127.0.0.1:5052")
 	}
 	if progress == nil {
 		progress = func(int64, int64) {}
 	}
-	return &Node{strings.TrimRight(u.String(), "/"), &http.Client{}, progress}, nil
+	return &Node{
+		base:         u,
+		http:         &http.Client{},
+		stallTimeout: stateStallTimeout,
+		progress:     progress,
+		notify:       func(string) {},
+	}, nil
 }
 
-// Block is the block with this root, the parent beacon block root of an execution block, and the state after it.
+// WithNotify returns a copy of the client that calls notify with a message for the user when it has to download a whole
+// state because the node serves no usable proofs.
+func (n *Node) WithNotify(notify func(message string)) *Node {
+	out := *n
+	out.notify = notify
+	return &out
+}
+
+// Block returns the beacon block with the given root, and the state after that block. It verifies both against the
+// root, which should come from an execution block.
 func (n *Node) Block(ctx context.Context, root Root) (Header, *State, error) {
 	h, err := n.header(ctx, root)
 	if err != nil {
 		return h, nil, err
 	}
 	s, err := n.state(ctx, "0x"+hex.EncodeToString(h.State[:]))
+	if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) {
+		return h, nil, fmt.Errorf("download the beacon state of slot %d: %w", h.Slot, err)
+	}
 	if err != nil {
-		// Some nodes find a state by its slot only; whether it is the right one shows in its root.
-		var byslot error
-		if s, byslot = n.state(ctx, strconv.FormatUint(h.Slot, 10)); byslot != nil {
-			return h, nil, fmt.Errorf("the beacon node has no state of slot %d (nodes forget states after some "+
-				"hours, and some serve them only with an option for the debug API): %w", h.Slot, err)
+		// Some nodes only find a state by its slot. The root check below still applies.
+		var bySlot error
+		if s, bySlot = n.state(ctx, strconv.FormatUint(h.Slot, 10)); bySlot != nil {
+			return h, nil, fmt.Errorf("the beacon node has no state of slot %d (nodes prune states after a few "+
+				"hours, and some only serve them if the debug API is enabled): %w", h.Slot, errors.Join(err, bySlot))
 		}
 	}
 	if s.Root() != h.State {
@@ -61,10 +73,24 @@ func (n *Node) Block(ctx context.Context, root Root) (Header, *State, error) {
 	return h, s, nil
 }
 
-func (n *Node) header(ctx context.Context, root Root) (h Header, err error) {
+// header returns the header with the given root, and verifies it against that root.
+func (n *Node) header(ctx context.Context, root Root) (Header, error) {
+	h, _, err := n.headerByID(ctx, "0x"+hex.EncodeToString(root[:]))
+	if err != nil {
+		return h, fmt.Errorf("read beacon block 0x%x from the beacon node: %w", root, err)
+	}
+	if h.Root() != root {
+		return h, errOtherBlock
+	}
+	return h, nil
+}
+
+// headerByID returns a header, and whether it is in the node's canonical chain. id is "head", a slot or a root.
+func (n *Node) headerByID(ctx context.Context, id string) (h Header, canonical bool, err error) {
 	var reply struct {
 		Data struct {
-			Header struct {
+			Canonical bool `json:"canonical"`
+			Header    struct {
 				Message struct {
 					Slot     uint64 `json:"slot,string"`
 					Proposer uint64 `json:"proposer_index,string"`
@@ -75,101 +101,14 @@ func (n *Node) header(ctx context.Context, root Root) (h Header, err error) {
 			} `json:"header"`
 		} `json:"data"`
 	}
-	if err := n.json(ctx, "/eth/v1/beacon/headers/0x"+hex.EncodeToString(root[:]), &reply); err != nil {
-		return h, fmt.Errorf("ask the beacon node for block %x (is it synced, and of the same chain?): %w", root[:4],
-			err)
+	if err := n.json(ctx, "/eth/v1/beacon/headers/"+id, &reply); err != nil {
+		return h, false, err
 	}
 	m := &reply.Data.Header.Message
 	h.Slot, h.Proposer = m.Slot, m.Proposer
 	if err := errors.Join(decodeHex(h.Parent[:], m.Parent), decodeHex(h.State[:], m.State),
 		decodeHex(h.Body[:], m.Body)); err != nil {
-		return h, fmt.Errorf("read the beacon node's answer: %w", err)
+		return h, false, fmt.Errorf("invalid header: %w", err)
 	}
-	if h.Root() != root {
-		return h, errOtherBlock
-	}
-	return h, nil
-}
-
-func (n *Node) state(ctx context.Context, id string) (*State, error) {
-	resp, err := n.get(ctx, "/eth/v2/debug/beacon/states/"+id, "application/octet-stream")
-	if err != nil {
-		return nil, err
-	}
-	defer func() { _ = resp.Body.Close() }()
-	fork := strings.ToLower(resp.Header.Get("Eth-Consensus-Version"))
-	if err := CheckFork(fork); err != nil {
-		return nil, err
-	}
-	if kind := resp.Header.Get("Content-Type"); !strings.HasPrefix(kind, "application/octet-stream") {
-		return nil, fmt.Errorf("it answers with %q instead of SSZ", kind)
-	}
-	raw, err := readAll(resp.Body, max(resp.ContentLength, 0), n.progress)
-	if err != nil {
-		return nil, fmt.Errorf("receive the beacon state: %w", err)
-	}
-	return ParseState(fork, raw)
-}
-
-// readAll reads a state and tells how far it is.
-func readAll(from io.Reader, total int64, progress func(received, total int64)) ([]byte, error) {
-	if total > maxState {
-		return nil, fmt.Errorf("it has %d bytes, more than any state", total)
-	}
-	out := make([]byte, 0, max(total, 1<<20)+1)
-	for {
-		if len(out) == cap(out) {
-			out = append(out, 0)[:len(out)]
-		}
-		n, err := from.Read(out[len(out):min(cap(out), len(out)+1<<20)])
-		out = out[:len(out)+n]
-		progress(int64(len(out)), total)
-		if err == io.EOF {
-			return out, nil
-		}
-		if err != nil {
-			return nil, err
-		}
-		if len(out) > maxState {
-			return nil, errors.New("it does not end")
-		}
-	}
-}
-
-// json asks for a small answer.
-func (n *Node) json(ctx context.Context, path string, into any) error {
-	ctx, cancel := context.WithTimeout(ctx, patience)
-	defer cancel()
-	resp, err := n.get(ctx, path, "application/json")
-	if err != nil {
-		return err
-	}
-	defer func() { _ = resp.Body.Close() }()
-	raw, err := io.ReadAll(io.LimitReader(resp.Body, maxAnswer))
-	if err != nil {
-		return err
-	}
-	return json.Unmarshal(raw, into)
-}
-
-func (n *Node) get(ctx context.Context, path, accept string) (*http.Response, error) {
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, n.url+path, nil)
-	if err != nil {
-		return nil, err
-	}
-	req.Header.Set("Accept", accept)
-	resp, err := n.http.Do(req)
-	if err != nil {
-		var outer *url.Error // its text has the whole address, which may hold a password
-		if errors.As(err, &outer) {
-			err = outer.Err
-		}
-		return nil, err
-	}
-	if resp.StatusCode != http.StatusOK {
-		defer func() { _ = resp.Body.Close() }()
-		text, _ := io.ReadAll(io.LimitReader(resp.Body, 200))
-		return nil, fmt.Errorf("it answers %s: %.200q", resp.Status, strings.TrimSpace(string(text)))
-	}
-	return resp, nil
+	return h, reply.Data.Canonical, nil
 }

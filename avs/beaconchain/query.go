@@ -20,7 +20,7 @@ func (n *Node) Genesis(ctx context.Context) (fork [4]byte, err error) {
 		err = decodeHex(fork[:], reply.Data.Fork)
 	}
 	if err != nil {
-		err = fmt.Errorf("ask the beacon node for its genesis: %w", err)
+		err = fmt.Errorf("read the beacon node's genesis: %w", err)
 	}
 	return fork, err
 }
@@ -37,37 +37,38 @@ func (n *Node) DepositContract(ctx context.Context) (chainID uint64, address [20
 		err = decodeHex(address[:], reply.Data.Address)
 	}
 	if err != nil {
-		err = fmt.Errorf("ask the beacon node for its deposit contract: %w", err)
+		err = fmt.Errorf("read the beacon node's deposit contract: %w", err)
 	}
 	return reply.Data.ChainID, address, err
 }
 
-// Queued are all deposits that wait, in their order: some MB when the queue is long.
-func (n *Node) Queued(ctx context.Context) ([]Deposit, error) {
-	var reply struct {
-		Data []struct {
-			Pubkey      string `json:"pubkey"`
-			Credentials string `json:"withdrawal_credentials"`
-			Gwei        uint64 `json:"amount,string"`
-			Signature   string `json:"signature"`
-		} `json:"data"`
+// Queued returns all pending deposits at the node's head, in order. The response has several MB if the queue is long.
+func (n *Node) Queued(ctx context.Context) ([]Deposit, error) { return n.pendingDeposits(ctx, "head") }
+
+func (n *Node) pendingDeposits(ctx context.Context, state string) ([]Deposit, error) {
+	type entry struct {
+		Pubkey      string `json:"pubkey"`
+		Credentials string `json:"withdrawal_credentials"`
+		Gwei        uint64 `json:"amount,string"`
+		Signature   string `json:"signature"`
 	}
-	if err := n.json(ctx, "/eth/v1/beacon/states/head/pending_deposits", &reply); err != nil {
-		return nil, fmt.Errorf("ask the beacon node for waiting deposits: %w", err)
+	entries, err := stateList[entry](ctx, n, state, "pending_deposits")
+	if err != nil {
+		return nil, err
 	}
-	out := make([]Deposit, len(reply.Data))
-	for i, e := range reply.Data {
+	out := make([]Deposit, len(entries))
+	for i, e := range entries {
 		d := &out[i]
 		d.Gwei = e.Gwei
 		if err := errors.Join(decodeHex(d.Pubkey[:], e.Pubkey), decodeHex(d.Credentials[:], e.Credentials),
 			decodeHex(d.Signature[:], e.Signature)); err != nil {
-			return nil, fmt.Errorf("read a waiting deposit: %w", err)
+			return nil, fmt.Errorf("invalid pending deposit: %w", err)
 		}
 	}
 	return out, nil
 }
 
-// Listed is a validator as the node's registry lists it, at its newest block.
+// Listed is a validator as the beacon node API lists it.
 type Listed struct {
 	Validator
 	Index   uint64
@@ -77,17 +78,21 @@ type Listed struct {
 
 // Slashed are the validators that were slashed and still own something.
 func (n *Node) Slashed(ctx context.Context) ([]Listed, error) {
-	return n.validators(ctx, "status=active_slashed,exited_slashed")
+	return n.validators(ctx, "head", "status=active_slashed,exited_slashed")
 }
 
-// Validators looks validators up; the node leaves out those that it does not know.
+// Validators returns the validators with the given keys at the node's head. It omits keys that are not in the registry.
 func (n *Node) Validators(ctx context.Context, keys ...Pubkey) (out []Listed, err error) {
+	return n.validatorsByKey(ctx, "head", keys)
+}
+
+func (n *Node) validatorsByKey(ctx context.Context, state string, keys []Pubkey) (out []Listed, err error) {
 	for some := range slices.Chunk(keys, idsAtOnce) {
 		ids := make([]string, len(some))
 		for i, key := range some {
 			ids[i] = "0x" + hex.EncodeToString(key[:])
 		}
-		found, err := n.validators(ctx, "id="+strings.Join(ids, ","))
+		found, err := n.validators(ctx, state, "id="+strings.Join(ids, ","))
 		if err != nil {
 			return nil, err
 		}
@@ -98,27 +103,37 @@ func (n *Node) Validators(ctx context.Context, keys ...Pubkey) (out []Listed, er
 
 const idsAtOnce = 30 // servers take some 4 KB of address
 
-func (n *Node) validators(ctx context.Context, query string) ([]Listed, error) {
+func (n *Node) validators(ctx context.Context, state, query string) ([]Listed, error) {
 	var reply struct {
 		Data []struct {
 			Index     uint64 `json:"index,string"`
 			Balance   uint64 `json:"balance,string"`
 			Status    string `json:"status"`
 			Validator struct {
-				Pubkey      string `json:"pubkey"`
-				Credentials string `json:"withdrawal_credentials"`
-				Effective   uint64 `json:"effective_balance,string"`
-				Slashed     bool   `json:"slashed"`
+				Pubkey       string `json:"pubkey"`
+				Credentials  string `json:"withdrawal_credentials"`
+				Effective    uint64 `json:"effective_balance,string"`
+				Slashed      bool   `json:"slashed"`
+				Eligible     uint64 `json:"activation_eligibility_epoch,string"`
+				Active       uint64 `json:"activation_epoch,string"`
+				Exit         uint64 `json:"exit_epoch,string"`
+				Withdrawable uint64 `json:"withdrawable_epoch,string"`
 			} `json:"validator"`
 		} `json:"data"`
 	}
-	if err := n.json(ctx, "/eth/v1/beacon/states/head/validators?"+query, &reply); err != nil {
-		return nil, fmt.Errorf("ask the beacon node for validators: %w", err)
+	err := n.json(ctx, "/eth/v1/beacon/states/"+state+"/validators?"+query, &reply)
+	if err == nil && reply.Data == nil {
+		err = errNoData
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read validators from the beacon node: %w", err)
 	}
 	out := make([]Listed, len(reply.Data))
 	for i, e := range reply.Data {
 		v := Listed{Index: e.Index, Balance: e.Balance, Status: e.Status}
 		v.EffectiveBalance, v.Slashed = e.Validator.Effective, e.Validator.Slashed
+		v.Eligible, v.Active = e.Validator.Eligible, e.Validator.Active
+		v.Exit, v.Withdrawable = e.Validator.Exit, e.Validator.Withdrawable
 		if err := decodeHex(v.Pubkey[:], e.Validator.Pubkey); err != nil {
 			return nil, fmt.Errorf("read a validator's public key: %w", err)
 		}
@@ -130,16 +145,16 @@ func (n *Node) validators(ctx context.Context, query string) ([]Listed, error) {
 	return out, nil
 }
 
-// Ready refuses a node that could not help with proofs now: it has no debug API, or a fork that no pod verifies.
+// Ready returns an error if proofs cannot be generated from this node, because it does not serve the debug API or
+// because EigenPods cannot verify states of the current fork.
 func (n *Node) Ready(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	resp, err := n.get(ctx, "/eth/v2/debug/beacon/states/head", "application/octet-stream")
 	if err != nil {
-		return fmt.Errorf("ask the beacon node for a state (some nodes serve them only with an option for the "+
-			"debug API): %w",
-			err)
+		return fmt.Errorf("request a state from the beacon node (some nodes only serve states if the debug API is "+
+			"enabled): %w", err)
 	}
-	defer func() { _ = resp.Body.Close() }() // unread: its head says enough
+	defer func() { _ = resp.Body.Close() }() // only the headers are needed
 	return CheckFork(resp.Header.Get("Eth-Consensus-Version"))
 }

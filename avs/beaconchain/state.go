@@ -113,6 +113,22 @@ func (s *State) PendingFor(address [20]byte) (out []Pending) {
 	return out
 }
 
+// WithPendingDeposits returns a copy of the state with the given deposit queue. It is meant for development chains.
+func (s *State) WithPendingDeposits(deposits []Deposit) (*State, error) {
+	out := &State{fork: s.fork, parts: slices.Clone(s.parts), fields: slices.Clone(s.fields)}
+	var raw []byte
+	for i := range deposits {
+		raw = append(append(raw, deposits[i].message()...), deposits[i].Signature[:]...)
+		raw = binary.LittleEndian.AppendUint64(raw, 0) // the slot of the request
+	}
+	root, err := forks[s.fork][pendingDepositsField].root(raw)
+	if err != nil {
+		return nil, err
+	}
+	out.parts[pendingDepositsField], out.fields[pendingDepositsField] = raw, root
+	return out, nil
+}
+
 // emptyState is what new states differ from little. Its payload header has one variable field, so zeros would not do.
 var emptyState = sync.OnceValue(func() *State {
 	parts := emptyOf(fulu)

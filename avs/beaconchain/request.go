@@ -1,0 +1,158 @@
+package beaconchain
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/espresso-avs/espresso/avs/ethrpc"
+)
+
+// Limits of a beacon node's responses. A mainnet state had 280 MB in 2026.
+const (
+	maxState    = 2 << 30
+	maxResponse = 256 << 20
+
+	requestTimeout    = 30 * time.Second // for every response except a state
+	stateStallTimeout = 3 * time.Minute  // without any byte of a state; a node may have to replay blocks first
+	stateTimeout      = time.Hour        // for a whole state, which is enough for 1 Mbit/s
+)
+
+var (
+	errNotFound = errors.New("HTTP 404 Not Found")
+	errNoData   = errors.New(`the response has no "data" field`)
+)
+
+// json requests a small response and decodes it.
+func (n *Node) json(ctx context.Context, path string, into any) error {
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	resp, err := n.get(ctx, path, "application/json")
+	if err != nil {
+		return err
+	}
+	defer func() { _ = resp.Body.Close() }()
+	raw, err := io.ReadAll(io.LimitReader(resp.Body, maxResponse))
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal(raw, into)
+}
+
+// get requests a path, which may have a query. It returns an error unless the status is 200.
+func (n *Node) get(ctx context.Context, path, accept string) (*http.Response, error) {
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, n.resolve(path), nil)
+	if err != nil {
+		return nil, withoutURL(err)
+	}
+	req.Header.Set("Accept", accept)
+	resp, err := n.http.Do(req)
+	if err != nil {
+		return nil, withoutURL(err)
+	}
+	if resp.StatusCode == http.StatusOK {
+		return resp, nil
+	}
+	defer func() { _ = resp.Body.Close() }()
+	body, _ := io.ReadAll(io.LimitReader(resp.Body, 4096)) // the status is the error, and the body only explains it
+	text := ethrpc.Scrub(n.base.String(), strings.TrimSpace(string(body)))
+	if resp.StatusCode == http.StatusNotFound {
+		return nil, fmt.Errorf("%w: %.200q", errNotFound, text)
+	}
+	return nil, fmt.Errorf("HTTP %d %s: %.200q", resp.StatusCode, http.StatusText(resp.StatusCode), text)
+}
+
+// resolve appends an API path to the node's URL. It keeps the URL's own path and query, because providers put their
+// API keys there.
+func (n *Node) resolve(path string) string {
+	path, query, _ := strings.Cut(path, "?")
+	u := n.base.JoinPath(path)
+	if u.RawQuery != "" && query != "" {
+		u.RawQuery += "&"
+	}
+	u.RawQuery += query
+	return u.String()
+}
+
+// withoutURL removes the URL from an error of net/http, because it may contain a key.
+func withoutURL(err error) error {
+	var outer *url.Error
+	if errors.As(err, &outer) {
+		return outer.Err
+	}
+	return err
+}
+
+// state downloads and parses a beacon state. It fails with context.DeadlineExceeded if the node stops sending.
+func (n *Node) state(ctx context.Context, id string) (*State, error) {
+	ctx, cancelTimeout := context.WithTimeout(ctx, stateTimeout)
+	defer cancelTimeout()
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	stalled := time.AfterFunc(n.stallTimeout, func() {
+		cancel(fmt.Errorf("the beacon node sent no data for %s: %w", n.stallTimeout, context.DeadlineExceeded))
+	})
+	defer stalled.Stop()
+	fork, raw, err := n.download(ctx, id, func(received, total int64) {
+		stalled.Reset(n.stallTimeout)
+		n.progress(received, total)
+	})
+	if err != nil && ctx.Err() != nil {
+		err = context.Cause(ctx)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return ParseState(fork, raw)
+}
+
+func (n *Node) download(ctx context.Context, id string, progress func(int64, int64)) (string, []byte, error) {
+	resp, err := n.get(ctx, "/eth/v2/debug/beacon/states/"+id, "application/octet-stream")
+	if err != nil {
+		return "", nil, err
+	}
+	defer func() { _ = resp.Body.Close() }()
+	fork := strings.ToLower(resp.Header.Get("Eth-Consensus-Version"))
+	if err := CheckFork(fork); err != nil {
+		return "", nil, err
+	}
+	if kind := resp.Header.Get("Content-Type"); !strings.HasPrefix(kind, "application/octet-stream") {
+		return "", nil, fmt.Errorf("the response is %q instead of SSZ", kind)
+	}
+	raw, err := readAll(resp.Body, max(resp.ContentLength, 0), progress)
+	if err != nil {
+		return "", nil, fmt.Errorf("download the beacon state: %w", err)
+	}
+	return fork, raw, nil
+}
+
+// readAll reads a state and reports the progress after every read.
+func readAll(from io.Reader, total int64, progress func(received, total int64)) ([]byte, error) {
+	if total > maxState {
+		return nil, fmt.Errorf("it has %d bytes, and the limit is %d", total, int64(maxState))
+	}
+	out := make([]byte, 0, max(total, 1<<20)+1)
+	for {
+		if len(out) == cap(out) {
+			out = append(out, 0)[:len(out)]
+		}
+		n, err := from.Read(out[len(out):min(cap(out), len(out)+1<<20)])
+		out = out[:len(out)+n]
+		progress(int64(len(out)), total)
+		if err == io.EOF {
+			return out, nil
+		}
+		if err != nil {
+			return nil, err
+		}
+		if len(out) > maxState {
+			return nil, fmt.Errorf("it is larger than the limit of %d bytes", int64(maxState))
+		}
+	}
+}
