@@ -1,7 +1,6 @@
 package devl1
 
 import (
-	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -29,9 +28,9 @@ const (
 	rootsKept     = 8191 // blocks whose beacon roots the execution layer has (EIP-4788)
 )
 
-// beaconChain is a beacon chain of one honest proposer that puts every execution block into a slot of its own. A
-// deposit is an active validator in the next slot, an exit is paid in the one after. Its blocks and states follow from
-// the execution blocks and from who stakes, so only that is kept, and only when it changes.
+// beaconChain simulates a beacon chain with one honest proposer and one execution block per slot. Its blocks and states
+// are derived from the execution blocks and from the validator registry, so it only stores the registry, and only when
+// the registry changes. beaconrules.go contains the state transition.
 type beaconChain struct {
 	chain *core.BlockChain
 	file  string // empty: in memory
@@ -40,16 +39,52 @@ type beaconChain struct {
 	stakings []staking // by number; guarded by mu, as the others
 	gains    map[beaconchain.Pubkey]int64
 	slashed  map[beaconchain.Pubkey]bool
+
+	depositDelay uint64 // slots that a new deposit spends in the queue
 }
 
-// staking is who stakes from an execution block on.
+// staking is the validator registry and the queues, as of one execution block.
 type staking struct {
 	Number     uint64                  `json:"number"`
 	Block      common.Hash             `json:"block"`
 	Validators []beaconchain.Validator `json:"validators"`
 	Balances   []uint64                `json:"balances"` // gwei
 	Due        []*types.Withdrawal     `json:"due"`      // paid by the next block
-	Paid       uint64                  `json:"paid"`     // withdrawals before those
+	Paid       uint64                  `json:"paid"`     // number of withdrawals before those
+
+	// Versions 0.1.0 and 0.2.0 had no queues, so their files are read as having empty ones.
+	Deposits       []pendingDeposit                `json:"pending_deposits,omitempty"`
+	Withdrawals    []beaconchain.PartialWithdrawal `json:"pending_withdrawals,omitempty"`
+	Consolidations []beaconchain.Consolidation     `json:"pending_consolidations,omitempty"`
+}
+
+// pendingDeposit is a deposit in the queue.
+type pendingDeposit struct {
+	beaconchain.Deposit
+	Slot uint64 // the first slot in which it can be applied
+}
+
+func (s *staking) clone() staking {
+	out := *s
+	out.Validators, out.Balances = slices.Clone(s.Validators), slices.Clone(s.Balances)
+	out.Deposits, out.Withdrawals = slices.Clone(s.Deposits), slices.Clone(s.Withdrawals)
+	out.Consolidations = slices.Clone(s.Consolidations)
+	return out
+}
+
+// sameAs reports whether two registries differ only in the block that they belong to.
+func (s *staking) sameAs(o *staking) bool {
+	return slices.Equal(s.Validators, o.Validators) && slices.Equal(s.Balances, o.Balances) &&
+		slices.Equal(s.Due, o.Due) && slices.Equal(s.Deposits, o.Deposits) &&
+		slices.Equal(s.Withdrawals, o.Withdrawals) && slices.Equal(s.Consolidations, o.Consolidations)
+}
+
+func (s *staking) queuedDeposits() []beaconchain.Deposit {
+	out := make([]beaconchain.Deposit, len(s.Deposits))
+	for i := range s.Deposits {
+		out[i] = s.Deposits[i].Deposit
+	}
+	return out
 }
 
 const beaconFile = "beacon.json"
@@ -92,6 +127,11 @@ func (b *beaconChain) block(execution *types.Header) (h beaconchain.Header, s *b
 	if s, err = beaconchain.NewState(execution.Number.Uint64(), who.Validators, who.Balances); err != nil {
 		return h, nil, err
 	}
+	if len(who.Deposits) > 0 {
+		if s, err = s.WithPendingDeposits(who.queuedDeposits()); err != nil {
+			return h, nil, err
+		}
+	}
 	h = beaconchain.Header{Slot: execution.Number.Uint64(), State: s.Root(), Body: execution.Hash()}
 	if execution.ParentBeaconRoot != nil {
 		h.Parent = *execution.ParentBeaconRoot
@@ -99,49 +139,27 @@ func (b *beaconChain) block(execution *types.Header) (h beaconchain.Header, s *b
 	return h, s, nil
 }
 
-// extend does what an execution block means for validators, before the block is in the chain.
+// extend applies an execution block to the validators, before that block is inserted into the chain.
 func (b *beaconChain) extend(parent *types.Header, block *types.Block, requests [][]byte) error {
 	before := b.at(parent)
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if len(before.Due)+len(requests)+len(b.gains)+len(b.slashed) == 0 {
-		return nil
-	}
-	next := staking{Number: block.NumberU64(), Block: block.Hash(), Validators: slices.Clone(before.Validators),
-		Balances: slices.Clone(before.Balances), Paid: before.Paid + uint64(len(before.Due))}
-	for _, w := range before.Due { // the block has just paid it
-		next.Balances[w.Validator] -= min(w.Amount, next.Balances[w.Validator])
-	}
+	next := before.clone()
+	next.Number, next.Block = block.NumberU64(), block.Hash()
+	next.applyWithdrawals()
 	for _, r := range requests {
-		next.obey(r[0], r[1:])
+		next.applyRequests(r[0], r[1:], b.depositDelay)
 	}
-	next.settle(b.gains, b.slashed)
+	next.applyRewards(b.gains, b.slashed)
 	clear(b.gains)
 	clear(b.slashed)
+	next.advance()
+	if len(before.Due) == 0 && next.sameAs(&before) {
+		return nil
+	}
 	b.stakings = append(b.stakings, next)
 	b.forget(next.Number)
 	return b.save()
-}
-
-// settle adds what validators won and lost, and sets what counts of their balances.
-func (s *staking) settle(gains map[beaconchain.Pubkey]int64, slashed map[beaconchain.Pubkey]bool) {
-	epoch := s.Number / slotsPerEpoch
-	for k := range s.Validators {
-		v := &s.Validators[k]
-		s.Balances[k] += uint64(gains[v.Pubkey])
-		v.EffectiveBalance = min(s.Balances[k]/1e9*1e9, mostEffective(v))
-		if slashed[v.Pubkey] {
-			v.Slashed, v.Exit, v.Withdrawable = true, epoch+5, epoch+8192
-		}
-	}
-}
-
-// mostEffective is what counts of a validator's balance at most, in gwei.
-func mostEffective(v *beaconchain.Validator) uint64 {
-	if v.Credentials[0] == 2 { // it compounds
-		return 2048e9
-	}
-	return 32e9
 }
 
 // forget drops what belongs to blocks whose roots the execution layer has forgotten.
@@ -168,63 +186,6 @@ func (b *beaconChain) save() error {
 	return nil
 }
 
-// Kinds of requests of the execution layer (EIP-7685), and what one of each takes.
-const (
-	depositRequest    = 0
-	withdrawalRequest = 1
-	depositBytes      = 192
-	withdrawalBytes   = 76
-)
-
-func (s *staking) obey(kind byte, data []byte) {
-	switch kind {
-	case depositRequest:
-		for ; len(data) >= depositBytes; data = data[depositBytes:] {
-			s.deposit(&beaconchain.Deposit{Pubkey: beaconchain.Pubkey(data), Credentials: beaconchain.Root(data[48:]),
-				Gwei: binary.LittleEndian.Uint64(data[80:]), Signature: [96]byte(data[88:])})
-		}
-	case withdrawalRequest:
-		for ; len(data) >= withdrawalBytes; data = data[withdrawalBytes:] {
-			s.withdraw(common.Address(data), beaconchain.Pubkey(data[20:]), binary.LittleEndian.Uint64(data[68:]))
-		}
-	}
-}
-
-// deposit keeps the ether of a first deposit with a wrong signature, as Ethereum does.
-func (s *staking) deposit(d *beaconchain.Deposit) {
-	if k := s.find(d.Pubkey); k >= 0 {
-		s.Balances[k] += d.Gwei
-	} else if d.Verify(GenesisFork) == nil {
-		s.Validators = append(s.Validators, beaconchain.Validator{Pubkey: d.Pubkey, Credentials: d.Credentials,
-			Active: s.Number / slotsPerEpoch, Eligible: s.Number / slotsPerEpoch,
-			Exit: beaconchain.Never, Withdrawable: beaconchain.Never})
-		s.Balances = append(s.Balances, d.Gwei)
-	}
-}
-
-// withdraw obeys an exit, or a part's withdrawal from a validator that compounds; gwei is 0 for an exit.
-func (s *staking) withdraw(by common.Address, key beaconchain.Pubkey, gwei uint64) {
-	k := s.find(key)
-	if k < 0 || !beaconchain.WithdrawsTo(s.Validators[k].Credentials, by) || s.Validators[k].Exit != beaconchain.Never {
-		return
-	}
-	v, amount := &s.Validators[k], s.Balances[k]
-	if gwei > 0 {
-		if v.Credentials[0] != 2 || amount <= 32e9 {
-			return
-		}
-		amount = min(gwei, amount-32e9)
-	} else {
-		v.Exit, v.Withdrawable = s.Number/slotsPerEpoch, s.Number/slotsPerEpoch
-	}
-	s.Due = append(s.Due, &types.Withdrawal{Index: s.Paid + uint64(len(s.Due)), Validator: uint64(k), Address: by,
-		Amount: amount})
-}
-
-func (s *staking) find(key beaconchain.Pubkey) int {
-	return slices.IndexFunc(s.Validators, func(v beaconchain.Validator) bool { return v.Pubkey == key })
-}
-
 // RewardValidator gives or takes a validator's gwei with the next block.
 func (l *L1) RewardValidator(key beaconchain.Pubkey, gwei int64) {
 	b := l.producer.beacon
@@ -240,4 +201,13 @@ func (l *L1) SlashValidator(key beaconchain.Pubkey, gwei uint64) {
 	defer b.mu.Unlock()
 	b.gains[key] -= int64(gwei)
 	b.slashed[key] = true
+}
+
+// DelayDeposits makes future deposits wait in the beacon chain's queue for the given number of slots, as they do on a
+// public network. By default, a deposit is applied in the slot of its transaction.
+func (l *L1) DelayDeposits(slots uint64) {
+	b := l.producer.beacon
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.depositDelay = slots
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/ethereum/go-ethereum/common"
+	"github.com/ethereum/go-ethereum/common/hexutil"
 	"github.com/ethereum/go-ethereum/core/types"
 
 	"github.com/espresso-avs/espresso/avs/beaconchain"
@@ -28,9 +29,12 @@ func (b *beaconChain) api() http.Handler {
 	mux.HandleFunc("GET /eth/v1/config/deposit_contract", func(w http.ResponseWriter, _ *http.Request) {
 		answer(w, map[string]any{"chain_id": b.chain.Config().ChainID.String(), "address": DepositContract})
 	})
-	mux.HandleFunc("GET /eth/v1/beacon/states/{id}/pending_deposits", func(w http.ResponseWriter, _ *http.Request) {
-		answer(w, []any{}) // none waits here
+	mux.HandleFunc("GET /eth/v1/node/syncing", func(w http.ResponseWriter, _ *http.Request) {
+		answer(w, map[string]any{"head_slot": b.chain.CurrentBlock().Number.String(), "sync_distance": "0",
+			"is_syncing": false, "is_optimistic": false, "el_offline": false})
 	})
+	mux.HandleFunc("GET /eth/v1/config/spec", func(w http.ResponseWriter, _ *http.Request) { answer(w, beaconSpec()) })
+	mux.HandleFunc("GET /eth/v1/beacon/states/{id}/{queue}", b.serveQueue)
 	mux.HandleFunc("GET /eth/v1/beacon/headers/{id}", b.serveHeader)
 	mux.HandleFunc("GET /eth/v2/debug/beacon/states/{id}", b.serveState)
 	mux.HandleFunc("GET /eth/v0/beacon/proof/state/{id}", b.serveMultiproof)
@@ -130,6 +134,31 @@ func (b *beaconChain) serve(w http.ResponseWriter, r *http.Request) (h beaconcha
 	return h, nil, false
 }
 
+// serveQueue serves the pending deposits, partial withdrawals or consolidations of a state.
+func (b *beaconChain) serveQueue(w http.ResponseWriter, r *http.Request) {
+	block := b.find(r.PathValue("id"))
+	if block == nil {
+		http.NotFound(w, r)
+		return
+	}
+	switch who := b.at(block); r.PathValue("queue") {
+	case "pending_deposits":
+		out := []any{}
+		for _, d := range who.Deposits {
+			out = append(out, map[string]any{"pubkey": hexutil.Bytes(d.Pubkey[:]), "amount": decimal(d.Gwei),
+				"withdrawal_credentials": common.Hash(d.Credentials), "signature": hexutil.Bytes(d.Signature[:]),
+				"slot": "0"})
+		}
+		answer(w, out)
+	case "pending_partial_withdrawals":
+		answer(w, append([]beaconchain.PartialWithdrawal{}, who.Withdrawals...))
+	case "pending_consolidations":
+		answer(w, append([]beaconchain.Consolidation{}, who.Consolidations...))
+	default:
+		http.NotFound(w, r)
+	}
+}
+
 func (b *beaconChain) serveValidators(w http.ResponseWriter, r *http.Request) {
 	block := b.find(r.PathValue("id"))
 	if block == nil {
@@ -139,7 +168,8 @@ func (b *beaconChain) serveValidators(w http.ResponseWriter, r *http.Request) {
 	who, out, query := b.at(block), []any{}, r.URL.Query()
 	ids, statuses := strings.Split(query.Get("id"), ","), strings.Split(query.Get("status"), ",")
 	for k, v := range who.Validators {
-		key, status := "0x"+hex.EncodeToString(v.Pubkey[:]), statusOf(&v, block.Number.Uint64()/slotsPerEpoch)
+		key := "0x" + hex.EncodeToString(v.Pubkey[:])
+		status := statusOf(&v, who.Balances[k], block.Number.Uint64()/slotsPerEpoch)
 		if ids[0] != "" && !slices.Contains(ids, key) && !slices.Contains(ids, strconv.Itoa(k)) ||
 			statuses[0] != "" && !slices.Contains(statuses, status) {
 			continue
@@ -154,17 +184,23 @@ func (b *beaconChain) serveValidators(w http.ResponseWriter, r *http.Request) {
 	answer(w, out)
 }
 
-// statusOf is the API's word for a validator.
-func statusOf(v *beaconchain.Validator, epoch uint64) string {
+// statusOf returns the status of a validator as the beacon node API defines it.
+func statusOf(v *beaconchain.Validator, balance, epoch uint64) string {
 	switch {
-	case v.Slashed && epoch < v.Exit:
-		return "active_slashed"
-	case v.Slashed:
-		return "exited_slashed"
-	case v.Exit == beaconchain.Never:
+	case epoch < v.Active:
+		return "pending_initialized"
+	case !v.Exiting():
 		return "active_ongoing"
+	case epoch < v.Exit && v.Slashed:
+		return "active_slashed"
 	case epoch < v.Exit:
 		return "active_exiting"
+	case epoch < v.Withdrawable && v.Slashed:
+		return "exited_slashed"
+	case epoch < v.Withdrawable:
+		return "exited_unslashed"
+	case balance > 0:
+		return "withdrawal_possible"
 	default:
 		return "withdrawal_done"
 	}

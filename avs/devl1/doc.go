@@ -12,9 +12,10 @@
 // Finality blocks (2 by default, at most 128; 64 to 96 on mainnet). Receipts are withheld until their block is the
 // head, because go-ethereum indexes transactions slightly earlier. An empty block takes about 2 ms.
 //
-// It also plays the beacon chain (beacon.go): deposits become validators, execution blocks have its roots (EIP-4788),
-// and the same port answers the beacon node API under /eth/, so that EigenPods can be proven what a validator owns.
-// Nobody attests there, and nothing is earned or lost unless a test says so (RewardValidator, SlashValidator).
+// The package also simulates the beacon chain (beacon.go), so that EigenPods work. Execution blocks contain its roots
+// (EIP-4788), and the same port serves the beacon node API under /eth/. It applies Electra's rules to deposits, exits,
+// partial withdrawals and consolidations, with shorter delays and no churn limits (beaconrules.go). Validators do not
+// attest, and only earn or lose ETH if a test calls RewardValidator or SlashValidator.
 //
 // Called by the devnet command and by the tests of every package that talks to Ethereum.
 // One goroutine makes the blocks; everything exported may be called from many goroutines.
