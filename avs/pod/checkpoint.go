@@ -2,6 +2,7 @@ package pod
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -9,75 +10,142 @@ import (
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
 
+	"github.com/espresso-avs/espresso/avs/beaconchain"
+	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/avs/revert"
 )
 
-// Checkpoint brings the ether in the pod and the balances of its validators to EigenLayer: it finishes the checkpoint
-// that somebody has begun, or begins one and finishes it. Without send it shows the first step, since the proofs follow
-// from the block that has it.
+// Checkpoint updates the restaked balance with the ETH in the pod and the balances of its validators. It completes the
+// open EigenPod checkpoint, or starts one and completes it. A dry run of a new checkpoint only returns the first step,
+// because the proofs depend on the block that includes it.
 func (p *Pod) Checkpoint(ctx context.Context, from Source, send bool) (done []Step, err error) {
-	if err := p.needPod(); err != nil {
+	sender, err := p.beginWithPod(ctx, send)
+	if err != nil {
 		return nil, err
 	}
-	begun, err := p.pod.CurrentCheckpointTimestamp(&bind.CallOpts{Context: ctx})
+	// The plan is journaled, so that a run that was interrupted after its last proof does not start another checkpoint.
+	start, err := poster.Plan(ctx, sender, "checkpoint", func() ([]Step, error) { return p.planStart(ctx, from.Node) })
 	if err != nil {
-		return nil, fmt.Errorf("ask the pod for its checkpoint: %w", revert.Explain(err))
+		return start, err
 	}
-	if begun == 0 {
-		if from.Node == nil {
-			return nil, refused("no checkpoint of the pod is open. Its proofs must be made within hours after it " +
-				"has begun, so give a beacon node (--beacon) to begin one")
-		}
-		if err := from.Node.Ready(ctx); err != nil { // once begun, it has to be finished
-			return nil, err
-		}
-		b := new(builder)
-		b.call(StartCheckpoint, p.Address, EigenPod.EigenPodMetaData, nil, "startCheckpoint", []any{false},
-			"begin a checkpoint of the pod; the balances of its validators are proven after that")
-		if done, err = p.carryOut(ctx, b, send); err != nil || !send {
-			return done, err
-		}
+	if done, err = p.sendAll(ctx, sender, start, "start checkpoint"); err != nil || !send && len(done) > 0 {
+		return done, err
 	}
-	more, err := p.FinishCheckpoint(ctx, from, send)
+	more, err := p.finishCheckpoint(ctx, sender, from)
 	return append(done, more...), err
 }
 
-// FinishCheckpoint proves the balances that an open checkpoint still lacks. Anybody may do it for any pod.
+// planStart returns the step that starts an EigenPod checkpoint, or no step if one is open.
+func (p *Pod) planStart(ctx context.Context, node *beaconchain.Node) ([]Step, error) {
+	begun, err := p.pod.CurrentCheckpointTimestamp(&bind.CallOpts{Context: ctx})
+	if err != nil {
+		return nil, fmt.Errorf("read the pod's checkpoint: %w", revert.Explain(err))
+	}
+	if begun != 0 {
+		return nil, nil
+	}
+	if node == nil {
+		return nil, refused("--beacon is missing: the pod has no open checkpoint, and the proofs for a new one must " +
+			"be generated within hours")
+	}
+	// A checkpoint cannot be canceled, so the node must be able to serve its proofs.
+	if _, _, err := syncedHead(ctx, p.chain, node); err != nil {
+		return nil, err
+	}
+	if err := node.Ready(ctx); err != nil {
+		return nil, err
+	}
+	p.warnOfQueuedExcess(ctx, node)
+	b := new(builder)
+	b.call(StartCheckpoint, p.Address, EigenPod.EigenPodMetaData, nil, "startCheckpoint", []any{false},
+		"start an EigenPod checkpoint; the validators' balances are proven afterward")
+	return p.simulate(ctx, b)
+}
+
+// warnOfQueuedExcess warns if a switch to compounding credentials has moved part of a balance into the deposit queue,
+// where a checkpoint cannot see it. The owner may still need the checkpoint, because the queue can take weeks.
+func (p *Pod) warnOfQueuedExcess(ctx context.Context, node *beaconchain.Node) {
+	queued, err := node.Queued(ctx)
+	if err != nil {
+		p.cfg.Notify(fmt.Sprintf("warning: the deposit queue was not checked for balances of the pod: %v", err))
+	}
+	infinity := [96]byte{0xc0} // the signature of a deposit that the beacon chain itself has queued
+	for _, d := range queued {
+		if d.Signature == infinity && beaconchain.WithdrawsTo(d.Credentials, p.Address) {
+			p.cfg.Notify(fmt.Sprintf("warning: %s ETH of validator %s are in the deposit queue after its switch to "+
+				"compounding credentials. A checkpoint now does not count them, and EigenLayer treats a lower total "+
+				"balance as a slashing", ether(d.Gwei), short(d.Pubkey)))
+		}
+	}
+}
+
+// FinishCheckpoint proves the balances that the open EigenPod checkpoint still needs. Any account can do this for any
+// pod. It returns an error if the checkpoint is still open afterward.
 func (p *Pod) FinishCheckpoint(ctx context.Context, from Source, send bool) ([]Step, error) {
+	sender, err := p.beginWithPod(ctx, send)
+	if err != nil {
+		return nil, err
+	}
+	return p.finishCheckpoint(ctx, sender, from)
+}
+
+func (p *Pod) finishCheckpoint(ctx context.Context, sender *poster.Sender, from Source) ([]Step, error) {
 	opts := &bind.CallOpts{Context: ctx}
 	begun, err := p.pod.CurrentCheckpointTimestamp(opts)
-	if err != nil || begun == 0 { // without validators it was over at once
+	if err != nil || begun == 0 { // a checkpoint without validators completes when it starts
 		return nil, err
 	}
 	open, err := p.pod.CurrentCheckpoint(opts)
 	if err != nil {
-		return nil, fmt.Errorf("ask the pod for its checkpoint: %w", revert.Explain(err))
+		return nil, fmt.Errorf("read the pod's checkpoint: %w", revert.Explain(err))
 	}
 	proofs, err := p.readProofs(from.File, ProveBalances)
 	if err != nil {
 		return nil, err
 	}
-	if proofs == nil || proofs.Block != open.BeaconBlockRoot {
+	var missing []Provable
+	if proofs != nil && proofs.Block == open.BeaconBlockRoot {
+		if missing, err = p.unproven(ctx, proofs.Provable, begun); err != nil {
+			return nil, err
+		}
+	}
+	if needed := int(open.ProofsRemaining.Int64()); len(missing) < needed {
 		if from.Node == nil {
-			return nil, refused("the pod's checkpoint is about beacon block %x, and there is no file with its "+
-				"proofs: make them with --beacon", open.BeaconBlockRoot)
+			return nil, refused("the pod's checkpoint needs %d proofs for beacon block 0x%x, and the proofs file has "+
+				"%d of them: generate them with --beacon", needed, open.BeaconBlockRoot, len(missing))
 		}
 		if proofs, err = p.ProveBalances(ctx, from); err != nil {
 			return nil, err
 		}
-	}
-	missing := slices.Clone(proofs.Provable)
-	if missing, err = p.unproven(ctx, missing, begun); err != nil {
-		return nil, err
+		missing = proofs.Provable
 	}
 	b := new(builder)
 	for batch := range slices.Chunk(missing, balancesAtOnce) {
 		planBalances(b, proofs, batch)
 	}
-	return p.carryOut(ctx, b, send)
+	// The ID includes the number of remaining proofs, because each run splits those into new batches.
+	steps, err := p.execute(ctx, sender, b, fmt.Sprint("prove balances ", p.Address, begun, open.ProofsRemaining))
+	if err != nil || sender == nil {
+		return steps, err
+	}
+	return steps, p.confirmCheckpoint(ctx, begun)
 }
 
-// unproven are the validators that a checkpoint still waits for.
+// confirmCheckpoint returns an error if a checkpoint is still open. The pod skips proofs that it does not need without
+// reverting, so successful transactions do not show that.
+func (p *Pod) confirmCheckpoint(ctx context.Context, begun uint64) error {
+	last, err := p.pod.LastCheckpointTimestamp(&bind.CallOpts{Context: ctx})
+	if err != nil {
+		return unconfirmed(revert.Explain(err))
+	}
+	if last < begun {
+		return errors.New("the proofs were sent, but the EigenPod checkpoint is still open: run the command again " +
+			"with --beacon")
+	}
+	return nil
+}
+
+// unproven returns those of the validators whose proofs the checkpoint still needs.
 func (p *Pod) unproven(ctx context.Context, all []Provable, begun uint64) (out []Provable, err error) {
 	for _, v := range all {
 		known, err := p.info(ctx, v.hash())
@@ -91,21 +159,21 @@ func (p *Pod) unproven(ctx context.Context, all []Provable, begun uint64) (out [
 	return out, nil
 }
 
-// ProveBalances makes the proofs that the open checkpoint asks for, and saves them: a beacon node forgets the state
-// after some hours, and a checkpoint cannot be given up.
+// ProveBalances generates the proofs that the open EigenPod checkpoint needs. It saves them, because beacon nodes prune
+// the state after a few hours and a checkpoint cannot be canceled.
 func (p *Pod) ProveBalances(ctx context.Context, from Source) (*Proofs, error) {
 	opts := &bind.CallOpts{Context: ctx}
 	begun, err := p.pod.CurrentCheckpointTimestamp(opts)
 	if err != nil {
-		return nil, fmt.Errorf("ask the pod for its checkpoint: %w", revert.Explain(err))
+		return nil, fmt.Errorf("read the pod's checkpoint: %w", revert.Explain(err))
 	}
 	open, err := p.pod.CurrentCheckpoint(opts)
 	if err != nil {
-		return nil, fmt.Errorf("ask the pod for its checkpoint: %w", revert.Explain(err))
+		return nil, fmt.Errorf("read the pod's checkpoint: %w", revert.Explain(err))
 	}
 	if begun == 0 {
-		return nil, refused("no checkpoint of the pod is open: `espresso operator pod checkpoint --broadcast` " +
-			"begins one")
+		return nil, refused("the pod has no open checkpoint: start one with `espresso operator pod checkpoint " +
+			"--broadcast`")
 	}
 	found, err := p.findAwaited(ctx, from.Node, &open, begun)
 	if err != nil {

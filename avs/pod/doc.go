@@ -1,15 +1,18 @@
-// Package pod takes the ether that a validator has staked on the beacon chain into EigenLayer, and out again.
+// Package pod restakes the ETH of beacon chain validators in EigenLayer, and withdraws it again.
 //
-// An EigenPod is a contract of its owner's that validators withdraw to. Stake sends the 32 ETH of a deposit tool's
-// file, after checking everything that the deposit contract does not. Verify proves to the pod that validators withdraw
-// to it; from then on their ether is stake in EigenLayer's strategy for native ETH. Checkpoint brings what validators
-// have won or lost since. Exit and Withdraw lead out. Watcher starts the checkpoint of pods whose validators the beacon
-// chain has slashed, which nobody else has a reason to do.
+// An EigenPod is a contract that validators use as their withdrawal address. Deposit sends the deposits in a deposit
+// tool's file. Verify proves to the pod that validators withdraw to it, after which their ETH counts as stake.
+// Checkpoint updates that stake with rewards and penalties. SwitchToCompounding, Consolidate and RequestExit send
+// requests to the beacon chain, and Withdraw takes ETH out of EigenLayer. FindStale and Report start an EigenPod
+// checkpoint for a pod whose validator was slashed, which its owner has no reason to do.
 //
-// Every deed looks at the chain, plans what is missing, simulates it, and with send carries it out, so that it may be
-// run again after any interruption. Proofs are written to a file as soon as they exist: a beacon node forgets states
-// after some hours, and the machine that makes proofs need not be the one with the key. Nothing here trusts the beacon
-// node or the file: contracts check both against EIP-4788.
+// Every operation reads the chain, plans the missing transactions and simulates them. If send is true, it then sends
+// them through the transaction manager in package poster, so it can be interrupted and run again.
 //
-// Called by `espresso operator pod` and by the devnet. A Pod belongs to one goroutine, and so do its account's nonces.
+// The beacon chain silently ignores invalid deposits and requests. Operations therefore apply its rules before they
+// send anything, and check the result afterward. These checks trust the beacon node, and reject one that is not synced.
+// Proofs need no trust, because the contracts verify them against EIP-4788. They are saved to a file as soon as they
+// exist, because beacon nodes prune old states and because a machine without the key may generate them.
+//
+// A Pod must not be used by several goroutines at once.
 package pod

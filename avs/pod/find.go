@@ -10,16 +10,15 @@ import (
 	"github.com/espresso-avs/espresso/avs/beaconchain"
 )
 
-// found is what a beacon block has of a pod's validators.
+// found contains a pod's validators as of one beacon block.
 type found struct {
 	header     beaconchain.Header
 	view       beaconchain.View
 	validators []beaconchain.Indexed
-	others     []Standing // who is no validator of the pod, and why
+	others     []Standing // keys that are not validators of the pod, with the reason
 }
 
-// find looks for validators that withdraw to the pod. All of them can only be found in a whole beacon state, named ones
-// in an excerpt.
+// find returns the validators that withdraw to the pod. It needs a whole beacon state, unless the source names them.
 func (p *Pod) find(ctx context.Context, from Source, block beaconchain.Root) (*found, error) {
 	if len(from.Validators) > 0 {
 		return p.findNamed(ctx, from, block)
@@ -31,7 +30,7 @@ func (p *Pod) find(ctx context.Context, from Source, block beaconchain.Root) (*f
 	out := &found{header: header, view: state, validators: state.Withdrawing(p.Address)}
 	for _, d := range state.PendingFor(p.Address) {
 		out.others = append(out.others, Standing{Pubkey: d.Pubkey[:], Gwei: d.Gwei,
-			Text: fmt.Sprintf("its deposit waits in the beacon chain's queue, behind %d others", d.Ahead)})
+			Text: fmt.Sprintf("its deposit is in the beacon chain's queue, after %d others", d.Ahead)})
 	}
 	return out, nil
 }
@@ -48,7 +47,7 @@ func (p *Pod) findNamed(ctx context.Context, from Source, block beaconchain.Root
 	for _, key := range from.Validators {
 		if !known[key] {
 			out.others = append(out.others, Standing{Pubkey: key[:],
-				Text: "the beacon chain has no such validator: its deposit was not sent, or waits in the queue"})
+				Text: "not in the validator registry: its deposit was not sent, or is still queued"})
 		}
 	}
 	if out.header, out.view, err = from.Node.About(ctx, block, indices...); err != nil {
@@ -66,7 +65,7 @@ func (p *Pod) findNamed(ctx context.Context, from Source, block beaconchain.Root
 	return out, nil
 }
 
-// sort tells validators that can be proven from those that cannot, and why.
+// sort separates the validators that can be verified from the others.
 func (p *Pod) sort(ctx context.Context, all []beaconchain.Indexed) (ready []beaconchain.Indexed, others []Standing,
 	err error) {
 	for _, v := range all {
@@ -84,46 +83,64 @@ func (p *Pod) sort(ctx context.Context, all []beaconchain.Indexed) (ready []beac
 	return ready, others, nil
 }
 
-// awaited are the validators whose balances an open checkpoint waits for, by the pod's own events. None: these do not
-// tell all of them, as where an RPC has no old logs, and a beacon state must.
-func (p *Pod) awaited(ctx context.Context, begun uint64, remaining int) (indices []int) {
+// awaitedFromLogs returns the indices of the validators that an open EigenPod checkpoint still needs. The logs only
+// provide candidates. The pod's state confirms each one, and its count of remaining proofs confirms that none is
+// missing. It returns an error if the logs cannot be read or are incomplete.
+func (p *Pod) awaitedFromLogs(ctx context.Context, begun uint64, remaining int) (indices []int, err error) {
 	events, err := EigenPod.NewEigenPodFilterer(p.Address, p.chain)
 	if err != nil {
-		return nil
+		return nil, err
 	}
 	restaked, err := events.FilterValidatorRestaked(&bind.FilterOpts{Context: ctx})
 	if err != nil {
-		return nil
+		return nil, err
 	}
 	defer func() { _ = restaked.Close() }()
+	seen := map[beaconchain.Root]bool{}
 	for restaked.Next() {
-		v, err := p.info(ctx, restaked.Event.PubkeyHash)
+		hash := restaked.Event.PubkeyHash
+		if seen[hash] { // a repeated log must not make up for a missing one
+			continue
+		}
+		seen[hash] = true
+		v, err := p.info(ctx, hash)
 		if err != nil {
-			return nil
+			return nil, err
 		}
 		if v.Status == active && v.LastCheckpointedAt < begun {
 			indices = append(indices, int(v.ValidatorIndex))
 		}
 	}
-	if len(indices) != remaining {
-		return nil
+	if err := restaked.Error(); err != nil {
+		return nil, err
 	}
-	return indices
+	if len(indices) != remaining {
+		return nil, fmt.Errorf("they contain %d of the %d validators that the checkpoint needs", len(indices),
+			remaining)
+	}
+	return indices, nil
 }
 
-// findAwaited finds those whose balances an open checkpoint waits for.
+// findAwaited finds the validators that an open EigenPod checkpoint still needs. If the pod's logs do not name all of
+// them, it reports that and searches a whole beacon state.
 func (p *Pod) findAwaited(ctx context.Context, node *beaconchain.Node, open *EigenPod.IEigenPodTypesCheckpoint,
 	begun uint64) (*found, error) {
-	if indices := p.awaited(ctx, begun, int(open.ProofsRemaining.Int64())); len(indices) > 0 {
-		header, view, err := node.About(ctx, open.BeaconBlockRoot, indices...)
-		if err != nil {
-			return nil, err
-		}
-		out := &found{header: header, view: view}
-		for _, i := range indices {
-			out.validators = append(out.validators, view.Validator(i))
-		}
-		return out, nil
+	indices, err := p.awaitedFromLogs(ctx, begun, int(open.ProofsRemaining.Int64()))
+	if ctx.Err() != nil {
+		return nil, ctx.Err()
 	}
-	return p.find(ctx, Source{Node: node}, open.BeaconBlockRoot)
+	if err != nil {
+		p.cfg.Notify(fmt.Sprintf("downloading the whole beacon state, because the pod's logs could not be used: %v",
+			err))
+		return p.find(ctx, Source{Node: node}, open.BeaconBlockRoot)
+	}
+	header, view, err := node.About(ctx, open.BeaconBlockRoot, indices...)
+	if err != nil {
+		return nil, err
+	}
+	out := &found{header: header, view: view}
+	for _, i := range indices {
+		out.validators = append(out.validators, view.Validator(i))
+	}
+	return out, nil
 }

@@ -126,19 +126,19 @@ func TestAValidatorRestakesAndLeaves(t *testing.T) {
 	if weight := w.join(ctx); weight != 32e9 {
 		t.Errorf("the operator weighs %d gwei", weight)
 	}
-	w.l1.RewardValidator(entries[0].Pubkey, 1e9)
+	w.l1.RewardValidator(entries[0].Pubkey, 0.5e9)
 	must(t, w.l1.Mine(2))
 	w.received = 0
 	steps, err = p.Checkpoint(ctx, balances, true)
 	w.did(steps, err, pod.StartCheckpoint, pod.ProveBalances)
-	w.counts("after a reward", 33_000)
+	w.counts("after a reward", 32_500)
 	if w.received != 0 {
 		t.Errorf("a checkpoint took %d bytes of beacon states from a node that proves validators", w.received)
 	}
 
-	steps, err = p.Exit(ctx, []beaconchain.Pubkey{entries[0].Pubkey}, 0, true)
-	w.did(steps, err, pod.Exit)
-	must(t, w.l1.Mine(2))
+	w.mineEpochs(2)
+	result, err := p.RequestExit(ctx, w.node, []beaconchain.Pubkey{entries[0].Pubkey}, 0, true)
+	w.did(result.Steps, err, pod.Exit)
 	steps, err = p.Withdraw(ctx, big.NewInt(1e18), true)
 	w.did(steps, err, pod.Queue)
 	must(t, w.l1.Mine(201))
@@ -156,7 +156,7 @@ func TestAValidatorRestakesAndLeaves(t *testing.T) {
 	if paid := before.Sub(before, after); paid.Cmp(big.NewInt(1e18)) != 0 {
 		t.Errorf("%s wei were paid out, want 1 ETH", paid)
 	}
-	w.counts("after the withdrawal", 32_000)
+	w.counts("after the withdrawal", 31_500)
 }
 
 // join registers the owner as an operator with native stake, and gives its weight in gwei.

@@ -14,29 +14,37 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/enroll"
+	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/avs/revert"
 )
 
-// Strategy is where native ETH is staked.
+// Strategy is EigenLayer's strategy for native ETH.
 var Strategy = deploy.NativeETH
 
-// ErrRefused marks what cannot succeed; the message says what to change.
+// ErrRefused marks an operation that was rejected because it cannot succeed. The message explains what to change.
 var ErrRefused = errors.New("refused")
 
 func refused(text string, a ...any) error {
 	return fmt.Errorf("%w: %s", ErrRefused, fmt.Sprintf(text, a...))
 }
 
-// Config says whose pod it is and who pays.
+// Config selects a pod and the account that sends its transactions.
 type Config struct {
 	Deployment *deploy.Deployment
 	Wallet     enroll.Wallet
-	Owner      common.Address // of the pod; zero: the wallet's account
-	MaxFee     *big.Int       // what a unit of gas may cost at most, in wei; nil: enroll.DefaultMaxFee
-	Observe    func(Event)    // called in order as things happen; may be nil
+	Owner      common.Address // of the pod; zero means the wallet's account
+	MaxFee     *big.Int       // limit in wei per gas if Sender is nil; nil means enroll.DefaultMaxFee
+	Observe    func(Event)    // called before and after each transaction; may be nil
+	Notify     func(string)   // called with progress messages and warnings; may be nil
+
+	// MaxRequestFee limits the fee of one withdrawal or consolidation request, in wei. Nil means DefaultMaxRequestFee.
+	MaxRequestFee *big.Int
+	// Sender sends the wallet's transactions. The caller must call its Finish method after each operation that
+	// succeeds. If it is nil, each operation uses its own Sender, whose journal does not survive an interruption.
+	Sender *poster.Sender
 }
 
-// Pod is an owner's EigenPod, which may not exist yet: its address is known before.
+// Pod is an owner's EigenPod. It may not exist yet, because its address is known in advance.
 type Pod struct {
 	cfg        Config
 	chain      enroll.Chain
@@ -45,7 +53,7 @@ type Pod struct {
 	manager    *EigenPodManager.EigenPodManagerCaller
 	pod        *EigenPod.EigenPodCaller
 	delegation *DelegationManager.DelegationManagerCaller
-	last       uint64 // block of our last receipt
+	last       uint64 // block of the last transaction that was sent
 }
 
 // Open finds an owner's pod and sends nothing.
@@ -58,6 +66,12 @@ func Open(ctx context.Context, chain enroll.Chain, cfg Config) (*Pod, error) {
 	}
 	if cfg.Observe == nil {
 		cfg.Observe = func(Event) {}
+	}
+	if cfg.Notify == nil {
+		cfg.Notify = func(string) {}
+	}
+	if cfg.MaxRequestFee == nil {
+		cfg.MaxRequestFee = big.NewInt(DefaultMaxRequestFee)
 	}
 	if cfg.Deployment.EigenPodManager == (common.Address{}) {
 		return nil, refused("the deployment file names no EigenPodManager: EigenLayer takes no native ETH on this " +
@@ -72,52 +86,54 @@ func Open(ctx context.Context, chain enroll.Chain, cfg Config) (*Pod, error) {
 		chain); err != nil {
 		return nil, err
 	}
-	return p, p.look(ctx)
+	return p, p.refresh(ctx)
 }
 
-// look reads whether the pod exists.
-func (p *Pod) look(ctx context.Context) (err error) {
+// refresh reads whether the pod exists.
+func (p *Pod) refresh(ctx context.Context) (err error) {
 	opts := &bind.CallOpts{Context: ctx}
 	if p.Address, err = p.manager.GetPod(opts, p.cfg.Owner); err == nil {
 		p.Exists, err = p.manager.HasPod(opts, p.cfg.Owner)
 	}
 	if err != nil {
-		return fmt.Errorf("ask EigenPodManager for the pod of %s: %w", p.cfg.Owner, revert.Explain(err))
+		return fmt.Errorf("read the pod of %s from EigenPodManager: %w", p.cfg.Owner, revert.Explain(err))
 	}
 	p.pod, err = EigenPod.NewEigenPodCaller(p.Address, p.chain)
 	return err
 }
 
-// needPod refuses what only an existing pod can do.
+// needPod returns an error if the pod does not exist.
 func (p *Pod) needPod() error {
 	if !p.Exists {
-		return refused("%s has no EigenPod yet: `espresso operator pod create` makes one", p.cfg.Owner)
+		return refused("%s has no EigenPod yet: run `espresso operator pod create` first", p.cfg.Owner)
 	}
 	return nil
 }
 
-// Create makes the pod; with send false it only says what that takes. There is nothing to do for who has one.
+// Create creates the pod, unless it exists. If send is false, it only returns the step.
 func (p *Pod) Create(ctx context.Context, send bool) ([]Step, error) {
-	if p.Exists {
-		return nil, nil
+	sender, err := p.begin(ctx, send)
+	if err != nil || p.Exists {
+		return nil, err
 	}
 	if p.cfg.Owner != p.cfg.Wallet.Address {
-		return nil, refused("only %s itself can make its EigenPod", p.cfg.Owner)
+		return nil, refused("only %s itself can create its EigenPod", p.cfg.Owner)
 	}
 	b := new(builder)
 	b.call(Create, p.cfg.Deployment.EigenPodManager, EigenPodManager.EigenPodManagerMetaData, nil, "createPod", nil,
-		"make the EigenPod %s of %s", p.Address, p.cfg.Owner)
-	steps, err := p.carryOut(ctx, b, send)
+		"create the EigenPod %s for %s", p.Address, p.cfg.Owner)
+	steps, err := p.execute(ctx, sender, b, "")
 	if err == nil && send {
-		err = p.look(ctx)
+		err = p.refresh(ctx)
 	}
 	return steps, err
 }
 
-// SetSubmitter lets another account prove validators, start checkpoints and ask for exits; the zero address takes that
-// back. It can take nothing out.
+// SetSubmitter allows another account to verify validators, start EigenPod checkpoints, and request exits and
+// consolidations. That account cannot withdraw ETH from the pod. The zero address revokes the permission.
 func (p *Pod) SetSubmitter(ctx context.Context, submitter common.Address, send bool) ([]Step, error) {
-	if err := p.needPod(); err != nil {
+	sender, err := p.beginWithPod(ctx, send)
+	if err != nil {
 		return nil, err
 	}
 	now, err := p.pod.ProofSubmitter(&bind.CallOpts{Context: ctx})
@@ -126,6 +142,6 @@ func (p *Pod) SetSubmitter(ctx context.Context, submitter common.Address, send b
 	}
 	b := new(builder)
 	b.call(Submitter, p.Address, EigenPod.EigenPodMetaData, nil, "setProofSubmitter", []any{submitter},
-		"let %s send proofs and ask for exits, instead of %s", submitter, now)
-	return p.carryOut(ctx, b, send)
+		"change the proof submitter from %s to %s", now, submitter)
+	return p.execute(ctx, sender, b, "")
 }

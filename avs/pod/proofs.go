@@ -96,24 +96,59 @@ func (p *Pod) readProofs(file string, kind Kind) (*Proofs, error) {
 	return out, nil
 }
 
-// served reports whether the execution layer still gives the block's root at that time: it keeps them for a day, and a
-// reorganisation may have put another one there.
-func (p *Pod) served(ctx context.Context, proofs *Proofs) (bool, error) {
+// usable reports whether the pod would still accept proofs of withdrawal credentials. They must be newer than the pod's
+// latest checkpoint, and the EIP-4788 contract must still have their root. It stores roots for about 27 hours, and a
+// reorg can replace them.
+func (p *Pod) usable(ctx context.Context, proofs *Proofs) (bool, error) {
+	latest, err := p.latestCheckpoint(ctx)
+	if err != nil || proofs.Time <= latest {
+		return false, err
+	}
 	root, err := p.pod.GetParentBlockRoot(&bind.CallOpts{Context: ctx}, proofs.Time)
 	if revert.Is(err, "TimestampOutOfRange") || revert.Is(err, "InvalidEIP4788Response") {
 		return false, nil
 	}
 	if err != nil {
-		return false, fmt.Errorf("ask for the beacon block root: %w", revert.Explain(err))
+		return false, fmt.Errorf("read the beacon block root: %w", revert.Explain(err))
 	}
 	return root == proofs.Block, nil
 }
 
-// newProofs are about the parent beacon block of the newest execution block.
-func (p *Pod) newProofs(ctx context.Context, kind Kind) (*Proofs, error) {
-	head, err := p.chain.HeaderByNumber(ctx, nil)
-	if err != nil || head.ParentBeaconRoot == nil {
-		return nil, errors.Join(errors.New("read the newest block's beacon root"), err)
+// latestCheckpoint returns the timestamp of the open EigenPod checkpoint, or else of the last one, or else 0.
+func (p *Pod) latestCheckpoint(ctx context.Context) (uint64, error) {
+	if !p.Exists {
+		return 0, nil
+	}
+	open, openErr := p.pod.CurrentCheckpointTimestamp(&bind.CallOpts{Context: ctx})
+	last, lastErr := p.pod.LastCheckpointTimestamp(&bind.CallOpts{Context: ctx})
+	if err := errors.Join(openErr, lastErr); err != nil {
+		return 0, fmt.Errorf("read the pod's checkpoint: %w", revert.Explain(err))
+	}
+	return max(open, last), nil
+}
+
+// awaitBlockAfterCheckpoint waits until the newest block is newer than the pod's latest checkpoint, because the pod
+// rejects proofs from the block in which a checkpoint started.
+func (p *Pod) awaitBlockAfterCheckpoint(ctx context.Context) error {
+	latest, err := p.latestCheckpoint(ctx)
+	if err != nil {
+		return err
+	}
+	return poll(ctx, func() (bool, error) {
+		head, err := p.chain.HeaderByNumber(ctx, nil)
+		if err != nil {
+			return false, fmt.Errorf("read the newest block: %w", err)
+		}
+		return head.Time > latest, nil
+	})
+}
+
+// newProofs returns empty proofs for the parent beacon block of the newest execution block. It returns an error if the
+// beacon node is not synced.
+func (p *Pod) newProofs(ctx context.Context, node *beaconchain.Node, kind Kind) (*Proofs, error) {
+	head, _, err := syncedHead(ctx, p.chain, node)
+	if err != nil {
+		return nil, err
 	}
 	return &Proofs{Version: proofsVersion, Kind: kind, ChainID: p.cfg.Deployment.ChainID, Pod: p.Address,
 		Time: head.Time, Block: *head.ParentBeaconRoot}, nil

@@ -2,183 +2,242 @@ package pod
 
 import (
 	"context"
-	"encoding/hex"
+	"errors"
 	"fmt"
 	"math/big"
 
 	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/EigenPodManager"
 	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/IETHPOSDeposit"
-	"github.com/ethereum/go-ethereum/accounts/abi/bind"
-	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/core/types"
 
 	"github.com/espresso-avs/espresso/avs/beaconchain"
+	"github.com/espresso-avs/espresso/avs/poster"
 )
 
-const (
-	gweiPerValidator = 32e9
-	mostGwei         = 2048e9 // that counts of one validator
-)
+// Deposits describes the deposits to send.
+type Deposits struct {
+	Entries []beaconchain.DepositEntry
+	Fork    [4]byte           // genesis fork version of the chain
+	Journal string            // file that records which deposits were sent
+	Node    *beaconchain.Node // required, except for a dry run of new validators
+	TopUp   bool              // add to existing validators instead of creating new ones
+}
 
-// CheckDeposit refuses a deposit whose ether would be lost, or would not end in the pod. fork is the chain's genesis
-// fork version. The entry's own signature has been checked when its file was read.
-func (p *Pod) CheckDeposit(e *beaconchain.DepositEntry, fork [4]byte) error {
-	name := hex.EncodeToString(e.Pubkey[:6])
-	switch {
-	case e.Fork != fork:
-		return refused("deposit %s… is signed for fork version %x (%s), and this chain has %x: its 32 ETH would be "+
-			"lost. Make it again for this network", name, e.Fork, e.Network, fork)
-	case !beaconchain.WithdrawsTo(e.Credentials, p.Address):
-		return refused("deposit %s… withdraws to %x, not to your EigenPod: make it again with %s as withdrawal address",
-			name, e.Credentials, p.Address)
-	case e.Gwei < gweiPerValidator:
-		return refused("deposit %s… is of %d gwei, and no validator begins below 32 ETH", name, e.Gwei)
-	case e.Credentials[0] == 1 && e.Gwei > gweiPerValidator:
-		return refused("deposit %s… is of %d gwei, and only 32 ETH of a validator count that does not compound "+
-			"(credentials 0x01)", name, e.Gwei)
-	case e.Gwei > mostGwei:
-		return refused("deposit %s… is of %d gwei, and 2,048 ETH count of one validator at most", name, e.Gwei)
+func (d *Deposits) keys() []beaconchain.Pubkey {
+	keys := make([]beaconchain.Pubkey, len(d.Entries))
+	for i := range d.Entries {
+		keys[i] = d.Entries[i].Pubkey
+	}
+	return keys
+}
+
+// depositPlan lists the deposits that still have to be sent.
+type depositPlan struct {
+	due     []*beaconchain.DepositEntry
+	skipped []Standing
+	before  *beaconView // nil without a beacon node
+	nonce   uint64      // of the account when the plan was made
+}
+
+// Stake is like Deposit, but only returns the steps.
+func (p *Pod) Stake(ctx context.Context, d Deposits, send bool) ([]Step, error) {
+	result, err := p.Deposit(ctx, d, send)
+	return result.Steps, err
+}
+
+// Deposit sends deposits to the beacon chain, and checks that the beacon chain has credited or queued them. It skips
+// deposits that were already made, and lists those in the result. It sends nothing if any deposit would lose ETH or
+// would not reach the pod.
+func (p *Pod) Deposit(ctx context.Context, d Deposits, send bool) (result Result, err error) {
+	if err := p.checkFile(&d, send); err != nil {
+		return result, err
+	}
+	if send {
+		unlock, err := lock(d.Journal)
+		if err != nil {
+			return result, err
+		}
+		defer unlock()
+	}
+	journal, err := readJournal(d.Journal)
+	if err != nil {
+		return result, err
+	}
+	sender, err := p.begin(ctx, send)
+	if err != nil {
+		return result, err
+	}
+	plan, err := p.planDeposits(ctx, &d, journal)
+	if err != nil {
+		return result, err
+	}
+	b := new(builder)
+	for _, e := range plan.due {
+		if err := p.addDepositStep(ctx, b, e, d.TopUp); err != nil {
+			return result, err
+		}
+	}
+	result.Validators = plan.skipped
+	if result.Steps, err = p.simulate(ctx, b); err != nil || !send || len(result.Steps) == 0 {
+		return result, err
+	}
+	if result.Steps, err = p.sendDeposits(ctx, sender, journal, plan, result.Steps); err != nil {
+		return result, err
+	}
+	confirmed, err := p.confirmDeposits(ctx, &d, plan, result.Steps)
+	if errors.Is(err, ErrNoEffect) {
+		err = errors.Join(err, sender.Finish(ctx))
+	}
+	result.Validators, result.Confirmed = append(result.Validators, confirmed...), err == nil
+	return result, errors.Join(err, p.refresh(ctx))
+}
+
+// checkFile runs the checks that need neither the chain nor a beacon node.
+func (p *Pod) checkFile(d *Deposits, send bool) error {
+	seen := map[beaconchain.Pubkey]bool{}
+	for i := range d.Entries {
+		e := &d.Entries[i]
+		if err := p.checkDestination(e, d.Fork); err != nil {
+			return err
+		}
+		if seen[e.Pubkey] {
+			return refused("the file has two deposits of validator %s: put them in separate files", short(e.Pubkey))
+		}
+		seen[e.Pubkey] = true
+	}
+	if d.Node == nil && (send || d.TopUp) {
+		return refused("--beacon is missing: a beacon node is needed to check for earlier deposits with these keys")
 	}
 	return nil
 }
 
-// Deposits are what a deposit tool's file has, and what tells that its ether was sent before.
-type Deposits struct {
-	Entries []beaconchain.DepositEntry
-	Fork    [4]byte           // genesis fork version of the chain
-	Journal string            // file that remembers sent transactions
-	Node    *beaconchain.Node // knows who has staked; without one nothing is sent
-}
-
-// Stake sends the ether of deposits to the beacon chain. Who is there already is paid for no second time, whoever sent
-// the ether, and whatever became of the journal.
-func (p *Pod) Stake(ctx context.Context, d Deposits, send bool) ([]Step, error) {
-	if send {
-		unlock, err := lock(d.Journal)
-		if err != nil {
-			return nil, err
-		}
-		defer unlock()
+// planDeposits decides for each deposit whether it is due, and returns an error if one must not be sent.
+func (p *Pod) planDeposits(ctx context.Context, d *Deposits, journal *journal) (plan *depositPlan, err error) {
+	plan = new(depositPlan)
+	if plan.nonce, err = p.chain.NonceAt(ctx, p.cfg.Wallet.Address, nil); err != nil {
+		return nil, fmt.Errorf("read the account's nonce: %w", err)
 	}
-	sent, err := readSent(d.Journal)
-	if err != nil {
-		return nil, err
-	}
-	missing, err := p.missing(ctx, &d, sent, send)
-	if err != nil {
-		return nil, err
-	}
-	b := new(builder)
-	for _, e := range missing {
-		if err := p.planDeposit(ctx, b, e); err != nil {
+	// The journal is checked first, so that the beacon state includes every transaction that counts as mined.
+	history := make([]depositHistory, len(d.Entries))
+	for i := range d.Entries {
+		if history[i], err = p.history(ctx, journal, &d.Entries[i]); err != nil {
 			return nil, err
 		}
 	}
-	if b.err != nil || len(b.steps) == 0 {
-		return nil, b.err
-	}
-	if err := p.simulate(ctx, b.steps); err != nil || !send {
-		return b.steps, err
-	}
-	for i := range b.steps {
-		if err := p.do(ctx, &b.steps[i], func(tx *types.Transaction) error {
-			return sent.keep(d.Journal, missing[i].Pubkey, tx)
-		}); err != nil {
-			return b.steps[:i], fmt.Errorf("%s: %w", b.steps[i].Text, err)
+	if d.Node != nil {
+		if plan.before, err = p.viewBeacon(ctx, d.Node, d.keys()); err != nil {
+			return nil, err
 		}
 	}
-	return b.steps, p.look(ctx)
-}
-
-// missing checks all deposits, and gives those whose ether is still to be sent.
-func (p *Pod) missing(ctx context.Context, d *Deposits, sent deposits, send bool) ([]*beaconchain.DepositEntry, error) {
-	seen := map[beaconchain.Pubkey]bool{}
 	for i := range d.Entries {
 		e := &d.Entries[i]
-		if err := p.CheckDeposit(e, d.Fork); err != nil {
+		skipped, err := p.decideDeposit(d, e, history[i], plan.before)
+		switch {
+		case err != nil:
 			return nil, err
-		}
-		if seen[e.Pubkey] {
-			return nil, refused("the file has two deposits of validator %x…", e.Pubkey[:6])
-		}
-		seen[e.Pubkey] = true
-	}
-	staked, err := p.staked(ctx, d, send)
-	if err != nil {
-		return nil, err
-	}
-	var out []*beaconchain.DepositEntry
-	for i := range d.Entries {
-		e := &d.Entries[i]
-		done := staked[e.Pubkey]
-		if !done {
-			if done, err = p.wasSent(ctx, sent[hex.EncodeToString(e.Pubkey[:])], send); err != nil {
-				return nil, err
-			}
-		}
-		if !done {
-			out = append(out, e)
+		case skipped != nil:
+			plan.skipped = append(plan.skipped, *skipped)
+		default:
+			plan.due = append(plan.due, e)
 		}
 	}
-	return out, nil
+	if d.Node != nil && len(plan.due) > 0 {
+		err = p.checkProvable(ctx, d.Node, plan.before)
+	}
+	return plan, err
 }
 
-// planDeposit goes through the pod's manager where that takes it, which makes a missing pod, too. Others go straight to
-// the deposit contract: credentials that compound, and more than 32 ETH.
-func (p *Pod) planDeposit(ctx context.Context, b *builder, e *beaconchain.DepositEntry) error {
+// checkProvable returns an error if the pod could not verify a new balance, because it does not support the fork.
+func (p *Pod) checkProvable(ctx context.Context, node *beaconchain.Node, view *beaconView) error {
+	if err := node.Ready(ctx); err != nil {
+		return fmt.Errorf("no deposit was sent, because its ETH could not be restaked: %w", err)
+	}
+	if fork := view.Spec.GloasEpoch; fork != beaconchain.Never {
+		p.cfg.Notify(fmt.Sprintf("warning: the Gloas fork is scheduled for epoch %d (the current epoch is %d), and "+
+			"EigenPods cannot verify its states. Deposits that are not verified by then cannot be restaked until "+
+			"EigenLayer upgrades its pods", fork, view.Epoch()))
+	}
+	return nil
+}
+
+// addDepositStep uses the EigenPodManager if possible, because that also creates a missing pod. The manager only takes
+// 32 ETH with 0x01 credentials from the pod's owner, so other deposits go directly to the deposit contract.
+func (p *Pod) addDepositStep(ctx context.Context, b *builder, e *beaconchain.DepositEntry, topUp bool) error {
 	value := new(big.Int).Mul(new(big.Int).SetUint64(e.Gwei), big.NewInt(1e9))
-	root, ether := e.Root(), float64(e.Gwei)/1e9
-	if e.Credentials[0] == 1 && p.cfg.Owner == p.cfg.Wallet.Address {
+	text := "stake %s ETH with validator 0x%x"
+	if topUp {
+		text = "add %s ETH to validator 0x%x"
+	}
+	if e.Credentials[0] == 1 && e.Gwei == beaconchain.MinActivationBalance && p.cfg.Owner == p.cfg.Wallet.Address {
 		b.call(Stake, p.cfg.Deployment.EigenPodManager, EigenPodManager.EigenPodManagerMetaData, value, "stake",
-			[]any{e.Pubkey[:], e.Signature[:], root}, "stake %g ETH with validator 0x%x", ether, e.Pubkey)
+			[]any{e.Pubkey[:], e.Signature[:], e.Root()}, text, ether(e.Gwei), e.Pubkey)
 		return nil
 	}
 	if err := p.needPod(); err != nil {
 		return err
 	}
-	contract, err := p.manager.EthPOS(&bind.CallOpts{Context: ctx})
+	contract, err := p.depositContract(ctx)
 	if err != nil {
-		return fmt.Errorf("ask EigenPodManager for the deposit contract: %w", err)
+		return err
 	}
 	b.call(Stake, contract, IETHPOSDeposit.IETHPOSDepositMetaData, value, "deposit",
-		[]any{e.Pubkey[:], e.Credentials[:], e.Signature[:], root}, "stake %g ETH with validator 0x%x", ether, e.Pubkey)
+		[]any{e.Pubkey[:], e.Credentials[:], e.Signature[:], e.Root()}, text, ether(e.Gwei), e.Pubkey)
 	return nil
 }
 
-// wasSent reports whether a deposit's transaction counts. One that is not in a block yet is sent again, the same bytes:
-// it can be mined once.
-func (p *Pod) wasSent(ctx context.Context, raw string, send bool) (bool, error) {
-	if raw == "" {
-		return false, nil
+// sendDeposits sends the steps and records them in the deposit file's journal. That journal outlives the transaction
+// manager's, which is cleared when the command succeeds.
+func (p *Pod) sendDeposits(ctx context.Context, sender *poster.Sender, journal *journal, plan *depositPlan,
+	steps []Step) ([]Step, error) {
+	if err := journal.save(); err != nil { // fail before any ETH is sent if the file cannot be written
+		return nil, err
 	}
-	tx := new(types.Transaction)
-	if err := tx.UnmarshalBinary(common.FromHex(raw)); err != nil {
-		return false, fmt.Errorf("the record of sent deposits is damaged: look on the beacon chain which "+
-			"validators there are, then delete it: %w", err)
+	for i, e := range plan.due {
+		var recordErr error
+		call := steps[i].call()
+		call.ID = fmt.Sprintf("deposit %x", e.Root())
+		call.OnSend = func(tx *types.Transaction) { recordErr = errors.Join(recordErr, journal.recordSent(tx)) }
+		if i == 0 { // a transaction that the plan did not see could be the same deposit
+			call.Nonce = &plan.nonce
+		}
+		if err := p.send(ctx, sender, &steps[i], call); err != nil {
+			return steps[:i], errors.Join(err, recordErr)
+		}
+		if err := journal.recordMined(e, *steps[i].Tx); err != nil {
+			return steps[:i+1], err
+		}
 	}
-	receipt, err := p.chain.TransactionReceipt(ctx, tx.Hash())
-	if err == nil {
-		return receipt.Status == types.ReceiptStatusSuccessful, nil
-	}
-	from, err := types.Sender(types.LatestSignerForChainID(tx.ChainId()), tx)
+	return steps, nil
+}
+
+// confirmDeposits checks that the beacon chain has credited or queued each deposit for a validator of the pod.
+func (p *Pod) confirmDeposits(ctx context.Context, d *Deposits, plan *depositPlan, steps []Step) ([]Standing, error) {
+	after, err := p.viewAfterSending(ctx, d.Node, d.keys())
 	if err != nil {
-		return false, fmt.Errorf("read a sent deposit: %w", err)
+		return nil, err
 	}
-	nonce, err := p.chain.NonceAt(ctx, from, nil)
-	if err != nil {
-		return false, fmt.Errorf("read the nonce of %s: %w", from, err)
+	var out []Standing
+	for i, e := range plan.due {
+		now := after.funding(e, d.Fork)
+		want := e.Gwei
+		if before := plan.before.funding(e, d.Fork); before != nil && steps[i].Block > plan.before.block {
+			want += before.total()
+		}
+		switch {
+		case now != nil && !beaconchain.WithdrawsTo(now.Credentials, p.Address):
+			return out, fmt.Errorf("%w: another deposit for validator %s came first, and set its withdrawal "+
+				"credentials to 0x%x. Someone else has this validator's key", ErrNoEffect, short(e.Pubkey),
+				now.Credentials)
+		case now == nil || !now.hasEntry && now.total()+beaconchain.MinDeposit/2 < min(want, now.MaxEffective()):
+			return out, fmt.Errorf("%w: the deposit in transaction %s is neither queued nor credited to validator "+
+				"%s. Do not send it again before you have checked with a different beacon node", ErrNoEffect,
+				steps[i].Tx, short(e.Pubkey))
+		case now.hasEntry:
+			out = append(out, after.describe(e.Pubkey, "the deposit of %s ETH is in the beacon chain's queue",
+				ether(e.Gwei)))
+		default:
+			out = append(out, after.describe(e.Pubkey, "the deposit of %s ETH was credited", ether(e.Gwei)))
+		}
 	}
-	if nonce > tx.Nonce() { // another transaction took its place; or the RPC has forgotten it
-		return false, refused("deposit transaction %s is neither mined nor waiting, and its account has gone on: "+
-			"look on the beacon chain whether its validator exists, and take it out of the deposit file or its "+
-			"record", tx.Hash())
-	}
-	if !send {
-		return true, nil
-	}
-	s := &Step{Kind: Stake, Text: "wait for transaction " + tx.Hash().Hex() + ", which was sent before", To: *tx.To(),
-		Data: tx.Data(), Value: (*Wei)(tx.Value())}
-	p.cfg.Observe(Event{*s})
-	_ = p.chain.SendTransaction(ctx, tx) // the pool may still have it
-	return true, p.await(ctx, s, tx)
+	return out, nil
 }

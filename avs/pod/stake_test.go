@@ -40,7 +40,7 @@ func TestDepositsThatWouldLoseEtherAreRefused(t *testing.T) {
 		"only 32 ETH of a validator count": func(d *pod.Deposits) { d.Entries[0].Gwei = 64e9 },
 		"2,048 ETH count":                  func(d *pod.Deposits) { d.Entries = w.deposits(p, 2, 3000e9, 21) },
 		"two deposits of validator":        func(d *pod.Deposits) { d.Entries = append(d.Entries, d.Entries[0]) },
-		"a beacon node must say first":     func(d *pod.Deposits) { d.Node = nil },
+		"a beacon node is needed":          func(d *pod.Deposits) { d.Node = nil },
 	} {
 		d := good()
 		change(&d)

@@ -14,7 +14,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/revert"
 )
 
-// Status is what Ethereum says about a pod.
+// Status is the state of a pod on Ethereum.
 type Status struct {
 	Owner       common.Address  `json:"owner"`
 	Pod         common.Address  `json:"pod"`
@@ -32,7 +32,7 @@ type Status struct {
 	OnBeacon    []Standing      `json:"validators,omitempty"` // with a beacon node
 }
 
-// Status looks and sends nothing. With a beacon node it lists the pod's validators, for which a whole state is read.
+// Status reads the pod's state. If node is not nil, it also downloads a beacon state to list the pod's validators.
 func (p *Pod) Status(ctx context.Context, node *beaconchain.Node) (*Status, error) {
 	s := &Status{Owner: p.cfg.Owner, Pod: p.Address, Exists: p.Exists, Withdrawing: []Withdrawal{}, Payable: new(Wei)}
 	balance, err := p.chain.BalanceAt(ctx, p.Address, nil)
@@ -41,21 +41,21 @@ func (p *Pod) Status(ctx context.Context, node *beaconchain.Node) (*Status, erro
 	}
 	s.InPod = (*Wei)(balance)
 	if s.Block, err = p.chain.BlockNumber(ctx); err != nil {
-		return nil, fmt.Errorf("ask the RPC for its newest block: %w", err)
+		return nil, fmt.Errorf("read the newest block number: %w", err)
 	}
 	shares, err := p.delegation.GetWithdrawableShares(&bind.CallOpts{Context: ctx}, p.cfg.Owner,
 		[]common.Address{Strategy})
 	if err != nil {
-		return nil, fmt.Errorf("ask for the pod's shares: %w", revert.Explain(err))
+		return nil, fmt.Errorf("read the pod's shares: %w", revert.Explain(err))
 	}
 	s.Shares = (*Wei)(shares.WithdrawableShares[0])
 	if p.Exists {
 		if err := p.readPod(ctx, s); err != nil {
-			return nil, fmt.Errorf("ask the pod %s: %w", p.Address, revert.Explain(err))
+			return nil, fmt.Errorf("read the pod %s: %w", p.Address, revert.Explain(err))
 		}
 	}
 	if node != nil {
-		now, err := p.newProofs(ctx, Verify)
+		now, err := p.newProofs(ctx, node, Verify)
 		if err != nil {
 			return nil, err
 		}
@@ -112,21 +112,21 @@ func (p *Pod) readPod(ctx context.Context, s *Status) error {
 	return err
 }
 
-// String is for people: one fact a line, with what to do about it.
+// String formats the status for a terminal.
 func (s *Status) String() string {
 	b := new(strings.Builder)
 	line := func(name, text string, a ...any) { fmt.Fprintf(b, "%-12s %s\n", name, fmt.Sprintf(text, a...)) }
 	ether := func(w *Wei) string { return enroll.FormatUnits(w.Int(), 18) + " ETH" }
 	if !s.Exists {
-		line("pod", "%s, not made yet: `espresso operator pod create`", s.Pod)
+		line("pod", "%s, not created yet: run `espresso operator pod create`", s.Pod)
 	} else {
 		line("pod", "%s of %s", s.Pod, s.Owner)
 	}
-	line("restaked", "%s, of %s and what has come to the pod", ether(s.Shares), some(int(s.Validators)))
+	line("restaked", "%s, from %s and the ETH in the pod", ether(s.Shares), some(int(s.Validators)))
 	line("in the pod", "%s, of which %s can pay withdrawals; a checkpoint adds the rest", ether(s.InPod),
 		ether(s.Payable))
 	if s.Submitter != nil {
-		line("submitter", "%s may send proofs and ask for exits, too", s.Submitter)
+		line("submitter", "%s can also send proofs and request exits and consolidations", s.Submitter)
 	}
 	if s.Checkpoint != 0 {
 		line("checkpoint", "open, %d proofs remain: `espresso operator pod checkpoint` sends them", s.Remaining)
@@ -142,7 +142,7 @@ func (s *Status) String() string {
 	return b.String()
 }
 
-// Describe lists validators, one a line.
+// Describe formats validators for a terminal, one per line.
 func Describe(list []Standing) string {
 	b := new(strings.Builder)
 	for _, v := range list {

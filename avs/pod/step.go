@@ -26,6 +26,8 @@ const (
 	Queue           Kind = "queue_withdrawal"
 	Complete        Kind = "complete_withdrawal"
 	Submitter       Kind = "set_submitter"
+	Compound        Kind = "switch_to_compounding"
+	Consolidate     Kind = "consolidate"
 )
 
 // Step is one transaction. A multisig can send To, Data and Value itself.
@@ -41,6 +43,13 @@ type Step struct {
 	Tx      *common.Hash `json:"tx,omitempty"`
 	Block   uint64       `json:"block,omitempty"`
 	GasUsed uint64       `json:"gas_used,omitempty"`
+}
+
+// Result is the outcome of an operation that affects validators on the beacon chain.
+type Result struct {
+	Steps      []Step     // that were sent, or that a dry run would send
+	Validators []Standing // why a validator was skipped, or which effect the beacon chain shows for it
+	Confirmed  bool       // steps were sent, and the beacon chain shows the effect of all of them
 }
 
 // Wei is an amount, a string in JSON: other programs' numbers end before it.

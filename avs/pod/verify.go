@@ -21,7 +21,7 @@ const (
 	balancesAtOnce = 70
 )
 
-// Standing says where a validator is on its way, in words for people.
+// Standing describes the status of a validator.
 type Standing struct {
 	Index  *int          `json:"index,omitempty"` // absent while its deposit waits
 	Pubkey hexutil.Bytes `json:"pubkey"`
@@ -36,33 +36,30 @@ const (
 	withdrawn
 )
 
-// info is what the pod knows of a validator.
+// info returns the pod's record of a validator.
 func (p *Pod) info(ctx context.Context, pubkeyHash beaconchain.Root) (EigenPod.IEigenPodTypesValidatorInfo, error) {
 	if !p.Exists {
 		return EigenPod.IEigenPodTypesValidatorInfo{}, nil
 	}
 	v, err := p.pod.ValidatorPubkeyHashToInfo(&bind.CallOpts{Context: ctx}, pubkeyHash)
 	if err != nil {
-		return v, fmt.Errorf("ask the pod about a validator: %w", revert.Explain(err))
+		return v, fmt.Errorf("read a validator's status from the pod: %w", revert.Explain(err))
 	}
 	return v, nil
 }
 
-// Verify proves to the pod that validators withdraw to it. The ether of those it names counts from then on; others says
-// what the rest waits for.
+// Verify proves to the pod that validators withdraw to it, after which their ETH is restaked. others describes the
+// validators that were not verified, and why.
 func (p *Pod) Verify(ctx context.Context, from Source, send bool) (steps []Step, others []Standing, err error) {
-	if err := p.needPod(); err != nil {
+	sender, err := p.beginWithPod(ctx, send)
+	if err != nil {
 		return nil, nil, err
 	}
 	proofs, missing, err := p.storedVerification(ctx, from)
 	if err != nil {
 		return nil, nil, err
 	}
-	if len(missing) == 0 {
-		if from.Node == nil {
-			return nil, nil, refused("%s has no proof that the pod still needs and takes: make the proofs again, with "+
-				"--beacon", from.File)
-		}
+	if len(missing) == 0 && from.Node != nil {
 		if proofs, err = p.ProveValidators(ctx, from); err != nil {
 			return nil, nil, err
 		}
@@ -72,20 +69,22 @@ func (p *Pod) Verify(ctx context.Context, from Source, send bool) (steps []Step,
 	for batch := range slices.Chunk(missing, verifiedAtOnce) {
 		planVerification(b, proofs, batch)
 	}
-	steps, err = p.carryOut(ctx, b, send)
+	steps, err = p.execute(ctx, sender, b, "")
 	return steps, proofs.Others, err
 }
 
-// storedVerification gives the proofs in the file that still help.
+// storedVerification returns the proofs in the source's file, and those of them that the pod still needs. If the file
+// is outdated or incomplete, it returns none, or an error if there is no beacon node to generate new ones.
 func (p *Pod) storedVerification(ctx context.Context, from Source) (proofs *Proofs, missing []Provable, err error) {
 	if proofs, err = p.readProofs(from.File, Verify); proofs == nil {
 		if err == nil && from.Node == nil {
-			err = refused("proofs come from a beacon node (--beacon) or from a file that exists (--proofs)")
+			err = refused("no proofs: give a beacon node (--beacon) or an existing proofs file (--proofs)")
 		}
 		return nil, nil, err
 	}
-	if ok, err := p.served(ctx, proofs); err != nil || !ok {
-		return proofs, nil, err
+	problem, err := p.unlistedValidator(ctx, from, proofs)
+	if err != nil {
+		return nil, nil, err
 	}
 	for _, v := range proofs.Provable {
 		known, err := p.info(ctx, v.hash())
@@ -96,12 +95,50 @@ func (p *Pod) storedVerification(ctx context.Context, from Source) (proofs *Proo
 			missing = append(missing, v)
 		}
 	}
-	return proofs, missing, nil
+	usable, err := p.usable(ctx, proofs)
+	switch {
+	case err != nil:
+		return nil, nil, err
+	case len(proofs.Provable) == 0:
+		problem = "contains no proofs"
+	case len(missing) > 0 && !usable:
+		problem = "has expired, or is older than the pod's latest checkpoint"
+	}
+	switch {
+	case problem == "":
+		return proofs, missing, nil
+	case from.Node == nil:
+		return nil, nil, refused("%s %s: generate new proofs with --beacon", from.File, problem)
+	default:
+		p.cfg.Notify(fmt.Sprintf("generating new proofs, because %s %s", from.File, problem))
+		return nil, nil, nil
+	}
 }
 
-// ProveValidators makes the proofs of all validators that the pod does not know yet and can, and saves them.
+// unlistedValidator describes the first requested validator that needs a proof and has none. It returns "" if there is
+// no such validator.
+func (p *Pod) unlistedValidator(ctx context.Context, from Source, proofs *Proofs) (string, error) {
+	for _, key := range from.Validators {
+		if slices.ContainsFunc(proofs.Provable, func(v Provable) bool { return beaconchain.Pubkey(v.Pubkey) == key }) {
+			continue
+		}
+		known, err := p.info(ctx, beaconchain.PubkeyHash(key))
+		if err != nil {
+			return "", err
+		}
+		if known.Status == unknown {
+			return "has no proof for validator " + short(key), nil
+		}
+	}
+	return "", nil
+}
+
+// ProveValidators generates and saves proofs for all validators that the pod can verify and has not verified yet.
 func (p *Pod) ProveValidators(ctx context.Context, from Source) (*Proofs, error) {
-	proofs, err := p.newProofs(ctx, Verify)
+	if err := p.awaitBlockAfterCheckpoint(ctx); err != nil {
+		return nil, err
+	}
+	proofs, err := p.newProofs(ctx, from.Node, Verify)
 	if err != nil {
 		return nil, err
 	}
@@ -135,21 +172,23 @@ func (p *Pod) ProveValidators(ctx context.Context, from Source) (*Proofs, error)
 	return proofs, from.save(proofs)
 }
 
-// standing is why a validator cannot be proven; empty: it can.
+// standing returns the reason why a validator cannot be verified, or "" if it can.
 func standing(v *beaconchain.Validator, inPod uint8) string {
 	switch {
 	case inPod == active && v.Slashed:
-		return "restaked, and slashed by the beacon chain: `espresso operator pod checkpoint` brings the loss over"
+		return "restaked, and slashed by the beacon chain: run `espresso operator pod checkpoint` to record the loss"
 	case inPod == active && v.Exit != beaconchain.Never:
-		return "restaked, and leaving the beacon chain"
+		return "restaked, and exiting"
 	case inPod == active:
 		return "restaked"
 	case inPod == withdrawn:
 		return "withdrawn"
+	case v.Active == beaconchain.Never && v.EffectiveBalance < beaconchain.MinActivationBalance:
+		return "needs 32 ETH to be activated: add the rest with `espresso operator pod stake --top-up`"
 	case v.Active == beaconchain.Never:
-		return "waits to be activated by the beacon chain: verify it then"
+		return "not activated yet: verify it once it is"
 	case v.Exit != beaconchain.Never:
-		return "is leaving the beacon chain, so EigenLayer does not take it any more"
+		return "exiting, so it can no longer be restaked"
 	default:
 		return ""
 	}
@@ -171,5 +210,5 @@ func planVerification(b *builder, proofs *Proofs, batch []Provable) {
 	b.call(Verify, proofs.Pod, EigenPod.EigenPodMetaData, nil, "verifyWithdrawalCredentials",
 		[]any{proofs.Time, EigenPod.BeaconChainProofsStateRootProof{BeaconStateRoot: proofs.Root, Proof: proofs.Proof},
 			indices, branches, fields},
-		"prove to the pod that it gets the %s ETH of %s: from then on they are restaked", ether(gwei), some(len(batch)))
+		"restake %s ETH by proving the withdrawal credentials of %s", ether(gwei), some(len(batch)))
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/AllocationManager"
 	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/EigenPod"
@@ -28,10 +30,14 @@ type Stale struct {
 	HasGwei    uint64             `json:"has_gwei"`
 }
 
-// FindStale asks a beacon node for all slashed validators, a small answer, and gives those that back operators of this
-// AVS and have lost at least so many gwei that EigenLayer does not know of.
+// FindStale returns the slashed validators that back operators of this AVS, and whose pods still count at least the
+// given number of gwei too much. It returns an error if the beacon node is not synced. If some validators cannot be
+// checked, it returns the others together with an error.
 func FindStale(ctx context.Context, chain enroll.Chain, cfg Config, node *beaconchain.Node,
 	least uint64) (out []Stale, err error) {
+	if _, _, err := syncedHead(ctx, chain, node); err != nil {
+		return nil, err
+	}
 	slashed, err := node.Slashed(ctx)
 	if err != nil {
 		return nil, err
@@ -40,13 +46,14 @@ func FindStale(ctx context.Context, chain enroll.Chain, cfg Config, node *beacon
 	if err != nil {
 		return nil, err
 	}
+	var failed error
 	for _, v := range slashed {
 		if kind := v.Credentials[0]; kind != 1 && kind != 2 {
 			continue
 		}
 		s, err := staleIn(ctx, chain, cfg, &v)
 		if err != nil {
-			return nil, err
+			failed = errors.Join(failed, fmt.Errorf("check slashed validator %d: %w", v.Index, err))
 		}
 		if s == nil || s.CountsGwei < s.HasGwei+least {
 			continue
@@ -54,13 +61,14 @@ func FindStale(ctx context.Context, chain enroll.Chain, cfg Config, node *beacon
 		ours, err := members.IsMemberOfOperatorSet(&bind.CallOpts{Context: ctx}, s.Operator,
 			AllocationManager.OperatorSet{Avs: cfg.Deployment.EspressoAVS})
 		if err != nil {
-			return nil, fmt.Errorf("ask whether %s is an operator: %w", s.Operator, revert.Explain(err))
+			failed = errors.Join(failed,
+				fmt.Errorf("check whether %s is an operator: %w", s.Operator, revert.Explain(err)))
 		}
 		if ours {
 			out = append(out, *s)
 		}
 	}
-	return out, nil
+	return out, failed
 }
 
 // staleIn looks a slashed validator up in the pod that it withdraws to; nil: that is no pod, or does not count it.
@@ -87,25 +95,45 @@ func staleIn(ctx context.Context, chain enroll.Chain, cfg Config, v *beaconchain
 		CountsGwei: known.RestakedBalanceGwei, HasGwei: v.Balance}, nil
 }
 
-// ownerOf asks an address for its owner as one asks a pod; zero: it is none.
+// ownerOf returns what podOwner() returns at an address, or the zero address if the code there is not a pod's. It
+// returns an error if the RPC endpoint did not execute the call.
 func ownerOf(ctx context.Context, chain enroll.Chain, address common.Address) (owner common.Address, err error) {
 	parsed, err := EigenPod.EigenPodMetaData.GetAbi()
 	if err != nil {
 		return owner, err
 	}
-	question, err := parsed.Pack("podOwner")
+	input, err := parsed.Pack("podOwner")
 	if err != nil {
 		return owner, err
 	}
-	answer, err := chain.CallContract(ctx, ethereum.CallMsg{To: &address, Data: question}, nil)
-	var refusal rpc.Error // the node has answered: the contract does not
-	if errors.As(err, &refusal) || err == nil && len(answer) != 32 {
+	output, err := chain.CallContract(ctx, ethereum.CallMsg{To: &address, Data: input, Gas: podOwnerGas}, nil)
+	if executionFailed(err) || err == nil && len(output) != 32 {
 		return owner, nil
 	}
 	if err != nil {
-		return owner, fmt.Errorf("ask %s whether it is a pod: %w", address, err)
+		return owner, fmt.Errorf("check whether %s is a pod: %w", address, err)
 	}
-	return common.BytesToAddress(answer), nil
+	return common.BytesToAddress(output), nil
+}
+
+// podOwnerGas is far more than a pod needs. It makes other code run out of gas before the endpoint's own timeout.
+const podOwnerGas = 500_000
+
+// evmFailures are parts of the messages with which execution clients report that the called code failed.
+var evmFailures = []string{"revert", "out of gas", "invalid opcode", "invalid jump", "stack underflow", "stack limit",
+	"out of bounds", "gas uint64 overflow", "vm execution error", "evm error"}
+
+// executionFailed reports whether an eth_call error comes from the called code. Other errors, such as a rate limit or
+// missing state, reveal nothing about that code.
+func executionFailed(err error) bool {
+	const revertCode = 3
+	var response rpc.Error
+	if !errors.As(err, &response) {
+		return false
+	}
+	message := strings.ToLower(response.Error())
+	return response.ErrorCode() == revertCode ||
+		slices.ContainsFunc(evmFailures, func(part string) bool { return strings.Contains(message, part) })
 }
 
 // Report proves to a pod that the beacon chain has slashed its validator, which begins a checkpoint against the owner's
@@ -117,13 +145,17 @@ func Report(ctx context.Context, chain enroll.Chain, cfg Config, node *beaconcha
 	if err != nil {
 		return nil, err
 	}
+	sender, err := p.beginWithPod(ctx, send)
+	if err != nil {
+		return nil, err
+	}
 	begun, err := p.pod.CurrentCheckpointTimestamp(&bind.CallOpts{Context: ctx})
 	if err != nil {
-		return nil, fmt.Errorf("ask the pod for its checkpoint: %w", revert.Explain(err))
+		return nil, fmt.Errorf("read the pod's checkpoint: %w", revert.Explain(err))
 	}
 	var done []Step
 	if begun == 0 {
-		proofs, err := p.newProofs(ctx, ReportSlash)
+		proofs, err := p.newProofs(ctx, node, ReportSlash)
 		if err != nil {
 			return nil, err
 		}
@@ -144,10 +176,10 @@ func Report(ctx context.Context, chain enroll.Chain, cfg Config, node *beaconcha
 			"prove that validator %d of operator %s was slashed: it has %s ETH, and %s ETH still count", s.Index,
 			s.Operator,
 			ether(s.HasGwei), ether(s.CountsGwei))
-		if done, err = p.carryOut(ctx, b, send); err != nil || !send {
+		if done, err = p.execute(ctx, sender, b, ""); err != nil || !send {
 			return done, err
 		}
 	}
-	more, err := p.FinishCheckpoint(ctx, Source{Node: node}, send)
+	more, err := p.finishCheckpoint(ctx, sender, Source{Node: node})
 	return append(done, more...), err
 }

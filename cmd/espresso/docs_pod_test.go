@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -15,7 +16,7 @@ import (
 )
 
 // A validator with 32 ETH restakes through a real EigenPod, votes, signs twice and loses the configured part, by the
-// commands of docs/operator.md as they stand there.
+// commands in docs/eigenpods.md.
 func TestTheDocumentedWayOfAValidator(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -45,26 +46,7 @@ func TestTheDocumentedWayOfAValidator(t *testing.T) {
 		freePort(t))
 	home := beside(t, dir, ports)
 
-	script := []string{`espresso() { "$PROGRAM" "$@"; }`, "set -e"}
-	for _, command := range commandsUnder(t, "### Try it first") {
-		if !strings.HasPrefix(command, "espresso operator register") { // with the devnet's token
-			script = append(script, command)
-		}
-	}
-	run := script[len(script)-1]
-	script = script[:len(script)-1] // the node starts as soon as it is registered
-	for _, command := range commandsUnder(t, "## Restake staked ETH (EigenPods)") {
-		switch {
-		case strings.Contains(command, "https://…"), strings.Contains(command, ":5052"):
-			continue // of a public chain
-		case strings.HasPrefix(command, "espresso devnet sign-twice"):
-			// a job of its own group: espresso is a function here, whose shell has the program as a child
-			script = append(script, "set -m", run+" > node.log 2>&1 &", "trap 'kill -- -$!' EXIT",
-				command+" --rpc "+rpc+" --url "+api)
-		default:
-			script = append(script, command)
-		}
-	}
+	script := validatorScript(t, rpc, api)
 	limit, cancel := context.WithTimeout(ctx, 4*time.Minute)
 	defer cancel()
 	shell := exec.CommandContext(limit, "bash", "-c", ports.Replace(strings.Join(script, "\n")))
@@ -76,6 +58,33 @@ func TestTheDocumentedWayOfAValidator(t *testing.T) {
 			t.Fatalf("want %q: %v\n%s", want, err, said)
 		}
 	}
+}
+
+// validatorScript returns the lines of a shell script with the documented commands for a devnet.
+func validatorScript(t *testing.T, rpc, api string) []string {
+	t.Helper()
+	script := []string{`espresso() { "$PROGRAM" "$@"; }`, "set -e"}
+	for _, command := range commandsUnder(t, "### Try it first") {
+		if !strings.HasPrefix(command, "espresso operator register") { // with the devnet's token
+			script = append(script, command)
+		}
+	}
+	run := script[len(script)-1]
+	script = script[:len(script)-1] // the node starts as soon as it is registered
+	for _, command := range slices.Concat(commandsIn(t, "eigenpods.md", "## Before you start"),
+		commandsIn(t, "eigenpods.md", "## Restake a validator")) {
+		switch {
+		case strings.Contains(command, "https://…"), strings.Contains(command, ":5052"):
+			continue // of a public chain
+		case strings.HasPrefix(command, "espresso devnet sign-twice"):
+			// a job of its own group: espresso is a function here, whose shell has the program as a child
+			script = append(script, "set -m", run+" > node.log 2>&1 &", "trap 'kill -- -$!' EXIT",
+				command+" --rpc "+rpc+" --url "+api)
+		default:
+			script = append(script, command)
+		}
+	}
+	return script
 }
 
 // freeAddress is one that a program is to listen on later.
@@ -120,16 +129,22 @@ func beside(t *testing.T, network string, change *strings.Replacer) string {
 	return home
 }
 
-// commandsUnder are the commands that docs/operator.md shows under a heading.
-func commandsUnder(t *testing.T, heading string) (out []string) {
+// commandsUnder returns the commands that docs/operator.md shows under a heading.
+func commandsUnder(t *testing.T, heading string) []string {
 	t.Helper()
-	raw, err := os.ReadFile("../../docs/operator.md")
+	return commandsIn(t, "operator.md", heading)
+}
+
+// commandsIn returns the commands that a page in docs shows under a heading.
+func commandsIn(t *testing.T, page, heading string) (out []string) {
+	t.Helper()
+	raw, err := os.ReadFile("../../docs/" + page)
 	if err != nil {
 		t.Fatal(err)
 	}
 	_, text, found := strings.Cut(string(raw), heading+"\n")
 	if !found {
-		t.Fatalf("docs/operator.md has no %q", heading)
+		t.Fatalf("docs/%s has no %q", page, heading)
 	}
 	text, _, _ = strings.Cut(text, "\n#")
 	for _, line := range strings.Split(text, "\n") {

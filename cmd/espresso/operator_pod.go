@@ -16,80 +16,52 @@ import (
 	"github.com/espresso-avs/espresso/avs/pod"
 )
 
-const podHelp = `A validator joins with the ETH that it has staked on the beacon chain. It withdraws to an
-EigenPod, a contract of yours, and EigenLayer counts its ether as stake:
-
-  1. pod create      your pod's address, which the deposit tool needs as withdrawal address
-  2. pod stake       32 ETH a validator, from the deposit tool's file
-  3. pod verify      prove the validators to the pod, once the beacon chain has activated them
-  4. register --strategy 0xbeaC0eeEeeeeEEeEeEEEEeeEEeEeeeEeeEEBEaC0     the stake joins this AVS
-
-Validators that have 0x01 or 0x02 credentials of the pod already begin with step 3. Others cannot be
-brought: credentials with an address are for ever.
-
-  pod checkpoint     bring rewards, penalties and arrived ether to EigenLayer; once a month is enough
-  pod exit           let validators leave the beacon chain, then checkpoint, then
-  pod withdraw       take the ether out
-
-Any beacon node with the standard API and its debug part can make the proofs, from a whole state of
-some 280 MB on mainnet. Lodestar proves validators that are known, for pod checkpoint and for
-pod verify --validator, in kilobytes. Proofs are kept in a file, so that another machine can make them:
-there run the same command with --owner instead of a keystore, then bring the file here.
-
-Everything is a dry run unless --broadcast is given, and can be run again at any time.`
-
 func podCommand() *cli.Command {
 	return &cli.Command{
-		Name: "pod", Usage: "restake the ETH of validators: an EigenPod, its proofs, the way out", Description: podHelp,
+		Name: "pod", Usage: "Restake the ETH of beacon chain validators through an EigenPod", Description: podHelp,
 		Subcommands: []*cli.Command{
-			{Name: "create", Usage: "make your EigenPod, and say its address", Flags: podFlags(),
+			{Name: "create", Usage: "Create your EigenPod and print its address", Flags: podFlags(),
 				Action: answering(podCreate)},
 			{
-				Name: "stake", Usage: "stake a deposit tool's file, checked before any ether leaves",
-				Description: podStakeHelp,
-				Flags: podFlags(&cli.PathFlag{Name: "deposit-data", Required: true, Usage: "the deposit tool's `FILE`"},
-					beaconFlag("that knows who has staked before; needed to send")),
+				Name: "stake", Usage: "Check and send the deposits in a deposit_data file", Description: podStakeHelp,
+				Flags: podFlags(&cli.PathFlag{Name: "deposit-data", Required: true, Usage: "The deposit tool's `FILE`"},
+					&cli.BoolFlag{Name: "top-up", Usage: "Add the deposits to validators that already exist"},
+					beaconFlag("that checks for earlier deposits; required to send")),
 				Action: answering(podStake),
 			},
 			{
-				Name: "verify", Usage: "prove validators to the pod: from then on their ether is restaked",
+				Name: "verify", Usage: "Prove validators to the pod, which restakes their ETH",
 				Description: podVerifyHelp,
-				Flags: podFlags(beaconFlag("that makes the proofs"), proofsFlag("pod-verify.json"),
-					&cli.StringSliceFlag{Name: "validator", Usage: "prove only the one with this public key; give it " +
-						"again for more"}),
+				Flags: podFlags(beaconFlag("that provides the proofs"), proofsFlag("pod-verify.json"),
+					&cli.StringSliceFlag{Name: "validator",
+						Usage: "Only prove the validator with this public `KEY`; can be repeated"}),
 				Action: answering(podVerify),
 			},
 			{
-				Name: "checkpoint", Usage: "bring rewards, penalties and arrived ether to EigenLayer",
+				Name: "checkpoint", Usage: "Update the restaked balance with rewards, penalties and the pod's ETH",
 				Description: podCheckpointHelp,
-				Flags:       podFlags(beaconFlag("that makes the proofs"), proofsFlag("pod-checkpoint.json")),
+				Flags:       podFlags(beaconFlag("that provides the proofs"), proofsFlag("pod-checkpoint.json")),
 				Action:      answering(podCheckpoint),
 			},
 			{
-				Name: "status", Usage: "what Ethereum says about a pod; needs no password",
-				Flags:  podFlags(beaconFlag("to list the validators, too")),
+				Name: "status", Usage: "Show the pod's balances and withdrawals; needs no password",
+				Flags:  podFlags(beaconFlag("that lists the pod's validators")),
 				Action: answering(podStatus),
 			},
+			podCompoundCommand(),
+			podConsolidateCommand(),
+			podExitCommand(),
 			{
-				Name: "exit", Usage: "let validators leave the beacon chain, or take ether from those that compound",
-				Description: podExitHelp,
-				Flags: podFlags(
-					&cli.StringSliceFlag{Name: "validator", Required: true,
-						Usage: "its public key; give it again for more"},
-					&cli.StringFlag{Name: "amount", Usage: "ETH to take from each instead, above its first 32"}),
-				Action: answering(podExit),
-			},
-			{
-				Name: "withdraw", Usage: "take ether out of EigenLayer, and pay out what has waited long enough",
+				Name: "withdraw", Usage: "Queue a withdrawal from EigenLayer, and complete those that are due",
 				Description: podWithdrawHelp,
 				Flags: podFlags(&cli.StringFlag{Name: "amount",
-					Usage: "ETH to take out, or all (default: none)"}),
+					Usage: "`ETH` to withdraw, or all (default: only complete withdrawals that are due)"}),
 				Action: answering(podWithdraw),
 			},
 			{
-				Name: "submitter", Usage: "let another account send proofs and ask for exits; it can take nothing out",
+				Name: "submitter", Usage: "Allow another account to send proofs and request exits and consolidations",
 				Flags: podFlags(&cli.StringFlag{Name: "address", Required: true,
-					Usage: "the account, or 0x0000000000000000000000000000000000000000 for nobody"}),
+					Usage: "The account's `ADDRESS`, or 0x0000000000000000000000000000000000000000 to revoke"}),
 				Action: answering(podSubmitter),
 			},
 			podWatchCommand(),
@@ -97,7 +69,7 @@ func podCommand() *cli.Command {
 	}
 }
 
-// podFlags are those of every command here: the account and the chain as elsewhere, and whose pod it is.
+// podFlags returns the given flags together with those that all pod commands share.
 func podFlags(more ...cli.Flag) []cli.Flag {
 	for _, f := range chainFlags() {
 		if f.Names()[0] != "strategy" {
@@ -105,21 +77,21 @@ func podFlags(more ...cli.Flag) []cli.Flag {
 		}
 	}
 	return append(append(more, &cli.StringFlag{Name: "owner", Aliases: []string{"operator"},
-		Usage: "whose pod it is, when that is not the keystore's account; for a look or --calldata, this address is " +
-			"enough"},
+		Usage: "`ADDRESS` of the pod's owner (default: the keystore's account); with it, a dry run or --calldata " +
+			"needs no keystore"},
 		maxFeeFlag(), dryRunFlag(), broadcastFlag()), calldataFlags()...)
 }
 
 func beaconFlag(what string) cli.Flag {
-	return &cli.StringFlag{Name: "beacon", Usage: "beacon node `URL` " + what}
+	return &cli.StringFlag{Name: "beacon", Usage: "`URL` of a synced beacon node " + what}
 }
 
 func proofsFlag(file string) cli.Flag {
 	return &cli.PathFlag{Name: "proofs", Value: file,
-		Usage: "`FILE` that keeps the proofs; those in it are used as long as they help"}
+		Usage: "`FILE` that stores the proofs; they are reused while they are valid"}
 }
 
-// podSession is what these commands share.
+// podSession holds the connections of one pod command.
 type podSession struct {
 	client *ethclient.Client
 	cfg    pod.Config
@@ -141,8 +113,12 @@ func openPod(c *cli.Context) (*podSession, error) {
 
 // connectPod is openPod without a pod.
 func connectPod(c *cli.Context) (*podSession, error) {
-	s := &podSession{cfg: pod.Config{Observe: podObserver(c)}}
+	notify := func(message string) { note(c, "%s\n", message) }
+	s := &podSession{cfg: pod.Config{Observe: podObserver(c), Notify: notify}}
 	var err error
+	if s.cfg.MaxRequestFee, err = requestFeeLimit(c); err != nil {
+		return nil, err
+	}
 	if printsCalldata(c) && broadcast(c) {
 		return nil, errors.New("--calldata is for an account that sends by itself: leave --broadcast out")
 	}
@@ -155,20 +131,24 @@ func connectPod(c *cli.Context) (*podSession, error) {
 		if s.node, err = beaconchain.NewNode(url, stateProgress(c)); err != nil {
 			return nil, fmt.Errorf("--beacon: %w", err)
 		}
+		s.node = s.node.WithNotify(notify)
 	}
 	e, err := openEnrolment(c)
 	if err != nil {
 		return nil, err
 	}
 	s.client, s.cfg.Deployment, s.cfg.MaxFee = e.client, e.cfg.Deployment, e.cfg.MaxFee
-	if s.cfg.Wallet, err = openAccount(c, broadcast(c), s.cfg.Owner); err != nil {
+	if s.cfg.Wallet, err = openAccount(c, broadcast(c), s.cfg.Owner); err == nil {
+		s.cfg.Sender, err = newSender(c, s.client, s.cfg.Wallet)
+	}
+	if err != nil {
 		s.client.Close()
 		return nil, err
 	}
 	return s, nil
 }
 
-// stateProgress tells every 20 MB of a beacon state.
+// stateProgress returns a function that prints a line for every 20 MB of a beacon state.
 func stateProgress(c *cli.Context) func(received, total int64) {
 	const step = 20 << 20
 	next := int64(step)
@@ -180,7 +160,7 @@ func stateProgress(c *cli.Context) func(received, total int64) {
 			note(c, "beacon state      %d of %d MB\n", received>>20, total>>20)
 			next = received + step
 		default:
-			note(c, "beacon state      %d MB, on mainnet it has some 280\n", received>>20)
+			note(c, "beacon state      %d MB, of about 280 MB on mainnet\n", received>>20)
 			next = received + step
 		}
 	}
@@ -201,8 +181,10 @@ type podReport struct {
 	Sent       bool            `json:"sent"`
 	Pod        *common.Address `json:"pod,omitempty"`
 	Steps      []pod.Step      `json:"steps"`
-	Validators []pod.Standing  `json:"validators,omitempty"` // who waits, and for what
+	Validators []pod.Standing  `json:"validators,omitempty"` // skipped, waiting or confirmed
 	Proofs     string          `json:"proofs,omitempty"`     // the file
+	// Confirmed is set if a command sent a deposit or a request. It reports whether the beacon chain shows the effect.
+	Confirmed *bool `json:"confirmed,omitempty"`
 }
 
 // calldata is what the account sends by itself.
@@ -216,16 +198,31 @@ func (s *podSession) calldata(steps []pod.Step) calldata {
 	return out
 }
 
-// report says what was done, or would be, and after that what is known of others.
+// report prints the steps that were sent or would be sent, and the status of validators. If there are no steps, it
+// prints the message nothing.
 func (s *podSession) report(c *cli.Context, steps []pod.Step, others []pod.Standing, nothing string) error {
+	return s.print(c, steps, others, nil, nothing)
+}
+
+// reportResult is like report, but also prints whether the beacon chain shows the effect of the steps.
+func (s *podSession) reportResult(c *cli.Context, r pod.Result, nothing string) error {
+	var confirmed *bool
+	if broadcast(c) && len(r.Steps) > 0 {
+		confirmed = &r.Confirmed
+	}
+	return s.print(c, r.Steps, r.Validators, confirmed, nothing)
+}
+
+func (s *podSession) print(c *cli.Context, steps []pod.Step, others []pod.Standing, confirmed *bool,
+	nothing string) error {
 	if printsCalldata(c) {
 		note(c, "%s", pod.Describe(others))
 		return s.calldata(steps).report(c, nothing)
 	}
 	if c.Bool("json") {
 		r := podReport{Sent: broadcast(c), Steps: append([]pod.Step{}, steps...), Validators: others,
-			Proofs: c.Path("proofs")}
-		if s.pod != nil { // who watches has none
+			Proofs: c.Path("proofs"), Confirmed: confirmed}
+		if s.pod != nil { // pod watch has no pod
 			r.Pod = &s.pod.Address
 		}
 		return printJSON(c.App.Writer, r)
@@ -248,6 +245,8 @@ func (s *podSession) report(c *cli.Context, steps []pod.Step, others []pod.Stand
 	switch {
 	case len(steps) == 0:
 		b.WriteString(nothing + "\n")
+	case confirmed != nil && !*confirmed:
+		b.WriteString("sent, but NOT confirmed: run the command again with --beacon to see whether it had an effect\n")
 	case broadcast(c):
 		fmt.Fprintf(b, "done: %d steps\n", len(steps))
 	default:

@@ -17,37 +17,6 @@ import (
 	"github.com/espresso-avs/espresso/avs/pod"
 )
 
-const (
-	podStakeHelp = `Ethereum's deposit contract takes anything, and a wrong deposit is lost for
-good. So each entry of the file is checked first: that its validator has signed it, for this
-network, that it withdraws to your pod, that its amount makes a validator, and, with --beacon, that
-nobody has staked with its key before. Make the file with a deposit tool (ethstaker-deposit-cli, for
-example) and the pod's address as withdrawal address.
-
-What was sent is noted in FILE.sent, so a second run pays for nothing twice. The beacon chain may take
-days to activate a validator; then go on with ` + "`espresso operator pod verify`."
-
-	podVerifyHelp = `Finds all validators that withdraw to the pod, proves those that are active,
-and says what the others wait for. The proofs hold for a day.
-
-  espresso operator pod verify --rpc https://… --deployment config-files/deployments/mainnet.json \
-      --beacon http://127.0.0.1:5052 --ecdsa-keystore keys/ethereum.json --broadcast`
-
-	podCheckpointHelp = `A checkpoint counts the ether in the pod and proves what each validator has
-now. Once begun it must be finished, and a beacon node keeps the state that it needs for hours only:
-the proofs are written to a file at once, and a second run goes on from there. Nobody can begin
-another one meanwhile.`
-
-	podExitHelp = `Asks the beacon chain, in the pod's name, to let validators leave (EIP-7002); their own keys are not
-needed. Keep them running until they have left, or they lose ether. The rest arrives in the pod a day or
-more later: then run pod checkpoint, and pod withdraw.`
-
-	podWithdrawHelp = `--amount puts ether into EigenLayer's withdrawal queue. It no longer counts as stake, and can be
-slashed until the delay is over (14 days on mainnet). Run the command again after that, without
---amount, and the pod pays it to its owner. Ether that is still with validators must come back first:
-pod exit, then pod checkpoint.`
-)
-
 func podCreate(c *cli.Context) error {
 	s, err := openPod(c)
 	if err != nil {
@@ -81,22 +50,22 @@ func podStake(c *cli.Context) error {
 		return err
 	}
 	defer s.client.Close()
-	if printsCalldata(c) && s.node == nil { // what is printed will be sent: nobody may have staked with these keys
+	if printsCalldata(c) && s.node == nil { // the calldata will be sent, so earlier deposits must be checked
 		return errNoBeacon
 	}
 	fork, err := s.genesisFork(c)
 	if err != nil {
 		return err
 	}
-	steps, err := s.pod.Stake(c.Context, pod.Deposits{Entries: entries, Fork: fork, Journal: file + ".sent",
-		Node: s.node}, broadcast(c))
-	if err == nil && len(steps) > 0 && broadcast(c) {
+	result, err := s.pod.Deposit(c.Context, pod.Deposits{Entries: entries, Fork: fork, Journal: file + ".sent",
+		Node: s.node, TopUp: c.Bool("top-up")}, broadcast(c))
+	if err == nil && len(result.Steps) > 0 && broadcast(c) {
 		err = s.pod.AwaitNext(c.Context) // then `pod verify` sees the deposits
 	}
 	if err != nil {
 		return err
 	}
-	return s.report(c, steps, nil, "all deposits of the file were sent before: `espresso operator pod verify` goes on")
+	return s.reportResult(c, result, "nothing to send: every deposit in the file was skipped")
 }
 
 // genesisFork is what deposits must be signed for.
@@ -123,20 +92,28 @@ func (s *podSession) source(c *cli.Context) pod.Source {
 	return pod.Source{Node: s.node, File: c.Path("proofs")}
 }
 
-// validatorKeys are those of --validator.
-func validatorKeys(c *cli.Context) (keys []beaconchain.Pubkey, err error) {
-	for _, text := range c.StringSlice("validator") {
-		raw, err := hex.DecodeString(strings.TrimPrefix(strings.ToLower(strings.TrimSpace(text)), "0x"))
-		if err != nil || len(raw) != len(beaconchain.Pubkey{}) {
-			return nil, fmt.Errorf("--validator %.20q: write its public key, 96 hexadecimal digits", text)
+// validatorKeys returns the public keys that a repeatable flag lists.
+func validatorKeys(c *cli.Context, flag string) (keys []beaconchain.Pubkey, err error) {
+	for _, text := range c.StringSlice(flag) {
+		key, err := parseValidatorKey(flag, text)
+		if err != nil {
+			return nil, err
 		}
-		keys = append(keys, beaconchain.Pubkey(raw))
+		keys = append(keys, key)
 	}
 	return keys, nil
 }
 
+func parseValidatorKey(flag, text string) (key beaconchain.Pubkey, err error) {
+	raw, err := hex.DecodeString(strings.TrimPrefix(strings.ToLower(strings.TrimSpace(text)), "0x"))
+	if err != nil || len(raw) != len(key) {
+		return key, fmt.Errorf("--%s %.20q: expected a validator's public key, 96 hexadecimal digits", flag, text)
+	}
+	return beaconchain.Pubkey(raw), nil
+}
+
 func podVerify(c *cli.Context) error {
-	keys, err := validatorKeys(c)
+	keys, err := validatorKeys(c, "validator")
 	if err != nil {
 		return err
 	}
@@ -151,9 +128,9 @@ func podVerify(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	nothing := "no validator is to be verified now"
-	if len(others) == 0 {
-		nothing = "no validator withdraws to the pod " + s.pod.Address.Hex() + ", and no deposit for one waits"
+	nothing := "no validator is ready to be verified"
+	if len(others) == 0 && s.node != nil {
+		nothing = "no validator withdraws to the pod " + s.pod.Address.Hex() + ", and no deposit for one is queued"
 	}
 	return s.report(c, steps, others, nothing)
 }
@@ -188,29 +165,6 @@ func podStatus(c *cli.Context) error {
 	return err
 }
 
-func podExit(c *cli.Context) error {
-	keys, err := validatorKeys(c)
-	if err != nil {
-		return err
-	}
-	gwei := new(big.Int)
-	if text := c.String("amount"); text != "" {
-		if gwei, err = enroll.ParseUnits(text, 9); err != nil || gwei.Sign() == 0 || !gwei.IsUint64() {
-			return fmt.Errorf("--amount %q: write ETH, e.g. 1.5, or leave it out to let the validators leave", text)
-		}
-	}
-	s, err := openPod(c)
-	if err != nil {
-		return err
-	}
-	defer s.client.Close()
-	steps, err := s.pod.Exit(c.Context, keys, gwei.Uint64(), broadcast(c))
-	if err != nil {
-		return err
-	}
-	return s.report(c, steps, nil, "nothing to do")
-}
-
 func podWithdraw(c *cli.Context) error {
 	amount := new(big.Int)
 	if text := c.String("amount"); text == "all" {
@@ -230,13 +184,13 @@ func podWithdraw(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	return s.report(c, steps, nil, "nothing is due: `espresso operator pod status` says when, and --amount takes "+
-		"more out")
+	return s.report(c, steps, nil, "no withdrawal is due: `espresso operator pod status` lists the queued ones, and "+
+		"--amount queues a new one")
 }
 
 func podSubmitter(c *cli.Context) error {
 	if !common.IsHexAddress(c.String("address")) {
-		return fmt.Errorf("--address %q is no address", c.String("address"))
+		return fmt.Errorf("--address %q is not a valid address", c.String("address"))
 	}
 	s, err := openPod(c)
 	if err != nil {
@@ -247,5 +201,5 @@ func podSubmitter(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	return s.report(c, steps, nil, "it is so already")
+	return s.report(c, steps, nil, "this account is already the proof submitter")
 }

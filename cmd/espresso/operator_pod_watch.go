@@ -12,23 +12,15 @@ import (
 	"github.com/espresso-avs/espresso/internal/clock"
 )
 
-const podWatchHelp = `The beacon chain slashes a validator, and its operator still weighs what it
-did: EigenLayer learns of it when somebody proves it. This looks for such validators among those
-that back this AVS's operators, and proves what they have lost, which their owners need not like.
-Anybody may run it, one is enough for a network, and it pays gas and earns nothing.
-
-Without --broadcast it looks once and shows what it would do. With it, it goes on until it is stopped;
---once is for a timer's use.`
-
 func podWatchCommand() *cli.Command {
 	return &cli.Command{
-		Name: "watch", Usage: "bring slashings on the beacon chain to the stake table; anybody may",
+		Name: "watch", Usage: "Prove beacon chain slashings to EigenLayer, for all operators",
 		Description: podWatchHelp,
-		Flags: podFlags(beaconFlag("to watch"),
+		Flags: podFlags(beaconFlag("to watch (required)"),
 			&cli.StringFlag{Name: "min-loss", Value: "0.01",
-				Usage: "ETH that a validator has lost at least to be worth the gas"},
-			&cli.DurationFlag{Name: "every", Value: 384 * time.Second, Usage: "between two looks; an epoch has 384 s"},
-			&cli.BoolFlag{Name: "once", Usage: "look once, then end"}),
+				Usage: "Smallest loss that is worth proving, in `ETH`"},
+			&cli.DurationFlag{Name: "every", Value: 384 * time.Second, Usage: "Polling interval"},
+			&cli.BoolFlag{Name: "once", Usage: "Check once, then exit"}),
 		Action: untilStopped(answering(podWatch)),
 	}
 }
@@ -54,8 +46,11 @@ func podWatch(c *cli.Context) error {
 		if c.Bool("once") || !broadcast(c) {
 			return err
 		}
-		if err != nil && c.Context.Err() == nil { // a node that restarts is no reason to stop watching
-			note(c, "the next look is in %s: %v\n", c.Duration("every"), err)
+		if err == nil {
+			err = s.cfg.Sender.Finish(c.Context)
+		}
+		if err != nil && c.Context.Err() == nil { // for example, a node that restarts
+			note(c, "check failed, retrying in %s: %v\n", c.Duration("every"), err)
 		}
 		if err := clock.Sleep(c.Context, c.Duration("every")); err != nil {
 			return err
@@ -63,14 +58,11 @@ func podWatch(c *cli.Context) error {
 	}
 }
 
-// reportStale looks once.
+// reportStale checks once for slashed validators, and proves their losses.
 func (s *podSession) reportStale(c *cli.Context, least uint64) error {
-	found, err := pod.FindStale(c.Context, s.client, s.cfg, s.node, least)
-	if err != nil {
-		return err
-	}
+	// An error for one validator must not stop the proofs for the others.
+	found, failed := pod.FindStale(c.Context, s.client, s.cfg, s.node, least)
 	var steps []pod.Step
-	var failed error // one pod that cannot be proven hides no other
 	for i := range found {
 		done, err := pod.Report(c.Context, s.client, s.cfg, s.node, &found[i], broadcast(c))
 		if err != nil {
@@ -82,5 +74,5 @@ func (s *podSession) reportStale(c *cli.Context, least uint64) error {
 	if failed != nil && len(steps) == 0 {
 		return failed
 	}
-	return errors.Join(s.report(c, steps, nil, "no operator counts ether that the beacon chain has taken"), failed)
+	return errors.Join(s.report(c, steps, nil, "no operator has an unproven loss from a beacon chain slashing"), failed)
 }

@@ -21,7 +21,7 @@ import (
 // between an interrupted run and the run that completes it. The account is not part of the action either, because each
 // account has its own journal.
 var transportFlags = []string{
-	"rpc", "l1-rpc", "url", "beacon", "sidecar", "deployment", "journal-dir", "max-fee", "max-request-fee",
+	"rpc", "l1-rpc", "url", "beacon", "proofs", "sidecar", "deployment", "journal-dir", "max-fee", "max-request-fee",
 	"ecdsa-keystore", "ecdsa-password-file", "bls-password-file", "web3signer", "kms-key", "account",
 	"json", "broadcast", "dry-run", "calldata", "safe-file", "timeout", "wait", "help",
 }

@@ -7,57 +7,15 @@ import (
 	"math/big"
 
 	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/DelegationManager"
-	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/EigenPod"
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
 
-	"github.com/espresso-avs/espresso/avs/beaconchain"
 	"github.com/espresso-avs/espresso/avs/enroll"
+	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/avs/revert"
 )
 
-// Exit asks the beacon chain to let validators leave (EIP-7002), without their keys. gwei above 0 takes that much of
-// one that compounds instead, and leaves it in service.
-func (p *Pod) Exit(ctx context.Context, keys []beaconchain.Pubkey, gwei uint64, send bool) ([]Step, error) {
-	if err := p.needPod(); err != nil {
-		return nil, err
-	}
-	for _, key := range keys {
-		known, err := p.info(ctx, beaconchain.PubkeyHash(key))
-		if err != nil {
-			return nil, err
-		}
-		if known.Status != active {
-			return nil, refused("validator 0x%x… is not restaked in pod %s: its own key lets it leave", key[:6],
-				p.Address)
-		}
-		// the beacon chain would take the fee and do nothing
-		if gwei > 0 && known.RestakedBalanceGwei <= gweiPerValidator {
-			return nil, refused("validator 0x%x… has no more than its first 32 ETH, as of the last checkpoint: "+
-				"that much stays until it leaves", key[:6])
-		}
-	}
-	fee, err := p.pod.GetWithdrawalRequestFee(&bind.CallOpts{Context: ctx})
-	if err != nil {
-		return nil, fmt.Errorf("ask for the fee of an exit: %w", revert.Explain(err))
-	}
-	requests := make([]EigenPod.IEigenPodTypesWithdrawalRequest, len(keys))
-	for i, key := range keys {
-		requests[i] = EigenPod.IEigenPodTypesWithdrawalRequest{Pubkey: key[:], AmountGwei: gwei}
-	}
-	what := "let %s leave the beacon chain"
-	if gwei > 0 {
-		what = "take " + enroll.FormatUnits(new(big.Int).SetUint64(gwei), 9) + " ETH from each of %s"
-	}
-	b := new(builder)
-	// The fee may double until the transaction is mined; the pod sends back what is too much.
-	value := new(big.Int).Mul(fee, big.NewInt(2*int64(len(keys))))
-	b.call(Exit, p.Address, EigenPod.EigenPodMetaData, value, "requestWithdrawal", []any{requests},
-		what+"; the ether comes to the pod, and a checkpoint after that makes it withdrawable", some(len(keys)))
-	return p.carryOut(ctx, b, send)
-}
-
-// Withdrawal is ether on its way out of EigenLayer.
+// Withdrawal is a withdrawal of native ETH in EigenLayer's queue.
 type Withdrawal struct {
 	Wei   *Wei   `json:"wei"`         // as of now: it can be slashed until Ready
 	Ready uint64 `json:"ready_block"` // first block in which it can be completed
@@ -65,16 +23,16 @@ type Withdrawal struct {
 	call DelegationManager.IDelegationManagerTypesWithdrawal
 }
 
-// withdrawals are those of native ETH alone; others are another tool's.
+// withdrawals returns the owner's queued withdrawals that contain only native ETH.
 func (p *Pod) withdrawals(ctx context.Context) (out []Withdrawal, err error) {
 	opts := &bind.CallOpts{Context: ctx}
 	queued, err := p.delegation.GetQueuedWithdrawals(opts, p.cfg.Owner)
 	if err != nil {
-		return nil, fmt.Errorf("ask for queued withdrawals: %w", revert.Explain(err))
+		return nil, fmt.Errorf("read the queued withdrawals: %w", revert.Explain(err))
 	}
 	delay, err := p.delegation.MinWithdrawalDelayBlocks(opts)
 	if err != nil {
-		return nil, fmt.Errorf("ask for the withdrawal delay: %w", revert.Explain(err))
+		return nil, fmt.Errorf("read the withdrawal delay: %w", revert.Explain(err))
 	}
 	for i, w := range queued.Withdrawals {
 		if len(w.Strategies) == 1 && w.Strategies[0] == Strategy {
@@ -84,12 +42,22 @@ func (p *Pod) withdrawals(ctx context.Context) (out []Withdrawal, err error) {
 	return out, nil
 }
 
-// Withdraw pays out what has waited long enough, and puts amount into EigenLayer's queue: nil is nothing, and more than
-// there is is all. The stake counts no more from then on, and can be slashed until the delay is over.
+// Withdraw completes the queued withdrawals whose delay has passed, and queues a withdrawal of amount. A nil amount
+// queues nothing, and an amount above the restaked balance queues all of it. Queued ETH no longer counts as stake, but
+// can be slashed until the delay has passed.
 func (p *Pod) Withdraw(ctx context.Context, amount *big.Int, send bool) ([]Step, error) {
-	if err := p.needPod(); err != nil {
+	sender, err := p.beginWithPod(ctx, send)
+	if err != nil {
 		return nil, err
 	}
+	steps, err := poster.Plan(ctx, sender, "withdraw", func() ([]Step, error) { return p.planWithdrawal(ctx, amount) })
+	if err != nil {
+		return steps, err
+	}
+	return p.sendAll(ctx, sender, steps, "withdraw")
+}
+
+func (p *Pod) planWithdrawal(ctx context.Context, amount *big.Int) ([]Step, error) {
 	b := new(builder)
 	short := p.planCompletion(ctx, b)
 	if short != nil && !errors.Is(short, ErrRefused) {
@@ -103,7 +71,10 @@ func (p *Pod) Withdraw(ctx context.Context, amount *big.Int, send bool) ([]Step,
 	if short != nil && len(b.steps) == 0 && b.err == nil {
 		return nil, short
 	}
-	return p.carryOut(ctx, b, send)
+	if short != nil {
+		p.cfg.Notify(short.Error())
+	}
+	return p.simulate(ctx, b)
 }
 
 func (p *Pod) planCompletion(ctx context.Context, b *builder) error {
@@ -113,11 +84,11 @@ func (p *Pod) planCompletion(ctx context.Context, b *builder) error {
 	}
 	head, err := p.chain.BlockNumber(ctx)
 	if err != nil {
-		return fmt.Errorf("ask the RPC for its newest block: %w", err)
+		return fmt.Errorf("read the newest block number: %w", err)
 	}
 	free, err := p.pod.WithdrawableRestakedExecutionLayerGwei(&bind.CallOpts{Context: ctx})
 	if err != nil {
-		return fmt.Errorf("ask the pod what it can pay: %w", revert.Explain(err))
+		return fmt.Errorf("read the pod's withdrawable balance: %w", revert.Explain(err))
 	}
 	inPod := new(big.Int).Mul(new(big.Int).SetUint64(free), big.NewInt(1e9))
 	for _, w := range waiting {
@@ -125,8 +96,8 @@ func (p *Pod) planCompletion(ctx context.Context, b *builder) error {
 			continue
 		}
 		if inPod.Cmp(w.Wei.Int()) < 0 {
-			return refused("a withdrawal of %s ETH is due, and the pod can pay %s: let a validator leave (`espresso "+
-				"operator pod exit`), and make a checkpoint when its ether has arrived",
+			return refused("a withdrawal of %s ETH is due, but the pod can only pay %s ETH: exit a validator "+
+				"(`espresso operator pod exit`), and make a checkpoint once its ETH has arrived",
 				enroll.FormatUnits(w.Wei.Int(), 18),
 				enroll.FormatUnits(inPod, 18))
 		}
@@ -142,7 +113,7 @@ func (p *Pod) planQueue(ctx context.Context, b *builder, amount *big.Int) error 
 	shares, err := p.delegation.GetWithdrawableShares(&bind.CallOpts{Context: ctx}, p.cfg.Owner,
 		[]common.Address{Strategy})
 	if err != nil {
-		return fmt.Errorf("ask for the pod's shares: %w", revert.Explain(err))
+		return fmt.Errorf("read the pod's shares: %w", revert.Explain(err))
 	}
 	have, deposited := shares.WithdrawableShares[0], shares.DepositShares[0]
 	if have.Sign() == 0 {
@@ -157,7 +128,7 @@ func (p *Pod) planQueue(ctx context.Context, b *builder, amount *big.Int) error 
 		"queueWithdrawals",
 		[]any{[]DelegationManager.IDelegationManagerTypesQueuedWithdrawalParams{{Strategies: []common.Address{Strategy},
 			DepositShares: []*big.Int{deposited}}}},
-		"take %s ETH out of EigenLayer: it stops to count now, and can be paid out after the withdrawal delay",
+		"queue a withdrawal of %s ETH, which no longer counts as stake and can be paid after the withdrawal delay",
 		enroll.FormatUnits(amount, 18))
 	return nil
 }

@@ -1,0 +1,139 @@
+package pod
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/ethereum/go-ethereum/accounts/abi/bind"
+	"github.com/ethereum/go-ethereum/common"
+	"github.com/ethereum/go-ethereum/core/types"
+
+	"github.com/espresso-avs/espresso/avs/beaconchain"
+	"github.com/espresso-avs/espresso/avs/enroll"
+	"github.com/espresso-avs/espresso/avs/revert"
+)
+
+const (
+	// lagTolerance is how long a beacon node may take to import a block that the RPC endpoint already has.
+	lagTolerance = 4 * time.Second
+	// confirmTimeout is how long failed requests are retried while the effect of a mined transaction is checked.
+	confirmTimeout = 2 * time.Minute
+)
+
+// Errors for transactions that were mined, but whose effect on the beacon chain is not known or is missing.
+var (
+	ErrUnconfirmed = errors.New("the transaction was mined, but its effect could not be checked")
+	ErrNoEffect    = errors.New("the transaction was mined, but the beacon chain does not show its effect")
+)
+
+// syncedHead returns the newest execution block, and the slot of a beacon state that includes that block. It returns
+// ErrRefused if the beacon node is syncing or behind.
+func syncedHead(ctx context.Context, chain enroll.Chain, node *beaconchain.Node) (*types.Header, uint64, error) {
+	head, err := chain.HeaderByNumber(ctx, nil)
+	if err != nil {
+		return nil, 0, fmt.Errorf("read the newest block: %w", err)
+	}
+	if head.ParentBeaconRoot == nil {
+		return nil, 0, refused("block %s has no parent beacon block root: this chain lacks EIP-4788", head.Number)
+	}
+	var slot uint64
+	deadline := time.Now().Add(lagTolerance)
+	err = poll(ctx, func() (_ bool, err error) {
+		slot, err = node.SyncedHead(ctx, beaconchain.Root(*head.ParentBeaconRoot))
+		if errors.Is(err, beaconchain.ErrBehind) && time.Now().Before(deadline) {
+			return false, nil
+		}
+		return true, err
+	})
+	if errors.Is(err, beaconchain.ErrSyncing) || errors.Is(err, beaconchain.ErrBehind) {
+		err = fmt.Errorf("%w: %w. Wait until it is synced, or use a different node for --beacon", ErrRefused, err)
+	}
+	return head, slot, err
+}
+
+// beaconView is a snapshot of the beacon chain that includes the effects of an execution block.
+type beaconView struct {
+	*beaconchain.Snapshot
+	block uint64
+}
+
+// viewBeacon reads the given validators and the beacon chain's queues from a synced node.
+func (p *Pod) viewBeacon(ctx context.Context, node *beaconchain.Node, keys []beaconchain.Pubkey) (*beaconView, error) {
+	if err := p.checkSameChain(ctx, node); err != nil {
+		return nil, err
+	}
+	head, slot, err := syncedHead(ctx, p.chain, node)
+	if err != nil {
+		return nil, err
+	}
+	if head.Number.Uint64() < p.last {
+		return nil, fmt.Errorf("the RPC endpoint is at block %s, before block %d with the last transaction",
+			head.Number, p.last)
+	}
+	snapshot, err := node.Snapshot(ctx, slot, keys...)
+	if err != nil {
+		return nil, err
+	}
+	return &beaconView{snapshot, head.Number.Uint64()}, nil
+}
+
+// viewAfterSending is like viewBeacon, but retries for a while, and returns ErrUnconfirmed if it does not succeed.
+func (p *Pod) viewAfterSending(ctx context.Context, node *beaconchain.Node,
+	keys []beaconchain.Pubkey) (view *beaconView, err error) {
+	p.cfg.Notify("checking the result on the beacon chain")
+	deadline := time.Now().Add(confirmTimeout)
+	err = poll(ctx, func() (_ bool, err error) {
+		if view, err = p.viewBeacon(ctx, node, keys); err != nil && time.Now().Before(deadline) {
+			return false, nil
+		}
+		return true, err
+	})
+	if err != nil {
+		return nil, unconfirmed(err)
+	}
+	return view, nil
+}
+
+func unconfirmed(err error) error {
+	return fmt.Errorf("%w (run the same command again to check it): %w", ErrUnconfirmed, err)
+}
+
+// checkSameChain returns an error if the beacon node follows a different deposit contract than the EigenPodManager.
+func (p *Pod) checkSameChain(ctx context.Context, node *beaconchain.Node) error {
+	chainID, address, err := node.DepositContract(ctx)
+	if err != nil {
+		return err
+	}
+	contract, err := p.depositContract(ctx)
+	if err != nil {
+		return err
+	}
+	if chainID != p.cfg.Deployment.ChainID || common.Address(address) != contract {
+		return refused("the beacon node (--beacon) is on a different chain: it follows deposits on chain %d at %s, "+
+			"not on chain %d at %s", chainID, common.Address(address), p.cfg.Deployment.ChainID, contract)
+	}
+	return nil
+}
+
+func (p *Pod) depositContract(ctx context.Context) (common.Address, error) {
+	contract, err := p.manager.EthPOS(&bind.CallOpts{Context: ctx})
+	if err != nil {
+		return contract, fmt.Errorf("read the deposit contract from EigenPodManager: %w", revert.Explain(err))
+	}
+	return contract, nil
+}
+
+// describe returns a line of a Result for a validator, which does not have to be in the registry.
+func (v *beaconView) describe(key beaconchain.Pubkey, format string, a ...any) Standing {
+	out := Standing{Pubkey: key[:], Text: fmt.Sprintf(format, a...)}
+	if listed := v.Validator(key); listed != nil {
+		index := int(listed.Index)
+		out.Index, out.Gwei = &index, listed.Balance
+	}
+	return out
+}
+
+// short abbreviates a validator's public key for messages.
+func short(key beaconchain.Pubkey) string { return fmt.Sprintf("0x%x…", key[:6]) }
