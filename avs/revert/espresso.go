@@ -19,6 +19,8 @@ var espressoSentences = map[string]string{
 		"members): wait until an operator leaves or the owner raises the capacity",
 	"InvalidSocket()": "the socket is empty or longer than 255 bytes: give the address at " +
 		"which peers reach the node",
+	"InvalidRegistrationData()": "the registration data must be abi.encode(string socket): register with " +
+		"`espresso operator register`",
 	"InvalidMultiplier(address)": "the multiplier of strategy {0} is zero: a strategy in the set must " +
 		"weigh something",
 	"LengthMismatch()":   "the lists differ in length: give one multiplier per strategy",

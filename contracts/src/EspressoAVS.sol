@@ -35,6 +35,7 @@ contract EspressoAVS is IEspressoAVS, IAVSRegistrar, Ownable2StepUpgradeable {
     error StakeBelowMinimum(address operator, uint64 weight, uint64 minimum);
     error CapacityReached(uint32 capacity);
     error InvalidSocket();
+    error InvalidRegistrationData();
     error InvalidMultiplier(address strategy);
     error LengthMismatch();
     error NotJoined(address operator);
@@ -205,7 +206,7 @@ contract EspressoAVS is IEspressoAVS, IAVSRegistrar, Ownable2StepUpgradeable {
     {
         require(avs == address(this), WrongAVS(avs));
         for (uint256 i = 0; i < ids.length; ++i) {
-            if (ids[i] == 0) join(operator, abi.decode(data, (string)));
+            if (ids[i] == 0) join(operator, decodeSocket(data));
         }
         // AllocationManager has made the operator a member of all ids already, so joining 0 together with another
         // passes.
@@ -222,6 +223,15 @@ contract EspressoAVS is IEspressoAVS, IAVSRegistrar, Ownable2StepUpgradeable {
             delete s.ejections[operator];
         }
         emit OperatorLeft(operator, ids);
+    }
+
+    /// @dev Decodes abi.encode(string). abi.decode alone would revert without a reason on any other data, such as the
+    /// tuple that tools send to a RegistryCoordinator.
+    function decodeSocket(bytes calldata data) private pure returns (string memory) {
+        require(data.length >= 64, InvalidRegistrationData());
+        (uint256 offset, uint256 length) = abi.decode(data, (uint256, uint256));
+        require(offset == 32 && length <= data.length - 64, InvalidRegistrationData());
+        return string(data[64:64 + length]);
     }
 
     function join(address operator, string memory socket) private {
@@ -491,6 +501,50 @@ contract EspressoAVS is IEspressoAVS, IAVSRegistrar, Ownable2StepUpgradeable {
     /// @notice Unix seconds up to which the operators of a set have been paid in a token.
     function paidUntil(uint32 id, address token) external view returns (uint64) {
         return state().paidUntil[id][token];
+    }
+
+    // ---- Views that EigenLayer's app and tools read ----
+
+    /// @notice Returns the strategies of all operator sets, each once.
+    function getRestakeableStrategies() external view returns (address[] memory list) {
+        for (uint32 id = 0; id < 2; ++id) {
+            address[] memory strategies = ALLOCATION_MANAGER.getStrategiesInOperatorSet(setOf(id));
+            for (uint256 i = 0; i < strategies.length; ++i) {
+                list = including(list, strategies[i]);
+            }
+        }
+    }
+
+    /// @notice Returns the strategies in which the operator has slashable stake in a set that it is a member of, each
+    /// once. The list is empty for an operator that has left.
+    function getOperatorRestakedStrategies(address operator) external view returns (address[] memory list) {
+        address[] memory operators = new address[](1);
+        operators[0] = operator;
+        for (uint32 id = 0; id < 2; ++id) {
+            OperatorSet memory set = setOf(id);
+            if (!ALLOCATION_MANAGER.isMemberOfOperatorSet(operator, set)) continue;
+            address[] memory strategies = ALLOCATION_MANAGER.getStrategiesInOperatorSet(set);
+            uint256[] memory stake =
+                ALLOCATION_MANAGER.getMinimumSlashableStake(set, operators, strategies, uint32(block.number))[0];
+            for (uint256 i = 0; i < strategies.length; ++i) {
+                if (stake[i] != 0) list = including(list, strategies[i]);
+            }
+        }
+    }
+
+    /// @notice Returns the same as `socketOf`, under the name that EigenLayer's middleware uses.
+    function getOperatorSocket(address operator) external view returns (string memory) {
+        return state().sockets[operator];
+    }
+
+    /// @dev Returns the list with the strategy appended, or the same list if it already contains the strategy.
+    function including(address[] memory list, address strategy) private pure returns (address[] memory out) {
+        out = new address[](list.length + 1);
+        for (uint256 i = 0; i < list.length; ++i) {
+            if (list[i] == strategy) return list;
+            out[i] = list[i];
+        }
+        out[list.length] = strategy;
     }
 
     // ---- Weights ----

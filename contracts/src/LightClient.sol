@@ -133,7 +133,7 @@ contract LightClient is ILightClient, Ownable {
     uint256 public constant SNAPSHOT_BLOCKS = 256;
 
     /// @notice The consensus protocol of epochs 0 and 1 (core/types/protocol.go). Headers of the chain change it later.
-    uint16 public constant PROTOCOL = 2;
+    uint16 public constant PROTOCOL = 3;
 
     address public immutable AVS;
     IAllocationManager public immutable ALLOCATION_MANAGER;
