@@ -62,7 +62,7 @@ func New(cfg Config) (*Chain, error) {
 		if err != nil {
 			return nil, err
 		}
-		e.observe = c.cfg.Observe
+		e.observeWith(c.cfg)
 		c.endpoints = append(c.endpoints, e)
 	}
 	return c, nil

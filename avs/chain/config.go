@@ -40,6 +40,9 @@ type Config struct {
 	Transport http.RoundTripper // of http and https; nil: one for each endpoint
 	// Observe hears of each request that was answered, or failed, and how long that took; nil: nobody does.
 	Observe func(method string, took time.Duration)
+	// ObserveClient is like Observe, and also receives the name and version of the endpoint's Ethereum client, or
+	// "unknown". If it is set, each endpoint is asked for its web3_clientVersion whenever it is connected.
+	ObserveClient func(method, clientVersion string, took time.Duration)
 }
 
 // Validate lists every fault at once. Its messages do not contain secrets.

@@ -23,6 +23,8 @@ type endpoint struct {
 	*ethrpc.Endpoint
 	seen    *headers // of all endpoints
 	observe func(method string, took time.Duration)
+	// identifies is true if connect also asks for the client version.
+	identifies bool
 
 	mu          sync.Mutex // guards everything below
 	chainIDSeen bool       // its chain id was seen
@@ -30,6 +32,9 @@ type endpoint struct {
 	retryPause  time.Duration
 	retryAt     time.Time // not asked before
 	final       types.L1Ref
+
+	client         string // name and version of the endpoint's Ethereum client
+	clientVersions int    // how many values client has had
 }
 
 func newEndpoint(url string, timeout time.Duration, transport http.RoundTripper, seen *headers) (*endpoint, error) {
@@ -80,6 +85,9 @@ func (e *endpoint) connect(ctx context.Context, chainID uint64) (*rpc.Client, er
 	}
 	if !got.IsUint64() || got.Uint64() != chainID {
 		return nil, fmt.Errorf("it is chain %v, not %d: give an RPC of the right chain", got, chainID)
+	}
+	if e.identifies {
+		e.identify(ctx)
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()

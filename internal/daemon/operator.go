@@ -45,8 +45,8 @@ func Operator(ctx context.Context, config string, fatal func(error),
 	}
 	defer func() { err = errors.Join(err, signer.Close()) }()
 	rpc := progress.NewRPC()
-	l1, err := chain.New(chain.Config{URLs: cfg.L1RPC, ChainID: deployment.ChainID, Log: log, Observe: rpc.Observe,
-		Interval: l1Interval(cfg.Consensus.L1Delay)})
+	l1, err := chain.New(chain.Config{URLs: cfg.L1RPC, ChainID: deployment.ChainID, Log: log,
+		ObserveClient: rpc.ObserveClient, Interval: l1Interval(cfg.Consensus.L1Delay)})
 	if err != nil {
 		return InputError{err}
 	}

@@ -6,8 +6,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// RPC counts what a node asks Ethereum, under the names that EigenLayer's specification gives to every AVS's node. The
-// label client_version is empty: nobody asks the endpoints for their programs.
+// RPC counts a node's requests to Ethereum, under the metric names of EigenLayer's specification for AVS nodes.
 type RPC struct {
 	requests *prometheus.CounterVec
 	seconds  *prometheus.HistogramVec
@@ -15,7 +14,7 @@ type RPC struct {
 
 var _ prometheus.Collector = (*RPC)(nil)
 
-// NewRPC is for chain.Config.Observe, and for the registry of the node.
+// NewRPC returns a collector for the node's registry. Pass its ObserveClient method in chain.Config.
 func NewRPC() *RPC {
 	labels, constant := []string{"method", "client_version"}, prometheus.Labels{"avs_name": avsName}
 	return &RPC{
@@ -27,11 +26,14 @@ func NewRPC() *RPC {
 	}
 }
 
-// Observe notes a request that was answered, or failed.
-func (r *RPC) Observe(method string, took time.Duration) {
-	r.requests.WithLabelValues(method, "").Inc()
-	r.seconds.WithLabelValues(method, "").Observe(took.Seconds())
+// ObserveClient records a completed or failed request to an endpoint that runs the given Ethereum client.
+func (r *RPC) ObserveClient(method, clientVersion string, took time.Duration) {
+	r.requests.WithLabelValues(method, clientVersion).Inc()
+	r.seconds.WithLabelValues(method, clientVersion).Observe(took.Seconds())
 }
+
+// Observe is like ObserveClient, with the client version "unknown".
+func (r *RPC) Observe(method string, took time.Duration) { r.ObserveClient(method, "unknown", took) }
 
 // Describe implements prometheus.Collector.
 func (r *RPC) Describe(out chan<- *prometheus.Desc) {
