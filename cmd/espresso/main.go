@@ -28,7 +28,7 @@ func newApp() *cli.App {
 	commands := []*cli.Command{devnetCommand(), operator, deployCommand(), stewardCommand(), aggregatorCommand(),
 		slasherCommand(), cocoaCommand(), builderCommand(), marketCommand(), keysCommand(), signerCommand(),
 		clientCommand(), nodeCommand(), rollupCommand(), simCommand(), healthCommand(), versionCommand(),
-		completionCommand()}
+		completionCommand(), timelockCommand()}
 	refuseMisuse(commands)
 	commands = append(commands, wordsCommand(commands, []cli.Flag{cli.VersionFlag}), manCommand())
 	return &cli.App{

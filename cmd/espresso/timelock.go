@@ -1,0 +1,271 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/ethereum/go-ethereum/common"
+	"github.com/ethereum/go-ethereum/ethclient"
+	"github.com/urfave/cli/v2"
+
+	"github.com/espresso-avs/espresso/avs/deploy"
+	"github.com/espresso-avs/espresso/avs/enroll"
+	"github.com/espresso-avs/espresso/internal/timelock"
+)
+
+const timelockHelp = `The timelock owns EspressoAVS. The proposer proposes a change and can cancel it.
+After the delay, which is longer than the slashable window, anyone can execute it.
+
+Describe the change with the same flags in every command, or pass the --id that propose printed.
+Several flags form one operation. Every command is safe to run again, and is a dry run unless
+--broadcast is given. For a multisig, use --calldata or --safe-file with --account ADDRESS.
+
+  espresso timelock propose --minimum-stake 16 --rpc https://… --deployment deployment.json \
+      --ecdsa-keystore keys/proposer.json --broadcast
+
+To upgrade EspressoAVS, run deploy-implementation, then propose --upgrade with the printed address.`
+
+func timelockCommand() *cli.Command {
+	chain := []cli.Flag{
+		&cli.StringSliceFlag{Name: "rpc", Required: true,
+			Usage: "Ethereum JSON-RPC `URL`; repeat the flag to compare providers"},
+		deploymentFlag(true), jsonFlag(),
+	}
+	account := slices.Concat(chain, signerFlags(), []cli.Flag{
+		&cli.PathFlag{Name: "ecdsa-keystore", Usage: "keystore `FILE` of the account that sends"},
+		&cli.PathFlag{Name: "ecdsa-password-file", Usage: "`FILE` with its password (default: ask)"},
+		dryRunFlag(), broadcastFlag(),
+	})
+	send := slices.Concat(changeFlags(), account, calldataFlags())
+	id := []cli.Flag{&cli.StringFlag{Name: "id", Usage: "`ID` of the operation, instead of the flags of its changes"}}
+	command := func(name, usage string, flags []cli.Flag, act func(*cli.Context, *timelockSession) error) *cli.Command {
+		return &cli.Command{Name: name, Usage: usage, Flags: flags,
+			Action: answering(func(c *cli.Context) error { return withTimelock(c, act) })}
+	}
+	return &cli.Command{
+		Name: "timelock", Usage: "propose and execute changes to the AVS", Description: timelockHelp,
+		Subcommands: []*cli.Command{
+			command("propose", "propose a change; a dry run without --broadcast", send, proposeOperation),
+			command("show", "list the pending operations, or show the state of one",
+				slices.Concat(id, changeFlags(), chain), showOperations),
+			command("cancel", "cancel a pending operation; a dry run without --broadcast",
+				slices.Concat(id, send), cancelOperation),
+			command("execute", "execute an operation after its delay; a dry run without --broadcast",
+				slices.Concat(id, send), executeOperation),
+			command("deploy-implementation",
+				"deploy this release's EspressoAVS code for an upgrade; a dry run without --broadcast",
+				account, deployImplementation),
+		},
+	}
+}
+
+// timelockSession holds what the timelock commands share.
+type timelockSession struct {
+	deployment *deploy.Deployment
+	client     *ethclient.Client
+	lock       *timelock.Timelock
+	changes    timelock.Changes
+	wallet     enroll.Wallet // zero for show
+}
+
+func withTimelock(c *cli.Context, act func(*cli.Context, *timelockSession) error) (err error) {
+	s := new(timelockSession)
+	if s.changes, err = readChanges(c); err != nil {
+		return err
+	}
+	if printsCalldata(c) && broadcast(c) {
+		return errors.New("--calldata and --safe-file print transactions for another sender; remove --broadcast")
+	}
+	if s.deployment, err = deploy.Load(c.Path("deployment")); err != nil {
+		return err
+	}
+	if c.Command.Name != "show" {
+		if s.wallet, err = openWallet(c, broadcast(c)); err != nil {
+			return err
+		}
+	}
+	var warnings []error
+	if s.client, warnings, err = enroll.Dial(c.Context, c.StringSlice("rpc"), s.deployment.ChainID); err != nil {
+		return err
+	}
+	defer s.client.Close()
+	for _, w := range warnings {
+		note(c, "skipping an endpoint: %v\n", w)
+	}
+	if err := s.deployment.Verify(c.Context, s.client); err != nil {
+		return err
+	}
+	if s.lock, err = timelock.Open(c.Context, s.client, s.deployment); err != nil {
+		return err
+	}
+	return act(c, s)
+}
+
+// operation returns the operation that --id or the flags of the changes select.
+func (s *timelockSession) operation(c *cli.Context) (*timelock.Operation, error) {
+	if !c.IsSet("id") {
+		return s.lock.Find(c.Context, s.changes)
+	}
+	id, err := operationID(c, s.changes)
+	if err != nil {
+		return nil, err
+	}
+	if c.Command.Name == "cancel" { // needs only the id, so it must also work without logs
+		op := &timelock.Operation{ID: id, Calls: []timelock.Call{}}
+		return op, s.lock.Refresh(c.Context, op)
+	}
+	return s.lock.ByID(c.Context, id)
+}
+
+func proposeOperation(c *cli.Context, s *timelockSession) error {
+	return s.advance(c, func(op *timelock.Operation) ([]deploy.Step, error) {
+		if uri := s.changes.MetadataURI; uri != "" && op.State == timelock.Done {
+			note(c, "An earlier operation set this URI. If it has been changed since, add --repeat.\n")
+		}
+		return s.lock.Propose(c.Context, s.wallet.Address, s.changes, op)
+	})
+}
+
+func cancelOperation(c *cli.Context, s *timelockSession) error {
+	return s.advance(c, func(op *timelock.Operation) ([]deploy.Step, error) {
+		return s.lock.Cancel(c.Context, s.wallet.Address, op)
+	})
+}
+
+func executeOperation(c *cli.Context, s *timelockSession) error {
+	return s.advance(c, s.lock.Execute)
+}
+
+// advance plans the next step of the selected operation, sends it with --broadcast, and prints the resulting state.
+func (s *timelockSession) advance(c *cli.Context, plan func(*timelock.Operation) ([]deploy.Step, error)) error {
+	op, err := s.operation(c)
+	if err != nil {
+		return err
+	}
+	steps, err := plan(op)
+	if err != nil {
+		return err
+	}
+	result, err := s.send(c, steps)
+	if err != nil {
+		return err
+	}
+	if printsCalldata(c) {
+		note(c, "%s", operationText(op))
+		return s.calldata(steps).report(c, "Nothing to do.")
+	}
+	if result.Sent {
+		if err := s.lock.Refresh(c.Context, op); err != nil {
+			return err
+		}
+	}
+	result.Operation = op
+	return result.print(c, operationText(op))
+}
+
+func deployImplementation(c *cli.Context, s *timelockSession) error {
+	at, steps, err := s.lock.Implementation(c.Context, s.wallet.Address)
+	if err != nil {
+		return err
+	}
+	result, err := s.send(c, steps)
+	if err != nil {
+		return err
+	}
+	result.Implementation = &at
+	return result.print(c, fmt.Sprintf("EspressoAVS implementation %s\n", at))
+}
+
+// timelockResult is the JSON output of the timelock commands that send.
+type timelockResult struct {
+	Sent           bool                `json:"sent"`
+	Steps          []deploy.Step       `json:"steps"`
+	Operation      *timelock.Operation `json:"operation,omitempty"`
+	Implementation *common.Address     `json:"implementation,omitempty"`
+}
+
+// send simulates the steps, and sends them if --broadcast is given.
+func (s *timelockSession) send(c *cli.Context, steps []deploy.Step) (timelockResult, error) {
+	result := timelockResult{Sent: broadcast(c) && len(steps) > 0, Steps: append([]deploy.Step{}, steps...)}
+	if err := deploy.Simulate(c.Context, s.client, s.wallet.Address, result.Steps); err != nil || !result.Sent {
+		return result, err
+	}
+	return result, deploy.Send(c.Context, s.client, transactor(c.Context, s.wallet, s.deployment.ChainID), result.Steps)
+}
+
+func (r timelockResult) print(c *cli.Context, text string) error {
+	if c.Bool("json") {
+		return printJSON(c.App.Writer, r)
+	}
+	switch {
+	case len(r.Steps) == 0:
+		text += "Nothing to do.\n"
+	case !r.Sent:
+		text += fmt.Sprintf("Would %s (gas up to %d).\nNothing was sent. Add --broadcast to do it.\n", r.Steps[0].Name,
+			r.Steps[0].Gas)
+	}
+	_, err := io.WriteString(c.App.Writer, text)
+	return err
+}
+
+func (s *timelockSession) calldata(steps []deploy.Step) calldata {
+	out := calldata{ChainID: strconv.FormatUint(s.deployment.ChainID, 10), From: s.wallet.Address,
+		Transactions: []plainCall{}}
+	for _, step := range steps {
+		out.Transactions = append(out.Transactions,
+			plainCall{Step: "timelock", Text: step.Name, To: *step.To, Value: "0", Data: step.Data})
+	}
+	return out
+}
+
+func showOperations(c *cli.Context, s *timelockSession) error {
+	delay, err := s.lock.Delay(c.Context)
+	if err != nil {
+		return err
+	}
+	list := make([]*timelock.Operation, 1)
+	if c.IsSet("id") || s.changes != (timelock.Changes{}) {
+		list[0], err = s.operation(c)
+	} else {
+		list, err = s.lock.Pending(c.Context)
+	}
+	if err != nil {
+		return err
+	}
+	if c.Bool("json") {
+		return printJSON(c.App.Writer, struct {
+			Timelock   common.Address        `json:"timelock"`
+			Delay      int64                 `json:"delay_seconds"`
+			Operations []*timelock.Operation `json:"operations"`
+		}{s.deployment.Timelock, int64(delay / time.Second), list})
+	}
+	text := fmt.Sprintf("timelock %s, delay %v\n", s.deployment.Timelock, delay)
+	for _, op := range list {
+		text += operationText(op)
+	}
+	if len(list) == 0 {
+		text += "No operation is pending.\n"
+	}
+	_, err = io.WriteString(c.App.Writer, text)
+	return err
+}
+
+func operationText(op *timelock.Operation) string {
+	state := map[timelock.State]string{
+		timelock.NotProposed: "not proposed",
+		timelock.Waiting:     "waiting until " + op.ReadyAt.Format(time.RFC3339),
+		timelock.Ready:       "ready to execute",
+		timelock.Done:        "done",
+	}[op.State]
+	b := new(strings.Builder)
+	fmt.Fprintf(b, "operation %s: %s\n", op.ID, state)
+	for _, call := range op.Calls {
+		fmt.Fprintf(b, "  %s\n", call.Text)
+	}
+	return b.String()
+}

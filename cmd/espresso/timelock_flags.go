@@ -1,0 +1,125 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"strings"
+	"time"
+
+	"github.com/ethereum/go-ethereum/common"
+	"github.com/urfave/cli/v2"
+
+	"github.com/espresso-avs/espresso/avs/enroll"
+	"github.com/espresso-avs/espresso/internal/timelock"
+)
+
+// changeFlags are the flags that describe the changes of a timelock operation.
+func changeFlags() []cli.Flag {
+	text := func(name, usage string) cli.Flag { return &cli.StringFlag{Name: name, Usage: usage} }
+	return []cli.Flag{
+		text("minimum-stake", "set the weight that an operator needs, in `ETH`"),
+		&cli.Uint64Flag{Name: "capacity", Usage: "set the maximum number of operators to `N`"},
+		text("metadata-uri", "set the `URL` of the AVS's metadata"),
+		&cli.BoolFlag{Name: "repeat", Usage: "with --metadata-uri: set a URL that an earlier operation has set"},
+		text("steward", "replace the AVS admin (the steward) with `ADDRESS`"),
+		text("add-strategy", "add the strategy at `ADDRESS` to operator set --set, with --weight"),
+		text("remove-strategy", "remove the strategy at `ADDRESS` from operator set --set"),
+		text("update-strategy", "change the weight of the strategy at `ADDRESS` to --weight"),
+		&cli.Uint64Flag{Name: "set", Usage: "operator set of the strategy: 0 or 1"},
+		text("weight", "weight of one whole share of the strategy, in `ETH`"),
+		text("slasher", "replace the slasher of both operator sets with the contract at `ADDRESS`"),
+		text("upgrade", "upgrade EspressoAVS to the implementation at `ADDRESS`"),
+		text("add-proposer", "allow `ADDRESS` to propose and cancel operations"),
+		text("remove-proposer", "revoke the right of `ADDRESS` to propose and cancel operations"),
+		&cli.DurationFlag{Name: "delay", Usage: "set the timelock's delay to `DURATION`, such as 500h"},
+	}
+}
+
+// readChanges parses the flags of changeFlags, and reports all errors at once.
+func readChanges(c *cli.Context) (timelock.Changes, error) {
+	changes := timelock.Changes{MetadataURI: strings.TrimSpace(c.String("metadata-uri")), Delay: c.Duration("delay"),
+		Repeat: c.Bool("repeat")}
+	var errs []error
+	for _, f := range []struct {
+		name string
+		into *common.Address
+	}{
+		{"steward", &changes.Steward}, {"slasher", &changes.Slasher}, {"upgrade", &changes.Implementation},
+		{"add-proposer", &changes.AddProposer}, {"remove-proposer", &changes.RemoveProposer},
+		{"add-strategy", &changes.AddStrategy}, {"remove-strategy", &changes.RemoveStrategy},
+		{"update-strategy", &changes.UpdateStrategy},
+	} {
+		if !c.IsSet(f.name) {
+			continue
+		}
+		var err error
+		if *f.into, err = address(c, f.name); err == nil && *f.into == (common.Address{}) {
+			err = fmt.Errorf("--%s must not be the zero address", f.name)
+		}
+		errs = append(errs, err)
+	}
+	if c.IsSet("metadata-uri") && changes.MetadataURI == "" {
+		errs = append(errs, errors.New("--metadata-uri must not be empty"))
+	}
+	if c.IsSet("delay") && changes.Delay < time.Second {
+		errs = append(errs, errors.New("--delay must be at least 1s"))
+	}
+	errs = append(errs, readLimits(c, &changes), readStrategy(c, &changes))
+	return changes, errors.Join(errs...)
+}
+
+func readLimits(c *cli.Context, changes *timelock.Changes) error {
+	if c.IsSet("minimum-stake") {
+		gwei, err := enroll.ParseUnits(c.String("minimum-stake"), 9)
+		if err != nil || !gwei.IsUint64() {
+			return fmt.Errorf("--minimum-stake %q is not an amount of ETH, such as 32", c.String("minimum-stake"))
+		}
+		minimum := gwei.Uint64()
+		changes.MinimumStake = &minimum
+	}
+	if c.IsSet("capacity") {
+		if c.Uint64("capacity") > math.MaxUint32 {
+			return fmt.Errorf("--capacity %d is too large", c.Uint64("capacity"))
+		}
+		capacity := uint32(c.Uint64("capacity"))
+		changes.Capacity = &capacity
+	}
+	return nil
+}
+
+// multiplierBits is the size of a strategy's multiplier in EspressoAVS.
+const multiplierBits = 96
+
+func readStrategy(c *cli.Context, changes *timelock.Changes) error {
+	add, remove, update := c.IsSet("add-strategy"), c.IsSet("remove-strategy"), c.IsSet("update-strategy")
+	switch {
+	case c.IsSet("set") != (add || remove):
+		return errors.New("--set is required with --add-strategy and --remove-strategy, and not allowed otherwise")
+	case c.IsSet("weight") != (add || update):
+		return errors.New("--weight is required with --add-strategy and --update-strategy, and not allowed otherwise")
+	case c.Uint64("set") > 1:
+		return errors.New("--set must be 0 or 1")
+	}
+	changes.Set = uint32(c.Uint64("set"))
+	if c.IsSet("weight") {
+		weight, err := enroll.ParseUnits(c.String("weight"), 18)
+		if err != nil || weight.Sign() <= 0 || weight.BitLen() > multiplierBits {
+			return fmt.Errorf("--weight %q is not a positive amount of ETH per share, such as 1.05", c.String("weight"))
+		}
+		changes.Weight = weight
+	}
+	return nil
+}
+
+// operationID parses --id, which cannot be combined with changes.
+func operationID(c *cli.Context, changes timelock.Changes) (id common.Hash, err error) {
+	if changes != (timelock.Changes{}) {
+		return id, errors.New("pass either --id or the flags of the changes, but not both")
+	}
+	digits := strings.TrimPrefix(strings.ToLower(strings.TrimSpace(c.String("id"))), "0x")
+	if err := id.UnmarshalText([]byte("0x" + digits)); err != nil {
+		return id, fmt.Errorf("--id %q is not an operation id of 64 hex digits", c.String("id"))
+	}
+	return id, nil
+}

@@ -1,0 +1,259 @@
+package timelock
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/big"
+	"slices"
+	"time"
+
+	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/AllocationManager"
+	"github.com/ethereum/go-ethereum/accounts/abi/bind"
+	"github.com/ethereum/go-ethereum/common"
+
+	"github.com/espresso-avs/espresso/avs/deploy"
+	"github.com/espresso-avs/espresso/contracts/bindings"
+)
+
+// Changes lists what one operation changes. A nil or zero field leaves its setting as it is.
+type Changes struct {
+	MinimumStake   *uint64 // gwei of weight
+	Capacity       *uint32
+	MetadataURI    string
+	Steward        common.Address
+	Slasher        common.Address // of both operator sets
+	Implementation common.Address // of EspressoAVS
+	Delay          time.Duration  // of the timelock
+	AddProposer    common.Address
+	RemoveProposer common.Address
+
+	AddStrategy    common.Address // to Set, with Weight
+	RemoveStrategy common.Address // from Set
+	UpdateStrategy common.Address // to Weight
+	Set            uint32
+	Weight         *big.Int // of one share; 1e18 is one wei
+
+	// Repeat allows a metadata URI that an earlier operation has set. No contract stores the URI, so that operation
+	// otherwise counts as still in effect.
+	Repeat bool
+}
+
+// change is one call, and a way to find out whether it is still needed.
+type change struct {
+	to       common.Address
+	meta     *bind.MetaData
+	method   string
+	args     []any
+	inEffect condition // nil if no contract stores the value
+}
+
+type condition func(*bind.CallOpts) (bool, error)
+
+var none common.Address
+
+// equals is the condition that a view returns want.
+func equals[T comparable](view func(*bind.CallOpts) (T, error), want T) condition {
+	return func(opts *bind.CallOpts) (bool, error) {
+		got, err := view(opts)
+		return got == want, err
+	}
+}
+
+// allInEffect reports whether no change is still needed. A change that cannot be read back counts as assumed.
+func allInEffect(ctx context.Context, list []change, assumed bool) (bool, error) {
+	for _, c := range list {
+		applied := assumed
+		if c.inEffect != nil {
+			var err error
+			if applied, err = c.inEffect(&bind.CallOpts{Context: ctx}); err != nil {
+				return false, fmt.Errorf("read the setting that %s changes: %w", c.method, err)
+			}
+		}
+		if !applied {
+			return false, nil
+		}
+	}
+	return true, nil
+}
+
+// changeList returns the calls for the changes. Their order and encoding determine the operation's id, so they must
+// stay the same in later releases.
+func (t *Timelock) changeList(c Changes) ([]change, error) {
+	manager, err := AllocationManager.NewAllocationManagerCaller(t.deployment.AllocationManager, t.client)
+	if err != nil {
+		return nil, err
+	}
+	list := slices.Concat(t.settingChanges(c), t.operatorSetChanges(c, manager), t.timelockChanges(c))
+	if c.Implementation != none {
+		current := func(opts *bind.CallOpts) (common.Address, error) {
+			return t.proxySlot(opts.Context, "implementation")
+		}
+		list = append(list, change{t.proxyAdmin, bindings.ProxyAdminMetaData, "upgradeAndCall",
+			[]any{t.deployment.EspressoAVS, c.Implementation, []byte{}}, equals(current, c.Implementation)})
+	}
+	if len(list) == 0 {
+		return nil, errors.New("no change is given; see --help for the flags that describe one")
+	}
+	return list, nil
+}
+
+func (t *Timelock) avsChange(inEffect condition, method string, args ...any) change {
+	return change{t.deployment.EspressoAVS, bindings.EspressoAVSMetaData, method, args, inEffect}
+}
+
+func (t *Timelock) settingChanges(c Changes) (list []change) {
+	if c.MinimumStake != nil {
+		list = append(list,
+			t.avsChange(equals(t.avs.MinimumStake, *c.MinimumStake), "setMinimumStake", *c.MinimumStake))
+	}
+	if c.Capacity != nil {
+		list = append(list, t.avsChange(equals(t.avs.Capacity, *c.Capacity), "setCapacity", *c.Capacity))
+	}
+	if c.MetadataURI != "" {
+		list = append(list, t.avsChange(nil, "setMetadataURI", c.MetadataURI))
+	}
+	if c.Steward != none {
+		list = append(list, t.avsChange(equals(t.avs.Steward, c.Steward), "setSteward", c.Steward))
+	}
+	return list
+}
+
+func (t *Timelock) operatorSetChanges(c Changes, manager *AllocationManager.AllocationManagerCaller) (list []change) {
+	set := func(id uint32) AllocationManager.OperatorSet {
+		return AllocationManager.OperatorSet{Avs: t.deployment.EspressoAVS, Id: id}
+	}
+	inSet := func(strategy common.Address) condition {
+		return func(opts *bind.CallOpts) (bool, error) {
+			all, err := manager.GetStrategiesInOperatorSet(opts, set(c.Set))
+			return slices.Contains(all, strategy), err
+		}
+	}
+	weighs := func(strategy common.Address) condition {
+		return func(opts *bind.CallOpts) (bool, error) {
+			weight, err := t.avs.Multiplier(opts, strategy)
+			return err == nil && weight.Cmp(c.Weight) == 0, err
+		}
+	}
+	if c.AddStrategy != none {
+		added := func(opts *bind.CallOpts) (bool, error) {
+			if in, err := inSet(c.AddStrategy)(opts); err != nil || !in {
+				return false, err
+			}
+			return weighs(c.AddStrategy)(opts)
+		}
+		list = append(list,
+			t.avsChange(added, "addStrategies", c.Set, []common.Address{c.AddStrategy}, []*big.Int{c.Weight}))
+	}
+	if c.RemoveStrategy != none {
+		// A removed strategy keeps its multiplier. A mistyped address has none, and must not count as removed.
+		removed := func(opts *bind.CallOpts) (bool, error) {
+			if weight, err := t.avs.Multiplier(opts, c.RemoveStrategy); err != nil || weight.Sign() == 0 {
+				return false, err
+			}
+			return equals(inSet(c.RemoveStrategy), false)(opts)
+		}
+		list = append(list, t.avsChange(removed, "removeStrategies", c.Set, []common.Address{c.RemoveStrategy}))
+	}
+	if c.UpdateStrategy != none {
+		list = append(list, t.avsChange(weighs(c.UpdateStrategy), "setMultiplier", c.UpdateStrategy, c.Weight))
+	}
+	for id := uint32(0); id < 2 && c.Slasher != none; id++ {
+		upcoming := func(opts *bind.CallOpts) (common.Address, error) {
+			if pending, err := manager.GetPendingSlasher(opts, set(id)); err != nil || pending.PendingSlasher != none {
+				return pending.PendingSlasher, err
+			}
+			return manager.GetSlasher(opts, set(id))
+		}
+		list = append(list, t.avsChange(equals(upcoming, c.Slasher), "updateSlasher", id, c.Slasher))
+	}
+	return list
+}
+
+func (t *Timelock) timelockChanges(c Changes) (list []change) {
+	add := func(inEffect condition, method string, args ...any) {
+		list = append(list, change{t.deployment.Timelock, bindings.TimelockControllerMetaData, method, args, inEffect})
+	}
+	if c.Delay != 0 {
+		delay := func(opts *bind.CallOpts) (time.Duration, error) { return t.Delay(opts.Context) }
+		add(equals(delay, c.Delay.Truncate(time.Second)), "updateDelay", big.NewInt(int64(c.Delay/time.Second)))
+	}
+	for _, role := range []common.Hash{proposerRole, cancelerRole} {
+		holds := func(account common.Address) condition {
+			return func(opts *bind.CallOpts) (bool, error) { return t.contract.HasRole(opts, role, account) }
+		}
+		if c.AddProposer != none {
+			add(holds(c.AddProposer), "grantRole", role, c.AddProposer)
+		}
+		if c.RemoveProposer != none {
+			add(equals(holds(c.RemoveProposer), false), "revokeRole", role, c.RemoveProposer)
+		}
+	}
+	return list
+}
+
+// check rejects changes that the contracts would accept, but that would damage the network.
+func (t *Timelock) check(ctx context.Context, from common.Address, c Changes) error {
+	if c.RemoveProposer == from && (c.AddProposer == none || c.AddProposer == from) {
+		return errors.New("a proposer cannot remove itself without adding another one, because the AVS could be left " +
+			"without any proposer")
+	}
+	return errors.Join(t.checkDelay(ctx, c.Delay), t.checkImplementation(ctx, c.Implementation),
+		t.checkSlasher(ctx, c.Slasher), t.checkStrategies(ctx, c))
+}
+
+func (t *Timelock) checkDelay(ctx context.Context, delay time.Duration) error {
+	if delay == 0 {
+		return nil
+	}
+	blocks, window, err := deploy.SlashableWindow(ctx, t.client, t.deployment.CoreAddresses)
+	if err == nil && delay.Truncate(time.Second) <= window {
+		return fmt.Errorf("the delay must be longer than the slashable window of %d blocks (about %v), so that "+
+			"operators can leave before a change takes effect", blocks, window.Round(time.Second))
+	}
+	return err
+}
+
+func (t *Timelock) checkSlasher(ctx context.Context, address common.Address) error {
+	if address == none {
+		return nil
+	}
+	slasher, err := bindings.NewEquivocationSlasherCaller(address, t.client)
+	if err != nil {
+		return err
+	}
+	opts := &bind.CallOpts{Context: ctx}
+	avs, err := slasher.AVS(opts)
+	if err == nil {
+		_, err = slasher.SHARE(opts) // other contracts of the deployment also have AVS()
+	}
+	if err != nil {
+		return fmt.Errorf("check that %s is a slasher contract: %w", address, err)
+	}
+	if avs != t.deployment.EspressoAVS {
+		return fmt.Errorf("the slasher %s belongs to a different AVS, %s", address, avs)
+	}
+	return nil
+}
+
+func (t *Timelock) checkStrategies(ctx context.Context, c Changes) error {
+	if c.AddStrategy != none && c.AddStrategy != deploy.NativeETH {
+		code, err := t.client.CodeAt(ctx, c.AddStrategy, nil)
+		if err != nil {
+			return fmt.Errorf("read the code of the strategy: %w", err)
+		}
+		if len(code) == 0 {
+			return fmt.Errorf("there is no strategy contract at %s", c.AddStrategy)
+		}
+	}
+	if c.UpdateStrategy != none {
+		weight, err := t.avs.Multiplier(&bind.CallOpts{Context: ctx}, c.UpdateStrategy)
+		if err != nil {
+			return fmt.Errorf("read the weight of the strategy: %w", err)
+		}
+		if weight.Sign() == 0 {
+			return fmt.Errorf("%s is not a strategy of this AVS; add it with --add-strategy", c.UpdateStrategy)
+		}
+	}
+	return nil
+}
