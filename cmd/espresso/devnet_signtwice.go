@@ -8,19 +8,31 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 )
 
-const signTwiceHelp = `Shows what the one slashable offence costs. An operator's node never signs
-twice, so this plays a thief of its key beside a running devnet: two votes for one slot go to
-another operator, which has evidence then; the devnet's slasher brings it to Ethereum, and a part of
-the stake is gone. It works on a devnet only.`
+// slashableHelp lists the offenses of contracts/src/slashing/Offences.sol for the help of several commands.
+const slashableHelp = `An operator is slashed if its BLS key signs any of the following:
+
+  - two different votes for the same slot;
+  - two different proposals for the same slot;
+  - a timeout that reports an older certificate than the one in a block it has already voted for.
+
+Each offense costs a share of the allocation that is fixed at deployment, 10% by default. If the
+signatures helped to finalize two conflicting blocks (a fork), they cost the entire allocation.`
+
+const signTwiceHelp = `Commits the first offense below on a test network. An operator's node never signs twice, so this
+command acts as a stolen key. It sends two votes for one slot to another operator, which records the
+evidence, and then waits until a running slasher has slashed the stake on Ethereum. It only works if
+the deployment uses the test token, as a devnet or a private EigenLayer core does.
+
+` + slashableHelp
 
 func signTwiceCommand() *cli.Command {
 	return &cli.Command{
-		Name: "sign-twice", Usage: "sign two votes for one slot with an operator's key, and lose its stake",
+		Name: "sign-twice", Usage: "sign two votes for one slot on a test network, and wait for the slash",
 		Description: signTwiceHelp,
 		Flags: []cli.Flag{
-			&cli.StringFlag{Name: "rpc", Value: "http://127.0.0.1:8545", Usage: "the devnet's Ethereum"},
+			&cli.StringFlag{Name: "rpc", Value: "http://127.0.0.1:8545", Usage: "Ethereum JSON-RPC `URL`"},
 			&cli.StringFlag{Name: "url", Value: "http://127.0.0.1:8770",
-				Usage: "API of another operator, who will notice"},
+				Usage: "API `URL` of another operator, which receives the votes"},
 			deploymentFlag(true),
 			&cli.PathFlag{Name: "bls-keystore", Required: true, Usage: "the key that signs twice"},
 			&cli.PathFlag{Name: "bls-password-file", Usage: "its password (default: ask)"},
@@ -28,6 +40,13 @@ func signTwiceCommand() *cli.Command {
 		},
 		Action: refusing(signTwice),
 	}
+}
+
+// drillCommand offers sign-twice to the operators of a test network that is not a devnet.
+func drillCommand() *cli.Command {
+	drill := signTwiceCommand()
+	drill.Name = "drill"
+	return drill
 }
 
 func signTwice(c *cli.Context) error {

@@ -24,8 +24,10 @@ import (
 
 const keysHelp = `An operator has two keys, each in an encrypted file of its own:
 
-  bls    signs consensus messages, on the node, all the time. Two conflicting signatures with it cost stake.
+  bls    signs consensus messages, on the node, all the time. Conflicting signatures are slashed (see below).
   ecdsa  is the operator's Ethereum account. It registers and leaves; the node does not need it, keep it elsewhere.
+
+` + slashableHelp + `
 
 Start with
 
@@ -33,7 +35,7 @@ Start with
   espresso keys new --kind bls --keystore keys/bls.json --vault vault --deployment config-files/deployments/mainnet.json
 
 The vault is the record of what the BLS key has signed. A node without it only observes, and a copy or an old backup of
-it is dangerous: two nodes with one key, or one that forgot, can sign two things for one slot. Never copy or restore a
+it is dangerous: two nodes with one key, or one that forgot, can commit these offenses. Never copy or restore a
 vault: "keys protect" moves a key safely. Keep it out of the node's data directory, so that nobody deletes both at once.
 
 Passwords come from the first line of --password-file, or are asked for. Nothing is ever overwritten.`
@@ -58,8 +60,8 @@ func keysCommandAt(cost keystore.Cost) *cli.Command {
 				Usage: "take a key from another keystore (eigensdk, EIP-2335, geth) or from a file with the plain " +
 					"secret",
 				Description: "With --never-signed a BLS key gets its first safety record too. Say so only of a key " +
-					"that has never run on any node of this deployment:\na key whose record is lost may sign a " +
-					"second thing for a slot, and that is slashed. Delete the plain secret afterwards.",
+					"that has never run on any node of this deployment:\na key whose record is lost may sign " +
+					"conflicting messages, which is slashable. Delete the plain secret afterwards.",
 				Flags: append(keyFlags(), deploymentFlag(false), vaultFlag(),
 					&cli.PathFlag{Name: "from", Usage: "keystore to read"},
 					&cli.PathFlag{Name: "from-password-file", Usage: "its password (default: ask)"},

@@ -23,6 +23,10 @@ func changeCommands() []*cli.Command {
 			Flags: append(append(chainFlags(), flags...), sendFlags()...), Action: answering(act)}
 	}
 	share := func(usage string) cli.Flag { return &cli.StringFlag{Name: "magnitude", Value: "0", Usage: usage} }
+	socket := command("socket", "change the address at which other operators reach the node", "",
+		changeSocket, &cli.StringFlag{Name: "socket", Required: true,
+			Usage: "where peers reach the node: host:port, or a TCP multiaddr with or without /p2p/<id>"})
+	socket.Aliases = []string{"update-socket"}
 	return []*cli.Command{
 		{
 			Name: "allocations", Usage: "what operator sets, of this and other AVSs, can slash of the stake",
@@ -42,9 +46,7 @@ func changeCommands() []*cli.Command {
 		command("metadata", "say where the operator describes itself",
 			"EigenLayer's app reads name, website, description, logo and twitter from the JSON at this address.",
 			changeMetadata, &cli.StringFlag{Name: "uri", Required: true, Usage: "https `URL` of the JSON"}),
-		command("socket", "tell the other operators where the node is now", "",
-			changeSocket, &cli.StringFlag{Name: "socket", Required: true,
-				Usage: "where peers reach the node: host:port, or a TCP multiaddr with or without /p2p/<id>"}),
+		socket,
 		command("rotate-key", "replace the operator's BLS key",
 			"EigenLayer lets go of a key only when nothing can be slashed with it any more: the operator leaves "+
 				"both sets, waits for the deallocation delay,\ngives the old key up for good, and joins set 0 with "+

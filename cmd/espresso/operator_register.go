@@ -62,7 +62,7 @@ func lifeCommands() []*cli.Command {
 	return []*cli.Command{
 		{
 			Name: "register", Usage: "join the AVS: stake, allocate, register the key; a dry run without --broadcast",
-			Description: registerHelp,
+			Aliases: []string{"opt-in"}, Description: registerHelp + "\n\n" + slashableHelp,
 			Flags: append(append(chainFlags(), setFlag(), blsFlag(), blsPasswordFlag(),
 				&cli.BoolFlag{Name: "replace-key",
 					Usage: "give up the operator's other BLS key for good, after it has left the set and the " +
@@ -98,7 +98,7 @@ func lifeCommands() []*cli.Command {
 			Action: answering(status),
 		},
 		{
-			Name:  "deregister",
+			Name: "deregister", Aliases: []string{"opt-out"},
 			Usage: "leave the operator sets, or set 1 alone with --set 1; a dry run without --broadcast",
 			Description: "The operator is out of the stake table from the next epoch that reads it, and its stake " +
 				"stays slashable for EigenLayer's deallocation delay\n" +

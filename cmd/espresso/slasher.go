@@ -21,8 +21,9 @@ func slasherCommand() *cli.Command {
 	broadcast := &cli.BoolFlag{Name: "broadcast", Usage: "send transactions; without it everything is only simulated"}
 	asJSON := &cli.BoolFlag{Name: "json", Usage: "write JSON"}
 	return &cli.Command{
-		Name:  "slasher",
-		Usage: "turn evidence of equivocation into a slash",
+		Name:        "slasher",
+		Usage:       "turn evidence of equivocation into a slash",
+		Description: slashableHelp,
 		Subcommands: []*cli.Command{
 			{
 				Name: "run", Usage: "collect evidence and slash until interrupted",
@@ -50,6 +51,7 @@ func slasherCommand() *cli.Command {
 				Flags: []cli.Flag{config, asJSON, &cli.StringFlag{Name: "operator", Required: true,
 					Usage: "Ethereum `ADDRESS` of the operator"}, &cli.BoolFlag{Name: "once", Usage: "look once"}},
 			},
+			drillCommand(),
 		},
 	}
 }

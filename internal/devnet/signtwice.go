@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ethereum/go-ethereum/common"
+	"github.com/ethereum/go-ethereum/params"
 
 	"github.com/espresso-avs/espresso/avs/chain"
 	"github.com/espresso-avs/espresso/avs/deploy"
@@ -18,7 +19,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
-// Theft is a key that signs twice beside a devnet that runs elsewhere.
+// Theft describes a key that signs twice on a running test network.
 type Theft struct {
 	Deployment *deploy.Deployment
 	RPC        string // of the devnet's Ethereum
@@ -28,11 +29,11 @@ type Theft struct {
 	JSON       bool
 }
 
-// SignTwice shows what two signatures for one slot cost: it makes them with an operator's key, and waits until the
-// devnet's slasher has brought the evidence to Ethereum. It refuses every chain but a devnet: the loss is real.
+// SignTwice signs two votes for one slot with an operator's key, and waits until a slasher has submitted the evidence
+// to Ethereum. It rejects mainnet and every deployment without the test token, because the slash cannot be undone.
 func SignTwice(ctx context.Context, t Theft) error {
-	if t.Deployment.Token == (common.Address{}) {
-		return errors.New("this chain is no devnet, and the stake would be lost: only a devnet's is worth nothing")
+	if t.Deployment.Token == (common.Address{}) || t.Deployment.ChainID == params.MainnetChainConfig.ChainID.Uint64() {
+		return errors.New("this deployment does not use the test token, so signing twice would destroy real stake")
 	}
 	l1, err := chain.New(chain.Config{URLs: []string{t.RPC}, ChainID: t.Deployment.ChainID, Interval: time.Second})
 	if err != nil {
@@ -65,7 +66,7 @@ func (d *Network) newThief(ctx context.Context, t Theft) (*thief, error) {
 	}
 	status, err := node.Status(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("ask an operator of the devnet: %w", err)
+		return nil, fmt.Errorf("read the status of the other operator: %w", err)
 	}
 	start, err := registry.LoadStart(ctx, d.chain, d.deployment)
 	if err != nil {
@@ -95,7 +96,7 @@ func (d *Network) newThief(ctx context.Context, t Theft) (*thief, error) {
 	}
 	if out.operator == (types.Address{}) || out.peer.Operator == (types.Address{}) ||
 		out.operator == out.peer.Operator {
-		return nil, errors.New("the key must be an operator's of this devnet, and the API another one's")
+		return nil, errors.New("the key must belong to a registered operator, and the API to a different one")
 	}
 	return out, nil
 }
