@@ -21,8 +21,6 @@ import (
 )
 
 const (
-	// membersInChunk keeps a chunk of a snapshot below the gas of a transaction: a member costs 50,000 to 120,000.
-	membersInChunk = 64
 	// snapshotRounds is how often the set may change under a snapshot before this gives up.
 	snapshotRounds = 8
 	// snapshotReserve is how many L1 blocks a snapshot must still count when it is used: the signatures are collected
@@ -54,7 +52,15 @@ func (r *Recovery) takeSnapshot(ctx context.Context) (*committee.Committee, erro
 		if err != nil {
 			return nil, err
 		}
-		for chunk := range slices.Chunk(left, membersInChunk) {
+		head, err := r.L1.HeaderByNumber(ctx, nil)
+		if err != nil {
+			return nil, fmt.Errorf("read L1 head: %w", err)
+		}
+		chunks, err := deploy.SnapshotChunks(ctx, r.L1, head, r.Deployment.LightClient, left)
+		if err != nil {
+			return nil, err
+		}
+		for _, chunk := range chunks {
 			if err := r.postCall(ctx, len(chunk), "snapshot", chunk); err != nil {
 				// somebody else marked one of them, or one left
 				r.Log.Warn().Err(err).Msg("a chunk of the snapshot was not taken; looking again")

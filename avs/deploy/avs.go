@@ -1,17 +1,17 @@
 package deploy
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"math/big"
 	"slices"
 
-	"github.com/ethereum/go-ethereum"
+	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/AllocationManager"
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/crypto"
-	"github.com/ethereum/go-ethereum/params"
 
 	"github.com/espresso-avs/espresso/avs/simulate"
 	"github.com/espresso-avs/espresso/contracts/bindings"
@@ -62,9 +62,14 @@ type AVSConfig struct {
 	EjectionDelay uint32
 	// L1 blocks before a builder's deposit may leave; 0: DefaultNotice
 	Notice        uint64
-	AuctionPeriod uint64                                // L1 blocks of a sequencing right; 0: DefaultTenure
+	AuctionPeriod uint64                                // L1 blocks of a sequencing right; 0: DefaultAuctionPeriod
 	Parameters    *bindings.ILightClientChainParameters // of the chain; nil: DefaultParameters
 	Begun         *Unfinished                           // a deployment to go on with; nil: a new one
+
+	// Tenure is used if AuctionPeriod is 0.
+	//
+	// Deprecated: Use AuctionPeriod.
+	Tenure uint64
 }
 
 func (c AVSConfig) validate() error {
@@ -83,6 +88,21 @@ func (c AVSConfig) validate() error {
 			errors.New("the EigenLayer core has no AllocationManager or KeyRegistrar on this chain"))
 	}
 	return errors.Join(faults...)
+}
+
+// CheckStrategies returns an error if a strategy does not exist on the chain. EigenLayer accepts any address, so this
+// catches a configuration that was written for a different chain.
+func (c AVSConfig) CheckStrategies(ctx context.Context, backend Backend) error {
+	for _, strategy := range slices.Concat(c.Strategies, c.Redistributing) {
+		code, err := backend.CodeAt(ctx, strategy, nil)
+		if err != nil {
+			return fmt.Errorf("read the code of strategy %s: %w", strategy, err)
+		}
+		if len(code) == 0 && strategy != NativeETH {
+			return fmt.Errorf("strategy %s does not exist on this chain: correct the configuration", strategy)
+		}
+	}
+	return nil
 }
 
 func (c AVSConfig) withDefaults(signer common.Address) AVSConfig {
@@ -115,7 +135,7 @@ func (c AVSConfig) withDefaults(signer common.Address) AVSConfig {
 		c.Notice = DefaultNotice
 	}
 	if c.AuctionPeriod == 0 {
-		c.AuctionPeriod = DefaultAuctionPeriod
+		c.AuctionPeriod = cmp.Or(c.Tenure, DefaultAuctionPeriod)
 	}
 	if c.Parameters == nil {
 		c.Parameters = &DefaultParameters
@@ -123,79 +143,94 @@ func (c AVSConfig) withDefaults(signer common.Address) AVSConfig {
 	return c
 }
 
-// Gas of EspressoAVS.connect, with room (about 90,000 measured).
-const connectGas = 300_000
-
-// AVS deploys this project's contracts: light client and slasher (immutable), EspressoAVS behind a proxy that announces
-// the AVS, its operator sets and its slasher to EigenLayer while it is created, and the timelock that owns it. The
-// signer keeps one right: to start the light client, once.
+// AVS deploys this project's contracts with a plain signer. See Deployer.AVS. If the node can simulate the plan, AVS
+// does that first, so that it pays for nothing if a later step would fail.
 func AVS(ctx context.Context, backend Backend, signer *bind.TransactOpts, cfg AVSConfig) (*Deployment, error) {
-	d, steps, rest, err := planRemaining(ctx, backend, signer.From, cfg)
+	s := DeployerFor(backend, signer)
+	if err := s.Settle(ctx); err != nil {
+		return nil, err
+	}
+	if _, _, err := Plan(ctx, backend, signer.From, cfg); err != nil && !errors.Is(err, simulate.ErrUnavailable) {
+		return nil, err
+	}
+	return s.AVS(ctx, cfg)
+}
+
+// AVS deploys this project's contracts: the immutable light client and slasher, EspressoAVS behind a proxy, and the
+// timelock that owns it. While it is created, the proxy registers the AVS, its operator sets and its slasher with
+// EigenLayer. The account keeps one right, which is to start the light client once.
+func (s *Deployer) AVS(ctx context.Context, cfg AVSConfig) (*Deployment, error) {
+	var err error
+	if cfg.Begun, err = s.resume(ctx, cfg.Begun); err != nil {
+		return nil, fmt.Errorf("deploy the AVS: %w", err)
+	}
+	d, steps, err := PlanAVS(ctx, s.backend, s.from, cfg)
 	if err != nil {
 		return nil, err
 	}
-	s, err := newSender(ctx, backend, signer)
-	if err != nil {
+	if d.DeployedAtBlock, err = s.run(ctx, steps); err != nil {
 		return nil, fmt.Errorf("deploy the AVS: %w", err)
 	}
-	if cfg.Begun != nil { // under any other nonce a contract would stand where the others do not look for it
-		s.nonce = cfg.Begun.Nonce + uint64(len(steps)-len(rest))
-	}
-	err = s.run(ctx, rest)
-	if err == nil {
-		err = waitForContracts(ctx, backend, steps)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("deploy the AVS: %w", err)
-	}
-	d.DeployedAtBlock = s.first
-	if len(rest) < len(steps) {
+	if len(steps) == 0 || steps[0].nonce == nil || *steps[0].nonce != cfg.Begun.Nonce { // an earlier run began
 		d.DeployedAtBlock = cfg.Begun.Block
 	}
 	return d, nil
 }
 
-// Plan is what AVS would send from this account now, and where the contracts would be. It reads the chain and sends
-// nothing.
+// Plan is PlanAVS followed by Simulate.
 func Plan(ctx context.Context, backend Backend, from common.Address, cfg AVSConfig) (*Deployment, []Step, error) {
-	d, _, rest, err := planRemaining(ctx, backend, from, cfg)
-	return d, rest, err
-}
-
-// planRemaining is every step of a deployment, and those that are left to send.
-func planRemaining(ctx context.Context, backend Backend, from common.Address,
-	cfg AVSConfig) (d *Deployment, steps, rest []Step, err error) {
-	nonce, err := backend.PendingNonceAt(ctx, from)
+	d, steps, err := PlanAVS(ctx, backend, from, cfg)
 	if err != nil {
-		return nil, nil, nil, fmt.Errorf("read the nonce of %s: %w", from, err)
+		return nil, nil, err
 	}
-	begun := cfg.Begun
-	if begun == nil {
-		begun = &Unfinished{From: from, Nonce: nonce}
-	}
-	if d, steps, err = plan(ctx, backend, from, begun.Nonce, cfg); err != nil {
-		return nil, nil, nil, fmt.Errorf("plan the deployment of the AVS: %w", err)
-	}
-	for {
-		if rest, err = begun.remaining(steps, nonce); err != nil {
-			return nil, nil, nil, err
-		}
-		// The rest is simulated on what the first steps leave, so they must be mined.
-		if err := waitForContracts(ctx, backend, steps[:len(steps)-len(rest)]); err != nil {
-			return nil, nil, nil, err
-		}
-		// A pool counts a transaction a moment after it took it.
-		counted, err := backend.PendingNonceAt(ctx, from)
-		if err != nil {
-			return nil, nil, nil, fmt.Errorf("read the nonce of %s: %w", from, err)
-		}
-		if counted <= nonce || cfg.Begun == nil {
-			return d, steps, rest, Simulate(ctx, backend, from, rest)
-		}
-		nonce = counted
-	}
+	return d, steps, Simulate(ctx, backend, from, steps)
 }
 
+// PlanAVS returns the addresses of the AVS's contracts and the steps that are left to deploy them. It sends nothing and
+// does not simulate the steps.
+func PlanAVS(ctx context.Context, backend Backend, from common.Address, cfg AVSConfig) (*Deployment, []Step, error) {
+	if cfg.Begun == nil {
+		var err error
+		if cfg.Begun, err = beginNow(ctx, backend, from); err != nil {
+			return nil, nil, err
+		}
+	}
+	d, all, err := plan(ctx, backend, from, cfg.Begun.Nonce, cfg)
+	if err != nil {
+		return nil, nil, fmt.Errorf("plan the deployment of the AVS: %w", err)
+	}
+	steps, err := cfg.Begun.missing(ctx, backend, all)
+	if err != nil {
+		return nil, nil, err
+	}
+	if len(steps) == 0 && isConnected(ctx, backend, d, cfg.Begun.Block) {
+		return d, nil, nil
+	}
+	connect, err := call("EspressoAVS.connect", d.EspressoAVS, bindings.EspressoAVSMetaData, "connect")
+	return d, append(steps, connect), err
+}
+
+// isConnected reports whether an event shows that EspressoAVS.connect was called. If the node does not return the
+// event, the call is repeated, which is harmless.
+func isConnected(ctx context.Context, backend Backend, d *Deployment, since uint64) bool {
+	manager, err := AllocationManager.NewAllocationManagerFilterer(d.AllocationManager, backend)
+	if err != nil {
+		return false
+	}
+	events, err := manager.FilterAVSRegistrarSet(&bind.FilterOpts{Context: ctx, Start: since})
+	if err != nil {
+		return false
+	}
+	defer func() { _ = events.Close() }()
+	for events.Next() {
+		if events.Event.Avs == d.EspressoAVS {
+			return true
+		}
+	}
+	return false
+}
+
+// plan returns every creation of the AVS.
 func plan(ctx context.Context, backend Backend, from common.Address, nonce uint64,
 	cfg AVSConfig) (*Deployment, []Step, error) {
 	if err := cfg.validate(); err != nil {
@@ -218,28 +253,7 @@ func plan(ctx context.Context, backend Backend, from common.Address, nonce uint6
 		list = append(list, lock)
 	}
 	steps, err := creations(from, nonce, append(list, avsCreations(d, c, from)...))
-	if err != nil {
-		return nil, nil, err
-	}
-	data, err := pack(bindings.EspressoAVSMetaData, "connect")
-	return d, append(steps, Step{Name: "EspressoAVS.connect", To: &d.EspressoAVS, Data: data, Gas: connectGas}), err
-}
-
-// Simulate runs the steps without sending them and fills in their gas, where the node can.
-func Simulate(ctx context.Context, backend Backend, from common.Address, steps []Step) error {
-	calls := make([]ethereum.CallMsg, len(steps))
-	for i, s := range steps {
-		calls[i] = ethereum.CallMsg{From: from, To: s.To, Data: s.Data}
-	}
-	gas, err := simulate.Run(ctx, backend, calls)
-	var refusal *simulate.Refusal
-	if errors.As(err, &refusal) {
-		return fmt.Errorf("%s would be refused: %w", steps[refusal.Call].Name, refusal.Reason)
-	}
-	for i := range gas {
-		steps[i].Gas, steps[i].Simulated = min(gas[i]+gas[i]/4, params.MaxTxGas), true
-	}
-	return err
+	return d, steps, err
 }
 
 func avsCreations(d *Deployment, c AVSConfig, starter common.Address) []creation {

@@ -52,8 +52,7 @@ type Delays struct {
 // Delays.Withdrawal).
 var ShortDelays = Delays{Deallocation: 1000, Configuration: 1, Withdrawal: 1000}
 
-// Core deploys EigenLayer with ShortDelays; CoreWith chooses them. The signer becomes owner and pauser. About 40
-// million gas.
+// Core deploys EigenLayer with ShortDelays. The signer becomes its owner and pauser.
 func Core(ctx context.Context, backend Backend, signer *bind.TransactOpts) (CoreAddresses, error) {
 	return CoreWith(ctx, backend, signer, ShortDelays)
 }
@@ -61,12 +60,8 @@ func Core(ctx context.Context, backend Backend, signer *bind.TransactOpts) (Core
 // CoreWith deploys EigenLayer. All addresses follow from the signer's nonce, so contracts that point at each other need
 // no second step.
 func CoreWith(ctx context.Context, backend Backend, signer *bind.TransactOpts, delays Delays) (CoreAddresses, error) {
-	s, err := newSender(ctx, backend, signer)
-	if err != nil {
-		return CoreAddresses{}, fmt.Errorf("deploy EigenLayer core: %w", err)
-	}
 	var a CoreAddresses
-	if err := s.createAll(ctx, coreCreations(&a, signer.From, delays)); err != nil {
+	if err := DeployerFor(backend, signer).createAll(ctx, coreCreations(&a, signer.From, delays)); err != nil {
 		return CoreAddresses{}, fmt.Errorf("deploy EigenLayer core: %w", err)
 	}
 	return a, nil
@@ -158,9 +153,6 @@ func rewardsParams(a *CoreAddresses,
 	}
 }
 
-// Gas that a StrategyFactory needs for one more strategy (297,011 measured), with room.
-const newStrategyGas = 600_000
-
 // Strategy makes the factory's strategy for a token and returns it; deposits into it are whitelisted at once.
 func Strategy(ctx context.Context, backend Backend, signer *bind.TransactOpts, factory,
 	token common.Address) (common.Address, error) {
@@ -181,18 +173,8 @@ func strategy(ctx context.Context, backend Backend, signer *bind.TransactOpts, f
 	if err != nil || known != (common.Address{}) {
 		return known, err // one strategy per token is all a factory makes
 	}
-	s, err := newSender(ctx, backend, signer)
-	if err != nil {
-		return common.Address{}, err
-	}
-	data, err := pack(StrategyFactory.StrategyFactoryMetaData, "deployNewStrategy", token)
-	if err != nil {
-		return common.Address{}, err
-	}
-	if err := s.call(ctx, "deployNewStrategy", factory, data, newStrategyGas); err != nil {
-		return common.Address{}, err
-	}
-	if err := s.wait(ctx); err != nil {
+	if err := DeployerFor(backend, signer).sendCall(ctx, factory, StrategyFactory.StrategyFactoryMetaData,
+		"deployNewStrategy", token); err != nil {
 		return common.Address{}, err
 	}
 	made, err := contract.DeployedStrategies(&bind.CallOpts{Context: ctx}, token)

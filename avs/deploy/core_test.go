@@ -15,6 +15,7 @@ import (
 	"github.com/ethereum/go-ethereum"
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
+	"github.com/ethereum/go-ethereum/core/types"
 	"github.com/ethereum/go-ethereum/ethclient"
 
 	"github.com/espresso-avs/espresso/avs/deploy"
@@ -141,6 +142,14 @@ func (l *laggingClient) BlockNumber(ctx context.Context) (uint64, error) {
 	var err error
 	l.shown, err = l.Client.BlockNumber(ctx)
 	return old, err
+}
+
+func (l *laggingClient) HeaderByNumber(ctx context.Context, number *big.Int) (*types.Header, error) {
+	if number == nil {
+		number = new(big.Int).SetUint64(l.shown)
+		defer l.BlockNumber(ctx) // moves on
+	}
+	return l.Client.HeaderByNumber(ctx, number)
 }
 
 func (l *laggingClient) CallContract(ctx context.Context, msg ethereum.CallMsg, block *big.Int) ([]byte, error) {

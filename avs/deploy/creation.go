@@ -34,9 +34,12 @@ type Step struct {
 	To   *common.Address `json:"to,omitempty"`      // nil: it creates a contract
 	At   *common.Address `json:"creates,omitempty"` // the contract
 	Data hexutil.Bytes   `json:"data"`
-	Gas  uint64          `json:"gas"` // a limit; from a simulation when Simulated
-	// Simulated says that the step was run on the state that the one before leaves, and accepted.
+	Gas  uint64          `json:"gas"` // the gas limit according to Simulate; 0 if the step was not simulated
+	// Simulated reports that the step succeeded on the state that the previous step leaves.
 	Simulated bool `json:"simulated,omitempty"`
+
+	nonce *uint64 // from which At follows; nil if any nonce will do
+	id    string  // under which the transaction manager records the step; see SendOnce
 }
 
 // creations gives every contract its address by nonce, and then encodes them all.
@@ -50,41 +53,39 @@ func creations(from common.Address, nonce uint64, all []creation) ([]Step, error
 		if err != nil {
 			return nil, fmt.Errorf("create %s: %w", c.name, err)
 		}
-		steps[k] = Step{Name: "create " + c.name, At: c.at, Data: code, Gas: creationGas(len(code))}
+		own := nonce + uint64(k)
+		steps[k] = Step{Name: "create " + c.name, At: c.at, Data: code, nonce: &own}
 	}
 	return steps, nil
 }
 
-// createAll sends creations in order and waits for all.
-func (s *sender) createAll(ctx context.Context, all []creation) error {
-	steps, err := creations(s.signer.From, s.nonce, all)
+// createAll creates the contracts in order, starting with the account's next nonce.
+func (s *Deployer) createAll(ctx context.Context, all []creation) error {
+	begun, err := s.resume(ctx, nil)
 	if err != nil {
 		return err
 	}
-	return s.run(ctx, steps)
+	steps, err := creations(s.from, begun.Nonce, all)
+	if err == nil {
+		_, err = s.run(ctx, steps)
+	}
+	return err
 }
 
-// Send sends steps in order and waits until all have succeeded.
-func Send(ctx context.Context, backend Backend, signer *bind.TransactOpts, steps []Step) error {
-	s, err := newSender(ctx, backend, signer)
+// call returns the step that calls a contract's method.
+func call(name string, to common.Address, meta *bind.MetaData, method string, arguments ...any) (Step, error) {
+	data, err := pack(meta, method, arguments...)
+	return Step{Name: name, To: &to, Data: data}, err
+}
+
+// sendCall calls a contract's method in a transaction.
+func (s *Deployer) sendCall(ctx context.Context, to common.Address, meta *bind.MetaData, method string,
+	arguments ...any) error {
+	step, err := call(method, to, meta, method, arguments...)
 	if err != nil {
 		return err
 	}
-	return s.run(ctx, steps)
-}
-
-// run sends steps in order and waits for all.
-func (s *sender) run(ctx context.Context, steps []Step) error {
-	for _, step := range steps {
-		record := sent{name: step.Name}
-		if step.At != nil {
-			record.at = *step.At
-		}
-		if err := s.send(ctx, record, step.To, step.Data, step.Gas); err != nil {
-			return err
-		}
-	}
-	return s.wait(ctx)
+	return s.Send(ctx, []Step{step})
 }
 
 func (c *creation) code() ([]byte, error) {

@@ -1,14 +1,11 @@
 package deploy
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"net/url"
-	"os"
-	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
@@ -19,11 +16,13 @@ import (
 
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/configfile"
 )
 
-// Deployment says where the contracts of one chain are: config-files/deployments/<chain>.json. A zero address means
-// "not there".
+// Deployment lists the addresses of the contracts on one chain: config-files/deployments/<chain>.json. A zero address
+// means that the contract does not exist.
+//
+// Releases 0.1.0 and 0.2.0 reject a file with a key that they do not know. Do not write a new key while networks may
+// still have operators on those releases.
 type Deployment struct {
 	ChainID     uint64         `json:"chain_id"`
 	EspressoAVS common.Address `json:"espresso_avs"` // the AVS of the operator sets, and the EIP-712 verifying contract
@@ -36,14 +35,20 @@ type Deployment struct {
 	CoreAddresses
 	Strategies      []common.Address `json:"strategies"`               // of operator set 0
 	Redistributing  []common.Address `json:"redistributing,omitempty"` // strategies of operator set 1
-	Token           common.Address   `json:"token"`                    // of the first strategy, on devnets
+	Token           common.Address   `json:"token"`                    // test token of a private core
 	DeployedAtBlock uint64           `json:"deployed_at_block"`        // no log of ours is older
+
+	unknown map[string]json.RawMessage // keys of a later release, which Encode writes back
 }
 
 // Domain is the EIP-712 domain of every signature on this deployment.
 func (d *Deployment) Domain() types.Domain {
 	return types.Domain{ChainID: d.ChainID, AVS: types.Address(d.EspressoAVS)}
 }
+
+// Inherit copies what a new AVS does not determine from the deployment file of its core: the test token, and the keys
+// that this release does not know.
+func (d *Deployment) Inherit(core *Deployment) { d.Token, d.unknown = core.Token, core.unknown }
 
 // optional are the fields that a usable deployment may leave empty.
 var optional = map[string]bool{
@@ -82,85 +87,30 @@ type named struct {
 }
 
 // contracts lists the address fields by their JSON names.
-func (d *Deployment) contracts() []named {
-	var out []named
+func (d *Deployment) contracts() (out []named) {
+	d.eachField(func(name string, value any) {
+		if at, ok := value.(common.Address); ok {
+			out = append(out, named{name, at})
+		}
+	})
+	return out
+}
+
+// eachField calls visit with the JSON name and the value of each field.
+func (d *Deployment) eachField(visit func(name string, value any)) {
 	var walk func(v reflect.Value)
 	walk = func(v reflect.Value) {
 		for i := range v.NumField() {
 			field, value := v.Type().Field(i), v.Field(i)
 			if field.Anonymous {
 				walk(value)
-			} else if at, ok := value.Interface().(common.Address); ok {
-				out = append(out, named{field.Tag.Get("json"), at})
+			} else if field.IsExported() {
+				name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
+				visit(name, value.Interface())
 			}
 		}
 	}
 	walk(reflect.ValueOf(*d))
-	return out
-}
-
-// Encode is the file's content.
-func (d *Deployment) Encode() ([]byte, error) {
-	raw, err := json.MarshalIndent(d, "", "  ")
-	if err != nil {
-		return nil, fmt.Errorf("encode the deployment: %w", err)
-	}
-	return append(raw, '\n'), nil
-}
-
-// maxFile bounds what Decode reads; a deployment is about 1.5 kB.
-const maxFile = 1 << 20
-
-// Decode reads what Encode wrote. An unknown key is an error: it is a spelling mistake or a newer program's file.
-func Decode(raw []byte) (*Deployment, error) {
-	if len(raw) > maxFile {
-		return nil, fmt.Errorf("%d bytes are no deployment", len(raw))
-	}
-	decoder := json.NewDecoder(bytes.NewReader(raw))
-	decoder.DisallowUnknownFields()
-	d := new(Deployment)
-	if err := decoder.Decode(d); err != nil {
-		return nil, err
-	}
-	if decoder.More() {
-		return nil, errors.New("more follows after the deployment")
-	}
-	return d, nil
-}
-
-// Save writes the file, whole or not at all.
-func (d *Deployment) Save(path string) error {
-	raw, err := d.Encode()
-	if err != nil {
-		return err
-	}
-	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-		return fmt.Errorf("save the deployment: %w", err)
-	}
-	tmp := path + ".tmp"
-	if err := os.WriteFile(tmp, raw, 0o644); err != nil {
-		return fmt.Errorf("save the deployment: %w", err)
-	}
-	if err := os.Rename(tmp, path); err != nil {
-		return fmt.Errorf("save the deployment: %w", err)
-	}
-	return nil
-}
-
-// Load reads and validates a file.
-func Load(path string) (*Deployment, error) {
-	raw, err := os.ReadFile(path)
-	if err != nil {
-		return nil, fmt.Errorf("read the deployment file (config-files/deployments has one per chain): %w", err)
-	}
-	d, err := Decode(configfile.Text(raw))
-	if err != nil {
-		return nil, fmt.Errorf("read the deployment file %s: %w", path, err)
-	}
-	if err := d.Validate(); err != nil {
-		return nil, fmt.Errorf("deployment file %s:\n%w", path, err)
-	}
-	return d, nil
 }
 
 // ErrWrongFile marks a deployment file that does not fit the chain. It stays wrong, unlike an RPC that does not answer.

@@ -42,10 +42,7 @@ func DevWith(ctx context.Context, backend Backend, signer *bind.TransactOpts, cf
 	if err != nil {
 		return nil, err
 	}
-	s, err := newSender(ctx, backend, signer)
-	if err != nil {
-		return nil, fmt.Errorf("deploy the stake token: %w", err)
-	}
+	s := DeployerFor(backend, signer)
 	var token common.Address
 	if err := s.createAll(ctx, []creation{{&token, "DevToken", bindings.DevTokenMetaData,
 		args{"Devnet Stake", "STAKE"}}}); err != nil {
@@ -74,26 +71,12 @@ func DevWith(ctx context.Context, backend Backend, signer *bind.TransactOpts, cf
 // openPods tells EigenPods since when Pectra's rules hold; until then they refuse every proof. On a development chain
 // that is always.
 func openPods(ctx context.Context, backend Backend, signer *bind.TransactOpts, manager common.Address) error {
-	s, err := newSender(ctx, backend, signer)
-	if err != nil {
-		return fmt.Errorf("open EigenPods: %w", err)
+	s, meta := DeployerFor(backend, signer), EigenPodManager.EigenPodManagerMetaData
+	if err := s.sendCall(ctx, manager, meta, "setProofTimestampSetter", signer.From); err != nil {
+		return err
 	}
-	for _, call := range []struct {
-		method string
-		arg    any
-	}{{"setProofTimestampSetter", signer.From}, {"setPectraForkTimestamp", uint64(1)}} {
-		data, err := pack(EigenPodManager.EigenPodManagerMetaData, call.method, call.arg)
-		if err != nil {
-			return err
-		}
-		if err := s.call(ctx, call.method, manager, data, openPodsGas); err != nil {
-			return err
-		}
-	}
-	return s.wait(ctx)
+	return s.sendCall(ctx, manager, meta, "setPectraForkTimestamp", uint64(1))
 }
-
-const openPodsGas = 100_000
 
 // ChainParameters are the light client's constructor argument for a chain.
 func ChainParameters(p types.Params) bindings.ILightClientChainParameters {

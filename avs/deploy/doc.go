@@ -1,20 +1,20 @@
-// Package deploy puts contracts on a chain and says where they are.
+// Package deploy deploys the contracts, and reads and writes the deployment file that lists their addresses.
 //
-// Core deploys the real EigenLayer core v1.13.0 from its module's bytecode, for chains that have none; AVS puts the
-// contracts of this project and a strategy on top of a core; Genesis seals the first stake table. Deployment is the
-// file that every other program reads to find them (config-files/deployments/<chain>.json). The same code serves an
-// embedded chain and a public one: all it needs is an RPC client and a signer.
+// Deployer.PrivateCore deploys a private copy of the EigenLayer core v1.13.0 from the bytecode in EigenLayer's Go
+// module. Deployer.AVS deploys this project's contracts on a core, and Deployer.Start seals the first stake table and
+// starts the light client. The functions Core, AVS, Genesis and Send do the same with a plain signer. The devnet and
+// public chains use the same code.
 //
-// What EigenLayer's contracts want: implementations first, at precomputed addresses, then proxies; those come from
-// OpenZeppelin 5, which refuses empty init data, so a contract without initialize gets a view call such as version().
-// AllocationManager needs AllocationManagerView first. StrategyFactory takes (strategyManager, pauser, strategyBeacon,
-// vaultBeacon, EIGEN, bEIGEN) in its constructor and (owner, paused) in initialize; RewardsCoordinator.initialize has
-// six arguments. Deallocation and configuration delays are constructor arguments, small on a devnet. Slashing reverts
-// with Panic 0x11 while the block number is not above MIN_WITHDRAWAL_DELAY_BLOCKS.
+// The contracts refer to each other in both directions, so all addresses are computed from the account's nonces before
+// anything is sent. The account must therefore not send other transactions during a deployment. With the record that
+// Begin writes, a later run sends only the missing steps, or returns ErrCannotResume if a nonce was lost. Without a
+// record, each call makes a new, separate deployment.
 //
-// It refuses to guess: a transaction that fails names the contract and the reason, an address without code is an error,
-// and a missing own contract is reported by Validate. It never deploys twice by itself; running it again makes a new,
-// separate deployment.
+// No gas limit is hard-coded, because the cost of new state differs between Ethereum's forks. Each step is estimated
+// just before it is sent.
 //
-// Called by the devnet command, by the deployment tool and by tests. One call owns the signer's nonces while it runs.
+// EigenLayer's contracts are deployed in this order: implementations, beacons, proxies. The proxies come from
+// OpenZeppelin 5, which rejects empty initialization data, so a contract without an initializer gets a view call. The
+// deallocation and configuration delays are constructor arguments. Slashing reverts with Panic 0x11 until the block
+// number exceeds MIN_WITHDRAWAL_DELAY_BLOCKS.
 package deploy

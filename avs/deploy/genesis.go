@@ -11,73 +11,101 @@ import (
 	"github.com/ethereum/go-ethereum"
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
+	"github.com/ethereum/go-ethereum/core/types"
+	"github.com/ethereum/go-ethereum/params"
 
 	"github.com/espresso-avs/espresso/avs/revert"
 	"github.com/espresso-avs/espresso/contracts/bindings"
+	"github.com/espresso-avs/espresso/internal/gaslimit"
 )
 
-// Gas of the light client's start: 64 history entries and two tables in fresh storage, and of one member of a snapshot
-// (about 50,000 to 120,000 measured, the first ones pay for fresh storage), with room. A chunk stays below the 16.78
-// million that a transaction may use.
-const (
-	startGas       = 4_000_000
-	memberGas      = 200_000
-	chunkGas       = 400_000
-	membersInChunk = 64
-)
+// maxChunk is the highest number of operators in one call to a contract.
+const maxChunk = 64
 
 var errNoMembers = errors.New("operator set 0 has no members yet: register operators first")
 
-// Genesis reads the registered operators into the light client, chunk by chunk, and starts it: block 0 follows from the
-// L1 block before. An interrupted run continues, and so does a snapshot that somebody else began. Nothing happens when
-// the light client runs already. minTotal refuses a table with less stake, in gwei. The signer must be the light
-// client's owner.
+// Genesis starts the light client with a plain signer. See Deployer.Start.
 func Genesis(ctx context.Context, backend Backend, signer *bind.TransactOpts, d *Deployment, minTotal uint64) error {
-	if err := genesis(ctx, backend, signer, d, minTotal); err != nil {
+	return DeployerFor(backend, signer).Start(ctx, d, minTotal)
+}
+
+// Start reads the registered operators into the light client, chunk by chunk, and starts it. It continues a snapshot
+// that an interrupted run or another account began, and does nothing if the light client has already started. The
+// contract reverts if the total weight is below minTotal, in gwei. The account must be the light client's owner.
+func (s *Deployer) Start(ctx context.Context, d *Deployment, minTotal uint64) error {
+	if err := s.Settle(ctx); err != nil {
+		return err
+	}
+	steps, err := PlanStart(ctx, s.backend, d, minTotal)
+	if err == nil {
+		_, err = s.run(ctx, steps)
+	}
+	if err != nil {
 		return fmt.Errorf("start the light client: %w", err)
 	}
 	return nil
 }
 
-func genesis(ctx context.Context, backend Backend, signer *bind.TransactOpts, d *Deployment, minTotal uint64) error {
-	opts := &bind.CallOpts{Context: ctx}
+// PlanStart returns the steps that Deployer.Start would send. There are none if the light client has already started.
+func PlanStart(ctx context.Context, backend Backend, d *Deployment, minTotal uint64) ([]Step, error) {
 	client, err := bindings.NewLightClientCaller(d.LightClient, backend)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	first, err := client.HistoryEntry(opts, common.Big0)
+	first, err := client.HistoryEntry(&bind.CallOpts{Context: ctx}, common.Big0)
 	if err != nil || first != (common.Hash{}) {
-		return err // a started light client has a history
+		return nil, err // a started light client has a history
 	}
 	members, err := membersLeft(ctx, backend, client, d)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	s, err := newSender(ctx, backend, signer)
+	head, err := backend.HeaderByNumber(ctx, nil)
 	if err != nil {
-		return err
+		return nil, fmt.Errorf("read the head block: %w", err)
 	}
-	for chunk := range slices.Chunk(members, membersInChunk) {
-		data, err := pack(bindings.LightClientMetaData, "snapshot", chunk)
+	chunks, err := SnapshotChunks(ctx, backend, head, d.LightClient, members)
+	if err != nil {
+		return nil, err
+	}
+	var steps []Step
+	for _, chunk := range chunks {
+		step, err := call(fmt.Sprintf("LightClient.snapshot of %d members", len(chunk)), d.LightClient,
+			bindings.LightClientMetaData, "snapshot", chunk)
 		if err != nil {
-			return err
+			return nil, err
 		}
-		if err := s.call(ctx, fmt.Sprintf("LightClient.snapshot of %d members", len(chunk)), d.LightClient, data,
-			chunkGas+memberGas*uint64(len(chunk))); err != nil {
-			return err
+		steps = append(steps, step)
+	}
+	start, err := call("LightClient.start", d.LightClient, bindings.LightClientMetaData, "start", minTotal)
+	return append(steps, start), err
+}
+
+// SnapshotChunks splits members into chunks that each fit in one call of LightClient.snapshot. The cost of a member
+// depends on the fork and on the number of strategies, so each chunk is tried on the node and halved until it fits.
+func SnapshotChunks(ctx context.Context, l1 bind.ContractCaller, head *types.Header, light common.Address,
+	members []common.Address) (chunks [][]common.Address, err error) {
+	// Under Amsterdam, execution gas is still capped at 2^24, but eth_call does not enforce that. The remaining 20% are
+	// for sealing the snapshot, and for changes before the transaction is mined.
+	budget := min(gaslimit.Cap(head), params.MaxTxGas) / 5 * 4
+	for size := maxChunk; len(members) > 0; {
+		size = min(size, len(members))
+		data, err := pack(bindings.LightClientMetaData, "snapshot", members[:size])
+		if err != nil {
+			return nil, err
+		}
+		_, err = l1.CallContract(ctx, ethereum.CallMsg{To: &light, Data: data, Gas: budget}, nil)
+		// A revert with a reason is not a lack of gas. It is reported when the chunk is sent.
+		switch reason, _ := revert.Data(err); {
+		case err == nil || len(reason) > 0:
+			chunks, members = append(chunks, members[:size]), members[size:]
+		case size == 1 || ctx.Err() != nil:
+			return nil, fmt.Errorf("try a snapshot of %s with %d gas: %w", members[0], budget, revert.Explain(err))
+		default:
+			size /= 2
 		}
 	}
-	if err := s.wait(ctx); err != nil {
-		return err
-	}
-	data, err := pack(bindings.LightClientMetaData, "start", minTotal)
-	if err != nil {
-		return err
-	}
-	if err := s.call(ctx, "LightClient.start", d.LightClient, data, startGas); err != nil {
-		return err
-	}
-	return s.wait(ctx)
+	return chunks, nil
 }
 
 // membersLeft are the members of operator set 0 that the open snapshot has not marked, in ascending order.
@@ -145,7 +173,7 @@ func Registered(ctx context.Context, backend Backend, d *Deployment) (members in
 	if err != nil {
 		return 0, 0, err
 	}
-	for chunk := range slices.Chunk(list, membersInChunk) {
+	for chunk := range slices.Chunk(list, maxChunk) {
 		weights, err := avs.Weights(opts, chunk)
 		if err != nil {
 			return 0, 0, fmt.Errorf("read the weights of operators: %w", err)

@@ -5,15 +5,15 @@ import (
 	"errors"
 	"fmt"
 	"math/big"
+	"slices"
 	"time"
 
 	"github.com/ethereum/go-ethereum"
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/core/types"
-	"github.com/ethereum/go-ethereum/params"
 
-	"github.com/espresso-avs/espresso/avs/revert"
+	"github.com/espresso-avs/espresso/avs/poster"
 )
 
 // Backend is the part of an Ethereum client that deployment needs; *ethclient.Client is one.
@@ -24,180 +24,153 @@ type Backend interface {
 	BlockNumber(ctx context.Context) (uint64, error)
 }
 
-// maxInFlight is how many transactions may be unmined at once: nodes promise room for this many per account.
-const maxInFlight = 16
+// DefaultWaitLimit is how long a Deployer waits for one transaction to be mined.
+const DefaultWaitLimit = 15 * time.Minute
 
-// resendAfter is how long a transaction may wait for its block before it is sent again, the same bytes.
-const resendAfter = 30 * time.Second
+// Deployer sends the steps of a deployment from one account, through the transaction manager. Each step is estimated
+// just before it is sent, and is mined before the next one is sent. It is not safe for concurrent use.
+type Deployer struct {
+	// Progress is called with a line of text before each step. It may be nil.
+	Progress func(line string)
+	// WaitLimit is how long to wait for one transaction. After that, the method returns context.DeadlineExceeded.
+	WaitLimit time.Duration
 
-// poll bounds between two looks at a receipt; the wait grows from the first to the second.
-const (
-	pollFirst = 500 * time.Microsecond
-	pollLast  = time.Second
-)
-
-// sender sends a sequence of transactions from one account: explicit nonces, many in flight, each receipt checked.
-type sender struct {
 	backend Backend
-	signer  *bind.TransactOpts
-	chainID *big.Int
-	nonce   uint64
-	tip     *big.Int
-	feeCap  *big.Int
-	sent    []sent
-	first   uint64 // block of the first transaction that was mined
+	from    common.Address
+	sender  *poster.Sender
 }
 
-type sent struct {
-	name string
-	tx   *types.Transaction
-	at   common.Address // of the contract, when one is created
+// NewDeployer returns a Deployer for the account from, for which sender signs.
+func NewDeployer(backend Backend, from common.Address, sender *poster.Sender) *Deployer {
+	return &Deployer{WaitLimit: DefaultWaitLimit, backend: backend, from: from, sender: sender}
 }
 
-func newSender(ctx context.Context, backend Backend, signer *bind.TransactOpts) (*sender, error) {
-	s := &sender{backend: backend, signer: signer}
-	var err error
-	if s.chainID, err = backend.ChainID(ctx); err != nil {
-		return nil, fmt.Errorf("ask the RPC for its chain id (is it up?): %w", err)
+// DeployerFor returns a Deployer that signs with signer and keeps its transaction journal in memory.
+func DeployerFor(backend Backend, signer *bind.TransactOpts) *Deployer {
+	account := poster.Signer{Address: signer.From,
+		Sign: func(_ context.Context, _ *big.Int, tx *types.Transaction) (*types.Transaction, error) {
+			return signer.Signer(signer.From, tx)
+		}}
+	client, ok := backend.(poster.Client)
+	if !ok {
+		client = &nonceTracker{Backend: backend}
 	}
-	if s.nonce, err = backend.PendingNonceAt(ctx, signer.From); err != nil {
-		return nil, fmt.Errorf("read the nonce of %s: %w", signer.From, err)
-	}
-	if s.tip, err = backend.SuggestGasTipCap(ctx); err != nil {
-		return nil, fmt.Errorf("ask the RPC for a gas tip: %w", err)
-	}
-	head, err := backend.HeaderByNumber(ctx, nil)
-	if err != nil {
-		return nil, fmt.Errorf("read the head block: %w", err)
-	}
-	if head.BaseFee == nil {
-		return nil, fmt.Errorf("chain %v has no base fee: a chain with EIP-1559 is needed", s.chainID)
-	}
-	// Four times the base fee lasts for eleven full blocks in a row.
-	s.feeCap = new(big.Int).Add(s.tip, new(big.Int).Mul(head.BaseFee, big.NewInt(4)))
-	return s, nil
+	return NewDeployer(backend, signer.From, poster.NewSender(client, account, poster.SenderConfig{}))
 }
 
-// call sends a call of a contract.
-func (s *sender) call(ctx context.Context, name string, to common.Address, data []byte, gas uint64) error {
-	return s.send(ctx, sent{name: name}, &to, data, gas)
+// Send sends the steps in order and waits until all have succeeded. It estimates their gas and ignores Step.Gas.
+func Send(ctx context.Context, backend Backend, signer *bind.TransactOpts, steps []Step) error {
+	return DeployerFor(backend, signer).Send(ctx, steps)
 }
 
-// creationGas bounds the gas of a creation from the size of its code: calldata, the stored code and a constructor.
-func creationGas(size int) uint64 {
-	return min(900_000+uint64(size)*(params.CreateDataGas+params.TxDataNonZeroGasEIP2028+4), params.MaxTxGas)
+// Send sends the steps in order and waits until all have succeeded. It estimates their gas and ignores Step.Gas.
+func (s *Deployer) Send(ctx context.Context, steps []Step) error {
+	if err := s.Settle(ctx); err != nil {
+		return err
+	}
+	_, err := s.run(ctx, steps)
+	return err
 }
 
-func (s *sender) send(ctx context.Context, record sent, to *common.Address, data []byte, gas uint64) error {
-	if len(s.sent) >= maxInFlight {
-		if err := s.wait(ctx); err != nil {
-			return err
+// SendOnce is like Send, for a plan that poster.Plan returned. It skips the steps that an interrupted run of the same
+// command has executed.
+func (s *Deployer) SendOnce(ctx context.Context, steps []Step) error {
+	steps = slices.Clone(steps)
+	for i := range steps {
+		steps[i].id = fmt.Sprint("step ", i)
+	}
+	_, err := s.run(ctx, steps)
+	return err
+}
+
+// Settle waits until the account has no pending transactions, so that a plan sees the effects of an interrupted run.
+func (s *Deployer) Settle(ctx context.Context) error {
+	return s.within(ctx, "wait for the earlier transactions of "+s.from.Hex(), s.sender.Settle)
+}
+
+// resume settles the account and returns begun. If begun is nil, it returns a deployment that begins now.
+func (s *Deployer) resume(ctx context.Context, begun *Unfinished) (*Unfinished, error) {
+	if err := s.Settle(ctx); err != nil || begun != nil {
+		return begun, err
+	}
+	return beginNow(ctx, s.backend, s.from)
+}
+
+// run sends the steps in order, and returns the block that includes the first one. The account must be settled.
+func (s *Deployer) run(ctx context.Context, steps []Step) (first uint64, err error) {
+	for i, step := range steps {
+		if s.Progress != nil {
+			s.Progress(fmt.Sprintf("[%d/%d] %s", i+1, len(steps), step.Name))
 		}
-	}
-	tx, err := s.signer.Signer(s.signer.From, types.NewTx(&types.DynamicFeeTx{
-		ChainID: s.chainID, Nonce: s.nonce, GasTipCap: s.tip, GasFeeCap: s.feeCap, Gas: gas, To: to, Data: data,
-	}))
-	if err != nil {
-		return fmt.Errorf("sign %q: %w", record.name, err)
-	}
-	if err := s.backend.SendTransaction(ctx, tx); err != nil {
-		return fmt.Errorf("send %q: %w", record.name, revert.Explain(err))
-	}
-	record.tx = tx
-	s.sent, s.nonce = append(s.sent, record), s.nonce+1
-	return nil
-}
-
-// wait returns when everything sent is mined, has succeeded, and is in the state that the RPC answers from: nodes show
-// a receipt a moment before their newest block is the one it is in, and a load balancer may ask another node next.
-func (s *sender) wait(ctx context.Context) error {
-	var last uint64
-	for _, one := range s.sent {
-		receipt, err := s.receipt(ctx, one.tx)
-		if err != nil {
-			return fmt.Errorf("wait for %q: %w", one.name, err)
-		}
-		if receipt.Status != types.ReceiptStatusSuccessful {
-			return fmt.Errorf("%s: transaction %s reverted in block %v after %d of %d gas: %w",
-				one.name, one.tx.Hash(), receipt.BlockNumber, receipt.GasUsed, one.tx.Gas(), s.revertReason(ctx, one.tx,
-					receipt.BlockNumber))
-		}
-		last = max(last, receipt.BlockNumber.Uint64())
-		if s.first == 0 {
-			s.first = receipt.BlockNumber.Uint64()
-		}
-		if one.tx.To() == nil && receipt.ContractAddress != one.at {
-			return fmt.Errorf("%s: at %s, expected %s: another program uses the same account", one.name,
-				receipt.ContractAddress, one.at)
-		}
-	}
-	s.sent = s.sent[:0]
-	return s.waitForBlock(ctx, last)
-}
-
-func (s *sender) receipt(ctx context.Context, tx *types.Transaction) (receipt *types.Receipt, err error) {
-	sent := time.Now()
-	err = poll(ctx, func() (bool, error) {
-		receipt, err = s.backend.TransactionReceipt(ctx, tx.Hash())
-		if errors.Is(err, ethereum.NotFound) || err != nil && isIndexing(err) {
-			if time.Since(sent) > resendAfter { // a pool may have dropped it, or a provider never had it
-				sent = time.Now()
-				_ = s.backend.SendTransaction(ctx, tx) // the receipt is what counts
+		err := s.within(ctx, step.Name, func(ctx context.Context) error {
+			receipt, err := s.transact(ctx, step)
+			if err == nil && i == 0 {
+				first = receipt.BlockNumber.Uint64()
 			}
-			return false, nil
-		}
-		return true, err
-	})
-	return receipt, err
-}
-
-// waitForBlock returns when the RPC's newest block is at least this one.
-func (s *sender) waitForBlock(ctx context.Context, block uint64) error {
-	return poll(ctx, func() (bool, error) {
-		head, err := s.backend.BlockNumber(ctx)
-		if err != nil {
-			return false, fmt.Errorf("ask the RPC for its newest block: %w", err)
-		}
-		return head >= block, nil
-	})
-}
-
-// poll asks until done or an error, with growing pauses.
-func poll(ctx context.Context, ask func() (done bool, err error)) error {
-	pause := pollFirst
-	timer := time.NewTimer(pause)
-	defer timer.Stop()
-	for {
-		done, err := ask()
-		if ctx.Err() != nil {
-			return ctx.Err()
-		}
-		if done || err != nil {
 			return err
+		})
+		if err != nil {
+			return 0, err
 		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-timer.C:
-			pause = min(2*pause, pollLast)
-			timer.Reset(pause)
-		}
+	}
+	return first, nil
+}
+
+// within runs work for at most WaitLimit, and adds the name of the action to its error.
+func (s *Deployer) within(ctx context.Context, action string, work func(context.Context) error) error {
+	limited, cancel := context.WithTimeout(ctx, s.WaitLimit)
+	defer cancel()
+	err := work(limited)
+	switch {
+	case err == nil:
+		return nil
+	case ctx.Err() != nil && !errors.Is(err, ctx.Err()):
+		return fmt.Errorf("%s: %w", action, ctx.Err())
+	case ctx.Err() == nil && limited.Err() != nil:
+		return fmt.Errorf("%s: not mined within %v; check that the chain produces blocks and that the account has no "+
+			"stuck transaction: %w", action, s.WaitLimit, limited.Err())
+	default:
+		return fmt.Errorf("%s: %w", action, err)
 	}
 }
 
-// isIndexing reports a young node's answer "not yet", which go-ethereum does not map to NotFound.
-func isIndexing(err error) bool {
-	return err.Error() == "transaction indexing is in progress"
+// transact estimates a step, sends it, and waits until the node's head block includes it.
+func (s *Deployer) transact(ctx context.Context, step Step) (*types.Receipt, error) {
+	receipts, err := s.sender.Send(ctx, poster.Call{ID: step.id, To: step.To, Data: step.Data, Nonce: step.nonce})
+	if err != nil {
+		return nil, err
+	}
+	if got := receipts[0].ContractAddress; step.At != nil && got != *step.At {
+		return nil, fmt.Errorf("the contract is at %s instead of %s, because another program used the account", got,
+			step.At)
+	}
+	return receipts[0], nil
 }
 
-// revertReason runs the failed transaction again on the state before its block; best effort, the receipt is what
-// counts.
-func (s *sender) revertReason(ctx context.Context, tx *types.Transaction, block *big.Int) error {
-	_, err := s.backend.CallContract(ctx, ethereum.CallMsg{
-		From: s.signer.From, To: tx.To(), Gas: tx.Gas(), Data: tx.Data(), Value: tx.Value(),
-	}, new(big.Int).Sub(block, common.Big1))
-	if err == nil {
-		return errors.New("the same call succeeds one block earlier; it depended on another transaction of its block")
+// nonceTracker adds NonceAt, which the transaction manager needs, to a Backend that lacks it.
+type nonceTracker struct {
+	Backend
+	sent []*types.Transaction // under the last nonce
+}
+
+func (b *nonceTracker) SendTransaction(ctx context.Context, tx *types.Transaction) error {
+	if len(b.sent) > 0 && b.sent[0].Nonce() != tx.Nonce() {
+		b.sent = nil
 	}
-	return revert.Explain(err)
+	b.sent = append(b.sent, tx)
+	return b.Backend.SendTransaction(ctx, tx)
+}
+
+// NonceAt derives the mined nonce from the receipt of the last transaction. Before the first one, it returns the
+// pending nonce.
+func (b *nonceTracker) NonceAt(ctx context.Context, account common.Address, _ *big.Int) (uint64, error) {
+	if len(b.sent) == 0 {
+		return b.PendingNonceAt(ctx, account)
+	}
+	for _, tx := range b.sent {
+		if _, err := b.TransactionReceipt(ctx, tx.Hash()); err == nil {
+			return tx.Nonce() + 1, nil
+		}
+	}
+	return b.sent[0].Nonce(), nil
 }

@@ -83,10 +83,11 @@ func pace(ctx context.Context, backend Backend) (time.Duration, error) {
 	if err != nil {
 		return 0, fmt.Errorf("read the head block: %w", err)
 	}
-	n := min(head.Number.Uint64(), paceBlocks)
-	if n == 0 {
-		return 0, errors.New("the chain has no block yet: its pace is unknown")
+	// The genesis block is left out, because its timestamp is arbitrary. It is 0 on a geth development chain.
+	if head.Number.Uint64() < 2 {
+		return 0, errors.New("the chain has fewer than 2 blocks, so its block time is unknown")
 	}
+	n := min(head.Number.Uint64()-1, paceBlocks)
 	old, err := backend.HeaderByNumber(ctx, new(big.Int).Sub(head.Number, new(big.Int).SetUint64(n)))
 	if err != nil {
 		return 0, fmt.Errorf("read a block of a day ago: %w", err)

@@ -1,11 +1,13 @@
 package deploy
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
+	"math/big"
 	"os"
 
 	"github.com/ethereum/go-ethereum/common"
@@ -13,91 +15,144 @@ import (
 	"github.com/ethereum/go-ethereum/crypto"
 )
 
-// Unfinished is a deployment that was begun: its contracts' addresses follow from the account and its first nonce, so
-// that whoever starts it again sends only what is missing. It stands beside the deployment file until that is written.
+// ErrCannotResume means that a deployment can never be completed. Its contracts refer to each other by addresses that
+// follow from the account's nonces, and one of those nonces was used without creating the planned contract.
+var ErrCannotResume = errors.New("the deployment cannot be resumed")
+
+// Unfinished records a deployment that has begun. The addresses of its contracts follow from the account and the first
+// nonce, so a later run can find out which ones are missing. The record is stored next to the deployment file until
+// that file is written.
 type Unfinished struct {
 	ChainID uint64         `json:"chain_id"`
 	From    common.Address `json:"from"`
 	Nonce   uint64         `json:"nonce"`  // of the first transaction
-	Block   uint64         `json:"block"`  // L1 had before it
-	Config  hexutil.Bytes  `json:"config"` // digest of what is deployed
+	Block   uint64         `json:"block"`  // the head block before the first transaction
+	Config  hexutil.Bytes  `json:"config"` // digest of the configuration
 }
 
-func unfinishedFile(deployment string) string { return deployment + ".unfinished" }
+// UnfinishedFile returns the path of the record that belongs to a deployment file.
+func UnfinishedFile(deployment string) string { return deployment + ".unfinished" }
 
-// Begin finds the deployment that was begun for a deployment file, or begins one. It is on disk before anything is
-// sent.
+// Begin returns the record of the unfinished deployment for a deployment file. If there is none, it writes a new one.
 func Begin(ctx context.Context, backend Backend, file string, chainID uint64, from common.Address,
 	config []byte) (*Unfinished, error) {
-	digest := crypto.Keccak256(config)
-	raw, err := os.ReadFile(unfinishedFile(file))
-	if err == nil {
-		return readUnfinished(raw, file, Unfinished{ChainID: chainID, From: from, Config: digest})
+	u, err := FindUnfinished(file, chainID, from, config)
+	if u != nil || err != nil {
+		return u, err
 	}
-	if !errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("look for an unfinished deployment: %w", err)
+	if u, err = beginNow(ctx, backend, from); err != nil {
+		return nil, err
 	}
-	u := &Unfinished{ChainID: chainID, From: from, Config: digest}
-	if u.Nonce, err = backend.PendingNonceAt(ctx, from); err != nil {
-		return nil, fmt.Errorf("read the nonce of %s: %w", from, err)
-	}
-	if u.Block, err = backend.BlockNumber(ctx); err != nil {
-		return nil, fmt.Errorf("ask the RPC for its newest block: %w", err)
-	}
-	raw, err = json.MarshalIndent(u, "", "  ")
+	u.ChainID, u.Config = chainID, crypto.Keccak256(config)
+	raw, err := json.MarshalIndent(u, "", "  ")
 	if err != nil {
 		return nil, err
 	}
-	if err := os.WriteFile(unfinishedFile(file), append(raw, '\n'), 0o644); err != nil {
-		return nil, fmt.Errorf("note that the deployment begins: %w", err)
+	if err := writeFile(UnfinishedFile(file), append(raw, '\n')); err != nil {
+		return nil, fmt.Errorf("record the start of the deployment: %w", err)
 	}
 	return u, nil
 }
 
-// readUnfinished reads what Begin wrote, for the same account and configuration.
-func readUnfinished(raw []byte, file string, want Unfinished) (*Unfinished, error) {
+// beginNow describes a deployment that starts with the account's next transaction.
+func beginNow(ctx context.Context, backend Backend, from common.Address) (*Unfinished, error) {
+	nonce, err := backend.PendingNonceAt(ctx, from)
+	if err != nil {
+		return nil, fmt.Errorf("read the nonce of %s: %w", from, err)
+	}
+	block, err := backend.BlockNumber(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("read the head block: %w", err)
+	}
+	mined, err := minedNonce(ctx, backend, from, nil) // a transaction pool can lag behind its chain
+	if err != nil {
+		return nil, fmt.Errorf("read the nonce of %s: %w", from, err)
+	}
+	return &Unfinished{From: from, Nonce: max(nonce, mined), Block: block}, nil
+}
+
+// FindUnfinished reads the record that Begin wrote, and returns nil if there is none. It returns an error if the record
+// is for a different chain, account or configuration.
+func FindUnfinished(file string, chainID uint64, from common.Address, config []byte) (*Unfinished, error) {
+	path := UnfinishedFile(file)
+	raw, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, fmt.Errorf("look for an unfinished deployment: %w", err)
+	}
 	u := new(Unfinished)
 	if err := json.Unmarshal(raw, u); err != nil {
-		return nil, fmt.Errorf("read %s: %w", unfinishedFile(file), err)
+		return nil, fmt.Errorf("%s is damaged (%w): delete it to start over", path, err)
 	}
-	if u.ChainID != want.ChainID || u.From != want.From || string(u.Config) != string(want.Config) {
-		return nil, fmt.Errorf("%s tells of a deployment by %s with another configuration that was not finished: go "+
-			"on with that one, or delete the file to begin anew",
-			unfinishedFile(file), u.From)
+	if u.ChainID != chainID || u.From != from || !bytes.Equal(u.Config, crypto.Keccak256(config)) {
+		return nil, fmt.Errorf("%s records an unfinished deployment by %s on chain %d, with another configuration or "+
+			"account: repeat the original command to resume it, or delete the file to start over",
+			path, u.From, u.ChainID)
 	}
 	return u, nil
 }
 
-// Done forgets an unfinished deployment, once its file is written.
+// Done deletes the record. Call it after the deployment file has been written.
 func (u *Unfinished) Done(file string) error {
-	if err := os.Remove(unfinishedFile(file)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("the deployment is finished, but its note cannot be removed: %w", err)
+	if err := os.Remove(UnfinishedFile(file)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("the deployment is complete, but its record cannot be deleted: %w", err)
 	}
 	return nil
 }
 
-// remaining are the steps that an account has not sent yet.
-func (u *Unfinished) remaining(steps []Step, nonce uint64) ([]Step, error) {
-	if nonce < u.Nonce || nonce-u.Nonce > uint64(len(steps)) {
-		return nil, fmt.Errorf("account %s has nonce %d, the deployment began at %d and takes %d transactions: "+
-			"another program used the account meanwhile",
-			u.From, nonce, u.Nonce, len(steps))
+// missing returns the creations that have not been executed yet. Creation i belongs to the nonce u.Nonce+i. It returns
+// ErrCannotResume if a nonce was used by anything other than its creation.
+func (u *Unfinished) missing(ctx context.Context, backend Backend, creations []Step) ([]Step, error) {
+	// All reads refer to one block, so that a transaction that is mined meanwhile cannot look like a failed one.
+	head, err := backend.BlockNumber(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("read the head block: %w", err)
 	}
-	return steps[nonce-u.Nonce:], nil
+	block := new(big.Int).SetUint64(head)
+	for i, step := range creations {
+		code, err := backend.CodeAt(ctx, *step.At, block)
+		if err != nil {
+			return nil, fmt.Errorf("read the code at %s: %w", step.At, err)
+		}
+		nonce := u.Nonce + uint64(i)
+		if len(code) == 0 {
+			return creations[i:], u.checkUnused(ctx, backend, block, nonce, step)
+		}
+		// Runtime code ends with the compiler's metadata, which the creation code contains unchanged.
+		if !bytes.Contains(step.Data, code[max(0, len(code)-common.HashLength):]) {
+			return nil, fmt.Errorf("%w: nonce %d of account %s was reserved for %q, but created a different contract",
+				ErrCannotResume, nonce, u.From, step.Name)
+		}
+	}
+	return nil, nil
 }
 
-// waitForContracts waits until every contract of the steps stands on the chain, also those that an earlier run sent.
-func waitForContracts(ctx context.Context, backend Backend, steps []Step) error {
-	for _, s := range steps {
-		if s.At == nil {
-			continue
-		}
-		if err := poll(ctx, func() (bool, error) {
-			code, err := backend.CodeAt(ctx, *s.At, nil)
-			return len(code) > 0, err
-		}); err != nil {
-			return fmt.Errorf("wait for %s at %s: %w", s.Name, *s.At, err)
-		}
+// checkUnused checks that nonce is the account's next one at a block.
+func (u *Unfinished) checkUnused(ctx context.Context, backend Backend, block *big.Int, nonce uint64, step Step) error {
+	next, err := minedNonce(ctx, backend, u.From, block)
+	switch {
+	case err != nil:
+		return fmt.Errorf("read the nonce of %s: %w", u.From, err)
+	case next > nonce:
+		return fmt.Errorf("%w: nonce %d of account %s was reserved for %q, but there is no contract at %s. The "+
+			"transaction reverted, or another program used the account",
+			ErrCannotResume, nonce, u.From, step.Name, step.At)
+	case next < nonce:
+		return fmt.Errorf("the next nonce of account %s is %d, but the deployment continues at %d: wait until its "+
+			"pending transactions are mined, and check that the Ethereum node is synchronized", u.From, next, nonce)
 	}
 	return nil
+}
+
+// minedNonce returns the account's nonce at a block. Backend does not require NonceAt, so it may have to use the
+// pending nonce, which is the same if the account has no pending transactions.
+func minedNonce(ctx context.Context, backend Backend, account common.Address, block *big.Int) (uint64, error) {
+	if reader, ok := backend.(interface {
+		NonceAt(context.Context, common.Address, *big.Int) (uint64, error)
+	}); ok {
+		return reader.NonceAt(ctx, account, block)
+	}
+	return backend.PendingNonceAt(ctx, account)
 }

@@ -10,34 +10,34 @@ import (
 
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/core/types"
+	"github.com/ethereum/go-ethereum/ethclient"
 
 	"github.com/espresso-avs/espresso/avs/deploy"
 )
 
-var errKilled = errors.New("the program was killed")
-
-// killedBackend takes so many transactions and no more.
+// killedBackend interrupts the run when it tries to send a transaction with a given nonce.
 type killedBackend struct {
 	deploy.Backend
-	left int
+	nonce uint64
+	kill  context.CancelFunc
 }
 
 func (c *killedBackend) SendTransaction(ctx context.Context, tx *types.Transaction) error {
-	if c.left == 0 {
-		return errKilled
+	if tx.Nonce() == c.nonce {
+		c.kill()
+		return context.Canceled
 	}
-	c.left--
 	return c.Backend.SendTransaction(ctx, tx)
 }
 
 // laggingBackend has not counted the last transactions, every other time that it is asked.
 type laggingBackend struct {
-	deploy.Backend
+	*ethclient.Client
 	behind, asked uint64
 }
 
 func (c *laggingBackend) PendingNonceAt(ctx context.Context, account common.Address) (uint64, error) {
-	nonce, err := c.Backend.PendingNonceAt(ctx, account)
+	nonce, err := c.Client.PendingNonceAt(ctx, account)
 	c.asked++
 	return nonce - c.asked%2*c.behind, err
 }
@@ -59,7 +59,9 @@ func TestAnInterruptedDeploymentGoesOn(t *testing.T) {
 		if config.Begun, err = begin("a"); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := deploy.AVS(t.Context(), &killedBackend{client, sent}, signer, config); !errors.Is(err, errKilled) {
+		ctx, kill := context.WithCancel(t.Context())
+		_, err := deploy.AVS(ctx, &killedBackend{client, config.Begun.Nonce + uint64(sent), kill}, signer, config)
+		if kill(); !errors.Is(err, context.Canceled) {
 			t.Fatalf("after %d transactions: %v", sent, err)
 		}
 		if _, err := begin("b"); err == nil || !strings.Contains(err.Error(), "another configuration") {
@@ -75,7 +77,7 @@ func TestAnInterruptedDeploymentGoesOn(t *testing.T) {
 		if config.Begun, err = begin("a"); err != nil {
 			t.Fatal(err)
 		}
-		d, err := deploy.AVS(t.Context(), &laggingBackend{Backend: client, behind: uint64(sent / 4)}, signer, config)
+		d, err := deploy.AVS(t.Context(), &laggingBackend{Client: client, behind: uint64(sent / 4)}, signer, config)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -12,8 +12,9 @@ import (
 	"github.com/espresso-avs/espresso/contracts/calldata"
 )
 
-// View plans a LightClientView beside the light client of a deployment: what integrations of Espresso's own network
-// read. Anybody may have one; no program of ours reads it, so the deployment file does not name it.
+// View plans and simulates the deployment of a LightClientView, which offers the light client's state through the
+// interface of Espresso's own network. Anyone can deploy one. The deployment file does not list it, because no program
+// of this project reads it.
 func View(ctx context.Context, backend Backend, from common.Address, d *Deployment) ([]Step, error) {
 	nonce, err := backend.PendingNonceAt(ctx, from)
 	if err != nil {
@@ -48,9 +49,6 @@ func Record(ctx context.Context, backend Backend, from, view common.Address, d *
 	if err != nil {
 		return nil, err
 	}
-	steps := []Step{{Name: "LightClientView.record", To: &view, Data: data, Gas: recordGas}}
+	steps := []Step{{Name: "LightClientView.record", To: &view, Data: data}}
 	return steps, Simulate(ctx, backend, from, steps)
 }
-
-// Gas of LightClientView.record, with room (about 110,000 measured).
-const recordGas = 200_000

@@ -1,14 +1,14 @@
 package main
 
 import (
+	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"math/big"
+	"net/http"
 	"os"
-	"strings"
+	"slices"
 
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
@@ -20,41 +20,41 @@ import (
 	"github.com/espresso-avs/espresso/avs/enroll"
 )
 
-const deployHelp = `Puts the contracts of this project on a chain that has EigenLayer, behind a timelock that is longer
-than the window in which stake can be slashed. The account that pays keeps one right, to start the
-light client once; upgrades, strategies and the slasher belong to the timelock from the first block
-on.
+const deployHelp = `Deploys this project's contracts on a chain that has EigenLayer. A timelock owns them from the
+start, and its delay is longer than the slashable window. The deploying account keeps one right,
+which is to start the light client once.
 
-It is a dry run unless --broadcast is given: every transaction is simulated on the state that the
-one before leaves, nothing is sent. With --broadcast the addresses are written to the deployment
-file, which all programs read. A file that has them already is not deployed again.
+Without --broadcast, the command simulates every transaction and sends nothing. With --broadcast, it
+sends the transactions one at a time and adds the addresses to the deployment file. If it is
+interrupted, run it again to resume. Do not use the account for anything else until it has finished.
 
   espresso deploy --rpc https://… --deployment config-files/deployments/mainnet.json \
       --config config-files/deploy.yaml --ecdsa-keystore keys/deployer.json
-  espresso deploy start …     when operators have registered: reads them into the light client and starts the chain`
+
+On a testnet or a local chain, run "espresso deploy core" first. When operators have registered, run
+"espresso deploy start".`
 
 func deployCommand() *cli.Command {
 	// None is Required: the library would ask for the parent's also where the subcommand has them.
-	account := append([]cli.Flag{
+	account := slices.Clip(append([]cli.Flag{
 		&cli.StringSliceFlag{Name: "rpc",
-			Usage: "Ethereum JSON-RPC; give two of different providers, they are compared"},
+			Usage: "Ethereum JSON-RPC `URL`; repeat the flag to compare independent providers"},
 		deploymentFlag(false),
-		&cli.PathFlag{Name: "ecdsa-keystore", Usage: "the Ethereum account that pays"},
-		&cli.PathFlag{Name: "ecdsa-password-file", Usage: "its password (default: ask)"},
+		&cli.PathFlag{Name: "ecdsa-keystore", Usage: "Keystore of the Ethereum account that sends and pays"},
+		&cli.PathFlag{Name: "ecdsa-password-file", Usage: "File with the keystore's password (default: prompt)"},
 		jsonFlag(), dryRunFlag(), broadcastFlag(),
-	}, signerFlags()...)
+	}, signerFlags()...))
 	return &cli.Command{
-		Name: "deploy", Usage: "put the contracts on a chain that has EigenLayer; a dry run without --broadcast",
+		Name: "deploy", Usage: "Deploy the AVS's contracts (dry run without --broadcast)",
 		Description: deployHelp,
 		Flags: append([]cli.Flag{&cli.PathFlag{Name: "config", Value: "config-files/deploy.yaml",
-			Usage: "what to deploy"}}, account...),
+			Usage: "Configuration of the deployment"}}, account...),
 		Action: refusing(deployAVS),
-		Subcommands: []*cli.Command{{
-			Name: "start",
-			Usage: "read the registered operators into the light client and start it, once; a dry run without " +
-				"--broadcast",
+		Subcommands: []*cli.Command{deployCoreCommand(account), deployMintCommand(account), {
+			Name:  "start",
+			Usage: "Start the light client with the registered operators (dry run without --broadcast)",
 			Flags: append([]cli.Flag{&cli.StringFlag{Name: "min-total", Required: true,
-				Usage: "ether of weight that the operators must have together"}}, account...),
+				Usage: "Minimum total stake weight, in ETH"}}, account...),
 			Action: refusing(startChain),
 		}, deployViewCommand(account), deployRecordCommand(account)},
 	}
@@ -76,18 +76,25 @@ func openDeployer(c *cli.Context) (*deploy.Deployment, *ethclient.Client, enroll
 	if err != nil {
 		return nil, nil, enroll.Wallet{}, fmt.Errorf("read the deployment file %s: %w", c.Path("deployment"), err)
 	}
+	notePrivateCore(c, d)
+	client, wallet, err := dialDeployer(c, d.ChainID)
+	return d, client, wallet, err
+}
+
+// dialDeployer opens the account, and connects to the endpoints that serve the chain.
+func dialDeployer(c *cli.Context, chainID uint64) (*ethclient.Client, enroll.Wallet, error) {
 	wallet, err := openWallet(c, broadcast(c))
 	if err != nil {
-		return nil, nil, wallet, err
+		return nil, wallet, err
 	}
-	client, warnings, err := enroll.Dial(c.Context, c.StringSlice("rpc"), d.ChainID)
+	client, warnings, err := enroll.Dial(c.Context, c.StringSlice("rpc"), chainID)
 	if err != nil {
-		return nil, nil, wallet, err
+		return nil, wallet, err
 	}
 	for _, w := range warnings {
 		note(c, "left out: %v\n", w)
 	}
-	return d, client, wallet, nil
+	return client, wallet, nil
 }
 
 // transactor signs with a wallet.
@@ -108,83 +115,67 @@ func deployAVS(c *cli.Context) error {
 		return err
 	}
 	defer client.Close()
+	want, err := checkedAVSConfig(c, client, &cfg, core)
+	if err != nil {
+		return err
+	}
+	job := deploymentJob{
+		record:  c.Path("deployment"),
+		chainID: core.ChainID,
+		config:  cfg,
+		plan: func(begun *deploy.Unfinished) (*deploy.Deployment, []deploy.Step, error) {
+			want.Begun = begun
+			d, steps, err := deploy.PlanAVS(c.Context, client, wallet.Address, want)
+			if err != nil {
+				return nil, nil, err
+			}
+			d.Inherit(core)
+			return d, steps, nil
+		},
+		send: func(deployer *deploy.Deployer, begun *deploy.Unfinished) (*deploy.Deployment, error) {
+			want.Begun = begun
+			d, err := deployer.AVS(c.Context, want)
+			if err != nil {
+				return nil, err
+			}
+			d.Inherit(core)
+			return d, d.Verify(c.Context, client)
+		},
+	}
+	d, steps, err := job.run(c, client, wallet)
+	if err != nil {
+		return err
+	}
+	addresses := fmt.Sprintf("EspressoAVS          %s\nLightClient          %s\nEquivocationSlasher  %s\n"+
+		"BountyTreasury       %s\nTimelockController   %s, the owner\n",
+		d.EspressoAVS, d.LightClient, d.Slasher, d.Treasury, d.Timelock)
+	return reportDeployment(c, client, deploymentReport{Deployment: d, Steps: steps}, addresses,
+		"Operators can register now. After that, run `espresso deploy start`.")
+}
+
+// checkedAVSConfig converts the configuration, and checks it against the chain and the published metadata.
+func checkedAVSConfig(c *cli.Context, client *ethclient.Client, cfg *deployConfig,
+	core *deploy.Deployment) (deploy.AVSConfig, error) {
 	if core.EspressoAVS != (common.Address{}) {
-		return fmt.Errorf(
-			"%s has an EspressoAVS already, %s: operators are registered there. For a new AVS start from a file "+
-				"without it", c.Path("deployment"), core.EspressoAVS)
+		return deploy.AVSConfig{}, fmt.Errorf("%s has an EspressoAVS already, at %s. To deploy a new AVS, start from "+
+			"a file without one", c.Path("deployment"), core.EspressoAVS)
 	}
 	want, err := cfg.avs(core)
 	if err != nil {
-		return err
+		return want, err
 	}
 	conditions, err := deploy.Measure(c.Context, client, core.CoreAddresses)
 	if err != nil {
-		return err
+		return want, err
 	}
 	params, err := cfg.parameters(conditions)
 	if err != nil {
-		return err
+		return want, err
 	}
 	chain := deploy.ChainParameters(params)
 	want.Parameters = &chain
-	if !broadcast(c) {
-		d, steps, err := deploy.Plan(c.Context, client, wallet.Address, want)
-		if err != nil {
-			return err
-		}
-		return reportDeployment(c, client, d, steps)
-	}
-	what, err := json.Marshal(cfg)
-	if err != nil {
-		return err
-	}
-	if want.Begun, err = deploy.Begin(c.Context, client, c.Path("deployment"), core.ChainID, wallet.Address,
-		what); err != nil {
-		return err
-	}
-	d, err := deploy.AVS(c.Context, client, transactor(c.Context, wallet, core.ChainID), want)
-	if err != nil {
-		return fmt.Errorf("%w\nThe same command goes on from here", err)
-	}
-	d.Token = core.Token
-	if err := errors.Join(d.Save(c.Path("deployment")), want.Begun.Done(c.Path("deployment"))); err != nil {
-		return err
-	}
-	if err := d.Verify(c.Context, client); err != nil {
-		return err
-	}
-	return reportDeployment(c, client, d, nil)
-}
-
-func reportDeployment(c *cli.Context, client *ethclient.Client, d *deploy.Deployment, steps []deploy.Step) error {
-	if c.Bool("json") {
-		return printJSON(c.App.Writer, struct {
-			Sent       bool               `json:"sent"`
-			Deployment *deploy.Deployment `json:"deployment"`
-			Steps      []deploy.Step      `json:"steps,omitempty"`
-		}{broadcast(c), d, steps})
-	}
-	b, total := new(strings.Builder), uint64(0)
-	for i, s := range steps {
-		fmt.Fprintf(b, "%d. %-34s gas up to %8d\n", i+1, s.Name, s.Gas)
-		total += s.Gas
-	}
-	if price, err := client.SuggestGasPrice(c.Context); err == nil && total > 0 {
-		fmt.Fprintf(b, "\nat most %s ETH now\n\n", enroll.FormatUnits(new(big.Int).Mul(price,
-			new(big.Int).SetUint64(total)), 18))
-	}
-	fmt.Fprintf(b,
-		"EspressoAVS          %s\nLightClient          %s\nEquivocationSlasher  %s\nBountyTreasury       "+
-			"%s\nTimelockController   %s, the owner\n",
-		d.EspressoAVS, d.LightClient, d.Slasher, d.Treasury, d.Timelock)
-	if broadcast(c) {
-		fmt.Fprintf(b, "\nwritten to %s. Operators can register now; then `espresso deploy start`.\n",
-			c.Path("deployment"))
-	} else {
-		fmt.Fprint(b, "\nNothing was sent. Add --broadcast to do it.\n")
-	}
-	_, err := io.WriteString(c.App.Writer, b.String())
-	return err
+	return want, errors.Join(want.CheckStrategies(c.Context, client),
+		deploy.CheckMetadata(c.Context, http.DefaultTransport, core.ChainID, want.MetadataURI))
 }
 
 func startChain(c *cli.Context) error {
@@ -192,32 +183,35 @@ func startChain(c *cli.Context) error {
 	if err != nil || !total.IsUint64() || total.Sign() == 0 {
 		return fmt.Errorf("--min-total %q: write ether, e.g. 3200", c.String("min-total"))
 	}
-	d, client, wallet, err := openDeployer(c)
+	d, client, wallet, err := openStarted(c)
 	if err != nil {
 		return err
 	}
 	defer client.Close()
-	if err := errors.Join(d.Validate(), d.Verify(c.Context, client)); err != nil {
+	var text string
+	steps, err := executePlan(c, client, wallet, func() ([]deploy.Step, error) {
+		steps, err := deploy.PlanStart(c.Context, client, d, total.Uint64())
+		if err != nil || len(steps) == 0 {
+			return nil, err
+		}
+		members, weight, err := deploy.Registered(c.Context, client, d)
+		if err != nil {
+			return nil, err
+		}
+		text = fmt.Sprintf("%d operators with %s ETH of weight", members,
+			enroll.FormatUnits(new(big.Int).SetUint64(weight), 9))
+		if weight < total.Uint64() {
+			return nil, fmt.Errorf("%s, and --min-total asks for %s: wait for more stake", text, c.String("min-total"))
+		}
+		return steps, nil
+	})
+	switch {
+	case err != nil:
 		return err
+	case len(steps) == 0:
+		text = "Nothing to do: the chain has started already."
+	case broadcast(c):
+		text = cmp.Or(text, "Completed the interrupted run") + ": the chain has started"
 	}
-	members, weight, err := deploy.Registered(c.Context, client, d)
-	if err != nil {
-		return err
-	}
-	text := fmt.Sprintf("%d operators with %s ETH of weight", members,
-		enroll.FormatUnits(new(big.Int).SetUint64(weight), 9))
-	if weight < total.Uint64() {
-		return fmt.Errorf("%s, and --min-total asks for %s: wait for more stake", text, c.String("min-total"))
-	}
-	if !broadcast(c) {
-		_, err := fmt.Fprintf(c.App.Writer, "%s\nNothing was sent. Add --broadcast to start the chain with them.\n",
-			text)
-		return err
-	}
-	if err := deploy.Genesis(c.Context, client, transactor(c.Context, wallet, d.ChainID), d,
-		total.Uint64()); err != nil {
-		return err
-	}
-	_, err = fmt.Fprintf(c.App.Writer, "%s: the chain has started\n", text)
-	return err
+	return reportSteps(c, client, steps, text+"\n")
 }

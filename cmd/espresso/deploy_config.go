@@ -85,6 +85,9 @@ func (d *deployConfig) avs(core *deploy.Deployment) (deploy.AVSConfig, error) {
 		faults = append(faults, errors.New("  minimum_stake: more ether than there is"))
 	}
 	out.MinimumStake = minimum.Uint64()
+	if core.PrivateCore() && len(d.Strategies)+len(d.Redistributing) == 0 {
+		out.Strategies, out.Redistributing = core.Strategies, core.Redistributing
+	}
 	for _, s := range d.Strategies {
 		out.Strategies, out.Multipliers = append(out.Strategies, s.Strategy),
 			append(out.Multipliers, units("strategies", s.Weight, 18))

@@ -18,8 +18,8 @@ import (
 func deployViewCommand(account []cli.Flag) *cli.Command {
 	return &cli.Command{
 		Name: "view",
-		Usage: "put a contract beside the light client that answers as Espresso's own (finalizedState() and others); " +
-			"a dry run without --broadcast",
+		Usage: "Deploy a view of the light client with the interface of Espresso's own, such as finalizedState() " +
+			"(dry run without --broadcast)",
 		Flags:  account,
 		Action: refusing(deployView),
 	}
@@ -27,9 +27,8 @@ func deployViewCommand(account []cli.Flag) *cli.Command {
 
 func deployRecordCommand(account []cli.Flag) *cli.Command {
 	return &cli.Command{
-		Name: "record",
-		Usage: "show such a contract the last final block, so that it knows its view and tree root; a dry run " +
-			"without --broadcast",
+		Name:  "record",
+		Usage: "Record the last final block in such a view contract (dry run without --broadcast)",
 		Flags: append([]cli.Flag{
 			&cli.StringFlag{Name: "view", Required: true,
 				Usage: "address of the contract, as `deploy view` printed it"},
@@ -45,11 +44,13 @@ func deployView(c *cli.Context) error {
 		return err
 	}
 	defer eth.Close()
-	steps, err := deploy.View(c.Context, eth, wallet.Address, d)
+	steps, err := executePlan(c, eth, wallet, func() ([]deploy.Step, error) {
+		return deploy.View(c.Context, eth, wallet.Address, d)
+	})
 	if err != nil {
 		return err
 	}
-	return sendSteps(c, eth, wallet, d, steps, "LightClientView "+steps[0].At.Hex())
+	return reportStep(c, steps, "LightClientView "+steps[0].At.Hex())
 }
 
 func recordFinal(c *cli.Context) error {
@@ -65,16 +66,18 @@ func recordFinal(c *cli.Context) error {
 		return err
 	}
 	defer eth.Close()
-	height := uint64(0)
-	steps, err := deploy.Record(c.Context, eth, wallet.Address, common.HexToAddress(c.String("view")), d,
-		func(h uint64) (*schema.Header, error) {
-			height = h
-			return nodes.Header(c.Context, types.Height(h))
-		})
+	text := "completed the interrupted run"
+	header := func(height uint64) (*schema.Header, error) {
+		text = fmt.Sprintf("height %d", height)
+		return nodes.Header(c.Context, types.Height(height))
+	}
+	steps, err := executePlan(c, eth, wallet, func() ([]deploy.Step, error) {
+		return deploy.Record(c.Context, eth, wallet.Address, common.HexToAddress(c.String("view")), d, header)
+	})
 	if err != nil {
 		return err
 	}
-	return sendSteps(c, eth, wallet, d, steps, fmt.Sprintf("height %d", height))
+	return reportStep(c, steps, text)
 }
 
 // openStarted is openDeployer for a deployment that is complete.
@@ -90,22 +93,8 @@ func openStarted(c *cli.Context) (*deploy.Deployment, *ethclient.Client, enroll.
 	return d, eth, wallet, nil
 }
 
-// printSteps is the answer to --json.
-func printSteps(c *cli.Context, steps []deploy.Step) error {
-	return printJSON(c.App.Writer, struct {
-		Sent  bool          `json:"sent"`
-		Steps []deploy.Step `json:"steps"`
-	}{broadcast(c), steps})
-}
-
-// sendSteps sends with --broadcast, and says what was done or would be.
-func sendSteps(c *cli.Context, eth *ethclient.Client, wallet enroll.Wallet, d *deploy.Deployment, steps []deploy.Step,
-	what string) error {
-	if broadcast(c) {
-		if err := deploy.Send(c.Context, eth, transactor(c.Context, wallet, d.ChainID), steps); err != nil {
-			return err
-		}
-	}
+// reportStep prints the result of a plan with a single step.
+func reportStep(c *cli.Context, steps []deploy.Step, what string) error {
 	if c.Bool("json") {
 		return printSteps(c, steps)
 	}
