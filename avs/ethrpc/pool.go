@@ -6,10 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"github.com/ethereum/go-ethereum/rpc"
+
+	"github.com/espresso-avs/espresso/internal/failover"
 )
 
 // Pool is several endpoints that stand in for each other. The one that answered last is asked; when it limits requests,
@@ -19,7 +20,7 @@ import (
 // What it sends is sent when any endpoint has it, whatever words that is told in: a transaction is known by its hash.
 type Pool struct {
 	ends   []*Endpoint // at least one
-	prefer atomic.Int64
+	group  *failover.Group[*Endpoint]
 	client *rpc.Client
 }
 
@@ -28,7 +29,11 @@ func NewPool(ends ...*Endpoint) (*Pool, error) {
 	if len(ends) == 0 {
 		return nil, errors.New("no Ethereum RPC was given")
 	}
-	p := &Pool{ends: ends}
+	members := make([]*failover.Member[*Endpoint], len(ends))
+	for i, e := range ends {
+		members[i] = &failover.Member[*Endpoint]{Name: e.name, Endpoint: e}
+	}
+	p := &Pool{ends: ends, group: failover.New(failover.Options{}, members...)}
 	var err error
 	p.client, err = newClient(ends[0].name, p)
 	return p, err
@@ -54,47 +59,33 @@ func (p *Pool) answer(ctx context.Context, calls []call, patience time.Duration)
 	return p.ask(ctx, calls, patience)
 }
 
-// ask goes round once without waiting for anybody, and a second time with the patience that there is.
-func (p *Pool) ask(ctx context.Context, calls []call, patience time.Duration) ([]reply, error) {
-	var refused []reply // the first answer that may be a matter of who is asked
-	var faults []error
-	for _, patience := range p.rounds(patience) {
-		faults = nil
-		start := int(p.prefer.Load())
-		for i := range p.ends {
-			at := (start + i) % len(p.ends)
-			share, cancel := shareOfTime(ctx, len(p.ends)-i)
-			replies, err := p.ends[at].answer(share, calls, patience)
-			cancel()
-			switch {
-			case errors.Is(ctx.Err(), context.Canceled):
-				return nil, context.Canceled
-			case err != nil:
-				faults = append(faults, fmt.Errorf("%s: %w", p.ends[at].name, err))
-			case len(p.ends) > 1 && mayDifferElsewhere(calls, replies):
-				if refused == nil {
-					refused = replies
-				}
-			default:
-				p.prefer.Store(int64(at))
-				return replies, nil
-			}
-		}
-		if refused != nil {
-			return refused, nil
-		}
-	}
-	return nil, errors.Join(faults...)
-}
+// errTryAnother marks a response that another endpoint may improve on.
+var errTryAnother = errors.New("another endpoint may have a better response")
 
-// shareOfTime leaves the endpoints that come after this one as much of the caller's time as it gets: one that hangs
-// must not use up all of it.
-func shareOfTime(ctx context.Context, left int) (context.Context, context.CancelFunc) {
-	deadline, ok := ctx.Deadline()
-	if !ok || left == 1 {
-		return ctx, func() {}
+// ask tries each endpoint once without waiting for its rate limit, and then once more with waiting.
+func (p *Pool) ask(ctx context.Context, calls []call, patience time.Duration) (replies []reply, err error) {
+	var fallback []reply // the first response that another endpoint might have improved on
+	for _, patience := range p.rounds(patience) {
+		replies, err = failover.First(ctx, p.group, func(ctx context.Context, e *Endpoint) ([]reply, error) {
+			replies, err := e.answer(ctx, calls, patience)
+			if err != nil || len(p.ends) == 1 || !mayDifferElsewhere(calls, replies) {
+				return replies, err
+			}
+			if fallback == nil {
+				fallback = replies
+			}
+			return nil, errTryAnother
+		})
+		switch {
+		case errors.Is(ctx.Err(), context.Canceled):
+			return nil, context.Canceled
+		case err == nil:
+			return replies, nil
+		case fallback != nil:
+			return fallback, nil
+		}
 	}
-	return context.WithTimeout(ctx, time.Until(deadline)/time.Duration(left))
+	return nil, err
 }
 
 func (p *Pool) rounds(patience time.Duration) []time.Duration {

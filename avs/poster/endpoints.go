@@ -17,6 +17,7 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/ethrpc"
 	"github.com/espresso-avs/espresso/avs/revert"
+	"github.com/espresso-avs/espresso/internal/failover"
 )
 
 // maxLag is how many blocks an endpoint may be behind the others before it is asked last.
@@ -36,20 +37,19 @@ type Endpoint struct {
 // that answers. An endpoint that is dead, hangs, serves another chain or lags is passed over with a reason in the log,
 // and comes back by itself.
 type Endpoints struct {
-	patience time.Duration // with one endpoint
-	log      zerolog.Logger
+	group *failover.Group[Chain]
+	log   zerolog.Logger
 
-	mu   sync.Mutex       // guards ends and what is in them
-	ends []*endpointState // best first
+	mu        sync.Mutex // guards unhealthy
+	unhealthy map[*member]bool
 }
 
-type endpointState struct {
-	Endpoint
-	fault       string    // why it was passed over last
-	silentSince time.Time // when it last gave no answer in time
-}
+type (
+	member      = failover.Member[Chain]
+	headerReply = failover.Response[Chain, *types.Header]
+)
 
-// NewEndpoints asks nobody anything. Patience is how long one endpoint may take for one answer; 0 is 3 s.
+// NewEndpoints makes no requests. patience is the timeout of one request to one endpoint, and defaults to 3 seconds.
 func NewEndpoints(patience time.Duration, log zerolog.Logger, endpoints ...Endpoint) (*Endpoints, error) {
 	if len(endpoints) == 0 {
 		return nil, errors.New("posting needs at least one Ethereum endpoint")
@@ -57,133 +57,53 @@ func NewEndpoints(patience time.Duration, log zerolog.Logger, endpoints ...Endpo
 	if patience == 0 {
 		patience = 3 * time.Second
 	}
-	s := &Endpoints{patience: patience, log: log}
-	for _, e := range endpoints {
-		s.ends = append(s.ends, &endpointState{Endpoint: e})
+	members := make([]*member, len(endpoints))
+	for i, e := range endpoints {
+		members[i] = &member{Name: e.Name, Endpoint: e.Chain}
 	}
-	return s, nil
+	group := failover.New(failover.Options{Timeout: patience, Skip: quietPeriod}, members...)
+	return &Endpoints{group: group, log: log, unhealthy: map[*member]bool{}}, nil
 }
 
-// ordered are the endpoints to ask, the best first.
-func (s *Endpoints) ordered() []*endpointState {
+// healthy returns the available endpoints that had a current head when it was last read, or all if none had.
+func (s *Endpoints) healthy() []*member {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.responsive(s.ends)
-}
-
-// responsive leaves out who was silent a moment ago, unless that is everybody.
-func (s *Endpoints) responsive(ends []*endpointState) []*endpointState {
-	now := time.Now()
-	list := slices.DeleteFunc(slices.Clone(ends), func(e *endpointState) bool {
-		return now.Sub(e.silentSince) < quietPeriod
-	})
-	if len(list) == 0 {
-		return slices.Clone(ends)
-	}
-	return list
-}
-
-// healthy are the endpoints without a fault; all of them when none is.
-func (s *Endpoints) healthy() []*endpointState {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	ends := slices.DeleteFunc(slices.Clone(s.ends), func(e *endpointState) bool { return e.fault != "" })
+	ends := slices.DeleteFunc(s.group.Available(), func(e *member) bool { return s.unhealthy[e] })
 	if len(ends) == 0 {
-		return s.responsive(s.ends)
+		return s.group.Available()
 	}
 	return ends
 }
 
-// logFault logs an endpoint's fault once, and its return.
-func (s *Endpoints) logFault(e *endpointState, err error) {
+// logFault logs when an endpoint becomes unhealthy, and when it recovers.
+func (s *Endpoints) logFault(e *member, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	fault := ""
-	if err != nil {
-		fault = err.Error()
-	}
 	switch {
-	case fault == "" && e.fault != "":
+	case err == nil && s.unhealthy[e]:
 		s.log.Info().Str("endpoint", e.Name).Msg("Ethereum endpoint is back")
-	case fault != "" && e.fault == "":
+	case err != nil && !s.unhealthy[e]:
 		s.log.Warn().Str("endpoint", e.Name).Err(err).Msg("Ethereum endpoint passed over")
 	}
-	e.fault = fault
-}
-
-// reply is what one endpoint said.
-type reply[T any] struct {
-	from  *endpointState
-	value T
-	err   error
-}
-
-// askOne puts one question to one endpoint.
-func askOne[T any](ctx context.Context, s *Endpoints, e *endpointState,
-	question func(context.Context, Chain) (T, error)) reply[T] {
-	ctx, cancel := context.WithTimeout(ctx, s.patience)
-	defer cancel()
-	v, err := question(ctx, e.Chain)
-	s.setSilent(e, errors.Is(ctx.Err(), context.DeadlineExceeded))
-	if err != nil {
-		err = fmt.Errorf("%s: %w", e.Name, err)
-	}
-	return reply[T]{e, v, err}
-}
-
-// setSilent remembers who was silent.
-func (s *Endpoints) setSilent(e *endpointState, silent bool) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	e.silentSince = time.Time{}
-	if silent {
-		e.silentSince = time.Now()
-	}
-}
-
-// askAll asks every endpoint at the same time; answers come best endpoint first.
-func askAll[T any](ctx context.Context, s *Endpoints, ends []*endpointState,
-	question func(context.Context, Chain) (T, error)) []reply[T] {
-	out := make([]reply[T], len(ends))
-	var group sync.WaitGroup
-	for i, e := range ends {
-		group.Go(func() { out[i] = askOne(ctx, s, e, question) })
-	}
-	group.Wait()
-	return out
-}
-
-// askInTurn asks one endpoint after the other until one answers.
-func askInTurn[T any](ctx context.Context, s *Endpoints, question func(context.Context, Chain) (T, error)) (T, error) {
-	var faults []error
-	var none T
-	for _, e := range s.ordered() {
-		got := askOne(ctx, s, e, question)
-		if got.err == nil {
-			return got.value, nil
-		}
-		faults = append(faults, got.err)
-		if ctx.Err() != nil {
-			break
-		}
-	}
-	return none, errors.Join(faults...)
+	s.unhealthy[e] = err != nil
 }
 
 // ChainID is the id on which the endpoints that answer agree: on another chain money would be lost.
 func (s *Endpoints) ChainID(ctx context.Context) (*big.Int, error) {
 	var id *big.Int
 	var faults []error
-	for _, got := range askAll(ctx, s, s.ordered(), func(ctx context.Context, c Chain) (*big.Int, error) {
+	request := func(ctx context.Context, c Chain) (*big.Int, error) {
 		return c.ChainID(ctx)
-	}) {
+	}
+	for _, got := range failover.All(ctx, s.group, s.group.Available(), request) {
 		switch {
-		case got.err != nil:
-			faults = append(faults, got.err)
-		case id != nil && id.Cmp(got.value) != 0:
-			return nil, fmt.Errorf("endpoints serve different chains: %s and %s (%s)", id, got.value, got.from.Name)
+		case got.Err != nil:
+			faults = append(faults, got.Err)
+		case id != nil && id.Cmp(got.Value) != 0:
+			return nil, fmt.Errorf("endpoints serve different chains: %s and %s (%s)", id, got.Value, got.From.Name)
 		default:
-			id = got.value
+			id = got.Value
 		}
 	}
 	if id == nil {
@@ -197,16 +117,16 @@ func (s *Endpoints) ChainID(ctx context.Context) (*big.Int, error) {
 func (s *Endpoints) HeaderByNumber(ctx context.Context, number *big.Int) (*types.Header, error) {
 	question := func(ctx context.Context, c Chain) (*types.Header, error) { return c.HeaderByNumber(ctx, number) }
 	if number != nil {
-		return askInTurn(ctx, s, question)
+		return failover.First(ctx, s.group, question)
 	}
 	var heights []uint64
 	var faults []error
-	answers := askAll(ctx, s, s.ordered(), question)
+	answers := failover.All(ctx, s.group, s.group.Available(), question)
 	for _, got := range answers {
-		if got.err == nil {
-			heights = append(heights, got.value.Number.Uint64())
+		if got.Err == nil {
+			heights = append(heights, got.Value.Number.Uint64())
 		} else {
-			faults = append(faults, got.err)
+			faults = append(faults, got.Err)
 		}
 	}
 	if len(heights) == 0 {
@@ -221,10 +141,10 @@ func (s *Endpoints) HeaderByNumber(ctx context.Context, number *big.Int) (*types
 }
 
 // rank puts the endpoints in order by how far they are from the best height, and gives the head of the first.
-func (s *Endpoints) rank(answers []reply[*types.Header], best uint64) *types.Header {
-	distance := func(a reply[*types.Header]) uint64 {
-		switch h := a.value; {
-		case a.err != nil:
+func (s *Endpoints) rank(answers []headerReply, best uint64) *types.Header {
+	distance := func(a headerReply) uint64 {
+		switch h := a.Value; {
+		case a.Err != nil:
 			return 1 << 63
 		case h.Number.Uint64() > best:
 			return h.Number.Uint64() - best
@@ -232,7 +152,7 @@ func (s *Endpoints) rank(answers []reply[*types.Header], best uint64) *types.Hea
 			return best - h.Number.Uint64()
 		}
 	}
-	slices.SortStableFunc(answers, func(a, b reply[*types.Header]) int {
+	slices.SortStableFunc(answers, func(a, b headerReply) int {
 		da, db := distance(a), distance(b)
 		if da <= maxLag && db <= maxLag { // nearly level: keep the order, so that reads do not jump between endpoints
 			da, db = 0, 0
@@ -246,61 +166,54 @@ func (s *Endpoints) rank(answers []reply[*types.Header], best uint64) *types.Hea
 			return 0
 		}
 	})
-	ends := make([]*endpointState, len(answers))
+	ends := make([]*member, len(answers))
 	for i, a := range answers {
-		ends[i] = a.from
-		fault := a.err
+		ends[i] = a.From
+		fault := a.Err
 		if d := distance(a); fault == nil && d > maxLag {
 			fault = fmt.Errorf("its head is %d blocks from that of the others", d)
 		}
-		s.logFault(a.from, fault)
+		s.logFault(a.From, fault)
 	}
-	s.mu.Lock()
-	for _, e := range s.ends {
-		if !slices.Contains(ends, e) { // it was not asked
-			ends = append(ends, e)
-		}
-	}
-	s.ends = ends
-	s.mu.Unlock()
-	return answers[0].value
+	s.group.Prefer(ends...)
+	return answers[0].Value
 }
 
 // NonceAt fails over.
 func (s *Endpoints) NonceAt(ctx context.Context, a common.Address, number *big.Int) (uint64, error) {
-	return askInTurn(ctx, s, func(ctx context.Context, c Chain) (uint64, error) { return c.NonceAt(ctx, a, number) })
+	return failover.First(ctx, s.group, func(ctx context.Context, c Chain) (uint64, error) {
+		return c.NonceAt(ctx, a, number)
+	})
 }
 
 // BalanceAt returns the account's balance from the best endpoint that responds.
 func (s *Endpoints) BalanceAt(ctx context.Context, a common.Address, number *big.Int) (*big.Int, error) {
-	return askInTurn(ctx, s, func(ctx context.Context, c Chain) (*big.Int, error) {
+	return failover.First(ctx, s.group, func(ctx context.Context, c Chain) (*big.Int, error) {
 		return balanceAt(ctx, c, a, number)
 	})
 }
 
 // SuggestGasTipCap fails over.
 func (s *Endpoints) SuggestGasTipCap(ctx context.Context) (*big.Int, error) {
-	return askInTurn(ctx, s, func(ctx context.Context, c Chain) (*big.Int, error) { return c.SuggestGasTipCap(ctx) })
+	return failover.First(ctx, s.group, func(ctx context.Context, c Chain) (*big.Int, error) {
+		return c.SuggestGasTipCap(ctx)
+	})
 }
 
 // EstimateGas gives the first endpoint's estimate; a revert counts when no endpoint says otherwise.
 func (s *Endpoints) EstimateGas(ctx context.Context, call ethereum.CallMsg) (uint64, error) {
-	var reverted, faults []error
-	for _, e := range s.ordered() {
-		got := askOne(ctx, s, e, func(ctx context.Context, c Chain) (uint64, error) { return c.EstimateGas(ctx, call) })
-		switch {
-		case got.err == nil:
-			return got.value, nil
-		case Reverts(got.err):
-			reverted = append(reverted, got.err)
-		default:
-			faults = append(faults, got.err)
+	var reverted error
+	gas, err := failover.First(ctx, s.group, func(ctx context.Context, c Chain) (uint64, error) {
+		gas, err := c.EstimateGas(ctx, call)
+		if reverted == nil && Reverts(err) {
+			reverted = err
 		}
+		return gas, err
+	})
+	if err != nil && reverted != nil {
+		return 0, reverted
 	}
-	if len(reverted) > 0 {
-		return 0, reverted[0]
-	}
-	return 0, errors.Join(faults...)
+	return gas, err
 }
 
 // Reverts reports whether an RPC error says that the contract refused, as opposed to a fault of the endpoint.
@@ -315,16 +228,17 @@ func Reverts(err error) bool {
 // SendTransaction hands the transaction to every endpoint: one pool that takes it suffices.
 func (s *Endpoints) SendTransaction(ctx context.Context, tx *types.Transaction) error {
 	var faults []error
-	for _, got := range askAll(ctx, s, s.ordered(), func(ctx context.Context, c Chain) (struct{}, error) {
+	request := func(ctx context.Context, c Chain) (struct{}, error) {
 		return struct{}{}, c.SendTransaction(ctx, tx)
-	}) {
-		if got.err == nil {
+	}
+	for _, got := range failover.All(ctx, s.group, s.group.Available(), request) {
+		if got.Err == nil {
 			return nil
 		}
-		if ethrpc.Known(got.err) {
-			return got.err // so the caller does not take it for news
+		if ethrpc.Known(got.Err) {
+			return got.Err // so the caller does not take it for news
 		}
-		faults = append(faults, got.err)
+		faults = append(faults, got.Err)
 	}
 	return errors.Join(faults...)
 }
@@ -335,19 +249,20 @@ func (s *Endpoints) TransactionReceipt(ctx context.Context, tx common.Hash) (*ty
 	var found *types.Receipt
 	var faults []error
 	missing := false
-	for _, got := range askAll(ctx, s, s.healthy(), func(ctx context.Context, c Chain) (*types.Receipt, error) {
+	request := func(ctx context.Context, c Chain) (*types.Receipt, error) {
 		return c.TransactionReceipt(ctx, tx)
-	}) {
+	}
+	for _, got := range failover.All(ctx, s.group, s.healthy(), request) {
 		switch {
-		case errors.Is(got.err, ethereum.NotFound):
+		case errors.Is(got.Err, ethereum.NotFound):
 			missing = true
-		case got.err != nil:
-			faults = append(faults, got.err)
+		case got.Err != nil:
+			faults = append(faults, got.Err)
 		case found == nil:
-			found = got.value
-		case found.BlockHash != got.value.BlockHash || found.Status != got.value.Status:
+			found = got.Value
+		case found.BlockHash != got.Value.BlockHash || found.Status != got.Value.Status:
 			return nil, fmt.Errorf("endpoints disagree about transaction %s: block %s or %s", tx, found.BlockHash,
-				got.value.BlockHash)
+				got.Value.BlockHash)
 		}
 	}
 	switch {

@@ -115,14 +115,14 @@ func TestAnEndpointComesBackByItself(t *testing.T) {
 	a, b := &scriptedEndpoint{height: 10, fault: errors.New("refused")}, &scriptedEndpoint{height: 10}
 	s := several(t, a, b)
 	for _, want := range []string{"b", "b"} {
-		if _, err := s.HeaderByNumber(t.Context(), nil); err != nil || s.ordered()[0].Name != want {
-			t.Fatalf("first is %s, %v", s.ordered()[0].Name, err)
+		if _, err := s.HeaderByNumber(t.Context(), nil); err != nil || s.group.Available()[0].Name != want {
+			t.Fatalf("first is %s, %v", s.group.Available()[0].Name, err)
 		}
 	}
 	a.fault = nil
 	b.fault = errors.New("refused")
-	if _, err := s.HeaderByNumber(t.Context(), nil); err != nil || s.ordered()[0].Name != "a" {
-		t.Fatalf("first is %s, %v", s.ordered()[0].Name, err)
+	if _, err := s.HeaderByNumber(t.Context(), nil); err != nil || s.group.Available()[0].Name != "a" {
+		t.Fatalf("first is %s, %v", s.group.Available()[0].Name, err)
 	}
 }
 

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"math/big"
-	"sync/atomic"
 	"time"
 
 	"github.com/ethereum/go-ethereum"
@@ -14,6 +13,7 @@ import (
 	"github.com/ethereum/go-ethereum/core/types"
 
 	"github.com/espresso-avs/espresso/avs/poster"
+	"github.com/espresso-avs/espresso/internal/failover"
 )
 
 // Endpoint is what the programs read of one Ethereum node; *ethclient.Client has it.
@@ -32,9 +32,7 @@ type Endpoint interface {
 //
 // Deprecated: use ethclient.NewClient with the RPC of an ethrpc.Pool.
 type L1 struct {
-	ends     []Endpoint
-	patience time.Duration // with one endpoint
-	prefer   atomic.Int64
+	group *failover.Group[Endpoint]
 }
 
 // NewL1 asks nobody anything. Patience is how long one endpoint may take; 0 is 3 s.
@@ -47,29 +45,27 @@ func NewL1(patience time.Duration, ends ...Endpoint) (*L1, error) {
 	if patience == 0 {
 		patience = 3 * time.Second
 	}
-	return &L1{ends: ends, patience: patience}, nil
+	members := make([]*failover.Member[Endpoint], len(ends))
+	for i, e := range ends {
+		members[i] = &failover.Member[Endpoint]{Name: fmt.Sprint("endpoint ", i+1), Endpoint: e}
+	}
+	return &L1{group: failover.New(failover.Options{Timeout: patience}, members...)}, nil
 }
 
-// firstAnswer asks until an endpoint answers. That a contract refuses is an answer, too.
+// firstAnswer tries the endpoints until one responds. A revert counts as a response.
 func firstAnswer[T any](ctx context.Context, l *L1, ask func(context.Context, Endpoint) (T, error)) (T, error) {
-	var faults []error
-	start := int(l.prefer.Load())
-	for i := range l.ends {
-		at := (start + i) % len(l.ends)
-		short, cancel := context.WithTimeout(ctx, l.patience)
-		v, err := ask(short, l.ends[at])
-		cancel()
-		if err == nil || poster.Reverts(err) {
-			l.prefer.Store(int64(at))
-			return v, err
+	var reverted error
+	v, err := failover.First(ctx, l.group, func(ctx context.Context, e Endpoint) (T, error) {
+		v, err := ask(ctx, e)
+		if poster.Reverts(err) {
+			reverted, err = err, nil
 		}
-		faults = append(faults, fmt.Errorf("endpoint %d: %w", at+1, err))
-		if ctx.Err() != nil {
-			break
-		}
+		return v, err
+	})
+	if reverted != nil {
+		return v, reverted
 	}
-	var none T
-	return none, errors.Join(faults...)
+	return v, err
 }
 
 // CodeAt implements bind.ContractCaller.

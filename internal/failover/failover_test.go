@@ -1,0 +1,76 @@
+package failover
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+// network has the endpoints a, b and c. Each responds with its name, unless its state is "down" or "hangs".
+type network struct {
+	*Group[string]
+	state map[string]string
+	asked string
+}
+
+func newNetwork(options Options, state map[string]string) *network {
+	var members []*Member[string]
+	for _, name := range []string{"a", "b", "c"} {
+		members = append(members, &Member[string]{Name: name, Endpoint: name})
+	}
+	return &network{Group: New(options, members...), state: state}
+}
+
+func (n *network) first(ctx context.Context) (string, error) {
+	return First(ctx, n.Group, func(ctx context.Context, name string) (string, error) {
+		n.asked += name
+		switch n.state[name] {
+		case "down":
+			return "", errors.New("connection refused")
+		case "hangs":
+			<-ctx.Done()
+		}
+		return name, ctx.Err()
+	})
+}
+
+func TestFirstStaysWithTheEndpointThatResponded(t *testing.T) {
+	n := newNetwork(Options{}, map[string]string{"a": "down"})
+	for range 2 {
+		if got, err := n.first(t.Context()); got != "b" || err != nil {
+			t.Fatal(got, err)
+		}
+	}
+	n.state["b"], n.state["c"] = "down", "down"
+	_, err := n.first(t.Context())
+	if n.asked != "abbbca" || err == nil || strings.Count(err.Error(), ": connection refused") != 3 {
+		t.Fatalf("asked %s: %v", n.asked, err)
+	}
+}
+
+func TestFirstLeavesTimeForTheOtherEndpoints(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := newNetwork(Options{}, map[string]string{"a": "hangs", "b": "hangs"})
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		if got, err := n.first(ctx); got != "c" || err != nil {
+			t.Fatal(got, err)
+		}
+	})
+}
+
+func TestGroupSkipsAnEndpointThatTimedOutForAWhile(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := newNetwork(Options{Timeout: time.Second, Skip: time.Minute}, map[string]string{"a": "hangs"})
+		if _, err := n.first(t.Context()); err != nil || len(n.Available()) != 2 {
+			t.Fatalf("%d endpoints are available (%v)", len(n.Available()), err)
+		}
+		time.Sleep(time.Minute)
+		if len(n.Available()) != 3 {
+			t.Fatal("the endpoint is still skipped")
+		}
+	})
+}
