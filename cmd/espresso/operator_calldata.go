@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"io"
-	"os"
 	"strconv"
 	"strings"
 	"time"
@@ -29,7 +28,8 @@ func calldataFlags() []cli.Flag {
 		&cli.BoolFlag{Name: "calldata",
 			Usage: "print target, value and data of each transaction, for a multisig or a hardware wallet"},
 		&cli.PathFlag{Name: "safe-file",
-			Usage: "also write them, up to the first wait, to a `FILE` for Safe's transaction builder"},
+			Usage: "also write them, up to the first wait, to a `FILE` for Safe's Transaction Builder; " +
+				"large batches are split into several files, and files of an earlier run are removed"},
 	}
 }
 
@@ -52,6 +52,8 @@ type plainCall struct {
 	// to let pass after the transaction before this one
 	WaitBlocks  uint64 `json:"wait_blocks,omitempty"`
 	WaitSeconds uint64 `json:"wait_seconds,omitempty"` // about
+	// Gas is the simulated gas, or 0 if it is not known. It decides how many calls fit in one Safe batch.
+	Gas uint64 `json:"-"`
 }
 
 func (e *enrolment) calldata(steps []enroll.Step) calldata {
@@ -63,8 +65,8 @@ func (e *enrolment) calldata(steps []enroll.Step) calldata {
 			blocks, seconds = blocks+s.Blocks, seconds+s.Seconds
 			continue
 		}
-		out.Transactions = append(out.Transactions, plainCall{string(s.Kind), s.Text, s.To, "0", s.Data, blocks,
-			seconds})
+		out.Transactions = append(out.Transactions, plainCall{Step: string(s.Kind), Text: s.Text, To: s.To, Value: "0",
+			Data: s.Data, WaitBlocks: blocks, WaitSeconds: seconds, Gas: s.Gas})
 		blocks, seconds = 0, 0
 	}
 	return out
@@ -102,58 +104,4 @@ func aboutSeconds(seconds uint64) string {
 		return ""
 	}
 	return ", about " + enroll.About(time.Duration(seconds)*time.Second)
-}
-
-// safeBatch is a file of Safe's transaction builder.
-type safeBatch struct {
-	Version      string   `json:"version"`
-	ChainID      string   `json:"chainId"`
-	CreatedAt    int64    `json:"createdAt"` // milliseconds
-	Meta         safeMeta `json:"meta"`
-	Transactions []safeTx `json:"transactions"`
-}
-
-type safeMeta struct {
-	Name             string         `json:"name"`
-	Description      string         `json:"description"`
-	TxBuilderVersion string         `json:"txBuilderVersion"`
-	From             common.Address `json:"createdFromSafeAddress"`
-	Owner            string         `json:"createdFromOwnerAddress"`
-}
-
-type safeTx struct {
-	To     common.Address `json:"to"`
-	Value  string         `json:"value"`
-	Data   hexutil.Bytes  `json:"data"`
-	Method *struct{}      `json:"contractMethod"`
-	Values *struct{}      `json:"contractInputsValues"`
-}
-
-// writeSafe writes what can be sent at once: a batch is one transaction and waits for nothing.
-func (calls calldata) writeSafe(c *cli.Context, path string) error {
-	batch := safeBatch{Version: "1.0", ChainID: calls.ChainID, CreatedAt: time.Now().UnixMilli(),
-		Meta:         safeMeta{Name: c.Command.HelpName, TxBuilderVersion: "1.16.5", From: calls.From},
-		Transactions: []safeTx{}}
-	var texts []string
-	for i, t := range calls.Transactions {
-		if t.WaitBlocks > 0 {
-			note(c, "%s has the first %d transactions: the next one has to wait %d blocks after them, run the command "+
-				"again then\n", path, i, t.WaitBlocks)
-			break
-		}
-		texts = append(texts, t.Text)
-		batch.Transactions = append(batch.Transactions, safeTx{To: t.To, Value: t.Value, Data: t.Data})
-	}
-	batch.Meta.Description = strings.Join(texts, "; ")
-	if len(batch.Transactions) == 0 {
-		return nil
-	}
-	f, err := os.Create(path)
-	if err != nil {
-		return fmt.Errorf("write the file for Safe: %w", err)
-	}
-	if err := printJSON(f, batch); err != nil {
-		return fmt.Errorf("write the file for Safe: %w", err)
-	}
-	return f.Close()
 }

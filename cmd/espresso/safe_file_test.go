@@ -1,0 +1,75 @@
+package main
+
+import (
+	"flag"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"github.com/ethereum/go-ethereum/common"
+	"github.com/urfave/cli/v2"
+)
+
+// writeSafeFiles writes the calls to batch.json in the shell's directory, and returns all batches that are there.
+func writeSafeFiles(s *shell, calls []plainCall) (batches []safeBatch) {
+	s.t.Helper()
+	c := cli.NewContext(&cli.App{ErrWriter: io.Discard}, flag.NewFlagSet("", flag.ContinueOnError), nil)
+	if err := (calldata{ChainID: "1", Transactions: calls}).writeSafe(c, s.path("batch.json")); err != nil {
+		s.t.Fatal(err)
+	}
+	files, _ := filepath.Glob(s.path("batch*"))
+	for _, file := range files {
+		batches = append(batches, decode[safeBatch](s.t, s.read(filepath.Base(file))))
+	}
+	return batches
+}
+
+func TestSafeFileIsSplitAndLeavesNoStaleBatch(t *testing.T) {
+	s := newShell(t)
+	proofs := plainCall{Value: "0", Data: make([]byte, 96_000), Gas: 5_000_000}
+	deposit := plainCall{Value: "32000000000000000000", Data: make([]byte, 260), Gas: 150_000}
+	for _, c := range []struct {
+		name  string
+		calls []plainCall
+		sizes []int
+	}{
+		{"by size", []plainCall{proofs, deposit, proofs, proofs}, []int{2, 1, 1}},
+		{"by gas", slices.Repeat([]plainCall{deposit}, 100), []int{83, 17}},
+		{"up to a wait", []plainCall{deposit, {WaitBlocks: 1}, deposit}, []int{1}},
+		{"nothing to do", nil, nil},
+	} {
+		var sizes []int
+		for _, batch := range writeSafeFiles(s, c.calls) {
+			sizes = append(sizes, len(batch.Transactions))
+			if sum, err := batch.checksum(); err != nil || batch.Meta.Checksum == nil || *batch.Meta.Checksum != sum {
+				t.Errorf("%s: the checksum is %v, want %v (%v)", c.name, batch.Meta.Checksum, sum, err)
+			}
+		}
+		if !slices.Equal(sizes, c.sizes) {
+			t.Errorf("%s: the files have %v transactions, want %v", c.name, sizes, c.sizes)
+		}
+	}
+}
+
+func TestSafeFileRemovesNoOtherFile(t *testing.T) {
+	s := newShell(t)
+	s.write("batch.json", `{"address": "a keystore"}`)
+	writeSafeFiles(s, nil)
+	if _, err := os.Stat(s.path("batch.json")); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// The expected value was computed separately, in JavaScript, by the algorithm of the Transaction Builder.
+func TestSafeChecksumMatchesTheTransactionBuilder(t *testing.T) {
+	batch := safeBatch{Version: "1.0", ChainID: "1", CreatedAt: 1_700_000_000_000,
+		Meta: safeMeta{Name: "ignored", Description: `set "a" <b> & c…`, TxBuilderVersion: "1.16.5",
+			From: common.Address{1}},
+		Transactions: []safeTx{{To: common.Address{2}, Value: "3", Data: []byte{4}}}}
+	sum, err := batch.checksum()
+	if err != nil || sum != common.HexToHash("0x1afe9cf115c7803bff01d2e367358ad1e1216821fbd1f0cbc2bf6a778daf8934") {
+		t.Fatalf("got %v, %v", sum, err)
+	}
+}
