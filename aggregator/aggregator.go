@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/big"
+	"strings"
 	"sync"
 	"time"
 
@@ -15,6 +16,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/ethrpc"
 	"github.com/espresso-avs/espresso/avs/operatorapi"
 	"github.com/espresso-avs/espresso/avs/poster"
+	"github.com/espresso-avs/espresso/avs/posting"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
@@ -181,9 +183,13 @@ func (a *Aggregator) reportFault(fault error, l1 *l1State) (again bool) {
 	return again
 }
 
-// Stats is a snapshot.
+// Stats returns a snapshot. Its Error includes any problem with the account that pays.
 func (a *Aggregator) Stats() Stats {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return a.stats
+	stats := a.stats
+	if err := posting.AccountHealth(a.d.Poster); err != nil {
+		stats.Error = strings.TrimSpace(err.Error() + "\n" + stats.Error)
+	}
+	return stats
 }

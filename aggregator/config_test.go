@@ -29,7 +29,7 @@ func TestBadConfigurationNamesEveryFault(t *testing.T) {
 		}
 		return path
 	}
-	_, err := LoadConfig(write("operators: [nowhere]\n"))
+	_, err := LoadConfig(write("operators: [nowhere]\npoll: 0s\n"))
 	if err == nil {
 		t.Fatal("an empty configuration was taken")
 	}

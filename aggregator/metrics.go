@@ -1,13 +1,14 @@
 package aggregator
 
 import (
+	"errors"
 	"math/big"
 	"net/http"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/espresso-avs/espresso/avs/poster"
+	"github.com/espresso-avs/espresso/avs/posting"
 	"github.com/espresso-avs/espresso/internal/build"
 	"github.com/espresso-avs/espresso/internal/httpjson"
 )
@@ -66,22 +67,20 @@ func (m *Metrics) heights(s Stats) {
 	}
 }
 
-// Handler serves /healthz (503 while something holds the aggregator up), /stats and /metrics.
+// Handler serves /healthz, /stats and /metrics. /healthz returns 503 with the reason while Stats has an error.
 func (a *Aggregator) Handler() http.Handler {
-	mux := http.NewServeMux()
-	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) {
-		s := a.Stats()
-		if s.Error != "" {
-			http.Error(w, s.Error, http.StatusServiceUnavailable)
-			return
+	var own prometheus.Gatherer
+	if a.d.Metrics != nil {
+		own = a.d.Metrics.registry
+	}
+	mux := posting.Probe(own, a.d.Poster, func() error {
+		if reason := a.Stats().Error; reason != "" {
+			return errors.New(reason)
 		}
-		_, _ = w.Write([]byte("ok\n")) // a probe that went away needs no answer
+		return nil
 	})
 	mux.HandleFunc("GET /stats", func(w http.ResponseWriter, _ *http.Request) {
 		_ = httpjson.Write(w, http.StatusOK, a.Stats()) // numbers, which encode
 	})
-	if a.d.Metrics != nil {
-		mux.Handle("GET /metrics", promhttp.HandlerFor(a.d.Metrics.registry, promhttp.HandlerOpts{}))
-	}
 	return mux
 }

@@ -57,5 +57,9 @@ reward: true
 poll: 2s
 timeout: 5s
 
+# Address of /healthz and /metrics. /healthz returns 503 with the reason if the account cannot pay, Ethereum is
+# unreachable, or no operator responds. Leave it empty to serve neither.
+listen: 127.0.0.1:8783
+
 # debug, info, warn or error.
 log_level: info

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/big"
+	"strings"
 	"sync"
 	"time"
 
@@ -50,18 +51,30 @@ func (s *streak) record(err error) {
 // Health returns nil if the account can send transactions. Otherwise, the error names the account and the reason: the
 // balance is too low, fees exceed the budget, or the pool, the signer or the Ethereum endpoints keep failing.
 func (p *Poster) Health() error {
+	stuck := p.stuck()
 	h := &p.health
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	switch {
-	case h.low != nil:
+	case h.reads.count >= failuresBeforeUnhealthy:
+		return fmt.Errorf("account %s cannot reach Ethereum: %w", p.signer.Address, h.reads.last)
+	case stuck != nil:
+		return stuck
+	default:
 		return h.low
+	}
+}
+
+// stuck returns the reason why the current jobs cannot be sent, or nil if there is none or it may be temporary.
+func (p *Poster) stuck() error {
+	h := &p.health
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	switch {
 	case errors.Is(h.steps.last, ErrInsufficientFunds):
 		return h.steps.last
 	case h.steps.count >= failuresBeforeUnhealthy:
 		return fmt.Errorf("account %s cannot send transactions: %w", p.signer.Address, h.steps.last)
-	case h.reads.count >= failuresBeforeUnhealthy:
-		return fmt.Errorf("account %s cannot reach Ethereum: %w", p.signer.Address, h.reads.last)
 	default:
 		return nil
 	}
@@ -120,6 +133,10 @@ func (h *health) recordStep(err error, overBudget bool) {
 	defer h.mu.Unlock()
 	if err == nil && overBudget {
 		err = errFeesAboveBudget
+	}
+	// A node that is still indexing fails receipt lookups for a while, but transactions are sent all the same.
+	if err != nil && strings.Contains(err.Error(), "indexing is in progress") {
+		return
 	}
 	h.steps.record(err)
 }

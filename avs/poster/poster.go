@@ -50,6 +50,9 @@ type Config struct {
 	CallTimeout   time.Duration // of one RPC call (10 s)
 	Relay         Relay         // for private jobs; nil: they are public
 	PublicAfter   uint64        // blocks that the relay has before a private job is sent to everybody (4)
+	// StopOnFailure makes Run return the error once jobs cannot be sent, instead of retrying. The jobs stay in the
+	// journal. It is for commands that share a service's journal.
+	StopOnFailure bool
 }
 
 func (c Config) withDefaults() Config {
@@ -238,7 +241,8 @@ func (p *Poster) Changed() <-chan struct{} {
 	return p.changed
 }
 
-// Run works until the context ends. It returns an error only when the journal is broken.
+// Run works until the context ends. It returns an error only if the journal is broken, or as
+// Config.StopOnFailure describes.
 func (p *Poster) Run(ctx context.Context) error {
 	tick := time.NewTicker(p.cfg.Poll)
 	defer tick.Stop()
@@ -248,6 +252,9 @@ func (p *Poster) Run(ctx context.Context) error {
 				return err
 			}
 			p.log.Warn().Err(err).Msg("posting is held up")
+		}
+		if err := p.stuck(); err != nil && p.cfg.StopOnFailure {
+			return err
 		}
 		for waiting := true; waiting; {
 			p.watchBalance(ctx)
@@ -337,6 +344,25 @@ func (p *Poster) InFlight(ctx context.Context) (int, error) {
 	}
 	defer p.release()
 	return len(p.j.Nonces), nil
+}
+
+// Drain waits until every job in the journal has ended, and returns how many there were. Run must be running. Call it
+// before planning new jobs, so that they do not repeat those of an interrupted run.
+func (p *Poster) Drain(ctx context.Context) (int, error) {
+	var open []common.Hash
+	p.mu.Lock()
+	for id, o := range p.outcomes {
+		if !o.State.Final() {
+			open = append(open, id)
+		}
+	}
+	p.mu.Unlock()
+	for _, id := range open {
+		if _, err := p.Wait(ctx, id); err != nil {
+			return 0, err
+		}
+	}
+	return len(open), nil
 }
 
 func (p *Poster) removeNonce(s *nonceEntry) {

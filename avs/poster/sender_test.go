@@ -12,6 +12,7 @@ import (
 
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/core/types"
+	"github.com/holiman/uint256"
 )
 
 // commandChain is a test chain that mines a block whenever a Sender reads the head. It calls before at every request
@@ -21,6 +22,7 @@ type commandChain struct {
 	w      *testChain
 	before func()
 	tips   []*big.Int // the next suggestions
+	pause  int        // the number of reads of the head that mine no block
 }
 
 func newCommandChain(t *testing.T) *commandChain {
@@ -30,7 +32,9 @@ func newCommandChain(t *testing.T) *commandChain {
 
 func (c *commandChain) HeaderByNumber(ctx context.Context, n *big.Int) (*types.Header, error) {
 	c.before()
-	c.w.chain.Commit()
+	if c.pause--; c.pause < 0 {
+		c.w.chain.Commit()
+	}
 	return c.flakyClient.HeaderByNumber(ctx, n)
 }
 
@@ -192,6 +196,7 @@ func TestSenderDoesNotRepeatACallThatAWalletSpedUp(t *testing.T) {
 
 func TestSenderPipelinesCallsWithAGasLimit(t *testing.T) {
 	c := newCommandChain(t)
+	c.pause = maxPipelined
 	calls := make([]Call, maxPipelined+3)
 	for i := range calls {
 		nonce := uint64(i)
@@ -201,8 +206,32 @@ func TestSenderPipelinesCallsWithAGasLimit(t *testing.T) {
 	if err != nil || len(receipts) != len(calls) || receipts[len(calls)-1].ContractAddress == (common.Address{}) {
 		t.Fatalf("%d receipts: %v", len(receipts), err)
 	}
+	if receipts[0].BlockHash != receipts[1].BlockHash {
+		t.Error("the second call waited for the first")
+	}
 	if _, err := c.sender("").Send(t.Context(), calls[0]); !errors.Is(err, ErrNonceUsed) {
 		t.Fatalf("a call for a used nonce: %v", err)
+	}
+}
+
+// Pools accept only one pending transaction from an account that has delegated to a contract (EIP-7702).
+func TestSenderWorksWithADelegatedAccount(t *testing.T) {
+	c := newCommandChain(t)
+	id := uint256.NewInt(1337)
+	auth, err := types.SignSetCode(c.w.key, types.SetCodeAuthorization{ChainID: *id, Address: furnace, Nonce: 1})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := c.SendTransaction(t.Context(), types.MustSignNewTx(c.w.key, types.LatestSignerForChainID(id.ToBig()),
+		&types.SetCodeTx{ChainID: id, GasTipCap: uint256.NewInt(1e9), GasFeeCap: uint256.NewInt(1e10), Gas: 1_000_000,
+			To: common.Address{1}, AuthList: []types.SetCodeAuthorization{auth}})); err != nil {
+		t.Fatal(err)
+	}
+	c.w.chain.Commit()
+	c.pause, c.sent = 3, 0
+	call := Call{To: &counter, Gas: 1_000_000}
+	if _, err := c.sender("").Send(t.Context(), call, call, call); err != nil || c.w.effects() != 3 || c.sent <= 3 {
+		t.Fatalf("%d calls were executed after %d broadcasts: %v", c.w.effects(), c.sent, err)
 	}
 }
 

@@ -25,7 +25,9 @@ type Config struct {
 }
 
 // Default is what a file that leaves them out gets.
-func Default() Config { return Config{LogLevel: "info"} }
+func Default() Config {
+	return Config{Poll: 2 * time.Second, Timeout: 5 * time.Second, LogLevel: "info"}
+}
 
 // Paths are relative to the file.
 func (c *Config) Paths() []*string {

@@ -12,6 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/aggregator"
 	"github.com/espresso-avs/espresso/avs/chain"
 	"github.com/espresso-avs/espresso/avs/deploy"
+	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
@@ -63,6 +64,7 @@ func resumeLightClient(c *cli.Context) error {
 		}
 		return printEndorsed(c, e, "would take the light client up; nothing was sent, because --broadcast is off")
 	}
+	eth.OneShot = true
 	p, err := eth.OpenPoster(ctx, &cfg.Account, signer, cfg.Journal(), 0)
 	if err != nil {
 		return err
@@ -71,13 +73,25 @@ func resumeLightClient(c *cli.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
 	posting, stop := context.WithCancel(ctx)
 	group.Go(func() error { return p.Run(posting) })
-	var e *aggregator.Endorsed
-	group.Go(func() (err error) {
+	group.Go(func() error {
 		defer stop()
-		e, err = r.Run(ctx)
-		return err
+		return runRecovery(ctx, c, r, p)
 	})
-	if err := group.Wait(); err != nil {
+	return group.Wait()
+}
+
+// runRecovery completes the transactions of an interrupted run, and then sends those that are still missing.
+func runRecovery(ctx context.Context, c *cli.Context, r *aggregator.Recovery, p *poster.Poster) error {
+	completed, err := p.Drain(ctx)
+	if err != nil {
+		return err
+	}
+	e, err := r.Run(ctx)
+	if completed > 0 && errors.Is(err, aggregator.ErrNotExpired) {
+		_, err = fmt.Fprintln(c.App.Writer, "completed an interrupted run: the light client accepts checkpoints")
+		return err
+	}
+	if err != nil {
 		return err
 	}
 	return printEndorsed(c, e, "took the light client up: checkpoints go on from there")

@@ -165,7 +165,7 @@ func submitEvidence(c *cli.Context) error {
 func broadcastEvidence(c *cli.Context, cfg *slasher.Config, eth *daemon.Ethereum, p proof, j *judgedCase) error {
 	ctx, done := context.WithCancel(c.Context)
 	defer done()
-	cfg.Broadcast = true
+	cfg.Broadcast, eth.OneShot = true, true
 	signer, err := daemon.OpenAccount(c.Context, &cfg.Account)
 	if err != nil {
 		return err

@@ -2,17 +2,12 @@ package daemon
 
 import (
 	"context"
-	"fmt"
-	"net"
 	"net/http"
 	"os"
-	"time"
 
 	"github.com/rs/zerolog"
-	"golang.org/x/sync/errgroup"
 
 	"github.com/espresso-avs/espresso/aggregator"
-	"github.com/espresso-avs/espresso/operator/httplimit"
 )
 
 // Aggregator posts checkpoints.
@@ -25,6 +20,12 @@ func Aggregator(ctx context.Context, config string) error {
 }
 
 func postCheckpoints(ctx context.Context, cfg *aggregator.Config, log zerolog.Logger) error {
+	return withProbe(ctx, cfg.Listen, func(ctx context.Context, ready func(http.Handler)) error {
+		return runAggregator(ctx, cfg, log, ready)
+	})
+}
+
+func runAggregator(ctx context.Context, cfg *aggregator.Config, log zerolog.Logger, ready func(http.Handler)) error {
 	signer, err := OpenAccount(ctx, &cfg.Account)
 	if err != nil {
 		return err
@@ -48,25 +49,6 @@ func postCheckpoints(ctx context.Context, cfg *aggregator.Config, log zerolog.Lo
 	}
 	log.Info().Stringer("account", p.Address()).Stringer("light_client", eth.Deployment.LightClient).Strs("operators",
 		cfg.Operators).Msg("aggregator starts")
-	group, ctx := errgroup.WithContext(ctx)
-	group.Go(func() error { return a.Run(ctx) })
-	if cfg.Listen != "" {
-		group.Go(func() error { return serveProbe(ctx, cfg.Listen, a.Handler()) })
-	}
-	return group.Wait()
-}
-
-// serveProbe serves health and metrics until the context ends.
-func serveProbe(ctx context.Context, listen string, h http.Handler) error {
-	ln, err := new(net.ListenConfig).Listen(ctx, "tcp", listen)
-	if err != nil {
-		return fmt.Errorf("listen on %s: %w; change listen or stop what uses the port", listen, err)
-	}
-	const silence = 10 * time.Second
-	server := &http.Server{Handler: httplimit.BoundSilence(h, silence), ReadHeaderTimeout: 5 * time.Second,
-		ReadTimeout: silence, WriteTimeout: silence, MaxHeaderBytes: 16 << 10}
-	if err := httplimit.Serve(ctx, server, ln, time.Second); err != nil {
-		return fmt.Errorf("serve %s: %w", listen, err)
-	}
-	return nil
+	ready(a.Handler())
+	return a.Run(ctx)
 }

@@ -30,7 +30,9 @@ type Ethereum struct {
 	Client     *ethclient.Client // reads from one of the endpoints
 	posting    *poster.Endpoints // sends to all of them
 	Log        zerolog.Logger
-	closers    []func()
+	// OneShot is set by a command that should fail if it cannot send, where a service would retry forever.
+	OneShot bool
+	closers []func()
 }
 
 // Close ends what was opened, the last first.
@@ -147,7 +149,7 @@ func OpenAccount(ctx context.Context, s *poster.Settings) (poster.Signer, error)
 func (e *Ethereum) OpenPoster(ctx context.Context, s *poster.Settings, signer poster.Signer, journal string,
 	inFlight int) (*poster.Poster, error) {
 	cfg := s.Config(journal)
-	cfg.MaxInFlight = inFlight
+	cfg.MaxInFlight, cfg.StopOnFailure = inFlight, e.OneShot
 	if s.PrivateRelay != "" {
 		relay, err := ethrpc.New(s.PrivateRelay, ethrpc.Options{})
 		if err != nil {

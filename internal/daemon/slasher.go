@@ -2,6 +2,7 @@ package daemon
 
 import (
 	"context"
+	"net/http"
 	"os"
 
 	"github.com/espresso-avs/espresso/avs/poster"
@@ -15,6 +16,13 @@ func Slasher(ctx context.Context, config string, broadcast bool) error {
 	if err != nil {
 		return err
 	}
+	cfg.Broadcast = cfg.Broadcast || broadcast
+	return withProbe(ctx, cfg.Listen, func(ctx context.Context, ready func(http.Handler)) error {
+		return runSlasher(ctx, cfg, ready)
+	})
+}
+
+func runSlasher(ctx context.Context, cfg *slasher.Config, ready func(http.Handler)) error {
 	signer, err := OpenAccount(ctx, &cfg.Account)
 	if err != nil {
 		return err
@@ -24,13 +32,13 @@ func Slasher(ctx context.Context, config string, broadcast bool) error {
 		return err
 	}
 	defer eth.Close()
-	cfg.Broadcast = cfg.Broadcast || broadcast
 	s, err := NewSlasher(ctx, cfg, eth, signer, cfg.Sources(), nil)
 	if err != nil {
 		return err
 	}
 	eth.Log.Info().Bool("broadcast", cfg.Broadcast).Stringer("slasher", eth.Deployment.Slasher).Strs("operators",
 		cfg.Operators).Msg("slasher starts")
+	ready(s.Handler())
 	return s.Run(ctx)
 }
 
@@ -38,9 +46,13 @@ func Slasher(ctx context.Context, config string, broadcast bool) error {
 // case.
 func NewSlasher(ctx context.Context, cfg *slasher.Config, eth *Ethereum, signer poster.Signer, sources []slasher.Source,
 	notify func(cases.Case, *slasher.Slash)) (*slasher.Slasher, error) {
-	p, err := eth.OpenPoster(ctx, &cfg.Account, signer, cfg.Journal(), slasher.MaxInFlight)
-	if err != nil {
-		return nil, err
+	// A dry run does not open the journal, because it must not send what an earlier run left there.
+	p := poster.Watch(eth.posting, signer.Address)
+	if cfg.Broadcast {
+		var err error
+		if p, err = eth.OpenPoster(ctx, &cfg.Account, signer, cfg.Journal(), slasher.MaxInFlight); err != nil {
+			return nil, err
+		}
 	}
 	d, err := cases.Open(cfg.DocketFile())
 	if err != nil {

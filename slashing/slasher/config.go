@@ -12,6 +12,8 @@ type Config struct {
 	posting.Config `yaml:",inline"`
 	Broadcast      bool `yaml:"broadcast"`
 	Reward         bool `yaml:"reward"`
+	// Listen is the host and port of /healthz and /metrics. If it is empty, they are not served.
+	Listen string `yaml:"listen"`
 }
 
 // LoadConfig reads a file. No operators is allowed: evidence may come by hand (submit).
@@ -20,6 +22,9 @@ func LoadConfig(path string) (*Config, error) {
 	validate := func() error {
 		var f configfile.Faults
 		c.Check(&f)
+		if c.Listen != "" {
+			f.Listen("listen", c.Listen, "127.0.0.1:8783")
+		}
 		return f.Err()
 	}
 	if err := configfile.Load(path, "config-files/slasher.yaml", c, validate, c.Paths()...); err != nil {

@@ -72,12 +72,14 @@ func (s *Slasher) receiveEvidence(ctx context.Context, from Source, e *evidence.
 // pollOperators asks every source once, for what its stream may have missed, and compares what they call final. An
 // error is a broken disk.
 func (s *Slasher) pollOperators(ctx context.Context) error {
+	var failures []error
 	for _, from := range s.d.Sources {
 		ask, cancel := context.WithTimeout(ctx, s.set.Timeout)
 		cases, err := from.Evidence(ask)
 		cancel()
 		if err != nil {
 			s.d.Log.Debug().Err(err).Stringer("operator", from).Msg("no evidence from this operator")
+			failures = append(failures, err)
 			continue
 		}
 		refused := 0
@@ -94,6 +96,7 @@ func (s *Slasher) pollOperators(ctx context.Context) error {
 			}
 		}
 	}
+	s.recordPoll(failures)
 	return s.findForks(ctx)
 }
 

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
@@ -70,6 +71,7 @@ type Slasher struct {
 	nextComparison  int                   // whom compare begins with
 	overSince       map[types.Hash]uint64 // L1 head at which a case was first seen to be over
 	finalized       uint64                // L1 block; zero: not asked for yet in this round
+	unreachable     atomic.Pointer[error] // set while no operator responds
 }
 
 // New asks nobody anything.

@@ -1,0 +1,57 @@
+package posting
+
+import (
+	"net/http"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promhttp"
+
+	"github.com/espresso-avs/espresso/internal/build"
+)
+
+// account is the part of a *poster.Poster that reports on its account. The services accept other implementations of
+// their Poster interfaces, which may lack these methods.
+type account interface {
+	Health() error
+	Metric() prometheus.Collector
+}
+
+// AccountHealth returns the result of the transaction manager's Health method, or nil if it has none.
+func AccountHealth(manager any) error {
+	if a, ok := manager.(account); ok {
+		return a.Health()
+	}
+	return nil
+}
+
+// Probe returns the routes of a service that sends transactions. /healthz returns 503 with the text of check's error,
+// or 200. /metrics adds the result of check and the account's balance to the service's own metrics, which may be nil.
+func Probe(own prometheus.Gatherer, manager any, check func() error) *http.ServeMux {
+	registry := prometheus.NewRegistry()
+	opts := prometheus.GaugeOpts{Name: "espresso_healthy", Help: "1 if /healthz returns 200, and 0 if it returns 503."}
+	registry.MustRegister(prometheus.NewGaugeFunc(opts, func() float64 {
+		if check() == nil {
+			return 1
+		}
+		return 0
+	}))
+	if a, ok := manager.(account); ok {
+		registry.MustRegister(a.Metric())
+	}
+	metrics := prometheus.Gatherers{registry}
+	if own == nil {
+		registry.MustRegister(build.Metric())
+	} else {
+		metrics = append(metrics, own)
+	}
+	mux := http.NewServeMux()
+	mux.Handle("GET /metrics", promhttp.HandlerFor(metrics, promhttp.HandlerOpts{}))
+	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) {
+		if err := check(); err != nil {
+			http.Error(w, err.Error(), http.StatusServiceUnavailable)
+			return
+		}
+		_, _ = w.Write([]byte("ok\n")) // a client that has disconnected needs no response
+	})
+	return mux
+}
