@@ -1,0 +1,162 @@
+package main
+
+import (
+	"crypto/ecdsa"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"time"
+
+	"github.com/ethereum/go-ethereum/crypto"
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/rs/zerolog"
+
+	"github.com/espresso-avs/espresso/client/schema"
+	"github.com/espresso-avs/espresso/contracts/bindings"
+	contractcalls "github.com/espresso-avs/espresso/contracts/calldata"
+	"github.com/espresso-avs/espresso/core/bls"
+	"github.com/espresso-avs/espresso/core/committee"
+	"github.com/espresso-avs/espresso/core/market"
+	"github.com/espresso-avs/espresso/core/mempool"
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/operator/api"
+	"github.com/espresso-avs/espresso/operator/api/apitest"
+	"github.com/espresso-avs/espresso/slashing/evidence"
+)
+
+// soloNetwork is a sequencer with one operator, whose key the test holds.
+type soloNetwork struct {
+	account *ecdsa.PrivateKey
+	key     *bls.SecretKey
+	table   *committee.Committee
+}
+
+// networkSpending starts the sequencer on the shared chain. It must be the first group, because it needs the only
+// operator. At its end, that operator leaves.
+func networkSpending() spendingGroup {
+	n := new(soloNetwork)
+	return spendingGroup{name: "network", rows: []spendingRow{
+		{command: "deploy start", args: "$ON --min-total 1", transactions: anyTransactions, before: n.register},
+		{command: "market settle", args: "$ON --url $NODE --height 1", before: n.finalizeBlockWithFee},
+		{command: "market collect", args: "$ON"},
+		{command: "slasher submit", args: "--config @slasher.yaml @first", before: func(w *spendingWorld) {
+			w.configure("slasher", "")
+			n.signTwice(w, "first", evidence.TwoVotes)
+		}, after: showing("slasher list --config @slasher.yaml", "final")},
+		{command: "slasher run", args: "--config @slasher.yaml", before: n.storeEvidence,
+			service: &spendingService{done: func(w *spendingWorld) bool {
+				out, _ := w.runContext(w.t.Context(), "slasher list --config @slasher.yaml")
+				return strings.Count(out, "final") == 2
+			}}},
+		{command: "steward collect", args: "$ON", transactions: anyTransactions, before: mining(spendingWindow)},
+		{command: "aggregator resume", args: "--config @aggregator.yaml", transactions: 2, before: n.endorseRecovery,
+			after: func(w *spendingWorld) { w.do("operator deregister --broadcast $ON") }},
+	}}
+}
+
+func (n *soloNetwork) register(w *spendingWorld) {
+	n.key = w.newBLS("bls.json")
+	w.mint(100)
+	w.do("operator register --broadcast $ON --deposit 40 --magnitude 0.5" + withBLS)
+	// `steward collect` needs a slash in operator set 1.
+	w.do("operator register --broadcast $ON --set 1 --deposit 40 --magnitude 0.5")
+	n.account = w.key
+	w.use(w.l1.Account(0).Key)
+}
+
+// finalizeBlockWithFee serves a chain on $NODE in whose block 1 the account pays a fee, and posts its checkpoint.
+func (n *soloNetwork) finalizeBlockWithFee(w *spendingWorld) {
+	w.use(n.account)
+	w.mine(int(w.l1.Finality()))
+	w.do("market deposit --broadcast $ON --amount 1")
+	_, table, err := schema.ParseStakeTable([]byte(w.do("client table --rpc $RPC --deployment @deployment.json")))
+	w.check(err)
+	n.table = table
+	domain, account := w.d.Domain(), types.Address(w.address())
+	chain := apitest.Start(w.t, domain, table, []*bls.SecretKey{n.key})
+	chain.Amend = func(b *types.Block) {
+		b.Header.FeeAccount, b.Header.FeeGwei = account, 1000
+		digest := market.OfferOf(&b.Words, account).Digest(domain)
+		signature, err := crypto.Sign(digest[:], w.key)
+		w.check(err)
+		signature[crypto.RecoveryIDOffset] += 27
+		b.Builder = (*types.AccountSignature)(signature)
+	}
+	for range 3 {
+		chain.Append()
+	}
+	proof, _ := chain.Checkpoint(1)
+	call, err := contractcalls.Checkpoint(domain, table, proof)
+	w.check(err)
+	light, err := bindings.NewLightClient(w.d.LightClient, w.l1.Client())
+	w.check(err)
+	w.mined(light.Checkpoint(w.transactor(), call.Child, call.Parent, call.Certificate))
+	node, err := api.New(apitest.NewNode(chain, mempool.DefaultLimits()), prometheus.NewRegistry(), zerolog.Nop(),
+		time.Now, api.DefaultLimits())
+	w.check(err)
+	w.vars["NODE"] = w.serve(node.Handler())
+}
+
+func (w *spendingWorld) serve(handler http.Handler) (url string) {
+	server := httptest.NewServer(handler)
+	w.group.Cleanup(server.Close)
+	return server.URL
+}
+
+// configure writes the configuration file of a service that pays from the account. It relies on the default timeout.
+func (w *spendingWorld) configure(service, more string) {
+	w.vars["LISTEN"] = freeAddress(w.t)
+	w.write(service+".yaml", w.expand(`data_dir: `+service+`
+deployment: deployment.json
+l1_rpc: [$RPC]
+account: {keystore: $KEYSTORE, password_file: password, confirmations: 1, poll: 20ms}
+poll: 100ms
+listen: $LISTEN
+log_level: error
+`+more))
+}
+
+// signTwice writes the evidence that the operator signed two votes or two proposals for one slot to a file. The two
+// slasher rows need different kinds, because each kind is slashed only once per epoch.
+func (n *soloNetwork) signTwice(w *spendingWorld, file string, kind evidence.Kind) {
+	sign := func(block byte) evidence.SignedStatement {
+		slot := types.Slot{View: 5}
+		var s types.Statement = types.Proposal{Slot: slot, Block: types.Hash{block}}
+		if kind == evidence.TwoVotes {
+			s = types.Vote{Slot: slot, Block: types.Hash{block}, Justify: types.Rank{View: 4}}
+		}
+		return evidence.SignedStatement{Statement: s, Signers: types.NewBitmap(0),
+			Sig: n.key.Sign(w.d.Domain().Digest(s))}
+	}
+	e, err := evidence.New(w.d.Domain(), kind, 0, sign(1), sign(2))
+	w.check(err)
+	w.write(file, fmt.Sprintf("0x%x\n", e.Encode()))
+}
+
+// storeEvidence leaves an open case in the slasher's store, by submitting it from an empty account.
+func (n *soloNetwork) storeEvidence(w *spendingWorld) {
+	n.signTwice(w, "second", evidence.TwoProposals)
+	w.l1Link.behave()
+	defer w.l1Link.drain(w)()
+	_, err := w.runContext(w.t.Context(), "slasher submit --broadcast --config @slasher.yaml @second")
+	if err == nil || !strings.Contains(err.Error(), "insufficient funds") {
+		w.t.Fatalf("submitting from an empty account: %v", err)
+	}
+}
+
+// endorseRecovery serves the operator's signature on a recovery. All stake tables have expired by now.
+func (n *soloNetwork) endorseRecovery(w *spendingWorld) {
+	head, err := w.l1.Client().HeaderByNumber(w.t.Context(), nil)
+	w.check(err)
+	w.mine(1)
+	s := types.Resume{Height: 2, Block: types.Hash{2}, Table: n.table.Commitment(), NextTable: n.table.Commitment(),
+		L1: types.L1Ref{Number: head.Number.Uint64(), Hash: types.Hash(head.Hash())}}
+	signed := schema.NewResumption(s,
+		map[types.Address]types.Signature{types.Address(w.address()): n.key.Sign(w.d.Domain().Digest(s))})
+	url := w.serve(http.HandlerFunc(func(out http.ResponseWriter, _ *http.Request) {
+		json.NewEncoder(out).Encode(signed)
+	}))
+	w.configure("aggregator", "operators: ["+url+"]\nevery: {blocks: 10, time: 1s}\n")
+}
