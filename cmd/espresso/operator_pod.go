@@ -193,7 +193,7 @@ func (s *podSession) calldata(steps []pod.Step) calldata {
 		Transactions: []plainCall{}}
 	for _, step := range steps {
 		out.Transactions = append(out.Transactions, plainCall{Step: string(step.Kind), Text: step.Text, To: step.To,
-			Value: step.Value.Int().String(), Data: step.Data})
+			Value: step.Value.Int().String(), Data: step.Data, Gas: step.Gas})
 	}
 	return out
 }
