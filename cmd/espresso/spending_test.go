@@ -59,7 +59,7 @@ func ownSender(command string) bool {
 
 // withoutFaults reports whether the row is only a precondition of others until its command has been converted.
 func (row spendingRow) withoutFaults() bool {
-	return slices.Contains([]string{"deploy start", "steward release", "steward eject", "steward collect"}, row.command)
+	return slices.Contains([]string{"steward release", "steward eject", "steward collect"}, row.command)
 }
 
 // walkCommands calls visit for every command, with its name as a user types it.
