@@ -34,6 +34,7 @@ type faultyLink struct {
 
 	mu          sync.Mutex // guards the fields below
 	faulty      bool
+	expected    int // transactions of the command
 	interrupt   func()
 	interrupted bool
 	accepted    []*types.Transaction // since startCounting
@@ -104,7 +105,8 @@ func (l *faultyLink) mineIfDue() {
 	}
 }
 
-// accept records a transaction, and interrupts the command before it receives the response.
+// accept records a transaction, and interrupts the command before it receives the response. A long
+// sequence is interrupted only at its first few transactions and at its last one.
 func (l *faultyLink) accept(tx *types.Transaction) {
 	const maxInterruptions = 5
 	l.mu.Lock()
@@ -112,7 +114,8 @@ func (l *faultyLink) accept(tx *types.Transaction) {
 	if slices.ContainsFunc(l.accepted, func(o *types.Transaction) bool { return o.Hash() == tx.Hash() }) {
 		return
 	}
-	if l.accepted = append(l.accepted, tx); l.faulty && len(l.accepted) <= maxInterruptions {
+	l.accepted = append(l.accepted, tx)
+	if l.faulty && (len(l.accepted) <= maxInterruptions || tx.Nonce()+1 == l.firstNonce+uint64(max(l.expected, 1))) {
 		l.interrupted = true
 		l.interrupt()
 	}
@@ -124,9 +127,9 @@ func (l *faultyLink) set(change func()) {
 	change()
 }
 
-func (l *faultyLink) misbehave()           { l.set(func() { l.faulty = true }) }
-func (l *faultyLink) behave()              { l.set(func() { l.faulty = false }) }
-func (l *faultyLink) onInterrupt(f func()) { l.set(func() { l.interrupt, l.interrupted = f, false }) }
+func (l *faultyLink) misbehave(expected int) { l.set(func() { l.faulty, l.expected = true, expected }) }
+func (l *faultyLink) behave()                { l.set(func() { l.faulty = false }) }
+func (l *faultyLink) onInterrupt(f func())   { l.set(func() { l.interrupt, l.interrupted = f, false }) }
 
 func (l *faultyLink) transactions() (all []*types.Transaction) {
 	l.set(func() { all = slices.Clone(l.accepted) })

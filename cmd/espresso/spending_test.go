@@ -159,9 +159,9 @@ func (w *spendingWorld) failWithoutEther(row spendingRow) {
 }
 
 func (w *spendingWorld) completeDespiteInterruptions(row spendingRow) {
-	const maxRuns = 8
+	const maxRuns = 14
 	for _, link := range w.links() {
-		link.misbehave()
+		link.misbehave(row.transactions)
 	}
 	for run := 1; ; run++ {
 		out, err := w.runRow(row, "--broadcast", false)
