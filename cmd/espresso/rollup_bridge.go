@@ -49,7 +49,7 @@ func bridgeCommands() []*cli.Command {
 			"The state is that of your own node's last block that is final on Ethereum. Run the node yourself: "+
 				"a wrong word lets others take what is not theirs.", (*crossing).attest,
 			&cli.StringFlag{Name: "operator", Usage: "for whom (default: the own account)"},
-			&cli.DurationFlag{Name: "every", Usage: "again and again, until interrupted"}),
+			&cli.DurationFlag{Name: "every", Usage: "again and again, until interrupted"}, listenFlag()),
 		{Name: "status", Usage: "what a rollup is, and how far its node has come", Action: refusing(showRollup),
 			Flags: []cli.Flag{rollupRPCFlag(), jsonFlag()}},
 	}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"math/big"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/internal/daemon"
 	"github.com/espresso-avs/espresso/rollup"
 )
 
@@ -196,11 +198,18 @@ func (x *crossing) provableExit(id *big.Int, block uint64) (exit *rollup.Exit, e
 }
 
 func (x *crossing) attest() error {
+	return daemon.WithAccountHealth(x.Context.Context, x.String("listen"), x.L1, x.wallet.Address,
+		func(ctx context.Context, _ func(error)) error { // a failed round ends the command
+			x.Context.Context = ctx
+			return x.attestRounds(ctx)
+		})
+}
+
+func (x *crossing) attestRounds(ctx context.Context) error {
 	operator, err := addressFlag(x.Context, "operator", x.wallet.Address)
 	if err != nil {
 		return err
 	}
-	ctx := x.Context.Context
 	for last := uint64(0); ; {
 		state, err := poster.Plan(ctx, x.onL1.sender, "state", func() (*gethtypes.Header, error) {
 			return x.Final(ctx, last+1)

@@ -23,7 +23,7 @@ import (
 var transportFlags = []string{
 	"rpc", "l1-rpc", "url", "beacon", "proofs", "sidecar", "deployment", "journal-dir", "max-fee", "max-request-fee",
 	"ecdsa-keystore", "ecdsa-password-file", "bls-password-file", "web3signer", "kms-key", "account",
-	"json", "broadcast", "dry-run", "calldata", "safe-file", "timeout", "wait", "help",
+	"json", "broadcast", "dry-run", "calldata", "safe-file", "timeout", "wait", "help", "listen", "every",
 }
 
 // sendersKey is the context key of the senders that a command has created.
@@ -59,6 +59,12 @@ func journalTransactions(command *cli.Command) {
 		}
 		return nil
 	}
+}
+
+// listenFlag is for a command that keeps sending until it is stopped.
+func listenFlag() cli.Flag {
+	return &cli.StringFlag{Name: "listen",
+		Usage: "serve /healthz and /metrics, with the account's balance, on `HOST:PORT`"}
 }
 
 func definesFlag(command *cli.Command, name string) bool {

@@ -25,7 +25,12 @@ func withProbe(ctx context.Context, listen string,
 	ready := func(h http.Handler) { current.Store(&h) }
 	ready(posting.Probe(nil, nil, func() error { return errStarting }))
 	group, ctx := errgroup.WithContext(ctx)
-	group.Go(func() error { return service(ctx, ready) })
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	group.Go(func() error {
+		defer stop()
+		return service(ctx, ready)
+	})
 	if listen != "" {
 		group.Go(func() error {
 			return serveProbe(ctx, listen, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

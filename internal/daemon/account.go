@@ -1,0 +1,37 @@
+package daemon
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"sync/atomic"
+
+	"github.com/ethereum/go-ethereum/common"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/espresso-avs/espresso/avs/poster"
+	"github.com/espresso-avs/espresso/avs/posting"
+)
+
+// WithAccountHealth runs a command that keeps sending from an account, and serves /healthz and /metrics on listen
+// unless that is empty. work passes the result of each round to report. /healthz returns 503 if the last round failed,
+// if the account is out of ETH, or if Ethereum is unreachable.
+func WithAccountHealth(ctx context.Context, listen string, chain poster.Chain, account common.Address,
+	work func(ctx context.Context, report func(error)) error) error {
+	var last atomic.Pointer[error]
+	report := func(err error) { last.Store(&err) }
+	if report(nil); listen == "" {
+		return work(ctx, report)
+	}
+	return withProbe(ctx, listen, func(ctx context.Context, ready func(http.Handler)) error {
+		watch := poster.Watch(chain, account)
+		ready(posting.Probe(nil, watch, func() error { return errors.Join(watch.Health(), *last.Load()) }))
+		ctx, stop := context.WithCancel(ctx)
+		defer stop()
+		var group errgroup.Group
+		group.Go(func() error { return watch.Run(ctx) })
+		err := work(ctx, report)
+		stop()
+		return errors.Join(err, group.Wait())
+	})
+}
