@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/ethereum/go-ethereum/common/hexutil"
@@ -21,8 +22,9 @@ import (
 // endpoint is one RPC provider and what we think of it.
 type endpoint struct {
 	*ethrpc.Endpoint
-	seen    *headers // of all endpoints
-	observe func(method string, took time.Duration)
+	logDepth atomic.Uint64 // the number of recent blocks for which it is known to have logs
+	seen     *headers      // of all endpoints
+	observe  func(method string, took time.Duration)
 	// identifies is true if connect also asks for the client version.
 	identifies bool
 

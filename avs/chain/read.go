@@ -78,31 +78,6 @@ func (v View) Require(ctx context.Context, name string, contract common.Address)
 	return nil
 }
 
-// Logs of a range of blocks by number (they should be final) or of one block by hash; without the time of their block.
-func (c *Chain) Logs(ctx context.Context, q ethereum.FilterQuery) ([]gethtypes.Log, error) {
-	filter := map[string]any{"address": q.Addresses, "topics": q.Topics}
-	if q.BlockHash != nil {
-		filter["blockHash"] = *q.BlockHash
-	} else {
-		filter["fromBlock"], filter["toBlock"] = number(q.FromBlock), number(q.ToBlock)
-	}
-	return decide(ctx, c, "eth_getLogs", func(ctx context.Context, e *endpoint) ([]gethtypes.Log, error) {
-		out := []gethtypes.Log{}
-		err := e.call(ctx, c.cfg.ChainID, &out, "eth_getLogs", filter)
-		for i := range out {
-			out[i].BlockTimestamp = 0 // some clients send it and others do not
-		}
-		return out, err
-	})
-}
-
-func number(n *big.Int) string {
-	if n == nil {
-		return "finalized"
-	}
-	return hexutil.EncodeBig(n)
-}
-
 // Header is the header of a block that is known by its hash; it is hashed here, so one endpoint is enough.
 func (c *Chain) Header(ctx context.Context, hash types.Hash) (*gethtypes.Header, error) {
 	if known := c.seen.find(hash); known != nil {

@@ -35,7 +35,7 @@ func Entries(ctx context.Context, c *chain.Chain, contract common.Address, from 
 	if err != nil {
 		return nil, err
 	}
-	raw, err := logs(ctx, c, contract, id, from, to.Number)
+	raw, err := logs(ctx, c, contract, from, to.Number, id)
 	if err != nil {
 		return nil, fmt.Errorf("events Entry of the rollup: %w", err)
 	}

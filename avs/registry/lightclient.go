@@ -6,7 +6,6 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/chain"
 	"github.com/espresso-avs/espresso/avs/deploy"
-	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/types"
 )
 
@@ -54,33 +53,4 @@ func lightClient(ctx context.Context, c *chain.Chain, d *deploy.Deployment, at t
 	}
 	return Finality{Height: types.Height(f.Height), Block: f.BlockHash, Epoch: types.Epoch(f.Epoch),
 		L1Block: f.L1Block}, nil
-}
-
-// Checkpoints are the accepted checkpoints in a range of L1 blocks up to a finalized one, oldest first.
-func Checkpoints(ctx context.Context, c *chain.Chain, d *deploy.Deployment, from uint64,
-	to types.L1Ref) ([]Checkpoint, error) {
-	r, err := open(ctx, c, d, to)
-	if err != nil {
-		return nil, fmt.Errorf("read checkpoints: %w", err)
-	}
-	out, err := r.checkpoints(ctx, max(from, d.DeployedAtBlock), to.Number)
-	if err != nil {
-		return nil, fmt.Errorf("read checkpoints: %w", err)
-	}
-	return out, nil
-}
-
-func (r *contracts) checkpoints(ctx context.Context, from, to uint64) ([]Checkpoint, error) {
-	events, err := read(ctx, r, "Checkpoint", from, to, (*bindings.LightClientFilterer).ParseCheckpoint)
-	if err != nil {
-		return nil, err
-	}
-	out := make([]Checkpoint, len(events))
-	for i, e := range events {
-		out[i] = Checkpoint{
-			Height: types.Height(e.Height), Block: e.BlockHash, Entry: e.Entry.Uint64(),
-			L1: types.L1Ref{Number: e.Raw.BlockNumber, Hash: types.Hash(e.Raw.BlockHash)}, Tx: types.Hash(e.Raw.TxHash),
-		}
-	}
-	return out, nil
 }

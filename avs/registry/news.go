@@ -33,7 +33,7 @@ type Ejection struct {
 	ForStake bool   // the stake is below the minimum: only more stake helps
 }
 
-// ReadNews reads a range of L1 blocks up to a finalized one, and the operator's standing there, in five requests.
+// ReadNews reads a range of L1 blocks up to a finalized one, and the operator's standing there.
 func ReadNews(
 	ctx context.Context, c *chain.Chain, d *deploy.Deployment, operator types.Address, from uint64, to types.L1Ref,
 ) (*News, error) {
@@ -43,7 +43,7 @@ func ReadNews(
 	}
 	news := &News{}
 	from = max(from, d.DeployedAtBlock)
-	if news.Checkpoints, err = r.checkpoints(ctx, from, to.Number); err != nil {
+	if news.Checkpoints, _, err = r.checkpoints(ctx, CheckpointCursor{Next: from}); err != nil {
 		return nil, fmt.Errorf("read checkpoints: %w", err)
 	}
 	if news.Slashes, err = r.slashes(ctx, from, to.Number); err != nil {
@@ -68,7 +68,7 @@ func (r *contracts) slashes(ctx context.Context, from, to uint64) ([]Slash, erro
 	if err != nil {
 		return nil, err
 	}
-	raw, err := logs(ctx, r.chain, r.d.Slasher, id, from, to)
+	raw, err := logs(ctx, r.chain, r.d.Slasher, from, to, id)
 	if err != nil {
 		return nil, err
 	}

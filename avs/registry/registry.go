@@ -58,17 +58,18 @@ func open(ctx context.Context, c *chain.Chain, d *deploy.Deployment, at types.L1
 
 func options(ctx context.Context) *bind.CallOpts { return &bind.CallOpts{Context: ctx} }
 
-// logs of one contract and one event in a range of blocks, in chain order.
-func logs(ctx context.Context, c *chain.Chain, contract common.Address, event common.Hash, from,
-	to uint64) ([]gethtypes.Log, error) {
+// logs returns the given events of one contract in a range of blocks, in chain order. It returns an error if the
+// providers have pruned a part of the range.
+func logs(ctx context.Context, c *chain.Chain, contract common.Address, from, to uint64,
+	events ...common.Hash) ([]gethtypes.Log, error) {
 	var out []gethtypes.Log
 	for ; from <= to; from += logRange {
 		part, err := c.Logs(ctx, geth.FilterQuery{
-			Addresses: []common.Address{contract}, Topics: [][]common.Hash{{event}},
+			Addresses: []common.Address{contract}, Topics: [][]common.Hash{events},
 			FromBlock: new(big.Int).SetUint64(from), ToBlock: new(big.Int).SetUint64(min(to, from+logRange-1)),
 		})
 		if err != nil {
-			return nil, fmt.Errorf("read logs from block %d: %w", from, err)
+			return nil, err
 		}
 		for _, l := range part {
 			if l.Address != contract || l.BlockNumber < from || l.BlockNumber > to || l.Removed {
@@ -92,29 +93,4 @@ func eventID(meta *bind.MetaData, name string) (common.Hash, error) {
 		return common.Hash{}, fmt.Errorf("no event %s in the ABI", name)
 	}
 	return event.ID, nil
-}
-
-// read gets all events of a kind from the light client and decodes them.
-func read[T any](ctx context.Context, r *contracts, name string, from, to uint64,
-	parse func(*bindings.LightClientFilterer, gethtypes.Log) (T, error)) ([]T, error) {
-	id, err := eventID(bindings.LightClientMetaData, name)
-	if err != nil {
-		return nil, err
-	}
-	// The filterer only decodes; it is given no backend.
-	filterer, err := bindings.NewLightClientFilterer(r.d.LightClient, nil)
-	if err != nil {
-		return nil, err
-	}
-	raw, err := logs(ctx, r.chain, r.d.LightClient, id, from, to)
-	if err != nil {
-		return nil, fmt.Errorf("events %s of the light client: %w", name, err)
-	}
-	out := make([]T, len(raw))
-	for i, l := range raw {
-		if out[i], err = parse(filterer, l); err != nil {
-			return nil, fmt.Errorf("decode %s in block %d: %w", name, l.BlockNumber, err)
-		}
-	}
-	return out, nil
 }

@@ -57,7 +57,7 @@ func Releases(ctx context.Context, c *chain.Chain, d *deploy.Deployment, from, t
 	if err != nil {
 		return nil, err
 	}
-	raw, err := logs(ctx, c, d.EspressoAVS, id, from, to)
+	raw, err := logs(ctx, c, d.EspressoAVS, from, to, id)
 	if err != nil {
 		return nil, fmt.Errorf("release notices of the AVS: %w", err)
 	}
