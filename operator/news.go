@@ -2,6 +2,7 @@ package operator
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"sync"
 	"time"
@@ -12,10 +13,11 @@ import (
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/internal/ethlogs"
 	"github.com/espresso-avs/espresso/operator/explorer"
 )
 
-// What the node's page costs L1: five small requests each time that L1 finalized more, and one for each checkpoint and
+// What the node's page costs L1: a few small requests each time that L1 finalized more, and one for each checkpoint and
 // slash, but only while somebody looks, and never more often than this.
 const (
 	newsPause       = 3 * time.Second
@@ -111,7 +113,7 @@ func (r *newsReader) read(ctx context.Context, source newsSource) error {
 	if head.Number < max(1, r.next) {
 		return nil
 	}
-	found, err := source.News(ctx, r.self, max(r.next, head.Number-min(head.Number, newsLookBack)), head)
+	found, err := r.readNewest(ctx, source, head)
 	if err != nil {
 		return err
 	}
@@ -130,6 +132,25 @@ func (r *newsReader) read(ctx context.Context, source newsSource) error {
 	defer r.mu.Unlock()
 	r.news = news
 	return nil
+}
+
+// readNewest reads the events since the last call. If the providers lack the older logs, it halves the range until they
+// can serve it, and logs a warning.
+func (r *newsReader) readNewest(ctx context.Context, source newsSource, head types.L1Ref) (*registry.News, error) {
+	first := max(r.next, head.Number-min(head.Number, newsLookBack))
+	var cause error
+	for from := first; ; from += (head.Number - from + 1) / 2 {
+		found, err := source.News(ctx, r.self, from, head)
+		if errors.Is(err, ethlogs.ErrUnreadable) && from < head.Number && ctx.Err() == nil {
+			cause = err
+			continue
+		}
+		if err == nil && cause != nil {
+			r.log.Warn().Err(cause).Uint64("from", first).Uint64("to", from-1).
+				Msg("the web page omits the checkpoints and slashes in these L1 blocks")
+		}
+		return found, err
+	}
 }
 
 // checkpoints are the known ones with those that were found, each with the time of its L1 block.

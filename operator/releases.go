@@ -1,6 +1,7 @@
 package operator
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -10,25 +11,39 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/ethlogs"
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// releaseSource reads the notices of the AVS's steward. A finalizedChain that has none leaves its node without them: it
-// still follows what the chain decides.
+// releaseSource reads the release notices of the AVS admin. If a finalizedChain does not implement it, the node
+// receives no notices, but still follows the protocol changes that the chain decides.
 type releaseSource interface {
 	Releases(ctx context.Context, from, to uint64) ([]registry.Release, error)
 }
 
-// releaseLookBack is how many L1 blocks before its first start a node looks for a notice: a week.
-const releaseLookBack = 50_400
+const (
+	// releaseLookBack is how many L1 blocks before its first start a node searches for notices: one week.
+	releaseLookBack = 50_400
+	// maxReleaseRetry is the longest backoff before an unread range is tried again, in L1 blocks: one day.
+	maxReleaseRetry = 7_200
+	// releasesKey is the key of releaseNotes in the store.
+	releasesKey = "releases"
+)
 
-// releasesKey names the newest notice on disk, and up to where L1 was read.
-const releasesKey = "releases"
-
-// releaseNotes is what the disk holds.
+// releaseNotes is the stored state of a releaseWatcher.
 type releaseNotes struct {
-	Next   uint64            `json:"next"` // L1 block to read from
-	Newest *registry.Release `json:"newest,omitempty"`
+	Next     uint64            `json:"next"` // the L1 block to continue from
+	Newest   *registry.Release `json:"newest,omitempty"`
+	Protocol *registry.Release `json:"protocol,omitempty"` // the newest notice that names a protocol
+	Unread   *blockRange       `json:"unread,omitempty"`   // covers all blocks before Next that could not be read
+	// Checked is false in the notes of version 0.2.0, which trusted empty responses and did not store Protocol.
+	Checked bool `json:"checked"`
+}
+
+// blockRange is a range of L1 blocks, including both ends.
+type blockRange struct {
+	From uint64 `json:"from"`
+	To   uint64 `json:"to"`
 }
 
 // releaseWatcher follows release notices on finalized L1.
@@ -38,6 +53,8 @@ type releaseWatcher struct {
 	announce func(registry.Release)
 	heads    chan types.L1Ref
 	log      zerolog.Logger
+
+	retryAt, backoff uint64 // for releaseNotes.Unread, in L1 blocks
 }
 
 func newReleaseWatcher(l1 finalizedChain, disk *store.Store,
@@ -67,6 +84,9 @@ func (w *releaseWatcher) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if notes.Protocol != nil && *notes.Protocol != *notes.Newest {
+		w.announce(*notes.Protocol)
+	}
 	if notes.Newest != nil {
 		w.announce(*notes.Newest)
 	}
@@ -82,32 +102,72 @@ func (w *releaseWatcher) run(ctx context.Context) error {
 	}
 }
 
-// readReleases looks for notices up to a block. What L1 refuses is tried again with the next block; only the disk is an
-// error.
+// readReleases reads the notices up to a finalized block. If the providers lack older logs, it still reads the newer
+// ones, logs a warning, and retries the rest with backoff. It only returns an error if the store fails.
 func (w *releaseWatcher) readReleases(ctx context.Context, notes *releaseNotes, to uint64) error {
-	from := notes.Next
-	if from == 0 {
-		from = to - min(to, releaseLookBack)
+	if !notes.Checked {
+		start := cmp.Or(notes.Next, to)
+		notes.Next, notes.Checked = start-min(start, releaseLookBack), true
+		if notes.Newest != nil {
+			notes.record(*notes.Newest)
+		}
 	}
-	if from > to {
+	if notes.Next > to {
 		return nil
 	}
-	found, err := w.source.Releases(ctx, from, to)
-	if err != nil {
-		w.log.Debug().Err(err).Uint64("from", from).Uint64("to", to).
-			Msg("release notices not read; tried again with the next finalized block")
-		return nil
+	if unread := notes.Unread; unread != nil && to >= w.retryAt {
+		notes.Unread = w.readRange(ctx, notes, *unread)
+		w.backoff = min(max(2*w.backoff, 32), maxReleaseRetry)
+		w.retryAt = to + w.backoff
+	}
+	if unread := w.readRange(ctx, notes, blockRange{notes.Next, to}); unread != nil {
+		if notes.Unread != nil {
+			unread.From = notes.Unread.From
+		}
+		notes.Unread, w.retryAt, w.backoff = unread, 0, 0
+	}
+	if notes.Unread != nil && notes.Protocol != nil && notes.Protocol.L1Block > notes.Unread.To {
+		notes.Unread = nil // this notice supersedes all older ones
 	}
 	notes.Next = to + 1
-	for i := range found {
-		notes.Newest = &found[i]
-		w.announce(found[i])
-	}
 	raw, err := json.Marshal(notes)
 	if err != nil {
 		return fmt.Errorf("encode release notices: %w", err)
 	}
-	return w.disk.PutMetaUnsynced(releasesKey, raw) // what a crash forgets is read again
+	return w.disk.PutMetaUnsynced(releasesKey, raw) // after a crash, the range is read again
+}
+
+// readRange records and announces the notices in a range. It returns the part that could not be read, or nil.
+func (w *releaseWatcher) readRange(ctx context.Context, notes *releaseNotes, blocks blockRange) *blockRange {
+	found, first, err := ethlogs.Newest(ctx, blocks.From, blocks.To, func(from, to uint64) ([]registry.Release, error) {
+		return w.source.Releases(ctx, from, to)
+	})
+	for _, r := range found {
+		if notes.record(r) {
+			w.announce(r)
+		}
+	}
+	if err == nil {
+		return nil
+	}
+	if ctx.Err() == nil {
+		w.log.Warn().Err(err).Uint64("from", blocks.From).Uint64("to", first-1).
+			Msg("cannot read release notices in these L1 blocks, so this node may miss a protocol upgrade; " +
+				"use Ethereum endpoints that have their logs")
+	}
+	return &blockRange{blocks.From, first - 1}
+}
+
+// record keeps a notice, and returns true, unless it is already known or superseded.
+func (n *releaseNotes) record(r registry.Release) (kept bool) {
+	replaces := func(known *registry.Release) bool { return known == nil || known.L1Block <= r.L1Block && *known != r }
+	if replaces(n.Newest) {
+		n.Newest, kept = &r, true
+	}
+	if r.Protocol != 0 && replaces(n.Protocol) {
+		n.Protocol, kept = &r, true
+	}
+	return kept
 }
 
 func (w *releaseWatcher) storedNotes() (*releaseNotes, error) {

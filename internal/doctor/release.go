@@ -3,10 +3,12 @@ package doctor
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/ethlogs"
 )
 
 // releaseBlocks is how many L1 blocks back an announced release is looked for: a week, as the node does.
@@ -39,9 +41,18 @@ func (e *examination) checkRelease(ctx context.Context) {
 	}
 }
 
+// newestRelease returns the newest notice that names a protocol, or else the newest notice. It returns an error if such
+// a notice could be in blocks whose logs the endpoints do not have.
 func (e *examination) newestRelease(ctx context.Context) (*registry.Release, error) {
 	from := max(e.final.Number-min(e.final.Number, releaseBlocks), e.deployment.DeployedAtBlock)
-	found, err := registry.Releases(ctx, e.l1, e.deployment, from, e.final.Number)
+	found, _, err := ethlogs.Newest(ctx, from, e.final.Number, func(from, to uint64) ([]registry.Release, error) {
+		return registry.Releases(ctx, e.l1, e.deployment, from, to)
+	})
+	for _, r := range slices.Backward(found) {
+		if r.Protocol != 0 {
+			return &r, nil
+		}
+	}
 	if err != nil || len(found) == 0 {
 		return nil, err
 	}
