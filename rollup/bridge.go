@@ -15,6 +15,7 @@ import (
 	"github.com/ethereum/go-ethereum/rpc"
 
 	"github.com/espresso-avs/espresso/contracts/bindings"
+	"github.com/espresso-avs/espresso/internal/ethlogs"
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
 
@@ -136,7 +137,7 @@ func (b *Bridge) LeftIn(ctx context.Context, id *big.Int) (uint64, error) {
 	}
 	defer func() { _ = events.Close() }() // it was read
 	if !events.Next() {
-		return 0, errors.Join(events.Error(), fmt.Errorf("nothing left the rollup as number %s", id))
+		return 0, errors.Join(events.Error(), explainMissingExit(&bind.CallOpts{Context: ctx}, b.Outbox, id))
 	}
 	return events.Event.Raw.BlockNumber, nil
 }
@@ -153,27 +154,67 @@ func (b *Bridge) Final(ctx context.Context, number uint64) (final *gethtypes.Hea
 	})
 }
 
-// Accepted waits until Ethereum accepts a state root at or behind a block, and gives the first one that counts.
+// Accepted waits until Ethereum accepts a state root at or after a block, and returns the first one that counts. It
+// returns an error if there is none in the logs that the provider has, and the provider lacks older logs.
 func (b *Bridge) Accepted(ctx context.Context, block uint64) (number, exitsFrom uint64, err error) {
 	from := b.Status.L1Start
-	return number, exitsFrom, until(ctx, func() (bool, error) {
-		events, err := b.Rollup.FilterRootAccepted(&bind.FilterOpts{Start: from, Context: ctx}, nil)
-		if err != nil {
-			return false, fmt.Errorf("look for state roots on Ethereum: %w", err)
+	if header, err := b.Node.HeaderByNumber(ctx, new(big.Int).SetUint64(block)); err == nil {
+		if at, err := derive.CursorOf(header); err == nil {
+			from = at.L1 // this L1 block existed before the rollup block did
 		}
-		defer func() { _ = events.Close() }() // it was read
-		for events.Next() {
-			if events.Event.Number < block {
+	}
+	checked := false
+	err = until(ctx, func() (bool, error) {
+		head, err := b.L1.BlockNumber(ctx)
+		if err != nil || head < from {
+			return false, err
+		}
+		accepted, _, unread := ethlogs.Newest(ctx, from, head, func(from, to uint64) ([]uint64, error) {
+			return b.acceptedIn(ctx, from, to, !checked)
+		})
+		for _, n := range accepted {
+			if n < block {
 				continue
 			}
-			root, err := b.Rollup.Roots(&bind.CallOpts{Context: ctx}, events.Event.Number)
-			if err != nil || root.StateRoot != ([32]byte{}) {
-				number, exitsFrom = events.Event.Number, root.ExitsFrom.Uint64()
-				return err == nil, err
+			root, err := b.Rollup.Roots(&bind.CallOpts{Context: ctx}, n)
+			if err != nil {
+				return false, err
+			}
+			if root.StateRoot != ([32]byte{}) {
+				number, exitsFrom = n, root.ExitsFrom.Uint64()
+				return true, nil
 			}
 		}
-		return false, events.Error()
+		if unread != nil {
+			return false, fmt.Errorf("look for state roots on Ethereum: %w; use an endpoint that has these logs, or "+
+				"try again after the next root is accepted", unread)
+		}
+		from, checked = max(from, head-min(head, reorgDepth)), true
+		return false, nil
 	})
+	return number, exitsFrom, err
+}
+
+// reorgDepth is how many of the newest L1 blocks Accepted reads again, because they may not be final.
+const reorgDepth = 96
+
+// acceptedIn returns the rollup blocks whose state roots were accepted in a range of L1 blocks. If check is set, it
+// verifies that the provider has not pruned the range.
+func (b *Bridge) acceptedIn(ctx context.Context, from, to uint64, check bool) (numbers []uint64, err error) {
+	events, err := b.Rollup.FilterRootAccepted(&bind.FilterOpts{Start: from, End: &to, Context: ctx}, nil)
+	if err != nil {
+		return nil, ethlogs.Unreadable(from, to, err)
+	}
+	for events.Next() {
+		numbers = append(numbers, events.Event.Number)
+	}
+	if err = errors.Join(events.Error(), events.Close()); err == nil && check {
+		_, err = ethlogs.Check(ctx, b.L1, from, to, nil)
+	}
+	if err != nil {
+		return nil, ethlogs.Unreadable(from, to, err)
+	}
+	return numbers, nil
 }
 
 // Reached waits for a block of Ethereum.

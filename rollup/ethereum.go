@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/ethereum/go-ethereum/common"
+	"github.com/ethereum/go-ethereum/ethdb"
 	"github.com/rs/zerolog"
 
 	"github.com/espresso-avs/espresso/avs/chain"
@@ -25,6 +26,8 @@ type Ethereum struct {
 	deployment *deploy.Deployment
 	genesis    *Genesis
 	log        zerolog.Logger
+	db         ethdb.KeyValueStore // where verified events are stored; nil: only in memory
+	entry      *uint64             // see registry.CheckpointCursor; only Run uses it
 
 	mu          sync.Mutex
 	news        chan struct{} // closed when there is more
@@ -75,7 +78,9 @@ func (e *Ethereum) Run(ctx context.Context) error {
 			continue
 		}
 		if err := e.read(ctx, newest); err != nil && ctx.Err() == nil {
-			e.log.Warn().Err(err).Msg("what Ethereum holds for the rollup is unknown; trying again")
+			e.log.Warn().Err(err).Uint64("from_l1_block", e.Final().Number+1).
+				Msg("cannot read the rollup's inbox and checkpoints; retrying; if this persists, use Ethereum " +
+					"endpoints that have the logs since that block")
 			again.Reset(time.Second)
 		}
 	}
@@ -90,34 +95,56 @@ func sleep(ctx context.Context, d time.Duration) error {
 	}
 }
 
-// read adds everything up to a final block, or nothing.
+// read verifies, stores and publishes all events up to a final block. If any step fails, it publishes nothing.
 func (e *Ethereum) read(ctx context.Context, to types.L1Ref) error {
 	header, err := e.chain.Header(ctx, to.Hash)
 	if err != nil {
 		return err
 	}
 	from := e.final.Number + 1 // only this goroutine changes it
-	posted, err := registry.Checkpoints(ctx, e.chain, e.deployment, from, to)
+	posted, cursor, err := registry.CheckpointsAfter(ctx, e.chain, e.deployment,
+		registry.CheckpointCursor{Next: from, Entry: e.entry}, to)
 	if err != nil {
 		return err
 	}
-	more := make(map[common.Address]inbox, len(e.inboxes))
-	for contract, known := range e.inboxes {
-		if more[contract], err = known.read(ctx, e.chain, contract, from, to); err != nil {
-			return err
-		}
+	record := &l1Record{
+		Version:      l1RecordVersion,
+		LightClient:  e.deployment.LightClient,
+		Final:        storedBlock{Number: to.Number, Hash: common.Hash(to.Hash), Seconds: header.Time},
+		HistoryEntry: cursor.Entry,
 	}
+	for _, c := range posted {
+		record.Checkpoints = append(record.Checkpoints, storedCheckpoint{Height: c.Height, L1: c.L1.Number})
+	}
+	if record.Entries, err = e.readEntries(ctx, from, to); err != nil {
+		return err
+	}
+	inboxes, err := e.extendedInboxes(record)
+	if err != nil {
+		return err
+	}
+	if err := e.verifyInboxes(ctx, inboxes, to); err != nil {
+		return err
+	}
+	if err := e.save(record); err != nil {
+		return err
+	}
+	e.publish(record, inboxes)
+	return nil
+}
+
+// publish makes the events of a verified record visible to other goroutines.
+func (e *Ethereum) publish(r *l1Record, inboxes map[common.Address]inbox) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	for _, c := range posted {
+	for _, c := range r.Checkpoints {
 		if c.Height > e.checkpoints[len(e.checkpoints)-1].Height {
-			e.checkpoints = append(e.checkpoints, derive.Checkpoint{Height: c.Height, L1: c.L1.Number})
+			e.checkpoints = append(e.checkpoints, derive.Checkpoint(c))
 		}
 	}
-	e.inboxes, e.final = more, derive.L1Block{Number: to.Number, Hash: common.Hash(to.Hash), Seconds: header.Time}
+	e.inboxes, e.final, e.entry = inboxes, derive.L1Block(r.Final), r.HistoryEntry
 	close(e.news)
 	e.news = make(chan struct{})
-	return nil
 }
 
 // News is closed when there is more than at this moment.
@@ -210,36 +237,56 @@ func (i *inbox) due(due derive.Due) (out []derive.Entry) {
 	return out
 }
 
-// read gives the inbox with the entries of more L1 blocks. The contract's own hash shows that none is missing.
-func (i *inbox) read(ctx context.Context, l1 *chain.Chain, contract common.Address, from uint64,
-	to types.L1Ref) (inbox, error) {
-	posted, err := registry.Entries(ctx, l1, contract, from, to)
-	if err != nil {
-		return inbox{}, err
-	}
-	out := inbox{entries: i.entries[:len(i.entries):len(i.entries)], hash: i.hash}
-	for _, p := range posted {
-		if out.hash, err = p.HashAfter(out.hash); err != nil {
-			return inbox{}, err
-		}
-		entry := derive.Entry{Number: p.Number, L1: p.L1.Number, To: p.To, AmountGwei: p.AmountGwei}
-		if txs := derive.Decode(p.Transaction); len(txs) == 1 {
-			entry.Transaction = txs[0]
-		}
-		header, err := l1.Header(ctx, p.L1.Hash)
+// readEntries returns the new entries of each inbox that has any. They are not verified yet.
+func (e *Ethereum) readEntries(ctx context.Context, from uint64,
+	to types.L1Ref) (map[common.Address][]storedEntry, error) {
+	entries := map[common.Address][]storedEntry{}
+	for contract := range e.inboxes {
+		posted, err := registry.Entries(ctx, e.chain, contract, from, to)
 		if err != nil {
-			return inbox{}, err
+			return nil, err
 		}
-		entry.Seconds = header.Time
-		out.entries = append(out.entries, entry)
+		for _, p := range posted {
+			header, err := e.chain.Header(ctx, p.L1.Hash)
+			if err != nil {
+				return nil, err
+			}
+			entries[contract] = append(entries[contract], storedEntry{Number: p.Number, L1: p.L1.Number,
+				Seconds: header.Time, To: p.To, AmountGwei: p.AmountGwei, Transaction: p.Transaction})
+		}
 	}
-	want, err := registry.EntriesHash(ctx, l1, contract, to)
-	if err != nil {
-		return inbox{}, err
+	return entries, nil
+}
+
+// extendedInboxes returns the inboxes with the entries of a record appended. It only writes beyond the end of the
+// published slices, which readers do not access.
+func (e *Ethereum) extendedInboxes(r *l1Record) (map[common.Address]inbox, error) {
+	inboxes := make(map[common.Address]inbox, len(e.inboxes))
+	for contract, box := range e.inboxes {
+		for _, stored := range r.Entries[contract] {
+			hash, err := stored.hashAfter(box.hash)
+			if err != nil {
+				return nil, err
+			}
+			box = inbox{entries: append(box.entries, stored.entry()), hash: hash}
+		}
+		inboxes[contract] = box
 	}
-	if out.hash != want {
-		return inbox{}, fmt.Errorf("%w: the contract's hash at L1 block %d is %s, the events lead to %s", errMissing,
-			to.Number, want, out.hash)
+	return inboxes, nil
+}
+
+// verifyInboxes compares the running hash of each inbox with its contract. This also covers the entries that were
+// loaded from disk.
+func (e *Ethereum) verifyInboxes(ctx context.Context, inboxes map[common.Address]inbox, at types.L1Ref) error {
+	for contract, box := range inboxes {
+		want, err := registry.EntriesHash(ctx, e.chain, contract, at)
+		if err != nil {
+			return err
+		}
+		if box.hash != want {
+			return fmt.Errorf("%w: the contract's hash at L1 block %d is %s, the events lead to %s", errMissing,
+				at.Number, want, box.hash)
+		}
 	}
-	return out, nil
+	return nil
 }

@@ -63,6 +63,11 @@ func Open(cfg Config, genesis *Genesis, from Sources) (*Node, error) {
 	}
 	n.chain = n.sides[0].chain
 	n.passed.Store(n.loadPassed())
+	if from.Ethereum != nil {
+		if err := from.Ethereum.attach(n.chain.ChainDb()); err != nil {
+			return nil, errors.Join(fmt.Errorf("rollup in %s: %w", filepath.Clean(cfg.DataDir), err), n.close())
+		}
+	}
 	if err := errors.Join(n.align(), n.chain.Server.Offer("espresso", api{n})); err != nil {
 		return nil, errors.Join(err, n.close())
 	}
@@ -178,7 +183,11 @@ func (n *Node) extend(ctx context.Context, next []*derive.Attributes) error {
 	}
 	a, block := next[0], blocks[0]
 	n.chain.BlockChain().SetSafe(block.Header())
-	n.finalize(n.from.Ethereum.Checkpoint())
+	final, err := n.finalHeight()
+	if err != nil {
+		return err
+	}
+	n.finalize(final)
 	if time.Since(n.told) > 10*time.Second {
 		n.told = time.Now()
 		n.from.Log.Info().Uint64("block", block.NumberU64()).Uint64("height", uint64(a.Cursor.Height)).

@@ -71,8 +71,9 @@ func ProveExit(ctx context.Context, node *rpc.Client, id *big.Int, block uint64)
 	}
 	defer func() { _ = events.Close() }() // it was read
 	if !events.Next() {
+		at := &bind.CallOpts{Context: ctx, BlockNumber: new(big.Int).SetUint64(block)}
 		return nil, errors.Join(events.Error(),
-			fmt.Errorf("up to block %d nothing left the rollup as number %s", block, id))
+			fmt.Errorf("up to block %d: %w", block, explainMissingExit(at, outbox, id)))
 	}
 	slot := crypto.Keccak256Hash(common.LeftPadBytes(id.Bytes(), 32), make([]byte, 32)) // sent[id]
 	proof, err := gethclient.New(node).GetProof(ctx, OutboxAddress, []string{slot.Hex()}, new(big.Int).SetUint64(block))
@@ -94,6 +95,20 @@ func ProveExit(ctx context.Context, node *rpc.Client, id *big.Int, block uint64)
 		out.Slot, err = decodeAll(proof.StorageProof[0].Proof)
 	}
 	return out, err
+}
+
+// explainMissingExit returns the error for an exit whose log was not found. It uses the state of the Outbox to
+// distinguish an exit that does not exist from a node that lacks the log.
+func explainMissingExit(at *bind.CallOpts, outbox *bindings.Outbox, id *big.Int) error {
+	message, err := outbox.Sent(at, id)
+	switch {
+	case err != nil:
+		return fmt.Errorf("read exit %s from the Outbox: %w", id, err)
+	case message != [32]byte{}:
+		return fmt.Errorf("exit %s exists, but the rollup node did not return its log: use a node that has all logs",
+			id)
+	}
+	return fmt.Errorf("nothing left the rollup as number %s", id)
 }
 
 func decodeAll(list []string) ([][]byte, error) {

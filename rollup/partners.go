@@ -84,8 +84,16 @@ func (n *Node) align() error {
 	return n.setHead(lowest)
 }
 
-// setHead undoes every side's blocks behind a number.
+// errFinalized stops a node that would otherwise change blocks that it has reported as finalized.
+var errFinalized = errors.New("cannot roll back a finalized block")
+
+// setHead rolls back the blocks after a number on every side. It returns errFinalized if one of them is finalized.
 func (n *Node) setHead(number uint64) error {
+	if final := n.chain.BlockChain().CurrentFinalBlock(); final != nil && final.Number.Uint64() > number {
+		return fmt.Errorf("%w: the chain would have to return to block %d, but block %d is finalized; the data "+
+			"directory is incomplete or contradicts Ethereum: check the endpoints under l1_rpc, then derive the "+
+			"rollup again in a new data directory", errFinalized, number, final.Number)
+	}
 	for _, s := range n.sides {
 		if s.chain.BlockChain().CurrentBlock().Number.Uint64() == number {
 			continue

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
 
@@ -47,6 +48,18 @@ func (n *Node) silence() (s derive.Silence, due bool, err error) {
 		}
 	}
 	return s, false, nil
+}
+
+// finalHeight returns the sequencer height up to which blocks can no longer be rolled back. This is the last
+// checkpoint on Ethereum, or the cutoff of an earlier sequencer outage whose blocks are still to be derived.
+func (n *Node) finalHeight() (types.Height, error) {
+	checkpoint := n.from.Ethereum.Checkpoint() // read first, so that Silences includes every outage before it
+	for _, s := range n.from.Ethereum.Silences() {
+		if _, next, err := s.Next(n.chain.BlockChain()); err != nil || next != 0 {
+			return min(checkpoint, s.Cut), err
+		}
+	}
+	return checkpoint, nil
 }
 
 // listen stops the following of the sequencer when a silence is due.
@@ -116,8 +129,11 @@ func (n *Node) takeBack(number uint64, s derive.Silence) error {
 	if head <= number {
 		return nil
 	}
+	if err := n.setHead(number); err != nil {
+		return err
+	}
 	n.from.Log.Warn().Uint64("blocks", head-number).Uint64("checkpoint", uint64(s.Cut)).Uint64("l1_block", s.First).
 		Msg("no checkpoint of the sequencer came to Ethereum: blocks behind the last one are taken back, and the " +
 			"inbox alone makes new ones; what was sequenced comes behind them")
-	return n.setHead(number)
+	return nil
 }

@@ -1,0 +1,129 @@
+package rollup
+
+import (
+	"encoding/binary"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/ethereum/go-ethereum/common"
+	"github.com/ethereum/go-ethereum/ethdb"
+
+	"github.com/espresso-avs/espresso/avs/registry"
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/rollup/derive"
+)
+
+// The node stores the inbox entries and checkpoints that it has verified in the database of its chain, because
+// providers prune old logs. A record is written before any block that depends on it.
+//
+// Each range of L1 blocks that has events is one record, under l1Prefix and the number of its last block. The newest
+// range without events is stored under l1IdleKey, and replaces the previous one.
+var (
+	l1Prefix  = []byte("espresso/rollup/l1/events/")
+	l1IdleKey = []byte("espresso/rollup/l1/idle")
+)
+
+const l1RecordVersion = 1
+
+// l1Record holds the events between the previous record and Final.
+type l1Record struct {
+	Version      int                              `json:"version"`
+	LightClient  common.Address                   `json:"light_client"`
+	Final        storedBlock                      `json:"final"`
+	HistoryEntry *uint64                          `json:"history_entry"` // see registry.CheckpointCursor
+	Checkpoints  []storedCheckpoint               `json:"checkpoints,omitempty"`
+	Entries      map[common.Address][]storedEntry `json:"entries,omitempty"` // by Rollup contract
+}
+
+type storedBlock struct {
+	Number  uint64      `json:"number"`
+	Hash    common.Hash `json:"hash"`
+	Seconds uint64      `json:"seconds"`
+}
+
+type storedCheckpoint struct {
+	Height types.Height `json:"height"`
+	L1     uint64       `json:"l1_block"`
+}
+
+type storedEntry struct {
+	Number      uint64         `json:"number"`
+	L1          uint64         `json:"l1_block"`
+	Seconds     uint64         `json:"seconds"`
+	To          common.Address `json:"to"`
+	AmountGwei  uint64         `json:"amount_gwei"`
+	Transaction []byte         `json:"transaction,omitempty"`
+}
+
+// hashAfter returns the contract's running hash after this entry.
+func (s *storedEntry) hashAfter(before common.Hash) (common.Hash, error) {
+	entry := registry.Entry{Number: s.Number, L1: types.L1Ref{Number: s.L1}, To: s.To, AmountGwei: s.AmountGwei,
+		Transaction: s.Transaction}
+	return entry.HashAfter(before)
+}
+
+func (s *storedEntry) entry() derive.Entry {
+	entry := derive.Entry{Number: s.Number, L1: s.L1, Seconds: s.Seconds, To: s.To, AmountGwei: s.AmountGwei}
+	if txs := derive.Decode(s.Transaction); len(txs) == 1 {
+		entry.Transaction = txs[0]
+	}
+	return entry
+}
+
+// save writes a record. It does nothing if no node has attached its database.
+func (e *Ethereum) save(r *l1Record) error {
+	if e.db == nil {
+		return nil
+	}
+	key := l1IdleKey
+	if len(r.Checkpoints) > 0 || len(r.Entries) > 0 {
+		key = binary.BigEndian.AppendUint64(slices.Clone(l1Prefix), r.Final.Number)
+	}
+	raw, err := json.Marshal(r)
+	if err == nil {
+		err = e.db.Put(key, raw)
+	}
+	if err != nil {
+		return fmt.Errorf("store the L1 events up to block %d: %w", r.Final.Number, err)
+	}
+	return nil
+}
+
+// attach loads the stored events, and stores all later ones in db. It must be called before Run.
+func (e *Ethereum) attach(db ethdb.KeyValueStore) error {
+	for _, prefix := range [][]byte{l1Prefix, l1IdleKey} {
+		if err := e.load(db, prefix); err != nil {
+			return fmt.Errorf("load the stored L1 events: %w", err)
+		}
+	}
+	e.db = db
+	return nil
+}
+
+func (e *Ethereum) load(db ethdb.KeyValueStore, prefix []byte) error {
+	records := db.NewIterator(prefix, nil)
+	defer records.Release()
+	for records.Next() {
+		var r l1Record
+		err := json.Unmarshal(records.Value(), &r)
+		switch {
+		case r.Version > l1RecordVersion:
+			return errors.New("a newer release wrote them: start that release again")
+		case err != nil:
+			return err
+		case r.LightClient != e.deployment.LightClient:
+			return fmt.Errorf("they are from the light client %s, but the deployment file names %s: use the "+
+				"original deployment file, or a new data directory", r.LightClient, e.deployment.LightClient)
+		case r.Final.Number <= e.Final().Number: // an idle record that is older than the last events
+			continue
+		}
+		inboxes, err := e.extendedInboxes(&r)
+		if err != nil {
+			return err
+		}
+		e.publish(&r, inboxes)
+	}
+	return records.Error()
+}
