@@ -6,12 +6,15 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/ethereum/go-ethereum"
+	gethtypes "github.com/ethereum/go-ethereum/core/types"
 	"github.com/rs/zerolog"
 
 	"github.com/espresso-avs/espresso/aggregator"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/avstest"
+	"github.com/espresso-avs/espresso/internal/ethlogs"
 )
 
 // Resumption is what operators say who have decided this chain.
@@ -64,6 +67,7 @@ func TestAnExpiredLightClientIsTakenUpAgain(t *testing.T) {
 		p.nonce() != paid {
 		t.Fatalf("half of the stake signs: %v, %d transactions", err, p.nonce()-paid)
 	}
+	w.recoverWithoutTheLastLog(t, p, recovery(3))
 	e := w.recover(t, p, recovery(3))
 	if e.Statement.Epoch != 4 || e.Signers.Count() != 3 {
 		t.Errorf("taken up with %+v", e)
@@ -84,8 +88,33 @@ func TestAnExpiredLightClientIsTakenUpAgain(t *testing.T) {
 	aRootOutlivesItsTable(t, w, p, 6)
 }
 
-// recover runs a recovery with its poster while L1 makes blocks.
-func (w *testChain) recover(t *testing.T, p *process, r *aggregator.Recovery) (e *aggregator.Endorsed) {
+// truncatedLogs omits the last log of every response.
+type truncatedLogs struct{ aggregator.RecoveryL1 }
+
+func (l truncatedLogs) FilterLogs(ctx context.Context, q ethereum.FilterQuery) ([]gethtypes.Log, error) {
+	logs, err := l.RecoveryL1.FilterLogs(ctx, q)
+	return logs[:max(len(logs), 1)-1], err
+}
+
+func (w *testChain) recoverWithoutTheLastLog(t *testing.T, p *process, r *aggregator.Recovery) {
+	t.Helper()
+	r.L1 = truncatedLogs{r.L1}
+	if _, err := w.tryRecover(t, p, r); !errors.Is(err, ethlogs.ErrUnreadable) {
+		t.Fatalf("with a member missing from the snapshot's logs: %v", err)
+	}
+}
+
+func (w *testChain) recover(t *testing.T, p *process, r *aggregator.Recovery) *aggregator.Endorsed {
+	t.Helper()
+	e, err := w.tryRecover(t, p, r)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return e
+}
+
+// tryRecover runs a recovery with its poster while L1 makes blocks.
+func (w *testChain) tryRecover(t *testing.T, p *process, r *aggregator.Recovery) (e *aggregator.Endorsed, err error) {
 	t.Helper()
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
@@ -97,7 +126,6 @@ func (w *testChain) recover(t *testing.T, p *process, r *aggregator.Recovery) (e
 		e, err = r.Run(ctx)
 		done <- err
 	}()
-	var err error
 	avstest.Until(t, func() bool {
 		w.Mine(t, 1)
 		select {
@@ -107,14 +135,11 @@ func (w *testChain) recover(t *testing.T, p *process, r *aggregator.Recovery) (e
 			return false
 		}
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
 	stop()
 	if err := <-posting; err != nil {
 		t.Fatal(err)
 	}
-	return e
+	return e, err
 }
 
 // aRootOutlivesItsTable begins when L1 knows the table of an epoch and waits for the root of the one before. Then

@@ -18,6 +18,7 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/ethlogs"
 )
 
 const (
@@ -94,7 +95,16 @@ func (r *Recovery) sealedSnapshot(ctx context.Context) (*committee.Committee, er
 	if err != nil {
 		return nil, err
 	}
-	return committee.New(0, types.Hash{}, members)
+	if len(members) != int(s.Table.N) { // snapshotMembers has checked that they are consecutive
+		return nil, ethlogs.Unreadable(s.L1Block, head, fmt.Errorf("the provider returned %d of the snapshot's %d "+
+			"members: use an endpoint that has these logs", len(members), s.Table.N))
+	}
+	table, err := committee.New(0, types.Hash{}, members)
+	if err == nil && table.Root() != s.Table.Root {
+		return nil, fmt.Errorf("%w: the snapshot's events do not match the table in the light client",
+			registry.ErrMismatch)
+	}
+	return table, err
 }
 
 // snapshotMembers reads a snapshot's rows from its events, from the L1 block in which it was opened to the newest.

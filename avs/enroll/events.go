@@ -7,19 +7,36 @@ import (
 
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
+
+	"github.com/espresso-avs/espresso/internal/ethlogs"
 )
 
 // logRange is how many blocks one eth_getLogs asks for: what public providers allow.
 const logRange = 10_000
 
-// searchBackwards calls f on block ranges from head down to depth blocks below it, until f has found what it looks for.
-func searchBackwards(ctx context.Context, head, depth uint64, f func(*bind.FilterOpts) (found bool, err error)) error {
+// searchBackwards calls f on block ranges from head down to depth blocks below it, until f has found the newest event
+// that it looks for. It returns an error if it reaches blocks whose logs the provider does not have.
+func (o *Operator) searchBackwards(ctx context.Context, head, depth uint64,
+	f func(*bind.FilterOpts) (found bool, err error)) error {
+	found := false
+	search := func(from, to uint64) (_ []struct{}, err error) {
+		if found {
+			return nil, nil
+		}
+		if found, err = f(&bind.FilterOpts{Context: ctx, Start: from, End: &to}); err == nil && !found {
+			_, err = ethlogs.Check(ctx, o.chain, from, to, nil)
+		}
+		return nil, err
+	}
 	lowest := head - min(head, depth)
 	for end := head; ; {
 		start := max(lowest, end-min(end, logRange-1))
-		found, err := f(&bind.FilterOpts{Context: ctx, Start: start, End: &end})
-		if err != nil || found || start == lowest {
-			return err
+		_, first, err := ethlogs.Newest(ctx, start, end, search)
+		if err != nil && !found {
+			return ethlogs.Unreadable(lowest, first-1, err)
+		}
+		if found || start == lowest {
+			return nil
 		}
 		end = start - 1
 	}
@@ -27,7 +44,7 @@ func searchBackwards(ctx context.Context, head, depth uint64, f func(*bind.Filte
 
 // leftAt is the block in which the operator left the set last.
 func (o *Operator) leftAt(ctx context.Context, c contracts, v *chainState) (left uint64, err error) {
-	err = searchBackwards(ctx, v.head, uint64(v.deallocationDelay), func(opts *bind.FilterOpts) (bool, error) {
+	err = o.searchBackwards(ctx, v.head, uint64(v.deallocationDelay), func(opts *bind.FilterOpts) (bool, error) {
 		it, err := c.allocation.FilterOperatorRemovedFromOperatorSet(opts, []common.Address{v.operator})
 		if err != nil {
 			return false, err
@@ -48,8 +65,9 @@ func (o *Operator) leftAt(ctx context.Context, c contracts, v *chainState) (left
 }
 
 // pendingDelay is the allocation delay that was set last and the block from which it counts; 0 when none was set.
-func pendingDelay(ctx context.Context, c contracts, v *chainState) (from uint64, delay uint32, err error) {
-	err = searchBackwards(ctx, v.head, uint64(v.configuration)+1, func(opts *bind.FilterOpts) (bool, error) {
+func (o *Operator) pendingDelay(ctx context.Context, c contracts,
+	v *chainState) (from uint64, delay uint32, err error) {
+	err = o.searchBackwards(ctx, v.head, uint64(v.configuration)+1, func(opts *bind.FilterOpts) (bool, error) {
 		it, err := c.allocation.FilterAllocationDelaySet(opts)
 		if err != nil {
 			return false, err
@@ -68,8 +86,8 @@ func pendingDelay(ctx context.Context, c contracts, v *chainState) (from uint64,
 const descriptionDepth = 10 * logRange
 
 // lastMetadataURI is where the operator said last that it describes itself, if that was not long ago.
-func lastMetadataURI(ctx context.Context, c contracts, v *chainState) (uri string, err error) {
-	err = searchBackwards(ctx, v.head, descriptionDepth, func(opts *bind.FilterOpts) (bool, error) {
+func (o *Operator) lastMetadataURI(ctx context.Context, c contracts, v *chainState) (uri string, err error) {
+	err = o.searchBackwards(ctx, v.head, descriptionDepth, func(opts *bind.FilterOpts) (bool, error) {
 		it, err := c.descriptions.FilterOperatorMetadataURIUpdated(opts, []common.Address{v.operator})
 		if err != nil {
 			return false, err

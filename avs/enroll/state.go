@@ -336,13 +336,13 @@ func (o *Operator) lookAtWeights(r *reader, c contracts, v *chainState) {
 // the operator's description.
 func (o *Operator) lookAtDelays(r *reader, c contracts, v *chainState) {
 	if change := o.cfg.ChangeDelay && v.delay != o.cfg.AllocationDelay; v.isOperator && (!v.delaySet || change) {
-		if v.delayFrom, v.nextDelay, v.delayFault = pendingDelay(r.opts.Context, c, v); v.delayFault != nil {
+		if v.delayFrom, v.nextDelay, v.delayFault = o.pendingDelay(r.opts.Context, c, v); v.delayFault != nil {
 			v.delayFault = fmt.Errorf("read event AllocationDelaySet: %w", v.delayFault)
 		}
 	}
 	if v.isOperator && o.cfg.MetadataURI != "" {
 		if o.metadataURI == "" { // without the logs it is written again, which costs little and changes nothing
-			o.metadataURI, _ = lastMetadataURI(r.opts.Context, c, v)
+			o.metadataURI, _ = o.lastMetadataURI(r.opts.Context, c, v)
 		}
 		v.metadataURI = o.metadataURI
 	}

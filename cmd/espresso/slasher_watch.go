@@ -12,6 +12,7 @@ import (
 
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/daemon"
+	"github.com/espresso-avs/espresso/internal/ethlogs"
 	"github.com/espresso-avs/espresso/slashing/slasher"
 )
 
@@ -94,7 +95,7 @@ func accusations(
 	contracts := eth.Contracts()
 	contracts.Since = max(contracts.Since, *seen)
 	convicted, err := slasher.Convictions(ctx, eth.Client, contracts, head.Number.Uint64(), accused)
-	if err == nil {
+	if err == nil || errors.Is(err, ethlogs.ErrPruned) { // pruned logs are reported once, because they do not return
 		*seen = head.Number.Uint64() - min(head.Number.Uint64(), reorganised)
 	}
 	faults = append(faults, err)

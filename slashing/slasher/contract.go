@@ -18,6 +18,7 @@ import (
 	"github.com/espresso-avs/espresso/contracts/calldata"
 	"github.com/espresso-avs/espresso/core/committee"
 	etypes "github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/ethlogs"
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
@@ -255,7 +256,8 @@ func (c *slasherContract) punished(ctx context.Context, j *evidence.Joint, table
 const logBlocks = 5000
 
 // Convictions are what the contract announced of these operators (all of them when none is given) in the newest blocks,
-// oldest first.
+// oldest first. If the provider lacks the logs of the older blocks, it returns the convictions in the others together
+// with an error.
 func Convictions(ctx context.Context, l1 L1, at Contracts, head uint64,
 	operators ...common.Address) ([]*bindings.EquivocationSlasherConvicted, error) {
 	c, err := newSlasherContract(at, l1)
@@ -292,14 +294,19 @@ func (c *slasherContract) logsOf(ctx context.Context, head uint64, ids,
 	if err != nil {
 		return nil, fmt.Errorf("read L1 head: %w", err)
 	}
-	logs, err := c.l1.FilterLogs(ctx, ethereum.FilterQuery{
-		FromBlock: new(big.Int).SetUint64(from), ToBlock: newest.Number,
-		Addresses: []common.Address{c.at.Slasher},
-		Topics:    [][]common.Hash{{contract.Events["Convicted"].ID}, ids, operators},
+	to := max(from, newest.Number.Uint64())
+	recent := to-from < ethlogs.Recent // a caller that polls needs only one request
+	logs, _, unread := ethlogs.Newest(ctx, from, to, func(from, to uint64) ([]types.Log, error) {
+		q := ethereum.FilterQuery{
+			FromBlock: new(big.Int).SetUint64(from), ToBlock: new(big.Int).SetUint64(to),
+			Addresses: []common.Address{c.at.Slasher},
+			Topics:    [][]common.Hash{{contract.Events["Convicted"].ID}, ids, operators},
+		}
+		if recent {
+			return c.l1.FilterLogs(ctx, q)
+		}
+		return ethlogs.Filter(ctx, c.l1, q)
 	})
-	if err != nil {
-		return nil, fmt.Errorf("read convictions: %w", err)
-	}
 	var out []*bindings.EquivocationSlasherConvicted
 	for _, l := range logs {
 		ev, err := c.logs.ParseConvicted(l)
@@ -307,6 +314,9 @@ func (c *slasherContract) logsOf(ctx context.Context, head uint64, ids,
 			return nil, fmt.Errorf("read convictions: %w", err)
 		}
 		out = append(out, ev)
+	}
+	if unread != nil {
+		return out, fmt.Errorf("read convictions: %w", unread)
 	}
 	return out, nil
 }

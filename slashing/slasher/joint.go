@@ -276,27 +276,26 @@ func (s *Slasher) closeJoint(ctx context.Context, c cases.Case, t *jointCase) er
 	for i := range t.j.Guilty().All() {
 		ids[calldata.EvidenceID(uint8(t.j.Kind()), t.table.Member(i).Operator, t.j.Slot())] = true
 	}
-	convicted, err := s.contract.convictions(ctx, ids, head)
+	// The contract's state determines the outcome. The logs only add the last transaction, and may have been pruned.
+	slashed, err := s.contract.punished(ctx, t.j, t.table, at)
 	if err != nil {
 		return err
 	}
-	if len(convicted) == 0 {
-		if slashed, err := s.contract.punished(ctx, t.j, t.table, at); err != nil {
-			return err
-		} else if slashed > 0 { // the contract knows, and the RPC has forgotten the logs
-			detail := fmt.Sprintf("%d of %d accused are slashed", slashed, t.j.Guilty().Count())
-			return s.mark(c.ID, cases.Mark{State: cases.Final, Tx: c.Tx, Block: c.Block, Detail: detail}, nil)
-		}
+	if slashed == 0 {
 		return s.mark(c.ID, cases.Mark{State: cases.Refused,
 			Detail: "everybody whom this case accuses was punished already, or has nothing to slash"}, nil)
+	}
+	detail := fmt.Sprintf("%d of %d accused are slashed", slashed, t.j.Guilty().Count())
+	convicted, _ := s.contract.convictions(ctx, ids, head) // the newest logs are sufficient
+	if len(convicted) == 0 {
+		return s.mark(c.ID, cases.Mark{State: cases.Final, Tx: c.Tx, Block: c.Block, Detail: detail}, nil)
 	}
 	last := convicted[len(convicted)-1]
 	slash, err := s.contract.slashed(ctx, ids, last.Raw.TxHash)
 	if err != nil {
 		return err
 	}
-	detail := fmt.Sprintf("%d of %d accused are slashed; the last transaction: %s", len(convicted),
-		t.j.Guilty().Count(), slash)
+	detail += fmt.Sprintf("; the last transaction: %s", slash)
 	return s.mark(c.ID, cases.Mark{State: cases.Final, Tx: types.Hash(slash.Tx), Block: slash.Block, Detail: detail},
 		slash)
 }
