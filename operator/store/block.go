@@ -76,10 +76,10 @@ func (s *Store) Block(hash types.Hash) (*types.Block, error) {
 	}
 	block, err := types.DecodeBlock(b)
 	if err != nil {
-		return nil, corrupt(key, err)
+		return nil, s.corrupt(key, err)
 	}
 	if got := block.Hash(); got != hash {
-		return nil, corrupt(key, fmt.Errorf("the block's hash is %s", got))
+		return nil, s.corrupt(key, fmt.Errorf("the block's hash is %s", got))
 	}
 	return block, nil
 }
@@ -94,7 +94,7 @@ func (s *Store) Pending() ([]*types.Block, error) {
 	err := s.scan(heightKey(kindAtHeight, from), after([]byte{kindAtHeight}), func(key, _ []byte) (bool, error) {
 		var h types.Hash
 		if copy(h[:], key[1+8:]) != len(h) {
-			return false, corrupt(key, fmt.Errorf("key of %d bytes", len(key)))
+			return false, s.corrupt(key, fmt.Errorf("key of %d bytes", len(key)))
 		}
 		hashes = append(hashes, h)
 		return true, nil

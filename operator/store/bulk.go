@@ -186,6 +186,17 @@ func (k *bulk) close() error {
 	return k.end()
 }
 
+// retire stops writing to a file if it is the newest one. The file may have been deleted or truncated, and new values
+// would be lost in it.
+func (k *bulk) retire(file uint64) error {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if file != k.last {
+		return nil
+	}
+	return k.end()
+}
+
 // newest is the number of the file that is written.
 func (k *bulk) newest() uint64 {
 	k.mu.Lock()
@@ -193,7 +204,7 @@ func (k *bulk) newest() uint64 {
 	return k.last
 }
 
-var errDamaged = errors.New("not what was written")
+var errDamaged = errors.New("the file does not contain what was written")
 
 // get reads a value; errDamaged or fs.ErrNotExist when it is not there as it was written.
 func (k *bulk) get(p position) ([]byte, error) {

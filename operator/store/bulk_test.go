@@ -43,9 +43,8 @@ func TestFilesGoWithTheirLastPayload(t *testing.T) {
 	}
 }
 
-// A damaged or missing file is an error: reads fail and do not lie. Only the end of the newest file may have gone with
-// the power.
-func TestDamagedBulkIsAnError(t *testing.T) {
+// A value whose file is damaged or lost counts as missing, is queued for repair, and can be stored again.
+func TestDamagedBulkValueCountsAsMissing(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "store")
 	s, err := Open(dir, SmallOptions())
 	if err != nil {
@@ -72,8 +71,16 @@ func TestDamagedBulkIsAnError(t *testing.T) {
 	}
 	defer closeStore(t, s)
 	for i := range byte(3) {
-		if b, err := s.Share(0, types.Hash{i}); errors.Is(err, ErrCorrupt) != (i < 2) || i == 2 && len(b) != 2*inline {
-			t.Errorf("share %d: %d bytes, %v", i, len(b), err)
+		b, err := s.Share(0, types.Hash{i})
+		queued, queueErr := s.NeedsRepair(0, types.Hash{i})
+		if damaged := i < 2; err != nil || queueErr != nil || (b == nil) != damaged || queued != damaged {
+			t.Errorf("share %d: %d bytes, queued %t, %v, %v", i, len(b), queued, err, queueErr)
+		}
+		if err := s.PutShare(0, types.Hash{i}, make([]byte, 2*inline)); err != nil {
+			t.Fatal(err)
+		}
+		if b, err := s.Share(0, types.Hash{i}); err != nil || len(b) != 2*inline {
+			t.Errorf("share %d after storing it again: %d bytes, %v", i, len(b), err)
 		}
 	}
 }

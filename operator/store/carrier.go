@@ -21,7 +21,7 @@ func (s *Store) HeightOfPayload(commitment types.Hash) (types.Height, error) {
 	from := []byte{kindUser}
 	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: from, UpperBound: after(from)})
 	if err != nil {
-		return 0, readError(from, err)
+		return 0, s.readError(from, err)
 	}
 	h, found, err := s.firstCarrier(it, commitment)
 	if err := errors.Join(err, it.Error(), it.Close()); err != nil {

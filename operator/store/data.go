@@ -3,7 +3,6 @@ package store
 import (
 	"errors"
 	"fmt"
-	"io/fs"
 	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -91,35 +90,46 @@ func (s *Store) setBulk(b *pebble.Batch, key []byte, _ int, parts [][]byte) erro
 	return errors.Join(b.Set(key, p.encode(), nil), b.Set(bulkKey(p.file, key), nil, nil))
 }
 
-// data reads a share or payload, nil when there is none.
+// data reads a share, a payload or a proof. It returns nil if there is none. A value whose file is damaged counts as
+// missing: it is dropped and queued for repair.
 func (s *Store) data(kind byte, e types.Epoch, commitment types.Hash) ([]byte, error) {
 	key := dataKey(kind, e, commitment)
-	b, err := s.get(key)
+	row, err := s.get(key)
 	if errors.Is(err, ErrNotFound) {
 		return nil, nil
 	}
 	if err != nil {
 		return nil, err
 	}
+	value, err := s.value(key, row)
+	if errors.Is(err, errDamaged) {
+		return nil, s.dropDamaged(key, row, err)
+	}
+	return value, err
+}
+
+// value returns the bytes that a row holds or refers to. It returns errDamaged if their file is lost or damaged.
+func (s *Store) value(key, row []byte) (b []byte, err error) {
 	switch {
-	case isBulk(b):
-		b, err = s.bulkValue(b)
-	case isLinked(b):
-		b, err = s.linkedValue(b)
+	case isBulk(row):
+		b, err = s.bulkValue(row)
+	case isLinked(row):
+		b, err = s.linkedValue(row)
 	default:
-		b, err = opaque(b, maxData)
-		if err != nil {
-			return nil, corrupt(key, err)
+		if b, err = opaque(row, maxData); err != nil {
+			return nil, s.corrupt(key, err)
 		}
 	}
-	if err != nil && !errors.Is(err, errDamaged) && !errors.Is(err, fs.ErrNotExist) &&
-		!errors.Is(err, types.ErrMalformed) {
+	switch {
+	case err == nil || errors.Is(err, errDamaged):
+		return b, err
+	case errors.Is(err, types.ErrMalformed):
+		return nil, s.corrupt(key, err)
+	case isUnreadable(err):
+		return nil, fmt.Errorf("%w: %w", errDamaged, err)
+	default:
 		return nil, fmt.Errorf("read record %q %x: %w", key[:1], key[1:], err)
 	}
-	if err != nil {
-		return nil, corrupt(key, err)
-	}
-	return b, nil
 }
 
 func isBulk(row []byte) bool { return len(row) > 0 && row[0] == positionVersion }
@@ -143,9 +153,9 @@ func deleteData(b *pebble.Batch, e types.Epoch, commitment types.Hash) error {
 	return err
 }
 
-// repairBulk drops what the power took: rows may be durable before the end of the newest file is; files of others were
-// durable before. Nobody was promised anything of it. A payload goes with its share, for whoever finds a payload must
-// find the share, too.
+// repairBulk verifies the values in the newest file, and drops those that are damaged. After a power loss, a row can be
+// durable although the end of the file is not. Nothing was signed for such a value. The values are also queued for
+// repair, because the cause can be a failing disk instead.
 func (s *Store) repairBulk(files []uint64) error {
 	first := uint64(0)
 	if len(files) > 0 {
@@ -164,20 +174,17 @@ func (s *Store) repairBulk(files []uint64) error {
 		if err != nil {
 			return false, err
 		}
-		if _, err = s.bulkValue(row); err == nil {
-			return true, nil
+		if _, err = s.value(of, row); !errors.Is(err, errDamaged) {
+			return err == nil, err
 		}
-		if !errors.Is(err, errDamaged) && !errors.Is(err, fs.ErrNotExist) {
-			return false, corrupt(of, err)
-		}
-		err = b.Delete(of, nil)
-		if of[0] == kindShare {
+		err = markDamaged(b, of)
+		if of[0] == kindShare { // the payload was written after its share
 			err = errors.Join(err, b.Delete(append([]byte{kindPayload}, of[1:]...), nil))
 		}
 		return true, err
 	})
 	if err != nil {
-		return fmt.Errorf("look for what the power took: %w", err)
+		return fmt.Errorf("verify the newest payload file: %w", err)
 	}
 	return b.Commit(pebble.Sync)
 }

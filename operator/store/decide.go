@@ -32,7 +32,7 @@ func (s *Store) loadTip() error {
 	}
 	t, err := decodeTip(b)
 	if err != nil {
-		return corrupt(metaTip, err)
+		return s.corrupt(metaTip, err)
 	}
 	s.tip.Store(t)
 	return nil
@@ -108,7 +108,7 @@ func (s *Store) HashAt(h types.Height) (types.Hash, error) {
 	}
 	var out types.Hash
 	if len(b) != len(out) {
-		return out, corrupt(key, fmt.Errorf("%d bytes", len(b)))
+		return out, s.corrupt(key, fmt.Errorf("%d bytes", len(b)))
 	}
 	copy(out[:], b)
 	return out, nil
@@ -124,7 +124,7 @@ func (s *Store) Path(h, anchor types.Height) ([]types.Hash, error) {
 		key := nodeKey(level, place)
 		b, err := s.get(key)
 		if err == nil && len(b) != len(out) {
-			err = corrupt(key, fmt.Errorf("%d bytes", len(b)))
+			err = s.corrupt(key, fmt.Errorf("%d bytes", len(b)))
 		}
 		copy(out[:], b)
 		return out, err
@@ -142,7 +142,7 @@ func (s *Store) BlockAt(h types.Height) (*types.Block, error) {
 	}
 	b, err := s.Block(hash)
 	if errors.Is(err, ErrNotFound) {
-		return nil, corrupt(heightKey(kindHeight, h), fmt.Errorf("the decided block is gone: %s", hash))
+		return nil, s.corrupt(heightKey(kindHeight, h), fmt.Errorf("the decided block is gone: %s", hash))
 	}
 	return b, err
 }

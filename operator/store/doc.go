@@ -6,10 +6,14 @@
 // docs/protocol.md, section 6); concurrent callers share one fsync. The others are ordered before every later durable
 // write and lost with the power at most together with what followed.
 //
-// Every record has a version byte and a bounded decoder; blocks are checked against their hash when they are read. A
-// record that is absent is ErrNotFound, one that cannot be read is ErrCorrupt, with its kind and key: stop and restore,
-// never overwrite. One process opens a directory at a time. All rows are of one schema, to which Open brings an older
-// store; a newer one is ErrSchema, and left as it is (docs/upgrading.md).
+// Every record has a version byte and a bounded decoder, and blocks are checked against their hash when they are read.
+// A record that is absent is ErrNotFound. One process opens a directory at a time. Open migrates an older store to the
+// current schema. It rejects a newer one with ErrSchema and leaves it unchanged (docs/upgrading.md).
+//
+// Damage is handled in one of three ways (docs/storage.md). A share or payload whose file is damaged counts as missing,
+// and is listed by Repairs until the node has fetched it again. A damaged transaction index is rebuilt from the
+// database. Damage to the database itself is a DamageError, and the user has to remove the directory. RunVerifier reads
+// all data in the background, so that damage is found before the data is needed.
 //
 // A payload that was put together from batches is not copied: its row says where the batches' files have its bytes, and
 // these files get a second name here. Such rows (version 3) are for chains of protocol 2 and later, whom no release can
@@ -18,5 +22,6 @@
 // Files: doc, store (open, close, options), pebble, schema, migrate, keys (the key space), block, decide (the chain),
 // epoch (tables, hand-overs), share, data (shares and payloads), bulk (the files of large ones), linked (files of
 // others), soundness, unsynced, index and run (transactions; which blocks may have one is txindex's business), prune,
-// record (encodings). All methods may be called concurrently; Decide has one caller.
+// record (encodings), damage, inspect, blobs, repair, reindex and verify (finding and repairing damage), metrics. All
+// methods may be called concurrently; Decide has one caller.
 package store

@@ -29,7 +29,7 @@ func (s *Store) Table(e types.Epoch) ([]byte, error) {
 	}
 	table, err := opaque(b, maxTable)
 	if err != nil {
-		return nil, corrupt(key, err)
+		return nil, s.corrupt(key, err)
 	}
 	return table, nil
 }
@@ -52,14 +52,14 @@ func (s *Store) HandOver(into types.Epoch) (*types.HandOverMsg, error) {
 	}
 	frame, err := opaque(b, types.MaxMessage)
 	if err != nil {
-		return nil, corrupt(key, err)
+		return nil, s.corrupt(key, err)
 	}
 	m, err := types.DecodeHandOver(frame)
 	if err != nil {
-		return nil, corrupt(key, err)
+		return nil, s.corrupt(key, err)
 	}
 	if m.Into != into {
-		return nil, corrupt(key, fmt.Errorf("hand-over into epoch %d", m.Into))
+		return nil, s.corrupt(key, fmt.Errorf("hand-over into epoch %d", m.Into))
 	}
 	return m, nil
 }

@@ -108,6 +108,13 @@ func (k *links) add(path string) (uint64, error) {
 	return file, nil
 }
 
+// forget makes add create new links, because an existing one may have been deleted.
+func (k *links) forget() {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.known = nil
+}
+
 func (k *links) remove(file uint64) error {
 	k.mu.Lock()
 	defer k.mu.Unlock()

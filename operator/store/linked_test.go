@@ -81,8 +81,8 @@ func TestAPayloadMayStandInOthersFiles(t *testing.T) {
 	closeStore(t, s)
 }
 
-// Where a file is gone, or on another disk, a payload is written in full. What was damaged is an error, and no payload.
-func TestALinkedPayloadIsWholeOrAnError(t *testing.T) {
+// Where a file is gone, or on another disk, a payload is written in full. A damaged payload counts as missing.
+func TestLinkedPayloadIsIntactOrMissing(t *testing.T) {
 	disk := vfs.NewMem()
 	s := openOn(t, disk)
 	defer closeStore(t, s)
@@ -98,7 +98,7 @@ func TestALinkedPayloadIsWholeOrAnError(t *testing.T) {
 		if err := u.PutLinkedPayload(0, types.Hash{2, byte(i)}, nil, []byte("data"), []Part{p}); err != nil {
 			t.Fatal(err)
 		}
-		if got, err := s.Payload(0, types.Hash{2, byte(i)}); !errors.Is(err, ErrCorrupt) {
+		if got, err := s.Payload(0, types.Hash{2, byte(i)}); got != nil || err != nil || s.Problem() == "" {
 			t.Errorf("%q, %v", got, err)
 		}
 	}

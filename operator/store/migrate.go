@@ -43,7 +43,7 @@ func (s *Store) migrate(steps []migration, now func() time.Time, log zerolog.Log
 	}
 	row, err := decodeSchema(b)
 	if err != nil {
-		return corrupt(metaSchema, err)
+		return s.corrupt(metaSchema, err)
 	}
 	if err := row.check(known); err != nil {
 		return err

@@ -3,6 +3,7 @@ package store
 import (
 	"errors"
 	"fmt"
+	"io/fs"
 	"strings"
 	"syscall"
 	"time"
@@ -13,7 +14,24 @@ import (
 	"github.com/rs/zerolog"
 )
 
-func openPebble(dir string, o Options) (*pebble.DB, error) {
+// openPebble locks the directory, checks the database without changing it, and then opens it for writing.
+func openPebble(dir string, o Options, damage *damageLog) (*pebble.DB, error) {
+	lock, err := lockDirectory(dir, o)
+	if err != nil {
+		return nil, err
+	}
+	cache := pebble.NewCache(int64(o.CacheMB) << 20)
+	defer cache.Unref()
+	options := pebbleOptions(o, lock, cache, damage)
+	if err := inspect(dir, options, &Store{damage: damage}, o, nil); err != nil {
+		return nil, errors.Join(err, lock.Close())
+	}
+	db, err := pebble.Open(dir, options)
+	// The database holds the lock for itself now; without one, this lets go of it.
+	return db, errors.Join(openError(err, damage), lock.Close())
+}
+
+func lockDirectory(dir string, o Options) (*pebble.Lock, error) {
 	lock, err := pebble.LockDirectory(dir, o.fs)
 	if errors.Is(err, syscall.EAGAIN) || err != nil && strings.Contains(err.Error(), "held by current process") {
 		return nil, ErrInUse
@@ -21,29 +39,44 @@ func openPebble(dir string, o Options) (*pebble.DB, error) {
 	if err != nil {
 		return nil, fmt.Errorf("lock: %w", err)
 	}
-	cache := pebble.NewCache(int64(o.CacheMB) << 20)
-	defer cache.Unref()
-	options := pebbleOptions(o, lock, cache)
-	if err := inspect(dir, options, firstSchema+uint32(len(o.steps))); err != nil {
-		return nil, errors.Join(err, lock.Close())
-	}
-	db, err := pebble.Open(dir, options)
-	// The database holds the lock for itself now; without one, this lets go of it.
-	return db, errors.Join(err, lock.Close())
+	return lock, nil
 }
 
-func pebbleOptions(o Options, lock *pebble.Lock, cache *pebble.Cache) *pebble.Options {
+// openError classifies an error of pebble.Open. Pebble marks only some kinds of damage as corruption. A missing table
+// or an unreadable options file is a plain error. So every error counts as damage, unless another version wrote the
+// files or the operating system rejected an operation, for example because the disk is full.
+func openError(err error, damage *damageLog) error {
+	if err == nil {
+		return nil
+	}
+	if other := otherFormat(err); other != nil {
+		return other
+	}
+	var errno syscall.Errno
+	if errors.As(err, &errno) && !isUnreadable(err) {
+		return err
+	}
+	return damage.report(err)
+}
+
+func pebbleOptions(o Options, lock *pebble.Lock, cache *pebble.Cache, damage *damageLog) *pebble.Options {
+	log := logger{o.Log, o.Fatal, damage}
 	options := &pebble.Options{
-		FS: o.fs, Lock: lock, Cache: cache, Comparer: order, MaxOpenFiles: 256, FormatMajorVersion: pebbleFormat,
-		MemTableSize: uint64(o.MemTableMB) << 20, MemTableStopWritesThreshold: 3, Logger: logger{o.Log, o.Fatal},
-		EventListener: &pebble.EventListener{ // Pebble's own answer to a damaged file is to end the process
+		FS: blobGuard{o.fs, damage}, Lock: lock, Cache: cache, Comparer: order, MaxOpenFiles: 256,
+		FormatMajorVersion: pebbleFormat,
+		MemTableSize:       uint64(o.MemTableMB) << 20, MemTableStopWritesThreshold: 3, Logger: log,
+		EventListener: &pebble.EventListener{ // By default, Pebble ends the process if a file is damaged.
 			DataCorruption: func(i pebble.DataCorruptionInfo) {
-				o.Log.Error().Str("detail", i.String()).Msg("the store is damaged")
+				_ = damage.report(fmt.Errorf("%s: %w", i.Path, i.Details)) // the read that failed returns it too
 			},
-			BackgroundError: func(err error) { o.Log.Error().Err(err).Msg("the store cannot write") },
+			BackgroundError: func(err error) {
+				if !pebble.IsCorruptionError(err) && !errors.Is(err, errBadBlob) { // damage is logged only once
+					o.Log.Error().Err(err).Msg("the store cannot write")
+				}
+			},
 			FlushEnd: func(i pebble.FlushInfo) { // Pebble tries again for ever, and lets writers wait
 				if errors.Is(i.Err, syscall.ENOSPC) {
-					logger{o.Log, o.Fatal}.Fatalf("flush: %v", i.Err)
+					log.Fatalf("flush: %v", i.Err)
 				}
 			},
 		},
@@ -70,8 +103,9 @@ var rowCompression = func() sstable.CompressionProfile {
 
 // logger passes on what an operator must see.
 type logger struct {
-	log   zerolog.Logger
-	fatal func(error)
+	log    zerolog.Logger
+	fatal  func(error)
+	damage *damageLog
 }
 
 func (l logger) Infof(string, ...any) {}
@@ -88,6 +122,9 @@ func (l logger) Fatalf(format string, args ...any) {
 		if err, ok := a.(error); ok {
 			f.cause = err
 		}
+	}
+	if pebble.IsCorruptionError(f.cause) || errors.Is(f.cause, fs.ErrNotExist) {
+		f.cause = l.damage.report(f.cause)
 	}
 	if l.fatal != nil {
 		l.fatal(f)

@@ -125,7 +125,7 @@ func (s *Store) pruneData(_ context.Context, keep types.Height, p *Pruned) (bool
 		r := types.NewReader(key[1:])
 		h, e, commitment := types.Height(r.U64()), types.Epoch(r.U64()), r.Hash()
 		if err := r.Finish(); err != nil {
-			return false, corrupt(key, err)
+			return false, s.corrupt(key, err)
 		}
 		used, err := s.usedFrom(e, commitment, keep)
 		if err != nil {
@@ -163,7 +163,7 @@ func (s *Store) pruneOrphans(_ context.Context, keep types.Height, p *Pruned) (b
 		r := types.NewReader(key[1:])
 		h, hash := types.Height(r.U64()), r.Hash()
 		if err := r.Finish(); err != nil {
-			return false, corrupt(key, err)
+			return false, s.corrupt(key, err)
 		}
 		decided, err := s.HashAt(h)
 		if err != nil && !errors.Is(err, ErrNotFound) {
@@ -186,14 +186,15 @@ func (s *Store) pruneIndex(_ context.Context, keep types.Height, p *Pruned) (boo
 	if err := s.scan(from, to, func(key, value []byte) (bool, error) {
 		r, err := decodeRun(value)
 		if err != nil {
-			return false, corrupt(key, err)
+			return false, s.corrupt(key, err)
 		}
 		p.Transactions += r.len()
 		return true, nil
 	}); err != nil {
 		return false, err
 	}
-	return false, errors.Join(s.db.DeleteRange(from, to, pebble.NoSync), s.index.Prune(keep))
+	return false, errors.Join(s.db.DeleteRange(from, to, pebble.NoSync),
+		s.useIndex(func() error { return s.index.Prune(keep) }))
 }
 
 // pruneEarlierIndex is for what release cafb310 indexed.
@@ -210,7 +211,7 @@ func (s *Store) pruneEarlierIndex(_ context.Context, keep types.Height, p *Prune
 		}
 		txs, err := decodeContents(value)
 		if err != nil {
-			return false, corrupt(key, err)
+			return false, s.corrupt(key, err)
 		}
 		err = b.Delete(key, nil)
 		for _, tx := range txs {

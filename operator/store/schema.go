@@ -65,26 +65,6 @@ func (r schemaRow) check(known uint32) error {
 	return nil
 }
 
-// inspect refuses what this release cannot read before anything is written to it. Other faults are told by who opens
-// the store to use it.
-func inspect(dir string, options *pebble.Options, known uint32) error {
-	readOnly := *options
-	readOnly.ReadOnly = true
-	db, err := pebble.Open(dir, &readOnly)
-	if err != nil {
-		return otherFormat(err)
-	}
-	b, err := (&Store{db: db}).get(metaSchema)
-	if err != nil {
-		return db.Close()
-	}
-	row, err := decodeSchema(b)
-	if err == nil {
-		err = row.check(known)
-	}
-	return errors.Join(err, db.Close())
-}
-
 // otherFormat tells from Pebble's refusal that another version wrote the files; nil for any other fault.
 func otherFormat(err error) error {
 	switch {

@@ -30,7 +30,7 @@ func (s *Store) WantedSoundness(last types.Availability, limit int) ([]types.Ava
 		r := types.NewReader(key[1:])
 		out = append(out, types.Availability{Epoch: types.Epoch(r.U64()), Payload: r.Hash()})
 		if err := r.Finish(); err != nil {
-			return nil, corrupt(key, err)
+			return nil, s.corrupt(key, err)
 		}
 	}
 	return out, nil
@@ -65,10 +65,10 @@ func (s *Store) Soundness(e types.Epoch, commitment types.Hash) (*types.Availabi
 	}
 	c, err := decodeSoundness(b)
 	if err != nil {
-		return nil, corrupt(key, err)
+		return nil, s.corrupt(key, err)
 	}
 	if c.Epoch != e || c.Payload != commitment {
-		return nil, corrupt(key, fmt.Errorf("certificate of %s", c.Payload))
+		return nil, s.corrupt(key, fmt.Errorf("certificate of %s", c.Payload))
 	}
 	return c, nil
 }

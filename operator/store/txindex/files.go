@@ -132,7 +132,7 @@ func (f *segmentFiles) publish(s *segment) error {
 	return err
 }
 
-// merge makes one segment of several. Damage in one of them is errDamaged: under a new sum it would stay for good.
+// merge makes one segment of several. Damage in one of them is ErrDamaged: under a new sum it would stay for good.
 func (f *segmentFiles) merge(list []*segment) (*segment, error) {
 	count, from := 0, make([]*reader, len(list))
 	for i, s := range list {

@@ -123,7 +123,7 @@ func TestDamageIsNotMergedIntoAGoodSegment(t *testing.T) {
 	x := open(t, fs)
 	fill(t, x, 1, 60)
 	damage(t, fs, x.files.path(x.segments[1].number))
-	if _, err := x.files.merge(x.segments); !errors.Is(err, errDamaged) {
+	if _, err := x.files.merge(x.segments); !errors.Is(err, ErrDamaged) {
 		t.Fatalf("merging a damaged segment: %v", err)
 	}
 	if h, ok := open(t, fs).Covered(); ok {

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"io"
+	"math/bits"
 	"slices"
 	"sync"
 
@@ -28,7 +29,9 @@ const (
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-var errDamaged = errors.New("a segment is damaged; the next start makes the index anew")
+// ErrDamaged means that a segment does not contain what was written. The caller must Reset the index and add all blocks
+// again.
+var ErrDamaged = errors.New("a segment of the transaction index is damaged")
 
 // segment is a file of entries that does not change any more.
 type segment struct {
@@ -36,7 +39,8 @@ type segment struct {
 	file     vfs.File
 	count    int
 	from, to types.Height
-	pages    []tag // the first of each
+	pages    []tag    // the first of each
+	sums     []uint64 // the checksum of each page, to detect damage that occurs while the file is open
 	filter   filter
 }
 
@@ -47,11 +51,18 @@ func (e entry) compare(o entry) int {
 	return cmp.Compare(e.height, o.height)
 }
 
+// addTo extends the checksum of a page. It is cheaper than a CRC for one entry at a time, and is never stored.
+func (e entry) addTo(sum uint64) uint64 {
+	const odd = 0x9e3779b97f4a7c15
+	return bits.RotateLeft64((sum^uint64(e.tag))*odd, 32)*odd + uint64(e.height)
+}
+
 // note takes the next entry into what is in memory of a segment.
 func (s *segment) note(e entry) {
 	if s.count%pageEntries == 0 {
-		s.pages = append(s.pages, e.tag)
+		s.pages, s.sums = append(s.pages, e.tag), append(s.sums, 0)
 	}
+	s.sums[len(s.sums)-1] = e.addTo(s.sums[len(s.sums)-1])
 	if s.count == 0 {
 		s.from, s.to = e.height, e.height
 	}
@@ -70,15 +81,29 @@ func (s *segment) find(out []types.Height, t tag) ([]types.Height, error) {
 	buf := pageBuffers.Get().(*pageBuffer)
 	defer pageBuffers.Put(buf)
 	for page = max(page-1, 0); page < len(s.pages) && s.pages[page] <= t; page++ {
-		n := min(s.count-page*pageEntries, pageEntries) * entryBytes
-		if _, err := s.file.ReadAt(buf[:n], int64(page*len(buf))); err != nil {
-			return nil, fmt.Errorf("read the index of transactions: %w", err)
+		var err error
+		if out, err = s.findInPage(out, t, page, buf); err != nil {
+			return nil, err
 		}
-		for b := buf[:n]; len(b) > 0; b = b[entryBytes:] {
-			if e := decodeEntry(b); e.tag == t {
-				out = append(out, e.height)
-			}
+	}
+	return out, nil
+}
+
+// findInPage reads and verifies one page, and appends the heights that it has under a tag.
+func (s *segment) findInPage(out []types.Height, t tag, page int, buf *pageBuffer) ([]types.Height, error) {
+	n := min(s.count-page*pageEntries, pageEntries) * entryBytes
+	if _, err := s.file.ReadAt(buf[:n], int64(page*len(buf))); err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrDamaged, err)
+	}
+	sum := uint64(0)
+	for b := buf[:n]; len(b) > 0; b = b[entryBytes:] {
+		e := decodeEntry(b)
+		if sum = e.addTo(sum); e.tag == t {
+			out = append(out, e.height)
 		}
+	}
+	if sum != s.sums[page] {
+		return nil, ErrDamaged
 	}
 	return out, nil
 }
@@ -116,7 +141,7 @@ func (r *reader) fill() error {
 	if r.at == r.end {
 		footer, err := r.read(footerBytes)
 		if err == nil && !bytes.Equal(footer, r.segment.footer(r.sum)) {
-			err = errDamaged
+			err = ErrDamaged
 		}
 		return cmp.Or(err, io.EOF)
 	}
@@ -130,10 +155,10 @@ func (r *reader) fill() error {
 
 func (r *reader) read(n int64) ([]byte, error) {
 	_, err := io.ReadFull(io.NewSectionReader(r.segment.file, r.at, n), r.buffer[:n])
-	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-		return nil, errDamaged
+	if err != nil {
+		return nil, fmt.Errorf("%w: %s", ErrDamaged, err.Error()) // not wrapped: callers take io.EOF as success
 	}
-	return r.buffer[:n], err
+	return r.buffer[:n], nil
 }
 
 // load reads a whole file, and makes what is in memory of it.
@@ -144,7 +169,7 @@ func (s *segment) load() error {
 	}
 	count := (info.Size() - footerBytes) / entryBytes
 	if count < 1 || info.Size() != count*entryBytes+footerBytes {
-		return errDamaged
+		return ErrDamaged
 	}
 	s.filter = newFilter(int(count))
 	for in := s.reader(int(count)); ; s.note(in.entry) {

@@ -1,0 +1,27 @@
+package store
+
+import "github.com/prometheus/client_golang/prometheus"
+
+// Metrics returns the collectors that describe the store's integrity. The caller registers them.
+func (s *Store) Metrics() []prometheus.Collector {
+	gauge := func(name, help string, value func() int64) prometheus.Collector {
+		return prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: name, Help: help},
+			func() float64 { return float64(value()) })
+	}
+	return []prometheus.Collector{
+		gauge("espresso_store_damaged", "1 if the store's database is damaged and must be removed.", func() int64 {
+			if damage, _ := s.damage.state(); damage != nil {
+				return 1
+			}
+			return 0
+		}),
+		gauge("espresso_store_pending_repairs", "Damaged payloads that have not been fetched again yet.",
+			s.repairs.waiting.Load),
+		gauge("espresso_store_last_verified_time",
+			"Unix time at which the last verification of all stored data ended; 0 before the first since the start.",
+			s.verified.Load),
+		prometheus.NewCounterFunc(prometheus.CounterOpts{Name: "espresso_store_damage_found_total",
+			Help: "Damaged payloads and transaction indexes that the node has found."},
+			func() float64 { return float64(s.repairs.total.Load()) }),
+	}
+}
