@@ -17,6 +17,9 @@ vault: vault
 # Where the node connects. Mutual TLS 1.3; still, open the port to the node only.
 listen: 127.0.0.1:9480
 
+# Address that serves /healthz and /metrics over plain HTTP (docs/monitoring.md). Leave it empty to disable them.
+health_listen: 127.0.0.1:9481
+
 # Made by `espresso signer certs`: the signer's own pair, and the one certificate that may connect.
 tls:
   certificate: certs/signer.crt

@@ -37,6 +37,7 @@ func signerCommand() *cli.Command {
 						Usage: "its first line is the keystore's password (default: ask)"},
 					&cli.PathFlag{Name: "vault", Usage: "directory of the key's safety record"},
 					&cli.StringFlag{Name: "listen", Usage: "`HOST:PORT` for the node"},
+					&cli.StringFlag{Name: "health-listen", Usage: "`HOST:PORT` that serves /healthz and /metrics"},
 					&cli.PathFlag{Name: "cert", Usage: "the signer's own certificate"},
 					&cli.PathFlag{Name: "cert-key", Usage: "its key"},
 					&cli.PathFlag{Name: "node-cert",
@@ -88,6 +89,9 @@ func loadSigner(c *cli.Context) (daemon.SignerConfig, error) {
 	}
 	if c.IsSet("listen") {
 		s.Listen = c.String("listen")
+	}
+	if c.IsSet("health-listen") {
+		s.HealthListen = c.String("health-listen")
 	}
 	s.Comeback = s.Comeback || c.Bool("comeback")
 	return s, s.Validate()

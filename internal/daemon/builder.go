@@ -17,6 +17,7 @@ import (
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/internal/health"
 	"github.com/espresso-avs/espresso/operator/builders"
 	"github.com/espresso-avs/espresso/operator/cocoa/wire"
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
@@ -83,9 +84,11 @@ func Builder(ctx context.Context, config string) error {
 		MaxBytes: cfg.Payload.MaxBytes, Pool: cfg.Payload.Limits(), Bundles: cfg.Payload.MaxBundles, Now: time.Now})
 	log.Info().Str("url", url).Stringer("account", account{key}.Address()).Msg("builder runs")
 	group, ctx := errgroup.WithContext(ctx)
-	group.Go(func() error { return builders.NewServer(b, listener, log).Run(ctx) })
+	server, decided := builders.NewServer(b, listener, log), health.NewProgress(time.Now)
+	server.SetHealthCheck(builderCheck(tables, decided))
+	group.Go(func() error { return server.Run(ctx) })
 	group.Go(func() error { return tables.follow(ctx) })
-	group.Go(func() error { return followDecided(ctx, nodes, b, log) })
+	group.Go(func() error { return followDecided(ctx, nodes, b, decided, log) })
 	group.Go(func() error {
 		for {
 			if err := b.ReviewUnsold(ctx, func(ctx context.Context, tx types.Hash) (bool, error) {
@@ -106,7 +109,8 @@ const lookBack = 1024
 
 // followDecided tells a builder what was decided from now on, and, apart from that because it takes longer, what blocks
 // hold since a short while ago.
-func followDecided(ctx context.Context, nodes *client.Client, b *builders.Builder, log zerolog.Logger) error {
+func followDecided(ctx context.Context, nodes *client.Client, b *builders.Builder, decided *health.Progress,
+	log zerolog.Logger) error {
 	from, err := nodes.Height(ctx)
 	for err != nil {
 		if err := clock.Sleep(ctx, time.Second); err != nil {
@@ -119,6 +123,7 @@ func followDecided(ctx context.Context, nodes *client.Client, b *builders.Builde
 		return nodes.Headers(ctx, from, func(h *schema.Header) error {
 			w := h.Words()
 			b.NoteDecided(&w)
+			decided.Set(uint64(w.Height))
 			return nil
 		})
 	})

@@ -24,7 +24,8 @@ func Relay(ctx context.Context, config string) error {
 	}
 	defer closeTables()
 	cfg.MaxPayload = min(cfg.MaxPayload, tables.params.MaxPayload) // operators leave a relay that pushes shares of more
-	relay, err := cocoa.New(cfg, cocoa.Deps{Domain: tables.domain, Tables: tables, Now: time.Now, Log: log})
+	relay, err := cocoa.New(cfg, cocoa.Deps{Domain: tables.domain, Tables: tables, Now: time.Now, Log: log,
+		Health: tables.problems})
 	if err != nil {
 		return err
 	}

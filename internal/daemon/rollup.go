@@ -83,6 +83,9 @@ func Rollup(ctx context.Context, config string) error {
 	}
 	log.Info().Str("rpc", "http://"+listener.Addr().String()).Uint64("namespace", uint64(genesis.Terms.Namespace)).
 		Stringer("chain_id", genesis.Ethereum.Config.ChainID).Msg("rollup node runs")
+	monitoring, stop := context.WithCancel(ctx)
+	defer stop()
+	go node.ServeHealth(monitoring, nil)
 	if err := node.Run(ctx, listener); ctx.Err() == nil {
 		return err
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/internal/configfile"
+	"github.com/espresso-avs/espresso/internal/health"
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 	"github.com/espresso-avs/espresso/operator/vault/remote"
 )
@@ -25,6 +26,7 @@ type SignerConfig struct {
 	PasswordFile string `yaml:"password_file"`
 	Vault        string `yaml:"vault"`
 	Listen       string `yaml:"listen"`
+	HealthListen string `yaml:"health_listen"` // serves /healthz and /metrics; empty disables them
 	TLS          struct {
 		Certificate     string `yaml:"certificate"`
 		Key             string `yaml:"key"`
@@ -45,6 +47,9 @@ func (s *SignerConfig) Validate() error {
 	f.Check(s.TLS.NodeCertificate != "",
 		"tls.node_certificate: name the node's certificate, the only one that may connect")
 	f.Listen("listen", s.Listen, "127.0.0.1:9480")
+	if s.HealthListen != "" {
+		f.Listen("health_listen", s.HealthListen, "127.0.0.1:9481")
+	}
 	f.LogLevel(s.LogLevel)
 	if err := f.Err(); err != nil {
 		return fmt.Errorf("the signer's configuration:\n%w", err)
@@ -52,7 +57,7 @@ func (s *SignerConfig) Validate() error {
 	return nil
 }
 
-// healthEvery is how often the signer says that it is well.
+// healthEvery is how often the signer logs its health.
 const healthEvery = time.Minute
 
 // Signer holds an operator's key and signs for its node: key, vault, TLS, server.
@@ -96,6 +101,10 @@ func Signer(ctx context.Context, cfg *SignerConfig) (err error) {
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return server.Serve(ctx, listener) })
 	group.Go(func() error { return logHealth(ctx, server, log) })
+	if cfg.HealthListen != "" {
+		check := func() []health.Problem { return signerProblems(server.Status()) }
+		group.Go(func() error { return serveHealth(ctx, cfg.HealthListen, check) })
+	}
 	if err := group.Wait(); !errors.Is(err, context.Canceled) {
 		return err
 	}
@@ -125,8 +134,12 @@ func logHealth(ctx context.Context, s *remote.Server, log zerolog.Logger) error 
 			return ctx.Err()
 		case <-ticker.C:
 			h := s.Status()
-			log.Info().Bool("connected", h.Connected).Uint64("signed", h.Signed).Uint64("refused",
-				h.Refused).Stringer("state", h.State).Msg("signer is well")
+			event, message := log.Info(), "signer is healthy"
+			if problems := signerProblems(h); len(problems) > 0 {
+				event, message = log.Warn().Str("reason", problems[0].Detail), "signer is unhealthy"
+			}
+			event.Bool("connected", h.Connected).Uint64("signed", h.Signed).Uint64("refused", h.Refused).
+				Stringer("state", h.State).Msg(message)
 		}
 	}
 }

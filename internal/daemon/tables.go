@@ -38,8 +38,10 @@ type stakeTables struct {
 	reached func(context.Context) (types.Epoch, error) // the epoch of the last block that is final on L1
 	log     zerolog.Logger
 
-	mu    sync.Mutex // guards known
-	known map[types.Epoch]*committee.Committee
+	mu     sync.Mutex  // guards the fields below
+	readAt time.Time   // when L1 was last read
+	epoch  types.Epoch // that L1 had reached then
+	known  map[types.Epoch]*committee.Committee
 }
 
 // Committee implements cocoa.Tables and builders.Tables.
@@ -77,6 +79,7 @@ func (t *stakeTables) refresh(ctx context.Context) types.Epoch {
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	t.readAt, t.epoch = time.Now(), reached
 	for e := range t.known {
 		if e < first {
 			delete(t.known, e)

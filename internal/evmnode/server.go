@@ -23,12 +23,11 @@ type Server struct {
 	rpc      *rpc.Server
 	http     *http.Server
 	listener net.Listener
-	prefix   string // of the paths that other answers
-	other    http.Handler
+	others   *http.ServeMux // the paths that are not JSON-RPC
 }
 
-// Handle has another API answer the paths under a prefix, such as /eth/. Call it before Serve.
-func (s *Server) Handle(prefix string, other http.Handler) { s.prefix, s.other = prefix, other }
+// Handle serves another API at a path, or below one that ends with a slash, such as /eth/.
+func (s *Server) Handle(path string, other http.Handler) { s.others.Handle(path, other) }
 
 // Offer adds a namespace of methods, as go-ethereum's rpc package takes them. Call it before Serve.
 func (s *Server) Offer(namespace string, service any) error {
@@ -40,7 +39,7 @@ func (s *Server) Offer(namespace string, service any) error {
 
 // newServer offers what dapps and tools use; nothing that changes the node.
 func newServer(backend *eth.Ethereum, s Settings) (*Server, error) {
-	out := &Server{rpc: rpc.NewServer()}
+	out := &Server{rpc: rpc.NewServer(), others: http.NewServeMux()}
 	out.rpc.SetBatchLimits(1000, 25<<20)
 	logs := filters.NewFilterSystem(backend.APIBackend,
 		filters.Config{LogQueryLimit: ethconfig.Defaults.LogQueryLimit})
@@ -71,10 +70,8 @@ func (s *Server) handler(anyHost bool) http.Handler {
 		case !anyHost && !localHost(r.Host):
 			http.Error(w, "this chain listens for its own machine: call it by its loopback address",
 				http.StatusForbidden)
-		case s.other != nil && strings.HasPrefix(r.URL.Path, s.prefix):
-			s.other.ServeHTTP(w, r)
 		case r.URL.Path != "/":
-			http.NotFound(w, r)
+			s.others.ServeHTTP(w, r)
 		case strings.EqualFold(r.Header.Get("Upgrade"), "websocket"):
 			ws.ServeHTTP(w, r)
 		default:

@@ -15,6 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/core/market"
 	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
+	"github.com/espresso-avs/espresso/internal/health"
 	"github.com/espresso-avs/espresso/internal/httpjson"
 	"github.com/espresso-avs/espresso/operator/cocoa/wire"
 	"github.com/espresso-avs/espresso/operator/httplimit"
@@ -43,6 +44,7 @@ type Server struct {
 	listener net.Listener
 	log      zerolog.Logger
 	busy     chan struct{}
+	check    health.Check
 }
 
 // NewServer serves a builder on a listener; Run closes it.
@@ -57,10 +59,8 @@ func (s *Server) Run(ctx context.Context) error {
 	mux.HandleFunc("POST "+PathClaims, s.claim)
 	mux.HandleFunc("POST "+PathTransactions, s.transaction)
 	mux.HandleFunc("POST "+PathBundles, s.bundle)
-	mux.HandleFunc("GET "+PathHealth, func(w http.ResponseWriter, _ *http.Request) {
-		txs, bundles := s.builder.Waiting()
-		s.answer(w, http.StatusOK, map[string]int{"transactions": txs, "bundles": bundles})
-	})
+	mux.HandleFunc("GET "+PathHealth, s.healthz)
+	mux.Handle("GET /metrics", s.check.Metrics())
 	server := &http.Server{Handler: httplimit.BoundSilence(s.bounded(mux), silence), ReadHeaderTimeout: 5 * time.Second,
 		ReadTimeout: silence, WriteTimeout: silence, IdleTimeout: time.Minute, MaxHeaderBytes: 16 << 10}
 	if err := httplimit.Serve(ctx, server, s.listener, shutdownGrace); err != nil {

@@ -13,8 +13,10 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 	"github.com/rs/zerolog"
 
+	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/health"
 	"github.com/espresso-avs/espresso/internal/httpjson"
 	"github.com/espresso-avs/espresso/operator/cocoa/cache"
 	"github.com/espresso-avs/espresso/operator/cocoa/wire"
@@ -33,6 +35,8 @@ type Deps struct {
 	Now     func() time.Time
 	Log     zerolog.Logger
 	Metrics *prometheus.Registry // shown at /metrics; nil: one of its own
+	// Health returns the problems of Tables. If there are any, /healthz returns 503. It may be nil.
+	Health func() []schema.CheckReason
 }
 
 // shutdownGrace is for answers under way when the relay stops.
@@ -86,6 +90,10 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	if s.metrics, err = newMetrics(deps.Metrics, s.files.Size, s.hub.size, s.uploads.size); err != nil {
 		return nil, err
 	}
+	check := s.check(deps.Health)
+	if err := deps.Metrics.Register(health.Gauge(func() bool { return len(check()) == 0 })); err != nil {
+		return nil, fmt.Errorf("register metrics: %w", err)
+	}
 	if s.listener, err = net.Listen("tcp", cfg.Listen); err != nil { //nolint:noctx // binding a local port does not wait
 		return nil, fmt.Errorf("listen on %s: %w; change listen or stop what uses the port", cfg.Listen, err)
 	}
@@ -99,7 +107,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	if s.admission, err = newAdmission(s.url, deps.Domain, deps.Tables, deps.Now, &cfg); err != nil {
 		return nil, errors.Join(err, s.listener.Close())
 	}
-	s.handler = s.withLimits(s.mux(deps.Metrics))
+	s.handler = s.withLimits(s.mux(deps.Metrics, check))
 	return s, nil
 }
 
@@ -109,7 +117,7 @@ func (s *Server) URL() string { return s.url }
 // Addr is where it listens.
 func (s *Server) Addr() string { return s.listener.Addr().String() }
 
-func (s *Server) mux(reg *prometheus.Registry) http.Handler {
+func (s *Server) mux(reg *prometheus.Registry, check health.Check) http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET "+wire.PathChallenge, s.challenge)
 	mux.HandleFunc("POST "+wire.PathSessions, s.login)
@@ -120,9 +128,7 @@ func (s *Server) mux(reg *prometheus.Registry) http.Handler {
 		httplimit.BoundSilence(http.HandlerFunc(s.namespace), silence))
 	mux.HandleFunc("POST "+wire.PathProposals, s.proposal)
 	mux.HandleFunc("GET "+wire.PathStream, s.stream)
-	mux.HandleFunc("GET "+wire.PathHealth, func(w http.ResponseWriter, _ *http.Request) {
-		writeJSON(w, http.StatusOK, map[string]string{"status": "ok"})
-	})
+	mux.Handle("GET "+wire.PathHealth, check)
 	mux.Handle("GET "+wire.PathMetrics, promhttp.HandlerFor(reg, promhttp.HandlerOpts{}))
 	mux.HandleFunc("/", func(w http.ResponseWriter, _ *http.Request) {
 		s.answer(w, refuse(http.StatusNotFound, NotFound, "no such path; docs/cocoa.md lists them"))

@@ -22,6 +22,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/espresso-avs/espresso/core/types"
@@ -59,6 +60,8 @@ type Cache struct {
 	dir   string
 	limit int64
 	now   func() time.Time
+
+	failure atomic.Pointer[writeFailure] // the last one
 
 	mu     sync.Mutex                    // guards what follows
 	items  map[types.Hash]*list.Element  // of *entry
@@ -171,6 +174,7 @@ func (s *Cache) Put(key types.Hash, owner types.Address, weigh Weigher, parts ..
 		return err
 	}
 	if err := s.write(s.path(key, owner), parts); err != nil {
+		s.failure.Store(&writeFailure{err, s.now()})
 		return fmt.Errorf("shelve %s: %w", key.Short(), err)
 	}
 	now := s.now()

@@ -1,0 +1,98 @@
+package daemon
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/rs/zerolog"
+
+	"github.com/espresso-avs/espresso/avs/operatorapi"
+	"github.com/espresso-avs/espresso/core/committee"
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/health"
+	"github.com/espresso-avs/espresso/operator/api/apitest"
+	"github.com/espresso-avs/espresso/operator/builders"
+	"github.com/espresso-avs/espresso/operator/vault"
+	"github.com/espresso-avs/espresso/operator/vault/remote"
+)
+
+// expectHealth checks /healthz and /metrics. An empty reason means healthy.
+func expectHealth(t *testing.T, check health.Check, reason string) {
+	t.Helper()
+	status, text, metric := http.StatusOK, `"ok"`, "espresso_healthy 1"
+	if reason != "" {
+		status, text, metric = http.StatusServiceUnavailable, `"reason":"`+reason+`"`, "espresso_healthy 0"
+	}
+	healthz, metrics := httptest.NewRecorder(), httptest.NewRecorder()
+	check.Handler().ServeHTTP(healthz, httptest.NewRequest(http.MethodGet, "/healthz", nil))
+	check.Handler().ServeHTTP(metrics, httptest.NewRequest(http.MethodGet, "/metrics", nil))
+	if healthz.Code != status || !strings.Contains(healthz.Body.String(), text) ||
+		!strings.Contains(metrics.Body.String(), metric) {
+		t.Errorf("got %d %s and %q, want %d %s", healthz.Code, healthz.Body, metrics.Body, status, text)
+	}
+}
+
+func TestRelayAndBuilderReportMissingTablesAndBlocks(t *testing.T) {
+	table := apitest.NewChain(t, 1, 1).Committee
+	synctest.Test(t, func(t *testing.T) {
+		epoch, l1 := types.Epoch(0), errors.New("connection refused")
+		tables := &stakeTables{log: zerolog.Nop(), known: map[types.Epoch]*committee.Committee{},
+			reached: func(context.Context) (types.Epoch, error) { return epoch, l1 },
+			source: operatorapi.NewTables(func(types.Epoch) (*committee.Committee, error) { return table, nil },
+				func(context.Context, types.Epoch) (types.Hash, error) { return types.Hash{1}, nil })}
+		decided := health.NewProgress(time.Now)
+		refresh := func(reason string) {
+			t.Helper()
+			tables.refresh(t.Context())
+			expectHealth(t, tables.problems, reason)
+		}
+		refresh("ethereum")
+		l1 = nil
+		refresh("")
+		expectHealth(t, builderCheck(tables, decided), "")
+		l1 = errors.New("connection refused")
+		time.Sleep(health.ChainTimeout)
+		refresh("") // a short outage does no harm
+		expectHealth(t, builderCheck(tables, decided), "chain")
+		decided.Set(1)
+		expectHealth(t, builderCheck(tables, decided), "")
+		time.Sleep(health.L1Timeout)
+		refresh("ethereum")
+		epoch, l1 = 1, nil
+		refresh("stake-table")
+	})
+}
+
+func TestBuilderServesItsHealthCheck(t *testing.T) {
+	listener := httptest.NewUnstartedServer(nil).Listener
+	server := builders.NewServer(builders.NewBuilder(builders.BuilderConfig{Now: time.Now}), listener, zerolog.Nop())
+	server.SetHealthCheck(builderCheck(&stakeTables{}, health.NewProgress(time.Now)))
+	done := make(chan error, 1)
+	go func() { done <- server.Run(t.Context()) }()
+	t.Cleanup(func() { <-done })
+	for path, want := range map[string]int{"/healthz": http.StatusServiceUnavailable, "/metrics": http.StatusOK} {
+		response, err := http.Get("http://" + listener.Addr().String() + path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if response.Body.Close(); response.StatusCode != want {
+			t.Errorf("%s: %s, want %d", path, response.Status, want)
+		}
+	}
+}
+
+func TestSignerIsUnhealthyWithoutANodeOrARecord(t *testing.T) {
+	for reason, status := range map[string]remote.Status{
+		"":        {Connected: true},
+		"network": {},
+		"signing": {Connected: true, State: vault.Protection{}.Unknown()},
+	} {
+		expectHealth(t, func() []health.Problem { return signerProblems(status) }, reason)
+	}
+}
