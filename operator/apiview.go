@@ -10,6 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/health"
 	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/availability"
 	"github.com/espresso-avs/espresso/operator/availability/soundness"
@@ -53,7 +54,8 @@ type apiView struct {
 	clockOffset func() time.Duration
 	socket      func() string // what is wrong with the registered one
 	names       names
-	observing   func() bool // the safety record is lost or outdated: the node signs nothing
+	stallAfter  time.Duration // without a new block, after which the health check fails
+	observing   func() bool   // the safety record is lost or outdated: the node signs nothing
 }
 
 var _ api.Node = (*apiView)(nil)
@@ -66,8 +68,9 @@ func (n *Node) newAPIView() *apiView {
 		resumptions: n.newResumptionSigner(), retain: retention(n.cfg.Storage, n.deps.Start.Window),
 		observing: n.silent, upgrade: n.upgrade, news: n.news, account: n.account, standing: n.standing,
 		peers: n.connectedPeers, links: n.network.Peers, clockOffset: n.network.ClockOffset,
-		socket:    n.network.SocketProblem,
-		leavesOut: n.deps.LeavesOut,
+		socket:     n.network.SocketProblem,
+		leavesOut:  n.deps.LeavesOut,
+		stallAfter: max(health.ChainTimeout, 4*n.cfg.Consensus.ViewTimeout),
 		admission: &admission{block: n.cfg.Payload.MaxBytes, decided: n.pool.Settled, now: n.deps.Now,
 			waiting: func() int {
 				_, bytes := n.pool.Size()
@@ -253,6 +256,7 @@ func (v *apiView) Status() api.Status {
 	s.Services = append(v.progress.Health.Services(v.conditions(epoch, s.Upgrade.Outdated)),
 		reachServices(v.clockOffset(), v.socket())...)
 	markProtocolAdvisory(s.Services, versions)
+	s.Services = append(s.Services, v.progress.ChainService(v.stallAfter), progress.StorageService(v.disk.Problem()))
 	s.Health = progress.Overall(s.Services)
 	v.progress.NoteServices(s.Services)
 	v.progress.FillStatus(&s)

@@ -34,7 +34,7 @@ func TestTheMetricsAreWhatWasOffered(t *testing.T) {
 	if err := progress.RegisterStatus(registry, func() api.Status { return api.Status{} }); err != nil {
 		t.Fatal(err)
 	}
-	registry.MustRegister(&standing{slashed: new(bool), left: map[epochs.Change]int{"joins": 1}})
+	registry.MustRegister(&standing{slashed: new(float64), left: map[epochs.Change]int{"joins": 1}})
 	node := apitest.NewNode(apitest.NewChain(t, 1, 1), mempool.DefaultLimits())
 	if _, err := api.New(node, registry, zerolog.Nop(), time.Now, api.DefaultLimits()); err != nil {
 		t.Fatal(err)

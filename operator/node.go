@@ -90,7 +90,7 @@ func (n *Node) Run(ctx context.Context) error {
 	for _, run := range []func(context.Context) error{
 		n.network.Run, n.serveAPI, n.consensus.Run, n.batches.Run, n.soundness.Run, n.indexer.run,
 		n.doppelganger.Run, n.recoverRecord, n.followL1, n.releases.run, n.news.run, n.standing.run, n.account.run,
-		n.progress.Traces.Run,
+		n.progress.Traces.Run, n.disk.RunVerifier, n.repairStore,
 	} {
 		group.Go(func() error { return run(ctx) })
 	}

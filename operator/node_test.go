@@ -115,6 +115,14 @@ func (w *cluster) setGenesis(p types.Params, n int) {
 
 func (w *cluster) run(i int) {
 	w.t.Helper()
+	if err := w.tryRun(i); err != nil {
+		w.t.Fatal(err)
+	}
+}
+
+// tryRun starts a node, or returns the error of New.
+func (w *cluster) tryRun(i int) error {
+	w.t.Helper()
 	cfg := DefaultConfig()
 	cfg.Name, cfg.DataDir = fmt.Sprint("node", i), w.dirs[i]
 	cfg.Key.Vault = filepath.Join(w.dirs[i], "vault")
@@ -153,12 +161,13 @@ func (w *cluster) run(i int) {
 	node, err := New(cfg, Dependencies{Start: start, L1: l1, Members: w.members, Keeper: signer, Version: "test",
 		Now: time.Now, Log: log, Empty: w.empty, Escrow: w.escrow, TreeFrom: w.treeFrom})
 	if err != nil {
-		w.t.Fatal(err)
+		return errors.Join(err, key.Close())
 	}
 	ctx, stop := context.WithCancel(context.Background())
 	done := make(chan error, 1)
 	w.nodes[i], w.stops[i], w.done[i] = node, stop, done
 	go func() { done <- errors.Join(node.Run(ctx), key.Close()) }()
+	return nil
 }
 
 // ownTable is a table as another process has it. A shared one would let one node prepare the keys of a certificate's

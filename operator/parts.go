@@ -57,6 +57,7 @@ func (n *Node) openTables() (err error) {
 	n.registry.MustRegister(collectors.NewGoCollector(),
 		collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), build.Metric())
 	n.registry.MustRegister(n.deps.Metrics...)
+	n.registry.MustRegister(n.disk.Metrics()...)
 	n.metrics, err = progress.NewMetrics(n.registry)
 	return err
 }

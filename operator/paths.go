@@ -46,7 +46,8 @@ func moved(key, now, old, file string) error {
 
 // removable adds to an error about the data directory what may be removed from it and what never.
 func (c *Config) removable(err error) error {
-	if err == nil || errors.Is(err, store.ErrInUse) || errors.Is(err, store.ErrSchema) {
+	if err == nil || errors.Is(err, store.ErrInUse) || errors.Is(err, store.ErrSchema) ||
+		errors.Is(err, store.ErrCorrupt) { // a DamageError has its own remedy
 		return err
 	}
 	return fmt.Errorf("%w. If there is no other way, stop the node and remove %s: it is fetched again from the "+

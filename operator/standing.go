@@ -28,12 +28,15 @@ var (
 	// slashingStatus has the name and the meaning that eigensdk-go gives it.
 	slashingStatus = prometheus.NewDesc("eigen_slashing_status",
 		"Whether the operator has been slashed, by any AVS.", nil, nil)
+	slashedFraction = prometheus.NewDesc("espresso_slashed_fraction",
+		"Fraction of the operator's stake that any AVS has slashed, from 0 to 1, in the strategy that lost the most.",
+		[]string{"operator"}, nil)
 	epochsLeft = prometheus.NewDesc("espresso_epochs_left",
 		"Epochs until the stake table has what this operator changed on Ethereum, by change; none when nothing is "+
 			"under way.", []string{"change"}, nil)
 )
 
-// standing is how Ethereum sees this operator, as metrics. It is read when L1 finalized more: two small requests.
+// standing is how Ethereum sees this operator, as metrics. It is read when L1 finalized more: three small requests.
 type standing struct {
 	source  slashSource // nil: none
 	self    types.Address
@@ -43,7 +46,7 @@ type standing struct {
 	log     zerolog.Logger
 
 	mu      sync.Mutex // guards the rest
-	slashed *bool      // nil: not read yet
+	slashed *float64   // the slashed fraction; nil until it has been read
 	left    map[epochs.Change]int
 }
 
@@ -100,8 +103,7 @@ func (s *standing) read(ctx context.Context, at types.L1Ref) error {
 		return nil
 	}
 	s.mu.Lock()
-	slashed := part > 0
-	s.slashed = &slashed
+	s.slashed = &part
 	s.mu.Unlock()
 	return nil
 }
@@ -116,6 +118,7 @@ func (s *standing) epochsLeft() map[epochs.Change]int {
 // Describe implements prometheus.Collector.
 func (s *standing) Describe(out chan<- *prometheus.Desc) {
 	out <- slashingStatus
+	out <- slashedFraction
 	out <- epochsLeft
 }
 
@@ -125,10 +128,11 @@ func (s *standing) Collect(out chan<- prometheus.Metric) {
 	defer s.mu.Unlock()
 	if s.slashed != nil { // no 0 after each start, which would look like a slash when the 1 comes
 		value := 0.0
-		if *s.slashed {
+		if *s.slashed > 0 {
 			value = 1
 		}
 		out <- prometheus.MustNewConstMetric(slashingStatus, prometheus.GaugeValue, value)
+		out <- prometheus.MustNewConstMetric(slashedFraction, prometheus.GaugeValue, *s.slashed, s.self.String())
 	}
 	for change, left := range s.left {
 		out <- prometheus.MustNewConstMetric(epochsLeft, prometheus.GaugeValue, float64(left), string(change))

@@ -46,10 +46,12 @@ func TestTheMetricsSayHowEthereumSeesTheOperator(t *testing.T) {
 			t.Errorf("at L1 block %d: %v, want %v", at, got, want)
 		}
 	}
-	expect(6, map[string]float64{"eigen_slashing_status": 0})
+	expect(6, map[string]float64{"eigen_slashing_status": 0, "espresso_slashed_fraction": 0})
 	left["leaves"] = 2
-	expect(7, map[string]float64{"eigen_slashing_status": 1, "espresso_epochs_left": 2})
-	expect(8, map[string]float64{"eigen_slashing_status": 1, "espresso_epochs_left": 2})
+	expect(7, map[string]float64{"eigen_slashing_status": 1, "espresso_slashed_fraction": 0.1,
+		"espresso_epochs_left": 2})
+	expect(8, map[string]float64{"eigen_slashing_status": 1, "espresso_slashed_fraction": 0.1,
+		"espresso_epochs_left": 2})
 }
 
 // gauges are the values of a registry's gauges, by name.

@@ -12,8 +12,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// SlashedPart is what an operator has lost of its stake to slashes of any AVS, in the strategy of ours that lost most:
-// 0 when it was never slashed, 1 when everything is gone. It takes two requests.
+// SlashedPart returns the fraction of an operator's stake that any AVS has slashed, from 0 to 1. Of all strategies in
+// the AVS's operator sets, it uses the one that lost the most. It makes three requests.
 func SlashedPart(
 	ctx context.Context, c *chain.Chain, d *deploy.Deployment, operator types.Address, at types.L1Ref,
 ) (float64, error) {
@@ -21,10 +21,14 @@ func SlashedPart(
 	if err != nil {
 		return 0, err
 	}
-	set := AllocationManager.OperatorSet{Avs: d.EspressoAVS}
-	strategies, err := manager.GetStrategiesInOperatorSet(options(ctx), set)
-	if err != nil {
-		return 0, fmt.Errorf("read strategies: %w", err)
+	var strategies []common.Address
+	for _, id := range operatorSets {
+		set := AllocationManager.OperatorSet{Avs: d.EspressoAVS, Id: id}
+		inSet, err := manager.GetStrategiesInOperatorSet(options(ctx), set)
+		if err != nil {
+			return 0, fmt.Errorf("read the strategies of operator set %d: %w", id, err)
+		}
+		strategies = append(strategies, inSet...)
 	}
 	left, err := manager.GetMaxMagnitudes0(options(ctx), common.Address(operator), strategies)
 	if err != nil {

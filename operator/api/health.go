@@ -8,7 +8,7 @@ import (
 )
 
 // needed by rollups: a node that does not sign serves them as well as one that does.
-var needed = []string{"network", "protocol", "ethereum"}
+var needed = []string{"network", "protocol", "ethereum", "database"}
 
 // healthz says whether every service is up, and why not.
 func (s *Server) healthz(w http.ResponseWriter, r *http.Request) {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/espresso-avs/espresso/internal/health"
 	"github.com/espresso-avs/espresso/operator/api"
 )
 
@@ -40,6 +41,7 @@ func RegisterStatus(reg prometheus.Registerer, status func() api.Status) error {
 		})
 	}
 	return register(reg, append(eigenMetrics(status),
+		health.Gauge(func() bool { return status().Health == api.Healthy }),
 		gauge("consensus_current_view", "View that the machine is in.", func(s api.Status) float64 {
 			return float64(s.Rank.View)
 		}),

@@ -36,6 +36,7 @@ type Progress struct {
 	views          uint64
 	tip            types.Height
 	indexed        types.Height
+	indexedAt      time.Time // the start, until a block is indexed
 	lastDecided    time.Time
 	latencies      []time.Duration // ring
 	decidedBlocks  int             // latencies taken: blocks proposed and decided since the node started
@@ -48,7 +49,7 @@ type Progress struct {
 
 // New begins with a node that has decided nothing.
 func New(now func() time.Time) *Progress {
-	return &Progress{Health: &Health{now: now, l1SeenAt: now()}, now: now, began: now(),
+	return &Progress{Health: &Health{now: now, l1SeenAt: now()}, now: now, began: now(), indexedAt: now(),
 		indexedChanged: make(chan struct{}), down: map[string]bool{}}
 }
 
@@ -125,7 +126,7 @@ func (s *Progress) NoteDecided(d hotshot.Decide) {
 func (s *Progress) NoteIndexed(h types.Height, transactions, bytes uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.indexed = h
+	s.indexed, s.indexedAt = h, s.now()
 	s.transactions += transactions
 	s.bytes += bytes
 	close(s.indexedChanged)

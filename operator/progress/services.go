@@ -22,6 +22,9 @@ const (
 	Era             Reason = "era"              // This node gave the current era up and votes again in the next one.
 	Clock           Reason = "clock"            // This node's clock is not that of the other operators.
 	Socket          Reason = "socket"           // This node does not answer at its socket in the stake table.
+	Chain           Reason = "chain"            // This node has not served a new block for two minutes.
+	Storage         Reason = "storage"          // Stored data is damaged and has not been repaired.
+	Database        Reason = "database"         // A full node cannot read from or write to PostgreSQL.
 	Late            Reason = "late"             // A block was final before this node had it, or its shares of it.
 	DataUnavailable Reason = "data_unavailable" // The payload of a decided block is nowhere to be had yet.
 )

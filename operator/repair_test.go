@@ -1,0 +1,193 @@
+package operator
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/espresso-avs/espresso/client/schema"
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/damagetest"
+	"github.com/espresso-avs/espresso/operator/store"
+)
+
+// victim is the node whose store is damaged.
+const victim = 3
+
+// storedResponse is a correct response of the API about the block at a height.
+type storedResponse struct {
+	path, body string
+	height     types.Height
+}
+
+func httpGet(t testing.TB, n *Node, path string) (int, string) {
+	t.Helper()
+	response, err := http.Get("http://" + n.API() + path)
+	if err != nil {
+		return 0, err.Error() // the node has exited
+	}
+	defer response.Body.Close()
+	body, err := io.ReadAll(response.Body)
+	if err != nil {
+		return 0, err.Error()
+	}
+	return response.StatusCode, string(body)
+}
+
+// responsesAbout waits until the victim has a transaction, and returns its responses about it.
+func (w *cluster) responsesAbout(tx types.Hash) (out []storedResponse) {
+	h := w.awaitTransaction(victim, tx)
+	w.await(victim, h+2)
+	for _, path := range []string{fmt.Sprint("header/", h), fmt.Sprint("payload/", h),
+		"transaction/hash/" + schema.TxHash(tx).String() + "/noproof"} {
+		status, body := httpGet(w.t, w.nodes[victim], "/v0/availability/"+path)
+		if status != http.StatusOK {
+			w.t.Fatalf("%s: %d %s", path, status, body)
+		}
+		out = append(out, storedResponse{"/v0/availability/" + path, body, h})
+	}
+	return out
+}
+
+// writeSegment makes the victim's index write a segment. It indexes made-up transactions in an empty block, a few at a
+// time, so that the block's row stays small.
+func (w *cluster) writeSegment() {
+	n := w.nodes[victim]
+	h, txs, random := n.progress.IndexedHeight(), make([]store.Tx, 128), rand.NewChaCha8([32]byte{})
+	for range 1024 {
+		for i := range txs {
+			_, _ = random.Read(txs[i].Hash[:])
+		}
+		if err := n.disk.PutTransactions(h, txs); err != nil {
+			w.t.Fatal(err)
+		}
+	}
+}
+
+// fillStore gives the victim every kind of file, and stops it.
+func (w *cluster) fillStore() (responses []storedResponse) {
+	honest := w.runBribed(true) // so that the first payload is made of batches, and stored as linked files
+	var txs []types.Hash
+	for k := range 8 {
+		txs = append(txs, w.submit(k%4, 1, fmt.Sprintf("%20000d", k)))
+	}
+	for i := range w.nodes {
+		w.awaitCertified(i, txs...)
+	}
+	honest.Store(true)
+	responses = w.responsesAbout(txs[0])
+	for round := range 2 {
+		for _, size := range []int{5000, 100_000} { // for a blob file and for a payload file
+			responses = append(responses, w.responsesAbout(w.submit(0, 2, fmt.Sprintf("%*d", size, round)))...)
+		}
+		w.writeSegment()
+		w.stop(victim)
+		w.run(victim) // this moves the write-ahead log into a table, and starts a new payload file
+	}
+	responses = append(responses, w.responsesAbout(w.submit(0, 3, "only in the write-ahead log"))...)
+	w.stop(victim)
+	return responses
+}
+
+// After any single file of its store is deleted, truncated or corrupted, an operator either serves only correct
+// responses and repairs itself, or names the directory to remove.
+func TestOperatorRepairsOrReportsEveryDamagedFile(t *testing.T) {
+	t.Parallel()
+	w := newCluster(t, 4, func(c *Config) {
+		fastViews(c)
+		c.Consensus.MinBlockInterval = 100 * time.Millisecond
+	})
+	w.quiet = true
+	w.followLatest()
+	responses, dir := w.fillStore(), filepath.Join(w.dirs[victim], "store")
+	w.stop(1) // without a quorum the chain stops growing, and node 0 only serves data
+	w.stop(2)
+	damagetest.Each(t, dir, []string{".sst", ".blob", ".log", ".txs"}, func(sub *testing.T, file string) {
+		w.t = sub
+		defer func() { w.t = t }()
+		err, ext := w.tryRun(victim), filepath.Ext(file)
+		reported := false
+		if err == nil {
+			reported, err = w.checkResponses(responses, dir, ext == ".bulk" || ext == ".linked")
+		}
+		var damage *store.DamageError
+		if err != nil && (!errors.As(err, &damage) || !strings.Contains(damage.Remedy(), dir)) {
+			sub.Fatalf("the error does not name the directory to remove: %v", err)
+		}
+		if (reported || err != nil) && (ext == ".bulk" || ext == ".linked" || ext == ".txs") {
+			sub.Fatalf("the node did not repair this file: %v", err)
+		}
+		sub.Logf("reported by the health check: %t; exit error: %v", reported, err)
+	})
+	if err := os.RemoveAll(dir); err != nil { // the remedy works
+		t.Fatal(err)
+	}
+	w.run(victim)
+	if reported, err := w.checkResponses(responses, dir, false); reported || err != nil {
+		t.Errorf("after removing the store: reported %t, %v", reported, err)
+	}
+}
+
+// checkResponses waits until the victim has given every response or has reported damage, and stops it. It returns the
+// error with which the node exited. With background set, the repair must happen before any request asks for the data.
+func (w *cluster) checkResponses(want []storedResponse, dir string, background bool) (reported bool, exit error) {
+	n, done := w.nodes[victim], w.done[victim]
+	defer func() {
+		w.stops[victim]()
+		exit, w.nodes[victim] = <-done, nil
+	}()
+	if n.disk.Tip().Height < want[len(want)-1].height { // it learns of lost blocks from a running chain
+		for _, i := range []int{1, 2} {
+			w.run(i)
+			defer w.stop(i)
+		}
+	}
+	if background {
+		w.eventually("a verification pass", func() bool {
+			return gauges(w.t.(*testing.T), n.registry)["espresso_store_last_verified_time"] > 0
+		})
+	}
+	hasReported := func() bool {
+		_, health := httpGet(w.t, n, "/healthz")
+		reported = strings.Contains(health, "remove the directory "+dir)
+		return reported || len(done) > 0
+	}
+	w.eventually("the repair", func() bool { return hasReported() || n.disk.Problem() == "" })
+	for _, r := range want {
+		w.eventually(r.path, func() bool {
+			behind := n.progress.IndexedHeight() < r.height
+			status, body := httpGet(w.t, n, r.path)
+			switch {
+			case status == http.StatusOK && body == r.body:
+				return true
+			case status == http.StatusOK, status == http.StatusNotFound && !behind, status == http.StatusGone:
+				w.t.Fatalf("wrong response to %s: %d %.200s", r.path, status, body)
+			}
+			return hasReported()
+		})
+	}
+	if background && len(done) == 0 {
+		w.checkPayloadsAreStored(want)
+	}
+	return reported, nil
+}
+
+func (w *cluster) checkPayloadsAreStored(want []storedResponse) {
+	disk := w.nodes[victim].disk
+	for _, r := range want {
+		b, err := disk.BlockAt(r.height)
+		if err != nil {
+			w.t.Fatal(err)
+		}
+		if record, err := disk.Payload(b.Slot.Epoch, b.Header.Payload); record == nil {
+			w.t.Errorf("the payload at height %d is not on disk: %v", r.height, err)
+		}
+	}
+}
