@@ -7,5 +7,6 @@
 // No source is believed. One that is late, away or wrong rests, each time longer, while the others serve. Nothing is
 // shown before it is kept, and a restart goes on behind the last block that was.
 //
-// Run starts the goroutines: one for each source, the follower's, which alone writes to the archive, and the server's.
+// Run starts one goroutine for each source, one for the server, and one for the follower, which is the only writer of
+// the archive. One more verifies an archive on disk, or polls one in a database.
 package node

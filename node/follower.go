@@ -44,6 +44,8 @@ type follower struct {
 	gap      bool                   // payloads are left out that nobody has
 	lack     atomic.Pointer[string] // what it waits for that nobody has; nil: nothing
 	pause    time.Duration          // before it asks for that again
+	moved    atomic.Bool            // the archive's tip differs from the one that the API shows
+	repairs  repairer
 }
 
 func (f *follower) wake() {
@@ -55,14 +57,25 @@ func (f *follower) wake() {
 
 // run follows until ctx ends. Errors are of the archive.
 func (f *follower) run(ctx context.Context) error {
-	if err := errors.Join(f.loadTables(ctx), f.noteKeep(ctx)); err != nil {
+	if err := f.recover(ctx, archive.ErrMoved); err != nil {
+		return err
+	}
+	if err := f.noteKeep(ctx); err != nil && !errors.Is(err, archive.ErrUnavailable) { // it only logs a warning
 		return err
 	}
 	for ctx.Err() == nil {
+		if f.moved.Swap(false) {
+			if err := f.recover(ctx, archive.ErrMoved); err != nil {
+				return err
+			}
+		}
+		repairing := f.repairNext(ctx)
 		next := f.view.next()
 		s := f.choose(next)
 		if s == nil {
-			f.await(ctx)
+			if !repairing {
+				f.await(ctx)
+			}
 			continue
 		}
 		until := min(types.Height(s.count.Load()), next+batchBlocks)
@@ -106,24 +119,6 @@ func (f *follower) awaitMissing(ctx context.Context, lack *lackError) {
 	}
 	f.pause = min(max(2*f.pause, patience/10), maxRest)
 	_ = clock.Sleep(ctx, f.pause) // run sees that ctx has ended
-}
-
-// recover goes on where the archive is now, when another node writes to it, too, or when it was away.
-func (f *follower) recover(ctx context.Context, err error) error {
-	switch {
-	case errors.Is(err, archive.ErrMoved):
-	case errors.Is(err, archive.ErrUnavailable):
-		f.log.Warn().Err(err).Msg("the archive takes nothing; trying again")
-		if clock.Sleep(ctx, patience) != nil {
-			return nil
-		}
-	default:
-		return err
-	}
-	if err := f.view.refresh(ctx); err != nil {
-		return f.recover(ctx, err)
-	}
-	return nil
 }
 
 // choose is the source that says to have most, of those that do not rest; nil: none has the next block.
@@ -197,6 +192,7 @@ func (f *follower) append(ctx context.Context, entries []archive.Entry, final *t
 	if err := f.archive.Append(ctx, entries, final); err != nil {
 		return &archiveError{fmt.Errorf("keep heights %d to %d: %w", entries[0].Block.Height, last.Height, err)}
 	}
+	f.view.unwritable.Store(false)
 	if err := f.view.refresh(ctx); err != nil {
 		return &archiveError{err}
 	}
@@ -243,7 +239,7 @@ func (f *follower) addLate(ctx context.Context, s *source) {
 
 // loadTables takes up the stake tables that were proven before.
 func (f *follower) loadTables(ctx context.Context) error {
-	for f.tables = 2; ; f.tables++ {
+	for f.tables = max(f.tables, 2); ; f.tables++ {
 		raw, err := f.archive.Table(ctx, f.tables)
 		if errors.Is(err, archive.ErrNotFound) {
 			return nil

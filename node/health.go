@@ -3,11 +3,14 @@ package node
 import (
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/espresso-avs/espresso/client/schema"
+	"github.com/espresso-avs/espresso/internal/health"
 	"github.com/espresso-avs/espresso/internal/httpjson"
 	"github.com/espresso-avs/espresso/operator/api"
+	"github.com/espresso-avs/espresso/operator/progress"
 )
 
 // wentBack is how many blocks behind this node all sources are who were restored from a backup, and not just slower.
@@ -45,12 +48,37 @@ func (v *view) services() []api.Service {
 	}
 	if lack := v.lack.Load(); lack != nil {
 		chain.Status, chain.Reason = api.Down, *lack
+	} else if idle := v.progress.Idle(); idle >= health.ChainTimeout && next > 0 {
+		chain.Status, chain.Reason = api.Down, fmt.Sprintf("no new block was stored for %s; check that the operators "+
+			"are reachable and that their chain is growing", idle)
 	} else if far > next+batchBlocks {
 		chain.Status, chain.Reason = api.Initializing, fmt.Sprintf("%d blocks behind; it catches up", far-next)
 	} else if next == 0 {
 		chain.Status, chain.Reason = api.Initializing, "there is no block here yet"
 	}
-	return []api.Service{network, chain}
+	return []api.Service{network, chain, v.archiveService()}
+}
+
+// archiveService reports damage to an archive on disk, or the outage of one in a database. The database's errors are
+// only logged, because they contain host and user names, and the health check is public.
+func (v *view) archiveService() api.Service {
+	if v.disk != nil {
+		return progress.StorageService(v.disk.Problem())
+	}
+	s := api.Service{ID: string(progress.Database), Name: "Database", Status: api.Up,
+		Description: "PostgreSQL accepts reads and writes"}
+	if v.unreachable.Load() {
+		s.Status, s.Reason = api.Down, "the database is unreachable; the node keeps retrying, and its log has the error"
+	} else if v.unwritable.Load() {
+		s.Status, s.Reason = api.Down, "the database is unreachable or rejects writes; the node keeps retrying, and "+
+			"its log has the error"
+	}
+	return s
+}
+
+// healthy reports whether all services are up.
+func (v *view) healthy() bool {
+	return !slices.ContainsFunc(v.services(), func(s api.Service) bool { return s.Status != api.Up })
 }
 
 // awaitFirst answers in the place of the API as long as there is no block: with what keeps the first one away.

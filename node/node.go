@@ -15,6 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/health"
 	"github.com/espresso-avs/espresso/node/archive"
 	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/espressoapi"
@@ -68,8 +69,15 @@ func New(cfg Config, deps Dependencies) (*Node, error) {
 		blocks: lru.NewCache[types.Height, *types.Block](recentBlocks), changed: make(chan struct{}),
 		identity: api.Status{Name: cfg.Name, Version: deps.Version, Domain: deps.Trust.Domain,
 			Params: deps.Trust.Params}}
+	f.view.progress = health.NewProgress(deps.Now)
+	registry := prometheus.NewRegistry()
+	registry.MustRegister(health.Gauge(f.view.healthy))
+	if disk, ok := deps.Archive.(*archive.Disk); ok {
+		f.view.disk, f.repairs.disk = disk, disk
+		registry.MustRegister(disk.Metrics()...)
+	}
 	limits := cfg.API.limits()
-	server, err := api.New(f.view, prometheus.NewRegistry(), deps.Log, deps.Now, limits)
+	server, err := api.New(f.view, registry, deps.Log, deps.Now, limits)
 	if err != nil {
 		return nil, err
 	}
@@ -82,10 +90,17 @@ func New(cfg Config, deps Dependencies) (*Node, error) {
 // what keeps it away.
 func (n *Node) Run(ctx context.Context, listener net.Listener) error {
 	defer func() { _ = listener.Close() }() // the server may have closed it
-	if err := n.view.refresh(ctx); err != nil {
+	if err := n.follower.reload(ctx); errors.Is(err, archive.ErrUnavailable) {
+		n.view.unwritable.Store(true) // the follower retries, and the health check reports it meanwhile
+	} else if err != nil {
 		return err
 	}
 	all, ctx := errgroup.WithContext(ctx)
+	if n.view.disk != nil {
+		all.Go(func() error { return n.view.disk.RunVerifier(ctx) })
+	} else {
+		all.Go(func() error { return n.follower.watchDatabase(ctx) })
+	}
 	for _, s := range n.follower.sources {
 		all.Go(func() error {
 			s.watch(ctx, n.follower.domain, n.follower.wake)

@@ -17,6 +17,7 @@ import (
 	"github.com/espresso-avs/espresso/core/mempool"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/health"
 	"github.com/espresso-avs/espresso/node/archive"
 	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/explorer"
@@ -27,15 +28,19 @@ const recentBlocks = 16_384
 
 // view is the archive as the API sees it.
 type view struct {
-	archive  archive.Archive
-	keep     Keep
-	chain    *client.Chain
-	nodes    *client.Client // whom transactions go to
-	proofs   *prover
-	blocks   *lru.Cache[types.Height, *types.Block]
-	identity api.Status                           // what never changes
-	network  func() (count uint64, faults string) // what the network has; 0: nobody says
-	lack     *atomic.Pointer[string]              // of the follower
+	archive     archive.Archive
+	keep        Keep
+	chain       *client.Chain
+	nodes       *client.Client // whom transactions go to
+	proofs      *prover
+	blocks      *lru.Cache[types.Height, *types.Block]
+	identity    api.Status                           // what never changes
+	network     func() (count uint64, faults string) // what the network has; 0: nobody says
+	lack        *atomic.Pointer[string]              // of the follower
+	disk        *archive.Disk                        // nil if the archive is not on disk
+	progress    *health.Progress                     // of the tip
+	unreachable atomic.Bool                          // the last poll of the database failed
+	unwritable  atomic.Bool                          // the follower's last use of the database failed
 
 	mu      sync.Mutex // guards all below
 	tip     *archive.Tip
@@ -58,6 +63,7 @@ func (v *view) refresh(ctx context.Context) error {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	v.tip, v.last = tip, last
+	v.progress.Set(uint64(tip.Height) + 1)
 	close(v.changed)
 	v.changed = make(chan struct{})
 	return nil

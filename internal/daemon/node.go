@@ -66,7 +66,7 @@ func openArchive(ctx context.Context, cfg *node.Config, log zerolog.Logger, fata
 	if err != nil {
 		return nil, err
 	}
-	return postgres.Open(ctx, url)
+	return postgres.New(ctx, url) // the node waits for the database, and serves its health check meanwhile
 }
 
 // nodeTrust reads the genesis table from its file or from L1.

@@ -84,28 +84,9 @@ func (d *Disk) Append(ctx context.Context, entries []Entry, final *types.Checkpo
 	return d.store.Decide(decided, nil, types.QC{})
 }
 
-// put keeps what is to be kept of a block's data.
+// put stores a block's data and indexes its transactions.
 func (d *Disk) put(e *Entry) error {
-	epoch, commitment := e.Block.Slot.Epoch, e.Block.Header.Payload
-	if e.Soundness != nil {
-		if err := d.store.PutSoundness(e.Soundness); err != nil {
-			return err
-		}
-	}
-	switch {
-	case e.Data == nil:
-		return nil
-	case e.Data.BadEncoding != nil:
-		return d.store.PutBadEncoding(epoch, commitment, e.Data.BadEncoding)
-	}
-	late := store.Unsynced{Store: d.store}
-	var err error
-	if e.Data.Raw != nil {
-		err = late.PutPayload(epoch, commitment, []byte{recordWhole}, e.Data.Raw)
-	} else {
-		err = late.PutPayload(epoch, commitment, []byte{recordParts}, encodeParts(e.Data.Parts))
-	}
-	if err != nil {
+	if err := d.putData(e); err != nil {
 		return err
 	}
 	txs, err := e.Transactions()
@@ -117,6 +98,27 @@ func (d *Disk) put(e *Entry) error {
 		rows[i] = store.Tx{Hash: t.Hash, Namespace: t.Namespace, Index: t.Index}
 	}
 	return d.store.PutTransactions(e.Block.Height, rows)
+}
+
+// putData stores what is to be kept of a block's data.
+func (d *Disk) putData(e *Entry) error {
+	epoch, commitment := e.Block.Slot.Epoch, e.Block.Header.Payload
+	if e.Soundness != nil {
+		if err := d.store.PutSoundness(e.Soundness); err != nil {
+			return err
+		}
+	}
+	late := store.Unsynced{Store: d.store}
+	switch {
+	case e.Data == nil:
+		return nil
+	case e.Data.BadEncoding != nil:
+		return d.store.PutBadEncoding(epoch, commitment, e.Data.BadEncoding)
+	case e.Data.Raw != nil:
+		return late.PutPayload(epoch, commitment, []byte{recordWhole}, e.Data.Raw)
+	default:
+		return late.PutPayload(epoch, commitment, []byte{recordParts}, encodeParts(e.Data.Parts))
+	}
 }
 
 func encodeParts(parts map[types.NamespaceID][]byte) []byte {
@@ -198,7 +200,7 @@ func (d *Disk) Data(ctx context.Context, b *types.Block) (*Data, error) {
 	if len(record) == 0 {
 		bad, err := d.BadEncoding(ctx, b.Slot.Epoch, b.Header.Payload)
 		if err == nil && bad == nil {
-			err = fmt.Errorf("the payload at height %d is %w", b.Height, ErrNotKept)
+			err = d.absent(b)
 		}
 		return &Data{BadEncoding: bad}, err
 	}

@@ -3,10 +3,11 @@ package postgres
 import (
 	"context"
 	"embed"
+	"errors"
 	"fmt"
+	"time"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgxpool"
 )
 
 // migrations have numbers from 1 on and never change once released; what is new comes as the next one.
@@ -17,14 +18,19 @@ var migrations embed.FS
 // migrationLock is held while the schema changes: several nodes may start at once.
 const migrationLock = 0x65737072657373 // "espress"
 
+// migrationTimeout limits one migration, which may have to index a large table.
+const migrationTimeout = 24 * time.Hour
+
+var errNewerSchema = errors.New("a newer release wrote the database")
+
 // migrate brings the schema to this program's version, each step in a transaction of its own.
-func migrate(ctx context.Context, pool *pgxpool.Pool) error {
+func (a *Archive) migrate(ctx context.Context) error {
 	files, err := migrations.ReadDir("migrations")
 	if err != nil {
 		return err
 	}
 	for done := false; !done; {
-		err := pgx.BeginFunc(ctx, pool, func(tx pgx.Tx) (err error) {
+		err := a.write(ctx, migrationTimeout, func(ctx context.Context, tx pgx.Tx) (err error) {
 			done, err = migrateOnce(ctx, tx, len(files))
 			return err
 		})
@@ -48,8 +54,8 @@ func migrateOnce(ctx context.Context, tx pgx.Tx, newest int) (done bool, err err
 		return false, err
 	}
 	if version > newest {
-		return false, fmt.Errorf("the database has schema %d of a newer program, this one knows %d: upgrade it",
-			version, newest)
+		return false, fmt.Errorf("%w: it has schema %d, and this release supports up to %d; upgrade this node",
+			errNewerSchema, version, newest)
 	}
 	if version == newest {
 		return true, nil

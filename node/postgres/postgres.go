@@ -15,9 +15,9 @@ import (
 	"fmt"
 	"os"
 	"strings"
+	"sync/atomic"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/espresso-avs/espresso/node/archive"
@@ -27,7 +27,11 @@ import (
 const EnvURL = "ESPRESSO_POSTGRES_URL"
 
 // Archive is a chain in a database.
-type Archive struct{ pool *pgxpool.Pool }
+type Archive struct {
+	pool     *pgxpool.Pool
+	timeouts lockTimeouts
+	migrated atomic.Bool
+}
 
 var _ archive.Archive = (*Archive)(nil)
 
@@ -46,22 +50,56 @@ func ReadURL(file string) (string, error) {
 	return strings.TrimSpace(string(raw)), nil
 }
 
-// Open connects and brings the schema up to date.
+// Open connects and brings the schema up to date. It returns archive.ErrUnavailable if a retry may succeed.
 func Open(ctx context.Context, url string) (*Archive, error) {
+	a, err := New(ctx, url)
+	if err != nil {
+		return nil, err
+	}
+	if err := a.prepare(ctx); err != nil {
+		return nil, errors.Join(err, a.Close())
+	}
+	return a, nil
+}
+
+// New returns an archive without connecting. The first successful call of Tip brings the schema up to date, and must
+// come before all other calls.
+func New(ctx context.Context, url string) (*Archive, error) {
 	cfg, err := pgxpool.ParseConfig(url)
 	if err != nil { // its text repeats parts of the string
 		return nil, errors.New("postgres: the connection string cannot be read: write " +
 			"postgres://user:password@host:5432/database")
 	}
+	// The driver's default mode creates named prepared statements. These belong to one server connection, and a pooler
+	// in transaction mode uses a different one for each transaction.
+	if !strings.Contains(url, "default_query_exec_mode") {
+		cfg.ConnConfig.DefaultQueryExecMode = pgx.QueryExecModeCacheDescribe
+	}
+	if cfg.ConnConfig.ConnectTimeout == 0 {
+		cfg.ConnConfig.ConnectTimeout = connectTimeout
+	}
 	pool, err := pgxpool.NewWithConfig(ctx, cfg)
 	if err != nil {
 		return nil, fmt.Errorf("postgres: %w", err)
 	}
-	if err := migrate(ctx, pool); err != nil {
-		pool.Close()
-		return nil, fmt.Errorf("postgres: %w", err)
+	return &Archive{pool: pool, timeouts: defaultTimeouts}, nil
+}
+
+// prepare migrates the schema, unless this process has already done so.
+func (a *Archive) prepare(ctx context.Context) error {
+	if a.migrated.Load() {
+		return nil
 	}
-	return &Archive{pool}, nil
+	err := a.migrate(ctx)
+	switch {
+	case err == nil:
+		a.migrated.Store(true)
+		return nil
+	case isTemporary(err):
+		return named("postgres", err)
+	default:
+		return fmt.Errorf("postgres: %w", err)
+	}
 }
 
 // Close implements archive.Archive.
@@ -70,10 +108,9 @@ func (a *Archive) Close() error {
 	return nil
 }
 
-// named gives the driver's errors the archive's names. What the server refuses for good is a fault; everything else may
-// pass: it restarts, it is full, the network is away.
+// named translates the driver's errors into the archive's. Once the node has started, it retries after every error of
+// the server or the network.
 func named(what string, err error) error {
-	var refused *pgconn.PgError
 	switch {
 	case err == nil:
 		return nil
@@ -81,7 +118,7 @@ func named(what string, err error) error {
 		return fmt.Errorf("%s: %w", what, archive.ErrNotFound)
 	case errors.Is(err, archive.ErrMoved), errors.Is(err, context.Canceled):
 		return err
-	case errors.As(err, &refused) && refused.Code == "23505": // unique_violation: another node was quicker
+	case sqlState(err) == uniqueViolation: // another node has written the same block
 		return fmt.Errorf("%s: %w", what, archive.ErrMoved)
 	default:
 		return fmt.Errorf("%s: %w: %w", what, archive.ErrUnavailable, err)

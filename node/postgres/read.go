@@ -18,6 +18,11 @@ type querier interface {
 
 // Tip implements archive.Archive.
 func (a *Archive) Tip(ctx context.Context) (*archive.Tip, error) {
+	if err := a.prepare(ctx); err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
 	tip, err := readTip(ctx, a.pool, "")
 	if errors.Is(err, pgx.ErrNoRows) {
 		return nil, nil
@@ -45,6 +50,8 @@ func readTip(ctx context.Context, from querier, lock string) (*archive.Tip, erro
 
 // Block implements archive.Archive.
 func (a *Archive) Block(ctx context.Context, h types.Height) (*types.Block, error) {
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
 	var body []byte
 	if err := a.pool.QueryRow(ctx, "select body from blocks where height = $1", int64(h)).Scan(&body); err != nil {
 		return nil, named(fmt.Sprintf("block at height %d", h), err)
@@ -54,6 +61,8 @@ func (a *Archive) Block(ctx context.Context, h types.Height) (*types.Block, erro
 
 // HeightOf implements archive.Archive.
 func (a *Archive) HeightOf(ctx context.Context, block types.Hash) (types.Height, error) {
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
 	var h int64
 	err := a.pool.QueryRow(ctx, "select height from blocks where hash = $1", block[:]).Scan(&h)
 	return types.Height(h), named(fmt.Sprintf("block %s", block), err)
@@ -61,6 +70,8 @@ func (a *Archive) HeightOf(ctx context.Context, block types.Hash) (types.Height,
 
 // Path implements archive.Archive. One query reads all that the path is made of.
 func (a *Archive) Path(ctx context.Context, h, anchor types.Height) ([]types.Hash, error) {
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
 	type node struct {
 		level int
 		place uint64
@@ -97,8 +108,10 @@ func (a *Archive) Path(ctx context.Context, h, anchor types.Height) ([]types.Has
 		}
 		nodes[node{int(level), uint64(place)}] = value
 		return nil
-	}); err != nil {
+	}); errors.Is(err, archive.ErrNotFound) {
 		return nil, err
+	} else if err != nil {
+		return nil, named("tree of blocks", err)
 	}
 	return types.TreePath(uint64(anchor), uint64(h), func(level int, place uint64) (types.Hash, error) {
 		return nodes[node{level, place}], nil
@@ -107,6 +120,8 @@ func (a *Archive) Path(ctx context.Context, h, anchor types.Height) ([]types.Has
 
 // Data implements archive.Archive.
 func (a *Archive) Data(ctx context.Context, b *types.Block) (*archive.Data, error) {
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
 	what := fmt.Sprintf("payload at height %d", b.Height)
 	var raw []byte
 	err := a.pool.QueryRow(ctx, "select raw from payloads where height = $1", int64(b.Height)).Scan(&raw)
@@ -142,6 +157,8 @@ func (a *Archive) Data(ctx context.Context, b *types.Block) (*archive.Data, erro
 // certificate reads one column; nil: there is none.
 func (a *Archive) certificate(ctx context.Context, column string, e types.Epoch, commitment types.Hash) (b []byte,
 	err error) {
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
 	err = a.pool.QueryRow(ctx, "select "+column+" from certificates where epoch = $1 and commitment = $2", int64(e),
 		commitment[:]).Scan(&b)
 	if errors.Is(err, pgx.ErrNoRows) {
@@ -168,6 +185,8 @@ func (a *Archive) BadEncoding(ctx context.Context, e types.Epoch, commitment typ
 
 // Transaction implements archive.Archive.
 func (a *Archive) Transaction(ctx context.Context, tx types.Hash) (*archive.Location, error) {
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
 	var height, ns int64
 	var index int32
 	err := a.pool.QueryRow(ctx, `select height, namespace, index from transactions where hash = $1
@@ -178,6 +197,8 @@ func (a *Archive) Transaction(ctx context.Context, tx types.Hash) (*archive.Loca
 
 // Table implements archive.Archive.
 func (a *Archive) Table(ctx context.Context, e types.Epoch) (body []byte, err error) {
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
 	err = a.pool.QueryRow(ctx, "select body from stake_tables where epoch = $1", int64(e)).Scan(&body)
 	return body, named(fmt.Sprintf("stake table of epoch %d", e), err)
 }

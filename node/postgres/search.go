@@ -13,6 +13,8 @@ import (
 
 // HeightOfPayload implements archive.Archive.
 func (a *Archive) HeightOfPayload(ctx context.Context, commitment types.Hash) (types.Height, error) {
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
 	var h int64
 	err := a.pool.QueryRow(ctx, `select height from blocks where substring(body from 106 for 32) = $1
 		order by height limit 1`, commitment[:]).Scan(&h)
@@ -24,6 +26,8 @@ const startBytes = 96
 
 // Search implements archive.Archive. Of a large payload only the pieces with the transactions are read.
 func (a *Archive) Search(ctx context.Context, q archive.Query) ([]archive.Found, error) {
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
 	where, args := "", []any{int64(q.Namespace), int64(q.From), int32(q.Index), int64(q.Until), q.Limit, startBytes}
 	switch {
 	case len(q.Sender) == senderBytes:

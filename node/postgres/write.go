@@ -27,7 +27,7 @@ func (a *Archive) Append(ctx context.Context, entries []archive.Entry, final *ty
 		return nil
 	}
 	first := entries[0].Block.Height
-	err := pgx.BeginFunc(ctx, a.pool, func(tx pgx.Tx) error {
+	err := a.write(ctx, writeTimeout, func(ctx context.Context, tx pgx.Tx) error {
 		tip, err := readTip(ctx, tx, " for update")
 		if err != nil && !errors.Is(err, pgx.ErrNoRows) {
 			return err
@@ -124,16 +124,19 @@ func (r *rows) write(ctx context.Context, tx pgx.Tx) error {
 
 // AddSoundness implements archive.Archive.
 func (a *Archive) AddSoundness(ctx context.Context, certs []*types.AvailabilityCert) error {
+	if len(certs) == 0 {
+		return nil
+	}
 	var add rows
 	for _, c := range certs {
 		add.certificate(c)
 	}
-	return named("certificates of soundness", a.pool.SendBatch(ctx, &add.certificates).Close())
+	return named("store soundness certificates", a.write(ctx, writeTimeout, add.write))
 }
 
 // Prune implements archive.Archive.
 func (a *Archive) Prune(ctx context.Context, keep types.Height) error {
-	err := pgx.BeginFunc(ctx, a.pool, func(tx pgx.Tx) error {
+	err := a.write(ctx, pruneTimeout, func(ctx context.Context, tx pgx.Tx) error {
 		for _, table := range []string{"transactions", "parts", "payloads"} {
 			if _, err := tx.Exec(ctx, "delete from "+table+" where height < $1", int64(keep)); err != nil {
 				return err
@@ -146,7 +149,10 @@ func (a *Archive) Prune(ctx context.Context, keep types.Height) error {
 
 // PutTable implements archive.Archive.
 func (a *Archive) PutTable(ctx context.Context, e types.Epoch, table []byte) error {
-	_, err := a.pool.Exec(ctx, "insert into stake_tables (epoch, body) values ($1, $2) on conflict do nothing",
-		int64(e), table)
+	err := a.write(ctx, writeTimeout, func(ctx context.Context, tx pgx.Tx) error {
+		_, err := tx.Exec(ctx, "insert into stake_tables (epoch, body) values ($1, $2) on conflict do nothing",
+			int64(e), table)
+		return err
+	})
 	return named(fmt.Sprintf("stake table of epoch %d", e), err)
 }

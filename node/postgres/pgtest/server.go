@@ -22,6 +22,9 @@ import (
 type Server struct {
 	dir       string
 	databases int
+	bin       string // the directory of the programs
+	user      *syscall.SysProcAttr
+	process   *exec.Cmd // nil while the server is stopped
 }
 
 // URL is the connection string of a database.
@@ -57,35 +60,56 @@ func Start(t testing.TB) *Server {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
-	who := serverUser(t, dir)
-	data := filepath.Join(dir, "data")
-	run := func(name string, args ...string) *exec.Cmd {
-		cmd := exec.Command(filepath.Join(bin, name), args...)
-		cmd.Dir, cmd.SysProcAttr = dir, who
-		cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + dir, "LC_ALL=C"}
-		return cmd
-	}
-	if out, err := run("initdb", "-D", data, "-U", "espresso", "-A", "trust", "-E", "UTF8", "--no-sync").
-		CombinedOutput(); err != nil {
+	s := &Server{dir: dir, bin: bin, user: serverUser(t, dir)}
+	if out, err := s.command(filepath.Join(bin, "initdb"), "-D", "data", "-U", "espresso", "-A", "trust", "-E", "UTF8",
+		"--no-sync").CombinedOutput(); err != nil {
 		t.Fatalf("initdb: %v\n%s", err, out)
 	}
-	server := run("postgres", "-D", data, "-k", dir, "-c", "listen_addresses=")
-	log, err := os.Create(filepath.Join(dir, "log"))
+	t.Cleanup(s.Stop)
+	s.Restart(t)
+	return s
+}
+
+// Stop shuts the server down and disconnects its clients. It does nothing if the server is stopped.
+func (s *Server) Stop() {
+	if s.process != nil {
+		_ = s.process.Process.Signal(syscall.SIGINT) // fast shutdown
+		_ = s.process.Wait()
+		s.process = nil
+	}
+}
+
+// Restart stops the server if it is running, and starts it with additional settings of the form name=value.
+func (s *Server) Restart(t testing.TB, settings ...string) {
+	t.Helper()
+	s.Stop()
+	server := s.command(filepath.Join(s.bin, "postgres"), "-D", "data", "-k", s.dir, "-c", "listen_addresses=")
+	for _, setting := range settings {
+		server.Args = append(server.Args, "-c", setting)
+	}
+	s.start(t, server)
+	s.process = server
+	s.await(t, s.url("postgres"))
+}
+
+func (s *Server) command(program string, args ...string) *exec.Cmd {
+	cmd := exec.Command(program, args...)
+	cmd.Dir, cmd.SysProcAttr = s.dir, s.user
+	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + s.dir, "LC_ALL=C"}
+	return cmd
+}
+
+// start starts a program that appends its messages to the log file.
+func (s *Server) start(t testing.TB, cmd *exec.Cmd) {
+	t.Helper()
+	log, err := os.OpenFile(filepath.Join(s.dir, "log"), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
 	if err != nil {
 		t.Fatal(err)
 	}
-	server.Stderr = log
-	if err := server.Start(); err != nil {
+	cmd.Stderr = log
+	if err := errors.Join(cmd.Start(), log.Close()); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() {
-		_ = server.Process.Signal(syscall.SIGINT) // fast shutdown
-		_ = server.Wait()
-		_ = log.Close()
-	})
-	out := &Server{dir: dir}
-	out.await(t, log.Name())
-	return out
 }
 
 // find is the directory of the server's programs: Debian has them beside the path.
@@ -124,16 +148,16 @@ func serverUser(t testing.TB, dir string) *syscall.SysProcAttr {
 }
 
 // await waits until the server answers.
-func (s *Server) await(t testing.TB, log string) {
+func (s *Server) await(t testing.TB, url string) {
 	t.Helper()
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
 	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); <-tick.C {
-		if c, err := pgx.Connect(t.Context(), s.url("postgres")); err == nil {
+		if c, err := pgx.Connect(t.Context(), url); err == nil {
 			_ = c.Close(t.Context())
 			return
 		}
 	}
-	said, _ := os.ReadFile(log)
+	said, _ := os.ReadFile(filepath.Join(s.dir, "log"))
 	t.Fatalf("PostgreSQL does not start:\n%s", said)
 }

@@ -1,0 +1,84 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/node/archive"
+)
+
+// The database is polled at this interval. It counts as unreachable if it does not respond within the timeout.
+const (
+	probeInterval = time.Second
+	probeTimeout  = 10 * time.Second
+)
+
+// watchDatabase polls the tip of an archive that is not on the local disk, until ctx ends. This detects an outage while
+// the follower has nothing to write, and blocks that another node has written to a shared database.
+func (f *follower) watchDatabase(ctx context.Context) error {
+	for {
+		if err := clock.Sleep(ctx, probeInterval); err != nil {
+			return err
+		}
+		if f.view.next() == 0 && f.view.unwritable.Load() {
+			continue // the follower is still connecting, and may be migrating the schema
+		}
+		probe, cancel := context.WithTimeout(ctx, probeTimeout)
+		stored, err := f.archive.Tip(probe)
+		cancel()
+		if ctx.Err() != nil {
+			return ctx.Err()
+		}
+		if was := f.view.unreachable.Swap(err != nil); err != nil && !was {
+			f.log.Warn().Err(err).Msg("the database is unreachable")
+		} else if err == nil && was {
+			f.log.Info().Msg("the database is reachable again")
+		}
+		if shown, _, _ := f.view.state(); err == nil && stored != nil && (shown == nil || shown.Hash != stored.Hash) {
+			f.moved.Store(true)
+			f.wake()
+		}
+	}
+}
+
+// reload reads the archive's tip and stake tables. Another node may have advanced them, and a failover to a replica may
+// have set them back.
+func (f *follower) reload(ctx context.Context) error {
+	before := f.view.next()
+	if err := f.view.refresh(ctx); err != nil {
+		return err
+	}
+	if f.view.next() < before {
+		f.tables = 0
+	}
+	if err := f.loadTables(ctx); err != nil {
+		return err
+	}
+	if f.view.next() != before || before == 0 {
+		f.view.unwritable.Store(false)
+	}
+	return nil
+}
+
+// recover handles an error of the archive. If the archive has moved or is unavailable, it reloads the archive's state,
+// retrying for as long as necessary. It returns all other errors.
+func (f *follower) recover(ctx context.Context, err error) error {
+	for logged := ""; ctx.Err() == nil; {
+		if errors.Is(err, archive.ErrUnavailable) {
+			f.view.unwritable.Store(true)
+			if logged != err.Error() {
+				logged = err.Error()
+				f.log.Warn().Err(err).Msg("the database is unavailable; retrying")
+			}
+			_ = clock.Sleep(ctx, patience) // the loop ends if ctx has ended
+		} else if !errors.Is(err, archive.ErrMoved) {
+			return err
+		}
+		if err = f.reload(ctx); err == nil {
+			return nil
+		}
+	}
+	return nil
+}

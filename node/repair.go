@@ -1,0 +1,93 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/node/archive"
+	"github.com/espresso-avs/espresso/operator/store"
+)
+
+// repairTimeout limits one attempt to fetch a payload from one source, because new blocks wait meanwhile.
+const repairTimeout = time.Minute
+
+// repairer is the follower's position in the list of damaged payloads.
+type repairer struct {
+	disk     *archive.Disk // nil if the archive is not on disk
+	previous *store.Repair // the last one that was tried in this round
+	failure  error         // the last failure in this round
+	backoff  time.Duration
+	retryAt  time.Time
+}
+
+// repairNext tries to repair one damaged payload, and reports whether there was one. It runs between two batches of
+// blocks, so that the follower remains the archive's only writer.
+func (f *follower) repairNext(ctx context.Context) bool {
+	r := &f.repairs
+	if r.disk == nil || f.now().Before(r.retryAt) {
+		return false
+	}
+	next, err := r.disk.NextRepair(r.previous)
+	if r.previous = next; next != nil && err == nil {
+		err = f.repair(ctx, next)
+	}
+	if err != nil {
+		r.failure = err
+	}
+	switch {
+	case next != nil:
+		return true
+	case r.failure == nil:
+		r.backoff = 0
+	default:
+		r.backoff = min(max(2*r.backoff, firstRest), maxRest)
+		f.log.Warn().Err(r.failure).Stringer("retry_in", r.backoff).Msg("failed to repair damaged payloads")
+		r.failure, r.retryAt = nil, f.now().Add(r.backoff)
+	}
+	return false
+}
+
+// repair fetches a payload from the first source that has it. If all sources have pruned it, the payload stays queued
+// and the health check keeps failing, unless keep.gaps allows the node to give it up.
+func (f *follower) repair(ctx context.Context, r *store.Repair) error {
+	if r.Block == nil || !f.keep.wants(r.Block, f.view.next()-1) {
+		return f.repairs.disk.Repair(r, nil)
+	}
+	var failures []error
+	for _, s := range f.sources {
+		entry, err := f.refetch(ctx, s, r.Block)
+		if err != nil {
+			failures = append(failures, err)
+		} else if entry.Data != nil {
+			return f.repairs.disk.Repair(r, entry)
+		}
+	}
+	height := r.Block.Height
+	switch {
+	case len(failures) > 0:
+		return fmt.Errorf("fetch the payload at height %d: %w", height, errors.Join(failures...))
+	case !f.keep.Gaps:
+		return fmt.Errorf("all operators have pruned the payload at height %d; add one that keeps everything, or set "+
+			"keep.gaps to continue without it", height)
+	}
+	f.log.Warn().Uint64("height", uint64(height)).Msg("dropping a damaged payload that all operators have pruned")
+	return f.repairs.disk.Repair(r, nil)
+}
+
+// refetch requests and verifies a block's data. The entry has no data if the source has pruned it.
+func (f *follower) refetch(ctx context.Context, s *source, b *types.Block) (*archive.Entry, error) {
+	if s.count.Load() <= uint64(b.Height) {
+		return nil, fmt.Errorf("%s is unreachable or behind", s.url)
+	}
+	soundness, err := f.archive.Soundness(ctx, b.Slot.Epoch, b.Header.Payload)
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, repairTimeout)
+	defer cancel()
+	entries := []archive.Entry{{Block: b, Soundness: soundness}}
+	return &entries[0], f.fetchFrom(ctx, s, entries)
+}
