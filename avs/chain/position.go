@@ -21,6 +21,9 @@ const (
 	positionSize    = 8 + 1 + 8 + 8 + 32 + 4
 )
 
+// ErrDamagedPosition means that the file that Resume reads is damaged.
+var ErrDamagedPosition = errors.New("the file is damaged")
+
 // Resume continues from the position kept in a file, so that a finalized chain which contradicts it is refused also
 // after a restart, and keeps the file up to date from now on. A missing file begins at the first answer. Call it before
 // the Chain is used.
@@ -85,14 +88,14 @@ func encodePosition(chainID uint64, ref types.L1Ref) []byte {
 
 func decodePosition(raw []byte) (chainID uint64, ref types.L1Ref, err error) {
 	if len(raw) != positionSize || string(raw[:8]) != positionMagic {
-		return 0, ref, errors.New("it is no position file, or was cut off")
+		return 0, ref, fmt.Errorf("%w: it was cut off, or is not a position file", ErrDamagedPosition)
 	}
 	if raw[8] != positionVersion {
 		return 0, ref, fmt.Errorf("it has version %d, this program knows %d", raw[8], positionVersion)
 	}
 	body := raw[:positionSize-4]
 	if sum := types.Keccak(body); !bytes.Equal(sum[:4], raw[positionSize-4:]) {
-		return 0, ref, errors.New("it is damaged")
+		return 0, ref, fmt.Errorf("%w: wrong checksum", ErrDamagedPosition)
 	}
 	ref = types.L1Ref{Number: binary.BigEndian.Uint64(body[17:]), Hash: types.Hash(body[25:])}
 	return binary.BigEndian.Uint64(body[9:]), ref, nil

@@ -15,7 +15,9 @@ import (
 	"github.com/espresso-avs/espresso/avs/chain"
 	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/internal/daemon"
+	"github.com/espresso-avs/espresso/node/archive"
 	"github.com/espresso-avs/espresso/operator/doppelganger"
+	"github.com/espresso-avs/espresso/operator/store"
 	"github.com/espresso-avs/espresso/operator/vault"
 	"github.com/espresso-avs/espresso/slashing/cases"
 	"github.com/espresso-avs/espresso/slashing/slasher"
@@ -33,6 +35,7 @@ var surroundings = []error{
 	syscall.ECONNRESET, syscall.EHOSTUNREACH, syscall.ENETUNREACH, syscall.EMFILE, syscall.ENOMEM,
 	os.ErrDeadlineExceeded, context.DeadlineExceeded, context.Canceled,
 	vault.ErrBroken, poster.ErrJournal, cases.ErrDamaged, chain.ErrUnavailable, aggregator.ErrDisk, slasher.ErrDisk,
+	store.ErrCorrupt, chain.ErrDamagedPosition, archive.ErrUnavailable,
 }
 
 // codeOf sorts an error; what it does not know is otherwise.
@@ -76,7 +79,10 @@ func endProgram(err error) { os.Exit(finish(err)) }
 
 // advice is what to do about a fault of the surroundings, whichever file met it.
 func advice(err error) string {
+	var damage *store.DamageError
 	switch {
+	case errors.As(err, &damage):
+		return "\n" + damage.Remedy()
 	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT):
 		return "\nThe disk is full. Make room and start again: what was written is whole, and nothing was signed " +
 			"after this."

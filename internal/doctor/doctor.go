@@ -55,8 +55,8 @@ func Run(ctx context.Context, o Options) *Report {
 	}
 	e.findNode(ctx)
 	for _, check := range []func(context.Context){
-		e.checkMachine, e.checkEthereum, e.checkKey, e.checkRegistration, e.checkPeers, e.checkClock, e.checkRelease,
-		e.checkNode,
+		e.checkMachine, e.checkStore, e.checkEthereum, e.checkKey, e.checkRegistration, e.checkPeers, e.checkClock,
+		e.checkRelease, e.checkNode,
 	} {
 		if check(ctx); ctx.Err() != nil {
 			e.unknown("rest", "interrupted before every check was made")
