@@ -1,107 +1,213 @@
-# Alerts for whoever runs an operator or an aggregator. Each says what is wrong and where the cure stands.
+# Prometheus alerts for all Espresso programs (docs/monitoring.md). Every alert has a test in alerts_test.yml.
 groups:
-  - name: espresso-operator
+  - name: espresso-services
     rules:
       - alert: EspressoOperatorDown
         expr: up{job="espresso-operator"} == 0
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "The node on {{ $labels.instance }} does not answer"
-          description: "Its exit code says whether to start it again. Never start a second machine with the same key (docs/operator.md)."
+          summary: "The operator node {{ $labels.instance }} is down"
+          description: >-
+            Check its exit code and the last line of its log (docs/exit-codes.md). Never start a second machine with the
+            same key.
+      - alert: EspressoServiceDown
+        expr: up{job=~"espresso-.+", job!="espresso-operator"} == 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job }} on {{ $labels.instance }} is down"
+          description: >-
+            Prometheus cannot reach the service. Check its exit code and the last line of its log (docs/exit-codes.md).
+      - alert: EspressoUnhealthy
+        expr: espresso_healthy == 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} on {{ $labels.instance }} cannot do its job"
+          description: >-
+            Its health check has failed for 10 minutes. Request /healthz for the reason (docs/monitoring.md).
+  - name: espresso-operator
+    rules:
       - alert: EspressoChainStands
         expr: time() - consensus_last_decided_time > 120 and consensus_last_decided_time > 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} has decided no block for two minutes"
-          description: "Alone? Look at its peers and its clock. Everybody? Wait: the chain goes on when a quorum is back."
+          summary: "{{ $labels.instance }} has not decided a block for two minutes"
+          description: >-
+            If only this node is affected, check its peer count and system clock. If all nodes are affected, the network
+            has lost its quorum. It resumes automatically once more than two thirds of the stake is online.
       - alert: EspressoOutdated
         expr: consensus_protocol_outdated == 1
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} cannot follow the protocol that the AVS has announced"
+          summary: "{{ $labels.instance }} does not support the announced protocol version"
           description: "Install the announced release before its deadline (docs/upgrading.md)."
       - alert: EspressoGivesErasUp
         expr: increase(consensus_eras_given_up_total[15m]) > 2
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} gave up {{ $value | humanize }} eras in a quarter of an hour"
-          description: "Leaders are away or leave transactions out; the reason is the metric's label."
+          summary: "{{ $labels.instance }} timed out of {{ $value | humanize }} eras in 15 minutes"
+          description: >-
+            Leaders are offline or are censoring transactions. The cause is "{{ $labels.reason }}".
       - alert: EspressoFewPeers
         expr: espresso_p2p_connected_operators < 2
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} is connected with {{ $value }} operators"
-          description: "Is its p2p port open to the world, and its registered socket right? `espresso operator status` shows it."
+          summary: "{{ $labels.instance }} is connected to only {{ $value }} operators"
+          description: >-
+            Check that its p2p port is reachable from the internet, and that its registered socket is correct. `espresso
+            operator doctor` tests both.
       - alert: EspressoClockOff
         expr: abs(espresso_p2p_clock_offset_seconds) > 10
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: "The clock of {{ $labels.instance }} is {{ $value | humanizeDuration }} off those of the other operators"
-          description: "Set it and keep it set (chrony, systemd-timesyncd): others refuse its blocks and connections."
+          summary: >-
+            The clock of {{ $labels.instance }} differs from the other operators by {{ $value | humanizeDuration }}
+          description: >-
+            Other operators reject its blocks and connections. Synchronize the clock with chrony or systemd-timesyncd.
       - alert: EspressoSlowCommits
         expr: consensus_commit_latency_p99_seconds > 5
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "Blocks take {{ $value | humanizeDuration }} on {{ $labels.instance }}"
-          description: "A slow disk under the vault is the usual reason: every vote waits for it."
+          summary: "Blocks take {{ $value | humanizeDuration }} to commit on {{ $labels.instance }}"
+          description: >-
+            The usual cause is a slow disk, because every vote is written to the slashing protection database first.
       - alert: EspressoMempoolGrows
         expr: consensus_outstanding_transactions_memory_size > 200e6
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value | humanize1024 }}B of transactions wait on {{ $labels.instance }}"
-          description: "More comes in than the chain carries; submissions are refused when payload.mempool_bytes is full."
+          summary: "{{ $value | humanize1024 }}B of transactions are pending on {{ $labels.instance }}"
+          description: >-
+            Transactions arrive faster than the chain includes them. The node rejects new ones when it reaches
+            payload.mempool_bytes.
       - alert: EspressoMissesVotes
-        expr: >-
+        expr: |-
           sum by (instance) (increase(consensus_votes_missed_total[15m]))
           > on (instance) 20 + increase(consensus_votes_total[15m])
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} misses more votes than it gives"
-          description: "The metric has the reasons (docs/reasons.md); `espresso operator doctor` finds slow disks, clocks and networks."
+          summary: "{{ $labels.instance }} misses more votes than it casts"
+          description: >-
+            The label "reason" of consensus_votes_missed_total has the causes (docs/reasons.md). `espresso operator
+            doctor` detects a slow disk, a wrong clock and network problems.
       - alert: EspressoEthereumAway
         expr: espresso_l1_lag_seconds > 1500
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} has read no new finalized block of Ethereum for {{ $value | humanizeDuration }}"
-          description: "Look at the endpoints under l1_rpc: without them the stake tables expire, and the chain stands."
+          summary: >-
+            {{ $labels.instance }} has not read a new finalized Ethereum block for {{ $value | humanizeDuration }}
+          description: "Check the endpoints in l1_rpc. Without Ethereum, the stake tables expire and the chain stalls."
+      # Fires for one day after the slashed fraction increases, even if the instance label changes or the node was down.
+      # It also fires for one day if Prometheus sees a slashed operator for the first time. The last line is for release
+      # 0.2.0, which only exports whether the operator was ever slashed.
+      - alert: EspressoSlashed
+        expr: |-
+          max by (operator) (espresso_slashed_fraction)
+            > min by (operator) (min_over_time(espresso_slashed_fraction[1d]))
+          or (max by (operator) (espresso_slashed_fraction) > 0
+            unless max by (operator) (max_over_time(espresso_slashed_fraction[30d] offset 1d))
+            >= max by (operator) (espresso_slashed_fraction))
+          or (changes(eigen_slashing_status[1d]) > 0 unless on (instance) espresso_slashed_fraction)
+        labels: {severity: critical}
+        annotations:
+          summary: "The operator {{ or $labels.operator $labels.instance }} was slashed"
+          description: >-
+            This AVS or another one has slashed it. Stop signing with this key until you know the cause. `espresso
+            operator status` shows the amount, and the node's web page shows the evidence.
+      - alert: EspressoSlashingNotMonitored
+        expr: eigen_slashing_status == 1 unless on (instance) espresso_slashed_fraction
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The operator of {{ $labels.instance }} has been slashed, and further slashing cannot be detected"
+          description: >-
+            This node does not export espresso_slashed_fraction. Check `espresso operator status`, and upgrade the node.
+      - alert: EspressoLeavesStakeTable
+        expr: espresso_epochs_left{change="leaves"} > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} leaves the stake table in {{ $value }} epochs"
+          description: >-
+            The operator has deregistered, or was ejected because it was unresponsive or had too little stake. `espresso
+            operator status` shows which (docs/operator.md).
+  - name: espresso-storage
+    rules:
       - alert: EspressoDiskFull
         expr: espresso_disk_free_bytes < 10e9 and espresso_disk_free_bytes > 0
         for: 10m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value | humanize1024 }}B are left for the data of {{ $labels.instance }}"
-          description: "A node whose disk is full ends. Make room, or lower storage.retention_l1_blocks."
-      - alert: EspressoSlashed
-        expr: changes(eigen_slashing_status[1d]) > 0
+          summary: "{{ $labels.instance }} has only {{ $value | humanize1024 }}B of free disk space"
+          description: "The node exits when its disk is full. Free some space, or lower storage.retention_l1_blocks."
+      - alert: EspressoStoreDamaged
+        expr: espresso_store_damaged == 1
         labels: {severity: critical}
         annotations:
-          summary: "The operator of {{ $labels.instance }} was slashed"
-          description: "By this or another AVS. Stop signing with this key until you know why: `espresso operator status` has the part, the node's page the evidence."
-      - alert: EspressoLeavesStakeTable
-        expr: espresso_epochs_left{change="leaves"} > 0
+          summary: "The store of {{ $labels.instance }} is damaged"
+          description: >-
+            The node cannot repair its database. /healthz and `espresso operator doctor` name the directory to remove
+            (docs/storage.md). Never remove the vault.
+      - alert: EspressoStoreRepairStalled
+        expr: espresso_store_pending_repairs > 0
+        for: 30m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} votes for {{ $value }} more epochs"
-          description: "Ethereum has its operator no more: it left, or was removed for silence or too little stake (docs/operator.md). `espresso operator status` shows it."
+          summary: "{{ $labels.instance }} cannot repair {{ $value }} damaged payloads"
+          description: >-
+            No reachable peer has provided them for 30 minutes. Check the node's log and its peers (docs/storage.md).
+      # increase() would miss damage that is found before the first scrape.
+      - alert: EspressoStoreDamageFound
+        expr: |-
+          espresso_store_damage_found_total > 0
+          unless espresso_store_damage_found_total == espresso_store_damage_found_total offset 6h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has found damaged data on its disk"
+          description: >-
+            The node repairs this data automatically. Unless the machine has lost power, check its disk and memory for
+            hardware errors.
   - name: espresso-aggregator
     rules:
       - alert: EspressoCheckpointsFail
         expr: increase(espresso_aggregator_checkpoints_failed_total[30m]) > 3
         labels: {severity: warning}
         annotations:
-          summary: "Checkpoints of {{ $labels.instance }} fail on Ethereum"
-          description: "Has its account ether, and is account.max_cost_gwei high enough for today's gas?"
+          summary: "Checkpoint transactions from {{ $labels.instance }} are failing"
+          description: >-
+            Check the aggregator's log, and whether account.max_cost_gwei is high enough for the current gas price.
       - alert: EspressoCheckpointsStand
-        expr: espresso_aggregator_provable_height > espresso_aggregator_l1_height and changes(espresso_aggregator_l1_height[1h]) == 0
+        expr: |-
+          espresso_aggregator_provable_height > espresso_aggregator_l1_height
+          and changes(espresso_aggregator_l1_height[1h]) == 0
         for: 10m
         labels: {severity: critical}
         annotations:
-          summary: "Ethereum has heard of no new block for an hour"
-          description: "Nothing is lost, but tables on L1 expire: `espresso aggregator resume` is the way back (docs/aggregator.md)."
+          summary: "No checkpoint has reached Ethereum for an hour"
+          description: >-
+            Check the aggregator's /healthz. If the stake table on Ethereum has expired, run `espresso aggregator
+            resume` (docs/aggregator.md).
+  - name: espresso-accounts
+    rules:
+      - alert: EspressoBalanceLow
+        expr: espresso_l1_account_balance_ether < 0.05
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "The account {{ $labels.account }} has only {{ $value | humanize }} ETH left"
+          description: >-
+            {{ $labels.instance }} cannot send transactions once the account is empty. Send ETH to the account.
+      - alert: EspressoBalanceRunningOut
+        expr: predict_linear(espresso_l1_account_balance_ether[6h], 3 * 24 * 3600) < 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "The account {{ $labels.account }} will be empty within three days"
+          description: >-
+            This estimate uses what {{ $labels.instance }} has spent in the last six hours. Send ETH to the account.

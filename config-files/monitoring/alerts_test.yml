@@ -1,0 +1,299 @@
+# Unit tests for alerts.yml. Run them with: promtool test rules alerts_test.yml alerts_long_test.yml
+# Each alert needs one check in which it fires and one in which it does not. Series have one sample per minute.
+rule_files: [alerts.yml]
+evaluation_interval: 1m
+tests:
+  - name: the operator stops
+    interval: 1m
+    input_series:
+      - {series: 'up{job="espresso-operator",instance="a"}', values: '1x5 0x10'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoOperatorDown", alertstate="firing"})
+        eval_time: 7m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoOperatorDown", alertstate="firing"})
+        eval_time: 9m
+        exp_samples: [{value: 1}]
+  - name: every other service stops
+    interval: 1m
+    input_series:
+      - {series: 'up{job="espresso-aggregator",instance="a"}', values: '1x5 0x130'}
+      - {series: 'up{job="espresso-slasher",instance="a"}', values: '1x5 0x130'}
+      - {series: 'up{job="espresso-node",instance="a"}', values: '1x5 0x130'}
+      - {series: 'up{job="espresso-relay",instance="a"}', values: '1x5 0x130'}
+      - {series: 'up{job="espresso-builder",instance="a"}', values: '1x5 0x130'}
+      - {series: 'up{job="espresso-signer",instance="a"}', values: '1x5 0x130'}
+      - {series: 'up{job="espresso-rollup",instance="a"}', values: '1x5 0x130'}
+      - {series: 'up{job="espresso-operator",instance="a"}', values: '1x5 0x130'}
+      - {series: 'up{job="grafana",instance="a"}', values: '1x5 0x130'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoServiceDown", alertstate="firing"})
+        eval_time: 9m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoServiceDown", alertstate="firing"})
+        eval_time: 12m
+        exp_samples: [{value: 7}]
+      - expr: count(ALERTS{alertname="EspressoServiceDown", alertstate="firing"})
+        eval_time: 135m
+        exp_samples: [{value: 7}]
+  - name: a restart is ignored, and a lasting failure is not
+    interval: 1m
+    input_series:
+      - {series: 'espresso_healthy{instance="a"}', values: '1 0x3 1x10 0x15'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoUnhealthy", alertstate="firing"})
+        eval_time: 4m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoUnhealthy", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoUnhealthy", alertstate="firing"})
+        eval_time: 26m
+        exp_samples: [{value: 1}]
+  - name: decisions stop after 10 minutes
+    interval: 1m
+    input_series:
+      - {series: 'consensus_last_decided_time{instance="a"}', values: '0+60x10 600x10'}
+      - {series: 'consensus_last_decided_time{instance="just-started"}', values: '0x20'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoChainStands", alertstate="firing"})
+        eval_time: 11m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoChainStands", alertstate="firing"})
+        eval_time: 15m
+        exp_samples: [{value: 1}]
+  - name: a new protocol is announced
+    interval: 1m
+    input_series:
+      - {series: 'consensus_protocol_outdated{instance="a"}', values: '0x5 1x10'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoOutdated", alertstate="firing"})
+        eval_time: 8m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoOutdated", alertstate="firing"})
+        eval_time: 12m
+        exp_samples: [{value: 1}]
+  - name: one era times out, and later many
+    interval: 1m
+    input_series:
+      - {series: 'consensus_eras_given_up_total{instance="a"}', values: '0x10 1x20 2+1x10'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoGivesErasUp", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoGivesErasUp", alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{value: 1}]
+  - name: peers disconnect
+    interval: 1m
+    input_series:
+      - {series: 'espresso_p2p_connected_operators{instance="a"}', values: '2x10 1x10'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoFewPeers", alertstate="firing"})
+        eval_time: 10m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoFewPeers", alertstate="firing"})
+        eval_time: 17m
+        exp_samples: [{value: 1}]
+  - name: the clock falls behind
+    interval: 1m
+    input_series:
+      - {series: 'espresso_p2p_clock_offset_seconds{instance="a"}', values: '2x10 -15x10'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoClockOff", alertstate="firing"})
+        eval_time: 10m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoClockOff", alertstate="firing"})
+        eval_time: 17m
+        exp_samples: [{value: 1}]
+  - name: commits become slow
+    interval: 1m
+    input_series:
+      - {series: 'consensus_commit_latency_p99_seconds{instance="a"}', values: '1x10 6x15'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoSlowCommits", alertstate="firing"})
+        eval_time: 15m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoSlowCommits", alertstate="firing"})
+        eval_time: 22m
+        exp_samples: [{value: 1}]
+  - name: the mempool grows
+    interval: 1m
+    input_series:
+      - {series: 'consensus_outstanding_transactions_memory_size{instance="a"}', values: '0+20000000x20'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoMempoolGrows", alertstate="firing"})
+        eval_time: 10m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoMempoolGrows", alertstate="firing"})
+        eval_time: 17m
+        exp_samples: [{value: 1}]
+  - name: the node stops voting
+    interval: 1m
+    input_series:
+      - {series: 'consensus_votes_total{instance="a"}', values: '0+100x20 2000x20'}
+      - {series: 'consensus_votes_missed_total{instance="a",reason="late"}', values: '0+5x40'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoMissesVotes", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoMissesVotes", alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{value: 1}]
+  - name: Ethereum is unreachable
+    interval: 1m
+    input_series:
+      - {series: 'espresso_l1_lag_seconds{instance="a"}', values: '0+60x30'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoEthereumAway", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoEthereumAway", alertstate="firing"})
+        eval_time: 26m
+        exp_samples: [{value: 1}]
+  - name: a slashed operator returns in a new Kubernetes pod
+    interval: 1m
+    input_series:
+      - {series: 'espresso_slashed_fraction{instance="10.0.0.1:8770",operator="0x1"}', values: '0x10 stale'}
+      - {series: 'espresso_slashed_fraction{instance="10.0.0.2:8770",operator="0x1"}', values: '_x14 0.1x40'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoSlashed", alertstate="firing"})
+        eval_time: 10m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoSlashed", alertstate="firing"})
+        eval_time: 30m
+        exp_samples: [{value: 1}]
+  - name: a node of release 0.2.0 is slashed for the first time
+    interval: 1m
+    input_series:
+      - {series: 'eigen_slashing_status{instance="a"}', values: '0x10 1x10'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoSlashed", alertstate="firing"})
+        eval_time: 10m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoSlashed", alertstate="firing"})
+        eval_time: 15m
+        exp_samples: [{value: 1}]
+  - name: only a node without the fraction is reported
+    interval: 1m
+    input_series:
+      - {series: 'eigen_slashing_status{instance="a"}', values: '1x60'}
+      - {series: 'eigen_slashing_status{instance="b"}', values: '1x60'}
+      - {series: 'espresso_slashed_fraction{instance="b",operator="0x1"}', values: '0.1x60'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoSlashingNotMonitored", alertstate="firing"})
+        eval_time: 2m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoSlashingNotMonitored", alertstate="firing"})
+        eval_time: 55m
+        exp_samples: [{value: 1}]
+  - name: the operator joins and later leaves
+    interval: 1m
+    input_series:
+      - {series: 'espresso_epochs_left{instance="a",change="joins"}', values: '2x20'}
+      - {series: 'espresso_epochs_left{instance="a",change="leaves"}', values: '_x10 2x10'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoLeavesStakeTable", alertstate="firing"})
+        eval_time: 5m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoLeavesStakeTable", alertstate="firing"})
+        eval_time: 15m
+        exp_samples: [{value: 1}]
+  - name: the disk fills up
+    interval: 1m
+    input_series:
+      - {series: 'espresso_disk_free_bytes{instance="a"}', values: '50000000000x10 9000000000x15'}
+      - {series: 'espresso_disk_free_bytes{instance="unknown"}', values: '0x25'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoDiskFull", alertstate="firing"})
+        eval_time: 15m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoDiskFull", alertstate="firing"})
+        eval_time: 22m
+        exp_samples: [{value: 1}]
+  - name: a table is corrupt
+    interval: 1m
+    input_series:
+      - {series: 'espresso_store_damaged{instance="a"}', values: '0x5 1x5'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoStoreDamaged", alertstate="firing"})
+        eval_time: 5m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoStoreDamaged", alertstate="firing"})
+        eval_time: 6m
+        exp_samples: [{value: 1}]
+  - name: one repair succeeds and another does not
+    interval: 1m
+    input_series:
+      - {series: 'espresso_store_pending_repairs{instance="a"}', values: '0 5x10 0x10 1x40'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoStoreRepairStalled", alertstate="firing"})
+        eval_time: 10m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoStoreRepairStalled", alertstate="firing"})
+        eval_time: 40m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoStoreRepairStalled", alertstate="firing"})
+        eval_time: 60m
+        exp_samples: [{value: 1}]
+  - name: damage is found at the start
+    interval: 1m
+    input_series:
+      - {series: 'espresso_store_damage_found_total{instance="a"}', values: '1x10'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoStoreDamageFound", alertstate="firing"})
+        eval_time: 5m
+        exp_samples: [{value: 1}]
+  - name: checkpoints start to fail
+    interval: 1m
+    input_series:
+      - {series: 'espresso_aggregator_checkpoints_failed_total{instance="a"}', values: '0x30 1+1x10'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoCheckpointsFail", alertstate="firing"})
+        eval_time: 31m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoCheckpointsFail", alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{value: 1}]
+  - name: checkpoints stop
+    interval: 1m
+    input_series:
+      - {series: 'espresso_aggregator_provable_height{instance="a"}', values: '5+1x100'}
+      - {series: 'espresso_aggregator_l1_height{instance="a"}', values: '1+1x10 11x90'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoCheckpointsStand", alertstate="firing"})
+        eval_time: 60m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoCheckpointsStand", alertstate="firing"})
+        eval_time: 85m
+        exp_samples: [{value: 1}]
+  - name: the account is nearly empty
+    interval: 1m
+    input_series:
+      - {series: 'espresso_l1_account_balance_ether{instance="a",account="0x1"}', values: '1x10 0.01x10'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoBalanceLow", alertstate="firing"})
+        eval_time: 10m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoBalanceLow", alertstate="firing"})
+        eval_time: 17m
+        exp_samples: [{value: 1}]
+  - name: the balance lasts for two days
+    interval: 1m
+    input_series:
+      - {series: 'espresso_l1_account_balance_ether{instance="a",account="0x1"}', values: '3-0.001x120'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoBalanceRunningOut", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoBalanceRunningOut", alertstate="firing"})
+        eval_time: 120m
+        exp_samples: [{value: 1}]
+  - name: the balance lasts for a week
+    interval: 1m
+    input_series:
+      - {series: 'espresso_l1_account_balance_ether{instance="a",account="0x1"}', values: '10-0.001x120'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoBalanceRunningOut", alertstate="firing"})
+        eval_time: 120m
+        exp_samples: []
