@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/http"
 	"slices"
 	"strconv"
 	"strings"
@@ -70,7 +71,8 @@ type timelockSession struct {
 	client     *ethclient.Client
 	lock       *timelock.Timelock
 	changes    timelock.Changes
-	wallet     enroll.Wallet // zero for show
+	wallet     enroll.Wallet    // zero for show
+	deployer   *deploy.Deployer // nil without --broadcast
 }
 
 func withTimelock(c *cli.Context, act func(*cli.Context, *timelockSession) error) (err error) {
@@ -103,6 +105,10 @@ func withTimelock(c *cli.Context, act func(*cli.Context, *timelockSession) error
 	if s.lock, err = timelock.Open(c.Context, s.client, s.deployment); err != nil {
 		return err
 	}
+	// This first completes the transaction of an interrupted run, so that act plans from its result.
+	if s.deployer, _, err = newDeployer(c, s.client, s.wallet); err != nil {
+		return err
+	}
 	return act(c, s)
 }
 
@@ -124,8 +130,13 @@ func (s *timelockSession) operation(c *cli.Context) (*timelock.Operation, error)
 
 func proposeOperation(c *cli.Context, s *timelockSession) error {
 	return s.advance(c, func(op *timelock.Operation) ([]deploy.Step, error) {
-		if uri := s.changes.MetadataURI; uri != "" && op.State == timelock.Done {
+		switch uri := s.changes.MetadataURI; {
+		case uri != "" && op.State == timelock.Done:
 			note(c, "An earlier operation set this URI. If it has been changed since, add --repeat.\n")
+		case uri != "" && op.State == timelock.NotProposed:
+			if err := deploy.CheckMetadata(c.Context, http.DefaultTransport, s.deployment.ChainID, uri); err != nil {
+				return nil, err
+			}
 		}
 		return s.lock.Propose(c.Context, s.wallet.Address, s.changes, op)
 	})
@@ -151,13 +162,16 @@ func (s *timelockSession) advance(c *cli.Context, plan func(*timelock.Operation)
 	if err != nil {
 		return err
 	}
+	if printsCalldata(c) { // the balance does not matter, because a multisig does not pay for its own gas
+		if err := deploy.Simulate(c.Context, s.client, s.wallet.Address, steps); err != nil {
+			return err
+		}
+		note(c, "%s", operationText(op))
+		return s.calldata(steps).report(c, "Nothing to do.")
+	}
 	result, err := s.send(c, steps)
 	if err != nil {
 		return err
-	}
-	if printsCalldata(c) {
-		note(c, "%s", operationText(op))
-		return s.calldata(steps).report(c, "Nothing to do.")
 	}
 	if result.Sent {
 		if err := s.lock.Refresh(c.Context, op); err != nil {
@@ -192,10 +206,10 @@ type timelockResult struct {
 // send simulates the steps, and sends them if --broadcast is given.
 func (s *timelockSession) send(c *cli.Context, steps []deploy.Step) (timelockResult, error) {
 	result := timelockResult{Sent: broadcast(c) && len(steps) > 0, Steps: append([]deploy.Step{}, steps...)}
-	if err := deploy.Simulate(c.Context, s.client, s.wallet.Address, result.Steps); err != nil || !result.Sent {
+	if err := simulateSteps(c, s.client, s.wallet.Address, result.Steps); err != nil || !result.Sent {
 		return result, err
 	}
-	return result, deploy.Send(c.Context, s.client, transactor(c.Context, s.wallet, s.deployment.ChainID), result.Steps)
+	return result, s.deployer.Send(c.Context, result.Steps)
 }
 
 func (r timelockResult) print(c *cli.Context, text string) error {
@@ -218,7 +232,7 @@ func (s *timelockSession) calldata(steps []deploy.Step) calldata {
 		Transactions: []plainCall{}}
 	for _, step := range steps {
 		out.Transactions = append(out.Transactions,
-			plainCall{Step: "timelock", Text: step.Name, To: *step.To, Value: "0", Data: step.Data})
+			plainCall{Step: "timelock", Text: step.Name, To: *step.To, Value: "0", Data: step.Data, Gas: step.Gas})
 	}
 	return out
 }

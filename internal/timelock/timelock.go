@@ -1,5 +1,5 @@
 // Package timelock plans the transactions that change EspressoAVS through its owner, an OpenZeppelin
-// TimelockController. It only reads the chain. The caller sends the returned steps with deploy.Send.
+// TimelockController. It only reads the chain. The caller sends the returned steps with a deploy.Deployer.
 //
 // An operation's id follows from the requested changes, so the same Changes value finds the operation again without
 // logs or local files. That makes proposing, canceling and executing safe to repeat.

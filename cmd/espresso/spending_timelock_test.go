@@ -1,0 +1,21 @@
+package main
+
+func init() { registerSpending(timelockSpending()) }
+
+func timelockSpending() spendingGroup {
+	const change = "$ON --capacity 150"
+	return spendingGroup{name: "timelock", rows: []spendingRow{
+		{command: "timelock propose", args: change, before: func(w *spendingWorld) { w.use(w.l1.Account(0).Key) }},
+		{command: "timelock cancel", args: change},
+		{command: "timelock execute", args: change, before: func(w *spendingWorld) {
+			w.do("timelock propose --broadcast " + change)
+			w.mine(2 * spendingWindow)
+		}},
+		{command: "timelock deploy-implementation", args: "$ON", before: func(w *spendingWorld) {
+			// The proxy already runs this release's code. A different constructor argument makes it a new one.
+			changed := *w.d
+			changed.RewardsCoordinator = changed.AVSDirectory
+			w.check(changed.Save(w.path("deployment.json")))
+		}},
+	}}
+}
