@@ -4,7 +4,7 @@ FUZZTIME ?= 10s
 BENCH ?= .
 ROUNDS ?= 3
 
-.PHONY: help build release release-check test race lint hunt fuzz bench bench-rivals bench-consensus contracts devnet reasons offered
+.PHONY: help build release release-check test race lint hunt fuzz bench bench-rivals bench-consensus contracts devnet launch-test reasons offered
 
 help: ## this list
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed 's/:.*## /\t/' | expand -t 16
@@ -72,6 +72,10 @@ contracts: ## compile and test Solidity, write artifacts and bindings (needs npm
 
 devnet: ## four restaked operators on a private L1
 	go run ./cmd/espresso devnet
+
+launch-test: ## run docs/launch.md on anvil and under the Amsterdam rules (needs npm for anvil)
+	ls contracts/node_modules/@foundry-rs/anvil-*/bin/anvil >/dev/null 2>&1 || ! command -v npm || npm ci --prefix contracts
+	LAUNCH_TEST=1 go test -v -count 1 -timeout 40m -run TestLaunchGuide ./internal/launchtest
 
 reasons: ## docs/reasons.md from the code
 	go test ./cmd/espresso -run TestReasonsDocument -update
