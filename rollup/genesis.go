@@ -14,6 +14,7 @@ import (
 	"github.com/ethereum/go-ethereum/params"
 
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/configfile"
 	"github.com/espresso-avs/espresso/internal/evmnode"
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
@@ -101,7 +102,10 @@ func ParseGenesis(raw []byte) (*Genesis, error) {
 	var more struct {
 		Espresso *Terms `json:"espresso"`
 	}
-	if err := errors.Join(json.Unmarshal(raw, g.Ethereum), json.Unmarshal(raw, &more)); err != nil {
+	if err := configfile.JSON(raw, &more); err != nil {
+		return nil, err
+	}
+	if err := configfile.JSON(raw, g.Ethereum); err != nil {
 		return nil, err
 	}
 	if more.Espresso == nil {
@@ -122,6 +126,9 @@ func (g *Genesis) check() error {
 	if c == nil || c.ChainID == nil || !c.IsOsaka(block.Number(), block.Time()) ||
 		c.IsAmsterdam(block.Number(), 1<<62) {
 		return errors.New("config: needs a chainId, osakaTime 0 with every fork before it, and no later fork")
+	}
+	if err := c.CheckConfigForkOrder(); err != nil {
+		return fmt.Errorf("config: %w", err)
 	}
 	if err := g.checkOutbox(); err != nil {
 		return err

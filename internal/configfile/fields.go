@@ -77,6 +77,11 @@ func expected(t reflect.Type) string {
 		return "a whole number"
 	case t.Kind() == reflect.Array && t.Elem().Kind() == reflect.Uint8:
 		return fmt.Sprintf("0x followed by %d hexadecimal digits", 2*t.Len())
+	case t.Kind() == reflect.Slice && t.Elem().Kind() == reflect.Uint8:
+		if isText(t) {
+			return "0x followed by hexadecimal digits"
+		}
+		return "text in base64"
 	case zero.CanUint() && t.Bits() < 64:
 		return fmt.Sprintf("a whole number from 0 to %d", uint64(math.MaxUint64)>>(64-t.Bits()))
 	case zero.CanUint():
