@@ -151,9 +151,12 @@ func (e *examination) judgeReach(visits []p2p.Visit, want string) {
 			"not got "+socket+" yet")
 		return
 	}
-	e.judge(check, Fault, "other operators find nobody at "+socket,
-		"open that port in the firewall, forward it at the router, and register the address that leads here: "+
-			"`espresso operator register --socket`")
+	remedy := p2p.IPFamilyProblem(socket, e.cfg.P2P.Listen)
+	if remedy == "" {
+		remedy = "open that port in the firewall, forward it at the router, and register the address that leads " +
+			"here: `espresso operator register --socket`"
+	}
+	e.judge(check, Fault, "other operators find nobody at "+socket, remedy)
 }
 
 // judgeSpeed compares the line with a full block, which its leader sends within half a view.

@@ -101,7 +101,10 @@ func (n *Network) checkRegistered(ctx context.Context, text string) string {
 	ctx, cancel := context.WithTimeout(ctx, n.cfg.Limits.Handshake)
 	defer cancel()
 	id, err := learnID(ctx, n.cfg.Identity, socket.Addr)
+	family := ipFamilyProblem(socket.Addr, n.host.Network().ListenAddresses())
 	switch {
+	case err != nil && family != "":
+		return fmt.Sprintf("nobody answers at the registered socket %s: %s", text, family)
 	case err == nil && id != n.host.ID():
 		return fmt.Sprintf("another node answers at the registered socket %s", text) + advice
 	case err != nil && !n.listensOn(port(socket.Addr)):

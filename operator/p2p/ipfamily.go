@@ -1,0 +1,50 @@
+package p2p
+
+import (
+	"fmt"
+	"slices"
+
+	ma "github.com/multiformats/go-multiaddr"
+)
+
+// IPFamilyProblem returns an explanation and a remedy if the socket is an IPv6 address and none of the listen addresses
+// is, or likewise for IPv4. Otherwise it returns "".
+func IPFamilyProblem(socket string, listen []string) string {
+	parsed, err := ParseSocket(socket)
+	if err != nil {
+		return ""
+	}
+	var addresses []ma.Multiaddr
+	for _, text := range listen {
+		if address, err := ma.NewMultiaddr(text); err == nil {
+			addresses = append(addresses, address)
+		}
+	}
+	return ipFamilyProblem(parsed.Addr, addresses)
+}
+
+func ipFamilyProblem(socket ma.Multiaddr, listen []ma.Multiaddr) string {
+	version := ipVersion(socket)
+	if version == 0 || slices.ContainsFunc(listen, func(a ma.Multiaddr) bool { return ipVersion(a) == version }) {
+		return ""
+	}
+	everywhere := "0.0.0.0"
+	if version == 6 {
+		everywhere = "::"
+	}
+	return fmt.Sprintf("the socket uses IPv%[1]d, but the node does not listen on IPv%[1]d; add /ip%[1]d/%s/tcp/%s to "+
+		"p2p.listen", version, everywhere, port(socket))
+}
+
+// ipVersion returns 4 or 6, or 0 if the address is a name that may resolve to either.
+func ipVersion(address ma.Multiaddr) int {
+	for _, protocol := range address.Protocols() {
+		switch protocol.Code {
+		case ma.P_IP4, ma.P_DNS4:
+			return 4
+		case ma.P_IP6, ma.P_DNS6:
+			return 6
+		}
+	}
+	return 0
+}
