@@ -38,7 +38,8 @@ postgres:
 # Requests per second, their burst, and open streams of one client address; web sites whose pages may read the API, "*"
 # for every page. Put a reverse proxy in front before you open it to the world.
 api:
-  listen: 127.0.0.1:8780
+  # If this key is missing, the node listens on port 8780, which aggregator.yaml also uses.
+  listen: 127.0.0.1:8775
   rate_per_second: 500
   burst: 2000
   streams: 32

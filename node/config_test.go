@@ -14,7 +14,7 @@ func TestTheExampleIsValid(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if want := node.DefaultConfig(); c.API.Listen != want.API.Listen || c.API.Burst != want.API.Burst ||
+	if want := node.DefaultConfig(); c.API.Burst != want.API.Burst ||
 		filepath.Base(c.DataDir) != want.DataDir || len(c.Keep.Namespaces) != 0 {
 		t.Errorf("the example says %+v, the defaults are %+v", c, want)
 	}

@@ -47,13 +47,14 @@ func NewPair(name string) (cert, key []byte, err error) {
 		Bytes: der}), pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: pkcs8}), nil
 }
 
-// LoadPair reads an own certificate and its key, which only its owner may be able to read.
+// LoadPair reads an own certificate and its key, which must be private or have mode 0440.
 func LoadPair(certFile, keyFile string) (tls.Certificate, error) {
 	info, err := os.Stat(keyFile)
 	if err != nil {
 		return tls.Certificate{}, fmt.Errorf("TLS key: %w", err)
 	}
-	if runtime.GOOS != "windows" && info.Mode().Perm()&fs.FileMode(0o077) != 0 {
+	// systemd grants a service access to its credentials with an ACL, which stat reports as mode 0440.
+	if mode := info.Mode().Perm(); runtime.GOOS != "windows" && mode&fs.FileMode(0o077) != 0 && mode != 0o440 {
 		return tls.Certificate{}, fmt.Errorf("TLS key %s is readable by other users (mode %04o): run `chmod 600 %s`",
 			keyFile, info.Mode().Perm(), keyFile)
 	}
