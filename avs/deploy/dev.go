@@ -8,6 +8,7 @@ import (
 	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/EigenPodManager"
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
+	"github.com/ethereum/go-ethereum/crypto"
 
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/types"
@@ -21,8 +22,8 @@ type DevConfig struct {
 	Owner  common.Address // of EspressoAVS, for tests of what an owner may do; zero: a timelock, as on a public chain
 }
 
-// Dev deploys everything a development chain needs: core, a token that anyone may mint, its strategy, and the AVS as on
-// a public chain.
+// Dev deploys everything that a development chain needs: EigenLayer, the AVS as on a public chain, and a token with a
+// strategy for each operator set. Anyone can mint the tokens, STAKE for set 0 and LST for set 1.
 func Dev(ctx context.Context, backend Backend, signer *bind.TransactOpts) (*Deployment, error) {
 	return DevWith(ctx, backend, signer, DevConfig{})
 }
@@ -42,30 +43,49 @@ func DevWith(ctx context.Context, backend Backend, signer *bind.TransactOpts, cf
 	if err != nil {
 		return nil, err
 	}
-	s := DeployerFor(backend, signer)
-	var token common.Address
-	if err := s.createAll(ctx, []creation{{&token, "DevToken", bindings.DevTokenMetaData,
-		args{"Devnet Stake", "STAKE"}}}); err != nil {
-		return nil, fmt.Errorf("deploy the stake token: %w", err)
-	}
-	strategy, err := Strategy(ctx, backend, signer, core.StrategyFactory, token)
+	token, strategy, err := devStake(ctx, backend, signer, core.StrategyFactory, "Devnet Stake", "STAKE")
 	if err != nil {
 		return nil, err
 	}
+	// Set 1's token is deployed after the AVS, so that the AVS keeps the address that existing keys and files refer
+	// to. The address of its strategy follows from the factory's nonce.
+	second := crypto.CreateAddress(core.StrategyFactory, secondStrategyNonce)
 	p, strategies := ChainParameters(cfg.Params), []common.Address{strategy}
 	if cfg.Native {
 		strategies = append(strategies, NativeETH)
 	}
 	d, err := AVS(ctx, backend, signer, AVSConfig{Core: core, Strategies: strategies,
-		Redistributing: []common.Address{strategy}, Parameters: &p, Owner: cfg.Owner})
+		Redistributing: []common.Address{second}, Parameters: &p, Owner: cfg.Owner})
 	if err != nil {
 		return nil, err
 	}
 	d.Token = token
+	_, created, err := devStake(ctx, backend, signer, core.StrategyFactory, "Devnet Liquid Stake", "LST")
+	if err != nil {
+		return nil, err
+	}
+	if created != second {
+		return nil, fmt.Errorf("the strategy of operator set 1 was created at %s instead of %s", created, second)
+	}
 	if cfg.Native {
 		err = openPods(ctx, backend, signer, core.EigenPodManager)
 	}
 	return d, err
+}
+
+// secondStrategyNonce is the nonce at which a new strategy factory creates its second strategy. It uses nonce 1 for its
+// ProxyAdmin, and nonce 2 for the first strategy.
+const secondStrategyNonce = 3
+
+// devStake deploys a token that anyone can mint, and its strategy.
+func devStake(ctx context.Context, backend Backend, signer *bind.TransactOpts, factory common.Address,
+	name, symbol string) (token, strategy common.Address, err error) {
+	create := []creation{{&token, "DevToken", bindings.DevTokenMetaData, args{name, symbol}}}
+	if err := DeployerFor(backend, signer).createAll(ctx, create); err != nil {
+		return token, strategy, fmt.Errorf("deploy the token %s: %w", symbol, err)
+	}
+	strategy, err = Strategy(ctx, backend, signer, factory, token)
+	return token, strategy, err
 }
 
 // openPods tells EigenPods since when Pectra's rules hold; until then they refuse every proof. On a development chain

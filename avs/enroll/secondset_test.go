@@ -6,16 +6,38 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/IStrategy"
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/core/types"
 
 	"github.com/espresso-avs/espresso/avs/enroll"
+	"github.com/espresso-avs/espresso/contracts/bindings"
 )
+
+func (w *testChain) mintForSecondSet(t *testing.T, account int, amount *big.Int) {
+	t.Helper()
+	w.send(t, func(o *bind.TransactOpts) (*types.Transaction, error) {
+		strategy, err := IStrategy.NewIStrategyCaller(w.deployment.Redistributing[0], w.client)
+		if err != nil {
+			return nil, err
+		}
+		address, err := strategy.UnderlyingToken(nil)
+		if err != nil {
+			return nil, err
+		}
+		token, err := bindings.NewDevToken(address, w.client)
+		if err != nil {
+			return nil, err
+		}
+		return token.Mint(o, w.l1.Account(account).Address, amount)
+	})
+}
 
 // Operator set 1 is joined beside set 0, with its own stake and without a key; leaving set 0 leaves both.
 func TestTheSecondSetIsJoinedBesideTheFirst(t *testing.T) {
 	w := newTestChain(t)
-	w.mint(t, 1, new(big.Int).Mul(stake, big.NewInt(2)))
+	w.mint(t, 1, stake)
+	w.mintForSecondSet(t, 1, new(big.Int).Mul(stake, big.NewInt(2)))
 	first := w.config(t, 1)
 	first.Magnitude = enroll.FullMagnitude / 2
 	second := first
@@ -37,8 +59,8 @@ func TestTheSecondSetIsJoinedBesideTheFirst(t *testing.T) {
 		t.Fatalf("the second run did %s", kinds(done))
 	}
 	s, err := w.operator(t, second).Status(t.Context())
-	// half and a quarter of 200
-	if err != nil || !s.Member || !s.OtherSet || s.Magnitude != enroll.FullMagnitude/4 || s.WeightGwei != 150e9 {
+	// half of 100 in set 0, and a quarter of 200 in set 1
+	if err != nil || !s.Member || !s.OtherSet || s.Magnitude != enroll.FullMagnitude/4 || s.WeightGwei != 100e9 {
 		t.Fatalf("status %+v, %v", s, err)
 	}
 	if steps, err := w.operator(t, second).Deregister(t.Context(), false); err != nil ||

@@ -182,6 +182,9 @@ func (d *Network) enrol(ctx context.Context) error {
 	if err := d.mint(ctx); err != nil {
 		return err
 	}
+	if err := d.mintForSecondSet(ctx); err != nil {
+		return fmt.Errorf("mint the token of operator set 1: %w", err)
+	}
 	group, ctx := errgroup.WithContext(ctx)
 	for i := range d.cfg.Operators {
 		group.Go(func() error { return d.enrolOperator(ctx, i, stakeOf(i)) })
