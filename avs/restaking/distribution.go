@@ -1,11 +1,6 @@
 package restaking
 
 import (
-	"bytes"
-	"encoding/json"
-	"errors"
-	"fmt"
-	"io"
 	"math/big"
 	"slices"
 
@@ -33,43 +28,6 @@ type earning struct {
 
 // The first byte of a leaf keeps earners and tokens apart.
 const earnerLeaf, tokenLeaf = 0, 1
-
-// maxEarnings bounds what ReadDistribution takes: ten times what mainnet had in 2026.
-const maxEarnings = 10_000_000
-
-// ReadDistribution reads EigenLayer's claim-amounts.json: an object for each earner and token, one after the other.
-func ReadDistribution(r io.Reader) (*Distribution, error) {
-	all := map[common.Address]map[common.Address]*big.Int{}
-	decoder := json.NewDecoder(r)
-	for n := 0; ; n++ {
-		var line struct {
-			Earner *common.Address `json:"earner"`
-			Token  *common.Address `json:"token"`
-			Amount json.RawMessage `json:"cumulative_amount"`
-		}
-		err := decoder.Decode(&line)
-		if errors.Is(err, io.EOF) {
-			break
-		}
-		if err != nil {
-			return nil, fmt.Errorf("entry %d of the earnings: %w", n+1, err)
-		}
-		amount, ok := new(big.Int).SetString(string(bytes.Trim(line.Amount, `"`)), 10)
-		if n >= maxEarnings || !ok || amount.Sign() < 0 || amount.BitLen() > 256 || line.Earner == nil ||
-			line.Token == nil {
-			return nil, fmt.Errorf("entry %d of the earnings has no earner, token and cumulative_amount: is this "+
-				"EigenLayer's claim-amounts.json?", n+1)
-		}
-		if all[*line.Earner] == nil {
-			all[*line.Earner] = map[common.Address]*big.Int{}
-		}
-		all[*line.Earner][*line.Token] = amount
-	}
-	if len(all) == 0 {
-		return nil, errors.New("there are no earnings in this file")
-	}
-	return distribution(all), nil
-}
 
 func distribution(all map[common.Address]map[common.Address]*big.Int) *Distribution {
 	d := new(Distribution)

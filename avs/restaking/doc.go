@@ -19,7 +19,8 @@ import (
 	"github.com/espresso-avs/espresso/avs/revert"
 )
 
-// Account is an operator on EigenLayer, seen at one block.
+// Account is an operator on EigenLayer, seen at one block. The methods for rewards accept any earner as the Operator,
+// including a delegator and the AVS.
 type Account struct {
 	Deployment *deploy.Deployment
 	Chain      bind.ContractBackend

@@ -1,6 +1,7 @@
 package restaking
 
 import (
+	"errors"
 	"math/big"
 	"time"
 
@@ -9,20 +10,21 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 
 	"github.com/espresso-avs/espresso/avs/enroll"
-	"github.com/espresso-avs/espresso/avs/revert"
 )
 
 // Steps of EigenLayer's RewardsCoordinator.
 const (
-	ClaimRewards enroll.Kind = "claim_rewards"
-	SetClaimer   enroll.Kind = "set_claimer"
+	ClaimRewards   enroll.Kind = "claim_rewards"
+	SetClaimer     enroll.Kind = "set_claimer"
+	SetRewardSplit enroll.Kind = "set_reward_split"
 )
 
 // Root is the newest distribution that can be claimed from.
 type Root struct {
 	Root   common.Hash `json:"root"`
-	Until  time.Time   `json:"earned_until"` // whoever wants to claim needs the earnings of this day
+	Until  time.Time   `json:"earned_until"` // the end of the period that the root covers
 	Exists bool        `json:"-"`
+	Index  uint32      `json:"index"` // the sidecar identifies a root by its index
 }
 
 // Earnings are an operator's in one token, in its smallest unit.
@@ -52,7 +54,35 @@ func (a *Account) NewestRoot() (Root, error) {
 	if err != nil {
 		return Root{}, unread("RewardsCoordinator.getCurrentClaimableDistributionRoot", err)
 	}
-	return Root{r.Root, time.Unix(int64(r.RewardsCalculationEndTimestamp), 0).UTC(), r.Root != [32]byte{}}, nil
+	newest := Root{Root: r.Root, Until: time.Unix(int64(r.RewardsCalculationEndTimestamp), 0).UTC()}
+	if newest.Exists = r.Root != [32]byte{}; !newest.Exists {
+		return newest, nil
+	}
+	newest.Index, err = a.indexOf(r.RewardsCalculationEndTimestamp)
+	return newest, err
+}
+
+// indexOf returns the index of the root whose period ends at the timestamp. getRootIndexFromHash cannot be used: if
+// nobody has earned anything since, a newer root that is not active yet has the same hash.
+func (a *Account) indexOf(until uint32) (uint32, error) {
+	c, err := RewardsCoordinator.NewRewardsCoordinatorCaller(a.Deployment.RewardsCoordinator, a.Chain)
+	if err != nil {
+		return 0, err
+	}
+	count, err := c.GetDistributionRootsLength(a.At)
+	if err != nil {
+		return 0, unread("RewardsCoordinator.getDistributionRootsLength", err)
+	}
+	for i := count.Int64() - 1; i >= 0; i-- {
+		r, err := c.GetDistributionRootAtIndex(a.At, big.NewInt(i))
+		if err != nil {
+			return 0, unread("RewardsCoordinator.getDistributionRootAtIndex", err)
+		}
+		if r.RewardsCalculationEndTimestamp == until {
+			return uint32(i), nil
+		}
+	}
+	return 0, errors.New("the RPC returned a claimable root that is not in the list of roots")
 }
 
 // Claimer is the account that may claim the operator's rewards.
@@ -71,7 +101,8 @@ func (a *Account) Claimer() (common.Address, error) {
 	return claimer, nil
 }
 
-// Earnings are the operator's of a distribution, in each token.
+// Earnings returns the account's earnings in each token of the distribution. It does not check that the chain has the
+// distribution's root; ProofFromDistribution does.
 func (a *Account) Earnings(d *Distribution) ([]Earnings, error) {
 	c, err := a.coordinator()
 	if err != nil {
@@ -92,72 +123,21 @@ func (a *Account) Earnings(d *Distribution) ([]Earnings, error) {
 	return out, nil
 }
 
-// Claim takes everything that the operator has earned until the distribution and not claimed yet, to the recipient.
-func (a *Account) Claim(d *Distribution, sender, recipient common.Address) ([]enroll.Step, error) {
-	index, err := a.rootIndex(d)
-	if err != nil {
-		return nil, err
-	}
-	if claimer, err := a.Claimer(); err != nil {
-		return nil, err
-	} else if claimer != sender {
-		return nil, refused("%s claims for %s, and nobody else may: use its account", claimer, a.Operator)
-	}
-	earnings, err := a.Earnings(d)
-	if err != nil {
-		return nil, err
-	}
-	at, _ := d.find(a.Operator)
-	claim := RewardsCoordinator.IRewardsCoordinatorTypesRewardsMerkleClaim{RootIndex: index, EarnerIndex: uint32(at),
-		EarnerTreeProof: branch(d.layers, at)}
-	for i, e := range earnings {
-		if e.Left().Sign() <= 0 {
-			continue
-		}
-		claim.TokenIndices = append(claim.TokenIndices, uint32(i))
-		claim.TokenTreeProofs = append(claim.TokenTreeProofs, branch(d.earners[at].layers, i))
-		claim.TokenLeaves = append(claim.TokenLeaves, RewardsCoordinator.IRewardsCoordinatorTypesTokenTreeMerkleLeaf{
-			Token: e.Token, CumulativeEarnings: e.Earned.Int})
-	}
-	if len(claim.TokenIndices) == 0 {
-		return nil, nil
-	}
-	claim.EarnerLeaf.Earner, claim.EarnerLeaf.EarnerTokenRoot = a.Operator, root(d.earners[at].layers)
-	return one(enroll.NewStep(ClaimRewards, a.Deployment.RewardsCoordinator,
-		RewardsCoordinator.RewardsCoordinatorMetaData, "processClaim", []any{claim, recipient},
-		"claim the rewards of %s in %d tokens for %s", a.Operator, len(claim.TokenIndices), recipient))
-}
-
-// rootIndex finds the distribution on the chain.
-func (a *Account) rootIndex(d *Distribution) (uint32, error) {
-	c, err := a.coordinator()
-	if err != nil {
-		return 0, err
-	}
-	newest, err := a.NewestRoot()
-	if err != nil {
-		return 0, err
-	}
-	index, err := c.GetRootIndexFromHash(a.At.Context, d.Root())
-	switch {
-	case err != nil && !newest.Exists:
-		return 0, refused("EigenLayer has published no rewards on this chain yet")
-	case revert.Is(err, "InvalidRoot"):
-		return 0, refused("the chain has no distribution with these earnings (root %s): take the file of %s, which "+
-			"can be claimed from now", d.Root(), newest.Until.Format(time.DateOnly))
-	case err != nil:
-		return 0, unread("RewardsCoordinator.getRootIndexFromHash", err)
-	}
-	return index, nil
-}
-
-// SetClaimer lets another account claim the operator's rewards.
+// SetClaimer plans to let another account claim this account's rewards.
 func (a *Account) SetClaimer(claimer common.Address) ([]enroll.Step, error) {
 	now, err := a.Claimer()
 	if err != nil || now == claimer {
 		return nil, err
 	}
+	operator, err := a.DelegatedTo()
+	if err != nil {
+		return nil, err
+	}
+	method, args := "setClaimerFor0", []any{a.Operator, claimer}
+	if operator != a.Operator { // only operators can name the earner, so the earner must send this itself
+		method, args = "setClaimerFor", []any{claimer}
+	}
 	return one(enroll.NewStep(SetClaimer, a.Deployment.RewardsCoordinator,
-		RewardsCoordinator.RewardsCoordinatorMetaData, "setClaimerFor0", []any{a.Operator, claimer},
+		RewardsCoordinator.RewardsCoordinatorMetaData, method, args,
 		"let %s claim the rewards of %s, instead of %s", claimer, a.Operator, now))
 }

@@ -59,6 +59,7 @@ func Rights(d *deploy.Deployment) []Right {
 	add("socket", d.EspressoAVS, bindings.EspressoAVSMetaData, "updateSocket")
 	add("contest", d.EspressoAVS, bindings.EspressoAVSMetaData, "contestEjection")
 	add("claimer", d.RewardsCoordinator, RewardsCoordinator.RewardsCoordinatorMetaData, "setClaimerFor0")
+	add("split", d.RewardsCoordinator, RewardsCoordinator.RewardsCoordinatorMetaData, "setOperatorSetSplit")
 	return all
 }
 
