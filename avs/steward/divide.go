@@ -2,12 +2,9 @@ package steward
 
 import (
 	"bytes"
-	"context"
-	"fmt"
 	"math/big"
 	"slices"
 
-	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
 
 	"github.com/espresso-avs/espresso/contracts/bindings"
@@ -35,21 +32,4 @@ func Divide(amount *big.Int, signed map[types.Address]uint64) (out []bindings.IR
 		return bytes.Compare(a.Operator[:], b.Operator[:])
 	})
 	return out
-}
-
-// weights are the strategies whose stakers share an operator's reward, with the multipliers of the AVS, in EigenLayer's
-// order.
-func weights(ctx context.Context, avs *bindings.EspressoAVSCaller,
-	strategies []common.Address) ([]bindings.IRewardsCoordinatorStrategyAndMultiplier, error) {
-	sorted := slices.Clone(strategies)
-	slices.SortFunc(sorted, func(a, b common.Address) int { return bytes.Compare(a[:], b[:]) })
-	var out []bindings.IRewardsCoordinatorStrategyAndMultiplier
-	for _, s := range sorted {
-		multiplier, err := avs.Multiplier(&bind.CallOpts{Context: ctx}, s)
-		if err != nil {
-			return nil, fmt.Errorf("read EspressoAVS.multiplier: %w", err)
-		}
-		out = append(out, bindings.IRewardsCoordinatorStrategyAndMultiplier{Strategy: s, Multiplier: multiplier})
-	}
-	return out, nil
 }

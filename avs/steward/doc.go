@@ -1,6 +1,7 @@
-// Package steward prepares what the steward of the AVS sends to Ethereum: rewards for operators by what they signed,
-// release notices, ejections; and what anybody may: bringing the stake that offences cost in operator set 1 to the
-// treasury. It returns transactions (deploy.Step) and sends none; the same plan is shown, simulated and sent by its
-// caller, `espresso steward`. It decides nothing about who deserves what but the division by weight signed. It has no
-// state and starts no goroutine.
+// Package steward plans the transactions of the AVS admin, which the contracts call the steward: reward submissions,
+// release notices and ejections. It also plans the transfer of stake that was slashed in operator set 1 to the
+// treasury, which anyone may send.
+//
+// The package returns transactions (deploy.Step) without gas limits, and sends none. The caller, `espresso steward`,
+// simulates, prints and sends them. docs/rewards.md explains how rewards are divided.
 package steward

@@ -17,14 +17,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Gas limits where the node cannot simulate.
-const (
-	callGas   = 300_000
-	rewardGas = 60_000 // for each operator, more
-)
-
-func step(name string, to common.Address, gas uint64, meta *bind.MetaData, method string,
-	args ...any) (deploy.Step, error) {
+func step(name string, to common.Address, meta *bind.MetaData, method string, args ...any) (deploy.Step, error) {
 	parsed, err := meta.GetAbi()
 	if err != nil {
 		return deploy.Step{}, err
@@ -33,7 +26,7 @@ func step(name string, to common.Address, gas uint64, meta *bind.MetaData, metho
 	if err != nil {
 		return deploy.Step{}, fmt.Errorf("encode %s: %w", method, err)
 	}
-	return deploy.Step{Name: name, To: &to, Data: data, Gas: gas}, nil
+	return deploy.Step{Name: name, To: &to, Data: data}, nil
 }
 
 // Release tells operators which files to run from the deadline (unix seconds) on; the digest is the files'.
@@ -42,7 +35,7 @@ func Release(d *deploy.Deployment, version string, digest types.Hash, deadline u
 	if version == "" || digest.IsZero() {
 		return nil, errors.New("a release has a version and a digest")
 	}
-	s, err := step("announce release "+version, d.EspressoAVS, callGas, bindings.EspressoAVSMetaData, "announceRelease",
+	s, err := step("announce release "+version, d.EspressoAVS, bindings.EspressoAVSMetaData, "announceRelease",
 		version, digest, deadline, uri)
 	return []deploy.Step{s}, err
 }
@@ -67,10 +60,10 @@ func Eject(ctx context.Context, backend deploy.Backend, d *deploy.Deployment, op
 	var s deploy.Step
 	switch {
 	case ejection.ExecutableAt == 0:
-		s, err = step("start the ejection of "+operator.Hex(), d.EspressoAVS, callGas, bindings.EspressoAVSMetaData,
+		s, err = step("start the ejection of "+operator.Hex(), d.EspressoAVS, bindings.EspressoAVSMetaData,
 			"startEjection", operator, reason)
 	case head >= ejection.ExecutableAt:
-		s, err = step("complete the ejection of "+operator.Hex(), d.EspressoAVS, 2*callGas,
+		s, err = step("complete the ejection of "+operator.Hex(), d.EspressoAVS,
 			bindings.EspressoAVSMetaData, "completeEjection", operator)
 	default:
 		return nil, nil
@@ -107,7 +100,7 @@ func Collect(ctx context.Context, backend deploy.Backend,
 			}
 			continue
 		}
-		s, err := step(fmt.Sprintf("bring slash %v to the treasury", id), d.StrategyManager, 2*callGas,
+		s, err := step(fmt.Sprintf("bring slash %v to the treasury", id), d.StrategyManager,
 			StrategyManager.StrategyManagerMetaData,
 			"clearBurnOrRedistributableShares", set, id)
 		if err != nil {
@@ -124,50 +117,8 @@ func absent(err error) bool {
 	return len(data) == 0 && (ok || strings.Contains(err.Error(), "execution reverted"))
 }
 
-// Rewards pays operators for some days that are over.
-type Rewards struct {
-	Token    common.Address
-	Amount   *big.Int                 // in the token's smallest unit
-	Signed   map[types.Address]uint64 // by operator: what it signed, in weight
-	Start    uint32                   // unix seconds, the beginning of a day
-	Duration uint32                   // seconds, whole days
-}
-
-// Plan divides the amount by weight signed, lets EspressoAVS take it from the steward's account, and hands it to
-// EigenLayer, which pays the operators and those who delegate to them.
-func (r Rewards) Plan(ctx context.Context, backend deploy.Backend,
-	d *deploy.Deployment) ([]deploy.Step, []bindings.IRewardsCoordinatorOperatorReward, error) {
-	parts := Divide(r.Amount, r.Signed)
-	if len(parts) == 0 {
-		return nil, nil, errors.New("nobody signed anything in these days, or the amount is too small to divide")
-	}
-	avs, err := bindings.NewEspressoAVSCaller(d.EspressoAVS, backend)
-	if err != nil {
-		return nil, nil, err
-	}
-	weighed, err := weights(ctx, avs, d.Strategies)
-	if err != nil {
-		return nil, nil, err
-	}
-	sum := new(big.Int)
-	for _, p := range parts {
-		sum.Add(sum, p.Amount)
-	}
-	steps, err := allow(ctx, backend, avs, d.EspressoAVS, r.Token, sum)
-	if err != nil {
-		return nil, nil, err
-	}
-	submit, err := step(fmt.Sprintf("hand out rewards to %d operators", len(parts)), d.EspressoAVS,
-		callGas+rewardGas*uint64(len(parts)), bindings.EspressoAVSMetaData,
-		"submitRewards", uint32(0), []bindings.IRewardsCoordinatorOperatorDirectedRewardsSubmission{{
-			StrategiesAndMultipliers: weighed, Token: r.Token, OperatorRewards: parts, StartTimestamp: r.Start,
-			Duration: r.Duration, Description: "weight signed",
-		}})
-	return append(steps, submit), parts, err
-}
-
-// allow lets EspressoAVS take so much from the steward. What was allowed before, by a run that was interrupted, say,
-// counts; and some tokens change an allowance only by way of zero.
+// allow returns the steps that let EspressoAVS take the sum from the AVS admin. An existing allowance counts. It is
+// reset first, because some tokens only allow a change from zero.
 func allow(ctx context.Context, backend deploy.Backend, avs *bindings.EspressoAVSCaller, to, token common.Address,
 	sum *big.Int) (steps []deploy.Step, err error) {
 	opts := &bind.CallOpts{Context: ctx}
@@ -191,7 +142,7 @@ func allow(ctx context.Context, backend deploy.Backend, avs *bindings.EspressoAV
 		amounts = []*big.Int{new(big.Int), sum}
 	}
 	for _, amount := range amounts {
-		s, err := step(fmt.Sprintf("let EspressoAVS take %v units of the token", amount), token, callGas,
+		s, err := step(fmt.Sprintf("let EspressoAVS take %v units of the token", amount), token,
 			bindings.DevTokenMetaData, "approve", to, amount)
 		if err != nil {
 			return nil, err

@@ -6,7 +6,6 @@ import (
 	"io"
 	"os"
 	"strings"
-	"time"
 
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/urfave/cli/v2"
@@ -15,38 +14,98 @@ import (
 	"github.com/espresso-avs/espresso/avs/restaking"
 )
 
-const rewardsHelp = `EigenLayer adds up what everybody has earned, publishes it day by day as claim-amounts.json, and
-keeps the root of a Merkle tree over it on Ethereum. These commands make the operator's proof from that
-file, after they have found the file's root on the chain.
+const rewardsHelp = `EigenLayer calculates the rewards of all earners, and posts the root of a Merkle tree over them
+to Ethereum. These commands fetch the amounts and proofs from EigenLayer's sidecar (--sidecar URL), or
+build them from a file that was downloaded from it (--earnings FILE). They only trust a proof that the
+RewardsCoordinator contract accepts. See docs/rewards.md.`
 
-  espresso operator rewards show …                                   the day whose file is needed, and who may claim
-  espresso operator rewards show --earnings claim-amounts.json …     earned, and not claimed yet
-  espresso operator rewards claim --earnings claim-amounts.json …    "-" reads the file from stdin`
+const claimHelp = `Claims all unclaimed rewards, including those from other AVSs. If the transfer of a token fails,
+that token is skipped and named in the output. This is a dry run unless --broadcast is given.`
 
 func rewardsCommand() *cli.Command {
-	earnings := func(required bool) cli.Flag {
-		return &cli.PathFlag{Name: "earnings", Required: required,
-			Usage: "EigenLayer's claim-amounts.json `FILE` of the newest root's day"}
+	split := &cli.Command{
+		Name: "split", Usage: "Set the percentage of rewards that the operator keeps",
+		Description: "The operator's stakers receive the rest. The change takes effect after EigenLayer's activation\n" +
+			"delay, and cannot be changed again until then. This is a dry run unless --broadcast is given.",
+		Action: answering(setSplit),
+		Flags: append(append(chainFlags(),
+			&cli.StringFlag{Name: "percent", Required: true, Usage: "The operator's `PERCENTAGE`, from 0 to 100"},
+			&cli.UintFlag{Name: "set", Usage: "Change only this operator `SET`, 0 or 1", DefaultText: "both"}),
+			sendFlags()...),
 	}
 	return &cli.Command{
-		Name: "rewards", Usage: "see and claim what the operator has earned", Description: rewardsHelp,
-		Subcommands: []*cli.Command{
-			{Name: "show", Usage: "what was earned and claimed", Action: answering(showRewards),
-				Flags: append(chainFlags(), operatorFlag(), earnings(false))},
-			{Name: "claim", Usage: "claim everything that is left; a dry run without --broadcast",
-				Action: answering(claimRewards), Flags: append(append(chainFlags(), earnings(true),
-					&cli.StringFlag{Name: "recipient", Usage: "`ADDRESS` that is paid (default: the operator)"}),
-					sendFlags()...)},
-			{Name: "claimer", Usage: "let another account claim; a dry run without --broadcast",
-				Action: answering(setClaimer), Flags: append(append(chainFlags(), &cli.StringFlag{Name: "claimer",
-					Required: true, Usage: "its `ADDRESS`"}), sendFlags()...)},
+		Name: "rewards", Usage: "Show and claim the operator's rewards, and set its split", Description: rewardsHelp,
+		Subcommands: append(earnerCommands(), split),
+	}
+}
+
+// earnerCommands returns the commands that operators and delegators share.
+func earnerCommands() []*cli.Command {
+	return []*cli.Command{
+		{
+			Name: "show", Usage: "Show earned and unclaimed rewards", Action: answering(showRewards),
+			Flags: append(append(chainFlags(), operatorFlag()), earningsFlags()...),
+		},
+		{
+			Name: "claim", Usage: "Claim rewards", Description: claimHelp, Action: answering(claimRewards),
+			Flags: append(append(chainFlags(), claimFlags("the earner")...), sendFlags()...),
+		},
+		{
+			Name: "claimer", Usage: "Let a different account claim the rewards", Action: answering(setClaimer),
+			Description: "The claimer can send the rewards to any address. This is a dry run unless --broadcast " +
+				"is given.",
+			Flags: append(append(chainFlags(),
+				&cli.StringFlag{Name: "claimer", Required: true, Usage: "The new claimer's `ADDRESS`"}),
+				sendFlags()...),
 		},
 	}
 }
 
-func readEarnings(c *cli.Context) (d *restaking.Distribution, err error) {
+func earningsFlags() []cli.Flag {
+	return []cli.Flag{
+		&cli.StringFlag{Name: "sidecar",
+			Usage: "Base `URL` of EigenLayer's sidecar, such as https://sidecar-rpc.eigenlayer.xyz/mainnet"},
+		&cli.PathFlag{Name: "earnings",
+			Usage: "`FILE` with the earnings of all earners, instead of --sidecar; - reads standard input"},
+	}
+}
+
+func claimFlags(defaultRecipient string) []cli.Flag {
+	return append(earningsFlags(),
+		&cli.StringSliceFlag{Name: "token", Usage: "Claim only the token with this `ADDRESS`; repeat for more"},
+		&cli.StringFlag{Name: "recipient",
+			Usage: "`ADDRESS` that receives the tokens (default: " + defaultRecipient + ")"})
+}
+
+// proofSource returns an account's verified earnings.
+type proofSource func(*restaking.Account) (*restaking.Proof, error)
+
+// openProofSource returns the source that --sidecar or --earnings selects, or nil if neither is given.
+func openProofSource(c *cli.Context) (proofSource, error) {
+	url, path := c.String("sidecar"), c.Path("earnings")
+	switch {
+	case url != "" && path != "":
+		return nil, errors.New("use either --sidecar or --earnings, but not both")
+	case path != "":
+		file, err := readEarnings(path)
+		return func(a *restaking.Account) (*restaking.Proof, error) { return a.ProofFromDistribution(file) }, err
+	case url == "":
+		return nil, nil
+	}
+	sidecar, err := restaking.NewSidecar(url)
+	return func(a *restaking.Account) (*restaking.Proof, error) {
+		note(c, "Requesting the proof from the sidecar. This can take a few minutes.\n")
+		proof, err := a.ProofFromSidecar(sidecar)
+		if errors.Is(err, restaking.ErrSidecarUnavailable) {
+			return nil, cli.Exit(err, exitBroken)
+		}
+		return proof, err
+	}, err
+}
+
+func readEarnings(path string) (*restaking.Distribution, error) {
 	var in io.Reader = os.Stdin
-	if path := c.Path("earnings"); path != "-" {
+	if path != "-" {
 		f, err := os.Open(path)
 		if err != nil {
 			return nil, fmt.Errorf("open the earnings: %w", err)
@@ -54,87 +113,101 @@ func readEarnings(c *cli.Context) (d *restaking.Distribution, err error) {
 		defer f.Close() //nolint:errcheck // only read
 		in = f
 	}
-	return restaking.ReadDistribution(in)
+	d, err := restaking.ReadDistribution(in)
+	if err != nil {
+		return nil, fmt.Errorf("earnings file %s: %w", path, err)
+	}
+	return d, nil
 }
 
-// shownRewards is what `rewards show --json` prints.
-type shownRewards struct {
-	Root     *restaking.Root      `json:"newest_root,omitempty"`
-	Claimer  common.Address       `json:"claimer"`
-	Earnings []restaking.Earnings `json:"earnings,omitempty"`
+// claimRequest holds the values of claimFlags.
+type claimRequest struct {
+	source    proofSource
+	recipient common.Address // zero selects the default
+	tokens    []common.Address
 }
 
-func showRewards(c *cli.Context) error {
-	var file *restaking.Distribution
-	if c.Path("earnings") != "" {
-		var err error
-		if file, err = readEarnings(c); err != nil {
-			return err
+func parseClaimRequest(c *cli.Context) (r claimRequest, err error) {
+	if r.recipient, err = addressFlag(c, "recipient", common.Address{}); err != nil {
+		return r, err
+	}
+	for _, text := range c.StringSlice("token") {
+		if !common.IsHexAddress(text) {
+			return r, fmt.Errorf("--token %q is not a valid address", text)
+		}
+		r.tokens = append(r.tokens, common.HexToAddress(text))
+	}
+	if r.source, err = openProofSource(c); err == nil && r.source == nil {
+		err = errors.New("either --sidecar URL or --earnings FILE is required; see docs/rewards.md")
+	}
+	return r, err
+}
+
+// plan verifies the account's earnings, prints the unclaimed amounts and returns the steps that claim them.
+func (r claimRequest) plan(c *cli.Context, chain enroll.Chain, a *restaking.Account,
+	sender, defaultRecipient common.Address) ([]enroll.Step, error) {
+	options := restaking.ClaimOptions{Sender: sender, Recipient: r.recipient, Tokens: r.tokens}
+	if options.Recipient == (common.Address{}) {
+		options.Recipient = defaultRecipient
+	}
+	proof, err := r.source(a)
+	if err != nil {
+		return nil, err
+	}
+	for _, e := range proof.Earnings() {
+		if e.Left().Sign() > 0 {
+			note(c, "unclaimed: %s (token %s)\n", formatTokens(c, chain, e.Token, e.Left()), e.Token)
 		}
 	}
-	return showAccount(c, func(a *restaking.Account, e *enrolment) (any, string, error) {
-		newest, err := a.NewestRoot()
-		if err != nil {
-			return nil, "", err
-		}
-		out := shownRewards{}
-		if out.Claimer, err = a.Claimer(); err != nil {
-			return nil, "", err
-		}
-		b := new(strings.Builder)
-		fmt.Fprintf(b, "claimer   %s\n", out.Claimer)
-		if newest.Exists {
-			out.Root = &newest
-			fmt.Fprintf(b, "root      %s, of what was earned until %s\n", newest.Root,
-				newest.Until.Format(time.DateOnly))
-		} else {
-			b.WriteString("root      none: EigenLayer has published no rewards on this chain yet\n")
-		}
-		if file == nil {
-			return out, b.String(), nil
-		}
-		if out.Earnings, err = a.Earnings(file); err != nil {
-			return nil, "", err
-		}
-		for _, one := range out.Earnings {
-			unit, err := e.tokenUnit(c, one.Token)
-			if err != nil {
-				return nil, "", err
-			}
-			fmt.Fprintf(b, "earned    %s, of it not claimed %s\n", unit.Format(one.Earned.Int), unit.Format(one.Left()))
-		}
-		if len(out.Earnings) == 0 {
-			b.WriteString("earned    nothing, by this file\n")
-		}
-		return out, b.String(), nil
-	})
+	return a.ClaimProof(proof, options)
 }
 
 func claimRewards(c *cli.Context) error {
-	recipient, err := addressFlag(c, "recipient", common.Address{})
-	if err != nil {
-		return err
-	}
-	file, err := readEarnings(c)
+	request, err := parseClaimRequest(c)
 	if err != nil {
 		return err
 	}
 	return withAccount(c, "nothing is left to claim", func(a *restaking.Account, e *enrolment) ([]enroll.Step, error) {
-		if recipient == (common.Address{}) {
-			recipient = a.Operator
-		}
-		return a.Claim(file, e.cfg.Wallet.Address, recipient)
+		return request.plan(c, e.client, a, e.cfg.Wallet.Address, a.Operator)
 	})
 }
 
 func setClaimer(c *cli.Context) error {
-	who, err := address(c, "claimer")
+	claimer, err := address(c, "claimer")
 	if err != nil {
 		return err
 	}
-	if who == (common.Address{}) {
-		return errors.New("--claimer is address zero: to claim with the operator's own account again, name that one")
+	if claimer == (common.Address{}) {
+		return errors.New("--claimer is address zero; to claim with your own account again, pass its address")
 	}
 	return withAccount(c, "nothing to do: it is the claimer already",
-		func(a *restaking.Account, _ *enrolment) ([]enroll.Step, error) { return a.SetClaimer(who) })
+		func(a *restaking.Account, e *enrolment) ([]enroll.Step, error) {
+			operator, err := a.DelegatedTo()
+			if err != nil {
+				return nil, err
+			}
+			if operator != a.Operator && e.cfg.Wallet.Address != a.Operator {
+				return nil, fmt.Errorf("%s is not an operator, so only its own account can set its claimer", a.Operator)
+			}
+			return a.SetClaimer(claimer)
+		})
+}
+
+func setSplit(c *cli.Context) error {
+	bips, err := enroll.ParseUnits(strings.TrimSuffix(c.String("percent"), "%"), 2)
+	if err != nil || !bips.IsUint64() || bips.Uint64() > restaking.MaxSplit {
+		return fmt.Errorf("--percent %q: write a number from 0 to 100 with at most two decimals, such as 12.5",
+			c.String("percent"))
+	}
+	sets := []uint32{0, 1}
+	if c.IsSet("set") {
+		if c.Uint("set") > 1 {
+			return errors.New("--set must be 0 or 1")
+		}
+		sets = []uint32{uint32(c.Uint("set"))}
+	}
+	return withAccount(c, "nothing to do: this split is already set or pending",
+		func(a *restaking.Account, _ *enrolment) ([]enroll.Step, error) {
+			return a.SetSplit(sets, uint16(bips.Uint64()))
+		})
 }

@@ -5,13 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"math/big"
 	"os"
-	"slices"
 	"strings"
 	"time"
 
-	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/ethclient"
 	"github.com/urfave/cli/v2"
@@ -20,8 +17,6 @@ import (
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/avs/steward"
-	"github.com/espresso-avs/espresso/client"
-	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/types"
 )
 
@@ -42,21 +37,7 @@ func stewardCommand() *cli.Command {
 	return &cli.Command{
 		Name: "steward", Usage: "pay operators, announce releases, eject who is gone", Description: stewardHelp,
 		Subcommands: []*cli.Command{
-			{
-				Name: "rewards", Usage: "divide an amount between operators by the weight that they signed with",
-				Description: "Reads the certificates of blocks that are spread evenly over the days, checks each " +
-					"against the stake tables, and hands the rewards to EigenLayer,\n" +
-					"which pays the operators and those who delegate to them. The days must be over.",
-				Flags: flags(
-					&cli.StringSliceFlag{Name: "url", Required: true,
-						Usage: "API of an operator; give it again for more"},
-					&cli.StringFlag{Name: "token", Required: true, Usage: "address of the token to pay in"},
-					&cli.StringFlag{Name: "amount", Required: true, Usage: "whole tokens for all operators together"},
-					&cli.StringFlag{Name: "from", Required: true, Usage: "first day, in UTC, e.g. 2026-11-30"},
-					&cli.UintFlag{Name: "days", Value: 7, Usage: "how many"},
-					&cli.UintFlag{Name: "samples", Value: 1000, Usage: "blocks to look at"}),
-				Action: refusing(rewards),
-			},
+			stewardRewardsCommand(account), stewardRefundCommand(account),
 			{
 				Name: "release", Usage: "tell operators which release to run, and from when on",
 				Flags: flags(
@@ -103,17 +84,11 @@ func asSteward(c *cli.Context, nothing string, plan func(*stewardship) ([]deploy
 	if err := errors.Join(d.Validate(), d.Verify(c.Context, client)); err != nil {
 		return err
 	}
-	steps, err := plan(&stewardship{d, client, wallet})
+	steps, err := executePlan(c, client, wallet, func() ([]deploy.Step, error) {
+		return plan(&stewardship{d, client, wallet})
+	})
 	if err != nil {
 		return err
-	}
-	if err := deploy.Simulate(c.Context, client, wallet.Address, steps); err != nil {
-		return err
-	}
-	if broadcast(c) && len(steps) > 0 {
-		if err := deploy.Send(c.Context, client, transactor(c.Context, wallet, d.ChainID), steps); err != nil {
-			return err
-		}
 	}
 	if c.Bool("json") {
 		return printSteps(c, steps)
@@ -147,76 +122,6 @@ func day(c *cli.Context, flag string) (time.Time, error) {
 		return t, fmt.Errorf("--%s %q: write a day as 2026-11-30", flag, c.String(flag))
 	}
 	return t, nil
-}
-
-func rewards(c *cli.Context) error {
-	token, err := address(c, "token")
-	if err != nil {
-		return err
-	}
-	from, err := day(c, "from")
-	if err != nil {
-		return err
-	}
-	days := min(c.Uint("days"), 365)
-	to := from.AddDate(0, 0, int(days))
-	return asSteward(c, "nothing to pay", func(s *stewardship) ([]deploy.Step, error) {
-		erc20, err := bindings.NewDevTokenCaller(token, s.client) // only its ERC-20 part is used
-		if err != nil {
-			return nil, err
-		}
-		decimals, err := erc20.Decimals(&bind.CallOpts{Context: c.Context})
-		if err != nil {
-			return nil, fmt.Errorf("read the token %s: %w", token, err)
-		}
-		amount, err := enroll.ParseUnits(c.String("amount"), decimals)
-		if err != nil {
-			return nil, fmt.Errorf("--amount: %w", err)
-		}
-		signed, err := participation(c, from, to)
-		if err != nil {
-			return nil, err
-		}
-		r := steward.Rewards{Token: token, Amount: amount, Signed: signed.Signed, Start: uint32(from.Unix()),
-			Duration: uint32(to.Sub(from) / time.Second)}
-		steps, parts, err := r.Plan(c.Context, s.client, s.d)
-		note(c, "%d certificates from %s to %s\n", signed.Blocks, from.Format(time.DateOnly), to.Format(time.DateOnly))
-		printShares(c, signed.Signed, parts, decimals)
-		return steps, err
-	})
-}
-
-// participation follows the stake tables from L1 on and believes no node.
-func participation(c *cli.Context, from, to time.Time) (*client.Participation, error) {
-	nodes, err := client.New(c.StringSlice("url"))
-	if err != nil {
-		return nil, err
-	}
-	verifier, err := clientVerifier(c)
-	if err != nil {
-		return nil, err
-	}
-	return nodes.Participation(c.Context, verifier, from, to, int(min(c.Uint("samples"), 1<<20)))
-}
-
-func printShares(c *cli.Context, signed map[types.Address]uint64, parts []bindings.IRewardsCoordinatorOperatorReward,
-	decimals uint8) {
-	paid := map[types.Address]*big.Int{}
-	for _, p := range parts {
-		paid[types.Address(p.Operator)] = p.Amount
-	}
-	var operators []types.Address
-	for o := range signed {
-		operators = append(operators, o)
-	}
-	slices.SortFunc(operators, func(a, b types.Address) int { return slices.Compare(a[:], b[:]) })
-	for _, o := range operators {
-		amount := paid[o]
-		if amount == nil {
-			amount = new(big.Int)
-		}
-		note(c, "%s  %s\n", common.Address(o), enroll.FormatUnits(amount, decimals))
-	}
 }
 
 func release(c *cli.Context) error {

@@ -1,0 +1,152 @@
+package steward
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/big"
+	"slices"
+
+	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/AllocationManager"
+	"github.com/ethereum/go-ethereum/accounts/abi/bind"
+	"github.com/ethereum/go-ethereum/common"
+
+	"github.com/espresso-avs/espresso/avs/deploy"
+	"github.com/espresso-avs/espresso/contracts/bindings"
+)
+
+const (
+	operatorSets = 2
+	day          = 86_400 // seconds
+	// stakesPerCall limits the pairs of operator and strategy in one eth_call, to stay below the gas limit of RPCs.
+	stakesPerCall = 250
+)
+
+// ErrHistoryUnavailable means that the RPC endpoint did not return the state of a block in the reward period.
+var ErrHistoryUnavailable = errors.New("cannot read the operators' stake during the reward period")
+
+// SetStake is the stake in one operator set, added up over one or more blocks.
+type SetStake struct {
+	Multipliers map[common.Address]*big.Int // by strategy, from the last block in which the strategy was in the set
+	Weights     map[common.Address]*big.Int // slashable shares times multiplier, by member; zero is left out
+}
+
+// Stakes holds the stake in operator sets 0 and 1.
+type Stakes [operatorSets]SetStake
+
+// ReadStakes adds up the operators' weights in each set over the blocks. A set only counts while the operator is a
+// member, because EigenLayer does not pay for other days.
+func ReadStakes(ctx context.Context, backend deploy.Backend, d *deploy.Deployment, operators []common.Address,
+	blocks []uint64) (*Stakes, error) {
+	manager, err := AllocationManager.NewAllocationManagerCaller(d.AllocationManager, backend)
+	if err != nil {
+		return nil, err
+	}
+	avs, err := bindings.NewEspressoAVSCaller(d.EspressoAVS, backend)
+	if err != nil {
+		return nil, err
+	}
+	stakes := new(Stakes)
+	for id := range stakes {
+		stakes[id] = SetStake{Multipliers: map[common.Address]*big.Int{}, Weights: map[common.Address]*big.Int{}}
+		for _, block := range blocks {
+			r := setReader{manager, avs, AllocationManager.OperatorSet{Avs: d.EspressoAVS, Id: uint32(id)},
+				&bind.CallOpts{Context: ctx, BlockNumber: new(big.Int).SetUint64(block)}}
+			if err := r.addTo(stakes[id], operators); err != nil {
+				return nil, fmt.Errorf("read operator set %d at block %d: %w", id, block, err)
+			}
+		}
+	}
+	return stakes, nil
+}
+
+// setReader reads one operator set at one block.
+type setReader struct {
+	manager *AllocationManager.AllocationManagerCaller
+	avs     *bindings.EspressoAVSCaller
+	set     AllocationManager.OperatorSet
+	at      *bind.CallOpts
+}
+
+func (r setReader) addTo(total SetStake, operators []common.Address) error {
+	strategies, err := r.manager.GetStrategiesInOperatorSet(r.at, r.set)
+	if err != nil || len(strategies) == 0 {
+		return err
+	}
+	for _, strategy := range strategies {
+		if total.Multipliers[strategy], err = r.avs.Multiplier(r.at, strategy); err != nil {
+			return err
+		}
+	}
+	members, err := r.manager.GetMembers(r.at, r.set)
+	if err != nil {
+		return err
+	}
+	members = slices.DeleteFunc(members, func(m common.Address) bool { return !slices.Contains(operators, m) })
+	for batch := range slices.Chunk(members, max(1, stakesPerCall/len(strategies))) {
+		shares, err := r.manager.GetMinimumSlashableStake(r.at, r.set, batch, strategies,
+			uint32(r.at.BlockNumber.Uint64()))
+		if err != nil {
+			return err
+		}
+		if len(shares) != len(batch) ||
+			slices.ContainsFunc(shares, func(row []*big.Int) bool { return len(row) != len(strategies) }) {
+			return errors.New("getMinimumSlashableStake returned the wrong number of values")
+		}
+		for i, operator := range batch {
+			weight := new(big.Int).Set(total.weightOf(operator))
+			for j, strategy := range strategies {
+				weight.Add(weight, new(big.Int).Mul(shares[i][j], total.Multipliers[strategy]))
+			}
+			if weight.Sign() > 0 {
+				total.Weights[operator] = weight
+			}
+		}
+	}
+	return nil
+}
+
+func (s SetStake) weightOf(operator common.Address) *big.Int {
+	if weight := s.Weights[operator]; weight != nil {
+		return weight
+	}
+	return new(big.Int)
+}
+
+// strategies returns the set's strategies in ascending order, as EigenLayer requires.
+func (s SetStake) strategies() (out []bindings.IRewardsCoordinatorStrategyAndMultiplier) {
+	for strategy, multiplier := range s.Multipliers {
+		out = append(out, bindings.IRewardsCoordinatorStrategyAndMultiplier{Strategy: strategy, Multiplier: multiplier})
+	}
+	slices.SortFunc(out, func(a, b bindings.IRewardsCoordinatorStrategyAndMultiplier) int {
+		return a.Strategy.Cmp(b.Strategy)
+	})
+	return out
+}
+
+// snapshotBlocks returns the last block of each day from start until end, because EigenLayer takes its snapshots at
+// midnight UTC. It leaves out days that ended before the AVS was deployed.
+func snapshotBlocks(ctx context.Context, backend deploy.Backend, deployedAt, head, start, end uint64) ([]uint64,
+	error) {
+	var blocks []uint64
+	low := deployedAt
+	for midnight := start + day; midnight <= end; midnight += day {
+		for high := head; low < high; { // find the first block at or after midnight
+			middle := low + (high-low)/2
+			header, err := backend.HeaderByNumber(ctx, new(big.Int).SetUint64(middle))
+			if err != nil {
+				return nil, fmt.Errorf("read block %d: %w", middle, err)
+			}
+			if header.Time >= midnight {
+				high = middle
+			} else {
+				low = middle + 1
+			}
+		}
+		if low <= deployedAt {
+			continue
+		}
+		blocks = append(blocks, low-1)
+	}
+	return blocks, nil
+}
