@@ -16,9 +16,10 @@ import (
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	handleHangup(ctx, stop)
 	err := newApp().RunContext(ctx, os.Args)
 	stop()
-	os.Exit(finish(err))
+	os.Exit(finish(explainCredentials(err)))
 }
 
 func newApp() *cli.App {
@@ -28,7 +29,7 @@ func newApp() *cli.App {
 	commands := []*cli.Command{devnetCommand(), operator, deployCommand(), stewardCommand(), aggregatorCommand(),
 		slasherCommand(), cocoaCommand(), builderCommand(), marketCommand(), keysCommand(), signerCommand(),
 		clientCommand(), nodeCommand(), rollupCommand(), simCommand(), healthCommand(), versionCommand(),
-		completionCommand(), timelockCommand()}
+		completionCommand(), timelockCommand(), delegatorCommand()}
 	refuseMisuse(commands)
 	commands = append(commands, wordsCommand(commands, []cli.Flag{cli.VersionFlag}), manCommand())
 	return &cli.App{
