@@ -25,8 +25,8 @@ that token is skipped and named in the output. This is a dry run unless --broadc
 func rewardsCommand() *cli.Command {
 	split := &cli.Command{
 		Name: "split", Usage: "Set the percentage of rewards that the operator keeps",
-		Description: "The operator's stakers receive the rest. The change takes effect after EigenLayer's activation\n" +
-			"delay, and cannot be changed again until then. This is a dry run unless --broadcast is given.",
+		Description: "The operator's stakers receive the rest. The change takes effect after EigenLayer's\n" +
+			"activation delay, and cannot be changed again until then. This is a dry run unless --broadcast is given.",
 		Action: answering(setSplit),
 		Flags: append(append(chainFlags(),
 			&cli.StringFlag{Name: "percent", Required: true, Usage: "The operator's `PERCENTAGE`, from 0 to 100"},

@@ -34,5 +34,5 @@ func TestSocketProblemReportsAnIPv6SocketWithoutAnIPv6Listener(t *testing.T) {
 	if err := node.SetPeers([]p2p.Peer{{Operator: operatorAddress(0), Socket: socket}}); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "the problem is reported", func() bool { return strings.Contains(node.SocketProblem(), "p2p.listen") })
+	eventually(t, "it is reported", func() bool { return strings.Contains(node.SocketProblem(), "p2p.listen") })
 }
