@@ -2,6 +2,8 @@ package devl1_test
 
 import (
 	"math/big"
+	"os"
+	"path/filepath"
 	"testing"
 
 	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/IETHPOSDeposit"
@@ -9,6 +11,7 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/beaconchain"
 	"github.com/espresso-avs/espresso/avs/devl1"
+	"github.com/espresso-avs/espresso/internal/released"
 )
 
 // stake deposits 32 ETH of account 0 through the deposit contract.
@@ -106,5 +109,28 @@ func TestAReorganisationTakesDepositsBack(t *testing.T) {
 	_, state := registry(t, l1, nil)
 	if found := state.Withdrawing(l1.Account(0).Address); len(found) != 1 || found[0].Balance != 32e9 {
 		t.Errorf("validators: %+v", found)
+	}
+}
+
+// Execution blocks contain the roots of old beacon states, so a newer version must derive exactly the same states.
+func TestBeaconStatesOfReleasedDevnetsKeepTheirRoots(t *testing.T) {
+	validators := 0
+	for _, r := range released.All {
+		dir := r.Unpack(t, "l1")
+		if _, err := os.Stat(filepath.Join(dir, "beacon.json")); err != nil {
+			continue // this release had no validators
+		}
+		l1 := start(t, devl1.Config{BlockTime: -1, Accounts: 12, DataDir: dir})
+		_, before := registry(t, l1, nil) // verifies the state against the root that the release wrote
+		if err := l1.Mine(2); err != nil {
+			t.Fatal(err)
+		}
+		if _, after := registry(t, l1, nil); after.Validator(0) != before.Validator(0) {
+			t.Errorf("%s: the validator changed from %+v to %+v", r.Release, before.Validator(0), after.Validator(0))
+		}
+		validators++
+	}
+	if validators == 0 {
+		t.Error("no released devnet has a validator")
 	}
 }
