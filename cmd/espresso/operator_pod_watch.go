@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/avs/pod"
 	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/internal/daemon"
 )
 
 func podWatchCommand() *cli.Command {
@@ -20,7 +22,7 @@ func podWatchCommand() *cli.Command {
 			&cli.StringFlag{Name: "min-loss", Value: "0.01",
 				Usage: "Smallest loss that is worth proving, in `ETH`"},
 			&cli.DurationFlag{Name: "every", Value: 384 * time.Second, Usage: "Polling interval"},
-			&cli.BoolFlag{Name: "once", Usage: "Check once, then exit"}),
+			&cli.BoolFlag{Name: "once", Usage: "Check once, then exit"}, listenFlag()),
 		Action: untilStopped(answering(podWatch)),
 	}
 }
@@ -41,14 +43,24 @@ func podWatch(c *cli.Context) error {
 		return err
 	}
 	defer s.client.Close()
+	return daemon.WithAccountHealth(c.Context, c.String("listen"), s.client, s.cfg.Wallet.Address,
+		func(ctx context.Context, report func(error)) error {
+			c.Context = ctx
+			return s.watchRounds(c, max(least.Uint64(), 1), report)
+		})
+}
+
+// watchRounds checks for slashed validators at every interval, and passes the result of each check to report.
+func (s *podSession) watchRounds(c *cli.Context, least uint64, report func(error)) error {
 	for {
-		err := s.reportStale(c, max(least.Uint64(), 1))
+		err := s.reportStale(c, least)
 		if c.Bool("once") || !broadcast(c) {
 			return err
 		}
 		if err == nil {
 			err = s.cfg.Sender.Finish(c.Context)
 		}
+		report(err)
 		if err != nil && c.Context.Err() == nil { // for example, a node that restarts
 			note(c, "check failed, retrying in %s: %v\n", c.Duration("every"), err)
 		}
