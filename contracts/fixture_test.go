@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/hex"
 	"errors"
+	"flag"
 	"math/big"
 	"testing"
 
@@ -74,7 +75,16 @@ func newFixture(t testing.TB, strategies int) *fixture {
 // newFixtureWith has some strategies in operator set 0, then some in operator set 1, and EigenLayer's delays.
 func newFixtureWith(t testing.TB, strategies, redistributing int, delay uint32) *fixture {
 	t.Helper()
-	l1 := devl1test.Start(t, devl1.Config{BlockTime: -1, Fast: true, Seed: "contracts", Accounts: 64})
+	return newFixtureOn(t, *amsterdamRules, strategies, redistributing, delay)
+}
+
+var amsterdamRules = flag.Bool("amsterdam", false, "run the contracts under the Amsterdam rules instead of Osaka")
+
+// newFixtureOn is newFixtureWith under the Amsterdam or the Osaka rules.
+func newFixtureOn(t testing.TB, amsterdam bool, strategies, redistributing int, delay uint32) *fixture {
+	t.Helper()
+	l1 := devl1test.Start(t, devl1.Config{BlockTime: -1, Fast: true, Seed: "contracts", Accounts: 64,
+		Amsterdam: amsterdam})
 	w := &fixture{t: t, l1: l1, client: l1.Client(), owner: signer(t, l1, 0)}
 	core, err := deploy.CoreWith(t.Context(), w.client, w.owner,
 		deploy.Delays{Deallocation: delay, Configuration: 1, Withdrawal: delay})

@@ -19,9 +19,7 @@ import (
 	avs "github.com/espresso-avs/espresso/core/types"
 )
 
-var updateGas = flag.Bool("update-gas", false, "write testdata/gas.json, means of GAS_DIGESTS digests each (100)")
-
-const gasFile = "testdata/gas.json"
+var updateGas = flag.Bool("update-gas", false, "write testdata/gas*.json, means of GAS_DIGESTS digests each (100)")
 
 // gasRow is what a checkpoint costs with some of a committee absent. The first digests are compared exactly, the mean
 // is what the goals are about.
@@ -35,15 +33,21 @@ type gasRow struct {
 type gasTable struct {
 	Digests    int               `json:"digests"`
 	Checkpoint []gasRow          `json:"checkpoint"`
-	Signatures gasRow            `json:"two_signatures"` // of one key: without base and calldata
+	Signatures gasRow            `json:"two_signatures,omitzero"` // of one key: without base and calldata
 	Calls      map[string]uint64 `json:"calls"`
 }
 
 const comparedDigests = 2
 
-// TestGasTable compares what checkpoints and evidence cost with testdata/gas.json, and that with the goals. A change of
-// the contracts that costs or saves gas shows here; -update-gas writes the new table.
+// TestGasTable compares the cost of checkpoints and evidence under each fork with the committed tables, so that a
+// change of the contracts that affects gas becomes visible. -update-gas writes new tables.
 func TestGasTable(t *testing.T) {
+	t.Run("Osaka", func(t *testing.T) { checkGoals(t, compareGas(t, "testdata/gas.json", false)) })
+	t.Run("Amsterdam", func(t *testing.T) { compareGas(t, "testdata/gas-amsterdam.json", true) })
+}
+
+// compareGas measures one fork, and returns its committed table.
+func compareGas(t *testing.T, gasFile string, amsterdam bool) gasTable {
 	digests := comparedDigests
 	if *updateGas {
 		digests = 100
@@ -51,7 +55,7 @@ func TestGasTable(t *testing.T) {
 			digests = max(n, comparedDigests)
 		}
 	}
-	got := measureGas(t, digests)
+	got := measureGas(t, digests, amsterdam)
 	if *updateGas {
 		raw, err := json.MarshalIndent(got, "", "  ")
 		must(t, err)
@@ -77,7 +81,7 @@ func TestGasTable(t *testing.T) {
 			t.Errorf("%s: %d, in %s %d", name, got.Calls[name], gasFile, gas)
 		}
 	}
-	checkGoals(t, want)
+	return want
 }
 
 // checkGoals holds the committed means against the limits: verification as measured in a prototype, and 25,000 for
@@ -86,7 +90,7 @@ func checkGoals(t *testing.T, table gasTable) {
 	t.Helper()
 	const storage = 25_000
 	if table.Digests < 100 {
-		t.Errorf("%s has means of %d digests, want 100", gasFile, table.Digests)
+		t.Errorf("the table has means of %d digests, want 100", table.Digests)
 	}
 	by := map[[2]int]uint64{}
 	for _, r := range table.Checkpoint {
@@ -108,8 +112,9 @@ func checkGoals(t *testing.T, table gasTable) {
 	}
 }
 
-func measureGas(t *testing.T, digests int) gasTable {
-	w, c := startedChain(t, 100, 100, 100, 100)
+func measureGas(t *testing.T, digests int, amsterdam bool) gasTable {
+	w := newFixtureOn(t, amsterdam, 1, 0, delay)
+	c := w.run(100, 100, 100, 100)
 	g := &gasChain{chain: c, scalars: map[avs.Address]*big.Int{}}
 	out := gasTable{Digests: digests, Calls: map[string]uint64{}}
 	sizes := []int{4, 32, 100, 200, 1000}
@@ -133,7 +138,9 @@ func measureGas(t *testing.T, digests int) gasTable {
 			out.Calls["epoch root, 4 operators"] = r.GasUsed
 		}
 	}
-	out.Signatures = signatureGas(w, c, digests)
+	if !amsterdam { // executionGas subtracts the intrinsic gas of Osaka
+		out.Signatures = signatureGas(w, c, digests)
+	}
 	measureOffences(w, c, out.Calls)
 	return out
 }

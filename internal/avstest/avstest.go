@@ -48,12 +48,15 @@ type Options struct {
 	// L1 blocks in which stake is slashable, mined past first, because EigenLayer slashes on no younger chain; 0: long,
 	// and no slash works
 	Window uint32
+	// Amsterdam runs the chain under the Amsterdam rules instead of Osaka.
+	Amsterdam bool
 }
 
 // New makes a world.
 func New(t *testing.T, o Options) *Fixture {
 	t.Helper()
-	l1 := devl1test.Start(t, devl1.Config{BlockTime: -1, Fast: true, Seed: t.Name(), Accounts: o.Operators + 64})
+	l1 := devl1test.Start(t, devl1.Config{BlockTime: -1, Fast: true, Seed: t.Name(), Accounts: o.Operators + 64,
+		Amsterdam: o.Amsterdam})
 	w := &Fixture{L1: l1, Keys: map[types.Address]*bls.SecretKey{}, usedAccounts: o.Operators}
 	owner, err := l1.Signer(0)
 	if err != nil {

@@ -9,14 +9,17 @@ import (
 // Cap returns the highest gas limit that a transaction may have in the block after head.
 //
 // Before Amsterdam, EIP-7825 caps the limit at 2^24. Amsterdam charges separately for new state (EIP-8037) and applies
-// that cap to execution gas only, so the limit may be as high as the block's. A header has a slot number (EIP-7843) if
-// and only if it follows the Amsterdam rules. Under both forks, a transaction must fit in a block.
+// that cap to execution gas only, so the limit may be as high as the block's. Under both forks, a transaction must fit
+// in a block.
 func Cap(head *types.Header) uint64 {
-	if head.SlotNumber != nil {
+	if IsAmsterdam(head) {
 		return head.GasLimit
 	}
 	return min(params.MaxTxGas, head.GasLimit)
 }
+
+// IsAmsterdam reports whether a block follows the Amsterdam rules, which add a slot number to the header (EIP-7843).
+func IsAmsterdam(head *types.Header) bool { return head.SlotNumber != nil }
 
 // WithMargin returns the gas limit to sign for an estimate. It adds 25%, because the state can change before the
 // transaction is mined, but does not exceed Cap.

@@ -15,6 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/contracts/calldata"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/gaslimit"
 	"github.com/espresso-avs/espresso/slashing/cases"
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
@@ -25,8 +26,10 @@ const (
 	commitmentBlocks = 2
 	// rewardEvery is how often rewards are looked after, in L1 blocks.
 	rewardEvery = 4
-	// claimGas is what claiming and settling cost about: a smaller reward is left alone.
-	claimGas = 450_000
+	// claimGas and claimGasAmsterdam are the cost of claiming and settling a reward under each fork, with a margin.
+	// They only decide whether a reward is worth claiming. The transactions themselves are estimated.
+	claimGas          = 450_000
+	claimGasAmsterdam = 850_000
 	// neverAgain is the block until which a case rests whose reward is paid or lost.
 	neverAgain = math.MaxUint64
 )
@@ -194,7 +197,11 @@ func (s *Slasher) isNotWorthClaim(ctx context.Context, reward *big.Int) bool {
 	if err != nil || h.BaseFee == nil {
 		return false
 	}
-	return reward.Cmp(new(big.Int).Mul(h.BaseFee, big.NewInt(claimGas))) < 0
+	gas := big.NewInt(claimGas)
+	if gaslimit.IsAmsterdam(h) {
+		gas.SetInt64(claimGasAmsterdam)
+	}
+	return reward.Cmp(gas.Mul(gas, h.BaseFee)) < 0
 }
 
 // rewardClaim is what is needed to claim one reward.
