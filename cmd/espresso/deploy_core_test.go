@@ -29,13 +29,19 @@ func (s *shell) emptyChain(cfg devl1.Config) (l1 *devl1.L1, account string) {
 	l1 = devl1test.Start(s.t, cfg)
 	s.write("key.hex", hexutil.Encode(crypto.FromECDSA(l1.Account(0).Key)))
 	s.must("keys import --kind ecdsa --secret-file @key.hex --keystore @eth.json --password-file @password")
+	s.writePrivateConfig()
+	return l1, " --deployment @private.json --ecdsa-keystore @eth.json --ecdsa-password-file @password"
+}
+
+// writePrivateConfig writes the shipped configuration for a private core to deploy.yaml, with a proposer and an admin.
+func (s *shell) writePrivateConfig() {
+	s.t.Helper()
 	example, err := os.ReadFile(filepath.Join("..", "..", "config-files", "deploy-private.yaml"))
 	if err != nil {
 		s.t.Fatal(err)
 	}
 	config := strings.Replace(string(example), common.Address{}.Hex(), common.Address{1}.Hex(), 1)
 	s.write("deploy.yaml", strings.Replace(config, common.Address{}.Hex(), common.Address{2}.Hex(), 1))
-	return l1, " --deployment @private.json --ecdsa-keystore @eth.json --ecdsa-password-file @password"
 }
 
 func TestDeployCoreLeadsFromAnEmptyAmsterdamChainToAStartedOne(t *testing.T) {

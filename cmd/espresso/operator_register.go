@@ -149,6 +149,7 @@ func openEnrolment(c *cli.Context) (*enrolment, error) {
 	if err != nil {
 		return nil, err
 	}
+	notePrivateCore(c, d)
 	e := &enrolment{cfg: enroll.Config{Deployment: d, Set: uint32(min(c.Uint("set"), 2))}} // enroll refuses 2
 	if e.cfg.MaxFee, err = feeLimit(c); err != nil {
 		return nil, err

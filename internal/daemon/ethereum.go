@@ -57,6 +57,7 @@ func (e *Ethereum) open(ctx context.Context, cfg *posting.Config, wait bool) (er
 	if e.Deployment, err = deploy.Load(cfg.Deployment); err != nil {
 		return err
 	}
+	logPrivateCore(e.Log, e.Deployment)
 	reader, err := chain.New(chain.Config{URLs: cfg.L1RPC, ChainID: e.Deployment.ChainID, Log: e.Log})
 	if err != nil {
 		return err

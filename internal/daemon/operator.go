@@ -39,6 +39,7 @@ func Operator(ctx context.Context, config string, fatal func(error),
 	if err != nil {
 		return InputError{err}
 	}
+	logPrivateCore(log, deployment)
 	signer, err := OpenSigner(ctx, &cfg, deployment.Domain(), log)
 	if err != nil {
 		return InputError{err}
