@@ -1,49 +1,49 @@
-# What `espresso deploy` puts on a chain that has EigenLayer; see docs/deploying.md. No secret stands here; an unknown
-# key is an error.
+# Configuration of `espresso deploy` on mainnet. See docs/deploying.md. For a private core, use deploy-private.yaml.
+# The file contains no secrets. An unknown key is an error.
 #   espresso deploy --config deploy.yaml --deployment deployments/mainnet.json --rpc https://… --ecdsa-keystore keys/deployer.json
 
-# The account that proposes changes to the timelock, and may take them back: a multisig. Anyone executes them when their
-# time has come.
+# The account that proposes and cancels changes in the timelock. Use a multisig. Anyone can execute a change after the
+# delay.
 proposer: "0x0000000000000000000000000000000000000000"
 
-# How long everybody sees a change before it happens. It must be longer than the window in which stake can be slashed;
-# 0s: the window and a quarter.
+# The timelock's delay. It must be longer than the slashable window. 0s means the window plus 25%.
 delay: 0s
 
-# Starts ejections, hands out rewards, announces releases. An account of its own, which can change nothing else.
+# The AVS admin, which starts ejections, pays rewards and announces releases. It must differ from the proposer.
 steward: "0x0000000000000000000000000000000000000000"
 
-# What counts as stake, and the ether that one share weighs. Operator set 0: slashed stake is burnt. Native ETH can
-# stand only here.
+# The strategies of operator set 0, and the weight of one share in ETH. Slashed stake is burned. Native ETH is only
+# allowed in this set.
 strategies:
   - {strategy: "0xbeaC0eeEeeeeEEeEeEEEEeeEEeEeeeEeeEEBEaC0", weight: "1"}
 
-# Operator set 1: slashed stake pays those who report offences. Tokens of liquid staking; may be empty.
+# The strategies of operator set 1, which are liquid staking tokens. Slashed stake pays the reporters of offenses. The
+# list may be empty.
 redistributing:
   - {strategy: "0x93c4b944D05dfe6df7645A86cd2206016c51564D", weight: "1"}
 
-# Ether of weight that an operator needs to join, and how many may be in.
+# The weight in ETH that an operator needs to join, and the maximum number of operators.
 minimum_stake: "32"
 capacity: 200
 
-# Part of the allocation that one equivocation costs. A fork costs everything.
+# The fraction of its allocation that an operator loses for one offense. A fork costs the entire allocation.
 share: "0.1"
 
-# L1 blocks in which an operator may contest its ejection.
+# The number of L1 blocks in which an operator can contest its ejection.
 ejection_delay: 7200
 
-# Where the AVS describes itself (JSON); empty: a line about it.
+# An HTTPS URL that serves a completed copy of metadata/metadata.json. It may be empty only on a local chain.
 metadata_uri: ""
 
-# What every node of the chain agrees on, for good. 0 chooses what fits this chain's EigenLayer and the two times below;
-# `espresso deploy` refuses what cannot work.
+# Consensus parameters, which can never be changed. For the first three, 0 selects a value that fits the chain's
+# slashable window, view_timeout and l1_delay. `espresso deploy` rejects values that cannot work.
 chain:
-  epoch_blocks: 0       # 16 to 16384: the longest whose stake tables live long enough
-  root_lag: 0           # L1 blocks that a stake table may be older than what is final
-  beacon_steps: 0       # of the delay function, so that nobody can choose the leaders' order
+  epoch_blocks: 0       # 16 to 16384; 0 selects the longest epoch whose stake table does not expire while in use
+  root_lag: 0           # how many L1 blocks a stake table may be older than the finalized L1 block
+  beacon_steps: 0       # steps of the VDF, which prevents anyone from choosing the order of leaders
   min_weight: 1
   max_payload: 16777216
   da_draws: 20
   da_percent: 80
-  view_timeout: 2s      # as in operator.yaml, consensus
+  view_timeout: 2s      # must match the consensus section of operator.yaml
   l1_delay: 30s
