@@ -3,8 +3,8 @@ const offences = { E1: 'two votes', E2: 'two proposals', E3: 'a timeout that den
 views.evidence = root => {
   const box = el('section')
   let drawn = ''
-  put(root, head('Evidence'), el('p.lead', 'Three offenses cost part of the allocation: two votes for one slot, two ' +
-    'proposals for one slot, and a timeout that hides a certificate. A fork costs all of it. Downtime is not slashed.'), box)
+  put(root, head('Evidence'), el('p.lead', 'Two votes or two proposals for one slot, or a timeout that hides a ' +
+    'certificate, cost part of the allocation. A fork costs all of it.'), box)
   const item = c => el('div.case',
     el('p', el('b', person(c.operator), ` signed ${offences[c.kind.slice(0, 2)] || 'twice'}`),
       ` for view ${num(c.slot.view)} of epoch ${num(c.slot.epoch)}, ` +
