@@ -78,7 +78,7 @@ bribed_leaders: false
 
 # The program of an older release that makes the network and begins to run it: every program is then replaced by this
 # one under load, and the protocol changed.
-# It raises l1_block_time to 2.5s, for cafb310 looks at Ethereum only every 4 s.
+# It raises l1_block_time to 2.5s, because version 0.1.0 polls Ethereum only every 4 seconds.
 upgrade_from: ""
 
 # Blocks of an epoch. 0: 128, with load 600, and with churn as many as take some ten seconds.

@@ -112,7 +112,7 @@ func TestAGapTakesTheUsersWord(t *testing.T) {
 	}
 }
 
-// earlier is an operator of release cafb310, which gives neither several leaves nor several blocks' namespaces at once.
+// earlier is an operator of version 0.1.0, which gives neither several leaves nor several blocks' namespaces at once.
 func earlier(now http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		path := strings.Split(r.URL.Path, "/")

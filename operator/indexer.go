@@ -22,7 +22,7 @@ import (
 // retryPause is between two tries to retrieve a payload that peers did not give.
 const retryPause = 250 * time.Millisecond
 
-// The indexer's place on disk: height, transactions, bytes. Release cafb310 reads only its own place, and so indexes
+// The indexer's place on disk: height, transactions, bytes. Version 0.1.0 reads only its own place, and so indexes
 // anew, in its own way, what was decided since the upgrade, if somebody goes back to it.
 const (
 	indexPositionKey        = "indexed/2"

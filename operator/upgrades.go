@@ -16,7 +16,7 @@ import (
 )
 
 // protoUpgrade: an epoch and a protocol in, the peer's program and whether it is ready out (upgrade). Operators of
-// commit cafb310 do not serve it.
+// version 0.1.0 do not serve it.
 var protoUpgrade = p2p.Protocol{Name: "upgrade", MaxRequest: upgrade.RequestBytes, MaxResponse: upgrade.AnswerBytes,
 	Timeout: 3 * time.Second, Concurrent: 32, PerPeer: 1, Rate: 5}
 

@@ -274,7 +274,7 @@ func (o *startContext) completeTerms(ctx context.Context, s *Start) (err error) 
 	return nil
 }
 
-// firstProtocol is that of epochs 0 and 1. Light clients deployed by commit cafb310 do not name it: they have no such
+// firstProtocol is that of epochs 0 and 1. Light clients deployed by version 0.1.0 do not name it: they have no such
 // function, which their code shows.
 func firstProtocol(ctx context.Context, r *contracts) (types.Protocol, error) {
 	parsed, err := bindings.LightClientMetaData.GetAbi()

@@ -41,7 +41,7 @@ func (w *cluster) asking(t *testing.T, b *replica) *replica {
 
 func serveEcho(_ context.Context, _ p2p.Caller, request []byte) ([]byte, error) { return request, nil }
 
-// Release cafb310 closes a stream behind its answer.
+// Version 0.1.0 closes a stream behind its answer.
 func TestAStreamIsUsedAgainOnlyWhenItIsOffered(t *testing.T) {
 	for offer, want := range map[string]int32{"": 3, "\x01": 1} {
 		w := newCluster(t, 2)

@@ -28,7 +28,7 @@ const (
 	kindRun         = 'r' // height -> its transactions in order of their hashes
 	kindNode        = 'n' // level, place -> perfect subtree of the block tree
 
-	// Release cafb310 indexed with these. They are read until they are pruned.
+	// Version 0.1.0 indexed with these. They are read until they are pruned.
 	kindTransaction = 'x' // transaction hash, height, namespace, index -> nothing
 	kindContents    = 'y' // height -> its transaction keys, for pruning
 )

@@ -17,7 +17,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// linkedVersion begins the row of a payload that stands in files of others. Releases up to cafb310 take such a row for
+// linkedVersion begins the row of a payload that stands in files of others. Version 0.1.0 takes such a row for
 // a damaged one, so it is written only on chains whose rules they do not know.
 const linkedVersion = 3
 

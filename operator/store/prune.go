@@ -197,7 +197,7 @@ func (s *Store) pruneIndex(_ context.Context, keep types.Height, p *Pruned) (boo
 		s.useIndex(func() error { return s.index.Prune(keep) }))
 }
 
-// pruneEarlierIndex is for what release cafb310 indexed.
+// pruneEarlierIndex is for what version 0.1.0 indexed.
 func (s *Store) pruneEarlierIndex(_ context.Context, keep types.Height, p *Pruned) (bool, error) {
 	keys, err := s.keys([]byte{kindContents}, heightKey(kindContents, keep), pruneBlocks)
 	if err != nil {

@@ -83,6 +83,6 @@ func TestAStoreOfAnotherVersionIsRefusedAndLeftAlone(t *testing.T) {
 func TestPebbleWritesTheFormatOfTheFirstRelease(t *testing.T) {
 	s := testStore(t)
 	if v := s.db.FormatMajorVersion(); v != 24 {
-		t.Errorf("format %d: cafb310 reads 24 and nothing later", v)
+		t.Errorf("format %d: version 0.1.0 reads 24 and nothing later", v)
 	}
 }
