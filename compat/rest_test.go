@@ -72,9 +72,12 @@ func TestTheRESTInterfacesAreWhatWasOffered(t *testing.T) {
 		t.Fatal(err)
 	}
 	now := slices.Concat(d.routes(), d.fields(), compat.Fields("aggregator GET /stats", aggregator.Stats{}, "json"))
-	servers := map[string]string{"aggregator": "aggregator", "builder": "operator/builders", "relay": "operator/cocoa"}
-	x := load(t, slices.Collect(maps.Values(servers))...)
-	for program, path := range servers {
+	servers := map[string]string{ // each package that registers routes, and the program that serves them
+		"aggregator": "aggregator", "avs/posting": "aggregator", "operator/builders": "builder",
+		"operator/cocoa": "relay",
+	}
+	x := load(t, slices.Collect(maps.Keys(servers))...)
+	for path, program := range servers {
 		now = append(now, served(t, x, program, path)...)
 	}
 	for name, v := range map[string]any{
