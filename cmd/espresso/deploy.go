@@ -2,7 +2,6 @@ package main
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"math/big"
@@ -10,9 +9,7 @@ import (
 	"os"
 	"slices"
 
-	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
-	"github.com/ethereum/go-ethereum/core/types"
 	"github.com/ethereum/go-ethereum/ethclient"
 	"github.com/urfave/cli/v2"
 
@@ -95,14 +92,6 @@ func dialDeployer(c *cli.Context, chainID uint64) (*ethclient.Client, enroll.Wal
 		note(c, "left out: %v\n", w)
 	}
 	return client, wallet, nil
-}
-
-// transactor signs with a wallet.
-func transactor(ctx context.Context, w enroll.Wallet, chainID uint64) *bind.TransactOpts {
-	return &bind.TransactOpts{From: w.Address, Context: ctx,
-		Signer: func(_ common.Address, tx *types.Transaction) (*types.Transaction, error) {
-			return w.Sign(ctx, new(big.Int).SetUint64(chainID), tx)
-		}}
 }
 
 func deployAVS(c *cli.Context) error {
