@@ -7,6 +7,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/espresso-avs/espresso/internal/build"
+	"github.com/espresso-avs/espresso/internal/health"
 )
 
 // account is the part of a *poster.Poster that reports on its account. The services accept other implementations of
@@ -28,13 +29,7 @@ func AccountHealth(manager any) error {
 // or 200. /metrics adds the result of check and the account's balance to the service's own metrics, which may be nil.
 func Probe(own prometheus.Gatherer, manager any, check func() error) *http.ServeMux {
 	registry := prometheus.NewRegistry()
-	opts := prometheus.GaugeOpts{Name: "espresso_healthy", Help: "1 if /healthz returns 200, and 0 if it returns 503."}
-	registry.MustRegister(prometheus.NewGaugeFunc(opts, func() float64 {
-		if check() == nil {
-			return 1
-		}
-		return 0
-	}))
+	registry.MustRegister(health.Gauge(func() bool { return check() == nil }))
 	if a, ok := manager.(account); ok {
 		registry.MustRegister(a.Metric())
 	}

@@ -85,7 +85,8 @@ func Rollup(ctx context.Context, config string) error {
 		Stringer("chain_id", genesis.Ethereum.Config.ChainID).Msg("rollup node runs")
 	monitoring, stop := context.WithCancel(ctx)
 	defer stop()
-	go node.ServeHealth(monitoring, nil)
+	account, metrics := watchStandby(monitoring, &cfg, genesis, log)
+	go node.ServeHealth(monitoring, account, metrics...)
 	if err := node.Run(ctx, listener); ctx.Err() == nil {
 		return err
 	}
