@@ -55,7 +55,8 @@ func networkSpending() spendingGroup {
 				out, _ := w.runContext(w.t.Context(), "slasher list --config @slasher.yaml")
 				return strings.Count(out, "final") == 2
 			}}},
-		{command: "steward collect", args: "$ON", transactions: anyTransactions, before: mining(spendingWindow)},
+		// EigenLayer holds a slash back for 50,400 blocks, which take too long to mine. Until then nothing is sent.
+		{command: "steward collect", args: "$ON", transactions: noTransactions, before: mining(spendingWindow)},
 		{command: "aggregator resume", args: "--config @aggregator.yaml", transactions: 2, before: n.endorseRecovery,
 			after: func(w *spendingWorld) { w.do("operator deregister --broadcast $ON") }},
 	}}
@@ -65,7 +66,7 @@ func (n *soloNetwork) register(w *spendingWorld) {
 	n.key = w.newBLS("bls.json")
 	w.mint(100)
 	w.do("operator register --broadcast $ON --deposit 40 --magnitude 0.5" + withBLS)
-	// `steward collect` needs a slash in operator set 1.
+	// `steward collect` looks at the slashes in operator set 1.
 	w.do("operator register --broadcast $ON --set 1 --deposit 40 --magnitude 0.5")
 	n.account = w.key
 	w.use(w.l1.Account(0).Key)

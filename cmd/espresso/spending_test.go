@@ -51,17 +51,6 @@ var spendingTable = []spendingGroup{networkSpending(), operatorSpending(), marke
 
 func registerSpending(groups ...spendingGroup) { spendingTable = append(spendingTable, groups...) }
 
-// ownSender reports whether a command has not been converted to the transaction manager yet.
-func ownSender(command string) bool {
-	return slices.ContainsFunc([]string{"deploy", "steward", "timelock", "operator pod", "operator rewards"},
-		func(prefix string) bool { return strings.HasPrefix(command, prefix) })
-}
-
-// withoutFaults reports whether the row is only a precondition of others until its command has been converted.
-func (row spendingRow) withoutFaults() bool {
-	return slices.Contains([]string{"steward release", "steward eject", "steward collect"}, row.command)
-}
-
 // walkCommands calls visit for every command, with its name as a user types it.
 func walkCommands(prefix string, commands []*cli.Command, visit func(name string, c *cli.Command)) {
 	for _, c := range commands {
@@ -91,7 +80,6 @@ func TestSpendingTableHasEveryCommand(t *testing.T) {
 			delete(missing, row.command)
 		}
 	}
-	maps.DeleteFunc(missing, func(name string, _ bool) bool { return ownSender(name) })
 	if len(missing) > 0 {
 		t.Errorf("these commands take --broadcast and have no row in spendingTable: %q",
 			slices.Sorted(maps.Keys(missing)))
@@ -127,10 +115,6 @@ func (w *spendingWorld) exercise(row spendingRow) {
 		if out, err := w.runRow(row, "--broadcast", false); err != nil || w.sent() > 0 {
 			w.t.Fatalf("sent %d transactions: %v\n%s", w.sent(), err, out)
 		}
-		return
-	}
-	if ownSender(row.command) && row.withoutFaults() {
-		w.do(row.command + " --broadcast " + row.args)
 		return
 	}
 	w.failWithoutEther(row)
