@@ -20,8 +20,10 @@ type Blocks struct {
 }
 
 // Blocks fetches the blocks of the heights [from, until), at most 500, and verifies them: one proof of finality for the
-// last, hashes down to the first, and every certificate that a later proof may need. What neither a hash nor one of
-// these certificates covers is as the node gave it: timeout certificates, coins, and builders' signatures (BuilderOf).
+// last block, the hashes down to the first, and the justify and soundness certificates.
+//
+// The block hash does not cover a block's other fields, and Blocks returns them unverified: Namespaces, TC, Coin, DA,
+// Builder, Beacon, Ready and Alive. Payloads and Parts replace Namespaces with the verified table.
 func (c *Client) Blocks(ctx context.Context, v *Verifier, from, until types.Height) (*Blocks, error) {
 	if from >= until {
 		return nil, fmt.Errorf("no block from height %d to before %d", from, until)

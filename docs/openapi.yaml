@@ -115,7 +115,7 @@ paths:
   /v0/availability/block/{from}/{until}:
     get:
       tags: [availability]
-      summary: Blocks of a range, at most large_object_range_limit and range_bytes_limit
+      summary: Blocks of a range, at most large_object_range_limit
       operationId: availability_block_from_until
       parameters:
         - {name: from, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: first height}
@@ -2430,7 +2430,7 @@ components:
       properties:
         small_object_range_limit: {type: integer, description: 'headers in a range'}
         large_object_range_limit: {type: integer, description: 'blocks in a range'}
-        range_bytes_limit: {type: integer, description: 'payload bytes in a range'}
+        range_bytes_limit: {type: integer, description: 'bytes of a range that the node holds in memory; larger ranges are streamed'}
         submit_body_bytes: {type: integer}
         max_transaction_bytes: {type: integer, description: '0 or absent: not known'}
         streams_per_client: {type: integer}
@@ -2505,6 +2505,8 @@ components:
           description: 'of its certificate; none for the latest block, whose child has it'}
         num_transactions: {type: integer}
         size: {type: integer, description: 'of the payload'}
+        pruned: {type: boolean,
+          description: 'true if the node lacks the data to verify num_transactions, which is then 0'}
     Second:
       type: object
       description: 'What was decided in a second, by the timestamps of the blocks.'

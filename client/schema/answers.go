@@ -159,7 +159,7 @@ type TransactionData struct {
 type Limits struct {
 	Headers     int     `json:"small_object_range_limit"` // in one range
 	Blocks      int     `json:"large_object_range_limit"`
-	RangeBytes  int64   `json:"range_bytes_limit"` // of payloads in one range
+	RangeBytes  int64   `json:"range_bytes_limit"` // held in memory for one range; larger ones are streamed
 	SubmitBytes int64   `json:"submit_body_bytes"`
 	TxBytes     int     `json:"max_transaction_bytes"`
 	Streams     int     `json:"streams_per_client"`

@@ -13,6 +13,8 @@ type BlockSummary struct {
 	Signers      []uint32            `json:"signers"`  // of its certificate; none for the latest: its child has it
 	Transactions uint64              `json:"num_transactions"`
 	Size         uint64              `json:"size"` // of the payload
+	// Pruned is set if the node lacks the data to verify the number of transactions. Transactions is then 0.
+	Pruned bool `json:"pruned,omitempty"`
 }
 
 // Live is a node at a moment, the same for everybody who asks within a second.

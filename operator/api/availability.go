@@ -2,7 +2,6 @@ package api
 
 import (
 	"context"
-	"fmt"
 	"net/http"
 
 	"github.com/espresso-avs/espresso/client/schema"
@@ -84,22 +83,9 @@ func (s *Server) blocks(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	out, size := []schema.Block{}, uint64(0)
-	for h := from; h < until; h++ {
-		b, err := s.decidedBlock(r.Context(), h)
-		if err != nil {
-			return nil, err
-		}
-		if size += b.Header.PayloadSize; size > uint64(s.limits.RangeBytes) && h > from {
-			return nil, tooLong(fmt.Sprintf("more than %d bytes of payloads up to height %d", s.limits.RangeBytes, h))
-		}
-		data, err := s.blockData(r.Context(), b)
-		if err != nil {
-			return nil, err
-		}
-		out = append(out, data)
-	}
-	return out, nil
+	return &Range{From: from, Until: until, Element: func(ctx context.Context, b *types.Block) (any, error) {
+		return s.blockData(ctx, b)
+	}}, nil
 }
 
 func (s *Server) blockData(ctx context.Context, b *types.Block) (schema.Block, error) {
@@ -109,7 +95,7 @@ func (s *Server) blockData(ctx context.Context, b *types.Block) (schema.Block, e
 	}
 	out := schema.Block{Header: schema.NewHeader(&b.Words), Hash: schema.BlockHash(b.Hash()),
 		Size: b.Header.PayloadSize, Payload: p}
-	for _, n := range b.Namespaces {
+	for _, n := range schema.Table(p.Namespaces) {
 		out.NumTransactions += uint64(n.Count)
 	}
 	return out, nil
@@ -118,6 +104,9 @@ func (s *Server) blockData(ctx context.Context, b *types.Block) (schema.Block, e
 func (s *Server) payloadData(ctx context.Context, b *types.Block) (schema.Payload, error) {
 	raw, err := s.node.Payload(ctx, b.Height)
 	if err != nil {
+		return schema.Payload{}, err
+	}
+	if b, err = WithTable(ctx, s.node, b); err != nil {
 		return schema.Payload{}, err
 	}
 	if raw == nil {
@@ -157,7 +146,7 @@ func (s *Server) leaf(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return s.leafOf(r.Context(), b)
+	return s.leafOf(r.Context(), b, true)
 }
 
 func (s *Server) leafByHash(r *http.Request) (any, error) {
@@ -165,33 +154,34 @@ func (s *Server) leafByHash(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return s.leafOf(r.Context(), b)
+	return s.leafOf(r.Context(), b, true)
 }
 
-// leaves are what a node takes that follows the chain without stake (package node).
+// leaves serves the blocks from which a full node syncs (package node). If this node is itself a full node, verifying
+// the namespace tables of old blocks reads their payloads. It stops doing so before the client would time out, because
+// the client gets the tables again with the payloads.
 func (s *Server) leaves(r *http.Request) (any, error) {
 	from, until, err := s.span(r, s.limits.Headers)
 	if err != nil {
 		return nil, err
 	}
-	out := []schema.Leaf{}
-	for h := from; h < until; h++ {
-		b, err := s.decidedBlock(r.Context(), h)
-		if err != nil {
-			return nil, err
-		}
-		leaf, err := s.leafOf(r.Context(), b)
-		if err != nil {
-			return nil, err
-		}
-		out = append(out, leaf)
-	}
-	return out, nil
+	began := s.now()
+	return &Range{From: from, Until: until, Element: func(ctx context.Context, b *types.Block) (any, error) {
+		return s.leafOf(ctx, b, s.now().Sub(began) < s.limits.Request/2)
+	}}, nil
 }
 
-// leafOf is a block as consensus has it, with the certificate that its child carries for it and the one that its
-// payload is sound, when they are there.
-func (s *Server) leafOf(ctx context.Context, b *types.Block) (out schema.Leaf, err error) {
+// leafOf returns the encoded block, with the certificate that its child carries for it and its soundness certificate
+// if they exist. The encoding omits the fields that the node has not verified.
+func (s *Server) leafOf(ctx context.Context, b *types.Block, verifyTable bool) (out schema.Leaf, err error) {
+	if verifyTable {
+		if b, err = s.withTableIfKept(ctx, b); err != nil {
+			return out, err
+		}
+	}
+	if b, err = s.withCertificates(ctx, b); err != nil {
+		return out, err
+	}
 	out = schema.Leaf{Header: schema.NewHeader(&b.Words), Hash: schema.BlockHash(b.Hash()),
 		Bytes: types.EncodeBlock(b)}
 	if b.Header.PayloadSize > 0 {

@@ -99,6 +99,9 @@ func (s *Server) summaries(r *http.Request) (any, error) {
 	}
 	b, err := s.decidedBlock(r.Context(), from)
 	for h := from; err == nil && h < until; h++ {
+		if b, err = s.withTableIfKept(r.Context(), b); err != nil {
+			return nil, err
+		}
 		var child *types.Block
 		if h < s.node.Tip() {
 			child, err = s.node.Block(r.Context(), h+1)
@@ -113,6 +116,9 @@ func (s *Server) summaries(r *http.Request) (any, error) {
 func (s *Server) contents(r *http.Request) (any, error) {
 	b, err := s.blockAtHeight(r)
 	if err != nil {
+		return nil, err
+	}
+	if b, err = WithTable(r.Context(), s.node, b); err != nil {
 		return nil, err
 	}
 	out := schema.BlockContents{Namespaces: []schema.NamespacePart{}}
@@ -134,6 +140,9 @@ func (s *Server) list(
 	out := []schema.TransactionSummary{}
 	raw, err := s.node.Payload(ctx, b.Height)
 	if err != nil || uint64(len(raw)) != b.Header.PayloadSize { // a commitment that is no codeword: empty by rule
+		return out, err
+	}
+	if b, err = WithTable(ctx, s.node, b); err != nil {
 		return out, err
 	}
 	for tx := range payload.All(raw, b.Namespaces) {

@@ -12,6 +12,9 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
+// rowBytes is the most that a row of a namespace table takes in JSON.
+const rowBytes = 80
+
 // parts are the namespaces of many blocks, each with its proof, for who has verified these blocks (package node). An
 // answer ends early, and never empty, where it has enough bytes or took long: the next one begins behind it. So neither
 // side holds more than one answer, and a slow reader slows nobody but itself.
@@ -41,6 +44,7 @@ func (s *Server) parts(r *http.Request) (any, error) {
 		if err != nil {
 			return nil, err
 		}
+		size += uint64(len(part.Table)) * rowBytes
 		for _, proof := range part.Proofs {
 			size += uint64(len(proof))
 		}
@@ -50,7 +54,16 @@ func (s *Server) parts(r *http.Request) (any, error) {
 }
 
 func (s *Server) partsOf(ctx context.Context, b *types.Block, ids []types.NamespaceID) (schema.BlockParts, error) {
-	out := schema.BlockParts{Height: uint64(b.Height), Table: schema.NewNamespaces(b.Namespaces), Proofs: [][]byte{}}
+	height := uint64(b.Height)
+	b, err := WithTable(ctx, s.node, b)
+	if errors.Is(err, ErrPruned) {
+		return schema.BlockParts{Height: height, Table: schema.NewNamespaces(nil), Proofs: [][]byte{},
+			Pruned: true}, nil
+	}
+	if err != nil {
+		return schema.BlockParts{}, err
+	}
+	out := schema.BlockParts{Height: height, Table: schema.NewNamespaces(b.Namespaces), Proofs: [][]byte{}}
 	if b.Header.PayloadSize == 0 {
 		return out, nil
 	}

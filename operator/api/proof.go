@@ -116,6 +116,10 @@ func (s *Server) namespace(r *http.Request) (any, error) {
 // namespaceData is a rollup's transactions in a block, with everything needed to verify them.
 func (s *Server) namespaceData(ctx context.Context, b *types.Block, ns types.NamespaceID,
 	prove bool) (*schema.NamespaceData, error) {
+	b, err := WithTable(ctx, s.node, b)
+	if err != nil {
+		return nil, err
+	}
 	out := &schema.NamespaceData{Transactions: []schema.Transaction{}, Hashes: []schema.TxHash{}}
 	proof, err := s.node.Prove(ctx, b.Height, ns)
 	switch {

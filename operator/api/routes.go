@@ -56,11 +56,11 @@ func (s *Server) routes(reg *prometheus.Registry) []route {
 		{method: get, path: av + "/header/{from}/{until}", answer: s.headers},
 		{method: get, path: av + "/block/{height}", answer: s.block, heavy: true},
 		{method: get, path: av + "/block/hash/{hash}", answer: s.blockByHash, heavy: true},
-		{method: get, path: av + "/block/{from}/{until}", answer: s.blocks, heavy: true},
+		{method: get, path: av + "/block/{from}/{until}", answer: s.blocks},
 		{method: get, path: av + "/block/{height}/namespace/{namespace}", answer: s.namespace, heavy: true},
 		{method: get, path: av + "/block/{from}/{until}/namespaces/{namespaces}", answer: s.parts, heavy: true},
 		{method: get, path: av + "/leaf/{height}", answer: s.leaf},
-		{method: get, path: av + "/leaf/{from}/{until}", answer: s.leaves, heavy: true},
+		{method: get, path: av + "/leaf/{from}/{until}", answer: s.leaves},
 		{method: get, path: av + "/leaf/hash/{hash}", answer: s.leafByHash},
 		{method: get, path: av + "/payload/{height}", answer: s.payload, heavy: true},
 		{method: get, path: av + "/payload/block-hash/{hash}", answer: s.payloadByHash, heavy: true},
@@ -142,22 +142,14 @@ func (s *Server) handle(r route) {
 	}
 }
 
-// jsonHandler runs a route that gives JSON.
+// jsonHandler runs a route that responds with JSON.
 func (s *Server) jsonHandler(r route) http.HandlerFunc {
 	return func(w http.ResponseWriter, req *http.Request) {
-		ctx, cancel := context.WithTimeout(req.Context(), s.limits.Request)
-		defer cancel()
-		req = req.WithContext(ctx)
-		var v any
-		var err error
-		if r.heavy {
-			var read func()
-			v, read, err = s.heavyAnswer(req, r.answer)
-			defer read()
-		} else {
-			v, err = r.answer(req)
-		}
-		if err == nil {
+		v, release, err := s.prepare(req, r)
+		defer release()
+		if list, ok := v.(*Range); ok && err == nil {
+			err = s.writeRange(w, req, list)
+		} else if err == nil {
 			err = writeJSON(w, http.StatusOK, v)
 		}
 		if err != nil {
@@ -166,29 +158,42 @@ func (s *Server) jsonHandler(r route) http.HandlerFunc {
 	}
 }
 
-// heavyAnswer makes an answer that takes much memory, and finds room for it until the client has read it, which the
-// caller says.
-func (s *Server) heavyAnswer(r *http.Request, answer func(*http.Request) (any, error)) (v encoded, read func(),
-	err error) {
-	read = func() {}
-	select {
-	case s.heavy <- struct{}{}:
-		defer func() { <-s.heavy }()
-	case <-r.Context().Done():
-		return nil, read, r.Context().Err()
+// smallResponse is the size up to which the response of a route that is not heavy bypasses the budget for unread
+// responses. The limit on connections bounds those.
+const smallResponse = 64 << 10
+
+// prepare runs a route and returns a *Range or the encoded response. The response counts against the budget for unread
+// responses until the caller calls release.
+func (s *Server) prepare(req *http.Request, r route) (v any, release func(), err error) {
+	ctx, cancel := context.WithTimeout(req.Context(), s.limits.Request)
+	defer cancel()
+	release = func() {}
+	if r.heavy {
+		select {
+		case s.heavy <- struct{}{}:
+			defer func() { <-s.heavy }()
+		case <-ctx.Done():
+			return nil, release, ctx.Err()
+		}
 	}
-	made, err := answer(r)
+	v, err = r.answer(req.WithContext(ctx))
+	if _, streamed := v.(*Range); streamed || err != nil {
+		return v, release, err
+	}
+	body, err := encode(v)
+	if err != nil || !r.heavy && len(body) <= smallResponse {
+		return body, release, err
+	}
+	client, size := httplimit.ClientOf(req.RemoteAddr), int64(len(body))
+	if r.heavy {
+		err = s.unread.Acquire(ctx, client, size)
+	} else if !s.unread.TryAcquire(client, size) { // waiting would hold the memory without a heavy slot
+		err = ErrUnavailable
+	}
 	if err != nil {
-		return nil, read, err
+		return nil, release, err
 	}
-	if v, err = encode(made); err != nil {
-		return nil, read, err
-	}
-	client, size := httplimit.ClientOf(r.RemoteAddr), int64(len(v))
-	if err := s.unread.Acquire(r.Context(), client, size); err != nil {
-		return nil, read, err
-	}
-	return v, func() { s.unread.Release(client, size) }, nil
+	return body, func() { s.unread.Release(client, size) }, nil
 }
 
 // withMetrics measures a route under its pattern, so that labels stay few.

@@ -23,7 +23,7 @@ type Limits struct {
 	TxBytes       int           // the largest transaction that the node takes, to be told; 0: not known
 	Headers       int           // headers in one range
 	Blocks        int           // blocks in one range
-	RangeBytes    int64         // payload bytes in one range
+	RangeBytes    int64         // bytes of one range that are held in memory at a time
 	Rate          float64       // requests a second per client (an IPv4 address or an IPv6 /64)
 	Burst         int           // requests at once per client
 	Clients       int           // rate buckets kept

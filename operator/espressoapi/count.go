@@ -29,7 +29,7 @@ func (s *server) sum(of func(*types.Block, func(types.NamespaceID) bool) uint64)
 		}
 		total := uint64(0)
 		for h := from; h < until; h++ {
-			b, err := s.node.Block(r.Context(), h)
+			b, err := s.block(r.Context(), h)
 			if err != nil {
 				return nil, err
 			}

@@ -97,7 +97,10 @@ func listLimit(r *http.Request, most int) (uint64, error) {
 func (s *server) newest(ctx context.Context, from, limit uint64) ([]summary, error) {
 	out := []summary{}
 	for n := range min(limit, from+1) {
-		b, err := api.Decided(ctx, s.node, types.Height(from-n))
+		b, err := s.block(ctx, types.Height(from-n))
+		if n > 0 && errors.Is(err, api.ErrPruned) {
+			break
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -159,7 +162,7 @@ const (
 
 func (s *server) overview(r *http.Request) (any, error) {
 	ctx, tip := r.Context(), s.node.Tip()
-	b, err := s.node.Block(ctx, tip)
+	b, err := s.block(ctx, tip)
 	if err != nil {
 		return nil, err
 	}
@@ -185,7 +188,11 @@ func (s *server) histograms(ctx context.Context, tip types.Height) (histograms, 
 	out := histograms{[]uint64{}, []uint64{}, []uint64{}, []uint64{}}
 	last := uint64(0)
 	for h := max(tip, overviewColumns) - overviewColumns; h <= tip; h++ {
-		b, err := s.node.Block(ctx, h)
+		b, err := s.block(ctx, h)
+		if errors.Is(err, api.ErrPruned) {
+			last = 0
+			continue
+		}
 		if err != nil {
 			return out, err
 		}

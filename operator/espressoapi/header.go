@@ -125,13 +125,13 @@ func wei(gwei uint64) string {
 	return amount.Mul(amount, big.NewInt(1e9)).String()
 }
 
-// blockAt is the decided block that the path names, by {height}, {hash} or {payload}.
+// blockAt returns the decided block, with its namespace table, that the path names by {height}, {hash} or {payload}.
 func (s *server) blockAt(r *http.Request) (*types.Block, error) {
 	h, err := s.heightAt(r)
 	if err != nil {
 		return nil, err
 	}
-	return api.Decided(r.Context(), s.node, h)
+	return s.block(r.Context(), h)
 }
 
 func (s *server) heightAt(r *http.Request) (types.Height, error) {
@@ -164,7 +164,11 @@ func (s *server) blockProof(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	b, err := s.blockAt(r)
+	h, err := s.heightAt(r)
+	if err != nil {
+		return nil, err
+	}
+	b, err := api.Decided(r.Context(), s.node, h)
 	if err != nil {
 		return nil, err
 	}

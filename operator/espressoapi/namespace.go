@@ -3,7 +3,6 @@ package espressoapi
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net/http"
 
 	"github.com/espresso-avs/espresso/client/schema"
@@ -56,32 +55,13 @@ func (s *server) namespace(r *http.Request) (any, error) {
 	return s.namespaceData(r.Context(), b, types.NamespaceID(ns))
 }
 
-// namespaces has an entry for every height of the range: clients count along.
+// namespaces responds with an entry for every height of the range, because clients derive the heights by counting.
 func (s *server) namespaces(r *http.Request) (any, error) {
 	ns, err := api.Number(r, "namespace")
 	if err != nil {
 		return nil, err
 	}
-	from, until, err := api.Span(r, s.node, s.limits.Blocks)
-	if err != nil {
-		return nil, err
-	}
-	out, size := []namespaceData{}, int64(0)
-	for h := from; h < until; h++ {
-		b, err := s.node.Block(r.Context(), h)
-		if err != nil {
-			return nil, err
-		}
-		start, end, _ := payload.Find(b.Namespaces, types.NamespaceID(ns))
-		if size += int64(end - start); size > s.limits.RangeBytes && h > from {
-			return nil, api.TooLong(fmt.Sprintf("more than %d bytes of namespace %d up to height %d",
-				s.limits.RangeBytes, ns, h))
-		}
-		data, err := s.namespaceData(r.Context(), b, types.NamespaceID(ns))
-		if err != nil {
-			return nil, err
-		}
-		out = append(out, data)
-	}
-	return out, nil
+	return many(s, s.limits.Blocks, func(ctx context.Context, b *types.Block) (namespaceData, error) {
+		return s.namespaceData(ctx, b, types.NamespaceID(ns))
+	})(r)
 }

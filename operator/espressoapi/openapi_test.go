@@ -48,3 +48,10 @@ func TestOpenAPIHasEveryField(t *testing.T) {
 		}
 	}
 }
+
+// window is the shape of the response that server.window streams.
+type window struct {
+	Window []header `json:"window"`
+	Prev   *header  `json:"prev"`
+	Next   *header  `json:"next"`
+}

@@ -76,6 +76,7 @@ func (s *server) nodeRoutes() []api.Route {
 }
 
 func (s *server) blockRoutes() []api.Route {
+	small, large := s.limits.Headers, s.limits.Blocks
 	return []api.Route{
 		{Path: av + "/header/{height}", Answer: one(s, s.headerAnswer)},
 		{Path: av + "/header/hash/{hash}", Answer: one(s, s.headerAnswer)},
@@ -85,12 +86,12 @@ func (s *server) blockRoutes() []api.Route {
 		{Path: av + "/leaf/{from}/{until}", Answer: many(s, small, s.leafAnswer)},
 		{Path: av + "/block/{height}", Answer: one(s, s.blockAnswer), Heavy: true},
 		{Path: av + "/block/hash/{hash}", Answer: one(s, s.blockAnswer), Heavy: true},
-		{Path: av + "/block/{from}/{until}", Answer: many(s, whole, s.blockAnswer), Heavy: true},
+		{Path: av + "/block/{from}/{until}", Answer: many(s, large, s.blockAnswer)},
 		{Path: av + "/block/summary/{height}", Answer: one(s, s.digest)},
 		{Path: av + "/block/summaries/{from}/{until}", Word: "summaries", Answer: many(s, small, s.digest)},
 		{Path: av + "/payload/{height}", Answer: one(s, s.payloadAnswer), Heavy: true},
 		{Path: av + "/payload/block-hash/{hash}", Answer: one(s, s.payloadAnswer), Heavy: true},
-		{Path: av + "/payload/{from}/{until}", Answer: many(s, whole, s.payloadAnswer), Heavy: true},
+		{Path: av + "/payload/{from}/{until}", Answer: many(s, large, s.payloadAnswer)},
 		{Path: av + "/vid/common/{height}", Answer: one(s, s.vidCommon)},
 		{Path: av + "/vid/common/hash/{hash}", Answer: one(s, s.vidCommon)},
 		{Path: av + "/vid/common/{from}/{until}", Answer: many(s, small, s.vidCommon)},
@@ -99,7 +100,7 @@ func (s *server) blockRoutes() []api.Route {
 		{Path: "/block-state/commit/{commit}/{height}", Answer: s.blockProof},
 		{Path: av + "/block/{height}/namespace/{namespace}", Answer: s.namespace, Heavy: true},
 		{Path: av + "/block/hash/{hash}/namespace/{namespace}", Answer: s.namespace, Heavy: true},
-		{Path: av + "/block/{from}/{until}/namespace/{namespace}", Answer: s.namespaces, Heavy: true},
+		{Path: av + "/block/{from}/{until}/namespace/{namespace}", Answer: s.namespaces},
 	}
 }
 

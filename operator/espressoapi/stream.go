@@ -11,21 +11,32 @@ import (
 )
 
 // each gives one message for every block.
-func each(answer func(context.Context, *types.Block) (any, error)) (api.LineBuilder, error) {
+func (s *server) each(answer func(context.Context, *types.Block) (any, error)) (api.LineBuilder, error) {
 	return func(ctx context.Context, b *types.Block) ([]any, error) {
-		v, err := answer(ctx, b)
+		v, err := withTable(s, answer)(ctx, b)
 		return []any{v}, err
 	}, nil
 }
 
 func (s *server) streamHeaders(*http.Request) (api.LineBuilder, error) {
-	return each(func(_ context.Context, b *types.Block) (any, error) { return s.headerOf(b), nil })
+	return s.each(func(_ context.Context, b *types.Block) (any, error) { return s.headerOf(b), nil })
 }
 
-func (s *server) streamBlocks(*http.Request) (api.LineBuilder, error)    { return each(s.blockAnswer) }
-func (s *server) streamPayloads(*http.Request) (api.LineBuilder, error)  { return each(s.payloadAnswer) }
-func (s *server) streamLeaves(*http.Request) (api.LineBuilder, error)    { return each(s.leafAnswer) }
-func (s *server) streamVidCommon(*http.Request) (api.LineBuilder, error) { return each(s.vidCommon) }
+func (s *server) streamBlocks(*http.Request) (api.LineBuilder, error) {
+	return s.each(s.blockAnswer)
+}
+
+func (s *server) streamPayloads(*http.Request) (api.LineBuilder, error) {
+	return s.each(s.payloadAnswer)
+}
+
+func (s *server) streamLeaves(*http.Request) (api.LineBuilder, error) {
+	return s.each(s.leafAnswer)
+}
+
+func (s *server) streamVidCommon(*http.Request) (api.LineBuilder, error) {
+	return s.each(s.vidCommon)
+}
 
 // streamNamespaceData gives a rollup's part of every block, also when it is empty.
 func (s *server) streamNamespaceData(r *http.Request) (api.LineBuilder, error) {
@@ -33,7 +44,7 @@ func (s *server) streamNamespaceData(r *http.Request) (api.LineBuilder, error) {
 	if err != nil {
 		return nil, err
 	}
-	return each(func(ctx context.Context, b *types.Block) (any, error) {
+	return s.each(func(ctx context.Context, b *types.Block) (any, error) {
 		return s.namespaceData(ctx, b, types.NamespaceID(ns))
 	})
 }
@@ -41,6 +52,10 @@ func (s *server) streamNamespaceData(r *http.Request) (api.LineBuilder, error) {
 // streamTransactions gives one message for every transaction.
 func (s *server) streamTransactions(*http.Request) (api.LineBuilder, error) {
 	return func(ctx context.Context, b *types.Block) ([]any, error) {
+		b, err := api.WithTable(ctx, s.node, b)
+		if err != nil {
+			return nil, err
+		}
 		raw, err := s.node.Payload(ctx, b.Height)
 		if err != nil || len(raw) == 0 {
 			return nil, err
@@ -64,6 +79,10 @@ func (s *server) streamNamespace(r *http.Request) (api.LineBuilder, error) {
 	}
 	ns := types.NamespaceID(n)
 	return func(ctx context.Context, b *types.Block) ([]any, error) {
+		b, err := api.WithTable(ctx, s.node, b)
+		if err != nil {
+			return nil, err
+		}
 		data, err := s.namespaceData(ctx, b, ns)
 		if err != nil {
 			return nil, err

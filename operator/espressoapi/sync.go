@@ -74,7 +74,7 @@ func (s *server) oldestBlock(r *http.Request) (any, error) {
 	if err != nil || from > s.node.Tip() {
 		return nil, err
 	}
-	b, err := s.node.Block(r.Context(), from)
+	b, err := s.block(r.Context(), from)
 	if err != nil {
 		return nil, err
 	}

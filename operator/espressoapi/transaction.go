@@ -137,7 +137,7 @@ func (s *server) find(r *http.Request) (*types.Block, *transaction, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	b, err := api.Decided(r.Context(), s.node, place.Height)
+	b, err := s.block(r.Context(), place.Height)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -2,8 +2,10 @@ package espressoapi
 
 import (
 	"context"
+	"errors"
 	"math"
 	"net/http"
+	"slices"
 
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
@@ -70,7 +72,7 @@ func (s *server) transactionList(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	b, err := api.Decided(r.Context(), s.node, types.Height(only))
+	b, err := s.block(r.Context(), types.Height(only))
 	if err != nil {
 		return nil, err
 	}
@@ -119,7 +121,10 @@ func (s *server) transactionsDown(ctx context.Context, from place, limit uint64,
 		if uint64(len(out)) == limit || bytes > uint64(s.limits.RangeBytes) {
 			break
 		}
-		b, err := s.node.Block(ctx, from.height-types.Height(n))
+		b, err := s.block(ctx, from.height-types.Height(n))
+		if n > 0 && errors.Is(err, api.ErrPruned) {
+			break
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -145,20 +150,26 @@ func (s *server) transactionsIn(ctx context.Context, b *types.Block, from, limit
 	if err != nil || len(raw) == 0 {
 		return nil, err
 	}
-	var up []transactionSummary
+	type indexed struct {
+		tx    payload.Transaction
+		index uint64
+	}
+	var last []indexed // at most limit: a block can have far more transactions than a list
 	index := uint64(0)
 	for tx := range payload.All(raw, b.Namespaces) {
 		if index > from {
 			break
 		}
 		if wanted(tx.Namespace) {
-			up = append(up, transactionSummaryOf(b, schema.NewTransaction(tx), index))
+			if last = append(last, indexed{tx, index}); uint64(len(last)) > limit {
+				last = last[1:]
+			}
 		}
 		index++
 	}
 	out := []transactionSummary{}
-	for i := len(up) - 1; i >= 0 && uint64(len(out)) < limit; i-- {
-		out = append(out, up[i])
+	for _, t := range slices.Backward(last) {
+		out = append(out, transactionSummaryOf(b, schema.NewTransaction(t.tx), t.index))
 	}
 	return out, nil
 }

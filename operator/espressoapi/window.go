@@ -1,6 +1,9 @@
 package espressoapi
 
 import (
+	"context"
+	"encoding/json"
+	"fmt"
 	"math"
 	"net/http"
 
@@ -8,20 +11,14 @@ import (
 	"github.com/espresso-avs/espresso/operator/api"
 )
 
-// window is the headers with a timestamp in [start, end), and those around them. Without next there is more: of the
-// window, or of time.
-type window struct {
-	Window []header `json:"window"`
-	Prev   *header  `json:"prev"`
-	Next   *header  `json:"next"`
-}
-
 func (s *server) windowLimit(*http.Request) (any, error) {
 	return struct {
 		Limit int `json:"window_limit"`
 	}{s.limits.Headers}, nil
 }
 
+// window streams the headers with a timestamp in [start, end), followed by the one before them (prev) and the one after
+// them (next). next is null if the window was cut at the limit or reaches the latest block.
 func (s *server) window(r *http.Request) (any, error) {
 	end, err := api.Number(r, "end")
 	if err != nil {
@@ -31,28 +28,41 @@ func (s *server) window(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	out := window{Window: []header{}}
-	if first > 0 {
-		b, err := s.node.Block(r.Context(), first-1)
+	until, complete := first, false
+	for limit := min(s.node.Tip()+1, first+types.Height(s.limits.Headers)); until < limit; until++ {
+		b, err := s.node.Block(r.Context(), until)
 		if err != nil {
 			return nil, err
 		}
-		before := s.headerOf(b)
-		out.Prev = &before
-	}
-	for h, tip := first, s.node.Tip(); h <= tip && len(out.Window) < s.limits.Headers; h++ {
-		b, err := s.node.Block(r.Context(), h)
-		if err != nil {
-			return nil, err
-		}
-		next := s.headerOf(b)
-		if next.Fields.Timestamp >= end {
-			out.Next = &next
+		if complete = b.Header.TimestampMs/1000 >= end; complete {
 			break
 		}
-		out.Window = append(out.Window, next)
 	}
-	return out, nil
+	if _, err := s.encodeHeader(r.Context(), first-1, first > 0); err != nil {
+		return nil, err // this block is the first to be pruned, and the suffix may come too late for an error status
+	}
+	suffix := func(ctx context.Context) ([]byte, error) {
+		prev, err := s.encodeHeader(ctx, first-1, first > 0)
+		if err != nil {
+			return nil, err
+		}
+		next, err := s.encodeHeader(ctx, until, complete)
+		return fmt.Appendf(nil, `,"prev":%s,"next":%s}`, prev, next), err
+	}
+	return &api.Range{From: first, Until: until, Element: withTable(s, s.headerAnswer), Prefix: `{"window":`,
+		Suffix: suffix}, nil
+}
+
+// encodeHeader returns the header at a height as JSON, or null if it does not exist.
+func (s *server) encodeHeader(ctx context.Context, h types.Height, exists bool) ([]byte, error) {
+	if !exists {
+		return []byte("null"), nil
+	}
+	b, err := s.block(ctx, h)
+	if err != nil {
+		return nil, err
+	}
+	return json.Marshal(s.headerOf(b))
 }
 
 // windowStart is the block that the path names, or the first one at or after the time {start}.

@@ -35,6 +35,7 @@ func newEntry(b *types.Block) entry {
 	e := entry{certifies: b.Cert.Signers, namespaces: b.Namespaces, BlockSummary: schema.BlockSummary{
 		Height: uint64(b.Height), Epoch: b.Slot.Epoch, Era: b.Slot.Era, View: b.Slot.View,
 		Timestamp: b.Header.TimestampMs, Proposer: b.Header.Proposer, Size: b.Header.PayloadSize,
+		Pruned: b.Header.PayloadSize > 0 && len(b.Namespaces) == 0,
 	}}
 	for _, n := range b.Namespaces {
 		e.Transactions += uint64(n.Count)
@@ -121,5 +122,15 @@ func read(ctx context.Context, chain Chain, h types.Height) (entry, error) {
 	if err != nil {
 		return entry{}, fmt.Errorf("block %d for the page: %w", h, err)
 	}
-	return newEntry(b), nil
+	if lazy, ok := chain.(tableVerifier); ok {
+		if full, err := lazy.WithTable(ctx, b); err == nil { // otherwise the entry is marked as pruned
+			b = full
+		}
+	}
+	return newEntry(b), ctx.Err()
+}
+
+// tableVerifier is a Chain that verifies namespace tables on demand (api.LazyVerifier).
+type tableVerifier interface {
+	WithTable(ctx context.Context, b *types.Block) (*types.Block, error)
 }

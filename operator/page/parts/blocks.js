@@ -19,7 +19,7 @@ views.blocks = root => {
     ['Led by', 'w', b => who(b.epoch, b.proposer)],
     ['Signed by', 'w', b => b.signers.length ? `${b.signers.length} of ${members(b.epoch).length}` : '–'],
     ['Size', 'r w', b => b.size ? size(b.size) : '–'],
-    ['Transactions', 'r', b => b.num_transactions ? num(b.num_transactions) : '–'],
+    ['Transactions', 'r', b => b.pruned ? 'pruned' : b.num_transactions ? num(b.num_transactions) : '–'],
     ['Ethereum', 'r', b => postedWith(b.height) ? 'yes' : el('span.mut', 'soon')]], b => 'block/' + b.height, true)
 
   const load = async from => {
@@ -27,7 +27,7 @@ views.blocks = root => {
     let until = from + 1
     for (let turn = 0; turn < 8 && until > 0 && found.length < page; turn++) {
       const low = Math.max(0, until - (only.checked ? look : page))
-      found.push(...(await range(low, until)).reverse().filter(b => !only.checked || b.num_transactions))
+      found.push(...(await range(low, until)).reverse().filter(b => !only.checked || b.num_transactions || b.pruned))
       until = low
     }
     list = found.slice(0, page)
@@ -92,8 +92,9 @@ views.block = (root, id) => {
       head('Block ' + num(f.height), el('span.mut', clock(f.timestamp_millis)), el('span.go',
         f.height > 0 && link('block/' + (f.height - 1), 'Previous'), link('block/' + (f.height + 1), 'Next'))),
       rail,
-      part(many(b.num_transactions, 'transaction'), contentOf(b, inside)),
-      el('div.pair', part('Certificate', signers.root), part('Namespaces', spacesOf(inside.namespaces))),
+      part(b.pruned ? 'Transactions' : many(b.num_transactions, 'transaction'), contentOf(b, inside)),
+      el('div.pair', part('Certificate', signers.root), part('Namespaces',
+        b.pruned ? el('p.mut', 'Pruned on this node.') : spacesOf(inside.namespaces))),
       el('section', facts([
         ['Parent', link('block/' + f.parent, mono(f.parent))],
         ['Payload', size(f.payload_size), ' under ', mono(f.payload_commitment)],

@@ -1,0 +1,153 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"net/netip"
+	"time"
+
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/operator/httplimit"
+)
+
+// Range is a JSON array with one element for each height in [From, Until). If a route returns a *Range, the server
+// builds and writes it in chunks, so its memory use does not depend on the size of the range.
+//
+// An error in the first chunk gets a regular error response. After that the status has been sent, so the server closes
+// the connection, and the client cannot mistake the partial response for a complete one.
+type Range struct {
+	From, Until types.Height
+	// Element builds the element for one block.
+	Element func(context.Context, *types.Block) (any, error)
+	// Prefix and Suffix surround the array if it is part of a larger JSON value. Both are optional.
+	Prefix string
+	Suffix func(context.Context) ([]byte, error)
+}
+
+const (
+	// chunkBytes is the size at which every chunk but the first ends. A chunk has at least one element.
+	chunkBytes = 1 << 20
+	// chunkRetry is the interval at which a chunk is retried while its data is temporarily unavailable.
+	chunkRetry = 100 * time.Millisecond
+)
+
+// rangeWriter writes one Range to one client.
+type rangeWriter struct {
+	*Range
+	server *Server
+	client netip.Prefix
+	next   types.Height // the first height that has not been written
+}
+
+// writeRange writes a Range as the response. It returns an error only if it has not written anything.
+func (s *Server) writeRange(w http.ResponseWriter, r *http.Request, list *Range) error {
+	out := &rangeWriter{Range: list, server: s, client: httplimit.ClientOf(r.RemoteAddr), next: list.From}
+	// The first chunk is large, so that most ranges with a pruned block get the status that clients act on.
+	chunk, err := out.nextChunk(r.Context(), s.limits.RangeBytes/2)
+	if err != nil {
+		return err
+	}
+	w.Header().Set("Content-Type", "application/json")
+	for err = out.write(w, chunk); err == nil && out.next < out.Until; err = out.write(w, chunk) {
+		if chunk, err = out.awaitChunk(r.Context()); err != nil {
+			if _, fault := refusalOf(err); fault != nil {
+				s.log.Error().Err(fault).Str("path", r.URL.Path).Msg("api request")
+			}
+			break
+		}
+	}
+	if err != nil {
+		panic(http.ErrAbortHandler) //nolint:forbidigo // this is how a net/http handler closes the connection
+	}
+	return nil
+}
+
+// write sends a chunk and releases its share of the budget for unread responses.
+func (o *rangeWriter) write(w http.ResponseWriter, chunk [][]byte) error {
+	defer o.server.unread.Release(o.client, sizeOf(chunk))
+	for _, piece := range chunk {
+		if _, err := w.Write(piece); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// awaitChunk builds a later chunk. It retries temporary errors for a while, because they can no longer be reported.
+func (o *rangeWriter) awaitChunk(ctx context.Context) ([][]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, o.server.limits.Request)
+	defer cancel()
+	for {
+		chunk, err := o.nextChunk(ctx, min(chunkBytes, o.server.limits.RangeBytes/2))
+		if !errors.Is(err, ErrUnavailable) || clock.Sleep(ctx, chunkRetry) != nil {
+			return chunk, err
+		}
+	}
+}
+
+// nextChunk builds the next chunk as a heavy request, and charges it to the budget for unread responses.
+func (o *rangeWriter) nextChunk(ctx context.Context, limit int64) ([][]byte, error) {
+	s := o.server
+	ctx, cancel := context.WithTimeout(ctx, s.limits.Request)
+	defer cancel()
+	began := s.now()
+	select {
+	case s.heavy <- struct{}{}:
+		defer func() { <-s.heavy }()
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+	var chunk [][]byte
+	if o.next == o.From {
+		chunk = append(chunk, []byte(o.Prefix+"["))
+	}
+	h := o.next
+	for size := int64(0); h < o.Until; h++ {
+		if h > o.next && (size >= limit || s.now().Sub(began) > s.limits.Request/2) {
+			break
+		}
+		element, err := o.element(ctx, h)
+		if err != nil {
+			return nil, err
+		}
+		if h > o.From {
+			chunk = append(chunk, []byte{','})
+		}
+		chunk, size = append(chunk, element), size+int64(len(element))
+	}
+	if h == o.Until {
+		end, err := o.end(ctx)
+		if err != nil {
+			return nil, err
+		}
+		chunk = append(chunk, end)
+	}
+	if err := s.unread.Acquire(ctx, o.client, sizeOf(chunk)); err != nil {
+		return nil, err
+	}
+	o.next = h
+	return chunk, nil
+}
+
+func (o *rangeWriter) element(ctx context.Context, h types.Height) ([]byte, error) {
+	b, err := o.server.node.Block(ctx, h)
+	if err != nil {
+		return nil, err
+	}
+	v, err := o.Element(ctx, b)
+	if err != nil {
+		return nil, err
+	}
+	return encode(v)
+}
+
+// end returns everything that follows the last element.
+func (o *rangeWriter) end(ctx context.Context) ([]byte, error) {
+	if o.Suffix == nil {
+		return []byte{']'}, nil
+	}
+	suffix, err := o.Suffix(ctx)
+	return append([]byte{']'}, suffix...), err
+}
