@@ -30,7 +30,7 @@
 //     validator. Only who executes a rollup knows that the ether was there: a node derives its partners as well, block
 //     by block.
 //
-// A Pipeline applies rules 1, 3, 5, 6 and 7 and needs no EVM: its Attributes are what an engine API takes (op-geth, a
-// zk prover's executor). Build executes them with go-ethereum, BuildTogether those of partners. A Pipeline belongs to
-// one goroutine.
+// A Pipeline applies rules 1, 3, 5, 6 and 7 and needs no EVM. Build executes its Attributes with go-ethereum, and
+// BuildTogether executes those of partners. No other execution client has been tested. op-geth cannot be used, because
+// it needs extraData for itself and rejects withdrawals. A Pipeline is not safe for concurrent use.
 package derive
