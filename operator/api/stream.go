@@ -4,8 +4,10 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"iter"
 	"net/http"
 	"net/netip"
+	"slices"
 	"sync"
 	"time"
 
@@ -16,6 +18,13 @@ import (
 
 // LineBuilder makes the lines of a stream for one decided block: usually one, none when nothing of it was asked for.
 type LineBuilder func(ctx context.Context, b *types.Block) ([]any, error)
+
+// LazyLines are the lines of a block with many transactions. If a LineBuilder returns a *LazyLines as its only value,
+// the lines are encoded while they are written, because they can be a hundred times larger than the payload.
+type LazyLines struct {
+	Bytes  int64 // the memory that Values holds
+	Values iter.Seq[any]
+}
 
 // streamHandler runs a stream from a height on, until the client or the node goes. It never skips a height: what cannot
 // be had now is waited for. When it must end early, the last line is an error.
@@ -112,8 +121,8 @@ func (s *Server) writeHeight(ctx context.Context, out *lineWriter, client netip.
 	for {
 		lines, err := s.linesOf(ctx, client, h, build)
 		if err == nil {
-			defer s.unread.Release(client, sizeOf(lines))
-			return out.write(lines...)
+			defer s.unread.Release(client, lines.Bytes)
+			return out.writeLazy(lines)
 		}
 		if ref, _ := refusalOf(err); ctx.Err() != nil || ref.body.Reason != schema.ReasonUnavailable {
 			return err
@@ -127,8 +136,8 @@ func (s *Server) writeHeight(ctx context.Context, out *lineWriter, client netip.
 	}
 }
 
-// linesOf builds the lines of a height, and finds room for them until the client has read them.
-func (s *Server) linesOf(ctx context.Context, client netip.Prefix, h types.Height, build LineBuilder) ([][]byte,
+// linesOf builds the lines of a height, and charges them to the budget for unread responses.
+func (s *Server) linesOf(ctx context.Context, client netip.Prefix, h types.Height, build LineBuilder) (*LazyLines,
 	error) {
 	ctx, cancel := context.WithTimeout(ctx, s.limits.Request)
 	defer cancel()
@@ -146,11 +155,29 @@ func (s *Server) linesOf(ctx context.Context, client netip.Prefix, h types.Heigh
 	if err != nil {
 		return nil, err
 	}
-	lines, err := encodeLines(values)
+	lines, err := lazyLinesOf(values)
 	if err != nil {
 		return nil, err
 	}
-	return lines, s.unread.Acquire(ctx, client, sizeOf(lines))
+	return lines, s.unread.Acquire(ctx, client, lines.Bytes)
+}
+
+// lazyLinesOf encodes the values of a LineBuilder, unless they are lazy.
+func lazyLinesOf(values []any) (*LazyLines, error) {
+	if len(values) == 1 {
+		if lazy, ok := values[0].(*LazyLines); ok {
+			return lazy, nil
+		}
+	}
+	size, ready := int64(0), make([]any, len(values))
+	for i, v := range values {
+		line, err := encode(v)
+		if err != nil {
+			return nil, err
+		}
+		size, ready[i] = size+int64(len(line)), line
+	}
+	return &LazyLines{Bytes: size, Values: slices.Values(ready)}, nil
 }
 
 // lastLine says why a stream ends, unless the client or the node is gone.
@@ -200,6 +227,24 @@ func (l *lineWriter) write(lines ...[]byte) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.writeLocked(lines...)
+}
+
+// writeLazy encodes and writes one line at a time, and flushes after the last one.
+func (l *lineWriter) writeLazy(lines *LazyLines) error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for v := range lines.Values {
+		line, err := encode(v)
+		if err != nil {
+			return err
+		}
+		if err := l.to.send(append(line, '\n')); err != nil {
+			l.cancel()
+			return err
+		}
+		l.written = time.Now()
+	}
+	return l.writeLocked()
 }
 
 func (l *lineWriter) writeLocked(lines ...[]byte) (err error) {
@@ -283,12 +328,24 @@ func (s *Server) streamTransactions(r *http.Request) (LineBuilder, error) {
 		if err != nil {
 			return nil, err
 		}
-		hash, out := schema.BlockHash(b.Hash()), []any{}
-		for i, t := range data.Transactions {
-			out = append(out, schema.TransactionData{Transaction: t, Hash: data.Hashes[i], Index: uint64(i),
-				BlockHash:   hash,
-				BlockHeight: uint64(b.Height)})
-		}
-		return out, nil
+		hash, height := schema.BlockHash(b.Hash()), uint64(b.Height)
+		return []any{&LazyLines{Bytes: MemoryOf(data.Transactions), Values: func(yield func(any) bool) {
+			for i, t := range data.Transactions {
+				if !yield(schema.TransactionData{Transaction: t, Hash: data.Hashes[i], Index: uint64(i),
+					BlockHash: hash, BlockHeight: height}) {
+					return
+				}
+			}
+		}}}, nil
 	}, nil
+}
+
+// MemoryOf estimates the memory that a list of transactions and their hashes hold, in bytes.
+func MemoryOf(txs []schema.Transaction) int64 {
+	const overhead = 64 // a schema.Transaction and a hash
+	size := int64(0)
+	for _, tx := range txs {
+		size += overhead + int64(len(tx.Payload))
+	}
+	return size
 }

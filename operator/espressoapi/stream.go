@@ -60,15 +60,18 @@ func (s *server) streamTransactions(*http.Request) (api.LineBuilder, error) {
 		if err != nil || len(raw) == 0 {
 			return nil, err
 		}
-		var out []any
-		block, first, last := placeIn(b), uint64(0), types.NamespaceID(0)
-		for tx := range payload.All(raw, b.Namespaces) {
-			if tx.Namespace != last {
-				first, last = uint64(len(out)), tx.Namespace
+		return []any{&api.LazyLines{Bytes: int64(len(raw)), Values: func(yield func(any) bool) {
+			block, index, first, last := placeIn(b), uint64(0), uint64(0), types.NamespaceID(0)
+			for tx := range payload.All(raw, b.Namespaces) {
+				if tx.Namespace != last {
+					first, last = index, tx.Namespace
+				}
+				if !yield(block.with(schema.NewTransaction(tx), first, index-first)) {
+					return
+				}
+				index++
 			}
-			out = append(out, block.with(schema.NewTransaction(tx), first, uint64(len(out))-first))
-		}
-		return out, nil
+		}}}, nil
 	}, nil
 }
 
@@ -87,11 +90,13 @@ func (s *server) streamNamespace(r *http.Request) (api.LineBuilder, error) {
 		if err != nil {
 			return nil, err
 		}
-		var out []any
-		block, first := placeIn(b), before(b.Namespaces, ns)
-		for i, tx := range data.Transactions {
-			out = append(out, block.with(tx, first, uint64(i)))
-		}
-		return out, nil
+		block, first, txs := placeIn(b), before(b.Namespaces, ns), data.Transactions
+		return []any{&api.LazyLines{Bytes: api.MemoryOf(txs), Values: func(yield func(any) bool) {
+			for i, tx := range txs {
+				if !yield(block.with(tx, first, uint64(i))) {
+					return
+				}
+			}
+		}}}, nil
 	}, nil
 }
