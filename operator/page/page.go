@@ -76,7 +76,8 @@ func load() (*Page, error) {
 }
 
 var tight = strings.NewReplacer(" => ", "=>", " = ", "=", " === ", "===", " !== ", "!==", " && ", "&&", " || ", "||",
-	" ? ", "?", " : ", ":", ") {", "){", "if (", "if(", ", el(", ",el(")
+	" ? ", "?", " : ", ":", ") {", "){", "if (", "if(", ", el(", ",el(", ", { ", ",{", " })", "})",
+	"({ ", "({", ", [", ",[")
 
 // part reads a file without its indentation, empty lines and comments. No string in it goes over a line, or has " // "
 // or one of the operators that lose their spaces.

@@ -94,7 +94,7 @@ views.block = (root, id) => {
       rail,
       part(b.pruned ? 'Transactions' : many(b.num_transactions, 'transaction'), contentOf(b, inside)),
       el('div.pair', part('Certificate', signers.root), part('Namespaces',
-        b.pruned ? el('p.mut', 'Pruned on this node.') : spacesOf(inside.namespaces))),
+        b.pruned ? el('p.mut', 'Pruned.') : spacesOf(inside.namespaces))),
       el('section', facts([
         ['Parent', link('block/' + f.parent, mono(f.parent))],
         ['Payload', size(f.payload_size), ' under ', mono(f.payload_commitment)],
