@@ -189,6 +189,7 @@ func (f *follower) append(ctx context.Context, entries []archive.Entry, final *t
 	if err := f.keepTables(ctx, last.Slot.Epoch); err != nil {
 		return &archiveError{err}
 	}
+	f.view.verified.admit(entries)
 	if err := f.archive.Append(ctx, entries, final); err != nil {
 		return &archiveError{fmt.Errorf("keep heights %d to %d: %w", entries[0].Block.Height, last.Height, err)}
 	}

@@ -65,7 +65,7 @@ func New(cfg Config, deps Dependencies) (*Node, error) {
 		f.sources = append(f.sources, s)
 	}
 	f.view = &view{archive: deps.Archive, keep: cfg.Keep, chain: chain, nodes: all, proofs: newProver(),
-		network: f.network, lack: &f.lack,
+		network: f.network, lack: &f.lack, verified: newVerifiedSet(),
 		blocks: lru.NewCache[types.Height, *types.Block](recentBlocks), changed: make(chan struct{}),
 		identity: api.Status{Name: cfg.Name, Version: deps.Version, Domain: deps.Trust.Domain,
 			Params: deps.Trust.Params}}

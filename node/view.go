@@ -33,6 +33,7 @@ type view struct {
 	chain       *client.Chain
 	nodes       *client.Client // whom transactions go to
 	proofs      *prover
+	verified    *verifiedSet
 	blocks      *lru.Cache[types.Height, *types.Block]
 	identity    api.Status                           // what never changes
 	network     func() (count uint64, faults string) // what the network has; 0: nobody says
@@ -135,7 +136,7 @@ func (v *view) Await(ctx context.Context, h types.Height) error {
 	}
 }
 
-// Block implements api.Node.
+// Block implements api.Node. It omits the fields that have not been verified (see WithTable and WithCertificates).
 func (v *view) Block(ctx context.Context, h types.Height) (*types.Block, error) {
 	if b, ok := v.blocks.Get(h); ok {
 		return b, nil
@@ -144,6 +145,7 @@ func (v *view) Block(ctx context.Context, h types.Height) (*types.Block, error) 
 	if err != nil {
 		return nil, apiError(err)
 	}
+	b = v.verified.strip(b)
 	v.blocks.Add(h, b)
 	return b, nil
 }
@@ -227,6 +229,9 @@ func (v *view) Prove(ctx context.Context, h types.Height, ns types.NamespaceID) 
 	}
 	table, err := v.chain.Table(b.Slot.Epoch)
 	if err != nil {
+		return nil, err
+	}
+	if b, err = v.WithTable(ctx, b); err != nil {
 		return nil, err
 	}
 	return v.proofs.prove(table, b, data.Raw, ns)

@@ -1,0 +1,234 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"sync/atomic"
+
+	"github.com/ethereum/go-ethereum/common/lru"
+
+	"github.com/espresso-avs/espresso/client/schema"
+	"github.com/espresso-avs/espresso/core/beacon"
+	"github.com/espresso-avs/espresso/core/committee"
+	"github.com/espresso-avs/espresso/core/market"
+	"github.com/espresso-avs/espresso/core/tiramisu/payload"
+	"github.com/espresso-avs/espresso/core/tiramisu/savoiardi"
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/core/verify"
+	"github.com/espresso-avs/espresso/node/archive"
+	"github.com/espresso-avs/espresso/operator/api"
+)
+
+// The follower verifies a block's hashed fields and its justify certificate. The archive stores the other fields as a
+// source sent them, so this file verifies them when they are read. That also covers what earlier releases stored.
+
+const (
+	// cachedProofs is the number of verified namespace tables and beacon outputs that are remembered.
+	cachedProofs = 1 << 16
+	// cachedRows is the largest namespace table that the block cache holds. A table can have 16,384 rows.
+	cachedRows = 128
+)
+
+var _ api.LazyVerifier = (*view)(nil)
+
+// verifiedSet remembers the results of expensive checks. It is safe for concurrent use.
+type verifiedSet struct {
+	keys        *lru.Cache[types.Hash, struct{}] // of tables (tableKey) and of encoded beacon outputs
+	beaconSteps atomic.Uint64                    // a delay with which a beacon output was verified; 0: none yet
+}
+
+func newVerifiedSet() *verifiedSet {
+	return &verifiedSet{keys: lru.NewCache[types.Hash, struct{}](cachedProofs)}
+}
+
+func tableKey(b *types.Block) types.Hash {
+	table := payload.HashTable(b.Namespaces)
+	return types.Keccak(b.Header.Payload[:], table[:])
+}
+
+// admit prepares entries for the archive. It remembers the tables that were verified together with their data, and
+// removes fields that can never be served, so that a source cannot fill the disk with them.
+func (s *verifiedSet) admit(entries []archive.Entry) {
+	for _, e := range entries {
+		b := e.Block
+		b.TC, b.Coin = nil, nil
+		if e.Data != nil {
+			s.keys.Add(tableKey(b), struct{}{})
+		} else if payload.Check(&b.Header, b.Namespaces) != nil {
+			b.Namespaces = nil
+		}
+	}
+}
+
+// strip returns the parts of a stored block that are known to be verified. The timeout certificate and the coin are
+// never served, because nothing in the chain commits to the ones that the leader proposed.
+func (s *verifiedSet) strip(stored *types.Block) *types.Block {
+	b := &types.Block{Words: stored.Words, Cert: stored.Cert}
+	if b.Height == 0 {
+		b.Cert = types.QC{}
+	}
+	if rows := len(stored.Namespaces); rows > 0 && rows <= cachedRows && s.keys.Contains(tableKey(stored)) {
+		b.Namespaces = stored.Namespaces
+	}
+	return b
+}
+
+// WithTable implements api.LazyVerifier.
+func (v *view) WithTable(ctx context.Context, b *types.Block) (*types.Block, error) {
+	if b.Header.PayloadSize == 0 || len(b.Namespaces) > 0 {
+		return b, nil
+	}
+	stored, err := v.archive.Block(ctx, b.Height)
+	if err != nil {
+		return nil, apiError(err)
+	}
+	if key := tableKey(stored); !v.verified.keys.Contains(key) {
+		data, err := v.archive.Data(ctx, stored)
+		if err != nil {
+			return nil, apiError(err)
+		}
+		// Having data is not enough. An archive finds it by commitment, so it may belong to another block.
+		if err := v.verifyTable(stored, data); err != nil {
+			return nil, fmt.Errorf("%w: the namespace table at height %d: %w", api.ErrPruned, b.Height, err)
+		}
+		v.verified.keys.Add(key, struct{}{})
+	}
+	v.blocks.Add(b.Height, v.verified.strip(stored))
+	full := *b
+	full.Namespaces = stored.Namespaces
+	return &full, nil
+}
+
+// verifyTable checks a block's table against its payload commitment. Every namespace proof and every proof of a bad
+// encoding covers the complete table.
+func (v *view) verifyTable(b *types.Block, data *archive.Data) error {
+	if err := payload.Check(&b.Header, b.Namespaces); err != nil {
+		return err
+	}
+	members, err := v.chain.Table(b.Slot.Epoch)
+	if err != nil {
+		return err
+	}
+	code, err := v.proofs.code(members)
+	if err != nil {
+		return err
+	}
+	if data.BadEncoding != nil {
+		encoder, err := savoiardi.NewEncoder(code.params)
+		if err != nil {
+			return err
+		}
+		return code.params.VerifyBadEncoding(encoder, payload.ClaimOf(&b.Header, b.Namespaces), data.BadEncoding)
+	}
+	ns, proof, err := v.anyProof(members, b, data)
+	if err != nil {
+		return err
+	}
+	_, err = payload.Verify(&b.Header, b.Namespaces, code.params.Code, ns, proof)
+	return err
+}
+
+// anyProof returns the proof for one of the namespaces that the data contains.
+func (v *view) anyProof(members *committee.Committee, b *types.Block, data *archive.Data) (types.NamespaceID,
+	*payload.Proof, error) {
+	for ns, part := range data.Parts {
+		proof, err := payload.DecodeProof(part)
+		return ns, proof, err
+	}
+	if uint64(len(data.Raw)) != b.Header.PayloadSize {
+		return 0, nil, archive.ErrNotKept
+	}
+	ns := b.Namespaces[0].ID
+	proof, err := v.proofs.prove(members, b, data.Raw, ns)
+	return ns, proof, err
+}
+
+// WithCertificates implements api.LazyVerifier. The encoding of a block requires Ready and Alive if the header
+// announces them, so an invalid one is replaced by an empty one.
+func (v *view) WithCertificates(ctx context.Context, b *types.Block) (*types.Block, error) {
+	h := &b.Header
+	_, reinstates := h.Reinstated()
+	if h.DACert.IsZero() && h.FeeGwei == 0 && h.BeaconOutput.IsZero() && h.Protocol() == 0 && !reinstates {
+		return b, nil
+	}
+	stored, err := v.archive.Block(ctx, b.Height)
+	if err != nil {
+		return nil, apiError(err)
+	}
+	members, err := v.Committee(ctx, b.Slot.Epoch)
+	if err != nil {
+		return nil, err
+	}
+	full := *b
+	if stored.DA != nil && stored.DA.Hash() == h.DACert {
+		full.DA = stored.DA
+	}
+	if market.CheckFee(v.identity.Domain, stored, members.Operator(h.Proposer)) == nil {
+		full.Builder = stored.Builder
+	}
+	if v.validBeacon(ctx, stored) {
+		full.Beacon = stored.Beacon
+	}
+	if h.Protocol() != 0 {
+		full.Ready = verifiedReady(v.identity.Domain, members, stored)
+	}
+	if reinstates {
+		full.Alive = verifiedAlive(v.identity.Domain, members, stored)
+	}
+	return &full, nil
+}
+
+// validBeacon reports whether a block has the beacon output that its header commits to. The header does not cover the
+// input, so the proof has to be verified too.
+func (v *view) validBeacon(ctx context.Context, b *types.Block) bool {
+	out, err := beacon.DecodeOutput(b.Beacon)
+	if err != nil || out.Result.OutputHash() != b.Header.BeaconOutput ||
+		out.Result.ProofHash() != b.Header.BeaconProof {
+		return false
+	}
+	key := types.Keccak(b.Beacon)
+	if v.verified.keys.Contains(key) {
+		return true
+	}
+	steps := cmp.Or(v.identity.Params.BeaconSteps, v.verified.beaconSteps.Load())
+	if steps == 0 {
+		// A stake table file does not contain the delay. A source cannot abuse this, because a proof is valid for
+		// only one delay.
+		var limits schema.Limits
+		if v.nodes.Get(ctx, "/v0/availability/limits", &limits) != nil {
+			return false
+		}
+		steps = limits.BeaconSteps
+	}
+	if steps == 0 || beacon.Verify(out.Input, beacon.Squarings(steps), out.Result) != nil {
+		return false
+	}
+	v.verified.beaconSteps.Store(steps)
+	v.verified.keys.Add(key, struct{}{})
+	return true
+}
+
+// verifiedReady returns the certificate for the protocol version that a block proposes, or an empty one.
+func verifiedReady(domain types.Domain, members *committee.Committee, b *types.Block) *types.ReadyCert {
+	if cert := b.Ready; cert != nil {
+		digest := domain.Digest(types.Ready{Epoch: b.Slot.Epoch, Protocol: b.Header.Protocol()})
+		weight, err := members.Weight(cert.Signers)
+		if err == nil && weight >= verify.ReadyWeight(members) &&
+			members.VerifyAggregate(cert.Signers, digest, cert.Sig) == nil {
+			return cert
+		}
+	}
+	return &types.ReadyCert{}
+}
+
+// verifiedAlive returns the vote of the operator that a block reinstates, or an empty one.
+func verifiedAlive(domain types.Domain, members *committee.Committee, b *types.Block) *types.Signed[types.Vote] {
+	operator, _ := b.Header.Reinstated()
+	if vote := b.Alive; vote != nil && vote.Signer == operator && vote.Body.Slot.Epoch == b.Slot.Epoch &&
+		vote.Body.Slot.Rank().Less(b.Slot.Rank()) &&
+		members.VerifyAggregate(types.NewBitmap(operator), domain.Digest(vote.Body), vote.Sig) == nil {
+		return vote
+	}
+	return &types.Signed[types.Vote]{}
+}
