@@ -6,7 +6,7 @@ set -eu
 cd "$(dirname "$0")/../config-files"
 mkdir -p "$1"
 cp -r deployments "$1"
-for program in operator signer aggregator slasher cocoa builder rollup node; do
+for program in operator signer aggregator slasher cocoa builder rollup node altda; do
   state=/var/lib/espresso/$program
   keys=$(echo "$2" | sed "s/PROGRAM/$program/")
   sed -e "s,^data_dir: .*,data_dir: $state/data," \

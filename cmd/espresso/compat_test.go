@@ -16,6 +16,7 @@ import (
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/compat"
 	"github.com/espresso-avs/espresso/core/sim"
+	"github.com/espresso-avs/espresso/internal/altda"
 	"github.com/espresso-avs/espresso/internal/attendance"
 	"github.com/espresso-avs/espresso/internal/daemon"
 	"github.com/espresso-avs/espresso/internal/devnet"
@@ -122,6 +123,7 @@ func TestTheConfigurationKeysAreWhatWasOffered(t *testing.T) {
 	var now []compat.Entry
 	files := map[string]any{
 		"aggregator.yaml": aggregator.Config{},
+		"altda.yaml":      altda.Config{},
 		"builder.yaml":    builders.Config{},
 		"cocoa.yaml":      cocoa.Config{},
 		"deploy.yaml":     deployConfig{},

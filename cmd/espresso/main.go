@@ -28,8 +28,8 @@ func newApp() *cli.App {
 	operator.Subcommands = append(operator.Subcommands, doctorCommand(), reportCommand())
 	commands := []*cli.Command{devnetCommand(), operator, deployCommand(), stewardCommand(), aggregatorCommand(),
 		slasherCommand(), cocoaCommand(), builderCommand(), marketCommand(), keysCommand(), signerCommand(),
-		clientCommand(), nodeCommand(), rollupCommand(), simCommand(), healthCommand(), versionCommand(),
-		completionCommand(), timelockCommand(), delegatorCommand()}
+		clientCommand(), nodeCommand(), rollupCommand(), altDACommand(), simCommand(), healthCommand(),
+		versionCommand(), completionCommand(), timelockCommand(), delegatorCommand()}
 	refuseMisuse(commands)
 	commands = append(commands, wordsCommand(commands, []cli.Flag{cli.VersionFlag}), manCommand())
 	return &cli.App{

@@ -10,6 +10,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/espresso-avs/espresso/aggregator"
+	"github.com/espresso-avs/espresso/internal/altda"
 	"github.com/espresso-avs/espresso/internal/configfile"
 	"github.com/espresso-avs/espresso/internal/daemon"
 	"github.com/espresso-avs/espresso/node"
@@ -37,6 +38,7 @@ func TestPackagedConfigurationsAreWhole(t *testing.T) {
 		"builder":    func(f string) error { _, err := builders.LoadConfig(f); return err },
 		"rollup":     func(f string) error { _, err := rollup.LoadConfig(f); return err },
 		"node":       func(f string) error { _, err := node.LoadConfig(f); return err },
+		"altda":      func(f string) error { _, err := altda.LoadConfig(f); return err },
 		"signer": func(f string) error {
 			return configfile.Load(f, "", &signer, signer.Validate, &signer.Deployment)
 		},

@@ -1,0 +1,39 @@
+# An alt-DA server for an OP Stack chain (docs/op-stack.md). Start it with
+#   espresso altda --config altda.yaml
+# Relative paths are relative to this file. The server holds no key. An unknown key is an error.
+
+# The address for op-batcher and op-node, /healthz and /metrics. The server has no authentication, so keep it on a
+# private network.
+listen: 127.0.0.1:3100
+
+# The namespace in which inputs are stored. Choose a positive number, such as your chain id.
+namespace: 901
+
+# Reject POST /put. Use this if the server is only for op-node. namespace is then optional.
+read_only: false
+
+# The REST APIs of operators or full nodes. None of them is trusted, and the server uses the next one if one fails.
+# Operators prune old data, so include a full node that keeps your namespace.
+operators:
+  - http://127.0.0.1:8770
+
+# The sequencer's contracts (see deployments/) and Ethereum JSON-RPC endpoints, from which the server reads the genesis
+# stake table. Alternatively, remove both and set `stake_table: FILE` to the output of `espresso client table`.
+deployment: deployments/devnet.json
+l1_rpc:
+  - http://127.0.0.1:8545
+
+# The directory in which the genesis stake table is saved.
+data_dir: altda-data
+
+# The largest input. Operators have their own limit, max_transaction_bytes in /v0/availability/limits.
+max_input_bytes: 1048572
+
+# The number of concurrent puts, and separately of concurrent gets. Further requests get status 429.
+max_requests: 16
+
+# The time limit for one request. It is divided equally among the operators, so allow at least 10 seconds for each.
+timeout: 1m
+
+# trace, debug, info, warn, error
+log_level: info

@@ -1,0 +1,124 @@
+package altda
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/espresso-avs/espresso/client"
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/clock"
+)
+
+// retryInterval is the time between two rounds of attempts to store an input.
+const retryInterval = 500 * time.Millisecond
+
+var (
+	errAbsent   = errors.New("the block that the commitment names is final and does not contain the input")
+	errTooLarge = errors.New("the input is larger than the operators accept; lower op-batcher's --max-l1-tx-size-bytes")
+)
+
+// network stores and retrieves inputs. It has one client per node, because a client with several nodes accepts the
+// first node's claim that a request is invalid or that a transaction is queued.
+type network struct {
+	nodes     []*client.Client
+	verifier  *client.Verifier
+	preferred atomic.Int64 // the index of the node that succeeded last
+}
+
+// tryEach calls try for one node after another until it succeeds, and otherwise returns every node's error. Each node
+// gets an equal share of the timeout, so that an unresponsive node cannot use all of it.
+func (n *network) tryEach(ctx context.Context, timeout time.Duration,
+	try func(context.Context, *client.Client) error) []error {
+	var errs []error
+	first := int(n.preferred.Load())
+	for i := range n.nodes {
+		at := (first + i) % len(n.nodes)
+		attempt, cancel := context.WithTimeout(ctx, timeout/time.Duration(len(n.nodes)))
+		err := try(attempt, n.nodes[at])
+		cancel()
+		if err == nil {
+			n.preferred.Store(int64(at))
+			return nil
+		}
+		errs = append(errs, err)
+	}
+	return errs
+}
+
+// put submits an input and returns its commitment once a proof shows that it is in a final block. Submitting the same
+// input again is safe, because nodes recognize duplicates.
+func (n *network) put(ctx context.Context, timeout time.Duration, ns types.NamespaceID, input []byte) (commitment,
+	error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	for {
+		var out commitment
+		errs := n.tryEach(ctx, timeout, func(ctx context.Context, node *client.Client) error {
+			hash, err := node.Submit(ctx, ns, input)
+			if err != nil {
+				return err
+			}
+			final, err := node.FinalByProof(ctx, n.verifier, hash)
+			if err == nil {
+				out = commitment{namespace: ns, height: final.Height, tx: hash}
+			}
+			return err
+		})
+		switch {
+		case errs == nil:
+			return out, nil
+		case !slices.ContainsFunc(errs, func(err error) bool { return !isTooLarge(err) }):
+			return out, errTooLarge
+		case clock.Sleep(ctx, retryInterval) != nil:
+			return out, fmt.Errorf("store the input: %w", errors.Join(errs...))
+		}
+	}
+}
+
+func isTooLarge(err error) bool {
+	var rejected *client.Error
+	return errors.As(err, &rejected) && rejected.Status == http.StatusRequestEntityTooLarge
+}
+
+// get returns the verified input for a commitment. It returns errAbsent only if a proof shows that the block does not
+// contain the input.
+func (n *network) get(ctx context.Context, timeout time.Duration, c commitment) ([]byte, error) {
+	var block *client.Namespace
+	if errs := n.tryEach(ctx, timeout, func(ctx context.Context, node *client.Client) (err error) {
+		block, err = node.Verified(ctx, n.verifier, c.height, c.namespace)
+		return err
+	}); errs != nil {
+		return nil, fmt.Errorf("retrieve block %d: %w", c.height, errors.Join(errs...))
+	}
+	for _, tx := range block.Transactions {
+		if tx.Hash() == c.tx {
+			return tx.Data, nil
+		}
+	}
+	return nil, errAbsent
+}
+
+// recentBlock returns a verified block that was created after a given time.
+func (n *network) recentBlock(ctx context.Context, timeout time.Duration, after time.Time) (*client.Namespace, error) {
+	var block *client.Namespace
+	errs := n.tryEach(ctx, timeout, func(ctx context.Context, node *client.Client) error {
+		latest, err := node.Latest(ctx)
+		if err != nil {
+			return err
+		}
+		// Namespace 0 is usually empty, so its proof is small.
+		if block, err = node.Verified(ctx, n.verifier, types.Height(latest.Height), 0); err != nil {
+			return err
+		}
+		if created := time.UnixMilli(int64(block.TimestampMs)); !created.After(after) {
+			return fmt.Errorf("the latest block, %d, is from %s", block.Height, created.UTC().Format(time.RFC3339))
+		}
+		return nil
+	})
+	return block, errors.Join(errs...)
+}

@@ -1,0 +1,168 @@
+package altda
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"strconv"
+	"time"
+
+	"github.com/rs/zerolog"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/espresso-avs/espresso/client"
+	"github.com/espresso-avs/espresso/internal/health"
+	"github.com/espresso-avs/espresso/operator/httplimit"
+)
+
+// Limits on HTTP connections.
+const (
+	maxConnections = 1024
+	maxHeaderBytes = 16 << 10
+	ioTimeout      = 10 * time.Second // for a request's header, and for each MiB of a body
+	idleTimeout    = time.Minute
+	shutdownGrace  = 3 * time.Second
+)
+
+// Server is an alt-DA server. Create it with New.
+type Server struct {
+	cfg     Config
+	network *network
+	log     zerolog.Logger
+	now     func() time.Time
+	metrics *metrics
+	status  status
+}
+
+// New creates a server that accepts only what the verifier can verify. It does not contact any node.
+func New(cfg Config, verifier *client.Verifier, log zerolog.Logger, now func() time.Time) (*Server, error) {
+	s := &Server{cfg: cfg, network: &network{verifier: verifier}, log: log, now: now, metrics: newMetrics()}
+	for _, url := range cfg.Operators {
+		node, err := client.New([]string{url})
+		if err != nil {
+			return nil, err
+		}
+		s.network.nodes = append(s.network.nodes, node)
+	}
+	return s, nil
+}
+
+// Run serves requests until ctx ends, and closes the listener.
+func (s *Server) Run(ctx context.Context, listener net.Listener) error {
+	server := &http.Server{
+		Handler:           httplimit.BoundSilence(s.routes(), ioTimeout),
+		ReadHeaderTimeout: ioTimeout,
+		IdleTimeout:       idleTimeout,
+		MaxHeaderBytes:    maxHeaderBytes,
+	}
+	limited := httplimit.Listen(listener, httplimit.NewCounter(maxConnections, maxConnections))
+	group, ctx := errgroup.WithContext(ctx)
+	group.Go(func() error { return httplimit.Serve(ctx, server, limited, shutdownGrace) })
+	group.Go(func() error {
+		s.watchChain(ctx)
+		return nil
+	})
+	return group.Wait()
+}
+
+func (s *Server) routes() http.Handler {
+	put, check := s.handler("put", s.put), health.Check(s.problems)
+	mux := http.NewServeMux()
+	mux.Handle("POST /put", put)
+	mux.Handle("POST /put/{commitment...}", put)
+	mux.Handle("GET /get/{commitment}", s.handler("get", s.get))
+	mux.Handle("GET /healthz", check)
+	mux.Handle("GET /metrics", check.Metrics(s.metrics.collectors()...))
+	return mux
+}
+
+// operation returns the body of a successful response, or an error and its HTTP status.
+type operation func(*http.Request) (body []byte, status int, err error)
+
+// handler limits, measures and logs an operation. Each operation has its own slots, so that a stalled chain, which
+// blocks every put, does not block reads. A request that finds no free slot is rejected.
+func (s *Server) handler(name string, run operation) http.HandlerFunc {
+	slots := make(chan struct{}, s.cfg.MaxRequests)
+	return func(w http.ResponseWriter, r *http.Request) {
+		began := s.now()
+		var body []byte
+		status, err := http.StatusTooManyRequests, errors.New("too many concurrent requests; raise max_requests")
+		select {
+		case slots <- struct{}{}:
+			defer func() { <-slots }()
+			r.Body = http.MaxBytesReader(w, r.Body, s.cfg.MaxInputBytes)
+			body, status, err = run(r)
+		default:
+		}
+		s.metrics.requests.WithLabelValues(name, strconv.Itoa(status)).Inc()
+		s.metrics.seconds.WithLabelValues(name).Observe(s.now().Sub(began).Seconds())
+		if err != nil {
+			// Optimism's client reports only the status, so the log is where users look for the cause.
+			s.log.Warn().Err(err).Str("operation", name).Int("status", status).Msg("alt-DA request failed")
+			http.Error(w, publicMessage(status, err), status)
+			return
+		}
+		w.Header().Set("Content-Type", "application/octet-stream")
+		_, _ = w.Write(body) // the client may have disconnected
+	}
+}
+
+// publicMessage hides the errors of nodes, because they contain the nodes' URLs.
+func publicMessage(status int, err error) string {
+	if status == http.StatusServiceUnavailable {
+		return "no node returned a valid proof in time; retry, and see the server's log for the cause"
+	}
+	return err.Error()
+}
+
+func (s *Server) put(r *http.Request) ([]byte, int, error) {
+	if s.cfg.ReadOnly {
+		return nil, http.StatusForbidden, errors.New("this server is configured with read_only")
+	}
+	if r.PathValue("commitment") != "" {
+		return nil, http.StatusBadRequest, errKeccak // only a keccak commitment can be computed in advance
+	}
+	input, err := io.ReadAll(r.Body)
+	var tooLarge *http.MaxBytesError
+	switch {
+	case errors.As(err, &tooLarge):
+		return nil, http.StatusRequestEntityTooLarge,
+			fmt.Errorf("the input is larger than max_input_bytes (%d)", tooLarge.Limit)
+	case err != nil:
+		return nil, http.StatusBadRequest, fmt.Errorf("read the input: %w", err)
+	case len(input) == 0:
+		return nil, http.StatusBadRequest, errors.New("the input is empty")
+	}
+	c, err := s.network.put(r.Context(), s.cfg.Timeout, s.cfg.Namespace, input)
+	if errors.Is(err, errTooLarge) {
+		return nil, http.StatusRequestEntityTooLarge, err
+	}
+	s.status.recordPut(err, s.now())
+	if err != nil {
+		return nil, http.StatusServiceUnavailable, err
+	}
+	s.metrics.bytes.WithLabelValues("put").Add(float64(len(input)))
+	s.log.Info().Uint64("height", uint64(c.height)).Int("bytes", len(input)).Msg("stored an input")
+	return c.encode(), http.StatusOK, nil
+}
+
+// get responds with 404 only if the input provably does not exist. op-node retries after any other error, but a 404 can
+// make it stop permanently.
+func (s *Server) get(r *http.Request) ([]byte, int, error) {
+	c, err := parseCommitment(r.PathValue("commitment"))
+	if err != nil {
+		return nil, http.StatusBadRequest, err
+	}
+	input, err := s.network.get(r.Context(), s.cfg.Timeout, c)
+	if errors.Is(err, errAbsent) {
+		return nil, http.StatusNotFound, err
+	}
+	if err != nil {
+		return nil, http.StatusServiceUnavailable, err
+	}
+	s.metrics.bytes.WithLabelValues("get").Add(float64(len(input)))
+	return input, http.StatusOK, nil
+}

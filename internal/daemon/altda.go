@@ -1,0 +1,46 @@
+package daemon
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"os"
+	"time"
+
+	"github.com/espresso-avs/espresso/client"
+	"github.com/espresso-avs/espresso/internal/altda"
+	"github.com/espresso-avs/espresso/node"
+)
+
+// AltDA runs an alt-DA server for an OP Stack chain until ctx ends.
+func AltDA(ctx context.Context, config string) error {
+	cfg, err := altda.LoadConfig(config)
+	if err != nil {
+		return err
+	}
+	log := NewLogger(os.Stderr, cfg.LogLevel)
+	listener, err := net.Listen("tcp", cfg.Listen) //nolint:noctx // binding a local port does not wait
+	if err != nil {
+		return fmt.Errorf("listen: %w; change the address or stop the program that uses it", err)
+	}
+	defer func() { _ = listener.Close() }() // the server may have closed it
+	if cfg.Table == "" {
+		if err := os.MkdirAll(cfg.DataDir, 0o700); err != nil {
+			return fmt.Errorf("data_dir: %w", err)
+		}
+	}
+	source := node.Config{Table: cfg.Table, Deployment: cfg.Deployment, L1RPC: cfg.L1RPC, DataDir: cfg.DataDir}
+	trust, err := nodeTrust(ctx, &source, log)
+	if err != nil {
+		return err
+	}
+	if epoch := trust.Table.Epoch(); epoch != 0 {
+		return fmt.Errorf("stake_table: the table is for epoch %d, but the server needs the genesis table", epoch)
+	}
+	server, err := altda.New(cfg, client.Trust(trust.Domain, trust.Params, trust.Table), log, time.Now)
+	if err != nil {
+		return err
+	}
+	log.Info().Str("url", "http://"+listener.Addr().String()).Msg("alt-DA server started")
+	return server.Run(ctx, listener)
+}
