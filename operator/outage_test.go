@@ -68,7 +68,7 @@ type outage struct {
 	protocol types.Protocol
 	from     types.Height  // the endpoints fail when the first vote for a block of this height is signed
 	length   time.Duration // on Ethereum's clock
-	restart  bool          // all nodes restart during the outage
+	restart  bool          // all nodes stop during the outage, and start again when it ends
 	archive  bool
 }
 

@@ -86,7 +86,7 @@ func (a *Agenda) afterBlock(p *types.Params, b *types.Block) Agenda {
 	switch root := p.Root(b.Slot.Epoch); b.Height {
 	case root:
 		out.After.Table, out.After.L1 = h.NextTable, h.L1
-		if h.NextTable.IsZero() { // too little stake: the table before is kept, and grows no younger
+		if h.NextTable.IsZero() { // keep the previous table and its expiry (Rule R13)
 			out.After.Table, out.After.L1 = out.Next.Table, out.Next.L1
 		}
 	case root + 1:

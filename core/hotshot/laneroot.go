@@ -9,8 +9,8 @@ import "github.com/espresso-avs/espresso/core/types"
 // lane may therefore name table zero, which keeps the current table for one more epoch. Voters can check that without
 // Ethereum.
 //
-// Keeping the table is safe because a kept table also keeps its expiry (see Agenda.afterBlock). Its operators stop
-// ordering payloads while their stake is still slashable, exactly as they would have done otherwise.
+// A kept table also keeps its expiry (see Agenda.afterBlock), so the light client only accepts its certificates while
+// the stake behind it is slashable. Operators stop ordering payloads once they see that L1 has passed the expiry.
 
 const (
 	// retainedStateBlocks is the number of finalized L1 blocks whose state an ordinary provider still has. Such a
@@ -31,6 +31,9 @@ type namedTable struct {
 type tableProposers struct {
 	operators types.Bitmap
 	weight    types.Weight
+	// readTimeouts is the number of consecutive view timeouts for which this node has tried to read the table after its
+	// state was probably pruned.
+	readTimeouts int
 }
 
 // ownRootTable returns the table that this node names in its own root. It returns false if the proposal must wait for
@@ -52,15 +55,30 @@ func (m *Machine) alwaysKeepsTable(s types.Slot) bool {
 }
 
 // onLaneReadTimeout handles a view timeout in a fallback era. If this node's root has been waiting for state that its
-// provider has probably pruned, it proposes the root with table zero.
+// provider has probably pruned, it proposes the root with table zero. It also counts how long this node has waited for
+// the tables that other lanes name.
 func (m *Machine) onLaneReadTimeout() {
-	head, _ := m.l1.head()
-	if m.roots.heldPayload == nil || head <= m.pending.l1.Number+retainedStateBlocks || m.rules.laneRootNeedsL1 {
+	for named, p := range m.lanes.tables {
+		answer, requested := m.roots.tables[tableQuery{m.rec.Epoch + 2, named.l1}]
+		if requested && !answer.known && m.isProbablyPruned(named.l1) {
+			p.readTimeouts++
+		} else {
+			p.readTimeouts = 0
+		}
+		m.lanes.tables[named] = p
+	}
+	if m.roots.heldPayload == nil || !m.isProbablyPruned(m.pending.l1) || m.rules.laneRootNeedsL1 {
 		return
 	}
 	if m.lanes.readTimeouts++; m.lanes.readTimeouts >= laneReadTimeouts {
 		m.proposeHeldPayload()
 	}
+}
+
+// isProbablyPruned reports whether an ordinary provider has pruned the state of an L1 block.
+func (m *Machine) isProbablyPruned(l1 types.L1Ref) bool {
+	head, _ := m.l1.head()
+	return head > l1.Number+retainedStateBlocks
 }
 
 // laneRootMatches reports whether this node may vote for the table that a root in a lane names.
@@ -83,7 +101,8 @@ func (m *Machine) noteLaneRoot(b *types.Block) {
 	}
 	named, proposer := namedTable{b.Header.L1, b.Header.NextTable}, b.Header.Proposer
 	if p := m.lanes.tables[named]; !p.operators.Has(proposer) {
-		m.lanes.tables[named] = tableProposers{p.operators.With(proposer), p.weight + m.weights[proposer]}
+		p.operators, p.weight = p.operators.With(proposer), p.weight+m.weights[proposer]
+		m.lanes.tables[named] = p
 	}
 }
 
@@ -92,11 +111,21 @@ func (m *Machine) noteLaneRoot(b *types.Block) {
 // An honest operator only proposes a table that it has read from Ethereum itself. The Byzantine operators hold at most
 // the total weight minus a quorum, so proposers with more weight than that include an honest operator. This lets an era
 // end in which lanes had already proposed a table when its state was pruned. Those lanes cannot propose again.
+//
+// Relying on other operators is a last resort. Proposing a false table is not slashable, and it would let more than one
+// third of the stake replace the committee, which otherwise takes a quorum. A node therefore only does so after its own
+// read of pruned state has timed out, and never under protocol 3, where honest lanes do not name a table.
 func (m *Machine) wasReadByHonestOperator(t namedTable) bool {
+	p := m.lanes.tables[t]
+	if p.operators.Has(m.self) {
+		return true
+	}
+	if m.committee.Protocol() >= types.ProtocolKeptTable || p.readTimeouts < laneReadTimeouts {
+		return false
+	}
 	var total types.Weight
 	for _, w := range m.weights {
 		total += w
 	}
-	p := m.lanes.tables[t]
-	return p.operators.Has(m.self) || p.weight > total-m.committee.Quorum()
+	return p.weight > total-m.committee.Quorum()
 }

@@ -171,3 +171,37 @@ func TestSimulatorFindsHaltWhenLaneRootNeedsL1(t *testing.T) {
 		Honest:        hotshot.Broken(hotshot.LaneRootNeedsL1),
 	}, 0, 100, "liveness")
 }
+
+// TestLaneRootForgedByHalfOfTheStakeGetsNoVote checks that operators with less than a quorum cannot install a stake
+// table of their own. Proposing one is not slashable, so the usual bound of one third does not deter them.
+func TestLaneRootForgedByHalfOfTheStakeGetsNoVote(t *testing.T) {
+	honest, liars := []types.OperatorIndex{0, 1}, []types.OperatorIndex{2, 3}
+	for name, c := range map[string]struct {
+		protocol types.Protocol
+		blocks   uint64
+		readers  []types.OperatorIndex
+	}{
+		"protocol 3, providers offline": {types.ProtocolKeptTable, 0, nil},
+		"protocol 3, state pruned":      {types.ProtocolKeptTable, 96, nil},
+		"protocol 2, providers offline": {types.ProtocolSuspension, 32, nil},
+		"protocol 2, slow archives":     {types.ProtocolSuspension, 96, honest},
+	} {
+		t.Run(name, func(t *testing.T) {
+			h := newRootFallback(t, c.protocol, liars...)
+			h.advanceL1(c.blocks)
+			for _, i := range liars {
+				h.answerTableRead(i, types.Hash{0xba, 0xd})
+			}
+			h.runLanes()
+			h.giveUpAll()
+			h.runUntilRoot(c.readers...)
+			for _, i := range honest {
+				if slices.ContainsFunc(votes(h.nodes[i]), func(v types.Vote) bool {
+					return v.Slot.Era == 1 && v.Slot.Lane >= types.LaneOf(liars[0])
+				}) {
+					t.Errorf("node %d voted for the forged table", i)
+				}
+			}
+		})
+	}
+}
