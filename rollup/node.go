@@ -187,7 +187,9 @@ func (n *Node) extend(ctx context.Context, next []*derive.Attributes) error {
 	if err != nil {
 		return err
 	}
-	n.finalize(final)
+	if err := n.finalize(final); err != nil {
+		return err
+	}
 	if time.Since(n.told) > 10*time.Second {
 		n.told = time.Now()
 		n.from.Log.Info().Uint64("block", block.NumberU64()).Uint64("height", uint64(a.Cursor.Height)).
@@ -196,8 +198,11 @@ func (n *Node) extend(ctx context.Context, next []*derive.Attributes) error {
 	return nil
 }
 
-// finalize marks the last block that consists of what Ethereum has final.
-func (n *Node) finalize(checkpoint types.Height) {
+// finalize marks the last block as finalized that only contains sequencer blocks up to a checkpoint.
+//
+// It syncs the partners' databases first. If a crash left a partner behind the finalized block, align would have to
+// roll that block back, and the node could not start again.
+func (n *Node) finalize(checkpoint types.Height) error {
 	chain := n.chain.BlockChain()
 	final := uint64(0)
 	if last := chain.CurrentFinalBlock(); last != nil {
@@ -207,7 +212,14 @@ func (n *Node) finalize(checkpoint types.Height) {
 		at, err := derive.CursorOf(chain.GetHeaderByNumber(final + 1 + uint64(i)))
 		return err != nil || at.Height > checkpoint
 	})
-	if above > 0 {
-		chain.SetFinalized(chain.GetHeaderByNumber(final + uint64(above)))
+	if above <= 0 {
+		return nil
 	}
+	for _, s := range n.sides[1:] {
+		if err := s.chain.ChainDb().SyncKeyValue(); err != nil {
+			return fmt.Errorf("sync the database of chain %d: %w", s.genesis.chainID(), err)
+		}
+	}
+	chain.SetFinalized(chain.GetHeaderByNumber(final + uint64(above)))
+	return nil
 }
