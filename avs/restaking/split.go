@@ -13,6 +13,7 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 
 	"github.com/espresso-avs/espresso/avs/enroll"
+	"github.com/espresso-avs/espresso/internal/ethlogs"
 )
 
 // MaxSplit is a split of 100%, in basis points.
@@ -78,7 +79,7 @@ func (a *Account) rewardsSet(id uint32) RewardsCoordinator.OperatorSet {
 }
 
 // findPendingSplits searches the logs of the last activation delay, because the contract has no getter for a pending
-// split.
+// split. It returns an error if the provider has pruned those logs.
 func (a *Account) findPendingSplits(c *RewardsCoordinator.RewardsCoordinator, splits []Split) error {
 	delay, err := c.ActivationDelay(a.At)
 	if err != nil {
@@ -106,6 +107,10 @@ func (a *Account) findPendingSplits(c *RewardsCoordinator.RewardsCoordinator, sp
 		}
 		if err := errors.Join(events.Error(), events.Close()); err != nil {
 			return err
+		}
+		from := max(before+1, a.Deployment.DeployedAtBlock)
+		if _, err := ethlogs.Check(a.At.Context, a.Chain, from, end, nil); err != nil {
+			return ethlogs.Unreadable(from, end, err)
 		}
 		if header, err = a.Chain.HeaderByNumber(a.At.Context, new(big.Int).SetUint64(before)); err != nil {
 			return err
