@@ -83,9 +83,15 @@ func Rollup(ctx context.Context, config string) error {
 	}
 	log.Info().Str("rpc", "http://"+listener.Addr().String()).Uint64("namespace", uint64(genesis.Terms.Namespace)).
 		Stringer("chain_id", genesis.Ethereum.Config.ChainID).Msg("rollup node runs")
+	return serveRollup(ctx, node, listener, &cfg, genesis, log)
+}
+
+// serveRollup runs an opened rollup node and its health endpoint. It returns nil if ctx is canceled.
+func serveRollup(ctx context.Context, node *rollup.Node, listener net.Listener, cfg *rollup.Config,
+	genesis *rollup.Genesis, log zerolog.Logger) error {
 	monitoring, stop := context.WithCancel(ctx)
 	defer stop()
-	account, metrics := watchStandby(monitoring, &cfg, genesis, log)
+	account, metrics := watchStandby(monitoring, cfg, genesis, log)
 	go node.ServeHealth(monitoring, account, metrics...)
 	if err := node.Run(ctx, listener); ctx.Err() == nil {
 		return err
