@@ -7,8 +7,8 @@ import (
 	"io"
 	"time"
 
-	"github.com/ethereum/go-ethereum/common"
-	"github.com/ethereum/go-ethereum/params"
+	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/DelegationManager"
+	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 
 	"github.com/espresso-avs/espresso/avs/chain"
 	"github.com/espresso-avs/espresso/avs/deploy"
@@ -16,13 +16,18 @@ import (
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
+
+// slashPollInterval is the time between two reads of the operator's allocation. The endpoint may be a public one with
+// a rate limit.
+const slashPollInterval = time.Second
 
 // Theft describes a key that signs twice on a running test network.
 type Theft struct {
 	Deployment *deploy.Deployment
-	RPC        string // of the devnet's Ethereum
+	RPC        string // of the test network's Ethereum
 	API        string // of one of its operators
 	Key        *bls.SecretKey
 	Out        io.Writer
@@ -32,7 +37,7 @@ type Theft struct {
 // SignTwice signs two votes for one slot with an operator's key, and waits until a slasher has submitted the evidence
 // to Ethereum. It rejects mainnet and every deployment without the test token, because the slash cannot be undone.
 func SignTwice(ctx context.Context, t Theft) error {
-	if t.Deployment.Token == (common.Address{}) || t.Deployment.ChainID == params.MainnetChainConfig.ChainID.Uint64() {
+	if !t.Deployment.PrivateCore() {
 		return errors.New("this deployment does not use the test token, so signing twice would destroy real stake")
 	}
 	l1, err := chain.New(chain.Config{URLs: []string{t.RPC}, ChainID: t.Deployment.ChainID, Interval: time.Second})
@@ -41,6 +46,13 @@ func SignTwice(ctx context.Context, t Theft) error {
 	}
 	defer l1.Close()
 	d := &Network{deployment: t.Deployment, chain: l1, events: newEventWriter(t.Out, t.JSON)}
+	if err := d.checkSlashingWorks(ctx); err != nil {
+		return err
+	}
+	timeout, err := d.slashTimeout(ctx)
+	if err != nil {
+		return err
+	}
 	who, err := d.newThief(ctx, t)
 	if err != nil {
 		return err
@@ -55,7 +67,44 @@ func SignTwice(ctx context.Context, t Theft) error {
 	if _, err := who.makeEvidence(ctx); err != nil {
 		return err
 	}
-	return d.awaitLoss(ctx, before, who.patience)
+	return d.awaitLoss(ctx, before, timeout)
+}
+
+// checkSlashingWorks returns an error if the chain is too short for EigenLayer, whose slashing reverts until the block
+// number is above the withdrawal delay.
+func (d *Network) checkSlashingWorks(ctx context.Context) error {
+	final, err := d.chain.Finalized(ctx)
+	if err != nil {
+		return err
+	}
+	manager, err := DelegationManager.NewDelegationManagerCaller(d.deployment.DelegationManager, d.chain.At(final))
+	if err != nil {
+		return err
+	}
+	delay, err := manager.MinWithdrawalDelayBlocks(&bind.CallOpts{Context: ctx})
+	if err != nil {
+		return fmt.Errorf("read EigenLayer's withdrawal delay: %w", err)
+	}
+	if final.Number <= uint64(delay) {
+		return fmt.Errorf("EigenLayer cannot slash until Ethereum has more than %d blocks, and the finalized block is "+
+			"%d. Nothing was signed; run the command again later", delay, final.Number)
+	}
+	return nil
+}
+
+// slashTimeout returns how long to wait for a slash to appear in a finalized block. Finality takes seconds on a local
+// chain and about 15 minutes on a public one, so the timeout follows from the age of the finalized block.
+func (d *Network) slashTimeout(ctx context.Context) (time.Duration, error) {
+	final, err := d.chain.Finalized(ctx)
+	if err != nil {
+		return 0, err
+	}
+	header, err := d.chain.Header(ctx, final.Hash)
+	if err != nil {
+		return 0, err
+	}
+	age := min(max(time.Since(time.Unix(int64(header.Time), 0)), 0), time.Hour)
+	return (2*patience + 3*age).Round(time.Second), nil
 }
 
 // newThief finds whose key it is, and an operator that will notice.
@@ -122,15 +171,19 @@ func (t *thief) awaitMembership(ctx context.Context) error {
 	})
 }
 
-// awaitLoss waits until the devnet's slasher has done its work, and tells what it cost.
+// awaitLoss waits until a finalized block contains the slash, and prints the loss.
 func (d *Network) awaitLoss(ctx context.Context, before *registry.Operator, limit time.Duration) error {
-	var after *registry.Operator
-	if err := waitUntil(ctx, limit, func() (bool, error) {
-		now, err := d.slashedOf(ctx, before.Address)
-		after = now
-		return err == nil && allocated(now) < allocated(before), err
-	}); err != nil {
-		return fmt.Errorf("no slash of %s on Ethereum: %w", before.Address, err)
+	d.events.tell("waiting_for_slash", map[string]any{"operator": before.Address, "timeout_ms": limit.Milliseconds()},
+		"waiting up to %v for the slash to be finalized on Ethereum", limit)
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	after, readErr := d.slashedOf(ctx, before.Address)
+	for readErr != nil || allocated(after) >= allocated(before) { // a failed read is retried
+		if err := clock.Sleep(ctx, slashPollInterval); err != nil {
+			return errors.Join(fmt.Errorf("no finalized slash of %s on Ethereum: %w. The evidence exists, so do not "+
+				"sign again; check that a slasher runs with --broadcast", before.Address, err), readErr)
+		}
+		after, readErr = d.slashedOf(ctx, before.Address)
 	}
 	was, is := allocated(before), allocated(after)
 	d.events.tell("slashed", map[string]any{"operator": before.Address, "allocated_before": was, "allocated_after": is,
