@@ -1,6 +1,7 @@
 package deploy
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -54,8 +55,10 @@ const PrivateCoreNotice = "this deployment uses a private EigenLayer core for te
 // PrivateCore reports whether the deployment runs on a private copy of the EigenLayer core, whose stake has no value.
 //
 // The marker is the test token, which only a private core has. A separate key would stop releases 0.1.0 and 0.2.0 from
-// loading the file, because they reject unknown keys.
-func (d *Deployment) PrivateCore() bool { return d.Token != (common.Address{}) }
+// loading the file, because they reject unknown keys. A file for mainnet never counts as private.
+func (d *Deployment) PrivateCore() bool {
+	return d.Token != (common.Address{}) && d.ChainID != mainnetID
+}
 
 // PlanPrivateCore returns the addresses of a private core and the steps that are left to deploy it. It sends nothing
 // and does not simulate the steps.
@@ -152,11 +155,18 @@ type TestToken struct {
 }
 
 // PlanMint returns the test tokens of a private core, and the steps that raise an account's balance of each token to
-// target. A balance that is already high enough needs no step.
+// target. A balance that is already high enough needs no step. Strategies of other tokens are skipped.
 func PlanMint(ctx context.Context, backend Backend, d *Deployment, to common.Address,
 	target *big.Int) (tokens []TestToken, steps []Step, err error) {
 	if !d.PrivateCore() {
 		return nil, nil, errors.New("the deployment has no test token, because its EigenLayer core is not private")
+	}
+	testCode, err := backend.CodeAt(ctx, d.Token, nil)
+	if err != nil {
+		return nil, nil, fmt.Errorf("read the code of the test token: %w", err)
+	}
+	if len(testCode) == 0 {
+		return nil, nil, wrongFilef("there is no contract at %s (token): check the deployment file", d.Token)
 	}
 	opts := &bind.CallOpts{Context: ctx}
 	for _, strategy := range slices.Concat(d.Strategies, d.Redistributing) {
@@ -167,6 +177,13 @@ func PlanMint(ctx context.Context, backend Backend, d *Deployment, to common.Add
 		token, err := readTestToken(opts, backend, strategy, to)
 		if err != nil {
 			return nil, nil, fmt.Errorf("read the token of strategy %s: %w", strategy, err)
+		}
+		code, err := backend.CodeAt(ctx, token.Address, nil)
+		if err != nil {
+			return nil, nil, fmt.Errorf("read the code of token %s: %w", token.Address, err)
+		}
+		if !bytes.Equal(code, testCode) { // a call of mint would revert, or succeed without an effect as in WETH
+			continue
 		}
 		tokens = append(tokens, token)
 		if lack := new(big.Int).Sub(target, token.Balance); lack.Sign() > 0 {
