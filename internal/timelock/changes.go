@@ -146,13 +146,7 @@ func (t *Timelock) operatorSetChanges(c Changes, manager *AllocationManager.Allo
 			t.avsChange(added, "addStrategies", c.Set, []common.Address{c.AddStrategy}, []*big.Int{c.Weight}))
 	}
 	if c.RemoveStrategy != none {
-		// A removed strategy keeps its multiplier. A mistyped address has none, and must not count as removed.
-		removed := func(opts *bind.CallOpts) (bool, error) {
-			if weight, err := t.avs.Multiplier(opts, c.RemoveStrategy); err != nil || weight.Sign() == 0 {
-				return false, err
-			}
-			return equals(inSet(c.RemoveStrategy), false)(opts)
-		}
+		removed := equals(inSet(c.RemoveStrategy), false)
 		list = append(list, t.avsChange(removed, "removeStrategies", c.Set, []common.Address{c.RemoveStrategy}))
 	}
 	if c.UpdateStrategy != none {
@@ -199,7 +193,45 @@ func (t *Timelock) check(ctx context.Context, from common.Address, c Changes) er
 			"without any proposer")
 	}
 	return errors.Join(t.checkDelay(ctx, c.Delay), t.checkImplementation(ctx, c.Implementation),
-		t.checkSlasher(ctx, c.Slasher), t.checkStrategies(ctx, c))
+		t.checkSlasher(ctx, c.Slasher), t.checkStrategies(ctx, c), t.checkRemovedProposer(ctx, c.RemoveProposer),
+		t.checkStakeRemains(ctx, c))
+}
+
+// checkRemovedProposer rejects an account that has no role, because revoking a role from it would succeed and leave the
+// intended proposer in place.
+func (t *Timelock) checkRemovedProposer(ctx context.Context, account common.Address) error {
+	if account == none {
+		return nil
+	}
+	for _, role := range []common.Hash{proposerRole, cancelerRole} {
+		if has, err := t.contract.HasRole(&bind.CallOpts{Context: ctx}, role, account); err != nil {
+			return fmt.Errorf("read the roles of %s: %w", account, err)
+		} else if has {
+			return nil
+		}
+	}
+	return fmt.Errorf("%s is not a proposer, so it cannot be removed; check the address", account)
+}
+
+// checkStakeRemains rejects the removal of the last strategy of operator set 0.
+func (t *Timelock) checkStakeRemains(ctx context.Context, c Changes) error {
+	if c.RemoveStrategy == none || c.Set != 0 || c.AddStrategy != none {
+		return nil
+	}
+	manager, err := AllocationManager.NewAllocationManagerCaller(t.deployment.AllocationManager, t.client)
+	if err != nil {
+		return err
+	}
+	all, err := manager.GetStrategiesInOperatorSet(&bind.CallOpts{Context: ctx},
+		AllocationManager.OperatorSet{Avs: t.deployment.EspressoAVS})
+	if err != nil {
+		return fmt.Errorf("read the strategies of operator set 0: %w", err)
+	}
+	if slices.Equal(all, []common.Address{c.RemoveStrategy}) {
+		return fmt.Errorf("%s is the last strategy of operator set 0, which would have no stake without it; add "+
+			"another strategy first", c.RemoveStrategy)
+	}
+	return nil
 }
 
 func (t *Timelock) checkDelay(ctx context.Context, delay time.Duration) error {

@@ -155,14 +155,17 @@ func TestProposeRejectsHarmfulChanges(t *testing.T) {
 	n := newNetwork(t)
 	d, stranger := n.Deployment, n.L1.Account(2).Address
 	for want, c := range map[string]timelock.Changes{
-		"CapacityReached":            {Capacity: new(uint32(10_001))},
-		"longer than the slashable":  {Delay: window * time.Second},
-		"cannot remove itself":       {RemoveProposer: n.proposer.From},
-		"not this release's":         {Implementation: d.LightClient},
-		"is a slasher contract":      {Slasher: d.LightClient},
-		"no strategy contract":       {AddStrategy: stranger, Weight: big.NewInt(1)},
-		"not a strategy of this AVS": {UpdateStrategy: stranger, Weight: big.NewInt(1)},
-		"StrategyNotInOperatorSet":   {RemoveStrategy: stranger},
+		"CapacityReached":             {Capacity: new(uint32(10_001))},
+		"longer than the slashable":   {Delay: window * time.Second},
+		"cannot remove itself":        {RemoveProposer: n.proposer.From},
+		"not this release's":          {Implementation: d.LightClient},
+		"is a slasher contract":       {Slasher: d.LightClient},
+		"no strategy contract":        {AddStrategy: stranger, Weight: big.NewInt(1)},
+		"not a strategy of this AVS":  {UpdateStrategy: stranger, Weight: big.NewInt(1)},
+		"StrategyNotInOperatorSet":    {RemoveStrategy: stranger},
+		"is not a proposer":           {RemoveProposer: stranger},
+		"is the last strategy":        {RemoveStrategy: d.Strategies[0]},
+		"simulate EspressoAVS.remove": {RemoveStrategy: d.Strategies[0], Set: 1}, // it is in set 0
 	} {
 		_, err := n.lock.Propose(t.Context(), n.proposer.From, c, n.find(c, timelock.NotProposed))
 		if err == nil || !strings.Contains(err.Error(), want) {
