@@ -97,6 +97,16 @@ func withoutSimulation(t *testing.T, l1 *devl1.L1) string {
 	return server.URL
 }
 
+func TestOperatorDryRunReportsStepsThatWereNotSimulated(t *testing.T) {
+	t.Parallel()
+	s := newShell(t)
+	s.must("keys new --kind ecdsa --keystore @eth.json --password-file @password")
+	s.must("keys new --kind bls --keystore @bls.json --password-file @password")
+	s.prints("operator register --deposit 32 --socket node.example.org:9470 --deployment @deployment.json "+
+		"--bls-keystore @bls.json --bls-password-file @password --ecdsa-keystore @eth.json "+
+		"--ecdsa-password-file @password --rpc "+withoutSimulation(t, s.chainFor("eth.json")), "were not simulated")
+}
+
 func TestDeployOnAPublicChainWithoutSimulation(t *testing.T) {
 	t.Parallel()
 	s := newShell(t)

@@ -238,6 +238,8 @@ func (s *podSession) print(c *cli.Context, steps []pod.Step, others []pod.Standi
 		}
 		if step.Simulated {
 			fmt.Fprintf(b, "  gas: %d (simulated)", step.Gas)
+		} else {
+			b.WriteString("  (not simulated, so it may fail)")
 		}
 		b.WriteString("\n")
 	}

@@ -383,8 +383,12 @@ func (e *enrolment) report(c *cli.Context, steps []enroll.Step, nothing string) 
 	return err
 }
 
+// notSimulatedWarning follows a plan that has steps after a wait, or whose Ethereum node cannot simulate.
+const notSimulatedWarning = "Steps marked \"about\" were not simulated, so they may fail. Their gas is typical for " +
+	"the Osaka rules, and is about three times as high under Amsterdam.\n"
+
 func planText(ctx context.Context, client *ethclient.Client, steps []enroll.Step) string {
-	b, total := new(strings.Builder), uint64(0)
+	b, total, warning := new(strings.Builder), uint64(0), ""
 	for i, s := range steps {
 		fmt.Fprintf(b, "%d. %s\n", i+1, s.Text)
 		switch {
@@ -396,6 +400,7 @@ func planText(ctx context.Context, client *ethclient.Client, steps []enroll.Step
 			fmt.Fprintf(b, "   gas: %d (simulated)  to: %s\n", s.Gas, s.To)
 		default:
 			fmt.Fprintf(b, "   gas: about %d  to: %s\n", s.Gas, s.To)
+			warning = notSimulatedWarning
 		}
 		total += s.Gas
 	}
@@ -403,7 +408,7 @@ func planText(ctx context.Context, client *ethclient.Client, steps []enroll.Step
 	if price, err := client.SuggestGasPrice(ctx); err == nil {
 		fmt.Fprintf(b, ", now %s ETH", enroll.FormatUnits(new(big.Int).Mul(price, new(big.Int).SetUint64(total)), 18))
 	}
-	return b.String() + "\n"
+	return b.String() + "\n" + warning
 }
 
 // tokenUnit is how a token is counted.
