@@ -21,21 +21,6 @@ const (
 	laneReadTimeouts = 4
 )
 
-// namedTable is the stake table that a root names, together with the L1 block at which it was read.
-type namedTable struct {
-	l1    types.L1Ref
-	table types.Hash
-}
-
-// tableProposers are the operators whose lanes proposed the same namedTable in the current era.
-type tableProposers struct {
-	operators types.Bitmap
-	weight    types.Weight
-	// readTimeouts is the number of consecutive view timeouts for which this node has tried to read the table after its
-	// state was probably pruned.
-	readTimeouts int
-}
-
 // ownRootTable returns the table that this node names in its own root. It returns false if the proposal must wait for
 // the table to be read.
 func (m *Machine) ownRootTable(s types.Slot, l1 types.L1Ref) (types.Hash, bool) {
@@ -55,18 +40,8 @@ func (m *Machine) alwaysKeepsTable(s types.Slot) bool {
 }
 
 // onLaneReadTimeout handles a view timeout in a fallback era. If this node's root has been waiting for state that its
-// provider has probably pruned, it proposes the root with table zero. It also counts how long this node has waited for
-// the tables that other lanes name.
+// provider has probably pruned, it proposes the root with table zero.
 func (m *Machine) onLaneReadTimeout() {
-	for named, p := range m.lanes.tables {
-		answer, requested := m.roots.tables[tableQuery{m.rec.Epoch + 2, named.l1}]
-		if requested && !answer.known && m.isProbablyPruned(named.l1) {
-			p.readTimeouts++
-		} else {
-			p.readTimeouts = 0
-		}
-		m.lanes.tables[named] = p
-	}
 	if m.roots.heldPayload == nil || !m.isProbablyPruned(m.pending.l1) || m.rules.laneRootNeedsL1 {
 		return
 	}
@@ -91,41 +66,35 @@ func (m *Machine) laneRootMatches(n *blockNode) bool {
 	if !m.namesFinalL1(n) {
 		return false
 	}
-	return m.readTableMatches(n) || !n.isRefused && m.wasReadByHonestOperator(namedTable{h.L1, h.NextTable})
-}
-
-// noteLaneRoot records the table that a signed lane proposal names.
-func (m *Machine) noteLaneRoot(b *types.Block) {
-	if b.Slot.Lane == 0 || !m.isRoot(b) || b.Header.NextTable.IsZero() {
-		return
-	}
-	named, proposer := namedTable{b.Header.L1, b.Header.NextTable}, b.Header.Proposer
-	if p := m.lanes.tables[named]; !p.operators.Has(proposer) {
-		p.operators, p.weight = p.operators.With(proposer), p.weight+m.weights[proposer]
-		m.lanes.tables[named] = p
-	}
-}
-
-// wasReadByHonestOperator reports whether the lane proposals of this era prove that an honest operator read the table.
-//
-// An honest operator only proposes a table that it has read from Ethereum itself. The Byzantine operators hold at most
-// the total weight minus a quorum, so proposers with more weight than that include an honest operator. This lets an era
-// end in which lanes had already proposed a table when its state was pruned. Those lanes cannot propose again.
-//
-// Relying on other operators is a last resort. Proposing a false table is not slashable, and it would let more than one
-// third of the stake replace the committee, which otherwise takes a quorum. A node therefore only does so after its own
-// read of pruned state has timed out, and never under protocol 3, where honest lanes do not name a table.
-func (m *Machine) wasReadByHonestOperator(t namedTable) bool {
-	p := m.lanes.tables[t]
-	if p.operators.Has(m.self) {
+	if m.readTableMatches(n) {
 		return true
 	}
-	if m.committee.Protocol() >= types.ProtocolKeptTable || p.readTimeouts < laneReadTimeouts {
-		return false
+	// Lanes that proposed a table before its state was pruned cannot propose again, so they need another way to be
+	// checked. Each way relies only on what this node has read itself. Trusting other proposers would let less than a
+	// quorum replace the committee, without committing a slashable offense.
+	return !n.isRefused && (m.hasProposedTable(h) || m.isProbablyPruned(h.L1) && m.isCurrentTable(h.NextTable))
+}
+
+// hasProposedTable reports whether this node's own lane names the same table at the same L1 block as h. The node read
+// that table before it proposed it, even if it has restarted since.
+func (m *Machine) hasProposedTable(h *types.Header) bool {
+	for _, b := range m.rec.Lanes {
+		if b != nil && b.Header.L1 == h.L1 && b.Header.NextTable == h.NextTable {
+			return true
+		}
 	}
-	var total types.Weight
-	for _, w := range m.weights {
-		total += w
+	return false
+}
+
+// isCurrentTable reports whether Ethereum has this table at a recent finalized block, and requests it if necessary.
+// Such a table is safe to accept for an older L1 block, because that only makes it expire earlier.
+func (m *Machine) isCurrentTable(table types.Hash) bool {
+	q := tableQuery{m.rec.Epoch + 2, m.lanes.recentL1}
+	if !m.roots.tables[q].known && m.isProbablyPruned(q.l1) {
+		head, _ := m.l1.head()
+		m.lanes.recentL1, _ = m.l1.at(head)
+		q.l1 = m.lanes.recentL1
 	}
-	return p.weight > total-m.committee.Quorum()
+	current, known := m.tableCommitment(q)
+	return known && current == table
 }

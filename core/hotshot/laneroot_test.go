@@ -51,12 +51,29 @@ func (h *cluster) advanceL1(blocks uint64, restarted ...types.OperatorIndex) {
 	}
 }
 
-// runUntilRoot runs up to 50 view timeouts, in which only the given nodes can read the stake table at rootL1. It
-// returns the decided root, or nil if there is none.
+// answerRecentReads responds to every node's requests for a stake table at a block after rootL1.
+func (h *cluster) answerRecentReads(table types.Hash) {
+	for _, r := range h.nodes {
+		for _, q := range slices.Clone(r.tableReads) {
+			if q.L1.Number > rootL1 {
+				h.step(r.index, "", hotshot.TableRead{Epoch: q.Epoch, L1: q.L1, Table: table})
+			}
+		}
+	}
+}
+
+// runUntilRoot runs up to 50 view timeouts, in which only the given nodes can read the stake table at rootL1. All nodes
+// can read it at later blocks, where it is unchanged. It returns the decided root, or nil if there is none.
 func (h *cluster) runUntilRoot(readers ...types.OperatorIndex) *types.Block {
+	return h.runUntilRootWith(h.table(2).Commitment(), readers...)
+}
+
+// runUntilRootWith is like runUntilRoot, with the given stake table at the later blocks.
+func (h *cluster) runUntilRootWith(recent types.Hash, readers ...types.OperatorIndex) *types.Block {
 	root := h.cfg.Params.Root(0)
 	for range 50 {
 		h.nowMs += h.cfg.TauMs
+		h.answerRecentReads(recent)
 		for _, i := range readers {
 			h.answerTableRead(i, h.table(2).Commitment())
 		}
@@ -99,27 +116,49 @@ func TestFallbackEraAtRootEndsAfterEthereumOutage(t *testing.T) {
 	}
 }
 
-// TestHaltedNetworkResumesAfterUpgrade halts release 0.2.0 after some lanes have already proposed the table. Those
-// proposals are recorded and cannot be replaced, and no provider can confirm them any more.
-func TestHaltedNetworkResumesAfterUpgrade(t *testing.T) {
+// newUpgradedHaltedNetwork halts release 0.2.0 after some lanes have already proposed the table, and upgrades it. The
+// proposals are recorded and cannot be replaced, and the providers have pruned the state that they refer to.
+func newUpgradedHaltedNetwork(t *testing.T, proposers int) *cluster {
+	t.Helper()
 	all := []types.OperatorIndex{0, 1, 2, 3}
+	h := newRootFallback(t, types.ProtocolSuspension, all...)
+	for _, i := range all[:proposers] {
+		h.answerTableRead(i, h.table(2).Commitment())
+	}
+	h.answerLaneBuilds()
+	h.deliveries = nil
+	h.newMachine = hotshot.Broken(hotshot.LaneRootNeedsL1)
+	h.advanceL1(96, all...)
+	if h.runUntilRoot() != nil {
+		t.Fatal("the released rules did not halt")
+	}
+	h.newMachine = hotshot.New
+	h.advanceL1(600, all...)
+	return h
+}
+
+func TestHaltedNetworkResumesAfterUpgrade(t *testing.T) {
 	for proposers := range 5 {
 		t.Run(fmt.Sprintf("%d lanes proposed", proposers), func(t *testing.T) {
-			h := newRootFallback(t, types.ProtocolSuspension, all...)
-			for _, i := range all[:proposers] {
-				h.answerTableRead(i, h.table(2).Commitment())
-			}
-			h.answerLaneBuilds()
-			h.deliveries = nil
-			h.newMachine = hotshot.Broken(hotshot.LaneRootNeedsL1)
-			h.advanceL1(96, all...)
-			if h.runUntilRoot() != nil {
-				t.Fatal("the released rules did not halt")
-			}
-			h.newMachine = hotshot.New
-			h.advanceL1(600, all...)
-			if h.runUntilRoot() == nil {
+			if h := newUpgradedHaltedNetwork(t, proposers); h.runUntilRoot() == nil {
 				t.Fatalf("the chain is still halted: %s", h.heights())
+			}
+		})
+	}
+}
+
+// TestHaltedNetworkWithChangedStakeResumes covers the one case that needs an archive endpoint: the stake has changed,
+// and neither the lanes that proposed the table nor the other lanes are a quorum.
+func TestHaltedNetworkWithChangedStakeResumes(t *testing.T) {
+	changed := types.Hash{7}
+	for proposers := range 5 {
+		t.Run(fmt.Sprintf("%d lanes proposed", proposers), func(t *testing.T) {
+			h := newUpgradedHaltedNetwork(t, proposers)
+			if halted := h.runUntilRootWith(changed) == nil; halted != (proposers == 2) {
+				t.Fatalf("halted without an archive: %t: %s", halted, h.heights())
+			}
+			if h.runUntilRootWith(changed, 2) == nil {
+				t.Fatalf("the chain is still halted with an archive: %s", h.heights())
 			}
 		})
 	}
@@ -184,6 +223,7 @@ func TestLaneRootForgedByHalfOfTheStakeGetsNoVote(t *testing.T) {
 		"protocol 3, providers offline": {types.ProtocolKeptTable, 0, nil},
 		"protocol 3, state pruned":      {types.ProtocolKeptTable, 96, nil},
 		"protocol 2, providers offline": {types.ProtocolSuspension, 32, nil},
+		"protocol 2, state pruned":      {types.ProtocolSuspension, 96, nil},
 		"protocol 2, slow archives":     {types.ProtocolSuspension, 96, honest},
 	} {
 		t.Run(name, func(t *testing.T) {

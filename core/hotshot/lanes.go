@@ -16,13 +16,11 @@ type lanes struct {
 	shares       []types.Signed[types.Coin]
 	shareSigners types.Bitmap // signers of shares
 
-	tables       map[namedTable]tableProposers // the stake tables that the lanes' roots name
-	readTimeouts int                           // view timeouts for which this node's root has waited for pruned state
+	recentL1     types.L1Ref // where this node reads the stake table if the state that a root names is pruned
+	readTimeouts int         // view timeouts for which this node's root has waited for pruned state
 }
 
-func newLanes() lanes {
-	return lanes{best: map[types.Lane]*types.QC{}, tables: map[namedTable]tableProposers{}}
-}
+func newLanes() lanes { return lanes{best: map[types.Lane]*types.QC{}} }
 
 // mayVoteLane. Rule R9: once per lane and height, in this era; its coin ends it.
 func mayVoteLane(r *Record, s types.Slot) bool {

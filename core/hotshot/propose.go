@@ -251,7 +251,6 @@ func (m *Machine) addCandidate(from Peer, hash types.Hash) {
 	}
 	n.isCandidate, n.from = true, from
 	m.candidates = append(m.candidates, n)
-	m.noteLaneRoot(n.block)
 	if n.block.Header.TimestampMs > m.nowMs+maxAheadMs {
 		m.reject(from, verify.HeaderTime)
 	}

@@ -1,6 +1,7 @@
 package sim_test
 
 import (
+	"cmp"
 	"fmt"
 	"testing"
 
@@ -20,8 +21,12 @@ func TestProviderFaultsNeverHaltTheChain(t *testing.T) {
 		"all online":            {Operators: four},
 		"one of four is down":   {Operators: four, Down: []types.OperatorIndex{2}},
 		"twin, churn and chaos": churn,
+		"protocol 2, one of four is down, stake unchanged": {
+			Operators: four, Down: []types.OperatorIndex{2}, Protocol: types.ProtocolSuspension,
+		},
 	} {
-		cfg.EpochBlocks, cfg.Blocks, cfg.DrawProviders, cfg.Protocol = 16, 40, true, types.ProtocolLatest
+		cfg.EpochBlocks, cfg.Blocks, cfg.DrawProviders = 16, 40, true
+		cfg.Protocol = cmp.Or(cfg.Protocol, types.ProtocolLatest)
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			for seed := uint64(0); testsize.More(t, seed < testsize.Of(t, "SIM_PROVIDERS", 20, 2)); seed++ {
