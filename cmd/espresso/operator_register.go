@@ -411,11 +411,6 @@ func planText(ctx context.Context, client *ethclient.Client, steps []enroll.Step
 	return b.String() + "\n" + warning
 }
 
-// tokenUnit is how a token is counted.
-func (e *enrolment) tokenUnit(c *cli.Context, token common.Address) (enroll.Unit, error) {
-	return enroll.TokenUnit(c.Context, e.client, token)
-}
-
 // unitOf is how the token of a strategy is counted.
 func (e *enrolment) unitOf(c *cli.Context, strategy common.Address) (enroll.Unit, error) {
 	cfg := e.cfg

@@ -37,7 +37,7 @@ const (
 
 var (
 	proposerRole = crypto.Keccak256Hash([]byte("PROPOSER_ROLE"))
-	cancelerRole = crypto.Keccak256Hash([]byte("CANCELLER_ROLE")) //nolint:misspell // OpenZeppelin's spelling
+	cancelerRole = crypto.Keccak256Hash([]byte("CANCELLER_ROLE"))
 )
 
 // doneTimestamp is what TimelockController.getTimestamp returns for an executed operation.
