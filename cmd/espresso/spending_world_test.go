@@ -198,7 +198,8 @@ func (w *spendingWorld) runContext(ctx context.Context, line string) (string, er
 	app := newApp()
 	app.Writer, app.ErrWriter = &out, &out
 	err := devl1test.Within(ctx, devl1test.Limit, func(ctx context.Context) error { return app.RunContext(ctx, args) })
-	return out.String(), err
+	// The output includes standard error, whose note about the private core would break the parsing of JSON.
+	return strings.ReplaceAll(out.String(), "note: "+deploy.PrivateCoreNotice+"\n", ""), err
 }
 
 // until polls until the condition holds.
