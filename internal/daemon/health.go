@@ -13,21 +13,20 @@ import (
 )
 
 // problems is the health check of a relay's or builder's stake tables. Without the table of an epoch, the program
-// rejects that epoch's operators.
-func (t *stakeTables) problems() (out []health.Problem) {
+// rejects that epoch's operators. The next epoch's table is not required, because operators only serve it once that
+// epoch has started.
+func (t *stakeTables) problems() []health.Problem {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.readAt.IsZero() || time.Since(t.readAt) >= health.L1Timeout {
 		return []health.Problem{{Reason: "ethereum",
 			Detail: "the light client contract cannot be read; check the endpoints in l1_rpc"}}
 	}
-	for e := t.epoch; e <= t.epoch+1; e++ { // the chain may already be in the epoch after the one that L1 has reached
-		if t.known[e] == nil {
-			out = append(out, health.Problem{Reason: "stake-table",
-				Detail: fmt.Sprintf("no operator has provided the stake table of epoch %d; check operators", e)})
-		}
+	if t.known[t.epoch] == nil {
+		return []health.Problem{{Reason: "stake-table",
+			Detail: fmt.Sprintf("no operator has provided the stake table of epoch %d; check operators", t.epoch)}}
 	}
-	return out
+	return nil
 }
 
 // builderCheck also reports a builder that no longer follows the chain. Such a builder offers transactions that were

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -65,7 +66,51 @@ func TestRelayAndBuilderReportMissingTablesAndBlocks(t *testing.T) {
 		time.Sleep(health.L1Timeout)
 		refresh("ethereum")
 		epoch, l1 = 1, nil
+		refresh("") // operators do not serve the table of epoch 2 yet
+		epoch = 2
 		refresh("stake-table")
+	})
+}
+
+// nextTable is an operator that serves a stake table once its epoch has started.
+type nextTable struct {
+	table    *committee.Committee
+	started  atomic.Bool
+	requests atomic.Int64
+}
+
+func (n *nextTable) Table(context.Context, types.Epoch) (*committee.Committee, error) {
+	if n.requests.Add(1); !n.started.Load() {
+		return nil, errors.New("not found")
+	}
+	return n.table, nil
+}
+
+func TestStakeTablesFetchANewEpochSoonAfterItIsRequested(t *testing.T) {
+	operator := &nextTable{table: apitest.NewChain(t, 1, 1).Committee}
+	synctest.Test(t, func(t *testing.T) {
+		tables := &stakeTables{log: zerolog.Nop(), known: map[types.Epoch]*committee.Committee{},
+			wanted:  make(chan struct{}, 1),
+			reached: func(context.Context) (types.Epoch, error) { return 0, nil },
+			source: operatorapi.NewTables(
+				func(types.Epoch) (*committee.Committee, error) { return operator.table, nil },
+				func(context.Context, types.Epoch) (types.Hash, error) { return operator.table.Commitment(), nil },
+				operator)}
+		go func() { _ = tables.follow(t.Context()) }() // it only returns the context's error
+		time.Sleep(2 * time.Hour)
+		if n := operator.requests.Load(); n > 100 {
+			t.Errorf("%d requests in two idle hours", n)
+		}
+		for before := operator.requests.Load(); operator.requests.Load() == before; { // until a poll has just failed
+			time.Sleep(time.Second)
+		}
+		synctest.Wait()
+		operator.started.Store(true)
+		tables.Committee(2)
+		time.Sleep(2 * tablesFirst)
+		if _, ok := tables.Committee(2); !ok {
+			t.Error("the table of the new epoch is still missing")
+		}
 	})
 }
 

@@ -22,8 +22,9 @@ import (
 	"github.com/espresso-avs/espresso/internal/clock"
 )
 
-// A relay or builder looks for the stake table of the next epoch after an eighth of the time that this one has lasted,
-// within these bounds: tables are fixed more than an epoch ahead.
+// A relay or builder polls for new stake tables at an eighth of the time that the current epoch has lasted, within
+// these bounds. Operators only serve a table once its epoch has started, so a request for a missing table shortens the
+// wait to tablesFirst.
 const (
 	tablesFirst = 5 * time.Second
 	tablesLast  = 5 * time.Minute
@@ -37,6 +38,7 @@ type stakeTables struct {
 	source  *operatorapi.Tables
 	reached func(context.Context) (types.Epoch, error) // the epoch of the last block that is final on L1
 	log     zerolog.Logger
+	wanted  chan struct{} // signaled when the table of an upcoming epoch is requested but missing
 
 	mu     sync.Mutex  // guards the fields below
 	readAt time.Time   // when L1 was last read
@@ -49,7 +51,19 @@ func (t *stakeTables) Committee(e types.Epoch) (*committee.Committee, bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	c, ok := t.known[e]
+	if !ok && e >= t.epoch && e <= t.epoch+2 {
+		select {
+		case t.wanted <- struct{}{}:
+		default:
+		}
+	}
 	return c, ok
+}
+
+func (t *stakeTables) has(e types.Epoch) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.known[e] != nil
 }
 
 // tablesBefore is how many epochs before the one that L1 has reached are still served. L1 fixes two ahead of it, and
@@ -65,7 +79,7 @@ func (t *stakeTables) refresh(ctx context.Context) types.Epoch {
 	}
 	first := reached - min(reached, tablesBefore)
 	for e := first; e <= reached+2; e++ {
-		if _, ok := t.Committee(e); ok {
+		if t.has(e) {
 			continue
 		}
 		c, err := t.source.Committee(ctx, e)
@@ -93,8 +107,15 @@ func (t *stakeTables) follow(ctx context.Context) error {
 		if reached := t.refresh(ctx); reached != epoch {
 			epoch, since = reached, time.Now()
 		}
-		if err := clock.Sleep(ctx, min(max(time.Since(since)/8, tablesFirst), tablesLast)); err != nil {
+		next := time.After(min(time.Since(since)/8, tablesLast))
+		if err := clock.Sleep(ctx, tablesFirst); err != nil {
 			return err
+		}
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-next:
+		case <-t.wanted:
 		}
 	}
 }
@@ -144,7 +165,7 @@ func openTables(ctx context.Context, cfg tableSettings, log zerolog.Logger) (*st
 		return types.Epoch(f.Epoch), err
 	}
 	t := &stakeTables{domain: start.Domain, params: start.Params, source: operatorapi.NewTables(start.Committee,
-		commitment, sources...), reached: reached, log: log,
+		commitment, sources...), reached: reached, log: log, wanted: make(chan struct{}, 1),
 		known: map[types.Epoch]*committee.Committee{}}
 	t.refresh(ctx)
 	return t, pool.Close, nil
