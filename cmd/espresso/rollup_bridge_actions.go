@@ -199,19 +199,20 @@ func (x *crossing) provableExit(id *big.Int, block uint64) (exit *rollup.Exit, e
 
 func (x *crossing) attest() error {
 	return daemon.WithAccountHealth(x.Context.Context, x.String("listen"), x.L1, x.wallet.Address,
-		func(ctx context.Context, _ func(error)) error { // a failed round ends the command
+		func(ctx context.Context, report func(error)) error { // a failed round ends the command
 			x.Context.Context = ctx
-			return x.attestRounds(ctx)
+			return x.attestRounds(ctx, report)
 		})
 }
 
-func (x *crossing) attestRounds(ctx context.Context) error {
+func (x *crossing) attestRounds(ctx context.Context, report func(error)) error {
 	operator, err := addressFlag(x.Context, "operator", x.wallet.Address)
 	if err != nil {
 		return err
 	}
 	for last := uint64(0); ; {
 		state, err := poster.Plan(ctx, x.onL1.sender, "state", func() (*gethtypes.Header, error) {
+			defer reportStalledRollup(report)()
 			return x.Final(ctx, last+1)
 		})
 		if err != nil {

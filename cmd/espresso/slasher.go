@@ -49,7 +49,8 @@ func slasherCommand() *cli.Command {
 				Description: "Asks the operators' nodes and L1 for cases against one operator and prints each of " +
 					"them once, until interrupted. With --once it looks once and\nexits with 1 when there is a case.",
 				Flags: []cli.Flag{config, asJSON, &cli.StringFlag{Name: "operator", Required: true,
-					Usage: "Ethereum `ADDRESS` of the operator"}, &cli.BoolFlag{Name: "once", Usage: "look once"}},
+					Usage: "Ethereum `ADDRESS` of the operator"}, &cli.BoolFlag{Name: "once", Usage: "look once"},
+					&cli.StringFlag{Name: "listen", Usage: "serve /healthz and /metrics on `HOST:PORT`"}},
 			},
 			drillCommand(),
 		},

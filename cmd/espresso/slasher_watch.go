@@ -41,6 +41,16 @@ func watchOperator(c *cli.Context) error {
 		return err
 	}
 	defer eth.Close()
+	return daemon.WithHealth(c.Context, c.String("listen"), func(ctx context.Context, report func(error)) error {
+		c.Context = ctx
+		return watchAccusations(c, cfg, eth, accused, report)
+	})
+}
+
+// watchAccusations polls for cases and prints each one once. It passes the health of each poll to report.
+func watchAccusations(
+	c *cli.Context, cfg *slasher.Config, eth *daemon.Ethereum, accused common.Address, report func(error),
+) error {
 	tick := time.NewTicker(cfg.Poll)
 	defer tick.Stop()
 	told, offences := map[string]bool{}, map[types.Hash]bool{} // L1 and several operators may name the same case
@@ -49,6 +59,11 @@ func watchOperator(c *cli.Context) error {
 		found, err := accusations(c.Context, cfg, eth, accused, &seen)
 		if err != nil {
 			eth.Log.Warn().Err(err).Msg("not everybody could be asked")
+		}
+		if errors.Is(err, errCannotWatch) {
+			report(err)
+		} else {
+			report(nil)
 		}
 		for _, a := range found {
 			offences[a.ID] = true
@@ -87,18 +102,16 @@ func (a *accusation) print(c *cli.Context, accused common.Address) error {
 func accusations(
 	ctx context.Context, cfg *slasher.Config, eth *daemon.Ethereum, accused common.Address, seen *uint64,
 ) (out []accusation, err error) {
-	var faults []error
 	head, err := eth.Client.HeaderByNumber(ctx, nil)
 	if err != nil {
-		return nil, fmt.Errorf("read L1 head: %w", err)
+		return nil, fmt.Errorf("%w: read L1 head: %w", errCannotWatch, err)
 	}
 	contracts := eth.Contracts()
 	contracts.Since = max(contracts.Since, *seen)
-	convicted, err := slasher.Convictions(ctx, eth.Client, contracts, head.Number.Uint64(), accused)
-	if err == nil || errors.Is(err, ethlogs.ErrPruned) { // pruned logs are reported once, because they do not return
+	convicted, l1Err := slasher.Convictions(ctx, eth.Client, contracts, head.Number.Uint64(), accused)
+	if l1Err == nil || errors.Is(l1Err, ethlogs.ErrPruned) { // pruned logs do not return, so they are reported once
 		*seen = head.Number.Uint64() - min(head.Number.Uint64(), reorganised)
 	}
-	faults = append(faults, err)
 	for _, k := range convicted {
 		slot := types.Slot{Epoch: types.Epoch(k.Slot.Epoch), Era: types.Era(k.Slot.Era), View: types.View(k.Slot.View),
 			Lane: types.Lane(k.Slot.Lane)}
@@ -107,7 +120,9 @@ func accusations(
 			Tx: types.Hash(k.Raw.TxHash), Note: "convicted and slashed",
 		})
 	}
-	for _, from := range cfg.Sources() {
+	var faults []error
+	sources := cfg.Sources()
+	for _, from := range sources {
 		cases, err := from.Evidence(ctx)
 		if err != nil {
 			faults = append(faults, err)
@@ -121,5 +136,17 @@ func accusations(
 			}
 		}
 	}
-	return out, errors.Join(faults...)
+	return out, pollError(l1Err, faults, len(sources))
+}
+
+// errCannotWatch marks a poll that could not read Ethereum, or that reached none of the operators.
+var errCannotWatch = errors.New("cannot watch for accusations")
+
+// pollError joins the errors of one poll. failed has one error for each operator that did not respond.
+func pollError(l1 error, failed []error, operators int) error {
+	err := errors.Join(l1, errors.Join(failed...))
+	if l1 != nil && !errors.Is(l1, ethlogs.ErrPruned) || operators > 0 && len(failed) == operators {
+		return fmt.Errorf("%w: %w", errCannotWatch, err)
+	}
+	return err
 }

@@ -24,3 +24,11 @@ scrape_configs:
   #   static_configs: [{targets: ["127.0.0.1:9481"]}]
   # - job_name: espresso-rollup # listen in rollup.yaml
   #   static_configs: [{targets: ["127.0.0.1:8645"]}]
+  # - job_name: espresso-altda # listen in altda.yaml
+  #   static_configs: [{targets: ["127.0.0.1:3100"]}]
+  # - job_name: espresso-pod-watch # operator pod watch --listen
+  #   static_configs: [{targets: ["127.0.0.1:8784"]}]
+  # - job_name: espresso-attest # rollup attest --listen
+  #   static_configs: [{targets: ["127.0.0.1:8785"]}]
+  # - job_name: espresso-slasher-watch # slasher watch --listen
+  #   static_configs: [{targets: ["127.0.0.1:8786"]}]

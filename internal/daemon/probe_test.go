@@ -73,3 +73,23 @@ func TestAccountHealthReportsAnEmptyAccountAndAFailedRound(t *testing.T) {
 		t.Fatal(err)
 	}
 }
+
+func TestHealthReportsAFailedRoundWithoutAnAccount(t *testing.T) {
+	listen, err := p2p.Loopback()
+	if err != nil {
+		t.Fatal(err)
+	}
+	done, ended := make(chan struct{}), make(chan error, 1)
+	go func() {
+		ended <- WithHealth(t.Context(), listen, func(_ context.Context, report func(error)) error {
+			report(errors.New("no operator responds"))
+			<-done
+			return nil
+		})
+	}()
+	awaitUnhealthy(t, listen, "no operator responds")
+	close(done)
+	if err := <-ended; err != nil {
+		t.Fatal(err)
+	}
+}
