@@ -139,13 +139,19 @@ func (x *session) forgetAction() {
 // pruneActions removes the records of actions that have executed nothing and have no signed transaction left.
 func (j *journal) pruneActions() {
 	j.Actions = slices.DeleteFunc(j.Actions, func(a *action) bool {
-		for _, s := range j.Nonces {
-			for i := range s.Attempts {
-				if _, ours := a.Outcomes[s.Attempts[i].Job]; ours {
-					return false
-				}
-			}
-		}
-		return !a.started()
+		return !a.started() && !slices.ContainsFunc(j.Nonces, a.signed)
 	})
+}
+
+// signed reports whether one of the nonce's transactions is a call of the action.
+func (a *action) signed(s *nonceEntry) bool {
+	return slices.ContainsFunc(s.Attempts, func(t attempt) bool {
+		_, ours := a.Outcomes[t.Job]
+		return ours
+	})
+}
+
+// hasActionFor reports whether an unfinished action needs to know if one of the nonce's transactions was mined.
+func (j *journal) hasActionFor(s *nonceEntry) bool {
+	return slices.ContainsFunc(j.Actions, func(a *action) bool { return a.signed(s) })
 }

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/ethereum/go-ethereum/common"
@@ -116,7 +117,7 @@ func (x *session) settle(ctx context.Context) error {
 			return fmt.Errorf("read the account's nonce: %w", err)
 		}
 		// This follows the read of the nonce, so that it sees an abandoned transaction that was mined after all.
-		if err := x.drive(ctx, func() bool { return len(x.inFlight()) == 0 }); err != nil {
+		if err := x.drive(ctx, x.resolved); err != nil {
 			return err
 		}
 		pending, err := x.chain.PendingNonceAt(ctx, x.signer.Address)
@@ -138,6 +139,11 @@ func (x *session) settle(ctx context.Context) error {
 			return err
 		}
 	}
+}
+
+// resolved reports whether no transaction is in flight, and no used nonce is still waiting for its receipt.
+func (x *session) resolved() bool {
+	return len(x.inFlight()) == 0 && !slices.ContainsFunc(x.p.j.Nonces, func(s *nonceEntry) bool { return s.overtaken })
 }
 
 // inFlight returns the nonces whose transactions are still being broadcast.

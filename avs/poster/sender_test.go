@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/ethereum/go-ethereum"
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/core/types"
 	"github.com/holiman/uint256"
@@ -247,5 +248,38 @@ func TestSenderReportsRevertsAndTheFeeLimit(t *testing.T) {
 	cheap := NewSender(c, FromKey(c.w.key), SenderConfig{MaxFee: big.NewInt(1)})
 	if _, err := cheap.Send(t.Context(), Call{To: &counter}); !errors.Is(err, ErrFeeLimit) {
 		t.Errorf("got %v", err)
+	}
+}
+
+// lateReceipts is a chain behind a load balancer, which shows a used nonce before it shows the receipt.
+type lateReceipts struct {
+	*commandChain
+	misses int
+}
+
+func (c *lateReceipts) TransactionReceipt(ctx context.Context, tx common.Hash) (*types.Receipt, error) {
+	if c.misses--; c.misses >= 0 {
+		return nil, ethereum.NotFound
+	}
+	return c.commandChain.TransactionReceipt(ctx, tx)
+}
+
+// SendTransaction acts like a proxy that retries a request whose first attempt succeeded.
+func (c *lateReceipts) SendTransaction(ctx context.Context, tx *types.Transaction) error {
+	if err := c.commandChain.SendTransaction(ctx, tx); err != nil || tx.Nonce() > 0 {
+		return err
+	}
+	c.w.chain.Commit()
+	return poolError("nonce too low")
+}
+
+func TestSenderWaitsForTheReceiptOfARejectedTransactionThatWasMined(t *testing.T) {
+	c := &lateReceipts{commandChain: newCommandChain(t), misses: 3}
+	s, call := NewSender(c, FromKey(c.w.key), SenderConfig{}), Call{ID: "pay", To: &counter}
+	if _, err := s.Send(t.Context(), call); !errors.Is(err, ErrNonceUsed) {
+		t.Fatalf("got %v", err)
+	}
+	if _, err := s.Send(t.Context(), call); err != nil || c.w.effects() != 1 {
+		t.Fatalf("%d calls were executed: %v", c.w.effects(), err)
 	}
 }

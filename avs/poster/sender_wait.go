@@ -131,7 +131,7 @@ func (x *session) announce(s *nonceEntry) error {
 // again automatically, because that transaction may be the same call, sped up in a wallet.
 func (x *session) dropOvertaken(s *nonceEntry) {
 	w := x.watchOf(s)
-	if w.missing++; !s.Abandoned && w.missing < maxMissingReceipts {
+	if w.missing++; (!s.Abandoned || x.p.j.hasActionFor(s)) && w.missing < maxMissingReceipts {
 		return
 	}
 	x.p.removeNonce(s)
