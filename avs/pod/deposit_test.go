@@ -174,3 +174,18 @@ func TestDepositIsStillDueAfterInsufficientFunds(t *testing.T) {
 	must(t, err)
 	w.confirms("credited")(p.Deposit(ctx, d, true))
 }
+
+func TestDepositIsNotRepeatedIfTheBeaconNodeOmitsIt(t *testing.T) {
+	t.Parallel()
+	w, ctx := newWorld(t), t.Context()
+	p := w.open()
+	w.l1.DelayDeposits(1000)
+	d := w.file(p, 1, 32e9, 1)
+	d.Node = w.proxy("/pending_deposits", respond(`{"data":[]}`))
+	if _, err := p.Deposit(ctx, d, true); !errors.Is(err, pod.ErrNoEffect) {
+		t.Fatalf("the first run: %v", err)
+	}
+	w.rejects("is not sent again")(p.Deposit(ctx, d, true))
+	d.Node = w.node
+	w.skips("already in the beacon chain's queue")(p.Deposit(ctx, d, true))
+}

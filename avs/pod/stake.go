@@ -8,6 +8,8 @@ import (
 
 	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/EigenPodManager"
 	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/IETHPOSDeposit"
+	"github.com/ethereum/go-ethereum"
+	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/core/types"
 
 	"github.com/espresso-avs/espresso/avs/beaconchain"
@@ -138,6 +140,9 @@ func (p *Pod) planDeposits(ctx context.Context, d *Deposits, journal *journal) (
 		case skipped != nil:
 			plan.skipped = append(plan.skipped, *skipped)
 		default:
+			if err := p.checkNotMined(ctx, e, history[i].mined); err != nil {
+				return nil, err
+			}
 			plan.due = append(plan.due, e)
 		}
 	}
@@ -145,6 +150,25 @@ func (p *Pod) planDeposits(ctx context.Context, d *Deposits, journal *journal) (
 		err = p.checkProvable(ctx, d.Node, plan.before)
 	}
 	return plan, err
+}
+
+// checkNotMined returns an error if the beacon node does not show a deposit although the journal's transaction for it
+// has succeeded. The journal alone is not enough, because it may be from a different network or from before a reorg.
+func (p *Pod) checkNotMined(ctx context.Context, e *beaconchain.DepositEntry, tx *common.Hash) error {
+	if tx == nil {
+		return nil
+	}
+	receipt, err := p.chain.TransactionReceipt(ctx, *tx)
+	switch {
+	case errors.Is(err, ethereum.NotFound):
+		return nil
+	case err != nil:
+		return fmt.Errorf("read the receipt of deposit transaction %s: %w", tx, err)
+	case receipt.Status != types.ReceiptStatusSuccessful:
+		return nil
+	}
+	return refused("the beacon node does not show validator %s, but its deposit succeeded in transaction %s and is "+
+		"not sent again. Use a different node for --beacon", short(e.Pubkey), tx)
 }
 
 // checkProvable returns an error if the pod could not verify a new balance, because it does not support the fork.
