@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -121,10 +122,11 @@ func removeSafeFiles(path string) (removed int, err error) {
 	if err != nil {
 		return 0, fmt.Errorf("--safe-file: %w", err)
 	}
-	parts := strings.TrimSuffix(filepath.Base(path), filepath.Ext(path)) + ".part"
+	ext := filepath.Ext(path)
+	parts := strings.TrimSuffix(filepath.Base(path), ext) + ".part"
 	for _, entry := range entries {
-		if name := entry.Name(); name != filepath.Base(path) && !strings.HasPrefix(name, parts) ||
-			!entry.Type().IsRegular() {
+		number, _ := strconv.Atoi(strings.TrimSuffix(strings.TrimPrefix(entry.Name(), parts), ext)) // 0 if it has none
+		if entry.Name() != safeFileName(filepath.Base(path), max(number-1, 0)) || !entry.Type().IsRegular() {
 			continue
 		}
 		file := filepath.Join(filepath.Dir(path), entry.Name())

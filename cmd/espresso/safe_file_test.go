@@ -56,9 +56,13 @@ func TestSafeFileIsSplitAndLeavesNoStaleBatch(t *testing.T) {
 func TestSafeFileRemovesNoOtherFile(t *testing.T) {
 	s := newShell(t)
 	s.write("batch.json", `{"address": "a keystore"}`)
+	s.write("batch.partner.json", `{"meta": {"txBuilderVersion": "1.16.5"}}`)
+	s.write("batch.part2.json.bak", `{"meta": {"txBuilderVersion": "1.16.5"}}`)
 	writeSafeFiles(s, nil)
-	if _, err := os.Stat(s.path("batch.json")); err != nil {
-		t.Fatal(err)
+	for _, name := range []string{"batch.json", "batch.partner.json", "batch.part2.json.bak"} {
+		if _, err := os.Stat(s.path(name)); err != nil {
+			t.Error(err)
+		}
 	}
 }
 
