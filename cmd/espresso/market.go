@@ -89,7 +89,7 @@ func runMarketCall(c *cli.Context, act func(*cli.Context, *marketCall) (*gethtyp
 	if err != nil {
 		return err
 	}
-	on, err := newPayer(c, t.client, w)
+	on, err := newPayer(c, t.client, w, fmt.Sprint(t.cfg.Deployment.Escrow, t.cfg.Deployment.Market))
 	if err != nil {
 		return err
 	}

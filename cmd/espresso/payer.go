@@ -36,8 +36,9 @@ type plannedCall struct {
 	Gas   uint64         `json:"gas"`
 }
 
-func newPayer(c *cli.Context, chain *ethclient.Client, wallet enroll.Wallet) (payer, error) {
-	sender, err := newSender(c, chain, wallet)
+// newPayer returns the wallet's account on a chain. See newSenderFor for contracts.
+func newPayer(c *cli.Context, chain *ethclient.Client, wallet enroll.Wallet, contracts string) (payer, error) {
+	sender, err := newSenderFor(c, chain, wallet, contracts)
 	return payer{chain: chain, address: wallet.Address, sender: sender}, err
 }
 

@@ -127,7 +127,7 @@ func cross(c *cli.Context, act func(*crossing) error) error {
 	if x.Bridge, err = rollup.OpenBridge(c.Context, node, nil); err != nil {
 		return err
 	}
-	if x.onRollup, err = newPayer(c, node, wallet); err != nil {
+	if x.onRollup, err = newPayer(c, node, wallet, x.Status.Contract.Hex()); err != nil {
 		return err
 	}
 	if c.Command.Name != "move" {
@@ -183,7 +183,7 @@ func (x *crossing) connectL1() (*ethclient.Client, error) {
 		note(x.Context, "left out: %v\n", w)
 	}
 	if x.Bridge, err = rollup.OpenBridge(x.Context.Context, x.Node, l1); err == nil {
-		x.onL1, err = newPayer(x.Context, l1, x.wallet)
+		x.onL1, err = newPayer(x.Context, l1, x.wallet, x.Status.Contract.Hex())
 	}
 	if err != nil {
 		l1.Close()

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"math/big"
 	"os"
@@ -13,13 +12,15 @@ import (
 
 	"github.com/urfave/cli/v2"
 
+	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/enroll"
 	"github.com/espresso-avs/espresso/avs/poster"
 )
 
 // transportFlags change how a command reaches the chain, signs or prints, but not what it does. They may differ
 // between an interrupted run and the run that completes it. The account is not part of the action either, because each
-// account has its own journal.
+// account has its own journal. The contracts that --deployment and a rollup's --rpc select are part of it: see
+// deployedContracts and newSenderFor.
 var transportFlags = []string{
 	"rpc", "l1-rpc", "url", "beacon", "proofs", "sidecar", "deployment", "journal-dir", "max-fee", "max-request-fee",
 	"ecdsa-keystore", "ecdsa-password-file", "bls-password-file", "web3signer", "kms-key", "account",
@@ -72,8 +73,32 @@ func definesFlag(command *cli.Command, name string) bool {
 }
 
 // newSender returns the transaction manager for the command's account on one chain. It returns nil in a dry run.
-func newSender(c *cli.Context, chain poster.Client, wallet enroll.Wallet) (sender *poster.Sender, err error) {
-	cfg := poster.SenderConfig{Action: actionOf(c), Note: func(message string) { note(c, "%s\n", message) }}
+func newSender(c *cli.Context, chain poster.Client, wallet enroll.Wallet) (*poster.Sender, error) {
+	return newSenderFor(c, chain, wallet, deployedContracts(c))
+}
+
+// deployedContracts identifies the deployment that --deployment names, wherever its file is stored. It returns "" if
+// there is no such file yet, or if it is a pipe, which cannot be read twice.
+func deployedContracts(c *cli.Context) string {
+	path := c.Path("deployment")
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
+		return ""
+	}
+	d, err := deploy.Load(path)
+	if err != nil {
+		return ""
+	}
+	return fmt.Sprint(d.EspressoAVS, d.Escrow, d.Market)
+}
+
+// newSenderFor is like newSender. contracts identifies what the command calls, so that it never resumes an interrupted
+// run that had the same arguments but was for a different deployment or rollup on the same chain.
+func newSenderFor(c *cli.Context, chain poster.Client, wallet enroll.Wallet,
+	contracts string) (sender *poster.Sender, err error) {
+	cfg := poster.SenderConfig{
+		Action: actionOf(c) + " on " + contracts,
+		Note:   func(message string) { note(c, "%s\n", message) },
+	}
 	if cfg.MaxFee, err = feeLimit(c); err != nil || !broadcast(c) {
 		return nil, err
 	}
@@ -110,21 +135,28 @@ func journalDir(c *cli.Context) (string, error) {
 	if dir := c.Path("journal-dir"); dir != "" {
 		return dir, nil
 	}
+	const name = "espresso-journal"
+	var candidates []string
 	if keystore := c.Path("ecdsa-keystore"); keystore != "" {
-		dir := filepath.Join(filepath.Dir(keystore), "espresso-journal")
+		candidates = append(candidates, filepath.Join(filepath.Dir(keystore), name))
+	}
+	if state := os.Getenv("XDG_STATE_HOME"); state != "" {
+		candidates = append(candidates, filepath.Join(state, "espresso", "journal"))
+	} else if home, err := os.UserHomeDir(); err == nil {
+		candidates = append(candidates, filepath.Join(home, ".local", "state", "espresso", "journal"))
+	}
+	for _, dir := range candidates {
 		if os.MkdirAll(dir, 0o700) == nil {
 			return dir, nil
 		}
 	}
-	state := os.Getenv("XDG_STATE_HOME")
-	if state == "" {
-		home, err := os.UserHomeDir()
-		if err != nil {
-			return "", errors.New("no directory for the transaction journal: set --journal-dir")
-		}
-		state = filepath.Join(home, ".local", "state")
+	// In the Docker image, the working directory is a volume and the home directory is not writable.
+	if err := os.MkdirAll(name, 0o700); err != nil {
+		return "", fmt.Errorf("no writable directory for the transaction journal; set --journal-dir: %w", err)
 	}
-	return filepath.Join(state, "espresso", "journal"), nil
+	note(c, "The transaction journal is in ./%s. If this command is interrupted, run it again from the same "+
+		"directory.\n", name)
+	return name, nil
 }
 
 // actionOf identifies what a command line does, so that a second run can recognize an interrupted one.
@@ -138,7 +170,12 @@ func actionOf(c *cli.Context) string {
 		value := c.String(name)
 		switch f.(type) {
 		case *cli.StringSliceFlag:
-			value = strings.Join(c.StringSlice(name), ",")
+			var values []string
+			for _, v := range c.StringSlice(name) {
+				values = append(values, canonical(v))
+			}
+			slices.Sort(values)
+			value = strings.Join(values, ",")
 		case *cli.PathFlag:
 			if path, err := filepath.Abs(value); err == nil && value != "" {
 				value = path
