@@ -298,6 +298,7 @@ export type BlockSummary = {
   signers: Array<Integer>;
   num_transactions: Integer;
   size: Integer;
+  pruned?: boolean;
 };
 
 export type Second = {
