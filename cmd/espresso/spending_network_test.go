@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/StrategyManager"
 	"github.com/ethereum/go-ethereum/crypto"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/rs/zerolog"
@@ -25,6 +26,13 @@ import (
 	"github.com/espresso-avs/espresso/operator/api/apitest"
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
+
+// EigenLayer releases slashed tokens after 50,400 blocks, which take too long to mine. For the tests of this package,
+// that constant is replaced by spendingWindow in the StrategyManager's bytecode, where it is the operand of a PUSH2.
+func init() {
+	code := &StrategyManager.StrategyManagerMetaData.Bin
+	*code = strings.ReplaceAll(*code, fmt.Sprintf("61%04x", 50_400), fmt.Sprintf("61%04x", spendingWindow))
+}
 
 // soloNetwork is a sequencer with one operator, whose key the test holds.
 type soloNetwork struct {
@@ -55,8 +63,8 @@ func networkSpending() spendingGroup {
 				out, _ := w.runContext(w.t.Context(), "slasher list --config @slasher.yaml")
 				return strings.Count(out, "final") == 2
 			}}},
-		// EigenLayer holds a slash back for 50,400 blocks, which take too long to mine. Until then nothing is sent.
-		{command: "steward collect", args: "$ON", transactions: noTransactions, before: mining(spendingWindow)},
+		{command: "steward collect", args: "$ON", transactions: 2, before: mining(spendingWindow + 1),
+			after: showing("steward collect $ON", "nothing to bring")},
 		{command: "aggregator resume", args: "--config @aggregator.yaml", transactions: 2, before: n.endorseRecovery,
 			after: func(w *spendingWorld) { w.do("operator deregister --broadcast $ON") }},
 	}}
