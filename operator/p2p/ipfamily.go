@@ -16,8 +16,8 @@ func IPFamilyProblem(socket string, listen []string) string {
 	}
 	var addresses []ma.Multiaddr
 	for _, text := range listen {
-		if address, err := ma.NewMultiaddr(text); err == nil {
-			addresses = append(addresses, address)
+		if own, err := ParseSocket(text); err == nil {
+			addresses = append(addresses, own.Addr)
 		}
 	}
 	return ipFamilyProblem(parsed.Addr, addresses)

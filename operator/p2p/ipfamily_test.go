@@ -18,6 +18,7 @@ func TestIPFamilyProblemNamesTheMissingListenAddress(t *testing.T) {
 		{"/dns6/node.example/tcp/9470", []string{v4}, v6},
 		{"127.0.0.1:9470", []string{v6}, v4},
 		{"[::1]:9470", []string{v4, v6}, ""},
+		{"127.0.0.1:9470", []string{"0.0.0.0:9470"}, ""},
 		{"/dns/node.example/tcp/9470", []string{v6}, ""},
 	} {
 		if got := p2p.IPFamilyProblem(c.socket, c.listen); (got == "") != (c.want == "") ||
