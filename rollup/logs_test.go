@@ -2,6 +2,7 @@ package rollup
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"errors"
 	"io"
@@ -11,6 +12,7 @@ import (
 	"slices"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/ethereum/go-ethereum/common"
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
@@ -135,7 +137,9 @@ func TestBridgeReportsPrunedStateRootsInsteadOfWaiting(t *testing.T) {
 		w.mine(w.contract.Attest(attester, attester.From, block, common.Hash{1}))
 		w.signer = sender
 	}
-	attest(5)
+	// The node never reaches this block. If it built the block after the attestation, the search would start too late.
+	const first = 1_000_000
+	attest(first)
 	w.Mine(t, 20)
 	node, err := ethclient.Dial(n.url)
 	ok(t, err)
@@ -145,11 +149,13 @@ func TestBridgeReportsPrunedStateRootsInsteadOfWaiting(t *testing.T) {
 	defer l1.Close()
 	bridge, err := OpenBridge(t.Context(), node, l1)
 	ok(t, err)
-	if _, _, err := bridge.Accepted(t.Context(), 5); !errors.Is(err, ethlogs.ErrPruned) {
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	defer cancel()
+	if _, _, err := bridge.Accepted(ctx, first); !errors.Is(err, ethlogs.ErrPruned) {
 		t.Errorf("with only a pruned root: %v", err)
 	}
-	attest(6)
-	if block, _, err := bridge.Accepted(t.Context(), 5); err != nil || block != 6 {
+	attest(first + 1)
+	if block, _, err := bridge.Accepted(ctx, first); err != nil || block != first+1 {
 		t.Errorf("with a recent root: block %d, %v", block, err)
 	}
 	if _, err := bridge.LeftIn(t.Context(), big.NewInt(7)); err == nil {
