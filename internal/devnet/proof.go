@@ -135,11 +135,12 @@ func (d *Network) countCheckpoints(ctx context.Context, from chainStart) (int, u
 		return 0, 0, err
 	}
 	var at types.L1Ref
+	var readErr error // a request can time out on a busy machine, so it is retried
 	if err := waitUntil(ctx, d.patience(), func() (bool, error) {
-		at, err = d.chain.Finalized(ctx)
-		return err == nil && at.Number >= head, err
+		at, readErr = d.chain.Finalized(ctx)
+		return readErr == nil && at.Number >= head, nil
 	}); err != nil {
-		return 0, 0, fmt.Errorf("L1 block %d does not become final: %w", head, err)
+		return 0, 0, fmt.Errorf("L1 block %d does not become final: %w", head, errors.Join(err, readErr))
 	}
 	list, err := registry.Checkpoints(ctx, d.chain, d.deployment, from.l1, at)
 	if err != nil {
