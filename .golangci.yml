@@ -66,8 +66,8 @@ linters:
             - {pkg: github.com/espresso-avs/espresso/aggregator, desc: "programs never import one another"}
             - {pkg: github.com/espresso-avs/espresso/slashing/slasher, desc: "programs never import one another"}
             - {pkg: github.com/espresso-avs/espresso/cmd, desc: "only cmd imports everything"}
-            - {pkg: github.com/espresso-avs/espresso/internal/daemon, desc: "only cmd runs programs"}
-            - {pkg: github.com/espresso-avs/espresso/internal/devnet, desc: "only cmd runs programs"}
+            - {pkg: github.com/espresso-avs/espresso/internal/app/daemon, desc: "only cmd runs programs"}
+            - {pkg: github.com/espresso-avs/espresso/internal/app/devnet, desc: "only cmd runs programs"}
         avs:
           files: ["**/avs/**", "!$test"]
           deny:
@@ -75,15 +75,15 @@ linters:
             - {pkg: github.com/espresso-avs/espresso/aggregator, desc: "avs is below the programs"}
             - {pkg: github.com/espresso-avs/espresso/slashing, desc: "avs is below the programs"}
             - {pkg: github.com/espresso-avs/espresso/core/hotshot, desc: "avs knows tables and certificates, not the machine"}
-            - {pkg: github.com/espresso-avs/espresso/internal/daemon, desc: "only cmd runs programs"}
-            - {pkg: github.com/espresso-avs/espresso/internal/devnet, desc: "only cmd runs programs"}
+            - {pkg: github.com/espresso-avs/espresso/internal/app/daemon, desc: "only cmd runs programs"}
+            - {pkg: github.com/espresso-avs/espresso/internal/app/devnet, desc: "only cmd runs programs"}
         posting:
           files: ["**/aggregator/**", "**/slashing/slasher/**", "!$test"]
           deny:
             - {pkg: github.com/espresso-avs/espresso/avs/enroll, desc: "posting is no operator's life cycle"}
             - {pkg: github.com/espresso-avs/espresso/operator, desc: "programs never import one another"}
-            - {pkg: github.com/espresso-avs/espresso/internal/daemon, desc: "only cmd runs programs"}
-            - {pkg: github.com/espresso-avs/espresso/internal/devnet, desc: "only cmd runs programs"}
+            - {pkg: github.com/espresso-avs/espresso/internal/app/daemon, desc: "only cmd runs programs"}
+            - {pkg: github.com/espresso-avs/espresso/internal/app/devnet, desc: "only cmd runs programs"}
         aggregator:
           files: ["**/aggregator/**", "!$test"]
           deny:

@@ -27,7 +27,7 @@ func saturated(c *Config) {
 // one process. It reports views per second, the commit latency that the nodes themselves measure, from a proposer's
 // timestamp to the decision, and how many times the processor time of a view is that of its signatures and pairings.
 func BenchmarkViews(b *testing.B) {
-	defer debug.SetGCPercent(debug.SetGCPercent(400)) // like a node's program (internal/daemon)
+	defer debug.SetGCPercent(debug.SetGCPercent(400)) // like a node's program (internal/app/daemon)
 	for _, n := range []int{4, 7, 16} {
 		b.Run(fmt.Sprintf("n=%d", n), func(b *testing.B) {
 			w := newCluster(b, n, saturated)

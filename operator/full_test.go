@@ -22,7 +22,7 @@ import (
 // byte. A CPU profile of what is measured goes to the file that FULL_PROFILE names.
 func BenchmarkFullBlocks(b *testing.B) {
 	const tx = 512
-	defer debug.SetGCPercent(debug.SetGCPercent(400)) // like a node's program (internal/daemon)
+	defer debug.SetGCPercent(debug.SetGCPercent(400)) // like a node's program (internal/app/daemon)
 	for _, c := range []struct{ n, mb int }{{4, 1}, {4, 5}, {16, 1}} {
 		b.Run(fmt.Sprintf("n=%d/MB=%d", c.n, c.mb), func(b *testing.B) {
 			size := c.mb * 1_000_000

@@ -19,7 +19,7 @@ import (
 // twice what the chain orders, to all operators alike. It reports how long it took from the acceptance of a transaction
 // until an operator had it in its index, and fails if one is never there.
 func BenchmarkOverload(b *testing.B) {
-	defer debug.SetGCPercent(debug.SetGCPercent(400)) // like a node's program (internal/daemon)
+	defer debug.SetGCPercent(debug.SetGCPercent(400)) // like a node's program (internal/app/daemon)
 	for _, n := range []int{4, 16} {
 		b.Run(fmt.Sprintf("n=%d", n), func(b *testing.B) {
 			const size = 1_000_000

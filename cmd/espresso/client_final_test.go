@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/espresso-avs/espresso/client"
-	"github.com/espresso-avs/espresso/internal/devnet"
+	"github.com/espresso-avs/espresso/internal/app/devnet"
 )
 
 // Real operators and contracts: one transaction, and all four grounds name the same block.

@@ -15,7 +15,7 @@ import (
 // map[string]any{"field": ...}, ...).
 func devnetEvents(t *testing.T) (out []compat.Entry) {
 	t.Helper()
-	sources, err := filepath.Glob(filepath.Join("..", "..", "internal", "devnet", "*.go"))
+	sources, err := filepath.Glob(filepath.Join("..", "..", "internal", "app", "devnet", "*.go"))
 	if err != nil {
 		t.Fatal(err)
 	}

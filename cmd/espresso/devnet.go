@@ -10,7 +10,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/espresso-avs/espresso/internal/devnet"
+	"github.com/espresso-avs/espresso/internal/app/devnet"
 )
 
 func devnetCommand() *cli.Command {

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/devnet"
+	"github.com/espresso-avs/espresso/internal/app/devnet"
 )
 
 // One operator joins, one doubles its stake, one signs twice, one leaves: all of it shows in later stake tables, and

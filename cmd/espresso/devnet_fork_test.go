@@ -4,7 +4,7 @@ import (
 	"context"
 	"testing"
 
-	"github.com/espresso-avs/espresso/internal/devnet"
+	"github.com/espresso-avs/espresso/internal/app/devnet"
 )
 
 // Three keys that run twice fork the chain: the slasher finds it by itself, and they lose everything, nobody else. How

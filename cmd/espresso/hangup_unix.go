@@ -10,7 +10,7 @@ import (
 
 	"github.com/rs/zerolog"
 
-	"github.com/espresso-avs/espresso/internal/daemon"
+	"github.com/espresso-avs/espresso/internal/app/daemon"
 )
 
 // handleHangup keeps SIGHUP from killing the process without a log message. In a terminal, the signal means that the

@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/espresso-avs/espresso/client/schema"
+	"github.com/espresso-avs/espresso/internal/app/daemon"
 	"github.com/espresso-avs/espresso/internal/avstest"
-	"github.com/espresso-avs/espresso/internal/daemon"
 )
 
 // What an operator began with a command, its node counts down.

@@ -5,8 +5,8 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/espresso-avs/espresso/internal/daemon"
-	"github.com/espresso-avs/espresso/internal/doctor"
+	"github.com/espresso-avs/espresso/internal/app/daemon"
+	"github.com/espresso-avs/espresso/internal/app/doctor"
 )
 
 func doctorCommand() *cli.Command {

@@ -9,7 +9,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/attendance"
+	"github.com/espresso-avs/espresso/internal/app/attendance"
 )
 
 func reportCommand() *cli.Command {

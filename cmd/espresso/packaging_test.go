@@ -10,9 +10,9 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/espresso-avs/espresso/aggregator"
-	"github.com/espresso-avs/espresso/internal/altda"
+	"github.com/espresso-avs/espresso/internal/app/altda"
+	"github.com/espresso-avs/espresso/internal/app/daemon"
 	"github.com/espresso-avs/espresso/internal/configfile"
-	"github.com/espresso-avs/espresso/internal/daemon"
 	"github.com/espresso-avs/espresso/node"
 	"github.com/espresso-avs/espresso/operator"
 	"github.com/espresso-avs/espresso/operator/builders"

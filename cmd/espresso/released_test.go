@@ -15,8 +15,8 @@ import (
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/app/devnet"
 	"github.com/espresso-avs/espresso/internal/avstest"
-	"github.com/espresso-avs/espresso/internal/devnet"
 	"github.com/espresso-avs/espresso/internal/released"
 	"github.com/espresso-avs/espresso/slashing/cases"
 )

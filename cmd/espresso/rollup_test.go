@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/espresso-avs/espresso/internal/devnet"
+	"github.com/espresso-avs/espresso/internal/app/devnet"
 )
 
 // Four operators, a rollup on them, and every program a process. The devnet moves ether in and out, kills all

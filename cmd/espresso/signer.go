@@ -7,8 +7,8 @@ import (
 
 	"github.com/urfave/cli/v2"
 
+	"github.com/espresso-avs/espresso/internal/app/daemon"
 	"github.com/espresso-avs/espresso/internal/configfile"
-	"github.com/espresso-avs/espresso/internal/daemon"
 )
 
 const signerHelp = `The signer holds the BLS key, and the record of what it signed, in a process or on a machine of its

@@ -10,7 +10,7 @@ import (
 	"github.com/ethereum/go-ethereum/params"
 
 	"github.com/espresso-avs/espresso/avs/devl1"
-	"github.com/espresso-avs/espresso/internal/devnet"
+	"github.com/espresso-avs/espresso/internal/app/devnet"
 )
 
 // The devnet's accounts that these rows use: a spare one that has ETH on both chains, and the first operator.

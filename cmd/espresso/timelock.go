@@ -16,7 +16,7 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/enroll"
-	"github.com/espresso-avs/espresso/internal/timelock"
+	"github.com/espresso-avs/espresso/internal/app/timelock"
 )
 
 const timelockHelp = `The timelock owns EspressoAVS. The proposer proposes a change and can cancel it.

@@ -11,7 +11,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/espresso-avs/espresso/avs/enroll"
-	"github.com/espresso-avs/espresso/internal/timelock"
+	"github.com/espresso-avs/espresso/internal/app/timelock"
 )
 
 // changeFlags are the flags that describe the changes of a timelock operation.

@@ -7,8 +7,8 @@ import (
 	"runtime/metrics"
 	"time"
 
+	"github.com/espresso-avs/espresso/internal/app/doctor"
 	"github.com/espresso-avs/espresso/internal/clock"
-	"github.com/espresso-avs/espresso/internal/doctor"
 )
 
 // How much garbage a node leaves lying, in percent of what it uses. A busy one uses little and lets go of much: with

@@ -11,7 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/attendance"
+	"github.com/espresso-avs/espresso/internal/app/attendance"
 )
 
 var (

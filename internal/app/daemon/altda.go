@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/espresso-avs/espresso/client"
-	"github.com/espresso-avs/espresso/internal/altda"
+	"github.com/espresso-avs/espresso/internal/app/altda"
 	"github.com/espresso-avs/espresso/node"
 )
 

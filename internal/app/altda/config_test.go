@@ -4,11 +4,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/espresso-avs/espresso/internal/altda"
+	"github.com/espresso-avs/espresso/internal/app/altda"
 )
 
 func TestConfigExampleIsValidAndShowsTheDefaults(t *testing.T) {
-	got, err := altda.LoadConfig("../../config-files/altda.yaml")
+	got, err := altda.LoadConfig("../../../config-files/altda.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}

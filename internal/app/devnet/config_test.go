@@ -9,7 +9,7 @@ import (
 )
 
 func TestTheDevnetsConfigurationHoldsTheDefaults(t *testing.T) {
-	cfg, err := LoadConfig(filepath.Join("..", "..", "config-files", "devnet.yaml"))
+	cfg, err := LoadConfig(filepath.Join("..", "..", "..", "config-files", "devnet.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}
