@@ -1,6 +1,8 @@
-// Command espresso is the whole product in one binary: the operator's node and life cycle, the aggregator, the slasher,
-// the client for rollups, and the devnet that wires all of them together on a private Ethereum. It has no logic of its
-// own: a command reads flags and files, calls a package, and prints what it answers.
+// Command espresso is the single binary of the project. It runs the operator node and every other service, sends the
+// Ethereum transactions of operators and admins, queries the network as a client, and starts the local devnet.
+//
+// This package defines the commands, flags, help and output. A command parses its flags, combines calls to other
+// packages, and prints the result. Package internal/app/daemon assembles the long-running services.
 package main
 
 import (
@@ -22,6 +24,20 @@ func main() {
 	os.Exit(finish(explainCredentials(err)))
 }
 
+const appHelp = `Espresso orders transactions for rollups with HotShot consensus. It is an EigenLayer actively
+validated service (AVS): operators vote with restaked assets, and are slashed if they sign conflicting messages.
+
+To try it, start the devnet. It runs a private Ethereum chain with the EigenLayer contracts, four operators, an
+aggregator and a slasher. Then submit a transaction from a second terminal:
+
+  espresso devnet
+  espresso client submit --namespace 42 --text hello --wait 10s
+
+Run "espresso COMMAND --help" for the details of a command. The manual is in docs/.
+
+Exit codes: 0 success, 1 rejected (the error message explains what to change), 2 runtime error.`
+
+// newApp returns the complete command tree.
 func newApp() *cli.App {
 	operator := operatorCommand()
 	operator.Subcommands = append(operator.Subcommands, registerCommands()...)
@@ -30,20 +46,16 @@ func newApp() *cli.App {
 		slasherCommand(), cocoaCommand(), builderCommand(), marketCommand(), keysCommand(), signerCommand(),
 		clientCommand(), nodeCommand(), rollupCommand(), altDACommand(), simCommand(), healthCommand(),
 		versionCommand(), completionCommand(), timelockCommand(), delegatorCommand()}
-	refuseMisuse(commands)
+	enforceUsage(commands)
 	commands = append(commands, wordsCommand(commands, []cli.Flag{cli.VersionFlag}), manCommand())
 	return &cli.App{
-		Name:    "espresso",
-		Usage:   "a shared sequencer, run by Ethereum restakers",
-		Version: daemon.Version(),
-		Description: "Start with `espresso devnet`: a private Ethereum with the real EigenLayer contracts, four " +
-			"restaked operators, an aggregator and a slasher.\n" +
-			"Operators: keys, operator. Rollups: client, rollup. Anybody: aggregator, slasher, cocoa, builder, " +
-			"market. docs/ has one page per reader.\n" +
-			"Exit codes: 0 done, 1 refused (the message says what to change), 2 broken.",
+		Name:           "espresso",
+		Usage:          "Run and use a shared sequencer that is secured by restaked ETH",
+		Version:        daemon.Version(),
+		Description:    appHelp,
 		Commands:       commands,
-		Action:         pickCommand,
-		ExitErrHandler: func(*cli.Context, error) {}, // main reports, once
-		OnUsageError:   misuse,
+		Action:         showSubcommands,
+		ExitErrHandler: func(*cli.Context, error) {}, // main prints the error, so the library must not.
+		OnUsageError:   usageError,
 	}
 }

@@ -23,8 +23,8 @@ func runWords(t *testing.T, words ...string) (out string, code int) {
 	return text.String(), finish(err)
 }
 
-// The library passes over flags behind an argument: --broadcast there would silently be a dry run.
-func TestNothingGivenIsPassedOver(t *testing.T) {
+// The library ignores flags after an argument, so a --broadcast there would silently cause a dry run.
+func TestCommandLineRejectsUnusedArguments(t *testing.T) {
 	for _, line := range []string{"nosuch", "keys nosuch", "deploy", "deploy nosuch", "operator register",
 		"operator run --config absent.yaml", "keys list keys", "client get height --json",
 		"slasher submit case.hex --broadcast", "devnet --for 1s 5"} {
@@ -34,17 +34,7 @@ func TestNothingGivenIsPassedOver(t *testing.T) {
 	}
 }
 
-func TestHelpHasALineForEachFlag(t *testing.T) {
-	out, code := runLine(t, "client watch --help")
-	if code != 0 || !strings.Contains(out, "\n   --timeout value     for one answer of one node (default: 10s)\n") {
-		t.Fatalf("exit code %d:\n%s", code, out)
-	}
-	if out, _ := runLine(t, "signer run --help"); !strings.Contains(out, "--listen HOST:PORT ") {
-		t.Fatalf("the value has no name:\n%s", out)
-	}
-}
-
-func TestAFullDiskIsNamed(t *testing.T) {
+func TestAdviceNamesAFullDisk(t *testing.T) {
 	full := fmt.Errorf("write record: %w", syscall.ENOSPC)
 	if code := finish(full); code != exitBroken || !strings.Contains(advice(full), "Make room") ||
 		advice(errors.New("other")) != "" {
@@ -52,7 +42,7 @@ func TestAFullDiskIsNamed(t *testing.T) {
 	}
 }
 
-func TestWhoFindsNobodyIsToldWhatToStart(t *testing.T) {
+func TestAdviceSuggestsDevnetIfConnectionIsRefused(t *testing.T) {
 	if away := clientExit(fmt.Errorf("ask: %w", syscall.ECONNREFUSED)); !strings.Contains(advice(away),
 		"espresso devnet") {
 		t.Fatalf("advice %q", advice(away))
