@@ -115,25 +115,49 @@ func TestVerifyQueuesLostPayloadsUntilTheyAreRepaired(t *testing.T) {
 	}
 }
 
+// truncateManifest returns a store of three blocks, two of them in a table each, whose manifest lists only the given
+// number of tables.
+func truncateManifest(t *testing.T, tables int) (dir string) {
+	dir, c := t.TempDir(), chain(4)
+	s := openDir(t, dir)
+	manifest, size := filesOf(t, dir, "MANIFEST-*")[0], int64(0)
+	for i := range 3 {
+		info, err := os.Stat(manifest)
+		if must(t, err); i == tables {
+			size = info.Size()
+		}
+		if must(t, s.Decide(c[i:i+1], c[i+1].Block, types.QC{})); i < 2 {
+			must(t, s.db.Flush())
+		}
+	}
+	must(t, s.Close(), os.Truncate(manifest, size))
+	return dir
+}
+
 // Pebble opens a database whose manifest has lost its end, and silently lacks the tables that were listed there.
 func TestOpenRejectsATruncatedManifest(t *testing.T) {
-	for _, kept := range []int{0, 1} { // tables that the manifest still lists
-		dir, c := t.TempDir(), chain(4)
-		s := openDir(t, dir)
-		manifest, size := filesOf(t, dir, "MANIFEST-*")[0], int64(0)
-		for i := range 3 {
-			info, err := os.Stat(manifest)
-			if must(t, err); i == kept {
-				size = info.Size()
-			}
-			if must(t, s.Decide(c[i:i+1], c[i+1].Block, types.QC{})); i < 2 {
-				must(t, s.db.Flush())
-			}
+	for tables := range 2 {
+		dir := truncateManifest(t, tables)
+		logs := filesOf(t, dir, "*.log")
+		for _, flushed := range logs[:len(logs)-1] { // Pebble discards these in the background, at no fixed time.
+			must(t, os.Remove(flushed))
 		}
-		must(t, s.Close(), os.Truncate(manifest, size))
 		if _, err := Open(dir, SmallOptions()); !errors.Is(err, ErrCorrupt) {
-			t.Errorf("with %d of 2 tables: %v", kept, err)
+			t.Errorf("with %d of 2 tables: %v", tables, err)
 		}
+	}
+}
+
+// If the write-ahead log of a lost table still exists, Pebble restores the table's records from it.
+func TestOpenAcceptsATruncatedManifestOnlyIfNoBlockIsLost(t *testing.T) {
+	s, err := Open(truncateManifest(t, 1), SmallOptions())
+	if errors.Is(err, ErrCorrupt) {
+		return
+	}
+	must(t, err)
+	defer closeStore(t, s)
+	if heights, err := s.keys([]byte{kindHeight}, after([]byte{kindHeight}), 10); err != nil || len(heights) != 3 {
+		t.Errorf("the store opened with %d of 3 blocks: %v", len(heights), err)
 	}
 }
 
