@@ -6,13 +6,21 @@ import (
 	"fmt"
 	"net"
 
-	"github.com/libp2p/go-libp2p"
 	"github.com/libp2p/go-libp2p/core/connmgr"
 	"github.com/libp2p/go-libp2p/core/crypto"
+	"github.com/libp2p/go-libp2p/core/event"
 	"github.com/libp2p/go-libp2p/core/host"
+	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/core/protocol"
+	"github.com/libp2p/go-libp2p/core/sec"
+	basichost "github.com/libp2p/go-libp2p/p2p/host/basic"
+	"github.com/libp2p/go-libp2p/p2p/host/eventbus"
+	"github.com/libp2p/go-libp2p/p2p/host/peerstore/pstoremem"
 	"github.com/libp2p/go-libp2p/p2p/muxer/yamux"
+	"github.com/libp2p/go-libp2p/p2p/net/swarm"
+	"github.com/libp2p/go-libp2p/p2p/net/upgrader"
+	relayclient "github.com/libp2p/go-libp2p/p2p/protocol/circuitv2/client"
 	libp2ptls "github.com/libp2p/go-libp2p/p2p/security/tls"
 	"github.com/libp2p/go-libp2p/p2p/transport/tcp"
 	yamuxconfig "github.com/libp2p/go-yamux/v5"
@@ -23,7 +31,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// newHost listens. It offers TCP, TLS and yamux, and nothing that libp2p would add by itself.
+// newHost starts a libp2p host that offers TCP, TLS, yamux and relayed connections. It assembles the host from its
+// parts, because libp2p.New would link the QUIC, WebRTC and WebTransport transports, which the node never uses.
 func newHost(cfg *Config) (host.Host, error) {
 	listen, err := multiaddrs(cfg.Listen)
 	if err != nil {
@@ -37,31 +46,69 @@ func newHost(cfg *Config) (host.Host, error) {
 	if err != nil {
 		return nil, err
 	}
-	options := []libp2p.Option{
-		libp2p.Identity(cfg.Identity),
-		libp2p.ListenAddrs(listen...),
-		libp2p.Transport(tcp.NewTCPTransport),
-		libp2p.Security(libp2ptls.ID, newCoalescingTLS),
-		libp2p.Muxer(yamux.ID, newMuxer()),
-		libp2p.ResourceManager(resources),
-		libp2p.ConnectionManager(connmgr.NullConnMgr{}),
-		libp2p.UserAgent(agentPrefix + cleanName(cfg.Name)),
-		libp2p.EnableRelay(), // to reach and be reached through others; serveCircuits carries theirs
-		libp2p.DisableMetrics(),
-		libp2p.DisableIdentifyAddressDiscovery(),
-		libp2p.Ping(false),
-		// one operator that is gone says nothing about the way to the others
-		libp2p.IPv6BlackHoleSuccessCounter(nil),
-		libp2p.UDPBlackHoleSuccessCounter(nil),
+	options := &basichost.HostOpts{
+		EventBus:    eventbus.NewBus(),
+		ConnManager: connmgr.NullConnMgr{},
+		UserAgent:   agentPrefix + cleanName(cfg.Name),
 	}
 	if len(announce) > 0 {
-		options = append(options, libp2p.AddrsFactory(func([]ma.Multiaddr) []ma.Multiaddr { return announce }))
+		options.AddrsFactory = func([]ma.Multiaddr) []ma.Multiaddr { return announce }
 	}
-	h, err := libp2p.New(options...)
+	connections, err := newSwarm(cfg.Identity, options.EventBus, resources)
 	if err != nil {
-		return nil, fmt.Errorf("listen on %v: %w", cfg.Listen, err)
+		return nil, errors.Join(err, resources.Close())
+	}
+	h, err := basichost.NewHost(connections, options)
+	if err != nil {
+		return nil, errors.Join(err, connections.Close(), connections.Peerstore().Close(), resources.Close())
+	}
+	if err = addTransports(h, connections, cfg.Identity); err == nil {
+		err = connections.Listen(listen...)
+	}
+	h.Start() // Close waits for the goroutines that Start launches.
+	if err != nil {
+		return nil, errors.Join(fmt.Errorf("listen on %v: %w", cfg.Listen, err), h.Close())
 	}
 	return h, nil
+}
+
+// newSwarm returns libp2p's connection pool for the identity, without any transport.
+func newSwarm(key crypto.PrivKey, bus event.Bus, resources network.ResourceManager) (*swarm.Swarm, error) {
+	id, err := peer.IDFromPrivateKey(key)
+	if err != nil {
+		return nil, err
+	}
+	peers, err := pstoremem.NewPeerstore()
+	if err != nil {
+		return nil, err
+	}
+	if err := errors.Join(peers.AddPrivKey(id, key), peers.AddPubKey(id, key.GetPublic())); err != nil {
+		return nil, errors.Join(err, peers.Close())
+	}
+	// Black hole detection is off, because failed dials to offline operators must not block dials to the others.
+	return swarm.NewSwarm(id, peers, bus, swarm.WithResourceManager(resources),
+		swarm.WithIPv6BlackHoleSuccessCounter(nil), swarm.WithUDPBlackHoleSuccessCounter(nil))
+}
+
+// addTransports adds TCP, and the client side of libp2p's relay protocol. serveCircuits is the server side.
+func addTransports(h host.Host, connections *swarm.Swarm, key crypto.PrivKey) error {
+	muxers := []upgrader.StreamMuxer{{ID: yamux.ID, Muxer: newMuxer()}}
+	security, err := newCoalescingTLS(libp2ptls.ID, key, muxers)
+	if err != nil {
+		return err
+	}
+	upgrade, err := upgrader.New([]sec.SecureTransport{security}, muxers, nil, connections.ResourceManager(), nil)
+	if err != nil {
+		return err
+	}
+	direct, err := tcp.NewTCPTransport(upgrade, connections.ResourceManager(), nil)
+	if err != nil {
+		return err
+	}
+	if err := connections.AddTransport(direct); err != nil {
+		return err
+	}
+	return relayclient.AddTransport(h, upgrade)
 }
 
 func multiaddrs(sockets []string) ([]ma.Multiaddr, error) {
