@@ -1,12 +1,10 @@
 package rollup
 
 import (
-	"encoding/json"
+	"cmp"
 	"errors"
 	"fmt"
 	"math/big"
-	"os"
-	"path/filepath"
 
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/core"
@@ -14,148 +12,108 @@ import (
 	"github.com/ethereum/go-ethereum/params"
 
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/configfile"
 	"github.com/espresso-avs/espresso/internal/evmnode"
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
 
-// Terms are what a rollup's genesis file says about the chains that it is made of.
+// DefaultGasLimit is the gas limit of a block if GenesisParams does not set one.
+const DefaultGasLimit = 60_000_000
+
+// Terms are the parameters that connect a rollup to the sequencer and to Ethereum.
 type Terms struct {
+	// Namespace holds the rollup's transactions on the sequencer.
 	Namespace types.NamespaceID `json:"namespace"`
-	// Rollup on Ethereum, deployed behind the cursor's L1 block; zero: none
+	// Contract is the bridge contract on Ethereum, or zero if there is none. It must have been deployed after the L1
+	// block in the genesis cursor.
 	Contract common.Address `json:"contract"`
-	// the chain that it stands on
+	// L1Chain is the chain id of Ethereum.
 	L1Chain uint64 `json:"l1_chain"`
-	// rollups to which ether moves within a block (derive, rule 8)
+	// Partners are the rollups to which ETH can move within one block.
 	Partners []Partner `json:"partners,omitempty"`
 	derive.Rules
 }
 
-// Partner is a rollup that names this one in return.
+// Partner identifies a partner rollup. Its genesis must list this rollup as a partner too.
 type Partner struct {
 	ChainID  uint64         `json:"chain_id"`
-	Contract common.Address `json:"contract"` // its Rollup on Ethereum
-	Genesis  string         `json:"genesis"`  // its file, relative to this one
+	Contract common.Address `json:"contract"` // the partner's bridge contract on Ethereum
+	Genesis  string         `json:"genesis"`  // the path of its genesis file, relative to this one
 }
 
-// Genesis is a rollup: go-ethereum's genesis file with one more object, "espresso". Its extraData is the derive.Cursor
-// behind which the rollup begins.
+// Genesis defines a rollup. Its file is a go-ethereum genesis file with one additional object for the Terms. The
+// extraData is the derive.Cursor after which the rollup starts.
 type Genesis struct {
 	Ethereum *core.Genesis
 	Terms    Terms
-	Partners []*Genesis // as LoadGenesis found them, in the order of Terms
+	Partners []*Genesis // in the order of Terms.Partners; set by LoadGenesis and LinkPartners
 }
 
-// NewGenesis is a rollup that begins behind a cursor, with some ether in accounts. Nothing on Ethereum covers that
-// ether.
-func NewGenesis(chainID uint64, terms Terms, at derive.Cursor, seconds uint64,
-	balances map[common.Address]*big.Int) (*Genesis, error) {
-	outbox, err := outboxCode()
-	if err != nil {
-		return nil, err
-	}
-	alloc := core.SystemContractAllocs() // blocks since Prague call them
-	alloc[OutboxAddress] = gethtypes.Account{Code: outbox, Balance: new(big.Int), Storage: terms.outboxStorage()}
-	for account, balance := range balances {
-		alloc[account] = gethtypes.Account{Balance: balance}
-	}
-	return &Genesis{Terms: terms, Ethereum: &core.Genesis{Config: evmnode.OsakaRules(chainID), Timestamp: seconds,
-		ExtraData: at.Extra(), GasLimit: 60_000_000, Difficulty: common.Big0,
-		BaseFee: big.NewInt(params.InitialBaseFee), Alloc: alloc}}, nil
+// GenesisParams are the inputs of BuildGenesis.
+type GenesisParams struct {
+	ChainID uint64
+	// Terms must include a FeeRecipient. BuildGenesis sets the Version.
+	Terms Terms
+	// StartHeight and StartL1Block are the sequencer block and the L1 block after which the rollup starts.
+	StartHeight  types.Height
+	StartL1Block uint64
+	// Timestamp is the time of the genesis block, in Unix seconds.
+	Timestamp uint64
+	// GasLimit is the gas limit of every block. Zero selects DefaultGasLimit.
+	GasLimit uint64
+	// Balances are initial balances in wei. No ETH on Ethereum backs them.
+	Balances map[common.Address]*big.Int
 }
 
-// MarshalJSON writes the file.
-func (g *Genesis) MarshalJSON() ([]byte, error) {
-	raw, err := json.Marshal(g.Ethereum)
+// BuildGenesis returns a genesis that selects version 2 of the derivation rules and includes the system contracts. It
+// returns an error that lists all invalid parameters. The result must not be modified, because its mixHash commits to
+// the parameters.
+func BuildGenesis(p GenesisParams) (*Genesis, error) {
+	p.Terms.Version = derive.Version2
+	g, err := NewGenesis(p.ChainID, p.Terms, derive.Cursor{Height: p.StartHeight, L1: p.StartL1Block}, p.Timestamp,
+		p.Balances)
 	if err != nil {
 		return nil, err
 	}
-	var all map[string]json.RawMessage
-	if err := json.Unmarshal(raw, &all); err != nil {
+	g.Ethereum.GasLimit = cmp.Or(p.GasLimit, DefaultGasLimit)
+	if err := g.Validate(); err != nil {
 		return nil, err
-	}
-	if all["espresso"], err = json.Marshal(g.Terms); err != nil {
-		return nil, err
-	}
-	return json.Marshal(all)
-}
-
-// LoadGenesis reads the file.
-func LoadGenesis(path string) (*Genesis, error) {
-	raw, err := os.ReadFile(path)
-	if err != nil {
-		return nil, fmt.Errorf("read the rollup's genesis: %w", err)
-	}
-	g, err := ParseGenesis(raw)
-	if err == nil {
-		err = g.loadPartners(filepath.Dir(path))
-	}
-	if err != nil {
-		return nil, fmt.Errorf("genesis %s: %w", path, err)
 	}
 	return g, nil
 }
 
-// ParseGenesis reads and checks a genesis file.
-func ParseGenesis(raw []byte) (*Genesis, error) {
-	g := &Genesis{Ethereum: new(core.Genesis)}
-	var more struct {
-		Espresso *Terms `json:"espresso"`
-	}
-	if err := configfile.JSON(raw, &more); err != nil {
+// NewGenesis returns a genesis that starts after a cursor, with the rules that terms.Version selects. No ETH on
+// Ethereum backs the balances. Use BuildGenesis for a new rollup, because it also validates the parameters.
+func NewGenesis(chainID uint64, terms Terms, at derive.Cursor, seconds uint64,
+	balances map[common.Address]*big.Int) (*Genesis, error) {
+	alloc, err := systemContracts(&terms)
+	if err != nil {
 		return nil, err
 	}
-	if err := configfile.JSON(raw, g.Ethereum); err != nil {
-		return nil, err
+	for account, balance := range balances {
+		if balance == nil || balance.Sign() < 0 || balance.BitLen() > 128 {
+			return nil, errors.New("an initial balance must be between 0 and 2^128 wei")
+		}
+		if _, taken := alloc[account]; taken {
+			return nil, fmt.Errorf("%s cannot have an initial balance, because it is a system contract", account)
+		}
+		alloc[account] = gethtypes.Account{Balance: balance}
 	}
-	if more.Espresso == nil {
-		return nil, errors.New(`there is no object "espresso": add "espresso": {"namespace": N}, the rollup's number ` +
-			`on the sequencer`)
+	g := &Genesis{Terms: terms, Ethereum: &core.Genesis{
+		Config:     evmnode.OsakaRules(chainID),
+		Timestamp:  seconds,
+		ExtraData:  at.Extra(),
+		GasLimit:   DefaultGasLimit,
+		Difficulty: common.Big0,
+		BaseFee:    big.NewInt(params.InitialBaseFee),
+		Alloc:      alloc,
+	}}
+	if terms.Version >= derive.Version2 {
+		g.Ethereum.Coinbase, g.Ethereum.Mixhash = terms.FeeRecipient, g.parametersHash()
 	}
-	g.Terms = *more.Espresso
-	return g, g.check()
+	return g, nil
 }
 
-func (g *Genesis) check() error {
-	block := g.Ethereum.ToBlock()
-	if _, err := derive.CursorOf(block.Header()); err != nil {
-		return fmt.Errorf("extraData says behind which sequencer block, L1 block and inbox entry the rollup begins, 8 "+
-			"bytes each: %w", err)
-	}
-	c := g.Ethereum.Config
-	if c == nil || c.ChainID == nil || !c.IsOsaka(block.Number(), block.Time()) ||
-		c.IsAmsterdam(block.Number(), 1<<62) {
-		return errors.New("config: needs a chainId, osakaTime 0 with every fork before it, and no later fork")
-	}
-	if err := c.CheckConfigForkOrder(); err != nil {
-		return fmt.Errorf("config: %w", err)
-	}
-	if err := g.checkOutbox(); err != nil {
-		return err
-	}
-	for at := range core.SystemContractAllocs() {
-		if len(g.Ethereum.Alloc[at].Code) == 0 {
-			return fmt.Errorf("alloc: the system contract %s is missing, which every block calls", at)
-		}
-	}
-	return nil
-}
+func (g *Genesis) chainID() uint64 { return g.Ethereum.Config.ChainID.Uint64() }
 
-// checkOutbox refuses a rollup from which ether would leave for nowhere.
-func (g *Genesis) checkOutbox() error {
-	if g.Terms.Contract == (common.Address{}) {
-		return nil
-	}
-	outbox := g.Ethereum.Alloc[OutboxAddress]
-	if len(outbox.Code) == 0 {
-		return fmt.Errorf("alloc: the Outbox at %s is missing, through which ether goes back to Ethereum",
-			OutboxAddress)
-	}
-	for slot, want := range g.Terms.outboxStorage() {
-		if outbox.Storage[slot] != want {
-			return fmt.Errorf("alloc: the Outbox at %s has %s at storage slot %s; by l1_chain it is %s", OutboxAddress,
-				outbox.Storage[slot], slot, want)
-		}
-	}
-	return nil
-}
+// withPartners returns the rollup followed by its partners.
+func (g *Genesis) withPartners() []*Genesis { return append([]*Genesis{g}, g.Partners...) }

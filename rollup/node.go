@@ -49,6 +49,9 @@ const accountSlots = 4096
 
 // Open opens the chain in the data directory, or begins it, and those of its partners.
 func Open(cfg Config, genesis *Genesis, from Sources) (*Node, error) {
+	if err := compareParameters(cfg.DataDir, genesis); err != nil {
+		return nil, fmt.Errorf("rollup in %s: %w", filepath.Clean(cfg.DataDir), err)
+	}
 	n := &Node{genesis: genesis, from: from}
 	for i, g := range append([]*Genesis{genesis}, genesis.Partners...) {
 		name := "chain"
@@ -68,7 +71,8 @@ func Open(cfg Config, genesis *Genesis, from Sources) (*Node, error) {
 			return nil, errors.Join(fmt.Errorf("rollup in %s: %w", filepath.Clean(cfg.DataDir), err), n.close())
 		}
 	}
-	if err := errors.Join(n.align(), n.chain.Server.Offer("espresso", api{n})); err != nil {
+	if err := errors.Join(storeParameters(cfg.DataDir, genesis), n.align(),
+		n.chain.Server.Offer("espresso", api{n})); err != nil {
 		return nil, errors.Join(err, n.close())
 	}
 	return n, nil

@@ -1,15 +1,10 @@
 package rollup
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
-	"slices"
 
-	"github.com/ethereum/go-ethereum/common"
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
 	"golang.org/x/sync/errgroup"
 
@@ -18,56 +13,6 @@ import (
 	"github.com/espresso-avs/espresso/internal/evmnode"
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
-
-// loadPartners reads the genesis files of all partners. Nodes of each of them derive the same rollups.
-func (g *Genesis) loadPartners(dir string) error {
-	for _, p := range g.Terms.Partners {
-		raw, err := os.ReadFile(filepath.Join(dir, p.Genesis))
-		if err != nil {
-			return fmt.Errorf("partner %d: %w", p.ChainID, err)
-		}
-		partner, err := ParseGenesis(raw)
-		if err == nil {
-			err = g.checkPartner(p, partner)
-		}
-		if err != nil {
-			return fmt.Errorf("partner %d, %s: %w", p.ChainID, p.Genesis, err)
-		}
-		g.Partners = append(g.Partners, partner)
-	}
-	return nil
-}
-
-// checkPartner refuses rollups whose blocks would not stand beside each other.
-func (g *Genesis) checkPartner(named Partner, p *Genesis) error {
-	switch {
-	case p.chainID() != named.ChainID || p.Terms.Contract != named.Contract || named.Contract == (common.Address{}):
-		return fmt.Errorf("it is chain %d with the contract %s, want %d and %s", p.chainID(), p.Terms.Contract,
-			named.ChainID, named.Contract)
-	case !slices.Equal(g.group(), p.group()):
-		return fmt.Errorf("it and its partners are the chains %d, here they are %d: all must name one another",
-			p.group(), g.group())
-	case !bytes.Equal(g.Ethereum.ExtraData, p.Ethereum.ExtraData) || g.Ethereum.Timestamp != p.Ethereum.Timestamp:
-		return errors.New("extraData or timestamp differ: partners begin at the same place")
-	case g.Terms.Silence != p.Terms.Silence || g.Terms.L1Chain != p.Terms.L1Chain:
-		return errors.New("silence or l1_chain differ: partners make the same blocks")
-	case g.Terms.Namespace == p.Terms.Namespace:
-		return fmt.Errorf("both read namespace %d", g.Terms.Namespace)
-	}
-	return nil
-}
-
-func (g *Genesis) chainID() uint64 { return g.Ethereum.Config.ChainID.Uint64() }
-
-// group is the rollup with its partners, by chain id.
-func (g *Genesis) group() []uint64 {
-	out := []uint64{g.chainID()}
-	for _, p := range g.Terms.Partners {
-		out = append(out, p.ChainID)
-	}
-	slices.Sort(out)
-	return out
-}
 
 // side is a rollup that a node derives: its own, or a partner.
 type side struct {

@@ -2,12 +2,7 @@ package rollup
 
 import (
 	"crypto/ecdsa"
-	"encoding/json"
-	"fmt"
 	"math/big"
-	"os"
-	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/ethereum/go-ethereum/common"
@@ -163,44 +158,4 @@ func TestNothingIsMintedWithoutItsBurn(t *testing.T) {
 	p.take(p.send(0, 1, 1002, guest, 1), nil)  // the same again
 	p.want(guest, 0, 1)
 	p.want(OutboxAddress, 1, 0)
-}
-
-func TestPartnersAreRefusedThatWouldFallApart(t *testing.T) {
-	for want, spoil := range map[string]func(*Genesis){
-		"":            func(*Genesis) {},
-		"contract":    func(g *Genesis) { g.Terms.Contract = common.Address{9} },
-		"one another": func(g *Genesis) { g.Terms.Partners = nil; g.Ethereum.Alloc[OutboxAddress] = plainOutbox(t) },
-		"timestamp":   func(g *Genesis) { g.Ethereum.Timestamp = 5 },
-		"silence":     func(g *Genesis) { g.Terms.Silence = 5 },
-		"namespace":   func(g *Genesis) { g.Terms.Namespace = 1001 },
-	} {
-		dir := t.TempDir()
-		for i, p := range testPartners {
-			g := partnerGenesis(t, i, common.Address{5})
-			if i == 1 {
-				spoil(g)
-			}
-			raw, err := json.Marshal(g)
-			if err == nil {
-				err = os.WriteFile(filepath.Join(dir, p.Genesis), raw, 0o600)
-			}
-			if err != nil {
-				t.Fatal(err)
-			}
-		}
-		g, err := LoadGenesis(filepath.Join(dir, testPartners[0].Genesis))
-		if got := fmt.Sprint(err); want == "" && (err != nil || len(g.Partners) != 1) || !strings.Contains(got, want) {
-			t.Errorf("%v does not say %q", err, want)
-		}
-	}
-}
-
-// plainOutbox is one without partners.
-func plainOutbox(t *testing.T) gethtypes.Account {
-	t.Helper()
-	g, err := NewGenesis(1002, Terms{Contract: common.Address{2}, L1Chain: 1}, derive.Cursor{}, 0, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return g.Ethereum.Alloc[OutboxAddress]
 }

@@ -18,16 +18,6 @@ const (
 	MaxDeposits = 8_192 // in one block
 )
 
-// Rules are what each rollup chooses for itself, once.
-type Rules struct {
-	// seconds after which an entry of the inbox is taken whatever L1 block is named; 0: never
-	Deadline uint64 `json:"deadline"`
-	// L1 blocks without a checkpoint after which the inbox alone makes blocks; 0: never
-	Silence uint64 `json:"silence"`
-	// who may write into the namespace; none: anybody. The inbox is open to all.
-	Submitters []common.Address `json:"submitters,omitempty"`
-}
-
 // Attributes are what a rollup block is made of.
 type Attributes struct {
 	Time         uint64
