@@ -13,7 +13,7 @@
 //	R3  Vote.     To the proposer and to who leads next, iff safe, own shares on disk, header
 //	              valid; over long lines to everybody; in a large committee up a tree. The leader
 //	              of v broadcasts QC(v) when no proposal of v+1 comes within tau/2, or by 7/8 of its view.
-//	                                                           votes.go, safety.go, exchange.go, tree.go
+//	                                                           votes.go, safety.go, route.go
 //	R4  Timeout.  After tau: never again vote <= v; broadcast, and again every tau, with
 //	              certificate, last TC and coin.                                           pacemaker.go
 //	R5  Join.     Timeouts of blocking weight: time out too. Of quorum weight for one view:

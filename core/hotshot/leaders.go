@@ -139,14 +139,6 @@ func (m *Machine) collectsVotes(v types.Vote) (makes, next bool) {
 	if n == nil {
 		return true, true
 	}
-	next = m.leadsAfter(n) || m.exchangesVotes(v.Slot)
+	next = m.leadsAfter(n) || m.routeOf(v.Slot).allCertify()
 	return next || n.block.Header.Proposer == m.self, next
-}
-
-// collectors are the proposer of a vote's block and the leader of the view after it.
-func (m *Machine) collectors(v types.Vote) []types.OperatorIndex {
-	if n := m.forks.nodes[v.Block]; n != nil {
-		return []types.OperatorIndex{n.block.Header.Proposer, m.leaderOn(n, viewAfter(v.Slot))}
-	}
-	return []types.OperatorIndex{m.leaderOn(m.top(v.Slot.View), v.Slot), m.nextLeader(v.Slot)}
 }

@@ -16,7 +16,7 @@ const (
 // ballot counts the votes of one slot.
 type ballot struct {
 	tallies []*tally
-	called  bool // who is missing was asked for its vote (tree.go)
+	called  bool // who is missing was asked for its vote (route_tree.go)
 }
 
 // tally gathers the votes for one statement until their certificate is due.
@@ -68,36 +68,6 @@ func (m *Machine) mayVote(s types.Slot) bool {
 	return m.rules.mayVoteLane(&m.rec, s)
 }
 
-// sendVote. Rule R3: to the leaders of the view and of the next, to everybody, or up the tree; in a lane to its
-// operator.
-func (m *Machine) sendVote(v *types.VoteMsg) {
-	if s := v.Body.Slot; s.Lane != 0 {
-		m.sendVoteTo(v, types.OperatorIndex(s.Lane-1))
-	} else if t := m.treeOf(s); t != nil {
-		m.sendVoteUp(t, v)
-	} else if m.exchangesVotes(s) {
-		m.sendVoteTo(v, m.everybody()...)
-	} else {
-		m.sendVoteTo(v, m.collectors(v.Body)...)
-	}
-}
-
-// sendVoteTo sends a vote to its collectors; one's own counts.
-func (m *Machine) sendVoteTo(v *types.VoteMsg, collectors ...types.OperatorIndex) {
-	to := make([]types.OperatorIndex, 0, len(collectors))
-	for _, c := range collectors {
-		if c != m.self && !slices.Contains(to, c) {
-			to = append(to, c)
-		}
-	}
-	if slices.Contains(collectors, m.self) {
-		m.addVote("", v)
-	}
-	if len(to) > 0 {
-		m.out.add(Send{to, v})
-	}
-}
-
 // onClaim takes in what gathers votes; its signatures are not checked yet.
 func (m *Machine) onClaim(from Peer, msg types.Message) {
 	switch msg := msg.(type) {
@@ -118,7 +88,7 @@ func (m *Machine) addVote(from Peer, v *types.VoteMsg) {
 	}
 	m.evidence.addVote(m, v)
 	m.seesVote(v)
-	if makes, _ := m.collectsVotes(v.Body); makes || m.gathersVoteOf(s, v.Signer) {
+	if makes, _ := m.collectsVotes(v.Body); makes || m.routeOf(s).keeps(m, s, v.Signer) {
 		m.addPart(v.Body, part{types.Part{Signers: types.NewBitmap(v.Signer), Sig: v.Sig}, v.Signer, from, 1})
 	}
 }
@@ -211,8 +181,9 @@ func (t *tally) disjoint(weights []types.Weight) (parts []types.Part, sum tally)
 // certifyIfDue asks for the certificate once its votes are there: at once as the next leader, or when everybody does;
 // else as the leader of the view, only when no proposal follows in time.
 func (m *Machine) certifyIfDue(t *tally) {
-	m.waitForSubtree(t)
 	s := t.vote.Slot
+	route := m.routeOf(s)
+	route.tallied(m, t)
 	makes, next := m.collectsVotes(t.vote)
 	switch {
 	case t.certifying || t.weight < m.committee.Quorum() || !makes:
@@ -222,7 +193,7 @@ func (m *Machine) certifyIfDue(t *tally) {
 			m.awaitSuccessor(t)
 		}
 	case m.highestProposal > s.View:
-	case m.treeOf(s) != nil && m.nowMs >= t.sinceMs+m.cfg.TauMs/2: // they were sent because it did not follow
+	case route.overdue(m, t):
 		t.broadcast = true
 		m.requestQC(t)
 	default:
@@ -322,7 +293,7 @@ func (m *Machine) dropForged(t *tally, bad []types.Part) {
 		m.onCertTimer(t.vote.Slot)
 	default:
 		m.certifyIfDue(t)
-		m.callMissingVoters(t.vote.Slot)
+		m.routeOf(t.vote.Slot).votesLost(m, t.vote.Slot)
 	}
 }
 

@@ -8,7 +8,8 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// The aggregation tree of Rule R3, in committees of Config.TreeFrom operators and more. About √n inner nodes gather the
+// treeRoute is the aggregation tree of Rule R3, in committees of Config.TreeFrom operators and more. About √n inner
+// nodes gather the
 // votes of as many others each, check their sum and send it to the leader of the next view.
 //
 //	vote ─► inner node ─► leader v+1 ─► proposal of v+1
@@ -20,6 +21,18 @@ import (
 // So an inner node that is silent, lies or leaves votes out costs a little time and never a vote. Nothing here is
 // signed by whom it names before a pairing said so: parts never enter the window of evidence, the certificates made of
 // them do.
+type treeRoute struct{}
+
+func (treeRoute) allCertify() bool                   { return false }
+func (treeRoute) tallied(m *Machine, t *tally)       { m.waitForSubtree(t) }
+func (treeRoute) votesLost(m *Machine, s types.Slot) { m.callMissingVoters(s) }
+
+// overdue reports whether half of the view timeout has passed since the first vote. Voters send their votes straight
+// to the proposer only after they have waited that long for the next proposal.
+func (treeRoute) overdue(m *Machine, t *tally) bool { return m.nowMs >= t.sinceMs+m.cfg.TauMs/2 }
+
+// usesTree reports whether the votes of a slot travel up the tree.
+func (m *Machine) usesTree(s types.Slot) bool { return s.Lane == 0 && len(m.weights) >= m.cfg.TreeFrom }
 
 // slotTree is the tree of a view.
 type slotTree struct {
@@ -39,7 +52,7 @@ type subtreeProgress struct {
 // treeOf is who gathers the votes of a slot; nil: they go straight to the leaders. Votes of two views meet at most, so
 // two trees are kept.
 func (m *Machine) treeOf(s types.Slot) *committee.Tree {
-	if s.Lane != 0 || len(m.weights) < m.cfg.TreeFrom {
+	if !m.usesTree(s) {
 		return nil
 	}
 	t, root := &m.trees[s.View%types.View(len(m.trees))], m.nextLeader(s)
@@ -49,15 +62,16 @@ func (m *Machine) treeOf(s types.Slot) *committee.Tree {
 	return t.tree
 }
 
-// gathersVoteOf reports whether this node is the inner node that a vote goes through.
-func (m *Machine) gathersVoteOf(s types.Slot, voter types.OperatorIndex) bool {
+// keeps reports whether this node is the inner node that a vote goes through.
+func (treeRoute) keeps(m *Machine, s types.Slot, voter types.OperatorIndex) bool {
 	t := m.treeOf(s)
-	return t != nil && m.canSign && t.Gathers(m.self) && (voter == m.self || t.Up(voter) == m.self)
+	return m.canSign && t.Gathers(m.self) && (voter == m.self || t.Up(voter) == m.self)
 }
 
-// sendVoteUp sends one's own vote to who gathers it, and keeps it in case that was in vain.
-func (m *Machine) sendVoteUp(t *committee.Tree, v *types.VoteMsg) {
+// send sends one's own vote to who gathers it, and keeps it in case that was in vain.
+func (treeRoute) send(m *Machine, v *types.VoteMsg) {
 	s := v.Body.Slot
+	t := m.treeOf(s)
 	m.treeVote = v
 	m.out.add(SetTimer{Timer{TimerVote, s}, m.cfg.TauMs / 2})
 	up := t.Up(m.self)
@@ -100,7 +114,7 @@ func (m *Machine) onPart(from Peer, p *types.PartMsg) {
 func (m *Machine) waitForSubtree(t *tally) {
 	s, c := t.vote.Slot, &t.subtree
 	tree := m.treeOf(s)
-	if tree == nil || s.View < m.view || c.done || !m.leadsNext(s) && !tree.Gathers(m.self) {
+	if s.View < m.view || c.done || !m.leadsNext(s) && !tree.Gathers(m.self) {
 		return
 	}
 	first := c.expected == 0

@@ -2,9 +2,16 @@ package hotshot
 
 import "github.com/espresso-avs/espresso/core/types"
 
-// Rule R3 over long lines: votes go to everybody, who makes the certificate without waiting for the next proposal. So a
-// block is final after four message delays instead of five, for a vote more to each operator and a pairing more. Each
-// decides it for itself: who gets votes that it does not need ignores them, and who gets none waits for the proposal.
+// broadcastRoute sends each vote to all operators, and each of them builds the certificate without waiting for the next
+// proposal. On high-latency links, a block is then final after four message delays instead of five. The cost is one
+// more message to each operator and one more pairing check.
+//
+// Each node chooses this route for itself. That works because a node ignores votes that it does not need, and a node
+// that receives no votes gets the certificate from the next proposal.
+type broadcastRoute struct{ directRoute }
+
+func (broadcastRoute) send(m *Machine, v *types.VoteMsg) { m.sendVoteTo(v, m.everybody()...) }
+func (broadcastRoute) allCertify() bool                  { return true }
 
 // longViewMs is a view between operators that are 40 ms apart. In a shorter one there is less to gain than the messages
 // cost, above all where the processor is what the view waits for.
@@ -36,11 +43,11 @@ func (p *pace) noteCertificate(tookMs, nowMs uint64) {
 	}
 }
 
-// exchangesVotes reports whether the votes of a slot go to everybody: views are long, not for want of processors, and
+// broadcastsVotes reports whether the votes of a slot go to everybody: views are long, not for want of processors, and
 // the committee is small enough.
-func (m *Machine) exchangesVotes(s types.Slot) bool {
+func (m *Machine) broadcastsVotes(s types.Slot) bool {
 	return s.Lane == 0 && len(m.weights) <= m.cfg.ExchangeUpTo && m.pace.viewMs >= longViewMs &&
-		m.nowMs >= m.pace.busyUntil && m.treeOf(s) == nil
+		m.nowMs >= m.pace.busyUntil
 }
 
 // everybody are all operators of the epoch.

@@ -1,0 +1,56 @@
+package hotshot
+
+import (
+	"slices"
+
+	"github.com/espresso-avs/espresso/core/types"
+)
+
+// voteRoute is a way of delivering the votes of a slot to the operators that build its certificate (Rule R3). There
+// are three: directRoute, broadcastRoute and treeRoute. The route affects only latency and cost. It cannot affect
+// safety, because every route ends in the same tally and the same signature check (votes.go).
+type voteRoute interface {
+	// send delivers this node's own vote.
+	send(m *Machine, v *types.VoteMsg)
+	// keeps reports whether this node needs the voter's vote in order to forward it.
+	keeps(m *Machine, s types.Slot, voter types.OperatorIndex) bool
+	// allCertify reports whether every operator builds the certificate itself, instead of only the leaders.
+	allCertify() bool
+	// tallied is called whenever a tally may have changed.
+	tallied(m *Machine, t *tally)
+	// overdue reports whether the votes in the tally show that the next leader has failed to use them.
+	overdue(m *Machine, t *tally) bool
+	// votesLost is called after forged votes were removed from a tally of the slot.
+	votesLost(m *Machine, s types.Slot)
+}
+
+// routeOf returns the route for the votes of a slot. Fallback lanes always use the direct route.
+func (m *Machine) routeOf(s types.Slot) voteRoute {
+	switch {
+	case m.usesTree(s):
+		return treeRoute{}
+	case m.broadcastsVotes(s):
+		return broadcastRoute{}
+	default:
+		return directRoute{}
+	}
+}
+
+// sendVote delivers this node's own vote.
+func (m *Machine) sendVote(v *types.VoteMsg) { m.routeOf(v.Body.Slot).send(m, v) }
+
+// sendVoteTo sends a vote once to each of the recipients. If this node is one of them, it counts the vote itself.
+func (m *Machine) sendVoteTo(v *types.VoteMsg, recipients ...types.OperatorIndex) {
+	to := make([]types.OperatorIndex, 0, len(recipients))
+	for _, c := range recipients {
+		if c != m.self && !slices.Contains(to, c) {
+			to = append(to, c)
+		}
+	}
+	if slices.Contains(recipients, m.self) {
+		m.addVote("", v)
+	}
+	if len(to) > 0 {
+		m.out.add(Send{to, v})
+	}
+}
