@@ -208,7 +208,7 @@ func TestGasGrowsSlowlyWithNonSigners(t *testing.T) {
 	w, c := startedChain(t, stakes...)
 	c.next()
 	gas, counts := map[int]uint64{}, []int{0, 1, 5, 10, 13}
-	if testsize.Raced {
+	if !testsize.Full() {
 		counts = counts[3:]
 	}
 	for _, count := range counts {

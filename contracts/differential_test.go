@@ -34,7 +34,7 @@ type differentialCall struct {
 // core/committee alone.
 func TestGoAndSolidityAgree(t *testing.T) {
 	count := 1000
-	if testsize.Raced {
+	if !testsize.Full() {
 		count = 200
 	}
 	if n, err := strconv.Atoi(os.Getenv("CONTRACTS_VECTORS")); err == nil {

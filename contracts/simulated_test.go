@@ -28,7 +28,7 @@ func TestForksOfTheSimulatorAreSlashed(t *testing.T) {
 		UndealtCoins: true}
 	guilty := avs.NewBitmap(cfg.Twins...) // of the table: the cast sits in its order
 	want := 10
-	if testsize.Raced {
+	if !testsize.Full() {
 		want = 2
 	}
 	forks, seed := 0, uint64(0)

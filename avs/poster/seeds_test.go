@@ -182,7 +182,7 @@ func (w *crashRun) checkChain() {
 // Nothing is lost, nothing is paid twice, no budget is broken, nothing is sent before it is on disk. POSTER_SEEDS takes
 // another number.
 func TestNothingIsLostOrPaidTwiceIn500Seeds(t *testing.T) {
-	all := testsize.Of(t, "POSTER_SEEDS", 500, 500)
+	all := testsize.Of(t, "POSTER_SEEDS", 500, 50)
 	key, err := crypto.ToECDSA(crypto.Keccak256([]byte("poster")))
 	if err != nil {
 		t.Fatal(err)

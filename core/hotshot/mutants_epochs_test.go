@@ -65,7 +65,7 @@ func TestTheSimulatorKillsMutantsOfEpochs(t *testing.T) {
 		"high QC not raised by a vote": {honest(hotshot.HighNotRaised), "", false, 0},
 		"commit across a gap":          {honest(hotshot.GapCommit), "", false, 0},
 	} {
-		if testsize.Raced && m.rare {
+		if !testsize.Full() && m.rare {
 			continue
 		}
 		t.Run(name, func(t *testing.T) {
@@ -87,7 +87,7 @@ func TestUntimedTwinsBreakNothing(t *testing.T) {
 	cfg := sim.Config{Operators: c, Twins: []types.OperatorIndex{1}, ChaosMs: 15_000, Blocks: 3,
 		Byzantine: hotshot.Broken(hotshot.Untimed)}
 	seeds := uint64(150)
-	if testsize.Raced {
+	if !testsize.Full() {
 		seeds = 4
 	}
 	for seed := range seeds {

@@ -85,7 +85,7 @@ func TestTheSimulatorKillsMutantsOfEras(t *testing.T) {
 		"high QC not raised, with lanes":  {honest(hotshot.HighNotRaised), "", false, 0},
 		"commit across a gap, with lanes": {honest(hotshot.GapCommit), "", false, 0},
 	} {
-		if testsize.Raced && m.rare {
+		if !testsize.Full() && m.rare {
 			continue
 		}
 		t.Run(name, func(t *testing.T) {

@@ -70,7 +70,7 @@ func TestTheSimulatorKillsMutants(t *testing.T) {
 		"record forgotten":   {func(s *sim.Config) { s.EffectBug = sim.BugSkipsPersist }, "honest operator", false},
 		"sign, then persist": {func(s *sim.Config) { s.EffectBug = sim.BugSignsFirst }, "honest operator", true},
 	} {
-		if testsize.Raced && m.rare {
+		if !testsize.Full() && m.rare {
 			continue
 		}
 		t.Run(name, func(t *testing.T) {
@@ -92,7 +92,7 @@ func TestAmnesiacTwinsBreakNothing(t *testing.T) {
 	cfg := sim.Config{Operators: c, Twins: []types.OperatorIndex{1}, ChaosMs: 15_000, Blocks: 3,
 		Byzantine: hotshot.Broken(hotshot.Amnesiac)}
 	seeds := uint64(150)
-	if testsize.Raced {
+	if !testsize.Full() {
 		seeds = 8
 	}
 	for seed := range seeds {

@@ -141,7 +141,7 @@ func has(of map[state]struct{}, s state) bool {
 // other.
 func TestLayersLoseNothing(t *testing.T) {
 	small := map[string]Instance{"two views": {Honest: 3, Need: 2, Views: 2}}
-	if !testsize.Raced {
+	if testsize.Full() {
 		small["three views"] = Instance{Honest: 3, Need: 2, Views: 3}
 		small["an era timeout and the lanes"] = Instance{Honest: 2, Need: 2, Views: 1, Fallback: 1}
 	}

@@ -45,7 +45,7 @@ func sizes(t *testing.T) map[string]Instance {
 		"two epochs":                        instance(None, Instance{Views: 5, Last: 2, Next: 3}),
 		"a hand-over out of a fallback era": instance(None, Instance{Views: 1, Fallback: 1, Last: 1, Next: 2}),
 	}
-	if testsize.Raced {
+	if !testsize.Full() {
 		delete(all, "a fallback, two views around it")
 		return all
 	}
@@ -91,8 +91,8 @@ func TestMutants(t *testing.T) {
 		"hand-over by one QC":        {HandOverUncommitted, Instance{Views: 3, Last: 1, Next: 2}, Agreement},
 		"hand-over ranked by a pair": {HandOverByPair, Instance{Views: 5, Last: 1, Next: 2}, Progress},
 	} {
-		if testsize.Raced && c.size.Fallback > 0 {
-			continue // the race detector has nothing to see in it
+		if !testsize.Full() && c.size.Fallback > 0 {
+			continue // these take several seconds each
 		}
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

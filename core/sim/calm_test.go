@@ -155,7 +155,7 @@ func messages(t *testing.T, seed uint64) {
 	t.Helper()
 	bytes := map[int]float64{} // a block and operator, by Config.TreeFrom, in the smallest committee
 	for _, n := range []int{4, 16, 64, 100} {
-		if testsize.Raced && n > 16 {
+		if !testsize.Full() && n > 16 {
 			break
 		}
 		for from, limit := range map[int]int{noTree: 3*n + 4, 1: 2*n + 4} {

@@ -14,7 +14,7 @@ func TestTheTreeUnburdensTheLeader(t *testing.T) {
 	work := func(from int) [3]sim.Work {
 		cfg := calmNetwork(t, n)
 		cfg.Blocks, cfg.Busy, cfg.DelayMs, cfg.TreeFrom, cfg.Costs = 10, true, 20, from, &sim.Measured
-		if testsize.Raced {
+		if !testsize.Full() {
 			cfg.Blocks = 3
 		}
 		return sound(t, cfg, 1).Work

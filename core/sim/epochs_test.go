@@ -67,7 +67,7 @@ func TestTornRecordsComeBack(t *testing.T) {
 		res := sound(t, cfg, seed)
 		observed, returned = observed+res.Observed, returned+res.Returned
 	}
-	if !testsize.Raced && returned == 0 {
+	if testsize.Full() && returned == 0 {
 		t.Fatalf("of %d nodes without a record none came back", observed)
 	}
 	t.Logf("%d observed, %d came back", observed, returned)

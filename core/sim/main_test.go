@@ -9,7 +9,7 @@ import (
 )
 
 // seeds is how many schedules a test plays that needs no long run: one is about 10 ms.
-var seeds = testsize.Pick[uint64](20, 2)
+var seeds = testsize.Choose[uint64](20, 2)
 
 // TestMain lets the heap grow: the worlds are small and short-lived.
 func TestMain(m *testing.M) {

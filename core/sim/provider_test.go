@@ -40,7 +40,7 @@ func TestProviderFaultsNeverHaltTheChain(t *testing.T) {
 // protocol. When they are back, the chain must continue and read a new stake table.
 func TestOutageAtAnyHeightIsFollowedByAFreshTable(t *testing.T) {
 	for protocol := types.ProtocolBase; protocol <= types.ProtocolLatest; protocol++ {
-		for height := range testsize.Pick[types.Height](16, 2) {
+		for height := range testsize.Choose[types.Height](16, 2) {
 			t.Run(fmt.Sprintf("protocol %d, height %d", protocol, height), func(t *testing.T) {
 				p := sim.Provider{StateBlocks: 64, OfflineAt: height, OfflineMs: 30_000, Restart: height%2 == 0}
 				var lastRoot *types.Block

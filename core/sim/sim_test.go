@@ -81,7 +81,7 @@ func TestTooManyTwinsForkAndAreConvicted(t *testing.T) {
 		"n=4": {Operators: newOperators(t, 1, 1, 1, 1), Twins: []types.OperatorIndex{0, 1}},
 		"n=7": {Operators: newOperators(t, 1, 1, 1, 1, 1, 1, 1), Twins: []types.OperatorIndex{0, 3, 6}},
 	} {
-		if testsize.Raced && len(cfg.Twins) > 2 {
+		if !testsize.Full() && len(cfg.Twins) > 2 {
 			continue // hundreds of schedules
 		}
 		cfg.ChaosMs, cfg.Blocks = 30_000, 3
@@ -148,7 +148,7 @@ func TestRealSignatures(t *testing.T) {
 		cfg.ChaosMs, cfg.Blocks, cfg.RealKeys = 4_000, 2, true
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			for seed := range testsize.Pick[uint64](3, 1) {
+			for seed := range testsize.Choose[uint64](3, 1) {
 				cfg.TreeFrom = int(seed % 2)
 				if res := run(t, cfg, seed); res.Violation != "" {
 					t.Fatalf("seed %d: %s", seed, res.Violation)

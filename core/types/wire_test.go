@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
 // filler draws well-formed values of every message kind.
@@ -167,7 +168,7 @@ func (f filler) message(k types.MessageKind) types.Message {
 func TestMessagesSurviveTheWire(t *testing.T) {
 	f := filler{rand.New(rand.NewPCG(1, 2))}
 	for k := types.KindProposal; k <= types.KindVoteRequest; k++ {
-		for range 50 {
+		for range testsize.Choose(50, 5) {
 			m := f.message(k)
 			b := types.EncodeMessage(m)
 			got, err := types.DecodeMessage(b)

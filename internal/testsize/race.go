@@ -2,5 +2,5 @@
 
 package testsize
 
-// Raced is whether the race detector is on.
+// Raced reports whether the race detector is enabled.
 const Raced = true

@@ -1,5 +1,6 @@
-// Package testsize says how much of something a test plays: little in CI, less under the race detector, and as much as
-// anyone likes by the environment.
+// Package testsize chooses how much work a randomized or exhaustive test does. By default, every test runs with a small
+// number of seeds or cases. TEST_SIZE=full, which CI sets, selects the full numbers. Most tests also have their own
+// variable, and HUNT_FOR runs them for a given time instead.
 package testsize
 
 import (
@@ -12,26 +13,29 @@ import (
 	"time"
 )
 
-// lasting is the variable that gives a hunt time in place of a size: HUNT_FOR=30m.
-const lasting = "HUNT_FOR"
-
-var (
-	mu    sync.Mutex // guards began
-	began = map[string]time.Time{}
+const (
+	sizeVariable     = "TEST_SIZE"
+	durationVariable = "HUNT_FOR"
 )
 
-// since is when the test, of which t may be a part, began to hunt.
-func since(t testing.TB) time.Time {
-	name, _, _ := strings.Cut(t.Name(), "/")
-	mu.Lock()
-	defer mu.Unlock()
-	if began[name].IsZero() {
-		began[name] = time.Now()
+var (
+	mu      sync.Mutex // guards started
+	started = map[string]time.Time{}
+)
+
+// Full reports whether TEST_SIZE=full is set. It is always false under the race detector.
+func Full() bool { return !Raced && os.Getenv(sizeVariable) == "full" }
+
+// Choose returns full if TEST_SIZE=full is set, and quick otherwise.
+func Choose[T any](full, quick T) T {
+	if Full() {
+		return full
 	}
-	return began[name]
+	return quick
 }
 
-// Pick is the first without the race detector and the second under it, which makes everything some ten times slower.
+// Pick returns raced under the race detector, which makes code about ten times slower, and plain otherwise. It is
+// meant for timeouts.
 func Pick[T any](plain, raced T) T {
 	if Raced {
 		return raced
@@ -39,39 +43,50 @@ func Pick[T any](plain, raced T) T {
 	return plain
 }
 
-// AtOnce lets more parallel tests run at once than there are processors, for those that mostly wait. TestMain calls it;
-// go test's -parallel wins.
+// Of returns the number in the environment variable if it is set, and Choose(full, quick) otherwise.
+func Of(t testing.TB, variable string, full, quick uint64) uint64 {
+	t.Helper()
+	text := os.Getenv(variable)
+	if text == "" {
+		return Choose(full, quick)
+	}
+	n, err := strconv.ParseUint(text, 10, 63)
+	if err != nil || n == 0 {
+		t.Fatalf("%s=%q is not a positive whole number", variable, text)
+	}
+	return n
+}
+
+// AtOnce sets how many parallel tests may run at once, for packages whose tests mostly wait. Call it from TestMain.
+// The -parallel flag of go test overrides it.
 func AtOnce(tests int) {
 	if err := flag.Set("test.parallel", strconv.Itoa(tests)); err != nil {
 		panic(err) //nolint:forbidigo // the flag is missing only outside a test binary
 	}
 }
 
-// Of is a test's size: what the variable says, or what fits CI with and without the race detector.
-func Of(t testing.TB, variable string, plain, raced uint64) uint64 {
+// More reports whether a test should run another seed. Normally it returns remaining. If HUNT_FOR is set, it returns
+// true until that time has passed since the top-level test first called More. Subtests share that time, so they
+// should run in parallel.
+func More(t testing.TB, remaining bool) bool {
 	t.Helper()
-	text := os.Getenv(variable)
+	text := os.Getenv(durationVariable)
 	if text == "" {
-		return Pick(plain, raced)
-	}
-	n, err := strconv.ParseUint(text, 10, 63)
-	if err != nil || n == 0 {
-		t.Fatalf("%s=%q is no size: want a whole number above 0", variable, text)
-	}
-	return n
-}
-
-// More says whether a hunt goes on: while its size is not played, or with HUNT_FOR until that time has passed since its
-// test began. The parts of a test should run at once then (go test -parallel): they share the time.
-func More(t testing.TB, short bool) bool {
-	t.Helper()
-	text := os.Getenv(lasting)
-	if text == "" {
-		return short
+		return remaining
 	}
 	d, err := time.ParseDuration(text)
 	if err != nil || d <= 0 {
-		t.Fatalf("%s=%q is no time: want 30m", lasting, text)
+		t.Fatalf("%s=%q is not a duration such as 30m", durationVariable, text)
 	}
-	return time.Since(since(t)) < d
+	return time.Since(startOf(t)) < d
+}
+
+func startOf(t testing.TB) time.Time {
+	name, _, _ := strings.Cut(t.Name(), "/")
+	mu.Lock()
+	defer mu.Unlock()
+	if started[name].IsZero() {
+		started[name] = time.Now()
+	}
+	return started[name]
 }

@@ -6,22 +6,27 @@ import (
 	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
-func TestTheEnvironmentDecides(t *testing.T) {
-	if got := testsize.Of(t, "NO_SUCH_SIZE", 7, 2); got != testsize.Pick[uint64](7, 2) {
-		t.Errorf("usually %d", got)
-	}
-	t.Setenv("SOME_SIZE", "9")
-	if got := testsize.Of(t, "SOME_SIZE", 7, 2); got != 9 {
-		t.Errorf("asked for 9, got %d", got)
-	}
+func TestOfFollowsTheEnvironment(t *testing.T) {
 	for _, c := range []struct {
-		lasts string
-		short bool
-		more  bool
-	}{{"", true, true}, {"", false, false}, {"1h", false, true}, {"1us", true, false}} {
-		t.Setenv("HUNT_FOR", c.lasts)
-		if got := testsize.More(t, c.short); got != c.more {
-			t.Errorf("HUNT_FOR=%q, its size not played %v: goes on %v", c.lasts, c.short, got)
+		size, own string
+		want      uint64
+	}{{"", "", 2}, {"full", "", testsize.Pick[uint64](7, 2)}, {"", "9", 9}, {"full", "9", 9}} {
+		t.Setenv("TEST_SIZE", c.size)
+		t.Setenv("SOME_SIZE", c.own)
+		if got := testsize.Of(t, "SOME_SIZE", 7, 2); got != c.want {
+			t.Errorf("TEST_SIZE=%q SOME_SIZE=%q: got %d, want %d", c.size, c.own, got, c.want)
+		}
+	}
+}
+
+func TestMorePrefersTheDuration(t *testing.T) {
+	for _, c := range []struct {
+		duration        string
+		remaining, want bool
+	}{{"", true, true}, {"", false, false}, {"1h", false, true}, {"1ns", true, false}} {
+		t.Setenv("HUNT_FOR", c.duration)
+		if got := testsize.More(t, c.remaining); got != c.want {
+			t.Errorf("HUNT_FOR=%q, remaining=%v: got %v", c.duration, c.remaining, got)
 		}
 	}
 }

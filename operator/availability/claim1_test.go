@@ -17,7 +17,7 @@ import (
 // The long run of G11 in docs/verification.md is `go test ./operator/availability -run TestClaim1 -timeout 0 -blocks
 // 1000000`.
 var (
-	blocks = flag.Int("blocks", testsize.Pick(1000, 200), "blocks of TestClaim1")
+	blocks = flag.Int("blocks", testsize.Choose(1000, 200), "blocks of TestClaim1")
 	seed   = flag.Uint64("seed", 1, "seed of TestClaim1")
 )
 

@@ -24,7 +24,7 @@ func rowsOf(n, size int) [][]byte {
 // Every number of data shards, and every number of parity shards of some: the points give what the matrix gives.
 func TestPointsGiveTheMatrixCode(t *testing.T) {
 	random := rand.NewChaCha8([32]byte{3})
-	for k := 1; k < maxMatrix; k += testsize.Pick(1, 42) { // under the race detector all matrices take ten minutes
+	for k := 1; k < maxMatrix; k += testsize.Choose(1, 42) {
 		for _, n := range []int{k + 1, 2 * k, 3*k - 1, 3*k + 5, maxMatrix} {
 			if n <= k || n > maxMatrix {
 				continue
