@@ -1,99 +1,105 @@
-# The devnet's choices: espresso devnet --config config-files/devnet.yaml. Every key is also a flag (espresso devnet
-# --help), and the flag wins.
+# Settings of the local test network. Start it with
+#   espresso devnet --config config-files/devnet.yaml
+# Every key is also a flag (see `espresso devnet --help`), which overrides this file.
 
-# Restaked operators, 1 to 50. With 4, one may fail.
+# Number of restaked operators, 1 to 50. A network of 4 tolerates one faulty operator. The first operator is an archive,
+# which never prunes old blocks.
 operators: 4
 
-# The private Ethereum: block time, and the port of its JSON-RPC (HTTP and WebSocket). 0: 8545 when it is free, else
-# any.
+# Block time of the private Ethereum.
 l1_block_time: 1s
-l1_finality: 2          # blocks that the finalized one is behind the head; 64 to 96 on mainnet
+# Number of blocks until an L1 block is final. It is 64 to 96 on mainnet.
+l1_finality: 2
+# Port of Ethereum's JSON-RPC (HTTP and WebSocket). 0 uses 8545 if it is free, and otherwise any free port.
 l1_port: 0
 
 # Run the private Ethereum under the Amsterdam (Glamsterdam) rules instead of Osaka. The choice is stored in data_dir.
 amsterdam: false
 
-# The first operator's API; the others follow. 0: 8770 when they are free, else any.
+# API port of the first operator. The others use the following ports. 0 uses 8770 if those ports are free, and otherwise
+# any free ports.
 api_port: 0
 
-# Transactions a second, and their size. 0: none.
+# Number of transactions to submit per second. 0 submits none.
 load: 0
+# Size of each submitted transaction, in bytes.
 tx_bytes: 256
 
-# Stop after this time and prove what was done. 0: run until Ctrl-C.
+# Stop after this time and verify the run. 0s runs until Ctrl-C.
 for: 0s
 
-# Keep everything here and resume from it. Empty: a temporary directory that is removed at the end. Relative to this
-# file.
+# Directory for all files, relative to this file. The next start resumes the network in it. If it is empty, the devnet
+# uses a temporary directory and deletes it at the end.
 data_dir: ""
 
-# Every program as a process of its own.
+# Run each service in a separate process.
 processes: false
 
-# A Cocoa relay, which carries large payloads.
+# Run a Cocoa relay, which distributes large payloads.
 cocoa: false
 
-# The largest payload of a block, and the seats of the committee that holds whole ones.
+# Maximum payload size of a block, in bytes.
 payload_bytes: 4194304
+# Number of draws for the DA committee, which stores full payloads.
 da_draws: 20
 
-# With processes: kill so many operators, "1", and show what that costs; or with for "cocoa" or the data "committee" in
-# mid-run. Empty: none.
+# What to kill during the run, to report the effect: a number of operators such as "1" (requires load), or "cocoa" or
+# "committee" (the DA committee; both require for). Requires processes.
 kill: ""
 
-# A builder whose payloads the leaders buy: it sells a bundle over two rollups, and its fee is paid on L1
-# (docs/market.md).
+# Run a builder, send it a bundle for two rollups, and settle its fee on L1 (docs/market.md).
 market: false
 
-# An EVM rollup on the sequencer (docs/rollups.md).
+# Run an EVM rollup with its attesters (docs/rollups.md).
 rollup: false
 
-# With the rollup: all operators are killed for a while, and it goes on through Ethereum.
+# Kill all operators for a while, and show that the rollup continues through Ethereum. Requires rollup.
 halt: false
 
-# A second rollup, and ether that moves between the two within a block.
+# Run a second rollup as a partner, and move ETH between the two within one block. Requires rollup.
 partner: false
 
-# All operators leave out an account's transactions on the rollup, and one gets in through Ethereum.
+# Make all operators censor one rollup account, and force its transaction through Ethereum. Requires rollup.
 censor: false
 
-# With processes: every operator's key in a signer of its own, and a random node or signer killed every so often. 0:
-# never.
+# Keep each operator's key in a separate signer process. Requires processes.
 signers: false
+# Kill and restart a random node or signer at this interval. 0s kills nothing. Requires processes and for.
 kill_every: 0s
 
-# One operator's key signs two votes for one slot and is slashed for it.
+# Sign two votes for one slot with an operator's key, and show the slash.
 double_sign: false
 
-# One operator joins, one doubles its stake, one signs twice and is slashed, one leaves; it ends when all of it shows in
-# later stake tables.
+# Let one operator join, one double its stake, one be slashed and one leave. The devnet exits once the stake tables
+# reflect all changes.
 churn: false
 
-# Seven operators, of whom three run their keys twice and fork the chain: they lose everything, the others go on.
+# Let three of seven operators fork the chain, and show that they lose all their stake while the others continue.
 fork: false
 
-# Every leader proposes empty blocks, on time: transactions get in all the same, in fallback eras. It ends when that is
-# shown.
+# Make all leaders propose empty blocks, show that fallback eras still include transactions, and exit.
 bribed_leaders: false
 
-# The program of an older release that makes the network and begins to run it: every program is then replaced by this
-# one under load, and the protocol changed.
-# It raises l1_block_time to 2.5s, because version 0.1.0 polls Ethereum only every 4 seconds.
+# Path of an older release's binary, which creates the network and runs it at first. The devnet then upgrades one
+# service at a time under load, and activates the new protocol. This raises l1_block_time to 2.5s, because version 0.1.0
+# only polls Ethereum every 4 seconds.
 upgrade_from: ""
 
-# Blocks of an epoch. 0: 128, with load 600, and with churn as many as take some ten seconds.
+# Blocks per epoch. 0 uses 128, or 600 with load, or about ten seconds of blocks with churn.
 epoch_blocks: 0
 
-# One JSON object per line instead of text.
+# Print one JSON object per line instead of text.
 json: false
 
-# Log level of the programs: trace, debug, info, warn, error.
+# Log level of the services: trace, debug, info, warn or error.
 log_level: warn
 
-# Consensus: tau of Rule R4, and how long a leader gathers transactions.
+# Time to wait for progress before a view times out.
 view_timeout: 2s
+# Time for which a leader collects transactions before it proposes.
 min_block_interval: 20ms
 
-# A checkpoint is posted every so many blocks, and at least so often while the chain grows.
+# Post a checkpoint after this many blocks.
 checkpoint_blocks: 1000
+# Maximum time between two checkpoints while the chain grows.
 checkpoint_time: 5s

@@ -11,8 +11,8 @@ import (
 	"github.com/espresso-avs/espresso/compat"
 )
 
-// devnetEvents are what `espresso devnet --json` tells, with the fields, as the source has them: tell("name",
-// map[string]any{"field": ...}, ...).
+// devnetEvents returns the events of `espresso devnet --json` and their fields. It finds them in the source, as calls
+// of the form emit("name", map[string]any{"field": ...}, ...).
 func devnetEvents(t *testing.T) (out []compat.Entry) {
 	t.Helper()
 	sources, err := filepath.Glob(filepath.Join("..", "..", "internal", "app", "devnet", "*.go"))
@@ -25,7 +25,7 @@ func devnetEvents(t *testing.T) (out []compat.Entry) {
 			t.Fatal(err)
 		}
 		ast.Inspect(file, func(n ast.Node) bool {
-			if call, ok := n.(*ast.CallExpr); ok && len(call.Args) > 2 && isTell(call.Fun) {
+			if call, ok := n.(*ast.CallExpr); ok && len(call.Args) > 2 && isEmit(call.Fun) {
 				out = append(out, event(call.Args[0], call.Args[1])...)
 			}
 			return true
@@ -34,9 +34,9 @@ func devnetEvents(t *testing.T) (out []compat.Entry) {
 	return out
 }
 
-func isTell(f ast.Expr) bool {
+func isEmit(f ast.Expr) bool {
 	s, ok := f.(*ast.SelectorExpr)
-	return ok && s.Sel.Name == "tell"
+	return ok && s.Sel.Name == "emit"
 }
 
 func event(name, fields ast.Expr) []compat.Entry {

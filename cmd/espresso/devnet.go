@@ -17,15 +17,13 @@ func devnetCommand() *cli.Command {
 	d := devnet.DefaultConfig()
 	return &cli.Command{
 		Name:  "devnet",
-		Usage: "a private Ethereum with EigenLayer, restaked operators, an aggregator and a slasher",
-		Description: "Everything is real: EigenLayer's contracts, stake, keys, certificates, checkpoints, slashes. " +
-			"Nothing but this program is needed.\n" +
-			"It shows what it does line by line, then a live summary. Ctrl-C stops it and removes what it made, " +
-			"unless --data-dir was given;\n" +
-			"with the same --data-dir a second start resumes the chain.\n\n" +
-			"With --for it ends by itself and proves what it did: every submitted transaction decided exactly once " +
-			"and verified by proof,\n" +
-			"equal heights, checkpoints on L1. Exit code 0 means that all of it held.",
+		Usage: "Run a local network with Ethereum, EigenLayer, operators, an aggregator and a slasher",
+		Description: "Runs a complete network with the real EigenLayer contracts, stake, checkpoints and slashing. " +
+			"It only\nneeds this binary. It prints each step, followed by a live summary.\n\nCtrl-C stops the " +
+			"network and deletes its files. With --data-dir, the files are kept and the next start\nresumes the " +
+			"chain.\n\nWith --for, the devnet stops by itself and verifies the run: every transaction was decided " +
+			"exactly once\nand has a valid proof, all operators agree, and L1 has checkpoints. Exit code 0 means " +
+			"that all checks\npassed.",
 		Flags:       slices.Concat(networkFlags(d), scenarioFlags(), timingFlags(d)),
 		Subcommands: []*cli.Command{signTwiceCommand()},
 		Action: func(c *cli.Context) error {
@@ -41,87 +39,91 @@ func devnetCommand() *cli.Command {
 	}
 }
 
-// networkFlags are what the network consists of, and its load.
+// networkFlags returns the flags that select the network's services and its load.
 func networkFlags(d devnet.Config) []cli.Flag {
 	return []cli.Flag{
-		&cli.StringFlag{Name: "config", Usage: "read `FILE` first, see config-files/devnet.yaml; flags win"},
-		&cli.IntFlag{Name: "operators", Value: d.Operators, Usage: "restaked operators, 1 to 50"},
-		&cli.DurationFlag{Name: "l1-block-time", Value: d.BlockTime, Usage: "of the private Ethereum"},
+		&cli.StringFlag{Name: "config",
+			Usage: "Configuration `FILE` (see config-files/devnet.yaml); flags override it"},
+		&cli.IntFlag{Name: "operators", Value: d.Operators, Usage: "Number of restaked operators, 1 to 50"},
+		&cli.DurationFlag{Name: "l1-block-time", Value: d.BlockTime, Usage: "Block time of the private Ethereum"},
 		&cli.Uint64Flag{Name: "l1-finality", Value: d.Finality,
-			Usage: "blocks that its finalized one is behind the head; 64 to 96 on mainnet"},
+			Usage: "Number of blocks until an L1 block is final (64 to 96 on mainnet)"},
 		&cli.BoolFlag{Name: "amsterdam",
-			Usage: "run the private Ethereum under the Amsterdam (Glamsterdam) rules instead of Osaka; stored in " +
+			Usage: "Run the private Ethereum under the Amsterdam (Glamsterdam) rules instead of Osaka; stored in " +
 				"--data-dir"},
-		&cli.IntFlag{Name: "l1-port", Usage: "JSON-RPC over HTTP and WebSocket; 0: 8545 when it is free, else any"},
+		&cli.IntFlag{Name: "l1-port", Usage: "Ethereum JSON-RPC port; 0 uses 8545 if it is free, or any free port"},
 		&cli.IntFlag{Name: "api-port",
-			Usage: "of the first operator's API, the others follow; 0: 8770 when they are free, else any"},
-		&cli.Float64Flag{Name: "load", Usage: "submit `N` transactions a second"},
-		&cli.IntFlag{Name: "tx-bytes", Value: d.TxBytes, Usage: "size of a submitted transaction"},
-		&cli.DurationFlag{Name: "for", Usage: "stop after this time and prove what was done; 0 runs until Ctrl-C"},
-		&cli.StringFlag{Name: "data-dir", Usage: "keep everything in `DIR` and resume from it"},
-		&cli.BoolFlag{Name: "processes", Usage: "run every program as a process of its own"},
-		&cli.BoolFlag{Name: "cocoa", Usage: "run a Cocoa relay, which carries large payloads"},
-		&cli.IntFlag{Name: "payload-bytes", Value: d.Payload, Usage: "largest payload of a block"},
-		&cli.IntFlag{Name: "da-draws", Value: d.Draws, Usage: "draws for the committee that holds whole payloads"},
+			Usage: "API port of the first operator, followed by the others; 0 uses 8770 if it is free, or any free " +
+				"ports"},
+		&cli.Float64Flag{Name: "load", Usage: "Submit `N` transactions per second"},
+		&cli.IntFlag{Name: "tx-bytes", Value: d.TxBytes, Usage: "Size of each submitted transaction, in bytes"},
+		&cli.DurationFlag{Name: "for", Usage: "Stop after this time and verify the run; 0 runs until Ctrl-C"},
+		&cli.StringFlag{Name: "data-dir", Usage: "Store all files in `DIR`, and resume the network in it"},
+		&cli.BoolFlag{Name: "processes", Usage: "Run each service in a separate process"},
+		&cli.BoolFlag{Name: "cocoa", Usage: "Run a Cocoa relay, which distributes large payloads"},
+		&cli.IntFlag{Name: "payload-bytes", Value: d.Payload, Usage: "Maximum payload size of a block, in bytes"},
+		&cli.IntFlag{Name: "da-draws", Value: d.Draws, Usage: "Number of draws for the DA committee, which stores " +
+			"full payloads"},
 	}
 }
 
-// scenarioFlags are what happens to the network.
+// scenarioFlags returns the flags that select scenarios.
 func scenarioFlags() []cli.Flag {
 	return []cli.Flag{
 		&cli.StringFlag{Name: "kill",
-			Usage: "with --processes: kill `WHAT`, and show what that costs: so many operators, by number, or " +
-				"with --for cocoa or the data committee in mid-run"},
+			Usage: "Kill `TARGET` during the run and report the effect. TARGET is a number of operators, cocoa (the " +
+				"relay) or committee (the DA committee). Requires --processes. A number also requires --load; the " +
+				"other two require --for"},
 		&cli.BoolFlag{Name: "market",
-			Usage: "run a builder, sell a bundle over two rollups through it, and have its fee paid on L1"},
+			Usage: "Run a builder, send it a bundle for two rollups, and settle its fee on L1"},
 		&cli.BoolFlag{Name: "rollup",
-			Usage: "run an EVM rollup on the sequencer, and print the address of its JSON-RPC"},
+			Usage: "Run an EVM rollup with its attesters, and print its JSON-RPC address"},
 		&cli.BoolFlag{Name: "halt",
-			Usage: "run a rollup, kill all operators for a while, and show that it goes on through Ethereum"},
+			Usage: "Run a rollup, kill all operators for a while, and show that the rollup continues through Ethereum"},
 		&cli.BoolFlag{Name: "partner",
-			Usage: "run a rollup and a partner of it, and move ether between them within a block"},
+			Usage: "Run two partner rollups, and move ETH between them within one block"},
 		&cli.BoolFlag{Name: "censor",
-			Usage: "run a rollup, have all operators leave out an account's transactions, and show that one gets " +
-				"in through Ethereum"},
+			Usage: "Run a rollup, make all operators censor an account, and force its transaction through Ethereum"},
 		&cli.BoolFlag{Name: "signers",
-			Usage: "with --processes: every operator's key in a process of its own, `espresso signer`"},
+			Usage: "Keep each operator's key in a separate `espresso signer` process. Requires --processes"},
 		&cli.DurationFlag{Name: "kill-every",
-			Usage: "with --processes: kill a random operator's node or signer every so often, and start it again"},
+			Usage: "Kill and restart a random node or signer at this interval. Requires --processes and --for"},
 		&cli.BoolFlag{Name: "double-sign",
-			Usage: "make one operator's key sign two votes for one slot, and show its slash"},
+			Usage: "Sign two votes for one slot with an operator's key, and show the slash"},
 		&cli.BoolFlag{Name: "churn",
-			Usage: "one operator joins, one grows, one is slashed, one leaves, over several epochs; then all of " +
-				"it is proven"},
+			Usage: "Let operators join, add stake, be slashed and leave over several epochs, and verify the stake " +
+				"tables"},
 		&cli.BoolFlag{Name: "fork",
-			Usage: "seven operators, of whom three run their keys twice and fork the chain; they lose " +
-				"everything, the others go on"},
+			Usage: "Let three of seven operators fork the chain, and show that they lose all their stake while the " +
+				"others continue"},
 		&cli.BoolFlag{Name: "bribed-leaders",
-			Usage: "leaders propose empty blocks, on time; shows that transactions get in all the same, then ends"},
+			Usage: "Make all leaders propose empty blocks, show that transactions are still included, and exit"},
 		&cli.PathFlag{Name: "upgrade-from",
-			Usage: "begin with the older release `PROGRAM`, replace one program after the other by this one " +
-				"under load, change the protocol, then prove it"},
+			Usage: "Start the network with the older release's binary `PROGRAM`, upgrade one service at a time under " +
+				"load, activate the new protocol, and verify the run"},
 	}
 }
 
-// timingFlags are how fast it goes, and how much it says.
+// timingFlags returns the flags for the network's speed and its output.
 func timingFlags(d devnet.Config) []cli.Flag {
 	return []cli.Flag{
 		&cli.Uint64Flag{Name: "epoch-blocks",
-			Usage: "blocks of an epoch, 16 to 16384; 0: 128, with --load 600, and with --churn as many as take some " +
-				"ten seconds"},
-		&cli.BoolFlag{Name: "json", Usage: "one JSON object per line instead of text"},
+			Usage: "Blocks per epoch, 16 to 16384; 0 uses 128, or 600 with --load, or about ten seconds of blocks " +
+				"with --churn"},
+		&cli.BoolFlag{Name: "json", Usage: "Print one JSON object per line instead of text"},
 		&cli.StringFlag{Name: "log-level", Value: d.LogLevel,
-			Usage: "of the programs: trace, debug, info, warn, error"},
-		&cli.DurationFlag{Name: "view-timeout", Value: d.Timeout, Usage: "tau of Rule R4"},
+			Usage: "Log level of the services: trace, debug, info, warn or error"},
+		&cli.DurationFlag{Name: "view-timeout", Value: d.Timeout, Usage: "Time to wait for progress before a view " +
+			"times out"},
 		&cli.DurationFlag{Name: "min-block-interval", Value: d.Interval,
-			Usage: "a leader gathers transactions so long; 0 proposes at once"},
-		&cli.Uint64Flag{Name: "checkpoint-blocks", Value: d.EveryN, Usage: "post a checkpoint every `N` blocks"},
+			Usage: "Time for which a leader collects transactions; 0 proposes immediately"},
+		&cli.Uint64Flag{Name: "checkpoint-blocks", Value: d.EveryN, Usage: "Post a checkpoint every `N` blocks"},
 		&cli.DurationFlag{Name: "checkpoint-time", Value: d.EveryT,
-			Usage: "and at least so often while the chain grows"},
+			Usage: "Maximum time between two checkpoints while the chain grows"},
 	}
 }
 
-// devnetFrom reads the file, then the flags that were set.
+// devnetFrom builds the configuration from the file and then from the flags that were set.
 func devnetFrom(c *cli.Context) (devnet.Config, error) {
 	cfg := devnet.DefaultConfig()
 	if path := c.String("config"); path != "" {
@@ -178,7 +180,7 @@ func devnetFrom(c *cli.Context) (devnet.Config, error) {
 	return cfg, errors.Join(cfg.Validate(), cfg.CheckMachine(runtime.NumCPU()))
 }
 
-// thisProgram is what a network needs of the program that it runs in.
+// thisProgram returns the devnet's access to this binary. Events are written to out.
 func thisProgram(out io.Writer) devnet.Host {
 	command := func(ctx context.Context, out io.Writer, args ...string) error {
 		app := newApp()

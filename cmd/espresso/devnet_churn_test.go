@@ -10,10 +10,10 @@ import (
 	"github.com/espresso-avs/espresso/internal/app/devnet"
 )
 
-// One operator joins, one doubles its stake, one signs twice, one leaves: all of it shows in later stake tables, and
-// the light client has every table. A view may last long here, for the machine is busy. It plays without the race
-// detector, under which five nodes and an L1 do in a minute what takes them seconds.
-func TestAChurnShowsInTheTablesAndOnL1(t *testing.T) {
+// One operator joins, one doubles its stake, one signs twice and one leaves. Later stake tables must reflect each
+// change, and the light client must have every table. The view timeout is long because the machine may be busy. The
+// test is too slow for the race detector.
+func TestDevnetChurnAppearsInStakeTables(t *testing.T) {
 	out := &events{}
 	cfg := testDevnet(func(c *devnet.Config) {
 		c.Churn, c.Load, c.Epoch, c.Timeout = true, 20, types.MinEpochBlocks, 10*time.Second
@@ -27,9 +27,8 @@ func TestAChurnShowsInTheTablesAndOnL1(t *testing.T) {
 	}
 }
 
-// The relay's process inside the devnet: large payloads go through it, and everything is proven as without. Not under
-// the race detector either: it encodes megabytes a second.
-func TestADevnetsLargePayloadsGoThroughCocoa(t *testing.T) {
+// This test is also too slow for the race detector, because it encodes megabytes per second.
+func TestDevnetSendsLargePayloadsThroughCocoa(t *testing.T) {
 	out := &events{}
 	cfg := testDevnet(func(c *devnet.Config) { c.Cocoa, c.Load, c.TxBytes, c.For = true, 10, 200_000, 2*time.Second })
 	if err := liveDevnet(t.Context(), cfg, out); err != nil {

@@ -7,9 +7,9 @@ import (
 	"github.com/espresso-avs/espresso/internal/app/devnet"
 )
 
-// Three keys that run twice fork the chain: the slasher finds it by itself, and they lose everything, nobody else. How
-// the honest go on takes two epochs more: `espresso devnet --fork`.
-func TestAForkCostsItsMakersEverything(t *testing.T) {
+// Three keys that run on two nodes each fork the chain. The slasher must detect that by itself, and only those three
+// may lose their stake. `espresso devnet --fork` also shows the recovery, which takes two more epochs.
+func TestDevnetForkSlashesAllStakeOfOffenders(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	out := &events{watch: func(e map[string]any) {

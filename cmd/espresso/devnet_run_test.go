@@ -18,10 +18,12 @@ import (
 	"github.com/espresso-avs/espresso/avs/devl1/devl1test"
 	"github.com/espresso-avs/espresso/internal/app/devnet"
 	"github.com/espresso-avs/espresso/internal/testsize"
+	"github.com/espresso-avs/espresso/operator"
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 )
 
-// asEspresso makes the test binary behave as the product, so that a devnet of processes can run it.
+// asEspresso is the environment variable that makes the test binary behave as espresso, so that a devnet with
+// --processes can run it.
 const asEspresso = "ESPRESSO_TEST_BINARY_IS_ESPRESSO"
 
 func TestMain(m *testing.M) {
@@ -29,15 +31,16 @@ func TestMain(m *testing.M) {
 		main()
 		return
 	}
-	if err := os.Setenv(asEspresso, "1"); err != nil { // for what tests start
+	if err := os.Setenv(asEspresso, "1"); err != nil { // inherited by child processes
 		panic(err)
 	}
-	// Most devnets wait for Ethereum. Those that must carry a load are not parallel: starved, they rightly refuse it.
+	// Most devnets spend their time waiting for Ethereum. Tests with a load do not run in parallel, because overloaded
+	// operators reject transactions.
 	testsize.AtOnce(3)
 	os.Exit(m.Run())
 }
 
-// events collects what a devnet says with --json and shows each to a watcher.
+// events collects the output of a devnet with --json, and passes each event to watch.
 type events struct {
 	mu    sync.Mutex
 	all   []map[string]any
@@ -85,8 +88,8 @@ func (e *events) has(name string) bool {
 	return slices.ContainsFunc(e.all, func(o map[string]any) bool { return o["event"] == name })
 }
 
-// liveDevnet runs a devnet until it ends by itself or the context does. That takes tens of seconds on a busy machine,
-// and minutes under the race detector.
+// liveDevnet runs a devnet until it finishes or ctx is canceled. That takes tens of seconds on a busy machine, and
+// minutes under the race detector.
 func liveDevnet(ctx context.Context, cfg devnet.Config, out *events) error {
 	limit := testsize.Pick(2*devl1test.Limit, 4*devl1test.Limit)
 	return devl1test.Within(ctx, limit, func(ctx context.Context) error {
@@ -98,16 +101,16 @@ func testDevnet(change func(*devnet.Config)) devnet.Config {
 	cfg := devnet.DefaultConfig()
 	cfg.JSON, cfg.BlockTime, cfg.EveryT, cfg.EveryN, cfg.LogLevel = true, 200*time.Millisecond, time.Second, 100,
 		"error"
-	cfg.Epoch = 64 // so a run crosses epochs, and L1 need not be mined far
+	cfg.Epoch = 64 // short, so that a run spans epochs and few L1 blocks are mined in advance
 	change(&cfg)
 	return cfg
 }
 
-// Real contracts, real nodes, real sockets: what was submitted is decided once and proven, checkpoints arrive, nobody
-// is slashed. The same directory takes the chain up again where it stopped.
-func TestADevnetProvesItsLoadAndResumes(t *testing.T) {
+// Every transaction must be decided once and have a proof, checkpoints must reach L1, and no operator may be slashed. A
+// second run in the same directory must resume the chain.
+func TestDevnetProvesItsLoadAndResumes(t *testing.T) {
 	dir := t.TempDir()
-	life := func(length time.Duration) (*events, map[string]any) {
+	runFor := func(length time.Duration) (*events, map[string]any) {
 		out := &events{}
 		cfg := testDevnet(func(c *devnet.Config) { c.Load, c.For, c.DataDir = 25, length, dir })
 		if err := liveDevnet(t.Context(), cfg, out); err != nil {
@@ -115,31 +118,43 @@ func TestADevnetProvesItsLoadAndResumes(t *testing.T) {
 		}
 		return out, out.last(t, "proven")
 	}
-	out, first := life(4 * time.Second)
+	out, first := runFor(4 * time.Second)
 	if out.last(t, "page")["url"] != out.values("endpoint", "api")[0]+"/" {
 		t.Errorf("the page is at %v", out.last(t, "page"))
 	}
 	if first["transactions"].(float64) < 50 || first["checkpoints"].(float64) < 1 {
-		t.Fatalf("too little was done: %v", first)
+		t.Fatalf("too few transactions or checkpoints: %v", first)
 	}
 	for _, part := range []string{"operators_ms", "block_ms", "checkpoint_ms"} {
 		if out.last(t, "started")[part].(float64) <= 0 {
-			t.Errorf("the start does not say %s", part)
+			t.Errorf("the started event lacks %s", part)
 		}
 	}
-	documented(t, dir)
-	out, second := life(time.Second)
+	checkSampleConfigs(t, dir)
+	checkArchive(t, dir)
+	out, second := runFor(time.Second)
 	if second["height"].(float64) <= first["height"].(float64) || second["transactions"].(float64) < 1 {
-		t.Errorf("the second life ends with %v, the first with %v", second, first)
+		t.Errorf("the second run ends with %v, the first with %v", second, first)
 	}
 	if out.has("deployed") || out.has("registered") {
 		t.Error("a resumed devnet deploys or registers again")
 	}
 }
 
-// documented checks what docs rely on: config-files work beside a devnet as they stand, with the key files that it
-// leaves.
-func documented(t *testing.T, dir string) {
+// checkArchive checks that the first operator, which the samples in config-files use, is the only archive.
+func checkArchive(t *testing.T, dir string) {
+	t.Helper()
+	for name, want := range map[string]bool{"operator-0": true, "operator-1": false} {
+		cfg, err := operator.LoadConfig(filepath.Join(dir, name, "operator.yaml"))
+		if err != nil || cfg.Storage.Archive != want {
+			t.Errorf("%s: archive is %t, want %t: %v", name, cfg.Storage.Archive, want, err)
+		}
+	}
+}
+
+// checkSampleConfigs checks that the samples in config-files work unchanged alongside a devnet, with the key files
+// that it writes.
+func checkSampleConfigs(t *testing.T, dir string) {
 	t.Helper()
 	known, err := deploy.Load(filepath.Join("..", "..", "config-files", "deployments", "devnet.json"))
 	if err != nil {
@@ -151,7 +166,7 @@ func documented(t *testing.T, dir string) {
 	}
 	known.DeployedAtBlock = made.DeployedAtBlock
 	if !reflect.DeepEqual(known, made) {
-		t.Errorf("config-files/deployments/devnet.json has %+v, the devnet made %+v", known, made)
+		t.Errorf("config-files/deployments/devnet.json has %+v, the devnet deployed %+v", known, made)
 	}
 	for _, program := range []string{"operator", "aggregator", "slasher", "builder"} {
 		password, err := keystore.ReadPasswordFile(filepath.Join(dir, "keys", program+".password"))
@@ -164,9 +179,9 @@ func documented(t *testing.T, dir string) {
 	}
 }
 
-// A key that signs twice loses exactly the configured tenth to a stranger's proof, and the same case is refused the
-// second time. On the same devnet a builder sells a bundle, and its proposer is paid.
-func TestADoubleSignerIsSlashedByTheConfiguredShare(t *testing.T) {
+// A key that signs twice loses exactly the configured 10%, and the same evidence is rejected the second time. The same
+// devnet also tests that a builder's bundle is included and its fee is paid.
+func TestDevnetSlashesDoubleSignerByTheConfiguredShare(t *testing.T) {
 	t.Parallel()
 	out := &events{}
 	cfg := testDevnet(func(c *devnet.Config) { c.DoubleSign, c.Market, c.For = true, true, time.Second })
@@ -174,14 +189,14 @@ func TestADoubleSignerIsSlashedByTheConfiguredShare(t *testing.T) {
 		t.Fatal(err)
 	}
 	if part := out.last(t, "slashed")["part"].(float64); part != 0.1 {
-		t.Errorf("slashed %v of the allocation, want a tenth", part)
+		t.Errorf("slashed %v of the allocation, want 10%%", part)
 	}
 	out.last(t, "refused_again")
+	out.last(t, "builder")
 	out.last(t, "fee")
 }
 
-// Leaders that order nothing cannot keep anything out.
-func TestTransactionsGetPastBribedLeaders(t *testing.T) {
+func TestDevnetIncludesTransactionsDespiteBribedLeaders(t *testing.T) {
 	t.Parallel()
 	out := &events{}
 	cfg := testDevnet(func(c *devnet.Config) { c.Bribed, c.Timeout = true, 400*time.Millisecond })
@@ -194,9 +209,9 @@ func TestTransactionsGetPastBribedLeaders(t *testing.T) {
 	out.last(t, "proven")
 }
 
-// kill -9 of an operator's process: the chain goes on, the operator comes back by its own command line, and at the end
-// all agree. Its vault would have refused a second signature for a slot; here the slasher shows that nobody saw one.
-func TestAKilledOperatorRejoinsAndNobodyIsSlashed(t *testing.T) {
+// An operator's process is killed with SIGKILL and restarted with its own command line. The chain must continue
+// meanwhile, all operators must agree at the end, and there must be no evidence of a second signature.
+func TestDevnetKilledOperatorRejoinsWithoutBeingSlashed(t *testing.T) {
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
@@ -219,7 +234,7 @@ func TestAKilledOperatorRejoinsAndNobodyIsSlashed(t *testing.T) {
 		case height > 0 && died == 0:
 			died = height
 			_ = syscall.Kill(pid, syscall.SIGKILL)
-		case again == nil && height > died+1: // the others went on; the proof at the end waits for this one
+		case again == nil && height > died+1: // the chain continued without the operator
 			again = exec.CommandContext(ctx, self, args...)
 			if err := again.Start(); err != nil {
 				t.Errorf("start the operator again: %v", err)
@@ -236,7 +251,7 @@ func TestAKilledOperatorRejoinsAndNobodyIsSlashed(t *testing.T) {
 		t.Fatal("the operator was never started again")
 	}
 	cancel()
-	_ = again.Wait() // it was told to end
+	_ = again.Wait() // it was canceled
 	out.last(t, "killed")
 	out.last(t, "proven")
 }

@@ -27,15 +27,16 @@ the deployment uses the test token, as a devnet or a private EigenLayer core doe
 
 func signTwiceCommand() *cli.Command {
 	return &cli.Command{
-		Name: "sign-twice", Usage: "sign two votes for one slot on a test network, and wait for the slash",
+		Name: "sign-twice", Usage: "Sign two votes for one slot on a test network, and wait for the slash",
 		Description: signTwiceHelp,
 		Flags: []cli.Flag{
 			&cli.StringFlag{Name: "rpc", Value: "http://127.0.0.1:8545", Usage: "Ethereum JSON-RPC `URL`"},
 			&cli.StringFlag{Name: "url", Value: "http://127.0.0.1:8770",
 				Usage: "API `URL` of another operator, which receives the votes"},
 			deploymentFlag(true),
-			&cli.PathFlag{Name: "bls-keystore", Required: true, Usage: "the key that signs twice"},
-			&cli.PathFlag{Name: "bls-password-file", Usage: "its password (default: ask)"},
+			&cli.PathFlag{Name: "bls-keystore", Required: true, Usage: "Keystore `FILE` of the BLS key that signs " +
+				"twice"},
+			&cli.PathFlag{Name: "bls-password-file", Usage: "`FILE` with the keystore's password (default: prompt)"},
 			jsonFlag(),
 		},
 		Action: refusing(signTwice),
@@ -62,6 +63,6 @@ func signTwice(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	return devnet.SignTwice(c.Context, devnet.Theft{Deployment: d, RPC: c.String("rpc"), API: c.String("url"), Key: key,
-		Out: c.App.Writer, JSON: c.Bool("json")})
+	return devnet.SignTwice(c.Context, devnet.DoubleSignConfig{Deployment: d, RPC: c.String("rpc"),
+		API: c.String("url"), Key: key, Out: c.App.Writer, JSON: c.Bool("json")})
 }

@@ -4,7 +4,7 @@ import (
 	"testing"
 )
 
-func TestTheDevnetRefusesNonsense(t *testing.T) {
+func TestDevnetRejectsInvalidFlags(t *testing.T) {
 	for _, args := range []string{
 		"--operators 0", "--double-sign --operators 3", "--bribed-leaders --processes", "--load -1",
 		"--view-timeout 1ms", "--config absent.yaml", "--no-such-flag",

@@ -53,7 +53,7 @@ func TestTheDocumentedWayOfAValidator(t *testing.T) {
 	shell.Dir = home
 	shell.Env = append(os.Environ(), "PROGRAM="+os.Args[0])
 	said, err := shell.CombinedOutput()
-	for _, want := range []string{"32 ETH, restaked", "10.00 % of its allocation are gone"} {
+	for _, want := range []string{"32 ETH, restaked", "10.00 % of its allocation"} {
 		if err != nil || !strings.Contains(string(said), want) {
 			t.Fatalf("want %q: %v\n%s", want, err, said)
 		}

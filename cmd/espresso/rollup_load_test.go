@@ -22,15 +22,14 @@ import (
 	"github.com/espresso-avs/espresso/rollup"
 )
 
-// The devnet's rich accounts, whose keys Hardhat and Foundry publish.
+// The keys of the funded test accounts, which Hardhat and Foundry publish.
 const (
-	scriptsKey = "ac0974bec39a17e36ba4a6b4d238ff944bacb478cbed5efcae784d7bf4f2ff80"
-	loadsKey   = "59c6995e998f97a5a0044966f0945389dc9e86dae88c7a8412f4603b6b78690d"
+	scriptKey = "ac0974bec39a17e36ba4a6b4d238ff944bacb478cbed5efcae784d7bf4f2ff80"
+	loadKey   = "59c6995e998f97a5a0044966f0945389dc9e86dae88c7a8412f4603b6b78690d"
 )
 
-// An ethers script deploys a contract and sends 1,000 transfers at 100 a second, and Go's client sends some beside it.
-// In the end a second node has the same blocks, derived from nothing: a block's hash covers the state root of every
-// height below it.
+// An ethers script deploys a contract and sends 1,000 transfers at 100 per second, after a Go client has sent 200. At
+// the end, a new node must derive the same blocks from the genesis.
 func TestRollupNodesAgreeAboutALoad(t *testing.T) {
 	t.Parallel()
 	script := ethersScript(t)
@@ -41,11 +40,7 @@ func TestRollupNodesAgreeAboutALoad(t *testing.T) {
 		}
 		go func() {
 			rpc := e["rpc"].(string)
-			err := sendTransfers(t.Context(), rpc, 200, 20*time.Millisecond)
-			if script != "" {
-				err = errors.Join(err, runEthers(t, script, rpc))
-			}
-			done <- err
+			done <- errors.Join(sendTransfers(t.Context(), rpc, 200, 20*time.Millisecond), runEthers(t, script, rpc))
 			end <- time.Now()
 		}()
 	}}
@@ -61,7 +56,7 @@ func TestRollupNodesAgreeAboutALoad(t *testing.T) {
 	t.Log(out.last(t, "rollup_proven"))
 }
 
-// ethersScript installs what the script needs. It is empty where node or npm are missing.
+// ethersScript installs the script's dependencies and returns its path. It skips the test if they cannot be installed.
 func ethersScript(t *testing.T) string {
 	t.Helper()
 	dir, err := filepath.Abs(filepath.Join("..", "..", "rollup", "testdata", "ethers"))
@@ -70,42 +65,40 @@ func ethersScript(t *testing.T) string {
 	}
 	for _, program := range []string{"node", "npm"} {
 		if _, err := exec.LookPath(program); err != nil {
-			t.Logf("left out: the ethers script, for %s is not there", program)
-			return ""
+			t.Skipf("the ethers script needs %s, which is not installed", program)
 		}
 	}
 	install := exec.CommandContext(t.Context(), "npm", "ci", "--no-audit", "--no-fund", "--loglevel=error")
 	install.Dir = dir
-	if said, err := install.CombinedOutput(); err != nil {
-		t.Logf("left out: the ethers script, for npm installs nothing here: %v\n%s", err, said)
-		return ""
+	if output, err := install.CombinedOutput(); err != nil {
+		t.Skipf("npm could not install ethers: %v\n%s", err, output)
 	}
 	return filepath.Join(dir, "load.mjs")
 }
 
 func runEthers(t *testing.T, script, rpc string) error {
-	var said, trouble bytes.Buffer
-	cmd := exec.CommandContext(t.Context(), "node", script, rpc, scriptsKey)
-	cmd.Stdout, cmd.Stderr = &said, &trouble
+	var stdout, stderr bytes.Buffer
+	cmd := exec.CommandContext(t.Context(), "node", script, rpc, scriptKey)
+	cmd.Stdout, cmd.Stderr = &stdout, &stderr
 	if err := cmd.Run(); err != nil {
-		return fmt.Errorf("the ethers script: %w\n%s", err, trouble.String())
+		return fmt.Errorf("the ethers script: %w\n%s", err, stderr.String())
 	}
 	var result struct{ Transfers int }
-	t.Logf("ethers: %s", said.String())
-	if err := json.Unmarshal(said.Bytes(), &result); err != nil || result.Transfers != 1000 {
+	t.Logf("ethers: %s", stdout.String())
+	if err := json.Unmarshal(stdout.Bytes(), &result); err != nil || result.Transfers != 1000 {
 		return fmt.Errorf("the ethers script sent %d transfers, want 1000: %w", result.Transfers, err)
 	}
 	return nil
 }
 
-// sendTransfers sends a wei so often, at this pace, and waits until all have arrived.
+// sendTransfers sends n transfers of 1 wei at the given interval, and waits until all of them are executed.
 func sendTransfers(ctx context.Context, rpc string, n int64, pace time.Duration) error {
 	node, err := ethclient.DialContext(ctx, rpc)
 	if err != nil {
 		return err
 	}
 	defer node.Close()
-	key, err := crypto.HexToECDSA(loadsKey)
+	key, err := crypto.HexToECDSA(loadKey)
 	if err != nil {
 		return err
 	}

@@ -14,11 +14,10 @@ import (
 	"github.com/espresso-avs/espresso/internal/app/devnet"
 )
 
-// Four operators, a rollup on them, and every program a process. The devnet moves ether in and out, kills all
-// operators, forces a transaction through Ethereum, and starts them again. It ends the aggregator, whose work the
-// rollup's node takes over. Then it kills the rollup's node with SIGKILL, starts it again, and lets another node derive
-// the same blocks from nothing. The transfer is that of docs/rollups.md.
-func TestARollupsNodesAgreeAfterAKillAndFromNothing(t *testing.T) {
+// Every service runs in its own process. The devnet deposits and withdraws, kills all operators, forces a transaction
+// through Ethereum, and restarts the operators. It stops the aggregator, so that the rollup node must post checkpoints.
+// Finally, it kills and restarts the rollup node, and compares its blocks with those of a new node.
+func TestRollupNodesAgreeAfterOutagesAndARestart(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	sent, done := rollupTransfer{}, make(chan error, 1)
@@ -27,22 +26,22 @@ func TestARollupsNodesAgreeAfterAKillAndFromNothing(t *testing.T) {
 			return
 		}
 		go func() {
-			var said bytes.Buffer
+			var output bytes.Buffer
 			app := newApp()
-			app.Writer = &said
+			app.Writer = &output
 			key := filepath.Join(dir, "keys", "builder")
 			err := app.RunContext(t.Context(), []string{"espresso", "rollup", "send", "--rpc", e["rpc"].(string),
 				"--ecdsa-keystore", key + ".json", "--ecdsa-password-file", key + ".password", "--broadcast", "--json",
 				"--to", "0x1111111111111111111111111111111111111111", "--amount", "0.5"})
 			if err == nil {
-				err = json.Unmarshal(said.Bytes(), &sent)
+				err = json.Unmarshal(output.Bytes(), &sent)
 			}
 			done <- err
 		}()
 	}}
 	cfg := testDevnet(func(c *devnet.Config) {
 		c.Processes, c.Rollup, c.Halt, c.For, c.DataDir = true, true, true, 8*time.Second, dir
-		c.BlockTime = time.Second // more blocks than seconds, and Ethereum's clock runs ahead of the sequencer's
+		c.BlockTime = time.Second // with faster blocks, Ethereum's clock would run ahead of the sequencer's
 	})
 	if err := liveDevnet(t.Context(), cfg, out); err != nil {
 		t.Fatal(err)
@@ -50,26 +49,27 @@ func TestARollupsNodesAgreeAfterAKillAndFromNothing(t *testing.T) {
 	if err := <-done; err != nil || !sent.Sent || sent.Block == 0 {
 		t.Errorf("the transfer: %+v, %v", sent, err)
 	}
+	out.last(t, "test_account")
 	out.last(t, "bridge")
 	out.last(t, "outlasted")
 	out.last(t, "spoken_for")
 	if proven := out.last(t, "rollup_proven"); proven["blocks"].(float64) < 5 {
-		t.Errorf("too little was compared: %v", proven)
+		t.Errorf("too few blocks were compared: %v", proven)
 	}
 }
 
-// Two rollups on one sequencer, whose operators leave out an account of the first: ether moves between the two within a
-// block, and the account gets in through Ethereum. The commands are those of docs/rollups.md. In the end another node
-// derives the same from nothing.
-func TestRollupsMoveEtherAndOutlastCensors(t *testing.T) {
+// Two partner rollups run on operators that censor one account. ETH must move between the rollups within one block, and
+// the censored account's transaction must be executed when it is forced. At the end, a new node must derive the same
+// blocks.
+func TestRollupMovesETHToPartnerAndResistsCensorship(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	done, end := make(chan error, 1), make(chan time.Time, 1)
-	said := map[string]crossingResult{}
+	results := map[string]crossingResult{}
 	out := &events{watch: func(e map[string]any) {
 		if e["event"] == "rollup" {
 			go func() {
-				done <- runCrossings(t, dir, e["rpc"].(string), said)
+				done <- runCrossings(t, dir, e["rpc"].(string), results)
 				end <- time.Now()
 			}()
 		}
@@ -83,14 +83,14 @@ func TestRollupsMoveEtherAndOutlastCensors(t *testing.T) {
 	if err := <-done; err != nil {
 		t.Error(err)
 	}
-	t.Logf("%+v", said)
+	t.Logf("%+v", results)
 	for _, event := range []string{"moved", "uncensored", "rollup_proven"} {
 		t.Log(out.last(t, event))
 	}
 }
 
-// runCrossings runs the commands that move ether, as a user does.
-func runCrossings(t *testing.T, dir, rpc string, said map[string]crossingResult) error {
+// runCrossings runs each bridge command as a user would, and stores the results in results.
+func runCrossings(t *testing.T, dir, rpc string, results map[string]crossingResult) error {
 	deployed, err := os.ReadFile(filepath.Join(dir, "rollup", "rollup.yaml"))
 	if err != nil {
 		return err
@@ -101,9 +101,9 @@ func runCrossings(t *testing.T, dir, rpc string, said map[string]crossingResult)
 	for _, command := range []string{"deposit --amount 2",
 		"force --amount 0.25 --to 0x1111111111111111111111111111111111111111",
 		"move --amount 0.5 --to-chain 4243", "withdraw --amount 1"} {
-		var answer bytes.Buffer
+		var output bytes.Buffer
 		app := newApp()
-		app.Writer, app.ErrWriter = &answer, io.Discard
+		app.Writer, app.ErrWriter = &output, io.Discard
 		name, _, _ := strings.Cut(command, " ")
 		args := append([]string{"espresso", "rollup"}, strings.Fields(command)...)
 		args = append(args, "--rpc", rpc, "--l1-rpc", l1, "--ecdsa-keystore", key+".json", "--ecdsa-password-file",
@@ -112,15 +112,15 @@ func runCrossings(t *testing.T, dir, rpc string, said map[string]crossingResult)
 			return fmt.Errorf("%s: %w", command, err)
 		}
 		var result crossingResult
-		if err := json.Unmarshal(answer.Bytes(), &result); err != nil || !result.Sent || len(result.Steps) == 0 {
-			return fmt.Errorf("%s said %s: %w", command, answer.String(), err)
+		if err := json.Unmarshal(output.Bytes(), &result); err != nil || !result.Sent || len(result.Steps) == 0 {
+			return fmt.Errorf("%s printed %s: %w", command, output.String(), err)
 		}
-		said[name] = result
+		results[name] = result
 	}
 	return nil
 }
 
-func TestATransferOnTheRollupNamesWhatIsWrong(t *testing.T) {
+func TestRollupSendNamesTheInvalidFlag(t *testing.T) {
 	for flags, want := range map[string]string{
 		"--to 0x12 --amount 1": "--to",
 		"--to 0x1111111111111111111111111111111111111111 --amount much": "--amount",

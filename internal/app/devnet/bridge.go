@@ -20,10 +20,10 @@ import (
 	"github.com/espresso-avs/espresso/rollup"
 )
 
-// L1 blocks of the devnet's rollup.
+// Parameters of the devnet's rollup, in L1 blocks.
 const (
-	haltSilence = 20 // without a checkpoint, then the inbox alone makes blocks
-	exitDelay   = 2
+	haltOutageBlocks = 20 // with --halt: blocks without a checkpoint before a sequencer outage begins
+	exitDelay        = 2
 )
 
 // deployRollup puts the rollup's contract on Ethereum. All operators attest to its state. The second value is the L1
@@ -50,7 +50,7 @@ func (d *Network) deployRollup(ctx context.Context) (common.Address, uint64, err
 	return at, receipt.BlockNumber.Uint64() - 1, nil
 }
 
-// openBridge asks a rollup's node, once it answers.
+// openBridge connects to a rollup node, and waits until the node has a block.
 func (d *Network) openBridge(ctx context.Context, name string) (*rollup.Bridge, error) {
 	node, err := d.rollupClient(ctx, name)
 	if err != nil {
@@ -113,17 +113,17 @@ func (d *Network) attestBehind(ctx context.Context, b *rollup.Bridge, known *big
 	return known, nil
 }
 
-// playBridge moves ether into the rollup and out again.
-func (d *Network) playBridge(ctx context.Context, b *rollup.Bridge) error {
-	ctx, cancel := context.WithTimeout(ctx, 2*d.patience())
+// runBridge deposits 1 ETH into the rollup and withdraws 1 ETH from it.
+func (d *Network) runBridge(ctx context.Context, b *rollup.Bridge) error {
+	ctx, cancel := context.WithTimeout(ctx, 2*d.waitTimeout())
 	defer cancel()
 	signer, err := d.l1.Signer(accountDeployer)
 	if err != nil {
 		return err
 	}
-	began, guest := time.Now(), common.BigToAddress(big.NewInt(time.Now().UnixNano()))
+	began, recipient := time.Now(), common.BigToAddress(big.NewInt(time.Now().UnixNano()))
 	signer.Context, signer.Value = ctx, big.NewInt(params.Ether)
-	tx, err := b.Rollup.Deposit(signer, guest)
+	tx, err := b.Rollup.Deposit(signer, recipient)
 	if err != nil {
 		return fmt.Errorf("deposit into the rollup: %w", revert.Explain(err))
 	}
@@ -135,23 +135,24 @@ func (d *Network) playBridge(ctx context.Context, b *rollup.Bridge) error {
 		return err
 	}
 	there := time.Since(began)
-	if balance, err := b.Node.BalanceAt(ctx, guest, nil); err != nil || balance.Cmp(signer.Value) != 0 {
-		return fmt.Errorf("a deposit of an ether gave %s wei on the rollup: %w", balance, err)
+	if balance, err := b.Node.BalanceAt(ctx, recipient, nil); err != nil || balance.Cmp(signer.Value) != 0 {
+		return fmt.Errorf("a deposit of 1 ETH credited %s wei on the rollup: %w", balance, err)
 	}
-	if err := d.leaveRollup(ctx, b, guest); err != nil {
-		return fmt.Errorf("ether on its way from the rollup to Ethereum: %w", err)
+	if err := d.withdrawFromRollup(ctx, b, recipient); err != nil {
+		return fmt.Errorf("withdraw from the rollup: %w", err)
 	}
-	d.events.tell("bridge", map[string]any{"deposit_ms": there.Milliseconds(),
+	d.events.emit("bridge", map[string]any{"deposit_ms": there.Milliseconds(),
 		"exit_ms": (time.Since(began) - there).Milliseconds()},
-		"an ether went from Ethereum to the rollup in %.1f s, and one from there to Ethereum in %.1f s",
+		"bridge: a deposit of 1 ETH took %.1f s, and a withdrawal of 1 ETH took %.1f s",
 		there.Seconds(), (time.Since(began) - there).Seconds())
 	return nil
 }
 
-// sendOut has the spare account send an ether through a rollup's Outbox.
-func (d *Network) sendOut(ctx context.Context, b *rollup.Bridge, chain uint64,
+// sendToOutbox sends 1 ETH from the spare account through the rollup's Outbox to another chain.
+func (d *Network) sendToOutbox(ctx context.Context, b *rollup.Bridge, chain uint64,
 	to common.Address) (*gethtypes.Receipt, error) {
-	sender, err := bind.NewKeyedTransactorWithChainID(d.account(accountSpare), new(big.Int).SetUint64(b.Status.ChainID))
+	sender, err := bind.NewKeyedTransactorWithChainID(d.account(accountSpare),
+		new(big.Int).SetUint64(b.Status.ChainID))
 	if err != nil {
 		return nil, err
 	}
@@ -163,9 +164,9 @@ func (d *Network) sendOut(ctx context.Context, b *rollup.Bridge, chain uint64,
 	return rollup.Mined(ctx, b.Node, tx)
 }
 
-// leaveRollup sends an ether through the Outbox, and takes it on L1 when the operators have attested to that.
-func (d *Network) leaveRollup(ctx context.Context, b *rollup.Bridge, to common.Address) error {
-	receipt, err := d.sendOut(ctx, b, d.l1.ChainID(), to)
+// withdrawFromRollup sends 1 ETH through the Outbox, and claims it on L1 once a state root covers it.
+func (d *Network) withdrawFromRollup(ctx context.Context, b *rollup.Bridge, to common.Address) error {
+	receipt, err := d.sendToOutbox(ctx, b, d.l1.ChainID(), to)
 	if err != nil {
 		return err
 	}
@@ -194,14 +195,15 @@ func (d *Network) leaveRollup(ctx context.Context, b *rollup.Bridge, to common.A
 	}); err != nil {
 		return err
 	}
-	if balance, err := d.l1.Client().BalanceAt(ctx, to, nil); err != nil || balance.Cmp(big.NewInt(params.Ether)) != 0 {
-		return fmt.Errorf("%s got %s wei on Ethereum instead of an ether: %w", to, balance, err)
+	if balance, err := d.l1.Client().BalanceAt(ctx, to, nil); err != nil ||
+		balance.Cmp(big.NewInt(params.Ether)) != 0 {
+		return fmt.Errorf("%s received %s wei on Ethereum instead of 1 ETH: %w", to, balance, err)
 	}
 	return nil
 }
 
-// playHalt kills all operators and moves ether on the rollup through Ethereum alone. Then they come back.
-func (d *Network) playHalt(ctx context.Context, group *errgroup.Group) error {
+// runHalt kills all operators, executes a rollup transaction through the inbox on Ethereum, and restarts the operators.
+func (d *Network) runHalt(ctx context.Context, group *errgroup.Group) error {
 	b, err := d.openBridge(ctx, "rollup")
 	if err != nil {
 		return err
@@ -211,11 +213,11 @@ func (d *Network) playHalt(ctx context.Context, group *errgroup.Group) error {
 		d.end(d.running[o.name])
 	}
 	began := time.Now()
-	d.events.tell("halted", nil, "all operators are dead: the rollup goes on through Ethereum when %d L1 blocks came "+
-		"without a checkpoint", haltSilence)
+	d.events.emit("halted", nil, "all operators are offline; after %d L1 blocks without a checkpoint, the rollup "+
+		"continues from its inbox on Ethereum", haltOutageBlocks)
 	block, err := d.forceTransfer(ctx, b, accountSpare+1)
 	if err != nil {
-		return fmt.Errorf("a transaction through Ethereum while nobody sequences: %w", err)
+		return fmt.Errorf("force a transaction during the sequencer outage: %w", err)
 	}
 	forced := time.Since(began)
 	for _, o := range d.operators[:d.cfg.Operators] {
@@ -223,18 +225,18 @@ func (d *Network) playHalt(ctx context.Context, group *errgroup.Group) error {
 	}
 	took, err := d.transferOnRollup(ctx, b.Node)
 	if err != nil {
-		return fmt.Errorf("a transfer after the operators came back: %w", err)
+		return fmt.Errorf("transfer after the operators restarted: %w", err)
 	}
-	d.events.tell("outlasted", map[string]any{"forced_ms": forced.Milliseconds(), "block": block,
+	d.events.emit("outlasted", map[string]any{"forced_ms": forced.Milliseconds(), "block": block,
 		"back_ms": took.Milliseconds()},
-		"a transaction through Ethereum was executed in block %s after %.1f s without any operator; %.1f s after they "+
-			"came back the next one was sequenced", block, forced.Seconds(), took.Seconds())
+		"a forced transaction was executed in block %s after %.1f s without any operator; the next transaction was "+
+			"sequenced %.1f s after they restarted", block, forced.Seconds(), took.Seconds())
 	return nil
 }
 
-// playQuiet ends the aggregator: the rollup's node posts checkpoints in its place, before the sequencer counts as
-// silent.
-func (d *Network) playQuiet(ctx context.Context, group *errgroup.Group) error {
+// runAggregatorOutage stops the aggregator. It checks that the rollup node posts checkpoints instead, soon enough to
+// prevent a sequencer outage.
+func (d *Network) runAggregatorOutage(ctx context.Context, group *errgroup.Group) error {
 	b, err := d.openBridge(ctx, "rollup")
 	if err != nil {
 		return err
@@ -243,28 +245,28 @@ func (d *Network) playQuiet(ctx context.Context, group *errgroup.Group) error {
 	aggregator := d.running["aggregator"]
 	d.end(aggregator)
 	began, before := time.Now(), b.Status.Checkpoint
-	if err := waitUntil(ctx, d.patience()+haltSilence*d.cfg.BlockTime, func() (bool, error) {
+	if err := waitUntil(ctx, d.waitTimeout()+haltOutageBlocks*d.cfg.BlockTime, func() (bool, error) {
 		now, err := rollup.OpenBridge(ctx, b.Node, nil)
 		if err != nil {
 			return false, err
 		}
 		if now.Status.Silent {
-			return false, errors.New("the sequencer counts as silent")
+			return false, errors.New("the rollup node detected a sequencer outage")
 		}
-		return time.Since(began) > haltSilence*d.cfg.BlockTime && now.Status.Checkpoint > before, nil
+		return time.Since(began) > haltOutageBlocks*d.cfg.BlockTime && now.Status.Checkpoint > before, nil
 	}); err != nil {
-		return fmt.Errorf("no checkpoint comes without the aggregator: %w", err)
+		return fmt.Errorf("the rollup node did not post checkpoints while the aggregator was offline: %w", err)
 	}
 	d.running["aggregator"] = d.launch(ctx, group, aggregator.program)
-	d.events.tell("spoken_for", map[string]any{"waited_ms": time.Since(began).Milliseconds()},
-		"without an aggregator the rollup's node posts the checkpoints: no block is taken back")
+	d.events.emit("spoken_for", map[string]any{"waited_ms": time.Since(began).Milliseconds()},
+		"while the aggregator was offline, the rollup node posted checkpoints, so no block was rolled back")
 	return nil
 }
 
-// forceTransfer moves an ether of an account on the rollup by a transaction that only Ethereum gets, and gives its
-// block.
+// forceTransfer sends a rollup transfer of 1 ETH to the inbox on Ethereum only. It returns the number of the rollup
+// block that executed it.
 func (d *Network) forceTransfer(ctx context.Context, b *rollup.Bridge, account int) (*big.Int, error) {
-	ctx, cancel := context.WithTimeout(ctx, d.patience()+2*haltSilence*d.cfg.BlockTime)
+	ctx, cancel := context.WithTimeout(ctx, d.waitTimeout()+2*haltOutageBlocks*d.cfg.BlockTime)
 	defer cancel()
 	tx, err := d.signTransfer(ctx, b.Node, account, rollup.NewForcedTransfer)
 	if err != nil {
@@ -291,12 +293,12 @@ func (d *Network) forceTransfer(ctx context.Context, b *rollup.Bridge, account i
 	return receipt.BlockNumber, nil
 }
 
-// signTransfer is an account's next transaction on the rollup: an ether for a test account.
+// signTransfer signs the account's next rollup transaction, which sends 1 ETH to a test account.
 func (d *Network) signTransfer(ctx context.Context, node *ethclient.Client, account int,
 	prepare func(context.Context, *ethclient.Client, common.Address, common.Address, *big.Int) (*gethtypes.Transaction,
 		error)) (*gethtypes.Transaction, error) {
 	from := d.l1.Account(account)
-	tx, err := prepare(ctx, node, from.Address, testAccounts[1], big.NewInt(params.Ether))
+	tx, err := prepare(ctx, node, from.Address, testAccounts[1].Address, big.NewInt(params.Ether))
 	if err != nil {
 		return nil, err
 	}

@@ -12,19 +12,19 @@ import (
 )
 
 const (
-	censoredTxs = 3 // given one after the other
-	// maxCensoredEras bounds the fallback eras that one of them needs: 95 of 100 need three at most under an adversary
-	// (G8 in docs/verification.md), and here nobody delays a message.
+	censoredTxs = 3 // number of transactions, which are submitted one at a time
+	// maxCensoredEras limits the fallback eras that one transaction may need. Under an adversary, 95% need at most
+	// three (G8 in docs/verification.md), and the devnet delays no message.
 	maxCensoredEras = 5
 )
 
-// censorPayloads makes every leader of a steady era propose empty blocks, on time. It is done here, to nodes that run
-// in this process: no file or flag of an operator can.
+// censorPayloads makes every leader of a steady era propose empty blocks on time. It only works for nodes in this
+// process, because an operator has no setting for it.
 func censorPayloads(d *operator.Dependencies) {
 	d.Composer = func(own proposer.Composer) proposer.Composer { return censor{own} }
 }
 
-// censor leaves everything out in steady eras.
+// censor is a composer that includes no transactions in steady eras.
 type censor struct{ proposer.Composer }
 
 // Compose implements proposer.Composer.
@@ -35,22 +35,22 @@ func (c censor) Compose(ctx context.Context, r *hotshot.BuildPayload) (*proposer
 	return c.Composer.Compose(ctx, r)
 }
 
-// nodeChanges is what this devnet does to the operators that it runs itself.
-func (d *Network) nodeChanges() []func(*operator.Dependencies) {
+// nodeOverrides returns the changes that the selected scenarios make to the operators in this process.
+func (d *Network) nodeOverrides() []func(*operator.Dependencies) {
 	var out []func(*operator.Dependencies)
 	if d.cfg.Bribed {
 		out = append(out, censorPayloads)
 	}
 	if d.cfg.Censor {
-		out = append(out, d.leaveOutAccount)
+		out = append(out, d.censorAccount)
 	}
 	return out
 }
 
-// submitPastCensors submits transactions that every steady leader leaves out, and shows that each is final after a few
+// runBribedLeaders submits transactions that every steady leader censors, and checks that each is final after a few
 // fallback eras (Rule R7(c)).
-func (d *Network) submitPastCensors(ctx context.Context) error {
-	d.events.tell("bribed", nil, "every leader proposes empty blocks, on time, whatever waits")
+func (d *Network) runBribedLeaders(ctx context.Context) error {
+	d.events.emit("bribed", nil, "every leader proposes empty blocks on time, and ignores pending transactions")
 	for n := range censoredTxs {
 		node := d.nodes[n%len(d.nodes)]
 		began := time.Now()
@@ -60,11 +60,11 @@ func (d *Network) submitPastCensors(ctx context.Context) error {
 		}
 		tx, err := node.Submit(ctx, 1, fmt.Appendf(nil, "left out %d %d", n, began.UnixNano()))
 		if err != nil {
-			return fmt.Errorf("submit past bribed leaders: %w", err)
+			return fmt.Errorf("submit a censored transaction: %w", err)
 		}
-		at, err := node.Decided(ctx, tx, patience)
+		at, err := node.Decided(ctx, tx, waitTimeout)
 		if err != nil {
-			return fmt.Errorf("a transaction did not get past bribed leaders: %w", err)
+			return fmt.Errorf("a censored transaction was not decided: %w", err)
 		}
 		b, err := node.Block(ctx, types.Height(at.BlockHeight))
 		if err != nil {
@@ -76,22 +76,23 @@ func (d *Network) submitPastCensors(ctx context.Context) error {
 		eras, took := countFallbacks(types.Rank{Epoch: before.Epoch, Era: before.Era}, b.Slot), time.Since(began)
 		if b.Slot.Era.Steady() || eras > maxCensoredEras {
 			return fmt.Errorf(
-				"transaction %s was ordered in %s, after %d fallback eras; at most %d are allowed, and no steady one",
+				"transaction %s was ordered in %s after %d fallback eras; expected a fallback era, and at most %d of "+
+					"them",
 				tx, b.Slot, eras, maxCensoredEras)
 		}
-		d.events.tell("got_past", map[string]any{"transaction": tx, "height": at.BlockHeight, "era": b.Slot.Era,
+		d.events.emit("got_past", map[string]any{"transaction": tx, "height": at.BlockHeight, "era": b.Slot.Era,
 			"fallback_eras": eras, "took_ms": took.Milliseconds()},
-			"a transaction that they leave out is final at height %d: %d fallback eras, %s", at.BlockHeight, eras,
+			"a censored transaction is final at height %d, after %d fallback eras and %s", at.BlockHeight, eras,
 			took.Round(time.Millisecond))
 	}
 	return nil
 }
 
-// waitForProofs waits until every operator can prove a block to others: what a fallback era decided is proven by the
-// first steady blocks after it (Rule R6).
+// waitForProofs waits until every operator has a finality proof for a block. A block of a fallback era only gets one
+// from the first steady blocks after it (Rule R6).
 func (d *Network) waitForProofs(ctx context.Context, h types.Height) error {
 	for i, node := range d.nodes {
-		if err := waitUntil(ctx, patience, func() (bool, error) {
+		if err := waitUntil(ctx, waitTimeout, func() (bool, error) {
 			_, err := node.Finality(ctx, h)
 			return err == nil, nil
 		}); err != nil {
@@ -101,8 +102,8 @@ func (d *Network) waitForProofs(ctx context.Context, h types.Height) error {
 	return nil
 }
 
-// countFallbacks counts the fallback eras from a rank up to a slot of a fallback era, that one included. Eras begin
-// anew with an epoch; those of the epoch before do not count.
+// countFallbacks counts the fallback eras between a rank and a slot in a fallback era, including the slot's era. Era
+// numbers restart in each epoch, so the eras of an earlier epoch are not counted.
 func countFallbacks(from types.Rank, to types.Slot) types.Era {
 	eras := (to.Era + 1) / 2
 	if from.Epoch == to.Epoch {

@@ -14,25 +14,25 @@ import (
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
 
-// leaveOutAccount makes an operator forget whatever the censored account signed for the rollup, and all that came with
-// it.
-func (d *Network) leaveOutAccount(o *operator.Dependencies) {
-	hated := d.l1.Account(accountCensored).Address
+// censorAccount makes an operator drop every sequencer transaction that contains a rollup transaction from the censored
+// account.
+func (d *Network) censorAccount(o *operator.Dependencies) {
+	censored := d.l1.Account(accountCensored).Address
 	o.LeavesOut = func(tx payload.Transaction) bool {
 		return tx.Namespace == rollupChain && slices.ContainsFunc(derive.Decode(tx.Data),
 			func(tx *gethtypes.Transaction) bool {
 				from, err := gethtypes.Sender(gethtypes.LatestSignerForChainID(tx.ChainId()), tx)
-				return err == nil && from == hated
+				return err == nil && from == censored
 			})
 	}
 }
 
-// accountCensored is the one whose transactions all operators leave out.
+// accountCensored is the account that all operators censor with --censor.
 const accountCensored = accountSpare + 2
 
-// playCensor shows that the sequencer does not execute the censored account's transaction, that Ethereum does by the
-// deadline, and that others go on meanwhile.
-func (d *Network) playCensor(ctx context.Context) error {
+// runCensor checks that the censored account's transaction is not sequenced while other transactions are, and that it
+// is executed when it is forced through Ethereum.
+func (d *Network) runCensor(ctx context.Context) error {
 	b, err := d.openBridge(ctx, "rollup")
 	if err != nil {
 		return err
@@ -43,22 +43,22 @@ func (d *Network) playCensor(ctx context.Context) error {
 		err = b.Node.SendTransaction(ctx, tx)
 	}
 	if err != nil {
-		return fmt.Errorf("a transfer of the censored account: %w", err)
+		return fmt.Errorf("submit the censored account's transfer: %w", err)
 	}
 	if _, err := d.transferOnRollup(ctx, b.Node); err != nil {
-		return fmt.Errorf("a transfer of somebody else, submitted with it: %w", err)
+		return fmt.Errorf("transfer from an account that is not censored: %w", err)
 	}
 	if _, err := b.Node.TransactionReceipt(ctx, tx.Hash()); err == nil {
-		return fmt.Errorf("transaction %s was executed: the operators did not leave it out", tx.Hash())
+		return fmt.Errorf("transaction %s was executed, although the operators should have censored it", tx.Hash())
 	}
 	began := time.Now()
 	block, err := d.forceTransfer(ctx, b, accountCensored)
 	if err != nil {
-		return fmt.Errorf("a censored transaction through Ethereum: %w", err)
+		return fmt.Errorf("force the censored transaction: %w", err)
 	}
-	d.events.tell("uncensored", map[string]any{"transaction": tx.Hash(), "block": block,
+	d.events.emit("uncensored", map[string]any{"transaction": tx.Hash(), "block": block,
 		"took_ms": time.Since(began).Milliseconds()},
-		"all operators left out a transaction of %s; through Ethereum it was executed in block %s, %.1f s later",
+		"all operators censored a transaction of %s; forced through Ethereum, it was executed in block %s after %.1f s",
 		d.l1.Account(accountCensored).Address, block, time.Since(began).Seconds())
 	return nil
 }

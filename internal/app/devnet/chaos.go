@@ -15,12 +15,12 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault/remote"
 )
 
-// stallLimit is how many view timeouts may pass between two blocks while programs are killed: a killed leader costs
-// one, and two may lead in a row.
+// stallLimit is the number of view timeouts that may pass between two blocks while programs are being killed. Each
+// killed leader costs one timeout, and several can lead in a row.
 const stallLimit = 8
 
-// killRandomly ends programs of operators without a warning, one after the other, and starts each again at once: nodes
-// and, if there are any, their signers. It ends with until; what it started lives as long as ctx.
+// killRandomly kills a random node or signer at each interval and restarts it immediately. It returns when until is
+// closed. The restarted programs run until ctx is canceled.
 func (d *Network) killRandomly(ctx context.Context, until <-chan struct{}, group *errgroup.Group) error {
 	ticker := time.NewTicker(d.cfg.KillEvery)
 	defer ticker.Stop()
@@ -43,14 +43,14 @@ func (d *Network) killRandomly(ctx context.Context, until <-chan struct{}, group
 	}
 }
 
-// kill ends a program's process at once.
-func (l *runningProgram) kill() {
-	if p := l.process.Load(); p != nil {
-		_ = p.Kill() // it may have ended by itself
+// kill sends SIGKILL to the program's process, if it has one.
+func (r *runningProgram) kill() {
+	if p := r.process.Load(); p != nil {
+		_ = p.Kill() // fails if the process has already exited
 	}
 }
 
-// end kills a program, or stops it where it is none of its own, and waits until it has ended.
+// end kills a program and waits until it has exited. A program that runs in this process is canceled instead.
 func (d *Network) end(l *runningProgram) {
 	if l.kill(); !d.cfg.Processes {
 		l.cancel()
@@ -60,7 +60,7 @@ func (d *Network) end(l *runningProgram) {
 
 func signerName(operator string) string { return operator + "-signer" }
 
-// signers are the programs that hold the operators' keys.
+// signers returns the remote signer of each operator, or nil without --signers.
 func (d *Network) signers() []program {
 	if !d.cfg.Signers {
 		return nil
@@ -73,13 +73,14 @@ func (d *Network) signers() []program {
 	return out
 }
 
-// configureSigner writes the signer's YAML file and both sides' certificates, and says how the node reaches it.
-func (s *Operator) configureSigner(d *Network) (remote.Files, error) {
+// configureSigner writes the signer's configuration and the certificates of both sides. It returns the settings with
+// which the node connects to the signer.
+func (o *Operator) configureSigner(d *Network) (remote.Files, error) {
 	address, err := p2p.Loopback()
 	if err != nil {
 		return remote.Files{}, err
 	}
-	certs := filepath.Join(s.dir, "certs")
+	certs := filepath.Join(o.dir, "certs")
 	files := remote.Files{Address: address, Certificate: filepath.Join(certs, "node.crt"),
 		Key:    filepath.Join(certs, "node.key"),
 		Signer: filepath.Join(certs, "signer.crt")}
@@ -88,31 +89,32 @@ func (s *Operator) configureSigner(d *Network) (remote.Files, error) {
 			return files, err
 		}
 	}
-	c := daemon.SignerConfig{Deployment: d.path("deployment.json"), Keystore: filepath.Join(s.dir, "bls.json"),
-		PasswordFile: filepath.Join(s.dir, "bls.password"),
-		Vault:        filepath.Join(s.dir, "data", "vault"), Listen: address, LogLevel: d.cfg.LogLevel}
+	c := daemon.SignerConfig{Deployment: d.path("deployment.json"), Keystore: filepath.Join(o.dir, "bls.json"),
+		PasswordFile: filepath.Join(o.dir, "bls.password"),
+		Vault:        filepath.Join(o.dir, "data", "vault"), Listen: address, LogLevel: d.cfg.LogLevel}
 	c.TLS.Certificate, c.TLS.Key, c.TLS.NodeCertificate = files.Signer, filepath.Join(certs, "signer.key"),
 		files.Certificate
-	return files, writeYAML(filepath.Join(s.dir, "signer.yaml"), c)
+	return files, writeYAML(filepath.Join(o.dir, "signer.yaml"), c)
 }
 
-// wantSurvival says how often programs were killed, and fails when the chain stood still over it or a key signed two
-// things that exclude each other.
-func (d *Network) wantSurvival(ctx context.Context) error {
-	p, err := d.measurePace(ctx)
+// checkSurvival reports how many programs were killed. It returns an error if the chain stalled, or if a key signed
+// conflicting messages.
+func (d *Network) checkSurvival(ctx context.Context) error {
+	p, err := d.measureGaps(ctx)
 	if err != nil {
 		return err
 	}
 	if limit := stallLimit * d.cfg.Timeout; p.gap > limit {
-		return fmt.Errorf("block %d came %s after the one before it; %d view timeouts are %s", p.at, p.gap, stallLimit,
+		return fmt.Errorf("block %d came %s after its parent, which is more than %d view timeouts (%s)", p.at, p.gap,
+			stallLimit,
 			limit)
 	}
 	if err := d.checkTranscripts(ctx, p.tip); err != nil {
 		return err
 	}
-	d.events.tell("survived", map[string]any{"killed": d.kills.Load(), "longest_gap_ms": p.gap.Milliseconds(),
+	d.events.emit("survived", map[string]any{"killed": d.kills.Load(), "longest_gap_ms": p.gap.Milliseconds(),
 		"blocks": p.tip, "lost_views": p.lost},
-		"%d programs killed and started again; no conflicting signature; the longest gap between two of %d blocks "+
-			"was %s, and %d views had none", d.kills.Load(), p.tip, p.gap, p.lost)
+		"%d programs were killed and restarted without any conflicting signature; the longest gap among %d blocks "+
+			"was %s, and %d views had no block", d.kills.Load(), p.tip, p.gap, p.lost)
 	return nil
 }

@@ -22,25 +22,26 @@ import (
 	"github.com/espresso-avs/espresso/internal/app/daemon"
 )
 
-// The churn: while the chain runs under load, one operator joins, one doubles its stake, one signs twice and is
-// slashed, one leaves. Every change must show in the stake table of a later epoch, no view may be lost over it, and the
-// light client must learn every epoch's table.
+// Limits of the churn scenario. While the chain runs, one operator joins, one doubles its stake, one is slashed for
+// signing twice, and one leaves. Every change must appear in a later stake table without stalling the chain, and the
+// light client must learn the table of every epoch.
 const (
-	churnEpochs = 5  // that must have passed when it ends
-	churnWithin = 40 // epochs within which every change must show
+	churnEpochs = 5  // minimum number of epochs that the scenario runs
+	churnWithin = 40 // number of epochs within which every change must appear
 	epochLimit  = 10 * time.Minute
 )
 
-// stakeChange is one thing that happens to one operator.
+// stakeChange is one change to an operator's stake.
 type stakeChange struct {
 	what     string
 	operator int
-	epoch    types.Epoch // not before
+	epoch    types.Epoch // earliest epoch in which the change is made
 	do       func() error
 	shows    func(before, after types.Weight) bool
 }
 
-// churnChanges is the story; the joiner is the last operator, who is not in the genesis table.
+// churnChanges returns the changes of the scenario. The last operator is the one that joins, so it is not in the
+// genesis stake table.
 func (d *Network) churnChanges(ctx context.Context, group *errgroup.Group) []stakeChange {
 	joiner := len(d.operators) - 1
 	return []stakeChange{
@@ -58,12 +59,13 @@ func (d *Network) churnChanges(ctx context.Context, group *errgroup.Group) []sta
 	}
 }
 
-// unchangedOperators are the operators to whom nothing happens: users talk to them.
-func (d *Network) unchangedOperators() []*client.Client {
+// stableOperators returns clients of the operators that the scenario neither stops nor changes. The load and the checks
+// use these.
+func (d *Network) stableOperators() []*client.Client {
 	if d.cfg.Churn {
 		return d.nodes[1 : len(d.nodes)-1]
 	}
-	if n := d.cfg.absent(); n > 0 {
+	if n := d.cfg.offlineCount(); n > 0 {
 		return d.nodes[:len(d.nodes)-n]
 	}
 	if i := d.drained.Load(); i > 0 {
@@ -72,24 +74,24 @@ func (d *Network) unchangedOperators() []*client.Client {
 	return d.nodes
 }
 
-// playChurn plays the story and proves it.
-func (d *Network) playChurn(ctx context.Context, group *errgroup.Group) error {
-	story := d.churnChanges(ctx, group)
-	for _, c := range story {
+// runChurn makes each change, and checks that all of them appear in a stake table.
+func (d *Network) runChurn(ctx context.Context, group *errgroup.Group) error {
+	changes := d.churnChanges(ctx, group)
+	for _, c := range changes {
 		if err := d.awaitEpoch(ctx, c.epoch); err != nil {
 			return err
 		}
-		d.events.tell("change", map[string]any{"operator": d.operators[c.operator].name, "what": c.what}, "%s %s",
+		d.events.emit("change", map[string]any{"operator": d.operators[c.operator].name, "what": c.what}, "%s %s",
 			d.operators[c.operator].name, c.what)
 		if err := c.do(); err != nil {
 			return fmt.Errorf("%s %s: %w", d.operators[c.operator].name, c.what, err)
 		}
 	}
-	first, err := d.tables.Reached(ctx, d.unchangedOperators()[0], 0)
+	first, err := d.tables.Reached(ctx, d.stableOperators()[0], 0)
 	if err != nil {
 		return err
 	}
-	status, err := d.unchangedOperators()[0].Status(ctx)
+	status, err := d.stableOperators()[0].Status(ctx)
 	if err != nil {
 		return err
 	}
@@ -97,11 +99,11 @@ func (d *Network) playChurn(ctx context.Context, group *errgroup.Group) error {
 		if err := d.awaitEpoch(ctx, e); err != nil {
 			return err
 		}
-		now, err := d.tables.Reached(ctx, d.unchangedOperators()[0], e)
+		now, err := d.tables.Reached(ctx, d.stableOperators()[0], e)
 		if err != nil {
 			return err
 		}
-		missing := d.missingChange(story, first, now)
+		missing := d.missingChange(changes, first, now)
 		if missing == nil {
 			break
 		}
@@ -109,29 +111,31 @@ func (d *Network) playChurn(ctx context.Context, group *errgroup.Group) error {
 			return missing
 		}
 	}
-	if err := d.wantNoGap(ctx); err != nil {
+	if err := d.checkBlockGaps(ctx); err != nil {
 		return err
 	}
 	return d.waitForRoots(ctx)
 }
 
-// missingChange is an error while a change does not show in a table; otherwise all are told.
-func (d *Network) missingChange(story []stakeChange, first, now *committee.Committee) error {
+// missingChange returns an error for the first change that the table now does not reflect. If it reflects all of them,
+// missingChange prints them.
+func (d *Network) missingChange(changes []stakeChange, first, now *committee.Committee) error {
 	weight := func(c *committee.Committee, index int) types.Weight {
 		if i, ok := c.Index(types.Address(d.l1.Account(accountOperators + index).Address)); ok {
 			return c.Member(i).Weight
 		}
 		return 0
 	}
-	for _, c := range story {
+	for _, c := range changes {
 		if before, after := weight(first, c.operator), weight(now, c.operator); !c.shows(before, after) {
-			return fmt.Errorf("%s %s, but in epoch %d its weight is %d gwei, %d before", d.operators[c.operator].name,
+			return fmt.Errorf("%s %s, but its weight in epoch %d is %d gwei, and was %d gwei before",
+				d.operators[c.operator].name,
 				c.what, now.Epoch(), after, before)
 		}
 	}
-	for _, c := range story {
+	for _, c := range changes {
 		before, after := weight(first, c.operator), weight(now, c.operator)
-		d.events.tell("shown", map[string]any{"operator": d.operators[c.operator].name, "what": c.what,
+		d.events.emit("shown", map[string]any{"operator": d.operators[c.operator].name, "what": c.what,
 			"epoch": now.Epoch(), "before_gwei": before, "after_gwei": after},
 			"%s %s: weight %d gwei in epoch 0, %d in epoch %d", d.operators[c.operator].name, c.what, before, after,
 			now.Epoch())
@@ -139,10 +143,10 @@ func (d *Network) missingChange(story []stakeChange, first, now *committee.Commi
 	return nil
 }
 
-// awaitEpoch waits until the chain is in an epoch, as an operator that stays sees it.
+// awaitEpoch waits until a stable operator has reached epoch e.
 func (d *Network) awaitEpoch(ctx context.Context, e types.Epoch) error {
 	if err := waitUntil(ctx, epochLimit, func() (bool, error) {
-		s, err := d.unchangedOperators()[0].Status(ctx)
+		s, err := d.stableOperators()[0].Status(ctx)
 		return err == nil && s.Epoch >= e, nil
 	}); err != nil {
 		return fmt.Errorf("epoch %d did not begin: %w", e, err)
@@ -150,20 +154,20 @@ func (d *Network) awaitEpoch(ctx context.Context, e types.Epoch) error {
 	return nil
 }
 
-// joinOperator gives the last operator its stake, registers it and starts its node, which catches up from nothing.
+// joinOperator funds and registers an operator, and starts its node, which syncs from the genesis.
 func (d *Network) joinOperator(ctx context.Context, group *errgroup.Group, index int) error {
 	if err := d.mintTo(ctx, index, stakeOf(index)); err != nil {
 		return err
 	}
-	if err := d.enrolOperator(ctx, index, stakeOf(index)); err != nil {
+	if err := d.enrollOperator(ctx, index, stakeOf(index)); err != nil {
 		return err
 	}
-	// A node believes finalized L1 alone: before that its key belongs to nobody.
-	if err := waitUntil(ctx, d.patience(), func() (bool, error) {
-		_, err := d.slashedOf(ctx, types.Address(d.l1.Account(accountOperators+index).Address))
+	// A node only trusts finalized L1 state, so its key is unknown until the registration is final.
+	if err := waitUntil(ctx, d.waitTimeout(), func() (bool, error) {
+		_, err := d.readOperator(ctx, types.Address(d.l1.Account(accountOperators+index).Address))
 		return err == nil, nil
 	}); err != nil {
-		return fmt.Errorf("registration not final: %w", err)
+		return fmt.Errorf("wait for the registration to become final: %w", err)
 	}
 	s := d.operators[index]
 	config := filepath.Join(s.dir, "operator.yaml")
@@ -174,18 +178,18 @@ func (d *Network) joinOperator(ctx context.Context, group *errgroup.Group, index
 	return nil
 }
 
-// growStake doubles an operator's deposit; all of it stays allocated.
+// growStake doubles an operator's deposit, all of which stays allocated.
 func (d *Network) growStake(ctx context.Context, index int) error {
 	if err := d.mintTo(ctx, index, stakeOf(index)); err != nil {
 		return err
 	}
-	return d.enrolOperator(ctx, index, new(big.Int).Mul(big.NewInt(2), stakeOf(index)))
+	return d.enrollOperator(ctx, index, new(big.Int).Mul(big.NewInt(2), stakeOf(index)))
 }
 
-// leaveSet takes an operator out of the operator set. Its node goes on: it signs until its last epoch is over, and
-// serves its shares after it.
+// leaveSet deregisters an operator. Its node keeps running, because it signs until its last epoch ends and serves its
+// shares afterward.
 func (d *Network) leaveSet(ctx context.Context, index int) error {
-	o, err := d.newEnrolment(index, stakeOf(index))
+	o, err := d.newEnrollment(index, stakeOf(index))
 	if err != nil {
 		return err
 	}
@@ -193,7 +197,7 @@ func (d *Network) leaveSet(ctx context.Context, index int) error {
 	return err
 }
 
-// mintTo lets an operator give itself tokens, and waits until it has them.
+// mintTo mints tokens from an operator's own account, and waits until its balance includes them.
 func (d *Network) mintTo(ctx context.Context, index int, amount *big.Int) error {
 	token, err := bindings.NewDevToken(d.deployment.Token, d.l1.Client())
 	if err != nil {
@@ -214,13 +218,13 @@ func (d *Network) mintTo(ctx context.Context, index int, amount *big.Int) error 
 	if _, err := token.Mint(signer, signer.From, amount); err != nil {
 		return fmt.Errorf("mint stake: %w", err)
 	}
-	return waitUntil(ctx, d.patience(), func() (bool, error) {
+	return waitUntil(ctx, d.waitTimeout(), func() (bool, error) {
 		now, err := balance()
 		return err == nil && now.Cmp(before) > 0, err
 	})
 }
 
-func (d *Network) newEnrolment(index int, stake *big.Int) (*enroll.Operator, error) {
+func (d *Network) newEnrollment(index int, stake *big.Int) (*enroll.Operator, error) {
 	s := d.operators[index]
 	cfg := enroll.Config{Deployment: d.deployment, Wallet: enroll.FromKey(d.account(accountOperators + index)),
 		BLS: s.key, Socket: s.socket, Deposit: stake, Magnitude: enroll.FullMagnitude, MetadataURI: "data:,devnet"}
@@ -234,15 +238,15 @@ func (d *Network) newEnrolment(index int, stake *big.Int) (*enroll.Operator, err
 	return o, nil
 }
 
-// enrolOperator does whatever is missing until an operator has so much at stake in the operator set, with the code that
-// `espresso operator register` runs.
-func (d *Network) enrolOperator(ctx context.Context, index int, stake *big.Int) error {
+// enrollOperator performs the steps that are still missing for an operator to be registered with the given stake. It
+// uses the same code as `espresso operator register`.
+func (d *Network) enrollOperator(ctx context.Context, index int, stake *big.Int) error {
 	if d.isValidator(index) {
 		if err := d.restake(ctx, index, stake); err != nil {
 			return fmt.Errorf("restake the ETH of %s: %w", d.operators[index].name, err)
 		}
 	}
-	o, err := d.newEnrolment(index, stake)
+	o, err := d.newEnrollment(index, stake)
 	if err != nil {
 		return err
 	}
@@ -252,66 +256,68 @@ func (d *Network) enrolOperator(ctx context.Context, index int, stake *big.Int) 
 	}
 	if len(steps) > 0 {
 		address := d.l1.Account(accountOperators + index).Address
-		d.events.tell("registered", map[string]any{"operator": address, "steps": len(steps)},
+		d.events.emit("registered", map[string]any{"operator": address, "steps": len(steps)},
 			"%s registered: %s, stake %d, %d steps", d.operators[index].name, address,
 			new(big.Int).Div(stake, big.NewInt(1e18)), len(steps))
 	}
 	return nil
 }
 
-// wantNoGap: no block came later after the one before it than one view timeout. Who joins, leaves, grows or is slashed
-// keeps its node running, so no leader is missing: a dead one costs a timeout and a half, for the leader before it
-// broadcasts its certificate after half of one (Rule R3), and then R4's begins. While a thief has an operator's
-// connection, what its own node says there is lost, which may cost as much.
-func (d *Network) wantNoGap(ctx context.Context) error {
-	p, err := d.measurePace(ctx)
+// checkBlockGaps returns an error if two consecutive blocks are more than one view timeout apart. All nodes keep
+// running during the churn, so no leader is offline. An offline leader would cost 1.5 timeouts, because the previous
+// leader broadcasts its certificate after half a timeout (Rule R3), and only then does the timeout of Rule R4 begin.
+// The limit is doubled while the compromised key holds an operator's connection, because that node's messages on the
+// connection are lost.
+func (d *Network) checkBlockGaps(ctx context.Context) error {
+	p, err := d.measureGaps(ctx)
 	if err != nil {
 		return err
 	}
-	d.events.tell("gap", map[string]any{"longest_ms": p.gap.Milliseconds(), "height": p.at, "blocks": p.tip,
-		"lost_views": p.lost, "with_thief_ms": p.theftGap.Milliseconds(),
+	d.events.emit("gap", map[string]any{"longest_ms": p.gap.Milliseconds(), "height": p.at, "blocks": p.tip,
+		"lost_views": p.lost, "with_thief_ms": p.doubleSignGap.Milliseconds(),
 		"view_timeout_ms": d.cfg.Timeout.Milliseconds()},
-		"the longest gap between two of %d blocks was %s, at height %d; %d views had no block; a view timeout is %s",
+		"the longest gap among %d blocks was %s, at height %d; %d views had no block; the view timeout is %s",
 		p.tip, p.gap, p.at, p.lost, d.cfg.Timeout)
-	if p.theftGap > 2*d.cfg.Timeout {
-		return fmt.Errorf("no block for %s while a thief had an operator's connection; a view timeout is %s",
-			p.theftGap, d.cfg.Timeout)
+	if p.doubleSignGap > 2*d.cfg.Timeout {
+		return fmt.Errorf("no block for %s while the compromised key held an operator's connection; the view timeout "+
+			"is %s",
+			p.doubleSignGap, d.cfg.Timeout)
 	}
 	if p.gap > d.cfg.Timeout {
-		return fmt.Errorf("block %d came %s after the one before it; a view timeout is %s", p.at, p.gap, d.cfg.Timeout)
+		return fmt.Errorf("block %d came %s after its parent; the view timeout is %s", p.at, p.gap, d.cfg.Timeout)
 	}
 	return nil
 }
 
-// chainPace is how steadily the chain grew: the longest time between two blocks by their timestamps, the height of the
-// later one, and the views between blocks that have none.
-type chainPace struct {
-	gap      time.Duration
-	at, tip  types.Height
-	lost     types.View
-	theftGap time.Duration // the longest while a thief had an operator's connection, which is not in gap
+// blockGaps describes how steadily the chain grew. gap is the longest time between the timestamps of two consecutive
+// blocks, at is the height of the later one, and lost is the number of views without a block.
+type blockGaps struct {
+	gap           time.Duration
+	at, tip       types.Height
+	lost          types.View
+	doubleSignGap time.Duration // the longest gap during the double signing, which gap excludes
 }
 
-func (p *chainPace) take(parent, block *types.Words, theft timeSpan) {
+func (b *blockGaps) take(parent, block *types.Words, doubleSignSpan timeSpan) {
 	from, until := time.UnixMilli(int64(parent.Header.TimestampMs)), time.UnixMilli(int64(block.Header.TimestampMs))
 	gap := until.Sub(from)
-	if theft.overlaps(from, until) {
-		p.theftGap = max(p.theftGap, gap)
-	} else if gap > p.gap {
-		p.gap, p.at = gap, block.Height
+	if doubleSignSpan.overlaps(from, until) {
+		b.doubleSignGap = max(b.doubleSignGap, gap)
+	} else if gap > b.gap {
+		b.gap, b.at = gap, block.Height
 	}
 }
 
-func (d *Network) measurePace(ctx context.Context) (p chainPace, err error) {
-	if p.tip, err = d.unchangedOperators()[0].Height(ctx); err != nil {
+func (d *Network) measureGaps(ctx context.Context) (p blockGaps, err error) {
+	if p.tip, err = d.stableOperators()[0].Height(ctx); err != nil {
 		return p, err
 	}
 	var last types.Words
-	done := errors.New("that was the last one")
-	err = d.unchangedOperators()[0].Headers(ctx, 1, func(h *schema.Header) error {
+	done := errors.New("reached the last header")
+	err = d.stableOperators()[0].Headers(ctx, 1, func(h *schema.Header) error {
 		words := h.Words()
 		if last.Height > 0 {
-			p.take(&last, &words, d.theft)
+			p.take(&last, &words, d.doubleSignSpan)
 		}
 		if words.Slot.Epoch == last.Slot.Epoch && words.Slot.Era == last.Slot.Era {
 			p.lost += words.Slot.View - last.Slot.View - 1
@@ -327,33 +333,34 @@ func (d *Network) measurePace(ctx context.Context) (p chainPace, err error) {
 	return p, nil
 }
 
-// waitForRoots waits until the light client holds the table of every epoch up to the current one, and compares each
-// with the one that the chain's roots prove.
+// waitForRoots waits until the light client has the stake table of every epoch up to the current one. It returns an
+// error if a table differs from the one that the chain's epoch roots prove.
 func (d *Network) waitForRoots(ctx context.Context) error {
 	light, err := bindings.NewLightClient(d.deployment.LightClient, d.l1.Client())
 	if err != nil {
 		return err
 	}
-	status, err := d.unchangedOperators()[0].Status(ctx)
+	status, err := d.stableOperators()[0].Status(ctx)
 	if err != nil {
 		return err
 	}
 	for e := types.Epoch(0); e <= status.Epoch; e++ {
-		table, err := d.tables.Reached(ctx, d.unchangedOperators()[0], e)
+		table, err := d.tables.Reached(ctx, d.stableOperators()[0], e)
 		if err != nil {
 			return err
 		}
-		if err := waitUntil(ctx, d.patience(), func() (bool, error) {
+		if err := waitUntil(ctx, d.waitTimeout(), func() (bool, error) {
 			held, err := light.TableOf(&bind.CallOpts{Context: ctx}, uint64(e))
 			if err == nil && held != ([32]byte{}) && types.Hash(held) != table.Commitment() {
-				return false, fmt.Errorf("the light client holds %x, the chain proves %s", held, table.Commitment())
+				return false, fmt.Errorf("the light client has the commitment %x, but the chain proves %s", held,
+					table.Commitment())
 			}
 			return err == nil && held != ([32]byte{}), err
 		}); err != nil {
-			return fmt.Errorf("table of epoch %d on the light client: %w", e, err)
+			return fmt.Errorf("check the light client's stake table of epoch %d: %w", e, err)
 		}
 	}
-	d.events.tell("roots", map[string]any{"epochs": status.Epoch + 1},
-		"the light client holds the tables of epochs 0 to %d, each as the chain's roots prove it", status.Epoch)
+	d.events.emit("roots", map[string]any{"epochs": status.Epoch + 1},
+		"the light client has the stake tables of epochs 0 to %d, and all match the chain's epoch roots", status.Epoch)
 	return nil
 }

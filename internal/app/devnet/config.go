@@ -11,11 +11,12 @@ import (
 	"github.com/espresso-avs/espresso/internal/configfile"
 )
 
-// Config is config-files/devnet.yaml. Every key is also a flag of `espresso devnet`, which wins.
+// Config holds the settings of config-files/devnet.yaml. Each key is also a flag of `espresso devnet`, which overrides
+// it.
 type Config struct {
 	Operators  int           `yaml:"operators"`
 	BlockTime  time.Duration `yaml:"l1_block_time"`
-	Finality   uint64        `yaml:"l1_finality"` // L1 blocks that the finalized one is behind the head
+	Finality   uint64        `yaml:"l1_finality"` // number of blocks until an L1 block is final
 	Amsterdam  bool          `yaml:"amsterdam"`   // run L1 under the Amsterdam rules instead of Osaka
 	L1Port     int           `yaml:"l1_port"`
 	APIPort    int           `yaml:"api_port"`
@@ -41,18 +42,18 @@ type Config struct {
 	Bribed     bool          `yaml:"bribed_leaders"`
 	Epoch      uint64        `yaml:"epoch_blocks"`
 	JSON       bool          `yaml:"json"`
-	// UpgradeFrom is an older release's program.
+	// UpgradeFrom is the path of an older release's binary.
 	UpgradeFrom string        `yaml:"upgrade_from"`
 	LogLevel    string        `yaml:"log_level"`
 	Timeout     time.Duration `yaml:"view_timeout"`
 	Interval    time.Duration `yaml:"min_block_interval"`
 	EveryN      uint64        `yaml:"checkpoint_blocks"`
 	EveryT      time.Duration `yaml:"checkpoint_time"`
-	// End ends it as For does, when a program that runs the devnet has seen enough.
+	// End stops the devnet as For does. It lets a test choose the moment.
 	End <-chan time.Time `yaml:"-"`
 }
 
-// DefaultConfig is what counts when neither file nor flags say anything else.
+// DefaultConfig returns the settings that apply unless a file or a flag changes them.
 func DefaultConfig() Config {
 	return Config{Operators: 4, BlockTime: time.Second, Finality: devl1.DefaultFinality, TxBytes: 256, LogLevel: "warn",
 		Timeout:  2 * time.Second,
@@ -60,93 +61,97 @@ func DefaultConfig() Config {
 		EveryN:   1000, EveryT: 5 * time.Second, Payload: 4 << 20, Draws: int(types.DefaultParams().DADraws)}
 }
 
-// LoadConfig reads a strict file over the defaults.
+// LoadConfig reads a configuration file over the defaults. Unknown keys are errors.
 func LoadConfig(path string) (Config, error) {
 	cfg := DefaultConfig()
 	err := configfile.Load(path, "config-files/devnet.yaml", &cfg, cfg.Validate, &cfg.DataDir)
 	return cfg, err
 }
 
-// Validate lists every fault, one a line.
+// Validate returns all configuration errors, one per line.
 func (c *Config) Validate() error {
-	var faults []error
+	var errs []error
 	check := func(ok bool, text string) {
 		if !ok {
-			faults = append(faults, errors.New(text))
+			errs = append(errs, errors.New(text))
 		}
 	}
-	check(c.Operators >= 1 && c.Operators <= 50, "operators: 1 to 50")
-	check(c.BlockTime >= 100*time.Millisecond, "l1-block-time: at least 100ms")
-	check(c.Finality >= 1 && c.Finality <= 128, "l1-finality: 1 to 128 blocks")
-	check(c.Load >= 0 && c.Load <= 1e6, "load: 0 to 1,000,000 transactions a second")
-	check(c.TxBytes >= 16 && c.TxBytes <= 1<<20, "tx-bytes: 16 to 1,048,576; the first bytes make it unique")
-	check(c.For >= 0, "for: not negative")
+	check(c.Operators >= 1 && c.Operators <= 50, "operators: must be between 1 and 50")
+	check(c.BlockTime >= 100*time.Millisecond, "l1-block-time: must be at least 100ms")
+	check(c.Finality >= 1 && c.Finality <= 128, "l1-finality: must be between 1 and 128 blocks")
+	check(c.Load >= 0 && c.Load <= 1e6, "load: must be between 0 and 1,000,000 transactions per second")
+	check(c.TxBytes >= 16 && c.TxBytes <= 1<<20, "tx-bytes: must be between 16 and 1,048,576")
+	check(c.For >= 0, "for: must not be negative")
 	check(!c.DoubleSign || c.Operators >= 4,
-		"double-sign: needs at least 4 operators, so that the others go on without the slashed one")
+		"double-sign: requires at least 4 operators, so that the chain continues without the slashed one")
 	check(c.Payload >= 4<<20 && c.Payload <= int(types.DefaultParams().MaxPayload),
-		"payload-bytes: 4 MiB, which every leader makes room for, to 16 MiB")
-	check(c.Kill == "" || c.Processes && (c.For > 0 || c.absent() > 0),
-		"kill: needs processes, and for: it ends with a proof")
+		"payload-bytes: must be between 4 MiB and 16 MiB")
+	check(c.Kill == "" || c.Processes && (c.For > 0 || c.offlineCount() > 0),
+		"kill: requires --processes, and also --for unless the target is a number")
 	check(c.Kill == "" || c.Kill == killCocoa && c.Cocoa || c.Kill == killCommittee ||
-		c.absent() > 0 && c.absent() <= (c.Operators-1)/3,
-		"kill: cocoa (with --cocoa), committee, or a number of operators below a third")
-	check(c.absent() == 0 || c.Load > 0, "kill: operators are killed under load, to see what it costs")
-	check(!c.Signers || c.Processes, "signers: needs processes")
-	check(c.KillEvery == 0 || c.Processes && c.For > 0, "kill-every: needs processes, and for: it ends with a proof")
-	check(!c.Churn || c.Operators >= 4, "churn: needs at least 4 operators: one leaves, one is slashed")
-	check(!c.Churn || !c.DoubleSign, "churn: has a double signer already")
+		c.offlineCount() > 0 && c.offlineCount() <= (c.Operators-1)/3,
+		"kill: must be cocoa (with --cocoa), committee, or a number below one third of the operators")
+	check(c.offlineCount() == 0 || c.Load > 0, "kill: a number of operators requires --load")
+	check(!c.Signers || c.Processes, "signers: requires --processes")
+	check(c.KillEvery == 0 || c.Processes && c.For > 0, "kill-every: requires --processes and --for")
+	check(!c.Churn || c.Operators >= 4, "churn: requires at least 4 operators")
+	check(!c.Churn || !c.DoubleSign, "churn: cannot be combined with --double-sign, which it includes")
 	check(!c.Fork || c.Operators == forkOperators,
-		"fork: needs operators to be 7: two honest ones on each side, and three forged")
+		"fork: requires 7 operators: two honest ones on each side, and three Byzantine ones")
 	check(!c.Fork || !c.Processes && !c.Churn && !c.DoubleSign && c.Load == 0 && c.For == 0,
-		"fork: runs alone: no processes, churn, double-sign, load or for")
-	check(!c.Rollup || !c.Fork && c.UpgradeFrom == "", "rollup: not with fork or upgrade-from")
+		"fork: cannot be combined with --processes, --churn, --double-sign, --load or --for")
+	check(!c.Rollup || !c.Fork && c.UpgradeFrom == "", "rollup: cannot be combined with --fork or --upgrade-from")
 	check(!c.Halt || c.Rollup && c.BlockTime >= time.Second,
-		"halt: needs rollup, and an l1-block-time of a second or more: Ethereum's clock would run ahead")
-	check(!c.Partner || c.Rollup, "partner: needs rollup")
+		"halt: requires --rollup, and an --l1-block-time of at least 1s so that Ethereum's clock does not run ahead")
+	check(!c.Partner || c.Rollup, "partner: requires --rollup")
 	check(!c.Censor || c.Rollup && !c.Processes,
-		"censor: needs rollup, and not processes: an operator's own program leaves nothing out")
-	check(!c.Bribed || !c.Processes, "bribed-leaders: not with processes: an operator's own program cannot be bribed")
-	check(!c.Bribed || c.Operators >= 4 && !c.Fork, "bribed-leaders: needs at least 4 operators, and no fork")
+		"censor: requires --rollup, and cannot be combined with --processes, because the operator binary cannot censor")
+	check(!c.Bribed || !c.Processes, "bribed-leaders: cannot be combined with --processes")
+	check(!c.Bribed || c.Operators >= 4 && !c.Fork,
+		"bribed-leaders: requires at least 4 operators, and cannot be combined with --fork")
 	check(c.UpgradeFrom == "" || c.Processes && c.Operators >= 4,
-		"upgrade-from: needs processes, and at least 4 operators, so that the others go on")
+		"upgrade-from: requires --processes, and at least 4 operators so that the chain continues while one restarts")
 	check(c.UpgradeFrom == "" || !c.Churn && !c.DoubleSign && !c.Fork && !c.Bribed && !c.Market && !c.Cocoa &&
 		c.KillEvery == 0 && c.Kill == "",
-		"upgrade-from: runs alone: no churn, double-sign, fork, bribed-leaders, market, cocoa or kills")
+		"upgrade-from: cannot be combined with --churn, --double-sign, --fork, --bribed-leaders, --market, --cocoa, "+
+			"--kill or --kill-every")
 	params := c.params()
 	if err := params.Validate(); err != nil {
-		faults = append(faults, fmt.Errorf("epoch-blocks: %w", err))
+		errs = append(errs, fmt.Errorf("epoch-blocks: %w", err))
 	}
-	check(c.Timeout >= 50*time.Millisecond, "view-timeout: at least 50ms")
-	check(c.Interval >= 0 && c.Interval < c.Timeout/2, "min-block-interval: below half the view timeout")
-	check(c.EveryN > 0 && c.EveryT > 0, "checkpoint-blocks and checkpoint-time: positive")
-	check(c.L1Port >= 0 && c.L1Port < 65536 && c.APIPort >= 0 && c.APIPort+c.Operators < 65536, "ports: 0 to 65535")
-	return errors.Join(faults...)
+	check(c.Timeout >= 50*time.Millisecond, "view-timeout: must be at least 50ms")
+	check(c.Interval >= 0 && c.Interval < c.Timeout/2, "min-block-interval: must be less than half the view timeout")
+	check(c.EveryN > 0 && c.EveryT > 0, "checkpoint-blocks and checkpoint-time: must be positive")
+	check(c.L1Port >= 0 && c.L1Port < 65536 && c.APIPort >= 0 && c.APIPort+c.Operators < 65536,
+		"ports: must be between 0 and 65535")
+	return errors.Join(errs...)
 }
 
-// operatorsPerCore is how many operators a core carries at the default pace. All of them verify what each of them
-// sends, and read the devnet's own Ethereum, which shares the machine with them.
+// operatorsPerCore is the number of operators that one CPU core can run at the default speed. Each operator verifies
+// the messages of all others and reads the devnet's Ethereum, which runs on the same machine.
 const operatorsPerCore = 8
 
-// CheckMachine refuses more operators than the cores carry, unless somebody chose a pace for them.
+// CheckMachine returns an error if the cores cannot run the configured number of operators. It accepts any number if
+// the view timeout is longer than the default.
 func (c *Config) CheckMachine(cores int) error {
 	usual, most := DefaultConfig(), operatorsPerCore*cores
 	if c.Operators <= most || c.Timeout > usual.Timeout {
 		return nil
 	}
-	return fmt.Errorf("operators: the %d cores of this machine carry %d, not %d; take fewer, or try a slower network "+
-		"with --view-timeout 30s --l1-block-time 12s", cores, most, c.Operators)
+	return fmt.Errorf("operators: the %d cores of this machine can run %d operators, not %d; use fewer, or slow the "+
+		"network down with --view-timeout 30s --l1-block-time 12s", cores, most, c.Operators)
 }
 
-// Blocks of a churn's epochs, when nobody chose: an idle chain makes one in 3/8 of the view timeout, one under load
-// dozens a second.
+// Default epoch lengths, in blocks. An idle chain produces a block every 3/8 of the view timeout, and a loaded one
+// produces dozens per second.
 const (
-	churnIdle   = types.MinEpochBlocks
-	churnLoaded = 256
-	// joinable lets who joins an idle chain vote within some three minutes, which are two epochs
-	joinable = 128
+	churnIdleEpoch   = types.MinEpochBlocks
+	churnLoadedEpoch = 256
+	// idleEpoch lets an operator that joins an idle chain vote after two epochs, which is about three minutes.
+	idleEpoch = 128
 )
 
-// params are those of a new chain; a resumed one keeps its own.
+// params returns the parameters for a new chain. A resumed chain keeps the ones it was deployed with.
 func (c *Config) params() types.Params {
 	p := types.DefaultParams()
 	p.DADraws = uint32(max(c.Draws, 0))
@@ -154,34 +159,34 @@ func (c *Config) params() types.Params {
 	case c.Epoch > 0:
 		p.EpochBlocks = c.Epoch
 	case c.Churn && c.Load > 0, c.UpgradeFrom != "":
-		p.EpochBlocks = churnLoaded
+		p.EpochBlocks = churnLoadedEpoch
 	case c.Churn:
-		p.EpochBlocks = churnIdle
+		p.EpochBlocks = churnIdleEpoch
 	case c.Load == 0 && !c.Fork:
-		p.EpochBlocks = joinable
+		p.EpochBlocks = idleEpoch
 	}
 	return p
 }
 
-// chain is what to deploy: EigenLayer's windows are as long as two epochs of an idle chain need, so that no table
-// expires in use.
+// chain returns what to deploy. EigenLayer's delays cover two epochs of an idle chain, so that no stake table expires
+// while it is in use.
 func (c *Config) chain() deploy.DevConfig {
 	block := c.Timeout / 2
 	if c.Fork {
-		block = 4 * c.Timeout // leaders of the other side are missing
+		block = 4 * c.Timeout // the leaders on the other side of the partition time out
 	}
 	return deploy.DevConfig{Params: c.params(), Delays: deploy.DelaysFor(c.params(),
 		deploy.ChainTiming{Block: block, L1Block: c.BlockTime, Finality: c.Finality})}
 }
 
-// l1Age is how far in the past Ethereum begins: each block that is made in advance takes a second of its time, and the
-// chain's first block must not lie in the future.
+// l1Age returns how far in the past Ethereum's genesis is. Each block that is mined in advance adds one second to
+// Ethereum's clock, which must not be in the future when the sequencer starts.
 func (c *Config) l1Age() time.Duration {
 	made := time.Duration(c.chain().Delays.Withdrawal) + time.Duration(c.Finality)
 	return made*time.Second + devl1.GenesisAge
 }
 
-// operatorDirs are the operators that get a directory: the churn's joiner is one more.
+// operatorDirs returns the number of operator directories, including one for the operator that joins with --churn.
 func (c *Config) operatorDirs() int {
 	if c.Churn {
 		return c.Operators + 1

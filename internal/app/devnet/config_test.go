@@ -8,17 +8,17 @@ import (
 	"time"
 )
 
-func TestTheDevnetsConfigurationHoldsTheDefaults(t *testing.T) {
+func TestSampleConfigHasTheDefaults(t *testing.T) {
 	cfg, err := LoadConfig(filepath.Join("..", "..", "..", "config-files", "devnet.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	if want := DefaultConfig(); cfg != want {
-		t.Fatalf("the file says %+v, the defaults are %+v", cfg, want)
+		t.Fatalf("the file has %+v, the defaults are %+v", cfg, want)
 	}
 }
 
-func TestADevnetSaysWhichPortsAreTaken(t *testing.T) {
+func TestChoosePortsRejectsPortsInUse(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -31,24 +31,23 @@ func TestADevnetSaysWhichPortsAreTaken(t *testing.T) {
 	}
 }
 
-// TestADevnetSaysHowManyOperatorsAMachineCarries: at once, and not to who chose a slower pace.
-func TestADevnetSaysHowManyOperatorsAMachineCarries(t *testing.T) {
+func TestCheckMachineLimitsOperatorsAtTheDefaultSpeed(t *testing.T) {
 	cfg := DefaultConfig()
 	if err := cfg.CheckMachine(1); err != nil {
 		t.Errorf("four operators: %v", err)
 	}
 	cfg.Operators = 50
-	if err := cfg.CheckMachine(2); err == nil || !strings.Contains(err.Error(), "carry 16") {
+	if err := cfg.CheckMachine(2); err == nil || !strings.Contains(err.Error(), "can run 16") {
 		t.Errorf("fifty operators on two cores: %v", err)
 	}
 	if cfg.Timeout = time.Minute; cfg.CheckMachine(2) != nil {
-		t.Error("a chosen pace is refused")
+		t.Error("a longer view timeout was rejected")
 	}
 }
 
-// Blocks that are made in advance take a second of Ethereum's time each. Where they end in the future, nobody may vote
-// for the chain's first block.
-func TestEthereumBeginsBeforeTheBlocksOfItsSetUp(t *testing.T) {
+// Each block that is mined in advance adds one second to Ethereum's clock. If the clock were in the future afterward,
+// no operator could vote for the first block.
+func TestL1AgeCoversTheBlocksMinedInAdvance(t *testing.T) {
 	for _, block := range []time.Duration{100 * time.Millisecond, 500 * time.Millisecond, time.Second,
 		12 * time.Second} {
 		cfg := DefaultConfig()

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// eventWriter tells people, or with JSON programs, what the devnet does. mu guards out.
+// eventWriter prints the devnet's events as text or as JSON lines. mu guards out.
 type eventWriter struct {
 	mu    sync.Mutex
 	out   io.Writer
@@ -20,13 +20,13 @@ func newEventWriter(out io.Writer, asJSON bool) *eventWriter {
 	return &eventWriter{out: out, json: asJSON, began: time.Now()}
 }
 
-// tell prints one event: a name for programs with its fields, and a sentence for people.
-func (n *eventWriter) tell(event string, fields map[string]any, format string, args ...any) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	at := time.Since(n.began)
-	if !n.json {
-		n.line(fmt.Sprintf("%7.2fs  %s", at.Seconds(), fmt.Sprintf(format, args...)))
+// emit prints one event. JSON output contains its name and fields, and text output contains the formatted message.
+func (e *eventWriter) emit(event string, fields map[string]any, format string, args ...any) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	at := time.Since(e.began)
+	if !e.json {
+		e.line(fmt.Sprintf("%7.2fs  %s", at.Seconds(), fmt.Sprintf(format, args...)))
 		return
 	}
 	line := map[string]any{"event": event, "at_ms": at.Milliseconds()}
@@ -37,13 +37,14 @@ func (n *eventWriter) tell(event string, fields map[string]any, format string, a
 	if err != nil {
 		raw = []byte(fmt.Sprintf("{%q:%q}", "event", event))
 	}
-	n.line(string(raw))
+	e.line(string(raw))
 }
 
-// page names the web page of the first operator.
-func (n *eventWriter) page(url string) {
-	n.tell("page", map[string]any{"url": url}, "open %s in a browser: in a few seconds it shows this network", url)
+// page prints the address of the first operator's web page.
+func (e *eventWriter) page(url string) {
+	e.emit("page", map[string]any{"url": url},
+		"open %s in a browser to watch this network; the page is ready in a few seconds", url)
 }
 
-// line writes; when nobody reads any more there is nobody to tell.
-func (n *eventWriter) line(text string) { _, _ = fmt.Fprintln(n.out, text) }
+// line prints one line. It ignores errors, because there is nowhere to report them if the output is closed.
+func (e *eventWriter) line(text string) { _, _ = fmt.Fprintln(e.out, text) }

@@ -13,7 +13,8 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 )
 
-// openDataDir is the chosen directory, or a temporary one with the way to remove it.
+// openDataDir creates the chosen directory. If chosen is empty, it creates a temporary directory and also returns a
+// function that removes it.
 func openDataDir(chosen string) (dir string, remove func() error, err error) {
 	if chosen != "" {
 		if dir, err = filepath.Abs(chosen); err != nil {
@@ -30,14 +31,14 @@ func openDataDir(chosen string) (dir string, remove func() error, err error) {
 	return dir, func() error { return os.RemoveAll(dir) }, nil
 }
 
-// operatorFile is the configuration of a devnet's operator.
+// operatorFile returns the path of operator i's configuration file.
 func operatorFile(dir string, i int) string {
 	return filepath.Join(dir, fmt.Sprintf("operator-%d", i), "operator.yaml")
 }
 
-// keepYAML writes a configuration unless the file says the same already: an older program reads what it wrote itself,
-// and may refuse keys that came later.
-func keepYAML[T any](file string, v T, load func(string) (T, error)) error {
+// writeYAMLIfChanged writes a configuration file unless it already has the same settings. This preserves the files of
+// an older release, whose binary would reject newer keys.
+func writeYAMLIfChanged[T any](file string, v T, load func(string) (T, error)) error {
 	if was, err := load(file); err == nil {
 		before, err1 := yaml.Marshal(was)
 		now, err2 := yaml.Marshal(v)
@@ -48,8 +49,8 @@ func keepYAML[T any](file string, v T, load func(string) (T, error)) error {
 	return writeYAML(file, v)
 }
 
-// holdsNetwork reports whether a directory holds a network.
-func holdsNetwork(dir string) bool {
+// containsNetwork reports whether a devnet has been deployed in dir.
+func containsNetwork(dir string) bool {
 	_, err := os.Stat(filepath.Join(dir, "deployment.json"))
 	return err == nil
 }
@@ -57,7 +58,7 @@ func holdsNetwork(dir string) bool {
 func newPasswordFile(path string) (keystore.Password, error) {
 	var raw [16]byte
 	if _, err := rand.Read(raw[:]); err != nil {
-		return keystore.Password{}, fmt.Errorf("draw a password: %w", err)
+		return keystore.Password{}, fmt.Errorf("generate a password: %w", err)
 	}
 	text := hex.EncodeToString(raw[:])
 	if err := os.WriteFile(path, []byte(text+"\n"), 0o600); err != nil {
@@ -74,8 +75,8 @@ func writeYAML(path string, v any) error {
 	return os.WriteFile(path, raw, 0o600)
 }
 
-// writeSpareKeys leaves an account with ether for each program that somebody wants to run beside the devnet's own: the
-// key files that config-files names.
+// writeSpareKeys writes a funded account for each service that users may run alongside the devnet. The samples in
+// config-files refer to these key files.
 func (d *Network) writeSpareKeys() error {
 	for i, name := range [accountOperators - accountSpare]string{"operator", "aggregator", "slasher", "builder"} {
 		if _, _, err := d.keyFiles(d.path("keys"), name, accountSpare+i); err != nil {
@@ -85,7 +86,7 @@ func (d *Network) writeSpareKeys() error {
 	return nil
 }
 
-// keyFiles writes the keystore of one of the devnet's accounts, and its password beside it.
+// keyFiles writes the keystore and the password file of a devnet account, unless they exist, and returns their paths.
 func (d *Network) keyFiles(dir, name string, account int) (store, password string, err error) {
 	store, password = filepath.Join(dir, name+".json"), filepath.Join(dir, name+".password")
 	if _, err := os.Stat(store); err == nil {

@@ -27,53 +27,54 @@ import (
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
-// The fork: seven operators, of whom three have more than a third of the stake and run each key twice, from two
-// records: what docs/operator.md warns of. The network is divided, so that each half of the honest ones sees one of
-// each pair of twins, and both halves have a quorum. Nothing in the product can do this: a thief copies a key file and
-// makes a second vault.
+// The roles in the fork scenario. Three of seven operators are Byzantine and hold more than one third of the stake.
+// Each of them runs two nodes with the same key and separate safety records, which docs/operator.md warns against. The
+// network is partitioned so that each half of the honest operators sees one node of each pair, and both halves have a
+// quorum.
 const (
 	forkOperators   = 7
-	firstOther      = 2 // operators 0 and 1: the side that L1 hears of, and that goes on
-	firstForged     = 4 // operators 2 and 3: the other side; the rest is forged
+	firstIsolated   = 2 // operators 0 and 1 are on the side whose checkpoints reach L1
+	firstByzantine  = 4 // operators 2 and 3 are on the isolated side, and the rest are Byzantine
 	blocksAfterFork = 12
 )
 
-// SpeedUpFork is what a fork changes in the defaults, to be short: it needs two epochs to end, and the views of leaders
-// on the other side time out.
+// SpeedUpFork changes the defaults so that the fork scenario finishes quickly. It needs two epochs, in which the views
+// of the leaders on the other side time out.
 func (c *Config) SpeedUpFork() {
 	c.Operators, c.Epoch, c.Timeout = forkOperators, 24, time.Second
 }
 
-// partition is who sees whom. Nodes find each other by the sockets that L1 shows; each is shown those of its side.
+// partition splits the network in two. Nodes find each other through the sockets registered on L1, so it shows each
+// node only the sockets of its own side.
 type partition struct {
-	d           *Network
-	forgedTwins []*Operator // of the forged operators, in order
-	healed      atomic.Bool
+	d          *Network
+	duplicates []*Operator // the second node of each Byzantine operator, in order
+	healed     atomic.Bool
 }
 
-// socketOf is where a node of one side finds an operator.
-func (v *partition) socketOf(otherSide bool, to types.Address) string {
-	for i, s := range v.d.operators {
+// socketOf returns the address at which a node on the given side reaches an operator.
+func (p *partition) socketOf(otherSide bool, to types.Address) string {
+	for i, s := range p.d.operators {
 		switch {
-		case types.Address(v.d.l1.Account(accountOperators+i).Address) != to:
-		case i >= firstForged && otherSide:
-			return v.forgedTwins[i-firstForged].socket
-		case i >= firstForged, v.healed.Load(), otherSide == (i >= firstOther):
+		case types.Address(p.d.l1.Account(accountOperators+i).Address) != to:
+		case i >= firstByzantine && otherSide:
+			return p.duplicates[i-firstByzantine].socket
+		case i >= firstByzantine, p.healed.Load(), otherSide == (i >= firstIsolated):
 			return s.socket
 		default:
-			return "127.0.0.1:1" // nobody listens there
+			return "127.0.0.1:1" // unreachable
 		}
 	}
 	return ""
 }
 
-// partitionedL1 is L1 as a node of one side sees it: only where the operators listen is another matter.
+// partitionedL1 is L1 as one side of the partition sees it. Only the operators' sockets differ from the real L1.
 type partitionedL1 struct {
 	operator.Ethereum
 	socketOf func(types.Address) string
 }
 
-// Table is the operator set with the side's sockets.
+// Table returns the operator set with the sockets of this side.
 func (l partitionedL1) Table(ctx context.Context, at types.L1Ref) ([]committee.Member, []string, error) {
 	members, _, err := l.Ethereum.Table(ctx, at)
 	return members, l.sockets(members), err
@@ -87,38 +88,38 @@ func (l partitionedL1) sockets(members []committee.Member) []string {
 	return out
 }
 
-// partitionNetwork makes the twins and lets every operator run on its side.
+// partitionNetwork adds the duplicate nodes to programs, and makes every operator run on its side of the partition.
 func (d *Network) partitionNetwork(programs []program) ([]program, error) {
 	v := &partition{d: d}
 	d.partition = v
 	for i, s := range d.operators {
 		at := slices.IndexFunc(programs, func(p program) bool { return p.name == s.name })
 		programs[at].run = func(ctx context.Context) error {
-			return v.runNode(ctx, s, !v.healed.Load() && i >= firstOther && i < firstForged)
+			return v.runNode(ctx, s, !v.healed.Load() && i >= firstIsolated && i < firstByzantine)
 		}
 	}
-	for _, s := range d.operators[firstForged:] {
-		t, err := d.newTwin(s)
+	for _, s := range d.operators[firstByzantine:] {
+		t, err := d.newDuplicate(s)
 		if err != nil {
-			return nil, fmt.Errorf("twin of %s: %w", s.name, err)
+			return nil, fmt.Errorf("create the duplicate of %s: %w", s.name, err)
 		}
-		v.forgedTwins = append(v.forgedTwins, t)
+		v.duplicates = append(v.duplicates, t)
 		programs = append(programs, program{name: t.name, run: func(ctx context.Context) error {
 			return v.runNode(ctx, t, true)
 		}})
 	}
-	// L1 hears of one side.
+	// The aggregator only posts the checkpoints of one side.
 	file := d.path("aggregator", "aggregator.yaml")
 	c, err := aggregator.LoadConfig(file)
 	if err != nil {
 		return nil, err
 	}
-	c.Operators = d.urls()[:firstOther]
+	c.Operators = d.urls()[:firstIsolated]
 	return programs, writeYAML(file, c)
 }
 
-// newTwin is a second operator with the same key and an empty record.
-func (d *Network) newTwin(s *Operator) (*Operator, error) {
+// newDuplicate creates a second node with the same key as s and an empty safety record.
+func (d *Network) newDuplicate(s *Operator) (*Operator, error) {
 	t := &Operator{name: s.name + "-twin", dir: d.path(s.name + "-twin"), key: s.key}
 	if err := os.MkdirAll(t.dir, 0o700); err != nil {
 		return nil, err
@@ -145,12 +146,12 @@ func (d *Network) newTwin(s *Operator) (*Operator, error) {
 	return t, t.configure(d, api)
 }
 
-// runNode is `espresso operator run` on one side. A node that hears its twin stops, as it should; a thief starts it
-// again.
-func (v *partition) runNode(ctx context.Context, s *Operator, otherSide bool) error {
+// runNode runs an operator on one side of the partition. A node stops when it detects its doppelganger, so runNode
+// restarts it as an attacker would.
+func (p *partition) runNode(ctx context.Context, s *Operator, otherSide bool) error {
 	log := daemon.NewLogger(os.Stderr, s.cfg.LogLevel).With().Str("node", s.name).Logger()
 	for {
-		err := v.runNodeOnce(ctx, s, otherSide, log)
+		err := p.runNodeOnce(ctx, s, otherSide, log)
 		var heard *doppelganger.Sighting
 		if !errors.As(err, &heard) {
 			return err
@@ -158,14 +159,14 @@ func (v *partition) runNode(ctx context.Context, s *Operator, otherSide bool) er
 	}
 }
 
-func (v *partition) runNodeOnce(ctx context.Context, s *Operator, otherSide bool,
+func (p *partition) runNodeOnce(ctx context.Context, s *Operator, otherSide bool,
 	log zerolog.Logger) (err error) {
-	signer, err := daemon.OpenSigner(ctx, &s.cfg, v.d.deployment.Domain(), log)
+	signer, err := daemon.OpenSigner(ctx, &s.cfg, p.d.deployment.Domain(), log)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, signer.Close()) }()
-	begin, err := daemon.AwaitStart(ctx, v.d.chain, v.d.deployment, log)
+	begin, err := daemon.AwaitStart(ctx, p.d.chain, p.d.deployment, log)
 	if err != nil {
 		return err
 	}
@@ -173,8 +174,8 @@ func (v *partition) runNodeOnce(ctx context.Context, s *Operator, otherSide bool
 	if err != nil {
 		return err
 	}
-	l1 := partitionedL1{operator.NewEthereum(v.d.chain, v.d.deployment), func(to types.Address) string {
-		return v.socketOf(otherSide, to)
+	l1 := partitionedL1{operator.NewEthereum(p.d.chain, p.d.deployment), func(to types.Address) string {
+		return p.socketOf(otherSide, to)
 	}}
 	start.Sockets = l1.sockets(begin.Table)
 	node, err := operator.New(s.cfg, operator.Dependencies{Start: start, L1: l1, Members: begin.Table, Keeper: signer,
@@ -186,16 +187,15 @@ func (v *partition) runNodeOnce(ctx context.Context, s *Operator, otherSide bool
 	return node.Run(ctx)
 }
 
-// playFork waits until both sides have decided different chains, and shows how that ends: everybody forged is convicted
-// and loses everything, the chain that L1 knows goes on without them, and the honest ones of the other side are back on
-// it.
-func (d *Network) playFork(ctx context.Context, group *errgroup.Group) error {
-	if err := d.waitForConviction(ctx); err != nil {
+// runFork waits until the two sides have finalized different chains. It then checks that the Byzantine operators lose
+// all their stake, that the chain known to L1 continues without them, and that the isolated honest operators rejoin it.
+func (d *Network) runFork(ctx context.Context, group *errgroup.Group) error {
+	if err := d.waitForForkEvidence(ctx); err != nil {
 		return err
 	}
-	// The other side has nothing to add. Its honest operators keep their vaults and forget its chain; they come back
-	// when the epoch that they signed in is over.
-	for _, s := range slices.Concat(d.operators[firstOther:firstForged], d.partition.forgedTwins) {
+	// Stop the isolated side. Its honest operators keep their safety records and delete their chain. They restart after
+	// the epoch in which they signed has ended.
+	for _, s := range slices.Concat(d.operators[firstIsolated:firstByzantine], d.partition.duplicates) {
 		d.running[s.name].stop()
 	}
 	if err := d.waitForSlashes(ctx); err != nil {
@@ -205,52 +205,52 @@ func (d *Network) playFork(ctx context.Context, group *errgroup.Group) error {
 		return err
 	}
 	d.partition.healed.Store(true)
-	for _, s := range d.operators[firstOther:firstForged] {
+	for _, s := range d.operators[firstIsolated:firstByzantine] {
 		if err := os.RemoveAll(filepath.Join(s.cfg.DataDir, "store")); err != nil {
-			return fmt.Errorf("forget the other chain: %w", err)
+			return fmt.Errorf("delete the isolated side's chain: %w", err)
 		}
 		d.running[s.name] = d.launch(ctx, group, d.running[s.name].program)
 	}
-	d.events.tell("healed", nil,
-		"the network is whole again; %s and %s forget their chain, keep their vaults, and follow the others",
-		d.operators[firstOther].name, d.operators[firstOther+1].name)
+	d.events.emit("healed", nil,
+		"the partition has ended; %s and %s deleted their chain, kept their safety records, and sync from the others",
+		d.operators[firstIsolated].name, d.operators[firstIsolated+1].name)
 	without, err := d.waitForCleanTable(ctx)
 	if err != nil {
 		return err
 	}
-	for _, s := range d.operators[firstForged:] {
+	for _, s := range d.operators[firstByzantine:] {
 		d.running[s.name].stop()
 	}
-	if err := d.wantHonestChain(ctx, without); err != nil {
+	if err := d.checkHonestChain(ctx, without); err != nil {
 		return err
 	}
 	return d.waitForRoots(ctx)
 }
 
-// forgedOperators are the operators whose keys run twice.
-func (d *Network) forgedOperators() []types.Address {
+// byzantineOperators returns the operators whose keys run on two nodes.
+func (d *Network) byzantineOperators() []types.Address {
 	var out []types.Address
-	for i := firstForged; i < forkOperators; i++ {
+	for i := firstByzantine; i < forkOperators; i++ {
 		out = append(out, types.Address(d.l1.Account(accountOperators+i).Address))
 	}
 	return out
 }
 
-// waitForConviction waits until the slasher has a case that names all of them, and nobody else, for a fork.
-func (d *Network) waitForConviction(ctx context.Context) error {
+// waitForForkEvidence waits until the slasher has fork evidence against exactly the Byzantine operators.
+func (d *Network) waitForForkEvidence(ctx context.Context) error {
 	table, err := d.tables.Reached(ctx, d.nodes[0], 0)
 	if err != nil {
 		return err
 	}
 	want := types.Bitmap{}
-	for _, o := range d.forgedOperators() {
+	for _, o := range d.byzantineOperators() {
 		i, _ := table.Index(o)
 		want = want.With(i)
 	}
-	return waitUntil(ctx, d.patience(), func() (bool, error) {
+	return waitUntil(ctx, d.waitTimeout(), func() (bool, error) {
 		stored, err := cases.Read(d.path("slasher", "data", "docket"))
 		if err != nil {
-			return false, nil // not there yet
+			return false, nil // the slasher has not created its store yet
 		}
 		for _, c := range stored {
 			if !evidence.IsJoint(c.Evidence) {
@@ -264,9 +264,10 @@ func (d *Network) waitForConviction(ctx context.Context) error {
 				continue
 			}
 			b := j.Branches
-			d.events.tell("fork", map[string]any{"height": b[0].Height, "one": b[0].Block, "other": b[1].Block,
-				"guilty": d.forgedOperators(), "case": c.ID},
-				"a fork: blocks %s and %s of height %d are both final; the certificates name the three who signed both",
+			d.events.emit("fork", map[string]any{"height": b[0].Height, "one": b[0].Block, "other": b[1].Block,
+				"guilty": d.byzantineOperators(), "case": c.ID},
+				"fork: blocks %s and %s at height %d are both final, and their certificates identify the three "+
+					"operators that signed both",
 				b[0].Block.Short(), b[1].Block.Short(), b[0].Height)
 			return true, nil
 		}
@@ -274,14 +275,14 @@ func (d *Network) waitForConviction(ctx context.Context) error {
 	})
 }
 
-// waitForSlashes waits until AllocationManager has taken everything from the forged operators, and sees that nobody
-// else lost anything.
+// waitForSlashes waits until the Byzantine operators have lost all their stake. It returns an error if an honest
+// operator was slashed.
 func (d *Network) waitForSlashes(ctx context.Context) error {
-	forged := d.forgedOperators()
-	if err := waitUntil(ctx, d.patience(), func() (bool, error) {
+	byzantine := d.byzantineOperators()
+	if err := waitUntil(ctx, d.waitTimeout(), func() (bool, error) {
 		at, err := d.chain.Finalized(ctx)
 		if err != nil {
-			return false, nil // L1 between two blocks
+			return false, nil // retry after the next L1 block
 		}
 		list, err := registry.Operators(ctx, d.chain, d.deployment, at)
 		if err != nil {
@@ -289,26 +290,27 @@ func (d *Network) waitForSlashes(ctx context.Context) error {
 		}
 		left := 0
 		for i := range list {
-			guilty, part := slices.Contains(forged, list[i].Address), slashedPart(&list[i])
-			if !guilty && part > 0 {
+			offender, part := slices.Contains(byzantine, list[i].Address), slashedPart(&list[i])
+			if !offender && part > 0 {
 				return false, fmt.Errorf("honest operator %s lost %.0f %%", list[i].Address, 100*part)
 			}
-			if guilty && part < 1 {
+			if offender && part < 1 {
 				left++
 			}
 		}
 		return left == 0, nil
 	}); err != nil {
-		return fmt.Errorf("not everything was taken: %w", err)
+		return fmt.Errorf("wait for the Byzantine operators to be slashed: %w", err)
 	}
-	d.events.tell("slashed", map[string]any{"operators": forged, "part": 1.0},
-		"all stake of %s, %s and %s is slashed, nobody else's", forged[0], forged[1], forged[2])
+	d.events.emit("slashed", map[string]any{"operators": byzantine, "part": 1.0},
+		"%s, %s and %s lost all their stake, and no other operator was slashed", byzantine[0], byzantine[1],
+		byzantine[2])
 	return nil
 }
 
-// waitForCleanTable waits for the first epoch whose table has none of the forged.
+// waitForCleanTable waits for the first stake table without a Byzantine operator, and returns it.
 func (d *Network) waitForCleanTable(ctx context.Context) (*committee.Committee, error) {
-	forged := d.forgedOperators()
+	byzantine := d.byzantineOperators()
 	for e := types.Epoch(2); ; e++ {
 		if err := d.awaitEpoch(ctx, e); err != nil {
 			return nil, err
@@ -317,28 +319,29 @@ func (d *Network) waitForCleanTable(ctx context.Context) (*committee.Committee, 
 		if err != nil {
 			return nil, err
 		}
-		if !slices.ContainsFunc(forged, func(o types.Address) bool { _, in := table.Index(o); return in }) {
-			d.events.tell("table", map[string]any{"epoch": e, "operators": table.N()},
-				"epoch %d has a table of %d operators: the forged ones are gone", e, table.N())
+		if !slices.ContainsFunc(byzantine, func(o types.Address) bool { _, in := table.Index(o); return in }) {
+			d.events.emit("table", map[string]any{"epoch": e, "operators": table.N()},
+				"the stake table of epoch %d has %d operators, and none of the Byzantine ones", e, table.N())
 			return table, nil
 		}
 	}
 }
 
-// wantHonestChain sees the chain grow without the forged, and all honest operators on it.
-func (d *Network) wantHonestChain(ctx context.Context, table *committee.Committee) error {
+// checkHonestChain checks that the chain grows without the Byzantine operators, and that all honest operators agree on
+// it.
+func (d *Network) checkHonestChain(ctx context.Context, table *committee.Committee) error {
 	from, err := d.nodes[0].Height(ctx)
 	if err != nil {
 		return err
 	}
 	var blocks []schema.BlockHash
-	for _, node := range d.nodes[:firstForged] {
+	for _, node := range d.nodes[:firstByzantine] {
 		var h *schema.Header
-		if err := waitUntil(ctx, d.patience(), func() (bool, error) {
+		if err := waitUntil(ctx, d.waitTimeout(), func() (bool, error) {
 			h, err = node.Header(ctx, from+blocksAfterFork)
 			return err == nil, nil
 		}); err != nil {
-			return fmt.Errorf("the chain does not go on without the forged: %w", err)
+			return fmt.Errorf("the chain does not continue without the Byzantine operators: %w", err)
 		}
 		words := h.Words()
 		blocks = append(blocks, schema.BlockHash(words.Hash()))
@@ -346,7 +349,7 @@ func (d *Network) wantHonestChain(ctx context.Context, table *committee.Committe
 	if len(slices.Compact(blocks)) != 1 {
 		return fmt.Errorf("honest operators differ at height %d", from+blocksAfterFork)
 	}
-	d.events.tell("goes_on", map[string]any{"from": from, "to": from + blocksAfterFork, "epoch": table.Epoch()},
-		"the four honest operators go on together: height %d to %d, one chain", from, from+blocksAfterFork)
+	d.events.emit("goes_on", map[string]any{"from": from, "to": from + blocksAfterFork, "epoch": table.Epoch()},
+		"the four honest operators continue on one chain, from height %d to %d", from, from+blocksAfterFork)
 	return nil
 }

@@ -4,4 +4,4 @@ package devnet
 
 import "syscall"
 
-func ownGroup() *syscall.SysProcAttr { return nil }
+func newProcessGroup() *syscall.SysProcAttr { return nil }

@@ -4,5 +4,6 @@ package devnet
 
 import "syscall"
 
-// ownGroup keeps Ctrl-C of the terminal from the devnet's processes: the devnet ends them itself, in order.
-func ownGroup() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setpgid: true} }
+// newProcessGroup starts a child in its own process group, so that Ctrl-C in the terminal does not reach it. The devnet
+// stops its children itself.
+func newProcessGroup() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setpgid: true} }

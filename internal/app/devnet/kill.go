@@ -20,22 +20,21 @@ import (
 	"github.com/espresso-avs/espresso/internal/clock"
 )
 
-// What may be cut off in the middle of a run.
+// The values of --kill that name a service to kill halfway through the run.
 const (
 	killCocoa     = "cocoa"
 	killCommittee = "committee"
 )
 
-// killTargets are the programs that are killed in mid-run, and the operators among them.
+// killTargets are the programs that are killed halfway through the run, and the operators among them.
 type killTargets struct {
 	names     []string
 	operators []int
 	dead      map[types.OperatorIndex]bool
-	table     *committee.Committee // of epoch 0, in which all of it happens
+	table     *committee.Committee // the stake table of epoch 0, in which the whole scenario runs
 }
 
-// observedBlock is a block as a client saw it: when it was proposed, and how long it took until its payload could be
-// read.
+// observedBlock records when a block was proposed, and how long it took until a client could read its payload.
 type observedBlock struct {
 	slot     types.Slot
 	height   types.Height
@@ -44,8 +43,8 @@ type observedBlock struct {
 	bytes    uint64
 }
 
-// chooseKillTargets finds whom to kill. The committee must hold less than a third of the stake, or the chain would
-// rightly stop.
+// chooseKillTargets returns the programs that --kill names. It returns an error if the DA committee has one third of
+// the stake or more, because the chain would stall without it.
 func (d *Network) chooseKillTargets(ctx context.Context) (*killTargets, error) {
 	table, err := d.tables.Table(0)
 	if err != nil {
@@ -66,8 +65,8 @@ func (d *Network) chooseKillTargets(ctx context.Context) (*killTargets, error) {
 		return nil, err
 	}
 	if weight >= table.Blocking() {
-		return nil, fmt.Errorf("the %d members of the data committee hold a third of the stake or more: use fewer "+
-			"da-draws or more operators", len(drawn.Members()))
+		return nil, fmt.Errorf("the %d members of the DA committee have one third of the stake or more: lower "+
+			"--da-draws or add operators", len(drawn.Members()))
 	}
 	for i, s := range d.operators {
 		index, ok := table.Index(types.Address(d.l1.Account(accountOperators + i).Address))
@@ -78,9 +77,9 @@ func (d *Network) chooseKillTargets(ctx context.Context) (*killTargets, error) {
 	return v, ctx.Err()
 }
 
-// killMidRun kills the relay or the data committee in the middle of a run and starts it again at the end. It says what
-// the chain did before and after, and fails when a view was lost whose leader lived: both only make it faster
-// (docs/tiramisu.md).
+// killMidRun kills the relay or the DA committee halfway through the run, and restarts it at the end. It prints the
+// performance before and after. Both only speed the chain up (docs/tiramisu.md), so it returns an error if a running
+// leader lost its view.
 func (d *Network) killMidRun(ctx context.Context, end <-chan struct{}, group *errgroup.Group) error {
 	v, err := d.chooseKillTargets(ctx)
 	if err != nil {
@@ -128,11 +127,11 @@ func (d *Network) killMidRun(ctx context.Context, end <-chan struct{}, group *er
 	return v.checkPace(blocks[k-1:], d.cfg.Timeout)
 }
 
-// nextBlockTimeouts is how many view timeouts the chain may need for its next block when the run ends.
+// nextBlockTimeouts is the number of view timeouts to wait for one more block at the end of the run.
 const nextBlockTimeouts = 30
 
-// awaitBlock waits until a block is decided that was proposed after a time. Only two living leaders in a row decide
-// one, and when many are dead, a run may end before there were any.
+// awaitBlock waits for a decided block that was proposed after the given time. A decision needs two running leaders in
+// a row, which may not happen before the run ends if many operators are offline.
 func awaitBlock(ctx context.Context, newest <-chan time.Time, after time.Time, late <-chan time.Time) error {
 	for {
 		select {
@@ -148,8 +147,8 @@ func awaitBlock(ctx context.Context, newest <-chan time.Time, after time.Time, l
 	}
 }
 
-// observeBlocks reads headers as they come from the first operator that lives on; a node shows a block once it has the
-// payload. newest has room for one: it gets the time at which the last block was proposed.
+// observeBlocks streams headers from the first operator that is not killed. A node serves a header once it has the
+// payload. newest must have capacity 1, and always holds the proposal time of the latest block.
 func (d *Network) observeBlocks(ctx context.Context, v *killTargets, newest chan time.Time) ([]observedBlock, error) {
 	var out []observedBlock
 	at := 0
@@ -166,19 +165,19 @@ func (d *Network) observeBlocks(ctx context.Context, v *killTargets, newest chan
 		out = append(out, observedBlock{words.Slot, words.Height, proposed, time.Since(proposed),
 			words.Header.PayloadSize})
 		select {
-		case <-newest: // nobody asked yet
+		case <-newest: // discard the value that was not read
 		default:
 		}
-		newest <- proposed // this goroutine alone writes
+		newest <- proposed // cannot block, because no other goroutine sends
 		return nil
 	})
 	if ctx.Err() != nil {
-		err = nil // that was all
+		err = nil // cancellation is the normal end
 	}
 	return out, err
 }
 
-// reportPace sums up a part of the run that ended at a time.
+// reportPace prints the throughput and the latency of the part of the run that ended at end.
 func (d *Network) reportPace(part string, blocks []observedBlock, end time.Time) {
 	bytes, gap := 0.0, end.Sub(blocks[len(blocks)-1].proposed).Seconds()
 	var took []time.Duration
@@ -194,45 +193,46 @@ func (d *Network) reportPace(part string, blocks []observedBlock, end time.Time)
 	seconds := end.Sub(blocks[0].proposed).Seconds()
 	slices.Sort(took)
 	full := max(len(took), 1)
-	took = append(took, 0) // for a part without any payload
-	d.events.tell("pace", map[string]any{"part": part, "killed": d.cfg.Kill, "blocks": len(blocks), "full_blocks": full,
-		"mb_per_s": bytes / seconds / 1e6, "mb_per_block": bytes / float64(full) / 1e6,
+	took = append(took, 0) // avoids an empty slice if no block had a payload
+	d.events.emit("pace", map[string]any{"part": part, "killed": d.cfg.Kill, "blocks": len(blocks),
+		"full_blocks": full,
+		"mb_per_s":    bytes / seconds / 1e6, "mb_per_block": bytes / float64(full) / 1e6,
 		"latency_p50_ms": took[full/2].Milliseconds(), "latency_p99_ms": took[full*99/100].Milliseconds(),
 		"longest_gap_ms": int(gap * 1000)},
-		"%s %s was killed: %.1f MB/s in payloads of %.2f MB; from proposal to readable p50 %d ms, p99 %d ms; longest "+
-			"gap between two of %d blocks %.2f s",
+		"%s %s was killed: %.1f MB/s in payloads of %.2f MB; latency from proposal to readable payload p50 %d ms, "+
+			"p99 %d ms; the longest gap among %d blocks was %.2f s",
 		part, d.cfg.Kill, bytes/seconds/1e6, bytes/float64(full)/1e6, took[full/2].Milliseconds(),
 		took[full*99/100].Milliseconds(), len(blocks), gap)
 }
 
-// checkPace: a view without a block costs one view timeout, and only dead leaders may have such. A quarter more is for
-// noticing and proposing again.
-func (v *killTargets) checkPace(blocks []observedBlock, tau time.Duration) error {
+// checkPace returns an error if a running leader lost its view, or if a lost view cost more than one view timeout. It
+// allows 25% more for detecting the timeout and proposing again.
+func (k *killTargets) checkPace(blocks []observedBlock, tau time.Duration) error {
 	for i := 1; i < len(blocks); i++ {
 		before, now := blocks[i-1], blocks[i]
 		if now.slot.Epoch > 0 {
-			return errors.New("the run left epoch 0, whose committee was killed: use more epoch-blocks")
+			return errors.New("the run went past epoch 0, whose DA committee was killed: increase --epoch-blocks")
 		}
 		if now.slot.Era != before.slot.Era {
-			continue // dead leaders in a row: the chain went on by its fallback
+			continue // several leaders in a row were offline, so the chain used its fallback
 		}
 		lost := now.slot.View - before.slot.View - 1
 		for view := before.slot.View + 1; view < now.slot.View; view++ {
 			slot := types.Slot{Era: now.slot.Era, View: view}
-			if leader := v.table.Leader(slot); !v.dead[leader] {
-				return fmt.Errorf("view %s had no block, and its leader, operator %d, lived", slot, leader)
+			if leader := k.table.Leader(slot); !k.dead[leader] {
+				return fmt.Errorf("view %s had no block, although its leader, operator %d, was running", slot, leader)
 			}
 		}
 		if gap := now.proposed.Sub(before.proposed); gap > time.Duration(lost+1)*tau*5/4 {
 			return fmt.Errorf(
-				"height %d came %s after the block before; %d leaders between them were dead, and a view timeout is %s",
+				"block %d came %s after its parent; %d leaders between them were offline, and the view timeout is %s",
 				now.height, gap, lost, tau)
 		}
 	}
 	return nil
 }
 
-// reportRelay says what went through the Cocoa relay.
+// reportRelay prints how much data went through the Cocoa relay.
 func (d *Network) reportRelay(ctx context.Context) error {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+d.relayAddress+"/metrics", nil)
 	if err != nil {
@@ -240,19 +240,19 @@ func (d *Network) reportRelay(ctx context.Context) error {
 	}
 	resp, err := http.DefaultClient.Do(req)
 	if err != nil {
-		return fmt.Errorf("ask the relay: %w", err)
+		return fmt.Errorf("read the relay's metrics: %w", err)
 	}
-	defer func() { _ = resp.Body.Close() }() // read to its end
-	figures := map[string]float64{}
+	defer func() { _ = resp.Body.Close() }() // the body is only read
+	metrics := map[string]float64{}
 	for lines := bufio.NewScanner(resp.Body); lines.Scan(); {
 		name, value, _ := strings.Cut(lines.Text(), " ")
 		if f, err := strconv.ParseFloat(value, 64); err == nil {
-			figures[strings.TrimPrefix(name, "espresso_cocoa_")] = f
+			metrics[strings.TrimPrefix(name, "espresso_cocoa_")] = f
 		}
 	}
-	d.events.tell("relayed", map[string]any{"uploads": figures["uploads_total"],
-		"upload_bytes": figures["upload_bytes_total"], "pushed_bytes": figures["pushed_bytes_total"]},
-		"the relay took %.0f payloads (%.1f MB) and pushed %.1f MB of shares", figures["uploads_total"],
-		figures["upload_bytes_total"]/1e6, figures["pushed_bytes_total"]/1e6)
+	d.events.emit("relayed", map[string]any{"uploads": metrics["uploads_total"],
+		"upload_bytes": metrics["upload_bytes_total"], "pushed_bytes": metrics["pushed_bytes_total"]},
+		"the relay received %.0f payloads (%.1f MB) and pushed %.1f MB of shares", metrics["uploads_total"],
+		metrics["upload_bytes_total"]/1e6, metrics["pushed_bytes_total"]/1e6)
 	return nil
 }

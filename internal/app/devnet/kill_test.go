@@ -12,8 +12,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Whoever lives may lose no view, and a dead leader costs one view timeout.
-func TestOnlyDeadLeadersMayLoseAView(t *testing.T) {
+// A running leader must not lose its view, and an offline leader may cost one view timeout.
+func TestCheckPaceOnlyLetsOfflineLeadersLoseViews(t *testing.T) {
 	var members []committee.Member
 	for i := range byte(4) {
 		key, err := bls.NewSecretKey(rand.NewChaCha8([32]byte{i}))
@@ -34,17 +34,17 @@ func TestOnlyDeadLeadersMayLoseAView(t *testing.T) {
 			proposed: began.Add(d)}}
 	}
 	dead := &killTargets{table: table, dead: map[types.OperatorIndex]bool{table.Leader(second): true}}
-	nobody := &killTargets{table: table, dead: map[types.OperatorIndex]bool{}}
+	none := &killTargets{table: table, dead: map[types.OperatorIndex]bool{}}
 	for name, c := range map[string]struct {
 		v      *killTargets
 		blocks []observedBlock
 		good   bool
 	}{
-		"no view lost":               {nobody, after(2, tau/2), true},
-		"a stall without a loss":     {nobody, after(2, 2*tau), false},
-		"a living leader's view":     {nobody, after(3, tau), false},
-		"a dead leader's view":       {dead, after(3, tau+tau/10), true},
-		"more than a timeout for it": {dead, after(3, 3*tau), false},
+		"no view lost":              {none, after(2, tau/2), true},
+		"a stall without a loss":    {none, after(2, 2*tau), false},
+		"a running leader's view":   {none, after(3, tau), false},
+		"an offline leader's view":  {dead, after(3, tau+tau/10), true},
+		"a view costs two timeouts": {dead, after(3, 3*tau), false},
 	} {
 		if err := c.v.checkPace(c.blocks, tau); (err == nil) != c.good {
 			t.Errorf("%s: %v", name, err)
@@ -52,20 +52,20 @@ func TestOnlyDeadLeadersMayLoseAView(t *testing.T) {
 	}
 }
 
-// A run may end before two living leaders followed each other. Then it waits for them, and not for ever.
-func TestTheNextBlockIsAwaited(t *testing.T) {
+// A run may end before two running leaders followed each other. awaitBlock then waits for them, up to a timeout.
+func TestAwaitBlockWaitsForALaterProposal(t *testing.T) {
 	killed := time.Unix(100, 0)
 	newest, late := make(chan time.Time), make(chan time.Time, 1)
 	done := make(chan error)
 	go func() { done <- awaitBlock(t.Context(), newest, killed, late) }()
-	newest <- killed.Add(-time.Second) // decided late, and proposed before
+	newest <- killed.Add(-time.Second) // proposed before the kill, but decided after it
 	newest <- killed.Add(time.Second)
 	if err := <-done; err != nil {
 		t.Fatal(err)
 	}
 	late <- killed
 	if err := awaitBlock(t.Context(), newest, killed, late); err == nil {
-		t.Fatal("it waits for ever")
+		t.Fatal("awaitBlock ignored its timeout")
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()

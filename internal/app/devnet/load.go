@@ -16,23 +16,23 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// rollups is how many namespaces the load is spread over.
-const rollups = 3
+// loadNamespaces is the number of namespaces that the load is spread over.
+const loadNamespaces = 3
 
-// submitters is how many submissions are under way at once.
+// submitters is the number of concurrent submissions.
 const submitters = 16
 
-// load submits transactions at a steady rate, round robin over the operators, and remembers what was accepted. mu
-// guards accepted, refused and why.
+// load submits transactions at a steady rate to each operator in turn, and records the accepted ones. mu guards the
+// fields below it.
 type load struct {
 	d        *Network
 	salt     uint64
-	late     uint64 // transactions that were due and never submitted
+	late     uint64 // number of transactions that were due but never submitted
 	mu       sync.Mutex
-	accepted map[types.Hash]uint64    // its number
-	began    map[types.Hash]time.Time // its submission; kept where its wait is measured
-	refused  int
-	why      error // of the last refusal
+	accepted map[types.Hash]uint64    // the sequence number of each accepted transaction
+	began    map[types.Hash]time.Time // submission times, only recorded if latency is measured
+	rejected int
+	lastErr  error // the error of the last rejected submission
 }
 
 func newLoad(d *Network) *load {
@@ -46,7 +46,7 @@ func (l *load) count() int {
 	return len(l.accepted)
 }
 
-// run submits until ctx ends.
+// run submits transactions until ctx is canceled.
 func (l *load) run(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
 	work := make(chan uint64, submitters)
@@ -65,11 +65,11 @@ func (l *load) run(ctx context.Context) error {
 	return group.Wait()
 }
 
-// grace is how far the load may be behind its rate when it ends.
-const grace = 3 * time.Second
+// loadGrace is how long the load may take to catch up with its rate after the run has ended.
+const loadGrace = 3 * time.Second
 
-// pace hands out numbers at the configured rate. When the operators are slower, it waits: a load is offered, never
-// queued here. All that was due until ctx ended is submitted, as far as it takes no longer than the grace.
+// pace sends sequence numbers to work at the configured rate, and blocks if the operators are slower. After ctx is
+// canceled, it sends the numbers that are still due, for at most loadGrace.
 func (l *load) pace(ctx context.Context, work chan<- uint64) error {
 	began := time.Now()
 	due := func() uint64 { return uint64(time.Since(began).Seconds() * l.d.cfg.Load) }
@@ -79,7 +79,7 @@ func (l *load) pace(ctx context.Context, work chan<- uint64) error {
 	for ctx.Err() == nil {
 		next := work
 		if n >= due() {
-			next = nil // too early
+			next = nil // the next transaction is not due yet
 		}
 		select {
 		case <-ctx.Done():
@@ -88,7 +88,7 @@ func (l *load) pace(ctx context.Context, work chan<- uint64) error {
 		case <-ticker.C:
 		}
 	}
-	end := time.NewTimer(grace)
+	end := time.NewTimer(loadGrace)
 	defer end.Stop()
 	for until := due(); n < until; n++ {
 		select {
@@ -101,40 +101,41 @@ func (l *load) pace(ctx context.Context, work chan<- uint64) error {
 	return ctx.Err()
 }
 
-// transaction n of this load.
+// transaction returns the namespace and the data of transaction n.
 func (l *load) transaction(n uint64) (types.NamespaceID, []byte) {
 	data := make([]byte, l.d.cfg.TxBytes)
 	binary.BigEndian.PutUint64(data, l.salt)
 	binary.BigEndian.PutUint64(data[8:], n)
-	return types.NamespaceID(n%rollups + 1), data
+	return types.NamespaceID(n%loadNamespaces + 1), data
 }
 
 func (l *load) submit(ctx context.Context, n uint64) {
 	ns, data := l.transaction(n)
-	// A submission that began is finished: otherwise nobody knows whether it was accepted.
+	// Finish the submission even if ctx is canceled, because otherwise it is unknown whether it was accepted.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Second)
 	defer cancel()
-	steady, began := l.d.unchangedOperators(), time.Now()
-	hash, err := submitWhenFree(ctx, steady[n%uint64(len(steady))], ns, data)
+	steady, began := l.d.stableOperators(), time.Now()
+	hash, err := submitWithBackoff(ctx, steady[n%uint64(len(steady))], ns, data)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if err != nil {
-		l.refused++
-		l.why = err
+		l.rejected++
+		l.lastErr = err
 		return
 	}
 	l.accepted[hash] = n
-	if l.d.cfg.absent() > 0 {
+	if l.d.cfg.offlineCount() > 0 {
 		l.began[hash] = began
 	}
 }
 
-// submitWhenFree does as a busy operator asks: it slows down and submits again, until ctx ends.
-func submitWhenFree(ctx context.Context, to *client.Client, ns types.NamespaceID, data []byte) (types.Hash, error) {
+// submitWithBackoff submits a transaction, and retries while the operator responds that it is busy, until ctx is
+// canceled.
+func submitWithBackoff(ctx context.Context, to *client.Client, ns types.NamespaceID, data []byte) (types.Hash, error) {
 	for {
 		hash, err := to.Submit(ctx, ns, data)
-		var refused *client.Error
-		if !errors.As(err, &refused) || refused.Answer.Reason != string(mempool.Busy) {
+		var rejected *client.Error
+		if !errors.As(err, &rejected) || rejected.Answer.Reason != string(mempool.Busy) {
 			return hash, err
 		}
 		select {
@@ -145,7 +146,7 @@ func submitWhenFree(ctx context.Context, to *client.Client, ns types.NamespaceID
 	}
 }
 
-// submissions are the accepted transactions whose submission began in a window, and when.
+// submissions returns the submission time of each accepted transaction that was submitted between from and to.
 func (l *load) submissions(from, to time.Time) map[types.Hash]time.Time {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -158,14 +159,16 @@ func (l *load) submissions(from, to time.Time) map[types.Hash]time.Time {
 	return out
 }
 
-// wantWhole says whether everything that was asked for was submitted and accepted.
-func (l *load) wantWhole() error {
-	if l.refused > 0 {
-		return fmt.Errorf("%d of %d transactions were refused, the last one: %w", l.refused, l.refused+len(l.accepted),
-			l.why)
+// checkComplete returns an error unless every transaction that was due was submitted and accepted.
+func (l *load) checkComplete() error {
+	if l.rejected > 0 {
+		return fmt.Errorf("%d of %d transactions were rejected; the last error was: %w", l.rejected, l.rejected+
+			len(l.accepted),
+			l.lastErr)
 	}
 	if l.late > 0 {
-		return fmt.Errorf("%d transactions were submitted, and %d more were due: the operators do not take %g a second",
+		return fmt.Errorf("%d transactions were submitted, but %d more were due: the operators cannot accept %g per "+
+			"second",
 			len(l.accepted), l.late, l.d.cfg.Load)
 	}
 	return nil

@@ -23,7 +23,7 @@ import (
 	"github.com/espresso-avs/espresso/rollup"
 )
 
-// accountBuilder pays for payloads.
+// accountBuilder returns the index of the account from which the builder pays for payloads.
 func (d *Network) accountBuilder() int { return accountOperators + d.cfg.operatorDirs() }
 
 func (d *Network) builderConfig() (string, error) {
@@ -39,9 +39,9 @@ func (d *Network) builderConfig() (string, error) {
 	return file, writeYAML(file, c)
 }
 
-// playMarket covers the builder's offers, gives it a bundle over two rollups, proves that both halves stand in one
-// block, and has the fee of that block paid on L1.
-func (d *Network) playMarket(ctx context.Context) error {
+// runMarket funds the builder's escrow and sends it a bundle for two namespaces. It verifies that both transactions are
+// in the same block, and settles that block's fee on L1.
+func (d *Network) runMarket(ctx context.Context) error {
 	signer, err := d.l1.Signer(d.accountBuilder())
 	if err != nil {
 		return err
@@ -58,30 +58,30 @@ func (d *Network) playMarket(ctx context.Context) error {
 	}
 	for i, tx := range bundle.Transactions {
 		hash := payload.Transaction{Namespace: tx.Namespace, Data: tx.Payload}.Hash()
-		found, err := d.nodes[0].Decided(ctx, hash, patience)
+		found, err := d.nodes[0].Decided(ctx, hash, waitTimeout)
 		if err != nil {
 			return fmt.Errorf("the bundle's transaction %d was not decided: %w", i, err)
 		}
 		heights[i] = types.Height(found.BlockHeight)
 		if _, err := d.nodes[0].Verified(ctx, client.NewFollower(d.tables), heights[i], tx.Namespace); err != nil {
-			return fmt.Errorf("the bundle's transaction %d is not proven: %w", i, err)
+			return fmt.Errorf("verify the bundle's transaction %d: %w", i, err)
 		}
 	}
 	if heights[0] != heights[1] {
-		return fmt.Errorf("the bundle was torn apart: blocks %d and %d", heights[0], heights[1])
+		return fmt.Errorf("the bundle was split across blocks %d and %d", heights[0], heights[1])
 	}
 	block, err := d.nodes[0].Block(ctx, heights[0])
 	if err != nil {
 		return err
 	}
-	d.events.tell("bundle", map[string]any{"height": heights[0], "fee_gwei": block.Header.FeeGwei,
+	d.events.emit("bundle", map[string]any{"height": heights[0], "fee_gwei": block.Header.FeeGwei,
 		"builder": block.Header.FeeAccount},
-		"a bundle over two rollups stands in block %d, for which the builder pays %d gwei", heights[0],
+		"a bundle for two rollups is in block %d, for which the builder pays %d gwei", heights[0],
 		block.Header.FeeGwei)
 	return d.settleFee(ctx, signer, heights[0], block.Header.FeeGwei)
 }
 
-// depositFee covers what the builder offers.
+// depositFee deposits the ETH that backs the builder's offers.
 func (d *Network) depositFee(ctx context.Context, signer *bind.TransactOpts) error {
 	escrow, err := bindings.NewBuilderEscrow(d.deployment.Escrow, d.l1.Client())
 	if err != nil {
@@ -94,18 +94,18 @@ func (d *Network) depositFee(ctx context.Context, signer *bind.TransactOpts) err
 	})
 }
 
-// settleFee waits until L1 knows the block, and has its fee credited to the proposer.
+// settleFee waits until a checkpoint covers the block, and then credits its fee to the proposer.
 func (d *Network) settleFee(ctx context.Context, signer *bind.TransactOpts, h types.Height, gwei uint64) error {
 	light, err := bindings.NewLightClient(d.deployment.LightClient, d.l1.Client())
 	if err != nil {
 		return err
 	}
-	if err := waitUntil(ctx, d.patience(), func() (bool, error) {
+	if err := waitUntil(ctx, d.waitTimeout(), func() (bool, error) {
 		f, err := light.Finalized(&bind.CallOpts{Context: ctx})
 		if err != nil || f.Height < uint64(h) {
 			return false, err
 		}
-		known, err := d.nodes[0].Height(ctx) // an aggregator that asks another node may be ahead of this one
+		known, err := d.nodes[0].Height(ctx) // the aggregator may have used a node that is ahead of this one
 		return err == nil && uint64(known) >= f.Height, nil
 	}); err != nil {
 		return fmt.Errorf("no checkpoint at or above block %d: %w", h, err)
@@ -115,12 +115,13 @@ func (d *Network) settleFee(ctx context.Context, signer *bind.TransactOpts, h ty
 	}); err != nil {
 		return err
 	}
-	d.events.tell("fee", map[string]any{"height": h, "gwei": gwei}, "the fee of block %d is paid to its proposer on L1",
+	d.events.emit("fee", map[string]any{"height": h, "gwei": gwei},
+		"the fee of block %d was paid to its proposer on L1",
 		h)
 	return nil
 }
 
-// sendAndWait carries a transaction out.
+// sendAndWait sends an L1 transaction and waits until it has succeeded.
 func (d *Network) sendAndWait(ctx context.Context, what string, call func() (*gethtypes.Transaction, error)) error {
 	tx, err := call()
 	if err != nil {
@@ -137,7 +138,7 @@ func (d *Network) submitBundle(ctx context.Context, b builders.Bundle) error {
 	if err != nil {
 		return err
 	}
-	return waitUntil(ctx, d.patience(), func() (bool, error) { // the builder may still be starting
+	return waitUntil(ctx, d.waitTimeout(), func() (bool, error) { // the builder may still be starting
 		short, cancel := context.WithTimeout(ctx, 5*time.Second)
 		defer cancel()
 		r, err := http.NewRequestWithContext(short, http.MethodPost, "http://"+d.builderAddress+builders.PathBundles,
@@ -145,14 +146,14 @@ func (d *Network) submitBundle(ctx context.Context, b builders.Bundle) error {
 		if err != nil {
 			return false, err
 		}
-		answer, err := http.DefaultClient.Do(r)
+		response, err := http.DefaultClient.Do(r)
 		if err != nil {
 			return false, nil //nolint:nilerr // asked again
 		}
-		text, _ := io.ReadAll(io.LimitReader(answer.Body, 1024)) // for people
-		_ = answer.Body.Close()                                  // read-only
-		if answer.StatusCode != http.StatusOK {
-			return false, fmt.Errorf("the builder refused the bundle: %s", text)
+		text, _ := io.ReadAll(io.LimitReader(response.Body, 1024)) // only used in the error message
+		_ = response.Body.Close()                                  // the body is only read
+		if response.StatusCode != http.StatusOK {
+			return false, fmt.Errorf("the builder rejected the bundle: %s", text)
 		}
 		return true, nil
 	})

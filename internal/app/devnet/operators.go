@@ -24,7 +24,11 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 )
 
-// Operator is one operator of the devnet and its files.
+// archiveOperator never prunes, so that a new rollup node or full node can sync from the genesis at any time. It is the
+// first operator because the samples in config-files and the defaults of the commands use its address.
+const archiveOperator = "operator-0"
+
+// Operator holds the key, the addresses and the configuration of one devnet operator.
 type Operator struct {
 	name   string
 	dir    string
@@ -33,7 +37,7 @@ type Operator struct {
 	key    *bls.SecretKey
 }
 
-// loadOperators makes or finds every operator's keys, sockets and configuration.
+// loadOperators creates or loads the key, the socket and the configuration of every operator.
 func (d *Network) loadOperators() error {
 	sockets, err := d.sockets()
 	if err != nil {
@@ -75,15 +79,14 @@ func (d *Network) apiAddress(i int) (string, error) {
 		return net.JoinHostPort("127.0.0.1", strconv.Itoa(d.cfg.APIPort+i)), nil
 	}
 	if kept, err := operator.LoadConfig(operatorFile(d.dir, i)); err == nil {
-		if port, err := portOf(kept.API.Listen); err == nil && free(port, 1) {
+		if port, err := portOf(kept.API.Listen); err == nil && portsFree(port, 1) {
 			return kept.API.Listen, nil
 		}
 	}
 	return p2p.Loopback()
 }
 
-// sockets are where the operators listen to each other. They stand in the table on L1, so a resumed devnet takes the
-// same.
+// sockets returns the operators' p2p addresses. They are registered on L1, so a resumed devnet must use the same ones.
 func (d *Network) sockets() ([]string, error) {
 	file := d.path("sockets.json")
 	var out []string
@@ -107,39 +110,39 @@ func (d *Network) sockets() ([]string, error) {
 	return out, os.WriteFile(file, raw, 0o600)
 }
 
-func (s *Operator) loadKey(dep *deploy.Deployment) (err error) {
-	file, secret := filepath.Join(s.dir, "bls.json"), filepath.Join(s.dir, "bls.password")
+func (o *Operator) loadKey(dep *deploy.Deployment) (err error) {
+	file, secret := filepath.Join(o.dir, "bls.json"), filepath.Join(o.dir, "bls.password")
 	if _, err := os.Stat(file); err == nil {
 		password, err := keystore.ReadPasswordFile(secret)
 		if err != nil {
 			return err
 		}
-		s.key, err = keystore.LoadBLS(file, password)
+		o.key, err = keystore.LoadBLS(file, password)
 		return err
 	}
-	if s.key, err = bls.NewSecretKey(rand.Reader); err != nil {
+	if o.key, err = bls.NewSecretKey(rand.Reader); err != nil {
 		return err
 	}
 	password, err := newPasswordFile(secret)
 	if err != nil {
 		return err
 	}
-	// Light: the key guards stake that exists for the length of a devnet.
-	if err := keystore.CreateBLS(file, s.key, password, keystore.Light); err != nil {
+	// Light encryption is enough, because the key only controls test stake.
+	if err := keystore.CreateBLS(file, o.key, password, keystore.Light); err != nil {
 		return err
 	}
-	return vault.Init(filepath.Join(s.dir, "data", "vault"), s.key, dep.Domain())
+	return vault.Init(filepath.Join(o.dir, "data", "vault"), o.key, dep.Domain())
 }
 
-// configure writes the operator's YAML file, the one that `espresso operator run` reads, and reads it back.
-func (s *Operator) configure(d *Network, api string) error {
+// configure writes the operator's configuration file for `espresso operator run`, and loads it into s.cfg.
+func (o *Operator) configure(d *Network, api string) error {
 	c := operator.DefaultConfig()
-	c.Name, c.DataDir, c.Deployment, c.L1RPC = s.name, filepath.Join(s.dir, "data"), d.path("deployment.json"),
+	c.Name, c.DataDir, c.Deployment, c.L1RPC = o.name, filepath.Join(o.dir, "data"), d.path("deployment.json"),
 		[]string{d.l1.HTTP()}
-	c.Key = operator.KeyFiles{Keystore: filepath.Join(s.dir, "bls.json"), PasswordFile: filepath.Join(s.dir,
+	c.Key = operator.KeyFiles{Keystore: filepath.Join(o.dir, "bls.json"), PasswordFile: filepath.Join(o.dir,
 		"bls.password"),
-		// nobody else has these keys: no listening before the first signature
-		Vault: filepath.Join(s.dir, "data", "vault")}
+		// The doppelganger check is off, because no other node has this key.
+		Vault: filepath.Join(o.dir, "data", "vault")}
 	if d.relayAddress != "" {
 		c.Relays = []string{"http://" + d.relayAddress}
 	}
@@ -147,37 +150,42 @@ func (s *Operator) configure(d *Network, api string) error {
 		c.Builders = operator.Builders{URLs: []string{"http://" + d.builderAddress}, Patience: d.cfg.Timeout / 8}
 	}
 	if d.cfg.Signers {
-		files, err := s.configureSigner(d)
+		files, err := o.configureSigner(d)
 		if err != nil {
 			return err
 		}
 		c.Key, c.Signer = operator.KeyFiles{}, files
 	}
-	c.P2P.Listen, c.P2P.Refresh = []string{s.socket}, max(d.cfg.BlockTime, 500*time.Millisecond)
-	c.API.Listen, c.API.RatePerSec, c.API.Burst = api, 20_000, 40_000 // load and proofs come from one address
+	c.P2P.Listen, c.P2P.Refresh = []string{o.socket}, max(d.cfg.BlockTime, 500*time.Millisecond)
+	c.API.Listen, c.API.RatePerSec, c.API.Burst = api, 20_000, 40_000 // all requests come from one IP address
 	c.Consensus = operator.Timing{ViewTimeout: d.cfg.Timeout, MinBlockInterval: d.cfg.Interval,
 		L1Delay: 2 * d.cfg.BlockTime}
 	c.Payload.MaxBytes, c.Payload.MaxTransaction = d.cfg.Payload, min(c.Payload.MaxTransaction, d.cfg.Payload)
 	c.Storage.CacheMB, c.LogLevel = 8, d.cfg.LogLevel
-	file := filepath.Join(s.dir, "operator.yaml")
+	c.Storage.Archive = o.name == archiveOperator
+	file := filepath.Join(o.dir, "operator.yaml")
 	if was, err := operator.LoadConfig(file); err == nil {
 		c.Payload.RememberDecided = was.Payload.RememberDecided // releases have different defaults
+		if d.cfg.UpgradeFrom != "" {
+			c.Storage.Archive = was.Storage.Archive // the older binary can only read the file if it is unchanged
+		}
 	}
-	if err := keepYAML(file, c, operator.LoadConfig); err != nil {
+	if err := writeYAMLIfChanged(file, c, operator.LoadConfig); err != nil {
 		return err
 	}
 	var err error
-	s.cfg, err = operator.LoadConfig(file)
+	o.cfg, err = operator.LoadConfig(file)
 	return err
 }
 
-// stakeOf operator i, in wei of the devnet's token: unequal, so that weights matter.
+// stakeOf returns operator i's stake in wei of the test token. The stakes differ, so that the devnet exercises weighted
+// voting.
 func stakeOf(i int) *big.Int {
 	return new(big.Int).Mul(big.NewInt(int64(100+5*i)), big.NewInt(1e18))
 }
 
-// enrol registers every operator with the code that `espresso operator register` runs.
-func (d *Network) enrol(ctx context.Context) error {
+// enroll registers every operator, with the same code as `espresso operator register`.
+func (d *Network) enroll(ctx context.Context) error {
 	began := time.Now()
 	if err := d.mint(ctx); err != nil {
 		return err
@@ -187,18 +195,19 @@ func (d *Network) enrol(ctx context.Context) error {
 	}
 	group, ctx := errgroup.WithContext(ctx)
 	for i := range d.cfg.Operators {
-		group.Go(func() error { return d.enrolOperator(ctx, i, stakeOf(i)) })
+		group.Go(func() error { return d.enrollOperator(ctx, i, stakeOf(i)) })
 	}
 	if err := group.Wait(); err != nil {
 		return err
 	}
-	d.events.tell("operators", map[string]any{"operators": d.cfg.Operators,
-		"took_ms": time.Since(began).Milliseconds()}, "%d operators stand in the operator set", d.cfg.Operators)
+	d.events.emit("operators", map[string]any{"operators": d.cfg.Operators,
+		"took_ms": time.Since(began).Milliseconds()}, "%d operators are registered in the operator set",
+		d.cfg.Operators)
 	return nil
 }
 
-// mint lets each operator, and the newcomer that may become one, give itself the tokens that it will stake, once. One
-// transaction an account: no nonce depends on how far the node's view is.
+// mint mints the test tokens of each operator and of the spare account, unless that has been done. Each account sends
+// one transaction of its own, so no nonce depends on an earlier transaction being mined.
 func (d *Network) mint(ctx context.Context) error {
 	token, err := bindings.NewDevToken(d.deployment.Token, d.l1.Client())
 	if err != nil {
@@ -221,9 +230,9 @@ func (d *Network) mint(ctx context.Context) error {
 			return fmt.Errorf("mint stake: %w", err)
 		}
 	}
-	// a receipt may be readable a moment before its block is the head; the balance is what counts
+	// Wait for the balances, because a receipt can be available just before its block becomes the head.
 	for account := range stakes {
-		if err := waitUntil(ctx, d.patience(), func() (bool, error) {
+		if err := waitUntil(ctx, d.waitTimeout(), func() (bool, error) {
 			have, err := token.BalanceOf(&bind.CallOpts{Context: ctx}, d.l1.Account(account).Address)
 			return err == nil && have.Sign() > 0, err
 		}); err != nil {

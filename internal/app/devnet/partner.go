@@ -15,12 +15,12 @@ import (
 	"github.com/espresso-avs/espresso/rollup"
 )
 
-// rollupPrograms are the rollup's node and that of its partner.
+// rollupPrograms returns the nodes of the rollup and of its partner.
 func (d *Network) rollupPrograms(ctx context.Context) (out []program, err error) {
 	if !d.cfg.Rollup {
 		return nil, nil
 	}
-	node, err := d.rollupProgram(ctx, "rollup", rollupChain, usualRollupPort)
+	node, err := d.rollupProgram(ctx, "rollup", rollupChain, defaultRollupPort)
 	if err != nil || !d.cfg.Partner {
 		return []program{node}, err
 	}
@@ -28,9 +28,9 @@ func (d *Network) rollupPrograms(ctx context.Context) (out []program, err error)
 	return []program{node, partner}, err
 }
 
-// playPartner gives the partner's namespace alone what would move an ether from the rollup, which must do nothing. Then
-// it moves one.
-func (d *Network) playPartner(ctx context.Context) error {
+// runPartner moves 1 ETH from the rollup to its partner. It first submits a similar transaction to the partner's
+// namespace only, which must have no effect.
+func (d *Network) runPartner(ctx context.Context) error {
 	here, err := d.openBridge(ctx, "rollup")
 	if err != nil {
 		return err
@@ -41,43 +41,45 @@ func (d *Network) playPartner(ctx context.Context) error {
 		return err
 	}
 	defer there.Node.Close()
-	guest := common.BigToAddress(big.NewInt(time.Now().UnixNano()))
-	alone, err := d.mintAlone(ctx, here, guest)
+	recipient := common.BigToAddress(big.NewInt(time.Now().UnixNano()))
+	alone, err := d.submitToPartnerOnly(ctx, here, recipient)
 	if err != nil {
 		return err
 	}
-	receipt, err := d.sendOut(ctx, here, partnerChain, guest)
+	receipt, err := d.sendToOutbox(ctx, here, partnerChain, recipient)
 	if err != nil {
-		return fmt.Errorf("send ether to the partner: %w", err)
+		return fmt.Errorf("send ETH to the partner: %w", err)
 	}
 	block := receipt.BlockNumber
-	if err := waitUntil(ctx, d.patience(), func() (bool, error) {
+	if err := waitUntil(ctx, d.waitTimeout(), func() (bool, error) {
 		head, err := there.Node.BlockNumber(ctx)
 		return head >= block.Uint64(), err
 	}); err != nil {
 		return fmt.Errorf("the partner does not reach block %s: %w", block, err)
 	}
-	before, err := there.Node.BalanceAt(ctx, guest, new(big.Int).Sub(block, common.Big1))
+	before, err := there.Node.BalanceAt(ctx, recipient, new(big.Int).Sub(block, common.Big1))
 	if err != nil {
 		return err
 	}
-	after, err := there.Node.BalanceAt(ctx, guest, block)
+	after, err := there.Node.BalanceAt(ctx, recipient, block)
 	if err != nil {
 		return err
 	}
 	if before.Sign() != 0 || after.Cmp(big.NewInt(params.Ether)) != 0 {
-		return fmt.Errorf("an ether left the rollup in block %s: the partner had %s wei for it before, and %s then",
+		return fmt.Errorf("1 ETH left the rollup in block %s, but the balance on the partner went from %s to %s wei "+
+			"in that block",
 			block, before, after)
 	}
-	d.events.tell("moved", map[string]any{"block": block, "from": rollupChain, "to": partnerChain, "alone": alone},
-		"an ether left chain %d and arrived on chain %d, both in block %s; "+
-			"the same in the partner's namespace alone (%s) did nothing", rollupChain, partnerChain, block, alone)
+	d.events.emit("moved", map[string]any{"block": block, "from": rollupChain, "to": partnerChain, "alone": alone},
+		"1 ETH left chain %d and arrived on chain %d, both in block %s; a similar transaction in the partner's "+
+			"namespace only (%s) had no effect", rollupChain, partnerChain, block, alone)
 	return nil
 }
 
-// mintAlone puts a transaction that would send ether to the partner into the partner's namespace, where it is ordered
-// before anything that follows. The rollup never sees it.
-func (d *Network) mintAlone(ctx context.Context, here *rollup.Bridge, to common.Address) (common.Hash, error) {
+// submitToPartnerOnly submits a transaction that would send ETH to the partner, but to the partner's namespace, where
+// the rollup never sees it. It returns once the transaction is ordered.
+func (d *Network) submitToPartnerOnly(ctx context.Context, here *rollup.Bridge, to common.Address) (common.Hash,
+	error) {
 	sender, err := bind.NewKeyedTransactorWithChainID(d.account(accountSpare), big.NewInt(rollupChain))
 	if err != nil {
 		return common.Hash{}, err
@@ -90,7 +92,7 @@ func (d *Network) mintAlone(ctx context.Context, here *rollup.Bridge, to common.
 	return tx.Hash(), d.order(ctx, partnerChain, tx)
 }
 
-// order has the sequencer order an Ethereum transaction in a namespace.
+// order submits an Ethereum transaction to a namespace, and waits until it is decided.
 func (d *Network) order(ctx context.Context, namespace uint64, tx *gethtypes.Transaction) error {
 	raw, err := tx.MarshalBinary()
 	if err != nil {
@@ -98,7 +100,7 @@ func (d *Network) order(ctx context.Context, namespace uint64, tx *gethtypes.Tra
 	}
 	hash, err := d.nodes[0].Submit(ctx, types.NamespaceID(namespace), raw)
 	if err == nil {
-		_, err = d.nodes[0].Decided(ctx, hash, patience)
+		_, err = d.nodes[0].Decided(ctx, hash, waitTimeout)
 	}
 	return err
 }

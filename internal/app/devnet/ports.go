@@ -9,35 +9,36 @@ import (
 	"github.com/espresso-avs/espresso/operator"
 )
 
-// The ports that config-files and docs name.
+// The default ports, which config-files and the docs use.
 const (
-	usualL1Port  = 8545
-	usualAPIPort = 8770
+	defaultL1Port  = 8545
+	defaultAPIPort = 8770
 )
 
-// ChoosePorts fills in the ports that nobody chose: those of the network in the data directory, or else the ones that
-// everybody expects, so that commands work as they stand in docs. When they are taken, by another devnet for example,
-// any will do.
+// ChoosePorts sets the ports that are 0. It prefers the ports of the devnet in the data directory, and then the default
+// ports, so that the documented commands work unchanged. If those are in use, the ports stay 0 and any free ones are
+// used.
 func (c *Config) ChoosePorts() error {
 	if c.DataDir != "" {
-		c.keepPorts(c.DataDir)
+		c.reusePorts(c.DataDir)
 	}
-	if c.L1Port == 0 && free(usualL1Port, 1) {
-		c.L1Port = usualL1Port
+	if c.L1Port == 0 && portsFree(defaultL1Port, 1) {
+		c.L1Port = defaultL1Port
 	}
 	switch {
-	case c.APIPort > 0 && !free(c.APIPort, c.operatorDirs()):
-		return fmt.Errorf("api-port: one of the %d ports from %d is in use; choose others, or 0 for free ones",
+	case c.APIPort > 0 && !portsFree(c.APIPort, c.operatorDirs()):
+		return fmt.Errorf("api-port: one of the %d ports starting at %d is in use; choose another port, or 0 for any "+
+			"free ones",
 			c.operatorDirs(), c.APIPort)
-	// another devnet that is starting has the port of its Ethereum already
-	case c.APIPort == 0 && c.L1Port != 0 && free(usualAPIPort, c.operatorDirs()):
-		c.APIPort = usualAPIPort
+	// If the default L1 port is in use, another devnet may be about to use the default API ports.
+	case c.APIPort == 0 && c.L1Port != 0 && portsFree(defaultAPIPort, c.operatorDirs()):
+		c.APIPort = defaultAPIPort
 	}
 	return nil
 }
 
-// free says that nobody listens on n ports of this machine.
-func free(first, n int) bool {
+// portsFree reports whether n consecutive local ports are free, starting with first.
+func portsFree(first, n int) bool {
 	for port := first; port < first+n; port++ {
 		l, err := net.Listen("tcp", net.JoinHostPort("127.0.0.1", strconv.Itoa(port)))
 		if err != nil || l.Close() != nil {
@@ -47,9 +48,9 @@ func free(first, n int) bool {
 	return true
 }
 
-// keepPorts lets a resumed devnet listen where it did, unless somebody chose ports: programs beside it have its
-// addresses in their configuration.
-func (c *Config) keepPorts(dir string) {
+// reusePorts sets the ports that are 0 to those of the devnet in dir, because other services may have those addresses
+// in their configuration.
+func (c *Config) reusePorts(dir string) {
 	kept, err := operator.LoadConfig(operatorFile(dir, 0))
 	if err != nil || len(kept.L1RPC) == 0 {
 		return
@@ -58,7 +59,7 @@ func (c *Config) keepPorts(dir string) {
 	if err != nil {
 		return
 	}
-	if port, err := strconv.Atoi(l1.Port()); err == nil && c.L1Port == 0 && free(port, 1) {
+	if port, err := strconv.Atoi(l1.Port()); err == nil && c.L1Port == 0 && portsFree(port, 1) {
 		c.L1Port = port
 	}
 	if c.APIPort == 0 {
@@ -66,7 +67,8 @@ func (c *Config) keepPorts(dir string) {
 	}
 }
 
-// firstAPIPort is that of the first operator when the others follow it and all are free; else 0.
+// firstAPIPort returns the first operator's API port in dir. It returns 0 unless the operators' ports are consecutive
+// and free.
 func firstAPIPort(dir string, operators int) (first int) {
 	for i := range operators {
 		kept, err := operator.LoadConfig(operatorFile(dir, i))
@@ -81,13 +83,13 @@ func firstAPIPort(dir string, operators int) (first int) {
 			first = port
 		}
 	}
-	if !free(first, operators) {
+	if !portsFree(first, operators) {
 		return 0
 	}
 	return first
 }
 
-// portOf is the port of host:port.
+// portOf returns the port of a host:port address.
 func portOf(address string) (int, error) {
 	_, port, err := net.SplitHostPort(address)
 	if err != nil {

@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"syscall"
 	"time"
@@ -21,13 +22,14 @@ import (
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/internal/app/daemon"
 	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/operator/builders"
 	"github.com/espresso-avs/espresso/operator/cocoa"
 	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/slashing/slasher"
 )
 
-// program is one of the commands of this binary with its configuration file: the devnet runs what a user would run, by
-// its command line or in this process, where the command line library cannot be used by several goroutines at once.
+// program is a service that the devnet runs. With --processes, args is its command line. Otherwise run is called,
+// because the command-line library is not safe for concurrent use.
 type program struct {
 	name string
 	args []string
@@ -39,7 +41,9 @@ func (d *Network) programs(ctx context.Context) ([]program, error) {
 	for _, s := range d.operators[:d.cfg.Operators] {
 		config := filepath.Join(s.dir, "operator.yaml")
 		out = append(out, program{s.name, []string{"operator", "run", "--config", config},
-			func(ctx context.Context) error { return daemon.Operator(ctx, config, d.host.Fatal, d.nodeChanges()...) }})
+			func(ctx context.Context) error {
+				return daemon.Operator(ctx, config, d.host.Fatal, d.nodeOverrides()...)
+			}})
 	}
 	if d.relayAddress != "" {
 		config, err := d.cocoaConfig()
@@ -58,11 +62,11 @@ func (d *Network) programs(ctx context.Context) ([]program, error) {
 		out = append(out, program{"builder", []string{"builder", "run", "--config", config},
 			func(ctx context.Context) error { return daemon.Builder(ctx, config) }})
 	}
-	rollups, err := d.rollupPrograms(ctx)
+	loadNamespaces, err := d.rollupPrograms(ctx)
 	if err != nil {
 		return nil, err
 	}
-	out = append(out, rollups...)
+	out = append(out, loadNamespaces...)
 	a, err := d.aggregatorConfig()
 	if err != nil {
 		return nil, err
@@ -84,27 +88,27 @@ func (d *Network) programs(ctx context.Context) ([]program, error) {
 	return out, nil
 }
 
-// runningProgram is a running program.
+// runningProgram is a program that has been started.
 type runningProgram struct {
 	program program
-	binary  string // of an older release; empty: this one
+	binary  string // path of an older release's binary, or empty for this binary
 	cancel  context.CancelFunc
 	ended   chan struct{}
-	process atomic.Pointer[os.Process] // of --processes
+	process atomic.Pointer[os.Process] // only set with --processes
 }
 
-// stop ends a program and waits until it has.
-func (l *runningProgram) stop() {
-	l.cancel()
-	<-l.ended
+// stop stops the program gracefully and waits until it has exited.
+func (r *runningProgram) stop() {
+	r.cancel()
+	<-r.ended
 }
 
-// launch starts a program; the group fails when it ends by itself.
+// launch starts a program. If the program exits with an error, the group fails.
 func (d *Network) launch(ctx context.Context, group *errgroup.Group, p program) *runningProgram {
 	return d.launchFrom(ctx, group, p, "")
 }
 
-// launchFrom is launch with another binary than this one, unless it is empty.
+// launchFrom is like launch, but runs the given binary if it is not empty.
 func (d *Network) launchFrom(ctx context.Context, group *errgroup.Group, p program, binary string) *runningProgram {
 	own, cancel := context.WithCancel(ctx)
 	l := &runningProgram{program: p, binary: binary, cancel: cancel, ended: make(chan struct{})}
@@ -113,18 +117,18 @@ func (d *Network) launchFrom(ctx context.Context, group *errgroup.Group, p progr
 		defer cancel()
 		err := d.start(own, l)
 		if own.Err() != nil {
-			return ctx.Err() // it was told to
+			return ctx.Err() // the devnet stopped it
 		}
 		return d.ended(p, err)
 	})
 	return l
 }
 
-// startingNodes is how many nodes may start at once. Each reads the operator set from the devnet's own Ethereum, which
-// shares the machine with them: fifty together wait for it until they give up, and begin again.
+// startingNodes is the number of nodes that may start at the same time. Each reads the operator set from the devnet's
+// Ethereum, and 50 concurrent reads would time out and be retried.
 const startingNodes = 8
 
-// launchAll starts every program, a node as soon as the one that is so many before it answers.
+// launchAll starts every program. Before it starts node i, it waits until node i-startingNodes accepts connections.
 func (d *Network) launchAll(ctx context.Context, group *errgroup.Group, programs []program) error {
 	for _, p := range programs {
 		i := slices.IndexFunc(d.operators, func(s *Operator) bool { return s.name == p.name })
@@ -138,7 +142,7 @@ func (d *Network) launchAll(ctx context.Context, group *errgroup.Group, programs
 	return nil
 }
 
-// awaitListener waits until a program of the devnet takes connections.
+// awaitListener waits until address accepts TCP connections.
 func awaitListener(ctx context.Context, address string) error {
 	for {
 		conn, err := new(net.Dialer).DialContext(ctx, "tcp", address)
@@ -151,7 +155,7 @@ func awaitListener(ctx context.Context, address string) error {
 	}
 }
 
-// start runs a program in this process, or as one of its own, until ctx ends.
+// start runs a program, in this process or in a child process, until ctx is canceled.
 func (d *Network) start(ctx context.Context, l *runningProgram) error {
 	p := l.program
 	if !d.cfg.Processes {
@@ -161,46 +165,40 @@ func (d *Network) start(ctx context.Context, l *runningProgram) error {
 	if binary == "" {
 		var err error
 		if binary, err = os.Executable(); err != nil {
-			return fmt.Errorf("find this program: %w", err)
+			return fmt.Errorf("find the espresso binary: %w", err)
 		}
 	}
 	cmd := exec.CommandContext(ctx, binary, p.args...)
 	cmd.Stderr = os.Stderr
-	cmd.SysProcAttr = ownGroup()
+	cmd.SysProcAttr = newProcessGroup()
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
 	cmd.WaitDelay = 10 * time.Second
 	if err := cmd.Start(); err != nil {
 		return fmt.Errorf("start %s: %w", p.name, err)
 	}
 	l.process.Store(cmd.Process)
-	d.events.tell("process", map[string]any{"program": p.name, "pid": cmd.Process.Pid, "args": p.args},
-		"%s is process %d: espresso %s", p.name, cmd.Process.Pid, joined(p.args))
+	d.events.emit("process", map[string]any{"program": p.name, "pid": cmd.Process.Pid, "args": p.args},
+		"%s is process %d: espresso %s", p.name, cmd.Process.Pid, commandLine(p.args))
 	return cmd.Wait()
 }
 
-// ended judges how a program ended that the devnet did not stop. One that was stopped or killed from outside is started
-// again by whoever did it; the others go on.
+// ended handles the exit of a program that the devnet did not stop. If a signal stopped it, the user is expected to
+// restart it and the devnet continues. Any other exit is an error.
 func (d *Network) ended(p program, err error) error {
 	var exit *exec.ExitError
 	if stopped := d.cfg.Processes && err == nil; stopped || errors.As(err, &exit) && !exit.Exited() {
 		d.kills.Add(1)
-		d.events.tell("killed", map[string]any{"program": p.name}, "%s was stopped; start it again with: espresso %s",
-			p.name, joined(p.args))
+		d.events.emit("killed", map[string]any{"program": p.name}, "%s was stopped; start it again with: espresso %s",
+			p.name, commandLine(p.args))
 		return nil
 	}
 	if err == nil {
-		err = errors.New("ended")
+		err = errors.New("exited unexpectedly")
 	}
 	return fmt.Errorf("%s: %w", p.name, err)
 }
 
-func joined(args []string) string {
-	out := ""
-	for _, a := range args {
-		out += " " + a
-	}
-	return out[1:]
-}
+func commandLine(args []string) string { return strings.Join(args, " ") }
 
 func (d *Network) urls() []string {
 	var out []string
@@ -243,7 +241,7 @@ func (d *Network) aggregatorConfig() (string, error) {
 		return "", err
 	}
 	d.aggregatorURL = "http://" + c.Listen
-	return file, keepYAML(file, &c, aggregator.LoadConfig)
+	return file, writeYAMLIfChanged(file, &c, aggregator.LoadConfig)
 }
 
 func (d *Network) slasherConfigIn(dir string) (string, error) {
@@ -258,10 +256,36 @@ func (d *Network) slasherConfigIn(dir string) (string, error) {
 	c.Account.Confirmations, c.Account.BumpAfter, c.Account.MaxCostGwei, c.Account.Poll = 1, 5, 1_000_000_000,
 		d.cfg.BlockTime/4
 	file := filepath.Join(dir, "slasher.yaml")
-	return file, keepYAML(file, &c, slasher.LoadConfig)
+	return file, writeYAMLIfChanged(file, &c, slasher.LoadConfig)
 }
 
-// run starts every program, watches them, and ends when ctx does or, with For, when everything is proven.
+// printEndpoints prints the address of each service, and the location of the devnet's files.
+func (d *Network) printEndpoints() {
+	urls := d.urls()
+	if d.cfg.APIPort == 0 {
+		d.events.page(urls[0] + "/")
+	}
+	for i, s := range d.operators[:d.cfg.Operators] {
+		role := ""
+		if s.cfg.Storage.Archive {
+			role = ", archive (never prunes)"
+		}
+		d.events.emit("endpoint", map[string]any{"operator": s.name, "api": urls[i], "p2p": s.socket,
+			"archive": s.cfg.Storage.Archive}, "%s: API %s, p2p %s%s", s.name, urls[i], s.socket, role)
+	}
+	if d.builderAddress != "" {
+		api := "http://" + d.builderAddress
+		d.events.emit("builder", map[string]any{"api": api}, "builder: API %s; post bundles to %s%s", api, api,
+			builders.PathBundles)
+	}
+	d.events.emit("files", map[string]any{"dir": d.dir, "deployment": d.path("deployment.json"),
+		"aggregator": d.aggregatorURL},
+		"files are in %s: deployment.json has the contract addresses, and keys/ has funded accounts; "+
+			"aggregator health: %s/healthz", d.dir, d.aggregatorURL)
+}
+
+// run starts all programs and the scenario. It returns when ctx is canceled, a program fails, or the scenario has
+// finished.
 func (d *Network) run(ctx context.Context, stop context.CancelFunc) error {
 	programs, err := d.programs(ctx)
 	if err != nil {
@@ -275,17 +299,7 @@ func (d *Network) run(ctx context.Context, stop context.CancelFunc) error {
 			return err
 		}
 	}
-	if d.cfg.APIPort == 0 {
-		d.events.page(urls[0] + "/")
-	}
-	for i, s := range d.operators[:d.cfg.Operators] {
-		d.events.tell("endpoint", map[string]any{"operator": s.name, "api": urls[i], "p2p": s.socket},
-			"%s: API %s, p2p %s", s.name, urls[i], s.socket)
-	}
-	d.events.tell("files", map[string]any{"dir": d.dir, "deployment": d.path("deployment.json"),
-		"aggregator": d.aggregatorURL},
-		"files in %s: deployment.json has the addresses, keys/ accounts with ether for programs of yours; "+
-			"aggregator's health %s/healthz", d.dir, d.aggregatorURL)
+	d.printEndpoints()
 	start, err := registry.LoadStart(ctx, d.chain, d.deployment, registry.RecordFile(d.path("deployment.json")))
 	if err != nil {
 		return err

@@ -26,15 +26,15 @@ import (
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
 
-// The devnet's rollup and its partner: their chain ids, which are their namespaces as well, and where the first one
-// listens when that port is free.
+// The chain ids of the devnet's rollup and its partner, which are also their namespaces, and the rollup's default
+// JSON-RPC port.
 const (
-	rollupChain     = 4242
-	partnerChain    = 4243
-	usualRollupPort = 8645
+	rollupChain       = 4242
+	partnerChain      = 4243
+	defaultRollupPort = 8645
 )
 
-// rollupChains are the rollups to run.
+// rollupChains returns the chain ids of the rollups to run.
 func (d *Network) rollupChains() []uint64 {
 	if d.cfg.Partner {
 		return []uint64{rollupChain, partnerChain}
@@ -42,7 +42,7 @@ func (d *Network) rollupChains() []uint64 {
 	return []uint64{rollupChain}
 }
 
-// rollupGenesis is the name of a rollup's genesis file. Those of partners lie side by side.
+// rollupGenesis returns the name of a rollup's genesis file. The files of partners are in the same directory.
 func rollupGenesis(chain uint64) string {
 	if chain == rollupChain {
 		return "genesis.json"
@@ -50,11 +50,16 @@ func rollupGenesis(chain uint64) string {
 	return "partner.json"
 }
 
-// testAccounts have ether on the rollup beside the accounts in keys/: the first two of the mnemonic "test test … junk",
-// whose keys Foundry's and Hardhat's own chains publish.
-var testAccounts = [...]common.Address{
-	common.HexToAddress("0xf39Fd6e51aad88F6F4ce6aB8827279cffFb92266"),
-	common.HexToAddress("0x70997970C51812dc3A010C7d01b50e0d17dc79C8"),
+// testAccounts are the first two accounts of the mnemonic "test test … junk", whose keys Foundry and Hardhat publish.
+// The rollup's genesis funds them, in addition to the accounts in keys/.
+var testAccounts = [...]struct {
+	Address common.Address
+	Key     string
+}{
+	{common.HexToAddress("0xf39Fd6e51aad88F6F4ce6aB8827279cffFb92266"),
+		"0xac0974bec39a17e36ba4a6b4d238ff944bacb478cbed5efcae784d7bf4f2ff80"},
+	{common.HexToAddress("0x70997970C51812dc3A010C7d01b50e0d17dc79C8"),
+		"0x59c6995e998f97a5a0044966f0945389dc9e86dae88c7a8412f4603b6b78690d"},
 }
 
 // rollupProgram is a node of the rollup in a directory of its own.
@@ -71,14 +76,14 @@ func (d *Network) rollupProgram(ctx context.Context, name string, chain uint64, 
 			d.path("keys", "aggregator.password")
 	}
 	file := d.path(name, "rollup.yaml")
-	if c.Listen = net.JoinHostPort("127.0.0.1", strconv.Itoa(port)); port == 0 || !free(port, 1) {
+	if c.Listen = net.JoinHostPort("127.0.0.1", strconv.Itoa(port)); port == 0 || !portsFree(port, 1) {
 		var err error
 		if c.Listen, err = p2p.Loopback(); err != nil {
 			return program{}, err
 		}
 	}
 	if kept, err := rollup.LoadConfig(file); err == nil {
-		if port, err := portOf(kept.Listen); err == nil && free(port, 1) {
+		if port, err := portOf(kept.Listen); err == nil && portsFree(port, 1) {
 			c.Listen = kept.Listen
 		}
 	}
@@ -129,18 +134,18 @@ func (d *Network) newRollupGenesis(all []rollup.Partner, i int, begin uint64) (*
 		balances[d.l1.Account(k).Address] = devl1.Balance
 	}
 	for _, a := range testAccounts {
-		balances[a] = devl1.Balance
+		balances[a.Address] = devl1.Balance
 	}
 	own := all[i]
 	terms := rollup.Terms{Namespace: types.NamespaceID(own.ChainID), Contract: own.Contract, L1Chain: d.l1.ChainID(),
 		Partners: slices.Concat(all[:i], all[i+1:]), Rules: derive.Rules{Deadline: 15, Silence: 300}}
 	if d.cfg.Halt {
-		terms.Silence = haltSilence
+		terms.Silence = haltOutageBlocks
 	}
 	return rollup.NewGenesis(own.ChainID, terms, derive.Cursor{L1: begin}, 0, balances)
 }
 
-// rollupClient talks to a node of the rollup once it answers.
+// rollupClient connects to a rollup node, and waits until the node has a block.
 func (d *Network) rollupClient(ctx context.Context, name string) (*ethclient.Client, error) {
 	cfg, err := rollup.LoadConfig(d.path(name, "rollup.yaml"))
 	if err != nil {
@@ -150,7 +155,7 @@ func (d *Network) rollupClient(ctx context.Context, name string) (*ethclient.Cli
 	if err != nil {
 		return nil, err
 	}
-	if err := waitUntil(ctx, d.patience(), func() (bool, error) {
+	if err := waitUntil(ctx, d.waitTimeout(), func() (bool, error) {
 		n, err := node.BlockNumber(ctx)
 		return err == nil && n > 0, nil
 	}); err != nil {
@@ -160,8 +165,8 @@ func (d *Network) rollupClient(ctx context.Context, name string) (*ethclient.Cli
 	return node, nil
 }
 
-// playRollup shows the rollup, with a transfer, and then ether that goes in and out.
-func (d *Network) playRollup(ctx context.Context, group *errgroup.Group) error {
+// runRollup makes a first transfer on the rollup, prints the rollup's address, and then tests the bridge.
+func (d *Network) runRollup(ctx context.Context, group *errgroup.Group) error {
 	bridge, err := d.openBridge(ctx, "rollup")
 	if err != nil {
 		return err
@@ -173,35 +178,39 @@ func (d *Network) playRollup(ctx context.Context, group *errgroup.Group) error {
 	}
 	took, err := d.transferOnRollup(ctx, bridge.Node)
 	if err != nil {
-		return fmt.Errorf("a transfer on the rollup: %w", err)
+		return fmt.Errorf("transfer on the rollup: %w", err)
 	}
-	d.events.tell("rollup", map[string]any{"rpc": "http://" + cfg.Listen, "chain_id": rollupChain,
+	d.events.emit("rollup", map[string]any{"rpc": "http://" + cfg.Listen, "chain_id": rollupChain,
 		"namespace": rollupChain, "transfer_ms": took.Milliseconds()},
-		"an EVM rollup runs: JSON-RPC http://%s, chain id and namespace %d; a first transfer took %.1f s",
+		"an EVM rollup runs at JSON-RPC http://%s, with chain id and namespace %d; the first transfer took %.1f s",
 		cfg.Listen, rollupChain, took.Seconds())
+	for _, a := range testAccounts {
+		d.events.emit("test_account", map[string]any{"address": a.Address, "private_key": a.Key},
+			"funded test account on the rollup: %s, publicly known key %s", a.Address, a.Key)
+	}
 	group.Go(func() error { return d.attestWhenDue(ctx, "rollup") })
-	return d.playBridge(ctx, bridge)
+	return d.runBridge(ctx, bridge)
 }
 
-// transferOnRollup sends an ether from the spare account, and tells how long that took.
+// transferOnRollup sends 1 ETH from the spare account, and returns how long it took to be executed.
 func (d *Network) transferOnRollup(ctx context.Context, node *ethclient.Client) (time.Duration, error) {
 	began, from := time.Now(), d.l1.Account(accountSpare)
-	tx, err := rollup.SendTransfer(ctx, node, from.Address, testAccounts[1], big.NewInt(1e18),
+	tx, err := rollup.SendTransfer(ctx, node, from.Address, testAccounts[1].Address, big.NewInt(1e18),
 		func(tx *gethtypes.Transaction) (*gethtypes.Transaction, error) {
 			return gethtypes.SignTx(tx, gethtypes.LatestSignerForChainID(tx.ChainId()), from.Key)
 		})
 	if err != nil {
 		return 0, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, d.patience())
+	ctx, cancel := context.WithTimeout(ctx, d.waitTimeout())
 	defer cancel()
 	_, err = rollup.Mined(ctx, node, tx)
 	return time.Since(began), err
 }
 
-// proveRollup kills the rollup's node, starts it again, and lets another one derive everything from nothing. Both must
-// have the same blocks.
-func (d *Network) proveRollup(ctx context.Context, group *errgroup.Group) error {
+// verifyRollup kills and restarts the rollup node, and starts a second node from the genesis. It returns an error
+// unless both have the same blocks.
+func (d *Network) verifyRollup(ctx context.Context, group *errgroup.Group) error {
 	first := d.running["rollup"]
 	d.end(first)
 	d.running["rollup"] = d.launch(ctx, group, first.program)
@@ -222,30 +231,32 @@ func (d *Network) proveRollup(ctx context.Context, group *errgroup.Group) error 
 	}
 	defer fresh.Close()
 	if _, err := d.transferOnRollup(ctx, old); err != nil {
-		return fmt.Errorf("a transfer after the rollup's node was killed: %w", err)
+		return fmt.Errorf("transfer after the rollup node was restarted: %w", err)
 	}
 	return d.compareRollups(ctx, old, fresh)
 }
 
-// compareRollups compares all blocks up to the newest one of the first node; a block's hash covers those below it.
+// compareRollups compares the first node's latest block with the same block of the second node. The hash also commits
+// to all earlier blocks.
 func (d *Network) compareRollups(ctx context.Context, old, fresh *ethclient.Client) error {
 	want, err := old.HeaderByNumber(ctx, nil)
 	if err != nil {
 		return err
 	}
 	var got *gethtypes.Header
-	if err := waitUntil(ctx, d.patience(), func() (bool, error) {
+	if err := waitUntil(ctx, d.waitTimeout(), func() (bool, error) {
 		got, err = fresh.HeaderByNumber(ctx, want.Number)
 		return err == nil, nil
 	}); err != nil {
-		return fmt.Errorf("the rollup's second node does not reach block %d: %w", want.Number, err)
+		return fmt.Errorf("the second rollup node did not reach block %d: %w", want.Number, err)
 	}
 	if got.Hash() != want.Hash() {
-		return fmt.Errorf("the rollup's nodes differ at block %d: state %s and %s", want.Number, want.Root, got.Root)
+		return fmt.Errorf("the rollup nodes differ at block %d, with state roots %s and %s", want.Number, want.Root,
+			got.Root)
 	}
-	d.events.tell("rollup_proven", map[string]any{"blocks": want.Number, "state_root": want.Root},
-		"the rollup's node went on after its end, and another one derived the same %d blocks from nothing: "+
-			"state root %s",
+	d.events.emit("rollup_proven", map[string]any{"blocks": want.Number, "state_root": want.Root},
+		"the rollup node resumed after a restart, and a new node derived the same %d blocks from the genesis; state "+
+			"root %s",
 		want.Number, want.Root)
 	return nil
 }

@@ -15,36 +15,37 @@ import (
 	"github.com/espresso-avs/espresso/client/schema"
 )
 
-// Pace of the scenario.
+// Intervals and timeouts of the scenarios.
 const (
 	summaryEvery = time.Second
 	pollEvery    = 20 * time.Millisecond
-	patience     = 60 * time.Second // for things that must come once the chain runs
+	waitTimeout  = 60 * time.Second // for events that are certain once the chain runs
 )
 
-// patience is for what must come once the chain runs and Ethereum has finalized what it waits for.
-func (d *Network) patience() time.Duration {
-	return patience + time.Duration(d.cfg.Finality)*d.cfg.BlockTime
+// waitTimeout returns the timeout for events that also depend on the finality of an L1 block.
+func (d *Network) waitTimeout() time.Duration {
+	return waitTimeout + time.Duration(d.cfg.Finality)*d.cfg.BlockTime
 }
 
-// scenario waits for the chain and plays what was asked for.
+// scenario waits for the first block, and then runs the selected scenarios.
 func (d *Network) scenario(ctx context.Context, group *errgroup.Group) error {
 	from, err := d.firstBlock(ctx)
 	if err != nil {
 		return err
 	}
 	if d.cfg.Fork {
-		err = d.playFork(ctx, group)
+		err = d.runFork(ctx, group)
 	} else {
-		err = d.playLoad(ctx, group, from)
+		err = d.runLoad(ctx, group, from)
 	}
 	d.done = err == nil
 	return err
 }
 
-// playLoad plays under load, shows a live summary, and with For proves everything at the end.
-func (d *Network) playLoad(ctx context.Context, group *errgroup.Group, from chainStart) error {
-	end := d.cfg.End // nil: never
+// runLoad runs the selected scenarios under the configured load, and prints a live summary. If the run has an end, it
+// then verifies the results.
+func (d *Network) runLoad(ctx context.Context, group *errgroup.Group, from chainStart) error {
+	end := d.cfg.End // if nil, the devnet runs until it is interrupted
 	if d.cfg.For > 0 {
 		end = time.After(d.cfg.For)
 	}
@@ -57,23 +58,26 @@ func (d *Network) playLoad(ctx context.Context, group *errgroup.Group, from chai
 	if d.cfg.Load > 0 {
 		background.Go(func() error { return load.run(loadCtx) })
 	}
-	if err := playSteps(ctx,
+	if err := runSteps(ctx,
 		scenarioStep{d.cfg.DoubleSign, func(ctx context.Context) error {
 			return d.doubleSign(ctx, len(d.operators)-1)
 		}},
 		scenarioStep{d.cfg.UpgradeFrom != "", func(ctx context.Context) error { return d.upgrade(ctx, group) }},
-		scenarioStep{d.cfg.Market, d.playMarket},
-		scenarioStep{d.cfg.Rollup, func(ctx context.Context) error { return d.playRollup(ctx, group) }},
-		scenarioStep{d.cfg.Partner, d.playPartner},
-		scenarioStep{d.cfg.Censor, d.playCensor},
-		scenarioStep{d.cfg.Halt, func(ctx context.Context) error { return d.playHalt(ctx, group) }},
-		scenarioStep{d.cfg.Halt, func(ctx context.Context) error { return d.playQuiet(ctx, group) }},
-		scenarioStep{d.cfg.Bribed, d.submitPastCensors},
-		scenarioStep{d.cfg.absent() > 0, func(ctx context.Context) error { return d.playAbsence(ctx, load, group) }},
-		scenarioStep{d.cfg.Churn, func(ctx context.Context) error { return d.playChurn(ctx, group) }}); err != nil {
+		scenarioStep{d.cfg.Market, d.runMarket},
+		scenarioStep{d.cfg.Rollup, func(ctx context.Context) error { return d.runRollup(ctx, group) }},
+		scenarioStep{d.cfg.Partner, d.runPartner},
+		scenarioStep{d.cfg.Censor, d.runCensor},
+		scenarioStep{d.cfg.Halt, func(ctx context.Context) error { return d.runHalt(ctx, group) }},
+		scenarioStep{d.cfg.Halt, func(ctx context.Context) error { return d.runAggregatorOutage(ctx, group) }},
+		scenarioStep{d.cfg.Bribed, d.runBribedLeaders},
+		scenarioStep{d.cfg.offlineCount() > 0, func(ctx context.Context) error {
+			return d.runOffline(ctx, load,
+				group)
+		}},
+		scenarioStep{d.cfg.Churn, func(ctx context.Context) error { return d.runChurn(ctx, group) }}); err != nil {
 		return err
 	}
-	if end == nil && (d.cfg.Churn || d.cfg.Bribed || d.cfg.UpgradeFrom != "" || d.cfg.absent() > 0) {
+	if end == nil && (d.cfg.Churn || d.cfg.Bribed || d.cfg.UpgradeFrom != "" || d.cfg.offlineCount() > 0) {
 		end = time.After(0)
 	}
 	if err := d.watchKills(ctx, end, load, group); err != nil {
@@ -86,32 +90,32 @@ func (d *Network) playLoad(ctx context.Context, group *errgroup.Group, from chai
 	if err := opening.Wait(); err != nil {
 		return err
 	}
-	return playSteps(ctx,
-		scenarioStep{true, func(ctx context.Context) error { return d.proveRun(ctx, from, load) }},
-		scenarioStep{d.cfg.Rollup, func(ctx context.Context) error { return d.proveRollup(ctx, group) }},
-		scenarioStep{d.cfg.KillEvery > 0, d.wantSurvival},
-		scenarioStep{d.cfg.Cocoa && d.cfg.Kill != killCocoa, d.reportRelay}) // its figures ended with it
+	return runSteps(ctx,
+		scenarioStep{true, func(ctx context.Context) error { return d.verifyRun(ctx, from, load) }},
+		scenarioStep{d.cfg.Rollup, func(ctx context.Context) error { return d.verifyRollup(ctx, group) }},
+		scenarioStep{d.cfg.KillEvery > 0, d.checkSurvival},
+		scenarioStep{d.cfg.Cocoa && d.cfg.Kill != killCocoa, d.reportRelay}) // killing the relay resets its metrics
 }
 
-// scenarioStep is a part of a scenario that is played when it was asked for.
+// scenarioStep is a step that only runs if it is enabled.
 type scenarioStep struct {
-	asked bool
-	play  func(context.Context) error
+	enabled bool
+	run     func(context.Context) error
 }
 
-func playSteps(ctx context.Context, scenes ...scenarioStep) error {
-	for _, s := range scenes {
-		if !s.asked {
+func runSteps(ctx context.Context, steps ...scenarioStep) error {
+	for _, s := range steps {
+		if !s.enabled {
 			continue
 		}
-		if err := s.play(ctx); err != nil {
+		if err := s.run(ctx); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// watchKills is watch, while programs are killed if that was asked for.
+// watchKills calls watch, and meanwhile kills programs if --kill or --kill-every is set.
 func (d *Network) watchKills(ctx context.Context, end <-chan time.Time, load *load, group *errgroup.Group) error {
 	var killer errgroup.Group
 	enough := make(chan struct{})
@@ -132,42 +136,42 @@ func (d *Network) firstBlock(ctx context.Context) (from chainStart, err error) {
 		return from, err
 	}
 	for i, node := range d.nodes {
-		err := waitUntil(ctx, patience, func() (bool, error) {
+		err := waitUntil(ctx, waitTimeout, func() (bool, error) {
 			h, err := node.Height(ctx)
 			from.height = max(from.height, h)
 			return err == nil && h > 0, nil
 		})
 		if err != nil {
-			return from, fmt.Errorf("operator %d decided no block: %w", i, err)
+			return from, fmt.Errorf("operator %d did not decide a block: %w", i, err)
 		}
 		if i == 0 {
 			from.at = time.Now()
-			d.events.tell("first_block", map[string]any{"after_operators_ms": from.at.Sub(d.enrolled).Milliseconds()},
+			d.events.emit("first_block", map[string]any{"after_operators_ms": from.at.Sub(d.enrolled).Milliseconds()},
 				"first block decided")
 		}
 	}
 	return from, nil
 }
 
-// firstCheckpoint tells how long everything took, once L1 has a checkpoint.
+// firstCheckpoint waits for the first checkpoint on L1, and prints how long each phase of the startup took.
 func (d *Network) firstCheckpoint(ctx context.Context, from chainStart) error {
 	var stats aggregator.Stats
-	if err := waitUntil(ctx, patience+d.cfg.EveryT, func() (bool, error) {
+	if err := waitUntil(ctx, waitTimeout+d.cfg.EveryT, func() (bool, error) {
 		return d.probeAggregator(ctx, &stats) == nil && stats.Accepted > 0, nil
 	}); err != nil {
 		return fmt.Errorf("no checkpoint on L1: %w", err)
 	}
 	operators, block, checkpoint := d.enrolled.Sub(d.events.began), from.at.Sub(d.events.began),
 		time.Since(d.events.began)
-	d.events.tell("started", map[string]any{"operators_ms": operators.Milliseconds(), "block_ms": block.Milliseconds(),
+	d.events.emit("started", map[string]any{"operators_ms": operators.Milliseconds(), "block_ms": block.Milliseconds(),
 		"checkpoint_ms": checkpoint.Milliseconds()},
-		"first checkpoint on L1; from the start it took %.1f s to the registered operators, %.1f s to the first "+
-			"block, %.1f s to the checkpoint",
+		"first checkpoint on L1; after the start, operators were registered at %.1f s, the first block came at %.1f "+
+			"s, and the checkpoint at %.1f s",
 		operators.Seconds(), block.Seconds(), checkpoint.Seconds())
 	return nil
 }
 
-// waitUntil polls a condition; its error ends the wait.
+// waitUntil polls holds until it returns true or an error, or until limit has passed.
 func waitUntil(ctx context.Context, limit time.Duration, holds func() (bool, error)) error {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
@@ -186,7 +190,7 @@ func waitUntil(ctx context.Context, limit time.Duration, holds func() (bool, err
 	}
 }
 
-// watch prints a summary every second until end or the context's end.
+// watch prints a summary every second until end fires or ctx is canceled.
 func (d *Network) watch(ctx context.Context, end <-chan time.Time, load *load) error {
 	ticker := time.NewTicker(summaryEvery)
 	defer ticker.Stop()
@@ -200,7 +204,7 @@ func (d *Network) watch(ctx context.Context, end <-chan time.Time, load *load) e
 		case <-ticker.C:
 			now, err := d.takeSnapshot(ctx)
 			if err != nil {
-				continue // a node that restarts, or L1 between two blocks
+				continue // a node may be restarting, so try again at the next tick
 			}
 			if last.at.IsZero() || !now.at.Before(last.at.Add(summaryEvery/2)) {
 				d.summary(&last, now, load, n)
@@ -210,7 +214,7 @@ func (d *Network) watch(ctx context.Context, end <-chan time.Time, load *load) e
 	}
 }
 
-// snapshot is the state of everything at one moment.
+// snapshot is the state of the network at one moment.
 type snapshot struct {
 	at         time.Time
 	l1         uint64
@@ -219,7 +223,7 @@ type snapshot struct {
 	operators  []registry.Operator
 }
 
-// takeSnapshot asks the first operator that answers, the aggregator and L1.
+// takeSnapshot queries the first operator that responds, the aggregator and L1.
 func (d *Network) takeSnapshot(ctx context.Context) (*snapshot, error) {
 	s := &snapshot{at: time.Now()}
 	var err error
@@ -255,13 +259,13 @@ func (d *Network) probeAggregator(ctx context.Context, out *aggregator.Stats) er
 	}
 	resp, err := http.DefaultClient.Do(req)
 	if err != nil {
-		return fmt.Errorf("ask the aggregator: %w", err)
+		return fmt.Errorf("read the aggregator's statistics: %w", err)
 	}
-	defer func() { _ = resp.Body.Close() }() // read to its end
+	defer func() { _ = resp.Body.Close() }() // the body is only read
 	return json.NewDecoder(resp.Body).Decode(out)
 }
 
-// summary prints what changed since the last one; the stakes every tenth time.
+// summary prints the state and the rates since the last summary. Every tenth call also prints the stakes.
 func (d *Network) summary(last, now *snapshot, load *load, n int) {
 	s, seconds := now.status, now.at.Sub(last.at).Seconds()
 	var txs, bytes, views float64
@@ -271,7 +275,7 @@ func (d *Network) summary(last, now *snapshot, load *load, n int) {
 		views = growth(last.status.View, s.View) / seconds
 	}
 	c := &now.checkpoint
-	d.events.tell("summary", map[string]any{
+	d.events.emit("summary", map[string]any{
 		"l1_block": now.l1, "epoch": s.Epoch, "view": s.View, "height": s.Height, "transactions": s.Transactions,
 		"tx_per_s": txs, "bytes_per_s": bytes,
 		"views_per_s": views, "commit_latency_p50_ms": s.LatencyP50, "commit_latency_p99_ms": s.LatencyP99,
@@ -284,17 +288,17 @@ func (d *Network) summary(last, now *snapshot, load *load, n int) {
 		c.LastGas)
 	if n%10 == 0 && !d.cfg.JSON {
 		for _, o := range now.operators {
-			d.events.tell("operator", nil, "    %s  stake %.3f  slashed %.1f %%", o.Address, float64(o.Weight)/1e9,
+			d.events.emit("operator", nil, "    %s  stake %.3f  slashed %.1f %%", o.Address, float64(o.Weight)/1e9,
 				100*slashedPart(&o))
 		}
 	}
 }
 
-// growth is by how much; 0 when another node answers, which is behind, or when an epoch begins and its views count from
-// 0.
+// growth returns the increase of a counter, or 0 if it decreased. That happens if the response came from a node that is
+// behind, or if a new epoch has reset the view number.
 func growth[T ~uint64](before, now T) float64 { return float64(now - min(before, now)) }
 
-// stakes is the operators' part of a summary line.
+// stakes returns the "operators" field of a summary event.
 func stakes(operators []registry.Operator) []map[string]any {
 	var out []map[string]any
 	for _, o := range operators {
@@ -303,7 +307,7 @@ func stakes(operators []registry.Operator) []map[string]any {
 	return out
 }
 
-// slashedPart is the part of an operator's stake that slashes have taken, 0 to 1; each operator has one strategy.
+// slashedPart returns the slashed fraction of an operator's stake, from 0 to 1. Each devnet operator has one strategy.
 func slashedPart(o *registry.Operator) float64 {
 	var most uint64
 	for _, s := range o.Stakes {

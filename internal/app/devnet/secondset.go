@@ -39,7 +39,7 @@ func (d *Network) mintForSecondSet(ctx context.Context) error {
 	if _, err := token.Mint(signer, d.l1.Account(accountSpare).Address, stakeOf(0)); err != nil {
 		return err
 	}
-	return waitUntil(ctx, d.patience(), func() (bool, error) {
+	return waitUntil(ctx, d.waitTimeout(), func() (bool, error) {
 		supply, err := token.TotalSupply(opts)
 		return err == nil && supply.Sign() > 0, err
 	})

@@ -18,22 +18,23 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Host is the program that a network runs in.
+// Host provides what the devnet needs from the binary that runs it.
 type Host struct {
-	Out io.Writer // takes what the network does, event by event
-	// Command runs `espresso ARGS` in this process and writes what it says to out.
+	Out io.Writer // receives the events
+	// Command runs `espresso ARGS` in this process and writes its output to out.
 	Command func(ctx context.Context, out io.Writer, args ...string) error
-	// Fatal must end the program: a disk takes nothing any more.
+	// Fatal must terminate the process. It is called if a write to disk fails.
 	Fatal func(error)
 }
 
-// Run sets everything up, runs it, and with For proves it.
+// Run creates or resumes a devnet, and runs it until ctx is canceled or its scenario has finished. It returns an error
+// if a service or a check fails.
 func Run(ctx context.Context, cfg Config, host Host) (err error) {
 	dir, remove, err := openDataDir(cfg.DataDir)
 	if err != nil {
 		return err
 	}
-	say := newEventWriter(host.Out, cfg.JSON)
+	events := newEventWriter(host.Out, cfg.JSON)
 	defer func() {
 		if remove != nil {
 			err = errors.Join(err, remove())
@@ -42,12 +43,12 @@ func Run(ctx context.Context, cfg Config, host Host) (err error) {
 	run, stop := context.WithCancel(ctx)
 	defer stop()
 	if cfg.UpgradeFrom != "" {
-		if err := cfg.startOldRelease(run, dir, say); err != nil {
+		if err := cfg.startOldRelease(run, dir, events); err != nil {
 			return err
 		}
-		cfg.keepPorts(dir)
+		cfg.reusePorts(dir)
 	}
-	net, err := setUp(run, cfg, dir, host, say)
+	net, err := setUp(run, cfg, dir, host, events)
 	if err != nil {
 		return errors.Join(err, net.close())
 	}
@@ -58,16 +59,16 @@ func Run(ctx context.Context, cfg Config, host Host) (err error) {
 	return errors.Join(err, net.close())
 }
 
-// Accounts of the devnet's seed: who pays for what.
+// The indexes of the devnet's L1 accounts.
 const (
 	accountDeployer   = 0
 	accountAggregator = 1
-	accountSlasher    = 2                // a stranger to the AVS
-	accountSpare      = 3                // the first of those that hold tokens and stake nothing yet
-	accountOperators  = accountSpare + 4 // the first of them
+	accountSlasher    = 2                // has no role in the AVS
+	accountSpare      = 3                // the first of the four funded accounts in keys/
+	accountOperators  = accountSpare + 4 // the first operator's account
 )
 
-// Network is everything that a running devnet consists of.
+// Network is a running devnet.
 type Network struct {
 	cfg            Config
 	dir            string
@@ -77,43 +78,43 @@ type Network struct {
 	chain          *chain.Chain
 	deployment     *deploy.Deployment
 	operators      []*Operator
-	params         types.Params               // of the chain, as Ethereum has them
-	tables         *client.Chain              // followed from the genesis table
-	nodes          []*client.Client           // of the operators
-	aggregatorURL  string                     // the aggregator's health and figures
-	relayAddress   string                     // where the Cocoa relay listens; empty: none
-	builderAddress string                     // where the builder listens; empty: none
-	running        map[string]*runningProgram // by name; the scenario's goroutine owns it
-	enrolled       time.Time                  // when the operators stood in the set and the light client had started
-	kills          atomic.Int32               // programs that were killed
-	doubleSigner   types.Address              // the operator whose key signed twice here; zero: none
-	theft          timeSpan                   // when a thief was in its place
-	partition      *partition                 // of a fork; nil: the network is whole
-	done           bool                       // the scenario ended well
-	resumed        time.Time                  // when this program took the network over
-	drained        atomic.Int32               // the operator that gets no transactions, plus one; 0: none
-	absences       []absence                  // of operators that were replaced
+	params         types.Params               // the chain's parameters, as stored on L1
+	tables         *client.Chain              // the stake tables, verified from the genesis table
+	nodes          []*client.Client           // one client for each operator
+	aggregatorURL  string                     // base URL of the aggregator's health and statistics
+	relayAddress   string                     // address of the Cocoa relay, or empty
+	builderAddress string                     // address of the builder, or empty
+	running        map[string]*runningProgram // by name, and only used by the scenario's goroutine
+	enrolled       time.Time                  // when the operators were registered and the light client started
+	kills          atomic.Int32               // number of programs that were killed
+	doubleSigner   types.Address              // the operator whose key signed twice, or zero
+	doubleSignSpan timeSpan                   // when the compromised key held that operator's connection
+	partition      *partition                 // only set in the fork scenario
+	done           bool                       // whether the scenario finished successfully
+	resumed        time.Time                  // when this process started or resumed the network
+	drained        atomic.Int32               // 1 + the index of the operator that gets no load, or 0
+	downtimes      []downtime                 // when each operator was stopped for its upgrade
 }
 
-// setUp brings up L1 with contracts and registered operators, or resumes them. What it returns may be closed also
-// after an error.
+// setUp starts L1, deploys the contracts and registers the operators, and skips the steps that were done before. The
+// caller must close the returned Network even if there is an error.
 func setUp(
-	ctx context.Context, cfg Config, dir string, host Host, say *eventWriter,
+	ctx context.Context, cfg Config, dir string, host Host, events *eventWriter,
 ) (*Network, error) {
-	d := &Network{cfg: cfg, dir: dir, host: host, events: say, resumed: time.Now()}
-	if cfg.APIPort > 0 { // else run knows it
-		say.page(fmt.Sprintf("http://127.0.0.1:%d/", cfg.APIPort))
+	d := &Network{cfg: cfg, dir: dir, host: host, events: events, resumed: time.Now()}
+	if cfg.APIPort > 0 { // otherwise run prints the page once the port is known
+		events.page(fmt.Sprintf("http://127.0.0.1:%d/", cfg.APIPort))
 	}
 	var err error
 	d.l1, err = devl1.Start(ctx, devl1.Config{BlockTime: cfg.BlockTime, Finality: cfg.Finality, Fast: true,
 		Port: uint16(cfg.L1Port), Amsterdam: cfg.Amsterdam,
 		DataDir: filepath.Join(dir, "l1"), Age: cfg.l1Age(),
-		Accounts: accountOperators + cfg.operatorDirs() + 1}) // the last is the builder's
+		Accounts: accountOperators + cfg.operatorDirs() + 1}) // the last account is the builder's
 	if err != nil {
 		return d, err
 	}
-	say.tell("l1", map[string]any{"http": d.l1.HTTP(), "ws": d.l1.WS(), "chain_id": d.l1.ChainID()},
-		"L1 runs: chain %d, %s, %s", d.l1.ChainID(), d.l1.HTTP(), d.l1.WS())
+	events.emit("l1", map[string]any{"http": d.l1.HTTP(), "ws": d.l1.WS(), "chain_id": d.l1.ChainID()},
+		"L1 is running: chain %d, %s, %s", d.l1.ChainID(), d.l1.HTTP(), d.l1.WS())
 	if err := d.deploy(ctx); err != nil {
 		return d, err
 	}
@@ -127,7 +128,7 @@ func setUp(
 	if err := errors.Join(d.writeSpareKeys(), d.writeSpareDeposit(ctx)); err != nil {
 		return d, err
 	}
-	if err := d.enrol(ctx); err != nil {
+	if err := d.enroll(ctx); err != nil {
 		return d, err
 	}
 	if err := d.genesis(ctx); err != nil {
@@ -137,7 +138,7 @@ func setUp(
 	return d, d.l1.Fast(false)
 }
 
-// close releases L1; the programs have ended with their context.
+// close stops L1. The programs have already stopped, because their context is canceled.
 func (d *Network) close() error {
 	var errs []error
 	if d.chain != nil {
@@ -153,14 +154,15 @@ func (d *Network) path(parts ...string) string {
 	return filepath.Join(append([]string{d.dir}, parts...)...)
 }
 
-// deploy puts EigenLayer and the AVS on a fresh chain; a resumed one has them.
+// deploy deploys EigenLayer and the AVS, or loads the deployment of a resumed devnet.
 func (d *Network) deploy(ctx context.Context) error {
 	file := d.path("deployment.json")
 	if _, err := os.Stat(file); err == nil {
 		d.deployment, err = deploy.Load(file)
 		return err
 	}
-	// Slashing reverts while the block number is not above the withdrawal delay (docs/eigenlayer.md).
+	// Mine blocks in advance, because slashing reverts until the block number is above the withdrawal delay
+	// (docs/eigenlayer.md).
 	chosen := d.cfg.chain()
 	deposits, err := d.l1.Client().CodeAt(ctx, devl1.DepositContract, nil)
 	if err != nil {
@@ -177,9 +179,9 @@ func (d *Network) deploy(ctx context.Context) error {
 	if d.deployment, err = deploy.DevWith(ctx, d.l1.Client(), signer, chosen); err != nil {
 		return fmt.Errorf("deploy: %w", err)
 	}
-	d.events.tell("deployed", map[string]any{"espresso_avs": d.deployment.EspressoAVS,
+	d.events.emit("deployed", map[string]any{"espresso_avs": d.deployment.EspressoAVS,
 		"light_client": d.deployment.LightClient, "slasher": d.deployment.Slasher},
-		"EigenLayer core v%s and the AVS deployed: EspressoAVS %s, LightClient %s, EquivocationSlasher %s",
+		"deployed EigenLayer core v%s and the AVS: EspressoAVS %s, LightClient %s, EquivocationSlasher %s",
 		deploy.CoreVersion,
 		d.deployment.EspressoAVS, d.deployment.LightClient, d.deployment.Slasher)
 	return d.deployment.Save(file)
@@ -187,7 +189,7 @@ func (d *Network) deploy(ctx context.Context) error {
 
 func (d *Network) account(i int) *ecdsa.PrivateKey { return d.l1.Account(i).Key }
 
-// genesis seals the stake table on L1 and makes it final.
+// genesis seals the genesis stake table on L1, and mines blocks until it is final.
 func (d *Network) genesis(ctx context.Context) error {
 	signer, err := d.l1.Signer(accountDeployer)
 	if err != nil {
@@ -199,6 +201,6 @@ func (d *Network) genesis(ctx context.Context) error {
 	if err := d.l1.Mine(int(d.l1.Finality()) + 1); err != nil {
 		return err
 	}
-	d.events.tell("genesis", nil, "stake table sealed on L1, the light client has started")
+	d.events.emit("genesis", nil, "the genesis stake table is sealed on L1, and the light client has started")
 	return nil
 }

@@ -24,11 +24,11 @@ import (
 // a rate limit.
 const slashPollInterval = time.Second
 
-// Theft describes a key that signs twice on a running test network.
-type Theft struct {
+// DoubleSignConfig selects the key that signs twice, and the running test network on which it does so.
+type DoubleSignConfig struct {
 	Deployment *deploy.Deployment
-	RPC        string // of the test network's Ethereum
-	API        string // of one of its operators
+	RPC        string // URL of the test network's Ethereum
+	API        string // API URL of another operator
 	Key        *bls.SecretKey
 	Out        io.Writer
 	JSON       bool
@@ -36,7 +36,7 @@ type Theft struct {
 
 // SignTwice signs two votes for one slot with an operator's key, and waits until a slasher has submitted the evidence
 // to Ethereum. It rejects mainnet and every deployment without the test token, because the slash cannot be undone.
-func SignTwice(ctx context.Context, t Theft) error {
+func SignTwice(ctx context.Context, t DoubleSignConfig) error {
 	if !t.Deployment.PrivateCore() {
 		return errors.New("this deployment does not use the test token, so signing twice would destroy real stake")
 	}
@@ -53,18 +53,18 @@ func SignTwice(ctx context.Context, t Theft) error {
 	if err != nil {
 		return err
 	}
-	who, err := d.newThief(ctx, t)
+	signer, err := d.newCompromisedKey(ctx, t)
 	if err != nil {
 		return err
 	}
-	before, err := d.slashedOf(ctx, who.operator)
+	before, err := d.readOperator(ctx, signer.operator)
 	if err != nil {
 		return err
 	}
-	if err := who.awaitMembership(ctx); err != nil {
+	if err := signer.awaitMembership(ctx); err != nil {
 		return err
 	}
-	if _, err := who.makeEvidence(ctx); err != nil {
+	if _, err := signer.makeEvidence(ctx); err != nil {
 		return err
 	}
 	return d.awaitLoss(ctx, before, timeout)
@@ -104,11 +104,11 @@ func (d *Network) slashTimeout(ctx context.Context) (time.Duration, error) {
 		return 0, err
 	}
 	age := min(max(time.Since(time.Unix(int64(header.Time), 0)), 0), time.Hour)
-	return (2*patience + 3*age).Round(time.Second), nil
+	return (2*waitTimeout + 3*age).Round(time.Second), nil
 }
 
-// newThief finds whose key it is, and an operator that will notice.
-func (d *Network) newThief(ctx context.Context, t Theft) (*thief, error) {
+// newCompromisedKey looks up the operator that owns the key, and the operator that will receive the votes.
+func (d *Network) newCompromisedKey(ctx context.Context, t DoubleSignConfig) (*compromisedKey, error) {
 	node, err := client.New([]string{t.API})
 	if err != nil {
 		return nil, err
@@ -125,8 +125,9 @@ func (d *Network) newThief(ctx context.Context, t Theft) (*thief, error) {
 	if err != nil {
 		return nil, err
 	}
-	out := &thief{key: t.Key, domain: d.deployment.Domain(), node: node, events: d.events, patience: 2 * patience,
-		tables: client.NewChain(start.Domain, start.Params, first)}
+	out := &compromisedKey{key: t.Key, domain: d.deployment.Domain(), node: node, events: d.events,
+		waitTimeout: 2 * waitTimeout,
+		tables:      client.NewChain(start.Domain, start.Params, first)}
 	at, err := d.chain.Finalized(ctx)
 	if err != nil {
 		return nil, err
@@ -150,22 +151,22 @@ func (d *Network) newThief(ctx context.Context, t Theft) (*thief, error) {
 	return out, nil
 }
 
-// awaitMembership returns when the operator is in the stake table, two epochs after it joined: before that its
-// signatures mean nothing.
-func (t *thief) awaitMembership(ctx context.Context) error {
-	told := false
+// awaitMembership waits until the operator is in the stake table, which is two epochs after it joined. Before that, its
+// signatures are not slashable.
+func (c *compromisedKey) awaitMembership(ctx context.Context) error {
+	printed := false
 	return waitUntil(ctx, 24*time.Hour, func() (bool, error) {
-		table, slot, err := t.comingSlot(ctx)
+		table, slot, err := c.upcomingSlot(ctx)
 		if err != nil {
 			return false, err
 		}
-		_, member := table.Index(t.operator)
-		if !member && !told {
-			told = true
-			t.events.tell("waiting", map[string]any{"operator": t.operator, "epoch": slot.Epoch},
-				"epoch %d does not know %s, which votes from the second epoch after its registration: waiting "+
-					"for it", slot.Epoch,
-				t.operator)
+		_, member := table.Index(c.operator)
+		if !member && !printed {
+			printed = true
+			c.events.emit("waiting", map[string]any{"operator": c.operator, "epoch": slot.Epoch},
+				"the stake table of epoch %d does not contain %s; waiting for the second epoch after its registration",
+				slot.Epoch,
+				c.operator)
 		}
 		return member, nil
 	})
@@ -173,23 +174,24 @@ func (t *thief) awaitMembership(ctx context.Context) error {
 
 // awaitLoss waits until a finalized block contains the slash, and prints the loss.
 func (d *Network) awaitLoss(ctx context.Context, before *registry.Operator, limit time.Duration) error {
-	d.events.tell("waiting_for_slash", map[string]any{"operator": before.Address, "timeout_ms": limit.Milliseconds()},
+	d.events.emit("waiting_for_slash", map[string]any{"operator": before.Address, "timeout_ms": limit.Milliseconds()},
 		"waiting up to %v for the slash to be finalized on Ethereum", limit)
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	after, readErr := d.slashedOf(ctx, before.Address)
+	after, readErr := d.readOperator(ctx, before.Address)
 	for readErr != nil || allocated(after) >= allocated(before) { // a failed read is retried
 		if err := clock.Sleep(ctx, slashPollInterval); err != nil {
 			return errors.Join(fmt.Errorf("no finalized slash of %s on Ethereum: %w. The evidence exists, so do not "+
 				"sign again; check that a slasher runs with --broadcast", before.Address, err), readErr)
 		}
-		after, readErr = d.slashedOf(ctx, before.Address)
+		after, readErr = d.readOperator(ctx, before.Address)
 	}
 	was, is := allocated(before), allocated(after)
-	d.events.tell("slashed", map[string]any{"operator": before.Address, "allocated_before": was, "allocated_after": is,
+	d.events.emit("slashed", map[string]any{"operator": before.Address, "allocated_before": was, "allocated_after": is,
 		"weight_before_gwei": before.Weight, "weight_after_gwei": after.Weight,
 		"part": float64(was-is) / float64(was)},
-		"slashed: %s weighed %.3f ETH and weighs %.3f, %.2f %% of its allocation are gone", before.Address,
+		"slashed: the weight of %s fell from %.3f ETH to %.3f ETH, and it lost %.2f %% of its allocation",
+		before.Address,
 		float64(before.Weight)/1e9, float64(after.Weight)/1e9, 100*float64(was-is)/float64(was))
 	return nil
 }

@@ -19,7 +19,7 @@ func TestSignTwiceRejectsRealStake(t *testing.T) {
 		"no test token":        {ChainID: 11155111},
 		"mainnet with a token": {ChainID: 1, Token: common.Address{1}},
 	} {
-		if err := SignTwice(t.Context(), Theft{Deployment: d}); err == nil ||
+		if err := SignTwice(t.Context(), DoubleSignConfig{Deployment: d}); err == nil ||
 			!strings.Contains(err.Error(), "real stake") {
 			t.Errorf("%s: got %v", name, err)
 		}
@@ -40,7 +40,7 @@ func TestSignTwiceRejectsAChainThatIsShorterThanItsWindow(t *testing.T) {
 		t.Fatal(err)
 	}
 	d := &deploy.Deployment{ChainID: l1.ChainID(), CoreAddresses: core, Token: common.Address{1}}
-	if err := SignTwice(t.Context(), Theft{Deployment: d, RPC: l1.HTTP(), Out: io.Discard}); err == nil ||
+	if err := SignTwice(t.Context(), DoubleSignConfig{Deployment: d, RPC: l1.HTTP(), Out: io.Discard}); err == nil ||
 		!strings.Contains(err.Error(), "more than 1000 blocks") {
 		t.Errorf("got %v", err)
 	}

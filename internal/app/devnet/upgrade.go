@@ -23,30 +23,31 @@ import (
 	"github.com/espresso-avs/espresso/rollup"
 )
 
-// Defaults of an upgrade.
+// Settings of the upgrade scenario.
 const (
-	upgradeLoad = 100 // transactions a second
-	// drain is how long an operator gets no transactions before it is stopped: after a third of a second others hold
-	// what it accepted.
+	upgradeLoad = 100 // transactions per second
+	// drain is how long an operator receives no transactions before it is stopped. The other operators have a copy of
+	// its pending transactions after about 330 ms.
 	drain = 2 * time.Second
-	// nearTip is how many blocks a restarted operator may be behind the others to count as back.
+	// nearTip is the number of blocks that a restarted operator may be behind and still count as recovered.
 	nearTip = 30
-	// upgradeBlockTime makes l1_delay, which is two blocks, longer than the 4 s between two polls of Ethereum by
-	// version 0.1.0. Else its operators hold votes for blocks that they have not seen, until the view is lost.
+	// upgradeBlockTime makes l1_delay, which is two blocks, longer than the 4 s at which version 0.1.0 polls Ethereum.
+	// Otherwise its operators delay their votes for unseen L1 blocks until the view times out.
 	upgradeBlockTime = 2500 * time.Millisecond
 )
 
-// PrepareUpgrade is what an upgrade changes in the defaults.
+// PrepareUpgrade changes the defaults to those of the upgrade scenario.
 func (c *Config) PrepareUpgrade() {
 	c.Processes, c.Load, c.BlockTime = true, upgradeLoad, max(c.BlockTime, upgradeBlockTime)
 }
 
-// startOldRelease lets the older program make the network: its contracts, keys, configuration files and first blocks.
-func (c *Config) startOldRelease(ctx context.Context, dir string, say *eventWriter) error {
-	if holdsNetwork(dir) {
+// startOldRelease runs the older binary to create the contracts, keys, configuration files and first blocks, unless dir
+// already has a devnet.
+func (c *Config) startOldRelease(ctx context.Context, dir string, events *eventWriter) error {
+	if containsNetwork(dir) {
 		return nil
 	}
-	say.tell("founding", map[string]any{"program": c.UpgradeFrom}, "%s makes the network", c.UpgradeFrom)
+	events.emit("founding", map[string]any{"program": c.UpgradeFrom}, "creating the network with %s", c.UpgradeFrom)
 	args := []string{"devnet", "--data-dir", dir, "--processes", "--for", "1s", "--operators",
 		strconv.Itoa(c.Operators),
 		"--epoch-blocks", strconv.FormatUint(c.params().EpochBlocks, 10), "--l1-block-time", c.BlockTime.String(),
@@ -59,26 +60,26 @@ func (c *Config) startOldRelease(ctx context.Context, dir string, say *eventWrit
 	}
 	var out bytes.Buffer
 	cmd := exec.CommandContext(ctx, c.UpgradeFrom, args...)
-	cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = &out, &out, ownGroup()
+	cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = &out, &out, newProcessGroup()
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
 	cmd.WaitDelay = 10 * time.Second
 	if err := cmd.Run(); err != nil {
-		return fmt.Errorf("%s %s: %w; it said:\n%s", c.UpgradeFrom, joined(args), err, out.Bytes())
+		return fmt.Errorf("%s %s: %w; its output was:\n%s", c.UpgradeFrom, commandLine(args), err, out.Bytes())
 	}
 	return nil
 }
 
-// absence is when an operator could not lead.
-type absence struct {
+// downtime is the interval in which an operator was stopped for its upgrade.
+type downtime struct {
 	operator types.Address
 	from, to time.Time
 }
 
-// upgrade replaces every program of the older release by this one, one after the other under load. It then announces
-// this release, and waits until the network runs its newest protocol, which the older release may run already.
+// upgrade replaces the older release's programs with this binary, one at a time and under load. It then announces this
+// release, and waits until the network runs the newest protocol, which the older release may already run.
 func (d *Network) upgrade(ctx context.Context, group *errgroup.Group) error {
 	var before *schema.Status
-	if err := waitUntil(ctx, patience, func() (bool, error) {
+	if err := waitUntil(ctx, waitTimeout, func() (bool, error) {
 		var err error
 		before, err = d.nodes[0].Status(ctx)
 		return err == nil && before.Height > 0, nil
@@ -92,22 +93,22 @@ func (d *Network) upgrade(ctx context.Context, group *errgroup.Group) error {
 	}
 	for _, name := range []string{"aggregator", "slasher"} {
 		d.replace(ctx, group, name)
-		d.events.tell("replaced", map[string]any{"program": name}, "%s runs this program", name)
+		d.events.emit("replaced", map[string]any{"program": name}, "%s now runs this release", name)
 	}
 	if err := d.changeProtocol(ctx); err != nil {
 		return err
 	}
-	return d.wantLivingLeaders(ctx, max(before.Upgrade.Protocol, types.ProtocolBase)) // 0.1.0 reports no protocol
+	return d.checkLostViews(ctx, max(before.Upgrade.Protocol, types.ProtocolBase)) // 0.1.0 reports no protocol
 }
 
-// replace stops a program and starts this one in its stead.
+// replace stops a program and restarts it with this binary.
 func (d *Network) replace(ctx context.Context, group *errgroup.Group, name string) {
 	old := d.running[name]
 	old.stop()
 	d.running[name] = d.launch(ctx, group, old.program)
 }
 
-// replaceOperator takes an operator out of its users' balancer, replaces its programs, and waits until it is back.
+// replaceOperator stops sending transactions to an operator, replaces its programs, and waits until it has recovered.
 func (d *Network) replaceOperator(ctx context.Context, group *errgroup.Group, i int) error {
 	name, node := d.operators[i].name, d.nodes[i]
 	d.drained.Store(int32(i) + 1)
@@ -115,14 +116,14 @@ func (d *Network) replaceOperator(ctx context.Context, group *errgroup.Group, i 
 	if err := clock.Sleep(ctx, drain); err != nil {
 		return err
 	}
-	gone := absence{operator: types.Address(d.l1.Account(accountOperators + i).Address), from: time.Now()}
+	gone := downtime{operator: types.Address(d.l1.Account(accountOperators + i).Address), from: time.Now()}
 	if d.cfg.Signers {
 		d.replace(ctx, group, signerName(name))
 	}
 	d.replace(ctx, group, name)
 	var last schema.Status
-	if err := waitUntil(ctx, patience, func() (bool, error) {
-		tip, err := d.unchangedOperators()[0].Height(ctx)
+	if err := waitUntil(ctx, waitTimeout, func() (bool, error) {
+		tip, err := d.stableOperators()[0].Height(ctx)
 		if err != nil {
 			return false, nil
 		}
@@ -133,17 +134,17 @@ func (d *Network) replaceOperator(ctx context.Context, group *errgroup.Group, i 
 		last = *s
 		return s.Upgrade.Speaks == types.ProtocolLatest && s.Height+nearTip >= uint64(tip) && s.Health == "healthy", nil
 	}); err != nil {
-		return fmt.Errorf("it is at height %d and %s: %w", last.Height, last.Health, err)
+		return fmt.Errorf("the node is at height %d, and its health is %q: %w", last.Height, last.Health, err)
 	}
 	gone.to = time.Now()
-	d.absences = append(d.absences, gone)
-	d.events.tell("replaced", map[string]any{"program": name, "took_ms": gone.to.Sub(gone.from).Milliseconds(),
+	d.downtimes = append(d.downtimes, gone)
+	d.events.emit("replaced", map[string]any{"program": name, "took_ms": gone.to.Sub(gone.from).Milliseconds(),
 		"height": last.Height},
-		"%s runs this program, %.1f s after the older one was stopped", name, gone.to.Sub(gone.from).Seconds())
+		"%s now runs this release, %.1f s after the older one was stopped", name, gone.to.Sub(gone.from).Seconds())
 	return nil
 }
 
-// changeProtocol announces this release as the AVS's steward, and waits until the network speaks its protocol.
+// changeProtocol announces this release as the AVS admin, and waits until every operator runs its protocol.
 func (d *Network) changeProtocol(ctx context.Context) error {
 	avs, err := bindings.NewEspressoAVS(d.deployment.EspressoAVS, d.l1.Client())
 	if err != nil {
@@ -162,11 +163,11 @@ func (d *Network) changeProtocol(ctx context.Context) error {
 	if _, err := rollup.Mined(ctx, d.l1.Client(), tx); err != nil {
 		return fmt.Errorf("announce the release: %w", err)
 	}
-	d.events.tell("announced", map[string]any{"release": announced, "tx": tx.Hash()},
-		"the steward announced release %s", announced)
+	d.events.emit("announced", map[string]any{"release": announced, "tx": tx.Hash()},
+		"the AVS admin announced release %s", announced)
 	var last schema.Upgrade
 	for _, node := range d.nodes {
-		if err := waitUntil(ctx, 4*patience, func() (bool, error) {
+		if err := waitUntil(ctx, 4*waitTimeout, func() (bool, error) {
 			s, err := node.Status(ctx)
 			if err != nil {
 				return false, nil
@@ -174,30 +175,31 @@ func (d *Network) changeProtocol(ctx context.Context) error {
 			last = s.Upgrade
 			return last.Protocol == types.ProtocolLatest, nil
 		}); err != nil {
-			return fmt.Errorf("the network speaks protocol %d, and %d from epoch %d on: %w", last.Protocol, last.Next,
+			return fmt.Errorf("the network still runs protocol %d; protocol %d is scheduled for epoch %d: %w",
+				last.Protocol, last.Next,
 				last.From, err)
 		}
 	}
-	d.events.tell("protocol", map[string]any{"protocol": last.Protocol}, "every operator follows protocol %d",
+	d.events.emit("protocol", map[string]any{"protocol": last.Protocol}, "every operator runs protocol %d",
 		last.Protocol)
 	return nil
 }
 
-// wantLivingLeaders returns an error if a view was lost although its leader was running. It computes the leaders,
+// checkLostViews returns an error if a view was lost although its leader was running. It computes the leaders,
 // including suspensions, under the protocol that the network ran before the upgrade. That is sufficient because no
 // operator is stopped after the protocol changes.
-func (d *Network) wantLivingLeaders(ctx context.Context, protocol types.Protocol) error {
-	tip, err := d.unchangedOperators()[0].Height(ctx)
+func (d *Network) checkLostViews(ctx context.Context, protocol types.Protocol) error {
+	tip, err := d.stableOperators()[0].Height(ctx)
 	if err != nil {
 		return err
 	}
 	var last types.Words
 	var leaders committee.Leaders
 	lost := 0
-	done := errors.New("that was the last one")
-	err = d.unchangedOperators()[0].Headers(ctx, 0, func(h *schema.Header) error {
+	done := errors.New("reached the last header")
+	err = d.stableOperators()[0].Headers(ctx, 0, func(h *schema.Header) error {
 		words := h.Words()
-		table, err := d.tables.Reached(ctx, d.unchangedOperators()[0], words.Slot.Epoch)
+		table, err := d.tables.Reached(ctx, d.stableOperators()[0], words.Slot.Epoch)
 		if err != nil {
 			return err
 		}
@@ -221,8 +223,8 @@ func (d *Network) wantLivingLeaders(ctx context.Context, protocol types.Protocol
 	if !errors.Is(err, done) {
 		return fmt.Errorf("read the views of the upgrade: %w", err)
 	}
-	d.events.tell("views", map[string]any{"lost": lost, "blocks": tip},
-		"%d views had no block, each of an operator that was being replaced", lost)
+	d.events.emit("views", map[string]any{"lost": lost, "blocks": tip},
+		"%d views had no block, and the leader of each was being replaced", lost)
 	return nil
 }
 
@@ -232,7 +234,7 @@ func (d *Network) wasStopped(operator types.Address, before, after *types.Words)
 	if from.Before(d.resumed) {
 		return true // no operator ran between the older release's devnet and this one
 	}
-	return slices.ContainsFunc(d.absences, func(a absence) bool {
+	return slices.ContainsFunc(d.downtimes, func(a downtime) bool {
 		return a.operator == operator && from.Before(a.to) && to.After(a.from)
 	})
 }

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-func TestAnUpgradeNeverShortensTheBlockTime(t *testing.T) {
+func TestPrepareUpgradeNeverShortensTheBlockTime(t *testing.T) {
 	for given, want := range map[time.Duration]time.Duration{
 		time.Second: 2500 * time.Millisecond, 12 * time.Second: 12 * time.Second,
 	} {

@@ -15,17 +15,19 @@ import (
 	"github.com/espresso-avs/espresso/avs/pod"
 )
 
-// hasValidators reports whether native ETH counts as stake: in directories of releases before it does not.
-func (d *Network) hasValidators() bool { return slices.Contains(d.deployment.Strategies, pod.Strategy) }
+// hasValidators reports whether native ETH counts as stake, which it does not in devnets of early releases.
+func (d *Network) hasValidators() bool {
+	return slices.Contains(d.deployment.Strategies, pod.Strategy)
+}
 
-// isValidator reports whether an operator stakes ETH on the beacon chain instead of the devnet's token: the last of
-// those that begin does, when there are several.
+// isValidator reports whether an operator restakes beacon chain ETH instead of the test token. If there are several
+// genesis operators, the last one does.
 func (d *Network) isValidator(index int) bool {
 	return d.cfg.Operators > 1 && index == d.cfg.Operators-1 && d.hasValidators()
 }
 
-// deposit is what a deposit tool would write for a validator of an account's pod. It compounds unless it has 32 ETH, so
-// that one validator can have any stake.
+// deposit returns the deposit data for a validator that withdraws to p. Unless the amount is 32 ETH, the validator has
+// compounding credentials, so that it can hold any stake.
 func (d *Network) deposit(account int, p *pod.Pod, gwei uint64) (beaconchain.DepositEntry, error) {
 	kind := byte(1)
 	if gwei != 32e9 {
@@ -44,7 +46,8 @@ func (d *Network) openPod(ctx context.Context, account int) (*pod.Pod, error) {
 		pod.Config{Deployment: d.deployment, Wallet: enroll.FromKey(d.account(account))})
 }
 
-// restake brings an operator's ether to the beacon chain, and from there into EigenLayer, unless it is there.
+// restake deposits an operator's ETH on the beacon chain and verifies the validator in its EigenPod. It does nothing if
+// the pod already has shares.
 func (d *Network) restake(ctx context.Context, index int, stake *big.Int) error {
 	account := accountOperators + index
 	p, err := d.openPod(ctx, account)
@@ -70,20 +73,20 @@ func (d *Network) restake(ctx context.Context, index int, stake *big.Int) error 
 		Journal: d.path("operator-"+fmt.Sprint(index), "deposit.sent"), Node: node}, true); err != nil {
 		return err
 	}
-	// the validator stands in the beacon block of the deposit, which the next one names
+	// The proof needs the root of the deposit's beacon block, which only the next block exposes.
 	if err := d.l1.Mine(1); err != nil {
 		return err
 	}
 	_, _, err = p.Verify(ctx, pod.Source{Node: node}, true)
 	if err == nil {
-		d.events.tell("restaked", map[string]any{"operator": d.l1.Account(account).Address, "pod": p.Address},
+		d.events.emit("restaked", map[string]any{"operator": d.l1.Account(account).Address, "pod": p.Address},
 			"%s restakes a validator through EigenPod %s", d.operators[index].name, p.Address)
 	}
 	return err
 }
 
-// writeSpareDeposit leaves a deposit tool's file for the account that may become an operator: a validator with 32 ETH
-// that withdraws to its future pod.
+// writeSpareDeposit writes a deposit data file for the account in keys/operator.json. It describes a validator with 32
+// ETH that withdraws to the account's future pod.
 func (d *Network) writeSpareDeposit(ctx context.Context) error {
 	file := d.path("keys", "deposit_data.json")
 	if _, err := os.Stat(file); !errors.Is(err, fs.ErrNotExist) || !d.hasValidators() {

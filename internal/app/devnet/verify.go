@@ -16,16 +16,16 @@ import (
 	"github.com/espresso-avs/espresso/slashing/slasher"
 )
 
-// checkTranscripts merges the certificates that every operator's chain carries, of votes and of timeouts, and fails
-// when a key stands under two things that exclude each other. What entered no certificate was compared by whoever
-// received it, as far as it lived long enough (blameless).
+// checkTranscripts merges the quorum and timeout certificates in every operator's chain, and returns an error if a key
+// signed conflicting messages. Signatures that are in no certificate were compared by the nodes that received them,
+// which checkNoFalseEvidence covers.
 func (d *Network) checkTranscripts(ctx context.Context, tip types.Height) error {
 	params := d.params
 	tables := func(e types.Epoch) (*committee.Committee, error) {
-		return d.tables.Reached(ctx, d.unchangedOperators()[0], e)
+		return d.tables.Reached(ctx, d.stableOperators()[0], e)
 	}
 	for e := types.Epoch(0); params.First(e) <= tip; e++ {
-		t := evidence.NewTranscript(d.deployment.Domain(), tables) // no offence spans epochs
+		t := evidence.NewTranscript(d.deployment.Domain(), tables) // no offense spans two epochs
 		for _, url := range d.urls() {
 			from := slasher.Node{Node: &operatorapi.Node{URL: url, Client: http.DefaultClient}}
 			for h := params.First(e); h <= min(tip, params.First(e+1)); h++ {
@@ -34,7 +34,7 @@ func (d *Network) checkTranscripts(ctx context.Context, tip types.Height) error 
 					err = t.AddBlock(b)
 				}
 				if err != nil {
-					return fmt.Errorf("certificates at height %d: %w", h, err)
+					return fmt.Errorf("read the certificates at height %d: %w", h, err)
 				}
 			}
 		}
@@ -43,25 +43,26 @@ func (d *Network) checkTranscripts(ctx context.Context, tip types.Height) error 
 			return fmt.Errorf("compare the signatures of epoch %d: %w", e, err)
 		}
 		if len(cases) > 0 {
-			return fmt.Errorf("epoch %d: %d cases of conflicting signatures, the first: %s by operator %d at slot %s",
+			return fmt.Errorf("epoch %d has %d conflicting signatures; the first is a %s by operator %d at slot %s",
 				e, len(cases), cases[0].Kind, cases[0].Operator, cases[0].Slot())
 		}
 	}
 	return nil
 }
 
-// chainStart is where the chains stood when the first block was decided: what is proven at the end happened after it.
+// chainStart is the position of both chains when the first block was decided. The final verification covers everything
+// after it.
 type chainStart struct {
 	at     time.Time
 	height types.Height
 	l1     uint64
 }
 
-// proveRun checks at the end what a user would want to know: everything submitted is decided exactly once and proven,
-// all operators agree, checkpoints are on L1, and nobody is accused who did nothing. Only where programs were killed
-// may a submission be refused or lost.
-func (d *Network) proveRun(ctx context.Context, from chainStart, l *load) error {
-	if err := l.wantWhole(); err != nil && d.kills.Load() == 0 {
+// verifyRun performs the final checks. Every accepted transaction must be decided exactly once and have a valid proof,
+// all operators must agree, L1 must have checkpoints, and there must be no evidence against an honest operator. A
+// submission may only be rejected or lost if programs were killed.
+func (d *Network) verifyRun(ctx context.Context, from chainStart, l *load) error {
+	if err := l.checkComplete(); err != nil && d.kills.Load() == 0 {
 		return err
 	}
 	checkpoints, gas, err := d.countCheckpoints(ctx, from)
@@ -72,33 +73,34 @@ func (d *Network) proveRun(ctx context.Context, from chainStart, l *load) error 
 	if err := book.waitForAll(ctx, l); err != nil {
 		return err
 	}
-	if err := d.wantAgreement(ctx, book.tip); err != nil {
+	if err := d.checkAgreement(ctx, book.tip); err != nil {
 		return err
 	}
-	if err := d.wantNoAccusation(ctx); err != nil {
+	if err := d.checkNoFalseEvidence(ctx); err != nil {
 		return err
 	}
 	now, err := d.takeSnapshot(ctx)
 	if err != nil {
 		return err
 	}
-	d.events.tell("proven", map[string]any{
-		"height": book.tip, "transactions": len(l.accepted), "refused": l.refused, "resubmitted": len(book.resubmitted),
+	d.events.emit("proven", map[string]any{
+		"height": book.tip, "transactions": len(l.accepted), "refused": l.rejected,
+		"resubmitted": len(book.resubmitted),
 		"checkpoints": checkpoints, "checkpoint_gas": gas,
 		"commit_latency_p50_ms": now.status.LatencyP50, "commit_latency_p99_ms": now.status.LatencyP99,
-	}, "proven at height %d: %d transactions decided exactly once, each with a proof that the verifier accepts (%d "+
-		"refused at submission, %d submitted again); %d operators agree; %d checkpoints on L1",
-		book.tip, len(l.accepted), l.refused, len(book.resubmitted), len(d.nodes), checkpoints)
+	}, "proven at height %d: %d transactions were decided exactly once, each with a valid proof (%d rejected at "+
+		"submission, %d resubmitted); %d operators agree; %d checkpoints on L1",
+		book.tip, len(l.accepted), l.rejected, len(book.resubmitted), len(d.nodes), checkpoints)
 	return nil
 }
 
-// wantAgreement waits until all operators have a height and compares their blocks there, which name all blocks before
-// them.
-func (d *Network) wantAgreement(ctx context.Context, tip types.Height) error {
+// checkAgreement waits until all operators have the block at tip, and compares its hash, which also commits to all
+// earlier blocks.
+func (d *Network) checkAgreement(ctx context.Context, tip types.Height) error {
 	var first string
 	for i, node := range d.nodes {
 		var hash string
-		err := waitUntil(ctx, d.patience(), func() (bool, error) {
+		err := waitUntil(ctx, d.waitTimeout(), func() (bool, error) {
 			h, err := node.Header(ctx, tip)
 			if err != nil {
 				return false, nil
@@ -120,23 +122,24 @@ func (d *Network) wantAgreement(ctx context.Context, tip types.Height) error {
 	return nil
 }
 
-// enoughCheckpoints are always enough; a shorter run must have a third of those for which there was time. L1 takes some
-// for each, however often they are due.
+// A run must have one third of the checkpoints that there was time for, but never needs more than enoughCheckpoints.
+// Posting one takes up to checkpointLatency, however short the configured interval is.
 const (
 	enoughCheckpoints = 4
-	checkpointTakes   = 5 * time.Second
+	checkpointLatency = 5 * time.Second
 )
 
-// countCheckpoints counts what L1 accepted from the start until now, when that is final, and what the last one cost.
+// countCheckpoints returns the number of checkpoints that L1 accepted during the run, and the gas of the last one. It
+// first waits until the current L1 block is final, and returns an error if there are too few.
 func (d *Network) countCheckpoints(ctx context.Context, from chainStart) (int, uint64, error) {
-	want := min(enoughCheckpoints, int(time.Since(from.at)/(3*max(d.cfg.EveryT, checkpointTakes))))
+	want := min(enoughCheckpoints, int(time.Since(from.at)/(3*max(d.cfg.EveryT, checkpointLatency))))
 	head, err := d.l1.Client().BlockNumber(ctx)
 	if err != nil {
 		return 0, 0, err
 	}
 	var at types.L1Ref
 	var readErr error // a request can time out on a busy machine, so it is retried
-	if err := waitUntil(ctx, d.patience(), func() (bool, error) {
+	if err := waitUntil(ctx, d.waitTimeout(), func() (bool, error) {
 		at, readErr = d.chain.Finalized(ctx)
 		return readErr == nil && at.Number >= head, nil
 	}); err != nil {
@@ -160,20 +163,20 @@ func (d *Network) countCheckpoints(ctx context.Context, from chainStart) (int, u
 	return len(list), receipt.GasUsed, nil
 }
 
-// wantNoAccusation: no operator's node has evidence against anybody but the one whose key signed twice here, and nobody
-// else was slashed.
-func (d *Network) wantNoAccusation(ctx context.Context) error {
+// checkNoFalseEvidence returns an error if a node has evidence against an honest operator, or if an honest operator was
+// slashed.
+func (d *Network) checkNoFalseEvidence(ctx context.Context) error {
 	for i, node := range d.nodes {
 		var cases []schema.Evidence
-		if err := waitUntil(ctx, d.patience(), func() (bool, error) {
+		if err := waitUntil(ctx, d.waitTimeout(), func() (bool, error) {
 			return node.Get(ctx, "/v0/evidence", &cases) == nil,
 				nil
 		}); err != nil {
-			return fmt.Errorf("operator %d does not say what evidence it has: %w", i, err)
+			return fmt.Errorf("read the evidence of operator %d: %w", i, err)
 		}
 		for _, c := range cases {
 			if c.Operator != d.doubleSigner {
-				return fmt.Errorf("operator %d has evidence %s (%s) against %s, which signed nothing twice", i, c.ID,
+				return fmt.Errorf("operator %d has evidence %s (%s) against %s, which did not sign twice", i, c.ID,
 					c.Kind, c.Operator)
 			}
 		}
@@ -186,11 +189,11 @@ func (d *Network) wantNoAccusation(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	var faults []error
+	var errs []error
 	for _, o := range operators {
 		if slashedPart(&o) > 0 && o.Address != d.doubleSigner {
-			faults = append(faults, fmt.Errorf("operator %s was slashed, and did not sign twice", o.Address))
+			errs = append(errs, fmt.Errorf("operator %s was slashed, although it did not sign twice", o.Address))
 		}
 	}
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
