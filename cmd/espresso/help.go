@@ -146,8 +146,8 @@ func formatTable(indent string, rows []string) string {
 	return b.String()
 }
 
-// listItem matches the start of a line that begins an item of a list.
-var listItem = regexp.MustCompile(`^(-|\d+\.) `)
+// listMarker matches the start of a line that begins an item of a list.
+var listMarker = regexp.MustCompile(`^(-|\d+\.) `)
 
 // formatText indents and wraps text. If reflow is set, it first joins the lines of each paragraph. Indented lines and
 // list items, such as examples and tables, are never joined to the line before them.
@@ -155,7 +155,7 @@ func formatText(text string, reflow bool) string {
 	var lines []string
 	inParagraph := false
 	for line := range strings.SplitSeq(strings.TrimRight(text, " \n"), "\n") {
-		prose := line != "" && line[0] != ' ' && !listItem.MatchString(line)
+		prose := line != "" && line[0] != ' ' && !listMarker.MatchString(line)
 		if reflow && prose && inParagraph {
 			lines[len(lines)-1] += " " + line
 		} else {
