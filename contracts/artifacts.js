@@ -17,6 +17,7 @@ const contracts = {
   BuilderEscrow: "BuilderEscrow.sol",
   SequencingMarket: "SequencingMarket.sol",
   Rollup: "Rollup.sol",
+  RollupBridge: "RollupBridge.sol",
   Outbox: "Outbox.sol",
   NamespaceReader: "NamespaceReader.sol",
 };

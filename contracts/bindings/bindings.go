@@ -33,6 +33,16 @@ var (
 	_ = context.Background
 )
 
+// AttesterSetProposal is an auto generated low-level Go binding around an user-defined struct.
+type AttesterSetProposal struct {
+	Id        uint64
+	ReadyAt   uint64
+	Recovery  bool
+	Guardian  common.Address
+	Attesters []common.Address
+	Caps      []uint64
+}
+
 // BlockWords is an auto generated low-level Go binding around an user-defined struct.
 type BlockWords struct {
 	Slot         Slot
@@ -189,6 +199,15 @@ type LightClientResumption struct {
 	L1Hash    [32]byte
 }
 
+// NamespacesAbsence is an auto generated low-level Go binding around an user-defined struct.
+type NamespacesAbsence struct {
+	Code      uint8
+	K         uint32
+	N         uint32
+	Table     []byte
+	ShardRoot [32]byte
+}
+
 // NamespacesOpening is an auto generated low-level Go binding around an user-defined struct.
 type NamespacesOpening struct {
 	Code    uint8
@@ -235,6 +254,16 @@ type Rank struct {
 	Epoch uint64
 	Era   uint64
 	View  uint64
+}
+
+// RollupBridgeSettings is an auto generated low-level Go binding around an user-defined struct.
+type RollupBridgeSettings struct {
+	ChainId          uint64
+	Attesters        []common.Address
+	Guardian         common.Address
+	ExitDelay        uint32
+	StallDelay       uint32
+	ReplacementDelay uint32
 }
 
 // Slot is an auto generated low-level Go binding around an user-defined struct.
@@ -12093,8 +12122,8 @@ func (_LightClientView *LightClientViewFilterer) ParseNewState(log types.Log) (*
 
 // NamespaceReaderMetaData contains all meta data concerning the NamespaceReader contract.
 var NamespaceReaderMetaData = &bind.MetaData{
-	ABI: "[{\"inputs\":[{\"internalType\":\"contractILightClient\",\"name\":\"lightClient\",\"type\":\"address\"},{\"internalType\":\"address\",\"name\":\"avs\",\"type\":\"address\"}],\"stateMutability\":\"nonpayable\",\"type\":\"constructor\"},{\"inputs\":[],\"name\":\"DOMAIN\",\"outputs\":[{\"internalType\":\"bytes32\",\"name\":\"\",\"type\":\"bytes32\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"LIGHT_CLIENT\",\"outputs\":[{\"internalType\":\"contractILightClient\",\"name\":\"\",\"type\":\"address\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[{\"components\":[{\"components\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"era\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"view_\",\"type\":\"uint64\"},{\"internalType\":\"uint32\",\"name\":\"lane\",\"type\":\"uint32\"}],\"internalType\":\"structSlot\",\"name\":\"slot\",\"type\":\"tuple\"},{\"internalType\":\"uint64\",\"name\":\"height\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"parent\",\"type\":\"bytes32\"},{\"components\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"era\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"view_\",\"type\":\"uint64\"},{\"internalType\":\"uint32\",\"name\":\"lane\",\"type\":\"uint32\"}],\"internalType\":\"structSlot\",\"name\":\"justify\",\"type\":\"tuple\"},{\"internalType\":\"uint64\",\"name\":\"flags\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"payload\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"payloadSize\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"daCert\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"l1Number\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"l1Hash\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"timestampMs\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"treeRoot\",\"type\":\"bytes32\"},{\"internalType\":\"uint32\",\"name\":\"proposer\",\"type\":\"uint32\"},{\"internalType\":\"address\",\"name\":\"feeAccount\",\"type\":\"address\"},{\"internalType\":\"uint64\",\"name\":\"feeGwei\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"nextTable\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"coinSeed\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconInput\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconOutput\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconProof\",\"type\":\"bytes32\"}],\"internalType\":\"structBlockWords\",\"name\":\"words\",\"type\":\"tuple\"},{\"components\":[{\"internalType\":\"uint256\",\"name\":\"entry\",\"type\":\"uint256\"},{\"components\":[{\"components\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"era\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"view_\",\"type\":\"uint64\"},{\"internalType\":\"uint32\",\"name\":\"lane\",\"type\":\"uint32\"}],\"internalType\":\"structSlot\",\"name\":\"slot\",\"type\":\"tuple\"},{\"internalType\":\"uint64\",\"name\":\"height\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"parent\",\"type\":\"bytes32\"},{\"components\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"era\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"view_\",\"type\":\"uint64\"},{\"internalType\":\"uint32\",\"name\":\"lane\",\"type\":\"uint32\"}],\"internalType\":\"structSlot\",\"name\":\"justify\",\"type\":\"tuple\"},{\"internalType\":\"uint64\",\"name\":\"flags\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"payload\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"payloadSize\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"daCert\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"l1Number\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"l1Hash\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"timestampMs\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"treeRoot\",\"type\":\"bytes32\"},{\"internalType\":\"uint32\",\"name\":\"proposer\",\"type\":\"uint32\"},{\"internalType\":\"address\",\"name\":\"feeAccount\",\"type\":\"address\"},{\"internalType\":\"uint64\",\"name\":\"feeGwei\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"nextTable\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"coinSeed\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconInput\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconOutput\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconProof\",\"type\":\"bytes32\"}],\"internalType\":\"structBlockWords\",\"name\":\"anchor\",\"type\":\"tuple\"},{\"internalType\":\"bytes32[]\",\"name\":\"path\",\"type\":\"bytes32[]\"}],\"internalType\":\"structILightClient.BlockProof\",\"name\":\"below\",\"type\":\"tuple\"},{\"components\":[{\"components\":[{\"internalType\":\"bytes32\",\"name\":\"root\",\"type\":\"bytes32\"},{\"internalType\":\"uint32\",\"name\":\"n\",\"type\":\"uint32\"},{\"internalType\":\"uint64\",\"name\":\"total\",\"type\":\"uint64\"},{\"components\":[{\"internalType\":\"uint256\",\"name\":\"X\",\"type\":\"uint256\"},{\"internalType\":\"uint256\",\"name\":\"Y\",\"type\":\"uint256\"}],\"internalType\":\"structG1Point\",\"name\":\"key\",\"type\":\"tuple\"}],\"internalType\":\"structStakeTable.Table\",\"name\":\"table\",\"type\":\"tuple\"},{\"components\":[{\"internalType\":\"bytes32\",\"name\":\"member\",\"type\":\"bytes32\"},{\"components\":[{\"internalType\":\"uint256\",\"name\":\"X\",\"type\":\"uint256\"},{\"internalType\":\"uint256\",\"name\":\"Y\",\"type\":\"uint256\"}],\"internalType\":\"structG1Point\",\"name\":\"key\",\"type\":\"tuple\"}],\"internalType\":\"structStakeTable.Row[]\",\"name\":\"nonSigners\",\"type\":\"tuple[]\"},{\"internalType\":\"bytes32[]\",\"name\":\"proof\",\"type\":\"bytes32[]\"},{\"components\":[{\"internalType\":\"uint256\",\"name\":\"X\",\"type\":\"uint256\"},{\"internalType\":\"uint256\",\"name\":\"Y\",\"type\":\"uint256\"}],\"internalType\":\"structG1Point\",\"name\":\"sigma\",\"type\":\"tuple\"},{\"components\":[{\"internalType\":\"uint256[2]\",\"name\":\"X\",\"type\":\"uint256[2]\"},{\"internalType\":\"uint256[2]\",\"name\":\"Y\",\"type\":\"uint256[2]\"}],\"internalType\":\"structG2Point\",\"name\":\"key\",\"type\":\"tuple\"},{\"internalType\":\"uint256[]\",\"name\":\"roots\",\"type\":\"uint256[]\"}],\"internalType\":\"structQuorum.Certificate\",\"name\":\"sound\",\"type\":\"tuple\"},{\"components\":[{\"internalType\":\"uint8\",\"name\":\"code\",\"type\":\"uint8\"},{\"internalType\":\"uint32\",\"name\":\"k\",\"type\":\"uint32\"},{\"internalType\":\"uint32\",\"name\":\"n\",\"type\":\"uint32\"},{\"internalType\":\"bytes\",\"name\":\"table\",\"type\":\"bytes\"},{\"internalType\":\"uint256\",\"name\":\"row\",\"type\":\"uint256\"},{\"internalType\":\"bytes\",\"name\":\"covered\",\"type\":\"bytes\"},{\"internalType\":\"bytes32[]\",\"name\":\"path\",\"type\":\"bytes32[]\"}],\"internalType\":\"structNamespaces.Opening\",\"name\":\"opening\",\"type\":\"tuple\"},{\"internalType\":\"uint64\",\"name\":\"namespace\",\"type\":\"uint64\"}],\"name\":\"read\",\"outputs\":[{\"internalType\":\"bytes\",\"name\":\"\",\"type\":\"bytes\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"InvalidHint\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"InvalidMultiproof\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"InvalidPoint\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"InvalidSignature\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"bytes32\",\"name\":\"blockHash\",\"type\":\"bytes32\"}],\"name\":\"NotFinal\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"bytes32\",\"name\":\"payload\",\"type\":\"bytes32\"}],\"name\":\"NotUnderCommitment\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint256\",\"name\":\"signed\",\"type\":\"uint256\"},{\"internalType\":\"uint256\",\"name\":\"quorum\",\"type\":\"uint256\"}],\"name\":\"QuorumMissing\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"WrongLength\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint64\",\"name\":\"namespace\",\"type\":\"uint64\"}],\"name\":\"WrongRow\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"bytes32\",\"name\":\"commitment\",\"type\":\"bytes32\"}],\"name\":\"WrongTable\",\"type\":\"error\"}]",
-	Bin: "0x60c0806040523461011a57604081611b1a803803809161001f828561011e565b83398101031261011a578051906001600160a01b038216820361011a57602001516001600160a01b0381169081900361011a5760405160208101917f8b73c3c69bb8fe3d512ecc4cf759cc79239f7b179b0ffacaa9a75d522b39400f83527f7960be8b80bc7d0f126d99391bb94a3ba3b2d51f53433aa69c8682156661dcf360408301527fc89efdaa54c0f20c7adf612882df0950f5a951637e0307cdcb4c672f298b8bc6606083015246608083015260a082015260a081526100e360c08261011e565b51902060a0526080526040516119c49081610156823960805181818160530152610123015260a0518181816101e501526112490152f35b5f80fd5b601f909101601f19168101906001600160401b0382119082101761014157604052565b634e487b7160e01b5f52604160045260245ffdfe6101c0806040526004361015610013575f80fd5b5f3560e01c90816352a9674b14611234575080635c17f6c4146100865763e613ae001461003e575f80fd5b34610082575f366003190112610082576040517f00000000000000000000000000000000000000000000000000000000000000006001600160a01b03168152602090f35b5f80fd5b346100825736600319016103c08112610082576103401361008257610344356001600160401b03811161008257803603610380600319820112610082576001600160401b036103643511610082576101c06103643536036003190112610082576001600160401b0361038435116100825760e06103843536036003190112610082576103a43560808190526001600160401b0381169003610082577f00000000000000000000000000000000000000000000000000000000000000009161034060405181600482372091610144356001600160401b038116810361008257600116159182610fb4575b505015610fa2575061017f6112bc565b6040516001600160401b0360208201927f99f04ff5852762fd1ffdd892f72588a9b03fe318c5c8d46ad8bfbaa8e87684a38452166040820152610164356060820152606081526101d060808261129b565b519020604051602081019161190160f01b83527f0000000000000000000000000000000000000000000000000000000000000000602283015260428201526042815261021d60628261129b565b51902060206001600160401b0360246102346112bc565b604051635f9225eb60e11b815292166004830152909384919082906001600160a01b03165afa9182156108da575f92610f6e575b50604461036435019160016001600160401b03600381610287876112d2565b16041601906001600160401b038211610aa35760a06040518161036435600401823720908103610f5c57506001600160401b036102d36102cd3660646103643501611357565b946112d2565b166102ea60a461036435016103643560040161137f565b9050610b7b575b6001600160401b0382168110610b5b5750506103133660e46103643501611357565b9161031d8361153d565b15610b4c5761034361033c6101a46103643501610364356004016113c1565b90846115b3565b90610124610364350193815160208301511715610b4c5760209460406103dd6080936103d1610180976103d77f30644e72e131a029b85045b68181585d2833e84879b9709143e1f593f00000016101205f9c8851908152888f889083015e888c606083015e8a8a60a08301372006916103d18388516103c181611280565b600181528f6002908201526117d7565b90611508565b976117d7565b9381805195865e7f198e9393920d483a7260bfb731fb5d25f1aa493335a9e71297e485b7aef312c2828601527f1800deef121f1e76426a00665e5c4479674322d4f75edadd46debd5cd992f6ed60608601527f275dc4a288d1afb3cbb1ac09187524c7db36395df7be3b99e673b13a075a65ec848601527f1d9befcd05a5323e6da4d435f3b617cdb3af83285c2df711ef39c01571827f9d60a086015260c085015e61010083013760085afa5f5181169015610b4c5715610b3d576001600160401b036101843516806101843503610082575f9060646103843501916104c98361038435600401611432565b610384356084013591600483901b91906001600160fc1b0384168403610aa35760018401808511610aa3576001600160fc1b0381168103610aa35761051392849160041b9261146e565b919092826008116100825761053b6080516001600160401b0360805116863560c01c146116d7565b610ac1575b50600c116100825763ffffffff600861058392013560e01c16926105686080518585106116d7565b63ffffffff61057c602461038435016113f6565b1690611407565b5f198101908111610aa3576105ad9063ffffffff6105a6602461038435016113f6565b1690611414565b92603f8401809411610aa3578360061c80603f1986160460401490151715610aa3575f6105e260209261038435600401611432565b610612602160405183819488830196600360f81b885284840137810186838201520301601f19810183528261129b565b604051918291518091835e8101838152039060025afa156108da575f5161063d603f19851683611414565b90835f19810111610aa357610659603f1986165f198601611414565b91603f1986166104008101908110610aa357603f1987166103ff01908111610aa35761068582856113b4565b60018101809111610aa357610699906114b5565b916106a8603f19891687611464565b600a1c915f955f939083915b8183111561091757505050509063ffffffff6106fc9260446103843501946106db866113f6565b916106f260c46103843501610384356004016113c1565b949093169161180b565b61071560c46103849693963501610384356004016113c1565b9190501490816108f4575b50156108e55761038435600401359060ff82168203610082576020935f93610756610750602461038435016113f6565b936113f6565b604051600160f91b888201908152600160f81b602183015260f89690961b6001600160f81b031916602282015260e094851b6001600160e01b031990811660238301529190941b1660278401526101843560c01b6001600160c01b031916602b840152603383015260538083019190915281526107d460738261129b565b604051918291518091835e8101838152039060025afa156108da57610164355f51036108c45761083561083a6103ff61081461084096603f191685611464565b169261082c60a4610384350161038435600401611432565b93909585611407565b6113b4565b9261146e565b906001600160401b0382116108b057604051610866601f8401601f19166020018261129b565b82815260208101923681840111610082576020815f926040958737830101528151928391602083525180918160208501528484015e5f828201840152601f01601f19168101030190f35b634e487b7160e01b5f52604160045260245ffd5b6327f8a83d60e11b5f526101643560045260245ffd5b6040513d5f823e3d90fd5b6349552d5960e11b5f5260045ffd5b905061090c60a4610384350161038435600401611432565b919050101587610720565b92949192909190838303610ab7578a5f19810111610aa357610940603f198d165f198d01611464565b600a1c60018101809111610aa357905b61096261095d82846113b4565b6114b5565b9181905b8082106109c057505090610998929161098b60c46103843501610384356004016113c1565b92909189600a1c9161180b565b94906109ad6109a786866113b4565b886114f4565b526109b85f936116fb565b9190926106b4565b909a600a8c901b6001600160f61b038d168d03610aa3578f906104006109ea82603f1985166113b4565b1015610a98576109fd91603f19166113b4565b905b60205f610a1860a4610384350161038435600401611432565b84818110158414610a8a575050815b858111610a83575b808560405193858553016001840137808603906001369184010137600185019060025afa1561008257600191610a7b918e610a75610a6f885f51936113b4565b896114f4565b52611407565b9b0190610966565b5084610a2f565b610a93916113b4565b610a27565b5050610400906109ff565b634e487b7160e01b5f52601160045260245ffd5b85600a1c90610950565b909250610ad48561038435600401611432565b909190600719820190828211610aa3576003198301928311610aa357610af99361146e565b6001600160e01b031991359182169160048210610b1d575b505060e01c9185610540565b6001600160e01b031960049290920360031b82901b161690508580610b11565b638baa579f60e01b5f5260045ffd5b63b8fedf8760e01b5f5260045ffd5b6001600160401b03925063864a905560e01b5f526004521660245260445ffd5b60405193905f610b8a86611280565b5f86525f6020870152610ba960a461036435016103643560040161137f565b905063ffffffff610bbf602461036435016113f6565b1690610bdd610bcd8261149e565b604051610140526101405161129b565b806101405152610bec8161149e565b601f1901366020610140510137610c02816114b5565b610160525f90815b818310610e8d575050505f905b806001831b10610e7d5750610c3860c46103643501610364356004016113c1565b6101805260e052610100526101405151610120526040516101a05260016101a0515360e05160c05260015b61010051610d2257602061016051015190600161012051146101805160051b60e0510160c05114161615610d1357610364356004013503610d1357610ca7916113b4565b93610cb0611486565b506020815191015180155f14610ce65750610ce0915f5b60405192610cd484611280565b83526020830152611508565b926102f1565b5f5160206119a45f395f51905f5203915f5160206119a45f395f51905f528311610aa357610ce092610cc7565b6301f4104960e41b5f5260045ffd5b959260206101409693959296510160a052602061014051015b60a0519760206101205160051b61014051010160a0511015610e535760a051519061014051610160510360a051015199602060a0510160a052600183165f14610dd0575090602092916101805160051b60e0510160c05110169960c0513560016101a051015260216101a05101528260c0510160c0525b60011c815260416101a0512061014051610160510382015201610d3b565b909960016101a05101526001820160a051511460206101205160051b61014051010160a05110165f14610e235790604060209392846101405161016051038201015160216101a05101520160a052610db2565b5097906020916101805160051b60e0510160c05110169860c0513560216101a05101528260c0510160c052610db2565b61014051909103601f190160051c6101205261010080515f19019052939650919490939192610c63565b90610e87906116fb565b90610c17565b909193610ea660a461036435016103643560040161137f565b861015610f485760608602018035908160e01c9384101580610f3f575b15610d13576001840190818511610aa35760808d9160409396610ee98b610140516114f4565b52606184515f8153606083600183013720610f078b610160516114f4565b528360208151928286855e018183013760065afa15610b4c576001916001600160401b03610f36921690611407565b94019190610c0a565b50858410610ec3565b634e487b7160e01b5f52603260045260245ffd5b630ade576360e41b5f5260045260245ffd5b9091506020813d602011610f9a575b81610f8a6020938361129b565b8101031261008257519082610268565b3d9150610f7d565b63c82dbb6760e01b5f5260045260245ffd5b909150608435916001600160401b03831692838103610082575060405192635937c7db60e11b84526004840152836024840152606060448401528160040135606484015261100860848401602484016112f7565b6001600160401b0361101c60a4840161126c565b1661010484015260c482013561012484015261103f610144840160e484016112f7565b6001600160401b03611054610164840161126c565b166101c48401526101848201356101e48401526001600160401b0361107c6101a4840161126c565b166102048401526101c48201356102248401526001600160401b036110a46101e4840161126c565b166102448401526102048201356102648401526001600160401b036110cc610224840161126c565b166102848401526102448201356102a484015263ffffffff6110f161026484016112e6565b166102c48401526102848201356001600160a01b03811690819003610082576102e48401526001600160401b0361112b6102a4840161126c565b166103048401526102c48201356103248401526102e48201356103448401526103048201356103648401526103248201356103848401526103448201356103a4840152610364820135906022190181121561008257016024600482013591016001600160401b038211610082578160051b918236038213610082576103806103c48501526103e484018190526001600160fb1b031061008257610404838360209482948484013781010301816001600160a01b0387165afa9081156108da575f916111f9575b50838061016f565b90506020813d60201161122c575b816112146020938361129b565b810103126100825751801515810361008257836111f1565b3d9150611207565b34610082575f366003190112610082576020907f00000000000000000000000000000000000000000000000000000000000000008152f35b35906001600160401b038216820361008257565b604081019081106001600160401b038211176108b057604052565b90601f801991011681019081106001600160401b038211176108b057604052565b6004356001600160401b03811681036100825790565b356001600160401b03811681036100825790565b359063ffffffff8216820361008257565b63ffffffff611351606080936001600160401b036113148261126c565b1686526001600160401b0361132b6020830161126c565b1660208701526001600160401b036113456040830161126c565b166040870152016112e6565b16910152565b91908260409103126100825760405161136f81611280565b6020808294803584520135910152565b903590601e198136030182121561008257018035906001600160401b0382116100825760200191606082023603831361008257565b91908203918211610aa357565b903590601e198136030182121561008257018035906001600160401b03821161008257602001918160051b3603831361008257565b3563ffffffff811681036100825790565b91908201809211610aa357565b811561141e570490565b634e487b7160e01b5f52601260045260245ffd5b903590601e198136030182121561008257018035906001600160401b0382116100825760200191813603831361008257565b811561141e570690565b90939293848311610082578411610082578101920390565b6040519061149382611280565b5f6020838281520152565b6001600160401b0381116108b05760051b60200190565b906114bf8261149e565b6114cc604051918261129b565b82815280926114dd601f199161149e565b0190602036910137565b805115610f485760200190565b8051821015610f485760209160051b010190565b604090929192608082519161151c83611280565b5f83525f602084015283839681805193845e8183015e60065afa15610b4c57565b5f5160206119a45f395f51905f52815110801590611588575b611583575f5160206119a45f395f51905f5280600381602085015194818151915191800909089180091490565b505f90565b505f5160206119a45f395f51905f5260208201511015611556565b9190811015610f485760051b0190565b5f5160206119a45f395f51905f52906040516115ce81611280565b5f81525f602082015250069180156116c9575f198101818111610aa3575f91825b828110611678575090816116078261160e94876115a3565b35946115a3565b359061141e575f5160206119a45f395f51905f5291095f5160206119a45f395f51905f52600381848181800909085f5160206119a45f395f51905f5282800903611669576040519161165f83611280565b8252602082015290565b6356f61ca160e11b5f5260045ffd5b94926116858683876115a3565b359061141e575f5160206119a45f395f51905f5290818060038188818180090908918009086116695760015f5160206119a45f395f51905f52815f950895016115ef565b50506116d490611709565b90565b156116df5750565b6001600160401b0390631a3d158560e11b5f521660045260245ffd5b5f198114610aa35760010190565b60405161171581611280565b5f81525f6020820152505f5b5f5160206119a45f395f51905f526003818481818009090860205f60c060405183815283808201528360408201528460608201527f0c19139cb84c680a6e14116da060561765e05aa45a1c72a34f082305b61f3f5260808201525f5160206119a45f395f51905f5260a082015260055afa505f519161141e575f5160206119a45f395f51905f52828009146117ca57505f5160206119a45f395f51905f5260015f920890611721565b6040519161165f83611280565b60409092919260608251916117eb83611280565b5f83525f6020840152829584805192835e8482015260075afa15610b4c57565b9495938551935b6001841161182e57505050505090611829906114e7565b519190565b5f955f90600180861614611945575b905b60018101808211610aa357878110156118a6576118729061186b611863848d6114f4565b51918c6114f4565b519061197c565b61188561187e8a6116fb565b998b6114f4565b52600281018091111561183f57634e487b7160e01b5f52601160045260245ffd5b509097969293919581106118d6575b5060011c909260018101809111610aa35760011c9293959495919091611812565b6118e08183611407565b60018101809111610aa357851115611935576118ff61191b91886114f4565b5161191461190c8b6116fb565b9a86896115a3565b359061197c565b61192e611927846116fb565b93886114f4565b525f6118b5565b61193f90876114f4565b5161191b565b96505061196961195f6119578a6116fb565b9984846115a3565b3561186b896114e7565b611972886114e7565b526001809661183d565b60415f9160209360405191600183536001830152602182015260025afa15610082575f519056fe30644e72e131a029b85045b68181585d97816a916871ca8d3c208c16d87cfd47",
+	ABI: "[{\"inputs\":[{\"internalType\":\"contractILightClient\",\"name\":\"lightClient\",\"type\":\"address\"},{\"internalType\":\"address\",\"name\":\"avs\",\"type\":\"address\"}],\"stateMutability\":\"nonpayable\",\"type\":\"constructor\"},{\"inputs\":[],\"name\":\"DOMAIN\",\"outputs\":[{\"internalType\":\"bytes32\",\"name\":\"\",\"type\":\"bytes32\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"LIGHT_CLIENT\",\"outputs\":[{\"internalType\":\"contractILightClient\",\"name\":\"\",\"type\":\"address\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[{\"components\":[{\"components\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"era\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"view_\",\"type\":\"uint64\"},{\"internalType\":\"uint32\",\"name\":\"lane\",\"type\":\"uint32\"}],\"internalType\":\"structSlot\",\"name\":\"slot\",\"type\":\"tuple\"},{\"internalType\":\"uint64\",\"name\":\"height\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"parent\",\"type\":\"bytes32\"},{\"components\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"era\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"view_\",\"type\":\"uint64\"},{\"internalType\":\"uint32\",\"name\":\"lane\",\"type\":\"uint32\"}],\"internalType\":\"structSlot\",\"name\":\"justify\",\"type\":\"tuple\"},{\"internalType\":\"uint64\",\"name\":\"flags\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"payload\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"payloadSize\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"daCert\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"l1Number\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"l1Hash\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"timestampMs\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"treeRoot\",\"type\":\"bytes32\"},{\"internalType\":\"uint32\",\"name\":\"proposer\",\"type\":\"uint32\"},{\"internalType\":\"address\",\"name\":\"feeAccount\",\"type\":\"address\"},{\"internalType\":\"uint64\",\"name\":\"feeGwei\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"nextTable\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"coinSeed\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconInput\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconOutput\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconProof\",\"type\":\"bytes32\"}],\"internalType\":\"structBlockWords\",\"name\":\"words\",\"type\":\"tuple\"},{\"components\":[{\"internalType\":\"uint256\",\"name\":\"entry\",\"type\":\"uint256\"},{\"components\":[{\"components\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"era\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"view_\",\"type\":\"uint64\"},{\"internalType\":\"uint32\",\"name\":\"lane\",\"type\":\"uint32\"}],\"internalType\":\"structSlot\",\"name\":\"slot\",\"type\":\"tuple\"},{\"internalType\":\"uint64\",\"name\":\"height\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"parent\",\"type\":\"bytes32\"},{\"components\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"era\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"view_\",\"type\":\"uint64\"},{\"internalType\":\"uint32\",\"name\":\"lane\",\"type\":\"uint32\"}],\"internalType\":\"structSlot\",\"name\":\"justify\",\"type\":\"tuple\"},{\"internalType\":\"uint64\",\"name\":\"flags\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"payload\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"payloadSize\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"daCert\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"l1Number\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"l1Hash\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"timestampMs\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"treeRoot\",\"type\":\"bytes32\"},{\"internalType\":\"uint32\",\"name\":\"proposer\",\"type\":\"uint32\"},{\"internalType\":\"address\",\"name\":\"feeAccount\",\"type\":\"address\"},{\"internalType\":\"uint64\",\"name\":\"feeGwei\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"nextTable\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"coinSeed\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconInput\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconOutput\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconProof\",\"type\":\"bytes32\"}],\"internalType\":\"structBlockWords\",\"name\":\"anchor\",\"type\":\"tuple\"},{\"internalType\":\"bytes32[]\",\"name\":\"path\",\"type\":\"bytes32[]\"}],\"internalType\":\"structILightClient.BlockProof\",\"name\":\"below\",\"type\":\"tuple\"},{\"components\":[{\"components\":[{\"internalType\":\"bytes32\",\"name\":\"root\",\"type\":\"bytes32\"},{\"internalType\":\"uint32\",\"name\":\"n\",\"type\":\"uint32\"},{\"internalType\":\"uint64\",\"name\":\"total\",\"type\":\"uint64\"},{\"components\":[{\"internalType\":\"uint256\",\"name\":\"X\",\"type\":\"uint256\"},{\"internalType\":\"uint256\",\"name\":\"Y\",\"type\":\"uint256\"}],\"internalType\":\"structG1Point\",\"name\":\"key\",\"type\":\"tuple\"}],\"internalType\":\"structStakeTable.Table\",\"name\":\"table\",\"type\":\"tuple\"},{\"components\":[{\"internalType\":\"bytes32\",\"name\":\"member\",\"type\":\"bytes32\"},{\"components\":[{\"internalType\":\"uint256\",\"name\":\"X\",\"type\":\"uint256\"},{\"internalType\":\"uint256\",\"name\":\"Y\",\"type\":\"uint256\"}],\"internalType\":\"structG1Point\",\"name\":\"key\",\"type\":\"tuple\"}],\"internalType\":\"structStakeTable.Row[]\",\"name\":\"nonSigners\",\"type\":\"tuple[]\"},{\"internalType\":\"bytes32[]\",\"name\":\"proof\",\"type\":\"bytes32[]\"},{\"components\":[{\"internalType\":\"uint256\",\"name\":\"X\",\"type\":\"uint256\"},{\"internalType\":\"uint256\",\"name\":\"Y\",\"type\":\"uint256\"}],\"internalType\":\"structG1Point\",\"name\":\"sigma\",\"type\":\"tuple\"},{\"components\":[{\"internalType\":\"uint256[2]\",\"name\":\"X\",\"type\":\"uint256[2]\"},{\"internalType\":\"uint256[2]\",\"name\":\"Y\",\"type\":\"uint256[2]\"}],\"internalType\":\"structG2Point\",\"name\":\"key\",\"type\":\"tuple\"},{\"internalType\":\"uint256[]\",\"name\":\"roots\",\"type\":\"uint256[]\"}],\"internalType\":\"structQuorum.Certificate\",\"name\":\"sound\",\"type\":\"tuple\"},{\"components\":[{\"internalType\":\"uint8\",\"name\":\"code\",\"type\":\"uint8\"},{\"internalType\":\"uint32\",\"name\":\"k\",\"type\":\"uint32\"},{\"internalType\":\"uint32\",\"name\":\"n\",\"type\":\"uint32\"},{\"internalType\":\"bytes\",\"name\":\"table\",\"type\":\"bytes\"},{\"internalType\":\"uint256\",\"name\":\"row\",\"type\":\"uint256\"},{\"internalType\":\"bytes\",\"name\":\"covered\",\"type\":\"bytes\"},{\"internalType\":\"bytes32[]\",\"name\":\"path\",\"type\":\"bytes32[]\"}],\"internalType\":\"structNamespaces.Opening\",\"name\":\"opening\",\"type\":\"tuple\"},{\"internalType\":\"uint64\",\"name\":\"namespace\",\"type\":\"uint64\"}],\"name\":\"read\",\"outputs\":[{\"internalType\":\"bytes\",\"name\":\"\",\"type\":\"bytes\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[{\"components\":[{\"components\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"era\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"view_\",\"type\":\"uint64\"},{\"internalType\":\"uint32\",\"name\":\"lane\",\"type\":\"uint32\"}],\"internalType\":\"structSlot\",\"name\":\"slot\",\"type\":\"tuple\"},{\"internalType\":\"uint64\",\"name\":\"height\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"parent\",\"type\":\"bytes32\"},{\"components\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"era\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"view_\",\"type\":\"uint64\"},{\"internalType\":\"uint32\",\"name\":\"lane\",\"type\":\"uint32\"}],\"internalType\":\"structSlot\",\"name\":\"justify\",\"type\":\"tuple\"},{\"internalType\":\"uint64\",\"name\":\"flags\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"payload\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"payloadSize\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"daCert\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"l1Number\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"l1Hash\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"timestampMs\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"treeRoot\",\"type\":\"bytes32\"},{\"internalType\":\"uint32\",\"name\":\"proposer\",\"type\":\"uint32\"},{\"internalType\":\"address\",\"name\":\"feeAccount\",\"type\":\"address\"},{\"internalType\":\"uint64\",\"name\":\"feeGwei\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"nextTable\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"coinSeed\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconInput\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconOutput\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconProof\",\"type\":\"bytes32\"}],\"internalType\":\"structBlockWords\",\"name\":\"words\",\"type\":\"tuple\"},{\"components\":[{\"internalType\":\"uint256\",\"name\":\"entry\",\"type\":\"uint256\"},{\"components\":[{\"components\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"era\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"view_\",\"type\":\"uint64\"},{\"internalType\":\"uint32\",\"name\":\"lane\",\"type\":\"uint32\"}],\"internalType\":\"structSlot\",\"name\":\"slot\",\"type\":\"tuple\"},{\"internalType\":\"uint64\",\"name\":\"height\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"parent\",\"type\":\"bytes32\"},{\"components\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"era\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"view_\",\"type\":\"uint64\"},{\"internalType\":\"uint32\",\"name\":\"lane\",\"type\":\"uint32\"}],\"internalType\":\"structSlot\",\"name\":\"justify\",\"type\":\"tuple\"},{\"internalType\":\"uint64\",\"name\":\"flags\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"payload\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"payloadSize\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"daCert\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"l1Number\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"l1Hash\",\"type\":\"bytes32\"},{\"internalType\":\"uint64\",\"name\":\"timestampMs\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"treeRoot\",\"type\":\"bytes32\"},{\"internalType\":\"uint32\",\"name\":\"proposer\",\"type\":\"uint32\"},{\"internalType\":\"address\",\"name\":\"feeAccount\",\"type\":\"address\"},{\"internalType\":\"uint64\",\"name\":\"feeGwei\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"nextTable\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"coinSeed\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconInput\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconOutput\",\"type\":\"bytes32\"},{\"internalType\":\"bytes32\",\"name\":\"beaconProof\",\"type\":\"bytes32\"}],\"internalType\":\"structBlockWords\",\"name\":\"anchor\",\"type\":\"tuple\"},{\"internalType\":\"bytes32[]\",\"name\":\"path\",\"type\":\"bytes32[]\"}],\"internalType\":\"structILightClient.BlockProof\",\"name\":\"below\",\"type\":\"tuple\"},{\"components\":[{\"internalType\":\"uint8\",\"name\":\"code\",\"type\":\"uint8\"},{\"internalType\":\"uint32\",\"name\":\"k\",\"type\":\"uint32\"},{\"internalType\":\"uint32\",\"name\":\"n\",\"type\":\"uint32\"},{\"internalType\":\"bytes\",\"name\":\"table\",\"type\":\"bytes\"},{\"internalType\":\"bytes32\",\"name\":\"shardRoot\",\"type\":\"bytes32\"}],\"internalType\":\"structNamespaces.Absence\",\"name\":\"absence\",\"type\":\"tuple\"},{\"internalType\":\"uint64\",\"name\":\"namespace\",\"type\":\"uint64\"}],\"name\":\"requireAbsent\",\"outputs\":[],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"InvalidHint\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"InvalidMultiproof\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"InvalidPoint\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"InvalidSignature\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint64\",\"name\":\"namespace\",\"type\":\"uint64\"}],\"name\":\"NamespacePresent\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"bytes32\",\"name\":\"blockHash\",\"type\":\"bytes32\"}],\"name\":\"NotFinal\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"bytes32\",\"name\":\"payload\",\"type\":\"bytes32\"}],\"name\":\"NotUnderCommitment\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint256\",\"name\":\"signed\",\"type\":\"uint256\"},{\"internalType\":\"uint256\",\"name\":\"quorum\",\"type\":\"uint256\"}],\"name\":\"QuorumMissing\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint64\",\"name\":\"epoch\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"expires\",\"type\":\"uint64\"}],\"name\":\"TableExpired\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"WrongLength\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint64\",\"name\":\"namespace\",\"type\":\"uint64\"}],\"name\":\"WrongRow\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"bytes32\",\"name\":\"commitment\",\"type\":\"bytes32\"}],\"name\":\"WrongTable\",\"type\":\"error\"}]",
+	Bin: "0x60c08060405234610121576040816120da803803809161001f8285610125565b833981010312610121578051906001600160a01b038216820361012157602001516001600160a01b038116908190036101215760405160208101917f8b73c3c69bb8fe3d512ecc4cf759cc79239f7b179b0ffacaa9a75d522b39400f83527f7960be8b80bc7d0f126d99391bb94a3ba3b2d51f53433aa69c8682156661dcf360408301527fc89efdaa54c0f20c7adf612882df0950f5a951637e0307cdcb4c672f298b8bc6606083015246608083015260a082015260a081526100e360c082610125565b51902060a052608052604051611f7d908161015d8239608051818181605e0152818161011001526101d4015260a0518181816102f401526112d80152f35b5f80fd5b601f909101601f19168101906001600160401b0382119082101761014857604052565b634e487b7160e01b5f52604160045260245ffdfe6101c0806040526004361015610013575f80fd5b5f3560e01c90816352a9674b146112c3575080635c17f6c41461013657806368a2aa34146100915763e613ae0014610049575f80fd5b3461008d575f36600319011261008d576040517f00000000000000000000000000000000000000000000000000000000000000006001600160a01b03168152602090f35b5f80fd5b3461008d5736600319016103a0811261008d576103401361008d57610344356001600160401b03811161008d57610380600319823603011261008d5761036435906001600160401b03821161008d5760a0600319833603011261008d5761038435906001600160401b038216820361008d5761013492600401906004017f0000000000000000000000000000000000000000000000000000000000000000611426565b005b3461008d5736600319016103c0811261008d576103401361008d57610344356001600160401b03811161008d578036039061038060031983011261008d576001600160401b03610364351161008d576101c0610364353603600319011261008d576001600160401b03610384351161008d5760e0610384353603600319011261008d576103a43560808190526001600160401b038116900361008d577f00000000000000000000000000000000000000000000000000000000000000009161034060405181600482372091610144356001600160401b038116810361008d57600116159182611044575b50501561103257506001600160a01b031661023961134b565b6001600160401b0360405191632cac90ed60e01b8352166004820152606081602481855afa8015610fae575f90610fd8575b6001600160401b0391501661027e61134b565b814311610fb9578261028e61134b565b6040516001600160401b0360208201927f99f04ff5852762fd1ffdd892f72588a9b03fe318c5c8d46ad8bfbaa8e87684a38452166040820152610164356060820152606081526102df60808261132a565b519020604051602081019161190160f01b83527f0000000000000000000000000000000000000000000000000000000000000000602283015260428201526042815261032c60628261132a565b51902060206001600160401b03602461034361134b565b6040519586938492635f9225eb60e11b84521660048301525afa918215610fae575f92610f7a575b50604461036435019160016001600160401b0360038161038a87611361565b16041601906001600160401b038211610aae5760a06040518161036435600401823720908103610f6857506001600160401b036103d66103d03660646103643501611880565b94611361565b166103ed60a46103643501610364356004016118a8565b9050610b87575b6001600160401b0382168110610b675750506104163660e46103643501611880565b9161042083611af6565b15610b585761044661043f6101a46103643501610364356004016118ea565b9084611b6c565b90610124610364350193815160208301511715610b585760209460406104e06080936104d4610180976104da7f30644e72e131a029b85045b68181585d2833e84879b9709143e1f593f00000016101205f9c8851908152888f889083015e888c606083015e8a8a60a08301372006916104d48388516104c48161130f565b600181528f600290820152611d90565b90611ac1565b97611d90565b9381805195865e7f198e9393920d483a7260bfb731fb5d25f1aa493335a9e71297e485b7aef312c2828601527f1800deef121f1e76426a00665e5c4479674322d4f75edadd46debd5cd992f6ed60608601527f275dc4a288d1afb3cbb1ac09187524c7db36395df7be3b99e673b13a075a65ec848601527f1d9befcd05a5323e6da4d435f3b617cdb3af83285c2df711ef39c01571827f9d60a086015260c085015e61010083013760085afa5f5181169015610b585715610b49576001600160401b03610184351680610184350361008d575f9060646103843501916105cc83610384356004016113b5565b610384356084013591600483901b91906001600160fc1b0384168403610aae5760018401808511610aae576001600160fc1b0381168103610aae5761061692849160041b9261140e565b9190928260081161008d5760805161063d90853560c01c6001600160401b03821614611c90565b610acd575b50600c1161008d57600863ffffffff91013560e01c1691610667608051848410611c90565b610687602461038435019163ffffffff610680846113a4565b1690611401565b5f198101908111610aae576106ab9063ffffffff6106a4846113a4565b169061191f565b90603f8201809211610aae578160061c80603f1984160460401490151715610aae576106e56106df61038435600401611396565b916113a4565b916107056106f8604461038435016113a4565b96610384356004016113b5565b9091610715603f1982168761191f565b92875f19810111610aae57610731603f1983165f198a0161191f565b93603f198316610400810191908210610aae57603f1984166103ff01918211610aae5761075e81876118dd565b600181018111610aae5760016107749101611a6e565b610782603f1986168b61193d565b600a1c928b5f985f9585925b828411156109215750505050506107d6929163ffffffff916107b5604461038435016113a4565b916107cc60c46103843501610384356004016118ea565b9490931691611dc4565b6107ef60c46103849793973501610384356004016118ea565b9190501490816108fe575b50156108ef5761086b986108609661082f6103ff9661083f96610835956108659a610164359661016435966101843592611947565b146113e7565b603f19168561193d565b169261085760a46103843501610384356004016113b5565b93909585611401565b6118dd565b9261140e565b906001600160401b0382116108db57604051610891601f8401601f19166020018261132a565b8281526020810192368184011161008d576020815f926040958737830101528151928391602083525180918160208501528484015e5f828201840152601f01601f19168101030190f35b634e487b7160e01b5f52604160045260245ffd5b6349552d5960e11b5f5260045ffd5b905061091660a46103843501610384356004016113b5565b91905010158a6107fa565b93969293919291848403610ac2575f19810111610aae5761094a8f603f198b16905f190161193d565b600a1c60018101809111610aae57905b61096c61096782846118dd565b611a6e565b9181905b8082106109cb575050906109a2929161099560c46103843501610384356004016118ea565b9290918a600a1c91611dc4565b95906109b76109b187866118dd565b86611aad565b526109c25f93611cb4565b9190928e61078e565b909c600a8e901b6001600160f61b038f168f9003610aae576104006109f4828f603f19166118dd565b1015610aa457610a0890603f198e166118dd565b905b60205f610a2360a46103843501610384356004016113b5565b84818110158414610a96575050815b858111610a8f575b808560405193858553016001840137808603906001369184010137600185019060025afa1561008d576001918f91610a8792610a81610a7b885f51936118dd565b89611aad565b52611401565b9d0190610970565b5084610a3a565b610a9f916118dd565b610a32565b5061040090610a0a565b634e487b7160e01b5f52601160045260245ffd5b5086600a1c9061095a565b909250610ae085610384356004016113b5565b909190600719820190828211610aae576003198301928311610aae57610b059361140e565b6001600160e01b031991359182169160048210610b29575b505060e01c9185610642565b6001600160e01b031960049290920360031b82901b161690508580610b1d565b638baa579f60e01b5f5260045ffd5b63b8fedf8760e01b5f5260045ffd5b6001600160401b03925063864a905560e01b5f526004521660245260445ffd5b60405193905f610b968661130f565b5f86525f6020870152610bb560a46103643501610364356004016118a8565b905063ffffffff610bcb602461036435016113a4565b1690610be9610bd982611a57565b604051610140526101405161132a565b806101405152610bf881611a57565b601f1901366020610140510137610c0e81611a6e565b610160525f90815b818310610e99575050505f905b806001831b10610e895750610c4460c46103643501610364356004016118ea565b6101805260e052610100526101405151610120526040516101a05260016101a0515360e05160c05260015b61010051610d2e57602061016051015190600161012051146101805160051b60e0510160c05114161615610d1f57610364356004013503610d1f57610cb3916118dd565b93610cbc611a3f565b506020815191015180155f14610cf25750610cec915f5b60405192610ce08461130f565b83526020830152611ac1565b926103f4565b5f516020611f5d5f395f51905f5203915f516020611f5d5f395f51905f528311610aae57610cec92610cd3565b6301f4104960e41b5f5260045ffd5b959260206101409693959296510160a052602061014051015b60a0519760206101205160051b61014051010160a0511015610e5f5760a051519061014051610160510360a051015199602060a0510160a052600183165f14610ddc575090602092916101805160051b60e0510160c05110169960c0513560016101a051015260216101a05101528260c0510160c0525b60011c815260416101a0512061014051610160510382015201610d47565b909960016101a05101526001820160a051511460206101205160051b61014051010160a05110165f14610e2f5790604060209392846101405161016051038201015160216101a05101520160a052610dbe565b5097906020916101805160051b60e0510160c05110169860c0513560216101a05101528260c0510160c052610dbe565b61014051909103601f190160051c6101205261010080515f19019052939650919490939192610c6f565b90610e9390611cb4565b90610c23565b909193610eb260a46103643501610364356004016118a8565b861015610f545760608602018035908160e01c9384101580610f4b575b15610d1f576001840190818511610aae5760808d9160409396610ef58b61014051611aad565b52606184515f8153606083600183013720610f138b61016051611aad565b528360208151928286855e018183013760065afa15610b58576001916001600160401b03610f42921690611401565b94019190610c16565b50858410610ecf565b634e487b7160e01b5f52603260045260245ffd5b630ade576360e41b5f5260045260245ffd5b9091506020813d602011610fa6575b81610f966020938361132a565b8101031261008d5751908261036b565b3d9150610f89565b6040513d5f823e3d90fd5b6001600160401b03906345558fe360e11b5f521660045260245260445ffd5b506060813d60601161102a575b81610ff26060938361132a565b8101031261008d576110256040826110116001600160401b0394611375565b5061101e60208201611382565b5001611382565b61026b565b3d9150610fe5565b63c82dbb6760e01b5f5260045260245ffd5b909150608435916001600160401b0383169283810361008d575060405192635937c7db60e11b8452600484015283602484015260606044840152806004013560648401526110986084840160248301611820565b6001600160401b036110ac60a483016112fb565b1661010484015260c48101356101248401526110cf610144840160e48301611820565b6001600160401b036110e461016483016112fb565b166101c48401526101848101356101e48401526001600160401b0361110c6101a483016112fb565b166102048401526101c48101356102248401526001600160401b036111346101e483016112fb565b166102448401526102048101356102648401526001600160401b0361115c61022483016112fb565b166102848401526102448101356102a484015263ffffffff611181610264830161180f565b166102c48401526102848101356001600160a01b0381169081900361008d576102e48401526001600160401b036111bb6102a483016112fb565b166103048401526102c48101356103248401526102e48101356103448401526103048101356103648401526103248101356103848401526103448101356103a4840152610364810135916022190182121561008d57016004810135906024016001600160401b03821161008d578160051b91823603821361008d576103806103c48501526103e484018190526001600160fb1b031061008d57610404838360209482948484013781010301816001600160a01b0387165afa908115610fae575f91611289575b508380610220565b90506020813d6020116112bb575b816112a46020938361132a565b8101031261008d576112b590611375565b83611281565b3d9150611297565b3461008d575f36600319011261008d576020907f00000000000000000000000000000000000000000000000000000000000000008152f35b35906001600160401b038216820361008d57565b604081019081106001600160401b038211176108db57604052565b90601f801991011681019081106001600160401b038211176108db57604052565b6004356001600160401b038116810361008d5790565b356001600160401b038116810361008d5790565b5190811515820361008d57565b51906001600160401b038216820361008d57565b3560ff8116810361008d5790565b3563ffffffff8116810361008d5790565b903590601e198136030182121561008d57018035906001600160401b03821161008d5760200191813603831361008d57565b156113ef5750565b6327f8a83d60e11b5f5260045260245ffd5b91908201809211610aae57565b9093929384831161008d57841161008d578101920390565b93929361034060405181600482372091610144356001600160401b038116810361008d5760011615918261158e575b505015611032575061018435906001600160401b03821680830361008d5715611588576114cc6114c061148a83969596611396565b611496602085016113a4565b6114a2604086016113a4565b9060608601966114b288886113b5565b939092608089013595611947565b610164358091146113e7565b6001600160401b035f9316925b6114e383836113b5565b9050811015611582576114f683836113b5565b60088301808411610aae578361150d92889461140e565b6001600160c01b031991359182169160088210611562575b505060c01c1461154f5760108101809111156114d957634e487b7160e01b5f52601160045260245ffd5b83630e9a6b7160e21b5f5260045260245ffd5b6001600160c01b031960089290920360031b82901b161690505f80611525565b50505050565b50509050565b6084359250906001600160401b038316830361008d576001600160401b0360405193635937c7db60e11b855216600484015283602484015260606044840152803560648401526115e46084840160208301611820565b6001600160401b036115f860a083016112fb565b1661010484015260c081013561012484015261161b610144840160e08301611820565b6001600160401b0361163061016083016112fb565b166101c48401526101808101356101e48401526001600160401b036116586101a083016112fb565b166102048401526101c08101356102248401526001600160401b036116806101e083016112fb565b166102448401526102008101356102648401526001600160401b036116a861022083016112fb565b166102848401526102408101356102a484015263ffffffff6116cd610260830161180f565b166102c48401526102808101356001600160a01b0381169081900361008d576102e48401526001600160401b036117076102a083016112fb565b166103048401526102c08101356103248401526102e08101356103448401526103008101356103648401526103208101356103848401526103408101356103a4840152610360810135601e198236030181121561008d5701602081359101916001600160401b03821161008d578160051b91823603841361008d576103806103c48601526103e485018190526001600160fb1b031061008d5783610404818481956020978484013781010301916001600160a01b03165afa908115610fae575f916117d5575b505f80611455565b90506020813d602011611807575b816117f06020938361132a565b8101031261008d5761180190611375565b5f6117cd565b3d91506117e3565b359063ffffffff8216820361008d57565b63ffffffff61187a606080936001600160401b0361183d826112fb565b1686526001600160401b03611854602083016112fb565b1660208701526001600160401b0361186e604083016112fb565b1660408701520161180f565b16910152565b919082604091031261008d576040516118988161130f565b6020808294803584520135910152565b903590601e198136030182121561008d57018035906001600160401b03821161008d5760200191606082023603831361008d57565b91908203918211610aae57565b903590601e198136030182121561008d57018035906001600160401b03821161008d57602001918160051b3603831361008d57565b8115611929570490565b634e487b7160e01b5f52601260045260245ffd5b8115611929570690565b935f906020929496979397611982602160405183819488830196600360f81b885284840137810186838201520301601f19810183528261132a565b604051918291518091835e8101838152039060025afa15610fae576020945f948551916040519488860196600160f91b8852600160f81b602188015260ff60f81b9060f81b16602287015263ffffffff60e01b9060e01b16602386015263ffffffff60e01b9060e01b1660278501526001600160401b0360c01b9060c01b16602b8401526033830152605382015260538152611a1f60738261132a565b604051918291518091835e8101838152039060025afa15610fae575f5190565b60405190611a4c8261130f565b5f6020838281520152565b6001600160401b0381116108db5760051b60200190565b90611a7882611a57565b611a85604051918261132a565b8281528092611a96601f1991611a57565b0190602036910137565b805115610f545760200190565b8051821015610f545760209160051b010190565b6040909291926080825191611ad58361130f565b5f83525f602084015283839681805193845e8183015e60065afa15610b5857565b5f516020611f5d5f395f51905f52815110801590611b41575b611b3c575f516020611f5d5f395f51905f5280600381602085015194818151915191800909089180091490565b505f90565b505f516020611f5d5f395f51905f5260208201511015611b0f565b9190811015610f545760051b0190565b5f516020611f5d5f395f51905f5290604051611b878161130f565b5f81525f60208201525006918015611c82575f198101818111610aae575f91825b828110611c3157509081611bc082611bc79487611b5c565b3594611b5c565b3590611929575f516020611f5d5f395f51905f5291095f516020611f5d5f395f51905f52600381848181800909085f516020611f5d5f395f51905f5282800903611c225760405191611c188361130f565b8252602082015290565b6356f61ca160e11b5f5260045ffd5b9492611c3e868387611b5c565b3590611929575f516020611f5d5f395f51905f529081806003818881818009090891800908611c225760015f516020611f5d5f395f51905f52815f95089501611ba8565b5050611c8d90611cc2565b90565b15611c985750565b6001600160401b0390631a3d158560e11b5f521660045260245ffd5b5f198114610aae5760010190565b604051611cce8161130f565b5f81525f6020820152505f5b5f516020611f5d5f395f51905f526003818481818009090860205f60c060405183815283808201528360408201528460608201527f0c19139cb84c680a6e14116da060561765e05aa45a1c72a34f082305b61f3f5260808201525f516020611f5d5f395f51905f5260a082015260055afa505f5191611929575f516020611f5d5f395f51905f5282800914611d8357505f516020611f5d5f395f51905f5260015f920890611cda565b60405191611c188361130f565b6040909291926060825191611da48361130f565b5f83525f6020840152829584805192835e8482015260075afa15610b5857565b9495938551935b60018411611de757505050505090611de290611aa0565b519190565b5f955f90600180861614611efe575b905b60018101808211610aae5787811015611e5f57611e2b90611e24611e1c848d611aad565b51918c611aad565b5190611f35565b611e3e611e378a611cb4565b998b611aad565b526002810180911115611df857634e487b7160e01b5f52601160045260245ffd5b50909796929391958110611e8f575b5060011c909260018101809111610aae5760011c9293959495919091611dcb565b611e998183611401565b60018101809111610aae57851115611eee57611eb8611ed49188611aad565b51611ecd611ec58b611cb4565b9a8689611b5c565b3590611f35565b611ee7611ee084611cb4565b9388611aad565b525f611e6e565b611ef89087611aad565b51611ed4565b965050611f22611f18611f108a611cb4565b998484611b5c565b35611e2489611aa0565b611f2b88611aa0565b5260018096611df6565b60415f9160209360405191600183536001830152602182015260025afa1561008d575f519056fe30644e72e131a029b85045b68181585d97816a916871ca8d3c208c16d87cfd47",
 }
 
 // NamespaceReaderABI is the input ABI used to generate the binding from.
@@ -12355,6 +12384,35 @@ func (_NamespaceReader *NamespaceReaderSession) Read(words BlockWords, below ILi
 // Solidity: function read(((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32) words, (uint256,((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32),bytes32[]) below, ((bytes32,uint32,uint64,(uint256,uint256)),(bytes32,(uint256,uint256))[],bytes32[],(uint256,uint256),(uint256[2],uint256[2]),uint256[]) sound, (uint8,uint32,uint32,bytes,uint256,bytes,bytes32[]) opening, uint64 namespace) view returns(bytes)
 func (_NamespaceReader *NamespaceReaderCallerSession) Read(words BlockWords, below ILightClientBlockProof, sound QuorumCertificate, opening NamespacesOpening, namespace uint64) ([]byte, error) {
 	return _NamespaceReader.Contract.Read(&_NamespaceReader.CallOpts, words, below, sound, opening, namespace)
+}
+
+// RequireAbsent is a free data retrieval call binding the contract method 0x68a2aa34.
+//
+// Solidity: function requireAbsent(((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32) words, (uint256,((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32),bytes32[]) below, (uint8,uint32,uint32,bytes,bytes32) absence, uint64 namespace) view returns()
+func (_NamespaceReader *NamespaceReaderCaller) RequireAbsent(opts *bind.CallOpts, words BlockWords, below ILightClientBlockProof, absence NamespacesAbsence, namespace uint64) error {
+	var out []interface{}
+	err := _NamespaceReader.contract.Call(opts, &out, "requireAbsent", words, below, absence, namespace)
+
+	if err != nil {
+		return err
+	}
+
+	return err
+
+}
+
+// RequireAbsent is a free data retrieval call binding the contract method 0x68a2aa34.
+//
+// Solidity: function requireAbsent(((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32) words, (uint256,((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32),bytes32[]) below, (uint8,uint32,uint32,bytes,bytes32) absence, uint64 namespace) view returns()
+func (_NamespaceReader *NamespaceReaderSession) RequireAbsent(words BlockWords, below ILightClientBlockProof, absence NamespacesAbsence, namespace uint64) error {
+	return _NamespaceReader.Contract.RequireAbsent(&_NamespaceReader.CallOpts, words, below, absence, namespace)
+}
+
+// RequireAbsent is a free data retrieval call binding the contract method 0x68a2aa34.
+//
+// Solidity: function requireAbsent(((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32) words, (uint256,((uint64,uint64,uint64,uint32),uint64,bytes32,(uint64,uint64,uint64,uint32),uint64,bytes32,uint64,bytes32,uint64,bytes32,uint64,bytes32,uint32,address,uint64,bytes32,bytes32,bytes32,bytes32,bytes32),bytes32[]) below, (uint8,uint32,uint32,bytes,bytes32) absence, uint64 namespace) view returns()
+func (_NamespaceReader *NamespaceReaderCallerSession) RequireAbsent(words BlockWords, below ILightClientBlockProof, absence NamespacesAbsence, namespace uint64) error {
+	return _NamespaceReader.Contract.RequireAbsent(&_NamespaceReader.CallOpts, words, below, absence, namespace)
 }
 
 // OutboxMetaData contains all meta data concerning the Outbox contract.
@@ -14852,6 +14910,3090 @@ func (_Rollup *RollupFilterer) WatchWithdrawn(opts *bind.WatchOpts, sink chan<- 
 func (_Rollup *RollupFilterer) ParseWithdrawn(log types.Log) (*RollupWithdrawn, error) {
 	event := new(RollupWithdrawn)
 	if err := _Rollup.contract.UnpackLog(event, "Withdrawn", log); err != nil {
+		return nil, err
+	}
+	event.Raw = log
+	return event, nil
+}
+
+// RollupBridgeMetaData contains all meta data concerning the RollupBridge contract.
+var RollupBridgeMetaData = &bind.MetaData{
+	ABI: "[{\"inputs\":[{\"internalType\":\"contractIEspressoAVS\",\"name\":\"avs\",\"type\":\"address\"},{\"internalType\":\"contractIPermissionController\",\"name\":\"permissions\",\"type\":\"address\"},{\"components\":[{\"internalType\":\"uint64\",\"name\":\"chainId\",\"type\":\"uint64\"},{\"internalType\":\"address[]\",\"name\":\"attesters\",\"type\":\"address[]\"},{\"internalType\":\"address\",\"name\":\"guardian\",\"type\":\"address\"},{\"internalType\":\"uint32\",\"name\":\"exitDelay\",\"type\":\"uint32\"},{\"internalType\":\"uint32\",\"name\":\"stallDelay\",\"type\":\"uint32\"},{\"internalType\":\"uint32\",\"name\":\"replacementDelay\",\"type\":\"uint32\"}],\"internalType\":\"structRollupBridge.Settings\",\"name\":\"settings\",\"type\":\"tuple\"}],\"stateMutability\":\"payable\",\"type\":\"constructor\"},{\"stateMutability\":\"payable\",\"type\":\"receive\"},{\"inputs\":[],\"name\":\"AVS\",\"outputs\":[{\"internalType\":\"contractIEspressoAVS\",\"name\":\"\",\"type\":\"address\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"BRIDGE_ID\",\"outputs\":[{\"internalType\":\"bytes32\",\"name\":\"\",\"type\":\"bytes32\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"CHAIN_ID\",\"outputs\":[{\"internalType\":\"uint64\",\"name\":\"\",\"type\":\"uint64\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"EXIT_DELAY\",\"outputs\":[{\"internalType\":\"uint256\",\"name\":\"\",\"type\":\"uint256\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"MAX_ATTESTERS\",\"outputs\":[{\"internalType\":\"uint256\",\"name\":\"\",\"type\":\"uint256\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"MAX_TRANSACTION\",\"outputs\":[{\"internalType\":\"uint256\",\"name\":\"\",\"type\":\"uint256\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"MIN_ATTESTERS\",\"outputs\":[{\"internalType\":\"uint256\",\"name\":\"\",\"type\":\"uint256\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"OUTBOX\",\"outputs\":[{\"internalType\":\"address\",\"name\":\"\",\"type\":\"address\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"PERMISSION_CONTROLLER\",\"outputs\":[{\"internalType\":\"contractIPermissionController\",\"name\":\"\",\"type\":\"address\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"REPLACEMENT_DELAY\",\"outputs\":[{\"internalType\":\"uint256\",\"name\":\"\",\"type\":\"uint256\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"STALL_DELAY\",\"outputs\":[{\"internalType\":\"uint256\",\"name\":\"\",\"type\":\"uint256\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"uint64\",\"name\":\"id\",\"type\":\"uint64\"}],\"name\":\"activate\",\"outputs\":[],\"stateMutability\":\"nonpayable\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"address\",\"name\":\"operator\",\"type\":\"address\"},{\"internalType\":\"uint64\",\"name\":\"number\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"stateRoot\",\"type\":\"bytes32\"}],\"name\":\"attest\",\"outputs\":[],\"stateMutability\":\"nonpayable\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"uint64\",\"name\":\"number\",\"type\":\"uint64\"},{\"internalType\":\"address\",\"name\":\"operator\",\"type\":\"address\"}],\"name\":\"attested\",\"outputs\":[{\"internalType\":\"bytes32\",\"name\":\"\",\"type\":\"bytes32\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"attesterWeights\",\"outputs\":[{\"internalType\":\"address[]\",\"name\":\"operators\",\"type\":\"address[]\"},{\"internalType\":\"uint64[]\",\"name\":\"weights\",\"type\":\"uint64[]\"},{\"internalType\":\"uint64[]\",\"name\":\"limits\",\"type\":\"uint64[]\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"attesters\",\"outputs\":[{\"internalType\":\"address[]\",\"name\":\"\",\"type\":\"address[]\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"address\",\"name\":\"operator\",\"type\":\"address\"}],\"name\":\"attests\",\"outputs\":[{\"internalType\":\"bool\",\"name\":\"\",\"type\":\"bool\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"address\",\"name\":\"to\",\"type\":\"address\"}],\"name\":\"deposit\",\"outputs\":[],\"stateMutability\":\"payable\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"depositsOpen\",\"outputs\":[{\"internalType\":\"bool\",\"name\":\"\",\"type\":\"bool\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"entries\",\"outputs\":[{\"internalType\":\"uint64\",\"name\":\"\",\"type\":\"uint64\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"entriesHash\",\"outputs\":[{\"internalType\":\"bytes32\",\"name\":\"\",\"type\":\"bytes32\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"bytes\",\"name\":\"transaction\",\"type\":\"bytes\"}],\"name\":\"force\",\"outputs\":[],\"stateMutability\":\"nonpayable\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"guardian\",\"outputs\":[{\"internalType\":\"address\",\"name\":\"\",\"type\":\"address\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"hasQuorum\",\"outputs\":[{\"internalType\":\"bool\",\"name\":\"\",\"type\":\"bool\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"latestRoot\",\"outputs\":[{\"internalType\":\"uint64\",\"name\":\"number\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"stateRoot\",\"type\":\"bytes32\"},{\"internalType\":\"uint256\",\"name\":\"exitsFrom\",\"type\":\"uint256\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"pendingProposal\",\"outputs\":[{\"components\":[{\"internalType\":\"uint64\",\"name\":\"id\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"readyAt\",\"type\":\"uint64\"},{\"internalType\":\"bool\",\"name\":\"recovery\",\"type\":\"bool\"},{\"internalType\":\"address\",\"name\":\"guardian\",\"type\":\"address\"},{\"internalType\":\"address[]\",\"name\":\"attesters\",\"type\":\"address[]\"},{\"internalType\":\"uint64[]\",\"name\":\"caps\",\"type\":\"uint64[]\"}],\"internalType\":\"structAttesterSet.Proposal\",\"name\":\"pending\",\"type\":\"tuple\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"receiveFromPartner\",\"outputs\":[],\"stateMutability\":\"payable\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"address[]\",\"name\":\"next\",\"type\":\"address[]\"},{\"internalType\":\"address\",\"name\":\"nextGuardian\",\"type\":\"address\"}],\"name\":\"recover\",\"outputs\":[],\"stateMutability\":\"nonpayable\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"uint64\",\"name\":\"number\",\"type\":\"uint64\"}],\"name\":\"roots\",\"outputs\":[{\"internalType\":\"bytes32\",\"name\":\"stateRoot\",\"type\":\"bytes32\"},{\"internalType\":\"uint256\",\"name\":\"exitsFrom\",\"type\":\"uint256\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"settledRoot\",\"outputs\":[{\"internalType\":\"uint64\",\"name\":\"number\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"stateRoot\",\"type\":\"bytes32\"},{\"internalType\":\"uint256\",\"name\":\"exitsFrom\",\"type\":\"uint256\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"stalledFrom\",\"outputs\":[{\"internalType\":\"uint256\",\"name\":\"\",\"type\":\"uint256\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"uint64\",\"name\":\"number\",\"type\":\"uint64\"},{\"internalType\":\"bytes32\",\"name\":\"stateRoot\",\"type\":\"bytes32\"}],\"name\":\"supported\",\"outputs\":[{\"internalType\":\"bool\",\"name\":\"\",\"type\":\"bool\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[],\"name\":\"totalWeight\",\"outputs\":[{\"internalType\":\"uint256\",\"name\":\"\",\"type\":\"uint256\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"address\",\"name\":\"operator\",\"type\":\"address\"},{\"internalType\":\"uint64\",\"name\":\"id\",\"type\":\"uint64\"}],\"name\":\"veto\",\"outputs\":[],\"stateMutability\":\"nonpayable\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"uint64\",\"name\":\"id\",\"type\":\"uint64\"}],\"name\":\"vetoAsGuardian\",\"outputs\":[],\"stateMutability\":\"nonpayable\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"address\",\"name\":\"operator\",\"type\":\"address\"}],\"name\":\"vetoed\",\"outputs\":[{\"internalType\":\"uint64\",\"name\":\"\",\"type\":\"uint64\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"address\",\"name\":\"operator\",\"type\":\"address\"},{\"internalType\":\"address[]\",\"name\":\"next\",\"type\":\"address[]\"},{\"internalType\":\"address\",\"name\":\"nextGuardian\",\"type\":\"address\"}],\"name\":\"vote\",\"outputs\":[],\"stateMutability\":\"nonpayable\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"address[]\",\"name\":\"next\",\"type\":\"address[]\"},{\"internalType\":\"address\",\"name\":\"nextGuardian\",\"type\":\"address\"}],\"name\":\"votesFor\",\"outputs\":[{\"internalType\":\"uint256\",\"name\":\"\",\"type\":\"uint256\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"uint256\",\"name\":\"id\",\"type\":\"uint256\"},{\"internalType\":\"addresspayable\",\"name\":\"to\",\"type\":\"address\"},{\"internalType\":\"uint64\",\"name\":\"amountGwei\",\"type\":\"uint64\"},{\"internalType\":\"uint64\",\"name\":\"number\",\"type\":\"uint64\"},{\"internalType\":\"bytes[]\",\"name\":\"account\",\"type\":\"bytes[]\"},{\"internalType\":\"bytes[]\",\"name\":\"slot\",\"type\":\"bytes[]\"}],\"name\":\"withdraw\",\"outputs\":[],\"stateMutability\":\"nonpayable\",\"type\":\"function\"},{\"inputs\":[{\"internalType\":\"uint256\",\"name\":\"id\",\"type\":\"uint256\"}],\"name\":\"withdrawn\",\"outputs\":[{\"internalType\":\"bool\",\"name\":\"\",\"type\":\"bool\"}],\"stateMutability\":\"view\",\"type\":\"function\"},{\"anonymous\":false,\"inputs\":[{\"indexed\":true,\"internalType\":\"uint64\",\"name\":\"number\",\"type\":\"uint64\"},{\"indexed\":true,\"internalType\":\"address\",\"name\":\"operator\",\"type\":\"address\"},{\"indexed\":false,\"internalType\":\"bytes32\",\"name\":\"stateRoot\",\"type\":\"bytes32\"}],\"name\":\"Attested\",\"type\":\"event\"},{\"anonymous\":false,\"inputs\":[{\"indexed\":false,\"internalType\":\"address[]\",\"name\":\"attesters\",\"type\":\"address[]\"},{\"indexed\":false,\"internalType\":\"uint64[]\",\"name\":\"caps\",\"type\":\"uint64[]\"},{\"indexed\":false,\"internalType\":\"address\",\"name\":\"guardian\",\"type\":\"address\"}],\"name\":\"AttestersChanged\",\"type\":\"event\"},{\"anonymous\":false,\"inputs\":[{\"indexed\":true,\"internalType\":\"uint64\",\"name\":\"number\",\"type\":\"uint64\"},{\"indexed\":true,\"internalType\":\"address\",\"name\":\"from\",\"type\":\"address\"},{\"indexed\":true,\"internalType\":\"address\",\"name\":\"to\",\"type\":\"address\"},{\"indexed\":false,\"internalType\":\"uint64\",\"name\":\"amountGwei\",\"type\":\"uint64\"},{\"indexed\":false,\"internalType\":\"bytes\",\"name\":\"transaction\",\"type\":\"bytes\"}],\"name\":\"Entry\",\"type\":\"event\"},{\"anonymous\":false,\"inputs\":[{\"indexed\":true,\"internalType\":\"address\",\"name\":\"partner\",\"type\":\"address\"},{\"indexed\":false,\"internalType\":\"uint256\",\"name\":\"amount\",\"type\":\"uint256\"}],\"name\":\"PartnerPaid\",\"type\":\"event\"},{\"anonymous\":false,\"inputs\":[{\"indexed\":true,\"internalType\":\"uint64\",\"name\":\"id\",\"type\":\"uint64\"}],\"name\":\"ProposalCanceled\",\"type\":\"event\"},{\"anonymous\":false,\"inputs\":[{\"indexed\":true,\"internalType\":\"uint64\",\"name\":\"id\",\"type\":\"uint64\"},{\"indexed\":false,\"internalType\":\"bool\",\"name\":\"recovery\",\"type\":\"bool\"},{\"indexed\":false,\"internalType\":\"address[]\",\"name\":\"attesters\",\"type\":\"address[]\"},{\"indexed\":false,\"internalType\":\"address\",\"name\":\"guardian\",\"type\":\"address\"},{\"indexed\":false,\"internalType\":\"uint256\",\"name\":\"readyAt\",\"type\":\"uint256\"}],\"name\":\"Proposed\",\"type\":\"event\"},{\"anonymous\":false,\"inputs\":[{\"indexed\":true,\"internalType\":\"uint64\",\"name\":\"number\",\"type\":\"uint64\"},{\"indexed\":false,\"internalType\":\"bytes32\",\"name\":\"stateRoot\",\"type\":\"bytes32\"},{\"indexed\":false,\"internalType\":\"uint256\",\"name\":\"exitsFrom\",\"type\":\"uint256\"}],\"name\":\"RootAccepted\",\"type\":\"event\"},{\"anonymous\":false,\"inputs\":[{\"indexed\":true,\"internalType\":\"uint64\",\"name\":\"number\",\"type\":\"uint64\"},{\"indexed\":false,\"internalType\":\"bytes32\",\"name\":\"stateRoot\",\"type\":\"bytes32\"}],\"name\":\"RootDropped\",\"type\":\"event\"},{\"anonymous\":false,\"inputs\":[{\"indexed\":true,\"internalType\":\"uint64\",\"name\":\"id\",\"type\":\"uint64\"},{\"indexed\":true,\"internalType\":\"address\",\"name\":\"by\",\"type\":\"address\"}],\"name\":\"Vetoed\",\"type\":\"event\"},{\"anonymous\":false,\"inputs\":[{\"indexed\":true,\"internalType\":\"address\",\"name\":\"operator\",\"type\":\"address\"},{\"indexed\":false,\"internalType\":\"address[]\",\"name\":\"attesters\",\"type\":\"address[]\"},{\"indexed\":false,\"internalType\":\"address\",\"name\":\"guardian\",\"type\":\"address\"}],\"name\":\"Voted\",\"type\":\"event\"},{\"anonymous\":false,\"inputs\":[{\"indexed\":true,\"internalType\":\"uint256\",\"name\":\"id\",\"type\":\"uint256\"},{\"indexed\":true,\"internalType\":\"address\",\"name\":\"to\",\"type\":\"address\"},{\"indexed\":false,\"internalType\":\"uint64\",\"name\":\"amountGwei\",\"type\":\"uint64\"}],\"name\":\"Withdrawn\",\"type\":\"event\"},{\"inputs\":[{\"internalType\":\"uint256\",\"name\":\"id\",\"type\":\"uint256\"}],\"name\":\"AlreadyWithdrawn\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"DepositsClosed\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"FailedCall\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint256\",\"name\":\"balance\",\"type\":\"uint256\"},{\"internalType\":\"uint256\",\"name\":\"needed\",\"type\":\"uint256\"}],\"name\":\"InsufficientBalance\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint256\",\"name\":\"count\",\"type\":\"uint256\"},{\"internalType\":\"uint256\",\"name\":\"minimum\",\"type\":\"uint256\"},{\"internalType\":\"uint256\",\"name\":\"maximum\",\"type\":\"uint256\"}],\"name\":\"InvalidAttesterCount\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint64\",\"name\":\"chainId\",\"type\":\"uint64\"}],\"name\":\"InvalidChainId\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"InvalidDelays\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"MissingGuardian\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"address\",\"name\":\"operator\",\"type\":\"address\"}],\"name\":\"NamedTwice\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint64\",\"name\":\"number\",\"type\":\"uint64\"},{\"internalType\":\"uint256\",\"name\":\"fromBlock\",\"type\":\"uint256\"}],\"name\":\"NoExit\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"NotADeposit\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"address\",\"name\":\"operator\",\"type\":\"address\"},{\"internalType\":\"address\",\"name\":\"caller\",\"type\":\"address\"}],\"name\":\"NotAllowed\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"address\",\"name\":\"caller\",\"type\":\"address\"}],\"name\":\"NotGuardianOfRecovery\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint256\",\"name\":\"id\",\"type\":\"uint256\"}],\"name\":\"NotSent\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"NotSorted\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint256\",\"name\":\"stalledFrom\",\"type\":\"uint256\"}],\"name\":\"NotStalled\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint64\",\"name\":\"id\",\"type\":\"uint64\"}],\"name\":\"ProposalNotPending\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint256\",\"name\":\"readyAt\",\"type\":\"uint256\"}],\"name\":\"ProposalNotReady\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint64\",\"name\":\"id\",\"type\":\"uint64\"}],\"name\":\"ProposalPending\",\"type\":\"error\"},{\"inputs\":[],\"name\":\"RLPInvalidEncoding\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint256\",\"name\":\"weight\",\"type\":\"uint256\"},{\"internalType\":\"uint256\",\"name\":\"totalWeight\",\"type\":\"uint256\"}],\"name\":\"RecoveryNotSupported\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint64\",\"name\":\"number\",\"type\":\"uint64\"}],\"name\":\"Settled\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"enumTrieProof.ProofError\",\"name\":\"err\",\"type\":\"uint8\"}],\"name\":\"TrieProofTraversalError\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"address\",\"name\":\"operator\",\"type\":\"address\"}],\"name\":\"WithoutStake\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint256\",\"name\":\"amount\",\"type\":\"uint256\"}],\"name\":\"WrongAmount\",\"type\":\"error\"},{\"inputs\":[{\"internalType\":\"uint256\",\"name\":\"size\",\"type\":\"uint256\"}],\"name\":\"WrongSize\",\"type\":\"error\"}]",
+	Bin: "0x61016080604052614b0280380380916100188285610956565b833981016060828203126108f1578151916001600160a01b0383168084036108f1576020820151916001600160a01b03831683036108f1576040810151906001600160401b0382116108f157019160c0838503126108f1576040519060c082016001600160401b038111838210176107f05760405261009684610979565b825260208401516001600160401b0381116108f15784019185601f840112156108f1578251956100c58761098d565b936100d36040519586610956565b87855260208501906020829960051b8201019283116108f157602001905b82821061093e5750505082602082015261010d604086016109a4565b80604083015261011f606087016109b8565b976060830198895261014660a061013860808a016109b8565b9860808601998a52016109b8565b9363ffffffff60a085019386855260018060a01b0316951660c05260a0526080528351600481105f14610936575b60e05283518015158061092b575b1561090f57508215610900575f6040518096630952962760e21b82526020600483015281806101b4602482018a6109c9565b03915afa9485156108f5575f95610857575b50845160048110156108475796979295919390955b5f945f975b8751891015610301576001600160401b036101fb8a8a610a05565b5116156001600160a01b036102108b87610a05565b5116906102ef57505f9a5f5b8951811015610282576001600160401b03610237828c610a05565b51166001600160401b0361024b8d8d610a05565b5116111561025c575b60010161021c565b9b5f19811461026e576001019b610254565b634e487b7160e01b5f52601160045260245ffd5b5092959194989093969a8a1115806102ca575b6102aa575b60010197939094919995926101e0565b995060016001600160401b036102c08c8a610a05565b51169a905061029a565b506001600160401b036102dd828a610a05565b51166001600160401b038c1610610295565b6303b501d760e11b5f5260045260245ffd5b8787918c8689895f5b8651811015610352576001906001600160401b03610328828a610a05565b5116828060401b038a16809111610341575b500161030a565b61034b828a610a05565b528b61033a565b509088959291885f5b60065481101561039c575f516020614ae25f395f51905f528101546001600160a01b03165f908152600460205260409020805460ff1916905560010161035b565b505f9688885b86518a1015610452576001600160a01b036103bd8b89610a05565b51165f9081526004602052604090205460ff1615156001600160a01b036103e48c8a610a05565b51169061044057506001600160a01b036103fe8b89610a05565b51165f908152600460205260409020805460ff191660011790556001600160401b0361042a8b8a610a05565b5116810180911161026e576001909901986103a2565b630243dacb60e01b5f5260045260245ffd5b865187929089908b6001600160401b0382116107f0576801000000000000000082116107f05760065482600655808310610821575b5060065f5260205f205f5b8381106108045750508251949150506001600160401b0384116107f0576801000000000000000084116107f05760075484600755808510610783575b5060208201809460075f5260205f208160021c915f5b83811061073e575060031981169003806106f5575b505050508260018060a01b031960025416176002556003556020610528604051956060875260608701906109c9565b918583038287015251918281520192905f5b8181106106d6575050509180917f2a531abc8770eeb03847a9c146fb57dcbe462f8a4a6b3a96cfa104ccd4a2048c9360408301520390a181516001600160401b0316801515806106cc575b156106ba5750835160011b6401fffffffe1680151591826106a7575b82610695575b50501561068657519151905163ffffffff9081166101405216610120526001600160401b031661010052601180546001600160c01b03164360c01b6001600160c01b0319161790556040516140999081610a498239608051818181610edb01528181612a5f0152612fae015260a051818181611bf50152613326015260c05181818161156301528181611ad6015281816126280152612ea7015260e051818181610fb10152612ee80152610100518161145801526101205181818161125301528181612180015261356b015261014051818181610f5a01526125140152f35b63763045b360e01b5f5260045ffd5b5163ffffffff161015905084806105a7565b91508063ffffffff8551161015916105a1565b63396d646560e21b5f5260045260245ffd5b5046811415610585565b82516001600160401b031685526020948501949092019160010161053a565b925f935f5b81811061070f575050500155898080806104f9565b82516001600160401b03908116600683901b90811b91901b1990961695909517946020909201916001016106fa565b5f5f5b600481106107565750838201556001016104e4565b86519096916001916020916001600160401b0360068b901b81811b199092169216901b1792019601610741565b60075f526107d0907fa66cc928b5edb82af9bd49922954155ab7b0942694bea4ce44661d9a8736c688600387810160021c9182019288821b601816806107d6575b500160021c0390610a2d565b896104ce565b5f198501908154905f1990602003851b1c1690558e6107c4565b634e487b7160e01b5f52604160045260245ffd5b82516001600160a01b031681830155602090920191600101610492565b60065f52610841908390035f516020614ae25f395f51905f528401610a2d565b8a610487565b50600496979295919390956101db565b9094503d805f833e6108698183610956565b8101906020818303126108f1578051906001600160401b0382116108f157019080601f830112156108f157815161089f8161098d565b926108ad6040519485610956565b81845260208085019260051b8201019283116108f157602001905b8282106108d957505050935f6101c6565b602080916108e684610979565b8152019101906108c8565b5f80fd5b6040513d5f823e3d90fd5b636f947b1160e11b5f5260045ffd5b632f81b90960e21b5f526004526001602452602060445260645ffd5b506020811115610182565b506004610174565b6020809161094b846109a4565b8152019101906100f1565b601f909101601f19168101906001600160401b038211908210176107f057604052565b51906001600160401b03821682036108f157565b6001600160401b0381116107f05760051b60200190565b51906001600160a01b03821682036108f157565b519063ffffffff821682036108f157565b90602080835192838152019201905f5b8181106109e65750505090565b82516001600160a01b03168452602093840193909201916001016109d9565b8051821015610a195760209160051b010190565b634e487b7160e01b5f52603260045260245ffd5b5f5b828110610a3b57505050565b5f82820155600101610a2f56fe6080604052600436101561008b575b3615610018575f80fd5b631b142ea760e01b5f90815260208160048133617530fa60203d1416610083575b6001604560981b0103610074576040513481527f3c6fbdcbcc00920a2274524541804bb5566ced6799b76c834ee66947967d1fbb60203392a2005b633c1e18c760e11b5f5260045ffd5b505f51610039565b5f5f3560e01c8062cfe24f14611c2457806302a3fd9f14611be05780630fc9937614611bbb5780631451dd4314611b9e5780631b142ea714611b7c5780631e3f032014611b3b5780631e91f0e114611af95780633a7b0bf814611abf5780633bcf055014611a61578063452a932014611a395780634965c9d5146118dd578063549c46271461189e5780635b2bb3bd146114d357806364c917de14611496578063815b4d1b1461147c57806385e1f4d0146114395780638e3237e31461140c57806391c89dbf146113df57806396c82e57146113c25780639a4204fe146112765780639d82ba251461123c578063a76e5f83146110d9578063ae92041f146110b7578063af4482af1461107d578063b3b2554014611028578063b5c3381c14610fd4578063c7b81d1814610f9a578063c8c9c6c514610f7d578063d0644fa214610f43578063d616c27914610f0a578063d74a8b6114610ec6578063d7b0fef114610e7a578063da77173314610e60578063e0aa17e714610e1f578063e6b43d0114610df0578063ec3d467c14610d34578063f340fa0114610bab578063f38f8a4114610b7a578063f56917fa146107345763fc7e47461461024d575061000e565b346107315760203660031901126107315761027b610269611c8b565b610271612e62565b80610714576123d1565b6001600160401b0360085460401c1680431061070257506009546001600160a01b0316906102a7611e39565b6102af6123f5565b92825b600654811015610304577ff652222313e28459528d920b65115c16c04f3efc82aaedc97be59f3f377c0d3f8101546001600160a01b03168452600460205260408420805460ff191690556001016102b2565b508383809381945b81518610156103b8576001600160a01b036103278784611f8d565b511683526004602052604083205460ff1615156001600160a01b0361034c8885611f8d565b5116906103a6575060019061039e906001600160a01b0361036d8986611f8d565b51168552600460205260408520805460ff1916841790556001600160401b036103968988611f8d565b511690611fa1565b95019461030c565b630243dacb60e01b8452600452602483fd5b83859183516001600160401b03811161067857600160401b811161067857600654816006558082106106c9575b506020850160068752865b82811061068c5750505081516001600160401b03811161067857600160401b8111610678576007548160075580821061060b575b506020830190600787528060021c90875b8281106105a65750600319811690038061052a575b877f2a531abc8770eeb03847a9c146fb57dcbe462f8a4a6b3a96cfa104ccd4a2048c6104a689896104b48a8a836bffffffffffffffffffffffff60a01b6002541617600255600355604051948594606086526060860190611c4f565b908482036020860152611d53565b9060408301520390a16104c5612cf5565b600c5467ffffffffffffffff60401b6104e96001600160401b038360401c16612d82565b6fffffffffffffffff00000000000000001990921660409290921b1617600c55601180546001600160c01b03164360c01b6001600160c01b03191617905580f35b918792885b818110610568575050507fa66cc928b5edb82af9bd49922954155ab7b0942694bea4ce44661d9a8736c68801556104b4826104a661044a565b909193602061059c6001926001600160401b03885116908560031b6001600160401b03809160031b9316831b921b19161790565b950192910161052f565b88895b600481106105de57507fa66cc928b5edb82af9bd49922954155ab7b0942694bea4ce44661d9a8736c688820155600101610435565b85519095916001916020916001600160401b0360068a901b81811b199092169216901b17920195016105a9565b60078752610658907fa66cc928b5edb82af9bd49922954155ab7b0942694bea4ce44661d9a8736c688600384810160021c9182019285821b6018168061065e575b500160021c0390612c23565b86610424565b5f198501908154905f1990602003851b1c1690558b61064c565b634e487b7160e01b86526041600452602486fd5b81516001600160a01b03167ff652222313e28459528d920b65115c16c04f3efc82aaedc97be59f3f377c0d3f8201556020909101906001016103f0565b600687526106fc908290037ff652222313e28459528d920b65115c16c04f3efc82aaedc97be59f3f377c0d3f8301612c23565b866103e5565b630d18469760e21b8252600452602490fd5b506001600160401b03600854166001600160401b038216146123d1565b80fd5b5034610a325760c0366003190112610a32576004356024356001600160a01b03811690818103610a3257604435926001600160401b038416809403610a32576064356001600160401b03811690818103610a32576084356001600160401b038111610a32576107a7903690600401611ce1565b9060a435916001600160401b038311610a32576107cb6107d3933690600401611ce1565b939094612e29565b855f52600e602052600160405f2001549015610b645750855f52601060205260ff60405f205416610b51579061087a9160405160208101904682528a60408201528b606082015260608152610829608082611dc5565b519020955f52600e60205261087460405f20549261086c6040516020810190600160601b604560f81b01825260148152610864603482611dc5565b519020613414565b92369161342d565b91613605565b600e811015610a845780610b3f575080602061089c9201905160801b17613a5f565b9060405160208101908682525f6040820152604081526108bd606082611dc5565b51902060405160208101918252602081526108d9604082611dc5565b519020916080851015610ac4576040519460018652801560071b176020860153602185016040525b805160021015610ab0576109289361086c6109226060610874940151613b28565b94613414565b909182518151908181149485610a98575b5050505081610a72575b5015610a60578083915f52601060205260405f20600160ff198254161790557fc72841bf5e7da40e3776249ecf8771ab7ae16d74feee69f437d69ec0f7618c356020604051878152a3633b9aca00830292808404633b9aca001490151715610a4c5763af4482af60e01b5f90815260208160048186617530fa60203d1416610a44575b7feb78573366d9f148c4ab22c3078b8dde1a4d95094054f80b391e77ab686c066703610a365750803b15610a32575f9060046040518094819363d616c27960e01b83525af18015610a2757610a19575080f35b610a2591505f90611dc5565b005b6040513d5f823e3d90fd5b5f80fd5b610a419291506134a8565b80f35b505f516109c6565b634e487b7160e01b5f52601160045260245ffd5b63289a54eb60e21b5f5260045260245ffd5b9050600e811015610a8457155f610943565b634e487b7160e01b5f52602160045260245ffd5b6020929394955082012092012014905f808080610939565b634e487b7160e01b5f52603260045260245ffd5b6001600160801b03851160071b6001600160401b0386821c1160061b1763ffffffff86821c1160051b1761ffff86821c1160041b1760ff86821c119060031c17946001860195868111610a4c57602291604051976002830189526081830160208a015360031b610100031b6021880152860101604052610901565b6301121c9d60e41b5f5260045260245ffd5b856354225c2b60e01b5f5260045260245ffd5b85637ce6723b60e01b5f5260045260245260445ffd5b34610a32576040366003190112610a32576020610ba1610b98611c8b565b60243590612b7e565b6040519015158152f35b6020366003190112610a3257610bbf611cb7565b610bc76124fa565b431080610d26575b15610d1757633b9aca00340480151580610d09575b80610cf8575b15610ce5576001600160401b031660405190610c07602083611dc5565b5f82527fa740c317e4c5015c5a3ea938ada66ce11d228f3dab2c2389161e5ef454b795ef5f54916001600160401b038316926001600160401b03610c4a85612d82565b16906001600160401b031916175f55600154938051946020820195862096604051906020820192835286604083015243606083015260018060a01b0316978860808301528460a083015260c082015260c08152610ca860e082611dc5565b51902060015560405191825260406020830152518094816040840152606083015e5f606085830101526060813395601f80199101168101030190a4005b6345d6a8a560e01b5f523460045260245ffd5b506001600160401b03811115610bea565b50633b9aca00340615610be4565b6301a8ade360e41b5f5260045ffd5b50610d2f611fae565b610bcf565b34610a32576020366003190112610a3257610d4d611c8b565b80610d56612e62565b9081610dd8575b610d66916123d1565b6002546001600160a01b0316331480610dc9575b15610db6576001600160401b033391167f30088e093742f6f8a1bc924699bb4836cbe357ee3dec1c359690fd631c64a8055f80a3610a2561339f565b631f3deb4f60e11b5f523360045260245ffd5b5060ff60085460801c16610d7a565b6008546001600160401b038281169116149150610d5d565b34610a32576020366003190112610a32576004355f526010602052602060ff60405f2054166040519015158152f35b34610a32576020366003190112610a32576001600160a01b03610e40611cb7565b165f52600560205260206001600160401b0360405f205416604051908152f35b34610a32575f366003190112610a32576020604051818152f35b34610a32575f366003190112610a32576011546001600160401b03165f818152600e602090815260409182902080546001909101548351948552918401529082015280606081015b0390f35b34610a32575f366003190112610a32576040517f00000000000000000000000000000000000000000000000000000000000000006001600160a01b03168152602090f35b5f366003190112610a32576040513481527f3c6fbdcbcc00920a2274524541804bb5566ced6799b76c834ee66947967d1fbb60203392a2005b34610a32575f366003190112610a325760206040517f00000000000000000000000000000000000000000000000000000000000000008152f35b34610a32575f366003190112610a32576020600154604051908152f35b34610a32575f366003190112610a325760206040517f00000000000000000000000000000000000000000000000000000000000000008152f35b34610a32575f366003190112610a325761100c61101a610ec2610ff56129df565b919390604051958695606087526060870190611c4f565b908582036020870152611d53565b908382036040850152611d53565b34610a32576060366003190112610a3257611041611cb7565b6024356001600160401b038111610a3257611060903690600401611ce1565b604435916001600160a01b0383168303610a3257610a2593612539565b34610a32575f366003190112610a325760206040517feb78573366d9f148c4ab22c3078b8dde1a4d95094054f80b391e77ab686c06678152f35b34610a32575f366003190112610a325760206110d16124fa565b604051908152f35b34610a32575f366003190112610a32576040516110f581611d8f565b5f81525f60208201525f60408201525f606082015260606080820152606060a0820152611120612e62565b6111d2575b6040516020815260e08101916001600160401b0381511660208301526001600160401b03602082015116604083015260408101511515606083015260018060a01b03606082015116608083015260808101519260c060a08401528351809152602061010084019401905f5b8181106111b3578480610ec28860a0880151601f198483030160c0850152611d53565b82516001600160a01b0316865260209586019590920191600101611190565b506040516111df81611d8f565b60ff6008546001600160401b03811683526001600160401b038160401c16602084015260801c161515604082015260018060a01b03600954166060820152611225611e39565b60808201526112326123f5565b60a0820152611125565b34610a32575f366003190112610a325760206040517f00000000000000000000000000000000000000000000000000000000000000008152f35b34610a32576040366003190112610a325761128f611cb7565b611297611ca1565b906112a18161329b565b816112aa612e62565b90816113aa575b6112ba916123d1565b6001600160a01b03165f818152600560205260408120805467ffffffffffffffff19166001600160401b0394909416938417905582907f30088e093742f6f8a1bc924699bb4836cbe357ee3dec1c359690fd631c64a8059080a361131c6129df565b505f925f5b8351811015611383576001600160a01b0361133c8286611f8d565b51165f526005602052816001600160401b0360405f20541614611362575b600101611321565b9361137b6001916001600160401b036103968887611f8d565b94905061135a565b84600381029080820460031490151715610a4c5760035411156113a257005b610a2561339f565b6008546001600160401b0382811691161491506112b1565b34610a32575f366003190112610a32576020600354604051908152f35b34610a32576060366003190112610a3257610a256113fb611cb7565b611403611ca1565b60443591611ff6565b34610a325760206110d161143461142f61142536611d11565b9291903691611f29565b6131d8565b613232565b34610a32575f366003190112610a325760206040516001600160401b037f0000000000000000000000000000000000000000000000000000000000000000168152f35b34610a32575f366003190112610a32576020610ba1611fae565b34610a32576020366003190112610a32576001600160a01b036114b7611cb7565b165f526004602052602060ff60405f2054166040519015158152f35b34610a32576114e136611d11565b916114ea6124fa565b43106114f46124fa565b9061188c5750611502612e62565b15156001600160401b03600854169061187a57506002546001600160a01b0316330361182e575b611549906115418461153c368685611f29565b612ee3565b923691611f29565b611551612e62565b6117f9575b6001600160401b036115887f000000000000000000000000000000000000000000000000000000000000000043611fa1565b1691611607600c546001600160401b036115a3818316612d82565b1680916001600160401b03191617600c5560a0604051966115c388611d8f565b82885286602089015260016040890152600180831b031696876060820152856080820152019283526001600160401b03166001600160401b03196008541617600855565b60088054604085901b67ffffffffffffffff60401b1668ffffffffffffffffff60401b1990911617600160801b179055600980546001600160a01b0319166001600160a01b03861617905581516001600160401b0381116117c85761166b81612c3e565b60208301600a5f5260205f205f5b8381106117dc575050505051928351936001600160401b0385116117c8576020906116a386612c8f565b0193600b5f5260205f208160021c915f5b83811061178357506003198116900380611715575b855f5160206140795f395f51905f5261170587876001600160401b03600c54169460405193849360018552608060208601526080850190611c4f565b91604084015260608301520390a2005b955f965f5b81811061174557505050019390935590918291906117055f5160206140795f395f51905f52866116c9565b90919760206117796001926001600160401b038c5116908560031b6001600160401b03809160031b9316831b921b19161790565b990192910161171a565b5f5f5b6004811061179b5750838201556001016116b4565b89519099916001916020916001600160401b0360068e901b81811b199092169216901b1792019901611786565b634e487b7160e01b5f52604160045260245ffd5b82516001600160a01b031681830155602090920191600101611679565b6001600160401b03600854167fe5c6a12e7989e74f4c07006b06767eae6da096502bba0f69213882f71242aab25f80a2611556565b6118406114348461142f368686611f29565b600381029080820460031481151715610a4c5760035480921115611865575050611529565b63dd09b9e760e01b5f5260045260245260445ffd5b6376fa06c560e11b5f5260045260245ffd5b63b36ba36360e01b5f5260045260245ffd5b34610a32575f366003190112610a32576118b66124fa565b4310806118cb575b6020906040519015158152f35b5060206118d6611fae565b90506118be565b34610a32576020366003190112610a32576004356001600160401b038111610a325736602382011215610a32578060040135906001600160401b038211610a32573660248383010111610a325781151580611a2c575b15611a1957611948905f926024369201611ecd565b81546001600160401b038116906001600160401b0361196683612d82565b16906001600160401b0319161783557fa740c317e4c5015c5a3ea938ada66ce11d228f3dab2c2389161e5ef454b795ef600154928051936020820194852060405190602082019283528560408301524360608301528760808301528760a083015260c082015260c081526119db60e082611dc5565b5190206001556040519085825260406020830152518094816040840152606083015e84606085830101526060813395601f80199101168101030190a4005b50632c33d5d760e21b5f5260045260245ffd5b5062020000821115611933565b34610a32575f366003190112610a32576002546040516001600160a01b039091168152602090f35b34610a32576040366003190112610a3257611a7a611c8b565b602435906001600160a01b0382168203610a32576001600160401b03165f52600f60205260405f209060018060a01b03165f52602052602060405f2054604051908152f35b34610a32575f366003190112610a325760206040517f00000000000000000000000000000000000000000000000000000000000000008152f35b34610a32575f366003190112610a3257610ec2611b14611e8a565b604080516001600160401b0390941684526020840192909252908201529081906060820190565b34610a32576020366003190112610a32576001600160401b03611b5c611c8b565b165f52600e6020526040805f206001815491015482519182526020820152f35b34610a32575f366003190112610a32576040516001604560981b018152602090f35b34610a32575f366003190112610a32576020604051620200008152f35b34610a32575f366003190112610a325760206001600160401b035f5416604051908152f35b34610a32575f366003190112610a32576040517f00000000000000000000000000000000000000000000000000000000000000006001600160a01b03168152602090f35b34610a32575f366003190112610a3257610ec2611c3f611de6565b6040519182916020835260208301905b90602080835192838152019201905f5b818110611c6c5750505090565b82516001600160a01b0316845260209384019390920191600101611c5f565b600435906001600160401b0382168203610a3257565b602435906001600160401b0382168203610a3257565b600435906001600160a01b0382168203610a3257565b35906001600160a01b0382168203610a3257565b9181601f84011215610a32578235916001600160401b038311610a32576020808501948460051b010111610a3257565b6040600319820112610a3257600435906001600160401b038211610a3257611d3b91600401611ce1565b90916024356001600160a01b0381168103610a325790565b90602080835192838152019201905f5b818110611d705750505090565b82516001600160401b0316845260209384019390920191600101611d63565b60c081019081106001600160401b038211176117c857604052565b608081019081106001600160401b038211176117c857604052565b90601f801991011681019081106001600160401b038211176117c857604052565b60405190600654808352826020810160065f5260205f20925f5b818110611e17575050611e1592500383611dc5565b565b84546001600160a01b0316835260019485019487945060209093019201611e00565b60405190600a548083528260208101600a5f5260205f20925f5b818110611e68575050611e1592500383611dc5565b84546001600160a01b0316835260019485019487945060209093019201611e53565b5f5f6001600160401b036040611e9e612d9f565b01511692611eab84612e29565b611eb157565b5f848152600e6020526040902080546001909101549093509150565b9291926001600160401b0382116117c85760405191611ef6601f8201601f191660200184611dc5565b829481845281830111610a32578281602093845f960137010152565b6001600160401b0381116117c85760051b60200190565b929190611f3581611f12565b93611f436040519586611dc5565b602085838152019160051b8101928311610a3257905b828210611f6557505050565b60208091611f7284611ccd565b815201910190611f59565b805160011015610ab05760400190565b8051821015610ab05760209160051b010190565b91908201809211610a4c57565b611fb66129df565b509190505f805b8351821015611fe657611fde6001916001600160401b036103968588611f8d565b910190611fbd565b9050611ff39192506131aa565b90565b91906120018361329b565b6001600160401b03811692835f52600e60205260405f20549061202383612e29565b6123be575f858152600f602090815260408083206001600160a01b039490941680845293825291829020869055905185815286917f39733c58f97835481f44cf1848e57cc4c1eccb9ac2c98f1062ab66283fbf986d91a3801515806123b4575b806123a3575b612277575b8215612271578290845f52601260205260405f20825f5260205260405f205415612254575b159182612243575b50506120c5575050565b61217e6001600160401b0360606120da612d9f565b828151168611612222575b612108838251166001600160401b03166001600160401b03196011541617601155565b61213b8360208301511667ffffffffffffffff60401b6011549160401b169067ffffffffffffffff60401b191617601155565b6040810151601154908460801b9060801b16908460801b191617601155015116601154906001600160401b0360c01b9060c01b169060018060c01b031617601155565b7f00000000000000000000000000000000000000000000000000000000000000006121a98143611fa1565b916040519260408401928484106001600160401b038511176117c8577f89fda67bb7c635090672dded455c78d23db45eb5af3e122884c878aa1b0207c294600161221593604096875285835260208301908152885f52600e602052865f20925183555191015543611fa1565b82519182526020820152a2565b8581528560208201848151161561223b575b50506120e5565b52855f612234565b61224d9250612b7e565b815f6120bb565b845f52601260205260405f20825f526020524360405f20556120b3565b50505050565b506122f96001600160401b03606061228d612d9f565b61213b836020830189828251161461236e575b89828551161461234b575b6122ce828551166001600160401b03166001600160401b03196011541617601155565b511667ffffffffffffffff60401b6011549160401b169067ffffffffffffffff60401b191617601155565b825f52600e602052827f39e739ed39856d5634d96e7139cc117ce6ec6a4e2dbca184e29e4b0ac4d03889602060405f2054604051908152a2825f52600e6020525f60016040822082815501555f61208e565b8051821680156123605782905b1684526122ab565b508180604086015116612358565b818451168a81148015612394575b1561238d5750815f5b1681526122a0565b8290612385565b5082604086015116811461237c565b506123ae8183612b7e565b15612089565b5082811415612083565b84631c0b5ae960e21b5f5260045260245ffd5b156123d95750565b6001600160401b0390630e44611160e41b5f521660045260245ffd5b60405190600b548083528260208101600b5f5260205f20925f905b8060038301106124a857611e1594549181811061248e575b818110612471575b818110612454575b10612446575b500383611dc5565b60c01c81526020015f61243e565b9260206001916001600160401b038560801c168152019301612438565b9260206001916001600160401b038560401c168152019301612430565b9260206001916001600160401b0385168152019301612428565b916004919350608060019186546001600160401b03811682526001600160401b038160401c1660208301526001600160401b0381841c16604083015260c01c6060820152019401920185929391612410565b611ff36001600160401b03606061250f612d9f565b0151167f000000000000000000000000000000000000000000000000000000000000000090611fa1565b9190916125458161329b565b604080518181529081018390526060810193916001600160a01b031690825f5b85811061292d5750506001600160a01b038616602082018190529482917fe3aacb3fc3a14e3809d7189ebdfb7814a0ef75e18cda7300b71b81b27b0ec9c69181900390a28215612919576125cd6125c18661153c368787611f29565b9561142f368686611f29565b905f52600d6020528060405f20556125e3612e62565b80612909575b806128e9575b1590816128d0575b506126025750505050565b61260d913691611f29565b90612616612e62565b61289b575b6001600160401b0361264d7f000000000000000000000000000000000000000000000000000000000000000043611fa1565b16926126c2600c546001600160401b03612668818316612d82565b1680916001600160401b03191617600c5560a060405161268781611d8f565b8281528760208201525f6040820152856060820152866080820152019283526001600160401b03166001600160401b03196008541617600855565b6008805468ffffffffffffffffff60401b191667ffffffffffffffff60401b604087901b16179055600980546001600160a01b0384166001600160a01b031990911617905582516001600160401b0381116117c85761272081612c3e565b60208401600a5f5260205f205f5b83811061287e5750505050518051906001600160401b0382116117c85760209061275783612c8f565b0190600b5f5260205f208160021c915f5b838110612839575060031981169003806127d2575b505050505f5160206140795f395f51905f52916127bb916001600160401b03600c5416946040519384935f8552608060208601526080850190611c4f565b91604084015260608301520390a25f808080612271565b925f935f5b8181106127fb575050500155816127bb5f5160206140795f395f51905f525f61277d565b909194602061282f6001926001600160401b03895116908560031b6001600160401b03809160031b9316831b921b19161790565b96019291016127d7565b5f5f5b60048110612851575083820155600101612768565b86519096916001916020916001600160401b0360068b901b81811b199092169216901b179201960161283c565b82516001600160a01b03168183015560209092019160010161272e565b6001600160401b03600854167fe5c6a12e7989e74f4c07006b06767eae6da096502bba0f69213882f71242aab25f80a261261b565b6128e391506128de90613232565b6131aa565b5f6125f7565b50600954612902906001600160a01b031661142f611e39565b81146125ef565b5060ff60085460801c16156125e9565b93505050505f52600d6020525f6040812055565b909560019060209081906001600160a01b036129488b611ccd565b1681520197019101612565565b602081830312610a32578051906001600160401b038211610a3257019080601f83011215610a325781519061298982611f12565b926129976040519485611dc5565b82845260208085019360051b820101918211610a3257602001915b8183106129bf5750505090565b82516001600160401b0381168103610a32578152602092830192016129b2565b60405190600754808352826020810160075f5260205f20925f905b806003830110612b2c57612a2c94549181811061248e5781811061247157818110612454571061244657500383611dc5565b81612a35611de6565b9260405191630952962760e21b8352602060048401525f8380612a5b6024820189611c4f565b03817f00000000000000000000000000000000000000000000000000000000000000006001600160a01b03165afa928315610a27575f93612b08575b5082905f5b8651811015612b0057806001600160401b03612aba60019388611f8d565b51166001600160401b03612ace8388611f8d565b511610612adc575b01612a9c565b6001600160401b03612aee8287611f8d565b5116612afa8288611f8d565b52612ad6565b509250929050565b612b259193503d805f833e612b1d8183611dc5565b810190612955565b915f612a97565b916004919350608060019186546001600160401b03811682526001600160401b038160401c1660208301526001600160401b0381841c16604083015260c01c60608201520194019201859293916129fa565b908015159182612b8d57505090565b6001600160401b0391939250165f52600f60205260405f205f612bae6129df565b5092905f5b8151811015612c13576001600160a01b03612bce8284611f8d565b511660018060a01b03165f52826020528660405f205414612bf2575b600101612bb3565b92612c0b6001916001600160401b036103968789611f8d565b939050612bea565b5050509050611ff39192506131aa565b5f5b828110612c3157505050565b5f82820155600101612c25565b600160401b81116117c857600a5481600a55808210612c5b575050565b600a5f52611e159190819003907fc65a7bb8d6351c1cf70c95a316cc6a92839c986682d98bc35f958f4883f9d2a801612c23565b600160401b81116117c857600b549080600b55818110612cad575050565b611e1591600380830160021c91600b5f5260188360205f200194831b1680612cdb57500160021c0390612c23565b5f198501908154905f1990602003851b1c1690555f61064c565b5f6008555f600955600a545f600a5580612d4e575b50600b545f600b5580612d1a5750565b600b5f52611e159060030160021c7f0175b7a638427703f0dbe7bb9bbf987a2551717b34e79f33b5b1008d1fa01db9612c23565b600a5f52612d7c907fc65a7bb8d6351c1cf70c95a316cc6a92839c986682d98bc35f958f4883f9d2a8612c23565b5f612d0a565b6001600160401b03166001600160401b038114610a4c5760010190565b5f6060604051612dae81611daa565b828152826020820152826040820152015260405190612dcc82611daa565b611e15601154926001600160401b03841681526001600160401b038460401c16938460208301526001600160401b038160801c16604083015260c01c6060820152612e1881948261350e565b6001600160401b038151169061350e565b6001600160401b0316805f52600e60205260405f205415159081612e4b575090565b90505f52600e602052600160405f20015443101590565b6008546001600160401b03811615159081612e7b575090565b905060ff8160801c1615908115612e90575090565b90506001600160401b03612ecc612ea56124fa565b7f000000000000000000000000000000000000000000000000000000000000000090611fa1565b9160401c16101590565b91908203918211610a4c57565b9081517f000000000000000000000000000000000000000000000000000000000000000090818110158061319f575b156131855750506001600160a01b0316156131765760015b8151811015612f84575f198101818111610a4c576001600160a01b0390612f519084611f8d565b51166001600160a01b03612f658385611f8d565b51161115612f7557600101612f2a565b63ba50f91160e01b5f5260045ffd5b5090604051630952962760e21b8152602060048201525f8180612faa6024820187611c4f565b03817f00000000000000000000000000000000000000000000000000000000000000006001600160a01b03165afa908115610a27575f9161315c575b50805160048110156131525791925b5f5f915b83518310156130fc576001600160401b036130148486611f8d565b5116156001600160a01b036130298584611f8d565b5116906130ea57505f955f5b8551811015613087576001600160401b036130508288611f8d565b51166001600160401b036130648789611f8d565b51161115613075575b600101613035565b965f198114610a4c576001019661306d565b5092909195851115806130c5575b6130a5575b600101919490612ff9565b945060016001600160401b036130bb8786611f8d565b511695905061309a565b506001600160401b036130d88286611f8d565b51166001600160401b03871610613095565b6303b501d760e11b5f5260045260245ffd5b50919250505f5b825181101561314d57806001600160401b0361312160019386611f8d565b51166001600160401b03841680911161313c575b5001613103565b6131468286611f8d565b525f613135565b505090565b5060049192612ff5565b61317091503d805f833e612b1d8183611dc5565b5f612fe6565b636f947b1160e11b5f5260045ffd5b632f81b90960e21b5f52600452602452602060445260645ffd5b506020811115612f12565b600381029080820460031490151715610a4c57600354908160011b9180830460021490151715610a4c571190565b61322c61320d916001600160401b03600c5460401c169360405193849260208401968752606060408501526080840190611c4f565b6001600160a01b0391909116606083015203601f198101835282611dc5565b51902090565b905f9161323d6129df565b5091905f5b8151811015612271576001600160a01b0361325d8284611f8d565b51165f52600d6020528260405f20541461327a575b600101613242565b946132936001916001600160401b036103968988611f8d565b959050613272565b6001600160a01b031633811480156132ec575b815f52600460205260ff60405f20541690816132e4575b50156132ce5750565b630272d02960e61b5f526004523360245260445ffd5b90505f6132c5565b50604051631beb2b9760e31b8152600481018290523360248201523060448201525f356001600160e01b03191660648201526020816084817f00000000000000000000000000000000000000000000000000000000000000006001600160a01b03165afa908115610a27575f91613364575b506132ae565b90506020813d602011613397575b8161337f60209383611dc5565b81010312610a3257518015158103610a32575f61335e565b3d9150613372565b6001600160401b03600854167fe5c6a12e7989e74f4c07006b06767eae6da096502bba0f69213882f71242aab25f80a26133d7612cf5565b600c5467ffffffffffffffff60401b6133fb6001600160401b038360401c16612d82565b60401b169067ffffffffffffffff60401b191617600c55565b9060405191602083015260208252611e15604083611dc5565b92919261343982611f12565b936134476040519586611dc5565b602085848152019260051b820191818311610a325780935b83851061346d575050505050565b84356001600160401b038111610a3257820183601f82011215610a325760209161349d8583858095359101611ecd565b81520194019361345f565b8147106134f7575f8080938193826040516134c4602082611dc5565b526001600160a01b03165af1156134d757565b3d156134e8576040513d5f823e3d90fd5b63d6bda27560e01b5f5260045ffd5b504763cf47918160e01b5f5260045260245260445ffd5b60408101906001600160401b03825116926001600160401b038116938411908115916135bb575b506135b65760205f918483526012825260408320858452600e83526040842054845282526001600160401b0361359060408520547f000000000000000000000000000000000000000000000000000000000000000090611fa1565b16606082016001600160401b0381511682116135ae575b5050015252565b525f806135a7565b505050565b6135c59150612e29565b155f613535565b60ff60bf199116019060ff8211610a4c57565b60ff6036199116019060ff8211610a4c57565b60ff607f199116019060ff8211610a4c57565b9092916060935f94815115613a54575061362190949294613bb3565b6040515f939190849081805b8651881015613a42576136408888611f8d565b51918461399b57505088815160208301200361398a5761366f9098939291985b60208101905160801b17613a5f565b975b885160110361377957825182036136bb57505050508451601010156136a757506102206136a393940151905190613d97565b9091565b634e487b7160e01b81526032600452602490fd5b909192978351831015613765576136dc906020848601015160f81c90611f8d565b516136e681613dcd565b938491906001810180911161375157946020148015613735575b61371957505061370f90613a5f565b975b929190613671565b929394999150966001905b84604052019698939291909861362d565b5060018901808a116137515761374c908985613dfb565b613700565b634e487b7160e01b88526011600452602488fd5b634e487b7160e01b85526032600452602485fd5b91929760028151145f1461397957805115613765576137a361379e6020830151613ccb565b613bb3565b908151156139675760208201805160f81c906137c88560208901895160801b17613d11565b935160801b176001821660020360ff8111613953579060ff6137eb921690613d11565b908160801c938060801c928386119182156138f6575b50506138e257600181116138995750508115613887579061382661383e949392611f7d565b5191602061383384613dcd565b969093879493611fa1565b9514801561386b575b61385c57505061385690613a5f565b97613711565b92939499915096600190613724565b5060018901808a1161375157613882908985613dfb565b613847565b50505050505050509050606090600790565b9295509593509798506003915011155f146138d45750036138c9576138c06136a393611f7d565b51905190613d97565b505050606090600a90565b505050505050606090600b90565b505050505050505050509050606090600690565b9190998061393f575061392d576001600160801b036139259116985f996001600160801b031982161790613d68565b155f80613801565b634e487b715f5260326020526024601cfd5b634e487b7160e01b81526011600452602490fd5b634e487b7160e01b89526011600452602489fd5b50505050505050509050606090600590565b505050505050509050606090600c90565b505050505050509050606090600290565b825191602083109083826139ed575060201480159391506139dd575b50506139cc5761366f905b9893929198613660565b505050505050509050606090600390565b6020840120141590505f806139b7565b1492831593613a18575b505050613a075761366f906139c2565b505050505050509050606090600490565b602085015192935090613a31575b5014155f80806139f7565b5f199060200360031b1b165f613a26565b50505050505050509050606090600d90565b945060019392505050565b908160801c91613a6e81613e36565b6002819493941015610a84576001149081613b15575b5015613b0657926040519360208501925b828110613ab057505050828103601f190160051c8352604052565b92613af084613acc613ac7859697613aea96613d11565b613e36565b50613ae4613add8383989498611fa1565b8489613d42565b95611fa1565b90611fa1565b91815260208101809111610a4c57929190613a95565b633cf75c0160e21b5f5260045ffd5b613b20915083611fa1565b84145f613a84565b8060801c9060218211613b0657613b3e81613e36565b6002819592951015610a8457613b065783613b5b57505050505f90565b816020019081602011610a4c5782036020019081111502601f811161392d576001600160801b03905f199060031b1b92160151169060018060fd1b0381168103610a4c5760031b610100036101008111610a4c571c90565b908151604051928160011b60208186010160405284525f5b828110613bd757505050565b806020601092840101518060801c9060401c73ffffffff000000000000000000000000ffffffff7bffffffff000000000000000000000000ffffffff00000000000000008377ffffffffffffffffffffffffffffffff000000000000000084161760201b1692169063ffffffff60801b16171780831b177cff000000ff000000ff000000ff000000ff000000ff000000ff000000ff7eff000000ff000000ff000000ff000000ff000000ff000000ff000000ff00008260081b169116178060041b177f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f1660208260011b8801015201613bcb565b613cd481613e36565b6002819392931015610a8457613b0657613ced92613d42565b60208160801c806001600160801b0360405194828652168385015e82010160405290565b908160801c9081811161392d576001600160801b03613d3382613d3a94612ed6565b9316611fa1565b9060801b1790565b90613d4d8382611fa1565b8260801c1061392d576001600160801b03613d3a9216611fa1565b9190915f928160801c908060801c8214613d8157505050565b6001600160801b03908116829020921620149150565b915f198201918211610a4c5703613dc457613db190613ccb565b908151155f14613dc057600990565b5f90565b50606090600890565b908160801c91602183105f14613dea57613de690614018565b9190565b613df5919250613b28565b90602090565b9091825181109283613e0e575b50505090565b613e2e935090613e1d91611f8d565b5160208101905160801b1790613d68565b5f8080613e08565b908160801c918215613b0657613e4b81614018565b60f81c60c0811015613f62576080811015613e6c57505f9250600191839150565b60b78111613ecf57613e7f60ff916135f2565b168093119081613e98575b5015613b0657600191905f90565b6001841480159250613eac575b505f613e8a565b600160ff1b91506001600160f81b031990613ec690614046565b1610155f613ea5565b613edb613ee0916135f2565b6135df565b60ff81169182851115613b0657613ef690614046565b906001600160f81b0319821615613b065760ff81168303610a4c576107f89060031b16610100036101008111610a4c571c928382603782119283613f4e575b50505015613b065760018101809111610a4c5791905f90565b613f59929350612ed6565b1183825f613f35565b9060f78211613f885750613f7760ff916135cc565b1680921115613b0657600191908290565b90613edb613f95916135cc565b60ff81169182851115613b0657613fab90614046565b906001600160f81b0319821615613b065760ff81168303610a4c576107f89060031b16610100036101008111610a4c571c928382603782119283614004575b50505015613b065760018101809111610a4c579190600190565b61400f929350612ed6565b1183825f613fea565b60208160801c5f0301602081111502601f811161392d576001600160801b03905f199060031b1b9116511690565b60208160801c60010301602181111502601f811161392d576001600160801b036001915f199060031b1b92160151169056fec53dd50498f59dbf2774ae6381ff2b88882ca3d862174ee12386f844d505e55cf652222313e28459528d920b65115c16c04f3efc82aaedc97be59f3f377c0d3f",
+}
+
+// RollupBridgeABI is the input ABI used to generate the binding from.
+// Deprecated: Use RollupBridgeMetaData.ABI instead.
+var RollupBridgeABI = RollupBridgeMetaData.ABI
+
+// RollupBridgeBin is the compiled bytecode used for deploying new contracts.
+// Deprecated: Use RollupBridgeMetaData.Bin instead.
+var RollupBridgeBin = RollupBridgeMetaData.Bin
+
+// DeployRollupBridge deploys a new Ethereum contract, binding an instance of RollupBridge to it.
+func DeployRollupBridge(auth *bind.TransactOpts, backend bind.ContractBackend, avs common.Address, permissions common.Address, settings RollupBridgeSettings) (common.Address, *types.Transaction, *RollupBridge, error) {
+	parsed, err := RollupBridgeMetaData.GetAbi()
+	if err != nil {
+		return common.Address{}, nil, nil, err
+	}
+	if parsed == nil {
+		return common.Address{}, nil, nil, errors.New("GetABI returned nil")
+	}
+
+	address, tx, contract, err := bind.DeployContract(auth, *parsed, common.FromHex(RollupBridgeBin), backend, avs, permissions, settings)
+	if err != nil {
+		return common.Address{}, nil, nil, err
+	}
+	return address, tx, &RollupBridge{RollupBridgeCaller: RollupBridgeCaller{contract: contract}, RollupBridgeTransactor: RollupBridgeTransactor{contract: contract}, RollupBridgeFilterer: RollupBridgeFilterer{contract: contract}}, nil
+}
+
+// RollupBridge is an auto generated Go binding around an Ethereum contract.
+type RollupBridge struct {
+	RollupBridgeCaller     // Read-only binding to the contract
+	RollupBridgeTransactor // Write-only binding to the contract
+	RollupBridgeFilterer   // Log filterer for contract events
+}
+
+// RollupBridgeCaller is an auto generated read-only Go binding around an Ethereum contract.
+type RollupBridgeCaller struct {
+	contract *bind.BoundContract // Generic contract wrapper for the low level calls
+}
+
+// RollupBridgeTransactor is an auto generated write-only Go binding around an Ethereum contract.
+type RollupBridgeTransactor struct {
+	contract *bind.BoundContract // Generic contract wrapper for the low level calls
+}
+
+// RollupBridgeFilterer is an auto generated log filtering Go binding around an Ethereum contract events.
+type RollupBridgeFilterer struct {
+	contract *bind.BoundContract // Generic contract wrapper for the low level calls
+}
+
+// RollupBridgeSession is an auto generated Go binding around an Ethereum contract,
+// with pre-set call and transact options.
+type RollupBridgeSession struct {
+	Contract     *RollupBridge     // Generic contract binding to set the session for
+	CallOpts     bind.CallOpts     // Call options to use throughout this session
+	TransactOpts bind.TransactOpts // Transaction auth options to use throughout this session
+}
+
+// RollupBridgeCallerSession is an auto generated read-only Go binding around an Ethereum contract,
+// with pre-set call options.
+type RollupBridgeCallerSession struct {
+	Contract *RollupBridgeCaller // Generic contract caller binding to set the session for
+	CallOpts bind.CallOpts       // Call options to use throughout this session
+}
+
+// RollupBridgeTransactorSession is an auto generated write-only Go binding around an Ethereum contract,
+// with pre-set transact options.
+type RollupBridgeTransactorSession struct {
+	Contract     *RollupBridgeTransactor // Generic contract transactor binding to set the session for
+	TransactOpts bind.TransactOpts       // Transaction auth options to use throughout this session
+}
+
+// RollupBridgeRaw is an auto generated low-level Go binding around an Ethereum contract.
+type RollupBridgeRaw struct {
+	Contract *RollupBridge // Generic contract binding to access the raw methods on
+}
+
+// RollupBridgeCallerRaw is an auto generated low-level read-only Go binding around an Ethereum contract.
+type RollupBridgeCallerRaw struct {
+	Contract *RollupBridgeCaller // Generic read-only contract binding to access the raw methods on
+}
+
+// RollupBridgeTransactorRaw is an auto generated low-level write-only Go binding around an Ethereum contract.
+type RollupBridgeTransactorRaw struct {
+	Contract *RollupBridgeTransactor // Generic write-only contract binding to access the raw methods on
+}
+
+// NewRollupBridge creates a new instance of RollupBridge, bound to a specific deployed contract.
+func NewRollupBridge(address common.Address, backend bind.ContractBackend) (*RollupBridge, error) {
+	contract, err := bindRollupBridge(address, backend, backend, backend)
+	if err != nil {
+		return nil, err
+	}
+	return &RollupBridge{RollupBridgeCaller: RollupBridgeCaller{contract: contract}, RollupBridgeTransactor: RollupBridgeTransactor{contract: contract}, RollupBridgeFilterer: RollupBridgeFilterer{contract: contract}}, nil
+}
+
+// NewRollupBridgeCaller creates a new read-only instance of RollupBridge, bound to a specific deployed contract.
+func NewRollupBridgeCaller(address common.Address, caller bind.ContractCaller) (*RollupBridgeCaller, error) {
+	contract, err := bindRollupBridge(address, caller, nil, nil)
+	if err != nil {
+		return nil, err
+	}
+	return &RollupBridgeCaller{contract: contract}, nil
+}
+
+// NewRollupBridgeTransactor creates a new write-only instance of RollupBridge, bound to a specific deployed contract.
+func NewRollupBridgeTransactor(address common.Address, transactor bind.ContractTransactor) (*RollupBridgeTransactor, error) {
+	contract, err := bindRollupBridge(address, nil, transactor, nil)
+	if err != nil {
+		return nil, err
+	}
+	return &RollupBridgeTransactor{contract: contract}, nil
+}
+
+// NewRollupBridgeFilterer creates a new log filterer instance of RollupBridge, bound to a specific deployed contract.
+func NewRollupBridgeFilterer(address common.Address, filterer bind.ContractFilterer) (*RollupBridgeFilterer, error) {
+	contract, err := bindRollupBridge(address, nil, nil, filterer)
+	if err != nil {
+		return nil, err
+	}
+	return &RollupBridgeFilterer{contract: contract}, nil
+}
+
+// bindRollupBridge binds a generic wrapper to an already deployed contract.
+func bindRollupBridge(address common.Address, caller bind.ContractCaller, transactor bind.ContractTransactor, filterer bind.ContractFilterer) (*bind.BoundContract, error) {
+	parsed, err := RollupBridgeMetaData.GetAbi()
+	if err != nil {
+		return nil, err
+	}
+	return bind.NewBoundContract(address, *parsed, caller, transactor, filterer), nil
+}
+
+// Call invokes the (constant) contract method with params as input values and
+// sets the output to result. The result type might be a single field for simple
+// returns, a slice of interfaces for anonymous returns and a struct for named
+// returns.
+func (_RollupBridge *RollupBridgeRaw) Call(opts *bind.CallOpts, result *[]interface{}, method string, params ...interface{}) error {
+	return _RollupBridge.Contract.RollupBridgeCaller.contract.Call(opts, result, method, params...)
+}
+
+// Transfer initiates a plain transaction to move funds to the contract, calling
+// its default method if one is available.
+func (_RollupBridge *RollupBridgeRaw) Transfer(opts *bind.TransactOpts) (*types.Transaction, error) {
+	return _RollupBridge.Contract.RollupBridgeTransactor.contract.Transfer(opts)
+}
+
+// Transact invokes the (paid) contract method with params as input values.
+func (_RollupBridge *RollupBridgeRaw) Transact(opts *bind.TransactOpts, method string, params ...interface{}) (*types.Transaction, error) {
+	return _RollupBridge.Contract.RollupBridgeTransactor.contract.Transact(opts, method, params...)
+}
+
+// Call invokes the (constant) contract method with params as input values and
+// sets the output to result. The result type might be a single field for simple
+// returns, a slice of interfaces for anonymous returns and a struct for named
+// returns.
+func (_RollupBridge *RollupBridgeCallerRaw) Call(opts *bind.CallOpts, result *[]interface{}, method string, params ...interface{}) error {
+	return _RollupBridge.Contract.contract.Call(opts, result, method, params...)
+}
+
+// Transfer initiates a plain transaction to move funds to the contract, calling
+// its default method if one is available.
+func (_RollupBridge *RollupBridgeTransactorRaw) Transfer(opts *bind.TransactOpts) (*types.Transaction, error) {
+	return _RollupBridge.Contract.contract.Transfer(opts)
+}
+
+// Transact invokes the (paid) contract method with params as input values.
+func (_RollupBridge *RollupBridgeTransactorRaw) Transact(opts *bind.TransactOpts, method string, params ...interface{}) (*types.Transaction, error) {
+	return _RollupBridge.Contract.contract.Transact(opts, method, params...)
+}
+
+// AVS is a free data retrieval call binding the contract method 0xd74a8b61.
+//
+// Solidity: function AVS() view returns(address)
+func (_RollupBridge *RollupBridgeCaller) AVS(opts *bind.CallOpts) (common.Address, error) {
+	var out []interface{}
+	err := _RollupBridge.contract.Call(opts, &out, "AVS")
+
+	if err != nil {
+		return *new(common.Address), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(common.Address)).(*common.Address)
+
+	return out0, err
+
+}
+
+// AVS is a free data retrieval call binding the contract method 0xd74a8b61.
+//
+// Solidity: function AVS() view returns(address)
+func (_RollupBridge *RollupBridgeSession) AVS() (common.Address, error) {
+	return _RollupBridge.Contract.AVS(&_RollupBridge.CallOpts)
+}
+
+// AVS is a free data retrieval call binding the contract method 0xd74a8b61.
+//
+// Solidity: function AVS() view returns(address)
+func (_RollupBridge *RollupBridgeCallerSession) AVS() (common.Address, error) {
+	return _RollupBridge.Contract.AVS(&_RollupBridge.CallOpts)
+}
+
+// BRIDGEID is a free data retrieval call binding the contract method 0xaf4482af.
+//
+// Solidity: function BRIDGE_ID() view returns(bytes32)
+func (_RollupBridge *RollupBridgeCaller) BRIDGEID(opts *bind.CallOpts) ([32]byte, error) {
+	var out []interface{}
+	err := _RollupBridge.contract.Call(opts, &out, "BRIDGE_ID")
+
+	if err != nil {
+		return *new([32]byte), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new([32]byte)).(*[32]byte)
+
+	return out0, err
+
+}
+
+// BRIDGEID is a free data retrieval call binding the contract method 0xaf4482af.
+//
+// Solidity: function BRIDGE_ID() view returns(bytes32)
+func (_RollupBridge *RollupBridgeSession) BRIDGEID() ([32]byte, error) {
+	return _RollupBridge.Contract.BRIDGEID(&_RollupBridge.CallOpts)
+}
+
+// BRIDGEID is a free data retrieval call binding the contract method 0xaf4482af.
+//
+// Solidity: function BRIDGE_ID() view returns(bytes32)
+func (_RollupBridge *RollupBridgeCallerSession) BRIDGEID() ([32]byte, error) {
+	return _RollupBridge.Contract.BRIDGEID(&_RollupBridge.CallOpts)
+}
+
+// CHAINID is a free data retrieval call binding the contract method 0x85e1f4d0.
+//
+// Solidity: function CHAIN_ID() view returns(uint64)
+func (_RollupBridge *RollupBridgeCaller) CHAINID(opts *bind.CallOpts) (uint64, error) {
+	var out []interface{}
+	err := _RollupBridge.contract.Call(opts, &out, "CHAIN_ID")
+
+	if err != nil {
+		return *new(uint64), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(uint64)).(*uint64)
+
+	return out0, err
+
+}
+
+// CHAINID is a free data retrieval call binding the contract method 0x85e1f4d0.
+//
+// Solidity: function CHAIN_ID() view returns(uint64)
+func (_RollupBridge *RollupBridgeSession) CHAINID() (uint64, error) {
+	return _RollupBridge.Contract.CHAINID(&_RollupBridge.CallOpts)
+}
+
+// CHAINID is a free data retrieval call binding the contract method 0x85e1f4d0.
+//
+// Solidity: function CHAIN_ID() view returns(uint64)
+func (_RollupBridge *RollupBridgeCallerSession) CHAINID() (uint64, error) {
+	return _RollupBridge.Contract.CHAINID(&_RollupBridge.CallOpts)
+}
+
+// EXITDELAY is a free data retrieval call binding the contract method 0x9d82ba25.
+//
+// Solidity: function EXIT_DELAY() view returns(uint256)
+func (_RollupBridge *RollupBridgeCaller) EXITDELAY(opts *bind.CallOpts) (*big.Int, error) {
+	var out []interface{}
+	err := _RollupBridge.contract.Call(opts, &out, "EXIT_DELAY")
+
+	if err != nil {
+		return *new(*big.Int), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(*big.Int)).(**big.Int)
+
+	return out0, err
+
+}
+
+// EXITDELAY is a free data retrieval call binding the contract method 0x9d82ba25.
+//
+// Solidity: function EXIT_DELAY() view returns(uint256)
+func (_RollupBridge *RollupBridgeSession) EXITDELAY() (*big.Int, error) {
+	return _RollupBridge.Contract.EXITDELAY(&_RollupBridge.CallOpts)
+}
+
+// EXITDELAY is a free data retrieval call binding the contract method 0x9d82ba25.
+//
+// Solidity: function EXIT_DELAY() view returns(uint256)
+func (_RollupBridge *RollupBridgeCallerSession) EXITDELAY() (*big.Int, error) {
+	return _RollupBridge.Contract.EXITDELAY(&_RollupBridge.CallOpts)
+}
+
+// MAXATTESTERS is a free data retrieval call binding the contract method 0xda771733.
+//
+// Solidity: function MAX_ATTESTERS() view returns(uint256)
+func (_RollupBridge *RollupBridgeCaller) MAXATTESTERS(opts *bind.CallOpts) (*big.Int, error) {
+	var out []interface{}
+	err := _RollupBridge.contract.Call(opts, &out, "MAX_ATTESTERS")
+
+	if err != nil {
+		return *new(*big.Int), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(*big.Int)).(**big.Int)
+
+	return out0, err
+
+}
+
+// MAXATTESTERS is a free data retrieval call binding the contract method 0xda771733.
+//
+// Solidity: function MAX_ATTESTERS() view returns(uint256)
+func (_RollupBridge *RollupBridgeSession) MAXATTESTERS() (*big.Int, error) {
+	return _RollupBridge.Contract.MAXATTESTERS(&_RollupBridge.CallOpts)
+}
+
+// MAXATTESTERS is a free data retrieval call binding the contract method 0xda771733.
+//
+// Solidity: function MAX_ATTESTERS() view returns(uint256)
+func (_RollupBridge *RollupBridgeCallerSession) MAXATTESTERS() (*big.Int, error) {
+	return _RollupBridge.Contract.MAXATTESTERS(&_RollupBridge.CallOpts)
+}
+
+// MAXTRANSACTION is a free data retrieval call binding the contract method 0x1451dd43.
+//
+// Solidity: function MAX_TRANSACTION() view returns(uint256)
+func (_RollupBridge *RollupBridgeCaller) MAXTRANSACTION(opts *bind.CallOpts) (*big.Int, error) {
+	var out []interface{}
+	err := _RollupBridge.contract.Call(opts, &out, "MAX_TRANSACTION")
+
+	if err != nil {
+		return *new(*big.Int), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(*big.Int)).(**big.Int)
+
+	return out0, err
+
+}
+
+// MAXTRANSACTION is a free data retrieval call binding the contract method 0x1451dd43.
+//
+// Solidity: function MAX_TRANSACTION() view returns(uint256)
+func (_RollupBridge *RollupBridgeSession) MAXTRANSACTION() (*big.Int, error) {
+	return _RollupBridge.Contract.MAXTRANSACTION(&_RollupBridge.CallOpts)
+}
+
+// MAXTRANSACTION is a free data retrieval call binding the contract method 0x1451dd43.
+//
+// Solidity: function MAX_TRANSACTION() view returns(uint256)
+func (_RollupBridge *RollupBridgeCallerSession) MAXTRANSACTION() (*big.Int, error) {
+	return _RollupBridge.Contract.MAXTRANSACTION(&_RollupBridge.CallOpts)
+}
+
+// MINATTESTERS is a free data retrieval call binding the contract method 0xc7b81d18.
+//
+// Solidity: function MIN_ATTESTERS() view returns(uint256)
+func (_RollupBridge *RollupBridgeCaller) MINATTESTERS(opts *bind.CallOpts) (*big.Int, error) {
+	var out []interface{}
+	err := _RollupBridge.contract.Call(opts, &out, "MIN_ATTESTERS")
+
+	if err != nil {
+		return *new(*big.Int), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(*big.Int)).(**big.Int)
+
+	return out0, err
+
+}
+
+// MINATTESTERS is a free data retrieval call binding the contract method 0xc7b81d18.
+//
+// Solidity: function MIN_ATTESTERS() view returns(uint256)
+func (_RollupBridge *RollupBridgeSession) MINATTESTERS() (*big.Int, error) {
+	return _RollupBridge.Contract.MINATTESTERS(&_RollupBridge.CallOpts)
+}
+
+// MINATTESTERS is a free data retrieval call binding the contract method 0xc7b81d18.
+//
+// Solidity: function MIN_ATTESTERS() view returns(uint256)
+func (_RollupBridge *RollupBridgeCallerSession) MINATTESTERS() (*big.Int, error) {
+	return _RollupBridge.Contract.MINATTESTERS(&_RollupBridge.CallOpts)
+}
+
+// OUTBOX is a free data retrieval call binding the contract method 0x1b142ea7.
+//
+// Solidity: function OUTBOX() view returns(address)
+func (_RollupBridge *RollupBridgeCaller) OUTBOX(opts *bind.CallOpts) (common.Address, error) {
+	var out []interface{}
+	err := _RollupBridge.contract.Call(opts, &out, "OUTBOX")
+
+	if err != nil {
+		return *new(common.Address), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(common.Address)).(*common.Address)
+
+	return out0, err
+
+}
+
+// OUTBOX is a free data retrieval call binding the contract method 0x1b142ea7.
+//
+// Solidity: function OUTBOX() view returns(address)
+func (_RollupBridge *RollupBridgeSession) OUTBOX() (common.Address, error) {
+	return _RollupBridge.Contract.OUTBOX(&_RollupBridge.CallOpts)
+}
+
+// OUTBOX is a free data retrieval call binding the contract method 0x1b142ea7.
+//
+// Solidity: function OUTBOX() view returns(address)
+func (_RollupBridge *RollupBridgeCallerSession) OUTBOX() (common.Address, error) {
+	return _RollupBridge.Contract.OUTBOX(&_RollupBridge.CallOpts)
+}
+
+// PERMISSIONCONTROLLER is a free data retrieval call binding the contract method 0x02a3fd9f.
+//
+// Solidity: function PERMISSION_CONTROLLER() view returns(address)
+func (_RollupBridge *RollupBridgeCaller) PERMISSIONCONTROLLER(opts *bind.CallOpts) (common.Address, error) {
+	var out []interface{}
+	err := _RollupBridge.contract.Call(opts, &out, "PERMISSION_CONTROLLER")
+
+	if err != nil {
+		return *new(common.Address), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(common.Address)).(*common.Address)
+
+	return out0, err
+
+}
+
+// PERMISSIONCONTROLLER is a free data retrieval call binding the contract method 0x02a3fd9f.
+//
+// Solidity: function PERMISSION_CONTROLLER() view returns(address)
+func (_RollupBridge *RollupBridgeSession) PERMISSIONCONTROLLER() (common.Address, error) {
+	return _RollupBridge.Contract.PERMISSIONCONTROLLER(&_RollupBridge.CallOpts)
+}
+
+// PERMISSIONCONTROLLER is a free data retrieval call binding the contract method 0x02a3fd9f.
+//
+// Solidity: function PERMISSION_CONTROLLER() view returns(address)
+func (_RollupBridge *RollupBridgeCallerSession) PERMISSIONCONTROLLER() (common.Address, error) {
+	return _RollupBridge.Contract.PERMISSIONCONTROLLER(&_RollupBridge.CallOpts)
+}
+
+// REPLACEMENTDELAY is a free data retrieval call binding the contract method 0x3a7b0bf8.
+//
+// Solidity: function REPLACEMENT_DELAY() view returns(uint256)
+func (_RollupBridge *RollupBridgeCaller) REPLACEMENTDELAY(opts *bind.CallOpts) (*big.Int, error) {
+	var out []interface{}
+	err := _RollupBridge.contract.Call(opts, &out, "REPLACEMENT_DELAY")
+
+	if err != nil {
+		return *new(*big.Int), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(*big.Int)).(**big.Int)
+
+	return out0, err
+
+}
+
+// REPLACEMENTDELAY is a free data retrieval call binding the contract method 0x3a7b0bf8.
+//
+// Solidity: function REPLACEMENT_DELAY() view returns(uint256)
+func (_RollupBridge *RollupBridgeSession) REPLACEMENTDELAY() (*big.Int, error) {
+	return _RollupBridge.Contract.REPLACEMENTDELAY(&_RollupBridge.CallOpts)
+}
+
+// REPLACEMENTDELAY is a free data retrieval call binding the contract method 0x3a7b0bf8.
+//
+// Solidity: function REPLACEMENT_DELAY() view returns(uint256)
+func (_RollupBridge *RollupBridgeCallerSession) REPLACEMENTDELAY() (*big.Int, error) {
+	return _RollupBridge.Contract.REPLACEMENTDELAY(&_RollupBridge.CallOpts)
+}
+
+// STALLDELAY is a free data retrieval call binding the contract method 0xd0644fa2.
+//
+// Solidity: function STALL_DELAY() view returns(uint256)
+func (_RollupBridge *RollupBridgeCaller) STALLDELAY(opts *bind.CallOpts) (*big.Int, error) {
+	var out []interface{}
+	err := _RollupBridge.contract.Call(opts, &out, "STALL_DELAY")
+
+	if err != nil {
+		return *new(*big.Int), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(*big.Int)).(**big.Int)
+
+	return out0, err
+
+}
+
+// STALLDELAY is a free data retrieval call binding the contract method 0xd0644fa2.
+//
+// Solidity: function STALL_DELAY() view returns(uint256)
+func (_RollupBridge *RollupBridgeSession) STALLDELAY() (*big.Int, error) {
+	return _RollupBridge.Contract.STALLDELAY(&_RollupBridge.CallOpts)
+}
+
+// STALLDELAY is a free data retrieval call binding the contract method 0xd0644fa2.
+//
+// Solidity: function STALL_DELAY() view returns(uint256)
+func (_RollupBridge *RollupBridgeCallerSession) STALLDELAY() (*big.Int, error) {
+	return _RollupBridge.Contract.STALLDELAY(&_RollupBridge.CallOpts)
+}
+
+// Attested is a free data retrieval call binding the contract method 0x3bcf0550.
+//
+// Solidity: function attested(uint64 number, address operator) view returns(bytes32)
+func (_RollupBridge *RollupBridgeCaller) Attested(opts *bind.CallOpts, number uint64, operator common.Address) ([32]byte, error) {
+	var out []interface{}
+	err := _RollupBridge.contract.Call(opts, &out, "attested", number, operator)
+
+	if err != nil {
+		return *new([32]byte), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new([32]byte)).(*[32]byte)
+
+	return out0, err
+
+}
+
+// Attested is a free data retrieval call binding the contract method 0x3bcf0550.
+//
+// Solidity: function attested(uint64 number, address operator) view returns(bytes32)
+func (_RollupBridge *RollupBridgeSession) Attested(number uint64, operator common.Address) ([32]byte, error) {
+	return _RollupBridge.Contract.Attested(&_RollupBridge.CallOpts, number, operator)
+}
+
+// Attested is a free data retrieval call binding the contract method 0x3bcf0550.
+//
+// Solidity: function attested(uint64 number, address operator) view returns(bytes32)
+func (_RollupBridge *RollupBridgeCallerSession) Attested(number uint64, operator common.Address) ([32]byte, error) {
+	return _RollupBridge.Contract.Attested(&_RollupBridge.CallOpts, number, operator)
+}
+
+// AttesterWeights is a free data retrieval call binding the contract method 0xb5c3381c.
+//
+// Solidity: function attesterWeights() view returns(address[] operators, uint64[] weights, uint64[] limits)
+func (_RollupBridge *RollupBridgeCaller) AttesterWeights(opts *bind.CallOpts) (struct {
+	Operators []common.Address
+	Weights   []uint64
+	Limits    []uint64
+}, error) {
+	var out []interface{}
+	err := _RollupBridge.contract.Call(opts, &out, "attesterWeights")
+
+	outstruct := new(struct {
+		Operators []common.Address
+		Weights   []uint64
+		Limits    []uint64
+	})
+	if err != nil {
+		return *outstruct, err
+	}
+
+	outstruct.Operators = *abi.ConvertType(out[0], new([]common.Address)).(*[]common.Address)
+	outstruct.Weights = *abi.ConvertType(out[1], new([]uint64)).(*[]uint64)
+	outstruct.Limits = *abi.ConvertType(out[2], new([]uint64)).(*[]uint64)
+
+	return *outstruct, err
+
+}
+
+// AttesterWeights is a free data retrieval call binding the contract method 0xb5c3381c.
+//
+// Solidity: function attesterWeights() view returns(address[] operators, uint64[] weights, uint64[] limits)
+func (_RollupBridge *RollupBridgeSession) AttesterWeights() (struct {
+	Operators []common.Address
+	Weights   []uint64
+	Limits    []uint64
+}, error) {
+	return _RollupBridge.Contract.AttesterWeights(&_RollupBridge.CallOpts)
+}
+
+// AttesterWeights is a free data retrieval call binding the contract method 0xb5c3381c.
+//
+// Solidity: function attesterWeights() view returns(address[] operators, uint64[] weights, uint64[] limits)
+func (_RollupBridge *RollupBridgeCallerSession) AttesterWeights() (struct {
+	Operators []common.Address
+	Weights   []uint64
+	Limits    []uint64
+}, error) {
+	return _RollupBridge.Contract.AttesterWeights(&_RollupBridge.CallOpts)
+}
+
+// Attesters is a free data retrieval call binding the contract method 0x00cfe24f.
+//
+// Solidity: function attesters() view returns(address[])
+func (_RollupBridge *RollupBridgeCaller) Attesters(opts *bind.CallOpts) ([]common.Address, error) {
+	var out []interface{}
+	err := _RollupBridge.contract.Call(opts, &out, "attesters")
+
+	if err != nil {
+		return *new([]common.Address), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new([]common.Address)).(*[]common.Address)
+
+	return out0, err
+
+}
+
+// Attesters is a free data retrieval call binding the contract method 0x00cfe24f.
+//
+// Solidity: function attesters() view returns(address[])
+func (_RollupBridge *RollupBridgeSession) Attesters() ([]common.Address, error) {
+	return _RollupBridge.Contract.Attesters(&_RollupBridge.CallOpts)
+}
+
+// Attesters is a free data retrieval call binding the contract method 0x00cfe24f.
+//
+// Solidity: function attesters() view returns(address[])
+func (_RollupBridge *RollupBridgeCallerSession) Attesters() ([]common.Address, error) {
+	return _RollupBridge.Contract.Attesters(&_RollupBridge.CallOpts)
+}
+
+// Attests is a free data retrieval call binding the contract method 0x64c917de.
+//
+// Solidity: function attests(address operator) view returns(bool)
+func (_RollupBridge *RollupBridgeCaller) Attests(opts *bind.CallOpts, operator common.Address) (bool, error) {
+	var out []interface{}
+	err := _RollupBridge.contract.Call(opts, &out, "attests", operator)
+
+	if err != nil {
+		return *new(bool), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(bool)).(*bool)
+
+	return out0, err
+
+}
+
+// Attests is a free data retrieval call binding the contract method 0x64c917de.
+//
+// Solidity: function attests(address operator) view returns(bool)
+func (_RollupBridge *RollupBridgeSession) Attests(operator common.Address) (bool, error) {
+	return _RollupBridge.Contract.Attests(&_RollupBridge.CallOpts, operator)
+}
+
+// Attests is a free data retrieval call binding the contract method 0x64c917de.
+//
+// Solidity: function attests(address operator) view returns(bool)
+func (_RollupBridge *RollupBridgeCallerSession) Attests(operator common.Address) (bool, error) {
+	return _RollupBridge.Contract.Attests(&_RollupBridge.CallOpts, operator)
+}
+
+// DepositsOpen is a free data retrieval call binding the contract method 0x549c4627.
+//
+// Solidity: function depositsOpen() view returns(bool)
+func (_RollupBridge *RollupBridgeCaller) DepositsOpen(opts *bind.CallOpts) (bool, error) {
+	var out []interface{}
+	err := _RollupBridge.contract.Call(opts, &out, "depositsOpen")
+
+	if err != nil {
+		return *new(bool), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(bool)).(*bool)
+
+	return out0, err
+
+}
+
+// DepositsOpen is a free data retrieval call binding the contract method 0x549c4627.
+//
+// Solidity: function depositsOpen() view returns(bool)
+func (_RollupBridge *RollupBridgeSession) DepositsOpen() (bool, error) {
+	return _RollupBridge.Contract.DepositsOpen(&_RollupBridge.CallOpts)
+}
+
+// DepositsOpen is a free data retrieval call binding the contract method 0x549c4627.
+//
+// Solidity: function depositsOpen() view returns(bool)
+func (_RollupBridge *RollupBridgeCallerSession) DepositsOpen() (bool, error) {
+	return _RollupBridge.Contract.DepositsOpen(&_RollupBridge.CallOpts)
+}
+
+// Entries is a free data retrieval call binding the contract method 0x0fc99376.
+//
+// Solidity: function entries() view returns(uint64)
+func (_RollupBridge *RollupBridgeCaller) Entries(opts *bind.CallOpts) (uint64, error) {
+	var out []interface{}
+	err := _RollupBridge.contract.Call(opts, &out, "entries")
+
+	if err != nil {
+		return *new(uint64), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(uint64)).(*uint64)
+
+	return out0, err
+
+}
+
+// Entries is a free data retrieval call binding the contract method 0x0fc99376.
+//
+// Solidity: function entries() view returns(uint64)
+func (_RollupBridge *RollupBridgeSession) Entries() (uint64, error) {
+	return _RollupBridge.Contract.Entries(&_RollupBridge.CallOpts)
+}
+
+// Entries is a free data retrieval call binding the contract method 0x0fc99376.
+//
+// Solidity: function entries() view returns(uint64)
+func (_RollupBridge *RollupBridgeCallerSession) Entries() (uint64, error) {
+	return _RollupBridge.Contract.Entries(&_RollupBridge.CallOpts)
+}
+
+// EntriesHash is a free data retrieval call binding the contract method 0xc8c9c6c5.
+//
+// Solidity: function entriesHash() view returns(bytes32)
+func (_RollupBridge *RollupBridgeCaller) EntriesHash(opts *bind.CallOpts) ([32]byte, error) {
+	var out []interface{}
+	err := _RollupBridge.contract.Call(opts, &out, "entriesHash")
+
+	if err != nil {
+		return *new([32]byte), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new([32]byte)).(*[32]byte)
+
+	return out0, err
+
+}
+
+// EntriesHash is a free data retrieval call binding the contract method 0xc8c9c6c5.
+//
+// Solidity: function entriesHash() view returns(bytes32)
+func (_RollupBridge *RollupBridgeSession) EntriesHash() ([32]byte, error) {
+	return _RollupBridge.Contract.EntriesHash(&_RollupBridge.CallOpts)
+}
+
+// EntriesHash is a free data retrieval call binding the contract method 0xc8c9c6c5.
+//
+// Solidity: function entriesHash() view returns(bytes32)
+func (_RollupBridge *RollupBridgeCallerSession) EntriesHash() ([32]byte, error) {
+	return _RollupBridge.Contract.EntriesHash(&_RollupBridge.CallOpts)
+}
+
+// Guardian is a free data retrieval call binding the contract method 0x452a9320.
+//
+// Solidity: function guardian() view returns(address)
+func (_RollupBridge *RollupBridgeCaller) Guardian(opts *bind.CallOpts) (common.Address, error) {
+	var out []interface{}
+	err := _RollupBridge.contract.Call(opts, &out, "guardian")
+
+	if err != nil {
+		return *new(common.Address), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(common.Address)).(*common.Address)
+
+	return out0, err
+
+}
+
+// Guardian is a free data retrieval call binding the contract method 0x452a9320.
+//
+// Solidity: function guardian() view returns(address)
+func (_RollupBridge *RollupBridgeSession) Guardian() (common.Address, error) {
+	return _RollupBridge.Contract.Guardian(&_RollupBridge.CallOpts)
+}
+
+// Guardian is a free data retrieval call binding the contract method 0x452a9320.
+//
+// Solidity: function guardian() view returns(address)
+func (_RollupBridge *RollupBridgeCallerSession) Guardian() (common.Address, error) {
+	return _RollupBridge.Contract.Guardian(&_RollupBridge.CallOpts)
+}
+
+// HasQuorum is a free data retrieval call binding the contract method 0x815b4d1b.
+//
+// Solidity: function hasQuorum() view returns(bool)
+func (_RollupBridge *RollupBridgeCaller) HasQuorum(opts *bind.CallOpts) (bool, error) {
+	var out []interface{}
+	err := _RollupBridge.contract.Call(opts, &out, "hasQuorum")
+
+	if err != nil {
+		return *new(bool), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(bool)).(*bool)
+
+	return out0, err
+
+}
+
+// HasQuorum is a free data retrieval call binding the contract method 0x815b4d1b.
+//
+// Solidity: function hasQuorum() view returns(bool)
+func (_RollupBridge *RollupBridgeSession) HasQuorum() (bool, error) {
+	return _RollupBridge.Contract.HasQuorum(&_RollupBridge.CallOpts)
+}
+
+// HasQuorum is a free data retrieval call binding the contract method 0x815b4d1b.
+//
+// Solidity: function hasQuorum() view returns(bool)
+func (_RollupBridge *RollupBridgeCallerSession) HasQuorum() (bool, error) {
+	return _RollupBridge.Contract.HasQuorum(&_RollupBridge.CallOpts)
+}
+
+// LatestRoot is a free data retrieval call binding the contract method 0xd7b0fef1.
+//
+// Solidity: function latestRoot() view returns(uint64 number, bytes32 stateRoot, uint256 exitsFrom)
+func (_RollupBridge *RollupBridgeCaller) LatestRoot(opts *bind.CallOpts) (struct {
+	Number    uint64
+	StateRoot [32]byte
+	ExitsFrom *big.Int
+}, error) {
+	var out []interface{}
+	err := _RollupBridge.contract.Call(opts, &out, "latestRoot")
+
+	outstruct := new(struct {
+		Number    uint64
+		StateRoot [32]byte
+		ExitsFrom *big.Int
+	})
+	if err != nil {
+		return *outstruct, err
+	}
+
+	outstruct.Number = *abi.ConvertType(out[0], new(uint64)).(*uint64)
+	outstruct.StateRoot = *abi.ConvertType(out[1], new([32]byte)).(*[32]byte)
+	outstruct.ExitsFrom = *abi.ConvertType(out[2], new(*big.Int)).(**big.Int)
+
+	return *outstruct, err
+
+}
+
+// LatestRoot is a free data retrieval call binding the contract method 0xd7b0fef1.
+//
+// Solidity: function latestRoot() view returns(uint64 number, bytes32 stateRoot, uint256 exitsFrom)
+func (_RollupBridge *RollupBridgeSession) LatestRoot() (struct {
+	Number    uint64
+	StateRoot [32]byte
+	ExitsFrom *big.Int
+}, error) {
+	return _RollupBridge.Contract.LatestRoot(&_RollupBridge.CallOpts)
+}
+
+// LatestRoot is a free data retrieval call binding the contract method 0xd7b0fef1.
+//
+// Solidity: function latestRoot() view returns(uint64 number, bytes32 stateRoot, uint256 exitsFrom)
+func (_RollupBridge *RollupBridgeCallerSession) LatestRoot() (struct {
+	Number    uint64
+	StateRoot [32]byte
+	ExitsFrom *big.Int
+}, error) {
+	return _RollupBridge.Contract.LatestRoot(&_RollupBridge.CallOpts)
+}
+
+// PendingProposal is a free data retrieval call binding the contract method 0xa76e5f83.
+//
+// Solidity: function pendingProposal() view returns((uint64,uint64,bool,address,address[],uint64[]) pending)
+func (_RollupBridge *RollupBridgeCaller) PendingProposal(opts *bind.CallOpts) (AttesterSetProposal, error) {
+	var out []interface{}
+	err := _RollupBridge.contract.Call(opts, &out, "pendingProposal")
+
+	if err != nil {
+		return *new(AttesterSetProposal), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(AttesterSetProposal)).(*AttesterSetProposal)
+
+	return out0, err
+
+}
+
+// PendingProposal is a free data retrieval call binding the contract method 0xa76e5f83.
+//
+// Solidity: function pendingProposal() view returns((uint64,uint64,bool,address,address[],uint64[]) pending)
+func (_RollupBridge *RollupBridgeSession) PendingProposal() (AttesterSetProposal, error) {
+	return _RollupBridge.Contract.PendingProposal(&_RollupBridge.CallOpts)
+}
+
+// PendingProposal is a free data retrieval call binding the contract method 0xa76e5f83.
+//
+// Solidity: function pendingProposal() view returns((uint64,uint64,bool,address,address[],uint64[]) pending)
+func (_RollupBridge *RollupBridgeCallerSession) PendingProposal() (AttesterSetProposal, error) {
+	return _RollupBridge.Contract.PendingProposal(&_RollupBridge.CallOpts)
+}
+
+// Roots is a free data retrieval call binding the contract method 0x1e3f0320.
+//
+// Solidity: function roots(uint64 number) view returns(bytes32 stateRoot, uint256 exitsFrom)
+func (_RollupBridge *RollupBridgeCaller) Roots(opts *bind.CallOpts, number uint64) (struct {
+	StateRoot [32]byte
+	ExitsFrom *big.Int
+}, error) {
+	var out []interface{}
+	err := _RollupBridge.contract.Call(opts, &out, "roots", number)
+
+	outstruct := new(struct {
+		StateRoot [32]byte
+		ExitsFrom *big.Int
+	})
+	if err != nil {
+		return *outstruct, err
+	}
+
+	outstruct.StateRoot = *abi.ConvertType(out[0], new([32]byte)).(*[32]byte)
+	outstruct.ExitsFrom = *abi.ConvertType(out[1], new(*big.Int)).(**big.Int)
+
+	return *outstruct, err
+
+}
+
+// Roots is a free data retrieval call binding the contract method 0x1e3f0320.
+//
+// Solidity: function roots(uint64 number) view returns(bytes32 stateRoot, uint256 exitsFrom)
+func (_RollupBridge *RollupBridgeSession) Roots(number uint64) (struct {
+	StateRoot [32]byte
+	ExitsFrom *big.Int
+}, error) {
+	return _RollupBridge.Contract.Roots(&_RollupBridge.CallOpts, number)
+}
+
+// Roots is a free data retrieval call binding the contract method 0x1e3f0320.
+//
+// Solidity: function roots(uint64 number) view returns(bytes32 stateRoot, uint256 exitsFrom)
+func (_RollupBridge *RollupBridgeCallerSession) Roots(number uint64) (struct {
+	StateRoot [32]byte
+	ExitsFrom *big.Int
+}, error) {
+	return _RollupBridge.Contract.Roots(&_RollupBridge.CallOpts, number)
+}
+
+// SettledRoot is a free data retrieval call binding the contract method 0x1e91f0e1.
+//
+// Solidity: function settledRoot() view returns(uint64 number, bytes32 stateRoot, uint256 exitsFrom)
+func (_RollupBridge *RollupBridgeCaller) SettledRoot(opts *bind.CallOpts) (struct {
+	Number    uint64
+	StateRoot [32]byte
+	ExitsFrom *big.Int
+}, error) {
+	var out []interface{}
+	err := _RollupBridge.contract.Call(opts, &out, "settledRoot")
+
+	outstruct := new(struct {
+		Number    uint64
+		StateRoot [32]byte
+		ExitsFrom *big.Int
+	})
+	if err != nil {
+		return *outstruct, err
+	}
+
+	outstruct.Number = *abi.ConvertType(out[0], new(uint64)).(*uint64)
+	outstruct.StateRoot = *abi.ConvertType(out[1], new([32]byte)).(*[32]byte)
+	outstruct.ExitsFrom = *abi.ConvertType(out[2], new(*big.Int)).(**big.Int)
+
+	return *outstruct, err
+
+}
+
+// SettledRoot is a free data retrieval call binding the contract method 0x1e91f0e1.
+//
+// Solidity: function settledRoot() view returns(uint64 number, bytes32 stateRoot, uint256 exitsFrom)
+func (_RollupBridge *RollupBridgeSession) SettledRoot() (struct {
+	Number    uint64
+	StateRoot [32]byte
+	ExitsFrom *big.Int
+}, error) {
+	return _RollupBridge.Contract.SettledRoot(&_RollupBridge.CallOpts)
+}
+
+// SettledRoot is a free data retrieval call binding the contract method 0x1e91f0e1.
+//
+// Solidity: function settledRoot() view returns(uint64 number, bytes32 stateRoot, uint256 exitsFrom)
+func (_RollupBridge *RollupBridgeCallerSession) SettledRoot() (struct {
+	Number    uint64
+	StateRoot [32]byte
+	ExitsFrom *big.Int
+}, error) {
+	return _RollupBridge.Contract.SettledRoot(&_RollupBridge.CallOpts)
+}
+
+// StalledFrom is a free data retrieval call binding the contract method 0xae92041f.
+//
+// Solidity: function stalledFrom() view returns(uint256)
+func (_RollupBridge *RollupBridgeCaller) StalledFrom(opts *bind.CallOpts) (*big.Int, error) {
+	var out []interface{}
+	err := _RollupBridge.contract.Call(opts, &out, "stalledFrom")
+
+	if err != nil {
+		return *new(*big.Int), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(*big.Int)).(**big.Int)
+
+	return out0, err
+
+}
+
+// StalledFrom is a free data retrieval call binding the contract method 0xae92041f.
+//
+// Solidity: function stalledFrom() view returns(uint256)
+func (_RollupBridge *RollupBridgeSession) StalledFrom() (*big.Int, error) {
+	return _RollupBridge.Contract.StalledFrom(&_RollupBridge.CallOpts)
+}
+
+// StalledFrom is a free data retrieval call binding the contract method 0xae92041f.
+//
+// Solidity: function stalledFrom() view returns(uint256)
+func (_RollupBridge *RollupBridgeCallerSession) StalledFrom() (*big.Int, error) {
+	return _RollupBridge.Contract.StalledFrom(&_RollupBridge.CallOpts)
+}
+
+// Supported is a free data retrieval call binding the contract method 0xf38f8a41.
+//
+// Solidity: function supported(uint64 number, bytes32 stateRoot) view returns(bool)
+func (_RollupBridge *RollupBridgeCaller) Supported(opts *bind.CallOpts, number uint64, stateRoot [32]byte) (bool, error) {
+	var out []interface{}
+	err := _RollupBridge.contract.Call(opts, &out, "supported", number, stateRoot)
+
+	if err != nil {
+		return *new(bool), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(bool)).(*bool)
+
+	return out0, err
+
+}
+
+// Supported is a free data retrieval call binding the contract method 0xf38f8a41.
+//
+// Solidity: function supported(uint64 number, bytes32 stateRoot) view returns(bool)
+func (_RollupBridge *RollupBridgeSession) Supported(number uint64, stateRoot [32]byte) (bool, error) {
+	return _RollupBridge.Contract.Supported(&_RollupBridge.CallOpts, number, stateRoot)
+}
+
+// Supported is a free data retrieval call binding the contract method 0xf38f8a41.
+//
+// Solidity: function supported(uint64 number, bytes32 stateRoot) view returns(bool)
+func (_RollupBridge *RollupBridgeCallerSession) Supported(number uint64, stateRoot [32]byte) (bool, error) {
+	return _RollupBridge.Contract.Supported(&_RollupBridge.CallOpts, number, stateRoot)
+}
+
+// TotalWeight is a free data retrieval call binding the contract method 0x96c82e57.
+//
+// Solidity: function totalWeight() view returns(uint256)
+func (_RollupBridge *RollupBridgeCaller) TotalWeight(opts *bind.CallOpts) (*big.Int, error) {
+	var out []interface{}
+	err := _RollupBridge.contract.Call(opts, &out, "totalWeight")
+
+	if err != nil {
+		return *new(*big.Int), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(*big.Int)).(**big.Int)
+
+	return out0, err
+
+}
+
+// TotalWeight is a free data retrieval call binding the contract method 0x96c82e57.
+//
+// Solidity: function totalWeight() view returns(uint256)
+func (_RollupBridge *RollupBridgeSession) TotalWeight() (*big.Int, error) {
+	return _RollupBridge.Contract.TotalWeight(&_RollupBridge.CallOpts)
+}
+
+// TotalWeight is a free data retrieval call binding the contract method 0x96c82e57.
+//
+// Solidity: function totalWeight() view returns(uint256)
+func (_RollupBridge *RollupBridgeCallerSession) TotalWeight() (*big.Int, error) {
+	return _RollupBridge.Contract.TotalWeight(&_RollupBridge.CallOpts)
+}
+
+// Vetoed is a free data retrieval call binding the contract method 0xe0aa17e7.
+//
+// Solidity: function vetoed(address operator) view returns(uint64)
+func (_RollupBridge *RollupBridgeCaller) Vetoed(opts *bind.CallOpts, operator common.Address) (uint64, error) {
+	var out []interface{}
+	err := _RollupBridge.contract.Call(opts, &out, "vetoed", operator)
+
+	if err != nil {
+		return *new(uint64), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(uint64)).(*uint64)
+
+	return out0, err
+
+}
+
+// Vetoed is a free data retrieval call binding the contract method 0xe0aa17e7.
+//
+// Solidity: function vetoed(address operator) view returns(uint64)
+func (_RollupBridge *RollupBridgeSession) Vetoed(operator common.Address) (uint64, error) {
+	return _RollupBridge.Contract.Vetoed(&_RollupBridge.CallOpts, operator)
+}
+
+// Vetoed is a free data retrieval call binding the contract method 0xe0aa17e7.
+//
+// Solidity: function vetoed(address operator) view returns(uint64)
+func (_RollupBridge *RollupBridgeCallerSession) Vetoed(operator common.Address) (uint64, error) {
+	return _RollupBridge.Contract.Vetoed(&_RollupBridge.CallOpts, operator)
+}
+
+// VotesFor is a free data retrieval call binding the contract method 0x8e3237e3.
+//
+// Solidity: function votesFor(address[] next, address nextGuardian) view returns(uint256)
+func (_RollupBridge *RollupBridgeCaller) VotesFor(opts *bind.CallOpts, next []common.Address, nextGuardian common.Address) (*big.Int, error) {
+	var out []interface{}
+	err := _RollupBridge.contract.Call(opts, &out, "votesFor", next, nextGuardian)
+
+	if err != nil {
+		return *new(*big.Int), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(*big.Int)).(**big.Int)
+
+	return out0, err
+
+}
+
+// VotesFor is a free data retrieval call binding the contract method 0x8e3237e3.
+//
+// Solidity: function votesFor(address[] next, address nextGuardian) view returns(uint256)
+func (_RollupBridge *RollupBridgeSession) VotesFor(next []common.Address, nextGuardian common.Address) (*big.Int, error) {
+	return _RollupBridge.Contract.VotesFor(&_RollupBridge.CallOpts, next, nextGuardian)
+}
+
+// VotesFor is a free data retrieval call binding the contract method 0x8e3237e3.
+//
+// Solidity: function votesFor(address[] next, address nextGuardian) view returns(uint256)
+func (_RollupBridge *RollupBridgeCallerSession) VotesFor(next []common.Address, nextGuardian common.Address) (*big.Int, error) {
+	return _RollupBridge.Contract.VotesFor(&_RollupBridge.CallOpts, next, nextGuardian)
+}
+
+// Withdrawn is a free data retrieval call binding the contract method 0xe6b43d01.
+//
+// Solidity: function withdrawn(uint256 id) view returns(bool)
+func (_RollupBridge *RollupBridgeCaller) Withdrawn(opts *bind.CallOpts, id *big.Int) (bool, error) {
+	var out []interface{}
+	err := _RollupBridge.contract.Call(opts, &out, "withdrawn", id)
+
+	if err != nil {
+		return *new(bool), err
+	}
+
+	out0 := *abi.ConvertType(out[0], new(bool)).(*bool)
+
+	return out0, err
+
+}
+
+// Withdrawn is a free data retrieval call binding the contract method 0xe6b43d01.
+//
+// Solidity: function withdrawn(uint256 id) view returns(bool)
+func (_RollupBridge *RollupBridgeSession) Withdrawn(id *big.Int) (bool, error) {
+	return _RollupBridge.Contract.Withdrawn(&_RollupBridge.CallOpts, id)
+}
+
+// Withdrawn is a free data retrieval call binding the contract method 0xe6b43d01.
+//
+// Solidity: function withdrawn(uint256 id) view returns(bool)
+func (_RollupBridge *RollupBridgeCallerSession) Withdrawn(id *big.Int) (bool, error) {
+	return _RollupBridge.Contract.Withdrawn(&_RollupBridge.CallOpts, id)
+}
+
+// Activate is a paid mutator transaction binding the contract method 0xfc7e4746.
+//
+// Solidity: function activate(uint64 id) returns()
+func (_RollupBridge *RollupBridgeTransactor) Activate(opts *bind.TransactOpts, id uint64) (*types.Transaction, error) {
+	return _RollupBridge.contract.Transact(opts, "activate", id)
+}
+
+// Activate is a paid mutator transaction binding the contract method 0xfc7e4746.
+//
+// Solidity: function activate(uint64 id) returns()
+func (_RollupBridge *RollupBridgeSession) Activate(id uint64) (*types.Transaction, error) {
+	return _RollupBridge.Contract.Activate(&_RollupBridge.TransactOpts, id)
+}
+
+// Activate is a paid mutator transaction binding the contract method 0xfc7e4746.
+//
+// Solidity: function activate(uint64 id) returns()
+func (_RollupBridge *RollupBridgeTransactorSession) Activate(id uint64) (*types.Transaction, error) {
+	return _RollupBridge.Contract.Activate(&_RollupBridge.TransactOpts, id)
+}
+
+// Attest is a paid mutator transaction binding the contract method 0x91c89dbf.
+//
+// Solidity: function attest(address operator, uint64 number, bytes32 stateRoot) returns()
+func (_RollupBridge *RollupBridgeTransactor) Attest(opts *bind.TransactOpts, operator common.Address, number uint64, stateRoot [32]byte) (*types.Transaction, error) {
+	return _RollupBridge.contract.Transact(opts, "attest", operator, number, stateRoot)
+}
+
+// Attest is a paid mutator transaction binding the contract method 0x91c89dbf.
+//
+// Solidity: function attest(address operator, uint64 number, bytes32 stateRoot) returns()
+func (_RollupBridge *RollupBridgeSession) Attest(operator common.Address, number uint64, stateRoot [32]byte) (*types.Transaction, error) {
+	return _RollupBridge.Contract.Attest(&_RollupBridge.TransactOpts, operator, number, stateRoot)
+}
+
+// Attest is a paid mutator transaction binding the contract method 0x91c89dbf.
+//
+// Solidity: function attest(address operator, uint64 number, bytes32 stateRoot) returns()
+func (_RollupBridge *RollupBridgeTransactorSession) Attest(operator common.Address, number uint64, stateRoot [32]byte) (*types.Transaction, error) {
+	return _RollupBridge.Contract.Attest(&_RollupBridge.TransactOpts, operator, number, stateRoot)
+}
+
+// Deposit is a paid mutator transaction binding the contract method 0xf340fa01.
+//
+// Solidity: function deposit(address to) payable returns()
+func (_RollupBridge *RollupBridgeTransactor) Deposit(opts *bind.TransactOpts, to common.Address) (*types.Transaction, error) {
+	return _RollupBridge.contract.Transact(opts, "deposit", to)
+}
+
+// Deposit is a paid mutator transaction binding the contract method 0xf340fa01.
+//
+// Solidity: function deposit(address to) payable returns()
+func (_RollupBridge *RollupBridgeSession) Deposit(to common.Address) (*types.Transaction, error) {
+	return _RollupBridge.Contract.Deposit(&_RollupBridge.TransactOpts, to)
+}
+
+// Deposit is a paid mutator transaction binding the contract method 0xf340fa01.
+//
+// Solidity: function deposit(address to) payable returns()
+func (_RollupBridge *RollupBridgeTransactorSession) Deposit(to common.Address) (*types.Transaction, error) {
+	return _RollupBridge.Contract.Deposit(&_RollupBridge.TransactOpts, to)
+}
+
+// Force is a paid mutator transaction binding the contract method 0x4965c9d5.
+//
+// Solidity: function force(bytes transaction) returns()
+func (_RollupBridge *RollupBridgeTransactor) Force(opts *bind.TransactOpts, transaction []byte) (*types.Transaction, error) {
+	return _RollupBridge.contract.Transact(opts, "force", transaction)
+}
+
+// Force is a paid mutator transaction binding the contract method 0x4965c9d5.
+//
+// Solidity: function force(bytes transaction) returns()
+func (_RollupBridge *RollupBridgeSession) Force(transaction []byte) (*types.Transaction, error) {
+	return _RollupBridge.Contract.Force(&_RollupBridge.TransactOpts, transaction)
+}
+
+// Force is a paid mutator transaction binding the contract method 0x4965c9d5.
+//
+// Solidity: function force(bytes transaction) returns()
+func (_RollupBridge *RollupBridgeTransactorSession) Force(transaction []byte) (*types.Transaction, error) {
+	return _RollupBridge.Contract.Force(&_RollupBridge.TransactOpts, transaction)
+}
+
+// ReceiveFromPartner is a paid mutator transaction binding the contract method 0xd616c279.
+//
+// Solidity: function receiveFromPartner() payable returns()
+func (_RollupBridge *RollupBridgeTransactor) ReceiveFromPartner(opts *bind.TransactOpts) (*types.Transaction, error) {
+	return _RollupBridge.contract.Transact(opts, "receiveFromPartner")
+}
+
+// ReceiveFromPartner is a paid mutator transaction binding the contract method 0xd616c279.
+//
+// Solidity: function receiveFromPartner() payable returns()
+func (_RollupBridge *RollupBridgeSession) ReceiveFromPartner() (*types.Transaction, error) {
+	return _RollupBridge.Contract.ReceiveFromPartner(&_RollupBridge.TransactOpts)
+}
+
+// ReceiveFromPartner is a paid mutator transaction binding the contract method 0xd616c279.
+//
+// Solidity: function receiveFromPartner() payable returns()
+func (_RollupBridge *RollupBridgeTransactorSession) ReceiveFromPartner() (*types.Transaction, error) {
+	return _RollupBridge.Contract.ReceiveFromPartner(&_RollupBridge.TransactOpts)
+}
+
+// Recover is a paid mutator transaction binding the contract method 0x5b2bb3bd.
+//
+// Solidity: function recover(address[] next, address nextGuardian) returns()
+func (_RollupBridge *RollupBridgeTransactor) Recover(opts *bind.TransactOpts, next []common.Address, nextGuardian common.Address) (*types.Transaction, error) {
+	return _RollupBridge.contract.Transact(opts, "recover", next, nextGuardian)
+}
+
+// Recover is a paid mutator transaction binding the contract method 0x5b2bb3bd.
+//
+// Solidity: function recover(address[] next, address nextGuardian) returns()
+func (_RollupBridge *RollupBridgeSession) Recover(next []common.Address, nextGuardian common.Address) (*types.Transaction, error) {
+	return _RollupBridge.Contract.Recover(&_RollupBridge.TransactOpts, next, nextGuardian)
+}
+
+// Recover is a paid mutator transaction binding the contract method 0x5b2bb3bd.
+//
+// Solidity: function recover(address[] next, address nextGuardian) returns()
+func (_RollupBridge *RollupBridgeTransactorSession) Recover(next []common.Address, nextGuardian common.Address) (*types.Transaction, error) {
+	return _RollupBridge.Contract.Recover(&_RollupBridge.TransactOpts, next, nextGuardian)
+}
+
+// Veto is a paid mutator transaction binding the contract method 0x9a4204fe.
+//
+// Solidity: function veto(address operator, uint64 id) returns()
+func (_RollupBridge *RollupBridgeTransactor) Veto(opts *bind.TransactOpts, operator common.Address, id uint64) (*types.Transaction, error) {
+	return _RollupBridge.contract.Transact(opts, "veto", operator, id)
+}
+
+// Veto is a paid mutator transaction binding the contract method 0x9a4204fe.
+//
+// Solidity: function veto(address operator, uint64 id) returns()
+func (_RollupBridge *RollupBridgeSession) Veto(operator common.Address, id uint64) (*types.Transaction, error) {
+	return _RollupBridge.Contract.Veto(&_RollupBridge.TransactOpts, operator, id)
+}
+
+// Veto is a paid mutator transaction binding the contract method 0x9a4204fe.
+//
+// Solidity: function veto(address operator, uint64 id) returns()
+func (_RollupBridge *RollupBridgeTransactorSession) Veto(operator common.Address, id uint64) (*types.Transaction, error) {
+	return _RollupBridge.Contract.Veto(&_RollupBridge.TransactOpts, operator, id)
+}
+
+// VetoAsGuardian is a paid mutator transaction binding the contract method 0xec3d467c.
+//
+// Solidity: function vetoAsGuardian(uint64 id) returns()
+func (_RollupBridge *RollupBridgeTransactor) VetoAsGuardian(opts *bind.TransactOpts, id uint64) (*types.Transaction, error) {
+	return _RollupBridge.contract.Transact(opts, "vetoAsGuardian", id)
+}
+
+// VetoAsGuardian is a paid mutator transaction binding the contract method 0xec3d467c.
+//
+// Solidity: function vetoAsGuardian(uint64 id) returns()
+func (_RollupBridge *RollupBridgeSession) VetoAsGuardian(id uint64) (*types.Transaction, error) {
+	return _RollupBridge.Contract.VetoAsGuardian(&_RollupBridge.TransactOpts, id)
+}
+
+// VetoAsGuardian is a paid mutator transaction binding the contract method 0xec3d467c.
+//
+// Solidity: function vetoAsGuardian(uint64 id) returns()
+func (_RollupBridge *RollupBridgeTransactorSession) VetoAsGuardian(id uint64) (*types.Transaction, error) {
+	return _RollupBridge.Contract.VetoAsGuardian(&_RollupBridge.TransactOpts, id)
+}
+
+// Vote is a paid mutator transaction binding the contract method 0xb3b25540.
+//
+// Solidity: function vote(address operator, address[] next, address nextGuardian) returns()
+func (_RollupBridge *RollupBridgeTransactor) Vote(opts *bind.TransactOpts, operator common.Address, next []common.Address, nextGuardian common.Address) (*types.Transaction, error) {
+	return _RollupBridge.contract.Transact(opts, "vote", operator, next, nextGuardian)
+}
+
+// Vote is a paid mutator transaction binding the contract method 0xb3b25540.
+//
+// Solidity: function vote(address operator, address[] next, address nextGuardian) returns()
+func (_RollupBridge *RollupBridgeSession) Vote(operator common.Address, next []common.Address, nextGuardian common.Address) (*types.Transaction, error) {
+	return _RollupBridge.Contract.Vote(&_RollupBridge.TransactOpts, operator, next, nextGuardian)
+}
+
+// Vote is a paid mutator transaction binding the contract method 0xb3b25540.
+//
+// Solidity: function vote(address operator, address[] next, address nextGuardian) returns()
+func (_RollupBridge *RollupBridgeTransactorSession) Vote(operator common.Address, next []common.Address, nextGuardian common.Address) (*types.Transaction, error) {
+	return _RollupBridge.Contract.Vote(&_RollupBridge.TransactOpts, operator, next, nextGuardian)
+}
+
+// Withdraw is a paid mutator transaction binding the contract method 0xf56917fa.
+//
+// Solidity: function withdraw(uint256 id, address to, uint64 amountGwei, uint64 number, bytes[] account, bytes[] slot) returns()
+func (_RollupBridge *RollupBridgeTransactor) Withdraw(opts *bind.TransactOpts, id *big.Int, to common.Address, amountGwei uint64, number uint64, account [][]byte, slot [][]byte) (*types.Transaction, error) {
+	return _RollupBridge.contract.Transact(opts, "withdraw", id, to, amountGwei, number, account, slot)
+}
+
+// Withdraw is a paid mutator transaction binding the contract method 0xf56917fa.
+//
+// Solidity: function withdraw(uint256 id, address to, uint64 amountGwei, uint64 number, bytes[] account, bytes[] slot) returns()
+func (_RollupBridge *RollupBridgeSession) Withdraw(id *big.Int, to common.Address, amountGwei uint64, number uint64, account [][]byte, slot [][]byte) (*types.Transaction, error) {
+	return _RollupBridge.Contract.Withdraw(&_RollupBridge.TransactOpts, id, to, amountGwei, number, account, slot)
+}
+
+// Withdraw is a paid mutator transaction binding the contract method 0xf56917fa.
+//
+// Solidity: function withdraw(uint256 id, address to, uint64 amountGwei, uint64 number, bytes[] account, bytes[] slot) returns()
+func (_RollupBridge *RollupBridgeTransactorSession) Withdraw(id *big.Int, to common.Address, amountGwei uint64, number uint64, account [][]byte, slot [][]byte) (*types.Transaction, error) {
+	return _RollupBridge.Contract.Withdraw(&_RollupBridge.TransactOpts, id, to, amountGwei, number, account, slot)
+}
+
+// Receive is a paid mutator transaction binding the contract receive function.
+//
+// Solidity: receive() payable returns()
+func (_RollupBridge *RollupBridgeTransactor) Receive(opts *bind.TransactOpts) (*types.Transaction, error) {
+	return _RollupBridge.contract.RawTransact(opts, nil) // calldata is disallowed for receive function
+}
+
+// Receive is a paid mutator transaction binding the contract receive function.
+//
+// Solidity: receive() payable returns()
+func (_RollupBridge *RollupBridgeSession) Receive() (*types.Transaction, error) {
+	return _RollupBridge.Contract.Receive(&_RollupBridge.TransactOpts)
+}
+
+// Receive is a paid mutator transaction binding the contract receive function.
+//
+// Solidity: receive() payable returns()
+func (_RollupBridge *RollupBridgeTransactorSession) Receive() (*types.Transaction, error) {
+	return _RollupBridge.Contract.Receive(&_RollupBridge.TransactOpts)
+}
+
+// RollupBridgeAttestedIterator is returned from FilterAttested and is used to iterate over the raw logs and unpacked data for Attested events raised by the RollupBridge contract.
+type RollupBridgeAttestedIterator struct {
+	Event *RollupBridgeAttested // Event containing the contract specifics and raw log
+
+	contract *bind.BoundContract // Generic contract to use for unpacking event data
+	event    string              // Event name to use for unpacking event data
+
+	logs chan types.Log        // Log channel receiving the found contract events
+	sub  ethereum.Subscription // Subscription for errors, completion and termination
+	done bool                  // Whether the subscription completed delivering logs
+	fail error                 // Occurred error to stop iteration
+}
+
+// Next advances the iterator to the subsequent event, returning whether there
+// are any more events found. In case of a retrieval or parsing error, false is
+// returned and Error() can be queried for the exact failure.
+func (it *RollupBridgeAttestedIterator) Next() bool {
+	// If the iterator failed, stop iterating
+	if it.fail != nil {
+		return false
+	}
+	// If the iterator completed, deliver directly whatever's available
+	if it.done {
+		select {
+		case log := <-it.logs:
+			it.Event = new(RollupBridgeAttested)
+			if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+				it.fail = err
+				return false
+			}
+			it.Event.Raw = log
+			return true
+
+		default:
+			return false
+		}
+	}
+	// Iterator still in progress, wait for either a data or an error event
+	select {
+	case log := <-it.logs:
+		it.Event = new(RollupBridgeAttested)
+		if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+			it.fail = err
+			return false
+		}
+		it.Event.Raw = log
+		return true
+
+	case err := <-it.sub.Err():
+		it.done = true
+		it.fail = err
+		return it.Next()
+	}
+}
+
+// Error returns any retrieval or parsing error occurred during filtering.
+func (it *RollupBridgeAttestedIterator) Error() error {
+	return it.fail
+}
+
+// Close terminates the iteration process, releasing any pending underlying
+// resources.
+func (it *RollupBridgeAttestedIterator) Close() error {
+	it.sub.Unsubscribe()
+	return nil
+}
+
+// RollupBridgeAttested represents a Attested event raised by the RollupBridge contract.
+type RollupBridgeAttested struct {
+	Number    uint64
+	Operator  common.Address
+	StateRoot [32]byte
+	Raw       types.Log // Blockchain specific contextual infos
+}
+
+// FilterAttested is a free log retrieval operation binding the contract event 0x39733c58f97835481f44cf1848e57cc4c1eccb9ac2c98f1062ab66283fbf986d.
+//
+// Solidity: event Attested(uint64 indexed number, address indexed operator, bytes32 stateRoot)
+func (_RollupBridge *RollupBridgeFilterer) FilterAttested(opts *bind.FilterOpts, number []uint64, operator []common.Address) (*RollupBridgeAttestedIterator, error) {
+
+	var numberRule []interface{}
+	for _, numberItem := range number {
+		numberRule = append(numberRule, numberItem)
+	}
+	var operatorRule []interface{}
+	for _, operatorItem := range operator {
+		operatorRule = append(operatorRule, operatorItem)
+	}
+
+	logs, sub, err := _RollupBridge.contract.FilterLogs(opts, "Attested", numberRule, operatorRule)
+	if err != nil {
+		return nil, err
+	}
+	return &RollupBridgeAttestedIterator{contract: _RollupBridge.contract, event: "Attested", logs: logs, sub: sub}, nil
+}
+
+// WatchAttested is a free log subscription operation binding the contract event 0x39733c58f97835481f44cf1848e57cc4c1eccb9ac2c98f1062ab66283fbf986d.
+//
+// Solidity: event Attested(uint64 indexed number, address indexed operator, bytes32 stateRoot)
+func (_RollupBridge *RollupBridgeFilterer) WatchAttested(opts *bind.WatchOpts, sink chan<- *RollupBridgeAttested, number []uint64, operator []common.Address) (event.Subscription, error) {
+
+	var numberRule []interface{}
+	for _, numberItem := range number {
+		numberRule = append(numberRule, numberItem)
+	}
+	var operatorRule []interface{}
+	for _, operatorItem := range operator {
+		operatorRule = append(operatorRule, operatorItem)
+	}
+
+	logs, sub, err := _RollupBridge.contract.WatchLogs(opts, "Attested", numberRule, operatorRule)
+	if err != nil {
+		return nil, err
+	}
+	return event.NewSubscription(func(quit <-chan struct{}) error {
+		defer sub.Unsubscribe()
+		for {
+			select {
+			case log := <-logs:
+				// New log arrived, parse the event and forward to the user
+				event := new(RollupBridgeAttested)
+				if err := _RollupBridge.contract.UnpackLog(event, "Attested", log); err != nil {
+					// If the signature doesn't match, skip this log.
+					if errors.Is(err, bind.ErrEventSignatureMismatch) {
+						continue
+					}
+					return err
+				}
+				event.Raw = log
+
+				select {
+				case sink <- event:
+				case err := <-sub.Err():
+					return err
+				case <-quit:
+					return nil
+				}
+			case err := <-sub.Err():
+				return err
+			case <-quit:
+				return nil
+			}
+		}
+	}), nil
+}
+
+// ParseAttested is a log parse operation binding the contract event 0x39733c58f97835481f44cf1848e57cc4c1eccb9ac2c98f1062ab66283fbf986d.
+//
+// Solidity: event Attested(uint64 indexed number, address indexed operator, bytes32 stateRoot)
+func (_RollupBridge *RollupBridgeFilterer) ParseAttested(log types.Log) (*RollupBridgeAttested, error) {
+	event := new(RollupBridgeAttested)
+	if err := _RollupBridge.contract.UnpackLog(event, "Attested", log); err != nil {
+		return nil, err
+	}
+	event.Raw = log
+	return event, nil
+}
+
+// RollupBridgeAttestersChangedIterator is returned from FilterAttestersChanged and is used to iterate over the raw logs and unpacked data for AttestersChanged events raised by the RollupBridge contract.
+type RollupBridgeAttestersChangedIterator struct {
+	Event *RollupBridgeAttestersChanged // Event containing the contract specifics and raw log
+
+	contract *bind.BoundContract // Generic contract to use for unpacking event data
+	event    string              // Event name to use for unpacking event data
+
+	logs chan types.Log        // Log channel receiving the found contract events
+	sub  ethereum.Subscription // Subscription for errors, completion and termination
+	done bool                  // Whether the subscription completed delivering logs
+	fail error                 // Occurred error to stop iteration
+}
+
+// Next advances the iterator to the subsequent event, returning whether there
+// are any more events found. In case of a retrieval or parsing error, false is
+// returned and Error() can be queried for the exact failure.
+func (it *RollupBridgeAttestersChangedIterator) Next() bool {
+	// If the iterator failed, stop iterating
+	if it.fail != nil {
+		return false
+	}
+	// If the iterator completed, deliver directly whatever's available
+	if it.done {
+		select {
+		case log := <-it.logs:
+			it.Event = new(RollupBridgeAttestersChanged)
+			if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+				it.fail = err
+				return false
+			}
+			it.Event.Raw = log
+			return true
+
+		default:
+			return false
+		}
+	}
+	// Iterator still in progress, wait for either a data or an error event
+	select {
+	case log := <-it.logs:
+		it.Event = new(RollupBridgeAttestersChanged)
+		if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+			it.fail = err
+			return false
+		}
+		it.Event.Raw = log
+		return true
+
+	case err := <-it.sub.Err():
+		it.done = true
+		it.fail = err
+		return it.Next()
+	}
+}
+
+// Error returns any retrieval or parsing error occurred during filtering.
+func (it *RollupBridgeAttestersChangedIterator) Error() error {
+	return it.fail
+}
+
+// Close terminates the iteration process, releasing any pending underlying
+// resources.
+func (it *RollupBridgeAttestersChangedIterator) Close() error {
+	it.sub.Unsubscribe()
+	return nil
+}
+
+// RollupBridgeAttestersChanged represents a AttestersChanged event raised by the RollupBridge contract.
+type RollupBridgeAttestersChanged struct {
+	Attesters []common.Address
+	Caps      []uint64
+	Guardian  common.Address
+	Raw       types.Log // Blockchain specific contextual infos
+}
+
+// FilterAttestersChanged is a free log retrieval operation binding the contract event 0x2a531abc8770eeb03847a9c146fb57dcbe462f8a4a6b3a96cfa104ccd4a2048c.
+//
+// Solidity: event AttestersChanged(address[] attesters, uint64[] caps, address guardian)
+func (_RollupBridge *RollupBridgeFilterer) FilterAttestersChanged(opts *bind.FilterOpts) (*RollupBridgeAttestersChangedIterator, error) {
+
+	logs, sub, err := _RollupBridge.contract.FilterLogs(opts, "AttestersChanged")
+	if err != nil {
+		return nil, err
+	}
+	return &RollupBridgeAttestersChangedIterator{contract: _RollupBridge.contract, event: "AttestersChanged", logs: logs, sub: sub}, nil
+}
+
+// WatchAttestersChanged is a free log subscription operation binding the contract event 0x2a531abc8770eeb03847a9c146fb57dcbe462f8a4a6b3a96cfa104ccd4a2048c.
+//
+// Solidity: event AttestersChanged(address[] attesters, uint64[] caps, address guardian)
+func (_RollupBridge *RollupBridgeFilterer) WatchAttestersChanged(opts *bind.WatchOpts, sink chan<- *RollupBridgeAttestersChanged) (event.Subscription, error) {
+
+	logs, sub, err := _RollupBridge.contract.WatchLogs(opts, "AttestersChanged")
+	if err != nil {
+		return nil, err
+	}
+	return event.NewSubscription(func(quit <-chan struct{}) error {
+		defer sub.Unsubscribe()
+		for {
+			select {
+			case log := <-logs:
+				// New log arrived, parse the event and forward to the user
+				event := new(RollupBridgeAttestersChanged)
+				if err := _RollupBridge.contract.UnpackLog(event, "AttestersChanged", log); err != nil {
+					// If the signature doesn't match, skip this log.
+					if errors.Is(err, bind.ErrEventSignatureMismatch) {
+						continue
+					}
+					return err
+				}
+				event.Raw = log
+
+				select {
+				case sink <- event:
+				case err := <-sub.Err():
+					return err
+				case <-quit:
+					return nil
+				}
+			case err := <-sub.Err():
+				return err
+			case <-quit:
+				return nil
+			}
+		}
+	}), nil
+}
+
+// ParseAttestersChanged is a log parse operation binding the contract event 0x2a531abc8770eeb03847a9c146fb57dcbe462f8a4a6b3a96cfa104ccd4a2048c.
+//
+// Solidity: event AttestersChanged(address[] attesters, uint64[] caps, address guardian)
+func (_RollupBridge *RollupBridgeFilterer) ParseAttestersChanged(log types.Log) (*RollupBridgeAttestersChanged, error) {
+	event := new(RollupBridgeAttestersChanged)
+	if err := _RollupBridge.contract.UnpackLog(event, "AttestersChanged", log); err != nil {
+		return nil, err
+	}
+	event.Raw = log
+	return event, nil
+}
+
+// RollupBridgeEntryIterator is returned from FilterEntry and is used to iterate over the raw logs and unpacked data for Entry events raised by the RollupBridge contract.
+type RollupBridgeEntryIterator struct {
+	Event *RollupBridgeEntry // Event containing the contract specifics and raw log
+
+	contract *bind.BoundContract // Generic contract to use for unpacking event data
+	event    string              // Event name to use for unpacking event data
+
+	logs chan types.Log        // Log channel receiving the found contract events
+	sub  ethereum.Subscription // Subscription for errors, completion and termination
+	done bool                  // Whether the subscription completed delivering logs
+	fail error                 // Occurred error to stop iteration
+}
+
+// Next advances the iterator to the subsequent event, returning whether there
+// are any more events found. In case of a retrieval or parsing error, false is
+// returned and Error() can be queried for the exact failure.
+func (it *RollupBridgeEntryIterator) Next() bool {
+	// If the iterator failed, stop iterating
+	if it.fail != nil {
+		return false
+	}
+	// If the iterator completed, deliver directly whatever's available
+	if it.done {
+		select {
+		case log := <-it.logs:
+			it.Event = new(RollupBridgeEntry)
+			if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+				it.fail = err
+				return false
+			}
+			it.Event.Raw = log
+			return true
+
+		default:
+			return false
+		}
+	}
+	// Iterator still in progress, wait for either a data or an error event
+	select {
+	case log := <-it.logs:
+		it.Event = new(RollupBridgeEntry)
+		if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+			it.fail = err
+			return false
+		}
+		it.Event.Raw = log
+		return true
+
+	case err := <-it.sub.Err():
+		it.done = true
+		it.fail = err
+		return it.Next()
+	}
+}
+
+// Error returns any retrieval or parsing error occurred during filtering.
+func (it *RollupBridgeEntryIterator) Error() error {
+	return it.fail
+}
+
+// Close terminates the iteration process, releasing any pending underlying
+// resources.
+func (it *RollupBridgeEntryIterator) Close() error {
+	it.sub.Unsubscribe()
+	return nil
+}
+
+// RollupBridgeEntry represents a Entry event raised by the RollupBridge contract.
+type RollupBridgeEntry struct {
+	Number      uint64
+	From        common.Address
+	To          common.Address
+	AmountGwei  uint64
+	Transaction []byte
+	Raw         types.Log // Blockchain specific contextual infos
+}
+
+// FilterEntry is a free log retrieval operation binding the contract event 0xa740c317e4c5015c5a3ea938ada66ce11d228f3dab2c2389161e5ef454b795ef.
+//
+// Solidity: event Entry(uint64 indexed number, address indexed from, address indexed to, uint64 amountGwei, bytes transaction)
+func (_RollupBridge *RollupBridgeFilterer) FilterEntry(opts *bind.FilterOpts, number []uint64, from []common.Address, to []common.Address) (*RollupBridgeEntryIterator, error) {
+
+	var numberRule []interface{}
+	for _, numberItem := range number {
+		numberRule = append(numberRule, numberItem)
+	}
+	var fromRule []interface{}
+	for _, fromItem := range from {
+		fromRule = append(fromRule, fromItem)
+	}
+	var toRule []interface{}
+	for _, toItem := range to {
+		toRule = append(toRule, toItem)
+	}
+
+	logs, sub, err := _RollupBridge.contract.FilterLogs(opts, "Entry", numberRule, fromRule, toRule)
+	if err != nil {
+		return nil, err
+	}
+	return &RollupBridgeEntryIterator{contract: _RollupBridge.contract, event: "Entry", logs: logs, sub: sub}, nil
+}
+
+// WatchEntry is a free log subscription operation binding the contract event 0xa740c317e4c5015c5a3ea938ada66ce11d228f3dab2c2389161e5ef454b795ef.
+//
+// Solidity: event Entry(uint64 indexed number, address indexed from, address indexed to, uint64 amountGwei, bytes transaction)
+func (_RollupBridge *RollupBridgeFilterer) WatchEntry(opts *bind.WatchOpts, sink chan<- *RollupBridgeEntry, number []uint64, from []common.Address, to []common.Address) (event.Subscription, error) {
+
+	var numberRule []interface{}
+	for _, numberItem := range number {
+		numberRule = append(numberRule, numberItem)
+	}
+	var fromRule []interface{}
+	for _, fromItem := range from {
+		fromRule = append(fromRule, fromItem)
+	}
+	var toRule []interface{}
+	for _, toItem := range to {
+		toRule = append(toRule, toItem)
+	}
+
+	logs, sub, err := _RollupBridge.contract.WatchLogs(opts, "Entry", numberRule, fromRule, toRule)
+	if err != nil {
+		return nil, err
+	}
+	return event.NewSubscription(func(quit <-chan struct{}) error {
+		defer sub.Unsubscribe()
+		for {
+			select {
+			case log := <-logs:
+				// New log arrived, parse the event and forward to the user
+				event := new(RollupBridgeEntry)
+				if err := _RollupBridge.contract.UnpackLog(event, "Entry", log); err != nil {
+					// If the signature doesn't match, skip this log.
+					if errors.Is(err, bind.ErrEventSignatureMismatch) {
+						continue
+					}
+					return err
+				}
+				event.Raw = log
+
+				select {
+				case sink <- event:
+				case err := <-sub.Err():
+					return err
+				case <-quit:
+					return nil
+				}
+			case err := <-sub.Err():
+				return err
+			case <-quit:
+				return nil
+			}
+		}
+	}), nil
+}
+
+// ParseEntry is a log parse operation binding the contract event 0xa740c317e4c5015c5a3ea938ada66ce11d228f3dab2c2389161e5ef454b795ef.
+//
+// Solidity: event Entry(uint64 indexed number, address indexed from, address indexed to, uint64 amountGwei, bytes transaction)
+func (_RollupBridge *RollupBridgeFilterer) ParseEntry(log types.Log) (*RollupBridgeEntry, error) {
+	event := new(RollupBridgeEntry)
+	if err := _RollupBridge.contract.UnpackLog(event, "Entry", log); err != nil {
+		return nil, err
+	}
+	event.Raw = log
+	return event, nil
+}
+
+// RollupBridgePartnerPaidIterator is returned from FilterPartnerPaid and is used to iterate over the raw logs and unpacked data for PartnerPaid events raised by the RollupBridge contract.
+type RollupBridgePartnerPaidIterator struct {
+	Event *RollupBridgePartnerPaid // Event containing the contract specifics and raw log
+
+	contract *bind.BoundContract // Generic contract to use for unpacking event data
+	event    string              // Event name to use for unpacking event data
+
+	logs chan types.Log        // Log channel receiving the found contract events
+	sub  ethereum.Subscription // Subscription for errors, completion and termination
+	done bool                  // Whether the subscription completed delivering logs
+	fail error                 // Occurred error to stop iteration
+}
+
+// Next advances the iterator to the subsequent event, returning whether there
+// are any more events found. In case of a retrieval or parsing error, false is
+// returned and Error() can be queried for the exact failure.
+func (it *RollupBridgePartnerPaidIterator) Next() bool {
+	// If the iterator failed, stop iterating
+	if it.fail != nil {
+		return false
+	}
+	// If the iterator completed, deliver directly whatever's available
+	if it.done {
+		select {
+		case log := <-it.logs:
+			it.Event = new(RollupBridgePartnerPaid)
+			if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+				it.fail = err
+				return false
+			}
+			it.Event.Raw = log
+			return true
+
+		default:
+			return false
+		}
+	}
+	// Iterator still in progress, wait for either a data or an error event
+	select {
+	case log := <-it.logs:
+		it.Event = new(RollupBridgePartnerPaid)
+		if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+			it.fail = err
+			return false
+		}
+		it.Event.Raw = log
+		return true
+
+	case err := <-it.sub.Err():
+		it.done = true
+		it.fail = err
+		return it.Next()
+	}
+}
+
+// Error returns any retrieval or parsing error occurred during filtering.
+func (it *RollupBridgePartnerPaidIterator) Error() error {
+	return it.fail
+}
+
+// Close terminates the iteration process, releasing any pending underlying
+// resources.
+func (it *RollupBridgePartnerPaidIterator) Close() error {
+	it.sub.Unsubscribe()
+	return nil
+}
+
+// RollupBridgePartnerPaid represents a PartnerPaid event raised by the RollupBridge contract.
+type RollupBridgePartnerPaid struct {
+	Partner common.Address
+	Amount  *big.Int
+	Raw     types.Log // Blockchain specific contextual infos
+}
+
+// FilterPartnerPaid is a free log retrieval operation binding the contract event 0x3c6fbdcbcc00920a2274524541804bb5566ced6799b76c834ee66947967d1fbb.
+//
+// Solidity: event PartnerPaid(address indexed partner, uint256 amount)
+func (_RollupBridge *RollupBridgeFilterer) FilterPartnerPaid(opts *bind.FilterOpts, partner []common.Address) (*RollupBridgePartnerPaidIterator, error) {
+
+	var partnerRule []interface{}
+	for _, partnerItem := range partner {
+		partnerRule = append(partnerRule, partnerItem)
+	}
+
+	logs, sub, err := _RollupBridge.contract.FilterLogs(opts, "PartnerPaid", partnerRule)
+	if err != nil {
+		return nil, err
+	}
+	return &RollupBridgePartnerPaidIterator{contract: _RollupBridge.contract, event: "PartnerPaid", logs: logs, sub: sub}, nil
+}
+
+// WatchPartnerPaid is a free log subscription operation binding the contract event 0x3c6fbdcbcc00920a2274524541804bb5566ced6799b76c834ee66947967d1fbb.
+//
+// Solidity: event PartnerPaid(address indexed partner, uint256 amount)
+func (_RollupBridge *RollupBridgeFilterer) WatchPartnerPaid(opts *bind.WatchOpts, sink chan<- *RollupBridgePartnerPaid, partner []common.Address) (event.Subscription, error) {
+
+	var partnerRule []interface{}
+	for _, partnerItem := range partner {
+		partnerRule = append(partnerRule, partnerItem)
+	}
+
+	logs, sub, err := _RollupBridge.contract.WatchLogs(opts, "PartnerPaid", partnerRule)
+	if err != nil {
+		return nil, err
+	}
+	return event.NewSubscription(func(quit <-chan struct{}) error {
+		defer sub.Unsubscribe()
+		for {
+			select {
+			case log := <-logs:
+				// New log arrived, parse the event and forward to the user
+				event := new(RollupBridgePartnerPaid)
+				if err := _RollupBridge.contract.UnpackLog(event, "PartnerPaid", log); err != nil {
+					// If the signature doesn't match, skip this log.
+					if errors.Is(err, bind.ErrEventSignatureMismatch) {
+						continue
+					}
+					return err
+				}
+				event.Raw = log
+
+				select {
+				case sink <- event:
+				case err := <-sub.Err():
+					return err
+				case <-quit:
+					return nil
+				}
+			case err := <-sub.Err():
+				return err
+			case <-quit:
+				return nil
+			}
+		}
+	}), nil
+}
+
+// ParsePartnerPaid is a log parse operation binding the contract event 0x3c6fbdcbcc00920a2274524541804bb5566ced6799b76c834ee66947967d1fbb.
+//
+// Solidity: event PartnerPaid(address indexed partner, uint256 amount)
+func (_RollupBridge *RollupBridgeFilterer) ParsePartnerPaid(log types.Log) (*RollupBridgePartnerPaid, error) {
+	event := new(RollupBridgePartnerPaid)
+	if err := _RollupBridge.contract.UnpackLog(event, "PartnerPaid", log); err != nil {
+		return nil, err
+	}
+	event.Raw = log
+	return event, nil
+}
+
+// RollupBridgeProposalCanceledIterator is returned from FilterProposalCanceled and is used to iterate over the raw logs and unpacked data for ProposalCanceled events raised by the RollupBridge contract.
+type RollupBridgeProposalCanceledIterator struct {
+	Event *RollupBridgeProposalCanceled // Event containing the contract specifics and raw log
+
+	contract *bind.BoundContract // Generic contract to use for unpacking event data
+	event    string              // Event name to use for unpacking event data
+
+	logs chan types.Log        // Log channel receiving the found contract events
+	sub  ethereum.Subscription // Subscription for errors, completion and termination
+	done bool                  // Whether the subscription completed delivering logs
+	fail error                 // Occurred error to stop iteration
+}
+
+// Next advances the iterator to the subsequent event, returning whether there
+// are any more events found. In case of a retrieval or parsing error, false is
+// returned and Error() can be queried for the exact failure.
+func (it *RollupBridgeProposalCanceledIterator) Next() bool {
+	// If the iterator failed, stop iterating
+	if it.fail != nil {
+		return false
+	}
+	// If the iterator completed, deliver directly whatever's available
+	if it.done {
+		select {
+		case log := <-it.logs:
+			it.Event = new(RollupBridgeProposalCanceled)
+			if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+				it.fail = err
+				return false
+			}
+			it.Event.Raw = log
+			return true
+
+		default:
+			return false
+		}
+	}
+	// Iterator still in progress, wait for either a data or an error event
+	select {
+	case log := <-it.logs:
+		it.Event = new(RollupBridgeProposalCanceled)
+		if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+			it.fail = err
+			return false
+		}
+		it.Event.Raw = log
+		return true
+
+	case err := <-it.sub.Err():
+		it.done = true
+		it.fail = err
+		return it.Next()
+	}
+}
+
+// Error returns any retrieval or parsing error occurred during filtering.
+func (it *RollupBridgeProposalCanceledIterator) Error() error {
+	return it.fail
+}
+
+// Close terminates the iteration process, releasing any pending underlying
+// resources.
+func (it *RollupBridgeProposalCanceledIterator) Close() error {
+	it.sub.Unsubscribe()
+	return nil
+}
+
+// RollupBridgeProposalCanceled represents a ProposalCanceled event raised by the RollupBridge contract.
+type RollupBridgeProposalCanceled struct {
+	Id  uint64
+	Raw types.Log // Blockchain specific contextual infos
+}
+
+// FilterProposalCanceled is a free log retrieval operation binding the contract event 0xe5c6a12e7989e74f4c07006b06767eae6da096502bba0f69213882f71242aab2.
+//
+// Solidity: event ProposalCanceled(uint64 indexed id)
+func (_RollupBridge *RollupBridgeFilterer) FilterProposalCanceled(opts *bind.FilterOpts, id []uint64) (*RollupBridgeProposalCanceledIterator, error) {
+
+	var idRule []interface{}
+	for _, idItem := range id {
+		idRule = append(idRule, idItem)
+	}
+
+	logs, sub, err := _RollupBridge.contract.FilterLogs(opts, "ProposalCanceled", idRule)
+	if err != nil {
+		return nil, err
+	}
+	return &RollupBridgeProposalCanceledIterator{contract: _RollupBridge.contract, event: "ProposalCanceled", logs: logs, sub: sub}, nil
+}
+
+// WatchProposalCanceled is a free log subscription operation binding the contract event 0xe5c6a12e7989e74f4c07006b06767eae6da096502bba0f69213882f71242aab2.
+//
+// Solidity: event ProposalCanceled(uint64 indexed id)
+func (_RollupBridge *RollupBridgeFilterer) WatchProposalCanceled(opts *bind.WatchOpts, sink chan<- *RollupBridgeProposalCanceled, id []uint64) (event.Subscription, error) {
+
+	var idRule []interface{}
+	for _, idItem := range id {
+		idRule = append(idRule, idItem)
+	}
+
+	logs, sub, err := _RollupBridge.contract.WatchLogs(opts, "ProposalCanceled", idRule)
+	if err != nil {
+		return nil, err
+	}
+	return event.NewSubscription(func(quit <-chan struct{}) error {
+		defer sub.Unsubscribe()
+		for {
+			select {
+			case log := <-logs:
+				// New log arrived, parse the event and forward to the user
+				event := new(RollupBridgeProposalCanceled)
+				if err := _RollupBridge.contract.UnpackLog(event, "ProposalCanceled", log); err != nil {
+					// If the signature doesn't match, skip this log.
+					if errors.Is(err, bind.ErrEventSignatureMismatch) {
+						continue
+					}
+					return err
+				}
+				event.Raw = log
+
+				select {
+				case sink <- event:
+				case err := <-sub.Err():
+					return err
+				case <-quit:
+					return nil
+				}
+			case err := <-sub.Err():
+				return err
+			case <-quit:
+				return nil
+			}
+		}
+	}), nil
+}
+
+// ParseProposalCanceled is a log parse operation binding the contract event 0xe5c6a12e7989e74f4c07006b06767eae6da096502bba0f69213882f71242aab2.
+//
+// Solidity: event ProposalCanceled(uint64 indexed id)
+func (_RollupBridge *RollupBridgeFilterer) ParseProposalCanceled(log types.Log) (*RollupBridgeProposalCanceled, error) {
+	event := new(RollupBridgeProposalCanceled)
+	if err := _RollupBridge.contract.UnpackLog(event, "ProposalCanceled", log); err != nil {
+		return nil, err
+	}
+	event.Raw = log
+	return event, nil
+}
+
+// RollupBridgeProposedIterator is returned from FilterProposed and is used to iterate over the raw logs and unpacked data for Proposed events raised by the RollupBridge contract.
+type RollupBridgeProposedIterator struct {
+	Event *RollupBridgeProposed // Event containing the contract specifics and raw log
+
+	contract *bind.BoundContract // Generic contract to use for unpacking event data
+	event    string              // Event name to use for unpacking event data
+
+	logs chan types.Log        // Log channel receiving the found contract events
+	sub  ethereum.Subscription // Subscription for errors, completion and termination
+	done bool                  // Whether the subscription completed delivering logs
+	fail error                 // Occurred error to stop iteration
+}
+
+// Next advances the iterator to the subsequent event, returning whether there
+// are any more events found. In case of a retrieval or parsing error, false is
+// returned and Error() can be queried for the exact failure.
+func (it *RollupBridgeProposedIterator) Next() bool {
+	// If the iterator failed, stop iterating
+	if it.fail != nil {
+		return false
+	}
+	// If the iterator completed, deliver directly whatever's available
+	if it.done {
+		select {
+		case log := <-it.logs:
+			it.Event = new(RollupBridgeProposed)
+			if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+				it.fail = err
+				return false
+			}
+			it.Event.Raw = log
+			return true
+
+		default:
+			return false
+		}
+	}
+	// Iterator still in progress, wait for either a data or an error event
+	select {
+	case log := <-it.logs:
+		it.Event = new(RollupBridgeProposed)
+		if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+			it.fail = err
+			return false
+		}
+		it.Event.Raw = log
+		return true
+
+	case err := <-it.sub.Err():
+		it.done = true
+		it.fail = err
+		return it.Next()
+	}
+}
+
+// Error returns any retrieval or parsing error occurred during filtering.
+func (it *RollupBridgeProposedIterator) Error() error {
+	return it.fail
+}
+
+// Close terminates the iteration process, releasing any pending underlying
+// resources.
+func (it *RollupBridgeProposedIterator) Close() error {
+	it.sub.Unsubscribe()
+	return nil
+}
+
+// RollupBridgeProposed represents a Proposed event raised by the RollupBridge contract.
+type RollupBridgeProposed struct {
+	Id        uint64
+	Recovery  bool
+	Attesters []common.Address
+	Guardian  common.Address
+	ReadyAt   *big.Int
+	Raw       types.Log // Blockchain specific contextual infos
+}
+
+// FilterProposed is a free log retrieval operation binding the contract event 0xc53dd50498f59dbf2774ae6381ff2b88882ca3d862174ee12386f844d505e55c.
+//
+// Solidity: event Proposed(uint64 indexed id, bool recovery, address[] attesters, address guardian, uint256 readyAt)
+func (_RollupBridge *RollupBridgeFilterer) FilterProposed(opts *bind.FilterOpts, id []uint64) (*RollupBridgeProposedIterator, error) {
+
+	var idRule []interface{}
+	for _, idItem := range id {
+		idRule = append(idRule, idItem)
+	}
+
+	logs, sub, err := _RollupBridge.contract.FilterLogs(opts, "Proposed", idRule)
+	if err != nil {
+		return nil, err
+	}
+	return &RollupBridgeProposedIterator{contract: _RollupBridge.contract, event: "Proposed", logs: logs, sub: sub}, nil
+}
+
+// WatchProposed is a free log subscription operation binding the contract event 0xc53dd50498f59dbf2774ae6381ff2b88882ca3d862174ee12386f844d505e55c.
+//
+// Solidity: event Proposed(uint64 indexed id, bool recovery, address[] attesters, address guardian, uint256 readyAt)
+func (_RollupBridge *RollupBridgeFilterer) WatchProposed(opts *bind.WatchOpts, sink chan<- *RollupBridgeProposed, id []uint64) (event.Subscription, error) {
+
+	var idRule []interface{}
+	for _, idItem := range id {
+		idRule = append(idRule, idItem)
+	}
+
+	logs, sub, err := _RollupBridge.contract.WatchLogs(opts, "Proposed", idRule)
+	if err != nil {
+		return nil, err
+	}
+	return event.NewSubscription(func(quit <-chan struct{}) error {
+		defer sub.Unsubscribe()
+		for {
+			select {
+			case log := <-logs:
+				// New log arrived, parse the event and forward to the user
+				event := new(RollupBridgeProposed)
+				if err := _RollupBridge.contract.UnpackLog(event, "Proposed", log); err != nil {
+					// If the signature doesn't match, skip this log.
+					if errors.Is(err, bind.ErrEventSignatureMismatch) {
+						continue
+					}
+					return err
+				}
+				event.Raw = log
+
+				select {
+				case sink <- event:
+				case err := <-sub.Err():
+					return err
+				case <-quit:
+					return nil
+				}
+			case err := <-sub.Err():
+				return err
+			case <-quit:
+				return nil
+			}
+		}
+	}), nil
+}
+
+// ParseProposed is a log parse operation binding the contract event 0xc53dd50498f59dbf2774ae6381ff2b88882ca3d862174ee12386f844d505e55c.
+//
+// Solidity: event Proposed(uint64 indexed id, bool recovery, address[] attesters, address guardian, uint256 readyAt)
+func (_RollupBridge *RollupBridgeFilterer) ParseProposed(log types.Log) (*RollupBridgeProposed, error) {
+	event := new(RollupBridgeProposed)
+	if err := _RollupBridge.contract.UnpackLog(event, "Proposed", log); err != nil {
+		return nil, err
+	}
+	event.Raw = log
+	return event, nil
+}
+
+// RollupBridgeRootAcceptedIterator is returned from FilterRootAccepted and is used to iterate over the raw logs and unpacked data for RootAccepted events raised by the RollupBridge contract.
+type RollupBridgeRootAcceptedIterator struct {
+	Event *RollupBridgeRootAccepted // Event containing the contract specifics and raw log
+
+	contract *bind.BoundContract // Generic contract to use for unpacking event data
+	event    string              // Event name to use for unpacking event data
+
+	logs chan types.Log        // Log channel receiving the found contract events
+	sub  ethereum.Subscription // Subscription for errors, completion and termination
+	done bool                  // Whether the subscription completed delivering logs
+	fail error                 // Occurred error to stop iteration
+}
+
+// Next advances the iterator to the subsequent event, returning whether there
+// are any more events found. In case of a retrieval or parsing error, false is
+// returned and Error() can be queried for the exact failure.
+func (it *RollupBridgeRootAcceptedIterator) Next() bool {
+	// If the iterator failed, stop iterating
+	if it.fail != nil {
+		return false
+	}
+	// If the iterator completed, deliver directly whatever's available
+	if it.done {
+		select {
+		case log := <-it.logs:
+			it.Event = new(RollupBridgeRootAccepted)
+			if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+				it.fail = err
+				return false
+			}
+			it.Event.Raw = log
+			return true
+
+		default:
+			return false
+		}
+	}
+	// Iterator still in progress, wait for either a data or an error event
+	select {
+	case log := <-it.logs:
+		it.Event = new(RollupBridgeRootAccepted)
+		if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+			it.fail = err
+			return false
+		}
+		it.Event.Raw = log
+		return true
+
+	case err := <-it.sub.Err():
+		it.done = true
+		it.fail = err
+		return it.Next()
+	}
+}
+
+// Error returns any retrieval or parsing error occurred during filtering.
+func (it *RollupBridgeRootAcceptedIterator) Error() error {
+	return it.fail
+}
+
+// Close terminates the iteration process, releasing any pending underlying
+// resources.
+func (it *RollupBridgeRootAcceptedIterator) Close() error {
+	it.sub.Unsubscribe()
+	return nil
+}
+
+// RollupBridgeRootAccepted represents a RootAccepted event raised by the RollupBridge contract.
+type RollupBridgeRootAccepted struct {
+	Number    uint64
+	StateRoot [32]byte
+	ExitsFrom *big.Int
+	Raw       types.Log // Blockchain specific contextual infos
+}
+
+// FilterRootAccepted is a free log retrieval operation binding the contract event 0x89fda67bb7c635090672dded455c78d23db45eb5af3e122884c878aa1b0207c2.
+//
+// Solidity: event RootAccepted(uint64 indexed number, bytes32 stateRoot, uint256 exitsFrom)
+func (_RollupBridge *RollupBridgeFilterer) FilterRootAccepted(opts *bind.FilterOpts, number []uint64) (*RollupBridgeRootAcceptedIterator, error) {
+
+	var numberRule []interface{}
+	for _, numberItem := range number {
+		numberRule = append(numberRule, numberItem)
+	}
+
+	logs, sub, err := _RollupBridge.contract.FilterLogs(opts, "RootAccepted", numberRule)
+	if err != nil {
+		return nil, err
+	}
+	return &RollupBridgeRootAcceptedIterator{contract: _RollupBridge.contract, event: "RootAccepted", logs: logs, sub: sub}, nil
+}
+
+// WatchRootAccepted is a free log subscription operation binding the contract event 0x89fda67bb7c635090672dded455c78d23db45eb5af3e122884c878aa1b0207c2.
+//
+// Solidity: event RootAccepted(uint64 indexed number, bytes32 stateRoot, uint256 exitsFrom)
+func (_RollupBridge *RollupBridgeFilterer) WatchRootAccepted(opts *bind.WatchOpts, sink chan<- *RollupBridgeRootAccepted, number []uint64) (event.Subscription, error) {
+
+	var numberRule []interface{}
+	for _, numberItem := range number {
+		numberRule = append(numberRule, numberItem)
+	}
+
+	logs, sub, err := _RollupBridge.contract.WatchLogs(opts, "RootAccepted", numberRule)
+	if err != nil {
+		return nil, err
+	}
+	return event.NewSubscription(func(quit <-chan struct{}) error {
+		defer sub.Unsubscribe()
+		for {
+			select {
+			case log := <-logs:
+				// New log arrived, parse the event and forward to the user
+				event := new(RollupBridgeRootAccepted)
+				if err := _RollupBridge.contract.UnpackLog(event, "RootAccepted", log); err != nil {
+					// If the signature doesn't match, skip this log.
+					if errors.Is(err, bind.ErrEventSignatureMismatch) {
+						continue
+					}
+					return err
+				}
+				event.Raw = log
+
+				select {
+				case sink <- event:
+				case err := <-sub.Err():
+					return err
+				case <-quit:
+					return nil
+				}
+			case err := <-sub.Err():
+				return err
+			case <-quit:
+				return nil
+			}
+		}
+	}), nil
+}
+
+// ParseRootAccepted is a log parse operation binding the contract event 0x89fda67bb7c635090672dded455c78d23db45eb5af3e122884c878aa1b0207c2.
+//
+// Solidity: event RootAccepted(uint64 indexed number, bytes32 stateRoot, uint256 exitsFrom)
+func (_RollupBridge *RollupBridgeFilterer) ParseRootAccepted(log types.Log) (*RollupBridgeRootAccepted, error) {
+	event := new(RollupBridgeRootAccepted)
+	if err := _RollupBridge.contract.UnpackLog(event, "RootAccepted", log); err != nil {
+		return nil, err
+	}
+	event.Raw = log
+	return event, nil
+}
+
+// RollupBridgeRootDroppedIterator is returned from FilterRootDropped and is used to iterate over the raw logs and unpacked data for RootDropped events raised by the RollupBridge contract.
+type RollupBridgeRootDroppedIterator struct {
+	Event *RollupBridgeRootDropped // Event containing the contract specifics and raw log
+
+	contract *bind.BoundContract // Generic contract to use for unpacking event data
+	event    string              // Event name to use for unpacking event data
+
+	logs chan types.Log        // Log channel receiving the found contract events
+	sub  ethereum.Subscription // Subscription for errors, completion and termination
+	done bool                  // Whether the subscription completed delivering logs
+	fail error                 // Occurred error to stop iteration
+}
+
+// Next advances the iterator to the subsequent event, returning whether there
+// are any more events found. In case of a retrieval or parsing error, false is
+// returned and Error() can be queried for the exact failure.
+func (it *RollupBridgeRootDroppedIterator) Next() bool {
+	// If the iterator failed, stop iterating
+	if it.fail != nil {
+		return false
+	}
+	// If the iterator completed, deliver directly whatever's available
+	if it.done {
+		select {
+		case log := <-it.logs:
+			it.Event = new(RollupBridgeRootDropped)
+			if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+				it.fail = err
+				return false
+			}
+			it.Event.Raw = log
+			return true
+
+		default:
+			return false
+		}
+	}
+	// Iterator still in progress, wait for either a data or an error event
+	select {
+	case log := <-it.logs:
+		it.Event = new(RollupBridgeRootDropped)
+		if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+			it.fail = err
+			return false
+		}
+		it.Event.Raw = log
+		return true
+
+	case err := <-it.sub.Err():
+		it.done = true
+		it.fail = err
+		return it.Next()
+	}
+}
+
+// Error returns any retrieval or parsing error occurred during filtering.
+func (it *RollupBridgeRootDroppedIterator) Error() error {
+	return it.fail
+}
+
+// Close terminates the iteration process, releasing any pending underlying
+// resources.
+func (it *RollupBridgeRootDroppedIterator) Close() error {
+	it.sub.Unsubscribe()
+	return nil
+}
+
+// RollupBridgeRootDropped represents a RootDropped event raised by the RollupBridge contract.
+type RollupBridgeRootDropped struct {
+	Number    uint64
+	StateRoot [32]byte
+	Raw       types.Log // Blockchain specific contextual infos
+}
+
+// FilterRootDropped is a free log retrieval operation binding the contract event 0x39e739ed39856d5634d96e7139cc117ce6ec6a4e2dbca184e29e4b0ac4d03889.
+//
+// Solidity: event RootDropped(uint64 indexed number, bytes32 stateRoot)
+func (_RollupBridge *RollupBridgeFilterer) FilterRootDropped(opts *bind.FilterOpts, number []uint64) (*RollupBridgeRootDroppedIterator, error) {
+
+	var numberRule []interface{}
+	for _, numberItem := range number {
+		numberRule = append(numberRule, numberItem)
+	}
+
+	logs, sub, err := _RollupBridge.contract.FilterLogs(opts, "RootDropped", numberRule)
+	if err != nil {
+		return nil, err
+	}
+	return &RollupBridgeRootDroppedIterator{contract: _RollupBridge.contract, event: "RootDropped", logs: logs, sub: sub}, nil
+}
+
+// WatchRootDropped is a free log subscription operation binding the contract event 0x39e739ed39856d5634d96e7139cc117ce6ec6a4e2dbca184e29e4b0ac4d03889.
+//
+// Solidity: event RootDropped(uint64 indexed number, bytes32 stateRoot)
+func (_RollupBridge *RollupBridgeFilterer) WatchRootDropped(opts *bind.WatchOpts, sink chan<- *RollupBridgeRootDropped, number []uint64) (event.Subscription, error) {
+
+	var numberRule []interface{}
+	for _, numberItem := range number {
+		numberRule = append(numberRule, numberItem)
+	}
+
+	logs, sub, err := _RollupBridge.contract.WatchLogs(opts, "RootDropped", numberRule)
+	if err != nil {
+		return nil, err
+	}
+	return event.NewSubscription(func(quit <-chan struct{}) error {
+		defer sub.Unsubscribe()
+		for {
+			select {
+			case log := <-logs:
+				// New log arrived, parse the event and forward to the user
+				event := new(RollupBridgeRootDropped)
+				if err := _RollupBridge.contract.UnpackLog(event, "RootDropped", log); err != nil {
+					// If the signature doesn't match, skip this log.
+					if errors.Is(err, bind.ErrEventSignatureMismatch) {
+						continue
+					}
+					return err
+				}
+				event.Raw = log
+
+				select {
+				case sink <- event:
+				case err := <-sub.Err():
+					return err
+				case <-quit:
+					return nil
+				}
+			case err := <-sub.Err():
+				return err
+			case <-quit:
+				return nil
+			}
+		}
+	}), nil
+}
+
+// ParseRootDropped is a log parse operation binding the contract event 0x39e739ed39856d5634d96e7139cc117ce6ec6a4e2dbca184e29e4b0ac4d03889.
+//
+// Solidity: event RootDropped(uint64 indexed number, bytes32 stateRoot)
+func (_RollupBridge *RollupBridgeFilterer) ParseRootDropped(log types.Log) (*RollupBridgeRootDropped, error) {
+	event := new(RollupBridgeRootDropped)
+	if err := _RollupBridge.contract.UnpackLog(event, "RootDropped", log); err != nil {
+		return nil, err
+	}
+	event.Raw = log
+	return event, nil
+}
+
+// RollupBridgeVetoedIterator is returned from FilterVetoed and is used to iterate over the raw logs and unpacked data for Vetoed events raised by the RollupBridge contract.
+type RollupBridgeVetoedIterator struct {
+	Event *RollupBridgeVetoed // Event containing the contract specifics and raw log
+
+	contract *bind.BoundContract // Generic contract to use for unpacking event data
+	event    string              // Event name to use for unpacking event data
+
+	logs chan types.Log        // Log channel receiving the found contract events
+	sub  ethereum.Subscription // Subscription for errors, completion and termination
+	done bool                  // Whether the subscription completed delivering logs
+	fail error                 // Occurred error to stop iteration
+}
+
+// Next advances the iterator to the subsequent event, returning whether there
+// are any more events found. In case of a retrieval or parsing error, false is
+// returned and Error() can be queried for the exact failure.
+func (it *RollupBridgeVetoedIterator) Next() bool {
+	// If the iterator failed, stop iterating
+	if it.fail != nil {
+		return false
+	}
+	// If the iterator completed, deliver directly whatever's available
+	if it.done {
+		select {
+		case log := <-it.logs:
+			it.Event = new(RollupBridgeVetoed)
+			if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+				it.fail = err
+				return false
+			}
+			it.Event.Raw = log
+			return true
+
+		default:
+			return false
+		}
+	}
+	// Iterator still in progress, wait for either a data or an error event
+	select {
+	case log := <-it.logs:
+		it.Event = new(RollupBridgeVetoed)
+		if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+			it.fail = err
+			return false
+		}
+		it.Event.Raw = log
+		return true
+
+	case err := <-it.sub.Err():
+		it.done = true
+		it.fail = err
+		return it.Next()
+	}
+}
+
+// Error returns any retrieval or parsing error occurred during filtering.
+func (it *RollupBridgeVetoedIterator) Error() error {
+	return it.fail
+}
+
+// Close terminates the iteration process, releasing any pending underlying
+// resources.
+func (it *RollupBridgeVetoedIterator) Close() error {
+	it.sub.Unsubscribe()
+	return nil
+}
+
+// RollupBridgeVetoed represents a Vetoed event raised by the RollupBridge contract.
+type RollupBridgeVetoed struct {
+	Id  uint64
+	By  common.Address
+	Raw types.Log // Blockchain specific contextual infos
+}
+
+// FilterVetoed is a free log retrieval operation binding the contract event 0x30088e093742f6f8a1bc924699bb4836cbe357ee3dec1c359690fd631c64a805.
+//
+// Solidity: event Vetoed(uint64 indexed id, address indexed by)
+func (_RollupBridge *RollupBridgeFilterer) FilterVetoed(opts *bind.FilterOpts, id []uint64, by []common.Address) (*RollupBridgeVetoedIterator, error) {
+
+	var idRule []interface{}
+	for _, idItem := range id {
+		idRule = append(idRule, idItem)
+	}
+	var byRule []interface{}
+	for _, byItem := range by {
+		byRule = append(byRule, byItem)
+	}
+
+	logs, sub, err := _RollupBridge.contract.FilterLogs(opts, "Vetoed", idRule, byRule)
+	if err != nil {
+		return nil, err
+	}
+	return &RollupBridgeVetoedIterator{contract: _RollupBridge.contract, event: "Vetoed", logs: logs, sub: sub}, nil
+}
+
+// WatchVetoed is a free log subscription operation binding the contract event 0x30088e093742f6f8a1bc924699bb4836cbe357ee3dec1c359690fd631c64a805.
+//
+// Solidity: event Vetoed(uint64 indexed id, address indexed by)
+func (_RollupBridge *RollupBridgeFilterer) WatchVetoed(opts *bind.WatchOpts, sink chan<- *RollupBridgeVetoed, id []uint64, by []common.Address) (event.Subscription, error) {
+
+	var idRule []interface{}
+	for _, idItem := range id {
+		idRule = append(idRule, idItem)
+	}
+	var byRule []interface{}
+	for _, byItem := range by {
+		byRule = append(byRule, byItem)
+	}
+
+	logs, sub, err := _RollupBridge.contract.WatchLogs(opts, "Vetoed", idRule, byRule)
+	if err != nil {
+		return nil, err
+	}
+	return event.NewSubscription(func(quit <-chan struct{}) error {
+		defer sub.Unsubscribe()
+		for {
+			select {
+			case log := <-logs:
+				// New log arrived, parse the event and forward to the user
+				event := new(RollupBridgeVetoed)
+				if err := _RollupBridge.contract.UnpackLog(event, "Vetoed", log); err != nil {
+					// If the signature doesn't match, skip this log.
+					if errors.Is(err, bind.ErrEventSignatureMismatch) {
+						continue
+					}
+					return err
+				}
+				event.Raw = log
+
+				select {
+				case sink <- event:
+				case err := <-sub.Err():
+					return err
+				case <-quit:
+					return nil
+				}
+			case err := <-sub.Err():
+				return err
+			case <-quit:
+				return nil
+			}
+		}
+	}), nil
+}
+
+// ParseVetoed is a log parse operation binding the contract event 0x30088e093742f6f8a1bc924699bb4836cbe357ee3dec1c359690fd631c64a805.
+//
+// Solidity: event Vetoed(uint64 indexed id, address indexed by)
+func (_RollupBridge *RollupBridgeFilterer) ParseVetoed(log types.Log) (*RollupBridgeVetoed, error) {
+	event := new(RollupBridgeVetoed)
+	if err := _RollupBridge.contract.UnpackLog(event, "Vetoed", log); err != nil {
+		return nil, err
+	}
+	event.Raw = log
+	return event, nil
+}
+
+// RollupBridgeVotedIterator is returned from FilterVoted and is used to iterate over the raw logs and unpacked data for Voted events raised by the RollupBridge contract.
+type RollupBridgeVotedIterator struct {
+	Event *RollupBridgeVoted // Event containing the contract specifics and raw log
+
+	contract *bind.BoundContract // Generic contract to use for unpacking event data
+	event    string              // Event name to use for unpacking event data
+
+	logs chan types.Log        // Log channel receiving the found contract events
+	sub  ethereum.Subscription // Subscription for errors, completion and termination
+	done bool                  // Whether the subscription completed delivering logs
+	fail error                 // Occurred error to stop iteration
+}
+
+// Next advances the iterator to the subsequent event, returning whether there
+// are any more events found. In case of a retrieval or parsing error, false is
+// returned and Error() can be queried for the exact failure.
+func (it *RollupBridgeVotedIterator) Next() bool {
+	// If the iterator failed, stop iterating
+	if it.fail != nil {
+		return false
+	}
+	// If the iterator completed, deliver directly whatever's available
+	if it.done {
+		select {
+		case log := <-it.logs:
+			it.Event = new(RollupBridgeVoted)
+			if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+				it.fail = err
+				return false
+			}
+			it.Event.Raw = log
+			return true
+
+		default:
+			return false
+		}
+	}
+	// Iterator still in progress, wait for either a data or an error event
+	select {
+	case log := <-it.logs:
+		it.Event = new(RollupBridgeVoted)
+		if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+			it.fail = err
+			return false
+		}
+		it.Event.Raw = log
+		return true
+
+	case err := <-it.sub.Err():
+		it.done = true
+		it.fail = err
+		return it.Next()
+	}
+}
+
+// Error returns any retrieval or parsing error occurred during filtering.
+func (it *RollupBridgeVotedIterator) Error() error {
+	return it.fail
+}
+
+// Close terminates the iteration process, releasing any pending underlying
+// resources.
+func (it *RollupBridgeVotedIterator) Close() error {
+	it.sub.Unsubscribe()
+	return nil
+}
+
+// RollupBridgeVoted represents a Voted event raised by the RollupBridge contract.
+type RollupBridgeVoted struct {
+	Operator  common.Address
+	Attesters []common.Address
+	Guardian  common.Address
+	Raw       types.Log // Blockchain specific contextual infos
+}
+
+// FilterVoted is a free log retrieval operation binding the contract event 0xe3aacb3fc3a14e3809d7189ebdfb7814a0ef75e18cda7300b71b81b27b0ec9c6.
+//
+// Solidity: event Voted(address indexed operator, address[] attesters, address guardian)
+func (_RollupBridge *RollupBridgeFilterer) FilterVoted(opts *bind.FilterOpts, operator []common.Address) (*RollupBridgeVotedIterator, error) {
+
+	var operatorRule []interface{}
+	for _, operatorItem := range operator {
+		operatorRule = append(operatorRule, operatorItem)
+	}
+
+	logs, sub, err := _RollupBridge.contract.FilterLogs(opts, "Voted", operatorRule)
+	if err != nil {
+		return nil, err
+	}
+	return &RollupBridgeVotedIterator{contract: _RollupBridge.contract, event: "Voted", logs: logs, sub: sub}, nil
+}
+
+// WatchVoted is a free log subscription operation binding the contract event 0xe3aacb3fc3a14e3809d7189ebdfb7814a0ef75e18cda7300b71b81b27b0ec9c6.
+//
+// Solidity: event Voted(address indexed operator, address[] attesters, address guardian)
+func (_RollupBridge *RollupBridgeFilterer) WatchVoted(opts *bind.WatchOpts, sink chan<- *RollupBridgeVoted, operator []common.Address) (event.Subscription, error) {
+
+	var operatorRule []interface{}
+	for _, operatorItem := range operator {
+		operatorRule = append(operatorRule, operatorItem)
+	}
+
+	logs, sub, err := _RollupBridge.contract.WatchLogs(opts, "Voted", operatorRule)
+	if err != nil {
+		return nil, err
+	}
+	return event.NewSubscription(func(quit <-chan struct{}) error {
+		defer sub.Unsubscribe()
+		for {
+			select {
+			case log := <-logs:
+				// New log arrived, parse the event and forward to the user
+				event := new(RollupBridgeVoted)
+				if err := _RollupBridge.contract.UnpackLog(event, "Voted", log); err != nil {
+					// If the signature doesn't match, skip this log.
+					if errors.Is(err, bind.ErrEventSignatureMismatch) {
+						continue
+					}
+					return err
+				}
+				event.Raw = log
+
+				select {
+				case sink <- event:
+				case err := <-sub.Err():
+					return err
+				case <-quit:
+					return nil
+				}
+			case err := <-sub.Err():
+				return err
+			case <-quit:
+				return nil
+			}
+		}
+	}), nil
+}
+
+// ParseVoted is a log parse operation binding the contract event 0xe3aacb3fc3a14e3809d7189ebdfb7814a0ef75e18cda7300b71b81b27b0ec9c6.
+//
+// Solidity: event Voted(address indexed operator, address[] attesters, address guardian)
+func (_RollupBridge *RollupBridgeFilterer) ParseVoted(log types.Log) (*RollupBridgeVoted, error) {
+	event := new(RollupBridgeVoted)
+	if err := _RollupBridge.contract.UnpackLog(event, "Voted", log); err != nil {
+		return nil, err
+	}
+	event.Raw = log
+	return event, nil
+}
+
+// RollupBridgeWithdrawnIterator is returned from FilterWithdrawn and is used to iterate over the raw logs and unpacked data for Withdrawn events raised by the RollupBridge contract.
+type RollupBridgeWithdrawnIterator struct {
+	Event *RollupBridgeWithdrawn // Event containing the contract specifics and raw log
+
+	contract *bind.BoundContract // Generic contract to use for unpacking event data
+	event    string              // Event name to use for unpacking event data
+
+	logs chan types.Log        // Log channel receiving the found contract events
+	sub  ethereum.Subscription // Subscription for errors, completion and termination
+	done bool                  // Whether the subscription completed delivering logs
+	fail error                 // Occurred error to stop iteration
+}
+
+// Next advances the iterator to the subsequent event, returning whether there
+// are any more events found. In case of a retrieval or parsing error, false is
+// returned and Error() can be queried for the exact failure.
+func (it *RollupBridgeWithdrawnIterator) Next() bool {
+	// If the iterator failed, stop iterating
+	if it.fail != nil {
+		return false
+	}
+	// If the iterator completed, deliver directly whatever's available
+	if it.done {
+		select {
+		case log := <-it.logs:
+			it.Event = new(RollupBridgeWithdrawn)
+			if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+				it.fail = err
+				return false
+			}
+			it.Event.Raw = log
+			return true
+
+		default:
+			return false
+		}
+	}
+	// Iterator still in progress, wait for either a data or an error event
+	select {
+	case log := <-it.logs:
+		it.Event = new(RollupBridgeWithdrawn)
+		if err := it.contract.UnpackLog(it.Event, it.event, log); err != nil {
+			it.fail = err
+			return false
+		}
+		it.Event.Raw = log
+		return true
+
+	case err := <-it.sub.Err():
+		it.done = true
+		it.fail = err
+		return it.Next()
+	}
+}
+
+// Error returns any retrieval or parsing error occurred during filtering.
+func (it *RollupBridgeWithdrawnIterator) Error() error {
+	return it.fail
+}
+
+// Close terminates the iteration process, releasing any pending underlying
+// resources.
+func (it *RollupBridgeWithdrawnIterator) Close() error {
+	it.sub.Unsubscribe()
+	return nil
+}
+
+// RollupBridgeWithdrawn represents a Withdrawn event raised by the RollupBridge contract.
+type RollupBridgeWithdrawn struct {
+	Id         *big.Int
+	To         common.Address
+	AmountGwei uint64
+	Raw        types.Log // Blockchain specific contextual infos
+}
+
+// FilterWithdrawn is a free log retrieval operation binding the contract event 0xc72841bf5e7da40e3776249ecf8771ab7ae16d74feee69f437d69ec0f7618c35.
+//
+// Solidity: event Withdrawn(uint256 indexed id, address indexed to, uint64 amountGwei)
+func (_RollupBridge *RollupBridgeFilterer) FilterWithdrawn(opts *bind.FilterOpts, id []*big.Int, to []common.Address) (*RollupBridgeWithdrawnIterator, error) {
+
+	var idRule []interface{}
+	for _, idItem := range id {
+		idRule = append(idRule, idItem)
+	}
+	var toRule []interface{}
+	for _, toItem := range to {
+		toRule = append(toRule, toItem)
+	}
+
+	logs, sub, err := _RollupBridge.contract.FilterLogs(opts, "Withdrawn", idRule, toRule)
+	if err != nil {
+		return nil, err
+	}
+	return &RollupBridgeWithdrawnIterator{contract: _RollupBridge.contract, event: "Withdrawn", logs: logs, sub: sub}, nil
+}
+
+// WatchWithdrawn is a free log subscription operation binding the contract event 0xc72841bf5e7da40e3776249ecf8771ab7ae16d74feee69f437d69ec0f7618c35.
+//
+// Solidity: event Withdrawn(uint256 indexed id, address indexed to, uint64 amountGwei)
+func (_RollupBridge *RollupBridgeFilterer) WatchWithdrawn(opts *bind.WatchOpts, sink chan<- *RollupBridgeWithdrawn, id []*big.Int, to []common.Address) (event.Subscription, error) {
+
+	var idRule []interface{}
+	for _, idItem := range id {
+		idRule = append(idRule, idItem)
+	}
+	var toRule []interface{}
+	for _, toItem := range to {
+		toRule = append(toRule, toItem)
+	}
+
+	logs, sub, err := _RollupBridge.contract.WatchLogs(opts, "Withdrawn", idRule, toRule)
+	if err != nil {
+		return nil, err
+	}
+	return event.NewSubscription(func(quit <-chan struct{}) error {
+		defer sub.Unsubscribe()
+		for {
+			select {
+			case log := <-logs:
+				// New log arrived, parse the event and forward to the user
+				event := new(RollupBridgeWithdrawn)
+				if err := _RollupBridge.contract.UnpackLog(event, "Withdrawn", log); err != nil {
+					// If the signature doesn't match, skip this log.
+					if errors.Is(err, bind.ErrEventSignatureMismatch) {
+						continue
+					}
+					return err
+				}
+				event.Raw = log
+
+				select {
+				case sink <- event:
+				case err := <-sub.Err():
+					return err
+				case <-quit:
+					return nil
+				}
+			case err := <-sub.Err():
+				return err
+			case <-quit:
+				return nil
+			}
+		}
+	}), nil
+}
+
+// ParseWithdrawn is a log parse operation binding the contract event 0xc72841bf5e7da40e3776249ecf8771ab7ae16d74feee69f437d69ec0f7618c35.
+//
+// Solidity: event Withdrawn(uint256 indexed id, address indexed to, uint64 amountGwei)
+func (_RollupBridge *RollupBridgeFilterer) ParseWithdrawn(log types.Log) (*RollupBridgeWithdrawn, error) {
+	event := new(RollupBridgeWithdrawn)
+	if err := _RollupBridge.contract.UnpackLog(event, "Withdrawn", log); err != nil {
 		return nil, err
 	}
 	event.Raw = log

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: MIT
 pragma solidity ^0.8.30;
 
-/// @notice A validity proof of a rollup: that its rules lead to a state. It finds what the rollup is made of on L1: the
-/// inbox's running hash in the Rollup that asks, sequencer blocks in the LightClient, and their contents with the
-/// library Namespaces.
+/// @notice A verifier of validity proofs for the Rollup contract. It can read all inputs of the rollup on L1: the
+/// inbox's running hash from the calling contract, sequencer blocks from the LightClient, and their contents through
+/// the Namespaces library.
 interface IRootProof {
-    /// @notice Whether the rollup's block of this number has this state root.
+    /// @notice Whether the proof shows that the rollup block with this number has this state root.
     function holds(uint64 number, bytes32 stateRoot, bytes calldata proof) external view returns (bool);
 }

@@ -8,7 +8,7 @@ import {BlockWords} from "../lib/Words.sol";
 import {Namespaces} from "./Namespaces.sol";
 
 /// @title NamespaceReader
-/// @notice The library Namespaces for whoever would rather call than link it. It keeps nothing.
+/// @notice Exposes the Namespaces library as a stateless contract.
 contract NamespaceReader {
     ILightClient public immutable LIGHT_CLIENT;
     bytes32 public immutable DOMAIN;
@@ -17,7 +17,7 @@ contract NamespaceReader {
         (LIGHT_CLIENT, DOMAIN) = (lightClient, Statements.separator(block.chainid, avs));
     }
 
-    /// @notice All that a final block holds for the rollup, or a revert.
+    /// @notice Returns all bytes of a namespace in a final block. It reverts if a proof is invalid.
     function read(
         BlockWords calldata words,
         ILightClient.BlockProof calldata below,
@@ -26,5 +26,15 @@ contract NamespaceReader {
         uint64 namespace
     ) external view returns (bytes memory) {
         return Namespaces.verify(LIGHT_CLIENT, DOMAIN, words, below, sound, opening, namespace);
+    }
+
+    /// @notice Reverts unless the proofs show that a final block contains nothing for the namespace.
+    function requireAbsent(
+        BlockWords calldata words,
+        ILightClient.BlockProof calldata below,
+        Namespaces.Absence calldata absence,
+        uint64 namespace
+    ) external view {
+        Namespaces.verifyAbsent(LIGHT_CLIENT, words, below, absence, namespace);
     }
 }

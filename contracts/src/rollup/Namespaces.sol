@@ -6,8 +6,9 @@ import {Quorum} from "../lib/Quorum.sol";
 import {BlockWords, Words} from "../lib/Words.sol";
 
 /// @title Namespaces
-/// @notice Shows a contract on L1 all that a block of the sequencer holds for a rollup: the block is final, its payload
-/// is a codeword, and the namespace's bytes are whole and under its commitment (docs/tiramisu.md).
+/// @notice Proves to a contract on L1 what a sequencer block contains for a rollup. It checks that the block is final,
+/// that its payload is a codeword, and that the namespace's bytes are complete and match the payload commitment
+/// (docs/tiramisu.md).
 library Namespaces {
     using Words for BlockWords;
 
@@ -15,25 +16,37 @@ library Namespaces {
     error NotUnderCommitment(bytes32 payload);
     error WrongRow(uint64 namespace);
     error WrongLength();
+    error TableExpired(uint64 epoch, uint64 expires);
+    error NamespacePresent(uint64 namespace);
 
     bytes32 private constant AVAILABILITY_TYPE = keccak256("Availability(uint64 epoch,bytes32 payload)");
     uint256 private constant CHUNK = 1024;
     uint256 private constant ROW = 16;
 
-    /// @dev What opens a payload's commitment at a namespace.
+    /// @dev Proves a namespace's bytes against a payload commitment.
     struct Opening {
         uint8 code; // with k and n: how the payload was encoded
         uint32 k;
         uint32 n;
-        bytes table; // of namespaces, whole: rows of id u64, end u32, transactions u32
+        bytes table; // the complete namespace table, in rows of id u64, end u32, transactions u32
         uint256 row;
-        bytes covered; // the namespace's bytes with what completes their first and last chunk
+        bytes covered; // the namespace's bytes and the rest of their first and last chunk
         bytes32[] path;
     }
 
-    /// @notice Reverts unless the opening shows all bytes of the namespace in a final block, and gives them.
+    /// @dev Proves the complete namespace table against a payload commitment. It is ignored for an empty payload.
+    struct Absence {
+        uint8 code;
+        uint32 k;
+        uint32 n;
+        bytes table;
+        bytes32 shardRoot;
+    }
+
+    /// @notice Returns all bytes of a namespace in a final block. It reverts if a proof is invalid, or if the stake
+    /// table of the block's epoch has expired, because its operators may no longer have anything at stake.
     /// @param domain Statements.separator(block.chainid, EspressoAVS).
-    /// @param sound Operators with more than a third of the stake checked that the payload is a codeword.
+    /// @param sound A certificate by more than one third of the stake that the payload is a codeword.
     function verify(
         ILightClient light,
         bytes32 domain,
@@ -43,15 +56,34 @@ library Namespaces {
         Opening calldata o,
         uint64 namespace
     ) internal view returns (bytes calldata) {
-        bytes32 h = words.hash();
-        require(!words.closing() && light.verifyBlock(words.height, h, below), NotFinal(h));
+        requireFinal(light, words, below);
+        (,, uint64 expires) = light.epochAge(words.slot.epoch);
+        require(block.number <= expires, TableExpired(words.slot.epoch, expires));
         bytes32 statement = keccak256(abi.encode(AVAILABILITY_TYPE, words.slot.epoch, words.payload));
         bytes32 digest = keccak256(abi.encodePacked(hex"1901", domain, statement));
         Quorum.verify(sound, light.tableOf(words.slot.epoch), sound.table.total / 3 + 1, digest);
         return open(o, words.payload, words.payloadSize, namespace);
     }
 
-    /// @notice Reverts unless the bytes are the namespace's under a payload's commitment, and gives them.
+    /// @notice Reverts unless the proofs show that a final block contains nothing for the namespace. This needs no
+    /// certificate, because a payload that is not a codeword also counts as empty.
+    function verifyAbsent(
+        ILightClient light,
+        BlockWords calldata words,
+        ILightClient.BlockProof calldata below,
+        Absence calldata a,
+        uint64 namespace
+    ) internal view {
+        requireFinal(light, words, below);
+        if (words.payloadSize == 0) return;
+        bytes32 commitment = commit(a.code, a.k, a.n, words.payloadSize, a.table, a.shardRoot);
+        require(commitment == words.payload, NotUnderCommitment(words.payload));
+        for (uint256 offset = 0; offset < a.table.length; offset += ROW) {
+            require(uint64(bytes8(a.table[offset:offset + 8])) != namespace, NamespacePresent(namespace));
+        }
+    }
+
+    /// @notice Returns a namespace's bytes. It reverts unless they match the payload commitment.
     function open(Opening calldata o, bytes32 payload, uint64 size, uint64 namespace)
         internal
         view
@@ -59,15 +91,31 @@ library Namespaces {
     {
         (uint256 start, uint256 end) = range(o, namespace);
         uint256 shard = ((uint256(size) + o.k - 1) / o.k + 63) / 64 * 64;
-        bytes32 table = sha256(abi.encodePacked(uint8(3), o.table));
-        bytes32 root = shards(o, shard, start, end);
-        bytes32 commitment = sha256(abi.encodePacked(uint8(2), uint8(1), o.code, o.k, o.n, size, table, root));
+        bytes32 commitment = commit(o.code, o.k, o.n, size, o.table, shards(o, shard, start, end));
         require(commitment == payload, NotUnderCommitment(payload));
         uint256 offset = start % shard % CHUNK;
         return o.covered[offset:offset + end - start];
     }
 
-    /// @dev Where the namespace lies in the payload. A row ends where the next one begins.
+    function requireFinal(ILightClient light, BlockWords calldata words, ILightClient.BlockProof calldata below)
+        private
+        view
+    {
+        bytes32 h = words.hash();
+        require(!words.closing() && light.verifyBlock(words.height, h, below), NotFinal(h));
+    }
+
+    /// @dev Computes a payload commitment.
+    function commit(uint8 code, uint32 k, uint32 n, uint64 size, bytes calldata table, bytes32 shardRoot)
+        private
+        pure
+        returns (bytes32)
+    {
+        bytes32 tableHash = sha256(abi.encodePacked(uint8(3), table));
+        return sha256(abi.encodePacked(uint8(2), uint8(1), code, k, n, size, tableHash, shardRoot));
+    }
+
+    /// @dev Returns the namespace's byte range in the payload. It starts where the previous row ends.
     function range(Opening calldata o, uint64 namespace) private pure returns (uint256 start, uint256 end) {
         bytes calldata row = o.table[ROW * o.row:ROW * (o.row + 1)];
         require(uint64(bytes8(row[:8])) == namespace, WrongRow(namespace));
@@ -76,7 +124,7 @@ library Namespaces {
         require(start < end, WrongRow(namespace));
     }
 
-    /// @dev The root of the shard tree, from the chunks that cover the range.
+    /// @dev Computes the root of the shard tree from the chunks that cover the range.
     function shards(Opening calldata o, uint256 shard, uint256 start, uint256 end) private view returns (bytes32 root) {
         (uint256 first, uint256 last, uint256 chunks) = (start / shard, (end - 1) / shard, (shard + CHUNK - 1) / CHUNK);
         bytes32[] memory roots = new bytes32[](last - first + 1);
@@ -96,7 +144,7 @@ library Namespaces {
         require(used == o.path.length && done >= o.covered.length, WrongLength());
     }
 
-    /// @dev sha256(0x00 || chunk), with zeros behind the payload's end.
+    /// @dev Returns sha256(0x00 || chunk). A chunk is padded with zeros after the end of the payload.
     function leaf(bytes calldata data, uint256 from, uint256 length) private view returns (bytes32 out) {
         uint256 have = from >= data.length ? 0 : data.length - from;
         if (have > length) have = length;
@@ -110,7 +158,8 @@ library Namespaces {
         }
     }
 
-    /// @dev The root over n leaves, of which `nodes` stand from `low` on and the path holds the rest. Overwrites nodes.
+    /// @dev Computes the root over n leaves. `nodes` holds the leaves starting at index `low`, and is overwritten. The
+    /// path supplies all other hashes.
     function join(bytes32[] memory nodes, uint256 low, uint256 n, bytes32[] calldata path, uint256 used)
         private
         view
