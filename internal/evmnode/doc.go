@@ -1,7 +1,8 @@
-// Package evmnode is go-ethereum inside the process, without peers and without a consensus client: a chain on disk, a
-// transaction pool, and Ethereum's JSON-RPC over HTTP and WebSocket. Whoever opens it makes the blocks: the devnet's L1
-// from the pool, a rollup by deriving them.
+// Package evmnode runs go-ethereum inside the process, without peers or a consensus client. It provides a chain on
+// disk, a transaction pool, and Ethereum's JSON-RPC over HTTP and WebSocket. The caller creates the blocks: the
+// devnet's L1 builds them from the pool, and a rollup node derives them.
 //
-// It offers nothing that changes the node, and holds no key. Whoever has seen a receipt reads a state and a nonce that
-// are at least as new, which go-ethereum alone does not promise.
+// The server has no method that administers the node or accesses its files, and it holds no key. An Endpoint restricts
+// it further, so that it can be published. After a client has seen a receipt, it reads a state and a nonce that are at
+// least as new, which go-ethereum alone does not guarantee.
 package evmnode

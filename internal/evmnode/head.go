@@ -9,21 +9,21 @@ import (
 	"github.com/ethereum/go-ethereum/rpc"
 )
 
-// transactionAPI is the part of geth's API that atHead stands before.
+// transactionAPI is the part of go-ethereum's API that atHead wraps.
 type transactionAPI interface {
 	GetTransactionReceipt(ctx context.Context, hash common.Hash) (map[string]any, error)
 	GetTransactionCount(ctx context.Context, account common.Address, at *rpc.BlockNumberOrHash) (*hexutil.Uint64, error)
 }
 
-// atHead makes answers agree with the chain's head. geth writes a block's index of transactions just before it moves
-// the head, and its pool follows some time after.
+// atHead makes responses consistent with the chain's head. go-ethereum writes a block's transaction index just before
+// it moves the head, and updates its pool some time later.
 type atHead struct {
 	geth  transactionAPI
 	chain *core.BlockChain
 }
 
-// GetTransactionReceipt is eth_getTransactionReceipt. It keeps a receipt back until its block is the head: whoever saw
-// it earlier could read the state of the block before as the latest.
+// GetTransactionReceipt is eth_getTransactionReceipt. It withholds a receipt until the head has reached its block.
+// Otherwise, a client could see the receipt and then read the previous block's state as the latest.
 func (h *atHead) GetTransactionReceipt(ctx context.Context, hash common.Hash) (map[string]any, error) {
 	receipt, err := h.geth.GetTransactionReceipt(ctx, hash)
 	if err != nil || receipt == nil {
@@ -31,13 +31,13 @@ func (h *atHead) GetTransactionReceipt(ctx context.Context, hash common.Hash) (m
 	}
 	number, ok := receipt["blockNumber"].(hexutil.Uint64)
 	if !ok || uint64(number) > h.chain.CurrentBlock().Number.Uint64() {
-		return nil, nil //nolint:nilnil // JSON-RPC's answer for "not mined yet"
+		return nil, nil //nolint:nilnil // JSON-RPC's response for "not mined yet"
 	}
 	return receipt, nil
 }
 
-// GetTransactionCount is eth_getTransactionCount. The pending nonce is never one that the head has used, also when the
-// transaction came through another node and this one's pool has yet to hear of the block.
+// GetTransactionCount is eth_getTransactionCount. The pending nonce is never lower than the nonce at the head, even
+// if the transaction was sent through another node and this node's pool has not processed the block yet.
 func (h *atHead) GetTransactionCount(ctx context.Context, account common.Address,
 	at *rpc.BlockNumberOrHash) (*hexutil.Uint64, error) {
 	count, err := h.geth.GetTransactionCount(ctx, account, at)

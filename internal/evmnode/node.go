@@ -12,26 +12,27 @@ import (
 	"github.com/ethereum/go-ethereum/p2p"
 )
 
-// Settings are how to run a chain.
+// Settings configure a chain.
 type Settings struct {
-	Name    string // of the chain's directory in DataDir
-	Version string // what web3_clientVersion answers
-	DataDir string // empty: in memory
-	Genesis *core.Genesis
-	AnyHost bool                    // take requests for any host name; false: for loopback addresses only
-	Change  func(*ethconfig.Config) // further settings of geth
+	Name     string // of the chain's directory in DataDir
+	Version  string // returned by web3_clientVersion
+	DataDir  string // empty: in memory
+	Genesis  *core.Genesis
+	AnyHost  bool                    // accept requests for any host name, unless Endpoint lists hosts
+	Endpoint *Endpoint               // nil: no limits and no restrictions on namespaces, for a devnet's L1
+	Change   func(*ethconfig.Config) // changes further go-ethereum settings
 }
 
 // Node is a running chain. Its owner inserts the blocks, and closes it.
 type Node struct {
 	*eth.Ethereum
-	Server *Server // JSON-RPC; it answers once its owner calls Serve
+	Server *Server // JSON-RPC; it accepts connections after Serve
 	stack  *node.Node
 }
 
 // Open opens or creates the chain.
 func Open(s Settings) (*Node, error) {
-	stack, err := node.New(alone(s))
+	stack, err := node.New(isolated(s))
 	if err != nil {
 		return nil, fmt.Errorf("open the data directory: %w", err)
 	}
@@ -45,9 +46,9 @@ func Open(s Settings) (*Node, error) {
 	return n, nil
 }
 
-// alone is a stack that opens no socket: no peers, no listener for them, no discovery, no port mapping, and none of
-// geth's own JSON-RPC servers. What a Node serves is its Server.
-func alone(s Settings) *node.Config {
+// isolated returns the configuration of a stack that opens no socket. It disables peers, discovery, port mapping and
+// go-ethereum's own JSON-RPC servers.
+func isolated(s Settings) *node.Config {
 	c := node.DefaultConfig
 	c.Name, c.DataDir = s.Name, s.DataDir
 	c.P2P = p2p.Config{MaxPeers: 0, NoDial: true, NoDiscovery: true, ListenAddr: "", NAT: nil}
@@ -61,11 +62,14 @@ func startEth(stack *node.Node, s Settings) (*eth.Ethereum, error) {
 	conf := ethconfig.Defaults
 	conf.Genesis = s.Genesis
 	conf.SyncMode = ethconfig.FullSync
-	// Archive: any block can be read by hash, and every block's state is on disk before the next, so a killed process
-	// goes on where it was.
+	// In archive mode, each block's state is written before the next block, so a killed process resumes where it was.
 	conf.NoPruning, conf.StateScheme, conf.Preimages = true, rawdb.HashScheme, false
 	conf.SnapshotCache, conf.TrieCleanCache, conf.TrieDirtyCache, conf.DatabaseCache = 0, 16, 16, 64
-	conf.LogNoHistory = true // short chain: searching blocks is faster than keeping an index
+	conf.LogNoHistory = true // log queries use the bloom filters in the headers
+	if s.Endpoint != nil {
+		limits := s.Endpoint.withDefaults()
+		conf.RPCGasCap, conf.RPCEVMTimeout = limits.CallGas, limits.CallTimeout
+	}
 	if s.Change != nil {
 		s.Change(&conf)
 	}
@@ -81,7 +85,7 @@ func startEth(stack *node.Node, s Settings) (*eth.Ethereum, error) {
 	return backend, nil
 }
 
-// Close ends the server and the chain. It may be called more than once.
+// Close stops the server and the chain. It may be called more than once.
 func (n *Node) Close() error {
 	err := n.Server.Close()
 	if stopped := n.stack.Close(); stopped != nil && !errors.Is(stopped, node.ErrNodeStopped) {

@@ -1,6 +1,7 @@
 package evmnode
 
 import (
+	"errors"
 	"fmt"
 	"net"
 	"net/http"
@@ -10,108 +11,169 @@ import (
 	"github.com/ethereum/go-ethereum/common/hexutil"
 	"github.com/ethereum/go-ethereum/crypto"
 	"github.com/ethereum/go-ethereum/eth"
+	"github.com/ethereum/go-ethereum/eth/downloader"
 	"github.com/ethereum/go-ethereum/eth/ethconfig"
 	"github.com/ethereum/go-ethereum/eth/filters"
 	"github.com/ethereum/go-ethereum/eth/tracers"
 	_ "github.com/ethereum/go-ethereum/eth/tracers/native" // callTracer for debug_traceCall
 	"github.com/ethereum/go-ethereum/rpc"
+
+	"github.com/espresso-avs/espresso/operator/httplimit"
 )
 
-// Server is JSON-RPC on one port, HTTP and WebSocket alike. geth's own listener waits up to five seconds at its end for
-// connections that clients opened and did not use; this one ends at once.
+// Server serves JSON-RPC over HTTP and WebSocket on one port. Unlike go-ethereum's own server, it does not wait for
+// idle connections when it is closed.
 type Server struct {
 	rpc      *rpc.Server
 	http     *http.Server
 	listener net.Listener
 	others   *http.ServeMux // the paths that are not JSON-RPC
+	access   *access
+	gate     *gate // nil: no limits
+	metrics  *metrics
 }
 
-// Handle serves another API at a path, or below one that ends with a slash, such as /eth/.
+// Handle serves another API at a path, or below a path that ends with a slash, such as /eth/.
 func (s *Server) Handle(path string, other http.Handler) { s.others.Handle(path, other) }
 
-// Offer adds a namespace of methods, as go-ethereum's rpc package takes them. Call it before Serve.
+// Offer adds the methods of a service to a namespace, and replaces existing methods with the same names. Call it before
+// Serve.
 func (s *Server) Offer(namespace string, service any) error {
 	if err := s.rpc.RegisterName(namespace, service); err != nil {
-		return fmt.Errorf("offer the %s API: %w", namespace, err)
+		return fmt.Errorf("register the %s API: %w", namespace, err)
 	}
 	return nil
 }
 
-// newServer offers what dapps and tools use; nothing that changes the node.
 func newServer(backend *eth.Ethereum, s Settings) (*Server, error) {
-	out := &Server{rpc: rpc.NewServer(), others: http.NewServeMux()}
-	out.rpc.SetBatchLimits(1000, 25<<20)
-	logs := filters.NewFilterSystem(backend.APIBackend,
-		filters.Config{LogQueryLimit: ethconfig.Defaults.LogQueryLimit})
-	apis := append(tracers.APIs(backend.APIBackend),
-		rpc.API{Namespace: "eth", Service: filters.NewFilterAPI(logs)},
-		rpc.API{Namespace: "web3", Service: web3{s.Version}})
-	for _, api := range backend.APIs() {
-		if api.Namespace == "eth" || api.Namespace == "net" || api.Namespace == "txpool" {
-			apis = append(apis, api)
-		}
-		if geth, ok := api.Service.(transactionAPI); ok { // takes the place of the methods registered before
-			apis = append(apis, rpc.API{Namespace: "eth", Service: &atHead{geth, backend.BlockChain()}})
-		}
+	out := &Server{rpc: rpc.NewServer(), others: http.NewServeMux(), metrics: newMetrics()}
+	endpoint := DefaultEndpoint()
+	out.rpc.SetBatchLimits(endpoint.Batch, endpoint.ResponseBytes)
+	if s.Endpoint != nil {
+		endpoint = s.Endpoint.withDefaults()
+		out.gate = newGate(out.rpc, endpoint, s.AnyHost, out.metrics)
 	}
-	for _, api := range apis {
+	var err error
+	if out.access, err = newAccess(&endpoint, s.AnyHost); err != nil {
+		return nil, fmt.Errorf("rpc.proxies: %w", err)
+	}
+	for _, api := range out.apis(backend, s.Version) {
 		if err := out.Offer(api.Namespace, api.Service); err != nil {
 			return nil, err
 		}
 	}
-	out.http = &http.Server{ReadHeaderTimeout: 10 * time.Second, Handler: out.handler(s.AnyHost)}
+	out.http = &http.Server{ReadHeaderTimeout: 10 * time.Second, IdleTimeout: 2 * time.Minute, Handler: out.handler()}
+	if out.gate != nil {
+		out.http.ReadTimeout = stallTimeout
+	}
 	return out, nil
 }
 
-func (s *Server) handler(anyHost bool) http.Handler {
-	ws := s.rpc.WebsocketHandler(nil)
+// apis returns the services that applications and tools use. Later ones replace methods of earlier ones.
+func (s *Server) apis(backend *eth.Ethereum, version string) []rpc.API {
+	geth := filters.NewFilterAPI(filters.NewFilterSystem(backend.APIBackend,
+		filters.Config{LogQueryLimit: ethconfig.Defaults.LogQueryLimit, Timeout: filterTimeout}))
+	var logs any = geth
+	if s.gate != nil {
+		logs = newLimitedFilters(geth, backend.APIBackend, s.gate.limits, s.metrics)
+	}
+	apis := append(tracers.APIs(backend.APIBackend),
+		rpc.API{Namespace: "debug", Service: noFiles{}},
+		rpc.API{Namespace: "eth", Service: logs},
+		rpc.API{Namespace: "web3", Service: web3{version}})
+	for _, api := range backend.APIs() {
+		if _, ok := api.Service.(*downloader.DownloaderAPI); ok {
+			continue // its subscription reports on downloads from peers, and there are none
+		}
+		if api.Namespace == "eth" || api.Namespace == "net" || api.Namespace == "txpool" {
+			apis = append(apis, api)
+		}
+		if geth, ok := api.Service.(transactionAPI); ok {
+			apis = append(apis, rpc.API{Namespace: "eth", Service: &atHead{geth, backend.BlockChain()}})
+		}
+	}
+	return apis
+}
+
+func (s *Server) handler() http.Handler {
+	var plain http.Handler = s.rpc
+	socket := s.rpc.WebsocketHandler([]string{"*"}) // the origin is checked below
+	if s.gate != nil {
+		plain, socket = httplimit.BoundSilence(s.gate, stallTimeout), http.HandlerFunc(s.gate.serveWebSocket)
+	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		r = r.WithContext(r.Context()) // a copy, because a handler must not change its request
+		r.RemoteAddr = s.access.clientAddress(r)
+		origin := r.Header.Get("Origin")
 		switch {
-		case !anyHost && !localHost(r.Host):
-			http.Error(w, "this chain listens for its own machine: call it by its loopback address",
-				http.StatusForbidden)
+		case !s.access.allowsHost(r.Host):
+			s.forbid(w, "hosts", "host name not allowed: use the server's IP address, or add the name to rpc.hosts")
 		case r.URL.Path != "/":
 			s.others.ServeHTTP(w, r)
-		case strings.EqualFold(r.Header.Get("Upgrade"), "websocket"):
-			ws.ServeHTTP(w, r)
+		case !strings.EqualFold(r.Header.Get("Upgrade"), "websocket"):
+			if !s.access.answerCORS(w, r) {
+				plain.ServeHTTP(w, r)
+			}
+		case origin != "" && !s.access.allowsOrigin(origin): // browsers do not apply CORS to WebSocket connections
+			s.forbid(w, "origins", "origin not allowed: add it to rpc.origins")
 		default:
-			s.rpc.ServeHTTP(w, r)
+			socket.ServeHTTP(w, r)
 		}
 	})
 }
 
-// localHost keeps web pages of other hosts out (DNS rebinding).
-func localHost(host string) bool {
-	if name, _, err := net.SplitHostPort(host); err == nil {
-		host = name
-	}
-	return host == "localhost" || net.ParseIP(host) != nil
+func (s *Server) forbid(w http.ResponseWriter, key, text string) {
+	s.metrics.rejected.WithLabelValues(key).Inc()
+	http.Error(w, text, http.StatusForbidden)
 }
 
-// Serve answers on a listener, which it then owns.
+// Serve accepts connections on a listener in the background. Close closes the listener.
 func (s *Server) Serve(l net.Listener) {
+	if s.gate != nil {
+		// Each client may have its WebSocket connections and its requests. A proxy connects for all clients.
+		each := 2 * s.gate.limits.Concurrent
+		all := fullClients * each
+		if len(s.access.proxies) > 0 {
+			each = all
+		}
+		l = httplimit.Listen(l, httplimit.NewCounter(min(2*each, all), all))
+	}
 	s.listener = l
-	go s.http.Serve(l) //nolint:errcheck // ends with ErrServerClosed; a broken listener shows at the clients
+	go s.http.Serve(l) //nolint:errcheck // returns ErrServerClosed; clients notice a broken listener
 }
 
-// Address is host:port.
+// Address returns the listener's host:port.
 func (s *Server) Address() string { return s.listener.Addr().String() }
 
-// Client calls the server without a network.
+// Client returns a client that calls the server directly, without a network connection.
 func (s *Server) Client() *rpc.Client { return rpc.DialInProc(s.rpc) }
 
-// Close ends all connections.
+// Close closes all connections.
 func (s *Server) Close() error {
 	err := s.http.Close()
 	s.rpc.Stop()
 	return err
 }
 
-// web3 is the namespace that some tools ask first.
+// web3 is the namespace that some tools use to identify a node.
 type web3 struct{ version string }
 
-// ClientVersion names this chain.
+// ClientVersion is web3_clientVersion.
 func (w web3) ClientVersion() string { return w.version }
 
-// Sha3 is keccak256.
+// Sha3 is web3_sha3, which computes Keccak-256.
 func (web3) Sha3(input hexutil.Bytes) hexutil.Bytes { return crypto.Keccak256(input) }
+
+// noFiles replaces the tracing methods that read or write files on the server.
+type noFiles struct{}
+
+var errFiles = errors.New("methods that access the server's files are disabled")
+
+// TraceBlockFromFile rejects debug_traceBlockFromFile.
+func (noFiles) TraceBlockFromFile(_, _ *any) error { return errFiles }
+
+// StandardTraceBlockToFile rejects debug_standardTraceBlockToFile.
+func (noFiles) StandardTraceBlockToFile(_, _ *any) error { return errFiles }
+
+// StandardTraceBadBlockToFile rejects debug_standardTraceBadBlockToFile.
+func (noFiles) StandardTraceBadBlockToFile(_, _ *any) error { return errFiles }

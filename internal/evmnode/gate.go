@@ -1,0 +1,181 @@
+package evmnode
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"io"
+	"mime"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/ethereum/go-ethereum/rpc"
+
+	"github.com/espresso-avs/espresso/operator/httplimit"
+)
+
+const (
+	// fullClients is the number of clients that can use their whole allowance of concurrent requests, subscriptions or
+	// unread responses at the same time.
+	fullClients = 16
+	// trackedClients is the number of clients that have their own rate limit.
+	trackedClients = 65_536
+	// stallTimeout is how long a client may take to send or receive 1 MiB.
+	stallTimeout = 30 * time.Second
+)
+
+// gate applies an Endpoint's limits to requests over HTTP and WebSocket, and passes the rest to go-ethereum.
+type gate struct {
+	rpc        *rpc.Server
+	limits     Endpoint
+	namespaces []string
+	metrics    *metrics
+	now        func() time.Time
+	rates      *httplimit.Rates
+	running    *httplimit.Counter // requests in progress
+	sockets    *httplimit.Counter // WebSocket connections
+	unread     *httplimit.Unread
+}
+
+func newGate(server *rpc.Server, e Endpoint, anyHost bool, m *metrics) *gate {
+	server.SetBatchLimits(e.Batch, e.ResponseBytes)
+	server.SetHTTPBodyLimit(6 * e.RequestBytes) // the gate checks the size; escaping can make a message longer
+	unread := 2 * int64(e.ResponseBytes)
+	return &gate{
+		rpc:        server,
+		limits:     e,
+		namespaces: append(slices.Clone(e.enabledNamespaces(anyHost)), rpc.MetadataApi),
+		metrics:    m,
+		now:        time.Now,
+		rates:      httplimit.NewRates(e.RatePerSec, e.Burst, trackedClients),
+		running:    httplimit.NewCounter(e.Concurrent, fullClients*e.Concurrent),
+		sockets:    httplimit.NewCounter(e.Concurrent, fullClients*e.Concurrent),
+		unread:     httplimit.NewUnread(unread, fullClients*unread),
+	}
+}
+
+// ServeHTTP handles JSON-RPC over HTTP.
+func (g *gate) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if r.Method == http.MethodGet && r.ContentLength == 0 { // load balancers use this to probe the port
+		return
+	}
+	// Browsers send other content types without a CORS preflight request.
+	if kind, _, _ := mime.ParseMediaType(r.Header.Get("Content-Type")); !slices.Contains(
+		[]string{"application/json", "application/json-rpc", "application/jsonrequest"}, kind) {
+		http.Error(w, "invalid content type, only application/json is supported", http.StatusUnsupportedMediaType)
+		return
+	}
+	w.Header().Set("Content-Type", "application/json")
+	client := httplimit.ClientOf(r.RemoteAddr)
+	if !g.running.Acquire(client) {
+		g.writeRejection(w, message{}, g.tooManyRequests())
+		return
+	}
+	defer g.running.Release(client)
+	raw, err := io.ReadAll(http.MaxBytesReader(w, r.Body, int64(g.limits.RequestBytes)))
+	if tooLarge := new(http.MaxBytesError); errors.As(err, &tooLarge) {
+		w.WriteHeader(http.StatusRequestEntityTooLarge)
+		g.writeRejection(w, message{}, exceeded("request_bytes", "request too large: the limit is %d bytes",
+			g.limits.RequestBytes))
+		return
+	}
+	m, rejected := g.admit(r.RemoteAddr, raw) // an incomplete body is a parse error
+	if rejected == nil {
+		rejected = g.execute(r.Context(), r.RemoteAddr, m, w)
+	}
+	if rejected != nil {
+		g.writeRejection(w, m, rejected)
+	}
+}
+
+func (g *gate) writeRejection(w http.ResponseWriter, m message, r *rejection) {
+	if r.retry {
+		w.Header().Set("Retry-After", "1")
+		w.WriteHeader(http.StatusTooManyRequests)
+	}
+	_, _ = w.Write(m.errorResponse(g.metrics.count(r))) // a client that has disconnected needs no response
+}
+
+func (g *gate) tooManyRequests() *rejection {
+	r := exceeded("concurrent", "too many concurrent requests: the limit is %d per client", g.limits.Concurrent)
+	r.retry = true
+	return r
+}
+
+// admit parses a message and charges each call to the client's rate limit. An invalid message counts as one call.
+func (g *gate) admit(remote string, raw []byte) (message, *rejection) {
+	m, rejected := parseMessage(raw, g.limits.Batch)
+	client, now := httplimit.ClientOf(remote), g.now()
+	for range max(1, len(m.calls)) {
+		if !g.rates.Allow(client, now) {
+			rejected = exceeded("rate_per_second", "rate limit exceeded: the limit is %g calls per second",
+				g.limits.RatePerSec)
+			rejected.retry = true
+			return m, rejected
+		}
+	}
+	for i, c := range m.calls {
+		if namespace, _, _ := strings.Cut(c.Method, "_"); c.Method != "" && !slices.Contains(g.namespaces, namespace) {
+			// go-ethereum reports this name as an unknown method, and still executes the rest of a batch.
+			m.calls[i].Method = "(disabled) " + c.Method
+		}
+	}
+	g.metrics.calls.Add(float64(len(m.calls)))
+	return m, rejected
+}
+
+// execute runs the calls in a message, and writes the response to out in one Write. It writes nothing if it returns a
+// rejection.
+func (g *gate) execute(ctx context.Context, remote string, m message, out io.Writer) *rejection {
+	limited, cancel := context.WithTimeout(ctx, g.limits.Timeout)
+	defer cancel()
+	request, err := http.NewRequestWithContext(limited, http.MethodPost, "/", bytes.NewReader(m.encode()))
+	if err != nil {
+		return &rejection{code: codeInvalid, text: err.Error()}
+	}
+	request.RemoteAddr = remote
+	request.Header.Set("Content-Type", "application/json")
+	response, start := &boundedResponse{header: http.Header{}, limit: g.limits.ResponseBytes}, g.now()
+	g.rpc.ServeHTTP(response, request)
+	g.metrics.seconds.Observe(g.now().Sub(start).Seconds())
+	switch {
+	case errors.Is(limited.Err(), context.DeadlineExceeded):
+		return exceeded("timeout", "request timed out after %s", g.limits.Timeout)
+	case response.overflow:
+		return exceeded("response_bytes", "response too large: the limit is %d bytes", g.limits.ResponseBytes)
+	case response.body.Len() == 0: // calls without an id have no response
+		return nil
+	}
+	client, size := httplimit.ClientOf(remote), int64(response.body.Len())
+	if !g.unread.TryAcquire(client, size) {
+		return g.tooManyRequests()
+	}
+	defer g.unread.Release(client, size)
+	_, _ = out.Write(response.body.Bytes()) // a client that has disconnected needs no response
+	return nil
+}
+
+// boundedResponse is an http.ResponseWriter that stores a body of at most limit bytes.
+type boundedResponse struct {
+	header   http.Header
+	body     bytes.Buffer
+	limit    int
+	overflow bool
+}
+
+// Header returns headers that are never sent.
+func (b *boundedResponse) Header() http.Header { return b.header }
+
+// WriteHeader does nothing, because JSON-RPC reports errors in the body.
+func (*boundedResponse) WriteHeader(int) {}
+
+// Write appends to the body, or records that it is too large.
+func (b *boundedResponse) Write(p []byte) (int, error) {
+	if b.body.Len()+len(p) > b.limit {
+		b.overflow = true
+		return len(p), nil
+	}
+	return b.body.Write(p)
+}

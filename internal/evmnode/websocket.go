@@ -1,0 +1,139 @@
+package evmnode
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/ethereum/go-ethereum/rpc"
+	"github.com/gorilla/websocket"
+
+	"github.com/espresso-avs/espresso/operator/httplimit"
+)
+
+const (
+	pingInterval = 30 * time.Second
+	// socketRequests is the number of requests that one connection executes at a time. Further ones are not read yet.
+	socketRequests = 16
+)
+
+// serveWebSocket handles one connection. The caller has checked its origin.
+func (g *gate) serveWebSocket(w http.ResponseWriter, r *http.Request) {
+	client := httplimit.ClientOf(r.RemoteAddr)
+	if !g.sockets.Acquire(client) {
+		g.writeRejection(w, message{}, g.tooManyRequests())
+		return
+	}
+	defer g.sockets.Release(client)
+	conn, err := (&websocket.Upgrader{CheckOrigin: func(*http.Request) bool { return true }}).Upgrade(w, r, nil)
+	if err != nil {
+		return // Upgrade has responded
+	}
+	g.metrics.sockets.Inc()
+	defer g.metrics.sockets.Dec()
+	conn.SetReadLimit(int64(g.limits.RequestBytes))
+	subscriptions, forward := io.Pipe()
+	s := &socket{conn: conn, remote: r.RemoteAddr, subscriptions: subscriptions}
+	ctx, cancel := context.WithCancel(r.Context())
+	var tasks sync.WaitGroup
+	tasks.Go(func() {
+		g.rpc.ServeCodec(rpc.NewCodec(s), 0) // returns when the socket or the server is closed
+	})
+	tasks.Go(func() { s.ping(ctx) })
+	g.readSocket(ctx, s, forward, &tasks)
+	cancel()
+	_ = s.Close() // it may be closed already
+	tasks.Wait()
+}
+
+// readSocket handles messages until the connection fails. Subscriptions need a persistent connection to go-ethereum,
+// so they are written to forward. All other calls are executed like HTTP requests, with the same limits.
+func (g *gate) readSocket(ctx context.Context, s *socket, forward io.Writer, tasks *sync.WaitGroup) {
+	extend := func(string) error { return s.conn.SetReadDeadline(time.Now().Add(pingInterval + stallTimeout)) }
+	s.conn.SetPongHandler(extend)
+	client, slots := httplimit.ClientOf(s.remote), make(chan struct{}, socketRequests)
+	for extend("") == nil {
+		_, raw, err := s.conn.ReadMessage()
+		if errors.Is(err, websocket.ErrReadLimit) {
+			g.metrics.count(exceeded("request_bytes", "request too large"))
+		}
+		if err != nil {
+			return
+		}
+		m, rejected := g.admit(s.remote, raw)
+		reject := func(r *rejection) { _, _ = s.Write(m.errorResponse(g.metrics.count(r))) } // a failure closes s
+		switch {
+		case rejected != nil:
+			reject(rejected)
+		case !slices.ContainsFunc(m.calls, isPlainCall):
+			if _, err := forward.Write(m.encode()); err != nil {
+				return
+			}
+		case !g.running.Acquire(client):
+			reject(g.tooManyRequests())
+		default:
+			slots <- struct{}{}
+			tasks.Go(func() {
+				defer func() { <-slots }()
+				defer g.running.Release(client)
+				if r := g.execute(ctx, s.remote, m, s); r != nil {
+					reject(r)
+				}
+			})
+		}
+	}
+}
+
+func isPlainCall(c call) bool { return c.Method != "eth_subscribe" && c.Method != "eth_unsubscribe" }
+
+// socket is a WebSocket connection, in the form of an rpc.Conn.
+type socket struct {
+	conn          *websocket.Conn
+	remote        string
+	subscriptions *io.PipeReader
+	writing       sync.Mutex // guards writes of messages to conn
+}
+
+// Read returns the client's subscription requests.
+func (s *socket) Read(p []byte) (int, error) { return s.subscriptions.Read(p) }
+
+// Write sends one message. It closes the connection if the client does not read it in time.
+func (s *socket) Write(p []byte) (int, error) {
+	s.writing.Lock()
+	defer s.writing.Unlock()
+	err := s.conn.SetWriteDeadline(time.Now().Add(stallTimeout * time.Duration(1+len(p)/httplimit.ProgressPart)))
+	if err == nil {
+		err = s.conn.WriteMessage(websocket.TextMessage, p)
+	}
+	if err != nil {
+		return 0, errors.Join(err, s.Close())
+	}
+	return len(p), nil
+}
+
+// SetWriteDeadline does nothing, because Write sets its own deadline.
+func (*socket) SetWriteDeadline(time.Time) error { return nil }
+
+// RemoteAddr returns the client's address.
+func (s *socket) RemoteAddr() string { return s.remote }
+
+// Close closes the connection, which ends its subscriptions.
+func (s *socket) Close() error { return errors.Join(s.subscriptions.Close(), s.conn.Close()) }
+
+// ping sends pings until ctx ends. If the client does not respond, the read deadline closes the connection.
+func (s *socket) ping(ctx context.Context) {
+	ticker := time.NewTicker(pingInterval)
+	defer ticker.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-ticker.C:
+			_ = s.conn.WriteControl(websocket.PingMessage, nil, time.Now().Add(stallTimeout))
+		}
+	}
+}
