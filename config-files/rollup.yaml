@@ -1,35 +1,78 @@
-# A node of an EVM rollup on the sequencer (docs/rollups.md). Start it with
+# Configuration of an EVM rollup node (docs/rollup-node.md). Start the node with
 #   espresso rollup run --config rollup.yaml
 # Relative paths are relative to this file. An unknown key is an error.
 
-# What the rollup is: go-ethereum's genesis file with the object "espresso". All its nodes have the same one.
+# The rollup's genesis file. All nodes of a rollup must use the same one.
 genesis: my-net/rollup/genesis.json
 
-# Every block and state since the genesis. Lost, it is derived again.
+# Directory for the blocks and the state. If you lose it, the node needs sync_from or an archive node to catch up.
 data_dir: rollup-data
 
-# Ethereum's JSON-RPC, over HTTP and WebSocket.
+# Address for JSON-RPC over HTTP and WebSocket, /healthz and /metrics. A devnet's own rollup node also uses port 8645,
+# so choose another port to run this node alongside a devnet.
 listen: 127.0.0.1:8645
 
-# Addresses of the sequencer's contracts, see deployments/, and Ethereum JSON-RPC endpoints: whom to believe is read
-# there.
+# Access to the JSON-RPC endpoint, and its limits. A client is an IPv4 address or an IPv6 /64 network.
+rpc:
+  # Web pages that may call the endpoint, such as https://app.example.org. "*" allows every page. "localhost" allows
+  # pages on the user's own machine, on any port.
+  origins: [localhost]
+  # Host names that requests may use, such as rpc.example.org. "*" allows every name. IP addresses and localhost are
+  # always allowed. If the list is empty, other names are only allowed if `listen` is not a loopback address.
+  hosts: []
+  # IP addresses or networks of your reverse proxies. For their requests, the client is read from X-Forwarded-For.
+  proxies: []
+  # Enabled namespaces. If the list is empty, they are eth, net, web3, espresso and sync. debug and txpool are then also
+  # enabled if `listen` is a loopback address, and `hosts` and `proxies` are empty.
+  namespaces: []
+  # Calls per second for each client. Each call in a batch counts.
+  rate_per_second: 1000
+  # Calls that a client can make at once before the rate applies. It must be at least `batch`.
+  burst: 10000
+  # Requests in progress for each client, and also its WebSocket connections.
+  concurrent: 256
+  # Subscriptions and filters for each client.
+  subscriptions: 128
+  # Maximum size of a request or a WebSocket message, in bytes.
+  request_bytes: 5242880
+  # Maximum size of a response, in bytes.
+  response_bytes: 26214400
+  # Maximum number of calls in a batch.
+  batch: 1000
+  # Maximum number of blocks in a log query. With 0, only `timeout` and `response_bytes` limit the query.
+  log_blocks: 0
+  # Maximum gas for eth_call, eth_estimateGas and similar methods.
+  call_gas: 50000000
+  # Maximum execution time of eth_call.
+  call_timeout: 5s
+  # Maximum time for any request, including a whole batch.
+  timeout: 30s
+
+# File with the addresses of the sequencer's contracts (see deployments/).
 deployment: deployments/devnet.json
+
+# Ethereum JSON-RPC endpoints (docs/ethereum.md). At its first start, the node needs all logs since the rollup's
+# genesis.
 l1_rpc:
   - http://127.0.0.1:8545
 
-# REST APIs of operators. Nothing they say is believed unless it is proven; the next one is asked when one is down or
-# wrong.
+# APIs of operators, full nodes or archive nodes. The node verifies every block, and switches to the next API if one is
+# offline, returns invalid data, or has pruned a block.
 operators:
   - http://127.0.0.1:8770
 
-# An Ethereum account, for two things that most nodes need not do: it posts the sequencer's checkpoints when nobody did for
-# half of the genesis' silence, and signs batches where the genesis names submitters. Left out, the node holds no key.
+# JSON-RPC URLs of other nodes of this rollup. If data_dir is empty, the node downloads the chain from them, and
+# verifies it against a state root on Ethereum. If the list is empty, the node derives every block since the genesis.
+sync_from: []
+
+# An optional Ethereum account. The node uses it to post the sequencer's checkpoints if none has been posted for half of
+# the genesis parameter `silence`, and to sign batches if the genesis lists submitters. Without it, the node has no key.
 # account:
 #   keystore: keys/rollup.json
 #   password_file: keys/rollup.password
 
-# JSON-RPC of a submitter's node, when the genesis names submitters and this node is none. Empty: not needed.
+# JSON-RPC URL of a submitter's node. Set it if the genesis lists submitters and this node is not one of them.
 gateway: ""
 
-# trace, debug, info, warn, error
+# One of trace, debug, info, warn and error.
 log_level: info

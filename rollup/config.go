@@ -1,34 +1,44 @@
 package rollup
 
 import (
+	"net/url"
+	"slices"
+
 	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/internal/configfile"
+	"github.com/espresso-avs/espresso/internal/evmnode"
+	operatorapi "github.com/espresso-avs/espresso/operator/api"
 )
 
-// Config is config-files/rollup.yaml.
+// Config is the configuration of a rollup node. config-files/rollup.yaml documents each key.
 type Config struct {
-	Genesis    string   `yaml:"genesis"` // what the rollup is, see Genesis
-	DataDir    string   `yaml:"data_dir"`
-	Listen     string   `yaml:"listen"` // JSON-RPC over HTTP and WebSocket, host:port
-	Deployment string   `yaml:"deployment"`
-	L1RPC      []string `yaml:"l1_rpc"`
-	Operators  []string `yaml:"operators"` // APIs that are followed and submitted to
-	Gateway    string   `yaml:"gateway"`   // JSON-RPC of a node that may write into the namespace, if this one may not
-	LogLevel   string   `yaml:"log_level"`
-	// who pays for checkpoints when nobody else posts any, and signs batches where the genesis names submitters; empty:
-	// the node holds no key
+	Genesis    string    `yaml:"genesis"` // path of the Genesis file
+	DataDir    string    `yaml:"data_dir"`
+	Listen     string    `yaml:"listen"` // host:port for JSON-RPC over HTTP and WebSocket
+	RPC        RPCConfig `yaml:"rpc"`
+	Deployment string    `yaml:"deployment"`
+	L1RPC      []string  `yaml:"l1_rpc"`
+	Operators  []string  `yaml:"operators"` // APIs that the node reads from and submits to
+	SyncFrom   []string  `yaml:"sync_from"` // JSON-RPC URLs of rollup nodes, see SyncState
+	Gateway    string    `yaml:"gateway"`   // JSON-RPC URL of a submitter's node, if this node is not a submitter
+	LogLevel   string    `yaml:"log_level"`
+	// Account posts checkpoints if no aggregator does, and signs batches if the genesis lists submitters. If it is
+	// empty, the node holds no key.
 	Account poster.Settings `yaml:"account"`
 }
 
-// HasAccount tells whether the node has an Ethereum account.
+// RPCConfig controls who can use the node's JSON-RPC endpoint, and how much. A zero field means its default.
+type RPCConfig = evmnode.Endpoint
+
+// HasAccount reports whether the node has an Ethereum account.
 func (c *Config) HasAccount() bool { return c.Account != poster.Settings{} }
 
-// DefaultConfig is what a file that sets only names and paths gets.
+// DefaultConfig returns the values of the keys that a file omits.
 func DefaultConfig() Config {
-	return Config{DataDir: "rollup-data", Listen: "127.0.0.1:8645", LogLevel: "info"}
+	return Config{DataDir: "rollup-data", Listen: "127.0.0.1:8645", RPC: evmnode.DefaultEndpoint(), LogLevel: "info"}
 }
 
-// LoadConfig reads a file over the defaults.
+// LoadConfig reads and validates a configuration file.
 func LoadConfig(path string) (Config, error) {
 	c := DefaultConfig()
 	if err := configfile.Load(path, "config-files/rollup.yaml", &c, c.Validate, &c.Genesis, &c.DataDir,
@@ -38,16 +48,26 @@ func LoadConfig(path string) (Config, error) {
 	return c, nil
 }
 
-// Validate lists every fault, one a line.
+// Validate returns all errors in the configuration, one per line.
 func (c *Config) Validate() error {
 	var faults configfile.Faults
-	faults.Check(c.Genesis != "", "genesis: name the rollup's genesis file; `espresso devnet --rollup` writes one")
-	faults.Check(c.DataDir != "", "data_dir: name a directory for the rollup's chain")
+	faults.Check(c.Genesis != "", "genesis: set the path of the rollup's genesis file")
+	faults.Check(c.DataDir != "", "data_dir: set a directory for the rollup's chain")
 	faults.Listen("listen", c.Listen, "127.0.0.1:8645")
+	c.RPC.Check(&faults)
+	sites := slices.DeleteFunc(slices.Clone(c.RPC.Origins), func(o string) bool { return o == evmnode.LocalOrigins })
+	if err := operatorapi.Origins(sites).Check(); err != nil {
+		faults.Check(false, "rpc.origins: %w", err)
+	}
 	faults.Deployment(c.Deployment)
 	faults.L1(c.L1RPC)
-	faults.Check(len(c.Operators) > 0, "operators: give at least one operator's API, better several")
+	faults.Check(len(c.Operators) > 0, "operators: list the API of at least one operator, and preferably several")
 	faults.Operators(c.Operators)
+	for i, source := range c.SyncFrom {
+		u, err := url.Parse(source)
+		faults.Check(err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Host != "",
+			"sync_from: entry %d is not an http:// or https:// URL", i+1)
+	}
 	faults.LogLevel(c.LogLevel)
 	if c.HasAccount() {
 		c.Account.Check(&faults)

@@ -2,38 +2,77 @@ package rollup
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/internal/health"
 )
 
 const (
-	healthInterval = 5 * time.Second
+	sampleInterval = 2 * time.Second
+	sampleTimeout  = 20 * time.Second
+	// anchorInterval is the time between two calls of checkAnchors.
+	anchorInterval = time.Minute
 	// maxLag is the number of sequencer blocks that a healthy node may be behind.
 	maxLag = 500
+	// A node is syncing if it is more than syncedLag sequencer blocks behind, and its head is older than syncedAge.
+	syncedLag, syncedAge = 10, 10 * time.Second
+	// tipTimeout is how long a node counts as up to date after it has last received the sequencer's height.
+	tipTimeout = time.Minute
 )
 
-// monitor holds the samples that the health check is based on.
+// monitor holds the samples that the health check, the status and eth_syncing are based on.
 type monitor struct {
-	derived   *health.Progress // the last derived sequencer height
-	finalized *health.Progress // the last finalized L1 block that was read
-	lag       atomic.Uint64    // sequencer blocks that are not derived yet
+	now        func() time.Time
+	derived    *health.Progress // the last derived sequencer height
+	finalized  *health.Progress // the last finalized L1 block that was read
+	lag        atomic.Uint64    // sequencer blocks that are not derived yet
+	tip        atomic.Uint64    // the sequencer's height
+	tipAt      atomic.Int64     // when an operator last reported it, in Unix seconds
+	outage     atomic.Bool      // a sequencer outage is in progress, and blocks are derived from the inbox
+	pruned     atomic.Uint64    // the sequencer block that derivation needs and that is pruned, or 0
+	startBlock atomic.Uint64    // the head when the node started
 }
 
 func newMonitor(now func() time.Time) *monitor {
-	return &monitor{derived: health.NewProgress(now), finalized: health.NewProgress(now)}
+	return &monitor{now: now, derived: health.NewProgress(now), finalized: health.NewProgress(now)}
+}
+
+// blocksBehind estimates how many rollup blocks the node is behind, given its sequencer height and the time of its
+// head. It is at least 1 if the node cannot tell. A rollup has at most one block per sequencer block and per second.
+func (m *monitor) blocksBehind(height, headSeconds uint64) uint64 {
+	now, tip := m.now(), m.tip.Load()
+	lag, age := tip-min(tip, height), now.Sub(time.Unix(int64(headSeconds), 0))
+	switch {
+	case m.outage.Load():
+		return 0
+	case lag > syncedLag && age > syncedAge:
+		return min(lag, uint64(age.Seconds()))
+	case m.pruned.Load() > 0 || now.Sub(time.Unix(m.tipAt.Load(), 0)) > tipTimeout:
+		return 1
+	}
+	return 0
+}
+
+func prunedError(height uint64) string {
+	return fmt.Sprintf("the operators have pruned sequencer block %d, which this node needs; either add an archive "+
+		"node to operators, or set sync_from to another rollup node and start with an empty data_dir", height)
 }
 
 // problems is the node's health check.
 func (m *monitor) problems() (out []health.Problem) {
-	idle, lag := m.derived.Idle(), m.lag.Load()
+	idle, lag, pruned := m.derived.Idle(), m.lag.Load(), m.pruned.Load()
 	switch {
+	case pruned > 0:
+		out = append(out, health.Problem{Reason: "chain", Detail: prunedError(pruned)})
 	case idle >= health.ChainTimeout:
 		out = append(out, health.Problem{Reason: "chain", Detail: fmt.Sprintf("no sequencer block was derived for "+
 			"%s; check that the operators are reachable, and that checkpoints are posted to Ethereum", idle)})
@@ -48,23 +87,106 @@ func (m *monitor) problems() (out []health.Problem) {
 	return out
 }
 
-// ServeHealth adds /healthz and /metrics to the node's port, and keeps them up to date until ctx ends. Call it once,
-// alongside Run. The caller can add its own problems and metrics. more may be nil.
-func (n *Node) ServeHealth(ctx context.Context, more func() []schema.CheckReason, metrics ...prometheus.Collector) {
-	m := newMonitor(time.Now)
-	check := health.Check(func() []health.Problem { return append(m.problems(), health.Check(more).Problems()...) })
-	n.chain.Server.Handle("GET /healthz", check)
-	n.chain.Server.Handle("GET /metrics", check.Metrics(metrics...))
+// watch updates the monitor until ctx ends. It returns errAnchor if a state sync turns out to be invalid.
+func (n *Node) watch(ctx context.Context) error {
+	n.monitor.startBlock.Store(number(n.chain.BlockChain().CurrentBlock()))
+	var checked time.Time
 	for {
-		m.derived.Set(n.passed.Load())
-		m.finalized.Set(n.from.Ethereum.Final().Number)
-		request, cancel := context.WithTimeout(ctx, healthInterval)
-		if tip, err := n.from.Nodes.Height(request); err == nil { // an outage is reported once derivation stalls
-			m.lag.Store(uint64(tip) - min(uint64(tip), n.passed.Load()))
+		n.sample(ctx)
+		if time.Since(checked) >= anchorInterval {
+			checked = time.Now()
+			if err := n.checkAnchors(ctx); errors.Is(err, errAnchor) {
+				return err
+			} else if err != nil && ctx.Err() == nil {
+				n.from.Log.Warn().Err(err).Msg("failed to check the state root that this node started from; retrying")
+			}
 		}
-		cancel()
-		if clock.Sleep(ctx, healthInterval) != nil {
-			return
+		if err := clock.Sleep(ctx, sampleInterval); err != nil {
+			return err
 		}
 	}
+}
+
+func (n *Node) sample(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, sampleTimeout)
+	defer cancel()
+	m, height := n.monitor, n.passed.Load()
+	m.derived.Set(height)
+	m.finalized.Set(n.from.Ethereum.Final().Number)
+	outage, due, err := n.silence()
+	m.outage.Store(err == nil && due && outage.Open)
+	if tip, err := n.from.Nodes.Height(ctx); err == nil { // a failure is reported once derivation stalls
+		m.tip.Store(max(uint64(tip), uint64(n.from.Ethereum.Checkpoint()))) // the operator may be behind itself
+		m.tipAt.Store(m.now().Unix())
+	}
+	m.lag.Store(m.tip.Load() - min(m.tip.Load(), n.passed.Load()))
+	var pruned uint64
+	if m.lag.Load() > 0 && m.derived.Idle() > 0 && !m.outage.Load() {
+		pruned = n.prunedHeight(ctx)
+	}
+	if m.pruned.Swap(pruned) != pruned && pruned > 0 {
+		n.from.Log.Error().Msg("cannot sync: " + prunedError(pruned))
+	}
+}
+
+// prunedHeight returns the first sequencer block that derivation needs if no operator serves it, and at least one has
+// pruned it. Otherwise it returns 0.
+func (n *Node) prunedHeight(ctx context.Context) uint64 {
+	first, err := n.pipelines()[0].First()
+	if err != nil {
+		return 0
+	}
+	for _, namespace := range n.namespaces() {
+		if _, err := n.from.Nodes.NamespaceBlock(ctx, first, namespace); isPruned(err) {
+			return uint64(first)
+		}
+	}
+	return 0
+}
+
+// isPruned reports whether one of the operators' joined errors reports pruned data.
+func isPruned(err error) bool {
+	var all interface{ Unwrap() []error }
+	if errors.As(err, &all) && slices.ContainsFunc(all.Unwrap(), isPruned) {
+		return true
+	}
+	var response *client.Error
+	return errors.As(err, &response) && response.Answer.Reason == schema.ReasonPruned
+}
+
+// ServeHealth adds /healthz and /metrics to the node's port, and returns when ctx ends. Call it once, alongside Run.
+// The caller can add its own problems and metrics. more may be nil.
+func (n *Node) ServeHealth(ctx context.Context, more func() []schema.CheckReason, metrics ...prometheus.Collector) {
+	check := health.Check(func() []health.Problem {
+		return append(n.monitor.problems(), health.Check(more).Problems()...)
+	})
+	n.chain.Server.Handle("GET /healthz", check)
+	n.chain.Server.Handle("GET /metrics", check.Metrics(slices.Concat(metrics, n.metrics())...))
+	<-ctx.Done()
+}
+
+func (n *Node) metrics() []prometheus.Collector {
+	gauge := func(name, help string, value func() uint64) prometheus.Collector {
+		return prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: name, Help: help},
+			func() float64 { return float64(value()) })
+	}
+	chain, m := n.chain.BlockChain(), n.monitor
+	return append(n.chain.Server.Metrics(),
+		gauge("espresso_rollup_block", "Number of the newest rollup block.",
+			func() uint64 { return number(chain.CurrentBlock()) }),
+		gauge("espresso_rollup_finalized_block", "Number of the newest rollup block that is final on Ethereum.",
+			func() uint64 { return number(chain.CurrentFinalBlock()) }),
+		gauge("espresso_rollup_lag_blocks", "Sequencer blocks that are not derived yet.", m.lag.Load),
+		gauge("espresso_rollup_pruned_height", "Sequencer block that the node needs but cannot get, or 0.",
+			m.pruned.Load),
+		gauge("espresso_rollup_outage", "1 while blocks are derived from the inbox alone.", func() uint64 {
+			if m.outage.Load() {
+				return 1
+			}
+			return 0
+		}),
+		gauge("espresso_rollup_pending_transactions", "Executable transactions in the node's pool.", func() uint64 {
+			pending, _ := n.chain.TxPool().Stats()
+			return uint64(pending)
+		}))
 }

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
-	"github.com/ethereum/go-ethereum/eth/ethconfig"
 	"github.com/ethereum/go-ethereum/ethclient"
 	"github.com/rs/zerolog"
 	"golang.org/x/sync/errgroup"
@@ -39,13 +38,11 @@ type Node struct {
 	genesis *Genesis
 	from    Sources
 	chain   *evmnode.Node
+	monitor *monitor
 	sides   []side        // the rollup itself, then its partners
 	passed  atomic.Uint64 // the sequencer's blocks up to this height are derived
 	told    time.Time     // when the log last said how far this is
 }
-
-// accountSlots is how many transactions of one account may wait; go-ethereum drops more without a word.
-const accountSlots = 4096
 
 // Open opens the chain in the data directory, or begins it, and those of its partners.
 func Open(cfg Config, genesis *Genesis, from Sources) (*Node, error) {
@@ -54,44 +51,26 @@ func Open(cfg Config, genesis *Genesis, from Sources) (*Node, error) {
 	}
 	n := &Node{genesis: genesis, from: from}
 	for i, g := range append([]*Genesis{genesis}, genesis.Partners...) {
-		name := "chain"
-		if i > 0 {
-			name = fmt.Sprintf("partner-%d", g.chainID())
-		}
-		chain, err := openChain(cfg, name, g)
+		chain, err := openChain(cfg, chainName(i, g), g)
 		if err != nil {
 			return nil, errors.Join(fmt.Errorf("rollup in %s: %w", filepath.Clean(cfg.DataDir), err), n.close())
 		}
 		n.sides = append(n.sides, side{g, chain})
 	}
 	n.chain = n.sides[0].chain
+	if err := n.checkSyncFinished(); err != nil {
+		return nil, errors.Join(err, n.close())
+	}
 	n.passed.Store(n.loadPassed())
 	if from.Ethereum != nil {
 		if err := from.Ethereum.attach(n.chain.ChainDb()); err != nil {
 			return nil, errors.Join(fmt.Errorf("rollup in %s: %w", filepath.Clean(cfg.DataDir), err), n.close())
 		}
 	}
-	if err := errors.Join(storeParameters(cfg.DataDir, genesis), n.align(),
-		n.chain.Server.Offer("espresso", api{n})); err != nil {
+	if err := errors.Join(storeParameters(cfg.DataDir, genesis), n.align(), n.offerAPIs()); err != nil {
 		return nil, errors.Join(err, n.close())
 	}
 	return n, nil
-}
-
-func openChain(cfg Config, name string, genesis *Genesis) (*evmnode.Node, error) {
-	_, port, err := net.SplitHostPort(cfg.Listen)
-	if err != nil {
-		return nil, fmt.Errorf("listen: %w", err)
-	}
-	host := cfg.Listen[:len(cfg.Listen)-len(port)-1]
-	ip := net.ParseIP(host)
-	return evmnode.Open(evmnode.Settings{Name: name, Version: "espresso-rollup", DataDir: cfg.DataDir,
-		Genesis: genesis.Ethereum, AnyHost: host != "localhost" && (ip == nil || !ip.IsLoopback()),
-		Change: func(c *ethconfig.Config) {
-			c.TxPool.AccountSlots, c.TxPool.AccountQueue = accountSlots, accountSlots
-			c.TxPool.GlobalSlots, c.TxPool.GlobalQueue = 4*accountSlots, 4*accountSlots
-			c.Miner.GasCeil = genesis.Ethereum.GasLimit // of the pending block
-		}})
 }
 
 func (n *Node) close() (err error) {
@@ -112,6 +91,7 @@ func (n *Node) Run(ctx context.Context, listener net.Listener) error {
 		return s.run(ctx)
 	})
 	group.Go(func() error { return n.from.Ethereum.Run(ctx) })
+	group.Go(func() error { return n.watch(ctx) })
 	if n.from.Poster != nil && n.genesis.Terms.Silence > 0 {
 		s := standby{silence: n.genesis.Terms.Silence, l1: n.from.Ethereum, post: n.from.Poster, log: n.from.Log}
 		group.Go(func() error { return s.run(ctx) })

@@ -1,30 +1,53 @@
 package rollup
 
 import (
+	"fmt"
+	"strings"
+
 	"github.com/ethereum/go-ethereum/common"
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
 
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
 
-// Status is the answer to espresso_status: what the rollup is, and how far its node has come.
+// Status is the result of espresso_status. It describes the rollup and the node's progress.
 type Status struct {
 	ChainID   uint64         `json:"chain_id"`
 	Namespace uint64         `json:"namespace"`
 	Contract  common.Address `json:"contract"` // on Ethereum; zero: none
 	L1Chain   uint64         `json:"l1_chain"`
-	L1Start   uint64         `json:"l1_start"` // the contract is younger than this L1 block
+	L1Start   uint64         `json:"l1_start"` // the contract was deployed after this L1 block
 	Partners  []uint64       `json:"partners"` // chain ids
 
 	Block      uint64 `json:"block"`
 	Finalized  uint64 `json:"finalized"`        // the last block that is final on Ethereum
-	Height     uint64 `json:"sequencer_height"` // derived up to here
+	Height     uint64 `json:"sequencer_height"` // the last derived sequencer height
 	Checkpoint uint64 `json:"checkpoint"`       // the last sequencer height that is final on Ethereum
-	L1Block    uint64 `json:"l1_block"`         // the last final block of Ethereum that was read
-	Silent     bool   `json:"silent"`           // blocks come from the inbox alone at the moment
+	L1Block    uint64 `json:"l1_block"`         // the last finalized L1 block that was read
+	Silent     bool   `json:"silent"`           // blocks are derived from the inbox alone, because of an outage
+
+	Tip      uint64   `json:"sequencer_tip"`      // the sequencer's height, as an operator reports it; 0: unknown
+	Syncing  bool     `json:"syncing"`            // the node is behind, or cannot confirm that it is not
+	Problems []string `json:"problems,omitempty"` // why the node is unhealthy
 }
 
-// api is what a node answers under espresso_.
+// Summary describes whether the node is up to date, and where its blocks come from. It has one more line per problem.
+func (s *Status) Summary() string {
+	var text string
+	switch {
+	case s.Syncing && s.Tip > s.Height:
+		text = fmt.Sprintf("the node is not synced: it is %d sequencer blocks behind", s.Tip-s.Height)
+	case s.Syncing:
+		text = "the node may not be synced: no operator has reported the sequencer's height recently"
+	case s.Silent:
+		text = "blocks come from Ethereum alone, because no checkpoint of the sequencer has arrived in time"
+	default:
+		text = "blocks come from the sequencer"
+	}
+	return strings.Join(append([]string{text}, s.Problems...), "\nproblem: ")
+}
+
+// api is the JSON-RPC namespace espresso.
 type api struct{ node *Node }
 
 // Status is espresso_status.
@@ -43,6 +66,10 @@ func (a api) Status() (*Status, error) {
 		L1Chain: terms.L1Chain, L1Start: begin.L1, Partners: []uint64{}, Block: number(chain.CurrentBlock()),
 		Finalized: number(chain.CurrentFinalBlock()), Height: n.passed.Load(),
 		Checkpoint: uint64(n.from.Ethereum.Checkpoint()), L1Block: n.from.Ethereum.Final().Number, Silent: silent}
+	out.Tip, out.Syncing = n.monitor.tip.Load(), n.monitor.blocksBehind(out.Height, chain.CurrentBlock().Time) > 0
+	for _, problem := range n.monitor.problems() {
+		out.Problems = append(out.Problems, problem.Detail)
+	}
 	for _, p := range terms.Partners {
 		out.Partners = append(out.Partners, p.ChainID)
 	}

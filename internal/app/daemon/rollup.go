@@ -46,7 +46,7 @@ func Rollup(ctx context.Context, config string) error {
 	defer l1.Close()
 	listener, err := net.Listen("tcp", cfg.Listen) //nolint:noctx // binding a local port does not wait
 	if err != nil {
-		return fmt.Errorf("listen on %s: %w; change listen or stop what uses the port", cfg.Listen, err)
+		return fmt.Errorf("listen on %s: %w; change listen, or stop the process that uses the port", cfg.Listen, err)
 	}
 	defer func() { _ = listener.Close() }() // the server may have closed it
 	if err := os.MkdirAll(cfg.DataDir, 0o700); err != nil {
@@ -54,7 +54,7 @@ func Rollup(ctx context.Context, config string) error {
 	}
 	from := rollup.Sources{Log: log}
 	if from.Nodes, err = client.New(cfg.Operators, client.WithNotice(func(err error) {
-		log.Warn().Err(err).Msg("following the sequencer")
+		log.Warn().Err(err).Msg("failed to read from the sequencer")
 	})); err != nil {
 		return err
 	}
@@ -77,18 +77,24 @@ func Rollup(ctx context.Context, config string) error {
 	if err := openSubmitter(ctx, &cfg, genesis, &from); err != nil {
 		return err
 	}
-	node, err := rollup.Open(cfg, genesis, from)
+	return serveRollup(ctx, listener, &cfg, genesis, from)
+}
+
+// serveRollup opens a rollup node, and runs it with its health endpoint. It returns nil if ctx is canceled.
+func serveRollup(ctx context.Context, listener net.Listener, cfg *rollup.Config, genesis *rollup.Genesis,
+	from rollup.Sources) error {
+	if err := syncRollupState(ctx, listener, cfg, genesis, from); ctx.Err() != nil {
+		return nil
+	} else if err != nil {
+		return err
+	}
+	node, err := rollup.Open(*cfg, genesis, from)
 	if err != nil {
 		return err
 	}
+	log := from.Log
 	log.Info().Str("rpc", "http://"+listener.Addr().String()).Uint64("namespace", uint64(genesis.Terms.Namespace)).
 		Stringer("chain_id", genesis.Ethereum.Config.ChainID).Msg("rollup node runs")
-	return serveRollup(ctx, node, listener, &cfg, genesis, log)
-}
-
-// serveRollup runs an opened rollup node and its health endpoint. It returns nil if ctx is canceled.
-func serveRollup(ctx context.Context, node *rollup.Node, listener net.Listener, cfg *rollup.Config,
-	genesis *rollup.Genesis, log zerolog.Logger) error {
 	monitoring, stop := context.WithCancel(ctx)
 	defer stop()
 	account, metrics := watchStandby(monitoring, cfg, genesis, log)
@@ -99,12 +105,12 @@ func serveRollup(ctx context.Context, node *rollup.Node, listener net.Listener, 
 	return nil
 }
 
-// rollupPoster is an aggregator that the rollup's node runs while nobody else posts.
+// rollupPoster returns an aggregator that the rollup node runs while no other aggregator posts checkpoints.
 func rollupPoster(cfg *rollup.Config, log zerolog.Logger) rollup.Poster {
 	a := &aggregator.Config{Config: posting.Config{DataDir: filepath.Join(cfg.DataDir, "checkpoints"),
 		Deployment: cfg.Deployment, L1RPC: cfg.L1RPC, Operators: cfg.Operators, Account: cfg.Account, Poll: time.Second,
 		Timeout: 5 * time.Second, LogLevel: cfg.LogLevel}}
-	a.Every.Blocks = math.MaxUint64 // by time alone
+	a.Every.Blocks = math.MaxUint64 // only the time interval applies
 	return func(ctx context.Context, every time.Duration) error {
 		if err := os.MkdirAll(a.DataDir, 0o700); err != nil {
 			return fmt.Errorf("directory for checkpoints: %w", err)
@@ -114,7 +120,7 @@ func rollupPoster(cfg *rollup.Config, log zerolog.Logger) rollup.Poster {
 	}
 }
 
-// openSubmitter finds out how transactions reach a namespace into which not everybody may write.
+// openSubmitter sets up the gateway or the signing key, if the genesis restricts who can submit transactions.
 func openSubmitter(ctx context.Context, cfg *rollup.Config, genesis *rollup.Genesis, from *rollup.Sources) error {
 	submitters := genesis.Terms.Submitters
 	if len(submitters) == 0 {
@@ -128,8 +134,8 @@ func openSubmitter(ctx context.Context, cfg *rollup.Config, genesis *rollup.Gene
 		return nil
 	}
 	if cfg.Account.Keystore == "" {
-		return fmt.Errorf("only %s may write into the rollup's namespace: set gateway to the JSON-RPC of one of their "+
-			"nodes, or account.keystore to one of their keys", submitters)
+		return fmt.Errorf("only %s may write into the rollup's namespace: set gateway to the JSON-RPC URL of one of "+
+			"their nodes, or set account.keystore to one of their keys", submitters)
 	}
 	password, err := keystore.ReadPasswordFile(cfg.Account.PasswordFile)
 	if err != nil {
