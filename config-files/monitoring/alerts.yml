@@ -211,3 +211,48 @@ groups:
           summary: "The account {{ $labels.account }} will be empty within three days"
           description: >-
             This estimate uses what {{ $labels.instance }} has spent in the last six hours. Send ETH to the account.
+  - name: espresso-rollup
+    rules:
+      - alert: EspressoRollupNeedsPrunedBlocks
+        expr: espresso_rollup_pruned_height > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "The rollup node {{ $labels.instance }} needs sequencer blocks that the operators have pruned"
+          description: >-
+            Add an archive node to `operators`, or set `sync_from` and start with an empty data directory
+            (docs/rollup-node.md).
+      - alert: EspressoRollupSequencerOutage
+        expr: espresso_rollup_outage == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "The rollup of {{ $labels.instance }} only executes deposits and forced transactions"
+          description: >-
+            No checkpoint of the sequencer has reached Ethereum in time. Check the aggregators, or give the rollup node
+            an `account` so that it posts checkpoints itself.
+      - alert: EspressoRollupFinalityStalled
+        expr: changes(espresso_rollup_finalized_block[3h]) == 0 and espresso_rollup_finalized_block offset 3h
+        labels: {severity: warning}
+        annotations:
+          summary: "The rollup node {{ $labels.instance }} has not finalized a block for three hours"
+          description: >-
+            Withdrawals need finalized blocks. Check that checkpoints reach Ethereum, and that the endpoints in `l1_rpc`
+            have the logs that the node requests.
+      - alert: EspressoRollupRPCRejectsRequests
+        expr: rate(espresso_rpc_rejected_total[5m]) > 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} keeps rejecting JSON-RPC requests because of rpc.{{ $labels.limit }}"
+          description: >-
+            If the requests are legitimate, change that setting. If the node is behind a reverse proxy, list the proxy
+            in `rpc.proxies`, or all users share the limits of one client.
+      - alert: EspressoRollupRPCSlow
+        expr: histogram_quantile(0.9, rate(espresso_rpc_request_seconds_bucket[5m])) > 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "More than 10% of the JSON-RPC requests to {{ $labels.instance }} take over a second"
+          description: >-
+            Lower `rpc.log_blocks`, `rpc.call_gas` or `rpc.rate_per_second`, or add more nodes.

@@ -297,3 +297,60 @@ tests:
       - expr: count(ALERTS{alertname="EspressoBalanceRunningOut", alertstate="firing"})
         eval_time: 120m
         exp_samples: []
+  - name: a rollup node needs a pruned block
+    interval: 1m
+    input_series:
+      - {series: 'espresso_rollup_pruned_height{instance="a"}', values: '0x5 17x5'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoRollupNeedsPrunedBlocks", alertstate="firing"})
+        eval_time: 5m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoRollupNeedsPrunedBlocks", alertstate="firing"})
+        eval_time: 10m
+        exp_samples: [{value: 1}]
+  - name: a rollup is in a sequencer outage
+    interval: 1m
+    input_series:
+      - {series: 'espresso_rollup_outage{instance="a"}', values: '0x5 1x5'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoRollupSequencerOutage", alertstate="firing"})
+        eval_time: 5m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoRollupSequencerOutage", alertstate="firing"})
+        eval_time: 10m
+        exp_samples: [{value: 1}]
+  - name: a rollup stops finalizing
+    interval: 1m
+    input_series:
+      - {series: 'espresso_rollup_finalized_block{instance="a"}', values: '0+1x10 10x190'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoRollupFinalityStalled", alertstate="firing"})
+        eval_time: 185m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoRollupFinalityStalled", alertstate="firing"})
+        eval_time: 195m
+        exp_samples: [{value: 1}]
+  - name: a rollup node rejects many requests
+    interval: 1m
+    input_series:
+      - {series: 'espresso_rpc_rejected_total{instance="a",limit="batch"}', values: '0+10x20 200+600x25'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoRollupRPCRejectsRequests", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoRollupRPCRejectsRequests", alertstate="firing"})
+        eval_time: 45m
+        exp_samples: [{value: 1}]
+  - name: a rollup node responds slowly
+    interval: 1m
+    input_series:
+      - {series: 'espresso_rpc_request_seconds_bucket{instance="a",le="1"}', values: '0+100x20 2050+50x25'}
+      - {series: 'espresso_rpc_request_seconds_bucket{instance="a",le="5"}', values: '0+100x46'}
+      - {series: 'espresso_rpc_request_seconds_bucket{instance="a",le="+Inf"}', values: '0+100x46'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoRollupRPCSlow", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoRollupRPCSlow", alertstate="firing"})
+        eval_time: 45m
+        exp_samples: [{value: 1}]

@@ -43,7 +43,7 @@ func TestMonitoringNamesMetricsThatExist(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, name := range named.FindAllString(string(text), -1) {
-			if found++; !exist[name] {
+			if found++; !exist[name] && !exist[strings.TrimSuffix(name, "_bucket")] {
 				t.Errorf("%s names %s, which no program has", file, name)
 			}
 		}
