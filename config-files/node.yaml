@@ -44,6 +44,8 @@ api:
   burst: 2000
   streams: 32
   origins: []
+  # Names that the web page shows for namespaces, for example {901: My rollup}. A name has at most 40 characters.
+  namespace_names: {}
 
 # trace, debug, info, warn, error
 log_level: info

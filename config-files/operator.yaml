@@ -69,6 +69,8 @@ api:
   # Web sites whose pages may read this API in a browser, such as https://explorer.example.org; "*" lets every page.
   # Programs need none of this.
   origins: []
+  # Names that the web page shows for namespaces, for example {901: My rollup}. A name has at most 40 characters.
+  namespace_names: {}
 
 consensus:
   # tau of Rule R4. All operators of a chain use the same.

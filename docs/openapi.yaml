@@ -521,6 +521,78 @@ paths:
           {$ref: '#/components/schemas/TransactionState'}}}}
         '400': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
+  /v0/explorer/transactions:
+    get:
+      tags: [explorer]
+      summary: 'List transactions, newest first'
+      operationId: explorer_transactions
+      parameters:
+        - {name: before, in: query, required: false, schema: {$ref: '#/components/schemas/Word'},
+           description: 'a height (exclusive), or the next field of the previous response'}
+        - {name: lowest, in: query, required: false, schema: {$ref: '#/components/schemas/Number'},
+           description: 'the oldest height to read'}
+        - {name: namespace, in: query, required: false, schema: {$ref: '#/components/schemas/Number'},
+           description: 'only read this namespace'}
+        - {name: limit, in: query, required: false, schema: {$ref: '#/components/schemas/Number'},
+           description: '1 to 100; the default is 25'}
+      responses:
+        '200': {description: found, content: {application/json: {schema:
+          {$ref: '#/components/schemas/TransactionPage'}}}}
+        '400': {$ref: '#/components/responses/Error'}
+        '429': {$ref: '#/components/responses/Error'}
+        '503': {$ref: '#/components/responses/Error'}
+  /v0/explorer/rollup-transaction/{hash}:
+    get:
+      tags: [explorer]
+      summary: 'Search one range of blocks for the Ethereum hash of a rollup transaction'
+      operationId: explorer_rollup_transaction
+      parameters:
+        - {name: hash, in: path, required: true, schema: {$ref: '#/components/schemas/TxHash'},
+           description: 'the Ethereum hash, as 0x-prefixed hex'}
+        - {name: before, in: query, required: false, schema: {$ref: '#/components/schemas/Word'},
+           description: 'a height (exclusive), or the next field of the previous response'}
+        - {name: lowest, in: query, required: false, schema: {$ref: '#/components/schemas/Number'},
+           description: 'the oldest height to read'}
+        - {name: namespace, in: query, required: false, schema: {$ref: '#/components/schemas/Number'},
+           description: 'only read this namespace'}
+      responses:
+        '200': {description: found, content: {application/json: {schema:
+          {$ref: '#/components/schemas/RollupSearch'}}}}
+        '400': {$ref: '#/components/responses/Error'}
+        '429': {$ref: '#/components/responses/Error'}
+        '503': {$ref: '#/components/responses/Error'}
+  /v0/explorer/batch/{hash}:
+    get:
+      tags: [explorer]
+      summary: 'Decode up to 50 Ethereum transactions in a sequencer transaction'
+      operationId: explorer_batch
+      parameters:
+        - {name: hash, in: path, required: true, schema: {$ref: '#/components/schemas/TxHash'},
+           description: 'the hash of the sequencer transaction'}
+        - {name: from, in: query, required: false, schema: {$ref: '#/components/schemas/Number'},
+           description: 'the index of the first entry to decode'}
+      responses:
+        '200': {description: found, content: {application/json: {schema:
+          {$ref: '#/components/schemas/RollupBatch'}}}}
+        '400': {$ref: '#/components/responses/Error'}
+        '404': {$ref: '#/components/responses/Error'}
+        '410': {$ref: '#/components/responses/Error'}
+        '429': {$ref: '#/components/responses/Error'}
+        '503': {$ref: '#/components/responses/Error'}
+  /v0/explorer/history:
+    get:
+      tags: [explorer]
+      summary: 'Get the activity of the chain in about 60 intervals'
+      operationId: explorer_history
+      parameters:
+        - {name: last, in: query, required: false, schema: {$ref: '#/components/schemas/Word'},
+           description: '1h, 24h (the default) or 168h'}
+      responses:
+        '200': {description: found, content: {application/json: {schema:
+          {type: array, items: {$ref: '#/components/schemas/HistoryInterval'}}}}}
+        '400': {$ref: '#/components/responses/Error'}
+        '429': {$ref: '#/components/responses/Error'}
+        '503': {$ref: '#/components/responses/Error'}
   /v0/explorer/evidence:
     get:
       tags: [explorer]
@@ -2531,6 +2603,76 @@ components:
           description: 'on finalized L1, the latest 16, oldest first; read while somebody looks'}
         ejection: {oneOf: [{$ref: '#/components/schemas/Ejection'}, {type: 'null'}],
           description: 'of this node''s operator; null: nobody wants it out'}
+        namespace_names: {type: array, items: {$ref: '#/components/schemas/NamespaceName'},
+          description: 'the display names from api.namespace_names'}
+        no_l1: {type: boolean, description: 'the node has no Ethereum endpoint, so checkpoints is always empty'}
+    NamespaceName:
+      type: object
+      required: [id, name]
+      properties:
+        id: {type: integer}
+        name: {type: string}
+    TransactionPage:
+      type: object
+      required: [transactions, next, skipped]
+      properties:
+        transactions: {type: array, items: {$ref: '#/components/schemas/ListedTransaction'}}
+        next: {type: string, description: 'the before parameter for the next request; empty at the end'}
+        skipped: {type: integer, description: 'blocks whose payload the node could not read'}
+    ListedTransaction:
+      type: object
+      required: [hash, block_height, timestamp_millis, namespace, size, start, format, entries]
+      properties:
+        hash: {$ref: '#/components/schemas/TxHash'}
+        block_height: {type: integer}
+        timestamp_millis: {type: integer}
+        namespace: {type: integer}
+        size: {type: integer}
+        start: {type: string, contentEncoding: base64, description: 'the first 96 bytes'}
+        format: {type: string, enum: [other, ethereum, batch, signed_batch]}
+        entries: {type: integer, description: 'in the whole batch, including invalid ones'}
+    RollupBatch:
+      type: object
+      required: [format, entries, transactions]
+      properties:
+        format: {type: string, enum: [other, ethereum, batch, signed_batch]}
+        entries: {type: integer, description: 'in the whole batch, including invalid ones'}
+        transactions: {type: array, items: {$ref: '#/components/schemas/RollupTransaction'}}
+    RollupTransaction:
+      type: object
+      required: [hash, index, chain_id, from, to, nonce, value, gas, data_size]
+      properties:
+        hash: {$ref: '#/components/schemas/Hash'}
+        index: {type: integer, description: 'in the batch'}
+        chain_id: {type: string, description: 'decimal'}
+        from: {oneOf: [{$ref: '#/components/schemas/Address'}, {type: 'null'}],
+          description: 'null if the signature is invalid'}
+        to: {oneOf: [{$ref: '#/components/schemas/Address'}, {type: 'null'}],
+          description: 'null if the transaction creates a contract'}
+        nonce: {type: integer}
+        value: {type: string, description: 'decimal, in wei'}
+        gas: {type: integer}
+        data_size: {type: integer}
+    RollupSearch:
+      type: object
+      required: [transaction, container, next, skipped]
+      properties:
+        transaction: {oneOf: [{$ref: '#/components/schemas/RollupTransaction'}, {type: 'null'}],
+          description: 'null if this step did not find it'}
+        container: {oneOf: [{$ref: '#/components/schemas/TransactionSummary'}, {type: 'null'}],
+          description: 'the sequencer transaction that contains it'}
+        next: {type: string, description: 'the before parameter for the next request; empty at the end'}
+        skipped: {type: integer, description: 'blocks whose payload the node could not read'}
+    HistoryInterval:
+      type: object
+      required: [start_millis, duration_millis, blocks, num_transactions, size, estimated]
+      properties:
+        start_millis: {type: integer}
+        duration_millis: {type: integer}
+        blocks: {type: integer}
+        num_transactions: {type: integer}
+        size: {type: integer}
+        estimated: {type: boolean, description: 'transactions and size are extrapolated from a sample of the blocks'}
     Account:
       type: object
       required: [l1_block, from_l1_block, complete, delays, changes, rewards]

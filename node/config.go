@@ -45,6 +45,8 @@ type API struct {
 	Burst      int         `yaml:"burst"`
 	Streams    int         `yaml:"streams"`
 	Origins    api.Origins `yaml:"origins"`
+	// NamespaceNames are the names that the web page shows for namespaces.
+	NamespaceNames api.NamespaceNames `yaml:"namespace_names,omitempty"`
 }
 
 func (a API) limits() api.Limits {
@@ -61,7 +63,8 @@ func DefaultConfig() Config {
 		name = ""
 	}
 	return Config{Name: cmp.Or(name, "node"), DataDir: "node-data", LogLevel: "info",
-		API: API{Listen: "127.0.0.1:8780", RatePerSec: 500, Burst: 2000, Streams: 32, Origins: api.Origins{}}}
+		API: API{Listen: "127.0.0.1:8780", RatePerSec: 500, Burst: 2000, Streams: 32, Origins: api.Origins{},
+			NamespaceNames: api.NamespaceNames{}}}
 }
 
 // LoadConfig reads a file over the defaults.
@@ -94,6 +97,9 @@ func (c *Config) Validate() error {
 		"api: rate_per_second, burst and streams must be positive")
 	if err := c.API.Origins.Check(); err != nil {
 		faults.Check(false, "api.origins: %w", err)
+	}
+	if err := c.API.NamespaceNames.Check(); err != nil {
+		faults.Check(false, "api.namespace_names: %w", err)
 	}
 	faults.LogLevel(c.LogLevel)
 	return faults.Err()

@@ -19,6 +19,7 @@ import (
 	"github.com/espresso-avs/espresso/node/archive"
 	"github.com/espresso-avs/espresso/operator/api"
 	"github.com/espresso-avs/espresso/operator/espressoapi"
+	"github.com/espresso-avs/espresso/operator/explorer"
 )
 
 // Trust is what a node believes without asking anybody.
@@ -35,6 +36,8 @@ type Dependencies struct {
 	Version string
 	Now     func() time.Time
 	Log     zerolog.Logger
+	// Events returns the recent checkpoints for the web page, without blocking. It is nil if there is no L1 endpoint.
+	Events func() explorer.News
 }
 
 // Node follows the chain and serves it. Make it with New, start it once with Run.
@@ -81,6 +84,8 @@ func New(cfg Config, deps Dependencies) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
+	f.view.events = deps.Events
+	server.NameNamespaces(cfg.API.NamespaceNames)
 	server.Mount(espressoapi.Routes(f.view, limits))
 	server.Wrap(f.view.awaitFirst)
 	return &Node{follower: f, view: f.view, server: server}, nil

@@ -40,6 +40,7 @@ type view struct {
 	lack        *atomic.Pointer[string]              // of the follower
 	disk        *archive.Disk                        // nil if the archive is not on disk
 	progress    *health.Progress                     // of the tip
+	events      func() explorer.News                 // nil if the node has no L1 endpoint
 	unreachable atomic.Bool                          // the last poll of the database failed
 	unwritable  atomic.Bool                          // the follower's last use of the database failed
 
@@ -302,4 +303,12 @@ func (v *view) Waits(types.Hash) bool { return false }
 func (v *view) Peers() map[types.Address]explorer.Peer { return nil }
 
 // News implements api.Node.
-func (v *view) News() explorer.News { return explorer.News{} }
+func (v *view) News() explorer.News {
+	if v.events == nil {
+		return explorer.News{NoL1: true}
+	}
+	return v.events()
+}
+
+// KeptNamespaces implements explorer.PartialArchive.
+func (v *view) KeptNamespaces() []types.NamespaceID { return v.keep.Namespaces }

@@ -64,6 +64,8 @@ type API struct {
 	Streams      int         `yaml:"streams"`
 	MaxBodyBytes int64       `yaml:"max_body_bytes"`
 	Origins      api.Origins `yaml:"origins"` // of web pages that may read it; ["*"]: all
+	// NamespaceNames are the names that the web page shows for namespaces.
+	NamespaceNames api.NamespaceNames `yaml:"namespace_names,omitempty"`
 }
 
 // limits are the server's. A proxy in front is one client, so whoever allows it many streams gives it the connections
@@ -110,7 +112,8 @@ func DefaultConfig() Config {
 		P2P:      P2P{Listen: []string{"/ip4/0.0.0.0/tcp/9470"}, Refresh: 30 * time.Second},
 		Builders: Builders{Patience: 100 * time.Millisecond},
 		API: API{Listen: "127.0.0.1:8770", RatePerSec: 500, Burst: 2000, Streams: 32, MaxBodyBytes: 2 << 20,
-			Origins: api.Origins{}},
+			Origins:        api.Origins{},
+			NamespaceNames: api.NamespaceNames{}},
 		Consensus: Timing{ViewTimeout: 2 * time.Second, MinBlockInterval: 20 * time.Millisecond,
 			L1Delay: 30 * time.Second},
 		Payload: Payload{MaxBytes: 4 << 20, MempoolBytes: 256 << 20, NamespaceBytes: 64 << 20, MaxTransaction: 1 << 20,
@@ -162,6 +165,9 @@ func (c *Config) Validate() error {
 		"api: rate_per_second, burst, streams and max_body_bytes must be positive")
 	if err := c.API.Origins.Check(); err != nil {
 		check(false, "api.origins: %w", err)
+	}
+	if err := c.API.NamespaceNames.Check(); err != nil {
+		check(false, "api.namespace_names: %w", err)
 	}
 	check(c.Consensus.ViewTimeout >= 50*time.Millisecond, "consensus.view_timeout: must be at least 50ms")
 	check(c.Consensus.MinBlockInterval >= 0 && c.Consensus.MinBlockInterval < c.Consensus.ViewTimeout/2,

@@ -226,6 +226,7 @@ func (n *Node) openAPI() (err error) {
 	if n.server, err = api.New(v, n.registry, n.deps.Log, n.deps.Now, limits); err != nil {
 		return err
 	}
+	n.server.NameNamespaces(n.cfg.API.NamespaceNames)
 	n.server.Mount(espressoapi.Routes(v, limits))
 	if n.listener, err = net.Listen("tcp", n.cfg.API.Listen); err != nil { //nolint:noctx // binding a local port does not wait
 		return fmt.Errorf("listen for the API on %s: %w; change api.listen or stop what uses the port",

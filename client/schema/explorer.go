@@ -49,6 +49,10 @@ type Totals struct {
 	Spaces      uint64            `json:"num_namespaces"` // that have any
 	Checkpoints []L1Checkpoint    `json:"checkpoints"`    // on finalized L1, the latest ones, oldest first
 	Ejection    *Ejection         `json:"ejection"`       // of this node's operator; null: nobody wants it out
+	// Names are the display names from the node's configuration.
+	Names []NamespaceName `json:"namespace_names,omitempty"`
+	// NoL1 is set if the node has no Ethereum endpoint. Checkpoints is then always empty.
+	NoL1 bool `json:"no_l1,omitempty"`
 }
 
 // Ejection is on its way until the operator contests it (`espresso operator contest`).

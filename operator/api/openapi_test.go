@@ -74,6 +74,8 @@ func TestOpenAPIHasEveryField(t *testing.T) {
 		schema.NamespaceTotals{}, schema.L1Checkpoint{}, schema.BlockContents{}, schema.NamespacePart{},
 		schema.NamespaceActivity{}, schema.TransactionSummary{}, schema.TransactionState{}, schema.EvidenceSummary{},
 		schema.Ejection{}, schema.Slash{}, schema.FoundHeaders{}, schema.FoundTransactions{},
+		schema.NamespaceName{}, schema.TransactionPage{}, schema.ListedTransaction{}, schema.RollupBatch{},
+		schema.RollupTransaction{}, schema.RollupSearch{}, schema.HistoryInterval{},
 		schema.Account{}, schema.Delay{}, schema.TableChange{}, schema.Reward{},
 		schema.Fault{}, schema.Health{}, schema.Checks{}, schema.CheckReason{}, schema.EigenNode{},
 		schema.EigenService{}} {

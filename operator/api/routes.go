@@ -48,7 +48,7 @@ func (r route) pattern() string {
 // routes is the whole API. docs/openapi.yaml has the same rows.
 func (s *Server) routes(reg *prometheus.Registry) []route {
 	const get, av = http.MethodGet, "/v0/availability"
-	return append(slices.Concat(s.explorerRoutes(), s.searchRoutes()), []route{
+	return append(slices.Concat(s.explorerRoutes(), s.scanRoutes(), s.searchRoutes()), []route{
 		{method: http.MethodPost, path: "/v0/submit/submit", raw: s.submit},
 
 		{method: get, path: av + "/header/{height}", answer: s.header},

@@ -88,6 +88,8 @@ type Server struct {
 	heavy   chan struct{}
 	unread  *httplimit.Unread // heavy answers on their way
 	recent  *explorer.Explorer
+	scanner *explorer.Scanner
+	names   []schema.NamespaceName
 	mux     *http.ServeMux
 	own     []route // beside those that are mounted
 	// refusals are the forms of bodies other than schema.Error, by pattern
@@ -116,7 +118,9 @@ func New(node Node, reg *prometheus.Registry, log zerolog.Logger,
 	}
 	s.recent = explorer.New(explorer.Config{
 		Chain: node, Moment: s.moment, Peers: node.Peers, News: node.News, Now: now,
+		Names: func() []schema.NamespaceName { return s.names },
 	})
+	s.scanner = explorer.NewScanner(node, now)
 	s.mux, s.refusals = http.NewServeMux(), map[string]func(int, schema.Error) any{}
 	s.own = s.routes(reg)
 	for _, r := range s.own {

@@ -10,51 +10,53 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// What an attendance is read from. A day may have millions of blocks: then stretches are read that are evenly spread.
+// A day can have millions of blocks, so attendance is computed from evenly spaced samples of consecutive blocks.
 const (
-	stretch        = 64 // blocks
-	maxStretches   = 64
-	attendanceLife = time.Minute
-	// leastSilence is how many blocks without an operator say that it was silent: certificates close at two thirds.
-	leastSilence = 16
+	sampleBlocks  = 64 // blocks
+	maxSamples    = 64
+	attendanceTTL = time.Minute
+	// minSilentBlocks is the number of blocks that an operator must miss in a row to count as silent. Missing a few is
+	// normal, because a certificate only needs two thirds of the stake.
+	minSilentBlocks = 16
 )
 
-// attendances holds the latest by the span that they cover. Whoever has the token of turn owns them.
-type attendances struct {
-	turn chan struct{}
-	of   map[time.Duration]*attendance
+// reports caches the results that cover long periods. Only the goroutine that holds the token may use the maps.
+type reports struct {
+	token      chan struct{}
+	attendance map[time.Duration]*attendance
+	history    map[time.Duration]*history
 }
 
-// attendance is what all operators did in a span, epoch by epoch. Nobody changes it.
+// attendance is the activity of all operators in a period, by epoch. It is immutable.
 type attendance struct {
-	made   time.Time
-	epochs []*attended // ascending
+	created time.Time
+	epochs  []*epochAttendance // ascending
 }
 
-type attended struct {
+type epochAttendance struct {
 	epoch types.Epoch
 	*record
-	silent []uint64 // blocks of stretches in which an operator neither signed nor led any
+	silent []uint64 // per operator, the blocks of the samples in which it neither signed nor proposed
 }
 
-// Attendance is how often an operator signed and led since so long ago, as far as this node has the blocks. All who ask
-// for the same span within a minute cost the node what one costs.
+// Attendance returns how often an operator signed and proposed in a recent period, as far as the node has the blocks.
+// The result for each period is cached for a minute.
 func (e *Explorer) Attendance(ctx context.Context, operator types.Address, last time.Duration) (*schema.Attendance,
 	error) {
 	select {
-	case <-e.attendances.turn:
+	case <-e.reports.token:
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
-	defer func() { e.attendances.turn <- struct{}{} }()
-	a := e.attendances.of[last]
-	if now := e.cfg.Now(); a == nil || now.Sub(a.made).Abs() >= attendanceLife {
-		epochs, err := attend(ctx, e.cfg.Chain, uint64(max(0, now.Add(-last).UnixMilli())))
+	defer func() { e.reports.token <- struct{}{} }()
+	a := e.reports.attendance[last]
+	if now := e.cfg.Now(); a == nil || now.Sub(a.created).Abs() >= attendanceTTL {
+		epochs, err := readAttendance(ctx, e.cfg.Chain, uint64(max(0, now.Add(-last).UnixMilli())))
 		if err != nil {
 			return nil, err
 		}
-		a = &attendance{made: now, epochs: epochs}
-		e.attendances.of[last] = a
+		a = &attendance{created: now, epochs: epochs}
+		e.reports.attendance[last] = a
 	}
 	out := &schema.Attendance{Operator: operator, Epochs: []schema.AttendedEpoch{}}
 	for _, x := range a.epochs {
@@ -63,7 +65,7 @@ func (e *Explorer) Attendance(ctx context.Context, operator types.Address, last 
 	return out, nil
 }
 
-func (x *attended) by(operator types.Address) schema.AttendedEpoch {
+func (x *epochAttendance) by(operator types.Address) schema.AttendedEpoch {
 	out := schema.AttendedEpoch{Epoch: x.epoch, Since: x.first, Blocks: x.blocks}
 	if x.members == nil {
 		return out
@@ -74,19 +76,19 @@ func (x *attended) by(operator types.Address) schema.AttendedEpoch {
 	return out
 }
 
-// attend reads the blocks since a time, or some of them.
-func attend(ctx context.Context, chain Chain, since uint64) ([]*attended, error) {
+// readAttendance samples the blocks since a timestamp.
+func readAttendance(ctx context.Context, chain Chain, since uint64) ([]*epochAttendance, error) {
 	tip := chain.Tip()
 	first, err := firstSince(ctx, chain, since)
 	if err != nil {
 		return nil, err
 	}
-	all := map[types.Epoch]*attended{}
-	step := max(stretch, (tip-min(first, tip)+maxStretches-1)/maxStretches)
+	all := map[types.Epoch]*epochAttendance{}
+	step := max(sampleBlocks, (tip-min(first, tip)+maxSamples-1)/maxSamples)
 	for from := first; from < tip; from += step { // the tip's certificate is in no block yet
 		var entries []entry
-		for h := from; h <= min(from+stretch, tip); h++ {
-			e, err := read(ctx, chain, h)
+		for h := from; h <= min(from+sampleBlocks, tip); h++ {
+			e, err := readEntry(ctx, chain, h)
 			if err != nil {
 				return nil, err
 			}
@@ -94,35 +96,35 @@ func attend(ctx context.Context, chain Chain, since uint64) ([]*attended, error)
 		}
 		for epoch, r := range records(ctx, chain, entries) {
 			if all[epoch] == nil {
-				all[epoch] = &attended{epoch: epoch, record: newRecord(r.members),
+				all[epoch] = &epochAttendance{epoch: epoch, record: newRecord(r.members),
 					silent: make([]uint64, len(r.signed))}
 			}
-			all[epoch].take(r)
+			all[epoch].merge(r)
 		}
 	}
-	out := make([]*attended, 0, len(all))
+	out := make([]*epochAttendance, 0, len(all))
 	for _, x := range all {
 		out = append(out, x)
 	}
-	slices.SortFunc(out, func(a, b *attended) int { return cmp.Compare(a.epoch, b.epoch) })
+	slices.SortFunc(out, func(a, b *epochAttendance) int { return cmp.Compare(a.epoch, b.epoch) })
 	return out, nil
 }
 
-// take adds a later stretch of the same epoch.
-func (x *attended) take(r *record) {
+// merge adds a later sample from the same epoch.
+func (x *epochAttendance) merge(r *record) {
 	if x.blocks == 0 {
 		x.first = r.first
 	}
 	x.blocks += r.blocks
 	for i := range min(len(x.signed), len(r.signed)) {
 		x.signed[i], x.led[i] = x.signed[i]+r.signed[i], x.led[i]+r.led[i]
-		if r.signed[i]+r.led[i] == 0 && r.blocks >= leastSilence {
+		if r.signed[i]+r.led[i] == 0 && r.blocks >= minSilentBlocks {
 			x.silent[i] += r.blocks
 		}
 	}
 }
 
-// firstSince is the first height whose block is here and was made at a time or later; the tip if none was.
+// firstSince returns the height of the first stored block at or after a timestamp, or the tip if there is none.
 func firstSince(ctx context.Context, chain Chain, since uint64) (types.Height, error) {
 	low, high := types.Height(1), chain.Tip()
 	for low < high {
@@ -132,7 +134,7 @@ func firstSince(ctx context.Context, chain Chain, since uint64) (types.Height, e
 		middle := low + (high-low)/2
 		if b, err := chain.Block(ctx, middle); err == nil && b.Header.TimestampMs >= since {
 			high = middle
-		} else { // what is not here was pruned, or this node came later
+		} else { // a missing block was pruned, or is older than this node
 			low = middle + 1
 		}
 	}

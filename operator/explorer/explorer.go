@@ -12,51 +12,55 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// shown is how many blocks a viewer gets at once.
-const shown = 256
+// liveBlocks is the largest number of blocks in one live update.
+const liveBlocks = 256
 
-// life is how long a snapshot is good.
-const life = time.Second
+// snapshotTTL is how long a snapshot is reused.
+const snapshotTTL = time.Second
 
-// Config is what an Explorer looks at. The functions answer at once, from memory.
+// Config holds an Explorer's data sources. The functions must return immediately, from memory.
 type Config struct {
 	Chain  Chain
 	Moment func() schema.Moment
 	Peers  func() map[types.Address]Peer
 	News   func() News
 	Now    func() time.Time
+	// Names returns the display names of namespaces. It may be nil.
+	Names func() []schema.NamespaceName
 }
 
-// News is what a node has read of finalized L1 lately. Nobody changes it.
+// News holds the recent AVS events that a node has read from finalized L1 blocks. It is immutable.
 type News struct {
 	Checkpoints []schema.L1Checkpoint // the latest ones, oldest first
 	Slashes     map[types.Hash]schema.Slash
 	Ejection    *schema.Ejection
+	NoL1        bool // the node has no Ethereum endpoint, so it never learns of checkpoints
 }
 
-// Explorer makes snapshots for those who ask.
+// Explorer builds snapshots and reports on demand. It is safe for concurrent use.
 type Explorer struct {
 	cfg    Config
-	turn   chan struct{} // holds a token while nobody makes a snapshot; who has it owns window
+	token  chan struct{} // taken by the goroutine that builds a snapshot, which then owns window
 	window window
 	latest atomic.Pointer[Snapshot]
-	times  times
+	times  timeCache
 
-	attendances attendances
+	reports reports
 }
 
-// New reads nothing yet.
+// New returns an Explorer. It reads no blocks until the first request.
 func New(cfg Config) *Explorer {
-	e := &Explorer{cfg: cfg, turn: make(chan struct{}, 1),
-		attendances: attendances{turn: make(chan struct{}, 1), of: map[time.Duration]*attendance{}}}
-	e.turn <- struct{}{}
-	e.attendances.turn <- struct{}{}
+	e := &Explorer{cfg: cfg, token: make(chan struct{}, 1),
+		reports: reports{token: make(chan struct{}, 1), attendance: map[time.Duration]*attendance{},
+			history: map[time.Duration]*history{}}}
+	e.token <- struct{}{}
+	e.reports.token <- struct{}{}
 	return e
 }
 
-// Snapshot is a node and its latest blocks at a moment, encoded. Nobody changes it.
+// Snapshot is the encoded state of a node and its latest blocks. It is immutable.
 type Snapshot struct {
-	made    time.Time
+	created time.Time
 	moment  []byte // without the closing brace
 	blocks  *list
 	seconds *list
@@ -64,24 +68,25 @@ type Snapshot struct {
 	entries []entry
 }
 
-// Snapshot is the latest one, or a new one when that is a second old. One caller at a time makes one, others wait.
+// Snapshot returns the cached snapshot, or builds a new one if that is a second old. Concurrent callers wait for the
+// same new snapshot.
 func (e *Explorer) Snapshot(ctx context.Context) (*Snapshot, error) {
 	if s := e.fresh(); s != nil {
 		return s, nil
 	}
 	select {
-	case <-e.turn:
+	case <-e.token:
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
-	defer func() { e.turn <- struct{}{} }()
+	defer func() { e.token <- struct{}{} }()
 	if s := e.fresh(); s != nil {
 		return s, nil
 	}
-	if err := e.window.follow(ctx, e.cfg.Chain); err != nil {
+	if err := e.window.update(ctx, e.cfg.Chain); err != nil {
 		return nil, err
 	}
-	s, err := e.sumUp(ctx)
+	s, err := e.buildSnapshot(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -90,22 +95,22 @@ func (e *Explorer) Snapshot(ctx context.Context) (*Snapshot, error) {
 }
 
 func (e *Explorer) fresh() *Snapshot {
-	if s := e.latest.Load(); s != nil && e.cfg.Now().Sub(s.made).Abs() < life {
+	if s := e.latest.Load(); s != nil && e.cfg.Now().Sub(s.created).Abs() < snapshotTTL {
 		return s
 	}
 	return nil
 }
 
-// sumUp encodes what the window holds.
-func (e *Explorer) sumUp(ctx context.Context) (*Snapshot, error) {
-	s := &Snapshot{made: e.cfg.Now(), entries: slices.Clip(e.window.entries)}
+// buildSnapshot encodes the current window.
+func (e *Explorer) buildSnapshot(ctx context.Context) (*Snapshot, error) {
+	s := &Snapshot{created: e.cfg.Now(), entries: slices.Clip(e.window.entries)}
 	moment := e.cfg.Moment()
 	var err error
 	if s.moment, err = json.Marshal(moment); err != nil {
-		return nil, fmt.Errorf("encode for the page: %w", err)
+		return nil, fmt.Errorf("encode explorer data: %w", err)
 	}
 	s.moment = s.moment[:len(s.moment)-1]
-	s.blocks, err = encodeList(latest(s.entries), func(b *schema.BlockSummary) uint64 { return b.Height })
+	s.blocks, err = encodeList(latestCertified(s.entries), func(b *schema.BlockSummary) uint64 { return b.Height })
 	if err != nil {
 		return nil, err
 	}
@@ -117,28 +122,32 @@ func (e *Explorer) sumUp(ctx context.Context) (*Snapshot, error) {
 	totals := schema.Totals{
 		Blocks:     uint64(len(s.entries)),
 		Operators:  operators(ctx, e.cfg.Chain, s.entries, moment.Status.Epoch, e.cfg.Peers()),
-		Namespaces: spaces[:min(maxSpaces, len(spaces))], Spaces: uint64(len(spaces)),
+		Namespaces: spaces[:min(maxListedNamespaces, len(spaces))], Spaces: uint64(len(spaces)),
 		Checkpoints: append([]schema.L1Checkpoint{}, news.Checkpoints...), Ejection: news.Ejection,
+		NoL1: news.NoL1,
+	}
+	if e.cfg.Names != nil {
+		totals.Names = e.cfg.Names()
 	}
 	if len(s.entries) > 0 {
 		totals.From = s.entries[0].Height
 	}
 	if s.totals, err = json.Marshal(totals); err != nil {
-		return nil, fmt.Errorf("encode for the page: %w", err)
+		return nil, fmt.Errorf("encode explorer data: %w", err)
 	}
 	return s, nil
 }
 
-// latest are the newest certified blocks.
-func latest(entries []entry) []schema.BlockSummary {
+// latestCertified returns the newest blocks whose certificates are known.
+func latestCertified(entries []entry) []schema.BlockSummary {
 	out := []schema.BlockSummary{}
-	for i := max(0, len(entries)-1-shown); i < len(entries)-1; i++ {
+	for i := max(0, len(entries)-1-liveBlocks); i < len(entries)-1; i++ {
 		out = append(out, entries[i].certified(entries[i+1].certifies))
 	}
 	return out
 }
 
-// Live is a schema.Live with the blocks from a height on.
+// Live returns an encoded schema.Live with the blocks starting at a height.
 func (s *Snapshot) Live(from uint64) []byte {
 	since := uint64(0)
 	if from > 0 {
@@ -148,7 +157,7 @@ func (s *Snapshot) Live(from uint64) []byte {
 		[]byte(`],"seconds":[`), s.seconds.from(since/1000), []byte("]}"))
 }
 
-// timestampOf is that of a block, or of the nearest one in the window.
+// timestampOf returns the timestamp of a block, or of the nearest block in the window.
 func (s *Snapshot) timestampOf(height uint64) uint64 {
 	if len(s.entries) == 0 {
 		return 0
@@ -157,10 +166,10 @@ func (s *Snapshot) timestampOf(height uint64) uint64 {
 	return s.entries[min(max(height, first)-first, uint64(len(s.entries)-1))].Timestamp
 }
 
-// Totals is a schema.Totals.
+// Totals returns an encoded schema.Totals.
 func (s *Snapshot) Totals() []byte { return s.totals }
 
-// Namespace is what a rollup has in the latest blocks, and the newest heights that have any of it, at most so many.
+// Namespace returns a namespace's totals in the window, and up to limit of the newest heights that contain it.
 func (s *Snapshot) Namespace(id types.NamespaceID, limit int) (schema.NamespaceTotals, []types.Height) {
 	out := schema.NamespaceTotals{ID: uint64(id)}
 	var heights []types.Height

@@ -15,7 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/explorer"
 )
 
-// chain makes up blocks: everyone signs, and each block has the same namespaces.
+// chain generates blocks that all have the same signers and namespaces.
 type chain struct {
 	tip        atomic.Uint64
 	reads      atomic.Int64
@@ -33,11 +33,11 @@ func (c *chain) Block(_ context.Context, h types.Height) (*types.Block, error) {
 }
 
 func (c *chain) Committee(context.Context, types.Epoch) (*committee.Committee, error) {
-	return nil, errors.New("not here")
+	return nil, errors.New("not found")
 }
 
-// lookAt makes an explorer whose clock is in the test's hand.
-func lookAt(c explorer.Chain) (e *explorer.Explorer, moments *atomic.Int64, tick func()) {
+// newExplorer returns an explorer with a clock that tick advances by one second.
+func newExplorer(c explorer.Chain) (e *explorer.Explorer, moments *atomic.Int64, tick func()) {
 	var clock atomic.Int64
 	moments = new(atomic.Int64)
 	return explorer.New(explorer.Config{
@@ -49,7 +49,7 @@ func lookAt(c explorer.Chain) (e *explorer.Explorer, moments *atomic.Int64, tick
 	}), moments, func() { clock.Add(1000) }
 }
 
-func look(t *testing.T, e *explorer.Explorer) *explorer.Snapshot {
+func snapshot(t *testing.T, e *explorer.Explorer) *explorer.Snapshot {
 	t.Helper()
 	s, err := e.Snapshot(t.Context())
 	if err != nil {
@@ -66,11 +66,11 @@ func decode[T any](t *testing.T, raw []byte) (out T) {
 	return out
 }
 
-func TestAThousandViewersCostWhatOneCosts(t *testing.T) {
+func TestSnapshotCostDoesNotGrowWithViewers(t *testing.T) {
 	for _, viewers := range []int{1, 1000} {
 		c := &chain{}
 		c.tip.Store(100)
-		e, moments, tick := lookAt(c)
+		e, moments, tick := newExplorer(c)
 		for range 3 {
 			var all sync.WaitGroup
 			for range viewers {
@@ -91,17 +91,17 @@ func TestAThousandViewersCostWhatOneCosts(t *testing.T) {
 	}
 }
 
-func TestViewersGetWhatIsNewToThem(t *testing.T) {
+func TestLiveReturnsOnlyNewBlocks(t *testing.T) {
 	c := &chain{namespaces: []types.Namespace{{ID: 7, End: 10, Count: 1}, {ID: 1<<64 - 1, End: 30, Count: 2}}}
 	c.tip.Store(50)
-	e, _, tick := lookAt(c)
-	all := decode[schema.Live](t, look(t, e).Live(0))
+	e, _, tick := newExplorer(c)
+	all := decode[schema.Live](t, snapshot(t, e).Live(0))
 	if len(all.Blocks) != 49 || all.Blocks[0].Height != 1 || all.Blocks[48].Height != 49 {
 		t.Fatalf("at first %d blocks", len(all.Blocks))
 	}
 	c.tip.Store(60)
 	tick()
-	s := look(t, e)
+	s := snapshot(t, e)
 	news := decode[schema.Live](t, s.Live(50))
 	if len(news.Blocks) != 10 || news.Blocks[0].Height != 50 || news.Blocks[9].Height != 59 {
 		t.Errorf("after block 49: %+v", news.Blocks)
@@ -127,8 +127,8 @@ func TestViewersGetWhatIsNewToThem(t *testing.T) {
 	}
 }
 
-// Whoever fills blocks with namespaces, or comes back after a day, does not make the node hold more.
-func TestTheWindowIsBounded(t *testing.T) {
+// Neither blocks with many namespaces nor a long gap between requests may increase the memory that is used.
+func TestWindowIsBounded(t *testing.T) {
 	full := make([]types.Namespace, types.MaxNamespaces)
 	for i := range full {
 		full[i] = types.Namespace{ID: types.NamespaceID(i), End: uint32(i + 1), Count: 1}
@@ -138,16 +138,16 @@ func TestTheWindowIsBounded(t *testing.T) {
 		most  uint64
 	}{"many blocks": {&chain{}, 10_000}, "many namespaces": {&chain{namespaces: full}, 8}} {
 		c.chain.tip.Store(1_000_000)
-		e, _, tick := lookAt(c.chain)
+		e, _, tick := newExplorer(c.chain)
 		for range 30 {
-			look(t, e)
+			snapshot(t, e)
 			c.chain.tip.Add(100)
 			tick()
 		}
 		if c.chain.reads.Load() > 30*1024 {
 			t.Errorf("%s: %d blocks read in 30 seconds", name, c.chain.reads.Load())
 		}
-		totals := decode[schema.Totals](t, look(t, e).Totals())
+		totals := decode[schema.Totals](t, snapshot(t, e).Totals())
 		if totals.Blocks != c.most || len(totals.Namespaces) > 100 ||
 			totals.From+totals.Blocks-1 != c.chain.tip.Load() {
 			t.Errorf("%s: %d blocks from %d, %d namespaces", name, totals.Blocks, totals.From, len(totals.Namespaces))
@@ -155,24 +155,24 @@ func TestTheWindowIsBounded(t *testing.T) {
 	}
 }
 
-func TestWhoGivesUpHoldsNobodyUp(t *testing.T) {
+func TestSnapshotSucceedsAfterCanceledRequest(t *testing.T) {
 	c := &chain{}
 	c.tip.Store(100)
-	e, _, _ := lookAt(c)
+	e, _, _ := newExplorer(c)
 	gone, cancel := context.WithCancel(t.Context())
 	cancel()
 	if _, err := e.Snapshot(gone); !errors.Is(err, context.Canceled) {
-		t.Fatalf("a cancelled look: %v", err)
+		t.Fatalf("canceled request: %v", err)
 	}
-	if s := look(t, e); len(decode[schema.Live](t, s.Live(0)).Blocks) != 99 {
-		t.Error("the next one got less")
+	if s := snapshot(t, e); len(decode[schema.Live](t, s.Live(0)).Blocks) != 99 {
+		t.Error("the next snapshot is incomplete")
 	}
 }
 
-func TestAViewHasATime(t *testing.T) {
+func TestTimeOfFindsAndCachesViewTimes(t *testing.T) {
 	c := &chain{}
 	c.tip.Store(1000)
-	e, _, _ := lookAt(c)
+	e, _, _ := newExplorer(c)
 	for view, want := range map[types.View]uint64{1: 1_000_100, 2: 1_000_100, 3: 1_000_200, 2000: 1_100_000, 2001: 0} {
 		if at, err := e.TimeOf(t.Context(), types.Rank{View: view}); err != nil || at != want {
 			t.Errorf("view %d was at %d (%v), want %d", view, at, err, want)
@@ -180,6 +180,6 @@ func TestAViewHasATime(t *testing.T) {
 	}
 	before := c.reads.Load()
 	if _, err := e.TimeOf(t.Context(), types.Rank{View: 3}); err != nil || c.reads.Load() != before {
-		t.Error("a time that is known was looked for again")
+		t.Error("the time was not cached")
 	}
 }

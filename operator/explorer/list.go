@@ -6,7 +6,7 @@ import (
 	"sort"
 )
 
-// list is a JSON array that is encoded once and given from any element on. Its keys ascend.
+// list is a JSON array that is encoded once and can be served starting at any element. Its keys are in ascending order.
 type list struct {
 	text []byte // the elements with commas between them
 	keys []uint64
@@ -18,7 +18,7 @@ func encodeList[T any](elements []T, key func(*T) uint64) (*list, error) {
 	for i := range elements {
 		raw, err := json.Marshal(&elements[i])
 		if err != nil {
-			return nil, fmt.Errorf("encode for the page: %w", err)
+			return nil, fmt.Errorf("encode explorer data: %w", err)
 		}
 		if i > 0 {
 			l.text = append(l.text, ',')
@@ -29,7 +29,7 @@ func encodeList[T any](elements []T, key func(*T) uint64) (*list, error) {
 	return l, nil
 }
 
-// from are the elements with this key or a higher one.
+// from returns the encoded elements whose key is at least key.
 func (l *list) from(key uint64) []byte {
 	switch i := sort.Search(len(l.keys), func(i int) bool { return l.keys[i] >= key }); {
 	case i == len(l.keys):

@@ -10,24 +10,24 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Bounds of a window.
+// The limits of a window.
 const (
 	maxBlocks     = 10_000
 	maxNamespaces = 1 << 17 // rows of the blocks' namespace tables; one block may have 16,384
-	readAtOnce    = 512     // blocks; older ones follow with the next looks
+	readAtOnce    = 512     // blocks; later snapshots read the older ones
 )
 
-// Chain is where the blocks come from, decided ones only.
+// Chain provides decided blocks and stake tables.
 type Chain interface {
 	Tip() types.Height
 	Block(ctx context.Context, height types.Height) (*types.Block, error)
 	Committee(ctx context.Context, epoch types.Epoch) (*committee.Committee, error)
 }
 
-// entry is what stays of a block. Nobody changes one.
+// entry is the part of a block that the window retains. It is immutable.
 type entry struct {
-	schema.BlockSummary              // without signers: the next block has them
-	certifies           types.Bitmap // who signed the block before
+	schema.BlockSummary              // without the signers, which are in the next block
+	certifies           types.Bitmap // the signers of the previous block
 	namespaces          []types.Namespace
 }
 
@@ -43,7 +43,7 @@ func newEntry(b *types.Block) entry {
 	return e
 }
 
-// Summary is a block with the signers that its child names; nil: the child is not decided yet.
+// Summary summarizes a block. The signers come from its child, which is nil if it has not been decided yet.
 func Summary(b, child *types.Block) schema.BlockSummary {
 	e := newEntry(b)
 	if child == nil {
@@ -61,24 +61,25 @@ func (e *entry) certified(signers types.Bitmap) schema.BlockSummary {
 	return out
 }
 
-// window is the latest blocks without a gap, oldest first.
+// window holds the latest consecutive blocks, oldest first.
 type window struct {
 	entries    []entry
 	namespaces int // rows of all their tables
 }
 
-// follow reads what was decided since the last look, and some of what is older than the window while there is room.
-func (w *window) follow(ctx context.Context, chain Chain) error {
+// update reads the blocks decided since the previous call. If the window has spare capacity, it also reads some older
+// blocks.
+func (w *window) update(ctx context.Context, chain Chain) error {
 	end := chain.Tip() + 1
-	next := types.Height(1) // nobody made genesis
+	next := types.Height(1) // the genesis block has no proposer
 	if n := len(w.entries); n > 0 {
 		next = types.Height(w.entries[n-1].Height) + 1
 	}
-	if next > end || end-next > readAtOnce { // nobody looked for a while
+	if next > end || end-next > readAtOnce { // there was no request for a while
 		*w, next = window{}, max(1, end-min(end, readAtOnce))
 	}
 	for h := next; h < end; h++ {
-		e, err := read(ctx, chain, h)
+		e, err := readEntry(ctx, chain, h)
 		if err != nil {
 			return err
 		}
@@ -89,20 +90,20 @@ func (w *window) follow(ctx context.Context, chain Chain) error {
 			w.entries = w.entries[1:]
 		}
 	}
-	return w.lookBack(ctx, chain)
+	return w.backfill(ctx, chain)
 }
 
-// lookBack reads some blocks below the window. It makes a new slice: snapshots hold the old one.
-func (w *window) lookBack(ctx context.Context, chain Chain) error {
+// backfill reads some blocks below the window. It allocates a new slice, because snapshots share the old one.
+func (w *window) backfill(ctx context.Context, chain Chain) error {
 	if len(w.entries) == 0 {
 		return nil
 	}
 	var older []entry
 	namespaces := w.namespaces
 	first := types.Height(w.entries[0].Height)
-	room := min(readAtOnce, maxBlocks-len(w.entries), int(first)-1)
-	for len(older) < room && namespaces < maxNamespaces/2 {
-		e, err := read(ctx, chain, first-types.Height(len(older))-1)
+	capacity := min(readAtOnce, maxBlocks-len(w.entries), int(first)-1)
+	for len(older) < capacity && namespaces < maxNamespaces/2 {
+		e, err := readEntry(ctx, chain, first-types.Height(len(older))-1)
 		if err != nil {
 			return err
 		}
@@ -114,13 +115,13 @@ func (w *window) lookBack(ctx context.Context, chain Chain) error {
 	return nil
 }
 
-func read(ctx context.Context, chain Chain, h types.Height) (entry, error) {
+func readEntry(ctx context.Context, chain Chain, h types.Height) (entry, error) {
 	if err := ctx.Err(); err != nil {
 		return entry{}, err
 	}
 	b, err := chain.Block(ctx, h)
 	if err != nil {
-		return entry{}, fmt.Errorf("block %d for the page: %w", h, err)
+		return entry{}, fmt.Errorf("read block %d: %w", h, err)
 	}
 	if lazy, ok := chain.(tableVerifier); ok {
 		if full, err := lazy.WithTable(ctx, b); err == nil { // otherwise the entry is marked as pruned

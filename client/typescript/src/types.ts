@@ -316,6 +316,64 @@ export type Totals = {
   num_namespaces: Integer;
   checkpoints: Array<L1Checkpoint>;
   ejection: Ejection | null;
+  namespace_names?: Array<NamespaceName>;
+  no_l1?: boolean;
+};
+
+export type NamespaceName = {
+  id: Integer;
+  name: string;
+};
+
+export type TransactionPage = {
+  transactions: Array<ListedTransaction>;
+  next: string;
+  skipped: Integer;
+};
+
+export type ListedTransaction = {
+  hash: TxHash;
+  block_height: Integer;
+  timestamp_millis: Integer;
+  namespace: Integer;
+  size: Integer;
+  start: string;
+  format: string;
+  entries: Integer;
+};
+
+export type RollupBatch = {
+  format: string;
+  entries: Integer;
+  transactions: Array<RollupTransaction>;
+};
+
+export type RollupTransaction = {
+  hash: Hash;
+  index: Integer;
+  chain_id: string;
+  from: Address | null;
+  to: Address | null;
+  nonce: Integer;
+  value: string;
+  gas: Integer;
+  data_size: Integer;
+};
+
+export type RollupSearch = {
+  transaction: RollupTransaction | null;
+  container: TransactionSummary | null;
+  next: string;
+  skipped: Integer;
+};
+
+export type HistoryInterval = {
+  start_millis: Integer;
+  duration_millis: Integer;
+  blocks: Integer;
+  num_transactions: Integer;
+  size: Integer;
+  estimated: boolean;
 };
 
 export type Account = {

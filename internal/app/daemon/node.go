@@ -7,6 +7,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"sync"
 	"time"
 
 	"github.com/rs/zerolog"
@@ -18,6 +19,7 @@ import (
 	"github.com/espresso-avs/espresso/node"
 	"github.com/espresso-avs/espresso/node/archive"
 	"github.com/espresso-avs/espresso/node/postgres"
+	"github.com/espresso-avs/espresso/operator"
 )
 
 // Node runs a node without stake. fatal must end the program: it is called when the disk takes nothing any more.
@@ -44,12 +46,43 @@ func Node(ctx context.Context, config string, fatal func(error)) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, kept.Close()) }()
-	n, err := node.New(cfg, node.Dependencies{Trust: trust, Archive: kept, Version: Version(), Now: time.Now, Log: log})
+	deps := node.Dependencies{Trust: trust, Archive: kept, Version: Version(), Now: time.Now, Log: log}
+	if cfg.Table == "" {
+		feed, stop, err := startEventFeed(ctx, &cfg, log)
+		if err != nil {
+			return err
+		}
+		defer stop()
+		deps.Events = feed.Latest
+	}
+	n, err := node.New(cfg, deps)
 	if err != nil {
 		return err
 	}
 	log.Info().Str("api", "http://"+listener.Addr().String()).Msg("node runs")
 	return n.Run(ctx, listener)
+}
+
+// startEventFeed starts reading checkpoints for the web page. The caller must call stop.
+func startEventFeed(ctx context.Context, cfg *node.Config, log zerolog.Logger) (
+	feed *operator.EventFeed, stop func(), err error) {
+	deployment, err := deploy.Load(cfg.Deployment)
+	if err != nil {
+		return nil, nil, err
+	}
+	l1, err := chain.New(chain.Config{URLs: cfg.L1RPC, ChainID: deployment.ChainID, Log: log})
+	if err != nil {
+		return nil, nil, err
+	}
+	feed = operator.NewEventFeed(operator.NewEthereum(l1, deployment), log)
+	ctx, cancel := context.WithCancel(ctx)
+	var running sync.WaitGroup
+	running.Go(func() { feed.Run(ctx) })
+	return feed, func() {
+		cancel()
+		running.Wait()
+		l1.Close()
+	}, nil
 }
 
 func openArchive(ctx context.Context, cfg *node.Config, log zerolog.Logger, fatal func(error)) (archive.Archive,

@@ -10,28 +10,29 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// What a snapshot lists at most.
+// The maximum lengths of a snapshot's lists.
 const (
-	maxSpaces  = 100
-	maxSeconds = 300
+	maxListedNamespaces = 100
+	maxSeconds          = 300
 )
 
-// Peer is what a node knows of another operator, or of itself.
+// Peer is what a node knows about an operator, which may be its own.
 type Peer struct {
 	Name, Version string
 	Connected     bool
 }
 
-// record is what the operators of an epoch did, by index.
+// record counts the activity of an epoch's operators, by their index in the stake table.
 type record struct {
-	members     *committee.Committee // nil: unknown here
+	members     *committee.Committee // nil if the node does not have the stake table
 	blocks      uint64
 	first       uint64 // timestamp
 	signed, led []uint64
 	last        []uint64 // timestamps
 }
 
-// records sums the certified blocks up, epoch by epoch. Without the epoch's table its blocks count for nobody.
+// records counts the certified blocks by epoch. If an epoch's stake table is missing, its blocks are not attributed to
+// any operator.
 func records(ctx context.Context, chain Chain, entries []entry) map[types.Epoch]*record {
 	out := map[types.Epoch]*record{}
 	for i := range len(entries) - 1 {
@@ -74,7 +75,7 @@ func (r *record) add(e *entry, signers types.Bitmap) {
 	}
 }
 
-// operators are the figures of those in an epoch's table.
+// operators returns the totals of each operator in an epoch's stake table.
 func operators(
 	ctx context.Context, chain Chain, entries []entry, now types.Epoch, peers map[types.Address]Peer,
 ) []schema.OperatorTotals {
@@ -101,7 +102,7 @@ func operators(
 	return out
 }
 
-// sum adds what a block has of each namespace to its totals, where there are any.
+// sum adds the block's namespaces to their totals. It skips those for which totals returns nil.
 func (e *entry) sum(totals func(types.NamespaceID) *schema.NamespaceTotals) {
 	start := uint32(0)
 	for _, n := range e.namespaces {
@@ -115,7 +116,7 @@ func (e *entry) sum(totals func(types.NamespaceID) *schema.NamespaceTotals) {
 	}
 }
 
-// namespaces are the rollups in these blocks, those with the most transactions first.
+// namespaces returns the totals of each namespace, sorted by descending number of transactions.
 func namespaces(entries []entry) []schema.NamespaceTotals {
 	sums := map[types.NamespaceID]*schema.NamespaceTotals{}
 	for i := range entries {
@@ -136,7 +137,8 @@ func namespaces(entries []entry) []schema.NamespaceTotals {
 	return out
 }
 
-// seconds are the latest blocks by the second of their timestamps, without the first one, which may be cut.
+// seconds groups the latest blocks by the second of their timestamp. It omits the first second, which may be
+// incomplete.
 func seconds(entries []entry) []schema.Second {
 	out := []schema.Second{}
 	for i := range entries {
