@@ -1,5 +1,4 @@
-// Package page is the web page that a node serves at /: the network as this node sees it, for newcomers, and for
-// operators every day.
+// Package page serves the explorer, which is the web page at the root of a node's API (docs/explorer.md).
 //
 // It is one document without a framework, a build step or a request to anybody but the node: the files of the directory
 // parts are joined once, at the first request, without their indentation and comments. It asks nothing but the API that
@@ -8,6 +7,13 @@
 //
 // What others wrote (transactions, operators' names, faults) becomes text nodes and nothing else; with Trusted Types
 // the browser refuses the rest.
+//
+// The page is a single document without a framework or a build step. The files in the parts directory are concatenated
+// on the first request. The page only uses the node's public API (docs/openapi.yaml), through relative paths, so a
+// proxy can serve it under any prefix. Its Content-Security-Policy allows the inline script and style by their hashes.
+//
+// Untrusted input, such as transactions and operator names, is only ever inserted as text nodes. The policy also
+// requires Trusted Types, so the browser rejects any attempt to insert markup.
 package page
 
 import (
@@ -26,19 +32,19 @@ import (
 //go:embed parts
 var parts embed.FS
 
-// scripts are the parts of the program, which share one scope, in this order.
-var scripts = []string{"dom", "format", "node", "band", "plot", "table", "payload", "overview", "blocks", "transaction",
-	"namespaces", "account", "operators", "evidence", "search", "views"}
+// scripts lists the JavaScript files in the order in which they are concatenated. They share one scope.
+var scripts = []string{"dom", "format", "node", "band", "plot", "table", "payload", "overview", "activity", "blocks",
+	"rollup", "transaction", "transactions", "namespaces", "account", "operators", "evidence", "search", "views"}
 
-// Page is the document as it is served.
+// Page is the assembled document.
 type Page struct {
 	HTML   []byte
-	Zipped []byte // the same, gzip
+	Zipped []byte // HTML, compressed with gzip
 	Policy string // Content-Security-Policy
 	Tag    string // ETag
 }
 
-// Load joins the parts, once.
+// Load assembles the page on the first call, and returns the same result afterward.
 var Load = sync.OnceValues(load)
 
 func load() (*Page, error) {
@@ -75,12 +81,14 @@ func load() (*Page, error) {
 	return p, nil
 }
 
-var tight = strings.NewReplacer(" => ", "=>", " = ", "=", " === ", "===", " !== ", "!==", " && ", "&&", " || ", "||",
+var spaceRemover = strings.NewReplacer(
+	" => ", "=>", " = ", "=", " === ", "===", " !== ", "!==", " && ", "&&", " || ", "||",
 	" ? ", "?", " : ", ":", ") {", "){", "if (", "if(", ", el(", ",el(", ", { ", ",{", " })", "})",
-	"({ ", "({", ", [", ",[")
+	"({ ", "({", ", [", ",[",
+)
 
-// part reads a file without its indentation, empty lines and comments. No string in it goes over a line, or has " // "
-// or one of the operators that lose their spaces.
+// part reads a file and removes indentation, empty lines, comments and the spaces around some operators. It does not
+// parse the file, so a string literal must not span lines, or contain " // " or a pattern from spaceRemover.
 func part(name string) (string, error) {
 	text, err := parts.ReadFile("parts/" + name)
 	if err != nil {
@@ -92,15 +100,15 @@ func part(name string) (string, error) {
 		if line == "" || strings.HasPrefix(line, "//") {
 			continue
 		}
-		out.WriteString(tight.Replace(line))
-		if !strings.ContainsAny(line[len(line)-1:], "{([,;") { // after these a line's end means nothing
+		out.WriteString(spaceRemover.Replace(line))
+		if !strings.ContainsAny(line[len(line)-1:], "{([,;") { // a line break after these characters is insignificant
 			out.WriteByte('\n')
 		}
 	}
 	return out.String(), nil
 }
 
-// policy lets these two run and nothing else.
+// policy returns a Content-Security-Policy that only allows the given style and script.
 func policy(style, script string) string {
 	return strings.Join([]string{
 		"default-src 'none'", "script-src " + source(script), "style-src " + source(style), "connect-src 'self'",
@@ -114,7 +122,7 @@ func source(text string) string {
 	return "'sha256-" + base64.StdEncoding.EncodeToString(sum[:]) + "'"
 }
 
-// ServeHTTP answers with the page. It changes with the program only, so browsers ask whether theirs is the same.
+// ServeHTTP serves the page. The page only changes with the binary, so browsers revalidate it by its ETag.
 func (p *Page) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h := w.Header()
 	h.Set("Content-Security-Policy", p.Policy)
@@ -133,5 +141,5 @@ func (p *Page) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		h.Set("Content-Encoding", "gzip")
 		body = p.Zipped
 	}
-	_, _ = w.Write(body) // the browser may be gone
+	_, _ = w.Write(body) // the client may have disconnected
 }

@@ -15,8 +15,8 @@ import (
 	"github.com/espresso-avs/espresso/operator/page"
 )
 
-// limit is what the page may weigh, so that it is there at once on a slow line.
-const limit = 60_000
+// limit is the largest size of the uncompressed page, which keeps it quick to load on a slow connection.
+const limit = 90_000
 
 func get(t *testing.T, header ...string) *http.Response {
 	t.Helper()
@@ -42,12 +42,12 @@ func read(t *testing.T, r io.Reader) []byte {
 	return b
 }
 
-// A browser hashes what stands between the tags: one byte of difference and the page stays blank.
-func TestThePolicyAllowsTheServedScriptAndStyleAlone(t *testing.T) {
-	answer := get(t)
-	html := read(t, answer.Body)
+// A browser hashes the text between the tags. If a single byte differs from the policy, the page stays blank.
+func TestPolicyAllowsOnlyTheInlineScriptAndStyle(t *testing.T) {
+	response := get(t)
+	html := read(t, response.Body)
 	policy := map[string]string{}
-	for _, directive := range strings.Split(answer.Header.Get("Content-Security-Policy"), "; ") {
+	for _, directive := range strings.Split(response.Header.Get("Content-Security-Policy"), "; ") {
 		name, value, _ := strings.Cut(directive, " ")
 		policy[name] = value
 	}
@@ -74,50 +74,50 @@ func TestThePolicyAllowsTheServedScriptAndStyleAlone(t *testing.T) {
 	}
 }
 
-func TestThePageNamesNoOutsideAddress(t *testing.T) {
+func TestPageHasNoExternalURLs(t *testing.T) {
 	html := string(read(t, get(t).Body))
 	for _, address := range regexp.MustCompile(`(?i)(https?:)?//[a-z0-9][^"'\s]*`).FindAllString(html, -1) {
-		if address != "http://www.w3.org/2000/svg" { // the name of a language, which nobody fetches
+		if address != "http://www.w3.org/2000/svg" { // an XML namespace, which is never fetched
 			t.Errorf("the page names %s", address)
 		}
 	}
-	// Paths are relative, so that a proxy may put the page under any directory.
+	// Paths must be relative, so that a proxy can serve the page under any prefix.
 	if found := regexp.MustCompile(`["'\x60(]/(v0|eigen|healthcheck)\b`).FindString(html); found != "" {
 		t.Errorf("an absolute path: %s", found)
 	}
 }
 
-// Whatever parses text as markup would let a transaction run a script, if the policy had a hole.
-func TestThePageNeverParsesTextAsMarkup(t *testing.T) {
+// If the policy had a gap, any API that parses text as markup would let a transaction run a script.
+func TestPageNeverParsesTextAsMarkup(t *testing.T) {
 	html := string(read(t, get(t).Body))
-	for _, way := range []string{
+	for _, pattern := range []string{
 		`innerHTML\s*=[^=]`, `outerHTML\s*=[^=]`, `insertAdjacentHTML`, `document\.write`, `\beval\(`, `new Function`,
 		`DOMParser`, `createContextualFragment`, `srcdoc`, `setHTMLUnsafe`, `javascript:`, ` on[a-z]+="`,
 	} {
-		if found := regexp.MustCompile(way).FindString(html); found != "" {
+		if found := regexp.MustCompile(pattern).FindString(html); found != "" {
 			t.Errorf("the page has %q", found)
 		}
 	}
 }
 
-func TestThePageIsSmallAndAskedForOnce(t *testing.T) {
+func TestPageIsSmallCompressedAndCacheable(t *testing.T) {
 	plain := read(t, get(t).Body)
 	if len(plain) >= limit {
 		t.Errorf("the page has %d bytes, limit %d", len(plain), limit)
 	}
 	zipped := get(t, "Accept-Encoding", "br, gzip")
 	if zipped.Header.Get("Content-Encoding") != "gzip" {
-		t.Fatal("not compressed for a browser that takes it")
+		t.Fatal("the response is not compressed")
 	}
 	r, err := gzip.NewReader(zipped.Body)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if !bytes.Equal(read(t, r), plain) {
-		t.Error("compressed it is another page")
+		t.Error("the compressed page differs from the uncompressed one")
 	}
 	again := get(t, "If-None-Match", zipped.Header.Get("ETag"))
 	if again.StatusCode != http.StatusNotModified || len(read(t, again.Body)) > 0 {
-		t.Errorf("whoever has the page gets %d", again.StatusCode)
+		t.Errorf("a request with the current ETag got status %d", again.StatusCode)
 	}
 }

@@ -1,6 +1,7 @@
-// The band: one column a block, written from left to right over the oldest, so that nothing moves but the pen.
+// The signer chart has one column per block and one row per operator. New blocks overwrite the oldest ones from left to
+// right, so that the columns do not move.
 const bandTop = 46
-const still = matchMedia('(prefers-reduced-motion:reduce)')
+const reducedMotion = matchMedia('(prefers-reduced-motion:reduce)')
 const rowOf = n => n < 13 ? 24 : n < 31 ? 12 : 7
 const order = () => members().map((m, index) => ({ ...m, index })).sort((a, b) =>
   (b.operator === node.status.operator) - (a.operator === node.status.operator) || b.stake_gwei - a.stake_gwei)
@@ -12,9 +13,9 @@ function band () {
     right: el('ol'),
     tip: el('div.tip', { hidden: true }),
     rest: el('p.sm.bad'),
-    slots: [], // a block each
-    pen: -1, // the column written last
-    stride: 1, // only each so manieth block when there are too many to see
+    slots: [], // one block per column
+    cursor: -1, // the column written last
+    stride: 1, // at high block rates, only every nth block is drawn
     held: false,
     over: -1, // the slot under the pointer
     scale: 50,
@@ -30,14 +31,14 @@ function band () {
     frame = requestAnimationFrame(loop)
   }
   listen(s)
-  if (!still.matches) frame = requestAnimationFrame(loop)
-  const hold = button('Pause', () => say(hold, (s.held = !s.held) ? 'Resume' : 'Pause'))
+  if (!reducedMotion.matches) frame = requestAnimationFrame(loop)
+  const hold = button('Pause', () => setText(hold, (s.held = !s.held) ? 'Resume' : 'Pause'))
   s.root = el('div.band', s.left, s.canvas, s.right, s.tip)
   return { root: s.root, rest: s.rest, hold, update: () => updateBand(s), close: () => cancelAnimationFrame(frame) }
 }
 const step = s => s.canvas.clientWidth < 420 ? 10 : 13
 
-// fit takes the canvas's size and the pace of the chain, and gives the canvas empty.
+// fit adapts the chart to the canvas size and the block rate, and returns the cleared drawing context.
 function fit (s) {
   const { canvas } = s
   const k = devicePixelRatio || 1
@@ -46,21 +47,21 @@ function fit (s) {
   const columns = Math.max(1, Math.floor((canvas.clientWidth + 3) / step(s)))
   const want = Math.max(1, Math.round(rate('blocks') * 1.5 / columns))
   if (columns !== s.slots.length || want > s.stride * 1.5 || want < s.stride / 1.5) {
-    Object.assign(s, { slots: Array(columns).fill(null), stride: want, pen: -1 })
+    Object.assign(s, { slots: Array(columns).fill(null), stride: want, cursor: -1 })
   }
   const g = canvas.getContext('2d')
   g.setTransform(k, 0, 0, k, 0, 0)
   g.clearRect(0, 0, width, height)
   return g
 }
-// Blocks come once a second and are written when their time has come, a little later.
+// Blocks arrive once per second. They are drawn with a short delay, at their original pace.
 function write (s) {
   const until = now() - 1200
   for (const b of node.blocks) {
     const column = Math.floor(b.height / s.stride)
-    if (b.height % s.stride === 0 && column > s.pen && (b.timestamp_millis <= until || still.matches)) {
+    if (b.height % s.stride === 0 && column > s.cursor && (b.timestamp_millis <= until || reducedMotion.matches)) {
       s.slots[column % s.slots.length] = b
-      s.pen = column
+      s.cursor = column
     }
   }
   const max = Math.max(0, ...s.slots.map(b => b ? b.interval : 0))
@@ -87,7 +88,7 @@ function drawBand (s) {
   const w = step(s) - 3
   const n = s.slots.length - 2
   s.slots.forEach((b, i) => {
-    const age = b ? s.pen - Math.floor(b.height / s.stride) : n
+    const age = b ? s.cursor - Math.floor(b.height / s.stride) : n
     if (age >= n) return
     const x = i * step(s)
     const bar = Math.max(1.5, Math.min(1, b.interval / s.scale) * (bandTop - 10))
@@ -104,9 +105,9 @@ function point (s, i) {
   const b = s.slots[i]
   s.tip.hidden = !b
   if (!b) return
-  fill(s.tip, el('b', 'Block ' + num(b.height)), el('br'), 'Led by ', who(b.epoch, b.proposer), el('br'),
-    signed(b), el('br'), b.interval ? lasting(b.interval) + ' after the block before' : '', el('br'),
-    b.num_transactions ? many(b.num_transactions, 'transaction') + ', ' + size(b.size) : 'No transactions')
+  fill(s.tip, el('b', 'Block ' + num(b.height)), el('br'), 'Proposed by ', operatorAt(b.epoch, b.proposer), el('br'),
+    signedBy(b), el('br'), b.interval ? duration(b.interval) + ' after the previous block' : '', el('br'),
+    b.num_transactions ? plural(b.num_transactions, 'transaction') + ', ' + size(b.size) : 'No transactions')
   const x = Math.max(0, Math.min(s.canvas.offsetLeft + i * step(s) - 110, s.root.clientWidth - 252))
   s.tip.style.transform = `translate(${x}px,${s.canvas.clientHeight + 8}px)`
 }
@@ -127,13 +128,13 @@ function listen (s) {
     const by = { ArrowLeft: -1, ArrowRight: 1 }[e.key]
     if (by) {
       e.preventDefault()
-      point(s, ((s.over < 0 ? s.pen : s.over + by) + s.slots.length) % s.slots.length)
+      point(s, ((s.over < 0 ? s.cursor : s.over + by) + s.slots.length) % s.slots.length)
     } else if (e.key === 'Enter') open()
     else if (e.key === 'Escape') leave()
   }
 }
 
-// label writes the names beside the rows, where they are high enough, else only who is silent below them.
+// label shows the names next to the rows. If the rows are too thin, it only lists the silent operators.
 function label (s, rows) {
   const named = rowOf(rows.length) > 20
   for (const list of [s.left, s.right]) {
@@ -143,20 +144,21 @@ function label (s, rows) {
       for (const li of [...list.children].slice(1)) li.style.height = rowOf(rows.length) + 'px'
     }
   }
-  fill(s.left.firstChild, 'Interval,', el('br'), 'to ' + lasting(s.scale))
-  say(s.right.firstChild, named ? 'Stake' : '')
+  fill(s.left.firstChild, 'Block time', el('br'), 'up to ' + duration(s.scale))
+  setText(s.right.firstChild, named ? 'Stake' : '')
   const off = rows.filter(m => silent(m.operator))
-  say(s.rest, named || !off.length ? '' : 'Silent: ' + off.slice(0, 8).map(m => name(m.operator)).join(', '))
+  setText(s.rest, named || !off.length ? '' : 'Silent: ' + off.slice(0, 8).map(m => name(m.operator)).join(', '))
   if (!named) return
+  const parts = stakeShares()
   rows.forEach((m, i) => {
     const item = s.left.children[i + 1]
     if (item.title !== m.operator || item.textContent !== name(m.operator)) {
       item.title = m.operator
-      fill(item, person(m.operator))
+      fill(item, operatorLink(m.operator))
     }
     const quiet = off.includes(m)
     s.right.children[i + 1].className = quiet ? 'bad' : ''
-    say(s.right.children[i + 1], quiet ? 'silent' : percent(m.stake_gwei / stake(rows)))
+    setText(s.right.children[i + 1], quiet ? 'silent' : parts[m.operator])
   })
 }
 function updateBand (s) {
@@ -167,8 +169,8 @@ function updateBand (s) {
   label(s, rows)
   const b = node.blocks.at(-1)
   if (b) {
-    s.canvas.setAttribute('aria-label', `The latest blocks and who signed them. Block ${num(b.height)}: ` +
-      `${b.signers.length} of ${rows.length} operators. Arrow keys pick a block, Enter opens it.`)
+    s.canvas.setAttribute('aria-label', `The latest blocks and their signers. Block ${num(b.height)}: ` +
+      `${b.signers.length} of ${rows.length} operators. Use the arrow keys to select a block, and Enter to open it.`)
   }
-  if (still.matches) drawBand(s)
+  if (reducedMotion.matches) drawBand(s)
 }

@@ -1,62 +1,66 @@
-// What this node last said. One request a second keeps it, none while nobody sees the page; views read it and are told.
+// The latest state of the node. It is polled once per second while the page is visible, and the views read it.
 const node = {
-  status: null, services: [], reasons: {}, blocks: [], seconds: [], latencies: [],
-  totals: { blocks: 0, operators: [], namespaces: [], checkpoints: [] }, operators: {}, summed: 0,
-  tables: {}, members: [], skew: 0, heard: 0, lost: false
+  status: null, services: [], reasons: {}, blocks: [], seconds: [],
+  totals: { blocks: 0, operators: [], namespaces: [], checkpoints: [] }, operators: {}, totalsTime: 0,
+  tables: {}, members: [], skew: 0, lastResponse: 0, offline: false
 }
 const now = () => Date.now() + node.skew
 
-class Refused extends Error {
+class RequestError extends Error {
   constructor (code, body) {
     super(body.error || 'HTTP ' + code)
     this.code = code
     this.hint = body.hint || ''
   }
 }
-async function ask (path, options = {}) {
-  const response = await fetch(path, { signal: AbortSignal.timeout(8000), ...options })
+async function request (path, options = {}) {
+  const response = await fetch(path, { signal: AbortSignal.timeout(15000), ...options })
   const text = await response.text()
   let body = {}
-  try { body = parse(text) } catch { if (response.ok) throw new Error('no JSON') }
-  if (!response.ok) throw new Refused(response.status, body)
+  try { body = parse(text) } catch { if (response.ok) throw new Error('the response is not JSON') }
+  if (!response.ok) throw new RequestError(response.status, body)
   return body
 }
 
-// The stake table of an epoch never changes. Until it is here, table gives null and the views are told when it came.
-function table (epoch) {
+// stakeTable returns an epoch's stake table, which never changes. It returns null until the table has loaded.
+function stakeTable (epoch) {
   if (node.tables[epoch] === undefined) {
     node.tables[epoch] = null
-    ask('v0/node/stake-table/' + epoch).then(t => {
+    request('v0/node/stake-table/' + epoch).then(t => {
       node.tables[epoch] = { operators: t.stake_table, stake: Number(t.total), blocks: t.epoch_blocks }
-      tell()
+      render()
     }, () => setTimeout(() => delete node.tables[epoch], 2000))
   }
   return node.tables[epoch]
 }
 const members = (epoch = node.status?.epoch) =>
-  epoch === undefined ? [] : table(epoch)?.operators || node.members
+  epoch === undefined ? [] : stakeTable(epoch)?.operators || node.members
 const stake = list => list.reduce((sum, m) => sum + Number(m.stake_gwei), 0)
 const shareOf = (epoch, indexes) => {
   const all = members(epoch)
   return all.length ? stake(all.filter((m, i) => indexes.includes(i))) / stake(all) : 0
 }
+const stakeShares = () => {
+  const parts = shares(members().map(m => m.stake_gwei))
+  return Object.fromEntries(members().map((m, i) => [m.operator, parts[i].toFixed(1) + '%']))
+}
 const name = operator => node.operators[operator]?.name || cut(operator, 6, 4)
-const person = operator => link('operator/' + operator, el('bdi', name(operator)))
-const who = (epoch, index) => {
+const operatorLink = operator => link('operator/' + operator, el('bdi', name(operator)))
+const operatorAt = (epoch, index) => {
   const m = members(epoch)[index]
-  return m ? person(m.operator) : 'operator ' + index
+  return m ? operatorLink(m.operator) : 'operator ' + index
 }
 const block = height => link('block/' + height, num(height))
 
-async function look () {
+async function fetchLive () {
   const top = node.blocks.at(-1)?.height
-  const live = await ask('v0/explorer/live' + (top ? '?after=' + top : ''))
+  const live = await request('v0/explorer/live' + (top ? '?after=' + top : ''))
   node.skew = live.now_millis - Date.now()
-  node.heard = Date.now()
+  node.lastResponse = Date.now()
   node.status = live.status
   node.services = live.services
   node.reasons = Object.fromEntries(live.reasons.map(r => [r.reason, r.detail]))
-  if (top > live.status.height) node.blocks = [] // another chain
+  if (top > live.status.height) node.blocks = [] // the node now serves a different chain
   let before = node.blocks.at(-1)
   for (const b of live.blocks) {
     b.interval = before && before.height === b.height - 1 ? b.timestamp_millis - before.timestamp_millis : 0
@@ -65,51 +69,51 @@ async function look () {
   node.blocks = node.blocks.slice(-900)
   const from = live.seconds[0]?.timestamp ?? Infinity
   node.seconds = node.seconds.filter(s => s.timestamp < from).concat(live.seconds).slice(-300)
-  node.latencies.push({ t: now(), p50: live.status.commit_latency_p50_ms, p99: live.status.commit_latency_p99_ms })
-  node.latencies = node.latencies.slice(-300)
   node.members = members()
 }
-async function sum () {
-  node.totals = await ask('v0/explorer/totals')
+async function fetchTotals () {
+  node.totals = await request('v0/explorer/totals')
   node.operators = Object.fromEntries(node.totals.operators.map(o => [o.operator, o]))
-  node.summed = node.blocks.at(-1)?.timestamp_millis ?? 0
+  node.totalsTime = node.blocks.at(-1)?.timestamp_millis ?? 0
 }
 async function poll () {
   if (!document.hidden) {
     try {
-      if (poll.turns++ % 3 === 0) await sum()
-      await look()
-      node.lost = false
-    } catch { node.lost = Date.now() - node.heard > 4000 }
-    tell()
+      // The first request makes the node read the checkpoints, so the next ones follow without a gap.
+      if (poll.count++ < 3 || poll.count % 3 === 0) await fetchTotals()
+      await fetchLive()
+      node.offline = false
+    } catch { node.offline = Date.now() - node.lastResponse > 4000 }
+    render()
   }
   setTimeout(poll, 1000)
 }
-poll.turns = 0
+poll.count = 0
 
-// What follows from it.
+// Values derived from the node's state.
 const rate = key => {
   const end = now() / 1000 - 1.5
   const of = node.seconds.filter(s => s.timestamp > end - 10 && s.timestamp <= end)
   return of.reduce((n, s) => n + s[key], 0) / Math.max(1, Math.min(10, end - (node.seconds[0]?.timestamp ?? end)))
 }
-const waited = () => node.status ? node.status.seconds_since_last_decide * 1000 : 0
-const stalled = () => waited() > Math.max(10000, 20 * node.status.commit_latency_p50_ms)
-// An operator whose votes always come late is in no certificate either: only one that is not there is silent.
+const isFullNode = () => /^0x0*$/.test(node.status.operator)
+const sinceLastBlock = () => node.status ? node.status.seconds_since_last_decide * 1000 : 0
+const stalled = () => sinceLastBlock() > Math.max(10000, 20 * node.status.commit_latency_p50_ms)
+// An operator whose votes always arrive late is not in any certificate either. It only counts as silent if it is also
+// disconnected, which a full node cannot know.
 const silent = operator => {
   const o = node.operators[operator]
-  return o && !o.connected && node.summed - o.last_signed_millis > 15000
+  return o && !isFullNode() && !o.connected && node.totalsTime - o.last_signed_millis > 15000
 }
-const posts = () => node.totals.checkpoints
-const postedEvery = () => {
-  const list = posts()
+const checkpoints = () => node.totals.checkpoints
+const checkpointInterval = () => {
+  const list = checkpoints()
   return list.length > 1 ? (list.at(-1).timestamp - list[0].timestamp) * 1000 / (list.length - 1) : 0
 }
-const postedWith = height => {
-  const i = posts().findIndex(c => c.height >= height)
-  return i < 0 ? null : { ...posts()[i], exact: i > 0 }
-}
+const noCheckpoints = () => node.totals.no_l1
+  ? 'This node cannot show checkpoints, because l1_rpc is not set in its configuration.'
+  : 'This node has not read a checkpoint from finalized Ethereum blocks yet.'
 
-// first is kept when status and stake table are here.
-let begun
-const first = new Promise(resolve => { begun = resolve })
+// nodeReady resolves once the status and the stake table have loaded.
+let markReady
+const nodeReady = new Promise(resolve => { markReady = resolve })

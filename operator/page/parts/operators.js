@@ -1,22 +1,25 @@
 const record = operator => node.operators[operator] || { blocks: 0, signed: 0, led: 0, last_signed_millis: 0 }
 const ratio = (n, all) => all ? percent(n / all) : '–'
+const attendanceShare = (e, column) => e.member && e.blocks
+  ? shares([e.signed, e.blocks - e.signed - e.silent, e.silent])[column].toFixed(1) + '%' : '–'
 
 views.operators = root => {
   const lead = el('p.lead')
   const bars = el('div.stack')
   let sum = 1
   let drawn = ''
+  let parts = {}
   const rows = grid([
-    ['Operator', '', m => person(m.operator)],
+    ['Operator', '', m => operatorLink(m.operator)],
     ['Address', 'w mono', m => cut(m.operator, 8, 6)],
     ['Stake, ETH', 'r', m => ether(m.stake_gwei)],
-    ['Share', 'r w', m => percent(m.stake_gwei / sum)],
+    ['Share', 'r w', m => parts[m.operator]],
     ['In certificates', 'r', m => ratio(record(m.operator).signed, record(m.operator).blocks)],
-    ['Led', 'r w', m => ratio(record(m.operator).led, record(m.operator).blocks)],
+    ['Proposed', 'r w', m => ratio(record(m.operator).led, record(m.operator).blocks)],
     ['Last signed', 'r w', m => el(silent(m.operator) ? 'b.bad' : 'span', ago(record(m.operator).last_signed_millis))],
-    ['Program', 'r w', m => el('bdi', record(m.operator).version || '–')]], m => 'operator/' + m.operator)
+    ['Version', 'r w', m => el('bdi', record(m.operator).version || '–')]], m => 'operator/' + m.operator)
   put(root, head('Operators'), lead, el('section',
-    el('div.marks', el('span', '⅓ stop it'), el('span', '⅔ finalise')), bars), el('section', rows.root))
+    el('div.marks', el('span', '⅓ can halt'), el('span', '⅔ can finalize')), bars), el('section', rows.root))
 
   const bar = m => {
     const a = el('a', { href: '#/operator/' + m.operator, title: name(m.operator) },
@@ -29,9 +32,11 @@ views.operators = root => {
     const all = [...members()].sort((a, b) => b.stake_gwei - a.stake_gwei)
     if (!all.length) return
     sum = stake(all)
+    parts = stakeShares()
     const fewest = share => 1 + all.findIndex((m, i) => stake(all.slice(0, i + 1)) > sum * share)
-    say(lead, `${many(all.length, 'operator')} with ${ether(sum)} ETH at stake. It takes ${fewest(1 / 3)} of them to ` +
-      `stop the chain, and ${fewest(2 / 3)} to finalise a block. The largest has ${percent(all[0].stake_gwei / sum)}.`)
+    setText(lead, `${plural(all.length, 'operator')} with ${ether(sum)} ETH at stake. It takes at least ` +
+      `${fewest(1 / 3)} of them to halt the chain, and ${fewest(2 / 3)} to finalize a block. ` +
+      `The largest has ${parts[all[0].operator]} of the stake.`)
     rows.show(all)
     const now = all.map(m => m.operator + m.stake_gwei + name(m.operator)).join()
     if (now !== drawn) fill(bars, all.map(bar))
@@ -40,29 +45,30 @@ views.operators = root => {
   return { update }
 }
 
-// attendance is what `espresso operator report` says: how often an operator signed, epoch by epoch, and why it did not.
+// attendance shows how often an operator signed in each epoch, like `espresso operator report`.
 const attendance = id => {
   const lead = el('p.mut.sm')
   const rows = grid([
-    ['Epoch', '', e => num(e.epoch)],
+    ['Epoch', '', e => e.epoch],
     ['Since', '', e => clock(e.since_millis)],
     ['Blocks', 'r', e => num(e.blocks)],
-    ['Signed', 'r', e => ratio(e.signed, e.member && e.blocks)],
-    ['Not needed', 'r w', e => ratio(e.blocks - e.signed - e.silent, e.member && e.blocks)],
-    ['Silent', 'r', e => e.silent ? el('b.bad', ratio(e.silent, e.blocks)) : '–']])
-  const spans = { '1h': 'Hour', '24h': 'Day', '168h': 'Week' }
-  const span = el('select', { 'aria-label': 'Span', onchange: () => load() },
+    ['Signed', 'r', e => attendanceShare(e, 0)],
+    ['Not included', 'r w', e => attendanceShare(e, 1)],
+    ['Silent', 'r', e => e.silent ? el('b.bad', attendanceShare(e, 2)) : '–']])
+  const spans = { '1h': 'Last hour', '24h': 'Last day', '168h': 'Last week' }
+  const span = el('select', { 'aria-label': 'Period', onchange: () => load() },
     Object.entries(spans).map(([last, title]) => el('option', { value: last }, title)))
   span.value = '24h'
   const load = async () => {
-    const { epochs } = await ask(`v0/explorer/operator/${id}?last=${span.value}`)
+    const { epochs } = await request(`v0/explorer/operator/${id}?last=${span.value}`)
     const all = key => epochs.reduce((sum, e) => sum + (e.member ? e[key] : 0), 0)
-    say(lead, `Signed ${ratio(all('signed'), all('blocks'))} of ${many(all('blocks'), 'block')}. Two thirds of the ` +
-      'stake are enough; other votes are not needed. Silent: away, or too late each time.')
+    setText(lead, `Signed ${ratio(all('signed'), all('blocks'))} of ${plural(all('blocks'), 'block')}. ` +
+      'A certificate only needs two thirds of the stake, so it is normal to miss some. Silent means that the ' +
+      'operator missed many in a row, because it was offline or slow.')
     rows.show(epochs.reverse())
   }
   const root = el('section', el('div.bar', el('h2', 'Attendance'), span), lead, rows.root)
-  return { root, ready: load().catch(e => fill(root, problem(e))) }
+  return { root, ready: load().catch(e => fill(root, errorBox(e))) }
 }
 
 views.operator = (root, id) => {
@@ -71,7 +77,8 @@ views.operator = (root, id) => {
   const info = el('div')
   let cases = []
   const index = () => members().findIndex(m => m.operator === id)
-  // The share of certificates with its signature, over ten seconds each: an idle chain has one or two a second.
+  // The share of certificates that include the operator. It is averaged over ten seconds, because an idle chain only
+  // has one or two per second.
   const share = () => {
     const by = {}
     for (const b of node.blocks) {
@@ -79,14 +86,14 @@ views.operator = (root, id) => {
       s[0]++
       if (b.signers.some(i => members(b.epoch)[i]?.operator === id)) s[1]++
     }
-    const lately = (t, k) => Array.from({ length: 10 }, (_, i) => by[t - i]?.[k] ?? 0).reduce((a, b) => a + b)
-    return Object.keys(by).map(t => [t * 1000, lately(t, 1) / lately(t, 0)])
+    const recent = (t, k) => Array.from({ length: 10 }, (_, i) => by[t - i]?.[k] ?? 0).reduce((a, b) => a + b)
+    return Object.keys(by).map(t => [t * 1000, recent(t, 1) / recent(t, 0)])
   }
   const certificates = plot('In certificates', t => {
     const at = t && share().find(([x]) => x === t)
-    if (at) return [percent(at[1]), 'of ten seconds', '']
-    return [ratio(record(id).signed, record(id).blocks), `of the last ${many(record(id).blocks, 'block')}`,
-      'A certificate closes at two thirds of the stake, often without the slowest.']
+    if (at) return [percent(at[1]), 'over ten seconds', '']
+    return [ratio(record(id).signed, record(id).blocks), `of the last ${plural(record(id).blocks, 'block')}`,
+      'A certificate often leaves out the slowest operators.']
   }, [{ kind: 'a', points: share }, { kind: '', points: share }], percent)
   const led = grid([
     ['Block', '', b => block(b.height)],
@@ -96,31 +103,32 @@ views.operator = (root, id) => {
   const attended = attendance(id)
   const own = account(id)
   const rest = el('div', el('section.pair', certificates.root, info), attended.root,
-    part('Blocks that it led lately', led.root))
+    section('Recently proposed blocks', led.root))
   put(root, el('div.head', title), lead, rest, own.root)
 
   const update = () => {
     const all = members()
     const m = all[index()]
     const o = record(id)
-    say(title, name(id))
+    setText(title, name(id))
     own.update()
     rest.hidden = !m
-    if (!m) return say(lead, all.length ? 'Not in the stake table of this epoch.' : '')
+    if (!m) return setText(lead, all.length ? 'Not in the stake table of this epoch.' : '')
     const above = all.filter(x => Number(x.stake_gwei) > Number(m.stake_gwei)).length
-    say(lead, `${ether(m.stake_gwei)} ETH at stake, ${percent(m.stake_gwei / stake(all))} of the total, ` +
-      `number ${above + 1} of ${all.length}. Last signature in a certificate: ${ago(o.last_signed_millis)}.`)
+    setText(lead, `${ether(m.stake_gwei)} ETH at stake, ${stakeShares()[id]} of the total, ` +
+      `rank ${above + 1} of ${all.length}. Last signature in a certificate: ${ago(o.last_signed_millis)}.`)
     certificates.update()
     led.show(node.blocks.filter(b => members(b.epoch)[b.proposer]?.operator === id).slice(-8).reverse())
     const mine = cases.filter(c => c.operator === id).length
-    if (String(getSelection())) return // somebody copies the address
-    fill(info, el('div.bar', el('h2', 'Record')), facts([
+    if (String(getSelection())) return // do not discard the user's selection
+    fill(info, el('div.bar', el('h2', 'Details')), facts([
       ['Address', mono(id)],
-      ['Led', `${num(o.led)} of the last ${many(o.blocks, 'block')}`],
-      ['Connection', o.connected ? 'up, as this node sees it' : el('b.bad', 'none with this node')],
-      ['Program', el('bdi', o.version || 'unknown here')],
-      ['Offences', mine ? el('a.bad', { href: '#/evidence' }, many(mine, 'case')) : 'none known']]))
+      ['Proposed', `${num(o.led)} of the last ${plural(o.blocks, 'block')}`],
+      ...isFullNode() ? [] : [ // a full node is not in the peer-to-peer network
+        ['Connection', o.connected ? 'connected to this node' : el('b.bad', 'not connected to this node')],
+        ['Version', el('bdi', o.version || 'unknown')],
+        ['Offenses', mine ? el('a.bad', { href: '#/evidence' }, plural(mine, 'case')) : 'none known']]]))
   }
-  const known = ask('v0/explorer/evidence').then(x => { cases = x }, () => {})
+  const known = request('v0/explorer/evidence').then(x => { cases = x }, () => {})
   return { ready: Promise.all([known, attended.ready]), update }
 }

@@ -1,39 +1,46 @@
-// Payloads are anybody's bytes: text where all of it is text, else a dump.
+// Payloads are untrusted bytes. They are shown as text only if all of them are printable.
 const bytesOf = base64 => Uint8Array.from(atob(base64), c => c.charCodeAt(0))
 const hex = bytes => Array.from(bytes, b => b.toString(16).padStart(2, '0')).join('')
-// No control and no invisible character: those make text look like what it is not.
+// Control and invisible characters are rejected, because they can disguise text.
 const textOf = bytes => {
   try {
     const text = new TextDecoder('utf-8', { fatal: true }).decode(bytes, { stream: true })
     return /^[\p{L}\p{M}\p{N}\p{P}\p{S} \n]+$/u.test(text) ? text : ''
   } catch { return '' }
 }
-const start = base64 => {
-  const bytes = bytesOf(base64)
+const formatName = ({ format, entries }) => format === 'ethereum' ? 'Rollup transaction'
+  : (format === 'batch' ? 'Batch of ' : 'Signed batch of ') + plural(entries, 'rollup transaction')
+// A decoded format is set apart by its style, so that a text payload cannot imitate it.
+const preview = t => {
+  if (t.format && t.format !== 'other') return el('span.tag', formatName(t))
+  const bytes = bytesOf(t.start)
   const text = textOf(bytes)
-  return text ? el('bdi', text) : hex(bytes.slice(0, 32)).replace(/.{8}/g, '$& ')
+  return el('bdi.mono', text || hex(bytes.slice(0, 32)).replace(/.{8}/g, '$& '))
 }
-// As hexdump -C: a star stands for lines like the one before.
-const dump = bytes => {
+// hexDump formats bytes like `hexdump -C`. An asterisk replaces lines that repeat the previous one.
+const hexDump = (bytes, width) => {
   let out = ''
   let before = ''
-  for (let i = 0; i < bytes.length; i += 16) {
-    const line = bytes.slice(i, i + 16)
+  for (let i = 0; i < bytes.length; i += width) {
+    const line = bytes.slice(i, i + width)
     const digits = hex(line)
-    if (digits === before && i + 16 < bytes.length) {
+    if (digits === before && i + width < bytes.length) {
       if (!out.endsWith('*\n')) out += '*\n'
       continue
     }
     before = digits
     const shown = Array.from(line, b => b > 31 && b < 127 ? String.fromCharCode(b) : '·').join('')
-    out += i.toString(16).padStart(4, '0') + '  ' + digits.replace(/../g, '$& ').padEnd(49) + shown + '\n'
+    out += i.toString(16).padStart(4, '0') + '  ' + digits.replace(/../g, '$& ').padEnd(3 * width + 1) + shown + '\n'
   }
   return out
 }
-const space = id => link('namespace/' + id, cut(num(id), 7, 7))
-const transactions = besides => grid([
-  ['Transaction', 'nw', t => link('tx/' + t.hash, mono(cut(t.hash, 12, 6)))],
-  besides,
-  ['Size', 'r', t => size(t.size)],
-  ['Begins with', 'cut mono', t => start(t.start)]
+// A namespace ID is an identifier, so it has no thousands separators.
+const namespaceName = id => node.totals.namespace_names?.find(n => String(n.id) === String(id))?.name
+const namespaceTitle = id => namespaceName(id) ? `${namespaceName(id)} (namespace ${id})` : String(id)
+const namespaceLink = id => link('namespace/' + id, el('bdi', cut(namespaceName(id) || String(id), 9, 5)))
+const transactionTable = columns => grid([
+  ['Transaction', 'nw', t => link('tx/' + t.hash, mono(cut(t.hash, 9, 4)))],
+  ...columns,
+  ['Size', 'r w', t => size(t.size)],
+  ['Content', 'cut', preview]
 ], t => 'tx/' + t.hash)

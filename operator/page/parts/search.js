@@ -1,20 +1,26 @@
-// The search box knows by the form of what is typed where it may lead.
+// The search box suggests destinations based on the format of the input.
 const box = byId('find')
 const hits = byId('hits')
 let found = []
 let pick = 0
 
-const guess = text => {
+const suggestions = text => {
   const q = text.trim()
   const out = []
-  if (/^[\d,]+$/.test(q)) {
-    const n = q.replace(/,/g, '')
+  if (/^\d[\d,]*$/.test(q)) {
+    const n = String(BigInt(q.replace(/,/g, '')))
     if (!node.status || Number(n) <= node.status.height) out.push(['Block ' + num(n), 'block/' + n])
-    out.push(['Namespace ' + num(n), 'namespace/' + n])
+    out.push(['Namespace ' + n, 'namespace/' + n])
   }
   if (q.startsWith('TX~')) out.push(['Transaction ' + cut(q, 14, 6), 'tx/' + q])
   if (q.startsWith('BLOCK~')) out.push(['Block ' + cut(q, 14, 6), 'block/' + q])
-  if (/^0x[0-9a-f]{64}$/i.test(q)) out.push(['Transaction ' + cut(q), 'tx/' + q], ['Block ' + cut(q), 'block/' + q])
+  if (/^(0x)?[0-9a-f]{64}$/i.test(q)) {
+    const hash = '0x' + q.slice(-64).toLowerCase()
+    out.push(['Transaction ' + cut(hash), 'tx/' + hash], ['Block ' + cut(hash), 'block/' + hash])
+  }
+  for (const n of node.totals.namespace_names || []) {
+    if (q && n.name.toLowerCase().includes(q.toLowerCase())) out.push([namespaceTitle(n.id), 'namespace/' + n.id])
+  }
   const has = m => `${m.operator} ${name(m.operator)}`.toLowerCase().includes(q.toLowerCase())
   const operators = q ? members().filter(has) : []
   return out.concat(operators.slice(0, 6).map(m => ['Operator ' + name(m.operator), 'operator/' + m.operator]))
@@ -31,8 +37,8 @@ const mark = () => {
   if (found.length) box.setAttribute('aria-activedescendant', 'hit' + pick)
   else box.removeAttribute('aria-activedescendant')
 }
-const offer = () => {
-  found = guess(box.value)
+const suggest = () => {
+  found = suggestions(box.value)
   pick = 0
   hits.hidden = document.activeElement !== box
   box.setAttribute('aria-expanded', String(!hits.hidden))
@@ -42,11 +48,11 @@ const offer = () => {
   }
   fill(hits, found.length
     ? found.map(([title], i) => el('li', { role: 'option', id: 'hit' + i, onpointerdown: onpointerdown(i) }, title))
-    : el('li.hint', (box.value ? 'Nothing looks like this. ' : '') +
-      'A height, a namespace, TX~…, BLOCK~…, 0x… or an operator.'))
+    : el('li.hint', (box.value ? 'No matches. ' : '') +
+      'Enter a transaction hash (0x… or TX~…), a block height or hash, a namespace or an operator.'))
   mark()
 }
-box.oninput = box.onfocus = offer
+box.oninput = box.onfocus = suggest
 box.onblur = () => {
   hits.hidden = true
   box.setAttribute('aria-expanded', 'false')

@@ -1,4 +1,5 @@
-// A table whose rows lead on. Columns are [title, class, cell of a row].
+// grid builds a table. Each column is [title, class, function that returns a row's cell]. If to is given, it returns
+// the route that a click on a row opens.
 function grid (columns, to, even) {
   const body = el('tbody')
   const root = el('table' + (even ? '.even' : ''),
@@ -7,7 +8,7 @@ function grid (columns, to, even) {
     const row = e.target.closest('tr')
     if (row.dataset.to && !e.target.closest('a') && !String(getSelection())) location.hash = '#/' + row.dataset.to
   }
-  const show = list => { // only what changed: a selection or a pointer stays where it is
+  const show = list => { // only changed cells are replaced, which preserves selections
     const rows = [...body.children]
     list.forEach((x, i) => {
       const row = rows[i] || body.appendChild(el('tr', columns.map(([, kind]) => el('td', { class: kind }))))
@@ -35,17 +36,18 @@ const button = (text, onclick) => el('button', { type: 'button', onclick }, text
 const copy = (text, label = 'Copy') => button(label, async e => {
   const pressed = e.currentTarget
   const area = el('textarea', text)
-  try { await navigator.clipboard.writeText(text) } catch { // plain http has no clipboard
+  try { await navigator.clipboard.writeText(text) } catch { // the clipboard API is not available over plain HTTP
     document.body.append(area)
     area.select()
     document.execCommand('copy')
     area.remove()
   }
-  say(pressed, 'Copied')
-  setTimeout(() => say(pressed, label), 1500)
+  setText(pressed, 'Copied')
+  setTimeout(() => setText(pressed, label), 1500)
 })
-const reason = error => error.code ? `${error.message}. ${error.hint}` : 'Trying again helps when it is only busy.'
-const problem = error => empty({ 400: 'No height and no hash', 404: 'Not found', 410: 'No longer kept here' }[error.code] ||
-  'This node gave no answer', reason(error))
+const copyable = (text, shown = mono(text)) => el('span.copyable', shown, ' ', copy(text))
+const errorText = error => error.code ? `${error.message}. ${error.hint}` : 'The node may be busy. Try again.'
+const errorTitles = { 400: 'Invalid input', 404: 'Not found', 410: 'This node no longer stores this data' }
+const errorBox = error => empty(errorTitles[error.code] || 'The request failed', errorText(error))
 const head = (title, ...more) => el('div.head', el('h1', title), ...more)
-const part = (title, ...more) => el('section', el('div.bar', el('h2', title)), ...more)
+const section = (title, ...more) => el('section', el('div.bar', el('h2', title)), ...more)

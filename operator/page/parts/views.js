@@ -1,8 +1,9 @@
-// The address behind # names the view.
+// The URL fragment selects the view.
 const main = byId('main')
-const menu = ['Overview', 'Operators', 'Blocks', 'Namespaces', 'Evidence'].map((t, i) => [i ? t.toLowerCase() : '', t])
-const under = { block: 'blocks', tx: 'namespaces', namespace: 'namespaces', operator: 'operators' }
-const away = el('div', { id: 'away', role: 'alert' })
+const menu = ['Overview', 'Blocks', 'Transactions', 'Namespaces', 'Operators', 'Evidence']
+  .map((t, i) => [i ? t.toLowerCase() : '', t])
+const parentView = { block: 'blocks', tx: 'transactions', namespace: 'namespaces', operator: 'operators' }
+const offline = el('div', { id: 'offline', role: 'alert' })
 let view = {}
 
 function route () {
@@ -17,23 +18,23 @@ function route () {
   const place = main.appendChild(el('div.wait'))
   view = views[key](place, id)
   if (node.status) view.update()
-  // A view appears whole, so that nothing jumps while answers come.
-  const patience = new Promise(resolve => setTimeout(resolve, 700))
-  Promise.race([Promise.all([first, view.ready]), patience]).then(() => { place.className = '' })
+  // The view stays hidden briefly while it loads, so that its layout does not jump.
+  const timeout = new Promise(resolve => setTimeout(resolve, 700))
+  Promise.race([Promise.all([nodeReady, view.ready]), timeout]).then(() => { place.className = '' })
   for (const a of document.querySelectorAll('nav a')) {
-    if (a.hash === '#/' + (under[key] || key)) a.setAttribute('aria-current', 'page')
+    if (a.hash === '#/' + (parentView[key] || key)) a.setAttribute('aria-current', 'page')
     else a.removeAttribute('aria-current')
   }
   if (route.ran) main.focus({ preventScroll: true })
   route.ran = true
-  headTitle()
+  updateTitle()
 }
 
-function headTitle () {
+function updateTitle () {
   const s = node.status
-  const bad = node.lost || (s && (stalled() || s.health === 'unhealthy'))
+  const bad = node.offline || (s && (stalled() || s.health === 'unhealthy'))
   const at = menu.find(([key]) => key && '#/' + key === location.hash)
-  document.title = (node.lost ? 'Away: ' : bad ? 'Trouble: ' : '') +
+  document.title = (node.offline ? 'Offline: ' : bad ? 'Unhealthy: ' : '') +
     [s?.name, at?.[1], 'Espresso'].filter(Boolean).join(' · ')
   byId('beat').className = 'dot ' + (!s ? '' : bad ? 'down' : 'up')
   const icon = 'data:image/svg+xml,' + encodeURIComponent(
@@ -42,40 +43,41 @@ function headTitle () {
   if (byId('icon').href !== icon) byId('icon').href = icon
 }
 
-// tell says to the view that there is news.
-function tell () {
-  main.classList.toggle('old', node.lost && Boolean(node.status))
-  if (node.lost) {
-    say(away, node.heard ? `This node has not answered since ${clock(node.heard)}. What you see is from then; ` +
-      'it comes back by itself.' : 'This node does not answer. The page keeps trying.')
-    if (!away.isConnected) main.before(away)
-  } else away.remove()
+// render updates the page after the node's state has changed.
+function render () {
+  main.classList.toggle('old', node.offline && Boolean(node.status))
+  if (node.offline) {
+    setText(offline, node.lastResponse
+      ? `The node has not responded since ${clock(node.lastResponse)}, so this data is outdated. Reconnecting…`
+      : 'The node is not responding. Reconnecting…')
+    if (!offline.isConnected) main.before(offline)
+  } else offline.remove()
   if (node.status) {
-    say(byId('who'), `${node.status.name} on chain ${node.status.chain_id}`)
-    say(byId('version'), 'version ' + node.status.version)
-    if (!node.lost) view.update()
-    if (table(node.status.epoch)) begun()
+    setText(byId('who'), `${node.status.name} on chain ${node.status.chain_id}`)
+    setText(byId('version'), 'version ' + node.status.version)
+    if (!node.offline) view.update()
+    if (stakeTable(node.status.epoch)) markReady()
   }
-  headTitle()
+  updateTitle()
 }
 
 const dark = matchMedia('(prefers-color-scheme:dark)')
 const root = document.documentElement
 let chosen = null
-// Without storage the choice lasts until the page is closed.
+// Without local storage, the theme choice lasts until the page is closed.
 try { chosen = localStorage.theme } catch {}
-const paint = () => {
+const applyTheme = () => {
   root.dataset.theme = chosen || (dark.matches ? 'dark' : 'light')
-  say(byId('theme'), root.dataset.theme === 'dark' ? 'Light' : 'Dark')
+  setText(byId('theme'), root.dataset.theme === 'dark' ? 'Light' : 'Dark')
 }
 byId('theme').onclick = () => {
   chosen = root.dataset.theme === 'dark' ? 'light' : 'dark'
   try { localStorage.theme = chosen } catch {}
-  paint()
-  tell()
+  applyTheme()
+  render()
 }
-dark.onchange = paint
-paint()
+dark.onchange = applyTheme
+applyTheme()
 put(document.querySelector('nav'), menu.map(([key, title]) => link(key, title)))
 addEventListener('hashchange', route)
 route()
