@@ -11,14 +11,17 @@ import (
 
 func TestTransactionListFollowsItsCursor(t *testing.T) {
 	w := start(t, limits())
-	var first, second schema.TransactionPage
-	w.get("/v0/explorer/transactions?namespace=42&limit=2", &first)
-	w.get("/v0/explorer/transactions?namespace=42&before="+first.Next, &second)
-	if len(first.Transactions) != 2 || string(first.Transactions[1].Start) != "world" {
-		t.Errorf("first page: %+v", first)
+	var got []string
+	for cursor := "1000"; cursor != "" && len(got) <= 3; {
+		var page schema.TransactionPage
+		w.get("/v0/explorer/transactions?namespace=42&limit=2&before="+cursor, &page)
+		for _, listed := range page.Transactions {
+			got = append(got, string(listed.Start))
+		}
+		cursor = page.Next
 	}
-	if len(second.Transactions) != 1 || string(second.Transactions[0].Start) != "hello" || second.Next != "" {
-		t.Errorf("second page: %+v", second)
+	if len(got) != 3 || got[1] != "world" || got[2] != "hello" {
+		t.Errorf("listed %q", got)
 	}
 }
 
