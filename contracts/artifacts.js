@@ -19,6 +19,7 @@ const contracts = {
   Rollup: "Rollup.sol",
   RollupBridge: "RollupBridge.sol",
   Outbox: "Outbox.sol",
+  Multicall3: "Multicall3.sol",
   NamespaceReader: "NamespaceReader.sol",
 };
 // Interfaces to EigenLayer: only their ABI, for the comparison with the core module.

@@ -5,6 +5,8 @@ import (
 
 	"github.com/ethereum/go-ethereum/core"
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
+
+	"github.com/espresso-avs/espresso/rollup/derive"
 )
 
 // systemContracts returns the contracts that a new genesis contains.
@@ -15,5 +17,10 @@ func systemContracts(terms *Terms) (gethtypes.GenesisAlloc, error) {
 	}
 	alloc := core.SystemContractAllocs() // every block since Prague calls them
 	alloc[OutboxAddress] = gethtypes.Account{Code: outbox, Balance: new(big.Int), Storage: terms.outboxStorage()}
+	if terms.Version >= derive.Version2 { // NewGenesis must keep returning the same version 1 genesis
+		if alloc[multicallAddress], err = multicallAccount(); err != nil {
+			return nil, err
+		}
+	}
 	return alloc, nil
 }
