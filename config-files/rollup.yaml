@@ -3,14 +3,14 @@
 # Relative paths are relative to this file. An unknown key is an error.
 
 # The rollup's genesis file. All nodes of a rollup must use the same one.
-genesis: my-net/rollup/genesis.json
+genesis: ../my-net/rollup/genesis.json
 
 # Directory for the blocks and the state. If you lose it, the node needs sync_from or an archive node to catch up.
 data_dir: rollup-data
 
-# Address for JSON-RPC over HTTP and WebSocket, /healthz and /metrics. A devnet's own rollup node also uses port 8645,
-# so choose another port to run this node alongside a devnet.
-listen: 127.0.0.1:8645
+# Address for JSON-RPC over HTTP and WebSocket, /healthz and /metrics. The default is 127.0.0.1:8645, which a devnet's
+# own rollup node also uses.
+listen: 127.0.0.1:8646
 
 # Access to the JSON-RPC endpoint, and its limits. A client is an IPv4 address or an IPv6 /64 network.
 rpc:

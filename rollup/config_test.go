@@ -1,6 +1,7 @@
 package rollup
 
 import (
+	"fmt"
 	"path/filepath"
 	"testing"
 )
@@ -11,7 +12,8 @@ func TestTheExampleHoldsTheDefaults(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := DefaultConfig()
-	if c.Listen != want.Listen || c.LogLevel != want.LogLevel || filepath.Base(c.DataDir) != want.DataDir {
+	if fmt.Sprint(c.RPC) != fmt.Sprint(want.RPC) || c.LogLevel != want.LogLevel ||
+		filepath.Base(c.DataDir) != want.DataDir {
 		t.Fatalf("the file says %+v, the defaults are %+v", c, want)
 	}
 }

@@ -52,6 +52,20 @@ func (w *world) addPartner() {
 	w.genesis, all[0].Partners = all[0], all[1:]
 }
 
+// useNewContract replaces the world's rollup with one that has the contract RollupBridge and version 2 of the rules.
+func (w *world) useNewContract() {
+	at, tx, _, err := bindings.DeployRollupBridge(w.signer, w.L1.Client(), w.Deployment.EspressoAVS,
+		w.Deployment.PermissionController, bindings.RollupBridgeSettings{ChainId: 4242,
+			Attesters: []common.Address{w.L1.Account(1).Address}, Guardian: w.signer.From, ExitDelay: exitBlocks,
+			StallDelay: 2 * exitBlocks, ReplacementDelay: 2 * exitBlocks})
+	w.mine(tx, err)
+	w.genesis, err = BuildGenesis(GenesisParams{ChainID: 4242, StartL1Block: w.named, Timestamp: w.head().Time,
+		Terms: Terms{Namespace: 4242, Contract: at, L1Chain: w.L1.ChainID(),
+			Rules: derive.Rules{FeeRecipient: common.Address{0xfe}}},
+		Balances: map[common.Address]*big.Int{w.L1.Account(2).Address: big.NewInt(params.Ether)}})
+	ok(w.t, err)
+}
+
 // attestRoot makes the only attester attest to a root, and waits until that is final.
 func (w *world) attestRoot(g *Genesis, block uint64, root common.Hash) {
 	contract, err := bindings.NewRollup(g.Terms.Contract, w.L1.Client())
@@ -110,6 +124,7 @@ func TestSyncStateJoinsAfterOperatorsHavePruned(t *testing.T) {
 	t.Parallel()
 	for name, setUp := range map[string]func(*world){
 		"released contract, with a partner": (*world).addPartner,
+		"new contract and rules":            (*world).useNewContract,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
