@@ -17,6 +17,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/app/daemon"
 	"github.com/espresso-avs/espresso/internal/avstest"
+	"github.com/espresso-avs/espresso/internal/testsize"
 	"github.com/espresso-avs/espresso/operator/vault"
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 )
@@ -24,31 +25,33 @@ import (
 // finality is how far the finalized block is behind the head of Ethereum, at most.
 const finality = 96
 
-// providerCases are those of rented RPCs. The first start reads the logs, so the forgetful ones come after it.
+// providerCases are the limits of commercial providers. The first start needs old logs, so the providers that prune
+// them come later.
 var providerCases = []struct {
 	name string
 	rpctest.Behaviour
-	beside int // honest RPCs beside it, without which it does not work
+	beside int // additional healthy providers that the case needs
 }{
 	{"five blocks of logs and single calls", rpctest.Behaviour{LogBlocks: 5, Batch: 1}, 0},
 	{"no batches, and 500 blocks of logs", rpctest.Behaviour{LogBlocks: 500, NoBatch: true}, 0},
 	{"429 for one request in ten", rpctest.Behaviour{Limited: 10}, 0},
 	{"502 for one request in ten", rpctest.Behaviour{Down: 10}, 0},
-	{"old logs are refused, state is kept for 128 blocks", rpctest.Behaviour{LogsKept: 100, StateKept: 128}, 0},
-	{"old logs are forgotten without a word", rpctest.Behaviour{LogsKept: 100, Forgets: true}, 0},
-	{"transactions are taken with an error", rpctest.Behaviour{Taken: "already known"}, 0},
-	{"the answer to transactions gets lost", rpctest.Behaviour{Taken: "502"}, 0},
+	{"old logs are rejected, state is kept for 128 blocks", rpctest.Behaviour{LogsKept: 100, StateKept: 128}, 0},
+	{"old logs are silently omitted", rpctest.Behaviour{LogsKept: 100, Forgets: true}, 0},
+	{"transactions are accepted with an error", rpctest.Behaviour{Taken: "already known"}, 0},
+	{"the response to a transaction is lost", rpctest.Behaviour{Taken: "502"}, 0},
 	{"a silent WebSocket", rpctest.Behaviour{Silent: true}, 2},
 	{"429 for an hour", rpctest.Behaviour{Limited: 1, RetryAfter: 3600}, 2},
 	{"everything at once", rpctest.Behaviour{LogBlocks: 10, Batch: 10, Limited: 10, LogsKept: 100, StateKept: 128}, 1},
 }
 
-// providerFixture is one chain on which an operator, an aggregator and a slasher go on from one provider to the next.
+// providerFixture is one chain whose programs keep their data while they move from one provider to the next.
 type providerFixture struct {
 	*shell
 	world *avstest.Fixture
 	api   string
 	light *bindings.LightClientCaller
+	followers
 }
 
 func newProviderFixture(t *testing.T) *providerFixture {
@@ -63,6 +66,7 @@ func newProviderFixture(t *testing.T) *providerFixture {
 		vault.Init(r.path("vault"), key, w.Start.Domain),
 		keystore.CreateECDSA(r.path("aggregator.json"), w.L1.Account(w.Payer()).Key, mustPassword(t), keystore.Light),
 		keystore.CreateECDSA(r.path("slasher.json"), w.L1.Account(w.Payer()).Key, mustPassword(t), keystore.Light),
+		r.createRollup(),
 		w.L1.Mine(150), // the start is old
 		w.L1.Fast(true),
 	} {
@@ -88,6 +92,7 @@ p2p: {listen: ["127.0.0.1:0"]}
 api: {listen: %q}
 consensus: {min_block_interval: 100ms, l1_delay: 0s}
 `, r.api))
+	r.configureFollowers(common)
 	posting := common + "operators: [http://" + r.api + "]\npoll: 100ms\ntimeout: 10s\n"
 	r.write("aggregator.yaml", posting+`data_dir: aggregator
 account: {keystore: aggregator.json, password_file: password, confirmations: 1, max_cost_gwei: 100000000, poll: 100ms}
@@ -98,7 +103,7 @@ account: {keystore: slasher.json, password_file: password, confirmations: 1, max
 `)
 }
 
-// height is what L1 calls final.
+// height returns the sequencer height that is final on L1.
 func (r *providerFixture) height() uint64 {
 	f, err := r.light.Finalized(&bind.CallOpts{Context: r.t.Context()})
 	if err != nil {
@@ -107,24 +112,23 @@ func (r *providerFixture) height() uint64 {
 	return f.Height
 }
 
-// programs run until a new block of the operator is final on L1.
+// programs restarts all programs, and runs them until a new block of the operator has reached the rollup node, the
+// full node and L1.
 func (r *providerFixture) programs(t *testing.T) {
 	t.Helper()
 	ctx, stop := context.WithCancel(t.Context())
-	before, ended := r.height(), make(chan error, 3)
+	before, ended := r.height(), make(chan error, 5)
+	defer stop()
 	go func() { ended <- daemon.Operator(ctx, r.path("operator.yaml"), endProgram) }()
-	go func() { ended <- daemon.Aggregator(ctx, r.path("aggregator.yaml")) }()
 	go func() { ended <- daemon.Slasher(ctx, r.path("slasher.yaml"), false) }()
-	avstest.Until(t, func() bool {
-		select {
-		case err := <-ended:
-			t.Fatalf("a program ended: %v", err)
-		default:
-		}
-		return r.height() > before
-	})
+	go func() { ended <- daemon.Rollup(ctx, r.path("rollup.yaml")) }()
+	go func() { ended <- daemon.Node(ctx, r.path("node.yaml"), endProgram) }()
+	r.awaitFollowers(t, ended)
+	// The aggregator starts last, because its transactions advance L1, and some providers then prune logs.
+	go func() { ended <- daemon.Aggregator(ctx, r.path("aggregator.yaml")) }()
+	untilOrEnded(t, ended, func() bool { return r.height() > before })
 	stop()
-	for range 3 {
+	for range cap(ended) {
 		if err := <-ended; err != nil && !errors.Is(err, context.Canceled) {
 			t.Error(err)
 		}
@@ -134,9 +138,19 @@ func (r *providerFixture) programs(t *testing.T) {
 func TestEveryProgramWorksWithEveryProvider(t *testing.T) {
 	t.Parallel()
 	r := newProviderFixture(t)
+	if !testsize.Full() { // the first start needs old logs, which the remaining providers lack
+		r.configure([]string{rpctest.New(t, r.world.L1.HTTP(), rpctest.Behaviour{Finality: finality}).URL})
+		r.programs(t)
+	}
 	for _, h := range providerCases {
+		if !testsize.Full() && !h.Forgets && h.name != "everything at once" {
+			continue
+		}
 		t.Run(h.name, func(t *testing.T) {
 			h.Finality = finality
+			if h.LogsKept > 0 {
+				r.updateRollup(t)
+			}
 			var urls []string
 			for range h.beside {
 				urls = append(urls, rpctest.New(t, r.world.L1.HTTP(), rpctest.Behaviour{Finality: finality}).URL)
@@ -159,7 +173,7 @@ func TestEveryProgramWorksWithEveryProvider(t *testing.T) {
 	}
 }
 
-// join registers another operator. It gives the name of its Ethereum keystore; the BLS keystore has ".bls" behind it.
+// join registers another operator. It returns the name of its Ethereum keystore. The BLS keystore adds ".bls".
 func (r *providerFixture) join(t *testing.T, rpcs string) string {
 	t.Helper()
 	w, number := r.world, r.world.Payer()
@@ -191,7 +205,7 @@ func (r *providerFixture) join(t *testing.T, rpcs string) string {
 	return name
 }
 
-// commands take an operator through its registration, and look at everything once.
+// commands registers an operator, and runs the other commands that read Ethereum.
 func (r *providerFixture) commands(t *testing.T, rpcs string, deploys bool) {
 	t.Helper()
 	w, name := r.world, r.join(t, rpcs)
