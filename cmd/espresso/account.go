@@ -12,23 +12,25 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 )
 
-// signerFlags are the ways to sign without a keystore.
+// signerFlags returns the flags that select an Ethereum account without a keystore.
 func signerFlags() []cli.Flag {
 	return []cli.Flag{
 		&cli.StringFlag{Name: "web3signer",
-			Usage: "`URL` of web3signer, or of another signer that serves eth_signTransaction, instead of a keystore"},
+			Usage: "`URL` of web3signer or another signer that serves eth_signTransaction, instead of a keystore"},
 		&cli.StringFlag{Name: "kms-key",
-			Usage: "sign with this `KEY` of AWS KMS (id, alias/… or ARN); credentials come from AWS_PROFILE or AWS_…"},
-		&cli.StringFlag{Name: "account", Usage: "`ADDRESS` of the account that sends, where no keystore names it"},
+			Usage: "AWS KMS `KEY` to sign with (ID, alias/… or ARN); credentials come from the AWS_* environment " +
+				"variables"},
+		&cli.StringFlag{Name: "account", Usage: "`ADDRESS` of the sending account, if no keystore is given"},
 	}
 }
 
-// openWallet unlocks the Ethereum account, or takes only its address when that is enough.
+// openWallet returns the Ethereum account that the flags select. If sign is false, it avoids unlocking a keystore whose
+// address can be read without the password.
 func openWallet(c *cli.Context, sign bool) (enroll.Wallet, error) {
 	return openAccount(c, sign, common.Address{})
 }
 
-// openAccount is openWallet for somebody who may be named by another flag than --account.
+// openAccount is like openWallet, but uses the address from if --account is not given.
 func openAccount(c *cli.Context, sign bool, from common.Address) (w enroll.Wallet, err error) {
 	if c.String("account") != "" {
 		if from, err = address(c, "account"); err != nil {
@@ -39,26 +41,26 @@ func openAccount(c *cli.Context, sign bool, from common.Address) (w enroll.Walle
 	w.Address = from
 	switch {
 	case kms != "" && (url != "" || path != ""):
-		return w, errors.New("--kms-key, --ecdsa-keystore and --web3signer are three ways to sign: choose one")
+		return w, errors.New("--kms-key cannot be combined with --ecdsa-keystore or --web3signer: choose one")
 	case kms != "":
 		w.Address, w.Sign, err = signer.KMS(c.Context, kms)
 	case url != "" && path != "":
-		return w, errors.New("--ecdsa-keystore and --web3signer are two ways to sign: choose one")
+		return w, errors.New("--ecdsa-keystore cannot be combined with --web3signer: choose one")
 	case url == "" && path == "" && !sign && from != (common.Address{}):
 		return w, nil
 	case url != "" && from == (common.Address{}):
-		return w, errors.New("--account is missing: the account that the signer signs for")
+		return w, errors.New("--account is missing: --web3signer requires the address to sign for")
 	case url != "":
 		w.Sign = signer.Remote(url, from)
 		return w, nil
 	case path != "":
 		w, err = openKeystore(c, path, sign)
 	default:
-		return w, errors.New("--ecdsa-keystore is missing: the Ethereum account (make one with `espresso keys new " +
-			"--kind ecdsa`), or --web3signer or --kms-key")
+		return w, errors.New("--ecdsa-keystore is missing: pass the keystore of an Ethereum account (create one with " +
+			"`espresso keys new --kind ecdsa`), or use --web3signer or --kms-key")
 	}
 	if err == nil && c.String("account") != "" && w.Address != from {
-		return w, fmt.Errorf("--account is %s, and the key is that of %s", from, w.Address)
+		return w, fmt.Errorf("--account is %s, but the key belongs to %s", from, w.Address)
 	}
 	return w, err
 }
@@ -69,13 +71,14 @@ func openKeystore(c *cli.Context, path string, sign bool) (enroll.Wallet, error)
 		return enroll.Wallet{}, err
 	}
 	if info.Kind != keystore.ECDSA {
-		return enroll.Wallet{}, fmt.Errorf("%s holds a %s key: --ecdsa-keystore is the Ethereum account", path,
+		return enroll.Wallet{}, fmt.Errorf("%s holds a %s key, but --ecdsa-keystore requires an Ethereum (ecdsa) key",
+			path,
 			info.Kind)
 	}
 	if address := common.HexToAddress(info.Public); !sign && address != (common.Address{}) {
 		return enroll.Wallet{Address: address}, nil
 	}
-	password, err := askPassword(c, "ecdsa-password-file", "Password of "+path, false)
+	password, err := askPassword(c, "ecdsa-password-file", "Password for "+path, false)
 	if err != nil {
 		return enroll.Wallet{}, err
 	}
@@ -87,7 +90,8 @@ func openKeystore(c *cli.Context, path string, sign bool) (enroll.Wallet, error)
 	return enroll.Wallet{Address: account, Sign: signs}, nil
 }
 
-// openOperator reads who sends, and for which operator: by default for itself.
+// openOperator opens the sending account and determines the operator that it acts for. By default, the sender is the
+// operator.
 func (e *enrolment) openOperator(c *cli.Context) (err error) {
 	var operator common.Address
 	if c.String("operator") != "" {
@@ -98,9 +102,9 @@ func (e *enrolment) openOperator(c *cli.Context) (err error) {
 	if printsCalldata(c) {
 		switch {
 		case broadcast(c):
-			return errors.New("--calldata is for an account that sends by itself: leave --broadcast out")
+			return errors.New("--calldata prints transactions instead of sending them: leave --broadcast out")
 		case operator == (common.Address{}) && c.String("account")+c.Path("ecdsa-keystore")+c.String("kms-key") == "":
-			return errors.New("--operator is missing: the address of the account that will send the transactions")
+			return errors.New("--operator is missing: pass the address of the account that will send the transactions")
 		}
 	}
 	if e.cfg.Wallet, err = openAccount(c, broadcast(c), operator); err != nil {

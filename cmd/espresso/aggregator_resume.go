@@ -22,13 +22,15 @@ import (
 func resumeCommand() *cli.Command {
 	return &cli.Command{
 		Name:  "resume",
-		Usage: "take up a light client whose stake tables have all expired",
-		Description: "Says whether that is due and whether a quorum of today's stake signs where the chain is. With " +
-			"--broadcast it has the light client read today's\n" +
-			"operators, and posts what they signed. Stop the aggregator of the same account first.",
+		Usage: "Recover a light client whose stake tables have all expired",
+		Description: "Checks whether the light client needs recovery, and whether a quorum of the current stake " +
+			"signs the chain's current state. With --broadcast, it makes the light client read the current " +
+			"operators, and posts their signed statement.\n\nStop any aggregator that uses the same account first.",
 		Flags: []cli.Flag{
-			&cli.PathFlag{Name: "config", Value: "config-files/aggregator.yaml", Usage: "configuration `FILE`"},
-			&cli.BoolFlag{Name: "broadcast", Usage: "send the transactions; without it nothing is sent"},
+			&cli.PathFlag{Name: "config", Value: "config-files/aggregator.yaml",
+				Usage: "Configuration `FILE` of the aggregator"},
+			&cli.BoolFlag{Name: "broadcast", Usage: "Send the transactions; without this flag, the command is a dry " +
+				"run"},
 		},
 		Action: refusing(resumeLightClient),
 	}
@@ -62,7 +64,7 @@ func resumeLightClient(c *cli.Context) error {
 		if err != nil {
 			return err
 		}
-		return printEndorsed(c, e, "would take the light client up; nothing was sent, because --broadcast is off")
+		return printEndorsed(c, e, "would resume the light client. Nothing was sent. Add --broadcast to do it.")
 	}
 	eth.OneShot = true
 	p, err := eth.OpenPoster(ctx, &cfg.Account, signer, cfg.Journal(), 0)
@@ -94,10 +96,11 @@ func runRecovery(ctx context.Context, c *cli.Context, r *aggregator.Recovery, p 
 	if err != nil {
 		return err
 	}
-	return printEndorsed(c, e, "took the light client up: checkpoints go on from there")
+	return printEndorsed(c, e, "resumed the light client, which now accepts checkpoints after this block")
 }
 
-// currentTable is the table that an epoch root would fix now.
+// currentTable returns the stake table at the latest finalized L1 block, which is the table that an epoch root would
+// commit to now.
 func currentTable(ctx context.Context, l1 *chain.Chain, d *deploy.Deployment) (*committee.Committee, error) {
 	at, err := l1.Finalized(ctx)
 	if err != nil {
@@ -108,7 +111,7 @@ func currentTable(ctx context.Context, l1 *chain.Chain, d *deploy.Deployment) (*
 		return nil, err
 	}
 	if len(t.Members) == 0 {
-		return nil, errors.New("nobody has stake in the operator set")
+		return nil, errors.New("no operator has stake in the operator set")
 	}
 	return committee.New(0, types.Hash{}, t.Members)
 }

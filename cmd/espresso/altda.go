@@ -9,12 +9,12 @@ import (
 func altDACommand() *cli.Command {
 	return &cli.Command{
 		Name:  "altda",
-		Usage: "run a data availability server for an OP Stack chain",
+		Usage: "Run a data availability server for an OP Stack chain",
 		Description: "Serves the OP Stack's alt-DA protocol. POST /put stores an input on the sequencer and returns " +
 			"a generic commitment,\nand GET /get/0x… returns the input. Both verify a proof against the stake table " +
 			"first. The server holds no key.\n/healthz and /metrics are on the same address. See docs/op-stack.md.",
 		Flags: []cli.Flag{&cli.PathFlag{Name: "config", Value: "config-files/altda.yaml",
-			Usage: "configuration `FILE`"}},
+			Usage: "Configuration `FILE` of the server"}},
 		Action: refusing(untilStopped(func(c *cli.Context) error {
 			return daemon.AltDA(c.Context, c.Path("config"))
 		})),

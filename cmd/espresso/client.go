@@ -19,11 +19,19 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// clientCommand is the rollup developer's side: submit, read, follow, verify.
+const clientHelp = `These commands use the API of an operator or a full node, by default the devnet's. Commands that
+verify need a trusted stake table: pass --deployment and --rpc, or --table.
+
+  espresso client submit --namespace 42 --text hello --wait 10s
+  espresso client watch --namespace 42
+  espresso client verify --tx TX~… --deployment deployment.json --rpc http://127.0.0.1:8545`
+
+// clientCommand returns the commands with which rollup developers submit, read and verify transactions.
 func clientCommand() *cli.Command {
 	return &cli.Command{
-		Name:  "client",
-		Usage: "submit transactions, read blocks, follow a namespace, verify it against the stake table",
+		Name:        "client",
+		Usage:       "Submit transactions, and read and verify blocks",
+		Description: clientHelp,
 		Subcommands: []*cli.Command{
 			clientSubmitCommand(), clientGetCommand(), clientWatchCommand(), clientVerifyCommand(),
 			clientTableCommand(), clientFinalCommand(), clientRandomnessCommand(),
@@ -34,19 +42,20 @@ func clientCommand() *cli.Command {
 func nodeFlags(more ...cli.Flag) []cli.Flag {
 	return append([]cli.Flag{
 		&cli.StringSliceFlag{Name: "url",
-			Usage: "API of an operator; give it again for more, the next is asked when one is wrong or down",
+			Usage: "`URL` of a node's API; repeat the flag to fail over if a node is faulty or offline",
 			Value: cli.NewStringSlice("http://127.0.0.1:8770")},
-		&cli.DurationFlag{Name: "timeout", Usage: "for one answer of one node", Value: 10 * time.Second},
-		&cli.BoolFlag{Name: "json", Usage: "machine-readable output"},
+		&cli.DurationFlag{Name: "timeout", Usage: "Timeout for each request to a node", Value: 10 * time.Second},
+		jsonFlag(),
 	}, more...)
 }
 
-// clientRefused ends with exit code 1: the input or what a node said is wrong. Everything else that fails ends with 2.
+// clientRefused returns an error with exit code 1, for invalid input or an invalid response from a node.
 func clientRefused(format string, args ...any) error {
 	return cli.Exit(fmt.Errorf(format, args...), exitRefused)
 }
 
-// clientExit sorts an error of the client: what was refused or not proven is 1, what could not be done is 2.
+// clientExit assigns an exit code to a client error: 1 if a request was rejected or could not be proven, and 2 for any
+// other failure.
 func clientExit(err error) error {
 	var answer *client.Error
 	var coded cli.ExitCoder
@@ -64,7 +73,7 @@ func clientExit(err error) error {
 
 func dialNodes(c *cli.Context) (*client.Client, error) {
 	node, err := client.New(c.StringSlice("url"), client.WithTimeout(c.Duration("timeout")),
-		// a closed terminal is no reason to stop
+		// A failure to print a notice is no reason to stop the request.
 		client.WithNotice(func(err error) { _, _ = fmt.Fprintln(c.App.ErrWriter, err) }))
 	if err != nil {
 		return nil, clientRefused("--url: %w", err)
@@ -72,7 +81,7 @@ func dialNodes(c *cli.Context) (*client.Client, error) {
 	return node, nil
 }
 
-// showClient prints v as JSON with --json, else the line.
+// showClient prints v as JSON if --json is given, and otherwise prints the formatted line.
 func showClient(c *cli.Context, v any, format string, args ...any) error {
 	if !c.Bool("json") {
 		_, err := fmt.Fprintf(c.App.Writer, format+"\n", args...)
@@ -83,16 +92,16 @@ func showClient(c *cli.Context, v any, format string, args ...any) error {
 
 func clientSubmitCommand() *cli.Command {
 	return &cli.Command{
-		Name:  "submit",
-		Usage: "hand a transaction over and print its hash",
-		UsageText: "espresso client submit --namespace 42 (--payload 0x68656c6c6f | --text hello | --file path) " +
-			"[--wait 10s]",
+		Name:      "submit",
+		Usage:     "Submit a transaction and print its hash",
+		UsageText: "espresso client submit --namespace 42 (--payload 0x6869 | --text hi | --file PATH) [--wait 10s]",
 		Flags: nodeFlags(
-			&cli.Uint64Flag{Name: "namespace", Usage: "the rollup's id", Required: true},
-			&cli.StringFlag{Name: "payload", Usage: "transaction as 0x-prefixed hex"},
-			&cli.StringFlag{Name: "text", Usage: "transaction as text"},
-			&cli.StringFlag{Name: "file", Usage: "file with the transaction's bytes; - is standard input"},
-			&cli.DurationFlag{Name: "wait", Usage: "wait so long for the decision and print its height"},
+			&cli.Uint64Flag{Name: "namespace", Usage: "Namespace `ID` of the rollup", Required: true},
+			&cli.StringFlag{Name: "payload", Usage: "Transaction as 0x-prefixed `HEX`"},
+			&cli.StringFlag{Name: "text", Usage: "Transaction as `TEXT`"},
+			&cli.StringFlag{Name: "file", Usage: "`FILE` with the transaction's bytes; - reads standard input"},
+			&cli.DurationFlag{Name: "wait", Usage: "Wait up to this long until the transaction is decided, and print " +
+				"its height"},
 		),
 		Action: clientSubmit,
 	}
@@ -120,7 +129,8 @@ func clientSubmit(c *cli.Context) error {
 	}
 	found, err := node.Decided(c.Context, hash, c.Duration("wait"))
 	if err != nil {
-		return clientExit(fmt.Errorf("%s was submitted and not seen decided: %w", out.Hash, err))
+		return clientExit(fmt.Errorf("transaction %s was submitted, but was not seen in a decided block: %w", out.Hash,
+			err))
 	}
 	out.Height = &found.BlockHeight
 	return showClient(c, out, "%s height %d", out.Hash, found.BlockHeight)
@@ -134,7 +144,7 @@ func transactionData(c *cli.Context) ([]byte, error) {
 		}
 	}
 	if given != 1 {
-		return nil, clientRefused("give exactly one of --payload, --text and --file")
+		return nil, clientRefused("pass exactly one of --payload, --text and --file")
 	}
 	switch {
 	case c.IsSet("text"):
@@ -143,7 +153,7 @@ func transactionData(c *cli.Context) ([]byte, error) {
 		digits, ok := strings.CutPrefix(c.String("payload"), "0x")
 		data, err := hex.DecodeString(digits)
 		if !ok || err != nil {
-			return nil, clientRefused("--payload: want 0x and hex digits; use --text for text")
+			return nil, clientRefused("--payload must be 0x followed by hex digits; use --text for text")
 		}
 		return data, nil
 	case c.String("file") == "-":
@@ -160,7 +170,7 @@ func transactionData(c *cli.Context) ([]byte, error) {
 func clientGetCommand() *cli.Command {
 	return &cli.Command{
 		Name:  "get",
-		Usage: "print what a node says, unverified, as JSON",
+		Usage: "Print a node's response as JSON, without verifying it",
 		UsageText: "espresso client get height | status | limits | evidence\n" +
 			"espresso client get header|block|leaf|payload|checkpoint HEIGHT      (checkpoint latest)\n" +
 			"espresso client get namespace HEIGHT NAMESPACE\n" +
@@ -196,16 +206,16 @@ func clientGet(c *cli.Context) error {
 	return err
 }
 
-// pathOf turns the words behind "get" into a path of the API. The node checks the rest.
+// pathOf returns the API path for the arguments of `client get`. The node validates the heights and hashes.
 func pathOf(words []string) (string, error) {
 	if len(words) == 0 {
-		return "", clientRefused("say what to get; see espresso client get --help")
+		return "", clientRefused("missing argument: name the resource to get; see espresso client get --help")
 	}
 	for i, w := range words {
 		words[i] = url.PathEscape(w)
 	}
 	const av = "/v0/availability/"
-	switch fmt.Sprint(words[0], " ", len(words)-1) { // what, and how many words follow
+	switch fmt.Sprint(words[0], " ", len(words)-1) { // The resource, and the number of arguments after it.
 	case "height 0":
 		return "/v0/status/block-height", nil
 	case "status 0":
@@ -227,6 +237,7 @@ func pathOf(words []string) (string, error) {
 	case "table 1":
 		return "/v0/node/stake-table/" + words[1], nil
 	default:
-		return "", clientRefused("nothing to get by %q; see espresso client get --help", strings.Join(words, " "))
+		return "", clientRefused("unknown resource or wrong number of arguments: %q; see espresso client get --help",
+			strings.Join(words, " "))
 	}
 }

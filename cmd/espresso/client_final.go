@@ -20,28 +20,29 @@ import (
 func clientFinalCommand() *cli.Command {
 	var ways strings.Builder
 	for _, g := range client.Grounds() {
-		fmt.Fprintf(&ways, "\n%-10s after %s\n%-10s trust %s", g.Name, g.Latency, "", g.Trust)
+		fmt.Fprintf(&ways, "\n  %-10s Latency: %s\n  %-10s You trust %s", g.Name, g.Latency, "", g.Trust)
 	}
 	return &cli.Command{
 		Name:  "final",
-		Usage: "wait until a transaction is final: by a server's word, by execution, by a proof, or by Ethereum",
-		UsageText: "espresso client final --tx TX~… --by server\n" +
-			"espresso client final --tx TX~… --by proof (--deployment file --rpc url | --table file)\n" +
-			"espresso client final --tx TX~… --by execution --namespace 42 --from HEIGHT …    (prints every block)\n" +
-			"espresso client final --tx TX~… --by ethereum --deployment file --rpc url",
-		Description: strings.TrimPrefix(ways.String(), "\n"),
+		Usage: "Wait until a transaction reaches a finality level",
+		UsageText: "espresso client final --tx TX~… --by server\nespresso client final --tx TX~… --by proof " +
+			"(--deployment FILE --rpc URL | --table FILE)\nespresso client final --tx TX~… --by execution " +
+			"--namespace 42 --from HEIGHT …\nespresso client final --tx TX~… --by ethereum --deployment FILE --rpc URL",
+		Description: "--by selects one of the following finality levels. With execution, the command also prints " +
+			"every block up to the transaction.\n" + ways.String(),
 		Flags: nodeFlags(append(trustFlags(),
-			&cli.StringFlag{Name: "tx", Usage: "the transaction, TX~… or 0x…", Required: true},
-			&cli.StringFlag{Name: "by", Usage: "server, execution, proof or ethereum", Value: client.ByProof.Name},
-			&cli.DurationFlag{Name: "wait", Usage: "at most so long", Value: 30 * time.Minute},
-			&cli.Uint64Flag{Name: "namespace", Usage: "the rollup's id, by execution"},
-			&cli.Uint64Flag{Name: "from", Usage: "first height to execute"},
+			&cli.StringFlag{Name: "tx", Usage: "Transaction `HASH`, as TX~… or 0x…", Required: true},
+			&cli.StringFlag{Name: "by", Usage: "Finality `LEVEL`: server, execution, proof or ethereum",
+				Value: client.ByProof.Name},
+			&cli.DurationFlag{Name: "wait", Usage: "Maximum time to wait", Value: 30 * time.Minute},
+			&cli.Uint64Flag{Name: "namespace", Usage: "Namespace `ID` of the rollup, for --by execution"},
+			&cli.Uint64Flag{Name: "from", Usage: "First block `HEIGHT` to execute, for --by execution"},
 		)...),
 		Action: clientFinal,
 	}
 }
 
-// finalTransaction is what final prints.
+// finalTransaction is the JSON output of `client final`.
 type finalTransaction struct {
 	Hash   schema.TxHash    `json:"hash"`
 	Height uint64           `json:"height"`
@@ -85,7 +86,7 @@ func waitFinal(c *cli.Context, nodes *client.Client, tx types.Hash) (*client.Fin
 		return nodes.FinalByProof(ctx, v, tx)
 	case client.ByExecution.Name:
 		if !c.IsSet("namespace") || !c.IsSet("from") {
-			return nil, clientRefused("--by execution needs --namespace and --from, the first height to execute")
+			return nil, clientRefused("--by execution requires --namespace and --from, the first height to execute")
 		}
 		return executeUntil(ctx, c, nodes, v, tx)
 	case client.ByEthereum.Name:
@@ -96,16 +97,17 @@ func waitFinal(c *cli.Context, nodes *client.Client, tx types.Hash) (*client.Fin
 		defer end()
 		return nodes.FinalByEthereum(ctx, v, tx, settled)
 	default:
-		return nil, clientRefused("--by %q: want server, execution, proof or ethereum", by)
+		return nil, clientRefused("invalid --by %q: expected server, execution, proof or ethereum", by)
 	}
 }
 
-// executeUntil prints every block for whoever executes them, up to that of the transaction.
+// executeUntil verifies and prints the namespace of every block, from --from up to the block that contains tx.
 func executeUntil(ctx context.Context, c *cli.Context, nodes *client.Client, v *client.Verifier,
 	tx types.Hash) (*client.Final, error) {
 	from := c.Uint64("from")
 	if at, err := nodes.Transaction(ctx, tx); err == nil && at.BlockHeight < from {
-		return nil, clientRefused("a node has it at height %d, before --from: it would never come", at.BlockHeight)
+		return nil, clientRefused("the transaction is at height %d according to a node, which is before --from; "+
+			"lower --from", at.BlockHeight)
 	}
 	return nodes.FinalByExecution(ctx, v, tx, types.NamespaceID(c.Uint64("namespace")), types.Height(from),
 		func(n *client.Namespace) error {
@@ -113,10 +115,11 @@ func executeUntil(ctx context.Context, c *cli.Context, nodes *client.Client, v *
 		})
 }
 
-// settledOnL1 reads LightClient as finalized Ethereum has it.
+// settledOnL1 returns a function that reads the light client's latest checkpoint at the finalized L1 block. The caller
+// must call end to close the connection.
 func settledOnL1(c *cli.Context) (settled client.Settled, end func(), err error) {
 	if !c.IsSet("deployment") || !c.IsSet("rpc") {
-		return nil, nil, clientRefused("--by ethereum needs --deployment and --rpc, an Ethereum JSON-RPC URL")
+		return nil, nil, clientRefused("--by ethereum requires --deployment and --rpc, an Ethereum JSON-RPC URL")
 	}
 	d, err := deploy.Load(c.String("deployment"))
 	if err != nil {
@@ -133,7 +136,7 @@ func settledOnL1(c *cli.Context) (settled client.Settled, end func(), err error)
 		}
 		last, err := registry.LightClient(ctx, l1, d, at)
 		if errors.Is(err, registry.ErrNotStarted) {
-			err = nil // not yet in a finalized block
+			err = nil // The light client's start is not in a finalized block yet.
 		}
 		return last.Height, last.Block, err
 	}, l1.Close, nil

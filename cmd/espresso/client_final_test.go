@@ -12,8 +12,8 @@ import (
 	"github.com/espresso-avs/espresso/internal/app/devnet"
 )
 
-// Real operators and contracts: one transaction, and all four grounds name the same block.
-func TestATransactionIsFinalInFourWaysOnADevnet(t *testing.T) {
+// With real operators and contracts, all four finality levels must report the same block for a transaction.
+func TestClientFinalReportsTheSameBlockAtEveryLevel(t *testing.T) {
 	t.Parallel()
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()

@@ -9,22 +9,26 @@ import (
 
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/backoff"
 	"github.com/espresso-avs/espresso/internal/clock"
 )
 
-// maxBeaconPause bounds the time between two searches for the beacon's output, each of which reads up to an epoch.
-const maxBeaconPause = 30 * time.Second
+// maxBeaconBackoff limits the time between two searches for the output of the randomness beacon. Each search reads up
+// to an epoch of blocks.
+const maxBeaconBackoff = 30 * time.Second
 
 func clientRandomnessCommand() *cli.Command {
 	return &cli.Command{
 		Name:      "randomness",
-		Usage:     "print a proven random value that nobody knew at a height, and that no leader could choose",
-		UsageText: "espresso client randomness --after 17 (--deployment file --rpc url | --table file) [--wait 10m]",
-		Description: "The beacon gives one value an epoch, up to two epochs after that height. Close the bets\n" +
-			"first, then name the height of the last one.",
+		Usage:     "Print a verified random value that was unknown at a given height",
+		UsageText: "espresso client randomness --after 17 (--deployment FILE --rpc URL | --table FILE) [--wait 10m]",
+		Description: "The randomness beacon produces one value per epoch, which no leader can choose. The value is " +
+			"available up to two epochs after the given height.\n\nIn a lottery, for example, close the bets first, " +
+			"and then pass the height of the last bet.",
 		Flags: nodeFlags(append(trustFlags(),
-			&cli.Uint64Flag{Name: "after", Usage: "height at which the value was unknown", Required: true},
-			&cli.DurationFlag{Name: "wait", Usage: "so long for a value that is not there yet"},
+			&cli.Uint64Flag{Name: "after", Usage: "Block `HEIGHT` at which the value must still have been unknown",
+				Required: true},
+			&cli.DurationFlag{Name: "wait", Usage: "Maximum time to wait for a value that is not available yet"},
 		)...),
 		Action: clientRandomness,
 	}
@@ -40,7 +44,7 @@ func clientRandomness(c *cli.Context) error {
 		return err
 	}
 	deadline := time.Now().Add(c.Duration("wait"))
-	for pause := time.Second; ; pause = min(2*pause, maxBeaconPause) {
+	for retry := backoff.New(time.Second, maxBeaconBackoff); ; {
 		r, err := nodes.Randomness(c.Context, v, types.Height(c.Uint64("after")))
 		if err == nil {
 			return showClient(c, r, "%#x\nunknown up to height %d, proven by the block at %d", r.Value[:], r.After,
@@ -49,8 +53,8 @@ func clientRandomness(c *cli.Context) error {
 		if !errors.Is(err, client.ErrNoBeacon) || time.Now().After(deadline) {
 			return clientExit(err)
 		}
-		_, _ = fmt.Fprintln(c.App.ErrWriter, err) // a closed terminal is no reason to stop
-		if err := clock.Sleep(c.Context, min(pause, time.Until(deadline))); err != nil {
+		_, _ = fmt.Fprintln(c.App.ErrWriter, err) // A failure to print progress is no reason to stop waiting.
+		if err := clock.Sleep(c.Context, min(retry.Next(), time.Until(deadline))); err != nil {
 			return clientExit(err)
 		}
 	}

@@ -25,7 +25,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/api/apitest"
 )
 
-// clientFixture is a node's API on loopback and files with a true and a false stake table.
+// clientFixture holds a node's API on loopback, and files with a correct and an incorrect stake table.
 type clientFixture struct {
 	t                    *testing.T
 	node                 *apitest.Node
@@ -70,23 +70,23 @@ func serveChain(t *testing.T, c *apitest.Chain) *clientFixture {
 	return w
 }
 
-func (w *clientFixture) write(name string, v any) string {
-	w.t.Helper()
+func (c *clientFixture) write(name string, v any) string {
+	c.t.Helper()
 	b, err := json.Marshal(v)
 	if err != nil {
-		w.t.Fatal(err)
+		c.t.Fatal(err)
 	}
-	path := filepath.Join(w.dir, name)
+	path := filepath.Join(c.dir, name)
 	if err := os.WriteFile(path, b, 0o600); err != nil {
-		w.t.Fatal(err)
+		c.t.Fatal(err)
 	}
 	return path
 }
 
-// run runs "espresso client …" against the node and gives what it prints and its exit code.
-func (w *clientFixture) run(args ...string) (string, int) {
-	w.t.Helper()
-	ctx, cancel := context.WithTimeout(w.t.Context(), 30*time.Second)
+// run runs `espresso client` against the node, and returns its output and exit code.
+func (c *clientFixture) run(args ...string) (string, int) {
+	c.t.Helper()
+	ctx, cancel := context.WithTimeout(c.t.Context(), 30*time.Second)
 	defer cancel()
 	var out, errs bytes.Buffer
 	app := &cli.App{Name: "espresso", Commands: []*cli.Command{clientCommand()}, Writer: &out, ErrWriter: &errs,
@@ -94,7 +94,7 @@ func (w *clientFixture) run(args ...string) (string, int) {
 		ExitErrHandler: func(*cli.Context, error) {}}
 	argv := append([]string{"espresso", "client", args[0]}, args[1:]...)
 	if args[0] != "table" {
-		argv = append([]string{"espresso", "client", args[0], "--url", w.url}, args[1:]...)
+		argv = append([]string{"espresso", "client", args[0], "--url", c.url}, args[1:]...)
 	}
 	err := app.RunContext(ctx, argv)
 	if err != nil {
@@ -103,17 +103,17 @@ func (w *clientFixture) run(args ...string) (string, int) {
 	return out.String(), 0
 }
 
-// want runs and compares exit code and a part of the output.
-func (w *clientFixture) want(code int, part string, args ...string) string {
-	w.t.Helper()
-	out, got := w.run(args...)
+// want runs a client command, and checks its exit code and that its output contains part.
+func (c *clientFixture) want(code int, part string, args ...string) string {
+	c.t.Helper()
+	out, got := c.run(args...)
 	if got != code || !strings.Contains(out, part) {
-		w.t.Fatalf("client %v: exit %d, want %d and %q in\n%s", args, got, code, part, out)
+		c.t.Fatalf("client %v: exit %d, want %d and %q in\n%s", args, got, code, part, out)
 	}
 	return out
 }
 
-func TestClientSubmitsAndFindsAgain(t *testing.T) {
+func TestClientSubmitsAndFindsATransaction(t *testing.T) {
 	w := newClientFixture(t)
 	hash := schema.TxHash(payload.Transaction{Namespace: 9, Data: []byte("hello")}.Hash()).String()
 	w.want(0, hash+"\n", "submit", "--namespace", "9", "--payload", "0x68656c6c6f")
@@ -142,11 +142,11 @@ func TestClientWaitsForFinality(t *testing.T) {
 		w.table, "--namespace", "42", "--from", "0")...)
 
 	w.want(1, "not proven", by("proof", "--table", w.stranger)...)
-	w.want(1, "say whom to trust", by("proof")...)
+	w.want(1, "no trusted stake table", by("proof")...)
 	w.want(1, "--from", by("execution", "--table", w.table)...)
 	w.want(1, "at height 1", by("execution", "--table", w.table, "--namespace", "42", "--from", "2")...)
 	w.want(1, "--rpc", by("ethereum", "--table", w.table)...)
-	w.want(1, "want server", by("hearsay", "--table", w.table)...)
+	w.want(1, "expected server", by("hearsay", "--table", w.table)...)
 	w.want(1, "no decided transaction", "final", "--tx", schema.TxHash{1}.String(), "--by", "server", "--wait",
 		"100ms")
 }
@@ -165,13 +165,13 @@ func TestClientVerifies(t *testing.T) {
 	w.want(1, "not proven", "verify", "--proof", proof, "--table", w.stranger)
 	w.want(1, "not decided yet", "verify", "--namespace", "42", "--height", "99", "--table", w.table)
 	w.want(1, "no decided transaction", "verify", "--tx", schema.TxHash{1}.String(), "--table", w.table)
-	w.want(1, "say whom to trust", at...)
+	w.want(1, "no trusted stake table", at...)
 	w.want(1, "not both", append(at, "--table", w.table, "--deployment", "x")...)
 	w.want(1, "--deployment", append(at, "--deployment", filepath.Join(w.dir, "none"))...)
 	w.want(1, "--table", append(at, "--table", proof)...)
-	w.want(1, "give --height and --namespace", "verify", "--table", w.table)
+	w.want(1, "pass --height and --namespace", "verify", "--table", w.table)
 
-	// Not proven yet: no certificate, and the payload cannot be had.
+	// The namespace cannot be proven yet, because there is no certificate and the payload is unavailable.
 	w.node.Do(func(*apitest.Chain) {
 		w.node.Sound = func(types.Hash) bool { return false }
 		w.node.Fail = func(method string) error {
@@ -184,8 +184,8 @@ func TestClientVerifies(t *testing.T) {
 	w.want(1, "not yet known", append(at, "--table", w.table)...)
 }
 
-// A proof in a file is checked without a node, so it needs its own epoch's table, not the genesis table.
-func TestAProofOfALaterEpochIsCheckedOffline(t *testing.T) {
+// A saved proof is verified without a node, so it needs the table of its own epoch instead of the genesis table.
+func TestClientVerifiesAProofOfALaterEpochOffline(t *testing.T) {
 	c := apitest.NewChain(t, 1, 5, 5, 5, 5)
 	c.Epochs.EpochBlocks = types.MinEpochBlocks
 	heavier := c.Table(0).Members()
@@ -224,8 +224,8 @@ func TestClientGetsAndWatches(t *testing.T) {
 			t.Errorf("get %v: exit %d, %q", args, code, out)
 		}
 	}
-	w.want(1, "nothing to get", "get", "everything")
-	w.want(1, "say what to get", "get")
+	w.want(1, "unknown resource", "get", "everything")
+	w.want(1, "missing argument", "get")
 	w.want(1, "not decided yet", "get", "block", "77")
 	w.want(1, "is not a number", "get", "block", "../../status")
 
@@ -235,12 +235,12 @@ func TestClientGetsAndWatches(t *testing.T) {
 	w.want(0, `"commitment"`, "table", "--table", w.table)
 }
 
-func TestClientRefusesBadInput(t *testing.T) {
+func TestClientRejectsBadInput(t *testing.T) {
 	w := newClientFixture(t)
 	w.want(1, "exactly one", "submit", "--namespace", "1")
 	w.want(1, "exactly one", "submit", "--namespace", "1", "--text", "a", "--payload", "0x00")
-	w.want(1, "want 0x", "submit", "--namespace", "1", "--payload", "hello")
-	w.want(1, "want 0x", "submit", "--namespace", "1", "--payload", "0x0")
+	w.want(1, "must be 0x", "submit", "--namespace", "1", "--payload", "hello")
+	w.want(1, "must be 0x", "submit", "--namespace", "1", "--payload", "0x0")
 	w.want(1, "--file", "submit", "--namespace", "1", "--file", filepath.Join(w.dir, "none"))
 	w.want(1, "Split", "submit", "--namespace", "1", "--text", strings.Repeat("x", 300<<10))
 	w.want(1, "--url", "get", "--url", "nowhere", "height")

@@ -21,19 +21,19 @@ import (
 func trustFlags() []cli.Flag {
 	return []cli.Flag{
 		&cli.StringFlag{Name: "table",
-			Usage: "file with the stake table to trust, as `espresso client table` prints it"},
+			Usage: "`FILE` with the stake table to trust, as printed by 'espresso client table'"},
 		&cli.StringFlag{Name: "deployment",
-			Usage: "file with the contracts' addresses: the stake table is read from L1"},
+			Usage: "Deployment `FILE` with the contract addresses, to read the stake table from Ethereum"},
 		&cli.StringSliceFlag{Name: "rpc",
-			Usage: "Ethereum JSON-RPC, with --deployment; give it again for a quorum of several"},
+			Usage: "Ethereum JSON-RPC `URL`, for --deployment; repeat the flag to require a quorum of providers"},
 	}
 }
 
-// clientTrust reads what a verifier believes.
+// clientTrust loads the trusted stake table from --table, or from Ethereum if --deployment is given.
 func clientTrust(c *cli.Context) (*trust, error) {
 	switch {
 	case c.IsSet("table") && c.IsSet("deployment"):
-		return nil, clientRefused("give --table or --deployment, not both")
+		return nil, clientRefused("pass either --table or --deployment, but not both")
 	case c.IsSet("table"):
 		raw, err := os.ReadFile(c.String("table"))
 		if err != nil {
@@ -47,27 +47,27 @@ func clientTrust(c *cli.Context) (*trust, error) {
 	case c.IsSet("deployment"):
 		return tableOnL1(c)
 	default:
-		return nil, clientRefused("say whom to trust: --deployment with --rpc reads the stake table from L1, --table " +
-			"from a file")
+		return nil, clientRefused("no trusted stake table: pass --deployment and --rpc to read it from Ethereum, or " +
+			"--table to read it from a file")
 	}
 }
 
-// trust is what a verifier believes: a table and whom its operators sign for, and how long an epoch is.
+// trust is a verifier's root of trust: a stake table, the signing domain of its operators and the epoch length.
 type trust struct {
 	domain types.Domain
 	params types.Params
 	table  *committee.Committee
-	record *registry.Record // of the start, when the table was read from L1
+	record *registry.Record // The genesis record, if the table was read from L1.
 }
 
-// tableOnL1 reads the genesis table, which serves epochs 0 and 1.
+// tableOnL1 reads the genesis stake table, which applies to epochs 0 and 1, from Ethereum.
 func tableOnL1(c *cli.Context) (*trust, error) {
 	d, err := deploy.Load(c.String("deployment"))
 	if err != nil {
 		return nil, clientRefused("--deployment: %w", err)
 	}
 	if len(c.StringSlice("rpc")) == 0 {
-		return nil, clientRefused("--deployment needs --rpc, an Ethereum JSON-RPC URL")
+		return nil, clientRefused("--deployment requires --rpc, an Ethereum JSON-RPC URL")
 	}
 	l1, err := chain.New(chain.Config{URLs: c.StringSlice("rpc"), ChainID: d.ChainID})
 	if err != nil {
@@ -85,7 +85,7 @@ func tableOnL1(c *cli.Context) (*trust, error) {
 	return &trust{start.Domain, start.Params, start.Tables[0], begin.Record()}, nil
 }
 
-// clientVerifier checks what nodes say.
+// clientVerifier returns a verifier that checks responses against the trusted stake table.
 func clientVerifier(c *cli.Context) (*client.Verifier, error) {
 	t, err := clientTrust(c)
 	if err != nil {
@@ -97,24 +97,26 @@ func clientVerifier(c *cli.Context) (*client.Verifier, error) {
 func clientTableCommand() *cli.Command {
 	return &cli.Command{
 		Name:  "table",
-		Usage: "print the stake table, read from L1 or checked in a file, as JSON for --table",
-		Description: "This is the genesis table, which suffices wherever a node can be asked. A proof in a file " +
-			"needs the table of its own epoch: with --epoch a node gives that,\n" +
-			"and the epochs' certified roots prove it.\n" +
-			"The genesis table from L1 is also what programs keep as NAME.genesis.json beside NAME.json, the\n" +
-			"deployment file: it spares them the logs of the start, which most nodes forget.",
-		Flags:  nodeFlags(append(trustFlags(), &cli.Uint64Flag{Name: "epoch", Usage: "of the table"})...),
+		Usage: "Print a verified stake table as JSON, for use with --table",
+		Description: "Prints the genesis stake table, which is read from Ethereum or from a file. It is sufficient " +
+			"for every command that can query a node.\n\nVerifying a saved proof offline requires the table of the " +
+			"proof's epoch. With --epoch, the command fetches that table from a node and verifies it through the " +
+			"certified epoch roots.\n\nServices store the genesis table from Ethereum as NAME.genesis.json next to " +
+			"the deployment file NAME.json. With that file, they do not need the old L1 logs that most Ethereum " +
+			"nodes prune.",
+		Flags: nodeFlags(append(trustFlags(), &cli.Uint64Flag{Name: "epoch", Usage: "Print the table of this " +
+			"`EPOCH`"})...),
 		Action: clientTable,
 	}
 }
 
-// follow goes from the genesis table to that of a later epoch.
+// follow replaces the genesis table with the verified table of epoch to.
 func (t *trust) follow(c *cli.Context, to types.Epoch) error {
 	switch from := t.table.Epoch(); {
 	case from == to:
 		return nil
 	case from > 0:
-		return clientRefused("--epoch: the way to epoch %d begins at the genesis table, and this one is of epoch %d",
+		return clientRefused("--epoch %d requires the genesis table, but the given table is for epoch %d",
 			to, from)
 	}
 	node, err := dialNodes(c)
@@ -125,7 +127,7 @@ func (t *trust) follow(c *cli.Context, to types.Epoch) error {
 	if err != nil {
 		return clientExit(err)
 	}
-	t.table = table.WithEpoch(to, types.Hash{}) // roots do not prove the leaders' seed
+	t.table = table.WithEpoch(to, types.Hash{}) // Epoch roots do not prove the seed of the leader schedule.
 	return nil
 }
 
@@ -152,25 +154,27 @@ func clientTable(c *cli.Context) error {
 func clientVerifyCommand() *cli.Command {
 	return &cli.Command{
 		Name:  "verify",
-		Usage: "check header, certificate and namespace proof, trusting nothing but the stake table",
-		UsageText: "espresso client verify --namespace 42 --height 17 (--deployment file --rpc url | --table file)\n" +
-			"espresso client verify --tx TX~… …\n" +
-			"espresso client verify --proof proof.json --table file       (offline)\n\n" +
-			"Exit codes: 0 proven, 1 not proven or bad input, 2 could not be found out.",
+		Usage: "Verify a block's header, certificate and namespace proof against the stake table",
+		UsageText: "espresso client verify --namespace 42 --height 17 (--deployment FILE --rpc URL | --table FILE)\n" +
+			"espresso client verify --tx TX~… (--deployment FILE --rpc URL | --table FILE)\n" +
+			"espresso client verify --proof proof.json --table FILE",
+		Description: "Only the stake table is trusted. With --proof and --table, the command works offline.\n\n" +
+			"Exit codes: 0 proven, 1 not proven or invalid input, 2 runtime error.",
 		Flags: nodeFlags(append(trustFlags(),
-			&cli.Uint64Flag{Name: "namespace", Usage: "the rollup's id"},
-			&cli.Uint64Flag{Name: "height", Usage: "of the block"},
-			&cli.StringFlag{Name: "tx", Usage: "transaction that must be in it, TX~… or 0x…; a node tells where"},
+			&cli.Uint64Flag{Name: "namespace", Usage: "Namespace `ID` of the rollup"},
+			&cli.Uint64Flag{Name: "height", Usage: "`HEIGHT` of the block"},
+			&cli.StringFlag{Name: "tx", Usage: "`HASH` of a transaction that must be in the block, as TX~… or 0x…"},
 			&cli.BoolFlag{Name: "whole",
-				Usage: "encode the whole payload again, even when there is an availability certificate"},
-			&cli.StringFlag{Name: "proof", Usage: "file with a proof, as --save writes it: no node is asked"},
-			&cli.StringFlag{Name: "save", Usage: "write the proof to this file"},
+				Usage: "Re-encode the entire payload, even if there is an availability certificate"},
+			&cli.StringFlag{Name: "proof", Usage: "Verify the proof in this `FILE`, as written by --save, without " +
+				"querying a node"},
+			&cli.StringFlag{Name: "save", Usage: "Write the proof to this `FILE`"},
 		)...),
 		Action: clientVerify,
 	}
 }
 
-// verifiedNamespace is what verify prints.
+// verifiedNamespace is the JSON output of `client verify`.
 type verifiedNamespace struct {
 	Height       uint64               `json:"height"`
 	Block        schema.BlockHash     `json:"block"`
@@ -218,7 +222,7 @@ func proveNamespace(c *cli.Context, v *client.Verifier) (*client.Namespace, erro
 		}
 		n, err := v.Namespace(&p)
 		if errors.Is(err, client.ErrTable) {
-			err = fmt.Errorf("%w; `espresso client table --epoch` prints the one that a proof needs", err)
+			err = fmt.Errorf("%w; `espresso client table --epoch` prints the table that the proof requires", err)
 		}
 		return n, err
 	}
@@ -246,13 +250,14 @@ func proveNamespace(c *cli.Context, v *client.Verifier) (*client.Namespace, erro
 	return n, nil
 }
 
-// blockAndNamespace says which block and namespace to verify.
+// blockAndNamespace returns the height and namespace to verify. They come from the flags, or from looking up --tx on a
+// node.
 func blockAndNamespace(c *cli.Context, node *client.Client) (types.Height, types.NamespaceID, error) {
 	switch {
 	case c.IsSet("height") && c.IsSet("namespace"):
 		return types.Height(c.Uint64("height")), types.NamespaceID(c.Uint64("namespace")), nil
 	case !c.IsSet("tx"):
-		return 0, 0, clientRefused("give --height and --namespace, or --tx, or --proof")
+		return 0, 0, clientRefused("pass --height and --namespace, or --tx, or --proof")
 	}
 	hash, err := txHash(c.String("tx"))
 	if err != nil {
@@ -273,7 +278,7 @@ func txHash(text string) (types.Hash, error) {
 	return types.Hash(h), nil
 }
 
-// wantTransaction checks that a proven namespace has a transaction.
+// wantTransaction returns an error unless the proven namespace contains the transaction whose hash is text.
 func wantTransaction(n *client.Namespace, text string) error {
 	want, err := txHash(text)
 	if err != nil {
@@ -289,16 +294,16 @@ func wantTransaction(n *client.Namespace, text string) error {
 
 func clientWatchCommand() *cli.Command {
 	return &cli.Command{
-		Name: "watch",
-		Usage: "print a namespace, or all headers, block by block as they are decided; with a stake table each block " +
-			"is verified",
+		Name:  "watch",
+		Usage: "Print a namespace or the block headers as blocks are decided",
 		UsageText: "espresso client watch --namespace 42 [--from HEIGHT] " +
-			"[--deployment file --rpc url | --table file]\n" +
+			"[--deployment FILE --rpc URL | --table FILE]\n" +
 			"espresso client watch [--from HEIGHT]",
+		Description: "If a namespace and a stake table (--deployment or --table) are given, every block is verified.",
 		Flags: nodeFlags(append(trustFlags(),
-			&cli.Uint64Flag{Name: "namespace", Usage: "the rollup's id; without it headers are shown"},
-			&cli.Uint64Flag{Name: "from", Usage: "first height; default: the latest"},
-			&cli.Uint64Flag{Name: "count", Usage: "stop after so many blocks"},
+			&cli.Uint64Flag{Name: "namespace", Usage: "Namespace `ID` of the rollup (default: print the headers)"},
+			&cli.Uint64Flag{Name: "from", Usage: "First block `HEIGHT` to print (default: the latest)"},
+			&cli.Uint64Flag{Name: "count", Usage: "Number of blocks to print before exiting (default: no limit)"},
 		)...),
 		Action: clientWatch,
 	}
@@ -345,7 +350,7 @@ func clientWatch(c *cli.Context) error {
 				schema.BlockHash(words.Hash()), words.Slot, words.Header.PayloadSize))
 		})
 	}
-	if errors.Is(err, errDone) || c.Context.Err() != nil { // the user ended it
+	if errors.Is(err, errDone) || c.Context.Err() != nil { // --count was reached, or the user interrupted the command.
 		return nil
 	}
 	return clientExit(err)

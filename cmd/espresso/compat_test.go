@@ -30,7 +30,7 @@ import (
 	"github.com/espresso-avs/espresso/slashing/slasher"
 )
 
-// A script that was written for an earlier release goes on working: commands, flags, and what --json prints.
+// Scripts written for an earlier release must keep working, so commands, flags and JSON output must not be removed.
 func TestTheCommandsAreWhatWasOffered(t *testing.T) {
 	app := newApp()
 	now := slices.Concat(flagsOf("espresso", app.Flags), commandsOf("espresso", app.Commands), devnetEvents(t))
@@ -42,7 +42,7 @@ func TestTheCommandsAreWhatWasOffered(t *testing.T) {
 		"operator register": enrolmentReport{}, "operator status": enroll.Status{}, "operator doctor": doctor.Report{},
 		"operator report": attendance.Report{},
 		"sim run":         simSummary{}, "sim replay": sim.Result{}, "sim story": sim.StoryLine{},
-		"slasher list": cases.Case{}, "slasher verify": judgedCase{}, "slasher submit": judgedCase{},
+		"slasher list": cases.Case{}, "slasher verify": verifiedCase{}, "slasher submit": verifiedCase{},
 		"slasher watch": accusation{},
 	} {
 		now = append(now, compat.Fields("espresso "+command+" prints", v, "json")...)
@@ -52,7 +52,7 @@ func TestTheCommandsAreWhatWasOffered(t *testing.T) {
 	compat.Check(t, compat.List{File: "commands.txt", Now: now})
 }
 
-// commandsOf has each command under each of its names.
+// commandsOf returns an entry for every name and alias of each command, including its flags and subcommands.
 func commandsOf(above string, commands []*cli.Command) (out []compat.Entry) {
 	for _, c := range commands {
 		for _, name := range c.Names() {
@@ -70,7 +70,7 @@ func commandsOf(above string, commands []*cli.Command) (out []compat.Entry) {
 	return out
 }
 
-// flagsOf has each flag under each of its names, with its kind and what counts when it is not given.
+// flagsOf returns an entry for every name and alias of each flag, with its kind and default value.
 func flagsOf(command string, flags []cli.Flag) (out []compat.Entry) {
 	for _, f := range flags {
 		kind := kindOfFlag(f)
@@ -93,7 +93,7 @@ func dashes(name string) string {
 	return "--" + name
 }
 
-// kindOfFlag is what may be written behind it: a path is a string like any other.
+// kindOfFlag returns the type of a flag's value. Paths count as strings.
 func kindOfFlag(f cli.Flag) string {
 	kind := strings.ToLower(strings.TrimSuffix(reflect.TypeOf(f).Elem().Name(), "Flag"))
 	switch kind {
@@ -118,7 +118,7 @@ func defaultOf(f cli.Flag) string {
 	}
 }
 
-// What was configured for an earlier release starts this one.
+// Configuration files written for an earlier release must still load.
 func TestTheConfigurationKeysAreWhatWasOffered(t *testing.T) {
 	var now []compat.Entry
 	files := map[string]any{

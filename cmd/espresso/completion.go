@@ -15,30 +15,33 @@ var completions embed.FS
 
 func completionCommand() *cli.Command {
 	shell := func(name string) *cli.Command {
-		return &cli.Command{Name: name, Usage: "print the completion for " + name, Action: func(c *cli.Context) error {
-			script, err := completions.ReadFile("completion/" + name)
-			if err != nil {
+		return &cli.Command{Name: name, Usage: "Print the completion script for " + name,
+			Action: func(c *cli.Context) error {
+				script, err := completions.ReadFile("completion/" + name)
+				if err != nil {
+					return err
+				}
+				_, err = c.App.Writer.Write(script)
 				return err
-			}
-			_, err = c.App.Writer.Write(script)
-			return err
-		}}
+			}}
 	}
-	return &cli.Command{Name: "completion", Usage: "print what lets a shell complete commands and flags",
-		Description: "The first lines say where it belongs. For one session of bash: " +
-			"source <(espresso completion bash)",
+	return &cli.Command{Name: "completion", Usage: "Print a shell completion script",
+		Description: "The first lines of each script explain where to install it. To enable completion in the " +
+			"current bash session, run:\n\n  source <(espresso completion bash)",
 		Subcommands: []*cli.Command{shell("bash"), shell("zsh"), shell("fish")}}
 }
 
-// wordsCommand answers the scripts of completion: one line a candidate, with what it does behind a tab. The library's
-// own completion runs the line that is being typed, with a flag that should keep it from working.
+// wordsCommand returns the hidden command that the completion scripts call. It prints one candidate per line, followed
+// by a tab and its description. The library's own completion is not used, because it runs the line that is being typed
+// and relies on an extra flag to keep the command from acting.
 func wordsCommand(commands []*cli.Command, flags []cli.Flag) *cli.Command {
 	root := &cli.Command{Subcommands: commands, Flags: flags}
 	return &cli.Command{Name: "__complete", Hidden: true, HideHelp: true, SkipFlagParsing: true,
 		Action: func(c *cli.Context) error { return complete(c.App.Writer, root, c.Args().Slice()) }}
 }
 
-// complete writes what the last word can become. Nothing means a value: the shell offers files.
+// complete writes the candidates for the last word. It writes nothing for a flag's value, so that the shell offers file
+// names.
 func complete(out io.Writer, at *cli.Command, words []string) error {
 	if len(words) == 0 {
 		return nil
@@ -48,7 +51,7 @@ func complete(out io.Writer, at *cli.Command, words []string) error {
 		word := typed[i]
 		if f := flagOf(at, word); f != nil && f.TakesValue() && !strings.Contains(word, "=") {
 			if i++; i == len(typed) {
-				return nil // the value is being typed
+				return nil // The last word is this flag's value.
 			}
 		} else if next := at.Command(word); next != nil {
 			at = next
@@ -86,7 +89,7 @@ func repeats(f cli.Flag) bool {
 	return ok && many.IsSliceFlag()
 }
 
-// flagOf finds the flag that a word names: --name, -name, --name=value.
+// flagOf returns the flag that word names as --name, -name or --name=value, or nil if there is none.
 func flagOf(c *cli.Command, word string) cli.DocGenerationFlag {
 	name, _, _ := strings.Cut(strings.TrimLeft(word, "-"), "=")
 	for _, f := range c.Flags {

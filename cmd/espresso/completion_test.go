@@ -9,15 +9,15 @@ import (
 	"testing"
 )
 
-// What Tab offers for a line; nothing means files.
-func TestTabOffersWhatFits(t *testing.T) {
+// An empty expectation means that the shell offers file names.
+func TestCompleteOffersMatchingCommandsAndFlags(t *testing.T) {
 	for line, want := range map[string]string{
 		"op":                              "operator",
 		"operator r":                      "register report rewards rotate-key run",
 		"operator run --":                 "--config --help --stay",
 		"operator run --config ":          "",
 		"operator run --config a.yaml --": "--help --stay",
-		"client get --url http://127.0.0.1:1 --u":    "--url", // may be given again
+		"client get --url http://127.0.0.1:1 --u":    "--url", // This flag can be repeated.
 		"client get --json --js":                     "",
 		"slasher submit --broadcast ":                "",
 		"completion ":                                "bash fish zsh",
@@ -36,8 +36,8 @@ func TestTabOffersWhatFits(t *testing.T) {
 	}
 }
 
-// The shells themselves, those that this machine has.
-func TestShellsCompleteCommandsAndFlags(t *testing.T) {
+// The test runs the scripts in each shell that is installed.
+func TestCompletionScriptsWorkInTheirShells(t *testing.T) {
 	dir := t.TempDir()
 	self, err := os.Executable()
 	if err != nil {
@@ -72,7 +72,7 @@ words=(espresso operator ru) CURRENT=3; _espresso; words=(espresso operator run 
 	}
 }
 
-func TestTheManualHasEveryCommand(t *testing.T) {
+func TestManPageHasEveryCommand(t *testing.T) {
 	page, code := runLine(t, "__man")
 	if code != 0 || !strings.HasPrefix(page, ".nh\n.TH espresso 1") {
 		t.Fatalf("exit code %d: %.100q", code, page)

@@ -20,7 +20,7 @@ func delegatorCommand() *cli.Command {
 				Usage: "The delegator's own `ADDRESS` (default: the account that signs)"})
 	}
 	return &cli.Command{
-		Name: "delegator", Usage: "Manage the rewards of a staker that has delegated to an operator",
+		Name: "delegator", Usage: "Manage a delegator's rewards",
 		Subcommands: []*cli.Command{{
 			Name: "rewards", Usage: "Show and claim a delegator's rewards", Description: rewardsHelp,
 			Subcommands: commands,

@@ -32,37 +32,38 @@ On a testnet or a local chain, run "espresso deploy core" first. When operators 
 "espresso deploy start".`
 
 func deployCommand() *cli.Command {
-	// None is Required: the library would ask for the parent's also where the subcommand has them.
+	// No flag is marked Required, because the library would also require the parent's flags when a subcommand runs.
 	account := slices.Clip(append([]cli.Flag{
 		&cli.StringSliceFlag{Name: "rpc",
 			Usage: "Ethereum JSON-RPC `URL`; repeat the flag to compare independent providers"},
 		deploymentFlag(false),
-		&cli.PathFlag{Name: "ecdsa-keystore", Usage: "Keystore of the Ethereum account that sends and pays"},
-		&cli.PathFlag{Name: "ecdsa-password-file", Usage: "File with the keystore's password (default: prompt)"},
+		&cli.PathFlag{Name: "ecdsa-keystore", Usage: "Keystore `FILE` of the Ethereum account that sends and pays"},
+		&cli.PathFlag{Name: "ecdsa-password-file", Usage: "`FILE` with the keystore's password (default: prompt)"},
 		jsonFlag(), dryRunFlag(), broadcastFlag(),
 	}, signerFlags()...))
 	return &cli.Command{
-		Name: "deploy", Usage: "Deploy the AVS's contracts (dry run without --broadcast)",
+		Name: "deploy", Usage: "Deploy the AVS contracts",
 		Description: deployHelp,
 		Flags: append([]cli.Flag{&cli.PathFlag{Name: "config", Value: "config-files/deploy.yaml",
-			Usage: "Configuration of the deployment"}}, account...),
+			Usage: "Configuration `FILE` of the deployment"}}, account...),
 		Action: refusing(deployAVS),
 		Subcommands: []*cli.Command{deployCoreCommand(account), deployMintCommand(account), {
 			Name:  "start",
-			Usage: "Start the light client with the registered operators (dry run without --broadcast)",
+			Usage: "Start the light client with the registered operators",
 			Flags: append([]cli.Flag{&cli.StringFlag{Name: "min-total", Required: true,
-				Usage: "Minimum total stake weight, in ETH"}}, account...),
+				Usage: "Minimum total stake weight, in `ETH`"}}, account...),
 			Action: refusing(startChain),
 		}, deployViewCommand(account), deployRecordCommand(account)},
 	}
 }
 
-// openDeployer reads the deployment file, which may lack our own contracts, and connects.
+// openDeployer reads the deployment file, which may not list the AVS contracts yet. It then opens the account and
+// connects to Ethereum.
 func openDeployer(c *cli.Context) (*deploy.Deployment, *ethclient.Client, enroll.Wallet, error) {
 	if c.Path("deployment") == "" || len(c.StringSlice("rpc")) == 0 {
 		return nil, nil, enroll.Wallet{},
-			errors.New("--rpc and --deployment are needed: an Ethereum node, and the file with EigenLayer's " +
-				"addresses there")
+			errors.New("--rpc and --deployment are required: an Ethereum JSON-RPC URL, and the deployment file with " +
+				"EigenLayer's addresses on that chain")
 	}
 	raw, err := os.ReadFile(c.Path("deployment"))
 	if err != nil {
@@ -89,7 +90,7 @@ func dialDeployer(c *cli.Context, chainID uint64) (*ethclient.Client, enroll.Wal
 		return nil, wallet, err
 	}
 	for _, w := range warnings {
-		note(c, "left out: %v\n", w)
+		note(c, "skipping an endpoint: %v\n", w)
 	}
 	return client, wallet, nil
 }
@@ -170,7 +171,8 @@ func checkedAVSConfig(c *cli.Context, client *ethclient.Client, cfg *deployConfi
 func startChain(c *cli.Context) error {
 	total, err := enroll.ParseUnits(c.String("min-total"), 9)
 	if err != nil || !total.IsUint64() || total.Sign() == 0 {
-		return fmt.Errorf("--min-total %q: write ether, e.g. 3200", c.String("min-total"))
+		return fmt.Errorf("invalid --min-total %q: expected a positive amount of ETH, such as 3200", c.String(
+			"min-total"))
 	}
 	d, client, wallet, err := openStarted(c)
 	if err != nil {
@@ -190,7 +192,7 @@ func startChain(c *cli.Context) error {
 		text = fmt.Sprintf("%d operators with %s ETH of weight", members,
 			enroll.FormatUnits(new(big.Int).SetUint64(weight), 9))
 		if weight < total.Uint64() {
-			return nil, fmt.Errorf("%s, and --min-total asks for %s: wait for more stake", text, c.String("min-total"))
+			return nil, fmt.Errorf("%s, but --min-total requires %s: wait for more stake", text, c.String("min-total"))
 		}
 		return steps, nil
 	})

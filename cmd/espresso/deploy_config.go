@@ -15,7 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/operator"
 )
 
-// deployConfig is config-files/deploy.yaml: what `espresso deploy` puts on a chain that has EigenLayer.
+// deployConfig is the configuration of `espresso deploy`. config-files/deploy.yaml describes each key.
 type deployConfig struct {
 	Proposer       common.Address   `yaml:"proposer"`
 	Delay          time.Duration    `yaml:"delay"`
@@ -35,13 +35,14 @@ type deployConfig struct {
 		MaxPayload  uint64 `yaml:"max_payload"`
 		DADraws     uint32 `yaml:"da_draws"`
 		DAPercent   uint32 `yaml:"da_percent"`
-		// What the operators' consensus section will say; the other values must fit it.
+		// ViewTimeout and L1Delay are the values that operators will use in their consensus section. The other
+		// parameters are checked against them.
 		ViewTimeout time.Duration `yaml:"view_timeout"`
 		L1Delay     time.Duration `yaml:"l1_delay"`
 	} `yaml:"chain"`
 }
 
-// strategyWeight is a strategy and what one of its shares weighs, in ether.
+// strategyWeight is a strategy and the weight of one of its shares, in ETH.
 type strategyWeight struct {
 	Strategy common.Address `yaml:"strategy"`
 	Weight   string         `yaml:"weight"`
@@ -55,25 +56,26 @@ func loadDeploy(file string) (deployConfig, error) {
 	return d, err
 }
 
-// avs is the configuration in the units of the contracts, on the EigenLayer of a deployment file. All faults are listed
-// at once.
+// avs converts the configuration to the units of the contracts, for the EigenLayer deployment in core. It reports all
+// errors at once.
 func (d *deployConfig) avs(core *deploy.Deployment) (deploy.AVSConfig, error) {
-	var faults []error
+	var errs []error
 	units := func(name, text string, decimals uint8) *big.Int {
 		v, err := enroll.ParseUnits(text, decimals)
 		if err != nil {
-			faults = append(faults, fmt.Errorf("  %s: %w", name, err))
+			errs = append(errs, fmt.Errorf("  %s: %w", name, err))
 			return new(big.Int)
 		}
 		return v
 	}
 	if d.Proposer == (common.Address{}) {
-		faults = append(faults,
-			errors.New("  proposer: name the account that may propose changes to the timelock, a multisig"))
+		errs = append(errs,
+			errors.New("  proposer: must be set to the account that can propose timelock operations, ideally a "+
+				"multisig"))
 	}
 	if d.Steward == (common.Address{}) || d.Steward == d.Proposer {
-		faults = append(faults,
-			errors.New("  steward: name an account of its own for ejections, rewards and release notices"))
+		errs = append(errs,
+			errors.New("  steward: must be set to the AVS admin's account, which must differ from the proposer"))
 	}
 	out := deploy.AVSConfig{
 		Core: core.CoreAddresses, Timelock: deploy.TimelockConfig{Proposer: d.Proposer, Delay: d.Delay},
@@ -82,7 +84,7 @@ func (d *deployConfig) avs(core *deploy.Deployment) (deploy.AVSConfig, error) {
 	}
 	minimum := units("minimum_stake", d.MinimumStake, 9)
 	if !minimum.IsUint64() {
-		faults = append(faults, errors.New("  minimum_stake: more ether than there is"))
+		errs = append(errs, errors.New("  minimum_stake: the amount is too large"))
 	}
 	out.MinimumStake = minimum.Uint64()
 	if core.PrivateCore() && len(d.Strategies)+len(d.Redistributing) == 0 {
@@ -96,25 +98,26 @@ func (d *deployConfig) avs(core *deploy.Deployment) (deploy.AVSConfig, error) {
 		out.Redistributing = append(out.Redistributing, s.Strategy)
 		out.RedistributingMultipliers = append(out.RedistributingMultipliers, units("redistributing", s.Weight, 18))
 	}
-	if len(faults) > 0 {
-		return out, fmt.Errorf("the configuration of the deployment:\n%w", errors.Join(faults...))
+	if len(errs) > 0 {
+		return out, fmt.Errorf("invalid deployment configuration:\n%w", errors.Join(errs...))
 	}
 	return out, nil
 }
 
-// parameters are the chain's, for good: what the file leaves out is chosen to fit the conditions, and what does not fit
-// is refused.
+// parameters returns the chain's permanent parameters. It derives omitted values from the measured conditions, and
+// returns an error if a configured value does not fit them.
 func (d *deployConfig) parameters(on deploy.Conditions) (types.Params, error) {
 	on.ViewTimeout, on.L1Delay = d.Chain.ViewTimeout, d.Chain.L1Delay
 	p := types.Params{EpochBlocks: d.Chain.EpochBlocks, RootLag: d.Chain.RootLag, BeaconSteps: d.Chain.BeaconSteps,
 		MinWeight: types.Weight(d.Chain.MinWeight), MaxPayload: d.Chain.MaxPayload, DADraws: d.Chain.DADraws,
 		DAPercent: d.Chain.DAPercent}
 	if on.ViewTimeout < 50*time.Millisecond || on.L1Delay < 0 {
-		return p, errors.New("chain: view_timeout must be at least 50ms and l1_delay not negative, as in operator.yaml")
+		return p, errors.New("chain: view_timeout must be at least 50ms and l1_delay must not be negative, as in " +
+			"operator.yaml")
 	}
 	on.Fill(&p)
 	if err := errors.Join(p.Validate(), on.Check(p)); err != nil {
-		return p, fmt.Errorf("the chain's parameters, which nobody can change later:\n%w", err)
+		return p, fmt.Errorf("invalid chain parameters (they cannot be changed after deployment):\n%w", err)
 	}
 	return p, nil
 }

@@ -43,7 +43,7 @@ const (
 func deployCoreCommand(account []cli.Flag) *cli.Command {
 	return &cli.Command{
 		Name:        "core",
-		Usage:       "Deploy a private copy of the EigenLayer core for testing (dry run without --broadcast)",
+		Usage:       "Deploy a private copy of the EigenLayer core for testing",
 		Description: deployCoreHelp,
 		Flags: append([]cli.Flag{&cli.Uint64Flag{Name: "window", Required: true,
 			Usage: "Slashable window, in L1 `BLOCKS`: at least 200; 7200 is one day; mainnet has 100800"}}, account...),
@@ -54,11 +54,11 @@ func deployCoreCommand(account []cli.Flag) *cli.Command {
 func deployMintCommand(account []cli.Flag) *cli.Command {
 	return &cli.Command{
 		Name:  "mint",
-		Usage: "Mint the test tokens of a private core, to use as stake (dry run without --broadcast)",
+		Usage: "Mint the test tokens of a private core, to use as stake",
 		Description: "Raises an account's balance of each test token to --amount. Anyone can run it. If the " +
 			"balance is\nalready high enough, nothing is sent.",
 		Flags: append([]cli.Flag{
-			&cli.StringFlag{Name: "amount", Required: true, Usage: "Balance to reach, in whole tokens"},
+			&cli.StringFlag{Name: "amount", Required: true, Usage: "Balance to reach, in whole `TOKENS`"},
 			&cli.StringFlag{Name: "to", Usage: "`ADDRESS` that receives the tokens (default: the sending account)"},
 		}, account...),
 		Action: refusing(mintTestTokens),

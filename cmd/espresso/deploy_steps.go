@@ -78,9 +78,9 @@ func simulateSteps(c *cli.Context, eth *ethclient.Client, from common.Address, s
 
 // deploymentJob is a resumable deployment that ends by writing the deployment file.
 type deploymentJob struct {
-	record  string // the record of an unfinished run is stored under this path plus a suffix
+	record  string // The path, without its suffix, of the record of an unfinished run.
 	chainID uint64
-	config  any // a resumed run must have the same one
+	config  any // A resumed run must have the same configuration.
 	plan    func(begun *deploy.Unfinished) (*deploy.Deployment, []deploy.Step, error)
 	send    func(deployer *deploy.Deployer, begun *deploy.Unfinished) (*deploy.Deployment, error)
 }

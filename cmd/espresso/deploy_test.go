@@ -12,7 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 )
 
-// The committed example lacks only what nobody can choose for others.
+// The sample configuration only lacks the values that each deployer must choose.
 func TestDeployExample(t *testing.T) {
 	cfg, err := loadDeploy(filepath.Join("..", "..", "config-files", "deploy.yaml"))
 	if err != nil {
@@ -29,7 +29,7 @@ func TestDeployExample(t *testing.T) {
 	}
 }
 
-// deployExample is the committed configuration with what people must choose, and a chain's own strategy.
+// deployExample returns the sample configuration, completed with a proposer, an admin and the given strategy.
 func deployExample(t *testing.T, strategy common.Address) string {
 	t.Helper()
 	example, err := os.ReadFile(filepath.Join("..", "..", "config-files", "deploy.yaml"))
@@ -45,9 +45,9 @@ func deployExample(t *testing.T, strategy common.Address) string {
 	).Replace(string(example))
 }
 
-// From a chain with EigenLayer to a started light client by commands alone, behind a timelock that is longer than the
-// window.
-func TestDeployByCommands(t *testing.T) {
+// The commands alone lead from a chain with EigenLayer to a started light client, whose timelock delay is longer than
+// the slashable window.
+func TestDeployLeadsToAStartedLightClient(t *testing.T) {
 	t.Parallel()
 	s := newShell(t)
 	s.must("keys new --kind ecdsa --keystore @eth.json --password-file @password")

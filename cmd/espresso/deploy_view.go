@@ -17,9 +17,10 @@ import (
 
 func deployViewCommand(account []cli.Flag) *cli.Command {
 	return &cli.Command{
-		Name: "view",
-		Usage: "Deploy a view of the light client with the interface of Espresso's own, such as finalizedState() " +
-			"(dry run without --broadcast)",
+		Name:  "view",
+		Usage: "Deploy a LightClientView contract",
+		Description: "LightClientView exposes the light client through the interface of Espresso's own light client, " +
+			"such as finalizedState(). This is a dry run unless --broadcast is given.",
 		Flags:  account,
 		Action: refusing(deployView),
 	}
@@ -28,11 +29,11 @@ func deployViewCommand(account []cli.Flag) *cli.Command {
 func deployRecordCommand(account []cli.Flag) *cli.Command {
 	return &cli.Command{
 		Name:  "record",
-		Usage: "Record the last final block in such a view contract (dry run without --broadcast)",
+		Usage: "Record the latest finalized block in a LightClientView contract",
 		Flags: append([]cli.Flag{
 			&cli.StringFlag{Name: "view", Required: true,
-				Usage: "address of the contract, as `deploy view` printed it"},
-			&cli.StringFlag{Name: "url", Usage: "API of an operator", Value: "http://127.0.0.1:8770"},
+				Usage: "`ADDRESS` of the contract, as printed by 'espresso deploy view'"},
+			&cli.StringFlag{Name: "url", Usage: "`URL` of an operator's API", Value: "http://127.0.0.1:8770"},
 		}, account...),
 		Action: refusing(recordFinal),
 	}
@@ -55,7 +56,7 @@ func deployView(c *cli.Context) error {
 
 func recordFinal(c *cli.Context) error {
 	if !common.IsHexAddress(c.String("view")) {
-		return fmt.Errorf("--view %q is no address", c.String("view"))
+		return fmt.Errorf("--view %q is not a valid address", c.String("view"))
 	}
 	nodes, err := client.New([]string{c.String("url")})
 	if err != nil {
@@ -80,7 +81,7 @@ func recordFinal(c *cli.Context) error {
 	return reportStep(c, steps, text)
 }
 
-// openStarted is openDeployer for a deployment that is complete.
+// openStarted is like openDeployer, but also checks that the AVS contracts are deployed.
 func openStarted(c *cli.Context) (*deploy.Deployment, *ethclient.Client, enroll.Wallet, error) {
 	d, eth, wallet, err := openDeployer(c)
 	if err != nil {

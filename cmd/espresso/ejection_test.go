@@ -2,8 +2,8 @@ package main
 
 import "testing"
 
-// A release and an ejection through the commands alone, and the operator's answer to the ejection.
-func TestReleaseAndEjectionByCommands(t *testing.T) {
+// The AVS admin announces a release and starts an ejection, which the operator then contests.
+func TestStewardAnnouncesAReleaseAndStartsAnEjection(t *testing.T) {
 	s, l1 := newStewardShell(t)
 	on := " --rpc " + l1.HTTP() + " --deployment @deployment.json --ecdsa-password-file @password"
 	operator, by := on+" --ecdsa-keystore @eth.json", on+" --ecdsa-keystore @steward.json"
@@ -13,7 +13,7 @@ func TestReleaseAndEjectionByCommands(t *testing.T) {
 
 	s.write("espresso", "the released file")
 	out := "steward release --release v1.2.3 --file @espresso --deadline 2030-01-15"
-	s.refused(out+operator, "steward") // the operator's account is not the steward's
+	s.refused(out+operator, "steward") // The operator's account is not the AVS admin.
 	s.prints(out+by, "announce release v1.2.3", "Nothing was sent")
 	s.must(out + " --broadcast" + by)
 
@@ -23,6 +23,6 @@ func TestReleaseAndEjectionByCommands(t *testing.T) {
 	s.prints("operator status"+operator, "WARNING")
 	s.must("operator contest --broadcast" + operator)
 	s.prints("operator contest --broadcast"+operator, "nothing to contest")
-	s.prints("steward collect"+by, "nothing to bring")
-	s.refused("steward rewards --url http://127.0.0.1:1 --token me --amount 5 --from 2026-01-01"+by, "is no address")
+	s.prints("steward collect"+by, "nothing to transfer")
+	s.refused("steward rewards --url http://127.0.0.1:1 --token me --amount 5 --from 2026-01-01"+by, "is not a valid address")
 }

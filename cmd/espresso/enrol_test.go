@@ -23,11 +23,11 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 )
 
-// blockTime is that of the chains that commands work on. Commands wait for finality, so blocks come by themselves.
-// Evidence counts for 1000 of them, which last longer than a command may take.
+// blockTime is the block interval of the test chains. They produce blocks by themselves, because commands wait for
+// finality. Evidence is valid for 1000 blocks, which is longer than any command may take.
 const blockTime = 200 * time.Millisecond
 
-// shell runs commands the way a person does and keeps what they print.
+// shell runs commands as a user would, in a temporary directory, and captures their output.
 type shell struct {
 	t   *testing.T
 	dir string
@@ -58,7 +58,7 @@ func (s *shell) read(name string) string {
 	return string(content)
 }
 
-// run replaces @name by a path in the shell's directory.
+// run runs a command line, after replacing each @name with a path in the shell's directory.
 func (s *shell) run(line string) (stdout, stderr string, err error) {
 	s.t.Helper()
 	var out, errs bytes.Buffer
@@ -89,7 +89,7 @@ func (s *shell) must(line string) string {
 	return out
 }
 
-// prints runs a command and wants these words in its output.
+// prints runs a command and checks that its output contains every string in want.
 func (s *shell) prints(line string, want ...string) {
 	s.t.Helper()
 	out := s.must(line)
@@ -116,8 +116,8 @@ func decode[T any](t *testing.T, text string) (v T) {
 	return v
 }
 
-// chainFor starts Ethereum with EigenLayer and our contracts, funds the account in a keystore with ether and tokens,
-// and writes the deployment file.
+// chainFor starts Ethereum with EigenLayer and the AVS contracts, funds the keystore's account with ETH and tokens, and
+// writes the deployment file.
 func (s *shell) chainFor(account string) *devl1.L1 {
 	s.t.Helper()
 	return s.chainWith(account, deploy.DevConfig{})
@@ -174,8 +174,8 @@ func mustPassword(t *testing.T) keystore.Password {
 	return p
 }
 
-// An operator's life through the commands alone: keys, dry run, registration, status, nothing to do, leaving.
-func TestOperatorsLifeByCommands(t *testing.T) {
+// The test generates keys, does a dry run, registers, checks the status, repeats the registration and deregisters.
+func TestOperatorCommandsRegisterAndDeregister(t *testing.T) {
 	s := newShell(t)
 	s.must("keys new --kind ecdsa --keystore @eth.json --password-file @password")
 	l1 := s.chainFor("eth.json")
@@ -201,7 +201,7 @@ func TestOperatorsLifeByCommands(t *testing.T) {
 	if !st.Member || st.WeightGwei != 16.25e9 || st.Socket != "/ip4/127.0.0.1/tcp/9470" {
 		t.Fatalf("status %+v", st)
 	}
-	s.prints(join+" --broadcast", "nothing is missing")
+	s.prints(join+" --broadcast", "fully registered")
 	s.changeOfStake(on)
 
 	s.prints("operator deregister"+on, "stays slashable for 1000 more blocks")
@@ -213,7 +213,7 @@ func TestOperatorsLifeByCommands(t *testing.T) {
 	s.prints("operator deregister --broadcast"+on, "nothing to leave")
 }
 
-// changeOfStake takes a member of 32.5 tokens, half of them allocated, to 40 and a quarter.
+// changeOfStake changes a stake of 32.5 tokens, half of it allocated, to 40 tokens with a quarter allocated.
 func (s *shell) changeOfStake(on string) {
 	s.t.Helper()
 	s.refused("operator stake"+on, "nothing to change")
@@ -222,10 +222,10 @@ func (s *shell) changeOfStake(on string) {
 	s.prints("operator stake --deposit 40 --magnitude 0.75"+on, "deposit 7.5 STAKE", "Nothing was sent")
 	s.prints("operator stake --deposit 40 --magnitude 0.75 --broadcast"+on, "done: 3 steps")
 	s.prints("operator stake --magnitude 0.25 --broadcast"+on, "done: 1 step")
-	s.prints("operator stake --magnitude 0.25 --broadcast"+on, "nothing is missing")
+	s.prints("operator stake --magnitude 0.25 --broadcast"+on, "nothing to do")
 }
 
-func TestRegisterRefusesBadInputWithASentence(t *testing.T) {
+func TestRegisterExplainsBadInput(t *testing.T) {
 	s := newShell(t)
 	s.must("keys new --kind ecdsa --keystore @eth.json --password-file @password")
 	s.must("keys new --kind bls --keystore @bls.json --password-file @password")
@@ -238,7 +238,7 @@ func TestRegisterRefusesBadInputWithASentence(t *testing.T) {
 	s.refused(base+keys, "would weigh 0 gwei")
 	s.refused(base+keys+" --deposit 1e3", "is no amount")
 	s.refused(base+keys+" --magnitude 2", "up to 1")
-	s.refused(base+keys+" --strategy 0x12", "is no address")
+	s.refused(base+keys+" --strategy 0x12", "is not a valid address")
 	s.refused(strings.Replace(base, "127.0.0.1/tcp/9470", "0.0.0.0/tcp/9470", 1)+keys, "not where to be found")
 	s.refused(strings.Replace(base, "/ip4/127.0.0.1/tcp/9470", "node.example.org", 1)+keys, "host:port or a multiaddr")
 	s.refused(base+" --bls-keystore @bls.json --bls-password-file @password", "--ecdsa-keystore is missing")
@@ -250,10 +250,10 @@ func TestRegisterRefusesBadInputWithASentence(t *testing.T) {
 		"no such file")
 	s.refused(strings.Replace(base, l1.HTTP(), "http://127.0.0.1:1/key", 1)+keys, "no Ethereum RPC can be used")
 	s.refused(strings.Replace(base, "@deployment.json", "@password", 1)+keys, "deployment file")
-	s.refused("operator status --rpc "+l1.HTTP()+" --deployment @deployment.json --operator me", "is no address")
+	s.refused("operator status --rpc "+l1.HTTP()+" --deployment @deployment.json --operator me", "is not a valid address")
 	_, warned, err := s.run("operator status --rpc http://127.0.0.1:1/key --rpc " + l1.HTTP() +
 		" --deployment @deployment.json --ecdsa-keystore @eth.json")
-	if err != nil || !strings.Contains(warned, "left out") || strings.Contains(warned, "/key") {
+	if err != nil || !strings.Contains(warned, "skipping an endpoint") || strings.Contains(warned, "/key") {
 		t.Fatalf("one dead RPC: %v\n%s", err, warned)
 	}
 }

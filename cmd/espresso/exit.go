@@ -23,14 +23,16 @@ import (
 	"github.com/espresso-avs/espresso/slashing/slasher"
 )
 
-// Exit codes of every command (docs/exit-codes.md).
+// These are the exit codes of every command. See docs/exit-codes.md.
 const (
-	exitRefused = 1 // bad input, or something that this program will not do; the sentence on stderr says what to change
-	exitBroken  = 2 // a fault of this program, its disk or its surroundings: a supervisor may start it again
+	// exitRefused means that the input was invalid or the action was rejected. A restart does not help.
+	exitRefused = 1
+	// exitBroken means a runtime error in the binary, its disk or its environment. A supervisor may restart it.
+	exitBroken = 2
 )
 
-// surroundings are faults that pass without a change of the command or its files.
-var surroundings = []error{
+// runtimeErrors lists the errors that can go away without a change to the command line or the configuration.
+var runtimeErrors = []error{
 	syscall.ENOSPC, syscall.EDQUOT, syscall.EIO, syscall.EROFS, syscall.EADDRINUSE, syscall.ECONNREFUSED,
 	syscall.ECONNRESET, syscall.EHOSTUNREACH, syscall.ENETUNREACH, syscall.EMFILE, syscall.ENOMEM,
 	os.ErrDeadlineExceeded, context.DeadlineExceeded, context.Canceled,
@@ -38,20 +40,20 @@ var surroundings = []error{
 	store.ErrCorrupt, chain.ErrDamagedPosition, archive.ErrUnavailable,
 }
 
-// codeOf sorts an error; what it does not know is otherwise.
+// codeOf returns the exit code for err, or otherwise if it does not recognize the error.
 func codeOf(err error, otherwise int) int {
 	var coded cli.ExitCoder
 	var input daemon.InputError
-	var twin *doppelganger.Sighting
-	is := func(fault error) bool { return errors.Is(err, fault) }
+	var sighting *doppelganger.Sighting
+	is := func(target error) bool { return errors.Is(err, target) }
 	switch {
-	case errors.As(err, &twin): // started again, it would sign beside the other machine
+	case errors.As(err, &sighting): // After a restart, the node could sign alongside the duplicate instance.
 		return exitRefused
 	case errors.As(err, &coded) && coded.ExitCode() <= exitBroken:
 		return coded.ExitCode()
-	case slices.ContainsFunc(surroundings, is):
+	case slices.ContainsFunc(runtimeErrors, is):
 		return exitBroken
-	// the others are the command line library's own: no such command, missing flags
+	// Any other exit code comes from the command line library, and reports an unknown command or a missing flag.
 	case errors.As(err, &input), errors.As(err, &coded), strings.HasPrefix(err.Error(), "Required flag"):
 		return exitRefused
 	default:
@@ -59,7 +61,7 @@ func codeOf(err error, otherwise int) int {
 	}
 }
 
-// finish prints an error once and gives its exit code.
+// finish prints err to standard error and returns its exit code. It returns 0 if err is nil.
 func finish(err error) int {
 	if err == nil {
 		return 0
@@ -67,37 +69,36 @@ func finish(err error) int {
 	switch text := err.Error(); text {
 	case "":
 	case context.Canceled.Error():
-		fmt.Fprintln(os.Stderr, "espresso: interrupted before it was done")
+		fmt.Fprintln(os.Stderr, "espresso: interrupted before the command finished")
 	default:
 		fmt.Fprintln(os.Stderr, "espresso:", text+advice(err))
 	}
 	return codeOf(err, exitBroken)
 }
 
-// endProgram is for a fault after which nothing can be written: it tells and ends at once.
+// endProgram prints err and exits immediately. It is for errors after which no more data may be written.
 func endProgram(err error) { os.Exit(finish(err)) }
 
-// advice is what to do about a fault of the surroundings, whichever file met it.
+// advice returns a remedy to append to err, or "" if none is known.
 func advice(err error) string {
 	var damage *store.DamageError
 	switch {
 	case errors.As(err, &damage):
 		return "\n" + damage.Remedy()
 	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT):
-		return "\nThe disk is full. Make room and start again: what was written is whole, and nothing was signed " +
-			"after this."
+		return "\nThe disk is full. Free up space and restart. The stored data is intact, and nothing was signed " +
+			"after this error."
 	case errors.Is(err, syscall.EADDRINUSE):
-		return "\nAnother program has the port: stop that one, or choose another port."
+		return "\nAnother process is using the port. Stop that process, or choose a different port."
 	case errors.Is(err, syscall.ECONNREFUSED):
-		return "\nNothing listens at that address: name another one, or start what should. `espresso devnet` has " +
-			"everything on one machine."
+		return "\nNothing is listening at that address. Check the address and that the service is running. To run a " +
+			"complete network on this machine, use `espresso devnet`."
 	default:
 		return ""
 	}
 }
 
-// refusing gives an action's errors their exit code: refused, unless this machine's own files or its surroundings are
-// at fault.
+// refusing wraps action so that its errors get exit code 1, unless codeOf recognizes them as runtime errors.
 func refusing(action cli.ActionFunc) cli.ActionFunc {
 	return func(c *cli.Context) error {
 		err := action(c)
@@ -108,15 +109,15 @@ func refusing(action cli.ActionFunc) cli.ActionFunc {
 	}
 }
 
-// failure is what --json prints when a command fails.
+// failure is the JSON output of a command that fails.
 type failure struct {
 	Error struct {
-		Code    int    `json:"code"` // exit code
+		Code    int    `json:"code"` // The exit code.
 		Message string `json:"message"`
 	} `json:"error"`
 }
 
-// answering is refusing for commands whose --json has errors, too: on stdout, beside the sentence on stderr.
+// answering is like refusing. If --json is given, it also prints the error as JSON to standard output.
 func answering(action cli.ActionFunc) cli.ActionFunc {
 	return refusing(func(c *cli.Context) error {
 		err := action(c)
@@ -129,7 +130,8 @@ func answering(action cli.ActionFunc) cli.ActionFunc {
 	})
 }
 
-// untilStopped runs a program that goes on until somebody stops it, which is no fault, however far it had come.
+// untilStopped wraps the action of a long-running service. A shutdown by signal counts as success, even during startup.
+// SIGUSR1 changes the log level while the action runs.
 func untilStopped(run cli.ActionFunc) cli.ActionFunc {
 	return func(c *cli.Context) error {
 		followLogSignal(c.Context)
@@ -141,8 +143,9 @@ func untilStopped(run cli.ActionFunc) cli.ActionFunc {
 	}
 }
 
-// staying keeps a program that refused from being started again by a supervisor that does not look at exit codes: with
-// --stay it tells and waits to be stopped. Started again, a node whose key signs elsewhere could sign beside it.
+// staying implements --stay: after an error with exit code 1, it prints the error and waits for a signal instead of
+// exiting. This keeps a supervisor that ignores exit codes from restarting the node, which could then sign alongside a
+// duplicate instance.
 func staying(run cli.ActionFunc) cli.ActionFunc {
 	return func(c *cli.Context) error {
 		err := run(c)
@@ -150,7 +153,7 @@ func staying(run cli.ActionFunc) cli.ActionFunc {
 			return err
 		}
 		finish(err)
-		fmt.Fprintln(os.Stderr, "espresso: a restart does not mend this; waiting to be stopped")
+		fmt.Fprintln(os.Stderr, "espresso: a restart will not fix this error; waiting for SIGTERM because of --stay")
 		<-c.Context.Done()
 		return cli.Exit("", exitRefused)
 	}

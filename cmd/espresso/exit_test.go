@@ -19,8 +19,8 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault"
 )
 
-// TestExitCodesTellASupervisorWhatToDo: the same fault has the same code in every program, however it was met.
-func TestExitCodesTellASupervisorWhatToDo(t *testing.T) {
+// The same error must have the same exit code in every command, however it is wrapped.
+func TestExitCodesDependOnlyOnTheError(t *testing.T) {
 	taken, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -63,8 +63,8 @@ func TestExitCodesTellASupervisorWhatToDo(t *testing.T) {
 	}
 }
 
-// A node that refused must not be started again by a supervisor that starts everything again.
-func TestARefusalStaysUntilItIsStopped(t *testing.T) {
+// After exit code 1, a supervisor that restarts every process must not get the chance to restart the node.
+func TestStayWaitsForASignalAfterARejection(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, stop := context.WithCancel(t.Context())
 		flags := flag.NewFlagSet("", flag.ContinueOnError)

@@ -28,7 +28,7 @@ import (
 	"github.com/espresso-avs/espresso/slashing/slasher"
 )
 
-// keySigner signs anything: what a thief does.
+// keySigner signs any statement without slashing protection, as the holder of a compromised key would.
 type keySigner struct {
 	key    *bls.SecretKey
 	domain types.Domain
@@ -38,21 +38,22 @@ func (k keySigner) Sign(s types.Statement) (types.Signature, error) {
 	return k.key.Sign(k.domain.Digest(s)), nil
 }
 
-// gossipNetwork is a chain of four real nodes, operators whose keys are stolen, and a slasher that follows the nodes.
+// gossipNetwork has four real nodes, further operators whose keys are compromised, and a slasher that polls the nodes.
 type gossipNetwork struct {
 	*avstest.Fixture
 	t      *testing.T
 	first  *client.Client
 	stored *cases.Store
-	payer  common.Address // of the slasher
+	payer  common.Address // The slasher's account.
 }
 
-// A stolen key signs two votes for one slot and sends them to real nodes. The slasher hears it from them, commits,
-// reveals, and the slash is executed within three L1 blocks. Here L1 makes a block when the slasher has sent what it
-// can, so a busy machine changes nothing. By the clock, a run in every block of 2 s:
+// A compromised key signs two votes for one slot and sends them to real nodes. The slasher fetches the evidence,
+// commits and reveals, and the slashing is executed within three L1 blocks. L1 only mines a block once the slasher has
+// sent its transactions, so the load on the machine does not matter. To mine every 2 seconds instead, and start one run
+// in each block, use:
 //
 //	GOSSIP_RUNS=100 go test ./cmd/espresso -run FromTwoGossipedVotes -v
-func TestFromTwoGossipedVotesToTheSlash(t *testing.T) {
+func TestSlasherSlashesFromTwoGossipedVotes(t *testing.T) {
 	t.Parallel()
 	runs, clock := 2, false
 	if n, err := strconv.Atoi(os.Getenv("GOSSIP_RUNS")); err == nil {
@@ -84,8 +85,8 @@ func TestFromTwoGossipedVotesToTheSlash(t *testing.T) {
 	t.Logf("%d runs; L1 blocks from the votes to the slash, and how often: %v", len(began), histogram)
 }
 
-// mineByClock makes an L1 block every 2 s and starts a run in each.
-func (w *gossipNetwork) mineByClock(runs int, began map[types.Hash]uint64) {
+// mineByClock mines an L1 block every 2 seconds, and starts one run in each block.
+func (g *gossipNetwork) mineByClock(runs int, began map[types.Hash]uint64) {
 	done := make(chan struct{})
 	blocks := make(chan struct{}, 1)
 	go func() {
@@ -97,8 +98,8 @@ func (w *gossipNetwork) mineByClock(runs int, began map[types.Hash]uint64) {
 				return
 			case <-tick.C:
 			}
-			if err := w.L1.Mine(1); err != nil {
-				w.t.Error(err)
+			if err := g.L1.Mine(1); err != nil {
+				g.t.Error(err)
 			}
 			select {
 			case blocks <- struct{}{}:
@@ -109,12 +110,12 @@ func (w *gossipNetwork) mineByClock(runs int, began map[types.Hash]uint64) {
 	defer close(done)
 	for i := range runs {
 		<-blocks
-		id, head := w.forgeVotes(i)
+		id, head := g.forgeVotes(i)
 		began[id] = head
 	}
-	avstest.Until(w.t, func() bool {
+	avstest.Until(g.t, func() bool {
 		for id := range began {
-			if s := w.state(id); s != cases.Included && s != cases.Final {
+			if s := g.state(id); s != cases.Included && s != cases.Final {
 				return false
 			}
 		}
@@ -122,19 +123,19 @@ func (w *gossipNetwork) mineByClock(runs int, began map[types.Hash]uint64) {
 	})
 }
 
-func (w *gossipNetwork) state(id types.Hash) cases.State {
-	c, _ := w.stored.Case(id)
+func (g *gossipNetwork) state(id types.Hash) cases.State {
+	c, _ := g.stored.Case(id)
 	return c.State
 }
 
-// posted says that L1 has a transaction of the slasher for its next block. The evidence store knows of it earlier: it
-// is on disk before it is sent.
-func (w *gossipNetwork) posted() bool {
-	mined, err := w.L1.Client().NonceAt(w.t.Context(), w.payer, nil)
+// posted reports whether L1 has a pending transaction from the slasher. The evidence store cannot show this, because it
+// records a transaction before it is sent.
+func (g *gossipNetwork) posted() bool {
+	mined, err := g.L1.Client().NonceAt(g.t.Context(), g.payer, nil)
 	if err != nil {
 		return false
 	}
-	pending, err := w.L1.Client().PendingNonceAt(w.t.Context(), w.payer)
+	pending, err := g.L1.Client().PendingNonceAt(g.t.Context(), g.payer)
 	return err == nil && pending > mined
 }
 
@@ -181,94 +182,94 @@ func newGossipNetwork(t *testing.T, victims int) *gossipNetwork {
 	return w
 }
 
-// node runs the operator of an L1 account until ctx ends, and gives the URL of its API.
-func (w *gossipNetwork) node(ctx context.Context, account int, socket string, ended chan<- error) string {
-	w.t.Helper()
-	key := w.Keys[types.Address(w.L1.Account(account).Address)]
+// node runs the operator of an L1 account until ctx ends, and returns the URL of its API.
+func (g *gossipNetwork) node(ctx context.Context, account int, socket string, ended chan<- error) string {
+	g.t.Helper()
+	key := g.Keys[types.Address(g.L1.Account(account).Address)]
 	cfg := operator.DefaultConfig()
-	cfg.Name, cfg.DataDir = "node-"+strconv.Itoa(account), w.t.TempDir()
+	cfg.Name, cfg.DataDir = "node-"+strconv.Itoa(account), g.t.TempDir()
 	cfg.P2P.Listen, cfg.API.Listen = []string{socket}, "127.0.0.1:0"
 	cfg.Consensus.L1Delay, cfg.Consensus.MinBlockInterval, cfg.Key.Doppelganger, cfg.Storage.CacheMB = 0,
 		200*time.Millisecond, 0, 4
 	dir := filepath.Join(cfg.DataDir, "vault")
-	if err := vault.Init(dir, key, w.Start.Domain); err != nil {
-		w.t.Fatal(err)
+	if err := vault.Init(dir, key, g.Start.Domain); err != nil {
+		g.t.Fatal(err)
 	}
-	signer, err := vault.Open(dir, key, w.Start.Domain)
+	signer, err := vault.Open(dir, key, g.Start.Domain)
 	if err != nil {
-		w.t.Fatal(err)
+		g.t.Fatal(err)
 	}
-	start, err := operator.FromRegistry(w.Start)
+	start, err := operator.FromRegistry(g.Start)
 	if err != nil {
-		w.t.Fatal(err)
+		g.t.Fatal(err)
 	}
-	node, err := operator.New(cfg, operator.Dependencies{Start: start, L1: operator.NewEthereum(w.Chain, w.Deployment),
-		Members: w.Start.Table, Keeper: signer,
+	node, err := operator.New(cfg, operator.Dependencies{Start: start, L1: operator.NewEthereum(g.Chain, g.Deployment),
+		Members: g.Start.Table, Keeper: signer,
 		Version: "test", Now: time.Now, Log: zerolog.Nop()})
 	if err != nil {
-		w.t.Fatal(err)
+		g.t.Fatal(err)
 	}
 	go func() { ended <- errors.Join(node.Run(ctx), signer.Close()) }()
 	return "http://" + node.API()
 }
 
-// slasher runs one that is after rewards, with the devnet's pace for L1 blocks of 2 s.
-func (w *gossipNetwork) slasher(ctx context.Context, sources []slasher.Source, ended chan<- error) {
-	w.t.Helper()
-	dir := w.t.TempDir()
+// slasher runs a slasher that claims rewards, with the devnet's timing for 2-second L1 blocks.
+func (g *gossipNetwork) slasher(ctx context.Context, sources []slasher.Source, ended chan<- error) {
+	g.t.Helper()
+	dir := g.t.TempDir()
 	var err error
-	if w.stored, err = cases.Open(filepath.Join(dir, "docket")); err != nil {
-		w.t.Fatal(err)
+	if g.stored, err = cases.Open(filepath.Join(dir, "docket")); err != nil {
+		g.t.Fatal(err)
 	}
-	account := w.L1.Account(w.Payer())
-	w.payer = account.Address
+	account := g.L1.Account(g.Payer())
+	g.payer = account.Address
 	p, err := poster.Open(poster.Config{Journal: filepath.Join(dir, "posts.json"), MaxInFlight: slasher.MaxInFlight,
-		Poll: 500 * time.Millisecond}, w.L1.Client(),
+		Poll: 500 * time.Millisecond}, g.L1.Client(),
 		poster.FromKey(account.Key), zerolog.Nop())
 	if err != nil {
-		w.t.Fatal(err)
+		g.t.Fatal(err)
 	}
 	s, err := slasher.New(slasher.Settings{Broadcast: true, Reward: true, Poll: 2 * time.Second,
 		Timeout: 5 * time.Second}, slasher.Deps{
-		Domain: w.Start.Domain, Genesis: w.Start.Committee, L1: w.L1.Client(), Docket: w.stored, Poster: p,
+		Domain: g.Start.Domain, Genesis: g.Start.Committee, L1: g.L1.Client(), Docket: g.stored, Poster: p,
 		Sources: sources, Log: zerolog.Nop(),
-		Contracts: slasher.Contracts{Slasher: w.Deployment.Slasher, AllocationManager: w.Deployment.AllocationManager,
-			LightClient: w.Deployment.LightClient, Since: w.Deployment.DeployedAtBlock},
+		Contracts: slasher.Contracts{Slasher: g.Deployment.Slasher, AllocationManager: g.Deployment.AllocationManager,
+			LightClient: g.Deployment.LightClient, Since: g.Deployment.DeployedAtBlock},
 	})
 	if err != nil {
-		w.t.Fatal(err)
+		g.t.Fatal(err)
 	}
-	go func() { ended <- errors.Join(s.Run(ctx), p.Close(), w.stored.Close()) }()
+	go func() { ended <- errors.Join(s.Run(ctx), p.Close(), g.stored.Close()) }()
 }
 
-// forgeVotes connects under the key of a victim, sends every node two votes for one slot, and gives the case's id and
-// L1's head at that moment.
-func (w *gossipNetwork) forgeVotes(victim int) (id types.Hash, head uint64) {
-	w.t.Helper()
-	address := types.Address(w.L1.Account(5 + victim).Address)
-	thief := keySigner{w.Keys[address], w.Start.Domain}
-	table, err := w.Start.Committee(0)
+// forgeVotes connects with a victim's key and sends every node two votes for one slot. It returns the case ID and the
+// L1 head at that moment.
+func (g *gossipNetwork) forgeVotes(victim int) (id types.Hash, head uint64) {
+	g.t.Helper()
+	address := types.Address(g.L1.Account(5 + victim).Address)
+	thief := keySigner{g.Keys[address], g.Start.Domain}
+	table, err := g.Start.Committee(0)
 	if err != nil {
-		w.t.Fatal(err)
+		g.t.Fatal(err)
 	}
-	ctx, leave := context.WithCancel(w.t.Context())
-	network := w.connect(thief, address)
+	ctx, leave := context.WithCancel(g.t.Context())
+	network := g.connect(thief, address)
 	gone := make(chan struct{})
 	go func() {
 		defer close(gone)
-		_ = network.Run(ctx) // it ends with the context
+		_ = network.Run(ctx) // Run only returns when the context ends.
 	}()
 	defer func() {
 		leave()
 		<-gone
 	}()
-	avstest.Until(w.t, func() bool { return network.Connected() == 4 })
-	status, err := w.first.Status(ctx)
+	avstest.Until(g.t, func() bool { return network.Connected() == 4 })
+	status, err := g.first.Status(ctx)
 	if err != nil {
-		w.t.Fatal(err)
+		g.t.Fatal(err)
 	}
-	if head, err = w.L1.Client().BlockNumber(ctx); err != nil {
-		w.t.Fatal(err)
+	if head, err = g.L1.Client().BlockNumber(ctx); err != nil {
+		g.t.Fatal(err)
 	}
 	index, _ := table.Index(address)
 	slot := types.Slot{Era: status.Era, View: status.View + 8}
@@ -279,8 +280,8 @@ func (w *gossipNetwork) forgeVotes(victim int) (id types.Hash, head uint64) {
 		m.Sig, _ = thief.Sign(vote)
 		network.Broadcast(p2p.ClassConsensus, types.EncodeMessage(m))
 	}
-	avstest.Until(w.t, func() bool { // the slasher has heard of it: whoever sent it may go
-		for _, c := range w.stored.Cases() {
+	avstest.Until(g.t, func() bool { // The sender can disconnect once the slasher has the evidence.
+		for _, c := range g.stored.Cases() {
 			if c.Operator == address {
 				id = c.ID
 			}
@@ -290,36 +291,36 @@ func (w *gossipNetwork) forgeVotes(victim int) (id types.Hash, head uint64) {
 	return id, head
 }
 
-// connect makes a network identity for whoever has the key; it runs with no vault and no node.
-func (w *gossipNetwork) connect(thief keySigner, self types.Address) *p2p.Network {
-	w.t.Helper()
+// connect creates a peer with the compromised key, without a node or slashing protection.
+func (g *gossipNetwork) connect(thief keySigner, self types.Address) *p2p.Network {
+	g.t.Helper()
 	identity, _, err := crypto.GenerateEd25519Key(rand.Reader)
 	if err != nil {
-		w.t.Fatal(err)
+		g.t.Fatal(err)
 	}
-	table, err := w.Start.Committee(0)
+	table, err := g.Start.Committee(0)
 	if err != nil {
-		w.t.Fatal(err)
+		g.t.Fatal(err)
 	}
-	members := p2p.NewCommittees(w.Start.Domain, self)
+	members := p2p.NewCommittees(g.Start.Domain, self)
 	members.Set(table)
-	n, err := p2p.New(p2p.Config{Listen: []string{"127.0.0.1:0"}, Identity: identity, Domain: w.Start.Domain,
+	n, err := p2p.New(p2p.Config{Listen: []string{"127.0.0.1:0"}, Identity: identity, Domain: g.Start.Domain,
 		Operator: self, Signer: thief,
 		Members: members, Handler: func(context.Context, types.Address, p2p.Class, []byte) error { return nil },
 		Log: zerolog.Nop(),
 		Topics: []p2p.Topic{{Name: "evidence", MaxSize: 4096,
 			Validate: func(context.Context, types.Address, []byte) error { return nil }}}})
 	if err != nil {
-		w.t.Fatal(err)
+		g.t.Fatal(err)
 	}
 	var peers []p2p.Peer
 	for account := 1; account <= 4; account++ {
-		operator := types.Address(w.L1.Account(account).Address)
+		operator := types.Address(g.L1.Account(account).Address)
 		i, _ := table.Index(operator)
-		peers = append(peers, p2p.Peer{Operator: operator, Socket: w.Start.Sockets[i]})
+		peers = append(peers, p2p.Peer{Operator: operator, Socket: g.Start.Sockets[i]})
 	}
 	if err := n.SetPeers(peers); err != nil {
-		w.t.Fatal(err)
+		g.t.Fatal(err)
 	}
 	return n
 }

@@ -16,10 +16,10 @@ import (
 // handleHangup keeps SIGHUP from killing the process without a log message. In a terminal, the signal means that the
 // terminal was closed, so handleHangup calls stop. A service gets it from tools that expect a reload, and continues.
 func handleHangup(ctx context.Context, stop func()) {
-	if signal.Ignored(syscall.SIGHUP) { // started with nohup
+	if signal.Ignored(syscall.SIGHUP) { // The process was started with nohup.
 		return
 	}
-	terminal, err := os.Open("/dev/tty") // fails if the process has no controlling terminal
+	terminal, err := os.Open("/dev/tty") // This fails if the process has no controlling terminal.
 	interactive := err == nil && terminal.Close() == nil
 	hangups := make(chan os.Signal, 1)
 	signal.Notify(hangups, syscall.SIGHUP) // never stopped, so that a second SIGHUP cannot interrupt the shutdown

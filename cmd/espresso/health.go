@@ -12,38 +12,39 @@ import (
 
 func healthCommand() *cli.Command {
 	return &cli.Command{
-		Name: "health", Usage: "ask a running program whether it is well",
-		Description: "For containers and cron, which have no curl: prints the answer, and ends with 0 when the " +
-			"program is well, 1 when it says why not, 2 when nothing answers.",
+		Name: "health", Usage: "Check the health of a running service",
+		Description: "Requests the health endpoint and prints the response. This is useful in containers and cron " +
+			"jobs that do not have curl.\n\nExit codes: 0 healthy, 1 unhealthy (the message gives the reason), 2 no " +
+			"response.",
 		Flags: []cli.Flag{
-			&cli.StringFlag{Name: "url", Value: "http://127.0.0.1:8770/healthz", Usage: "health route"},
-			&cli.DurationFlag{Name: "timeout", Value: 5 * time.Second, Usage: "for the answer"},
+			&cli.StringFlag{Name: "url", Value: "http://127.0.0.1:8770/healthz", Usage: "`URL` of the health endpoint"},
+			&cli.DurationFlag{Name: "timeout", Value: 5 * time.Second, Usage: "Timeout for the request"},
 		},
-		Action: refusing(askHealth),
+		Action: refusing(checkHealth),
 	}
 }
 
-// mostHealth is how much of an answer is read.
-const mostHealth = 64 << 10
+// maxHealthBytes limits how much of a health response is read.
+const maxHealthBytes = 64 << 10
 
-func askHealth(c *cli.Context) error {
+func checkHealth(c *cli.Context) error {
 	request, err := http.NewRequestWithContext(c.Context, http.MethodGet, c.String("url"), nil)
 	if err != nil {
 		return fmt.Errorf("--url: %w", err)
 	}
-	// without the proxy that the environment names: it cannot reach what runs beside this command
+	// The transport ignores the proxy environment variables, because a proxy cannot reach a service on this host.
 	agent := &http.Client{Timeout: c.Duration("timeout"), Transport: &http.Transport{DisableKeepAlives: true}}
-	answer, err := agent.Do(request)
+	response, err := agent.Do(request)
 	if err != nil {
 		return cli.Exit(err, exitBroken)
 	}
-	defer answer.Body.Close() //nolint:errcheck // it was only read
-	text, err := io.ReadAll(io.LimitReader(answer.Body, mostHealth))
+	defer response.Body.Close() //nolint:errcheck // it was only read
+	text, err := io.ReadAll(io.LimitReader(response.Body, maxHealthBytes))
 	if err != nil {
 		return cli.Exit(err, exitBroken)
 	}
-	if answer.StatusCode != http.StatusOK {
-		return fmt.Errorf("%s: %s", answer.Status, bytes.TrimSpace(text))
+	if response.StatusCode != http.StatusOK {
+		return fmt.Errorf("%s: %s", response.Status, bytes.TrimSpace(text))
 	}
 	_, err = fmt.Fprintf(c.App.Writer, "%s\n", bytes.TrimSpace(text))
 	return err

@@ -22,62 +22,72 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 )
 
-const keysHelp = `An operator has two keys, each in an encrypted file of its own:
+const keysHelp = `An operator has two keys, each in its own encrypted keystore:
 
-  bls    signs consensus messages, on the node, all the time. Conflicting signatures are slashed (see below).
-  ecdsa  is the operator's Ethereum account. It registers and leaves; the node does not need it, keep it elsewhere.
+  bls    Signs consensus messages. The node or its remote signer needs it at all times.
+  ecdsa  Controls the operator's Ethereum account. The node does not need it, so store it elsewhere.
 
 ` + slashableHelp + `
 
-Start with
+Create both keys, with the deployment file of the network that you want to join. A devnet writes
+such a file. The files in config-files/deployments only work after the AVS is deployed on that chain.
 
   espresso keys new --kind ecdsa --keystore keys/ethereum.json
-  espresso keys new --kind bls --keystore keys/bls.json --vault vault --deployment config-files/deployments/mainnet.json
+  espresso keys new --kind bls --keystore keys/bls.json --vault vault --deployment deployment.json
 
-The vault is the record of what the BLS key has signed. A node without it only observes, and a copy or an old backup of
-it is dangerous: two nodes with one key, or one that forgot, can commit these offenses. Never copy or restore a
-vault: "keys protect" moves a key safely. Keep it out of the node's data directory, so that nobody deletes both at once.
+The vault directory is the slashing protection database, which records what the BLS key has signed.
+Without it, a node follows the chain but does not vote. Never copy it or restore it from a backup,
+because two nodes with the same key, or a node with an outdated record, can commit the offenses above.
+Use "espresso keys protect" to move a key safely. Store the vault outside the node's data directory,
+so that deleting one does not delete the other.
 
-Passwords come from the first line of --password-file, or are asked for. Nothing is ever overwritten.`
+The password is the first line of --password-file, or is read from a prompt. Existing files are never
+overwritten.`
 
 func keysCommand() *cli.Command { return keysCommandAt(keystore.Standard) }
 
-// keysCommandAt makes keystores whose passwords cost so much to guess.
+// keysCommandAt returns the keys command, which encrypts new keystores with the given key derivation cost.
 func keysCommandAt(cost keystore.Cost) *cli.Command {
 	return &cli.Command{
 		Name:        "keys",
-		Usage:       "make, import and list the operator's encrypted keys",
+		Usage:       "Create, import and list encrypted operator keys",
 		Description: keysHelp,
 		Subcommands: []*cli.Command{
 			{
-				Name:   "new",
-				Usage:  "make a key; for a BLS key also the first safety record",
+				Name:  "new",
+				Usage: "Generate a key, and initialize slashing protection for a BLS key",
+				Description: "For a BLS key, --deployment and --vault create the slashing protection database. " +
+					"Without " +
+					"that database, the node does not vote.\n\n" +
+					"  espresso keys new --kind bls --keystore keys/bls.json --vault vault --deployment " +
+					"deployment.json",
 				Flags:  append(keyFlags(), deploymentFlag(false), vaultFlag()),
 				Action: refusing(func(c *cli.Context) error { return makeKey(c, cost, newSecret) }),
 			},
 			{
-				Name: "import",
-				Usage: "take a key from another keystore (eigensdk, EIP-2335, geth) or from a file with the plain " +
-					"secret",
-				Description: "With --never-signed a BLS key gets its first safety record too. Say so only of a key " +
-					"that has never run on any node of this deployment:\na key whose record is lost may sign " +
-					"conflicting messages, which is slashable. Delete the plain secret afterwards.",
+				Name:  "import",
+				Usage: "Import a key from a keystore (eigensdk, EIP-2335, geth) or an unencrypted file",
+				Description: "With --never-signed, the command also initializes slashing protection for a BLS key. " +
+					"Only use that flag if the key has never run on any node of this deployment. A key whose safety " +
+					"record was lost can sign conflicting messages and be slashed.\n\nDelete the unencrypted file " +
+					"after the import.",
 				Flags: append(keyFlags(), deploymentFlag(false), vaultFlag(),
-					&cli.PathFlag{Name: "from", Usage: "keystore to read"},
-					&cli.PathFlag{Name: "from-password-file", Usage: "its password (default: ask)"},
+					&cli.PathFlag{Name: "from", Usage: "Keystore `FILE` to import"},
+					&cli.PathFlag{Name: "from-password-file", Usage: "`FILE` with the password of --from (default: " +
+						"prompt)"},
 					&cli.PathFlag{Name: "secret-file",
-						Usage: "file of mode 0600 with the plain secret: 64 hex digits, for bls also eigensdk's " +
-							"decimal number"},
+						Usage: "`FILE` with mode 0600 that holds the unencrypted key as 64 hex digits, or a BLS key " +
+							"as an eigensdk decimal number"},
 					&cli.BoolFlag{Name: "never-signed",
-						Usage: "the BLS key has never signed for this deployment: write its first safety record"}),
+						Usage: "Confirm that the BLS key has never signed for this deployment"}),
 				Action: refusing(func(c *cli.Context) error { return makeKey(c, cost, importedSecret) }),
 			},
 			{
-				Name: "list",
-				Usage: "show the public part of the keystores in a directory, and the state of a vault; needs no " +
-					"password",
-				Flags: []cli.Flag{&cli.PathFlag{Name: "dir", Value: "keys", Usage: "directory to look in"},
-					&cli.PathFlag{Name: "vault", Usage: "vault whose state is shown, too"}, jsonFlag()},
+				Name:  "list",
+				Usage: "List the public keys in a directory; needs no password",
+				Flags: []cli.Flag{&cli.PathFlag{Name: "dir", Value: "keys", Usage: "`DIR` with the keystores"},
+					&cli.PathFlag{Name: "vault", Usage: "Also show the state of the slashing protection database in " +
+						"this `DIR`"}, jsonFlag()},
 				Action: refusing(listKeys),
 			},
 			protectCommand(),
@@ -87,32 +97,34 @@ func keysCommandAt(cost keystore.Cost) *cli.Command {
 
 func keyFlags() []cli.Flag {
 	return []cli.Flag{
-		&cli.StringFlag{Name: "kind", Required: true, Usage: "bls or ecdsa"},
-		&cli.PathFlag{Name: "keystore", Required: true, Usage: "file to write"},
-		&cli.PathFlag{Name: "password-file", Usage: "its first line is the keystore's password (default: ask)"},
+		&cli.StringFlag{Name: "kind", Required: true, Usage: "`KIND` of key: bls (consensus) or ecdsa (Ethereum " +
+			"account)"},
+		&cli.PathFlag{Name: "keystore", Required: true, Usage: "Keystore `FILE` to create"},
+		&cli.PathFlag{Name: "password-file", Usage: "`FILE` whose first line is the keystore's password (default: " +
+			"prompt)"},
 		jsonFlag(),
 	}
 }
 
-func jsonFlag() cli.Flag { return &cli.BoolFlag{Name: "json", Usage: "print JSON"} }
+func jsonFlag() cli.Flag { return &cli.BoolFlag{Name: "json", Usage: "Print JSON"} }
 
 func vaultFlag() cli.Flag {
 	return &cli.PathFlag{Name: "vault",
-		Usage: "directory for the BLS key's safety record, key.vault in operator.yaml (with --deployment)"}
+		Usage: "`DIR` for the slashing protection database (key.vault in operator.yaml); requires --deployment"}
 }
 
 func deploymentFlag(required bool) cli.Flag {
 	return &cli.PathFlag{Name: "deployment", Required: required,
-		Usage: "file with the addresses on the chain you serve, config-files/deployments/<chain>.json"}
+		Usage: "Deployment `FILE` with the network's contract addresses, such as config-files/deployments/<chain>.json"}
 }
 
-// secret is one of the two kinds of key.
+// secret holds a private key. Exactly one field is set.
 type secret struct {
 	bls   *bls.SecretKey
 	ecdsa *ecdsa.PrivateKey
 }
 
-// madeKey is what `keys new` and `keys import` print.
+// madeKey is the JSON output of `keys new` and `keys import`.
 type madeKey struct {
 	keystore.Info
 	Vault string `json:"vault,omitempty"`
@@ -121,7 +133,7 @@ type madeKey struct {
 func makeKey(c *cli.Context, cost keystore.Cost, source func(*cli.Context, keystore.Kind) (secret, error)) error {
 	kind := keystore.Kind(c.String("kind"))
 	if kind != keystore.BLS && kind != keystore.ECDSA {
-		return fmt.Errorf("--kind is %q: use bls (consensus) or ecdsa (Ethereum account)", kind)
+		return fmt.Errorf("invalid --kind %q: use bls (consensus) or ecdsa (Ethereum account)", kind)
 	}
 	d, err := recordFor(c, kind)
 	if err != nil {
@@ -154,13 +166,15 @@ func makeKey(c *cli.Context, cost keystore.Cost, source func(*cli.Context, keyst
 	if d != nil {
 		made.Vault = c.Path("vault")
 		if err := vault.Init(made.Vault, key.bls, d.Domain()); err != nil {
-			return fmt.Errorf("the key is in %s, but its first safety record could not be written: %w", path, err)
+			return fmt.Errorf("the key was saved to %s, but its first safety record could not be written: %w", path,
+				err)
 		}
 	}
 	return printKey(c, made)
 }
 
-// recordFor decides whether a first safety record is due, and for which deployment; nil: none.
+// recordFor returns the deployment for which the key's first safety record must be written, or nil if the flags do not
+// request one.
 func recordFor(c *cli.Context, kind keystore.Kind) (*deploy.Deployment, error) {
 	file, dir := c.Path("deployment"), c.Path("vault")
 	imported := c.Command.Name == "import"
@@ -168,15 +182,16 @@ func recordFor(c *cli.Context, kind keystore.Kind) (*deploy.Deployment, error) {
 	case file == "" && dir == "" && !(imported && c.Bool("never-signed")):
 		return nil, nil
 	case kind != keystore.BLS:
-		return nil, errors.New("only a bls key has a safety record: leave --deployment, --vault and --never-signed out")
+		return nil, errors.New("only a bls key has a safety record: remove --deployment, --vault and --never-signed")
 	case file == "" || dir == "":
-		return nil, errors.New("a safety record needs both --deployment (what the key will sign for) and --vault " +
-			"(where the record goes)")
+		return nil, errors.New("a safety record needs both --deployment (the network that the key signs for) and " +
+			"--vault (the directory for the record)")
 	case imported && !c.Bool("never-signed"):
-		return nil, errors.New("an imported key may have signed before: if it never did for this deployment say " +
-			"--never-signed, otherwise leave --vault out, and carry its record over with `espresso keys protect`")
+		return nil, errors.New("an imported key may have signed before. If it has never signed for this deployment, " +
+			"add --never-signed. Otherwise, remove --vault and transfer its record with `espresso keys protect`")
 	}
-	if _, err := vault.Inspect(dir); !errors.Is(err, fs.ErrNotExist) { // before there is a key without a record
+	// Check the directory now, so that a failure does not leave a key without a record.
+	if _, err := vault.Inspect(dir); !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("--vault %s: %w: each key needs a directory of its own", dir, vault.ErrExists)
 	}
 	return deploy.Load(file)
@@ -189,7 +204,7 @@ func newSecret(_ *cli.Context, kind keystore.Kind) (s secret, err error) {
 		s.ecdsa, err = crypto.GenerateKey()
 	}
 	if err != nil {
-		return s, fmt.Errorf("make a key: %w", err)
+		return s, fmt.Errorf("generate a key: %w", err)
 	}
 	return s, nil
 }
@@ -197,7 +212,7 @@ func newSecret(_ *cli.Context, kind keystore.Kind) (s secret, err error) {
 func importedSecret(c *cli.Context, kind keystore.Kind) (s secret, err error) {
 	from, plain := c.Path("from"), c.Path("secret-file")
 	if (from == "") == (plain == "") {
-		return s, errors.New("say where the key is: --from (a keystore) or --secret-file (a plain secret)")
+		return s, errors.New("pass exactly one of --from (a keystore) and --secret-file (an unencrypted key)")
 	}
 	if plain != "" {
 		if kind == keystore.BLS {
@@ -207,7 +222,7 @@ func importedSecret(c *cli.Context, kind keystore.Kind) (s secret, err error) {
 		}
 		return s, err
 	}
-	password, err := askPassword(c, "from-password-file", "Password of "+from, false)
+	password, err := askPassword(c, "from-password-file", "Password for "+from, false)
 	if err != nil {
 		return s, err
 	}
@@ -219,7 +234,8 @@ func importedSecret(c *cli.Context, kind keystore.Kind) (s secret, err error) {
 	return s, err
 }
 
-// askPassword reads the password file that a flag names, or asks on the terminal.
+// askPassword reads the password from the file that flag names. If the flag is not set, it prompts on the terminal,
+// with a confirmation if twice is set.
 func askPassword(c *cli.Context, flag, label string, twice bool) (keystore.Password, error) {
 	if path := c.Path(flag); path != "" {
 		return keystore.ReadPasswordFile(path)
@@ -235,19 +251,19 @@ func printKey(c *cli.Context, made madeKey) error {
 	fmt.Fprintf(b, "keystore  %s (%s, %s)\npublic    %s\n", made.Path, made.Kind, made.Format, made.Public)
 	switch {
 	case made.Vault != "":
-		fmt.Fprintf(b, "vault     %s: the first safety record. Never copy it, never restore it from a backup.\n",
+		fmt.Fprintf(b, "vault     %s (slashing protection database). Never copy it or restore it from a backup.\n",
 			made.Vault)
 	case made.Kind == keystore.BLS:
 		fmt.Fprintln(b,
-			"vault     none: without a safety record a node only observes (--deployment and --vault write the first "+
-				"one)")
+			"vault     none. The node does not vote without a safety record, which --deployment and --vault create.")
 	}
-	fmt.Fprintln(b, "\nKeep the password somewhere else than the file. There is no way back without both.")
+	fmt.Fprintln(b,
+		"\nStore the password separately from the keystore. If you lose either, the key cannot be recovered.")
 	_, err := io.WriteString(c.App.Writer, b.String())
 	return err
 }
 
-// listedKey is one line of `keys list`: a keystore, or a vault with its state.
+// listedKey is one entry of `keys list`: a keystore, or a slashing protection database with its state.
 type listedKey struct {
 	keystore.Info
 	State string `json:"state,omitempty"`
@@ -262,7 +278,7 @@ func listKeys(c *cli.Context) error {
 	var others []string
 	for _, e := range entries {
 		path := filepath.Join(c.Path("dir"), e.Name())
-		// as config-files names them
+		// Skip passwords and TLS files, which the sample configurations store next to the keystores.
 		if e.IsDir() || slices.Contains([]string{".password", ".crt", ".key"}, filepath.Ext(path)) {
 			continue
 		}

@@ -20,46 +20,51 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 )
 
-const protectHelp = `A vault knows what its key has signed. These commands carry that knowledge to another machine, in a
-JSON file in the manner of EIP-3076, with the same --vault, --keystore and --deployment as always:
+const protectHelp = `The slashing protection database (--vault) records what a BLS key has signed. These commands
+move that history to another machine, in a JSON file that is modeled on EIP-3076. Stop the node or the
+signer first. Pass --keystore, --vault and --deployment to both commands:
 
   espresso keys protect export … --out protection.json --retire
   espresso keys protect import … --from protection.json --nothing-signed-since --write
 
-Import only ever raises what the vault refuses; without --write it shows what it would do. The node,
-or the signer, must be stopped. docs/keys.md has the whole procedure.`
+An import never removes a restriction from an existing database. Without --write, it only shows what
+would change. See docs/keys.md for the full procedure.`
 
 func protectCommand() *cli.Command {
 	key := func() []cli.Flag {
 		return []cli.Flag{
-			&cli.PathFlag{Name: "vault", Required: true, Usage: "the vault's directory"},
-			&cli.PathFlag{Name: "keystore", Required: true, Usage: "the BLS keystore"},
-			&cli.PathFlag{Name: "password-file", Usage: "its first line is the keystore's password (default: ask)"},
+			&cli.PathFlag{Name: "vault", Required: true, Usage: "`DIR` of the slashing protection database"},
+			&cli.PathFlag{Name: "keystore", Required: true, Usage: "BLS keystore `FILE`"},
+			&cli.PathFlag{Name: "password-file", Usage: "`FILE` whose first line is the keystore's password " +
+				"(default: prompt)"},
 			deploymentFlag(true), jsonFlag(),
 		}
 	}
 	return &cli.Command{
-		Name: "protect", Usage: "carry what a BLS key has signed from one machine to another", Description: protectHelp,
+		Name: "protect", Usage: "Export, import and inspect slashing protection data", Description: protectHelp,
 		Subcommands: []*cli.Command{
 			{
-				Name: "export", Usage: "write a vault's protection data to a file",
+				Name: "export", Usage: "Export slashing protection data to a file",
 				Flags: append(key(), &cli.PathFlag{Name: "out", Required: true,
-					Usage: "file to write; never overwritten"},
-					&cli.BoolFlag{Name: "retire", Usage: "this vault never signs again: the key moves away"}),
+					Usage: "`FILE` to create; it must not exist yet"},
+					&cli.BoolFlag{Name: "retire", Usage: "Disable signing with this database, because the key is " +
+						"moving to another machine"}),
 				Action: refusing(exportProtection),
 			},
 			{
-				Name: "import", Usage: "raise a vault to what a file says, or arm a new one",
-				Flags: append(key(), &cli.PathFlag{Name: "from", Required: true, Usage: "file to read"},
+				Name: "import", Usage: "Import slashing protection data into a new or existing database",
+				Flags: append(key(), &cli.PathFlag{Name: "from", Required: true, Usage: "`FILE` to import"},
 					&cli.BoolFlag{Name: "nothing-signed-since",
-						Usage: "for a vault without a whole record: the key has signed nothing, anywhere, after this " +
-							"file was written"},
-					&cli.BoolFlag{Name: "write", Usage: "do it; without this only show what would change"}),
+						Usage: "Confirm that the key has not signed anything on any machine since the file was " +
+							"exported; required if the database has no intact record"},
+					&cli.BoolFlag{Name: "write",
+						Usage: "Apply the import; without this flag, the command is a dry run"}),
 				Action: refusing(importProtection),
 			},
 			{
-				Name: "show", Usage: "show the state of a vault; needs no password, and nobody has to be stopped",
-				Flags: []cli.Flag{&cli.PathFlag{Name: "vault", Required: true, Usage: "the vault's directory"},
+				Name: "show", Usage: "Show the state of a slashing protection database, even while the node runs",
+				Flags: []cli.Flag{&cli.PathFlag{Name: "vault", Required: true, Usage: "`DIR` of the slashing " +
+					"protection database"},
 					jsonFlag()},
 				Action: refusing(showProtection),
 			},
@@ -67,7 +72,7 @@ func protectCommand() *cli.Command {
 	}
 }
 
-// vaultState is how a vault is printed.
+// vaultState is the printed state of a slashing protection database.
 type vaultState struct {
 	Vault   string       `json:"vault"`
 	State   string       `json:"state"`
@@ -83,7 +88,8 @@ func stateOf(dir string, p vault.Protection) vaultState {
 	return s
 }
 
-// readVaultState is the state of a vault for a person; a record that is not whole is a state, too.
+// readVaultState returns the state of the database in dir. A missing or damaged record is reported as a state, not as
+// an error.
 func readVaultState(dir string) (vaultState, error) {
 	p, err := vault.Inspect(dir)
 	if err != nil && !errors.Is(err, vault.ErrNoRecord) {
@@ -104,13 +110,13 @@ func showProtection(c *cli.Context) error {
 	return err
 }
 
-// openNamedVault opens the vault that the flags name, to look after it.
+// openNamedVault unlocks the BLS key and opens the slashing protection database for maintenance.
 func openNamedVault(c *cli.Context) (*vault.Vault, *bls.SecretKey, types.Domain, error) {
 	d, err := deploy.Load(c.Path("deployment"))
 	if err != nil {
 		return nil, nil, types.Domain{}, err
 	}
-	password, err := askPassword(c, "password-file", "Password of "+c.Path("keystore"), false)
+	password, err := askPassword(c, "password-file", "Password for "+c.Path("keystore"), false)
 	if err != nil {
 		return nil, nil, types.Domain{}, err
 	}
@@ -124,7 +130,7 @@ func openNamedVault(c *cli.Context) (*vault.Vault, *bls.SecretKey, types.Domain,
 
 func exportProtection(c *cli.Context) (err error) {
 	if _, err := os.Stat(c.Path("vault")); err != nil {
-		return fmt.Errorf("there is no vault: %w", err)
+		return fmt.Errorf("no slashing protection database at --vault: %w", err)
 	}
 	v, _, domain, err := openNamedVault(c)
 	if err != nil {
@@ -142,7 +148,8 @@ func exportProtection(c *cli.Context) (err error) {
 	if err := daemon.WriteNew(c.Path("out"), text, 0o600); err != nil {
 		return err
 	}
-	if c.Bool("retire") { // after the file is on disk: the knowledge is never in no place
+	// Retire the database only after the file is on disk, so that the signing history cannot be lost.
+	if c.Bool("retire") {
 		if err := v.Retire(); err != nil {
 			return err
 		}
@@ -155,14 +162,14 @@ func exportProtection(c *cli.Context) (err error) {
 	fmt.Fprintf(b, "written  %s (%d bytes)\nvault    %s\n", c.Path("out"), len(text), s.State)
 	if s.Signs {
 		fmt.Fprintln(b,
-			"\nThis vault still signs. The file is out of date as soon as it does: to move the key, export with "+
-				"--retire.")
+			"\nThis database still signs, and the file is outdated after its next signature. To move the key, export "+
+				"again with --retire.")
 	}
 	_, err = io.WriteString(c.App.Writer, b.String())
 	return err
 }
 
-// importedState is what `keys protect import` prints.
+// importedState is the JSON output of `keys protect import`.
 type importedState struct {
 	Before  vaultState `json:"before"`
 	After   vaultState `json:"after"`
@@ -208,18 +215,17 @@ func importProtection(c *cli.Context) (err error) {
 		c.Bool("write")}, after)
 }
 
-// needsConfirmation refuses to rely on a file alone: only the operator knows that the key signed nothing after it was
-// written.
+// needsConfirmation returns an error if the import would rely on the file alone. Only the operator can know that the
+// key has not signed anything since the file was exported.
 func needsConfirmation(before, after vault.Protection) error {
-	const word = "say --nothing-signed-since if the key has signed nothing, anywhere, after the file was written"
+	const remedy = "if the key has not signed anything on any machine since the export, add --nothing-signed-since"
 	if before.Observing() {
-		return errors.New("this vault has no whole record, so the file is all that is known: " + word)
+		return errors.New("this database has no intact record, so the file is the only signing history: " + remedy)
 	}
 	was, _ := before.Top()
 	if is, _ := after.Top(); before.Retired() && !was.Less(is) {
-		return errors.New(
-			"this vault is retired: its key signs on another machine, and the file knows nothing newer: " +
-				"" + word)
+		return errors.New("this database is retired because its key moved to another machine, and the file " +
+			"contains nothing newer: " + remedy)
 	}
 	return nil
 }
@@ -231,22 +237,22 @@ func printImport(c *cli.Context, s importedState, after vault.Protection) error 
 	b := new(strings.Builder)
 	fmt.Fprintf(b, "vault   %s\nbefore  %s\nafter   %s\n", s.Before.Vault, s.Before.State, s.After.State)
 	if s.Others > 0 {
-		fmt.Fprintf(b, "\n%d entries of other keys were left out.\n", s.Others)
+		fmt.Fprintf(b, "\nSkipped %d entries that belong to other keys.\n", s.Others)
 	}
 	if _, back := after.Comeback(); back {
 		fmt.Fprintln(b,
-			"\nThe file does not hold all that the key signed, or this vault knows something else, so the node waits "+
-				"until\nnothing old can be signed. A whole file goes on at once: export it again if its machine still "+
-				"exists.")
+			"\nThe file does not contain the key's complete signing history, or it conflicts with this "+
+				"database.\nThe node will not vote until it has recovered. To resume immediately, export a complete "+
+				"file\nfrom the old machine, if that machine still exists.")
 	}
 	if !s.Written {
-		fmt.Fprintln(b, "\nNothing was written: run it again with --write.")
+		fmt.Fprintln(b, "\nNothing was written. Add --write to apply the import.")
 	}
 	_, err := io.WriteString(c.App.Writer, b.String())
 	return err
 }
 
-// removeEmptyVault takes back the directory that a look at a missing vault made.
+// removeEmptyVault removes the directory that was created by opening a database that did not exist.
 func removeEmptyVault(dir string) error {
 	if err := os.Remove(filepath.Join(dir, "lock")); err != nil && !os.IsNotExist(err) {
 		return err
@@ -254,11 +260,12 @@ func removeEmptyVault(dir string) error {
 	return os.Remove(dir)
 }
 
-// readInterchange reads no more than such a file may have.
+// readInterchange reads a slashing protection file. It stops one byte after the size limit, so that the decoder rejects
+// an oversized file.
 func readInterchange(path string) ([]byte, error) {
 	f, err := os.Open(path)
 	if err != nil {
-		return nil, fmt.Errorf("protection data: %w", err)
+		return nil, fmt.Errorf("open the slashing protection file: %w", err)
 	}
 	text, err := io.ReadAll(io.LimitReader(f, vault.MaxInterchange+1))
 	return configfile.Text(text), errors.Join(err, f.Close())

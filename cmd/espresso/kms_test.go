@@ -7,7 +7,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 )
 
-func TestAnOperatorsKeyMayBeInKMS(t *testing.T) {
+func TestOperatorCommandsSignWithKMS(t *testing.T) {
 	s := newShell(t)
 	s.must("keys new --kind ecdsa --keystore @eth.json --password-file @password")
 	s.must("keys new --kind bls --keystore @bls.json --password-file @password")
@@ -23,5 +23,5 @@ func TestAnOperatorsKeyMayBeInKMS(t *testing.T) {
 		t.Error("it has not joined")
 	}
 	s.refused("operator status --ecdsa-keystore @eth.json"+by, "choose one")
-	s.refused("operator status --account 0x1111111111111111111111111111111111111111"+by, "the key is that of")
+	s.refused("operator status --account 0x1111111111111111111111111111111111111111"+by, "the key belongs to")
 }

@@ -4,7 +4,7 @@ package main
 
 import "context"
 
-// followLogSignal does nothing: there is no such signal here.
+// followLogSignal does nothing, because this platform has no SIGUSR1.
 func followLogSignal(context.Context) {}
 
 // handleHangup does nothing, because this platform has no SIGHUP.

@@ -11,19 +11,19 @@ import (
 	"github.com/espresso-avs/espresso/internal/app/daemon"
 )
 
-// followLogSignal opens the log further with each SIGUSR1 until ctx ends. A signal reaches a program only from its own
-// user and root; a route of the API would be open to whoever the reverse proxy lets in.
+// followLogSignal cycles the log level on each SIGUSR1 until ctx ends. It uses a signal because only the same user and
+// root can send one, while an API route would be open to every client of the reverse proxy.
 func followLogSignal(ctx context.Context) {
-	asked := make(chan os.Signal, 1)
-	signal.Notify(asked, syscall.SIGUSR1)
+	signals := make(chan os.Signal, 1)
+	signal.Notify(signals, syscall.SIGUSR1)
 	go func() {
-		defer signal.Stop(asked)
+		defer signal.Stop(signals)
 		log := daemon.NewLogger(os.Stderr, "info")
 		for {
 			select {
 			case <-ctx.Done():
 				return
-			case <-asked:
+			case <-signals:
 				log.Info().Str("level", daemon.OpenLog()).Msg("log level changed by SIGUSR1")
 			}
 		}

@@ -7,7 +7,7 @@ import (
 	"github.com/urfave/cli/v2"
 )
 
-// manCommand prints the manual page that packages install.
+// manCommand returns the hidden command that prints the manual page for the Debian package.
 func manCommand() *cli.Command {
 	return &cli.Command{Name: "__man", Hidden: true, Action: func(c *cli.Context) error {
 		text, err := c.App.ToMarkdown()

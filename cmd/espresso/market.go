@@ -21,23 +21,20 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-const marketHelp = `Two things are sold around the sequencer, both on Ethereum (docs/market.md):
+const marketHelp = `Two markets run alongside the sequencer, and both settle on Ethereum. Builders pay leaders a fee
+to propose their payloads, and back these offers with a deposit. Rollups auction the right to order
+their namespace for a period of L1 blocks. See docs/market.md.
 
-  payloads: builders offer leaders a fee for theirs, and a deposit covers it
-      deposit  leave  withdraw  settle  collect
-  the right to order a rollup's namespace for some L1 blocks, to the highest bidder
-      sell  bid  collect-sale  refund
-
-Every command is a dry run unless --broadcast is given: it is simulated, and its gas and calldata
-are shown.`
+Without --broadcast, a command only simulates its transaction and prints the gas. With --json, it also
+prints the calldata.`
 
 func marketCommand() *cli.Command {
-	amount := &cli.StringFlag{Name: "amount", Required: true, Usage: "ETH, e.g. 0.5"}
-	ns := &cli.Uint64Flag{Name: "namespace", Required: true, Usage: "the rollup's id"}
+	amount := &cli.StringFlag{Name: "amount", Required: true, Usage: "Amount in `ETH`, such as 0.5"}
+	ns := &cli.Uint64Flag{Name: "namespace", Required: true, Usage: "Namespace `ID` of the rollup"}
 	seller := &cli.StringFlag{Name: "seller", Required: true,
-		Usage: "who sells the right, as the rollup's genesis names it"}
+		Usage: "`ADDRESS` of the seller of the ordering right, as set in the rollup's genesis"}
 	tenure := &cli.Uint64Flag{Name: "tenure", Required: true,
-		Usage: "number of the auction period; `espresso market show` tells the current one"}
+		Usage: "Number of the auction period; 'espresso market show' prints the current one"}
 	command := func(name, usage string, act func(*cli.Context, *marketCall) (*gethtypes.Transaction, error),
 		flags ...cli.Flag) *cli.Command {
 		return &cli.Command{Name: name, Usage: usage, Flags: append(append(chainFlags(), flags...), dryRunFlag(),
@@ -45,40 +42,42 @@ func marketCommand() *cli.Command {
 			Action: refusing(func(c *cli.Context) error { return runMarketCall(c, act) })}
 	}
 	return &cli.Command{
-		Name: "market", Usage: "builders' deposits and fees, and the right to order a namespace",
+		Name: "market", Usage: "Manage builder deposits and fees, and ordering auctions",
 		Description: marketHelp,
 		Subcommands: []*cli.Command{
-			{Name: "show", Usage: "an account's money, and the current auction period", Action: refusing(showMarket),
-				Flags: chainFlags()},
-			command("deposit", "cover a builder's offers", deposit, amount, &cli.StringFlag{Name: "builder",
-				Usage: "account to cover (default: the own one)"}),
-			command("leave", "announce a withdrawal of a builder's deposit", leaveEscrow, amount),
-			command("withdraw", "take what was announced and waited long enough", withdrawEscrow),
-			command("settle", "bring the fee of a final block to its proposer; anyone may", settleFee,
-				&cli.StringSliceFlag{Name: "url", Required: true, Usage: "API of an operator"},
-				&cli.Uint64Flag{Name: "height", Required: true, Usage: "of the block"}),
-			command("collect", "take the fees that an operator earned", collectFees),
-			command("sell", "sell the right to order a namespace, or change the terms", sellRight, ns,
-				&cli.StringFlag{Name: "reserve", Value: "0", Usage: "least price of an auction period in ETH"},
-				&cli.StringFlag{Name: "payee", Usage: "who is paid (default: the own account); 0x0…0 ends the sale"}),
-			command("bid", "bid for an auction period that has not begun", bidForRight, seller, ns, tenure, amount),
-			command("collect-sale", "pay an auction period that has begun to the rollup; anyone may", collectSale,
-				seller, ns,
-				tenure),
-			command("refund", "take back what was outbid, and prices that your payee did not take", refundBid),
+			{Name: "show", Usage: "Show an account's balances and the current auction period",
+				Action: refusing(showMarket),
+				Flags:  chainFlags()},
+			command("deposit", "Deposit ETH to back a builder's offers", deposit, amount,
+				&cli.StringFlag{Name: "builder",
+					Usage: "`ADDRESS` of the builder (default: the sending account)"}),
+			command("leave", "Queue a withdrawal from a builder's deposit", leaveEscrow, amount),
+			command("withdraw", "Complete a queued withdrawal after its delay", withdrawEscrow),
+			command("settle", "Pay the fee of a finalized block to its proposer; anyone can run this", settleFee,
+				&cli.StringSliceFlag{Name: "url", Required: true, Usage: "`URL` of an operator's API; can be repeated"},
+				&cli.Uint64Flag{Name: "height", Required: true, Usage: "`HEIGHT` of the block"}),
+			command("collect", "Collect the fees that an operator has earned", collectFees),
+			command("sell", "Offer the right to order a namespace, or change the terms", sellRight, ns,
+				&cli.StringFlag{Name: "reserve", Value: "0", Usage: "Minimum price of an auction period, in `ETH`"},
+				&cli.StringFlag{Name: "payee", Usage: "`ADDRESS` that is paid; the zero address ends the sale " +
+					"(default: the sending account)"}),
+			command("bid", "Bid for a future auction period", bidForRight, seller, ns, tenure, amount),
+			command("collect-sale", "Pay the winning bid of a started period to the rollup; anyone can run this",
+				collectSale, seller, ns, tenure),
+			command("refund", "Withdraw losing bids, and payments that your payee rejected", refundBid),
 		},
 	}
 }
 
-// marketCall is one transaction in the making.
+// marketCall holds the contract bindings with which a market command encodes its transaction.
 type marketCall struct {
 	*enrolment
-	opts   *bind.TransactOpts // only encodes the call
+	opts   *bind.TransactOpts // These options only encode the call, and do not send it.
 	escrow *bindings.BuilderEscrow
 	market *bindings.SequencingMarket
 }
 
-// runMarketCall simulates or sends the one transaction that act makes.
+// runMarketCall simulates the transaction that act encodes, and sends it if --broadcast is given.
 func runMarketCall(c *cli.Context, act func(*cli.Context, *marketCall) (*gethtypes.Transaction, error)) error {
 	t, err := newMarketCall(c)
 	if err != nil {
@@ -127,8 +126,8 @@ func newMarketCall(c *cli.Context) (*marketCall, error) {
 	d := e.cfg.Deployment
 	if d.Escrow == (common.Address{}) || d.Market == (common.Address{}) {
 		e.client.Close()
-		return nil, errors.New("the deployment file has no builder_escrow or sequencing_market: this chain has no " +
-			"market")
+		return nil, errors.New("this network has no market: the deployment file lacks builder_escrow or " +
+			"sequencing_market")
 	}
 	if t.escrow, err = bindings.NewBuilderEscrow(d.Escrow, e.client); err == nil {
 		t.market, err = bindings.NewSequencingMarket(d.Market, e.client)
@@ -139,7 +138,7 @@ func newMarketCall(c *cli.Context) (*marketCall, error) {
 	return t, err
 }
 
-// marketResult is what these commands print.
+// marketResult is the JSON output of the market commands that send a transaction.
 type marketResult struct {
 	Sent  bool           `json:"sent"`
 	To    common.Address `json:"to"`
@@ -164,7 +163,7 @@ func addressFlag(c *cli.Context, flag string, otherwise common.Address) (common.
 		return otherwise, nil
 	}
 	if !common.IsHexAddress(text) {
-		return common.Address{}, fmt.Errorf("--%s %q is no address", flag, text)
+		return common.Address{}, fmt.Errorf("--%s %q is not a valid address", flag, text)
 	}
 	return common.HexToAddress(text), nil
 }
@@ -239,14 +238,14 @@ func refundBid(_ *cli.Context, t *marketCall) (*gethtypes.Transaction, error) {
 	return t.market.Withdraw(t.opts, t.opts.From)
 }
 
-// marketStatus is what show prints.
+// marketStatus is the JSON output of `market show`.
 type marketStatus struct {
 	Account      common.Address `json:"account"`
-	Deposit      string         `json:"deposit_eth"`   // of a builder
-	Available    string         `json:"available_eth"` // for new offers
-	Earned       string         `json:"earned_eth"`    // by an operator, not collected yet
-	Refunds      string         `json:"refunds_eth"`   // of bids
-	Period       uint64         `json:"tenure"`        // the current one
+	Deposit      string         `json:"deposit_eth"`   // The builder's deposit.
+	Available    string         `json:"available_eth"` // The part of the deposit that can back new offers.
+	Earned       string         `json:"earned_eth"`    // The operator's uncollected fees.
+	Refunds      string         `json:"refunds_eth"`   // Losing bids that can be withdrawn.
+	Period       uint64         `json:"tenure"`        // The current auction period.
 	PeriodBlocks uint64         `json:"tenure_blocks"`
 }
 
@@ -275,16 +274,16 @@ func showMarket(c *cli.Context) error {
 		return printJSON(c.App.Writer, s)
 	}
 	_, err = fmt.Fprintf(c.App.Writer,
-		"account %s\n  builder's deposit  %s ETH, of it for new offers %s\n  fees earned        %s ETH\n  outbid     "+
-			"        %s ETH\nauction period %d, %d L1 blocks each\n",
+		"account %s\n  builder deposit  %s ETH (%s available for new offers)\n  fees earned      %s ETH\n  refunds   "+
+			"       %s ETH\nauction period %d, %d L1 blocks each\n",
 		s.Account, s.Deposit, s.Available, s.Earned, s.Refunds, s.Period, s.PeriodBlocks)
 	return err
 }
 
-func (t *marketCall) status(ctx context.Context, at common.Address) (*marketStatus, error) {
+func (m *marketCall) status(ctx context.Context, at common.Address) (*marketStatus, error) {
 	opts := &bind.CallOpts{Context: ctx}
 	s := &marketStatus{Account: at}
-	account, err := t.escrow.Accounts(opts, at)
+	account, err := m.escrow.Accounts(opts, at)
 	if err != nil {
 		return nil, err
 	}
@@ -292,16 +291,16 @@ func (t *marketCall) status(ctx context.Context, at common.Address) (*marketStat
 	for _, one := range []struct {
 		read func(*bind.CallOpts, common.Address) (*big.Int, error)
 		to   *string
-	}{{t.escrow.Available, &s.Available}, {t.escrow.Earned, &s.Earned}, {t.market.Refunds, &s.Refunds}} {
+	}{{m.escrow.Available, &s.Available}, {m.escrow.Earned, &s.Earned}, {m.market.Refunds, &s.Refunds}} {
 		wei, err := one.read(opts, at)
 		if err != nil {
 			return nil, err
 		}
 		*one.to = enroll.FormatUnits(wei, 18)
 	}
-	if s.Period, err = t.market.Current(opts); err != nil {
+	if s.Period, err = m.market.Current(opts); err != nil {
 		return nil, err
 	}
-	s.PeriodBlocks, err = t.market.TENURE(opts)
+	s.PeriodBlocks, err = m.market.TENURE(opts)
 	return s, err
 }

@@ -22,7 +22,7 @@ import (
 	"github.com/espresso-avs/espresso/core/committee"
 )
 
-// contractAccount is an account without a key: one person proposes what it sends, another one carries it out. It is
+// contractAccount acts as a multisig: one account proposes its transactions, and another executes them. It is
 // OpenZeppelin's timelock without a delay.
 type contractAccount struct {
 	t                   *testing.T
@@ -64,7 +64,7 @@ func (a *contractAccount) mined(tx *types.Transaction, err error) {
 	}
 }
 
-// send carries out what a command printed, word for word.
+// send executes the calls exactly as a command printed them.
 func (a *contractAccount) send(calls []plainCall) {
 	a.t.Helper()
 	var to []common.Address
@@ -85,8 +85,9 @@ func (a *contractAccount) send(calls []plainCall) {
 	a.mined(tx, err)
 }
 
-// A multisig joins with nothing but printed calldata, is in the stake table, and lets a hot key do single things.
-func TestAMultisigJoinsWithPrintedCalldata(t *testing.T) {
+// A multisig registers using only printed calldata, appears in the stake table, and grants specific rights to a hot
+// key.
+func TestCalldataRegistersAMultisig(t *testing.T) {
 	s := newShell(t)
 	s.must("keys new --kind ecdsa --keystore @hot.json --password-file @password")
 	s.must("keys new --kind bls --keystore @bls.json --password-file @password")
@@ -120,11 +121,11 @@ func TestAMultisigJoinsWithPrintedCalldata(t *testing.T) {
 		t.Fatalf("the file for Safe: %+v", batch)
 	}
 	multisig.send(printed.Transactions)
-	if text := s.must(join); !strings.Contains(text, "nothing is missing") {
+	if text := s.must(join); !strings.Contains(text, "fully registered") {
 		t.Fatalf("the second register printed %s", text)
 	}
 
-	// The hot key has a right after the multisig gave it, and not before.
+	// The hot key can only change the socket after the multisig has granted that right.
 	move := "operator socket --broadcast --socket 127.0.0.1:9471 --ecdsa-keystore @hot.json --ecdsa-password-file " +
 		"@password --operator " + multisig.at.Hex() + on
 	s.refused(move, "NotOperator")
@@ -142,8 +143,8 @@ func TestAMultisigJoinsWithPrintedCalldata(t *testing.T) {
 	}
 }
 
-// A multisig restakes staked ETH with nothing but printed calldata: its pod, the deposit, and the proof.
-func TestAMultisigRestakesWithPrintedCalldata(t *testing.T) {
+// A multisig creates a pod, deposits and proves a validator, using only printed calldata.
+func TestCalldataRestakesForAMultisig(t *testing.T) {
 	s := newShell(t)
 	s.must("keys new --kind ecdsa --keystore @hot.json --password-file @password")
 	l1 := s.chainWith("hot.json", deploy.DevConfig{Native: true})
@@ -184,7 +185,7 @@ func TestAMultisigRestakesWithPrintedCalldata(t *testing.T) {
 	}
 }
 
-// stakeTable starts the chain with whoever has joined, and reads its first table as nodes do.
+// stakeTable starts the chain with the registered operators, and reads the genesis table as a node would.
 func stakeTable(t *testing.T, l1 *devl1.L1, owner *bind.TransactOpts, d *deploy.Deployment) []committee.Member {
 	t.Helper()
 	if err := deploy.Genesis(t.Context(), l1.Client(), owner, d, 0); err != nil {

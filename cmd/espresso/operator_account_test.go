@@ -12,8 +12,8 @@ import (
 	"github.com/espresso-avs/espresso/internal/avstest"
 )
 
-// What an operator began with a command, its node counts down.
-func TestANodeShowsWhatItsOperatorWaitsFor(t *testing.T) {
+// The node's status counts down the delays that the operator's commands have started.
+func TestNodeStatusShowsTheOperatorsPendingDelays(t *testing.T) {
 	t.Parallel()
 	r := newProviderFixture(t)
 	rpc := " --rpc " + r.world.L1.HTTP()

@@ -14,11 +14,12 @@ import (
 	"github.com/espresso-avs/espresso/avs/enroll"
 )
 
-// sendFlags are those of every command that sends an operator's transactions.
+// sendFlags returns the flags of every command that sends an operator's transactions.
 func sendFlags() []cli.Flag {
 	return append([]cli.Flag{
 		&cli.StringFlag{Name: "operator",
-			Usage: "the operator's `ADDRESS`, for --calldata or when an admin or appointee sends (default: who sends)"},
+			Usage: "`ADDRESS` of the operator, for --calldata or if an admin or appointee sends (default: the " +
+				"sending account)"},
 		maxFeeFlag(), dryRunFlag(), broadcastFlag(),
 	}, calldataFlags()...)
 }
@@ -26,17 +27,18 @@ func sendFlags() []cli.Flag {
 func calldataFlags() []cli.Flag {
 	return []cli.Flag{
 		&cli.BoolFlag{Name: "calldata",
-			Usage: "print target, value and data of each transaction, for a multisig or a hardware wallet"},
+			Usage: "Print the target, value and data of each transaction, for a multisig or a hardware wallet"},
 		&cli.PathFlag{Name: "safe-file",
-			Usage: "also write them, up to the first wait, to a `FILE` for Safe's Transaction Builder; " +
-				"large batches are split into several files, and files of an earlier run are removed"},
+			Usage: "Also write the transactions, up to the first wait, to a `FILE` for Safe's Transaction Builder. " +
+				"Large batches are split into several files, and the files of an earlier run are removed"},
 	}
 }
 
-// printsCalldata says whether another account will send what this command prints.
+// printsCalldata reports whether the command prints its transactions for an external wallet instead of sending them.
 func printsCalldata(c *cli.Context) bool { return c.Bool("calldata") || c.Path("safe-file") != "" }
 
-// calldata is what another account sends by itself, in order. Numbers of any size are texts.
+// calldata lists, in order, the transactions for an external wallet to send. Numbers that can be large are encoded as
+// strings.
 type calldata struct {
 	ChainID      string         `json:"chain_id"`
 	From         common.Address `json:"from"`
@@ -47,11 +49,11 @@ type plainCall struct {
 	Step  string         `json:"step"`
 	Text  string         `json:"text"`
 	To    common.Address `json:"to"`
-	Value string         `json:"value"` // wei
+	Value string         `json:"value"` // In wei.
 	Data  hexutil.Bytes  `json:"data"`
-	// to let pass after the transaction before this one
+	// WaitBlocks is the number of blocks to wait after the previous transaction.
 	WaitBlocks  uint64 `json:"wait_blocks,omitempty"`
-	WaitSeconds uint64 `json:"wait_seconds,omitempty"` // about
+	WaitSeconds uint64 `json:"wait_seconds,omitempty"` // The estimated duration of WaitBlocks.
 	// Gas is the simulated gas, or 0 if it is not known. It decides how many calls fit in one Safe batch.
 	Gas uint64 `json:"-"`
 }
@@ -72,7 +74,7 @@ func (e *enrolment) calldata(steps []enroll.Step) calldata {
 	return out
 }
 
-// report prints it, and writes the file for Safe.
+// report prints the transactions, or the message nothing if there are none. It also writes --safe-file if that is set.
 func (calls calldata) report(c *cli.Context, nothing string) error {
 	if path := c.Path("safe-file"); path != "" {
 		if err := calls.writeSafe(c, path); err != nil {
@@ -87,14 +89,14 @@ func (calls calldata) report(c *cli.Context, nothing string) error {
 		return err
 	}
 	b := new(strings.Builder)
-	fmt.Fprintf(b, "%s sends these on chain %s, in this order:\n", calls.From, calls.ChainID)
+	fmt.Fprintf(b, "Send these transactions from %s on chain %s, in this order:\n", calls.From, calls.ChainID)
 	for i, t := range calls.Transactions {
 		if t.WaitBlocks > 0 {
 			fmt.Fprintf(b, "\nwait %d blocks%s\n", t.WaitBlocks, aboutSeconds(t.WaitSeconds))
 		}
 		fmt.Fprintf(b, "\n%d. %s\n   to     %s\n   value  %s\n   data   %s\n", i+1, t.Text, t.To, t.Value, t.Data)
 	}
-	fmt.Fprintln(b, "\nThe same command says at any time what is still missing.")
+	fmt.Fprintln(b, "\nRun the same command again at any time to see the remaining transactions.")
 	_, err := io.WriteString(c.App.Writer, b.String())
 	return err
 }

@@ -16,57 +16,61 @@ import (
 	"github.com/espresso-avs/espresso/avs/restaking"
 )
 
-// changeCommands change one thing about an operator that is registered.
+// changeCommands returns the commands that each change one setting of a registered operator.
 func changeCommands() []*cli.Command {
 	command := func(name, usage, description string, act cli.ActionFunc, flags ...cli.Flag) *cli.Command {
-		return &cli.Command{Name: name, Usage: usage + "; a dry run without --broadcast", Description: description,
+		return &cli.Command{Name: name, Usage: usage, Description: description,
 			Flags: append(append(chainFlags(), flags...), sendFlags()...), Action: answering(act)}
 	}
 	share := func(usage string) cli.Flag { return &cli.StringFlag{Name: "magnitude", Value: "0", Usage: usage} }
-	socket := command("socket", "change the address at which other operators reach the node", "",
-		changeSocket, &cli.StringFlag{Name: "socket", Required: true,
-			Usage: "where peers reach the node: host:port, or a TCP multiaddr with or without /p2p/<id>"})
+	socket := command("socket", "Set the address at which peers reach the node", "",
+		changeSocket, &cli.StringFlag{Name: "socket", Required: true, Usage: socketUsage})
 	socket.Aliases = []string{"update-socket"}
 	return []*cli.Command{
 		{
-			Name: "allocations", Usage: "what operator sets, of this and other AVSs, can slash of the stake",
+			Name: "allocations", Usage: "List the stake allocated to the operator sets of all AVSs",
 			Flags: append(chainFlags(), operatorFlag()), Action: answering(allocations),
 		},
-		command("allocate", "let the operator set slash a larger share of the stake",
-			"The share counts after the operator's allocation delay. `stake` does this for members, with a deposit.",
+		command("allocate", "Increase the share of stake allocated to an operator set",
+			"The allocation takes effect after the operator's allocation delay, and is slashable from then on. A "+
+				"member of the set can use \"espresso operator stake\" to deposit and allocate in one command.",
 			func(c *cli.Context) error { return allocate(c, true) }, setFlag(),
-			share("share of the stake to reach, above 0 and up to 1")),
-		command("deallocate", "take back a share of the stake from the operator set",
-			"It can be slashed until EigenLayer's deallocation delay is over, unless the operator left that long ago.",
+			share("Target `FRACTION` of the stake, above 0 and at most 1")),
+		command("deallocate", "Decrease the share of stake allocated to an operator set",
+			"The deallocated stake stays slashable until EigenLayer's deallocation delay has passed, unless the "+
+				"operator left the set at least that long ago.",
 			func(c *cli.Context) error { return allocate(c, false) }, setFlag(),
-			share("share of the stake that stays, from 0 and below 1")),
-		command("allocation-delay", "change how long the operator's allocations take to count",
-			"It binds allocations to every AVS. EigenLayer lets a new delay begin after 126,000 blocks on mainnet.",
-			changeDelay, &cli.UintFlag{Name: "blocks", Required: true, Usage: "L1 blocks; 0 is at once"}),
-		command("metadata", "say where the operator describes itself",
-			"EigenLayer's app reads name, website, description, logo and twitter from the JSON at this address.",
-			changeMetadata, &cli.StringFlag{Name: "uri", Required: true, Usage: "https `URL` of the JSON"}),
+			share("`FRACTION` of the stake that stays allocated, at least 0 and below 1")),
+		command("allocation-delay", "Set the delay until new allocations take effect",
+			"The delay applies to allocations to every AVS. On mainnet, EigenLayer activates a new delay after "+
+				"126,000 blocks.",
+			changeDelay, &cli.UintFlag{Name: "blocks", Required: true,
+				Usage: "Delay in L1 `BLOCKS`; 0 means no delay"}),
+		command("metadata", "Set the operator's metadata URI",
+			"EigenLayer's app reads the name, website, description, logo and twitter fields from the JSON document "+
+				"at this URI.",
+			changeMetadata, &cli.StringFlag{Name: "uri", Required: true, Usage: "HTTPS `URL` of the JSON document"}),
 		socket,
-		command("rotate-key", "replace the operator's BLS key",
-			"EigenLayer lets go of a key only when nothing can be slashed with it any more: the operator leaves "+
-				"both sets, waits for the deallocation delay,\ngives the old key up for good, and joins set 0 with "+
-				"the new one. Interrupted, it goes on where it was.\nThe new key needs a vault of its own, and the "+
-				"old vault is kept until the wait is over.",
+		command("rotate-key", "Replace the operator's BLS key",
+			"EigenLayer only removes a key once it can no longer cause a slashing. The command therefore leaves both "+
+				"operator sets, waits for the deallocation delay, permanently removes the old key, and joins set 0 "+
+				"with the new key. If it is interrupted, run it again to resume.\n\nThe new key needs its own "+
+				"slashing protection database. Keep the old database until the delay has passed.",
 			rotateKey, blsFlag(), blsPasswordFlag(), &cli.StringFlag{Name: "socket", Required: true,
-				Usage: "where peers reach the node with the new key"}),
+				Usage: "`HOST:PORT` or TCP multiaddr at which peers reach the node with the new key"}),
 	}
 }
 
 func operatorFlag() cli.Flag {
-	return &cli.StringFlag{Name: "operator", Usage: "the operator's address (instead of --ecdsa-keystore)"}
+	return &cli.StringFlag{Name: "operator", Usage: "`ADDRESS` of the operator, instead of --ecdsa-keystore"}
 }
 
 func blsFlag() cli.Flag {
-	return &cli.PathFlag{Name: "bls-keystore", Usage: "the operator's consensus key"}
+	return &cli.PathFlag{Name: "bls-keystore", Usage: "Keystore `FILE` of the operator's BLS consensus key"}
 }
 
 func blsPasswordFlag() cli.Flag {
-	return &cli.PathFlag{Name: "bls-password-file", Usage: "password of the BLS keystore (default: ask)"}
+	return &cli.PathFlag{Name: "bls-password-file", Usage: "`FILE` with the BLS keystore's password (default: prompt)"}
 }
 
 func allocate(c *cli.Context, grow bool) error {
@@ -74,24 +78,26 @@ func allocate(c *cli.Context, grow bool) error {
 	full := new(big.Int).SetUint64(enroll.FullMagnitude)
 	switch {
 	case err != nil || share.Cmp(full) > 0:
-		return fmt.Errorf("--magnitude %q: write a share from 0 to 1, e.g. 0.25 for a quarter of the stake",
+		return fmt.Errorf("invalid --magnitude %q: expected a fraction from 0 to 1, such as 0.25 for a quarter of "+
+			"the stake",
 			c.String("magnitude"))
 	case grow && share.Sign() == 0:
-		return errors.New("--magnitude is missing: the share of the stake to allocate, above 0 and up to 1")
+		return errors.New("--magnitude is missing: pass the fraction of the stake to allocate, above 0 and up to 1")
 	}
-	return carryOut(c, func(op *enroll.Operator, ctx context.Context, send bool) ([]enroll.Step, error) {
+	return runOperatorAction(c, func(op *enroll.Operator, ctx context.Context, send bool) ([]enroll.Step, error) {
 		if grow {
 			return op.Allocate(ctx, share.Uint64(), send)
 		}
 		return op.Deallocate(ctx, share.Uint64(), send)
-	}, "nothing to do: the operator set has that share already")
+	}, "nothing to do: this share is already allocated to the operator set")
 }
 
 func changeDelay(c *cli.Context) error {
 	if c.Uint("blocks") > 1<<31 {
-		return fmt.Errorf("--blocks %d is longer than a lifetime", c.Uint("blocks"))
+		return fmt.Errorf("--blocks %d is too large", c.Uint("blocks"))
 	}
-	return carryOut(c, (*enroll.Operator).Update, "nothing to do: that is the allocation delay, or will be soon",
+	return runOperatorAction(c, (*enroll.Operator).Update,
+		"nothing to do: this allocation delay is already set or pending",
 		func(e *enrolment) error {
 			e.cfg.AllocationDelay, e.cfg.ChangeDelay = uint32(c.Uint("blocks")), true
 			return nil
@@ -101,9 +107,9 @@ func changeDelay(c *cli.Context) error {
 func changeMetadata(c *cli.Context) error {
 	at := strings.TrimSpace(c.String("uri"))
 	if u, err := url.Parse(at); err != nil || u.Host == "" {
-		return fmt.Errorf("--uri %q is no URL: write https://… , where everybody can read the JSON", at)
+		return fmt.Errorf("--uri %q is not a valid URL: expected the public https:// address of the JSON document", at)
 	}
-	return carryOut(c, (*enroll.Operator).Update, "nothing to do: the operator describes itself there already",
+	return runOperatorAction(c, (*enroll.Operator).Update, "nothing to do: this metadata URI is already set",
 		func(e *enrolment) error {
 			e.cfg.MetadataURI = at
 			return nil
@@ -114,7 +120,7 @@ func changeSocket(c *cli.Context) error {
 	if err := checkSocket(c); err != nil {
 		return err
 	}
-	return carryOut(c, (*enroll.Operator).Update, "nothing to do: that is the registered socket",
+	return runOperatorAction(c, (*enroll.Operator).Update, "nothing to do: this socket is already registered",
 		func(e *enrolment) error {
 			e.cfg.Socket = strings.TrimSpace(c.String("socket"))
 			return nil
@@ -122,15 +128,17 @@ func changeSocket(c *cli.Context) error {
 }
 
 func rotateKey(c *cli.Context) error {
-	return carryOut(c, (*enroll.Operator).Rotate, "nothing to do: the operator is a member with this key",
+	return runOperatorAction(c, (*enroll.Operator).Rotate,
+		"nothing to do: the operator is already registered with this key",
 		func(e *enrolment) error { return e.identity(c) })
 }
 
-// withAccount lets plan make the steps of something that is no target to reach.
+// withAccount runs the steps that plan returns for the operator's account. It is for one-off actions, which do not
+// describe a target state. If there are no steps, it prints the message nothing.
 func withAccount(c *cli.Context, nothing string,
 	plan func(*restaking.Account, *enrolment) ([]enroll.Step, error)) error {
 	var e *enrolment
-	return carryOut(c, func(op *enroll.Operator, ctx context.Context, send bool) ([]enroll.Step, error) {
+	return runOperatorAction(c, func(op *enroll.Operator, ctx context.Context, send bool) ([]enroll.Step, error) {
 		return op.Do(ctx, send, func(at *bind.CallOpts) ([]enroll.Step, error) { return plan(e.account(at), e) })
 	}, nothing, func(opened *enrolment) error {
 		e = opened
@@ -146,7 +154,7 @@ func (e *enrolment) account(at *bind.CallOpts) *restaking.Account {
 	return &restaking.Account{Deployment: e.cfg.Deployment, Chain: e.client, Operator: operator, At: at}
 }
 
-// showAccount reads something about an operator at the newest block, and prints it.
+// showAccount calls read for the operator's account at the latest block, and prints the result as text or JSON.
 func showAccount(c *cli.Context, read func(*restaking.Account, *enrolment) (value any, text string, err error)) error {
 	e, err := openEnrolment(c)
 	if err != nil {
@@ -158,7 +166,7 @@ func showAccount(c *cli.Context, read func(*restaking.Account, *enrolment) (valu
 	}
 	head, err := e.client.BlockNumber(c.Context)
 	if err != nil {
-		return fmt.Errorf("ask the RPC for its newest block: %w", err)
+		return fmt.Errorf("read the latest block number: %w", err)
 	}
 	at := &bind.CallOpts{Context: c.Context, BlockNumber: new(big.Int).SetUint64(head)}
 	value, text, err := read(e.account(at), e)
@@ -195,7 +203,7 @@ func allocations(c *cli.Context) error {
 	})
 }
 
-// percent prints a magnitude as a share of the stake.
+// percent formats a magnitude as a percentage of the stake.
 func percent(magnitude *big.Int) string {
 	return enroll.FormatUnits(magnitude, 16) + " %"
 }

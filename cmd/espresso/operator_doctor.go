@@ -12,21 +12,20 @@ import (
 func doctorCommand() *cli.Command {
 	return &cli.Command{
 		Name:  "doctor",
-		Usage: "find what keeps this machine from its work, and say what helps",
-		Description: "Looks at clock, disk, memory, Ethereum's endpoints, key and record, registration, release, and " +
-			"how other operators\n" +
-			"reach this machine. It changes nothing, and works before you are registered, while the node runs and " +
-			"while it is stopped.\n\n" +
-			"Each line has a grade: ok, warning (works today, or is your next step), fault, unknown (cannot be seen " +
-			"now, and why).\n" +
-			"Exit codes: 0 no fault, 1 a fault, 2 interrupted.",
+		Usage: "Diagnose setup problems",
+		Description: "Checks the clock, disk, memory, Ethereum endpoints, BLS key, safety record, registration and " +
+			"release, and whether other operators can reach this machine. It changes nothing. You can run it before " +
+			"registering, and whether or not the node is running.\n\nEach check has one of these results:\n\n  ok    " +
+			"   The check passed.\n  warning  The node works for now, or this is your next setup step.\n  fault    " +
+			"The problem must be fixed.\n  unknown  The check could not run, for the reason shown.\n\nExit codes: 0 " +
+			"no fault, 1 at least one fault, 2 interrupted.",
 		Flags: []cli.Flag{&cli.PathFlag{Name: "config", Value: "config-files/operator.yaml",
-			Usage: "the node's configuration `FILE`"}, jsonFlag()},
-		Action: examine,
+			Usage: "Configuration `FILE` of the node"}, jsonFlag()},
+		Action: runDoctor,
 	}
 }
 
-func examine(c *cli.Context) error {
+func runDoctor(c *cli.Context) error {
 	o := doctor.Options{Config: c.Path("config"), Version: daemon.Version(), Machine: doctor.ThisMachine()}
 	if !c.Bool("json") {
 		o.Observe = func(f doctor.Finding) { _, _ = io.WriteString(c.App.Writer, f.String()) }

@@ -18,7 +18,7 @@ import (
 
 func podCommand() *cli.Command {
 	return &cli.Command{
-		Name: "pod", Usage: "Restake the ETH of beacon chain validators through an EigenPod", Description: podHelp,
+		Name: "pod", Usage: "Restake the ETH of Ethereum validators through an EigenPod", Description: podHelp,
 		Subcommands: []*cli.Command{
 			{Name: "create", Usage: "Create your EigenPod and print its address", Flags: podFlags(),
 				Action: answering(podCreate)},
@@ -96,7 +96,7 @@ type podSession struct {
 	client *ethclient.Client
 	cfg    pod.Config
 	pod    *pod.Pod
-	node   *beaconchain.Node // nil without --beacon
+	node   *beaconchain.Node // This is nil without --beacon.
 }
 
 func openPod(c *cli.Context) (*podSession, error) {
@@ -111,7 +111,7 @@ func openPod(c *cli.Context) (*podSession, error) {
 	return s, nil
 }
 
-// connectPod is openPod without a pod.
+// connectPod is like openPod, but only connects and does not look up a pod.
 func connectPod(c *cli.Context) (*podSession, error) {
 	notify := func(message string) { note(c, "%s\n", message) }
 	s := &podSession{cfg: pod.Config{Observe: podObserver(c), Notify: notify}}
@@ -120,7 +120,7 @@ func connectPod(c *cli.Context) (*podSession, error) {
 		return nil, err
 	}
 	if printsCalldata(c) && broadcast(c) {
-		return nil, errors.New("--calldata is for an account that sends by itself: leave --broadcast out")
+		return nil, errors.New("--calldata prints transactions instead of sending them: leave --broadcast out")
 	}
 	if c.String("owner") != "" {
 		if s.cfg.Owner, err = address(c, "owner"); err != nil {
@@ -155,7 +155,7 @@ func stateProgress(c *cli.Context) func(received, total int64) {
 	return func(received, total int64) {
 		switch {
 		case received < next:
-			next = min(next, received/step*step+step) // another state has begun
+			next = min(next, received/step*step+step) // The download of another state has begun.
 		case total > 0:
 			note(c, "beacon state      %d of %d MB\n", received>>20, total>>20)
 			next = received + step
@@ -176,18 +176,18 @@ func podObserver(c *cli.Context) func(pod.Event) {
 	}
 }
 
-// podReport is the JSON form of a dry run or of what was done.
+// podReport is the JSON output of the pod commands.
 type podReport struct {
 	Sent       bool            `json:"sent"`
 	Pod        *common.Address `json:"pod,omitempty"`
 	Steps      []pod.Step      `json:"steps"`
-	Validators []pod.Standing  `json:"validators,omitempty"` // skipped, waiting or confirmed
-	Proofs     string          `json:"proofs,omitempty"`     // the file
+	Validators []pod.Standing  `json:"validators,omitempty"` // Validators that are skipped, waiting or confirmed.
+	Proofs     string          `json:"proofs,omitempty"`     // The path of the proofs file.
 	// Confirmed is set if a command sent a deposit or a request. It reports whether the beacon chain shows the effect.
 	Confirmed *bool `json:"confirmed,omitempty"`
 }
 
-// calldata is what the account sends by itself.
+// calldata converts steps to transactions for an external wallet.
 func (s *podSession) calldata(steps []pod.Step) calldata {
 	out := calldata{ChainID: strconv.FormatUint(s.cfg.Deployment.ChainID, 10), From: s.cfg.Wallet.Address,
 		Transactions: []plainCall{}}
@@ -222,7 +222,7 @@ func (s *podSession) print(c *cli.Context, steps []pod.Step, others []pod.Standi
 	if c.Bool("json") {
 		r := podReport{Sent: broadcast(c), Steps: append([]pod.Step{}, steps...), Validators: others,
 			Proofs: c.Path("proofs"), Confirmed: confirmed}
-		if s.pod != nil { // pod watch has no pod
+		if s.pod != nil { // The pod watch command has no pod.
 			r.Pod = &s.pod.Address
 		}
 		return printJSON(c.App.Writer, r)
@@ -258,5 +258,5 @@ func (s *podSession) print(c *cli.Context, steps []pod.Step, others []pod.Standi
 	return err
 }
 
-// errNoBeacon is for what cannot be done without proofs.
+// errNoBeacon is returned by the actions that require a beacon node.
 var errNoBeacon = errors.New("--beacon is missing: the URL of a beacon node, such as http://127.0.0.1:5052")

@@ -27,10 +27,10 @@ func podCreate(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := s.report(c, steps, nil, "the pod exists: nothing to do"); err != nil || c.Bool("json") {
+	if err := s.report(c, steps, nil, "nothing to do: the pod already exists"); err != nil || c.Bool("json") {
 		return err
 	}
-	_, err = fmt.Fprintf(c.App.Writer, "\nYour EigenPod: %s\nGive it to the deposit tool as withdrawal address.\n",
+	_, err = fmt.Fprintf(c.App.Writer, "\nYour EigenPod: %s\nUse it as the withdrawal address in the deposit tool.\n",
 		s.pod.Address)
 	return err
 }
@@ -60,7 +60,7 @@ func podStake(c *cli.Context) error {
 	result, err := s.pod.Deposit(c.Context, pod.Deposits{Entries: entries, Fork: fork, Journal: file + ".sent",
 		Node: s.node, TopUp: c.Bool("top-up")}, broadcast(c))
 	if err == nil && len(result.Steps) > 0 && broadcast(c) {
-		err = s.pod.AwaitNext(c.Context) // then `pod verify` sees the deposits
+		err = s.pod.AwaitNext(c.Context) // Wait so that `pod verify` sees the deposits.
 	}
 	if err != nil {
 		return err
@@ -68,7 +68,7 @@ func podStake(c *cli.Context) error {
 	return s.reportResult(c, result, "nothing to send: every deposit in the file was skipped")
 }
 
-// genesisFork is what deposits must be signed for.
+// genesisFork returns the genesis fork version that deposits must be signed for.
 func (s *podSession) genesisFork(c *cli.Context) ([4]byte, error) {
 	id := s.cfg.Deployment.ChainID
 	fork, known := beaconchain.GenesisFork(id)
@@ -76,16 +76,17 @@ func (s *podSession) genesisFork(c *cli.Context) ([4]byte, error) {
 		fork, known = devl1.GenesisFork, true
 	}
 	if s.node == nil && !known {
-		return fork, fmt.Errorf("the fork version of chain %d is not known here: %w", id, errNoBeacon)
+		return fork, fmt.Errorf("the fork version of chain %d is unknown: %w", id, errNoBeacon)
 	}
 	if s.node == nil {
 		return fork, nil
 	}
-	told, err := s.node.Genesis(c.Context)
-	if err == nil && known && told != fork {
-		err = fmt.Errorf("--beacon is a node of another chain: its fork version is %x, chain %d has %x", told, id, fork)
+	reported, err := s.node.Genesis(c.Context)
+	if err == nil && known && reported != fork {
+		err = fmt.Errorf("--beacon is on another chain: its fork version is %x, but chain %d has %x", reported, id,
+			fork)
 	}
-	return told, err
+	return reported, err
 }
 
 func (s *podSession) source(c *cli.Context) pod.Source {

@@ -30,10 +30,10 @@ func podWatchCommand() *cli.Command {
 func podWatch(c *cli.Context) error {
 	least, err := enroll.ParseUnits(c.String("min-loss"), 9)
 	if err != nil || !least.IsUint64() {
-		return fmt.Errorf("--min-loss %q: write ETH, e.g. 0.01", c.String("min-loss"))
+		return fmt.Errorf("invalid --min-loss %q: expected an amount of ETH, such as 0.01", c.String("min-loss"))
 	}
 	if c.Duration("every") <= 0 {
-		return fmt.Errorf("--every %s: write a duration such as 6m", c.Duration("every"))
+		return fmt.Errorf("invalid --every %s: expected a positive duration, such as 6m", c.Duration("every"))
 	}
 	if c.String("beacon") == "" {
 		return errNoBeacon
@@ -61,7 +61,7 @@ func (s *podSession) watchRounds(c *cli.Context, least uint64, report func(error
 			err = s.cfg.Sender.Finish(c.Context)
 		}
 		report(err)
-		if err != nil && c.Context.Err() == nil { // for example, a node that restarts
+		if err != nil && c.Context.Err() == nil { // The error may be temporary, such as a node restart.
 			note(c, "check failed, retrying in %s: %v\n", c.Duration("every"), err)
 		}
 		if err := clock.Sleep(c.Context, c.Duration("every")); err != nil {

@@ -20,91 +20,91 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 )
 
-const registerHelp = `Registering takes an Ethereum account and a BLS key (espresso keys new) through what
-EigenLayer asks for, in this order:
+const registerHelp = `Registers an operator with an Ethereum account and a BLS key (see "espresso keys new"). The
+steps are:
 
-  1. become an EigenLayer operator                     DelegationManager.registerAsOperator
-  2. stake: approve the token and deposit it           StrategyManager.depositIntoStrategy
-     (--deposit; left out when others delegate to you)
-  3. allocate the stake to operator set 0 of this AVS  AllocationManager.modifyAllocations
-     (--magnitude; from then on it can be slashed)
-  4. register the BLS key with a proof of possession   KeyRegistrar.registerKey
-     (a key can be registered once, ever)
-  5. join operator set 0, with your node's address     AllocationManager.registerForOperatorSets
-     (--socket)
+  1. Register as an EigenLayer operator (DelegationManager.registerAsOperator).
+  2. Approve and deposit --deposit tokens (StrategyManager.depositIntoStrategy). Omit the flag
+     if your stake is delegated to you.
+  3. Allocate --magnitude of the stake to operator set 0 (AllocationManager.modifyAllocations).
+     Allocated stake can be slashed.
+  4. Register the BLS key with a proof of possession (KeyRegistrar.registerKey). A key can only
+     ever be registered once.
+  5. Join operator set 0 with --socket (AllocationManager.registerForOperatorSets).
 
-Operator set 1 is for those who want it: its stake weighs as much, and what an offence costs there
-pays those who report it instead of being burnt. After joining set 0 run the command again with
---set 1, and with --strategy, --deposit and --magnitude for that stake; the BLS key and the socket
-are those of set 0.
+Operator set 1 is optional. Its stake has the same voting power, but if it is slashed, it funds the
+reporters' bounties instead of being burned. To join it, first join set 0. Then run the command again
+with --set 1, and with --strategy, --deposit and --magnitude for that stake. Both sets use the same
+BLS key and socket.
 
-The command looks at the chain and does what is missing, so it can be run again at any time:
-interrupted, it goes on; complete, it does nothing. Amounts are targets: --deposit 32 twice deposits
-32. Waits (an allocation delay, the window after leaving) are shown in blocks and waited for.
+The command reads the chain and only performs the missing steps, so it is safe to run again after an
+interruption. Amounts are targets: running it twice with --deposit 32 deposits 32 tokens in total. If
+a delay applies, such as the allocation delay, the command prints the remaining blocks and waits.
 
-It is a dry run unless --broadcast is given: every step is simulated on the state that the step
-before leaves, with its gas; nothing is sent.
+Without --broadcast, it simulates the steps in order, prints their gas and sends nothing.
 
-A multisig or a hardware wallet needs no keystore here: --calldata --operator 0x… prints target, value
-and data of each transaction, and --safe-file writes them for Safe. --web3signer and --kms-key sign
-with a key that is elsewhere.
+For a multisig or a hardware wallet, pass --calldata --operator ADDRESS instead of a keystore to print
+the transactions, or --safe-file to write them for Safe. To use a remote key, pass --web3signer or
+--kms-key.
 
-  espresso operator register --rpc https://… --rpc https://… --deployment config-files/deployments/mainnet.json \
-      --ecdsa-keystore keys/ethereum.json --bls-keystore keys/bls.json --socket node.example.org:9470 --deposit 32`
+  espresso operator register --rpc https://… --rpc https://… --deployment deployment.json \
+      --ecdsa-keystore keys/ethereum.json --bls-keystore keys/bls.json \
+      --socket node.example.org:9470 --deposit 32`
 
-// registerCommands are the operator's commands that write to Ethereum, or look there; the node itself never does.
+const socketUsage = "`HOST:PORT` at which peers reach the node, or a TCP multiaddr with an optional /p2p/<id>"
+
+// registerCommands returns the operator commands that read or change the operator's state on Ethereum.
 func registerCommands() []*cli.Command {
-	return slices.Concat(lifeCommands(), changeCommands(), rightsCommands(),
+	return slices.Concat(membershipCommands(), changeCommands(), rightsCommands(),
 		[]*cli.Command{withdrawalCommand(), rewardsCommand()})
 }
 
-func lifeCommands() []*cli.Command {
+func membershipCommands() []*cli.Command {
 	return []*cli.Command{
 		{
-			Name: "register", Usage: "join the AVS: stake, allocate, register the key; a dry run without --broadcast",
+			Name: "register", Usage: "Register an operator with its stake and BLS key",
 			Aliases: []string{"opt-in"}, Description: registerHelp + "\n\n" + slashableHelp,
 			Flags: append(append(chainFlags(), setFlag(), blsFlag(), blsPasswordFlag(),
 				&cli.BoolFlag{Name: "replace-key",
-					Usage: "give up the operator's other BLS key for good, after it has left the set and the " +
-						"deallocation delay is over"},
-				&cli.StringFlag{Name: "socket",
-					Usage: "where peers reach the node: host:port, or a TCP multiaddr with or without /p2p/<id>"},
+					Usage: "Permanently remove the operator's previous BLS key; the operator must have left the set, " +
+						"and the deallocation delay must have passed"},
+				&cli.StringFlag{Name: "socket", Usage: socketUsage},
 				&cli.StringFlag{Name: "deposit", Value: "0",
-					Usage: "own stake to reach in the strategy, in whole tokens, e.g. 32 or 0.5"},
+					Usage: "Target for the operator's own deposit in the strategy, in whole `TOKENS`, such as 32 or " +
+						"0.5"},
 				&cli.StringFlag{Name: "magnitude", Value: "1",
-					Usage: "share of the stake to allocate to this AVS, above 0 and up to 1; left out, a share that " +
-						"is allocated already stays as it is"},
+					Usage: "`FRACTION` of the stake to allocate to this AVS, above 0 and at most 1; if the flag is " +
+						"omitted, an existing allocation is not changed"},
 				&cli.UintFlag{Name: "allocation-delay",
-					Usage: "blocks until an allocation counts (default: as it is, or 0 for a new operator)"},
+					Usage: "Number of L1 `BLOCKS` until an allocation takes effect (default: unchanged, or 0 for a " +
+						"new operator)"},
 				&cli.StringFlag{Name: "metadata-uri",
-					Usage: "where the operator describes itself, JSON (default: as it is)"}), sendFlags()...),
+					Usage: "`URL` of the operator's metadata JSON (default: unchanged)"}), sendFlags()...),
 			Action: answering(register),
 		},
 		stakeCommand(), podCommand(),
 		{
 			Name:  "contest",
-			Usage: "say that the operator is there, and so end its ejection; a dry run without --broadcast",
-			Description: "Anybody may start the ejection of an operator whose stake is below the minimum, and the " +
-				"steward that of one that is not heard of. `espresso operator\n" +
-				"status` warns of it. Until the block it names, this command ends it; when the stake is too low, " +
-				"raise that first.",
+			Usage: "Cancel a pending ejection",
+			Description: "Anyone can start the ejection of an operator whose stake is below the minimum, and the AVS " +
+				"admin can start the ejection of an unresponsive operator. \"espresso operator status\" shows a " +
+				"pending ejection and its deadline.\n\nRun this command before the deadline to cancel the ejection. " +
+				"If the stake is below the minimum, increase it first.",
 			Flags:  append(chainFlags(), sendFlags()...),
 			Action: answering(contest),
 		},
 		{
-			Name: "status", Usage: "what Ethereum says about an operator; needs no password",
-			Flags: append(chainFlags(), setFlag(), &cli.StringFlag{Name: "operator",
-				Usage: "the operator's address (instead of --ecdsa-keystore)"}),
+			Name: "status", Usage: "Show an operator's registration and stake; needs no password",
+			Flags:  append(chainFlags(), setFlag(), operatorFlag()),
 			Action: answering(status),
 		},
 		{
 			Name: "deregister", Aliases: []string{"opt-out"},
-			Usage: "leave the operator sets, or set 1 alone with --set 1; a dry run without --broadcast",
-			Description: "The operator is out of the stake table from the next epoch that reads it, and its stake " +
-				"stays slashable for EigenLayer's deallocation delay\n" +
-				"(100,800 blocks on mainnet). Keep the node's vault: what was signed before still counts. The BLS " +
-				"key can be used for a return to this set,\n" +
-				"after the delay, and for nothing else. `espresso operator withdrawal` takes the stake out.",
+			Usage: "Leave both operator sets, or only set 1 with --set 1",
+			Description: "The operator is removed from the next stake table that is read from Ethereum. Its stake " +
+				"stays slashable for EigenLayer's deallocation delay (100,800 blocks on mainnet), so keep the node's " +
+				"slashing protection database until then.\n\nAfter the delay, the BLS key can only be used to rejoin " +
+				"this set. Use \"espresso operator withdrawal\" to withdraw the stake.",
 			Flags:  append(append(chainFlags(), setFlag()), sendFlags()...),
 			Action: answering(deregister),
 		},
@@ -114,31 +114,35 @@ func lifeCommands() []*cli.Command {
 func chainFlags() []cli.Flag {
 	return append([]cli.Flag{
 		&cli.StringSliceFlag{Name: "rpc", Required: true,
-			Usage: "Ethereum JSON-RPC; give two of different providers, they are compared"},
+			Usage: "Ethereum JSON-RPC `URL`; repeat the flag to compare independent providers"},
 		deploymentFlag(true),
-		&cli.PathFlag{Name: "ecdsa-keystore", Usage: "the operator's Ethereum account"},
-		&cli.PathFlag{Name: "ecdsa-password-file", Usage: "its password (default: ask)"},
-		&cli.StringFlag{Name: "strategy", Usage: "EigenLayer strategy of the stake (default: the deployment's first)"},
+		&cli.PathFlag{Name: "ecdsa-keystore", Usage: "Keystore `FILE` of the Ethereum account that sends"},
+		&cli.PathFlag{Name: "ecdsa-password-file", Usage: "`FILE` with the keystore's password (default: prompt)"},
+		&cli.StringFlag{Name: "strategy", Usage: "`ADDRESS` of the EigenLayer strategy (default: the first in the " +
+			"deployment file)"},
 		jsonFlag(),
 	}, signerFlags()...)
 }
 
 func setFlag() cli.Flag {
 	return &cli.UintFlag{Name: "set",
-		Usage: "operator set: 0, which everybody joins, or 1 beside it, whose slashed stake pays reporters"}
+		Usage: "Operator `SET`: 0, which every operator joins, or the optional set 1, whose slashed stake funds " +
+			"bounties"}
 }
 
 func dryRunFlag() cli.Flag {
-	return &cli.BoolFlag{Name: "dry-run", Usage: "only show what would be done (the default; it wins over --broadcast)"}
+	return &cli.BoolFlag{Name: "dry-run", Usage: "Only show what would be done; this is the default, and overrides " +
+		"--broadcast"}
 }
 
 func broadcastFlag() cli.Flag {
-	return &cli.BoolFlag{Name: "broadcast", Usage: "send the transactions"}
+	return &cli.BoolFlag{Name: "broadcast", Usage: "Send the transactions; without this flag, the command is a dry run"}
 }
 
 func broadcast(c *cli.Context) bool { return c.Bool("broadcast") && !c.Bool("dry-run") }
 
-// enrolment is what these commands share: a checked chain and the configuration so far.
+// enrolment holds what the operator commands share: a connection to the verified deployment, and the configuration that
+// has been read from the flags so far.
 type enrolment struct {
 	client *ethclient.Client
 	cfg    enroll.Config
@@ -150,13 +154,14 @@ func openEnrolment(c *cli.Context) (*enrolment, error) {
 		return nil, err
 	}
 	notePrivateCore(c, d)
-	e := &enrolment{cfg: enroll.Config{Deployment: d, Set: uint32(min(c.Uint("set"), 2))}} // enroll refuses 2
+	// Any set above 1 becomes 2, which enroll rejects.
+	e := &enrolment{cfg: enroll.Config{Deployment: d, Set: uint32(min(c.Uint("set"), 2))}}
 	if e.cfg.MaxFee, err = feeLimit(c); err != nil {
 		return nil, err
 	}
 	if text := c.String("strategy"); text != "" {
 		if !common.IsHexAddress(text) {
-			return nil, fmt.Errorf("--strategy %q is no address", text)
+			return nil, fmt.Errorf("--strategy %q is not a valid address", text)
 		}
 		e.cfg.Strategy = common.HexToAddress(text)
 	}
@@ -165,7 +170,7 @@ func openEnrolment(c *cli.Context) (*enrolment, error) {
 		return nil, err
 	}
 	for _, w := range warnings {
-		note(c, "left out: %v\n", w)
+		note(c, "skipping an endpoint: %v\n", w)
 	}
 	if err := d.Verify(c.Context, client); err != nil {
 		client.Close()
@@ -191,7 +196,9 @@ func register(c *cli.Context) error {
 	}
 	for _, name := range []string{"socket", "bls-keystore", "replace-key"} {
 		if e.cfg.Set != 0 && c.IsSet(name) {
-			note(c, "--%s changes nothing here: it belongs to operator set 0, register without --set for it\n", name)
+			note(c,
+				"ignoring --%s, which only applies to operator set 0; run the command without --set to change it\n",
+				name)
 		}
 	}
 	if err := e.amounts(c); err != nil {
@@ -206,31 +213,31 @@ func register(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := e.report(c, steps, "registered: nothing is missing"); err != nil {
+	if err := e.report(c, steps, "nothing to do: the operator is fully registered"); err != nil {
 		return err
 	}
 	if e.cfg.Set == 0 && !c.Bool("json") && (broadcast(c) || len(steps) == 0) {
-		sayFirstVote(c, op)
+		printFirstVote(c, op)
 	}
 	return nil
 }
 
-// sayFirstVote tells who has joined what comes next, and how long it takes.
-func sayFirstVote(c *cli.Context, op *enroll.Operator) {
+// printFirstVote prints when a newly registered operator starts voting, and what to do next.
+func printFirstVote(c *cli.Context, op *enroll.Operator) {
 	s, err := op.Status(c.Context)
 	if err != nil || s.FirstVote == nil {
-		return // the registration stands, and `status` says the rest
+		return // The registration succeeded, and `operator status` can show the rest.
 	}
-	note(c, "\nThe operator votes %s.\nStart its node now, so that it has caught up by then: espresso operator run "+
-		"--config …\n`espresso operator status` says at any time how long it takes.\n", s.VotesFrom())
+	note(c, "\nThe operator votes %s.\nStart the node now, so that it is in sync by then: espresso operator run "+
+		"--config …\nRun `espresso operator status` to see the remaining time.\n", s.VotesFrom())
 }
 
-// identity is what operator set 0 knows an operator by: the consensus key and the socket.
+// identity loads the BLS key and the socket, which identify an operator in operator set 0.
 func (e *enrolment) identity(c *cli.Context) error {
 	if c.Path("bls-keystore") == "" || c.String("socket") == "" {
-		return errors.New("--bls-keystore and --socket are needed to join operator set 0")
+		return errors.New("--bls-keystore and --socket are required to join operator set 0")
 	}
-	password, err := askPassword(c, "bls-password-file", "Password of "+c.Path("bls-keystore"), false)
+	password, err := askPassword(c, "bls-password-file", "Password for "+c.Path("bls-keystore"), false)
 	if err != nil {
 		return err
 	}
@@ -241,7 +248,8 @@ func (e *enrolment) identity(c *cli.Context) error {
 	return checkSocket(c)
 }
 
-// checkSocket refuses addresses that no peer can dial: an unreachable operator is registered, counted and useless.
+// checkSocket rejects a --socket that peers cannot dial, because an unreachable operator counts toward the total stake
+// without helping to reach a quorum. It warns about loopback and private addresses.
 func checkSocket(c *cli.Context) error {
 	socket, err := p2p.ParseSocket(c.String("socket"))
 	if err == nil {
@@ -251,15 +259,15 @@ func checkSocket(c *cli.Context) error {
 	case err != nil:
 		return fmt.Errorf("--socket: %w", err)
 	case socket.Loopback():
-		note(c, "--socket %s can be reached from this machine only: right for a devnet and for nothing else\n", socket)
+		note(c, "warning: --socket %s is only reachable from this machine, which only works on a devnet\n", socket)
 	case socket.Private():
-		note(c, "--socket %s can be reached from its own private network only: operators elsewhere need a public "+
-			"address or name\n", socket)
+		note(c, "warning: --socket %s is only reachable from its private network; operators outside it need a public "+
+			"address or host name\n", socket)
 	}
 	return nil
 }
 
-// amounts reads --deposit in the unit of the strategy's token, --magnitude as a share and the allocation delay.
+// amounts parses --deposit in the unit of the strategy's token, --magnitude and --allocation-delay.
 func (e *enrolment) amounts(c *cli.Context) error {
 	op, err := enroll.New(e.client, e.cfg)
 	if err != nil {
@@ -275,40 +283,42 @@ func (e *enrolment) amounts(c *cli.Context) error {
 	if c.IsSet("magnitude") {
 		share, err := enroll.ParseUnits(c.String("magnitude"), 18)
 		if err != nil || share.Sign() == 0 || share.Cmp(new(big.Int).SetUint64(enroll.FullMagnitude)) > 0 {
-			return fmt.Errorf("--magnitude %q: write a share above 0 and up to 1, e.g. 0.25 for a quarter of the stake",
+			return fmt.Errorf("invalid --magnitude %q: expected a fraction above 0 and up to 1, such as 0.25 for a "+
+				"quarter of the stake",
 				c.String("magnitude"))
 		}
 		e.cfg.Magnitude = share.Uint64()
 	}
 	delay := c.Uint("allocation-delay")
 	if delay > 1<<31 {
-		return fmt.Errorf("--allocation-delay of %d blocks is longer than a lifetime", delay)
+		return fmt.Errorf("--allocation-delay %d is too large", delay)
 	}
 	e.cfg.AllocationDelay, e.cfg.ChangeDelay = uint32(delay), c.IsSet("allocation-delay")
 	return nil
 }
 
 func deregister(c *cli.Context) error {
-	return carryOut(c, func(op *enroll.Operator, ctx context.Context, send bool) ([]enroll.Step, error) {
+	return runOperatorAction(c, func(op *enroll.Operator, ctx context.Context, send bool) ([]enroll.Step, error) {
 		steps, err := op.Deregister(ctx, send)
 		if err != nil || len(steps) == 0 {
 			return steps, err
 		}
 		if s, err := op.Status(ctx); err == nil {
-			note(c, "After leaving, the stake can be slashed for %s: keep the vault as it is until then.\n"+
-				"`espresso operator status` counts down.\n", s.Leaving())
+			note(c, "After leaving, the stake can be slashed for %s. Keep the slashing protection database until "+
+				"then.\nRun `espresso operator status` to see the remaining time.\n", s.Leaving())
 		}
 		return steps, nil
-	}, "not a member of the operator set: nothing to leave")
+	}, "nothing to leave: the operator is not a member of the operator set")
 }
 
 func contest(c *cli.Context) error {
-	return carryOut(c, (*enroll.Operator).Contest, "nobody wants this operator out: nothing to contest")
+	return runOperatorAction(c, (*enroll.Operator).Contest, "nothing to contest: no ejection is pending")
 }
 
-// carryOut does one deed that needs the operator's Ethereum account alone. Each of prepare completes the configuration.
-func carryOut(c *cli.Context,
-	deed func(*enroll.Operator, context.Context, bool) ([]enroll.Step, error), nothing string,
+// runOperatorAction runs an action that is sent from the operator's Ethereum account, and prints its steps. If there
+// are none, it prints the message nothing. The prepare functions complete the configuration first.
+func runOperatorAction(c *cli.Context,
+	action func(*enroll.Operator, context.Context, bool) ([]enroll.Step, error), nothing string,
 	prepare ...func(*enrolment) error) error {
 	e, err := openEnrolment(c)
 	if err != nil {
@@ -327,17 +337,17 @@ func carryOut(c *cli.Context,
 	if err != nil {
 		return err
 	}
-	steps, err := deed(op, c.Context, broadcast(c))
+	steps, err := action(op, c.Context, broadcast(c))
 	if err != nil {
 		return err
 	}
 	return e.report(c, steps, nothing)
 }
 
-// note tells progress; nothing depends on its being read.
+// note prints progress or a warning to standard error. It ignores write errors.
 func note(c *cli.Context, text string, a ...any) { _, _ = fmt.Fprintf(c.App.ErrWriter, text, a...) }
 
-// observer shows progress on stderr while transactions are sent.
+// observer returns a function that prints the progress of each step to standard error.
 func observer(c *cli.Context) func(enroll.Event) {
 	return func(e enroll.Event) {
 		switch e.State {
@@ -359,7 +369,7 @@ func observer(c *cli.Context) func(enroll.Event) {
 	}
 }
 
-// enrolmentReport is the JSON form of a dry run or of what was done.
+// enrolmentReport is the JSON output of the operator commands that send transactions.
 type enrolmentReport struct {
 	Sent  bool          `json:"sent"`
 	Steps []enroll.Step `json:"steps"`
@@ -395,7 +405,7 @@ func planText(ctx context.Context, client *ethclient.Client, steps []enroll.Step
 		case s.Kind == enroll.Wait && s.Until > 0:
 			fmt.Fprintf(b, "   wait: %d blocks, until block %d%s\n", s.Blocks, s.Until, aboutSeconds(s.Seconds))
 		case s.Kind == enroll.Wait:
-			fmt.Fprintf(b, "   wait: %d blocks from then on%s\n", s.Blocks, aboutSeconds(s.Seconds))
+			fmt.Fprintf(b, "   wait: %d blocks after that%s\n", s.Blocks, aboutSeconds(s.Seconds))
 		case s.Simulated:
 			fmt.Fprintf(b, "   gas: %d (simulated)  to: %s\n", s.Gas, s.To)
 		default:
@@ -406,12 +416,13 @@ func planText(ctx context.Context, client *ethclient.Client, steps []enroll.Step
 	}
 	fmt.Fprintf(b, "\ntotal gas: %d", total)
 	if price, err := client.SuggestGasPrice(ctx); err == nil {
-		fmt.Fprintf(b, ", now %s ETH", enroll.FormatUnits(new(big.Int).Mul(price, new(big.Int).SetUint64(total)), 18))
+		fmt.Fprintf(b, ", or %s ETH at the current gas price", enroll.FormatUnits(new(big.Int).Mul(price,
+			new(big.Int).SetUint64(total)), 18))
 	}
 	return b.String() + "\n" + warning
 }
 
-// unitOf is how the token of a strategy is counted.
+// unitOf returns the symbol and decimals of a strategy's token.
 func (e *enrolment) unitOf(c *cli.Context, strategy common.Address) (enroll.Unit, error) {
 	cfg := e.cfg
 	cfg.Strategy = strategy

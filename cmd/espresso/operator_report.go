@@ -15,13 +15,14 @@ import (
 func reportCommand() *cli.Command {
 	return &cli.Command{
 		Name:  "report",
-		Usage: "say how many blocks an operator signed and led, epoch by epoch",
-		Description: "A certificate closes at two thirds of the stake: an operator who misses nothing still stands " +
-			"in fewer than all.\n" +
-			"Of a long span with many blocks, some are looked at, evenly spread.",
+		Usage: "Show how many blocks an operator signed and proposed in each epoch",
+		Description: "A certificate is complete once two thirds of the stake has signed, so even an operator that " +
+			"never misses a vote does not appear in every certificate. If the period has many blocks, the command " +
+			"samples them evenly.",
 		Flags: nodeFlags(
-			&cli.StringFlag{Name: "operator", Usage: "its Ethereum `ADDRESS`; without it, the node's own"},
-			&cli.DurationFlag{Name: "last", Value: 24 * time.Hour, Usage: "how far to look back"},
+			&cli.StringFlag{Name: "operator", Usage: "Ethereum `ADDRESS` of the operator (default: the node's " +
+				"operator)"},
+			&cli.DurationFlag{Name: "last", Value: 24 * time.Hour, Usage: "Length of the period to report, ending now"},
 		),
 		Action: report,
 	}
@@ -55,12 +56,12 @@ func report(c *cli.Context) error {
 
 func printAttendance(c *cli.Context, r *attendance.Report) error {
 	out := tabwriter.NewWriter(c.App.Writer, 0, 0, 2, ' ', tabwriter.AlignRight)
-	_, _ = fmt.Fprintf(c.App.Writer, "operator %s, times in UTC\n", r.Operator) // Flush tells of a writer that fails
+	_, _ = fmt.Fprintf(c.App.Writer, "operator %s, times in UTC\n", r.Operator) // Flush reports write errors.
 	_, _ = fmt.Fprintln(out, "epoch\tsince\tblocks\tsigned\t\tled\t")
 	for _, e := range r.Epochs {
 		since := time.UnixMilli(int64(e.Since)).UTC().Format(time.DateTime)
 		if !e.Member {
-			_, _ = fmt.Fprintf(out, "%d\t%s\t%d\tno member\t\t\t\n", e.Epoch, since, e.Blocks)
+			_, _ = fmt.Fprintf(out, "%d\t%s\t%d\tnot a member\t\t\t\n", e.Epoch, since, e.Blocks)
 			continue
 		}
 		_, _ = fmt.Fprintf(out, "%d\t%s\t%d\t%d\t%.1f %%\t%d\t\n", e.Epoch, since, e.Blocks, e.Signed,

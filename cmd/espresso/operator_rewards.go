@@ -34,7 +34,7 @@ func rewardsCommand() *cli.Command {
 			sendFlags()...),
 	}
 	return &cli.Command{
-		Name: "rewards", Usage: "Show and claim the operator's rewards, and set its split", Description: rewardsHelp,
+		Name: "rewards", Usage: "Show and claim rewards, and set the operator's split", Description: rewardsHelp,
 		Subcommands: append(earnerCommands(), split),
 	}
 }
@@ -123,7 +123,7 @@ func readEarnings(path string) (*restaking.Distribution, error) {
 // claimRequest holds the values of claimFlags.
 type claimRequest struct {
 	source    proofSource
-	recipient common.Address // zero selects the default
+	recipient common.Address // The zero address selects the default.
 	tokens    []common.Address
 }
 
@@ -180,7 +180,7 @@ func setClaimer(c *cli.Context) error {
 	if claimer == (common.Address{}) {
 		return errors.New("--claimer is address zero; to claim with your own account again, pass its address")
 	}
-	return withAccount(c, "nothing to do: it is the claimer already",
+	return withAccount(c, "nothing to do: this account is already the claimer",
 		func(a *restaking.Account, e *enrolment) ([]enroll.Step, error) {
 			operator, err := a.DelegatedTo()
 			if err != nil {

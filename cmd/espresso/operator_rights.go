@@ -13,49 +13,56 @@ import (
 	"github.com/espresso-avs/espresso/avs/restaking"
 )
 
-const appointeeHelp = `An appointee may do single things for an operator, such as telling a new socket, with an account
-that can touch nothing else. It gives --operator with its own key to the same commands. Rights are named:
+const appointeeHelp = `An appointee is an account that can perform specific actions for an operator, such as updating
+its socket, and nothing else. It runs the usual commands with its own key and --operator. The rights are:
 
-  allocate  allocation-delay  join  leave  metadata  register-key  remove-key  socket  contest  claimer
+  allocate  allocation-delay  join  leave  metadata
+  register-key  remove-key  socket  contest  claimer
 
-or 0x…:0x12345678, a contract and the selector of a function.
+You can also pass a contract address and a function selector, as 0x…:0x12345678.
 
   espresso operator appointee add --appointee 0x… --right socket --right metadata …
   espresso operator socket --operator 0x… --ecdsa-keystore keys/appointee.json --socket …`
 
-const adminHelp = `An admin may do everything for an operator but move its stake, also name appointees and other
-admins. Who is proposed has to accept. The operator's own account stays an admin unless --hand-over is given.
+const adminHelp = `An admin can do everything for an operator except move its stake. That includes adding appointees
+and other admins. A proposed admin must accept the role. The operator's own account stays an admin
+unless you pass --hand-over.
 
   espresso operator admin add --admin 0x… …
   espresso operator admin accept --operator 0x… --ecdsa-keystore keys/admin.json …`
 
 func rightsCommands() []*cli.Command {
 	sending := func(name, usage string, act cli.ActionFunc, flags ...cli.Flag) *cli.Command {
-		return &cli.Command{Name: name, Usage: usage + "; a dry run without --broadcast", Action: answering(act),
+		return &cli.Command{Name: name, Usage: usage, Action: answering(act),
 			Flags: append(append(chainFlags(), flags...), sendFlags()...)}
 	}
-	admin := &cli.StringFlag{Name: "admin", Required: true, Usage: "its `ADDRESS`"}
+	admin := &cli.StringFlag{Name: "admin", Required: true, Usage: "`ADDRESS` of the admin"}
 	appointee := func(required bool) cli.Flag {
-		return &cli.StringFlag{Name: "appointee", Required: required, Usage: "its `ADDRESS`"}
+		return &cli.StringFlag{Name: "appointee", Required: required, Usage: "`ADDRESS` of the appointee"}
 	}
-	right := &cli.StringSliceFlag{Name: "right", Required: true, Usage: "what it may do; give it again for more"}
+	right := &cli.StringSliceFlag{Name: "right", Required: true, Usage: "Name of a `RIGHT`, such as socket; can be " +
+		"repeated"}
 	return []*cli.Command{
-		{Name: "admin", Usage: "who may do everything for the operator", Description: adminHelp,
+		{Name: "admin", Usage: "Manage the accounts that have full control of the operator", Description: adminHelp,
 			Subcommands: []*cli.Command{
-				{Name: "list", Usage: "admins, and who is proposed", Action: answering(listAdmins),
+				{Name: "list", Usage: "List the current and proposed admins", Action: answering(listAdmins),
 					Flags: append(chainFlags(), operatorFlag())},
-				sending("add", "propose an admin", addAdmin, admin, &cli.BoolFlag{Name: "hand-over",
-					Usage: "the operator's own account gives up its rights with the first admin that accepts"}),
-				sending("accept", "become an admin of --operator", acceptAdmin),
-				sending("remove", "take an admin's rights, or a proposal back", removeAdmin, admin),
+				sending("add", "Propose an admin", addAdmin, admin, &cli.BoolFlag{Name: "hand-over",
+					Usage: "Revoke the rights of the operator's own account once the first admin accepts"}),
+				sending("accept", "Accept the admin role for --operator", acceptAdmin),
+				sending("remove", "Remove an admin or cancel a proposal", removeAdmin, admin),
 			}},
-		{Name: "appointee", Usage: "who may do single things for the operator", Description: appointeeHelp,
+		{Name: "appointee", Usage: "Manage the accounts that have specific rights for the operator",
+			Description: appointeeHelp,
 			Subcommands: []*cli.Command{
-				{Name: "list", Usage: "who may do what", Action: answering(listAppointees),
+				{Name: "list", Usage: "List the appointees and their rights", Action: answering(listAppointees),
 					Flags: append(chainFlags(), operatorFlag(), appointee(false))},
-				sending("add", "give somebody rights", func(c *cli.Context) error { return appoint(c, false) },
+				sending("add", "Grant rights to an appointee", func(c *cli.Context) error { return appoint(c, false) },
 					appointee(true), right),
-				sending("remove", "take rights back", func(c *cli.Context) error { return appoint(c, true) },
+				sending("remove", "Revoke rights from an appointee", func(c *cli.Context) error {
+					return appoint(c,
+						true)
+				},
 					appointee(true), right),
 			}},
 	}
@@ -80,7 +87,7 @@ func addAdmin(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	return withAccount(c, "nothing to do: it is an admin, or proposed",
+	return withAccount(c, "nothing to do: the account is already an admin or a proposed admin",
 		func(a *restaking.Account, _ *enrolment) ([]enroll.Step, error) {
 			return a.ProposeAdmin(c.Context, who, c.Bool("hand-over"))
 		})
@@ -88,7 +95,7 @@ func addAdmin(c *cli.Context) error {
 
 func acceptAdmin(c *cli.Context) error {
 	if c.String("operator") == "" {
-		return fmt.Errorf("--operator is missing: the operator whose admin the account becomes")
+		return fmt.Errorf("--operator is missing: pass the operator that proposed this account as an admin")
 	}
 	return withAccount(c, "nothing to do: the account is an admin already",
 		func(a *restaking.Account, e *enrolment) ([]enroll.Step, error) {
@@ -101,7 +108,7 @@ func removeAdmin(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	return withAccount(c, "nothing to do: it is no admin",
+	return withAccount(c, "nothing to do: the account is not an admin",
 		func(a *restaking.Account, _ *enrolment) ([]enroll.Step, error) { return a.RemoveAdmin(who) })
 }
 
@@ -117,7 +124,7 @@ func listAppointees(c *cli.Context) error {
 			for _, r := range rights {
 				fmt.Fprintln(b, r)
 			}
-			return rights, orElse(b, "it has no right"), err
+			return rights, orElse(b, "the account has no rights"), err
 		}
 		all, err := a.Appointees()
 		for _, name := range slices.Sorted(maps.Keys(all)) {
@@ -125,7 +132,7 @@ func listAppointees(c *cli.Context) error {
 				fmt.Fprintf(b, "%-16s %s\n", name, one)
 			}
 		}
-		return all, orElse(b, "nobody has one of the rights that `espresso operator appointee --help` names"), err
+		return all, orElse(b, "no account has any of the rights listed in `espresso operator appointee --help`"), err
 	})
 }
 
@@ -136,12 +143,12 @@ func orElse(b *strings.Builder, nothing string) string {
 	return b.String()
 }
 
-func appoint(c *cli.Context, take bool) error {
+func appoint(c *cli.Context, revoke bool) error {
 	who, err := address(c, "appointee")
 	if err != nil {
 		return err
 	}
-	return withAccount(c, "nothing to do: that is so already",
+	return withAccount(c, "nothing to do: the rights are already as requested",
 		func(a *restaking.Account, e *enrolment) ([]enroll.Step, error) {
 			var rights []restaking.Right
 			for _, text := range c.StringSlice("right") {
@@ -151,6 +158,6 @@ func appoint(c *cli.Context, take bool) error {
 				}
 				rights = append(rights, r)
 			}
-			return a.Appoint(who, rights, take)
+			return a.Appoint(who, rights, revoke)
 		})
 }

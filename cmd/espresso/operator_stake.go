@@ -11,28 +11,30 @@ import (
 	"github.com/espresso-avs/espresso/avs/enroll"
 )
 
-const stakeHelp = `Grows or shrinks what a registered operator has at stake. Amounts are targets, so the command can be
-run again at any time.
+const stakeHelp = `Changes the stake of a registered operator. Amounts are targets, so the command is safe to run
+again.
 
-  --deposit 64      brings the own deposit to 64 tokens; it only grows here: see espresso operator withdrawal
-  --magnitude 0.5   brings the share of the stake that the operator set can slash to a half, up or down
+  --deposit 64     Raises the operator's own deposit to 64 tokens.
+  --magnitude 0.5  Raises or lowers the slashable allocation to half of the stake.
 
-More counts after the operator's allocation delay; less counts after EigenLayer's deallocation
-delay, and can be slashed until then. The stake table follows at the next epoch that reads it. It is
-a dry run unless --broadcast is given.
+To lower the deposit, use "espresso operator withdrawal".
 
-  espresso operator stake --rpc https://… --rpc https://… --deployment config-files/deployments/mainnet.json \
+An increased allocation takes effect after the operator's allocation delay. A decrease takes effect
+after EigenLayer's deallocation delay, and the stake is slashable until then. Voting power changes with
+the next stake table that is read from Ethereum. This is a dry run unless --broadcast is given.
+
+  espresso operator stake --rpc https://… --rpc https://… --deployment deployment.json \
       --ecdsa-keystore keys/ethereum.json --deposit 64 --magnitude 0.5`
 
 func stakeCommand() *cli.Command {
 	return &cli.Command{
-		Name: "stake", Usage: "grow or shrink an operator's stake; a dry run without --broadcast",
+		Name: "stake", Usage: "Change an operator's deposit and allocation",
 		Description: stakeHelp,
 		Flags: append(append(chainFlags(), setFlag(),
 			&cli.StringFlag{Name: "deposit",
-				Usage: "own stake to reach in the strategy, in whole tokens (default: as it is)"},
+				Usage: "Target for the operator's own deposit in the strategy, in whole `TOKENS` (default: unchanged)"},
 			&cli.StringFlag{Name: "magnitude",
-				Usage: "share of the stake to allocate to this AVS, above 0 and up to 1 (default: as it is)"},
+				Usage: "`FRACTION` of the stake to allocate to this AVS, above 0 and at most 1 (default: unchanged)"},
 		), sendFlags()...),
 		Action: answering(restake),
 	}
@@ -40,23 +42,24 @@ func stakeCommand() *cli.Command {
 
 func maxFeeFlag() cli.Flag {
 	return &cli.StringFlag{Name: "max-fee", Value: enroll.FormatUnits(enroll.DefaultMaxFee, 9),
-		Usage: "gwei that a unit of gas may cost at most; a stuck transaction is sent again for more up to this"}
+		Usage: "Maximum fee per unit of gas, in `GWEI`; a stuck transaction is replaced with higher fees up to this " +
+			"limit"}
 }
 
 func restake(c *cli.Context) error {
-	return carryOut(c, func(op *enroll.Operator, ctx context.Context, send bool) ([]enroll.Step, error) {
+	return runOperatorAction(c, func(op *enroll.Operator, ctx context.Context, send bool) ([]enroll.Step, error) {
 		target, err := stakeTarget(c, op)
 		if err != nil {
 			return nil, err
 		}
 		return op.Stake(ctx, target, send)
-	}, "nothing is missing: the share is as asked for, and a deposit only grows here")
+	}, "nothing to do: the allocation is as requested, and this command never lowers a deposit")
 }
 
 func stakeTarget(c *cli.Context, op *enroll.Operator) (enroll.Target, error) {
 	var t enroll.Target
 	if !c.IsSet("deposit") && !c.IsSet("magnitude") {
-		return t, errors.New("nothing to change: give --deposit, --magnitude or both")
+		return t, errors.New("nothing to change: pass --deposit, --magnitude or both")
 	}
 	if c.IsSet("deposit") {
 		unit, err := op.Unit(c.Context)
@@ -70,8 +73,8 @@ func stakeTarget(c *cli.Context, op *enroll.Operator) (enroll.Target, error) {
 	if c.IsSet("magnitude") {
 		share, err := enroll.ParseUnits(c.String("magnitude"), 18)
 		if err != nil || share.Sign() == 0 || share.Cmp(new(big.Int).SetUint64(enroll.FullMagnitude)) > 0 {
-			return t, fmt.Errorf("--magnitude %q: write a share above 0 and up to 1, or leave with `espresso "+
-				"operator deregister`", c.String("magnitude"))
+			return t, fmt.Errorf("invalid --magnitude %q: expected a fraction above 0 and up to 1; to leave, run "+
+				"`espresso operator deregister`", c.String("magnitude"))
 		}
 		t.Magnitude = share.Uint64()
 	}

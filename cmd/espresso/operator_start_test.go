@@ -20,39 +20,39 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 )
 
-// logBuffer is a log that is read while it is written.
+// logBuffer is a log that can be read while it is being written.
 type logBuffer struct {
 	mu  sync.Mutex
 	buf bytes.Buffer
 }
 
-func (d *logBuffer) Write(p []byte) (int, error) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	return d.buf.Write(p)
+func (l *logBuffer) Write(p []byte) (int, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.buf.Write(p)
 }
 
-func (d *logBuffer) has(text string) bool {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	return strings.Contains(d.buf.String(), text)
+func (l *logBuffer) has(text string) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return strings.Contains(l.buf.String(), text)
 }
 
-// newUnregisteredNode is a node with a key that is not in the genesis table, before an Ethereum whose finality is far
-// behind.
-func (r *providerFixture) newUnregisteredNode(
+// newUnregisteredNode prepares a node whose key is not in the genesis table, on an Ethereum chain whose finalized block
+// is far behind the head.
+func (p *providerFixture) newUnregisteredNode(
 	t *testing.T, name string, log *logBuffer,
 ) (operator.Config, operator.Dependencies, operator.Ethereum) {
 	t.Helper()
-	w := r.world
-	key, err := keystore.LoadBLS(r.path(name), mustPassword(t))
+	w := p.world
+	key, err := keystore.LoadBLS(p.path(name), mustPassword(t))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := vault.Init(r.path(name+".vault"), key, w.Start.Domain); err != nil {
+	if err := vault.Init(p.path(name+".vault"), key, w.Start.Domain); err != nil {
 		t.Fatal(err)
 	}
-	signer, err := vault.Open(r.path(name+".vault"), key, w.Start.Domain)
+	signer, err := vault.Open(p.path(name+".vault"), key, w.Start.Domain)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -68,15 +68,16 @@ func (r *providerFixture) newUnregisteredNode(
 	}
 	t.Cleanup(l1.Close)
 	cfg := operator.DefaultConfig()
-	cfg.DataDir, cfg.P2P.Listen, cfg.API.Listen = r.path(name+".data"), []string{"127.0.0.1:0"}, "127.0.0.1:0"
+	cfg.DataDir, cfg.P2P.Listen, cfg.API.Listen = p.path(name+".data"), []string{"127.0.0.1:0"}, "127.0.0.1:0"
 	eth := operator.NewEthereum(l1, w.Deployment)
 	out := operator.Dependencies{Start: start, L1: eth, Keeper: signer, Version: "test", Now: time.Now,
 		Log: zerolog.New(log)}
 	return cfg, out, eth
 }
 
-// Ethereum finalizes a registration after a quarter of an hour. Until then the operator is not told to register.
-func TestAnOperatorThatHasJustJoinedWaits(t *testing.T) {
+// Ethereum takes about 15 minutes to finalize a registration. During that time, the node must not ask its operator to
+// register.
+func TestOperatorRunWaitsForAnUnfinalizedRegistration(t *testing.T) {
 	t.Parallel()
 	r, log := newProviderFixture(t), new(logBuffer)
 	name := r.join(t, " --rpc "+r.world.L1.HTTP())

@@ -12,27 +12,31 @@ import (
 	"github.com/espresso-avs/espresso/avs/restaking"
 )
 
-const withdrawalHelp = `The operator's own stake leaves EigenLayer in two steps: queue it, and complete the withdrawal
-when EigenLayer's delay is over (100,800 blocks on mainnet). Until then it can be slashed, and no longer
-counts for votes. Who falls below the AVS's minimum can be ejected: leave first, or keep that much.
+const withdrawalHelp = `Withdrawing the operator's own stake takes two steps. First queue the withdrawal. Then complete
+it after EigenLayer's withdrawal delay (100,800 blocks on mainnet). Queued stake has no voting power, but
+can still be slashed. An operator that falls below the minimum stake can be ejected, so either deregister
+first or leave at least the minimum.
 
-  espresso operator withdrawal queue --amount 10 …      or --all
-  espresso operator withdrawal status …                 how long to wait
-  espresso operator withdrawal complete …               takes out whatever is ready`
+  espresso operator withdrawal queue --amount 10 …
+  espresso operator withdrawal status …
+  espresso operator withdrawal complete …`
 
 func withdrawalCommand() *cli.Command {
 	return &cli.Command{
-		Name: "withdrawal", Usage: "take the operator's own stake out of EigenLayer", Description: withdrawalHelp,
+		Name: "withdrawal", Usage: "Withdraw the operator's own stake from EigenLayer", Description: withdrawalHelp,
 		Subcommands: []*cli.Command{
-			{Name: "status", Usage: "what waits in the queue, and how long", Action: answering(withdrawals),
-				Flags: append(chainFlags(), operatorFlag())},
-			{Name: "queue", Usage: "begin a withdrawal; a dry run without --broadcast", Action: answering(withdraw),
+			{Name: "status", Usage: "List the queued withdrawals and their remaining delay",
+				Action: answering(withdrawals),
+				Flags:  append(chainFlags(), operatorFlag())},
+			{Name: "queue", Usage: "Queue a withdrawal", Action: answering(withdraw),
 				Flags: append(append(chainFlags(),
-					&cli.StringFlag{Name: "amount", Usage: "in whole tokens, e.g. 10 or 0.5"},
-					&cli.BoolFlag{Name: "all", Usage: "all of the own stake in the strategy"}), sendFlags()...)},
-			{Name: "complete", Usage: "take out whatever is ready; a dry run without --broadcast",
+					&cli.StringFlag{Name: "amount", Usage: "Amount to withdraw, in whole `TOKENS`, such as 10 or 0.5"},
+					&cli.BoolFlag{Name: "all", Usage: "Withdraw the operator's entire deposit in the strategy"}),
+					sendFlags()...)},
+			{Name: "complete", Usage: "Complete all withdrawals whose delay has passed",
 				Action: answering(completeWithdrawals), Flags: append(append(chainFlags(),
-					&cli.BoolFlag{Name: "as-shares", Usage: "put it back into the strategies instead"}),
+					&cli.BoolFlag{Name: "as-shares", Usage: "Return the stake to its strategies instead of receiving " +
+						"tokens"}),
 					sendFlags()...)},
 		},
 	}
@@ -62,7 +66,7 @@ func withdrawals(c *cli.Context) error {
 			}
 		}
 		if len(all) == 0 {
-			b.WriteString("no withdrawal waits")
+			b.WriteString("no withdrawals are queued")
 		}
 		return all, b.String(), nil
 	})
@@ -70,7 +74,7 @@ func withdrawals(c *cli.Context) error {
 
 func withdraw(c *cli.Context) error {
 	if c.Bool("all") == c.IsSet("amount") {
-		return errors.New("say how much: --amount in whole tokens, or --all")
+		return errors.New("pass exactly one of --amount (in whole tokens) and --all")
 	}
 	return withAccount(c, "nothing to withdraw",
 		func(a *restaking.Account, e *enrolment) ([]enroll.Step, error) {
@@ -88,7 +92,7 @@ func withdraw(c *cli.Context) error {
 					return nil, fmt.Errorf("--amount: %w", err)
 				}
 				if tokens.Sign() == 0 {
-					return nil, errors.New("--amount 0 withdraws nothing")
+					return nil, errors.New("--amount must be greater than 0")
 				}
 			}
 			return a.Withdraw(e.cfg.Wallet.Address, strategy, tokens, unit)
@@ -96,7 +100,7 @@ func withdraw(c *cli.Context) error {
 }
 
 func completeWithdrawals(c *cli.Context) error {
-	return withAccount(c, "no withdrawal is ready: `espresso operator withdrawal status` says when",
+	return withAccount(c, "no withdrawal is ready: `espresso operator withdrawal status` shows the remaining delay",
 		func(a *restaking.Account, e *enrolment) ([]enroll.Step, error) {
 			return a.Complete(e.cfg.Wallet.Address, c.Bool("as-shares"))
 		})

@@ -21,9 +21,9 @@ import (
 	"github.com/espresso-avs/espresso/slashing/slasher"
 )
 
-// What a package installs is read by the programs, keeps all state below the program's own directory, and takes keys
-// from where the service gets them.
-func TestPackagedConfigurationsAreWhole(t *testing.T) {
+// Each packaged configuration must load, store all state in the service's own directory, and read its keys from the
+// directory in which the service receives them.
+func TestPackagedConfigurationsAreComplete(t *testing.T) {
 	dir := t.TempDir()
 	out, err := exec.CommandContext(t.Context(), "../../packaging/configure.sh", dir, "/run/PROGRAM/").CombinedOutput()
 	if err != nil {
@@ -63,7 +63,7 @@ func TestPackagedConfigurationsAreWhole(t *testing.T) {
 	}
 }
 
-// A service starts a command that exists, with flags that it has.
+// Each systemd unit must use an existing command and existing flags.
 func TestServicesStartCommandsThatExist(t *testing.T) {
 	units, err := filepath.Glob("../../packaging/debian/units/*.service")
 	if err != nil || len(units) == 0 {

@@ -6,20 +6,31 @@ import (
 	"github.com/espresso-avs/espresso/internal/app/daemon"
 )
 
+const operatorHelp = `To become an operator, create your keys, register, check the setup and start the node:
+
+  espresso keys new --kind ecdsa --keystore keys/ethereum.json
+  espresso keys new --kind bls --keystore keys/bls.json --vault vault --deployment deployment.json
+  espresso operator register --help
+  espresso operator doctor --config operator.yaml
+  espresso operator run --config operator.yaml
+
+Commands that send transactions are dry runs unless you add --broadcast. See docs/operator.md.`
+
 func operatorCommand() *cli.Command {
 	return &cli.Command{
-		Name:  "operator",
-		Usage: "join the operator set, run the node, leave",
+		Name:        "operator",
+		Usage:       "Register an operator, run its node and manage its stake",
+		Description: operatorHelp,
 		Subcommands: []*cli.Command{{
 			Name:  "run",
-			Usage: "run an operator's node",
-			Description: "Reads a configuration such as config-files/operator.yaml, the BLS keystore and the stake " +
-				"table on L1, and votes.\n" +
-				"Without its sign-once record the node observes and signs nothing. Stop it with Ctrl-C or SIGTERM.",
+			Usage: "Run the operator node",
+			Description: "Reads the configuration, unlocks the BLS key, loads the stake table from Ethereum and " +
+				"takes part in consensus. Without an intact safety record, the node follows the chain but does not " +
+				"sign. Stop it with Ctrl-C or SIGTERM.\n\n  espresso operator run --config config-files/operator.yaml",
 			Flags: []cli.Flag{&cli.StringFlag{Name: "config", Value: "config-files/operator.yaml",
-				Usage: "configuration `FILE`"}, &cli.BoolFlag{Name: "stay",
-				Usage: "after a refusal wait for SIGTERM instead of ending: Docker and Kubernetes start everything " +
-					"again"}},
+				Usage: "Configuration `FILE` of the node"}, &cli.BoolFlag{Name: "stay",
+				Usage: "After an error with exit code 1, wait for SIGTERM instead of exiting, so that Docker or " +
+					"Kubernetes does not restart the node"}},
 			Action: staying(untilStopped(func(c *cli.Context) error {
 				return daemon.Operator(c.Context, c.String("config"), endProgram)
 			})),
@@ -30,14 +41,15 @@ func operatorCommand() *cli.Command {
 func aggregatorCommand() *cli.Command {
 	return &cli.Command{
 		Name:  "aggregator",
-		Usage: "carry finality to Ethereum",
+		Usage: "Post checkpoints to the light client contract",
 		Subcommands: []*cli.Command{{
 			Name:  "run",
-			Usage: "post checkpoints until interrupted",
-			Description: "Asks operators for the newest finality proof, verifies it, and posts it to LightClient. If " +
-				"it stops, nothing unsafe happens;\na second start goes on where the first one ended.",
+			Usage: "Post checkpoints until interrupted",
+			Description: "Fetches the latest finality proof from the operators, verifies it and posts it to the " +
+				"LightClient contract. Stopping the aggregator does not affect safety, and it resumes after a " +
+				"restart.\n\n  espresso aggregator run --config config-files/aggregator.yaml",
 			Flags: []cli.Flag{&cli.PathFlag{Name: "config", Value: "config-files/aggregator.yaml",
-				Usage: "configuration `FILE`"}},
+				Usage: "Configuration `FILE` of the aggregator"}},
 			Action: refusing(untilStopped(func(c *cli.Context) error {
 				return daemon.Aggregator(c.Context, c.Path("config"))
 			})),
@@ -48,13 +60,13 @@ func aggregatorCommand() *cli.Command {
 func cocoaCommand() *cli.Command {
 	return &cli.Command{
 		Name:  "cocoa",
-		Usage: "run a relay that carries payloads to operators",
-		Description: "Takes payloads from leaders, sends every operator its share, and serves payloads and " +
-			"namespaces over HTTP. Anybody may run one, nobody has\n" +
-			"to trust it: everything is checked against its commitment. It holds no key. docs/cocoa.md has the API " +
-			"and nginx.",
+		Usage: "Run a Cocoa relay, which delivers payloads to operators",
+		Description: "Receives payloads from leaders, sends each operator its share, and serves payloads and " +
+			"namespaces over HTTP. Anyone can run a relay. It holds no key and is not trusted, because all data is " +
+			"verified against its commitment. See docs/cocoa.md for the API and the nginx setup.\n\n  espresso cocoa " +
+			"--config config-files/cocoa.yaml",
 		Flags: []cli.Flag{&cli.PathFlag{Name: "config", Value: "config-files/cocoa.yaml",
-			Usage: "configuration `FILE`"}},
+			Usage: "Configuration `FILE` of the relay"}},
 		Action: refusing(untilStopped(func(c *cli.Context) error {
 			return daemon.Relay(c.Context, c.Path("config"))
 		})),
@@ -64,13 +76,14 @@ func cocoaCommand() *cli.Command {
 func builderCommand() *cli.Command {
 	return &cli.Command{
 		Name:  "builder",
-		Usage: "sell payloads to leaders, with bundles that stand in one block or in none",
+		Usage: "Build payloads with atomic bundles and offer them to leaders",
 		Subcommands: []*cli.Command{{
-			Name: "run", Usage: "take transactions and bundles, answer leaders, until interrupted",
-			Description: "Anybody may run one; nobody has to trust it. Its Ethereum account signs offers, and its " +
-				"deposit pays them: espresso market deposit. docs/market.md has the API.",
+			Name: "run", Usage: "Accept transactions and bundles, and serve offers until interrupted",
+			Description: "Anyone can run a builder, and leaders do not need to trust it. Its Ethereum account signs " +
+				"the offers, and its deposit pays their fees (see \"espresso market deposit\"). See docs/market.md " +
+				"for the API.\n\n  espresso builder run --config config-files/builder.yaml",
 			Flags: []cli.Flag{&cli.PathFlag{Name: "config", Value: "config-files/builder.yaml",
-				Usage: "configuration `FILE`"}},
+				Usage: "Configuration `FILE` of the builder"}},
 			Action: refusing(untilStopped(func(c *cli.Context) error {
 				return daemon.Builder(c.Context, c.Path("config"))
 			})),
@@ -81,11 +94,12 @@ func builderCommand() *cli.Command {
 func nodeCommand() *cli.Command {
 	return &cli.Command{
 		Name:  "node",
-		Usage: "follow the chain without stake, keep it, and serve its API",
-		Description: "Anybody may run one; it holds no key, trusts no operator, and verifies everything against the " +
-			"genesis stake table.\ndocs/rollups.md says what it keeps and how teams query it.",
+		Usage: "Run a full node, which stores the chain and serves the query API",
+		Description: "Anyone can run a full node. It needs no key or stake, and verifies all data from operators, " +
+			"starting from the genesis stake table. See docs/rollups.md for its storage options and API.\n\n  " +
+			"espresso node --config config-files/node.yaml",
 		Flags: []cli.Flag{&cli.PathFlag{Name: "config", Value: "config-files/node.yaml",
-			Usage: "configuration `FILE`"}},
+			Usage: "Configuration `FILE` of the full node"}},
 		Action: refusing(untilStopped(func(c *cli.Context) error {
 			return daemon.Node(c.Context, c.Path("config"), endProgram)
 		})),

@@ -24,7 +24,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault/remote"
 )
 
-// deployedShell has a deployment file and a BLS key whose vault voted in view 5.
+// deployedShell returns a shell with a deployment file and a BLS key that has voted in view 5.
 func deployedShell(t *testing.T) (*shell, types.Domain) {
 	t.Helper()
 	s := newShell(t)
@@ -51,7 +51,7 @@ func voteIn(view types.View) types.Vote {
 	return types.Vote{Slot: types.Slot{View: view}, Block: types.Hash{1}, Justify: types.Rank{View: view - 1}}
 }
 
-// recordOf is the record of a consensus machine that voted last like this.
+// recordOf returns the safety record of a replica whose last vote was v.
 func recordOf(v types.Vote) []byte {
 	r := hotshot.NewRecord(types.Hash{1})
 	r.Vote, r.Voted, r.HighestJustify, r.HighQC.Slot.View = &v, v.Slot.View, v.Justify, v.Justify.View
@@ -83,9 +83,10 @@ func TestProtectionMovesToAnotherMachine(t *testing.T) {
 	const with = " --keystore @bls.json --password-file @password --deployment @deployment.json"
 	s.says("keys protect show --vault @vault", "armed above epoch/era/view 0/0/5")
 	s.says("keys list --dir @. --vault @vault", "armed above epoch/era/view 0/0/5")
-	s.refused("keys protect show --vault @nowhere", "there is no vault") // a slip of the pen is no lost record
+	// A mistyped path must not be reported as a lost record.
+	s.refused("keys protect show --vault @nowhere", "there is no vault")
 	s.refused("keys protect show --vault @.", "there is no vault")
-	s.refused("keys protect export --vault @nowhere --out @p.json"+with, "there is no vault")
+	s.refused("keys protect export --vault @nowhere --out @p.json"+with, "no slashing protection database")
 	s.says("keys protect export --vault @vault --out @early.json"+with, "still signs")
 	s.says("keys protect export --vault @vault --out @p.json --retire"+with, "retired at epoch/era/view 0/0/5")
 	s.refused("keys protect export --vault @vault --out @p.json"+with, "file exists")
@@ -129,9 +130,8 @@ func TestProtectionMovesToAnotherMachine(t *testing.T) {
 	s.says("keys protect show --vault @there", "observing")
 }
 
-// TestAPartOfAFileIsNoProtection: without the vote that the record shows, the vault does not sign until nothing old can
-// be signed.
-func TestAPartOfAFileIsNoProtection(t *testing.T) {
+// If the file lacks the vote that its record refers to, the key must not sign until it has recovered.
+func TestProtectImportTreatsAPartialFileAsALostRecord(t *testing.T) {
 	s, domain := deployedShell(t)
 	const with = " --keystore @bls.json --password-file @password --deployment @deployment.json"
 	s.must("keys protect export --vault @vault --out @p.json --retire" + with)
@@ -162,7 +162,7 @@ func TestAPartOfAFileIsNoProtection(t *testing.T) {
 	}
 }
 
-func TestProtectionIsRefusedInASentence(t *testing.T) {
+func TestProtectExplainsRejectedInput(t *testing.T) {
 	s, domain := deployedShell(t)
 	const with = " --keystore @bls.json --password-file @password --deployment @deployment.json"
 	s.must("keys protect export --vault @vault --out @p.json" + with)
@@ -186,7 +186,7 @@ func TestProtectionIsRefusedInASentence(t *testing.T) {
 	}
 }
 
-// signer runs the command in this process until the test ends; the channel gives its exit.
+// signer runs the command in this process until ctx ends. The channel receives its result.
 func (s *shell) signer(ctx context.Context, line string) <-chan error {
 	app := &cli.App{Name: "espresso", Writer: new(bytes.Buffer), ErrWriter: new(bytes.Buffer),
 		ExitErrHandler: func(*cli.Context, error) {},
@@ -286,7 +286,7 @@ func TestSignerConfiguration(t *testing.T) {
 	}
 }
 
-func TestAnotherKeysVaultIsRefusedBeforeThereIsAKey(t *testing.T) {
+func TestKeysNewRejectsAUsedVaultBeforeCreatingTheKey(t *testing.T) {
 	s, _ := deployedShell(t)
 	s.refused("keys new --kind bls --keystore @second.json --password-file @password --deployment @deployment.json "+
 		"--vault @vault", "directory of its own")

@@ -18,7 +18,8 @@ import (
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
-// explained has a sentence for the codes whose packages keep one; the others have it behind the constant.
+// explained returns the descriptions of the reason codes whose packages provide them. The other codes are described by
+// the comment on their constant.
 func explained() map[string]string {
 	out := map[string]string{}
 	for _, r := range append(verify.Reasons(), evidence.Reasons()...) {
@@ -30,7 +31,7 @@ func explained() map[string]string {
 	return out
 }
 
-// docs/reasons.md is made from the constants in the code: every refusal has one code, and every code one sentence.
+// docs/reasons.md is generated from the constants in the code. Each code must be unique and have a description.
 func TestReasonsDocument(t *testing.T) {
 	sentences, seen := explained(), map[string]string{}
 	var doc bytes.Buffer
@@ -75,7 +76,7 @@ func TestReasonsDocument(t *testing.T) {
 	}
 }
 
-// listItem is one of a Markdown list, within 120 columns.
+// listItem formats text as a Markdown list item, wrapped at 120 columns.
 func listItem(text string) string {
 	out, line := "", "-"
 	for word := range strings.FieldsSeq(text) {
@@ -89,7 +90,7 @@ func listItem(text string) string {
 
 type reasonConstant struct{ code, comment string }
 
-// reasonConstants are the string constants of a type named Reason, or with that word in front.
+// reasonConstants returns the string constants in dir whose type is Reason or whose name starts with Reason.
 func reasonConstants(t *testing.T, dir string) []reasonConstant {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(dir, "*.go"))

@@ -21,9 +21,9 @@ import (
 	"github.com/espresso-avs/espresso/slashing/cases"
 )
 
-// The devnet of each release goes on above its old height, in one process and with a process for every program, and
-// each operator proves every transaction of before. The slasher and the operators still have their cases.
-func TestADevnetOfEveryReleaseGoesOn(t *testing.T) {
+// The devnet data of each release must resume above its old height, both in one process and with a process per service.
+// Every operator must still prove the earlier transactions, and the stored evidence must survive.
+func TestDevnetOfEveryReleaseResumes(t *testing.T) {
 	t.Parallel()
 	for _, r := range released.All {
 		for name, processes := range map[string]bool{"one process": false, "processes": true} {
@@ -32,7 +32,8 @@ func TestADevnetOfEveryReleaseGoesOn(t *testing.T) {
 				awaitSockets(t, dir)
 				cfg := testDevnet(func(c *devnet.Config) {
 					c.DataDir, c.Processes, c.Timeout = dir, processes, time.Second
-					// Its payloads are kept for its window, under 300 L1 blocks: faster ones outrun a busy machine.
+					// Payloads are retained for fewer than 300 L1 blocks, so faster blocks could expire them on a busy
+					// machine.
 					c.BlockTime = time.Second
 				})
 				resumed(t, cfg, func(ctx context.Context, out *events) error { return provesAll(ctx, t, r, dir, out) })
@@ -46,8 +47,8 @@ func TestADevnetOfEveryReleaseGoesOn(t *testing.T) {
 	}
 }
 
-// awaitSockets waits until nobody listens where the old devnet's operators did: their sockets stand on its Ethereum, so
-// two runs of this test on one machine take turns.
+// awaitSockets waits until the ports of the old devnet's operators are free. The ports are registered on its Ethereum
+// chain and cannot change, so two runs of this test on one machine take turns.
 func awaitSockets(t *testing.T, dir string) {
 	t.Helper()
 	raw, err := os.ReadFile(filepath.Join(dir, "sockets.json"))
@@ -63,7 +64,7 @@ func awaitSockets(t *testing.T, dir string) {
 	}
 }
 
-// resumed runs a devnet until checked has seen enough of it, which begins when blocks and a checkpoint came.
+// resumed runs a devnet until it has produced blocks and a checkpoint, calls checked, and then stops it.
 func resumed(t *testing.T, cfg devnet.Config, checked func(context.Context, *events) error) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
@@ -88,7 +89,7 @@ func resumed(t *testing.T, cfg devnet.Config, checked func(context.Context, *eve
 	}
 }
 
-// provesAll asks every operator for the transactions that a release has left, each with its proof.
+// provesAll fetches the release's transactions from every operator and verifies their proofs.
 func provesAll(ctx context.Context, t *testing.T, r released.Devnet, dir string, out *events) error {
 	verifier, err := follower(ctx, filepath.Join(dir, "deployment.json"), out.last(t, "l1")["http"].(string))
 	if err != nil {
@@ -118,7 +119,7 @@ func provesAll(ctx context.Context, t *testing.T, r released.Devnet, dir string,
 	return nil
 }
 
-// follower verifies against the stake table that Ethereum has for the first epoch.
+// follower returns a verifier that trusts the genesis stake table on Ethereum.
 func follower(ctx context.Context, deployment, l1 string) (*client.Verifier, error) {
 	d, err := deploy.Load(deployment)
 	if err != nil {
@@ -140,7 +141,7 @@ func follower(ctx context.Context, deployment, l1 string) (*client.Verifier, err
 	return client.NewFollower(client.NewChain(start.Domain, start.Params, first)), nil
 }
 
-// values are one field of all events of a name.
+// values returns the given field of every event with the given name.
 func (e *events) values(name, field string) (out []string) {
 	e.mu.Lock()
 	defer e.mu.Unlock()

@@ -18,7 +18,7 @@ type shownRewards struct {
 	Root     *restaking.Root      `json:"newest_root,omitempty"`
 	Claimer  common.Address       `json:"claimer"`
 	Operator *common.Address      `json:"delegated_to,omitempty"`
-	Splits   []restaking.Split    `json:"splits,omitempty"` // of the operator
+	Splits   []restaking.Split    `json:"splits,omitempty"` // The splits of Operator.
 	Earnings []restaking.Earnings `json:"earnings,omitempty"`
 	Pending  []restaking.Pending  `json:"pending,omitempty"`
 }
@@ -96,7 +96,7 @@ func (r shownRewards) amountsText(c *cli.Context, chain enroll.Chain) string {
 	b := new(strings.Builder)
 	for _, e := range r.Earnings {
 		left := e.Left()
-		if left.Sign() < 0 { // the file is for an older root than the last claim
+		if left.Sign() < 0 { // The file is for an older root than the last claim.
 			left.SetUint64(0)
 		}
 		fmt.Fprintf(b, "earned    %s, unclaimed %s (token %s)\n", formatTokens(c, chain, e.Token, e.Earned.Int),

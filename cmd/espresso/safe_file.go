@@ -36,7 +36,7 @@ const (
 type safeBatch struct {
 	Version      string   `json:"version"`
 	ChainID      string   `json:"chainId"`
-	CreatedAt    int64    `json:"createdAt"` // milliseconds
+	CreatedAt    int64    `json:"createdAt"` // Unix time in milliseconds.
 	Meta         safeMeta `json:"meta"`
 	Transactions []safeTx `json:"transactions"`
 }

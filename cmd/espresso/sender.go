@@ -65,7 +65,7 @@ func journalTransactions(command *cli.Command) {
 // listenFlag is for a command that keeps sending until it is stopped.
 func listenFlag() cli.Flag {
 	return &cli.StringFlag{Name: "listen",
-		Usage: "serve /healthz and /metrics, with the account's balance, on `HOST:PORT`"}
+		Usage: "Serve /healthz and /metrics, including the account's balance, on `HOST:PORT`"}
 }
 
 func definesFlag(command *cli.Command, name string) bool {
@@ -124,7 +124,8 @@ func feeLimit(c *cli.Context) (*big.Int, error) {
 	}
 	limit, err := enroll.ParseUnits(text, 9)
 	if err != nil || limit.Sign() == 0 {
-		return nil, fmt.Errorf("--max-fee %q: write gwei for a unit of gas, e.g. 100", text)
+		return nil, fmt.Errorf("invalid --max-fee %q: expected a positive amount of gwei per unit of gas, such as 100",
+			text)
 	}
 	return limit, nil
 }
@@ -187,7 +188,7 @@ func actionOf(c *cli.Context) string {
 		}
 	}
 	slices.Sort(parts)
-	_, command, _ := strings.Cut(c.Command.HelpName, " ") // without the name of the binary
+	_, command, _ := strings.Cut(c.Command.HelpName, " ") // Drop the name of the binary.
 	return strings.Join(slices.Concat([]string{command}, parts, c.Args().Slice()), " ")
 }
 

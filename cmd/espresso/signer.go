@@ -11,40 +11,42 @@ import (
 	"github.com/espresso-avs/espresso/internal/configfile"
 )
 
-const signerHelp = `The signer holds the BLS key, and the record of what it signed, in a process or on a machine of its
-own; the operator's node then holds neither. It builds every message itself and refuses a second one
-for a slot, whatever the node asks.
+const signerHelp = `The remote signer holds the BLS key and its slashing protection database in a separate process
+or on a separate machine, so the node needs neither. The signer constructs every message itself, and
+rejects conflicting messages regardless of what the node requests.
 
-  espresso signer certs --out certs        once: a certificate for each side, pinned by the other
+Generate the TLS certificates once. Each side pins the other's certificate. Then start the signer:
+
+  espresso signer certs --out certs
   espresso signer run --config signer.yaml
 
-Exit codes: 0 stopped, 1 refused (the message says what to change), 2 broken (the disk: look, then
-start it again).`
+Exit codes: 0 stopped, 1 rejected (the error message explains what to change), 2 runtime error (check
+the disk before restarting).`
 
 func signerCommand() *cli.Command {
 	return &cli.Command{
-		Name: "signer", Usage: "hold the BLS key outside the operator's node", Description: signerHelp,
+		Name: "signer", Usage: "Run a remote signer for the operator's BLS key", Description: signerHelp,
 		Subcommands: []*cli.Command{
 			{
-				Name: "run", Usage: "sign for one node until interrupted",
-				Description: "Every flag has a place in the configuration file, which it overrides. Logs are JSON on " +
-					"standard error, with a line about health every minute.",
+				Name: "run", Usage: "Sign for one node until interrupted",
+				Description: "Each flag overrides the corresponding key in the configuration file. The signer writes " +
+					"JSON logs to standard error, including a health summary every minute.",
 				Flags: []cli.Flag{
-					&cli.PathFlag{Name: "config", Usage: "configuration `FILE`, such as config-files/signer.yaml"},
+					&cli.PathFlag{Name: "config", Usage: "Configuration `FILE`, such as config-files/signer.yaml"},
 					deploymentFlag(false),
-					&cli.PathFlag{Name: "keystore", Usage: "the BLS keystore"},
+					&cli.PathFlag{Name: "keystore", Usage: "BLS keystore `FILE`"},
 					&cli.PathFlag{Name: "password-file",
-						Usage: "its first line is the keystore's password (default: ask)"},
-					&cli.PathFlag{Name: "vault", Usage: "directory of the key's safety record"},
-					&cli.StringFlag{Name: "listen", Usage: "`HOST:PORT` for the node"},
+						Usage: "`FILE` whose first line is the keystore's password (default: prompt)"},
+					&cli.PathFlag{Name: "vault", Usage: "`DIR` of the slashing protection database"},
+					&cli.StringFlag{Name: "listen", Usage: "`HOST:PORT` on which to accept the node's connection"},
 					&cli.StringFlag{Name: "health-listen", Usage: "`HOST:PORT` that serves /healthz and /metrics"},
-					&cli.PathFlag{Name: "cert", Usage: "the signer's own certificate"},
-					&cli.PathFlag{Name: "cert-key", Usage: "its key"},
+					&cli.PathFlag{Name: "cert", Usage: "TLS certificate `FILE` of the signer"},
+					&cli.PathFlag{Name: "cert-key", Usage: "Private key `FILE` for --cert"},
 					&cli.PathFlag{Name: "node-cert",
-						Usage: "the certificate of the node, the only one that may connect"},
+						Usage: "TLS certificate `FILE` of the only node that may connect"},
 					&cli.BoolFlag{Name: "comeback",
-						Usage: "after a lost record: let the node say what a quorum of operators answered (once; " +
-							"leave it out afterwards)"},
+						Usage: "Recover a lost safety record by trusting the node's report of a quorum of operators; " +
+							"remove the flag after the recovery"},
 				},
 				Action: refusing(untilStopped(func(c *cli.Context) error {
 					cfg, err := loadSigner(c)
@@ -55,25 +57,25 @@ func signerCommand() *cli.Command {
 				})),
 			},
 			{
-				Name: "certs", Usage: "make the two certificates and their keys",
-				Description: "Writes signer.crt and signer.key for the signer, node.crt and node.key for the node. " +
-					"Each side needs its own pair and the other one's .crt.",
+				Name: "certs", Usage: "Generate TLS certificates for the signer and the node",
+				Description: "Writes signer.crt and signer.key for the signer, and node.crt and node.key for the " +
+					"node. Each side needs its own pair and the other side's .crt file.",
 				Flags: []cli.Flag{&cli.PathFlag{Name: "out", Required: true,
-					Usage: "directory to write to; nothing is overwritten"}},
+					Usage: "Output `DIR`; existing files are never overwritten"}},
 				Action: refusing(makeCerts),
 			},
 		},
 	}
 }
 
-// signerPaths are the files that flags name, too.
+// signerPaths maps the name of each path flag to the configuration field that it overrides.
 func signerPaths(s *daemon.SignerConfig) map[string]*string {
 	return map[string]*string{"deployment": &s.Deployment, "keystore": &s.Keystore, "password-file": &s.PasswordFile,
 		"vault": &s.Vault,
 		"cert":  &s.TLS.Certificate, "cert-key": &s.TLS.Key, "node-cert": &s.TLS.NodeCertificate}
 }
 
-// loadSigner reads the file, if there is one, and lays the flags over it.
+// loadSigner reads --config, if it is given, applies the other flags on top, and validates the result.
 func loadSigner(c *cli.Context) (daemon.SignerConfig, error) {
 	s := daemon.SignerConfig{LogLevel: "info"}
 	if file := c.Path("config"); file != "" {
@@ -103,8 +105,8 @@ func makeCerts(c *cli.Context) error {
 		return err
 	}
 	_, err := fmt.Fprintf(c.App.Writer,
-		"signer   %[1]s/signer.crt and %[1]s/signer.key stay with the signer, which also needs %[1]s/node.crt\nnode   "+
-			"  %[1]s/node.crt and %[1]s/node.key go to the node, which also needs %[1]s/signer.crt\n\nWhoever has "+
-			"node.key can use the signer.\n", dir)
+		"The signer needs %[1]s/signer.crt, %[1]s/signer.key and %[1]s/node.crt.\nThe node needs %[1]s/node.crt, "+
+			"%[1]s/node.key and %[1]s/signer.crt.\n\n"+
+			"Protect node.key, because anyone who has it can use the signer.\n", dir)
 	return err
 }

@@ -17,38 +17,40 @@ import (
 	"github.com/espresso-avs/espresso/core/sim"
 )
 
-// simCommand is the simulator for people: the real consensus in a deterministic world (core/sim).
+// simCommand returns the commands that run the consensus code in the deterministic simulator of core/sim.
 func simCommand() *cli.Command {
 	scenario := &cli.StringFlag{Name: "scenario", Value: "twins",
-		Usage: "`NAME` of the family of schedules, see espresso sim list"}
+		Usage: "`NAME` of the scenario; see 'espresso sim list'"}
 	seed := &cli.Uint64Flag{Name: "seed", Required: true, Usage: "`SEED` of the schedule"}
-	asJSON := &cli.BoolFlag{Name: "json", Usage: "print JSON"}
+	asJSON := jsonFlag()
 	return &cli.Command{
 		Name:  "sim",
-		Usage: "the real consensus in a simulated world: run seeds, replay one, tell its story",
-		Description: "Everything that happens follows from the scenario and the seed: delays, losses, partitions, " +
-			"crashes, Byzantine operators, the L1.\n" +
-			"Exit code 1: a law was broken; the line says which seed replays it.",
+		Usage: "Run consensus in a deterministic simulator",
+		Description: "Runs the real consensus code on a simulated network. The scenario and the seed determine all " +
+			"delays, message losses, partitions, crashes, Byzantine operators and L1 events.\n\n  espresso sim run " +
+			"--scenario twins --seeds 100\n  espresso sim story --scenario twins --seed 7\n\nExit code 1 means that " +
+			"an invariant was violated. The error message names the seed that reproduces it.",
 		Subcommands: []*cli.Command{
-			{Name: "list", Usage: "the scenarios", Action: simList},
+			{Name: "list", Usage: "List the scenarios", Action: simList},
 			{
-				Name: "run", Usage: "play many seeds and stop at the first that breaks a law", Action: simRun,
+				Name: "run", Usage: "Run many seeds, and stop at the first invariant violation", Action: simRun,
 				Flags: []cli.Flag{
 					scenario, asJSON,
-					&cli.Uint64Flag{Name: "seeds", Value: 1000, Usage: "how many"},
-					&cli.Uint64Flag{Name: "from", Usage: "the first `SEED`"},
-					&cli.DurationFlag{Name: "for", Usage: "stop after this time instead of a number of seeds"},
-					&cli.IntFlag{Name: "workers", Value: runtime.GOMAXPROCS(0), Usage: "goroutines"},
+					&cli.Uint64Flag{Name: "seeds", Value: 1000, Usage: "Number of seeds to run"},
+					&cli.Uint64Flag{Name: "from", Usage: "First `SEED` to run"},
+					&cli.DurationFlag{Name: "for", Usage: "Run for this long instead of for a number of seeds"},
+					&cli.IntFlag{Name: "workers", Value: runtime.GOMAXPROCS(0), Usage: "Number of seeds to run in " +
+						"parallel"},
 				},
 			},
-			{Name: "replay", Usage: "play one seed twice: the result, and whether both went the same way",
+			{Name: "replay", Usage: "Run one seed twice, and check that both runs are identical",
 				Action: simReplay, Flags: []cli.Flag{scenario, seed, asJSON}},
 			{
-				Name: "story", Usage: "play one seed and say what happened", Action: simStory,
+				Name: "story", Usage: "Run one seed and print a trace of its events", Action: simStory,
 				Flags: []cli.Flag{
 					scenario, seed, asJSON,
-					&cli.StringSliceFlag{Name: "who", Usage: "only these `REPLICAS`"},
-					&cli.BoolFlag{Name: "all", Usage: "with every view entered and every message refused"},
+					&cli.StringSliceFlag{Name: "who", Usage: "Only print the events of these `REPLICAS`"},
+					&cli.BoolFlag{Name: "all", Usage: "Also print every view change and every rejected message"},
 				},
 			},
 			simCostCommand(),
@@ -59,7 +61,7 @@ func simCommand() *cli.Command {
 func simConfig(c *cli.Context) (sim.Config, error) {
 	s, ok := sim.Named(c.String("scenario"))
 	if !ok {
-		return sim.Config{}, cli.Exit(fmt.Sprintf("no scenario %q; see espresso sim list", c.String("scenario")),
+		return sim.Config{}, cli.Exit(fmt.Sprintf("unknown scenario %q; see espresso sim list", c.String("scenario")),
 			exitRefused)
 	}
 	return s.Config()
@@ -74,7 +76,7 @@ func simList(c *cli.Context) error {
 	return nil
 }
 
-// simSummary is what a run of many seeds adds up.
+// simSummary holds the totals of `sim run`.
 type simSummary struct {
 	Scenario  string   `json:"scenario"`
 	Schedules uint64   `json:"schedules"`
@@ -111,7 +113,7 @@ func simRun(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	debug.SetGCPercent(800) // worlds are small and short-lived
+	debug.SetGCPercent(800) // Each run allocates little and is short-lived, so collect garbage less often.
 	seeds, began := c.Uint64("seeds"), time.Now()
 	if c.IsSet("for") {
 		seeds = ^uint64(0) - c.Uint64("from")
@@ -122,7 +124,7 @@ func simRun(c *cli.Context) error {
 		return r.Violation == "" && (!c.IsSet("for") || time.Since(began) < c.Duration("for"))
 	})
 	if err != nil {
-		return fmt.Errorf("play %s: %w", out.Scenario, err)
+		return fmt.Errorf("simulate scenario %s: %w", out.Scenario, err)
 	}
 	out.Seconds = time.Since(began).Seconds()
 	out.PerSecond = float64(out.Schedules) / out.Seconds
@@ -155,19 +157,20 @@ func simReplay(c *cli.Context) error {
 	var results [2]sim.Result
 	for i := range results {
 		if results[i], err = sim.Run(cfg, c.Uint64("seed")); err != nil {
-			return fmt.Errorf("play seed %d: %w", c.Uint64("seed"), err)
+			return fmt.Errorf("simulate seed %d: %w", c.Uint64("seed"), err)
 		}
 	}
 	r := results[0]
 	if r.Trace != results[1].Trace {
-		return fmt.Errorf("seed %d went two ways: traces %x and %x", r.Seed, r.Trace, results[1].Trace)
+		return fmt.Errorf("seed %d is not deterministic: its runs have the traces %x and %x", r.Seed, r.Trace,
+			results[1].Trace)
 	}
 	if c.Bool("json") {
 		err = printJSON(c.App.Writer, r)
 	} else {
 		_, err = fmt.Fprintf(c.App.Writer,
-			"seed %d, twice the same: trace %016x, %d steps, %.1f s of virtual time, height %d, epoch %d, era %d, %d "+
-				"crashes, %d messages, %d accusations, longest gap %.1f s\n",
+			"seed %d, both runs identical: trace %016x, %d steps, %.1f s of virtual time, height %d, epoch %d, era "+
+				"%d, %d crashes, %d messages, %d accusations, longest gap %.1f s\n",
 			r.Seed, r.Trace, r.Steps, float64(r.VirtualMs)/1000, r.Decided, r.Epoch, r.Era, r.Crashes, r.Messages,
 			r.Accused, float64(r.GapMs)/1000)
 	}
@@ -183,24 +186,24 @@ func simStory(c *cli.Context) error {
 		return err
 	}
 	who, all := c.StringSlice("who"), c.Bool("all")
-	var broken error
+	var writeErr error
 	cfg.Story = func(l sim.StoryLine) {
 		quiet := !all && (l.What == "refuses" || l.What == "enters")
-		if broken != nil || quiet || len(who) > 0 && l.Who != "" && !slices.Contains(who, l.Who) {
+		if writeErr != nil || quiet || len(who) > 0 && l.Who != "" && !slices.Contains(who, l.Who) {
 			return
 		}
 		if c.Bool("json") {
-			broken = json.NewEncoder(c.App.Writer).Encode(l)
+			writeErr = json.NewEncoder(c.App.Writer).Encode(l)
 			return
 		}
-		_, broken = fmt.Fprintln(c.App.Writer, strings.TrimRight(l.String(), " "))
+		_, writeErr = fmt.Fprintln(c.App.Writer, strings.TrimRight(l.String(), " "))
 	}
 	r, err := sim.Run(cfg, c.Uint64("seed"))
 	if err != nil {
-		return fmt.Errorf("play seed %d: %w", c.Uint64("seed"), err)
+		return fmt.Errorf("simulate seed %d: %w", c.Uint64("seed"), err)
 	}
-	if broken != nil {
-		return fmt.Errorf("write the story: %w", broken)
+	if writeErr != nil {
+		return fmt.Errorf("write the trace: %w", writeErr)
 	}
 	if r.Violation != "" {
 		return cli.Exit(r.Violation, exitRefused)
@@ -208,8 +211,8 @@ func simStory(c *cli.Context) error {
 	return nil
 }
 
-// sweep plays seeds from..from+n-1 on several goroutines and gives each result to report, one at a time and in no
-// order. It ends early when report says so, or with the context.
+// sweep runs n seeds, starting at from, on several goroutines. It passes the results to report one at a time, in no
+// particular order. It stops early if report returns false, a run fails or ctx ends.
 func sweep(ctx context.Context, cfg sim.Config, from, n uint64, workers int,
 	report func(sim.Result) (more bool)) error {
 	var next atomic.Uint64

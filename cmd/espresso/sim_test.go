@@ -12,7 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/core/sim"
 )
 
-// simulate runs espresso sim with arguments and gives what it printed.
+// simulate runs `espresso sim` with the arguments and returns its output.
 func simulate(t *testing.T, args ...string) (string, error) {
 	t.Helper()
 	var out bytes.Buffer
@@ -22,7 +22,7 @@ func simulate(t *testing.T, args ...string) (string, error) {
 	return out.String(), err
 }
 
-func TestSimRunAddsSchedulesUp(t *testing.T) {
+func TestSimRunSumsTheSchedules(t *testing.T) {
 	out, err := simulate(t, "run", "--scenario", "twins", "--seeds", "10", "--json")
 	if err != nil {
 		t.Fatal(err)
@@ -36,8 +36,8 @@ func TestSimRunAddsSchedulesUp(t *testing.T) {
 	}
 }
 
-// The run of a scenario that must break ends with code 1 and the seed, which replays to the same violation.
-func TestSimFindsReplaysAndTellsAFork(t *testing.T) {
+// A scenario that must fork exits with code 1 and names a seed, which reproduces the same violation.
+func TestSimFindsReplaysAndTracesAFork(t *testing.T) {
 	_, err := simulate(t, "run", "--scenario", "fork", "--seeds", "2000", "--workers", "1")
 	var coded cli.ExitCoder
 	if !errors.As(err, &coded) || coded.ExitCode() != exitRefused {
@@ -46,7 +46,7 @@ func TestSimFindsReplaysAndTellsAFork(t *testing.T) {
 	words := strings.Fields(err.Error())
 	seed := words[len(words)-1]
 	if out, err := simulate(t, "replay", "--scenario", "fork", "--seed", seed); err == nil ||
-		!strings.Contains(out, "twice the same") {
+		!strings.Contains(out, "both runs identical") {
 		t.Fatalf("replay: %v, %s", err, out)
 	}
 	story, err := simulate(t, "story", "--scenario", "fork", "--seed", seed)
@@ -71,7 +71,7 @@ func TestSimNamesItsScenarios(t *testing.T) {
 	}
 }
 
-// TestSimCost: the table has the leader and everybody wherever votes go, and the inner nodes of the tree.
+// The table has rows for the leader and the voters in every mode, and for the inner nodes of the tree.
 func TestSimCost(t *testing.T) {
 	out, err := simulate(t, "cost", "--n", "16", "--blocks", "5")
 	if err != nil {
@@ -81,7 +81,7 @@ func TestSimCost(t *testing.T) {
 	for line := range strings.Lines(out) {
 		rows[strings.Fields(line)[0]]++
 	}
-	if rows["leader"] != 3 || rows["everybody"] != 3 || rows["inner"] != 1 {
+	if rows["leader"] != 3 || rows["every"] != 3 || rows["inner"] != 1 {
 		t.Fatal(out)
 	}
 	if _, err := simulate(t, "cost", "--n", "1"); err == nil {

@@ -16,48 +16,56 @@ import (
 	"github.com/espresso-avs/espresso/slashing/slasher"
 )
 
+const evidenceFileHelp = "FILE contains the evidence as 0x-prefixed hex. Pass - to read standard input."
+
 func slasherCommand() *cli.Command {
-	config := &cli.PathFlag{Name: "config", Value: "config-files/slasher.yaml", Usage: "configuration `FILE`"}
-	broadcast := &cli.BoolFlag{Name: "broadcast", Usage: "send transactions; without it everything is only simulated"}
-	asJSON := &cli.BoolFlag{Name: "json", Usage: "write JSON"}
+	config := &cli.PathFlag{Name: "config", Value: "config-files/slasher.yaml",
+		Usage: "Configuration `FILE` of the slasher"}
+	broadcast := broadcastFlag()
+	asJSON := jsonFlag()
 	return &cli.Command{
 		Name:        "slasher",
-		Usage:       "turn evidence of equivocation into a slash",
+		Usage:       "Collect evidence of slashable offenses and submit it to Ethereum",
 		Description: slashableHelp,
 		Subcommands: []*cli.Command{
 			{
-				Name: "run", Usage: "collect evidence and slash until interrupted",
+				Name: "run", Usage: "Collect and submit evidence until interrupted",
 				Flags: []cli.Flag{config, broadcast}, Action: refusing(untilStopped(func(c *cli.Context) error {
 					return daemon.Slasher(c.Context, c.Path("config"), c.Bool("broadcast"))
 				})),
-				Description: "Verifies and stores every case, simulates it, and with --broadcast (or broadcast: " +
-					"true) submits it and follows it to its confirmations.",
+				Description: "Verifies, stores and simulates all evidence that the operators report. With " +
+					"--broadcast, or broadcast: true in the configuration, it also submits the evidence and waits " +
+					"for its confirmations.\n\n  espresso slasher run --config config-files/slasher.yaml --broadcast",
 			},
 			{
-				Name: "verify", Usage: "judge one piece of evidence",
-				ArgsUsage: "FILE (0x-prefixed hex; - reads standard input)",
-				Flags:     []cli.Flag{config, asJSON}, Action: refusing(verifyEvidence),
+				Name: "verify", Usage: "Verify an evidence file",
+				ArgsUsage: "FILE", Description: evidenceFileHelp,
+				Flags: []cli.Flag{config, asJSON}, Action: refusing(verifyEvidence),
 			},
 			{
-				Name: "submit", Usage: "simulate one piece of evidence, and with --broadcast slash",
-				ArgsUsage: "FILE (0x-prefixed hex; - reads standard input)",
-				Flags:     []cli.Flag{config, broadcast, asJSON}, Action: refusing(submitEvidence),
+				Name: "submit", Usage: "Submit an evidence file to slash the offender",
+				ArgsUsage: "FILE", Description: evidenceFileHelp,
+				Flags: []cli.Flag{config, broadcast, asJSON}, Action: refusing(submitEvidence),
 			},
-			{Name: "list", Usage: "show stored cases", Flags: []cli.Flag{config, asJSON}, Action: refusing(listCases)},
+			{Name: "list", Usage: "List the stored cases", Flags: []cli.Flag{config, asJSON},
+				Action: refusing(listCases)},
 			{
-				Name: "watch", Usage: "warn when an operator is accused", Action: refusing(watchOperator),
-				Description: "Asks the operators' nodes and L1 for cases against one operator and prints each of " +
-					"them once, until interrupted. With --once it looks once and\nexits with 1 when there is a case.",
+				Name: "watch", Usage: "Warn if there is evidence against an operator", Action: refusing(watchOperator),
+				Description: "Polls the operators' nodes and Ethereum for evidence against one operator, and prints " +
+					"each case once. It runs until it is interrupted. With --once, it checks once and exits with " +
+					"code 1 if it finds a case.",
 				Flags: []cli.Flag{config, asJSON, &cli.StringFlag{Name: "operator", Required: true,
-					Usage: "Ethereum `ADDRESS` of the operator"}, &cli.BoolFlag{Name: "once", Usage: "look once"},
-					&cli.StringFlag{Name: "listen", Usage: "serve /healthz and /metrics on `HOST:PORT`"}},
+					Usage: "Ethereum `ADDRESS` of the operator"},
+					&cli.BoolFlag{Name: "once", Usage: "Check once, then exit"},
+					&cli.StringFlag{Name: "listen", Usage: "Serve /healthz and /metrics on `HOST:PORT`"}},
 			},
 			drillCommand(),
 		},
 	}
 }
 
-// openSlasher is for the commands that look once and do not wait.
+// openSlasher loads the slasher's configuration and connects to Ethereum. It fails instead of waiting if the chain has
+// not started.
 func openSlasher(c *cli.Context) (*slasher.Config, *daemon.Ethereum, error) {
 	cfg, err := slasher.LoadConfig(c.Path("config"))
 	if err != nil {

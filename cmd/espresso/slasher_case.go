@@ -20,16 +20,17 @@ import (
 	"github.com/espresso-avs/espresso/slashing/slasher"
 )
 
-// proof is one piece of evidence from a file: against one operator, or a case of many.
+// proof is the content of an evidence file. Exactly one field is set: single for evidence against one operator, or
+// joint for multi-operator evidence.
 type proof struct {
 	single *evidence.Evidence
 	joint  *evidence.Joint
 }
 
-// readEvidence takes the one argument.
+// readEvidence decodes the evidence file that the command's only argument names.
 func readEvidence(c *cli.Context) (p proof, err error) {
 	if c.NArg() != 1 {
-		return p, errors.New("give one file with evidence in hex, or - for standard input")
+		return p, errors.New("expected one argument: a file with evidence in hex, or - for standard input")
 	}
 	var text []byte
 	if c.Args().First() == "-" {
@@ -52,8 +53,8 @@ func readEvidence(c *cli.Context) (p proof, err error) {
 	return p, err
 }
 
-// judgedCase is what verify and submit print.
-type judgedCase struct {
+// verifiedCase is the output of `slasher verify` and `slasher submit`.
+type verifiedCase struct {
 	ID        types.Hash      `json:"id"`
 	Offence   string          `json:"offence"`
 	Operators []types.Address `json:"operators"`
@@ -65,24 +66,24 @@ type judgedCase struct {
 	Tx        *common.Hash    `json:"tx,omitempty"`
 }
 
-func (j *judgedCase) print(c *cli.Context) error {
+func (v *verifiedCase) print(c *cli.Context) error {
 	if c.Bool("json") {
-		return json.NewEncoder(c.App.Writer).Encode(j)
+		return json.NewEncoder(c.App.Writer).Encode(v)
 	}
-	_, err := fmt.Fprintf(c.App.Writer, "case %s\n%s at slot %s by\n", j.ID, j.Offence, j.Slot)
-	for _, o := range j.Operators {
+	_, err := fmt.Fprintf(c.App.Writer, "case %s\n%s at slot %s by\n", v.ID, v.Offence, v.Slot)
+	for _, o := range v.Operators {
 		if err == nil {
 			_, err = fmt.Fprintf(c.App.Writer, "  operator %s\n", o)
 		}
 	}
-	if err == nil && j.Detail != "" {
-		_, err = fmt.Fprintln(c.App.Writer, j.Detail)
+	if err == nil && v.Detail != "" {
+		_, err = fmt.Fprintln(c.App.Writer, v.Detail)
 	}
 	return err
 }
 
-// judge verifies a proof with the tables that L1 confirms.
-func judge(ctx context.Context, cfg *slasher.Config, eth *daemon.Ethereum, p proof) (*judgedCase, error) {
+// verifyProof verifies p against the stake tables that L1 confirms, and identifies the offenders.
+func verifyProof(ctx context.Context, cfg *slasher.Config, eth *daemon.Ethereum, p proof) (*verifiedCase, error) {
 	tables, err := slasher.Tables(eth.Client, eth.Deployment.LightClient, eth.Start.Committee,
 		daemon.TableSources(cfg.Nodes()))
 	if err != nil {
@@ -91,10 +92,10 @@ func judge(ctx context.Context, cfg *slasher.Config, eth *daemon.Ethereum, p pro
 	d := eth.Start.Domain
 	if j := p.joint; j != nil {
 		if err := j.Verify(d, tables.At(ctx)); err != nil {
-			return nil, fmt.Errorf("this proves nothing: %w", err)
+			return nil, fmt.Errorf("invalid evidence: %w", err)
 		}
-		out := &judgedCase{ID: j.ID(d), Offence: j.Kind().String(), Slot: j.Slot().String(),
-			Detail: "The certificates convict."}
+		out := &verifiedCase{ID: j.ID(d), Offence: j.Kind().String(), Slot: j.Slot().String(),
+			Detail: "The evidence is valid."}
 		table, err := tables.Committee(ctx, j.Epoch())
 		if err != nil {
 			return nil, err
@@ -110,19 +111,19 @@ func judge(ctx context.Context, cfg *slasher.Config, eth *daemon.Ethereum, p pro
 		return nil, err
 	}
 	if err := e.Verify(d, table); err != nil {
-		return nil, fmt.Errorf("this proves nothing: %w", err)
+		return nil, fmt.Errorf("invalid evidence: %w", err)
 	}
 	operator := table.Member(e.Operator).Operator
-	out := &judgedCase{ID: e.ID(operator), Offence: e.Kind.String(), Operators: []types.Address{operator},
-		Slot: e.Slot().String(), Detail: "The evidence convicts."}
+	out := &verifiedCase{ID: e.ID(operator), Offence: e.Kind.String(), Operators: []types.Address{operator},
+		Slot: e.Slot().String(), Detail: "The evidence is valid."}
 	if e.Provable() {
 		out.Calldata, err = slasher.Calldata(d, table, e)
 	}
 	return out, err
 }
 
-// judgeFile judges the evidence of the one argument, and does the rest with what was found.
-func judgeFile(c *cli.Context, then func(*slasher.Config, *daemon.Ethereum, proof, *judgedCase) error) error {
+// withVerifiedFile reads and verifies the evidence file of the command's argument, and passes the result to then.
+func withVerifiedFile(c *cli.Context, then func(*slasher.Config, *daemon.Ethereum, proof, *verifiedCase) error) error {
 	p, err := readEvidence(c)
 	if err != nil {
 		return err
@@ -132,7 +133,7 @@ func judgeFile(c *cli.Context, then func(*slasher.Config, *daemon.Ethereum, proo
 		return err
 	}
 	defer eth.Close()
-	j, err := judge(c.Context, cfg, eth, p)
+	j, err := verifyProof(c.Context, cfg, eth, p)
 	if err != nil {
 		return err
 	}
@@ -140,29 +141,33 @@ func judgeFile(c *cli.Context, then func(*slasher.Config, *daemon.Ethereum, proo
 }
 
 func verifyEvidence(c *cli.Context) error {
-	return judgeFile(c, func(_ *slasher.Config, _ *daemon.Ethereum, _ proof, j *judgedCase) error { return j.print(c) })
-}
-
-func submitEvidence(c *cli.Context) error {
-	return judgeFile(c, func(cfg *slasher.Config, eth *daemon.Ethereum, p proof, j *judgedCase) error {
-		if c.Bool("broadcast") {
-			return broadcastEvidence(c, cfg, eth, p, j)
-		}
-		if p.joint != nil {
-			j.Detail = "The certificates convict. Nothing was sent or simulated: a case of many takes several " +
-				"transactions; --broadcast sends them."
-			return j.print(c)
-		}
-		if err := slasher.SimulateCall(c.Context, eth.Client, eth.Contracts(), j.Calldata); err != nil {
-			return fmt.Errorf("the contract would refuse: %w", err)
-		}
-		j.Detail = "The contract would convict. Nothing was sent; --broadcast sends."
+	return withVerifiedFile(c, func(_ *slasher.Config, _ *daemon.Ethereum, _ proof,
+		j *verifiedCase) error {
 		return j.print(c)
 	})
 }
 
-// broadcastEvidence works until this case ended.
-func broadcastEvidence(c *cli.Context, cfg *slasher.Config, eth *daemon.Ethereum, p proof, j *judgedCase) error {
+func submitEvidence(c *cli.Context) error {
+	return withVerifiedFile(c, func(cfg *slasher.Config, eth *daemon.Ethereum, p proof, j *verifiedCase) error {
+		if c.Bool("broadcast") {
+			return broadcastEvidence(c, cfg, eth, p, j)
+		}
+		if p.joint != nil {
+			j.Detail = "The evidence is valid. Nothing was sent or simulated, because multi-operator evidence takes " +
+				"several transactions. Add --broadcast to send them."
+			return j.print(c)
+		}
+		if err := slasher.SimulateCall(c.Context, eth.Client, eth.Contracts(), j.Calldata); err != nil {
+			return fmt.Errorf("the slasher contract would revert: %w", err)
+		}
+		j.Detail = "The contract would slash the operator. Nothing was sent. Add --broadcast to do it."
+		return j.print(c)
+	})
+}
+
+// broadcastEvidence submits p and runs the slasher until the case has ended. It returns an error unless the slashing is
+// final.
+func broadcastEvidence(c *cli.Context, cfg *slasher.Config, eth *daemon.Ethereum, p proof, j *verifiedCase) error {
 	ctx, done := context.WithCancel(c.Context)
 	defer done()
 	cfg.Broadcast, eth.OneShot = true, true

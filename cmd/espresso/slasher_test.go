@@ -27,8 +27,8 @@ import (
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
-// slasherFixture is a chain with one registered operator, its secret key, and the files of a slasher that is a stranger
-// to it.
+// slasherFixture holds a chain with one registered operator, that operator's secret key, and the files of an unrelated
+// slasher.
 type slasherFixture struct {
 	t   *testing.T
 	dir string
@@ -38,12 +38,12 @@ type slasherFixture struct {
 	operator common.Address
 }
 
-func (c *slasherFixture) path(name string) string { return filepath.Join(c.dir, name) }
+func (s *slasherFixture) path(name string) string { return filepath.Join(s.dir, name) }
 
-func (c *slasherFixture) check(err error) {
-	c.t.Helper()
+func (s *slasherFixture) check(err error) {
+	s.t.Helper()
 	if err != nil {
-		c.t.Fatal(err)
+		s.t.Fatal(err)
 	}
 }
 
@@ -61,7 +61,7 @@ func newSlasherFixture(t *testing.T) *slasherFixture {
 	c.check(err)
 	window, err := slasher.Window(&bind.CallOpts{Context: t.Context()})
 	c.check(err)
-	// EigenLayer slashes on no younger chain; and evidence counts for a window after the start
+	// EigenLayer cannot slash on a chain younger than the window. Evidence is valid for one window after the start.
 	c.check(l1.Mine(int(window.Int64()) + 1))
 	c.key, err = bls.NewSecretKey(rand.NewChaCha8([32]byte{1}))
 	c.check(err)
@@ -78,7 +78,7 @@ func newSlasherFixture(t *testing.T) *slasherFixture {
 	_, err = o.Run(t.Context(), true)
 	c.check(err)
 	c.check(deploy.Genesis(t.Context(), l1.Client(), owner, c.d, 0))
-	c.check(l1.Mine(int(l1.Finality()))) // the start is final
+	c.check(l1.Mine(int(l1.Finality()))) // Finalize the start.
 
 	c.check(c.d.Save(c.path("deployment.json")))
 	c.check(keystore.CreateECDSA(c.path("key.json"), l1.Account(7).Key, mustPassword(t), keystore.Light))
@@ -95,19 +95,19 @@ log_level: error
 	return c
 }
 
-func (c *slasherFixture) write(name, text string) {
-	c.t.Helper()
-	c.check(os.WriteFile(c.path(name), []byte(text), 0o600))
+func (s *slasherFixture) write(name, text string) {
+	s.t.Helper()
+	s.check(os.WriteFile(s.path(name), []byte(text), 0o600))
 }
 
-// run is one call of the program: what it printed and its exit code.
-func (c *slasherFixture) run(command string, args ...string) (string, int) {
-	c.t.Helper()
+// run runs one slasher command, and returns its output and exit code.
+func (s *slasherFixture) run(command string, args ...string) (string, int) {
+	s.t.Helper()
 	app := newApp()
 	var out bytes.Buffer
 	app.Writer = &out
-	args = append([]string{"espresso", "slasher", command, "--config", c.path("slasher.yaml")}, args...)
-	err := devl1test.Within(c.t.Context(), devl1test.Limit, func(ctx context.Context) error {
+	args = append([]string{"espresso", "slasher", command, "--config", s.path("slasher.yaml")}, args...)
+	err := devl1test.Within(s.t.Context(), devl1test.Limit, func(ctx context.Context) error {
 		return app.RunContext(ctx, args)
 	})
 	var coded cli.ExitCoder
@@ -121,24 +121,24 @@ func (c *slasherFixture) run(command string, args ...string) (string, int) {
 	}
 }
 
-func (c *slasherFixture) want(code int, part, command string, args ...string) {
-	c.t.Helper()
-	if text, got := c.run(command, args...); got != code || !strings.Contains(text, part) {
-		c.t.Fatalf("slasher %s %v: exit code %d, want %d, and %q in:\n%s", command, args, got, code, part, text)
+func (s *slasherFixture) want(code int, part, command string, args ...string) {
+	s.t.Helper()
+	if text, got := s.run(command, args...); got != code || !strings.Contains(text, part) {
+		s.t.Fatalf("slasher %s %v: exit code %d, want %d, and %q in:\n%s", command, args, got, code, part, text)
 	}
 }
 
 // evidence writes two votes for one slot into a file.
-func (c *slasherFixture) evidence(name string, signer *bls.SecretKey) string {
-	c.t.Helper()
+func (s *slasherFixture) evidence(name string, signer *bls.SecretKey) string {
+	s.t.Helper()
 	vote := func(block byte) types.Message {
 		v := types.Vote{Slot: types.Slot{View: 5}, Block: types.Hash{block}, Justify: types.Rank{View: 4}}
-		return &types.VoteMsg{Signed: types.Signed[types.Vote]{Body: v, Sig: signer.Sign(c.d.Domain().Digest(v))}}
+		return &types.VoteMsg{Signed: types.Signed[types.Vote]{Body: v, Sig: signer.Sign(s.d.Domain().Digest(v))}}
 	}
-	cases, err := evidence.FromMessages(c.d.Domain(), vote(1), vote(2))
-	c.check(err)
-	c.write(name, fmt.Sprintf("0x%x\n", cases[0].Encode()))
-	return c.path(name)
+	cases, err := evidence.FromMessages(s.d.Domain(), vote(1), vote(2))
+	s.check(err)
+	s.write(name, fmt.Sprintf("0x%x\n", cases[0].Encode()))
+	return s.path(name)
 }
 
 func TestSlasherCommands(t *testing.T) {
@@ -149,20 +149,20 @@ func TestSlasherCommands(t *testing.T) {
 	c.write("garbage", "0x0102")
 
 	c.want(0, "CASE", "list")
-	c.want(0, "The evidence convicts", "verify", good)
+	c.want(0, "The evidence is valid", "verify", good)
 	c.want(exitRefused, "evidence_signature", "verify", forged)
 	c.want(exitRefused, "evidence_malformed", "verify", c.path("garbage"))
 	c.want(exitRefused, "no such file", "verify", c.path("nothing"))
-	c.want(exitRefused, "give one file", "submit")
+	c.want(exitRefused, "expected one argument", "submit")
 	c.want(0, "Nothing was sent", "submit", good)
 	c.want(exitRefused, "evidence_signature", "submit", "--broadcast", forged)
 	c.want(0, "[]", "list", "--json")
 
 	operator := c.operator.Hex()
-	c.want(exitRefused, "no Ethereum address", "watch", "--operator", "nobody")
+	c.want(exitRefused, "not a valid address", "watch", "--operator", "nobody")
 	c.want(0, "", "watch", "--once", "--operator", operator)
 	c.want(0, "-10.00%", "submit", "--broadcast", good)
-	c.want(exitRefused, "is accused of 1 offences", "watch", "--once", "--operator", operator)
+	c.want(exitRefused, "is accused of 1 offenses", "watch", "--once", "--operator", operator)
 	c.want(0, "final", "list")
 	c.want(exitRefused, "AlreadyPunished", "submit", good)
 

@@ -16,24 +16,24 @@ import (
 	"github.com/espresso-avs/espresso/slashing/slasher"
 )
 
-// accusation is what watch prints of one case.
+// accusation is one case in the output of `slasher watch`.
 type accusation struct {
 	ID      types.Hash `json:"id"`
 	Offence string     `json:"offence"`
 	Slot    string     `json:"slot"`
-	Source  string     `json:"source"` // an operator's URL, or "L1" when it is a conviction already
+	Source  string     `json:"source"` // An operator's URL, or "L1" if the operator has already been slashed.
 	Tx      types.Hash `json:"tx"`
 	Note    string     `json:"note"`
 }
 
-// reorganised is how many of the newest L1 blocks may still change, and are looked at again.
-const reorganised = 96
+// reorgDepth is the number of recent L1 blocks that a reorg can still change. Each poll reads them again.
+const reorgDepth = 96
 
-// watchOperator warns about cases against one operator. Its own node may have been told nothing, so all configured
-// operators and L1 are asked.
+// watchOperator warns about evidence against one operator. It queries L1 and all configured operators, because the
+// accused operator's own node may not have received the evidence.
 func watchOperator(c *cli.Context) error {
 	if !common.IsHexAddress(c.String("operator")) {
-		return fmt.Errorf("--operator %q is no Ethereum address", c.String("operator"))
+		return fmt.Errorf("--operator %q is not a valid address", c.String("operator"))
 	}
 	accused := common.HexToAddress(c.String("operator"))
 	cfg, eth, err := openSlasher(c)
@@ -53,12 +53,12 @@ func watchAccusations(
 ) error {
 	tick := time.NewTicker(cfg.Poll)
 	defer tick.Stop()
-	told, offences := map[string]bool{}, map[types.Hash]bool{} // L1 and several operators may name the same case
+	printed, offences := map[string]bool{}, map[types.Hash]bool{} // L1 and several operators can report the same case.
 	var seen uint64
 	for {
 		found, err := accusations(c.Context, cfg, eth, accused, &seen)
 		if err != nil {
-			eth.Log.Warn().Err(err).Msg("not everybody could be asked")
+			eth.Log.Warn().Err(err).Msg("failed to query some evidence sources")
 		}
 		if errors.Is(err, errCannotWatch) {
 			report(err)
@@ -67,8 +67,8 @@ func watchAccusations(
 		}
 		for _, a := range found {
 			offences[a.ID] = true
-			if key := a.ID.String() + a.Tx.String(); !told[key] {
-				told[key] = true
+			if key := a.ID.String() + a.Tx.String(); !printed[key] {
+				printed[key] = true
 				if err := a.print(c, accused); err != nil {
 					return err
 				}
@@ -76,8 +76,8 @@ func watchAccusations(
 		}
 		if c.Bool("once") {
 			if len(found) > 0 {
-				return fmt.Errorf("operator %s is accused of %d offences: stop its node, keep its disk, and look who "+
-					"else has its key", accused, len(offences))
+				return fmt.Errorf("operator %s is accused of %d offenses: stop its node, preserve its disk, and "+
+					"check whether its key is in use elsewhere", accused, len(offences))
 			}
 			return err
 		}
@@ -98,7 +98,8 @@ func (a *accusation) print(c *cli.Context, accused common.Address) error {
 	return err
 }
 
-// accusations asks L1, from the block that was seen last, and every operator once. Only what verifies accuses anybody.
+// accusations returns the slashings of accused on L1 since block *seen, and the valid evidence against it that
+// operators hold. It advances *seen. If some sources fail, it returns the other results together with the error.
 func accusations(
 	ctx context.Context, cfg *slasher.Config, eth *daemon.Ethereum, accused common.Address, seen *uint64,
 ) (out []accusation, err error) {
@@ -108,35 +109,35 @@ func accusations(
 	}
 	contracts := eth.Contracts()
 	contracts.Since = max(contracts.Since, *seen)
-	convicted, l1Err := slasher.Convictions(ctx, eth.Client, contracts, head.Number.Uint64(), accused)
+	slashings, l1Err := slasher.Convictions(ctx, eth.Client, contracts, head.Number.Uint64(), accused)
 	if l1Err == nil || errors.Is(l1Err, ethlogs.ErrPruned) { // pruned logs do not return, so they are reported once
-		*seen = head.Number.Uint64() - min(head.Number.Uint64(), reorganised)
+		*seen = head.Number.Uint64() - min(head.Number.Uint64(), reorgDepth)
 	}
-	for _, k := range convicted {
+	for _, k := range slashings {
 		slot := types.Slot{Epoch: types.Epoch(k.Slot.Epoch), Era: types.Era(k.Slot.Era), View: types.View(k.Slot.View),
 			Lane: types.Lane(k.Slot.Lane)}
 		out = append(out, accusation{
 			ID: k.EvidenceId, Offence: slasher.KindName(k.Kind), Slot: slot.String(), Source: "L1",
-			Tx: types.Hash(k.Raw.TxHash), Note: "convicted and slashed",
+			Tx: types.Hash(k.Raw.TxHash), Note: "the operator has been slashed",
 		})
 	}
-	var faults []error
+	var errs []error
 	sources := cfg.Sources()
 	for _, from := range sources {
 		cases, err := from.Evidence(ctx)
 		if err != nil {
-			faults = append(faults, err)
+			errs = append(errs, err)
 			continue
 		}
 		for _, e := range cases {
-			j, err := judge(ctx, cfg, eth, proof{single: e})
+			j, err := verifyProof(ctx, cfg, eth, proof{single: e})
 			if err == nil && common.Address(j.Operators[0]) == accused {
 				out = append(out, accusation{ID: j.ID, Offence: j.Offence, Slot: j.Slot, Source: from.String(),
-					Note: "the evidence convicts; any slasher may submit it"})
+					Note: "the evidence is valid, and any slasher can submit it"})
 			}
 		}
 	}
-	return out, pollError(l1Err, faults, len(sources))
+	return out, pollError(l1Err, errs, len(sources))
 }
 
 // errCannotWatch marks a poll that could not read Ethereum, or that reached none of the operators.

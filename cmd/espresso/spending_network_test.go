@@ -64,7 +64,7 @@ func networkSpending() spendingGroup {
 				return strings.Count(out, "final") == 2
 			}}},
 		{command: "steward collect", args: "$ON", transactions: 2, before: mining(spendingWindow + 1),
-			after: showing("steward collect $ON", "nothing to bring")},
+			after: showing("steward collect $ON", "nothing to transfer")},
 		{command: "aggregator resume", args: "--config @aggregator.yaml", transactions: 2, before: n.endorseRecovery,
 			after: func(w *spendingWorld) { w.do("operator deregister --broadcast $ON") }},
 	}}

@@ -62,7 +62,8 @@ func walkCommands(prefix string, commands []*cli.Command, visit func(name string
 
 func TestEveryCommandPrintsItsHelp(t *testing.T) {
 	walkCommands("", newApp().Commands, func(name string, c *cli.Command) {
-		if out, code := runLine(t, name+" --help"); code != 0 || !c.Hidden && !strings.Contains(out, c.Usage) {
+		out, code := runLine(t, name+" --help")
+		if code != 0 || !c.Hidden && !strings.Contains(strings.Join(strings.Fields(out), " "), c.Usage) {
 			t.Errorf("%s --help exits with %d and prints:\n%s", name, code, out)
 		}
 	})

@@ -20,46 +20,49 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-const stewardHelp = `The steward does the daily work of the AVS: it pays operators by what they signed, announces
-releases, and starts the ejection of operators that are gone, who may contest it. It can neither
-slash nor change a rule. Everything is a dry run unless --broadcast is given.`
+const stewardHelp = `The AVS admin (the steward) pays operators according to their signatures, announces releases,
+and starts the ejection of unresponsive operators, which can contest it. The admin cannot slash or change
+the rules. Every command is a dry run unless --broadcast is given.`
 
 func stewardCommand() *cli.Command {
 	account := append([]cli.Flag{
 		&cli.StringSliceFlag{Name: "rpc", Required: true,
-			Usage: "Ethereum JSON-RPC; give two of different providers, they are compared"},
+			Usage: "Ethereum JSON-RPC `URL`; repeat the flag to compare independent providers"},
 		deploymentFlag(true),
-		&cli.PathFlag{Name: "ecdsa-keystore", Usage: "the steward's Ethereum account"},
-		&cli.PathFlag{Name: "ecdsa-password-file", Usage: "its password (default: ask)"},
+		&cli.PathFlag{Name: "ecdsa-keystore", Usage: "Keystore `FILE` of the AVS admin's Ethereum account"},
+		&cli.PathFlag{Name: "ecdsa-password-file", Usage: "`FILE` with the keystore's password (default: prompt)"},
 		jsonFlag(), dryRunFlag(), broadcastFlag(),
 	}, signerFlags()...)
 	flags := func(more ...cli.Flag) []cli.Flag { return append(more, account...) }
 	return &cli.Command{
-		Name: "steward", Usage: "pay operators, announce releases, eject who is gone", Description: stewardHelp,
+		Name: "steward", Usage: "Administer rewards, releases and ejections", Description: stewardHelp,
 		Subcommands: []*cli.Command{
 			stewardRewardsCommand(account), stewardRefundCommand(account),
 			{
-				Name: "release", Usage: "tell operators which release to run, and from when on",
+				Name: "release", Usage: "Announce a release and the deadline for upgrading",
 				Flags: flags(
-					&cli.StringFlag{Name: "release", Required: true, Usage: "its version, e.g. v1.2.3"},
+					&cli.StringFlag{Name: "release", Required: true, Usage: "`VERSION` of the release, such as v1.2.3"},
 					&cli.UintFlag{Name: "protocol",
-						Usage: "consensus protocol that the network may change to after the deadline, once nine " +
-							"tenths of the stake can follow it"},
-					&cli.PathFlag{Name: "file", Required: true, Usage: "the released file; its SHA-256 is announced"},
-					&cli.StringFlag{Name: "deadline", Required: true, Usage: "day in UTC, e.g. 2027-01-15"},
-					&cli.StringFlag{Name: "uri", Usage: "where to read about it"}),
+						Usage: "Consensus protocol `VERSION` that the network can activate after the deadline, once " +
+							"90% of the stake supports it"},
+					&cli.PathFlag{Name: "file", Required: true, Usage: "Released `FILE`, whose SHA-256 hash is " +
+						"announced"},
+					&cli.StringFlag{Name: "deadline", Required: true, Usage: "Upgrade deadline as a `DATE` in UTC, " +
+						"such as 2027-01-15"},
+					&cli.StringFlag{Name: "uri", Usage: "`URL` of the release notes"}),
 				Action: refusing(release),
 			},
 			{
 				Name:  "eject",
-				Usage: "start the ejection of an operator, or complete one that was not contested in time",
+				Usage: "Start an operator's ejection, or complete one that was not contested in time",
 				Flags: flags(
-					&cli.StringFlag{Name: "operator", Required: true, Usage: "its address"},
-					&cli.StringFlag{Name: "reason", Required: true, Usage: "a sentence for everybody"}),
+					&cli.StringFlag{Name: "operator", Required: true, Usage: "`ADDRESS` of the operator"},
+					&cli.StringFlag{Name: "reason", Required: true, Usage: "Public `TEXT` that explains the ejection"}),
 				Action: refusing(eject),
 			},
 			{
-				Name: "collect", Usage: "bring what offences have cost in operator set 1 to the treasury; anybody may",
+				Name: "collect", Usage: "Transfer the stake slashed in operator set 1 to the treasury; anyone can " +
+					"run this",
 				Flags:  flags(),
 				Action: refusing(collect),
 			},
@@ -67,15 +70,16 @@ func stewardCommand() *cli.Command {
 	}
 }
 
-// stewardship is what these commands share.
-type stewardship struct {
+// adminSession holds the deployment, connection and account of an AVS admin command.
+type adminSession struct {
 	d      *deploy.Deployment
 	client *ethclient.Client
 	wallet enroll.Wallet
 }
 
-// asSteward connects, lets a command plan, and shows or sends its steps.
-func asSteward(c *cli.Context, nothing string, plan func(*stewardship) ([]deploy.Step, error)) error {
+// runAdminCommand connects, calls plan, and simulates or sends the resulting steps. If there are none, it prints the
+// message nothing.
+func runAdminCommand(c *cli.Context, nothing string, plan func(*adminSession) ([]deploy.Step, error)) error {
 	d, client, wallet, err := openDeployer(c)
 	if err != nil {
 		return err
@@ -85,7 +89,7 @@ func asSteward(c *cli.Context, nothing string, plan func(*stewardship) ([]deploy
 		return err
 	}
 	steps, err := executePlan(c, client, wallet, func() ([]deploy.Step, error) {
-		return plan(&stewardship{d, client, wallet})
+		return plan(&adminSession{d, client, wallet})
 	})
 	if err != nil {
 		return err
@@ -111,7 +115,7 @@ func asSteward(c *cli.Context, nothing string, plan func(*stewardship) ([]deploy
 
 func address(c *cli.Context, flag string) (common.Address, error) {
 	if !common.IsHexAddress(c.String(flag)) {
-		return common.Address{}, fmt.Errorf("--%s %q is no address", flag, c.String(flag))
+		return common.Address{}, fmt.Errorf("--%s %q is not a valid address", flag, c.String(flag))
 	}
 	return common.HexToAddress(c.String(flag)), nil
 }
@@ -119,7 +123,7 @@ func address(c *cli.Context, flag string) (common.Address, error) {
 func day(c *cli.Context, flag string) (time.Time, error) {
 	t, err := time.Parse(time.DateOnly, c.String(flag))
 	if err != nil || t.Unix() < 0 {
-		return t, fmt.Errorf("--%s %q: write a day as 2026-11-30", flag, c.String(flag))
+		return t, fmt.Errorf("invalid --%s %q: expected a date such as 2026-11-30", flag, c.String(flag))
 	}
 	return t, nil
 }
@@ -131,14 +135,15 @@ func release(c *cli.Context) error {
 	}
 	if p := c.Uint("protocol"); p > uint(types.ProtocolLatest) {
 		return fmt.Errorf(
-			"protocol %d: this program speaks up to %d; announce a release with that release's own program", p,
+			"--protocol %d is not supported: this binary supports up to %d; announce a release with that release's "+
+				"own binary", p,
 			types.ProtocolLatest)
 	}
 	digest, err := fileDigest(c.Path("file"))
 	if err != nil {
 		return err
 	}
-	return asSteward(c, "", func(s *stewardship) ([]deploy.Step, error) {
+	return runAdminCommand(c, "", func(s *adminSession) ([]deploy.Step, error) {
 		version := registry.VersionWith(c.String("release"), types.Protocol(c.Uint("protocol")))
 		return steward.Release(s.d, version, digest, uint64(deadline.Unix()), c.String("uri"))
 	})
@@ -162,17 +167,18 @@ func eject(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	return asSteward(c, "the ejection is under way: the operator may still contest it",
-		func(s *stewardship) ([]deploy.Step, error) {
+	return runAdminCommand(c, "the ejection is pending, and the operator may still contest it",
+		func(s *adminSession) ([]deploy.Step, error) {
 			return steward.Eject(c.Context, s.client, s.d, operator, c.String("reason"))
 		})
 }
 
 func collect(c *cli.Context) error {
-	return asSteward(c, "nothing to bring to the treasury now", func(s *stewardship) ([]deploy.Step, error) {
+	return runAdminCommand(c, "nothing to transfer to the treasury", func(s *adminSession) ([]deploy.Step, error) {
 		steps, waiting, until, err := steward.Collect(c.Context, s.client, s.d)
 		if waiting > 0 {
-			note(c, "EigenLayer still holds %d slashes back, the next one until block %d\n", waiting, until)
+			note(c, "EigenLayer is still holding the funds of %d slashings; the next is released at block %d\n",
+				waiting, until)
 		}
 		return steps, err
 	})

@@ -33,8 +33,9 @@ func stewardRewardsCommand(account []cli.Flag) *cli.Command {
 		Flags: append([]cli.Flag{
 			&cli.StringSliceFlag{Name: "url", Required: true, Usage: "`URL` of an operator's API; repeat for more"},
 			&cli.StringFlag{Name: "token", Required: true, Usage: "`ADDRESS` of the reward token"},
-			&cli.StringFlag{Name: "amount", Required: true, Usage: "Total amount for all operators, in whole tokens"},
-			&cli.StringFlag{Name: "from", Required: true, Usage: "First day of the period in UTC, such as 2026-11-30"},
+			&cli.StringFlag{Name: "amount", Required: true, Usage: "Total amount for all operators, in whole `TOKENS`"},
+			&cli.StringFlag{Name: "from", Required: true, Usage: "First `DATE` of the period in UTC, such as " +
+				"2026-11-30"},
 			&cli.UintFlag{Name: "days", Value: 7, Usage: "Length of the period in days"},
 			&cli.UintFlag{Name: "samples", Value: 1000, Usage: "Number of blocks to sample"},
 			&cli.BoolFlag{Name: "current-stake",
@@ -63,8 +64,8 @@ func rewards(c *cli.Context) error {
 		return fmt.Errorf("--days %d is out of range; EigenLayer accepts 1 to 70 days", days)
 	}
 	to := from.AddDate(0, 0, int(c.Uint("days")))
-	return asSteward(c, "nothing to pay", func(s *stewardship) ([]deploy.Step, error) {
-		erc20, err := bindings.NewDevTokenCaller(token, s.client) // only its ERC-20 part is used
+	return runAdminCommand(c, "nothing to pay", func(s *adminSession) ([]deploy.Step, error) {
+		erc20, err := bindings.NewDevTokenCaller(token, s.client) // Only the ERC-20 methods are used.
 		if err != nil {
 			return nil, err
 		}
@@ -113,7 +114,7 @@ func participation(c *cli.Context, from, to time.Time) (*client.Participation, e
 	return nodes.Participation(c.Context, verifier, from, to, int(min(c.Uint("samples"), 1<<20)))
 }
 
-func planPayout(c *cli.Context, s *stewardship, r steward.Rewards) (payout *steward.Payout, err error) {
+func planPayout(c *cli.Context, s *adminSession, r steward.Rewards) (payout *steward.Payout, err error) {
 	note(c, "Reading the stake of %d operators in both operator sets.\n", len(r.Signed))
 	if c.Bool("current-stake") {
 		if r.Stakes, err = r.CurrentStakes(c.Context, s.client, s.d); err != nil {
@@ -148,7 +149,7 @@ func refund(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	return asSteward(c, "there is no refund to claim", func(s *stewardship) ([]deploy.Step, error) {
+	return runAdminCommand(c, "there is no refund to claim", func(s *adminSession) ([]deploy.Step, error) {
 		head, err := s.client.BlockNumber(c.Context)
 		if err != nil {
 			return nil, fmt.Errorf("read the newest block number: %w", err)

@@ -38,8 +38,8 @@ func timelockCommand() *cli.Command {
 		deploymentFlag(true), jsonFlag(),
 	}
 	account := slices.Concat(chain, signerFlags(), []cli.Flag{
-		&cli.PathFlag{Name: "ecdsa-keystore", Usage: "keystore `FILE` of the account that sends"},
-		&cli.PathFlag{Name: "ecdsa-password-file", Usage: "`FILE` with its password (default: ask)"},
+		&cli.PathFlag{Name: "ecdsa-keystore", Usage: "Keystore `FILE` of the Ethereum account that sends"},
+		&cli.PathFlag{Name: "ecdsa-password-file", Usage: "`FILE` with the keystore's password (default: prompt)"},
 		dryRunFlag(), broadcastFlag(),
 	})
 	send := slices.Concat(changeFlags(), account, calldataFlags())
@@ -49,17 +49,17 @@ func timelockCommand() *cli.Command {
 			Action: answering(func(c *cli.Context) error { return withTimelock(c, act) })}
 	}
 	return &cli.Command{
-		Name: "timelock", Usage: "propose and execute changes to the AVS", Description: timelockHelp,
+		Name: "timelock", Usage: "Propose and execute changes to the AVS", Description: timelockHelp,
 		Subcommands: []*cli.Command{
-			command("propose", "propose a change; a dry run without --broadcast", send, proposeOperation),
-			command("show", "list the pending operations, or show the state of one",
+			command("propose", "Propose a change", send, proposeOperation),
+			command("show", "List the pending operations, or show the state of one",
 				slices.Concat(id, changeFlags(), chain), showOperations),
-			command("cancel", "cancel a pending operation; a dry run without --broadcast",
+			command("cancel", "Cancel a pending operation",
 				slices.Concat(id, send), cancelOperation),
-			command("execute", "execute an operation after its delay; a dry run without --broadcast",
+			command("execute", "Execute an operation after its delay",
 				slices.Concat(id, send), executeOperation),
 			command("deploy-implementation",
-				"deploy this release's EspressoAVS code for an upgrade; a dry run without --broadcast",
+				"Deploy this release's EspressoAVS implementation for an upgrade",
 				account, deployImplementation),
 		},
 	}

@@ -18,21 +18,21 @@ import (
 func changeFlags() []cli.Flag {
 	text := func(name, usage string) cli.Flag { return &cli.StringFlag{Name: name, Usage: usage} }
 	return []cli.Flag{
-		text("minimum-stake", "set the weight that an operator needs, in `ETH`"),
-		&cli.Uint64Flag{Name: "capacity", Usage: "set the maximum number of operators to `N`"},
-		text("metadata-uri", "set the `URL` of the AVS's metadata"),
-		&cli.BoolFlag{Name: "repeat", Usage: "with --metadata-uri: set a URL that an earlier operation has set"},
-		text("steward", "replace the AVS admin (the steward) with `ADDRESS`"),
-		text("add-strategy", "add the strategy at `ADDRESS` to operator set --set, with --weight"),
-		text("remove-strategy", "remove the strategy at `ADDRESS` from operator set --set"),
-		text("update-strategy", "change the weight of the strategy at `ADDRESS` to --weight"),
-		&cli.Uint64Flag{Name: "set", Usage: "operator set of the strategy: 0 or 1"},
-		text("weight", "weight of one whole share of the strategy, in `ETH`"),
-		text("slasher", "replace the slasher of both operator sets with the contract at `ADDRESS`"),
-		text("upgrade", "upgrade EspressoAVS to the implementation at `ADDRESS`"),
-		text("add-proposer", "allow `ADDRESS` to propose and cancel operations"),
-		text("remove-proposer", "revoke the right of `ADDRESS` to propose and cancel operations"),
-		&cli.DurationFlag{Name: "delay", Usage: "set the timelock's delay to `DURATION`, such as 500h"},
+		text("minimum-stake", "Set the minimum stake weight of an operator, in `ETH`"),
+		&cli.Uint64Flag{Name: "capacity", Usage: "Set the maximum number of operators to `N`"},
+		text("metadata-uri", "Set the `URL` of the AVS's metadata"),
+		&cli.BoolFlag{Name: "repeat", Usage: "Allow --metadata-uri to set a URL that an earlier operation has set"},
+		text("steward", "Replace the AVS admin (the steward) with `ADDRESS`"),
+		text("add-strategy", "Add the strategy at `ADDRESS` to operator set --set, with --weight"),
+		text("remove-strategy", "Remove the strategy at `ADDRESS` from operator set --set"),
+		text("update-strategy", "Change the weight of the strategy at `ADDRESS` to --weight"),
+		&cli.Uint64Flag{Name: "set", Usage: "Operator `SET` of the strategy: 0 or 1"},
+		text("weight", "Weight of one whole share of the strategy, in `ETH`"),
+		text("slasher", "Replace the slasher of both operator sets with the contract at `ADDRESS`"),
+		text("upgrade", "Upgrade EspressoAVS to the implementation at `ADDRESS`"),
+		text("add-proposer", "Allow `ADDRESS` to propose and cancel operations"),
+		text("remove-proposer", "Revoke the right of `ADDRESS` to propose and cancel operations"),
+		&cli.DurationFlag{Name: "delay", Usage: "Set the timelock's delay to `DURATION`, such as 500h"},
 	}
 }
 

@@ -36,7 +36,7 @@ func TestCommandLineRejectsUnusedArguments(t *testing.T) {
 
 func TestAdviceNamesAFullDisk(t *testing.T) {
 	full := fmt.Errorf("write record: %w", syscall.ENOSPC)
-	if code := finish(full); code != exitBroken || !strings.Contains(advice(full), "Make room") ||
+	if code := finish(full); code != exitBroken || !strings.Contains(advice(full), "Free up space") ||
 		advice(errors.New("other")) != "" {
 		t.Fatalf("exit code %d, advice %q", code, advice(full))
 	}

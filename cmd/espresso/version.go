@@ -11,8 +11,8 @@ import (
 
 func versionCommand() *cli.Command {
 	return &cli.Command{
-		Name: "version", Usage: "print release, commit, and the protocols that this program speaks",
-		Flags: []cli.Flag{&cli.BoolFlag{Name: "json", Usage: "machine-readable output"}},
+		Name: "version", Usage: "Print the version, commit and supported protocol versions",
+		Flags: []cli.Flag{jsonFlag()},
 		Action: func(c *cli.Context) error {
 			this := build.This()
 			if c.Bool("json") {
@@ -30,7 +30,7 @@ func describeBuild(this build.Info) string {
 		commit = "unknown"
 	}
 	if this.Modified {
-		commit += ", with changes that were not committed"
+		commit += ", with uncommitted changes"
 	}
 	return fmt.Sprintf("espresso %s\ncommit:    %s\nbuilt:     %s for %s\nprotocols: %s\n", this.Version, commit,
 		this.Go, this.Platform, strings.Trim(fmt.Sprint(this.Protocols), "[]"))

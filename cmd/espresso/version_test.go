@@ -10,8 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/build"
 )
 
-// Whoever is asked says the same.
-func TestTheVersionIsTheSameEverywhere(t *testing.T) {
+func TestVersionIsTheSameInEveryOutput(t *testing.T) {
 	want := build.This().Version
 	var answer build.Info
 	if out, code := runLine(t, "version --json"); code != 0 || json.Unmarshal([]byte(out), &answer) != nil ||
@@ -25,8 +24,8 @@ func TestTheVersionIsTheSameEverywhere(t *testing.T) {
 	}
 }
 
-// The exit code of `espresso health` is what a container's supervisor looks at.
-func TestHealthTellsWhatAProgramSays(t *testing.T) {
+// A container's supervisor relies on the exit code of `espresso health`.
+func TestHealthExitCodeReflectsTheResponse(t *testing.T) {
 	status := http.StatusOK
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.WriteHeader(status)

@@ -16,7 +16,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 )
 
-// web3signer signs what it is asked for with the key of a keystore, as the program of that name does.
+// web3signer starts a mock web3signer that signs every request with the key in a keystore.
 func (s *shell) web3signer(file string, chainID uint64) (url string, account common.Address) {
 	s.t.Helper()
 	key, err := keystore.LoadECDSA(s.path(file), mustPassword(s.t))
@@ -57,8 +57,8 @@ func (s *shell) web3signer(file string, chainID uint64) (url string, account com
 	return server.URL, wallet.Address
 }
 
-// An operator whose Ethereum key is in a web3signer joins, sees what it has, and takes some of its stake out.
-func TestAnOperatorsKeyMayBeInAWeb3Signer(t *testing.T) {
+// An operator whose Ethereum key is in web3signer registers, checks its status and withdraws part of its stake.
+func TestOperatorCommandsSignWithWeb3Signer(t *testing.T) {
 	s := newShell(t)
 	s.must("keys new --kind ecdsa --keystore @eth.json --password-file @password")
 	s.must("keys new --kind bls --keystore @bls.json --password-file @password")
@@ -79,7 +79,7 @@ func TestAnOperatorsKeyMayBeInAWeb3Signer(t *testing.T) {
 		"operator allocations":       "100 % of strategy",
 		"operator rewards show":      "has published no rewards",
 		"operator admin list":        account.Hex() + " admin",
-		"operator appointee list":    "nobody has one of the rights",
+		"operator appointee list":    "no account has any of the rights",
 	} {
 		if text := s.must(command + who); !strings.Contains(text, want) {
 			t.Errorf("%s printed %s", command, text)
