@@ -18,6 +18,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/app/devnet"
 	"github.com/espresso-avs/espresso/internal/avstest"
 	"github.com/espresso-avs/espresso/internal/released"
+	"github.com/espresso-avs/espresso/internal/testsize"
 	"github.com/espresso-avs/espresso/slashing/cases"
 )
 
@@ -25,8 +26,12 @@ import (
 // Every operator must still prove the earlier transactions, and the stored evidence must survive.
 func TestDevnetOfEveryReleaseResumes(t *testing.T) {
 	t.Parallel()
-	for _, r := range released.All {
+	for i, r := range released.All {
 		for name, processes := range map[string]bool{"one process": false, "processes": true} {
+			// A quick run uses one process for the oldest release, and separate processes for the others.
+			if !testsize.Full() && processes != (i > 0) {
+				continue
+			}
 			t.Run(r.Release+" in "+name, func(t *testing.T) {
 				dir := r.Unpack(t, ".")
 				awaitSockets(t, dir)

@@ -11,6 +11,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/espresso-avs/espresso/avs/devl1"
+	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
 // spendingGroup is a sequence of commands, in which each one creates the state that the next one needs.
@@ -95,8 +96,9 @@ func TestSpendingCommandsActExactlyOnce(t *testing.T) {
 	for _, group := range spendingTable {
 		t.Run(group.name, func(t *testing.T) {
 			w := newSpendingWorld(t, shared, group)
-			for _, row := range group.rows {
-				if !t.Run(row.command, func(t *testing.T) { w.in(t, func() { w.exercise(row) }) }) {
+			for i, row := range group.rows {
+				unfunded := i == 0 || testsize.Full()
+				if !t.Run(row.command, func(t *testing.T) { w.in(t, func() { w.exercise(row, unfunded) }) }) {
 					return // the following rows depend on this one
 				}
 			}
@@ -104,7 +106,8 @@ func TestSpendingCommandsActExactlyOnce(t *testing.T) {
 	}
 }
 
-func (w *spendingWorld) exercise(row spendingRow) {
+// exercise runs one row. If unfunded is set, it also runs the command from an account without ETH.
+func (w *spendingWorld) exercise(row spendingRow, unfunded bool) {
 	if row.before != nil {
 		row.before(w)
 	}
@@ -118,7 +121,9 @@ func (w *spendingWorld) exercise(row spendingRow) {
 		}
 		return
 	}
-	w.failWithoutEther(row)
+	if unfunded {
+		w.failWithoutEther(row)
+	}
 	w.startCounting()
 	w.completeDespiteInterruptions(row)
 	if row.forces {
