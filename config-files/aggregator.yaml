@@ -1,73 +1,85 @@
-# An aggregator: takes the newest finality proof from any operator and posts it to the LightClient on Ethereum. Start it
-# with
+# Configuration of an aggregator, which posts finality proofs to the light client contract on Ethereum. Start it with:
 #   espresso aggregator run --config aggregator.yaml
-# Relative paths are relative to this file. No secret stands here; an unknown key is an error.
+# Relative paths are resolved from this file's directory. The file contains no secrets. An unknown key is an error.
 #
-# If it stops, nothing unsafe happens: the chain goes on, L1 learns later, and anybody else may post.
+# Stopping an aggregator does not affect safety. The chain continues, and anyone else can post its checkpoints.
 
-# What it must remember: the journal of its transactions and what they mean. Keep it; without it a transaction that
-# waits may be paid twice.
+# The directory of the transaction journal. Do not delete it, because a pending transaction could then be paid twice.
 data_dir: data/aggregator
 
-# Addresses of the contracts, see deployments/.
+# The deployment file with the network's contract addresses. See deployments/.
 deployment: deployments/devnet.json
 
-# Ethereum JSON-RPC endpoints. All are asked about finalized blocks and must agree; transactions go to all of them.
+# Ethereum JSON-RPC endpoints. They must agree on finalized blocks. Transactions are sent to all of them.
 l1_rpc:
   - http://127.0.0.1:8545
 
-# REST APIs of operators. Any one that answers suffices; every answer is verified against the stake table.
+# The REST APIs of operators. One reachable operator is enough, because every response is verified against the stake
+# table.
 operators:
   - http://127.0.0.1:8770
 
-# The Ethereum account that pays. It needs no permission, only ether; give it a key that nothing else uses.
+# The Ethereum account that pays for transactions. It needs ETH but no permissions. Do not use it for anything else.
 account:
-  # geth V3 keystore and the file with its password.
+  # The account's keystore, in geth's V3 format.
   keystore: keys/aggregator.json
+  # The file with the keystore's password.
   password_file: keys/aggregator.password
-  # Instead of both: the URL of a web3signer that has the key, and the account that it signs for. Nothing else may send
-  # from that account.
+  # The URL of a web3signer that holds the key, instead of keystore and password_file.
   web3signer: ""
+  # The address that web3signer signs for.
   address: ""
-  # Or a key in AWS KMS: its id, alias or ARN. Credentials come from AWS's variables and profiles.
+  # The ID, alias or ARN of a key in AWS KMS, instead of keystore or web3signer. Credentials come from the AWS
+  # environment variables and profiles.
   kms_key: ""
-  # L1 blocks on top of a receipt before a checkpoint counts as posted.
+  # The number of L1 blocks after its receipt before a checkpoint counts as posted.
   confirmations: 2
-  # L1 blocks that a transaction may wait before both its fees are raised by at least a tenth.
+  # The number of L1 blocks after which a pending transaction is replaced with fees that are at least 10% higher.
   bump_after_blocks: 3
-  # Gas times fee cap that one checkpoint may never exceed, in gwei (0.01 ether). Above it the aggregator waits for
-  # lower fees. An epoch root may cost ten times that, because L1 learns nothing above it without it.
+  # The maximum cost of one checkpoint (gas times fee cap), in gwei. The sample is 0.01 ETH. If the cost is higher, the
+  # aggregator waits for lower fees. An epoch root can cost ten times as much, because no later block can be posted
+  # without it.
   max_cost_gwei: 10000000
-  # How often transactions are looked after.
+  # The interval at which pending transactions are checked.
   poll: 1s
-  # A checkpoint is no secret; a slasher may hide evidence with a block builder's URL here.
+  # A private transaction endpoint that accepts eth_sendRawTransaction. Checkpoints are not secret, so this is usually
+  # empty.
   private_relay: ""
+  # The number of L1 blocks after which a transaction that was sent to private_relay is also sent publicly.
   public_after_blocks: 4
 
-# A checkpoint is posted when either is reached and there is something new. A newer one supersedes one that still waits.
+# A checkpoint is posted if there is a new block and either limit is reached. A newer checkpoint replaces a pending one.
 every:
+  # The number of sequencer blocks between checkpoints.
   blocks: 300
+  # The time between checkpoints.
   time: 60s
 
-# What an interval (every.time) of freshness is worth, in gwei: with expensive gas a checkpoint waits for k intervals before
-# it may cost k times this, but never longer than longest. 0: any price up to max_cost_gwei. Epoch roots never wait.
+# These keys delay checkpoints while gas is expensive. Epoch roots are never delayed.
 freshness:
+  # The amount that one interval (every.time) of freshness is worth, in gwei. After waiting for k intervals, a
+  # checkpoint can cost k times this amount. 0 accepts any price up to account.max_cost_gwei.
   gwei: 0
+  # The maximum time for which a checkpoint is delayed.
   longest: 10m
 
-# Other aggregators that run side by side, by their accounts. Each round has a seeded order among them; each has one
-# turn before the next one posts. Give all of them the same list, every interval and turn. Turns should be one L1 block
-# or longer; 0 is a fifth of every.time.
+# Several aggregators can take turns, in a pseudorandom order for each round. Give all of them the same peers and every
+# sections.
 peers:
+  # The Ethereum addresses of the aggregators that take turns.
   accounts: []
+  # The time that an aggregator has to post before the next one does. Use at least one L1 block time. 0 selects one
+  # fifth of every.time.
   turn: 12s
 
-# How often operators and L1 are asked, and how long one answer may take.
+# The interval at which the operators and Ethereum are polled.
 poll: 2s
+
+# The timeout for each request.
 timeout: 5s
 
-# /healthz, /stats and /metrics. Empty: none.
+# The address of /healthz, /stats and /metrics. Leave it empty to disable them.
 listen: 127.0.0.1:8780
 
-# debug, info, warn or error.
+# The log level: debug, info, warn or error.
 log_level: info

@@ -17,16 +17,22 @@ read_only: false
 operators:
   - http://127.0.0.1:8770
 
-# The sequencer's contracts (see deployments/) and Ethereum JSON-RPC endpoints, from which the server reads the genesis
-# stake table. Alternatively, remove both and set `stake_table: FILE` to the output of `espresso client table`.
+# The deployment file with the sequencer's contract addresses. See deployments/.
 deployment: deployments/devnet.json
+
+# Ethereum JSON-RPC endpoints, from which the server reads the genesis stake table.
 l1_rpc:
   - http://127.0.0.1:8545
+
+# A file with the genesis stake table, as printed by `espresso client table`. If you set it, remove deployment and
+# l1_rpc.
+# stake_table: genesis-table.json
 
 # The directory in which the genesis stake table is saved.
 data_dir: altda-data
 
-# The largest input. Operators have their own limit, max_transaction_bytes in /v0/availability/limits.
+# The maximum size of an input, in bytes. Operators have their own limit, which is max_transaction_bytes in
+# /v0/availability/limits.
 max_input_bytes: 1048572
 
 # The number of concurrent puts, and separately of concurrent gets. Further requests get status 429.
@@ -35,5 +41,5 @@ max_requests: 16
 # The time limit for one request. It is divided equally among the operators, so allow at least 10 seconds for each.
 timeout: 1m
 
-# trace, debug, info, warn, error
+# The log level: trace, debug, info, warn or error.
 log_level: info

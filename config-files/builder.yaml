@@ -1,44 +1,53 @@
-# A builder: takes transactions and bundles, and sells payloads to the leaders who ask it (docs/market.md). Start it
-# with
+# Configuration of a builder, which sells payloads of transactions and bundles to leaders (docs/market.md). Start it
+# with:
 #   espresso builder run --config builder.yaml
-# Relative paths are relative to this file. No secret stands here; an unknown key is an error.
+# Relative paths are resolved from this file's directory. The file contains no secrets. An unknown key is an error.
 #
-# Nobody has to trust a builder. When it is slow or gone, leaders propose payloads of their own.
+# Leaders do not need to trust a builder. If it is slow or offline, they propose their own payloads.
 
-# What operators call this builder. Their proofs bind it, so it must be the URL in their configuration, letter by
-# letter. Empty: http:// and the listening address.
+# The URL that operators use for this builder. It must match their configuration exactly, because they sign it when they
+# authenticate. If it is empty, it is http:// followed by the listen address.
 url: ""
 
-# Put a TLS proxy in front before you open it to the world.
+# The address of the builder's API. Put a TLS proxy in front of it before you make it public.
 listen: 127.0.0.1:8800
 
-# Addresses of the contracts on the chain you serve, see deployments/.
+# The deployment file with the network's contract addresses. See deployments/.
 deployment: deployments/devnet.json
 
-# Ethereum JSON-RPC endpoints: who leads is read there.
+# Ethereum JSON-RPC endpoints, from which the builder reads the stake table that determines the leaders.
 l1_rpc:
   - http://127.0.0.1:8545
 
-# REST APIs of operators: stake tables of later epochs, checked against L1, and what was decided.
+# The REST APIs of operators. They provide the decided blocks and the stake tables of later epochs, which are checked
+# against Ethereum.
 operators:
   - http://127.0.0.1:8770
 
-# The Ethereum account that signs offers. Its deposit in the BuilderEscrow pays them: espresso market deposit.
+# The Ethereum account that signs offers. Its deposit in BuilderEscrow pays the fees (see `espresso market deposit`).
 account:
+  # The account's keystore, in geth's V3 format.
   keystore: keys/builder.json
+  # The file with the keystore's password.
   password_file: keys/builder.password
 
-# What this builder pays for a payload: so much, and so much for each KiB.
+# The fee that this builder offers a leader for a payload.
 price:
+  # The fixed part of the fee, in gwei.
   base_gwei: 1000
+  # The additional fee for each KiB of the payload, in gwei.
   per_kib_gwei: 10
 
+# Limits on payloads and pending transactions.
 payload:
-  # Bytes of one payload, of all waiting transactions, of one transaction; and bundles that may wait.
+  # The maximum size of a payload, in bytes.
   max_bytes: 4194304
+  # The maximum total size of pending transactions, in bytes.
   mempool_bytes: 268435456
+  # The maximum size of a transaction, in bytes.
   max_transaction: 1048576
+  # The maximum number of pending bundles.
   max_bundles: 4096
 
-# trace, debug, info, warn, error
+# The log level: trace, debug, info, warn or error.
 log_level: info

@@ -1,67 +1,83 @@
-# A Cocoa relay: takes payloads from leaders, sends every operator its share, serves payloads and namespaces to anybody.
-# Start it with
+# Configuration of a Cocoa relay, which sends each operator its share of a leader's payload and serves payloads and
+# namespaces over HTTP. Start it with:
 #   espresso cocoa --config cocoa.yaml
-# Relative paths are relative to this file. No secret stands here; an unknown key is an error.
+# Relative paths are resolved from this file's directory. The file contains no secrets. An unknown key is an error.
 #
-# Nobody has to trust a relay: what it sends is checked against its commitment. If it stops, operators go on by
-# themselves, a little slower.
+# A relay is not trusted, because its data is verified against the commitment. If it stops, operators send the data to
+# each other, which is slower.
 
-# What operators call this relay. Their proofs of admission bind it, so it must be the URL in their configuration,
-# letter by letter. Behind a proxy this is the proxy's URL. Empty: http:// and the listening address.
+# The URL that operators use for this relay, which is the proxy's URL if there is a proxy. It must match their
+# configuration exactly, because they sign it when they authenticate. If it is empty, it is http:// followed by the
+# listen address.
 url: ""
 
-# Put a TLS proxy in front before you open it to the world, see docs/cocoa.md.
+# The address of the relay's API. Put a TLS proxy in front of it before you make it public (docs/cocoa.md).
 listen: 127.0.0.1:8790
 
-# The shelf of documents. It may be deleted at any time while the relay is stopped.
+# The directory of the payload cache. You can delete it whenever the relay is stopped.
 data_dir: data/cocoa
 
-# Addresses of the contracts on the chain you serve, see deployments/.
+# The deployment file with the network's contract addresses. See deployments/.
 deployment: deployments/devnet.json
 
-# Ethereum JSON-RPC endpoints. All are asked about finalized blocks and must agree: who may write is read there.
+# Ethereum JSON-RPC endpoints, from which the relay reads the operators that may upload. They must agree on finalized
+# blocks.
 l1_rpc:
   - http://127.0.0.1:8545
 
-# REST APIs of operators, which show the stake tables of later epochs. Any one that answers suffices; the table must be
-# the one that L1 holds.
+# The REST APIs of operators, which provide the stake tables of later epochs. One reachable operator is enough, because
+# each table is checked against Ethereum.
 operators:
   - http://127.0.0.1:8770
 
-# Bytes of one payload; at least the chain's own limit, or its largest blocks pass this relay by.
+# The maximum size of a payload, in bytes. If it is below the chain's own limit, the largest blocks cannot use this
+# relay.
 max_payload: 16777216
 
+# Limits on disk and memory use.
 storage:
-  # Bytes of documents on disk, shared by stake; the longest unused of who has too many go first.
+  # The size of the disk cache, in bytes. When it is full, the relay picks the operator that uses the most space
+  # relative to its stake, and evicts that operator's least recently used payloads.
   disk_bytes: 68719476736
-  # Bytes of documents in memory, and of shares and proposals that wait for slow subscribers.
+  # The size of the memory cache for payloads, in bytes.
   hot_bytes: 134217728
+  # The total size of the shares and proposals that are queued for slow subscribers, in bytes.
   queue_bytes: 536870912
-  # Payloads encoded at once, each with about 5 times its size of memory, and payloads received at once.
+  # The number of payloads that are encoded concurrently. Each needs about five times its size in memory.
   encodings: 2
+  # The number of concurrent uploads from all operators.
   uploads: 8
 
-# Bounds of one operator.
+# Limits for each operator.
 writers:
+  # The upload rate of one operator, in bytes per second.
   bytes_per_second: 67108864
+  # The number of requests per second from one operator.
   requests: 200
+  # The number of concurrent uploads from one operator.
   uploads: 2
 
-# Bounds of one client address (an IPv4 address or an IPv6 /64) without a session, and of all connections. A proxy in
-# front counts as one address: raise these bounds and let it limit its own clients.
+# Limits for unauthenticated clients. A client is an IPv4 address or an IPv6 /64. A proxy counts as one client, so if
+# you use one, raise these limits and limit clients in the proxy.
 readers:
+  # The number of requests per second from one client.
   requests: 50
+  # The number of open connections from one client.
   connections: 64
+  # The total number of open connections.
   all: 4096
 
+# Timeouts.
 time:
-  # For a request's header, for small requests and answers, and bytes per second that each part of a large one must have
-  # beside that: 256 KiB of an upload, 1 MiB of a download.
+  # The timeout for reading a request's header.
   header: 5s
+  # The timeout for small requests and responses.
   request: 5s
+  # The minimum speed of a large transfer, in bytes per second. Each 256 KiB of an upload and each 1 MiB of a download
+  # must complete at this speed, with time.request as extra allowance.
   min_speed: 1048576
-  # Between two signs of life on the push channel. Operators give a silent one up after 15 s.
+  # The interval between heartbeats on the push channel. Operators disconnect after 15 seconds without data.
   beat: 5s
 
-# trace, debug, info, warn, error
+# The log level: trace, debug, info, warn or error.
 log_level: info

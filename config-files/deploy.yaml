@@ -1,6 +1,7 @@
-# Configuration of `espresso deploy` on mainnet. See docs/deploying.md. For a private core, use deploy-private.yaml.
-# The file contains no secrets. An unknown key is an error.
-#   espresso deploy --config deploy.yaml --deployment deployments/mainnet.json --rpc https://… --ecdsa-keystore keys/deployer.json
+# Configuration of `espresso deploy` on mainnet. See docs/deploying.md. For a private core, use deploy-private.yaml. The
+# file contains no secrets. An unknown key is an error.
+#   espresso deploy --config deploy.yaml --deployment deployments/mainnet.json --rpc https://… \
+#       --ecdsa-keystore keys/deployer.json
 
 # The account that proposes and cancels changes in the timelock. Use a multisig. Anyone can execute a change after the
 # delay.
@@ -12,18 +13,21 @@ delay: 0s
 # The AVS admin, which starts ejections, pays rewards and announces releases. It must differ from the proposer.
 steward: "0x0000000000000000000000000000000000000000"
 
-# The strategies of operator set 0, and the weight of one share in ETH. Slashed stake is burned. Native ETH is only
-# allowed in this set.
+# The strategies of operator set 0, whose slashed stake is burned. Native ETH is only allowed in this set.
 strategies:
-  - {strategy: "0xbeaC0eeEeeeeEEeEeEEEEeeEEeEeeeEeeEEBEaC0", weight: "1"}
+  - strategy: "0xbeaC0eeEeeeeEEeEeEEEEeeEEeEeeeEeeEEBEaC0" # The address of the strategy.
+    weight: "1" # The weight of one whole share of the strategy, in ETH.
 
 # The strategies of operator set 1, which are liquid staking tokens. Slashed stake pays the reporters of offenses. The
 # list may be empty.
 redistributing:
-  - {strategy: "0x93c4b944D05dfe6df7645A86cd2206016c51564D", weight: "1"}
+  - strategy: "0x93c4b944D05dfe6df7645A86cd2206016c51564D" # The address of the strategy.
+    weight: "1" # The weight of one whole share of the strategy, in ETH.
 
-# The weight in ETH that an operator needs to join, and the maximum number of operators.
+# The stake weight that an operator needs to join, in ETH.
 minimum_stake: "32"
+
+# The maximum number of operators.
 capacity: 200
 
 # The fraction of its allocation that an operator loses for one offense. A fork costs the entire allocation.
@@ -38,12 +42,22 @@ metadata_uri: ""
 # Consensus parameters, which can never be changed. For the first three, 0 selects a value that fits the chain's
 # slashable window, view_timeout and l1_delay. `espresso deploy` rejects values that cannot work.
 chain:
-  epoch_blocks: 0       # 16 to 16384; 0 selects the longest epoch whose stake table does not expire while in use
-  root_lag: 0           # how many L1 blocks a stake table may be older than the finalized L1 block
-  beacon_steps: 0       # steps of the VDF, which prevents anyone from choosing the order of leaders
+  # The number of blocks in an epoch, from 16 to 16384. 0 selects the longest epoch whose stake table does not expire
+  # while it is in use.
+  epoch_blocks: 0
+  # The number of L1 blocks by which a new stake table may be older than the finalized L1 block.
+  root_lag: 0
+  # The number of steps of the VDF, which prevents anyone from choosing the order of leaders.
+  beacon_steps: 0
+  # The minimum total weight of a stake table, in gwei. If a new table has less, the previous table stays in use.
   min_weight: 1
+  # The maximum size of a block's payload, in bytes.
   max_payload: 16777216
+  # The number of stake-weighted draws that select the DA committee, from 1 to 1024.
   da_draws: 20
+  # The percentage of those draws that must sign an availability certificate, from 51 to 100.
   da_percent: 80
-  view_timeout: 2s      # must match the consensus section of operator.yaml
+  # The view timeout that operators will use. It must match consensus.view_timeout in operator.yaml.
+  view_timeout: 2s
+  # The L1 delay that operators will use. It must match consensus.l1_delay in operator.yaml.
   l1_delay: 30s

@@ -1,33 +1,41 @@
-# A signer: holds the BLS key and the record of what it signed, outside the operator's node. Start it with
+# Configuration of a remote signer, which holds the BLS key and its slashing protection database outside the operator's
+# node (docs/keys.md). Start it with:
 #   espresso signer run --config signer.yaml
-# Relative paths are relative to this file. No secret stands here; an unknown key is an error. docs/keys.md has the
-# procedure.
+# Relative paths are resolved from this file's directory. The file contains no secrets. An unknown key is an error.
 
-# Addresses of the contracts, see deployments/: what the key signs for.
+# The deployment file of the network that the key signs for. See deployments/.
 deployment: deployments/devnet.json
 
-# The BLS keystore, and the file whose first line is its password. Without password_file the signer asks at its start.
+# The BLS keystore, in EIP-2335 format.
 keystore: keys/bls.json
+
+# The file whose first line is the keystore's password. If this key is omitted, the signer prompts for the password at
+# startup.
 password_file: keys/bls.password
 
-# The sign-once record, written by `espresso keys new --vault`. It belongs to this process alone: never copy it, never
-# restore it.
+# The directory of the slashing protection database, which `espresso keys new --vault` creates. Only this process may
+# use it. Never copy it or restore it from a backup.
 vault: vault
 
-# Where the node connects. Mutual TLS 1.3; still, open the port to the node only.
+# The address to which the node connects. The connection uses mutual TLS 1.3, but you should still open the port to the
+# node only.
 listen: 127.0.0.1:9480
 
 # Address that serves /healthz and /metrics over plain HTTP (docs/monitoring.md). Leave it empty to disable them.
 health_listen: 127.0.0.1:9481
 
-# Made by `espresso signer certs`: the signer's own pair, and the one certificate that may connect.
+# The TLS files, which `espresso signer certs` generates.
 tls:
+  # The signer's certificate.
   certificate: certs/signer.crt
+  # The private key of the signer's certificate.
   key: certs/signer.key
+  # The certificate of the only node that may connect.
   node_certificate: certs/node.crt
 
-# After a lost record only: let the node say what a quorum of operators answered. Set it back afterwards.
+# Set this only after the safety record was lost. The signer then recovers by trusting the node's report of a quorum of
+# operators. Set it back to false afterward.
 comeback: false
 
-# debug, info, warn or error.
+# The log level: debug, info, warn or error.
 log_level: info

@@ -1,65 +1,70 @@
-# A slasher: collects evidence of equivocation, verifies and stores it, and turns it into a slash on EigenLayer. Start
-# it with
+# Configuration of a slasher, which collects evidence of slashable offenses and submits it to Ethereum. Start it with:
 #   espresso slasher run --config slasher.yaml --broadcast
-# Relative paths are relative to this file. No secret stands here; an unknown key is an error.
+# Relative paths are resolved from this file's directory. The file contains no secrets. An unknown key is an error.
 #
-# Anybody may run one: the contract convicts on signatures alone. See docs/slasher.md for what counts as an offence.
+# Anyone can run a slasher, because the contract only checks signatures. docs/slasher.md lists the offenses.
 
-# What it must remember: the file "docket" of its cases and the journal of its transactions.
+# The directory of the evidence store (the file "docket") and the transaction journal. Do not delete it.
 data_dir: data/slasher
 
-# Addresses of the contracts, see deployments/.
+# The deployment file with the network's contract addresses. See deployments/.
 deployment: deployments/devnet.json
 
-# Ethereum JSON-RPC endpoints. All are asked about finalized blocks and must agree; transactions go to all of them.
+# Ethereum JSON-RPC endpoints. They must agree on finalized blocks. Transactions are sent to all of them.
 l1_rpc:
   - http://127.0.0.1:8545
 
-# REST APIs of operators that are asked for evidence. The more of them, the harder it is to hide a case.
+# The REST APIs of the operators that are polled for evidence. The more you list, the harder it is to hide a case.
 operators:
   - http://127.0.0.1:8770
 
-# The Ethereum account that pays. It needs no permission, only ether; give it a key that nothing else uses.
+# The Ethereum account that pays for transactions. It needs ETH but no permissions. Do not use it for anything else.
 account:
-  # geth V3 keystore and the file with its password.
+  # The account's keystore, in geth's V3 format.
   keystore: keys/slasher.json
+  # The file with the keystore's password.
   password_file: keys/slasher.password
-  # Instead of both: the URL of a web3signer that has the key, and the account that it signs for. Nothing else may send
-  # from that account.
+  # The URL of a web3signer that holds the key, instead of keystore and password_file.
   web3signer: ""
+  # The address that web3signer signs for.
   address: ""
-  # Or a key in AWS KMS: its id, alias or ARN. Credentials come from AWS's variables and profiles.
+  # The ID, alias or ARN of a key in AWS KMS, instead of keystore or web3signer. Credentials come from the AWS
+  # environment variables and profiles.
   kms_key: ""
-  # L1 blocks on top of a receipt before a case counts as final.
+  # The number of L1 blocks after its receipt before a case counts as final.
   confirmations: 2
-  # L1 blocks that a transaction may wait before both its fees are raised by at least a tenth.
+  # The number of L1 blocks after which a pending transaction is replaced with fees that are at least 10% higher.
   bump_after_blocks: 2
-  # Gas times fee cap that one slash may never exceed, in gwei (0.1 ether). Evidence is never skipped: above it the case
-  # waits. A transaction against many has so much for each of them.
+  # The maximum cost of one slashing (gas times fee cap), in gwei. The sample is 0.1 ETH. If the cost is higher, the
+  # case waits for lower fees and is never skipped. For multi-operator evidence, the limit applies per operator.
   max_cost_gwei: 100000000
-  # How often transactions are looked after.
+  # The interval at which pending transactions are checked.
   poll: 1s
-  # A block builder that takes eth_sendRawTransaction: evidence goes there first, so that nobody sees it before it is
-  # mined. Empty: everything is public.
+  # A private transaction endpoint, such as a block builder's, that accepts eth_sendRawTransaction. Evidence is sent
+  # there first, so that it stays hidden until it is mined. If this is empty, every transaction is public.
   private_relay: ""
-  # L1 blocks that the builder has; then evidence is public, because punishment does not wait.
+  # The number of L1 blocks after which evidence that private_relay has not included is sent publicly, so that the
+  # slashing is not delayed further.
   public_after_blocks: 4
 
-# Without broadcast every case is verified, stored and simulated, and nothing is sent. The flag --broadcast does the
-# same for one run.
+# Whether to send transactions. If this is false, cases are only verified, stored and simulated. The flag --broadcast
+# enables sending for one run.
 broadcast: false
 
-# Commit to the signatures in a block before they are shown, and claim the reporter's part (at most 5 %) of what was
-# slashed. It costs a transaction more; without it evidence is shown at once.
+# Whether to claim the reporter's bounty, which is at most 5% of the slashed amount. This costs one more transaction,
+# because the slasher commits to the evidence before it reveals it. If this is false, the evidence is submitted
+# immediately.
 reward: true
 
-# How often operators and L1 are asked, and how long one answer may take.
+# The interval at which the operators and Ethereum are polled.
 poll: 2s
+
+# The timeout for each request.
 timeout: 5s
 
 # Address of /healthz and /metrics. /healthz returns 503 with the reason if the account cannot pay, Ethereum is
 # unreachable, or no operator responds. Leave it empty to serve neither.
 listen: 127.0.0.1:8783
 
-# debug, info, warn or error.
+# The log level: debug, info, warn or error.
 log_level: info
