@@ -23,7 +23,7 @@ type options struct { Retries int }
 type Client struct { options }
 `
 
-// What a source offers, and what its aliases stand for.
+// offers returns the exported API of a source file, and a function that resolves its type aliases.
 func offers(t *testing.T, source string) (entries []compat.Entry, rename func(string) string) {
 	t.Helper()
 	files := token.NewFileSet()
@@ -41,12 +41,12 @@ func offers(t *testing.T, source string) (entries []compat.Entry, rename func(st
 	return a.entries, func(meaning string) string { return renamed(aliases, meaning) }
 }
 
-// Better names come beside the old ones, additions are free, and everything else is named.
-func TestOnlyWhatBreaksProgramsIsAFault(t *testing.T) {
+// Additions, and renames that keep an alias, are allowed. Every other change must be reported.
+func TestCheckReportsOnlyBreakingChanges(t *testing.T) {
 	old, _ := offers(t, released)
 	for change, c := range map[string]struct {
 		from, to string
-		want     string // empty: no fault
+		want     string // An empty string means that the change is compatible.
 	}{
 		"an alias for a better name": {"type Store struct { Path string }\nfunc (Store)",
 			"type Store = Shelf\ntype Shelf struct { Path string; Size int }\nfunc (Shelf)", ""},
@@ -56,17 +56,18 @@ func TestOnlyWhatBreaksProgramsIsAFault(t *testing.T) {
 		"another limit":                {"= 5", "= 6", ""},
 		"a removed function":           {"func Open", "func open", "p.Open (func"},
 		"a removed method":             {") Get(", ") get(", "p.Store.Get (method"},
-		"a removed constant":           {"Limit", "limit", "p.Limit (const uint64) is gone"},
-		"a removed variable":           {"Default", "fallback", "p.Default (var p.Store) is gone"},
-		"a removed promoted field":     {"Retries int", "", "p.Client.Retries (field int) is gone"},
+		"a removed constant":           {"Limit", "limit", "p.Limit (const uint64) was removed"},
+		"a removed variable":           {"Default", "fallback", "p.Default (var p.Store) was removed"},
+		"a removed promoted field":     {"Retries int", "", "p.Client.Retries (field int) was removed"},
 		"a removed interface method":   {"Ask() Store", "", "p.Source.Ask (method"},
-		"a type that is gone":          {"Store", "Shelf", "p.Store (type struct) is gone"},
-		"a field that is gone":         {"Path string", "", "p.Store.Path (field string) is gone"},
-		"another type of a field":      {"Path string", "Path []string", `was "field string" and is "field []string"`},
-		"a method of the pointer only": {"(Store) Get", "(*Store) Get", "p.Store.Get was"},
-		"one more parameter":           {"path string", "path string, size int", "p.Open was"},
-		"another value":                {`"full"`, `"busy"`, "p.Full was"},
-		"a method for users to write":  {"Ask() Store", "Ask() Store; Tell()", "p.Source, which users implement was"},
+		"a type that is gone":          {"Store", "Shelf", "p.Store (type struct) was removed"},
+		"a field that is gone":         {"Path string", "", "p.Store.Path (field string) was removed"},
+		"another type of a field":      {"Path string", "Path []string", `from "field string" to "field []string"`},
+		"a method of the pointer only": {"(Store) Get", "(*Store) Get", "p.Store.Get changed"},
+		"one more parameter":           {"path string", "path string, size int", "p.Open changed"},
+		"another value":                {`"full"`, `"busy"`, "p.Full changed"},
+		"a method for users to write": {"Ask() Store", "Ask() Store; Tell()",
+			"p.Source, which users implement changed"},
 	} {
 		now, rename := offers(t, strings.ReplaceAll(released, c.from, c.to))
 		lost := strings.Join(compat.List{File: "p.txt", Now: now, Rename: rename}.Lost(old), "\n")

@@ -9,7 +9,7 @@ import (
 	"github.com/espresso-avs/espresso/compat"
 )
 
-// api collects the exported names of packages, each with what it means.
+// api collects the exported names of packages, with their types.
 type api struct {
 	entries []compat.Entry
 }
@@ -31,7 +31,7 @@ func (a *api) object(name string, o types.Object) {
 	switch o := o.(type) {
 	case *types.Func:
 		a.add(name, text(o.Type()))
-	case *types.Var: // a function may become a variable that holds it
+	case *types.Var: // A function may be replaced by a variable that holds it.
 		a.add(name, "var "+text(o.Type()), text(o.Type()))
 	case *types.Const:
 		a.constant(name, o)
@@ -54,7 +54,7 @@ func (a *api) constant(name string, c *types.Const) {
 	}
 }
 
-// typ has a type's own fields and methods. An alias has those of the type that it stands for, under its own name.
+// typ records a type with its fields and methods. An alias gets those of the aliased type, under its own name.
 func (a *api) typ(name string, t types.Type) {
 	t = types.Unalias(t)
 	switch u := t.Underlying().(type) {
@@ -76,7 +76,7 @@ func (a *api) fields(name string, s *types.Struct) {
 		f := s.Field(i)
 		if !f.Exported() {
 			if inner, ok := f.Type().Underlying().(*types.Struct); ok && f.Embedded() {
-				a.fields(name, inner) // its exported fields are promoted
+				a.fields(name, inner) // Its exported fields are promoted.
 			}
 			continue
 		}
@@ -85,7 +85,7 @@ func (a *api) fields(name string, s *types.Struct) {
 		switch {
 		case f.Embedded():
 			meaning = "embedded " + text(f.Type())
-		case nameless != nil: // it may grow as well
+		case nameless != nil: // An anonymous struct may gain fields too.
 			meaning = "field struct"
 			a.fields(name+"."+f.Name(), nameless)
 		}
@@ -95,7 +95,7 @@ func (a *api) fields(name string, s *types.Struct) {
 			}
 		}
 		a.add(name+"."+f.Name(), meaning)
-		// Of an interface without a name outside, the methods are what a user sees.
+		// If the interface type is not exported, its methods are all that users see.
 		n, ok := types.Unalias(f.Type()).(*types.Named)
 		if !ok || n.Obj().Exported() || !ours(n.Obj().Pkg()) {
 			continue
@@ -106,7 +106,7 @@ func (a *api) fields(name string, s *types.Struct) {
 	}
 }
 
-// methods include those of embedded fields. One of a value is one of its pointer, too.
+// methods records a type's methods, including promoted ones. A value method also satisfies a recorded pointer method.
 func (a *api) methods(name string, t types.Type) {
 	byValue := types.NewMethodSet(t)
 	all := types.NewMethodSet(types.NewPointer(t))
@@ -124,8 +124,8 @@ func (a *api) methods(name string, t types.Type) {
 	}
 }
 
-// face has an interface's methods, and all their names in one entry where somebody else implements it: that one may
-// not grow.
+// face records an interface's methods. If other modules can implement the interface, it also records the complete
+// method set as one entry, because adding a method would break those implementations.
 func (a *api) face(name string, t *types.Interface) {
 	var names []string
 	others := true

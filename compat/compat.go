@@ -27,24 +27,30 @@ var offered embed.FS
 
 var update = flag.Bool("update", false, "write what the code has into files that tests compare it with")
 
-// Updating says that tests shall write their files (-update) instead of comparing with them.
+// Updating reports whether -update was given, in which case tests write their golden files instead of comparing with
+// them.
 func Updating() bool { return *update }
 
-// Entry is a name that others use, and what it means.
+// Entry is a public name and its type or kind.
 type Entry struct {
 	Name, Meaning string
 
-	Also   []string // what it can stand for as well: whoever gave a needed flag may give an optional one
-	Advice string   // what to do about another meaning; empty: keep the old name
-	Beyond bool     // it exists and is promised to nobody
+	// Also lists older meanings that this one is compatible with. For example, a required flag may become optional.
+	Also []string
+	// Advice explains what to do if the meaning has changed. The default is to keep the old name.
+	Advice string
+	// Beyond marks an entry that exists but is not part of the public API, and is therefore not recorded.
+	Beyond bool
 }
 
-// List is a file of offered, and what the code has of it.
+// List pairs a file in the directory offered with the entries that the current code has.
 type List struct {
-	File   string
-	Of     string // names that begin so are meant; empty: all
-	Now    []Entry
-	Rename func(meaning string) string // puts new names for old ones that are their aliases; nil: there are none
+	File string
+	// Of selects the recorded names that have this prefix. An empty string selects all of them.
+	Of  string
+	Now []Entry
+	// Rename, if not nil, replaces each old type name that has become an alias with the aliased type's name.
+	Rename func(meaning string) string
 }
 
 // Check reports an error for each recorded name that was removed or changed.
@@ -75,7 +81,7 @@ func (l List) recorded(t testing.TB) []Entry {
 	return old
 }
 
-// entries reads the lines of this list.
+// entries parses the lines that belong to this list.
 func (l List) entries(text []byte) (out []Entry) {
 	for line := range strings.Lines(string(text)) {
 		name, meaning, ok := strings.Cut(strings.TrimRight(line, "\n"), ": ")
@@ -86,8 +92,8 @@ func (l List) entries(text []byte) (out []Entry) {
 	return out
 }
 
-// lost compares what was offered with what there is.
-func (l List) lost(old []Entry) (sentences []string) {
+// lost returns a message for each entry of old that has been removed or changed.
+func (l List) lost(old []Entry) (messages []string) {
 	now := map[string]Entry{}
 	for _, e := range l.Now {
 		now[e.Name] = e
@@ -100,21 +106,23 @@ func (l List) lost(old []Entry) (sentences []string) {
 		e, ok := now[was.Name]
 		switch {
 		case !ok:
-			sentences = append(sentences, fmt.Sprintf("%s (%s) is gone, and people use it: "+
-				"keep the old name as an alias beside the new one [compat/offered/%s]", was.Name, was.Meaning, l.File))
+			messages = append(messages, fmt.Sprintf(
+				"%s (%s) was removed from the public API: keep the old name as an alias [compat/offered/%s]", was.Name,
+				was.Meaning, l.File))
 		case e.Meaning != meaning && !slices.Contains(e.Also, meaning):
 			advice := e.Advice
 			if advice == "" {
-				advice = "keep it as it was, and give what is new a name of its own"
+				advice = "keep the old definition, and give the new one a different name"
 			}
-			sentences = append(sentences, fmt.Sprintf("%s was %q and is %q, and people use it: %s [compat/offered/%s]",
+			messages = append(messages, fmt.Sprintf(
+				"%s changed from %q to %q, which breaks the public API: %s [compat/offered/%s]",
 				was.Name, was.Meaning, e.Meaning, advice, l.File))
 		}
 	}
-	return sentences
+	return messages
 }
 
-// add writes the entries that the file lacks. It takes none away.
+// add writes the missing entries to the file. It never removes an entry.
 func (l List) add() error {
 	root, err := Root()
 	if err != nil {
@@ -123,7 +131,7 @@ func (l List) add() error {
 	file := filepath.Join(root, "compat", "offered", l.File)
 	text, err := os.ReadFile(file)
 	if err != nil {
-		return fmt.Errorf("read what was offered: %w", err)
+		return fmt.Errorf("read the recorded API: %w", err)
 	}
 	var head []byte
 	lines := map[string]bool{}
@@ -143,7 +151,7 @@ func (l List) add() error {
 	return os.WriteFile(file, append(head, all...), 0o644)
 }
 
-// Root is the module's directory, seen from a test's.
+// Root returns the module's root directory, which it finds by searching upward from the working directory.
 func Root() (string, error) {
 	dir, err := os.Getwd()
 	if err != nil {

@@ -12,7 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/compat"
 )
 
-// A program that calls the contracts or reads their events goes on working.
+// Programs that call the contracts or read their events must keep working.
 func TestTheContractsAreWhatWasOffered(t *testing.T) {
 	files, err := filepath.Glob("../contracts/artifacts/*.json")
 	if err != nil {
@@ -42,7 +42,8 @@ func TestTheContractsAreWhatWasOffered(t *testing.T) {
 	compat.Check(t, compat.List{File: "contracts.txt", Now: now})
 }
 
-// eigenLayer tells interfaces to EigenLayer, which are not ours to keep: IStrategy, for example.
+// eigenLayer reports whether name is an EigenLayer interface such as IStrategy, which is not part of this project's
+// API.
 func eigenLayer(name string) bool { return name[0] == 'I' && name[1] >= 'A' && name[1] <= 'Z' }
 
 func contract(name string, c *abi.ABI) (out []compat.Entry) {
@@ -61,7 +62,7 @@ func contract(name string, c *abi.ABI) (out []compat.Entry) {
 	return out
 }
 
-// arguments have the names by which programs find them in what was decoded.
+// arguments formats parameters with their names, because programs look up decoded values by name.
 func arguments(all abi.Arguments) string {
 	var out []string
 	for _, a := range all {

@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// Fields are the names that a value has in a form that people read and write, "json" or "yaml", with their kinds.
-// Those of objects within it follow their own name.
+// Fields returns the keys that v has when it is encoded as form, which is "json" or "yaml", with their kinds. The keys
+// of a nested object are prefixed with that object's key.
 func Fields(name string, v any, form string) []Entry {
 	return fields(name, reflect.TypeOf(v), form)
 }
@@ -24,7 +24,7 @@ func fields(name string, t reflect.Type, form string) (out []Entry) {
 		case inline:
 			out = append(out, fields(name, bare(f.Type), form)...)
 			continue
-		case tag == "" && form == "yaml": // as the library does
+		case tag == "" && form == "yaml": // This matches the YAML library.
 			tag = strings.ToLower(f.Name)
 		case tag == "":
 			tag = f.Name
@@ -38,7 +38,7 @@ func fields(name string, t reflect.Type, form string) (out []Entry) {
 	return out
 }
 
-// bare is what a pointer leads to.
+// bare returns t without any pointer indirection.
 func bare(t reflect.Type) reflect.Type {
 	for t.Kind() == reflect.Pointer {
 		t = t.Elem()
@@ -46,7 +46,7 @@ func bare(t reflect.Type) reflect.Type {
 	return t
 }
 
-// kindOf says what stands behind a name, and which object's fields follow.
+// kindOf returns the kind of encoded value for t. If that is or contains an object, it also returns the struct type.
 func kindOf(t reflect.Type, form string) (kind string, within reflect.Type) {
 	t = bare(t)
 	if t == reflect.TypeFor[time.Duration]() && form == "yaml" {
@@ -64,7 +64,7 @@ func kindOf(t reflect.Type, form string) (kind string, within reflect.Type) {
 		return "number", nil
 	case reflect.Slice, reflect.Array:
 		if t.Elem().Kind() == reflect.Uint8 {
-			return "text", nil // base64
+			return "text", nil // Bytes are encoded as base64.
 		}
 		kind, within = kindOf(t.Elem(), form)
 		return "list of " + kind, within
@@ -80,7 +80,8 @@ func kindOf(t reflect.Type, form string) (kind string, within reflect.Type) {
 	}
 }
 
-// written is the kind of a type that writes itself, seen from what it makes of its zero value.
+// written returns the kind of a type that has its own marshaler, based on how it encodes its zero value. It returns ""
+// for other types.
 func written(t reflect.Type) string {
 	if !t.Implements(reflect.TypeFor[json.Marshaler]()) && !t.Implements(reflect.TypeFor[encoding.TextMarshaler]()) {
 		return ""

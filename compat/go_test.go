@@ -15,7 +15,7 @@ import (
 
 const bindings = "contracts/bindings."
 
-// A program that was built with an earlier release builds with this one.
+// Programs that compiled against an earlier release must compile against this one.
 func TestTheGoAPIIsWhatWasOffered(t *testing.T) {
 	for _, list := range goLists(t) {
 		compat.Check(t, list)
@@ -31,7 +31,7 @@ func TestCheckReportsEveryRemovedName(t *testing.T) {
 		}
 		for _, old := range list.Recorded(t) {
 			if list.Now = now[old.Name]; len(list.Lost([]compat.Entry{old})) != 0 {
-				continue // the tests that call Check report this name
+				continue // The tests that call Check report this name.
 			}
 			list.Now = nil
 			if lost := list.Lost([]compat.Entry{old}); len(lost) != 1 || !strings.HasPrefix(lost[0], old.Name) {
@@ -98,7 +98,7 @@ func publicPackages(t *testing.T) (packages []string) {
 	return packages
 }
 
-// addAliases notes what a package's aliases stand for.
+// addAliases records the aliased type of each alias in p.
 func addAliases(aliases map[string]string, p *types.Package) {
 	for _, name := range p.Scope().Names() {
 		if o, ok := p.Scope().Lookup(name).(*types.TypeName); ok && o.IsAlias() && o.Exported() {
@@ -107,7 +107,7 @@ func addAliases(aliases map[string]string, p *types.Package) {
 	}
 }
 
-// qualified is a type's name with its package.
+// qualified matches a type name with its package path.
 var qualified = regexp.MustCompile(`[A-Za-z][\w./-]*\.[A-Z]\w*`)
 
 func renamed(aliases map[string]string, meaning string) string {

@@ -12,13 +12,13 @@ import (
 	"testing"
 )
 
-// exports reads packages from what the compiler wrote for them: quick, exact and without a network.
+// exports loads packages from the compiler's export data, which is fast and exact, and needs no network.
 type exports struct {
 	types.Importer
-	files map[string]string // by import path
+	files map[string]string // The export data files, by import path.
 }
 
-// load has these packages of the module and whatever they import. One that does not exist is left out.
+// load loads the given packages of the module and their dependencies. It skips packages that do not exist.
 func load(t *testing.T, packages ...string) *exports {
 	t.Helper()
 	args := []string{"list", "-e", "-export", "-deps", "-f", "{{.ImportPath}} {{.Export}}"}
@@ -44,7 +44,7 @@ func load(t *testing.T, packages ...string) *exports {
 	return x
 }
 
-// get is nil for a package that does not exist.
+// get returns a package, or nil if it does not exist.
 func (x *exports) get(t *testing.T, path string) *types.Package {
 	t.Helper()
 	if x.files[module+"/"+path] == "" {

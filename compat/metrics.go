@@ -7,10 +7,10 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// description is what a metric says of itself, with its labels at the end.
+// description extracts the name and the variable labels from the string form of a metric's descriptor.
 var description = regexp.MustCompile(`^Desc\{fqName: "([^"]*)".* variableLabels: \{([^}]*)\}\}$`)
 
-// Metrics are those of a program's registry, with their labels.
+// Metrics returns an entry for each metric in a service's registry, and for each of its labels.
 func Metrics(program string, registry *prometheus.Registry) (out []Entry) {
 	all := make(chan *prometheus.Desc)
 	go func() {

@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-// patterns are the constant arguments of Handle and HandleFunc with a method and a path.
+// patterns returns the constant "METHOD /path" patterns that the sources pass to Handle and HandleFunc.
 func patterns(t *testing.T, x *exports, path string, sources []string) (out []string) {
 	t.Helper()
 	files := token.NewFileSet()
@@ -23,7 +23,7 @@ func patterns(t *testing.T, x *exports, path string, sources []string) (out []st
 		parsed = append(parsed, f)
 	}
 	info := &types.Info{Types: map[ast.Expr]types.TypeAndValue{}}
-	// The compiler has seen the errors; a file for another system repeats names of this one's.
+	// Type errors are ignored, because files for other platforms redeclare names. The compiler reports real errors.
 	config := types.Config{Importer: x, Error: func(error) {}}
 	_, _ = config.Check(path, files, parsed, info)
 	for _, f := range parsed {

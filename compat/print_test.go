@@ -8,13 +8,13 @@ import (
 
 const module = "github.com/espresso-avs/espresso"
 
-// place is a package's path, without the module's for ours.
+// place returns a package's import path, without the module prefix for packages of this module.
 func place(p *types.Package) string { return strings.TrimPrefix(p.Path(), module+"/") }
 
 func ours(p *types.Package) bool { return p != nil && strings.HasPrefix(p.Path(), module) }
 
-// text writes a type the way that a user sees it: our aliases are what they stand for, parameters have no names, and
-// what is not exported has none either. An alias of another module keeps its name, whatever that module makes of it.
+// text formats a type as a user of the API sees it. It resolves this module's aliases, and omits parameter names and
+// unexported names. An alias from another module keeps its name, regardless of its definition there.
 func text(t types.Type) string {
 	if a, ok := t.(*types.Alias); ok && (a.Obj().Pkg() == nil || ours(a.Obj().Pkg())) {
 		return text(a.Rhs())
@@ -43,7 +43,7 @@ func text(t types.Type) string {
 		return "struct{" + strings.Join(fields, "; ") + "}"
 	case *types.Interface:
 		return face(t)
-	default: // basic types, type parameters, their constraints
+	default: // Basic types, type parameters and their constraints.
 		return types.TypeString(t, place)
 	}
 }
@@ -51,7 +51,7 @@ func text(t types.Type) string {
 func named(t *types.Named) string {
 	o := t.Obj()
 	switch {
-	case o.Pkg() == nil: // error
+	case o.Pkg() == nil: // The predeclared type error.
 		return o.Name()
 	case !o.Exported() && ours(o.Pkg()):
 		return "(unexported)"

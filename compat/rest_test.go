@@ -16,8 +16,8 @@ import (
 	"github.com/espresso-avs/espresso/operator/cocoa/wire"
 )
 
-// document is the part of docs/openapi.yaml that programs rely on. The tests of operator/api hold it and the code
-// together.
+// document is the part of docs/openapi.yaml that clients rely on. The tests in operator/api check that the file matches
+// the code.
 type document struct {
 	Paths      map[string]map[string]operation `yaml:"paths"`
 	Components struct {
@@ -61,7 +61,7 @@ func (s schema) String() string {
 	}
 }
 
-// A program that asks an operator, an aggregator, a builder or a relay goes on working.
+// Clients of an operator, an aggregator, a builder or a relay must keep working.
 func TestTheRESTInterfacesAreWhatWasOffered(t *testing.T) {
 	raw, err := os.ReadFile("../docs/openapi.yaml")
 	if err != nil {
@@ -72,7 +72,8 @@ func TestTheRESTInterfacesAreWhatWasOffered(t *testing.T) {
 		t.Fatal(err)
 	}
 	now := slices.Concat(d.routes(), d.fields(), compat.Fields("aggregator GET /stats", aggregator.Stats{}, "json"))
-	servers := map[string]string{ // each package that registers routes, and the program that serves them
+	// servers maps each package that registers routes to the service that serves them.
+	servers := map[string]string{
 		"aggregator": "aggregator", "avs/posting": "aggregator", "operator/builders": "builder",
 		"operator/cocoa": "relay",
 	}
@@ -110,7 +111,7 @@ func (d *document) routes() (out []compat.Entry) {
 	return out
 }
 
-// String is what a route takes and answers.
+// String describes a route's parameters and responses.
 func (o operation) String() string {
 	var out []string
 	for _, c := range o.Body.Content {
@@ -148,7 +149,7 @@ func (d *document) fields() (out []compat.Entry) {
 	return out
 }
 
-// served are the routes that a package's source gives to its http.ServeMux.
+// served returns the routes that a package's source registers on its http.ServeMux.
 func served(t *testing.T, x *exports, program, path string) (out []compat.Entry) {
 	t.Helper()
 	sources, err := filepath.Glob(filepath.Join("..", path, "*.go"))

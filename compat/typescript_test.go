@@ -38,11 +38,11 @@ func TestTypeScriptCheckReportsRemovedExports(t *testing.T) {
 	for _, c := range []struct{ from, to, want string }{
 		{"private retry", "retry", ""},
 		{"  private retry() {}\n", "", ""},
-		{", type Options", "", "Options (type) is gone"},
-		{"{ Client,", "{ type Client,", `Client was "class"`},
-		{"timeoutMs", "timeout", "Options.timeoutMs (member) is gone"},
-		{"async *follow", "private async *follow", "Client.follow (member) is gone"},
-		{"readonly url", "url", "Client.url (member) is gone"},
+		{", type Options", "", "Options (type) was removed"},
+		{"{ Client,", "{ type Client,", `Client changed from "class"`},
+		{"timeoutMs", "timeout", "Options.timeoutMs (member) was removed"},
+		{"async *follow", "private async *follow", "Client.follow (member) was removed"},
+		{"readonly url", "url", "Client.url (member) was removed"},
 	} {
 		lost := strings.Join(compat.List{Now: exportsWith(c.from, c.to)}.Lost(old), "\n")
 		if (c.want == "") != (lost == "") || !strings.Contains(lost, c.want) {

@@ -18,9 +18,9 @@ import (
 
 const chart = "helm/espresso-operator"
 
-// A real API server takes the chart without a warning, in a namespace that allows least ("restricted"), and its next
-// release, too: what a StatefulSet has once cannot all be changed.
-func TestAClusterTakesTheChartAndItsUpgrade(t *testing.T) {
+// A real API server must accept the chart without warnings under the "restricted" pod security level. It must also
+// accept an upgrade, because some fields of a StatefulSet are immutable.
+func TestChartInstallsAndUpgradesOnAnAPIServer(t *testing.T) {
 	newCluster(t)
 	deployment, err := filepath.Abs("../config-files/deployments/devnet.json")
 	if err != nil {
@@ -81,8 +81,8 @@ func upgradeFromOrderedReady(t *testing.T, values []string) {
 	}
 }
 
-// newCluster starts etcd and an API server, which need no machines to judge what they are told, and lets kubectl and
-// helm speak to them alone.
+// newCluster starts etcd and an API server, and points kubectl and helm at that server only. No worker nodes are needed
+// to validate objects.
 func newCluster(t *testing.T) {
 	t.Helper()
 	for _, name := range []string{"etcd", "kube-apiserver", "kubectl", "helm"} {
@@ -108,7 +108,7 @@ func newCluster(t *testing.T) {
 		"--token-auth-file="+dir+"/tokens.csv",
 		"--bind-address=127.0.0.1", "--advertise-address=127.0.0.1", "--secure-port="+number,
 		"--endpoint-reconciler-type=none", "--service-cluster-ip-range=10.0.0.0/24",
-		"--disable-admission-plugins=ServiceAccount", // no controller makes one
+		"--disable-admission-plugins=ServiceAccount", // No controller runs to create service accounts.
 		"--service-account-issuer=https://"+port, "--service-account-key-file="+dir+"/accounts.key",
 		"--service-account-signing-key-file="+dir+"/accounts.key")
 	write(t, dir+"/config", fmt.Sprintf(`{apiVersion: v1, kind: Config, current-context: test,
@@ -129,7 +129,7 @@ func newCluster(t *testing.T) {
 	}
 }
 
-// start runs a server until the test is over, and shows what it said when the test has failed.
+// start runs a server until the test ends, and prints its output if the test has failed.
 func start(t *testing.T, dir, name string, args ...string) {
 	t.Helper()
 	log, err := os.Create(filepath.Join(dir, name+".log"))
@@ -141,7 +141,7 @@ func start(t *testing.T, dir, name string, args ...string) {
 	if err := c.Start(); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { // the test's context has killed it
+	t.Cleanup(func() { // The test's context has already killed the process.
 		_ = c.Wait()
 		if said, _ := os.ReadFile(log.Name()); t.Failed() {
 			t.Logf("%s said: %s", name, said[max(0, len(said)-2000):])
@@ -156,7 +156,7 @@ func write(t *testing.T, file, text string) {
 	}
 }
 
-// freePort is an address on this machine that nobody listens at.
+// freePort returns an unused address on this machine.
 func freePort(t *testing.T) string {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")

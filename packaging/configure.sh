@@ -1,6 +1,6 @@
 #!/bin/sh
-# Writes config-files as packaged programs read them: state below /var/lib/espresso, and keys where the supervisor shows
-# them. PROGRAM in the second argument becomes the program's name.
+# Writes the configuration files for a package. They store state below /var/lib/espresso, and read keys from the
+# directory KEYS. The word PROGRAM in KEYS is replaced by each service's name.
 #   packaging/configure.sh OUT KEYS
 set -eu
 cd "$(dirname "$0")/../config-files"

@@ -1,4 +1,4 @@
-// Package packaging_test asks the tools that will read these files, those that this machine has.
+// Package packaging_test checks the packaging files with the tools that consume them, if those are installed.
 package packaging_test
 
 import (
@@ -13,7 +13,7 @@ import (
 	"gopkg.in/yaml.v3"
 )
 
-// tool runs a program in a directory, and skips the test where the program is missing.
+// tool runs a program in dir and returns its output. It skips the test if the program is not installed.
 func tool(t *testing.T, dir, name string, args ...string) string {
 	t.Helper()
 	if _, err := exec.LookPath(name); err != nil {
@@ -40,9 +40,9 @@ func TestScriptsAreClean(t *testing.T) {
 	tool(t, ".", "shellcheck", scripts...)
 }
 
-// systemd knows every setting of the services, and finds them locked up: the exposure of one that may do everything is
-// 100.
-func TestServicesAreSoundAndLockedUp(t *testing.T) {
+// systemd must recognize every setting in the units, and rate them as sandboxed. An unrestricted service has an
+// exposure of 100.
+func TestUnitsAreValidAndSandboxed(t *testing.T) {
 	const system = "/usr/lib/systemd/system"
 	root := t.TempDir()
 	dir := filepath.Join(root, system)
@@ -55,12 +55,12 @@ func TestServicesAreSoundAndLockedUp(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(root, "usr/bin/espresso"), nil, 0o755); err != nil {
 		t.Fatal(err)
 	}
-	for _, ending := range []string{"*.target", "*.slice"} { // what services lean on
+	for _, ending := range []string{"*.target", "*.slice"} { // The services depend on these units.
 		found, _ := filepath.Glob(filepath.Join(system, ending))
 		for _, file := range found {
 			text, err := os.ReadFile(file)
 			if err != nil {
-				continue // a link to what is not installed
+				continue // This is a link to a unit that is not installed.
 			}
 			if err := os.WriteFile(filepath.Join(dir, filepath.Base(file)), text, 0o644); err != nil {
 				t.Fatal(err)
@@ -80,8 +80,8 @@ func TestServicesAreSoundAndLockedUp(t *testing.T) {
 	}
 }
 
-// The chart has one pod whatever it is told, and says what it needs.
-func TestTheChartRunsAKeyOnce(t *testing.T) {
+// The chart must run one pod regardless of its values, and must report missing required values.
+func TestChartRunsExactlyOneReplica(t *testing.T) {
 	deployment, err := filepath.Abs("../config-files/deployments/devnet.json")
 	if err != nil {
 		t.Fatal(err)
@@ -118,7 +118,7 @@ func TestTheChartRunsAKeyOnce(t *testing.T) {
 	}
 }
 
-func TestContainersAreDescribedWhole(t *testing.T) {
+func TestComposeMountsOnlyExistingFiles(t *testing.T) {
 	var file struct {
 		Services map[string]struct{ Volumes []string }
 	}
@@ -132,7 +132,8 @@ func TestContainersAreDescribedWhole(t *testing.T) {
 	for name, s := range file.Services {
 		for _, v := range s.Volumes {
 			from, _, _ := strings.Cut(v, ":")
-			if !strings.HasPrefix(from, ".") || from == "./etc" { // a volume; the user's own
+			// Named volumes and the user's own directory do not exist in the repository.
+			if !strings.HasPrefix(from, ".") || from == "./etc" {
 				continue
 			}
 			if _, err := os.Stat(filepath.Join("docker", from)); err != nil {
@@ -143,8 +144,8 @@ func TestContainersAreDescribedWhole(t *testing.T) {
 	tool(t, "docker", "docker-compose", "config", "--quiet")
 }
 
-// What the Dockerfile copies has every package of the program.
-func TestAnImageIsBuiltFromAllThatItNeeds(t *testing.T) {
+// The Docker build context must include every package of the binary.
+func TestDockerContextHasEveryPackage(t *testing.T) {
 	ignored, err := os.ReadFile("docker/Dockerfile.dockerignore")
 	if err != nil {
 		t.Fatal(err)
@@ -159,8 +160,8 @@ func TestAnImageIsBuiltFromAllThatItNeeds(t *testing.T) {
 	}
 }
 
-// Alerts and dashboard look for these jobs.
-func TestContainersAreWatchedLikeMachines(t *testing.T) {
+// The alerts and the dashboard rely on these job names.
+func TestComposeUsesTheSamePrometheusJobs(t *testing.T) {
 	job := regexp.MustCompile(`job_name: \S+|metrics_path: \S+`)
 	var found [2][]string
 	for i, file := range []string{"docker/prometheus.yml", "../config-files/monitoring/prometheus.yml"} {

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Builds what a release consists of, from the commit that is checked out: for each platform the static binary in a tar.gz
-# and a Debian package; the modules in it with their licences (CycloneDX); SHA256SUMS. The same commit gives the same
-# bytes on every machine with GNU tar.
+# Builds a release from the current commit: a tar.gz with the static binary and a Debian package for each platform, a
+# CycloneDX list of the linked modules and their licenses, and SHA256SUMS. The output is reproducible on any machine
+# with GNU tar.
 #   packaging/release.sh [OUT]        dist/ by default; PLATFORMS="amd64 arm64"
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -11,13 +11,13 @@ umask 022
 COMMIT=$(git rev-parse HEAD)
 DATE=$(git show -s --format=%cd --date=format-local:%Y-%m-%dT%H:%M:%SZ HEAD)
 SOURCE_DATE_EPOCH=$(git show -s --format=%ct HEAD)
-# the tag; between two releases, what Go calls the commit
+# The version is the tag, or Go's pseudo-version for an untagged commit.
 VERSION=$(git describe --tags --exact-match --match 'v[0-9]*' 2>/dev/null ||
   git show -s --format=v0.0.0-%cd-%H --date=format-local:%Y%m%d%H%M%S HEAD | cut -c 1-34)
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-git clone -q --depth 1 "file://$PWD" "$work" # what is committed, and nothing else
+git clone -q --depth 1 "file://$PWD" "$work" # Use only committed files.
 mkdir -p "$out"
 cd "$work"
 GOTOOLCHAIN=go$(sed -n 's/^go //p' go.mod)
@@ -25,12 +25,12 @@ export COMMIT DATE SOURCE_DATE_EPOCH VERSION GOTOOLCHAIN
 
 tool() { env -u GOARCH GOFLAGS="-trimpath -buildvcs=false" go tool -modfile=packaging/tools/go.mod "$@"; }
 
-packaging/build.sh host # for this machine
+packaging/build.sh host # Build for this machine.
 ./host __man | gzip -9n > espresso.1.gz
 gzip -9n < CHANGELOG.md > changelog.gz
 find docs config-files -name '*_test.go' -delete
 packaging/configure.sh "$work/etc" /run/credentials/espresso-PROGRAM.service/
-find . -name .git -prune -o -exec touch -d "@$SOURCE_DATE_EPOCH" {} + # nfpm keeps the times of trees
+find . -name .git -prune -o -exec touch -d "@$SOURCE_DATE_EPOCH" {} + # nfpm preserves the timestamps of trees.
 for GOARCH in ${PLATFORMS:-amd64 arm64}; do
   export GOARCH
   name=espresso_${VERSION}_linux_$GOARCH

@@ -1,7 +1,7 @@
-// Package consensus measures CometBFT as operator's own BenchmarkViews and BenchmarkThroughput measure this project:
-// whole nodes in one process, encrypted loopback sockets, signing records and write-ahead logs on disk, load from the
-// same process (docs/performance.md; `make bench-consensus` runs both in turn). Every wait that its configuration has
-// is set to what serves it best here.
+// Package consensus benchmarks CometBFT under the same conditions as BenchmarkViews and BenchmarkThroughput in package
+// operator. Complete nodes run in one process, with encrypted loopback connections, and with signing state and
+// write-ahead logs on disk. The same process generates the load. CometBFT's timeouts are tuned for its best result in
+// this setup. `make bench-consensus` runs both benchmarks. See docs/performance.md.
 package consensus
 
 import (
@@ -29,10 +29,10 @@ import (
 	"github.com/cometbft/cometbft/types"
 )
 
-// BenchmarkViews decides small blocks: a transaction of 16 bytes waits at every node.
+// BenchmarkViews measures small blocks, with one pending 16-byte transaction at each node.
 func BenchmarkViews(b *testing.B) { run(b, 1, 16) }
 
-// BenchmarkThroughput decides transactions of 512 bytes, as many as the chain takes.
+// BenchmarkThroughput saturates the chain with 512-byte transactions.
 func BenchmarkThroughput(b *testing.B) { run(b, 4096, 512) }
 
 func run(b *testing.B, depth, size int) {
@@ -46,12 +46,12 @@ func run(b *testing.B, depth, size int) {
 	}
 }
 
-// start makes n validators of equal power that know each other.
+// start starts n connected validators with equal voting power.
 func start(b *testing.B, n int) []*node.Node {
 	b.Helper()
 	genesis := &types.GenesisDoc{ChainID: "bench", GenesisTime: time.Now(),
 		ConsensusParams: types.DefaultConsensusParams()}
-	genesis.ConsensusParams.Block.MaxBytes = 1 << 20 // blocks of 4 MB miss their rounds on two cores
+	genesis.ConsensusParams.Block.MaxBytes = 1 << 20 // On two cores, 4 MB blocks make rounds time out.
 	var configs []*config.Config
 	var signers []*privval.FilePV
 	var keys []*p2p.NodeKey
@@ -86,7 +86,7 @@ func start(b *testing.B, n int) []*node.Node {
 	return nodes
 }
 
-// tempDir is b.TempDir for databases that stay open, and may still write while it is removed.
+// tempDir is like b.TempDir, but tolerates databases that are still writing while the directory is removed.
 func tempDir(b *testing.B) string {
 	b.Helper()
 	dir := b.TempDir()
@@ -98,7 +98,8 @@ func tempDir(b *testing.B) string {
 	return dir
 }
 
-// lasting is not closed: CometBFT's goroutines still read when a node has stopped, and would end the process.
+// lasting is a database that ignores Close. CometBFT's goroutines still read it after a node has stopped, and would
+// crash the process if it were closed.
 type lasting struct{ db.DB }
 
 func (lasting) Close() error { return nil }
@@ -126,7 +127,7 @@ func configure(home, address string) *config.Config {
 	return c
 }
 
-// free gives addresses that nobody listens on now.
+// free returns n unused local addresses.
 func free(b *testing.B, n int) []string {
 	b.Helper()
 	out := make([]string, n)
@@ -139,7 +140,7 @@ func free(b *testing.B, n int) []string {
 	return out
 }
 
-// feed keeps about so many transactions waiting at every node.
+// feed keeps about depth transactions pending at every node, until stop is called.
 func feed(nodes []*node.Node, depth, size int) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
@@ -168,7 +169,7 @@ func feed(nodes []*node.Node, depth, size int) (stop func()) {
 	}
 }
 
-// transaction is "key=value", as the example application wants it.
+// transaction returns a transaction in the "key=value" format that CometBFT's example application requires.
 func transaction(k uint64, size int) types.Tx {
 	key := hex.EncodeToString(binary.BigEndian.AppendUint64(nil, k))
 	key = key[len(key)-min(len(key), size-2):]
@@ -202,7 +203,7 @@ func await(nd *node.Node, height int64) {
 	}
 }
 
-// processor is the time that this process has had on all cores.
+// processor returns the CPU time that this process has used on all cores.
 func processor(b *testing.B) time.Duration {
 	b.Helper()
 	var u syscall.Rusage

@@ -1,8 +1,10 @@
-// Package rivals measures Savoiardi and the data availability codes that are Go modules in one run
-// (docs/performance.md; `make bench-rivals`): PeerDAS blobs with go-eth-kzg, and Celestia's two-dimensional squares
-// with rsmt2d. One core each: every library is asked for one goroutine, or runs under -cpu 1. Payload bytes per second
-// count, not coded bytes; MB/core-s is per second of processor time in the best round, which others on the machine
-// disturb least. The schemes differ in what a share proves and in expansion; the rows say which.
+// Package rivals compares Savoiardi with other data availability codes that have Go implementations: PeerDAS blobs
+// (go-eth-kzg) and Celestia's two-dimensional squares (rsmt2d). Run it with `make bench-rivals`, and see
+// docs/performance.md.
+//
+// Every library runs on one core. Throughput counts payload bytes, not encoded bytes. MB/core-s is based on the CPU
+// time of the best round, which is the one least disturbed by other processes. The schemes differ in their expansion
+// factor and in what a share proves, as the names of the results indicate.
 package rivals
 
 import (
@@ -20,11 +22,11 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// rounds are those of one benchmark.
+// rounds tracks the CPU time of a benchmark's iterations.
 type rounds struct {
 	b          *testing.B
 	mb         float64
-	best, last float64 // seconds of processor time
+	best, last float64 // In seconds of CPU time.
 }
 
 func measure(b *testing.B, size int) *rounds {
@@ -33,7 +35,7 @@ func measure(b *testing.B, size int) *rounds {
 	return &rounds{b: b, mb: float64(size) / 1e6, best: math.Inf(1)}
 }
 
-// loop is b.Loop.
+// loop is like b.Loop, but also records the CPU time of each iteration.
 func (r *rounds) loop() bool {
 	if r.last > 0 {
 		r.best = min(r.best, processorTime(r.b)-r.last)
@@ -64,7 +66,7 @@ func random(b *testing.B, n int) []byte {
 	return out
 }
 
-// savoiardis gives the code of n equal operators, and an encoder that uses one core.
+// savoiardis returns the Savoiardi parameters and an encoder for n operators with equal stake.
 func savoiardis(b *testing.B, n int) (*savoiardi.Params, *savoiardi.Encoder) {
 	b.Helper()
 	weights := make([]types.Weight, n)
@@ -75,14 +77,14 @@ func savoiardis(b *testing.B, n int) (*savoiardi.Params, *savoiardi.Encoder) {
 	if err != nil {
 		b.Fatal(err)
 	}
-	e, err := savoiardi.NewEncoder(p, savoiardi.WithGoroutines(2)) // as operators have it
+	e, err := savoiardi.NewEncoder(p, savoiardi.WithGoroutines(2)) // This is the setting that operators use.
 	if err != nil {
 		b.Fatal(err)
 	}
 	return p, e
 }
 
-// Encode is what a disperser computes: all shares, the commitment, and what proves every share.
+// The Encode benchmarks measure a disperser's work: computing all shares, the commitment and the proof of each share.
 
 func BenchmarkEncodeSavoiardi(b *testing.B) {
 	for _, c := range []struct{ operators, size int }{{16, 127_000}, {16, 8 << 20}, {125, 8 << 20}} {
@@ -124,7 +126,7 @@ func BenchmarkEncodePeerDAS(b *testing.B) {
 	})
 }
 
-// Verify is one share against the commitment: a shard of Savoiardi, a cell of PeerDAS.
+// The Verify benchmarks check one share against the commitment, which is a Savoiardi shard or a PeerDAS cell.
 
 func BenchmarkVerifySavoiardi(b *testing.B) {
 	p, e := savoiardis(b, 125)
@@ -169,7 +171,8 @@ func BenchmarkVerifyPeerDAS(b *testing.B) {
 	}
 }
 
-// Recover is from the worst shares that suffice, with the check against the commitment.
+// The Recover benchmarks decode from the most expensive sufficient set of shares, and check the result against the
+// commitment.
 
 func BenchmarkRecoverSavoiardi(b *testing.B) {
 	p, e := savoiardis(b, 125)
@@ -182,7 +185,7 @@ func BenchmarkRecoverSavoiardi(b *testing.B) {
 	if err != nil {
 		b.Fatal(err)
 	}
-	for i := types.OperatorIndex(124); !r.Ready(); i-- { // parity alone
+	for i := types.OperatorIndex(124); !r.Ready(); i-- { // Use only parity shares.
 		raw, err := e.AppendShare(nil, i)
 		if err != nil {
 			b.Fatal(err)
@@ -220,7 +223,7 @@ func BenchmarkRecoverRsmt2d(b *testing.B) {
 	all := whole.Flattened()
 	for m := measure(b, side*side*shareSize); m.loop(); {
 		b.StopTimer()
-		left := make([][]byte, len(all)) // one quadrant is enough, and parity is the worst
+		left := make([][]byte, len(all)) // One quadrant is enough, and parity is the most expensive.
 		for i := range all {
 			if i/(2*side) >= side && i%(2*side) >= side {
 				left[i] = all[i]
@@ -282,7 +285,7 @@ func extend(b *testing.B, shares [][]byte) *rsmt2d.ExtendedDataSquare {
 	return eds
 }
 
-// blobBytes is what a blob carries: 31 bytes in each of its 4096 elements.
+// blobBytes is the payload of one blob: 31 bytes in each of its 4096 field elements.
 const blobBytes = 31 * goethkzg.ScalarsPerBlob
 
 func setup(b *testing.B) *goethkzg.Context {

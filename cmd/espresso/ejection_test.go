@@ -24,5 +24,6 @@ func TestStewardAnnouncesAReleaseAndStartsAnEjection(t *testing.T) {
 	s.must("operator contest --broadcast" + operator)
 	s.prints("operator contest --broadcast"+operator, "nothing to contest")
 	s.prints("steward collect"+by, "nothing to transfer")
-	s.refused("steward rewards --url http://127.0.0.1:1 --token me --amount 5 --from 2026-01-01"+by, "is not a valid address")
+	s.refused("steward rewards --url http://127.0.0.1:1 --token me --amount 5 --from 2026-01-01"+by,
+		"is not a valid address")
 }

@@ -250,7 +250,8 @@ func TestRegisterExplainsBadInput(t *testing.T) {
 		"no such file")
 	s.refused(strings.Replace(base, l1.HTTP(), "http://127.0.0.1:1/key", 1)+keys, "no Ethereum RPC can be used")
 	s.refused(strings.Replace(base, "@deployment.json", "@password", 1)+keys, "deployment file")
-	s.refused("operator status --rpc "+l1.HTTP()+" --deployment @deployment.json --operator me", "is not a valid address")
+	s.refused("operator status --rpc "+l1.HTTP()+" --deployment @deployment.json --operator me",
+		"is not a valid address")
 	_, warned, err := s.run("operator status --rpc http://127.0.0.1:1/key --rpc " + l1.HTTP() +
 		" --deployment @deployment.json --ecdsa-keystore @eth.json")
 	if err != nil || !strings.Contains(warned, "skipping an endpoint") || strings.Contains(warned, "/key") {

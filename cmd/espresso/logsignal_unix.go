@@ -24,7 +24,7 @@ func followLogSignal(ctx context.Context) {
 			case <-ctx.Done():
 				return
 			case <-signals:
-				log.Info().Str("level", daemon.OpenLog()).Msg("log level changed by SIGUSR1")
+				log.Info().Str("level", daemon.CycleLogLevel()).Msg("log level changed by SIGUSR1")
 			}
 		}
 	}()

@@ -90,7 +90,7 @@ func TestOperatorRunWaitsForAnUnfinalizedRegistration(t *testing.T) {
 		}
 		made <- node
 	}()
-	avstest.Until(t, func() bool { return log.has("has not finalized yet") })
+	avstest.Until(t, func() bool { return log.has("waiting for Ethereum to finalize") })
 	r.world.Mine(t, finality+1)
 	node := <-made
 	if node == nil {

@@ -1,7 +1,8 @@
-// Package avstest is a world for tests of the programs between operators and Ethereum: a real Ethereum in the
-// process, the real EigenLayer core, our contracts and registered operators. Blocks come by hand once it stands.
+// Package avstest provides a test fixture for the services that connect operators to Ethereum. It has an in-process
+// Ethereum chain, the real EigenLayer core, the AVS contracts and registered operators. After the setup, blocks are
+// only mined on request.
 //
-// It is for tests only; no program imports it.
+// Only tests import this package.
 package avstest
 
 import (
@@ -27,8 +28,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Fixture is shared by the laws of a test: each goes on where the one before ended, and pays from an account of its
-// own.
+// Fixture is a deployed and started AVS. Subtests can share it: each continues from the state that the previous one
+// left, and pays from its own account.
 type Fixture struct {
 	L1         *devl1.L1
 	Deployment *deploy.Deployment
@@ -39,20 +40,21 @@ type Fixture struct {
 	usedAccounts int
 }
 
-// Options say what a test needs.
+// Options configures a Fixture.
 type Options struct {
-	Operators   int      // accounts 1 to Operators; account 0 owns the contracts
-	Small       int      // so many of them, the last ones, have a thousandth of the others' stake
-	Sockets     []string // where the first ones listen; the others nowhere
-	EpochBlocks uint64   // 0: as deployed by default
-	// L1 blocks in which stake is slashable, mined past first, because EigenLayer slashes on no younger chain; 0: long,
-	// and no slash works
+	Operators   int      // The operators use accounts 1 to Operators. Account 0 owns the contracts.
+	Small       int      // This many of the last operators have 0.1% of the usual stake.
+	Sockets     []string // The sockets of the first operators. The others get unused ports.
+	EpochBlocks uint64   // 0 selects the default epoch length.
+	// Window is the slashable window in L1 blocks. New mines past it first, because EigenLayer cannot slash on a
+	// younger chain. 0 selects a long window, with which slashing fails.
 	Window uint32
 	// Amsterdam runs the chain under the Amsterdam rules instead of Osaka.
 	Amsterdam bool
 }
 
-// New makes a world.
+// New starts a chain, deploys the contracts, registers the operators and starts the light client. It fails the test on
+// any error.
 func New(t *testing.T, o Options) *Fixture {
 	t.Helper()
 	l1 := devl1test.Start(t, devl1.Config{BlockTime: -1, Fast: true, Seed: t.Name(), Accounts: o.Operators + 64,
@@ -92,23 +94,23 @@ func New(t *testing.T, o Options) *Fixture {
 	return w
 }
 
-func (w *Fixture) deploy(t *testing.T, owner *bind.TransactOpts, o Options) {
+func (f *Fixture) deploy(t *testing.T, owner *bind.TransactOpts, o Options) {
 	t.Helper()
 	delays := deploy.Delays{Deallocation: 20_000, Configuration: 1, Withdrawal: 20_000}
 	if o.Window > 0 {
 		delays.Deallocation, delays.Withdrawal = o.Window, o.Window
-		w.Mine(t, int(o.Window)+1)
+		f.Mine(t, int(o.Window)+1)
 	}
-	core, err := deploy.CoreWith(t.Context(), w.L1.Client(), owner, delays)
+	core, err := deploy.CoreWith(t.Context(), f.L1.Client(), owner, delays)
 	if err != nil {
 		t.Fatal(err)
 	}
-	token, tx, _, err := bindings.DeployDevToken(owner, w.L1.Client(), "Devnet Stake", "STAKE")
+	token, tx, _, err := bindings.DeployDevToken(owner, f.L1.Client(), "Devnet Stake", "STAKE")
 	if err != nil {
 		t.Fatal(err)
 	}
-	devl1test.Mined(t, w.L1, tx) // what the account sends next takes its nonce from the head
-	strategy, err := deploy.Strategy(t.Context(), w.L1.Client(), owner, core.StrategyFactory, token)
+	devl1test.Mined(t, f.L1, tx) // The account's next transaction takes its nonce from the head.
+	strategy, err := deploy.Strategy(t.Context(), f.L1.Client(), owner, core.StrategyFactory, token)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -116,55 +118,55 @@ func (w *Fixture) deploy(t *testing.T, owner *bind.TransactOpts, o Options) {
 	if o.EpochBlocks > 0 {
 		chain.EpochBlocks = o.EpochBlocks
 	}
-	if w.Deployment, err = deploy.AVS(t.Context(), w.L1.Client(), owner, deploy.AVSConfig{Core: core,
+	if f.Deployment, err = deploy.AVS(t.Context(), f.L1.Client(), owner, deploy.AVSConfig{Core: core,
 		Strategies: []common.Address{strategy}, Parameters: &chain}); err != nil {
 		t.Fatal(err)
 	}
-	w.Deployment.Token = token
+	f.Deployment.Token = token
 }
 
-// Payer is the number of an account that nobody has used.
-func (w *Fixture) Payer() int {
-	w.usedAccounts++
-	return w.usedAccounts
+// Payer returns the index of an account that has not been used yet.
+func (f *Fixture) Payer() int {
+	f.usedAccounts++
+	return f.usedAccounts
 }
 
-// Mine makes n blocks.
-func (w *Fixture) Mine(t testing.TB, n int) {
+// Mine mines n blocks.
+func (f *Fixture) Mine(t testing.TB, n int) {
 	t.Helper()
-	if err := w.L1.Mine(n); err != nil {
+	if err := f.L1.Mine(n); err != nil {
 		t.Fatal(err)
 	}
 }
 
-// Key is the key of an operator of the genesis table.
-func (w *Fixture) Key(i types.OperatorIndex) *bls.SecretKey { return w.Keys[w.Start.Table[i].Operator] }
+// Key returns the secret key of the operator at index i in the genesis table.
+func (f *Fixture) Key(i types.OperatorIndex) *bls.SecretKey { return f.Keys[f.Start.Table[i].Operator] }
 
-// Nonce is how many transactions an account has paid for.
-func (w *Fixture) Nonce(t testing.TB, account int) uint64 {
+// Nonce returns the number of transactions from an account that have been mined.
+func (f *Fixture) Nonce(t testing.TB, account int) uint64 {
 	t.Helper()
-	n, err := w.L1.Client().NonceAt(t.Context(), w.L1.Account(account).Address, nil)
+	n, err := f.L1.Client().NonceAt(t.Context(), f.L1.Account(account).Address, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return n
 }
 
-func (w *Fixture) register(t *testing.T, i int, stake *big.Int, socket string) {
+func (f *Fixture) register(t *testing.T, i int, stake *big.Int, socket string) {
 	t.Helper()
-	account := w.L1.Account(i)
+	account := f.L1.Account(i)
 	key, err := bls.NewSecretKey(rand.NewChaCha8([32]byte{byte(i), byte(i >> 8)}))
 	if err != nil {
 		t.Fatal(err)
 	}
-	w.Keys[types.Address(account.Address)] = key
-	w.mint(t, i)
+	f.Keys[types.Address(account.Address)] = key
+	f.mint(t, i)
 	wallet := enroll.Wallet{Address: account.Address,
 		Sign: func(_ context.Context, id *big.Int, tx *gethtypes.Transaction) (*gethtypes.Transaction, error) {
 			return gethtypes.SignTx(tx, gethtypes.LatestSignerForChainID(id), account.Key)
 		}}
-	o, err := enroll.New(w.L1.Client(), enroll.Config{
-		Deployment: w.Deployment, Wallet: wallet, BLS: key, Socket: socket, Deposit: stake,
+	o, err := enroll.New(f.L1.Client(), enroll.Config{
+		Deployment: f.Deployment, Wallet: wallet, BLS: key, Socket: socket, Deposit: stake,
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -174,14 +176,14 @@ func (w *Fixture) register(t *testing.T, i int, stake *big.Int, socket string) {
 	}
 }
 
-// mint gives account i something to stake.
-func (w *Fixture) mint(t *testing.T, i int) {
+// mint gives account i one token to stake.
+func (f *Fixture) mint(t *testing.T, i int) {
 	t.Helper()
-	token, err := bindings.NewDevTokenTransactor(w.Deployment.Token, w.L1.Client())
+	token, err := bindings.NewDevTokenTransactor(f.Deployment.Token, f.L1.Client())
 	if err != nil {
 		t.Fatal(err)
 	}
-	signer, err := w.L1.Signer(i)
+	signer, err := f.L1.Signer(i)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -190,10 +192,10 @@ func (w *Fixture) mint(t *testing.T, i int) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	devl1test.Mined(t, w.L1, tx)
+	devl1test.Mined(t, f.L1, tx)
 }
 
-// Until asks again until the condition holds.
+// Until polls until the condition holds. It fails the test after one minute.
 func Until(t *testing.T, holds func() bool) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
@@ -203,7 +205,7 @@ func Until(t *testing.T, holds func() bool) {
 	for !holds() {
 		select {
 		case <-ctx.Done():
-			t.Fatal("what the test waits for did not happen within a minute")
+			t.Fatal("the condition did not hold within one minute")
 		case <-tick.C:
 		}
 	}

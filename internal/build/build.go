@@ -1,5 +1,5 @@
-// Package build says which program this is: its release, its commit, and the protocols that it speaks. Everything that
-// shows a version asks here, so that the command, the API and the metrics agree.
+// Package build describes the running binary: its release, its commit and the protocol versions that it supports. The
+// command line, the API and the metrics all read the version from here, so that they agree.
 package build
 
 import (
@@ -15,21 +15,21 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// What packaging/build.sh writes into a release: the source may be an archive, which knows no commit.
+// packaging/build.sh sets these variables in a release, because a source archive has no commit information.
 var release, commit, date string
 
-// Info is what this program is.
+// Info describes a build.
 type Info struct {
-	Version   string           `json:"version"`            // a release such as v1.2.0; between releases, the commit
-	Commit    string           `json:"commit,omitempty"`   // as long as it is known: 40 digits, or 12
-	Date      string           `json:"date,omitempty"`     // of the commit, RFC 3339
-	Modified  bool             `json:"modified,omitempty"` // built from files that were not committed
+	Version   string           `json:"version"`            // A release such as v1.2.0, or otherwise the commit.
+	Commit    string           `json:"commit,omitempty"`   // 40 hex digits, or 12 if only those are known.
+	Date      string           `json:"date,omitempty"`     // The commit time in RFC 3339 format.
+	Modified  bool             `json:"modified,omitempty"` // Whether the source had uncommitted changes.
 	Go        string           `json:"go"`
 	Platform  string           `json:"platform"`
-	Protocols []types.Protocol `json:"protocols"` // that it speaks (docs/upgrading.md)
+	Protocols []types.Protocol `json:"protocols"` // The supported versions. See docs/upgrading.md.
 }
 
-// This is the running program.
+// This returns the Info of the running binary.
 var This = sync.OnceValue(func() Info {
 	built, ok := debug.ReadBuildInfo()
 	if !ok {
@@ -38,8 +38,8 @@ var This = sync.OnceValue(func() Info {
 	return describe(built, Info{Version: release, Commit: commit, Date: date})
 })
 
-// describe completes what the release build said with what Go noted: the commit of a checkout, or the module's version
-// after `go install …@version`.
+// describe completes out with the information that Go embeds: the commit of a checkout, or the module version after `go
+// install …@version`.
 func describe(built *debug.BuildInfo, out Info) Info {
 	for _, s := range built.Settings {
 		switch s.Key {
@@ -53,7 +53,7 @@ func describe(built *debug.BuildInfo, out Info) Info {
 	}
 	tag := built.Main.Version
 	if module.IsPseudoVersion(tag) {
-		revision, _ := module.PseudoVersionRev(tag) // both parse, or it would be none
+		revision, _ := module.PseudoVersionRev(tag) // A pseudo-version always has a valid revision and time.
 		at, _ := module.PseudoVersionTime(tag)
 		out.Commit, out.Date = cmp.Or(out.Commit, revision), cmp.Or(out.Date, at.Format(time.RFC3339))
 		tag = ""
@@ -69,11 +69,11 @@ func describe(built *debug.BuildInfo, out Info) Info {
 	return out
 }
 
-// Metric is always 1; its labels say what runs.
+// Metric returns the gauge espresso_build_info, whose labels describe the build.
 func Metric() prometheus.Collector {
 	this := This()
 	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "espresso_build_info",
-		Help:        "Always 1; the labels say which program this is.",
+		Help:        "Always 1. The labels give the version, commit and Go version of the binary.",
 		ConstLabels: prometheus.Labels{"version": this.Version, "revision": this.Commit, "goversion": this.Go}},
 		func() float64 { return 1 })
 }

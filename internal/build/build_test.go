@@ -5,8 +5,7 @@ import (
 	"testing"
 )
 
-// However it was built, the program knows its release or its commit.
-func TestEveryWayToBuildHasAVersion(t *testing.T) {
+func TestDescribeFindsAVersionForEveryKindOfBuild(t *testing.T) {
 	const hash, day = "0123456789abcdef0123456789abcdef01234567", "2026-12-24T10:00:00Z"
 	vcs := func(modified string) []debug.BuildSetting {
 		return []debug.BuildSetting{{Key: "vcs.revision", Value: hash}, {Key: "vcs.time", Value: day},

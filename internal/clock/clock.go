@@ -1,4 +1,4 @@
-// Package clock waits, for as long as the caller's context lasts.
+// Package clock provides a sleep that a context can cancel.
 package clock
 
 import (
@@ -6,7 +6,8 @@ import (
 	"time"
 )
 
-// Sleep waits for d, or until ctx ends, whose error it then returns. A d of zero or less does not wait.
+// Sleep waits for d. If ctx ends first, it returns the context's error. If d is not positive, it returns ctx.Err()
+// immediately.
 func Sleep(ctx context.Context, d time.Duration) error {
 	if d <= 0 {
 		return ctx.Err()

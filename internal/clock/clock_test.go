@@ -9,7 +9,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/clock"
 )
 
-func TestASleepEndsWithItsContext(t *testing.T) {
+func TestSleepEndsWithItsContext(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	if err := clock.Sleep(ctx, time.Nanosecond); err != nil {
 		t.Fatal(err)

@@ -47,7 +47,7 @@ func read(path, example string, out any) (lines map[string]int, err error) {
 	}
 	text := Text(raw)
 	if lines, err = decodeYAML(withPlainSpaces(text), out); err != nil {
-		return nil, fmt.Errorf("configuration %s: %w%s", path, err, habit(text))
+		return nil, fmt.Errorf("configuration %s: %w%s", path, err, syntaxHint(text))
 	}
 	return lines, nil
 }
@@ -71,7 +71,7 @@ func (e locatedError) Error() string {
 	return strings.Join(messages, "\n")
 }
 
-// Beside makes relative paths relative to a file's directory. Empty ones stay empty.
+// Beside resolves each relative path against the directory of file. It leaves empty and absolute paths unchanged.
 func Beside(file string, paths ...*string) {
 	for _, p := range paths {
 		if *p != "" && !filepath.IsAbs(*p) {
@@ -80,37 +80,38 @@ func Beside(file string, paths ...*string) {
 	}
 }
 
-// Faults collects what is wrong, one a line.
+// Faults collects validation errors, so that they can all be reported at once.
 type Faults []error
 
-// Check adds a fault unless ok. It begins with the key and says what to write instead.
+// Check adds an error unless ok is true. The message should start with the key and describe a valid value.
 func (f *Faults) Check(ok bool, format string, args ...any) {
 	if !ok {
 		*f = append(*f, fmt.Errorf("  "+format, args...))
 	}
 }
 
-// Err is all of them, or nil.
+// Err returns the collected errors, one per line, or nil if there are none.
 func (f *Faults) Err() error { return errors.Join(*f...) }
 
-// Deployment checks that the file with the contracts' addresses is named.
+// Deployment checks that the deployment key is set.
 func (f *Faults) Deployment(path string) {
-	f.Check(path != "", "deployment: name the file with the contracts' addresses, see config-files/deployments")
+	f.Check(path != "", "deployment: must be the file with the contract addresses; see config-files/deployments")
 }
 
-// L1 checks Ethereum endpoints.
+// L1 checks that l1_rpc has at least one entry, and that each entry is a valid URL.
 func (f *Faults) L1(urls []string) {
-	f.Check(len(urls) > 0, "l1_rpc: give at least one Ethereum JSON-RPC URL, better two of different providers")
+	f.Check(len(urls) > 0,
+		"l1_rpc: at least one Ethereum JSON-RPC URL is required, preferably two from independent providers")
 	for i, u := range urls {
-		// the URL itself may hold a key
-		f.Check(isURL(u, "http", "https", "ws", "wss"), "l1_rpc: entry %d is no http(s) or ws(s) URL", i+1)
+		// The message omits the URL, because it may contain an API key.
+		f.Check(isURL(u, "http", "https", "ws", "wss"), "l1_rpc: entry %d is not an http(s) or ws(s) URL", i+1)
 	}
 }
 
-// Operators checks the APIs of operators.
+// Operators checks that each entry of operators is an HTTP or HTTPS URL.
 func (f *Faults) Operators(urls []string) {
 	for _, u := range urls {
-		f.Check(isURL(u, "http", "https"), "operators: %q is no http(s) URL", u)
+		f.Check(isURL(u, "http", "https"), "operators: %q is not an http(s) URL", u)
 	}
 }
 
@@ -123,15 +124,15 @@ func isURL(text string, schemes ...string) bool {
 	return err == nil && u.Host != "" && slices.Contains(schemes, u.Scheme)
 }
 
-// Listen checks an address to listen on.
+// Listen checks that the value of key has the form host:port. The error message suggests example.
 func (f *Faults) Listen(key, address, example string) {
 	_, _, err := net.SplitHostPort(address)
-	f.Check(err == nil, "%s: write host:port, for example %s", key, example)
+	f.Check(err == nil, "%s: must be host:port, for example %s", key, example)
 }
 
-// LogLevel checks log_level.
+// LogLevel checks that log_level is a known level.
 func (f *Faults) LogLevel(level string) {
 	parsed, err := zerolog.ParseLevel(level)
-	f.Check(err == nil && parsed <= zerolog.ErrorLevel, "log_level: %q is none of trace, debug, info, warn, error",
+	f.Check(err == nil && parsed <= zerolog.ErrorLevel, "log_level: %q is not one of trace, debug, info, warn, error",
 		level)
 }

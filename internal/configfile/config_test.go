@@ -31,7 +31,7 @@ func load(t *testing.T, text string) (example, string, error) {
 	return e, filepath.Dir(path), err
 }
 
-func TestAFileStandsOverTheDefaults(t *testing.T) {
+func TestLoadOverridesTheDefaults(t *testing.T) {
 	for text, count := range map[string]int{"": 1, "# nothing\n": 1, "count: 3\n": 3} {
 		e, dir, err := load(t, text)
 		if err != nil || e.Count != count || e.Level != "info" || e.Dir != filepath.Join(dir, "data") {
@@ -43,7 +43,7 @@ func TestAFileStandsOverTheDefaults(t *testing.T) {
 	}
 }
 
-func TestFaultsAreToldAtOnce(t *testing.T) {
+func TestLoadReportsAllErrorsAtOnce(t *testing.T) {
 	for text, wants := range map[string][]string{
 		"cuont: 3\n":                  {"cuont", "a.yaml"},
 		"count: 0\nlog_level: loud\n": {"count: must be positive", `"loud"`, "a.yaml"},
@@ -63,7 +63,7 @@ func TestFaultsAreToldAtOnce(t *testing.T) {
 	}
 }
 
-func TestAddressesAreChecked(t *testing.T) {
+func TestFaultsCheckAddresses(t *testing.T) {
 	var f Faults
 	f.Deployment("d.json")
 	f.L1([]string{"http://127.0.0.1:8545", "wss://node.example.org/key"})

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestAFileIsReadHoweverAnEditorWroteIt(t *testing.T) {
+func TestLoadAcceptsEditorLineEndingsAndSpaces(t *testing.T) {
 	for name, text := range map[string]string{
 		"Windows":         "dir: /a\r\ncount: 3\r\n",
 		"old Macs":        "dir: /a\rcount: 3\r",
@@ -19,11 +19,11 @@ func TestAFileIsReadHoweverAnEditorWroteIt(t *testing.T) {
 	}
 }
 
-func TestAnEditorsHabitIsNamed(t *testing.T) {
+func TestLoadExplainsCommonEditingMistakes(t *testing.T) {
 	for text, want := range map[string]string{
 		"count: 3\ndir:\n\t- a\n":       "line 3 begins with a tab",
 		"dir: caf\xe9\n":                "line 1 is not UTF-8",
-		"```yaml\ncount: 3\n```\n":      "line 1 is a mark of the page",
+		"```yaml\ncount: 3\n```\n":      "line 1 is a Markdown code fence",
 		"# \t fine\n\t# fine\ncuont: 3": "cuont",
 	} {
 		_, _, err := load(t, text)

@@ -8,7 +8,8 @@ import (
 	"golang.org/x/text/transform"
 )
 
-// Text is a file that people edit, in UTF-8 and without the byte-order mark that says how it was saved.
+// Text converts the content of a text file to UTF-8 according to its byte-order mark, and removes the mark. It returns
+// b unchanged if the content is not valid in that encoding.
 func Text(b []byte) []byte {
 	out, _, err := transform.Bytes(unicode.BOMOverride(transform.Nop), b)
 	if err != nil || bytes.ContainsRune(out, utf8.RuneError) {

@@ -2,8 +2,8 @@ package configfile
 
 import "testing"
 
-// TestTextIsReadHoweverItWasSaved: the same letters in UTF-8 with and without a mark, and in both orders of UTF-16.
-func TestTextIsReadHoweverItWasSaved(t *testing.T) {
+// The cases are UTF-8 with and without a byte-order mark, and UTF-16 in both byte orders.
+func TestTextDecodesEveryEncoding(t *testing.T) {
 	for name, saved := range map[string]string{
 		"plain": "\u00fc{}", "marked": "\ufeff\u00fc{}", "little-endian": "\xff\xfe\xfc\x00{\x00}\x00",
 		"big-endian": "\xfe\xff\x00\xfc\x00{\x00}",

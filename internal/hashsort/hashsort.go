@@ -1,5 +1,6 @@
-// Package hashsort sorts by hashes in linear time. They are evenly spread, so their first bits nearly say where each
-// belongs; hashes that were chosen to begin alike cost what any sort costs.
+// Package hashsort sorts hashes in expected linear time. Hashes are uniformly distributed, so a bucket sort by their
+// leading bits leaves little to compare. Hashes that were chosen to share a prefix take O(n log n), as in any
+// comparison sort.
 package hashsort
 
 import (
@@ -7,11 +8,12 @@ import (
 	"slices"
 )
 
-// Sorted is a copy of list in the order of compare, which must order by key before anything else.
+// Sorted returns a sorted copy of list. compare must order by key first, and may then break ties.
 func Sorted[T any](list []T, key func(T) uint64, compare func(a, b T) int) []T {
 	width := bits.Len(uint(len(list) / 2))
 	shift := 64 - width
-	next := make([]uint32, 1<<width) // by bucket: its size, then where its next element goes
+	// next first holds the size of each bucket, and then the position of the bucket's next element.
+	next := make([]uint32, 1<<width)
 	for _, e := range list {
 		next[key(e)>>shift]++
 	}

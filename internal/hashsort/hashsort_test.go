@@ -7,10 +7,10 @@ import (
 	"testing"
 )
 
-func TestKeysAreSortedHoweverTheyAreSpread(t *testing.T) {
+func TestSortedHandlesAnyKeyDistribution(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 1))
 	for _, n := range []int{0, 1, 2, 3, 100, 4096, 10_001} {
-		for _, alike := range []int{0, 5, 60, 64} { // first bits
+		for _, alike := range []int{0, 5, 60, 64} { // The number of leading bits that all keys share.
 			list := make([]uint64, n)
 			for i := range list {
 				list[i] = ^(rng.Uint64() >> alike)

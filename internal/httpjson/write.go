@@ -1,4 +1,4 @@
-// Package httpjson answers HTTP requests with JSON.
+// Package httpjson writes JSON responses to HTTP requests.
 package httpjson
 
 import (
@@ -7,21 +7,21 @@ import (
 	"net/http"
 )
 
-// Write answers with v as JSON and a line break. v is encoded before the status is sent: when that fails, the client is
-// told that the server is at fault, and the caller why.
+// Write sends v as JSON, followed by a newline. It encodes v before it sends the status. If encoding fails, it sends
+// status 500 instead and returns the error.
 func Write(w http.ResponseWriter, status int, v any) error {
 	b, err := json.Marshal(v)
 	if err != nil {
 		http.Error(w, "internal error", http.StatusInternalServerError)
-		return fmt.Errorf("encode an answer: %w", err)
+		return fmt.Errorf("encode the response: %w", err)
 	}
 	WriteEncoded(w, status, append(b, '\n'))
 	return nil
 }
 
-// WriteEncoded answers with what is JSON already: many clients get the same.
+// WriteEncoded sends JSON that is already encoded, such as a response that is cached for many clients.
 func WriteEncoded(w http.ResponseWriter, status int, b []byte) {
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(status)
-	_, _ = w.Write(b) // the client may be gone
+	_, _ = w.Write(b) // The client may have disconnected.
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/httpjson"
 )
 
-func TestAnAnswerIsWholeOrAFault(t *testing.T) {
+func TestWriteSendsCompleteJSONOrStatus500(t *testing.T) {
 	good := httptest.NewRecorder()
 	err := httpjson.Write(good, http.StatusCreated, map[string]int{"height": 7})
 	if err != nil || good.Code != http.StatusCreated || good.Body.String() != "{\"height\":7}\n" ||

@@ -1,5 +1,5 @@
-// Package released has data that released versions of this program wrote. Tests open it with the code of today, for
-// ever: what somebody's disk holds must not depend on how often they upgrade. README.md says how it was made.
+// Package released holds data directories that released versions wrote. Tests open all of them with the current code,
+// because users must be able to upgrade from any release. README.md explains how the data was recorded.
 package released
 
 import (
@@ -16,12 +16,12 @@ import (
 	"github.com/klauspost/compress/zstd"
 )
 
-// Devnet is the data directory that `espresso devnet --data-dir` of one release left.
+// Devnet describes the data directory that `espresso devnet --data-dir` of one release wrote.
 type Devnet struct {
-	Release      string // the version
-	Height       uint64 // of the last decided block, which operator-3 has
-	Transactions int    // in all blocks
-	Cases        int    // of slashing that each evidence store has
+	Release      string // The release's version.
+	Height       uint64 // The height of the last decided block, which operator-3 has.
+	Transactions int    // The number of transactions in all blocks.
+	Cases        int    // The number of slashing cases in each evidence store.
 
 	// Linked is set if the operators' stores have payloads that refer to batch files, which protocol 2 introduced.
 	Linked bool
@@ -31,7 +31,7 @@ type Devnet struct {
 	Rollups bool
 }
 
-// All are the releases, the oldest first. A new one is added when it is made, and none ever removed.
+// All lists the releases from oldest to newest. Add an entry for each release, and never remove one.
 var All = []Devnet{
 	{Release: "0.1.0", Height: 65, Transactions: 24, Cases: 1},
 	{Release: "0.2.0", Height: 143, Transactions: 57, Cases: 1, Linked: true, FullNodes: true, Rollups: true},
@@ -40,15 +40,15 @@ var All = []Devnet{
 //go:embed *.tar.zst
 var archives embed.FS
 
-// Unpack writes a part of the directory, such as "operator-0/data", to a new directory of the test, and names that.
-// "." is the whole.
+// Unpack extracts a subdirectory, such as "operator-0/data", to a temporary directory and returns that directory's
+// path. Pass "." to extract everything.
 func (d Devnet) Unpack(t testing.TB, part string) string {
 	t.Helper()
 	packed, err := archives.Open(d.Release + ".tar.zst")
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = packed.Close() }() // it was only read
+	defer func() { _ = packed.Close() }() // The archive was only read.
 	raw, err := zstd.NewReader(packed)
 	if err != nil {
 		t.Fatal(err)

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Installs the package into a directory, uses it, upgrades, removes and purges it, and looks for the vault after each.
+# Installs the package into a temporary root, uses it, and then upgrades, removes and purges it. After each step, it
+# checks that the slashing protection database still exists.
 #   packaging/debian/check.sh espresso_….deb
 set -euo pipefail
 deb=$(realpath "$1")
@@ -8,7 +9,7 @@ trap 'rm -rf "$root"' EXIT
 mkdir -p "$root"/{etc,var/lib/dpkg/{info,updates}}
 touch "$root"/var/lib/dpkg/{status,available}
 
-# the package's own scripts run, and work below $DPKG_ROOT
+# The package's maintainer scripts run too, and work below $DPKG_ROOT.
 package() {
   dpkg --root="$root" --force-not-root --force-script-chrootless --force-architecture --force-confold --log="$root/log" \
     "$@" < /dev/null
@@ -27,7 +28,7 @@ head -c 16 /dev/urandom | base64 > "$root/etc/espresso/keys/bls.password"
   --password-file "$root/etc/espresso/keys/bls.password" --deployment "$root/etc/espresso/deployments/devnet.json" \
   --vault "$state/vault" > /dev/null
 echo "name: mine" >> "$root/etc/espresso/slasher.yaml"
-if [ "$(id -u)" = 0 ]; then # the service's user reads what the service is given
+if [ "$(id -u)" = 0 ]; then # Check that the service's user can read its files.
   IFS=: read -r _ _ uid gid _ < <(grep espresso-operator "$root/etc/passwd")
   given=run/credentials/espresso-operator.service
   install -D -o "$uid" -m 0400 -t "$root/$given" "$root"/etc/espresso/keys/*
@@ -45,4 +46,4 @@ package --remove espresso
 package --purge espresso
 [ ! -e "$root/etc/espresso/operator.yaml" ]
 sha256sum --check --quiet <<< "$before"
-echo "vault and keys outlast upgrade, removal and purge"
+echo "the slashing protection database and the keys survive upgrade, removal and purge"

@@ -1,6 +1,6 @@
-# The Debian package; packaging/release.sh prepares espresso and etc, and calls nfpm.
+# Definition of the Debian package. packaging/release.sh builds the binary and the etc directory, and calls nfpm.
 name: espresso
-arch: ${ARCH} # the tools themselves are built for this machine, without GOARCH
+arch: ${ARCH} # GOARCH is not used, because the packaging tools must be built for this machine.
 version: ${VERSION}
 section: net
 maintainer: Espresso AVS <https://github.com/espresso-avs/espresso/issues>
@@ -26,12 +26,12 @@ contents:
   - {src: cmd/espresso/completion/fish, dst: /usr/share/fish/vendor_completions.d/espresso.fish}
   - {src: packaging/debian/copyright, dst: /usr/share/doc/espresso/copyright}
   - {src: changelog.gz, dst: /usr/share/doc/espresso/changelog.gz}
-  # the pages, where their links lead to one another, and to the files that they tell to copy
+  # The manual is installed so that its relative links and the sample files that it refers to still work.
   - {src: README.md, dst: /usr/share/doc/espresso/README.md}
   - {src: docs, dst: /usr/share/doc/espresso/docs, type: tree}
   - {src: config-files, dst: /usr/share/doc/espresso/config-files, type: tree}
   - {src: etc/*.yaml, dst: /etc/espresso/, type: config}
   - {src: etc/deployments/*.json, dst: /etc/espresso/deployments/, type: config}
-  # keystores and passwords: systemd hands a service its own, nobody else reads them
+  # Keystores and passwords. systemd passes each service its own files, and no other user can read them.
   - {dst: /etc/espresso/keys, type: dir, file_info: {mode: 0700}}
-  - {dst: /var/lib/espresso, type: dir} # a directory for each service is made below it
+  - {dst: /var/lib/espresso, type: dir} # Each service gets a subdirectory.

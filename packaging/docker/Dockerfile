@@ -1,6 +1,7 @@
 # syntax=docker/dockerfile:1
-# The binary alone, with a user that may write to its state and nothing else. Keystores and passwords are mounted at
-# /run/secrets, configuration is read from /etc/espresso. From the repository's root:
+# The image contains only the binary and its sample configuration, and runs as a user that can only write to its state.
+# Mount keystores and passwords at /run/secrets, and the configuration at /etc/espresso. Build it from the repository's
+# root:
 #   docker build -f packaging/docker/Dockerfile --build-arg VERSION=v1.0.0 -t espresso .
 FROM --platform=$BUILDPLATFORM golang:1.26.8-bookworm AS build
 ARG TARGETOS
@@ -24,7 +25,7 @@ COPY --from=build --chown=65532:65532 /empty /var/lib/espresso
 COPY --from=build --chown=65532:65532 /empty /tmp
 USER 65532:65532
 WORKDIR /var/lib/espresso
-# the vault and what the node learned: never delete it, never give it to two containers
+# This holds the slashing protection database and the chain. Never delete it or share it between containers.
 VOLUME /var/lib/espresso
 EXPOSE 8770 9470
 HEALTHCHECK --interval=30s --timeout=6s --start-period=5m CMD ["/usr/bin/espresso", "health"]

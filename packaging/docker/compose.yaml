@@ -1,8 +1,9 @@
-# An operator's node with Prometheus and Grafana (http://127.0.0.1:3000). In this directory:
-#   docker compose create operator && docker compose cp operator:/etc/espresso etc    # then edit etc/operator.yaml
-#   mkdir keys && sudo chown 65532 keys    # bls.json and bls.password, readable by user 65532; docs/operator.md makes them
+# Runs an operator node with Prometheus and Grafana (http://127.0.0.1:3000). Run these commands in this directory:
+#   docker compose create operator && docker compose cp operator:/etc/espresso etc
+#   mkdir keys && sudo chown 65532 keys
+# Edit etc/operator.yaml. Put bls.json and bls.password in keys, readable by user 65532 (docs/operator.md). Then run:
 #   docker compose up -d
-# One key, one machine: never start this beside another node with the same keystore, and never scale it.
+# Never scale this service or run another node with the same keystore, because the operator can then be slashed.
 name: espresso
 services:
   operator:
@@ -18,8 +19,8 @@ services:
     security_opt: ["no-new-privileges:true"]
     ulimits: {nofile: 65536}
     ports:
-      - "9470:9470" # other operators
-      - "127.0.0.1:8770:8770" # API and web page: put a reverse proxy in front before you open it
+      - "9470:9470" # The p2p port for other operators.
+      - "127.0.0.1:8770:8770" # The API and web page. Put a reverse proxy in front before you make it public.
     volumes:
       - state:/var/lib/espresso
       - ./etc:/etc/espresso:ro
@@ -37,7 +38,7 @@ services:
     image: grafana/grafana:12.1.1
     restart: unless-stopped
     environment:
-      GF_AUTH_ANONYMOUS_ENABLED: "true" # who reaches the port may look
+      GF_AUTH_ANONYMOUS_ENABLED: "true" # Anyone who can reach the port can view the dashboards.
       GF_ANALYTICS_REPORTING_ENABLED: "false"
       GF_ANALYTICS_CHECK_FOR_UPDATES: "false"
       GF_ANALYTICS_CHECK_FOR_PLUGIN_UPDATES: "false"
@@ -54,6 +55,6 @@ secrets:
   bls.password: {file: ./keys/bls.password}
 
 volumes:
-  state: # the vault is in it: `docker compose down --volumes` costs the key its record
+  state: # This holds the slashing protection database, which `docker compose down --volumes` deletes.
   prometheus:
   grafana:

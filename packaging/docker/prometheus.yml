@@ -1,4 +1,4 @@
-# config-files/monitoring/prometheus.yml, as the containers see each other.
+# The equivalent of config-files/monitoring/prometheus.yml, with the containers' host names.
 global:
   scrape_interval: 10s
 rule_files: [alerts.yml]

@@ -1,7 +1,7 @@
-// Package attendance reads from a node how often an operator signed and led, epoch by epoch.
+// Package attendance counts how many blocks an operator signed and proposed in each epoch.
 //
-// It believes the node, which is the operator's own. Who pays by what it says takes client.Participation, which proves
-// each certificate.
+// It trusts the node that it queries, which should be the operator's own. To calculate payments, use
+// client.Participation instead, because that verifies each certificate.
 package attendance
 
 import (
@@ -17,21 +17,22 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// maxAnswers bounds what a report costs the node: of a longer span, it reads ranges that are evenly spread.
-const maxAnswers = 400
+// maxRequests limits the load that a report puts on the node. For a longer period, Read samples evenly spaced ranges of
+// blocks.
+const maxRequests = 400
 
-// Report is what an operator did in a span of time.
+// Report is an operator's participation in a period of time.
 type Report struct {
 	Operator types.Address `json:"operator"`
-	Epochs   []Epoch       `json:"epochs"` // oldest first
+	Epochs   []Epoch       `json:"epochs"` // Ordered from oldest to newest.
 }
 
-// Epoch counts blocks with their certificates. One closes at two thirds of the stake, so that an operator who misses
-// none still stands in fewer than all.
+// Epoch holds the counts for one epoch. A certificate is complete at two thirds of the stake, so Signed is usually
+// below Blocks even for an operator that never misses a vote.
 type Epoch struct {
 	Epoch  types.Epoch `json:"epoch"`
-	Since  uint64      `json:"since_millis"` // the first of these blocks
-	Member bool        `json:"member"`       // of the epoch's stake table
+	Since  uint64      `json:"since_millis"` // The timestamp of the first counted block.
+	Member bool        `json:"member"`       // Whether the operator is in the epoch's stake table.
 	Blocks uint64      `json:"blocks"`
 	Signed uint64      `json:"signed"`
 	Led    uint64      `json:"led"`
@@ -39,7 +40,8 @@ type Epoch struct {
 	index types.OperatorIndex
 }
 
-// Read looks at the blocks that were made since a time and that the node still has.
+// Read returns the operator's participation in the blocks that were created at or after since and that the node has not
+// pruned.
 func Read(ctx context.Context, node *client.Client, operator types.Address, since time.Time) (*Report, error) {
 	var limits schema.Limits
 	if err := node.Get(ctx, "/v0/availability/limits", &limits); err != nil {
@@ -55,8 +57,9 @@ func Read(ctx context.Context, node *client.Client, operator types.Address, sinc
 	}
 	r := &Report{Operator: operator, Epochs: []Epoch{}}
 	size := types.Height(max(1, limits.Headers))
-	step := size * max(1, (tip-first)/(size*maxAnswers)+1)
-	for from := first; from < tip; from += step { // the tip's certificate is in no block yet
+	step := size * max(1, (tip-first)/(size*maxRequests)+1)
+	// The tip is skipped, because no block contains its certificate yet.
+	for from := first; from < tip; from += step {
 		blocks, err := summaries(ctx, node, from, min(from+size, tip))
 		if err != nil {
 			return nil, err
@@ -76,13 +79,14 @@ func summaries(ctx context.Context, node *client.Client, from, until types.Heigh
 	return out, err
 }
 
-// firstSince is the first height whose block is there and was made at a time or later; the tip if none was.
+// firstSince returns the lowest height whose block is available and has a timestamp of at least since, in Unix
+// milliseconds. It returns tip if there is none.
 func firstSince(ctx context.Context, node *client.Client, since uint64, tip types.Height) (types.Height, error) {
 	low, high := types.Height(1), tip
 	for low < high {
 		middle := low + (high-low)/2
 		blocks, err := summaries(ctx, node, middle, middle+1)
-		if err != nil && !isGone(err) {
+		if err != nil && !isPruned(err) {
 			return 0, err
 		}
 		if len(blocks) == 1 && blocks[0].Timestamp >= since {
@@ -94,10 +98,10 @@ func firstSince(ctx context.Context, node *client.Client, since uint64, tip type
 	return low, nil
 }
 
-// isGone says that a node has pruned what it was asked for.
-func isGone(err error) bool {
-	var refused *client.Error
-	return errors.As(err, &refused) && (refused.Status == http.StatusNotFound || refused.Status == http.StatusGone)
+// isPruned reports whether err means that the node no longer has the requested block.
+func isPruned(err error) bool {
+	var response *client.Error
+	return errors.As(err, &response) && (response.Status == http.StatusNotFound || response.Status == http.StatusGone)
 }
 
 func (r *Report) count(ctx context.Context, node *client.Client, b *schema.BlockSummary) error {

@@ -19,8 +19,8 @@ var (
 	other = types.Address{2}
 )
 
-// node serves blocks 20 to 99, ten an epoch and one a second, and has pruned what was before. In odd epochs the
-// operator has another place in the stake table, and in epoch 9 none.
+// node serves blocks 20 to 99, with ten blocks per epoch and one per second. Earlier blocks are pruned. The operator
+// has a different index in odd epochs, and is not a member in epoch 9.
 func node(t *testing.T) *client.Client {
 	t.Helper()
 	answer := func(w http.ResponseWriter, v any) {
@@ -72,8 +72,8 @@ func node(t *testing.T) *client.Client {
 	return c
 }
 
-// Each epoch is counted by its own stake table, from the first block that is there and in the span.
-func TestAReportCountsEachEpochByItsTable(t *testing.T) {
+// Counting starts at the first block that is both available and in the period.
+func TestReadCountsEachEpochByItsOwnTable(t *testing.T) {
 	for since, want := range map[int64][]string{
 		76: {"7 76000 true 4 2 2", "8 80000 true 10 10 5", "9 90000 false 9 0 0"},
 		0: {"2 20000 true 10 10 5", "3 30000 true 10 5 5", "4 40000 true 10 10 5", "5 50000 true 10 5 5",

@@ -10,7 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/aggregator"
 )
 
-// Aggregator posts checkpoints.
+// Aggregator runs an aggregator with the configuration file at path config, until ctx ends or an error occurs.
 func Aggregator(ctx context.Context, config string) error {
 	cfg, err := aggregator.LoadConfig(config)
 	if err != nil {
@@ -48,7 +48,7 @@ func runAggregator(ctx context.Context, cfg *aggregator.Config, log zerolog.Logg
 		return err
 	}
 	log.Info().Stringer("account", p.Address()).Stringer("light_client", eth.Deployment.LightClient).Strs("operators",
-		cfg.Operators).Msg("aggregator starts")
+		cfg.Operators).Msg("aggregator started")
 	ready(a.Handler())
 	return a.Run(ctx)
 }

@@ -38,12 +38,12 @@ func (a account) Sign(digest types.Hash) (s types.AccountSignature, err error) {
 		return s, fmt.Errorf("sign an offer: %w", err)
 	}
 	copy(s[:], raw)
-	s[64] += 27 // as wallets and contracts write it
+	s[64] += 27 // Wallets and contracts expect a recovery ID of 27 or 28.
 	return s, nil
 }
 
-// Builder runs a builder of payloads: the account, the stake tables, the server, and the headers that tell
-// what was sold.
+// Builder runs a payload builder with the configuration file at path config, until ctx ends or an error occurs. In
+// addition to serving offers, it follows the stake tables and the decided blocks.
 func Builder(ctx context.Context, config string) error {
 	cfg, err := builders.LoadConfig(config)
 	if err != nil {
@@ -70,7 +70,7 @@ func Builder(ctx context.Context, config string) error {
 	}
 	listener, err := net.Listen("tcp", cfg.Listen) //nolint:noctx // binding a local port does not wait
 	if err != nil {
-		return fmt.Errorf("listen on %s: %w; change listen or stop what uses the port", cfg.Listen, err)
+		return fmt.Errorf("listen on %s: %w; change listen or stop the process that uses the port", cfg.Listen, err)
 	}
 	if cfg.URL == "" {
 		cfg.URL = "http://" + listener.Addr().String()
@@ -82,7 +82,7 @@ func Builder(ctx context.Context, config string) error {
 	b := builders.NewBuilder(builders.BuilderConfig{URL: url, Domain: tables.domain, Tables: tables,
 		Account: account{key}, Price: cfg.Price,
 		MaxBytes: cfg.Payload.MaxBytes, Pool: cfg.Payload.Limits(), Bundles: cfg.Payload.MaxBundles, Now: time.Now})
-	log.Info().Str("url", url).Stringer("account", account{key}.Address()).Msg("builder runs")
+	log.Info().Str("url", url).Stringer("account", account{key}.Address()).Msg("builder started")
 	group, ctx := errgroup.WithContext(ctx)
 	server, decided := builders.NewServer(b, listener, log), health.NewProgress(time.Now)
 	server.SetHealthCheck(builderCheck(tables, decided))
@@ -104,11 +104,12 @@ func Builder(ctx context.Context, config string) error {
 	return nil
 }
 
-// lookBack is how many blocks before its start a builder reads: what stands there is not for sale again.
+// lookBack is the number of earlier blocks that a builder reads at startup, so that it does not offer their
+// transactions again.
 const lookBack = 1024
 
-// followDecided tells a builder what was decided from now on, and, apart from that because it takes longer, what blocks
-// hold since a short while ago.
+// followDecided passes each newly decided header to b. It also removes ordered transactions from b, starting lookBack
+// blocks in the past. That runs in a separate goroutine, because it has to download payloads.
 func followDecided(ctx context.Context, nodes *client.Client, b *builders.Builder, decided *health.Progress,
 	log zerolog.Logger) error {
 	from, err := nodes.Height(ctx)
@@ -133,7 +134,7 @@ func followDecided(ctx context.Context, nodes *client.Client, b *builders.Builde
 			txs, err := transactionsOf(ctx, nodes, &w)
 			if err != nil {
 				log.Warn().Err(err).Uint64("height", uint64(w.Height)).
-					Msg("not known what a block holds: leaders may refuse a payload that has it again")
+					Msg("failed to fetch a block's transactions; leaders may reject a payload that repeats them")
 			}
 			b.DropOrdered(txs)
 			return nil
@@ -142,8 +143,8 @@ func followDecided(ctx context.Context, nodes *client.Client, b *builders.Builde
 	return group.Wait()
 }
 
-// hasTransaction reports whether the chain has a transaction. Nodes that do not answer, or not so many questions, are
-// asked again a few times.
+// hasTransaction reports whether the chain contains tx. It makes up to five attempts, because the nodes may be offline
+// or rate limiting.
 func hasTransaction(ctx context.Context, nodes *client.Client, tx types.Hash) (found bool, err error) {
 	for range 5 {
 		if found, err = nodes.Has(ctx, tx); err == nil {
@@ -156,7 +157,7 @@ func hasTransaction(ctx context.Context, nodes *client.Client, tx types.Hash) (f
 	return false, err
 }
 
-// transactionsOf names the transactions of a block.
+// transactionsOf downloads a block's payload and returns the hashes of its transactions.
 func transactionsOf(ctx context.Context, nodes *client.Client, w *types.Words) ([]types.Hash, error) {
 	if w.Header.PayloadSize == 0 {
 		return nil, nil

@@ -10,7 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/cocoa"
 )
 
-// Relay runs a Cocoa relay: the stake tables from L1 and from operators, the relay.
+// Relay runs a Cocoa relay with the configuration file at path config, until ctx ends or an error occurs.
 func Relay(ctx context.Context, config string) error {
 	cfg, err := cocoa.LoadConfig(config)
 	if err != nil {
@@ -23,13 +23,14 @@ func Relay(ctx context.Context, config string) error {
 		return err
 	}
 	defer closeTables()
-	cfg.MaxPayload = min(cfg.MaxPayload, tables.params.MaxPayload) // operators leave a relay that pushes shares of more
+	// Operators disconnect from a relay that pushes shares of a payload above the chain's limit.
+	cfg.MaxPayload = min(cfg.MaxPayload, tables.params.MaxPayload)
 	relay, err := cocoa.New(cfg, cocoa.Deps{Domain: tables.domain, Tables: tables, Now: time.Now, Log: log,
 		Health: tables.problems})
 	if err != nil {
 		return err
 	}
-	log.Info().Str("url", relay.URL()).Str("listen", relay.Addr()).Msg("relay runs")
+	log.Info().Str("url", relay.URL()).Str("listen", relay.Addr()).Msg("relay started")
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return relay.Run(ctx) })
 	group.Go(func() error { return tables.follow(ctx) })

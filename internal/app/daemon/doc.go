@@ -1,13 +1,14 @@
-// Package daemon runs each program of the product from its configuration file: it reads the keys, connects to Ethereum,
-// waits for the start of the chain, and then runs the operator's node, the aggregator, the slasher, the relay, the
-// builder or the signer until its context ends.
+// Package daemon assembles and runs each long-running service from its configuration file, such as the operator node,
+// the aggregator or the signer. It loads the keys, connects to Ethereum, waits for the chain to start, and then runs
+// the service until its context ends.
 package daemon
 
-// InputError is a fault that the user can mend: a file, an address, a key that is not registered. Its text says how.
+// InputError is an error that the user can fix, such as an invalid file or an unregistered key. Its message explains
+// how.
 type InputError struct{ Err error }
 
 // Error implements error.
 func (e InputError) Error() string { return e.Err.Error() }
 
-// Unwrap gives the fault itself.
+// Unwrap returns the underlying error.
 func (e InputError) Unwrap() error { return e.Err }

@@ -22,28 +22,28 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 )
 
-// Ethereum is what the posting programs (aggregator, slasher) share: the contracts, the first stake table, and a way to
-// write.
+// Ethereum is the L1 connection of a service that sends transactions, such as the aggregator or the slasher. It also
+// holds the contract addresses and the genesis state.
 type Ethereum struct {
 	Deployment *deploy.Deployment
 	Start      *registry.Start
-	Client     *ethclient.Client // reads from one of the endpoints
-	posting    *poster.Endpoints // sends to all of them
+	Client     *ethclient.Client // Client reads from one endpoint at a time.
+	posting    *poster.Endpoints // posting sends to all endpoints.
 	Log        zerolog.Logger
 	// OneShot is set by a command that should fail if it cannot send, where a service would retry forever.
 	OneShot bool
 	closers []func()
 }
 
-// Close ends what was opened, the last first.
+// Close releases all resources, in the reverse order of opening them.
 func (e *Ethereum) Close() {
 	for i := len(e.closers) - 1; i >= 0; i-- {
 		e.closers[i]()
 	}
 }
 
-// OpenEthereum reads the deployment and the start of the chain; with wait it stays until there is one. The caller
-// closes what it returns.
+// OpenEthereum loads the deployment file, connects to L1 and reads the genesis state. If wait is set, it retries until
+// L1 is reachable and the chain has started. The caller must close the result.
 func OpenEthereum(ctx context.Context, cfg *posting.Config, wait bool, log zerolog.Logger) (*Ethereum, error) {
 	e := &Ethereum{Log: log}
 	if err := e.open(ctx, cfg, wait); err != nil {
@@ -79,17 +79,17 @@ func (e *Ethereum) open(ctx context.Context, cfg *posting.Config, wait bool) (er
 		if err == nil || !wait || errors.Is(err, deploy.ErrWrongFile) {
 			return err
 		}
-		e.Log.Warn().Err(err).Msg("L1 cannot be read; check l1_rpc")
+		e.Log.Warn().Err(err).Msg("failed to read from L1; check l1_rpc")
 		if err := clock.Sleep(ctx, startRetry); err != nil {
 			return err
 		}
 	}
 }
 
-// rpcTimeout is how long an endpoint of these programs may take for one request.
+// rpcTimeout is the timeout for one request to an L1 endpoint.
 const rpcTimeout = 5 * time.Second
 
-// dial prepares every endpoint, for reading and for writing, and asks nobody anything.
+// dial sets up the endpoints for reading and sending. It does not make any request.
 func (e *Ethereum) dial(urls []string) error {
 	var ends []*ethrpc.Endpoint
 	var writes []poster.Endpoint
@@ -110,7 +110,7 @@ func (e *Ethereum) dial(urls []string) error {
 	return err
 }
 
-// TableSources are operators whose stake tables are asked for.
+// TableSources converts operator clients to sources of stake tables.
 func TableSources(nodes []*operatorapi.Node) []operatorapi.TableSource {
 	out := make([]operatorapi.TableSource, len(nodes))
 	for i, n := range nodes {
@@ -119,13 +119,13 @@ func TableSources(nodes []*operatorapi.Node) []operatorapi.TableSource {
 	return out
 }
 
-// OpenAccount reads the key that pays, with the checks that every keystore of this program gets, or names the signer
-// that has it.
+// OpenAccount returns the signer of the account that pays for transactions. Depending on s, it uses AWS KMS, a
+// web3signer or a local keystore.
 func OpenAccount(ctx context.Context, s *poster.Settings) (poster.Signer, error) {
 	if s.KMSKey != "" {
 		account, sign, err := signer.KMS(ctx, s.KMSKey)
 		if err == nil && s.Address != "" && common.HexToAddress(s.Address) != account {
-			err = fmt.Errorf("account.address is %s, and account.kms_key is the key of %s", s.Address, account)
+			err = fmt.Errorf("account.address is %s, but account.kms_key belongs to %s", s.Address, account)
 		}
 		return poster.Signer{Address: account, Sign: sign}, err
 	}
@@ -145,8 +145,9 @@ func OpenAccount(ctx context.Context, s *poster.Settings) (poster.Signer, error)
 	return poster.Signer{Address: account, Sign: sign, File: s.Keystore}, nil
 }
 
-// OpenPoster opens the account's journal. Callers read the key before they wait for Ethereum, so that a missing file is
-// found at once. inFlight is how many nonces are used at a time; 0 is the poster's default.
+// OpenPoster opens the account's transaction manager and its journal, which Close closes again. inFlight limits the
+// number of pending nonces, and 0 selects the default. The caller passes in the signer so that it can report a missing
+// key file before it waits for Ethereum.
 func (e *Ethereum) OpenPoster(ctx context.Context, s *poster.Settings, signer poster.Signer, journal string,
 	inFlight int) (*poster.Poster, error) {
 	cfg := s.Config(journal)
@@ -154,7 +155,7 @@ func (e *Ethereum) OpenPoster(ctx context.Context, s *poster.Settings, signer po
 	if s.PrivateRelay != "" {
 		relay, err := ethrpc.New(s.PrivateRelay, ethrpc.Options{})
 		if err != nil {
-			return nil, fmt.Errorf("open the private relay: %w", err)
+			return nil, fmt.Errorf("open account.private_relay: %w", err)
 		}
 		e.closers = append(e.closers, relay.Close)
 		cfg.Relay = ethclient.NewClient(relay.RPC())
@@ -165,7 +166,7 @@ func (e *Ethereum) OpenPoster(ctx context.Context, s *poster.Settings, signer po
 	}
 	e.closers = append(e.closers, func() {
 		if err := p.Close(); err != nil {
-			e.Log.Error().Err(err).Msg("close the journal")
+			e.Log.Error().Err(err).Msg("failed to close the transaction journal")
 		}
 	})
 	return p, nil

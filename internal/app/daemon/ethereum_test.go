@@ -15,8 +15,8 @@ import (
 	"github.com/espresso-avs/espresso/internal/configfile"
 )
 
-// Nothing is half open after an error, and nobody reaches for it.
-func TestAWrongDeploymentIsAnErrorOfPostingPrograms(t *testing.T) {
+// After an error, OpenEthereum must not return or use a partly opened connection.
+func TestOpenEthereumRejectsAnInvalidDeployment(t *testing.T) {
 	empty := filepath.Join(t.TempDir(), "empty.json")
 	if err := os.WriteFile(empty, []byte("{}"), 0o600); err != nil {
 		t.Fatal(err)
@@ -29,12 +29,12 @@ func TestAWrongDeploymentIsAnErrorOfPostingPrograms(t *testing.T) {
 	}
 }
 
-// A posting program's key is in a file, in a web3signer or in KMS, never half in two.
-func TestAnAccountIsAFileOrASigner(t *testing.T) {
+// The key is in exactly one of a keystore, a web3signer and KMS.
+func TestOpenAccountAcceptsExactlyOneKeySource(t *testing.T) {
 	const url, address = "http://127.0.0.1:9000", "0x00000000000000000000000000000000000000aa"
 	for name, c := range map[string]struct {
 		settings poster.Settings
-		want     string // empty: good
+		want     string // An empty string means that the settings are valid.
 	}{
 		"a signer":     {poster.Settings{Web3Signer: url, Address: address}, ""},
 		"a file":       {poster.Settings{Keystore: "key.json", PasswordFile: "password"}, ""},

@@ -8,8 +8,8 @@ import (
 	"github.com/rs/zerolog"
 )
 
-// NewLogger writes JSON lines, or readable ones to a terminal. Its level is the configured one until OpenLog changes
-// it.
+// NewLogger returns a logger that writes JSON lines, or human-readable lines if out is a terminal. It logs at the given
+// level until CycleLogLevel overrides that. An invalid level means info.
 func NewLogger(out *os.File, level string) zerolog.Logger {
 	parsed, err := zerolog.ParseLevel(level)
 	if err != nil {
@@ -19,31 +19,31 @@ func NewLogger(out *os.File, level string) zerolog.Logger {
 	if info, err := out.Stat(); err == nil && info.Mode()&os.ModeCharDevice != 0 {
 		log = zerolog.New(zerolog.ConsoleWriter{Out: out, TimeFormat: time.TimeOnly})
 	}
-	return log.Level(zerolog.TraceLevel).Sample(gate(parsed)).With().Timestamp().Logger()
+	return log.Level(zerolog.TraceLevel).Sample(levelFilter(parsed)).With().Timestamp().Logger()
 }
 
-// openings are the levels that OpenLog goes through. The first one adds nothing to what is configured.
-var openings = []zerolog.Level{zerolog.Disabled, zerolog.DebugLevel, zerolog.TraceLevel}
+// levelOverrides are the levels that CycleLogLevel steps through. The first one leaves the configured level in effect.
+var levelOverrides = []zerolog.Level{zerolog.Disabled, zerolog.DebugLevel, zerolog.TraceLevel}
 
-// opened is the place in openings where every log of this process is.
-var opened atomic.Int32
+// overrideIndex is the current index in levelOverrides. It applies to every logger of the process.
+var overrideIndex atomic.Int32
 
-// gate lets a line pass from its own level on, or from the one that OpenLog chose. zerolog asks a sampler before it
-// puts a line together, so what does not pass costs next to nothing.
-type gate zerolog.Level
+// levelFilter passes a log line if it reaches the configured level or the current override. It is a sampler because
+// zerolog calls those before it builds a line, which makes filtered lines almost free.
+type levelFilter zerolog.Level
 
 // Sample implements zerolog.Sampler.
-func (g gate) Sample(l zerolog.Level) bool {
-	return l >= min(zerolog.Level(g), openings[opened.Load()])
+func (f levelFilter) Sample(l zerolog.Level) bool {
+	return l >= min(zerolog.Level(f), levelOverrides[overrideIndex.Load()])
 }
 
-// OpenLog makes every log of this process say more: debug, then trace, then again what is configured. It returns what
-// it chose.
-func OpenLog() string {
-	next := (opened.Load() + 1) % int32(len(openings))
-	opened.Store(next)
+// CycleLogLevel switches every logger of the process to debug, then to trace, and then back to its configured level. It
+// returns a description of the new level.
+func CycleLogLevel() string {
+	next := (overrideIndex.Load() + 1) % int32(len(levelOverrides))
+	overrideIndex.Store(next)
 	if next == 0 {
 		return "as configured"
 	}
-	return openings[next].String()
+	return levelOverrides[next].String()
 }

@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// A log is opened and closed again without a restart, with all loggers that were made from it.
-func TestALogIsOpenedWhileItRuns(t *testing.T) {
+// The level changes without a restart, and also applies to derived loggers.
+func TestCycleLogLevelAppliesToRunningLoggers(t *testing.T) {
 	file, err := os.Create(filepath.Join(t.TempDir(), "log"))
 	if err != nil {
 		t.Fatal(err)
@@ -21,8 +21,8 @@ func TestALogIsOpenedWhileItRuns(t *testing.T) {
 		log.Info().Msg(at + " info")
 	}
 	say("configured")
-	for range openings {
-		say(OpenLog())
+	for range levelOverrides {
+		say(CycleLogLevel())
 	}
 	text, err := os.ReadFile(file.Name())
 	if err != nil {

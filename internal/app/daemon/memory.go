@@ -11,24 +11,25 @@ import (
 	"github.com/espresso-avs/espresso/internal/clock"
 )
 
-// How much garbage a node leaves lying, in percent of what it uses. A busy one uses little and lets go of much: with
-// Go's 100 percent a fifth of its time goes into looking for it. An idle one has the time, and shares its machine.
+// These constants control the garbage collector's target percentage (GOGC). A busy node has a small live heap but
+// allocates quickly, so it would spend a fifth of its time collecting at Go's default of 100. An idle node has time to
+// collect, and should leave memory to other processes.
 const (
 	busyGCPercent = 400
 	idleGCPercent = 30
-	busyBytes     = 8 << 20 // allocated in a second
-	idleSeconds   = 10      // in a row with less
+	busyBytes     = 8 << 20 // A node is busy if it allocates this many bytes in one second.
+	idleSeconds   = 10      // A node is idle after this many consecutive seconds below busyBytes.
 )
 
-// paceCollector fits the garbage collector to the load until ctx ends, within half of the machine's memory. Who sets
-// GOGC or GOMEMLIMIT decides alone.
+// paceCollector adapts the garbage collector to the load until ctx ends, and limits the heap to half of the machine's
+// memory. It does nothing if GOGC or GOMEMLIMIT is set.
 func paceCollector(ctx context.Context) {
 	have, err := doctor.Memory()
 	if err != nil || os.Getenv("GOGC") != "" || os.Getenv("GOMEMLIMIT") != "" {
 		return
 	}
 	debug.SetMemoryLimit(int64(have / 2))
-	defer debug.SetGCPercent(busyGCPercent) // the process may go on with other work
+	defer debug.SetGCPercent(busyGCPercent) // The process may continue with other work.
 	var load allocationRate
 	allocated := []metrics.Sample{{Name: "/gc/heap/allocs:bytes"}}
 	for percent := 0; clock.Sleep(ctx, time.Second) == nil; {
@@ -40,10 +41,10 @@ func paceCollector(ctx context.Context) {
 	}
 }
 
-// allocationRate is told once a second what the process has allocated since its start.
+// allocationRate classifies the process as busy or idle. Call gcPercent once per second with the total bytes allocated.
 type allocationRate struct {
 	total uint64
-	quiet int // seconds
+	quiet int // The number of consecutive seconds below busyBytes.
 }
 
 func (r *allocationRate) gcPercent(total uint64) int {

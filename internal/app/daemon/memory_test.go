@@ -2,7 +2,7 @@ package daemon
 
 import "testing"
 
-func TestANodeIsBusyAtOnceAndIdleAfterAWhile(t *testing.T) {
+func TestAllocationRateBecomesBusyImmediatelyAndIdleAfterADelay(t *testing.T) {
 	var r allocationRate
 	second := func(bytes uint64, want int) {
 		t.Helper()

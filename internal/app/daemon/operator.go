@@ -25,8 +25,9 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault/remote"
 )
 
-// Operator runs an operator's node: key, L1, start of the chain, node. fatal must end the program: it is called when
-// the disk takes nothing any more. Only the devnet changes what the node is given.
+// Operator runs an operator node with the configuration file at path config, until ctx ends or an error occurs. It
+// calls fatal if a disk write fails, and fatal must terminate the process. Only the devnet passes changes, which modify
+// the node's dependencies.
 func Operator(ctx context.Context, config string, fatal func(error),
 	changes ...func(*operator.Dependencies)) (err error) {
 	go paceCollector(ctx)
@@ -79,17 +80,18 @@ func Operator(ctx context.Context, config string, fatal func(error),
 	if err != nil {
 		return err
 	}
-	log.Info().Str("api", "http://"+node.API()).Str("p2p", node.Socket()).Msg("operator runs")
+	log.Info().Str("api", "http://"+node.API()).Str("p2p", node.Socket()).Msg("operator started")
 	return node.Run(ctx)
 }
 
-// ClosingSigner is what signs, and can be closed.
+// ClosingSigner is a local or remote signer that must be closed after use.
 type ClosingSigner interface {
 	operator.Signer
 	io.Closer
 }
 
-// OpenSigner opens the vault of the configuration, or connects with the process that has it.
+// OpenSigner connects to the remote signer if one is configured. Otherwise, it unlocks the BLS key and opens the local
+// slashing protection database.
 func OpenSigner(ctx context.Context, cfg *operator.Config, domain types.Domain,
 	log zerolog.Logger) (ClosingSigner, error) {
 	if cfg.Signer.Set() {
@@ -110,7 +112,8 @@ func OpenSigner(ctx context.Context, cfg *operator.Config, domain types.Domain,
 	return openVault(cfg.Key.Vault, key, domain)
 }
 
-// openVault opens the safety record, or holds its directory silently when the record is lost.
+// openVault opens the slashing protection database. If the safety record is lost, it opens the database in observing
+// mode, which locks the directory but does not vote.
 func openVault(dir string, key *bls.SecretKey, domain types.Domain) (*vault.Vault, error) {
 	v, err := vault.Open(dir, key, domain)
 	if errors.Is(err, vault.ErrNoRecord) {
@@ -119,8 +122,9 @@ func openVault(dir string, key *bls.SecretKey, domain types.Domain) (*vault.Vaul
 	return v, err
 }
 
-// l1Interval is between two looks at Ethereum: a voter must have looked before a leader names what it saw a delay ago,
-// or the chain stands still until it has. Without a delay no interval is short enough.
+// l1Interval returns the L1 polling interval for the given consensus.l1_delay. Voters must poll within that delay, or
+// the chain stalls until they have seen the L1 block that the leader refers to. With a delay of 0, no interval is short
+// enough, so the default is used.
 func l1Interval(delay time.Duration) time.Duration {
 	if delay == 0 {
 		return chain.DefaultInterval

@@ -19,14 +19,14 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault/remote"
 )
 
-// SignerConfig is config-files/signer.yaml. Relative paths are relative to that file.
+// SignerConfig is the configuration of the remote signer. config-files/signer.yaml describes each key.
 type SignerConfig struct {
 	Deployment   string `yaml:"deployment"`
 	Keystore     string `yaml:"keystore"`
 	PasswordFile string `yaml:"password_file"`
 	Vault        string `yaml:"vault"`
 	Listen       string `yaml:"listen"`
-	HealthListen string `yaml:"health_listen"` // serves /healthz and /metrics; empty disables them
+	HealthListen string `yaml:"health_listen"` // The address of /healthz and /metrics, or "" to disable them.
 	TLS          struct {
 		Certificate     string `yaml:"certificate"`
 		Key             string `yaml:"key"`
@@ -36,31 +36,31 @@ type SignerConfig struct {
 	LogLevel string `yaml:"log_level"`
 }
 
-// Validate lists every fault, one a line.
+// Validate returns an error that lists every invalid setting, one per line.
 func (s *SignerConfig) Validate() error {
 	var f configfile.Faults
 	f.Deployment(s.Deployment)
-	f.Check(s.Keystore != "", "keystore: name the BLS keystore that `espresso keys new` wrote")
-	f.Check(s.Vault != "", "vault: name the directory that `espresso keys new --vault` wrote")
-	f.Check(s.TLS.Certificate != "", "tls.certificate: name the signer's own certificate, see `espresso signer certs`")
-	f.Check(s.TLS.Key != "", "tls.key: name the key of that certificate")
+	f.Check(s.Keystore != "", "keystore: must be the BLS keystore that `espresso keys new` created")
+	f.Check(s.Vault != "", "vault: must be the directory that `espresso keys new --vault` created")
+	f.Check(s.TLS.Certificate != "", "tls.certificate: must be the signer's certificate; see `espresso signer certs`")
+	f.Check(s.TLS.Key != "", "tls.key: must be the private key of tls.certificate")
 	f.Check(s.TLS.NodeCertificate != "",
-		"tls.node_certificate: name the node's certificate, the only one that may connect")
+		"tls.node_certificate: must be the certificate of the only node that may connect")
 	f.Listen("listen", s.Listen, "127.0.0.1:9480")
 	if s.HealthListen != "" {
 		f.Listen("health_listen", s.HealthListen, "127.0.0.1:9481")
 	}
 	f.LogLevel(s.LogLevel)
 	if err := f.Err(); err != nil {
-		return fmt.Errorf("the signer's configuration:\n%w", err)
+		return fmt.Errorf("invalid signer configuration:\n%w", err)
 	}
 	return nil
 }
 
-// healthEvery is how often the signer logs its health.
+// healthEvery is the interval at which the signer logs its health.
 const healthEvery = time.Minute
 
-// Signer holds an operator's key and signs for its node: key, vault, TLS, server.
+// Signer runs a remote signer that serves one node over mutual TLS, until ctx ends or an error occurs.
 func Signer(ctx context.Context, cfg *SignerConfig) (err error) {
 	log := NewLogger(os.Stderr, cfg.LogLevel)
 	d, err := deploy.Load(cfg.Deployment)
@@ -84,7 +84,8 @@ func Signer(ctx context.Context, cfg *SignerConfig) (err error) {
 		return err
 	}
 	if v.Observing() {
-		log.Error().Msg("no safety record: nothing that a slot binds is signed. See docs/keys.md, lost record")
+		log.Error().Msg("safety record not found; not signing votes, proposals or timeouts until it is recovered " +
+			"(see docs/keys.md)")
 	}
 	defer func() { err = errors.Join(err, v.Close()) }()
 	server, err := remote.NewServer(remote.ServerConfig{Authority: v, Certificate: own, Client: node,
@@ -97,7 +98,7 @@ func Signer(ctx context.Context, cfg *SignerConfig) (err error) {
 		return err
 	}
 	log.Info().Stringer("listen", listener.Addr()).Stringer("key", key.Public()).Stringer("state",
-		v.Protection()).Msg("signer runs")
+		v.Protection()).Msg("signer started")
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return server.Serve(ctx, listener) })
 	group.Go(func() error { return logHealth(ctx, server, log) })
@@ -117,7 +118,7 @@ func signerKey(ctx context.Context, cfg *SignerConfig) (*bls.SecretKey, error) {
 	if cfg.PasswordFile != "" {
 		password, err = keystore.ReadPasswordFile(cfg.PasswordFile)
 	} else {
-		password, err = keystore.Prompt(ctx, os.Stdin, os.Stderr, "Password of "+cfg.Keystore, false)
+		password, err = keystore.Prompt(ctx, os.Stdin, os.Stderr, "Password for "+cfg.Keystore, false)
 	}
 	if err != nil {
 		return nil, err
@@ -144,15 +145,17 @@ func logHealth(ctx context.Context, s *remote.Server, log zerolog.Logger) error 
 	}
 }
 
-// WriteCertificates makes both sides' certificates and keys in a directory.
+// WriteCertificates generates TLS certificates and keys for the signer and the node in dir. It returns an error if any
+// of the files already exists.
 func WriteCertificates(dir string) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return fmt.Errorf("make directory of certificates: %w", err)
+		return fmt.Errorf("create the certificate directory: %w", err)
 	}
 	for _, name := range []string{"signer", "node"} {
 		for _, ending := range []string{".crt", ".key"} {
 			if _, err := os.Lstat(filepath.Join(dir, name+ending)); err == nil {
-				return fmt.Errorf("%s exists already: certificates are never overwritten, choose another directory",
+				return fmt.Errorf("%s already exists, and certificates are never overwritten: choose a different "+
+					"directory",
 					filepath.Join(dir, name+ending))
 			}
 		}

@@ -10,7 +10,8 @@ import (
 	"github.com/espresso-avs/espresso/slashing/slasher"
 )
 
-// Slasher collects evidence and, with broadcast or its configuration's word, slashes.
+// Slasher runs a slasher with the configuration file at path config, until ctx ends or an error occurs. It only sends
+// transactions if broadcast is set here or in the configuration.
 func Slasher(ctx context.Context, config string, broadcast bool) error {
 	cfg, err := slasher.LoadConfig(config)
 	if err != nil {
@@ -37,13 +38,13 @@ func runSlasher(ctx context.Context, cfg *slasher.Config, ready func(http.Handle
 		return err
 	}
 	eth.Log.Info().Bool("broadcast", cfg.Broadcast).Stringer("slasher", eth.Deployment.Slasher).Strs("operators",
-		cfg.Operators).Msg("slasher starts")
+		cfg.Operators).Msg("slasher started")
 	ready(s.Handler())
 	return s.Run(ctx)
 }
 
-// NewSlasher hears of cases from the sources. Stake tables of later epochs come from the configured operators in any
-// case.
+// NewSlasher returns a slasher that polls sources for evidence. It always fetches the stake tables of later epochs from
+// the configured operators. Closing eth also closes the slasher's stores.
 func NewSlasher(ctx context.Context, cfg *slasher.Config, eth *Ethereum, signer poster.Signer, sources []slasher.Source,
 	notify func(cases.Case, *slasher.Slash)) (*slasher.Slasher, error) {
 	// A dry run does not open the journal, because it must not send what an earlier run left there.
@@ -60,7 +61,7 @@ func NewSlasher(ctx context.Context, cfg *slasher.Config, eth *Ethereum, signer 
 	}
 	eth.closers = append(eth.closers, func() {
 		if err := d.Close(); err != nil {
-			eth.Log.Error().Err(err).Msg("close the evidence store")
+			eth.Log.Error().Err(err).Msg("failed to close the evidence store")
 		}
 	})
 	return slasher.New(cfg.Settings(), slasher.Deps{
@@ -70,7 +71,7 @@ func NewSlasher(ctx context.Context, cfg *slasher.Config, eth *Ethereum, signer 
 	})
 }
 
-// Contracts are those that the slasher works with.
+// Contracts returns the addresses of the contracts that the slasher uses.
 func (e *Ethereum) Contracts() slasher.Contracts {
 	d := e.Deployment
 	return slasher.Contracts{Slasher: d.Slasher, AllocationManager: d.AllocationManager, LightClient: d.LightClient,

@@ -18,54 +18,56 @@ import (
 	"github.com/espresso-avs/espresso/operator"
 )
 
-// How long a program waits before it asks again: for what an RPC may say in a moment, and for what Ethereum finalizes.
+// These are the retry intervals at startup: startRetry after an RPC error, and finalityRetry while waiting for Ethereum
+// to finalize a block.
 const (
 	startRetry    = 2 * time.Second
 	finalityRetry = 12 * time.Second
 )
 
-// genesisFiles are where a program keeps what the chain began with: in its own directory, and for everybody beside the
-// deployment file.
+// genesisFiles returns the paths at which a service stores the genesis state: in its data directory, and next to the
+// deployment file, where other services can use it too.
 func genesisFiles(dataDir, deployment string) []string {
 	return []string{filepath.Join(dataDir, "genesis.json"), registry.RecordFile(deployment)}
 }
 
-// AwaitStart reads the start of the chain from L1 or the files, and waits for everything that may still come. What is
-// left is a wrong configuration.
+// AwaitStart reads the genesis state from files or from L1. It retries while L1 is unreachable, the contracts are not
+// finalized, or the chain has not started. It returns any other failure as an InputError, because that indicates a
+// wrong configuration.
 func AwaitStart(
 	ctx context.Context, l1 *chain.Chain, d *deploy.Deployment, log zerolog.Logger, files ...string,
 ) (*registry.Start, error) {
 	for {
 		start, err := registry.LoadStart(ctx, l1, d, files...)
-		pause := startRetry
+		interval := startRetry
 		switch {
 		case err == nil:
 			return start, nil
 		case ctx.Err() != nil:
 			return nil, ctx.Err()
 		case errors.Is(err, chain.ErrUnavailable):
-			log.Warn().Err(err).Msg("L1 cannot be read; check l1_rpc")
+			log.Warn().Err(err).Msg("failed to read from L1; check l1_rpc")
 		case errors.Is(err, registry.ErrNotStarted):
 			log.Info().Msg("the light client has not started; waiting for the genesis table on L1")
 		case errors.Is(err, chain.ErrNoContract) && deployed(ctx, l1, d):
-			log.Info().Msg("the contracts are deployed, and Ethereum has not finalized that yet; waiting")
-			pause = finalityRetry
+			log.Info().Msg("waiting for Ethereum to finalize the deployment of the contracts")
+			interval = finalityRetry
 		default:
-			return nil, InputError{fmt.Errorf("read the start of the chain: %w", err)}
+			return nil, InputError{fmt.Errorf("read the genesis state: %w", err)}
 		}
-		if err := clock.Sleep(ctx, pause); err != nil {
+		if err := clock.Sleep(ctx, interval); err != nil {
 			return nil, err
 		}
 	}
 }
 
-// deployed reports that the newest block has the contracts.
+// deployed reports whether the light client contract exists at the latest L1 block.
 func deployed(ctx context.Context, l1 *chain.Chain, d *deploy.Deployment) bool {
 	head, err := l1.Head(ctx)
 	return err == nil && l1.At(head).Require(ctx, "light_client", d.LightClient) == nil
 }
 
-// awaitMembers reads who is registered on L1 now.
+// awaitMembers returns the registered operators at the finalized L1 block. It retries until it succeeds or ctx ends.
 func awaitMembers(ctx context.Context, l1 operator.Ethereum, log zerolog.Logger) ([]committee.Member, error) {
 	for {
 		at, err := l1.Finalized(ctx)
@@ -78,14 +80,15 @@ func awaitMembers(ctx context.Context, l1 operator.Ethereum, log zerolog.Logger)
 		if ctx.Err() != nil {
 			return nil, ctx.Err()
 		}
-		log.Warn().Err(err).Msg("the operator set on L1 cannot be read; check l1_rpc")
+		log.Warn().Err(err).Msg("failed to read the operator set from L1; check l1_rpc")
 		if err := clock.Sleep(ctx, startRetry); err != nil {
 			return nil, err
 		}
 	}
 }
 
-// AwaitNode makes the node. An operator that has joined in a block that is not final yet waits for that.
+// AwaitNode creates the operator node. If the operator's registration is not finalized yet, it waits for that. It
+// returns an InputError if the key is not registered at all.
 func AwaitNode(
 	ctx context.Context, cfg operator.Config, out operator.Dependencies, l1 operator.Ethereum,
 ) (*operator.Node, error) {
@@ -100,9 +103,9 @@ func AwaitNode(
 		if !errors.Is(err, operator.ErrNotMember) {
 			return node, err
 		}
-		joined, wait, fault := registration(ctx, l1, out.Keeper.Public().Hash())
-		for ; fault != nil; joined, wait, fault = registration(ctx, l1, out.Keeper.Public().Hash()) {
-			out.Log.Warn().Err(fault).Msg("the operator set on L1 cannot be read; check l1_rpc")
+		joined, wait, readErr := registration(ctx, l1, out.Keeper.Public().Hash())
+		for ; readErr != nil; joined, wait, readErr = registration(ctx, l1, out.Keeper.Public().Hash()) {
+			out.Log.Warn().Err(readErr).Msg("failed to read the operator set from L1; check l1_rpc")
 			if err := clock.Sleep(ctx, startRetry); err != nil {
 				return nil, err
 			}
@@ -111,13 +114,13 @@ func AwaitNode(
 			return nil, InputError{err}
 		}
 		out.Log.Info().Stringer("at_most", wait).
-			Msg("this operator is registered in a block that Ethereum has not finalized yet; waiting for that")
+			Msg("waiting for Ethereum to finalize this operator's registration")
 	}
 	return nil, ctx.Err()
 }
 
-// registration looks whether a key stands in the operator set after the newest block, and how long that takes to be
-// final at most: as long as the newest block is younger than the finalized one.
+// registration reports whether key is in the operator set at the latest L1 block. wait estimates the maximum time until
+// that block is final, as the time between the finalized block and the latest block.
 func registration(
 	ctx context.Context, l1 operator.Ethereum, key types.Hash,
 ) (joined bool, wait time.Duration, err error) {

@@ -30,19 +30,20 @@ const (
 	tablesLast  = 5 * time.Minute
 )
 
-// stakeTables are the stake tables of the epochs around the one that L1 has reached. Relays and builders answer at
-// once, so they ask ahead.
+// stakeTables caches the stake tables of the epochs around the light client's current one. It fetches them in advance,
+// because relays and builders must respond to requests immediately.
 type stakeTables struct {
-	domain  types.Domain
-	params  types.Params
-	source  *operatorapi.Tables
-	reached func(context.Context) (types.Epoch, error) // the epoch of the last block that is final on L1
+	domain types.Domain
+	params types.Params
+	source *operatorapi.Tables
+	// reached returns the epoch of the light client's latest checkpoint.
+	reached func(context.Context) (types.Epoch, error)
 	log     zerolog.Logger
-	wanted  chan struct{} // signaled when the table of an upcoming epoch is requested but missing
+	wanted  chan struct{} // This is signaled if the table of an upcoming epoch is requested but missing.
 
-	mu     sync.Mutex  // guards the fields below
-	readAt time.Time   // when L1 was last read
-	epoch  types.Epoch // that L1 had reached then
+	mu     sync.Mutex  // mu guards the fields below.
+	readAt time.Time   // The time of the last successful L1 read.
+	epoch  types.Epoch // The light client's epoch at readAt.
 	known  map[types.Epoch]*committee.Committee
 }
 
@@ -66,15 +67,16 @@ func (t *stakeTables) has(e types.Epoch) bool {
 	return t.known[e] != nil
 }
 
-// tablesBefore is how many epochs before the one that L1 has reached are still served. L1 fixes two ahead of it, and
-// may lag behind the chain.
+// tablesBefore is the number of epochs before the light client's epoch whose tables are retained. The next two epochs
+// are fetched as well, because the light client has already committed to their tables and may lag behind the chain.
 const tablesBefore = 2
 
-// refresh asks for the tables that are not known yet, and gives the epoch that L1 has reached.
+// refresh fetches the missing tables and evicts old ones. It returns the light client's epoch, or 0 if L1 cannot be
+// read.
 func (t *stakeTables) refresh(ctx context.Context) types.Epoch {
 	reached, err := t.reached(ctx)
 	if err != nil {
-		t.log.Warn().Err(err).Msg("L1 cannot be read; this program goes on with the stake tables that it has")
+		t.log.Warn().Err(err).Msg("failed to read from L1; continuing with the cached stake tables")
 		return 0
 	}
 	first := reached - min(reached, tablesBefore)
@@ -84,7 +86,7 @@ func (t *stakeTables) refresh(ctx context.Context) types.Epoch {
 		}
 		c, err := t.source.Committee(ctx, e)
 		if err != nil {
-			t.log.Debug().Err(err).Uint64("epoch", uint64(e)).Msg("stake table not known yet")
+			t.log.Debug().Err(err).Uint64("epoch", uint64(e)).Msg("stake table not available yet")
 			continue
 		}
 		t.mu.Lock()
@@ -120,15 +122,16 @@ func (t *stakeTables) follow(ctx context.Context) error {
 	}
 }
 
-// tableSettings say where stake tables are found.
+// tableSettings configures the sources of stake tables.
 type tableSettings struct {
 	deployment string
 	l1RPC      []string
-	operators  []string // APIs that show later tables
+	operators  []string // The APIs that serve the tables of later epochs.
 	timeout    time.Duration
 }
 
-// openTables reads the start of the chain and how the later tables are found.
+// openTables waits for the genesis state and fetches the current stake tables. The returned function closes the L1
+// connection.
 func openTables(ctx context.Context, cfg tableSettings, log zerolog.Logger) (*stakeTables, func(), error) {
 	deployment, err := deploy.Load(cfg.deployment)
 	if err != nil {
@@ -171,7 +174,7 @@ func openTables(ctx context.Context, cfg tableSettings, log zerolog.Logger) (*st
 	return t, pool.Close, nil
 }
 
-// openPool puts RPCs together that stand in for each other. It asks nobody anything.
+// openPool returns a pool that fails over between the endpoints. It does not make any request.
 func openPool(urls []string) (*ethrpc.Pool, error) {
 	var ends []*ethrpc.Endpoint
 	for _, u := range urls {

@@ -2,5 +2,5 @@ package daemon
 
 import "github.com/espresso-avs/espresso/internal/build"
 
-// Version is the release, or between releases the commit that was built.
+// Version returns the release version, or the commit for a build between releases.
 func Version() string { return build.This().Version }

@@ -9,44 +9,47 @@ import (
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
-// clockGood is less than anybody notices.
+// clockGood is the largest clock offset that does not cause a warning.
 const clockGood = 2 * time.Second
 
-// checkClock compares with the other operators, whose opinion counts, else with the newest block of Ethereum, which
-// shows only a clock that is behind, or far ahead.
-func (e *examination) checkClock(ctx context.Context) {
+// checkClock compares the local clock with those of the other operators, because they are the ones that reject a node
+// with a wrong clock. If none is reachable, it uses the timestamp of the latest Ethereum block, which only reveals a
+// clock that is behind or far ahead.
+func (c *checker) checkClock(ctx context.Context) {
 	const check = "clock"
-	const cure = "set it, and keep it set with chrony or systemd-timesyncd: others refuse this node's blocks and " +
-		"connections"
-	offsets := e.ahead
-	if len(offsets) == 0 && e.node != nil {
-		offsets = []time.Duration{time.Duration(e.node.ClockOffset * float64(time.Second))}
+	const remedy = "synchronize the clock with chrony or systemd-timesyncd, or other operators will reject this " +
+		"node's " +
+		"blocks and connections"
+	offsets := c.ahead
+	if len(offsets) == 0 && c.node != nil {
+		offsets = []time.Duration{time.Duration(c.node.ClockOffset * float64(time.Second))}
 	}
 	if len(offsets) > 0 {
 		slices.Sort(offsets)
 		switch off := offsets[len(offsets)/2]; {
 		case off.Abs() > p2p.ClockTolerance:
-			e.judge(check, Fault, "this machine's clock is "+p2p.Ahead(off)+" the other operators'", cure)
+			c.record(check, Fault, "this machine's clock is "+p2p.Ahead(off)+" the other operators'", remedy)
 		case off.Abs() > clockGood:
-			e.judge(check, Warning, "this machine's clock is "+p2p.Ahead(off)+" the other operators'", cure)
+			c.record(check, Warning, "this machine's clock is "+p2p.Ahead(off)+" the other operators'", remedy)
 		default:
-			e.ok(check, "it agrees with the other operators'")
+			c.ok(check, "in sync with the other operators")
 		}
 		return
 	}
-	if e.ethereum == nil {
-		e.unknown(check, "neither operators nor Ethereum say what time it is")
+	if c.ethereum == nil {
+		c.unknown(check, "no operator or Ethereum endpoint is reachable to compare the time with")
 		return
 	}
-	head, err := e.ethereum.HeaderByNumber(ctx, nil)
+	head, err := c.ethereum.HeaderByNumber(ctx, nil)
 	if err != nil {
-		e.unknown(check, err.Error())
+		c.unknown(check, err.Error())
 		return
 	}
-	off := e.Machine.Now().Sub(time.Unix(int64(head.Time), 0))
+	off := c.Machine.Now().Sub(time.Unix(int64(head.Time), 0))
 	if off < -clockGood || off > stale {
-		e.judge(check, Warning, fmt.Sprintf("this machine's clock is %s Ethereum's newest block", p2p.Ahead(off)), cure)
+		c.record(check, Warning, fmt.Sprintf("this machine's clock is %s Ethereum's newest block", p2p.Ahead(off)),
+			remedy)
 		return
 	}
-	e.ok(check, "it agrees with Ethereum's newest block")
+	c.ok(check, "consistent with the latest Ethereum block")
 }

@@ -1,12 +1,11 @@
-// Package doctor finds out what keeps an operator's machine from its work, or soon will: clock, disk, memory,
-// Ethereum's endpoints, key and record, registration, the way to and from the other operators, release.
+// Package doctor implements `espresso operator doctor`, which diagnoses problems with an operator's setup. It checks
+// the clock, disk, memory, Ethereum endpoints, BLS key, safety record, registration, peer connectivity and release.
 //
-// It looks and changes nothing: it sends no transaction and signs nothing. It works before the operator is registered,
-// while its node runs, and while it does not: what only one process may have (key, vault, ports) it leaves to a running
-// node, and asks that. Each check ends in a Finding with the cure; one that cannot be made says why.
+// It sends no transactions and signs nothing. It works before the operator is registered, and whether or not the node
+// is running. If the node is running, the doctor queries it instead of opening the key, the slashing protection
+// database and the ports, which only one process can hold. Each check produces a Finding with a remedy, or with the
+// reason why the check could not run.
 //
-// It talks with the configuration's Ethereum endpoints, signer and API, with operators of the deployment's stake table,
-// and with nobody else: the time is theirs, too.
-//
-// `espresso operator doctor` shows its report.
+// The doctor only contacts the configured Ethereum endpoints, signer and API, and the operators in the stake table. It
+// does not use a time server.
 package doctor

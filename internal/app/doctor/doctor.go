@@ -16,35 +16,36 @@ import (
 	"github.com/espresso-avs/espresso/operator"
 )
 
-// Options say whom to look at, and with what.
+// Options configures Run.
 type Options struct {
-	Config  string        // the node's configuration file
-	Version string        // of this program
-	Machine Machine       // ThisMachine
-	Observe func(Finding) // gets each as it comes; nil: nobody watches
+	Config  string        // Config is the path of the node's configuration file.
+	Version string        // Version is the version of this binary.
+	Machine Machine       // Machine is ThisMachine(), except in tests.
+	Observe func(Finding) // Observe, if not nil, is called with each finding as it is made.
 }
 
-// examination is what the checks learn for those behind them. Nil and zero: not known.
-type examination struct {
+// checker holds the state that each check passes on to later checks. A nil or zero field means that the value is
+// unknown.
+type checker struct {
 	Options
 	report Report
 
 	cfg        operator.Config
 	deployment *deploy.Deployment
-	node       *schema.Status    // of the running one
-	ethereum   *ethclient.Client // the endpoints that work
-	l1         *chain.Chain      // the same, compared with each other
-	final      types.L1Ref       // what they call final
+	node       *schema.Status    // The status of the running node.
+	ethereum   *ethclient.Client // A client for the working endpoints.
+	l1         *chain.Chain      // The same endpoints, with their responses compared.
+	final      types.L1Ref       // The finalized L1 block.
 	key        *bls.PublicKey
-	standing   *enroll.Status // of the operator whose key this is
+	status     *enroll.Status // The status of the operator that registered key.
 	members    []committee.Member
-	sockets    []string        // of members
-	ahead      []time.Duration // of this machine's clock before those of other operators
+	sockets    []string        // The socket of each member.
+	ahead      []time.Duration // How far the local clock is ahead of each peer's.
 }
 
-// Run makes every check that the ones before it leave possible. It takes some ten seconds.
+// Run performs all checks, and reports as unknown those that depend on a failed one. It takes about ten seconds.
 func Run(ctx context.Context, o Options) *Report {
-	e := &examination{Options: o, report: Report{Grade: OK, Version: o.Version}}
+	e := &checker{Options: o, report: Report{Grade: OK, Version: o.Version}}
 	defer func() {
 		if e.l1 != nil {
 			e.l1.Close()
@@ -59,44 +60,45 @@ func Run(ctx context.Context, o Options) *Report {
 		e.checkRelease, e.checkNode,
 	} {
 		if check(ctx); ctx.Err() != nil {
-			e.unknown("rest", "interrupted before every check was made")
+			e.unknown("rest", "interrupted before all checks had run")
 			break
 		}
 	}
 	return &e.report
 }
 
-func (e *examination) tell(f Finding) {
-	e.report.add(f)
-	if e.Observe != nil {
-		e.Observe(f)
+func (c *checker) add(f Finding) {
+	c.report.add(f)
+	if c.Observe != nil {
+		c.Observe(f)
 	}
 }
 
-func (e *examination) ok(check, found string)      { e.tell(Finding{check, OK, found, ""}) }
-func (e *examination) unknown(check, found string) { e.tell(Finding{check, Unknown, found, ""}) }
+func (c *checker) ok(check, found string)      { c.add(Finding{check, OK, found, ""}) }
+func (c *checker) unknown(check, found string) { c.add(Finding{check, Unknown, found, ""}) }
 
-// judge tells a finding whose cure belongs to everything but OK.
-func (e *examination) judge(check string, g Grade, found, cure string) {
+// record adds a finding. The remedy is dropped if the grade is OK.
+func (c *checker) record(check string, g Grade, found, remedy string) {
 	if g == OK {
-		cure = ""
+		remedy = ""
 	}
-	e.tell(Finding{check, g, found, cure})
+	c.add(Finding{check, g, found, remedy})
 }
 
-// checkFiles reads the configuration and what it names; without them there is nothing to look at.
-func (e *examination) checkFiles() bool {
+// checkFiles loads the configuration and the deployment file. It returns false on an error, because no other check can
+// run without them.
+func (c *checker) checkFiles() bool {
 	var err error
-	if e.cfg, err = operator.LoadConfig(e.Config); err != nil {
-		e.judge("configuration", Fault, err.Error(),
-			"change what the lines name; config-files/operator.yaml is a commented example")
+	if c.cfg, err = operator.LoadConfig(c.Config); err != nil {
+		c.record("configuration", Fault, err.Error(),
+			"fix the settings listed above; config-files/operator.yaml is a commented example")
 		return false
 	}
-	if e.deployment, err = deploy.Load(e.cfg.Deployment); err != nil {
-		e.judge("configuration", Fault, err.Error(),
-			"name your chain's file under `deployment`; config-files/deployments has one per chain")
+	if c.deployment, err = deploy.Load(c.cfg.Deployment); err != nil {
+		c.record("configuration", Fault, err.Error(),
+			"set `deployment` to your network's deployment file; see config-files/deployments")
 		return false
 	}
-	e.ok("configuration", e.Config)
+	c.ok("configuration", c.Config)
 	return true
 }

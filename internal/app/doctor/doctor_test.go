@@ -27,19 +27,20 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 )
 
-// patient is an operator's machine that is ready to start, on a real Ethereum and beside another operator.
-type patient struct {
+// fixture is the machine of an operator that is ready to start, with a real Ethereum chain and one other running
+// operator.
+type fixture struct {
 	*avstest.Fixture
 	dir      string
-	own, api string           // its sockets
-	now      func() time.Time // by Ethereum's clock, which tests run behind
+	own, api string           // The p2p and API addresses.
+	now      func() time.Time // Ethereum's time, which lags behind the real time in tests.
 }
 
-func newPatient(t *testing.T) *patient {
+func newFixture(t *testing.T) *fixture {
 	t.Helper()
 	own, other, api := free(t), free(t), free(t)
 	w := avstest.New(t, avstest.Options{Operators: 2, Sockets: []string{own, other}})
-	p := &patient{Fixture: w, dir: t.TempDir(), own: own, api: api}
+	p := &fixture{Fixture: w, dir: t.TempDir(), own: own, api: api}
 	head, err := w.L1.Client().HeaderByNumber(t.Context(), nil)
 	if err != nil {
 		t.Fatal(err)
@@ -71,9 +72,9 @@ func newPatient(t *testing.T) *patient {
 	return p
 }
 
-// operator is that of an account; 1 is the patient.
-func (p *patient) operator(account int) types.Address {
-	return types.Address(p.L1.Account(account).Address)
+// operator returns the address of an account. Account 1 is the operator under test.
+func (f *fixture) operator(account int) types.Address {
+	return types.Address(f.L1.Account(account).Address)
 }
 
 func free(t *testing.T) string {
@@ -85,9 +86,9 @@ func free(t *testing.T) string {
 	return address
 }
 
-func (p *patient) path(name string) string { return filepath.Join(p.dir, name) }
+func (f *fixture) path(name string) string { return filepath.Join(f.dir, name) }
 
-// signer is a vault without a disk.
+// signer signs without a slashing protection database.
 type signer struct {
 	key    *bls.SecretKey
 	domain types.Domain
@@ -97,21 +98,21 @@ func (s signer) Sign(m types.Statement) (types.Signature, error) {
 	return s.key.Sign(s.domain.Digest(m)), nil
 }
 
-// serve runs an operator's network.
-func (p *patient) serve(t *testing.T, account int, socket, dir string) {
+// serve runs an operator's p2p network.
+func (f *fixture) serve(t *testing.T, account int, socket, dir string) {
 	t.Helper()
-	if err := os.MkdirAll(p.path(dir), 0o700); err != nil {
+	if err := os.MkdirAll(f.path(dir), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	identity, err := p2p.LoadIdentity(filepath.Join(p.path(dir), "identity"))
+	identity, err := p2p.LoadIdentity(filepath.Join(f.path(dir), "identity"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	operator := p.operator(account)
-	members := p2p.NewCommittees(p.Start.Domain, operator)
-	members.Admit(p.Start.Table)
-	n, err := p2p.New(p2p.Config{Listen: []string{socket}, Identity: identity, Domain: p.Start.Domain,
-		Operator: operator, Signer: signer{p.Keys[operator], p.Start.Domain}, Members: members, Now: p.now,
+	operator := f.operator(account)
+	members := p2p.NewCommittees(f.Start.Domain, operator)
+	members.Admit(f.Start.Table)
+	n, err := p2p.New(p2p.Config{Listen: []string{socket}, Identity: identity, Domain: f.Start.Domain,
+		Operator: operator, Signer: signer{f.Keys[operator], f.Start.Domain}, Members: members, Now: f.now,
 		Log: zerolog.Nop(), Limits: p2p.Limits{Visits: 1000},
 		Handler: func(context.Context, types.Address, p2p.Class, []byte) error { return nil }})
 	if err != nil {
@@ -122,9 +123,9 @@ func (p *patient) serve(t *testing.T, account int, socket, dir string) {
 	t.Cleanup(func() { <-ended })
 }
 
-// examine runs the doctor on a configuration that has something replaced, on a machine with plenty of everything.
-// Only its network is really measured, against the view timeout: a long one keeps a busy machine from being warned.
-func (p *patient) examine(t *testing.T, from, to string, change func(*doctor.Machine)) *doctor.Report {
+// runDoctor runs the doctor with from replaced by to in the configuration, on a simulated machine with ample resources.
+// Only the network is really measured. The view timeout is long, so that a busy machine does not cause a warning.
+func (f *fixture) runDoctor(t *testing.T, from, to string, change func(*doctor.Machine)) *doctor.Report {
 	t.Helper()
 	text := fmt.Sprintf(`deployment: deployment.json
 l1_rpc: [%s]
@@ -133,24 +134,24 @@ key: {keystore: bls.json, password_file: password, vault: vault}
 p2p: {listen: [%q]}
 api: {listen: %q}
 consensus: {view_timeout: 1m}
-`, p.L1.HTTP(), p.own, p.api)
+`, f.L1.HTTP(), f.own, f.api)
 	if !strings.Contains(text, from) {
 		t.Fatalf("%q is not in the configuration", from)
 	}
-	if err := os.WriteFile(p.path("operator.yaml"), []byte(strings.Replace(text, from, to, 1)), 0o600); err != nil {
+	if err := os.WriteFile(f.path("operator.yaml"), []byte(strings.Replace(text, from, to, 1)), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	plenty := func() (uint64, error) { return 1 << 40, nil }
-	m := doctor.Machine{Now: p.now, Memory: plenty, OpenFiles: plenty,
+	m := doctor.Machine{Now: f.now, Memory: plenty, OpenFiles: plenty,
 		FreeDisk: func(string) (uint64, error) { return plenty() },
 		Sync:     func(string) ([]time.Duration, error) { return []time.Duration{time.Millisecond}, nil }}
 	if change != nil {
 		change(&m)
 	}
-	return doctor.Run(t.Context(), doctor.Options{Config: p.path("operator.yaml"), Version: "test", Machine: m})
+	return doctor.Run(t.Context(), doctor.Options{Config: f.path("operator.yaml"), Version: "test", Machine: m})
 }
 
-// take has another program listen at an address until the test ends.
+// take occupies an address until the test ends.
 func take(t *testing.T, address string) {
 	t.Helper()
 	l, err := net.Listen("tcp", address)
@@ -160,61 +161,61 @@ func take(t *testing.T, address string) {
 	t.Cleanup(func() { _ = l.Close() })
 }
 
-// Every planted fault is found, with the words of its cure, and nothing else is called a fault.
-func TestTheDoctorFindsEachPlantedFaultWithItsCure(t *testing.T) {
-	p := newPatient(t)
-	if r := p.examine(t, "", "", nil); r.Grade != doctor.OK || r.Operator == "" {
+// Each injected fault must be reported with its remedy, and no other check may report a fault.
+func TestRunReportsEachInjectedFaultWithItsRemedy(t *testing.T) {
+	p := newFixture(t)
+	if r := p.runDoctor(t, "", "", nil); r.Grade != doctor.OK || r.Operator == "" {
 		t.Fatalf("a healthy machine: %+v", r)
 	}
 	provider := func(b rpctest.Behaviour) string { return rpctest.New(t, p.L1.HTTP(), b).URL }
 	for name, c := range map[string]struct {
-		from, to    string
-		machine     func(*doctor.Machine)
-		plant       func(*testing.T)
-		check, cure string
+		from, to      string
+		machine       func(*doctor.Machine)
+		plant         func(*testing.T)
+		check, remedy string
 	}{
-		"a misspelt key": {from: "data_dir", to: "datadir", check: "configuration", cure: "example"},
+		"a misspelt key": {from: "data_dir", to: "datadir", check: "configuration", remedy: "example"},
 		"a clock that is off": {machine: func(m *doctor.Machine) {
 			m.Now = func() time.Time { return p.now().Add(-5 * time.Minute) }
-		}, check: "clock", cure: "chrony"},
+		}, check: "clock", remedy: "chrony"},
 		"a slow disk": {machine: func(m *doctor.Machine) {
 			m.Sync = func(string) ([]time.Duration, error) { return []time.Duration{time.Second}, nil }
-		}, check: "disk speed", cure: "SSD"},
+		}, check: "disk speed", remedy: "SSD"},
 		"a full disk": {machine: func(m *doctor.Machine) {
 			m.FreeDisk = func(string) (uint64, error) { return 1 << 20, nil }
-		}, check: "disk space", cure: "make room"},
+		}, check: "disk space", remedy: "free up space"},
 		"little memory": {machine: func(m *doctor.Machine) {
 			m.Memory = func() (uint64, error) { return 1 << 27, nil }
-		}, check: "memory", cure: "mempool_bytes"},
+		}, check: "memory", remedy: "mempool_bytes"},
 		"few open files": {machine: func(m *doctor.Machine) {
 			m.OpenFiles = func() (uint64, error) { return 256, nil }
-		}, check: "open files", cure: "LimitNOFILE"},
-		"an endpoint that is gone": {from: p.L1.HTTP(), to: "http://" + free(t), check: "ethereum", cure: "l1_rpc"},
+		}, check: "open files", remedy: "LimitNOFILE"},
+		"an endpoint that is gone": {from: p.L1.HTTP(), to: "http://" + free(t), check: "ethereum", remedy: "l1_rpc"},
 		"an endpoint that forgets": {from: p.L1.HTTP(), to: provider(rpctest.Behaviour{StateKept: 3}),
-			check: "ethereum", cure: "history"},
+			check: "ethereum", remedy: "history"},
 		"another password": {from: "password_file: password", to: "password_file: other-password", check: "key",
-			cure: "belong together"},
-		"another key's record":     {from: "bls.json", to: "stranger.json", check: "record", cure: "key.vault"},
-		"a port that is taken":     {plant: func(t *testing.T) { take(t, p.own) }, check: "port", cure: "p2p.listen"},
-		"another API there":        {plant: func(t *testing.T) { take(t, p.api) }, check: "node", cure: "api.listen"},
-		"a socket that leads away": {from: p.own, to: free(t), check: "reachable", cure: "firewall"},
+			remedy: "belong together"},
+		"another key's record":     {from: "bls.json", to: "stranger.json", check: "record", remedy: "key.vault"},
+		"a port that is taken":     {plant: func(t *testing.T) { take(t, p.own) }, check: "port", remedy: "p2p.listen"},
+		"another API there":        {plant: func(t *testing.T) { take(t, p.api) }, check: "node", remedy: "api.listen"},
+		"a socket that leads away": {from: p.own, to: free(t), check: "reachable", remedy: "firewall"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if c.plant != nil {
 				c.plant(t)
 			}
-			onlyFault(t, p.examine(t, c.from, c.to, c.machine), c.check, c.cure)
+			onlyFault(t, p.runDoctor(t, c.from, c.to, c.machine), c.check, c.remedy)
 		})
 	}
 	p.announce(t, "v9.0.0+protocol.9")
-	onlyFault(t, p.examine(t, "", "", nil), "release", "install v9.0.0")
+	onlyFault(t, p.runDoctor(t, "", "", nil), "release", "install v9.0.0")
 }
 
-// onlyFault fails unless the report has faults of one check alone, with the words of their cure.
-func onlyFault(t *testing.T, r *doctor.Report, check, cure string) {
+// onlyFault fails the test unless the report has a fault with the given remedy, and no fault in any other check.
+func onlyFault(t *testing.T, r *doctor.Report, check, remedy string) {
 	t.Helper()
 	for _, f := range r.Findings {
-		if f.Grade == doctor.Fault && (f.Check != check || !strings.Contains(f.Cure, cure)) {
+		if f.Grade == doctor.Fault && (f.Check != check || !strings.Contains(f.Cure, remedy)) {
 			t.Errorf("nobody planted this: %s", f)
 		}
 	}
@@ -223,28 +224,28 @@ func onlyFault(t *testing.T, r *doctor.Report, check, cure string) {
 	}
 }
 
-// announce has the steward tell of a release that Ethereum calls final.
-func (p *patient) announce(t *testing.T, version string) {
+// announce has the AVS admin announce a release, and finalizes the announcement.
+func (f *fixture) announce(t *testing.T, version string) {
 	t.Helper()
-	steward, err := p.L1.Signer(0)
+	steward, err := f.L1.Signer(0)
 	if err != nil {
 		t.Fatal(err)
 	}
-	avs, err := bindings.NewEspressoAVSTransactor(p.Deployment.EspressoAVS, p.L1.Client())
+	avs, err := bindings.NewEspressoAVSTransactor(f.Deployment.EspressoAVS, f.L1.Client())
 	if err != nil {
 		t.Fatal(err)
 	}
-	deadline := uint64(p.now().Add(time.Hour).Unix())
+	deadline := uint64(f.now().Add(time.Hour).Unix())
 	if _, err := avs.AnnounceRelease(steward, version, [32]byte{1}, deadline, "https://example.org"); err != nil {
 		t.Fatal(err)
 	}
-	p.Mine(t, int(p.L1.Finality())+1)
+	f.Mine(t, int(f.L1.Finality())+1)
 }
 
-// Who is not registered yet is told the next step, and no fault.
-func TestTheDoctorWorksBeforeRegistration(t *testing.T) {
-	p := newPatient(t)
-	r := p.examine(t, "keystore: bls.json, password_file: password, vault: vault",
+// An unregistered operator gets warnings with the next steps, but no fault.
+func TestRunWorksBeforeRegistration(t *testing.T) {
+	p := newFixture(t)
+	r := p.runDoctor(t, "keystore: bls.json, password_file: password, vault: vault",
 		"keystore: stranger.json, password_file: password, vault: new", nil)
 	var next []string
 	for _, f := range r.Findings {
@@ -258,9 +259,9 @@ func TestTheDoctorWorksBeforeRegistration(t *testing.T) {
 	}
 }
 
-// While its node runs, the doctor asks that, and leaves key, record and port to it.
-func TestTheDoctorLeavesARunningNodeAlone(t *testing.T) {
-	p := newPatient(t)
+// The doctor queries a running node, and does not open its key, safety record or port.
+func TestRunLeavesARunningNodeAlone(t *testing.T) {
+	p := newFixture(t)
 	p.serve(t, 1, p.own, "data")
 	status := schema.Status{ChainID: p.Deployment.ChainID, AVS: types.Address(p.Deployment.EspressoAVS),
 		Operator: p.operator(1), Upgrade: schema.Upgrade{Speaks: types.ProtocolLatest}}
@@ -277,7 +278,7 @@ func TestTheDoctorLeavesARunningNodeAlone(t *testing.T) {
 	api.Listener = l
 	api.Start()
 	t.Cleanup(api.Close)
-	r := p.examine(t, "{keystore: bls.json, password_file: password, vault: vault}",
+	r := p.runDoctor(t, "{keystore: bls.json, password_file: password, vault: vault}",
 		"{keystore: none, password_file: none, vault: none}", nil)
 	if r.Grade != doctor.OK || !r.Running || r.Operator != p.L1.Account(1).Address.Hex() {
 		t.Errorf("%+v", r)

@@ -20,33 +20,33 @@ import (
 	"github.com/espresso-avs/espresso/avs/ethrpc"
 )
 
-// What a node asks of its endpoints.
+// These constants describe what a node requires of its Ethereum endpoints.
 const (
-	rpcTimeout  = 5 * time.Second
-	rpcPatience = 10 * time.Second // with one that limits requests
-	logTimeout  = 3 * time.Second
-	stateBlocks = 200  // it reads the state of so many blocks back
-	logBlocks   = 1024 // it reads logs in long ranges at its first start
-	batchCalls  = 100
-	maxBehind   = 3 // blocks that honest endpoints may differ by
-	stale       = 5 * time.Minute
+	rpcTimeout     = 5 * time.Second
+	rpcRetryWindow = 10 * time.Second // How long to keep retrying if an endpoint is rate limiting.
+	logTimeout     = 3 * time.Second
+	stateBlocks    = 200  // A node reads state that is up to this many blocks old.
+	logBlocks      = 1024 // A node reads logs in ranges of this size at its first start.
+	batchCalls     = 100
+	maxBehind      = 3 // The number of blocks by which healthy endpoints may differ.
+	stale          = 5 * time.Minute
 )
 
-// endpoint is one of l1_rpc and how it does.
+// endpoint is one entry of l1_rpc with the result of probing it.
 type endpoint struct {
 	*ethrpc.Endpoint
 	url     string
 	head    *gethtypes.Header
-	took    time.Duration // for the newest block
-	problem string        // why a node cannot use it
-	cure    string
+	took    time.Duration // The time that the request for the latest block took.
+	problem string        // The reason why a node cannot use the endpoint, if any.
+	remedy  string
 }
 
-func (e *examination) checkEthereum(ctx context.Context) {
-	all := make([]*endpoint, len(e.cfg.L1RPC))
+func (c *checker) checkEthereum(ctx context.Context) {
+	all := make([]*endpoint, len(c.cfg.L1RPC))
 	var asking sync.WaitGroup
-	for i, url := range e.cfg.L1RPC {
-		asking.Go(func() { all[i] = e.probe(ctx, url) })
+	for i, url := range c.cfg.L1RPC {
+		asking.Go(func() { all[i] = c.probe(ctx, url) })
 	}
 	asking.Wait()
 	var best uint64
@@ -58,125 +58,128 @@ func (e *examination) checkEthereum(ctx context.Context) {
 			good, urls = append(good, p.Endpoint), append(urls, p.url)
 		}
 	}
-	// one is believed, of two both must answer, of three a majority
+	// A single endpoint is trusted, two must both respond, and three or more need a majority.
 	need := max(min(2, len(all)), len(all)/2+1)
 	for _, p := range all {
-		e.judgeEndpoint(p, best, len(good) >= need)
+		c.reportEndpoint(p, best, len(good) >= need)
 	}
 	if len(good) > 0 {
-		e.openEthereum(ctx, good, urls)
+		c.openEthereum(ctx, good, urls)
 	}
 }
 
-// openEthereum is for the checks that follow: the endpoints must agree, and have the contracts.
-func (e *examination) openEthereum(ctx context.Context, good []*ethrpc.Endpoint, urls []string) {
+// openEthereum connects to the working endpoints for the later checks. It verifies that they agree on the finalized
+// block and have the contracts.
+func (c *checker) openEthereum(ctx context.Context, good []*ethrpc.Endpoint, urls []string) {
 	const check = "contracts"
 	pool, err := ethrpc.NewPool(good...)
 	if err != nil {
-		e.unknown(check, err.Error())
+		c.unknown(check, err.Error())
 		return
 	}
 	client := ethclient.NewClient(pool.RPC())
-	if err := e.deployment.Verify(ctx, client); err != nil {
-		e.judge(check, Fault, err.Error(), "take your chain's file from config-files/deployments")
+	if err := c.deployment.Verify(ctx, client); err != nil {
+		c.record(check, Fault, err.Error(), "use your network's deployment file; see config-files/deployments")
 		return
 	}
-	e.l1, err = chain.New(chain.Config{URLs: urls, ChainID: e.deployment.ChainID, Log: zerolog.Nop()})
+	c.l1, err = chain.New(chain.Config{URLs: urls, ChainID: c.deployment.ChainID, Log: zerolog.Nop()})
 	if err == nil {
-		e.final, err = e.l1.Finalized(ctx)
+		c.final, err = c.l1.Finalized(ctx)
 	}
 	if err != nil {
-		e.judge(check, Fault, err.Error(), "the endpoints must agree: leave out under l1_rpc the one that does not")
+		c.record(check, Fault, err.Error(), "the endpoints must agree: remove the one that differs from l1_rpc")
 		return
 	}
-	e.ethereum = client
-	e.ok(check, "AVS "+e.deployment.EspressoAVS.Hex()+" is there")
+	c.ethereum = client
+	c.ok(check, "found the AVS at "+c.deployment.EspressoAVS.Hex())
 }
 
-func (e *examination) judgeEndpoint(p *endpoint, best uint64, enough bool) {
+func (c *checker) reportEndpoint(p *endpoint, best uint64, enough bool) {
 	const check = "ethereum"
 	if p.problem != "" {
 		grade := Fault
 		if enough {
-			grade = Warning // the others carry the node
+			grade = Warning // The other endpoints are enough for the node.
 		}
-		e.judge(check, grade, ethrpc.Redact(p.url)+": "+p.problem, p.cure)
+		c.record(check, grade, ethrpc.Redact(p.url)+": "+p.problem, p.remedy)
 		return
 	}
 	number, limits := p.head.Number.Uint64(), p.Limits()
-	found := fmt.Sprintf("%s: block %d after %s", p.Name(), number, p.took.Round(time.Millisecond))
+	found := fmt.Sprintf("%s: block %d, responded in %s", p.Name(), number, p.took.Round(time.Millisecond))
 	made := time.Unix(int64(p.head.Time), 0)
-	switch age := e.Machine.Now().Sub(made); {
+	switch age := c.Machine.Now().Sub(made); {
 	case number+maxBehind < best:
-		e.judge(check, Warning, fmt.Sprintf("%s, %d behind another one", found, best-number),
-			"it is catching up, or its provider is slow: wait, or name another one under l1_rpc")
+		c.record(check, Warning, fmt.Sprintf("%s, %d blocks behind another endpoint", found, best-number),
+			"the endpoint is syncing or slow: wait, or replace it in l1_rpc")
 	case age > stale:
-		e.judge(check, Warning, fmt.Sprintf("%s, made %s ago", found, age.Round(time.Second)),
-			"it no longer follows Ethereum, or this machine's clock is wrong: name another one under l1_rpc")
+		c.record(check, Warning, fmt.Sprintf("%s, block is %s old", found, age.Round(time.Second)),
+			"the endpoint has stopped syncing, or this machine's clock is wrong: check the clock, or replace the "+
+				"endpoint in l1_rpc")
 	case limits != ethrpc.Limits{}:
-		e.ok(check, found+"; it takes "+describe(limits)+", which the node keeps to")
+		c.ok(check, found+"; limited to "+describe(limits)+", which the node respects")
 	default:
-		e.ok(check, found)
+		c.ok(check, found)
 	}
 }
 
 func describe(l ethrpc.Limits) string {
 	var out []string
 	if l.Batch > 0 {
-		out = append(out, fmt.Sprintf("%d calls a request", l.Batch))
+		out = append(out, fmt.Sprintf("%d calls per batch", l.Batch))
 	}
 	if l.LogBlocks > 0 {
-		out = append(out, fmt.Sprintf("logs of %d blocks", l.LogBlocks))
+		out = append(out, fmt.Sprintf("%d blocks per log query", l.LogBlocks))
 	}
 	return strings.Join(out, " and ")
 }
 
-// probe asks one endpoint for everything that a node will.
-func (e *examination) probe(ctx context.Context, url string) *endpoint {
+// probe sends one endpoint each kind of request that a node needs.
+func (c *checker) probe(ctx context.Context, url string) *endpoint {
 	p := &endpoint{url: url}
-	fail := func(err error, cure string) *endpoint {
-		p.problem, p.cure = err.Error(), cure
+	fail := func(err error, remedy string) *endpoint {
+		p.problem, p.remedy = err.Error(), remedy
 		var busy *ethrpc.RateLimited
 		if errors.As(err, &busy) {
-			p.cure = "its plan is too small for a node: take a larger one, or name another endpoint under l1_rpc"
+			p.remedy = "the provider's rate limit is too low for a node: upgrade the plan, " +
+				"or replace the endpoint in l1_rpc"
 		}
 		return p
 	}
 	var err error
-	if p.Endpoint, err = ethrpc.New(url, ethrpc.Options{Timeout: rpcTimeout, Patience: rpcPatience}); err != nil {
-		return fail(err, "write it like https://host/path")
+	if p.Endpoint, err = ethrpc.New(url, ethrpc.Options{Timeout: rpcTimeout, Patience: rpcRetryWindow}); err != nil {
+		return fail(err, "use a URL such as https://host/path")
 	}
 	client := ethclient.NewClient(p.RPC())
 	id, err := client.ChainID(ctx)
 	if err != nil {
-		return fail(err, "start it, or name another one under l1_rpc")
+		return fail(err, "start the Ethereum node, or replace the endpoint in l1_rpc")
 	}
-	if id.Cmp(new(big.Int).SetUint64(e.deployment.ChainID)) != 0 {
-		return fail(fmt.Errorf("it serves chain %v, and the deployment is on chain %d", id, e.deployment.ChainID),
-			"name an endpoint of that chain under l1_rpc, or the other chain's file under deployment")
+	if id.Cmp(new(big.Int).SetUint64(c.deployment.ChainID)) != 0 {
+		return fail(fmt.Errorf("serves chain %v, but the deployment is on chain %d", id, c.deployment.ChainID),
+			"set l1_rpc and deployment to the same chain")
 	}
 	began := time.Now()
 	if p.head, err = client.HeaderByNumber(ctx, nil); err != nil {
-		return fail(err, "name another one under l1_rpc")
+		return fail(err, "replace the endpoint in l1_rpc")
 	}
 	p.took = time.Since(began)
 	if _, err = client.HeaderByNumber(ctx, big.NewInt(int64(rpc.FinalizedBlockNumber))); err != nil {
-		return fail(fmt.Errorf("it names no finalized block: %w", err),
-			"let it finish its sync with a consensus client, or name another one under l1_rpc")
+		return fail(fmt.Errorf("no finalized block: %w", err),
+			"wait until it has synced with its consensus client, or replace the endpoint in l1_rpc")
 	}
 	number := p.head.Number.Uint64()
 	old := new(big.Int).SetUint64(number - min(number, stateBlocks))
-	if _, err = client.BalanceAt(ctx, e.deployment.EspressoAVS, old); err != nil {
-		return fail(fmt.Errorf("it has no state of %d blocks back: %w", stateBlocks, err),
-			"raise what it keeps (geth: --history.state), or name another one under l1_rpc")
+	if _, err = client.BalanceAt(ctx, c.deployment.EspressoAVS, old); err != nil {
+		return fail(fmt.Errorf("does not serve the state from %d blocks ago: %w", stateBlocks, err),
+			"retain more state (geth: --history.state), or replace the endpoint in l1_rpc")
 	}
-	p.learnLimits(ctx, client, e.deployment.EspressoAVS)
+	p.learnLimits(ctx, client, c.deployment.EspressoAVS)
 	return p
 }
 
-// learnLimits asks for much at once; the endpoint's refusals are remembered. A failure is no fault: the node divides
-// its questions as this does.
-func (p *endpoint) learnLimits(ctx context.Context, client *ethclient.Client, contract common.Address) {
+// learnLimits sends a large batch and a wide log query, so that the endpoint records the provider's limits. It ignores
+// errors, because the node splits its requests in the same way.
+func (e *endpoint) learnLimits(ctx context.Context, client *ethclient.Client, contract common.Address) {
 	ctx, cancel := context.WithTimeout(ctx, logTimeout)
 	defer cancel()
 	batch := make([]rpc.BatchElem, batchCalls)
@@ -184,7 +187,7 @@ func (p *endpoint) learnLimits(ctx context.Context, client *ethclient.Client, co
 		batch[i] = rpc.BatchElem{Method: "eth_chainId", Result: new(string)}
 	}
 	_ = client.Client().BatchCallContext(ctx, batch)
-	head := p.head.Number.Uint64()
+	head := e.head.Number.Uint64()
 	_, _ = client.FilterLogs(ctx, ethereum.FilterQuery{Addresses: []common.Address{contract},
-		FromBlock: new(big.Int).SetUint64(head - min(head, logBlocks)), ToBlock: p.head.Number})
+		FromBlock: new(big.Int).SetUint64(head - min(head, logBlocks)), ToBlock: e.head.Number})
 }

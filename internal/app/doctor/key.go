@@ -12,80 +12,82 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault/remote"
 )
 
-const signerPatience = 3 * time.Second
+const signerTimeout = 3 * time.Second
 
-// checkKey opens the consensus key as the node does, and looks at the record of what it signed. It leaves both alone
-// while the node has them.
-func (e *examination) checkKey(ctx context.Context) {
+// checkKey unlocks the BLS key as the node would, and checks its safety record. It opens neither while the node is
+// running.
+func (c *checker) checkKey(ctx context.Context) {
 	const check = "key"
 	switch {
-	case e.node != nil:
-		e.ok(check, "the running node has it, and the record of what it signed")
+	case c.node != nil:
+		c.ok(check, "the running node holds the key and its safety record")
 		return
-	case e.cfg.Signer.Set():
-		e.checkSigner(ctx)
+	case c.cfg.Signer.Set():
+		c.checkSigner(ctx)
 		return
 	}
-	password, err := keystore.ReadPasswordFile(e.cfg.Key.PasswordFile)
+	password, err := keystore.ReadPasswordFile(c.cfg.Key.PasswordFile)
 	if err != nil {
-		e.judge(check, Fault, err.Error(), "name the file with the keystore's password under key.password_file")
+		c.record(check, Fault, err.Error(), "set key.password_file to the file with the keystore's password")
 		return
 	}
-	key, err := keystore.LoadBLS(e.cfg.Key.Keystore, password)
+	key, err := keystore.LoadBLS(c.cfg.Key.Keystore, password)
 	if err != nil {
-		e.judge(check, Fault, err.Error(), "key.keystore and key.password_file must belong together, and be readable "+
-			"by the node's user alone; a new key: `espresso keys new --kind bls`")
+		c.record(check, Fault, err.Error(), "key.keystore and key.password_file must belong together, and only the "+
+			"node's user may be able to read them; to create a key, run `espresso keys new --kind bls`")
 		return
 	}
-	e.key = key.Public()
-	e.ok(check, e.cfg.Key.Keystore+" opens with its password")
-	e.checkRecord()
+	c.key = key.Public()
+	c.ok(check, c.cfg.Key.Keystore+" was unlocked with its password")
+	c.checkRecord()
 }
 
-// checkRecord looks at the vault.
-func (e *examination) checkRecord() {
+// checkRecord checks the slashing protection database.
+func (c *checker) checkRecord() {
 	const check = "record"
-	err := vault.Check(e.cfg.Key.Vault, e.key, e.deployment.Domain())
+	err := vault.Check(c.cfg.Key.Vault, c.key, c.deployment.Domain())
 	switch {
 	case err == nil:
-		e.ok(check, "the vault has a whole record of this key and chain")
+		c.ok(check, "the safety record is intact and matches this key and chain")
 	case errors.Is(err, vault.ErrLocked):
-		e.judge(check, Fault, err.Error(), "another program signs with this vault: stop it before you start the node; "+
-			"if it is this node, its API does not answer at api.listen")
+		c.record(check, Fault, err.Error(), "another process is using this slashing protection database: stop it "+
+			"before you start the node; if it is this node, its API is not responding at api.listen")
 	case errors.Is(err, vault.ErrNoRecord):
-		e.judge(check, Warning, err.Error(), "a key that never signed: `espresso keys new --vault` writes its first "+
-			"record, or start the node, which signs after two epochs at most; never restore a backup")
+		c.record(check, Warning, err.Error(), "for a key that has never signed, `espresso keys new --vault` writes "+
+			"the first record; otherwise start the node, which recovers within two epochs; never restore a backup")
 	case errors.Is(err, vault.ErrOtherKey):
-		e.judge(check, Fault, err.Error(), "name this key's own vault under key.vault")
+		c.record(check, Fault, err.Error(), "set key.vault to this key's own slashing protection database")
 	default:
-		e.judge(check, Fault, err.Error(), "see docs/keys.md before you change anything there")
+		c.record(check, Fault, err.Error(), "read docs/keys.md before you change anything in that directory")
 	}
 }
 
-// checkSigner asks the process that has the key.
-func (e *examination) checkSigner(ctx context.Context) {
+// checkSigner connects to the remote signer and checks its state.
+func (c *checker) checkSigner(ctx context.Context) {
 	const check = "signer"
-	cfg, err := e.cfg.Signer.Load(e.deployment.Domain(), zerolog.Nop())
+	cfg, err := c.cfg.Signer.Load(c.deployment.Domain(), zerolog.Nop())
 	if err != nil {
-		e.judge(check, Fault, err.Error(), "name the certificates that `espresso signer` wrote, see docs/keys.md")
+		c.record(check, Fault, err.Error(),
+			"set the keys under signer to the files that `espresso signer certs` created; see docs/keys.md")
 		return
 	}
-	cfg.Patience = signerPatience
+	cfg.Patience = signerTimeout
 	client, err := remote.Dial(ctx, cfg)
 	if errors.Is(err, remote.ErrBusy) {
-		e.judge(check, Fault, err.Error(), "stop the other node; if it is this one, its API does not answer at "+
-			"api.listen")
+		c.record(check, Fault, err.Error(), "stop the other node that is connected to the signer; if it is this node, "+
+			"its API is not responding at api.listen")
 		return
 	}
 	if err != nil {
-		e.judge(check, Fault, err.Error(), "start `espresso signer run` there, and open its port to this machine")
+		c.record(check, Fault, err.Error(),
+			"start `espresso signer run` on the signer's machine, and open its port to this machine")
 		return
 	}
-	defer func() { _ = client.Close() }() // nothing was signed
-	if e.key = client.Public(); client.Observing() {
-		e.judge(check, Warning, e.cfg.Signer.Address+" has lost its record",
-			"start the node: it signs again by itself after two epochs at most")
+	defer func() { _ = client.Close() }() // Nothing was signed, so an error here does not matter.
+	if c.key = client.Public(); client.Observing() {
+		c.record(check, Warning, c.cfg.Signer.Address+" has lost its safety record",
+			"start the node; it recovers automatically within two epochs")
 		return
 	}
-	e.ok(check, e.cfg.Signer.Address+" has key and record")
+	c.ok(check, c.cfg.Signer.Address+" holds the key and its safety record")
 }

@@ -10,40 +10,40 @@ import (
 	"time"
 )
 
-// Machine is what the doctor asks of the machine that it runs on.
+// Machine measures the host. Tests replace its functions.
 type Machine struct {
 	Now       func() time.Time
-	FreeDisk  func(dir string) (uint64, error) // bytes that this user may write
-	Memory    func() (uint64, error)           // bytes, or the limit of this process' container
-	OpenFiles func() (uint64, error)           // files that a process may have open
+	FreeDisk  func(dir string) (uint64, error) // The bytes available to this user.
+	Memory    func() (uint64, error)           // The total bytes, or the container's limit.
+	OpenFiles func() (uint64, error)           // The limit on open files per process.
 	Sync      func(dir string) ([]time.Duration, error)
 }
 
-// ThisMachine is the real one.
+// ThisMachine returns a Machine that measures the real host.
 func ThisMachine() Machine {
 	return Machine{Now: time.Now, FreeDisk: freeDisk, Memory: memory, OpenFiles: openFiles, Sync: timeSyncs}
 }
 
-// What a node needs.
+// These are the resource requirements of a node.
 const (
-	diskLeast   = 1 << 30  // below it, a busy chain fills the disk within an hour
-	diskGood    = 20 << 30 // some weeks of a chain with little to order
-	memoryNode  = 256 << 20
-	filesLeast  = 1024
-	filesGood   = 4096 // a committee of a thousand, its clients and the database
-	syncGood    = 10 * time.Millisecond
-	syncSlowest = 50 * time.Millisecond
-	syncs       = 32
+	diskMinimum  = 1 << 30  // A busy chain can fill less than this within an hour.
+	diskGood     = 20 << 30 // This lasts several weeks under a light load.
+	memoryNode   = 256 << 20
+	filesMinimum = 1024
+	filesGood    = 4096 // This is enough for 1,000 operators, the API clients and the database.
+	syncGood     = 10 * time.Millisecond
+	syncSlowest  = 50 * time.Millisecond
+	syncs        = 32
 )
 
-func (e *examination) checkMachine(context.Context) {
-	e.checkSync()
-	e.checkDisk()
-	e.checkMemory()
-	e.checkOpenFiles()
+func (c *checker) checkMachine(context.Context) {
+	c.checkSync()
+	c.checkDisk()
+	c.checkMemory()
+	c.checkOpenFiles()
 }
 
-// existing is the directory, or the nearest one above it that is there already.
+// existing returns dir if it exists, and otherwise its nearest existing ancestor.
 func existing(dir string) string {
 	for {
 		if info, err := os.Stat(dir); err == nil && info.IsDir() || dir == filepath.Dir(dir) {
@@ -53,16 +53,16 @@ func existing(dir string) string {
 	}
 }
 
-// checkSync times what every vote waits for.
-func (e *examination) checkSync() {
-	dir := e.cfg.Key.Vault
-	if e.cfg.Signer.Set() {
-		dir = e.cfg.DataDir
+// checkSync measures the fsync latency, which delays every vote.
+func (c *checker) checkSync() {
+	dir := c.cfg.Key.Vault
+	if c.cfg.Signer.Set() {
+		dir = c.cfg.DataDir
 	}
 	dir = existing(dir)
-	took, err := e.Machine.Sync(dir)
+	took, err := c.Machine.Sync(dir)
 	if err != nil {
-		e.judge("disk speed", Fault, err.Error(), "let the user that runs the node write to "+dir)
+		c.record("disk speed", Fault, err.Error(), "give the node's user write access to "+dir)
 		return
 	}
 	slices.Sort(took)
@@ -74,64 +74,65 @@ func (e *examination) checkSync() {
 	if median > syncSlowest {
 		grade = Fault
 	}
-	e.judge("disk speed", grade, fmt.Sprintf("a small write is durable after %s (worst of %d: %s)",
+	c.record("disk speed", grade, fmt.Sprintf("median fsync latency is %s (worst of %d: %s)",
 		median.Round(time.Microsecond), len(took), worst.Round(time.Microsecond)),
-		"every vote waits for it: put "+dir+" on a local SSD, not on a network or spinning disk")
+		"every vote waits for an fsync: put "+dir+" on a local SSD, not on a network or spinning disk")
 }
 
-// timeSyncs writes as the vault does: some kilobytes over themselves, then a sync.
+// timeSyncs measures writes like those of the safety record. Each overwrites 4 KiB in place and calls fsync.
 func timeSyncs(dir string) (took []time.Duration, err error) {
 	f, err := os.CreateTemp(dir, ".doctor-*")
 	if err != nil {
-		return nil, fmt.Errorf("time the disk: %w", err)
+		return nil, fmt.Errorf("measure disk latency: %w", err)
 	}
 	defer func() { err = errors.Join(err, f.Close(), os.Remove(f.Name())) }()
 	page := make([]byte, 4096)
 	for range syncs {
 		began := time.Now()
 		if _, err := f.WriteAt(page, 0); err != nil {
-			return nil, fmt.Errorf("time the disk: %w", err)
+			return nil, fmt.Errorf("measure disk latency: %w", err)
 		}
 		if err := f.Sync(); err != nil {
-			return nil, fmt.Errorf("time the disk: %w", err)
+			return nil, fmt.Errorf("measure disk latency: %w", err)
 		}
 		took = append(took, time.Since(began))
 	}
-	return took[1:], nil // the first one made the file
+	return took[1:], nil // The first write also allocated the file.
 }
 
-func (e *examination) checkDisk() {
-	free, err := e.Machine.FreeDisk(existing(e.cfg.DataDir))
+func (c *checker) checkDisk() {
+	free, err := c.Machine.FreeDisk(existing(c.cfg.DataDir))
 	if err != nil {
-		e.unknown("disk space", err.Error())
+		c.unknown("disk space", err.Error())
 		return
 	}
-	e.judge("disk space", e.atLeast(free, diskLeast, diskGood), size(free)+" free for "+e.cfg.DataDir,
-		fmt.Sprintf("make room, or move data_dir while the node is stopped: have %s", size(diskGood)))
+	c.record("disk space", c.atLeast(free, diskMinimum, diskGood), size(free)+" free for "+c.cfg.DataDir,
+		fmt.Sprintf("free up space, or move data_dir while the node is stopped; %s is recommended", size(diskGood)))
 }
 
-func (e *examination) checkMemory() {
-	have, err := e.Machine.Memory()
+func (c *checker) checkMemory() {
+	have, err := c.Machine.Memory()
 	if err != nil {
-		e.unknown("memory", err.Error())
+		c.unknown("memory", err.Error())
 		return
 	}
-	need := uint64(memoryNode + e.cfg.Payload.MempoolBytes + e.cfg.Storage.CacheMB<<20)
-	e.judge("memory", e.atLeast(have, memoryNode, need), size(have)+" in all",
-		fmt.Sprintf("give the node %s, or lower payload.mempool_bytes: a full mempool ends it otherwise", size(need)))
+	need := uint64(memoryNode + c.cfg.Payload.MempoolBytes + c.cfg.Storage.CacheMB<<20)
+	c.record("memory", c.atLeast(have, memoryNode, need), size(have)+" in total",
+		fmt.Sprintf("give the node %s or lower payload.mempool_bytes, so that a full mempool fits", size(need)))
 }
 
-func (e *examination) checkOpenFiles() {
-	limit, err := e.Machine.OpenFiles()
+func (c *checker) checkOpenFiles() {
+	limit, err := c.Machine.OpenFiles()
 	if err != nil {
-		e.unknown("open files", err.Error())
+		c.unknown("open files", err.Error())
 		return
 	}
-	e.judge("open files", e.atLeast(limit, filesLeast, filesGood), fmt.Sprintf("a process may have %d", limit),
-		fmt.Sprintf("allow %d: LimitNOFILE in the systemd unit, `ulimit -Hn` in a shell", 16*filesGood))
+	c.record("open files", c.atLeast(limit, filesMinimum, filesGood), fmt.Sprintf("the limit is %d per process", limit),
+		fmt.Sprintf("raise the limit to %d with LimitNOFILE in the systemd unit, or `ulimit -Hn` in a shell",
+			16*filesGood))
 }
 
-func (e *examination) atLeast(have, least, good uint64) Grade {
+func (c *checker) atLeast(have, least, good uint64) Grade {
 	switch {
 	case have < least:
 		return Fault
@@ -149,6 +150,6 @@ func size(bytes uint64) string {
 	return fmt.Sprintf("%d MiB", bytes>>20)
 }
 
-// Memory is the machine's in bytes, or the limit of the container when that is less. An error: this system does not
-// say.
+// Memory returns the machine's memory in bytes, or the container's limit if that is lower. It returns an error on
+// platforms other than Linux.
 func Memory() (uint64, error) { return memory() }

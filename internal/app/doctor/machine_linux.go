@@ -11,16 +11,16 @@ import (
 func freeDisk(dir string) (uint64, error) {
 	var s syscall.Statfs_t
 	if err := syscall.Statfs(dir, &s); err != nil {
-		return 0, fmt.Errorf("free space of %s: %w", dir, err)
+		return 0, fmt.Errorf("read the free space of %s: %w", dir, err)
 	}
 	return s.Bavail * uint64(s.Bsize), nil
 }
 
-// memory is the machine's, or the limit of the container when that is less.
+// memory returns the machine's memory in bytes, or the container's limit if that is lower.
 func memory() (uint64, error) {
 	var s syscall.Sysinfo_t
 	if err := syscall.Sysinfo(&s); err != nil {
-		return 0, fmt.Errorf("size of the memory: %w", err)
+		return 0, fmt.Errorf("read the memory size: %w", err)
 	}
 	have := uint64(s.Totalram) * uint64(s.Unit) //nolint:unconvert // it has 32 bits on some machines
 	for _, file := range []string{"/sys/fs/cgroup/memory.max", "/sys/fs/cgroup/memory/memory.limit_in_bytes"} {
@@ -35,11 +35,11 @@ func memory() (uint64, error) {
 	return have, nil
 }
 
-// openFiles is the hard limit: Go programs raise the soft one to it when they start.
+// openFiles returns the hard limit on open files, because Go raises the soft limit to that value at startup.
 func openFiles() (uint64, error) {
 	var l syscall.Rlimit
 	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &l); err != nil {
-		return 0, fmt.Errorf("limit of open files: %w", err)
+		return 0, fmt.Errorf("read the limit on open files: %w", err)
 	}
 	return l.Max, nil
 }

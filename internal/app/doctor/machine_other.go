@@ -4,7 +4,7 @@ package doctor
 
 import "errors"
 
-var errSystem = errors.New("this system does not tell")
+var errSystem = errors.New("not supported on this platform")
 
 func freeDisk(string) (uint64, error) { return 0, errSystem }
 func memory() (uint64, error)         { return 0, errSystem }

@@ -14,78 +14,80 @@ import (
 )
 
 const (
-	nodeTimeout = 3 * time.Second
-	maxAnswer   = 8 << 20 // of a node; a status names every operator
+	nodeTimeout      = 3 * time.Second
+	maxResponseBytes = 8 << 20 // This is large because a status lists every operator.
 )
 
-// api is where this machine reaches the node's API, which may listen everywhere.
-func (e *examination) api() string {
-	host, port, _ := net.SplitHostPort(e.cfg.API.Listen) // the configuration was checked
+// api returns the URL at which this machine reaches the node's API. A wildcard listen address becomes loopback.
+func (c *checker) api() string {
+	host, port, _ := net.SplitHostPort(c.cfg.API.Listen) // The configuration has been validated.
 	if ip := net.ParseIP(host); host == "" || ip != nil && ip.IsUnspecified() {
 		host = "127.0.0.1"
 	}
 	return "http://" + net.JoinHostPort(host, port)
 }
 
-// straight asks who is named and nobody else: no proxy, and no place that an answer leads to.
-var straight = &http.Client{
+// directClient only contacts the given address. It uses no proxy and does not follow redirects.
+var directClient = &http.Client{
 	Transport:     &http.Transport{DisableKeepAlives: true},
 	CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 }
 
-// ask reads a node's answer, whatever its status.
-func (e *examination) ask(ctx context.Context, path string, out any) error {
+// getJSON requests path from the node and decodes the response into out, regardless of the status code.
+func (c *checker) getJSON(ctx context.Context, path string, out any) error {
 	ctx, cancel := context.WithTimeout(ctx, nodeTimeout)
 	defer cancel()
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, e.api()+path, nil)
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, c.api()+path, nil)
 	if err != nil {
 		return err
 	}
-	answer, err := straight.Do(request)
+	response, err := directClient.Do(request)
 	if err != nil {
 		return err
 	}
-	defer func() { _ = answer.Body.Close() }() // it was read
-	return json.NewDecoder(io.LimitReader(answer.Body, maxAnswer)).Decode(out)
+	defer func() { _ = response.Body.Close() }()
+	return json.NewDecoder(io.LimitReader(response.Body, maxResponseBytes)).Decode(out)
 }
 
-// findNode finds out whether this configuration's node runs.
-func (e *examination) findNode(ctx context.Context) {
+// findNode checks whether a node for this deployment is running at the configured API address.
+func (c *checker) findNode(ctx context.Context) {
 	status := new(schema.Status)
-	if err := e.ask(ctx, "/v0/status", status); err == nil && status.ChainID == e.deployment.ChainID &&
-		status.AVS == types.Address(e.deployment.EspressoAVS) {
-		e.node, e.report.Running = status, true
+	if err := c.getJSON(ctx, "/v0/status", status); err == nil && status.ChainID == c.deployment.ChainID &&
+		status.AVS == types.Address(c.deployment.EspressoAVS) {
+		c.node, c.report.Running = status, true
 	}
 }
 
-// checkNode repeats what the running node says of itself: nobody knows better.
-func (e *examination) checkNode(ctx context.Context) {
-	if e.node == nil {
-		e.checkAPIPort()
+// checkNode reports the result of the running node's own health check. If the node is not running, it checks that the
+// API port is free.
+func (c *checker) checkNode(ctx context.Context) {
+	if c.node == nil {
+		c.checkAPIPort()
 		return
 	}
 	var health schema.Checks
-	if err := e.ask(ctx, "/healthz", &health); err != nil {
-		e.judge("node", Warning, "it answers, but not for its health: "+err.Error(), "ask again; look at its log")
+	if err := c.getJSON(ctx, "/healthz", &health); err != nil {
+		c.record("node", Warning, "the node is running, but the health request failed: "+err.Error(),
+			"try again, and check the node's log")
 		return
 	}
 	for _, r := range health.Reasons {
-		e.judge("node", Fault, "its "+r.Reason+" is not up", r.Detail)
+		c.record("node", Fault, "health check failed: "+r.Reason, r.Detail)
 	}
 	if len(health.Reasons) == 0 {
-		e.ok("node", fmt.Sprintf("runs and does all that it should: epoch %d, height %d, %d peers", e.node.Epoch,
-			e.node.Height, e.node.Peers))
+		c.ok("node", fmt.Sprintf("running and healthy: epoch %d, height %d, %d peers", c.node.Epoch,
+			c.node.Height, c.node.Peers))
 	}
 }
 
-// checkAPIPort finds another program in the place of a node that does not run.
-func (e *examination) checkAPIPort() {
-	l, err := net.Listen("tcp", e.cfg.API.Listen) //nolint:noctx // binding a local port does not wait
+// checkAPIPort checks that no other process occupies the API port of a stopped node.
+func (c *checker) checkAPIPort() {
+	l, err := net.Listen("tcp", c.cfg.API.Listen) //nolint:noctx // binding a local port does not wait
 	if err != nil {
-		e.judge("node", Fault, "it is not running, and cannot: "+err.Error(),
-			"stop the program that has the port, or change api.listen")
+		c.record("node", Fault, "not running, and unable to start: "+err.Error(),
+			"stop the process that uses the port, or change api.listen")
 		return
 	}
 	_ = l.Close()
-	e.unknown("node", "it is not running, so nobody says whether it votes: `espresso operator run`")
+	c.unknown("node", "not running, so voting cannot be checked; start it with `espresso operator run`")
 }

@@ -18,93 +18,96 @@ import (
 
 const (
 	maxVisits = 8
-	// expansion is how often a payload leaves its leader at most (docs/tiramisu.md).
+	// expansion is the maximum number of bytes that a leader uploads per byte of payload. See docs/tiramisu.md.
 	expansion = 3.9
 )
 
-// visit is what one other operator showed.
+// visit is the result of probing one other operator.
 type visit struct {
 	p2p.Visit
 	err error
 }
 
-// checkPeers looks at other operators from outside: are they there, how far, how fast, and do they reach this machine?
-func (e *examination) checkPeers(ctx context.Context) {
-	visitor, err := e.newVisitor()
+// checkPeers probes other operators to measure their reachability, latency and bandwidth, and asks them to dial back to
+// this machine.
+func (c *checker) checkPeers(ctx context.Context) {
+	visitor, err := c.newVisitor()
 	if err != nil {
-		e.judge("port", Fault, err.Error(), "stop the program that has the port, or change p2p.listen and register "+
-			"the new socket: `espresso operator register --socket`")
+		c.record("port", Fault, err.Error(), "stop the process that uses the port, or change p2p.listen and register "+
+			"the new address with `espresso operator socket`")
 		return
 	}
-	defer func() { _ = visitor.Close() }() // the visits are over
-	peers := e.peersToVisit()
+	defer func() { _ = visitor.Close() }()
+	peers := c.peersToVisit()
 	if len(peers) == 0 {
-		e.unknown("peers", "no other operator is known")
+		c.unknown("peers", "no other operators are known")
 		return
 	}
 	visits := make([]visit, len(peers))
 	var all sync.WaitGroup
 	for i, p := range peers {
-		all.Go(func() { visits[i].Visit, visits[i].err = visitor.Visit(ctx, p, e.ownSocket()) })
+		all.Go(func() { visits[i].Visit, visits[i].err = visitor.Visit(ctx, p, c.ownSocket()) })
 	}
 	all.Wait()
-	reached := e.judgeVisits(visits)
+	reached := c.reportVisits(visits)
 	if len(reached) > 0 {
-		e.judgeReach(reached, e.identity(visitor))
-		e.judgeSpeed(reached)
+		c.reportReachability(reached, c.identity(visitor))
+		c.reportBandwidth(reached)
 	}
 }
 
-// newVisitor listens in the node's stead, so that others can answer there, unless the node runs.
-func (e *examination) newVisitor() (*p2p.Visitor, error) {
-	listen := e.cfg.P2P.Listen
-	if e.node != nil {
+// newVisitor returns the client that probes peers. Unless the node is running, it listens on the node's p2p port, so
+// that peers can dial back.
+func (c *checker) newVisitor() (*p2p.Visitor, error) {
+	listen := c.cfg.P2P.Listen
+	if c.node != nil {
 		listen = nil
 	}
-	v, err := p2p.NewVisitor(listen, e.deployment.Domain(), e.members, e.Machine.Now)
+	v, err := p2p.NewVisitor(listen, c.deployment.Domain(), c.members, c.Machine.Now)
 	if errors.Is(err, syscall.EADDRINUSE) {
-		return nil, fmt.Errorf("another program has the port of p2p.listen, and no node answers at api.listen: %w", err)
+		return nil, fmt.Errorf("another process is using the port of p2p.listen, and no node responds at api.listen: "+
+			"%w", err)
 	}
 	return v, err
 }
 
-// identity is who should answer at this machine's socket; empty: nobody knows.
-func (e *examination) identity(v *p2p.Visitor) string {
-	if e.node == nil {
+// identity returns the peer ID that should respond at this machine's socket, or "" if it is unknown.
+func (c *checker) identity(v *p2p.Visitor) string {
+	if c.node == nil {
 		return v.ID()
 	}
-	id, err := p2p.ReadID(filepath.Join(e.cfg.DataDir, "identity"))
+	id, err := p2p.ReadID(filepath.Join(c.cfg.DataDir, "identity"))
 	if err != nil {
 		return ""
 	}
 	return id
 }
 
-// peersToVisit are some of the others, drawn anew each time.
-func (e *examination) peersToVisit() []p2p.Peer {
+// peersToVisit returns a random sample of at most maxVisits other operators.
+func (c *checker) peersToVisit() []p2p.Peer {
 	var out []p2p.Peer
-	for i, m := range e.members {
-		if !e.isSelf(m.Operator) {
-			out = append(out, p2p.Peer{Operator: m.Operator, Socket: e.sockets[i]})
+	for i, m := range c.members {
+		if !c.isSelf(m.Operator) {
+			out = append(out, p2p.Peer{Operator: m.Operator, Socket: c.sockets[i]})
 		}
 	}
 	rand.Shuffle(len(out), func(i, j int) { out[i], out[j] = out[j], out[i] })
 	return out[:min(maxVisits, len(out))]
 }
 
-func (e *examination) isSelf(operator types.Address) bool {
-	return e.standing != nil && strings.EqualFold(e.standing.Operator, operator.String())
+func (c *checker) isSelf(operator types.Address) bool {
+	return c.status != nil && strings.EqualFold(c.status.Operator, operator.String())
 }
 
-// ownSocket is where the stake table has this operator, or the port that it listens on.
-func (e *examination) ownSocket() string {
-	if e.standing != nil && e.standing.Socket != "" {
-		return e.standing.Socket
+// ownSocket returns the operator's registered socket, or the first listen address if it has none.
+func (c *checker) ownSocket() string {
+	if c.status != nil && c.status.Socket != "" {
+		return c.status.Socket
 	}
-	return e.cfg.P2P.Listen[0]
+	return c.cfg.P2P.Listen[0]
 }
 
-func (e *examination) judgeVisits(visits []visit) (reached []p2p.Visit) {
+func (c *checker) reportVisits(visits []visit) (reached []p2p.Visit) {
 	var trips []time.Duration
 	var last error
 	for _, v := range visits {
@@ -113,72 +116,77 @@ func (e *examination) judgeVisits(visits []visit) (reached []p2p.Visit) {
 			continue
 		}
 		reached, trips = append(reached, v.Visit), append(trips, v.RoundTrip)
-		e.ahead = append(e.ahead, v.Ahead)
+		c.ahead = append(c.ahead, v.Ahead)
 	}
 	if len(reached) == 0 {
-		e.judge("peers", Fault, fmt.Sprintf("none of %d operators answers, the last: %v", len(visits), last),
-			"let this machine open TCP connections to any port; is the deployment file your chain's?")
+		c.record("peers", Fault, fmt.Sprintf("none of %d operators responded; last error: %v", len(visits), last),
+			"allow outgoing TCP connections to any port, and check that the deployment file is for your network")
 		return nil
 	}
 	slices.Sort(trips)
 	trip, grade := trips[len(trips)/2], OK
-	if trip > e.cfg.Consensus.ViewTimeout/8 {
+	if trip > c.cfg.Consensus.ViewTimeout/8 {
 		grade = Warning
 	}
-	e.judge("peers", grade, fmt.Sprintf("%d of %d operators answer, after %s", len(reached), len(visits),
-		trip.Round(time.Millisecond/10)), "votes come late: move the node nearer to the others, or to a better line")
+	c.record("peers", grade, fmt.Sprintf("%d of %d operators responded, with a median round trip of %s", len(reached),
+		len(visits),
+		trip.Round(time.Millisecond/10)), "votes will arrive late: move the node closer to the other operators, or "+
+		"use a connection with lower latency")
 	return reached
 }
 
-// judgeReach says whether others can dial this machine.
-func (e *examination) judgeReach(visits []p2p.Visit, want string) {
+// reportReachability reports whether other operators can dial this machine. want is the expected peer ID, or "" if it
+// is unknown.
+func (c *checker) reportReachability(visits []p2p.Visit, want string) {
 	const check = "reachable"
-	socket, closed := e.ownSocket(), false
+	socket, closed := c.ownSocket(), false
 	for _, v := range visits {
 		switch {
 		case v.Answers != "" && want != "" && v.Answers != want:
-			e.judge(check, Fault, "another node answers at "+socket, "lead that address to this machine, or register "+
-				"this machine's: `espresso operator register --socket`")
+			c.record(check, Fault, "a different node responds at "+socket, "route that address to this machine, or "+
+				"register this machine's address with `espresso operator socket`")
 			return
 		case v.Answers != "":
-			e.ok(check, "other operators reach this machine at "+socket)
+			c.ok(check, "other operators reach this machine at "+socket)
 			return
 		}
 		closed = closed || v.Closed
 	}
 	if !closed {
-		e.unknown(check, "no operator in reach can say: its release is too old, it is busy, or the stake table has "+
-			"not got "+socket+" yet")
+		c.unknown(check, "no reachable operator could test this: they run an old release, are busy, or do not "+
+			"have "+socket+" in their stake table yet")
 		return
 	}
-	remedy := p2p.IPFamilyProblem(socket, e.cfg.P2P.Listen)
+	remedy := p2p.IPFamilyProblem(socket, c.cfg.P2P.Listen)
 	if remedy == "" {
-		remedy = "open that port in the firewall, forward it at the router, and register the address that leads " +
-			"here: `espresso operator register --socket`"
+		remedy = "open that port in the firewall, forward it on the router, and register this machine's public " +
+			"address with `espresso operator socket`"
 	}
-	e.judge(check, Fault, "other operators find nobody at "+socket, remedy)
+	c.record(check, Fault, "other operators cannot connect to "+socket, remedy)
 }
 
-// judgeSpeed compares the line with a full block, which its leader sends within half a view.
-func (e *examination) judgeSpeed(visits []p2p.Visit) {
+// reportBandwidth checks that the node, as leader, could upload a full block within half a view timeout.
+func (c *checker) reportBandwidth(visits []p2p.Visit) {
 	const check = "bandwidth"
 	var up, down float64
 	for _, v := range visits {
 		up, down = up+v.Up, down+v.Down
 	}
 	if up == 0 {
-		e.unknown(check, "no operator in reach runs a release that measures")
+		c.unknown(check, "no reachable operator runs a release that supports the measurement")
 		return
 	}
-	grade, block := OK, float64(e.cfg.Payload.MaxBytes)*expansion
-	if block/up > e.cfg.Consensus.ViewTimeout.Seconds()/2 {
+	grade, block := OK, float64(c.cfg.Payload.MaxBytes)*expansion
+	if block/up > c.cfg.Consensus.ViewTimeout.Seconds()/2 {
 		grade = Warning
 	}
-	e.judge(check, grade, fmt.Sprintf("%s up, %s down; a full block leaves in %.1f s", megabits(up), megabits(down),
-		block/up), "too long: lower payload.max_bytes, name relays, or take a better line")
+	c.record(check, grade, fmt.Sprintf("%s up, %s down; uploading a full block takes %.1f s", megabits(up),
+		megabits(down),
+		block/up), "the upload is too slow: lower payload.max_bytes, configure relays, or use a faster connection")
 }
 
-// megabits of bytes a second. A load of a megabyte measures no faster line than this.
+// megabits formats a speed in bytes per second as Mbit/s. It caps the result, because a transfer of one megabyte cannot
+// measure a faster link.
 func megabits(speed float64) string {
 	const most = 1000
 	if m := speed * 8 / 1e6; m < most {

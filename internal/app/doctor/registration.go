@@ -12,69 +12,70 @@ import (
 	"github.com/espresso-avs/espresso/operator"
 )
 
-// checkRegistration finds the key's operator on Ethereum, and how it stands there.
-func (e *examination) checkRegistration(ctx context.Context) {
+// checkRegistration looks up the operator that registered the key, and checks its membership and stake.
+func (c *checker) checkRegistration(ctx context.Context) {
 	const check = "registration"
-	if e.ethereum == nil {
-		e.unknown(check, "no endpoint says who is registered")
+	if c.ethereum == nil {
+		c.unknown(check, "no working Ethereum endpoint to read the registration from")
 		return
 	}
 	var err error
-	if e.members, e.sockets, err = operator.NewEthereum(e.l1, e.deployment).Table(ctx, e.final); err != nil {
-		e.unknown("operators", err.Error())
+	if c.members, c.sockets, err = operator.NewEthereum(c.l1, c.deployment).Table(ctx, c.final); err != nil {
+		c.unknown("operators", err.Error())
 	}
-	owner, err := e.owner(ctx)
+	owner, err := c.owner(ctx)
 	if err != nil {
-		e.unknown(check, err.Error())
+		c.unknown(check, err.Error())
 		return
 	}
 	if owner == (common.Address{}) {
-		e.judge(check, Warning, "nobody has registered this key yet",
-			"`espresso operator register` shows every step that is missing, and what it costs")
+		c.record(check, Warning, "this key is not registered yet",
+			"run `espresso operator register` to see the missing steps and their cost")
 		return
 	}
-	e.report.Operator = owner.Hex()
-	op, err := enroll.New(e.ethereum, enroll.Config{Deployment: e.deployment, Wallet: enroll.Wallet{Address: owner}})
+	c.report.Operator = owner.Hex()
+	op, err := enroll.New(c.ethereum, enroll.Config{Deployment: c.deployment, Wallet: enroll.Wallet{Address: owner}})
 	if err == nil {
-		e.standing, err = op.Status(ctx)
+		c.status, err = op.Status(ctx)
 	}
 	if err != nil {
-		e.unknown(check, err.Error())
+		c.unknown(check, err.Error())
 		return
 	}
-	e.judgeStanding(check, e.standing)
+	c.reportStatus(check, c.status)
 }
 
-// owner is the operator whose key this is; zero: nobody has registered it.
-func (e *examination) owner(ctx context.Context) (common.Address, error) {
+// owner returns the operator that registered the key, or the zero address if there is none.
+func (c *checker) owner(ctx context.Context) (common.Address, error) {
 	switch {
-	case e.node != nil:
-		return common.Address(e.node.Operator), nil
-	case e.key == nil:
+	case c.node != nil:
+		return common.Address(c.node.Operator), nil
+	case c.key == nil:
 		return common.Address{}, errors.New("the key cannot be read")
 	default:
-		return enroll.OwnerOf(ctx, e.ethereum, e.deployment, e.key)
+		return enroll.OwnerOf(ctx, c.ethereum, c.deployment, c.key)
 	}
 }
 
 func stake(gwei uint64) string { return enroll.FormatUnits(new(big.Int).SetUint64(gwei), 9) }
 
-func (e *examination) judgeStanding(check string, s *enroll.Status) {
+func (c *checker) reportStatus(check string, s *enroll.Status) {
 	switch {
 	case !s.Member:
-		e.judge(check, Warning, "operator "+s.Operator+" has this key and is not in the operator set",
-			"`espresso operator register` joins, and says what it waits for")
+		c.record(check, Warning, "operator "+s.Operator+" has registered this key, but is not in the operator set",
+			"run `espresso operator register` to join, or to see which delay is pending")
 	case s.WeightGwei < s.MinimumWeightGwei:
-		e.judge(check, Fault, fmt.Sprintf("operator %s has %s at stake, and the AVS asks for %s", s.Operator,
-			stake(s.WeightGwei), stake(s.MinimumWeightGwei)), "`espresso operator stake` brings more; "+
-			"without it, it is left out")
+		c.record(check, Fault, fmt.Sprintf("operator %s has a stake weight of %s ETH, but the AVS requires %s ETH",
+			s.Operator, stake(s.WeightGwei), stake(s.MinimumWeightGwei)),
+			"add stake with `espresso operator stake`, or the operator is excluded from the stake table")
 	default:
-		e.ok(check, fmt.Sprintf("operator %s is one of %d, with %s at stake", s.Operator, s.Members,
+		c.ok(check, fmt.Sprintf("operator %s is one of %d members, with a stake weight of %s ETH", s.Operator,
+			s.Members,
 			stake(s.WeightGwei)))
 	}
 	if s.EjectionAfterBlock > 0 {
-		e.judge("ejection", Fault, fmt.Sprintf("anybody may remove this operator after L1 block %d, now it is %d",
-			s.EjectionAfterBlock, s.Block), "`espresso operator contest --broadcast` ends it; raise too small a "+
-			"stake first")
+		c.record("ejection", Fault, fmt.Sprintf("anyone can eject this operator after L1 block %d (current block: %d)",
+			s.EjectionAfterBlock, s.Block), "cancel the ejection with `espresso operator contest --broadcast`; if "+
+			"the stake is below the minimum, increase it first")
 	}
 }

@@ -11,42 +11,44 @@ import (
 	"github.com/espresso-avs/espresso/internal/ethlogs"
 )
 
-// releaseBlocks is how many L1 blocks back an announced release is looked for: a week, as the node does.
+// releaseBlocks is the number of recent L1 blocks that are searched for a release announcement. It is one week, as in
+// the node.
 const releaseBlocks = 50_400
 
-// checkRelease compares what this program speaks with what the AVS has announced.
-func (e *examination) checkRelease(ctx context.Context) {
+// checkRelease checks that the node supports the protocol version that the AVS has announced.
+func (c *checker) checkRelease(ctx context.Context) {
 	const check = "release"
-	if e.ethereum == nil {
-		e.unknown(check, "no endpoint says what the AVS announced")
+	if c.ethereum == nil {
+		c.unknown(check, "no working Ethereum endpoint to read release announcements from")
 		return
 	}
-	newest, err := e.newestRelease(ctx)
-	version, speaks := e.Version, types.ProtocolLatest
-	if e.node != nil { // which may be older than this program
-		version, speaks = e.node.Version, e.node.Upgrade.Speaks
+	newest, err := c.newestRelease(ctx)
+	version, speaks := c.Version, types.ProtocolLatest
+	if c.node != nil { // The running node may be older than this binary.
+		version, speaks = c.node.Version, c.node.Upgrade.Speaks
 	}
 	switch {
 	case err != nil:
-		e.unknown(check, err.Error())
+		c.unknown(check, err.Error())
 	case newest == nil:
-		e.ok(check, fmt.Sprintf("%s speaks protocol %d; the AVS has announced no other release lately", version,
+		c.ok(check, fmt.Sprintf("%s supports protocol %d; no release was announced recently", version,
 			speaks))
 	case newest.Protocol > speaks:
-		e.judge(check, Fault, fmt.Sprintf("%s speaks protocol %d, and the network may change to %d after %s", version,
+		c.record(check, Fault, fmt.Sprintf("%s supports protocol %d, but the network may activate protocol %d after %s",
+			version,
 			speaks, newest.Protocol, newest.Time().Format(time.DateTime)),
-			fmt.Sprintf("install %s before then, on the same data directory: %s", newest.Version, newest.URI))
+			fmt.Sprintf("install %s before then, and keep the same data directory: %s", newest.Version, newest.URI))
 	default:
-		e.ok(check, fmt.Sprintf("%s follows the announced %s", version, newest.Version))
+		c.ok(check, fmt.Sprintf("%s is compatible with the announced release %s", version, newest.Version))
 	}
 }
 
 // newestRelease returns the newest notice that names a protocol, or else the newest notice. It returns an error if such
 // a notice could be in blocks whose logs the endpoints do not have.
-func (e *examination) newestRelease(ctx context.Context) (*registry.Release, error) {
-	from := max(e.final.Number-min(e.final.Number, releaseBlocks), e.deployment.DeployedAtBlock)
-	found, _, err := ethlogs.Newest(ctx, from, e.final.Number, func(from, to uint64) ([]registry.Release, error) {
-		return registry.Releases(ctx, e.l1, e.deployment, from, to)
+func (c *checker) newestRelease(ctx context.Context) (*registry.Release, error) {
+	from := max(c.final.Number-min(c.final.Number, releaseBlocks), c.deployment.DeployedAtBlock)
+	found, _, err := ethlogs.Newest(ctx, from, c.final.Number, func(from, to uint64) ([]registry.Release, error) {
+		return registry.Releases(ctx, c.l1, c.deployment, from, to)
 	})
 	for _, r := range slices.Backward(found) {
 		if r.Protocol != 0 {

@@ -5,25 +5,26 @@ import (
 	"strings"
 )
 
-// Grade says how bad a finding is.
+// Grade is the severity of a finding.
 type Grade string
 
-// The grades, from good to bad.
+// These are the grades, from best to worst.
 const (
 	OK      Grade = "ok"
-	Unknown Grade = "unknown" // could not be looked at; Found says why
-	Warning Grade = "warning" // works today; the cure makes it safe, or is the next step
-	Fault   Grade = "fault"   // keeps the node from its work
+	Unknown Grade = "unknown" // The check could not run, and Found gives the reason.
+	Warning Grade = "warning" // The node works for now, or the remedy is the next setup step.
+	Fault   Grade = "fault"   // The problem keeps the node from working.
 )
 
-// Finding is what one check found.
+// Finding is the result of one check.
 type Finding struct {
 	Check string `json:"check"`
 	Grade Grade  `json:"grade"`
 	Found string `json:"found"`
-	Cure  string `json:"cure,omitempty"` // for warnings and faults
+	Cure  string `json:"cure,omitempty"` // The remedy, for a warning or a fault.
 }
 
+// String formats the finding as aligned columns, with the remedy on its own line.
 func (f Finding) String() string {
 	text := fmt.Sprintf("%-8s %-13s %s", f.Grade, f.Check, indent(f.Found))
 	if f.Cure != "" {
@@ -32,27 +33,27 @@ func (f Finding) String() string {
 	return text + "\n"
 }
 
-// indent keeps what has several lines in its column.
+// indent aligns the continuation lines of text with the last column.
 func indent(text string) string {
 	return strings.ReplaceAll(strings.TrimSpace(text), "\n", "\n"+strings.Repeat(" ", 23))
 }
 
-// Report is everything that was found, in the order of the checks.
+// Report holds all findings, in the order of the checks.
 type Report struct {
-	Grade    Grade     `json:"grade"` // the worst; unknown counts as ok
+	Grade    Grade     `json:"grade"` // The worst grade. Unknown counts as OK.
 	Version  string    `json:"version"`
-	Operator string    `json:"operator,omitempty"` // once its key is registered
-	Running  bool      `json:"running"`            // the node
+	Operator string    `json:"operator,omitempty"` // This is set if the key is registered.
+	Running  bool      `json:"running"`            // Whether the node is running.
 	Findings []Finding `json:"findings"`
 }
 
-// Summary is the last line for people.
+// Summary returns a line with the number of findings of each grade.
 func (r *Report) Summary() string {
 	count := map[Grade]int{}
 	for _, f := range r.Findings {
 		count[f.Grade]++
 	}
-	return fmt.Sprintf("%d ok, %d to improve, %d faults, %d not known\n", count[OK], count[Warning], count[Fault],
+	return fmt.Sprintf("%d ok, %d warnings, %d faults, %d unknown\n", count[OK], count[Warning], count[Fault],
 		count[Unknown])
 }
 

@@ -15,30 +15,30 @@ import (
 const storeTimeout = 30 * time.Second
 
 // checkStore reports damage that the node has recorded. If the node is stopped, it also reads the stored data.
-func (e *examination) checkStore(ctx context.Context) {
+func (c *checker) checkStore(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
-	dir := filepath.Join(e.cfg.DataDir, "store")
+	dir := filepath.Join(c.cfg.DataDir, "store")
 	report, err := store.Check(ctx, dir)
 	var damage *store.DamageError
 	switch {
 	case errors.As(err, &damage):
-		e.judge("store", Fault, damage.Error(), damage.Remedy())
+		c.record("store", Fault, damage.Error(), damage.Remedy())
 	case errors.Is(err, fs.ErrNotExist):
-		e.ok("store", "it does not exist yet; the node creates it at its first start")
+		c.ok("store", "it does not exist yet; the node creates it at its first start")
 	case errors.Is(err, store.ErrInUse):
-		e.ok("store", "the running node has found no damage in its database")
+		c.ok("store", "the running node has found no damage in its database")
 	case errors.Is(err, store.ErrSchema):
-		e.judge("store", Fault, err.Error(), "run the release that wrote "+dir)
+		c.record("store", Fault, err.Error(), "run the release that wrote "+dir)
 	case err != nil:
-		e.unknown("store", err.Error())
+		c.unknown("store", err.Error())
 	case report.Damaged > 0:
-		e.judge("store", Warning, fmt.Sprintf("damaged payloads or shares: %d", report.Damaged),
+		c.record("store", Warning, fmt.Sprintf("damaged payloads or shares: %d", report.Damaged),
 			"start the node, which fetches them again from its peers, and check the disk for errors")
 	case !report.Complete:
-		e.unknown("store", fmt.Sprintf("no damage in the first %s; the running node verifies the rest",
+		c.unknown("store", fmt.Sprintf("no damage in the first %s; the running node verifies the rest",
 			size(uint64(report.Bytes))))
 	default:
-		e.ok("store", fmt.Sprintf("verified %s and found no damage", size(uint64(report.Bytes))))
+		c.ok("store", fmt.Sprintf("verified %s and found no damage", size(uint64(report.Bytes))))
 	}
 }

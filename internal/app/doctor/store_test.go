@@ -11,7 +11,7 @@ import (
 )
 
 func TestDoctorNamesTheDirectoryOfADamagedStore(t *testing.T) {
-	p := newPatient(t)
+	p := newFixture(t)
 	dir := p.path("data/store")
 	for range 2 { // the second start writes a table
 		s, err := store.Open(dir, store.SmallOptions())
@@ -29,5 +29,5 @@ func TestDoctorNamesTheDirectoryOfADamagedStore(t *testing.T) {
 	if err := damagetest.Corrupt(tables[0]); err != nil {
 		t.Fatal(err)
 	}
-	onlyFault(t, p.examine(t, "", "", nil), "store", "remove the directory "+dir)
+	onlyFault(t, p.runDoctor(t, "", "", nil), "store", "remove the directory "+dir)
 }

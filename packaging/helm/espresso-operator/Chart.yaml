@@ -1,6 +1,6 @@
 apiVersion: v2
 name: espresso-operator
-description: A restaked operator's node of the Espresso shared sequencer
+description: An operator node for the Espresso shared sequencer
 type: application
 version: 0.2.0
 appVersion: "0.2.0"

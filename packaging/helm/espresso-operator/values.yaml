@@ -1,13 +1,13 @@
-# There is one node, and no value for more: a key that signs on two machines loses its stake. The StatefulSet starts a
-# second pod only when the first one is known to be gone, and its volume opens for one pod at a time. Never install this
-# chart twice with the same secret, and never delete a pod with --force while its machine may still run.
+# The chart always runs exactly one node, because a key that signs on two machines can be slashed. The StatefulSet only
+# starts a new pod after the old one has terminated, and only one pod at a time can mount its volume. Never install this
+# chart twice with the same secret, and never delete a pod with --force while its machine may still be running.
 
 image:
   repository: espresso
-  tag: "" # the chart's appVersion
+  tag: "" # The default is the chart's appVersion.
   pullPolicy: IfNotPresent
 
-# A Secret with bls.json, the keystore, and bls.password. `espresso keys new` makes both:
+# The name of a Secret with the keystore (bls.json, from `espresso keys new`) and its password (bls.password):
 #   kubectl create secret generic espresso-keys --from-file=keys/bls.json --from-file=keys/bls.password
 keys:
   secret: espresso-keys
@@ -15,26 +15,28 @@ keys:
 # The contracts' addresses: --set-file deployment=config-files/deployments/CHAIN.json
 deployment: ""
 
-# What else config-files/operator.yaml has. l1_rpc is needed; an endpoint whose URL holds a key makes this ConfigMap a
-# secret of yours.
+# Any other keys of config-files/operator.yaml. l1_rpc is required. If an endpoint's URL contains an API key, treat the
+# resulting ConfigMap as a secret.
 config:
   name: operator
   l1_rpc: []
 
-# Where other operators reach the node: register this address with `espresso operator register --socket`.
+# The Service through which other operators reach the node. Register its address with `espresso operator register
+# --socket`.
 p2p:
   type: LoadBalancer
   port: 9470
   annotations: {}
 
-# The vault, the evidence and the chain. The claim outlasts the release: deleting it costs the key its record.
+# The volume for the slashing protection database, the evidence and the chain. The claim is retained after the Helm
+# release is removed. Deleting it destroys the safety record.
 storage:
   size: 200Gi
   className: ""
   accessMode: ReadWriteOncePod
 
-# Evictions at a time. With 0 `kubectl drain` waits until you delete the pod yourself; with 1 the node is away, and
-# misses votes, for as long as its volume takes to move.
+# The number of pods that can be evicted at once. With 0, `kubectl drain` waits until you delete the pod yourself. With
+# 1, the node is offline and misses votes while its volume moves.
 podDisruptionBudget:
   maxUnavailable: 0
 

@@ -9,7 +9,7 @@ spec:
   ports:
     - {name: api, port: 8770, targetPort: api}
 ---
-# Other operators, who connect also while the node catches up.
+# The p2p port. Other operators must be able to connect even while the node is syncing.
 apiVersion: v1
 kind: Service
 metadata:
@@ -19,7 +19,7 @@ metadata:
 spec:
   type: {{ .Values.p2p.type }}
   {{- if ne .Values.p2p.type "ClusterIP" }}
-  externalTrafficPolicy: Local # the node sees who calls
+  externalTrafficPolicy: Local # This preserves the peer's source address.
   {{- end }}
   publishNotReadyAddresses: true
   selector: {{- include "selector" . | nindent 4 }}

@@ -4,7 +4,7 @@ metadata:
   name: {{ .Release.Name }}
   labels: {{- include "labels" . | nindent 4 }}
 spec:
-  replicas: 1 # a key never runs twice
+  replicas: 1 # Two nodes with the same key can be slashed.
   # With the default policy, an update waits for a pod that is not ready, even if the update would fix it. Kubernetes
   # still deletes the old pod before it creates the new one.
   podManagementPolicy: Parallel
@@ -39,8 +39,8 @@ spec:
           ports:
             - {name: p2p, containerPort: 9470}
             - {name: api, containerPort: 8770}
-          # There is no liveness probe: a restart mends none of the reasons that /healthz gives, and a node that waits for
-          # Ethereum must be left to wait.
+          # There is no liveness probe, because a restart fixes none of the problems that /healthz reports, and must not
+          # interrupt a node that is waiting for Ethereum.
           readinessProbe:
             httpGet: {path: /readyz, port: api}
             periodSeconds: 10
