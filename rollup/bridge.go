@@ -1,10 +1,12 @@
 package rollup
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"math/big"
+	"slices"
 	"sort"
 	"time"
 
@@ -15,29 +17,31 @@ import (
 	"github.com/ethereum/go-ethereum/rpc"
 
 	"github.com/espresso-avs/espresso/contracts/bindings"
+	"github.com/espresso-avs/espresso/internal/backoff"
 	"github.com/espresso-avs/espresso/internal/ethlogs"
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
 
-// Bridge follows ether and transactions between Ethereum and a rollup. Its contracts send, its methods wait.
+// Bridge tracks ETH and transactions between Ethereum and a rollup. Use its contract bindings to send transactions,
+// and its methods to wait for their effects. It works with both the Rollup and the RollupBridge contract.
 type Bridge struct {
-	Node, L1 *ethclient.Client // L1 is nil for who stays on the rollup
-	Status   *Status           // when it was opened
+	Node, L1 *ethclient.Client // L1 may be nil if only the rollup is needed
+	Status   *Status           // as of the call to OpenBridge
 	Outbox   *bindings.Outbox
-	Rollup   *bindings.Rollup // nil without L1
+	Rollup   *bindings.Rollup // nil without L1; RollupBridge has the same functions for users
 }
 
-// A Bridge waits from firstPause, twice as long each time, up to lastPause before it looks again.
+// A Bridge's polling interval doubles from minBridgePoll to maxBridgePoll.
 const (
-	firstPause = 20 * time.Millisecond
-	lastPause  = 500 * time.Millisecond
+	minBridgePoll = 20 * time.Millisecond
+	maxBridgePoll = 500 * time.Millisecond
 )
 
-// OpenBridge asks the rollup's node where the rollup stands.
+// OpenBridge reads the rollup's status from its node. It returns an error if l1 is not the rollup's L1.
 func OpenBridge(ctx context.Context, node, l1 *ethclient.Client) (*Bridge, error) {
 	b := &Bridge{Node: node, L1: l1, Status: &Status{}}
 	if err := node.Client().CallContext(ctx, b.Status, "espresso_status"); err != nil {
-		return nil, fmt.Errorf("ask the rollup's node: %w", err)
+		return nil, fmt.Errorf("read the rollup node's status: %w", err)
 	}
 	var err error
 	if b.Outbox, err = bindings.NewOutbox(OutboxAddress, node); err != nil || l1 == nil {
@@ -48,24 +52,24 @@ func OpenBridge(ctx context.Context, node, l1 *ethclient.Client) (*Bridge, error
 	}
 	id, err := l1.ChainID(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("ask Ethereum: %w", err)
+		return nil, fmt.Errorf("read Ethereum's chain id: %w", err)
 	}
 	if !id.IsUint64() || id.Uint64() != b.Status.L1Chain {
-		return nil, fmt.Errorf("the rollup stands on chain %d, the endpoint is of chain %s", b.Status.L1Chain, id)
+		return nil, fmt.Errorf("the rollup's L1 is chain %d, but the endpoint serves chain %s", b.Status.L1Chain, id)
 	}
 	b.Rollup, err = bindings.NewRollup(b.Status.Contract, l1)
 	return b, err
 }
 
-// Mined waits until a transaction stands in a block, and refuses one that failed there.
+// Mined waits until a transaction is in a block. It returns an error if the transaction failed.
 func Mined(ctx context.Context, on *ethclient.Client, tx *gethtypes.Transaction) (*gethtypes.Receipt, error) {
 	var receipt *gethtypes.Receipt
 	if err := until(ctx, func() (bool, error) {
 		var missing error
 		receipt, missing = on.TransactionReceipt(ctx, tx.Hash())
-		return missing == nil, nil // also when nobody answers: it was sent
+		return missing == nil, nil // retry any error, because the transaction has been sent
 	}); err != nil {
-		return nil, fmt.Errorf("transaction %s was sent and not seen in a block: %w", tx.Hash(), err)
+		return nil, fmt.Errorf("transaction %s was sent, but has not been seen in a block: %w", tx.Hash(), err)
 	}
 	if receipt.Status != gethtypes.ReceiptStatusSuccessful {
 		return nil, fmt.Errorf("transaction %s failed in block %s", tx.Hash(), receipt.BlockNumber)
@@ -73,20 +77,21 @@ func Mined(ctx context.Context, on *ethclient.Client, tx *gethtypes.Transaction)
 	return receipt, nil
 }
 
-// until looks again and again until it is told true or an error.
-func until(ctx context.Context, look func() (bool, error)) error {
-	for pause := firstPause; ; pause = min(2*pause, lastPause) {
-		done, err := look()
+// until polls a condition until it returns true or an error.
+func until(ctx context.Context, condition func() (bool, error)) error {
+	for retry := backoff.New(minBridgePoll, maxBridgePoll); ; {
+		done, err := condition()
 		if done || err != nil {
 			return err
 		}
-		if err := sleep(ctx, pause); err != nil {
+		if err := retry.Wait(ctx); err != nil {
 			return err
 		}
 	}
 }
 
-// Entered waits until the rollup has done what a transaction on Ethereum put into the inbox, and gives the block.
+// Entered waits until the rollup has processed the inbox entry that an L1 transaction created, and returns the rollup
+// block that did so.
 func (b *Bridge) Entered(ctx context.Context, receipt *gethtypes.Receipt) (block uint64, err error) {
 	var entry *bindings.RollupEntry
 	for _, log := range receipt.Logs {
@@ -95,7 +100,7 @@ func (b *Bridge) Entered(ctx context.Context, receipt *gethtypes.Receipt) (block
 		}
 	}
 	if entry == nil {
-		return 0, fmt.Errorf("transaction %s put nothing into the inbox", receipt.TxHash)
+		return 0, fmt.Errorf("transaction %s created no inbox entry", receipt.TxHash)
 	}
 	var head *gethtypes.Header
 	if err := until(ctx, func() (bool, error) {
@@ -105,46 +110,46 @@ func (b *Bridge) Entered(ctx context.Context, receipt *gethtypes.Receipt) (block
 		at, err := derive.CursorOf(head)
 		return at.Entry > entry.Number, err
 	}); err != nil {
-		return 0, fmt.Errorf("entry %d of the inbox waits for the rollup: %w", entry.Number, err)
+		return 0, fmt.Errorf("wait for the rollup to process inbox entry %d: %w", entry.Number, err)
 	}
 	first := sort.Search(int(head.Number.Uint64()), func(n int) bool {
-		header, broken := b.Node.HeaderByNumber(ctx, big.NewInt(int64(n)))
-		if broken != nil {
-			err = broken
+		header, failed := b.Node.HeaderByNumber(ctx, big.NewInt(int64(n)))
+		if failed != nil {
+			err = failed
 			return false
 		}
-		at, broken := derive.CursorOf(header)
-		return broken != nil || at.Entry > entry.Number
+		at, failed := derive.CursorOf(header)
+		return failed != nil || at.Entry > entry.Number
 	})
 	return uint64(first), err
 }
 
-// Left is what a transaction sent through the Outbox.
+// Left returns the exit that a rollup transaction created in the Outbox.
 func (b *Bridge) Left(receipt *gethtypes.Receipt) (*bindings.OutboxSent, error) {
 	for _, log := range receipt.Logs {
 		if sent, err := b.Outbox.ParseSent(*log); err == nil {
 			return sent, nil
 		}
 	}
-	return nil, fmt.Errorf("transaction %s sent nothing out of the rollup", receipt.TxHash)
+	return nil, fmt.Errorf("transaction %s sent no ETH through the Outbox", receipt.TxHash)
 }
 
-// LeftIn finds the block in which ether left the rollup under a number.
+// LeftIn returns the rollup block that contains the exit with this id.
 func (b *Bridge) LeftIn(ctx context.Context, id *big.Int) (uint64, error) {
-	events, err := b.Outbox.FilterSent(&bind.FilterOpts{Context: ctx}, []*big.Int{id}, nil, nil)
+	head, err := b.Node.BlockNumber(ctx)
 	if err != nil {
-		return 0, fmt.Errorf("look for number %s: %w", id, err)
+		return 0, fmt.Errorf("read the rollup's newest block: %w", err)
 	}
-	defer func() { _ = events.Close() }() // it was read
-	if !events.Next() {
-		return 0, errors.Join(events.Error(), explainMissingExit(&bind.CallOpts{Context: ctx}, b.Outbox, id))
+	sent, err := findExit(ctx, b.Outbox, id, head)
+	if err != nil {
+		return 0, err
 	}
-	return events.Event.Raw.BlockNumber, nil
+	return sent.Raw.BlockNumber, nil
 }
 
-// Final waits until the rollup's blocks up to a number are final on Ethereum, and gives the last one that is.
+// Final waits until the rollup's blocks up to a number are final on Ethereum, and returns the newest finalized block.
 func (b *Bridge) Final(ctx context.Context, number uint64) (final *gethtypes.Header, err error) {
-	return final, until(ctx, func() (bool, error) {
+	err = until(ctx, func() (bool, error) {
 		final, err = b.Node.HeaderByNumber(ctx, big.NewInt(int64(rpc.FinalizedBlockNumber)))
 		var unknown rpc.Error
 		if errors.As(err, &unknown) { // nothing is final yet
@@ -152,10 +157,12 @@ func (b *Bridge) Final(ctx context.Context, number uint64) (final *gethtypes.Hea
 		}
 		return err == nil && final.Number.Uint64() >= number, err
 	})
+	return final, err
 }
 
-// Accepted waits until Ethereum accepts a state root at or after a block, and returns the first one that counts. It
-// returns an error if there is none in the logs that the provider has, and the provider lacks older logs.
+// Accepted waits until Ethereum accepts a state root at or after a rollup block. It returns the newest such root whose
+// exit delay has ended, because a node may lack older states, or else the one whose delay ends first. It returns an
+// error if there is none in the logs that the provider has, and the provider lacks older logs.
 func (b *Bridge) Accepted(ctx context.Context, block uint64) (number, exitsFrom uint64, err error) {
 	from := b.Status.L1Start
 	if header, err := b.Node.HeaderByNumber(ctx, new(big.Int).SetUint64(block)); err == nil {
@@ -169,24 +176,24 @@ func (b *Bridge) Accepted(ctx context.Context, block uint64) (number, exitsFrom 
 		if err != nil || head < from {
 			return false, err
 		}
-		accepted, _, unread := ethlogs.Newest(ctx, from, head, func(from, to uint64) ([]uint64, error) {
+		accepted, _, unread := ethlogs.Newest(ctx, from, head, func(from, to uint64) ([]acceptedRoot, error) {
 			return b.acceptedIn(ctx, from, to, !checked)
 		})
-		for _, n := range accepted {
-			if n < block {
-				continue
-			}
-			root, err := b.Rollup.Roots(&bind.CallOpts{Context: ctx}, n)
+		if unread != nil {
+			accepted = append(accepted, b.latestRoot(ctx))
+		}
+		for _, candidate := range byPreference(accepted, block, head) {
+			root, err := b.Rollup.Roots(&bind.CallOpts{Context: ctx}, candidate.number)
 			if err != nil {
 				return false, err
 			}
 			if root.StateRoot != ([32]byte{}) {
-				number, exitsFrom = n, root.ExitsFrom.Uint64()
+				number, exitsFrom = candidate.number, root.ExitsFrom.Uint64()
 				return true, nil
 			}
 		}
 		if unread != nil {
-			return false, fmt.Errorf("look for state roots on Ethereum: %w; use an endpoint that has these logs, or "+
+			return false, fmt.Errorf("search for state roots on Ethereum: %w; use an endpoint that has these logs, or "+
 				"try again after the next root is accepted", unread)
 		}
 		from, checked = max(from, head-min(head, reorgDepth)), true
@@ -195,18 +202,44 @@ func (b *Bridge) Accepted(ctx context.Context, block uint64) (number, exitsFrom 
 	return number, exitsFrom, err
 }
 
+// acceptedRoot is a rollup block whose state root was accepted. The root may have been dropped since.
+type acceptedRoot struct{ number, exitsFrom uint64 }
+
+// byPreference returns the roots at or after a rollup block, in the order in which Accepted tries them.
+func byPreference(roots []acceptedRoot, block, l1Head uint64) []acceptedRoot {
+	roots = slices.DeleteFunc(roots, func(r acceptedRoot) bool { return r.number < block })
+	slices.SortFunc(roots, func(x, y acceptedRoot) int {
+		return cmp.Or(cmp.Compare(max(x.exitsFrom, l1Head), max(y.exitsFrom, l1Head)), cmp.Compare(y.number, x.number))
+	})
+	return roots
+}
+
+// latestRoot returns the newest accepted root without reading logs. It returns the zero value if the call fails, as
+// it does for the Rollup contract.
+func (b *Bridge) latestRoot(ctx context.Context) acceptedRoot {
+	contract, err := bindings.NewRollupBridge(b.Status.Contract, b.L1)
+	if err != nil {
+		return acceptedRoot{}
+	}
+	root, err := contract.LatestRoot(&bind.CallOpts{Context: ctx})
+	if err != nil {
+		return acceptedRoot{}
+	}
+	return acceptedRoot{number: root.Number, exitsFrom: root.ExitsFrom.Uint64()}
+}
+
 // reorgDepth is how many of the newest L1 blocks Accepted reads again, because they may not be final.
 const reorgDepth = 96
 
-// acceptedIn returns the rollup blocks whose state roots were accepted in a range of L1 blocks. If check is set, it
+// acceptedIn returns the state roots that were accepted in a range of L1 blocks. If check is set, it
 // verifies that the provider has not pruned the range.
-func (b *Bridge) acceptedIn(ctx context.Context, from, to uint64, check bool) (numbers []uint64, err error) {
+func (b *Bridge) acceptedIn(ctx context.Context, from, to uint64, check bool) (roots []acceptedRoot, err error) {
 	events, err := b.Rollup.FilterRootAccepted(&bind.FilterOpts{Start: from, End: &to, Context: ctx}, nil)
 	if err != nil {
 		return nil, ethlogs.Unreadable(from, to, err)
 	}
 	for events.Next() {
-		numbers = append(numbers, events.Event.Number)
+		roots = append(roots, acceptedRoot{number: events.Event.Number, exitsFrom: events.Event.ExitsFrom.Uint64()})
 	}
 	if err = errors.Join(events.Error(), events.Close()); err == nil && check {
 		_, err = ethlogs.Check(ctx, b.L1, from, to, nil)
@@ -214,10 +247,10 @@ func (b *Bridge) acceptedIn(ctx context.Context, from, to uint64, check bool) (n
 	if err != nil {
 		return nil, ethlogs.Unreadable(from, to, err)
 	}
-	return numbers, nil
+	return roots, nil
 }
 
-// Reached waits for a block of Ethereum.
+// Reached waits until Ethereum has a block with this number.
 func (b *Bridge) Reached(ctx context.Context, l1Block uint64) error {
 	return until(ctx, func() (bool, error) {
 		head, err := b.L1.BlockNumber(ctx)

@@ -20,26 +20,27 @@ import (
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
 
-// OutboxAddress is where the genesis has the contract through which ether leaves the rollup. Rollup.sol knows it.
+// OutboxAddress is the address of the genesis contract through which ETH leaves the rollup. It is also a constant in
+// the rollup's contract on Ethereum.
 var OutboxAddress = derive.Outbox
 
-// outboxCode is what the Outbox's constructor leaves.
+// outboxCode returns the Outbox's runtime code.
 func outboxCode() ([]byte, error) {
 	code, _, _, err := runtime.Create(common.FromHex(bindings.OutboxMetaData.Bin),
 		&runtime.Config{ChainConfig: evmnode.OsakaRules(1)})
 	if err != nil {
-		return nil, fmt.Errorf("the Outbox's code: %w", err)
+		return nil, fmt.Errorf("run the Outbox's constructor: %w", err)
 	}
 	return code, nil
 }
 
-// Where the Outbox keeps what its genesis says.
+// The Outbox's storage slots that the genesis sets.
 var (
 	ethereumSlot = common.BigToHash(big.NewInt(2))
 	partnersSlot = common.BigToHash(big.NewInt(3))
 )
 
-// outboxStorage tells the Outbox where ether can go.
+// outboxStorage returns the Outbox's initial storage, which lists the chains to which ETH can be sent.
 func (t *Terms) outboxStorage() map[common.Hash]common.Hash {
 	word := func(n uint64) common.Hash { return common.BigToHash(new(big.Int).SetUint64(n)) }
 	out := map[common.Hash]common.Hash{ethereumSlot: word(t.L1Chain)}
@@ -49,31 +50,25 @@ func (t *Terms) outboxStorage() map[common.Hash]common.Hash {
 	return out
 }
 
-// Exit is ether that was sent through the Outbox, with what Rollup.withdraw wants to see.
+// Exit is ETH that was sent through the Outbox, with the proof that the contract's withdraw function requires.
 type Exit struct {
 	ID         *big.Int
-	To         common.Address // for ether that moved to a partner, the partner's contract
+	To         common.Address // the partner's contract, if the ETH moved to a partner
 	AmountGwei uint64
-	Block      uint64 // with a state root on Ethereum
+	Block      uint64 // the rollup block whose state root the proof refers to
 	Account    [][]byte
 	Slot       [][]byte
 }
 
-// ProveExit shows that the Outbox holds an exit at a block of the rollup.
+// ProveExit returns the proof that the Outbox contains an exit at a rollup block.
 func ProveExit(ctx context.Context, node *rpc.Client, id *big.Int, block uint64) (*Exit, error) {
 	outbox, err := bindings.NewOutbox(OutboxAddress, ethclient.NewClient(node))
 	if err != nil {
 		return nil, err
 	}
-	events, err := outbox.FilterSent(&bind.FilterOpts{End: &block, Context: ctx}, []*big.Int{id}, nil, nil)
+	sent, err := findExit(ctx, outbox, id, block)
 	if err != nil {
-		return nil, fmt.Errorf("look for exit %s: %w", id, err)
-	}
-	defer func() { _ = events.Close() }() // it was read
-	if !events.Next() {
-		at := &bind.CallOpts{Context: ctx, BlockNumber: new(big.Int).SetUint64(block)}
-		return nil, errors.Join(events.Error(),
-			fmt.Errorf("up to block %d: %w", block, explainMissingExit(at, outbox, id)))
+		return nil, fmt.Errorf("up to block %d: %w", block, err)
 	}
 	slot := crypto.Keccak256Hash(common.LeftPadBytes(id.Bytes(), 32), make([]byte, 32)) // sent[id]
 	proof, err := gethclient.New(node).GetProof(ctx, OutboxAddress, []string{slot.Hex()}, new(big.Int).SetUint64(block))
@@ -81,12 +76,13 @@ func ProveExit(ctx context.Context, node *rpc.Client, id *big.Int, block uint64)
 		return nil, fmt.Errorf("prove exit %s at block %d: %w", id, block, err)
 	}
 	if len(proof.StorageProof) != 1 {
-		return nil, fmt.Errorf("prove exit %s at block %d: the node gave %d proofs", id, block, len(proof.StorageProof))
+		return nil, fmt.Errorf("prove exit %s at block %d: the node returned %d proofs", id, block,
+			len(proof.StorageProof))
 	}
-	out := &Exit{ID: id, To: events.Event.To, AmountGwei: events.Event.AmountGwei, Block: block}
-	partner, err := outbox.Partners(&bind.CallOpts{Context: ctx}, events.Event.Chain)
+	out := &Exit{ID: id, To: sent.To, AmountGwei: sent.AmountGwei, Block: block}
+	partner, err := outbox.Partners(&bind.CallOpts{Context: ctx}, sent.Chain)
 	if err != nil {
-		return nil, fmt.Errorf("ask the Outbox for the partner %s: %w", events.Event.Chain, err)
+		return nil, fmt.Errorf("read the partner %s from the Outbox: %w", sent.Chain, err)
 	}
 	if partner != (common.Address{}) {
 		out.To = partner
@@ -95,6 +91,33 @@ func ProveExit(ctx context.Context, node *rpc.Client, id *big.Int, block uint64)
 		out.Slot, err = decodeAll(proof.StorageProof[0].Proof)
 	}
 	return out, err
+}
+
+// findExit returns the log of an exit in the blocks up to last. It searches the newest blocks first, and uses smaller
+// ranges if the node rejects a query.
+func findExit(ctx context.Context, outbox *bindings.Outbox, id *big.Int, last uint64) (*bindings.OutboxSent, error) {
+	const minSpan = 64
+	for end, span := last+1, last+1; end > 0; {
+		from, to := end-min(span, end), end-1
+		blocks := &bind.FilterOpts{Start: from, End: &to, Context: ctx}
+		events, err := outbox.FilterSent(blocks, []*big.Int{id}, nil, nil)
+		if err != nil && span > minSpan && ctx.Err() == nil {
+			span /= 2
+			continue
+		}
+		found := err == nil && events.Next()
+		if err == nil {
+			err = errors.Join(events.Error(), events.Close())
+		}
+		if err != nil {
+			return nil, fmt.Errorf("search for exit %s: %w", id, err)
+		}
+		if found {
+			return events.Event, nil
+		}
+		end = from
+	}
+	return nil, explainMissingExit(&bind.CallOpts{Context: ctx, BlockNumber: new(big.Int).SetUint64(last)}, outbox, id)
 }
 
 // explainMissingExit returns the error for an exit whose log was not found. It uses the state of the Outbox to
@@ -108,7 +131,7 @@ func explainMissingExit(at *bind.CallOpts, outbox *bindings.Outbox, id *big.Int)
 		return fmt.Errorf("exit %s exists, but the rollup node did not return its log: use a node that has all logs",
 			id)
 	}
-	return fmt.Errorf("nothing left the rollup as number %s", id)
+	return fmt.Errorf("there is no withdrawal with id %s", id)
 }
 
 func decodeAll(list []string) ([][]byte, error) {
@@ -116,7 +139,7 @@ func decodeAll(list []string) ([][]byte, error) {
 	for i, text := range list {
 		var err error
 		if out[i], err = hexutil.Decode(text); err != nil {
-			return nil, fmt.Errorf("a node of the proof: %w", err)
+			return nil, fmt.Errorf("decode a node of the proof: %w", err)
 		}
 	}
 	return out, nil

@@ -13,8 +13,8 @@ import (
 	"github.com/ethereum/go-ethereum/ethclient"
 )
 
-// NewTransfer prepares a transaction that moves ether on a rollup: the next nonce, and fees that outlast a few full
-// blocks. Sign it, send it.
+// NewTransfer returns an unsigned transaction that moves ETH on a rollup. It has the account's next nonce, and a fee
+// cap that still suffices after a few full blocks.
 func NewTransfer(ctx context.Context, chain *ethclient.Client, from, to common.Address,
 	amount *big.Int) (*gethtypes.Transaction, error) {
 	nonce, err := chain.PendingNonceAt(ctx, from)
@@ -24,8 +24,8 @@ func NewTransfer(ctx context.Context, chain *ethclient.Client, from, to common.A
 	return newTransfer(ctx, chain, nonce, from, to, amount)
 }
 
-// NewForcedTransfer is NewTransfer for the inbox on Ethereum: the next one to be executed, for what waits in the node's
-// pool may be just what the sequencer leaves out.
+// NewForcedTransfer is like NewTransfer, for a transaction that is sent through the inbox on Ethereum. Its nonce
+// ignores pending transactions, because those may be the ones that the sequencer censors.
 func NewForcedTransfer(ctx context.Context, chain *ethclient.Client, from, to common.Address,
 	amount *big.Int) (*gethtypes.Transaction, error) {
 	nonce, err := chain.NonceAt(ctx, from, nil)
@@ -39,7 +39,7 @@ func newTransfer(ctx context.Context, chain *ethclient.Client, nonce uint64, fro
 	amount *big.Int) (*gethtypes.Transaction, error) {
 	id, err := chain.ChainID(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("ask the rollup node: %w", err)
+		return nil, fmt.Errorf("read the rollup's chain id: %w", err)
 	}
 	gas, err := chain.EstimateGas(ctx, ethereum.CallMsg{From: from, To: &to, Value: amount})
 	if err != nil {
@@ -47,19 +47,26 @@ func newTransfer(ctx context.Context, chain *ethclient.Client, nonce uint64, fro
 	}
 	tip, err := chain.SuggestGasTipCap(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("read the usual tip: %w", err)
+		return nil, fmt.Errorf("read the suggested tip: %w", err)
 	}
 	head, err := chain.HeaderByNumber(ctx, nil)
 	if err != nil {
 		return nil, fmt.Errorf("read the base fee: %w", err)
 	}
-	most := new(big.Int).Add(tip, new(big.Int).Lsh(head.BaseFee, 1))
-	return gethtypes.NewTx(&gethtypes.DynamicFeeTx{ChainID: id, Nonce: nonce, GasTipCap: tip, GasFeeCap: most, Gas: gas,
-		To: &to, Value: amount}), nil
+	feeCap := new(big.Int).Add(tip, new(big.Int).Lsh(head.BaseFee, 1))
+	return gethtypes.NewTx(&gethtypes.DynamicFeeTx{
+		ChainID:   id,
+		Nonce:     nonce,
+		GasTipCap: tip,
+		GasFeeCap: feeCap,
+		Gas:       gas,
+		To:        &to,
+		Value:     amount,
+	}), nil
 }
 
-// SendTransfer prepares a transfer, has it signed and sends it. A node that has just started may still learn of the
-// account's last transactions: then it is prepared anew, a few times.
+// SendTransfer prepares, signs and sends a transfer. It retries a few times if the nonce is too low, because a node
+// that has just started may not have processed the account's latest transactions yet.
 func SendTransfer(ctx context.Context, chain *ethclient.Client, from, to common.Address, amount *big.Int,
 	sign func(*gethtypes.Transaction) (*gethtypes.Transaction, error)) (*gethtypes.Transaction, error) {
 	const tries = 10
