@@ -5,66 +5,82 @@ import (
 	"fmt"
 	"math/big"
 	"strings"
-	"time"
 
-	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common"
-	"github.com/ethereum/go-ethereum/common/hexutil"
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
 	"github.com/ethereum/go-ethereum/ethclient"
 	"github.com/urfave/cli/v2"
 
 	"github.com/espresso-avs/espresso/avs/enroll"
+	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/avs/revert"
+	"github.com/espresso-avs/espresso/internal/app/bridge"
+	paying "github.com/espresso-avs/espresso/internal/app/payer"
 	"github.com/espresso-avs/espresso/rollup"
 )
 
-// bridgeCommands move ether and transactions between Ethereum, the rollup and its partners.
+const bridgeDryRun = "Without --broadcast, the command only simulates its first transaction and prints the gas."
+
+// crossingResult is what the bridge commands print with --json.
+type crossingResult = bridge.Result
+
+// bridgeAction passes a command's flags to a method of the session.
+type bridgeAction func(c *cli.Context, s *bridge.Session) error
+
+// bridgeCommands returns the commands that move ETH and transactions between Ethereum, the rollup and its partners.
 func bridgeCommands() []*cli.Command {
 	amount := func(required bool) cli.Flag {
-		return &cli.StringFlag{Name: "amount", Required: required, Usage: "ETH, e.g. 0.5"}
+		return &cli.StringFlag{Name: "amount", Required: required, Usage: "Amount in ETH, e.g. 0.5"}
 	}
-	to := &cli.StringFlag{Name: "to", Usage: "who gets it (default: the own account)"}
-	command := func(name, usage, more string, act func(*crossing) error, flags ...cli.Flag) *cli.Command {
-		return &cli.Command{Name: name, Usage: usage, Flags: append(flags, bridgeFlags()...),
-			Description: "A dry run unless --broadcast is given: it is simulated, and its gas is shown. " + more,
-			Action:      refusing(func(c *cli.Context) error { return cross(c, act) })}
+	to := &cli.StringFlag{Name: "to", Usage: "`ADDRESS` of the recipient (default: your account)"}
+	command := func(name, usage, description string, act bridgeAction, flags ...cli.Flag) *cli.Command {
+		return &cli.Command{
+			Name:        name,
+			Usage:       usage,
+			Description: description + "\n" + bridgeDryRun,
+			Flags:       append(flags, bridgeFlags()...),
+			Action:      refusing(func(c *cli.Context) error { return runBridgeCommand(c, act) }),
+		}
 	}
 	return []*cli.Command{
-		command("deposit", "bring ether from Ethereum to the rollup", "It arrives when Ethereum has finalized it.",
-			(*crossing).deposit, amount(true), to),
-		command("force", "execute a transaction on the rollup that the sequencer leaves out",
-			"It goes to the inbox on Ethereum, as a transfer or as it was signed.",
-			(*crossing).force, amount(false), to,
-			&cli.StringFlag{Name: "transaction", Usage: "signed, in `HEX`, as for eth_sendRawTransaction"}),
-		command("withdraw", "bring ether from the rollup to Ethereum",
-			"It waits for the operators' word on the rollup's state, and for the exit delay. "+
-				"If it is interrupted, run the same command again, or use --id from any machine.",
-			(*crossing).withdraw, amount(false), to,
-			&cli.StringFlag{Name: "id", Usage: "number of ether that left the rollup before"}),
-		command("move", "bring ether to a partner of the rollup, within a block", "",
-			(*crossing).move, amount(true), to,
-			&cli.Uint64Flag{Name: "to-chain", Required: true, Usage: "chain id of the partner"}),
-		command("attest", "give an operator's word on the rollup's state, so that ether can leave",
-			"The state is that of your own node's last block that is final on Ethereum. Run the node yourself: "+
-				"a wrong word lets others take what is not theirs.", (*crossing).attest,
-			&cli.StringFlag{Name: "operator", Usage: "for whom (default: the own account)"},
-			&cli.DurationFlag{Name: "every", Usage: "again and again, until interrupted"}, listenFlag()),
-		{Name: "status", Usage: "what a rollup is, and how far its node has come", Action: refusing(showRollup),
-			Flags: []cli.Flag{rollupRPCFlag(), jsonFlag()}},
+		command("deposit", "Move ETH from Ethereum to the rollup",
+			"The ETH arrives once Ethereum has finalized the deposit.", depositToRollup, amount(true), to),
+		command("force", "Execute a rollup transaction that the sequencer censors",
+			"Sends a transfer, or a transaction that you have signed, through the inbox on Ethereum.",
+			forceOnRollup, amount(false), to,
+			&cli.StringFlag{Name: "transaction", Usage: "Signed transaction in `HEX`, as for eth_sendRawTransaction"}),
+		command("withdraw", "Move ETH from the rollup to Ethereum",
+			"Checks that the bridge can pay, burns the ETH on the rollup, waits for an accepted state root and its "+
+				"exit delay, and claims the ETH on Ethereum. If the command is interrupted, run it again, or use "+
+				"--id from any machine.", withdrawFromRollup, amount(false), to,
+			&cli.StringFlag{Name: "id", Usage: "`ID` of a withdrawal, or of a move to a partner, to be paid out"}),
+		command("move", "Move ETH to a partner rollup", "The ETH arrives in the partner's block of the same number.",
+			moveToPartner, amount(true), to,
+			&cli.Uint64Flag{Name: "to-chain", Required: true, Usage: "Chain id of the partner"}),
+		attestCommand(),
+		attestersCommand(),
+		{
+			Name:   "status",
+			Usage:  "Show a rollup's parameters and its node's progress",
+			Flags:  []cli.Flag{rollupRPCFlag(), jsonFlag()},
+			Action: refusing(showRollup),
+		},
 	}
 }
 
 func rollupRPCFlag() cli.Flag {
-	return &cli.StringFlag{Name: "rpc", Value: "http://127.0.0.1:8645", Usage: "JSON-RPC of a rollup node"}
+	return &cli.StringFlag{Name: "rpc", Value: "http://127.0.0.1:8645", Usage: "JSON-RPC `URL` of a rollup node"}
+}
+
+func bridgeL1Flag() cli.Flag {
+	return &cli.StringFlag{Name: "l1-rpc", Value: "http://127.0.0.1:8545",
+		Usage: "Ethereum JSON-RPC `URL`; separate several with commas to fail over between them"}
 }
 
 func bridgeFlags() []cli.Flag {
-	return append([]cli.Flag{rollupRPCFlag(),
-		&cli.StringFlag{Name: "l1-rpc", Value: "http://127.0.0.1:8545",
-			Usage: "Ethereum JSON-RPC `URL`; separate several with commas to fail over between them"},
-		&cli.PathFlag{Name: "ecdsa-keystore", Usage: "the account that pays"},
-		&cli.PathFlag{Name: "ecdsa-password-file", Usage: "its password (default: ask)"},
+	return append([]cli.Flag{rollupRPCFlag(), bridgeL1Flag(),
+		&cli.PathFlag{Name: "ecdsa-keystore", Usage: "Keystore `FILE` of the account that pays"},
+		&cli.PathFlag{Name: "ecdsa-password-file", Usage: "`FILE` with the keystore's password (default: prompt)"},
 		jsonFlag(), dryRunFlag(), broadcastFlag()}, signerFlags()...)
 }
 
@@ -79,146 +95,164 @@ func showRollup(c *cli.Context) error {
 		return err
 	}
 	s := b.Status
-	source := "the sequencer"
-	if s.Silent {
-		source = "Ethereum alone: no checkpoint of the sequencer came for long"
-	}
 	return showClient(c, s, "chain %d in namespace %d, contract %s on chain %d, partners %d\n"+
-		"block %d, final on Ethereum up to %d\nsequencer height %d, final on Ethereum up to %d\nblocks come from %s",
-		s.ChainID, s.Namespace, s.Contract, s.L1Chain, s.Partners, s.Block, s.Finalized, s.Height, s.Checkpoint, source)
+		"block %d, final on Ethereum up to %d\nsequencer height %d, final on Ethereum up to %d\n%s",
+		s.ChainID, s.Namespace, s.Contract, s.L1Chain, s.Partners, s.Block, s.Finalized, s.Height, s.Checkpoint,
+		s.Summary())
 }
 
-// crossing is one of these commands at work.
-type crossing struct {
-	*rollup.Bridge
-	*cli.Context
-	wallet enroll.Wallet
-	// The wallet's account on each chain. onL1 is not set for a command that stays on the rollup.
-	onRollup, onL1 payer
-	out            crossingResult
+// transferFlags returns --to and --amount.
+func transferFlags(c *cli.Context, s *bridge.Session) (to common.Address, wei *big.Int, err error) {
+	if wei, err = ethers(c, "amount"); err != nil {
+		return to, nil, err
+	}
+	to, err = addressFlag(c, "to", s.Signer.Address)
+	return to, wei, err
 }
 
-// crossingResult is what they print.
-type crossingResult struct {
-	Sent  bool           `json:"sent"`
-	From  common.Address `json:"from"`
-	To    common.Address `json:"to"` // the contract that is called
-	Value *hexutil.Big   `json:"value"`
-	Gas   uint64         `json:"gas"` // simulated unless sent
-	ID    *hexutil.Big   `json:"id,omitempty"`
-	Steps []crossingStep `json:"steps"`
+func depositToRollup(c *cli.Context, s *bridge.Session) error {
+	to, wei, err := transferFlags(c, s)
+	if err != nil {
+		return err
+	}
+	return s.Deposit(c.Context, to, wei)
 }
 
-// crossingStep is something that was waited for.
-type crossingStep struct {
-	What  string       `json:"what"`
-	Block uint64       `json:"block"`
-	Tx    *common.Hash `json:"tx,omitempty"`
-	Ms    int64        `json:"took_ms"`
+func forceOnRollup(c *cli.Context, s *bridge.Session) error {
+	if text := c.String("transaction"); text != "" {
+		tx := new(gethtypes.Transaction)
+		if err := tx.UnmarshalBinary(common.FromHex(text)); err != nil {
+			return fmt.Errorf("--transaction: %w", err)
+		}
+		return s.Force(c.Context, tx)
+	}
+	if c.String("amount") == "" {
+		return errors.New("either --amount or --transaction is required")
+	}
+	to, wei, err := transferFlags(c, s)
+	if err != nil {
+		return err
+	}
+	return s.ForceTransfer(c.Context, to, wei)
 }
 
-func cross(c *cli.Context, act func(*crossing) error) error {
+func withdrawFromRollup(c *cli.Context, s *bridge.Session) error {
+	text := c.String("id")
+	if (text == "") == (c.String("amount") == "") {
+		return errors.New("use either --amount to start a withdrawal, or --id to complete an earlier one")
+	}
+	if text != "" {
+		id, ok := new(big.Int).SetString(text, 0)
+		if !ok || id.Sign() < 0 {
+			return fmt.Errorf("--id: %q is not a valid number", text)
+		}
+		return s.CompleteWithdrawal(c.Context, id)
+	}
+	to, wei, err := transferFlags(c, s)
+	if err != nil {
+		return err
+	}
+	return s.Withdraw(c.Context, to, wei)
+}
+
+func moveToPartner(c *cli.Context, s *bridge.Session) error {
+	to, wei, err := transferFlags(c, s)
+	if err != nil {
+		return err
+	}
+	return s.Move(c.Context, c.Uint64("to-chain"), to, wei)
+}
+
+// runBridgeCommand connects to the rollup and to Ethereum, runs the action, and prints its result.
+func runBridgeCommand(c *cli.Context, act bridgeAction) error {
 	wallet, node, err := openOnRollup(c)
 	if err != nil {
 		return err
 	}
 	defer node.Close()
-	x := &crossing{Context: c, wallet: wallet, out: crossingResult{From: wallet.Address, Steps: []crossingStep{}}}
-	if x.Bridge, err = rollup.OpenBridge(c.Context, node, nil); err != nil {
+	s := newBridgeSession(c, wallet)
+	if s.Bridge, err = rollup.OpenBridge(c.Context, node, nil); err != nil {
 		return err
 	}
-	if x.onRollup, err = newPayer(c, node, wallet, x.Status.Contract.Hex()); err != nil {
+	status := s.Bridge.Status
+	if s.OnRollup, err = bridgeAccount(c, node, wallet, status.Contract); err != nil {
 		return err
 	}
 	if c.Command.Name != "move" {
-		l1, err := x.connectL1()
+		l1, err := dialL1Of(c, status)
 		if err != nil {
 			return err
 		}
 		defer l1.Close()
-	}
-	if err := act(x); err != nil {
-		return revert.Explain(err)
-	}
-	if c.Bool("json") {
-		return printJSON(c.App.Writer, x.out)
-	}
-	if !x.out.Sent {
-		_, err = fmt.Fprintf(c.App.Writer, "to %s with %s ETH, gas %d (simulated)\n"+
-			"Nothing was sent. Add --broadcast to do it.\n",
-			x.out.To, enroll.FormatUnits(x.out.Value.ToInt(), 18), x.out.Gas)
-		return err
-	}
-	for _, s := range x.out.Steps {
-		if _, err := fmt.Fprintf(c.App.Writer, "%-36s block %-9d %8.1f s\n", s.What, s.Block,
-			float64(s.Ms)/1000); err != nil {
+		if s.Bridge, err = rollup.OpenBridge(c.Context, node, l1); err != nil {
+			return err
+		}
+		if s.Contract, err = bridge.OpenContractOf(c.Context, s.Bridge); err != nil {
+			return err
+		}
+		if s.OnL1, err = bridgeAccount(c, l1, wallet, status.Contract); err != nil {
 			return err
 		}
 	}
-	return nil
-}
-
-// wait shows what is waited for, and keeps how long that took.
-func (x *crossing) wait(what string, wait func() (block uint64, err error)) error {
-	note(x.Context, "%s …\n", what)
-	began := time.Now()
-	block, err := wait()
-	if err != nil {
-		return fmt.Errorf("%s: %w", what, err)
+	if err := act(c, s); err != nil {
+		return revert.Explain(err)
 	}
-	x.out.Steps = append(x.out.Steps, crossingStep{What: what, Block: block, Ms: time.Since(began).Milliseconds()})
-	return nil
+	return printBridgeResult(c, &s.Result)
 }
 
-// connectL1 adds Ethereum to the bridge. The caller closes the client.
-func (x *crossing) connectL1() (*ethclient.Client, error) {
-	if x.Status.Contract == (common.Address{}) {
+func newBridgeSession(c *cli.Context, wallet enroll.Wallet) *bridge.Session {
+	return &bridge.Session{
+		Signer: poster.Signer{Address: wallet.Address, Sign: wallet.Sign},
+		Note:   func(message string) { note(c, "%s\n", message) },
+	}
+}
+
+func bridgeAccount(c *cli.Context, chain *ethclient.Client, wallet enroll.Wallet,
+	contract common.Address) (paying.Account, error) {
+	sender, err := newSenderFor(c, chain, wallet, contract.Hex())
+	return paying.Account{Chain: chain, Address: wallet.Address, Sender: sender}, err
+}
+
+// dialL1Of connects to the endpoints in --l1-rpc that serve a rollup's L1.
+func dialL1Of(c *cli.Context, status *rollup.Status) (*ethclient.Client, error) {
+	if status.Contract == (common.Address{}) {
 		return nil, errors.New("this rollup has no contract on Ethereum")
 	}
-	l1, warnings, err := enroll.Dial(x.Context.Context, strings.Split(x.String("l1-rpc"), ","), x.Status.L1Chain)
+	return dialBridgeL1(c, status.L1Chain)
+}
+
+func dialBridgeL1(c *cli.Context, chainID uint64) (*ethclient.Client, error) {
+	l1, warnings, err := enroll.Dial(c.Context, strings.Split(c.String("l1-rpc"), ","), chainID)
 	if err != nil {
 		return nil, fmt.Errorf("--l1-rpc: %w", err)
 	}
 	for _, w := range warnings {
-		note(x.Context, "left out: %v\n", w)
-	}
-	if x.Bridge, err = rollup.OpenBridge(x.Context.Context, x.Node, l1); err == nil {
-		x.onL1, err = newPayer(x.Context, l1, x.wallet, x.Status.Contract.Hex())
-	}
-	if err != nil {
-		l1.Close()
-		return nil, err
+		note(c, "skipping an endpoint: %v\n", w)
 	}
 	return l1, nil
 }
 
-// send simulates a call, and with --broadcast sends it and waits for its block. The receipt is nil in a dry run.
-func (x *crossing) send(what string, on payer, value *big.Int, encode encoder) (*gethtypes.Receipt, error) {
-	return x.sendNamed(what, what, on, value, encode)
-}
-
-// sendNamed is send for a call whose name in the journal differs from its description.
-func (x *crossing) sendNamed(name, what string, on payer, value *big.Int,
-	encode encoder) (receipt *gethtypes.Receipt, err error) {
-	call, err := on.plan(x.Context.Context, name, func(opts *bind.TransactOpts) (*gethtypes.Transaction, error) {
-		opts.Value = value
-		return encode(opts)
-	})
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", what, err)
+func printBridgeResult(c *cli.Context, r *bridge.Result) error {
+	if c.Bool("json") {
+		return printJSON(c.App.Writer, r)
 	}
-	x.out.To, x.out.Value, x.out.Gas, x.out.Sent = call.To, call.Value, call.Gas, broadcast(x.Context)
-	if !x.out.Sent {
-		return nil, nil //nolint:nilnil // a dry run has no receipt
-	}
-	err = x.wait(what, func() (uint64, error) {
-		if receipt, err = on.send(x.Context.Context, call, nil); err != nil {
-			return 0, err
+	var text strings.Builder
+	for _, step := range r.Steps {
+		if r.Sent {
+			fmt.Fprintf(&text, "%-36s block %-9d %8.1f s\n", step.What, step.Block, float64(step.Ms)/1000)
 		}
-		return receipt.BlockNumber.Uint64(), nil
-	})
-	if err == nil {
-		x.out.Steps[len(x.out.Steps)-1].Tx, x.out.Gas = &receipt.TxHash, receipt.GasUsed
 	}
-	return receipt, err
+	if r.Status != nil {
+		text.WriteString(describeAttesters(r.Status))
+	}
+	if !broadcast(c) {
+		fmt.Fprintf(&text, "to %s with %s ETH, gas %d (simulated)\n", r.To, enroll.FormatUnits(r.Value.ToInt(), 18),
+			r.Gas)
+		if r.Data != nil {
+			fmt.Fprintf(&text, "calldata %s\n", r.Data)
+		}
+		text.WriteString("Nothing was sent. Add --broadcast to do it.\n")
+	}
+	_, err := fmt.Fprint(c.App.Writer, text.String())
+	return err
 }

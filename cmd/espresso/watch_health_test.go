@@ -3,31 +3,10 @@ package main
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"testing"
-	"testing/synctest"
-	"time"
 
 	"github.com/espresso-avs/espresso/internal/ethlogs"
 )
-
-func TestAttestIsUnhealthyWhileTheRollupFinalizesNothing(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		for wait, want := range map[time.Duration][]error{
-			finalityTimeout - time.Second: nil,
-			finalityTimeout + time.Second: {errRollupStalled, nil},
-		} {
-			var got []error
-			done := reportStalledRollup(func(err error) { got = append(got, err) })
-			time.Sleep(wait)
-			done()
-			time.Sleep(finalityTimeout)
-			if !slices.Equal(got, want) {
-				t.Errorf("a wait of %s reported %v, want %v", wait, got, want)
-			}
-		}
-	})
-}
 
 func TestSlasherWatchIsUnhealthyWithoutEthereumOrAnyOperator(t *testing.T) {
 	down := errors.New("connection refused")

@@ -193,6 +193,44 @@ groups:
           description: >-
             Check the aggregator's /healthz. If the stake table on Ethereum has expired, run `espresso aggregator
             resume` (docs/aggregator.md).
+  - name: espresso-attester
+    rules:
+      - alert: EspressoBridgeWrongRoot
+        expr: espresso_attester_unconfirmed_roots > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The bridge has accepted a state root that {{ $labels.instance }} cannot confirm"
+          description: >-
+            Check that the attester's rollup node is in sync. If it is, funds are at risk: ask the other attesters to
+            retract the root before its exit delay ends (docs/bridge.md).
+      - alert: EspressoBridgeStalling
+        expr: espresso_attester_stall_ratio > 0.5
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: "No state root has settled on the bridge for half of its stall delay"
+          description: >-
+            Find out which attesters have stopped. At the end of the delay, deposits close and recovery opens
+            (docs/bridge.md).
+      - alert: EspressoBridgeWeightLow
+        expr: espresso_attester_remaining_weight_ratio > 0 < 0.8
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The bridge's attesters have only {{ $value | humanizePercentage }} of their weight left"
+          description: >-
+            Withdrawals stop at two thirds. Run `espresso rollup attesters show`, and replace the attesters that have
+            lost their stake (docs/bridge.md).
+      - alert: EspressoBridgeProposalPending
+        expr: espresso_attester_proposal_pending == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "New attesters have been proposed for the bridge"
+          description: >-
+            They will control the bridge's funds. Review them with `espresso rollup attesters show`, and run `espresso
+            rollup attesters veto` if you did not expect this proposal (docs/bridge.md).
   - name: espresso-accounts
     rules:
       - alert: EspressoBalanceLow

@@ -354,3 +354,35 @@ tests:
       - expr: count(ALERTS{alertname="EspressoRollupRPCSlow", alertstate="firing"})
         eval_time: 45m
         exp_samples: [{value: 1}]
+  - name: an attester reports problems with its bridge
+    interval: 1m
+    input_series:
+      - {series: 'espresso_attester_unconfirmed_roots{instance="a"}', values: '0x10 1x20'}
+      - {series: 'espresso_attester_stall_ratio{instance="a"}', values: '0.3x10 0.6x20'}
+      - {series: 'espresso_attester_remaining_weight_ratio{instance="a"}', values: '1x10 0.75x20'}
+      - {series: 'espresso_attester_proposal_pending{instance="a"}', values: '0x10 1x20'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoBridgeWrongRoot", alertstate="firing"})
+        eval_time: 10m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoBridgeWrongRoot", alertstate="firing"})
+        eval_time: 25m
+        exp_samples: [{value: 1}]
+      - expr: count(ALERTS{alertname="EspressoBridgeStalling", alertstate="firing"})
+        eval_time: 10m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoBridgeStalling", alertstate="firing"})
+        eval_time: 25m
+        exp_samples: [{value: 1}]
+      - expr: count(ALERTS{alertname="EspressoBridgeWeightLow", alertstate="firing"})
+        eval_time: 10m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoBridgeWeightLow", alertstate="firing"})
+        eval_time: 25m
+        exp_samples: [{value: 1}]
+      - expr: count(ALERTS{alertname="EspressoBridgeProposalPending", alertstate="firing"})
+        eval_time: 10m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoBridgeProposalPending", alertstate="firing"})
+        eval_time: 25m
+        exp_samples: [{value: 1}]

@@ -1,0 +1,99 @@
+package main
+
+import (
+	"errors"
+
+	"github.com/ethereum/go-ethereum/common/hexutil"
+	"github.com/ethereum/go-ethereum/ethclient"
+	"github.com/rs/zerolog"
+	"github.com/urfave/cli/v2"
+
+	"github.com/espresso-avs/espresso/avs/poster"
+	"github.com/espresso-avs/espresso/internal/app/bridge"
+	"github.com/espresso-avs/espresso/internal/app/daemon"
+	"github.com/espresso-avs/espresso/rollup"
+)
+
+func attestCommand() *cli.Command {
+	return &cli.Command{
+		Name:  "attest",
+		Usage: "Attest to the rollup's state root, which enables withdrawals",
+		Description: "Only use a rollup node that you run yourself. If enough operators attest to an incorrect root, " +
+			"funds can be stolen from the bridge.\nWith --every and --broadcast, this is a service that agrees with " +
+			"the other attesters on the blocks, retries after errors, and runs until it is stopped. Without --every, " +
+			"it attests once. See docs/bridge.md.\n" + bridgeDryRun,
+		Flags: append([]cli.Flag{
+			attesterFlag(),
+			&cli.DurationFlag{Name: "every", Usage: "Run as a service that attests at this interval, e.g. 1h"},
+			&cli.Uint64Flag{Name: "retract", Usage: "Retract your attestation for this rollup `BLOCK`"},
+			listenFlag(),
+		}, bridgeFlags()...),
+		Action: refusing(func(c *cli.Context) error {
+			switch {
+			case c.IsSet("every") && c.IsSet("retract"):
+				return errors.New("--retract cannot be combined with --every")
+			case c.IsSet("every") && broadcast(c):
+				return untilStopped(runAttester)(c)
+			default:
+				return runBridgeCommand(c, attestOnce)
+			}
+		}),
+	}
+}
+
+func attesterFlag() cli.Flag {
+	return &cli.StringFlag{Name: "operator",
+		Usage: "`ADDRESS` of the attester, if your account is its appointee (default: your account)"}
+}
+
+func attestOnce(c *cli.Context, s *bridge.Session) error {
+	operator, err := addressFlag(c, "operator", s.Signer.Address)
+	if err != nil {
+		return err
+	}
+	var dir string
+	if broadcast(c) {
+		if dir, err = journalDir(c); err != nil {
+			return err
+		}
+	}
+	if c.IsSet("retract") {
+		return s.Retract(c.Context, operator, c.Uint64("retract"), dir)
+	}
+	return s.Attest(c.Context, operator, dir)
+}
+
+func runAttester(c *cli.Context) error {
+	wallet, node, err := openOnRollup(c)
+	if err != nil {
+		return err
+	}
+	defer node.Close()
+	cfg := bridge.AttesterConfig{
+		Node:   node,
+		Signer: poster.Signer{Address: wallet.Address, Sign: wallet.Sign},
+		Every:  c.Duration("every"),
+		Log:    zerolog.New(c.App.ErrWriter).With().Timestamp().Logger(),
+	}
+	if cfg.Every < 0 {
+		return errors.New("--every must not be negative")
+	}
+	if cfg.Operator, err = addressFlag(c, "operator", wallet.Address); err != nil {
+		return err
+	}
+	if cfg.MaxFee, err = feeLimit(c); err != nil {
+		return err
+	}
+	if cfg.Dir, err = journalDir(c); err != nil {
+		return err
+	}
+	result := bridge.Result{Sent: true, From: wallet.Address, Value: new(hexutil.Big), Steps: []bridge.Step{}}
+	err = daemon.Attester(c.Context, c.String("listen"), cfg, func(status *rollup.Status) (*ethclient.Client, error) {
+		result.To = status.Contract
+		return dialL1Of(c, status)
+	})
+	if err != nil {
+		return err
+	}
+	return printBridgeResult(c, &result)
+}

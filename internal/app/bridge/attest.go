@@ -1,0 +1,188 @@
+package bridge
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"math/big"
+	"slices"
+
+	"github.com/ethereum/go-ethereum/accounts/abi/bind"
+	"github.com/ethereum/go-ethereum/common"
+	"github.com/ethereum/go-ethereum/common/hexutil"
+	gethtypes "github.com/ethereum/go-ethereum/core/types"
+	"github.com/ethereum/go-ethereum/ethclient"
+
+	"github.com/espresso-avs/espresso/avs/poster"
+	"github.com/espresso-avs/espresso/internal/app/payer"
+)
+
+// attestationSlots is how many storage slots the deciding attestation adds: the root and the end of its exit delay.
+const attestationSlots = 2
+
+var errConflict = errors.New("refusing to attest because the rollup node contradicts an earlier attestation")
+
+func conflictError(number uint64, earlier, now common.Hash) error {
+	return fmt.Errorf("%w: the state root of block %d was %s and is now %s. Find out which one is correct. If the "+
+		"earlier one was wrong, run `espresso rollup attest --retract %d`", errConflict, number, earlier, now, number)
+}
+
+// attestor makes the attestations of one operator. It never attests to two different roots for one block.
+type attestor struct {
+	node     *ethclient.Client
+	contract *Contract
+	operator common.Address
+	history  *history
+	readOnly bool // in a dry run
+}
+
+func newAttestor(ctx context.Context, node *ethclient.Client, contract *Contract, operator common.Address,
+	dir string) (*attestor, error) {
+	a := &attestor{node: node, contract: contract, operator: operator}
+	genesis, err := a.header(ctx, 0)
+	if err != nil {
+		return nil, err
+	}
+	a.history = newHistory(dir, genesis.Hash(), operator)
+	return a, nil
+}
+
+func (a *attestor) header(ctx context.Context, number uint64) (*gethtypes.Header, error) {
+	header, err := a.node.HeaderByNumber(ctx, new(big.Int).SetUint64(number))
+	if err != nil {
+		return nil, fmt.Errorf("read block %d from the rollup node: %w", number, err)
+	}
+	return header, nil
+}
+
+// encode returns the call that attests to a finalized block. The encoder checks the block against the earlier
+// attestations, and stores it in the history.
+func (a *attestor) encode(ctx context.Context, block *gethtypes.Header) payer.Encoder {
+	return func(opts *bind.TransactOpts) (*gethtypes.Transaction, error) {
+		number := block.Number.Uint64()
+		if err := a.checkHistory(ctx, number); err != nil {
+			return nil, err
+		}
+		if _, err := a.hasAttested(ctx, block); err != nil {
+			return nil, err
+		}
+		if !a.readOnly {
+			if err := a.history.add(number, block.Root); err != nil {
+				return nil, err
+			}
+		}
+		return a.contract.shared.Attest(opts, a.operator, number, block.Root)
+	}
+}
+
+// hasAttested reports whether the contract has the operator's attestation to a block. It returns errConflict if that
+// attestation has a different root.
+func (a *attestor) hasAttested(ctx context.Context, block *gethtypes.Header) (bool, error) {
+	earlier, err := a.contract.shared.Attested(at(ctx), block.Number.Uint64(), a.operator)
+	switch {
+	case err != nil:
+		return false, fmt.Errorf("read the attestation for block %d: %w", block.Number, err)
+	case earlier != (common.Hash{}) && earlier != block.Root:
+		return false, conflictError(block.Number.Uint64(), earlier, block.Root)
+	}
+	return earlier == block.Root, nil
+}
+
+// checkHistory returns errConflict if the node disagrees with the last attestation up to a finalized block. The
+// attester would otherwise follow a node that has switched to a different chain.
+func (a *attestor) checkHistory(ctx context.Context, finalized uint64) error {
+	roots, err := a.history.roots()
+	if err != nil {
+		return err
+	}
+	numbers := slices.DeleteFunc(slices.Collect(maps.Keys(roots)), func(n uint64) bool { return n > finalized })
+	if len(numbers) == 0 {
+		return nil
+	}
+	last := slices.Max(numbers)
+	header, err := a.header(ctx, last)
+	if err == nil && header.Root != roots[last] {
+		return conflictError(last, roots[last], header.Root)
+	}
+	return err
+}
+
+// Attest makes one attestation. It joins other attesters if they have recently attested to a block whose root has
+// not settled, and otherwise attests to the newest finalized block. dir stores the attestation history.
+func (s *Session) Attest(ctx context.Context, operator common.Address, dir string) error {
+	a, err := newAttestor(ctx, s.Bridge.Node, s.Contract, operator, dir)
+	if err != nil {
+		return err
+	}
+	a.readOnly = s.OnL1.Sender == nil
+	block, err := poster.Plan(ctx, s.OnL1.Sender, "state", func() (*gethtypes.Header, error) {
+		final, err := s.Bridge.Final(ctx, 1)
+		if err != nil {
+			return nil, err
+		}
+		seen := newObserver(s.Contract, s.Bridge.Status.L1Start)
+		if err := seen.update(ctx); err != nil {
+			s.Note(fmt.Sprintf("warning: cannot read the other attesters' attestations: %v", err))
+			return final, nil
+		}
+		joined, _, err := a.blockToJoin(ctx, seen, final.Number.Uint64(), func(common.Address) bool { return true })
+		if joined == nil {
+			return final, err
+		}
+		return joined, err
+	})
+	if err != nil {
+		return err
+	}
+	_, err = s.send(ctx, s.OnL1, transaction{
+		what:     fmt.Sprintf("attest to block %d", block.Number),
+		encode:   a.encode(ctx, block),
+		gasLimit: withNewSlots(attestationSlots),
+	})
+	return err
+}
+
+// Retract removes an operator's attestation for a block from the contract and from the history. If the block's root has
+// settled, only the history changes.
+func (s *Session) Retract(ctx context.Context, operator common.Address, number uint64, dir string) error {
+	a, err := newAttestor(ctx, s.Bridge.Node, s.Contract, operator, dir)
+	if err != nil {
+		return err
+	}
+	settled, err := poster.Plan(ctx, s.OnL1.Sender, "settled", func() (bool, error) {
+		head, err := s.Contract.l1.BlockNumber(ctx)
+		if err != nil {
+			return false, err
+		}
+		return s.Contract.settledBy(ctx, number, head+1)
+	})
+	if err != nil {
+		return err
+	}
+	if settled {
+		s.Note(fmt.Sprintf("the root of block %d has settled, so only the local history can change", number))
+		s.Result = Result{From: s.OnL1.Address, To: s.Contract.address, Value: new(hexutil.Big), Steps: []Step{}}
+	} else if _, err = s.send(ctx, s.OnL1, transaction{
+		what:     fmt.Sprintf("retract the attestation to block %d", number),
+		gasLimit: func(estimate uint64) uint64 { return 3*estimate + newSlotGas }, // the root may be accepted first
+		encode: func(opts *bind.TransactOpts) (*gethtypes.Transaction, error) {
+			return s.Contract.shared.Attest(opts, operator, number, common.Hash{})
+		},
+	}); err != nil {
+		return err
+	}
+	if s.OnL1.Sender == nil {
+		return nil
+	}
+	return a.history.remove(number)
+}
+
+// settledBy reports whether a rollup block has a root that is settled in a given L1 block.
+func (c *Contract) settledBy(ctx context.Context, number, l1Block uint64) (bool, error) {
+	root, err := c.shared.Roots(at(ctx), number)
+	if err != nil {
+		return false, fmt.Errorf("read the state root of block %d: %w", number, err)
+	}
+	return root.StateRoot != (common.Hash{}) && root.ExitsFrom.Uint64() <= l1Block, nil
+}

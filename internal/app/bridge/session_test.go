@@ -1,0 +1,96 @@
+package bridge
+
+import (
+	"errors"
+	"math/big"
+	"strings"
+	"testing"
+
+	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/DelegationManager"
+	"github.com/ethereum/go-ethereum/common"
+	"github.com/ethereum/go-ethereum/params"
+
+	"github.com/espresso-avs/espresso/contracts/bindings"
+	"github.com/espresso-avs/espresso/internal/app/payer"
+)
+
+func TestSession(t *testing.T) {
+	t.Parallel()
+	chain := newChain(t)
+	current, released := newWorld(t, chain, false), newWorld(t, chain, true)
+	t.Run("Withdraw rejects what the contract cannot pay", func(t *testing.T) {
+		withdrawTooMuch(t, current)
+		withdrawTooMuch(t, released)
+	})
+	t.Run("the attesters of the Rollup contract are fixed", func(t *testing.T) {
+		if err := released.session(0).Activate(t.Context()); !errors.Is(err, errFixedAttesters) {
+			t.Error(err)
+		}
+	})
+	t.Run("Recover rejects a working bridge", func(t *testing.T) {
+		err := current.session(0).Recover(t.Context(), common.Address{}, Set{Attesters: []common.Address{{1}}})
+		if err == nil || !strings.Contains(err.Error(), "not stalled") {
+			t.Error(err)
+		}
+	})
+	t.Run("deposits and withdrawals need a quorum", func(t *testing.T) {
+		current.unstake(1)
+		current.unstake(2)
+		for _, w := range []*world{current, released} {
+			s := w.withdrawalSession()
+			for _, err := range []error{
+				s.Deposit(t.Context(), common.Address{7}, big.NewInt(params.GWei)),
+				s.Withdraw(t.Context(), common.Address{0x77}, big.NewInt(params.GWei)),
+			} {
+				if !errors.Is(err, errNoQuorum) {
+					t.Error(err)
+				}
+			}
+		}
+	})
+}
+
+// withdrawalSession returns a dry run in which Ethereum also plays the rollup. Its Outbox has no genesis, and
+// therefore takes chain 0 for Ethereum.
+func (w *world) withdrawalSession() *Session {
+	s := w.session(0)
+	_, tx, outbox, err := bindings.DeployOutbox(w.transactor(0), w.L1.Client())
+	w.mined(tx, err)
+	s.Bridge.Node, s.Bridge.Outbox, s.Bridge.Status.L1Chain = w.L1.Client(), outbox, 0
+	s.OnL1.Sender = nil
+	s.OnRollup = payer.Account{Chain: w.L1.Client(), Address: s.Signer.Address}
+	return s
+}
+
+func withdrawTooMuch(t *testing.T, w *world) {
+	s := w.withdrawalSession()
+	check := func(to common.Address, tenths int64, want string) {
+		t.Helper()
+		err := s.Withdraw(t.Context(), to, big.NewInt(tenths*(params.Ether/10)))
+		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+			t.Errorf("withdrawing %d tenths of an ETH returns %v, want %q", tenths, err, want)
+		}
+	}
+	user := common.Address{0x77}
+	check(user, 20, "")
+	check(user, 21, "holds 2 ETH")
+	check(w.Deployment.LightClient, 1, "rejects ETH")
+	for _, ether := range []int64{5, 1} { // the first of these can never be paid, so it reserves nothing
+		opts := w.transactor(0)
+		opts.Value = big.NewInt(ether * params.Ether)
+		w.mined(s.Bridge.Outbox.Send(opts, new(big.Int), user))
+	}
+	check(user, 10, "")
+	check(user, 11, "of which 1 ETH")
+}
+
+// unstake queues the withdrawal of an operator's whole stake.
+func (w *world) unstake(account int) {
+	manager, err := DelegationManager.NewDelegationManager(w.Deployment.DelegationManager, w.L1.Client())
+	ok(w.t, err)
+	opts := w.transactor(account)
+	strategies, shares, err := manager.GetDepositedShares(at(w.t.Context()), opts.From)
+	ok(w.t, err)
+	w.mined(manager.QueueWithdrawals(opts, []DelegationManager.IDelegationManagerTypesQueuedWithdrawalParams{
+		{Strategies: strategies, DepositShares: shares}}))
+}

@@ -1,0 +1,96 @@
+// Package payer simulates and sends the single contract calls of a command.
+package payer
+
+import (
+	"context"
+	"errors"
+
+	"github.com/ethereum/go-ethereum"
+	"github.com/ethereum/go-ethereum/accounts/abi/bind"
+	"github.com/ethereum/go-ethereum/common"
+	"github.com/ethereum/go-ethereum/common/hexutil"
+	"github.com/ethereum/go-ethereum/core/types"
+	"github.com/ethereum/go-ethereum/ethclient"
+
+	"github.com/espresso-avs/espresso/avs/poster"
+	"github.com/espresso-avs/espresso/avs/revert"
+)
+
+// Account is a command's account on one chain.
+type Account struct {
+	Chain   *ethclient.Client
+	Address common.Address
+	Sender  *poster.Sender // nil in a dry run
+}
+
+// Encoder calls one method of a contract binding with opts. The binding then only encodes the call.
+type Encoder func(opts *bind.TransactOpts) (*types.Transaction, error)
+
+// Call is a call that has passed simulation.
+type Call struct {
+	// Name identifies the call in the journal. A call without a name is not remembered once it has been mined.
+	Name  string         `json:"name"`
+	To    common.Address `json:"to"`
+	Value *hexutil.Big   `json:"value"`
+	Data  hexutil.Bytes  `json:"data"`
+	Gas   uint64         `json:"gas"`
+	// GasLimit is optional. Set it if other accounts' transactions can make the call much more expensive than Gas.
+	GasLimit uint64 `json:"-"`
+}
+
+// Plan is like Simulate, but if an interrupted run has already sent the call with this name, it returns that call.
+func (a Account) Plan(ctx context.Context, name string, encode Encoder) (Call, error) {
+	return poster.Plan(ctx, a.Sender, name, func() (Call, error) {
+		call, err := a.Simulate(ctx, encode)
+		call.Name = name
+		return call, err
+	})
+}
+
+// Simulate encodes a call and estimates its gas. It returns an error if the call reverts or the account lacks its
+// value.
+func (a Account) Simulate(ctx context.Context, encode Encoder) (Call, error) {
+	// With a nonce, a price and a gas limit, the binding makes no requests.
+	tx, err := encode(&bind.TransactOpts{
+		From:     a.Address,
+		Context:  ctx,
+		Nonce:    common.Big0,
+		GasPrice: common.Big0,
+		GasLimit: 1,
+		NoSend:   true,
+		Signer:   func(_ common.Address, tx *types.Transaction) (*types.Transaction, error) { return tx, nil },
+	})
+	if err != nil {
+		return Call{}, revert.Explain(err)
+	}
+	if tx.Value().Sign() > 0 {
+		if err := poster.CheckFunds(ctx, a.Chain, a.Address, []poster.Call{{Value: tx.Value()}}); err != nil {
+			return Call{}, err
+		}
+	}
+	call := Call{To: *tx.To(), Value: (*hexutil.Big)(tx.Value()), Data: tx.Data()}
+	call.Gas, err = a.Chain.EstimateGas(ctx,
+		ethereum.CallMsg{From: a.Address, To: &call.To, Value: tx.Value(), Data: call.Data})
+	return call, revert.Explain(err)
+}
+
+// Send executes a call at most once, and returns its receipt. onSend may be nil.
+func (a Account) Send(ctx context.Context, call Call, onSend func(*types.Transaction)) (*types.Receipt, error) {
+	receipts, err := a.Sender.Send(ctx, poster.Call{
+		ID:     call.Name,
+		To:     &call.To,
+		Value:  call.Value.ToInt(),
+		Data:   call.Data,
+		Gas:    call.GasLimit,
+		OnSend: onSend,
+	})
+	if err != nil {
+		return nil, err
+	}
+	return receipts[0], nil
+}
+
+// Fail ends the command's action with an error that a second run could not fix, so that the next run starts anew.
+func (a Account) Fail(ctx context.Context, err error) error {
+	return errors.Join(err, a.Sender.Finish(ctx))
+}
