@@ -10,7 +10,6 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/core"
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
-	"github.com/ethereum/go-ethereum/params"
 
 	"github.com/espresso-avs/espresso/internal/configfile"
 	"github.com/espresso-avs/espresso/rollup/derive"
@@ -18,7 +17,7 @@ import (
 
 // Limits of a version 2 genesis.
 const (
-	minGasLimit = params.MaxTxGas // every valid transaction fits into an empty block
+	minGasLimit = 40_000_000 // a block that is too full for a transaction is above the gas target
 	maxGasLimit = 1_000_000_000
 	maxDelay    = 1 << 32 // of deadline and silence, so that sums cannot overflow
 )
@@ -83,8 +82,8 @@ func (g *Genesis) checkVersion2(errs *configfile.Faults, start derive.Cursor) {
 	errs.Check(e.GasLimit >= minGasLimit && e.GasLimit <= maxGasLimit, "gasLimit: must be between %d and %d",
 		minGasLimit, maxGasLimit)
 	errs.Check(e.Number == 0 && e.GasUsed == 0, "number and gasUsed: must be 0")
-	errs.Check(start == derive.Cursor{Height: start.Height, L1: start.L1} && start.Height < 1<<40 && start.L1 < 1<<36,
-		"extraData: the height must be below 2^40, the L1 block below 2^36, and the last 16 bytes zero")
+	errs.Check(start == derive.Cursor{Height: start.Height, L1: start.L1} && start.Height < 1<<36 && start.L1 < 1<<36,
+		"extraData: the height and the L1 block must be below 2^36, and the last 16 bytes zero")
 	errs.Check(e.Mixhash == g.parametersHash(), "mixHash: does not match chainId and %s, so one of them was edited; "+
 		"restore the original file, or set mixHash to %s to define a different rollup", termsKeyV2, g.parametersHash())
 }

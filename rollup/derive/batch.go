@@ -13,7 +13,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// First bytes of what is no Ethereum transaction: none begins with them.
+// The first byte of a batch. A signed batch is only recognized on a rollup with submitters.
 const (
 	batchKind  = 0
 	signedKind = 1
@@ -21,11 +21,11 @@ const (
 
 // Batch is a list of transactions that the sequencer orders as one, so that they keep their order.
 type Batch struct {
-	Salt         uint64   // the sequencer orders the same bytes once; another salt makes other bytes
-	Transactions [][]byte // each as eth_sendRawTransaction takes it
+	Salt         uint64   // distinguishes a resubmission, because the sequencer drops duplicates
+	Transactions [][]byte // in the encoding of eth_sendRawTransaction
 }
 
-// Encode gives what to submit to the sequencer.
+// Encode returns the data to submit to the sequencer.
 func (b *Batch) Encode() ([]byte, error) {
 	raw, err := rlp.EncodeToBytes(b)
 	if err != nil {
@@ -36,11 +36,11 @@ func (b *Batch) Encode() ([]byte, error) {
 
 // signedBatch is a batch with the signature of a submitter that the genesis names.
 type signedBatch struct {
-	Batch     []byte // as Encode gives it
+	Batch     []byte // the result of Encode
 	Signature []byte
 }
 
-// Sign gives what a submitter hands to the sequencer where the genesis names who may (rule 5).
+// Sign returns the data to submit to the sequencer if the genesis lists submitters (rule 5).
 func (b *Batch) Sign(namespace types.NamespaceID, key *ecdsa.PrivateKey) ([]byte, error) {
 	batch, err := b.Encode()
 	if err != nil {
@@ -57,16 +57,17 @@ func (b *Batch) Sign(namespace types.NamespaceID, key *ecdsa.PrivateKey) ([]byte
 	return append([]byte{signedKind}, raw...), nil
 }
 
-// batchDigest keeps a batch from counting on another rollup of the same submitter, and from being anything else.
+// batchDigest returns the hash that a submitter signs. The signature is only valid for a batch in this namespace.
 func batchDigest(namespace types.NamespaceID, batch []byte) []byte {
 	return crypto.Keccak256([]byte("\x19Espresso rollup batch\n"),
 		binary.BigEndian.AppendUint64(nil, uint64(namespace)), batch)
 }
 
-// open gives the Ethereum transactions of a sequencer transaction, if whoever sent it may.
-func (r *Rules) open(namespace types.NamespaceID, data []byte) []*gethtypes.Transaction {
+// authorized returns the part of a sequencer transaction that counts for the rollup. If the rollup has submitters, that
+// is the batch that one of them signed, or nil.
+func (r *Rules) authorized(namespace types.NamespaceID, data []byte) []byte {
 	if len(r.Submitters) == 0 {
-		return Decode(data)
+		return data
 	}
 	var s signedBatch
 	if len(data) == 0 || data[0] != signedKind || rlp.DecodeBytes(data[1:], &s) != nil {
@@ -76,25 +77,25 @@ func (r *Rules) open(namespace types.NamespaceID, data []byte) []*gethtypes.Tran
 	if err != nil || !slices.Contains(r.Submitters, crypto.PubkeyToAddress(*key)) {
 		return nil
 	}
-	return Decode(s.Batch)
+	return s.Batch
 }
 
-// Decode gives the Ethereum transactions of a sequencer transaction. What is none is left out (rule 5).
+// Decode returns the Ethereum transactions in a sequencer transaction. It skips everything else (rule 5).
 func Decode(data []byte) []*gethtypes.Transaction {
-	list := [][]byte{data}
-	if len(data) > 0 && data[0] == batchKind {
-		var b Batch
-		if rlp.DecodeBytes(data[1:], &b) != nil {
-			return nil
-		}
-		list = b.Transactions
-	}
 	var out []*gethtypes.Transaction
-	for _, raw := range list {
-		tx := new(gethtypes.Transaction)
-		if tx.UnmarshalBinary(raw) == nil && tx.Type() != gethtypes.BlobTxType {
+	for raw := range entriesOf(data) {
+		if tx := decodeTransaction(raw); tx != nil {
 			out = append(out, tx)
 		}
 	}
 	return out
+}
+
+// decodeTransaction returns nil for a blob transaction and for data that is not a transaction.
+func decodeTransaction(raw []byte) *gethtypes.Transaction {
+	tx := new(gethtypes.Transaction)
+	if tx.UnmarshalBinary(raw) != nil || tx.Type() == gethtypes.BlobTxType {
+		return nil
+	}
+	return tx
 }

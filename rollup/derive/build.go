@@ -2,7 +2,6 @@ package derive
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"math/big"
 
@@ -16,10 +15,10 @@ import (
 	"github.com/ethereum/go-ethereum/params"
 )
 
-// room is kept free of the largest block that Ethereum's rules allow, for the header and deposits.
-const room = 1 << 20
+// reservedBytes is the part of the maximum block size that is reserved for the header and the deposits.
+const reservedBytes = 1 << 20
 
-// builder is a block in the making.
+// builder holds a block while its transactions are executed.
 type builder struct {
 	chain    *core.BlockChain
 	header   *gethtypes.Header
@@ -33,8 +32,8 @@ type builder struct {
 	size     uint64
 }
 
-// Build executes attributes on top of the chain's newest block and gives the block to insert. It needs the rules of
-// Osaka, and changes nothing. A rollup with partners is built by BuildTogether.
+// Build executes attributes on top of the chain's newest block and returns the block to insert. It does not modify
+// the chain, which must use the Osaka rules. For a rollup with partners, use BuildTogether.
 func Build(ctx context.Context, chain *core.BlockChain, a *Attributes) (*gethtypes.Block, error) {
 	blocks, err := BuildTogether(ctx, []Side{{chain, a}})
 	if err != nil {
@@ -43,7 +42,7 @@ func Build(ctx context.Context, chain *core.BlockChain, a *Attributes) (*gethtyp
 	return blocks[0], nil
 }
 
-// execute does all but what comes from partners. The caller releases the builder's EVM.
+// execute runs everything except the transfers from partners. The caller must release the builder's EVM.
 func execute(ctx context.Context, chain *core.BlockChain, a *Attributes) (*builder, error) {
 	parent := chain.CurrentBlock()
 	b, err := newBuilder(chain, parent, a)
@@ -51,31 +50,40 @@ func execute(ctx context.Context, chain *core.BlockChain, a *Attributes) (*build
 		return nil, err
 	}
 	core.PreExecution(ctx, b.header.ParentBeaconRoot, parent, chain.Config(), b.evm, b.header.Number, b.header.Time)
-	b.header.Extra = b.takeEntries(ctx, a).Extra()
-	b.takeTransactions(ctx, a.Transactions)
+	var at Cursor
+	if a.Cursor.Version < Version2 {
+		at = b.fillV1(ctx, a)
+	} else if at, err = b.fillV2(ctx, a); err != nil {
+		b.evm.Release()
+		return nil, err
+	}
+	b.header.Extra = at.Extra()
 	return b, nil
 }
 
-// newBuilder makes the header (rule 2).
+// newBuilder creates the header (rule 2).
 func newBuilder(chain *core.BlockChain, parent *gethtypes.Header, a *Attributes) (*builder, error) {
 	config, blobs := chain.Config(), eip4844.CalcExcessBlobGas(chain.Config(), parent, a.Time)
 	h := &gethtypes.Header{ParentHash: parent.Hash(), Number: new(big.Int).Add(parent.Number, common.Big1),
 		Time: a.Time, MixDigest: a.Random, ParentBeaconRoot: &a.L1Hash, Difficulty: common.Big0,
 		Coinbase: parent.Coinbase, GasLimit: parent.GasLimit, BaseFee: eip1559.CalcBaseFee(config, parent),
 		BlobGasUsed: new(uint64), ExcessBlobGas: &blobs}
+	if a.Cursor.Version >= Version2 {
+		h.Coinbase = a.feeRecipient
+	}
 	db, err := chain.StateAt(parent.Root, parent.Number, parent.Time)
 	if err != nil {
 		return nil, fmt.Errorf("open the state of block %d: %w", parent.Number, err)
 	}
-	return &builder{chain: chain, header: h, state: db, gas: core.NewGasPool(h.GasLimit), size: room,
+	return &builder{chain: chain, header: h, state: db, gas: core.NewGasPool(h.GasLimit), size: reservedBytes,
 		evm:    vm.NewEVM(core.NewEVMBlockContext(h, chain, nil), db, config, vm.Config{}),
 		signer: gethtypes.MakeSigner(config, h.Number, h.Time),
 		body:   gethtypes.Body{Withdrawals: gethtypes.Withdrawals{}}}, nil
 }
 
-// apply executes a transaction, or leaves everything as it was.
+// apply executes a transaction. If it returns an error, the block is unchanged.
 func (b *builder) apply(ctx context.Context, tx *gethtypes.Transaction) error {
-	if b.size+tx.Size() > params.MaxBlockSize {
+	if !b.hasSpace(tx) {
 		return core.ErrGasLimitReached
 	}
 	before, gas := b.state.Snapshot(), b.gas.Snapshot()
@@ -91,65 +99,21 @@ func (b *builder) apply(ctx context.Context, tx *gethtypes.Transaction) error {
 	return nil
 }
 
-// takeEntries does the inbox's entries (rule 3) and gives where the block ends.
-func (b *builder) takeEntries(ctx context.Context, a *Attributes) Cursor {
-	at := a.Cursor
-	for i := range a.Entries {
-		e := &a.Entries[i]
-		full := len(b.body.Withdrawals) == MaxDeposits
-		if e.Transaction != nil && errors.Is(b.apply(ctx, e.Transaction), core.ErrGasLimitReached) {
-			full = full || len(b.body.Transactions) > 0 // alone in a block it is too large for any
-		}
-		if full {
-			at.L1 = e.L1 - 1
-			return at
-		}
-		if e.AmountGwei > 0 {
-			b.body.Withdrawals = append(b.body.Withdrawals, e.deposit())
-		}
-		at.Entry = e.Number + 1
-	}
-	return at
+// hasSpace reports whether the transaction's bytes fit into the block.
+func (b *builder) hasSpace(tx *gethtypes.Transaction) bool {
+	return b.size+tx.Size() <= params.MaxBlockSize
 }
 
-// place is where a transaction belongs in its account's order.
-type place struct {
+// cannotPay reports whether a transaction is invalid because of its gas limit or fee cap. This is much cheaper than
+// recovering its sender.
+func (b *builder) cannotPay(tx *gethtypes.Transaction) bool {
+	return tx.Gas() < params.TxGas || tx.GasFeeCapIntCmp(b.header.BaseFee) < 0
+}
+
+// position is the place of a transaction in the order of its account.
+type position struct {
 	from  common.Address
 	nonce uint64
-}
-
-// takeTransactions does what was sequenced (rule 4).
-func (b *builder) takeTransactions(ctx context.Context, txs []*gethtypes.Transaction) {
-	core.SenderCacher().Recover(b.signer, txs)
-	early := map[place]*gethtypes.Transaction{}
-	for _, tx := range txs {
-		if b.gas.Available(false) < params.TxGas {
-			return
-		}
-		for tx != nil {
-			tx = b.takeOne(ctx, tx, early)
-		}
-	}
-}
-
-// takeOne executes a transaction and gives the one that waited for it.
-func (b *builder) takeOne(ctx context.Context, tx *gethtypes.Transaction,
-	early map[place]*gethtypes.Transaction) *gethtypes.Transaction {
-	from, err := gethtypes.Sender(b.signer, tx)
-	if err != nil {
-		return nil
-	}
-	at := place{from, tx.Nonce()}
-	switch err := b.apply(ctx, tx); {
-	case err == nil:
-		at.nonce++
-		next := early[at]
-		delete(early, at)
-		return next
-	case errors.Is(err, core.ErrNonceTooHigh) && early[at] == nil:
-		early[at] = tx
-	}
-	return nil
 }
 
 func (b *builder) finish(ctx context.Context) (*gethtypes.Block, error) {
@@ -157,12 +121,12 @@ func (b *builder) finish(ctx context.Context) (*gethtypes.Block, error) {
 	requests, _, err := core.PostExecution(ctx, b.chain.Config(), b.header.Number, b.header.Time, b.logs,
 		b.body.Withdrawals, b.evm, uint32(len(b.body.Transactions)+1))
 	if err != nil {
-		return nil, fmt.Errorf("end block %d: %w", b.header.Number, err)
+		return nil, fmt.Errorf("finish block %d: %w", b.header.Number, err)
 	}
 	hash := gethtypes.CalcRequestsHash(requests)
 	b.header.RequestsHash = &hash
 	block := core.AssembleBlock(b.chain, b.header, b.state, &b.body, b.receipts, nil)
-	if err := b.state.Error(); err != nil { // a broken database must not look like an invalid transaction
+	if err := b.state.Error(); err != nil { // a database error must not look like an invalid transaction
 		return nil, fmt.Errorf("execute block %d: %w", b.header.Number, err)
 	}
 	return block, nil

@@ -2,6 +2,7 @@ package derive
 
 import (
 	"encoding/binary"
+	"errors"
 	"fmt"
 
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
@@ -9,32 +10,79 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// cursorSize is all that extraData may have.
+// cursorSize is the most that go-ethereum allows in extraData.
 const cursorSize = 32
 
-// Cursor is where a rollup block ends in the chains that it is made of.
+// Cursor is the position of a rollup block in the sequencer's chain, in Ethereum and in the inbox. Because it is part
+// of the block, a node's progress cannot disagree with its chain.
 type Cursor struct {
-	Height types.Height // the last sequencer block
-	L1     uint64       // the last L1 block whose entries are done
-	Entry  uint64       // the inbox's next one
-	Silent uint64       // the L1 block that made this one while the sequencer was silent, or zero
+	Height types.Height // the sequencer block that closed the last block
+	L1     uint64       // the last L1 block whose inbox entries are all done
+	Entry  uint64       // the first inbox entry that is not done
+	Silent uint64       // the L1 block that produced this block during a sequencer outage, or zero
+
+	// Version is Version2 if the fields below are in use. It is zero in version 1 and in every genesis block.
+	Version uint64
+	// Done is the end of the last group whose transactions have all been tried. It is below Height during a backlog.
+	Done types.Height
+	// Replay is the number of further blocks that may replay the backlog of an outage.
+	Replay uint64
+	// Credited is the number of inbox entries, starting with Entry, whose deposits have already been credited.
+	Credited uint64
 }
 
-// Extra is the cursor as extraData.
+// cursorField is a big-endian number in extraData.
+type cursorField struct {
+	value *uint64
+	bytes int
+}
+
+// layout returns the fields in the order of extraData. In version 1, the first byte is the top of the height and is
+// therefore zero.
+func (c *Cursor) layout() []cursorField {
+	height := (*uint64)(&c.Height)
+	if c.Version != Version2 {
+		return []cursorField{{height, 8}, {&c.L1, 8}, {&c.Entry, 8}, {&c.Silent, 8}}
+	}
+	return []cursorField{{&c.Version, 1}, {height, 5}, {&c.L1, 5}, {&c.Entry, 5}, {&c.Silent, 5},
+		{(*uint64)(&c.Done), 5}, {&c.Replay, 4}, {&c.Credited, 2}}
+}
+
+// Extra encodes the cursor as extraData.
 func (c Cursor) Extra() []byte {
 	out := make([]byte, 0, cursorSize)
-	for _, v := range [...]uint64{uint64(c.Height), c.L1, c.Entry, c.Silent} {
-		out = binary.BigEndian.AppendUint64(out, v)
+	for _, f := range c.layout() {
+		out = append(out, binary.BigEndian.AppendUint64(nil, *f.value)[8-f.bytes:]...)
 	}
 	return out
 }
 
-// CursorOf reads the cursor of a rollup block.
+// CursorOf decodes the cursor of a rollup block. It returns an error if the header is nil or has no cursor.
 func CursorOf(h *gethtypes.Header) (Cursor, error) {
-	if len(h.Extra) != cursorSize {
-		return Cursor{}, fmt.Errorf("block %d has %d bytes of extraData instead of a cursor's %d: it is no block of "+
-			"this kind of rollup", h.Number, len(h.Extra), cursorSize)
+	if h == nil {
+		return Cursor{}, errors.New("a rollup block is missing")
 	}
-	return Cursor{types.Height(binary.BigEndian.Uint64(h.Extra)), binary.BigEndian.Uint64(h.Extra[8:]),
-		binary.BigEndian.Uint64(h.Extra[16:]), binary.BigEndian.Uint64(h.Extra[24:])}, nil
+	if len(h.Extra) != cursorSize {
+		return Cursor{}, fmt.Errorf("block %d is not a block of this kind of rollup: its extraData has %d bytes "+
+			"instead of %d", h.Number, len(h.Extra), cursorSize)
+	}
+	var c Cursor
+	if h.Extra[0] == Version2 {
+		c.Version = Version2
+	}
+	rest := h.Extra
+	for _, f := range c.layout() {
+		var word [8]byte
+		copy(word[8-f.bytes:], rest)
+		*f.value, rest = binary.BigEndian.Uint64(word[:]), rest[f.bytes:]
+	}
+	return c, nil
+}
+
+// done returns Done, or its equivalent in version 1 and in a genesis block.
+func (c Cursor) done() types.Height {
+	if c.Version != Version2 {
+		return c.Height
+	}
+	return c.Done
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/ecdsa"
 	"math/big"
+	"slices"
 	"testing"
 
 	"github.com/ethereum/go-ethereum/common"
@@ -39,16 +40,17 @@ func rules() *params.ChainConfig {
 
 var testRules = derive.Rules{Deadline: 60, Silence: 20}
 
-// rollup is a node: a chain and what derives it.
+// rollup is a chain with its pipeline.
 type rollup struct {
-	t     *testing.T
+	t     testing.TB
 	chain *core.BlockChain
 	next  *derive.Pipeline
 	inbox derive.Inbox
+	rules derive.Rules
 }
 
-// newRollup is a rollup on which accounts 1 and 2 have an ether each.
-func newRollup(t *testing.T, gasLimit uint64, inbox derive.Inbox) *rollup {
+// newRollup returns a version 1 rollup on which accounts 1 and 2 have 1 ETH each.
+func newRollup(t testing.TB, gasLimit uint64, inbox derive.Inbox) *rollup {
 	t.Helper()
 	genesis := &core.Genesis{Config: rules(), GasLimit: gasLimit, Difficulty: common.Big0, BaseFee: big.NewInt(1e9),
 		ExtraData: derive.Cursor{}.Extra(), Alloc: core.SystemContractAllocs()}
@@ -61,10 +63,10 @@ func newRollup(t *testing.T, gasLimit uint64, inbox derive.Inbox) *rollup {
 		t.Fatal(err)
 	}
 	t.Cleanup(chain.Stop)
-	return &rollup{t, chain, derive.New(testRules, chain, inbox), inbox}
+	return &rollup{t, chain, derive.New(testRules, chain, inbox), inbox, testRules}
 }
 
-// take derives from a sequencer block, and inserts what comes of it.
+// take passes a sequencer block to the pipeline, and inserts the resulting block.
 func (r *rollup) take(b *client.Namespace) {
 	r.t.Helper()
 	a, err := r.next.Next(r.t.Context(), b)
@@ -83,10 +85,10 @@ func (r *rollup) take(b *client.Namespace) {
 	}
 }
 
-// restart forgets everything but the chain, and reads the stream again from where it must.
+// restart creates a new pipeline, and passes it the blocks that it needs up to a height.
 func (r *rollup) restart(stream []*client.Namespace, upTo types.Height) {
 	r.t.Helper()
-	r.next = derive.New(testRules, r.chain, r.inbox)
+	r.next = derive.New(r.rules, r.chain, r.inbox)
 	first, err := r.next.First()
 	if err != nil {
 		r.t.Fatal(err)
@@ -115,7 +117,7 @@ func (r *rollup) balance(a common.Address) uint64 {
 	return state.GetBalance(a).Uint64()
 }
 
-// receiver is an address that is no precompiled contract.
+// receiver returns an address that is not a precompiled contract.
 func receiver(i byte) *common.Address { return &common.Address{0: 0xee, 19: i} }
 
 // transfer sends a wei to a receiver.
@@ -134,7 +136,7 @@ func transfer(t *testing.T, from *ecdsa.PrivateKey, nonce uint64, to byte) []byt
 	return raw
 }
 
-// sequenced is a sequencer block at a time.
+// sequenced returns a sequencer block with a timestamp.
 func sequenced(height, ms uint64, txs ...[]byte) *client.Namespace {
 	b := &client.Namespace{Height: types.Height(height), Block: types.Keccak([]byte{byte(height)}), TimestampMs: ms}
 	for _, tx := range txs {
@@ -143,7 +145,7 @@ func sequenced(height, ms uint64, txs ...[]byte) *client.Namespace {
 	return b
 }
 
-func TestEachNewSecondMakesOneBlockEmptyOrNot(t *testing.T) {
+func TestPipelineClosesOneBlockPerSecond(t *testing.T) {
 	r := newRollup(t, 30_000_000, derive.NoInbox)
 	for h, ms := range []uint64{10_000, 10_400, 10_999, 11_000, 14_700, 14_900} {
 		r.take(sequenced(uint64(h+1), ms))
@@ -152,7 +154,7 @@ func TestEachNewSecondMakesOneBlockEmptyOrNot(t *testing.T) {
 	for n := range r.chain.CurrentBlock().Number.Uint64() {
 		times = append(times, r.chain.GetHeaderByNumber(n+1).Time)
 	}
-	if want := []uint64{10, 11, 14}; !equal(times, want) {
+	if want := []uint64{10, 11, 14}; !slices.Equal(times, want) {
 		t.Fatalf("blocks at seconds %v, want %v", times, want)
 	}
 	if got := r.chain.CurrentBlock().MixDigest; got != common.Hash(types.Keccak([]byte{5})) {
@@ -160,32 +162,20 @@ func TestEachNewSecondMakesOneBlockEmptyOrNot(t *testing.T) {
 	}
 }
 
-func equal(a, b []uint64) bool {
-	if len(a) != len(b) {
-		return false
-	}
-	for i := range a {
-		if a[i] != b[i] {
-			return false
-		}
-	}
-	return true
-}
-
-func TestWhatCameBeforeItsPredecessorIsExecutedRightAfterIt(t *testing.T) {
+func TestBuildExecutesAnEarlyTransactionAfterItsPredecessor(t *testing.T) {
 	r, one, two := newRollup(t, 30_000_000, derive.NoInbox), account(1), account(2)
 	r.take(sequenced(1, 10_000, transfer(t, one, 2, 9), transfer(t, one, 1, 9), transfer(t, two, 0, 9)))
-	if got := r.transactionsOf(1); !equal(got, []uint64{0}) {
-		t.Fatalf("block 1 has nonces %v; only the other account's transaction had its turn", got)
+	if got := r.transactionsOf(1); !slices.Equal(got, []uint64{0}) {
+		t.Fatalf("block 1 has nonces %v, want only the other account's transaction", got)
 	}
 	r.take(sequenced(2, 11_000, transfer(t, one, 0, 9), transfer(t, two, 1, 9)))
 	block := r.chain.GetBlockByNumber(2)
-	if got := r.transactionsOf(2); !equal(got, []uint64{0, 1, 2, 1}) {
+	if got := r.transactionsOf(2); !slices.Equal(got, []uint64{0, 1, 2, 1}) {
 		t.Fatalf("block 2 has nonces %v, want 0 1 2 of one account, then 1 of the other: %v", got, block.Hash())
 	}
 }
 
-func TestWhatEthereumRefusesIsLeftOut(t *testing.T) {
+func TestBuildSkipsInvalidTransactions(t *testing.T) {
 	r, one := newRollup(t, 30_000_000, derive.NoInbox), account(1)
 	good := transfer(t, one, 0, 9)
 	batch, err := (&derive.Batch{Salt: 7, Transactions: [][]byte{{1, 2, 3}, good, transfer(t, one, 1, 9)}}).Encode()
@@ -194,29 +184,28 @@ func TestWhatEthereumRefusesIsLeftOut(t *testing.T) {
 	}
 	r.take(sequenced(1, 10_000, nil, []byte{0}, []byte{0, 0xff}, []byte("hello"), transfer(t, account(3), 0, 9), batch,
 		good))
-	if got := r.transactionsOf(1); !equal(got, []uint64{0, 1}) {
+	if got := r.transactionsOf(1); !slices.Equal(got, []uint64{0, 1}) {
 		t.Fatalf("nonces %v, want 0 and 1 once", got)
 	}
 }
 
-// A full block leaves what follows to the next ones, for as many of them as the rules say.
-func TestWhatFindsNoRoomWaitsForPatienceBlocks(t *testing.T) {
+func TestVersion1DropsTransactionsAfterTheRetryWindow(t *testing.T) {
 	r, one := newRollup(t, 2*params.TxGas, derive.NoInbox), account(1)
 	var txs [][]byte
-	for nonce := range uint64(2*derive.Patience + 3) {
+	for nonce := range uint64(2*derive.RetryWindow + 3) {
 		txs = append(txs, transfer(t, one, nonce, 9))
 	}
 	r.take(sequenced(1, 10_000, txs...))
-	for h := uint64(2); h <= derive.Patience+3; h++ {
+	for h := uint64(2); h <= derive.RetryWindow+3; h++ {
 		r.take(sequenced(h, 9_000+1_000*h))
 	}
-	if got := r.balance(*receiver(9)); got != 2*derive.Patience {
-		t.Fatalf("%d transfers were executed, want %d: two a block, in %d blocks", got, 2*derive.Patience,
-			derive.Patience)
+	if got := r.balance(*receiver(9)); got != 2*derive.RetryWindow {
+		t.Fatalf("%d transfers were executed, want %d: two a block, in %d blocks", got, 2*derive.RetryWindow,
+			derive.RetryWindow)
 	}
 }
 
-// entries is an inbox with an entry per L1 block from 101 on, which is as many seconds old.
+// entries returns an inbox with one entry per L1 block, starting with 101. A block's time equals its number.
 func entries(list ...derive.Entry) derive.Inbox {
 	return func(_ context.Context, due derive.Due) (out []derive.Entry, err error) {
 		for i, e := range list {
@@ -229,7 +218,7 @@ func entries(list ...derive.Entry) derive.Inbox {
 	}
 }
 
-func TestEntriesOfTheInboxComeFirstAndOnce(t *testing.T) {
+func TestBuildExecutesInboxEntriesFirstAndOnce(t *testing.T) {
 	forced := derive.Decode(transfer(t, account(2), 0, 8))[0]
 	r := newRollup(t, 30_000_000, entries(derive.Entry{To: *receiver(7), AmountGwei: 5},
 		derive.Entry{}, derive.Entry{Transaction: forced}, derive.Entry{To: *receiver(7), AmountGwei: 1}))
@@ -250,19 +239,23 @@ func TestEntriesOfTheInboxComeFirstAndOnce(t *testing.T) {
 	}
 }
 
-// Two nodes, one of which starts again after every block: what waits and what is half done must not live in memory
-// only.
-func TestARestartAnywhereChangesNothing(t *testing.T) {
+// One of two nodes restarts after every sequencer block, so pending transactions and entries cannot depend on memory.
+func TestPipelineDerivesTheSameBlocksAfterEveryRestart(t *testing.T) {
+	forBothVersions(t, testRestarts)
+}
+
+func testRestarts(t *testing.T, newRollup constructor) {
 	var list []derive.Entry
 	for i := range 12 {
 		list = append(list, derive.Entry{Transaction: derive.Decode(transfer(t, account(2), uint64(i), 8))[0]})
 	}
-	const blocks = 40
-	steady, shaken := newRollup(t, 3*params.TxGas, entries(list...)), newRollup(t, 3*params.TxGas, entries(list...))
+	const blocks = 50
+	steady := newRollup(t, 3*params.TxGas, entries(list...))
+	restarted := newRollup(t, 3*params.TxGas, entries(list...))
 	var stream []*client.Namespace
 	for h := uint64(1); h <= blocks; h++ {
 		b := sequenced(h, 10_000+300*h)
-		if h <= 20 { // each second one first
+		if h <= 20 { // swap each pair of nonces
 			b = sequenced(h, 10_000+300*h, transfer(t, account(1), (h-1)^1, 9))
 		}
 		b.L1.Number = 100 + h/2
@@ -270,9 +263,9 @@ func TestARestartAnywhereChangesNothing(t *testing.T) {
 	}
 	for _, b := range stream {
 		steady.take(b)
-		shaken.restart(stream, b.Height)
+		restarted.restart(stream, b.Height)
 	}
-	if a, b := steady.chain.CurrentBlock(), shaken.chain.CurrentBlock(); a.Hash() != b.Hash() {
+	if a, b := steady.chain.CurrentBlock(), restarted.chain.CurrentBlock(); a.Hash() != b.Hash() {
 		t.Fatalf("blocks %d %s and %d %s", a.Number, a.Root, b.Number, b.Root)
 	}
 	if got := steady.balance(*receiver(9)) + steady.balance(*receiver(8)); got != 32 {
@@ -280,11 +273,11 @@ func TestARestartAnywhereChangesNothing(t *testing.T) {
 	}
 }
 
-// Leaders name an old L1 block for ever: after the deadline the entries are taken all the same.
-func TestNobodyCanHoldEntriesBack(t *testing.T) {
+// The sequencer keeps referring to an old L1 block.
+func TestPipelineIncludesEntriesAfterTheDeadline(t *testing.T) {
 	r := newRollup(t, 30_000_000, entries(derive.Entry{To: *receiver(7), AmountGwei: 1},
 		derive.Entry{To: *receiver(7), AmountGwei: 1}))
-	for h, want := range []uint64{0, 1, 2, 2} { // seconds 160 to 163; the entries are of 101 and 102
+	for h, want := range []uint64{0, 1, 2, 2} { // seconds 160 to 163; the entries are from 101 and 102
 		b := sequenced(uint64(h+1), 160_000+1_000*uint64(h))
 		b.L1.Number = 50
 		r.take(b)

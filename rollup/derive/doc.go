@@ -1,36 +1,55 @@
-// Package derive makes Ethereum blocks out of a namespace of the sequencer and out of Ethereum. Every node that reads
-// the same two chains gets the same blocks; nodes need not know each other. These are all the rules.
+// Package derive computes the blocks of an EVM rollup from a namespace of the sequencer and from Ethereum (L1). Nodes
+// that read the same two chains derive the same blocks, without talking to each other.
 //
-//  1. The first sequencer block of a later second than the newest rollup block's timestamp closes a rollup block, empty
-//     or not. That second is the new block's timestamp. Seconds without a sequencer block have none.
-//  2. Number, parent, base fee and blob fee follow from the parent as on Ethereum; gas limit and fee recipient are the
-//     genesis block's. PREVRANDAO is the hash of the closing sequencer block: its leader can try many, unlike with
-//     client.Randomness. parentBeaconBlockRoot is the hash of the L1 block which that one names as final, so contracts
-//     read it by EIP-4788.
-//  3. First come the entries of the inbox on L1 that are not done, by number: from L1 blocks up to the named one, and,
-//     if that one is old, all that are older than Rules.Deadline. So no leader can hold them back. Deposits are
-//     withdrawals as Ethereum's own blocks have them. An entry for which gas, bytes or MaxDeposits leave no room waits
-//     for the next block, and all behind it with it.
-//  4. Then come the namespace's transactions in the sequencer's order, from the closing block back to where the block
-//     Patience before this one ended. What Ethereum would refuse at its place is left out and stands in the way of
-//     nothing; it is tried again as long as it is in this range. A transaction that came before its predecessor of the
-//     same account is executed right after it.
-//  5. A sequencer transaction is one Ethereum transaction, encoded as eth_sendRawTransaction takes it, or a Batch of
-//     them. Everything else, and what carries blobs, counts for nothing: anybody may write into a namespace. Where the
-//     genesis names submitters, only batches that one of them signed count: a flood of others' costs a signature each.
-//  6. extraData is the Cursor: the last sequencer height, the last L1 block, the next entry of the inbox, and rule 7's
-//     L1 block. With it a node goes on after a restart, and the genesis block's says where a rollup begins.
-//  7. When the sequencer's last checkpoint on Ethereum is older than Rules.Silence L1 blocks, each further final L1
-//     block makes a rollup block from the inbox alone, with its own time or the parent's next second. The first of them
-//     stands on the last rollup block of sequencer blocks up to that checkpoint: what a node derived beyond it is taken
-//     back. The next checkpoint ends this, and the sequencer's blocks behind the old one follow by rules 1 to 6.
-//  8. Partners are rollups that name each other in their genesis and begin at the same place, so that the same
-//     sequencer blocks close their blocks. Ether that a block's transactions send to a partner through the Outbox is
-//     given out at the end of the partner's block of the same number, as a withdrawal with the sender's chain id as
-//     validator. Only who executes a rollup knows that the ether was there: a node derives its partners as well, block
-//     by block.
+// The genesis selects one of two versions of the rules. Version 1 belongs to rollups that release 0.2.0 created, and
+// its results must never change. docs/derivation.md explains both. These are the rules of version 2:
 //
-// A Pipeline applies rules 1, 3, 5, 6 and 7 and needs no EVM. Build executes its Attributes with go-ethereum, and
+//  1. A boundary is a sequencer block whose timestamp is in a later second than that of the previous boundary. The
+//     rollup's starting height counts as a boundary at second 0. A group consists of the sequencer blocks after one
+//     boundary, up to and including the next. A boundary that is later than the newest rollup block opens a rollup
+//     block, and the next boundary closes it. The opening block alone determines the timestamp, PREVRANDAO and the
+//     inbox entries, so they are fixed before any transaction of the group is ordered.
+//  2. The timestamp is the opening block's second, and PREVRANDAO is its hash. parentBeaconBlockRoot is the hash of
+//     the finalized L1 block that it refers to. The base fee follows EIP-1559, and the gas limit is that of the
+//     genesis. Rules.FeeRecipient receives the priority fees. It also receives the base fees, rounded down to gwei, as
+//     a withdrawal whose validator index is the rollup's chain id.
+//  3. Inbox entries come first, in order. An entry is due if it is in the L1 block that the opening block refers to or
+//     an earlier one, or if it is at least Rules.Deadline seconds old. A block takes the first MaxSignatures due
+//     entries that are not done. It credits their deposits at its end, as withdrawals. If a forced transaction does
+//     not fit, or follows a deposit that this block credits, it and all later forced transactions wait for the next
+//     block. An invalid forced transaction is dropped.
+//  4. The sequenced transactions follow, group by group. A block first retries the groups that the previous
+//     RetryWindow-1 blocks completed. It then takes the groups that are not complete, up to the closing block, while
+//     they total at most 1,024 groups and twice the limits of rule 5. An invalid transaction is skipped. If its nonce
+//     is too high, it runs directly after its predecessor. If a transaction does not fit, the block ends, and the next
+//     block continues with the same group. A transaction that does not fit into an empty block is invalid.
+//  5. A sequencer transaction is an Ethereum transaction in the encoding of eth_sendRawTransaction, or a Batch of
+//     them. Anything else is ignored, as are blob transactions and entries shorter than 64 bytes. If there are
+//     Rules.Submitters, only batches that one of them signed count. A group is read up to MaxSignatures entries and
+//     signed batches, valid or not. A sequencer transaction that would take it beyond MaxGroupBytes is ignored.
+//  6. extraData holds the Cursor, which is all the state that derivation needs in addition to the two chains.
+//  7. If Ethereum has accepted no checkpoint for more than Rules.Silence L1 blocks, the sequencer has an outage. Each
+//     further finalized L1 block then produces a rollup block from the inbox alone. Its timestamp is that of the L1
+//     block, or the parent's plus one if that is later. The first such block follows the last rollup block whose
+//     closing block the last checkpoint covers, and any later blocks are rolled back. The next checkpoint ends the
+//     outage. The groups that were incomplete or being retried, and all later ones, then form a backlog. While blocks
+//     replay the backlog, sequenced transactions only fill them up to the gas target, so that the base fee does not
+//     rise. The replay ends when no backlog remains, or after two blocks for each group of the initial backlog.
+//  8. Partners are rollups that list each other in their genesis and start at the same place, so their blocks have the
+//     same numbers and timestamps. ETH that a block sends to a partner through the Outbox is credited at the end of
+//     the partner's block with the same number, as a withdrawal whose validator index is the sender's chain id. A node
+//     therefore derives the blocks of its partners too.
+//
+// Version 1 differs as follows:
+//
+//   - Rules 1 to 3 use the closing block instead of the opening block. It is the first sequencer block in a later
+//     second than the newest rollup block.
+//   - Priority fees go to the coinbase of the genesis block, and base fees are burned.
+//   - A block takes up to MaxDeposits deposits. A forced transaction cannot spend a deposit of the same block.
+//   - A block tries all transactions that were sequenced after the block RetryWindow blocks before it. It skips those
+//     that do not fit. There is no backlog, and there are no limits in rule 5.
+//
+// A Pipeline turns sequencer blocks into Attributes and needs no EVM. Build executes them with go-ethereum, and
 // BuildTogether executes those of partners. No other execution client has been tested. op-geth cannot be used, because
-// it needs extraData for itself and rejects withdrawals. A Pipeline is not safe for concurrent use.
+// it needs extraData for itself and rejects withdrawals.
 package derive

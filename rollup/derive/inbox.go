@@ -7,30 +7,30 @@ import (
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
 )
 
-// Entry is what Ethereum holds for the rollup: a deposit or a transaction that nobody can leave out.
+// Entry is an entry of the inbox on Ethereum: a deposit, or a forced transaction that the sequencer cannot censor.
 type Entry struct {
 	Number      uint64
-	L1          uint64 // the block that it stands in
+	L1          uint64 // the L1 block that contains it
 	Seconds     uint64 // that block's time
 	To          common.Address
 	AmountGwei  uint64                 // zero: no deposit
-	Transaction *gethtypes.Transaction // nil: none, or bytes that are none
+	Transaction *gethtypes.Transaction // nil: no transaction, or invalid bytes
 }
 
-// Due says which entries a rollup block takes: those that stand in L1 blocks behind After, and there up to Last or not
-// later than Seconds.
+// Due selects the inbox entries for a rollup block. An entry is due if its L1 block is after After, and either the
+// number of that block is at most Last or its time is at most Seconds.
 type Due struct{ After, Last, Seconds uint64 }
 
-// Has tells whether an entry is among them.
+// Has reports whether an entry is due.
 func (d Due) Has(e *Entry) bool { return e.L1 > d.After && (e.L1 <= d.Last || e.Seconds <= d.Seconds) }
 
-// Inbox gives the entries that are due, by number. It waits until all L1 blocks in question are final.
+// Inbox returns the entries that are due, in order. It must wait or fail until all their L1 blocks are finalized.
 type Inbox func(context.Context, Due) ([]Entry, error)
 
-// NoInbox is for a rollup that takes nothing from Ethereum.
+// NoInbox is the Inbox of a rollup without a contract on Ethereum.
 func NoInbox(context.Context, Due) ([]Entry, error) { return nil, nil }
 
-// deposit mints ether. Its index is the entry's number.
+// deposit returns the withdrawal that credits the entry's ETH. Its index is the entry's number.
 func (e *Entry) deposit() *gethtypes.Withdrawal {
 	return &gethtypes.Withdrawal{Index: e.Number, Address: e.To, Amount: e.AmountGwei}
 }

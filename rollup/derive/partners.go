@@ -12,22 +12,22 @@ import (
 	"github.com/ethereum/go-ethereum/crypto"
 )
 
-// Outbox is where a genesis has the contract through which ether leaves the rollup. Rollup.sol knows it.
+// Outbox is the address of the contract through which ETH leaves the rollup. The bridge contract uses it too.
 var Outbox = common.HexToAddress("0x4500000000000000000000000000000000000001")
 
 var sentTopic = crypto.Keccak256Hash([]byte("Sent(uint256,uint256,address,uint64)"))
 
-// Side is a rollup and what its next block is made of.
+// Side is a rollup and the attributes of its next block.
 type Side struct {
 	Chain      *core.BlockChain
 	Attributes *Attributes
 }
 
-// ErrApart should be impossible: partners begin together, and every block is made for all of them.
-var ErrApart = errors.New("partners have different blocks: remove the data directory, and the node derives them again")
+// ErrApart reports that the chains of partners are at different blocks, which indicates damaged data.
+var ErrApart = errors.New("partners have different blocks: derive them again in a new data directory")
 
-// BuildTogether executes the next blocks of partners, and gives to each what the others send it (rule 8). What is sent
-// is known once all transactions are executed, and arrives behind them: so no side waits for another.
+// BuildTogether executes the next blocks of partners, and credits the ETH that they send to each other (rule 8). The
+// credits come after all transactions, so no block's execution depends on another.
 func BuildTogether(ctx context.Context, sides []Side) ([]*gethtypes.Block, error) {
 	builders := make([]*builder, len(sides))
 	var moved []move
@@ -58,7 +58,7 @@ func BuildTogether(ctx context.Context, sides []Side) ([]*gethtypes.Block, error
 	return blocks, nil
 }
 
-// move is ether that left a rollup.
+// move is a transfer of ETH through the Outbox.
 type move struct {
 	from     uint64 // chain id
 	to       common.Hash
@@ -67,7 +67,7 @@ type move struct {
 	gwei     uint64
 }
 
-// moves are what a block's transactions sent through the Outbox, in order.
+// moves returns the block's transfers through the Outbox, in order.
 func (b *builder) moves() (out []move) {
 	for _, log := range b.logs {
 		if log.Address != Outbox || len(log.Topics) != 4 || log.Topics[0] != sentTopic || len(log.Data) != 32 {

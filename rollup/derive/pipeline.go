@@ -12,109 +12,155 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Bounds of a rollup block. All nodes of a rollup must have the same.
-const (
-	Patience    = 8     // blocks in which a transaction is tried
-	MaxDeposits = 8_192 // in one block
-)
-
-// Attributes are what a rollup block is made of.
+// Attributes are the inputs of a rollup block.
 type Attributes struct {
-	Time         uint64
-	Random       common.Hash
-	L1Hash       common.Hash
-	Cursor       Cursor // Build sets it back when entries are left over
-	Entries      []Entry
-	Transactions []*gethtypes.Transaction // in order, with those that were executed already
+	Time    uint64
+	Random  common.Hash
+	L1Hash  common.Hash
+	Cursor  Cursor  // Build adjusts it to the entries and transactions that fit
+	Entries []Entry // the inbox entries that are due and not done
+	// Transactions are the sequenced transactions in order, including those that earlier blocks have executed. In
+	// version 2, they are for information only, because Build also needs to know their groups.
+	Transactions []*gethtypes.Transaction
+
+	// Version 2 only.
+	feeRecipient common.Address
+	groups       []*group
+	replay       bool // the block replays the backlog of an outage
 }
 
-// Headers are the rollup's own blocks; core.BlockChain has them.
+// Headers provides the rollup's own blocks. core.BlockChain implements it.
 type Headers interface {
 	CurrentBlock() *gethtypes.Header
 	GetHeaderByNumber(number uint64) *gethtypes.Header
 }
 
-// Pipeline takes the sequencer's blocks one by one. Each block that it gave attributes for must be the newest one of
-// Headers when it takes the next.
+// History returns a sequencer block that was passed to Pipeline.Next earlier.
+type History func(types.Height) (*client.Namespace, error)
+
+// Pipeline turns sequencer blocks into the attributes of rollup blocks. After it has returned attributes, the caller
+// must add their block to the chain before it passes the next sequencer block. After any other change of the chain, the
+// caller must create a new Pipeline. A Pipeline is not safe for concurrent use.
 type Pipeline struct {
-	rules  Rules
-	chain  Headers
-	inbox  Inbox
-	recent []ordered
+	rules   Rules
+	chain   Headers
+	inbox   Inbox
+	history History      // nil: groups hold their blocks in memory
+	read    types.Height // the last sequencer block that was passed to Next
+
+	recent []sequenced // version 1
+	queue  *queue      // version 2; nil before the first block
 }
 
-// ordered is a transaction and the sequencer block that it stands in.
-type ordered struct {
+// sequenced is a transaction and the height of the sequencer block that contains it.
+type sequenced struct {
 	height types.Height
 	tx     *gethtypes.Transaction
 }
 
-// New goes on behind the newest block of the chain. The sequencer must be followed from First on.
+// New returns a pipeline that continues after the newest block of the chain. Pass it every sequencer block, starting
+// with First.
 func New(rules Rules, chain Headers, inbox Inbox) *Pipeline {
 	return &Pipeline{rules: rules, chain: chain, inbox: inbox}
 }
 
-// First is the height to follow the sequencer from: transactions may wait that were ordered before the newest block.
+// WithHistory makes a version 2 pipeline read its backlog from history, instead of holding it in memory. Call it before
+// Next. It returns p.
+func (p *Pipeline) WithHistory(history History) *Pipeline {
+	p.history = history
+	return p
+}
+
+// First returns the height of the first sequencer block that the pipeline needs. It is usually before the newest rollup
+// block, because earlier transactions are still being tried.
 func (p *Pipeline) First() (types.Height, error) {
-	end, err := p.end(p.chain.CurrentBlock().Number.Uint64() + 1)
-	return end + 1, err
-}
-
-// end is the last height whose transactions block n no longer tries.
-func (p *Pipeline) end(n uint64) (types.Height, error) {
-	header := p.chain.GetHeaderByNumber(n - min(n, Patience))
-	if header == nil {
-		return 0, fmt.Errorf("rollup block %d is missing", n-min(n, Patience))
+	start, err := p.windowStart()
+	if err != nil || p.rules.Version < Version2 {
+		return start + 1, err
 	}
-	at, err := CursorOf(header)
-	return at.Height, err
+	genesis, err := CursorOf(p.chain.GetHeaderByNumber(0))
+	return max(start, genesis.Height+1), err // the boundary itself is needed for its timestamp
 }
 
-// Next takes the next sequencer block, verified. It gives the attributes of the rollup block that this one closes, or
-// nil when it closes none (rule 1).
+// windowStart returns the last sequencer height whose transactions the next block does not try.
+func (p *Pipeline) windowStart() (types.Height, error) {
+	head := p.chain.CurrentBlock().Number.Uint64()
+	start := ^types.Height(0)
+	for n := head - min(head, RetryWindow-1); n <= head; n++ { // an outage block can lower Done
+		at, err := CursorOf(p.chain.GetHeaderByNumber(n))
+		if err != nil {
+			return 0, fmt.Errorf("read rollup block %d: %w", n, err)
+		}
+		start = min(start, at.done())
+	}
+	return start, nil
+}
+
+// Next takes the next verified sequencer block. It returns the attributes of the rollup block that it closes, or nil if
+// it closes none (rule 1). If the caller has not added that block, or if the inbox returned an error, it can call Next
+// again with the same sequencer block.
 func (p *Pipeline) Next(ctx context.Context, b *client.Namespace) (*Attributes, error) {
-	for _, submitted := range b.Transactions {
-		for _, tx := range p.rules.open(b.ID, submitted.Data) {
-			p.recent = append(p.recent, ordered{b.Height, tx})
+	if p.rules.Version >= Version2 {
+		return p.nextV2(ctx, b)
+	}
+	if b.Height != p.read {
+		p.read = b.Height
+		for _, submitted := range b.Transactions {
+			for _, tx := range Decode(p.rules.authorized(b.ID, submitted.Data)) {
+				p.recent = append(p.recent, sequenced{b.Height, tx})
+			}
 		}
 	}
 	parent := p.chain.CurrentBlock()
 	last, err := CursorOf(parent)
-	if err != nil || b.TimestampMs/1000 <= parent.Time || b.Height <= last.Height {
+	if err != nil || secondOf(b) <= parent.Time || b.Height <= last.Height {
 		return nil, err
 	}
-	out := &Attributes{Time: b.TimestampMs / 1000, Random: common.Hash(b.Block), L1Hash: common.Hash(b.L1.Hash),
-		Cursor: Cursor{Height: b.Height, L1: max(last.L1, b.L1.Number), Entry: last.Entry}}
-	due := Due{After: last.L1, Last: out.Cursor.L1}
-	if p.rules.Deadline > 0 {
-		due.Seconds = out.Time - min(out.Time, p.rules.Deadline)
-	}
-	if err := p.takeDue(ctx, out, due); err != nil {
-		return nil, err
-	}
-	end, err := p.end(parent.Number.Uint64() + 1)
+	out, err := p.attributes(ctx, boundaryOf(b), Cursor{Height: b.Height, L1: last.L1, Entry: last.Entry})
 	if err != nil {
 		return nil, err
 	}
-	p.recent = slices.DeleteFunc(p.recent, func(o ordered) bool { return o.height <= end })
-	for _, o := range p.recent {
-		out.Transactions = append(out.Transactions, o.tx)
+	start, err := p.windowStart()
+	if err != nil {
+		return nil, err
+	}
+	p.recent = slices.DeleteFunc(p.recent, func(s sequenced) bool { return s.height <= start })
+	for _, s := range p.recent {
+		out.Transactions = append(out.Transactions, s.tx)
 	}
 	return out, nil
 }
 
-// takeDue adds the entries that are due and not done (rule 3).
-func (p *Pipeline) takeDue(ctx context.Context, out *Attributes, due Due) error {
+// attributes returns the header fields and the inbox entries that a sequencer block determines (rules 2 and 3). The
+// cursor has the parent's position in the inbox.
+func (p *Pipeline) attributes(ctx context.Context, source boundary, at Cursor) (*Attributes, error) {
+	out := &Attributes{
+		Time:         source.second,
+		Random:       common.Hash(source.hash),
+		L1Hash:       common.Hash(source.l1.Hash),
+		Cursor:       at,
+		feeRecipient: p.rules.FeeRecipient,
+	}
+	due := Due{After: at.L1, Last: max(at.L1, source.l1.Number)}
+	if p.rules.Deadline > 0 {
+		due.Seconds = out.Time - min(out.Time, p.rules.Deadline)
+	}
+	return out, p.addEntries(ctx, out, due)
+}
+
+// addEntries adds the inbox entries that are due and not done (rule 3).
+func (p *Pipeline) addEntries(ctx context.Context, out *Attributes, due Due) error {
 	entries, err := p.inbox(ctx, due)
 	if err != nil {
 		return fmt.Errorf("read the inbox: %w", err)
 	}
+	out.Cursor.L1 = due.Last
 	for _, e := range entries {
 		if e.Number < out.Cursor.Entry {
-			continue // an earlier block had room for a part of its L1 block
+			continue // an earlier block included part of the entries of this L1 block
 		}
 		if next := out.Cursor.Entry + uint64(len(out.Entries)); e.Number != next {
-			return fmt.Errorf("the inbox gives entry %d after L1 block %d, want %d", e.Number, due.After, next)
+			return fmt.Errorf("the inbox returned entry %d after L1 block %d, want %d", e.Number, due.After, next)
 		}
 		out.Entries, out.Cursor.L1 = append(out.Entries, e), max(out.Cursor.L1, e.L1)
 	}

@@ -22,3 +22,28 @@ type Rules struct {
 	// FeeRecipient receives the priority fees and the base fee in version 2.
 	FeeRecipient common.Address `json:"-"`
 }
+
+// Limits that are part of the rules. All nodes of a rollup must use the same values.
+const (
+	// RetryWindow is the number of blocks that try a sequenced transaction.
+	RetryWindow = 8
+	// MaxDeposits is the number of deposits in a version 1 block.
+	MaxDeposits = 8_192
+	// MaxSignatures is the number of transactions and signed batches that version 2 reads from one second of the
+	// sequencer. It is also the number of inbox entries in a version 2 block.
+	MaxSignatures = 4_096
+	// MaxGroupBytes is the amount of data that version 2 reads from one second of the sequencer.
+	MaxGroupBytes = 4 << 20
+
+	// minTransactionBytes is the size of a signature alone.
+	minTransactionBytes = 64
+	// backlogFactor is how much more than one full group a block may take, so that a backlog shrinks.
+	backlogFactor = 2
+	// maxGroups is the number of new groups that a block may take.
+	maxGroups = 1_024
+)
+
+// Patience is the number of blocks that try a sequenced transaction.
+//
+// Deprecated: Use RetryWindow.
+const Patience = RetryWindow

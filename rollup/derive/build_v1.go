@@ -1,0 +1,89 @@
+package derive
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/ethereum/go-ethereum/core"
+	gethtypes "github.com/ethereum/go-ethereum/core/types"
+	"github.com/ethereum/go-ethereum/params"
+)
+
+// fillV1 executes the entries and transactions of a version 1 block, and returns its cursor.
+func (b *builder) fillV1(ctx context.Context, a *Attributes) Cursor {
+	at := b.applyEntriesV1(ctx, a)
+	core.SenderCacher().Recover(b.signer, slices.DeleteFunc(slices.Clone(a.Transactions), b.cannotPay))
+	early := earlyV1{txs: map[position]*gethtypes.Transaction{}, unpaid: map[uint64][]*gethtypes.Transaction{}}
+	for _, tx := range a.Transactions {
+		if b.gas.Available(false) < params.TxGas {
+			break
+		}
+		for tx != nil {
+			tx = b.applySequencedV1(ctx, tx, early)
+		}
+	}
+	return at
+}
+
+// applyEntriesV1 executes the inbox entries that fit (rule 3), and returns the cursor after them.
+func (b *builder) applyEntriesV1(ctx context.Context, a *Attributes) Cursor {
+	at := a.Cursor
+	for i := range a.Entries {
+		e := &a.Entries[i]
+		full := len(b.body.Withdrawals) == MaxDeposits
+		if e.Transaction != nil && errors.Is(b.apply(ctx, e.Transaction), core.ErrGasLimitReached) {
+			full = full || len(b.body.Transactions) > 0 // if it does not fit into an empty block, it never will
+		}
+		if full {
+			at.L1 = e.L1 - 1
+			return at
+		}
+		if e.AmountGwei > 0 {
+			b.body.Withdrawals = append(b.body.Withdrawals, e.deposit())
+		}
+		at.Entry = e.Number + 1
+	}
+	return at
+}
+
+// earlyV1 holds the transactions whose nonce was too high. Only the first one for each position waits for its
+// predecessor, even if it cannot pay for its gas.
+type earlyV1 struct {
+	txs map[position]*gethtypes.Transaction
+	// unpaid are transactions that cannot pay, by nonce. Their senders are only recovered if another transaction
+	// competes for their position.
+	unpaid map[uint64][]*gethtypes.Transaction
+}
+
+// applySequencedV1 tries a transaction, and returns the transaction that was waiting for it.
+func (b *builder) applySequencedV1(ctx context.Context, tx *gethtypes.Transaction,
+	early earlyV1) *gethtypes.Transaction {
+	if b.cannotPay(tx) {
+		if b.hasSpace(tx) {
+			early.unpaid[tx.Nonce()] = append(early.unpaid[tx.Nonce()], tx)
+		}
+		return nil
+	}
+	from, err := gethtypes.Sender(b.signer, tx)
+	if err != nil {
+		return nil
+	}
+	at := position{from, tx.Nonce()}
+	switch err := b.apply(ctx, tx); {
+	case err == nil:
+		at.nonce++
+		next := early.txs[at]
+		delete(early.txs, at)
+		return next
+	case errors.Is(err, core.ErrNonceTooHigh):
+		for _, earlier := range append(early.unpaid[at.nonce], tx) {
+			m, err := core.TransactionToMessage(earlier, b.signer, b.header.BaseFee)
+			if err == nil && early.txs[position{m.From, at.nonce}] == nil {
+				early.txs[position{m.From, at.nonce}] = earlier
+			}
+		}
+		delete(early.unpaid, at.nonce)
+	}
+	return nil
+}

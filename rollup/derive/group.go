@@ -1,0 +1,115 @@
+package derive
+
+import (
+	"fmt"
+	"iter"
+
+	gethtypes "github.com/ethereum/go-ethereum/core/types"
+	"github.com/ethereum/go-ethereum/rlp"
+
+	"github.com/espresso-avs/espresso/client"
+	"github.com/espresso-avs/espresso/core/types"
+)
+
+// group is one second of the sequencer: the blocks after a boundary, up to and including the next one.
+type group struct {
+	first, last types.Height
+	blocks      []*client.Namespace // until the group is loaded, if the pipeline has no history
+
+	loaded     bool
+	candidates []*candidate
+	signatures int // counts toward MaxSignatures
+	bytes      int // counts toward MaxGroupBytes
+}
+
+// candidate is a sequenced transaction. It remembers the result of its signature check, because go-ethereum only caches
+// valid signatures and several blocks try the same transaction.
+type candidate struct {
+	tx           *gethtypes.Transaction
+	checked      bool
+	badSignature bool
+}
+
+// load decodes the group's transactions, unless it has already done so.
+func (g *group) load(rules *Rules, history History) error {
+	if g.loaded {
+		return nil
+	}
+	if history == nil {
+		history = func(h types.Height) (*client.Namespace, error) { return g.blocks[h-g.first], nil }
+	}
+	loaded := group{first: g.first, last: g.last, loaded: true}
+	for h := g.first; h <= g.last; h++ {
+		b, err := history(h)
+		if err != nil {
+			return fmt.Errorf("read sequencer block %d: %w", h, err)
+		}
+		for _, submitted := range b.Transactions {
+			loaded.add(rules, b.ID, submitted.Data)
+		}
+	}
+	*g = loaded
+	return nil
+}
+
+// add decodes one sequencer transaction within the limits of rule 5.
+func (g *group) add(rules *Rules, namespace types.NamespaceID, data []byte) {
+	if len(data) < minTransactionBytes || g.signatures == MaxSignatures || g.bytes+len(data) > MaxGroupBytes {
+		return
+	}
+	g.bytes += len(data)
+	if len(rules.Submitters) > 0 && data[0] == signedKind {
+		g.signatures++
+	}
+	for raw := range entriesOf(rules.authorized(namespace, data)) {
+		if g.signatures == MaxSignatures {
+			return
+		}
+		if len(raw) < minTransactionBytes {
+			continue
+		}
+		g.signatures++
+		if tx := decodeTransaction(raw); tx != nil {
+			g.candidates = append(g.candidates, &candidate{tx: tx})
+		}
+	}
+}
+
+// entriesOf returns the entries of a batch without copying them, or the data itself if it is not a batch. A malformed
+// batch has no entries.
+func entriesOf(data []byte) iter.Seq[[]byte] {
+	return func(yield func([]byte) bool) {
+		if len(data) == 0 || data[0] != batchKind {
+			yield(data)
+			return
+		}
+		for list := batchList(data[1:]); len(list) > 0; {
+			var entry []byte
+			entry, list, _ = rlp.SplitString(list) // batchList has checked it
+			if !yield(entry) {
+				return
+			}
+		}
+	}
+}
+
+// batchList returns the content of the transaction list in an RLP-encoded Batch, or nil if the batch is malformed.
+func batchList(encoded []byte) []byte {
+	fields, rest, err := rlp.SplitList(encoded)
+	if err != nil || len(rest) > 0 {
+		return nil
+	}
+	if _, fields, err = rlp.SplitUint64(fields); err != nil {
+		return nil
+	}
+	list, rest, err := rlp.SplitList(fields)
+	if err != nil || len(rest) > 0 {
+		return nil
+	}
+	for rest = list; len(rest) > 0; {
+		if _, rest, err = rlp.SplitString(rest); err != nil {
+			return nil
+		}
+	}
+	return list
+}
