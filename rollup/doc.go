@@ -1,11 +1,12 @@
-// Package rollup is the node of an EVM rollup on the sequencer: it follows one namespace, verifies it against the stake
-// table, derives Ethereum blocks by the rules of package derive, executes them with stock go-ethereum, and answers
-// Ethereum's JSON-RPC. Transactions that it is sent go to the sequencer, several as one, so that they keep their order.
+// Package rollup is the node of an EVM rollup on the sequencer. It downloads and verifies the rollup's namespace,
+// derives blocks with the rules of package derive, executes them with unmodified go-ethereum, and serves Ethereum's
+// JSON-RPC. It forwards the transactions that it receives to the sequencer, in batches that preserve their order.
 //
-// Nodes never talk to each other, hold no key and need nobody's leave. What they read makes them equal.
+// Nodes need no key and no permission. They agree because they read the same two chains.
 //
-//	latest, safe   derived from sequencer blocks, which are final
-//	finalized      from blocks that a checkpoint on Ethereum covers, itself final there
+//	latest, safe   derived from final sequencer blocks; a sequencer outage can still roll them back
+//	finalized      covered by a checkpoint that Ethereum has finalized; never rolled back
 //
-// Run owns the chain: one goroutine derives, one submits, one watches Ethereum.
+// Node.Run starts one goroutine that owns the chain, and others that download sequencer blocks, read Ethereum and
+// submit transactions.
 package rollup

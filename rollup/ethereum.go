@@ -2,9 +2,8 @@ package rollup
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"sort"
+	"slices"
 	"sync"
 	"time"
 
@@ -19,26 +18,35 @@ import (
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
 
-// Ethereum is what L1 holds for a rollup and its partners up to its last final block: their inboxes, and the
-// sequencer's checkpoints. One Run reads it, anybody may ask.
+// Ethereum follows the inboxes of a rollup and its partners, and the sequencer's checkpoints, up to the last finalized
+// L1 block. One goroutine calls Run. All other methods are safe for concurrent use.
 type Ethereum struct {
 	chain      *chain.Chain
+	source     l1Source
 	deployment *deploy.Deployment
 	genesis    *Genesis
 	log        zerolog.Logger
 	db         ethdb.KeyValueStore // where verified events are stored; nil: only in memory
 	entry      *uint64             // see registry.CheckpointCursor; only Run uses it
 
-	mu          sync.Mutex
-	news        chan struct{} // closed when there is more
-	final       derive.L1Block
-	inboxes     map[common.Address]inbox // by contract
-	checkpoints []derive.Checkpoint
+	mu         sync.Mutex    // guards the fields below
+	updated    chan struct{} // closed and replaced after each update
+	final      derive.L1Block
+	inboxes    map[common.Address]inbox // by contract
+	checkpoint derive.Checkpoint        // the newest one
+	ended      []derive.Silence         // the outages before that checkpoint
+	consumed   consumed
 }
 
-// NewEthereum reads nothing yet.
+// consumed identifies the L1 events that only finalized rollup blocks need.
+type consumed struct {
+	height  types.Height              // outages with a lower cutoff
+	entries map[common.Address]uint64 // the entries with a lower number, by contract
+}
+
+// NewEthereum returns a reader that starts after the L1 block of the genesis. It reads nothing until Run is called.
 func NewEthereum(l1 *chain.Chain, d *deploy.Deployment, g *Genesis, log zerolog.Logger) (*Ethereum, error) {
-	begin, err := derive.CursorOf(g.Ethereum.ToBlock().Header())
+	start, err := g.start()
 	if err != nil {
 		return nil, err
 	}
@@ -47,21 +55,29 @@ func NewEthereum(l1 *chain.Chain, d *deploy.Deployment, g *Genesis, log zerolog.
 			g.Terms.Contract, g.Terms.L1Chain, d.ChainID)
 	}
 	inboxes := map[common.Address]inbox{}
-	for _, one := range append([]*Genesis{g}, g.Partners...) {
+	for _, one := range g.withPartners() {
 		if one.Terms.Contract != (common.Address{}) {
 			inboxes[one.Terms.Contract] = inbox{}
 		}
 	}
-	return &Ethereum{chain: l1, deployment: d, genesis: g, log: log, news: make(chan struct{}), inboxes: inboxes,
-		final: derive.L1Block{Number: begin.L1}, checkpoints: []derive.Checkpoint{{Height: begin.Height, L1: begin.L1}},
+	return &Ethereum{
+		chain:      l1,
+		source:     rpcSource{l1, d},
+		deployment: d,
+		genesis:    g,
+		log:        log,
+		updated:    make(chan struct{}),
+		final:      derive.L1Block{Number: start.L1},
+		inboxes:    inboxes,
+		checkpoint: derive.Checkpoint{Height: start.Height, L1: start.L1},
 	}, nil
 }
 
-// Run reads whatever Ethereum finalizes, until ctx ends. What fails is tried again with the newest block: an older one
-// may be from before the contract, and never have it.
+// Run reads the blocks that Ethereum finalizes, until ctx ends. After a failure it retries with the newest finalized
+// block, because the contract may not exist in an older one.
 func (e *Ethereum) Run(ctx context.Context) error {
-	refs, again := e.chain.Watch(ctx), time.NewTimer(0)
-	defer again.Stop()
+	refs, retry := e.chain.Watch(ctx), time.NewTimer(0)
+	defer retry.Stop()
 	var newest types.L1Ref
 	for {
 		select {
@@ -72,45 +88,35 @@ func (e *Ethereum) Run(ctx context.Context) error {
 				return ctx.Err()
 			}
 			newest = ref
-		case <-again.C:
-		}
-		if newest.Number <= e.Final().Number {
-			continue
+		case <-retry.C:
 		}
 		if err := e.read(ctx, newest); err != nil && ctx.Err() == nil {
 			e.log.Warn().Err(err).Uint64("from_l1_block", e.Final().Number+1).
 				Msg("cannot read the rollup's inbox and checkpoints; retrying; if this persists, use Ethereum " +
 					"endpoints that have the logs since that block")
-			again.Reset(time.Second)
+			retry.Reset(time.Second)
 		}
 	}
 }
 
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-time.After(d):
+// read verifies, stores and publishes all new events up to a finalized block. If any step fails, it publishes nothing.
+func (e *Ethereum) read(ctx context.Context, to types.L1Ref) error {
+	from := e.Final().Number + 1
+	if to.Number < from {
 		return nil
 	}
-}
-
-// read verifies, stores and publishes all events up to a final block. If any step fails, it publishes nothing.
-func (e *Ethereum) read(ctx context.Context, to types.L1Ref) error {
-	header, err := e.chain.Header(ctx, to.Hash)
+	seconds, err := e.source.seconds(ctx, to)
 	if err != nil {
 		return err
 	}
-	from := e.final.Number + 1 // only this goroutine changes it
-	posted, cursor, err := registry.CheckpointsAfter(ctx, e.chain, e.deployment,
-		registry.CheckpointCursor{Next: from, Entry: e.entry}, to)
+	posted, cursor, err := e.source.checkpoints(ctx, registry.CheckpointCursor{Next: from, Entry: e.entry}, to)
 	if err != nil {
 		return err
 	}
 	record := &l1Record{
 		Version:      l1RecordVersion,
 		LightClient:  e.deployment.LightClient,
-		Final:        storedBlock{Number: to.Number, Hash: common.Hash(to.Hash), Seconds: header.Time},
+		Final:        storedBlock{Number: to.Number, Hash: common.Hash(to.Hash), Seconds: seconds},
 		HistoryEntry: cursor.Entry,
 	}
 	for _, c := range posted {
@@ -133,160 +139,74 @@ func (e *Ethereum) read(ctx context.Context, to types.L1Ref) error {
 	return nil
 }
 
-// publish makes the events of a verified record visible to other goroutines.
+// publish makes the events of a verified record visible to other goroutines, and drops the consumed events.
 func (e *Ethereum) publish(r *l1Record, inboxes map[common.Address]inbox) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	for _, c := range r.Checkpoints {
-		if c.Height > e.checkpoints[len(e.checkpoints)-1].Height {
-			e.checkpoints = append(e.checkpoints, derive.Checkpoint(c))
+	for _, stored := range r.Checkpoints {
+		if c := derive.Checkpoint(stored); c.Height > e.checkpoint.Height {
+			e.ended = append(e.ended, e.genesis.Terms.Silences([]derive.Checkpoint{e.checkpoint, c}, c.L1)...)
+			e.checkpoint = c
 		}
 	}
+	e.ended = slices.DeleteFunc(e.ended, func(s derive.Silence) bool { return s.Cut < e.consumed.height })
+	for contract, box := range inboxes {
+		inboxes[contract] = box.startingWith(e.consumed.entries[contract])
+	}
 	e.inboxes, e.final, e.entry = inboxes, derive.L1Block(r.Final), r.HistoryEntry
-	close(e.news)
-	e.news = make(chan struct{})
+	close(e.updated)
+	e.updated = make(chan struct{})
 }
 
-// News is closed when there is more than at this moment.
-func (e *Ethereum) News() <-chan struct{} {
+// release allows the next update to drop events from memory. They remain on disk.
+func (e *Ethereum) release(c consumed) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	return e.news
+	e.consumed = c
 }
 
-// Final is the last block that was read.
+// Updated returns a channel that is closed when a newer L1 block has been read.
+func (e *Ethereum) Updated() <-chan struct{} {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return e.updated
+}
+
+// News returns a channel that is closed when a newer L1 block has been read.
+//
+// Deprecated: Use Updated.
+func (e *Ethereum) News() <-chan struct{} { return e.Updated() }
+
+// Final returns the last L1 block that was read.
 func (e *Ethereum) Final() derive.L1Block {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return e.final
 }
 
-// Checkpoint is the last sequencer height that is final on Ethereum.
+// Checkpoint returns the last sequencer height that is final on Ethereum.
 func (e *Ethereum) Checkpoint() types.Height {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	return e.checkpoints[len(e.checkpoints)-1].Height
+	return e.checkpoint.Height
 }
 
-// Silences are the times in which Ethereum heard nothing of the sequencer.
+// Silences returns the sequencer outages, oldest first. If a Node uses e, the result can lack outages that ended before
+// its finalized block.
 func (e *Ethereum) Silences() []derive.Silence {
+	_, outages := e.finality()
+	return outages
+}
+
+// finality returns the last checkpoint and the outages, both as of the same L1 block.
+func (e *Ethereum) finality() (types.Height, []derive.Silence) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	return e.genesis.Terms.Silences(e.checkpoints, e.final.Number)
+	open := e.genesis.Terms.Silences([]derive.Checkpoint{e.checkpoint}, e.final.Number)
+	return e.checkpoint.Height, slices.Concat(e.ended, open)
 }
 
-// Block is a final block.
+// Block requests a finalized block from Ethereum.
 func (e *Ethereum) Block(ctx context.Context, number uint64) (derive.L1Block, error) {
-	ref, err := e.chain.Number(ctx, number)
-	if err != nil {
-		return derive.L1Block{}, err
-	}
-	header, err := e.chain.Header(ctx, ref.Hash)
-	if err != nil {
-		return derive.L1Block{}, err
-	}
-	return derive.L1Block{Number: number, Hash: common.Hash(ref.Hash), Seconds: header.Time}, nil
-}
-
-// Inbox is the derive.Inbox of the rollup.
-func (e *Ethereum) Inbox(ctx context.Context, due derive.Due) ([]derive.Entry, error) {
-	return e.inboxOf(e.genesis)(ctx, due)
-}
-
-// inboxOf is the inbox of the rollup or of a partner.
-func (e *Ethereum) inboxOf(g *Genesis) derive.Inbox {
-	if g.Terms.Contract == (common.Address{}) {
-		return derive.NoInbox
-	}
-	return func(ctx context.Context, due derive.Due) ([]derive.Entry, error) {
-		for {
-			news, final := e.News(), e.Final()
-			if final.Number >= due.Last && final.Seconds >= due.Seconds {
-				break
-			}
-			select {
-			case <-ctx.Done():
-				return nil, ctx.Err()
-			case <-news:
-			}
-		}
-		e.mu.Lock()
-		defer e.mu.Unlock()
-		entries := e.inboxes[g.Terms.Contract]
-		return entries.due(due), nil
-	}
-}
-
-// inbox are the entries of a Rollup contract, all of them from the first.
-type inbox struct {
-	entries []derive.Entry
-	hash    common.Hash // the contract's running hash behind them
-}
-
-var errMissing = errors.New("entries of the inbox are missing or made up")
-
-// due are the entries that a block takes.
-func (i *inbox) due(due derive.Due) (out []derive.Entry) {
-	first := sort.Search(len(i.entries), func(n int) bool { return i.entries[n].L1 > due.After })
-	for _, entry := range i.entries[first:] {
-		if !due.Has(&entry) {
-			break
-		}
-		out = append(out, entry)
-	}
-	return out
-}
-
-// readEntries returns the new entries of each inbox that has any. They are not verified yet.
-func (e *Ethereum) readEntries(ctx context.Context, from uint64,
-	to types.L1Ref) (map[common.Address][]storedEntry, error) {
-	entries := map[common.Address][]storedEntry{}
-	for contract := range e.inboxes {
-		posted, err := registry.Entries(ctx, e.chain, contract, from, to)
-		if err != nil {
-			return nil, err
-		}
-		for _, p := range posted {
-			header, err := e.chain.Header(ctx, p.L1.Hash)
-			if err != nil {
-				return nil, err
-			}
-			entries[contract] = append(entries[contract], storedEntry{Number: p.Number, L1: p.L1.Number,
-				Seconds: header.Time, To: p.To, AmountGwei: p.AmountGwei, Transaction: p.Transaction})
-		}
-	}
-	return entries, nil
-}
-
-// extendedInboxes returns the inboxes with the entries of a record appended. It only writes beyond the end of the
-// published slices, which readers do not access.
-func (e *Ethereum) extendedInboxes(r *l1Record) (map[common.Address]inbox, error) {
-	inboxes := make(map[common.Address]inbox, len(e.inboxes))
-	for contract, box := range e.inboxes {
-		for _, stored := range r.Entries[contract] {
-			hash, err := stored.hashAfter(box.hash)
-			if err != nil {
-				return nil, err
-			}
-			box = inbox{entries: append(box.entries, stored.entry()), hash: hash}
-		}
-		inboxes[contract] = box
-	}
-	return inboxes, nil
-}
-
-// verifyInboxes compares the running hash of each inbox with its contract. This also covers the entries that were
-// loaded from disk.
-func (e *Ethereum) verifyInboxes(ctx context.Context, inboxes map[common.Address]inbox, at types.L1Ref) error {
-	for contract, box := range inboxes {
-		want, err := registry.EntriesHash(ctx, e.chain, contract, at)
-		if err != nil {
-			return err
-		}
-		if box.hash != want {
-			return fmt.Errorf("%w: the contract's hash at L1 block %d is %s, the events lead to %s", errMissing,
-				at.Number, want, box.hash)
-		}
-	}
-	return nil
+	return e.source.block(ctx, number)
 }

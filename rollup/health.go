@@ -12,6 +12,7 @@ import (
 
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/client/schema"
+	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/internal/health"
 )
@@ -113,8 +114,7 @@ func (n *Node) sample(ctx context.Context) {
 	m, height := n.monitor, n.passed.Load()
 	m.derived.Set(height)
 	m.finalized.Set(n.from.Ethereum.Final().Number)
-	outage, due, err := n.silence()
-	m.outage.Store(err == nil && due && outage.Open)
+	m.outage.Store(n.inOutage.Load())
 	if tip, err := n.from.Nodes.Height(ctx); err == nil { // a failure is reported once derivation stalls
 		m.tip.Store(max(uint64(tip), uint64(n.from.Ethereum.Checkpoint()))) // the operator may be behind itself
 		m.tipAt.Store(m.now().Unix())
@@ -132,8 +132,8 @@ func (n *Node) sample(ctx context.Context) {
 // prunedHeight returns the first sequencer block that derivation needs if no operator serves it, and at least one has
 // pruned it. Otherwise it returns 0.
 func (n *Node) prunedHeight(ctx context.Context) uint64 {
-	first, err := n.pipelines()[0].First()
-	if err != nil {
+	first := types.Height(n.wanted.Load())
+	if first == 0 {
 		return 0
 	}
 	for _, namespace := range n.namespaces() {

@@ -85,7 +85,7 @@ func TestNodeDoesNotFinalizeBlocksThatAnOutageRollsBack(t *testing.T) {
 	})
 
 	final, head := number(blocks.CurrentFinalBlock()), blocks.CurrentBlock().Hash()
-	if err := n.setHead(final - 1); final == 0 || !errors.Is(err, errFinalized) {
+	if err := n.rewindTo(final - 1); final == 0 || !errors.Is(err, errFinalized) {
 		t.Errorf("rolling back the finalized block %d: %v", final, err)
 	}
 	if blocks.CurrentBlock().Hash() != head {
@@ -116,8 +116,8 @@ func TestEthereumRejectsIncompleteCheckpointLogs(t *testing.T) {
 			t.Errorf("without the log of block %d, the node read up to %d: %v", block, e.Final().Number, err)
 		}
 		omitted.Store(0)
-		if err := read(e, blocks[4]); err != nil || len(e.checkpoints) != 1+len(blocks) {
-			t.Errorf("with all logs, the node has %d checkpoints: %v", len(e.checkpoints), err)
+		if err := read(e, blocks[4]); err != nil || e.Checkpoint() != w.seq.Tip() {
+			t.Errorf("with all logs, the last checkpoint is %d: %v", e.Checkpoint(), err)
 		}
 	}
 	pruned := rpctest.New(t, w.L1.HTTP(), rpctest.Behaviour{LogsKept: 10, Forgets: true}).URL

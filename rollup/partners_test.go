@@ -21,10 +21,10 @@ import (
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
 
-// The partners of these tests: chains 1001 and 1002, whose numbers are their namespaces as well.
+// testPartners are the chains 1001 and 1002. Each uses its chain id as its namespace.
 var testPartners = []Partner{{1001, common.Address{1}, "1001.json"}, {1002, common.Address{2}, "1002.json"}}
 
-// partnerGenesis is the rollup at this place among testPartners, on which the key has ten ether.
+// partnerGenesis returns the genesis of one of testPartners, in which an account has 10 ETH.
 func partnerGenesis(t *testing.T, i int, rich common.Address) *Genesis {
 	t.Helper()
 	own, other := testPartners[i], testPartners[1-i]
@@ -37,7 +37,7 @@ func partnerGenesis(t *testing.T, i int, rich common.Address) *Genesis {
 	return g
 }
 
-// pair are two partners that are derived together.
+// pair holds two partners that are derived together.
 type pair struct {
 	t         *testing.T
 	key       *ecdsa.PrivateKey
@@ -68,7 +68,7 @@ func newPair(t *testing.T) *pair {
 
 func (p *pair) owner() common.Address { return crypto.PubkeyToAddress(p.key.PublicKey) }
 
-// send is a signed call of a rollup's Outbox.
+// send returns a signed call of a rollup's Outbox.
 func (p *pair) send(on int, nonce uint64, chain uint64, to common.Address, ether int64) []byte {
 	p.t.Helper()
 	abi, err := bindings.OutboxMetaData.GetAbi()
@@ -93,7 +93,7 @@ func (p *pair) send(on int, nonce uint64, chain uint64, to common.Address, ether
 	return raw
 }
 
-// take derives a block of both from a sequencer block with these transactions in their namespaces.
+// take derives the next block of both partners from a sequencer block with these transactions in their namespaces.
 func (p *pair) take(txs ...[]byte) {
 	p.t.Helper()
 	p.height++
@@ -120,7 +120,7 @@ func (p *pair) take(txs ...[]byte) {
 	}
 }
 
-// want compares an account's ether on both.
+// want checks an account's balance on both partners, in ETH.
 func (p *pair) want(a common.Address, ether ...int64) {
 	p.t.Helper()
 	for i, want := range ether {
@@ -136,8 +136,8 @@ func (p *pair) want(a common.Address, ether ...int64) {
 	}
 }
 
-// What is burnt on one rollup is minted on the other by the same sequencer block, in both directions at once.
-func TestEtherMovesBetweenPartnersWithinABlock(t *testing.T) {
+// ETH that is burned on one rollup is minted on the other in the same block, in both directions.
+func TestPartnersTransferETHWithinOneBlock(t *testing.T) {
 	p, guest, other := newPair(t), common.Address{0xee}, common.Address{0xef}
 	p.take(p.send(0, 0, 1002, guest, 2), p.send(1, 0, 1001, other, 3))
 	p.want(guest, 0, 2)
@@ -147,15 +147,15 @@ func TestEtherMovesBetweenPartnersWithinABlock(t *testing.T) {
 	p.want(guest, 0, 2)
 }
 
-func TestNothingIsMintedWithoutItsBurn(t *testing.T) {
+func TestPartnersOnlyMintWhatWasBurned(t *testing.T) {
 	p, guest := newPair(t), common.Address{0xee}
 	move := p.send(0, 0, 1002, guest, 2)
-	p.take(nil, move)                          // the receiver's namespace alone has it
-	p.take(p.send(0, 0, 1002, guest, 11), nil) // more than there is
-	p.take(p.send(0, 0, 1003, guest, 1), nil)  // nobody listens: it fails, and the ether stays
-	p.take(p.send(0, 0, 1002, guest, 1), move) // another one has its nonce
-	p.take(p.send(0, 1, 1002, guest, 1), nil)  // is executed
-	p.take(p.send(0, 1, 1002, guest, 1), nil)  // the same again
+	p.take(nil, move)                          // only in the receiver's namespace
+	p.take(p.send(0, 0, 1002, guest, 11), nil) // more than the balance
+	p.take(p.send(0, 0, 1003, guest, 1), nil)  // not a partner, so the call reverts
+	p.take(p.send(0, 0, 1002, guest, 1), move) // the reverted call used this nonce
+	p.take(p.send(0, 1, 1002, guest, 1), nil)  // succeeds
+	p.take(p.send(0, 1, 1002, guest, 1), nil)  // a duplicate
 	p.want(guest, 0, 1)
 	p.want(OutboxAddress, 1, 0)
 }

@@ -49,10 +49,14 @@ func TestRollupsOfEveryReleaseOpenIntact(t *testing.T) {
 		at, err := derive.CursorOf(finalized)
 		ok(t, err)
 		e := n.from.Ethereum
-		entries := len(e.inboxes[n.genesis.Terms.Contract].entries)
-		if e.Final().Number != final.Number || e.Checkpoint() < at.Height || at.Entry == 0 || entries < int(at.Entry) {
-			t.Errorf("%s: the finalized block is at %+v, but L1 block %d, checkpoint %d and %d entries are stored",
-				r.Release, at, e.Final().Number, e.Checkpoint(), entries)
+		box := e.inboxes[n.genesis.Terms.Contract]
+		if len(box.entries) > 0 && box.entries[0].Number < at.Entry {
+			t.Errorf("%s: entry %d is finalized, but still in memory", r.Release, box.entries[0].Number)
+		}
+		if e.Final().Number != final.Number || e.Checkpoint() < at.Height || at.Entry == 0 ||
+			box.hash == [32]byte{} {
+			t.Errorf("%s: the finalized block is at %+v, but L1 block %d, checkpoint %d and inbox %s are stored",
+				r.Release, at, e.Final().Number, e.Checkpoint(), box.hash)
 		}
 	}
 }

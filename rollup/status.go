@@ -58,10 +58,7 @@ func (a api) Status() (*Status, error) {
 	if err != nil {
 		return nil, err
 	}
-	_, silent, err := n.silence()
-	if err != nil {
-		return nil, err
-	}
+	silent := n.inOutage.Load()
 	out := &Status{ChainID: n.genesis.chainID(), Namespace: uint64(terms.Namespace), Contract: terms.Contract,
 		L1Chain: terms.L1Chain, L1Start: begin.L1, Partners: []uint64{}, Block: number(chain.CurrentBlock()),
 		Finalized: number(chain.CurrentFinalBlock()), Height: n.passed.Load(),

@@ -19,49 +19,49 @@ import (
 
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
 
-// How transactions go to the sequencer.
 const (
-	gather     = 20 * time.Millisecond // for what comes at once to go as one
-	again      = 2 * derive.Patience * time.Second
-	batchBytes = 128 << 10
+	batchDelay    = 20 * time.Millisecond // transactions within this time share a batch
+	resubmitAfter = 2 * derive.RetryWindow * time.Second
+	batchBytes    = 128 << 10
 )
 
-// submitter gives the sequencer what the pool can execute, in the order of each account. What was left out is submitted
-// again for as long as the pool keeps it, each account's by itself: somebody may leave out one of them, and whatever
-// comes with it. One goroutine owns it.
+// submitter sends the pool's executable transactions to the sequencer, in nonce order. It resubmits a transaction for as
+// long as the pool holds it. A resubmission has one batch per account, because a leader that censors one account drops
+// the entire batch. One goroutine owns the submitter.
 type submitter struct {
 	pool      *txpool.TxPool
 	chain     *core.BlockChain
 	nodes     *client.Client
 	namespace types.NamespaceID
-	key       *ecdsa.PrivateKey // signs batches; nil: anybody may write into the namespace
-	gateway   *ethclient.Client // a node that may, when this one may not; else nil
+	key       *ecdsa.PrivateKey // signs batches; nil if the rollup has no submitters
+	gateway   *ethclient.Client // a submitter's node; nil if this node submits directly
 	log       zerolog.Logger
-	due       map[common.Hash]time.Time // when what was submitted goes again
+	due       map[common.Hash]time.Time // when to resubmit each submitted transaction
 	failing   bool
 }
 
 func (s *submitter) run(ctx context.Context) error {
-	news := s.news(ctx)
+	arrivals := s.watchPool(ctx)
 	for {
 		s.submitDue(ctx)
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-time.After(time.Second): // what was left out, and what the last block made executable
-		case <-news:
-			if err := sleep(ctx, gather); err != nil {
+		case <-time.After(time.Second): // for resubmissions, and transactions that became executable
+		case <-arrivals:
+			if err := clock.Sleep(ctx, batchDelay); err != nil {
 				return err
 			}
 		}
 	}
 }
 
-// news tells of transactions that the pool took. The pool waits for whoever hears it, so this one never waits.
-func (s *submitter) news(ctx context.Context) <-chan struct{} {
+// watchPool signals new transactions. It always drains the subscription, because the pool blocks on its subscribers.
+func (s *submitter) watchPool(ctx context.Context) <-chan struct{} {
 	events, out := make(chan core.NewTxsEvent, 64), make(chan struct{}, 1)
 	subscription := s.pool.SubscribeTransactions(events, true)
 	go func() {
@@ -73,7 +73,7 @@ func (s *submitter) news(ctx context.Context) <-chan struct{} {
 			case <-events:
 				select {
 				case out <- struct{}{}:
-				default: // it was told and did not look yet
+				default: // a signal is already pending
 				}
 			}
 		}
@@ -81,7 +81,7 @@ func (s *submitter) news(ctx context.Context) <-chan struct{} {
 	return out
 }
 
-// submitDue submits everything that is due, and says once when that fails.
+// submitDue submits the transactions that are due. It logs when submissions start to fail, and when they recover.
 func (s *submitter) submitDue(ctx context.Context) {
 	for _, batch := range s.batches(time.Now()) {
 		err := s.submit(ctx, batch)
@@ -90,7 +90,11 @@ func (s *submitter) submitDue(ctx context.Context) {
 		}
 		if failing := err != nil; failing != s.failing {
 			s.failing = failing
-			s.log.Warn().Err(err).Bool("failing", failing).Msg("submitting to the sequencer")
+			if failing {
+				s.log.Warn().Err(err).Msg("cannot submit transactions to the sequencer; retrying")
+			} else {
+				s.log.Info().Msg("submitting transactions to the sequencer again")
+			}
 		}
 		if err != nil {
 			return // the next wake-up tries again
@@ -98,14 +102,14 @@ func (s *submitter) submitDue(ctx context.Context) {
 	}
 }
 
-// waiting is a pool's transaction.
-type waiting struct {
+// pendingTx is an encoded transaction from the pool.
+type pendingTx struct {
 	hash common.Hash
 	raw  []byte
 }
 
-// batches packs what is due. It forgets what the pool has no more.
-func (s *submitter) batches(now time.Time) (out [][]waiting) {
+// batches groups the transactions that are due. It forgets those that have left the pool.
+func (s *submitter) batches(now time.Time) (out [][]pendingTx) {
 	fee, _ := uint256.FromBig(eip1559.CalcBaseFee(s.chain.Config(), s.chain.CurrentBlock()))
 	accounts, _ := s.pool.Pending(txpool.PendingFilter{BaseFee: fee})
 	kept := make(map[common.Hash]time.Time, len(s.due))
@@ -113,13 +117,13 @@ func (s *submitter) batches(now time.Time) (out [][]waiting) {
 	for _, account := range accounts {
 		alone := false
 		for _, lazy := range account {
-			due, again := s.due[lazy.Hash]
+			due, submitted := s.due[lazy.Hash]
 			if now.Before(due) {
 				kept[lazy.Hash] = due
 				continue
 			}
-			if again && !alone {
-				alone, size = true, batchBytes // the next batch begins with it
+			if submitted && !alone {
+				alone, size = true, batchBytes // start a new batch
 			}
 			tx := lazy.Resolve()
 			if tx == nil {
@@ -127,12 +131,12 @@ func (s *submitter) batches(now time.Time) (out [][]waiting) {
 			}
 			raw, err := tx.MarshalBinary()
 			if err != nil {
-				continue // the pool took it in this form
+				continue // cannot happen, because the pool has decoded it
 			}
 			if size+len(raw) > batchBytes {
 				out, size = append(out, nil), 0
 			}
-			out[len(out)-1], size = append(out[len(out)-1], waiting{lazy.Hash, raw}), size+len(raw)
+			out[len(out)-1], size = append(out[len(out)-1], pendingTx{lazy.Hash, raw}), size+len(raw)
 		}
 		if alone {
 			size = batchBytes
@@ -142,24 +146,24 @@ func (s *submitter) batches(now time.Time) (out [][]waiting) {
 	return out
 }
 
-func (s *submitter) submit(ctx context.Context, list []waiting) error {
+func (s *submitter) submit(ctx context.Context, list []pendingTx) error {
 	now := time.Now()
-	if err := s.hand(ctx, list, now); err != nil {
+	if err := s.send(ctx, list, now); err != nil {
 		return fmt.Errorf("submit %d transactions: %w", len(list), err)
 	}
 	for _, tx := range list {
-		s.due[tx.hash] = now.Add(again)
+		s.due[tx.hash] = now.Add(resubmitAfter)
 	}
 	return nil
 }
 
-// hand gives transactions to the sequencer as one, or one by one to the gateway.
-func (s *submitter) hand(ctx context.Context, list []waiting, now time.Time) error {
+// send submits transactions to the sequencer as one batch, or to the gateway one by one.
+func (s *submitter) send(ctx context.Context, list []pendingTx, now time.Time) error {
 	if s.gateway != nil {
 		for _, tx := range list {
 			err := s.gateway.Client().CallContext(ctx, nil, "eth_sendRawTransaction", hexutil.Bytes(tx.raw))
-			var known rpc.Error // it has an opinion about the transaction, such as that it has it
-			if err != nil && !errors.As(err, &known) {
+			var rejection rpc.Error // for example, the gateway already has the transaction
+			if err != nil && !errors.As(err, &rejection) {
 				return err
 			}
 		}

@@ -1,0 +1,207 @@
+package rollup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	"github.com/ethereum/go-ethereum/core"
+	gethtypes "github.com/ethereum/go-ethereum/core/types"
+	"github.com/ethereum/go-ethereum/ethdb"
+	"github.com/rs/zerolog"
+
+	"github.com/espresso-avs/espresso/client"
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/rollup/derive"
+)
+
+const progressLogInterval = 10 * time.Second
+
+// deriver extends the chains of a rollup and its partners from stored sequencer blocks and stored L1 events. It makes
+// every decision about the chains, and never waits for input. One goroutine owns it.
+//
+// It stores no progress of its own. Everything follows from the cursor of the newest block, so a rollback or a crash
+// cannot leave the two in disagreement.
+type deriver struct {
+	chains []derivedChain // the rollup, then its partners
+	l1     *Ethereum
+	blocks *sequencerStore
+	log    zerolog.Logger
+
+	active []*derive.Pipeline // one for each chain; nil if they must be created again
+	next   types.Height       // the sequencer block that the active pipelines need next
+	logged time.Time
+
+	// Other goroutines may read these.
+	passed   atomic.Uint64 // the chain has all blocks that the sequencer's blocks up to this height produce
+	inOutage atomic.Bool   // the chain has reached an outage that has not ended
+}
+
+// derivedChain is the chain of the rollup or of a partner.
+type derivedChain struct {
+	*core.BlockChain
+	genesis *Genesis
+	db      ethdb.KeyValueStore
+}
+
+// newDeriver repairs the effects of a crash on the chains, and loads the stored L1 events into l1.
+func newDeriver(chains []derivedChain, l1 *Ethereum, log zerolog.Logger) (*deriver, error) {
+	d := &deriver{chains: chains, l1: l1, log: log, blocks: &sequencerStore{db: chains[0].db}}
+	// Release 0.2.0 stored its progress under this key, and would trust an outdated value after a downgrade.
+	if err := chains[0].db.Delete([]byte("espresso/rollup/passed")); err != nil {
+		return nil, fmt.Errorf("delete the obsolete progress marker: %w", err)
+	}
+	if err := d.align(); err != nil {
+		return nil, err
+	}
+	if l1 == nil {
+		return d, nil
+	}
+	if err := d.releaseL1Events(); err != nil {
+		return nil, err
+	}
+	return d, l1.attach(chains[0].db)
+}
+
+// own returns the chain of the node's own rollup.
+func (d *deriver) own() *core.BlockChain { return d.chains[0].BlockChain }
+
+// step finalizes what it can, and then processes one sequencer block or one L1 block of an outage. It returns false if
+// it needs more sequencer blocks or L1 events first.
+func (d *deriver) step(ctx context.Context) (progressed bool, err error) {
+	final, outages := d.l1.finality()
+	outage, err := d.firstUnfinished(outages)
+	if err != nil {
+		return false, err
+	}
+	if outage != nil {
+		final = min(final, outage.Cut) // the outage rolls back all later blocks
+	}
+	if err := d.finalize(final); err != nil {
+		return false, err
+	}
+	due := outage != nil && (outage.started || d.passed.Load() >= uint64(outage.Cut))
+	d.inOutage.Store(due && outage.Open)
+	if due {
+		return d.deriveFromInbox(ctx, outage)
+	}
+	return d.deriveFromSequencer(ctx)
+}
+
+// deriveFromSequencer passes the next sequencer block to the pipelines, and adds the blocks that it closes.
+func (d *deriver) deriveFromSequencer(ctx context.Context) (progressed bool, err error) {
+	if missing, err := d.missingHeight(); err != nil || missing == d.next {
+		return false, err
+	}
+	var next []*derive.Attributes
+	for i, c := range d.chains {
+		b, err := d.blocks.get(d.next, c.genesis.Terms.Namespace)
+		if err != nil {
+			return false, err
+		}
+		a, err := d.active[i].Next(ctx, b)
+		if errors.Is(err, errInboxPending) {
+			return false, nil
+		}
+		if err != nil {
+			return false, err
+		}
+		if a != nil {
+			next = append(next, a)
+		}
+	}
+	if len(next) > 0 {
+		if err := d.extend(ctx, next); err != nil {
+			return false, err
+		}
+	}
+	d.passed.Store(max(d.passed.Load(), uint64(d.next)))
+	d.next++
+	return true, nil
+}
+
+// missingHeight returns the first sequencer block that derivation will need and that is not stored.
+func (d *deriver) missingHeight() (types.Height, error) {
+	if d.active == nil {
+		first, err := d.firstNeeded(number(d.own().CurrentBlock()))
+		if err != nil {
+			return 0, err
+		}
+		d.active, d.next = d.pipelines(), first
+	}
+	return d.blocks.firstMissing(d.next, d.chains[0].genesis.Terms.Namespace)
+}
+
+// pipelines returns a new pipeline for each chain.
+func (d *deriver) pipelines() (out []*derive.Pipeline) {
+	for _, c := range d.chains {
+		terms := &c.genesis.Terms
+		history := func(h types.Height) (*client.Namespace, error) { return d.blocks.get(h, terms.Namespace) }
+		out = append(out, derive.New(terms.Rules, c, d.l1.inboxOf(c.genesis)).WithHistory(history))
+	}
+	return out
+}
+
+// firstNeeded returns the first sequencer block that any chain needs to continue after the given rollup block.
+func (d *deriver) firstNeeded(block uint64) (types.Height, error) {
+	first := ^types.Height(0)
+	for _, c := range d.chains {
+		height, err := derive.New(c.genesis.Terms.Rules, chainUpTo{c, c.GetHeaderByNumber(block)}, nil).First()
+		if err != nil {
+			return 0, err
+		}
+		first = min(first, height)
+	}
+	return first, nil
+}
+
+// chainUpTo is a chain without the blocks after head.
+type chainUpTo struct {
+	derive.Headers
+	head *gethtypes.Header
+}
+
+// CurrentBlock returns head.
+func (c chainUpTo) CurrentBlock() *gethtypes.Header { return c.head }
+
+// extend builds and inserts the next block of every chain.
+func (d *deriver) extend(ctx context.Context, next []*derive.Attributes) error {
+	if len(next) != len(d.chains) {
+		return derive.ErrApart
+	}
+	var sides []derive.Side
+	for i, c := range d.chains {
+		sides = append(sides, derive.Side{Chain: c.BlockChain, Attributes: next[i]})
+	}
+	blocks, err := derive.BuildTogether(ctx, sides)
+	if err != nil {
+		return err
+	}
+	for i, c := range d.chains {
+		if _, err := c.InsertChain(gethtypes.Blocks{blocks[i]}); err != nil {
+			return fmt.Errorf("insert block %d of chain %d: %w", blocks[i].Number(), c.genesis.chainID(), err)
+		}
+	}
+	head := blocks[0].Header()
+	d.own().SetSafe(head)
+	if time.Since(d.logged) > progressLogInterval {
+		d.logged = time.Now()
+		d.log.Info().Uint64("block", number(head)).Uint64("height", uint64(next[0].Cursor.Height)).
+			Stringer("behind", time.Since(time.Unix(int64(head.Time), 0)).Truncate(time.Second)).Msg("derived a block")
+	}
+	if d.chains[0].genesis.Terms.Silence == 0 { // no outage can roll this block back
+		return d.pruneSequencerBlocks(number(head))
+	}
+	return nil
+}
+
+// pruneSequencerBlocks deletes the stored sequencer blocks that are not needed to continue after a rollup block.
+func (d *deriver) pruneSequencerBlocks(block uint64) error {
+	first, err := d.firstNeeded(block)
+	if err != nil {
+		return err
+	}
+	return d.blocks.prune(first)
+}
