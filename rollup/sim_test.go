@@ -32,7 +32,7 @@ const (
 //
 // ROLLUP_SEEDS sets the number of seeds. To repeat one seed, also pass -run 'TestSimulatedNodesAgree/^seed=17$'.
 func TestSimulatedNodesAgree(t *testing.T) {
-	for seed := range testsize.Of(t, "ROLLUP_SEEDS", 100, 8) {
+	for seed := range testsize.Of(t, "ROLLUP_SEEDS", 100, 12) {
 		t.Run(fmt.Sprintf("seed=%d", seed), func(t *testing.T) { newSimulation(t, seed).run() })
 	}
 }

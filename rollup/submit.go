@@ -24,14 +24,15 @@ import (
 )
 
 const (
-	batchDelay    = 20 * time.Millisecond // transactions within this time share a batch
+	// batchDelay is how long a batch waits for further transactions.
+	batchDelay    = 20 * time.Millisecond
 	resubmitAfter = 2 * derive.RetryWindow * time.Second
 	batchBytes    = 128 << 10
 )
 
-// submitter sends the pool's executable transactions to the sequencer, in nonce order. It resubmits a transaction for as
-// long as the pool holds it. A resubmission has one batch per account, because a leader that censors one account drops
-// the entire batch. One goroutine owns the submitter.
+// submitter sends the pool's executable transactions to the sequencer, in nonce order. It resubmits a transaction for
+// as long as the pool holds it. A resubmission has one batch per account, because a leader that censors one account
+// drops the entire batch. One goroutine owns the submitter.
 type submitter struct {
 	pool      *txpool.TxPool
 	chain     *core.BlockChain
