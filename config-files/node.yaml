@@ -1,51 +1,68 @@
-# A node without stake: it follows the chain, keeps it, and serves the operators' API (docs/rollups.md). Start it with
+# Configuration of a full node, which follows the chain without stake and serves the same API as an operator
+# (docs/rollups.md). Start it with:
 #   espresso node --config node.yaml
-# Relative paths are relative to this file. No secret stands here: the node holds no key. An unknown key is an error.
+# Relative paths are resolved from this file's directory. The file contains no secrets. An unknown key is an error.
 
-# For people; default: the machine's name.
+# The node's display name. The default is the host name.
 # name: archive
 
-# Everything that it keeps. Lost, it is fetched again.
+# The directory of the node's database. If it is lost, the node downloads the data again.
 data_dir: node-data
 
-# Addresses of the sequencer's contracts, see deployments/, and Ethereum JSON-RPC endpoints: the genesis stake table is
-# read there once. In their place, `stake_table: FILE` takes what `espresso client table` printed.
+# The deployment file with the network's contract addresses. See deployments/.
 deployment: deployments/devnet.json
+
+# Ethereum JSON-RPC endpoints, from which the node reads the genesis stake table once.
 l1_rpc:
   - http://127.0.0.1:8545
 
-# REST APIs of operators, or of other such nodes. Nothing they say is believed unless it is proven; others go on when
-# one is down, late or wrong.
+# A file with the genesis stake table, as printed by `espresso client table`. If you set it, remove deployment and
+# l1_rpc.
+# stake_table: genesis-table.json
+
+# The REST APIs of operators or other full nodes. All of their data is verified. The node fails over if one is offline,
+# lagging or faulty.
 operators:
   - http://127.0.0.1:8770
 
-# Every block is kept. Of the payloads: those of these namespaces alone, with their proofs ([]: all); from this height
-# on; the newest so many blocks' (0: all). What is added later holds for new blocks. With gaps the node goes on without
-# payloads that no operator has any more, in the place of waiting for one that has them.
+# The node stores every block. These keys select the payloads that it stores. If you widen the selection later, the
+# change applies to new blocks.
 keep:
+  # The namespaces to store, with their proofs. An empty list selects all namespaces.
   namespaces: []
+  # The first block height whose payload is stored.
   from: 0
+  # The number of recent blocks whose payloads are retained. 0 retains all.
   blocks: 0
+  # Whether to skip payloads that no operator has any longer. If this is false, the node waits until an operator
+  # provides them.
   gaps: false
 
-# PostgreSQL instead of data_dir, for teams that query (docs/rollups.md). The connection string has a password, so it
-# stands in a file of its own, or in the environment variable ESPRESSO_POSTGRES_URL when url_file is empty:
-#   postgres://user:password@host:5432/database
+# Storage in PostgreSQL instead of data_dir, which allows SQL queries (docs/postgres.md).
 postgres:
+  # Whether to use PostgreSQL.
   enabled: false
+  # The file with the connection string, such as postgres://user:password@host:5432/database. If this is empty, the
+  # string is read from the environment variable ESPRESSO_POSTGRES_URL.
   url_file: ""
 
-# Requests per second, their burst, and open streams of one client address; web sites whose pages may read the API, "*"
-# for every page. Put a reverse proxy in front before you open it to the world.
+# The HTTP server. Put a reverse proxy in front of it before you make it public.
 api:
-  # If this key is missing, the node listens on port 8780, which aggregator.yaml also uses.
+  # The address of the API, health check and metrics. If this key is omitted, the node uses port 8780, which
+  # aggregator.yaml also uses.
   listen: 127.0.0.1:8775
+  # The number of requests per second that one client address can make. A reverse proxy counts as one address, so if you
+  # use one, raise rate_per_second, burst and streams, and limit clients in the proxy.
   rate_per_second: 500
+  # The number of requests that one client address can make in a burst.
   burst: 2000
+  # The number of streams that one client address can have open.
   streams: 32
+  # The origins of web pages that can read the API in a browser (CORS), such as https://explorer.example.org. "*" allows
+  # every origin. Other clients are not affected.
   origins: []
   # Names that the web page shows for namespaces, for example {901: My rollup}. A name has at most 40 characters.
   namespace_names: {}
 
-# trace, debug, info, warn, error
+# The log level: trace, debug, info, warn or error.
 log_level: info

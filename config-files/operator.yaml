@@ -1,111 +1,132 @@
-# An operator's node: HotShot and Tiramisu for one restaked operator. Start it with
+# Configuration of an operator's node, which takes part in consensus and data availability. Start it with:
 #   espresso operator run --config operator.yaml
-# Relative paths are relative to this file. No secret stands here; an unknown key is an error.
+# Relative paths are resolved from this file's directory. The file contains no secrets. An unknown key is an error.
 
-# Shown in logs and in /eigen/node.
+# The node's name in logs and in /eigen/node.
 name: operator
 
-# What this node can get again: blocks, shares, the network identity. One node, one directory.
+# The directory for data that the node can download or generate again: blocks, shares and its network identity. Each
+# node needs its own directory.
 data_dir: data
 
-# Evidence against operators that signed two things for one slot. Nobody else may have it: never delete it.
+# The file with evidence of slashable offenses by operators. Never delete it, because it may be the only copy.
 evidence_file: evidence
 
-# Addresses of the contracts on the chain you serve, see deployments/.
+# The deployment file with the network's contract addresses. See deployments/.
 deployment: deployments/devnet.json
 
-# Ethereum JSON-RPC endpoints of different providers. One is believed: your own node. Of two, both must give the same
-# answer: one that lies or is away stops the reading and never turns it. Of three, two decide: one may lie, lag or hang
-# and nothing stops. They must serve the state of some 200 blocks back.
+# Ethereum JSON-RPC endpoints from independent providers. They must serve the state of about the last 200 blocks.
+#   1 endpoint:  fully trusted. Use this only with your own Ethereum node.
+#   2 endpoints: both must agree. A faulty one can stall L1 reads, but cannot make the node accept false data.
+#   3 endpoints: two must agree. The node keeps working if one is faulty or offline.
 l1_rpc:
   - http://127.0.0.1:8545
 
+# The BLS key and its slashing protection.
 key:
-  # The BLS keystore (EIP-2335) and the file that holds its password, both readable by this node only.
+  # The BLS keystore, in EIP-2335 format. Only this node should be able to read it.
   keystore: keys/bls.json
+  # The file with the keystore's password. Only this node should be able to read it.
   password_file: keys/bls.password
-  # The sign-once record. `espresso keys new` writes the first one. Never copy it, never delete it, never restore it
-  # from a
-  # backup: a node without it only observes. It stands beside data_dir, so that nobody removes both at once.
+  # The directory of the slashing protection database, which `espresso keys new` creates. Without it, the node does not
+  # vote. Never copy it, delete it or restore it from a backup. Keep it outside data_dir, so that deleting one does not
+  # delete the other.
   vault: vault
-  # How long a starting node listens for somebody else who signs with its key before it signs anything (docs/keys.md).
-  # Two view timeouts at least.
+  # How long a starting node listens for another instance that uses its key, before it signs anything (docs/keys.md).
+  # Use at least twice consensus.view_timeout.
   doppelganger: 5s
 
-# Instead of keystore, password and vault: a signer in a process or on a machine of its own (docs/keys.md). This node
-# then holds no key at all.
+# A remote signer, instead of key.keystore, key.password_file and key.vault (docs/keys.md). The node then holds no BLS
+# key. `espresso signer certs` generates the certificates.
 # signer:
-#   address: 127.0.0.1:9480
-#   certificate: keys/node.crt
-#   key: keys/node.key
-#   signer: keys/signer.crt
+#   address: 127.0.0.1:9480 # The host and port of the signer.
+#   certificate: keys/node.crt # This node's TLS certificate.
+#   key: keys/node.key # The private key of this node's certificate.
+#   signer: keys/signer.crt # The signer's TLS certificate, which is the only one that the node accepts.
 
+# Connections to other operators.
 p2p:
-  # Where other operators reach this node (TCP and TLS). The address that you register on L1 must lead here.
+  # The multiaddrs on which the node accepts connections (TCP with TLS). The socket that you register on Ethereum must
+  # lead to one of them.
   listen:
     - /ip4/0.0.0.0/tcp/9470
-  # How often this node looks at L1 for operators that joined, left or moved.
+  # The interval at which the node checks Ethereum for operators that have joined, left or changed their socket.
   refresh: 30s
 
-# Cocoa relays (docs/cocoa.md), the preferred one first: they save this node's uplink when it leads. Nobody has to trust
-# them; without them, or when they fail, operators send everything to each other.
+# The URLs of Cocoa relays, in order of preference (docs/cocoa.md). They save upload bandwidth when this node is the
+# leader, and are not trusted. If there are none or they fail, operators send the data to each other directly.
 relays: []
 
-# Outside builders whose payloads this node may propose for a fee (docs/market.md). They are asked when it leads, and
-# have so long to offer, and again to deliver; without them, or when none pays, it proposes a payload of its own.
+# External builders, which pay this node a fee to propose their payloads (docs/market.md). If no builder makes an offer,
+# the node builds its own payload.
 builders:
+  # The URLs of the builders that the node queries when it is the leader.
   urls: []
+  # The timeout for the builders' offers. The same timeout applies again to the delivery of the payload.
   patience: 100ms
 
+# The HTTP server. Put a reverse proxy in front of it before you make it public.
 api:
-  # Rollup REST API, node API, health and metrics. Put a reverse proxy in front before you open it to the world.
+  # The address of the rollup REST API, the EigenLayer Node API, the health check and the metrics.
   listen: 127.0.0.1:8770
-  # Requests per second, their burst, and open streams of one client address. A reverse proxy is one address: raise all
-  # three and let it limit its clients.
+  # The number of requests per second that one client address can make. A reverse proxy counts as one address, so if you
+  # use one, raise rate_per_second, burst and streams, and limit clients in the proxy.
   rate_per_second: 500
+  # The number of requests that one client address can make in a burst.
   burst: 2000
+  # The number of streams that one client address can have open.
   streams: 32
+  # The maximum size of a request body, in bytes.
   max_body_bytes: 2097152
-  # Web sites whose pages may read this API in a browser, such as https://explorer.example.org; "*" lets every page.
-  # Programs need none of this.
+  # The origins of web pages that can read the API in a browser (CORS), such as https://explorer.example.org. "*" allows
+  # every origin. Other clients are not affected.
   origins: []
   # Names that the web page shows for namespaces, for example {901: My rollup}. A name has at most 40 characters.
   namespace_names: {}
 
+# Consensus timing.
 consensus:
-  # tau of Rule R4. All operators of a chain use the same.
+  # The time to wait for progress before a view times out. All operators of a chain must use the same value.
   view_timeout: 2s
-  # A leader gathers transactions for so long after the block before. 0 proposes at once.
+  # The time after the previous block during which a leader collects transactions. 0 proposes immediately.
   min_block_interval: 20ms
-  # A leader names an L1 block in its header when it has seen it finalized for so long, so that the voters see it, too.
-  # On Ethereum they look once a slot (12s): with less than two slots the chain may have to wait for them.
+  # How long a leader must have seen an L1 block as finalized before it refers to that block in a header, so that the
+  # voters have seen it too. They poll Ethereum every 12 seconds, so a value below 24s can make the chain wait for them.
   l1_delay: 30s
 
+# Limits on payloads and pending transactions.
 payload:
-  # Bytes of one block of this node, of all waiting transactions, of one rollup's waiting transactions, and of one
-  # transaction (below 1 MiB). A block must have room for a quarter of the chain's largest payload, or the others take
-  # this operator for bribed when there is much to order.
+  # The maximum size of a payload that this node proposes, in bytes. It must be at least a quarter of the chain's
+  # maximum payload. Otherwise, other operators treat this node as a censoring leader when the load is high.
   max_bytes: 4194304
+  # The maximum total size of pending transactions, in bytes.
   mempool_bytes: 268435456
+  # The maximum size of the pending transactions of one namespace, in bytes.
   namespace_bytes: 67108864
+  # The maximum size of a transaction, in bytes. The protocol also limits it to slightly less than 1 MiB.
   max_transaction: 1048576
-  # So many of the latest decided transactions are known from memory, the others from the store: none is ordered again.
-  # More than fit into the processor's cache make a busy node slower.
+  # The number of recently decided transaction hashes that are cached in memory to detect duplicates. Older hashes are
+  # looked up on disk. A value that exceeds the CPU cache slows down a busy node.
   remember_decided: 8192
 
+# The block store.
 storage:
+  # The size of the database cache, in MiB.
   cache_mb: 32
-  # Shares and payloads of blocks that name an older L1 block than this are pruned. 0: the slashable window, as long as
-  # your stake answers for them.
+  # The age in L1 blocks after which shares and payloads are pruned. 0 selects the slashable window, during which your
+  # stake is liable for them.
   retention_l1_blocks: 0
-  # Keep everything, for ever.
+  # Whether to retain all data permanently instead of pruning it.
   archive: false
 
-# trace, debug, info, warn, error. SIGUSR1 opens the log of a running node: debug, then trace, then this again.
+# The log level: trace, debug, info, warn or error. Each SIGUSR1 switches a running node to debug, then to trace, and
+# then back to this level.
 log_level: info
 
-# Where a collector of OpenTelemetry takes OTLP over HTTP, such as http://127.0.0.1:4318/v1/traces: it gets the way of
-# this share of transactions and views. Empty: nothing is noted or sent.
+# OpenTelemetry tracing of transactions and views.
 traces:
+  # The OTLP/HTTP endpoint of an OpenTelemetry collector, such as http://127.0.0.1:4318/v1/traces. If this is empty,
+  # tracing is off.
   collector: ""
+  # The fraction of transactions and views that are traced, from 0 to 1.
   share: 0.01

@@ -22,7 +22,8 @@ import (
 	"github.com/espresso-avs/espresso/operator"
 )
 
-// Node runs a node without stake. fatal must end the program: it is called when the disk takes nothing any more.
+// Node runs a full node with the configuration file at path config, until ctx ends or an error occurs. It calls fatal
+// if a disk write fails, and fatal must terminate the process.
 func Node(ctx context.Context, config string, fatal func(error)) (err error) {
 	cfg, err := node.LoadConfig(config)
 	if err != nil {
@@ -31,9 +32,9 @@ func Node(ctx context.Context, config string, fatal func(error)) (err error) {
 	log := NewLogger(os.Stderr, cfg.LogLevel).With().Str("node", cfg.Name).Logger()
 	listener, err := net.Listen("tcp", cfg.API.Listen) //nolint:noctx // binding a local port does not wait
 	if err != nil {
-		return fmt.Errorf("api.listen: %w; change it or stop what uses the port", err)
+		return fmt.Errorf("api.listen: %w; change it or stop the process that uses the port", err)
 	}
-	defer func() { _ = listener.Close() }() // the server may have closed it
+	defer func() { _ = listener.Close() }() // The server may have closed it already.
 	if err := os.MkdirAll(cfg.DataDir, 0o700); err != nil {
 		return fmt.Errorf("data_dir: %w", err)
 	}
@@ -59,7 +60,7 @@ func Node(ctx context.Context, config string, fatal func(error)) (err error) {
 	if err != nil {
 		return err
 	}
-	log.Info().Str("api", "http://"+listener.Addr().String()).Msg("node runs")
+	log.Info().Str("api", "http://"+listener.Addr().String()).Msg("full node started")
 	return n.Run(ctx, listener)
 }
 
@@ -92,14 +93,14 @@ func openArchive(ctx context.Context, cfg *node.Config, log zerolog.Logger, fata
 		return archive.OpenDisk(dir, log, fatal)
 	}
 	if _, err := os.Stat(dir); err == nil {
-		log.Info().Str("dir", dir).Msg("the chain stands in PostgreSQL from now on and is fetched for it; " +
-			"this directory is not used any more")
+		log.Info().Str("dir", dir).Msg(
+			"PostgreSQL is enabled, so the chain is downloaded into it; this directory is no longer used")
 	}
 	url, err := postgres.ReadURL(cfg.Postgres.URLFile)
 	if err != nil {
 		return nil, err
 	}
-	return postgres.New(ctx, url) // the node waits for the database, and serves its health check meanwhile
+	return postgres.New(ctx, url) // The node serves its health check while it waits for the database.
 }
 
 // nodeTrust reads the genesis table from its file or from L1.
