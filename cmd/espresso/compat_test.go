@@ -19,8 +19,10 @@ import (
 	"github.com/espresso-avs/espresso/internal/app/altda"
 	"github.com/espresso-avs/espresso/internal/app/attendance"
 	"github.com/espresso-avs/espresso/internal/app/daemon"
+	"github.com/espresso-avs/espresso/internal/app/deployconfig"
 	"github.com/espresso-avs/espresso/internal/app/devnet"
 	"github.com/espresso-avs/espresso/internal/app/doctor"
+	"github.com/espresso-avs/espresso/internal/app/offense"
 	"github.com/espresso-avs/espresso/node"
 	"github.com/espresso-avs/espresso/operator"
 	"github.com/espresso-avs/espresso/operator/builders"
@@ -42,7 +44,7 @@ func TestTheCommandsAreWhatWasOffered(t *testing.T) {
 		"operator register": enrolmentReport{}, "operator status": enroll.Status{}, "operator doctor": doctor.Report{},
 		"operator report": attendance.Report{},
 		"sim run":         simSummary{}, "sim replay": sim.Result{}, "sim story": sim.StoryLine{},
-		"slasher list": cases.Case{}, "slasher verify": verifiedCase{}, "slasher submit": verifiedCase{},
+		"slasher list": cases.Case{}, "slasher verify": offense.Case{}, "slasher submit": offense.Case{},
 		"slasher watch": accusation{},
 	} {
 		now = append(now, compat.Fields("espresso "+command+" prints", v, "json")...)
@@ -126,7 +128,7 @@ func TestTheConfigurationKeysAreWhatWasOffered(t *testing.T) {
 		"altda.yaml":      altda.Config{},
 		"builder.yaml":    builders.Config{},
 		"cocoa.yaml":      cocoa.Config{},
-		"deploy.yaml":     deployConfig{},
+		"deploy.yaml":     deployconfig.Config{},
 		"deployment.json": deploy.Deployment{},
 		"devnet.yaml":     devnet.Config{},
 		"node.yaml":       node.Config{},
@@ -141,7 +143,7 @@ func TestTheConfigurationKeysAreWhatWasOffered(t *testing.T) {
 	now = append(now, compat.Fields("genesis.json espresso", rollup.Terms{}, "json")...)
 	compat.Check(t, compat.List{File: "config.txt", Now: now})
 
-	files["deploy-private.yaml"] = deployConfig{} // a second example with the keys of deploy.yaml
+	files["deploy-private.yaml"] = deployconfig.Config{} // a second example with the keys of deploy.yaml
 	examples, err := filepath.Glob("../../config-files/*.yaml")
 	if err != nil {
 		t.Fatal(err)

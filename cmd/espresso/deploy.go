@@ -15,6 +15,7 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/enroll"
+	"github.com/espresso-avs/espresso/internal/app/deployconfig"
 )
 
 const deployHelp = `Deploys this project's contracts on a chain that has EigenLayer. A timelock owns them from the
@@ -96,7 +97,7 @@ func dialDeployer(c *cli.Context, chainID uint64) (*ethclient.Client, enroll.Wal
 }
 
 func deployAVS(c *cli.Context) error {
-	cfg, err := loadDeploy(c.Path("config"))
+	cfg, err := deployconfig.Load(c.Path("config"))
 	if err != nil {
 		return err
 	}
@@ -144,13 +145,13 @@ func deployAVS(c *cli.Context) error {
 }
 
 // checkedAVSConfig converts the configuration, and checks it against the chain and the published metadata.
-func checkedAVSConfig(c *cli.Context, client *ethclient.Client, cfg *deployConfig,
+func checkedAVSConfig(c *cli.Context, client *ethclient.Client, cfg *deployconfig.Config,
 	core *deploy.Deployment) (deploy.AVSConfig, error) {
 	if core.EspressoAVS != (common.Address{}) {
 		return deploy.AVSConfig{}, fmt.Errorf("%s has an EspressoAVS already, at %s. To deploy a new AVS, start from "+
 			"a file without one", c.Path("deployment"), core.EspressoAVS)
 	}
-	want, err := cfg.avs(core)
+	want, err := cfg.AVS(core)
 	if err != nil {
 		return want, err
 	}
@@ -158,7 +159,7 @@ func checkedAVSConfig(c *cli.Context, client *ethclient.Client, cfg *deployConfi
 	if err != nil {
 		return want, err
 	}
-	params, err := cfg.parameters(conditions)
+	params, err := cfg.Parameters(conditions)
 	if err != nil {
 		return want, err
 	}

@@ -10,20 +10,21 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/contracts/bindings"
+	"github.com/espresso-avs/espresso/internal/app/deployconfig"
 )
 
 // The sample configuration only lacks the values that each deployer must choose.
 func TestDeployExample(t *testing.T) {
-	cfg, err := loadDeploy(filepath.Join("..", "..", "config-files", "deploy.yaml"))
+	cfg, err := deployconfig.Load(filepath.Join("..", "..", "config-files", "deploy.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := cfg.avs(new(deploy.Deployment)); err == nil || !strings.Contains(err.Error(), "proposer") ||
+	if _, err := cfg.AVS(new(deploy.Deployment)); err == nil || !strings.Contains(err.Error(), "proposer") ||
 		!strings.Contains(err.Error(), "steward") || strings.Count(err.Error(), "\n") != 2 {
 		t.Fatalf("the example: %v", err)
 	}
 	cfg.Proposer, cfg.Steward = common.Address{1}, common.Address{2}
-	if want, err := cfg.avs(new(deploy.Deployment)); err != nil || want.MinimumStake != 32e9 ||
+	if want, err := cfg.AVS(new(deploy.Deployment)); err != nil || want.MinimumStake != 32e9 ||
 		want.Share.Int64() != 1e17 || len(want.Redistributing) != 1 {
 		t.Fatalf("%+v, %v", want, err)
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/core/committee"
+	"github.com/espresso-avs/espresso/internal/app/safe"
 )
 
 // contractAccount acts as a multisig: one account proposes its transactions, and another executes them. It is
@@ -116,7 +117,7 @@ func TestCalldataRegistersAMultisig(t *testing.T) {
 	if printed.From != multisig.at || printed.ChainID != "31337" || len(printed.Transactions) != 6 {
 		t.Fatalf("register printed %+v", printed)
 	}
-	batch := decode[safeBatch](t, s.read("safe.json"))
+	batch := decode[safe.Batch](t, s.read("safe.json"))
 	if len(batch.Transactions) != 6 || batch.Transactions[5].To != printed.Transactions[5].To {
 		t.Fatalf("the file for Safe: %+v", batch)
 	}

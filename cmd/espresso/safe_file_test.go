@@ -8,12 +8,13 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/ethereum/go-ethereum/common"
 	"github.com/urfave/cli/v2"
+
+	"github.com/espresso-avs/espresso/internal/app/safe"
 )
 
 // writeSafeFiles writes the calls to batch.json in the shell's directory, and returns all batches that are there.
-func writeSafeFiles(s *shell, calls []plainCall) (batches []safeBatch) {
+func writeSafeFiles(s *shell, calls []plainCall) (batches []safe.Batch) {
 	s.t.Helper()
 	c := cli.NewContext(&cli.App{ErrWriter: io.Discard}, flag.NewFlagSet("", flag.ContinueOnError), nil)
 	if err := (calldata{ChainID: "1", Transactions: calls}).writeSafe(c, s.path("batch.json")); err != nil {
@@ -21,7 +22,7 @@ func writeSafeFiles(s *shell, calls []plainCall) (batches []safeBatch) {
 	}
 	files, _ := filepath.Glob(s.path("batch*"))
 	for _, file := range files {
-		batches = append(batches, decode[safeBatch](s.t, s.read(filepath.Base(file))))
+		batches = append(batches, decode[safe.Batch](s.t, s.read(filepath.Base(file))))
 	}
 	return batches
 }
@@ -43,7 +44,7 @@ func TestSafeFileIsSplitAndLeavesNoStaleBatch(t *testing.T) {
 		var sizes []int
 		for _, batch := range writeSafeFiles(s, c.calls) {
 			sizes = append(sizes, len(batch.Transactions))
-			if sum, err := batch.checksum(); err != nil || batch.Meta.Checksum == nil || *batch.Meta.Checksum != sum {
+			if sum, err := batch.Checksum(); err != nil || batch.Meta.Checksum == nil || *batch.Meta.Checksum != sum {
 				t.Errorf("%s: the checksum is %v, want %v (%v)", c.name, batch.Meta.Checksum, sum, err)
 			}
 		}
@@ -63,17 +64,5 @@ func TestSafeFileRemovesNoOtherFile(t *testing.T) {
 		if _, err := os.Stat(s.path(name)); err != nil {
 			t.Error(err)
 		}
-	}
-}
-
-// The expected value was computed separately, in JavaScript, by the algorithm of the Transaction Builder.
-func TestSafeChecksumMatchesTheTransactionBuilder(t *testing.T) {
-	batch := safeBatch{Version: "1.0", ChainID: "1", CreatedAt: 1_700_000_000_000,
-		Meta: safeMeta{Name: "ignored", Description: `set "a" <b> & c…`, TxBuilderVersion: "1.16.5",
-			From: common.Address{1}},
-		Transactions: []safeTx{{To: common.Address{2}, Value: "3", Data: []byte{4}}}}
-	sum, err := batch.checksum()
-	if err != nil || sum != common.HexToHash("0x1afe9cf115c7803bff01d2e367358ad1e1216821fbd1f0cbc2bf6a778daf8934") {
-		t.Fatalf("got %v, %v", sum, err)
 	}
 }

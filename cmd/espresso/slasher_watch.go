@@ -12,6 +12,7 @@ import (
 
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/app/daemon"
+	"github.com/espresso-avs/espresso/internal/app/offense"
 	"github.com/espresso-avs/espresso/internal/ethlogs"
 	"github.com/espresso-avs/espresso/slashing/slasher"
 )
@@ -130,7 +131,7 @@ func accusations(
 			continue
 		}
 		for _, e := range cases {
-			j, err := verifyProof(ctx, cfg, eth, proof{single: e})
+			j, err := offense.Verify(ctx, cfg, eth, offense.Proof{Single: e})
 			if err == nil && common.Address(j.Operators[0]) == accused {
 				out = append(out, accusation{ID: j.ID, Offence: j.Offence, Slot: j.Slot, Source: from.String(),
 					Note: "the evidence is valid, and any slasher can submit it"})

@@ -1,4 +1,6 @@
-package main
+// Package deployconfig reads the configuration file of `espresso deploy`, and converts it to the arguments of the
+// contracts and the chain's consensus parameters.
+package deployconfig
 
 import (
 	"errors"
@@ -15,13 +17,13 @@ import (
 	"github.com/espresso-avs/espresso/operator"
 )
 
-// deployConfig is the configuration of `espresso deploy`. config-files/deploy.yaml describes each key.
-type deployConfig struct {
+// Config is the configuration of `espresso deploy`. config-files/deploy.yaml describes each key.
+type Config struct {
 	Proposer       common.Address   `yaml:"proposer"`
 	Delay          time.Duration    `yaml:"delay"`
 	Steward        common.Address   `yaml:"steward"`
-	Strategies     []strategyWeight `yaml:"strategies"`
-	Redistributing []strategyWeight `yaml:"redistributing"`
+	Strategies     []StrategyWeight `yaml:"strategies"`
+	Redistributing []StrategyWeight `yaml:"redistributing"`
 	MinimumStake   string           `yaml:"minimum_stake"`
 	Capacity       uint32           `yaml:"capacity"`
 	Share          string           `yaml:"share"`
@@ -42,23 +44,24 @@ type deployConfig struct {
 	} `yaml:"chain"`
 }
 
-// strategyWeight is a strategy and the weight of one of its shares, in ETH.
-type strategyWeight struct {
+// StrategyWeight is a strategy and the weight of one of its shares, in ETH.
+type StrategyWeight struct {
 	Strategy common.Address `yaml:"strategy"`
 	Weight   string         `yaml:"weight"`
 }
 
-func loadDeploy(file string) (deployConfig, error) {
-	var d deployConfig
+// Load reads a configuration file. It rejects unknown keys, and leaves all other checks to AVS and Parameters.
+func Load(file string) (Config, error) {
+	var c Config
 	timing := operator.DefaultConfig().Consensus
-	d.Chain.ViewTimeout, d.Chain.L1Delay = timing.ViewTimeout, timing.L1Delay
-	err := configfile.Read(file, "config-files/deploy.yaml", &d)
-	return d, err
+	c.Chain.ViewTimeout, c.Chain.L1Delay = timing.ViewTimeout, timing.L1Delay
+	err := configfile.Read(file, "config-files/deploy.yaml", &c)
+	return c, err
 }
 
-// avs converts the configuration to the units of the contracts, for the EigenLayer deployment in core. It reports all
+// AVS converts the configuration to the units of the contracts, for the EigenLayer deployment in core. It reports all
 // errors at once.
-func (d *deployConfig) avs(core *deploy.Deployment) (deploy.AVSConfig, error) {
+func (c *Config) AVS(core *deploy.Deployment) (deploy.AVSConfig, error) {
 	var errs []error
 	units := func(name, text string, decimals uint8) *big.Int {
 		v, err := enroll.ParseUnits(text, decimals)
@@ -68,33 +71,33 @@ func (d *deployConfig) avs(core *deploy.Deployment) (deploy.AVSConfig, error) {
 		}
 		return v
 	}
-	if d.Proposer == (common.Address{}) {
+	if c.Proposer == (common.Address{}) {
 		errs = append(errs,
 			errors.New("  proposer: must be set to the account that can propose timelock operations, ideally a "+
 				"multisig"))
 	}
-	if d.Steward == (common.Address{}) || d.Steward == d.Proposer {
+	if c.Steward == (common.Address{}) || c.Steward == c.Proposer {
 		errs = append(errs,
 			errors.New("  steward: must be set to the AVS admin's account, which must differ from the proposer"))
 	}
 	out := deploy.AVSConfig{
-		Core: core.CoreAddresses, Timelock: deploy.TimelockConfig{Proposer: d.Proposer, Delay: d.Delay},
-		Steward: d.Steward, Capacity: d.Capacity,
-		EjectionDelay: d.EjectionDelay, MetadataURI: d.MetadataURI, Share: units("share", d.Share, 18),
+		Core: core.CoreAddresses, Timelock: deploy.TimelockConfig{Proposer: c.Proposer, Delay: c.Delay},
+		Steward: c.Steward, Capacity: c.Capacity,
+		EjectionDelay: c.EjectionDelay, MetadataURI: c.MetadataURI, Share: units("share", c.Share, 18),
 	}
-	minimum := units("minimum_stake", d.MinimumStake, 9)
+	minimum := units("minimum_stake", c.MinimumStake, 9)
 	if !minimum.IsUint64() {
 		errs = append(errs, errors.New("  minimum_stake: the amount is too large"))
 	}
 	out.MinimumStake = minimum.Uint64()
-	if core.PrivateCore() && len(d.Strategies)+len(d.Redistributing) == 0 {
+	if core.PrivateCore() && len(c.Strategies)+len(c.Redistributing) == 0 {
 		out.Strategies, out.Redistributing = core.Strategies, core.Redistributing
 	}
-	for _, s := range d.Strategies {
+	for _, s := range c.Strategies {
 		out.Strategies, out.Multipliers = append(out.Strategies, s.Strategy),
 			append(out.Multipliers, units("strategies", s.Weight, 18))
 	}
-	for _, s := range d.Redistributing {
+	for _, s := range c.Redistributing {
 		out.Redistributing = append(out.Redistributing, s.Strategy)
 		out.RedistributingMultipliers = append(out.RedistributingMultipliers, units("redistributing", s.Weight, 18))
 	}
@@ -104,13 +107,13 @@ func (d *deployConfig) avs(core *deploy.Deployment) (deploy.AVSConfig, error) {
 	return out, nil
 }
 
-// parameters returns the chain's permanent parameters. It derives omitted values from the measured conditions, and
+// Parameters returns the chain's permanent parameters. It derives omitted values from the measured conditions, and
 // returns an error if a configured value does not fit them.
-func (d *deployConfig) parameters(on deploy.Conditions) (types.Params, error) {
-	on.ViewTimeout, on.L1Delay = d.Chain.ViewTimeout, d.Chain.L1Delay
-	p := types.Params{EpochBlocks: d.Chain.EpochBlocks, RootLag: d.Chain.RootLag, BeaconSteps: d.Chain.BeaconSteps,
-		MinWeight: types.Weight(d.Chain.MinWeight), MaxPayload: d.Chain.MaxPayload, DADraws: d.Chain.DADraws,
-		DAPercent: d.Chain.DAPercent}
+func (c *Config) Parameters(on deploy.Conditions) (types.Params, error) {
+	on.ViewTimeout, on.L1Delay = c.Chain.ViewTimeout, c.Chain.L1Delay
+	p := types.Params{EpochBlocks: c.Chain.EpochBlocks, RootLag: c.Chain.RootLag, BeaconSteps: c.Chain.BeaconSteps,
+		MinWeight: types.Weight(c.Chain.MinWeight), MaxPayload: c.Chain.MaxPayload, DADraws: c.Chain.DADraws,
+		DAPercent: c.Chain.DAPercent}
 	if on.ViewTimeout < 50*time.Millisecond || on.L1Delay < 0 {
 		return p, errors.New("chain: view_timeout must be at least 50ms and l1_delay must not be negative, as in " +
 			"operator.yaml")
