@@ -15,8 +15,8 @@ import (
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
-// A validator with 32 ETH restakes through a real EigenPod, votes, signs twice and loses the configured part, by the
-// commands in docs/eigenpods.md.
+// Following the commands in docs/eigenpods.md, a validator with 32 ETH restakes through a real EigenPod, votes, signs
+// twice and loses the configured share of its stake.
 func TestTheDocumentedWayOfAValidator(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -65,19 +65,20 @@ func validatorScript(t *testing.T, rpc, api string) []string {
 	t.Helper()
 	script := []string{`espresso() { "$PROGRAM" "$@"; }`, "set -e"}
 	for _, command := range commandsUnder(t, "### Try it first") {
-		if !strings.HasPrefix(command, "espresso operator register") { // with the devnet's token
+		if !strings.HasPrefix(command, "espresso operator register") { // That example uses the devnet's token.
 			script = append(script, command)
 		}
 	}
 	run := script[len(script)-1]
-	script = script[:len(script)-1] // the node starts as soon as it is registered
+	script = script[:len(script)-1] // The node starts as soon as it is registered.
 	for _, command := range slices.Concat(commandsIn(t, "eigenpods.md", "## Before you start"),
 		commandsIn(t, "eigenpods.md", "## Restake a validator")) {
 		switch {
 		case strings.Contains(command, "https://…"), strings.Contains(command, ":5052"):
-			continue // of a public chain
+			continue // This command is for a public chain.
 		case strings.HasPrefix(command, "espresso devnet sign-twice"):
-			// a job of its own group: espresso is a function here, whose shell has the program as a child
+			// Start the node in its own process group. espresso is a shell function here, so the binary is a child of a
+			// subshell.
 			script = append(script, "set -m", run+" > node.log 2>&1 &", "trap 'kill -- -$!' EXIT",
 				command+" --rpc "+rpc+" --url "+api)
 		default:
@@ -87,7 +88,7 @@ func validatorScript(t *testing.T, rpc, api string) []string {
 	return script
 }
 
-// freeAddress is one that a program is to listen on later.
+// freeAddress returns an unused address on which a process can listen later.
 func freeAddress(t *testing.T) string {
 	t.Helper()
 	address, err := p2p.Loopback()
@@ -102,7 +103,7 @@ func freePort(t *testing.T) string {
 	return strings.TrimPrefix(freeAddress(t), "127.0.0.1:")
 }
 
-// beside prepares the directory that README.md describes: config-files, and the keys of a devnet.
+// beside prepares the working directory that README.md describes, with config-files and the keys of a devnet.
 func beside(t *testing.T, network string, change *strings.Replacer) string {
 	t.Helper()
 	home := filepath.Join(t.TempDir(), "mine")
@@ -113,7 +114,7 @@ func beside(t *testing.T, network string, change *strings.Replacer) string {
 		t.Fatal(err)
 	}
 	private, _ := filepath.Glob(filepath.Join(home, "keys", "*"))
-	for _, file := range private { // CopyFS lets others read
+	for _, file := range private { // CopyFS makes the copies readable by other users.
 		if err := os.Chmod(file, 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -151,7 +152,7 @@ func commandsIn(t *testing.T, page, heading string) (out []string) {
 		code, indented := strings.CutPrefix(line, "    ")
 		switch last := len(out) - 1; {
 		case !indented:
-		case strings.HasPrefix(code, " "): // it goes on
+		case strings.HasPrefix(code, " "): // This line continues the previous command.
 			out[last] += "\n" + code
 		default:
 			out = append(out, code)

@@ -29,7 +29,7 @@ groups:
             Its health check has failed for 10 minutes. Request /healthz for the reason (docs/monitoring.md).
   - name: espresso-operator
     rules:
-      - alert: EspressoChainStands
+      - alert: EspressoChainStalled
         expr: time() - consensus_last_decided_time > 120 and consensus_last_decided_time > 0
         for: 1m
         labels: {severity: critical}
@@ -45,13 +45,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} does not support the announced protocol version"
           description: "Install the announced release before its deadline (docs/upgrading.md)."
-      - alert: EspressoGivesErasUp
+      - alert: EspressoEraTimeouts
         expr: increase(consensus_eras_given_up_total[15m]) > 2
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} timed out of {{ $value | humanize }} eras in 15 minutes"
           description: >-
-            Leaders are offline or are censoring transactions. The cause is "{{ $labels.reason }}".
+            Leaders are offline or are censoring transactions. The cause is "{{ $labels.reason }}" (docs/reasons.md).
+            If only this node is affected, run `espresso operator doctor`.
       - alert: EspressoFewPeers
         expr: espresso_p2p_connected_operators < 2
         for: 5m
@@ -61,7 +62,7 @@ groups:
           description: >-
             Check that its p2p port is reachable from the internet, and that its registered socket is correct. `espresso
             operator doctor` tests both.
-      - alert: EspressoClockOff
+      - alert: EspressoClockSkew
         expr: abs(espresso_p2p_clock_offset_seconds) > 10
         for: 5m
         labels: {severity: critical}
@@ -78,7 +79,8 @@ groups:
           summary: "Blocks take {{ $value | humanizeDuration }} to commit on {{ $labels.instance }}"
           description: >-
             The usual cause is a slow disk, because every vote is written to the slashing protection database first.
-      - alert: EspressoMempoolGrows
+            Run `espresso operator doctor` to measure the disk, and use a local SSD.
+      - alert: EspressoMempoolBacklog
         expr: consensus_outstanding_transactions_memory_size > 200e6
         for: 5m
         labels: {severity: warning}
@@ -86,7 +88,7 @@ groups:
           summary: "{{ $value | humanize1024 }}B of transactions are pending on {{ $labels.instance }}"
           description: >-
             Transactions arrive faster than the chain includes them. The node rejects new ones when it reaches
-            payload.mempool_bytes.
+            payload.mempool_bytes. Check that the chain is deciding blocks, and find the client that sends the load.
       - alert: EspressoMissesVotes
         expr: |-
           sum by (instance) (increase(consensus_votes_missed_total[15m]))
@@ -97,7 +99,7 @@ groups:
           description: >-
             The label "reason" of consensus_votes_missed_total has the causes (docs/reasons.md). `espresso operator
             doctor` detects a slow disk, a wrong clock and network problems.
-      - alert: EspressoEthereumAway
+      - alert: EspressoEthereumStale
         expr: espresso_l1_lag_seconds > 1500
         labels: {severity: critical}
         annotations:
@@ -175,14 +177,14 @@ groups:
             hardware errors.
   - name: espresso-aggregator
     rules:
-      - alert: EspressoCheckpointsFail
+      - alert: EspressoCheckpointsFailing
         expr: increase(espresso_aggregator_checkpoints_failed_total[30m]) > 3
         labels: {severity: warning}
         annotations:
           summary: "Checkpoint transactions from {{ $labels.instance }} are failing"
           description: >-
             Check the aggregator's log, and whether account.max_cost_gwei is high enough for the current gas price.
-      - alert: EspressoCheckpointsStand
+      - alert: EspressoCheckpointsStalled
         expr: |-
           espresso_aggregator_provable_height > espresso_aggregator_l1_height
           and changes(espresso_aggregator_l1_height[1h]) == 0

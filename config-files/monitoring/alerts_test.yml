@@ -56,10 +56,10 @@ tests:
       - {series: 'consensus_last_decided_time{instance="a"}', values: '0+60x10 600x10'}
       - {series: 'consensus_last_decided_time{instance="just-started"}', values: '0x20'}
     promql_expr_test:
-      - expr: count(ALERTS{alertname="EspressoChainStands", alertstate="firing"})
+      - expr: count(ALERTS{alertname="EspressoChainStalled", alertstate="firing"})
         eval_time: 11m
         exp_samples: []
-      - expr: count(ALERTS{alertname="EspressoChainStands", alertstate="firing"})
+      - expr: count(ALERTS{alertname="EspressoChainStalled", alertstate="firing"})
         eval_time: 15m
         exp_samples: [{value: 1}]
   - name: a new protocol is announced
@@ -78,10 +78,10 @@ tests:
     input_series:
       - {series: 'consensus_eras_given_up_total{instance="a"}', values: '0x10 1x20 2+1x10'}
     promql_expr_test:
-      - expr: count(ALERTS{alertname="EspressoGivesErasUp", alertstate="firing"})
+      - expr: count(ALERTS{alertname="EspressoEraTimeouts", alertstate="firing"})
         eval_time: 20m
         exp_samples: []
-      - expr: count(ALERTS{alertname="EspressoGivesErasUp", alertstate="firing"})
+      - expr: count(ALERTS{alertname="EspressoEraTimeouts", alertstate="firing"})
         eval_time: 40m
         exp_samples: [{value: 1}]
   - name: peers disconnect
@@ -100,10 +100,10 @@ tests:
     input_series:
       - {series: 'espresso_p2p_clock_offset_seconds{instance="a"}', values: '2x10 -15x10'}
     promql_expr_test:
-      - expr: count(ALERTS{alertname="EspressoClockOff", alertstate="firing"})
+      - expr: count(ALERTS{alertname="EspressoClockSkew", alertstate="firing"})
         eval_time: 10m
         exp_samples: []
-      - expr: count(ALERTS{alertname="EspressoClockOff", alertstate="firing"})
+      - expr: count(ALERTS{alertname="EspressoClockSkew", alertstate="firing"})
         eval_time: 17m
         exp_samples: [{value: 1}]
   - name: commits become slow
@@ -122,10 +122,10 @@ tests:
     input_series:
       - {series: 'consensus_outstanding_transactions_memory_size{instance="a"}', values: '0+20000000x20'}
     promql_expr_test:
-      - expr: count(ALERTS{alertname="EspressoMempoolGrows", alertstate="firing"})
+      - expr: count(ALERTS{alertname="EspressoMempoolBacklog", alertstate="firing"})
         eval_time: 10m
         exp_samples: []
-      - expr: count(ALERTS{alertname="EspressoMempoolGrows", alertstate="firing"})
+      - expr: count(ALERTS{alertname="EspressoMempoolBacklog", alertstate="firing"})
         eval_time: 17m
         exp_samples: [{value: 1}]
   - name: the node stops voting
@@ -145,10 +145,10 @@ tests:
     input_series:
       - {series: 'espresso_l1_lag_seconds{instance="a"}', values: '0+60x30'}
     promql_expr_test:
-      - expr: count(ALERTS{alertname="EspressoEthereumAway", alertstate="firing"})
+      - expr: count(ALERTS{alertname="EspressoEthereumStale", alertstate="firing"})
         eval_time: 20m
         exp_samples: []
-      - expr: count(ALERTS{alertname="EspressoEthereumAway", alertstate="firing"})
+      - expr: count(ALERTS{alertname="EspressoEthereumStale", alertstate="firing"})
         eval_time: 26m
         exp_samples: [{value: 1}]
   - name: a slashed operator returns in a new Kubernetes pod
@@ -249,10 +249,10 @@ tests:
     input_series:
       - {series: 'espresso_aggregator_checkpoints_failed_total{instance="a"}', values: '0x30 1+1x10'}
     promql_expr_test:
-      - expr: count(ALERTS{alertname="EspressoCheckpointsFail", alertstate="firing"})
+      - expr: count(ALERTS{alertname="EspressoCheckpointsFailing", alertstate="firing"})
         eval_time: 31m
         exp_samples: []
-      - expr: count(ALERTS{alertname="EspressoCheckpointsFail", alertstate="firing"})
+      - expr: count(ALERTS{alertname="EspressoCheckpointsFailing", alertstate="firing"})
         eval_time: 40m
         exp_samples: [{value: 1}]
   - name: checkpoints stop
@@ -261,10 +261,10 @@ tests:
       - {series: 'espresso_aggregator_provable_height{instance="a"}', values: '5+1x100'}
       - {series: 'espresso_aggregator_l1_height{instance="a"}', values: '1+1x10 11x90'}
     promql_expr_test:
-      - expr: count(ALERTS{alertname="EspressoCheckpointsStand", alertstate="firing"})
+      - expr: count(ALERTS{alertname="EspressoCheckpointsStalled", alertstate="firing"})
         eval_time: 60m
         exp_samples: []
-      - expr: count(ALERTS{alertname="EspressoCheckpointsStand", alertstate="firing"})
+      - expr: count(ALERTS{alertname="EspressoCheckpointsStalled", alertstate="firing"})
         eval_time: 85m
         exp_samples: [{value: 1}]
   - name: the account is nearly empty

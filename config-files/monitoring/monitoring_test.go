@@ -14,10 +14,10 @@ var (
 	quoted = regexp.MustCompile(`"((?:consensus|eigen|espresso|libp2p)_[a-z0-9_]+)"`)
 )
 
-// TestMonitoringNamesMetricsThatExist: an alert over a name that no program has never fires.
+// An alert on a metric that no service exports would never fire.
 func TestMonitoringNamesMetricsThatExist(t *testing.T) {
 	exist := map[string]bool{}
-	offered, err := os.ReadFile("../../compat/offered/metrics.txt") // with the names that are put together in the code
+	offered, err := os.ReadFile("../../compat/offered/metrics.txt") // This includes names built at run time.
 	if err != nil {
 		t.Fatal(err)
 	}
