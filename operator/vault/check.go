@@ -7,12 +7,13 @@ import (
 
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/filelock"
 )
 
-// Check reads the record in dir and writes nothing: nil when Open would take it, else Open's error. ErrLocked says that
-// a node or a signer has it open.
+// Check reports whether Open would accept the slashing protection database in dir, without writing anything. It returns
+// the error that Open would return. ErrLocked means that a node or a signer has the database open.
 func Check(dir string, key *bls.PublicKey, domain types.Domain) error {
-	err := directory(dir).unused()
+	err := directory(dir).checkUnlocked()
 	if err == nil {
 		err = checkRecord(directory(dir), ownerOf(key, domain.Separator()))
 	}
@@ -22,15 +23,16 @@ func Check(dir string, key *bls.PublicKey, domain types.Domain) error {
 	return nil
 }
 
-// unused lets the lock go at once, so that a node may start meanwhile, and makes no lock file, which would belong to
-// whoever looks.
-func (d directory) unused() error {
-	lock, err := d.lockFile(0)
+// checkUnlocked returns ErrLocked if the directory is locked. It releases the lock immediately, so that a node can
+// start during the check. It does not create the lock file, because that file would belong to the user who runs the
+// check.
+func (d directory) checkUnlocked() error {
+	lock, err := filelock.AcquireExisting(d.path(lockName))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
 	if err != nil {
-		return err
+		return lockError(err)
 	}
 	return lock.Close()
 }

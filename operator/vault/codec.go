@@ -6,12 +6,12 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// journalVersion is the one that is written. A new version is read for a whole release before another one writes it, so
-// that who goes back one release finds a record that it knows.
+// journalVersion is the journal format that this release writes. A new format must be readable for one full release
+// before any release writes it, so that an operator can always downgrade by one release.
 const journalVersion = 2
 
-// readers read the journal of every version that a release wrote, for ever. A vault rewrites an older one when it is
-// opened.
+// readers holds a decoder for every journal version that any release has written. Entries are never removed. Opening a
+// vault rewrites an older journal in the current version.
 var readers = map[uint8]func(*types.Reader) journal{journalVersion: readJournal}
 
 func (j journal) encode(w *types.Writer) {
@@ -28,22 +28,23 @@ func (j journal) encode(w *types.Writer) {
 	}
 	w.Rank(j.justify)
 	j.resumed.encode(w)
-	if w.Option(j.lost != nil) {
-		w.Rank(*j.lost)
+	if w.Option(j.lostAt != nil) {
+		w.Rank(*j.lostAt)
 	}
 	w.Option(j.retired)
 }
 
-func (s *resumed) encode(w *types.Writer) {
-	w.U64(uint64(s.epoch))
-	w.U64(uint64(s.height))
-	w.Raw(s.block[:])
-	w.Raw(s.treeRoot[:])
-	w.U64(s.l1)
-	w.Raw(s.digest[:])
+func (r *resumed) encode(w *types.Writer) {
+	w.U64(uint64(r.epoch))
+	w.U64(uint64(r.height))
+	w.Raw(r.block[:])
+	w.Raw(r.treeRoot[:])
+	w.U64(r.l1)
+	w.Raw(r.digest[:])
 }
 
-// decodeJournal fails with ErrVersion when nobody can say whether the bytes are whole: that is no lost record.
+// decodeJournal reads a journal of any known version. It returns ErrVersion for an unknown version. Such a journal may
+// be intact, so the caller must not treat it as lost.
 func decodeJournal(r *types.Reader) (journal, error) {
 	v := r.U8()
 	if err := r.Err(); err != nil {
@@ -51,7 +52,7 @@ func decodeJournal(r *types.Reader) (journal, error) {
 	}
 	read, known := readers[v]
 	if !known {
-		return journal{}, fmt.Errorf("%w (journal of version %d, this program writes %d)", ErrVersion, v,
+		return journal{}, fmt.Errorf("%w (the journal has version %d, this release writes version %d)", ErrVersion, v,
 			journalVersion)
 	}
 	return read(r), r.Err()
@@ -62,7 +63,7 @@ func readJournal(r *types.Reader) (j journal) {
 	for i, list := range []*[]mark{&j.votes, &j.proposals, &j.timeouts} {
 		limit := maxMarks
 		if i == 2 || j.era.Steady() {
-			limit = 1 // the last one
+			limit = 1 // Only the latest mark is stored.
 		}
 		for range r.Count(limit, 8+4+32) {
 			s := types.Slot{Epoch: j.epoch, Era: j.era, View: types.View(r.U64()), Lane: types.Lane(r.U32())}
@@ -72,8 +73,8 @@ func readJournal(r *types.Reader) (j journal) {
 	j.justify = r.Rank()
 	j.resumed = resumed{types.Epoch(r.U64()), types.Height(r.U64()), r.Hash(), r.Hash(), r.U64(), r.Hash()}
 	if r.Option() {
-		lost := r.Rank()
-		j.lost = &lost
+		lostAt := r.Rank()
+		j.lostAt = &lostAt
 	}
 	j.retired = r.Option()
 	return j

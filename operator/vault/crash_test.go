@@ -12,26 +12,25 @@ import (
 	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
-// stride thins the crash points out under the race detector; the plain run takes them all.
+// stride reduces the number of crash points under the race detector. A normal run covers all of them.
 var stride = testsize.Pick(1, 10)
 
-// life is what the world saw of a key, and what its vault was told to expect.
-type life struct {
+// signingLog holds the statements that a key has signed or announced, across restarts.
+type signingLog struct {
 	signed    oracle
-	announced map[types.Statement]bool // by Persist or a Sign that failed, whether or not it came to the disk
+	announced map[types.Statement]bool // Passed to Persist or to a failed Sign, whether or not it reached the disk.
 }
 
-// judged signs with v and fails the test when what was signed contradicts anything that was signed in an earlier life.
-// What was announced may be signed late, after a timeout say, as if it had been long on its way; even then it must
-// convict nobody.
-func (l *life) judged(t *testing.T, v *Vault, s types.Statement) error {
+// signChecked signs s, and fails the test if s conflicts with any earlier signature. An announced statement may be
+// signed late, for example after a timeout, but it must still not form a slashable pair.
+func (l *signingLog) signChecked(t *testing.T, v *Vault, s types.Statement) error {
 	t.Helper()
-	if err := v.cover(s); err != nil {
+	if err := v.ensureRecorded(s); err != nil {
 		l.announced[s] = l.announced[s] || errors.Is(err, ErrBroken)
 		return err
 	}
 	for _, was := range l.signed {
-		if was != s && (contradicts(was, s) || lies(was, s) || lies(s, was)) {
+		if was != s && (contradicts(was, s) || underReportsHighQC(was, s) || underReportsHighQC(s, was)) {
 			t.Fatalf("signed %T %+v, and before %T %+v: that is evidence", s, s, was, was)
 		}
 	}
@@ -42,8 +41,8 @@ func (l *life) judged(t *testing.T, v *Vault, s types.Statement) error {
 	return nil
 }
 
-// lies is evidence E3, as far as a journal without coins can see it.
-func lies(a, b types.Statement) bool {
+// underReportsHighQC reports whether two statements form offense E3, ignoring the cases that depend on the coin.
+func underReportsHighQC(a, b types.Statement) bool {
 	vote, ok := a.(types.Vote)
 	timeout, ok2 := b.(types.Timeout)
 	if !ok || !ok2 || vote.Slot.Epoch != timeout.Epoch || vote.Slot.Lane != 0 && vote.Slot.View != 1 {
@@ -53,36 +52,37 @@ func lies(a, b types.Statement) bool {
 	return !at.Less(vote.Slot.Rank()) && timeout.High.Less(vote.Justify)
 }
 
-// busy lives until its disk fails or it had enough: batches announced by Persist, single statements, and a record that
-// sometimes makes the file grow.
-func busy(t *testing.T, d disk, w *statementSource, l *life) error {
+// runUntilFailure uses a vault until its disk fails or a step limit is reached. It signs batches announced by Persist
+// and single statements, and sometimes stores a record that makes the file grow.
+func runUntilFailure(t *testing.T, d disk, w *statementSource, l *signingLog) error {
 	t.Helper()
 	v, err := open(d, newKey(t, 1), domain)
 	if err != nil {
 		return err
 	}
 	for range 12 {
-		var about []types.Statement
+		var statements []types.Statement
 		for range w.IntN(3) {
-			about = append(about, w.statement())
+			statements = append(statements, w.statement())
 		}
-		for _, s := range about {
+		for _, s := range statements {
 			l.announced[s] = true
 		}
 		size := w.IntN(200)
 		if w.IntN(30) == 0 {
 			size = 20 << 10
 		}
-		if err := v.Persist(bytes.Repeat([]byte{7}, size), about...); errors.Is(err, ErrBroken) {
-			if err := l.judged(t, v, about0(about)); err == nil && len(about) > 0 && bindsSlot(about[0]) {
+		if err := v.Persist(bytes.Repeat([]byte{7}, size), statements...); errors.Is(err, ErrBroken) {
+			if err := l.signChecked(t, v, about0(statements)); err == nil && len(statements) > 0 &&
+				bindsSlot(statements[0]) {
 				t.Fatal("a broken vault signed")
 			}
 			return err
 		} else if err != nil {
 			continue
 		}
-		for _, s := range append(about, w.statement()) {
-			if err := l.judged(t, v, s); errors.Is(err, ErrBroken) {
+		for _, s := range append(statements, w.statement()) {
+			if err := l.signChecked(t, v, s); errors.Is(err, ErrBroken) {
 				return err
 			}
 		}
@@ -90,17 +90,16 @@ func busy(t *testing.T, d disk, w *statementSource, l *life) error {
 	return nil
 }
 
-func about0(about []types.Statement) types.Statement {
-	if len(about) == 0 {
+func about0(statements []types.Statement) types.Statement {
+	if len(statements) == 0 {
 		return types.PeerAuth{}
 	}
-	return about[0]
+	return statements[0]
 }
 
-// TestNoCrashMakesAKeyContradictItself: a key lives many lives on one disk, with statements of all kinds; each life
-// ends when power goes at some operation, and of what was not synced any part survives. VAULT_CRASH_POINTS=1000000 is
-// the long size.
-func TestNoCrashMakesAKeyContradictItself(t *testing.T) {
+// The key restarts many times on one disk, and signs statements of all types. Each run ends with a power failure at
+// some operation, and any part of the unsynced data survives. Set VAULT_CRASH_POINTS=1000000 for a long run.
+func TestVaultNoCrashCausesConflictingSignatures(t *testing.T) {
 	points := int(testsize.Of(t, "VAULT_CRASH_POINTS", 5000, 500))
 	crashed := 0
 	for seed := uint64(0); testsize.More(t, crashed < points); seed++ {
@@ -109,29 +108,30 @@ func TestNoCrashMakesAKeyContradictItself(t *testing.T) {
 		if _, err := createRecordFile(d, owner(newKey(t, 1), domain), encodeBody(journal{}, nil)); err != nil {
 			t.Fatal(err)
 		}
-		l := life{announced: map[types.Statement]bool{}}
+		l := signingLog{announced: map[types.Statement]bool{}}
 		for range 10 {
 			if d.random = nil; random.IntN(2) == 0 {
 				d.random = random
 			}
 			d.keep = func(n int) int { return random.IntN(n + 1) }
 			d.ops, d.failAt = 0, 1+random.IntN(45)
-			if err := busy(t, d, w, &l); err != nil && !errors.Is(err, ErrBroken) && !errors.Is(err, errPower) {
+			if err := runUntilFailure(t, d, w, &l); err != nil && !errors.Is(err, ErrBroken) && !errors.Is(err,
+				errPower) {
 				t.Fatalf("seed %d: %v", seed, err)
 			}
 			d = d.restart()
 			crashed++
 		}
-		if err := busy(t, d, w, &l); err != nil {
+		if err := runUntilFailure(t, d, w, &l); err != nil {
 			t.Fatalf("seed %d, after the last crash: %v", seed, err)
 		}
 	}
 	t.Logf("%d lives", crashed)
 }
 
-// TestFaultsWithoutALossOfPower: from some operation on, or at one alone, the disk is full, read-only or broken. The
-// vault poisons itself; after a restart of the process, and after a loss of power behind it, nothing contradicts.
-func TestFaultsWithoutALossOfPower(t *testing.T) {
+// The disk becomes full, read-only or faulty, either for one operation or permanently. The vault must stop signing. It
+// must not sign a conflicting statement after a restart, or after a later power failure.
+func TestVaultStaysSafeAfterDiskErrors(t *testing.T) {
 	faults := map[string]struct {
 		err  error
 		hits func(what string) bool
@@ -151,7 +151,7 @@ func TestFaultsWithoutALossOfPower(t *testing.T) {
 				if _, err := createRecordFile(d, owner(newKey(t, 1), domain), encodeBody(journal{}, nil)); err != nil {
 					t.Fatal(err)
 				}
-				l := life{announced: map[types.Statement]bool{}}
+				l := signingLog{announced: map[types.Statement]bool{}}
 				d.ops = 0
 				d.fault = func(op int, what string) error {
 					if f.hits(what) && (op == at || op > at && !once) {
@@ -159,17 +159,17 @@ func TestFaultsWithoutALossOfPower(t *testing.T) {
 					}
 					return nil
 				}
-				if err := busy(t, d, w, &l); err != nil && !errors.Is(err, f.err) {
+				if err := runUntilFailure(t, d, w, &l); err != nil && !errors.Is(err, f.err) {
 					t.Fatalf("%s at %d: %v", name, at, err)
 				} else if err != nil && errors.Is(err, ErrNoRecord) {
 					t.Fatalf("%s at %d: a disk that fails is no lost record: %v", name, at, err)
 				}
 				d.fault = nil
-				// the process starts again; the system shows what it has in memory
-				if err := busy(t, d, w, &l); err != nil {
+				// The process restarts, and reads what is in the page cache.
+				if err := runUntilFailure(t, d, w, &l); err != nil {
 					t.Fatalf("%s at %d, restarted: %v", name, at, err)
 				}
-				if err := busy(t, d.restart(), w, &l); err != nil { // and now power goes
+				if err := runUntilFailure(t, d.restart(), w, &l); err != nil { // Now the power fails.
 					t.Fatalf("%s at %d, after a loss of power: %v", name, at, err)
 				}
 			}
@@ -177,9 +177,9 @@ func TestFaultsWithoutALossOfPower(t *testing.T) {
 	}
 }
 
-// TestFailedSyncIsNeverTrusted: after a failed sync a restarted process reads its write back from memory, may count on
-// it, and must not when it never reached the platter.
-func TestFailedSyncIsNeverTrusted(t *testing.T) {
+// After a failed sync, a restarted process reads its own write from the page cache. It must make that data durable
+// before it relies on it.
+func TestOpenRewritesRecordAfterFailedSync(t *testing.T) {
 	key := newKey(t, 1)
 	d := newCrashDisk()
 	if _, err := createRecordFile(d, owner(key, domain), encodeBody(journal{}, nil)); err != nil {
@@ -206,7 +206,7 @@ func TestFailedSyncIsNeverTrusted(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := again.Sign(vote(1, 1)); err != nil { // in the journal that was read back
+	if _, err := again.Sign(vote(1, 1)); err != nil { // This vote is in the journal that was read back.
 		t.Fatal(err)
 	}
 	last, err := open(d.restart(), key, domain)
@@ -219,8 +219,8 @@ func TestFailedSyncIsNeverTrusted(t *testing.T) {
 	}
 }
 
-// TestDiskThatCannotBeReadIsNoLostRecord: an unreadable record must not become an observer that comes back.
-func TestDiskThatCannotBeReadIsNoLostRecord(t *testing.T) {
+// A read error must not start recovery, because the record may be intact.
+func TestOpenDoesNotTreatReadErrorAsLostRecord(t *testing.T) {
 	for _, what := range []string{"open", "read"} {
 		d := newCrashDisk()
 		if _, err := createRecordFile(d, owner(newKey(t, 1), domain), encodeBody(journal{}, nil)); err != nil {
@@ -239,11 +239,11 @@ func TestDiskThatCannotBeReadIsNoLostRecord(t *testing.T) {
 	}
 }
 
-// TestComebackAfterEveryCrash: power goes at every operation of a return; afterwards the key observes, or has the
-// record that refuses what may have been signed.
-func TestComebackAfterEveryCrash(t *testing.T) {
+// The power fails at each disk operation of Return. Afterward, the key must either still observe, or have a record that
+// rejects everything that it may have signed.
+func TestReturnSurvivesCrashAtEveryOperation(t *testing.T) {
 	key := newKey(t, 1)
-	lost := types.Rank{Epoch: 3, Era: 2, View: 9}
+	lostAt := types.Rank{Epoch: 3, Era: 2, View: 9}
 	for at := 1; ; at++ {
 		d := newCrashDisk()
 		if _, err := createRecordFile(d, owner(key, domain), []byte{journalVersion}); err != nil {
@@ -251,8 +251,8 @@ func TestComebackAfterEveryCrash(t *testing.T) {
 		}
 		v := Observer(key, domain)
 		v.disk, d.ops, d.failAt = d, 0, at
-		failed := v.Return(lost)
-		if failed != nil && v.cover(vote(50, 1)) == nil {
+		failed := v.Return(lostAt)
+		if failed != nil && v.ensureRecorded(vote(50, 1)) == nil {
 			t.Fatalf("power lost at operation %d: signed", at)
 		}
 		next := d.restart()
@@ -263,7 +263,7 @@ func TestComebackAfterEveryCrash(t *testing.T) {
 		case err != nil:
 			t.Fatalf("power lost at operation %d: %v", at, err)
 		}
-		if m, ok := again.Protection().Comeback(); !ok || m != lost {
+		if m, ok := again.Protection().Comeback(); !ok || m != lostAt {
 			t.Fatalf("power lost at operation %d: comeback %v %v", at, m, ok)
 		}
 		for _, c := range []struct {
@@ -278,7 +278,7 @@ func TestComebackAfterEveryCrash(t *testing.T) {
 					Justify: types.Rank{Epoch: c.epoch}}, types.Hash{1})
 			}
 			if (err == nil) != c.want {
-				t.Errorf("epoch %d era %d after a loss at %s: %v", c.epoch, c.era, lost, err)
+				t.Errorf("epoch %d era %d after a loss at %s: %v", c.epoch, c.era, lostAt, err)
 			}
 		}
 		if failed == nil {
@@ -287,9 +287,9 @@ func TestComebackAfterEveryCrash(t *testing.T) {
 	}
 }
 
-func TestLastEraCannotBeComeBackFrom(t *testing.T) {
+func TestJournalNeverRecoversFromMaximumRank(t *testing.T) {
 	top := types.Rank{Epoch: ^types.Epoch(0), Era: ^types.Era(0), View: types.ViewEra}
-	j := journal{epoch: top.Epoch, era: top.Era, lost: &top}
+	j := journal{epoch: top.Epoch, era: top.Era, lostAt: &top}
 	for _, s := range []types.Statement{types.Coin{Epoch: top.Epoch, Era: top.Era},
 		types.Timeout{Epoch: top.Epoch, Era: top.Era - 1, High: types.Rank{Epoch: top.Epoch}}, types.Coin{Era: 1}} {
 		if _, _, err := j.reserve(s, types.Hash{1}); err == nil {

@@ -8,28 +8,28 @@ import (
 	"math/rand/v2"
 )
 
-// errPower ends everything that touches a disk without power.
+// errPower is returned by every operation after the power has failed.
 var errPower = errors.New("power is off")
 
-// errFull is what a full disk says.
+// errFull is returned by a full disk.
 var errFull = errors.New("no space left on device")
 
-// crashDisk is a disk that can lose power at any operation. Writes reach the platter at Sync; what was not synced
-// survives in part, as choose says.
+// crashDisk is a disk that can lose power at any operation. Writes become durable at Sync. Only a part of the unsynced
+// data survives a power failure.
 type crashDisk struct {
-	files   map[string]*inode // as programs see it
-	durable map[string]*inode // directory on the platter
-	ops     int               // operations so far
-	failAt  int               // the operation at which power goes; 0: never
-	full    int               // the operation from which on nothing can be created or grown; 0: never
+	files   map[string]*inode // The directory as programs see it.
+	durable map[string]*inode // The directory as it is on disk.
+	ops     int               // The number of operations so far.
+	failAt  int               // The operation at which the power fails, or 0 for never.
+	full    int               // The operation from which the disk is full, or 0 for never.
 	keep    func(pending int) int
-	random  *rand.Rand // nil: torn writes keep a prefix; else also single sectors, in any order
+	random  *rand.Rand // If nil, a torn write keeps a prefix. Otherwise it can also keep arbitrary sectors.
 	off     bool
-	fault   func(op int, what string) error // errors without a loss of power; nil: none
+	fault   func(op int, what string) error // Injects errors other than a power failure. It may be nil.
 }
 
 type inode struct {
-	seen    []byte // as programs see it
+	seen    []byte // The content as programs see it.
 	platter []byte
 	pending []write
 }
@@ -48,7 +48,7 @@ func newCrashDisk() *crashDisk {
 	return &crashDisk{files: map[string]*inode{}, durable: map[string]*inode{}, keep: func(int) int { return 0 }}
 }
 
-// step counts an operation; at the chosen one power goes.
+// step counts an operation, and cuts the power at the chosen one.
 func (d *crashDisk) step(what string) error {
 	if d.off {
 		return errPower
@@ -66,7 +66,7 @@ func (d *crashDisk) step(what string) error {
 	return nil
 }
 
-// restart is the disk after power came back: the platter, with a part of what was pending.
+// restart returns the disk after a power failure. It holds the durable data and a part of the pending writes.
 func (d *crashDisk) restart() *crashDisk {
 	next := newCrashDisk()
 	done := map[*inode]*inode{}
@@ -84,7 +84,7 @@ func (d *crashDisk) restart() *crashDisk {
 	return next
 }
 
-// unfinished reports whether anything that survives could be torn.
+// unfinished reports whether any surviving file has pending writes that could be torn.
 func (d *crashDisk) unfinished() bool {
 	for _, n := range d.durable {
 		if len(n.pending) > 0 {
@@ -98,7 +98,7 @@ func (d *crashDisk) tear(b []byte, w write) []byte {
 	if d.random == nil {
 		return put(b, w.at, w.b[:min(len(w.b), d.keep(len(w.b)))])
 	}
-	const sector = 64 // smaller than a real one: more ways to tear a small record
+	const sector = 64 // Smaller than a real sector, so that a small record can tear in more ways.
 	for from := 0; from < len(w.b); from += sector {
 		if d.random.IntN(2) == 0 {
 			b = put(b, w.at+int64(from), w.b[from:min(from+sector, len(w.b))])
@@ -140,7 +140,7 @@ func (d *crashDisk) Create(name string) (file, error) {
 
 func (d *crashDisk) Rename(from, to string) error {
 	if err := d.step("rename"); err != nil {
-		// The directory may or may not have reached the platter.
+		// The rename may or may not have become durable.
 		if d.random != nil && d.random.IntN(2) == 0 && d.files[from] != nil {
 			d.durable[to] = d.files[from]
 		}
@@ -181,9 +181,10 @@ func (h handle) WriteAt(b []byte, at int64) (int, error) {
 	if h.d.full > 0 && h.d.ops >= h.d.full && int(at)+len(b) > len(h.n.seen) {
 		return 0, errFull
 	}
-	h.n.pending = append(h.n.pending, w) // before step: a write under which power goes may be torn
+	// Recorded before step, because the write during which the power fails may be torn.
+	h.n.pending = append(h.n.pending, w)
 	if err := h.d.step("write"); err != nil {
-		if !h.d.off { // a fault in the middle of a write leaves half of it
+		if !h.d.off { // An error during a write leaves half of it behind.
 			h.n.seen = put(h.n.seen, at, b[:len(b)/2])
 			h.n.pending[len(h.n.pending)-1].b = w.b[:len(b)/2]
 		}
@@ -196,7 +197,7 @@ func (h handle) WriteAt(b []byte, at int64) (int, error) {
 func (h handle) Sync() error {
 	if err := h.d.step("sync"); err != nil {
 		if !h.d.off {
-			h.n.pending = nil // as Linux does: the pages count as clean, and never reach the platter
+			h.n.pending = nil // Like Linux, mark the pages as clean without ever writing them.
 		}
 		return err
 	}

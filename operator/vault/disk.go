@@ -6,13 +6,16 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"syscall"
+
+	"github.com/espresso-avs/espresso/internal/atomicfile"
+	"github.com/espresso-avs/espresso/internal/filelock"
 )
 
-// disk is what the vault asks of one directory; the tests put one in its place that loses power.
+// disk is the set of file operations that the vault performs in its directory. The crash-point tests replace it with an
+// implementation that can lose power during any operation.
 type disk interface {
-	Open(name string) (file, error)   // existing, for reading and writing
-	Create(name string) (file, error) // empty
+	Open(name string) (file, error)   // Open opens an existing file for reading and writing.
+	Create(name string) (file, error) // Create creates an empty file, or truncates an existing one.
 	Rename(from, to string) error
 	SyncDir() error
 }
@@ -20,15 +23,16 @@ type disk interface {
 type file interface {
 	io.ReaderAt
 	io.WriterAt
-	Sync() error // data and size are on the platter when it returns
+	Sync() error // Sync returns once the data and the file size are durable.
 	Close() error
 }
 
+// directory implements disk with a real directory.
 type directory string
 
 type osFile struct{ *os.File }
 
-// Sync is fdatasync where there is one.
+// Sync calls fdatasync if the operating system has it, and fsync otherwise.
 func (f osFile) Sync() error { return datasync(f.File) }
 
 func (d directory) Open(name string) (file, error) {
@@ -43,33 +47,27 @@ func (d directory) Create(name string) (file, error) {
 
 func (d directory) Rename(from, to string) error { return os.Rename(d.path(from), d.path(to)) }
 
-func (d directory) SyncDir() error {
-	f, err := os.Open(string(d))
-	if err != nil {
-		return err
-	}
-	return errors.Join(f.Sync(), f.Close())
-}
+func (d directory) SyncDir() error { return atomicfile.SyncDir(string(d)) }
 
 func (d directory) path(name string) string { return filepath.Join(string(d), name) }
 
-// lockName is in every directory that a vault was ever opened in.
+// lockName is the name of the lock file. It exists in every directory in which a vault has ever been opened.
 const lockName = "lock"
 
-// lock takes the directory for this Vault alone; the kernel drops it when the process dies.
-func (d directory) lock() (*os.File, error) { return d.lockFile(os.O_CREATE) }
-
-func (d directory) lockFile(create int) (*os.File, error) {
-	f, err := os.OpenFile(d.path(lockName), os.O_RDWR|create, 0o600)
+// lock takes an exclusive lock on the directory, or returns ErrLocked. The kernel releases the lock if the process
+// dies.
+func (d directory) lock() (io.Closer, error) {
+	lock, err := filelock.Acquire(d.path(lockName))
 	if err != nil {
-		return nil, fmt.Errorf("open lock: %w", err)
+		return nil, lockError(err)
 	}
-	if err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
-		closed := f.Close()
-		if errors.Is(err, syscall.EWOULDBLOCK) {
-			return nil, errors.Join(ErrLocked, closed)
-		}
-		return nil, errors.Join(fmt.Errorf("lock %s: %w", d, err), closed)
+	return lock, nil
+}
+
+// lockError converts an error from the filelock package into this package's error.
+func lockError(err error) error {
+	if errors.Is(err, filelock.ErrLocked) {
+		return ErrLocked
 	}
-	return f, nil
+	return fmt.Errorf("open lock: %w", err)
 }

@@ -1,28 +1,64 @@
-// Package vault is the sole authority to sign: it holds the operator's BLS key and the durable record of what that key
-// has signed (docs/protocol.md section 7: persist, then sign, then send). An operator's stake hangs on it, so it is
-// small enough to audit in an hour.
+// Package vault implements slashing protection. A Vault holds the operator's BLS key and a durable record of what that
+// key has signed, and it rejects any request whose signature could get the operator slashed. It is the only component
+// that signs with the key, and it offers no way to read the key. The package is kept small enough to audit in an hour.
 //
-// It keeps two things in one atomic write: the safety record of the consensus machine, and a journal of its own with
-// the watermarks of every slot-bound kind of statement (journal.go). A statement is signed only when it stands in a
-// journal that is on disk, so a bug in the machine may stop this node but cannot make it sign twice. The same statement
-// again gives the same signature; a different one for its slot, an older epoch, era or view, a vote after a timeout, a
-// timeout below a voted justify are refused with a reason. The machine's record is read in one place only: an
-// interchange file is whole when that record and the journal in it agree (past.go).
+// # What is slashable
 //
-// It refuses to open without a whole record: a node that forgot what it signed frames itself. Such a node may use
-// Observer, which signs nothing that is bound to a slot. Two processes cannot hold one vault (flock). The key never
-// leaves: there is no way to read it out.
+// A statement is a message that the key signs. Section 8 of docs/protocol.md defines three offenses:
 //
-// Files: doc, vault (what others call), journal (what may be signed), slots (the two-slot file), disk (the operating
-// system), interchange (the file that moves a key), past and merge (what two sources know together). All methods may be
-// called concurrently; writes are serialised. The node's loop is the only caller of Persist.
+//   - E1: two different votes for the same slot.
+//   - E2: two different proposals for the same slot.
+//   - E3: a timeout whose high rank is below the justify rank of a vote that the same key cast in the same epoch, at or
+//     before the slot of the timeout.
 //
-// After a failed sync the system may show bytes that are on no disk, so the vault never tries again and hopes: it signs
-// nothing until a restart, and then writes what it read to a new file before it counts on it.
+// # Invariant
 //
-// The tests play 5,000 lives that end at a random operation of the disk, with statements of every kind and any part of
-// what was not synced surviving, judged by a slow oracle that remembers every signature (VAULT_CRASH_POINTS=1000000 go
-// test -run NoCrash -timeout 0 is the long size); 6,800 points that tear every write at every byte; a full, a read-only
-// and a failing disk at every operation; connections to a remote signer that are cut at every part of a request; signer
-// and node killed with SIGKILL.
+// Every slot-bound statement that the key has ever signed is covered by the journal on disk. "Covered" means that the
+// journal rejects every new statement that would form an offense together with it. The journal does not list all past
+// statements. It stores the latest ones, and rejects everything older (see journal.go). Each check and the offense that
+// it prevents are explained where the check is made.
+//
+// The consensus state machine enforces the same rules with its own safety record. The journal is deliberately
+// independent of that record. A bug in the state machine can therefore stop the node, but it cannot make the key sign
+// conflicting statements.
+//
+// # Order of operations
+//
+// The vault checks a statement, writes the updated journal, syncs the file, and only then signs. Any other order breaks
+// the invariant. Suppose that the vault signed a vote for block A first, and that power failed before the sync. The
+// vote may already be on the network, but the restarted vault has no trace of it. A Byzantine leader could then propose
+// block B for the same slot, collect a second vote, and submit both votes as evidence.
+//
+// With the correct order, a crash has two possible outcomes. If the write was lost, nothing was signed. If the write
+// survived, the slot is reserved for that statement, whether or not it was signed. The second outcome costs at most one
+// vote. Signing a reserved statement again is safe, because BLS signatures are deterministic.
+//
+// The journal and the safety record are stored in one atomic write, so they always describe the same moment. The vault
+// only interprets the safety record during an import, to check that it matches the journal (see keyhistory.go).
+//
+// # Failures
+//
+// After a failed write or sync, the operating system may return data from its cache that is not on the disk, and a
+// second sync may report success without writing it. The vault therefore never retries. It rejects every request until
+// the process restarts. Opening a vault always copies the record to a new file and syncs that file before anything
+// relies on it.
+//
+// A missing or corrupt record is never treated as an empty one, because a key that has forgotten its history could sign
+// an old slot again. Open fails in that case. The node can use Observe instead, which signs no slot-bound statements
+// until Return establishes a point beyond anything that the key may have signed.
+//
+// A file lock prevents two processes from opening the same directory. The vault cannot detect a copy of the key in
+// another directory, or an intact but outdated backup. Package doppelganger guards against those cases.
+//
+// # Concurrency
+//
+// All methods are safe for concurrent use, and writes are serialized. Only the node's consensus loop calls Persist.
+//
+// # Tests
+//
+// The tests cut the power at random disk operations, let any part of the unsynced data survive, and compare the result
+// with an oracle that remembers every signature. They also tear each write at every byte, and inject full, read-only
+// and failing disks. For a long run, use:
+//
+//	VAULT_CRASH_POINTS=1000000 go test -run NoCrash -timeout 0
 package vault

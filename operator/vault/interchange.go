@@ -14,23 +14,23 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// The interchange file carries what a key has signed from one machine to another, in the manner of EIP-3076: JSON,
-// numbers as decimal strings, one entry for each key, every mark with its whole slot. Entries and marks may stand in
-// any order, repeat and overlap; what counts is the highest.
+// An interchange file moves the slashing protection data of a key from one machine to another. It is modeled on
+// EIP-3076: it is JSON, numbers are decimal strings, and each key has one entry. Every mark includes its full slot.
+// Entries and marks may appear in any order, repeat and overlap. The highest values take effect.
 //
 //	{
 //	  "metadata": {"interchange_format": "espresso-protection", "interchange_format_version": "1",
 //	               "chain_id": "1", "avs": "0x…"},
 //	  "data": [{
-//	    "pubkey": "0x…",                  the G1 point, as `keys list` shows it
-//	    "epoch": "3", "era": "0",         of the latest statement
+//	    "pubkey": "0x…",                  the G1 point, as `keys list` prints it
+//	    "epoch": "3", "era": "0",         the epoch and era of the latest statement
 //	    "signed_votes": [{"epoch": "3", "era": "0", "view": "17", "lane": "0", "digest": "0x…"}],
 //	    "signed_proposals": […],
-//	    "signed_timeouts": […],           view 18446744073709551615 is the whole era
+//	    "signed_timeouts": […],           view 18446744073709551615 denotes an era timeout
 //	    "highest_justify": {"epoch": "3", "era": "0", "view": "16"},
 //	    "last_resume": {"epoch", "height", "l1_number", "block", "tree_root", "digest"},
 //	    "record_lost_at": {"epoch", "era", "view"},
-//	    "record": "…"                     the consensus machine's record, base64
+//	    "record": "…"                     the state machine's safety record, in base64
 //	  }]
 //	}
 //
@@ -46,26 +46,26 @@ import (
 const (
 	interchangeFormat  = "espresso-protection"
 	interchangeVersion = "1"
-	// MaxInterchange bounds the file.
+	// MaxInterchange is the maximum size of an interchange file, in bytes.
 	MaxInterchange = 2*MaxRecord + 16<<20
 )
 
-// Portable is the protection data of one key.
+// Portable is the slashing protection data of one key, as it is exported and imported.
 type Portable struct {
 	Protection Protection
-	Record     []byte // the machine's; empty: it has to come back
+	Record     []byte // Record is the state machine's safety record. If it is empty, the node has to recover.
 	key        *bls.PublicKey
-	whole      bool
+	intact     bool
 }
 
-// Whole reports that nothing is missing: the key goes on exactly where the exporting vault stopped. Otherwise an import
-// comes back as after a loss.
-func (p *Portable) Whole() bool { return p.whole }
+// Whole reports whether the data is complete, so that the key can resume exactly where the exporting vault stopped.
+// Importing incomplete data is treated like a lost record.
+func (p *Portable) Whole() bool { return p.intact }
 
-// ErrInterchange is wrapped by every refusal of an interchange file.
-var ErrInterchange = errors.New("interchange file refused")
+// ErrInterchange is wrapped by every error that rejects an interchange file.
+var ErrInterchange = errors.New("interchange file rejected")
 
-func bad(format string, args ...any) error {
+func interchangeError(format string, args ...any) error {
 	return fmt.Errorf("%w: %s", ErrInterchange, fmt.Sprintf(format, args...))
 }
 
@@ -83,7 +83,7 @@ type interchangeMeta struct {
 
 type interchangeEntry struct {
 	Pubkey    string             `json:"pubkey"`
-	Epoch     number             `json:"epoch"` // of the latest statement
+	Epoch     number             `json:"epoch"` // The epoch of the latest statement.
 	Era       number             `json:"era"`
 	Votes     []interchangeMark  `json:"signed_votes"`
 	Proposals []interchangeMark  `json:"signed_proposals"`
@@ -91,15 +91,16 @@ type interchangeEntry struct {
 	Justify   *interchangeRank   `json:"highest_justify,omitempty"`
 	Resume    *interchangeResume `json:"last_resume,omitempty"`
 	Lost      *interchangeRank   `json:"record_lost_at,omitempty"`
-	Record    string             `json:"record,omitempty"` // base64
+	Record    string             `json:"record,omitempty"` // Encoded in base64.
 }
 
 type interchangeMark struct {
-	Epoch  number      `json:"epoch"`
-	Era    number      `json:"era"`
-	View   number      `json:"view"`
-	Lane   number      `json:"lane,omitempty"`
-	Digest *types.Hash `json:"digest,omitempty"` // EIP-712 digest of the statement; without it nothing fits the slot
+	Epoch number `json:"epoch"`
+	Era   number `json:"era"`
+	View  number `json:"view"`
+	Lane  number `json:"lane,omitempty"`
+	// Digest is the EIP-712 digest of the statement. If it is missing, nothing can be signed for the slot.
+	Digest *types.Hash `json:"digest,omitempty"`
 }
 
 type interchangeRank struct {
@@ -117,7 +118,8 @@ type interchangeResume struct {
 	Digest   types.Hash `json:"digest"`
 }
 
-// number is a decimal string in JSON: a view may be 2^64-1.
+// number is a uint64 that is encoded as a decimal string, because a view can be 2^64-1, which many JSON parsers cannot
+// represent as a number.
 type number uint64
 
 // MarshalJSON writes a decimal string.
@@ -125,7 +127,7 @@ func (n number) MarshalJSON() ([]byte, error) {
 	return []byte(`"` + strconv.FormatUint(uint64(n), 10) + `"`), nil
 }
 
-// UnmarshalJSON reads a decimal string without sign, blanks or leading zeros.
+// UnmarshalJSON reads a decimal string without a sign, spaces or leading zeros.
 func (n *number) UnmarshalJSON(b []byte) error {
 	var text string
 	if err := json.Unmarshal(b, &text); err != nil {
@@ -139,13 +141,14 @@ func (n *number) UnmarshalJSON(b []byte) error {
 	return nil
 }
 
-// EncodeInterchange is a file with the protection data of one key.
+// EncodeInterchange returns an interchange file with the slashing protection data of one key.
 func EncodeInterchange(p Portable, domain types.Domain) ([]byte, error) {
 	j := &p.Protection.journal
 	e := interchangeEntry{
 		Pubkey: p.key.String(), Epoch: number(j.epoch), Era: number(j.era),
-		Votes: marksOut(j.votes), Proposals: marksOut(j.proposals), Timeouts: marksOut(j.timeouts),
-		Justify: rankOut(&j.justify), Lost: rankOut(j.lost), Record: base64.StdEncoding.EncodeToString(p.Record),
+		Votes: exportMarks(j.votes), Proposals: exportMarks(j.proposals), Timeouts: exportMarks(j.timeouts),
+		Justify: exportRank(&j.justify), Lost: exportRank(j.lostAt),
+		Record: base64.StdEncoding.EncodeToString(p.Record),
 	}
 	if r := j.resumed; r != (resumed{}) {
 		e.Resume = &interchangeResume{number(r.epoch), number(r.height), number(r.l1), r.block, r.treeRoot, r.digest}
@@ -158,7 +161,7 @@ func EncodeInterchange(p Portable, domain types.Domain) ([]byte, error) {
 	return append(b, '\n'), err
 }
 
-func marksOut(list []mark) []interchangeMark {
+func exportMarks(list []mark) []interchangeMark {
 	out := []interchangeMark{}
 	for _, m := range list {
 		i := interchangeMark{Epoch: number(m.slot.Epoch), Era: number(m.slot.Era), View: number(m.slot.View),
@@ -171,7 +174,7 @@ func marksOut(list []mark) []interchangeMark {
 	return out
 }
 
-func rankOut(r *types.Rank) *interchangeRank {
+func exportRank(r *types.Rank) *interchangeRank {
 	if r == nil {
 		return nil
 	}
@@ -182,29 +185,29 @@ func (r *interchangeRank) rank() types.Rank {
 	return types.Rank{Epoch: types.Epoch(r.Epoch), Era: types.Era(r.Era), View: types.View(r.View)}
 }
 
-// DecodeInterchange reads the data of one key under one domain; others counts the entries of other keys, which are left
-// out. Every error wraps ErrInterchange.
+// DecodeInterchange reads the slashing protection data of one key and domain from an interchange file. It skips the
+// entries of other keys and returns their number. Every error wraps ErrInterchange.
 func DecodeInterchange(b []byte, key *bls.PublicKey, domain types.Domain) (p Portable, others int, err error) {
 	file, err := parseInterchange(b)
 	if err != nil {
 		return p, 0, err
 	}
 	if m := file.Metadata; m.ChainID != number(domain.ChainID) || m.AVS != domain.AVS {
-		return p, 0, bad("it is for chain %d and AVS %s, not for chain %d and AVS %s",
+		return p, 0, interchangeError("the file is for chain %d and AVS %s, not for chain %d and AVS %s",
 			m.ChainID, m.AVS, domain.ChainID, domain.AVS)
 	}
 	var all *keyHistory
 	for i := range file.Data {
 		e := &file.Data[i]
-		if same, err := samePubkey(e.Pubkey, key); err != nil {
-			return p, 0, bad("entry %d: %v", i, err)
-		} else if !same {
+		if equalJournals, err := samePubkey(e.Pubkey, key); err != nil {
+			return p, 0, interchangeError("entry %d: %v", i, err)
+		} else if !equalJournals {
 			others++
 			continue
 		}
 		k, err := e.keyHistory(domain.Separator())
 		if err != nil {
-			return p, 0, bad("entry %d: %v", i, err)
+			return p, 0, interchangeError("entry %d: %v", i, err)
 		}
 		if all != nil {
 			k = all.merge(k)
@@ -212,40 +215,39 @@ func DecodeInterchange(b []byte, key *bls.PublicKey, domain types.Domain) (p Por
 		all = &k
 	}
 	if all == nil {
-		return p, others, bad("it has no data of key %s", key)
+		return p, others, interchangeError("the file has no data for key %s", key)
 	}
 	protection := Protection{separator: domain.Separator(), journal: all.journal}
-	return Portable{protection, all.record, key, all.whole}, others, nil
+	return Portable{protection, all.record, key, all.intact}, others, nil
 }
 
-// keyHistory judges an entry. It is whole when the machine's record in it is of the same moment, or when the key had
-// yet to come back from a loss, and so had signed nothing since.
+// keyHistory validates an entry and returns its history. The history is intact if the safety record matches the
+// journal. It is also intact if the key was still recovering from a lost record, because it has signed nothing since.
 func (e *interchangeEntry) keyHistory(separator types.Hash) (keyHistory, error) {
 	j, record, err := e.journal()
 	if err != nil {
 		return keyHistory{}, err
 	}
 	if _, back := (Protection{journal: j}).Comeback(); back || len(record) == 0 {
-		return keyHistory{journal: j, whole: back}, nil
+		return keyHistory{journal: j, intact: back}, nil
 	}
 	r, err := hotshot.DecodeRecord(record)
 	if err != nil {
 		return keyHistory{},
-			fmt.Errorf("the consensus machine's record: %w: use a version of this program that is at least "+
-				"as new as the one that wrote the file, or leave the record out, and the key comes back as after a "+
-				"loss", err)
+			fmt.Errorf("decode the safety record: %w: use a release that is at least as new as the one that wrote "+
+				"the file, or remove the \"record\" field so that the key recovers as it would from a lost record", err)
 	}
-	joined, whole := j.matchRecord(separator, r)
-	if !whole {
+	joined, intact := j.matchRecord(separator, r)
+	if !intact {
 		return keyHistory{journal: joined}, nil
 	}
 	return keyHistory{joined, record, true}, nil
 }
 
 func parseInterchange(b []byte) (*interchangeFile, error) {
-	b = bytes.TrimPrefix(b, []byte("\ufeff")) // the mark of an editor on Windows
+	b = bytes.TrimPrefix(b, []byte("\ufeff")) // Windows editors add a byte-order mark.
 	if len(b) > MaxInterchange {
-		return nil, bad("%d bytes, limit %d", len(b), MaxInterchange)
+		return nil, interchangeError("the file has %d bytes, the limit is %d", len(b), MaxInterchange)
 	}
 	var head struct {
 		Metadata struct {
@@ -254,21 +256,22 @@ func parseInterchange(b []byte) (*interchangeFile, error) {
 		} `json:"metadata"`
 	}
 	if err := json.Unmarshal(b, &head); err != nil {
-		return nil, bad("not JSON, or cut off: %v", err)
+		return nil, interchangeError("invalid or truncated JSON: %v", err)
 	}
 	if m := head.Metadata; m.Format != interchangeFormat {
-		return nil, bad("format %.40q, want %q", m.Format, interchangeFormat)
+		return nil, interchangeError("format %.40q, want %q", m.Format, interchangeFormat)
 	} else if m.Version != interchangeVersion {
-		return nil, bad("version %.40q, this program reads version %s", m.Version, interchangeVersion)
+		return nil, interchangeError("unsupported version %.40q: this release reads version %s", m.Version,
+			interchangeVersion)
 	}
 	if err := checkNames(b); err != nil {
-		return nil, bad("%v", err)
+		return nil, interchangeError("%v", err)
 	}
 	file := new(interchangeFile)
 	dec := json.NewDecoder(bytes.NewReader(b))
 	dec.DisallowUnknownFields()
 	if err := dec.Decode(file); err != nil {
-		return nil, bad("%v", err)
+		return nil, interchangeError("%v", err)
 	}
 	return file, nil
 }
@@ -289,7 +292,7 @@ func strip0x(s string) string {
 	return ""
 }
 
-// journal folds an entry; the order of its marks does not matter.
+// journal converts an entry into a journal and a safety record. The order of the marks does not matter.
 func (e *interchangeEntry) journal() (j journal, record []byte, err error) {
 	j.epoch, j.era = types.Epoch(e.Epoch), types.Era(e.Era)
 	lists := []*[]mark{&j.votes, &j.proposals, &j.timeouts}
@@ -297,23 +300,23 @@ func (e *interchangeEntry) journal() (j journal, record []byte, err error) {
 		if len(in) > 2*maxMarks {
 			return j, nil, fmt.Errorf("%d marks in one list, limit %d", len(in), 2*maxMarks)
 		}
-		marks, err := marksIn(in, i == 2)
+		marks, err := importMarks(in, i == 2)
 		if err != nil {
 			return j, nil, err
 		}
 		for _, m := range marks {
 			if (types.Rank{Epoch: j.epoch, Era: j.era}).Less(types.Rank{Epoch: m.slot.Epoch, Era: m.slot.Era}) {
-				j = j.moved(m.slot.Epoch, m.slot.Era)
+				j = j.advanceTo(m.slot.Epoch, m.slot.Era)
 			}
 			if m.slot.Epoch == j.epoch && m.slot.Era == j.era {
-				*lists[i] = m.into(*lists[i])
+				*lists[i] = m.mergeInto(*lists[i])
 			}
 		}
 	}
 	if e.Justify != nil {
 		r := e.Justify.rank()
 		if at := (types.Rank{Epoch: j.epoch, Era: j.era, View: types.ViewEra}); at.Less(r) {
-			return j, nil, fmt.Errorf("highest justify %s above everything that was signed", r)
+			return j, nil, fmt.Errorf("highest justify %s is above every signed statement", r)
 		}
 		if r.Epoch == j.epoch {
 			j.justify = r
@@ -321,20 +324,20 @@ func (e *interchangeEntry) journal() (j journal, record []byte, err error) {
 	}
 	if e.Lost != nil {
 		r := e.Lost.rank()
-		j.lost = &r
+		j.lostAt = &r
 	}
 	if r := e.Resume; r != nil {
 		j.resumed = resumed{types.Epoch(r.Epoch), types.Height(r.Height), r.Block, r.TreeRoot, uint64(r.L1), r.Digest}
 	}
 	record, err = base64.StdEncoding.Strict().DecodeString(e.Record)
 	if err != nil || len(record) > MaxRecord {
-		return j, nil, fmt.Errorf("record: no base64, or more than %d bytes", MaxRecord)
+		return j, nil, fmt.Errorf("record: invalid base64, or larger than %d bytes", MaxRecord)
 	}
 	return j, record, nil
 }
 
-// marksIn checks that every mark is a slot that the rules know.
-func marksIn(list []interchangeMark, timeouts bool) (out []mark, err error) {
+// importMarks converts a list of marks. It returns an error if a slot is not valid under the protocol rules.
+func importMarks(list []interchangeMark, timeouts bool) (out []mark, err error) {
 	for _, m := range list {
 		if m.Lane > types.MaxOperators {
 			return nil, fmt.Errorf("lane %d, limit %d", m.Lane, types.MaxOperators)
@@ -342,7 +345,7 @@ func marksIn(list []interchangeMark, timeouts bool) (out []mark, err error) {
 		s := types.Slot{Epoch: types.Epoch(m.Epoch), Era: types.Era(m.Era), View: types.View(m.View),
 			Lane: types.Lane(m.Lane)}
 		if !known(s, timeouts) {
-			return nil, fmt.Errorf("slot %s is none that a key signs", s)
+			return nil, fmt.Errorf("slot %s is not a valid slot to sign", s)
 		}
 		var digest types.Hash
 		if m.Digest != nil {

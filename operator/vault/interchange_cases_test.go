@@ -11,20 +11,20 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// document writes an interchange file by hand, as another program would.
+// document builds an interchange file by hand, as another program would.
 func document(t testing.TB, entries ...string) string {
 	t.Helper()
 	const metadata = `"interchange_format":"espresso-protection","interchange_format_version":"1","chain_id":"31337"`
 	return fmt.Sprintf(`{"metadata":{%s,"avs":%q},"data":[%s]}`, metadata, domain.AVS, strings.Join(entries, ","))
 }
 
-// joined is one file with the entries of both.
+// joined returns a file with the entries of both files.
 func joined(a, b string) string {
 	_, entries, _ := strings.Cut(b, `"data":[`)
 	return strings.TrimSuffix(a, "]}") + "," + entries
 }
 
-// entry is one key's entry; rest are its other fields. Lists that are not among them are empty.
+// entry returns the JSON entry for one key, with the extra fields in rest. Lists that are not in rest are empty.
 func entry(t testing.TB, seed byte, epoch, era int, rest ...string) string {
 	t.Helper()
 	for _, list := range []string{"signed_votes", "signed_proposals", "signed_timeouts"} {
@@ -40,8 +40,8 @@ func marks(name string, list ...string) string {
 	return fmt.Sprintf(`%q:[%s]`, name, strings.Join(list, ","))
 }
 
-// slotted is a mark of a statement, with its digest.
-func slotted(s types.Statement) string {
+// markJSON returns the JSON mark for a statement, including its digest.
+func markJSON(s types.Statement) string {
 	slot := types.Slot{}
 	switch s := s.(type) {
 	case types.Vote:
@@ -55,12 +55,13 @@ func slotted(s types.Statement) string {
 		slot.Lane, domain.Digest(s))
 }
 
-func blind(epoch, era, view string) string {
+func markWithoutDigest(epoch, era, view string) string {
 	return fmt.Sprintf(`{"epoch":%q,"era":%q,"view":%q}`, epoch, era, view)
 }
 
-// machine is the record of a consensus machine whose last statements are these. Its label tells two of them apart.
-func machine(label byte, at types.Rank, signed ...types.Statement) []byte {
+// safetyRecord returns an encoded safety record whose latest statements are the given ones. The label distinguishes
+// records from each other.
+func safetyRecord(label byte, at types.Rank, signed ...types.Statement) []byte {
 	r := hotshot.NewRecord(types.Hash{label})
 	r.Epoch, r.Era = at.Epoch, at.Era
 	for _, s := range signed {
@@ -81,14 +82,14 @@ func machine(label byte, at types.Rank, signed ...types.Statement) []byte {
 	return hotshot.EncodeRecord(r)
 }
 
-// blockAt is the block that this key proposes in a slot.
+// blockAt returns the block that this key proposes in a slot.
 func blockAt(s types.Slot) *types.Block { return &types.Block{Words: types.Words{Slot: s}} }
 
 func proposed(view types.View) types.Proposal {
 	return types.Proposal{Slot: steady(view), Block: blockAt(steady(view)).Hash()}
 }
 
-// The labels of the records that interchange files carry.
+// These labels identify the safety records in interchange files.
 const (
 	ours   = 1
 	theirs = 2
@@ -97,7 +98,7 @@ const (
 func recordOf(signed ...types.Statement) string { return recordAt(types.Rank{}, signed...) }
 
 func recordAt(at types.Rank, signed ...types.Statement) string {
-	return fmt.Sprintf(`"record":%q`, base64.StdEncoding.EncodeToString(machine(theirs, at, signed...)))
+	return fmt.Sprintf(`"record":%q`, base64.StdEncoding.EncodeToString(safetyRecord(theirs, at, signed...)))
 }
 
 func votes(list ...types.Statement) string     { return listed("signed_votes", list) }
@@ -107,7 +108,7 @@ func timeouts(list ...types.Statement) string  { return listed("signed_timeouts"
 func listed(name string, list []types.Statement) string {
 	var out []string
 	for _, s := range list {
-		out = append(out, slotted(s))
+		out = append(out, markJSON(s))
 	}
 	return marks(name, out...)
 }
@@ -118,12 +119,12 @@ func justified(epoch, era, view int) string {
 
 type interchangeCase struct {
 	name    string
-	before  []types.Statement // signed in the vault before the import
-	missing bool              // there is no vault
+	before  []types.Statement // Signed by the vault before the import.
+	missing bool              // Set if no vault exists before the import.
 	file    string
-	refused string // part of the error
-	record  byte   // whose record of the machine is there afterwards; 0: none
-	back    bool   // the machine has to come back
+	refused string // A substring of the expected error.
+	record  byte   // The label of the safety record after the import, or 0 for none.
+	back    bool   // Set if the node has to recover after the import.
 	signs   []types.Statement
 	never   []types.Statement
 }
@@ -134,7 +135,8 @@ func interchangeCases(t *testing.T) []interchangeCase {
 
 type stmts = []types.Statement
 
-// What vaults signed before, or may sign afterwards: in epoch 0 at view 5, in the first view of later epochs.
+// These statements are signed before or after an import. They are in view 5 of epoch 0, or in the first view of a later
+// epoch.
 var (
 	signed5  = stmts{vote(5, 1)}
 	inEpoch1 = types.Vote{Slot: types.Slot{Epoch: 1, View: 1}, Block: types.Hash{1}, Justify: types.Rank{Epoch: 1}}
@@ -143,7 +145,7 @@ var (
 	era3     = types.Rank{Era: 3}
 )
 
-// newerFile has a vote of view 9, olderFile one of view 3, each with its record.
+// newerFile returns an export with a vote in view 9. The export from olderFile has a vote in view 3.
 func newerFile(t *testing.T) string {
 	return document(t, entry(t, 1, 0, 0, votes(vote(9, 1)), justified(0, 0, 8), recordOf(vote(9, 1))))
 }
@@ -160,7 +162,7 @@ func swapped(t *testing.T, text, old, new string) string {
 	return strings.Replace(text, old, new, 1)
 }
 
-// movedVaults are files that a vault exported, and what another vault makes of them.
+// movedVaults returns cases that import real exports.
 func movedVaults(t *testing.T) []interchangeCase {
 	own := func(rest ...string) string { return document(t, entry(t, 1, 0, 0, rest...)) }
 	newer, older := newerFile(t), olderFile(t)
@@ -222,12 +224,12 @@ func movedVaults(t *testing.T) []interchangeCase {
 	}
 }
 
-// oddVaults are files that no vault exports: something is missing, or contradicts the rest.
+// oddVaults returns cases whose files are incomplete or inconsistent.
 func oddVaults(t *testing.T) []interchangeCase {
 	own := func(rest ...string) string { return document(t, entry(t, 1, 0, 0, rest...)) }
 	return []interchangeCase{
 		{name: "a slot without a digest", missing: true,
-			file: own(marks("signed_votes", blind("0", "0", "5")), recordOf(vote(5, 1))), back: true,
+			file: own(marks("signed_votes", markWithoutDigest("0", "0", "5")), recordOf(vote(5, 1))), back: true,
 			never: stmts{vote(5, 1), vote(5, 2), vote(6, 1)}, signs: stmts{inEpoch3}},
 		{name: "the vote is missing", missing: true, file: own(recordOf(vote(5, 1))), back: true,
 			never: stmts{vote(5, 2), vote(6, 1)}, signs: stmts{inEpoch3}},
@@ -253,15 +255,15 @@ func oddVaults(t *testing.T) []interchangeCase {
 		{name: "an era that the machine has entered", missing: true, file: own(votes(vote(5, 1)), recordAt(era1)),
 			record: theirs, never: stmts{vote(6, 1)}, signs: stmts{lane(1, 1, 1, 1)}},
 		{name: "no digests, the last view", missing: true,
-			file: own(marks("signed_timeouts", blind("0", "0", "18446744073709551615"))), back: true,
+			file: own(marks("signed_timeouts", markWithoutDigest("0", "0", "18446744073709551615"))), back: true,
 			never: stmts{vote(9, 1), lane(1, 1, 1, 1)}, signs: stmts{inEpoch3}},
 		{name: "the last epoch", missing: true,
-			file: own(marks("signed_votes", blind("18446744073709551615", "0", "1"))), back: true,
+			file: own(marks("signed_votes", markWithoutDigest("18446744073709551615", "0", "1"))), back: true,
 			never: stmts{vote(9, 1), inEpoch3}},
 	}
 }
 
-// oddFiles hold what a vault exports, in another form.
+// oddFiles returns cases whose files are valid exports in an unusual form.
 func oddFiles(t *testing.T) []interchangeCase {
 	own := func(rest ...string) string { return document(t, entry(t, 1, 0, 0, rest...)) }
 	newer, older := newerFile(t), olderFile(t)
@@ -290,54 +292,59 @@ func oddFiles(t *testing.T) []interchangeCase {
 	}
 }
 
-// refusedFiles change nothing.
+// refusedFiles returns cases whose files must be rejected without changing the vault.
 func refusedFiles(t *testing.T) []interchangeCase {
 	own := func(rest ...string) string { return document(t, entry(t, 1, 0, 0, rest...)) }
 	swap := func(text, old, new string) string { return swapped(t, text, old, new) }
 	return []interchangeCase{
 		{name: "another chain", file: swap(own(), `"31337"`, `"1"`), refused: "for chain 1"},
 		{name: "another AVS", file: swap(own(), domain.AVS.String(), types.Address{1}.String()), refused: "AVS 0x01"},
-		{name: "another key", file: document(t, entry(t, 2, 0, 0)), refused: "no data of key"},
-		{name: "no key at all", file: document(t), refused: "no data of key"},
+		{name: "another key", file: document(t, entry(t, 2, 0, 0)), refused: "no data for key"},
+		{name: "no key at all", file: document(t), refused: "no data for key"},
 		{name: "a newer version", file: swap(own(`"news":1`), `version":"1"`, `version":"2"`), refused: `version "2"`},
 		{name: "Ethereum's format",
 			file:    `{"metadata":{"interchange_format_version":"5","genesis_validators_root":"0x00"}}`,
 			refused: "format"},
-		{name: "cut off", file: own(votes(vote(9, 1)))[:150], refused: "cut off"},
-		{name: "empty", file: "", refused: "not JSON"},
+		{name: "cut off", file: own(votes(vote(9, 1)))[:150], refused: "truncated JSON"},
+		{name: "empty", file: "", refused: "invalid or truncated JSON"},
 		{name: "an entry without its votes", file: swap(own(), `"signed_votes":[],`, ""),
-			refused: `lacks "signed_votes"`},
+			refused: `lacks the field "signed_votes"`},
 		{name: "null for a list", file: swap(own(), `"signed_timeouts":[]`, `"signed_timeouts":null`),
 			refused: `"signed_timeouts" is null`},
-		{name: "an entry without its epoch", file: swap(own(), `"epoch":"0",`, ""), refused: `lacks "epoch"`},
-		{name: "an entry without its era", file: swap(own(), `"era":"0",`, ""), refused: `lacks "era"`},
+		{name: "an entry without its epoch", file: swap(own(), `"epoch":"0",`, ""), refused: `lacks the field "epoch"`},
+		{name: "an entry without its era", file: swap(own(), `"era":"0",`, ""), refused: `lacks the field "era"`},
 		{name: "a timeout without its view", file: own(marks("signed_timeouts", `{"epoch":"0","era":"0"}`)),
-			refused: `lacks "view"`},
+			refused: `lacks the field "view"`},
 		{name: "torn record", file: swap(newerFile(t), `"record":"`, `"record":"AAAA`), refused: "bad safety record"},
-		{name: "more behind it", file: own() + own(), refused: "not JSON"},
+		{name: "more behind it", file: own() + own(), refused: "invalid or truncated JSON"},
 		{name: "an unknown field", file: own(`"signed_attestations":[]`), refused: "signed_attestations"},
-		{name: "a list twice", file: own(votes(vote(9, 1)), votes()), refused: "stands twice"},
+		{name: "a list twice", file: own(votes(vote(9, 1)), votes()), refused: "duplicate field"},
 		{name: "a list twice, in other letters", file: own(votes(vote(9, 1)), marks("Signed_Votes")),
-			refused: "no name of this format"},
-		{name: "a negative number", file: own(marks("signed_votes", blind("0", "0", "-1"))), refused: "decimal digits"},
-		{name: "a number above 2^64", file: own(marks("signed_votes", blind("0", "0", "18446744073709551616"))),
+			refused: "invalid field name"},
+		{name: "a negative number", file: own(marks("signed_votes", markWithoutDigest("0", "0", "-1"))),
+			refused: "decimal digits"},
+		{name: "a number above 2^64", file: own(marks("signed_votes", markWithoutDigest("0", "0",
+			"18446744073709551616"))),
 			refused: "below 2^64"},
 		{name: "a bare number", file: swap(own(), `"epoch":"0"`, `"epoch":0`), refused: "decimal string"},
-		{name: "a leading zero", file: own(marks("signed_votes", blind("0", "0", "07"))), refused: "decimal digits"},
-		{name: "an exponent", file: own(marks("signed_votes", blind("0", "0", "1e3"))), refused: "decimal digits"},
-		{name: "a vote for no slot", file: own(marks("signed_votes", blind("0", "0", "0"))),
-			refused: "none that a key signs"},
-		{name: "a vote for the era", file: own(marks("signed_votes", blind("0", "0", "18446744073709551615"))),
-			refused: "none that a key signs"},
-		{name: "a timeout in a fallback era", file: own(marks("signed_timeouts", blind("0", "1", "1"))),
-			refused: "none that a key signs"},
+		{name: "a leading zero", file: own(marks("signed_votes", markWithoutDigest("0", "0", "07"))),
+			refused: "decimal digits"},
+		{name: "an exponent", file: own(marks("signed_votes", markWithoutDigest("0", "0", "1e3"))),
+			refused: "decimal digits"},
+		{name: "a vote for no slot", file: own(marks("signed_votes", markWithoutDigest("0", "0", "0"))),
+			refused: "not a valid slot"},
+		{name: "a vote for the era", file: own(marks("signed_votes", markWithoutDigest("0", "0",
+			"18446744073709551615"))),
+			refused: "not a valid slot"},
+		{name: "a timeout in a fallback era", file: own(marks("signed_timeouts", markWithoutDigest("0", "1", "1"))),
+			refused: "not a valid slot"},
 		{name: "a lane in a steady era",
 			file:    own(marks("signed_votes", `{"epoch":"0","era":"0","view":"1","lane":"1"}`)),
-			refused: "none that a key signs"},
+			refused: "not a valid slot"},
 		{name: "a lane that nobody has",
 			file:    own(marks("signed_votes", `{"epoch":"0","era":"1","view":"1","lane":"4294967297"}`)),
 			refused: "lane 4294967297"},
-		{name: "a justify from the future", file: own(justified(7, 0, 1)), refused: "above everything"},
+		{name: "a justify from the future", file: own(justified(7, 0, 1)), refused: "above every signed"},
 		{name: "a record that is no base64", file: own(`"record":"???"`), refused: "base64"},
 		{name: "a short public key", file: swap(own(), newKey(t, 1).Public().String(), "0x12"),
 			refused: "128 hex digits"},

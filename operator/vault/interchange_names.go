@@ -9,9 +9,10 @@ import (
 	"strings"
 )
 
-// required are the names that an object must have, by the name under which it stands. Without one of them an older
-// slot, or none, would look like the last one that the key signed.
-var required = map[string][]string{
+// requiredFields lists the mandatory fields of each JSON object, keyed by the name of the field that contains the
+// object. A missing field would decode as zero. The key would then appear to have stopped at an earlier slot, and could
+// sign the later slots a second time.
+var requiredFields = map[string][]string{
 	"data":             {"pubkey", "epoch", "era", "signed_votes", "signed_proposals", "signed_timeouts"},
 	"signed_votes":     {"epoch", "era", "view"},
 	"signed_proposals": {"epoch", "era", "view"},
@@ -21,41 +22,43 @@ var required = map[string][]string{
 	"last_resume":      {"epoch", "height", "l1_number", "block", "tree_root", "digest"},
 }
 
-// object is an open object or array.
+// object is a JSON object or array whose closing bracket has not been read yet.
 type object struct {
-	under string          // the name that it stands under
-	names map[string]bool // so far; nil for an array
+	parent string          // The name of the field that contains it.
+	names  map[string]bool // The field names read so far, or nil for an array.
 }
 
-// close checks that nothing is missing.
+// close returns an error if a required field is missing.
 func (o *object) close() error {
 	if o.names == nil {
 		return nil
 	}
-	for _, name := range required[o.under] {
+	for _, name := range requiredFields[o.parent] {
 		if !o.names[name] {
-			return fmt.Errorf("an entry of %q lacks %q: a part of an exported file protects nothing, export it again",
-				o.under, name)
+			return fmt.Errorf("an entry of %q lacks the field %q: an incomplete file gives no slashing protection, "+
+				"so export it again",
+				o.parent, name)
 		}
 	}
 	return nil
 }
 
-// add takes the next name. A name that stands twice is refused: the standard decoder would keep the last one and drop
-// what the first one protects. It also takes names in other letters for the same ones, so those are refused too.
+// add records the next field name. It rejects duplicates, because encoding/json would keep the last value and silently
+// drop the marks in the first. It also rejects names that are not in lower case, because encoding/json ignores case,
+// which would let a duplicate through.
 func (o *object) add(name string) error {
 	if o.names[name] {
-		return fmt.Errorf("%.40q stands twice in one object", name)
+		return fmt.Errorf("duplicate field %.40q in one object", name)
 	}
 	if strings.Trim(name, "abcdefghijklmnopqrstuvwxyz0123456789_") != "" {
-		return fmt.Errorf("%.40q is no name of this format", name)
+		return fmt.Errorf("invalid field name %.40q", name)
 	}
 	o.names[name] = true
 	return nil
 }
 
-// checkNames refuses objects that say something twice, and those that leave out what must be there; null leaves out,
-// too.
+// checkNames returns an error if the JSON in b has a duplicate field, a missing required field or a null. A null is
+// rejected because it decodes like a missing field.
 func checkNames(b []byte) error {
 	dec := json.NewDecoder(bytes.NewReader(b))
 	dec.UseNumber()
@@ -82,12 +85,12 @@ func checkNames(b []byte) error {
 		case json.Delim('{'):
 			open = append(open, object{name, map[string]bool{}})
 		case json.Delim('['):
-			open = append(open, object{under: name})
+			open = append(open, object{parent: name})
 		case json.Delim('}'), json.Delim(']'):
 			if err := in.close(); err != nil {
 				return err
 			}
-			name, open = in.under, open[:len(open)-1]
+			name, open = in.parent, open[:len(open)-1]
 		}
 		isName = open[len(open)-1].names != nil
 	}

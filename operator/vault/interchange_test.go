@@ -12,8 +12,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// TestInterchange imports a file into a vault and then asks for statements, each on the state after the import.
-func TestInterchange(t *testing.T) {
+// Each case imports a file, and then tries each statement on the state after the import.
+func TestInterchangeImportProtectsBothHistories(t *testing.T) {
 	cases := interchangeCases(t)
 	if len(cases) < 40 {
 		t.Errorf("%d cases, want 40", len(cases))
@@ -29,7 +29,7 @@ func TestInterchange(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				if err := v.Persist(machine(ours, types.Rank{}), c.before...); err != nil {
+				if err := v.Persist(safetyRecord(ours, types.Rank{}), c.before...); err != nil {
 					t.Fatal(err)
 				}
 				if err := v.Close(); err != nil {
@@ -47,7 +47,7 @@ func TestInterchange(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			for range 2 { // the second import changes nothing
+			for range 2 { // The second import must change nothing.
 				imported(t, dir, data)
 				v, err := Open(dir, key, domain)
 				if err != nil {
@@ -72,14 +72,14 @@ func imported(t *testing.T, dir string, data Portable) {
 	if _, _, err := v.Import(data, false); err != nil {
 		t.Fatal(err)
 	}
-	if !same(before.journal, v.Protection().journal) {
+	if !equalJournals(before.journal, v.Protection().journal) {
 		t.Error("a dry run changed the vault")
 	}
 	_, after, err := v.Import(data, true)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !same(after.journal, v.Protection().journal) {
+	if !equalJournals(after.journal, v.Protection().journal) {
 		t.Error("the import told another result than it wrote")
 	}
 	if _, err := v.Sign(vote(1000, 1)); err == nil {
@@ -114,7 +114,7 @@ func (c *interchangeCase) check(t *testing.T, v *Vault) {
 	}
 }
 
-// move exports a key's vault, retires it and imports the file elsewhere.
+// move exports and retires the vault in one directory, and imports the file into another.
 func move(t *testing.T, key *bls.SecretKey, from, to string) {
 	t.Helper()
 	v, err := OpenForMaintenance(from, key, domain)
@@ -146,8 +146,8 @@ func move(t *testing.T, key *bls.SecretKey, from, to string) {
 	}
 }
 
-// TestMovingAMachine: export with retirement, import, and the first machine is dead until it imports in its turn.
-func TestMovingAMachine(t *testing.T) {
+// After an export with retirement, the first machine must not sign until it imports the data again.
+func TestRetireAndImportMoveKeyBetweenMachines(t *testing.T) {
 	key, here, there := newKey(t, 1), t.TempDir(), t.TempDir()
 	if err := Init(here, key, domain); err != nil {
 		t.Fatal(err)
@@ -156,8 +156,8 @@ func TestMovingAMachine(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	first := machine(ours, types.Rank{}, vote(5, 1), proposed(6))
-	second := machine(ours, types.Rank{}, vote(7, 1), proposed(6))
+	first := safetyRecord(ours, types.Rank{}, vote(5, 1), proposed(6))
+	second := safetyRecord(ours, types.Rank{}, vote(7, 1), proposed(6))
 	if err := errors.Join(v.Persist(first, vote(5, 1), proposed(6)), v.Close()); err != nil {
 		t.Fatal(err)
 	}
@@ -189,9 +189,8 @@ func TestMovingAMachine(t *testing.T) {
 	}
 }
 
-// TestMergeNeverLowers: whatever two histories a key had, what either refuses as taken or too old the merged journal
-// refuses, and the order does not matter.
-func TestMergeNeverLowers(t *testing.T) {
+// The merged journal must reject everything that either journal rejects as conflicting or too old, in either order.
+func TestMergeNeverWeakensProtection(t *testing.T) {
 	for seed := range uint64(400 / stride) {
 		w := &statementSource{Rand: rand.New(rand.NewPCG(seed, 5)), view: 1}
 		var j [2]journal
@@ -205,10 +204,10 @@ func TestMergeNeverLowers(t *testing.T) {
 			}
 		}
 		merged := j[0].merge(j[1])
-		if other := j[1].merge(j[0]); !same(merged, other) {
+		if other := j[1].merge(j[0]); !equalJournals(merged, other) {
 			t.Fatalf("seed %d: the order matters", seed)
 		}
-		if !same(merged, merged.merge(j[1]).merge(j[0])) {
+		if !equalJournals(merged, merged.merge(j[1]).merge(j[0])) {
 			t.Fatalf("seed %d: importing again changes the journal", seed)
 		}
 		for range 60 {
@@ -217,7 +216,7 @@ func TestMergeNeverLowers(t *testing.T) {
 			digest := domain.Digest(s)
 			_, known, err := merged.reserve(s, digest)
 			if known {
-				continue // signed before: the same again is allowed
+				continue // Signing the same statement again is allowed.
 			}
 			for i := range j {
 				if _, _, own := j[i].reserve(s, digest); own != nil && err == nil {
@@ -244,7 +243,7 @@ func FuzzInterchange(f *testing.F) {
 			t.Fatal(err)
 		}
 		again, _, err := DecodeInterchange(text, key, domain)
-		if err != nil || !same(again.Protection.journal, data.Protection.journal) ||
+		if err != nil || !equalJournals(again.Protection.journal, data.Protection.journal) ||
 			!bytes.Equal(again.Record, data.Record) {
 			t.Fatalf("the file does not round-trip: %v\n%s", err, text)
 		}

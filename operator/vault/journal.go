@@ -6,28 +6,31 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// mark is one slot-bound statement that may have been signed.
+// mark records one slot-bound statement that the key may have signed.
 type mark struct {
 	slot   types.Slot
 	digest types.Hash
 }
 
-// journal holds everything that decides whether a statement may be signed. It is a value: reserve returns a changed
-// copy, so that a write that did not reach the disk leaves nothing behind.
+// journal holds all the state that decides whether a statement may be signed.
+//
+// It is a value type, and reserve returns a modified copy. The vault only adopts that copy after it has been synced. If
+// the journal were modified in place, a failed write would leave a mark in memory that is not on disk, and a retry
+// could sign the statement without any durable record of it.
 type journal struct {
-	epoch     types.Epoch // of the latest slot-bound statement
-	era       types.Era   // and its era; eras and epochs only grow (section 4)
-	votes     []mark      // steady era: the last one; fallback era: every lane and height of it
-	proposals []mark      // likewise
-	timeouts  []mark      // the last one of this era, if any
-	justify   types.Rank  // highest justify of this epoch's votes that E3 can always hold against a timeout
-	resumed   resumed     // the last Resume
-	// the record was lost, and the key may have signed up to about here: see mayEnter. nil: nothing was ever lost
-	lost    *types.Rank
-	retired bool // exported for another machine: nothing is signed here any more
+	epoch     types.Epoch // The epoch of the latest slot-bound statement. It never decreases.
+	era       types.Era   // The era of that statement. It never decreases within an epoch.
+	votes     []mark      // The latest vote in a steady era, or all votes in a fallback era.
+	proposals []mark      // The latest proposal in a steady era, or all proposals in a fallback era.
+	timeouts  []mark      // The latest timeout in this era, if there is one.
+	justify   types.Rank  // The highest justify rank among this epoch's votes that always count for offense E3.
+	resumed   resumed     // The latest Resume statement.
+	// lostAt is set if the record was lost. The key may have signed up to approximately this rank (see canSignIn).
+	lostAt  *types.Rank
+	retired bool // Set if the key has moved to another machine. No slot-bound statement is signed here.
 }
 
-// resumed is what the last Resume said; the zero value stands for none.
+// resumed holds the contents of the latest Resume statement. The zero value means that none was signed.
 type resumed struct {
 	epoch    types.Epoch
 	height   types.Height
@@ -37,14 +40,19 @@ type resumed struct {
 	digest   types.Hash
 }
 
-// maxMarks bounds a list: two heights for every lane.
+// maxMarks is the maximum length of a list of marks. A fallback era has two heights in each lane.
 const maxMarks = 2 * types.MaxOperators
 
-// reserve returns the journal with s in it. known: s is in it already, nothing changes. Statements that no slot binds
-// leave the journal alone.
+// reserve checks that s is safe to sign, and returns a journal that covers it. It returns a *Refusal otherwise. The
+// result known is true if the journal does not need to change, either because it already contains s or because s is not
+// bound to a slot. Unknown statement types are rejected, so that a new type cannot be signed before it has a rule here.
+//
+// A retired journal rejects all slot-bound statements. It no longer learns what the key signs on the other machine, so
+// none of its checks would be meaningful.
 func (j journal) reserve(s types.Statement, digest types.Hash) (next journal, known bool, err error) {
 	if j.retired && bindsSlot(s) {
-		return j, false, refuse(RefusedRetired, "this vault was exported for another machine, which signs now")
+		return j, false, refuse(RefusedRetired,
+			"this slashing protection database was retired because the key moved to another machine")
 	}
 	switch s := s.(type) {
 	case types.Vote:
@@ -62,12 +70,12 @@ func (j journal) reserve(s types.Statement, digest types.Hash) (next journal, kn
 	case types.Availability, types.PeerAuth, types.Dealing, types.Ready:
 		return j, true, nil
 	default:
-		return j, false, refuse(RefusedKind, "%T is nothing that this vault signs", s)
+		return j, false, refuse(RefusedKind, "unsupported statement type %T", s)
 	}
 }
 
-// bindsSlot reports whether a statement is one of a slot, a height or an era, so that two of them can contradict each
-// other.
+// bindsSlot reports whether a statement is bound to a slot, a height or an era, so that two statements of its type can
+// conflict.
 func bindsSlot(s types.Statement) bool {
 	switch s.(type) {
 	case types.Availability, types.PeerAuth, types.Dealing, types.Ready:
@@ -76,25 +84,30 @@ func bindsSlot(s types.Statement) bool {
 	return true
 }
 
-// enter moves to (epoch, era). After anything of a later era or epoch, nothing of an earlier one is signed (section 4).
+// enter advances the journal to the given epoch and era. It rejects earlier ones (docs/protocol.md, section 4).
+//
+// This check is what makes it safe to discard the marks of earlier eras. Without it, an attacker could replay a
+// proposal from an old era, and the journal could not tell that the key had already voted in that slot.
 func (j journal) enter(epoch types.Epoch, era types.Era) (journal, error) {
 	at, to := types.Rank{Epoch: j.epoch, Era: j.era}, types.Rank{Epoch: epoch, Era: era}
 	switch {
 	case to.Less(at):
-		return j, refuse(RefusedRegression, "epoch %d era %d, after epoch %d era %d was signed", epoch, era, j.epoch,
+		return j, refuse(RefusedRegression, "cannot sign in epoch %d era %d after signing in epoch %d era %d", epoch,
+			era, j.epoch,
 			j.era)
-	case !j.mayEnter(epoch, era):
+	case !j.canSignIn(epoch, era):
 		return j, refuse(RefusedLost,
-			"epoch %d era %d: the record was lost at about %s, and nothing that it may have held is "+
-				"signed", epoch, era, *j.lost)
+			"cannot sign in epoch %d era %d: the safety record was lost at about %s, so the key may already have "+
+				"signed there", epoch, era, *j.lostAt)
 	case to == at:
 		return j, nil
 	}
-	return j.moved(epoch, era), nil
+	return j.advanceTo(epoch, era), nil
 }
 
-// moved forgets what only the era, or the epoch, before needed.
-func (j journal) moved(epoch types.Epoch, era types.Era) journal {
+// advanceTo returns the journal for a later era, without the marks of the previous one. The highest justify rank is
+// only reset when the epoch changes, because offense E3 spans all eras of an epoch.
+func (j journal) advanceTo(epoch types.Epoch, era types.Era) journal {
 	if epoch != j.epoch {
 		j.justify = types.Rank{}
 	}
@@ -103,23 +116,28 @@ func (j journal) moved(epoch types.Epoch, era types.Era) journal {
 	return j
 }
 
-// mayEnter is the comeback rule of section 7. m = lost is what a quorum of peers had signed itself, so this key can
-// have signed no further than the era after m.era, or, through a hand-over that the peers had not seen, than the first
-// two eras of the next epoch.
-func (j journal) mayEnter(epoch types.Epoch, era types.Era) bool {
+// canSignIn reports whether an era is beyond everything that a lost record can have contained (docs/protocol.md,
+// section 7). It is always true if no record was lost.
+//
+// Let m be lostAt, the highest rank that a quorum of peers reported having signed. Entering an era requires a
+// certificate from a quorum, and any two quorums share an honest operator. The key can therefore have been at most one
+// step ahead of m. That step leads either to the era after m.Era, or through a handover to the first two eras of the
+// next epoch. Signing in any of those eras could conflict with a forgotten signature, so they are all excluded.
+func (j journal) canSignIn(epoch types.Epoch, era types.Era) bool {
 	switch {
-	case j.lost == nil:
+	case j.lostAt == nil:
 		return true
-	case epoch < j.lost.Epoch:
+	case epoch < j.lostAt.Epoch:
 		return false
-	case epoch == j.lost.Epoch:
-		return era > j.lost.Era && era-j.lost.Era > 1
-	case epoch-j.lost.Epoch == 1:
+	case epoch == j.lostAt.Epoch:
+		return era > j.lostAt.Era && era-j.lostAt.Era > 1
+	case epoch-j.lostAt.Epoch == 1:
 		return era >= 2
 	}
 	return true
 }
 
+// vote applies the voting rules. It prevents offense E1, and one of the two orders in which offense E3 can arise.
 func (j journal) vote(v types.Vote, digest types.Hash) (journal, bool, error) {
 	j, err := j.enterSlot(v.Slot)
 	if err != nil {
@@ -128,23 +146,29 @@ func (j journal) vote(v types.Vote, digest types.Hash) (journal, bool, error) {
 	if known, err := check(j.votes, v.Slot, digest); known || err != nil {
 		return j, known, err
 	}
-	// Rule R12: no rank below the hand-over of its own epoch may be signed.
+	// Rule R12: a vote must be justified by an earlier rank of its own epoch, which is at least the handover. The E3
+	// check in timeout compares ranks within one epoch, and relies on this.
 	if !v.Justify.Less(v.Slot.Rank()) || v.Justify.Epoch != v.Slot.Epoch {
-		return j, false, refuse(RefusedShape, "vote for slot %s justified by %s", v.Slot, v.Justify)
+		return j, false, refuse(RefusedShape, "vote for slot %s has the invalid justify rank %s", v.Slot, v.Justify)
 	}
-	// Rule R3: never vote at or below a view that was timed out; after an era timeout that is every view.
+	// Rule R3: never vote in or below a view that this key has timed out. An era timeout covers every view. The timeout
+	// reported the node's high rank at that time. A later vote with a higher justify rank would turn that timeout into
+	// evidence of offense E3. It could also help to commit a block that the timeout certificate lets the next leader
+	// abandon.
 	if len(j.timeouts) > 0 && v.Slot.View <= j.timeouts[0].slot.View {
 		return j, false, refuse(RefusedTimedOut, "vote for slot %s after the timeout of %s", v.Slot, j.timeouts[0].slot)
 	}
 	j.votes = add(j.votes, v.Slot, digest)
-	// Evidence E3 holds a lane-2 vote against its signer only when the coin elects the lane; the machine's record knows
-	// the coin, this journal does not.
+	// Remember the justify rank, so that no later timeout reports a lower one. A vote at height 2 of a lane only counts
+	// for offense E3 if the coin elects that lane. The journal does not know the coin, so the state machine's safety
+	// record covers that case. Counting those votes here would block legitimate timeouts.
 	if (v.Slot.Lane == 0 || v.Slot.View == 1) && j.justify.Less(v.Justify) {
 		j.justify = v.Justify
 	}
 	return j, false, nil
 }
 
+// propose applies the proposal rules, which prevent offense E2.
 func (j journal) propose(p types.Proposal, digest types.Hash) (journal, bool, error) {
 	j, err := j.enterSlot(p.Slot)
 	if err != nil {
@@ -153,20 +177,21 @@ func (j journal) propose(p types.Proposal, digest types.Hash) (journal, bool, er
 	if known, err := check(j.proposals, p.Slot, digest); known || err != nil {
 		return j, known, err
 	}
-	// Rule R7: after an era timeout nothing more is signed in the era.
+	// Rule R7: after an era timeout, the key signs nothing new in that era.
 	if len(j.timeouts) > 0 && j.timeouts[0].slot.View == types.ViewEra {
-		return j, false, refuse(RefusedTimedOut, "proposal for slot %s after its era was given up", p.Slot)
+		return j, false, refuse(RefusedTimedOut, "proposal for slot %s after its era timed out", p.Slot)
 	}
 	j.proposals = add(j.proposals, p.Slot, digest)
 	return j, false, nil
 }
 
+// timeout applies the timeout rules. It prevents offense E3 in the case where the vote was signed first.
 func (j journal) timeout(t types.Timeout, digest types.Hash) (journal, bool, error) {
 	slot := types.Slot{Epoch: t.Epoch, Era: t.Era, View: t.View}
 	if !known(slot, true) {
 		return j, false, refuse(RefusedShape, "timeout in the fallback era %d", t.Era)
 	}
-	// Rule R12: no rank below the hand-over of its own epoch may be signed.
+	// Rule R12: the high rank must be in the timeout's own epoch, so it is never below the handover.
 	if t.High.Epoch != t.Epoch {
 		return j, false, refuse(RefusedShape, "timeout of epoch %d with high rank %s", t.Epoch, t.High)
 	}
@@ -177,11 +202,15 @@ func (j journal) timeout(t types.Timeout, digest types.Hash) (journal, bool, err
 	if known, err := check(j.timeouts, slot, digest); known || err != nil {
 		return j, known, err
 	}
-	// Rule R4: one's current view is never below the last one voted in.
+	// Rule R4: a node's current view is never below its latest vote. A timeout for an earlier view means that the state
+	// machine has lost state.
 	if len(j.votes) > 0 && t.View < j.votes[0].slot.View {
 		return j, false, refuse(RefusedRegression, "timeout of %s after the vote for %s", slot, j.votes[0].slot)
 	}
-	// Rule R4, evidence E3: a high rank below the justify of an earlier vote is a slashable lie.
+	// Rule R4: the timeout must report a rank at least as high as every justify rank that this key has voted for. A
+	// block is committed when a quorum votes for its child, and every timeout certificate includes an honest member of
+	// that quorum. That member's high rank forces the next leader to extend the committed block. Under-reporting it
+	// could cause a fork, which is why it is offense E3.
 	if t.High.Less(j.justify) {
 		return j, false, refuse(RefusedLowTimeout, "timeout of %s with high rank %s below the voted justify %s", slot,
 			t.High, j.justify)
@@ -190,19 +219,23 @@ func (j journal) timeout(t types.Timeout, digest types.Hash) (journal, bool, err
 	return j, false, nil
 }
 
-// coin: a Coin or Toss is the only statement of its slot, so it can regress but not conflict. Rule R10.
+// coin applies Rule R10 to a Coin or Toss statement. An era has only one statement of each of these types, so two
+// cannot conflict. The only check is that the era does not go backward.
 func (j journal) coin(c types.Coin) (journal, bool, error) {
 	if c.Era.Steady() {
-		return j, false, refuse(RefusedShape, "coin of the steady era %d", c.Era)
+		return j, false, refuse(RefusedShape, "coin share for the steady era %d", c.Era)
 	}
 	next, err := j.enter(c.Epoch, c.Era)
 	return next, err == nil && next.epoch == j.epoch && next.era == j.era, err
 }
 
-// resume: (epoch, height) and the L1 block only grow, so an older snapshot is never revived; at one height there is one
-// block (docs/deploying.md, "Start and recovery"). A newer L1 block at the same height is allowed: a Resume that came
-// too late for its snapshot must not be the last one. So is the same L1 block for a later epoch: the first two epochs
-// share one, and an epoch that keeps the table of the one before keeps its L1 block, too.
+// resume applies the rules for Resume statements (docs/deploying.md). The epoch, the height and the L1 block never
+// decrease, so an attacker cannot obtain a signature that restarts the light client from an older snapshot. Only one
+// block may be signed for each height, so the key cannot endorse two different chains.
+//
+// A newer L1 block at the same height is allowed, so that a Resume that expired before it was submitted can be
+// replaced. The same L1 block is allowed for a later epoch, because the first two epochs share one, and because an
+// epoch that keeps the previous stake table also keeps its L1 block.
 func (j journal) resume(r types.Resume, digest types.Hash) (journal, bool, error) {
 	last := j.resumed
 	next := resumed{r.Epoch, r.Height, r.Block, r.TreeRoot, r.L1.Number, digest}
@@ -216,7 +249,8 @@ func (j journal) resume(r types.Resume, digest types.Hash) (journal, bool, error
 			r.Epoch, r.Height, r.L1.Number, last.epoch, last.height, last.l1)
 	case last.l1 > 0 && r.Epoch == last.epoch && r.Height == last.height &&
 		(r.Block != last.block || r.TreeRoot != last.treeRoot):
-		return j, false, refuse(RefusedConflict, "Resume at epoch %d, height %d is taken by another block", r.Epoch,
+		return j, false, refuse(RefusedConflict,
+			"a Resume for a different block was already signed at epoch %d, height %d", r.Epoch,
 			r.Height)
 	}
 	j.resumed = next
@@ -230,7 +264,7 @@ func (j journal) enterSlot(s types.Slot) (journal, error) {
 	return j.enter(s.Epoch, s.Era)
 }
 
-// known reports whether the rules have such a slot.
+// known reports whether s is a valid slot for a timeout, or for a vote or proposal if timeout is false.
 func known(s types.Slot, timeout bool) bool {
 	switch {
 	case timeout:
@@ -241,22 +275,26 @@ func known(s types.Slot, timeout bool) bool {
 	return s.Lane >= 1 && s.Lane <= types.MaxOperators && (s.View == 1 || s.View == 2)
 }
 
-// check: the same statement is known, another one for the slot conflicts, an older steady slot regresses.
+// check compares a statement with the existing marks of its type. It reports an identical statement as known. It
+// rejects a different statement for a marked slot, which for votes and proposals would be offense E1 or E2. It also
+// rejects an earlier view of a steady era, because only the latest mark is stored, so a conflict there cannot be ruled
+// out.
 func check(marks []mark, s types.Slot, digest types.Hash) (known bool, err error) {
 	for _, m := range marks {
 		switch {
 		case m.slot == s && m.digest == digest:
 			return true, nil
 		case m.slot == s:
-			return false, refuse(RefusedConflict, "slot %s is taken by %s, asked for %s", s, m.digest, digest)
+			return false, refuse(RefusedConflict,
+				"slot %s is already reserved for digest %s, so digest %s cannot be signed", s, m.digest, digest)
 		case s.Era.Steady() && s.View < m.slot.View:
-			return false, refuse(RefusedRegression, "slot %s after %s", s, m.slot)
+			return false, refuse(RefusedRegression, "slot %s is older than the signed slot %s", s, m.slot)
 		}
 	}
 	return false, nil
 }
 
-// add puts a mark in a copy of the list; in a steady era it replaces the older one.
+// add returns a copy of marks with a new mark. In a steady era, the new mark replaces the previous one.
 func add(marks []mark, s types.Slot, digest types.Hash) []mark {
 	if s.Era.Steady() {
 		return []mark{{s, digest}}

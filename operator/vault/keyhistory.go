@@ -7,56 +7,59 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// keyHistory is what one source says about the past of a key: a vault, or an entry of an interchange file.
+// keyHistory is the signing history of a key according to one source, which is a vault or an entry of an interchange
+// file.
 type keyHistory struct {
 	journal journal
-	record  []byte // the consensus machine's
-	whole   bool   // nothing is missing: the key goes on exactly from here
+	record  []byte // The state machine's safety record.
+	intact  bool   // Set if nothing is missing, so that the key can resume from this state.
 }
 
-// merge joins two sources. The key goes on where one of them stopped only if that one is whole and the other adds
-// nothing.
-func (p keyHistory) merge(o keyHistory) keyHistory {
-	j := p.journal.merge(o.journal)
+// merge combines two histories. The result is only intact if one of them is intact and the other adds nothing to it.
+// Otherwise neither safety record reflects all signatures, and resuming from one could make the state machine
+// contradict the other.
+func (k keyHistory) merge(o keyHistory) keyHistory {
+	j := k.journal.merge(o.journal)
 	switch {
-	case p.covers(o) && same(j, p.journal):
-		return p
-	case o.covers(p) && same(j, o.journal):
+	case k.covers(o) && equalJournals(j, k.journal):
+		return k
+	case o.covers(k) && equalJournals(j, o.journal):
 		return o
 	}
 	return keyHistory{journal: j}
 }
 
-// covers reports that p's journal can refuse everything that o's key signed. Of a source that is not whole only the
-// epoch and the era are certain: nothing later was signed, so a journal that has left that era refuses it all.
-func (p keyHistory) covers(o keyHistory) bool {
-	return p.whole && (o.whole || o.journal.at().Less(p.journal.at()))
+// covers reports whether p's journal can be relied on to account for everything that o has signed. If o is incomplete,
+// only its epoch and era can be trusted. In that case p must be in a later era, where it rejects everything from o's
+// era.
+func (k keyHistory) covers(o keyHistory) bool {
+	return k.intact && (o.intact || o.journal.at().Less(k.journal.at()))
 }
 
-// settled is what a vault may hold: a source that is not whole counts as a lost record.
-func (p keyHistory) settled() (journal, []byte) {
-	if p.whole {
-		return p.journal, p.record
+// resolve returns the journal and the safety record to store. An incomplete history is treated as a lost record.
+func (k keyHistory) resolve() (journal, []byte) {
+	if k.intact {
+		return k.journal, k.record
 	}
-	return p.journal.markLost(), nil
+	return k.journal.markLost(), nil
 }
 
-// at is the epoch and the era of the latest statement.
+// at returns the epoch and era of the latest statement.
 func (j journal) at() types.Rank { return types.Rank{Epoch: j.epoch, Era: j.era} }
 
-// markLost is the journal of a key that may have signed anything up to the end of this era: it comes back as after a
-// loss.
+// markLost returns the journal for a key that may have signed anything up to the end of its current era. The key then
+// has to recover as it would from a lost record.
 func (j journal) markLost() journal {
 	top, _ := j.top()
 	top.View = types.ViewEra
-	j.lost = &top
+	j.lostAt = &top
 	if j.at() != (types.Rank{Epoch: top.Epoch, Era: top.Era}) {
-		j = j.moved(top.Epoch, top.Era)
+		j = j.advanceTo(top.Epoch, top.Era)
 	}
 	return j
 }
 
-// journalOf is the journal of everything that the consensus machine's record shows as signed.
+// journalOf returns a journal with every statement that the safety record shows as signed.
 func journalOf(separator types.Hash, r *hotshot.Record) journal {
 	j := journal{epoch: r.Epoch, era: r.Era, justify: r.HighestJustify}
 	sign := func(list *[]mark, s types.Slot, of types.Statement) {
@@ -79,27 +82,27 @@ func journalOf(separator types.Hash, r *hotshot.Record) journal {
 	return j
 }
 
-// matchRecord holds the journal against the machine's record: whole when both were written at one moment. Whoever
-// dropped a mark from one of them, or took them from two files, is found out, because the machine never signs what its
-// record does not show.
-func (j journal) matchRecord(separator types.Hash, r *hotshot.Record) (_ journal, whole bool) {
+// matchRecord merges the safety record into the journal, and reports whether the two were written at the same moment.
+// The state machine records every statement before it requests the signature, so both list the same statements. A
+// difference reveals that a mark was removed from one of them, or that they come from different files.
+func (j journal) matchRecord(separator types.Hash, r *hotshot.Record) (_ journal, intact bool) {
 	shown := journalOf(separator, r)
 	if r.Vote == nil && r.Voted > 0 && len(j.votes) == 1 && j.votes[0].slot.View == r.Voted {
-		shown.votes = j.votes // a node that lost the block of its last vote keeps the view alone
+		shown.votes = j.votes // A node that lost the block of its last vote only records the view.
 	}
 	switch at := shown.at(); {
-	case j.at().Less(at): // the machine entered this era and has signed nothing in it
-		whole = r.Voted == 0 && !shown.hasMarks()
+	case j.at().Less(at): // The state machine has entered this era but not signed in it.
+		intact = r.Voted == 0 && !shown.hasMarks()
 	case j.at() == at:
-		whole = sameMarks(j.votes, shown.votes) && sameMarks(j.proposals, shown.proposals) &&
+		intact = sameMarks(j.votes, shown.votes) && sameMarks(j.proposals, shown.proposals) &&
 			sameMarks(j.timeouts, shown.timeouts) &&
 			(r.Voted == 0 || len(shown.votes) > 0)
 	}
 	// A journal without any signature cannot be told apart from one whose signatures were removed.
-	whole = whole && j.hasMarks()
-	// Whoever votes takes the certificate into the record that the vote is justified by.
-	whole = whole && (j.epoch != r.Epoch || !r.HighQC.Rank().Less(j.justify))
-	return j.merge(shown), whole
+	intact = intact && j.hasMarks()
+	// Voting raises the high QC to the vote's justify rank, so a record with a lower high QC is older than the journal.
+	intact = intact && (j.epoch != r.Epoch || !r.HighQC.Rank().Less(j.justify))
+	return j.merge(shown), intact
 }
 
 func (j journal) hasMarks() bool { return len(j.votes)+len(j.proposals)+len(j.timeouts) > 0 }

@@ -10,14 +10,14 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// merge is the journal with another journal of the same key in it: of everything the higher one. It never lowers
-// anything, and it does not depend on the order: what either journal refuses as taken or too old, the merged one
-// refuses too.
+// merge combines two journals of the same key by taking the higher value of every field. The result does not depend on
+// their order. It rejects every statement that either journal rejects as conflicting or too old, so an import can never
+// weaken slashing protection.
 func (j journal) merge(o journal) journal {
 	at, other := types.Rank{Epoch: j.epoch, Era: j.era}, types.Rank{Epoch: o.epoch, Era: o.era}
 	switch {
 	case at.Less(other):
-		j = j.moved(o.epoch, o.era)
+		j = j.advanceTo(o.epoch, o.era)
 		j.votes, j.proposals, j.timeouts = o.votes, o.proposals, o.timeouts
 	case at == other:
 		j.votes, j.proposals, j.timeouts = union(j.votes, o.votes), union(j.proposals, o.proposals), union(j.timeouts,
@@ -27,24 +27,24 @@ func (j journal) merge(o journal) journal {
 		j.justify = o.justify
 	}
 	j.resumed = j.resumed.later(o.resumed)
-	if o.lost != nil && (j.lost == nil || j.lost.Less(*o.lost)) {
-		j.lost = o.lost
+	if o.lostAt != nil && (j.lostAt == nil || j.lostAt.Less(*o.lostAt)) {
+		j.lostAt = o.lostAt
 	}
 	j.retired = j.retired || o.retired
 	return j
 }
 
-// union of two lists of one era: in a steady era the latest mark, in a fallback era every lane and height. A slot that
-// was signed twice keeps a mark that no statement fits.
+// union combines two lists of marks from the same era. The result has the latest mark in a steady era, and all marks in
+// a fallback era. If the lists disagree about a slot, its digest becomes zero, which matches no statement.
 func union(a, b []mark) []mark {
 	out := append([]mark(nil), a...)
 	for _, m := range b {
-		out = m.into(out)
+		out = m.mergeInto(out)
 	}
 	return out
 }
 
-func (m mark) into(list []mark) []mark {
+func (m mark) mergeInto(list []mark) []mark {
 	for i, was := range list {
 		switch {
 		case was.slot == m.slot:
@@ -62,32 +62,33 @@ func (m mark) into(list []mark) []mark {
 	return append(list, m)
 }
 
-// later is the higher of two, with the higher L1 block. Two blocks at one height leave none that fits.
-func (s resumed) later(o resumed) resumed {
+// later returns the later of two Resume statements, with the higher of their L1 blocks. If they name different blocks
+// at the same height, the result matches neither.
+func (r resumed) later(o resumed) resumed {
 	switch none := (resumed{}); {
-	case s == none:
+	case r == none:
 		return o
 	case o == none:
-		return s
+		return r
 	}
-	at, other := types.Rank{Epoch: s.epoch, Era: types.Era(s.height),
-		View: types.View(s.l1)}, types.Rank{Epoch: o.epoch, Era: types.Era(o.height), View: types.View(o.l1)}
+	at, other := types.Rank{Epoch: r.epoch, Era: types.Era(r.height),
+		View: types.View(r.l1)}, types.Rank{Epoch: o.epoch, Era: types.Era(o.height), View: types.View(o.l1)}
 	if at.Less(other) {
-		s, o = o, s
+		r, o = o, r
 	}
-	if s.epoch == o.epoch && s.height == o.height {
-		if s.block != o.block || s.treeRoot != o.treeRoot {
-			s.block, s.treeRoot, s.digest = types.Hash{}, types.Hash{}, types.Hash{}
-		} else if s.l1 == o.l1 && s.digest != o.digest {
-			s.digest = types.Hash{}
+	if r.epoch == o.epoch && r.height == o.height {
+		if r.block != o.block || r.treeRoot != o.treeRoot {
+			r.block, r.treeRoot, r.digest = types.Hash{}, types.Hash{}, types.Hash{}
+		} else if r.l1 == o.l1 && r.digest != o.digest {
+			r.digest = types.Hash{}
 		}
 	}
-	s.l1 = max(s.l1, o.l1)
-	return s
+	r.l1 = max(r.l1, o.l1)
+	return r
 }
 
-// OpenForMaintenance opens the vault in dir to look after it: Export, Import and Retire work, and nothing is ever
-// signed. The record may be whole, torn, retired or missing.
+// OpenForMaintenance opens the vault in dir for Export, Import and Retire. The returned vault never signs. The record
+// may be intact, corrupt, retired or missing.
 func OpenForMaintenance(dir string, key *bls.SecretKey, domain types.Domain) (*Vault, error) {
 	v, err := openForMaintenance(dir, key, domain)
 	if err == nil {
@@ -96,16 +97,18 @@ func OpenForMaintenance(dir string, key *bls.SecretKey, domain types.Domain) (*V
 	return v, err
 }
 
-// Import takes protection data of the same key into an attended vault, and arms it above everything that either knows.
-// The key goes on where one of them stopped only when that one is whole and the other adds nothing; otherwise the
-// machine has to come back as after a loss (Protection.Comeback). With write false nothing changes on disk. It returns
-// what the vault was, and what it is or would be.
+// Import merges slashing protection data for the same key into a vault that was opened with OpenForMaintenance.
+// Afterward, the vault protects everything that either source has signed. The key only resumes immediately if one
+// source is intact and the other adds nothing to it. Otherwise the node has to recover as it would from a lost record
+// (see Protection.Comeback).
+//
+// Import returns the state before and after the merge. If write is false, it is a dry run that changes nothing.
 func (v *Vault) Import(in Portable, write bool) (before, after Protection, err error) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	before = Protection{v.separator, v.journal, v.recordFile == nil}
 	if !errors.Is(v.stopped, errMaintenance) {
-		return before, before, errors.New("import: the vault is not attended")
+		return before, before, errors.New("import: the vault is not open for maintenance")
 	}
 	if in.Protection.separator != v.separator || !in.key.Equal(v.key.Public()) {
 		return before, before, fmt.Errorf("import: %w", ErrOtherKey)
@@ -116,26 +119,26 @@ func (v *Vault) Import(in Portable, write bool) (before, after Protection, err e
 	case !write:
 		return before, after, nil
 	case v.recordFile == nil:
-		err = v.begin(j, record)
+		err = v.writeFirstRecord(j, record)
 	default:
 		err = v.write(j, record)
 	}
 	return before, after, err
 }
 
-// merged is the state after an import. The caller holds mu.
+// merged returns the journal and the safety record that result from an import. The caller must hold mu.
 func (v *Vault) merged(in Portable) (journal, []byte) {
-	theirs := keyHistory{in.Protection.journal, in.Record, in.whole}
+	theirs := keyHistory{in.Protection.journal, in.Record, in.intact}
 	if v.recordFile == nil {
-		return theirs.settled()
+		return theirs.resolve()
 	}
 	own := keyHistory{v.journal, v.record, true}
-	own.journal.retired = false // the operator says that the key signs here from now on
-	return own.merge(theirs).settled()
+	own.journal.retired = false // An import declares that the key signs on this machine again.
+	return own.merge(theirs).resolve()
 }
 
-// same compares journals; the order of lane marks says nothing.
-func same(a, b journal) bool {
+// equalJournals reports whether two journals are equal, ignoring the order of their marks.
+func equalJournals(a, b journal) bool {
 	w, x := types.Writer{}, types.Writer{}
 	a.sorted().encode(&w)
 	b.sorted().encode(&x)
@@ -149,20 +152,21 @@ func (j journal) sorted() journal {
 	return j
 }
 
-// Retire makes the vault refuse for good: the key moves to another machine with the data that Export gives.
+// Retire marks the vault as retired, so that it signs nothing until data is imported into it. Use it with Export when
+// the key moves to another machine, so that restarting the old node by accident cannot cause double signing.
 func (v *Vault) Retire() error {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if !errors.Is(v.stopped, errMaintenance) {
-		return errors.New("retire: the vault is not attended")
+		return errors.New("retire: the vault is not open for maintenance")
 	}
 	j := v.journal
 	j.retired = true
 	return v.write(j, v.record)
 }
 
-// Export is everything that another machine needs to go on exactly where this one stopped. ErrNoRecord: there is
-// nothing to export.
+// Export returns the data that another machine needs to resume exactly where this one stopped. It returns ErrNoRecord
+// if there is nothing to export.
 func (v *Vault) Export() (Portable, error) {
 	v.mu.Lock()
 	defer v.mu.Unlock()

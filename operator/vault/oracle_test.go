@@ -8,8 +8,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// oracle is sign-once said slowly: it keeps every statement that was ever signed, and judges a new one by reading all
-// of them.
+// oracle is a slow reference implementation of slashing protection. It stores every signed statement, and compares a
+// new statement with all of them.
 type oracle []types.Statement
 
 func eraOf(s types.Statement) (types.Rank, bool) {
@@ -26,18 +26,18 @@ func eraOf(s types.Statement) (types.Rank, bool) {
 	return types.Rank{}, false
 }
 
-// allows says whether a statement may be signed after all the others. The statements are well-formed.
+// allows reports whether s may be signed after the stored statements. All statements must be well-formed.
 func (o oracle) allows(s types.Statement) bool {
 	at, bound := eraOf(s)
 	if !bound {
 		r, ok := s.(types.Resume)
 		return !ok || o.resumes(r)
 	}
-	repeated, newest := false, true // newest: nothing of its kind and era came later
+	repeated, newest := false, true // newest stays true if no later statement has the same type and era.
 	for _, was := range o {
 		before, ok := eraOf(was)
 		if ok && at.Less(before) {
-			return false // section 4: eras and epochs only grow
+			return false // Eras and epochs never decrease.
 		}
 		if before != at {
 			continue
@@ -64,7 +64,7 @@ func (o oracle) allows(s types.Statement) bool {
 	return newest && o.newIn(at, s)
 }
 
-// contradicts: two statements of one kind for one slot.
+// contradicts reports whether a and b are different statements of the same type for the same slot.
 func contradicts(a, b types.Statement) bool {
 	switch a := a.(type) {
 	case types.Vote:
@@ -80,7 +80,7 @@ func contradicts(a, b types.Statement) bool {
 	return false
 }
 
-// later: a is of b's kind and of a later view of the same steady era.
+// later reports whether a has the same type as b, and a later view in the same steady era.
 func later(a, b types.Statement) bool {
 	switch a := a.(type) {
 	case types.Vote:
@@ -96,7 +96,7 @@ func later(a, b types.Statement) bool {
 	return false
 }
 
-// newIn are the rules for a statement that was not signed before.
+// newIn applies the rules for a statement that has not been signed before.
 func (o oracle) newIn(at types.Rank, s types.Statement) bool {
 	for _, was := range o {
 		before, _ := eraOf(was)
@@ -116,7 +116,7 @@ func (o oracle) newIn(at types.Rank, s types.Statement) bool {
 				return false
 			}
 			if isVote && vote.Slot.Epoch == s.Epoch && (vote.Slot.Lane == 0 || vote.Slot.View == 1) &&
-				s.High.Less(vote.Justify) { // evidence E3
+				s.High.Less(vote.Justify) { // Offense E3.
 				return false
 			}
 		}
@@ -143,8 +143,8 @@ func (o oracle) resumes(r types.Resume) bool {
 	return r.Epoch != last.Epoch || r.Height != last.Height || r.Block == last.Block && r.TreeRoot == last.TreeRoot
 }
 
-// statementSource draws a well-formed statement of any kind, around a place that wanders forward, so that every rule is
-// met often.
+// statementSource generates random well-formed statements near a rank that slowly advances, so that every rule is
+// exercised often.
 type statementSource struct {
 	*rand.Rand
 	epoch types.Epoch
@@ -152,48 +152,47 @@ type statementSource struct {
 	view  types.View
 }
 
-func (w *statementSource) advance() {
-	w.view += types.View(w.IntN(2))
-	switch w.IntN(40) {
+func (s *statementSource) advance() {
+	s.view += types.View(s.IntN(2))
+	switch s.IntN(40) {
 	case 0:
-		w.era, w.view = w.era+1, 1
+		s.era, s.view = s.era+1, 1
 	case 1:
-		w.epoch, w.era, w.view = w.epoch+1, 0, 1
+		s.epoch, s.era, s.view = s.epoch+1, 0, 1
 	}
 }
 
-func (w *statementSource) statement() types.Statement {
-	w.advance()
-	epoch, era := w.epoch-min(w.epoch, types.Epoch(w.IntN(20)/19)), w.era-min(w.era, types.Era(w.IntN(10)/9))
-	view := max(1, w.view-min(w.view, types.View(w.IntN(3))))
-	block := types.Hash{byte(w.IntN(2))}
+func (s *statementSource) statement() types.Statement {
+	s.advance()
+	epoch, era := s.epoch-min(s.epoch, types.Epoch(s.IntN(20)/19)), s.era-min(s.era, types.Era(s.IntN(10)/9))
+	view := max(1, s.view-min(s.view, types.View(s.IntN(3))))
+	block := types.Hash{byte(s.IntN(2))}
 	steady, odd := era&^1, era|1
 	slot := types.Slot{Epoch: epoch, Era: steady, View: view}
-	if w.IntN(2) == 0 && era == odd {
-		slot = types.Slot{Epoch: epoch, Era: odd, View: types.View(1 + w.IntN(2)), Lane: types.Lane(1 + w.IntN(3))}
+	if s.IntN(2) == 0 && era == odd {
+		slot = types.Slot{Epoch: epoch, Era: odd, View: types.View(1 + s.IntN(2)), Lane: types.Lane(1 + s.IntN(3))}
 	}
-	justify := types.Rank{Epoch: epoch, Era: slot.Era, View: slot.View - 1 - min(slot.View-1, types.View(w.IntN(2)))}
-	switch w.IntN(10) {
+	justify := types.Rank{Epoch: epoch, Era: slot.Era, View: slot.View - 1 - min(slot.View-1, types.View(s.IntN(2)))}
+	switch s.IntN(10) {
 	case 0, 1, 2, 3:
 		return types.Vote{Slot: slot, Block: block, Justify: justify}
 	case 4, 5:
 		return types.Proposal{Slot: slot, Block: block}
 	case 6, 7:
 		t := types.Timeout{Epoch: epoch, Era: steady, View: view,
-			High: types.Rank{Epoch: epoch, Era: steady, View: view - min(view, types.View(w.IntN(3)))}}
-		if w.IntN(8) == 0 {
+			High: types.Rank{Epoch: epoch, Era: steady, View: view - min(view, types.View(s.IntN(3)))}}
+		if s.IntN(8) == 0 {
 			t.View = types.ViewEra
 		}
 		return t
 	case 8:
 		return types.Coin{Epoch: epoch, Era: odd}
 	}
-	return types.Resume{Epoch: epoch, Height: types.Height(w.IntN(3)), Block: block,
-		L1: types.L1Ref{Number: uint64(w.epoch)*4 + uint64(w.IntN(4)) + 1}}
+	return types.Resume{Epoch: epoch, Height: types.Height(s.IntN(3)), Block: block,
+		L1: types.L1Ref{Number: uint64(s.epoch)*4 + uint64(s.IntN(4)) + 1}}
 }
 
-// TestVaultAgreesWithTheSlowOracle: with no crash the vault allows exactly what the oracle allows, statement by
-// statement.
+// Without crashes, the vault must allow exactly the statements that the oracle allows.
 func TestVaultAgreesWithTheSlowOracle(t *testing.T) {
 	key := newKey(t, 1)
 	allowed, refused := 0, 0
@@ -209,7 +208,7 @@ func TestVaultAgreesWithTheSlowOracle(t *testing.T) {
 		var o oracle
 		for i := range 250 {
 			s := w.statement()
-			want, err := o.allows(s), v.cover(s)
+			want, err := o.allows(s), v.ensureRecorded(s)
 			var refusal *Refusal
 			if err != nil && !errors.As(err, &refusal) {
 				t.Fatal(err)

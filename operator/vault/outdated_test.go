@@ -7,8 +7,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// TestAnOldCopyComesBackLikeALostRecord: a quorum of peers went to view 40 of era 2 in epoch 3.
-func TestAnOldCopyComesBackLikeALostRecord(t *testing.T) {
+// In this test, a quorum of peers has reached view 40 of era 2 in epoch 3.
+func TestReturnTreatsOutdatedCopyAsLostRecord(t *testing.T) {
 	key, dir := newKey(t, 1), t.TempDir()
 	if err := Init(dir, key, domain); err != nil {
 		t.Fatal(err)

@@ -9,49 +9,51 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Protection is what a vault knows about the statements that its key signed: a value, good for looking at, for telling
-// a stranger's signature from an own one, and for carrying to another machine (interchange.go).
+// Protection is an immutable snapshot of a vault's slashing protection state. It is used to display that state, to
+// recognize signatures that another instance made with the same key, and to move the state to another machine.
 type Protection struct {
 	separator types.Hash
 	journal   journal
 	observing bool
 }
 
-// Observing reports that there is no record, so that nothing is known.
+// Observing reports whether the vault has no record, so that its signing history is unknown.
 func (p Protection) Observing() bool { return p.observing }
 
-// Retired reports that the vault was exported for another machine.
+// Retired reports whether the vault was retired because the key moved to another machine.
 func (p Protection) Retired() bool { return p.journal.retired }
 
-// Top is the highest rank that may have been signed; signed is false when the journal is empty.
+// Top returns the highest rank that the key may have signed. The result signed is false if the journal is empty.
 func (p Protection) Top() (top types.Rank, signed bool) { return p.journal.top() }
 
-// Comeback is the rank to hand to the machine: its own record is missing, and nothing that may have been signed up to
-// about this rank may be signed now (section 7). It holds until the first statement after it is signed.
+// Comeback reports whether the key is recovering from a lost record, and returns the rank at which the record was lost.
+// The state machine needs that rank to decide when it can sign again (docs/protocol.md, section 7). Recovery ends when
+// the key signs its next slot-bound statement.
 func (p Protection) Comeback() (types.Rank, bool) {
 	j := &p.journal
-	if j.lost == nil || j.epoch != j.lost.Epoch || j.era != j.lost.Era {
+	if j.lostAt == nil || j.epoch != j.lostAt.Epoch || j.era != j.lostAt.Era {
 		return types.Rank{}, false
 	}
-	return *j.lost, true
+	return *j.lostAt, true
 }
 
-// Unknown is the protection of a key whose record is lost.
+// Unknown returns the state of the same key with its record lost.
 func (p Protection) Unknown() Protection { return Protection{separator: p.separator, observing: true} }
 
-// Reaches reports that the key can sign nothing new at or below a rank. A record that does not reach what others saw of
-// its key is an old copy.
+// Reaches reports whether this state accounts for a signature at rank r, because it has advanced at least that far or
+// excludes r's era. If peers have seen a signature that the record does not reach, the record is an outdated copy.
 func (p Protection) Reaches(r types.Rank) bool {
 	top, _ := p.Top()
-	return !p.observing && (!top.Less(r) || !p.journal.mayEnter(r.Epoch, r.Era))
+	return !p.observing && (!top.Less(r) || !p.journal.canSignIn(r.Epoch, r.Era))
 }
 
-// Foreign reports that a statement with a good signature of this key was surely not signed by this vault: it takes a
-// slot that the journal holds for another statement, or one that the journal has not reached. Statements are in the
-// journal before they are signed, so an own one is never foreign.
+// Foreign reports whether this vault certainly did not sign s. The caller must have verified that s has a valid
+// signature from this key. A statement is foreign if the journal holds a different statement for its slot, or has not
+// reached that slot. The vault records every statement before signing it, so its own statements are never reported as
+// foreign.
 func (p Protection) Foreign(s types.Statement) bool {
 	if p.observing || p.journal.retired {
-		return false // nothing is known
+		return false // The signing history is unknown.
 	}
 	digest := types.Digest(p.separator, s)
 	switch s := s.(type) {
@@ -69,17 +71,17 @@ func (p Protection) Foreign(s types.Statement) bool {
 	return false
 }
 
-// isBeyond reports that the journal has not reached an era, and that no lost record may have.
+// isBeyond reports whether an era is later than the journal's era, and later than anything in a lost record.
 func (j *journal) isBeyond(epoch types.Epoch, era types.Era) bool {
-	return types.Rank{Epoch: j.epoch, Era: j.era}.Less(types.Rank{Epoch: epoch, Era: era}) && j.mayEnter(epoch, era)
+	return types.Rank{Epoch: j.epoch, Era: j.era}.Less(types.Rank{Epoch: epoch, Era: era}) && j.canSignIn(epoch, era)
 }
 
 func (j *journal) foreign(marks []mark, s types.Slot, digest types.Hash) bool {
 	if s.Epoch != j.epoch || s.Era != j.era {
 		return j.isBeyond(s.Epoch, s.Era)
 	}
-	if !j.mayEnter(s.Epoch, s.Era) {
-		return j.afterLoss(s)
+	if !j.canSignIn(s.Epoch, s.Era) {
+		return j.isBeyondLoss(s)
 	}
 	for _, m := range marks {
 		switch {
@@ -92,10 +94,10 @@ func (j *journal) foreign(marks []mark, s types.Slot, digest types.Hash) bool {
 	return true
 }
 
-// afterLoss reports a slot that the lost record cannot have held: m = lost is what a quorum had signed, and nobody gets
-// further than one view beyond that.
-func (j *journal) afterLoss(s types.Slot) bool {
-	m := *j.lost
+// isBeyondLoss reports whether s is a view that the lost record cannot have contained. A quorum had signed no further
+// than lostAt, and no node can be more than one view ahead of a quorum.
+func (j *journal) isBeyondLoss(s types.Slot) bool {
+	m := *j.lostAt
 	return s.Epoch == m.Epoch && s.Era == m.Era && s.View != types.ViewEra && s.View > m.View && s.View-m.View > 1
 }
 
@@ -107,13 +109,13 @@ func (j *journal) top() (top types.Rank, signed bool) {
 			signed = true
 		}
 	}
-	if j.lost != nil && top.Less(*j.lost) {
-		top = *j.lost
+	if j.lostAt != nil && top.Less(*j.lostAt) {
+		top = *j.lostAt
 	}
-	return top, signed || j.lost != nil || top != types.Rank{}
+	return top, signed || j.lostAt != nil || top != types.Rank{}
 }
 
-// Encode is the canonical form, for the wire of a remote signer.
+// Encode returns the canonical encoding, which a remote signer sends to its node.
 func (p Protection) Encode() []byte {
 	w := types.Writer{}
 	w.Raw(p.separator[:])
@@ -122,10 +124,10 @@ func (p Protection) Encode() []byte {
 	return w.Bytes()
 }
 
-// MaxProtection bounds what Encode gives: two lists of two heights in every lane.
+// MaxProtection is the maximum length of the result of Encode. Votes and proposals can each have two marks per lane.
 const MaxProtection = 1024 + 2*maxMarks*(8+4+32)
 
-// DecodeProtection reads what Encode wrote and nothing else.
+// DecodeProtection decodes the result of Encode. It returns an error for any other input.
 func DecodeProtection(b []byte) (Protection, error) {
 	r := types.NewReader(b)
 	p := Protection{separator: r.Hash(), observing: r.Option()}
@@ -136,38 +138,38 @@ func DecodeProtection(b []byte) (Protection, error) {
 	return p, r.Finish()
 }
 
-// String is one line for a person.
+// String returns a one-line description for the operator.
 func (p Protection) String() string {
 	top, signed := p.Top()
 	switch {
 	case p.observing:
-		return "observing: there is no whole record, nothing that a slot binds is signed"
+		return "observing: the safety record is missing or corrupt, so votes, proposals and timeouts are not signed"
 	case p.journal.retired:
 		return fmt.Sprintf("retired at epoch/era/view %s: the key signs on another machine", top)
 	case !signed:
-		return "armed: nothing was signed yet"
+		return "active: nothing has been signed yet"
 	}
-	text := fmt.Sprintf("armed above epoch/era/view %s", top)
+	text := fmt.Sprintf("active: signs only above epoch/era/view %s", top)
 	if m, back := p.Comeback(); back {
-		text = fmt.Sprintf("coming back: the record was lost at about %s; signs again from era %d of epoch %d, era 2 "+
-			"of the next epoch, or the epoch after that", m, m.Era+2, m.Epoch)
+		text = fmt.Sprintf("recovering: the safety record was lost at about %s; signing resumes in era %d of epoch "+
+			"%d, in era 2 of the next epoch, or in the epoch after that", m, m.Era+2, m.Epoch)
 	}
 	return text
 }
 
-// Inspect reads the state of the vault in dir without a key, without its lock and without changing anything: for a
-// person, never for signing. While a process signs, it may be behind. ErrNoRecord: the record is lost; a directory that
-// never was a vault's is another error.
+// Inspect reads the state of the vault in dir without the key or the lock, and changes nothing. The result is only for
+// display, because it may be outdated if another process is signing. Inspect returns ErrNoRecord if the record is lost,
+// and a different error if dir has never contained a vault.
 func Inspect(dir string) (Protection, error) {
 	f, err := directory(dir).Open(fileName)
 	if errors.Is(err, fs.ErrNotExist) {
 		if _, never := os.Stat(directory(dir).path(lockName)); never != nil {
-			return Protection{observing: true}, fmt.Errorf("there is no vault: %w", never)
+			return Protection{observing: true}, fmt.Errorf("no slashing protection database found: %w", never)
 		}
 		return Protection{observing: true}, fmt.Errorf("%w: %w", ErrNoRecord, err)
 	}
 	if err != nil {
-		return Protection{observing: true}, fmt.Errorf("open the record: %w", err)
+		return Protection{observing: true}, fmt.Errorf("open safety record: %w", err)
 	}
 	s := &recordFile{file: f}
 	body, err := s.load()
@@ -184,11 +186,11 @@ func Inspect(dir string) (Protection, error) {
 	return Protection{journal: j}, nil
 }
 
-// With is the protection after these statements were signed; a Refusal when they must not be. A client of a remote
-// signer follows its vault with it.
-func (p Protection) With(about ...types.Statement) (Protection, error) {
+// With returns the state after signing the given statements, or a *Refusal if they must not be signed. The client of a
+// remote signer uses it to track the signer's state.
+func (p Protection) With(statements ...types.Statement) (Protection, error) {
 	var err error
-	for _, s := range about {
+	for _, s := range statements {
 		if p.journal, _, err = p.journal.reserve(s, types.Digest(p.separator, s)); err != nil {
 			return p, err
 		}

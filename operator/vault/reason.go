@@ -5,29 +5,30 @@ import (
 	"fmt"
 )
 
-// Reason says why a statement was refused; it is a log field and a metric label.
+// Reason identifies why the vault rejected a statement. It is used as a log field and a metric label.
 type Reason string
 
-// The reasons.
+// These are the reasons for rejecting a statement.
 const (
-	RefusedConflict   Reason = "vault_conflict"    // another statement holds the slot
-	RefusedRegression Reason = "vault_regression"  // an older epoch, era, view or snapshot
-	RefusedTimedOut   Reason = "vault_timed_out"   // the view or era was given up
-	RefusedLowTimeout Reason = "vault_low_timeout" // would be evidence E3
-	RefusedShape      Reason = "vault_shape"       // no statement that the rules know
-	RefusedKind       Reason = "vault_kind"        // no kind that this vault signs
-	RefusedObserver   Reason = "vault_observer"    // there is no record: observe only
-	RefusedLost       Reason = "vault_lost"        // the record was lost, and may have held something for this era
-	RefusedRetired    Reason = "vault_retired"     // the vault was exported: the key signs on another machine
+	RefusedConflict   Reason = "vault_conflict"    // A different statement was signed for the slot.
+	RefusedRegression Reason = "vault_regression"  // The epoch, era, view or snapshot is too old.
+	RefusedTimedOut   Reason = "vault_timed_out"   // The key has timed out the view or era.
+	RefusedLowTimeout Reason = "vault_low_timeout" // The timeout under-reports the high QC (offense E3).
+	RefusedShape      Reason = "vault_shape"       // The statement is malformed.
+	RefusedKind       Reason = "vault_kind"        // The statement type is not supported.
+	RefusedObserver   Reason = "vault_observer"    // There is no record, so the vault only observes.
+	RefusedLost       Reason = "vault_lost"        // A lost record may have had signatures in this era.
+	RefusedRetired    Reason = "vault_retired"     // The key has moved to another machine.
 )
 
-// Refusal is the error of a statement that must not be signed. It means a bug, lost state or two nodes with one key:
-// stop and look.
+// Refusal is the error for a statement that slashing protection does not allow. It indicates a bug, lost state, or two
+// nodes that use the same key. The operator should stop the node and investigate.
 type Refusal struct {
 	Reason Reason
 	Detail string
 }
 
+// Error returns the reason code and the detail.
 func (r *Refusal) Error() string { return fmt.Sprintf("refused to sign (%s): %s", r.Reason, r.Detail) }
 
 func refuse(reason Reason, format string, args ...any) error {
@@ -35,23 +36,25 @@ func refuse(reason Reason, format string, args ...any) error {
 }
 
 var (
-	// ErrNoRecord: the record is missing or torn, and the key may have signed. Observe and come back (section 7), or
-	// import protection data.
-	ErrNoRecord = errors.New("no whole safety record")
-	// ErrVersion: the record may be whole, and this program cannot read it. Nobody touches the file.
-	ErrVersion = errors.New("the safety record was written by another version of this program, and is left as it is: " +
-		"start that version again, or carry the record over with its `espresso keys protect export`")
-	// ErrExists: Init found a record and leaves it alone.
-	ErrExists = errors.New("a safety record exists already")
-	// ErrLocked: another process, or another Vault of this one, has the directory.
-	ErrLocked = errors.New("the vault is in use by another process")
-	// ErrOtherKey: the record belongs to another key or another chain.
+	// ErrNoRecord means that the record is missing or corrupt, although the key may have signed. The node must either
+	// observe and recover (docs/protocol.md, section 7), or import slashing protection data.
+	ErrNoRecord = errors.New("the safety record is missing or corrupt")
+	// ErrVersion means that the record has a format that this release cannot read. The record may be intact, so the
+	// file is left unchanged.
+	ErrVersion = errors.New("the safety record was written by another version of this program and was left " +
+		"unchanged: run that version again, or use its `espresso keys protect export` to migrate the record")
+	// ErrExists means that a record already exists. The existing record is left unchanged.
+	ErrExists = errors.New("a safety record already exists")
+	// ErrLocked means that another process, or another Vault in this process, has the directory open.
+	ErrLocked = errors.New("the slashing protection database is in use by another process")
+	// ErrOtherKey means that the record belongs to a different key or chain.
 	ErrOtherKey = errors.New("the safety record belongs to another key or chain")
-	// ErrBroken: a write failed, so nobody knows what is on disk; nothing more is signed until a restart.
-	ErrBroken = errors.New("the vault's disk is broken")
-	// ErrRetired: `keys protect export --retire` closed this vault for good; importing what the other machine exports
-	// opens it again.
-	ErrRetired = errors.New("the vault is retired: the key signs on another machine")
-	// ErrClosed: the vault was closed.
-	ErrClosed = errors.New("the vault is closed")
+	// ErrBroken means that a write failed, so the state on disk is unknown. The vault signs nothing until it is
+	// reopened.
+	ErrBroken = errors.New("failed to write the slashing protection database")
+	// ErrRetired means that `keys protect export --retire` has retired this vault. Importing an export from the other
+	// machine reactivates it.
+	ErrRetired = errors.New("the slashing protection database is retired: the key signs on another machine")
+	// ErrClosed means that the vault has been closed.
+	ErrClosed = errors.New("the slashing protection database is closed")
 )

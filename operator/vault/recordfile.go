@@ -10,15 +10,17 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// The record file: a header, then two slots of equal capacity that are written in turn.
+// The record file consists of a header and two copies of equal capacity, which are overwritten alternately.
 //
-//	0        4096                 4096+capacity        4096+2*capacity
-//	| header | slot: seq len crc body | slot: seq len crc body |
+//	0        4096                     4096+capacity            4096+2*capacity
+//	| header | copy: seq len crc body | copy: seq len crc body |
 //
-// A write overwrites the older slot and syncs. Until that sync returned nobody was told, so a slot whose checksum fails
-// is an unfinished write and the other slot is the record. Overwriting allocated bytes needs one fdatasync of one
-// extent (measured here: 55 us at 4 KiB, against 1,500 us for write, fsync, rename, fsync of the directory); the file
-// is replaced by rename only to grow.
+// A write overwrites the older copy and then syncs, so a crash during the write cannot damage the newer copy. Nothing
+// is signed until the sync has returned. A copy with a bad checksum is therefore taken to be an interrupted write on
+// which no signature depends, and the other copy is the record.
+//
+// Overwriting allocated bytes only needs one fdatasync. That took 55 µs for 4 KiB in a measurement, compared with 1,500
+// µs for writing a new file and renaming it. The file is only replaced when it is opened or has to grow.
 const (
 	fileName    = "record"
 	tempName    = "record.new"
@@ -28,7 +30,8 @@ const (
 	headerBytes = 4096
 	copyHeader  = 8 + 4 + 4
 	minCapacity = 16 << 10
-	// MaxRecord bounds the machine's record: a hand-over, own proposals of an era, certificates.
+	// MaxRecord is the maximum size of the safety record in bytes. The record holds a handover, the node's proposals
+	// for one era, and certificates.
 	MaxRecord = 32 << 20
 	maxBody   = MaxRecord + 4<<20
 )
@@ -39,32 +42,32 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 type recordFile struct {
 	disk     disk
 	file     file
-	owner    types.Hash // key and domain
+	owner    types.Hash // The hash of the key and the domain.
 	capacity int
-	seq      uint64 // of the newest whole slot; it stands in slot seq%2
+	seq      uint64 // The sequence number of the newest valid copy, which is at position seq%2.
 	buf      []byte
 }
 
-// createRecordFile writes a new file with body as its first record.
+// createRecordFile writes a new file with body as its first record. It returns ErrExists if the file exists.
 func createRecordFile(d disk, owner types.Hash, body []byte) (*recordFile, error) {
 	f, err := d.Open(fileName)
 	if err == nil {
 		return nil, errors.Join(ErrExists, f.Close())
 	}
 	if !errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("look for a safety record: %w", err)
+		return nil, fmt.Errorf("check for an existing safety record: %w", err)
 	}
 	s := &recordFile{disk: d, owner: owner}
 	return s, s.replace(body)
 }
 
-// openRecordFile finds the newest whole record. Nobody may rely on it before replace wrote it to a new file: after a
-// failed sync the system may show bytes that never reached the platter, and syncing them again would report success and
-// write nothing.
+// openRecordFile returns the newest valid record. The caller must write it to a new file with replace before signing
+// anything. If the previous process had a failed sync, the data may only exist in the page cache. Syncing it again
+// would report success without writing it, and a later power failure would erase the record of a signature.
 func openRecordFile(d disk, owner types.Hash) (*recordFile, []byte, error) {
 	f, err := d.Open(fileName)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil, fmt.Errorf("%w: there is no file", ErrNoRecord)
+		return nil, nil, fmt.Errorf("%w: the file does not exist", ErrNoRecord)
 	}
 	if err != nil {
 		return nil, nil, fmt.Errorf("open safety record: %w", err)
@@ -80,7 +83,7 @@ func openRecordFile(d disk, owner types.Hash) (*recordFile, []byte, error) {
 	return s, body, nil
 }
 
-// setAside moves a record that is not whole out of the way, for a look at it; there may be none.
+// setAside renames a corrupt record file, so that the operator can inspect it. It does nothing if there is no file.
 func setAside(d disk) error {
 	f, err := d.Open(fileName)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -93,15 +96,15 @@ func setAside(d disk) error {
 		err = d.Rename(fileName, tornName)
 	}
 	if err != nil {
-		return fmt.Errorf("set the torn safety record aside: %w", err)
+		return fmt.Errorf("rename the corrupt safety record: %w", err)
 	}
 	return nil
 }
 
-func (s *recordFile) load() ([]byte, error) {
+func (r *recordFile) load() ([]byte, error) {
 	head := make([]byte, headerBytes)
-	if _, err := s.file.ReadAt(head, 0); err != nil {
-		return nil, fmt.Errorf("read header: %w", short(err))
+	if _, err := r.file.ReadAt(head, 0); err != nil {
+		return nil, fmt.Errorf("read header: %w", classifyShortRead(err))
 	}
 	owner, capacity, err := decodeHeader(head)
 	if errors.Is(err, ErrVersion) {
@@ -110,36 +113,37 @@ func (s *recordFile) load() ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: header: %w", ErrNoRecord, err)
 	}
-	s.owner, s.capacity = owner, capacity
+	r.owner, r.capacity = owner, capacity
 	var newest []byte
 	for i := range 2 {
-		seq, body, err := s.readCopy(i)
+		seq, body, err := r.readCopy(i)
 		if err != nil {
-			return nil, fmt.Errorf("read slot %d: %w", i, short(err))
+			return nil, fmt.Errorf("read copy %d: %w", i, classifyShortRead(err))
 		}
-		if body != nil && seq > s.seq && seq%2 == uint64(i) {
-			s.seq, newest = seq, body
+		if body != nil && seq > r.seq && seq%2 == uint64(i) {
+			r.seq, newest = seq, body
 		}
 	}
 	if newest == nil {
-		return nil, fmt.Errorf("%w: neither slot is whole", ErrNoRecord)
+		return nil, fmt.Errorf("%w: both copies are invalid", ErrNoRecord)
 	}
 	return newest, nil
 }
 
-// short tells a file that ends too early, which is no record, from a disk that cannot be read, which may be one.
-func short(err error) error {
+// classifyShortRead wraps the error for a truncated file in ErrNoRecord. It leaves other read errors unchanged, because
+// the record on an unreadable disk may still be intact and must not be replaced.
+func classifyShortRead(err error) error {
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
 		return fmt.Errorf("%w: %w", ErrNoRecord, err)
 	}
 	return err
 }
 
-// readCopy returns a nil body for an unfinished slot. A short file is an error: both slots were allocated when the file
-// was made, so a part that is missing is a loss and no unfinished write.
-func (s *recordFile) readCopy(i int) (uint64, []byte, error) {
-	b := make([]byte, s.capacity)
-	if n, err := s.file.ReadAt(b, s.offset(i)); n < len(b) {
+// readCopy reads copy i, and returns a nil body if its write was interrupted. A truncated file is an error. Both copies
+// were allocated when the file was created, so a missing part is lost data and may have been the newer record.
+func (r *recordFile) readCopy(i int) (uint64, []byte, error) {
+	b := make([]byte, r.capacity)
+	if n, err := r.file.ReadAt(b, r.offset(i)); n < len(b) {
 		return 0, nil, err
 	}
 	seq, body, ok := decodeCopy(b)
@@ -149,35 +153,42 @@ func (s *recordFile) readCopy(i int) (uint64, []byte, error) {
 	return seq, body, nil
 }
 
-func (s *recordFile) offset(i int) int64 { return headerBytes + int64(i)*int64(s.capacity) }
+func (r *recordFile) offset(i int) int64 { return headerBytes + int64(i)*int64(r.capacity) }
 
-// write makes body the record; when it returns nil the body is on disk.
-func (s *recordFile) write(body []byte) error {
+// write stores body as the current record. If it returns nil, body is durable.
+func (r *recordFile) write(body []byte) error {
 	if len(body) > maxBody {
 		return fmt.Errorf("safety record of %d bytes, limit %d", len(body), maxBody)
 	}
-	if copyHeader+len(body) > s.capacity {
-		return s.replace(body)
+	if copyHeader+len(body) > r.capacity {
+		return r.replace(body)
 	}
-	next := s.seq + 1
-	s.buf = encodeCopy(s.buf[:0], next, body)
-	if _, err := s.file.WriteAt(s.buf, s.offset(int(next%2))); err != nil {
+	next := r.seq + 1
+	r.buf = encodeCopy(r.buf[:0], next, body)
+	if _, err := r.file.WriteAt(r.buf, r.offset(int(next%2))); err != nil {
 		return fmt.Errorf("write safety record: %w", err)
 	}
-	if err := s.file.Sync(); err != nil {
+	if err := r.file.Sync(); err != nil {
 		return fmt.Errorf("sync safety record: %w", err)
 	}
-	s.seq = next
+	r.seq = next
 	return nil
 }
 
-// replace writes a new file with room for twice the body, and renames it over the old one.
-func (s *recordFile) replace(body []byte) error {
-	n := recordFile{disk: s.disk, owner: s.owner, capacity: max(minCapacity, s.capacity), seq: s.seq + 1}
+// replace writes a new file with capacity for at least twice the body, and renames it over the old one.
+//
+// The file is synced before the rename, because a crash could otherwise leave the name pointing to incomplete data. The
+// directory is synced after the rename, because a crash could otherwise bring back the old file, without the signatures
+// recorded in the new one.
+//
+// These steps do not use internal/atomicfile. They go through the disk interface, so that the crash-point tests can cut
+// the power between any two of them, and the new file stays open for later writes.
+func (r *recordFile) replace(body []byte) error {
+	n := recordFile{disk: r.disk, owner: r.owner, capacity: max(minCapacity, r.capacity), seq: r.seq + 1}
 	for n.capacity < 2*(copyHeader+len(body)) {
 		n.capacity *= 2
 	}
-	f, err := s.disk.Create(tempName)
+	f, err := r.disk.Create(tempName)
 	if err != nil {
 		return fmt.Errorf("create safety record: %w", err)
 	}
@@ -189,19 +200,19 @@ func (s *recordFile) replace(body []byte) error {
 		err = f.Sync()
 	}
 	if err == nil {
-		err = s.disk.Rename(tempName, fileName)
+		err = r.disk.Rename(tempName, fileName)
 	}
 	if err == nil {
-		err = s.disk.SyncDir()
+		err = r.disk.SyncDir()
 	}
 	if err != nil {
 		return errors.Join(fmt.Errorf("replace safety record: %w", err), f.Close())
 	}
-	if s.file != nil {
-		err = s.file.Close()
+	if r.file != nil {
+		err = r.file.Close()
 	}
-	n.file, n.buf = f, s.buf
-	*s = n
+	n.file, n.buf = f, r.buf
+	*r = n
 	return err
 }
 
@@ -250,10 +261,12 @@ func decodeHeader(b []byte) (owner types.Hash, capacity int, err error) {
 	if magic := r.U32(); magic != fileMagic {
 		r.Fail("not a safety record")
 	}
-	// Another version may have its checksum elsewhere, so nothing here can tell it from damage.
+	// The version is checked first, because another version may store its checksum elsewhere. An unknown version
+	// therefore cannot be told apart from a corrupt byte.
 	if v := r.U8(); r.Err() == nil && v != 0 && v != fileVersion {
-		return owner, 0, fmt.Errorf("%w (file of version %d, this program knows %d). If no other version ever ran "+
-			"here the file is damaged: move it elsewhere, never delete it, and the node comes back as after a loss",
+		return owner, 0, fmt.Errorf("%w (the file has version %d, this release reads version %d). If no other "+
+			"version has ever run here, the file is damaged: move it elsewhere without deleting it, and the node "+
+			"will recover as it would from a lost record",
 			ErrVersion, v, fileVersion)
 	}
 	capacity = int(r.U32())

@@ -14,17 +14,17 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 )
 
-// released is the directory with what the first release wrote; its README says how.
+// released is the directory with files written by the first release. Its README explains how they were generated.
 var released = filepath.Join("testdata", "cafb310")
 
-// moments are its directories, each with the highest rank that the key signed.
-var moments = map[string]types.Rank{
+// releasedRanks maps each fixture directory to the highest rank that the key has signed.
+var releasedRanks = map[string]types.Rank{
 	"steady":   {Era: 4, View: 22},
 	"given-up": {Era: 4, View: types.ViewEra},
 	"fallback": {Era: 5, View: 2},
 }
 
-// secret copies a file to where only its owner can read it, which a checkout does not keep.
+// secret copies a file with owner-only permissions, which a git checkout does not preserve.
 func secret(t *testing.T, path string) string {
 	t.Helper()
 	b, err := os.ReadFile(path)
@@ -62,8 +62,7 @@ func releasedKey(t *testing.T, moment string) (*bls.SecretKey, types.Domain) {
 	return key, types.Domain{ChainID: d.ChainID, AVS: d.AVS}
 }
 
-// TestReleasedVaultsOpen: every vault of a release signs on from where it was, and its export has not changed by a
-// byte.
+// A released vault must resume where it stopped, and its export must be byte-for-byte unchanged.
 func TestReleasedVaultsOpen(t *testing.T) {
 	for _, moment := range []string{"given-up", "fallback"} {
 		key, domain := releasedKey(t, moment)
@@ -92,9 +91,9 @@ func TestReleasedVaultsOpen(t *testing.T) {
 	}
 }
 
-// TestReleasedExportsImport: a whole file of a release goes on at once.
+// A complete export from a release must resume without recovery.
 func TestReleasedExportsImport(t *testing.T) {
-	for moment := range moments {
+	for moment := range releasedRanks {
 		key, domain := releasedKey(t, moment)
 		text, err := os.ReadFile(filepath.Join(released, moment, "protection.json"))
 		if err != nil {
@@ -119,8 +118,8 @@ func TestReleasedExportsImport(t *testing.T) {
 func sameAsReleased(t *testing.T, v *Vault, moment string, domain types.Domain) {
 	t.Helper()
 	defer v.Close()
-	if top, _ := v.Protection().Top(); top != moments[moment] {
-		t.Errorf("%s: armed above %s, want %s", moment, top, moments[moment])
+	if top, _ := v.Protection().Top(); top != releasedRanks[moment] {
+		t.Errorf("%s: armed above %s, want %s", moment, top, releasedRanks[moment])
 	}
 	data, err := v.Export()
 	if err != nil {
@@ -139,7 +138,7 @@ func sameAsReleased(t *testing.T, v *Vault, moment string, domain types.Domain) 
 	}
 }
 
-// TestReleasedEthereumKeystoreOpens: its key is that of the address in the file, or LoadECDSA refuses.
+// LoadECDSA also checks that the key matches the address in the file.
 func TestReleasedEthereumKeystoreOpens(t *testing.T) {
 	password, err := keystore.ReadPasswordFile(secret(t, filepath.Join(released, "ethereum.password")))
 	if err != nil {

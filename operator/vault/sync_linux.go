@@ -5,7 +5,7 @@ import (
 	"syscall"
 )
 
-// datasync writes the data and the size, but not the times: one flush instead of two.
+// datasync flushes the file's data and size. It skips the timestamps, which saves a second disk flush.
 func datasync(f *os.File) error {
 	for {
 		if err := syscall.Fdatasync(int(f.Fd())); err != syscall.EINTR {

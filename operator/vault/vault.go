@@ -3,6 +3,7 @@ package vault
 import (
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"sync"
 	"sync/atomic"
@@ -11,26 +12,26 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Vault signs for one key under one domain.
+// Vault signs statements with one key for one domain, subject to slashing protection.
 type Vault struct {
 	key       *bls.SecretKey
 	separator types.Hash
-	disk      disk                       // nil: an observer without a directory
-	published atomic.Pointer[Protection] // what is on disk, for readers that must not wait for the disk
+	disk      disk                       // Nil for an observer without a directory.
+	published atomic.Pointer[Protection] // The durable state, for readers that must not wait for a write.
 
-	mu         sync.Mutex  // guards everything below
-	recordFile *recordFile // nil: an observer
-	journal    journal     // what is on disk
-	record     []byte      // the machine's, on disk
-	stopped    error       // ErrBroken, ErrClosed, or errAttended
-	lock       *os.File
+	mu         sync.Mutex  // Guards the fields below.
+	recordFile *recordFile // Nil for an observer.
+	journal    journal     // The journal as it is on disk.
+	record     []byte      // The state machine's safety record as it is on disk.
+	stopped    error       // Why signing has stopped: ErrBroken, ErrClosed or errMaintenance.
+	lock       io.Closer
 }
 
-// errMaintenance: opened by Attend, to look after the record and not to sign.
+// errMaintenance is returned for signing requests to a vault that was opened with OpenForMaintenance.
 var errMaintenance = errors.New("the vault is open for export and import only")
 
-// Init writes the first record for a key that has never signed under the domain (`keys new`). It never touches an
-// existing record: ErrExists.
+// Init creates an empty slashing protection database. It must only be called for a key that has never signed for the
+// domain, as `keys new` does. It returns ErrExists if dir already contains a record.
 func Init(dir string, key *bls.SecretKey, domain types.Domain) error {
 	lock, err := lockDirectory(dir)
 	if err != nil {
@@ -43,19 +44,20 @@ func Init(dir string, key *bls.SecretKey, domain types.Domain) error {
 	return errors.Join(err, lock.Close())
 }
 
-// lockDirectory makes the directory and locks it.
-func lockDirectory(dir string) (*os.File, error) {
+// lockDirectory creates the directory if necessary, and locks it.
+func lockDirectory(dir string) (io.Closer, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return nil, fmt.Errorf("create vault: %w", err)
+		return nil, fmt.Errorf("create slashing protection directory: %w", err)
 	}
 	return directory(dir).lock()
 }
 
-// Open takes the vault in dir. ErrNoRecord: the key may have signed and the record is gone, use Observe. ErrLocked,
-// ErrOtherKey, ErrRetired, ErrVersion: a sentence for the operator.
+// Open opens and locks the slashing protection database in dir. It returns ErrNoRecord if the record is missing or
+// corrupt, in which case the caller can use Observe. ErrLocked, ErrOtherKey, ErrRetired and ErrVersion require action
+// from the operator.
 func Open(dir string, key *bls.SecretKey, domain types.Domain) (*Vault, error) {
 	if _, err := os.Stat(dir); errors.Is(err, os.ErrNotExist) {
-		return nil, fmt.Errorf("%w: there is no directory %s", ErrNoRecord, dir)
+		return nil, fmt.Errorf("%w: directory %s does not exist", ErrNoRecord, dir)
 	}
 	lock, err := directory(dir).lock()
 	if err != nil {
@@ -79,7 +81,7 @@ func open(d disk, key *bls.SecretKey, domain types.Domain) (*Vault, error) {
 	}
 	j, record, err := decodeBody(body)
 	if err == nil {
-		err = s.replace(encodeBody(j, record)) // in this program's version, and on the disk for certain
+		err = s.replace(encodeBody(j, record)) // This migrates the format and guarantees durability.
 	}
 	if err != nil {
 		return nil, errors.Join(err, s.file.Close())
@@ -89,16 +91,16 @@ func open(d disk, key *bls.SecretKey, domain types.Domain) (*Vault, error) {
 	return v, nil
 }
 
-// Observer is a vault for a node without a record: it authenticates to peers and signs availability, and refuses
-// everything that a slot binds.
+// Observer returns a vault that has no record. It signs statements that cannot be slashed, such as peer authentication
+// and availability, and rejects all slot-bound statements.
 func Observer(key *bls.SecretKey, domain types.Domain) *Vault {
 	v := &Vault{key: key, separator: domain.Separator()}
 	v.publish()
 	return v
 }
 
-// Observe is an Observer that holds the directory of the lost record and may come back (Return). A whole record there
-// is ErrExists: open it.
+// Observe returns an observer that locks the directory of a lost record, and can later resume signing through Return.
+// It returns ErrExists if the record is intact, in which case the caller should use Open.
 func Observe(dir string, key *bls.SecretKey, domain types.Domain) (*Vault, error) {
 	v, err := openForMaintenance(dir, key, domain)
 	if err != nil {
@@ -110,7 +112,7 @@ func Observe(dir string, key *bls.SecretKey, domain types.Domain) (*Vault, error
 	return v, nil
 }
 
-// openForMaintenance opens the vault in dir, or observes when its record is lost.
+// openForMaintenance opens the vault in dir. If the record is lost, it returns an observer for that directory.
 func openForMaintenance(dir string, key *bls.SecretKey, domain types.Domain) (*Vault, error) {
 	lock, err := lockDirectory(dir)
 	if err != nil {
@@ -128,7 +130,8 @@ func openForMaintenance(dir string, key *bls.SecretKey, domain types.Domain) (*V
 	return v, nil
 }
 
-// owner binds a record to a key and a domain.
+// owner returns the hash that ties a record to a key and a domain. It prevents a key from being used with another key's
+// record, which would not cover its signatures.
 func owner(key *bls.SecretKey, domain types.Domain) types.Hash {
 	return ownerOf(key.Public(), domain.Separator())
 }
@@ -138,51 +141,52 @@ func ownerOf(key *bls.PublicKey, separator types.Hash) types.Hash {
 	return types.Keccak(g1[:], g2[:], separator[:])
 }
 
-// Public is the key that verifies what this vault signs.
+// Public returns the public key that verifies this vault's signatures.
 func (v *Vault) Public() *bls.PublicKey { return v.key.Public() }
 
-// Separator is the domain that this vault signs for.
+// Separator returns the EIP-712 domain separator that this vault signs for.
 func (v *Vault) Separator() types.Hash { return v.separator }
 
-// Observing reports that nothing slot-bound will be signed until Return.
+// Observing reports whether the vault has no record, and so rejects slot-bound statements until Return is called.
 func (v *Vault) Observing() bool { return v.Protection().observing }
 
-// Record is a copy of the machine's record as it was persisted last; empty after Init and Return.
+// Record returns a copy of the most recently persisted safety record. It is empty after Init and after Return.
 func (v *Vault) Record() []byte {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	return append([]byte(nil), v.record...)
 }
 
-// Protection is what is on disk about signed statements. It does not wait for a write: statements are in it before they
-// are signed.
+// Protection returns the slashing protection state that is on disk. It does not wait for a write in progress. The
+// result still includes every signature, because a statement is published here before it is signed.
 func (v *Vault) Protection() Protection { return *v.published.Load() }
 
-// publish tells readers what is on disk now. The caller holds mu, or is the only one to know v.
+// publish makes the current state visible to Protection. The caller must hold mu, or have the only reference to v.
 func (v *Vault) publish() {
 	v.published.Store(&Protection{v.separator, v.journal, v.recordFile == nil})
 }
 
-// Return ends an observer's silence (section 7): highest is the rank that a quorum of peers gave. It writes a record
-// that refuses whatever the lost one may have held, and is empty for the machine, which must be told the same rank. A
-// torn record is kept aside as record.torn.
+// Return starts recovery from a lost record (docs/protocol.md, section 7). The argument is the highest rank that a
+// quorum of peers reported. Return writes a journal that rejects everything that the lost record may have contained,
+// and an empty safety record. The caller must give the same rank to the state machine. A corrupt file is kept as
+// record.torn.
 //
-// A whole record that turned out to be an old copy comes back in the same way. ErrExists: this one does already, from
-// as far.
+// Return also handles an intact record that has turned out to be an outdated copy. It returns ErrExists if the vault is
+// already recovering from at least that rank.
 func (v *Vault) Return(highest types.Rank) error {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	j := journal{epoch: highest.Epoch, era: highest.Era, lost: &highest}
+	j := journal{epoch: highest.Epoch, era: highest.Era, lostAt: &highest}
 	switch {
 	case v.stopped != nil:
 		return v.stopped
 	case v.recordFile == nil:
-		return v.begin(j, nil)
+		return v.writeFirstRecord(j, nil)
 	case v.journal.retired:
-		return fmt.Errorf("return: %w", ErrRetired)
+		return fmt.Errorf("start recovery: %w", ErrRetired)
 	}
 	if m, back := (Protection{journal: v.journal}).Comeback(); back && !m.Less(highest) {
-		return fmt.Errorf("return: %w", ErrExists)
+		return fmt.Errorf("start recovery: %w", ErrExists)
 	}
 	if top, _ := v.journal.top(); highest.Less(top) {
 		highest = top
@@ -190,8 +194,8 @@ func (v *Vault) Return(highest types.Rank) error {
 	return v.write(v.journal.merge(j), nil)
 }
 
-// begin writes the first record of an observer's directory. The caller holds mu.
-func (v *Vault) begin(j journal, record []byte) error {
+// writeFirstRecord creates the record file in an observer's directory. The caller must hold mu.
+func (v *Vault) writeFirstRecord(j journal, record []byte) error {
 	if v.disk == nil {
 		return errors.New("this observer has no directory to write a record to")
 	}
@@ -209,17 +213,19 @@ func (v *Vault) begin(j journal, record []byte) error {
 	return nil
 }
 
-// Persist puts the machine's record and the statements that it is about to sign on disk, in one atomic write and one
-// fdatasync. When one of the statements must not be signed, nothing is written and the Refusal says why. After it
-// returned nil, Sign of these statements needs no disk. A failed write makes the vault refuse everything from then on:
-// ErrBroken.
-func (v *Vault) Persist(record []byte, about ...types.Statement) error {
+// Persist durably stores the safety record together with the statements that the state machine is about to sign. It
+// uses one atomic write and one fdatasync, so a crash cannot keep one without the other. Signing those statements
+// afterward needs no disk access.
+//
+// If any statement must not be signed, Persist writes nothing and returns a *Refusal. If the write fails, it returns
+// ErrBroken, and the vault rejects all further requests.
+func (v *Vault) Persist(record []byte, statements ...types.Statement) error {
 	if len(record) > MaxRecord {
 		return fmt.Errorf("persist: record of %d bytes, limit %d", len(record), MaxRecord)
 	}
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	next, _, err := v.reserve(about)
+	next, _, err := v.reserve(statements)
 	if err == nil && v.journal.retired {
 		err = ErrRetired
 	}
@@ -229,11 +235,12 @@ func (v *Vault) Persist(record []byte, about ...types.Statement) error {
 	return v.write(next, append([]byte(nil), record...))
 }
 
-// Sign signs a statement; of a types.Toss it gives the toss. A slot-bound one that no Persist announced is made durable
-// first, which costs a write of its own. The same statement gives the same signature, also after a restart.
+// Sign returns the signature of a statement, or the coin toss for a types.Toss. It returns a *Refusal if slashing
+// protection does not allow the statement. A slot-bound statement that was not passed to Persist is made durable first,
+// which costs an extra write. The same statement always yields the same signature, even after a restart.
 func (v *Vault) Sign(s types.Statement) (types.Signature, error) {
 	digest := types.Digest(v.separator, s)
-	if err := v.cover(s); err != nil {
+	if err := v.ensureRecorded(s); err != nil {
 		return types.Signature{}, fmt.Errorf("sign: %w", err)
 	}
 	if _, tosses := s.(types.Toss); tosses {
@@ -242,8 +249,9 @@ func (v *Vault) Sign(s types.Statement) (types.Signature, error) {
 	return v.key.Sign(digest), nil
 }
 
-// cover returns nil when the journal on disk holds s, or no slot binds it.
-func (v *Vault) cover(s types.Statement) error {
+// ensureRecorded returns nil only if s is covered by the journal on disk, or is not bound to a slot. It holds mu from
+// the check until the sync has finished. Otherwise two concurrent requests for the same slot could both pass the check.
+func (v *Vault) ensureRecorded(s types.Statement) error {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	next, known, err := v.reserve([]types.Statement{s})
@@ -253,14 +261,14 @@ func (v *Vault) cover(s types.Statement) error {
 	return v.write(next, v.record)
 }
 
-// reserve checks statements in order against the journal. known: the journal on disk holds them all. The caller holds
-// mu.
-func (v *Vault) reserve(about []types.Statement) (next journal, known bool, err error) {
+// reserve checks the statements in order, and returns a journal that covers all of them. The result known is true if
+// the journal on disk already does. The caller must hold mu.
+func (v *Vault) reserve(statements []types.Statement) (next journal, known bool, err error) {
 	if v.stopped != nil {
 		return v.journal, false, v.stopped
 	}
 	next, known = v.journal, true
-	for _, s := range about {
+	for _, s := range statements {
 		was := false
 		if next, was, err = next.reserve(s, types.Digest(v.separator, s)); err != nil {
 			return v.journal, false, err
@@ -269,12 +277,13 @@ func (v *Vault) reserve(about []types.Statement) (next journal, known bool, err 
 	}
 	if !known && v.recordFile == nil {
 		return v.journal, false, refuse(RefusedObserver,
-			"there is no safety record, so nothing that a slot binds is signed")
+			"there is no safety record, so votes, proposals and timeouts cannot be signed")
 	}
 	return next, known, nil
 }
 
-// write makes journal and record durable, then current. The caller holds mu.
+// write makes the journal and the safety record durable, and only then adopts them in memory. A failure stops the vault
+// permanently, because the disk may hold either the old or the new state. The caller must hold mu.
 func (v *Vault) write(j journal, record []byte) error {
 	if v.recordFile == nil {
 		return refuse(RefusedObserver, "there is no safety record to write to")
@@ -288,7 +297,7 @@ func (v *Vault) write(j journal, record []byte) error {
 	return nil
 }
 
-// Close gives the directory back; nothing is signed afterwards.
+// Close closes the record file and releases the directory lock. The vault signs nothing afterward.
 func (v *Vault) Close() error {
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -313,7 +322,7 @@ func encodeBody(j journal, record []byte) []byte {
 	return w.Bytes()
 }
 
-// decodeBody fails with ErrNoRecord, or with ErrVersion.
+// decodeBody returns the journal and the safety record in b. It fails with ErrNoRecord or ErrVersion.
 func decodeBody(b []byte) (journal, []byte, error) {
 	r := types.NewReader(b)
 	j, err := decodeJournal(r)

@@ -17,7 +17,7 @@ import (
 
 var domain = types.Domain{ChainID: 31337, AVS: types.Address{0xA5}}
 
-// keys are made once: a point of G2 costs more than a crash.
+// keys caches the test keys, because computing a G2 point costs more than simulating a crash.
 var keys sync.Map
 
 func newKey(t testing.TB, seed byte) *bls.SecretKey {
@@ -57,13 +57,13 @@ func proposal(view types.View, block byte) types.Proposal {
 	return types.Proposal{Slot: steady(view), Block: types.Hash{block}}
 }
 
-// signingStep is a statement, and why the vault refuses it; "": it signs.
+// signingStep is a statement and the expected reason for rejecting it. An empty reason means that it is signed.
 type signingStep struct {
 	sign types.Statement
 	want Reason
 }
 
-var signingStories = map[string][]signingStep{
+var signingScripts = map[string][]signingStep{
 	"another block in a view": {{vote(3, 1), ""}, {vote(3, 1), ""}, {vote(3, 2), RefusedConflict}, {vote(4, 2), ""}},
 	"another justify is another vote": {{vote(3, 1), ""},
 		{types.Vote{Slot: steady(3), Block: types.Hash{1}, Justify: types.Rank{View: 1}}, RefusedConflict}},
@@ -133,16 +133,16 @@ var signingStories = map[string][]signingStep{
 	"what is no statement": {{&types.Vote{}, RefusedKind}, {types.Rank{}, RefusedKind}},
 }
 
-// TestEverySlotIsSignedOnce tells stories: each step is signed, or refused for the named reason.
-func TestEverySlotIsSignedOnce(t *testing.T) {
-	for name, story := range signingStories {
+// Each step of each script must either be signed, or be rejected for the given reason.
+func TestVaultSignsEachSlotOnce(t *testing.T) {
+	for name, story := range signingScripts {
 		t.Run(name, func(t *testing.T) {
 			key, dir := newKey(t, 1), t.TempDir()
 			if err := Init(dir, key, domain); err != nil {
 				t.Fatal(err)
 			}
 			for i, s := range story {
-				v, err := Open(dir, key, domain) // every step after a restart
+				v, err := Open(dir, key, domain) // Every step runs after a restart.
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -204,7 +204,7 @@ func TestPersistIsAllOrNothing(t *testing.T) {
 	if _, err := v.Sign(proposal(4, 2)); err != nil {
 		t.Errorf("the refused write left a mark: %v", err)
 	}
-	if err := v.Persist(bytes.Repeat([]byte{7}, 300<<10), vote(4, 1)); err != nil { // grows the slots
+	if err := v.Persist(bytes.Repeat([]byte{7}, 300<<10), vote(4, 1)); err != nil { // This makes the file grow.
 		t.Fatal(err)
 	}
 	if err := v.Close(); err != nil {
@@ -226,7 +226,7 @@ func TestPersistIsAllOrNothing(t *testing.T) {
 	}
 }
 
-func TestRecordThatIsNotWholeIsNotOpened(t *testing.T) {
+func TestOpenRejectsMissingOrCorruptRecord(t *testing.T) {
 	key := newKey(t, 1)
 	if _, err := Open(filepath.Join(t.TempDir(), "nothing"), key, domain); !errors.Is(err, ErrNoRecord) {
 		t.Errorf("no directory: %v", err)
@@ -264,7 +264,7 @@ func TestRecordThatIsNotWholeIsNotOpened(t *testing.T) {
 	}
 }
 
-func TestOneKeyOneChainOneProcess(t *testing.T) {
+func TestOpenRejectsOtherKeyChainOrProcess(t *testing.T) {
 	key, dir := newKey(t, 1), t.TempDir()
 	if err := Init(dir, key, domain); err != nil {
 		t.Fatal(err)
@@ -300,7 +300,7 @@ func TestOneKeyOneChainOneProcess(t *testing.T) {
 	}
 }
 
-func TestObserverSignsNothingThatASlotBinds(t *testing.T) {
+func TestObserverRejectsSlotBoundStatements(t *testing.T) {
 	v := Observer(newKey(t, 1), domain)
 	for _, s := range []types.Statement{vote(1, 1), proposal(1, 1), timeout(1, 0), types.Coin{Era: 1},
 		types.Resume{L1: types.L1Ref{Number: 1}}} {
@@ -319,14 +319,14 @@ func TestObserverSignsNothingThatASlotBinds(t *testing.T) {
 	}
 }
 
-// history is what a key signed in all its lives, by slot and kind.
+// history holds what a key has signed across restarts, by slot and type.
 type history map[string]types.Hash
 
-// sign asks for a statement and fails the test when it contradicts what was signed before. cover is all of Sign but the
-// curve arithmetic.
+// sign requests a statement, and fails the test if it conflicts with an earlier one. It calls ensureRecorded, which is
+// Sign without the curve arithmetic.
 func (h history) sign(t *testing.T, v *Vault, s types.Statement) {
 	t.Helper()
-	if err := v.cover(s); err != nil {
+	if err := v.ensureRecorded(s); err != nil {
 		return
 	}
 	slot := ""
@@ -345,21 +345,20 @@ func (h history) sign(t *testing.T, v *Vault, s types.Statement) {
 	h[slot] = digest
 }
 
-// live runs a vault until its disk fails: in every view two blocks compete, and which one is voted for differs from
-// life to life.
-func live(t *testing.T, d *crashDisk, key *bls.SecretKey, h history, life byte, record int) error {
+// live runs a vault until its disk fails. Two blocks compete in every view, and the preferred one differs between runs.
+func live(t *testing.T, d *crashDisk, key *bls.SecretKey, h history, signingLog byte, record int) error {
 	t.Helper()
 	v, err := open(d, key, domain)
 	if err != nil {
 		return err
 	}
 	for view := types.View(1); view <= 6; view++ {
-		block := life + byte(view)
-		if err := v.Persist(bytes.Repeat([]byte{life}, record*int(view)), proposal(view, block),
+		block := signingLog + byte(view)
+		if err := v.Persist(bytes.Repeat([]byte{signingLog}, record*int(view)), proposal(view, block),
 			vote(view, block)); err == nil {
 			h.sign(t, v, proposal(view, block))
 		} else if errors.Is(err, ErrBroken) {
-			h.sign(t, v, vote(view, block)) // a broken vault must not sign what may or may not be on disk
+			h.sign(t, v, vote(view, block)) // A failed vault must not sign a statement that may not be on disk.
 			return err
 		}
 		h.sign(t, v, vote(view, block))
@@ -370,12 +369,12 @@ func live(t *testing.T, d *crashDisk, key *bls.SecretKey, h history, life byte, 
 	return nil
 }
 
-// TestPowerLossNeverGivesTwoSignatures: power goes at every operation, every write is torn at every byte, and the next
-// life wants other blocks.
-func TestPowerLossNeverGivesTwoSignatures(t *testing.T) {
+// The power fails at every operation, and every write is torn at every byte. The next run tries to vote for other
+// blocks.
+func TestVaultNeverDoubleSignsAfterPowerLoss(t *testing.T) {
 	key := newKey(t, 1)
 	points := 0
-	for _, record := range []int{10, 40 << 10} { // the larger one makes the file grow
+	for _, record := range []int{10, 40 << 10} { // The larger record makes the file grow.
 		tears := 420
 		if record > 1000 {
 			tears = 6
@@ -415,9 +414,8 @@ func TestPowerLossNeverGivesTwoSignatures(t *testing.T) {
 	}
 }
 
-// TestManyPowerLossesInAnyOrderOfSectors loses power again and again, with the sectors of unfinished writes surviving
-// at random.
-func TestManyPowerLossesInAnyOrderOfSectors(t *testing.T) {
+// The power fails repeatedly, and random sectors of the unfinished writes survive.
+func TestVaultSurvivesRandomlyTornWrites(t *testing.T) {
 	key := newKey(t, 1)
 	for seed := range uint64(150 / stride) {
 		random := rand.New(rand.NewPCG(seed, 1))
@@ -426,19 +424,20 @@ func TestManyPowerLossesInAnyOrderOfSectors(t *testing.T) {
 			t.Fatal(err)
 		}
 		h := history{}
-		for life := range 6 {
+		for signingLog := range 6 {
 			d.random, d.ops, d.failAt = random, 0, 1+random.IntN(30)
-			if err := live(t, d, key, h, byte(life*20), 10+random.IntN(2)*(50<<10)); errors.Is(err, ErrNoRecord) &&
+			if err := live(t, d, key, h, byte(signingLog*20), 10+random.IntN(2)*(50<<10)); errors.Is(err,
+				ErrNoRecord) &&
 				!d.off {
-				t.Fatalf("seed %d, life %d: %v", seed, life, err)
+				t.Fatalf("seed %d, life %d: %v", seed, signingLog, err)
 			}
 			d = d.restart()
 		}
 	}
 }
 
-// TestLostRecordIsNoFreshStart: a disk that forgets the file must not give a key that starts again.
-func TestLostRecordIsNoFreshStart(t *testing.T) {
+// A missing file must not be treated as an empty history.
+func TestOpenReportsLostRecord(t *testing.T) {
 	key := newKey(t, 1)
 	d := newCrashDisk()
 	if _, err := createRecordFile(d, owner(key, domain), encodeBody(journal{}, nil)); err != nil {
@@ -453,7 +452,7 @@ func TestLostRecordIsNoFreshStart(t *testing.T) {
 	}
 }
 
-func TestFullDiskStopsTheKeyAndKeepsTheRecord(t *testing.T) {
+func TestVaultStopsAndKeepsRecordOnFullDisk(t *testing.T) {
 	key := newKey(t, 1)
 	d := newCrashDisk()
 	if _, err := createRecordFile(d, owner(key, domain), encodeBody(journal{}, nil)); err != nil {
@@ -486,15 +485,15 @@ func TestFullDiskStopsTheKeyAndKeepsTheRecord(t *testing.T) {
 	}
 }
 
-// syncDropper drops every sync once it is on: the suite must see what then happens, or it sees nothing.
+// syncDropper is a disk that ignores syncs once it is enabled. It shows that the tests can detect a missing sync.
 type syncDropper struct {
 	*crashDisk
 	on bool
 }
 
-func (f *syncDropper) Create(name string) (file, error) {
-	h, err := f.crashDisk.Create(name)
-	return unsyncedFile{h, f}, err
+func (s *syncDropper) Create(name string) (file, error) {
+	h, err := s.crashDisk.Create(name)
+	return unsyncedFile{h, s}, err
 }
 
 type unsyncedFile struct {
@@ -502,15 +501,15 @@ type unsyncedFile struct {
 	disk *syncDropper
 }
 
-func (l unsyncedFile) Sync() error {
-	if l.disk.on {
+func (u unsyncedFile) Sync() error {
+	if u.disk.on {
 		return nil
 	}
-	return l.file.Sync()
+	return u.file.Sync()
 }
 
-// TestMissingSyncIsSeen is the case that must break: without fsync the same key signs twice.
-func TestMissingSyncIsSeen(t *testing.T) {
+// This is the negative control: without fsync, the key signs the same slot twice.
+func TestCrashDiskDetectsMissingSync(t *testing.T) {
 	key := newKey(t, 1)
 	d := newCrashDisk()
 	if _, err := createRecordFile(d, owner(key, domain), encodeBody(journal{}, nil)); err != nil {
@@ -573,7 +572,7 @@ func FuzzBody(f *testing.F) {
 	})
 }
 
-// BenchmarkVote is one vote: record, fdatasync, signature.
+// BenchmarkVote measures one vote, including the write, the fdatasync and the signature.
 func BenchmarkVote(b *testing.B) {
 	key, dir := newKey(b, 1), b.TempDir()
 	if err := Init(dir, key, domain); err != nil {
@@ -597,7 +596,7 @@ func BenchmarkVote(b *testing.B) {
 	}
 }
 
-// BenchmarkPersist is the disk's part of a vote, at two sizes of the machine's record.
+// BenchmarkPersist measures the disk work of a vote, for two sizes of the safety record.
 func BenchmarkPersist(b *testing.B) {
 	for _, size := range []int{2 << 10, 16 << 10} {
 		b.Run(fmt.Sprint(size), func(b *testing.B) {

@@ -11,8 +11,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// retold changes what Init wrote, as another version of the program would have written it.
-func retold(t *testing.T, change func([]byte)) (dir string, content []byte) {
+// modifiedRecord creates a vault and modifies its file, to imitate another version of the program.
+func modifiedRecord(t *testing.T, change func([]byte)) (dir string, content []byte) {
 	t.Helper()
 	dir = t.TempDir()
 	if err := Init(dir, newKey(t, 1), domain); err != nil {
@@ -30,9 +30,9 @@ func retold(t *testing.T, change func([]byte)) (dir string, content []byte) {
 	return dir, content
 }
 
-// TestRecordOfAnotherVersionIsLeftAlone: whatever opens it says what to do; nobody observes in its place, renames or
-// rewrites it.
-func TestRecordOfAnotherVersionIsLeftAlone(t *testing.T) {
+// Every way of opening such a record must fail with instructions. None may start observing, or rename or rewrite the
+// file.
+func TestOpenLeavesUnknownVersionUnchanged(t *testing.T) {
 	key := newKey(t, 1)
 	for name, change := range map[string]func([]byte){
 		"a later journal": func(b []byte) {
@@ -42,15 +42,15 @@ func TestRecordOfAnotherVersionIsLeftAlone(t *testing.T) {
 		},
 		"a later file": func(b []byte) { b[4]++ },
 	} {
-		dir, want := retold(t, change)
+		dir, want := modifiedRecord(t, change)
 		for who, open := range map[string]func() (*Vault, error){
-			"Open":    func() (*Vault, error) { return Open(dir, key, domain) },
-			"Observe": func() (*Vault, error) { return Observe(dir, key, domain) },
-			"Attend":  func() (*Vault, error) { return OpenForMaintenance(dir, key, domain) },
-			"Look":    func() (*Vault, error) { _, err := Inspect(dir); return nil, err },
+			"Open":               func() (*Vault, error) { return Open(dir, key, domain) },
+			"Observe":            func() (*Vault, error) { return Observe(dir, key, domain) },
+			"OpenForMaintenance": func() (*Vault, error) { return OpenForMaintenance(dir, key, domain) },
+			"Inspect":            func() (*Vault, error) { _, err := Inspect(dir); return nil, err },
 		} {
 			if _, err := open(); !errors.Is(err, ErrVersion) || errors.Is(err, ErrNoRecord) ||
-				!strings.Contains(err.Error(), "start that version") {
+				!strings.Contains(err.Error(), "run that version") {
 				t.Errorf("%s, %s: %v", name, who, err)
 			}
 		}
@@ -66,7 +66,7 @@ func TestRecordOfAnotherVersionIsLeftAlone(t *testing.T) {
 	}
 }
 
-// oldVersion stands for one that an earlier release wrote: the journal of today with its justify in front.
+// oldVersion imitates a format from an earlier release. It is the current journal with the justify rank in front.
 const oldVersion = journalVersion - 1
 
 func oldBody(j journal, record []byte) []byte {
@@ -86,9 +86,8 @@ func readOld(r *types.Reader) journal {
 	return j
 }
 
-// TestMigrationSurvivesAKillAtEveryWrite: the power goes at every operation of the first start of a new version, and
-// any part of its last write survives. The next start finishes the work or starts it again, and the key forgets
-// nothing.
+// The power fails at each operation of the first start after an upgrade, and any part of the last write survives. The
+// next start must finish or repeat the migration without losing any history.
 func TestMigrationSurvivesAKillAtEveryWrite(t *testing.T) {
 	readers[oldVersion] = readOld
 	defer delete(readers, oldVersion)

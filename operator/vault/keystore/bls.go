@@ -15,22 +15,23 @@ import (
 	"github.com/espresso-avs/espresso/core/bls"
 )
 
-// ErrWrongKey says that the secret in a keystore is not that of the public key written next to it.
+// ErrWrongKey means that the secret in a keystore does not match the public key in the same file.
 var ErrWrongKey = errors.New("the secret does not belong to the public key in the file")
 
 const (
-	publicBytes     = 64 + g2Bytes // G1, G2
+	publicBytes     = 64 + g2Bytes // A G1 point followed by a G2 point.
 	g2Bytes         = 128
 	compressedBytes = 32
 )
 
-// Cost is the work that scrypt does for a password.
+// Cost holds the scrypt parameters that determine how expensive it is to try a password.
 type Cost struct{ n, p int }
 
-// Standard takes about a second and 256 MB: what EIP-2335 and geth use.
+// Standard is the cost that EIP-2335 and geth use. It takes about one second and 256 MB of memory.
 var Standard = Cost{n: 1 << 18, p: 1}
 
-// Light takes milliseconds and protects nothing against a guessing machine: for tests and throw-away devnets only.
+// Light takes milliseconds, and gives no protection against password guessing. Use it only for tests and disposable
+// devnets.
 var Light = Cost{n: 1 << 8, p: 1}
 
 // file2335 is an EIP-2335 keystore, version 4.
@@ -41,20 +42,20 @@ type file2335 struct {
 	Path        string     `json:"path"`
 	UUID        string     `json:"uuid"`
 	Version     int        `json:"version"`
-	Curve       string     `json:"curve,omitempty"`     // EigenLayer's Cerberus names it, and has version 0
-	CurveType   string     `json:"curveType,omitempty"` // EigenLayer's devkit
+	Curve       string     `json:"curve,omitempty"`     // Set by EigenLayer's Cerberus, which uses version 0.
+	CurveType   string     `json:"curveType,omitempty"` // Set by EigenLayer's devkit.
 }
 
-// other is the curve that another tool names; "": none.
-func (f *file2335) other() string { return f.Curve + f.CurveType }
+// curveName returns the curve that another tool wrote into the file, or "" if there is none.
+func (f *file2335) curveName() string { return f.Curve + f.CurveType }
 
-// fileEigen is the BLS keystore of eigensdk-go: geth's crypto field and the printed G1 point.
+// fileEigen is eigensdk-go's BLS keystore. It has geth's crypto field, and the G1 point as text.
 type fileEigen struct {
 	PubKey string `json:"pubKey"`
 	Crypto geth3  `json:"crypto"`
 }
 
-// CreateBLS writes a new keystore of mode 0600, durably and never over an existing file.
+// CreateBLS durably writes a new keystore with mode 0600. It returns ErrExists if the file already exists.
 func CreateBLS(path string, key *bls.SecretKey, password Password, cost Cost) error {
 	content, err := encodeBLS(key, password, cost)
 	if err != nil {
@@ -63,7 +64,8 @@ func CreateBLS(path string, key *bls.SecretKey, password Password, cost Cost) er
 	return createFile(path, content)
 }
 
-// LoadBLS opens a BLS keystore of either format and checks that its secret is that of its public key.
+// LoadBLS decrypts a BLS keystore in the EIP-2335 or eigensdk-go format, and checks that the secret matches the public
+// key in the file.
 func LoadBLS(path string, password Password) (*bls.SecretKey, error) {
 	content, err := readFile(path)
 	if err != nil {
@@ -104,7 +106,7 @@ func decodeBLS(content []byte, password Password) (*bls.SecretKey, error) {
 	var head struct {
 		Version int             `json:"version"`
 		Curve   string          `json:"curve"`
-		PubKey  json.RawMessage `json:"pubKey"` // matches pubkey as well: JSON names fold in Go
+		PubKey  json.RawMessage `json:"pubKey"` // Also matches "pubkey", because encoding/json ignores case.
 	}
 	if err := parseJSON(content, &head); err != nil {
 		return nil, err
@@ -115,7 +117,8 @@ func decodeBLS(content []byte, password Password) (*bls.SecretKey, error) {
 	case len(head.PubKey) > 0:
 		return decodeEigen(content, password)
 	default:
-		return nil, errors.New("not a BLS keystore: neither EIP-2335 (version 4) nor eigensdk-go's (with a pubKey)")
+		return nil, errors.New("not a BLS keystore: expected the EIP-2335 format (version 4) or the eigensdk-go " +
+			"format (with a pubKey field)")
 	}
 }
 
@@ -138,21 +141,21 @@ func decode2335(content []byte, password Password) (*bls.SecretKey, error) {
 	return key, nil
 }
 
-// parse2335 checks everything that can be checked without the password.
+// parse2335 parses an EIP-2335 keystore, and validates everything that does not need the password.
 func parse2335(content []byte) (*file2335, error) {
 	file := new(file2335)
 	if err := parseJSON(content, file); err != nil {
 		return nil, err
 	}
 	switch public := strings.TrimPrefix(file.PubKey, "0x"); {
-	case file.other() != "" && file.other() != "bn254":
-		return nil, fmt.Errorf("a key of the curve %.20q: consensus needs one of bn254", file.other())
-	case file.other() != "" && (isHex(public, compressedBytes) || isHex(public, g2Bytes)):
+	case file.curveName() != "" && file.curveName() != "bn254":
+		return nil, fmt.Errorf("the key is for the curve %.20q, but consensus requires bn254", file.curveName())
+	case file.curveName() != "" && (isHex(public, compressedBytes) || isHex(public, g2Bytes)):
 	case file.Version != 4:
 		return nil, fmt.Errorf("keystore version %d, want 4", file.Version)
 	case isHex(public, 48):
-		return nil, errors.New("this is a beacon chain validator's keystore (BLS12-381): make a BN254 key with " +
-			"`espresso keys new`, and keep the validator's key where it is")
+		return nil, errors.New("this is a beacon chain validator's keystore (BLS12-381): leave it where it is, and " +
+			"generate a BN254 key with `espresso keys new`")
 	case !isHex(public, publicBytes):
 		return nil, fmt.Errorf("pubkey is not %d bytes of hex, G1 and then G2", publicBytes)
 	}
@@ -192,7 +195,7 @@ func parseEigen(content []byte) (*fileEigen, error) {
 func newKey(secret []byte) (*bls.SecretKey, error) {
 	key, err := bls.SecretKeyFromBytes(secret)
 	if err != nil {
-		return nil, errors.New("the decrypted secret is not a BN254 key") // never the number itself
+		return nil, errors.New("the decrypted secret is not a BN254 key") // The error must not reveal the secret.
 	}
 	return key, nil
 }
@@ -202,8 +205,8 @@ func publicHex(p *bls.PublicKey) string {
 	return hex.EncodeToString(append(g1[:], g2[:]...))
 }
 
-// publicForms are the ways in which keystores of this layout write a public key: both points (this program), G2
-// (devkit), and the compressed G1 (Cerberus).
+// publicForms returns the encodings of a public key that EIP-2335 keystores use: both points (this program), the G2
+// point (devkit), and the compressed G1 point (Cerberus).
 func publicForms(p *bls.PublicKey) []string {
 	g1, g2 := p.G1(), p.G2()
 	var point bn254.G1Affine
@@ -213,13 +216,13 @@ func publicForms(p *bls.PublicKey) []string {
 	return []string{publicHex(p), hex.EncodeToString(g2[:]), hex.EncodeToString(compressed[:])}
 }
 
-// printedG1 is the form in which eigensdk-go (through gnark-crypto) prints a point.
+// printedG1 returns the G1 point in the text form that eigensdk-go gets from gnark-crypto.
 func printedG1(p *bls.PublicKey) string {
 	g1 := p.G1()
 	return fmt.Sprintf("E([%s,%s])", new(big.Int).SetBytes(g1[:32]), new(big.Int).SetBytes(g1[32:]))
 }
 
-// newUUID is a random UUID, version 4.
+// newUUID returns a random version 4 UUID.
 func newUUID() (string, error) {
 	var b [16]byte
 	if _, err := rand.Read(b[:]); err != nil {

@@ -16,11 +16,11 @@ import (
 	"golang.org/x/crypto/scrypt"
 )
 
-// ErrPassword says that the checksum does not hold under this password.
+// ErrPassword means that the keystore's checksum does not match with this password.
 var ErrPassword = errors.New("wrong password, or the keystore is damaged")
 
-// kdfParams are the parameters of scrypt (n, r, p) or of PBKDF2 (c, prf). Bounds keep a hostile file from taking the
-// machine's memory or an hour.
+// kdfParams holds the parameters of scrypt (n, r, p) or PBKDF2 (c, prf). They are bounded, so that a malicious file
+// cannot exhaust the machine's memory or CPU.
 type kdfParams struct {
 	DKLen int    `json:"dklen"`
 	N     int    `json:"n,omitempty"`
@@ -32,11 +32,11 @@ type kdfParams struct {
 }
 
 const (
-	secretBytes     = 32
-	maxScryptMemory = 1 << 30 // bytes: four times what EIP-2335 and geth use
-	maxScryptWork   = 1 << 27 // n·r·p: sixteen times what they use
-	maxPBKDF2Rounds = 1 << 24
-	returnedMemory  = 1 << 26 // bytes of scrypt that the process gives back at once
+	secretBytes         = 32
+	maxScryptMemory     = 1 << 30 // In bytes. This is four times what EIP-2335 and geth use.
+	maxScryptWork       = 1 << 27 // The limit on n·r·p, well above what EIP-2335 and geth use.
+	maxPBKDF2Rounds     = 1 << 24
+	freeMemoryThreshold = 1 << 26 // If scrypt used this many bytes, they are returned to the OS immediately.
 )
 
 func (k kdfParams) check(function string) error {
@@ -62,14 +62,14 @@ func (k kdfParams) check(function string) error {
 
 func (k kdfParams) checkScrypt() error {
 	positive := k.N > 1 && k.N&(k.N-1) == 0 && k.R > 0 && k.P > 0
-	small := k.N <= maxScryptMemory && k.R <= 1<<10 && k.P <= 1<<10 // so that the products below cannot overflow
+	small := k.N <= maxScryptMemory && k.R <= 1<<10 && k.P <= 1<<10 // Prevents overflow in the products below.
 	if !positive || !small || 128*k.N*k.R > maxScryptMemory || k.N*k.R*k.P > maxScryptWork {
 		return fmt.Errorf("scrypt with n %d, r %d, p %d is not valid or takes too much memory", k.N, k.R, k.P)
 	}
 	return nil
 }
 
-// derive stretches a password; check must have passed.
+// derive derives the encryption key from a password. The parameters must have passed check.
 func (k kdfParams) derive(function, password string) ([]byte, error) {
 	salt, err := hex.DecodeString(k.Salt)
 	if err != nil {
@@ -79,8 +79,8 @@ func (k kdfParams) derive(function, password string) ([]byte, error) {
 		return pbkdf2.Key(sha256.New, password, salt, k.C, k.DKLen)
 	}
 	key, err := scrypt.Key([]byte(password), salt, k.N, k.R, k.P, k.DKLen)
-	if 128*k.N*k.R >= returnedMemory {
-		// or a node keeps it for good: it makes so little garbage that nothing asks for a collection
+	if 128*k.N*k.R >= freeMemoryThreshold {
+		// A node allocates so little that the garbage collector might never release this memory.
 		debug.FreeOSMemory()
 	}
 	return key, err
@@ -115,7 +115,7 @@ func (c *crypto2335) check() error {
 	case !isHex(c.Cipher.Message, secretBytes):
 		return fmt.Errorf("the encrypted secret is not %d bytes", secretBytes)
 	case c.KDF.Message != "":
-		return errors.New("kdf carries a message")
+		return errors.New("the kdf message field must be empty")
 	}
 	return nil
 }
@@ -134,7 +134,7 @@ func (c *crypto2335) unlock(password string) ([]byte, error) {
 	return stream(key, iv, sealed)
 }
 
-// seal encrypts a secret under fresh salt and iv.
+// seal encrypts a secret with a new random salt and IV.
 func seal(secret []byte, password Password, cost Cost) (*crypto2335, error) {
 	random := make([]byte, 32+aes.BlockSize)
 	if _, err := rand.Read(random); err != nil {
@@ -162,11 +162,11 @@ func checksum(key, sealed []byte) []byte {
 	return sum[:]
 }
 
-// stream is AES-128-CTR, its own inverse.
+// stream applies AES-128-CTR, which both encrypts and decrypts.
 func stream(key, iv, in []byte) ([]byte, error) {
 	block, err := aes.NewCipher(key[:16])
 	if err != nil {
-		return nil, fmt.Errorf("make cipher: %w", err)
+		return nil, fmt.Errorf("create cipher: %w", err)
 	}
 	out := make([]byte, len(in))
 	cipher.NewCTR(block, iv).XORKeyStream(out, in)
@@ -175,10 +175,10 @@ func stream(key, iv, in []byte) ([]byte, error) {
 
 func parseJSON(b []byte, v any) error {
 	if len(b) > maxFile {
-		return fmt.Errorf("%d bytes: a keystore is smaller than %d", len(b), maxFile)
+		return fmt.Errorf("the file has %d bytes, but a keystore is smaller than %d", len(b), maxFile)
 	}
 	if err := json.Unmarshal(b, v); err != nil {
-		return errors.New("not a JSON keystore") // the decoder's own words may quote the file
+		return errors.New("not a JSON keystore") // The decoder's error could quote secrets from the file.
 	}
 	return nil
 }
@@ -188,7 +188,7 @@ func isHex(s string, size int) bool {
 	return err == nil && len(b) == size
 }
 
-// unhex decodes what isHex accepted.
+// unhex decodes a string that isHex has accepted.
 func unhex(s string) []byte {
 	b, _ := hex.DecodeString(s)
 	return b

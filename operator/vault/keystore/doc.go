@@ -1,14 +1,13 @@
-// Package keystore keeps an operator's two secrets in encrypted files: the BN254 key that signs consensus messages and
-// the Ethereum key that registers the operator.
+// Package keystore stores an operator's two secret keys in encrypted files: the BN254 key that signs consensus
+// messages, and the Ethereum key that registers the operator.
 //
-// BLS keys are written as EIP-2335 keystores (version 4: scrypt, AES-128-CTR, SHA-256 checksum) whose pubkey field
-// holds G1 and then G2 in the byte order of the EVM precompiles, checked against the decrypted secret. The BLS
-// keystores of eigensdk-go and eigenlayer-cli (geth's version 3 with a pubKey field) are read as well. Ethereum keys
-// are geth version 3 keystores.
+// BLS keys are written as EIP-2335 keystores (version 4, with scrypt, AES-128-CTR and a SHA-256 checksum). The pubkey
+// field holds the G1 point and then the G2 point, in the byte order of the EVM precompiles. It is checked against the
+// decrypted secret. The package also reads the BLS keystores of eigensdk-go and eigenlayer-cli, which are geth version
+// 3 keystores with a pubKey field. Ethereum keys are stored as geth version 3 keystores.
 //
-// It refuses an empty password, a file that is readable by others, parameters that would eat the machine's memory, a
-// validator's BLS12-381 keystore, and to overwrite anything. Its errors name files and reasons and never a secret.
+// The package rejects empty passwords, files that other users can read, KDF parameters that need too much memory, and
+// BLS12-381 validator keystores. It never overwrites a file, and its errors never contain a secret.
 //
-// cmd/espresso and operator/vault call it. All functions are safe for concurrent use; each touches only the files it is
-// given.
+// All functions are safe for concurrent use, and only access the files that they are given.
 package keystore

@@ -22,7 +22,8 @@ type fileGeth struct {
 	Version int    `json:"version"`
 }
 
-// CreateECDSA writes an Ethereum key as a new geth keystore of mode 0600, durably and never over an existing file.
+// CreateECDSA durably writes an Ethereum key as a new geth keystore with mode 0600. It returns ErrExists if the file
+// already exists.
 func CreateECDSA(path string, key *ecdsa.PrivateKey, password Password, cost Cost) error {
 	if password.text == "" {
 		return ErrEmptyPassword
@@ -39,7 +40,7 @@ func CreateECDSA(path string, key *ecdsa.PrivateKey, password Password, cost Cos
 	return createFile(path, content)
 }
 
-// LoadECDSA opens an Ethereum keystore (geth, clef, cast and eigenlayer-cli write this form).
+// LoadECDSA decrypts an Ethereum keystore in the format that geth, clef, cast and eigenlayer-cli write.
 func LoadECDSA(path string, password Password) (*ecdsa.PrivateKey, error) {
 	content, err := readFile(path)
 	if err != nil {
@@ -74,7 +75,7 @@ func decodeECDSA(content []byte, password Password) (*ecdsa.PrivateKey, error) {
 	return key, nil
 }
 
-// parseGeth checks everything that can be checked without the password.
+// parseGeth parses a geth keystore, and validates everything that does not need the password.
 func parseGeth(content []byte) (*fileGeth, error) {
 	file := new(fileGeth)
 	if err := parseJSON(content, file); err != nil {
@@ -83,7 +84,7 @@ func parseGeth(content []byte) (*fileGeth, error) {
 	switch {
 	case file.Version != 3:
 		return nil, fmt.Errorf("not a geth keystore: version %d, want 3", file.Version)
-	case file.Address != "" && !isHex(strings.TrimPrefix(file.Address, "0x"), 20): // cast leaves the address out
+	case file.Address != "" && !isHex(strings.TrimPrefix(file.Address, "0x"), 20): // cast omits the address.
 		return nil, errors.New("address is not 20 bytes of hex")
 	}
 	return file, file.Crypto.check()
@@ -94,25 +95,25 @@ func (f *fileGeth) address() (a types.Address) {
 	return a
 }
 
-// Kind says what a keystore holds.
+// Kind is the type of key that a keystore holds.
 type Kind string
 
-// The two kinds of key that an operator has.
+// These are the two types of key that an operator has.
 const (
 	BLS   Kind = "bls"
 	ECDSA Kind = "ecdsa"
 )
 
-// Info is what a keystore tells without its password.
+// Info is the part of a keystore that can be read without its password.
 type Info struct {
 	Path   string `json:"path"`
 	Kind   Kind   `json:"kind"`
 	Format string `json:"format"`
-	Public string `json:"public"` // the address, or the BLS public key as the file writes it
+	Public string `json:"public"` // The Ethereum address, or the BLS public key as written in the file.
 }
 
-// Inspect reads the public part of a keystore. It is not proven to belong to the secret before the file is opened with
-// its password.
+// Inspect reads the public part of a keystore. It cannot check that the public key matches the secret, because that
+// requires the password.
 func Inspect(path string) (Info, error) {
 	content, err := readFile(path)
 	if err != nil {

@@ -9,27 +9,29 @@ import (
 	"path/filepath"
 	"runtime"
 
+	"github.com/espresso-avs/espresso/internal/atomicfile"
 	"github.com/espresso-avs/espresso/internal/configfile"
 )
 
-// ErrExists protects a key from being overwritten.
-var ErrExists = errors.New("the file exists already: keys are never overwritten, choose another name")
+// ErrExists means that the file already exists. Keys are never overwritten.
+var ErrExists = errors.New("the file already exists and keys are never overwritten: choose another name")
 
 const maxFile = 64 << 10
 
-// createFile writes content durably under a name that nobody has yet, readable by its owner only: all of it or nothing.
+// createFile atomically and durably creates a file that only its owner can read. It returns ErrExists if the name is
+// taken. It cannot use atomicfile.Write, which would replace an existing key.
 func createFile(path string, content []byte) error {
 	dir := filepath.Dir(path)
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return fmt.Errorf("make key directory: %w", err)
+		return fmt.Errorf("create key directory: %w", err)
 	}
-	tmp, err := os.CreateTemp(dir, ".key-*") // mode 0600
+	tmp, err := os.CreateTemp(dir, ".key-*") // CreateTemp uses mode 0600.
 	if err != nil {
 		return fmt.Errorf("create key file: %w", err)
 	}
 	_, err = tmp.Write(content)
 	if err = errors.Join(err, tmp.Sync(), tmp.Close()); err == nil {
-		err = os.Link(tmp.Name(), path) // unlike a rename, a hard link fails when the name is taken
+		err = os.Link(tmp.Name(), path) // Unlike a rename, a hard link fails if the name is taken.
 	}
 	if errors.Is(err, fs.ErrExist) {
 		err = fmt.Errorf("%s: %w", path, ErrExists)
@@ -37,27 +39,19 @@ func createFile(path string, content []byte) error {
 	if err = errors.Join(err, os.Remove(tmp.Name())); err != nil {
 		return fmt.Errorf("write key file: %w", err)
 	}
-	return syncDir(dir)
-}
-
-func syncDir(dir string) error {
-	d, err := os.Open(dir)
-	if err != nil {
-		return fmt.Errorf("open key directory: %w", err)
-	}
-	if err := errors.Join(d.Sync(), d.Close()); err != nil {
+	if err := atomicfile.SyncDir(dir); err != nil {
 		return fmt.Errorf("sync key directory: %w", err)
 	}
 	return nil
 }
 
-// readFile reads a keystore and refuses one that other users of the machine can read, unless nobody can write it: that
-// is how containers mount secrets, and the password still protects it.
+// readFile reads a keystore. It rejects a file that other users can read, unless the file is read-only. Containers
+// mount secrets in that way, and the password still protects the key.
 func readFile(path string) ([]byte, error) {
 	return readText(path, func(m fs.FileMode) bool { return m&0o077 == 0 || m&0o333 == 0 })
 }
 
-// readSecretFile reads what no password protects.
+// readSecretFile reads an unencrypted secret. It rejects a file that other users can access.
 func readSecretFile(path string) ([]byte, error) {
 	return readText(path, func(m fs.FileMode) bool { return m&0o077 == 0 })
 }
@@ -79,7 +73,7 @@ func readPrivate(f *os.File, path string, allowed func(fs.FileMode) bool) ([]byt
 	case !info.Mode().IsRegular():
 		return nil, fmt.Errorf("%s is not a file", path)
 	case info.Size() > maxFile:
-		return nil, fmt.Errorf("%s has %d bytes: a keystore is smaller than %d", path, info.Size(), maxFile)
+		return nil, fmt.Errorf("%s has %d bytes, but a keystore is smaller than %d", path, info.Size(), maxFile)
 	case runtime.GOOS != "windows" && !allowed(info.Mode().Perm()):
 		return nil, fmt.Errorf("%s is readable by other users (mode %04o): run `chmod 600 %s`, or mount it with mode "+
 			"0400",

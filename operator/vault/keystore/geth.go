@@ -8,8 +8,8 @@ import (
 	geth "github.com/ethereum/go-ethereum/accounts/keystore"
 )
 
-// geth3 is the crypto field of geth's version 3, which eigensdk-go uses for BLS keys too. go-ethereum decrypts it, but
-// from fields that check has read: on others (a missing or misspelt parameter) it would panic.
+// geth3 is the crypto field of a geth version 3 keystore, which eigensdk-go also uses for BLS keys. It must pass check
+// before go-ethereum decrypts it, because go-ethereum panics on a missing or misspelled parameter.
 type geth3 struct {
 	Cipher       string       `json:"cipher"`
 	CipherText   string       `json:"ciphertext"`
@@ -29,7 +29,8 @@ func (g *geth3) check() error {
 	return g.KDFParams.check(g.KDF)
 }
 
-// decrypt opens what check accepted. Unlike EIP-2335, geth takes the password as it stands.
+// decrypt returns the secret of a keystore that has passed check. Unlike EIP-2335, geth does not normalize the
+// password.
 func (g *geth3) decrypt(password Password) ([]byte, error) { return password.open(g.unlock) }
 
 func (g *geth3) unlock(password string) ([]byte, error) {

@@ -38,7 +38,7 @@ func password(t testing.TB, text string) Password {
 	return p
 }
 
-func TestBLSKeyComesBack(t *testing.T) {
+func TestBLSKeystoreRoundTrip(t *testing.T) {
 	path, key, pw := filepath.Join(t.TempDir(), "keys", "bls.json"), testKey(t), password(t, "correct horse")
 	if err := CreateBLS(path, key, pw, Light); err != nil {
 		t.Fatal(err)
@@ -59,7 +59,7 @@ func TestBLSKeyComesBack(t *testing.T) {
 	}
 }
 
-func TestECDSAKeyComesBack(t *testing.T) {
+func TestECDSAKeystoreRoundTrip(t *testing.T) {
 	path, pw := filepath.Join(t.TempDir(), "eth.json"), password(t, "correct horse")
 	key, err := crypto.ToECDSA(bytes.Repeat([]byte{9}, 32))
 	if err != nil {
@@ -86,7 +86,7 @@ func TestECDSAKeyComesBack(t *testing.T) {
 	}
 }
 
-// The vectors of EIP-2335, with the parameters of the EIP: scrypt and PBKDF2, a password that needs NFKD.
+// These are the test vectors of EIP-2335. They cover scrypt, PBKDF2 and a password that needs NFKD.
 func TestEIP2335Vectors(t *testing.T) {
 	const secret = "000000000019d6689c085ae165831e934ff763ae46a2a6c172b3f1b60a8ce26f"
 	const salt = "d4e56740f876aef8c010b86a40d5f56745a118d0906a34e69aec8c0db1cb8fa3"
@@ -122,15 +122,14 @@ func TestEIP2335Vectors(t *testing.T) {
 	}
 }
 
-// A file that eigensdk-go's own code opens; we must find the same key, and refuse it when the point next to it is
-// another.
+// A file that eigensdk-go can open must yield the same key here. It must be rejected if its public key is different.
 func TestEigenKeystoreIsRead(t *testing.T) {
 	path, pw, key := filepath.Join(t.TempDir(), "eigen.json"), password(t, "correct horse"), testKey(t)
 	pair, err := eigen.NewKeyPairFromString("0x" + hex.EncodeToString(key.Bytes()))
 	if err != nil {
 		t.Fatal(err)
 	}
-	// SaveToFile does the same at the standard cost
+	// SaveToFile does the same, but at the standard cost.
 	sealed, err := geth.EncryptDataV3(key.Bytes(), []byte(pw.text), Light.n, Light.p)
 	if err != nil {
 		t.Fatal(err)
@@ -161,7 +160,7 @@ func TestEigenKeystoreIsRead(t *testing.T) {
 	}
 }
 
-func TestBadKeystoresGetASentence(t *testing.T) {
+func TestLoadBLSExplainsInvalidKeystores(t *testing.T) {
 	pw, key := password(t, "correct horse"), testKey(t)
 	good, err := encodeBLS(key, pw, Light)
 	if err != nil {
@@ -176,7 +175,7 @@ func TestBadKeystoresGetASentence(t *testing.T) {
 		"empty":              {nil, "not a JSON keystore"},
 		"garbage":            {[]byte("\x00\xff{"), "not a JSON keystore"},
 		"oversized":          {bytes.Repeat([]byte(" "), maxFile+1), "smaller than"},
-		"neither format":     {[]byte(`{}`), "neither EIP-2335"},
+		"neither format":     {[]byte(`{}`), "expected the EIP-2335"},
 		"validator keystore": {edit(public, strings.Repeat("ab", 48)), "beacon chain validator"},
 		"another public key": {edit(public, strings.Repeat("ab", publicBytes)), ErrWrongKey.Error()},
 		"memory bomb":        {edit(`"n": 256`, `"n": 1073741824`), "too much memory"},
@@ -202,7 +201,7 @@ func TestBadKeystoresGetASentence(t *testing.T) {
 	}
 }
 
-func TestEthereumKeystoreIsNoBLSKey(t *testing.T) {
+func TestLoadBLSRejectsEthereumKeystore(t *testing.T) {
 	path, pw := filepath.Join(t.TempDir(), "eth.json"), password(t, "correct horse")
 	key, err := crypto.ToECDSA(bytes.Repeat([]byte{9}, 32))
 	if err != nil {
@@ -219,8 +218,8 @@ func TestEthereumKeystoreIsNoBLSKey(t *testing.T) {
 	}
 }
 
-// Misspelt parameters fold into our fields but not into go-ethereum's map, where it would panic.
-func TestFoldedNamesDoNotPanic(t *testing.T) {
+// A parameter in the wrong case matches our struct fields, but not go-ethereum's map, where it would cause a panic.
+func TestLoadECDSAHandlesFieldNameCase(t *testing.T) {
 	path, pw := filepath.Join(t.TempDir(), "eth.json"), password(t, "correct horse")
 	key, err := crypto.ToECDSA(bytes.Repeat([]byte{9}, 32))
 	if err != nil {
@@ -238,7 +237,7 @@ func TestFoldedNamesDoNotPanic(t *testing.T) {
 	}
 }
 
-func TestNothingIsOverwritten(t *testing.T) {
+func TestCreateBLSNeverOverwrites(t *testing.T) {
 	path, pw := filepath.Join(t.TempDir(), "bls.json"), password(t, "correct horse")
 	var wg sync.WaitGroup
 	results := make([]error, 8)
@@ -259,7 +258,7 @@ func TestNothingIsOverwritten(t *testing.T) {
 	}
 }
 
-func TestReadableKeystoreIsRefused(t *testing.T) {
+func TestLoadBLSRejectsFileReadableByOthers(t *testing.T) {
 	path, pw := filepath.Join(t.TempDir(), "bls.json"), password(t, "correct horse")
 	if err := CreateBLS(path, testKey(t), pw, Light); err != nil {
 		t.Fatal(err)
@@ -275,7 +274,7 @@ func TestReadableKeystoreIsRefused(t *testing.T) {
 	}
 }
 
-func TestPasswords(t *testing.T) {
+func TestReadPasswordFileParsesFirstLine(t *testing.T) {
 	dir := t.TempDir()
 	for name, c := range map[string]struct{ content, want, fault string }{
 		"line":           {"correct horse\n", "correct horse", ""},
@@ -378,7 +377,7 @@ func FuzzDecodeKeystore(f *testing.F) {
 	})
 }
 
-// expensive keeps the fuzzer from spending its time in scrypt.
+// expensive reports whether a keystore has costly KDF parameters, so that the fuzzer can skip it.
 func expensive(content []byte) bool {
 	var a file2335
 	var b fileGeth
@@ -400,7 +399,7 @@ func read(t testing.TB, path string) []byte {
 	return b
 }
 
-func TestSecretFiles(t *testing.T) {
+func TestReadSecretParsesHexAndDecimal(t *testing.T) {
 	dir, key := t.TempDir(), testKey(t)
 	for name, c := range map[string]struct{ content, fault string }{
 		"hex":       {hex.EncodeToString(key.Bytes()) + "\n", ""},

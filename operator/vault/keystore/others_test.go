@@ -10,7 +10,7 @@ import (
 	"unicode/utf16"
 )
 
-// saved writes a file with a mode, whatever the umask says.
+// saved writes a file with exactly the given mode, regardless of the umask.
 func saved(t *testing.T, content []byte, mode os.FileMode) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "file")
@@ -20,7 +20,7 @@ func saved(t *testing.T, content []byte, mode os.FileMode) string {
 	return path
 }
 
-// wide is a text in UTF-16, as Notepad and PowerShell save it.
+// wide encodes text as UTF-16, as Notepad and PowerShell do.
 func wide(text string) (out []byte) {
 	for _, u := range utf16.Encode([]rune(byteOrderMark + text)) {
 		out = append(out, byte(u), byte(u>>8))
@@ -28,8 +28,8 @@ func wide(text string) (out []byte) {
 	return out
 }
 
-// TestKeystoresOfOtherToolsOpen: the same layout, with other names for the curve and other forms of the public key.
-func TestKeystoresOfOtherToolsOpen(t *testing.T) {
+// Other tools use the same layout, but name the curve and encode the public key differently.
+func TestLoadBLSOpensKeystoresOfOtherTools(t *testing.T) {
 	key, pw := testKey(t), password(t, "correct horse")
 	own, err := encodeBLS(key, pw, Light)
 	if err != nil {
@@ -73,8 +73,8 @@ func TestKeystoresOfOtherToolsOpen(t *testing.T) {
 	}
 }
 
-// TestFilesAsWindowsAndContainersKeepThem: marks, encodings and read-only mounts change nothing.
-func TestFilesAsWindowsAndContainersKeepThem(t *testing.T) {
+// Byte-order marks, UTF-16 and read-only mounts must not change the result.
+func TestKeystoreAcceptsWindowsAndContainerFiles(t *testing.T) {
 	key, pw := testKey(t), password(t, "correct horse")
 	own, err := encodeBLS(key, pw, Light)
 	if err != nil {
@@ -112,8 +112,8 @@ func TestFilesAsWindowsAndContainersKeepThem(t *testing.T) {
 	}
 }
 
-// TestAMarkInAnOldPasswordStillOpens: the first release took the byte-order mark of a password file into the password.
-func TestAMarkInAnOldPasswordStillOpens(t *testing.T) {
+// The first release treated the byte-order mark of a password file as part of the password.
+func TestLoadBLSAcceptsLegacyPasswordWithBOM(t *testing.T) {
 	old, err := encodeBLS(testKey(t), Password{text: byteOrderMark + "correct horse"}, Light)
 	if err != nil {
 		t.Fatal(err)
@@ -127,7 +127,7 @@ func TestAMarkInAnOldPasswordStillOpens(t *testing.T) {
 	}
 	for _, text := range []string{" correct horse", `"correct horse"`} {
 		if _, err := decodeBLS(old, password(t, text)); !errors.Is(err, ErrPassword) ||
-			!strings.Contains(err.Error(), "they count") {
+			!strings.Contains(err.Error(), "counts as part of it") {
 			t.Errorf("%q: %v", text, err)
 		}
 	}

@@ -13,8 +13,8 @@ import (
 	"github.com/espresso-avs/espresso/core/bls"
 )
 
-// ReadBLSSecret reads an unencrypted BLS secret from a private file: 32 bytes of hex, or the decimal number that
-// eigensdk-go and eigenlayer-cli print.
+// ReadBLSSecret reads an unencrypted BLS secret from a file that only its owner can access. The file holds 32 bytes in
+// hex, or the decimal number that eigensdk-go and eigenlayer-cli print.
 func ReadBLSSecret(path string) (*bls.SecretKey, error) {
 	secret, err := readSecret(path)
 	if err != nil {
@@ -22,12 +22,12 @@ func ReadBLSSecret(path string) (*bls.SecretKey, error) {
 	}
 	key, err := newKey(secret)
 	if err != nil {
-		return nil, fmt.Errorf("secret file %s: it is not a BN254 key", path)
+		return nil, fmt.Errorf("secret file %s: not a BN254 key", path)
 	}
 	return key, nil
 }
 
-// ReadECDSASecret reads an unencrypted Ethereum key from a private file: 32 bytes of hex.
+// ReadECDSASecret reads an unencrypted Ethereum key, as 32 bytes in hex, from a file that only its owner can access.
 func ReadECDSASecret(path string) (*ecdsa.PrivateKey, error) {
 	secret, err := readSecret(path)
 	if err != nil {
@@ -35,7 +35,7 @@ func ReadECDSASecret(path string) (*ecdsa.PrivateKey, error) {
 	}
 	key, err := crypto.ToECDSA(secret)
 	if err != nil {
-		return nil, fmt.Errorf("secret file %s: it is not an Ethereum key", path)
+		return nil, fmt.Errorf("secret file %s: not an Ethereum key", path)
 	}
 	return key, nil
 }
@@ -52,7 +52,7 @@ func readSecret(path string) ([]byte, error) {
 	return secret, nil
 }
 
-// parseSecret takes 64 hex digits, with 0x or without, or any other number of decimal digits.
+// parseSecret parses 64 hex digits with an optional 0x prefix. It parses any other input as a decimal number.
 func parseSecret(text string) ([]byte, error) {
 	bare := strings.TrimPrefix(strings.TrimPrefix(text, "0x"), "0X")
 	if isHex(bare, secretBytes) {

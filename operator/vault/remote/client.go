@@ -15,37 +15,39 @@ import (
 
 	"github.com/espresso-avs/espresso/core/bls"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/backoff"
 	"github.com/espresso-avs/espresso/operator/vault"
 )
 
 var (
-	// ErrBusy: another node has the signer's lease. Two nodes with one key are a mistake: find the other one.
+	// ErrBusy means that another node holds the signer's lease. Two nodes must not share a key, so find and stop the
+	// other one.
 	ErrBusy = errors.New("another node uses this signer")
-	// ErrFenced: another node wrote the record since this one did, so what this one remembers is old. Start it again.
-	ErrFenced = errors.New("another node used this signer in the meantime: this one must start again")
-	// ErrUnreachable: no answer within the patience.
-	ErrUnreachable = errors.New("the signer does not answer")
+	// ErrFenced means that another node has written the safety record since this node did. This node's state is
+	// outdated, so it must restart.
+	ErrFenced = errors.New("another node has used this signer in the meantime: restart this node")
+	// ErrUnreachable means that the signer did not respond within ClientConfig.Patience.
+	ErrUnreachable = errors.New("the signer is unreachable")
 )
 
-// ClientConfig is what a node must know of its signer.
+// ClientConfig configures a node's connection to its remote signer.
 type ClientConfig struct {
-	Address     string // host:port
+	Address     string // The signer's host:port.
 	Certificate tls.Certificate
-	Server      []byte        // the signer's certificate, DER
-	Domain      types.Domain  // what the signer must sign for
-	Timeout     time.Duration // of one exchange; 0: 5 s
-	Patience    time.Duration // how long a signer may be away before requests fail; 0: 15 s
+	Server      []byte        // The signer's certificate, in DER.
+	Domain      types.Domain  // The domain that the signer must sign for.
+	Timeout     time.Duration // The timeout of one request. The default is 5 s.
+	Patience    time.Duration // How long to retry an unreachable signer. The default is 15 s.
 	Log         zerolog.Logger
 }
 
-// firstPause and lastPause are between two tries to connect.
+// These constants bound the backoff between connection attempts.
 const (
-	firstPause = 5 * time.Millisecond
-	lastPause  = 250 * time.Millisecond
+	firstBackoff = 5 * time.Millisecond
+	maxBackoff   = 250 * time.Millisecond
 )
 
-// Client is a vault on the other side of a connection. A request that meets a broken connection is asked again on a new
-// one.
+// Client gives access to a vault in a remote signer. If the connection breaks, it reconnects and repeats the request.
 type Client struct {
 	cfg     ClientConfig
 	tls     *tls.Config
@@ -53,19 +55,19 @@ type Client struct {
 	closed  chan struct{}
 	once    sync.Once
 
-	exchange sync.Mutex // one request at a time; guards conn, base and pending
-	conn     net.Conn   // nil: connect first
-	base     types.Hash // of the record that the signer is known to have
-	pending  types.Hash // of the record that it may have
+	exchange sync.Mutex // Serializes requests, and guards conn, base and pending.
+	conn     net.Conn   // Nil while disconnected.
+	base     types.Hash // The hash of the last record that the signer has confirmed.
+	pending  types.Hash // The hash of the last record that was sent, which the signer may have stored.
 
-	mu         sync.Mutex // guards everything below
+	mu         sync.Mutex // Guards the fields below.
 	public     *bls.PublicKey
 	record     []byte
 	protection vault.Protection
 }
 
-// Dial connects and reads the record. It waits for a signer that is not there yet, or whose lease another node is
-// giving back, for the patience at most.
+// Dial connects to the signer and reads the safety record. It retries for up to cfg.Patience if the signer is
+// unreachable or another node still holds the lease.
 func Dial(ctx context.Context, cfg ClientConfig) (*Client, error) {
 	if cfg.Timeout == 0 {
 		cfg.Timeout = 5 * time.Second
@@ -75,13 +77,13 @@ func Dial(ctx context.Context, cfg ClientConfig) (*Client, error) {
 	}
 	c := &Client{cfg: cfg, tls: pinned(cfg.Certificate, cfg.Server), closed: make(chan struct{})}
 	if _, err := rand.Read(c.session[:]); err != nil {
-		return nil, fmt.Errorf("draw a session: %w", err)
+		return nil, fmt.Errorf("generate session ID: %w", err)
 	}
 	stop := context.AfterFunc(ctx, c.end)
 	defer stop()
 	c.exchange.Lock()
 	defer c.exchange.Unlock()
-	if err := c.connected(true, time.Now().Add(cfg.Patience)); err != nil {
+	if err := c.ensureConnected(true, time.Now().Add(cfg.Patience)); err != nil {
 		if ctx.Err() != nil {
 			err = ctx.Err()
 		}
@@ -90,107 +92,107 @@ func Dial(ctx context.Context, cfg ClientConfig) (*Client, error) {
 	return c, nil
 }
 
-// Public is the key that the signer holds.
+// Public returns the public key of the signer.
 func (c *Client) Public() *bls.PublicKey {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.public
 }
 
-// Separator is the domain that the signer signs for.
+// Separator returns the EIP-712 domain separator that the signer signs for.
 func (c *Client) Separator() types.Hash { return c.cfg.Domain.Separator() }
 
-// Record is a copy of the machine's record as it was persisted last.
+// Record returns a copy of the most recently persisted safety record.
 func (c *Client) Record() []byte {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return append([]byte(nil), c.record...)
 }
 
-// Protection is what the signer's vault knows. It follows every signature without asking: only this client may use the
-// signer.
+// Protection returns the signer's slashing protection state. The client tracks it locally, which is accurate because no
+// other client can use the signer at the same time.
 func (c *Client) Protection() vault.Protection {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.protection
 }
 
-// Observing reports that nothing slot-bound will be signed until Return.
+// Observing reports whether the signer has no record, and so rejects slot-bound statements until Return is called.
 func (c *Client) Observing() bool { return c.Protection().Observing() }
 
-// Persist is vault.Persist at the signer: the record lives there.
-func (c *Client) Persist(record []byte, about ...types.Statement) error {
+// Persist calls Vault.Persist on the signer, which stores the safety record.
+func (c *Client) Persist(record []byte, statements ...types.Statement) error {
 	if len(record) > vault.MaxRecord {
 		return fmt.Errorf("persist: record of %d bytes, limit %d", len(record), vault.MaxRecord)
 	}
-	if len(about) > maxAbout {
-		return fmt.Errorf("persist: %d statements, limit %d", len(about), maxAbout)
+	if len(statements) > maxStatements {
+		return fmt.Errorf("persist: %d statements, limit %d", len(statements), maxStatements)
 	}
 	c.exchange.Lock()
 	defer c.exchange.Unlock()
 	c.pending = types.Keccak(record)
-	_, err := c.ask(&request{kind: askPersist, record: record, about: about})
+	_, err := c.roundTrip(&request{kind: requestPersist, record: record, statements: statements})
 	var refused *vault.Refusal
 	switch {
 	case err == nil:
 		c.base = c.pending
-		err = c.trackState(append([]byte(nil), record...), about...)
+		err = c.trackState(append([]byte(nil), record...), statements...)
 	case errors.As(err, &refused):
-		c.pending = c.base // nothing was written
+		c.pending = c.base // Nothing was written.
 	}
 	if err != nil {
-		return fmt.Errorf("persist at the signer: %w", err)
+		return fmt.Errorf("persist on remote signer: %w", err)
 	}
 	return nil
 }
 
-// Sign is vault.Sign at the signer.
+// Sign calls Vault.Sign on the signer.
 func (c *Client) Sign(s types.Statement) (types.Signature, error) {
 	c.exchange.Lock()
 	defer c.exchange.Unlock()
-	p, err := c.ask(&request{kind: askSign, about: []types.Statement{s}})
+	p, err := c.roundTrip(&request{kind: requestSign, statements: []types.Statement{s}})
 	if err == nil && p.sig == nil {
-		err = errors.New("an answer without a signature")
+		err = errors.New("the response has no signature")
 	}
 	if err == nil {
 		err = c.trackState(nil, s)
 	}
 	if err != nil {
-		return types.Signature{}, fmt.Errorf("sign at the signer: %w", err)
+		return types.Signature{}, fmt.Errorf("sign on remote signer: %w", err)
 	}
 	return *p.sig, nil
 }
 
-// Return is vault.Return at the signer, which may refuse to take it from a node.
+// Return calls Vault.Return on the signer. The signer rejects the call unless ServerConfig.AllowReturn is set.
 func (c *Client) Return(highest types.Rank) error {
 	c.exchange.Lock()
 	defer c.exchange.Unlock()
-	if _, err := c.ask(&request{kind: askReturn, returning: highest}); err != nil {
-		return fmt.Errorf("return at the signer: %w", err)
+	if _, err := c.roundTrip(&request{kind: requestReturn, returning: highest}); err != nil {
+		return fmt.Errorf("start recovery on remote signer: %w", err)
 	}
-	c.drop() // the welcome of the next connection tells the new state
-	return c.connected(false, time.Now().Add(c.cfg.Patience))
+	c.disconnect() // Reconnect, because the welcome message carries the new state.
+	return c.ensureConnected(false, time.Now().Add(c.cfg.Patience))
 }
 
-// Close lets the lease go.
+// Close closes the connection, which releases the lease.
 func (c *Client) Close() error {
 	c.end()
 	c.exchange.Lock()
 	defer c.exchange.Unlock()
-	c.drop()
+	c.disconnect()
 	return nil
 }
 
 func (c *Client) end() { c.once.Do(func() { close(c.closed) }) }
 
-// trackState keeps the copy of the signer's state. A signer that signed what this copy refuses is not the one that this
-// client talked to before.
-func (c *Client) trackState(record []byte, about ...types.Statement) error {
+// trackState updates the local copy of the signer's state. It returns an error if the signer has signed something that
+// the copy rejects, because the signer then no longer has the history that it had before.
+func (c *Client) trackState(record []byte, statements ...types.Statement) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	next, err := c.protection.With(about...)
+	next, err := c.protection.With(statements...)
 	if err != nil {
-		return fmt.Errorf("the signer signed what it must not: %w", err)
+		return fmt.Errorf("the signer signed a statement that violates slashing protection: %w", err)
 	}
 	c.protection = next
 	if record != nil {
@@ -199,28 +201,29 @@ func (c *Client) trackState(record []byte, about ...types.Statement) error {
 	return nil
 }
 
-// ask carries a request out, on as many connections as it takes. The caller holds exchange.
-func (c *Client) ask(q *request) (*reply, error) {
+// roundTrip sends a request and returns the response, reconnecting as often as necessary. The caller must hold
+// exchange.
+func (c *Client) roundTrip(q *request) (*reply, error) {
 	body, err := encodeRequest(q)
 	if err != nil {
 		return nil, err
 	}
 	limit := time.Now().Add(c.cfg.Patience)
 	for {
-		if err := c.connected(false, limit); err != nil {
+		if err := c.ensureConnected(false, limit); err != nil {
 			return nil, err
 		}
-		p, err := c.try(body)
+		p, err := c.roundTripOnce(body)
 		if err == nil {
 			return p, p.err()
 		}
-		c.cfg.Log.Warn().Err(err).Msg("connection to the signer is lost")
-		c.drop()
+		c.cfg.Log.Warn().Err(err).Msg("lost connection to the remote signer")
+		c.disconnect()
 	}
 }
 
-// try is one exchange on the connection that there is.
-func (c *Client) try(body []byte) (*reply, error) {
+// roundTripOnce sends one request on the current connection, and reads the response.
+func (c *Client) roundTripOnce(body []byte) (*reply, error) {
 	if err := c.conn.SetDeadline(time.Now().Add(c.cfg.Timeout)); err != nil {
 		return nil, err
 	}
@@ -234,19 +237,21 @@ func (c *Client) try(body []byte) (*reply, error) {
 	return decodeReply(b)
 }
 
-func (c *Client) drop() {
+func (c *Client) disconnect() {
 	if c.conn != nil {
-		_ = c.conn.Close() // it is of no use any more
+		_ = c.conn.Close() // The connection is being discarded.
 		c.conn = nil
 	}
 }
 
-// final are the errors that patience cannot mend.
-var final = []error{ErrFenced, ErrPeer, ErrProtocol, vault.ErrOtherKey, vault.ErrBroken}
+// permanentErrors lists the errors that a retry cannot fix.
+var permanentErrors = []error{ErrFenced, ErrPeer, ErrProtocol, vault.ErrOtherKey, vault.ErrBroken}
 
-// connected makes sure that there is a connection. What patience cannot mend is told at once.
-func (c *Client) connected(fresh bool, limit time.Time) error {
-	for pause := firstPause; c.conn == nil; pause = min(2*pause, lastPause) {
+// ensureConnected connects to the signer if necessary, retrying until limit. It returns permanent errors immediately.
+func (c *Client) ensureConnected(fresh bool, limit time.Time) error {
+	retry := backoff.New(firstBackoff, maxBackoff)
+	for c.conn == nil {
+		pause := retry.Next()
 		select {
 		case <-c.closed:
 			return vault.ErrClosed
@@ -256,7 +261,7 @@ func (c *Client) connected(fresh bool, limit time.Time) error {
 		switch {
 		case err == nil:
 			return nil
-		case slices.ContainsFunc(final, func(f error) bool { return errors.Is(err, f) }):
+		case slices.ContainsFunc(permanentErrors, func(f error) bool { return errors.Is(err, f) }):
 			return err
 		case time.Now().Add(pause).After(limit):
 			if !errors.Is(err, ErrBusy) {
@@ -275,7 +280,7 @@ func (c *Client) connected(fresh bool, limit time.Time) error {
 	return nil
 }
 
-// connect dials, proves the certificates and says hello.
+// connect dials the signer, verifies its certificate and sends the hello request.
 func (c *Client) connect(fresh bool) error {
 	raw, err := net.DialTimeout("tcp", c.cfg.Address, c.cfg.Timeout)
 	if err != nil {
@@ -287,17 +292,17 @@ func (c *Client) connect(fresh bool) error {
 		err = c.acceptWelcome(p.welcome, fresh)
 	}
 	if err != nil {
-		c.drop()
+		c.disconnect()
 	}
 	return err
 }
 
 func (c *Client) hello(fresh bool) (*reply, error) {
-	body, err := encodeRequest(&request{kind: askHello, hello: hello{c.session, fresh, c.base, c.pending}})
+	body, err := encodeRequest(&request{kind: requestHello, hello: hello{c.session, fresh, c.base, c.pending}})
 	if err != nil {
 		return nil, err
 	}
-	p, err := c.try(body)
+	p, err := c.roundTripOnce(body)
 	if err != nil {
 		return nil, err
 	}
@@ -305,15 +310,15 @@ func (c *Client) hello(fresh bool) (*reply, error) {
 		return nil, err
 	}
 	if p.welcome == nil {
-		return nil, errors.New("an answer without a welcome")
+		return nil, errors.New("the response has no welcome message")
 	}
 	return p, nil
 }
 
-// acceptWelcome checks that it is the same key and domain as ever, and takes the state over.
+// acceptWelcome checks that the signer's key and domain have not changed, and adopts its state.
 func (c *Client) acceptWelcome(w *welcome, fresh bool) error {
 	if w.separator != c.Separator() {
-		return fmt.Errorf("%w: the signer signs for another chain or AVS", vault.ErrOtherKey)
+		return fmt.Errorf("%w: the signer is configured for a different chain or AVS", vault.ErrOtherKey)
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -325,7 +330,7 @@ func (c *Client) acceptWelcome(w *welcome, fresh bool) error {
 		c.public = key
 	}
 	if c.public.G1() != w.g1 {
-		return fmt.Errorf("%w: the signer has another key than before", vault.ErrOtherKey)
+		return fmt.Errorf("%w: the signer's key has changed", vault.ErrOtherKey)
 	}
 	c.protection = w.protection
 	if fresh {
@@ -336,19 +341,19 @@ func (c *Client) acceptWelcome(w *welcome, fresh bool) error {
 	return nil
 }
 
-// err turns a reply into the error that a local vault would give.
-func (p *reply) err() error {
-	switch p.status {
+// err converts a response into the error that a local vault would return.
+func (r *reply) err() error {
+	switch r.status {
 	case replyOK:
 		return nil
 	case replyRefused:
-		return &vault.Refusal{Reason: vault.Reason(p.reason), Detail: p.detail}
+		return &vault.Refusal{Reason: vault.Reason(r.reason), Detail: r.detail}
 	case replyBusy:
 		return ErrBusy
 	case replyFenced:
 		return ErrFenced
 	case replyBroken:
-		return fmt.Errorf("%w: the signer says %q", vault.ErrBroken, p.detail)
+		return fmt.Errorf("%w: the signer reported %q", vault.ErrBroken, r.detail)
 	}
-	return fmt.Errorf("the signer does not take the request: %q", p.detail)
+	return fmt.Errorf("the signer rejected the request: %q", r.detail)
 }

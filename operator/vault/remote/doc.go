@@ -1,16 +1,21 @@
-// Package remote puts the vault into a process, or a machine, of its own: `espresso signer run` holds the BLS key, its
-// record and the journal of what it signed, and the operator's node holds neither. The server is a vault behind a
-// socket: it gets the statement itself, never a digest, builds what is signed, and its journal refuses a second
-// statement for a slot, so that not even a node in foreign hands can make the key contradict itself.
+// Package remote runs the vault in a separate process or on a separate machine. `espresso signer run` holds the BLS key
+// and the slashing protection database, and the operator's node holds neither.
 //
-// Frames are a length and canonical bytes, over TLS 1.3 with both certificates pinned (tls.go). One node at a time has
-// the lease: its connection. A second one is refused while the first lives; and a node that comes back after another
-// one wrote the record is refused for good (ErrFenced), since what it remembers is old. Every request may be asked
-// again after a broken connection: the same statement gives the same signature.
+// The server receives the full statement, never just a digest. It computes the digest itself, and applies its own
+// slashing protection. If it signed digests, it could not tell which slot they belong to, and a compromised node could
+// request two conflicting votes.
 //
-// What it does not do: decide what is good to sign, or hide that the node may ask for silence. Whoever holds the
-// client's certificate can use the key for everything that does not contradict itself.
+// Each frame is a length followed by canonically encoded bytes. The transport is TLS 1.3, with both certificates
+// pinned. A request can safely be repeated after a broken connection, because the same statement yields the same
+// signature.
 //
-// Client may be used by many goroutines; exchanges are one after the other. Server.Serve owns its goroutines and ends
-// with its context.
+// Only one node at a time holds the lease, which lasts as long as its connection. A second node is rejected with
+// ErrBusy. A node that reconnects after another node has written the safety record is rejected with ErrFenced. Its
+// state is outdated, and it would otherwise overwrite the newer record with an older one.
+//
+// The signer does not check that a block is valid. Anyone who has the client's TLS key can obtain any signature that
+// slashing protection allows, and can stop the operator from voting.
+//
+// Client is safe for concurrent use, and sends one request at a time. Server.Serve owns its goroutines, and returns
+// when its context ends.
 package remote

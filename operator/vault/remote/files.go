@@ -9,36 +9,37 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Files is the part of a node's configuration that names its signer.
+// Files is the section of a node's configuration that describes its remote signer.
 type Files struct {
-	Address     string `yaml:"address"`     // host:port of `espresso signer run`
-	Certificate string `yaml:"certificate"` // the node's own: node.crt
-	Key         string `yaml:"key"`         // and its key: node.key
-	Signer      string `yaml:"signer"`      // the signer's certificate: signer.crt
+	Address     string `yaml:"address"`     // The host:port of `espresso signer run`.
+	Certificate string `yaml:"certificate"` // The node's certificate (node.crt).
+	Key         string `yaml:"key"`         // The node's TLS key (node.key).
+	Signer      string `yaml:"signer"`      // The signer's certificate (signer.crt).
 }
 
-// Set reports that a signer is named at all.
+// Set reports whether a remote signer is configured.
 func (f *Files) Set() bool { return *f != Files{} }
 
-// Validate lists every fault.
+// Validate returns all errors in the section.
 func (f *Files) Validate() []error {
-	var faults []error
+	var errs []error
 	if _, _, err := net.SplitHostPort(f.Address); err != nil {
-		faults = append(faults, errors.New("address: write host:port of the signer, for example 127.0.0.1:9480"))
+		errs = append(errs, errors.New("address: must be the signer's host:port, for example 127.0.0.1:9480"))
 	}
 	for _, need := range []struct{ value, text string }{
-		{f.Certificate, "certificate: name the node's own certificate, node.crt of `espresso signer certs`"},
-		{f.Key, "key: name the key of that certificate, node.key"},
-		{f.Signer, "signer: name the signer's certificate, signer.crt"},
+		{f.Certificate,
+			"certificate: set the path of the node's certificate, which `espresso signer certs` writes as node.crt"},
+		{f.Key, "key: set the path of the node's TLS key, node.key"},
+		{f.Signer, "signer: set the path of the signer's certificate, signer.crt"},
 	} {
 		if need.value == "" {
-			faults = append(faults, errors.New(need.text))
+			errs = append(errs, errors.New(need.text))
 		}
 	}
-	return faults
+	return errs
 }
 
-// Load reads the files.
+// Load reads the certificates and the key, and returns the client configuration.
 func (f *Files) Load(domain types.Domain, log zerolog.Logger) (ClientConfig, error) {
 	own, err := LoadPair(f.Certificate, f.Key)
 	if err != nil {

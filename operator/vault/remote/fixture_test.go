@@ -45,7 +45,7 @@ func newPair(t testing.TB, name string) (tls.Certificate, []byte) {
 	return pair, block.Bytes
 }
 
-// fixture is a signer's key, disk and certificates.
+// fixture holds a signer's key, directory and certificates.
 type fixture struct {
 	t                    testing.TB
 	key                  *bls.SecretKey
@@ -71,30 +71,30 @@ type testServer struct {
 	address string
 	server  *Server
 	vault   *vault.Vault
-	stop    func() error // ends it and waits; the vault is closed
+	stop    func() error // Stops the server, waits for it and closes the vault.
 }
 
-func (w *fixture) start(address string) *testServer {
-	w.t.Helper()
+func (f *fixture) start(address string) *testServer {
+	f.t.Helper()
 	var v *vault.Vault
 	var err error
-	if w.observe {
-		v, err = vault.Observe(w.dir, w.key, domain)
+	if f.observe {
+		v, err = vault.Observe(f.dir, f.key, domain)
 	} else {
-		v, err = vault.Open(w.dir, w.key, domain)
+		v, err = vault.Open(f.dir, f.key, domain)
 	}
 	if err != nil {
-		w.t.Fatal(err)
+		f.t.Fatal(err)
 	}
-	s, err := NewServer(ServerConfig{Authority: v, Certificate: w.signer, Client: w.nodeDER, AllowReturn: w.allowReturn,
+	s, err := NewServer(ServerConfig{Authority: v, Certificate: f.signer, Client: f.nodeDER, AllowReturn: f.allowReturn,
 		Log: zerolog.Nop()})
 	if err != nil {
-		w.t.Fatal(err)
+		f.t.Fatal(err)
 	}
-	ctx, cancel := context.WithCancel(w.t.Context())
+	ctx, cancel := context.WithCancel(f.t.Context())
 	l, err := Listen(ctx, address)
 	if err != nil {
-		w.t.Fatal(err)
+		f.t.Fatal(err)
 	}
 	done := make(chan error, 1)
 	go func() { done <- s.Serve(ctx, l) }()
@@ -112,26 +112,26 @@ func (w *fixture) start(address string) *testServer {
 		}
 		return err
 	}
-	w.t.Cleanup(func() { _ = r.stop() })
+	f.t.Cleanup(func() { _ = r.stop() })
 	return r
 }
 
-func (w *fixture) config(address string) ClientConfig {
-	return ClientConfig{Address: address, Certificate: w.node, Server: w.signerDER, Domain: domain,
+func (f *fixture) config(address string) ClientConfig {
+	return ClientConfig{Address: address, Certificate: f.node, Server: f.signerDER, Domain: domain,
 		Patience: 30 * time.Second, Log: zerolog.Nop()}
 }
 
-func (w *fixture) dial(address string) *Client {
-	w.t.Helper()
-	c, err := Dial(w.t.Context(), w.config(address))
+func (f *fixture) dial(address string) *Client {
+	f.t.Helper()
+	c, err := Dial(f.t.Context(), f.config(address))
 	if err != nil {
-		w.t.Fatal(err)
+		f.t.Fatal(err)
 	}
-	w.t.Cleanup(func() { _ = c.Close() })
+	f.t.Cleanup(func() { _ = c.Close() })
 	return c
 }
 
-// cuttingProxy forwards connections and cuts one of them after so many bytes in one direction.
+// cuttingProxy forwards connections, and closes one of them after a given number of bytes in one direction.
 type cuttingProxy struct {
 	net.Listener
 	to    string
@@ -139,8 +139,8 @@ type cuttingProxy struct {
 }
 
 type cutPoint struct {
-	bytes  int
-	answer bool // of the signer's bytes; else of the node's
+	bytes    int
+	response bool // If set, count the signer's bytes instead of the node's.
 }
 
 func newCuttingProxy(t testing.TB, to string) *cuttingProxy {
@@ -163,15 +163,15 @@ func newCuttingProxy(t testing.TB, to string) *cuttingProxy {
 	return s
 }
 
-func (s *cuttingProxy) forward(a net.Conn) {
-	b, err := net.Dial("tcp", s.to)
+func (p *cuttingProxy) forward(a net.Conn) {
+	b, err := net.Dial("tcp", p.to)
 	if err != nil {
 		_ = a.Close()
 		return
 	}
 	c := cutPoint{bytes: -1}
 	select {
-	case c = <-s.after:
+	case c = <-p.after:
 	default:
 	}
 	end := func() { _, _ = a.Close(), b.Close() }
@@ -193,7 +193,7 @@ func (s *cuttingProxy) forward(a net.Conn) {
 		}
 	}
 	up, down := c.bytes, -1
-	if c.answer {
+	if c.response {
 		up, down = -1, c.bytes
 	}
 	go pipe(b, a, up)

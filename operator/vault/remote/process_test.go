@@ -21,8 +21,8 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault"
 )
 
-// The test binary is also the processes that the tests kill: REMOTE_TEST_ROLE says which, its arguments follow in
-// REMOTE_TEST_ARGS.
+// TestMain also runs the child processes that the tests kill. REMOTE_TEST_ROLE selects the role, and REMOTE_TEST_ARGS
+// holds its arguments.
 func TestMain(m *testing.M) {
 	args := strings.Split(os.Getenv("REMOTE_TEST_ARGS"), "\n")
 	var err error
@@ -40,7 +40,7 @@ func TestMain(m *testing.M) {
 
 func processKey() (*bls.SecretKey, error) { return bls.SecretKeyFromBytes(append(make([]byte, 31), 7)) }
 
-// signerProcess signs until it is killed; its files are in dir.
+// signerProcess runs a signer with the files in dir until it is killed.
 func signerProcess(dir, address string) error {
 	key, err := processKey()
 	if err != nil {
@@ -70,7 +70,7 @@ func signerProcess(dir, address string) error {
 	return s.Serve(context.Background(), l)
 }
 
-// nodeProcess votes for its own choice of blocks in every view that it may, and tells each signature.
+// nodeProcess votes for the given block in every view that it can, and prints each signature.
 func nodeProcess(dir, address string, block byte) error {
 	c, err := dialFiles(context.Background(), dir, address)
 	if err != nil {
@@ -119,7 +119,7 @@ func files(t *testing.T) (dir, address string) {
 	if err := vault.Init(filepath.Join(dir, "vault"), newKey(t), domain); err != nil {
 		t.Fatal(err)
 	}
-	address, err := p2p.Loopback() // the signer listens there again and again
+	address, err := p2p.Loopback() // The signer reuses this address after each restart.
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -131,7 +131,7 @@ type process struct {
 	out *bufio.Scanner
 }
 
-// spawn starts this test binary in a role; it is killed at the end of the test.
+// spawn starts this test binary in the given role. The process is killed when the test ends.
 func spawn(t *testing.T, role string, args ...string) *process {
 	t.Helper()
 	p, err := launch(role, args...)
@@ -154,10 +154,10 @@ func launch(role string, args ...string) (*process, error) {
 	return p, p.Start()
 }
 
-// kill is SIGKILL, and reaps.
+// kill sends SIGKILL to the process and waits for it.
 func (p *process) kill() {
 	if p.Process == nil {
-		return // it never started
+		return // The process never started.
 	}
 	_ = p.Process.Kill()
 	_ = p.Wait()
@@ -171,9 +171,8 @@ func (p *process) line(t *testing.T) string {
 	return p.out.Text()
 }
 
-// TestSignerIsKilledAgainAndAgain: SIGKILL of the signer under a node that goes on signing. Nothing is lost, nothing is
-// signed twice.
-func TestSignerIsKilledAgainAndAgain(t *testing.T) {
+// The signer gets SIGKILL while a node keeps signing. No state may be lost, and no slot may be signed twice.
+func TestSignerSurvivesRepeatedKills(t *testing.T) {
 	dir, address := files(t)
 	signer := spawn(t, "signer", dir, address)
 	signer.line(t)
@@ -185,7 +184,7 @@ func TestSignerIsKilledAgainAndAgain(t *testing.T) {
 	signed := map[types.View]types.Signature{}
 	for life := range 6 {
 		next := make(chan *process, 1)
-		go func() { // races with the votes below
+		go func() { // This deliberately races with the votes below.
 			signer.kill()
 			p, err := launch("signer", dir, address)
 			if err != nil {
@@ -216,8 +215,8 @@ func TestSignerIsKilledAgainAndAgain(t *testing.T) {
 	}
 }
 
-// TestNodeIsKilledAgainAndAgain: every life of the node wants other blocks; in no view are two of them signed.
-func TestNodeIsKilledAgainAndAgain(t *testing.T) {
+// The node votes for different blocks after each restart. No view may get two different votes.
+func TestSignerProtectsRepeatedlyKilledNode(t *testing.T) {
 	dir, address := files(t)
 	spawn(t, "signer", dir, address).line(t)
 	blocks := map[string]string{}
@@ -237,8 +236,7 @@ func TestNodeIsKilledAgainAndAgain(t *testing.T) {
 	}
 }
 
-// TestOneSignerAtATime: a second process on the same directory does not get the vault.
-func TestOneSignerAtATime(t *testing.T) {
+func TestSignerLocksItsDirectory(t *testing.T) {
 	dir, address := files(t)
 	spawn(t, "signer", dir, address).line(t)
 	if v, err := vault.Open(filepath.Join(dir, "vault"), newKey(t), domain); err == nil {
@@ -247,7 +245,7 @@ func TestOneSignerAtATime(t *testing.T) {
 	}
 }
 
-func TestCertificateFiles(t *testing.T) {
+func TestLoadValidatesCertificateFiles(t *testing.T) {
 	dir, _ := files(t)
 	at := func(name string) string { return filepath.Join(dir, name) }
 	if _, err := LoadPair(at("node.crt"), at("signer.key")); err == nil {

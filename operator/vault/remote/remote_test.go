@@ -15,7 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault"
 )
 
-// authority is what a node needs; a vault and a client of a signer are both one.
+// authority is the interface that a node needs. Both a vault and a Client implement it.
 type authority interface {
 	Authority
 	Observing() bool
@@ -39,7 +39,7 @@ func everyKind() []types.Statement {
 			NextTable: types.Hash{6}, L1: types.L1Ref{Number: 7, Hash: types.Hash{8}}}}
 }
 
-func TestNodeWithoutAKeySignsEveryKind(t *testing.T) {
+func TestClientSignsEveryStatementType(t *testing.T) {
 	w := newFixture(t)
 	r := w.start("127.0.0.1:0")
 	c := w.dial(r.address)
@@ -70,7 +70,7 @@ func TestNodeWithoutAKeySignsEveryKind(t *testing.T) {
 	}
 }
 
-func TestSignerRefusesWhateverTheNodeSays(t *testing.T) {
+func TestSignerEnforcesSlashingProtection(t *testing.T) {
 	w := newFixture(t)
 	r := w.start("127.0.0.1:0")
 	c := w.dial(r.address)
@@ -99,11 +99,11 @@ func TestSignerRefusesWhateverTheNodeSays(t *testing.T) {
 	}
 }
 
-func TestRecordLivesAtTheSigner(t *testing.T) {
+func TestSignerStoresSafetyRecord(t *testing.T) {
 	w := newFixture(t)
 	r := w.start("127.0.0.1:0")
 	first := w.dial(r.address)
-	record := bytes.Repeat([]byte{9}, 200<<10) // more than one TLS record, and the vault's file grows
+	record := bytes.Repeat([]byte{9}, 200<<10) // This spans several TLS records, and makes the vault's file grow.
 	if err := first.Persist(record, vote(1, 1)); err != nil {
 		t.Fatal(err)
 	}
@@ -125,7 +125,7 @@ func TestRecordLivesAtTheSigner(t *testing.T) {
 	}
 }
 
-func TestOneNodeAtATime(t *testing.T) {
+func TestSignerServesOneNodeAtATime(t *testing.T) {
 	w := newFixture(t)
 	r := w.start("127.0.0.1:0")
 	first := w.dial(r.address)
@@ -140,17 +140,17 @@ func TestOneNodeAtATime(t *testing.T) {
 	if err := first.Close(); err != nil {
 		t.Fatal(err)
 	}
-	w.dial(r.address) // waits until the lease is back
+	w.dial(r.address) // Waits until the lease is free.
 }
 
-func TestNodeThatMissedAnotherOneIsFenced(t *testing.T) {
+func TestSignerFencesOutdatedNode(t *testing.T) {
 	w := newFixture(t)
 	r := w.start("127.0.0.1:0")
 	paused := w.dial(r.address)
 	if err := paused.Persist([]byte("old"), vote(1, 1)); err != nil {
 		t.Fatal(err)
 	}
-	if err := r.stop(); err != nil { // the paused node does not notice
+	if err := r.stop(); err != nil { // The paused node does not notice the restart.
 		t.Fatal(err)
 	}
 	r = w.start(r.address)
@@ -177,20 +177,20 @@ func TestNodeThatMissedAnotherOneIsFenced(t *testing.T) {
 	}
 }
 
-// TestAConnectionCutAnywhere cuts request and answer at many bytes: everything is signed once, the record is the last
-// one, and the signer never sees two.
-func TestAConnectionCutAnywhere(t *testing.T) {
+// The connection breaks at many offsets of the request and the response. Every statement must still be signed, and the
+// signer must end up with the latest record.
+func TestClientRetriesAfterBrokenConnection(t *testing.T) {
 	w := newFixture(t)
 	r := w.start("127.0.0.1:0")
 	s := newCuttingProxy(t, r.address)
 	c := w.dial(s.Addr().String())
 	view := types.View(0)
-	for n := 0; n < 2600; n += 23 { // the handshake, the welcome, the first answer and a part of the second
-		for _, answer := range []bool{false, true} {
+	for n := 0; n < 2600; n += 23 { // Covers the handshake, the welcome, the first response and part of the second.
+		for _, response := range []bool{false, true} {
 			view++
 			c.exchange.Lock()
-			s.after <- cutPoint{n, answer}
-			c.drop() // the next request needs a new connection, which will be cut
+			s.after <- cutPoint{n, response}
+			c.disconnect() // The next request needs a new connection, which the proxy breaks.
 			c.exchange.Unlock()
 			record := []byte{byte(view), byte(view >> 8)}
 			if err := c.Persist(record, vote(view, 1)); err != nil {
@@ -213,9 +213,8 @@ func TestAConnectionCutAnywhere(t *testing.T) {
 	}
 }
 
-// TestALeftBehindRequestIsDropped: a request of a connection that its own node has replaced must not bring back an
-// older record.
-func TestALeftBehindRequestIsDropped(t *testing.T) {
+// A delayed request on a replaced connection must not restore an older record.
+func TestSignerDropsRequestFromReplacedConnection(t *testing.T) {
 	w := newFixture(t)
 	r := w.start("127.0.0.1:0")
 	c := w.dial(r.address)
@@ -223,12 +222,12 @@ func TestALeftBehindRequestIsDropped(t *testing.T) {
 	old := r.server.holder
 	r.server.mu.Unlock()
 	c.exchange.Lock()
-	c.conn = nil // forgets the connection, which stays open
+	c.conn = nil // Forget the connection without closing it.
 	c.exchange.Unlock()
 	if err := c.Persist([]byte("new"), vote(1, 1)); err != nil {
 		t.Fatal(err)
 	}
-	late, err := encodeRequest(&request{kind: askPersist, record: []byte("old")})
+	late, err := encodeRequest(&request{kind: requestPersist, record: []byte("old")})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -240,7 +239,7 @@ func TestALeftBehindRequestIsDropped(t *testing.T) {
 	}
 }
 
-func TestStrangersAreRefused(t *testing.T) {
+func TestSignerRejectsUnknownCertificates(t *testing.T) {
 	w := newFixture(t)
 	r := w.start("127.0.0.1:0")
 	stranger, strangerDER := newPair(t, "stranger")
@@ -268,7 +267,8 @@ func TestStrangersAreRefused(t *testing.T) {
 	}
 	bare := pinned(w.node, w.signerDER)
 	bare.Certificates = nil
-	if conn, err := tls.Dial("tcp", r.address, bare); err == nil { // TLS 1.3 tells a client late
+	// In TLS 1.3, the client only sees the rejection later.
+	if conn, err := tls.Dial("tcp", r.address, bare); err == nil {
 		if _, err := conn.Read(make([]byte, 1)); err == nil {
 			t.Error("no certificate was taken")
 		}
@@ -291,7 +291,7 @@ func TestStrangersAreRefused(t *testing.T) {
 	}
 }
 
-func TestComebackNeedsTheSignersLeave(t *testing.T) {
+func TestSignerRequiresAllowReturnForRecovery(t *testing.T) {
 	w := newFixture(t)
 	w.dir, w.observe = t.TempDir(), true
 	r := w.start("127.0.0.1:0")
@@ -332,8 +332,8 @@ func TestComebackNeedsTheSignersLeave(t *testing.T) {
 	}
 }
 
-// TestBrokenVaultEndsTheSigner: the process must end and read its disk again.
-func TestBrokenVaultEndsTheSigner(t *testing.T) {
+// The process must exit, so that it reads the state from disk again.
+func TestServeStopsWhenVaultFails(t *testing.T) {
 	w := newFixture(t)
 	r := w.start("127.0.0.1:0")
 	cfg := w.config(r.address)
@@ -354,7 +354,7 @@ func TestBrokenVaultEndsTheSigner(t *testing.T) {
 	}
 }
 
-// BenchmarkSign is a signature over loopback and TLS that needs no write: a PeerAuth.
+// BenchmarkSign measures a PeerAuth signature over loopback TLS, which needs no disk write.
 func BenchmarkSign(b *testing.B) {
 	w := newFixture(b)
 	c := w.dial(w.start("127.0.0.1:0").address)
@@ -371,7 +371,7 @@ func BenchmarkSign(b *testing.B) {
 	b.ReportMetric(float64(took[len(took)*99/100].Microseconds()), "p99-us")
 }
 
-// BenchmarkSignInProcess is the same without the wire.
+// BenchmarkSignInProcess measures the same signature without the network.
 func BenchmarkSignInProcess(b *testing.B) {
 	w := newFixture(b)
 	v, err := vault.Open(w.dir, w.key, domain)
@@ -386,8 +386,8 @@ func BenchmarkSignInProcess(b *testing.B) {
 	}
 }
 
-// BenchmarkVote is one vote over loopback: record of 2 kB, fdatasync, signature. operator/vault has the same without
-// the wire.
+// BenchmarkVote measures one vote over loopback, with a 2 kB record, an fdatasync and a signature. Package vault has
+// the same benchmark without the network.
 func BenchmarkVote(b *testing.B) {
 	w := newFixture(b)
 	c := w.dial(w.start("127.0.0.1:0").address)

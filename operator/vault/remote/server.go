@@ -18,56 +18,57 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault"
 )
 
-// Authority signs; *vault.Vault is one.
+// Authority is the signing backend of a Server. It is implemented by *vault.Vault.
 type Authority interface {
 	Public() *bls.PublicKey
 	Separator() types.Hash
-	Persist(record []byte, about ...types.Statement) error
+	Persist(record []byte, statements ...types.Statement) error
 	Sign(types.Statement) (types.Signature, error)
 	Record() []byte
 	Protection() vault.Protection
 	Return(highest types.Rank) error
 }
 
-// ServerConfig is what a signer is made of.
+// ServerConfig configures a remote signer.
 type ServerConfig struct {
 	Authority   Authority
-	Certificate tls.Certificate // own
-	Client      []byte          // the node's certificate, DER
-	// the node may end the silence after a lost record (section 7); the signer cannot check the rank that it names
+	Certificate tls.Certificate // The signer's certificate and key.
+	Client      []byte          // The node's certificate, in DER.
+	// AllowReturn lets the node start recovery from a lost record (docs/protocol.md, section 7). It is optional because
+	// the signer cannot verify the rank that the node reports, and a rank that is too low would allow double signing.
 	AllowReturn bool
-	Timeout     time.Duration // of a handshake, and of a frame once it has begun; 0: 5 s
+	Timeout     time.Duration // The timeout of a handshake, and of a frame after its first byte. The default is 5 s.
 	Log         zerolog.Logger
 }
 
-// handshakes bounds the connections that have not proven a certificate yet.
-const handshakes = 16
+// maxHandshakes is the maximum number of concurrent connections that have not authenticated yet.
+const maxHandshakes = 16
 
-// Server answers one node.
+// Server is a remote signer that serves one node at a time.
 type Server struct {
 	cfg ServerConfig
 	tls *tls.Config
 
-	mu     sync.Mutex // guards everything below, and is held while a request is carried out
-	holder *lease     // nil: nobody
+	mu     sync.Mutex // Guards the fields below, and is held while a request is executed.
+	holder *lease     // The current lease, or nil if no node is connected.
 	status Status
 }
 
-// lease is a node's connection; it ends with it.
+// lease is a node's exclusive right to use the signer. It ends when the connection closes.
 type lease struct {
 	session types.Hash
 	conn    net.Conn
 }
 
-// Status is what a health line tells.
+// Status is the state of a signer, as shown by its health check.
 type Status struct {
 	Connected bool
-	Signed    uint64 // since the start
+	Signed    uint64 // The number of signatures since the server started.
 	Refused   uint64
 	State     vault.Protection
 }
 
-// NewServer checks the configuration; Serve listens.
+// NewServer validates the configuration and returns a server. Call Serve to accept connections.
 func NewServer(cfg ServerConfig) (*Server, error) {
 	if cfg.Authority == nil || len(cfg.Client) == 0 || len(cfg.Certificate.Certificate) == 0 {
 		return nil, errors.New("a signer needs a vault, its own certificate and the node's")
@@ -78,18 +79,18 @@ func NewServer(cfg ServerConfig) (*Server, error) {
 	return &Server{cfg: cfg, tls: pinned(cfg.Certificate, cfg.Client)}, nil
 }
 
-// goneAfter is when a node whose machine is gone loses its lease: keep-alive's idle time and its probes.
+// These are the TCP keep-alive settings. An unreachable node loses its lease after deadPeerTimeout.
 const (
-	aliveIdle  = 5 * time.Second
-	aliveProbe = 2 * time.Second
-	aliveCount = 3
-	goneAfter  = aliveIdle + aliveCount*aliveProbe
+	aliveIdle       = 5 * time.Second
+	aliveProbe      = 2 * time.Second
+	aliveCount      = 3
+	deadPeerTimeout = aliveIdle + aliveCount*aliveProbe
 )
 
-// Listen opens a TCP port that notices a node whose machine is gone.
+// Listen opens a TCP listener whose connections detect an unreachable node.
 func Listen(ctx context.Context, address string) (net.Listener, error) {
 	lc := net.ListenConfig{KeepAliveConfig: net.KeepAliveConfig{Enable: true, Idle: aliveIdle, Interval: aliveProbe,
-		Count: aliveCount}, Control: giveUp}
+		Count: aliveCount}, Control: setUserTimeout}
 	l, err := lc.Listen(ctx, "tcp", address)
 	if err != nil {
 		return nil, fmt.Errorf("listen on %s: %w", address, err)
@@ -97,7 +98,7 @@ func Listen(ctx context.Context, address string) (net.Listener, error) {
 	return l, nil
 }
 
-// Status is a snapshot.
+// Status returns the signer's current status.
 func (s *Server) Status() Status {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -106,13 +107,13 @@ func (s *Server) Status() Status {
 	return out
 }
 
-// Serve answers until ctx ends (nil), or until the vault is broken (its error): then the process must end and start
-// again, which reads the disk anew.
+// Serve handles connections until ctx ends, and then returns nil. It returns an error if the vault fails. The process
+// must then restart, so that it reads the state from disk again.
 func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 	group, ctx := errgroup.WithContext(ctx)
-	stop := context.AfterFunc(ctx, func() { _ = l.Close() }) // Accept then returns
+	stop := context.AfterFunc(ctx, func() { _ = l.Close() }) // This unblocks Accept.
 	defer stop()
-	slots := make(chan struct{}, handshakes)
+	slots := make(chan struct{}, maxHandshakes)
 	group.Go(func() error {
 		for {
 			conn, err := l.Accept()
@@ -126,38 +127,39 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 			case slots <- struct{}{}:
 				group.Go(func() error { return s.connection(ctx, conn, func() { <-slots }) })
 			default:
-				_ = conn.Close() // a flood of strangers
+				_ = conn.Close() // There are too many unauthenticated connections.
 			}
 		}
 	})
 	return group.Wait()
 }
 
-// connection serves one peer; proven gives its place among the strangers back. Only a broken vault is an error.
-func (s *Server) connection(ctx context.Context, raw net.Conn, proven func()) error {
+// connection serves one connection, and calls handshakeDone when it no longer counts toward maxHandshakes. It only
+// returns an error if the vault has failed.
+func (s *Server) connection(ctx context.Context, raw net.Conn, handshakeDone func()) error {
 	conn := tls.Server(raw, s.tls)
 	defer func() { _ = conn.Close() }()
 	stop := context.AfterFunc(ctx, func() { _ = raw.Close() })
 	defer stop()
 	l, err := s.admit(ctx, conn)
-	proven()
+	handshakeDone()
 	if err != nil {
-		s.cfg.Log.Warn().Err(err).Stringer("peer", raw.RemoteAddr()).Msg("connection refused")
+		s.cfg.Log.Warn().Err(err).Stringer("peer", raw.RemoteAddr()).Msg("connection rejected")
 		return nil
 	}
 	defer s.release(l)
 	s.cfg.Log.Info().Stringer("peer", raw.RemoteAddr()).Msg("node connected")
-	err = s.answers(l)
+	err = s.serveRequests(l)
 	switch {
 	case errors.Is(err, vault.ErrBroken):
 		return err
 	case ctx.Err() == nil:
-		s.cfg.Log.Info().AnErr("reason", err).Stringer("peer", raw.RemoteAddr()).Msg("node left")
+		s.cfg.Log.Info().AnErr("reason", err).Stringer("peer", raw.RemoteAddr()).Msg("node disconnected")
 	}
 	return nil
 }
 
-// admit proves the certificates and takes the lease.
+// admit performs the TLS handshake, reads the hello request and grants the lease.
 func (s *Server) admit(ctx context.Context, conn *tls.Conn) (*lease, error) {
 	if err := conn.SetDeadline(time.Now().Add(s.cfg.Timeout)); err != nil {
 		return nil, err
@@ -170,25 +172,26 @@ func (s *Server) admit(ctx context.Context, conn *tls.Conn) (*lease, error) {
 		return nil, fmt.Errorf("read hello: %w", err)
 	}
 	q, err := decodeRequest(b)
-	if err == nil && q.kind != askHello {
+	if err == nil && q.kind != requestHello {
 		err = fmt.Errorf("request %d before hello", q.kind)
 	}
 	if err != nil {
 		return nil, errors.Join(err, s.send(conn, &reply{status: replyBad, detail: err.Error()}))
 	}
 	l := &lease{q.hello.session, conn}
-	answer := s.grantLease(l, &q.hello)
-	if err := s.send(conn, answer); err != nil {
+	response := s.grantLease(l, &q.hello)
+	if err := s.send(conn, response); err != nil {
 		s.release(l)
 		return nil, err
 	}
-	if answer.status != replyOK {
-		return nil, errors.New(answer.detail)
+	if response.status != replyOK {
+		return nil, errors.New(response.detail)
 	}
 	return l, nil
 }
 
-// grantLease gives the lease away, unless another node has it, or has written the record since.
+// grantLease makes l the current lease. It rejects the request if another node holds the lease, or has written the
+// safety record since this node last did.
 func (s *Server) grantLease(l *lease, h *hello) *reply {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -200,7 +203,7 @@ func (s *Server) grantLease(l *lease, h *hello) *reply {
 	if now := types.Keccak(record); !h.fresh && now != h.base && now != h.pending {
 		return &reply{status: replyFenced, detail: "another node wrote the record"}
 	}
-	if s.holder != nil { // the same node, whose old connection is not known to be dead yet
+	if s.holder != nil { // The same node has reconnected before its old connection timed out.
 		_ = s.holder.conn.Close()
 	}
 	s.holder = l
@@ -219,8 +222,8 @@ func (s *Server) release(l *lease) {
 	}
 }
 
-// answers serves requests until the connection ends. Between requests it waits as long as the node likes.
-func (s *Server) answers(l *lease) error {
+// serveRequests handles requests until the connection ends. There is no timeout between requests.
+func (s *Server) serveRequests(l *lease) error {
 	for {
 		if err := l.conn.SetDeadline(time.Time{}); err != nil {
 			return err
@@ -236,14 +239,14 @@ func (s *Server) answers(l *lease) error {
 		if err != nil {
 			return err
 		}
-		answer, broken := s.execute(l, b)
-		if err := errors.Join(broken, s.send(l.conn, answer)); err != nil || answer.status == replyBad {
+		response, broken := s.execute(l, b)
+		if err := errors.Join(broken, s.send(l.conn, response)); err != nil || response.status == replyBad {
 			return err
 		}
 	}
 }
 
-// prefix reads one byte.
+// prefix is a reader that yields one byte.
 type prefix struct {
 	b    byte
 	full bool
@@ -257,8 +260,8 @@ func (p *prefix) Read(b []byte) (int, error) {
 	return 1, nil
 }
 
-// execute does one request of the lease's holder: a request that a connection left behind when its node came back on
-// another one is dropped, since it would bring back an older record.
+// execute handles one request. It drops a delayed request from a connection that has since been replaced, because that
+// request could overwrite the safety record with an older one.
 func (s *Server) execute(l *lease, b []byte) (*reply, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -269,47 +272,49 @@ func (s *Server) execute(l *lease, b []byte) (*reply, error) {
 	if err != nil {
 		return &reply{status: replyBad, detail: err.Error()}, nil
 	}
-	answer := &reply{}
+	response := &reply{}
 	switch q.kind {
-	case askPersist:
-		err = s.cfg.Authority.Persist(q.record, q.about...)
-	case askSign:
+	case requestPersist:
+		err = s.cfg.Authority.Persist(q.record, q.statements...)
+	case requestSign:
 		var sig types.Signature
-		if sig, err = s.cfg.Authority.Sign(q.about[0]); err == nil {
-			answer.sig = &sig
+		if sig, err = s.cfg.Authority.Sign(q.statements[0]); err == nil {
+			response.sig = &sig
 			s.status.Signed++
 		}
-	case askReturn:
+	case requestReturn:
 		err = s.returnAbove(q.returning)
 	default:
-		return &reply{status: replyBad, detail: "a second hello"}, nil
+		return &reply{status: replyBad, detail: "duplicate hello request"}, nil
 	}
 	if err != nil {
 		return s.refusal(err)
 	}
-	return answer, nil
+	return response, nil
 }
 
 func (s *Server) returnAbove(highest types.Rank) error {
 	if !s.cfg.AllowReturn {
 		return &vault.Refusal{Reason: vault.RefusedObserver,
-			Detail: "this signer does not take a comeback from its node: start it with --comeback once, or import " +
-				"protection data"}
+			Detail: "this signer does not let its node start recovery: start the signer once with --comeback, or " +
+				"import slashing protection data"}
 	}
 	if m, back := s.cfg.Authority.Protection().Comeback(); back && m == highest {
-		return nil // asked again after a broken connection
+		return nil // The node repeated the request after a broken connection.
 	}
 	return s.cfg.Authority.Return(highest)
 }
 
-// refusal is what a failed request answers; a broken vault also ends the server. The caller holds mu.
+// refusal returns the response for a failed request. If the vault has failed, it also returns an error that stops the
+// server. The caller must hold mu.
 func (s *Server) refusal(err error) (*reply, error) {
 	s.status.Refused++
 	var refused *vault.Refusal
 	switch {
 	case errors.As(err, &refused):
 		s.cfg.Log.Error().Str("reason", string(refused.Reason)).Str("detail",
-			refused.Detail).Msg("refused to sign: a bug, lost state, or two nodes with one key")
+			refused.Detail).Msg("slashing protection refused to sign; check for lost state or a second node with the " +
+			"same key")
 		return &reply{status: replyRefused, reason: string(refused.Reason), detail: refused.Detail}, nil
 	case errors.Is(err, vault.ErrBroken), errors.Is(err, vault.ErrClosed), errors.Is(err, vault.ErrRetired):
 		return &reply{status: replyBroken, detail: err.Error()}, errors.Join(vault.ErrBroken, err)

@@ -17,27 +17,27 @@ import (
 	"time"
 )
 
-// Each side knows the other one's certificate byte for byte: no authority, no names, no clock. To change a certificate,
-// change it on both sides.
+// Each side compares the other side's certificate byte for byte with a pinned copy. Certificate authorities, host names
+// and expiry dates are not used. To replace a certificate, update it on both sides.
 
-// ErrPeer: the other side showed another certificate than the pinned one.
-var ErrPeer = errors.New("the other side has another certificate than the one that is pinned here")
+// ErrPeer means that the other side's certificate is not the pinned one.
+var ErrPeer = errors.New("the peer's certificate does not match the pinned certificate")
 
-// NewPair makes a self-signed certificate and its key, both PEM. The name is for people only.
+// NewPair generates a self-signed certificate and its key, both in PEM. The name is only informational.
 func NewPair(name string) (cert, key []byte, err error) {
 	public, secret, err := ed25519.GenerateKey(rand.Reader)
 	if err != nil {
-		return nil, nil, fmt.Errorf("make TLS key: %w", err)
+		return nil, nil, fmt.Errorf("generate TLS key: %w", err)
 	}
 	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 127))
 	if err != nil {
-		return nil, nil, fmt.Errorf("draw a serial number: %w", err)
+		return nil, nil, fmt.Errorf("generate serial number: %w", err)
 	}
 	template := &x509.Certificate{SerialNumber: serial, Subject: pkix.Name{CommonName: name},
-		NotBefore: time.Unix(0, 0), NotAfter: time.Date(9999, 12, 31, 23, 59, 59, 0, time.UTC)} // a pin has no expiry
+		NotBefore: time.Unix(0, 0), NotAfter: time.Date(9999, 12, 31, 23, 59, 59, 0, time.UTC)} // Pins never expire.
 	der, err := x509.CreateCertificate(rand.Reader, template, template, public, secret)
 	if err != nil {
-		return nil, nil, fmt.Errorf("make TLS certificate: %w", err)
+		return nil, nil, fmt.Errorf("create TLS certificate: %w", err)
 	}
 	pkcs8, err := x509.MarshalPKCS8PrivateKey(secret)
 	if err != nil {
@@ -47,7 +47,7 @@ func NewPair(name string) (cert, key []byte, err error) {
 		Bytes: der}), pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: pkcs8}), nil
 }
 
-// LoadPair reads an own certificate and its key, which must be private or have mode 0440.
+// LoadPair reads this side's certificate and key. The key file must be accessible only to its owner, or have mode 0440.
 func LoadPair(certFile, keyFile string) (tls.Certificate, error) {
 	info, err := os.Stat(keyFile)
 	if err != nil {
@@ -65,7 +65,7 @@ func LoadPair(certFile, keyFile string) (tls.Certificate, error) {
 	return pair, nil
 }
 
-// LoadPin reads the other side's certificate: PEM, one certificate. The result is its DER.
+// LoadPin reads the other side's certificate from a PEM file with exactly one certificate, and returns it in DER.
 func LoadPin(certFile string) ([]byte, error) {
 	b, err := os.ReadFile(certFile)
 	if err != nil {
@@ -81,13 +81,13 @@ func LoadPin(certFile string) ([]byte, error) {
 	return block.Bytes, nil
 }
 
-// pinned is a TLS configuration for either side.
+// pinned returns a TLS configuration, for a client or a server, that only accepts the given peer certificate.
 func pinned(own tls.Certificate, other []byte) *tls.Config {
 	return &tls.Config{
 		MinVersion:   tls.VersionTLS13,
 		Certificates: []tls.Certificate{own},
 		ClientAuth:   tls.RequireAnyClientCert,
-		// the chain and the name say nothing here: VerifyConnection compares the whole certificate
+		// Chain and name verification are unnecessary, because VerifyConnection compares the entire certificate.
 		InsecureSkipVerify:     true,
 		SessionTicketsDisabled: true,
 		VerifyConnection: func(s tls.ConnectionState) error {

@@ -4,5 +4,5 @@ package remote
 
 import "syscall"
 
-// giveUp is left to keep-alive here.
-func giveUp(_, _ string, _ syscall.RawConn) error { return nil }
+// setUserTimeout does nothing on this platform, which relies on TCP keep-alive alone.
+func setUserTimeout(_, _ string, _ syscall.RawConn) error { return nil }

@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// TestSignerOfAnotherVersionIsToldAtOnce: patience does not mend it, so the node does not wait.
-func TestSignerOfAnotherVersionIsToldAtOnce(t *testing.T) {
+// Retrying cannot fix a version mismatch, so the node must not wait.
+func TestDialFailsImmediatelyOnVersionMismatch(t *testing.T) {
 	w := newFixture(t)
 	l, err := Listen(t.Context(), "127.0.0.1:0")
 	if err != nil {
@@ -36,8 +36,8 @@ func TestSignerOfAnotherVersionIsToldAtOnce(t *testing.T) {
 	}
 }
 
-// TestNodeOfAnotherVersionIsToldWhy: its refusal stands in this version's words, which every later one reads.
-func TestNodeOfAnotherVersionIsToldWhy(t *testing.T) {
+// The rejection is encoded in this protocol version, which every later release can read.
+func TestSignerReportsVersionMismatch(t *testing.T) {
 	w := newFixture(t)
 	r := w.start("127.0.0.1:0")
 	conn, err := tls.Dial("tcp", r.address, pinned(w.node, w.signerDER))
@@ -45,7 +45,7 @@ func TestNodeOfAnotherVersionIsToldWhy(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	if err := writeFrame(conn, []byte{wireVersion + 1, askHello}); err != nil {
+	if err := writeFrame(conn, []byte{wireVersion + 1, requestHello}); err != nil {
 		t.Fatal(err)
 	}
 	b, err := readFrame(conn)
@@ -53,7 +53,7 @@ func TestNodeOfAnotherVersionIsToldWhy(t *testing.T) {
 		t.Fatal(err)
 	}
 	if p, err := decodeReply(b); err != nil || p.status != replyBad ||
-		!strings.Contains(p.detail, "run the same one on both") {
+		!strings.Contains(p.detail, "run the same release on both") {
 		t.Errorf("answered %+v, %v", p, err)
 	}
 }

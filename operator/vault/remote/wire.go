@@ -11,25 +11,25 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault"
 )
 
-// The first byte of a request.
+// These are the request types. The type follows the version byte.
 const (
-	askHello   = 1
-	askPersist = 2
-	askSign    = 3
-	askReturn  = 4
+	requestHello   = 1
+	requestPersist = 2
+	requestSign    = 3
+	requestReturn  = 4
 )
 
-// The first byte of a reply.
+// These are the response statuses. The status follows the version byte.
 const (
 	replyOK      = 0
-	replyRefused = 1 // the vault refuses: reason and detail
-	replyBusy    = 2 // another node has the lease
-	replyFenced  = 3 // another node wrote the record
-	replyBroken  = 4 // the signer stops
-	replyBad     = 5 // the request is none, or is not allowed
+	replyRefused = 1 // Slashing protection rejected the request. A reason and a detail follow.
+	replyBusy    = 2 // Another node holds the lease.
+	replyFenced  = 3 // Another node has written the safety record.
+	replyBroken  = 4 // The vault has failed, and the signer is stopping.
+	replyBad     = 5 // The request is malformed or not allowed.
 )
 
-// The kinds of statement on the wire.
+// These are the statement types in the wire format.
 const (
 	kindVote         = 1
 	kindProposal     = 2
@@ -44,28 +44,27 @@ const (
 )
 
 const (
-	wireVersion  = 1
-	maxFrame     = vault.MaxRecord + 4<<20
-	maxAbout     = 2*types.MaxOperators + 16 // statements announced at once
-	minStatement = 1 + 16
-	maxDetail    = 1024
+	wireVersion   = 1
+	maxFrame      = vault.MaxRecord + 4<<20
+	maxStatements = 2*types.MaxOperators + 16 // The limit for one Persist request.
+	minStatement  = 1 + 16
+	maxDetail     = 1024
 )
 
-// ErrProtocol: what the other side says is of another version. Waiting does not mend it.
-var ErrProtocol = errors.New("node and signer are of releases that do not understand each other: run the same one on " +
-	"both")
+// ErrProtocol means that the node and the signer use different protocol versions. Retrying does not help.
+var ErrProtocol = errors.New("the node and the signer use incompatible protocol versions: run the same release on both")
 
-// ofVersion checks the first byte of a frame. A release speaks the version of the one before, too, as soon as there is
-// one.
-func ofVersion(b []byte) error {
+// checkVersion checks the version in the first byte of a frame. A release that adds a version must also support the
+// previous one.
+func checkVersion(b []byte) error {
 	if len(b) > 0 && b[0] != wireVersion {
-		return fmt.Errorf("%w (it says version %d, this side speaks %d)", ErrProtocol, b[0], wireVersion)
+		return fmt.Errorf("%w (the peer uses version %d, this side uses %d)", ErrProtocol, b[0], wireVersion)
 	}
 	return nil
 }
 
-// hello opens a connection. A fresh node reads the record; one that comes back names the record that it knows, and the
-// one that it was about to write.
+// hello is the first request on a connection. A newly started node sets fresh to receive the safety record. A
+// reconnecting node sends the hashes of the last confirmed record and of the record that it was writing.
 type hello struct {
 	session types.Hash
 	fresh   bool
@@ -73,22 +72,22 @@ type hello struct {
 	pending types.Hash
 }
 
-// welcome is what a node must know of the key.
+// welcome is the response to hello. It describes the key and its slashing protection state.
 type welcome struct {
 	g1         [64]byte
 	g2         [128]byte
 	separator  types.Hash
 	protection vault.Protection
-	record     []byte // for a fresh node
+	record     []byte // Only sent to a newly started node.
 }
 
-// request is what stands behind the version byte; kind says which fields count.
+// request is a decoded request. Its kind determines which other fields are used.
 type request struct {
-	kind      uint8
-	hello     hello
-	record    []byte
-	about     []types.Statement // persist; or the one to sign
-	returning types.Rank
+	kind       uint8
+	hello      hello
+	record     []byte
+	statements []types.Statement // The statements to persist, or the single statement to sign.
+	returning  types.Rank
 }
 
 func encodeRequest(q *request) ([]byte, error) {
@@ -96,47 +95,47 @@ func encodeRequest(q *request) ([]byte, error) {
 	w.U8(wireVersion)
 	w.U8(q.kind)
 	switch q.kind {
-	case askHello:
+	case requestHello:
 		w.Raw(q.hello.session[:])
 		w.Option(q.hello.fresh)
 		w.Raw(q.hello.base[:])
 		w.Raw(q.hello.pending[:])
-	case askPersist:
+	case requestPersist:
 		w.Var(q.record)
-		w.U32(uint32(len(q.about)))
-		for _, s := range q.about {
+		w.U32(uint32(len(q.statements)))
+		for _, s := range q.statements {
 			if err := writeStatement(&w, s); err != nil {
 				return nil, err
 			}
 		}
-	case askSign:
-		if err := writeStatement(&w, q.about[0]); err != nil {
+	case requestSign:
+		if err := writeStatement(&w, q.statements[0]); err != nil {
 			return nil, err
 		}
-	case askReturn:
+	case requestReturn:
 		w.Rank(q.returning)
 	}
 	return w.Bytes(), nil
 }
 
 func decodeRequest(b []byte) (*request, error) {
-	if err := ofVersion(b); err != nil {
+	if err := checkVersion(b); err != nil {
 		return nil, err
 	}
 	r := types.NewReader(b)
 	r.U8()
 	q := &request{kind: r.U8()}
 	switch q.kind {
-	case askHello:
+	case requestHello:
 		q.hello = hello{r.Hash(), r.Option(), r.Hash(), r.Hash()}
-	case askPersist:
+	case requestPersist:
 		q.record = r.Var(vault.MaxRecord)
-		for range r.Count(maxAbout, minStatement) {
-			q.about = append(q.about, readStatement(r))
+		for range r.Count(maxStatements, minStatement) {
+			q.statements = append(q.statements, readStatement(r))
 		}
-	case askSign:
-		q.about = []types.Statement{readStatement(r)}
-	case askReturn:
+	case requestSign:
+		q.statements = []types.Statement{readStatement(r)}
+	case requestReturn:
 		q.returning = r.Rank()
 	default:
 		r.Fail("unknown request %d", q.kind)
@@ -194,7 +193,7 @@ func writeStatement(w *types.Writer, s types.Statement) error {
 		w.U64(s.Expiry)
 		w.Raw(s.Challenge[:])
 	default:
-		return &vault.Refusal{Reason: vault.RefusedKind, Detail: fmt.Sprintf("%T is nothing that a signer signs", s)}
+		return &vault.Refusal{Reason: vault.RefusedKind, Detail: fmt.Sprintf("unsupported statement type %T", s)}
 	}
 	return nil
 }
@@ -232,11 +231,11 @@ func readStatement(r *types.Reader) types.Statement {
 	}
 }
 
-// reply is a status and, by the request's kind, what was asked for.
+// reply is a response. It has a status, and a result that depends on the request type.
 type reply struct {
 	status  uint8
-	reason  string // refused
-	detail  string // refused, fenced, broken, bad
+	reason  string // Set for replyRefused.
+	detail  string // Set for every status except replyOK.
 	welcome *welcome
 	sig     *types.Signature
 }
@@ -264,7 +263,7 @@ func encodeReply(p *reply) []byte {
 }
 
 func decodeReply(b []byte) (*reply, error) {
-	if err := ofVersion(b); err != nil {
+	if err := checkVersion(b); err != nil {
 		return nil, err
 	}
 	r := types.NewReader(b)
@@ -284,7 +283,7 @@ func decodeReply(b []byte) (*reply, error) {
 		p.welcome.separator = r.Hash()
 		protection, err := vault.DecodeProtection(r.Var(vault.MaxProtection))
 		if errors.Is(err, vault.ErrVersion) {
-			return nil, fmt.Errorf("%w: the signer's journal is of another version", ErrProtocol)
+			return nil, fmt.Errorf("%w: the signer's journal has an unknown version", ErrProtocol)
 		}
 		if err != nil {
 			r.Fail("protection: %v", err)
@@ -308,7 +307,8 @@ func writeFrame(w io.Writer, body []byte) error {
 	return err
 }
 
-// readFrame reads a length and that many bytes; memory grows with what arrives, not with what is announced.
+// readFrame reads a length-prefixed frame. It allocates memory as the data arrives, so a false length cannot force a
+// large allocation.
 func readFrame(r io.Reader) ([]byte, error) {
 	var head [4]byte
 	if _, err := io.ReadFull(r, head[:]); err != nil {

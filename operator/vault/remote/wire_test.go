@@ -10,11 +10,11 @@ import (
 
 func requests() []*request {
 	return []*request{
-		{kind: askHello, hello: hello{types.Hash{1}, true, types.Hash{2}, types.Hash{3}}},
-		{kind: askPersist, record: []byte("record"), about: everyKind()},
-		{kind: askPersist},
-		{kind: askSign, about: []types.Statement{vote(3, 1)}},
-		{kind: askReturn, returning: types.Rank{Epoch: 1, Era: 2, View: 3}},
+		{kind: requestHello, hello: hello{types.Hash{1}, true, types.Hash{2}, types.Hash{3}}},
+		{kind: requestPersist, record: []byte("record"), statements: everyKind()},
+		{kind: requestPersist},
+		{kind: requestSign, statements: []types.Statement{vote(3, 1)}},
+		{kind: requestReturn, returning: types.Rank{Epoch: 1, Era: 2, View: 3}},
 	}
 }
 
@@ -88,7 +88,7 @@ func FuzzFrame(f *testing.F) {
 	})
 }
 
-func TestCutRequestsAreRefused(t *testing.T) {
+func TestDecodeRequestRejectsWrongLength(t *testing.T) {
 	for _, q := range requests() {
 		b, err := encodeRequest(q)
 		if err != nil {

@@ -14,26 +14,26 @@ import (
 	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
-// snapshot is what a vault held at some time in the life of a real consensus machine.
+// snapshot is the state of a vault at one point in a run of the real consensus state machine.
 type snapshot struct {
 	journal journal
 	record  *hotshot.Record
-	signed  []types.Statement // up to then
+	signed  []types.Statement // The statements signed up to that point.
 }
 
-func (m *snapshot) keyHistory() keyHistory {
-	return keyHistory{m.journal, hotshot.EncodeRecord(m.record), true}
+func (s *snapshot) keyHistory() keyHistory {
+	return keyHistory{s.journal, hotshot.EncodeRecord(s.record), true}
 }
 
-// vault is one that holds the moment; merged is all that a test may ask of it.
-func (m *snapshot) vault(t *testing.T) *Vault {
-	return &Vault{key: newKey(t, 1), separator: domain.Separator(), recordFile: &recordFile{}, journal: m.journal,
-		record: m.keyHistory().record}
+// vault returns a vault with the snapshot's state. It only supports the merged method.
+func (s *snapshot) vault(t *testing.T) *Vault {
+	return &Vault{key: newKey(t, 1), separator: domain.Separator(), recordFile: &recordFile{}, journal: s.journal,
+		record: s.keyHistory().record}
 }
 
-func (m *snapshot) export(t *testing.T) []byte {
+func (s *snapshot) export(t *testing.T) []byte {
 	t.Helper()
-	p := Portable{Protection{domain.Separator(), m.journal, false}, m.keyHistory().record, newKey(t, 1).Public(), true}
+	p := Portable{Protection{domain.Separator(), s.journal, false}, s.keyHistory().record, newKey(t, 1).Public(), true}
 	text, err := EncodeInterchange(p, domain)
 	if err != nil {
 		t.Fatal(err)
@@ -41,7 +41,7 @@ func (m *snapshot) export(t *testing.T) []byte {
 	return text
 }
 
-// snapshots plays a schedule of the simulator and keeps moments of every operator's vault, in order.
+// snapshots runs a simulator scenario, and returns the snapshots of every operator's vault in order.
 func snapshots(t *testing.T, scenario string, seed uint64) map[types.OperatorIndex][]*snapshot {
 	t.Helper()
 	s, ok := sim.Named(scenario)
@@ -54,9 +54,9 @@ func snapshots(t *testing.T, scenario string, seed uint64) map[types.OperatorInd
 	}
 	random := rand.New(rand.NewPCG(seed, 21))
 	kept, now := map[types.OperatorIndex][]*snapshot{}, map[types.OperatorIndex]snapshot{}
-	cfg.Persisted = func(op types.OperatorIndex, r *hotshot.Record, about []types.Statement) {
+	cfg.Persisted = func(op types.OperatorIndex, r *hotshot.Record, statements []types.Statement) {
 		m := now[op]
-		for _, s := range about {
+		for _, s := range statements {
 			next, _, err := m.journal.reserve(s, domain.Digest(s))
 			if err != nil {
 				t.Fatalf("%s, seed %d: the vault refuses its own machine: %v", scenario, seed, err)
@@ -74,24 +74,24 @@ func snapshots(t *testing.T, scenario string, seed uint64) map[types.OperatorInd
 	return kept
 }
 
-// shorten takes away from the newest of two exported files, or mixes it with the older one: one change at least.
+// shorten removes data from the newer of two exports, or mixes it with the older one. It makes at least one change.
 func shorten(t *testing.T, random *rand.Rand, newest, older []byte) []byte {
 	t.Helper()
 	var file, old map[string]any
-	for text, into := range map[*[]byte]*map[string]any{&newest: &file, &older: &old} {
-		if err := json.Unmarshal(*text, into); err != nil {
+	for text, mergeInto := range map[*[]byte]*map[string]any{&newest: &file, &older: &old} {
+		if err := json.Unmarshal(*text, mergeInto); err != nil {
 			t.Fatal(err)
 		}
 	}
 	entry, was := file["data"].([]any)[0].(map[string]any), old["data"].([]any)[0].(map[string]any)
-	if random.IntN(3) == 0 { // one part of it is the older file's
+	if random.IntN(3) == 0 { // Take one field from the older file.
 		name := pick(random, was)
 		if name != "epoch" && name != "era" {
 			entry[name] = was[name]
 		}
 	}
 	for range 1 + random.IntN(4) {
-		lessen(random, entry)
+		weakenField(random, entry)
 	}
 	if random.IntN(3) == 0 {
 		entries := []any{entry, was}
@@ -106,10 +106,10 @@ func shorten(t *testing.T, random *rand.Rand, newest, older []byte) []byte {
 }
 
 // isCopiedBy reports whether an imported file is a complete export of this moment, with at least one signature.
-func (m *snapshot) isCopiedBy(in Portable) bool {
+func (s *snapshot) isCopiedBy(in Portable) bool {
 	j := in.Protection.journal
-	return j.hasMarks() && bytes.Equal(in.Record, m.keyHistory().record) && sameMarks(j.votes, m.journal.votes) &&
-		sameMarks(j.proposals, m.journal.proposals) && sameMarks(j.timeouts, m.journal.timeouts)
+	return j.hasMarks() && bytes.Equal(in.Record, s.keyHistory().record) && sameMarks(j.votes, s.journal.votes) &&
+		sameMarks(j.proposals, s.journal.proposals) && sameMarks(j.timeouts, s.journal.timeouts)
 }
 
 func pick(random *rand.Rand, from map[string]any) string {
@@ -117,8 +117,8 @@ func pick(random *rand.Rand, from map[string]any) string {
 	return names[random.IntN(len(names))]
 }
 
-// lessen makes one field of an object, or of something in it, say less. Most of the time what is left is still a file.
-func lessen(random *rand.Rand, object map[string]any) {
+// weakenField removes or lowers one field of an object or of a nested value. The result is usually still a valid file.
+func weakenField(random *rand.Rand, object map[string]any) {
 	if len(object) == 0 {
 		return
 	}
@@ -130,14 +130,14 @@ func lessen(random *rand.Rand, object map[string]any) {
 			delete(object, name)
 		case len(v) == 0:
 		case random.IntN(8) == 0:
-			lessen(random, v[random.IntN(len(v))].(map[string]any))
+			weakenField(random, v[random.IntN(len(v))].(map[string]any))
 		default:
 			from := random.IntN(len(v))
 			object[name] = slices.Delete(slices.Clone(v), from, from+1+random.IntN(len(v)-from))
 		}
 	case map[string]any:
 		if rarely {
-			lessen(random, v)
+			weakenField(random, v)
 			return
 		}
 		delete(object, name)
@@ -153,8 +153,9 @@ func lessen(random *rand.Rand, object map[string]any) {
 	}
 }
 
-// differently is another statement for the same slot, and a timeout that a vote makes a lie (evidence E3).
-func differently(s types.Statement) (out []types.Statement) {
+// conflictingStatements returns statements that are slashable together with s: a different statement for the same slot
+// and, for a vote, a timeout that forms offense E3.
+func conflictingStatements(s types.Statement) (out []types.Statement) {
 	switch s := s.(type) {
 	case types.Vote:
 		if s.Slot.Lane == 0 || s.Slot.View == 1 {
@@ -177,10 +178,9 @@ func differently(s types.Statement) (out []types.Statement) {
 	return out
 }
 
-// TestNoPartOfAFileLetsAKeyContradictItself: whatever is left of an exported file, and whatever it is mixed with,
-// nothing that the exporting vault signed is signed differently, and the machine goes on only with the record that
-// belongs to it. VAULT_SHORTENED=1000000 is the long size.
-func TestNoPartOfAFileLetsAKeyContradictItself(t *testing.T) {
+// However an export is truncated or mixed with another, the importing vault must not contradict the exporting one. The
+// node may only resume with the matching safety record. Set VAULT_SHORTENED=1000000 for a long run.
+func TestImportOfPartialFileNeverAllowsConflict(t *testing.T) {
 	all := int(testsize.Of(t, "VAULT_SHORTENED", 10_000, 1000))
 	scenarios := []string{"epochs", "eras", "async", "twins"}
 	cases, refused, back := 0, 0, 0
@@ -188,11 +188,11 @@ func TestNoPartOfAFileLetsAKeyContradictItself(t *testing.T) {
 		random := rand.New(rand.NewPCG(seed, 22))
 		scenario := scenarios[seed%uint64(len(scenarios))]
 		lives := snapshots(t, scenario, seed)
-		for _, op := range slices.Sorted(maps.Keys(lives)) { // in order, or a seed would not repeat its files
-			life := lives[op]
-			for range min(40, 2*len(life)) {
-				at := random.IntN(len(life))
-				newest, older := life[at], life[random.IntN(at+1)]
+		for _, op := range slices.Sorted(maps.Keys(lives)) { // Sorted, so that a seed is reproducible.
+			signingLog := lives[op]
+			for range min(40, 2*len(signingLog)) {
+				at := random.IntN(len(signingLog))
+				newest, older := signingLog[at], signingLog[random.IntN(at+1)]
 				text := shorten(t, random, newest.export(t), older.export(t))
 				in, _, err := DecodeInterchange(text, newKey(t, 1).Public(), domain)
 				if cases++; err != nil {
@@ -202,20 +202,20 @@ func TestNoPartOfAFileLetsAKeyContradictItself(t *testing.T) {
 				if older.isCopiedBy(in) {
 					newest = older // the changes reproduced the older export, which only has to protect its own moment
 				}
-				into := Observer(newKey(t, 1), domain)
+				mergeInto := Observer(newKey(t, 1), domain)
 				if random.IntN(2) == 0 {
-					into = older.vault(t)
-					into.journal.retired = random.IntN(2) == 0
+					mergeInto = older.vault(t)
+					mergeInto.journal.retired = random.IntN(2) == 0
 				}
-				j, record := into.merged(in)
-				if _, lost := (Protection{journal: j}).Comeback(); lost {
+				j, record := mergeInto.merged(in)
+				if _, lostAt := (Protection{journal: j}).Comeback(); lostAt {
 					back++
 				} else if !bytes.Equal(record, newest.keyHistory().record) {
 					t.Fatalf("%s, seed %d, operator %d: the machine goes on without its record:\n%s", scenario, seed,
 						op, text)
 				}
 				for _, s := range newest.signed {
-					for _, other := range differently(s) {
+					for _, other := range conflictingStatements(s) {
 						if _, _, err := j.reserve(other, domain.Digest(other)); err == nil {
 							t.Fatalf("%s, seed %d, operator %d: after %T %+v the key signs %+v:\n%s", scenario, seed,
 								op, s, s, other, text)
@@ -231,20 +231,21 @@ func TestNoPartOfAFileLetsAKeyContradictItself(t *testing.T) {
 	}
 }
 
-// TestWholeFilesGoOnWhereTheyStopped checks that a real export is accepted as intact if it contains a signature.
-func TestWholeFilesGoOnWhereTheyStopped(t *testing.T) {
+// A real export must be accepted as intact if it contains a signature.
+func TestImportOfCompleteExportResumes(t *testing.T) {
 	odd := 0
 	for seed := range uint64(testsize.Pick(16, 4)) {
 		for _, scenario := range []string{"epochs", "eras", "async", "twins"} {
-			for op, life := range snapshots(t, scenario, seed) {
-				for _, m := range slices.DeleteFunc(life, func(m *snapshot) bool { return !m.journal.hasMarks() }) {
+			for op, signingLog := range snapshots(t, scenario, seed) {
+				for _, m := range slices.DeleteFunc(signingLog,
+					func(m *snapshot) bool { return !m.journal.hasMarks() }) {
 					in, _, err := DecodeInterchange(m.export(t), newKey(t, 1).Public(), domain)
 					if err != nil || !in.Whole() {
 						t.Fatalf("%s, seed %d, operator %d: %v, whole %v:\n%s", scenario, seed, op, err, in.Whole(),
 							m.export(t))
 					}
 					j, record := Observer(newKey(t, 1), domain).merged(in)
-					if !bytes.Equal(record, m.keyHistory().record) || j.at().Less(m.journal.at()) || j.lost != nil {
+					if !bytes.Equal(record, m.keyHistory().record) || j.at().Less(m.journal.at()) || j.lostAt != nil {
 						t.Fatalf("%s, seed %d, operator %d: %+v became %+v", scenario, seed, op, m.journal, j)
 					}
 					if !m.journal.era.Steady() {
