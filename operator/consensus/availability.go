@@ -7,14 +7,15 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// isAvailability tells Availability signatures, which nobody verifies one by one, from everything else.
+// isAvailability reports whether a frame holds an Availability signature. These signatures are not verified
+// individually.
 func isAvailability(frame []byte) bool {
 	return len(frame) > 1 && types.MessageKind(frame[1]) == types.KindAvailability
 }
 
-// receiveAvailability takes an operator's signature under a payload that it found sound; its sum is verified when there
-// are enough (soundness.Collector).
-func (g *ingress) receiveAvailability(from types.Address, body []byte) error {
+// receiveAvailability passes an operator's Availability signature to the soundness collector, which verifies the
+// aggregate once it has enough signatures.
+func (in *ingress) receiveAvailability(from types.Address, body []byte) error {
 	m, err := types.DecodeMessage(body)
 	if err != nil {
 		return &verify.Error{Reason: verify.Malformed, Detail: err}
@@ -23,8 +24,8 @@ func (g *ingress) receiveAvailability(from types.Address, body []byte) error {
 	if !ok {
 		return &verify.Error{Reason: verify.Malformed, Detail: fmt.Errorf("message of kind %d", m.Kind())}
 	}
-	if _, known := g.tables.Table(a.Body.Epoch); !known {
+	if _, known := in.tables.Table(a.Body.Epoch); !known {
 		return &verify.Error{Reason: verify.UnknownEpoch, Detail: fmt.Errorf("availability in epoch %d", a.Body.Epoch)}
 	}
-	return g.soundness.Add(from, a)
+	return in.soundness.Add(from, a)
 }

@@ -10,56 +10,56 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// batchDelay is how long the first message of a batch waits for the others. A view that failed took a hundred times as
-// long.
+// batchDelay is how long the first message of a batch waits for more. It is about 1% of the time that a failed view
+// takes.
 const batchDelay = 10 * time.Millisecond
 
-// batchVerifier verifies together what all operators say at the same time: when a view fails, timeouts and their
-// certificates; when an era ends, shares of a drawn coin. One by one they would cost a product of pairings for each
-// operator (docs/protocol.md, section 2), as the tosses of a dealt coin do.
+// batchVerifier verifies the messages that all operators send at about the same time: timeouts and timeout certificates
+// when a view fails, and shares of a drawn coin when an era ends. Verifying them individually would cost one pairing
+// check per operator (docs/protocol.md, section 2), as the tosses of a dealt coin do.
 //
-// Whoever brings a message waits for its verdict, so a peer has one message here and no more, and answers for it over
-// its own link. One of those who wait checks for all; mu guards the list.
+// Each caller blocks until its message is verified. A peer therefore has at most one message here, and an invalid one
+// is attributed to its connection. One of the waiting callers verifies the whole batch.
 type batchVerifier struct {
-	verifier *verify.Verifier
-	checking chan struct{} // held by who checks
+	verifier  *verify.Verifier
+	verifying chan struct{} // A semaphore, held by the caller that verifies the next batch.
 
 	mu      sync.Mutex
 	pending []*pendingMessage
 }
 
-// pendingMessage is a message that waits for its verdict.
+// pendingMessage is a message that is waiting to be verified.
 type pendingMessage struct {
 	message  types.Message
 	verified verify.Verified[types.Message]
 	err      error
-	done     chan struct{} // closed when held and err are there
+	done     chan struct{} // Closed once verified and err are set.
 }
 
 func newBatchVerifier(v *verify.Verifier) *batchVerifier {
-	return &batchVerifier{verifier: v, checking: make(chan struct{}, 1)}
+	return &batchVerifier{verifier: v, verifying: make(chan struct{}, 1)}
 }
 
-// decode is hotshot.Decode.
-func (c *batchVerifier) decode(ctx context.Context, frame []byte) (hotshot.Event, error) {
+// decode is like hotshot.Decode, but verifies suitable messages in batches.
+func (b *batchVerifier) decode(ctx context.Context, frame []byte) (hotshot.Event, error) {
 	if !isBatched(frame) {
-		return hotshot.Decode(c.verifier, frame)
+		return hotshot.Decode(b.verifier, frame)
 	}
 	m, err := types.DecodeMessage(frame)
 	if err != nil {
 		return nil, &verify.Error{Reason: verify.Malformed, Detail: err}
 	}
-	held, err := c.verify(ctx, m)
+	verified, err := b.verify(ctx, m)
 	switch {
 	case err == nil:
-		return hotshot.Received{Message: held}, nil
+		return hotshot.Received{Message: verified}, nil
 	case verify.ReasonOf(err) == verify.UnknownEpoch:
-		return hotshot.Decode(c.verifier, frame) // what it carries may lead there
+		return hotshot.Decode(b.verifier, frame) // The message may carry the handover into the unknown epoch.
 	}
 	return nil, err
 }
 
-// isBatched tells the kinds of which every operator sends one at the same time.
+// isBatched reports whether a frame has a type that all operators send at the same time.
 func isBatched(frame []byte) bool {
 	if len(frame) < 2 {
 		return false
@@ -72,22 +72,22 @@ func isBatched(frame []byte) bool {
 	}
 }
 
-// verify is verify.Message, which may take in others on the way.
-func (c *batchVerifier) verify(ctx context.Context, m types.Message) (none verify.Verified[types.Message], err error) {
+// verify verifies m together with the other messages that arrive within batchDelay.
+func (b *batchVerifier) verify(ctx context.Context, m types.Message) (none verify.Verified[types.Message], err error) {
 	w := &pendingMessage{message: m, done: make(chan struct{})}
-	c.mu.Lock()
-	c.pending = append(c.pending, w)
-	c.mu.Unlock()
+	b.mu.Lock()
+	b.pending = append(b.pending, w)
+	b.mu.Unlock()
 	select {
 	case <-w.done:
 		return w.verified, w.err
 	case <-ctx.Done():
-		return none, ctx.Err() // the verdict may be on its way: it is nobody's any more
-	case c.checking <- struct{}{}:
+		return none, ctx.Err() // Another caller may still verify the message. That result is discarded.
+	case b.verifying <- struct{}{}:
 	}
-	defer func() { <-c.checking }()
+	defer func() { <-b.verifying }()
 	select {
-	case <-w.done: // by the one before
+	case <-w.done: // The previous batch included this message.
 		return w.verified, w.err
 	default:
 	}
@@ -98,23 +98,23 @@ func (c *batchVerifier) verify(ctx context.Context, m types.Message) (none verif
 	case <-ctx.Done():
 		return none, ctx.Err()
 	}
-	c.verifyPending()
+	b.verifyPending()
 	return w.verified, w.err
 }
 
-// verifyPending checks for everybody who waits.
-func (c *batchVerifier) verifyPending() {
-	c.mu.Lock()
-	list := c.pending
-	c.pending = nil
-	c.mu.Unlock()
+// verifyPending verifies all pending messages and wakes their callers.
+func (b *batchVerifier) verifyPending() {
+	b.mu.Lock()
+	list := b.pending
+	b.pending = nil
+	b.mu.Unlock()
 	messages := make([]types.Message, len(list))
 	for i, w := range list {
 		messages[i] = w.message
 	}
-	held, errs := c.verifier.Messages(messages)
+	verified, errs := b.verifier.Messages(messages)
 	for i, w := range list {
-		w.verified, w.err = held[i], errs[i]
+		w.verified, w.err = verified[i], errs[i]
 		close(w.done)
 	}
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// countingCrypto counts products of pairings.
+// countingCrypto counts pairing checks.
 type countingCrypto struct {
 	verify.BLS
 	n int
@@ -26,7 +26,7 @@ func (c *countingCrypto) Verify(claims ...verify.Claim) error {
 	return c.BLS.Verify(claims...)
 }
 
-// failedView is a committee that gives view 1 up, and what one of its members verifies then, in batches.
+// failedView is a committee whose view 1 has timed out, with the batch verifier of one member.
 type failedView struct {
 	verifier *batchVerifier
 	crypto   *countingCrypto
@@ -60,9 +60,8 @@ func newFailedView(t *testing.T, n int) *failedView {
 	return f
 }
 
-// TestAFailedViewIsVerifiedInOneBatch: every peer's timeout gets its own verdict, a liar's too, for much less than a
-// product of pairings each.
-func TestAFailedViewIsVerifiedInOneBatch(t *testing.T) {
+// Each timeout, including a forged one, must get its own result, for far fewer than one pairing check each.
+func TestBatchVerifierVerifiesTimeoutsTogether(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const n, liar = 10, 6
 		f := newFailedView(t, n)
@@ -70,7 +69,7 @@ func TestAFailedViewIsVerifiedInOneBatch(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		m.(*types.TimeoutMsg).Signer = liar // under another one's signature
+		m.(*types.TimeoutMsg).Signer = liar // The signature belongs to a different operator.
 		f.frames[liar] = types.EncodeMessage(m)
 		events, errs := make([]hotshot.Event, n), make([]error, n)
 		var peers sync.WaitGroup
@@ -99,8 +98,8 @@ func TestAFailedViewIsVerifiedInOneBatch(t *testing.T) {
 	})
 }
 
-// Who checks for all may go away: another one takes over.
-func TestABatchOutlivesWhoVerifiesIt(t *testing.T) {
+// If the caller that verifies the batch is canceled, another caller must take over.
+func TestBatchVerifierSurvivesCanceledCaller(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFailedView(t, 3)
 		ctx, leave := context.WithCancel(t.Context())

@@ -14,39 +14,39 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// protoBlocks: hash and number of ancestors in, blocks out.
+// protoBlocks is the protocol for fetching a block by hash, with a given number of ancestors.
 var protoBlocks = p2p.Protocol{Name: "blocks", MaxRequest: 64, MaxResponse: maxFetchBytes, Timeout: 3 * time.Second,
 	Concurrent: 16, PerPeer: 4, Rate: 50}
 
-// Bounds of block fetching.
+// These constants define the block fetch protocol.
 const (
-	maxAncestors  = 256     // blocks in one answer
-	maxFetchBytes = 8 << 20 // of one answer
+	maxAncestors  = 256     // The maximum number of blocks in a response.
+	maxFetchBytes = 8 << 20 // The maximum size of a response.
 	fetchVersion  = 1
 )
 
-// blockSource finds blocks by hash, decided or not, or answers store.ErrNotFound.
+// blockSource looks up decided and undecided blocks by hash. It returns store.ErrNotFound for an unknown hash.
 type blockSource interface {
 	Block(types.Hash) (*types.Block, error)
 }
 
-// BlockFetcher gets blocks by their hashes: a chain, newest first. The hash makes the leader's signature superfluous;
-// certificates are verified.
+// BlockFetcher fetches a block and its ancestors from peers, newest first. It verifies their certificates. The leader's
+// signature is not needed, because the requested hash authenticates the block.
 type BlockFetcher struct {
 	verifier  *verify.Verifier
 	requester p2p.Requester
-	peers     func() []types.Address // connected operators
+	peers     func() []types.Address // Returns the connected operators.
 	metrics   *progress.Metrics
 }
 
-// NewBlockFetcher asks the connected peers.
+// NewBlockFetcher returns a fetcher that requests blocks from the connected peers.
 func NewBlockFetcher(v *verify.Verifier, network p2p.Requester, peers func() []types.Address,
 	m *progress.Metrics) *BlockFetcher {
 	return &BlockFetcher{verifier: v, requester: network, peers: peers, metrics: m}
 }
 
-// fetch asks the peer that is believed to have the block, then others, until one answer holds. No answer at all is nil:
-// the machine asks again.
+// fetch requests a block from the peer that is expected to have it, and then from the others, until a response is
+// valid. It returns nil if none is, and the state machine then retries.
 func (f *BlockFetcher) fetch(ctx context.Context, r hotshot.FetchBlock) (hotshot.Event, error) {
 	w := types.Writer{}
 	w.U8(fetchVersion)
@@ -64,24 +64,25 @@ func (f *BlockFetcher) fetch(ctx context.Context, r hotshot.FetchBlock) (hotshot
 	return nil, nil
 }
 
-// Refetch is a block that this node has, as another peer has it; nil when nobody gives it.
+// Refetch returns a peer's copy of a block that this node already has, or nil if no peer provides it.
 func (f *BlockFetcher) Refetch(ctx context.Context, hash types.Hash) *types.Block {
-	event, _ := f.fetch(ctx, hotshot.FetchBlock{Block: hash}) // an error is ctx's, which the caller looks at
+	// The only error is the context's, which the caller checks.
+	event, _ := f.fetch(ctx, hotshot.FetchBlock{Block: hash})
 	if got, ok := event.(hotshot.BlocksFetched); ok {
 		return got.Blocks[0].Value()
 	}
 	return nil
 }
 
-// fetchFrom asks one peer and keeps the part of its answer that forms a verified chain down from want.
+// fetchFrom queries one peer, and returns the prefix of its response that is a verified chain starting at want.
 func (f *BlockFetcher) fetchFrom(ctx context.Context, to types.Address, body []byte,
 	want types.Hash) []verify.Verified[*types.Block] {
-	answer, err := f.requester.Request(ctx, to, protoBlocks, body)
+	response, err := f.requester.Request(ctx, to, protoBlocks, body)
 	if err != nil {
 		return nil
 	}
 	var chain []verify.Verified[*types.Block]
-	for r := types.NewReader(answer); r.Len() > 0 && len(chain) < maxAncestors; {
+	for r := types.NewReader(response); r.Len() > 0 && len(chain) < maxAncestors; {
 		b, err := types.DecodeBlock(r.Var(types.MaxMessage))
 		if err != nil || r.Err() != nil || b.Hash() != want {
 			f.metrics.Refuse(string(verify.NotAsked))
@@ -97,7 +98,7 @@ func (f *BlockFetcher) fetchFrom(ctx context.Context, to types.Address, body []b
 	return chain
 }
 
-// serveBlocks answers a peer's request: the block and its ancestors, as many as were asked for and fit.
+// serveBlocks returns the requested block and as many of the requested ancestors as fit into a response.
 func serveBlocks(disk blockSource, body []byte) ([]byte, error) {
 	r := types.NewReader(body)
 	if v := r.U8(); v != fetchVersion {

@@ -27,22 +27,22 @@ import (
 	"github.com/espresso-avs/espresso/slashing/cases"
 )
 
-// Signer holds the key and the record of what it signed; *vault.Vault is one.
+// Signer holds the key and the safety record. It is implemented by *vault.Vault.
 type Signer interface {
 	persistingSigner
-	Record() []byte // of the machine, as it was persisted last; empty for a new key
+	Record() []byte // The last persisted safety record, which is empty for a new key.
 	Protection() vault.Protection
 }
 
-// Config is what Consensus works with.
+// Config holds the settings and dependencies of Consensus.
 type Config struct {
 	Machine     hotshot.Config
 	Domain      types.Domain
-	Tip         *types.Block // the newest decided one
+	Tip         *types.Block // The newest decided block.
 	ViewTimeout time.Duration
 	Signer      Signer
-	Silent      func() bool // nothing that a slot binds is signed
-	// CheckRecord asks the others, before anything is signed, whether the record is the newest.
+	Silent      func() bool // Reports whether the node must not sign slot-bound statements.
+	// CheckRecord asks peers whether the safety record is outdated. It is called before anything is signed.
 	CheckRecord  func(context.Context) (outdated bool, err error)
 	Disk         *store.Store
 	Evidence     *cases.Store
@@ -53,31 +53,32 @@ type Config struct {
 	Soundness    *soundness.Collector
 	Batches      *batches.Exchange
 	Network      *p2p.Network
-	Peers        func() []types.Address // connected operators
-	Relays       *client.Client         // nil: none
+	Peers        func() []types.Address // Returns the connected operators.
+	Relays       *client.Client         // Nil if no relay is configured.
 	Doppelganger *doppelganger.Detector
 	Upgrade      *upgrade.Coordinator
 	Verifier     *verify.Verifier
 	Blocks       *BlockFetcher
-	Decided      func() // is told that the chain is longer
+	Decided      func() // Called whenever blocks have been decided.
 	Progress     *progress.Progress
 	Metrics      *progress.Metrics
 	Now          func() time.Time
 	Log          zerolog.Logger
 }
 
-// Consensus owns the machine.
+// Consensus runs the consensus state machine and executes its effects.
 type Consensus struct {
 	cfg         Config
 	inbox       inbox
 	ingress     *ingress
 	evidence    *evidencePool
-	relaySender *relaySender // nil: no relays
+	relaySender *relaySender // Nil if no relay is configured.
 	loop        *loop
-	returnAbove *hotshot.RecordRecovery // a key whose record is lost signs above this rank
+	recovery    *hotshot.RecordRecovery // Set if the record was lost. Signing resumes beyond this rank.
 }
 
-// New makes the machine from what disk and signer hold, and serves blocks and the newest certificate.
+// New restores the state machine from the store and the signer, and registers the handlers that serve blocks and the
+// latest certificate.
 func New(cfg Config) (*Consensus, error) {
 	c := &Consensus{cfg: cfg, inbox: newInbox()}
 	machine, err := c.newMachine()
@@ -109,28 +110,29 @@ func (c *Consensus) newExecutor() *executor {
 		network: c.cfg.Network, data: c.cfg.Data, shares: c.ingress.shares, disk: c.cfg.Disk,
 		proposer: c.cfg.Proposer, batches: c.cfg.Batches, decided: c.cfg.Decided, evidencePool: c.evidence,
 		blockFetcher: c.cfg.Blocks, epochs: c.cfg.Epochs, relaySender: c.relaySender, upgrade: c.cfg.Upgrade,
-		ingress: c.ingress, silent: c.cfg.Silent, progress: c.cfg.Progress, metrics: c.cfg.Metrics, log: c.cfg.Log,
+		ingress: c.ingress, mustObserve: c.cfg.Silent, progress: c.cfg.Progress, metrics: c.cfg.Metrics, log: c.cfg.Log,
 	}
 }
 
-// newMachine makes the machine from what disk and signer hold now.
+// newMachine restores the state machine from the current contents of the store and the signer.
 func (c *Consensus) newMachine() (*hotshot.Machine, error) {
-	found, back, err := c.recoverState()
+	found, recovery, err := c.recoverState()
 	if err != nil {
 		return nil, err
 	}
-	c.returnAbove = back
+	c.recovery = recovery
 	return hotshot.New(c.cfg.Machine, found)
 }
 
-// Workers. Slow ones wait for peers most of their time; rare ones open epochs and ask for hand-overs, and as many
-// others read tables.
+// These are the worker counts. Slow workers mostly wait for peers. Epoch workers open epochs and fetch handovers, and
+// the same number of separate workers read stake tables.
 const (
-	slowWorkers = 16
-	rareWorkers = 4
+	slowWorkers  = 16
+	epochWorkers = 4
 )
 
-// Run works until ctx ends. Any other error means that this node's own state cannot be trusted: stop, keep the disk.
+// Run runs consensus until ctx ends. Any other error means that the node's state cannot be trusted, so the node must
+// stop and keep its data.
 func (c *Consensus) Run(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return c.runMachine(ctx) })
@@ -141,8 +143,8 @@ func (c *Consensus) Run(ctx context.Context) error {
 	}
 	work(max(2, runtime.GOMAXPROCS(0)), &c.loop.quick)
 	work(slowWorkers, &c.loop.slow)
-	work(rareWorkers, &c.loop.rare)
-	work(rareWorkers, &c.loop.reads)
+	work(epochWorkers, &c.loop.epochJobs)
+	work(epochWorkers, &c.loop.reads)
 	follower := &follower{disk: c.cfg.Disk, tables: c.cfg.Tables, progress: c.cfg.Progress, requester: c.cfg.Network,
 		peers: c.cfg.Peers, verifier: c.cfg.Verifier, deliver: c.inbox.deliverInput}
 	group.Go(func() error { return follower.run(ctx) })
@@ -154,8 +156,8 @@ func (c *Consensus) Run(ctx context.Context) error {
 	return group.Wait()
 }
 
-// runMachine lets the machine begin once the others are there, the record is known to be the newest, and nobody else
-// signs with this key.
+// runMachine starts the state machine once peers are connected, the safety record has been checked, and no doppelganger
+// has been detected.
 func (c *Consensus) runMachine(ctx context.Context) error {
 	table, ok := c.cfg.Tables.Table(c.cfg.Tip.Slot.Epoch)
 	if !ok {
@@ -178,29 +180,30 @@ func (c *Consensus) runMachine(ctx context.Context) error {
 		return ctx.Err()
 	case <-c.cfg.Doppelganger.Cleared():
 	}
-	return c.loop.run(ctx, c.returnAbove)
+	return c.loop.run(ctx, c.recovery)
 }
 
 func (c *Consensus) newRelaySink() relaySink {
 	return relaySink{
 		data: c.cfg.Data, verifier: c.cfg.Verifier, proposals: c.cfg.Proposer, deliver: c.inbox.deliverInput,
-		cleared:     c.cfg.Doppelganger.Cleared(),
-		awaitLeader: func(ctx context.Context) error { return clock.Sleep(ctx, c.cfg.ViewTimeout/8) },
-		patience:    c.cfg.ViewTimeout / 2,
+		cleared:      c.cfg.Doppelganger.Cleared(),
+		awaitLeader:  func(ctx context.Context) error { return clock.Sleep(ctx, c.cfg.ViewTimeout/8) },
+		shareTimeout: c.cfg.ViewTimeout / 2,
 	}
 }
 
-// Deliver hands the machine an event of this node's own work; nil is dropped.
+// Deliver passes a locally produced event to the state machine. It ignores a nil event.
 func (c *Consensus) Deliver(ctx context.Context, e hotshot.Event) error {
 	return c.inbox.deliverEvent(ctx, e)
 }
 
-// Receive is the network's handler. An error cuts the peer: it sent what no honest operator sends.
+// Receive handles a message from a peer. An error means that no honest operator would have sent it, and makes the
+// network disconnect the peer.
 func (c *Consensus) Receive(ctx context.Context, from types.Address, class p2p.Class, body []byte) error {
 	return c.ingress.receive(ctx, from, class, body)
 }
 
-// ReceiveEvidence judges what a peer announced under TopicEvidence.
+// ReceiveEvidence validates and stores evidence that a peer published on TopicEvidence.
 func (c *Consensus) ReceiveEvidence(ctx context.Context, from types.Address, body []byte) error {
 	return c.evidence.validateAnnouncement(ctx, from, body)
 }

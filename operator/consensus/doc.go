@@ -1,7 +1,7 @@
-// Package consensus owns the machine of core/hotshot. One goroutine gives it inputs and carries its effects out in
-// order: persist, then sign, then send (loop.go, executor.go). Frames of peers are verified on the goroutine that reads
-// them (ingress.go, batchverifier.go); whatever takes time is a job for workers (jobs.go).
+// Package consensus runs the state machine from core/hotshot. One goroutine feeds it inputs and executes its effects in
+// order: persist, then sign, then send (loop.go, executor.go). A peer's messages are verified on the goroutine that
+// reads from that peer (ingress.go, batchverifier.go). Slow work runs as jobs on worker goroutines (jobs.go).
 //
-// It trusts nothing that package verify has not passed, and begins only when the record of what the key signed is known
-// to be the newest (recover.go).
+// The package only trusts messages that package verify has accepted. It does not start the state machine until the
+// safety record has been checked against the peers.
 package consensus

@@ -15,19 +15,20 @@ import (
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
-// TopicEvidence announces evidence to all operators, so that any one of them can serve it to slashers.
+// TopicEvidence is the gossip topic for slashing evidence. Every operator receives it, so that slashers can fetch it
+// from any of them.
 const TopicEvidence = "evidence"
 
-// maxReannounced is how many of the newest cases a restarted node announces again; older ones are served by GET
-// /v0/evidence.
+// maxReannounced is the number of recent cases that a node publishes again after a restart. Older cases remain
+// available from GET /v0/evidence.
 const maxReannounced = 64
 
-// evidencePool judges accusations, keeps what stands, and tells the others.
+// evidencePool verifies, stores and publishes slashing evidence.
 type evidencePool struct {
 	domain        types.Domain
 	tables        *epochs.Tables
 	store         *cases.Store
-	announcements chan []byte // bounded; what does not fit is served by GET /v0/evidence all the same
+	announcements chan []byte // If it is full, the evidence is not gossiped, but the API still serves it.
 	log           zerolog.Logger
 }
 
@@ -35,64 +36,64 @@ func newEvidencePool(d types.Domain, t *epochs.Tables, k *cases.Store, log zerol
 	return &evidencePool{domain: d, tables: t, store: k, announcements: make(chan []byte, 256), log: log}
 }
 
-// addEvidence verifies evidence of the own machine, stores it (fsync), then announces it. Only a broken store is an
-// error.
-func (c *evidencePool) addEvidence(e *evidence.Evidence) error {
-	com, ok := c.tables.Table(e.Epoch())
+// addEvidence verifies evidence found by the local state machine, stores it durably, and publishes it. It only returns
+// an error if the store fails.
+func (p *evidencePool) addEvidence(e *evidence.Evidence) error {
+	com, ok := p.tables.Table(e.Epoch())
 	if !ok {
 		return nil
 	}
-	if err := e.Verify(c.domain, com); err != nil {
-		c.log.Debug().Err(err).Msg("evidence does not stand")
+	if err := e.Verify(p.domain, com); err != nil {
+		p.log.Debug().Err(err).Msg("discarding invalid evidence")
 		return nil
 	}
-	fresh, err := c.storeEvidence(e, com)
+	fresh, err := p.storeEvidence(e, com)
 	if err != nil || !fresh {
 		return err
 	}
 	select {
-	case c.announcements <- e.Encode():
+	case p.announcements <- e.Encode():
 	default:
 	}
 	return nil
 }
 
-// storeEvidence stores verified evidence (fsync) and says whether it is new.
-func (c *evidencePool) storeEvidence(e *evidence.Evidence, com *committee.Committee) (fresh bool, err error) {
+// storeEvidence durably stores verified evidence, and reports whether it was new.
+func (p *evidencePool) storeEvidence(e *evidence.Evidence, com *committee.Committee) (fresh bool, err error) {
 	operator := com.Member(e.Operator).Operator
-	fresh, err = c.store.Add(e.ID(operator), operator, e.Encode())
-	// one key's many offences must not stop this node; the contract punishes one per epoch
+	fresh, err = p.store.Add(e.ID(operator), operator, e.Encode())
+	// A flood of offenses by one key must not stop this node. The contract only slashes once per epoch and kind.
 	if errors.Is(err, cases.ErrFull) {
-		c.log.Warn().Stringer("operator", operator).Msg("evidence store full, evidence dropped")
+		p.log.Warn().Stringer("operator", operator).Msg("evidence store full, evidence dropped")
 		return false, nil
 	}
 	if err != nil {
 		return false, fmt.Errorf("store evidence: %w", err)
 	}
 	if fresh {
-		c.log.Warn().Stringer("operator", operator).Stringer("slot", e.Slot()).Stringer("kind", e.Kind).
-			Msg("operator signed twice")
+		p.log.Warn().Stringer("operator", operator).Stringer("slot", e.Slot()).Stringer("kind", e.Kind).
+			Msg("found slashable evidence: operator signed conflicting messages")
 	}
 	return fresh, nil
 }
 
-// validateAnnouncement validates what a peer announced: new evidence that stands is stored and relayed, known evidence
-// is ignored, anything else blames the peer.
-func (c *evidencePool) validateAnnouncement(_ context.Context, _ types.Address, body []byte) error {
+// validateAnnouncement handles evidence from a peer. New valid evidence is stored and relayed, and known evidence is
+// ignored. Invalid evidence returns an error, which penalizes the peer.
+func (p *evidencePool) validateAnnouncement(_ context.Context, _ types.Address, body []byte) error {
 	e, err := evidence.Decode(body)
 	if err != nil {
 		return err
 	}
-	com, ok := c.tables.TableOrStored(e.Epoch()) // who was away hears of cases that are older than the open epochs
+	com, ok := p.tables.TableOrStored(e.Epoch()) // A node that was offline can receive cases from closed epochs.
 	if !ok {
 		return p2p.ErrIgnore
 	}
-	if err := e.Verify(c.domain, com); err != nil {
+	if err := e.Verify(p.domain, com); err != nil {
 		return err
 	}
-	fresh, err := c.storeEvidence(e, com)
+	fresh, err := p.storeEvidence(e, com)
 	if err != nil {
-		c.log.Error().Err(err).Msg("evidence lost")
+		p.log.Error().Err(err).Msg("failed to store evidence")
 	}
 	if err != nil || !fresh {
 		return p2p.ErrIgnore
@@ -100,24 +101,25 @@ func (c *evidencePool) validateAnnouncement(_ context.Context, _ types.Address, 
 	return nil
 }
 
-// run announces until ctx ends: first what the store holds, in case the others were away when it was new.
-func (c *evidencePool) run(ctx context.Context, network *p2p.Network) error {
-	old := c.store.Cases()
+// run publishes new evidence until ctx ends. It first republishes the stored cases, because peers may have been offline
+// when they were found.
+func (p *evidencePool) run(ctx context.Context, network *p2p.Network) error {
+	old := p.store.Cases()
 	for _, k := range old[max(0, len(old)-maxReannounced):] {
-		c.announce(ctx, network, k.Evidence)
+		p.announce(ctx, network, k.Evidence)
 	}
 	for {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case body := <-c.announcements:
-			c.announce(ctx, network, body)
+		case body := <-p.announcements:
+			p.announce(ctx, network, body)
 		}
 	}
 }
 
-func (c *evidencePool) announce(ctx context.Context, network *p2p.Network, body []byte) {
+func (p *evidencePool) announce(ctx context.Context, network *p2p.Network, body []byte) {
 	if err := network.Publish(ctx, TopicEvidence, body); err != nil {
-		c.log.Debug().Err(err).Msg("evidence not announced")
+		p.log.Debug().Err(err).Msg("failed to publish evidence")
 	}
 }

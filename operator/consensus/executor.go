@@ -22,8 +22,8 @@ import (
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
-// executor carries out the effects that reach beyond the loop. The loop's goroutine calls its methods; the jobs that
-// they return run on workers.
+// executor executes the effects that involve other components. Its methods are called on the loop's goroutine, and the
+// jobs that they return run on workers.
 type executor struct {
 	self         types.Address
 	domain       types.Domain
@@ -39,69 +39,69 @@ type executor struct {
 	evidencePool *evidencePool
 	blockFetcher *BlockFetcher
 	epochs       *epochs.Epochs
-	relaySender  *relaySender // nil: no relays
+	relaySender  *relaySender // Nil if no relay is configured.
 	upgrade      *upgrade.Coordinator
 	ingress      *ingress
-	epoch        types.Epoch // that the machine is in; the loop's
-	silent       func() bool // nothing that a slot binds is signed
+	epoch        types.Epoch // The state machine's current epoch. Only the loop accesses it.
+	mustObserve  func() bool // Reports whether the node must not sign slot-bound statements.
 	progress     *progress.Progress
 	metrics      *progress.Metrics
 	log          zerolog.Logger
 }
 
-func (o *executor) storeBlocks(blocks []hotshot.Store) error {
+func (ex *executor) storeBlocks(blocks []hotshot.Store) error {
 	list := make([]*types.Block, len(blocks))
 	for i := range blocks {
 		list[i] = blocks[i].Block
 	}
-	return o.disk.Sync(list...)
+	return ex.disk.Sync(list...)
 }
 
-func (o *executor) send(to []types.OperatorIndex, m types.Message) {
-	com, ok := o.tables.Table(m.Epoch())
+func (ex *executor) send(to []types.OperatorIndex, m types.Message) {
+	com, ok := ex.tables.Table(m.Epoch())
 	if !ok {
 		return
 	}
 	frame := types.EncodeMessage(m)
 	for _, i := range to {
 		if com.Has(i) {
-			o.network.Send(com.Member(i).Operator, p2p.ClassConsensus, frame)
+			ex.network.Send(com.Member(i).Operator, p2p.ClassConsensus, frame)
 		}
 	}
 }
 
-// broadcast sends one encoded frame to the committee; a proposal is a job, since its shares may have to be encoded
-// again after a restart. A hand-over goes to both committees, and is kept for whoever comes back after it.
-func (o *executor) broadcast(m types.Message) (job, error) {
+// broadcast sends a message to the committee. For a proposal it returns a job, because the shares may have to be
+// encoded again after a restart. A handover is sent to both committees, and stored for nodes that catch up later.
+func (ex *executor) broadcast(m types.Message) (job, error) {
 	switch m := m.(type) {
 	case *types.ProposalMsg:
-		o.proposer.NoteProposal(m.Block.Slot)
-		if tags, known := o.proposer.TagsOf(m.Block.Header.Payload); known {
-			o.batches.NoteBlock(m.Block.Hash(), tags)
-		} // else it was built before a restart, and is read when it matters
-		return func(ctx context.Context) (hotshot.Event, error) { return nil, o.sendProposal(ctx, m) }, nil
+		ex.proposer.NoteProposal(m.Block.Slot)
+		if tags, known := ex.proposer.TagsOf(m.Block.Header.Payload); known {
+			ex.batches.NoteBlock(m.Block.Hash(), tags)
+		} // Otherwise it was built before a restart, and is read when needed.
+		return func(ctx context.Context) (hotshot.Event, error) { return nil, ex.sendProposal(ctx, m) }, nil
 	case *types.HandOverMsg:
-		if err := o.disk.PutHandOver(m); err != nil {
+		if err := ex.disk.PutHandOver(m); err != nil {
 			return nil, err
 		}
-		o.network.Broadcast(p2p.ClassConsensus, types.EncodeMessage(m))
+		ex.network.Broadcast(p2p.ClassConsensus, types.EncodeMessage(m))
 		return nil, nil
 	}
-	o.network.SendAll(o.tables.OtherMembers(m.Epoch()), p2p.ClassConsensus, types.EncodeMessage(m))
+	ex.network.SendAll(ex.tables.OtherMembers(m.Epoch()), p2p.ClassConsensus, types.EncodeMessage(m))
 	return nil, nil
 }
 
-// sendProposal sends every operator the same message bytes and its own share.
-func (o *executor) sendProposal(ctx context.Context, m *types.ProposalMsg) error {
-	com, ok := o.tables.Table(m.Epoch())
+// sendProposal sends each operator the proposal together with that operator's share.
+func (ex *executor) sendProposal(ctx context.Context, m *types.ProposalMsg) error {
+	com, ok := ex.tables.Table(m.Epoch())
 	if !ok {
 		return nil
 	}
-	shares, err := o.data.Dispersed(ctx, m.Block)
+	shares, err := ex.data.Dispersed(ctx, m.Block)
 	if errors.Is(err, availability.ErrUnavailable) {
-		// The power went between the record's fsync and the payload's: the proposal never left this node, and the view
-		// goes without it.
-		o.log.Warn().Err(err).Stringer("slot", m.Block.Slot).Msg("own proposal is not sent again")
+		// The node crashed after syncing the record but before syncing the payload. The proposal was never sent, so the
+		// view passes without it.
+		ex.log.Warn().Err(err).Stringer("slot", m.Block.Slot).Msg("cannot resend proposal because its payload was lost")
 		return nil
 	}
 	if err != nil {
@@ -109,41 +109,41 @@ func (o *executor) sendProposal(ctx context.Context, m *types.ProposalMsg) error
 	}
 	message, missed := types.EncodeMessage(m), false
 	for i := range types.OperatorIndex(com.N()) {
-		if to := com.Member(i).Operator; to != o.self {
-			missed = !o.network.Send(to, p2p.ClassBulk, shares.EncodeProposal(message, i)) || missed
+		if to := com.Member(i).Operator; to != ex.self {
+			missed = !ex.network.Send(to, p2p.ClassBulk, shares.EncodeProposal(message, i)) || missed
 		}
 	}
-	if missed && o.relaySender != nil {
-		o.relaySender.enqueue(m.Epoch(), message)
+	if missed && ex.relaySender != nil {
+		ex.relaySender.enqueue(m.Epoch(), message)
 	}
 	return nil
 }
 
-func (o *executor) buildPayload(r hotshot.BuildPayload) { o.proposer.RequestPayload(r) }
+func (ex *executor) buildPayload(r hotshot.BuildPayload) { ex.proposer.RequestPayload(r) }
 
-func (o *executor) preparePayload(p hotshot.PreparePayload) { o.proposer.ExpectSlot(p) }
+func (ex *executor) preparePayload(p hotshot.PreparePayload) { ex.proposer.ExpectSlot(p) }
 
-// obtainShare verifies and stores this node's shares: those that came with the proposal, else from the proposer or
-// anybody.
-func (o *executor) obtainShare(r hotshot.ObtainShares) job {
-	p := o.shares.take(r.Hash)
+// obtainShare returns a job that verifies and stores this node's shares. It uses the ones that came with the proposal,
+// or else fetches them from the proposer or other peers.
+func (ex *executor) obtainShare(r hotshot.ObtainShares) job {
+	p := ex.shares.take(r.Hash)
 	return func(ctx context.Context) (hotshot.Event, error) {
-		if o.progress.IsOver(r.Block.Slot) {
-			return nil, nil // nobody votes for it any more
+		if ex.progress.IsOver(r.Block.Slot) {
+			return nil, nil // It is too late to vote for this block.
 		}
 		var err error
 		switch {
 		case len(p.refs) > 0:
-			err = o.resolveBatches(ctx, r, p.refs)
+			err = ex.resolveBatches(ctx, r, p.refs)
 		case p.whole:
-			err = o.data.AcceptWhole(ctx, r.Block, p.share)
+			err = ex.data.AcceptWhole(ctx, r.Block, p.share)
 		default:
-			err = o.data.Accept(ctx, r.Block, p.share)
+			err = ex.data.Accept(ctx, r.Block, p.share)
 		}
 		var refused *availability.Refusal
 		if errors.As(err, &refused) {
-			o.metrics.Refuse(string(refused.Reason))
-			err = o.data.Obtain(ctx, r.Block)
+			ex.metrics.Refuse(string(refused.Reason))
+			err = ex.data.Obtain(ctx, r.Block)
 		}
 		switch {
 		case err == nil:
@@ -152,90 +152,90 @@ func (o *executor) obtainShare(r hotshot.ObtainShares) job {
 			return nil, ctx.Err()
 		case errors.As(err, &refused), errors.Is(err, availability.ErrUnavailable),
 			errors.Is(err, availability.ErrNotMember):
-			o.log.Debug().Err(err).Stringer("slot", r.Block.Slot).Msg("no share, no vote")
+			ex.log.Debug().Err(err).Stringer("slot", r.Block.Slot).Msg("not voting because the share is unavailable")
 			return nil, nil
 		default:
-			return nil, err // the disk: stop before anything is signed on top of it
+			return nil, err // The store has failed. Stop before signing anything that depends on it.
 		}
 	}
 }
 
-// resolveBatches makes the payload out of certified batches, most of which are here. A *availability.Refusal says that
-// it did not become the block's.
-func (o *executor) resolveBatches(ctx context.Context, r hotshot.ObtainShares, refs []batch.Ref) error {
+// resolveBatches rebuilds a payload from certified batches, most of which are already stored locally. It returns an
+// *availability.Refusal if the result does not match the block.
+func (ex *executor) resolveBatches(ctx context.Context, r hotshot.ObtainShares, refs []batch.Ref) error {
 	b := r.Block
-	got, err := o.batches.Resolve(ctx, b.Slot.Epoch, b.Header.Proposer, refs, int(b.Header.PayloadSize))
+	got, err := ex.batches.Resolve(ctx, b.Slot.Epoch, b.Header.Proposer, refs, int(b.Header.PayloadSize))
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
 	if err != nil {
 		return &availability.Refusal{Reason: availability.WrongData, Err: err}
 	}
-	o.batches.NoteBlock(r.Hash, batch.Tags(got.Txs))
-	parts := o.proposer.Parts(b.Slot.Epoch, got)
-	if err := o.data.AdoptLinked(ctx, b, got.Data, got.Table, parts); err != nil {
+	ex.batches.NoteBlock(r.Hash, batch.Tags(got.Txs))
+	parts := ex.proposer.Parts(b.Slot.Epoch, got)
+	if err := ex.data.AdoptLinked(ctx, b, got.Data, got.Table, parts); err != nil {
 		return err
 	}
-	o.data.SetTransactions(b.Slot.Epoch, b.Header.Payload, got.Data, got.Txs)
+	ex.data.SetTransactions(b.Slot.Epoch, b.Header.Payload, got.Data, got.Txs)
 	return nil
 }
 
-func (o *executor) certify(r hotshot.Certify) job {
+func (ex *executor) certify(r hotshot.Certify) job {
 	return func(context.Context) (hotshot.Event, error) {
-		answer, err := r.Answer(o.verifier)
+		response, err := r.Answer(ex.verifier)
 		if err != nil {
 			return nil, err
 		}
-		return answer, nil
+		return response, nil
 	}
 }
 
-func (o *executor) fetchBlock(r hotshot.FetchBlock) job {
-	return func(ctx context.Context) (hotshot.Event, error) { return o.blockFetcher.fetch(ctx, r) }
+func (ex *executor) fetchBlock(r hotshot.FetchBlock) job {
+	return func(ctx context.Context) (hotshot.Event, error) { return ex.blockFetcher.fetch(ctx, r) }
 }
 
-func (o *executor) decide(d hotshot.Decide) error {
+func (ex *executor) decide(d hotshot.Decide) error {
 	blocks := make([]store.Decided, len(d.Blocks))
 	for i, b := range d.Blocks {
 		blocks[i] = store.Decided{Block: b.Block, Hash: b.Hash, Tree: b.Tree, Agenda: hotshot.EncodeAgenda(b.Agenda)}
-		o.epochs.NoteDecided(b.Block.Beacon)
-		o.proposer.NoteDecided(&b.Block.Words)
+		ex.epochs.NoteDecided(b.Block.Beacon)
+		ex.proposer.NoteDecided(&b.Block.Words)
 	}
-	if err := o.disk.Decide(blocks, d.Child, d.Cert); err != nil {
+	if err := ex.disk.Decide(blocks, d.Child, d.Cert); err != nil {
 		return err
 	}
-	o.progress.NoteDecided(d)
-	o.countVotes(d.Blocks)
-	o.decided()
+	ex.progress.NoteDecided(d)
+	ex.countVotes(d.Blocks)
+	ex.decided()
 	return nil
 }
 
-func (o *executor) signed(statements []types.Statement) {
+func (ex *executor) signed(statements []types.Statement) {
 	for _, s := range statements {
-		o.metrics.Votes.Signed(s)
+		ex.metrics.Votes.Signed(s)
 	}
 }
 
-// countVotes compares what is final with what this node signed.
-func (o *executor) countVotes(final []hotshot.Decided) {
+// countVotes updates the metrics of missed votes and decided proposals.
+func (ex *executor) countVotes(final []hotshot.Decided) {
 	for i := range final {
 		b := final[i].Block
-		seat, why := o.tables.Membership(b.Slot.Epoch), o.progress.WhyNoVote(b, o.silent())
-		if seat.Member && why != "" {
-			o.metrics.Votes.Decided(&final[i], seat.Index, why)
+		membership, why := ex.tables.Membership(b.Slot.Epoch), ex.progress.WhyNoVote(b, ex.mustObserve())
+		if membership.Member && why != "" {
+			ex.metrics.Votes.Decided(&final[i], membership.Index, why)
 		}
 	}
 }
 
-func (o *executor) accuse(a hotshot.Accuse) job {
+func (ex *executor) accuse(a hotshot.Accuse) job {
 	return func(context.Context) (hotshot.Event, error) {
-		found, err := evidence.FromMessages(o.domain, a.A, a.B)
+		found, err := evidence.FromMessages(ex.domain, a.A, a.B)
 		if err != nil {
-			o.log.Debug().Err(err).Msg("accusation without evidence")
+			ex.log.Debug().Err(err).Msg("conflicting messages yield no slashable evidence")
 			return nil, nil
 		}
 		for _, e := range found {
-			if err := o.evidencePool.addEvidence(e); err != nil {
+			if err := ex.evidencePool.addEvidence(e); err != nil {
 				return nil, err
 			}
 		}
@@ -243,58 +243,59 @@ func (o *executor) accuse(a hotshot.Accuse) job {
 	}
 }
 
-func (o *executor) readTable(r hotshot.ReadTable) job { return o.epochs.ReadTable(r) }
+func (ex *executor) readTable(r hotshot.ReadTable) job { return ex.epochs.ReadTable(r) }
 
-// openEpoch makes an epoch's table known, and batches are for its committee from then on.
-func (o *executor) openEpoch(r hotshot.OpenEpoch) job {
-	table := o.epochs.OpenEpoch(r)
+// openEpoch returns a job that loads an epoch's stake table, and then moves the batch exchange to that epoch.
+func (ex *executor) openEpoch(r hotshot.OpenEpoch) job {
+	table := ex.epochs.OpenEpoch(r)
 	return func(ctx context.Context) (hotshot.Event, error) {
 		event, err := table(ctx)
 		if opened, ok := event.(hotshot.EpochOpened); ok && err == nil {
-			err = o.batches.EnterEpoch(opened.Epoch)
+			err = ex.batches.EnterEpoch(opened.Epoch)
 		}
 		return event, err
 	}
 }
 
-func (o *executor) fetchHandOver(r hotshot.FetchHandOver) job { return o.epochs.FetchHandOver(r) }
+func (ex *executor) fetchHandOver(r hotshot.FetchHandOver) job { return ex.epochs.FetchHandOver(r) }
 
-func (o *executor) evaluateBeacon(r hotshot.EvaluateBeacon) { o.epochs.EvaluateBeacon(r) }
+func (ex *executor) evaluateBeacon(r hotshot.EvaluateBeacon) { ex.epochs.EvaluateBeacon(r) }
 
-func (o *executor) dealCoin(d hotshot.DealCoin) { o.epochs.DealCoin(d) }
+func (ex *executor) dealCoin(d hotshot.DealCoin) { ex.epochs.DealCoin(d) }
 
-func (o *executor) fetchDealing(f hotshot.FetchDealing) { o.epochs.FetchDealing(f) }
+func (ex *executor) fetchDealing(f hotshot.FetchDealing) { ex.epochs.FetchDealing(f) }
 
-func (o *executor) reject(r hotshot.Reject) {
-	o.metrics.Refuse(string(r.Reason))
+func (ex *executor) reject(r hotshot.Reject) {
+	ex.metrics.Refuse(string(r.Reason))
 	if operator, ok := r.From.Operator(); ok && r.Reason == verify.ForgedVote {
-		o.network.Cut(operator, p2p.Reason(r.Reason), "vote with a bad signature")
+		ex.network.Cut(operator, p2p.Reason(r.Reason), "vote with a bad signature")
 	}
 }
 
-// gaveUp: until the era is over this node signs nothing.
-func (o *executor) gaveUp(g hotshot.GaveUpEra) {
-	o.progress.Health.NoteGaveUp(g.Rank)
-	o.metrics.GiveUpEra(string(g.Cause))
-	o.log.Warn().Str("reason", string(g.Cause)).Stringer("view", g.Rank).
-		Msg("gave this era up: until it ends this node does not vote")
+// eraTimedOut records that this node has signed an era timeout, after which it signs nothing until the next era.
+func (ex *executor) eraTimedOut(g hotshot.GaveUpEra) {
+	ex.progress.Health.NoteGaveUp(g.Rank)
+	ex.metrics.GiveUpEra(string(g.Cause))
+	ex.log.Warn().Str("reason", string(g.Cause)).Stringer("view", g.Rank).
+		Msg("era timed out; not voting until the next era")
 }
 
-func (o *executor) entered(e hotshot.EnteredView) job {
+func (ex *executor) entered(e hotshot.EnteredView) job {
 	r := e.Rank
-	if o.progress.EnterRank(r) {
-		part := "not in this epoch's stake table: the node follows; `espresso operator status` says when it votes"
-		if o.tables.Membership(r.Epoch).Member {
-			part = "in this epoch's stake table: the node votes"
+	if ex.progress.EnterRank(r) {
+		message := "entered epoch as a non-voting follower; run `espresso operator status` to see when this operator " +
+			"joins the stake table"
+		if ex.tables.Membership(r.Epoch).Member {
+			message = "entered epoch as a voting member of the stake table"
 		}
-		o.log.Info().Uint64("epoch", uint64(r.Epoch)).Msg(part)
+		ex.log.Info().Uint64("epoch", uint64(r.Epoch)).Msg(message)
 	}
-	o.proposer.EnterView(e)
-	if r.Epoch <= o.epoch || o.ingress == nil {
+	ex.proposer.EnterView(e)
+	if r.Epoch <= ex.epoch || ex.ingress == nil {
 		return nil
 	}
-	o.epoch = r.Epoch
-	return o.ingress.replayFuture(r.Epoch)
+	ex.epoch = r.Epoch
+	return ex.ingress.replayFuture(r.Epoch)
 }
 
-func (o *executor) outdated(e hotshot.UnsupportedProtocol) { o.upgrade.NoteOutdated(e) }
+func (ex *executor) outdated(e hotshot.UnsupportedProtocol) { ex.upgrade.NoteOutdated(e) }

@@ -16,15 +16,16 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// protoTip: nothing in, the newest certificate out.
+// protoTip is the protocol for requesting a peer's latest certificate. The request is empty.
 var protoTip = p2p.Protocol{Name: "tip", MaxRequest: 0, MaxResponse: types.MaxMessage, Timeout: time.Second,
 	Concurrent: 16, PerPeer: 1, Rate: 5}
 
-// followInterval is how often a node that nobody sends anything asks where the chain is.
+// followInterval is how often a node that receives no consensus messages polls for the latest certificate.
 const followInterval = time.Second
 
-// follower keeps a node up to date that is in no committee now: a newcomer before its first epoch, or an operator that
-// left and still serves its shares and its API. Consensus messages go to the committee alone, so it asks.
+// follower keeps a node in sync while it is not in the committee. That applies to a new operator before its first
+// epoch, and to one that has left but still serves shares and its API. The follower has to poll, because consensus
+// messages are only sent to the committee.
 type follower struct {
 	disk      *store.Store
 	tables    *epochs.Tables
@@ -35,40 +36,41 @@ type follower struct {
 	deliver   func(context.Context, hotshot.Input) error
 }
 
-// run asks one peer after the other until ctx ends.
+// run polls a random peer at each interval until ctx ends.
 func (f *follower) run(ctx context.Context) error {
 	for {
 		if err := clock.Sleep(ctx, followInterval); err != nil {
 			return err
 		}
 		if f.tables.Membership(f.progress.Epoch()).Member && !f.progress.IsStale(4*followInterval) {
-			continue // it hears everything by itself
+			continue // An active member receives everything directly.
 		}
 		peers := f.peers()
 		if len(peers) == 0 {
 			continue
 		}
-		if err := f.askTip(ctx, peers[rand.IntN(len(peers))]); err != nil {
+		if err := f.requestTip(ctx, peers[rand.IntN(len(peers))]); err != nil {
 			return err
 		}
 	}
 }
 
-// askTip hands the machine a peer's newest certificate, or the news that there are epochs which this node does not
-// know.
-func (f *follower) askTip(ctx context.Context, to types.Address) error {
+// requestTip passes a peer's latest certificate to the state machine. If the certificate is from an unknown epoch, it
+// passes an event that reports the node as behind.
+func (f *follower) requestTip(ctx context.Context, to types.Address) error {
 	frame, err := f.requester.Request(ctx, to, protoTip, nil)
 	if err != nil || len(frame) == 0 {
 		return ctx.Err()
 	}
 	event, err := hotshot.Decode(f.verifier, frame)
 	if err != nil {
-		return nil // a liar; the next peer is asked next time
+		return nil // The response is invalid. The next poll picks a peer again.
 	}
 	return f.deliver(ctx, hotshot.Input{From: hotshot.PeerOf(to), Event: event})
 }
 
-// serveTip is the certificate that finished the newest decided block; empty when there is none that stands alone.
+// serveTip returns the certificate that committed the newest decided block. The response is empty if that certificate
+// cannot be verified on its own.
 func serveTip(disk *store.Store) ([]byte, error) {
 	tip := disk.Tip()
 	if tip == nil {

@@ -9,34 +9,34 @@ import (
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
-// Bounds of what is kept of one peer for the next epoch.
+// These are the per-peer limits for buffered frames of the next epoch.
 const (
 	maxFutureFrames = 8
 	maxFutureBytes  = 1 << 20
 )
 
-// futureFrame is a frame of an epoch that the machine has not entered: who enters it first proposes before the others
-// have, whether they know its table already or not.
+// futureFrame is a frame from an epoch that the state machine has not entered yet. The first leader of an epoch can
+// propose before the other nodes enter it, even if they already know its stake table.
 type futureFrame struct {
 	class p2p.Class
 	body  []byte
 }
 
-// futureFrames keeps such frames, a few of each peer, until the machine enters the epoch, for it takes nothing before.
-// Without them the first view would be lost.
+// futureFrames buffers a few frames per peer until the state machine enters their epoch. The state machine ignores them
+// before that, so the epoch's first view would otherwise fail.
 type futureFrames struct {
-	mu      sync.Mutex // guards the fields below
+	mu      sync.Mutex // Guards the fields below.
 	entered types.Epoch
 	frames  map[types.Address][]futureFrame
 	bytes   map[types.Address]int
 }
 
-// newFutureFrames is for a machine that begins in an epoch, or in the one after it.
+// newFutureFrames returns a buffer for a state machine that starts in epoch e or the epoch after it.
 func newFutureFrames(e types.Epoch) *futureFrames {
 	return &futureFrames{entered: e, frames: map[types.Address][]futureFrame{}, bytes: map[types.Address]int{}}
 }
 
-// add holds a frame if it is of the next epoch; one too many is dropped.
+// add buffers a frame if it belongs to the next epoch. It drops the frame if the peer has reached a limit.
 func (f *futureFrames) add(e types.Epoch, from types.Address, one futureFrame) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -46,7 +46,7 @@ func (f *futureFrames) add(e types.Epoch, from types.Address, one futureFrame) {
 	}
 }
 
-// enter gives what came early for the epoch that the machine has entered.
+// enter records that the state machine has entered epoch e, and returns the buffered frames.
 func (f *futureFrames) enter(e types.Epoch) map[types.Address][]futureFrame {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -55,19 +55,19 @@ func (f *futureFrames) enter(e types.Epoch) map[types.Address][]futureFrame {
 	return out
 }
 
-// replayFuture hands the machine what came early, once it has entered the epoch.
-func (g *ingress) replayFuture(e types.Epoch) job {
-	frames := g.future.enter(e)
+// replayFuture returns a job that delivers the frames that arrived before epoch e was entered.
+func (in *ingress) replayFuture(e types.Epoch) job {
+	frames := in.future.enter(e)
 	if len(frames) == 0 {
 		return nil
 	}
 	return func(ctx context.Context) (hotshot.Event, error) {
-		var peers sync.WaitGroup // side by side, as when they came: what all say at once is verified together
+		var peers sync.WaitGroup // Replay peers concurrently, so that their messages can be verified in a batch.
 		for from, list := range frames {
 			peers.Go(func() {
 				for _, f := range list {
-					// a bad one is counted; its sender is long gone from this stack
-					_ = g.receive(ctx, from, f.class, f.body)
+					// An invalid frame is counted in the metrics, but it is too late to disconnect its sender.
+					_ = in.receive(ctx, from, f.class, f.body)
 				}
 			})
 		}

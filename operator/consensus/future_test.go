@@ -12,9 +12,9 @@ import (
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
-// Who enters an epoch first speaks in it before the others have entered it. They hear that once they have, also where
-// they know the epoch's table long before: otherwise its first view is lost.
-func TestWhatComesBeforeItsEpochIsHeardInIt(t *testing.T) {
+// The first node to enter an epoch sends messages before the others have entered it. They must process those messages
+// afterward, even if they already knew the stake table, or the first view fails.
+func TestIngressReplaysEarlyMessagesOfNextEpoch(t *testing.T) {
 	w := epochstest.NewGenesis(t, 4)
 	g := newTestIngress(w)
 	listening, stop := context.WithCancel(t.Context())
@@ -22,7 +22,7 @@ func TestWhatComesBeforeItsEpochIsHeardInIt(t *testing.T) {
 	detector.Go(func() error { return g.doppelganger.Run(listening) })
 	defer func() {
 		stop()
-		_ = detector.Wait() // it was told to end
+		_ = detector.Wait() // The context was canceled.
 	}()
 	<-g.doppelganger.Cleared()
 	for e := range types.Epoch(2) {
@@ -34,7 +34,7 @@ func TestWhatComesBeforeItsEpochIsHeardInIt(t *testing.T) {
 		if err := g.receive(t.Context(), w.Members[1].Operator, p2p.ClassConsensus, frame); err != nil {
 			t.Fatal(err)
 		}
-		<-g.inbox.inputs // the machine, still in epoch 0, has no use for the second
+		<-g.inbox.inputs // The state machine is still in epoch 0, and would ignore the second message.
 	}
 	replay := g.replayFuture(1)
 	if replay == nil {

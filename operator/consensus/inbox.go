@@ -6,39 +6,39 @@ import (
 	"github.com/espresso-avs/espresso/core/hotshot"
 )
 
-// inbox is where the machine gets its causes from.
+// inbox holds the input channels of the state machine.
 type inbox struct {
-	inputs chan hotshot.Input // from peers; bounded
-	events chan hotshot.Event // from jobs, the builder and the L1 watch
+	inputs chan hotshot.Input // Messages from peers.
+	events chan hotshot.Event // Events from jobs, the payload builder and the L1 watcher.
 }
 
 func newInbox() inbox {
 	return inbox{inputs: make(chan hotshot.Input, queueLength), events: make(chan hotshot.Event)}
 }
 
-// queueLength bounds the messages that wait for the machine. A peer's reader blocks when the queue is full, so a flood
-// slows its sender down.
+// queueLength is the maximum number of peer messages that wait for the state machine. A peer's reader blocks while the
+// queue is full, which applies backpressure to the sender.
 const queueLength = 4096
 
-// deliverEvent hands an event of this node's own work to the machine; nil is dropped.
-func (b inbox) deliverEvent(ctx context.Context, event hotshot.Event) error {
+// deliverEvent passes a locally produced event to the state machine. It ignores a nil event.
+func (i inbox) deliverEvent(ctx context.Context, event hotshot.Event) error {
 	if event == nil {
 		return nil
 	}
 	select {
 	case <-ctx.Done():
 		return ctx.Err()
-	case b.events <- event:
+	case i.events <- event:
 		return nil
 	}
 }
 
-// deliverInput hands a peer's message to the machine and waits while its queue is full.
-func (b inbox) deliverInput(ctx context.Context, in hotshot.Input) error {
+// deliverInput passes a peer's message to the state machine, and blocks while the queue is full.
+func (i inbox) deliverInput(ctx context.Context, in hotshot.Input) error {
 	select {
 	case <-ctx.Done():
 		return ctx.Err()
-	case b.inputs <- in:
+	case i.inputs <- in:
 		return nil
 	}
 }

@@ -19,8 +19,8 @@ import (
 	"github.com/espresso-avs/espresso/operator/proposer"
 )
 
-// ingress turns frames of peers into inputs of the machine. It runs on the goroutine that reads the peer, so a peer's
-// pairings delay that peer alone; what everybody says at once is verified in batches.
+// ingress converts frames from peers into inputs of the state machine. It runs on the goroutine that reads from the
+// peer, so verifying a peer's signatures only delays that peer.
 type ingress struct {
 	verifier     *batchVerifier
 	tables       *epochs.Tables
@@ -34,18 +34,19 @@ type ingress struct {
 	metrics      *progress.Metrics
 }
 
-// receive is the network's handler. An error cuts the peer: it sent what no honest operator sends.
-func (g *ingress) receive(ctx context.Context, from types.Address, class p2p.Class, body []byte) error {
+// receive handles a frame from a peer. An error means that no honest operator would have sent it, and makes the network
+// disconnect the peer.
+func (in *ingress) receive(ctx context.Context, from types.Address, class p2p.Class, body []byte) error {
 	var err error
 	switch class {
 	case p2p.ClassBulk:
-		err = g.receiveProposal(ctx, from, body)
+		err = in.receiveProposal(ctx, from, body)
 	case p2p.ClassConsensus:
 		if isAvailability(body) {
-			err = g.receiveAvailability(from, body)
+			err = in.receiveAvailability(from, body)
 			break
 		}
-		err = g.receiveMessage(ctx, from, body)
+		err = in.receiveMessage(ctx, from, body)
 	default:
 		err = fmt.Errorf("frame class %d", class)
 	}
@@ -53,27 +54,27 @@ func (g *ingress) receive(ctx context.Context, from types.Address, class p2p.Cla
 		return ctx.Err()
 	}
 	reason := verify.ReasonOf(err)
-	g.metrics.Refuse(string(reason))
+	in.metrics.Refuse(string(reason))
 	switch reason {
 	case verify.UnknownEpoch, verify.PayloadSize:
-		return nil // of an epoch that is over, or a peer of another version
+		return nil // The epoch may be over, or the peer may run another version.
 	default:
 		return err
 	}
 }
 
-// receiveMessage takes everything but proposals with shares.
-func (g *ingress) receiveMessage(ctx context.Context, from types.Address, body []byte) error {
-	event, err := g.decode(ctx, from, body)
+// receiveMessage handles all messages except proposals with shares.
+func (in *ingress) receiveMessage(ctx context.Context, from types.Address, body []byte) error {
+	event, err := in.decode(ctx, from, body)
 	if err != nil {
 		return err
 	}
-	g.future.add(epochOf(event, body), from, futureFrame{p2p.ClassConsensus, body})
-	return g.deliver(ctx, from, event)
+	in.future.add(epochOf(event, body), from, futureFrame{p2p.ClassConsensus, body})
+	return in.deliver(ctx, from, event)
 }
 
-// epochOf is the epoch of the message that an event was made of: of one whose table is not known here, only the news of
-// that epoch is left.
+// epochOf returns the epoch of the message that an event was decoded from. If that epoch's table is unknown, the event
+// is a Behind event or the handover that the message carried.
 func epochOf(event hotshot.Event, message []byte) types.Epoch {
 	switch e := event.(type) {
 	case hotshot.Behind:
@@ -90,86 +91,90 @@ func epochOf(event hotshot.Event, message []byte) types.Epoch {
 	return 0
 }
 
-// deliver hands an event to the machine. While the doppelganger detector listens there is no machine to take it: it was
-// heard, and is dropped.
-func (g *ingress) deliver(ctx context.Context, from types.Address, event hotshot.Event) error {
+// deliver passes an event to the state machine. It drops the event during doppelganger detection, because the state
+// machine has not started yet.
+func (in *ingress) deliver(ctx context.Context, from types.Address, event hotshot.Event) error {
 	select {
-	case <-g.doppelganger.Cleared():
-		return g.inbox.deliverInput(ctx, hotshot.Input{From: hotshot.PeerOf(from), Event: event})
+	case <-in.doppelganger.Cleared():
+		return in.inbox.deliverInput(ctx, hotshot.Input{From: hotshot.PeerOf(from), Event: event})
 	default:
 		return nil
 	}
 }
 
-// decode verifies a frame. What belongs to an epoch that this node does not know becomes its hand-over, or the news
-// that this node is behind.
-func (g *ingress) decode(ctx context.Context, from types.Address, frame []byte) (hotshot.Event, error) {
-	event, err := g.verifier.decode(ctx, frame)
+// decode verifies a frame and returns its event. For a message from an unknown epoch, the event is the handover into
+// that epoch, or a report that this node is behind.
+func (in *ingress) decode(ctx context.Context, from types.Address, frame []byte) (hotshot.Event, error) {
+	event, err := in.verifier.decode(ctx, frame)
 	if err != nil {
 		return nil, err
 	}
 	switch e := event.(type) {
 	case hotshot.Voted:
-		// Its signature is not checked yet, but the link is: so nobody crowds another one's votes out with forged ones.
-		if by := e.Sender(); g.operatorAt(e.Claim.Value().Epoch(), by) != from {
-			return nil, &verify.Error{Reason: verify.NotItsSigner, Detail: fmt.Errorf("in the name of operator %d", by)}
+		// The signature has not been verified yet, but the connection is authenticated. Checking the sender stops a
+		// peer from displacing another operator's vote with a forged one.
+		if by := e.Sender(); in.operatorAt(e.Claim.Value().Epoch(), by) != from {
+			return nil, &verify.Error{Reason: verify.NotItsSigner, Detail: fmt.Errorf(
+				"the message claims to be from operator %d", by)}
 		}
 		if m, ok := e.Claim.Value().(*types.VoteMsg); ok {
-			g.doppelganger.HearVote(m, frame)
+			in.doppelganger.HearVote(m, frame)
 		}
 	case hotshot.Received:
-		// The leader's signature binds the namespace table only through the payload: who passed a proposal on could
-		// change the table, and nobody's share would fit.
+		// The leader's signature only covers the namespace table indirectly, through the payload. A peer that relayed a
+		// proposal could change the table, and then no share would match.
 		if p, ok := e.Message.Value().(*types.ProposalMsg); ok &&
-			g.operatorAt(p.Epoch(), p.Block.Header.Proposer) != from {
-			return nil, &verify.Error{Reason: verify.NotItsSigner, Detail: fmt.Errorf("a proposal of operator %d",
+			in.operatorAt(p.Epoch(), p.Block.Header.Proposer) != from {
+			return nil, &verify.Error{Reason: verify.NotItsSigner, Detail: fmt.Errorf(
+				"the proposal belongs to operator %d",
 				p.Block.Header.Proposer)}
 		}
-		g.doppelganger.Observe(e.Message.Value(), frame, from)
+		in.doppelganger.Observe(e.Message.Value(), frame, from)
 	}
 	return event, nil
 }
 
-// operatorAt is the address of a committee's member; the verifier has checked that there is one.
-func (g *ingress) operatorAt(e types.Epoch, i types.OperatorIndex) types.Address {
-	com, ok := g.tables.Table(e)
+// operatorAt returns the address of a committee member, or the zero address if there is no such member.
+func (in *ingress) operatorAt(e types.Epoch, i types.OperatorIndex) types.Address {
+	com, ok := in.tables.Table(e)
 	if !ok || !com.Has(i) {
 		return types.Address{}
 	}
 	return com.Member(i).Operator
 }
 
-// receiveProposal takes a proposal with this node's share, which waits until the machine asks for it (Obtain).
-func (g *ingress) receiveProposal(ctx context.Context, from types.Address, body []byte) error {
+// receiveProposal handles a proposal with this node's share. The share is buffered until the state machine requests it.
+func (in *ingress) receiveProposal(ctx context.Context, from types.Address, body []byte) error {
 	p, err := availability.DecodeProposal(body, 4*savoiardi.MaxPayload)
 	if err != nil {
 		return err
 	}
-	event, err := g.decode(ctx, from, p.Message)
+	event, err := in.decode(ctx, from, p.Message)
 	if err != nil {
 		return err
 	}
-	g.future.add(epochOf(event, p.Message), from, futureFrame{p2p.ClassBulk, body})
+	in.future.add(epochOf(event, p.Message), from, futureFrame{p2p.ClassBulk, body})
 	if e, ok := event.(hotshot.Received); ok {
 		switch m := e.Message.Value().(type) {
 		case *types.ProposalMsg:
-			if g.proposer.Leads(m.Block.Slot, from) { // else the machine judges, which knows the block below
-				g.proposer.NoteProposal(m.Block.Slot)
+			// Otherwise the state machine decides, because it knows the parent.
+			if in.proposer.Leads(m.Block.Slot, from) {
+				in.proposer.NoteProposal(m.Block.Slot)
 			}
-			if err := g.keepShare(m.Block, p); err != nil {
+			if err := in.keepShare(m.Block, p); err != nil {
 				return err
 			}
-		case *types.HandOverMsg: // the proposal's own epoch is not known yet
+		case *types.HandOverMsg: // The proposal's epoch is not known yet.
 		default:
 			return &verify.Error{Reason: verify.Malformed,
 				Detail: fmt.Errorf("proposal frame with a message of kind %d", m.Kind())}
 		}
 	}
-	return g.deliver(ctx, from, event)
+	return in.deliver(ctx, from, event)
 }
 
-// keepShare takes what came beside a proposal.
-func (g *ingress) keepShare(b *types.Block, p availability.ProposalWithShare) error {
+// keepShare buffers the share or the batch references that came with a proposal.
+func (in *ingress) keepShare(b *types.Block, p availability.ProposalWithShare) error {
 	hash, own := b.Hash(), receivedShare{share: p.Share, whole: p.Whole}
 	if len(p.Note) > 0 {
 		note, err := batch.DecodeNote(p.Note)
@@ -177,10 +182,10 @@ func (g *ingress) keepShare(b *types.Block, p availability.ProposalWithShare) er
 			return &verify.Error{Reason: verify.Malformed, Detail: err}
 		}
 		if len(note.Tags) > 0 {
-			g.batches.NoteBlock(hash, note.Tags)
+			in.batches.NoteBlock(hash, note.Tags)
 		}
 		own.refs = note.Refs
 	}
-	g.shares.put(hash, own)
+	in.shares.put(hash, own)
 	return nil
 }

@@ -18,7 +18,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault"
 )
 
-// newTestIngress is that of the first operator, in epoch 0.
+// newTestIngress returns the ingress of the first operator in epoch 0.
 func newTestIngress(w *epochstest.Genesis) *ingress {
 	tables := epochs.NewTables(w.Members[0].Operator, w.Params, w.Tables...)
 	return &ingress{tables: tables, inbox: newInbox(), future: newFutureFrames(0),
@@ -33,10 +33,9 @@ func newTestIngress(w *epochstest.Genesis) *ingress {
 			Committees: tables, Crypto: verify.BLS{}, Params: w.Params}))}
 }
 
-// The leader signs the block's hash, which binds the namespace table only through the payload. Who could pass a
-// proposal on could pass it on with another table: whoever got that one first would find no share that fits, and not
-// vote.
-func TestAProposalComesFromItsLeader(t *testing.T) {
+// A peer that relayed a proposal could replace its namespace table. A node that accepted that copy would find no
+// matching share, and would not vote.
+func TestIngressAcceptsProposalOnlyFromLeader(t *testing.T) {
 	w := epochstest.NewGenesis(t, 4)
 	g := newTestIngress(w)
 	m, leader := proposal(w)
@@ -52,7 +51,7 @@ func TestAProposalComesFromItsLeader(t *testing.T) {
 	}
 }
 
-// proposal is that of view 1, with a payload that nobody has, and who leads: an index of w.all.
+// proposal returns a proposal for view 1 whose payload is unavailable, and its leader's index in w.Members.
 func proposal(w *epochstest.Genesis) (m *types.ProposalMsg, leader int) {
 	slot, justify := types.Slot{View: 1}, types.HandOverQC(0, w.Block.Hash())
 	index := w.Tables[0].Leader(slot)
@@ -78,7 +77,7 @@ func (s singleLayerFetcher) Fetch(ctx context.Context, _ types.Epoch, _ types.Op
 	return s.Serve(ctx, request)
 }
 
-// layer is that of an operator of epoch 0, an index of w.all.
+// layer returns the epoch 0 availability layer of the operator with index i in w.Members.
 func layer(t *testing.T, w *epochstest.Genesis, i int, from availability.Fetcher) *availability.Layer {
 	t.Helper()
 	com := w.Tables[0]
@@ -93,16 +92,16 @@ func layer(t *testing.T, w *epochstest.Genesis, i int, from availability.Fetcher
 	return l
 }
 
-// currentSlot is the one slot that a test is about.
+// currentSlot tracks the state of the only slot in a test.
 type currentSlot struct{ due, proposed bool }
 
 func (s *currentSlot) HasProposal(types.Slot) bool { return s.proposed }
 func (s *currentSlot) IsDue(types.Slot) bool       { return s.due }
 func (s *currentSlot) NoteProposal(types.Slot)     { s.proposed = true }
 
-// A relay is trusted for nothing, so it must not get in before the leader either: its copy may have another table.
-// However late the leader's own copy is, only the right table is taken from a relay.
-func TestARelayDoesNotOvertakeTheLeader(t *testing.T) {
+// A relay's copy may have a forged namespace table. However late the leader's copy is, the relay's copy must only be
+// accepted with the correct table.
+func TestRelaySinkRejectsForgedNamespaceTable(t *testing.T) {
 	w := epochstest.NewGenesis(t, 4)
 	tables := epochs.NewTables(w.Members[0].Operator, w.Params, w.Tables...)
 	m, leader := proposal(w)
@@ -125,7 +124,7 @@ func TestARelayDoesNotOvertakeTheLeader(t *testing.T) {
 		}
 		o := &currentSlot{due: true}
 		sink := relaySink{data: layer(t, w, (leader+1)%4, singleLayerFetcher{source}), proposals: o, cleared: cleared,
-			patience: time.Minute,
+			shareTimeout: time.Minute,
 			verifier: verify.New(verify.Config{Domain: w.Domain, Genesis: w.Block.Hash(),
 				Committees: tables, Crypto: verify.BLS{}, Params: w.Params}),
 			deliver: func(context.Context, hotshot.Input) error {

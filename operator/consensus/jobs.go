@@ -6,38 +6,40 @@ import (
 	"github.com/espresso-avs/espresso/core/hotshot"
 )
 
-// job is work that answers with an event, or with nil.
+// job is background work that returns an event for the state machine, or nil.
 type job func(ctx context.Context) (hotshot.Event, error)
 
-// jobQueue is a bounded queue of jobs with workers of its own.
+// jobQueue is a bounded queue of jobs with its own workers.
 type jobQueue struct {
 	jobs    chan job
-	backlog []job // not yet taken by a worker
+	backlog []job // The jobs that no worker has taken yet.
 }
 
-// maxBacklog bounds a lane. Beyond it a job is dropped: the machine asks again for what it still needs.
+// maxBacklog is the capacity of a queue. Further jobs are dropped, and the state machine requests again whatever it
+// still needs.
 const maxBacklog = 1024
 
-func (l *jobQueue) add(j job) {
-	if j == nil || len(l.backlog) >= maxBacklog {
+func (q *jobQueue) add(j job) {
+	if j == nil || len(q.backlog) >= maxBacklog {
 		return
 	}
-	if len(l.backlog) == 0 {
+	if len(q.backlog) == 0 {
 		select {
-		case l.jobs <- j: // a worker waits: it begins while the loop carries out the other effects
+		case q.jobs <- j: // An idle worker starts the job while the loop executes the remaining effects.
 			return
 		default:
 		}
 	}
-	l.backlog = append(l.backlog, j)
+	q.backlog = append(q.backlog, j)
 }
 
-// next is the oldest job and the channel to hand it over; without one the channel is nil, and nobody is chosen.
-func (l *jobQueue) next() (job, chan job) {
-	if len(l.backlog) == 0 {
+// next returns the oldest job and the channel to send it on. If the backlog is empty, the channel is nil, which
+// disables its select case.
+func (q *jobQueue) next() (job, chan job) {
+	if len(q.backlog) == 0 {
 		return nil, nil
 	}
-	return l.backlog[0], l.jobs
+	return q.backlog[0], q.jobs
 }
 
-func (l *jobQueue) taken() { l.backlog = l.backlog[1:] }
+func (q *jobQueue) taken() { q.backlog = q.backlog[1:] }

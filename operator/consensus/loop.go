@@ -12,19 +12,19 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// persistingSigner is the vault: Persist makes the record durable together with what it is about to sign; Sign refuses
-// whatever is not covered.
+// persistingSigner is the part of the vault that the loop uses. Persist durably stores the safety record with the
+// statements that are about to be signed. Sign rejects any statement that slashing protection does not allow.
 type persistingSigner interface {
-	Persist(record []byte, about ...types.Statement) error
+	Persist(record []byte, statements ...types.Statement) error
 	Sign(types.Statement) (types.Signature, error)
 }
 
-// maxPendingBlocks bounds the blocks that wait for the next record.
+// maxPendingBlocks is the maximum number of blocks that wait to be stored with the next safety record.
 const maxPendingBlocks = 64
 
-// loop owns the machine: one goroutine gives it inputs and carries its effects out in order (persist, then sign, then
-// send). Whatever takes time is a job for the workers and comes back as an event. So the machine has one owner, no
-// lock, and never waits for a peer, an encoding or, but for the coin that ends a fallback era, a pairing.
+// loop owns the state machine. One goroutine feeds it inputs and executes its effects in order: persist, then sign,
+// then send. Slow work runs as jobs, whose results come back as events. The state machine therefore needs no lock, and
+// never waits for a peer or for erasure coding. It only computes a pairing for the coin that ends a fallback era.
 type loop struct {
 	machine  *hotshot.Machine
 	signer   persistingSigner
@@ -32,21 +32,21 @@ type loop struct {
 	now      func() time.Time
 
 	inbox
-	quick jobQueue // pairings and sends: what the next view waits for
-	slow  jobQueue // whatever asks peers: a peer that withholds data must not hold up a certificate
-	rare  jobQueue // what an epoch begins with: nothing else may be in its way
-	// stake tables on L1: while L1 is away they wait for it, and hand-overs must not wait behind them
+	quick     jobQueue // Pairings and sends, which the next view waits for.
+	slow      jobQueue // Requests to peers. They are separate so that withheld data cannot delay a certificate.
+	epochJobs jobQueue // Work that starts an epoch, which nothing else may block.
+	// reads holds the reads of stake tables from L1. They block during an L1 outage, and must not delay handovers.
 	reads         jobQueue
 	timers        timers
-	pendingBlocks []hotshot.Store // to be durable with the next Persist
+	pendingBlocks []hotshot.Store // The blocks to store with the next Persist.
 }
 
-// effectHandler carries out the effects that reach beyond the loop. None of its methods waits for the network or for
-// long work.
+// effectHandler executes the effects that involve other components. None of its methods waits for the network or for
+// slow work.
 type effectHandler interface {
 	storeBlocks([]hotshot.Store) error
 	send(to []types.OperatorIndex, m types.Message)
-	broadcast(m types.Message) (job, error) // nil: done already
+	broadcast(m types.Message) (job, error) // Returns a nil job if the message has already been sent.
 	buildPayload(hotshot.BuildPayload)
 	preparePayload(hotshot.PreparePayload)
 	obtainShare(hotshot.ObtainShares) job
@@ -63,34 +63,34 @@ type effectHandler interface {
 	dealCoin(hotshot.DealCoin)
 	fetchDealing(hotshot.FetchDealing)
 	entered(hotshot.EnteredView) job
-	gaveUp(hotshot.GaveUpEra)
+	eraTimedOut(hotshot.GaveUpEra)
 	signed([]types.Statement)
 }
 
 func newLoop(in inbox, m *hotshot.Machine, s persistingSigner, sh effectHandler, now func() time.Time) *loop {
 	return &loop{machine: m, signer: s, executor: sh, now: now, inbox: in,
 		quick: jobQueue{jobs: make(chan job)}, slow: jobQueue{jobs: make(chan job)},
-		rare: jobQueue{jobs: make(chan job)}, reads: jobQueue{jobs: make(chan job)}, timers: timers{}}
+		epochJobs: jobQueue{jobs: make(chan job)}, reads: jobQueue{jobs: make(chan job)}, timers: timers{}}
 }
 
-// run begins, with back when the record was lost, and returns ctx's error, or the first error that means that this
-// node's own state cannot be trusted: stop, keep the disk.
-func (l *loop) run(ctx context.Context, back *hotshot.RecordRecovery) error {
-	alarm := time.NewTimer(time.Hour)
-	defer alarm.Stop()
+// run drives the state machine until ctx ends. The recovery argument is set if the safety record was lost. Any error
+// other than the context's means that the node's state cannot be trusted.
+func (l *loop) run(ctx context.Context, recovery *hotshot.RecordRecovery) error {
+	timer := time.NewTimer(time.Hour)
+	defer timer.Stop()
 	if err := l.step(hotshot.Input{Event: hotshot.Start{}}); err != nil {
 		return err
 	}
-	if back != nil {
-		if err := l.step(hotshot.Input{Event: *back}); err != nil {
+	if recovery != nil {
+		if err := l.step(hotshot.Input{Event: *recovery}); err != nil {
 			return err
 		}
 	}
 	for {
-		alarm.Reset(l.timers.wait(l.now()))
+		timer.Reset(l.timers.wait(l.now()))
 		quick, quickJobs := l.quick.next()
 		slow, slowJobs := l.slow.next()
-		rare, rareJobs := l.rare.next()
+		epochJobs, epochQueue := l.epochJobs.next()
 		read, readJobs := l.reads.next()
 		var err error
 		select {
@@ -104,11 +104,11 @@ func (l *loop) run(ctx context.Context, back *hotshot.RecordRecovery) error {
 			l.quick.taken()
 		case slowJobs <- slow:
 			l.slow.taken()
-		case rareJobs <- rare:
-			l.rare.taken()
+		case epochQueue <- epochJobs:
+			l.epochJobs.taken()
 		case readJobs <- read:
 			l.reads.taken()
-		case <-alarm.C:
+		case <-timer.C:
 			for _, t := range l.timers.due(l.now()) {
 				if err = l.step(hotshot.Input{Event: hotshot.TimerFired{Timer: t}}); err != nil {
 					break
@@ -121,8 +121,8 @@ func (l *loop) run(ctx context.Context, back *hotshot.RecordRecovery) error {
 	}
 }
 
-// worker does a lane's jobs until ctx ends. An error of a job is fatal: jobs answer ordinary failures with an event or
-// nil.
+// worker runs jobs from one queue until ctx ends. An error from a job is fatal, because jobs report ordinary failures
+// with an event or nil.
 func (l *loop) worker(ctx context.Context, jobs <-chan job) error {
 	for {
 		select {
@@ -140,28 +140,28 @@ func (l *loop) worker(ctx context.Context, jobs <-chan job) error {
 	}
 }
 
-// step gives the machine one input, and then the signatures that it asked for on the way.
+// step feeds one input to the state machine, followed by the signatures that it requests as a result.
 func (l *loop) step(in hotshot.Input) error {
 	for queue := []hotshot.Input{in}; len(queue) > 0; queue = queue[1:] {
 		queue[0].NowMs = uint64(l.now().UnixMilli())
 		effects, err := l.machine.Step(queue[0])
 		if err != nil {
-			return fmt.Errorf("consensus machine: %w", err)
+			return fmt.Errorf("consensus state machine: %w", err)
 		}
 		for len(effects) > 0 {
 			signatures := leadingStatements(effects)
-			answers, err := l.sign(signatures)
+			results, err := l.sign(signatures)
 			if err != nil {
 				return err
 			}
 			if len(signatures) > 0 {
 				l.executor.signed(signatures)
 			}
-			queue, effects = append(queue, answers...), effects[len(signatures):]
+			queue, effects = append(queue, results...), effects[len(signatures):]
 			if len(effects) == 0 {
 				break
 			}
-			if err := l.carryOut(effects[0], effects[1:]); err != nil {
+			if err := l.execute(effects[0], effects[1:]); err != nil {
 				return err
 			}
 			effects = effects[1:]
@@ -170,7 +170,7 @@ func (l *loop) step(in hotshot.Input) error {
 	return nil
 }
 
-// leadingStatements are the statements of the Sign effects that stand first.
+// leadingStatements returns the statements of the consecutive Sign effects at the start of effects.
 func leadingStatements(effects []hotshot.Effect) (statements []types.Statement) {
 	for _, e := range effects {
 		s, ok := e.(hotshot.Sign)
@@ -182,29 +182,29 @@ func leadingStatements(effects []hotshot.Effect) (statements []types.Statement) 
 	return statements
 }
 
-// sign asks for signatures side by side: a leader's proposal does not wait for its vote, least of all for a signer in
-// another process.
+// sign requests the signatures concurrently, so that a leader's proposal does not wait for its vote. This matters most
+// with a remote signer.
 func (l *loop) sign(statements []types.Statement) ([]hotshot.Input, error) {
-	answers := make([]hotshot.Input, len(statements))
+	results := make([]hotshot.Input, len(statements))
 	var group errgroup.Group
 	for i, s := range statements {
 		group.Go(func() error {
 			sig, err := l.signer.Sign(s)
 			if err != nil {
-				return fmt.Errorf("sign for the machine: %w", err)
+				return fmt.Errorf("sign consensus message: %w", err)
 			}
-			answers[i].Event = hotshot.Signed{Statement: s, Sig: sig}
+			results[i].Event = hotshot.Signed{Statement: s, Sig: sig}
 			return nil
 		})
 	}
-	return answers, group.Wait()
+	return results, group.Wait()
 }
 
-// carryOut does one effect; rest are the effects after it.
-func (l *loop) carryOut(effect hotshot.Effect, rest []hotshot.Effect) error {
+// execute executes one effect. The effects that follow it are in rest.
+func (l *loop) execute(effect hotshot.Effect, rest []hotshot.Effect) error {
 	switch e := effect.(type) {
 	case hotshot.Store:
-		// A node that signs nothing never persists a record: it keeps its blocks all the same.
+		// An observer never persists a safety record, but must still store its blocks.
 		if l.pendingBlocks = append(l.pendingBlocks, e); len(l.pendingBlocks) >= maxPendingBlocks {
 			err := l.executor.storeBlocks(l.pendingBlocks)
 			l.pendingBlocks = l.pendingBlocks[:0]
@@ -239,15 +239,15 @@ func (l *loop) carryOut(effect hotshot.Effect, rest []hotshot.Effect) error {
 	case hotshot.EnteredView:
 		l.quick.add(l.executor.entered(e))
 	case hotshot.GaveUpEra:
-		l.executor.gaveUp(e)
+		l.executor.eraTimedOut(e)
 	case hotshot.ReadTable:
 		l.reads.add(l.executor.readTable(e))
 	case hotshot.OpenEpoch:
-		l.rare.add(l.executor.openEpoch(e))
+		l.epochJobs.add(l.executor.openEpoch(e))
 	case hotshot.UnsupportedProtocol:
 		l.executor.outdated(e)
 	case hotshot.FetchHandOver:
-		l.rare.add(l.executor.fetchHandOver(e))
+		l.epochJobs.add(l.executor.fetchHandOver(e))
 	case hotshot.EvaluateBeacon:
 		l.executor.evaluateBeacon(e)
 	case hotshot.DealCoin:
@@ -258,29 +258,29 @@ func (l *loop) carryOut(effect hotshot.Effect, rest []hotshot.Effect) error {
 	return nil
 }
 
-// persist makes durable, side by side, what the vote speaks of (shares, payload, blocks) and the record with every
-// statement that this step will sign. Neither needs the other: a record without its block is fetched from peers, a
-// block without its record was never voted for.
-func (l *loop) persist(p hotshot.Persist, about []types.Statement) error {
+// persist concurrently syncs two things: the data that a vote attests to (shares, payload and blocks), and the safety
+// record with the statements that this step will sign. A crash may keep one without the other, which is safe. A missing
+// block is fetched from peers, and a block without its record was never voted for.
+func (l *loop) persist(p hotshot.Persist, statements []types.Statement) error {
 	data := make(chan error, 1)
 	go func() { data <- l.executor.storeBlocks(l.pendingBlocks) }()
-	err := l.signer.Persist(hotshot.EncodeRecord(p.Record), about...)
+	err := l.signer.Persist(hotshot.EncodeRecord(p.Record), statements...)
 	if failed := <-data; failed != nil {
-		err = errors.Join(err, fmt.Errorf("store what the record speaks of: %w", failed))
+		err = errors.Join(err, fmt.Errorf("store blocks and shares before signing: %w", failed))
 	}
 	l.pendingBlocks = l.pendingBlocks[:0]
 	return err
 }
 
-// statementsToSign are the statements that will be signed before the next record.
-func statementsToSign(rest []hotshot.Effect) (about []types.Statement) {
+// statementsToSign returns the statements that will be signed before the next Persist effect.
+func statementsToSign(rest []hotshot.Effect) (statements []types.Statement) {
 	for _, e := range rest {
 		switch s := e.(type) {
 		case hotshot.Sign:
-			about = append(about, s.Statement)
+			statements = append(statements, s.Statement)
 		case hotshot.Persist:
-			return about
+			return statements
 		}
 	}
-	return about
+	return statements
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// pairSigner signs only when it is asked for two signatures at once.
+// pairSigner only signs once it has two concurrent requests.
 type pairSigner struct {
 	persistingSigner
 	first chan struct{}
@@ -23,25 +23,25 @@ func (p pairSigner) Sign(types.Statement) (types.Signature, error) {
 	return types.Signature{1}, nil
 }
 
-// TestSignaturesDoNotWaitForEachOther, and their answers keep the order in which the machine asked.
-func TestSignaturesDoNotWaitForEachOther(t *testing.T) {
+// The results must also be in the order of the requests.
+func TestLoopRequestsSignaturesConcurrently(t *testing.T) {
 	l := loop{signer: pairSigner{first: make(chan struct{})}}
 	proposal, vote := types.Proposal{Slot: types.Slot{View: 3}}, types.Vote{Slot: types.Slot{View: 3}}
 	effects := []hotshot.Effect{hotshot.Sign{Statement: proposal}, hotshot.Sign{Statement: vote}, hotshot.EnteredView{},
 		hotshot.Sign{Statement: vote}}
-	answers, err := l.sign(leadingStatements(effects))
-	if err != nil || len(answers) != 2 {
-		t.Fatalf("%d answers, %v", len(answers), err)
+	results, err := l.sign(leadingStatements(effects))
+	if err != nil || len(results) != 2 {
+		t.Fatalf("%d answers, %v", len(results), err)
 	}
 	for i, want := range []types.Statement{proposal, vote} {
-		if got, ok := answers[i].Event.(hotshot.Signed); !ok || got.Statement != want {
-			t.Errorf("answer %d is to %+v", i, answers[i].Event)
+		if got, ok := results[i].Event.(hotshot.Signed); !ok || got.Statement != want {
+			t.Errorf("answer %d is to %+v", i, results[i].Event)
 		}
 	}
 }
 
-// TestAJobGoesToAWorkerThatWaits while the loop is still at the step that asked for it; without one it stays in line.
-func TestAJobGoesToAWorkerThatWaits(t *testing.T) {
+// Without an idle worker, the job must stay in the backlog.
+func TestJobQueueHandsJobToIdleWorker(t *testing.T) {
 	l := jobQueue{jobs: make(chan job, 1)}
 	for range 3 {
 		l.add(func(context.Context) (hotshot.Event, error) { return nil, nil })
@@ -51,7 +51,7 @@ func TestAJobGoesToAWorkerThatWaits(t *testing.T) {
 	}
 }
 
-// unreachableL1 is a shell whose tables wait for L1 until the end, and whose hand-overs are there at once.
+// unreachableL1 is an effect handler whose stake table reads block forever, and whose handovers arrive immediately.
 type unreachableL1 struct{ effectHandler }
 
 func (unreachableL1) readTable(hotshot.ReadTable) job {
@@ -65,21 +65,21 @@ func (unreachableL1) fetchHandOver(f hotshot.FetchHandOver) job {
 	return func(context.Context) (hotshot.Event, error) { return hotshot.EpochOpened{Epoch: f.Into}, nil }
 }
 
-// TestADeadL1KeepsNoHandOverWaiting: a node that is epochs behind reads tables that it cannot have, for roots that the
-// chain has passed only once it has caught up.
-func TestADeadL1KeepsNoHandOverWaiting(t *testing.T) {
+// A node that is several epochs behind requests stake tables that it cannot read. Those reads only end once it has
+// caught up, which requires the handovers.
+func TestLoopFetchesHandoversDuringL1Outage(t *testing.T) {
 	l := newLoop(newInbox(), nil, nil, unreachableL1{}, time.Now)
-	for e := range types.Epoch(2 * rareWorkers) {
-		if err := l.carryOut(hotshot.ReadTable{Epoch: e}, nil); err != nil {
+	for e := range types.Epoch(2 * epochWorkers) {
+		if err := l.execute(hotshot.ReadTable{Epoch: e}, nil); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if err := l.carryOut(hotshot.FetchHandOver{Into: 9}, nil); err != nil {
+	if err := l.execute(hotshot.FetchHandOver{Into: 9}, nil); err != nil {
 		t.Fatal(err)
 	}
 	ctx, stop := context.WithCancel(t.Context())
 	stop()
-	first, _ := l.rare.next()
+	first, _ := l.epochJobs.next()
 	if got, err := first(ctx); err != nil || got != (hotshot.EpochOpened{Epoch: 9}) {
 		t.Errorf("before the hand-over: %v, %v", got, err)
 	}

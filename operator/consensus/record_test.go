@@ -13,8 +13,8 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault"
 )
 
-// TestMachineRecordOfAnotherVersionStopsTheNode: it says what to do, and the record stays in the vault.
-func TestMachineRecordOfAnotherVersionStopsTheNode(t *testing.T) {
+// The error must include instructions, and the record must stay in the vault.
+func TestRecoverStateRejectsUnknownRecordVersion(t *testing.T) {
 	key, err := bls.SecretKeyFromBytes(append(make([]byte, 31), 7))
 	if err != nil {
 		t.Fatal(err)

@@ -9,12 +9,12 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// recoverState is what consensus goes on from: the record, nil when it is lost, and the rank above which a key whose
-// record is lost may sign again, if that is known.
-func (c *Consensus) recoverState() (found hotshot.DiskState, back *hotshot.RecordRecovery, err error) {
+// recoverState loads the state from which consensus resumes. Its Record is nil if the safety record is lost. The second
+// result is the rank beyond which such a key may sign again, if that is known.
+func (c *Consensus) recoverState() (found hotshot.DiskState, recovery *hotshot.RecordRecovery, err error) {
 	if !c.cfg.Silent() {
 		if rank, lost := c.cfg.Signer.Protection().Comeback(); lost {
-			back = &hotshot.RecordRecovery{Max: rank}
+			recovery = &hotshot.RecordRecovery{Max: rank}
 		} else {
 			found.Record = hotshot.NewRecord(c.cfg.Machine.Genesis.Hash())
 		}
@@ -22,17 +22,17 @@ func (c *Consensus) recoverState() (found hotshot.DiskState, back *hotshot.Recor
 	if raw := c.cfg.Signer.Record(); found.Record != nil && len(raw) > 0 {
 		record, err := hotshot.DecodeRecord(raw)
 		if err != nil {
-			return found, nil, fmt.Errorf("the consensus machine's part of the safety record: %w. It stays as it is: "+
-				"start the version of this program that ran here last. If that one cannot read it either, move the "+
-				"file "+
-				"`record` out of the vault's directory, never delete it, and the node comes back as after a loss", err)
+			return found, nil, fmt.Errorf("decode the consensus state in the safety record: %w. The record was left "+
+				"unchanged: start the version of this program that last ran here. If that version cannot read it "+
+				"either, move the file `record` out of the slashing protection directory (never delete it), and the "+
+				"node will recover as it would from a lost record", err)
 		}
-		if found.Record, err = withoutUnheldVote(record, c.cfg.Disk, c.cfg.Data.Holds); err != nil {
+		if found.Record, err = dropVoteWithoutShares(record, c.cfg.Disk, c.cfg.Data.Holds); err != nil {
 			return found, nil, err
 		}
 	}
-	if last, yes := c.forgotten(found.Record); yes {
-		found.Record, back = nil, &hotshot.RecordRecovery{Max: last}
+	if last, yes := c.isStoreBehindRecord(found.Record); yes {
+		found.Record, recovery = nil, &hotshot.RecordRecovery{Max: last}
 	}
 	tip := c.cfg.Disk.Tip()
 	agenda, err := hotshot.DecodeAgenda(tip.Agenda)
@@ -47,7 +47,7 @@ func (c *Consensus) recoverState() (found hotshot.DiskState, back *hotshot.Recor
 		return found, nil, err
 	}
 	if found.Record != nil && found.Record.HandOver != nil && found.HandOver == nil {
-		// The power went between the record and the store: peers and outsiders still need it.
+		// The node crashed after syncing the record but before storing the handover, which peers and clients need.
 		if err := c.cfg.Disk.PutHandOver(found.Record.HandOver); err != nil {
 			return found, nil, err
 		}
@@ -55,13 +55,13 @@ func (c *Consensus) recoverState() (found hotshot.DiskState, back *hotshot.Recor
 	if found.Blocks, err = c.cfg.Disk.Pending(); err != nil {
 		return found, nil, err
 	}
-	c.remember(&found)
-	return found, back, nil
+	c.seedDetector(&found)
+	return found, recovery, nil
 }
 
-// remember tells the doppelganger detector whose signatures this node saw before it stopped: when all start together,
-// somebody must know.
-func (c *Consensus) remember(found *hotshot.DiskState) {
+// seedDetector passes the stored certificates to the doppelganger detector. If all nodes restart together, they can
+// then still tell each other which signatures they have seen.
+func (c *Consensus) seedDetector(found *hotshot.DiskState) {
 	if r := found.Record; r != nil {
 		c.cfg.Doppelganger.Remember(&types.QCMsg{QC: r.HighQC})
 		if r.HighTC != nil {
@@ -71,35 +71,37 @@ func (c *Consensus) remember(found *hotshot.DiskState) {
 	for _, b := range found.Blocks {
 		c.cfg.Doppelganger.Remember(&types.QCMsg{QC: b.Cert})
 	}
-	for h, k := c.cfg.Tip.Height, 0; h > 0 && k < remembered; h, k = h-1, k+1 {
+	for h, k := c.cfg.Tip.Height, 0; h > 0 && k < seedBlocks; h, k = h-1, k+1 {
 		b, err := c.cfg.Disk.BlockAt(h)
 		if err != nil {
-			return // pruned, or not there yet
+			return // The block was pruned, or is not stored yet.
 		}
 		c.cfg.Doppelganger.Remember(&types.QCMsg{QC: b.Cert})
 	}
 }
 
-// remembered is how many decided blocks are looked through: who votes at all is in the certificate of one of them.
-const remembered = 64
+// seedBlocks is the number of decided blocks that seedDetector reads. Any active voter appears in one of their
+// certificates.
+const seedBlocks = 64
 
-// withoutUnheldVote is the record without its last vote when this node does not hold what that vote speaks of: the
-// record and the shares are synced side by side, so the power may have gone between them. The vote was not sent then
-// and must not be now (Rule R3, section 6). The views stay, so nothing else is signed.
-func withoutUnheldVote(r *hotshot.Record, blocks blockSource,
+// dropVoteWithoutShares removes the last vote from the record if this node lacks the block or its shares. The record
+// and the shares are synced concurrently, so a crash can keep only the record. The vote was not sent in that case, and
+// must not be sent now, because it attests to stored shares (Rule R3). The voted view is kept, so no other vote is
+// signed for it.
+func dropVoteWithoutShares(r *hotshot.Record, blocks blockSource,
 	holds func(*types.Block) (bool, error)) (*hotshot.Record, error) {
 	if r.Vote == nil {
 		return r, nil
 	}
-	held := false
+	verified := false
 	b, err := blocks.Block(r.Vote.Block)
 	if err == nil {
-		held, err = holds(b)
+		verified, err = holds(b)
 	}
 	if err != nil && !errors.Is(err, store.ErrNotFound) {
-		return nil, fmt.Errorf("look for the block of the last vote: %w", err)
+		return nil, fmt.Errorf("look up the block of the last vote: %w", err)
 	}
-	if held {
+	if verified {
 		return r, nil
 	}
 	without := *r
@@ -107,10 +109,10 @@ func withoutUnheldVote(r *hotshot.Record, blocks blockSource,
 	return &without, nil
 }
 
-// forgotten says that the store was removed, or replaced by an old copy: the record is in an epoch to which this node
-// does not know the way, because the stake tables before it are not there. The node then follows the chain from where
-// its store ends, and signs again as after a loss, above the last rank that its record has.
-func (c *Consensus) forgotten(r *hotshot.Record) (last types.Rank, yes bool) {
+// isStoreBehindRecord reports whether the store was removed or replaced by an old copy, so that it lacks the stake
+// tables that lead to the record's epoch. The node then syncs from the end of its store, and recovers as it would from
+// a lost record. The first result is the highest rank in the record.
+func (c *Consensus) isStoreBehindRecord(r *hotshot.Record) (last types.Rank, yes bool) {
 	if r == nil || r.Epoch <= c.cfg.Tip.Slot.Epoch+1 {
 		return last, false
 	}

@@ -14,7 +14,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// oneBlock is a disk with one block or none.
+// oneBlock is a block source with at most one block.
 type oneBlock struct{ block *types.Block }
 
 func (o oneBlock) Block(h types.Hash) (*types.Block, error) {
@@ -24,9 +24,9 @@ func (o oneBlock) Block(h types.Hash) (*types.Block, error) {
 	return o.block, nil
 }
 
-// The record and the shares are synced side by side: after a loss of power the record may show a vote whose shares are
-// not there.
-func TestNoVoteAgainWithoutItsShares(t *testing.T) {
+// The record and the shares are synced concurrently. After a power failure, the record can therefore contain a vote
+// whose shares are missing.
+func TestDropVoteWithoutSharesAfterCrash(t *testing.T) {
 	b := &types.Block{Words: types.Words{Slot: types.Slot{View: 9}, Height: 9}}
 	vote := types.Vote{Slot: b.Slot, Block: b.Hash()}
 	broken := errors.New("the disk is broken")
@@ -43,7 +43,7 @@ func TestNoVoteAgainWithoutItsShares(t *testing.T) {
 		"no disk":  {oneBlock{b}, false, broken, false, broken},
 	} {
 		t.Run(name, func(t *testing.T) {
-			r, err := withoutUnheldVote(&hotshot.Record{Voted: 9, Vote: &vote}, c.disk,
+			r, err := dropVoteWithoutShares(&hotshot.Record{Voted: 9, Vote: &vote}, c.disk,
 				func(*types.Block) (bool, error) { return c.holds, c.fault })
 			if !errors.Is(err, c.err) {
 				t.Fatal(err)
@@ -55,8 +55,8 @@ func TestNoVoteAgainWithoutItsShares(t *testing.T) {
 	}
 }
 
-// A node whose own payload was lost with the power must start all the same.
-func TestAProposalWithoutItsPayloadDoesNotStopTheNode(t *testing.T) {
+// A node must still start if a power failure lost the payload of its own proposal.
+func TestSendProposalToleratesLostPayload(t *testing.T) {
 	w := epochstest.NewGenesis(t, 4)
 	com := w.Tables[0]
 	disk, err := store.Open(t.TempDir(), store.SmallOptions())

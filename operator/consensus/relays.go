@@ -13,19 +13,18 @@ import (
 	"github.com/espresso-avs/espresso/operator/cocoa/wire"
 )
 
-// relaySink takes what relays push: shares that came before their blocks, and proposals. Nobody trusts a relay: both
-// are verified here.
+// relaySink receives the shares and proposals that relays push. Relays are not trusted, so it verifies both.
 type relaySink struct {
-	data        *availability.Layer
-	verifier    *verify.Verifier
-	proposals   proposals
-	deliver     func(context.Context, hotshot.Input) error
-	cleared     <-chan struct{}             // the machine runs
-	awaitLeader func(context.Context) error // as long as the leader's own copy of a proposal has to come first
-	patience    time.Duration               // for this node's own share, when it did not
+	data         *availability.Layer
+	verifier     *verify.Verifier
+	proposals    proposals
+	deliver      func(context.Context, hotshot.Input) error
+	cleared      <-chan struct{}             // Closed once the state machine may start.
+	awaitLeader  func(context.Context) error // Waits for the leader's direct copy of a proposal.
+	shareTimeout time.Duration               // How long to try to fetch this node's share if that copy does not arrive.
 }
 
-// proposals knows which slots have one; *proposer.Proposer does.
+// proposals tracks which slots have a proposal. It is implemented by *proposer.Proposer.
 type proposals interface {
 	HasProposal(types.Slot) bool
 	IsDue(types.Slot) bool
@@ -39,7 +38,8 @@ func (s relaySink) Share(ctx context.Context, share wire.Share) error {
 	return s.data.AcceptUnproposed(ctx, share.Epoch, availability.RelayIndex, share.Claim, share.Bytes)
 }
 
-// Proposal implements client.Sink. Most of them came over their leader's own link before; those cost no verification.
+// Proposal implements client.Sink. It skips the verification of proposals that have already arrived from their leader,
+// which most have.
 func (s relaySink) Proposal(ctx context.Context, message []byte) error {
 	raw, err := types.DecodeMessage(message)
 	if err != nil {
@@ -52,8 +52,8 @@ func (s relaySink) Proposal(ctx context.Context, message []byte) error {
 	if s.proposals.HasProposal(m.Block.Slot) {
 		return nil
 	}
-	doubtful := s.proposals.IsDue(m.Block.Slot) && !s.data.HasMatchingShare(ctx, m.Block)
-	if doubtful {
+	tableUnverified := s.proposals.IsDue(m.Block.Slot) && !s.data.HasMatchingShare(ctx, m.Block)
+	if tableUnverified {
 		if err := s.awaitLeader(ctx); err != nil || s.proposals.HasProposal(m.Block.Slot) {
 			return err
 		}
@@ -61,11 +61,11 @@ func (s relaySink) Proposal(ctx context.Context, message []byte) error {
 	event, err := hotshot.Decode(s.verifier, message)
 	if err != nil {
 		if s.verifier.Signed(m) == nil {
-			return nil // its proposer is to blame: a relay checks the signature and knows no rule
+			return nil // Blame the proposer, because a relay only checks the signature.
 		}
 		return err
 	}
-	if doubtful && !s.hasMatchingShare(ctx, m.Block) || s.proposals.HasProposal(m.Block.Slot) {
+	if tableUnverified && !s.hasMatchingShare(ctx, m.Block) || s.proposals.HasProposal(m.Block.Slot) {
 		return ctx.Err()
 	}
 	s.proposals.NoteProposal(m.Block.Slot)
@@ -77,17 +77,17 @@ func (s relaySink) Proposal(ctx context.Context, message []byte) error {
 	}
 }
 
-// hasMatchingShare gets this node's own share, from whoever has the data: it stands under the right namespace table
-// alone. The table beside a proposal is the word of who passed it on, and the machine takes the first copy: with a
-// wrong one no share would fit, and this node would not vote.
+// hasMatchingShare fetches this node's share, and reports whether it matches the block's namespace table. A relay can
+// alter that table, and the state machine accepts the first copy of a proposal. With a wrong table no share would
+// match, and this node would not vote.
 func (s relaySink) hasMatchingShare(ctx context.Context, b *types.Block) bool {
-	ctx, cancel := context.WithTimeout(ctx, s.patience)
+	ctx, cancel := context.WithTimeout(ctx, s.shareTimeout)
 	defer cancel()
 	return s.data.Obtain(ctx, b) == nil && s.data.HasMatchingShare(ctx, b)
 }
 
-// relaySender gives a relay the proposals that could not be sent to everybody directly: it pushes them to all who are
-// subscribed. What comes while one is on its way is left out.
+// relaySender uploads proposals that could not be sent directly to every operator, so that a relay can push them to its
+// subscribers. It queues one proposal, and drops any more.
 type relaySender struct {
 	relays *client.Client
 	next   chan relayMessage
@@ -102,20 +102,20 @@ func newRelaySender(relays *client.Client) *relaySender {
 	return &relaySender{relays: relays, next: make(chan relayMessage, 1)}
 }
 
-func (c *relaySender) enqueue(e types.Epoch, message []byte) {
+func (r *relaySender) enqueue(e types.Epoch, message []byte) {
 	select {
-	case c.next <- relayMessage{e, message}:
+	case r.next <- relayMessage{e, message}:
 	default:
 	}
 }
 
-func (c *relaySender) run(ctx context.Context) error {
+func (r *relaySender) run(ctx context.Context) error {
 	for {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case l := <-c.next:
-			_ = c.relays.Propose(ctx, l.epoch, l.message) // its own log says why a relay rests
+		case l := <-r.next:
+			_ = r.relays.Propose(ctx, l.epoch, l.message) // The relay client logs its own failures.
 		}
 	}
 }

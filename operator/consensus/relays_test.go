@@ -8,9 +8,9 @@ import (
 	"github.com/espresso-avs/espresso/operator/epochs/epochstest"
 )
 
-// Relays pass on what an operator signed, and that is all they answer for: else one operator could turn all others
-// against every relay.
-func TestARelayAnswersForSignaturesAlone(t *testing.T) {
+// A relay is only responsible for the signature of a proposal. Otherwise one malicious operator could get every relay
+// penalized.
+func TestRelaySinkBlamesRelayOnlyForBadSignature(t *testing.T) {
 	w := epochstest.NewGenesis(t, 4)
 	com := w.Tables[0]
 	sink := relaySink{proposals: &currentSlot{}, verifier: verify.New(verify.Config{Domain: w.Domain,

@@ -7,18 +7,19 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// maxReceivedShares bounds what waits for the machine: it asks for that of the current view at once, or never.
+// maxReceivedShares is the number of buffered shares. It can be small, because the state machine requests a share
+// either immediately or never.
 const maxReceivedShares = 16
 
-// receivedShare is what came with a proposal: this node's share, the whole payload in its place, or the references that
-// the payload resolves from.
+// receivedShare is the data that came with a proposal. It is this node's share, the whole payload, or references to the
+// batches that make up the payload.
 type receivedShare struct {
 	share []byte
 	whole bool
 	refs  []batch.Ref
 }
 
-// receivedShares keeps the newest ones, by block. mu guards both fields.
+// receivedShares buffers the most recent shares by block hash. The mutex guards the other fields.
 type receivedShares struct {
 	mu      sync.Mutex
 	byBlock map[types.Hash]receivedShare
@@ -29,29 +30,29 @@ func newReceivedShares() *receivedShares {
 	return &receivedShares{byBlock: map[types.Hash]receivedShare{}}
 }
 
-func (p *receivedShares) put(block types.Hash, one receivedShare) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if _, twice := p.byBlock[block]; twice {
+func (r *receivedShares) put(block types.Hash, one receivedShare) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if _, twice := r.byBlock[block]; twice {
 		return
 	}
-	p.byBlock[block] = one
-	p.order = append(p.order, block)
-	if len(p.order) > maxReceivedShares {
-		delete(p.byBlock, p.order[0])
-		p.order = append([]types.Hash(nil), p.order[1:]...)
+	r.byBlock[block] = one
+	r.order = append(r.order, block)
+	if len(r.order) > maxReceivedShares {
+		delete(r.byBlock, r.order[0])
+		r.order = append([]types.Hash(nil), r.order[1:]...)
 	}
 }
 
-// take removes one; there is nothing in it when none came.
-func (p *receivedShares) take(block types.Hash) receivedShare {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	one := p.byBlock[block]
-	delete(p.byBlock, block)
-	for i, h := range p.order {
+// take removes and returns the share for a block. It returns the zero value if there is none.
+func (r *receivedShares) take(block types.Hash) receivedShare {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	one := r.byBlock[block]
+	delete(r.byBlock, block)
+	for i, h := range r.order {
 		if h == block {
-			p.order = append(p.order[:i:i], p.order[i+1:]...)
+			r.order = append(r.order[:i:i], r.order[i+1:]...)
 			break
 		}
 	}

@@ -9,15 +9,15 @@ import (
 	"github.com/espresso-avs/espresso/operator/epochs"
 )
 
-// What a starting node waits for before it enters its first view: a proposal or vote sent to nobody costs everybody a
-// timeout.
+// A starting node waits for its peers before it enters its first view, because a proposal or vote that reaches no peer
+// can cause a view timeout.
 const (
 	peersPoll   = 5 * time.Millisecond
-	quorumGrace = 500 * time.Millisecond // for those that are missing when a quorum is there
+	quorumGrace = 500 * time.Millisecond // The minimum wait if a quorum is connected but some operators are missing.
 )
 
-// awaitPeers returns when all operators of the table are connected, when a quorum is and the stragglers had their time,
-// or after limit.
+// awaitPeers returns when all operators in the table are connected, when a quorum is connected and quorumGrace has
+// passed, or after limit.
 func awaitPeers(ctx context.Context, self types.Address, table *committee.Committee,
 	connected func() []types.Address, limit time.Duration) error {
 	ticker := time.NewTicker(peersPoll)

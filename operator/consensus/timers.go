@@ -7,7 +7,7 @@ import (
 	"github.com/espresso-avs/espresso/core/hotshot"
 )
 
-// timers hold at most one deadline of each kind; the loop's goroutine owns them.
+// timers holds at most one deadline of each kind. Only the loop's goroutine accesses it.
 type timers map[hotshot.TimerKind]deadline
 
 type deadline struct {
@@ -17,7 +17,7 @@ type deadline struct {
 
 func (t timers) set(timer hotshot.Timer, at time.Time) { t[timer.Kind] = deadline{timer, at} }
 
-// wait is the time until the first deadline; an hour when there is none.
+// wait returns the time until the earliest deadline, or one hour if there is none.
 func (t timers) wait(now time.Time) time.Duration {
 	wait := time.Hour
 	for _, d := range t {
@@ -26,7 +26,7 @@ func (t timers) wait(now time.Time) time.Duration {
 	return max(wait, 0)
 }
 
-// due takes out the timers that ran out, in the order of their deadlines.
+// due removes and returns the expired timers, ordered by deadline.
 func (t timers) due(now time.Time) []hotshot.Timer {
 	var ready []deadline
 	for kind, d := range t {

@@ -1,13 +1,14 @@
-// Package dealer has the coin of the next epoch dealt while this one lasts (Rule R10, package coin).
+// Package dealer deals the common coin of the next epoch during the current one (Rule R10, package coin).
 //
-// Every operator of the next epoch's stake table deals once and sends its dealing to a gatherer, and as long as there
-// is no coin to one more every while: the same ones for everybody. The first of them that has dealings of more than a
-// third of the stake adds them up, and the sum goes from hand to hand: whoever gets it first from somebody checks it,
-// keeps it, tells the machine and passes it on to a few others. The next leader names it in its header. When nothing
-// comes of it the epoch's lanes are drawn from its seed: nobody waits for a coin.
+// Every operator in the next epoch's stake table creates one dealing, and sends it to a gatherer. Until a coin exists,
+// it tries one more gatherer at each interval, in an order that is the same for all operators. The first gatherer that
+// holds dealings from more than one third of the stake adds them up into a complete dealing. That dealing is gossiped:
+// each node verifies it, stores it, reports it to the state machine and forwards it to a few peers. The next leader
+// references it in a header. If the dealing fails, the epoch's lanes are drawn from its seed instead, so consensus
+// never waits for a coin.
 //
-// Whatever a peer sends is judged one at a time, so that a node has a core left for consensus. Run owns the round;
-// Receive and the jobs may be called by any goroutine.
+// Dealings from peers are verified one at a time, to leave CPU capacity for consensus. Run owns the current round.
+// Receive, Serve, Search, Obtain and Coin are safe for concurrent use.
 package dealer
 
 import (
@@ -30,60 +31,60 @@ import (
 )
 
 const (
-	relayTo   = 8  // whoever gets a coin first gives it to so many others
-	askAtOnce = 3  // who looks for one asks so many, and its proposer
-	searches  = 64 // that ask at the same time: dishonest operators name what nobody has, and need not answer
-	maxFresh  = 32 // dealings are checked at the latest when there are so many: one of a thousand operators is 200 kB
+	relayFanout    = 8  // The number of peers to which a new coin is forwarded.
+	peersPerSearch = 3  // The number of random peers that a search asks after the proposer.
+	maxSearches    = 64 // The limit on concurrent searches. Byzantine proposers can name coins that do not exist.
+	maxUnverified  = 32 // Verify at this many at the latest, because one dealing for 1,000 operators is 200 kB.
 )
 
-// Config is what a dealer needs of its node.
+// Config holds the settings and dependencies of a Dealer.
 type Config struct {
 	Self      types.Address
-	Separator types.Hash // of the domain
+	Separator types.Hash // The chain's EIP-712 domain separator.
 	Sign      func(types.Statement) (types.Signature, error)
-	// found by its commitment, however long it takes
+	// Table returns the stake table with the given commitment, and blocks until it is available.
 	Table   func(ctx context.Context, commitment types.Hash) ([]committee.Member, error)
 	Store   Store
 	Network Network
-	Every   time.Duration // between two tries
+	Every   time.Duration // The retry interval.
 	Log     zerolog.Logger
 }
 
-// Store keeps dealings by hash, durably.
+// Store durably stores dealings by hash.
 type Store interface {
 	Put(coin types.Hash, dealing []byte) error
-	Get(coin types.Hash) ([]byte, error) // nil: not there
+	Get(coin types.Hash) ([]byte, error) // Returns nil if the dealing is not stored.
 }
 
-// Network reaches other operators.
+// Network exchanges dealings with other operators.
 type Network interface {
 	SendDealing(ctx context.Context, to types.Address, dealing []byte) error
-	FetchDealing(ctx context.Context, from types.Address, coin types.Hash) ([]byte, error) // nil: it has none
+	FetchDealing(ctx context.Context, from types.Address, coin types.Hash) ([]byte, error) // Nil if the peer lacks it.
 	Peers() []types.Address
-	Cut(who types.Address, why error) // for a dealing that no honest operator sends
+	Cut(who types.Address, why error) // Disconnects a peer that sent an invalid dealing.
 }
 
-// Dealer deals.
+// Dealer takes part in dealing the common coin of each epoch.
 type Dealer struct {
 	cfg          Config
-	rounds       chan hotshot.DealCoin // holds the newest
-	checking     chan struct{}         // held by who judges a dealing
-	searching    chan struct{}         // holds a token for each search that asks
-	wantsChanged chan struct{}         // holds a token when there are wants
+	rounds       chan hotshot.DealCoin // Holds the newest request.
+	checking     chan struct{}         // A semaphore that is held while a dealing is verified.
+	searching    chan struct{}         // Holds a token for each search that is querying peers.
+	wantsChanged chan struct{}         // Holds a token if wants has new entries.
 
-	mu    sync.Mutex // guards the rest
+	mu    sync.Mutex // Guards the fields below.
 	round *round
-	wants map[types.OperatorIndex]wantedCoin // the newest of each proposer, until Run takes it
+	wants map[types.OperatorIndex]wantedCoin // The newest request for each proposer, until Run takes it.
 }
 
-// New makes a dealer; Run does its work.
+// New returns a Dealer. Call Run to start it.
 func New(cfg Config) *Dealer {
 	return &Dealer{cfg: cfg, rounds: make(chan hotshot.DealCoin, 1), checking: make(chan struct{}, 1),
-		searching:    make(chan struct{}, searches),
+		searching:    make(chan struct{}, maxSearches),
 		wantsChanged: make(chan struct{}, 1), wants: map[types.OperatorIndex]wantedCoin{}}
 }
 
-// Deal begins the next epoch's round, and ends the one before. It is called by one goroutine.
+// Deal starts the round for the next epoch, and cancels the previous round. It must not be called concurrently.
 func (d *Dealer) Deal(order hotshot.DealCoin) {
 	select {
 	case <-d.rounds:
@@ -92,15 +93,15 @@ func (d *Dealer) Deal(order hotshot.DealCoin) {
 	d.rounds <- order
 }
 
-// Run deals until ctx ends. Only a broken disk or key is an error.
-func (d *Dealer) Run(ctx context.Context, answer func(context.Context, hotshot.Event) error) error {
+// Run runs rounds and searches until ctx ends, or until the store or the signer fails.
+func (d *Dealer) Run(ctx context.Context, deliver func(context.Context, hotshot.Event) error) error {
 	group, ctx := errgroup.WithContext(ctx)
-	group.Go(func() error { return d.runRounds(ctx, answer) })
-	group.Go(func() error { return d.runSearches(ctx, answer) })
+	group.Go(func() error { return d.runRounds(ctx, deliver) })
+	group.Go(func() error { return d.runSearches(ctx, deliver) })
 	return group.Wait()
 }
 
-func (d *Dealer) runRounds(ctx context.Context, answer func(context.Context, hotshot.Event) error) error {
+func (d *Dealer) runRounds(ctx context.Context, deliver func(context.Context, hotshot.Event) error) error {
 	for {
 		select {
 		case <-ctx.Done():
@@ -108,7 +109,7 @@ func (d *Dealer) runRounds(ctx context.Context, answer func(context.Context, hot
 		case order := <-d.rounds:
 			for again := true; again; {
 				var err error
-				if order, again, err = d.runRound(ctx, order, answer); err != nil {
+				if order, again, err = d.runRound(ctx, order, deliver); err != nil {
 					return err
 				}
 			}
@@ -116,13 +117,13 @@ func (d *Dealer) runRounds(ctx context.Context, answer func(context.Context, hot
 	}
 }
 
-// runRound is one round; it ends early when the next one is ordered.
+// runRound runs one round. If the next round is requested first, it cancels this one and returns that request.
 func (d *Dealer) runRound(ctx context.Context, order hotshot.DealCoin,
-	answer func(context.Context, hotshot.Event) error) (next hotshot.DealCoin, again bool, err error) {
+	deliver func(context.Context, hotshot.Event) error) (next hotshot.DealCoin, again bool, err error) {
 	inner, cancel := context.WithCancel(ctx)
 	defer cancel()
 	ended := make(chan error, 1)
-	go func() { ended <- d.deal(inner, order, answer) }()
+	go func() { ended <- d.deal(inner, order, deliver) }()
 	select {
 	case err := <-ended:
 		return next, false, err
@@ -135,10 +136,10 @@ func (d *Dealer) runRound(ctx context.Context, order hotshot.DealCoin,
 	}
 }
 
-// deal makes this operator's dealing, offers it, gathers when its turn has come, and passes the coin on.
+// deal creates and sends this operator's dealing, gathers dealings when it is its turn, and publishes the coin.
 func (d *Dealer) deal(ctx context.Context, order hotshot.DealCoin,
-	answer func(context.Context, hotshot.Event) error) error {
-	if err := clock.Sleep(ctx, d.cfg.Every/4); err != nil { // a node that catches up passes many epochs in no time
+	deliver func(context.Context, hotshot.Event) error) error {
+	if err := clock.Sleep(ctx, d.cfg.Every/4); err != nil { // Skip epochs that a syncing node only passes.
 		return err
 	}
 	r, err := d.begin(ctx, order)
@@ -167,7 +168,7 @@ func (d *Dealer) deal(ctx context.Context, order hotshot.DealCoin,
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-r.found:
-			return d.publishCoin(ctx, r, answer)
+			return d.publishCoin(ctx, r, deliver)
 		case <-r.more:
 		case <-tick.C:
 			turn++
@@ -175,7 +176,7 @@ func (d *Dealer) deal(ctx context.Context, order hotshot.DealCoin,
 	}
 }
 
-// begin opens the round to what others send.
+// begin creates the round, and starts accepting dealings for it.
 func (d *Dealer) begin(ctx context.Context, order hotshot.DealCoin) (*round, error) {
 	members, err := d.cfg.Table(ctx, order.Table)
 	if err != nil {
@@ -194,66 +195,66 @@ func (d *Dealer) current() *round {
 	return d.round
 }
 
-// offer gives the own dealing to one gatherer after the other, to each until it takes it, as long as there is no coin:
-// so an honest one has its turn. One that is slow is in nobody's way.
+// offer sends this operator's dealing to one more gatherer at each interval until a coin exists, so that an honest
+// gatherer eventually has it. Each send is retried separately, so a slow gatherer does not block the others.
 func (d *Dealer) offer(ctx context.Context, r *round, own []byte) {
 	var group sync.WaitGroup
 	defer group.Wait()
 	for _, to := range r.gatherers {
 		if to != d.cfg.Self {
 			group.Go(func() {
-				for !r.over() && d.cfg.Network.SendDealing(ctx, to, own) != nil &&
+				for !r.finished() && d.cfg.Network.SendDealing(ctx, to, own) != nil &&
 					clock.Sleep(ctx, d.cfg.Every) == nil {
 				}
 			})
 		}
-		if clock.Sleep(ctx, d.cfg.Every) != nil || r.over() {
+		if clock.Sleep(ctx, d.cfg.Every) != nil || r.finished() {
 			return
 		}
 	}
 }
 
-// add makes the coin when there are enough dealings and this gatherer's turn has come.
+// add creates the coin if there are enough valid dealings and it is this gatherer's turn.
 func (d *Dealer) add(ctx context.Context, r *round, turn int) error {
 	if err := d.addChecked(ctx, r, r.due(turn)); err != nil {
 		return err
 	}
-	if r.good == nil || turn < r.turn || !r.table.Enough(r.good.Dealers()) || r.over() {
+	if r.verified == nil || turn < r.turn || !r.table.Enough(r.verified.Dealers()) || r.finished() {
 		return nil
 	}
-	return d.storeCoin(r, r.good)
+	return d.storeCoin(r, r.verified)
 }
 
-// addChecked adds dealings to the good ones. They are checked together, and by halves when that fails: who sent a bad
-// one is cut.
-func (d *Dealer) addChecked(ctx context.Context, r *round, fresh []part) error {
-	if len(fresh) == 0 {
+// addChecked verifies dealings and adds them to the round's sum. It verifies them together, and bisects on failure to
+// find and disconnect the sender of an invalid one.
+func (d *Dealer) addChecked(ctx context.Context, r *round, unverified []part) error {
+	if len(unverified) == 0 {
 		return nil
 	}
 	free, err := d.lockChecking(ctx)
 	if err != nil {
 		return err
 	}
-	sum, err := total(fresh)
+	sum, err := total(unverified)
 	if err == nil {
 		err = r.table.Verify(sum)
 	}
 	free()
 	if err == nil {
-		return r.addGood(sum)
+		return r.addVerified(sum)
 	}
-	if len(fresh) == 1 {
-		d.cfg.Network.Cut(r.members[fresh[0].by].Operator, err)
+	if len(unverified) == 1 {
+		d.cfg.Network.Cut(r.members[unverified[0].by].Operator, err)
 		return nil
 	}
-	half := len(fresh) / 2
-	if err := d.addChecked(ctx, r, fresh[:half]); err != nil {
+	half := len(unverified) / 2
+	if err := d.addChecked(ctx, r, unverified[:half]); err != nil {
 		return err
 	}
-	return d.addChecked(ctx, r, fresh[half:])
+	return d.addChecked(ctx, r, unverified[half:])
 }
 
-// lockChecking waits until nobody else judges a dealing; free lets the next one.
+// lockChecking waits until no other dealing is being verified. The caller must call free when it is done.
 func (d *Dealer) lockChecking(ctx context.Context) (free func(), err error) {
 	select {
 	case <-ctx.Done():
@@ -263,23 +264,23 @@ func (d *Dealer) lockChecking(ctx context.Context) (free func(), err error) {
 	}
 }
 
-// storeCoin puts a whole dealing that verified on disk, and ends the round if it is the first.
-func (d *Dealer) storeCoin(r *round, whole *coin.Dealing) error {
-	hash := whole.Hash()
-	if err := d.cfg.Store.Put(hash, whole.Encode()); err != nil {
-		return fmt.Errorf("keep the coin of epoch %d: %w", r.table.Epoch(), err)
+// storeCoin stores a verified complete dealing, and ends the round if it is the first.
+func (d *Dealer) storeCoin(r *round, complete *coin.Dealing) error {
+	hash := complete.Hash()
+	if err := d.cfg.Store.Put(hash, complete.Encode()); err != nil {
+		return fmt.Errorf("store the coin of epoch %d: %w", r.table.Epoch(), err)
 	}
 	r.finish(hash)
 	return nil
 }
 
-// publishCoin tells the machine of the coin and passes it on.
-func (d *Dealer) publishCoin(ctx context.Context, r *round, answer func(context.Context, hotshot.Event) error) error {
-	if err := answer(ctx, hotshot.CoinDealt{Epoch: r.table.Epoch(), Coin: r.coin}); err != nil {
+// publishCoin reports the coin to the state machine, and forwards it to a few peers.
+func (d *Dealer) publishCoin(ctx context.Context, r *round, deliver func(context.Context, hotshot.Event) error) error {
+	if err := deliver(ctx, hotshot.CoinDealt{Epoch: r.table.Epoch(), Coin: r.coin}); err != nil {
 		return err
 	}
 	d.cfg.Log.Debug().Uint64("epoch", uint64(r.table.Epoch())).Stringer("coin", r.coin).
-		Msg("the next epoch's coin is dealt")
+		Msg("dealt the next epoch's coin")
 	raw, err := d.cfg.Store.Get(r.coin)
 	if err != nil || raw == nil {
 		return err
@@ -287,18 +288,19 @@ func (d *Dealer) publishCoin(ctx context.Context, r *round, answer func(context.
 	raw = r.withEpoch(raw)
 	peers := shuffled(d.cfg.Network.Peers())
 	var group sync.WaitGroup
-	for _, to := range peers[:min(len(peers), relayTo)] {
-		// whom it does not reach asks for it when a header names it
+	for _, to := range peers[:min(len(peers), relayFanout)] {
+		// A peer that misses it fetches it when a header references it.
 		group.Go(func() { _ = d.cfg.Network.SendDealing(ctx, to, raw) })
 	}
 	group.Wait()
 	return nil
 }
 
-// ErrNoRound says that no dealing for that epoch is wanted here now; the sender may try again.
-var ErrNoRound = errors.New("no coin of that epoch is dealt here now")
+// ErrNoRound means that this node is not currently dealing the coin of that epoch. The sender may retry.
+var ErrNoRound = errors.New("no dealing is in progress for that epoch")
 
-// Receive takes a dealing that an operator gave: its own, or a whole one.
+// Receive handles a dealing from a peer, which is either the peer's own or a complete one. It disconnects the peer if
+// the dealing is invalid.
 func (d *Dealer) Receive(ctx context.Context, from types.Address, raw []byte) error {
 	r := d.current()
 	if r == nil || len(raw) < 8 || !r.hasEpoch(raw) {
@@ -309,28 +311,29 @@ func (d *Dealer) Receive(ctx context.Context, from types.Address, raw []byte) er
 		return err
 	}
 	defer free()
-	if r.over() || r.isUnwanted(from, raw[8:]) {
+	if r.finished() || r.isUnwanted(from, raw[8:]) {
 		return nil
 	}
-	whole, err := r.read(from, raw[8:])
+	complete, err := r.read(from, raw[8:])
 	if err != nil {
 		d.cfg.Network.Cut(from, err)
 		return err
 	}
-	if whole == nil {
+	if complete == nil {
 		return nil
 	}
-	return d.storeCoin(r, whole)
+	return d.storeCoin(r, complete)
 }
 
-// Serve gives the dealing behind a coin's hash; nil: it is not here.
+// Serve returns the stored dealing with the given hash, or nil if there is none.
 func (d *Dealer) Serve(hash types.Hash) ([]byte, error) { return d.cfg.Store.Get(hash) }
 
-// Coin is the coin of an epoch whose dealing was obtained: a quorum found it good.
+// Coin returns an epoch's coin from its stored dealing. It does not verify the dealing again, because a quorum has
+// certified it.
 func (d *Dealer) Coin(epoch types.Epoch, members []committee.Member, hash types.Hash) (*coin.Coin, error) {
 	raw, err := d.cfg.Store.Get(hash)
 	if err == nil && raw == nil {
-		err = errors.New("it is not on this disk")
+		err = errors.New("the dealing is not stored")
 	}
 	if err != nil {
 		return nil, fmt.Errorf("coin of epoch %d: %w", epoch, err)
@@ -338,7 +341,7 @@ func (d *Dealer) Coin(epoch types.Epoch, members []committee.Member, hash types.
 	table := newTable(d.cfg.Separator, epoch, members)
 	dealing, err := table.Decode(raw)
 	if err != nil {
-		return nil, fmt.Errorf("coin of epoch %d, which a quorum found good: %w", epoch, err)
+		return nil, fmt.Errorf("decode the certified coin of epoch %d: %w", epoch, err)
 	}
 	return table.Coin(dealing), nil
 }

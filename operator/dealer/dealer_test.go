@@ -29,23 +29,23 @@ type cluster struct {
 	members []committee.Member
 	keys    []*bls.SecretKey
 
-	mu       sync.Mutex // guards the rest
+	mu       sync.Mutex // Guards the fields below.
 	replicas map[types.Address]*replica
 
-	silent int // so many of those that are asked first never answer
+	silent int // The first this many peers that are contacted never respond.
 }
 
-// replica is one operator's store, and what its machine heard.
+// replica holds one operator's store, and the events that its dealer has delivered.
 type replica struct {
-	h        *cluster
-	at       types.Address
-	dealer   *dealer.Dealer
-	dealings map[types.Hash][]byte
-	heard    []hotshot.CoinDealt
-	cut      map[types.Address]bool
-	down     bool
-	mute     bool                        // it takes requests and never answers
-	spoils   func(dealing []byte) []byte // what it sends; nil: it is honest
+	h         *cluster
+	at        types.Address
+	dealer    *dealer.Dealer
+	dealings  map[types.Hash][]byte
+	delivered []hotshot.CoinDealt
+	cut       map[types.Address]bool
+	down      bool
+	mute      bool                        // If set, it accepts requests but never responds.
+	corrupt   func(dealing []byte) []byte // If set, it modifies the dealings that the replica sends.
 }
 
 func newCluster(t *testing.T, n int) *cluster {
@@ -71,71 +71,71 @@ func newCluster(t *testing.T, n int) *cluster {
 	return h
 }
 
-func (h *cluster) replica(i int) *replica { return h.replicas[types.Address{byte(i + 1)}] }
+func (cl *cluster) replica(i int) *replica { return cl.replicas[types.Address{byte(i + 1)}] }
 
-// deal lets everybody who is up deal the coin of an epoch for a while.
-func (h *cluster) deal(epoch types.Epoch, d time.Duration) {
-	ctx, cancel := context.WithTimeout(h.t.Context(), d)
+// deal runs the dealing of an epoch's coin on all online replicas for the given time.
+func (cl *cluster) deal(epoch types.Epoch, d time.Duration) {
+	ctx, cancel := context.WithTimeout(cl.t.Context(), d)
 	defer cancel()
 	var group sync.WaitGroup
-	for _, s := range h.replicas {
+	for _, s := range cl.replicas {
 		if s.down {
 			continue
 		}
 		s.dealer.Deal(hotshot.DealCoin{Epoch: epoch, Table: types.Hash{9}})
 		group.Go(func() {
-			if err := s.dealer.Run(ctx, s.hear); !errors.Is(err, context.DeadlineExceeded) {
-				h.t.Errorf("%s: %v", s.at, err)
+			if err := s.dealer.Run(ctx, s.record); !errors.Is(err, context.DeadlineExceeded) {
+				cl.t.Errorf("%s: %v", s.at, err)
 			}
 		})
 	}
 	group.Wait()
 }
 
-func (s *replica) hear(_ context.Context, e hotshot.Event) error {
-	s.h.mu.Lock()
-	defer s.h.mu.Unlock()
-	s.heard = append(s.heard, e.(hotshot.CoinDealt))
+func (r *replica) record(_ context.Context, e hotshot.Event) error {
+	r.h.mu.Lock()
+	defer r.h.mu.Unlock()
+	r.delivered = append(r.delivered, e.(hotshot.CoinDealt))
 	return nil
 }
 
-func (s *replica) Put(hash types.Hash, dealing []byte) error {
-	s.h.mu.Lock()
-	defer s.h.mu.Unlock()
-	s.dealings[hash] = dealing
+func (r *replica) Put(hash types.Hash, dealing []byte) error {
+	r.h.mu.Lock()
+	defer r.h.mu.Unlock()
+	r.dealings[hash] = dealing
 	return nil
 }
 
-func (s *replica) Get(hash types.Hash) ([]byte, error) {
-	s.h.mu.Lock()
-	defer s.h.mu.Unlock()
-	return s.dealings[hash], nil
+func (r *replica) Get(hash types.Hash) ([]byte, error) {
+	r.h.mu.Lock()
+	defer r.h.mu.Unlock()
+	return r.dealings[hash], nil
 }
 
-func (s *replica) SendDealing(ctx context.Context, to types.Address, dealing []byte) error {
-	if s.spoils != nil {
-		dealing = s.spoils(slices.Clone(dealing))
+func (r *replica) SendDealing(ctx context.Context, to types.Address, dealing []byte) error {
+	if r.corrupt != nil {
+		dealing = r.corrupt(slices.Clone(dealing))
 	}
-	if s.h.replicas[to].down {
+	if r.h.replicas[to].down {
 		return errors.New("nobody is there")
 	}
-	if s.h.isMute(to) {
+	if r.h.isMute(to) {
 		return neverAnswer(ctx)
 	}
-	return s.h.replicas[to].dealer.Receive(ctx, s.at, slices.Clone(dealing))
+	return r.h.replicas[to].dealer.Receive(ctx, r.at, slices.Clone(dealing))
 }
 
-func (h *cluster) isMute(to types.Address) bool {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	if s := h.replicas[to]; !s.mute && h.silent > 0 {
-		h.silent--
+func (cl *cluster) isMute(to types.Address) bool {
+	cl.mu.Lock()
+	defer cl.mu.Unlock()
+	if s := cl.replicas[to]; !s.mute && cl.silent > 0 {
+		cl.silent--
 		s.mute = true
 	}
-	return h.replicas[to].mute
+	return cl.replicas[to].mute
 }
 
-// neverAnswer is what a peer says that never answers.
+// neverAnswer simulates a peer that never responds.
 func neverAnswer(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
@@ -143,13 +143,13 @@ func neverAnswer(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// sameShare gives two operators the same one.
+// sameShare corrupts a dealing by giving two operators the same share.
 func sameShare(dealing []byte) []byte {
 	copy(dealing[len(dealing)-128:], dealing[len(dealing)-256:len(dealing)-128])
 	return dealing
 }
 
-// sameDealer names who dealt twice.
+// sameDealer corrupts a dealing by listing its dealer twice.
 func sameDealer(dealing []byte) []byte {
 	const head, dealer = 8 + 5, 228
 	out := slices.Concat(dealing[:head+dealer], dealing[head:])
@@ -157,37 +157,37 @@ func sameDealer(dealing []byte) []byte {
 	return out
 }
 
-func (s *replica) FetchDealing(_ context.Context, from types.Address, hash types.Hash) ([]byte, error) {
-	if s.h.replicas[from] == nil || s.h.replicas[from].down {
+func (r *replica) FetchDealing(_ context.Context, from types.Address, hash types.Hash) ([]byte, error) {
+	if r.h.replicas[from] == nil || r.h.replicas[from].down {
 		return nil, errors.New("nobody is there")
 	}
-	return s.h.replicas[from].dealer.Serve(hash)
+	return r.h.replicas[from].dealer.Serve(hash)
 }
 
-func (s *replica) Peers() []types.Address {
-	return slices.DeleteFunc(slices.Collect(maps.Keys(s.h.replicas)), func(a types.Address) bool { return a == s.at })
+func (r *replica) Peers() []types.Address {
+	return slices.DeleteFunc(slices.Collect(maps.Keys(r.h.replicas)), func(a types.Address) bool { return a == r.at })
 }
 
-func (s *replica) Cut(who types.Address, _ error) {
-	s.h.mu.Lock()
-	defer s.h.mu.Unlock()
-	s.cut[who] = true
+func (r *replica) Cut(who types.Address, _ error) {
+	r.h.mu.Lock()
+	defer r.h.mu.Unlock()
+	r.cut[who] = true
 }
 
-// TestEverybodyHasTheCoin: with a third of the operators down and one that deals rubbish, all honest ones have one and
-// the same coin within seconds, and find its value together.
-func TestEverybodyHasTheCoin(t *testing.T) {
+// Two operators are offline, and one sends invalid dealings. All honest operators must get the same coin within
+// seconds, and be able to toss it together.
+func TestDealerProducesCoinDespiteFaults(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newCluster(t, 10)
-		h.replica(2).down, h.replica(5).down, h.replica(7).spoils = true, true, sameShare
+		h.replica(2).down, h.replica(5).down, h.replica(7).corrupt = true, true, sameShare
 		h.deal(4, 20*time.Second)
 		coins, cuts := map[hotshot.CoinDealt]int{}, 0
 		for _, s := range h.replicas {
-			if len(s.heard) > 1 || s.down != (len(s.heard) == 0) {
-				t.Fatalf("%s heard %v", s.at, s.heard)
+			if len(s.delivered) > 1 || s.down != (len(s.delivered) == 0) {
+				t.Fatalf("%s heard %v", s.at, s.delivered)
 			}
-			if !s.down && s.spoils == nil {
-				coins[s.heard[0]]++
+			if !s.down && s.corrupt == nil {
+				coins[s.delivered[0]]++
 			}
 			if s.cut[h.replica(7).at] {
 				cuts++
@@ -199,30 +199,29 @@ func TestEverybodyHasTheCoin(t *testing.T) {
 		if cuts == 0 || len(coins) != 1 {
 			t.Fatalf("coins %v; %d cut the one that deals rubbish", coins, cuts)
 		}
-		h.found(h.replica(0).heard[0], 0, 1, 3, 4)
-		h.found(h.replica(0).heard[0], 6, 7, 8, 9)
+		h.found(h.replica(0).delivered[0], 0, 1, 3, 4)
+		h.found(h.replica(0).delivered[0], 6, 7, 8, 9)
 	})
 }
 
-// TestWhoNeverAnswersHoldsNobodyUp: a peer that takes no dealing and gives none back may be the first gatherer.
-func TestWhoNeverAnswersHoldsNobodyUp(t *testing.T) {
+// The unresponsive peer may be the first gatherer.
+func TestDealerToleratesUnresponsivePeer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for mute := range 4 {
 			h := newCluster(t, 4)
 			h.replica(mute).mute = true
 			h.deal(4, 5*time.Second)
 			for i := range 4 {
-				if s := h.replica(i); i != mute && len(s.heard) != 1 {
-					t.Errorf("%s heard %v while %d is mute", s.at, s.heard, mute)
+				if s := h.replica(i); i != mute && len(s.delivered) != 1 {
+					t.Errorf("%s heard %v while %d is mute", s.at, s.delivered, mute)
 				}
 			}
 		}
 	})
 }
 
-// TestTheCoinOfALargeOperatorGoesRound: with more than a third of the stake it deals alone, and whoever has its coin
-// may pass it on.
-func TestTheCoinOfALargeOperatorGoesRound(t *testing.T) {
+// An operator with more than one third of the stake deals a complete coin alone, which any peer may forward.
+func TestDealerSpreadsCoinOfLargeOperator(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newCluster(t, 40)
 		h.members[3].Weight = 1000
@@ -230,11 +229,11 @@ func TestTheCoinOfALargeOperatorGoesRound(t *testing.T) {
 		coins := map[types.Hash]bool{}
 		missing := 0
 		for _, s := range h.replicas {
-			if len(s.heard) != 1 {
+			if len(s.delivered) != 1 {
 				missing++
 				continue
 			}
-			coins[s.heard[0].Coin] = true
+			coins[s.delivered[0].Coin] = true
 			if len(s.cut) > 0 {
 				t.Errorf("%s cut %v", s.at, s.cut)
 			}
@@ -245,69 +244,68 @@ func TestTheCoinOfALargeOperatorGoesRound(t *testing.T) {
 	})
 }
 
-// found has some operators find the coin of an era.
-func (h *cluster) found(e hotshot.CoinDealt, who ...types.OperatorIndex) {
-	h.t.Helper()
-	c, err := h.replica(0).dealer.Coin(e.Epoch, h.members, e.Coin)
+// found makes the given operators toss the coin for one era.
+func (cl *cluster) found(e hotshot.CoinDealt, who ...types.OperatorIndex) {
+	cl.t.Helper()
+	c, err := cl.replica(0).dealer.Coin(e.Epoch, cl.members, e.Coin)
 	if err != nil {
-		h.t.Fatal(err)
+		cl.t.Fatal(err)
 	}
 	digest := types.Digest(separator, types.Toss{Epoch: e.Epoch, Era: 1})
 	var tosses []types.Signature
 	for _, i := range who {
-		tosses = append(tosses, h.keys[i].Toss(digest))
+		tosses = append(tosses, cl.keys[i].Toss(digest))
 	}
 	if err := c.Check(digest, types.NewBitmap(who...), tosses); err != nil {
-		h.t.Fatal(err)
+		cl.t.Fatal(err)
 	}
 	if _, err := c.Value(types.NewBitmap(who...), tosses); err != nil {
-		h.t.Fatal(err)
+		cl.t.Fatal(err)
 	}
 }
 
-// TestDishonestGatherersAreOutwaited: who gathers can be known when an operator registers, so the first may be
-// dishonest, as many as there are. Here whoever is asked first is.
-func TestDishonestGatherersAreOutwaited(t *testing.T) {
+// The order of gatherers is predictable, so all Byzantine operators may come first.
+func TestDealerOutlastsByzantineGatherers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newCluster(t, 10)
 		h.silent = 3
 		h.deal(4, 40*time.Second)
 		for _, s := range h.replicas {
-			if !s.mute && len(s.heard) == 0 {
+			if !s.mute && len(s.delivered) == 0 {
 				t.Errorf("%s heard of no coin", s.at)
 			}
 		}
 	})
 }
 
-// TestTooFewDealersMakeNoCoin, and nobody waits for them: the next epoch's round begins all the same.
-func TestTooFewDealersMakeNoCoin(t *testing.T) {
+// The round for the next epoch must still start.
+func TestDealerProducesNoCoinWithTooFewDealers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newCluster(t, 4)
 		h.replica(1).down, h.replica(2).down, h.replica(3).down = true, true, true
 		h.deal(4, 10*time.Second)
-		if n := len(h.replica(0).heard); n != 0 {
+		if n := len(h.replica(0).delivered); n != 0 {
 			t.Fatalf("heard of %d coins", n)
 		}
 		h.replica(1).down = false
 		h.deal(5, 10*time.Second)
-		if got := h.replica(0).heard; len(got) != 1 || got[0].Epoch != 5 {
+		if got := h.replica(0).delivered; len(got) != 1 || got[0].Epoch != 5 {
 			t.Fatalf("heard %v", got)
 		}
 	})
 }
 
-// TestACoinThatALeaderNamesIsFetchedAndJudged: the one of an epoch before is in every store, and is none for this
-// epoch. Nobody waits for one that nobody has.
-func TestACoinThatALeaderNamesIsFetchedAndJudged(t *testing.T) {
+// The previous epoch's coin is in every store, but must be rejected for this epoch. A nonexistent coin must not block
+// anything.
+func TestSearchFetchesAndVerifiesCoin(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newCluster(t, 4)
 		late := h.replica(3)
 		late.down = true
 		h.deal(4, 10*time.Second)
 		h.deal(5, 10*time.Second)
-		old, now := h.replica(0).heard[0], h.replica(0).heard[1]
-		for i := range 3 { // nobody deals with the newcomer any more
+		old, now := h.replica(0).delivered[0], h.replica(0).delivered[1]
+		for i := range 3 { // The others no longer send dealings to the late operator.
 			h.replica(i).dealer = dealer.New(dealer.Config{Store: h.replica(i)})
 		}
 		late.down = false
@@ -316,21 +314,22 @@ func TestACoinThatALeaderNamesIsFetchedAndJudged(t *testing.T) {
 		}
 		seek(0, types.Hash{1})
 		seek(1, old.Coin)
-		// a proposer's new one takes the place of the one before
+		// A proposer's new search replaces its previous one.
 		time.AfterFunc(3*time.Second, func() { seek(0, now.Coin) })
 		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 		defer cancel()
 		late.dealer.Deal(hotshot.DealCoin{Epoch: 5})
-		if err := late.dealer.Run(ctx, late.hear); !errors.Is(err, context.DeadlineExceeded) {
+		if err := late.dealer.Run(ctx, late.record); !errors.Is(err, context.DeadlineExceeded) {
 			t.Fatal(err)
 		}
-		if len(late.heard) == 0 || slices.ContainsFunc(late.heard, func(e hotshot.CoinDealt) bool { return e != now }) {
-			t.Fatalf("heard %v, want %v", late.heard, now)
+		if len(late.delivered) == 0 || slices.ContainsFunc(late.delivered,
+			func(e hotshot.CoinDealt) bool { return e != now }) {
+			t.Fatalf("heard %v, want %v", late.delivered, now)
 		}
 	})
 }
 
-func TestStrangersDealNothing(t *testing.T) {
+func TestReceiveRejectsInvalidDealings(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newCluster(t, 7)
 		a, b := h.replica(0), h.replica(1)
@@ -340,7 +339,7 @@ func TestStrangersDealNothing(t *testing.T) {
 		for i := 2; i < 7; i++ {
 			h.replica(i).down = true
 		}
-		h.deal(4, 5*time.Second) // two of seven are too few, so the round stays open
+		h.deal(4, 5*time.Second) // Two of seven are too few, so the round stays open.
 		table := coin.NewTable(separator, 4, keysOf(h.members), slices.Repeat([]types.Weight{10}, 7))
 		d, err := table.Deal(rand.NewChaCha8([32]byte{1}), 3, func(s types.Statement) (types.Signature, error) {
 			return h.keys[3].Sign(types.Digest(separator, s)), nil

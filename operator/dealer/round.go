@@ -13,30 +13,31 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// round is the dealing of one epoch's coin.
+// round holds the state for dealing one epoch's coin.
 type round struct {
 	table     *coin.Table
 	members   []committee.Member
 	indices   map[types.Address]types.OperatorIndex
 	self      types.OperatorIndex
 	member    bool
-	gatherers []types.Address // all members, in the order in which they have their turn
-	// of this operator to gather: the later ones wait for the earlier ones. -1: it is no member
+	gatherers []types.Address // All members, in the order of their turns.
+	// turn is this operator's position in gatherers, or -1 if it is not a member. Later gatherers wait for earlier
+	// ones.
 	turn int
 
-	good *coin.Dealing // the sum of those that were checked; of the goroutine that plays the round
+	verified *coin.Dealing // The sum of the verified dealings. Only the round's goroutine accesses it.
 
-	found chan struct{} // closed when there is a coin
-	coin  types.Hash    // set before found is closed
-	more  chan struct{} // holds a token when a dealing came
+	found chan struct{} // Closed once a coin exists.
+	coin  types.Hash    // Set before found is closed.
+	more  chan struct{} // Holds a token if a dealing has arrived.
 
-	mu    sync.Mutex // guards the rest, and the closing of found
-	fresh []part     // not checked yet
-	dealt types.Bitmap
-	kept  map[types.Hash]bool // whole ones that were found good
+	mu         sync.Mutex // Guards the fields below, and the closing of found.
+	unverified []part     // The dealings that have not been verified yet.
+	dealt      types.Bitmap
+	accepted   map[types.Hash]bool // The complete dealings that passed verification.
 }
 
-// part is an operator's own dealing.
+// part is the dealing of a single operator.
 type part struct {
 	by      types.OperatorIndex
 	dealing *coin.Dealing
@@ -53,7 +54,7 @@ func total(parts []part) (*coin.Dealing, error) {
 func newRound(separator types.Hash, epoch types.Epoch, members []committee.Member, self types.Address) *round {
 	r := &round{table: newTable(separator, epoch, members), members: members,
 		indices: map[types.Address]types.OperatorIndex{},
-		found:   make(chan struct{}), more: make(chan struct{}, 1), kept: map[types.Hash]bool{}}
+		found:   make(chan struct{}), more: make(chan struct{}, 1), accepted: map[types.Hash]bool{}}
 	order := make([]types.Hash, len(members))
 	for i, m := range members {
 		r.indices[m.Operator] = types.OperatorIndex(i)
@@ -70,7 +71,7 @@ func newRound(separator types.Hash, epoch types.Epoch, members []committee.Membe
 	return r
 }
 
-// withEpoch puts the epoch before a dealing.
+// withEpoch prefixes a dealing with the round's epoch.
 func (r *round) withEpoch(dealing []byte) []byte {
 	return append(binary.BigEndian.AppendUint64(nil, uint64(r.table.Epoch())), dealing...)
 }
@@ -79,7 +80,7 @@ func (r *round) hasEpoch(raw []byte) bool {
 	return binary.BigEndian.Uint64(raw) == uint64(r.table.Epoch())
 }
 
-func (r *round) over() bool {
+func (r *round) finished() bool {
 	select {
 	case <-r.found:
 		return true
@@ -88,34 +89,34 @@ func (r *round) over() bool {
 	}
 }
 
-// finish ends the round; the first coin counts.
+// finish records a verified coin. The first one ends the round.
 func (r *round) finish(hash types.Hash) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.kept[hash] = true
-	if !r.over() {
-		r.coin, r.fresh = hash, nil
+	r.accepted[hash] = true
+	if !r.finished() {
+		r.coin, r.unverified = hash, nil
 		close(r.found)
 	}
 }
 
-// isGood reports that a whole dealing was found good.
-func (r *round) isGood(hash types.Hash) bool {
+// isVerified reports whether the complete dealing with this hash has passed verification.
+func (r *round) isVerified(hash types.Hash) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.kept[hash]
+	return r.accepted[hash]
 }
 
-// isPart reports that a dealing is of one operator, and that this one alone makes no coin.
+// isPart reports whether a dealing comes from a single operator whose stake is not enough for a coin.
 func (r *round) isPart(dealing []byte) bool {
 	i, lone := coin.SoleDealer(dealing)
 	return lone && int(i) < len(r.members) && !r.table.Enough(types.NewBitmap(i))
 }
 
-// read takes a peer's dealing: its own is gathered, a whole one checked.
-func (r *round) read(from types.Address, raw []byte) (whole *coin.Dealing, err error) {
+// read handles a peer's dealing. It gathers the peer's own dealing, and verifies and returns a complete one.
+func (r *round) read(from types.Address, raw []byte) (complete *coin.Dealing, err error) {
 	if !r.isPart(raw) {
-		return r.whole(raw)
+		return r.complete(raw)
 	}
 	dealing, err := r.table.Decode(raw)
 	if err != nil {
@@ -123,14 +124,14 @@ func (r *round) read(from types.Address, raw []byte) (whole *coin.Dealing, err e
 	}
 	i, member := r.indices[from]
 	if !member || !dealing.Dealers().Has(i) {
-		return nil, fmt.Errorf("%w: of another than its sender, and not whole", coin.ErrDealing)
+		return nil, fmt.Errorf("%w: a partial dealing must come from its dealer", coin.ErrDealing)
 	}
 	r.gather(i, dealing)
 	return nil, nil
 }
 
-// whole reads a dealing of enough operators, and checks it.
-func (r *round) whole(raw []byte) (*coin.Dealing, error) {
+// complete decodes and verifies a dealing, which must have enough dealers to form a coin.
+func (r *round) complete(raw []byte) (*coin.Dealing, error) {
 	d, err := r.table.Decode(raw)
 	if err != nil {
 		return nil, err
@@ -141,22 +142,22 @@ func (r *round) whole(raw []byte) (*coin.Dealing, error) {
 	return d, r.table.Verify(d)
 }
 
-// gather keeps an operator's own dealing, unchecked, the first that it sent.
+// gather stores an operator's first dealing for later verification.
 func (r *round) gather(i types.OperatorIndex, d *coin.Dealing) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.over() || r.turn < 0 || r.dealt.Has(i) {
+	if r.finished() || r.turn < 0 || r.dealt.Has(i) {
 		return
 	}
-	r.dealt, r.fresh = r.dealt.With(i), append(r.fresh, part{i, d})
+	r.dealt, r.unverified = r.dealt.With(i), append(r.unverified, part{i, d})
 	select {
 	case r.more <- struct{}{}:
 	default:
 	}
 }
 
-// isUnwanted reports that nobody here wants an operator's own dealing: its sender dealt already, or this node gathers
-// nothing. It costs nothing to say so.
+// isUnwanted reports whether a partial dealing can be ignored without decoding it. That is the case if its sender has
+// already dealt, or if this node is not a gatherer.
 func (r *round) isUnwanted(from types.Address, dealing []byte) bool {
 	if !r.isPart(dealing) {
 		return false
@@ -166,29 +167,30 @@ func (r *round) isUnwanted(from types.Address, dealing []byte) bool {
 	return r.turn < 0 || r.dealt.Has(r.indices[from])
 }
 
-// due are the dealings to check now: when they may make the coin, or when they are many.
+// due removes and returns the dealings to verify now. It returns them once they could complete the coin, or once there
+// are maxUnverified.
 func (r *round) due(turn int) (parts []part) {
 	dealers := types.Bitmap(nil)
-	if r.good != nil {
-		dealers = r.good.Dealers()
+	if r.verified != nil {
+		dealers = r.verified.Dealers()
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for i := range r.fresh {
-		dealers = dealers.With(r.fresh[i].by)
+	for i := range r.unverified {
+		dealers = dealers.With(r.unverified[i].by)
 	}
-	if len(r.fresh) >= maxFresh || turn >= r.turn && r.table.Enough(dealers) {
-		parts, r.fresh = r.fresh, nil
+	if len(r.unverified) >= maxUnverified || turn >= r.turn && r.table.Enough(dealers) {
+		parts, r.unverified = r.unverified, nil
 	}
 	return parts
 }
 
-// addGood adds a checked sum to the good dealings.
-func (r *round) addGood(sum *coin.Dealing) (err error) {
-	if r.good != nil {
-		sum, err = coin.Sum(r.good, sum)
+// addVerified adds a verified sum of dealings to the round's total.
+func (r *round) addVerified(sum *coin.Dealing) (err error) {
+	if r.verified != nil {
+		sum, err = coin.Sum(r.verified, sum)
 	}
-	r.good = sum
+	r.verified = sum
 	return err
 }
 

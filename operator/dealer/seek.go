@@ -9,17 +9,19 @@ import (
 	"github.com/espresso-avs/espresso/core/coin"
 	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/backoff"
 	"github.com/espresso-avs/espresso/internal/clock"
 )
 
-// wantedCoin is a coin that a header names, and whom to ask first.
+// wantedCoin is a coin that a header references, with the peer to ask first.
 type wantedCoin struct {
 	hotshot.FetchDealing
 	first types.Address
 }
 
-// Search looks for the coin that a header names, at its proposer or anybody's, while its round lasts. Of each proposer
-// it is the newest one: who names what nobody has keeps no other's out.
+// Search starts looking for the coin that a header references, for as long as its round lasts. It asks first, and then
+// random peers. Each proposer has one search, which its next header replaces, so a proposer that names nonexistent
+// coins cannot displace other searches.
 func (d *Dealer) Search(f hotshot.FetchDealing, first types.Address) {
 	d.mu.Lock()
 	d.wants[f.By] = wantedCoin{f, first}
@@ -38,8 +40,8 @@ func (d *Dealer) wanted() map[types.OperatorIndex]wantedCoin {
 	return out
 }
 
-// runSearches looks for each wanted coin by itself: one that nobody has is in nobody's way.
-func (d *Dealer) runSearches(ctx context.Context, answer func(context.Context, hotshot.Event) error) error {
+// runSearches runs each search in its own goroutine, so that a nonexistent coin does not block the others.
+func (d *Dealer) runSearches(ctx context.Context, deliver func(context.Context, hotshot.Event) error) error {
 	group, ctx := errgroup.WithContext(ctx)
 	stops := map[types.OperatorIndex]context.CancelFunc{}
 	for {
@@ -56,9 +58,9 @@ func (d *Dealer) runSearches(ctx context.Context, answer func(context.Context, h
 			stops[by] = stop
 			group.Go(func() error {
 				defer stop()
-				err := d.searchOne(inner, w, answer)
+				err := d.searchOne(inner, w, deliver)
 				if ctx.Err() == nil && errors.Is(err, context.Canceled) {
-					return nil // its proposer names another one now
+					return nil // The proposer has since referenced another coin.
 				}
 				return err
 			})
@@ -66,9 +68,11 @@ func (d *Dealer) runSearches(ctx context.Context, answer func(context.Context, h
 	}
 }
 
-// searchOne asks less and less often: a dishonest leader names what nobody has.
-func (d *Dealer) searchOne(ctx context.Context, w wantedCoin, answer func(context.Context, hotshot.Event) error) error {
-	for wait := d.cfg.Every; ; wait = min(2*wait, 32*d.cfg.Every) {
+// searchOne looks for one coin. It retries with backoff, because a Byzantine leader can name a coin that does not
+// exist.
+func (d *Dealer) searchOne(ctx context.Context, w wantedCoin, deliver func(context.Context,
+	hotshot.Event) error) error {
+	for retry := backoff.New(d.cfg.Every, 32*d.cfg.Every); ; {
 		r := d.current()
 		if r != nil && r.table.Epoch() > w.Epoch {
 			return nil
@@ -79,10 +83,10 @@ func (d *Dealer) searchOne(ctx context.Context, w wantedCoin, answer func(contex
 				return err
 			}
 			if raw != nil {
-				return d.acceptFetched(ctx, r, w, raw, answer) // also from the store, where those of other epochs lie
+				return d.acceptFetched(ctx, r, w, raw, deliver) // A stored one may belong to another epoch.
 			}
 		}
-		if err := clock.Sleep(ctx, wait); err != nil {
+		if err := retry.Wait(ctx); err != nil {
 			return err
 		}
 	}
@@ -98,20 +102,20 @@ func (d *Dealer) ask(ctx context.Context, w wantedCoin) ([]byte, error) {
 	}
 }
 
-// acceptFetched keeps a dealing that was fetched, if it is good, and tells the machine. Its hash is the one that was
-// asked for, so nobody has a better one.
+// acceptFetched verifies and stores a fetched dealing, and reports it to the state machine. An invalid one ends the
+// search, because it matches the requested hash and no peer can have a better copy.
 func (d *Dealer) acceptFetched(ctx context.Context, r *round, w wantedCoin, raw []byte,
-	answer func(context.Context, hotshot.Event) error) error {
+	deliver func(context.Context, hotshot.Event) error) error {
 	err := d.approve(ctx, r, w.Coin, raw)
 	if errors.Is(err, coin.ErrDealing) {
 		d.cfg.Log.Warn().Err(err).Stringer("coin", w.Coin).Stringer("operator", w.first).
-			Msg("a proposal names a coin that nobody may use: no vote for it")
+			Msg("not voting for a proposal that references an invalid coin")
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	return answer(ctx, hotshot.CoinDealt{Epoch: w.Epoch, Coin: w.Coin})
+	return deliver(ctx, hotshot.CoinDealt{Epoch: w.Epoch, Coin: w.Coin})
 }
 
 func (d *Dealer) approve(ctx context.Context, r *round, hash types.Hash, raw []byte) error {
@@ -120,23 +124,23 @@ func (d *Dealer) approve(ctx context.Context, r *round, hash types.Hash, raw []b
 		return err
 	}
 	defer free()
-	if r.isGood(hash) {
-		return nil // another search was faster
+	if r.isVerified(hash) {
+		return nil // Another search has already verified it.
 	}
-	whole, err := r.whole(raw)
+	complete, err := r.complete(raw)
 	if err != nil {
 		return err
 	}
-	return d.storeCoin(r, whole)
+	return d.storeCoin(r, complete)
 }
 
-// fetchDealing looks in the store and then asks a few; nil: none of them had it.
+// fetchDealing returns a dealing from the store, or else from one of a few peers. It returns nil if none has it.
 func (d *Dealer) fetchDealing(ctx context.Context, hash types.Hash, first types.Address) ([]byte, error) {
 	if raw, err := d.cfg.Store.Get(hash); err != nil || raw != nil {
 		return raw, err
 	}
 	peers := shuffled(d.cfg.Network.Peers())
-	for _, from := range append([]types.Address{first}, peers[:min(len(peers), askAtOnce)]...) {
+	for _, from := range append([]types.Address{first}, peers[:min(len(peers), peersPerSearch)]...) {
 		raw, err := d.cfg.Network.FetchDealing(ctx, from, hash)
 		if err == nil && raw != nil && types.Keccak(raw) == hash {
 			return raw, nil
@@ -148,8 +152,8 @@ func (d *Dealer) fetchDealing(ctx context.Context, hash types.Hash, first types.
 	return nil, nil
 }
 
-// Obtain brings the dealing that a certified header names to the store. Honest operators have it, so it is asked for
-// until there is an answer, and soon again: an epoch waits for it.
+// Obtain fetches and stores the dealing that a certified header references. It retries until it succeeds, because
+// honest operators have the dealing. The interval is short, because an epoch cannot start without it.
 func (d *Dealer) Obtain(ctx context.Context, hash types.Hash) error {
 	for {
 		raw, err := d.fetchDealing(ctx, hash, types.Address{})

@@ -9,21 +9,23 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault"
 )
 
-// Question asks a peer how far a key may have signed: the asker's own, whose record is lost. The challenge is fresh.
+// Question asks a peer how far the sender's own key may have signed. The random challenge prevents the replay of an old
+// answer.
 type Question struct {
 	Asker     types.Address
 	Challenge types.Hash
 }
 
-// Answer repeats the question, so that it answers no other one. Signed is the highest rank that the answering operator
-// signed itself, when it knows; Saw the highest that it saw of the asker.
+// Answer is a peer's response to a Question, which it repeats. Signed is the highest rank that the peer has signed
+// itself, or nil if it does not know. Seen is the highest rank at which the peer has seen a signature from the asker,
+// or nil.
 type Answer struct {
 	Question
 	Signed *types.Rank
 	Seen   *types.Rank
 }
 
-// The limits of the wire format.
+// These constants define the wire format.
 const (
 	MaxQuestion = 1 + 20 + 32
 	MaxAnswer   = MaxQuestion + 2*(1+24)
@@ -32,13 +34,13 @@ const (
 )
 
 var (
-	// ErrNotAsker: somebody asks in another one's name.
-	ErrNotAsker = errors.New("the question is not of the operator that sent it")
-	// ErrOtherQuestion: the answer is to another question.
-	ErrOtherQuestion = errors.New("the answer is to another question")
+	// ErrNotAsker means that a peer sent a question about another operator's key.
+	ErrNotAsker = errors.New("the request names a different operator than its sender")
+	// ErrOtherQuestion means that an answer does not match the question that was sent.
+	ErrOtherQuestion = errors.New("the response does not match the request")
 )
 
-// Encode is the canonical form.
+// Encode returns the canonical encoding of the question.
 func (q *Question) Encode() []byte {
 	w := types.Writer{}
 	q.encode(&w)
@@ -59,14 +61,14 @@ func (q *Question) decode(r *types.Reader) {
 	q.Challenge = r.Hash()
 }
 
-// DecodeQuestion reads what Encode wrote and nothing else.
+// DecodeQuestion decodes the result of Question.Encode. It returns an error for any other input.
 func DecodeQuestion(b []byte) (q Question, err error) {
 	r := types.NewReader(b)
 	q.decode(r)
 	return q, r.Finish()
 }
 
-// Encode is the canonical form.
+// Encode returns the canonical encoding of the answer.
 func (a *Answer) Encode() []byte {
 	w := types.Writer{}
 	a.encode(&w)
@@ -78,7 +80,7 @@ func (a *Answer) Encode() []byte {
 	return w.Bytes()
 }
 
-// DecodeAnswer reads what Encode wrote and nothing else.
+// DecodeAnswer decodes the result of Answer.Encode. It returns an error for any other input.
 func DecodeAnswer(b []byte) (a Answer, err error) {
 	r := types.NewReader(b)
 	a.decode(r)
@@ -91,8 +93,8 @@ func DecodeAnswer(b []byte) (a Answer, err error) {
 	return a, r.Finish()
 }
 
-// Respond answers a peer's question. own is what this node's vault knows: a node that lost its own record does not know
-// how far it went, and says so.
+// Respond returns the encoded answer to a peer's question, given this node's own slashing protection state. A node that
+// has lost or retired its record leaves Signed empty, because it does not know how far it has signed.
 func Respond(question []byte, from types.Address, own vault.Protection, w *SeenRanks) ([]byte, error) {
 	q, err := DecodeQuestion(question)
 	if err != nil {
@@ -112,36 +114,37 @@ func Respond(question []byte, from types.Address, own vault.Protection, w *SeenR
 	return a.Encode(), nil
 }
 
-// Committee is a stake table as far as a Tally needs it; *committee.Committee is one.
+// Committee is the part of a stake table that a Tally needs. It is implemented by *committee.Committee.
 type Committee interface {
 	Index(types.Address) (types.OperatorIndex, bool)
 	Weight(types.Bitmap) (types.Weight, error)
 	Quorum() types.Weight
 }
 
-// Tally collects answers. Not for concurrent use.
+// Tally collects answers. It is not safe for concurrent use.
 type Tally struct {
 	self    types.Address
-	answers map[types.Address]types.Rank  // of those who know how far they went themselves
-	heard   map[types.Address]*types.Rank // of everybody: what they saw of this key; nil: nothing
+	answers map[types.Address]types.Rank  // The highest rank from each peer that knows how far it has signed.
+	seen    map[types.Address]*types.Rank // The highest rank of this key that each peer has seen, or nil.
 }
 
-// NewTally is for the operator whose record is lost; its own word does not count.
+// NewTally returns an empty tally for the given operator, whose own answer never counts.
 func NewTally(self types.Address) *Tally {
 	return &Tally{self, map[types.Address]types.Rank{}, map[types.Address]*types.Rank{}}
 }
 
-// Add takes what a peer answered to this question. A peer that does not know how far it went itself does not count.
+// Add records a peer's answer to a question. An answer without Signed does not count toward Max. It returns an error if
+// the answer is malformed or belongs to another question.
 func (t *Tally) Add(from types.Address, asked Question, answer []byte) error {
 	a, err := DecodeAnswer(answer)
 	if err != nil {
-		return fmt.Errorf("answer of %s: %w", from, err)
+		return fmt.Errorf("response from %s: %w", from, err)
 	}
 	if a.Question != asked || asked.Asker != t.self || from == t.self {
-		return fmt.Errorf("answer of %s: %w", from, ErrOtherQuestion)
+		return fmt.Errorf("response from %s: %w", from, ErrOtherQuestion)
 	}
-	if saw, again := t.heard[from]; !again || saw == nil || a.Seen != nil && saw.Less(*a.Seen) {
-		t.heard[from] = a.Seen
+	if saw, again := t.seen[from]; !again || saw == nil || a.Seen != nil && saw.Less(*a.Seen) {
+		t.seen[from] = a.Seen
 	}
 	if a.Signed == nil {
 		return nil
@@ -156,36 +159,40 @@ func (t *Tally) Add(from types.Address, asked Question, answer []byte) error {
 	return nil
 }
 
-// Max is m of section 7: the least rank that bounds answers of quorum weight, both of its own epoch's committee and of
-// the one after it. Had this key entered an era beyond the next one, or an epoch beyond the next one, then a quorum of
-// one of these committees went at least one further than m, and one honest operator of that quorum is among those who
-// answered less: a contradiction. Answers above m are left out, so a liar can neither raise nor block it.
+// Max returns the rank m from section 7 of docs/protocol.md, or false if there are not enough answers yet. It is the
+// lowest rank such that the answers up to m hold a quorum in both m's epoch and the next one.
+//
+// Suppose that this key had signed beyond the eras that the vault excludes for m. A quorum of one of those two
+// committees would then have signed in a later era than m. That quorum shares an honest operator with the quorum that
+// answered at most m, which is a contradiction. Answers above m are ignored, so a lying peer can neither inflate m nor
+// block recovery.
 func (t *Tally) Max(table func(types.Epoch) (Committee, bool)) (types.Rank, bool) {
-	who := make([]types.Address, 0, len(t.answers))
+	operators := make([]types.Address, 0, len(t.answers))
 	for a := range t.answers {
-		who = append(who, a)
+		operators = append(operators, a)
 	}
-	slices.SortFunc(who, func(a, b types.Address) int { return t.answers[a].Compare(t.answers[b]) })
-	for i, a := range who {
+	slices.SortFunc(operators, func(a, b types.Address) int { return t.answers[a].Compare(t.answers[b]) })
+	for i, a := range operators {
 		m := t.answers[a]
-		if i+1 < len(who) && t.answers[who[i+1]] == m {
-			continue // with the others of the same rank
+		if i+1 < len(operators) && t.answers[operators[i+1]] == m {
+			continue // Evaluate this rank together with the other answers that have it.
 		}
-		if m.Epoch+1 > m.Epoch && haveQuorum(table, m.Epoch, who[:i+1]) && haveQuorum(table, m.Epoch+1, who[:i+1]) {
+		if m.Epoch+1 > m.Epoch && haveQuorum(table, m.Epoch, operators[:i+1]) && haveQuorum(table, m.Epoch+1,
+			operators[:i+1]) {
 			return m, true
 		}
 	}
 	return types.Rank{}, false
 }
 
-// haveQuorum reports that these operators have a quorum of an epoch's stake.
-func haveQuorum(table func(types.Epoch) (Committee, bool), e types.Epoch, who []types.Address) bool {
+// haveQuorum reports whether the operators hold a quorum of the stake in epoch e.
+func haveQuorum(table func(types.Epoch) (Committee, bool), e types.Epoch, operators []types.Address) bool {
 	c, ok := table(e)
 	if !ok {
 		return false
 	}
 	var signers types.Bitmap
-	for _, a := range who {
+	for _, a := range operators {
 		if i, member := c.Index(a); member {
 			signers = signers.With(i)
 		}

@@ -26,7 +26,7 @@ func newKey(t testing.TB) *bls.SecretKey {
 	return k
 }
 
-// stakes is a committee: weights of operators.
+// stakes is a committee, given as the weight of each operator.
 type stakes map[types.Address]types.Weight
 
 func (s stakes) Index(a types.Address) (types.OperatorIndex, bool) {
@@ -50,14 +50,15 @@ func (s stakes) total() (w types.Weight) {
 
 func (s stakes) Quorum() types.Weight { return 2*s.total()/3 + 1 }
 
-// history is a random history: committees, who is Byzantine, how far the lost key went, and how far everybody else says
-// to have gone. What the rules demand of the quorums behind the key is there; the rest is as little as possible.
+// history is a random scenario: the committees, the Byzantine operators, the progress of the lost key, and the progress
+// that each peer reports. Peers have only made the minimum progress that the protocol requires for the key to get that
+// far.
 type history struct {
 	*rand.Rand
 	tables    map[types.Epoch]stakes
 	byzantine map[types.Address]bool
 	lost      types.Address
-	at        types.Rank // where the lost key signed last
+	at        types.Rank // The rank of the lost key's last signature.
 	signed    map[types.Address]types.Rank
 }
 
@@ -77,7 +78,7 @@ func newHistory(seed uint64) *history {
 			}
 		}
 	}
-	for i := range n { // as many liars as every committee bears
+	for i := range n { // Add as many Byzantine operators as every committee tolerates.
 		a := types.Address{byte(i)}
 		p.byzantine[a] = a != p.lost
 		for _, s := range p.tables {
@@ -94,40 +95,40 @@ func newHistory(seed uint64) *history {
 	}
 	p.at = types.Rank{Epoch: types.Epoch(p.IntN(4)), Era: types.Era(p.IntN(5))}
 	for e := types.Epoch(0); e < p.at.Epoch; e++ {
-		p.quorumSigns(types.Rank{Epoch: e}) // the hand-over out of it
+		p.quorumSigns(types.Rank{Epoch: e}) // The handover out of this epoch.
 	}
 	for era := types.Era(0); era < p.at.Era; era++ {
-		p.quorumSigns(types.Rank{Epoch: p.at.Epoch, Era: era}) // the certificate that gave it up
+		p.quorumSigns(types.Rank{Epoch: p.at.Epoch, Era: era}) // The certificate that ended this era.
 	}
 	return p
 }
 
-// quorumSigns lets a random quorum of an epoch sign at a rank.
-func (p *history) quorumSigns(r types.Rank) {
-	s := p.tables[r.Epoch]
+// quorumSigns makes a random quorum of the rank's epoch sign at that rank.
+func (h *history) quorumSigns(r types.Rank) {
+	s := h.tables[r.Epoch]
 	var w types.Weight
-	for _, i := range p.Perm(16) {
+	for _, i := range h.Perm(16) {
 		a := types.Address{byte(i)}
 		if w < s.Quorum() && s[a] > 0 {
 			w += s[a]
-			if p.signed[a].Less(r) {
-				p.signed[a] = r
+			if h.signed[a].Less(r) {
+				h.signed[a] = r
 			}
 		}
 	}
 }
 
-func (p *history) answers(t *testing.T, everybody bool) *Tally {
+func (h *history) answers(t *testing.T, everybody bool) *Tally {
 	t.Helper()
-	tally := NewTally(p.lost)
-	for a, r := range p.signed {
-		if a == p.lost || !everybody && p.IntN(5) == 0 {
+	tally := NewTally(h.lost)
+	for a, r := range h.signed {
+		if a == h.lost || !everybody && h.IntN(5) == 0 {
 			continue
 		}
-		answer := Answer{Question: Question{Asker: p.lost, Challenge: types.Hash{1}}, Signed: &r}
-		if p.byzantine[a] {
-			lie := types.Rank{Epoch: types.Epoch(p.IntN(7)), Era: types.Era(p.IntN(9))}
-			if p.IntN(3) == 0 {
+		answer := Answer{Question: Question{Asker: h.lost, Challenge: types.Hash{1}}, Signed: &r}
+		if h.byzantine[a] {
+			lie := types.Rank{Epoch: types.Epoch(h.IntN(7)), Era: types.Era(h.IntN(9))}
+			if h.IntN(3) == 0 {
 				lie = types.Rank{Epoch: ^types.Epoch(0), Era: ^types.Era(0), View: types.ViewEra}
 			}
 			answer.Signed, answer.Seen = &lie, &lie
@@ -139,12 +140,12 @@ func (p *history) answers(t *testing.T, everybody bool) *Tally {
 	return tally
 }
 
-func (p *history) table(e types.Epoch) (Committee, bool) {
-	s, ok := p.tables[e]
+func (h *history) table(e types.Epoch) (Committee, bool) {
+	s, ok := h.tables[e]
 	return s, ok
 }
 
-// maySign is the comeback rule of section 7.
+// maySign implements the recovery rule from section 7 of docs/protocol.md.
 func maySign(m, at types.Rank) bool {
 	switch {
 	case at.Epoch < m.Epoch:
@@ -157,9 +158,9 @@ func maySign(m, at types.Rank) bool {
 	return true
 }
 
-// TestTheAnswerBoundsWhatWasSigned: whatever a third of the stake says and whoever is silent, the key does not sign in
-// an era in which it may have signed.
-func TestTheAnswerBoundsWhatWasSigned(t *testing.T) {
+// Whatever the Byzantine operators report, and whichever peers stay silent, the key must not resume in an era in which
+// it may have signed.
+func TestTallyMaxBoundsWhatWasSigned(t *testing.T) {
 	given := 0
 	for seed := range uint64(4000) {
 		p := newHistory(seed)
@@ -177,15 +178,14 @@ func TestTheAnswerBoundsWhatWasSigned(t *testing.T) {
 	}
 }
 
-// TestLowestBoundWithoutTheNextCommitteeIsWrong is the case that must break: the quorum of m's epoch alone bounds
-// nothing.
-func TestLowestBoundWithoutTheNextCommitteeIsWrong(t *testing.T) {
+// This is the negative control: a quorum of m's epoch alone does not give a safe bound.
+func TestTallyMaxNeedsNextCommittee(t *testing.T) {
 	broken := 0
 	for seed := range uint64(4000) {
 		p := newHistory(seed)
 		one := func(e types.Epoch) (Committee, bool) {
 			if e > 0 {
-				e-- // the table of the epoch before, asked for twice
+				e-- // Return the previous epoch's table a second time.
 			}
 			return p.table(e)
 		}
@@ -198,9 +198,8 @@ func TestLowestBoundWithoutTheNextCommitteeIsWrong(t *testing.T) {
 	}
 }
 
-// TestALiarCannotKeepAKeySilent: ten operators of equal stake, one asks, two lie as high or as low as they can, and
-// seven are honest and enough.
-func TestALiarCannotKeepAKeySilent(t *testing.T) {
+// Of ten equal operators, one asks and two report extreme ranks. The seven honest answers must be enough.
+func TestTallyMaxIgnoresLyingPeers(t *testing.T) {
 	table := stakes{}
 	for i := range byte(10) {
 		table[types.Address{i}] = 1
@@ -230,7 +229,7 @@ func TestALiarCannotKeepAKeySilent(t *testing.T) {
 	}
 }
 
-func TestAnswersAreBoundToTheirQuestion(t *testing.T) {
+func TestTallyRejectsAnswerToOtherQuestion(t *testing.T) {
 	asker, peer := types.Address{1}, types.Address{2}
 	v := vault.Observer(newKey(t), domain)
 	q := Question{Asker: asker, Challenge: types.Hash{7}}
@@ -262,9 +261,8 @@ func TestAnswersAreBoundToTheirQuestion(t *testing.T) {
 	}
 }
 
-// TestComebackFromPeersToVault: a node without a record asks four others, of which one lies, and its vault signs again
-// where it may.
-func TestComebackFromPeersToVault(t *testing.T) {
+// A node without a record queries four peers, one of which lies. Its vault must then resume signing at the right point.
+func TestRecoveryRestoresSigning(t *testing.T) {
 	self := types.Address{0}
 	table := stakes{}
 	peers := map[types.Address]*vault.Vault{}

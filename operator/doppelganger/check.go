@@ -8,41 +8,41 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault"
 )
 
-// Check asks, before the first signature after a start, whether the other operators saw this key sign what its record
-// does not show. Then the record is an old copy (a restored backup, a cloned disk), or another machine has the key: who
-// signs on from it contradicts itself.
+// Check asks peers whether they have seen this key sign something that is missing from its safety record. It runs at
+// startup, before the first signature. If they have, the record is an old copy (such as a restored backup or a cloned
+// disk) or another machine uses the key. Signing from that record could be slashable.
 type Check struct {
 	Recovery
 	Own      vault.Protection
-	Quorum   func([]types.Address) bool // these and this node have a quorum of the stake
-	Blocking func([]types.Address) bool // one of these at least is honest
-	// a message with a signature of this key that the record does not show was heard
+	Quorum   func([]types.Address) bool // Reports whether these operators and this node hold a quorum of the stake.
+	Blocking func([]types.Address) bool // Reports whether these operators hold more than one third of the stake.
+	// Proven reports whether a verified message has shown a signature by this key that is missing from the record.
 	Proven   func() bool
-	Patience time.Duration // with connected operators that do not answer; 0: 20 s
+	Patience time.Duration // How long to wait for connected peers that do not respond. The default is 20 s.
 }
 
-// Run returns whether the record is outdated as soon as a quorum answered, or one message proves that it is. While
-// nobody is connected it waits: nobody would hear a signature either.
+// Run reports whether the record is outdated, as soon as a quorum has responded or one message proves it. After
+// Patience, it accepts the record if no peer has contradicted it. Time without any connected peer does not count.
 func (c *Check) Run(ctx context.Context) (outdated bool, err error) {
-	every, patience := c.Every, c.Patience
+	every, timeout := c.Every, c.Patience
 	if every == 0 {
 		every = time.Second
 	}
-	if patience == 0 {
-		patience = 20 * time.Second
+	if timeout == 0 {
+		timeout = 20 * time.Second
 	}
 	t, spent := NewTally(c.Self), time.Duration(0)
 	timer := time.NewTimer(every)
 	defer timer.Stop()
 	for {
-		if err := c.ask(ctx, t, every); err != nil {
+		if err := c.queryRound(ctx, t, every); err != nil {
 			return false, err
 		}
-		if outdated, sure := c.verdict(t, spent >= patience); sure {
+		if outdated, sure := c.verdict(t, spent >= timeout); sure {
 			return outdated, nil
 		}
-		c.Log.Info().Int("answers", len(t.heard)).
-			Msg("asking the other operators what they saw of this key, before it signs")
+		c.Log.Info().Int("answers", len(t.seen)).
+			Msg("checking with peers that the safety record is current before signing")
 		timer.Reset(every)
 		select {
 		case <-ctx.Done():
@@ -55,8 +55,8 @@ func (c *Check) Run(ctx context.Context) (outdated bool, err error) {
 	}
 }
 
-// ask is a round that waits no longer than so for those who do not answer.
-func (c *Check) ask(ctx context.Context, t *Tally, limit time.Duration) error {
+// queryRound queries all peers once, and waits at most limit for their responses.
+func (c *Check) queryRound(ctx context.Context, t *Tally, limit time.Duration) error {
 	limited, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	if err := c.round(limited, t); err != nil && limited.Err() == nil {
@@ -65,11 +65,11 @@ func (c *Check) ask(ctx context.Context, t *Tally, limit time.Duration) error {
 	return ctx.Err()
 }
 
-// verdict: one proof is enough. What is only claimed counts when an honest operator is among those who claim it, so
-// that a liar silences nobody.
+// verdict evaluates the responses so far. One proof is enough to mark the record as outdated. Claims without proof need
+// more than one third of the stake, so that Byzantine peers cannot stop an operator from signing.
 func (c *Check) verdict(t *Tally, late bool) (outdated, sure bool) {
 	var all, newer []types.Address
-	for a, saw := range t.heard {
+	for a, saw := range t.seen {
 		all = append(all, a)
 		if saw != nil && !c.Own.Reaches(*saw) {
 			newer = append(newer, a)
@@ -81,8 +81,7 @@ func (c *Check) verdict(t *Tally, late bool) (outdated, sure bool) {
 	case c.Quorum(all) || late && len(newer) == 0:
 		if len(newer) > 0 {
 			c.Log.Warn().Any("operators",
-				newer).Msg("a few operators say, without a proof, that this key signed more than " +
-				"its record shows: they are wrong, or lie")
+				newer).Msg("ignoring unproven claims from a minority of peers that the safety record is outdated")
 		}
 		return false, true
 	}

@@ -13,11 +13,11 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault"
 )
 
-// others is three other operators of equal stake; say is what each saw of this key: nil nothing, and who is missing is
-// silent.
+// others holds the responses of three peers with equal stake. Each value is the rank that the peer has seen from this
+// key, or nil for none. A peer without an entry does not respond.
 type others map[types.Address]*types.Rank
 
-func (c others) check(t *testing.T, own vault.Protection) *Check {
+func (o others) check(t *testing.T, own vault.Protection) *Check {
 	t.Helper()
 	return &Check{
 		Recovery: Recovery{
@@ -25,7 +25,7 @@ func (c others) check(t *testing.T, own vault.Protection) *Check {
 			Peers: func() []types.Address { return []types.Address{{1}, {2}, {3}} },
 			Ask: func(_ context.Context, to types.Address, question []byte) ([]byte, error) {
 				q, err := DecodeQuestion(question)
-				saw, answers := c[to]
+				saw, answers := o[to]
 				if err != nil || !answers {
 					return nil, errors.Join(err, errors.New("silent"))
 				}
@@ -33,31 +33,31 @@ func (c others) check(t *testing.T, own vault.Protection) *Check {
 			},
 		},
 		Own: own, Patience: 5 * time.Millisecond,
-		Quorum:   func(who []types.Address) bool { return len(who) >= 2 },
-		Blocking: func(who []types.Address) bool { return len(who) >= 2 },
+		Quorum:   func(operators []types.Address) bool { return len(operators) >= 2 },
+		Blocking: func(operators []types.Address) bool { return len(operators) >= 2 },
 		Proven:   func() bool { return false },
 	}
 }
 
-// TestWhatTheOthersSawDecides: the record of this key reaches view 5.
-func TestWhatTheOthersSawDecides(t *testing.T) {
+// In this test, the key's record reaches view 5.
+func TestCheckDecidesFromPeerResponses(t *testing.T) {
 	newer, known := &types.Rank{View: 6}, &types.Rank{View: 5}
 	for name, c := range map[string]struct {
-		say      others
-		proven   bool
-		outdated bool
+		responses others
+		proven    bool
+		outdated  bool
 	}{
-		"nobody saw anything":             {say: others{{1}: nil, {2}: nil, {3}: nil}},
-		"everybody saw what is known":     {say: others{{1}: known, {2}: known, {3}: known}},
-		"everybody saw more":              {say: others{{1}: newer, {2}: newer, {3}: newer}, outdated: true},
-		"two saw more, one is silent":     {say: others{{1}: newer, {2}: newer}, outdated: true},
-		"one says so, and proves nothing": {say: others{{1}: newer, {2}: nil, {3}: known}},
-		"one proves it": {say: others{{1}: newer, {2}: nil, {3}: known}, proven: true,
+		"nobody saw anything":             {responses: others{{1}: nil, {2}: nil, {3}: nil}},
+		"everybody saw what is known":     {responses: others{{1}: known, {2}: known, {3}: known}},
+		"everybody saw more":              {responses: others{{1}: newer, {2}: newer, {3}: newer}, outdated: true},
+		"two saw more, one is silent":     {responses: others{{1}: newer, {2}: newer}, outdated: true},
+		"one says so, and proves nothing": {responses: others{{1}: newer, {2}: nil, {3}: known}},
+		"one proves it": {responses: others{{1}: newer, {2}: nil, {3}: known}, proven: true,
 			outdated: true},
-		"connected, and nobody answers":    {say: others{}},
-		"one answers, and the rest is off": {say: others{{3}: known}},
+		"connected, and nobody answers":    {responses: others{}},
+		"one answers, and the rest is off": {responses: others{{3}: known}},
 	} {
-		check := c.say.check(t, protection(t))
+		check := c.responses.check(t, protection(t))
 		check.Proven = func() bool { return c.proven }
 		if outdated, err := check.Run(t.Context()); err != nil || outdated != c.outdated {
 			t.Errorf("%s: outdated %v, %v", name, outdated, err)
@@ -65,9 +65,8 @@ func TestWhatTheOthersSawDecides(t *testing.T) {
 	}
 }
 
-// TestOneClaimIsNotOverruledBySilence: while too few answer and one says that the key signed more, this node waits for
-// the others.
-func TestOneClaimIsNotOverruledBySilence(t *testing.T) {
+// If too few peers respond and one reports a later signature, the check must keep waiting.
+func TestCheckWaitsAfterUnprovenClaim(t *testing.T) {
 	var rounds atomic.Int64
 	check := others{{1}: {View: 6}}.check(t, protection(t))
 	ctx, cancel := context.WithCancel(t.Context())
@@ -83,8 +82,8 @@ func TestOneClaimIsNotOverruledBySilence(t *testing.T) {
 	}
 }
 
-// TestNobodyIsThere: a node without a single connection does not take silence for an answer.
-func TestNobodyIsThere(t *testing.T) {
+// An isolated node must not treat the lack of responses as confirmation.
+func TestCheckWaitsWithoutPeers(t *testing.T) {
 	var rounds atomic.Int64
 	check := others{{1}: {View: 6}, {2}: {View: 6}}.check(t, protection(t))
 	peers := check.Peers
@@ -99,8 +98,8 @@ func TestNobodyIsThere(t *testing.T) {
 	}
 }
 
-// TestProofGoesAlong: what a node heard of another operator convinces that operator's own detector, and nobody else's.
-func TestProofGoesAlong(t *testing.T) {
+// The proof in a response must convince the detector of the operator that signed, and no other detector.
+func TestProveReturnsProofOfSignature(t *testing.T) {
 	peer, own := newTestDetector(protection(t), 0, true), New(Config{Asks: true, Log: zerolog.Nop(), Index: index,
 		Member: newTestDetector(protection(t), 0, true).cfg.Member, Protection: func() vault.Protection {
 			return protection(t)
@@ -129,11 +128,11 @@ func TestProofGoesAlong(t *testing.T) {
 	}
 }
 
-// TestSightingsWaitForTheAnswers: what was heard before them may be the own past; afterwards it is somebody else.
-func TestSightingsWaitForTheAnswers(t *testing.T) {
+// A sighting before Settle may be the node's own past signature. A sighting after it is a doppelganger.
+func TestDetectorIgnoresSightingsBeforeSettle(t *testing.T) {
 	known := protection(t)
 	g := newTestDetector(known, 0, true)
-	g.asking, g.settled = true, make(chan struct{})
+	g.checkingRecord, g.settled = true, make(chan struct{})
 	done := make(chan error, 1)
 	go func() { done <- g.Run(t.Context()) }()
 	g.Observe(timeoutOf(9, me), nil, types.Address{7})
@@ -149,7 +148,7 @@ func TestSightingsWaitForTheAnswers(t *testing.T) {
 	if !g.Outdated() || g.Heard() {
 		t.Error("the sighting was not taken for the own past")
 	}
-	g.Observe(timeoutOf(10, me), nil, types.Address{8}) // nothing is known until the others said how far the key went
+	g.Observe(timeoutOf(10, me), nil, types.Address{8}) // The history is unknown until recovery has bounded it.
 	if g.Heard() {
 		t.Error("an outdated record knows better")
 	}

@@ -11,192 +11,197 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault"
 )
 
-// Config is what a Detector asks of its node.
+// Config holds the settings and dependencies of a Detector.
 type Config struct {
-	Listen    time.Duration // before anything is signed, connected; 0: do not wait
-	Now       func() time.Time
-	Connected func() bool                                                  // to a quorum of stake
-	Index     func(types.Epoch) (types.OperatorIndex, bool)                // this node's place
-	Member    func(types.Epoch, types.OperatorIndex) (types.Address, bool) // everybody's
-	// Protection is the vault's, or the remote signer's client's.
+	Listen time.Duration // How long to listen, while connected, before signing. Zero disables the wait.
+	Now    func() time.Time
+	// Reports whether a quorum of the stake is connected.
+	Connected func() bool
+	// Returns this node's index in an epoch's committee.
+	Index  func(types.Epoch) (types.OperatorIndex, bool)
+	Member func(types.Epoch, types.OperatorIndex) (types.Address, bool) // Returns the operator at an index.
+	// Protection returns the signer's current slashing protection state.
 	Protection func() vault.Protection
-	Asks       bool          // the node runs a Check first, and tells its result by Settle
-	Every      time.Duration // between looks at the clock; 0: 250 ms
+	Asks       bool          // Set if the node runs a Check first, and reports its result with Settle.
+	Every      time.Duration // The polling interval. The default is 250 ms.
 	Log        zerolog.Logger
 }
 
-// Detector listens and remembers for a node: the ingress tells it every verified message.
+// Detector watches verified messages for signatures that another instance made with this node's key. It also records
+// the highest rank seen from every operator, in order to answer their questions.
 type Detector struct {
 	cfg     Config
 	seen    *SeenRanks
 	cleared chan struct{}
 	settled chan struct{}
-	wake    chan struct{} // holds one: look at once
+	wake    chan struct{} // Holds a token to trigger an immediate poll.
 
-	mu       sync.Mutex // guards everything below
+	mu       sync.Mutex // Guards the fields below.
 	listener Listener
-	alarm    chan *Sighting // holds the first one
-	asking   bool           // until Settle: a sighting may also be an own statement that an old record does not show
-	outdated bool
+	alarm    chan *Sighting // Holds the first sighting.
+	// True until Settle. Until then, a sighting may be this node's own signature that an old record lacks.
+	checkingRecord bool
+	outdated       bool
 }
 
-// New is a detector that has heard nothing.
+// New returns a detector that has not observed any message yet.
 func New(cfg Config) *Detector {
 	if cfg.Every == 0 {
 		cfg.Every = 250 * time.Millisecond
 	}
 	g := &Detector{cfg: cfg, seen: NewSeenRanks(), cleared: make(chan struct{}), settled: make(chan struct{}),
 		wake: make(chan struct{}, 1), listener: Listen(uint64(cfg.Listen.Milliseconds())),
-		alarm: make(chan *Sighting, 1), asking: cfg.Asks}
+		alarm: make(chan *Sighting, 1), checkingRecord: cfg.Asks}
 	if !cfg.Asks {
 		close(g.settled)
 	}
 	return g
 }
 
-// Observe takes a verified message with its bytes. It never blocks.
-func (g *Detector) Observe(m types.Message, frame []byte, from types.Address) {
+// Observe inspects a verified message, whose encoding is in frame. It never blocks.
+func (d *Detector) Observe(m types.Message, frame []byte, from types.Address) {
 	list := provenStatements(m)
-	g.seen.observe(list, frame, g.cfg.Member)
-	g.listen(list, frame, from)
+	d.seen.observe(list, frame, d.cfg.Member)
+	d.listen(list, frame, from)
 }
 
-// Remember takes a message that this node verified before it was stopped.
-func (g *Detector) Remember(m types.Message) { g.seen.Observe(m, g.cfg.Member) }
+// Remember records the signers of a message that this node verified before it restarted.
+func (d *Detector) Remember(m types.Message) { d.seen.Observe(m, d.cfg.Member) }
 
-// HearVote takes a vote that its signer sent itself. Nobody has checked the signature yet, but who lies about its own
-// votes deceives nobody else.
-func (g *Detector) HearVote(m *types.VoteMsg, frame []byte) {
-	g.seen.observe(voted(m), frame, g.cfg.Member)
+// HearVote records a vote that arrived directly from its signer. The signature has not been verified yet, but a false
+// vote only affects the answers that its own sender receives.
+func (d *Detector) HearVote(m *types.VoteMsg, frame []byte) {
+	d.seen.observe(voted(m), frame, d.cfg.Member)
 }
 
-// HearOwnVote takes a vote with a good signature of this node's key.
-func (g *Detector) HearOwnVote(m *types.VoteMsg, frame []byte, from types.Address) {
-	g.listen(voted(m), frame, from)
+// HearOwnVote inspects a vote that has a valid signature from this node's key.
+func (d *Detector) HearOwnVote(m *types.VoteMsg, frame []byte, from types.Address) {
+	d.listen(voted(m), frame, from)
 }
 
 func voted(m *types.VoteMsg) []provenStatement {
 	return []provenStatement{{m.Body, m.Body.Slot.Rank(), types.NewBitmap(m.Signer)}}
 }
 
-func (g *Detector) listen(list []provenStatement, frame []byte, from types.Address) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	before, _ := g.listener.Verdict()
-	g.listener = g.listener.observe(list, frame, from, g.cfg.Index, g.known())
-	if now, sighting := g.listener.Verdict(); now == Alarm && before != Alarm && !g.asking {
-		g.alarm <- sighting
+func (d *Detector) listen(list []provenStatement, frame []byte, from types.Address) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	before, _ := d.listener.Verdict()
+	d.listener = d.listener.observe(list, frame, from, d.cfg.Index, d.known())
+	if now, sighting := d.listener.Verdict(); now == Alarm && before != Alarm && !d.checkingRecord {
+		d.alarm <- sighting
 	}
 }
 
-// known is what the vault knows; of an outdated record that is nothing, until the others said how far the key may have
-// signed. The caller holds mu.
-func (g *Detector) known() vault.Protection {
-	p := g.cfg.Protection()
-	if g.outdated {
+// known returns the slashing protection state. If the record is outdated, it returns an unknown state until recovery
+// has started. The caller must hold mu.
+func (d *Detector) known() vault.Protection {
+	p := d.cfg.Protection()
+	if d.outdated {
 		p = p.Unknown()
 	}
 	return p
 }
 
-// Heard reports that a message shows a signature of this key that its record does not.
-func (g *Detector) Heard() bool {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	v, _ := g.listener.Verdict()
+// Heard reports whether a message has shown a signature by this key that is missing from the record.
+func (d *Detector) Heard() bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	v, _ := d.listener.Verdict()
 	return v == Alarm
 }
 
-// Settle ends the questions of the start: what was heard until now the key may have signed itself, in a life that an
-// outdated record does not show. From here on whoever signs with it is somebody else.
-func (g *Detector) Settle(outdated bool) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	g.outdated = outdated
-	if !g.asking {
+// Settle records the result of the startup check. It discards earlier sightings, which may have been this node's own
+// signatures from before a backup was restored. Any later sighting comes from another instance.
+func (d *Detector) Settle(outdated bool) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.outdated = outdated
+	if !d.checkingRecord {
 		return
 	}
-	g.asking, g.listener.alarm = false, nil
-	close(g.settled)
+	d.checkingRecord, d.listener.alarm = false, nil
+	close(d.settled)
 	select {
-	case g.wake <- struct{}{}:
+	case d.wake <- struct{}{}:
 	default:
 	}
 }
 
-// Settled is closed by Settle.
-func (g *Detector) Settled() <-chan struct{} { return g.settled }
+// Settled returns a channel that the first call of Settle closes.
+func (d *Detector) Settled() <-chan struct{} { return d.settled }
 
-// Outdated reports that the record must not be signed from.
-func (g *Detector) Outdated() bool {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	return g.outdated
+// Outdated reports whether the safety record is outdated, and so must not be used for signing.
+func (d *Detector) Outdated() bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.outdated
 }
 
-// Respond answers a peer; see Respond.
-func (g *Detector) Respond(question []byte, from types.Address) ([]byte, error) {
-	g.mu.Lock()
-	known := g.known()
-	g.mu.Unlock()
-	return Respond(question, from, known, g.seen)
+// Respond returns the encoded answer to a peer's question.
+func (d *Detector) Respond(question []byte, from types.Address) ([]byte, error) {
+	d.mu.Lock()
+	known := d.known()
+	d.mu.Unlock()
+	return Respond(question, from, known, d.seen)
 }
 
-// Prove is Respond with the message that shows what was seen of the asker.
-func (g *Detector) Prove(question []byte, from types.Address) ([]byte, error) {
-	answer, err := g.Respond(question, from)
+// Prove is like Respond, but also returns the message that proves what this node has seen from the asker.
+func (d *Detector) Prove(question []byte, from types.Address) ([]byte, error) {
+	answer, err := d.Respond(question, from)
 	if err != nil {
 		return nil, err
 	}
-	_, proof, _ := g.seen.proof(from)
+	_, proof, _ := d.seen.proof(from)
 	w := types.Writer{}
 	w.Var(answer)
 	w.Var(proof)
 	return w.Bytes(), nil
 }
 
-// MaxProven bounds what Prove gives.
+// MaxProven is the maximum length of the result of Prove.
 const MaxProven = 4 + MaxAnswer + 4 + maxProof
 
-// DecodeProven takes what Prove gave apart. Neither part is checked.
+// DecodeProven splits the result of Prove into its two parts, without validating them.
 func DecodeProven(b []byte) (answer, proof []byte, err error) {
 	r := types.NewReader(b)
 	answer, proof = r.Var(MaxAnswer), r.Var(maxProof)
 	return answer, proof, r.Finish()
 }
 
-// Cleared is closed when the listening time is over and nobody else was heard: from then on the node may sign.
-func (g *Detector) Cleared() <-chan struct{} { return g.cleared }
+// Cleared returns a channel that is closed when the listening period has ended without a sighting. The node may sign
+// from then on.
+func (d *Detector) Cleared() <-chan struct{} { return d.cleared }
 
-// Run counts the listening time. It returns the *Sighting as soon as somebody else signs with this node's key, also
-// long after the listening time; else ctx's error.
-func (g *Detector) Run(ctx context.Context) error {
-	ticker := time.NewTicker(g.cfg.Every)
+// Run runs the detector until ctx ends. It returns a *Sighting as soon as another instance signs with this node's key,
+// even after the listening period.
+func (d *Detector) Run(ctx context.Context) error {
+	ticker := time.NewTicker(d.cfg.Every)
 	defer ticker.Stop()
 	for waiting := true; ; {
-		if waiting && g.tick() == Clear {
-			close(g.cleared)
+		if waiting && d.tick() == Clear {
+			close(d.cleared)
 			waiting = false
 		}
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case s := <-g.alarm:
-			g.cfg.Log.Error().Hex("frame", s.Frame).Msg(s.Error())
+		case s := <-d.alarm:
+			d.cfg.Log.Error().Hex("frame", s.Frame).Msg(s.Error())
 			return s
 		case <-ticker.C:
-		case <-g.wake:
+		case <-d.wake:
 		}
 	}
 }
 
-func (g *Detector) tick() Verdict {
-	connected := g.cfg.Connected()
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	g.listener = g.listener.Tick(uint64(g.cfg.Now().UnixMilli()), connected)
-	v, _ := g.listener.Verdict()
-	if v == Clear && g.asking {
+func (d *Detector) tick() Verdict {
+	connected := d.cfg.Connected()
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.listener = d.listener.Tick(uint64(d.cfg.Now().UnixMilli()), connected)
+	v, _ := d.listener.Verdict()
+	if v == Clear && d.checkingRecord {
 		return Listening
 	}
 	return v

@@ -13,7 +13,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault"
 )
 
-// newTestDetector is a detector whose clock goes a second with every look.
+// newTestDetector returns a detector whose clock advances by one second at each reading.
 func newTestDetector(known vault.Protection, listen time.Duration, connected bool) *Detector {
 	var looks atomic.Int64
 	return New(Config{Listen: listen, Every: time.Millisecond, Log: zerolog.Nop(), Index: index,
@@ -26,13 +26,13 @@ func newTestDetector(known vault.Protection, listen time.Duration, connected boo
 		Protection: func() vault.Protection { return known }})
 }
 
-func TestADetectorClearsAndStillHears(t *testing.T) {
+func TestDetectorKeepsWatchingAfterClearing(t *testing.T) {
 	g := newTestDetector(protection(t), 10*time.Second, true)
 	done := make(chan error, 1)
 	go func() { done <- g.Run(t.Context()) }()
 	<-g.Cleared()
-	g.Observe(timeoutOf(4, me), nil, types.Address{}) // its own
-	g.Observe(timeoutOf(9, 1), nil, types.Address{})  // another one's
+	g.Observe(timeoutOf(4, me), nil, types.Address{}) // The node's own timeout.
+	g.Observe(timeoutOf(9, 1), nil, types.Address{})  // Another operator's timeout.
 	g.Observe(timeoutOf(9, me), []byte("frame"), types.Address{7})
 	g.Observe(timeoutOf(10, me), nil, types.Address{8})
 	var s *Sighting
@@ -51,7 +51,7 @@ func TestADetectorClearsAndStillHears(t *testing.T) {
 	}
 }
 
-func TestADetectorAloneIsNeverClear(t *testing.T) {
+func TestDetectorNeverClearsWhileDisconnected(t *testing.T) {
 	g := newTestDetector(protection(t), time.Second, false)
 	ctx, cancel := context.WithCancel(t.Context())
 	looked := g.cfg.Now

@@ -1,24 +1,23 @@
-// Package doppelganger protects a key from what the vault cannot know, since it knows only what it signed itself:
-// another machine with the same key, and a record that is old or lost.
+// Package doppelganger extends slashing protection to the cases that the vault cannot detect, because it only knows its
+// own signatures: another machine with the same key, and a safety record that is outdated or lost.
 //
-// A Check asks the other operators at every start, before anything is signed, what they saw of this key. If it is more
-// than the record shows, the record is an old copy, and the node must not sign from it.
+// A Check runs at every start, before the node signs. It asks peers what they have seen from this key. If they have
+// seen more than the record contains, the record is an old copy and must not be used.
 //
-// A Detector hears whether somebody else signs with this node's key: a second machine or a thief. It listens for a
-// while before the node signs anything, and goes on listening afterwards. It is best effort: a silent twin is not
-// heard.
+// A Detector watches for signatures that another instance makes with this node's key, for example a second machine or
+// an attacker. It listens for a while before the node starts signing, and continues afterward. Detection is best
+// effort, because an instance that has not signed yet is invisible.
 //
-// A Recovery asks the other operators how far a key whose record is lost may have signed (docs/protocol.md section 7),
-// so that it can sign again above that. The bound does not rest on what they saw of that key, which may have spoken to
-// the dead alone, but on how far they went themselves: nobody enters an era without the certificates of a quorum of
-// the era before, and nobody enters an epoch without a hand-over of a quorum of the epoch before. So the answers of a
-// quorum of stake, in the committee of the highest answer and in the one after it, bound the key's last era: at most
-// one beyond theirs, or the first of the next epoch. The least such bound counts, so an operator that lies can neither
-// raise nor prevent it; an operator that lost its own record does not count. The vault then writes a record that
-// refuses everything up to the bound, and the key signs again in an era after the next one, in era 2 or later of the
-// next epoch, or in the epoch after that. Tests play 4,000 random histories with liars below a third of the stake.
+// A Recovery determines how far a key with a lost record may have signed, so that it can resume beyond that point
+// (docs/protocol.md, section 7). It cannot rely on what peers have seen from the key, because the key's last messages
+// may only have reached nodes that are now offline. It relies on how far the peers have signed themselves. Entering an
+// era requires a certificate from a quorum in the previous era, and entering an epoch requires a handover from a quorum
+// in the previous epoch. The answers of a quorum therefore bound the key's last era (see Tally.Max). Peers that have
+// lost their own record do not count.
 //
-// Everything here is fed with verified messages only, and decides nothing: the node stops, or gives the result to the
-// vault and to the machine. Listener and Tally are values without a lock; SeenRanks, which remembers what was seen of
-// everybody with the proof, may be used by many goroutines.
+// The vault then rejects everything up to that bound. The key resumes signing two eras later, in era 2 or later of the
+// next epoch, or in the epoch after that.
+//
+// The package only receives verified messages, and takes no action itself. The node either stops, or passes the result
+// to the vault and the state machine. Listener and Tally are not safe for concurrent use. Detector and SeenRanks are.
 package doppelganger

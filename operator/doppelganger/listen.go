@@ -7,34 +7,35 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault"
 )
 
-// Verdict is what a Listener thinks.
+// Verdict is the state of a Listener.
 type Verdict string
 
-// The verdicts.
+// These are the states of a Listener.
 const (
-	Listening Verdict = "listening" // not long enough yet: sign nothing
-	Clear     Verdict = "clear"     // nobody else was heard
-	Alarm     Verdict = "alarm"     // somebody else signs with this key: stop
+	Listening Verdict = "listening" // The listening period has not ended, so the node must not sign.
+	Clear     Verdict = "clear"     // No other instance was detected.
+	Alarm     Verdict = "alarm"     // Another instance signs with this key, so the node must stop.
 )
 
-// Sighting proves that somebody else holds this node's key: the key signed the statement, and this node's vault did
-// not.
+// Sighting is proof that another instance holds this node's key. The key signed the statement, but this node's vault
+// did not.
 type Sighting struct {
 	Statement types.Statement
-	From      types.Address // who sent the message
-	Frame     []byte        // the whole message
+	From      types.Address // The peer that sent the message.
+	Frame     []byte        // The encoded message.
 }
 
+// Error describes the foreign signature, and tells the operator what to do.
 func (s *Sighting) Error() string {
-	return fmt.Sprintf("somebody else signs with this BLS key: %T %+v, in a message of operator %s. Find the other "+
-		"machine; this one signs nothing until it is off",
+	return fmt.Sprintf("doppelganger detected: another instance signs with this BLS key (%T %+v, in a message from "+
+		"operator %s). Find and stop the other machine before restarting this node",
 		s.Statement, s.Statement, s.From)
 }
 
-// maxTickMs bounds what one tick counts for: a clock that jumps is no time spent listening.
+// maxTickMs is the most time that one tick can add, so that a clock jump does not count as listening.
 const maxTickMs = 2000
 
-// Listener is a value: every method returns the next one.
+// Listener tracks the listening period and the first sighting. It is immutable, and its methods return an updated copy.
 type Listener struct {
 	leftMs uint64
 	lastMs uint64
@@ -42,11 +43,12 @@ type Listener struct {
 	alarm  *Sighting
 }
 
-// Listen begins to listen for so many milliseconds in which this node is connected. Two view timeouts are the least
-// that makes sense; 0 does not wait.
+// Listen returns a listener that needs forMs milliseconds of connected time. That should be at least two view timeouts.
+// Zero disables the wait.
 func Listen(forMs uint64) Listener { return Listener{leftMs: forMs} }
 
-// Tick tells the time. Only time with connections to a quorum counts: a node that hears nobody hears no twin.
+// Tick advances the listener to the current time. Only time with a connected quorum counts, because an isolated node
+// cannot detect a doppelganger.
 func (l Listener) Tick(nowMs uint64, connected bool) Listener {
 	if l.ticked && connected && nowMs > l.lastMs {
 		l.leftMs -= min(l.leftMs, nowMs-l.lastMs, maxTickMs)
@@ -55,8 +57,8 @@ func (l Listener) Tick(nowMs uint64, connected bool) Listener {
 	return l
 }
 
-// Observe takes a verified message. index is this node's place in an epoch's committee; known is its vault's
-// protection, read after the message arrived.
+// Observe inspects a verified message. The index function returns this node's index in an epoch's committee. The caller
+// must read known from the vault after the message arrived, or the node's own latest signature could look foreign.
 func (l Listener) Observe(m types.Message, frame []byte, from types.Address,
 	index func(types.Epoch) (types.OperatorIndex, bool), known vault.Protection) Listener {
 	return l.observe(provenStatements(m), frame, from, index, known)
@@ -77,7 +79,7 @@ func (l Listener) observe(list []provenStatement, frame []byte, from types.Addre
 	return l
 }
 
-// Verdict is the state, and the first sighting when it is Alarm. An alarm never goes away.
+// Verdict returns the listener's state, and the first sighting if that state is Alarm. An alarm is permanent.
 func (l Listener) Verdict() (Verdict, *Sighting) {
 	switch {
 	case l.alarm != nil:

@@ -25,7 +25,7 @@ func timeoutOf(view types.View, signer types.OperatorIndex) *types.TimeoutMsg {
 		High: types.Rank{View: 1}}, Signer: signer}}
 }
 
-// protection of a vault that voted in view 5 and timed view 4 out.
+// protection returns the state of a vault that timed out view 4 and voted in view 5.
 func protection(t *testing.T) vault.Protection {
 	t.Helper()
 	dir := t.TempDir()
@@ -46,11 +46,11 @@ func protection(t *testing.T) vault.Protection {
 	return v.Protection()
 }
 
-func TestWhoIsATwin(t *testing.T) {
+func TestListenerDetectsForeignSignatures(t *testing.T) {
 	known := protection(t)
 	qc := func(q types.QC) *types.QCMsg { return &types.QCMsg{QC: q} }
-	group := func(high types.View, who ...types.OperatorIndex) types.TCGroup {
-		return types.TCGroup{High: types.Rank{View: high}, Signers: types.NewBitmap(who...)}
+	group := func(high types.View, operators ...types.OperatorIndex) types.TCGroup {
+		return types.TCGroup{High: types.Rank{View: high}, Signers: types.NewBitmap(operators...)}
 	}
 	for name, c := range map[string]struct {
 		message types.Message
@@ -104,7 +104,7 @@ func TestWhoIsATwin(t *testing.T) {
 	}
 }
 
-func TestAnObserverKnowsNoTwin(t *testing.T) {
+func TestListenerRaisesNoAlarmWithoutRecord(t *testing.T) {
 	known := vault.Observer(newKey(t), domain).Protection()
 	q := certificate(vote(9, 1), me)
 	if verdict, _ := Listen(0).Observe(&types.QCMsg{QC: q}, nil, types.Address{}, index,
@@ -113,7 +113,7 @@ func TestAnObserverKnowsNoTwin(t *testing.T) {
 	}
 }
 
-func TestListeningTakesConnectedTime(t *testing.T) {
+func TestListenerCountsOnlyConnectedTime(t *testing.T) {
 	l := Listen(5000)
 	at := uint64(5000)
 	step := func(ms int64, connected bool, want Verdict) {
@@ -124,18 +124,18 @@ func TestListeningTakesConnectedTime(t *testing.T) {
 			t.Errorf("at %d: %s, want %s", at, got, want)
 		}
 	}
-	step(0, true, Listening)         // the first tick tells the time
-	step(1000, true, Listening)      // 2000 left
-	step(9000, false, Listening)     // nobody is there
-	step(-4000, true, Listening)     // the clock went back
-	step(1500, true, Listening)      // 2500 left
-	step(3600_000, false, Listening) // an hour, alone
-	step(3600_000, true, Listening)  // a clock that jumps is no time: 500 left
+	step(0, true, Listening) // The first tick only sets the time.
+	step(1000, true, Listening)
+	step(9000, false, Listening)     // Disconnected time does not count.
+	step(-4000, true, Listening)     // The clock jumps backward.
+	step(1500, true, Listening)      // 2,500 ms remain.
+	step(3600_000, false, Listening) // An hour passes while disconnected.
+	step(3600_000, true, Listening)  // A clock jump only counts as maxTickMs, so 500 ms remain.
 	step(499, true, Listening)
 	step(1, true, Clear)
 }
 
-func TestTheHighestRankIsRemembered(t *testing.T) {
+func TestSeenRanksKeepsHighestRank(t *testing.T) {
 	w := NewSeenRanks()
 	member := func(e types.Epoch, i types.OperatorIndex) (types.Address, bool) {
 		return types.Address{byte(e), byte(i)}, i < 4
@@ -155,12 +155,12 @@ func TestTheHighestRankIsRemembered(t *testing.T) {
 	}
 }
 
-func TestWhatIsRememberedIsBounded(t *testing.T) {
+func TestSeenRanksIsBounded(t *testing.T) {
 	w := NewSeenRanks()
 	for i := range uint32(maxSeen + 20) {
 		var a types.Address
 		binary.BigEndian.PutUint32(a[:], i)
-		w.note(a, sight{rank: types.Rank{View: types.View(i + 1)}})
+		w.note(a, seenRank{rank: types.Rank{View: types.View(i + 1)}})
 	}
 	if len(w.ranks) != maxSeen {
 		t.Errorf("%d operators", len(w.ranks))

@@ -13,39 +13,40 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Recovery asks until the answers give a rank.
+// Recovery queries peers until their answers bound what a key with a lost record may have signed.
 type Recovery struct {
 	Self  types.Address
-	Peers func() []types.Address // connected operators
+	Peers func() []types.Address // Returns the connected operators.
 	Ask   func(ctx context.Context, to types.Address, question []byte) ([]byte, error)
-	Table func(types.Epoch) (Committee, bool) // of a certified epoch
-	Every time.Duration                       // between rounds; 0: 1 s
+	Table func(types.Epoch) (Committee, bool) // Returns the stake table of a certified epoch.
+	Every time.Duration                       // The time between two rounds. The default is 1 s.
 	Log   zerolog.Logger
 }
 
-// maxQuestions bounds the questions that are out at once.
+// maxQuestions is the maximum number of concurrent requests.
 const maxQuestions = 16
 
-// Run returns m, for the vault's Return and then for the machine. The only other way out is the end of ctx.
-func (c *Recovery) Run(ctx context.Context) (types.Rank, error) {
-	every := c.Every
+// Run returns the rank to pass to Vault.Return and then to the state machine. It keeps querying until it has that rank
+// or ctx ends.
+func (r *Recovery) Run(ctx context.Context) (types.Rank, error) {
+	every := r.Every
 	if every == 0 {
 		every = time.Second
 	}
-	t := NewTally(c.Self)
+	t := NewTally(r.Self)
 	timer := time.NewTimer(every)
 	defer timer.Stop()
 	for {
-		if err := c.round(ctx, t); err != nil {
+		if err := r.round(ctx, t); err != nil {
 			return types.Rank{}, err
 		}
-		if m, ok := t.Max(c.Table); ok {
-			c.Log.Info().Stringer("highest", m).Int("answers",
-				len(t.answers)).Msg("a quorum says how far the lost record may have gone")
+		if m, ok := t.Max(r.Table); ok {
+			r.Log.Info().Stringer("highest", m).Int("answers",
+				len(t.answers)).Msg("a quorum of peers has bounded the lost safety record")
 			return m, nil
 		}
-		c.Log.Warn().Int("answers",
-			len(t.answers)).Msg("the safety record is lost: asking the other operators how far it may have gone")
+		r.Log.Warn().Int("answers",
+			len(t.answers)).Msg("the safety record is lost; waiting for a quorum of peers to report their progress")
 		timer.Reset(every)
 		select {
 		case <-ctx.Done():
@@ -55,10 +56,10 @@ func (c *Recovery) Run(ctx context.Context) (types.Rank, error) {
 	}
 }
 
-// Watch goes on asking while the key waits to come back: whoever answers gives the proof of what it saw, and of a
-// signature that is newer than the loss the Detector hears that another machine has the key.
-func (c *Recovery) Watch(ctx context.Context, waits func() bool) error {
-	ticker := time.NewTicker(c.Every)
+// Watch keeps querying peers while waits returns true. Each response carries proof of the latest signature that the
+// peer has seen from this key. If that signature is newer than the loss, the Detector reports a doppelganger.
+func (r *Recovery) Watch(ctx context.Context, waits func() bool) error {
+	ticker := time.NewTicker(r.Every)
 	defer ticker.Stop()
 	for waits() {
 		select {
@@ -66,32 +67,33 @@ func (c *Recovery) Watch(ctx context.Context, waits func() bool) error {
 			return ctx.Err()
 		case <-ticker.C:
 		}
-		if err := c.round(ctx, NewTally(c.Self)); err != nil {
+		if err := r.round(ctx, NewTally(r.Self)); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// round asks everybody once, each with a challenge of its own.
-func (c *Recovery) round(ctx context.Context, t *Tally) error {
-	var mu sync.Mutex // guards t
+// round queries every peer once, each with a different challenge.
+func (r *Recovery) round(ctx context.Context, t *Tally) error {
+	var mu sync.Mutex // Guards t.
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(maxQuestions)
-	for _, to := range c.Peers() {
-		q := Question{Asker: c.Self}
+	for _, to := range r.Peers() {
+		q := Question{Asker: r.Self}
 		if _, err := rand.Read(q.Challenge[:]); err != nil {
-			return fmt.Errorf("draw a challenge: %w", err)
+			return fmt.Errorf("generate challenge: %w", err)
 		}
 		group.Go(func() error {
-			answer, err := c.Ask(ctx, to, q.Encode())
+			answer, err := r.Ask(ctx, to, q.Encode())
 			if err == nil {
 				mu.Lock()
 				err = t.Add(to, q, answer)
 				mu.Unlock()
 			}
 			if err != nil {
-				c.Log.Debug().Err(err).Stringer("operator", to).Msg("no answer about the lost record")
+				r.Log.Debug().Err(err).Stringer("operator", to).Msg(
+					"failed to query peer about this key's signing history")
 			}
 			return ctx.Err()
 		})

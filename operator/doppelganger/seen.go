@@ -6,83 +6,82 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// maxSeen bounds the operators that SeenRanks remembers: two whole committees.
+// maxSeen is the number of operators that SeenRanks tracks, which is enough for two full committees.
 const maxSeen = 2 * types.MaxOperators
 
-// maxProof bounds the message that proves a sight; larger ones are only told of.
+// maxProof is the maximum size of a message that is kept as proof. For a larger message, only the rank is kept.
 const maxProof = 64 << 10
 
-// sight is the highest rank that an operator was seen to sign.
-type sight struct {
+// seenRank is the highest rank at which an operator's signature was seen.
+type seenRank struct {
 	rank  types.Rank
-	proof []byte // the message that shows it; shared, so nobody changes it. nil: it was too large
+	proof []byte // The message with that signature, or nil if it was too large. It is shared and read-only.
 }
 
-// SeenRanks remembers the highest rank that each operator was seen to sign, and the proof. After a restart it begins
-// anew.
+// SeenRanks records the highest rank at which each operator's signature was seen, with a proof. It is not persisted.
 type SeenRanks struct {
-	mu    sync.Mutex // guards seen
-	ranks map[types.Address]sight
+	mu    sync.Mutex // Guards ranks.
+	ranks map[types.Address]seenRank
 }
 
-// NewSeenRanks has seen nobody.
-func NewSeenRanks() *SeenRanks { return &SeenRanks{ranks: map[types.Address]sight{}} }
+// NewSeenRanks returns an empty SeenRanks.
+func NewSeenRanks() *SeenRanks { return &SeenRanks{ranks: map[types.Address]seenRank{}} }
 
-// Observe takes a verified message; member names the operators of an epoch.
-func (w *SeenRanks) Observe(m types.Message, member func(types.Epoch, types.OperatorIndex) (types.Address, bool)) {
-	w.observe(provenStatements(m), types.EncodeMessage(m), member)
+// Observe records the signers of a verified message. The member function maps a committee index to its operator.
+func (sr *SeenRanks) Observe(m types.Message, member func(types.Epoch, types.OperatorIndex) (types.Address, bool)) {
+	sr.observe(provenStatements(m), types.EncodeMessage(m), member)
 }
 
-// observe takes what a message proves, and its bytes.
-func (w *SeenRanks) observe(list []provenStatement, frame []byte,
+// observe records the signers of the statements in one message, whose encoding is in frame.
+func (sr *SeenRanks) observe(list []provenStatement, frame []byte,
 	member func(types.Epoch, types.OperatorIndex) (types.Address, bool)) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	var proof []byte // one copy for everybody: the frame is a part of a larger buffer, or used again
+	sr.mu.Lock()
+	defer sr.mu.Unlock()
+	var proof []byte // All signers share one copy, which is needed because the frame's buffer may be reused.
 	for _, s := range list {
 		for i := range s.signers.All() {
 			a, ok := member(s.rank.Epoch, i)
-			if !ok || !w.higher(a, s.rank) {
+			if !ok || !sr.higher(a, s.rank) {
 				continue
 			}
 			if proof == nil && len(frame) <= maxProof {
 				proof = append([]byte(nil), frame...)
 			}
-			w.note(a, sight{s.rank, proof})
+			sr.note(a, seenRank{s.rank, proof})
 		}
 	}
 }
 
-func (w *SeenRanks) higher(a types.Address, r types.Rank) bool {
-	before, known := w.ranks[a]
+func (sr *SeenRanks) higher(a types.Address, r types.Rank) bool {
+	before, known := sr.ranks[a]
 	return !known || before.rank.Less(r)
 }
 
-// note raises an operator's rank. When there is no room the operator that was silent for longest is forgotten. The
-// caller holds mu.
-func (w *SeenRanks) note(a types.Address, s sight) {
-	if _, known := w.ranks[a]; !known && len(w.ranks) >= maxSeen {
+// note stores an operator's rank. If the map is full, it evicts the operator with the lowest rank. The caller must hold
+// mu.
+func (sr *SeenRanks) note(a types.Address, s seenRank) {
+	if _, known := sr.ranks[a]; !known && len(sr.ranks) >= maxSeen {
 		var oldest types.Address
 		first := true
-		for o, at := range w.ranks {
-			if first || at.rank.Less(w.ranks[oldest].rank) {
+		for o, at := range sr.ranks {
+			if first || at.rank.Less(sr.ranks[oldest].rank) {
 				oldest, first = o, false
 			}
 		}
-		delete(w.ranks, oldest)
+		delete(sr.ranks, oldest)
 	}
-	w.ranks[a] = s
+	sr.ranks[a] = s
 }
 
-// Highest is the highest rank that an operator was seen to sign.
-func (w *SeenRanks) Highest(a types.Address) (types.Rank, bool) {
-	r, _, ok := w.proof(a)
+// Highest returns the highest rank at which an operator's signature was seen, or false if none was.
+func (sr *SeenRanks) Highest(a types.Address) (types.Rank, bool) {
+	r, _, ok := sr.proof(a)
 	return r, ok
 }
 
-func (w *SeenRanks) proof(a types.Address) (types.Rank, []byte, bool) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	s, ok := w.ranks[a]
+func (sr *SeenRanks) proof(a types.Address) (types.Rank, []byte, bool) {
+	sr.mu.Lock()
+	defer sr.mu.Unlock()
+	s, ok := sr.ranks[a]
 	return s.rank, s.proof, ok
 }

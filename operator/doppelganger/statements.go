@@ -2,17 +2,19 @@ package doppelganger
 
 import "github.com/espresso-avs/espresso/core/types"
 
-// provenStatement is one statement in a message, with everybody whose signature under it the message proves.
+// provenStatement is a statement in a message, with the operators that the message proves to have signed it.
 type provenStatement struct {
 	statement types.Statement
 	rank      types.Rank
-	signers   types.Bitmap // in the committee of the rank's epoch
+	signers   types.Bitmap // Indexes into the committee of the rank's epoch.
 }
 
-// provenStatements lists the slot-bound statements that a verified message proves, those in its certificates too. A
-// single vote proves nothing by itself: its signature is checked late, and its certificate will come.
+// provenStatements returns the slot-bound statements that a verified message proves, including those in its
+// certificates. It omits individual votes, because their signatures are only verified later, as part of a certificate.
 func provenStatements(m types.Message) (out []provenStatement) {
-	add := func(s types.Statement, r types.Rank, who types.Bitmap) { out = append(out, provenStatement{s, r, who}) }
+	add := func(s types.Statement, r types.Rank, operators types.Bitmap) {
+		out = append(out, provenStatement{s, r, operators})
+	}
 	qc := func(q *types.QC) {
 		if q != nil {
 			add(q.Vote(), q.Rank(), q.Signers)

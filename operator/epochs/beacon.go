@@ -17,34 +17,35 @@ import (
 	"github.com/espresso-avs/espresso/core/beacon"
 	"github.com/espresso-avs/espresso/core/hotshot"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/atomicfile"
 )
 
 const (
-	// squaringsPerStep is the work between two looks at the context: some 30 ms.
+	// squaringsPerStep is the amount of work between two checks of the context, which takes about 30 ms.
 	squaringsPerStep beacon.Squarings = 20_000
-	// checkpointInterval is how much of an evaluation a crash may cost. A checkpoint has up to 1.1 MB, and on mainnet
-	// an evaluation takes more than an hour.
+	// checkpointInterval is the most progress that a crash can lose. A checkpoint is up to 1.1 MB, and an evaluation on
+	// mainnet takes more than an hour.
 	checkpointInterval = 5 * time.Minute
 )
 
-// evaluationSlots are the evaluations that this process may have at work at once. One core stays free for the consensus
-// also where a process holds several operators, as a devnet does: Go polls the network late while every core computes,
-// and that once cost whole views.
+// evaluationSlots limits the concurrent evaluations in this process. It leaves one core free for consensus, even if the
+// process runs several operators, as a devnet does. Go polls the network late when all cores are busy, which can make
+// views time out.
 var evaluationSlots = make(chan struct{}, max(1, runtime.GOMAXPROCS(0)-1))
 
-// beaconEvaluator evaluates the delay function in the background, one input after the other, and keeps a checkpoint of
-// the one at work on disk: a restart goes on where it stopped. Nobody waits for it: another operator's result serves as
-// well, and an epoch without one has a fallback seed (docs/protocol.md, section 5).
+// beaconEvaluator computes the randomness beacon by evaluating the verifiable delay function (VDF) in the background,
+// one input at a time. It saves its progress, so that it can resume after a restart. Consensus never waits for it,
+// because any operator's result will do, and an epoch without one uses a fallback seed (docs/protocol.md, section 5).
 type beaconEvaluator struct {
 	dir    string
 	delay  beacon.Squarings
-	isTurn func(types.Epoch) bool // whether this node works at an epoch's beacon by now (turns.go)
+	isTurn func(types.Epoch) bool // Reports whether this node should have started on an epoch's beacon.
 	now    func() time.Time
 	log    zerolog.Logger
 
-	mu           sync.Mutex // guards queue
+	mu           sync.Mutex // Guards queue.
 	queue        []hotshot.EvaluateBeacon
-	queueChanged chan struct{} // holds a token when queue changed, or the chain grew and something waits in it
+	queueChanged chan struct{} // Holds a token if the queue has changed, or the chain has grown while work is queued.
 }
 
 func newBeaconEvaluator(dir string, delay beacon.Squarings, isTurn func(types.Epoch) bool, now func() time.Time,
@@ -53,10 +54,10 @@ func newBeaconEvaluator(dir string, delay beacon.Squarings, isTurn func(types.Ep
 		queueChanged: make(chan struct{}, 1)}
 }
 
-// maxEvaluations bounds the queue: two epochs' beacons may be due at once.
+// maxEvaluations is the capacity of the queue. The beacons of two epochs can be due at the same time.
 const maxEvaluations = 4
 
-// enqueue adds work; the oldest is dropped when nobody can need it any more.
+// enqueue adds an evaluation. If the queue is full, it drops the oldest, which is obsolete by then.
 func (b *beaconEvaluator) enqueue(e hotshot.EvaluateBeacon) {
 	b.mu.Lock()
 	if !slices.Contains(b.queue, e) {
@@ -74,28 +75,29 @@ func (b *beaconEvaluator) wake() {
 	}
 }
 
-// dropThrough forgets work for epochs up to one that has begun.
+// dropThrough removes the evaluations for all epochs up to and including the given one, which has already begun.
 func (b *beaconEvaluator) dropThrough(through types.Epoch) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.queue = slices.DeleteFunc(b.queue, func(e hotshot.EvaluateBeacon) bool { return e.Epoch <= through })
 }
 
-// noteDecided takes the beacon of a decided block, if it has one: the work for its input is done. And with each block
-// it may be this node's turn.
+// noteDecided handles a decided block and its beacon output, if it has one. It drops the evaluation for that output. It
+// also wakes the evaluator, because it may now be this node's turn.
 func (b *beaconEvaluator) noteDecided(output []byte) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if len(b.queue) == 0 {
 		return
 	}
-	if out, err := beacon.DecodeOutput(output); err == nil { // package verify lets nothing else into a block
+	// Package verify ensures that any output in a block decodes.
+	if out, err := beacon.DecodeOutput(output); err == nil {
 		b.queue = slices.DeleteFunc(b.queue, func(e hotshot.EvaluateBeacon) bool { return e.Input == out.Input })
 	}
 	b.wake()
 }
 
-// next is the oldest work whose turn it is.
+// next returns the oldest evaluation for which it is this node's turn.
 func (b *beaconEvaluator) next() (hotshot.EvaluateBeacon, bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -112,15 +114,15 @@ func (b *beaconEvaluator) remove(e hotshot.EvaluateBeacon) {
 	b.queue = slices.DeleteFunc(b.queue, func(o hotshot.EvaluateBeacon) bool { return o == e })
 }
 
-// isWanted says whether e is still in the queue: the output in a block or a later epoch's begin drops it.
+// isWanted reports whether e is still queued. It is removed once a block has its output or its epoch begins.
 func (b *beaconEvaluator) isWanted(e hotshot.EvaluateBeacon) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return slices.Contains(b.queue, e)
 }
 
-// run evaluates until ctx ends. Only a broken disk is an error.
-func (b *beaconEvaluator) run(ctx context.Context, answer func(context.Context, hotshot.Event) error) error {
+// run evaluates queued inputs until ctx ends or a disk operation fails.
+func (b *beaconEvaluator) run(ctx context.Context, deliver func(context.Context, hotshot.Event) error) error {
 	for {
 		e, ok := b.next()
 		if !ok {
@@ -139,14 +141,14 @@ func (b *beaconEvaluator) run(ctx context.Context, answer func(context.Context, 
 		if result == nil {
 			continue
 		}
-		b.log.Debug().Uint64("epoch", uint64(e.Epoch)).Msg("beacon evaluated")
-		if err := answer(ctx, hotshot.BeaconEvaluated{Epoch: e.Epoch, Input: e.Input, Result: result}); err != nil {
+		b.log.Debug().Uint64("epoch", uint64(e.Epoch)).Msg("randomness beacon evaluated")
+		if err := deliver(ctx, hotshot.BeaconEvaluated{Epoch: e.Epoch, Input: e.Input, Result: result}); err != nil {
 			return err
 		}
 	}
 }
 
-// evaluate returns the encoded result; nil when it is not wanted any more.
+// evaluate returns the encoded VDF result, or nil if it is no longer needed.
 func (b *beaconEvaluator) evaluate(ctx context.Context, e hotshot.EvaluateBeacon) ([]byte, error) {
 	select {
 	case <-ctx.Done():
@@ -176,8 +178,9 @@ func (b *beaconEvaluator) evaluate(ctx context.Context, e hotshot.EvaluateBeacon
 	}
 	r, err := at.Result()
 	if err != nil {
-		// The machine that computed it is broken, or its checkpoint was: the others do without it.
-		b.log.Error().Err(err).Uint64("epoch", uint64(e.Epoch)).Msg("own beacon does not verify; it is thrown away")
+		// The hardware or the checkpoint is faulty. Another operator can provide the result.
+		b.log.Error().Err(err).Uint64("epoch", uint64(e.Epoch)).Msg(
+			"discarding locally computed randomness beacon that failed verification")
 		return nil, b.removeCheckpoint()
 	}
 	return r.Encode(), b.removeCheckpoint()
@@ -185,7 +188,7 @@ func (b *beaconEvaluator) evaluate(ctx context.Context, e hotshot.EvaluateBeacon
 
 func (b *beaconEvaluator) checkpointPath() string { return filepath.Join(b.dir, "beacon") }
 
-// resumeEvaluation goes on from the checkpoint when it is of this input, else begins anew.
+// resumeEvaluation resumes from the checkpoint if it is for this input, and starts a new evaluation otherwise.
 func (b *beaconEvaluator) resumeEvaluation(input types.Hash) (beacon.Evaluation, error) {
 	raw, err := os.ReadFile(b.checkpointPath())
 	switch {
@@ -194,26 +197,22 @@ func (b *beaconEvaluator) resumeEvaluation(input types.Hash) (beacon.Evaluation,
 			return at, nil
 		}
 	case !errors.Is(err, fs.ErrNotExist):
-		return beacon.Evaluation{}, fmt.Errorf("read the beacon's checkpoint: %w", err)
+		return beacon.Evaluation{}, fmt.Errorf("read VDF checkpoint: %w", err)
 	}
 	return beacon.New(input, b.delay)
 }
 
-// saveCheckpoint replaces the checkpoint in one step. It needs no fsync: a torn one is found out and costs time only.
+// saveCheckpoint atomically replaces the checkpoint.
 func (b *beaconEvaluator) saveCheckpoint(at beacon.Evaluation) error {
-	next := b.checkpointPath() + ".next"
-	if err := os.WriteFile(next, at.Encode(), 0o600); err != nil {
-		return fmt.Errorf("save the beacon's checkpoint: %w", err)
-	}
-	if err := os.Rename(next, b.checkpointPath()); err != nil {
-		return fmt.Errorf("save the beacon's checkpoint: %w", err)
+	if err := atomicfile.Write(b.checkpointPath(), at.Encode(), 0o600); err != nil {
+		return fmt.Errorf("save VDF checkpoint: %w", err)
 	}
 	return nil
 }
 
 func (b *beaconEvaluator) removeCheckpoint() error {
 	if err := os.Remove(b.checkpointPath()); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("remove the beacon's checkpoint: %w", err)
+		return fmt.Errorf("remove VDF checkpoint: %w", err)
 	}
 	return nil
 }

@@ -14,14 +14,14 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// testDelay is two slices of work and the proof.
+// testDelay takes two steps of work, plus the proof.
 const testDelay = 2 * squaringsPerStep
 
-// always is of a node whose turn it is.
+// always reports that it is this node's turn.
 func always(types.Epoch) bool { return true }
 
-// evaluateBeacon runs a worker on one input until it answers or ctx ends. Each look at its clock, one before the work
-// and one after each slice, is a save later than the last, and looked hears of it.
+// evaluateBeacon runs an evaluator on one input until it delivers a result or ctx ends. The evaluator reads the clock
+// before it starts and after each step. Each reading advances the clock by one checkpoint interval, and calls looked.
 func evaluateBeacon(ctx context.Context, t *testing.T, dir string,
 	looked func(n int), e hotshot.EvaluateBeacon) (result []byte) {
 	t.Helper()
@@ -45,13 +45,13 @@ func evaluateBeacon(ctx context.Context, t *testing.T, dir string,
 	return result
 }
 
-// A node that is stopped in the middle of a beacon, or killed after a save, goes on from there.
-func TestABeaconGoesOnWhereItStopped(t *testing.T) {
+// The node is stopped during an evaluation, or killed after a checkpoint.
+func TestBeaconEvaluatorResumesFromCheckpoint(t *testing.T) {
 	dir, e := t.TempDir(), hotshot.EvaluateBeacon{Epoch: 2, Input: types.Hash{7}}
 	ctx, kill := context.WithCancel(t.Context())
 	defer kill()
 	if evaluateBeacon(ctx, t, dir, func(n int) {
-		if n == 2 { // the first slice is done
+		if n == 2 { // The first step is done.
 			kill()
 		}
 	}, e) != nil {
@@ -73,8 +73,7 @@ func TestABeaconGoesOnWhereItStopped(t *testing.T) {
 	}
 }
 
-// An output that the chain has is worked for no more.
-func TestABeaconInABlockEndsItsEvaluation(t *testing.T) {
+func TestBeaconEvaluatorDropsDecidedInput(t *testing.T) {
 	b := newBeaconEvaluator(t.TempDir(), testDelay, always, time.Now, zerolog.Nop())
 	settled, open := hotshot.EvaluateBeacon{Epoch: 2, Input: types.Hash{7}}, hotshot.EvaluateBeacon{Epoch: 3,
 		Input: types.Hash{8}}
@@ -90,7 +89,7 @@ func TestABeaconInABlockEndsItsEvaluation(t *testing.T) {
 	}
 }
 
-// someResult is a result of any evaluation.
+// someResult returns the result of an arbitrary evaluation.
 func someResult(t *testing.T) beacon.Result {
 	t.Helper()
 	at, err := beacon.New(types.Hash{1}, 1)
@@ -104,8 +103,8 @@ func someResult(t *testing.T) beacon.Result {
 	return r
 }
 
-// A torn checkpoint, or one of another input, costs time and nothing else.
-func TestABeaconsCheckpointOfSomethingElseIsIgnored(t *testing.T) {
+// A torn checkpoint, or one for a different input, must only cost time.
+func TestBeaconEvaluatorIgnoresInvalidCheckpoint(t *testing.T) {
 	dir, e := t.TempDir(), hotshot.EvaluateBeacon{Epoch: 2, Input: types.Hash{7}}
 	other, err := beacon.New(types.Hash{8}, testDelay)
 	if err != nil {

@@ -8,66 +8,66 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// seat is an operator's row in a stake table; the zero value: it has none.
-type seat struct {
+// tableEntry is an operator's entry in a stake table. The zero value means that the operator is not in the table.
+type tableEntry struct {
 	member bool
 	key    types.Hash
 	weight types.Weight
 }
 
-func seatOf(operator types.Address, members []committee.Member) seat {
+func entryOf(operator types.Address, members []committee.Member) tableEntry {
 	for _, m := range members {
 		if m.Operator == operator {
-			return seat{true, m.Key.Hash(), m.Weight}
+			return tableEntry{true, m.Key.Hash(), m.Weight}
 		}
 	}
-	return seat{}
+	return tableEntry{}
 }
 
-// Change names what may differ between two seats of one operator.
+// Change is a type of difference between two stake table entries of one operator: "joins", "leaves", "key" or "stake".
 type Change string
 
-// changes are all that there are.
-var changes = map[Change]func(from, to seat) bool{
-	"joins":  func(from, to seat) bool { return !from.member && to.member },
-	"leaves": func(from, to seat) bool { return from.member && !to.member },
-	"key":    func(from, to seat) bool { return from.member && to.member && from.key != to.key },
-	"stake":  func(from, to seat) bool { return from.member && to.member && from.weight != to.weight },
+// changes maps each type of change to the function that detects it.
+var changes = map[Change]func(from, to tableEntry) bool{
+	"joins":  func(from, to tableEntry) bool { return !from.member && to.member },
+	"leaves": func(from, to tableEntry) bool { return from.member && !to.member },
+	"key":    func(from, to tableEntry) bool { return from.member && to.member && from.key != to.key },
+	"stake":  func(from, to tableEntry) bool { return from.member && to.member && from.weight != to.weight },
 }
 
-// Changes are what Ethereum has of this operator by now and the stake table of the current epoch has not, each with the
-// number of epochs until it counts; where no table has it yet, that is the earliest. Before Ethereum was read there are
-// none.
+// Changes returns this operator's changes that are on Ethereum but not yet in the current epoch's stake table. Each has
+// the number of epochs until it takes effect, which is a lower bound if no planned table includes it yet. The result is
+// nil until Ethereum has been read.
 func (e *Epochs) Changes(now types.Epoch) (map[Change]int, error) {
 	registered := e.RegisteredMembers()
 	used, open := e.tables.Table(now)
 	if registered == nil || !open {
 		return nil, nil
 	}
-	var planned []seat
+	var planned []tableEntry
 	for next := now + 1; ; next++ {
 		p, err := e.plan(next)
 		if errors.Is(err, store.ErrNotFound) {
-			break // a root will fix it
+			break // No epoch root has fixed this table yet.
 		}
 		if err != nil {
 			return nil, err
 		}
 		rows, err := e.storedTable(p.Table)
 		if errors.Is(err, store.ErrNotFound) {
-			break // peers have it
+			break // The table has not been fetched from peers yet.
 		}
 		if err != nil {
 			return nil, err
 		}
-		planned = append(planned, seatOf(e.tables.self, rows.members))
+		planned = append(planned, entryOf(e.tables.self, rows.members))
 	}
-	return epochsLeft(seatOf(e.tables.self, used.Members()), planned, seatOf(e.tables.self, registered)), nil
+	return epochsLeft(entryOf(e.tables.self, used.Members()), planned, entryOf(e.tables.self, registered)), nil
 }
 
-// epochsLeft counts, for each change that leads from the seat in use to the wanted one, the epochs until no table lacks
-// it.
-func epochsLeft(used seat, planned []seat, wanted seat) map[Change]int {
+// epochsLeft returns, for each difference between the current and the wanted entry, the number of epochs until a stake
+// table includes it.
+func epochsLeft(used tableEntry, planned []tableEntry, wanted tableEntry) map[Change]int {
 	left := map[Change]int{}
 	for name, differs := range changes {
 		if !differs(used, wanted) {

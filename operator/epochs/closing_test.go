@@ -19,18 +19,18 @@ import (
 	"github.com/espresso-avs/espresso/operator/store/storetest"
 )
 
-// recordedPeers is a network that notes whom it should connect.
+// recordedPeers is a network that records which peers it should connect to.
 type recordedPeers map[types.Address]bool
 
-func (w recordedPeers) SetPeers(peers []p2p.Peer) error {
-	clear(w)
+func (r recordedPeers) SetPeers(peers []p2p.Peer) error {
+	clear(r)
 	for _, p := range peers {
-		w[p.Operator] = true
+		r[p.Operator] = true
 	}
 	return nil
 }
 
-// closingTest is a node's epochs, its data layer and its relays. Member 3 left after epoch 1, and member 4 came.
+// closingTest holds a node's epochs, data layer and relay client. Member 4 replaces member 3 after epoch 1.
 type closingTest struct {
 	*Epochs
 	t       *testing.T
@@ -77,16 +77,16 @@ func newClosingTest(t *testing.T, last types.Epoch) *closingTest {
 	return &closingTest{e, t, members, peers, last}
 }
 
-// open are the epochs that are open: in the tables, in the data layer and for relays alike.
-func (e *closingTest) open() (out []types.Epoch) {
-	e.t.Helper()
-	for n := types.Epoch(0); n <= e.last; n++ {
-		_, inTables := e.tables.Table(n)
-		_, derr := e.data.Disperse(e.t.Context(), n, nil, nil)
-		_, rerr := e.relays.Namespace(e.t.Context(), n, savoiardi.Claim{Size: 1}, 1)
+// open returns the open epochs, which must be the same in the tables, the data layer and the relay client.
+func (c *closingTest) open() (out []types.Epoch) {
+	c.t.Helper()
+	for n := types.Epoch(0); n <= c.last; n++ {
+		_, inTables := c.tables.Table(n)
+		_, derr := c.data.Disperse(c.t.Context(), n, nil, nil)
+		_, rerr := c.relays.Namespace(c.t.Context(), n, savoiardi.Claim{Size: 1}, 1)
 		inData, inRelays := !errors.Is(derr, availability.ErrUnknownEpoch), !errors.Is(rerr, client.ErrUnknownEpoch)
 		if inTables != inData || inTables != inRelays {
-			e.t.Errorf("epoch %d: open in the tables %t, in the data layer %t, for relays %t", n, inTables, inData,
+			c.t.Errorf("epoch %d: open in the tables %t, in the data layer %t, for relays %t", n, inTables, inData,
 				inRelays)
 		}
 		if inTables {
@@ -96,9 +96,9 @@ func (e *closingTest) open() (out []types.Epoch) {
 	return out
 }
 
-// Memory must not grow with the chain: an epoch that is long over is closed everywhere, opened again for whoever
-// asks for its data, and its members stay connected, since they still serve it.
-func TestEpochsLongOverAreClosedUntilSomebodyAsks(t *testing.T) {
+// An old epoch must be closed in every component, and reopened when its data is requested. Its members must stay
+// connected, because they still serve that data.
+func TestEpochsClosesOldEpochsUntilRequested(t *testing.T) {
 	const last = 15
 	e := newClosingTest(t, last)
 	if now := e.open(); len(now) != recentEpochs+3 || now[0] != last-recentEpochs-2 {

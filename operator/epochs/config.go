@@ -19,7 +19,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// Network connects the operators; *p2p.Network is one.
+// Network connects this node to the other operators. It is implemented by *p2p.Network.
 type Network interface {
 	p2p.Requester
 	p2p.Registrar
@@ -27,34 +27,34 @@ type Network interface {
 	Cut(operator types.Address, reason p2p.Reason, detail string)
 }
 
-// Config is what Epochs works with.
+// Config holds the settings and dependencies of Epochs.
 type Config struct {
 	Tables    *Tables
-	Genesis   []*committee.Committee // of epochs 0 and 1
-	Sockets   []string               // of their operators
-	Tip       types.Epoch            // of the newest decided block
-	Separator types.Hash             // of the chain's domain
+	Genesis   []*committee.Committee // The stake tables of epochs 0 and 1.
+	Sockets   []string               // The sockets of the operators in those tables.
+	Tip       types.Epoch            // The epoch of the newest decided block.
+	Separator types.Hash             // The chain's EIP-712 domain separator.
 	Params    types.Params
-	Window    uint64 // L1 blocks for which stake answers; a table counts for half of it
+	Window    uint64 // The slashable window in L1 blocks. A table expires after half of it.
 	Keys      *KeyCache
 	L1        TableSource
 	Disk      *store.Store
 	Data      *availability.Layer
-	Relays    *client.Client // nil: none
+	Relays    *client.Client // Nil if no relay is configured.
 	Network   Network
 	Admitted  *p2p.Committees
-	Peers     func() []types.Address // connected operators
+	Peers     func() []types.Address // Returns the connected operators.
 	Verifier  *verify.Verifier
 	Sign      func(types.Statement) (types.Signature, error)
-	Dir       string        // of the beacon's checkpoint
-	Retry     time.Duration // between two tries to deal a coin
-	Refresh   time.Duration // between two looks at L1 for the operator set
+	Dir       string        // The directory for the VDF checkpoint.
+	Retry     time.Duration // The retry interval for dealing a coin.
+	Refresh   time.Duration // How often the operator set is read from L1.
 	Now       func() time.Time
 	Log       zerolog.Logger
 }
 
-// New opens the epochs that this node knows, tells the network whom to connect, and serves tables, hand-overs and
-// dealings.
+// New opens the epochs that this node already knows, and sets the network's peers. It also registers the handlers that
+// serve stake tables, handovers and dealings.
 func New(cfg Config) (*Epochs, error) {
 	e := &Epochs{
 		params: cfg.Params, window: cfg.Window, l1: cfg.L1, disk: cfg.Disk, tables: cfg.Tables, data: cfg.Data,
@@ -79,8 +79,8 @@ func New(cfg Config) (*Epochs, error) {
 	return e, nil
 }
 
-// Run follows the operator set on L1, evaluates beacons and deals coins until ctx ends; deliver takes what comes of it
-// to the machine.
+// Run follows the operator set on L1, evaluates randomness beacons and deals coins until ctx ends. It passes the
+// results to the state machine through deliver.
 func (e *Epochs) Run(ctx context.Context, deliver func(context.Context, hotshot.Event) error) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return e.peerManager.run(ctx) })
@@ -89,29 +89,30 @@ func (e *Epochs) Run(ctx context.Context, deliver func(context.Context, hotshot.
 	return group.Wait()
 }
 
-// EvaluateBeacon evaluates the delay function in the background.
+// EvaluateBeacon queues an evaluation of the verifiable delay function, which runs in the background.
 func (e *Epochs) EvaluateBeacon(b hotshot.EvaluateBeacon) { e.beacon.enqueue(b) }
 
-// DealCoin has the next epoch's coin dealt.
+// DealCoin starts the dealing of the next epoch's common coin.
 func (e *Epochs) DealCoin(d hotshot.DealCoin) { e.coins.Deal(d) }
 
-// FetchDealing looks for a dealing that a header names: at the header's leader first, since a relay may have brought
-// the proposal.
+// FetchDealing starts a search for a dealing that a header references. It looks up the header's proposer to ask it
+// first, because the proposal may have arrived through a relay.
 func (e *Epochs) FetchDealing(f hotshot.FetchDealing) {
 	leader, _ := e.tables.Operator(f.Epoch-1, f.By)
 	e.coins.Search(f, leader)
 }
 
-// NoteDecided takes the beacon of a decided block, nil where it has none: nobody needs to evaluate it any more.
+// NoteDecided handles a decided block, and cancels the evaluation for its beacon output. The output is nil if the block
+// has none.
 func (e *Epochs) NoteDecided(output []byte) { e.beacon.noteDecided(output) }
 
-// NoteFinalized takes the newest finalized L1 block; it never waits.
+// NoteFinalized records the latest finalized L1 block without blocking.
 func (e *Epochs) NoteFinalized(ref types.L1Ref) { e.peerManager.noteFinalized(ref) }
 
-// RegisteredMembers are the operators as L1 had them last.
+// RegisteredMembers returns the operator set that was last read from L1.
 func (e *Epochs) RegisteredMembers() []committee.Member { return e.peerManager.registeredMembers() }
 
-// StoredMembers are the members of the tables on disk around the newest decided block.
+// StoredMembers returns the members of the stored stake tables for the epochs around tip.
 func StoredMembers(disk *store.Store, tip types.Epoch, keys *KeyCache) (members []committee.Member, err error) {
 	for n := max(2, tip-min(tip, recentEpochs)); n <= tip+2; n++ {
 		_, r, err := readEpochRecord(disk, n, keys)

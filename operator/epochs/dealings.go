@@ -14,21 +14,21 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// So many at once that a few who send or read slowly keep nobody out: without dealings an epoch has no coin, or does
-// not open.
+// These protocols allow many concurrent requests, so that a few slow peers cannot block the others. Without dealings,
+// an epoch gets no dealt coin, or cannot be opened.
 var (
-	// protoDealing: an epoch and a dealing of its coin in.
+	// protoDealing is the protocol for sending a dealing of an epoch's coin.
 	protoDealing = p2p.Protocol{Name: "dealing", MaxRequest: maxDealing, MaxResponse: 0, Timeout: 10 * time.Second,
 		Concurrent: 64, PerPeer: 1, Rate: 2}
-	// protoFetchDealing: the hash of a whole one in, its bytes out.
+	// protoFetchDealing is the protocol for fetching a complete dealing by its hash.
 	protoFetchDealing = p2p.Protocol{Name: "coin", MaxRequest: 32, MaxResponse: maxDealing, Timeout: 10 * time.Second,
 		Concurrent: 64, PerPeer: 1, Rate: 2}
 )
 
-// maxDealing bounds a dealing on the wire, with its epoch.
+// maxDealing is the maximum encoded size of a dealing, including its epoch.
 const maxDealing = 8 + coin.MaxBytes
 
-// newDealer deals the coins of the coming epochs for this node.
+// newDealer returns the component that deals the coins of future epochs.
 func (e *Epochs) newDealer(cfg *Config) *dealer.Dealer {
 	return dealer.New(dealer.Config{
 		Self: cfg.Tables.self, Separator: cfg.Separator, Sign: cfg.Sign, Store: dealingStore{cfg.Disk},
@@ -44,7 +44,7 @@ func (e *Epochs) newDealer(cfg *Config) *dealer.Dealer {
 	})
 }
 
-// dealingStore keeps dealings beside the stake tables.
+// dealingStore stores dealings in the node's store.
 type dealingStore struct{ disk *store.Store }
 
 func dealingKey(hash types.Hash) string { return "coin/" + hex.EncodeToString(hash[:]) }
@@ -59,21 +59,21 @@ func (s dealingStore) Get(hash types.Hash) ([]byte, error) {
 	return orEmpty(s.disk.Meta(dealingKey(hash)))
 }
 
-// dealingNetwork carries dealings between operators.
+// dealingNetwork exchanges dealings between operators.
 type dealingNetwork struct {
 	network   Network
 	connected func() []types.Address
 }
 
 // SendDealing implements dealer.Network.
-func (p dealingNetwork) SendDealing(ctx context.Context, to types.Address, dealing []byte) error {
-	_, err := p.network.Request(ctx, to, protoDealing, dealing)
+func (d dealingNetwork) SendDealing(ctx context.Context, to types.Address, dealing []byte) error {
+	_, err := d.network.Request(ctx, to, protoDealing, dealing)
 	return err
 }
 
 // FetchDealing implements dealer.Network.
-func (p dealingNetwork) FetchDealing(ctx context.Context, from types.Address, hash types.Hash) ([]byte, error) {
-	raw, err := p.network.Request(ctx, from, protoFetchDealing, hash[:])
+func (d dealingNetwork) FetchDealing(ctx context.Context, from types.Address, hash types.Hash) ([]byte, error) {
+	raw, err := d.network.Request(ctx, from, protoFetchDealing, hash[:])
 	if len(raw) == 0 {
 		return nil, err
 	}
@@ -81,14 +81,14 @@ func (p dealingNetwork) FetchDealing(ctx context.Context, from types.Address, ha
 }
 
 // Peers implements dealer.Network.
-func (p dealingNetwork) Peers() []types.Address { return p.connected() }
+func (d dealingNetwork) Peers() []types.Address { return d.connected() }
 
 // Cut implements dealer.Network.
-func (p dealingNetwork) Cut(who types.Address, why error) {
-	p.network.Cut(who, p2p.Reason(verify.BadCoin), why.Error())
+func (d dealingNetwork) Cut(peer types.Address, cause error) {
+	d.network.Cut(peer, p2p.Reason(verify.BadCoin), cause.Error())
 }
 
-// serveDealings lets other operators deal with this one.
+// serveDealings registers the handlers that receive and serve dealings.
 func serveDealings(d *dealer.Dealer, network p2p.Registrar) {
 	network.Handle(protoDealing, func(ctx context.Context, from p2p.Caller, b []byte) ([]byte, error) {
 		return nil, d.Receive(ctx, from.Operator, b)

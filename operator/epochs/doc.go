@@ -1,7 +1,8 @@
-// Package epochs makes the committees known that the machine asks for (docs/protocol.md, section 5): it reads stake
-// tables on L1 for epoch roots (roots.go), keeps them by their commitment (storedtables.go), evaluates beacons and has
-// coins dealt, opens an epoch when all of it is fixed (epochs.go), and connects its members (peers.go).
+// Package epochs provides the committee of each epoch to the consensus state machine (docs/protocol.md, section 5). It
+// reads stake tables from L1 for epoch roots (roots.go), and stores them by commitment (storedtables.go). It evaluates
+// randomness beacons and has coins dealt. It opens an epoch once all of its parameters are fixed (epochs.go), and
+// connects to its members (peers.go).
 //
-// Nothing of what peers give is believed: a table is the one that a certified root names, a hand-over carries its
-// certificate.
+// Data from peers is never trusted. A stake table must match the commitment in a certified root, and a handover must
+// carry valid certificates.
 package epochs

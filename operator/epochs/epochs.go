@@ -21,35 +21,35 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// requestInterval is between two tries to get what the machine waits for from L1 or from peers.
+// requestInterval is the retry interval for data that the state machine needs from L1 or from peers.
 const requestInterval = 500 * time.Millisecond
 
-// Epochs makes the machine's next committees known (docs/protocol.md, section 5): it reads tables on L1 for epoch
-// roots, keeps them by the commitment that the root certifies, opens an epoch when its table and seed are fixed, and
-// gives peers what they miss.
+// Epochs provides the committees of upcoming epochs (docs/protocol.md, section 5). It reads and stores the stake tables
+// that epoch roots commit to, opens an epoch once its table and seed are fixed, and serves this data to peers.
 type Epochs struct {
 	params      types.Params
-	window      uint64 // L1 blocks that a table counts after it was read
+	window      uint64 // The slashable window, in L1 blocks.
 	l1          TableSource
 	disk        *store.Store
 	tables      *Tables
 	data        *availability.Layer
 	requester   p2p.Requester
-	peers       func() []types.Address // connected operators
+	peers       func() []types.Address // Returns the connected operators.
 	verifier    *verify.Verifier
 	peerManager *peerManager
-	relays      *client.Client // nil: none
+	relays      *client.Client // Nil if no relay is configured.
 	keys        *KeyCache
 	coins       *dealer.Dealer
 	beacon      *beaconEvaluator
 	log         zerolog.Logger
 
-	genesis   []*committee.Committee // of epochs 0 and 1
-	addMu     sync.Mutex             // held while an epoch is opened or closed, which concerns several packages
-	searching atomic.Bool            // for a hand-over
+	genesis   []*committee.Committee // The stake tables of epochs 0 and 1.
+	addMu     sync.Mutex             // Held while an epoch is opened or closed, which updates several components.
+	searching atomic.Bool            // Set while a handover is being fetched.
 }
 
-// OpenEpoch answers Open: the committee of the next epoch is known from here on, also after a restart.
+// OpenEpoch returns the job that executes a hotshot.OpenEpoch effect. The job fetches the epoch's stake table and coin
+// if necessary, stores them durably, and makes the committee available.
 func (e *Epochs) OpenEpoch(o hotshot.OpenEpoch) func(context.Context) (hotshot.Event, error) {
 	e.beacon.dropThrough(o.Plan.Epoch)
 	return func(ctx context.Context) (hotshot.Event, error) {
@@ -82,8 +82,8 @@ func (e *Epochs) OpenEpoch(o hotshot.OpenEpoch) func(context.Context) (hotshot.E
 	}
 }
 
-// buildCommittee is the table of an epoch on its terms. It expires at half the slashable window, so that no vote
-// outlives the stake behind it.
+// buildCommittee returns an epoch's committee. Its table expires after half the slashable window, so that no vote stays
+// valid for longer than its stake is slashable.
 func (e *Epochs) buildCommittee(epoch types.Epoch, o *epochRecord, r *tableRows) (*committee.Committee, error) {
 	c, err := committee.New(epoch, o.seed, r.members)
 	if err != nil {
@@ -99,8 +99,8 @@ func (e *Epochs) buildCommittee(epoch types.Epoch, o *epochRecord, r *tableRows)
 	return c.WithTerms(terms), nil
 }
 
-// addCommittee makes a committee known to everybody in this node, and closes the epochs that are long over: memory must
-// not grow with the chain.
+// addCommittee makes a committee available to all components. It also closes old epochs, so that memory use does not
+// grow with the chain.
 func (e *Epochs) addCommittee(c *committee.Committee) error {
 	e.addMu.Lock()
 	defer e.addMu.Unlock()
@@ -114,7 +114,7 @@ func (e *Epochs) addCommittee(c *committee.Committee) error {
 			return err
 		}
 	}
-	e.tables.add(c) // last: who finds the epoch finds all of it
+	e.tables.add(c) // This comes last, so that any epoch in the tables is fully open.
 	for _, over := range e.tables.closeOld() {
 		e.data.Close(over.Epoch())
 		if e.relays != nil {
@@ -125,7 +125,7 @@ func (e *Epochs) addCommittee(c *committee.Committee) error {
 	return nil
 }
 
-// openKnown opens what every node knows, the epochs of the genesis table, and those that were open before a restart.
+// openKnown opens the genesis epochs, and the epochs that were open before a restart.
 func (e *Epochs) openKnown(genesis []*committee.Committee, sockets []string, tip types.Epoch) error {
 	e.genesis = genesis
 	for _, c := range genesis {
@@ -140,7 +140,7 @@ func (e *Epochs) openKnown(genesis []*committee.Committee, sockets []string, tip
 	return e.restoreEpochs(tip)
 }
 
-// reopenEpoch opens an epoch again that is long over, and lets its members be asked for its data.
+// reopenEpoch loads a closed epoch from the store, and connects to its members so that they can be asked for its data.
 func (e *Epochs) reopenEpoch(n types.Epoch) (*committee.Committee, error) {
 	c, err := e.storedCommittee(n)
 	if err != nil {
@@ -153,7 +153,7 @@ func (e *Epochs) reopenEpoch(n types.Epoch) (*committee.Committee, error) {
 	return c, nil
 }
 
-// restoreEpochs brings the epochs back that were open before a restart.
+// restoreEpochs opens the stored epochs around tip.
 func (e *Epochs) restoreEpochs(tip types.Epoch) error {
 	for n := max(2, tip-min(tip, recentEpochs)); n <= tip+2; n++ {
 		c, err := e.storedCommittee(n)
@@ -170,7 +170,7 @@ func (e *Epochs) restoreEpochs(tip types.Epoch) error {
 	return nil
 }
 
-// storedCommittee is an epoch's committee from the disk.
+// storedCommittee loads an epoch's committee from the store.
 func (e *Epochs) storedCommittee(n types.Epoch) (*committee.Committee, error) {
 	if int(n) < len(e.genesis) {
 		return e.genesis[n], nil

@@ -11,8 +11,9 @@ import (
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
-// FetchHandOver asks for the hand-over into an epoch (Rule R12): the peer that showed it first, then the others in no
-// order, until one gives one that verifies. One search at a time: the machine asks again.
+// FetchHandOver returns a job that fetches the handover into an epoch (Rule R12). The job asks the peer that revealed
+// the epoch, and then the others in random order, until a response is valid. It does nothing if a search is already
+// running, because the state machine retries.
 func (e *Epochs) FetchHandOver(f hotshot.FetchHandOver) func(context.Context) (hotshot.Event, error) {
 	w := types.Writer{}
 	w.U64(uint64(f.Into))
@@ -29,7 +30,7 @@ func (e *Epochs) FetchHandOver(f hotshot.FetchHandOver) func(context.Context) (h
 			}
 			m, _, err := e.verifier.Bytes(raw)
 			if err != nil {
-				e.log.Debug().Err(err).Stringer("operator", to).Msg("gave no hand-over that verifies")
+				e.log.Debug().Err(err).Stringer("operator", to).Msg("invalid epoch handover from peer")
 				continue
 			}
 			if h, ok := m.Value().(*types.HandOverMsg); ok && h.Into == f.Into {
@@ -40,8 +41,8 @@ func (e *Epochs) FetchHandOver(f hotshot.FetchHandOver) func(context.Context) (h
 	}
 }
 
-// ShuffledPeers is whom to ask: first, if it is somebody, then everybody else in no order, so that no few can be in the
-// way of every question.
+// ShuffledPeers returns first, if it is set, followed by the other peers in random order. The random order keeps a few
+// slow peers from delaying every request.
 func ShuffledPeers(first hotshot.Peer, peers []types.Address) []types.Address {
 	out := slices.Clone(peers)
 	rand.Shuffle(len(out), func(i, j int) { out[i], out[j] = out[j], out[i] })
@@ -51,7 +52,7 @@ func ShuffledPeers(first hotshot.Peer, peers []types.Address) []types.Address {
 	return out
 }
 
-// serveHandOver gives the proof that an epoch began, or an empty answer.
+// serveHandOver returns the handover into the requested epoch, or an empty response if this node has none.
 func (e *Epochs) serveHandOver(body []byte) ([]byte, error) {
 	r := types.NewReader(body)
 	into := types.Epoch(r.U64())
@@ -65,6 +66,6 @@ func (e *Epochs) serveHandOver(body []byte) ([]byte, error) {
 	return types.EncodeMessage(m), nil
 }
 
-// protoHandOver: epoch in, the proof that it began out.
+// protoHandOver is the protocol for fetching the handover into an epoch.
 var protoHandOver = p2p.Protocol{Name: "hand-over", MaxRequest: 8, MaxResponse: types.MaxMessage,
 	Timeout: 3 * time.Second, Concurrent: 64, PerPeer: 2, Rate: 20}

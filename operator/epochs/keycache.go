@@ -7,20 +7,20 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// maxCachedKeys bounds a KeyCache: two whole committees.
+// maxCachedKeys is the capacity of a KeyCache, which is enough for two full committees.
 const maxCachedKeys = 2 * types.MaxOperators
 
-// KeyCache remembers keys that were checked. Each costs a pairing, most operators keep theirs from epoch to epoch, and
-// anybody may ask for old tables.
+// KeyCache caches validated BLS public keys. Validation costs one pairing per key, most operators keep their key across
+// epochs, and any API client can make the node load old stake tables.
 type KeyCache struct {
-	mu    sync.Mutex // guards known
+	mu    sync.Mutex // Guards known.
 	known map[types.Hash]*bls.PublicKey
 }
 
-// NewKeyCache is empty.
+// NewKeyCache returns an empty cache.
 func NewKeyCache() *KeyCache { return &KeyCache{known: map[types.Hash]*bls.PublicKey{}} }
 
-// parse is bls.ParsePublicKey, once for each key.
+// parse is a cached version of bls.ParsePublicKey.
 func (k *KeyCache) parse(g1 [64]byte, g2 [128]byte) (*bls.PublicKey, error) {
 	name := types.Keccak(g1[:], g2[:])
 	k.mu.Lock()

@@ -8,13 +8,14 @@ import (
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
-// Links reach operators by their index in an epoch's committee.
+// Links sends requests to operators that are identified by their index in an epoch's committee.
 type Links struct {
 	Network p2p.Requester
 	Tables  *Tables
 }
 
-// Request asks one operator. limit bounds the answer further than the protocol does.
+// Request sends a request to one operator. The response is limited to limit bytes, if that is below the protocol's
+// maximum.
 func (l Links) Request(ctx context.Context, e types.Epoch, to types.OperatorIndex, p p2p.Protocol, body []byte,
 	limit int) ([]byte, error) {
 	operator, ok := l.Tables.Operator(e, to)

@@ -5,7 +5,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// PresentMembers is the set of members among some operators.
+// PresentMembers returns the bitmap of the given operators that are in the stake table.
 func PresentMembers(table *committee.Committee, operators []types.Address) types.Bitmap {
 	var here types.Bitmap
 	for _, a := range operators {

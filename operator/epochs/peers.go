@@ -15,33 +15,32 @@ import (
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
-// peerSetter is the network, told whom to connect.
+// peerSetter is the part of the network that sets the peers to connect to.
 type peerSetter interface {
 	SetPeers([]p2p.Peer) error
 }
 
-// peerManager says whom the network connects and admits: the members of every open epoch, those of epochs that are long
-// over, who still serve their shares, and whoever is registered on L1, so that a newcomer catches up before its stake
-// counts.
+// peerManager decides which operators the network dials and admits. These are the members of all open epochs, the
+// members of closed epochs that still serve their shares, and all operators registered on L1. The last group lets a new
+// operator catch up before its stake becomes active.
 type peerManager struct {
 	tables   *Tables
 	admitted *p2p.Committees
 	network  peerSetter
 	l1       TableSource
-	every    time.Duration // between two looks at L1
+	every    time.Duration // The minimum time between two reads of L1.
 	log      zerolog.Logger
 
-	applyMu          sync.Mutex // the latest view is told last
-	mu               sync.Mutex // guards what follows
+	applyMu          sync.Mutex // Serializes applyPeers, so that the newest peer list is applied last.
+	mu               sync.Mutex // Guards the fields below.
 	sockets          map[types.Address]string
 	registered       []committee.Member
 	former           map[types.Address]formerMember
 	finalized        types.L1Ref
-	finalizedChanged chan struct{} // holds a token when finalized changed
+	finalizedChanged chan struct{} // Holds a token if finalized has changed.
 }
 
-// formerMember stood in the table of an epoch that is closed here. It counts until an L1 block: then its shares are
-// pruned.
+// formerMember is a member of a closed epoch. It remains a peer until the L1 block at which its shares are pruned.
 type formerMember struct {
 	member committee.Member
 	until  uint64
@@ -54,119 +53,120 @@ func newPeerManager(t *Tables, admitted *p2p.Committees, network peerSetter, l1 
 		former:  map[types.Address]formerMember{}, finalizedChanged: make(chan struct{}, 1)}
 }
 
-// learnSockets notes where operators listened when a table was read; what L1 says now wins.
-func (n *peerManager) learnSockets(members []committee.Member, sockets []string) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
+// learnSockets records the sockets from a stake table. It does not replace known sockets, which may be more recent.
+func (p *peerManager) learnSockets(members []committee.Member, sockets []string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
 	for i, m := range members {
-		if i < len(sockets) && sockets[i] != "" && n.sockets[m.Operator] == "" {
-			n.sockets[m.Operator] = sockets[i]
+		if i < len(sockets) && sockets[i] != "" && p.sockets[m.Operator] == "" {
+			p.sockets[m.Operator] = sockets[i]
 		}
 	}
 }
 
-// retireMembers notes the members of an epoch that is closed: the last of its blocks name the L1 block at which its
-// table expires, and their data is kept for a window from there.
-func (n *peerManager) retireMembers(c *committee.Committee, window uint64) {
+// retireMembers keeps the members of a closed epoch as peers. The epoch's last payloads can reference the L1 block at
+// which its table expires, and they are retained for one window after that.
+func (p *peerManager) retireMembers(c *committee.Committee, window uint64) {
 	until := c.Expires() + window
 	if until < window {
 		until = math.MaxUint64
 	}
-	n.mu.Lock()
-	defer n.mu.Unlock()
+	p.mu.Lock()
+	defer p.mu.Unlock()
 	for _, m := range c.Members() {
-		if n.former[m.Operator].until <= until {
-			n.former[m.Operator] = formerMember{m, until}
+		if p.former[m.Operator].until <= until {
+			p.former[m.Operator] = formerMember{m, until}
 		}
 	}
 }
 
-// setRegistered takes the operator set as L1 has it now.
-func (n *peerManager) setRegistered(members []committee.Member, sockets []string) {
-	n.mu.Lock()
-	n.registered = members
+// setRegistered records the current operator set from L1, and updates the peers.
+func (p *peerManager) setRegistered(members []committee.Member, sockets []string) {
+	p.mu.Lock()
+	p.registered = members
 	for i, m := range members {
 		if i < len(sockets) && sockets[i] != "" {
-			n.sockets[m.Operator] = sockets[i]
+			p.sockets[m.Operator] = sockets[i]
 		}
 	}
-	n.mu.Unlock()
-	n.applyPeers()
+	p.mu.Unlock()
+	p.applyPeers()
 }
 
-// registeredMembers is the operator set as L1 had it last.
-func (n *peerManager) registeredMembers() []committee.Member {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	return n.registered
+// registeredMembers returns the operator set that was last read from L1.
+func (p *peerManager) registeredMembers() []committee.Member {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.registered
 }
 
-// applyPeers tells the network.
-func (n *peerManager) applyPeers() {
-	n.applyMu.Lock()
-	defer n.applyMu.Unlock()
-	tables := n.tables.All()
+// applyPeers passes the current peer list to the network.
+func (p *peerManager) applyPeers() {
+	p.applyMu.Lock()
+	defer p.applyMu.Unlock()
+	tables := p.tables.All()
 	all := map[types.Address]string{}
-	n.mu.Lock()
+	p.mu.Lock()
 	for _, t := range tables {
 		for _, m := range t.Members() {
-			all[m.Operator] = n.sockets[m.Operator]
+			all[m.Operator] = p.sockets[m.Operator]
 		}
 	}
-	// of the open tables; who is registered again may have another key, so the registered ones come last
+	// Collect the operators that are admitted without an open table. Registered ones come last, because an operator
+	// that registered again may have a new key.
 	var outside []committee.Member
-	for operator, f := range n.former {
-		if f.until < n.finalized.Number {
-			delete(n.former, operator)
+	for operator, f := range p.former {
+		if f.until < p.finalized.Number {
+			delete(p.former, operator)
 			continue
 		}
 		outside = append(outside, f.member)
 	}
-	outside = append(outside, n.registered...)
+	outside = append(outside, p.registered...)
 	for _, m := range outside {
-		all[m.Operator] = n.sockets[m.Operator]
+		all[m.Operator] = p.sockets[m.Operator]
 	}
-	n.mu.Unlock()
-	n.admitted.Set(tables...)
-	n.admitted.Admit(outside)
+	p.mu.Unlock()
+	p.admitted.Set(tables...)
+	p.admitted.Admit(outside)
 	var peers []p2p.Peer
 	for operator, socket := range maps.All(all) {
 		peers = append(peers, p2p.Peer{Operator: operator, Socket: socket})
 	}
-	if err := n.network.SetPeers(peers); err != nil {
-		n.log.Warn().Err(err).Msg("some operators cannot be dialled; they may connect from their side")
+	if err := p.network.SetPeers(peers); err != nil {
+		p.log.Warn().Err(err).Msg("cannot dial some operators; they can still connect to this node")
 	}
 }
 
-// noteFinalized notes the newest finalized L1 block; it never waits.
-func (n *peerManager) noteFinalized(ref types.L1Ref) {
-	n.mu.Lock()
-	n.finalized = ref
-	n.mu.Unlock()
+// noteFinalized records the latest finalized L1 block without blocking.
+func (p *peerManager) noteFinalized(ref types.L1Ref) {
+	p.mu.Lock()
+	p.finalized = ref
+	p.mu.Unlock()
 	select {
-	case n.finalizedChanged <- struct{}{}:
+	case p.finalizedChanged <- struct{}{}:
 	default:
 	}
 }
 
-// run looks at L1 now and then until ctx ends.
-func (n *peerManager) run(ctx context.Context) error {
+// run periodically reads the operator set from L1 until ctx ends.
+func (p *peerManager) run(ctx context.Context) error {
 	for {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-n.finalizedChanged:
+		case <-p.finalizedChanged:
 		}
-		n.mu.Lock()
-		at := n.finalized
-		n.mu.Unlock()
-		members, sockets, err := n.l1.Table(ctx, at)
+		p.mu.Lock()
+		at := p.finalized
+		p.mu.Unlock()
+		members, sockets, err := p.l1.Table(ctx, at)
 		if err != nil {
-			n.log.Debug().Err(err).Msg("operator set not read")
+			p.log.Debug().Err(err).Msg("failed to read the operator set from L1")
 		} else {
-			n.setRegistered(members, sockets)
+			p.setRegistered(members, sockets)
 		}
-		if err := clock.Sleep(ctx, n.every); err != nil {
+		if err := clock.Sleep(ctx, p.every); err != nil {
 			return err
 		}
 	}

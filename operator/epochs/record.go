@@ -7,38 +7,38 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// epochRecord is what the disk holds of an epoch beside the rows of its table.
+// epochRecord holds the stored parameters of an epoch. The rows of its stake table are stored separately.
 type epochRecord struct {
 	table    types.Hash
-	seed     types.Hash // of the leaders
+	seed     types.Hash // The seed for leader selection.
 	coinSeed types.Hash
-	coin     types.Hash  // that was dealt; zero: none
-	l1       types.L1Ref // where the table was read
+	coin     types.Hash  // The hash of the dealt coin, or zero if there is none.
+	l1       types.L1Ref // The L1 block at which the table was read.
 	protocol types.Protocol
 }
 
-// The versions of an encoded opening. The older one is written while it can say everything, so that the program before
-// this one can read it.
+// These are the format versions of an epochRecord. The older format is written whenever it is sufficient, so that
+// earlier releases can still read it.
 const (
-	epochRecordBase     = 2 // types.ProtocolBase
+	epochRecordBase     = 2 // Implies types.ProtocolBase.
 	epochRecordProtocol = 3
 )
 
-func (o *epochRecord) encode() []byte {
+func (e *epochRecord) encode() []byte {
 	w := types.Writer{}
 	version := uint8(epochRecordBase)
-	if o.protocol > types.ProtocolBase {
+	if e.protocol > types.ProtocolBase {
 		version = epochRecordProtocol
 	}
 	w.U8(version)
-	w.Raw(o.table[:])
-	w.Raw(o.seed[:])
-	w.Raw(o.coinSeed[:])
-	w.Raw(o.coin[:])
-	w.U64(o.l1.Number)
-	w.Raw(o.l1.Hash[:])
+	w.Raw(e.table[:])
+	w.Raw(e.seed[:])
+	w.Raw(e.coinSeed[:])
+	w.Raw(e.coin[:])
+	w.U64(e.l1.Number)
+	w.Raw(e.l1.Hash[:])
 	if version == epochRecordProtocol {
-		w.U16(uint16(o.protocol))
+		w.U16(uint16(e.protocol))
 	}
 	return w.Bytes()
 }
@@ -47,7 +47,7 @@ func decodeEpochRecord(b []byte) (o epochRecord, err error) {
 	r := types.NewReader(b)
 	version := r.U8()
 	if version != epochRecordBase && version != epochRecordProtocol {
-		r.Fail("version %d of an epoch's opening; this program reads %d and %d", version, epochRecordBase,
+		r.Fail("epoch record has version %d, but this release reads versions %d and %d", version, epochRecordBase,
 			epochRecordProtocol)
 	}
 	o.table, o.seed, o.coinSeed, o.coin = r.Hash(), r.Hash(), r.Hash(), r.Hash()
@@ -59,7 +59,8 @@ func decodeEpochRecord(b []byte) (o epochRecord, err error) {
 	return o, r.Finish()
 }
 
-// readEpochRecord is what the disk holds of an open epoch; store.ErrNotFound when it was never open here.
+// readEpochRecord loads an epoch's parameters and stake table. It returns store.ErrNotFound if this node never opened
+// the epoch.
 func readEpochRecord(disk *store.Store, n types.Epoch, keys *KeyCache) (*epochRecord, *tableRows, error) {
 	raw, err := disk.Table(n)
 	if err != nil {

@@ -12,35 +12,36 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// ReadTable answers ReadTable. While L1 is out of reach it goes on asking, until the chain has passed the root.
+// ReadTable returns the job that executes a hotshot.ReadTable effect. If L1 is unreachable, the job retries until the
+// chain has passed the epoch root.
 func (e *Epochs) ReadTable(r hotshot.ReadTable) func(context.Context) (hotshot.Event, error) {
 	return func(ctx context.Context) (hotshot.Event, error) {
 		for {
 			found, sockets, err := e.l1.Table(ctx, r.L1)
 			if err == nil {
-				return e.judgeTable(ctx, r, found, sockets)
+				return e.deriveTable(ctx, r, found, sockets)
 			}
 			e.log.Warn().Err(err).Uint64("l1_block", r.L1.Number).
-				Msg("stake table not read: no vote for this epoch root yet")
+				Msg("failed to read the stake table from L1; cannot vote for this epoch root yet")
 			if err := clock.Sleep(ctx, requestInterval); err != nil {
 				return nil, err
 			}
 			if e.disk.Tip().Height >= e.params.Root(r.Epoch-2) {
-				// decided by others: its table comes from peers, and whoever opens the epoch must not wait behind this
+				// The root was decided without this node, which will get the table from peers. Free the worker.
 				return nil, nil
 			}
 		}
 	}
 }
 
-// judgeTable judges what was read at an L1 block. It needs the table of the epoch before: who did not vote for the last
-// root, a newcomer or one whose L1 was out of reach, has it from a peer. Without it too many could judge no root any
-// more, and the chain would stop there.
-func (e *Epochs) judgeTable(ctx context.Context, r hotshot.ReadTable, found []committee.Member,
+// deriveTable derives and stores the next stake table from the operator set that was read from L1. It needs the
+// previous epoch's table, which it fetches from peers if this node did not vote for the previous root. Otherwise too
+// many nodes could become unable to verify roots, and the chain would stall.
+func (e *Epochs) deriveTable(ctx context.Context, r hotshot.ReadTable, found []committee.Member,
 	sockets []string) (hotshot.Event, error) {
 	plan, err := e.plan(r.Epoch - 1)
 	if errors.Is(err, store.ErrNotFound) {
-		return nil, nil // the chain has passed this root, or this node is not there yet
+		return nil, nil // The chain has passed this root, or this node has not reached it yet.
 	}
 	if err != nil {
 		return nil, err
@@ -56,7 +57,7 @@ func (e *Epochs) judgeTable(ctx context.Context, r hotshot.ReadTable, found []co
 	next, kept := committee.Successor(before, found, e.params.MinWeight)
 	if kept {
 		e.log.Warn().Uint64("epoch", uint64(r.Epoch)).Uint64("l1_block", r.L1.Number).
-			Msg("too little stake on L1: the epoch keeps the table of the one before")
+			Msg("too little stake on L1; the epoch keeps the previous stake table")
 		return hotshot.TableRead{Epoch: r.Epoch, L1: r.L1}, nil
 	}
 	if err := e.storeTable(next.Commitment(), &tableRows{next.Members(), sockets}); err != nil {
@@ -67,7 +68,8 @@ func (e *Epochs) judgeTable(ctx context.Context, r hotshot.ReadTable, found []co
 
 func (e *Epochs) agenda() (hotshot.Agenda, error) { return hotshot.DecodeAgenda(e.disk.Tip().Agenda) }
 
-// plan is what certified headers have fixed of an epoch, open or not; store.ErrNotFound when they have fixed no table.
+// plan returns the parameters that certified headers have fixed for an epoch, whether or not it is open. It returns
+// store.ErrNotFound if its stake table is not fixed yet.
 func (e *Epochs) plan(epoch types.Epoch) (*hotshot.Plan, error) {
 	agenda, err := e.agenda()
 	if err != nil {
@@ -78,10 +80,11 @@ func (e *Epochs) plan(epoch types.Epoch) (*hotshot.Plan, error) {
 			return p, nil
 		}
 	}
-	return nil, fmt.Errorf("no plan of epoch %d: %w", epoch, store.ErrNotFound)
+	return nil, fmt.Errorf("the stake table of epoch %d is not fixed yet: %w", epoch, store.ErrNotFound)
 }
 
-// PlannedCommittee is the table of a plan; store.ErrNotFound also when its rows are not on this disk.
+// PlannedCommittee returns the committee of an epoch whose stake table is fixed, but which may not be open yet. It
+// returns store.ErrNotFound if the table is not fixed or not stored locally.
 func (e *Epochs) PlannedCommittee(epoch types.Epoch) (*committee.Committee, error) {
 	p, err := e.plan(epoch)
 	if err != nil {
@@ -98,7 +101,7 @@ func (e *Epochs) PlannedCommittee(epoch types.Epoch) (*committee.Committee, erro
 	return c, nil
 }
 
-// TableSource reads the operator set at one finalized L1 block; it has no way to write.
+// TableSource reads the operator set at a finalized L1 block.
 type TableSource interface {
 	Table(ctx context.Context, at types.L1Ref) (members []committee.Member, sockets []string, err error)
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// tableRows is a stake table as nodes keep and give it: rows in table order, and where the operators listened when it
-// was read. The commitment in a certified header vouches for the rows, nothing for the sockets.
+// tableRows is a stake table as it is stored and sent to peers. It holds the members in table order, and their sockets
+// at the time when the table was read. The commitment in a certified header covers the members, but not the sockets.
 type tableRows struct {
 	members []committee.Member
 	sockets []string
@@ -22,7 +22,7 @@ const (
 	tableRowBytes = 20 + 8 + 64 + 128 + 4
 )
 
-var errTable = errors.New("bad stake table")
+var errTable = errors.New("invalid stake table")
 
 func (r *tableRows) encode() []byte {
 	w := types.Writer{}
@@ -43,7 +43,7 @@ func (r *tableRows) encode() []byte {
 	return w.Bytes()
 }
 
-// decodeTableRows reads what encode wrote; every key is checked.
+// decodeTableRows decodes a stake table, and validates every public key.
 func decodeTableRows(b []byte, keys *KeyCache) (*tableRows, error) {
 	if len(b) > maxTableBytes {
 		return nil, fmt.Errorf("%w: %d bytes", errTable, len(b))

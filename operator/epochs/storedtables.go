@@ -13,16 +13,16 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// protoTable: commitment in, rows of that stake table out. Anybody who may connect is served: a newcomer catches up
-// with it, as with protoHandOver.
+// protoTable is the protocol for fetching a stake table by its commitment. Like protoHandOver, it is served to every
+// admitted peer, because new operators need it to catch up.
 var protoTable = p2p.Protocol{Name: "table", MaxRequest: 32, MaxResponse: maxTableBytes, Timeout: 10 * time.Second,
 	Concurrent: 32, PerPeer: 1, Rate: 2}
 
-// tableKey names a table on disk by its commitment.
+// tableKey returns the store key of the stake table with the given commitment.
 func tableKey(commitment types.Hash) string { return "roll/" + hex.EncodeToString(commitment[:]) }
 
-// storeTable stores a table so that it is found by its commitment. Durable: its root may be certified as soon as this
-// node has voted for it.
+// storeTable stores a stake table under its commitment. The write is synced, because the root may be certified as soon
+// as this node has voted for it.
 func (e *Epochs) storeTable(commitment types.Hash, r *tableRows) error {
 	_, err := e.disk.Meta(tableKey(commitment))
 	if errors.Is(err, store.ErrNotFound) {
@@ -31,7 +31,7 @@ func (e *Epochs) storeTable(commitment types.Hash, r *tableRows) error {
 	return err
 }
 
-// storedTable finds a table by its commitment on disk; store.ErrNotFound when it is not there.
+// storedTable loads a stake table by its commitment, or returns store.ErrNotFound.
 func (e *Epochs) storedTable(commitment types.Hash) (*tableRows, error) {
 	raw, err := e.disk.Meta(tableKey(commitment))
 	if err != nil {
@@ -40,8 +40,8 @@ func (e *Epochs) storedTable(commitment types.Hash) (*tableRows, error) {
 	return decodeTableRows(raw, e.keys)
 }
 
-// findTable is kept, or a peer's answer checked against the commitment, asked for until there is one: the root that
-// names it is certified, so honest operators have it.
+// findTable returns the stake table with the given commitment from the store, or else from a peer. It retries until it
+// succeeds, which is possible because the root is certified and honest operators therefore have the table.
 func (e *Epochs) findTable(ctx context.Context, commitment types.Hash) (*tableRows, error) {
 	for {
 		r, err := e.storedTable(commitment)
@@ -59,7 +59,8 @@ func (e *Epochs) findTable(ctx context.Context, commitment types.Hash) (*tableRo
 			if c, err := committee.New(0, types.Hash{}, r.members); err == nil && c.Commitment() == commitment {
 				return r, e.storeTable(commitment, r)
 			}
-			e.log.Warn().Stringer("operator", to).Msg("gave another stake table than the one that was asked for")
+			e.log.Warn().Stringer("operator", to).Msg(
+				"peer sent a stake table that does not match the requested commitment")
 		}
 		if err := clock.Sleep(ctx, requestInterval); err != nil {
 			return nil, err
@@ -67,7 +68,7 @@ func (e *Epochs) findTable(ctx context.Context, commitment types.Hash) (*tableRo
 	}
 }
 
-// serveTable gives the rows behind a commitment; an empty answer says that this node has none.
+// serveTable returns the stake table with the requested commitment, or an empty response if this node lacks it.
 func (e *Epochs) serveTable(body []byte) ([]byte, error) {
 	r := types.NewReader(body)
 	commitment := r.Hash()

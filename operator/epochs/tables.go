@@ -11,33 +11,35 @@ import (
 	"github.com/espresso-avs/espresso/operator/availability"
 )
 
-// Tables are the stake tables of the epochs that are open in this node. An epoch's table never changes; epochs come
-// while the chain runs, and go when they are long over.
+// Tables holds the stake tables of the epochs that are open on this node. A table never changes. New epochs are added
+// as the chain advances, and old ones are evicted.
 type Tables struct {
 	self       types.Address
-	loadStored func(types.Epoch) (*committee.Committee, error) // of an old epoch, from the disk; nil: there is none
+	loadStored func(types.Epoch) (*committee.Committee, error) // Loads an old epoch from the store. It may be nil.
 	draw       func(*committee.Committee) (*mascarpone.Committee, error)
 
-	mu           sync.RWMutex // guards the maps
+	mu           sync.RWMutex // Guards the fields below.
 	known        map[types.Epoch]*committee.Committee
-	others       map[types.Epoch][]types.Address       // the members without self
-	daCommittees map[types.Epoch]*mascarpone.Committee // for data availability
-	requested    []types.Epoch                         // long over, and asked for lately: the latest last
+	others       map[types.Epoch][]types.Address       // The members of each epoch, except this node.
+	daCommittees map[types.Epoch]*mascarpone.Committee // The DA committee of each epoch.
+	// The old epochs that were recently requested, with the latest last.
+	requested []types.Epoch
 }
 
-// Epochs that stay open: the recent ones, up to the two that may be known ahead, and a few of the others, as long as
-// somebody asks for their data.
+// These constants set how many epochs stay open: the recent ones, in addition to the two that can be known in advance,
+// and a few older ones whose data was recently requested.
 const (
 	recentEpochs    = 4
 	requestedEpochs = 3
 )
 
-// longOver says that an epoch is closed when nobody asks for it.
-func longOver(e, newest types.Epoch) bool { return e+recentEpochs+2 < newest }
+// isOld reports whether epoch e is old enough to be closed unless it was recently requested.
+func isOld(e, newest types.Epoch) bool { return e+recentEpochs+2 < newest }
 
 var _ verify.Committees = (*Tables)(nil)
 
-// NewTables draws a committee for data availability of each table with so many draws and percent; 0: none.
+// NewTables returns a Tables that holds the given stake tables. It draws a DA committee for each, as configured by
+// p.DADraws and p.DAPercent.
 func NewTables(self types.Address, p types.Params, all ...*committee.Committee) *Tables {
 	t := &Tables{self: self, known: map[types.Epoch]*committee.Committee{}, others: map[types.Epoch][]types.Address{},
 		daCommittees: map[types.Epoch]*mascarpone.Committee{},
@@ -61,12 +63,12 @@ func (t *Tables) add(c *committee.Committee) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.known[c.Epoch()], t.others[c.Epoch()] = c, others
-	if err == nil { // else the parameters allow none, and proposals go without its certificate
+	if err == nil { // If the parameters allow no DA committee, proposals carry no DA certificate.
 		t.daCommittees[c.Epoch()] = drawn
 	}
 }
 
-// Table is an epoch's committee; false when the epoch is not open here.
+// Table returns an epoch's committee, or false if the epoch is not open.
 func (t *Tables) Table(e types.Epoch) (*committee.Committee, bool) {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
@@ -74,12 +76,12 @@ func (t *Tables) Table(e types.Epoch) (*committee.Committee, bool) {
 	return c, ok
 }
 
-// TableOrStored is table, and looks for an epoch that is long over on the disk too: who retrieves an old block needs
-// it.
+// TableOrStored is like Table, but reopens an old epoch from the store if necessary. Retrieving an old block requires
+// that.
 func (t *Tables) TableOrStored(e types.Epoch) (*committee.Committee, bool) {
 	if newest := t.Newest().Epoch(); t.loadStored == nil || e >= newest {
 		return t.Table(e)
-	} else if longOver(e, newest) {
+	} else if isOld(e, newest) {
 		t.keepOpen(e)
 	}
 	if c, ok := t.Table(e); ok {
@@ -89,7 +91,7 @@ func (t *Tables) TableOrStored(e types.Epoch) (*committee.Committee, bool) {
 	return c, err == nil
 }
 
-// keepOpen keeps an epoch that is long over open until others were asked for.
+// keepOpen keeps an old epoch open until more recent requests displace it.
 func (t *Tables) keepOpen(e types.Epoch) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -97,13 +99,13 @@ func (t *Tables) keepOpen(e types.Epoch) {
 	t.requested = list[max(0, len(list)-requestedEpochs):]
 }
 
-// closeOld forgets the epochs that need not stay open, and gives their tables.
+// closeOld evicts the epochs that no longer need to be open, and returns their tables.
 func (t *Tables) closeOld() (closed []*committee.Committee) {
 	newest := t.Newest().Epoch()
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for e, c := range t.known {
-		if longOver(e, newest) && !slices.Contains(t.requested, e) {
+		if isOld(e, newest) && !slices.Contains(t.requested, e) {
 			delete(t.known, e)
 			delete(t.others, e)
 			delete(t.daCommittees, e)
@@ -113,7 +115,7 @@ func (t *Tables) closeOld() (closed []*committee.Committee) {
 	return closed
 }
 
-// Operator is a member of an epoch's committee; false when the epoch is not open here, or has no such member.
+// Operator returns the address of a committee member. It returns false if the epoch is not open or has no such member.
 func (t *Tables) Operator(e types.Epoch, i types.OperatorIndex) (types.Address, bool) {
 	c, ok := t.Table(e)
 	if !ok || !c.Has(i) {
@@ -131,14 +133,14 @@ func (t *Tables) Committee(e types.Epoch) (verify.Committee, bool) {
 	return c, true
 }
 
-// OtherMembers are the other members of an epoch's committee; nobody changes the slice.
+// OtherMembers returns the members of an epoch's committee, except this node. The caller must not modify the slice.
 func (t *Tables) OtherMembers(e types.Epoch) []types.Address {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
 	return t.others[e]
 }
 
-// Mascarpone is an epoch's committee for data availability, drawn once.
+// Mascarpone returns an epoch's DA committee, or false if there is none.
 func (t *Tables) Mascarpone(e types.Epoch) (*mascarpone.Committee, bool) {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
@@ -146,7 +148,7 @@ func (t *Tables) Mascarpone(e types.Epoch) (*mascarpone.Committee, bool) {
 	return c, ok
 }
 
-// All is every known table, the newest first.
+// All returns the stake tables of all open epochs, newest first.
 func (t *Tables) All() []*committee.Committee {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
@@ -158,10 +160,10 @@ func (t *Tables) All() []*committee.Committee {
 	return out
 }
 
-// Newest is the table of the latest epoch.
+// Newest returns the stake table of the latest open epoch.
 func (t *Tables) Newest() *committee.Committee { return t.All()[0] }
 
-// Membership is this node's place in an epoch's committee.
+// Membership returns whether this node is in an epoch's committee, and its index.
 func (t *Tables) Membership(e types.Epoch) availability.Membership {
 	c, ok := t.Table(e)
 	if !ok {

@@ -10,7 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/epochs/epochstest"
 )
 
-func TestAStoredTableKeepsTheRowsThatItsCommitmentNames(t *testing.T) {
+func TestTableRowsRoundTripKeepsCommitment(t *testing.T) {
 	r := &tableRows{members: epochstest.Members(t, 3), sockets: []string{"192.0.2.1:9470", "", "[2001:db8::1]:9470"}}
 	want, err := committee.New(0, types.Hash{}, r.members)
 	if err != nil {
@@ -35,15 +35,14 @@ func TestAStoredTableKeepsTheRowsThatItsCommitmentNames(t *testing.T) {
 			t.Fatalf("cut at %d: %v", cut, err)
 		}
 	}
-	raw[5+20+8+64+3] ^= 1 // in the first G2 point
+	raw[5+20+8+64+3] ^= 1 // Corrupt the first G2 point.
 	if _, err := decodeTableRows(raw, NewKeyCache()); !errors.Is(err, errTable) {
 		t.Errorf("a point off the curve: %v", err)
 	}
 }
 
-// Anybody may ask an operator's API for the tables of old epochs, one after the other, and a pairing for each key in
-// them is a second of work for a few hundred.
-func TestAKeyIsCheckedOnceForAllTables(t *testing.T) {
+// Any API client can request old stake tables repeatedly, and validating a few hundred keys takes a second.
+func TestKeyCacheValidatesEachKeyOnce(t *testing.T) {
 	keys, members := NewKeyCache(), epochstest.Members(t, 3)
 	first, err := decodeTableRows((&tableRows{members: members}).encode(), keys)
 	if err != nil {
@@ -60,7 +59,7 @@ func TestAKeyIsCheckedOnceForAllTables(t *testing.T) {
 		}
 	}
 	raw := (&tableRows{members: members}).encode()
-	copy(raw[5+20+8:], raw[5+20+8+64+128+4+20+8:][:64]) // the first operator with the G1 part of the second
+	copy(raw[5+20+8:], raw[5+20+8+64+128+4+20+8:][:64]) // Give the first operator the second one's G1 point.
 	if _, err := decodeTableRows(raw, keys); !errors.Is(err, errTable) {
 		t.Errorf("two halves of known keys: %v", err)
 	}

@@ -16,9 +16,9 @@ import (
 	"github.com/espresso-avs/espresso/operator/epochs/epochstest"
 )
 
-// One member begins with the epoch, more follow while no block has the output, and at half of it all work. Who is no
-// member never does: no header of his could carry it.
-func TestMembersTakeTurnsAtTheBeacon(t *testing.T) {
+// One member starts at the beginning of the epoch, more follow, and all have started by the middle. A non-member never
+// starts.
+func TestIsBeaconTurnStaggersMembers(t *testing.T) {
 	p := types.DefaultParams()
 	members := epochstest.Members(t, 40)
 	host, err := committee.New(3, types.Hash{5}, members)
@@ -53,8 +53,8 @@ func TestMembersTakeTurnsAtTheBeacon(t *testing.T) {
 	}
 }
 
-// The operator before says nothing, or its output was false and stands in no block: the next one evaluates.
-func TestTheNextEvaluatesWhatNobodyDelivered(t *testing.T) {
+// If the previous operator delivers no valid output, the next one must evaluate it.
+func TestBeaconEvaluatorStartsOnItsTurn(t *testing.T) {
 	var turn atomic.Bool
 	e := hotshot.EvaluateBeacon{Epoch: 5, Input: types.Hash{7}}
 	b := newBeaconEvaluator(t.TempDir(), testDelay, func(types.Epoch) bool { return turn.Load() }, time.Now,

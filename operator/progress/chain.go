@@ -9,17 +9,18 @@ import (
 
 // ChainService is down if the node has not added a block to its API for the given time. This happens if consensus
 // decides nothing, or if the payload of a decided block cannot be retrieved.
-func (s *Progress) ChainService(timeout time.Duration) api.Service {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	idle := s.now().Sub(s.indexedAt).Truncate(time.Second)
-	why := fmt.Sprintf("no block was decided for %s. If other operators are deciding blocks, check this node's peers "+
+func (p *Progress) ChainService(timeout time.Duration) api.Service {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	idle := p.now().Sub(p.indexedAt).Truncate(time.Second)
+	reason := fmt.Sprintf("no block was decided for %s. If other operators are deciding blocks, check this node's "+
+		"peers "+
 		"and clock", idle)
-	if s.tip > s.indexed {
-		why = fmt.Sprintf("the payload at height %d could not be retrieved for %s. Check this node's peers",
-			s.indexed+1, idle)
+	if p.tip > p.indexed {
+		reason = fmt.Sprintf("the payload at height %d could not be retrieved for %s. Check this node's peers",
+			p.indexed+1, idle)
 	}
-	return service(Chain, "Chain", "new blocks are decided and served", idle < timeout, api.Down, why)
+	return service(Chain, "Chain", "new blocks are decided and served", idle < timeout, api.Down, reason)
 }
 
 // StorageService is down if the store reports a problem.

@@ -6,10 +6,11 @@ import (
 	"github.com/espresso-avs/espresso/operator/api"
 )
 
-// avsName is the label by which dashboards over several AVSs tell them apart.
+// avsName is the label value that identifies this AVS in dashboards that cover several.
 const avsName = "espresso"
 
-// eigenMetrics have the names and labels that EigenLayer's specification gives to every AVS's node, as in eigensdk-go.
+// eigenMetrics returns the gauges that EigenLayer specifies for every AVS node, with the same names and labels as in
+// eigensdk-go.
 func eigenMetrics(status func() api.Status) []prometheus.Collector {
 	gauge := func(name, help string, labels prometheus.Labels, value func(api.Status) float64) prometheus.Collector {
 		labels["avs_name"] = avsName
@@ -17,18 +18,18 @@ func eigenMetrics(status func() api.Status) []prometheus.Collector {
 			ConstLabels: labels}, func() float64 { return value(status()) })
 	}
 	return []prometheus.Collector{
-		gauge("performance_score", "Share of the node's parts that are as they should be, from 0 to 100; 0 while "+
-			"it is not connected with a quorum.", prometheus.Labels{}, score),
+		gauge("performance_score", "Percentage of the node's services that are up, from 0 to 100. It is 0 while the "+
+			"node is not connected to a quorum.", prometheus.Labels{}, score),
 		gauge("registered_stakes", "Weight of the operator in the current epoch's stake table, in wei.",
 			prometheus.Labels{"quorum_number": "0", "quorum_name": avsName},
 			func(s api.Status) float64 { return float64(s.Weight) * weiPerWeight }),
 	}
 }
 
-// weiPerWeight: weights are in gwei.
+// weiPerWeight converts a stake weight, which is in gwei, to wei.
 const weiPerWeight = 1e9
 
-// score sums a node's health up in one number.
+// score returns the percentage of services that are up, or 0 if the node is unhealthy.
 func score(s api.Status) float64 {
 	if s.Health == api.Unhealthy || len(s.Services) == 0 {
 		return 0

@@ -8,59 +8,61 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// l1Silence is how long Ethereum may finalize nothing before health says so: it does every 6.4 minutes.
-const l1Silence = 20 * time.Minute
+// l1Timeout is how long the node may see no new finalized L1 block before it reports a problem. Ethereum normally
+// finalizes every 6.4 minutes.
+const l1Timeout = 20 * time.Minute
 
-// Health is what keeps a node that runs, and has its peers, from doing all that it should.
+// Health tracks the conditions that can keep a running, connected node from doing its job.
 type Health struct {
 	now func() time.Time
 
-	mu       sync.Mutex // guards what follows
-	inView   bool       // consensus has begun
-	gaveUpAt *types.Rank
-	l1SeenAt time.Time // the start until l1Read
-	l1Read   bool
-	l1Head   uint64
+	mu           sync.Mutex // Guards the fields below.
+	inView       bool       // Set once consensus has entered its first view.
+	eraTimeoutAt *types.Rank
+	l1SeenAt     time.Time // When a finalized block was last read, or the start time until l1Read is set.
+	l1Read       bool
+	l1Head       uint64
 }
 
-// NoteFinalizedL1 notes that Ethereum finalized a block.
-func (t *Health) NoteFinalizedL1(number uint64) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.l1SeenAt, t.l1Head, t.l1Read = t.now(), number, true
+// NoteFinalizedL1 records that a new finalized L1 block was read.
+func (h *Health) NoteFinalizedL1(number uint64) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.l1SeenAt, h.l1Head, h.l1Read = h.now(), number, true
 }
 
-// l1 is the latest finalized block of Ethereum, and how long ago it was read.
-func (t *Health) l1() (number uint64, ago time.Duration) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return t.l1Head, max(0, t.now().Sub(t.l1SeenAt))
+// l1 returns the latest finalized L1 block, and how long ago it was read.
+func (h *Health) l1() (number uint64, ago time.Duration) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.l1Head, max(0, h.now().Sub(h.l1SeenAt))
 }
 
-// tableReserve is the part of a stake table's life, one in so many, in which it ought to be replaced.
+// tableReserve defines when a stake table counts as expiring soon, which is in the last 1/tableReserve of its lifetime.
 const tableReserve = 8
 
-// TableLasts reports whether the stake table of the current epoch counts for a good while yet. When it ends first, the
-// chain orders nothing until the next epoch, so epochs that run into this are too long for their chain.
-func (t *Health) TableLasts(c *committee.Committee) bool {
-	t.mu.Lock()
-	defer t.mu.Unlock()
+// TableLasts reports whether a stake table has at least an eighth of its lifetime left. If it expires before its epoch
+// ends, no transactions are ordered until the next epoch. A false result suggests that the chain's epochs are too long.
+func (h *Health) TableLasts(c *committee.Committee) bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
 	life := c.Expires() - min(c.ReadAt().Number, c.Expires())
-	return t.l1Head+life/tableReserve <= c.Expires()
+	return h.l1Head+life/tableReserve <= c.Expires()
 }
 
-// NoteGaveUp notes that this node signs nothing more in an era; enterRank, that another one began.
-func (t *Health) NoteGaveUp(r types.Rank) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.gaveUpAt = &r
+// NoteGaveUp records that this node has signed an era timeout. The condition is cleared when the node enters another
+// era.
+func (h *Health) NoteGaveUp(r types.Rank) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.eraTimeoutAt = &r
 }
 
-func (t *Health) enterRank(r types.Rank) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.inView = true
-	if t.gaveUpAt != nil && (r.Epoch != t.gaveUpAt.Epoch || r.Era != t.gaveUpAt.Era) {
-		t.gaveUpAt = nil
+func (h *Health) enterRank(r types.Rank) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.inView = true
+	if h.eraTimeoutAt != nil && (r.Epoch != h.eraTimeoutAt.Epoch || r.Era != h.eraTimeoutAt.Era) {
+		h.eraTimeoutAt = nil
 	}
 }

@@ -11,10 +11,10 @@ import (
 	"github.com/espresso-avs/espresso/operator/api"
 )
 
-// atWork is a node that nothing keeps from its work.
-var atWork = Conditions{Quorum: true, Signing: true, Protocol: true, Member: true, TableLasts: true}
+// healthy holds the conditions of a node without any problem.
+var healthy = Conditions{Quorum: true, Signing: true, Protocol: true, Member: true, TableLasts: true}
 
-// wantDown checks which services are not up, in their order, and that each says why.
+// wantDown checks which services are not up, in order, and that each gives a reason.
 func wantDown(t *testing.T, s *Progress, when string, now Conditions, want string) {
 	t.Helper()
 	services, down := s.Health.Services(now), ""
@@ -35,32 +35,32 @@ func wantDown(t *testing.T, s *Progress, when string, now Conditions, want strin
 	}
 }
 
-// Health says what keeps a running node from its work: a silent Ethereum, and an era that it gave up alone.
-func TestHealthNamesWhatIsWrong(t *testing.T) {
+// The health check must report an Ethereum outage, and an era that only this node timed out.
+func TestHealthReportsEachProblem(t *testing.T) {
 	clock := time.Unix(1_000_000, 0)
 	s := New(func() time.Time { return clock })
-	wantDown(t, s, "while it asks and listens", atWork, "signing ethereum ")
+	wantDown(t, s, "while it asks and listens", healthy, "signing ethereum ")
 	s.EnterRank(types.Rank{Epoch: 1, View: 7})
-	wantDown(t, s, "before Ethereum was read", atWork, "ethereum ")
+	wantDown(t, s, "before Ethereum was read", healthy, "ethereum ")
 	s.Health.NoteFinalizedL1(6)
-	now := atWork
+	now := healthy
 	now.Member = false
 	wantDown(t, s, "before it is in the stake table", now, "membership ")
 	now.Joins, now.JoinsIn = 3, 40
 	if text := s.Health.Services(now)[3].Reason; !strings.Contains(text, "from epoch 3 on, which begins in 40 blocks") {
 		t.Errorf("who waits for its epoch reads %q", text)
 	}
-	wantDown(t, s, "at work", atWork, "")
-	now = atWork
+	wantDown(t, s, "at work", healthy, "")
+	now = healthy
 	now.Signing = false
 	wantDown(t, s, "without its record", now, "signing ")
 	s.Health.NoteGaveUp(types.Rank{Epoch: 1, View: 7})
 	s.EnterRank(types.Rank{Epoch: 1, View: 8})
-	clock = clock.Add(l1Silence)
-	wantDown(t, s, "alone and without news", atWork, "ethereum era ")
+	clock = clock.Add(l1Timeout)
+	wantDown(t, s, "alone and without news", healthy, "ethereum era ")
 	s.Health.NoteFinalizedL1(7)
 	s.EnterRank(types.Rank{Epoch: 1, Era: 1})
-	wantDown(t, s, "afterwards", atWork, "")
+	wantDown(t, s, "afterwards", healthy, "")
 	var status api.Status
 	s.FillStatus(&status)
 	var faults []string
@@ -72,8 +72,8 @@ func TestHealthNamesWhatIsWrong(t *testing.T) {
 	}
 }
 
-// TestATableThatEndsSoonIsSaid: an eighth of its life before.
-func TestATableThatEndsSoonIsSaid(t *testing.T) {
+// The warning starts when an eighth of the table's lifetime is left.
+func TestTableLastsIsFalseNearExpiry(t *testing.T) {
 	seed := types.Keccak([]byte{1})
 	seed[0] = 0
 	key, err := bls.SecretKeyFromBytes(seed[:])

@@ -9,8 +9,8 @@ import (
 	"github.com/espresso-avs/espresso/operator/api"
 )
 
-// Metrics are the node's own counters; the network and the API register theirs with the same registry. Names follow the
-// consensus metrics of Espresso's nodes.
+// Metrics holds the node's consensus counters. The network and the API add theirs to the same registry. The names
+// follow the consensus metrics of Espresso's own nodes.
 type Metrics struct {
 	Votes *Votes
 
@@ -18,13 +18,14 @@ type Metrics struct {
 	erasGivenUp *prometheus.CounterVec
 }
 
-// NewMetrics registers the counters.
+// NewMetrics creates the counters and registers them with reg.
 func NewMetrics(reg prometheus.Registerer) (*Metrics, error) {
 	m := &Metrics{refused: prometheus.NewCounterVec(prometheus.CounterOpts{
-		Name: "consensus_refused_total", Help: "Messages and data refused, by reason code (docs/reasons.md)."},
+		Name: "consensus_refused_total", Help: "Messages and data that were rejected, by reason code " +
+			"(docs/reasons.md)."},
 		[]string{"reason"}),
 		erasGivenUp: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "consensus_eras_given_up_total", Help: "Eras that this node gave up (Rule R7), by reason."},
+			Name: "consensus_eras_given_up_total", Help: "Era timeouts that this node signed (Rule R7), by reason."},
 			[]string{"reason"})}
 	var err error
 	if m.Votes, err = newVotes(reg); err != nil {
@@ -33,7 +34,7 @@ func NewMetrics(reg prometheus.Registerer) (*Metrics, error) {
 	return m, register(reg, m.refused, m.erasGivenUp)
 }
 
-// RegisterStatus registers gauges of what a status says.
+// RegisterStatus registers the gauges that are derived from the node's status.
 func RegisterStatus(reg prometheus.Registerer, status func() api.Status) error {
 	gauge := func(name, help string, value func(api.Status) float64) prometheus.Collector {
 		return prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: name, Help: help}, func() float64 {
@@ -42,7 +43,7 @@ func RegisterStatus(reg prometheus.Registerer, status func() api.Status) error {
 	}
 	return register(reg, append(eigenMetrics(status),
 		health.Gauge(func() bool { return status().Health == api.Healthy }),
-		gauge("consensus_current_view", "View that the machine is in.", func(s api.Status) float64 {
+		gauge("consensus_current_view", "Current consensus view.", func(s api.Status) float64 {
 			return float64(s.Rank.View)
 		}),
 		gauge("consensus_last_synced_block_height", "Height of the latest decided block.", func(s api.Status) float64 {
@@ -57,38 +58,40 @@ func RegisterStatus(reg prometheus.Registerer, status func() api.Status) error {
 		gauge("consensus_outstanding_transactions", "Transactions in the mempool.", func(s api.Status) float64 {
 			return float64(s.Pending)
 		}),
-		gauge("consensus_outstanding_transactions_memory_size", "Bytes of the mempool.", func(s api.Status) float64 {
+		gauge("consensus_outstanding_transactions_memory_size", "Mempool size in bytes.", func(s api.Status) float64 {
 			return float64(s.PendingBytes)
 		}),
 		gauge("consensus_decided_transactions", "Transactions decided since genesis.", func(s api.Status) float64 {
 			return float64(s.Transactions)
 		}),
-		gauge("consensus_commit_latency_p50_seconds", "From proposal to decision, median of the latest.",
+		gauge("consensus_commit_latency_p50_seconds", "Median time from proposal to decision, over recent blocks.",
 			func(s api.Status) float64 { return s.LatencyP50.Seconds() }),
-		gauge("consensus_commit_latency_p99_seconds", "From proposal to decision, 99th percentile of the latest.",
+		gauge("consensus_commit_latency_p99_seconds",
+			"99th percentile of the time from proposal to decision, over recent blocks.",
 			func(s api.Status) float64 { return s.LatencyP99.Seconds() }),
-		gauge("consensus_epoch", "Epoch that the machine is in.", func(s api.Status) float64 {
+		gauge("consensus_epoch", "Current epoch.", func(s api.Status) float64 {
 			return float64(s.Rank.Epoch)
 		}),
-		gauge("espresso_l1_finalized_block", "Latest finalized block of Ethereum that this node has read.",
+		gauge("espresso_l1_finalized_block", "Latest finalized Ethereum block that this node has read.",
 			func(s api.Status) float64 { return float64(s.L1Block) }),
 		gauge("espresso_l1_lag_seconds",
-			"Time since Ethereum finalized a new block for this node; 6.4 minutes are usual.",
+			"Time since this node last read a new finalized Ethereum block. Up to 6.4 minutes is normal.",
 			func(s api.Status) float64 { return s.L1Lag.Seconds() }),
-		gauge("espresso_disk_free_bytes", "Free space where the node keeps its data.", func(s api.Status) float64 {
+		gauge("espresso_disk_free_bytes", "Free space in the data directory, in bytes.", func(s api.Status) float64 {
 			return float64(s.DiskFree)
 		}),
-		gauge("consensus_protocol", "Protocol of the current epoch.", func(s api.Status) float64 {
+		gauge("consensus_protocol", "Protocol version of the current epoch.", func(s api.Status) float64 {
 			return float64(s.Upgrade.Protocol)
 		}),
-		gauge("consensus_protocol_outdated", "1 when this program cannot follow what the network changes to.",
+		gauge("consensus_protocol_outdated",
+			"1 if this release does not support the protocol version that the network has announced, otherwise 0.",
 			func(s api.Status) float64 {
 				if s.Upgrade.Outdated {
 					return 1
 				}
 				return 0
 			}),
-		gauge("libp2p_num_connected_peers", "Operators connected.", func(s api.Status) float64 {
+		gauge("libp2p_num_connected_peers", "Number of connected operators.", func(s api.Status) float64 {
 			return float64(s.Peers)
 		}),
 	)...)
@@ -103,8 +106,8 @@ func register(reg prometheus.Registerer, all ...prometheus.Collector) error {
 	return nil
 }
 
-// Refuse counts a message or data that was refused.
+// Refuse counts a rejected message or piece of data.
 func (m *Metrics) Refuse(reason string) { m.refused.WithLabelValues(reason).Inc() }
 
-// GiveUpEra counts an era that this node gave up.
+// GiveUpEra counts an era timeout that this node has signed.
 func (m *Metrics) GiveUpEra(cause string) { m.erasGivenUp.WithLabelValues(cause).Inc() }

@@ -1,5 +1,5 @@
-// Package progress is how far a node is, whether it is healthy, and what it counts: the other parts of operator note it
-// here, the API and the metrics show it.
+// Package progress tracks a node's progress, health and metrics. The other components of the operator report to it, and
+// the API and the metrics endpoint read from it.
 package progress
 
 import (
@@ -14,154 +14,156 @@ import (
 	"github.com/espresso-avs/espresso/operator/traces"
 )
 
-// latencySamples is how many decisions the latency figures cover.
+// latencySamples is the number of recent blocks that the latency percentiles cover.
 const latencySamples = 512
 
-// maxFaults is how many of the last faults a status shows.
+// maxFaults is the number of recent problems that the status lists.
 const maxFaults = 16
 
-// Progress is what the node knows of its own progress. mu guards the fields below it; indexedChanged is closed and
-// replaced with every indexed block.
+// Progress tracks the node's rank, heights and statistics. It is safe for concurrent use. The mutex guards the fields
+// below it.
 type Progress struct {
-	// Health is what keeps the node from doing all that it should.
+	// Health tracks the conditions that keep the node from doing its job.
 	Health *Health
-	// Traces takes views and decisions, too; nil: nobody wants them.
+	// Traces receives views and decisions. It is nil if tracing is off.
 	Traces *traces.Tracer
 
-	now   func() time.Time
-	began time.Time
+	now       func() time.Time
+	startedAt time.Time
 
-	mu             sync.Mutex
-	rank           types.Rank
-	views          uint64
-	tip            types.Height
-	indexed        types.Height
-	indexedAt      time.Time // the start, until a block is indexed
-	lastDecided    time.Time
-	latencies      []time.Duration // ring
-	decidedBlocks  int             // latencies taken: blocks proposed and decided since the node started
-	transactions   uint64
-	bytes          uint64
-	faults         []api.Fault
-	down           map[string]bool // services, when somebody asked last
+	mu            sync.Mutex
+	rank          types.Rank
+	views         uint64
+	tip           types.Height
+	indexed       types.Height
+	indexedAt     time.Time // When the last block was indexed, or the start time.
+	lastDecided   time.Time
+	latencies     []time.Duration // A ring buffer.
+	decidedBlocks int             // The number of blocks that were both proposed and decided since startup.
+	transactions  uint64
+	bytes         uint64
+	faults        []api.Fault
+	down          map[string]bool // The services that were down at the last status request.
+	// indexedChanged is closed and replaced whenever a block is indexed.
 	indexedChanged chan struct{}
 }
 
-// New begins with a node that has decided nothing.
+// New returns the progress of a node that has not decided any block.
 func New(now func() time.Time) *Progress {
-	return &Progress{Health: &Health{now: now, l1SeenAt: now()}, now: now, began: now(), indexedAt: now(),
+	return &Progress{Health: &Health{now: now, l1SeenAt: now()}, now: now, startedAt: now(), indexedAt: now(),
 		indexedChanged: make(chan struct{}), down: map[string]bool{}}
 }
 
-// EnterRank takes the machine's new rank and says whether an epoch begins with it, or this node.
-func (s *Progress) EnterRank(r types.Rank) (begins bool) {
-	s.Health.enterRank(r)
-	s.Traces.Entered(r)
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	begins = s.views == 0 || r.Epoch != s.rank.Epoch
-	s.rank = r
-	s.views++
+// EnterRank records the state machine's new rank. It reports whether this is the first view of an epoch, or the first
+// since startup.
+func (p *Progress) EnterRank(r types.Rank) (begins bool) {
+	p.Health.enterRank(r)
+	p.Traces.Entered(r)
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	begins = p.views == 0 || r.Epoch != p.rank.Epoch
+	p.rank = r
+	p.views++
 	return begins
 }
 
-// IsOver says that nobody votes in a slot any more. The lanes of a fallback era are open until the era is over.
-func (s *Progress) IsOver(slot types.Slot) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	now := types.Rank{Epoch: s.rank.Epoch, Era: s.rank.Era}
+// IsOver reports whether it is too late to vote in a slot. The lanes of a fallback era stay open until the era ends.
+func (p *Progress) IsOver(slot types.Slot) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	now := types.Rank{Epoch: p.rank.Epoch, Era: p.rank.Era}
 	of := types.Rank{Epoch: slot.Epoch, Era: slot.Era}
 	if slot.Era.Steady() {
-		now.View, of.View = s.rank.View, slot.View
+		now.View, of.View = p.rank.View, slot.View
 	}
 	return of.Less(now)
 }
 
-// Epoch is the machine's.
-func (s *Progress) Epoch() types.Epoch {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.rank.Epoch
+// Epoch returns the state machine's current epoch.
+func (p *Progress) Epoch() types.Epoch {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.rank.Epoch
 }
 
-// EpochAndViews is the machine's epoch, and how many views it has entered in all.
-func (s *Progress) EpochAndViews() (types.Epoch, uint64) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.rank.Epoch, s.views
+// EpochAndViews returns the current epoch, and the number of views entered since startup.
+func (p *Progress) EpochAndViews() (types.Epoch, uint64) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.rank.Epoch, p.views
 }
 
-// IsStale says that nothing was decided for so long, since the node started at least.
-func (s *Progress) IsStale(d time.Duration) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.now().Sub(s.lastDecided) >= d
+// IsStale reports whether no block was decided within d. It is also true until the first decision after startup.
+func (p *Progress) IsStale(d time.Duration) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.now().Sub(p.lastDecided) >= d
 }
 
-// NoteDecided takes the machine's decision; latency is from the proposer's timestamp to now, so it includes the
-// difference of two clocks. Blocks of before this node ran say nothing of how it does.
-func (s *Progress) NoteDecided(d hotshot.Decide) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.lastDecided = s.now()
+// NoteDecided records decided blocks. Latency is measured from the proposer's timestamp, so it includes clock skew.
+// Blocks that were proposed before this node started are not measured.
+func (p *Progress) NoteDecided(d hotshot.Decide) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.lastDecided = p.now()
 	for i := range d.Blocks {
 		b := d.Blocks[i].Block
-		s.tip = b.Height
-		s.Traces.Decided(b)
+		p.tip = b.Height
+		p.Traces.Decided(b)
 		proposed := time.UnixMilli(int64(b.Header.TimestampMs))
-		if proposed.Before(s.began) {
+		if proposed.Before(p.startedAt) {
 			continue
 		}
-		took := s.lastDecided.Sub(proposed)
-		if len(s.latencies) < latencySamples {
-			s.latencies = append(s.latencies, took)
+		took := p.lastDecided.Sub(proposed)
+		if len(p.latencies) < latencySamples {
+			p.latencies = append(p.latencies, took)
 		} else {
-			s.latencies[s.decidedBlocks%latencySamples] = took
+			p.latencies[p.decidedBlocks%latencySamples] = took
 		}
-		s.decidedBlocks++
+		p.decidedBlocks++
 	}
 }
 
-// NoteIndexed says that the block at a height is retrieved and indexed: only then the API shows it.
-func (s *Progress) NoteIndexed(h types.Height, transactions, bytes uint64) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.indexed, s.indexedAt = h, s.now()
-	s.transactions += transactions
-	s.bytes += bytes
-	close(s.indexedChanged)
-	s.indexedChanged = make(chan struct{})
+// NoteIndexed records that the block at height h has been retrieved and indexed, so that the API can serve it.
+func (p *Progress) NoteIndexed(h types.Height, transactions, bytes uint64) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.indexed, p.indexedAt = h, p.now()
+	p.transactions += transactions
+	p.bytes += bytes
+	close(p.indexedChanged)
+	p.indexedChanged = make(chan struct{})
 }
 
-// Restore sets what a restarted node finds on its disk.
-func (s *Progress) Restore(epoch types.Epoch, tip, indexed types.Height, transactions, bytes uint64) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.rank.Epoch = epoch
-	s.tip, s.indexed, s.transactions, s.bytes = tip, indexed, transactions, bytes
+// Restore sets the values that a restarted node has loaded from its store.
+func (p *Progress) Restore(epoch types.Epoch, tip, indexed types.Height, transactions, bytes uint64) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.rank.Epoch = epoch
+	p.tip, p.indexed, p.transactions, p.bytes = tip, indexed, transactions, bytes
 }
 
-// AddFault notes what went wrong, for the status.
-func (s *Progress) AddFault(reason Reason, detail string) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.faults = append([]api.Fault{{At: s.now(), Reason: string(reason), Detail: detail}}, s.faults...)
-	s.faults = s.faults[:min(len(s.faults), maxFaults)]
+// AddFault adds a problem to the list in the node's status.
+func (p *Progress) AddFault(reason Reason, detail string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.faults = append([]api.Fault{{At: p.now(), Reason: string(reason), Detail: detail}}, p.faults...)
+	p.faults = p.faults[:min(len(p.faults), maxFaults)]
 }
 
-// IndexedHeight is the height of the latest block that is decided, retrieved and indexed.
-func (s *Progress) IndexedHeight() types.Height {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.indexed
+// IndexedHeight returns the height of the latest block that is decided, retrieved and indexed.
+func (p *Progress) IndexedHeight() types.Height {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.indexed
 }
 
-// AwaitIndexed returns when the block at a height is shown.
-func (s *Progress) AwaitIndexed(ctx context.Context, h types.Height) error {
+// AwaitIndexed waits until the block at height h is indexed, or ctx ends.
+func (p *Progress) AwaitIndexed(ctx context.Context, h types.Height) error {
 	for {
-		s.mu.Lock()
-		there, moved := s.indexed >= h, s.indexedChanged
-		s.mu.Unlock()
+		p.mu.Lock()
+		there, moved := p.indexed >= h, p.indexedChanged
+		p.mu.Unlock()
 		if there {
 			return nil
 		}
@@ -173,15 +175,15 @@ func (s *Progress) AwaitIndexed(ctx context.Context, h types.Height) error {
 	}
 }
 
-// FillStatus completes a status with what is known here.
-func (s *Progress) FillStatus(out *api.Status) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	out.Rank, out.Views, out.Height, out.LastDecide = s.rank, s.views, s.indexed, s.lastDecided
-	out.Blocks, out.Transactions, out.Bytes = uint64(s.decidedBlocks), s.transactions, s.bytes
-	out.Faults = slices.Clone(s.faults)
-	out.L1Block, out.L1Lag = s.Health.l1()
-	sorted := slices.Clone(s.latencies)
+// FillStatus sets the fields of out that Progress tracks.
+func (p *Progress) FillStatus(out *api.Status) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	out.Rank, out.Views, out.Height, out.LastDecide = p.rank, p.views, p.indexed, p.lastDecided
+	out.Blocks, out.Transactions, out.Bytes = uint64(p.decidedBlocks), p.transactions, p.bytes
+	out.Faults = slices.Clone(p.faults)
+	out.L1Block, out.L1Lag = p.Health.l1()
+	sorted := slices.Clone(p.latencies)
 	slices.Sort(sorted)
 	if n := len(sorted); n > 0 {
 		out.LatencyP50, out.LatencyP99 = sorted[n/2], sorted[n*99/100]

@@ -9,9 +9,8 @@ import (
 	"github.com/espresso-avs/espresso/operator/api"
 )
 
-// The API's success rate is blocks by views, and its latency is from proposal to decision: what a node catches up with
-// counts for neither.
-func TestStatusCountsTheNodesOwnTime(t *testing.T) {
+// Blocks that a node only catches up on must not count toward its success rate or its latency.
+func TestFillStatusIgnoresBlocksFromBeforeStartup(t *testing.T) {
 	clock := time.UnixMilli(1_000_000)
 	s := New(func() time.Time { return clock })
 	for v := range types.View(4) {

@@ -21,7 +21,8 @@ func NewRPC() *RPC {
 		requests: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "eigen_rpc_request_total",
 			Help: "JSON-RPC requests to Ethereum, by method.", ConstLabels: constant}, labels),
 		seconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{Name: "eigen_rpc_request_duration_seconds",
-			Help:        "Time to an answer of Ethereum, by method; those of one batch all have the batch's.",
+			Help: "Duration of JSON-RPC requests to Ethereum, by method. Each request in a batch counts with " +
+				"the duration of the whole batch.",
 			ConstLabels: constant, Buckets: prometheus.ExponentialBuckets(0.001, 4, 8)}, labels),
 	}
 }

@@ -8,101 +8,111 @@ import (
 	"github.com/espresso-avs/espresso/operator/api"
 )
 
-// Reason names a service of the node in health checks, and what went wrong in its status.
+// Reason identifies a service in the health check, or a problem in the node's status.
 type Reason string
 
-// The services, and what else a status shows.
+// These are the service identifiers and other status reasons.
 const (
-	Network         Reason = "network"          // This node is not connected with a quorum of the stake.
-	Signing         Reason = "signing"          // This node signs nothing: it starts, or its record is lost or old.
-	Protocol        Reason = "protocol"         // The network has announced a protocol that this program does not know.
-	Membership      Reason = "membership"       // This node is not in the stake table of the current epoch.
-	StakeTable      Reason = "stake-table"      // The epoch's stake table expires before the epoch is over.
-	Ethereum        Reason = "ethereum"         // No finalized block of Ethereum was read for a long time.
-	Era             Reason = "era"              // This node gave the current era up and votes again in the next one.
-	Clock           Reason = "clock"            // This node's clock is not that of the other operators.
-	Socket          Reason = "socket"           // This node does not answer at its socket in the stake table.
+	Network Reason = "network" // This node is not connected to a quorum of the stake.
+	// This node is not signing, because it is starting or its safety record is lost or outdated.
+	Signing Reason = "signing"
+	// The network has announced a protocol version that this release does not support.
+	Protocol   Reason = "protocol"
+	Membership Reason = "membership"  // This node is not in the stake table of the current epoch.
+	StakeTable Reason = "stake-table" // The epoch's stake table expires before the epoch is over.
+	Ethereum   Reason = "ethereum"    // No new finalized Ethereum block has been read for 20 minutes.
+	// This node has timed out the current era, and votes again in the next one.
+	Era             Reason = "era"
+	Clock           Reason = "clock"            // This node's clock differs from the other operators' clocks.
+	Socket          Reason = "socket"           // This node is not reachable at its socket in the stake table.
 	Chain           Reason = "chain"            // This node has not served a new block for two minutes.
 	Storage         Reason = "storage"          // Stored data is damaged and has not been repaired.
 	Database        Reason = "database"         // A full node cannot read from or write to PostgreSQL.
-	Late            Reason = "late"             // A block was final before this node had it, or its shares of it.
-	DataUnavailable Reason = "data_unavailable" // The payload of a decided block is nowhere to be had yet.
+	Late            Reason = "late"             // A block was finalized before this node received it or its shares.
+	DataUnavailable Reason = "data_unavailable" // The payload of a decided block could not be retrieved yet.
 )
 
-// Conditions are what the other parts of the node say of themselves.
+// Conditions holds the health inputs that come from other components.
 type Conditions struct {
-	Quorum   bool // connected with it
+	Quorum   bool // The node is connected to a quorum of the stake.
 	Signing  bool
-	Protocol bool // known to this program
-	Member   bool // of the current epoch's committee
-	// the first epoch whose known table has a node that is no member, and the blocks until then; 0: none
+	Protocol bool // This release supports the network's protocol version.
+	Member   bool // The node is in the current epoch's committee.
+	// Joins is the first known epoch whose stake table includes this node, and JoinsIn is the number of blocks until it
+	// begins. Both are zero if the node is already a member or no such epoch is known.
 	Joins      types.Epoch
 	JoinsIn    uint64
 	TableLasts bool
 }
 
-// Services are all parts of the node, each with what is wrong with it and what to do.
-func (t *Health) Services(c Conditions) []api.Service {
-	t.mu.Lock()
-	defer t.mu.Unlock()
+// Services returns the status of each service. A service that is not up includes the cause and the remedy.
+func (h *Health) Services(c Conditions) []api.Service {
+	h.mu.Lock()
+	defer h.mu.Unlock()
 	return []api.Service{
-		service(Network, "Network", "connected with a quorum of the stake", c.Quorum, api.Down,
-			"fewer operators than a quorum are in reach: look at this machine's network, firewall and clock"),
-		t.signing(c.Signing),
-		service(Protocol, "Protocol", "this program can follow the protocol that the network has announced", c.Protocol,
+		service(Network, "Network", "connected to a quorum of the stake", c.Quorum, api.Down,
+			"not connected to a quorum of operators: check this machine's network, firewall and clock"),
+		h.signing(c.Signing),
+		service(Protocol, "Protocol", "this release supports the protocol version that the network has announced",
+			c.Protocol,
 			api.Down, "install the newest release"),
 		service(Membership, "Membership", "in the stake table of the current epoch", c.Member, api.Initializing,
 			c.joining()),
-		service(StakeTable, "Stake table", "the epoch ends before its stake table does", c.TableLasts, api.Down,
-			"the stake table expires before the epoch is over: nothing is ordered from then until the next epoch"),
-		t.ethereum(),
-		service(Era, "Era", "this node has not given the current era of consensus up, so it votes", t.gaveUpAt == nil,
-			api.Down, "this node gave the current era up and votes again in the next one"),
+		service(StakeTable, "Stake table", "the stake table stays valid until the epoch ends", c.TableLasts, api.Down,
+			"the stake table expires before the epoch ends: ordering then stops until the next epoch"),
+		h.ethereum(),
+		service(Era, "Era", "this node has not timed out the current consensus era", h.eraTimeoutAt == nil,
+			api.Down, "this node timed out the current era, and votes again in the next one"),
 	}
 }
 
-// joining says what a node waits for that is in no stake table yet.
+// joining explains what a node that is not in the current stake table is waiting for.
 func (c *Conditions) joining() string {
 	if c.JoinsIn > 0 {
-		return fmt.Sprintf("this node votes from epoch %d on, which begins in %d blocks", c.Joins, c.JoinsIn)
+		return fmt.Sprintf("this node votes starting with epoch %d, which begins in %d blocks", c.Joins, c.JoinsIn)
 	}
-	return "register with `espresso operator register`; of who is registered, `espresso operator status` says from " +
-		"which epoch on it votes"
+	return "register with `espresso operator register`; if already registered, `espresso operator status` shows the " +
+		"epoch in which voting starts"
 }
 
-// signing is down without a good record, and not up before the first view: whoever restarts one machine after the
-// other must not take the next one away while this one is still silent. mu is held.
-func (t *Health) signing(hasRecord bool) api.Service {
-	otherwise, why := api.Initializing, "this node has just started: it votes once it has asked the others about its "+
-		"key, and has listened for key.doppelganger"
+// signing is down without a valid safety record, and initializing until the first view. A rolling restart can therefore
+// wait until this node votes before it stops the next one. The caller must hold mu.
+func (h *Health) signing(hasRecord bool) api.Service {
+	otherwise, reason := api.Initializing,
+		"this node has just started: it votes after checking its safety record with "+
+			"peers and listening for key.doppelganger"
 	if !hasRecord {
-		otherwise, why = api.Down, "the safety record is lost or outdated; this node signs again by itself once the "+
-			"others have said how far it may have signed"
+		otherwise, reason = api.Down,
+			"the safety record is lost or outdated; signing resumes automatically once peers "+
+				"have reported how far this key may have signed"
 	}
-	return service(Signing, "Signing", "the safety record is there, so this node votes", hasRecord && t.inView,
-		otherwise, why)
+	return service(Signing, "Signing", "the safety record is intact and this node votes", hasRecord && h.inView,
+		otherwise, reason)
 }
 
-// ethereum is down when nothing was read for long, and not up before the first block. mu is held.
-func (t *Health) ethereum() api.Service {
-	silent, otherwise := t.now().Sub(t.l1SeenAt), api.Down
-	if !t.l1Read && silent < l1Silence {
+// ethereum is initializing until the first finalized block is read, and down if none was read within l1Timeout. The
+// caller must hold mu.
+func (h *Health) ethereum() api.Service {
+	elapsed, otherwise := h.now().Sub(h.l1SeenAt), api.Down
+	if !h.l1Read && elapsed < l1Timeout {
 		otherwise = api.Initializing
 	}
-	return service(Ethereum, "Ethereum", "finalized blocks keep coming, without which the stake tables expire",
-		t.l1Read && silent < l1Silence, otherwise,
-		fmt.Sprintf("no finalized block was read for %s: look at the endpoints under l1", silent.Round(time.Second)))
+	return service(Ethereum, "Ethereum",
+		"new finalized blocks are being read, which keeps the stake tables from expiring",
+		h.l1Read && elapsed < l1Timeout, otherwise,
+		fmt.Sprintf("no finalized block was read for %s: check the endpoints in l1_rpc", elapsed.Round(time.Second)))
 }
 
-func service(id Reason, name, description string, up bool, otherwise api.ServiceStatus, why string) api.Service {
+func service(id Reason, name, description string, up bool, otherwise api.ServiceStatus, reason string) api.Service {
 	s := api.Service{ID: string(id), Name: name, Description: description, Status: api.Up}
 	if !up {
-		s.Status, s.Reason = otherwise, why
+		s.Status, s.Reason = otherwise, reason
 	}
 	return s
 }
 
-// Overall sums services up: without a quorum in reach nothing works; without another one, not everything does.
+// Overall returns the node's overall health. It is unhealthy if the network service is not up, and partially healthy if
+// any other service is not.
 func Overall(services []api.Service) api.Health {
 	health := api.Healthy
 	for _, s := range services {
@@ -117,15 +127,15 @@ func Overall(services []api.Service) api.Health {
 	return health
 }
 
-// NoteServices adds a fault for each service that was up when it was asked last, or never was asked, and is down.
-func (s *Progress) NoteServices(services []api.Service) {
+// NoteServices records a problem for each service that has gone down since the previous call.
+func (p *Progress) NoteServices(services []api.Service) {
 	for _, one := range services {
-		s.mu.Lock()
-		was := s.down[one.ID]
-		s.down[one.ID] = one.Status == api.Down
-		s.mu.Unlock()
+		p.mu.Lock()
+		was := p.down[one.ID]
+		p.down[one.ID] = one.Status == api.Down
+		p.mu.Unlock()
 		if one.Status == api.Down && !was {
-			s.AddFault(Reason(one.ID), one.Reason)
+			p.AddFault(Reason(one.ID), one.Reason)
 		}
 	}
 }

@@ -14,72 +14,75 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// maxUnindexed is how many decided blocks may wait for the indexer while this node orders something on top of them.
+// maxUnindexed is how far the indexer may lag behind the decided chain before this node stops including transactions in
+// its proposals.
 const maxUnindexed = 256
 
-// undecidedAncestors knows what the blocks below a proposal hold.
+// undecidedAncestors determines which transactions the ancestors of a proposal contain.
 type undecidedAncestors struct {
-	disk     *store.Store
-	data     *availability.Layer
-	progress *progress.Progress
-	batches  *batches.Exchange
-	patience time.Duration // to read payloads that nobody told of
+	disk        *store.Store
+	data        *availability.Layer
+	progress    *progress.Progress
+	batches     *batches.Exchange
+	readTimeout time.Duration // The time limit for reading payloads whose contents are not known yet.
 }
 
-// list lists the blocks with transactions between what the indexer has read and the proposal. known is false when this
-// node cannot learn in time what they hold: then it orders nothing on top of them, for that might order it twice.
-func (l *undecidedAncestors) list(ctx context.Context,
-	undecided []hotshot.Store) (above []types.Hash, known bool, err error) {
-	from, tip := l.progress.IndexedHeight(), l.disk.Tip().Height
+// list returns the hashes of the proposal's ancestors that are not indexed yet. The result known is false if their
+// transactions could not be determined in time. The leader must then propose no transactions, because it might order
+// one twice.
+func (u *undecidedAncestors) list(ctx context.Context,
+	undecided []hotshot.Store) (ancestorHashes []types.Hash, known bool, err error) {
+	from, tip := u.progress.IndexedHeight(), u.disk.Tip().Height
 	if tip > from+maxUnindexed {
 		return nil, false, nil
 	}
 	for h := from + 1; h <= tip; h++ {
-		hash, err := l.disk.HashAt(h)
+		hash, err := u.disk.HashAt(h)
 		if err != nil {
 			return nil, false, err
 		}
-		above = append(above, hash)
+		ancestorHashes = append(ancestorHashes, hash)
 	}
 	blocks := map[types.Hash]*types.Block{}
 	for _, s := range undecided {
 		if s.Block.Header.PayloadSize > 0 {
-			above = append(above, s.Hash)
+			ancestorHashes = append(ancestorHashes, s.Hash)
 			blocks[s.Hash] = s.Block
 		}
 	}
-	short, cancel := context.WithTimeout(ctx, l.patience)
+	short, cancel := context.WithTimeout(ctx, u.readTimeout)
 	defer cancel()
-	for _, hash := range l.batches.UnknownBlocks(above) {
-		if err := l.readTransactions(short, hash, blocks[hash]); err != nil {
+	for _, hash := range u.batches.UnknownBlocks(ancestorHashes) {
+		if err := u.readTransactions(short, hash, blocks[hash]); err != nil {
 			var refused *availability.Refusal
 			if short.Err() != nil || errors.As(err, &refused) || errors.Is(err, availability.ErrUnavailable) ||
 				errors.Is(err, availability.ErrUnknownEpoch) {
 				return nil, false, ctx.Err()
 			}
-			return nil, false, err // the disk
+			return nil, false, err // The store has failed.
 		}
 	}
-	return above, true, nil
+	return ancestorHashes, true, nil
 }
 
-// readTransactions reads what a block holds; nil is one of the decided ones.
-func (l *undecidedAncestors) readTransactions(ctx context.Context, hash types.Hash, b *types.Block) (err error) {
+// readTransactions retrieves a block's payload and reports its transactions to the batch exchange. If b is nil, it
+// loads the block from the store.
+func (u *undecidedAncestors) readTransactions(ctx context.Context, hash types.Hash, b *types.Block) (err error) {
 	if b == nil {
-		if b, err = l.disk.Block(hash); err != nil {
+		if b, err = u.disk.Block(hash); err != nil {
 			return err
 		}
 	}
 	var tags []batch.Tag
 	if b.Header.PayloadSize > 0 {
-		data, err := l.data.Retrieve(ctx, b)
+		data, err := u.data.Retrieve(ctx, b)
 		if err != nil {
 			return err
 		}
-		if data.Sound { // else it is empty by rule
+		if data.Sound { // By protocol rule, a badly encoded payload has no transactions.
 			tags = batch.Tags(data.Transactions())
 		}
 	}
-	l.batches.NoteBlock(hash, tags)
+	u.batches.NoteBlock(hash, tags)
 	return nil
 }

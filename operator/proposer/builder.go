@@ -13,41 +13,41 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// disperser encodes a payload and keeps it with this node's own shares on disk (fsync). The others' shares go ahead of
-// the proposal or with it, and none when the note has references.
+// disperser encodes a payload, and stores it with this node's shares. The other operators' shares are sent before or
+// with the proposal. No shares are sent if the payload consists of batch references.
 type disperser interface {
 	Disperse(ctx context.Context, slot types.Slot, d *Payload) (types.Hash, certificateFunc, error)
 }
 
-// certificateFunc gives the data committee's, and waits for it as long as a leader may; nil when there is none in time.
-// The function is nil when none will come.
+// certificateFunc waits for the DA committee's certificate, and returns nil if it does not arrive before the leader's
+// deadline. The function itself is nil if no certificate was requested.
 type certificateFunc func(context.Context) *types.AvailabilityCert
 
-// payloadBuilder answers the machine's requests for a payload (Rule R2): at once when it is urgent, otherwise when
-// there is something to order. When there is much, it makes the payload before the machine asks.
+// payloadBuilder fulfills the state machine's requests for a payload (Rule R2). It responds to an urgent request
+// immediately, and to any other once there are transactions. If many are pending, it builds the payload in advance.
 type payloadBuilder struct {
 	pool           *Pool
-	poolChanged    <-chan struct{} // of the pool
-	batchesChanged <-chan struct{} // holds a token when there may be more in certified batches
+	poolChanged    <-chan struct{} // Holds a token if the pool may have new transactions.
+	batchesChanged <-chan struct{} // Holds a token if certified batches may have new transactions.
 	forwarded      *forwardedTransactions
 	composer       Composer
 	disperser      disperser
-	minInterval    time.Duration // between two blocks with transactions, to gather some
+	minInterval    time.Duration // The minimum time between two non-empty blocks, in which transactions accumulate.
 	now            func() time.Time
 
-	mu             sync.Mutex // guards request, coming and made
+	mu             sync.Mutex // Guards request, expected and lastBuilt.
 	request        *hotshot.BuildPayload
 	expected       *hotshot.PreparePayload
 	lastBuilt      builtPayload
-	requestChanged chan struct{} // holds a token when request changed
+	requestChanged chan struct{} // Holds a token if request or expected has changed.
 
-	// The builder's goroutine owns these.
-	lastBuiltAt    time.Time        // when the last block with transactions was built
-	batchesWaiting bool             // certified batches may have something to order
-	prepared       *preparedPayload // for the slot that this node leads next
+	// Only the builder's goroutine accesses these fields.
+	lastBuiltAt    time.Time        // When the last non-empty payload was built.
+	batchesWaiting bool             // Set if certified batches may have transactions to order.
+	prepared       *preparedPayload // The payload for the next slot that this node leads.
 }
 
-// preparedPayload is a payload that was dispersed for what the machine asks, or was expected to ask.
+// preparedPayload is a payload that has been dispersed for an actual or expected request.
 type preparedPayload struct {
 	request *hotshot.BuildPayload
 	payload hotshot.Payload
@@ -55,8 +55,8 @@ type preparedPayload struct {
 	built   builtPayload
 }
 
-// fits: nothing of the payload stands below the proposal that is asked for. What an outside builder sold is for one
-// parent.
+// fits reports whether the payload can be used for request r. Every undecided ancestor must have been known when it was
+// built, or it could repeat a transaction. A builder's payload is only valid for the parent that it was bought for.
 func (p *preparedPayload) fits(r *hotshot.BuildPayload) bool {
 	if p == nil || p.request.Slot != r.Slot || p.payload.Fee.Signature != nil && p.request.Parent != r.Parent {
 		return false
@@ -66,19 +66,19 @@ func (p *preparedPayload) fits(r *hotshot.BuildPayload) bool {
 	})
 }
 
-// builtPayload is what the last payload holds.
+// builtPayload identifies a payload and its transactions.
 type builtPayload struct {
 	commitment types.Hash
 	tags       []batch.Tag
 }
 
 func newPayloadBuilder(p *Pool, batched <-chan struct{}, g *forwardedTransactions, o Composer, d disperser,
-	pause time.Duration, now func() time.Time) *payloadBuilder {
+	interval time.Duration, now func() time.Time) *payloadBuilder {
 	return &payloadBuilder{pool: p, poolChanged: p.watch(), batchesChanged: batched, forwarded: g, composer: o,
-		disperser: d, minInterval: pause, now: now, requestChanged: make(chan struct{}, 1)}
+		disperser: d, minInterval: interval, now: now, requestChanged: make(chan struct{}, 1)}
 }
 
-// requestPayload replaces the request that is open; only the newest counts.
+// requestPayload replaces the open request.
 func (b *payloadBuilder) requestPayload(r hotshot.BuildPayload) {
 	b.mu.Lock()
 	b.request = &r
@@ -86,7 +86,7 @@ func (b *payloadBuilder) requestPayload(r hotshot.BuildPayload) {
 	notify(b.requestChanged)
 }
 
-// expectSlot says which slot this node leads next; only the newest counts.
+// expectSlot records the next slot that this node leads, replacing any earlier one.
 func (b *payloadBuilder) expectSlot(p hotshot.PreparePayload) {
 	b.mu.Lock()
 	b.expected = &p
@@ -94,7 +94,7 @@ func (b *payloadBuilder) expectSlot(p hotshot.PreparePayload) {
 	notify(b.requestChanged)
 }
 
-// takeExpected takes what expect said.
+// takeExpected returns and clears the slot that expectSlot recorded.
 func (b *payloadBuilder) takeExpected() *hotshot.PreparePayload {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -109,7 +109,7 @@ func (b *payloadBuilder) openRequest() *hotshot.BuildPayload {
 	return b.request
 }
 
-// closeRequest ends the request if it is still the open one, and says whether it was.
+// closeRequest closes r and returns true, unless a newer request has replaced it.
 func (b *payloadBuilder) closeRequest(r *hotshot.BuildPayload) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -120,7 +120,7 @@ func (b *payloadBuilder) closeRequest(r *hotshot.BuildPayload) bool {
 	return true
 }
 
-// reopenRequest goes on with a request that was closed, unless there is a newer one.
+// reopenRequest opens r again, unless there is a newer request.
 func (b *payloadBuilder) reopenRequest(r *hotshot.BuildPayload) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -129,25 +129,25 @@ func (b *payloadBuilder) reopenRequest(r *hotshot.BuildPayload) {
 	}
 }
 
-// tagsOf are the tags of the payload that was built last, if that is the one of this commitment.
+// tagsOf returns the transaction tags of the last built payload, and whether that payload has the given commitment.
 func (b *payloadBuilder) tagsOf(commitment types.Hash) ([]batch.Tag, bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.lastBuilt.tags, b.lastBuilt.commitment == commitment
 }
 
-// run answers requests until ctx ends.
-func (b *payloadBuilder) run(ctx context.Context, answer func(context.Context, hotshot.Event) error) error {
-	alarm := time.NewTimer(time.Hour)
-	defer alarm.Stop()
+// run fulfills requests until ctx ends.
+func (b *payloadBuilder) run(ctx context.Context, deliver func(context.Context, hotshot.Event) error) error {
+	timer := time.NewTimer(time.Hour)
+	defer timer.Stop()
 	for {
 		wait := time.Hour
 		if r := b.openRequest(); r != nil {
 			due, own := b.lastBuiltAt.Add(b.minInterval).Sub(b.now()), b.batchesWaiting || b.pool.ready()
-			// Guests paced themselves when they offered.
+			// Forwarded transactions skip the interval, because their senders have already applied it.
 			full := own && due <= 0 || b.forwarded.has(r.Slot)
 			if full || r.Urgent || b.prepared.fits(r) {
-				if err := b.answerRequest(ctx, r, full, answer); err != nil {
+				if err := b.fulfillRequest(ctx, r, full, deliver); err != nil {
 					return err
 				}
 				continue
@@ -161,24 +161,26 @@ func (b *payloadBuilder) run(ctx context.Context, answer func(context.Context, h
 			}
 			continue
 		}
-		alarm.Reset(wait)
+		timer.Reset(wait)
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-b.requestChanged:
-			b.batchesWaiting = true // on another parent, batches may be free that stand in an abandoned block
+			// With a different parent, the batches of an abandoned block may be available again.
+			b.batchesWaiting = true
 		case <-b.batchesChanged:
 			b.batchesWaiting = true
 		case <-b.poolChanged:
 		case <-b.forwarded.changed:
-		case <-alarm.C:
+		case <-timer.C:
 		}
 	}
 }
 
-// answerRequest answers r, with transactions or empty. A patient request stays open when there is nothing to order.
-func (b *payloadBuilder) answerRequest(ctx context.Context, r *hotshot.BuildPayload, full bool,
-	answer func(context.Context, hotshot.Event) error) error {
+// fulfillRequest delivers a payload for r, which may be empty. A request that is not urgent stays open if there is
+// nothing to order.
+func (b *payloadBuilder) fulfillRequest(ctx context.Context, r *hotshot.BuildPayload, full bool,
+	deliver func(context.Context, hotshot.Event) error) error {
 	if !b.closeRequest(r) {
 		return nil
 	}
@@ -196,15 +198,15 @@ func (b *payloadBuilder) answerRequest(ctx context.Context, r *hotshot.BuildPayl
 			} else if !r.Urgent {
 				if settled {
 					b.reopenRequest(r)
-				} // else the machine proposes empty by itself, and the next leader may know more
+				} // Otherwise the state machine eventually proposes an empty block on its own.
 				return nil
 			}
 		}
 	}
-	return answer(ctx, b.finishPayload(ctx, r, p))
+	return deliver(ctx, b.finishPayload(ctx, r, p))
 }
 
-// makePayload composes and disperses a payload; nil when there is nothing to order.
+// makePayload composes and disperses a payload. It returns nil if there is nothing to order.
 func (b *payloadBuilder) makePayload(ctx context.Context,
 	r *hotshot.BuildPayload) (p *preparedPayload, settled bool, err error) {
 	d, settled, err := b.composer.Compose(ctx, r)
@@ -218,13 +220,13 @@ func (b *payloadBuilder) makePayload(ctx context.Context,
 		return nil, false, fmt.Errorf("disperse payload: %w", err)
 	}
 	if !b.composer.MatchesOffer(d, commitment) {
-		return b.makePayload(ctx, r) // without that builder
+		return b.makePayload(ctx, r) // The buyer now skips that builder.
 	}
 	out := hotshot.Payload{Commitment: commitment, Size: uint64(len(d.data)), Namespaces: d.table, Fee: d.fee()}
 	return &preparedPayload{r, out, da, builtPayload{commitment, batch.Tags(d.txs)}}, true, nil
 }
 
-// finishPayload makes a payload the answer to a request.
+// finishPayload completes a prepared payload for request r, and waits for its DA certificate.
 func (b *payloadBuilder) finishPayload(ctx context.Context, r *hotshot.BuildPayload,
 	p *preparedPayload) hotshot.Payload {
 	b.forwarded.closeSlot(r.Slot)
@@ -239,8 +241,8 @@ func (b *payloadBuilder) finishPayload(ctx context.Context, r *hotshot.BuildPayl
 	return out
 }
 
-// preparePayload makes the payload of a slot before the machine asks for it, when there is much to encode and send.
-// Little is there in no time, and what still arrives until then goes along.
+// preparePayload builds a slot's payload before the state machine requests it, if it is large. A small payload is quick
+// to build, and building it later lets it include more transactions.
 func (b *payloadBuilder) preparePayload(ctx context.Context, next *hotshot.PreparePayload) error {
 	_, waiting := b.pool.Size()
 	if waiting+b.forwarded.size(next.Request.Slot)+b.composer.CertifiedBytes() < largePayload ||

@@ -14,53 +14,55 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// Buyer gets a payload from outside builders; *builders.Buyer is one.
+// Buyer buys payloads from external block builders. It is implemented by *builders.Buyer.
 type Buyer interface {
-	Buy(ctx context.Context, slot types.Slot, parent types.Hash, height types.Height, room int) (*builders.Purchase,
+	Buy(ctx context.Context, slot types.Slot, parent types.Hash, height types.Height, capacity int) (*builders.Purchase,
 		error)
-	// ReportMismatch says that a purchase is not what was offered; Buy asks its builder no more for a while.
+	// ReportMismatch reports that a purchased payload does not match its offer. Buy then skips that builder for a
+	// while.
 	ReportMismatch(*builders.Purchase)
-	// NoteProposed and Sold tell of a proposal and of a decided block that name a fee: its builder owes it.
+	// NoteProposed and NoteDecided report a proposed and a decided block with a fee, which its builder owes.
 	NoteProposed(*types.Header)
 	NoteDecided(*types.Words)
 	Run(ctx context.Context) error
 }
 
-// buyPayload takes the best offer, unless it holds what a block below has already. Nothing is bought while certified
-// transactions wait: they have waited long enough (Rule R7(c)), and a builder could leave them out.
-func (o *payloadComposer) buyPayload(ctx context.Context, r *hotshot.BuildPayload,
-	above []types.Hash) *Payload {
-	if o.market == nil || !r.Slot.Era.Steady() {
+// buyPayload buys the best offer. It returns nil if there is none, or if the payload repeats a transaction from an
+// ancestor. It is not called while certified transactions are pending, because a builder could leave them out (Rule
+// R7(c)).
+func (c *payloadComposer) buyPayload(ctx context.Context, r *hotshot.BuildPayload,
+	ancestorHashes []types.Hash) *Payload {
+	if c.buyer == nil || !r.Slot.Era.Steady() {
 		return nil
 	}
 	for _, b := range r.Undecided {
 		if h := &b.Block.Header; h.FeeGwei != 0 {
-			o.market.NoteProposed(h)
+			c.buyer.NoteProposed(h)
 		}
 	}
-	p, err := o.market.Buy(ctx, r.Slot, r.Parent, r.Height, o.limit)
+	p, err := c.buyer.Buy(ctx, r.Slot, r.Parent, r.Height, c.limit)
 	if err != nil {
-		return nil // the buyer has told why; this node has a payload of its own
+		return nil // The buyer has logged the cause. This node builds its own payload instead.
 	}
 	txs := payload.HashAll(p.Payload, p.Namespaces)
-	if ordered, err := o.batches.Ordered(above, txs); err != nil || slices.Contains(ordered, true) {
+	if ordered, err := c.batches.Ordered(ancestorHashes, txs); err != nil || slices.Contains(ordered, true) {
 		return nil
 	}
 	return &Payload{data: p.Payload, table: p.Namespaces, txs: txs, bought: p}
 }
 
-// NoteDecided implements composer.
-func (o *payloadComposer) NoteDecided(w *types.Words) {
-	if o.market != nil && w.Header.FeeGwei != 0 {
-		o.market.NoteDecided(w)
+// NoteDecided implements Composer.
+func (c *payloadComposer) NoteDecided(w *types.Words) {
+	if c.buyer != nil && w.Header.FeeGwei != 0 {
+		c.buyer.NoteDecided(w)
 	}
 }
 
-// feeLookBack is how far back a node looks at its start for fees that may not be settled yet.
+// feeLookBack is how far back a starting node searches for builder fees that may be unsettled.
 const feeLookBack = time.Hour
 
-// runMarket tells the buyer what blocks before this start named, and lets it run.
-func (o *payloadComposer) runMarket(ctx context.Context, disk *store.Store, now time.Time) error {
+// runBuyer reports the fees of recently decided blocks to the buyer, and then runs it.
+func (c *payloadComposer) runBuyer(ctx context.Context, disk *store.Store, now time.Time) error {
 	for h := disk.Tip().Height; h > 0; h-- {
 		b, err := disk.BlockAt(h)
 		if errors.Is(err, store.ErrNotFound) || err == nil && time.UnixMilli(int64(b.Header.TimestampMs)).
@@ -68,28 +70,28 @@ func (o *payloadComposer) runMarket(ctx context.Context, disk *store.Store, now 
 			break
 		}
 		if err != nil {
-			return fmt.Errorf("read which payloads were sold: %w", err)
+			return fmt.Errorf("read recent builder fees: %w", err)
 		}
-		o.NoteDecided(&b.Words)
+		c.NoteDecided(&b.Words)
 	}
-	return o.market.Run(ctx)
+	return c.buyer.Run(ctx)
 }
 
-// MatchesOffer implements composer: a payload that nobody pays for is not proposed, or whoever offers one and shows
-// another has its block for nothing.
-func (o *payloadComposer) MatchesOffer(d *Payload, commitment types.Hash) bool {
+// MatchesOffer implements Composer. The escrow only pays for the offered commitment, so a builder that delivers a
+// different payload would get its block for free.
+func (c *payloadComposer) MatchesOffer(d *Payload, commitment types.Hash) bool {
 	if d.bought == nil || d.bought.Offer.Payload == commitment {
 		return true
 	}
-	o.market.ReportMismatch(d.bought)
+	c.buyer.ReportMismatch(d.bought)
 	return false
 }
 
-// fee is what the header says of a payload that was bought.
-func (d *Payload) fee() hotshot.Fee {
-	if d.bought == nil {
+// fee returns the header's fee information, which is empty unless the payload was bought.
+func (p *Payload) fee() hotshot.Fee {
+	if p.bought == nil {
 		return hotshot.Fee{}
 	}
-	o := &d.bought.Offer
+	o := &p.bought.Offer
 	return hotshot.Fee{Account: o.Account, Gwei: o.FeeGwei, Signature: &o.Signature}
 }

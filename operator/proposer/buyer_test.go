@@ -11,7 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/builders"
 )
 
-// lyingBuyer offers one payload and shows another, until somebody notices.
+// lyingBuyer delivers a payload that does not match its offer, until the mismatch is reported.
 type lyingBuyer struct {
 	sold     builders.Purchase
 	reported bool
@@ -32,14 +32,14 @@ func (*lyingBuyer) Run(context.Context) error { return nil }
 
 func (l *lyingBuyer) ReportMismatch(*builders.Purchase) { l.reported = true }
 
-// Who offers one payload and shows another gets no block for nothing: the leader proposes its own.
-func TestNobodyPaysWithALie(t *testing.T) {
+// The leader must propose its own payload instead.
+func TestBuilderRejectsPayloadThatDiffersFromOffer(t *testing.T) {
 	data, table, err := payload.Build([]payload.Transaction{{Namespace: 9, Data: []byte("for nothing")}}, 1000)
 	if err != nil {
 		t.Fatal(err)
 	}
 	l := &lyingBuyer{}
-	// sink finds another commitment
+	// The disperser computes a different commitment than this offer has.
 	l.sold.Payload, l.sold.Namespaces, l.sold.Offer.Payload, l.sold.Offer.FeeGwei = data, table, types.Hash{2}, 5
 	p, s, g := testPool(), &recordingDisperser{}, newForwardedTransactions()
 	own := payload.Transaction{Namespace: 7, Data: []byte("own")}
@@ -47,12 +47,12 @@ func TestNobodyPaysWithALie(t *testing.T) {
 		t.Fatal(err)
 	}
 	b := newPayloadBuilder(p, nil, g, &payloadComposer{limit: 1000, pool: p, forwarded: g, batches: noBatches{},
-		market:    l,
+		buyer:     l,
 		ancestors: func(context.Context, []hotshot.Store) ([]types.Hash, bool, error) { return nil, true, nil }}, s, 0,
 		time.Now)
 	b.requestPayload(hotshot.BuildPayload{Slot: types.Slot{View: 5}})
 	var made hotshot.Payload
-	if err := b.answerRequest(t.Context(), b.openRequest(), true, func(_ context.Context, e hotshot.Event) error {
+	if err := b.fulfillRequest(t.Context(), b.openRequest(), true, func(_ context.Context, e hotshot.Event) error {
 		made = e.(hotshot.Payload)
 		return nil
 	}); err != nil {

@@ -13,83 +13,84 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// Payload is what a payload is made of.
+// Payload is a composed payload that has not been dispersed yet.
 type Payload struct {
 	data        []byte
 	table       []types.Namespace
-	txs         []types.Hash       // of its transactions, in order
-	refs        []batch.Ref        // that data resolves from; none: operators get shares
-	parts       []store.Part       // where data stands in their files; none: it is written again
-	moreBatches bool               // certified batches may have more
-	bought      *builders.Purchase // from a builder (buyer.go); nil: this node made it
+	txs         []types.Hash       // The transaction hashes, in order.
+	refs        []batch.Ref        // The batches that make up data. If there are none, operators receive shares.
+	parts       []store.Part       // The location of data in the batch files. If it is empty, data is stored again.
+	moreBatches bool               // Set if certified batches may have more transactions.
+	bought      *builders.Purchase // The purchase from a builder, or nil if this node built the payload.
 }
 
-// note is what the leader says beside its proposal.
-func (d *Payload) note() batch.Note {
+// note returns the batch references or transaction tags that the leader sends with its proposal.
+func (p *Payload) note() batch.Note {
 	switch {
-	case len(d.refs) > 0:
-		return batch.Note{Refs: d.refs}
-	case len(d.txs) > batch.MaxTags:
-		return batch.Note{} // whoever proposes next reads the payload
+	case len(p.refs) > 0:
+		return batch.Note{Refs: p.refs}
+	case len(p.txs) > batch.MaxTags:
+		return batch.Note{} // The next leader has to read the payload instead.
 	default:
-		return batch.Note{Tags: batch.Tags(d.txs)}
+		return batch.Note{Tags: batch.Tags(p.txs)}
 	}
 }
 
-// reliableMempool is what a leader needs of the reliable mempool; *batches.Exchange is one.
+// reliableMempool is the part of the batch exchange that a leader needs. It is implemented by *batches.Exchange.
 type reliableMempool interface {
-	Propose(above []types.Hash, limit int) (*batches.Resolved, []types.Hash, error)
-	Ordered(above, txs []types.Hash) ([]bool, error)
+	Propose(ancestorHashes []types.Hash, limit int) (*batches.Resolved, []types.Hash, error)
+	Ordered(ancestorHashes, txs []types.Hash) ([]bool, error)
 	Bytes() int
 }
 
-// payloadComposer chooses what a payload holds: what certified batches have, what other operators offered for the slot,
-// and what waits here. Nothing that a block below has already. Much of the first kind goes alone, as references: then
-// the leader uploads nothing, and the others wait for the next leader or go into batches too.
+// payloadComposer selects the transactions of a payload from certified batches, from transactions forwarded for the
+// slot, and from the local pool. It skips those that are already in an ancestor block. If the batches alone make a
+// large payload, it proposes only references to them, so that the leader uploads no payload data. The other
+// transactions then wait for the next leader or go into batches.
 type payloadComposer struct {
-	limit     int // bytes of a payload
+	limit     int // The maximum payload size in bytes.
 	pool      *Pool
 	forwarded *forwardedTransactions
 	batches   reliableMempool
-	market    Buyer // nil: no builders
+	buyer     Buyer // Nil if no builders are configured.
 	parts     func(types.Epoch, *batches.Resolved) []store.Part
-	ancestors func(context.Context, []hotshot.Store) (above []types.Hash, known bool, err error)
+	ancestors func(context.Context, []hotshot.Store) (ancestorHashes []types.Hash, known bool, err error)
 }
 
-// CertifiedBytes implements composer.
-func (o *payloadComposer) CertifiedBytes() int { return o.batches.Bytes() }
+// CertifiedBytes implements Composer.
+func (c *payloadComposer) CertifiedBytes() int { return c.batches.Bytes() }
 
-// Compose implements composer.
-func (o *payloadComposer) Compose(ctx context.Context,
+// Compose implements Composer.
+func (c *payloadComposer) Compose(ctx context.Context,
 	r *hotshot.BuildPayload) (d *Payload, settled bool, err error) {
-	above, known, err := o.ancestors(ctx, r.Undecided)
+	ancestorHashes, known, err := c.ancestors(ctx, r.Undecided)
 	if err != nil || !known {
 		return nil, false, err
 	}
-	certified, _, err := o.batches.Propose(above, o.limit)
+	certified, _, err := c.batches.Propose(ancestorHashes, c.limit)
 	if err != nil {
 		return nil, false, err
 	}
 	if certified == nil {
-		if d := o.buyPayload(ctx, r, above); d != nil {
+		if d := c.buyPayload(ctx, r, ancestorHashes); d != nil {
 			return d, true, nil
 		}
 	}
 	if certified != nil && len(certified.Data) >= largePayload {
-		o.forwarded.take(r.Slot)
+		c.forwarded.take(r.Slot)
 		return &Payload{data: certified.Data, table: certified.Table, txs: certified.Txs, refs: certified.Refs,
-			parts: o.parts(r.Slot.Epoch, certified), moreBatches: true}, true, nil
+			parts: c.parts(r.Slot.Epoch, certified), moreBatches: true}, true, nil
 	}
-	d, err = o.composeMixed(r.Slot, above, certified)
+	d, err = c.composeMixed(r.Slot, ancestorHashes, certified)
 	return d, true, err
 }
 
-// composeMixed puts everything that has room into one payload; the others are in flight for this slot where they were
-// submitted, and wait again once it is over. Peers choose what they offer, so nothing of it may make the payload
-// impossible.
-func (o *payloadComposer) composeMixed(slot types.Slot, above []types.Hash,
+// composeMixed packs as many transactions as fit into one payload. A forwarded transaction that does not fit stays
+// reserved at its origin until the slot is over, and is then pending again. Peers control what they forward, so no
+// input may make the build fail.
+func (c *payloadComposer) composeMixed(slot types.Slot, ancestorHashes []types.Hash,
 	certified *batches.Resolved) (*Payload, error) {
-	p := payloadPacker{room: o.limit, rows: map[types.NamespaceID]bool{}, seen: map[types.Hash]bool{}}
+	p := payloadPacker{capacity: c.limit, rows: map[types.NamespaceID]bool{}, seen: map[types.Hash]bool{}}
 	if certified != nil {
 		i := 0
 		for tx := range payload.All(certified.Data, certified.Table) {
@@ -97,11 +98,11 @@ func (o *payloadComposer) composeMixed(slot types.Slot, above []types.Hash,
 			i++
 		}
 	}
-	forwarded, forwardedHashes := o.forwarded.take(slot)
-	// first, for others may offer more than there is room
-	txs, hashes := o.pool.take(slot, max(p.room-totalSize(forwarded), p.room/2))
+	forwarded, forwardedHashes := c.forwarded.take(slot)
+	// Local transactions go first, because peers may forward more than fits.
+	txs, hashes := c.pool.take(slot, max(p.capacity-totalSize(forwarded), p.capacity/2))
 	txs, hashes = append(txs, forwarded...), append(hashes, forwardedHashes...)
-	ordered, err := o.batches.Ordered(above, hashes)
+	ordered, err := c.batches.Ordered(ancestorHashes, hashes)
 	if err != nil {
 		return nil, err
 	}
@@ -111,10 +112,10 @@ func (o *payloadComposer) composeMixed(slot types.Slot, above []types.Hash,
 		}
 	}
 	if len(p.txs) == 0 {
-		o.forwarded.reopenSlot(slot) // this leader waits for some
+		c.forwarded.reopenSlot(slot) // This leader is still waiting for transactions.
 		return nil, nil
 	}
-	data, table, hashes, err := payload.BuildHashed(p.txs, p.hashes, o.limit)
+	data, table, hashes, err := payload.BuildHashed(p.txs, p.hashes, c.limit)
 	if err != nil {
 		return nil, fmt.Errorf("build payload: %w", err)
 	}
@@ -128,33 +129,34 @@ func totalSize(txs []payload.Transaction) (sum int) {
 	return sum
 }
 
-// payloadPacker is a payload that is being put together.
+// payloadPacker collects the transactions of a payload within the size and count limits.
 type payloadPacker struct {
-	room   int
-	rows   map[types.NamespaceID]bool
-	seen   map[types.Hash]bool
-	txs    []payload.Transaction
-	hashes []types.Hash
+	capacity int
+	rows     map[types.NamespaceID]bool
+	seen     map[types.Hash]bool
+	txs      []payload.Transaction
+	hashes   []types.Hash
 }
 
-// add takes a transaction that has room and is not there yet: a client may have submitted it to two operators.
+// add appends a transaction if it fits and is not a duplicate. A client may have submitted it to two operators.
 func (p *payloadPacker) add(tx payload.Transaction, hash types.Hash) {
-	if tx.Size() > p.room || len(p.txs) == payload.MaxTransactions || p.seen[hash] || !p.rows[tx.Namespace] &&
+	if tx.Size() > p.capacity || len(p.txs) == payload.MaxTransactions || p.seen[hash] || !p.rows[tx.Namespace] &&
 		len(p.rows) == types.MaxNamespaces {
 		return
 	}
-	p.room -= tx.Size()
+	p.capacity -= tx.Size()
 	p.rows[tx.Namespace], p.seen[hash] = true, true
 	p.txs, p.hashes = append(p.txs, tx), append(p.hashes, hash)
 }
 
-// Composer chooses what a payload holds (composer.go). nil: nothing to order. settled is false when that may be
-// different in a moment, without news from the pool or the batches.
+// Composer selects the contents of this node's payloads.
 type Composer interface {
+	// Compose returns the payload for a request, or nil if there is nothing to order. The result settled is false if
+	// that could change without any notification from the pool or the batches.
 	Compose(ctx context.Context, r *hotshot.BuildPayload) (d *Payload, settled bool, err error)
-	// matchesOffer says whether a payload that was dispersed may be proposed: not when a builder sold another payload
-	// than it offered.
+	// MatchesOffer reports whether a dispersed payload may be proposed. It returns false if a builder delivered a
+	// different payload than it offered.
 	MatchesOffer(d *Payload, commitment types.Hash) bool
-	NoteDecided(*types.Words) // a block was decided, which may name a builder's fee
-	CertifiedBytes() int      // bytes of batches that wait
+	NoteDecided(*types.Words) // Reports a decided block, which may carry a builder's fee.
+	CertifiedBytes() int      // Returns the size of the pending certified batches.
 }

@@ -13,28 +13,29 @@ import (
 	"github.com/espresso-avs/espresso/operator/progress"
 )
 
-// protoPush: a payload ahead of its block in, taken or not out, with a signature of a member of the data committee.
+// protoPush returns the protocol for sending payload data ahead of its block. The response says whether the data was
+// accepted, and includes a signature if the recipient is in the DA committee.
 func protoPush(params types.Params) p2p.Protocol {
 	return p2p.Protocol{Name: "push", MaxRequest: availability.MaxPush(params.MaxPayload),
 		MaxResponse: availability.MaxPushAnswer, Timeout: 10 * time.Second, Concurrent: 8, PerPeer: 2, Rate: 50}
 }
 
 const (
-	// largePayload is the least payload that is sent ahead of its proposal: a smaller one is there sooner with the
-	// proposal itself.
+	// largePayload is the smallest payload that is sent ahead of its proposal. A smaller one arrives sooner as part of
+	// the proposal.
 	largePayload = 128 << 10
-	// maxDispersals are payloads on their way at once.
+	// maxDispersals is the number of payloads that can be sent concurrently.
 	maxDispersals = 2
 )
 
-// payloadDisperser disperses large payloads before they are proposed: to everybody directly or through a relay, and to
-// the epoch's data committee as a whole, whose certificate goes into the header when it comes in time
-// (docs/tiramisu.md, Mascarpone and Cocoa).
+// payloadDisperser distributes large payloads before they are proposed. It sends shares to all operators, directly or
+// through a relay, and the full payload to the DA committee. That committee's certificate goes into the header if it
+// arrives in time (docs/tiramisu.md).
 type payloadDisperser struct {
 	dispatcher         *availability.Dispatcher
 	layer              *availability.Layer
-	certificateTimeout time.Duration // for the committee's certificate
-	sendTimeout        time.Duration // of a payload's sending
+	certificateTimeout time.Duration // How long to wait for the DA certificate.
+	sendTimeout        time.Duration // The time limit for sending one payload.
 	sends              chan *availability.Prepared
 }
 
@@ -44,29 +45,29 @@ func newPayloadDisperser(d *availability.Dispatcher, l *availability.Layer,
 		sends: make(chan *availability.Prepared, maxDispersals)}
 }
 
-// Disperse implements disperser: own shares are on disk when it returns, and the others' are on their way when they are
-// many bytes.
-func (a *payloadDisperser) Disperse(ctx context.Context, slot types.Slot,
+// Disperse implements disperser. When it returns, this node's shares are stored. If the payload is large, the other
+// shares are being sent.
+func (pd *payloadDisperser) Disperse(ctx context.Context, slot types.Slot,
 	d *Payload) (types.Hash, certificateFunc, error) {
 	if len(d.refs) > 0 {
-		commitment, err := a.disperseReferences(ctx, slot.Epoch, d)
+		commitment, err := pd.disperseReferences(ctx, slot.Epoch, d)
 		return commitment, nil, err
 	}
-	p, err := a.dispatcher.Prepare(ctx, slot, d.data, d.table)
+	p, err := pd.dispatcher.Prepare(ctx, slot, d.data, d.table)
 	if err != nil {
 		return types.Hash{}, nil, err
 	}
-	a.layer.SetTransactions(slot.Epoch, p.Claim.Commitment, d.data, d.txs)
+	pd.layer.SetTransactions(slot.Epoch, p.Claim.Commitment, d.data, d.txs)
 	p.Annotate(d.note().Encode(), false)
 	if len(d.data) < largePayload || !slot.Era.Steady() {
 		return p.Claim.Commitment, nil, nil
 	}
 	select {
-	case a.sends <- p:
+	case pd.sends <- p:
 	default:
-		return p.Claim.Commitment, nil, nil // the line is busy: the shares go with the proposal
+		return p.Claim.Commitment, nil, nil // The queue is full, so the shares are sent with the proposal.
 	}
-	until := time.Now().Add(a.certificateTimeout)
+	until := time.Now().Add(pd.certificateTimeout)
 	return p.Claim.Commitment, func(ctx context.Context) *types.AvailabilityCert {
 		timer := time.NewTimer(time.Until(until))
 		defer timer.Stop()
@@ -79,53 +80,54 @@ func (a *payloadDisperser) Disperse(ctx context.Context, slot types.Slot,
 	}, nil
 }
 
-// disperseReferences sends nothing: the references go with the proposal.
-func (a *payloadDisperser) disperseReferences(ctx context.Context, e types.Epoch, d *Payload) (types.Hash, error) {
-	p, err := a.layer.DisperseLinked(ctx, e, d.data, d.table, d.parts)
+// disperseReferences stores a payload that consists of batches. It sends nothing, because the proposal carries the
+// references.
+func (pd *payloadDisperser) disperseReferences(ctx context.Context, e types.Epoch, d *Payload) (types.Hash, error) {
+	p, err := pd.layer.DisperseLinked(ctx, e, d.data, d.table, d.parts)
 	if err != nil {
 		return types.Hash{}, err
 	}
-	a.layer.SetTransactions(e, p.Claim.Commitment, d.data, d.txs)
+	pd.layer.SetTransactions(e, p.Claim.Commitment, d.data, d.txs)
 	p.Annotate(d.note().Encode(), true)
 	return p.Claim.Commitment, nil
 }
 
-// run sends what was prepared until ctx ends. Errors are of the disk or the signer.
-func (a *payloadDisperser) run(ctx context.Context) error {
+// run sends prepared payloads until ctx ends, or until the store or the signer fails.
+func (pd *payloadDisperser) run(ctx context.Context) error {
 	for {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case p := <-a.sends:
-			if err := a.send(ctx, p); err != nil {
+		case p := <-pd.sends:
+			if err := pd.send(ctx, p); err != nil {
 				return err
 			}
 		}
 	}
 }
 
-func (a *payloadDisperser) send(ctx context.Context, p *availability.Prepared) error {
-	short, cancel := context.WithTimeout(ctx, a.sendTimeout)
+func (pd *payloadDisperser) send(ctx context.Context, p *availability.Prepared) error {
+	short, cancel := context.WithTimeout(ctx, pd.sendTimeout)
 	defer cancel()
-	if err := a.dispatcher.Send(short, p); err != nil && short.Err() == nil {
+	if err := pd.dispatcher.Send(short, p); err != nil && short.Err() == nil {
 		return fmt.Errorf("disperse payload for %s: %w", p.Slot, err)
 	}
 	return ctx.Err()
 }
 
-// pushNetwork carries payloads ahead of their blocks between the operators of an epoch.
+// pushNetwork sends payload data to the operators of an epoch ahead of its block.
 type pushNetwork struct {
 	epochs.Links
 	protocol p2p.Protocol
 }
 
 // Push implements availability.Pusher.
-func (l pushNetwork) Push(ctx context.Context, e types.Epoch, to types.OperatorIndex, body []byte,
+func (p pushNetwork) Push(ctx context.Context, e types.Epoch, to types.OperatorIndex, body []byte,
 	limit int) ([]byte, error) {
-	return l.Request(ctx, e, to, l.protocol, body, limit)
+	return p.Request(ctx, e, to, p.protocol, body, limit)
 }
 
-// servePush takes a payload that a coming leader sends ahead.
+// servePush returns the handler for payload data that an upcoming leader sends ahead of its block.
 func servePush(d *availability.Dispatcher, metrics *progress.Metrics) p2p.Serve {
 	return func(ctx context.Context, from p2p.Caller, body []byte) ([]byte, error) {
 		answer, err := d.Receive(ctx, from.Operator, body)

@@ -1,7 +1,8 @@
-// Package proposer makes what a leader proposes. A transaction waits in the Pool (pool.go) and goes to whoever leads
-// next (forwarder.go), or into a certified batch. When this node leads, the composer chooses what the payload holds
-// (composer.go), the builder answers the machine (builder.go), and the disperser stores and sends the shares
-// (disperser.go).
+// Package proposer builds the payloads that this node proposes. A transaction waits in the Pool (pool.go), and is
+// either forwarded to the next leader (forwarder.go) or put into a certified batch. When this node leads, the composer
+// selects the transactions (composer.go), the builder responds to the state machine (builder.go), and the disperser
+// stores and sends the shares (disperser.go).
 //
-// It orders nothing twice: what blocks below a proposal hold is read first (ancestors.go).
+// To avoid ordering a transaction twice, the proposer first determines what the proposal's ancestors contain
+// (ancestors.go).
 package proposer

@@ -9,38 +9,38 @@ import (
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
-// protoForward: transactions for the slot that the asked operator leads next.
+// protoForward is the protocol for forwarding transactions to the leader of an upcoming slot.
 var protoForward = p2p.Protocol{Name: "offer",
 	MaxRequest:  forwardHeader + maxForwardBytes + (forwardTxHeader-payload.PrefixSize)*maxForwardTxs,
 	MaxResponse: 1, Timeout: time.Second, Concurrent: 64, PerPeer: 8, Rate: 500}
 
-// An operator hands its new transactions to the leader who proposes next, for one slot only: so they need wait neither
-// for its own turn nor for a batch's certificate, and still nobody orders them twice. The offering node marks them
-// taken for that slot (mempool.Take) and learns their fate like that of its own proposal: decided in that slot's block,
-// or waiting again once the chain has passed it.
+// An operator forwards its new transactions to the next leader, so that they do not have to wait for its own turn or
+// for a batch certificate. Each forward is valid for one slot only, which prevents duplicates. The sender reserves the
+// transactions for that slot, as it does for its own proposal. They are either decided in that slot's block, or become
+// pending again once the chain has passed the slot.
 
-// Bounds of what others may leave with this node.
+// These constants limit what peers can forward to this node, and define the wire format.
 const (
-	maxForwardBytes   = 1 << 20 // bytes that the transactions of one offer take in a payload
-	maxForwardedBytes = 8 << 20 // bytes of all offers for one slot
+	maxForwardBytes   = 1 << 20 // The payload bytes in one request.
+	maxForwardedBytes = 8 << 20 // The payload bytes of all requests for one slot.
 	maxForwardTxs     = 16_384
-	maxForwardViews   = 8 // views ahead of this node's that offers are kept for
+	maxForwardViews   = 8 // How many views ahead a request may be.
 	forwardHeader     = 1 + 8 + 8 + 8 + 4 + 4
-	forwardTxHeader   = 8 + 4 // beside a transaction's data; 8 more than in a payload
+	forwardTxHeader   = 8 + 4 // The overhead per transaction, which is 8 bytes more than in a payload.
 	forwardVersion    = 1
 )
 
-// forwardedTransactions are transactions of other operators, by the slot that they are for. mu guards the maps; changed
-// holds a token when something came.
+// forwardedTransactions holds the transactions that other operators have forwarded, by slot. The mutex guards the maps
+// and closed. The changed channel holds a token if transactions have arrived.
 type forwardedTransactions struct {
 	mu      sync.Mutex
 	bySlot  map[types.Slot]*slotTransactions
 	bytes   map[types.Slot]int
-	closed  types.Rank // slots up to here are proposed or over
+	closed  types.Rank // Slots up to this rank have been proposed or are over.
 	changed chan struct{}
 }
 
-// slotTransactions is what is there for one slot.
+// slotTransactions holds the transactions that were forwarded for one slot.
 type slotTransactions struct {
 	txs    []payload.Transaction
 	hashes []types.Hash
@@ -51,91 +51,92 @@ func newForwardedTransactions() *forwardedTransactions {
 		changed: make(chan struct{}, 1)}
 }
 
-// add keeps an offer for a slot that this node leads and has not proposed in; false refuses it whole.
-func (g *forwardedTransactions) add(slot types.Slot, txs []payload.Transaction) bool {
-	size, hashes := totalSize(txs), payload.Hashes(txs) // here, where nobody waits for it
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	near := slot.Epoch == g.closed.Epoch && slot.Era == g.closed.Era && slot.View > g.closed.View &&
-		slot.View-g.closed.View <= maxForwardViews
-	if !near || g.bytes[slot]+size > maxForwardedBytes {
+// add stores transactions for a slot that this node leads. It rejects all of them, and returns false, if the slot is
+// closed, too far ahead or full.
+func (f *forwardedTransactions) add(slot types.Slot, txs []payload.Transaction) bool {
+	size, hashes := totalSize(txs), payload.Hashes(txs) // Hash here, so that the proposal does not have to wait for it.
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	near := slot.Epoch == f.closed.Epoch && slot.Era == f.closed.Era && slot.View > f.closed.View &&
+		slot.View-f.closed.View <= maxForwardViews
+	if !near || f.bytes[slot]+size > maxForwardedBytes {
 		return false
 	}
-	list := g.bySlot[slot]
+	list := f.bySlot[slot]
 	if list == nil {
 		list = &slotTransactions{}
-		g.bySlot[slot] = list
+		f.bySlot[slot] = list
 	}
 	list.txs, list.hashes = append(list.txs, txs...), append(list.hashes, hashes...)
-	g.bytes[slot] += size
-	notify(g.changed)
+	f.bytes[slot] += size
+	notify(f.changed)
 	return true
 }
 
-func (g *forwardedTransactions) has(slot types.Slot) bool {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	return g.bySlot[slot] != nil
+func (f *forwardedTransactions) has(slot types.Slot) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.bySlot[slot] != nil
 }
 
-// size is the bytes of what is there for the slot.
-func (g *forwardedTransactions) size(slot types.Slot) int {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	return g.bytes[slot]
+// size returns the number of bytes that were forwarded for the slot.
+func (f *forwardedTransactions) size(slot types.Slot) int {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.bytes[slot]
 }
 
-// take removes what is there for the slot; later offers for it are refused.
-func (g *forwardedTransactions) take(slot types.Slot) ([]payload.Transaction, []types.Hash) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	list := g.bySlot[slot]
-	g.closeThrough(slot.Rank())
+// take removes and returns the slot's transactions, and closes the slot.
+func (f *forwardedTransactions) take(slot types.Slot) ([]payload.Transaction, []types.Hash) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	list := f.bySlot[slot]
+	f.closeThrough(slot.Rank())
 	if list == nil {
 		return nil, nil
 	}
 	return list.txs, list.hashes
 }
 
-// dropBelow forgets offers for slots below the current view: nobody will propose them any more.
-func (g *forwardedTransactions) dropBelow(current types.Rank) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
+// dropBelow discards the transactions for slots before the current view.
+func (f *forwardedTransactions) dropBelow(current types.Rank) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
 	if current.View > 0 {
 		current.View--
-		g.closeThrough(current)
+		f.closeThrough(current)
 	}
 }
 
-// closeSlot refuses later offers for a slot that is proposed without any.
-func (g *forwardedTransactions) closeSlot(slot types.Slot) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	g.closeThrough(slot.Rank())
+// closeSlot rejects further transactions for a slot that has been proposed.
+func (f *forwardedTransactions) closeSlot(slot types.Slot) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.closeThrough(slot.Rank())
 }
 
-// reopenSlot takes offers again for a slot for which there was nothing to take.
-func (g *forwardedTransactions) reopenSlot(slot types.Slot) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	if g.closed == slot.Rank() && slot.View > 0 {
-		g.closed.View--
+// reopenSlot accepts transactions again for a slot that had nothing to order.
+func (f *forwardedTransactions) reopenSlot(slot types.Slot) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.closed == slot.Rank() && slot.View > 0 {
+		f.closed.View--
 	}
 }
 
-func (g *forwardedTransactions) closeThrough(through types.Rank) {
-	if g.closed.Less(through) {
-		g.closed = through
+func (f *forwardedTransactions) closeThrough(through types.Rank) {
+	if f.closed.Less(through) {
+		f.closed = through
 	}
-	for s := range g.bySlot {
-		if s.Rank().Compare(g.closed) <= 0 {
-			delete(g.bySlot, s)
-			delete(g.bytes, s)
+	for s := range f.bySlot {
+		if s.Rank().Compare(f.closed) <= 0 {
+			delete(f.bySlot, s)
+			delete(f.bytes, s)
 		}
 	}
 }
 
-// encodeForward is the request body of an offer.
+// encodeForward returns the body of a protoForward request.
 func encodeForward(slot types.Slot, txs []payload.Transaction) []byte {
 	w := types.Writer{}
 	w.U8(forwardVersion)
@@ -148,11 +149,11 @@ func encodeForward(slot types.Slot, txs []payload.Transaction) []byte {
 	return w.Bytes()
 }
 
-// decodeForward reads what encodeOffer wrote and nothing else.
+// decodeForward decodes the result of encodeForward. It returns an error for any other input.
 func decodeForward(b []byte) (types.Slot, []payload.Transaction, error) {
 	r := types.NewReader(b)
 	if v := r.U8(); v != forwardVersion {
-		r.Fail("offer version %d", v)
+		r.Fail("unknown forward request version %d", v)
 	}
 	slot := r.Slot()
 	n := r.Count(maxForwardTxs, forwardTxHeader)
@@ -163,13 +164,13 @@ func decodeForward(b []byte) (types.Slot, []payload.Transaction, error) {
 	return slot, txs, r.Finish()
 }
 
-// serveForward keeps a peer's transactions for a slot that this node leads: one byte, 1 when they were taken.
-func (g *forwardedTransactions) serveForward(leads func(types.Slot) bool, body []byte) ([]byte, error) {
+// serveForward handles a protoForward request. The response is one byte, which is 1 if the transactions were accepted.
+func (f *forwardedTransactions) serveForward(leads func(types.Slot) bool, body []byte) ([]byte, error) {
 	slot, txs, err := decodeForward(body)
 	if err != nil {
 		return nil, err
 	}
-	if !leads(slot) || !g.add(slot, txs) {
+	if !leads(slot) || !f.add(slot, txs) {
 		return []byte{0}, nil
 	}
 	return []byte{1}, nil

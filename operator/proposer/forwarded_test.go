@@ -20,16 +20,16 @@ import (
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
-// recordingDisperser disperses nothing; the payloads are what the test looks at.
+// recordingDisperser records the payload instead of dispersing it.
 type recordingDisperser struct{ data []byte }
 
-func (s *recordingDisperser) Disperse(_ context.Context, _ types.Slot,
+func (r *recordingDisperser) Disperse(_ context.Context, _ types.Slot,
 	d *Payload) (types.Hash, certificateFunc, error) {
-	s.data = d.data
+	r.data = d.data
 	return types.Hash{1}, nil, nil
 }
 
-// noBatches is a reliable mempool in which nothing waits.
+// noBatches is an empty reliable mempool.
 type noBatches struct{}
 
 func (noBatches) Propose([]types.Hash, int) (*batches.Resolved, []types.Hash, error) {
@@ -38,7 +38,7 @@ func (noBatches) Propose([]types.Hash, int) (*batches.Resolved, []types.Hash, er
 func (noBatches) Bytes() int                                  { return 0 }
 func (noBatches) Ordered(_, txs []types.Hash) ([]bool, error) { return make([]bool, len(txs)), nil }
 
-// requestFunc sees the body of a request and answers that it was taken.
+// requestFunc observes the body of a request, and responds that it was accepted.
 type requestFunc func(body []byte)
 
 func (f requestFunc) Request(_ context.Context, _ types.Address, _ p2p.Protocol, body []byte) ([]byte, error) {
@@ -51,7 +51,7 @@ func testPool() *Pool {
 		chainFunc(func([]types.Hash) []types.Hash { return nil }))
 }
 
-// numbered are different transactions, each of its own namespace or all of namespace 7.
+// numbered returns n distinct transactions. If apart is set, each has its own namespace. Otherwise all use namespace 7.
 func numbered(from, n, size int, apart bool) []payload.Transaction {
 	out := make([]payload.Transaction, n)
 	for i := range out {
@@ -64,9 +64,8 @@ func numbered(from, n, size int, apart bool) []payload.Transaction {
 	return out
 }
 
-// Peers choose what they offer and clients what they submit: neither may make a payload that cannot be built, for that
-// would stop the node.
-func TestNoForwardedTransactionStopsTheBuilder(t *testing.T) {
+// No input from peers or clients may make the payload build fail, because that would stop the node.
+func TestBuilderAcceptsAnyForwardedTransactions(t *testing.T) {
 	const limit = 4 << 20
 	for _, c := range []struct {
 		name   string
@@ -100,7 +99,7 @@ func TestNoForwardedTransactionStopsTheBuilder(t *testing.T) {
 			}
 			b.requestPayload(hotshot.BuildPayload{Slot: slot})
 			var made hotshot.Payload
-			err := b.answerRequest(t.Context(), b.openRequest(), true, func(_ context.Context, e hotshot.Event) error {
+			err := b.fulfillRequest(t.Context(), b.openRequest(), true, func(_ context.Context, e hotshot.Event) error {
 				made = e.(hotshot.Payload)
 				return nil
 			})
@@ -115,9 +114,8 @@ func TestNoForwardedTransactionStopsTheBuilder(t *testing.T) {
 	}
 }
 
-// With much to order, the payload is there when the machine asks for it, and is given only on top of blocks that it was
-// made for.
-func TestALargePayloadIsReadyBeforeItsView(t *testing.T) {
+// The prepared payload must only be used on top of the blocks that it was built for.
+func TestBuilderPreparesLargePayloadInAdvance(t *testing.T) {
 	below, stranger := hotshot.Store{Hash: types.Hash{1}}, hotshot.Store{Hash: types.Hash{2}}
 	for name, c := range map[string]struct {
 		on   []hotshot.Store
@@ -151,7 +149,7 @@ func TestALargePayloadIsReadyBeforeItsView(t *testing.T) {
 				t.Fatalf("ready: %t", got)
 			}
 			b.requestPayload(*r)
-			if err := b.answerRequest(t.Context(), b.openRequest(), false,
+			if err := b.fulfillRequest(t.Context(), b.openRequest(), false,
 				func(_ context.Context, e hotshot.Event) error {
 					if made := e.(hotshot.Payload); made.Parent != r.Parent || made.Slot != slot ||
 						made.Size > 0 != c.want {
@@ -165,8 +163,8 @@ func TestALargePayloadIsReadyBeforeItsView(t *testing.T) {
 	}
 }
 
-// A backlog's offer must fit the request that carries it, whatever the size of its transactions.
-func TestAFullForwardFitsItsRequest(t *testing.T) {
+// This must hold for transactions of any size.
+func TestForwardRequestFitsProtocolLimit(t *testing.T) {
 	for _, size := range []int{4, 60, 1000, 1 << 18} {
 		p := testPool()
 		for _, tx := range numbered(0, min(40_000, 2<<20/size), size, false) {
@@ -188,8 +186,8 @@ func TestAFullForwardFitsItsRequest(t *testing.T) {
 	}
 }
 
-// A peer that offers for views far ahead must not take the room of those who offer for the next one.
-func TestTransactionsForFarViewsAreRefused(t *testing.T) {
+// Transactions for distant views must not use up the capacity for the next view.
+func TestForwardedTransactionsRejectDistantViews(t *testing.T) {
 	g := newForwardedTransactions()
 	g.dropBelow(types.Rank{View: 100})
 	txs := numbered(0, 1, 4, false)
@@ -207,7 +205,7 @@ func TestTransactionsForFarViewsAreRefused(t *testing.T) {
 	}
 }
 
-// entered is what the machine says of a view whose leaders nobody suspends.
+// entered returns the EnteredView effect for a view in which no leader is suspended.
 func entered(com *committee.Committee, r types.Rank) hotshot.EnteredView {
 	e := hotshot.EnteredView{Rank: r}
 	for v := range types.View(9) {
@@ -216,7 +214,7 @@ func entered(com *committee.Committee, r types.Rank) hotshot.EnteredView {
 	return e
 }
 
-// leaderAnswers says what the leaders of a few slots do with an offer.
+// leaderAnswers decides whether the leader of a slot accepts forwarded transactions.
 type leaderAnswers func(slot types.Slot) (taken bool)
 
 func (a leaderAnswers) Request(_ context.Context, _ types.Address, _ p2p.Protocol, body []byte) ([]byte, error) {
@@ -227,9 +225,9 @@ func (a leaderAnswers) Request(_ context.Context, _ types.Address, _ p2p.Protoco
 	return []byte{0}, nil
 }
 
-// Where votes travel as long as offers do, the next leader has often proposed by the time that an offer comes. Then it
-// is the turn of the one after it, not of the same one again and again until its proposal is here.
-func TestWhatComesTooLateGoesToTheNextLeader(t *testing.T) {
+// On high-latency links, the next leader has often proposed before the transactions arrive. The forwarder must then try
+// the following leader, instead of retrying the same one.
+func TestForwarderMovesToNextLeaderAfterRejection(t *testing.T) {
 	com, err := committee.New(0, types.Hash{7}, epochstest.Members(t, 4))
 	if err != nil {
 		t.Fatal(err)
@@ -268,12 +266,12 @@ func TestWhatComesTooLateGoesToTheNextLeader(t *testing.T) {
 	}
 }
 
-// A leader that has proposed without any offer takes none for that slot: it would be in flight for nothing.
-func TestNothingIsTakenForASlotThatIsProposed(t *testing.T) {
+// Otherwise the transactions would stay reserved for a block that cannot include them.
+func TestForwardedTransactionsRejectProposedSlot(t *testing.T) {
 	p, g, slot := testPool(), newForwardedTransactions(), types.Slot{View: 5}
 	b := newPayloadBuilder(p, nil, g, &payloadComposer{pool: p, forwarded: g}, &recordingDisperser{}, 0, time.Now)
 	b.requestPayload(hotshot.BuildPayload{Slot: slot, Urgent: true})
-	if err := b.answerRequest(t.Context(), b.openRequest(), false, func(context.Context, hotshot.Event) error {
+	if err := b.fulfillRequest(t.Context(), b.openRequest(), false, func(context.Context, hotshot.Event) error {
 		return nil
 	}); err != nil {
 		t.Fatal(err)
@@ -283,7 +281,7 @@ func TestNothingIsTakenForASlotThatIsProposed(t *testing.T) {
 	}
 }
 
-// An operator that offers more than a block has room for to every leader does not keep the leader's own users out.
+// A peer that forwards more than a block can hold must not crowd out the leader's own users.
 func TestForwardedTransactionsLeaveRoomForTheLeadersOwn(t *testing.T) {
 	const limit = 1 << 20
 	slot, p, s := types.Slot{View: 5}, testPool(), &recordingDisperser{}
@@ -301,7 +299,7 @@ func TestForwardedTransactionsLeaveRoomForTheLeadersOwn(t *testing.T) {
 		t.Fatal(err)
 	}
 	b.requestPayload(hotshot.BuildPayload{Slot: slot})
-	if err := b.answerRequest(t.Context(), b.openRequest(), true, func(_ context.Context, e hotshot.Event) error {
+	if err := b.fulfillRequest(t.Context(), b.openRequest(), true, func(_ context.Context, e hotshot.Event) error {
 		made := e.(hotshot.Payload)
 		if _, _, ok := payload.Find(made.Namespaces, own.Namespace); !ok || made.Size < limit/2 {
 			t.Errorf("own transaction: %t, %d bytes", ok, made.Size)
@@ -312,15 +310,14 @@ func TestForwardedTransactionsLeaveRoomForTheLeadersOwn(t *testing.T) {
 	}
 }
 
-// While certified batches fill payloads nothing is forwarded: the next leaders would leave it out. It goes on when they
-// no longer do.
-func TestNothingIsForwardedToAFullPayload(t *testing.T) {
+// The next leaders would leave the transactions out. Forwarding must resume when the batches no longer fill a payload.
+func TestForwarderPausesWhileBatchesFillPayloads(t *testing.T) {
 	com, err := committee.New(0, types.Hash{7}, epochstest.Members(t, 4))
 	if err != nil {
 		t.Fatal(err)
 	}
 	p, asked := testPool(), make(chan bool, 1)
-	var full atomic.Int32 // looks at the batches until they are ordered
+	var full atomic.Int32 // The number of checks until the batches are ordered.
 	full.Store(5)
 	o := newForwarder(types.Address{99}, epochs.NewTables(types.Address{99}, types.DefaultParams(), com), p,
 		requestFunc(func([]byte) { asked <- full.Load() < 0 }), maxForwardBytes, 0, time.Now)

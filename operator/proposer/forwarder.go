@@ -12,159 +12,162 @@ import (
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
-// proposalTime is how long after entering a view its leader is taken to have proposed already: a busy chain proposes at
-// once.
+// proposalTime is how long after entering a view the forwarder assumes that its leader has already proposed. On a busy
+// chain, leaders propose immediately.
 const proposalTime = 5 * time.Millisecond
 
-// forwarder hands this node's waiting transactions to the leader who proposes next.
+// forwarder sends this node's pending transactions to the next leader.
 type forwarder struct {
 	self        types.Address
 	tables      *epochs.Tables
 	pool        *Pool
-	poolChanged <-chan struct{} // of the pool
+	poolChanged <-chan struct{} // Holds a token if the pool may have new transactions.
 	requester   p2p.Requester
-	limit       int           // bytes of one offer
-	isFull      func() bool   // certified batches alone fill the next payload; nil: never
-	interval    time.Duration // between two offers
+	limit       int           // The maximum payload bytes in one request.
+	isFull      func() bool   // Reports whether certified batches alone fill the next payload. It may be nil.
+	interval    time.Duration // The minimum time between two requests.
 	now         func() time.Time
 
-	mu           sync.Mutex            // guards the fields below
-	view         types.Rank            // current
-	leaders      []types.OperatorIndex // of the current view and of those after it
-	enteredAt    time.Time             // entered it
-	patient      bool                  // its leader waits for transactions, unless it had some
-	proposedView types.View            // highest view with a known proposal
-	closedView   types.View            // highest view whose leader takes no more
+	mu           sync.Mutex            // Guards the fields below.
+	view         types.Rank            // The current rank.
+	leaders      []types.OperatorIndex // The leaders of the current and the following views.
+	enteredAt    time.Time             // When the current view was entered.
+	leaderIsIdle bool                  // Set if the current leader waits for transactions before proposing.
+	proposedView types.View            // The highest view with a known proposal.
+	closedView   types.View            // The highest view whose leader has rejected a request.
 	viewChanged  chan struct{}
 }
 
-func newForwarder(self types.Address, t *epochs.Tables, p *Pool, ask p2p.Requester, limit int, pause time.Duration,
+func newForwarder(self types.Address, t *epochs.Tables, p *Pool, requester p2p.Requester, limit int,
+	interval time.Duration,
 	now func() time.Time) *forwarder {
-	return &forwarder{self: self, tables: t, pool: p, poolChanged: p.watch(), requester: ask,
-		limit: min(limit, maxForwardBytes), interval: max(pause, time.Millisecond), now: now,
+	return &forwarder{self: self, tables: t, pool: p, poolChanged: p.watch(), requester: requester,
+		limit: min(limit, maxForwardBytes), interval: max(interval, time.Millisecond), now: now,
 		viewChanged: make(chan struct{}, 1)}
 }
 
-// enterView and proposed are told by the loop.
-func (o *forwarder) enterView(e hotshot.EnteredView) {
-	o.mu.Lock()
-	if r := e.Rank; r.Epoch != o.view.Epoch || r.Era != o.view.Era {
-		o.proposedView, o.closedView = 0, 0 // views begin again
+// enterView records the current view and the upcoming leaders.
+func (f *forwarder) enterView(e hotshot.EnteredView) {
+	f.mu.Lock()
+	if r := e.Rank; r.Epoch != f.view.Epoch || r.Era != f.view.Era {
+		f.proposedView, f.closedView = 0, 0 // View numbers restart in each era.
 	}
-	o.view, o.leaders, o.enteredAt, o.patient = e.Rank, e.Leaders, o.now(), e.Patient
-	o.mu.Unlock()
-	notify(o.viewChanged)
+	f.view, f.leaders, f.enteredAt, f.leaderIsIdle = e.Rank, e.Leaders, f.now(), e.Patient
+	f.mu.Unlock()
+	notify(f.viewChanged)
 }
 
-func (o *forwarder) noteProposal(s types.Slot) {
-	o.mu.Lock()
-	// a leader may sign for any view of its own; only the next one tells when to offer
-	if s.Epoch == o.view.Epoch && s.Era == o.view.Era && s.View <= o.view.View+1 {
-		o.proposedView = max(o.proposedView, s.View)
+func (f *forwarder) noteProposal(s types.Slot) {
+	f.mu.Lock()
+	// A leader can sign a proposal for any of its future views, so ignore all but the next view.
+	if s.Epoch == f.view.Epoch && s.Era == f.view.Era && s.View <= f.view.View+1 {
+		f.proposedView = max(f.proposedView, s.View)
 	}
-	o.mu.Unlock()
+	f.mu.Unlock()
 }
 
-// leads says that an operator leads a slot, the current one or a near one, as far as can be told.
-func (o *forwarder) leads(s types.Slot, op types.Address) bool {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	leader, known := o.leader(s)
+// leads reports whether an operator is expected to lead the given current or upcoming slot.
+func (f *forwarder) leads(s types.Slot, op types.Address) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	leader, known := f.leader(s)
 	return known && leader == op
 }
 
-// leader is who leads a slot; mu is held. In a fallback era everybody does.
-func (o *forwarder) leader(s types.Slot) (types.Address, bool) {
-	com, ok := o.tables.Table(s.Epoch)
-	near := s.Epoch == o.view.Epoch && s.Era == o.view.Era && s.View >= o.view.View &&
-		s.View-o.view.View < types.View(len(o.leaders))
+// leader returns the expected leader of a current or upcoming slot. It returns false in a fallback era, which has no
+// single leader. The caller must hold mu.
+func (f *forwarder) leader(s types.Slot) (types.Address, bool) {
+	com, ok := f.tables.Table(s.Epoch)
+	near := s.Epoch == f.view.Epoch && s.Era == f.view.Era && s.View >= f.view.View &&
+		s.View-f.view.View < types.View(len(f.leaders))
 	if !ok || !near || !s.Era.Steady() || s.Lane != 0 {
 		return types.Address{}, false
 	}
-	return com.Member(o.leaders[s.View-o.view.View]).Operator, true
+	return com.Member(f.leaders[s.View-f.view.View]).Operator, true
 }
 
-// hasProposal says that a slot, or a later one of its era, has a proposal that this node knows.
-func (o *forwarder) hasProposal(s types.Slot) bool {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	return s.Epoch == o.view.Epoch && s.Era == o.view.Era && s.View <= o.proposedView
+// hasProposal reports whether this node knows a proposal for the slot, or for a later slot of the same era.
+func (f *forwarder) hasProposal(s types.Slot) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return s.Epoch == f.view.Epoch && s.Era == f.view.Era && s.View <= f.proposedView
 }
 
-// isDue says that a slot is the current one or the next, whose proposal this node may have to vote for.
-func (o *forwarder) isDue(s types.Slot) bool {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	return s.Epoch == o.view.Epoch && s.Era == o.view.Era && s.View >= o.view.View && s.View-o.view.View <= 1
+// isDue reports whether a slot is the current or the next one, so that this node may have to vote in it.
+func (f *forwarder) isDue(s types.Slot) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return s.Epoch == f.view.Epoch && s.Era == f.view.Era && s.View >= f.view.View && s.View-f.view.View <= 1
 }
 
-// closeSlot says that the leader of a slot takes no more: its payload is made, and this node will see it in a moment.
-// Until then the one after it is asked. But one that waits for transactions refuses them only as long as it has not
-// entered the epoch itself, or when its proposal is on the way: it is asked again.
-func (o *forwarder) closeSlot(s types.Slot) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	if waits := o.patient && s.View == o.view.View; s.Epoch == o.view.Epoch && s.Era == o.view.Era && !waits {
-		o.closedView = max(o.closedView, s.View)
+// closeSlot records that a slot's leader has rejected transactions. That usually means that it has built its payload,
+// so the following leader is tried next. An idle leader is tried again instead, because it may simply not have entered
+// the view yet.
+func (f *forwarder) closeSlot(s types.Slot) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if waits := f.leaderIsIdle && s.View == f.view.View; s.Epoch == f.view.Epoch && s.Era == f.view.Era && !waits {
+		f.closedView = max(f.closedView, s.View)
 	}
 }
 
-// nextLeader is the next slot whose leader can still take transactions, and that leader; ok is false when it is this
-// node itself, or so far away that something else is wrong.
-func (o *forwarder) nextLeader() (types.Slot, types.Address, bool) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	slot := types.Slot{Epoch: o.view.Epoch, Era: o.view.Era, View: o.view.View}
-	if o.proposedView >= slot.View || !o.patient && o.now().Sub(o.enteredAt) < proposalTime {
+// nextLeader returns the next slot whose leader can still accept transactions, and that leader. It returns false if the
+// leader is this node, or if the slot is too far ahead.
+func (f *forwarder) nextLeader() (types.Slot, types.Address, bool) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	slot := types.Slot{Epoch: f.view.Epoch, Era: f.view.Era, View: f.view.View}
+	if f.proposedView >= slot.View || !f.leaderIsIdle && f.now().Sub(f.enteredAt) < proposalTime {
 		slot.View++
 	}
-	slot.View = max(slot.View, o.closedView+1)
-	leader, known := o.leader(slot)
-	return slot, leader, known && leader != o.self && slot.View-o.view.View <= maxForwardViews/2
+	slot.View = max(slot.View, f.closedView+1)
+	leader, known := f.leader(slot)
+	return slot, leader, known && leader != f.self && slot.View-f.view.View <= maxForwardViews/2
 }
 
-// run offers until ctx ends. Whatever an offer's fate, its transactions come back by themselves when the chain has
-// passed the slot without them.
-func (o *forwarder) run(ctx context.Context) error {
-	alarm := time.NewTimer(0)
-	defer alarm.Stop()
+// run forwards transactions until ctx ends. Failures need no handling, because transactions become pending again once
+// the chain passes their slot without them.
+func (f *forwarder) run(ctx context.Context) error {
+	timer := time.NewTimer(0)
+	defer timer.Stop()
 	var last time.Time
 	for {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-o.poolChanged:
-		case <-o.viewChanged:
-		case <-alarm.C:
+		case <-f.poolChanged:
+		case <-f.viewChanged:
+		case <-timer.C:
 		}
-		if !o.pool.ready() {
+		if !f.pool.ready() {
 			continue
 		}
-		if wait := last.Add(o.interval).Sub(o.now()); wait > 0 {
-			alarm.Reset(wait)
+		if wait := last.Add(f.interval).Sub(f.now()); wait > 0 {
+			timer.Reset(wait)
 			continue
 		}
-		if o.isFull != nil && o.isFull() { // what is forwarded now would be sent, hashed and left out
-			alarm.Reset(max(o.interval, proposalTime))
-		} else if slot, leader, ok := o.nextLeader(); ok {
-			last = o.now()
-			o.forward(ctx, slot, leader)
-			alarm.Reset(o.interval)
+		// The leader would receive and hash the transactions, and then leave them out.
+		if f.isFull != nil && f.isFull() {
+			timer.Reset(max(f.interval, proposalTime))
+		} else if slot, leader, ok := f.nextLeader(); ok {
+			last = f.now()
+			f.forward(ctx, slot, leader)
+			timer.Reset(f.interval)
 		}
 	}
 }
 
-func (o *forwarder) forward(ctx context.Context, slot types.Slot, leader types.Address) {
-	txs, hashes := o.pool.takeToForward(slot, o.limit, maxForwardTxs)
+func (f *forwarder) forward(ctx context.Context, slot types.Slot, leader types.Address) {
+	txs, hashes := f.pool.takeToForward(slot, f.limit, maxForwardTxs)
 	if len(txs) == 0 {
 		return
 	}
-	answer, err := o.requester.Request(ctx, leader, protoForward, encodeForward(slot, txs))
+	answer, err := f.requester.Request(ctx, leader, protoForward, encodeForward(slot, txs))
 	refused := err == nil && len(answer) == 1 && answer[0] == 0
 	if refused {
-		o.closeSlot(slot)
+		f.closeSlot(slot)
 	}
 	if refused || errors.Is(err, p2p.ErrNoPeer) || errors.Is(err, p2p.ErrBusy) {
-		o.pool.release(slot, hashes) // it surely did not take them
+		f.pool.release(slot, hashes) // The leader certainly did not accept them.
 	}
 }

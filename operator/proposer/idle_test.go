@@ -12,15 +12,14 @@ import (
 	"github.com/espresso-avs/espresso/operator/epochs/epochstest"
 )
 
-// A leader that has nothing to order waits for a transaction, and takes it from whichever operator got it.
-func TestAnIdleLeaderTakesWhatIsForwardedToIt(t *testing.T) {
+func TestIdleBuilderProposesForwardedTransaction(t *testing.T) {
 	slot, p, g := types.Slot{View: 5}, testPool(), newForwardedTransactions()
 	b := newPayloadBuilder(p, nil, g, &payloadComposer{limit: 1 << 20, pool: p, forwarded: g, batches: noBatches{},
 		ancestors: func(context.Context, []hotshot.Store) ([]types.Hash, bool, error) { return nil, true, nil }},
 		&recordingDisperser{}, 0, time.Now)
 	b.requestPayload(hotshot.BuildPayload{Slot: slot})
 	answer := func(context.Context, hotshot.Event) error { return nil }
-	if err := b.answerRequest(t.Context(), b.openRequest(), true, answer); err != nil {
+	if err := b.fulfillRequest(t.Context(), b.openRequest(), true, answer); err != nil {
 		t.Fatal(err)
 	}
 	if b.openRequest() == nil {
@@ -31,28 +30,28 @@ func TestAnIdleLeaderTakesWhatIsForwardedToIt(t *testing.T) {
 	}
 }
 
-// What comes right after a view began goes to the leader after it, for a busy one has proposed by then. One that waits
-// for transactions has not: both would wait.
-func TestAnIdleLeaderIsAskedAtOnce(t *testing.T) {
+// Just after a view begins, a busy leader has already proposed, so transactions go to the next one. An idle leader has
+// not, and skipping it would delay them.
+func TestForwarderSendsToIdleLeaderImmediately(t *testing.T) {
 	com, err := committee.New(0, types.Hash{7}, epochstest.Members(t, 4))
 	if err != nil {
 		t.Fatal(err)
 	}
 	now := time.Unix(1, 0)
-	for _, patient := range []bool{false, true} {
+	for _, leaderIsIdle := range []bool{false, true} {
 		tables := epochs.NewTables(types.Address{99}, types.DefaultParams(), com)
 		o := newForwarder(types.Address{99}, tables, testPool(), nil, maxForwardBytes, 0,
 			func() time.Time { return now })
 		e := entered(com, types.Rank{View: 10})
-		e.Patient = patient
+		e.Patient = leaderIsIdle
 		o.enterView(e)
-		if slot, _, ok := o.nextLeader(); !ok || slot.View == 10 != patient {
-			t.Errorf("patient %t: asked for %s, %t", patient, slot, ok)
+		if slot, _, ok := o.nextLeader(); !ok || slot.View == 10 != leaderIsIdle {
+			t.Errorf("patient %t: asked for %s, %t", leaderIsIdle, slot, ok)
 		}
 		now = now.Add(time.Second)
-		o.closeSlot(types.Slot{View: 10}) // it has not entered the view yet, or has proposed
-		if slot, _, ok := o.nextLeader(); !ok || slot.View == 10 != patient {
-			t.Errorf("patient %t, and refused: asked for %s, %t", patient, slot, ok)
+		o.closeSlot(types.Slot{View: 10}) // The leader has not entered the view yet, or has already proposed.
+		if slot, _, ok := o.nextLeader(); !ok || slot.View == 10 != leaderIsIdle {
+			t.Errorf("patient %t, and refused: asked for %s, %t", leaderIsIdle, slot, ok)
 		}
 	}
 }

@@ -12,58 +12,60 @@ import (
 	"github.com/espresso-avs/espresso/operator/batches"
 )
 
-// Pool shares the mempool between the API, the builder, the offers and the batches. mu guards the fields below it;
-// every watcher's channel holds a token when there may be something to take.
+// Pool is the mempool that the API, the payload builder, the forwarder and the batch exchange share. It is safe for
+// concurrent use. The mutex guards the fields below it.
 //
-// A transaction goes the short way first: to whoever leads next. One that is still here after a few leaders, or after a
-// while, goes into a certified batch, so that the loss of this node, or leaders that leave it out, no longer matter
-// (docs/adr/0005-reliable-mempool.md). It is never on both ways.
+// A transaction is first forwarded to the next leader. If it is still pending after a few views or a timeout, it goes
+// into a certified batch. It then survives the loss of this node, and leaders cannot censor it
+// (docs/adr/0005-reliable-mempool.md). A transaction never takes both paths at the same time.
 type Pool struct {
 	watchers []chan struct{}
-	aged     chan struct{} // holds a token when there may be something to lend
+	aged     chan struct{} // Holds a token if transactions may be ready for a batch.
 	chain    batches.Chain
-	settles  atomic.Uint64 // how often decided transactions were dropped; written under mu
+	settles  atomic.Uint64 // Counts the calls of SettleSlots. It is written under mu.
 
 	mu          sync.Mutex
 	value       *mempool.Pool
-	batchBefore uint64     // what arrived before goes into batches
-	crowded     bool       // more than a payload waited at the last tick
-	ticks       []poolTick // of the last ticks, oldest first
+	batchBefore uint64     // Transactions with a lower arrival number go into batches.
+	overfull    bool       // Set if more than one payload was pending at the last tick.
+	ticks       []poolTick // The most recent ticks, oldest first.
 }
 
-// poolTick is where the pool and the chain were at a tick.
+// poolTick records the pool's arrival counter and the number of views at one tick.
 type poolTick struct{ arrived, views uint64 }
 
 const (
-	ticksPerTimeout = 32 // of a view timeout
-	leaderChances   = 4  // views: leaders that could have ordered what goes into a batch
-	maxTicks        = 4  // ticks after which it goes, however few leaders there were
+	ticksPerTimeout = 32 // The number of ticks per view timeout.
+	leaderChances   = 4  // A transaction goes into a batch after this many views.
+	maxTicks        = 4  // It also does after this many ticks, if that comes first.
 )
 
 var _ batches.Pool = (*Pool)(nil)
 
-// NewPool is empty. It needs no memory of decided transactions: chain has them before SettleSlots is told.
+// NewPool returns an empty pool. It looks up decided transactions in chain, which must contain them before SettleSlots
+// is called.
 func NewPool(l mempool.Limits, chain batches.Chain) *Pool {
 	return &Pool{value: mempool.New(l), chain: chain, aged: make(chan struct{}, 1)}
 }
 
-// watch adds a watcher; it is called while the node is wired, before anything is added.
+// watch returns a channel that holds a token whenever the pool may have new transactions. It must only be called during
+// setup.
 func (p *Pool) watch() <-chan struct{} {
 	c := make(chan struct{}, 1)
 	p.watchers = append(p.watchers, c)
 	return c
 }
 
-// Add takes a transaction with its hash, or says with a *mempool.Refusal why not.
+// Add adds a transaction with hash h. It returns a *mempool.Refusal if the transaction is rejected.
 func (p *Pool) Add(tx payload.Transaction, h types.Hash) error {
 	settles := p.settles.Load()
-	err := p.refuseDecided(h) // may read the disk, so others do not wait for it
+	err := p.rejectIfDecided(h) // This may read the disk, so it runs outside the lock.
 	if err != nil {
 		return err
 	}
 	p.mu.Lock()
-	if p.settles.Load() != settles { // if it was among those, nobody would drop it any more
-		err = p.refuseDecided(h)
+	if p.settles.Load() != settles { // If it was decided in the meantime, nothing would ever remove it.
+		err = p.rejectIfDecided(h)
 	}
 	if err == nil {
 		err = p.value.AddHashed(tx, h)
@@ -75,7 +77,7 @@ func (p *Pool) Add(tx payload.Transaction, h types.Hash) error {
 	return err
 }
 
-func (p *Pool) refuseDecided(tx types.Hash) error {
+func (p *Pool) rejectIfDecided(tx types.Hash) error {
 	decided, err := p.chain.Decided([]types.Hash{tx})
 	if len(decided) > 0 {
 		return &mempool.Refusal{Reason: mempool.Decided}
@@ -83,7 +85,7 @@ func (p *Pool) refuseDecided(tx types.Hash) error {
 	return err
 }
 
-// Waits says that a transaction is here and not decided yet.
+// Waits reports whether a transaction is pending in the pool.
 func (p *Pool) Waits(tx types.Hash) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -103,12 +105,14 @@ func notify(c chan struct{}) {
 	}
 }
 
-// Aged holds a token when there may be something to lend to batches.
+// Aged returns a channel that holds a token if transactions may be ready for a batch.
 func (p *Pool) Aged() <-chan struct{} { return p.aged }
 
-// run makes what waits old, as long as this node makes batches. A batch costs every operator a signature, a write and
-// several messages, and the slower the chain is for its load or its size, the more transactions would need one that the
-// next leader orders anyway: so views count, and time where there are none.
+// run periodically marks transactions that have been pending for too long, so that they are moved into a certified
+// batch. It marks nothing while batching is off.
+//
+// A batch costs every operator a signature, a write and several messages. Age is therefore counted mainly in views.
+// With a purely time-based limit, a slow chain would batch many transactions that the next leader would order anyway.
 func (p *Pool) run(ctx context.Context, timeout time.Duration, limit int,
 	at func() (views uint64, batching bool)) error {
 	ticker := time.NewTicker(timeout / ticksPerTimeout)
@@ -125,44 +129,45 @@ func (p *Pool) run(ctx context.Context, timeout time.Duration, limit int,
 	}
 }
 
-// advance is a tick; limit is the bytes of a payload. It says whether something waits.
+// advance performs one tick, and reports whether transactions are pending while batching is on. The limit is the
+// maximum payload size.
 func (p *Pool) advance(views uint64, batching bool, limit int) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.crowded = batching && p.value.Bytes() > limit
+	p.overfull = batching && p.value.Bytes() > limit
 	if !batching {
-		p.batchBefore, p.ticks = 0, nil // everything goes to leaders
+		p.batchBefore, p.ticks = 0, nil // All transactions are forwarded to leaders.
 		return false
 	}
 	for len(p.ticks) > 0 && (views-p.ticks[0].views >= leaderChances || len(p.ticks) >= maxTicks) {
 		p.batchBefore, p.ticks = p.ticks[0].arrived, p.ticks[1:]
 	}
-	if p.crowded { // no leader has room for it, and to wait for one would leave its blocks half empty
+	if p.overfull { // No single leader can take the backlog, so batch it now to keep blocks full.
 		p.batchBefore, p.ticks = p.value.Arrived(), nil
 	}
 	p.ticks = append(p.ticks, poolTick{p.value.Arrived(), views})
 	return p.value.Ready() > 0
 }
 
-// take marks transactions for this node's own proposal at slot.
+// take reserves transactions for this node's own proposal in a slot.
 func (p *Pool) take(slot types.Slot, limit int) ([]payload.Transaction, []types.Hash) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.value.TakeHashed(slot, limit)
 }
 
-// takeToForward marks young transactions for another one's proposal at slot.
+// takeToForward reserves recent transactions for another leader's proposal in a slot.
 func (p *Pool) takeToForward(slot types.Slot, limit, count int) ([]payload.Transaction, []types.Hash) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.value.TakeToForward(slot, limit, count, p.batchBefore)
 }
 
-// Lend implements batches.Pool: old transactions.
+// Lend implements batches.Pool. It returns transactions that have been pending for too long.
 func (p *Pool) Lend(limit, count int) ([]payload.Transaction, []types.Hash) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.crowded { // else what came since the last tick would be missing from a full batch
+	if p.overfull { // Include the arrivals since the last tick, so that the batch is full.
 		p.batchBefore, p.ticks = p.value.Arrived(), nil
 	}
 	return p.value.Lend(limit, count, p.batchBefore)
@@ -190,11 +195,12 @@ func (p *Pool) Reclaim(txs []types.Hash) {
 	p.notifyWatchers()
 }
 
-// Restore implements batches.Pool. What is here already, decided or too much is passed over: others have it too.
+// Restore implements batches.Pool. It ignores a transaction that the pool rejects, because other operators also have
+// it.
 func (p *Pool) Restore(tx payload.Transaction) { _ = p.Add(tx, tx.Hash()) }
 
-// SettleSlots tells the fate of everything that slots up to through took: the decided ones are done, the others wait
-// again.
+// SettleSlots removes the decided transactions. All other transactions that were reserved for slots up to and including
+// through become pending again.
 func (p *Pool) SettleSlots(decided []types.Hash, through types.Rank) {
 	p.mu.Lock()
 	p.settles.Add(1)
@@ -207,7 +213,8 @@ func (p *Pool) SettleSlots(decided []types.Hash, through types.Rank) {
 	}
 }
 
-// release gives back what an offer for slot took and nobody kept; other offers for that slot may have been kept.
+// release makes transactions pending again after a leader did not accept them. It leaves the other reservations for
+// that slot in place.
 func (p *Pool) release(slot types.Slot, txs []types.Hash) {
 	p.mu.Lock()
 	p.value.Release(slot, txs)
@@ -221,14 +228,14 @@ func (p *Pool) ready() bool {
 	return p.value.Ready() > 0
 }
 
-// Settled is what the transactions counted that were accepted here and are decided.
+// Settled returns the total accounted size of the transactions that this pool accepted and that were decided.
 func (p *Pool) Settled() uint64 {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.value.Settled()
 }
 
-// Size is the number of transactions and what they count.
+// Size returns the number of transactions in the pool, and their accounted size in bytes.
 func (p *Pool) Size() (count, bytes int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

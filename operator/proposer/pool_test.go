@@ -10,7 +10,7 @@ type chainFunc func(txs []types.Hash) (decided []types.Hash)
 
 func (f chainFunc) Decided(txs []types.Hash) ([]types.Hash, error) { return f(txs), nil }
 
-func TestWhatIsDecidedWhileItIsSubmittedDoesNotWaitForEver(t *testing.T) {
+func TestPoolRejectsTransactionDecidedDuringAdd(t *testing.T) {
 	p, tx := testPool(), numbered(0, 1, 10, false)[0]
 	var decided []types.Hash
 	p.chain = chainFunc(func(txs []types.Hash) []types.Hash {
@@ -25,13 +25,13 @@ func TestWhatIsDecidedWhileItIsSubmittedDoesNotWaitForEver(t *testing.T) {
 	}
 }
 
-// A batch is for what leaders had their chance to order, or for a chain that stands still: a transaction that is new
-// goes to the next leader alone.
-func TestABatchTakesWhatLeadersLeftOut(t *testing.T) {
+// A new transaction only goes to the next leader. It goes into a batch after leaders had a chance to order it, or if
+// the chain has stalled.
+func TestPoolBatchesTransactionsThatLeadersSkipped(t *testing.T) {
 	for name, c := range map[string]struct {
-		views uint64 // that a tick takes
-		ticks int    // until the transaction is old
-		limit int    // of a payload
+		views uint64 // The views per tick.
+		ticks int    // The ticks until the transaction is ready for a batch.
+		limit int    // The maximum payload size.
 	}{
 		"many views a tick":               {10, 2, 1000},
 		"two views a tick":                {2, 3, 1000},

@@ -18,56 +18,56 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// Network reaches the other operators; *p2p.Network is one.
+// Network connects this node to the other operators. It is implemented by *p2p.Network.
 type Network interface {
 	p2p.Requester
 	p2p.Registrar
 }
 
-// Config is what a Proposer works with.
+// Config holds the settings and dependencies of a Proposer.
 type Config struct {
 	Self        types.Address
 	Domain      types.Domain
 	Params      types.Params
-	Limit       int           // bytes of a payload
-	MinInterval time.Duration // between two blocks with transactions, to gather some
+	Limit       int           // The maximum payload size in bytes.
+	MinInterval time.Duration // The minimum time between two non-empty blocks.
 	ViewTimeout time.Duration
 	Tables      *epochs.Tables
 	Disk        *store.Store
 	Data        *availability.Layer
 	Batches     *batches.Exchange
 	Pool        *Pool
-	Buyer       Buyer                   // nil: no builders
-	Wrap        func(Composer) Composer // around this node's own composer; nil: nothing
+	Buyer       Buyer                   // Nil if no builders are configured.
+	Wrap        func(Composer) Composer // If set, it wraps the default composer.
 	Network     Network
 	Signer      availability.Signer
-	Silent      func() bool // the node signs nothing that a slot binds
+	Silent      func() bool // Reports whether the node must not sign slot-bound statements.
 	Progress    *progress.Progress
 	Metrics     *progress.Metrics
 	Now         func() time.Time
 }
 
-// Proposer makes what this node proposes, and hands its transactions to whoever proposes before it.
+// Proposer builds this node's payloads, and forwards its pending transactions to earlier leaders.
 type Proposer struct {
 	cfg       Config
 	builder   *payloadBuilder
 	composer  Composer
-	own       *payloadComposer // below composer
+	own       *payloadComposer // The default composer, which composer may wrap.
 	forwarded *forwardedTransactions
 	forwarder *forwarder
 	disperser *payloadDisperser
-	waiting   <-chan struct{} // holds a token when other certified transactions wait
+	waiting   <-chan struct{} // Holds a token if the set of pending certified transactions has changed.
 }
 
-// New wires a Proposer and serves what others forward or send ahead.
+// New returns a Proposer, and registers the handlers for forwarded transactions and pushed payloads.
 func New(cfg Config) *Proposer {
 	p := &Proposer{cfg: cfg, forwarded: newForwardedTransactions(), waiting: cfg.Batches.Watch()}
 	p.forwarder = newForwarder(cfg.Self, cfg.Tables, cfg.Pool, cfg.Network, cfg.Limit/2, cfg.MinInterval, cfg.Now)
 	p.forwarder.isFull = func() bool { return cfg.Batches.CertifiedBytes() >= cfg.Limit }
 	ancestors := &undecidedAncestors{disk: cfg.Disk, data: cfg.Data, progress: cfg.Progress, batches: cfg.Batches,
-		patience: cfg.ViewTimeout / 8}
+		readTimeout: cfg.ViewTimeout / 8}
 	p.own = &payloadComposer{limit: cfg.Limit, pool: cfg.Pool, forwarded: p.forwarded, batches: cfg.Batches,
-		market: cfg.Buyer, ancestors: ancestors.list, parts: p.Parts}
+		buyer: cfg.Buyer, ancestors: ancestors.list, parts: p.Parts}
 	p.composer = p.own
 	if cfg.Wrap != nil {
 		p.composer = cfg.Wrap(p.own)
@@ -83,7 +83,7 @@ func New(cfg Config) *Proposer {
 	return p
 }
 
-// newDispatcher wires the data layer's sending side.
+// newDispatcher creates the dispatcher that exchanges payload data ahead of proposals.
 func (p *Proposer) newDispatcher() *availability.Dispatcher {
 	links := epochs.Links{Network: p.cfg.Network, Tables: p.cfg.Tables}
 	return availability.NewDispatcher(availability.DispatcherConfig{
@@ -98,7 +98,8 @@ func (p *Proposer) newDispatcher() *availability.Dispatcher {
 	}, p.cfg.Data)
 }
 
-// Run builds, forwards and sends until ctx ends; deliver takes payloads to the machine.
+// Run builds payloads, forwards transactions and sends shares until ctx ends. It passes events to the state machine
+// through deliver.
 func (p *Proposer) Run(ctx context.Context, deliver func(context.Context, hotshot.Event) error) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return p.builder.run(ctx, deliver) })
@@ -109,47 +110,47 @@ func (p *Proposer) Run(ctx context.Context, deliver func(context.Context, hotsho
 		group.Go(func() error { return p.disperser.run(ctx) })
 	}
 	if p.cfg.Buyer != nil {
-		group.Go(func() error { return p.own.runMarket(ctx, p.cfg.Disk, p.cfg.Now()) })
+		group.Go(func() error { return p.own.runBuyer(ctx, p.cfg.Disk, p.cfg.Now()) })
 	}
 	return group.Wait()
 }
 
-// RequestPayload answers the machine's request for a payload; only the newest counts.
+// RequestPayload queues the state machine's request for a payload, replacing any earlier request.
 func (p *Proposer) RequestPayload(r hotshot.BuildPayload) { p.builder.requestPayload(r) }
 
-// ExpectSlot says which slot this node leads next.
+// ExpectSlot announces the next slot that this node leads, so that its payload can be built in advance.
 func (p *Proposer) ExpectSlot(s hotshot.PreparePayload) { p.builder.expectSlot(s) }
 
-// EnterView follows the machine: who leads next gets the transactions.
+// EnterView records that the state machine has entered a view, which determines where transactions are forwarded.
 func (p *Proposer) EnterView(e hotshot.EnteredView) {
 	p.forwarded.dropBelow(e.Rank)
 	p.forwarder.enterView(e)
 }
 
-// NoteProposal says that a slot has a proposal that this node knows.
+// NoteProposal records that this node has seen a proposal for a slot.
 func (p *Proposer) NoteProposal(s types.Slot) { p.forwarder.noteProposal(s) }
 
-// NoteDecided takes a decided block, which may name a builder's fee.
+// NoteDecided records a decided block, which may carry a builder's fee.
 func (p *Proposer) NoteDecided(w *types.Words) { p.composer.NoteDecided(w) }
 
-// TagsOf are the tags of the payload that was built last, if that is the one of this commitment.
+// TagsOf returns the transaction tags of the last built payload, and whether that payload has the given commitment.
 func (p *Proposer) TagsOf(commitment types.Hash) ([]batch.Tag, bool) {
 	return p.builder.tagsOf(commitment)
 }
 
-// Leads says that an operator leads a slot, the current one or a near one, as far as can be told.
+// Leads reports whether an operator is expected to lead the given current or upcoming slot.
 func (p *Proposer) Leads(s types.Slot, operator types.Address) bool {
 	return p.forwarder.leads(s, operator)
 }
 
-// HasProposal says that a slot, or a later one of its era, has a proposal that this node knows.
+// HasProposal reports whether this node knows a proposal for the slot, or for a later slot of the same era.
 func (p *Proposer) HasProposal(s types.Slot) bool { return p.forwarder.hasProposal(s) }
 
-// IsDue says that a slot is the current one or the next, whose proposal this node may have to vote for.
+// IsDue reports whether a slot is the current or the next one, so that this node may have to vote in it.
 func (p *Proposer) IsDue(s types.Slot) bool { return p.forwarder.isDue(s) }
 
-// Parts are where a payload stands in the files of batches; nil: it must be written again. That is so under protocol 1,
-// whose releases could not read it there.
+// Parts returns the locations of a payload's data in the batch files, or nil if the payload must be stored separately.
+// It returns nil under protocol 1, whose releases cannot read linked payloads.
 func (p *Proposer) Parts(e types.Epoch, r *batches.Resolved) []store.Part {
 	if com, ok := p.cfg.Tables.Table(e); !ok || com.Protocol() < types.ProtocolSuspension {
 		return nil

@@ -8,17 +8,17 @@ import (
 	"github.com/espresso-avs/espresso/internal/clock"
 )
 
-// batchState: this node is of the committee whose batches are made now. Another one gives everything that it accepts to
-// leaders. views are those that it entered.
+// batchState returns the number of views that this node has entered, and whether it may create batches. Only a signing
+// member of the current committee may. Any other node forwards all of its transactions to leaders.
 func (p *Proposer) batchState() (views uint64, member bool) {
 	epoch, views := p.cfg.Progress.EpochAndViews()
 	return views, p.cfg.Tables.Membership(epoch).Member && !p.cfg.Silent()
 }
 
-// reportWaiting tells the machine which certified transactions wait (Rule R7(c)) a while after that has changed: most
-// of them are ordered by then, and nobody needed to look at their certificates.
+// reportWaiting reports the pending certified transactions to the state machine (Rule R7(c)). It waits briefly after
+// each change, because most are ordered by then and their certificates never need to be checked.
 func (p *Proposer) reportWaiting(ctx context.Context, deliver func(context.Context, hotshot.Event) error) error {
-	for told := 0; ; {
+	for reported := 0; ; {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
@@ -28,18 +28,18 @@ func (p *Proposer) reportWaiting(ctx context.Context, deliver func(context.Conte
 			return err
 		}
 		var list []types.Hash
-		// else they may be decided, for all this node knows
+		// If the index is too far behind, the transactions may already be decided.
 		if p.cfg.Disk.Tip().Height <= p.cfg.Progress.IndexedHeight()+maxUnindexed {
 			var err error
 			if list, err = p.cfg.Batches.Waiting(hotshot.MaxWaiting); err != nil {
 				return err
 			}
 		}
-		if told+len(list) > 0 {
+		if reported+len(list) > 0 {
 			if err := deliver(ctx, hotshot.WaitingTransactions{Transactions: list}); err != nil {
 				return err
 			}
 		}
-		told = len(list)
+		reported = len(list)
 	}
 }

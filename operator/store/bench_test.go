@@ -8,7 +8,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// BenchmarkPutShare is a vote's share on a real disk, alone and with company that shares the fsync.
+// BenchmarkPutShare measures storing a share on a real disk, alone and with concurrent writers that share the fsync.
 func BenchmarkPutShare(b *testing.B) {
 	for _, writers := range []int{1, 8} {
 		b.Run(fmt.Sprint(writers), func(b *testing.B) {
@@ -31,7 +31,7 @@ func BenchmarkPutShare(b *testing.B) {
 	}
 }
 
-// BenchmarkPutBlock is the disk's part of following a proposal.
+// BenchmarkPutBlock measures the disk work for one proposal.
 func BenchmarkPutBlock(b *testing.B) {
 	s, err := Open(filepath.Join(b.TempDir(), "store"), SmallOptions())
 	if err != nil {

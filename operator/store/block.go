@@ -9,7 +9,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// PutBlocks keeps blocks, decided or not. Durable: a vote may follow. An empty list costs nothing.
+// PutBlocks durably stores blocks, whether or not they are decided. It does nothing for an empty list.
 func (s *Store) PutBlocks(blocks ...*types.Block) error {
 	if len(blocks) == 0 {
 		return nil
@@ -17,7 +17,7 @@ func (s *Store) PutBlocks(blocks ...*types.Block) error {
 	b := s.db.NewBatch()
 	for _, block := range blocks {
 		hash := block.Hash()
-		defer s.forgetNewest(hash) // this copy may differ beside its hashed words
+		defer s.forgetNewest(hash) // This copy may differ in the fields that are not hashed.
 		if err := putBlock(b, hash, block); err != nil {
 			return fmt.Errorf("store block %s: %w", block.Slot, err)
 		}
@@ -28,7 +28,7 @@ func (s *Store) PutBlocks(blocks ...*types.Block) error {
 	return nil
 }
 
-// blockRow is a block as the database has it.
+// blockRow is an encoded block with its hash.
 type blockRow struct {
 	hash    types.Hash
 	encoded []byte
@@ -51,13 +51,13 @@ func putEncoded(b *pebble.Batch, hash types.Hash, height types.Height, block []b
 	return b.Set(atHeightKey(height, hash), nil, nil)
 }
 
-// putNewBlock writes nothing when the block is there already, as it is where this node voted for it. Its hash does not
-// tell: another copy may have another certificate for its parent.
+// putNewBlock adds a block to the batch, unless an identical copy is stored, which is usual if this node voted for it.
+// It compares the bytes, because copies with the same hash can carry different certificates for the parent.
 func (s *Store) putNewBlock(b *pebble.Batch, hash types.Hash, block *types.Block) error {
 	encoded := types.EncodeBlock(block)
 	s.newest.Store(&blockRow{hash, encoded})
 	kept, closer, err := s.db.Get(hashKey(kindBlock, hash))
-	if err != nil { // not there, or not to be read: then it is written anew
+	if err != nil { // The block is missing or unreadable, so write it again.
 		return putEncoded(b, hash, block.Height, encoded)
 	}
 	same := bytes.Equal(kept, encoded)
@@ -67,7 +67,7 @@ func (s *Store) putNewBlock(b *pebble.Batch, hash types.Hash, block *types.Block
 	return putEncoded(b, hash, block.Height, encoded)
 }
 
-// Block is a block by its hash, checked against it.
+// Block returns the block with the given hash, or ErrNotFound. It verifies the hash of the stored block.
 func (s *Store) Block(hash types.Hash) (*types.Block, error) {
 	key := hashKey(kindBlock, hash)
 	b, err := s.get(key)
@@ -84,7 +84,7 @@ func (s *Store) Block(hash types.Hash) (*types.Block, error) {
 	return block, nil
 }
 
-// Pending is every block above the tip of the decided chain, in order of height: what a machine starts again with.
+// Pending returns all blocks above the decided tip, ordered by height. The state machine needs them after a restart.
 func (s *Store) Pending() ([]*types.Block, error) {
 	from := types.Height(0)
 	if t := s.tip.Load(); t != nil {

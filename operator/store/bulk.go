@@ -21,29 +21,28 @@ import (
 const (
 	bulkSuffix = ".bulk"
 	bulkFile   = 64 << 20
-	// sector is what values begin at a multiple of: what is written past the system's cache must lie like this in
-	// memory and on disk.
+	// sector is the alignment of values. Direct I/O requires it both in memory and on disk.
 	sector = 4096
 )
 
-// bulk keeps large values in files that only grow, one behind the other: each is written once, while a database would
-// write it to its log, to a table, and again whenever it sorts tables. Rows of the database say where values stand
-// (place); a file goes when no row speaks of it any more (sweep). Only the newest file may hold what is not durable. mu
-// guards the fields below it and is held during writes and syncs.
+// bulk stores large values in append-only files. Each value is written once, whereas the database would write it to its
+// log, to a table, and again during compactions. A database row holds the position of each value, and sweep removes a
+// file once no row refers to it. Only the newest file can have unsynced data. The mutex guards the fields below it, and
+// is held during writes and syncs.
 type bulk struct {
 	fs   vfs.FS
 	dir  string
-	full uint64 // size from which a file takes nothing more
+	full uint64 // The size at which a new file is started.
 
 	mu    sync.Mutex
-	file  vfs.File // nil: the next value begins one
-	last  uint64   // its number, or that of the last one before
+	file  vfs.File // The file being written, or nil if the next value starts a new one.
+	last  uint64   // The number of the newest file.
 	size  uint64
-	dirty bool   // not synced
-	buf   []byte // whole sectors on their way
+	dirty bool   // Set if the file has unsynced data.
+	buf   []byte // The sector-aligned write buffer.
 }
 
-// position is where a value stands.
+// position is the location and checksum of a value in a bulk file.
 type position struct {
 	file, at uint64
 	size     uint32
@@ -52,7 +51,8 @@ type position struct {
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// openBulk finds the numbers of the files that are there, ascending. All of them are durable then.
+// openBulk opens the bulk files in dir, and returns their numbers in ascending order. It syncs the newest, so that all
+// are durable.
 func openBulk(f vfs.FS, dir string) (*bulk, []uint64, error) {
 	k := &bulk{fs: f, dir: dir, full: bulkFile, buf: aligned(1 << 20)}
 	files, err := k.files()
@@ -63,23 +63,23 @@ func openBulk(f vfs.FS, dir string) (*bulk, []uint64, error) {
 	return k, files, err
 }
 
-// syncPath makes a file or directory durable that this process did not write.
-func (k *bulk) syncPath(path string) error {
-	f, err := k.fs.OpenDir(path)
+// syncPath syncs a file or directory by its path.
+func (b *bulk) syncPath(path string) error {
+	f, err := b.fs.OpenDir(path)
 	if err != nil {
 		return fmt.Errorf("open %s: %w", path, err)
 	}
 	return errors.Join(f.Sync(), f.Close())
 }
 
-func (k *bulk) path(file uint64) string {
-	return k.fs.PathJoin(k.dir, fmt.Sprintf("%016x%s", file, bulkSuffix))
+func (b *bulk) path(file uint64) string {
+	return b.fs.PathJoin(b.dir, fmt.Sprintf("%016x%s", file, bulkSuffix))
 }
 
-func (k *bulk) files() (out []uint64, err error) {
-	names, err := k.fs.List(k.dir)
+func (b *bulk) files() (out []uint64, err error) {
+	names, err := b.fs.List(b.dir)
 	if err != nil {
-		return nil, fmt.Errorf("list %s: %w", k.dir, err)
+		return nil, fmt.Errorf("list %s: %w", b.dir, err)
 	}
 	for _, name := range names {
 		if raw, ours := strings.CutSuffix(filepath.Base(name), bulkSuffix); ours {
@@ -92,123 +92,123 @@ func (k *bulk) files() (out []uint64, err error) {
 	return out, nil
 }
 
-// put writes a value that is given in parts. It is durable after the next sync.
-func (k *bulk) put(parts [][]byte) (p position, err error) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	if k.file == nil || k.size >= k.full {
-		if err := k.rotate(); err != nil {
+// put appends a value that is given in parts. The value is durable after the next sync.
+func (b *bulk) put(parts [][]byte) (p position, err error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.file == nil || b.size >= b.full {
+		if err := b.rotate(); err != nil {
 			return p, err
 		}
 	}
-	p, k.dirty = position{file: k.last, at: k.size}, true
+	p, b.dirty = position{file: b.last, at: b.size}, true
 	waiting := 0
 	for _, part := range parts {
 		p.size, p.sum = p.size+uint32(len(part)), crc32.Update(p.sum, castagnoli, part)
 		for len(part) > 0 {
-			n := copy(k.buf[waiting:], part)
-			if part, waiting = part[n:], waiting+n; waiting == len(k.buf) {
-				err, waiting = errors.Join(err, k.write(k.buf)), 0
+			n := copy(b.buf[waiting:], part)
+			if part, waiting = part[n:], waiting+n; waiting == len(b.buf) {
+				err, waiting = errors.Join(err, b.write(b.buf)), 0
 			}
 		}
 	}
 	if rest := (waiting + sector - 1) / sector * sector; rest > 0 {
-		clear(k.buf[waiting:rest])
-		err = errors.Join(err, k.write(k.buf[:rest]))
+		clear(b.buf[waiting:rest])
+		err = errors.Join(err, b.write(b.buf[:rest]))
 	}
 	if err != nil {
-		return p, errors.Join(fmt.Errorf("write %d bytes: %w", p.size, err), k.end())
+		return p, errors.Join(fmt.Errorf("write %d bytes: %w", p.size, err), b.end())
 	}
 	return p, nil
 }
 
 // write appends whole sectors.
-func (k *bulk) write(sectors []byte) error {
-	_, err := k.file.WriteAt(sectors, int64(k.size))
-	if errors.Is(err, syscall.EINVAL) && uncached(k.file, false) { // this disk wants it otherwise
-		_, err = k.file.WriteAt(sectors, int64(k.size))
+func (b *bulk) write(sectors []byte) error {
+	_, err := b.file.WriteAt(sectors, int64(b.size))
+	if errors.Is(err, syscall.EINVAL) && setDirectIO(b.file, false) { // This disk rejects direct I/O.
+		_, err = b.file.WriteAt(sectors, int64(b.size))
 	}
-	k.size += uint64(len(sectors))
+	b.size += uint64(len(sectors))
 	return err
 }
 
-// aligned is memory that begins at a sector.
+// aligned returns a buffer whose address is a multiple of the sector size.
 func aligned(size int) []byte {
 	b := make([]byte, size+sector)
 	skip := sector - int(uintptr(unsafe.Pointer(&b[0]))%sector)
 	return b[skip : skip+size : skip+size]
 }
 
-// rotate ends the file and begins the next one, whose name is durable.
-func (k *bulk) rotate() error {
-	if err := k.end(); err != nil {
+// rotate closes the current file, creates the next one, and syncs the directory.
+func (b *bulk) rotate() error {
+	if err := b.end(); err != nil {
 		return err
 	}
-	f, err := k.fs.OpenReadWrite(k.path(k.last+1), vfs.WriteCategoryUnspecified)
+	f, err := b.fs.OpenReadWrite(b.path(b.last+1), vfs.WriteCategoryUnspecified)
 	if err != nil {
-		return fmt.Errorf("begin a file: %w", err)
+		return fmt.Errorf("create payload file: %w", err)
 	}
-	uncached(f, true)
-	k.file, k.size, k.last = f, 0, k.last+1
-	return k.syncPath(k.dir)
+	setDirectIO(f, true)
+	b.file, b.size, b.last = f, 0, b.last+1
+	return b.syncPath(b.dir)
 }
 
-// end makes the newest file durable and writes to it no more.
-func (k *bulk) end() error {
-	if k.file == nil {
+// end syncs and closes the current file.
+func (b *bulk) end() error {
+	if b.file == nil {
 		return nil
 	}
-	err := errors.Join(k.file.SyncData(), k.file.Close())
-	k.file, k.dirty = nil, false
+	err := errors.Join(b.file.SyncData(), b.file.Close())
+	b.file, b.dirty = nil, false
 	if err != nil {
-		return fmt.Errorf("end file %d: %w", k.last, err)
+		return fmt.Errorf("close payload file %d: %w", b.last, err)
 	}
 	return nil
 }
 
-// sync makes everything durable that was put before. With nothing to do it costs nothing.
-func (k *bulk) sync() error {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	if !k.dirty {
+// sync makes all earlier values durable. It does nothing if they already are.
+func (b *bulk) sync() error {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if !b.dirty {
 		return nil
 	}
-	if err := k.file.SyncData(); err != nil {
-		return fmt.Errorf("sync file %d: %w", k.last, err)
+	if err := b.file.SyncData(); err != nil {
+		return fmt.Errorf("sync file %d: %w", b.last, err)
 	}
-	k.dirty = false
+	b.dirty = false
 	return nil
 }
 
-func (k *bulk) close() error {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	return k.end()
+func (b *bulk) close() error {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.end()
 }
 
 // retire stops writing to a file if it is the newest one. The file may have been deleted or truncated, and new values
 // would be lost in it.
-func (k *bulk) retire(file uint64) error {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	if file != k.last {
+func (b *bulk) retire(file uint64) error {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if file != b.last {
 		return nil
 	}
-	return k.end()
+	return b.end()
 }
 
-// newest is the number of the file that is written.
-func (k *bulk) newest() uint64 {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	return k.last
+// newest returns the number of the newest file.
+func (b *bulk) newest() uint64 {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.last
 }
 
 var errDamaged = errors.New("the file does not contain what was written")
 
-// get reads a value; errDamaged or fs.ErrNotExist when it is not there as it was written.
-func (k *bulk) get(p position) ([]byte, error) {
-	f, err := k.fs.Open(k.path(p.file))
+// get reads a value. It returns errDamaged or fs.ErrNotExist if the value is corrupt or missing.
+func (b *bulk) get(p position) ([]byte, error) {
+	f, err := b.fs.Open(b.path(p.file))
 	if err != nil {
 		return nil, err
 	}
@@ -226,7 +226,7 @@ func (k *bulk) get(p position) ([]byte, error) {
 	return out, f.Close()
 }
 
-func (k *bulk) remove(file uint64) error { return removeFile(k.fs, k.path(file)) }
+func (b *bulk) remove(file uint64) error { return removeFile(b.fs, b.path(file)) }
 
 func removeFile(disk vfs.FS, path string) error {
 	if err := disk.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -245,11 +245,11 @@ func (p position) encode() []byte {
 	return w.Bytes()
 }
 
-// decodePosition reads what encode wrote and nothing else.
+// decodePosition decodes the result of position.encode. It returns an error for any other input.
 func decodePosition(b []byte) (position, error) {
 	r := types.NewReader(b)
 	if v := r.U8(); v != positionVersion {
-		r.Fail("place of version %d", v)
+		r.Fail("unknown position version %d", v)
 	}
 	p := position{file: r.U64(), at: r.U64(), size: r.U32(), sum: r.U32()}
 	if p.size > maxData || p.at > 1<<40 {

@@ -10,10 +10,10 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// A file of large values goes when everything in it was pruned, and not before; what stands in the others stays.
-func TestFilesGoWithTheirLastPayload(t *testing.T) {
+// A bulk file must be removed once all of its values are pruned, and no earlier.
+func TestPruneRemovesBulkFileWithItsLastPayload(t *testing.T) {
 	s := testStore(t)
-	s.bulk.full = 4 * inline // two payloads a file
+	s.bulk.full = 4 * inline // Two payloads fit into each file.
 	c := chain(30)
 	large := func(d Decided) []byte { return bytes.Repeat([]byte{byte(d.Block.Height)}, 2*inline) }
 	for i, d := range c[:21] {

@@ -11,12 +11,13 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// HeightOfPayload is the first decided height whose payload has this commitment. What was pruned is not found.
+// HeightOfPayload returns the first decided height whose payload has this commitment. It returns ErrNotFound for an
+// unknown or pruned payload.
 //
-// The users of data stand by epoch: this takes one look into each epoch that has any.
+// The references to payloads are keyed by epoch, so it performs one seek for each epoch that has data.
 func (s *Store) HeightOfPayload(commitment types.Hash) (types.Height, error) {
 	if empty, err := s.carries(0, commitment); empty || err != nil {
-		return 0, err // the empty payload has no data and so no users, and the genesis is the first to carry it
+		return 0, err // The empty payload has no references, and first appears in the genesis block.
 	}
 	from := []byte{kindUser}
 	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: from, UpperBound: after(from)})
@@ -25,7 +26,7 @@ func (s *Store) HeightOfPayload(commitment types.Hash) (types.Height, error) {
 	}
 	h, found, err := s.firstCarrier(it, commitment)
 	if err := errors.Join(err, it.Error(), it.Close()); err != nil {
-		return 0, fmt.Errorf("look for payload %s: %w", commitment, err)
+		return 0, fmt.Errorf("look up payload %s: %w", commitment, err)
 	}
 	if !found {
 		return 0, fmt.Errorf("payload %s: %w", commitment, ErrNotFound)
@@ -53,7 +54,8 @@ func (s *Store) firstCarrier(it *pebble.Iterator, commitment types.Hash) (types.
 	return 0, false, nil
 }
 
-// carries tells a block with this payload from the height that data was kept for before its block was decided.
+// carries reports whether the decided block at height h has this payload. A reference alone does not show that, because
+// data also gets a provisional reference before its block is decided.
 func (s *Store) carries(h types.Height, commitment types.Hash) (bool, error) {
 	b, err := s.BlockAt(h)
 	if errors.Is(err, ErrNotFound) {

@@ -7,9 +7,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// TestAPayloadIsFoundWhereItFirstStands: in any epoch, not where its shares only waited for a block, and not once it is
-// pruned.
-func TestAPayloadIsFoundWhereItFirstStands(t *testing.T) {
+// The lookup must work across epochs, ignore provisional references, and fail after pruning.
+func TestHeightOfPayloadReturnsFirstHeight(t *testing.T) {
 	s := testStore(t)
 	again, late := types.Hash{0xAA}, types.Hash{0xDA, 17}
 	c := chainOf(20, func(b *types.Block) {

@@ -31,8 +31,8 @@ func (e *DamageError) Unwrap() []error { return []error{ErrCorrupt, e.Cause} }
 // Remedy returns the instructions for the user, on one line.
 func (e *DamageError) Remedy() string {
 	return fmt.Sprintf("Stop the node, remove the directory %s and start the node again. It then downloads the chain "+
-		"from its peers. If you run several operators, do this on one at a time. Never remove the vault or the "+
-		"evidence file.", e.Dir)
+		"from its peers. If you run several operators, do this on one at a time. Never remove the slashing "+
+		"protection database (key.vault) or the evidence file.", e.Dir)
 }
 
 func firstLine(err error) string {

@@ -10,14 +10,14 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// inline is the largest share or payload that stands in the database itself.
+// inline is the size of the largest share or payload that is stored in the database itself.
 const inline = 64 << 10
 
-// positionVersion begins the row of a value that stands in a file of its own (bulk), recordVersion one that holds the
-// value.
+// positionVersion is the first byte of a row that refers to a bulk file. A row that holds its value starts with
+// recordVersion.
 const positionVersion = 2
 
-// putData keeps a share or payload. The parts are copied once, and large ones not at all.
+// putData stores a share, payload or proof. Small values go into the database, and large ones into a bulk file.
 func (s *Store) putData(kind byte, e types.Epoch, commitment types.Hash, sync *pebble.WriteOptions,
 	parts ...[]byte) error {
 	size := 0
@@ -37,7 +37,7 @@ func (s *Store) putData(kind byte, e types.Epoch, commitment types.Hash, sync *p
 	}
 	err := errors.Join(set(b, dataKey(kind, e, commitment), size, parts), setUser(b, s.nextHeight(), e, commitment))
 	if err == nil && sync == pebble.Sync {
-		err = s.bulk.sync() // before the row that speaks of it
+		err = s.bulk.sync() // The value must be durable before the row that refers to it.
 	}
 	if err == nil {
 		err = commit(b, sync)
@@ -48,7 +48,8 @@ func (s *Store) putData(kind byte, e types.Epoch, commitment types.Hash, sync *p
 	return nil
 }
 
-// nextHeight is that above the tip, which counts as the user of new data: what is never decided is pruned in its time.
+// nextHeight returns the height above the tip. New data gets a provisional reference from that height, so that it is
+// eventually pruned even if it is never decided.
 func (s *Store) nextHeight() types.Height {
 	if t := s.tip.Load(); t != nil {
 		return t.Height + 1
@@ -56,7 +57,7 @@ func (s *Store) nextHeight() types.Height {
 	return 0
 }
 
-// setUser notes that a height needs shares and payload.
+// setUser records that height h references the shares and the payload with this commitment.
 func setUser(b *pebble.Batch, h types.Height, e types.Epoch, commitment types.Hash) error {
 	return errors.Join(b.Set(useKey(h, e, commitment), nil, nil), b.Set(userKey(e, commitment, h), nil, nil))
 }
@@ -72,9 +73,9 @@ func setInline(b *pebble.Batch, key []byte, size int, parts [][]byte) error {
 	return op.Finish()
 }
 
-// setBulk writes a large value beside the database, and notes what its file holds. The commitment names the bytes: what
-// is there already is not written again, and so it cannot be lost with the power if it was durable. The caller holds
-// placing.
+// setBulk writes a large value to a bulk file, and adds the rows that refer to it. It skips a value that is already
+// stored, which has the same commitment and thus the same bytes. Rewriting it would replace a durable copy with one
+// that a crash could lose. The caller must hold bulkMu.
 func (s *Store) setBulk(b *pebble.Batch, key []byte, _ int, parts [][]byte) error {
 	old, err := s.get(key)
 	if err == nil && (isBulk(old) || isLinked(old)) {
@@ -144,7 +145,7 @@ func (s *Store) bulkValue(row []byte) ([]byte, error) {
 	return s.bulk.get(p)
 }
 
-// deleteData forgets everything about a payload. Files go later (sweep).
+// deleteData deletes all rows about a payload. Its files are removed later by sweep.
 func deleteData(b *pebble.Batch, e types.Epoch, commitment types.Hash) error {
 	var err error
 	for _, kind := range []byte{kindShare, kindPayload, kindBadEncoding, kindSoundness, kindWanted} {
@@ -165,7 +166,7 @@ func (s *Store) repairBulk(files []uint64) error {
 	err := s.scan(bulkKey(first, nil), bulkKey(linkedFile, nil), func(key, _ []byte) (bool, error) {
 		file, of := splitBulkKey(key)
 		if s.bulk.last < file {
-			s.bulk.last = file // its name was lost
+			s.bulk.last = file // The file's directory entry was lost.
 		}
 		row, err := s.get(of)
 		if errors.Is(err, ErrNotFound) || err == nil && !isBulk(row) {
@@ -189,8 +190,8 @@ func (s *Store) repairBulk(files []uint64) error {
 	return b.Commit(pebble.Sync)
 }
 
-// sweep removes the oldest files as long as no row speaks of them. Payloads are pruned in the order in which they were
-// written, so one that is still used holds up a few files and not for long.
+// sweep removes the oldest files, up to the first one that a row still refers to. Payloads are pruned in roughly the
+// order in which they were written, so one that is still needed only delays a few files.
 func (s *Store) sweep() error {
 	written, err := s.bulk.files()
 	if err != nil {
@@ -200,14 +201,14 @@ func (s *Store) sweep() error {
 	if err != nil {
 		return err
 	}
-	s.use.Lock() // nothing is written to a file whose row is still to come
+	s.use.Lock() // Wait for writers that have written a value but not yet its row.
 	defer s.use.Unlock()
 	newest := s.bulk.newest()
 	written = slices.DeleteFunc(written, func(file uint64) bool { return file == newest })
 	return errors.Join(s.sweepFiles(written, s.bulk.remove), s.sweepFiles(linked, s.links.remove))
 }
 
-// sweepFiles does it for files of one kind, the oldest first.
+// sweepFiles removes the unreferenced files at the start of the list.
 func (s *Store) sweepFiles(files []uint64, remove func(uint64) error) error {
 	gone := s.db.NewBatch()
 	for i, file := range files {
@@ -226,7 +227,7 @@ func (s *Store) sweepFiles(files []uint64, remove func(uint64) error) error {
 	if len(files) == 0 {
 		return nil
 	}
-	// Rows that come back with the power must not speak of files that are gone.
+	// Sync the deletions first, so that a crash cannot restore rows whose files are gone.
 	err := gone.Commit(pebble.Sync)
 	for _, file := range files {
 		if err == nil {
@@ -236,7 +237,7 @@ func (s *Store) sweepFiles(files []uint64, remove func(uint64) error) error {
 	return err
 }
 
-// isReferenced reports whether a value in this file is still wanted.
+// isReferenced reports whether any row still refers to this file.
 func (s *Store) isReferenced(file uint64) (used bool, err error) {
 	err = s.scan(bulkKey(file, nil), bulkKey(file+1, nil), func(key, _ []byte) (bool, error) {
 		_, of := splitBulkKey(key)
@@ -247,14 +248,14 @@ func (s *Store) isReferenced(file uint64) (used bool, err error) {
 		if err != nil {
 			return false, err
 		}
-		used = standsIn(row, file)
+		used = hasBytesIn(row, file)
 		return !used, nil
 	})
 	return used, err
 }
 
-// standsIn reports whether a row's value has bytes in a file.
-func standsIn(row []byte, file uint64) bool {
+// hasBytesIn reports whether any part of a row's value is in the given file.
+func hasBytesIn(row []byte, file uint64) bool {
 	if isLinked(row) {
 		r, err := decodeLinked(row)
 		return err == nil && slices.ContainsFunc(r.parts, func(p linkedPart) bool { return p.file == file })

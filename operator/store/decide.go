@@ -9,17 +9,16 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Decided is one final block, with the frontier of the block tree that has it in.
+// Decided is a final block, with the frontier of the block tree that includes it.
 type Decided struct {
 	Block *types.Block
 	Hash  types.Hash
 	Tree  types.Tree
-	// Agenda is what certified headers fixed about the coming epochs, up to this block: core/hotshot's bytes, which
-	// this package does not look into.
+	// Agenda is the encoded epoch schedule as of this block. It is defined by core/hotshot, and opaque to this package.
 	Agenda []byte
 }
 
-// Tip is the end of the decided chain; nil before the first Decide. It is shared: nobody changes it.
+// Tip returns the end of the decided chain, or nil before the first Decide. The caller must not modify it.
 func (s *Store) Tip() *Tip { return s.tip.Load() }
 
 func (s *Store) loadTip() error {
@@ -38,9 +37,9 @@ func (s *Store) loadTip() error {
 	return nil
 }
 
-// Decide appends final blocks to the chain, in one atomic write. child is one view later than the last of them, cert
-// certifies child. The chain never changes: a gap, a parent that is not the tip or a lower height is an error, and
-// nothing is written. Not durable by itself; what is lost with the power is decided again.
+// Decide atomically appends final blocks to the chain. The child is the block one view after the last of them, and cert
+// certifies the child. If the blocks do not extend the tip, Decide writes nothing and returns an error. It does not
+// sync, because blocks that a crash loses are decided again.
 func (s *Store) Decide(blocks []Decided, child *types.Block, cert types.QC) error {
 	if len(blocks) == 0 {
 		return nil
@@ -94,12 +93,12 @@ func (s *Store) decide(b *pebble.Batch, d Decided, before types.Tree) error {
 	}
 	err := errors.Join(s.putNewBlock(b, d.Hash, d.Block), b.Set(heightKey(kindHeight, h), d.Hash[:], nil))
 	if err != nil || d.Block.Header.PayloadSize == 0 {
-		return err // there is no data to keep, or to prune
+		return err // An empty payload has no data to retain or prune.
 	}
 	return setUser(b, h, d.Block.Slot.Epoch, d.Block.Header.Payload)
 }
 
-// HashAt is the hash of the decided block at a height.
+// HashAt returns the hash of the decided block at a height, or ErrNotFound.
 func (s *Store) HashAt(h types.Height) (types.Hash, error) {
 	key := heightKey(kindHeight, h)
 	b, err := s.get(key)
@@ -114,8 +113,8 @@ func (s *Store) HashAt(h types.Height) (types.Hash, error) {
 	return out, nil
 }
 
-// Path proves the block at a height in the tree of all blocks before anchor, which anchor's header commits to
-// (types.VerifyTree). ErrNotFound when anchor is not above it, or not decided.
+// Path returns the Merkle proof of the block at height h in the tree that the header at height anchor commits to (see
+// types.VerifyTree). It returns ErrNotFound if anchor is not above h, or is not decided.
 func (s *Store) Path(h, anchor types.Height) ([]types.Hash, error) {
 	if tip := s.tip.Load(); tip == nil || anchor > tip.Height || h >= anchor {
 		return nil, fmt.Errorf("path from height %d to %d: %w", h, anchor, ErrNotFound)
@@ -131,7 +130,7 @@ func (s *Store) Path(h, anchor types.Height) ([]types.Hash, error) {
 	})
 }
 
-// BlockAt is the decided block at a height.
+// BlockAt returns the decided block at a height, or ErrNotFound.
 func (s *Store) BlockAt(h types.Height) (*types.Block, error) {
 	if tip, row := s.tip.Load(), s.newest.Load(); tip != nil && row != nil && tip.Height == h && tip.Hash == row.hash {
 		return types.DecodeBlock(row.encoded)
@@ -142,12 +141,12 @@ func (s *Store) BlockAt(h types.Height) (*types.Block, error) {
 	}
 	b, err := s.Block(hash)
 	if errors.Is(err, ErrNotFound) {
-		return nil, s.corrupt(heightKey(kindHeight, h), fmt.Errorf("the decided block is gone: %s", hash))
+		return nil, s.corrupt(heightKey(kindHeight, h), fmt.Errorf("the decided block is missing: %s", hash))
 	}
 	return b, err
 }
 
-// HeightOf is the height of a decided block; ErrNotFound when the block is unknown or not decided.
+// HeightOf returns the height of a decided block, or ErrNotFound if the block is unknown or undecided.
 func (s *Store) HeightOf(hash types.Hash) (types.Height, error) {
 	b, err := s.Block(hash)
 	if err != nil {
@@ -163,9 +162,10 @@ func (s *Store) HeightOf(hash types.Hash) (types.Height, error) {
 	return b.Height, nil
 }
 
-// Checkpoint proves to an outsider with one certificate that the block at a height is final (R6): ErrNotFound when its
-// child is not of the next view of the same steady era; a later checkpoint proves it as an ancestor then. The last
-// block of an epoch has its child, a closing block, and its certificate in the hand-over (R12).
+// Checkpoint returns a proof, with a single certificate, that the block at height h is final (Rule R6). It returns
+// ErrNotFound if the block's child is not in the next view of the same steady era. A later checkpoint then proves the
+// block as an ancestor. For the last block of an epoch, the child and its certificate come from the handover (Rule
+// R12).
 func (s *Store) Checkpoint(h types.Height) (*types.Checkpoint, error) {
 	tip := s.tip.Load()
 	if tip == nil || h > tip.Height {
@@ -184,12 +184,12 @@ func (s *Store) Checkpoint(h types.Height) (*types.Checkpoint, error) {
 	hash := child.Hash()
 	if child.Slot != want || child.Justify != parent.Slot || child.Parent != parent.Hash() || want.Lane != 0 ||
 		!want.Era.Steady() || cert.Slot != want || cert.Block != hash {
-		return nil, fmt.Errorf("checkpoint of height %d: its child is of slot %s: %w", h, child.Slot, ErrNotFound)
+		return nil, fmt.Errorf("checkpoint of height %d: its child is in slot %s: %w", h, child.Slot, ErrNotFound)
 	}
 	return &types.Checkpoint{Child: *child, Parent: parent.Words, Cert: cert}, nil
 }
 
-// blockAfter is the block after parent and its certificate, which stands in the block after that one.
+// blockAfter returns the child of parent, and the child's certificate, which is carried by the grandchild.
 func (s *Store) blockAfter(tip *Tip, parent *types.Block) (*types.Words, types.QC, error) {
 	h := parent.Height
 	if h == tip.Height {
@@ -223,12 +223,12 @@ func (s *Store) blockAfter(tip *Tip, parent *types.Block) (*types.Words, types.Q
 		if err != nil {
 			return nil, types.QC{}, err
 		}
-		cert = m.HandOver.First // of the epoch's last block, unless a pair of closing blocks ended the epoch
+		cert = m.HandOver.First // This certifies the epoch's last block, unless two closing blocks ended it.
 	}
 	return &child.Words, cert, nil
 }
 
-// closingBlock is the closing block that finished the last block of the epoch before, with its certificate.
+// closingBlock returns the closing block that follows the last block of the previous epoch, with its certificate.
 func (s *Store) closingBlock(into types.Epoch) (*types.Words, types.QC, error) {
 	m, err := s.HandOver(into)
 	if err != nil {

@@ -8,8 +8,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// PutTable keeps the stake table of an epoch, as its reader encodes it. Durable: when the last block of an epoch is
-// decided, the node must know who is next.
+// PutTable durably stores the encoded stake table of an epoch. It must be durable because the node needs the next
+// committee as soon as the current epoch ends.
 func (s *Store) PutTable(e types.Epoch, table []byte) error {
 	if len(table) > maxTable {
 		return fmt.Errorf("store table of epoch %d: %d bytes, limit %d", e, len(table), maxTable)
@@ -20,7 +20,7 @@ func (s *Store) PutTable(e types.Epoch, table []byte) error {
 	return nil
 }
 
-// Table is the stake table of an epoch as PutTable got it, or ErrNotFound.
+// Table returns the bytes that PutTable stored for an epoch, or ErrNotFound.
 func (s *Store) Table(e types.Epoch) ([]byte, error) {
 	key := epochKey(kindTable, e)
 	b, err := s.get(key)
@@ -34,8 +34,8 @@ func (s *Store) Table(e types.Epoch) ([]byte, error) {
 	return table, nil
 }
 
-// PutHandOver keeps the hand-over into an epoch: operators that come back after it are served it for as long as the
-// chain lives (Rule R12). Durable.
+// PutHandOver durably stores the handover into an epoch. Handovers are never pruned, because nodes that catch up need
+// them (Rule R12).
 func (s *Store) PutHandOver(m *types.HandOverMsg) error {
 	if err := s.db.Set(epochKey(kindHandOver, m.Into), encodeData(types.EncodeHandOver(m)), pebble.Sync); err != nil {
 		return fmt.Errorf("store hand-over into epoch %d: %w", m.Into, err)
@@ -43,7 +43,7 @@ func (s *Store) PutHandOver(m *types.HandOverMsg) error {
 	return nil
 }
 
-// HandOver is the hand-over into an epoch, or ErrNotFound. It was verified before it was put, by whoever put it.
+// HandOver returns the handover into an epoch, or ErrNotFound. It does not verify the certificates again.
 func (s *Store) HandOver(into types.Epoch) (*types.HandOverMsg, error) {
 	key := epochKey(kindHandOver, into)
 	b, err := s.get(key)

@@ -80,8 +80,8 @@ func TestEpochsReadBack(t *testing.T) {
 	}
 }
 
-// The tip brings back what the coming epochs are, also after a restart.
-func TestTipKeepsTheAgenda(t *testing.T) {
+// The epoch schedule must also survive a restart.
+func TestTipKeepsEpochSchedule(t *testing.T) {
 	fs := vfs.NewMem()
 	s := openOn(t, fs)
 	c := chain(3)
@@ -97,8 +97,7 @@ func TestTipKeepsTheAgenda(t *testing.T) {
 	}
 }
 
-// The last block of an epoch and the one before it are proven by the certificates of the hand-over: the chain's own
-// blocks do not hold them.
+// The last two blocks of an epoch are proven by the handover's certificates, which no block of the chain carries.
 func TestCheckpointsAtTheEndOfAnEpoch(t *testing.T) {
 	s := testStore(t)
 	tree := types.EmptyTree()

@@ -13,9 +13,9 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// A database whose log cannot be written must not go on, and whoever writes must not either: the program hears why, and
-// ends. With room again everything durable is there.
-func TestAFullDiskEndsTheProgramWithItsReason(t *testing.T) {
+// If the log cannot be written, Fatal must be called with the cause. All durable data must be intact once there is
+// space again.
+func TestStoreCallsFatalOnFullDisk(t *testing.T) {
 	disk := vfs.NewCrashableMem()
 	var full atomic.Bool
 	o := SmallOptions()
@@ -28,7 +28,7 @@ func TestAFullDiskEndsTheProgramWithItsReason(t *testing.T) {
 	heard := make(chan error, 16)
 	o.Fatal = func(err error) {
 		heard <- err
-		runtime.Goexit() // as near to the end of the program as a test comes
+		runtime.Goexit() // This imitates the exit of the process.
 	}
 	s, err := Open("store", o)
 	if err != nil {

@@ -6,9 +6,9 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// An idle chain has thousands of blocks an hour on every operator's disk: one without payload leaves some 400 bytes,
-// half of which are its hashes and its certificate, and nothing that would have to be pruned.
-func TestABlockWithoutPayloadLeavesLittle(t *testing.T) {
+// An idle chain produces thousands of blocks per hour. Each should take about 400 bytes, half of them hashes and the
+// certificate, and leave nothing to prune.
+func TestDecideStoresEmptyBlocksCompactly(t *testing.T) {
 	s := testStore(t)
 	c := chain(1)
 	for i := 2; i <= 2_000; i++ {

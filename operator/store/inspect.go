@@ -93,7 +93,7 @@ func (s *Store) checkRecentHeights() error {
 
 // Report is the result of Check.
 type Report struct {
-	Bytes    int64 // that were verified
+	Bytes    int64 // The number of bytes that were verified.
 	Complete bool  // false if the context ended before everything was read
 	Damaged  int   // shares and payloads that the node will fetch again
 }

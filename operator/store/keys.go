@@ -9,28 +9,29 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// The key space: a kind byte and fixed-width big-endian fields, so that iteration is in order of height.
+// These are the kinds of key. A key is a kind byte followed by fixed-width big-endian fields, so that iteration is in
+// numerical order. Each comment has the form "key fields -> value".
 const (
 	kindMeta        = 'm' // name -> value
 	kindBlock       = 'b' // hash -> block
 	kindHeight      = 'h' // height -> hash of the decided block
-	kindAtHeight    = 'g' // height, hash -> nothing: every block, decided or not
+	kindAtHeight    = 'g' // height, hash -> empty: lists all blocks, decided or not
 	kindTable       = 'e' // epoch -> stake table
-	kindHandOver    = 'o' // epoch -> the hand-over into it
+	kindHandOver    = 'o' // epoch -> handover into that epoch
 	kindSoundness   = 'a' // epoch, commitment -> soundness certificate
-	kindWanted      = 'w' // epoch, commitment -> nothing: its soundness certificate is not here yet
-	kindBadEncoding = 'z' // epoch, commitment -> proof that it is no codeword
-	kindShare       = 's' // epoch, commitment -> own shares
+	kindWanted      = 'w' // epoch, commitment -> empty: the soundness certificate is still missing
+	kindBadEncoding = 'z' // epoch, commitment -> proof that the payload is badly encoded
+	kindShare       = 's' // epoch, commitment -> this node's shares
 	kindPayload     = 'p' // epoch, commitment -> payload record
-	kindBulk        = 'k' // file, key of a share, payload or proof -> nothing: what stands in the file
-	kindUse         = 'u' // height, epoch, commitment -> nothing: who needs shares and payload
-	kindUser        = 'v' // epoch, commitment, height -> nothing: the same, by commitment
-	kindRun         = 'r' // height -> its transactions in order of their hashes
-	kindNode        = 'n' // level, place -> perfect subtree of the block tree
+	kindBulk        = 'k' // file, key of a share, payload or proof -> empty: lists the values in a file
+	kindUse         = 'u' // height, epoch, commitment -> empty: the height references this payload
+	kindUser        = 'v' // epoch, commitment, height -> empty: the same references, by commitment
+	kindRun         = 'r' // height -> the block's transactions, sorted by hash
+	kindNode        = 'n' // level, position -> root of a perfect subtree of the block tree
 
-	// Version 0.1.0 indexed with these. They are read until they are pruned.
-	kindTransaction = 'x' // transaction hash, height, namespace, index -> nothing
-	kindContents    = 'y' // height -> its transaction keys, for pruning
+	// Version 0.1.0 used these kinds for its index. They are still read until they are pruned.
+	kindTransaction = 'x' // transaction hash, height, namespace, index -> empty
+	kindContents    = 'y' // height -> the block's transaction keys, for pruning
 )
 
 var (
@@ -46,7 +47,7 @@ func heightKey(kind byte, h types.Height) []byte {
 	return binary.BigEndian.AppendUint64([]byte{kind}, uint64(h))
 }
 
-// heightOf reads what heightKey wrote.
+// heightOf returns the height in a key that heightKey created.
 func heightOf(key []byte) types.Height { return types.Height(binary.BigEndian.Uint64(key[1:])) }
 
 func nodeKey(level int, place uint64) []byte {
@@ -61,7 +62,8 @@ func atHeightKey(h types.Height, block types.Hash) []byte {
 	return append(heightKey(kindAtHeight, h), block[:]...)
 }
 
-// dataKey names a payload's data: one commitment means other shares under another committee.
+// dataKey returns the key of a payload's data. It includes the epoch, because the same commitment has different shares
+// in different committees.
 func dataKey(kind byte, e types.Epoch, commitment types.Hash) []byte {
 	return append(binary.BigEndian.AppendUint64([]byte{kind}, uint64(e)), commitment[:]...)
 }
@@ -74,7 +76,7 @@ func userKey(e types.Epoch, commitment types.Hash, h types.Height) []byte {
 	return binary.BigEndian.AppendUint64(dataKey(kindUser, e, commitment), uint64(h))
 }
 
-// bulkKey notes that a file has the value of another key.
+// bulkKey returns the key which records that a file holds the value of another key.
 func bulkKey(file uint64, of []byte) []byte {
 	return append(binary.BigEndian.AppendUint64([]byte{kindBulk}, file), of...)
 }
@@ -85,7 +87,8 @@ func splitBulkKey(key []byte) (file uint64, of []byte) {
 
 const txKeyBytes = 1 + 32 + 8 + 8 + 4
 
-// order is bytewise, and lets filters know transactions by their hash, wherever they stand.
+// order compares keys bytewise. It also makes the transaction hash the prefix that Bloom filters use, so that they work
+// without knowing the location.
 var order = func() *pebble.Comparer {
 	c := *pebble.DefaultComparer
 	c.Name = "espresso.transactions"
@@ -104,7 +107,7 @@ func txKey(tx types.Hash, p Location) []byte {
 	return binary.BigEndian.AppendUint32(k, p.Index)
 }
 
-// after is the smallest key above all keys with this prefix.
+// after returns the smallest key that is greater than all keys with this prefix.
 func after(prefix []byte) []byte {
 	end := append([]byte(nil), prefix...)
 	for i := len(end) - 1; i >= 0; i-- {

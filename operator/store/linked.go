@@ -17,36 +17,37 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// linkedVersion begins the row of a payload that stands in files of others. Version 0.1.0 takes such a row for
-// a damaged one, so it is written only on chains whose rules they do not know.
+// linkedVersion is the first byte of a row whose payload is stored in batch files. Version 0.1.0 treats such a row as
+// damaged, so it is only written under protocol versions that this old release does not support.
 const linkedVersion = 3
 
-// maxParts keeps a row small: a payload in more pieces is written in full.
+// maxParts limits the size of a linked row. A payload with more parts is copied instead.
 const maxParts = 2048
 
-// Part is a piece of a file that is durable and will never change.
+// Part is a byte range of a file that is durable and immutable.
 type Part struct {
 	File string
 	At   int64
 	Size int
 }
 
-// linkedSuffix names what others wrote; linkedFile is set in these files' numbers, to keep them apart from bulk's.
+// linkedSuffix is the extension of hard-linked files. Their numbers have the linkedFile bit set, which distinguishes
+// them from bulk files.
 const (
 	linkedSuffix = ".linked"
 	linkedFile   = 1 << 63
-	knownLinks   = 16 // names of others that are remembered
+	knownLinks   = 16 // The number of recently linked paths that are cached.
 )
 
-// links gives other parts' files a second name in this directory. The first one may go: the bytes stay until no row
-// speaks of them (sweep).
+// links creates hard links to other components' files in the store's directory. The owner may then delete the original,
+// and the data remains until sweep removes the link.
 type links struct {
 	fs  vfs.FS
 	dir string
 
-	mu    sync.Mutex // guards what follows
+	mu    sync.Mutex // Guards the fields below.
 	last  uint64
-	known []link // the newest last
+	known []link // The recent links, with the newest last.
 }
 
 type link struct {
@@ -63,14 +64,14 @@ func openLinks(fs vfs.FS, dir string) (*links, error) {
 	return k, err
 }
 
-func (k *links) path(file uint64) string {
-	return k.fs.PathJoin(k.dir, fmt.Sprintf("%016x%s", file&^linkedFile, linkedSuffix))
+func (li *links) path(file uint64) string {
+	return li.fs.PathJoin(li.dir, fmt.Sprintf("%016x%s", file&^linkedFile, linkedSuffix))
 }
 
-func (k *links) files() (out []uint64, err error) {
-	names, err := k.fs.List(k.dir)
+func (li *links) files() (out []uint64, err error) {
+	names, err := li.fs.List(li.dir)
 	if err != nil {
-		return nil, fmt.Errorf("list %s: %w", k.dir, err)
+		return nil, fmt.Errorf("list %s: %w", li.dir, err)
 	}
 	for _, name := range names {
 		if raw, ours := strings.CutSuffix(filepath.Base(name), linkedSuffix); ours {
@@ -83,49 +84,50 @@ func (k *links) files() (out []uint64, err error) {
 	return out, nil
 }
 
-// add gives a file its durable second name. An error says that this disk cannot, or that the file is gone.
-func (k *links) add(path string) (uint64, error) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	for _, l := range k.known {
+// add durably links a file and returns its number. It fails if the file system cannot link the file, or if the file no
+// longer exists.
+func (li *links) add(path string) (uint64, error) {
+	li.mu.Lock()
+	defer li.mu.Unlock()
+	for _, l := range li.known {
 		if l.path == path {
 			return l.file, nil
 		}
 	}
-	file := k.last + 1
-	if err := k.fs.Link(path, k.path(file)); err != nil {
+	file := li.last + 1
+	if err := li.fs.Link(path, li.path(file)); err != nil {
 		return 0, err
 	}
-	k.last = file
-	dir, err := k.fs.OpenDir(k.dir)
+	li.last = file
+	dir, err := li.fs.OpenDir(li.dir)
 	if err != nil {
 		return 0, err
 	}
 	if err := errors.Join(dir.Sync(), dir.Close()); err != nil {
 		return 0, err
 	}
-	k.known = append(k.known[max(0, len(k.known)-knownLinks+1):], link{path, file})
+	li.known = append(li.known[max(0, len(li.known)-knownLinks+1):], link{path, file})
 	return file, nil
 }
 
 // forget makes add create new links, because an existing one may have been deleted.
-func (k *links) forget() {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	k.known = nil
+func (li *links) forget() {
+	li.mu.Lock()
+	defer li.mu.Unlock()
+	li.known = nil
 }
 
-func (k *links) remove(file uint64) error {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	k.known = slices.DeleteFunc(k.known, func(l link) bool { return l.file == file })
-	return removeFile(k.fs, k.path(file))
+func (li *links) remove(file uint64) error {
+	li.mu.Lock()
+	defer li.mu.Unlock()
+	li.known = slices.DeleteFunc(li.known, func(l link) bool { return l.file == file })
+	return removeFile(li.fs, li.path(file))
 }
 
-// linkedRow is a payload record: its head, and where the bytes behind that stand.
+// linkedRow is a payload record that holds its header, and the locations of the remaining bytes.
 type linkedRow struct {
 	head  []byte
-	sum   uint32 // CRC-32C of the bytes
+	sum   uint32 // The CRC-32C of the bytes in parts.
 	parts []linkedPart
 }
 
@@ -148,7 +150,7 @@ func (r *linkedRow) encode() []byte {
 	return w.Bytes()
 }
 
-// decodeLinked reads what encode wrote and nothing else.
+// decodeLinked decodes the result of linkedRow.encode. It returns an error for any other input.
 func decodeLinked(b []byte) (*linkedRow, error) {
 	r := types.NewReader(b)
 	if v := r.U8(); v != linkedVersion {
@@ -166,19 +168,20 @@ func decodeLinked(b []byte) (*linkedRow, error) {
 	return row, r.Finish()
 }
 
-// putLinked keeps a payload whose bytes stand in others' files. false: this cannot be done here, write it in full.
+// putLinked stores a payload as references to existing files. It returns false if that is not possible, and the caller
+// must then copy the payload.
 func (s *Store) putLinked(e types.Epoch, commitment types.Hash, head, data []byte, parts []Part) (bool, error) {
 	if len(parts) == 0 || len(parts) > maxParts {
 		return false, nil
 	}
-	s.use.RLock() // no file goes before its row is there
+	s.use.RLock() // Keep sweep from removing a link before its row is written.
 	defer s.use.RUnlock()
 	key := dataKey(kindPayload, e, commitment)
 	row, b := linkedRow{head: head, sum: crc32.Checksum(data, castagnoli)}, s.db.NewBatch()
 	for _, p := range parts {
 		file, err := s.links.add(p.File)
 		if err != nil {
-			return false, b.Close() // on another disk, on one without such names, or gone by now
+			return false, b.Close() // The file is on another disk, was deleted, or cannot be hard-linked.
 		}
 		row.parts = append(row.parts, linkedPart{file, uint64(p.At), uint32(p.Size)})
 		if err := b.Set(bulkKey(file, key), nil, nil); err != nil {
@@ -195,7 +198,7 @@ func (s *Store) putLinked(e types.Epoch, commitment types.Hash, head, data []byt
 	return true, nil
 }
 
-// linkedValue puts a payload record together.
+// linkedValue assembles a payload record from its linked files.
 func (s *Store) linkedValue(b []byte) ([]byte, error) {
 	row, err := decodeLinked(b)
 	if err != nil {
@@ -208,7 +211,7 @@ func (s *Store) linkedValue(b []byte) ([]byte, error) {
 	out, open := append(make([]byte, 0, size), row.head...), map[uint64]vfs.File{}
 	defer func() {
 		for _, f := range open {
-			_ = f.Close() // it was only read
+			_ = f.Close() // The file was only read.
 		}
 	}()
 	for _, p := range row.parts {

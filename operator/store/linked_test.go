@@ -11,7 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// otherFile is a durable file of somebody else's.
+// otherFile creates a durable file outside the store.
 func otherFile(t *testing.T, disk vfs.FS, path string, content []byte) {
 	t.Helper()
 	if err := disk.MkdirAll("other", 0o700); err != nil {
@@ -27,9 +27,9 @@ func otherFile(t *testing.T, disk vfs.FS, path string, content []byte) {
 	}
 }
 
-// A payload that stands in others' files is written once, outlives their names and a loss of power, and takes the files
-// along when it is pruned.
-func TestAPayloadMayStandInOthersFiles(t *testing.T) {
+// A linked payload must be written only once, and survive a power failure and the deletion of the original files.
+// Pruning it must remove the links.
+func TestLinkedPayloadOutlivesOriginalFiles(t *testing.T) {
 	disk := vfs.NewCrashableMem()
 	s := openOn(t, disk)
 	c := chain(4)
@@ -81,7 +81,7 @@ func TestAPayloadMayStandInOthersFiles(t *testing.T) {
 	closeStore(t, s)
 }
 
-// Where a file is gone, or on another disk, a payload is written in full. A damaged payload counts as missing.
+// If a file is missing or on another disk, the payload is copied. A damaged payload counts as missing.
 func TestLinkedPayloadIsIntactOrMissing(t *testing.T) {
 	disk := vfs.NewMem()
 	s := openOn(t, disk)
@@ -94,7 +94,8 @@ func TestLinkedPayloadIsIntactOrMissing(t *testing.T) {
 		t.Errorf("%q, %v", got, err)
 	}
 	otherFile(t, disk, "other/1", []byte("data"))
-	for i, p := range []Part{{"other/1", 1, 3}, {"other/1", 1, 4}} { // other bytes, and too few
+	// The first part has wrong bytes, and the second too few.
+	for i, p := range []Part{{"other/1", 1, 3}, {"other/1", 1, 4}} {
 		if err := u.PutLinkedPayload(0, types.Hash{2, byte(i)}, nil, []byte("data"), []Part{p}); err != nil {
 			t.Fatal(err)
 		}
@@ -104,9 +105,8 @@ func TestLinkedPayloadIsIntactOrMissing(t *testing.T) {
 	}
 }
 
-// Rows of linked payloads stand in directories that every later release must open: their form never changes under this
-// version.
-func TestLinkedRowsKeepTheirForm(t *testing.T) {
+// Every later release must be able to read these rows, so their encoding must never change.
+func TestLinkedRowEncodingIsStable(t *testing.T) {
 	const written = "03000000020708" + "0102030400000002" +
 		"8000000000000001000000000000000500000006" + "800000000000000200000000000000090000000a"
 	row := linkedRow{head: []byte{7, 8}, sum: 0x01020304,

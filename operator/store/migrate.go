@@ -9,29 +9,31 @@ import (
 	"github.com/rs/zerolog"
 )
 
-// migration leads from one schema to the next, row by row. A crash costs the batch that was under way: rows and how far
-// the migration came are written together, so each row is gone through once and none is lost.
+// migration converts the store from one schema to the next, row by row. Each batch of rows is written together with the
+// migration's progress. A crash therefore only loses the current batch, and each row is converted exactly once.
 type migration struct {
-	about  string // what it does, for the log
-	prefix []byte // it goes through all rows with this prefix
-	// row writes what becomes of one row. It must not write rows of the prefix behind this one: it would be given them.
+	description string // A description for the log.
+	prefix      []byte // All rows with this prefix are converted.
+	// row adds the conversion of one row to the batch. It must not write a later key with the same prefix, because that
+	// row would be converted again.
 	row func(b *pebble.Batch, key, value []byte) error
 }
 
-// migrations lead from firstSchema to the schema of this release; the order never changes. What only the chain's rules
-// change needs none: a record with a version of its own is written once the chain has activated that version.
+// migrations lists the steps from firstSchema to this release's schema. Their order must never change. A format that
+// depends on the protocol version needs no migration, because its records have their own version and are only written
+// after the activation.
 var migrations []migration
 
-// One batch of a migration.
+// These constants limit the size of one migration batch.
 const (
 	migrationRows  = 1000
 	migrationBytes = 1 << 20
 )
 
-// tellEvery is between two lines of a long migration in the log, and before the first.
-const tellEvery = time.Second
+// progressInterval is the time before the first progress message of a migration, and between later ones.
+const progressInterval = time.Second
 
-// migrate brings the rows to the schema of this release. A new store has it from the beginning.
+// migrate upgrades the store to this release's schema. A new store starts with that schema.
 func (s *Store) migrate(steps []migration, now func() time.Time, log zerolog.Logger) error {
 	known := firstSchema + uint32(len(steps))
 	b, err := s.get(metaSchema)
@@ -52,8 +54,8 @@ func (s *Store) migrate(steps []migration, now func() time.Time, log zerolog.Log
 		step, to := steps[row.is-firstSchema], row.is+1
 		row.into = to
 		if err := s.run(step, row, newProgress(step, now, log)); err != nil {
-			return fmt.Errorf("bring the store to schema %d (%s): %w; start again, it goes on from there", to,
-				step.about, err)
+			return fmt.Errorf("migrate the store to schema %d (%s): %w; restart the node to resume the migration", to,
+				step.description, err)
 		}
 		row = schemaRow{is: to}
 	}
@@ -62,12 +64,12 @@ func (s *Store) migrate(steps []migration, now func() time.Time, log zerolog.Log
 
 func (s *Store) setSchema(row schemaRow) error {
 	if err := s.db.Set(metaSchema, row.encode(), pebble.Sync); err != nil {
-		return fmt.Errorf("write the schema's version: %w", err)
+		return fmt.Errorf("write schema version: %w", err)
 	}
 	return nil
 }
 
-// run goes on behind the last row that is done, and raises the schema at the end.
+// run converts the rows after the last completed one, and then raises the schema version.
 func (s *Store) run(m migration, row schemaRow, p *progress) error {
 	for {
 		from := m.prefix
@@ -91,7 +93,7 @@ func (s *Store) run(m migration, row schemaRow, p *progress) error {
 	}
 }
 
-// fill writes what becomes of the next rows to a batch.
+// fill adds the conversions of the next rows to a batch.
 func (s *Store) fill(b *pebble.Batch, m migration, from []byte) (rows int, last []byte, err error) {
 	err = s.scan(from, after(m.prefix), func(key, value []byte) (bool, error) {
 		rows, last = rows+1, append(last[:0], key...)
@@ -100,31 +102,31 @@ func (s *Store) fill(b *pebble.Batch, m migration, from []byte) (rows int, last 
 	return rows, last, err
 }
 
-// progress says in the log how far a migration is, if it takes long.
+// progress logs the progress of a migration that takes long.
 type progress struct {
-	about string
-	now   func() time.Time
-	log   zerolog.Logger
-	next  time.Time // of a line
-	rows  int
-	told  bool
+	description string
+	now         func() time.Time
+	log         zerolog.Logger
+	next        time.Time // When the next message is due.
+	rows        int
+	logged      bool
 }
 
 func newProgress(m migration, now func() time.Time, log zerolog.Logger) *progress {
-	return &progress{about: m.about, now: now, log: log, next: now().Add(tellEvery)}
+	return &progress{description: m.description, now: now, log: log, next: now().Add(progressInterval)}
 }
 
 func (p *progress) add(rows int) {
 	p.rows += rows
 	if now := p.now(); !now.Before(p.next) {
-		p.told, p.next = true, now.Add(tellEvery)
-		p.log.Info().Str("migration", p.about).Int("rows", p.rows).
-			Msg("the store is being upgraded; it may be killed, and goes on at the next start")
+		p.logged, p.next = true, now.Add(progressInterval)
+		p.log.Info().Str("migration", p.description).Int("rows", p.rows).
+			Msg("migrating the store; an interrupted migration resumes at the next start")
 	}
 }
 
 func (p *progress) end() {
-	if p.told {
-		p.log.Info().Str("migration", p.about).Int("rows", p.rows).Msg("the store is upgraded")
+	if p.logged {
+		p.log.Info().Str("migration", p.description).Int("rows", p.rows).Msg("store migration finished")
 	}
 }

@@ -16,9 +16,9 @@ import (
 	"github.com/rs/zerolog"
 )
 
-const migrated = 2500 // rows, more than two batches
+const migrated = 2500 // The number of rows, which fill more than two batches.
 
-// testSteps change every row in place, so that one that is gone through twice shows, and then index the new ones.
+// testSteps modify every row in place, which reveals a repeated conversion, and then index the new rows.
 var testSteps = []migration{
 	{"longer values", metaKey("user/"), func(b *pebble.Batch, key, value []byte) error {
 		return b.Set(key, append(bytes.Clone(value), '!'), nil)
@@ -45,7 +45,7 @@ func oldStore(t *testing.T, fs vfs.FS) {
 	closeStore(t, s)
 }
 
-// rows counts rows with a prefix whose values have a suffix.
+// rows counts the rows with the given key prefix and value suffix.
 func rows(t *testing.T, s *Store, prefix []byte, suffix string) (n int) {
 	t.Helper()
 	err := s.scan(prefix, after(prefix), func(_, value []byte) (bool, error) {
@@ -60,13 +60,13 @@ func rows(t *testing.T, s *Store, prefix []byte, suffix string) (n int) {
 	return n
 }
 
-// Whatever write the power goes with, the next start has every row migrated once, and the release before refuses the
-// store or finds it as it was.
-func TestAMigrationSurvivesPowerLossAtEveryWrite(t *testing.T) {
+// After a power failure at any write, the next start must convert every row exactly once. The previous release must
+// either reject the store or find it unchanged.
+func TestMigrationSurvivesPowerLossAtEveryWrite(t *testing.T) {
 	disk := vfs.NewCrashableMem()
 	oldStore(t, disk)
-	rng := rand.New(rand.NewPCG(1, 2)) // must be there, and decides nothing
-	var mu sync.Mutex                  // Pebble writes from several goroutines
+	rng := rand.New(rand.NewPCG(1, 2)) // The API requires it, but it has no effect here.
+	var mu sync.Mutex                  // Pebble writes from several goroutines.
 	var after []*vfs.MemFS
 	s, err := openWith(errorfs.Wrap(disk, errorfs.InjectorFunc(func(op errorfs.Op) error {
 		if op.Kind.ReadOrWrite() == errorfs.OpIsWrite {
@@ -117,8 +117,8 @@ func TestAMigrationSurvivesPowerLossAtEveryWrite(t *testing.T) {
 	}
 }
 
-// A migration that fails says what to do, and goes on where it was.
-func TestAMigrationGoesOnAfterAnError(t *testing.T) {
+// The error must include instructions.
+func TestMigrationResumesAfterError(t *testing.T) {
 	disk := vfs.NewMem()
 	oldStore(t, disk)
 	broken, seen := errors.New("a row of an unknown kind"), 0
@@ -141,8 +141,8 @@ func TestAMigrationGoesOnAfterAnError(t *testing.T) {
 	}
 }
 
-// One that takes more than a second says so.
-func TestALongMigrationSaysItsProgress(t *testing.T) {
+// Progress is only logged after one second.
+func TestMigrationLogsProgress(t *testing.T) {
 	disk := vfs.NewMem()
 	oldStore(t, disk)
 	for name, c := range map[string]struct {

@@ -27,7 +27,7 @@ func openPebble(dir string, o Options, damage *damageLog) (*pebble.DB, error) {
 		return nil, errors.Join(err, lock.Close())
 	}
 	db, err := pebble.Open(dir, options)
-	// The database holds the lock for itself now; without one, this lets go of it.
+	// An open database has its own reference to the lock. If opening failed, this releases the lock.
 	return db, errors.Join(openError(err, damage), lock.Close())
 }
 
@@ -71,17 +71,17 @@ func pebbleOptions(o Options, lock *pebble.Lock, cache *pebble.Cache, damage *da
 			},
 			BackgroundError: func(err error) {
 				if !pebble.IsCorruptionError(err) && !errors.Is(err, errBadBlob) { // damage is logged only once
-					o.Log.Error().Err(err).Msg("the store cannot write")
+					o.Log.Error().Err(err).Msg("the store failed to write")
 				}
 			},
-			FlushEnd: func(i pebble.FlushInfo) { // Pebble tries again for ever, and lets writers wait
+			FlushEnd: func(i pebble.FlushInfo) { // Pebble would retry forever and block all writers.
 				if errors.Is(i.Err, syscall.ENOSPC) {
 					log.Fatalf("flush: %v", i.Err)
 				}
 			},
 		},
 	}
-	// Large values are written to the log and once more, and not again whenever keys are sorted.
+	// Store large values separately, so that compactions do not rewrite them.
 	options.Experimental.ValueSeparationPolicy = func() pebble.ValueSeparationPolicy {
 		return pebble.ValueSeparationPolicy{Enabled: true, MinimumSize: 4096, MaxBlobReferenceDepth: 10,
 			RewriteMinimumAge: 5 * time.Minute, TargetGarbageRatio: 0.3}
@@ -93,15 +93,16 @@ func pebbleOptions(o Options, lock *pebble.Lock, cache *pebble.Cache, damage *da
 	return options
 }
 
-// rowCompression halves the rows, which repeat each other's hashes. Nearly all bytes are payloads and their codes,
-// which are no rows but separated values: compressing those costs a tenth of the node and gains nothing.
+// rowCompression compresses rows, which halves their size because they repeat many hashes. It does not compress
+// separated values. Those are payloads and shares, and compressing them would cost 10% of the node's CPU time for no
+// gain.
 var rowCompression = func() sstable.CompressionProfile {
 	p := *sstable.SnappyCompression
 	p.ValueBlocks = sstable.NoCompression.ValueBlocks
 	return p
 }()
 
-// logger passes on what an operator must see.
+// logger forwards Pebble's errors to the node's log, and drops its informational messages.
 type logger struct {
 	log    zerolog.Logger
 	fatal  func(error)
@@ -114,10 +115,10 @@ func (l logger) Errorf(format string, args ...any) {
 	l.log.Error().Msg("pebble: " + strings.TrimSpace(fmt.Sprintf(format, args...)))
 }
 
-// Fatalf is what Pebble calls when its log cannot be written; it must not return, and a node that cannot keep its
-// shares must not go on.
+// Fatalf is called by Pebble if it cannot write its log. It must not return, because a node that cannot store its
+// shares must stop voting.
 func (l logger) Fatalf(format string, args ...any) {
-	f := &fault{text: "the store cannot go on: " + strings.TrimSpace(fmt.Sprintf(format, args...))}
+	f := &fatalError{text: "fatal store error: " + strings.TrimSpace(fmt.Sprintf(format, args...))}
 	for _, a := range args {
 		if err, ok := a.(error); ok {
 			f.cause = err
@@ -129,15 +130,15 @@ func (l logger) Fatalf(format string, args ...any) {
 	if l.fatal != nil {
 		l.fatal(f)
 	}
-	panic(f) //nolint:forbidigo // Pebble goes on with a broken log if this returns
+	panic(f) //nolint:forbidigo // If this returned, Pebble would continue with a broken log.
 }
 
-// fault is Pebble's last word, with the error that it has formatted already.
-type fault struct {
+// fatalError holds the formatted message of a fatal Pebble error, and its cause.
+type fatalError struct {
 	text  string
 	cause error
 }
 
-func (f *fault) Error() string { return f.text }
+func (f *fatalError) Error() string { return f.text }
 
-func (f *fault) Unwrap() error { return f.cause }
+func (f *fatalError) Unwrap() error { return f.cause }

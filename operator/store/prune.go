@@ -12,22 +12,23 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// The keys of one write, so that pruning never holds up a vote; a height may have thousands of transactions.
+// These constants limit the size of one write, so that pruning never delays a vote. A block can have thousands of
+// transaction keys.
 const (
 	pruneBatch  = 512
 	pruneBlocks = 8
 )
 
-// Pruned says what a Prune removed.
+// Pruned counts what a call of Prune has removed.
 type Pruned struct {
-	Payloads     int // commitments whose shares and payload went
-	Orphans      int // blocks that were never decided
-	Transactions int // index entries
+	Payloads     int // Payloads that were removed along with their shares.
+	Orphans      int // Blocks that were never decided.
+	Transactions int // Index entries.
 }
 
-// Prune forgets the shares, payloads, soundness certificates, transaction index and undecided blocks of heights below
-// keep. Decided blocks, stake tables and hand-overs stay: they are the chain. Data that a height from keep on uses too
-// stays. It may be interrupted and started again at any point.
+// Prune deletes the shares, payloads, soundness certificates, index entries and undecided blocks below height keep. It
+// never deletes decided blocks, stake tables or handovers, and it retains data that a later height also references. It
+// can be interrupted and restarted at any point.
 func (s *Store) Prune(ctx context.Context, keep types.Height) (p Pruned, err error) {
 	for _, step := range []func(context.Context, types.Height, *Pruned) (bool, error){s.pruneData, s.pruneOrphans,
 		s.pruneIndex, s.pruneEarlierIndex} {
@@ -46,21 +47,21 @@ func (s *Store) Prune(ctx context.Context, keep types.Height) (p Pruned, err err
 	return p, nil
 }
 
-// Retention says how long data is kept. It is counted in L1 blocks because the slashable window is: as long as an
-// operator's stake answers for what it signed, its shares can be asked for.
+// Retention determines how long data is kept. It is measured in L1 blocks, like the slashable window, so that an
+// operator's shares stay available for as long as its signatures are slashable.
 type Retention struct {
-	L1Blocks uint64 // data of blocks that name an L1 block older than this, counted back from the tip's, is pruned
-	Archive  bool   // keep everything
+	L1Blocks uint64 // Data is pruned once its block's L1 reference is this far behind the tip's.
+	Archive  bool   // Disables pruning.
 }
 
-// covers reports whether a block's data is kept, seen from the tip.
+// covers reports whether a block's data is retained at the given tip.
 func (r Retention) covers(b, tip *types.Block) bool {
 	at, now := b.Header.L1.Number, tip.Header.L1.Number
 	return r.Archive || at > now || now-at < r.L1Blocks
 }
 
-// Expired reports whether a decided block's data is beyond the retention: pruned by everybody who keeps no archive, or
-// about to be.
+// Expired reports whether a decided block's data is past the retention period, so that only archives are expected to
+// have it.
 func (s *Store) Expired(b *types.Block, r Retention) (bool, error) {
 	tip := s.tip.Load()
 	if r.Archive || tip == nil {
@@ -73,13 +74,14 @@ func (s *Store) Expired(b *types.Block, r Retention) (bool, error) {
 	return !r.covers(b, last), nil
 }
 
-// Retain prunes by the retention. It may be called at any time; an archive keeps everything.
+// Retain prunes the data that is past the retention period. It does nothing for an archive, and may be called at any
+// time.
 func (s *Store) Retain(ctx context.Context, r Retention) (Pruned, error) {
 	if r.Archive {
 		return Pruned{}, nil
 	}
 	if r.L1Blocks == 0 {
-		return Pruned{}, errors.New("a retention of no blocks would prune what was just voted for")
+		return Pruned{}, errors.New("the retention period must be at least one L1 block")
 	}
 	keep, err := s.Horizon(r)
 	if err != nil {
@@ -88,7 +90,8 @@ func (s *Store) Retain(ctx context.Context, r Retention) (Pruned, error) {
 	return s.Prune(ctx, keep)
 }
 
-// Horizon is the first decided height that the retention covers. L1 blocks never decrease along the chain.
+// Horizon returns the first decided height whose data is retained. It uses a binary search, because L1 references never
+// decrease along the chain.
 func (s *Store) Horizon(r Retention) (types.Height, error) {
 	tip := s.tip.Load()
 	if tip == nil {
@@ -102,7 +105,7 @@ func (s *Store) Horizon(r Retention) (types.Height, error) {
 	n := sort.Search(int(tip.Height), func(i int) bool {
 		b, err := s.BlockAt(types.Height(i))
 		if errors.Is(err, ErrNotFound) {
-			return false // before the first block of this chain's store
+			return false // This height is before the first stored block.
 		}
 		if err != nil {
 			failed = errors.Join(failed, err)
@@ -118,7 +121,7 @@ func (s *Store) pruneData(_ context.Context, keep types.Height, p *Pruned) (bool
 	if err != nil {
 		return false, err
 	}
-	s.use.Lock() // nobody becomes a user between the look and the deletion
+	s.use.Lock() // Prevent new references between the check and the deletion.
 	defer s.use.Unlock()
 	b := s.db.NewBatch()
 	for _, key := range keys {
@@ -152,7 +155,8 @@ func (s *Store) usedFrom(e types.Epoch, commitment types.Hash, keep types.Height
 	return used, err
 }
 
-// pruneOrphans walks the blocks by height; decided ones only lose their place in that walk.
+// pruneOrphans deletes the undecided blocks below keep. For a decided block, it only deletes the entry in the list by
+// height.
 func (s *Store) pruneOrphans(_ context.Context, keep types.Height, p *Pruned) (bool, error) {
 	keys, err := s.keys([]byte{kindAtHeight}, heightKey(kindAtHeight, keep), pruneBatch)
 	if err != nil {
@@ -197,7 +201,7 @@ func (s *Store) pruneIndex(_ context.Context, keep types.Height, p *Pruned) (boo
 		s.useIndex(func() error { return s.index.Prune(keep) }))
 }
 
-// pruneEarlierIndex is for what version 0.1.0 indexed.
+// pruneEarlierIndex prunes the index rows that version 0.1.0 wrote.
 func (s *Store) pruneEarlierIndex(_ context.Context, keep types.Height, p *Pruned) (bool, error) {
 	keys, err := s.keys([]byte{kindContents}, heightKey(kindContents, keep), pruneBlocks)
 	if err != nil {
@@ -225,7 +229,7 @@ func (s *Store) pruneEarlierIndex(_ context.Context, keep types.Height, p *Prune
 	return len(keys) > 0, b.Commit(pebble.NoSync)
 }
 
-// keys copies the first keys of a range.
+// keys returns copies of the first limit keys in a range.
 func (s *Store) keys(from, to []byte, limit int) (out [][]byte, err error) {
 	err = s.scan(from, to, func(key, _ []byte) (bool, error) {
 		out = append(out, append([]byte(nil), key...))

@@ -12,11 +12,11 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-func TestPruningKeepsWhatIsStillUsed(t *testing.T) {
+func TestPruneKeepsReferencedData(t *testing.T) {
 	s := testStore(t)
 	c, fork := chain(20), chain(20, 7)
 	again := types.Hash{0xEE}
-	c[15].Block.Header.Payload = again // decided a second time, above the horizon
+	c[15].Block.Header.Payload = again // This payload is decided again above the horizon.
 	c = rechain(c, 15)
 	if err := errors.Join(s.PutBlocks(fork[7].Block), s.PutShare(0, again, []byte("used again")),
 		s.PutShare(0, types.Hash{0xDD}, []byte("never decided"))); err != nil {
@@ -28,8 +28,8 @@ func TestPruningKeepsWhatIsStillUsed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// Data of heights 0 to 9 and the one never decided; a payload put after its decision counts as used one height
-	// later.
+	// This prunes the data of heights 0 to 9, and the undecided block. A payload that is stored after its decision is
+	// also referenced by the next height.
 	if pruned.Orphans != 1 || pruned.Transactions != 11 || pruned.Payloads < 11 {
 		t.Errorf("pruned %+v", pruned)
 	}
@@ -65,7 +65,8 @@ func decideWithData(t *testing.T, s *Store, c []Decided) {
 	}
 }
 
-// wantKept: every block stays, transactions from a height on, and shares from the one before it.
+// wantKept checks that all blocks remain, along with the transactions from the given height and the shares from one
+// height earlier.
 func wantKept(t *testing.T, s *Store, c []Decided, from types.Height) {
 	t.Helper()
 	for _, d := range c {
@@ -83,11 +84,11 @@ func wantKept(t *testing.T, s *Store, c []Decided, from types.Height) {
 	}
 }
 
-// Retention counts L1 blocks: what names one inside the window stays, and an archive keeps all.
+// Data whose L1 reference is inside the window must remain, and an archive must keep everything.
 func TestRetentionCountsL1Blocks(t *testing.T) {
 	s := testStore(t)
 	c := chain(20)
-	for i := range c { // two blocks name one L1 block
+	for i := range c { // Each L1 block is referenced by two blocks.
 		c[i].Block.Header.L1.Number = 1000 + uint64(i)/2
 	}
 	c[0].Hash = c[0].Block.Hash()
@@ -113,8 +114,8 @@ func TestRetentionCountsL1Blocks(t *testing.T) {
 	if _, err := s.Retain(t.Context(), Retention{L1Blocks: 3}); err != nil {
 		t.Fatal(err)
 	}
-	// the tip names 1009, so 1007 to 1009 stay: from height 14 on; what was put after its decision counts one height
-	// later
+	// The tip references L1 block 1009, so 1007 to 1009 are retained, which means heights from 14. Data that was stored
+	// after its decision is also referenced by the next height.
 	for _, d := range c[1:20] {
 		p, err := s.Payload(0, d.Block.Header.Payload)
 		sound, serr := s.Soundness(0, d.Block.Header.Payload)
@@ -124,7 +125,7 @@ func TestRetentionCountsL1Blocks(t *testing.T) {
 	}
 }
 
-// rechain mends parents and hashes after block i was changed.
+// rechain recomputes the parents and hashes after block i was modified.
 func rechain(c []Decided, i int) []Decided {
 	for ; i < len(c); i++ {
 		b := c[i].Block
@@ -136,7 +137,7 @@ func rechain(c []Decided, i int) []Decided {
 	return c
 }
 
-// Data of any length comes back bit for bit, given in parts or whole.
+// Data of any length must be read back exactly, whether it was given in parts or whole.
 func TestDataReadsBack(t *testing.T) {
 	s := testStore(t)
 	rng := rand.New(rand.NewPCG(1, 2))
@@ -168,9 +169,9 @@ func TestDataReadsBack(t *testing.T) {
 	}
 }
 
-// What the power takes it takes from the end: a payload that is there has its share, and what was settled is there. A
-// payload may be put again.
-func TestLateWritesAreLostFromTheEnd(t *testing.T) {
+// A power failure may only lose the latest writes. A surviving payload must have its share, synced data must survive,
+// and a lost payload can be stored again.
+func TestUnsyncedLosesOnlyLatestWrites(t *testing.T) {
 	losePower(t, 20, 3000, 9000)
 	losePower(t, 2, inline+1, inline+9)
 	losePower(t, 1, inline+1, 9000)

@@ -8,21 +8,21 @@ import (
 
 const (
 	recordVersion = 1
-	// maxData bounds a share or payload record.
+	// maxData is the maximum size of a share or payload record.
 	maxData = 1 << 30
-	// maxAgenda bounds the agenda: two plans and a seed, with room.
+	// maxAgenda is a generous limit on the size of an encoded epoch schedule.
 	maxAgenda = 64 << 10
-	// maxTable bounds a stake table: types.MaxOperators rows of an address, a key, a weight and a socket.
+	// maxTable is the maximum size of a stake table, whose rows each have an address, a key, a weight and a socket.
 	maxTable = types.MaxOperators * 1024
 )
 
-// Tip is the end of the decided chain, with what proves and continues it.
+// Tip is the end of the decided chain, with its finality proof and the state that is needed to extend it.
 type Tip struct {
 	Height types.Height
 	Hash   types.Hash
-	Tree   types.Tree   // frontier with the tip in it
-	Agenda []byte       // of the coming epochs, as Decide was given it
-	Child  *types.Block // one view later; Cert certifies it, so the tip is final (R6)
+	Tree   types.Tree   // The frontier of the block tree, including the tip.
+	Agenda []byte       // The encoded epoch schedule that was passed to Decide.
+	Child  *types.Block // The block one view later. Cert certifies it, which makes the tip final (Rule R6).
 	Cert   types.QC
 }
 
@@ -67,7 +67,7 @@ func decodeSoundness(b []byte) (*types.AvailabilityCert, error) {
 	return c, r.Finish()
 }
 
-// encodeData wraps bytes that this package does not look into.
+// encodeData prefixes opaque bytes with the record version.
 func encodeData(data []byte) []byte {
 	return append(append(make([]byte, 0, len(data)+1), recordVersion), data...)
 }
@@ -80,7 +80,7 @@ func decodeData(b []byte) ([]byte, error) {
 	return b[1:], nil
 }
 
-// opaque reads what encodeData wrote, of at most limit bytes.
+// opaque decodes the result of encodeData. It returns an error if the data is longer than limit.
 func opaque(b []byte, limit int) ([]byte, error) {
 	data, err := decodeData(b)
 	if err == nil && len(data) > limit {
@@ -89,7 +89,7 @@ func opaque(b []byte, limit int) ([]byte, error) {
 	return data, err
 }
 
-// decodeContents gives the keys of a height's transactions.
+// decodeContents returns the transaction keys in a kindContents row.
 func decodeContents(b []byte) ([][]byte, error) {
 	r := versioned(b)
 	var keys [][]byte
@@ -102,7 +102,7 @@ func decodeContents(b []byte) ([][]byte, error) {
 	return keys, r.Finish()
 }
 
-// contentsHashes gives only their hashes.
+// contentsHashes returns the transaction hashes in a kindContents row.
 func contentsHashes(b []byte) ([]types.Hash, error) {
 	keys, err := decodeContents(b)
 	out := make([]types.Hash, len(keys))

@@ -9,11 +9,11 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Stores of every release hold such records: their bytes are fixed.
-func TestTheBytesOfAStoredCertificateAreFixed(t *testing.T) {
+// The stores of all releases hold these records, so their encoding must never change.
+func TestSoundnessRecordEncodingIsStable(t *testing.T) {
 	c := &types.AvailabilityCert{Epoch: 7, Payload: types.Hash{1}, Signers: types.NewBitmap(0, 2),
 		Sig: types.Signature{9}}
-	const signers = "0001" + "05" // length and bits
+	const signers = "0001" + "05" // The length and the bits.
 	want := "01" + "0000000000000007" + "01" + strings.Repeat("00", 31) + signers + "09" + strings.Repeat("00", 63)
 	b := encodeSoundness(c)
 	if got := hex.EncodeToString(b); got != want {

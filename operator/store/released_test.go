@@ -13,9 +13,8 @@ import (
 	"github.com/espresso-avs/espresso/internal/released"
 )
 
-// What each release stored opens whole, and this release writes every row as that one did, so that the way back is
-// open.
-func TestStoresOfEveryReleaseOpenWhole(t *testing.T) {
+// This release must also encode every row exactly as that release did, so that a downgrade works.
+func TestOpenReadsStoresOfEveryRelease(t *testing.T) {
 	for _, r := range released.All {
 		t.Run(r.Release, func(t *testing.T) {
 			s, err := Open(filepath.Join(r.Unpack(t, "operator-3/data"), "store"), SmallOptions())
@@ -26,7 +25,7 @@ func TestStoresOfEveryReleaseOpenWhole(t *testing.T) {
 			if tip := s.Tip(); tip == nil || uint64(tip.Height) < r.Height {
 				t.Fatalf("the tip is %+v, want height %d", tip, r.Height)
 			}
-			epochs, payloads, linked := wholeChain(t, s)
+			epochs, payloads, linked := readEntireChain(t, s)
 			if epochs < 3 || payloads == 0 || (linked > 0) != r.Linked {
 				t.Errorf("%d epochs with %d payloads, of which %d refer to batch files", epochs, payloads, linked)
 			}
@@ -47,7 +46,7 @@ func TestStoresOfEveryReleaseOpenWhole(t *testing.T) {
 	}
 }
 
-// Transactions that a release indexed in its way are found where they stand, beside new ones, until they are pruned.
+// Transactions in an older index format must be found alongside new ones, until they are pruned.
 func TestTransactionsOfEveryReleaseAreFound(t *testing.T) {
 	for _, r := range released.All {
 		t.Run(r.Release, func(t *testing.T) {
@@ -124,8 +123,8 @@ func refersToBatches(t *testing.T, s *Store, b *types.Block) (linked bool) {
 	return linked
 }
 
-// wholeChain reads every decided block, what proves it, and its shares and payload.
-func wholeChain(t *testing.T, s *Store) (epochs, payloads, linked int) {
+// readEntireChain reads every decided block, with its proofs, shares and payload.
+func readEntireChain(t *testing.T, s *Store) (epochs, payloads, linked int) {
 	t.Helper()
 	tip := s.Tip()
 	for h := range tip.Height + 1 {
@@ -163,7 +162,7 @@ func wholeChain(t *testing.T, s *Store) (epochs, payloads, linked int) {
 	return epochs, payloads, linked
 }
 
-// sameBytes decodes a row and compares what this release would write for it.
+// sameBytes decodes a row, and checks that this release encodes it identically.
 func sameBytes(s *Store, key, value []byte) error {
 	var again []byte
 	var err error

@@ -11,18 +11,19 @@ import (
 	"github.com/espresso-avs/espresso/internal/hashsort"
 )
 
-// A run has a decided block's transactions in order of their hashes: version u8 ‖ (half of the hash ‖ namespace u64 ‖
-// index u32). Half a hash is enough: finding another transaction with the same one takes 2^128 tries.
+// A run lists a decided block's transactions, sorted by hash. It is a version byte followed by entries of the form:
+// first half of the hash ‖ namespace u64 ‖ index u32. Half of a hash is enough, because finding a second preimage takes
+// 2^128 attempts.
 const (
 	halfHash = len(types.Hash{}) / 2
 	runEntry = halfHash + 8 + 4
 )
 
-type run []byte // of entries
+type run []byte // The concatenated entries.
 
 func encodeRun(txs []Tx) []byte {
 	type place struct {
-		first uint64 // bytes of the hash
+		first uint64 // The first 8 bytes of the hash.
 		at    int
 	}
 	order := make([]place, len(txs))
@@ -48,7 +49,7 @@ func encodeRun(txs []Tx) []byte {
 func decodeRun(b []byte) (run, error) {
 	data, err := decodeData(b)
 	if err == nil && len(data)%runEntry != 0 {
-		err = errors.New("a part of an entry")
+		err = errors.New("truncated index entry")
 	}
 	return data, err
 }
@@ -57,7 +58,7 @@ func (r run) len() int { return len(r) / runEntry }
 
 func (r run) half(i int) []byte { return r[i*runEntry:][:halfHash] }
 
-// find is the first place of a transaction.
+// find returns the first location of a transaction in the block.
 func (r run) find(tx types.Hash) (ns types.NamespaceID, index uint32, ok bool) {
 	i := sort.Search(r.len(), func(i int) bool { return bytes.Compare(r.half(i), tx[:halfHash]) >= 0 })
 	if i == r.len() || !bytes.Equal(r.half(i), tx[:halfHash]) {
@@ -67,7 +68,7 @@ func (r run) find(tx types.Hash) (ns types.NamespaceID, index uint32, ok bool) {
 	return types.NamespaceID(binary.BigEndian.Uint64(e)), binary.BigEndian.Uint32(e[8:]), true
 }
 
-// hashes are those of the transactions, as far as they are kept.
+// hashes returns the transaction hashes, of which only the first half is filled in.
 func (r run) hashes() []types.Hash {
 	out := make([]types.Hash, r.len())
 	for i := range out {

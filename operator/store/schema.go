@@ -14,27 +14,28 @@ import (
 // firstSchema is the version of the key space in the first release. Every migration raises it by one.
 const firstSchema = 3
 
-// pebbleFormat is the version of Pebble's own files. Pebble raises it in place and never lowers it, so a release that
-// goes up cuts off the way back to all that do not read the new format. It goes up on purpose and alone: one release
-// brings a Pebble that reads the next format, the release after it writes that format.
+// pebbleFormat is the version of Pebble's file format. Pebble upgrades it in place and never downgrades it, so raising
+// it prevents a downgrade to any release that cannot read it. Raise it in two steps: one release ships a Pebble that
+// can read the new format, and the next release starts writing it.
 const pebbleFormat = pebble.FormatValueSeparation
 
-// ErrSchema: a newer program wrote the directory, or one from before the first release.
+// ErrSchema means that the store was written by a newer release, or by a build from before the first release.
 var ErrSchema = errors.New("the store was written by another version of this program")
 
-// advice ends each refusal to open a store.
-const advice = "if there is no other way, stop the node, remove this directory and nothing else, on one operator at " +
-	"a time, and start again: the other operators have what is in it. Never remove the vault or the file evidence"
+// removalAdvice is appended to the errors for an incompatible store.
+const removalAdvice = "as a last resort, stop the node, remove this directory only, and start again to resync from " +
+	"peers. " +
+	"Do this on one operator at a time. Never remove the slashing protection database (key.vault) or the evidence file"
 
-// schemaRow says of which version all rows are, and when a migration was begun, how far it came.
+// schemaRow records the store's schema version, and the progress of any unfinished migration.
 type schemaRow struct {
 	is   uint32
-	into uint32 // the version that the migration leads to; 0: none was begun
-	done []byte // the last key that it went through
+	into uint32 // The target of the unfinished migration, or 0 if there is none.
+	done []byte // The last key that the migration has converted.
 }
 
-// encode is the version alone, unless a migration was begun: no release takes such a row for its own version, so none
-// reads a store that is half of this schema and half of that.
+// encode returns just the version, unless a migration is in progress. No older release accepts the longer form, so none
+// can open a partly migrated store.
 func (r schemaRow) encode() []byte {
 	b := binary.BigEndian.AppendUint32(nil, r.is)
 	if r.into == 0 {
@@ -53,25 +54,25 @@ func decodeSchema(b []byte) (schemaRow, error) {
 	return row, r.Err()
 }
 
-// check refuses a store that a program with this schema cannot read.
+// check returns ErrSchema if a release that supports schemas up to known cannot read the store.
 func (r schemaRow) check(known uint32) error {
 	switch {
 	case max(r.is, r.into) > known:
 		return fmt.Errorf("%w: it has schema %d, this release reads up to %d. Start the newer release again; %s",
-			ErrSchema, max(r.is, r.into), known, advice)
+			ErrSchema, max(r.is, r.into), known, removalAdvice)
 	case r.is < firstSchema:
 		return fmt.Errorf("%w: it has schema %d, from before the first release. Remove the directory", ErrSchema, r.is)
 	}
 	return nil
 }
 
-// otherFormat tells from Pebble's refusal that another version wrote the files; nil for any other fault.
+// otherFormat returns ErrSchema if Pebble's error shows that another version wrote the files, and nil otherwise.
 func otherFormat(err error) error {
 	switch {
 	case strings.Contains(err.Error(), "unknown format major version"):
-		return fmt.Errorf("%w: %w. Start the newer release again; %s", ErrSchema, err, advice)
+		return fmt.Errorf("%w: %w. Start the newer release again; %s", ErrSchema, err, removalAdvice)
 	case strings.Contains(err.Error(), "comparer name"):
-		return fmt.Errorf("%w: %w. Start the release that wrote it; %s", ErrSchema, err, advice)
+		return fmt.Errorf("%w: %w. Start the release that wrote it; %s", ErrSchema, err, removalAdvice)
 	}
 	return nil
 }

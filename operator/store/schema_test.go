@@ -12,7 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// content is what stands in a directory, by name.
+// content returns the contents of the files in a directory, by name.
 func content(t *testing.T, dir string) map[string]string {
 	t.Helper()
 	out := map[string]string{}
@@ -30,18 +30,18 @@ func content(t *testing.T, dir string) map[string]string {
 	return out
 }
 
-// A store that this release cannot read is refused with what to do, and not one byte of it changes.
-func TestAStoreOfAnotherVersionIsRefusedAndLeftAlone(t *testing.T) {
+// The error must include instructions, and no file may change.
+func TestOpenRejectsOtherVersionWithoutChanges(t *testing.T) {
 	for name, c := range map[string]struct {
 		spoil func(s *Store, dir string) error
 		says  []string
 	}{
 		"a later schema": {func(s *Store, _ string) error {
 			return s.setSchema(schemaRow{is: firstSchema + 7})
-		}, []string{"schema 10", "newer release", "Never remove the vault"}},
+		}, []string{"schema 10", "newer release", "Never remove the slashing protection database"}},
 		"on its way to a later schema": {func(s *Store, _ string) error {
 			return s.setSchema(schemaRow{is: firstSchema, into: firstSchema + 1, done: []byte("x")})
-		}, []string{"schema 4", "newer release", "Never remove the vault"}},
+		}, []string{"schema 4", "newer release", "Never remove the slashing protection database"}},
 		"before the first release": {func(s *Store, _ string) error {
 			return s.setSchema(schemaRow{is: firstSchema - 1})
 		}, []string{"before the first release"}},
@@ -51,7 +51,7 @@ func TestAStoreOfAnotherVersionIsRefusedAndLeftAlone(t *testing.T) {
 				return err
 			}
 			return os.Rename(old[0], filepath.Join(dir, "marker.format-version.000999.999"))
-		}, []string{"format major version 999", "newer release", "Never remove the vault"}},
+		}, []string{"format major version 999", "newer release", "Never remove the slashing protection database"}},
 	} {
 		dir := filepath.Join(t.TempDir(), "store")
 		s, err := Open(dir, SmallOptions())
@@ -79,7 +79,7 @@ func TestAStoreOfAnotherVersionIsRefusedAndLeftAlone(t *testing.T) {
 	}
 }
 
-// Going back one release works as long as Pebble writes the format of that release.
+// A downgrade only works while Pebble writes the same format as the older release.
 func TestPebbleWritesTheFormatOfTheFirstRelease(t *testing.T) {
 	s := testStore(t)
 	if v := s.db.FormatMajorVersion(); v != 24 {

@@ -6,22 +6,22 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// PutShare keeps this node's shares of a payload. Durable: the vote says so (docs/protocol.md, section 6).
+// PutShare durably stores this node's shares of a payload, as a vote requires (docs/protocol.md, section 6).
 func (s *Store) PutShare(e types.Epoch, commitment types.Hash, share []byte) error {
 	return s.putData(kindShare, e, commitment, pebble.Sync, share)
 }
 
-// Share is this node's shares of a payload, nil when there are none.
+// Share returns this node's shares of a payload, or nil if there are none.
 func (s *Store) Share(e types.Epoch, commitment types.Hash) ([]byte, error) {
 	return s.data(kindShare, e, commitment)
 }
 
-// PutPayload keeps a whole payload, given in parts that are written one behind the other. Durable.
+// PutPayload durably stores a full payload, which is the concatenation of the given parts.
 func (s *Store) PutPayload(e types.Epoch, commitment types.Hash, record ...[]byte) error {
 	return s.putData(kindPayload, e, commitment, pebble.Sync, record...)
 }
 
-// Payload is a whole payload, nil when it is not here.
+// Payload returns a full payload, or nil if it is not stored.
 func (s *Store) Payload(e types.Epoch, commitment types.Hash) ([]byte, error) {
 	return s.data(kindPayload, e, commitment)
 }

@@ -9,17 +9,17 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// WantSoundness notes that a payload was found sound and its certificate is not here yet. Ordered before every later
-// durable write, so whoever goes on from a durable place finds it again after a restart.
+// WantSoundness records that a payload was found to be sound, and still needs its certificate. The record becomes
+// durable with the next durable write.
 func (s *Store) WantSoundness(a types.Availability) error {
 	if err := s.db.Set(dataKey(kindWanted, a.Epoch, a.Payload), nil, pebble.NoSync); err != nil {
-		return fmt.Errorf("note that %s is sound: %w", a.Payload, err)
+		return fmt.Errorf("mark payload %s as sound: %w", a.Payload, err)
 	}
 	return nil
 }
 
-// WantedSoundness lists at most limit payloads whose certificate is wanted, in a fixed order by epoch, from behind the
-// last one of the list before.
+// WantedSoundness returns up to limit payloads that still need a certificate, ordered by epoch and commitment. The list
+// starts after last.
 func (s *Store) WantedSoundness(last types.Availability, limit int) ([]types.Availability, error) {
 	keys, err := s.keys(after(dataKey(kindWanted, last.Epoch, last.Payload)), after([]byte{kindWanted}), limit)
 	if err != nil {
@@ -36,8 +36,8 @@ func (s *Store) WantedSoundness(last types.Availability, limit int) ([]types.Ava
 	return out, nil
 }
 
-// PutSoundness keeps the soundness certificate of a payload (docs/tiramisu.md, "Soundness certificate"), which is
-// wanted no longer.
+// PutSoundness stores the soundness certificate of a payload (docs/tiramisu.md), and removes the payload from the
+// wanted list.
 func (s *Store) PutSoundness(c *types.AvailabilityCert) error {
 	b := s.db.NewBatch()
 	err := errors.Join(
@@ -53,7 +53,7 @@ func (s *Store) PutSoundness(c *types.AvailabilityCert) error {
 	return nil
 }
 
-// Soundness is the soundness certificate of a payload, nil when there is none yet.
+// Soundness returns the soundness certificate of a payload, or nil if there is none yet.
 func (s *Store) Soundness(e types.Epoch, commitment types.Hash) (*types.AvailabilityCert, error) {
 	key := dataKey(kindSoundness, e, commitment)
 	b, err := s.get(key)
@@ -73,12 +73,12 @@ func (s *Store) Soundness(e types.Epoch, commitment types.Hash) (*types.Availabi
 	return c, nil
 }
 
-// PutBadEncoding keeps the proof that a commitment is no codeword, to be served to whoever asks.
+// PutBadEncoding stores the proof that a payload is badly encoded, so that it can be served.
 func (s *Store) PutBadEncoding(e types.Epoch, commitment types.Hash, proof []byte) error {
 	return s.putData(kindBadEncoding, e, commitment, pebble.NoSync, proof)
 }
 
-// BadEncoding is the proof that a commitment is no codeword, nil when there is none.
+// BadEncoding returns the proof that a payload is badly encoded, or nil if there is none.
 func (s *Store) BadEncoding(e types.Epoch, commitment types.Hash) ([]byte, error) {
 	return s.data(kindBadEncoding, e, commitment)
 }

@@ -17,7 +17,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// testStore is in memory and closed at the end.
+// testStore returns an in-memory store that is closed when the test ends.
 func testStore(t testing.TB) *Store {
 	t.Helper()
 	s := openOn(t, vfs.NewMem())
@@ -43,12 +43,13 @@ func closeStore(t testing.TB, s *Store) {
 	}
 }
 
-// chain makes n blocks after genesis, in consecutive views but for those in gaps, with a namespace each.
+// chain returns genesis and n further blocks with one namespace each. Their views are consecutive, except at the
+// heights in gaps.
 func chain(n int, gaps ...int) []Decided {
 	return chainOf(n, func(*types.Block) {}, gaps...)
 }
 
-// chainOf is such a chain of changed blocks.
+// chainOf is like chain, but applies change to each block.
 func chainOf(n int, change func(*types.Block), gaps ...int) []Decided {
 	g := types.Genesis(types.GenesisParams{TimestampMs: 1000})
 	out := []Decided{{Block: g, Hash: g.Hash(), Tree: types.EmptyTree().Append(g.Hash())}}
@@ -72,7 +73,7 @@ func chainOf(n int, change func(*types.Block), gaps ...int) []Decided {
 	return out
 }
 
-// decideAll decides all but the last block, which is the child that proves the one before.
+// decideAll decides all blocks except the last, which serves as the child that proves the tip.
 func decideAll(t testing.TB, s *Store, c []Decided) {
 	t.Helper()
 	last := c[len(c)-1]
@@ -133,7 +134,7 @@ func TestDecidedChainOnlyGrows(t *testing.T) {
 
 func TestCheckpointsAreForConsecutiveViews(t *testing.T) {
 	s := testStore(t)
-	c := chain(8, 5) // the block of height 5 is two views after its parent
+	c := chain(8, 5) // The block at height 5 is two views after its parent.
 	decideAll(t, s, c)
 	for h := types.Height(0); h <= 8; h++ {
 		cp, err := s.Checkpoint(h)
@@ -192,7 +193,7 @@ func TestRestartFindsTipAndPendingBlocks(t *testing.T) {
 	}
 }
 
-func TestWhatIsDurableSurvivesPowerLoss(t *testing.T) {
+func TestDurableWritesSurvivePowerLoss(t *testing.T) {
 	fs := vfs.NewCrashableMem()
 	s := openOn(t, fs)
 	c := chain(30)
@@ -259,7 +260,7 @@ func TestSharesAndPayloadsAreByEpoch(t *testing.T) {
 	}
 }
 
-func TestConcurrentSharesAreAllThere(t *testing.T) {
+func TestPutShareIsSafeForConcurrentUse(t *testing.T) {
 	s := testStore(t)
 	var wg sync.WaitGroup
 	for i := range 16 {
@@ -284,7 +285,7 @@ func TestConcurrentSharesAreAllThere(t *testing.T) {
 
 func second[T any](_ T, err error) error { return err }
 
-func TestTransactionsAreFoundWhereTheyFirstStand(t *testing.T) {
+func TestTransactionReturnsFirstLocation(t *testing.T) {
 	s := testStore(t)
 	tx := types.Hash{0x7}
 	for _, h := range []types.Height{9, 300, 4} {
@@ -297,7 +298,7 @@ func TestTransactionsAreFoundWhereTheyFirstStand(t *testing.T) {
 	}
 }
 
-func TestCorruptRecordsAreErrorsWithTheirKind(t *testing.T) {
+func TestCorruptRecordsReturnErrCorrupt(t *testing.T) {
 	s := testStore(t)
 	c := chain(3)
 	decideAll(t, s, c)
@@ -345,7 +346,7 @@ func TestCorruptRecordsAreErrorsWithTheirKind(t *testing.T) {
 	}
 }
 
-func TestOneProcessAndOneSchema(t *testing.T) {
+func TestOpenRejectsSecondProcessAndNewerSchema(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "store")
 	s, err := Open(dir, SmallOptions())
 	if err != nil {
@@ -363,9 +364,8 @@ func TestOneProcessAndOneSchema(t *testing.T) {
 	}
 }
 
-// Only what stands in the index is found there, whether it is still in memory or on disk, and a transaction that stands
-// in several places once.
-func TestOnlyIndexedTransactionsAreFound(t *testing.T) {
+// This covers entries in memory and on disk. A transaction with several locations must be returned once.
+func TestIndexedReturnsOnlyIndexedTransactions(t *testing.T) {
 	s := testStore(t)
 	var asked, want []types.Hash
 	for h := range types.Height(40) {
@@ -386,7 +386,7 @@ func TestOnlyIndexedTransactionsAreFound(t *testing.T) {
 	}
 }
 
-// TestDamagedFileIsAnError flips a byte among the rows of every table file: reads must fail, not lie.
+// One byte is flipped in every table file. Reads must fail instead of returning wrong data.
 func TestDamagedFileIsAnError(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "store")
 	s, err := Open(dir, SmallOptions())
@@ -425,8 +425,8 @@ func TestDamagedFileIsAnError(t *testing.T) {
 	closeStore(t, s)
 }
 
-// Any decided block is proven by any later one, also over a restart: what L1 asks for (LightClient.verifyBlock).
-func TestEveryBlockIsProvenByEveryLaterOne(t *testing.T) {
+// This is the proof that LightClient.verifyBlock checks on L1.
+func TestPathProvesEveryBlockAtEveryLaterHeight(t *testing.T) {
 	s := testStore(t)
 	c := chain(40)
 	decideAll(t, s, c)
@@ -446,8 +446,8 @@ func TestEveryBlockIsProvenByEveryLaterOne(t *testing.T) {
 	}
 }
 
-// The tip is read from memory, and its namespace table may be mended like any other block's.
-func TestAMendedTipIsReadMended(t *testing.T) {
+// The tip is cached in memory, but its namespace table can be repaired like that of any other block.
+func TestBlockAtReturnsRewrittenTip(t *testing.T) {
 	s, c := testStore(t), chain(3)
 	decideAll(t, s, c)
 	mended := *c[s.Tip().Height].Block

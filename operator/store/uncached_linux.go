@@ -7,10 +7,10 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// uncached says whether writes go past the system's cache, and reports whether that changed. Payloads are read back
-// from this node's memory or hardly ever, so copying them into the cache is work for nothing. Files in memory and some
-// disks know no such thing.
-func uncached(f vfs.File, on bool) bool {
+// setDirectIO turns direct I/O on or off for a file, and reports whether the setting changed. Payloads are rarely read
+// back from disk, so copying them into the page cache would be wasted work. In-memory files and some file systems do
+// not support it.
+func setDirectIO(f vfs.File, on bool) bool {
 	fd := f.Fd()
 	if fd == vfs.InvalidFd {
 		return false

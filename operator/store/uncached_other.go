@@ -4,5 +4,5 @@ package store
 
 import "github.com/cockroachdb/pebble/v2/vfs"
 
-// uncached knows only Linux.
-func uncached(vfs.File, bool) bool { return false }
+// setDirectIO does nothing, because direct I/O is only used on Linux.
+func setDirectIO(vfs.File, bool) bool { return false }

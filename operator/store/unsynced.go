@@ -8,43 +8,44 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Unsynced writes shares and payloads that somebody will make durable with the next Settle: the vote or the proposal
-// that speaks of them waits for that one fsync anyway, and one is enough for all.
+// Unsynced writes shares and payloads without syncing them. They become durable with the next Sync, which a vote or a
+// proposal waits for anyway, so that one fsync covers all of them.
 type Unsynced struct{ *Store }
 
-// PutShare keeps this node's shares of a payload. Durable after the next Settle.
-func (l Unsynced) PutShare(e types.Epoch, commitment types.Hash, share []byte) error {
-	defer l.unsynced.Store(true)
-	return l.putData(kindShare, e, commitment, pebble.NoSync, share)
+// PutShare stores this node's shares of a payload. They are durable after the next Sync.
+func (u Unsynced) PutShare(e types.Epoch, commitment types.Hash, share []byte) error {
+	defer u.unsynced.Store(true)
+	return u.putData(kindShare, e, commitment, pebble.NoSync, share)
 }
 
-// PutPayload keeps a whole payload. Durable after the next Settle.
-func (l Unsynced) PutPayload(e types.Epoch, commitment types.Hash, record ...[]byte) error {
-	defer l.unsynced.Store(true)
-	return l.putData(kindPayload, e, commitment, pebble.NoSync, record...)
+// PutPayload stores a full payload. It is durable after the next Sync.
+func (u Unsynced) PutPayload(e types.Epoch, commitment types.Hash, record ...[]byte) error {
+	defer u.unsynced.Store(true)
+	return u.putData(kindPayload, e, commitment, pebble.NoSync, record...)
 }
 
-// PutLinkedPayload is PutPayload of a head and data that stands in other files already: in the given parts, one behind
-// the other. The files get a second name in this store, so that whoever wrote them may remove them.
-func (l Unsynced) PutLinkedPayload(e types.Epoch, commitment types.Hash, head, data []byte, parts []Part) error {
-	defer l.unsynced.Store(true)
-	if done, err := l.putLinked(e, commitment, head, data, parts); done || err != nil {
+// PutLinkedPayload is like PutPayload for a record that consists of head and data, where data already exists in the
+// given parts of other files. It hard-links those files, so their owner may delete them. If linking fails, it copies
+// the data.
+func (u Unsynced) PutLinkedPayload(e types.Epoch, commitment types.Hash, head, data []byte, parts []Part) error {
+	defer u.unsynced.Store(true)
+	if done, err := u.putLinked(e, commitment, head, data, parts); done || err != nil {
 		return err
 	}
-	return l.PutPayload(e, commitment, head, data)
+	return u.PutPayload(e, commitment, head, data)
 }
 
-// Sync keeps blocks, and makes them and everything that was put late durable: a vote may follow. With nothing to do it
-// costs nothing. Blocks without payload need the fsync, too: when all operators lose power at once, nobody could give a
-// certified block any more, and the chain would stand still for ever.
+// Sync stores the blocks, and makes them and all earlier Unsynced writes durable, as a vote requires. It does nothing
+// if there is nothing to sync. Blocks without a payload also need the fsync. If all operators lost power at once, a
+// certified block could otherwise be lost everywhere, and the chain would stall permanently.
 func (s *Store) Sync(blocks ...*types.Block) error {
-	s.syncMu.Lock() // who finds nothing late must not overtake the fsync of who found it
+	s.syncMu.Lock() // A caller with nothing to sync must still wait for an fsync that is in progress.
 	defer s.syncMu.Unlock()
-	// Whatever was marked before this line stands before the commit in the log, so its fsync covers it.
+	// Any write that set the flag before this point precedes the commit in the log, so the commit's fsync covers it.
 	if late := s.unsynced.Swap(false); len(blocks) == 0 && !late {
 		return nil
 	}
-	if err := s.bulk.sync(); err != nil { // before the rows that speak of it
+	if err := s.bulk.sync(); err != nil { // Values must be durable before the rows that refer to them.
 		s.unsynced.Store(true)
 		return err
 	}
@@ -59,7 +60,7 @@ func (s *Store) Sync(blocks ...*types.Block) error {
 	return nil
 }
 
-// PutMetaUnsynced keeps a small named value, ordered before every later durable write.
+// PutMetaUnsynced stores a small named value, which becomes durable with the next durable write.
 func (s *Store) PutMetaUnsynced(name string, value []byte) error {
 	if err := s.db.Set(metaKey("user/"+name), value, pebble.NoSync); err != nil {
 		return fmt.Errorf("store %s: %w", name, err)

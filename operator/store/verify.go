@@ -17,8 +17,8 @@ import (
 
 const (
 	verifyRate     = 8 << 20            // bytes per second, or about 5 TB per week
-	verifyInterval = 7 * 24 * time.Hour // between the end of one pass and the start of the next
-	verifyRetry    = time.Hour          // after a pass that failed
+	verifyInterval = 7 * 24 * time.Hour // The time between the end of one pass and the start of the next.
+	verifyRetry    = time.Hour          // The delay after a pass that failed.
 	verifyStep     = 1 << 20            // bytes that are read without a pause
 	rowCost        = 128                // bytes that each row counts in addition to its size
 	saveEvery      = 64                 // steps between two saves of the position

@@ -1,12 +1,12 @@
-// Package traces tells a collector of OpenTelemetry what way transactions and views take: a transaction from its
-// submission to this node, through mempool and consensus, to the checkpoint on Ethereum; a view from when this node
-// entered it, with the block that was decided from it.
+// Package traces exports the lifecycle of transactions and views to an OpenTelemetry collector. A transaction is traced
+// from its submission to this node, through the mempool and consensus, to its checkpoint on Ethereum. A view is traced
+// from when this node enters it, together with the block that was decided from it.
 //
-// Without a collector in the configuration there is no Tracer, and a nil one does nothing. What is sent is OTLP in JSON
-// over HTTP, to that URL alone: no variable of the environment, proxy or redirection changes it. OpenTelemetry's own
-// exporter would bring gRPC into the binary.
+// If no collector is configured, the Tracer is nil, and its methods do nothing. Spans are sent as OTLP JSON over HTTP,
+// only to the configured URL. Environment variables, proxies and redirects are ignored. The package does not use
+// OpenTelemetry's own exporter, which would link gRPC into the binary.
 //
-// A trace has the first half of the transaction's hash as its number, or of a hash of the view. So what several
-// operators say of one view stands in one trace, all of them choose the same ones, and whoever has a transaction's hash
-// finds its trace. Consensus never waits: a full queue drops.
+// A trace ID is the first half of the transaction's hash, or of a hash of the view. All operators therefore sample the
+// same traces and contribute to them, and a transaction's trace can be found from its hash. Tracing never blocks
+// consensus, because spans are dropped if the queue is full.
 package traces

@@ -10,13 +10,13 @@ import (
 )
 
 const (
-	sendEvery   = 5 * time.Second
-	lookEvery   = 12 * time.Second // an Ethereum slot: how often checkpoints are looked for
-	sendTimeout = 10 * time.Second
-	mostSpans   = 1024 // of one request
+	exportInterval         = 5 * time.Second
+	checkpointPollInterval = 12 * time.Second // One Ethereum slot.
+	sendTimeout            = 10 * time.Second
+	maxSpansPerRequest     = 1024
 )
 
-// send queues spans. A collector that is away or slow costs traces, never time.
+// send queues spans for export. It drops them if the queue is full, so that a slow collector cannot block the node.
 func (t *Tracer) send(spans ...span) {
 	for _, s := range spans {
 		select {
@@ -26,39 +26,40 @@ func (t *Tracer) send(spans ...span) {
 	}
 }
 
-// Run sends what was noted until ctx ends.
+// Run exports the queued spans until ctx ends.
 func (t *Tracer) Run(ctx context.Context) error {
 	if t == nil {
 		return nil
 	}
-	agent := newAgent()
-	defer agent.CloseIdleConnections()
-	sending, looking := time.NewTicker(sendEvery), time.NewTicker(lookEvery)
+	client := newHTTPClient()
+	defer client.CloseIdleConnections()
+	sending, polling := time.NewTicker(exportInterval), time.NewTicker(checkpointPollInterval)
 	defer sending.Stop()
-	defer looking.Stop()
-	for away := false; ; {
+	defer polling.Stop()
+	for failing := false; ; {
 		select {
 		case <-ctx.Done():
 			last, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
 			defer cancel()
-			_ = t.flush(last, agent) // as far as it goes: the node stops
+			_ = t.flush(last, client) // This is best effort, because the node is stopping.
 			return ctx.Err()
-		case <-looking.C:
+		case <-polling.C:
 			if t.awaitsCheckpoint() {
 				t.checkpointed(t.cfg.Checkpoints())
 			}
 		case <-sending.C:
-			err := t.flush(ctx, agent)
-			if err != nil && !away && ctx.Err() == nil {
-				t.cfg.Log.Warn().Err(err).Msg("traces are lost until the collector takes them; see traces.collector")
+			err := t.flush(ctx, client)
+			if err != nil && !failing && ctx.Err() == nil {
+				t.cfg.Log.Warn().Err(err).Msg("failed to export traces; dropping spans until traces.collector is " +
+					"reachable")
 			}
-			away = err != nil
+			failing = err != nil
 		}
 	}
 }
 
-// newAgent sends to the URL that it is given: through no proxy of the environment, and after no redirection.
-func newAgent() *http.Client {
+// newHTTPClient returns a client that ignores proxy settings from the environment, and does not follow redirects.
+func newHTTPClient() *http.Client {
 	return &http.Client{Timeout: sendTimeout, Transport: &http.Transport{IdleConnTimeout: time.Minute},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 }
@@ -69,38 +70,38 @@ func (t *Tracer) awaitsCheckpoint() bool {
 	return len(t.ordered) > 0
 }
 
-// flush sends what is queued.
-func (t *Tracer) flush(ctx context.Context, agent *http.Client) error {
+// flush exports all queued spans.
+func (t *Tracer) flush(ctx context.Context, client *http.Client) error {
 	for len(t.queue) > 0 {
 		var spans []span
-		for len(spans) < mostSpans && len(t.queue) > 0 { // nobody else takes from it
+		for len(spans) < maxSpansPerRequest && len(t.queue) > 0 { // This is the queue's only reader.
 			spans = append(spans, <-t.queue)
 		}
 		body, err := t.request(spans)
 		if err != nil {
 			return err
 		}
-		if err := post(ctx, agent, t.cfg.Collector, body); err != nil {
+		if err := post(ctx, client, t.cfg.Collector, body); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func post(ctx context.Context, agent *http.Client, url string, body []byte) error {
+func post(ctx context.Context, client *http.Client, url string, body []byte) error {
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, url, bytes.NewReader(body))
 	if err != nil {
 		return err
 	}
 	request.Header.Set("Content-Type", "application/json")
-	answer, err := agent.Do(request)
+	response, err := client.Do(request)
 	if err != nil {
 		return err
 	}
-	defer answer.Body.Close() //nolint:errcheck // it was only read
-	if answer.StatusCode != http.StatusOK {
-		said, _ := io.ReadAll(io.LimitReader(answer.Body, 512)) // as much as there is
-		return fmt.Errorf("the collector answers %s: %s", answer.Status, bytes.TrimSpace(said))
+	defer response.Body.Close() //nolint:errcheck // it was only read
+	if response.StatusCode != http.StatusOK {
+		detail, _ := io.ReadAll(io.LimitReader(response.Body, 512)) // A partial body is good enough for the message.
+		return fmt.Errorf("the collector responded with %s: %s", response.Status, bytes.TrimSpace(detail))
 	}
 	return nil
 }

@@ -2,21 +2,21 @@ package traces
 
 import "net/url"
 
-// Settings are what an operator's configuration says.
+// Settings is the tracing section of an operator's configuration.
 type Settings struct {
-	Collector string  `yaml:"collector"` // URL for OTLP over HTTP; "": no traces
-	Share     float64 `yaml:"share"`     // of the transactions and views
+	Collector string  `yaml:"collector"` // The OTLP/HTTP URL. If it is empty, tracing is off.
+	Share     float64 `yaml:"share"`     // The fraction of transactions and views to sample.
 }
 
-// DefaultSettings send nothing.
+// DefaultSettings returns settings with tracing turned off, and a sampling rate of 1%.
 func DefaultSettings() Settings { return Settings{Share: 0.01} }
 
-// Fault says what is wrong, "" if nothing is.
+// Fault returns a description of the first invalid setting, or "" if all are valid.
 func (s Settings) Fault() string {
 	u, err := url.Parse(s.Collector)
 	switch {
 	case s.Collector != "" && (err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https"):
-		return "collector: write an http(s) URL, for example http://127.0.0.1:4318/v1/traces"
+		return "collector: must be an http(s) URL, for example http://127.0.0.1:4318/v1/traces"
 	case s.Share <= 0 || s.Share > 1:
 		return "share: must be above 0, and at most 1"
 	default:

@@ -11,7 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// span is one of OTLP's, in its JSON: numbers of traces and spans are hexadecimal, times are strings.
+// span is an OTLP span in its JSON form, in which IDs are hexadecimal and timestamps are strings.
 type span struct {
 	Trace      string      `json:"traceId"`
 	ID         string      `json:"spanId"`
@@ -36,11 +36,12 @@ type attribute struct {
 	} `json:"value"`
 }
 
-// span makes one. Its number depends on the trace, the name and this operator, so that others can name it as a parent.
-func (t *Tracer) span(trace types.Hash, name, parent string, start, end time.Time, about map[string]string) span {
+// span returns a new span. Its ID is derived from the trace, the name and this operator, so that child spans can
+// compute it.
+func (t *Tracer) span(trace types.Hash, name, parent string, start, end time.Time, attrs map[string]string) span {
 	return span{Trace: hex.EncodeToString(trace[:16]), ID: t.id(trace, name), Parent: parent, Name: name,
 		Kind: internalKind, Start: strconv.FormatInt(start.UnixNano(), 10), End: strconv.FormatInt(end.UnixNano(), 10),
-		Attributes: attributes(about), trace: trace, end: end}
+		Attributes: attributes(attrs), trace: trace, end: end}
 }
 
 func (t *Tracer) id(trace types.Hash, name string) string {
@@ -48,17 +49,17 @@ func (t *Tracer) id(trace types.Hash, name string) string {
 	return hex.EncodeToString(h[:8])
 }
 
-func attributes(about map[string]string) []attribute {
-	out := make([]attribute, 0, len(about))
-	for _, key := range slices.Sorted(maps.Keys(about)) {
+func attributes(attrs map[string]string) []attribute {
+	out := make([]attribute, 0, len(attrs))
+	for _, key := range slices.Sorted(maps.Keys(attrs)) {
 		a := attribute{Key: key}
-		a.Value.String = about[key]
+		a.Value.String = attrs[key]
 		out = append(out, a)
 	}
 	return out
 }
 
-// request is the body of an ExportTraceServiceRequest.
+// request returns the JSON body of an ExportTraceServiceRequest.
 func (t *Tracer) request(spans []span) ([]byte, error) {
 	type scope struct {
 		Name string `json:"name"`

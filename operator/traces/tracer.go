@@ -13,42 +13,43 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Bounds of what a Tracer remembers and of what waits to be sent.
+// These constants limit the tracked transactions and blocks, and the export queue.
 const (
-	mostWaiting = 4096
+	maxTracked  = 4096
 	queuedSpans = 4096
 )
 
-// Config is what a Tracer is made of.
+// Config holds the settings and dependencies of a Tracer.
 type Config struct {
 	Settings
 	Self        types.Address
 	Version     string
-	Checkpoints func() []schema.L1Checkpoint // the newest on finalized L1; asked only while a transaction waits for one
+	Checkpoints func() []schema.L1Checkpoint // Returns recent finalized checkpoints. Only called if one is awaited.
 	Now         func() time.Time
 	Log         zerolog.Logger
 }
 
-// Tracer notes when things happen. Its methods may be called concurrently, and on nil.
+// Tracer records spans for transactions and views. Its methods are safe for concurrent use, and do nothing on a nil
+// Tracer.
 type Tracer struct {
 	cfg   Config
-	limit uint64 // traces whose number begins below it are told
+	limit uint64 // A trace is sampled if the first 8 bytes of its ID are at most this value.
 	queue chan span
 
-	mu      sync.Mutex // guards the rest
-	rank    types.Rank
-	entered time.Time
-	came    map[types.Hash]time.Time   // transactions that this node took and that no block has
-	decided map[types.Height]time.Time // blocks that are not indexed yet
-	ordered []ordered                  // transactions that L1 does not know of, in their order
+	mu        sync.Mutex // Guards the fields below.
+	rank      types.Rank
+	entered   time.Time
+	submitted map[types.Hash]time.Time   // When each pending transaction was submitted.
+	decided   map[types.Height]time.Time // When each block that is not indexed yet was decided.
+	ordered   []ordered                  // The decided transactions that await a checkpoint, in order.
 }
 
 type ordered struct {
-	root   span // the transaction's
+	root   span // The transaction's root span.
 	height types.Height
 }
 
-// New makes a Tracer, or nil when there is no collector.
+// New returns a Tracer, or nil if no collector is configured.
 func New(cfg Config) *Tracer {
 	if cfg.Collector == "" {
 		return nil
@@ -57,26 +58,26 @@ func New(cfg Config) *Tracer {
 	if cfg.Share < 1 {
 		limit = uint64(cfg.Share * math.MaxUint64)
 	}
-	return &Tracer{cfg: cfg, limit: limit, queue: make(chan span, queuedSpans), came: map[types.Hash]time.Time{},
+	return &Tracer{cfg: cfg, limit: limit, queue: make(chan span, queuedSpans), submitted: map[types.Hash]time.Time{},
 		decided: map[types.Height]time.Time{}}
 }
 
-func (t *Tracer) chosen(trace types.Hash) bool { return binary.BigEndian.Uint64(trace[:8]) <= t.limit }
+func (t *Tracer) sampled(trace types.Hash) bool { return binary.BigEndian.Uint64(trace[:8]) <= t.limit }
 
-// Submitted takes a transaction that came to this node.
+// Submitted records that a transaction was submitted to this node.
 func (t *Tracer) Submitted(tx types.Hash) {
-	if t == nil || !t.chosen(tx) {
+	if t == nil || !t.sampled(tx) {
 		return
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if len(t.came) >= mostWaiting { // some never come into a block
-		clear(t.came)
+	if len(t.submitted) >= maxTracked { // Some transactions are never included.
+		clear(t.submitted)
 	}
-	t.came[tx] = t.cfg.Now()
+	t.submitted[tx] = t.cfg.Now()
 }
 
-// Entered takes the machine's new rank; the view before it is over.
+// Entered records the state machine's new rank, and ends the span of the previous view.
 func (t *Tracer) Entered(r types.Rank) {
 	if t == nil {
 		return
@@ -86,31 +87,31 @@ func (t *Tracer) Entered(r types.Rank) {
 	last, since := t.rank, t.entered
 	t.rank, t.entered = r, now
 	t.mu.Unlock()
-	if trace := traceOf(last); !since.IsZero() && t.chosen(trace) {
+	if trace := traceOf(last); !since.IsZero() && t.sampled(trace) {
 		t.send(t.span(trace, "view", "", since, now, map[string]string{"espresso.view": last.String()}))
 	}
 }
 
-// Decided takes a block when it becomes final.
+// Decided records that a block has been decided.
 func (t *Tracer) Decided(b *types.Block) {
 	if t == nil {
 		return
 	}
 	now := t.cfg.Now()
 	t.mu.Lock()
-	if len(t.decided) < mostWaiting { // else the index is far behind, and comes to them one by one
+	if len(t.decided) < maxTracked { // The limit is only reached if the indexer is far behind.
 		t.decided[b.Height] = now
 	}
 	t.mu.Unlock()
-	if trace := traceOf(b.Slot.Rank()); t.chosen(trace) {
+	if trace := traceOf(b.Slot.Rank()); t.sampled(trace) {
 		t.send(t.span(trace, "block", t.id(trace, "view"), proposed(b), now, map[string]string{
 			"espresso.height": height(b.Height), "espresso.proposer": strconv.Itoa(int(b.Header.Proposer)),
 			"espresso.payload_bytes": strconv.FormatUint(b.Header.PayloadSize, 10)}))
 	}
 }
 
-// Indexed takes the transactions of a block when the API shows it. Those that came to this node have their way behind
-// them, but for the checkpoint.
+// Indexed records that a block has been indexed. It emits the spans of the transactions that were submitted to this
+// node, except for their checkpoint spans.
 func (t *Tracer) Indexed(b *types.Block, txs []types.Hash) {
 	if t == nil {
 		return
@@ -124,23 +125,23 @@ func (t *Tracer) Indexed(b *types.Block, txs []types.Hash) {
 		final = now
 	}
 	for _, tx := range txs {
-		came, ours := t.came[tx]
+		submitted, ours := t.submitted[tx]
 		if !ours {
 			continue
 		}
-		delete(t.came, tx)
-		root := t.span(tx, "transaction", "", came, now, map[string]string{"espresso.transaction": tx.String(),
+		delete(t.submitted, tx)
+		root := t.span(tx, "transaction", "", submitted, now, map[string]string{"espresso.transaction": tx.String(),
 			"espresso.height": height(b.Height), "espresso.view": b.Slot.Rank().String()})
-		taken := within(proposed(b), came, final) // by the clock of whoever proposed it
-		t.send(root, t.span(tx, "mempool", root.ID, came, taken, nil),
+		taken := within(proposed(b), submitted, final) // The timestamp is from the proposer's clock.
+		t.send(root, t.span(tx, "mempool", root.ID, submitted, taken, nil),
 			t.span(tx, "consensus", root.ID, taken, final, nil),
 			t.span(tx, "index", root.ID, final, now, nil))
 		t.ordered = append(t.ordered, ordered{root, b.Height})
 	}
-	t.ordered = t.ordered[max(0, len(t.ordered)-mostWaiting):]
+	t.ordered = t.ordered[max(0, len(t.ordered)-maxTracked):]
 }
 
-// checkpointed ends the way of the transactions that a checkpoint on L1 covers.
+// checkpointed emits the final span of each transaction that one of the checkpoints covers.
 func (t *Tracer) checkpointed(known []schema.L1Checkpoint) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -151,7 +152,7 @@ func (t *Tracer) checkpointed(known []schema.L1Checkpoint) {
 			waiting = append(waiting, o)
 			continue
 		}
-		posted := time.Unix(int64(c.Timestamp), 0) // whole seconds, by Ethereum's clock
+		posted := time.Unix(int64(c.Timestamp), 0) // L1 timestamps are in whole seconds.
 		t.send(t.span(o.root.trace, "checkpoint", o.root.ID, o.root.end, within(posted, o.root.end, t.cfg.Now()),
 			map[string]string{"espresso.checkpoint.height": strconv.FormatUint(c.Height, 10),
 				"espresso.l1.block": strconv.FormatUint(c.L1Block, 10), "espresso.l1.transaction": c.Tx.String()}))
@@ -159,7 +160,7 @@ func (t *Tracer) checkpointed(known []schema.L1Checkpoint) {
 	t.ordered = waiting
 }
 
-// covering is the first checkpoint at or above a height.
+// covering returns the first checkpoint at or above a height, or nil.
 func covering(known []schema.L1Checkpoint, h types.Height) *schema.L1Checkpoint {
 	for i := range known {
 		if known[i].Height >= uint64(h) {
@@ -183,5 +184,5 @@ func within(at, first, last time.Time) time.Time {
 
 func height(h types.Height) string { return strconv.FormatUint(uint64(h), 10) }
 
-// traceOf is the number of a view's trace.
+// traceOf returns the hash from which a view's trace ID is taken.
 func traceOf(r types.Rank) types.Hash { return types.Keccak([]byte("espresso/view/" + r.String())) }

@@ -16,7 +16,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// seen is what a collector reads of a span.
+// seen holds the fields of a span that the test collector reads.
 type seen struct {
 	TraceID, SpanID, ParentSpanID, Name string
 	StartTimeUnixNano, EndTimeUnixNano  int64 `json:",string"`
@@ -44,7 +44,7 @@ func tracer(collector string) (*Tracer, *[]schema.L1Checkpoint) {
 		Checkpoints: func() []schema.L1Checkpoint { return *known }, Log: zerolog.Nop()}), known
 }
 
-// drain gives what waits to be sent.
+// drain returns the queued spans.
 func drain(t *testing.T, of *Tracer) []seen {
 	t.Helper()
 	var spans []span
@@ -58,8 +58,8 @@ func drain(t *testing.T, of *Tracer) []seen {
 	return spansOf(t, body)
 }
 
-// The whole way of a transaction stands in one trace, whose number is its hash; parts follow on one another.
-func TestATransactionsWayIsOneTrace(t *testing.T) {
+// The trace ID must be the transaction's hash, and the spans must follow each other.
+func TestTracerPutsTransactionInOneTrace(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tr, known := tracer("http://127.0.0.1:1")
 		tx, foreign := types.Hash{0xab, 1}, types.Hash{0xcd, 2}
@@ -98,8 +98,8 @@ func TestATransactionsWayIsOneTrace(t *testing.T) {
 	})
 }
 
-// What two operators say of a view stands in one trace, and a block below its view.
-func TestAViewIsOneTraceForAllOperators(t *testing.T) {
+// Two operators' spans for a view must share a trace, and a block's span must be a child of its view.
+func TestTracerSharesViewTraceAcrossOperators(t *testing.T) {
 	a, _ := tracer("http://127.0.0.1:1")
 	b, _ := tracer("http://127.0.0.1:1")
 	b.cfg.Self = types.Address{2}
@@ -118,7 +118,7 @@ func TestAViewIsOneTraceForAllOperators(t *testing.T) {
 	}
 }
 
-func TestWithoutACollectorNothingIsDone(t *testing.T) {
+func TestTracerDoesNothingWithoutCollector(t *testing.T) {
 	none := New(Config{Settings: DefaultSettings()})
 	none.Submitted(types.Hash{})
 	none.Entered(types.Rank{})
@@ -129,8 +129,8 @@ func TestWithoutACollectorNothingIsDone(t *testing.T) {
 	}
 }
 
-// A collector gets JSON at the path of the configuration, and nothing when it redirects.
-func TestACollectorIsSentTo(t *testing.T) {
+// The collector must receive JSON at the configured path, and redirects must not be followed.
+func TestTracerExportsToConfiguredURL(t *testing.T) {
 	var got []seen
 	elsewhere := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
 		t.Error("redirected")
@@ -149,22 +149,22 @@ func TestACollectorIsSentTo(t *testing.T) {
 	}))
 	defer collector.Close()
 	tr, _ := tracer(collector.URL + "/v1/traces")
-	for v := range types.View(mostSpans + 2) {
+	for v := range types.View(maxSpansPerRequest + 2) {
 		tr.Entered(types.Rank{View: v})
 	}
-	if err := tr.flush(t.Context(), http.DefaultClient); err != nil || len(got) != mostSpans+1 ||
+	if err := tr.flush(t.Context(), http.DefaultClient); err != nil || len(got) != maxSpansPerRequest+1 ||
 		!slices.ContainsFunc(got, func(s seen) bool { return s.Name == "view" }) {
 		t.Fatalf("%d spans, %v", len(got), err)
 	}
 	tr.cfg.Collector = collector.URL + "/moved"
 	tr.Entered(types.Rank{View: 1})
-	agent := newAgent()
-	if err := tr.flush(t.Context(), agent); err == nil {
+	client := newHTTPClient()
+	if err := tr.flush(t.Context(), client); err == nil {
 		t.Fatal("a redirection is no answer")
 	}
 }
 
-func TestSettingsAreChecked(t *testing.T) {
+func TestSettingsFaultReportsInvalidValues(t *testing.T) {
 	for s, good := range map[Settings]bool{DefaultSettings(): true, {}: false,
 		{Collector: "127.0.0.1:4318", Share: 1}:                  false,
 		{Collector: "http://127.0.0.1:4318/v1/traces", Share: 1}: true, {Share: 2}: false} {

@@ -14,53 +14,54 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// patience is how long what a peer said of its program counts. Signatures are asked for more often.
-const patience = time.Minute
+// peerInfoTTL is how long a peer's version is cached. Missing signatures are requested more often.
+const peerInfoTTL = time.Minute
 
 // Signer signs Ready statements.
 type Signer interface {
 	Sign(types.Statement) (types.Signature, error)
 }
 
-// Config is what a Coordinator is made of.
+// Config holds the settings and dependencies of a Coordinator.
 type Config struct {
 	Self    types.Address
-	Version string         // of this program
-	Latest  types.Protocol // that it speaks
+	Version string         // The version of this release.
+	Latest  types.Protocol // The highest protocol version that this release supports.
 	Signer  Signer
-	// Agenda is that of the newest decided block.
+	// Agenda returns the epoch schedule of the newest decided block.
 	Agenda     func() (hotshot.Agenda, error)
 	Committees verify.Committees
 	Verifier   *verify.Verifier
-	Peers      func() []types.Address // connected operators
+	Peers      func() []types.Address // Returns the connected operators.
 	Ask        func(ctx context.Context, to types.Address, request []byte) ([]byte, error)
-	Every      time.Duration // between two rounds of questions
+	Every      time.Duration // The time between two rounds of requests.
 	Now        func() time.Time
 	Log        zerolog.Logger
 }
 
-// Peer is what an operator said of its program.
+// Peer holds the release and the highest protocol version that an operator has reported.
 type Peer struct {
 	Version string
 	Latest  types.Protocol
 }
 
-// Coordinator brings the operators together that can follow a new protocol. Its methods may be called concurrently.
+// Coordinator collects the signatures of the operators that are ready for a new protocol version. It is safe for
+// concurrent use.
 type Coordinator struct {
 	cfg Config
 
-	mu           sync.Mutex        // guards what follows
-	release      *registry.Release // the newest notice
-	announcement *registry.Release // the newest notice that names a protocol
+	mu           sync.Mutex        // Guards the fields below.
+	release      *registry.Release // The newest notice.
+	announcement *registry.Release // The newest notice that names a protocol.
 	peers        map[types.Address]Peer
 	asked        map[types.Address]time.Time
-	ballot       types.Ready // that the signatures are for
+	collecting   types.Ready // The statement that the collected signatures sign.
 	signed       map[types.OperatorIndex]types.Signature
-	warned       types.Protocol // that this program was said not to speak
+	warned       types.Protocol // The last unsupported protocol version that was logged.
 	outdated     *hotshot.UnsupportedProtocol
 }
 
-// New makes a Coordinator.
+// New returns a Coordinator. Call Run to start it.
 func New(cfg Config) *Coordinator {
 	return &Coordinator{cfg: cfg, peers: map[types.Address]Peer{}, asked: map[types.Address]time.Time{}}
 }
@@ -84,19 +85,21 @@ func (c *Coordinator) NoteRelease(r registry.Release) {
 	log := c.cfg.Log.Info()
 	if r.Protocol > c.cfg.Latest {
 		log = c.cfg.Log.Error().Str("cure",
-			"install the announced release before its deadline: from the change on this program signs nothing")
+			"install the announced release before its deadline: this node stops signing when the new protocol "+
+				"activates")
 	}
 	log.Str("announced", r.Version).Str("running", c.cfg.Version).Time("deadline", r.Time()).Str("uri", r.URI).
 		Msg("the AVS announced a release")
 }
 
-// Serve answers an operator's question: what this program speaks, and whether it is ready for what the asker names.
+// Serve handles a peer's request. The response has this node's version and highest protocol, and its signature if it is
+// ready for the requested upgrade.
 func (c *Coordinator) Serve(request []byte) ([]byte, error) {
 	asked, err := decodeRequest(request)
 	if err != nil {
 		return nil, err
 	}
-	out := answer{latest: c.cfg.Latest, version: c.cfg.Version}
+	out := response{latest: c.cfg.Latest, version: c.cfg.Version}
 	if want, ok := c.wanted(); ok && want == asked {
 		if sig, err := c.cfg.Signer.Sign(asked); err == nil {
 			out.ready = &sig
@@ -105,8 +108,8 @@ func (c *Coordinator) Serve(request []byte) ([]byte, error) {
 	return out.encode(), nil
 }
 
-// wanted is what this node signs and gathers signatures for, if anything: the protocol of the announced release, once
-// its time has come and while no header of the chain proposed it.
+// wanted returns the Ready statement that this node signs and collects signatures for. It only returns true if the
+// announced protocol is supported, its deadline has passed, and no header has proposed it yet.
 func (c *Coordinator) wanted() (types.Ready, bool) {
 	c.mu.Lock()
 	r := c.announcement
@@ -121,16 +124,16 @@ func (c *Coordinator) wanted() (types.Ready, bool) {
 	return types.Ready{Epoch: agenda.Now.Epoch, Protocol: r.Protocol}, true
 }
 
-// Run asks the other operators until ctx ends, and tells the machine when enough of them are ready.
-func (c *Coordinator) Run(ctx context.Context, tell func(context.Context, hotshot.Event) error) error {
+// Run queries the other operators until ctx ends. It notifies the state machine once enough of them are ready.
+func (c *Coordinator) Run(ctx context.Context, deliver func(context.Context, hotshot.Event) error) error {
 	ticker := time.NewTicker(c.cfg.Every)
 	defer ticker.Stop()
 	for {
 		want, wanted := c.wanted()
 		c.warn()
 		c.round(ctx, want, wanted)
-		if ready, ok := c.gathered(want); wanted && ok {
-			if err := tell(ctx, ready); err != nil {
+		if ready, ok := c.certificate(want); wanted && ok {
+			if err := deliver(ctx, ready); err != nil {
 				return err
 			}
 		}
@@ -142,30 +145,30 @@ func (c *Coordinator) Run(ctx context.Context, tell func(context.Context, hotsho
 	}
 }
 
-// round asks every operator whose answer is missing or old.
+// round queries every operator whose response is missing or stale.
 func (c *Coordinator) round(ctx context.Context, want types.Ready, wanted bool) {
 	com, ok := c.cfg.Committees.Committee(want.Epoch)
 	if !ok {
 		return
 	}
 	if wanted {
-		c.open(want, com)
+		c.startCollecting(want, com)
 	}
 	var all sync.WaitGroup
 	for _, to := range c.cfg.Peers() {
 		if c.due(to, com, wanted) {
-			all.Go(func() { c.ask(ctx, to, want, com) })
+			all.Go(func() { c.queryPeer(ctx, to, want, com) })
 		}
 	}
 	all.Wait()
 }
 
-// open begins to gather signatures for a protocol, with this node's own.
-func (c *Coordinator) open(want types.Ready, com verify.Committee) {
+// startCollecting starts collecting signatures for a statement, beginning with this node's own.
+func (c *Coordinator) startCollecting(want types.Ready, com verify.Committee) {
 	c.mu.Lock()
-	fresh := c.ballot != want
+	fresh := c.collecting != want
 	if fresh {
-		c.ballot, c.signed = want, map[types.OperatorIndex]types.Signature{}
+		c.collecting, c.signed = want, map[types.OperatorIndex]types.Signature{}
 	}
 	c.mu.Unlock()
 	self, member := com.Index(c.cfg.Self)
@@ -175,7 +178,7 @@ func (c *Coordinator) open(want types.Ready, com verify.Committee) {
 	sig, err := c.cfg.Signer.Sign(want)
 	if err != nil {
 		c.cfg.Log.Warn().Err(err).
-			Msg("this node cannot say that it is ready for the announced protocol: is its signer an older release?")
+			Msg("failed to sign upgrade readiness; check whether the remote signer runs an older release")
 		return
 	}
 	c.count(want, self, sig)
@@ -184,7 +187,7 @@ func (c *Coordinator) open(want types.Ready, com verify.Committee) {
 func (c *Coordinator) count(want types.Ready, by types.OperatorIndex, sig types.Signature) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.ballot == want {
+	if c.collecting == want {
 		c.signed[by] = sig
 	}
 }
@@ -192,7 +195,7 @@ func (c *Coordinator) count(want types.Ready, by types.OperatorIndex, sig types.
 func (c *Coordinator) due(to types.Address, com verify.Committee, wanted bool) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	wait := patience
+	wait := peerInfoTTL
 	if i, member := com.Index(to); wanted && member {
 		if _, signed := c.signed[i]; !signed {
 			wait = c.cfg.Every
@@ -205,14 +208,14 @@ func (c *Coordinator) due(to types.Address, com verify.Committee, wanted bool) b
 	return false
 }
 
-func (c *Coordinator) ask(ctx context.Context, to types.Address, want types.Ready, com verify.Committee) {
+func (c *Coordinator) queryPeer(ctx context.Context, to types.Address, want types.Ready, com verify.Committee) {
 	raw, err := c.cfg.Ask(ctx, to, encodeRequest(want))
 	if err != nil {
-		return // an older program, or one that is away
+		return // The peer is offline, or runs an older release.
 	}
-	a, err := decodeAnswer(raw)
+	a, err := decodeResponse(raw)
 	if err != nil {
-		c.cfg.Log.Debug().Err(err).Stringer("operator", to).Msg("gave no answer about its program")
+		c.cfg.Log.Debug().Err(err).Stringer("operator", to).Msg("invalid upgrade status response from peer")
 		return
 	}
 	c.mu.Lock()
@@ -223,18 +226,18 @@ func (c *Coordinator) ask(ctx context.Context, to types.Address, want types.Read
 		return
 	}
 	if err := c.cfg.Verifier.Ready(want, types.ReadyCert{Signers: types.NewBitmap(i), Sig: *a.ready}); err != nil {
-		c.cfg.Log.Debug().Err(err).Stringer("operator", to).Msg("signed something else than that it is ready")
+		c.cfg.Log.Debug().Err(err).Stringer("operator", to).Msg("invalid upgrade readiness signature from peer")
 		return
 	}
 	c.count(want, i, *a.ready)
 }
 
-// gathered is the certificate, once nine tenths of the stake are ready.
-func (c *Coordinator) gathered(want types.Ready) (hotshot.ProtocolReady, bool) {
+// certificate returns the aggregated readiness certificate, once 90% of the stake has signed.
+func (c *Coordinator) certificate(want types.Ready) (hotshot.ProtocolReady, bool) {
 	com, ok := c.cfg.Committees.Committee(want.Epoch)
 	c.mu.Lock()
 	signed := maps.Clone(c.signed)
-	ok = ok && c.ballot == want
+	ok = ok && c.collecting == want
 	c.mu.Unlock()
 	if !ok {
 		return hotshot.ProtocolReady{}, false

@@ -1,9 +1,11 @@
-// Package upgrade lets a network change the rules of its consensus while it runs (docs/upgrading.md).
+// Package upgrade coordinates changes to the consensus protocol of a running network (docs/upgrading.md). An upgrade
+// has four steps:
 //
-//	steward announces a release on L1 ─► from its deadline on each operator signs Ready, if its program can follow
-//	   ─► everybody gathers the signatures ─► with nine tenths of the stake a header proposes the protocol
-//	   ─► the epoch after the next one begins with it
+//   - The AVS admin announces a release on L1.
+//   - After its deadline, each operator that supports the new protocol signs a Ready statement.
+//   - Once 90% of the stake has signed, a block header proposes the protocol.
+//   - The protocol activates two epochs later.
 //
-// Operators ask each other which program they run. Who runs one that will not follow hears of it from the announcement
-// on, and stops at the change.
+// Operators also ask each other which release they run. A node that does not support the announced protocol reports
+// this from the announcement onward, and stops signing at the activation.
 package upgrade

@@ -6,18 +6,18 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Sizes of the request protocol, which each side holds the other to.
+// These are the maximum sizes of a request, a version string and a response.
 const (
 	RequestBytes = 8 + 2
 	maxVersion   = 64
 	AnswerBytes  = 2 + 4 + maxVersion + 1 + len(types.Signature{})
 )
 
-// answer is what an operator says of its program, with its signature under what it was asked for.
-type answer struct {
-	latest  types.Protocol // that it speaks
+// response holds an operator's version, and its signature of the requested Ready statement.
+type response struct {
+	latest  types.Protocol // The highest protocol version that the operator supports.
 	version string
-	ready   *types.Signature // nil: not ready, or not asked
+	ready   *types.Signature // Nil if the operator is not ready.
 }
 
 func encodeRequest(r types.Ready) []byte {
@@ -33,17 +33,17 @@ func decodeRequest(b []byte) (types.Ready, error) {
 	return out, r.Finish()
 }
 
-func (a *answer) encode() []byte {
+func (r *response) encode() []byte {
 	w := types.Writer{}
-	w.U16(uint16(a.latest))
-	w.Var([]byte(a.version[:min(len(a.version), maxVersion)]))
-	if w.Option(a.ready != nil) {
-		w.Raw(a.ready[:])
+	w.U16(uint16(r.latest))
+	w.Var([]byte(r.version[:min(len(r.version), maxVersion)]))
+	if w.Option(r.ready != nil) {
+		w.Raw(r.ready[:])
 	}
 	return w.Bytes()
 }
 
-func decodeAnswer(b []byte) (a answer, err error) {
+func decodeResponse(b []byte) (a response, err error) {
 	r := types.NewReader(b)
 	a.latest, a.version = types.Protocol(r.U16()), printable(string(r.Var(maxVersion)))
 	if r.Option() {
@@ -53,7 +53,8 @@ func decodeAnswer(b []byte) (a answer, err error) {
 	return a, r.Finish()
 }
 
-// printable keeps what a log, a page and a terminal may show of a peer's text.
+// printable removes everything except visible ASCII characters, so that a peer's text is safe in logs, web pages and
+// terminals.
 func printable(s string) string {
 	return strings.Map(func(c rune) rune {
 		if c <= ' ' || c > '~' {

@@ -8,21 +8,22 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Status is what a node knows of its network's programs and protocols.
+// Status describes the releases and protocol versions of the network, as this node sees them.
 type Status struct {
-	Protocol  types.Protocol    // of the current epoch
-	Latest    types.Protocol    // that this program speaks
-	Next      types.Protocol    // that the chain changes to; the same as Protocol: none
-	From      types.Epoch       // when it does
-	Release   *registry.Release // the newest announced; nil: none is known
+	Protocol  types.Protocol    // The protocol of the current epoch.
+	Latest    types.Protocol    // The highest protocol that this release supports.
+	Next      types.Protocol    // The scheduled protocol, which equals Protocol if no change is scheduled.
+	From      types.Epoch       // The epoch in which Next activates.
+	Release   *registry.Release // The newest announced release, or nil.
 	Operators map[types.Address]Peer
-	// Outdated: the network goes on with a protocol that this program does not speak, now or from an epoch on.
+	// Outdated is set if the network has announced, scheduled or activated a protocol that this release does not
+	// support.
 	Outdated bool
 	// Unsupported is set once the chain actually runs such a protocol. It implies Outdated.
 	Unsupported bool
 }
 
-// Status is cheap and waits for nobody.
+// Status returns the current upgrade status. It does not access the network.
 func (c *Coordinator) Status() Status {
 	c.mu.Lock()
 	s := Status{
@@ -46,18 +47,18 @@ func (c *Coordinator) Status() Status {
 	return s
 }
 
-// NoteOutdated notes that the chain has passed into an epoch whose protocol this program does not speak.
+// NoteOutdated records that the chain has entered an epoch whose protocol this release does not support.
 func (c *Coordinator) NoteOutdated(o hotshot.UnsupportedProtocol) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.outdated = &o
 	c.cfg.Log.Error().Uint64("epoch", uint64(o.Epoch)).Uint16("protocol", uint16(o.Protocol)).Uint16("speaks",
 		uint16(c.cfg.Latest)).
-		Msg("the network changed to a protocol that this program does not speak: it signs nothing more; install the " +
-			"announced release on the same data directory")
+		Msg("the network has activated a protocol that this release does not support, so this node has stopped " +
+			"signing; install the announced release and restart with the same data directory")
 }
 
-// warn says once that the chain has fixed a change which this program cannot follow.
+// warn logs an error, once per protocol, if the chain has scheduled a protocol that this release does not support.
 func (c *Coordinator) warn() {
 	agenda, err := c.cfg.Agenda()
 	if err != nil || agenda.After.Protocol <= c.cfg.Latest {
@@ -71,6 +72,6 @@ func (c *Coordinator) warn() {
 	c.warned = agenda.After.Protocol
 	c.cfg.Log.Error().Uint64("epoch", uint64(agenda.After.Epoch)).Uint16("protocol", uint16(agenda.After.Protocol)).
 		Uint16("speaks", uint16(c.cfg.Latest)).
-		Msg("the network changes to a protocol that this program does not speak: install the announced release " +
+		Msg("the network has scheduled a protocol that this release does not support; install the announced release " +
 			"before that epoch begins")
 }

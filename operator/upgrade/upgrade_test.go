@@ -16,9 +16,9 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-var errAway = errors.New("not connected")
+var errOffline = errors.New("not connected")
 
-// key signs as an operator's vault does.
+// key is a signer without slashing protection.
 type key struct {
 	*bls.SecretKey
 	domain types.Domain
@@ -28,7 +28,7 @@ func (k key) Sign(s types.Statement) (types.Signature, error) {
 	return k.SecretKey.Sign(k.domain.Digest(s)), nil
 }
 
-// cluster is operators with one of stake each, who reach each other.
+// cluster is a set of fully connected operators with equal stake.
 type cluster struct {
 	agenda  hotshot.Agenda
 	nodes   []*Coordinator
@@ -37,7 +37,7 @@ type cluster struct {
 	now     time.Time
 }
 
-// newCluster has an operator for each newest protocol that somebody's program speaks.
+// newCluster creates one operator for each argument, which is the highest protocol that it supports.
 func newCluster(t *testing.T, speaks ...types.Protocol) *cluster {
 	t.Helper()
 	n := &cluster{agenda: hotshot.GenesisAgenda(types.Genesis(types.GenesisParams{})), away: map[types.Address]bool{},
@@ -65,45 +65,44 @@ func newCluster(t *testing.T, speaks ...types.Protocol) *cluster {
 			Signer: keys[i],
 			Agenda: func() (hotshot.Agenda, error) { return n.agenda, nil }, Committees: tables,
 			Verifier: verify.New(verify.Config{Domain: domain, Committees: tables, Crypto: verify.BLS{}}),
-			Peers:    n.operators, Ask: n.ask, Every: time.Second, Now: func() time.Time { return n.now },
+			Peers:    n.operators, Ask: n.queryPeer, Every: time.Second, Now: func() time.Time { return n.now },
 			Log: zerolog.Nop()}))
 	}
 	return n
 }
 
-func (n *cluster) operators() (all []types.Address) {
-	for _, m := range n.members {
+func (cl *cluster) operators() (all []types.Address) {
+	for _, m := range cl.members {
 		all = append(all, m.Operator)
 	}
 	return all
 }
 
-func (n *cluster) ask(_ context.Context, to types.Address, request []byte) ([]byte, error) {
-	if n.away[to] {
-		return nil, errAway
+func (cl *cluster) queryPeer(_ context.Context, to types.Address, request []byte) ([]byte, error) {
+	if cl.away[to] {
+		return nil, errOffline
 	}
-	return n.nodes[to[0]-1].Serve(request)
+	return cl.nodes[to[0]-1].Serve(request)
 }
 
-// round lets one node ask once, and gives what it would tell its machine.
-func (n *cluster) round(t *testing.T, i int) (hotshot.ProtocolReady, bool) {
+// round runs one round on node i, and returns the event that it would deliver.
+func (cl *cluster) round(t *testing.T, i int) (hotshot.ProtocolReady, bool) {
 	t.Helper()
-	n.now = n.now.Add(time.Second)
-	want, _ := n.nodes[i].wanted()
-	n.nodes[i].round(t.Context(), want, want != types.Ready{})
-	return n.nodes[i].gathered(want)
+	cl.now = cl.now.Add(time.Second)
+	want, _ := cl.nodes[i].wanted()
+	cl.nodes[i].round(t.Context(), want, want != types.Ready{})
+	return cl.nodes[i].certificate(want)
 }
 
-func (n *cluster) announce(p types.Protocol, deadline time.Time) {
-	for _, c := range n.nodes {
+func (cl *cluster) announce(p types.Protocol, deadline time.Time) {
+	for _, c := range cl.nodes {
 		c.NoteRelease(registry.Release{Version: registry.VersionWith("v2", p), Protocol: p,
 			Deadline: uint64(deadline.Unix())})
 	}
 }
 
-// TestNineTenthsMakeACertificate: of ten operators one may be missing, and the certificate is one that every node
-// accepts.
-func TestNineTenthsMakeACertificate(t *testing.T) {
+// One of ten operators may be missing, and every node must accept the certificate.
+func TestCoordinatorCertifiesAtNinetyPercent(t *testing.T) {
 	n := newCluster(t, 2, 2, 2, 2, 2, 2, 2, 2, 2, 1)
 	if _, ok := n.round(t, 0); ok {
 		t.Fatal("nobody announced anything")
@@ -131,8 +130,8 @@ func TestNineTenthsMakeACertificate(t *testing.T) {
 	}
 }
 
-// TestWhoCannotFollowIsTold: from the announcement on, the status of an older program says so, and it signs nothing.
-func TestWhoCannotFollowIsTold(t *testing.T) {
+// An outdated node must report its status from the announcement onward, and must not sign.
+func TestUpgradeStatusReportsOutdatedNode(t *testing.T) {
 	n := newCluster(t, 1, 2)
 	n.announce(2, n.now.Add(24*time.Hour))
 	old, next := n.nodes[0].Status(), n.nodes[1].Status()
@@ -149,14 +148,13 @@ func TestWhoCannotFollowIsTold(t *testing.T) {
 	}
 }
 
-// TestAnswersAreBounded: a peer's text is cut and cleaned before anybody sees it.
-func TestAnswersAreBounded(t *testing.T) {
-	long := answer{version: string(make([]byte, 200)), ready: &types.Signature{1}}
+func TestResponseVersionIsTruncatedAndSanitized(t *testing.T) {
+	long := response{version: string(make([]byte, 200)), ready: &types.Signature{1}}
 	if n := len(long.encode()); n > AnswerBytes {
 		t.Fatalf("%d bytes, limit %d", n, AnswerBytes)
 	}
-	evil := answer{latest: 2, version: "v1\x1b[2J <b>\n"}
-	got, err := decodeAnswer(evil.encode())
+	evil := response{latest: 2, version: "v1\x1b[2J <b>\n"}
+	got, err := decodeResponse(evil.encode())
 	if err != nil || got.version != "v1[2J<b>" {
 		t.Fatalf("%q, %v", got.version, err)
 	}

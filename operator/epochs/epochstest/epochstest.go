@@ -1,4 +1,4 @@
-// Package epochstest gives tests the members of stake tables, and the start of a chain.
+// Package epochstest provides stake table members and a genesis state for tests.
 package epochstest
 
 import (
@@ -11,7 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Members are n operators with keys of their own and nearly the same weight.
+// Members returns n operators with distinct keys and similar weights.
 func Members(t testing.TB, n int) []committee.Member {
 	t.Helper()
 	var out []committee.Member
@@ -28,17 +28,17 @@ func Members(t testing.TB, n int) []committee.Member {
 	return out
 }
 
-// Genesis is the start of a chain whose operators' keys are known.
+// Genesis is the initial state of a test chain, including the operators' secret keys.
 type Genesis struct {
 	Keys    []*bls.SecretKey
 	Members []committee.Member
-	Tables  []*committee.Committee // of epochs 0 and 1
+	Tables  []*committee.Committee // The stake tables of epochs 0 and 1.
 	Domain  types.Domain
 	Params  types.Params
 	Block   *types.Block
 }
 
-// NewGenesis has n operators of the same weight.
+// NewGenesis returns a genesis state with n operators of equal weight.
 func NewGenesis(t testing.TB, n int) *Genesis {
 	t.Helper()
 	g := &Genesis{Domain: types.Domain{ChainID: 31337, AVS: types.Address{0xe5}}}
@@ -55,7 +55,7 @@ func NewGenesis(t testing.TB, n int) *Genesis {
 	return g
 }
 
-// Begin makes the first n operators the genesis table.
+// Begin rebuilds the genesis block and stake tables from the first n operators.
 func (g *Genesis) Begin(t testing.TB, p types.Params, n int) {
 	t.Helper()
 	g.Params, g.Tables = p, nil

@@ -1,4 +1,4 @@
-// Package storetest gives tests a store.
+// Package storetest provides a store for tests.
 package storetest
 
 import (
@@ -7,7 +7,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// New is an empty store that ends with the test.
+// New returns an empty store that is closed when the test ends.
 func New(t testing.TB) *store.Store {
 	t.Helper()
 	disk, err := store.Open(t.TempDir(), store.SmallOptions())

@@ -21,7 +21,7 @@ const (
 	unfinished = ".new"
 )
 
-// segmentFiles makes and removes segments. Their numbers ascend with their age.
+// segmentFiles creates and removes segment files. Newer segments have higher numbers.
 type segmentFiles struct {
 	fs   vfs.FS
 	dir  string
@@ -32,7 +32,8 @@ func (f *segmentFiles) path(number uint64) string {
 	return f.fs.PathJoin(f.dir, fmt.Sprintf("%016x%s", number, suffix))
 }
 
-// open loads what is there, the oldest first. What cannot be read goes, with all others: nobody knows what it covered.
+// open loads all segments, oldest first. If one is unreadable, it removes all of them, because the heights that it
+// covered are unknown.
 func (f *segmentFiles) open() (out []*segment, err error) {
 	names, err := f.fs.List(f.dir)
 	if err != nil {
@@ -63,8 +64,8 @@ func (f *segmentFiles) open() (out []*segment, err error) {
 	return f.unmerged(out)
 }
 
-// unmerged leaves out segments whose merged one is there, too: the process ended before they were removed. A merged
-// segment has a later number than its parts, and covers their heights.
+// unmerged removes the segments whose merged segment also exists, which happens after a crash during a merge. A merged
+// segment has a higher number than its parts, and covers their heights.
 func (f *segmentFiles) unmerged(list []*segment) (out []*segment, err error) {
 	for i, s := range list {
 		covered := slices.ContainsFunc(list[i+1:], func(o *segment) bool {
@@ -79,7 +80,7 @@ func (f *segmentFiles) unmerged(list []*segment) (out []*segment, err error) {
 	return out, nil
 }
 
-// write makes a durable segment of at most so many entries, which fill gives in order.
+// write creates a durable segment with at most limit entries, which fill must add in sorted order.
 func (f *segmentFiles) write(limit int, fill func(add func(entry) error) error) (*segment, error) {
 	f.last++
 	s := &segment{number: f.last, filter: newFilter(limit)}
@@ -90,7 +91,7 @@ func (f *segmentFiles) write(limit int, fill func(add func(entry) error) error) 
 	}
 	out, sum := make([]byte, 0, bufferBytes), uint32(0)
 	flush := func() error {
-		sum = crc32.Update(sum, castagnoli, out) // first: a vfs.File may change what it writes
+		sum = crc32.Update(sum, castagnoli, out) // Do this first, because a vfs.File may modify the buffer.
 		_, err := file.Write(out)
 		out = out[:0]
 		return err
@@ -115,7 +116,8 @@ func (f *segmentFiles) write(limit int, fill func(add func(entry) error) error) 
 	return s, f.publish(s)
 }
 
-// publish gives a whole file its name.
+// publish durably renames a finished segment file and opens it. It does not use internal/atomicfile, because it must go
+// through vfs.FS, which the store's tests replace to simulate power failures.
 func (f *segmentFiles) publish(s *segment) error {
 	path := f.path(s.number)
 	if err := f.fs.Rename(path+unfinished, path); err != nil {
@@ -132,12 +134,13 @@ func (f *segmentFiles) publish(s *segment) error {
 	return err
 }
 
-// merge makes one segment of several. Damage in one of them is ErrDamaged: under a new sum it would stay for good.
+// merge combines several segments into a new one. It returns ErrDamaged if one is damaged, because a new checksum would
+// hide that damage permanently.
 func (f *segmentFiles) merge(list []*segment) (*segment, error) {
 	count, from := 0, make([]*reader, len(list))
 	for i, s := range list {
 		count, from[i] = count+s.count, s.reader(s.count)
-		if err := from[i].next(); err != nil { // a segment is never empty
+		if err := from[i].next(); err != nil { // A segment is never empty.
 			return nil, err
 		}
 	}
@@ -162,7 +165,7 @@ func (f *segmentFiles) merge(list []*segment) (*segment, error) {
 	})
 }
 
-// remove forgets segments and their files.
+// remove closes segments and deletes their files.
 func (f *segmentFiles) remove(list ...*segment) error {
 	for _, s := range list {
 		var err error
@@ -173,7 +176,7 @@ func (f *segmentFiles) remove(list ...*segment) error {
 			err = errors.Join(err, gone)
 		}
 		if err != nil {
-			return fmt.Errorf("remove a segment of the index of transactions: %w", err)
+			return fmt.Errorf("remove transaction index segment: %w", err)
 		}
 	}
 	return nil

@@ -7,8 +7,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// filter says of nearly all tags that it does not have that it does not: a bit set in lines of 64 bytes, of which a
-// question touches one. With twelve bits a tag it is wrong once in about two hundred questions.
+// filter is a blocked Bloom filter of tags. Each lookup touches one 64-byte cache line. With 12 bits per tag, the false
+// positive rate is about 0.5%.
 type filter []filterLine
 
 type filterLine [8]uint64
@@ -16,19 +16,21 @@ type filterLine [8]uint64
 const (
 	filterBits   = 12
 	filterProbes = 6
-	prefetched   = 256 // lines at a time
+	prefetched   = 256 // The number of cache lines that are prefetched at a time.
 )
 
 func newFilter(tags int) filter { return make(filter, tags*filterBits/512+1) }
 
-// line is where a tag belongs, and the bits to look at there, nine for each probe. Lines are in the order of their
-// tags, so a sorted list fills them one after the other.
+// line returns a tag's cache line, and the probe bits, of which each probe uses nine. The lines are ordered by tag, so
+// a sorted list fills them sequentially.
 func (f filter) line(t tag) (*filterLine, uint64) {
 	at, _ := bits.Mul64(uint64(t), uint64(len(f)))
-	return &f[at], uint64(t) ^ uint64(t)*0x9e3779b97f4a7c15>>10 // tags of one line begin alike
+	// Mix the bits, because tags in one line share a prefix.
+	return &f[at], uint64(t) ^ uint64(t)*0x9e3779b97f4a7c15>>10
 }
 
-// prefetch brings the lines of some transactions into the cache. In so short a loop their loads overlap.
+// prefetch loads the filter lines of some transactions into the CPU cache. The loop is short enough for the loads to
+// overlap.
 func prefetch(txs []types.Hash, filters ...filter) {
 	var read uint64
 	for i := range txs {
@@ -49,7 +51,8 @@ func (f filter) add(t tag) {
 	}
 }
 
-// has does not branch on a single bit, which no processor could predict: so it waits for several filters at once.
+// has reports whether the filter may contain a tag. It avoids unpredictable branches, so that the CPU can overlap the
+// loads for several filters.
 func (f filter) has(t tag) bool {
 	line, probes := f.line(t)
 	all := uint64(1)

@@ -12,90 +12,93 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Sizes in transactions.
+// These constants set the sizes of segments.
 const (
-	recentLimit  = 1 << 17 // in memory, before they go into a segment
-	fanOut       = 8       // segments of one size that are merged
-	segmentLimit = 1 << 23 // merged no further, so that old ones go whole
+	recentLimit  = 1 << 17 // The number of entries in memory at which a segment is written.
+	fanOut       = 8       // The number of segments of one size that are merged.
+	segmentLimit = 1 << 23 // The entries at which merging stops, so that old segments can be pruned whole.
 )
 
-// tag is what is kept of a hash.
+// tag is the first 8 bytes of a transaction hash.
 type tag uint64
 
 func tagOf(tx *types.Hash) tag { return tag(binary.BigEndian.Uint64(tx[:])) }
 
-// entry is a transaction of a block.
+// entry maps a transaction's tag to the height of its block.
 type entry struct {
 	tag    tag
 	height types.Height
 }
 
-// Index finds blocks by transaction. Open makes it.
+// Index maps transactions to the blocks that may contain them. Create one with Open.
 type Index struct {
 	files  segmentFiles
-	limit  int        // recentLimit, less in tests
-	change sync.Mutex // one Add or Prune after the other
+	limit  int        // Equals recentLimit, except in tests.
+	change sync.Mutex // Serializes Add, Prune and Reset.
 
-	mu       sync.RWMutex // guards what follows
+	mu       sync.RWMutex // Guards the fields below.
 	recent   recent
-	segments []*segment // the oldest first
+	segments []*segment // Ordered from oldest to newest.
 }
 
-// Open reads the segments of a directory. When one cannot be read all are removed, and the index begins anew.
+// Open loads the segments in a directory. If one is unreadable, it removes all of them and returns an empty index.
 func Open(fs vfs.FS, dir string) (*Index, error) {
 	x := &Index{files: segmentFiles{fs: fs, dir: dir}, limit: recentLimit, recent: newRecent()}
 	segments, err := x.files.open()
 	if err != nil {
-		return nil, fmt.Errorf("open the index of transactions: %w", err)
+		return nil, fmt.Errorf("open transaction index: %w", err)
 	}
 	x.segments = segments
 	return x, nil
 }
 
-// Close lets go of the files. What is not in a segment is added again after the next start.
-func (x *Index) Close() error {
-	x.mu.Lock()
-	defer x.mu.Unlock()
+// Close closes the segment files. The entries in memory are dropped, so the caller must add them again after reopening.
+func (in *Index) Close() error {
+	in.mu.Lock()
+	defer in.mu.Unlock()
 	var errs []error
-	for _, s := range x.segments {
+	for _, s := range in.segments {
 		errs = append(errs, s.file.Close())
 	}
-	x.segments = nil
+	in.segments = nil
 	return errors.Join(errs...)
 }
 
-// Covered is the height up to which nothing needs to be added again.
-func (x *Index) Covered() (h types.Height, any bool) {
-	x.mu.RLock()
-	defer x.mu.RUnlock()
-	for _, s := range x.segments {
+// Covered returns the highest height in any segment, and whether there is a segment. Blocks up to that height do not
+// need to be added again.
+func (in *Index) Covered() (h types.Height, any bool) {
+	in.mu.RLock()
+	defer in.mu.RUnlock()
+	for _, s := range in.segments {
 		h = max(h, s.to)
 	}
-	return h, len(x.segments) > 0
+	return h, len(in.segments) > 0
 }
 
-// Add takes the transactions of a block, best sorted: then repetitions cost nothing. The same block may come again.
-func (x *Index) Add(h types.Height, txs []types.Hash) error {
-	x.change.Lock()
-	defer x.change.Unlock()
-	x.mu.Lock()
+// Add indexes the transactions of a block. If they are sorted, duplicates take no space. Adding a block twice is
+// harmless.
+func (in *Index) Add(h types.Height, txs []types.Hash) error {
+	in.change.Lock()
+	defer in.change.Unlock()
+	in.mu.Lock()
 	for some := range slices.Chunk(txs, prefetched) {
-		x.recent.add(h, some)
+		in.recent.add(h, some)
 	}
-	full := len(x.recent.entries) >= x.limit
-	x.mu.Unlock()
+	full := len(in.recent.entries) >= in.limit
+	in.mu.Unlock()
 	if !full {
 		return nil
 	}
-	return x.flush()
+	return in.flush()
 }
 
-// Candidates are the places of those transactions for which Heights may have an answer. It reads no file.
-func (x *Index) Candidates(txs []types.Hash) (places []int) {
-	x.mu.RLock()
-	defer x.mu.RUnlock()
-	filters := append(make([]filter, 0, 3*fanOut), x.recent.filter)
-	for _, s := range x.segments {
+// Candidates returns the positions in txs of the transactions for which Heights may have a result. It does not read
+// from disk.
+func (in *Index) Candidates(txs []types.Hash) (places []int) {
+	in.mu.RLock()
+	defer in.mu.RUnlock()
+	filters := append(make([]filter, 0, 3*fanOut), in.recent.filter)
+	for _, s := range in.segments {
 		filters = append(filters, s.filter)
 	}
 	step := max(prefetched/len(filters), 1)
@@ -110,19 +113,19 @@ func (x *Index) Candidates(txs []types.Hash) (places []int) {
 	return places
 }
 
-// Heights are the blocks that may have a transaction, ascending.
-func (x *Index) Heights(tx types.Hash) (out []types.Height, err error) {
+// Heights returns the heights of the blocks that may contain a transaction, in ascending order.
+func (in *Index) Heights(tx types.Hash) (out []types.Height, err error) {
 	t := tagOf(&tx)
-	x.mu.RLock()
-	defer x.mu.RUnlock()
-	for _, s := range x.segments {
+	in.mu.RLock()
+	defer in.mu.RUnlock()
+	for _, s := range in.segments {
 		if s.filter.has(t) {
 			if out, err = s.find(out, t); err != nil {
 				return nil, err
 			}
 		}
 	}
-	out = x.recent.find(out, t)
+	out = in.recent.find(out, t)
 	if len(out) > 1 {
 		slices.Sort(out)
 		out = slices.Compact(out)
@@ -130,26 +133,27 @@ func (x *Index) Heights(tx types.Hash) (out []types.Height, err error) {
 	return out, nil
 }
 
-// Prune forgets blocks below keep, as far as no segment has them beside others.
-func (x *Index) Prune(keep types.Height) error {
-	x.change.Lock()
-	defer x.change.Unlock()
-	x.mu.Lock()
+// Prune removes the segments that only cover heights below keep.
+func (in *Index) Prune(keep types.Height) error {
+	in.change.Lock()
+	defer in.change.Unlock()
+	in.mu.Lock()
 	var old []*segment
-	x.segments = slices.DeleteFunc(x.segments, func(s *segment) bool {
+	in.segments = slices.DeleteFunc(in.segments, func(s *segment) bool {
 		if s.to < keep {
 			old = append(old, s)
 		}
 		return s.to < keep
 	})
-	x.mu.Unlock()
-	return x.files.remove(old...)
+	in.mu.Unlock()
+	return in.files.remove(old...)
 }
 
-// flush writes what is in memory to a segment, and merges those that are enough of one size. The caller holds change.
-func (x *Index) flush() error {
-	entries := x.recent.sorted() // only who holds change writes to it
-	made, err := x.files.write(len(entries), func(add func(entry) error) error {
+// flush writes the entries in memory to a new segment, and then merges segments if necessary. The caller must hold
+// change.
+func (in *Index) flush() error {
+	entries := in.recent.sorted() // Only the holder of change modifies recent.
+	made, err := in.files.write(len(entries), func(add func(entry) error) error {
 		for _, e := range entries {
 			if err := add(e); err != nil {
 				return err
@@ -158,37 +162,37 @@ func (x *Index) flush() error {
 		return nil
 	})
 	if err != nil {
-		return fmt.Errorf("write a segment of the index of transactions: %w", err)
+		return fmt.Errorf("write transaction index segment: %w", err)
 	}
-	x.mu.Lock()
-	x.segments = append(x.segments, made)
-	x.recent.clear()
-	x.mu.Unlock()
-	return x.merge()
+	in.mu.Lock()
+	in.segments = append(in.segments, made)
+	in.recent.clear()
+	in.mu.Unlock()
+	return in.merge()
 }
 
-// merge makes one of the newest segments, as long as there are enough of a size.
-func (x *Index) merge() error {
+// merge merges the newest segments for as long as fanOut of them have the same size.
+func (in *Index) merge() error {
 	for {
-		n := len(x.segments) - fanOut
-		if n < 0 || !mergeable(x.segments[n:], x.limit) {
+		n := len(in.segments) - fanOut
+		if n < 0 || !mergeable(in.segments[n:], in.limit) {
 			return nil
 		}
-		old := slices.Clone(x.segments[n:])
-		made, err := x.files.merge(old)
+		old := slices.Clone(in.segments[n:])
+		made, err := in.files.merge(old)
 		if err != nil {
-			return fmt.Errorf("merge segments of the index of transactions: %w", err)
+			return fmt.Errorf("merge transaction index segments: %w", err)
 		}
-		x.mu.Lock()
-		x.segments = append(x.segments[:n], made)
-		x.mu.Unlock()
-		if err := x.files.remove(old...); err != nil {
+		in.mu.Lock()
+		in.segments = append(in.segments[:n], made)
+		in.mu.Unlock()
+		if err := in.files.remove(old...); err != nil {
 			return err
 		}
 	}
 }
 
-// mergeable reports whether segments are of one size, and small enough together.
+// mergeable reports whether the segments are in the same size class, and small enough in total.
 func mergeable(list []*segment, limit int) bool {
 	sum := 0
 	for _, s := range list {
@@ -200,7 +204,7 @@ func mergeable(list []*segment, limit int) bool {
 	return sum <= segmentLimit+segmentLimit/4
 }
 
-// sizeClass is how often a segment of such a size was merged.
+// sizeClass returns how many merges it takes to produce a segment with count entries.
 func sizeClass(count, limit int) (class int) {
 	for ; count >= fanOut/2*limit; count /= fanOut {
 		class++

@@ -12,7 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// hashOf is spread as hashes are.
+// hashOf returns a uniformly distributed hash for k.
 func hashOf(k uint64) (h types.Hash) {
 	binary.BigEndian.PutUint64(h[:], k*0x9e3779b97f4a7c15)
 	return h
@@ -28,7 +28,7 @@ func open(t *testing.T, fs vfs.FS) *Index {
 	return x
 }
 
-// fill adds ten transactions to each block, and the first one of the block before again.
+// fill adds ten transactions to each block, and repeats the first one of the previous block.
 func fill(t *testing.T, x *Index, from, to types.Height) {
 	t.Helper()
 	for h := from; h < to; h++ {
@@ -42,7 +42,7 @@ func fill(t *testing.T, x *Index, from, to types.Height) {
 	}
 }
 
-// check asks for all transactions of blocks, and for as many that are in none.
+// check looks up all transactions of the given blocks, and as many that do not exist.
 func check(t *testing.T, x *Index, from, to types.Height) {
 	t.Helper()
 	for h := from; h < to; h++ {
@@ -61,8 +61,8 @@ func check(t *testing.T, x *Index, from, to types.Height) {
 	}
 }
 
-// However many segments were written and merged, every block is found, and after a restart those that they cover.
-func TestEveryBlockIsFoundByItsTransactions(t *testing.T) {
+// This must hold after any number of merges. After a restart, it must hold for the blocks that the segments cover.
+func TestIndexFindsEveryBlock(t *testing.T) {
 	fs := vfs.NewMem()
 	x := open(t, fs)
 	const blocks = 1000
@@ -83,7 +83,6 @@ func TestEveryBlockIsFoundByItsTransactions(t *testing.T) {
 	check(t, x, 1, blocks+50)
 }
 
-// What was pruned does not take room for ever.
 func TestPruningRemovesOldSegments(t *testing.T) {
 	fs := vfs.NewMem()
 	x := open(t, fs)
@@ -99,8 +98,8 @@ func TestPruningRemovesOldSegments(t *testing.T) {
 	check(t, x, 990, 1000)
 }
 
-// A segment that cannot be read costs reading the blocks again, and no wrong answer.
-func TestADamagedSegmentIsMadeAgain(t *testing.T) {
+// An unreadable segment must force a rebuild, and never cause a wrong result.
+func TestOpenDiscardsDamagedSegments(t *testing.T) {
 	fs := vfs.NewMem()
 	x := open(t, fs)
 	fill(t, x, 1, 100)
@@ -117,8 +116,8 @@ func TestADamagedSegmentIsMadeAgain(t *testing.T) {
 	check(t, x, 1, 100)
 }
 
-// Under the sum of a merged segment nobody would notice the damage any more, and a transaction would be lost for good.
-func TestDamageIsNotMergedIntoAGoodSegment(t *testing.T) {
+// The merged segment's checksum would hide the damage, and a transaction would be lost permanently.
+func TestMergeRejectsDamagedSegment(t *testing.T) {
 	fs := vfs.NewMem()
 	x := open(t, fs)
 	fill(t, x, 1, 60)
@@ -143,8 +142,8 @@ func damage(t *testing.T, fs vfs.FS, path string) {
 	}
 }
 
-// A process that ends between writing a merged segment and removing its parts leaves both.
-func TestPartsOfAMergedSegmentGoAtTheNextStart(t *testing.T) {
+// A crash between writing a merged segment and removing its parts leaves both.
+func TestOpenRemovesPartsOfMergedSegment(t *testing.T) {
 	fs := vfs.NewMem()
 	x := open(t, fs)
 	fill(t, x, 1, 60)
@@ -189,10 +188,10 @@ func BenchmarkIndex(b *testing.B) {
 	})
 }
 
-func TestCandidatesAreAllThatWereAddedAndFewOthers(t *testing.T) {
+func TestCandidatesIncludeAllAddedAndFewOthers(t *testing.T) {
 	const added = 60_000
 	x, random := open(t, vfs.NewMem()), rand.NewChaCha8([32]byte{1})
-	x.limit = 50_000 // one segment, and the rest in memory
+	x.limit = 50_000 // This gives one segment, with the remaining entries in memory.
 	txs := make([]types.Hash, 2*added)
 	for i := range txs {
 		_, _ = random.Read(txs[i][:])

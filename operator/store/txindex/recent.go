@@ -8,14 +8,14 @@ import (
 	"github.com/espresso-avs/espresso/internal/hashsort"
 )
 
-// recent holds the entries that no segment has yet, in the order of their coming, chained by bucket. Adding compares
-// with nothing that is out of the cache, so the processor waits for the memory of many entries at once.
+// recent is a chained hash table of the entries that are not in a segment yet, in insertion order. An insertion does
+// not walk the chain, so the CPU can overlap the memory accesses for many entries.
 type recent struct {
-	seed    maphash.Seed // nobody can choose transactions that share a bucket
-	newest  []uint32     // by bucket: a place in entries, counted from 1; 0: none
+	seed    maphash.Seed // Random, so that an attacker cannot choose transactions that share a bucket.
+	newest  []uint32     // For each bucket, the 1-based index of its newest entry, or 0 if it is empty.
 	entries []entry
-	earlier []uint32 // by entry: the one before it in its bucket
-	filter  filter   // small enough for a cache, which the chains are not
+	earlier []uint32 // For each entry, the index of the previous entry in its bucket.
+	filter  filter   // Fits into the CPU cache, unlike the chains.
 }
 
 func newRecent() recent {
@@ -35,13 +35,13 @@ func (r *recent) add(h types.Height, txs []types.Hash) {
 		}
 	}
 	newest, earlier := r.newest, r.earlier
-	for i := first; i < len(earlier); i++ { // by itself, so that its loads overlap
+	for i := first; i < len(earlier); i++ { // A separate loop lets the loads overlap.
 		bucket := earlier[i]
 		earlier[i], newest[bucket] = newest[bucket], uint32(i+1)
 	}
 }
 
-// find appends the heights under a tag.
+// find appends the heights of the entries with tag t to out.
 func (r *recent) find(out []types.Height, t tag) []types.Height {
 	if !r.filter.has(t) {
 		return out
@@ -54,7 +54,7 @@ func (r *recent) find(out []types.Height, t tag) []types.Height {
 	return out
 }
 
-// sorted has each entry once.
+// sorted returns the entries in order, without duplicates.
 func (r *recent) sorted() []entry {
 	return slices.Compact(hashsort.Sorted(r.entries, func(e entry) uint64 { return uint64(e.tag) }, entry.compare))
 }

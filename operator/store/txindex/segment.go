@@ -17,14 +17,14 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// A segment's file has its entries in order, each tag u64 ‖ height u64, and then the footer: version u64 ‖ first height
-// u64 ‖ last height u64 ‖ CRC-32C of all before it, u32.
+// A segment file holds sorted entries of the form tag u64 ‖ height u64, followed by a footer: version u64 ‖ first
+// height u64 ‖ last height u64 ‖ CRC-32C of all preceding bytes, as u32.
 const (
 	version     = 1
 	entryBytes  = 16
 	footerBytes = 3*8 + 4
-	pageEntries = 256      // read at once; the first tag of each page is in memory
-	bufferBytes = 64 << 10 // of whole files that are read or written
+	pageEntries = 256      // The entries in one page. The first tag of each page is kept in memory.
+	bufferBytes = 64 << 10 // The buffer size for reading or writing a whole file.
 )
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
@@ -33,13 +33,13 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 // again.
 var ErrDamaged = errors.New("a segment of the transaction index is damaged")
 
-// segment is a file of entries that does not change any more.
+// segment is an immutable file of sorted entries.
 type segment struct {
 	number   uint64
 	file     vfs.File
 	count    int
 	from, to types.Height
-	pages    []tag    // the first of each
+	pages    []tag    // The first tag of each page.
 	sums     []uint64 // the checksum of each page, to detect damage that occurs while the file is open
 	filter   filter
 }
@@ -57,7 +57,7 @@ func (e entry) addTo(sum uint64) uint64 {
 	return bits.RotateLeft64((sum^uint64(e.tag))*odd, 32)*odd + uint64(e.height)
 }
 
-// note takes the next entry into what is in memory of a segment.
+// note adds the next entry to the segment's in-memory page index, checksums and filter.
 func (s *segment) note(e entry) {
 	if s.count%pageEntries == 0 {
 		s.pages, s.sums = append(s.pages, e.tag), append(s.sums, 0)
@@ -75,9 +75,9 @@ type pageBuffer [pageEntries * entryBytes]byte
 
 var pageBuffers = sync.Pool{New: func() any { return new(pageBuffer) }}
 
-// find appends the heights under a tag.
+// find appends the heights of the entries with tag t to out.
 func (s *segment) find(out []types.Height, t tag) ([]types.Height, error) {
-	page, _ := slices.BinarySearch(s.pages, t) // the first that begins with it or behind it
+	page, _ := slices.BinarySearch(s.pages, t) // The first page whose first tag is at least t.
 	buf := pageBuffers.Get().(*pageBuffer)
 	defer pageBuffers.Put(buf)
 	for page = max(page-1, 0); page < len(s.pages) && s.pages[page] <= t; page++ {
@@ -112,21 +112,21 @@ func decodeEntry(b []byte) entry {
 	return entry{tag(binary.BigEndian.Uint64(b)), types.Height(binary.BigEndian.Uint64(b[8:]))}
 }
 
-// reader gives the entries of a segment one after the other.
+// reader iterates over the entries of a segment.
 type reader struct {
-	entry   // the last one that next read
+	entry   // The entry that next read last.
 	segment *segment
 	buffer  []byte
-	unread  []byte // of buffer
-	at, end int64  // in the file: what is not in buffer yet
-	sum     uint32 // of all before at
+	unread  []byte // The unread part of buffer.
+	at, end int64  // The range of the file that has not been buffered yet.
+	sum     uint32 // The checksum of the bytes before at.
 }
 
 func (s *segment) reader(count int) *reader {
 	return &reader{segment: s, buffer: make([]byte, bufferBytes), end: int64(count) * entryBytes}
 }
 
-// next gives io.EOF after the last one, if the footer is that of all that was read.
+// next reads the next entry. After the last one, it returns io.EOF if the footer is valid, and ErrDamaged otherwise.
 func (r *reader) next() error {
 	if len(r.unread) == 0 {
 		if err := r.fill(); err != nil {
@@ -161,7 +161,7 @@ func (r *reader) read(n int64) ([]byte, error) {
 	return r.buffer[:n], nil
 }
 
-// load reads a whole file, and makes what is in memory of it.
+// load reads and verifies the whole file, and builds the segment's in-memory state.
 func (s *segment) load() error {
 	info, err := s.file.Stat()
 	if err != nil {
@@ -181,7 +181,7 @@ func (s *segment) load() error {
 	}
 }
 
-// footer ends the file, given the sum of its entries.
+// footer returns the file's footer, given the checksum of its entries.
 func (s *segment) footer(sum uint32) []byte {
 	b := binary.BigEndian.AppendUint64(nil, version)
 	b = binary.BigEndian.AppendUint64(b, uint64(s.from))
