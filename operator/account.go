@@ -16,33 +16,34 @@ import (
 	"github.com/espresso-avs/espresso/operator/api"
 )
 
-// Consensus needs the same RPCs, and anybody may look at the page. Where they have forgotten old logs, or give them ten
-// blocks at a time, a reading is given up soon and not tried again for long.
+// Any visitor of the web page can trigger these reads, and they share their RPC endpoints with consensus. If the
+// endpoints have pruned old logs, or only serve a few blocks per request, a read therefore times out quickly and is not
+// retried for a long time.
 const (
-	accountTimeout = 10 * time.Second
-	historyPause   = time.Hour
+	accountTimeout       = 10 * time.Second
+	historyRetryInterval = time.Hour
 )
 
-// accountReader reads the delays and rewards of this node's operator while somebody looks at them.
+// accountReader reads the operator's pending delays and rewards from L1, but only while API clients request them.
 type accountReader struct {
-	self  types.Address
-	head  func() types.L1Ref // finalized
-	now   func() time.Time
-	asked chan struct{} // holds a token when somebody looked
-	log   zerolog.Logger
+	self      types.Address
+	head      func() types.L1Ref // Returns the latest finalized L1 block.
+	now       func() time.Time
+	requested chan struct{} // Holds a token if a client has requested the account.
+	log       zerolog.Logger
 
-	// run owns these.
+	// Only run accesses these fields.
 	l1       Ethereum
-	history  *registry.History // nil: this node has no real Ethereum
-	extendAt time.Time         // no older logs are asked for before
+	history  *registry.History // Nil if the node is not connected to a real Ethereum chain.
+	extendAt time.Time         // Older logs are not requested before this time.
 
 	mu      sync.Mutex
-	account schema.Account // replaced, never changed
+	account schema.Account // Replaced as a whole, and never modified in place.
 }
 
 func newAccountReader(l1 finalizedChain, self types.Address, head func() types.L1Ref, now func() time.Time,
 	log zerolog.Logger) *accountReader {
-	r := &accountReader{self: self, head: head, now: now, asked: make(chan struct{}, 1), log: log,
+	r := &accountReader{self: self, head: head, now: now, requested: make(chan struct{}, 1), log: log,
 		account: schema.Account{Delays: []schema.Delay{}, Rewards: []schema.Reward{}}}
 	if e, ok := l1.(Ethereum); ok {
 		r.l1, r.history = e, registry.NewHistory(e.Chain, e.deployment, self)
@@ -55,10 +56,10 @@ var _ api.AccountReader = (*apiView)(nil)
 // Account implements api.AccountReader.
 func (v *apiView) Account() schema.Account {
 	select {
-	case v.account.asked <- struct{}{}:
+	case v.account.requested <- struct{}{}:
 	default:
 	}
-	account, left := v.account.known(), v.standing.epochsLeft()
+	account, left := v.account.known(), v.operatorMetrics.epochsLeft()
 	account.Changes = []schema.TableChange{}
 	for _, change := range slices.Sorted(maps.Keys(left)) {
 		account.Changes = append(account.Changes,
@@ -73,33 +74,34 @@ func (r *accountReader) known() schema.Account {
 	return r.account
 }
 
-// run reads until ctx ends. What L1 refuses is tried again with a later look.
+// run refreshes the account after each request until ctx ends. A failed read is retried after a later request.
 func (r *accountReader) run(ctx context.Context) error {
 	for r.history != nil {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-r.asked:
+		case <-r.requested:
 		}
-		pause := newsPause
+		pollInterval := minPollInterval
 		if err := r.read(ctx); err != nil {
-			r.log.Debug().Err(err).Msg("delays and rewards not read; tried again while somebody looks at them")
-			pause = time.Minute
+			r.log.Debug().Err(err).Msg("failed to read delays and rewards; retrying on a later request")
+			pollInterval = time.Minute
 		}
-		if err := clock.Sleep(ctx, pause); err != nil {
+		if err := clock.Sleep(ctx, pollInterval); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// read asks L1 nothing while it has finalized nothing and the history does not grow.
+// read updates the account. It only reads the delays again if L1 has finalized a new block or the history has grown.
 func (r *accountReader) read(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, accountTimeout)
 	defer cancel()
 	head := r.head()
 	if err := r.history.Advance(ctx, head); err != nil {
-		r.history = registry.NewHistory(r.l1.Chain, r.l1.deployment, r.self) // the gap would only grow
+		// Start over, because the gap would only grow.
+		r.history = registry.NewHistory(r.l1.Chain, r.l1.deployment, r.self)
 		return err
 	}
 	r.extendHistory(ctx)
@@ -127,8 +129,8 @@ func (r *accountReader) extendHistory(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, accountTimeout/2)
 	defer cancel()
 	if err := r.history.Extend(ctx); err != nil {
-		r.extendAt = r.now().Add(historyPause)
-		r.log.Debug().Err(err).Msg("older rewards not read")
+		r.extendAt = r.now().Add(historyRetryInterval)
+		r.log.Debug().Err(err).Msg("failed to read older rewards")
 	}
 }
 

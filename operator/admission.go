@@ -8,34 +8,34 @@ import (
 )
 
 const (
-	// admitSeconds of what the chain orders for this node may wait; whoever comes later hears at once that it is busy,
-	// instead of waiting for minutes.
+	// admitSeconds limits the pending transactions to this many seconds of the node's throughput. Further submissions
+	// are rejected as busy immediately, instead of waiting for minutes.
 	admitSeconds = 2
-	// slowSeconds of it may wait where that is less than a block: else a chain without strength would take a block's
-	// bytes of everybody and need half a minute for them.
+	// slowSeconds replaces admitSeconds if the limit is less than one block. Always admitting a full block would let
+	// every node of a slow chain accept more than it can order in half a minute.
 	slowSeconds = 3
-	// leastAdmitted may always wait, or an eighth of a block.
-	leastAdmitted = 128 << 10
-	// rateSpan is over how long the throughput is measured.
-	rateSpan = 5 * time.Second
-	// rateStep is between two samples.
-	rateStep = 250 * time.Millisecond
+	// minAdmittedBytes is the lowest limit, unless an eighth of a block is smaller.
+	minAdmittedBytes = 128 << 10
+	// rateWindow is the period over which throughput is measured.
+	rateWindow = 5 * time.Second
+	// sampleInterval is the time between two throughput samples.
+	sampleInterval = 250 * time.Millisecond
 )
 
-// admission refuses transactions while more waits than the chain orders soon. It goes by what this node accepted alone:
-// how fast that is decided says how much the others have waiting, which it cannot know. It may be used by many
-// goroutines.
+// admission rejects transactions while more are pending than the chain can order soon. It only measures how fast this
+// node's own transactions are decided. That rate also reflects the backlog of the other nodes, which this node cannot
+// observe directly. It is safe for concurrent use.
 type admission struct {
-	block   int           // bytes of the largest block: as much may wait on a chain that has shown nothing yet
-	waiting func() int    // bytes that were accepted here and are not decided
-	decided func() uint64 // those that are, since the start
+	block   int           // The maximum block size in bytes, which is the limit until throughput is known.
+	waiting func() int    // Returns the bytes that this node has accepted and that are not decided yet.
+	decided func() uint64 // Returns the bytes that this node has accepted and that were decided, since startup.
 	now     func() time.Time
 
 	mu      sync.Mutex
-	busy    bool               // more than the least waited when somebody asked last
-	last    throughputSample   // then
-	spent   throughputSample   // time and bytes while something waited: what is not asked for shows no strength
-	samples []throughputSample // of spent, of the last rateSpan and one before, oldest first
+	busy    bool               // Whether more than the lowest limit was pending at the previous call.
+	last    throughputSample   // The time and the decided bytes at the previous call.
+	spent   throughputSample   // Totals over the busy periods only, because an idle chain does not show its capacity.
+	samples []throughputSample // Samples of spent, oldest first. They cover rateWindow plus one earlier sample.
 }
 
 type throughputSample struct {
@@ -43,9 +43,9 @@ type throughputSample struct {
 	decided uint64
 }
 
-// admit is nil when there is room for one more transaction.
+// admit returns nil if there is capacity for another transaction, and a mempool.Refusal otherwise.
 func (a *admission) admit() error {
-	have, least, limit := a.waiting(), min(a.block/8, leastAdmitted), a.block
+	have, least, limit := a.waiting(), min(a.block/8, minAdmittedBytes), a.block
 	if rate, known := a.bytesPerSecond(have > least); known {
 		limit = max(least, admitSeconds*rate, min(a.block, slowSeconds*rate))
 	}
@@ -55,9 +55,9 @@ func (a *admission) admit() error {
 	return nil
 }
 
-// bytesPerSecond is what the chain orders for this node while there is something to order. It is known once the chain
-// was busy for a second and ordered something, or nothing in a whole rateSpan: a few large transactions may take a
-// second without a word about its strength.
+// bytesPerSecond returns the rate at which the chain orders this node's transactions while it has a backlog. The rate
+// is known once the chain has been busy for a second and has ordered something. A rate of zero only counts after a full
+// rateWindow, because a few large transactions can take a second even on a fast chain.
 func (a *admission) bytesPerSecond(busy bool) (rate int, known bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -67,14 +67,14 @@ func (a *admission) bytesPerSecond(busy bool) (rate int, known bool) {
 		a.spent.decided += now.decided - min(now.decided, a.last.decided)
 	}
 	a.busy, a.last = busy, now
-	if n := len(a.samples); n == 0 || a.spent.at-a.samples[n-1].at >= rateStep {
+	if n := len(a.samples); n == 0 || a.spent.at-a.samples[n-1].at >= sampleInterval {
 		a.samples = append(a.samples, a.spent)
 	}
-	for len(a.samples) > 1 && a.spent.at-a.samples[1].at >= rateSpan {
+	for len(a.samples) > 1 && a.spent.at-a.samples[1].at >= rateWindow {
 		a.samples = a.samples[1:]
 	}
 	span, ordered := a.spent.at-a.samples[0].at, a.spent.decided-a.samples[0].decided
-	if span < time.Second || ordered == 0 && span < rateSpan {
+	if span < time.Second || ordered == 0 && span < rateWindow {
 		return 0, false
 	}
 	return int(float64(ordered) / span.Seconds()), true

@@ -8,7 +8,7 @@ import (
 	"github.com/espresso-avs/espresso/core/mempool"
 )
 
-// admissionTest is a node that accepts transactions, and a chain that orders them.
+// admissionTest simulates a node that accepts transactions, and a chain that orders them.
 type admissionTest struct {
 	admission
 	at       time.Time
@@ -23,23 +23,23 @@ func newAdmissionTest(block int) *admissionTest {
 	return a
 }
 
-// refuses says whether a node is busy that has so many bytes waiting.
+// refuses reports whether a node with the given number of pending bytes rejects a transaction.
 func (a *admissionTest) refuses(held int) bool {
 	a.held = held
 	var refused *mempool.Refusal
 	return errors.As(a.admit(), &refused) && refused.Reason == mempool.Busy
 }
 
-// run lets the chain order so many bytes a second for a while.
+// run lets the chain order perSecond bytes per second for the given time.
 func (a *admissionTest) run(length time.Duration, perSecond uint64) {
-	for range length / rateStep {
-		a.at, a.finished = a.at.Add(rateStep), a.finished+perSecond/4
+	for range length / sampleInterval {
+		a.at, a.finished = a.at.Add(sampleInterval), a.finished+perSecond/4
 		a.refuses(a.held)
 	}
 }
 
-// About two seconds of what the chain orders for a node may wait, and a block as long as nobody knows.
-func TestWhoComesTooLateHearsIt(t *testing.T) {
+// The limit is one block until the throughput is known.
+func TestAdmissionLimitsBacklogToTwoSecondsOfThroughput(t *testing.T) {
 	a := newAdmissionTest(1000)
 	if a.refuses(1000) || !a.refuses(1001) {
 		t.Fatal("an idle chain takes a block, and no more")
@@ -48,18 +48,18 @@ func TestWhoComesTooLateHearsIt(t *testing.T) {
 	if a.refuses(10_000) || !a.refuses(10_001) {
 		t.Fatal("two seconds' worth may wait, and no more")
 	}
-	a.at = a.at.Add(time.Minute) // the chain stands
+	a.at = a.at.Add(time.Minute) // The chain stalls.
 	if !a.refuses(1001) {
 		t.Fatal("a chain that stands goes by what it did a minute ago")
 	}
-	if len(a.samples) > int(rateSpan/rateStep)+2 {
+	if len(a.samples) > int(rateWindow/sampleInterval)+2 {
 		t.Fatalf("%d samples are kept", len(a.samples))
 	}
 }
 
-// A chain without strength takes no block's worth that it would need half a minute for. What it did while hardly
-// anything waited says nothing of its strength.
-func TestASlowChainTakesThreeSecondsWorth(t *testing.T) {
+// A slow chain must not admit a full block that it would need half a minute to order. Its throughput while nearly idle
+// must be ignored.
+func TestAdmissionAllowsThreeSecondsOnSlowChain(t *testing.T) {
 	a := newAdmissionTest(1000)
 	a.refuses(10)
 	a.run(10*time.Second, 20)
@@ -76,9 +76,9 @@ func TestASlowChainTakesThreeSecondsWorth(t *testing.T) {
 	}
 }
 
-// A chain that has ordered nothing for a second or two is judged by its block, for it may be starting; after a whole
-// span it counts as standing.
-func TestAChainThatHasShownNothingTakesABlock(t *testing.T) {
+// A chain that has ordered nothing for a few seconds may still be starting. It only counts as stalled after a full
+// rateWindow.
+func TestAdmissionAllowsOneBlockUntilThroughputIsKnown(t *testing.T) {
 	a := newAdmissionTest(1000)
 	a.refuses(800)
 	a.run(3*time.Second, 0)

@@ -25,37 +25,36 @@ import (
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
-// apiView is the node as the API sees it: decided, retrieved and indexed blocks only.
+// apiView implements the API's view of the node. It only exposes blocks that are decided, retrieved and indexed.
 type apiView struct {
-	name        string
-	version     string
-	self        types.Address
-	domain      types.Domain
-	params      types.Params
-	tables      *epochs.Tables
-	disk        *store.Store
-	dir         string // where it stands
-	retain      store.Retention
-	data        *availability.Layer
-	soundness   *soundness.Collector
-	pool        *proposer.Pool
-	batches     *batches.Exchange
-	evidence    *cases.Store
-	progress    *progress.Progress
-	admission   *admission
-	leavesOut   func(payload.Transaction) bool
-	resumptions *resumptionSigner
-	peers       func() []types.Address // connected operators
-	upgrade     *upgrade.Coordinator
-	news        *newsReader
-	account     *accountReader
-	standing    *standing
-	links       func() []p2p.Status // to the other operators
-	clockOffset func() time.Duration
-	socket      func() string // what is wrong with the registered one
-	names       names
-	stallAfter  time.Duration // without a new block, after which the health check fails
-	observing   func() bool   // the safety record is lost or outdated: the node signs nothing
+	name            string
+	version         string
+	self            types.Address
+	domain          types.Domain
+	params          types.Params
+	tables          *epochs.Tables
+	disk            *store.Store
+	dir             string // The data directory.
+	retain          store.Retention
+	data            *availability.Layer
+	soundness       *soundness.Collector
+	pool            *proposer.Pool
+	batches         *batches.Exchange
+	evidence        *cases.Store
+	progress        *progress.Progress
+	admission       *admission
+	resumptions     *resumptionSigner
+	peers           func() []types.Address // Returns the connected operators.
+	upgrade         *upgrade.Coordinator
+	l1Events        *l1EventReader
+	account         *accountReader
+	operatorMetrics *operatorMetrics
+	links           func() []p2p.Status // Returns the state of the connections to other operators.
+	clockOffset     func() time.Duration
+	socket          func() string // Describes any problem with the registered socket.
+	names           names
+	stallAfter      time.Duration // The health check fails after this long without a new block.
+	observing       func() bool   // Reports whether the node cannot sign because its safety record is lost or outdated.
 }
 
 var _ api.Node = (*apiView)(nil)
@@ -66,10 +65,10 @@ func (n *Node) newAPIView() *apiView {
 		params: n.deps.Start.Params, tables: n.tables, disk: n.disk, dir: n.cfg.DataDir, data: n.data,
 		soundness: n.soundness, pool: n.pool, batches: n.batches, evidence: n.evidence, progress: n.progress,
 		resumptions: n.newResumptionSigner(), retain: retention(n.cfg.Storage, n.deps.Start.Window),
-		observing: n.silent, upgrade: n.upgrade, news: n.news, account: n.account, standing: n.standing,
-		peers: n.connectedPeers, links: n.network.Peers, clockOffset: n.network.ClockOffset,
+		observing: n.mustObserve, upgrade: n.upgrade, l1Events: n.l1Events, account: n.account,
+		operatorMetrics: n.operatorMetrics,
+		peers:           n.connectedPeers, links: n.network.Peers, clockOffset: n.network.ClockOffset,
 		socket:     n.network.SocketProblem,
-		leavesOut:  n.deps.LeavesOut,
 		stallAfter: max(health.ChainTimeout, 4*n.cfg.Consensus.ViewTimeout),
 		admission: &admission{block: n.cfg.Payload.MaxBytes, decided: n.pool.Settled, now: n.deps.Now,
 			waiting: func() int {
@@ -82,9 +81,6 @@ func (n *Node) newAPIView() *apiView {
 // Submit implements api.Node.
 func (v *apiView) Submit(_ context.Context, tx payload.Transaction) (types.Hash, error) {
 	h := tx.Hash()
-	if v.leavesOut != nil && v.leavesOut(tx) {
-		return h, nil
-	}
 	if v.batches.HasCertified(h) {
 		return h, &mempool.Refusal{Reason: mempool.Duplicate}
 	}
@@ -152,8 +148,8 @@ func (v *apiView) Payload(ctx context.Context, h types.Height) ([]byte, error) {
 	return data.Payload, nil
 }
 
-// checkRetention refuses blocks whose data is beyond the retention, so that nobody makes this node search all others
-// for it, and opens the epoch of the rest.
+// checkRetention returns api.ErrPruned for a block whose payload is past the retention period, so that a request cannot
+// make this node search all peers for pruned data. For any other block, it loads the stake table of the block's epoch.
 func (v *apiView) checkRetention(b *types.Block) error {
 	expired, err := v.disk.Expired(b, v.retain)
 	if err != nil {
@@ -260,17 +256,17 @@ func (v *apiView) Status() api.Status {
 	s.Health = progress.Overall(s.Services)
 	v.progress.NoteServices(s.Services)
 	v.progress.FillStatus(&s)
-	seat := v.tables.Membership(s.Rank.Epoch)
-	s.Index, s.Member = seat.Index, seat.Member
-	if table, ok := v.tables.Table(s.Rank.Epoch); ok && seat.Member {
-		s.Weight = table.Member(seat.Index).Weight
+	membership := v.tables.Membership(s.Rank.Epoch)
+	s.Index, s.Member = membership.Index, membership.Member
+	if table, ok := v.tables.Table(s.Rank.Epoch); ok && membership.Member {
+		s.Weight = table.Member(membership.Index).Weight
 	}
 	s.Pending, s.PendingBytes = v.pool.Size()
 	s.ClockOffset, s.DiskFree = v.clockOffset(), store.FreeSpace(v.dir)
 	return s
 }
 
-// conditions are what the node's health depends on, in an epoch.
+// conditions returns the facts that determine the node's health in epoch e.
 func (v *apiView) conditions(e types.Epoch, outdated bool) progress.Conditions {
 	c := progress.Conditions{Signing: !v.observing(), Protocol: !outdated, Member: v.tables.Membership(e).Member,
 		TableLasts: true}
@@ -278,7 +274,7 @@ func (v *apiView) conditions(e types.Epoch, outdated bool) progress.Conditions {
 		weight, err := com.Weight(epochs.PresentMembers(com, append(v.peers(), v.self)))
 		c.Quorum, c.TableLasts = err == nil && weight >= com.Quorum(), v.progress.Health.TableLasts(com)
 	}
-	for next := e + 1; !c.Member && c.JoinsIn == 0 && next <= e+knownAhead; next++ {
+	for next := e + 1; !c.Member && c.JoinsIn == 0 && next <= e+tableLookahead; next++ {
 		if first := v.params.First(next); v.tables.Membership(next).Member {
 			c.Joins, c.JoinsIn = next, uint64(first-min(first-1, v.progress.IndexedHeight()))
 		}
@@ -286,10 +282,10 @@ func (v *apiView) conditions(e types.Epoch, outdated bool) progress.Conditions {
 	return c
 }
 
-// knownAhead is for how many epochs the stake tables may be known before they begin.
-const knownAhead = 2
+// tableLookahead is the number of future epochs whose stake tables can be known.
+const tableLookahead = 2
 
-// apiError gives the errors of the parts below the names that the API knows.
+// apiError wraps errors from the store and the availability layer in the matching API errors.
 func apiError(err error) error {
 	var refused *availability.Refusal
 	switch {
@@ -297,7 +293,7 @@ func apiError(err error) error {
 		return nil
 	case errors.Is(err, store.ErrNotFound):
 		return fmt.Errorf("%w: %w", api.ErrNotFound, err)
-	// the epoch was closed in between
+	// ErrUnknownEpoch means that the epoch was evicted during the request.
 	case errors.Is(err, availability.ErrUnavailable), errors.Is(err, availability.ErrUnknownEpoch):
 		return fmt.Errorf("%w: %w", api.ErrUnavailable, err)
 	case errors.As(err, &refused) && refused.Reason == availability.BadEncoding:

@@ -15,27 +15,28 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// maxTransactionBytes is the largest transaction in bytes of a payload that every leader of a chain has room for, and
-// that a batch can carry. Larger ones would wait for ever.
+// maxTransactionBytes returns the size of the largest encoded transaction that fits into a batch and into every
+// leader's payload. A larger transaction might never be ordered.
 func maxTransactionBytes(p types.Params) int {
 	return min(batch.MaxBytes, int(p.MaxPayload/hotshot.FullPart))
 }
 
-// payloadLimit is what this node proposes at most. Others take leaders that make room for less for bribed (Rule R7(c)).
+// payloadLimit returns the size of the largest payload that this node proposes. It returns an error if the configured
+// limit is so low that other operators would suspect this leader of censorship (Rule R7(c)).
 func (n *Node) payloadLimit() (int, error) {
 	largest := int(n.deps.Start.Params.MaxPayload)
 	if least := 2 * largest / hotshot.FullPart; n.cfg.Payload.MaxBytes < least {
-		return 0, fmt.Errorf("payload.max_bytes: %d is less than every leader of this chain makes room for, write at "+
+		return 0, fmt.Errorf("payload.max_bytes: %d is below the minimum for leaders of this chain; set it to at "+
 			"least %d", n.cfg.Payload.MaxBytes, least)
 	}
 	return min(n.cfg.Payload.MaxBytes, largest), nil
 }
 
-// backlogBlocks of a node's own batches may wait: one that is being ordered, one behind it, one on its way to
-// everybody.
+// backlogBlocks is how many blocks' worth of its own batches a node may have pending. One block is being ordered, one
+// is next, and one is being distributed.
 const backlogBlocks = 3
 
-// newBatches wires the reliable mempool.
+// newBatches creates the batch exchange, which replicates pending transactions in certified batches.
 func (n *Node) newBatches(p *proposer.Pool) (*batches.Exchange, error) {
 	x, err := batches.New(batches.Config{
 		Self: n.self, Domain: n.deps.Start.Domain, Committees: n.tables, Crypto: verify.BLS{}, Signer: n.signer,
@@ -48,7 +49,7 @@ func (n *Node) newBatches(p *proposer.Pool) (*batches.Exchange, error) {
 		},
 		Dir: filepath.Join(n.cfg.DataDir, "batches"), Payload: maxTransactionBytes(n.deps.Start.Params),
 		Decided: n.cfg.Payload.RememberDecided, Backlog: backlogBlocks * n.cfg.Payload.MaxBytes, Log: n.deps.Log,
-		Bytes:  n.cfg.Payload.MaxBytes, // a batch in two blocks has its certificate verified by two leaders
+		Bytes:  n.cfg.Payload.MaxBytes, // If a batch spanned two blocks, two leaders would verify its certificate.
 		Gather: n.cfg.Consensus.ViewTimeout / 2,
 	}, n.tables.Newest().N())
 	if err != nil {
@@ -58,13 +59,13 @@ func (n *Node) newBatches(p *proposer.Pool) (*batches.Exchange, error) {
 	return x, x.EnterEpoch(n.tip.Slot.Epoch)
 }
 
-// decidedIndex is the index of transactions as batches see it.
+// decidedIndex adapts the transaction index to batches.Chain.
 type decidedIndex struct{ disk *store.Store }
 
 // Decided implements batches.Chain.
 func (d decidedIndex) Decided(txs []types.Hash) ([]types.Hash, error) { return d.disk.Indexed(txs) }
 
-// txLimit is the largest transaction that this node accepts.
+// txLimit returns the size of the largest transaction that this node accepts.
 func (n *Node) txLimit() int {
 	return min(n.cfg.Payload.MaxTransaction, maxTransactionBytes(n.deps.Start.Params)-payload.PrefixSize)
 }

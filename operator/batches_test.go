@@ -11,46 +11,46 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// bribed is a network whose leaders propose empty blocks, on time, until honest is set; with lanes, those of fallback
-// eras do, too.
+// bribed starts a network whose leaders propose empty blocks on time, until honest is set. If lanes is true, proposers
+// in fallback eras do the same.
 func bribed(t *testing.T, n int, lanes bool, cfg func(*Config)) (w *cluster, honest *atomic.Bool) {
 	t.Helper()
 	w = newCluster(t, n, cfg)
 	return w, w.runBribed(lanes)
 }
 
-func (w *cluster) runBribed(lanes bool) (honest *atomic.Bool) {
-	w.t.Helper()
+func (cl *cluster) runBribed(lanes bool) (honest *atomic.Bool) {
+	cl.t.Helper()
 	honest = new(atomic.Bool)
-	w.empty = func(s types.Slot) bool { return (lanes || s.Era.Steady()) && !honest.Load() }
-	w.runAll()
-	for i, node := range w.nodes { // who is not there yet hears of certificates only from honest leaders' references
-		w.eventually(fmt.Sprintf("node %d is connected with everybody", i), func() bool {
-			return len(node.connectedPeers()) == len(w.nodes)-1
+	cl.empty = func(s types.Slot) bool { return (lanes || s.Era.Steady()) && !honest.Load() }
+	cl.runAll()
+	for i, node := range cl.nodes { // A node that connects late only learns of certificates from honest leaders.
+		cl.eventually(fmt.Sprintf("node %d is connected with everybody", i), func() bool {
+			return len(node.connectedPeers()) == len(cl.nodes)-1
 		})
 	}
 	return honest
 }
 
-// awaitCertified waits until an operator holds the certificates of transactions.
-func (w *cluster) awaitCertified(i int, txs ...types.Hash) {
-	w.t.Helper()
-	w.eventually(fmt.Sprintf("node %d has certificates for %d transactions", i, len(txs)), func() bool {
-		return !slices.ContainsFunc(txs, func(tx types.Hash) bool { return !w.nodes[i].batches.HasCertified(tx) })
+// awaitCertified waits until operator i holds certificates for the transactions.
+func (cl *cluster) awaitCertified(i int, txs ...types.Hash) {
+	cl.t.Helper()
+	cl.eventually(fmt.Sprintf("node %d has certificates for %d transactions", i, len(txs)), func() bool {
+		return !slices.ContainsFunc(txs, func(tx types.Hash) bool { return !cl.nodes[i].batches.HasCertified(tx) })
 	})
 }
 
-// block is a decided block and its transactions.
-func (w *cluster) block(i int, h types.Height) (b *types.Block, txs []types.Hash) {
-	w.t.Helper()
-	w.await(i, h)
-	b, err := w.nodes[i].disk.BlockAt(h)
+// block returns a decided block and its transactions.
+func (cl *cluster) block(i int, h types.Height) (b *types.Block, txs []types.Hash) {
+	cl.t.Helper()
+	cl.await(i, h)
+	b, err := cl.nodes[i].disk.BlockAt(h)
 	if err != nil {
-		w.t.Fatal(err)
+		cl.t.Fatal(err)
 	}
-	data, err := w.nodes[i].data.Retrieve(w.t.Context(), b)
+	data, err := cl.nodes[i].data.Retrieve(cl.t.Context(), b)
 	if err != nil {
-		w.t.Fatal(err)
+		cl.t.Fatal(err)
 	}
 	for tx := range payload.All(data.Payload, data.Namespaces) {
 		txs = append(txs, tx.Hash())
@@ -58,9 +58,9 @@ func (w *cluster) block(i int, h types.Height) (b *types.Block, txs []types.Hash
 	return b, txs
 }
 
-// An operator accepts a transaction and stops for ever. Once the others hold its certificate, that is all the same to
-// whoever submitted it.
-func TestACertifiedTransactionOutlivesItsOperator(t *testing.T) {
+// An operator accepts a transaction and then stops permanently. The transaction must still be ordered if the others
+// hold its certificate.
+func TestBatchesOrderTransactionOfStoppedOperator(t *testing.T) {
 	w, honest := bribed(t, 4, true, fastViews)
 	tx := w.submit(3, 1, "accepted by one that stops")
 	w.awaitCertified(0, tx)
@@ -69,9 +69,8 @@ func TestACertifiedTransactionOutlivesItsOperator(t *testing.T) {
 	w.awaitTransaction(0, tx)
 }
 
-// Whoever is not sure that one operator serves him gives his transaction to two. It is ordered once, whichever ways it
-// takes.
-func TestATransactionGivenToTwoOperatorsIsDecidedOnce(t *testing.T) {
+// A client that does not trust one operator submits its transaction to two.
+func TestBatchesOrderDuplicateSubmissionOnce(t *testing.T) {
 	w := newCluster(t, 4, fastViews)
 	w.runAll()
 	w.await(0, 1)
@@ -84,7 +83,7 @@ func TestATransactionGivenToTwoOperatorsIsDecidedOnce(t *testing.T) {
 	for tx := range times {
 		last = max(last, w.awaitTransaction(0, tx))
 	}
-	w.await(0, last+4) // for a second time to show
+	w.await(0, last+4) // Wait long enough for a duplicate to appear.
 	for h := types.Height(1); h <= last+4; h++ {
 		_, txs := w.block(0, h)
 		for _, tx := range txs {
@@ -98,9 +97,8 @@ func TestATransactionGivenToTwoOperatorsIsDecidedOnce(t *testing.T) {
 	}
 }
 
-// Rule R7(c): leaders that never time out and never order anything are voted away, and a fallback era orders what
-// waits.
-func TestWhatBribedLeadersLeaveOutGetsIn(t *testing.T) {
+// Rule R7(c): if leaders propose on time but never include a transaction, the era ends and a fallback era orders it.
+func TestFallbackOrdersCensoredTransaction(t *testing.T) {
 	w, _ := bribed(t, 4, false, fastViews)
 	b, _ := w.block(0, w.awaitTransaction(0, w.submit(0, 1, "left out")))
 	if b.Slot.Era.Steady() {
@@ -108,8 +106,8 @@ func TestWhatBribedLeadersLeaveOutGetsIn(t *testing.T) {
 	}
 }
 
-// The same where the epoch's operators dealt a coin: they toss it, and the lane that it elects orders what waits.
-func TestADealtCoinEndsAFallbackEra(t *testing.T) {
+// This is the same scenario with a dealt coin. The lane that the coin elects must order the pending transaction.
+func TestFallbackEndsWithDealtCoin(t *testing.T) {
 	t.Parallel()
 	w := newCluster(t, 4, fastViews)
 	p := types.DefaultParams()
@@ -126,10 +124,10 @@ func TestADealtCoinEndsAFallbackEra(t *testing.T) {
 	}
 }
 
-// What certified batches hold needs no upload by the leader, and everybody has the whole payload when it votes.
-func TestReferencesSpareTheLeaderItsUpload(t *testing.T) {
+// The leader does not need to upload data from certified batches, yet every voter has the full payload.
+func TestBatchReferencesReduceLeaderUpload(t *testing.T) {
 	t.Parallel()
-	// slow views: eras that fail one after the other leave a busy machine no time for batches
+	// Use slow views, because a series of failing eras leaves a busy machine no time for batches.
 	w, honest := bribed(t, 4, true, nil)
 	var txs []types.Hash
 	for k := range 40 {
@@ -153,15 +151,15 @@ func TestReferencesSpareTheLeaderItsUpload(t *testing.T) {
 	}
 	t.Logf("%d transactions, payload %d bytes, uploaded beside the proposal %d", len(got), b.Header.PayloadSize,
 		uploaded)
-	// a reference for each, if it went into a batch of its own
+	// Allow one reference per transaction, in case each has its own batch.
 	if most := 50 * len(txs) * (len(w.nodes) - 1); len(got) != len(txs) || uploaded > most {
 		t.Errorf("%d transactions of %d; %d bytes uploaded", len(got), len(txs), uploaded)
 	}
 }
 
-// A payload out of batches is on disk once: whoever voted for it refers to the batches, and reads it after a restart,
-// when these are decided and gone.
-func TestAPayloadOfBatchesIsWrittenOnce(t *testing.T) {
+// A voter stores such a payload as references to its batches. It must still be able to read the payload after a
+// restart, when the decided batches have been removed.
+func TestBatchPayloadIsWrittenOnce(t *testing.T) {
 	t.Parallel()
 	w := newCluster(t, 4, nil)
 	w.followLatest()

@@ -14,20 +14,19 @@ import (
 	"github.com/espresso-avs/espresso/operator/api"
 )
 
-// saturated is a chain that never waits, with the store's memory as a node has it: no gathering pause, and always
-// something to order.
+// saturated configures a chain that never pauses between blocks, with the store cache of a production node.
 func saturated(c *Config) {
 	c.Storage = DefaultConfig().Storage
 	c.Consensus.MinBlockInterval = 0
-	c.Consensus.L1Delay = 2 * time.Second // two looks at L1 (passEpochs), or voters wait for their next
+	c.Consensus.L1Delay = 2 * time.Second // Two L1 polls (see passEpochs), or voters would wait for their next poll.
 	c.Payload.MaxBytes = 4 << 20
 }
 
-// BenchmarkViews (docs/performance.md, "Consensus"): small blocks, real sockets, TLS, BLS and fsync, all replicas in
-// one process. It reports views per second, the commit latency that the nodes themselves measure, from a proposer's
-// timestamp to the decision, and how many times the processor time of a view is that of its signatures and pairings.
+// BenchmarkViews runs all replicas in one process, with small blocks and real sockets, TLS, BLS and fsync. It reports
+// views per second, the commit latency from a proposer's timestamp to the decision, and the CPU time of a view as a
+// multiple of its cryptography. See docs/performance.md.
 func BenchmarkViews(b *testing.B) {
-	defer debug.SetGCPercent(debug.SetGCPercent(400)) // like a node's program (internal/app/daemon)
+	defer debug.SetGCPercent(debug.SetGCPercent(400)) // Match the production setting in internal/app/daemon.
 	for _, n := range []int{4, 7, 16} {
 		b.Run(fmt.Sprintf("n=%d", n), func(b *testing.B) {
 			w := newCluster(b, n, saturated)
@@ -43,7 +42,7 @@ func BenchmarkViews(b *testing.B) {
 	}
 }
 
-// BenchmarkThroughput (docs/performance.md, "Consensus"): transactions of 512 bytes, as many as the chain takes.
+// BenchmarkThroughput submits as many 512-byte transactions as the chain accepts. See docs/performance.md.
 func BenchmarkThroughput(b *testing.B) {
 	for _, n := range []int{4, 16} {
 		b.Run(fmt.Sprintf("n=%d", n), func(b *testing.B) {
@@ -59,9 +58,9 @@ func BenchmarkThroughput(b *testing.B) {
 	}
 }
 
-// BenchmarkPayload (docs/performance.md, "Full blocks"): blocks of 5 MB, encoded, dispersed, decided, retrieved and
-// indexed by every node. It reports payload bytes per second of the clock, and per second of one core's time, which all
-// nodes together have: n machines of one core each carry n times that.
+// BenchmarkPayload measures 5 MB blocks that are encoded, dispersed, decided, retrieved and indexed by every node. It
+// reports payload bytes per second of wall-clock time, and per CPU-second of all nodes together. With one core for each
+// of n nodes, the throughput would be n times the second figure. See docs/performance.md.
 func BenchmarkPayload(b *testing.B) {
 	const size, tx = 5_000_000, 248_000
 	for _, n := range []int{4, 10} {
@@ -78,28 +77,28 @@ func BenchmarkPayload(b *testing.B) {
 	}
 }
 
-// measureBytes lets the chain run for b.N heights of node 0 after a few.
-func (w *cluster) measureBytes(b *testing.B) {
+// measureBytes runs the chain for b.N heights of node 0, after a short warm-up.
+func (cl *cluster) measureBytes(b *testing.B) {
 	b.Helper()
 	read := func() (types.Height, uint64) {
-		s := w.status(0)
+		s := cl.status(0)
 		return s.Height, s.Bytes
 	}
-	w.await(0, 8)
+	cl.await(0, 8)
 	from, bytes := read()
-	began, cpu := time.Now(), processor(b)
+	began, cpu := time.Now(), cpuTime(b)
 	b.ResetTimer()
-	w.await(0, from+types.Height(b.N))
+	cl.await(0, from+types.Height(b.N))
 	b.StopTimer()
 	to, now := read()
 	mb := float64(now-bytes) / 1e6
 	b.ReportMetric(mb/time.Since(began).Seconds(), "MB/s")
-	b.ReportMetric(mb/(processor(b)-cpu).Seconds(), "MB/core-s")
+	b.ReportMetric(mb/(cpuTime(b)-cpu).Seconds(), "MB/core-s")
 	b.ReportMetric(mb/float64(to-from), "MB/block")
 }
 
-// submitLoad keeps about so many transactions waiting at every node.
-func (w *cluster) submitLoad(depth, size int) (stop func()) {
+// submitLoad keeps about depth transactions pending at every node.
+func (cl *cluster) submitLoad(depth, size int) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
 	go func() {
@@ -112,7 +111,7 @@ func (w *cluster) submitLoad(depth, size int) (stop func()) {
 				return
 			case <-tick.C:
 			}
-			for _, node := range w.nodes {
+			for _, node := range cl.nodes {
 				have, _ := node.pool.Size()
 				txs := make([]payload.Transaction, max(depth-have, 0))
 				data := make([]byte, size*len(txs))
@@ -121,7 +120,8 @@ func (w *cluster) submitLoad(depth, size int) (stop func()) {
 					binary.BigEndian.PutUint64(txs[i].Data, k)
 					k++
 				}
-				for i, hash := range payload.Hashes(txs) { // together: the load costs less than what it measures
+				// Hash them together, so that the load generator stays cheap.
+				for i, hash := range payload.Hashes(txs) {
 					if node.pool.Add(txs[i], hash) != nil {
 						break
 					}
@@ -135,8 +135,9 @@ func (w *cluster) submitLoad(depth, size int) (stop func()) {
 	}
 }
 
-// processor is the time that this process has had on all cores: unlike the clock, it says the same on a busy machine.
-func processor(b *testing.B) time.Duration {
+// cpuTime returns the CPU time that this process has used. Unlike wall-clock time, it does not depend on the machine's
+// load.
+func cpuTime(b *testing.B) time.Duration {
 	b.Helper()
 	var u syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
@@ -145,18 +146,18 @@ func processor(b *testing.B) time.Duration {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
-// measure lets the chain run for b.N heights of node 0 after a warm-up of so many, and returns the processor time of a
-// view. Every few heights it calls beside, which says how much of the processor it took for itself.
-func (w *cluster) measure(b *testing.B, warm types.Height, beside func() time.Duration) time.Duration {
+// measure runs the chain for b.N heights of node 0 after warm heights, and returns the CPU time per view. Every few
+// heights it calls beside, which returns the CPU time that it used itself.
+func (cl *cluster) measure(b *testing.B, warm types.Height, beside func() time.Duration) time.Duration {
 	b.Helper()
-	w.await(0, warm)
+	cl.await(0, warm)
 	defer profile(b)()
-	from, began, cpu := w.status(0), time.Now(), processor(b)
+	from, began, cpu := cl.status(0), time.Now(), cpuTime(b)
 	b.ResetTimer()
-	cpu += w.awaitBeside(from.Height, b.N, beside)
+	cpu += cl.awaitBeside(from.Height, b.N, beside)
 	b.StopTimer()
-	cpu = processor(b) - cpu
-	to, took := w.status(0), time.Since(began).Seconds()
+	cpu = cpuTime(b) - cpu
+	to, took := cl.status(0), time.Since(began).Seconds()
 	views := float64(to.Views - from.Views)
 	b.ReportMetric(views/took, "views/s")
 	b.ReportMetric(float64(to.Transactions-from.Transactions)/took, "tx/s")
@@ -166,18 +167,18 @@ func (w *cluster) measure(b *testing.B, warm types.Height, beside func() time.Du
 	return time.Duration(float64(cpu) / views)
 }
 
-// awaitBeside waits for n heights of node 0, calls beside every few of them, and adds up what that returns.
-func (w *cluster) awaitBeside(from types.Height, n int, beside func() time.Duration) (sum time.Duration) {
+// awaitBeside waits for n heights of node 0. It calls beside every few heights, and returns the sum of the results.
+func (cl *cluster) awaitBeside(from types.Height, n int, beside func() time.Duration) (sum time.Duration) {
 	const every = 10
 	for done := 0; done < n; done += every {
 		sum += beside()
-		w.await(0, from+types.Height(min(done+every, n)))
+		cl.await(0, from+types.Height(min(done+every, n)))
 	}
 	return sum
 }
 
-// status is what a node knows of its progress.
-func (w *cluster) status(i int) (s api.Status) {
-	w.nodes[i].progress.FillStatus(&s)
+// status returns the progress of node i.
+func (cl *cluster) status(i int) (s api.Status) {
+	cl.nodes[i].progress.FillStatus(&s)
 	return s
 }

@@ -15,9 +15,9 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// blockProbe times what a full block cannot do without, as long as every node has every byte: each hashes the
-// transactions and encodes the payload, all but the author receive it, and there is a view. Disks, indexes and pools
-// are left out, and the caches are warm, so this is a lower bound. Like cryptoProbe it is asked while the chain runs.
+// blockProbe measures the unavoidable work for a full block that every node receives. Each node hashes the transactions
+// and encodes the payload, all but the proposer receive it, and one view runs. The result is a lower bound, because it
+// excludes disks, indexes and pools, and uses warm caches. Like cryptoProbe, it is sampled while the chain runs.
 type blockProbe struct {
 	*cryptoProbe
 	txs      []payload.Transaction
@@ -27,7 +27,7 @@ type blockProbe struct {
 	aead     cipher.AEAD
 	from, to net.Conn
 
-	hashing, coding, sending time.Duration // of one node, in all samples
+	hashing, coding, sending time.Duration // The totals for one node over all samples.
 }
 
 func newBlockProbe(b *testing.B, w *cluster, size, tx int) *blockProbe {
@@ -59,19 +59,19 @@ func (p *blockProbe) connect() {
 	p.b.Cleanup(func() { _, _ = p.from.Close(), p.to.Close() })
 }
 
-// sample is the processor time of one more block at one node, and of its view.
+// sample returns the CPU time of one block at one node, plus its view.
 func (p *blockProbe) sample() time.Duration {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
-	timed := func(sum *time.Duration, work func()) time.Duration {
+	cachedBlock := func(sum *time.Duration, work func()) time.Duration {
 		began := p.threadTime()
 		work()
 		took := p.threadTime() - began
 		*sum += took
 		return took
 	}
-	return timed(&p.hashing, func() { payload.Hashes(p.txs) }) + timed(&p.coding, p.encode) +
-		timed(&p.sending, p.send) + p.cryptoProbe.sample()
+	return cachedBlock(&p.hashing, func() { payload.Hashes(p.txs) }) + cachedBlock(&p.coding, p.encode) +
+		cachedBlock(&p.sending, p.send) + p.cryptoProbe.sample()
 }
 
 func (p *blockProbe) encode() {
@@ -79,8 +79,8 @@ func (p *blockProbe) encode() {
 	p.must(err)
 }
 
-// send is TLS's cipher and a socket with nothing around them. A piece fits the socket's buffer, so one thread does both
-// sides.
+// send measures only the TLS cipher and the socket. Each chunk fits into the socket buffer, so one thread can act as
+// both sides.
 func (p *blockProbe) send() {
 	const piece = 64 << 10
 	nonce, buffer := make([]byte, p.aead.NonceSize()), make([]byte, 0, piece+p.aead.Overhead())
@@ -95,7 +95,7 @@ func (p *blockProbe) send() {
 	}
 }
 
-// report gives the parts for all nodes together, in ms for a MB, and returns their sum.
+// report reports each cost for all nodes together, in milliseconds per MB, and returns their sum.
 func (p *blockProbe) report() (least float64) {
 	n, mb := time.Duration(len(p.w.nodes)), float64(p.samples*len(p.data))/1e6
 	for name, took := range map[string]time.Duration{

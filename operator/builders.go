@@ -7,14 +7,14 @@ import (
 	"github.com/espresso-avs/espresso/operator/proposer"
 )
 
-// newBuyer asks the builders that this operator chose; nil: none.
+// newBuyer returns a client for the configured block builders, or nil if there are none.
 func (n *Node) newBuyer() (proposer.Buyer, error) {
 	if len(n.cfg.Builders.URLs) == 0 {
-		return nil, nil //nolint:nilnil // an interface with nothing in it says that there are none
+		return nil, nil //nolint:nilnil // A nil Buyer means that no builders are configured.
 	}
 	if n.deps.Escrow == nil {
-		return nil, errors.New("builders: the deployment file has no builder_escrow, so nothing would pay you; leave " +
-			"builders.urls empty")
+		return nil, errors.New("builders: the deployment file has no builder_escrow, so builders could not pay you; " +
+			"leave builders.urls empty")
 	}
 	return builders.NewBuyer(builders.BuyerConfig{Builders: n.cfg.Builders.URLs, Domain: n.deps.Start.Domain,
 		Self: n.self, Signer: n.signer, Escrow: n.deps.Escrow,

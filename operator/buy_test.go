@@ -17,7 +17,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/builders"
 )
 
-// builderAccount is a builder's account with all the ether that it needs.
+// builderAccount is a builder account with unlimited funds.
 type builderAccount struct{}
 
 func (builderAccount) Address() types.Address {
@@ -43,16 +43,16 @@ func (builderAccount) Available(context.Context, types.Address) (uint64, error) 
 
 func (builderAccount) Settled(context.Context, types.Hash) (bool, error) { return false, nil }
 
-func (w *cluster) Committee(e types.Epoch) (*committee.Committee, bool) {
-	if int(e) < len(w.start.Tables) {
-		return w.start.Tables[e], true
+func (cl *cluster) Committee(e types.Epoch) (*committee.Committee, bool) {
+	if int(e) < len(cl.start.Tables) {
+		return cl.start.Tables[e], true
 	}
 	return nil, false
 }
 
-// A builder sells a bundle over two rollups: it stands in one block, whose header names the fee, and every voter has
-// checked that it was offered. What is submitted to operators goes its own way.
-func TestALeaderProposesWhatABuilderSells(t *testing.T) {
+// A builder sells a bundle that spans two rollups. The bundle must be in one block whose header has the fee, and every
+// voter checks the offer. Transactions submitted to operators are ordered independently.
+func TestLeaderProposesBuilderPayload(t *testing.T) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -81,9 +81,9 @@ func TestALeaderProposesWhatABuilderSells(t *testing.T) {
 		}
 	}()
 	w.runAll()
-	node, told := w.nodes[0], make(chan struct{})
-	go func() { // what a leader took and could not propose any more is for sale again
-		defer close(told)
+	node, onIndexed := w.nodes[0], make(chan struct{})
+	go func() { // A bundle that a leader bought but could not propose is offered again.
+		defer close(onIndexed)
 		for h := types.Height(1); node.progress.AwaitIndexed(ctx, h) == nil; h++ {
 			if block, err := node.disk.BlockAt(h); err == nil {
 				b.NoteDecided(&block.Words)
@@ -93,7 +93,7 @@ func TestALeaderProposesWhatABuilderSells(t *testing.T) {
 
 	defer func() {
 		cancel()
-		<-told
+		<-onIndexed
 	}()
 	at := w.awaitTransaction(0, swap.Transactions[0].Hash())
 	block, txs := w.block(1, at)

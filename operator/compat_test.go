@@ -19,13 +19,13 @@ import (
 	"github.com/espresso-avs/espresso/operator/progress"
 )
 
-// unsigned signs nothing: its network never runs.
+// unsigned is a dummy signer for a network that never runs.
 type unsigned struct{}
 
 func (unsigned) Sign(types.Statement) (types.Signature, error) { return types.Signature{}, nil }
 
-// Dashboards and alarms of earlier releases go on working. A node's registry has its own metrics, its API's and its
-// network's.
+// Dashboards and alerts written for earlier releases must keep working. The registry holds the metrics of the node, its
+// API and its network.
 func TestTheMetricsAreWhatWasOffered(t *testing.T) {
 	registry := prometheus.NewRegistry()
 	if _, err := progress.NewMetrics(registry); err != nil {
@@ -34,7 +34,7 @@ func TestTheMetricsAreWhatWasOffered(t *testing.T) {
 	if err := progress.RegisterStatus(registry, func() api.Status { return api.Status{} }); err != nil {
 		t.Fatal(err)
 	}
-	registry.MustRegister(&standing{slashed: new(float64), left: map[epochs.Change]int{"joins": 1}})
+	registry.MustRegister(&operatorMetrics{slashed: new(float64), left: map[epochs.Change]int{"joins": 1}})
 	node := apitest.NewNode(apitest.NewChain(t, 1, 1), mempool.DefaultLimits())
 	if _, err := api.New(node, registry, zerolog.Nop(), time.Now, api.DefaultLimits()); err != nil {
 		t.Fatal(err)

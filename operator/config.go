@@ -10,66 +10,67 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault/remote"
 )
 
-// Config is an operator's YAML file, config-files/operator.yaml. Relative paths are relative to that file. It holds no
-// secret: keys and passwords are named by path.
+// Config is an operator's YAML configuration, as documented in config-files/operator.yaml. Relative paths are resolved
+// against the file's directory. It contains no secrets, only the paths of key and password files.
 type Config struct {
 	Name    string `yaml:"name"`
 	DataDir string `yaml:"data_dir"`
-	// cases against operators; "": evidence in the data directory
+	// EvidenceFile stores slashing evidence against operators. The default is "evidence" in the data directory.
 	EvidenceFile string   `yaml:"evidence_file,omitempty"`
 	Deployment   string   `yaml:"deployment"`
 	L1RPC        []string `yaml:"l1_rpc"`
 	Key          KeyFiles `yaml:"key"`
-	// the process that holds the key in this node's stead (`espresso signer run`)
+	// Signer configures a remote signer (`espresso signer run`) that holds the key instead of this node.
 	Signer    remote.Files `yaml:"signer"`
 	P2P       P2P          `yaml:"p2p"`
-	Relays    []string     `yaml:"relays"` // Cocoa relays, the preferred one first; nobody has to trust them
+	Relays    []string     `yaml:"relays"` // Untrusted Cocoa relays, in order of preference.
 	Builders  Builders     `yaml:"builders"`
 	API       API          `yaml:"api"`
 	Consensus Timing       `yaml:"consensus"`
 	Payload   Payload      `yaml:"payload"`
 	Storage   Storage      `yaml:"storage"`
 	LogLevel  string       `yaml:"log_level"`
-	// the way of transactions and views, for a collector of OpenTelemetry
+	// Traces exports traces of transactions and views to an OpenTelemetry collector.
 	Traces traces.Settings `yaml:"traces"`
 }
 
-// KeyFiles name the BLS keystore, its password and the vault's directory.
+// KeyFiles holds the paths of the BLS keystore, its password file and the slashing protection database.
 type KeyFiles struct {
 	Keystore     string `yaml:"keystore"`
 	PasswordFile string `yaml:"password_file"`
 	Vault        string `yaml:"vault"`
-	// Doppelganger is how long a starting node listens, connected, for somebody else who signs with its key, before it
-	// signs.
+	// Doppelganger is how long a node listens for another instance that uses its key, after it has connected and before
+	// it starts signing.
 	Doppelganger time.Duration `yaml:"doppelganger"`
 }
 
-// P2P is where other operators reach this one.
+// P2P configures the connections to other operators.
 type P2P struct {
-	Listen  []string      `yaml:"listen"`  // multiaddrs
-	Refresh time.Duration `yaml:"refresh"` // between two looks at L1 for operators that joined or moved
+	Listen  []string      `yaml:"listen"`  // The multiaddrs to listen on.
+	Refresh time.Duration `yaml:"refresh"` // How often L1 is polled for operators that joined or changed their socket.
 }
 
-// Builders are asked for payloads when this node leads (docs/market.md); without them it makes its own.
+// Builders lists the block builders that this node requests payloads from when it leads (docs/market.md). Without
+// builders, the node builds its own payloads.
 type Builders struct {
 	URLs     []string      `yaml:"urls"`
-	Patience time.Duration `yaml:"patience"` // for their offers, and again for the payload
+	Patience time.Duration `yaml:"patience"` // The timeout for offers, and separately for the payload.
 }
 
-// API is the rollup and node HTTP server.
+// API configures the HTTP server for rollups and node operators.
 type API struct {
 	Listen       string      `yaml:"listen"`
 	RatePerSec   float64     `yaml:"rate_per_second"`
 	Burst        int         `yaml:"burst"`
 	Streams      int         `yaml:"streams"`
 	MaxBodyBytes int64       `yaml:"max_body_bytes"`
-	Origins      api.Origins `yaml:"origins"` // of web pages that may read it; ["*"]: all
+	Origins      api.Origins `yaml:"origins"` // The allowed CORS origins. ["*"] allows all.
 	// NamespaceNames are the names that the web page shows for namespaces.
 	NamespaceNames api.NamespaceNames `yaml:"namespace_names,omitempty"`
 }
 
-// limits are the server's. A proxy in front is one client, so whoever allows it many streams gives it the connections
-// for them.
+// limits returns the server's limits. A reverse proxy counts as one client, so raising the per-client stream limit also
+// raises the connection limits to match.
 func (a API) limits() api.Limits {
 	l := api.DefaultLimits()
 	l.Rate, l.Burst, l.Streams, l.BodyBytes = a.RatePerSec, a.Burst, a.Streams, a.MaxBodyBytes
@@ -79,32 +80,32 @@ func (a API) limits() api.Limits {
 	return l
 }
 
-// Timing is the pacemaker's; all operators of a chain should agree on the view timeout.
+// Timing configures the consensus pacemaker. All operators of a chain should use the same view timeout.
 type Timing struct {
-	ViewTimeout time.Duration `yaml:"view_timeout"` // tau (Rule R4)
-	// a leader waits so long since the last proposal to batch; 0: never
+	ViewTimeout time.Duration `yaml:"view_timeout"` // How long to wait for progress in a view (tau in Rule R4).
+	// MinBlockInterval is how long a leader collects transactions after the previous proposal. Zero disables the wait.
 	MinBlockInterval time.Duration `yaml:"min_block_interval"`
-	// how long a leader has seen an L1 block final before it names it
+	// L1Delay is how long a leader must have seen an L1 block as finalized before it references that block.
 	L1Delay time.Duration `yaml:"l1_delay"`
 }
 
-// Payload bounds what this node proposes and queues.
+// Payload limits the data that this node proposes and queues.
 type Payload struct {
-	MaxBytes        int `yaml:"max_bytes"`        // of one block
-	MempoolBytes    int `yaml:"mempool_bytes"`    // all namespaces
-	NamespaceBytes  int `yaml:"namespace_bytes"`  // one namespace
-	MaxTransaction  int `yaml:"max_transaction"`  // one transaction
-	RememberDecided int `yaml:"remember_decided"` // hashes in memory; the index knows older ones
+	MaxBytes        int `yaml:"max_bytes"`        // The maximum payload size of a block.
+	MempoolBytes    int `yaml:"mempool_bytes"`    // The mempool capacity for all namespaces.
+	NamespaceBytes  int `yaml:"namespace_bytes"`  // The mempool capacity for one namespace.
+	MaxTransaction  int `yaml:"max_transaction"`  // The maximum transaction size in bytes.
+	RememberDecided int `yaml:"remember_decided"` // How many decided transaction hashes are cached in memory.
 }
 
-// Storage bounds the disk.
+// Storage configures the store's cache and retention.
 type Storage struct {
 	CacheMB   int    `yaml:"cache_mb"`
-	Retention uint64 `yaml:"retention_l1_blocks"` // data of older blocks is pruned; 0: the slashable window
-	Archive   bool   `yaml:"archive"`             // keep everything
+	Retention uint64 `yaml:"retention_l1_blocks"` // Older data is pruned. 0 means the slashable window.
+	Archive   bool   `yaml:"archive"`             // Disables pruning.
 }
 
-// DefaultConfig is what a file that sets only names and paths gets.
+// DefaultConfig returns the default settings.
 func DefaultConfig() Config {
 	return Config{
 		Name: "operator", DataDir: "data", L1RPC: nil,
@@ -124,7 +125,7 @@ func DefaultConfig() Config {
 	}
 }
 
-// LoadConfig reads a file over the defaults.
+// LoadConfig reads and validates a configuration file. Settings that the file omits keep their defaults.
 func LoadConfig(path string) (Config, error) {
 	c := DefaultConfig()
 	if err := configfile.Load(path, "config-files/operator.yaml", &c, c.Validate, &c.DataDir, &c.Deployment,
@@ -132,35 +133,37 @@ func LoadConfig(path string) (Config, error) {
 		&c.EvidenceFile, &c.Signer.Certificate, &c.Signer.Key, &c.Signer.Signer); err != nil {
 		return Config{}, err
 	}
-	if err := c.place(); err != nil {
+	if err := c.resolvePaths(); err != nil {
 		return Config{}, fmt.Errorf("configuration %s: %w", path, err)
 	}
 	return c, nil
 }
 
-// Validate lists every fault, one a line; each says what to write instead.
+// Validate returns all errors in the configuration, one per line, each with a suggested fix.
 func (c *Config) Validate() error {
-	var faults configfile.Faults
-	check := faults.Check
-	check(c.DataDir != "", "data_dir: name a directory that this node alone uses")
-	faults.Deployment(c.Deployment)
-	faults.L1(c.L1RPC)
+	var errs configfile.Faults
+	check := errs.Check
+	check(c.DataDir != "", "data_dir: set a directory that only this node uses")
+	errs.Deployment(c.Deployment)
+	errs.L1(c.L1RPC)
 	if !c.Signer.Set() {
-		check(c.Key.Keystore != "", "key.keystore: name the BLS keystore that `espresso keys new` wrote, or a signer")
-		check(c.Key.PasswordFile != "", "key.password_file: name the file that holds the keystore's password")
+		check(c.Key.Keystore != "",
+			"key.keystore: set the path of the BLS keystore that `espresso keys new` wrote, or configure a signer")
+		check(c.Key.PasswordFile != "",
+			"key.password_file: set the path of the file that holds the keystore's password")
 	} else {
-		for _, fault := range c.Signer.Validate() {
-			check(false, "signer.%w", fault)
+		for _, err := range c.Signer.Validate() {
+			check(false, "signer.%w", err)
 		}
 		check(c.Key.Keystore == "",
-			"key.keystore: leave it out, the signer has the key: two places that can sign are one too many")
+			"key.keystore: must be empty if a signer is configured, because two copies of the key risk double signing")
 	}
 	check(c.Key.Doppelganger >= 0, "key.doppelganger: must not be negative")
 	check(len(c.P2P.Listen) > 0, "p2p.listen: give at least one multiaddr such as /ip4/0.0.0.0/tcp/9470")
 	check(c.P2P.Refresh >= 100*time.Millisecond, "p2p.refresh: must be at least 100ms")
 	check(len(c.Builders.URLs) == 0 || c.Builders.Patience > 0 && c.Builders.Patience <= c.Consensus.ViewTimeout/8,
 		"builders.patience: must be positive, and at most an eighth of the view timeout")
-	faults.Listen("api.listen", c.API.Listen, "127.0.0.1:8770")
+	errs.Listen("api.listen", c.API.Listen, "127.0.0.1:8770")
 	check(c.API.RatePerSec > 0 && c.API.Burst > 0 && c.API.Streams > 0 && c.API.MaxBodyBytes > 0,
 		"api: rate_per_second, burst, streams and max_body_bytes must be positive")
 	if err := c.API.Origins.Check(); err != nil {
@@ -174,14 +177,15 @@ func (c *Config) Validate() error {
 		"consensus.min_block_interval: must be below half the view timeout")
 	check(c.Consensus.L1Delay >= 0, "consensus.l1_delay: must not be negative")
 	check(c.Payload.MaxBytes > 0 && c.Payload.MaxTransaction > 0 && c.Payload.MaxTransaction <= c.Payload.MaxBytes,
-		"payload: max_bytes and max_transaction must be positive, a transaction must fit into a block")
+		"payload: max_bytes and max_transaction must be positive, and max_transaction must not exceed max_bytes")
 	check(c.Payload.NamespaceBytes > 0 && c.Payload.MempoolBytes >= c.Payload.NamespaceBytes &&
 		c.Payload.RememberDecided > 0,
-		"payload: mempool_bytes must be at least namespace_bytes, remember_decided positive")
+		"payload: mempool_bytes must be at least namespace_bytes, and namespace_bytes and remember_decided must be "+
+			"positive")
 	check(c.Storage.CacheMB > 0, "storage.cache_mb: must be positive")
-	faults.LogLevel(c.LogLevel)
+	errs.LogLevel(c.LogLevel)
 	if fault := c.Traces.Fault(); fault != "" {
 		check(false, "traces.%s", fault)
 	}
-	return faults.Err()
+	return errs.Err()
 }

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-func TestTheCommentedConfigurationLoads(t *testing.T) {
+func TestLoadConfigAcceptsSampleFile(t *testing.T) {
 	cfg, err := LoadConfig(filepath.Join("..", "config-files", "operator.yaml"))
 	if err != nil {
 		t.Fatal(err)
@@ -20,8 +20,8 @@ func TestTheCommentedConfigurationLoads(t *testing.T) {
 	}
 }
 
-// Behind a reverse proxy all rollups come from one address.
-func TestAProxyGetsTheConnectionsForItsStreams(t *testing.T) {
+// Behind a reverse proxy, all rollups share one address.
+func TestAPILimitsAllowConnectionsForAllStreams(t *testing.T) {
 	a := DefaultConfig().API
 	a.Streams = 4000
 	if l := a.limits(); l.Streams != 4000 || l.AllStreams < 4000 || l.ClientConns <= 4000 || l.Conns < l.ClientConns {
@@ -29,7 +29,7 @@ func TestAProxyGetsTheConnectionsForItsStreams(t *testing.T) {
 	}
 }
 
-func TestBadConfigurationsGetAllTheirFaultsAtOnce(t *testing.T) {
+func TestLoadConfigReportsAllErrors(t *testing.T) {
 	for name, c := range map[string]struct {
 		yaml string
 		want []string

@@ -13,12 +13,12 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// cryptoProbe times the cryptography that a view cannot do without. It is asked while the chain runs, for the speed of
-// a shared core changes by half within seconds.
+// cryptoProbe measures the cryptography that every view requires. It is sampled while the chain runs, because the speed
+// of a shared core can change by half within seconds.
 type cryptoProbe struct {
 	b       *testing.B
 	w       *cluster
-	tables  []*committee.Committee // one for each node
+	tables  []*committee.Committee // One for each node.
 	random  *rand.Rand
 	slot    types.Slot
 	below   []verify.Claim
@@ -31,13 +31,13 @@ func newCryptoProbe(b *testing.B, w *cluster) *cryptoProbe {
 	for range w.keys {
 		p.tables = append(p.tables, ownTable(w.start.Tables[0]))
 	}
-	p.view() // the first has no certificate below it
+	p.view() // The first view has no parent certificate, so it is not measured.
 	return p
 }
 
 func (p *cryptoProbe) mean() time.Duration { return p.spent / time.Duration(p.samples) }
 
-// sample is the processor time of one more view.
+// sample returns the CPU time of one view.
 func (p *cryptoProbe) sample() time.Duration {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
@@ -48,8 +48,8 @@ func (p *cryptoProbe) sample() time.Duration {
 	return took
 }
 
-// view: the leader signs the block, everybody else checks that signature together with the certificate below it,
-// everybody signs a vote, and the next leader checks their sum.
+// view performs the cryptography of one view. The leader signs the block, and the others verify that signature together
+// with the parent's certificate. Every node then signs a vote, and the next leader verifies the aggregate.
 func (p *cryptoProbe) view() {
 	domain, keys := p.w.start.Domain, p.w.keys
 	p.slot.View++
@@ -63,7 +63,7 @@ func (p *cryptoProbe) view() {
 		p.must(verify.BLS{}.Verify(claims...))
 	}
 	cert, sigs := verify.Claim{Committee: p.tables[0], Digest: vote}, make([]types.Signature, 0, len(keys))
-	for _, i := range p.random.Perm(len(keys)) { // the first ones to arrive
+	for _, i := range p.random.Perm(len(keys)) { // Use the first votes to arrive.
 		if sig := keys[i].Sign(vote); len(sigs) < 2*len(keys)/3+1 {
 			cert.Signers, sigs = cert.Signers.With(types.OperatorIndex(i)), append(sigs, sig)
 		}

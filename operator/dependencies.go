@@ -13,32 +13,34 @@ import (
 	"github.com/espresso-avs/espresso/operator/proposer"
 )
 
-// Dependencies is what a node is given: the start of the chain as read from L1, a view of finalized L1, and what
-// signs with its key.
+// Dependencies holds what a node needs in addition to its configuration: the chain's initial state from L1, access to
+// finalized L1, and a signer.
 type Dependencies struct {
 	Start   Start
 	L1      finalizedChain
-	Members []committee.Member // registered on L1 now: a newcomer is found among them
+	Members []committee.Member // The operators currently registered on L1, which include new ones.
 	Keeper  Signer
-	Escrow  builders.Escrow // of outside builders, on finalized L1; nil: none is deployed
+	Escrow  builders.Escrow // The builder escrow on finalized L1, or nil if none is deployed.
 	Version string
 	Now     func() time.Time
 	Log     zerolog.Logger
-	Metrics []prometheus.Collector // of what else the program does; the node shows them with its own
-	// Fatal ends the program when the store can write nothing any more (store.Options); nil: panic.
+	Metrics []prometheus.Collector // Extra collectors, which the node exports along with its own.
+	// Fatal is called to exit the program if the store can no longer write (see store.Options). If it is nil, the store
+	// panics.
 	Fatal func(error)
-	// Composer wraps what chooses this node's payloads; nil: nothing does. Tests and the devnet bribe leaders with it.
+	// Composer, if set, wraps the component that chooses this node's payloads. Tests and the devnet use it to simulate
+	// bribed leaders.
 	Composer func(proposer.Composer) proposer.Composer
-	// Empty says in which slots this node leads with an empty block, whatever waits; nil: none. It is the short way to
-	// a Composer that composes nothing there, and counts only without one.
+	// Empty, if set, selects the slots in which this node proposes an empty block despite pending transactions. It is
+	// ignored if Composer is set.
 	Empty func(types.Slot) bool
-	// LeavesOut are submitted transactions that this node answers as if it took them, and forgets; nil: none. Only the
-	// devnet's censors do.
+	// LeavesOut, if set, selects submitted transactions that this node acknowledges but silently drops. Only the devnet
+	// sets it, to simulate censorship.
 	LeavesOut func(payload.Transaction) bool
-	// Unasked signs on from the record without asking the others whether it is the newest. Only the devnet's thieves
-	// do.
+	// Unasked skips the startup check that asks peers whether the safety record is outdated. This is unsafe. Only the
+	// devnet sets it, to simulate a compromised key.
 	Unasked bool
-	// TreeFrom is the smallest committee whose votes go up a tree (Rule R3), the same for all operators; 0:
-	// committee.TreeFrom. Tests lower it.
+	// TreeFrom is the smallest committee size at which votes are aggregated in a tree (Rule R3). It must be the same
+	// for all operators. Zero means committee.TreeFrom, and tests lower it.
 	TreeFrom int
 }

@@ -1,12 +1,12 @@
-// Package operator is one restaked node: the configuration, the wiring of its parts, what the API shows, and the index
-// of the decided chain. node.go names the parts in the order in which they are made (parts.go), and each uses only
-// those before it:
+// Package operator assembles an operator's node. It contains the configuration, the wiring of the components, the view
+// that the API serves, and the indexer of the decided chain. The fields in node.go list the components in the order in
+// which parts.go creates them, and each component only uses earlier ones:
 //
 //	operator ─► consensus ─► proposer ─► epochs
 //	    └───────────┴────────────┴─────────┴────► progress, store, availability, batches, p2p, …
 //
-// The node refuses to sign without its safety record, to trust anything that package verify has not passed, and to
-// write to Ethereum: it holds no Ethereum key. Everything it serves is decided, retrieved and indexed.
+// The node does not vote without its safety record, and only trusts messages that package verify has accepted. It holds
+// no Ethereum key and never writes to Ethereum. It only serves blocks that are decided, retrieved and indexed.
 //
-// cmd/espresso runs it. One goroutine owns the machine; all others live in one errgroup and end with the context.
+// One goroutine owns the consensus state machine. All goroutines run in one errgroup, and stop when the context ends.
 package operator

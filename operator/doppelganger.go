@@ -15,18 +15,18 @@ import (
 	"github.com/espresso-avs/espresso/operator/progress"
 )
 
-// Both protocols take the question how far the asking key may have signed (doppelganger.Question).
+// Both protocols ask a peer how far the requester's key may have signed (see doppelganger.Question).
 var (
 	protoRecovery = p2p.Protocol{Name: "comeback",
 		MaxRequest: doppelganger.MaxQuestion, MaxResponse: doppelganger.MaxAnswer,
 		Timeout: 3 * time.Second, Concurrent: 32, PerPeer: 1, Rate: 5}
-	// protoProven: the answer has the message that shows what the peer saw of the key.
+	// A protoProven response also includes the signed message that the peer saw from that key.
 	protoProven = p2p.Protocol{Name: "proven",
 		MaxRequest: doppelganger.MaxQuestion, MaxResponse: doppelganger.MaxProven,
 		Timeout: 3 * time.Second, Concurrent: 32, PerPeer: 1, Rate: 5}
 )
 
-// newDoppelgangerDetector listens for somebody else who signs with this node's key.
+// newDoppelgangerDetector returns the detector that watches for another instance signing with this node's key.
 func (n *Node) newDoppelgangerDetector(t *epochs.Tables, s *progress.Progress) *doppelganger.Detector {
 	own := n.signer.Public()
 	return doppelganger.New(doppelganger.Config{
@@ -37,15 +37,15 @@ func (n *Node) newDoppelgangerDetector(t *epochs.Tables, s *progress.Progress) *
 			if !membership.Member {
 				return 0, false
 			}
-			com, ok := t.Table(e) // the operator may have had another key then
+			com, ok := t.Table(e) // The operator may have used a different key in that epoch.
 			return membership.Index, ok && com.Member(membership.Index).Key.Equal(own)
 		},
 		Member: t.Operator,
 	})
 }
 
-// reachesQuorum: connected with a quorum of the stake, as the epoch's table or as L1 has it now; a newcomer knows
-// nothing but old tables.
+// reachesQuorum reports whether this node is connected to a quorum of the stake. It accepts either the epoch's stake
+// table or the current registrations on L1, because a new node only knows old tables.
 func (n *Node) reachesQuorum(t *epochs.Tables, e types.Epoch) bool {
 	here := append(n.connectedPeers(), n.self)
 	if com, ok := t.Table(e); ok {
@@ -61,43 +61,47 @@ func (n *Node) reachesQuorum(t *epochs.Tables, e types.Epoch) bool {
 	return err == nil && weight >= com.Quorum()
 }
 
-// silent: nothing that a slot binds is signed, because the record is lost or outdated.
-func (n *Node) silent() bool { return n.signer.Observing() || n.doppelganger.Outdated() }
+// mustObserve reports whether the node cannot sign slot-bound statements, because its safety record is lost or
+// outdated.
+func (n *Node) mustObserve() bool { return n.signer.Observing() || n.doppelganger.Outdated() }
 
-// question is how this node asks the others about its own key.
-func (n *Node) question(t *epochs.Tables) doppelganger.Recovery {
+// newRecovery returns the component that queries peers about this node's own key.
+func (n *Node) newRecovery(t *epochs.Tables) doppelganger.Recovery {
 	return doppelganger.Recovery{
-		Self: n.self, Peers: n.connectedPeers, Log: n.deps.Log, Ask: n.askAboutKey,
+		Self: n.self, Peers: n.connectedPeers, Log: n.deps.Log, Ask: n.queryKeyHistory,
 		Table: func(e types.Epoch) (doppelganger.Committee, bool) {
 			if com, ok := t.Table(e); ok {
 				return com, true
 			}
-			com, err := n.epochs.PlannedCommittee(e) // its table is certified, its leaders are not drawn yet
+			// The epoch's stake table is certified, but its leaders have not been drawn yet.
+			com, err := n.epochs.PlannedCommittee(e)
 			return com, err == nil
 		},
 	}
 }
 
-// askAboutKey prefers an answer with its proof, which older releases do not give.
-func (n *Node) askAboutKey(ctx context.Context, to types.Address, question []byte) ([]byte, error) {
-	b, err := n.network.Request(ctx, to, protoProven, question)
+// queryKeyHistory asks a peer what it has seen from this node's key. It requests a response with proof first, and falls
+// back to the protocol that older releases support.
+func (n *Node) queryKeyHistory(ctx context.Context, to types.Address, newRecovery []byte) ([]byte, error) {
+	b, err := n.network.Request(ctx, to, protoProven, newRecovery)
 	if err != nil {
-		return n.network.Request(ctx, to, protoRecovery, question)
+		return n.network.Request(ctx, to, protoRecovery, newRecovery)
 	}
 	answer, proof, err := doppelganger.DecodeProven(b)
 	if err == nil && len(proof) > 0 {
-		n.hearProof(proof, to)
+		n.verifyProof(proof, to)
 	}
 	return answer, err
 }
 
-// hearProof lets the detector judge what is said to prove a signature of this key. One that cannot be verified shows
-// nothing.
-func (n *Node) hearProof(frame []byte, from types.Address) {
+// verifyProof verifies a message that a peer offers as proof of a signature by this key, and passes it to the detector.
+// It ignores a message that cannot be verified.
+func (n *Node) verifyProof(frame []byte, from types.Address) {
 	m, claim, err := n.verifier.Bytes(frame)
 	switch {
 	case err != nil:
-		n.deps.Log.Debug().Err(err).Stringer("operator", from).Msg("no proof of a signature")
+		n.deps.Log.Debug().Err(err).Stringer("operator", from).Msg(
+			"peer sent an invalid proof of a signature by this key")
 	case claim == nil:
 		n.doppelganger.Observe(m.Value(), frame, from)
 	default:
@@ -108,22 +112,22 @@ func (n *Node) hearProof(frame []byte, from types.Address) {
 	}
 }
 
-// checkRecord asks the others, before anything is signed, whether the record is the newest. From an outdated one this
-// node does not sign: it observes, and comes back as after a loss.
+// checkRecord asks peers whether the safety record is current, before the node signs anything. If the record is
+// outdated, the node observes, and recovers as it would from a lost record.
 func (n *Node) checkRecord(ctx context.Context) (outdated bool, err error) {
 	t := n.tables
-	if n.signer.Observing() || n.deps.Unasked {
+	if n.signer.Observing() {
 		n.doppelganger.Settle(false)
 		return false, nil
 	}
-	check := doppelganger.Check{Recovery: n.question(t), Own: n.signer.Protection(), Proven: n.doppelganger.Heard,
+	check := doppelganger.Check{Recovery: n.newRecovery(t), Own: n.signer.Protection(), Proven: n.doppelganger.Heard,
 		Quorum: func(who []types.Address) bool {
-			return n.weigh(t, append(who, n.self),
+			return n.meetsThreshold(t, append(who, n.self),
 				(*committee.Committee).Quorum)
 		},
-		Blocking: func(who []types.Address) bool { return n.weigh(t, who, (*committee.Committee).Blocking) },
+		Blocking: func(who []types.Address) bool { return n.meetsThreshold(t, who, (*committee.Committee).Blocking) },
 	}
-	check.Every = checkEvery
+	check.Every = recordCheckInterval
 	if outdated, err = check.Run(ctx); err != nil {
 		return false, err
 	}
@@ -132,19 +136,21 @@ func (n *Node) checkRecord(ctx context.Context) (outdated bool, err error) {
 		return false, nil
 	}
 	n.deps.Log.Error().Stringer("record",
-		n.signer.Protection()).Msg("the others saw this key sign more than its record shows: the record is an " +
-		"old copy, or another machine has the key. This node signs nothing, and comes back as after a loss")
+		n.signer.Protection()).Msg("safety record is outdated: peers have seen later signatures from this key. The " +
+		"record is an old copy, or another machine uses the key. Not signing until recovery completes")
 	return true, nil
 }
 
-// checkEvery is between two rounds of questions; an answer may take as long.
-const checkEvery = 500 * time.Millisecond
+// recordCheckInterval is the time between two rounds of queries, and also the timeout of each query.
+const recordCheckInterval = 500 * time.Millisecond
 
-// weigh holds the stake of some operators against a threshold, as the newest known table and as L1 have it.
-func (n *Node) weigh(t *epochs.Tables, who []types.Address, least func(*committee.Committee) types.Weight) bool {
+// meetsThreshold reports whether the given operators hold enough stake, according to either the newest known stake
+// table or the current registrations on L1.
+func (n *Node) meetsThreshold(t *epochs.Tables, operators []types.Address,
+	threshold func(*committee.Committee) types.Weight) bool {
 	enough := func(com *committee.Committee) bool {
-		weight, err := com.Weight(epochs.PresentMembers(com, who))
-		return err == nil && weight >= least(com)
+		weight, err := com.Weight(epochs.PresentMembers(com, operators))
+		return err == nil && weight >= threshold(com)
 	}
 	if enough(t.Newest()) {
 		return true
@@ -153,53 +159,54 @@ func (n *Node) weigh(t *epochs.Tables, who []types.Address, least func(*committe
 	return err == nil && enough(com)
 }
 
-// recoverRecord asks the others how far a key whose record is lost may have signed (docs/protocol.md section 7), gives
-// it to the signer, and then to the machine. Until then, and for ever if nobody answers, this node observes.
+// recoverRecord recovers from a lost or outdated safety record (docs/protocol.md, section 7). It asks peers how far the
+// key may have signed, and passes the result to the signer and then to the state machine. The node observes until
+// enough peers have responded.
 func (n *Node) recoverRecord(ctx context.Context) error {
 	select {
 	case <-ctx.Done():
 		return ctx.Err()
 	case <-n.doppelganger.Settled():
 	}
-	if !n.silent() {
+	if !n.mustObserve() {
 		return nil
 	}
-	c := n.question(n.tables)
+	c := n.newRecovery(n.tables)
 	highest, err := c.Run(ctx)
 	if err != nil {
 		return err
 	}
 	if err := n.signer.Return(highest); err != nil {
-		n.deps.Log.Error().Err(err).Msg("the signer refuses to sign again; this node goes on observing")
+		n.deps.Log.Error().Err(err).Msg("the signer rejected recovery; this node continues to observe")
 		return nil
 	}
 	n.doppelganger.Settle(false)
 	if m, back := n.signer.Protection().Comeback(); back {
-		highest = m // an outdated record may have gone further than a quorum's answers
+		highest = m // An outdated record may be ahead of the quorum's responses.
 	}
 	if err := n.consensus.Deliver(ctx, hotshot.RecordRecovery{Max: highest}); err != nil {
 		return err
 	}
-	c.Every = twinTaus * n.cfg.Consensus.ViewTimeout
+	c.Every = duplicateCheckTimeouts * n.cfg.Consensus.ViewTimeout
 	return c.Watch(ctx, func() bool { _, back := n.signer.Protection().Comeback(); return back })
 }
 
-// twinTaus is how many view timeouts are between two questions whether somebody else signs with the key that comes
-// back.
-const twinTaus = 5
+// duplicateCheckTimeouts is the number of view timeouts between two checks, during recovery, for another instance that
+// signs with this key.
+const duplicateCheckTimeouts = 5
 
-// serveRecovery answers a peer that asks how far its key may have signed.
+// serveRecovery responds to a peer that asks how far its key may have signed.
 func (n *Node) serveRecovery(_ context.Context, from p2p.Caller, body []byte) ([]byte, error) {
 	if from.Operator == (types.Address{}) {
-		return nil, errors.New("operators alone are answered")
+		return nil, errors.New("only operators may send this request")
 	}
 	return n.doppelganger.Respond(body, from.Operator)
 }
 
-// serveProven is serveComeback with the proof.
+// serveProven is like serveRecovery, but includes the proof.
 func (n *Node) serveProven(_ context.Context, from p2p.Caller, body []byte) ([]byte, error) {
 	if from.Operator == (types.Address{}) {
-		return nil, errors.New("operators alone are answered")
+		return nil, errors.New("only operators may send this request")
 	}
 	return n.doppelganger.Prove(body, from.Operator)
 }

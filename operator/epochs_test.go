@@ -19,15 +19,15 @@ import (
 	"github.com/espresso-avs/espresso/internal/clock"
 )
 
-// changingL1 is an L1 that makes a final block every few milliseconds and whose operator set changes at given blocks.
+// changingL1 is an L1 that finalizes a block every few milliseconds, and whose operator set can change.
 type changingL1 struct {
 	startedAt time.Time
 	every     time.Duration
 	sockets   map[types.Address]string
-	drifts    bool // the first operator's stake is another one at each block, so every epoch has a table of its own
+	drifts    bool // If set, the first operator's stake changes at each block, so every epoch has a different table.
 
-	mu        sync.Mutex                    // guards since
-	operators map[uint64][]committee.Member // operator sets, by the block that they begin with
+	mu        sync.Mutex                    // Guards operators.
+	operators map[uint64][]committee.Member // The operator sets, keyed by their first block.
 }
 
 func newChangingL1(w *cluster, members []committee.Member) *changingL1 {
@@ -39,7 +39,7 @@ func newChangingL1(w *cluster, members []committee.Member) *changingL1 {
 	return m
 }
 
-func (m *changingL1) ref(n uint64) types.L1Ref {
+func (c *changingL1) ref(n uint64) types.L1Ref {
 	h := types.Hash{1}
 	if n > 1 {
 		binary.BigEndian.PutUint64(h[1:], n)
@@ -47,17 +47,17 @@ func (m *changingL1) ref(n uint64) types.L1Ref {
 	return types.L1Ref{Number: n, Hash: h}
 }
 
-func (m *changingL1) head() uint64 { return 1 + uint64(time.Since(m.startedAt)/m.every) }
+func (c *changingL1) head() uint64 { return 1 + uint64(time.Since(c.startedAt)/c.every) }
 
-// setOperators makes another operator set from the next block on.
-func (m *changingL1) setOperators(members ...committee.Member) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.operators[m.head()+1] = members
+// setOperators changes the operator set, starting with the next block.
+func (c *changingL1) setOperators(members ...committee.Member) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.operators[c.head()+1] = members
 }
 
 // Watch implements finalizedChain.
-func (m *changingL1) Watch(ctx context.Context) <-chan types.L1Ref {
+func (c *changingL1) Watch(ctx context.Context) <-chan types.L1Ref {
 	out := make(chan types.L1Ref)
 	go func() {
 		defer close(out)
@@ -65,9 +65,9 @@ func (m *changingL1) Watch(ctx context.Context) <-chan types.L1Ref {
 			select {
 			case <-ctx.Done():
 				return
-			case out <- m.ref(m.head()):
+			case out <- c.ref(c.head()):
 			}
-			if clock.Sleep(ctx, m.every) != nil {
+			if clock.Sleep(ctx, c.every) != nil {
 				return
 			}
 		}
@@ -75,50 +75,50 @@ func (m *changingL1) Watch(ctx context.Context) <-chan types.L1Ref {
 	return out
 }
 
-// Header implements finalizedChain; nothing but the parent is asked for.
-func (m *changingL1) Header(_ context.Context, hash types.Hash) (*gethtypes.Header, error) {
+// Header implements finalizedChain. It only fills in the parent hash.
+func (c *changingL1) Header(_ context.Context, hash types.Hash) (*gethtypes.Header, error) {
 	n := binary.BigEndian.Uint64(hash[1:9])
 	if n < 2 {
 		return nil, fmt.Errorf("no block before %d", n)
 	}
-	return &gethtypes.Header{ParentHash: common.Hash(m.ref(n - 1).Hash)}, nil
+	return &gethtypes.Header{ParentHash: common.Hash(c.ref(n - 1).Hash)}, nil
 }
 
 // Table implements finalizedChain.
-func (m *changingL1) Table(_ context.Context, at types.L1Ref) ([]committee.Member, []string, error) {
-	if m.ref(at.Number) != at {
+func (c *changingL1) Table(_ context.Context, at types.L1Ref) ([]committee.Member, []string, error) {
+	if c.ref(at.Number) != at {
 		return nil, nil, fmt.Errorf("there is no such block")
 	}
-	m.mu.Lock()
-	defer m.mu.Unlock()
+	c.mu.Lock()
+	defer c.mu.Unlock()
 	var best uint64
-	for n := range m.operators {
+	for n := range c.operators {
 		if n <= at.Number {
 			best = max(best, n)
 		}
 	}
-	members := slices.Clone(m.operators[best])
-	if m.drifts {
+	members := slices.Clone(c.operators[best])
+	if c.drifts {
 		members[0].Weight += types.Weight(at.Number % 97)
 	}
 	sockets := make([]string, len(members))
 	for i, o := range members {
-		sockets[i] = m.sockets[o.Operator]
+		sockets[i] = c.sockets[o.Operator]
 	}
 	return members, sockets, nil
 }
 
-// awaitEpoch waits until a node's machine is in an epoch.
-func (w *cluster) awaitEpoch(i int, e types.Epoch) {
-	w.t.Helper()
-	w.eventually(fmt.Sprintf("node %d in epoch %d", i, e), func() bool {
-		return w.nodes[i].progress.Epoch() >= e
+// awaitEpoch waits until node i has reached epoch e.
+func (cl *cluster) awaitEpoch(i int, e types.Epoch) {
+	cl.t.Helper()
+	cl.eventually(fmt.Sprintf("node %d in epoch %d", i, e), func() bool {
+		return cl.nodes[i].progress.Epoch() >= e
 	})
 }
 
-// A newcomer catches up and votes, an operator leaves and goes on following, one that was away for three epochs comes
-// back, and old data stays available.
-func TestOperatorsComeAndGoOverEpochs(t *testing.T) {
+// A new operator catches up and votes. Another leaves and keeps following the chain. A third returns after three epochs
+// offline. Old data must stay available throughout.
+func TestNodesJoinAndLeaveAcrossEpochs(t *testing.T) {
 	t.Parallel()
 	w := newCluster(t, 5, func(c *Config) {
 		fastViews(c)
@@ -129,7 +129,7 @@ func TestOperatorsComeAndGoOverEpochs(t *testing.T) {
 	p.EpochBlocks, p.BeaconSteps, p.RootLag = types.MinEpochBlocks, 2_000, 1<<20
 	w.setGenesis(p, 4)
 	l1 := newChangingL1(w, w.members[:4])
-	l1.drifts = true // who was not there when a table was read must get it from the others, or can judge no later root
+	l1.drifts = true // A node that missed a stake table must fetch it from peers before it can verify later roots.
 	w.l1 = l1
 	for i := range 4 {
 		w.run(i)
@@ -141,7 +141,7 @@ func TestOperatorsComeAndGoOverEpochs(t *testing.T) {
 	})
 	first := w.submit(0, 7, "before anybody left")
 	at := w.awaitTransaction(0, first)
-	// Operator 4 joins with most weight of all, so that nothing is certified without it; operator 0 leaves.
+	// Operator 4 joins with so much stake that every certificate needs it. Operator 0 leaves.
 	heavy := w.members[4]
 	heavy.Weight = 5000
 	l1.setOperators(w.members[1], w.members[2], w.members[3], heavy)
@@ -162,35 +162,34 @@ func TestOperatorsComeAndGoOverEpochs(t *testing.T) {
 	if got := w.awaitTransaction(4, first); got != at {
 		t.Errorf("the newcomer has the first transaction at height %d, it was decided at %d", got, at)
 	}
-	// The one that left follows, and serves.
+	// The operator that left still follows the chain and serves data.
 	if got := w.awaitTransaction(0, second); got != then {
 		t.Errorf("who left has the second transaction at height %d, it was decided at %d", got, then)
 	}
 	w.comesBackAfterEpochs(3, 3)
 }
 
-// comesBackAfterEpochs stops node i for n epochs, as node 1 counts them.
-func (w *cluster) comesBackAfterEpochs(i int, n types.Epoch) {
-	w.t.Helper()
-	w.stop(i)
-	back := w.nodes[1].progress.Epoch() + n
-	w.awaitEpoch(1, back)
-	w.run(i)
-	w.awaitEpoch(i, back)
+// comesBackAfterEpochs stops node i until node 1 has passed n epochs, and then restarts it.
+func (cl *cluster) comesBackAfterEpochs(i int, n types.Epoch) {
+	cl.t.Helper()
+	cl.stop(i)
+	back := cl.nodes[1].progress.Epoch() + n
+	cl.awaitEpoch(1, back)
+	cl.run(i)
+	cl.awaitEpoch(i, back)
 	for e := types.Epoch(2); e <= back; e++ {
-		if c, ok := w.nodes[i].tables.Table(e); ok && c.Dealt() == nil {
-			w.t.Errorf("nobody dealt the coin of epoch %d", e)
+		if c, ok := cl.nodes[i].tables.Table(e); ok && c.Dealt() == nil {
+			cl.t.Errorf("nobody dealt the coin of epoch %d", e)
 		}
 	}
-	tx := w.submit(1, 7, "after the absence")
-	if there, here := w.awaitTransaction(1, tx), w.awaitTransaction(i, tx); there != here {
-		w.t.Errorf("heights %d and %d", there, here)
+	tx := cl.submit(1, 7, "after the absence")
+	if there, here := cl.awaitTransaction(1, tx), cl.awaitTransaction(i, tx); there != here {
+		cl.t.Errorf("heights %d and %d", there, here)
 	}
 }
 
-// A node whose safety record is lost asks the others, observes until far enough above what it may have signed, and then
-// signs again.
-func TestALostRecordComesBack(t *testing.T) {
+// The node queries its peers, observes until the chain is past anything that it may have signed, and then signs again.
+func TestNodeRecoversFromLostSafetyRecord(t *testing.T) {
 	t.Parallel()
 	w := newCluster(t, 4, fastViews)
 	p := types.DefaultParams()
@@ -224,9 +223,8 @@ func TestALostRecordComesBack(t *testing.T) {
 	}
 }
 
-// While L1 has too little stake, epochs keep the table of the one before, and it grows no younger: it expires when it
-// would have.
-func TestTooLittleStakeKeepsTheTable(t *testing.T) {
+// While L1 has too little stake, each epoch keeps the previous table. The table's expiry must not be extended.
+func TestNodeKeepsStakeTableIfStakeIsTooLow(t *testing.T) {
 	t.Parallel()
 	w := newCluster(t, 4, fastViews)
 	p := types.DefaultParams()
@@ -236,7 +234,7 @@ func TestTooLittleStakeKeepsTheTable(t *testing.T) {
 	w.l1 = l1
 	w.runAll()
 	w.awaitEpoch(0, 2)
-	l1.setOperators() // everybody left
+	l1.setOperators() // All operators leave.
 	known := w.nodes[0].tables
 	w.eventually("two epochs with one reading", func() bool {
 		newest := known.Newest()

@@ -26,13 +26,14 @@ func (v *apiView) Peers() map[types.Address]explorer.Peer {
 	return out
 }
 
-// names are what the other operators call themselves, also while they are away.
+// names remembers the names that other operators have announced, even while they are offline.
 type names struct {
-	mu   sync.Mutex // guards last
+	mu   sync.Mutex // Guards last.
 	last map[types.Address]string
 }
 
-// learn gives a name to each link that has or had one. Who is no neighbour any more is forgotten.
+// learn returns the current or last known name of each linked operator. It forgets operators that are no longer in
+// links.
 func (n *names) learn(links []p2p.Status) map[types.Address]string {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -45,4 +46,4 @@ func (n *names) learn(links []p2p.Status) map[types.Address]string {
 }
 
 // News implements api.Node.
-func (v *apiView) News() explorer.News { return v.news.latest() }
+func (v *apiView) News() explorer.News { return v.l1Events.latest() }

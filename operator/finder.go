@@ -24,5 +24,6 @@ func (v *apiView) KeepsFrom(context.Context) (types.Height, error) {
 	return h, apiError(err)
 }
 
-// Search implements api.Finder: an operator knows transactions by their hashes.
+// Search implements api.Finder. It always returns api.ErrNoIndex, because an operator only indexes transactions by
+// hash.
 func (v *apiView) Search(context.Context, api.Query) ([]api.Found, error) { return nil, api.ErrNoIndex }

@@ -9,7 +9,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// findByPayload asks a running operator for a block by its payload's hash, and for how much it keeps.
+// findByPayload queries a running operator for a block by its payload hash, and for its retention horizon.
 func findByPayload(t *testing.T, url string, h types.Height) {
 	t.Helper()
 	get := func(path string, into any) {

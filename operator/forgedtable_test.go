@@ -21,16 +21,16 @@ import (
 	"github.com/espresso-avs/espresso/operator/store/storetest"
 )
 
-// layerFetcher asks data layers for what is on their disks.
+// layerFetcher fetches data directly from other availability layers.
 type layerFetcher []*availability.Layer
 
-func (h layerFetcher) Fetch(ctx context.Context, _ types.Epoch, to types.OperatorIndex, request []byte,
+func (l layerFetcher) Fetch(ctx context.Context, _ types.Epoch, to types.OperatorIndex, request []byte,
 	_ int) ([]byte, error) {
-	return h[to].Serve(ctx, request)
+	return l[to].Serve(ctx, request)
 }
 
-// noCodeword is a block whose payload of 5 bytes is committed to, though its padding is not zero; its shares lie on
-// the disks of all but the first operator.
+// noCodeword returns a block whose 5-byte payload is badly encoded, because its padding is not zero. All operators
+// except the first store its shares.
 func noCodeword(t *testing.T, com *committee.Committee) (b *types.Block, disks []*store.Store, peers layerFetcher) {
 	t.Helper()
 	params, err := savoiardi.NewParams(com.Weights())
@@ -76,10 +76,9 @@ func noCodeword(t *testing.T, com *committee.Committee) (b *types.Block, disks [
 	return b, disks, peers
 }
 
-// A block's namespace table travels beside the hashed words, so a peer may give a decided block with another one. No
-// share fits that table, and when the payload is no codeword nobody has it whole: such a block must not hold up the
-// index for ever.
-func TestAForgedTableDoesNotHoldUpTheIndex(t *testing.T) {
+// The block hash does not cover the namespace table, so a peer can serve a decided block with a forged one. No share
+// matches that table, and no node has the full payload if it is badly encoded. Such a block must not stall the indexer.
+func TestIndexerReplacesForgedNamespaceTable(t *testing.T) {
 	com, err := committee.New(0, types.Hash{}, epochstest.Members(t, 4))
 	if err != nil {
 		t.Fatal(err)

@@ -16,13 +16,13 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// BenchmarkFullBlocks (docs/performance.md, "Full blocks"): blocks full of transactions of 512 bytes, batched, decided,
-// stored and indexed by every node. It reports the processor time that all nodes together need for a committed MB, the
-// least that they could need in the same run (blockProbe), and the bytes that a node writes to disk for a committed
-// byte. A CPU profile of what is measured goes to the file that FULL_PROFILE names.
+// BenchmarkFullBlocks measures blocks full of 512-byte transactions, which every node batches, decides, stores and
+// indexes. It reports the CPU time of all nodes per committed MB, the lower bound from blockProbe, and the bytes that a
+// node writes to disk per committed byte. If FULL_PROFILE names a file, a CPU profile is written to it. See
+// docs/performance.md.
 func BenchmarkFullBlocks(b *testing.B) {
 	const tx = 512
-	defer debug.SetGCPercent(debug.SetGCPercent(400)) // like a node's program (internal/app/daemon)
+	defer debug.SetGCPercent(debug.SetGCPercent(400)) // Match the production setting in internal/app/daemon.
 	for _, c := range []struct{ n, mb int }{{4, 1}, {4, 5}, {16, 1}} {
 		b.Run(fmt.Sprintf("n=%d/MB=%d", c.n, c.mb), func(b *testing.B) {
 			size := c.mb * 1_000_000
@@ -43,29 +43,28 @@ func BenchmarkFullBlocks(b *testing.B) {
 	}
 }
 
-// followLatest makes the chain one that begins with the newest rules, as a network does that is deployed now.
-func (w *cluster) followLatest() {
-	w.start.Protocol = types.ProtocolLatest
-	for i, c := range w.start.Tables {
-		w.start.Tables[i] = c.WithTerms(committee.Terms{Expires: c.Expires(), Protocol: types.ProtocolLatest})
+// followLatest starts the chain with the latest protocol version, like a newly deployed network.
+func (cl *cluster) followLatest() {
+	cl.start.Protocol = types.ProtocolLatest
+	for i, c := range cl.start.Tables {
+		cl.start.Tables[i] = c.WithTerms(committee.Terms{Expires: c.Expires(), Protocol: types.ProtocolLatest})
 	}
 }
 
-// passEpochs gives the chain an L1 that goes on. Without one no stake table follows the first two, and the chain ends
-// with them.
-func (w *cluster) passEpochs() {
-	l1 := newChangingL1(w, w.members)
+// passEpochs gives the chain an L1 that advances. Without one, the chain would stop after the two genesis epochs.
+func (cl *cluster) passEpochs() {
+	l1 := newChangingL1(cl, cl.members)
 	l1.every = time.Second
-	w.l1 = l1
+	cl.l1 = l1
 }
 
-// warmUp lets the chain run until the heap has grown by less than a twentieth between two collections. Memory that the
-// system hands out for the first time costs more than the work that is done in it, and a node pays that once.
-func (w *cluster) warmUp() {
-	w.await(0, 16)
+// warmUp runs the chain until the heap grows by less than 5% between two collections. The first use of memory is
+// expensive, but a node only pays for it once.
+func (cl *cluster) warmUp() {
+	cl.await(0, 16)
 	var last, now runtime.MemStats
 	for {
-		w.await(0, w.status(0).Height+2)
+		cl.await(0, cl.status(0).Height+2)
 		if runtime.ReadMemStats(&now); now.NumGC == last.NumGC {
 			continue
 		}
@@ -76,24 +75,24 @@ func (w *cluster) warmUp() {
 	}
 }
 
-// measureCosts lets a warm chain run for b.N heights of node 0, with beside as in measure. It gives the processor time
-// for a MB, in ms.
-func (w *cluster) measureCosts(b *testing.B, beside func() time.Duration) float64 {
+// measureCosts runs a warm chain for b.N heights of node 0, and returns the CPU time in milliseconds per MB. It calls
+// beside as measure does.
+func (cl *cluster) measureCosts(b *testing.B, beside func() time.Duration) float64 {
 	b.Helper()
-	w.warmUp()
+	cl.warmUp()
 	defer profile(b)()
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
-	from, began, cpu, disk := w.status(0), time.Now(), processor(b), written(b)
+	from, began, cpu, disk := cl.status(0), time.Now(), cpuTime(b), written(b)
 	b.ResetTimer()
-	cpu += w.awaitBeside(from.Height, b.N, beside)
+	cpu += cl.awaitBeside(from.Height, b.N, beside)
 	b.StopTimer()
-	cpu, disk = processor(b)-cpu, written(b)-disk
-	to, took := w.status(0), time.Since(began).Seconds()
+	cpu, disk = cpuTime(b)-cpu, written(b)-disk
+	to, took := cl.status(0), time.Since(began).Seconds()
 	runtime.ReadMemStats(&after)
 	mb := float64(to.Bytes-from.Bytes) / 1e6
 	b.ReportMetric(cpu.Seconds()*1000/mb, "cpu-ms/MB")
-	b.ReportMetric(disk/1e6/mb/float64(len(w.nodes)), "disk-B/B")
+	b.ReportMetric(disk/1e6/mb/float64(len(cl.nodes)), "disk-B/B")
 	b.ReportMetric(float64(after.TotalAlloc-before.TotalAlloc)/1e6/mb, "alloc-B/B")
 	b.ReportMetric(float64(to.Transactions-from.Transactions)/took, "tx/s")
 	b.ReportMetric(mb/float64(to.Height-from.Height), "MB/block")
@@ -101,7 +100,7 @@ func (w *cluster) measureCosts(b *testing.B, beside func() time.Duration) float6
 	return cpu.Seconds() * 1000 / mb
 }
 
-// written is how many bytes this process has had written to disks.
+// written returns the number of bytes that this process has written to disk.
 func written(b *testing.B) float64 {
 	b.Helper()
 	f, err := os.Open("/proc/self/io")
@@ -122,7 +121,7 @@ func written(b *testing.B) float64 {
 	return 0
 }
 
-// profile writes a CPU profile until stop, if somebody asked for one.
+// profile writes a CPU profile until stop is called, if FULL_PROFILE is set.
 func profile(b *testing.B) (stop func()) {
 	b.Helper()
 	path := os.Getenv("FULL_PROFILE")

@@ -11,6 +11,7 @@ import (
 
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/operator/availability"
 	"github.com/espresso-avs/espresso/operator/availability/soundness"
 	"github.com/espresso-avs/espresso/operator/epochs"
@@ -19,37 +20,40 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// retryPause is between two tries to retrieve a payload that peers did not give.
-const retryPause = 250 * time.Millisecond
+// retrieveRetryInterval is the time between two attempts to retrieve a payload from peers.
+const retrieveRetryInterval = 250 * time.Millisecond
 
-// The indexer's place on disk: height, transactions, bytes. Version 0.1.0 reads only its own place, and so indexes
-// anew, in its own way, what was decided since the upgrade, if somebody goes back to it.
+// These keys store the indexer's position: the height, and the totals of transactions and bytes. Version 0.1.0 only
+// reads the earlier key. After a downgrade, it therefore reindexes in its own format everything decided since the
+// upgrade.
 const (
 	indexPositionKey        = "indexed/2"
 	earlierIndexPositionKey = "indexed"
 )
 
-// indexer follows the decided chain in order of height: it retrieves every payload (which repairs this node's own
-// shares on the way), indexes its transactions, tells the pool their fate, and only then lets the API show the block.
-// It never skips a height; after a restart it goes on where it was. Data that is older than the retention is pruned
-// everywhere: a newcomer takes such blocks without it, unless it is an archive, which looks for another one.
+// indexer processes the decided chain in order of height. For each block, it retrieves the payload (which also repairs
+// this node's shares), indexes the transactions and notifies the pool. Only then does the API serve the block. It never
+// skips a height, and resumes where it stopped after a restart.
+//
+// Payloads past the retention period have been pruned everywhere, so a new node indexes those blocks without them. An
+// archive node keeps trying to retrieve them from another archive.
 type indexer struct {
 	disk      *store.Store
 	data      *availability.Layer
 	soundness *soundness.Collector
 	tables    *epochs.Tables
 	pool      *proposer.Pool
-	onIndexed func(block types.Hash, txs []types.Hash) error // the reliable mempool
+	onIndexed func(block types.Hash, txs []types.Hash) error // Notifies the batch exchange.
 	progress  *progress.Progress
 	log       zerolog.Logger
 	position  indexPosition
 	retain    store.Retention
 	wakeup    chan struct{}
-	// refetchBlock asks other peers for a block that is on this disk; nil: nobody gave it.
+	// refetchBlock fetches another copy of a stored block from peers. It returns nil if no peer provides one.
 	refetchBlock func(context.Context, types.Hash) *types.Block
 }
 
-// indexPosition is how far the index reaches.
+// indexPosition is the last indexed height, with the running totals up to it.
 type indexPosition struct {
 	height              types.Height
 	transactions, bytes uint64
@@ -57,9 +61,9 @@ type indexPosition struct {
 
 func newIndexer(disk *store.Store, data *availability.Layer, sound *soundness.Collector, t *epochs.Tables,
 	p *proposer.Pool,
-	told func(types.Hash, []types.Hash) error, s *progress.Progress,
+	onIndexed func(types.Hash, []types.Hash) error, s *progress.Progress,
 	retain store.Retention, log zerolog.Logger) (*indexer, error) {
-	x := &indexer{disk: disk, data: data, soundness: sound, tables: t, pool: p, onIndexed: told, progress: s,
+	x := &indexer{disk: disk, data: data, soundness: sound, tables: t, pool: p, onIndexed: onIndexed, progress: s,
 		retain: retain, log: log, wakeup: make(chan struct{}, 1)}
 	raw, err := disk.Meta(indexPositionKey)
 	if errors.Is(err, store.ErrNotFound) {
@@ -69,102 +73,103 @@ func newIndexer(disk *store.Store, data *availability.Layer, sound *soundness.Co
 		return x, nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("read how far the index reaches: %w", err)
+		return nil, fmt.Errorf("read the index position: %w", err)
 	}
 	r := types.NewReader(raw)
 	x.position = indexPosition{types.Height(r.U64()), r.U64(), r.U64()}
 	if err := r.Finish(); err != nil {
-		return nil, fmt.Errorf("read how far the index reaches: %w", err)
+		return nil, fmt.Errorf("decode the index position: %w", err)
 	}
 	return x, nil
 }
 
-func (x *indexer) wake() {
+func (i *indexer) wake() {
 	select {
-	case x.wakeup <- struct{}{}:
+	case i.wakeup <- struct{}{}:
 	default:
 	}
 }
 
-// run indexes until ctx ends. Errors are of the disk.
-func (x *indexer) run(ctx context.Context) error {
+// run indexes decided blocks until ctx ends or the store fails.
+func (i *indexer) run(ctx context.Context) error {
 	for {
-		for tip := x.disk.Tip(); tip != nil && x.position.height < tip.Height; tip = x.disk.Tip() {
-			if err := x.indexNext(ctx); err != nil {
+		for tip := i.disk.Tip(); tip != nil && i.position.height < tip.Height; tip = i.disk.Tip() {
+			if err := i.indexNext(ctx); err != nil {
 				return err
 			}
 		}
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-x.wakeup:
+		case <-i.wakeup:
 		}
 	}
 }
 
-func (x *indexer) indexNext(ctx context.Context) error {
-	h := x.position.height + 1
-	b, err := x.disk.BlockAt(h)
+func (i *indexer) indexNext(ctx context.Context) error {
+	h := i.position.height + 1
+	b, err := i.disk.BlockAt(h)
 	if err != nil {
 		return fmt.Errorf("index height %d: %w", h, err)
 	}
 	var hashes []types.Hash
 	if b.Header.PayloadSize > 0 {
-		data, err := x.retrievePayload(ctx, b)
+		data, err := i.retrievePayload(ctx, b)
 		if err != nil {
 			return err
 		}
 		if data != nil {
-			if hashes, err = x.processPayload(b, data); err != nil {
+			if hashes, err = i.processPayload(b, data); err != nil {
 				return err
 			}
-			x.position.bytes += b.Header.PayloadSize
+			i.position.bytes += b.Header.PayloadSize
 		}
 	}
-	x.position.height, x.position.transactions = h, x.position.transactions+uint64(len(hashes))
-	if err := x.onIndexed(b.Hash(), hashes); err != nil {
+	i.position.height, i.position.transactions = h, i.position.transactions+uint64(len(hashes))
+	if err := i.onIndexed(b.Hash(), hashes); err != nil {
 		return err
 	}
-	x.pool.SettleSlots(hashes, b.Slot.Rank())
-	// The place need not be durable: indexing a height again changes nothing but these two sums, which are written
-	// together.
+	i.pool.SettleSlots(hashes, b.Slot.Rank())
+	// The position does not need to be synced. Indexing a height again only affects the two totals, which are written
+	// together with the height.
 	if len(hashes) > 0 || h%256 == 0 {
 		w := types.Writer{}
 		w.U64(uint64(h))
-		w.U64(x.position.transactions)
-		w.U64(x.position.bytes)
-		if err := x.disk.PutMetaUnsynced(indexPositionKey, w.Bytes()); err != nil {
+		w.U64(i.position.transactions)
+		w.U64(i.position.bytes)
+		if err := i.disk.PutMetaUnsynced(indexPositionKey, w.Bytes()); err != nil {
 			return err
 		}
 	}
-	x.progress.NoteIndexed(h, uint64(len(hashes)), b.Header.PayloadSize)
-	x.progress.Traces.Indexed(b, hashes)
-	return x.prune(ctx, h)
+	i.progress.NoteIndexed(h, uint64(len(hashes)), b.Header.PayloadSize)
+	i.progress.Traces.Indexed(b, hashes)
+	return i.prune(ctx, h)
 }
 
-// processPayload does everything that a retrieved payload is for, and gives its transactions.
-func (x *indexer) processPayload(b *types.Block, data *availability.Data) ([]types.Hash, error) {
-	if err := x.repairTable(b, data); err != nil {
+// processPayload repairs the namespace table, records whether the encoding is sound, and indexes the transactions. It
+// returns their hashes.
+func (i *indexer) processPayload(b *types.Block, data *availability.Data) ([]types.Hash, error) {
+	if err := i.repairTable(b, data); err != nil {
 		return nil, err
 	}
 	if data.Sound {
-		if err := x.soundness.MarkSound(types.Availability{Epoch: b.Slot.Epoch,
+		if err := i.soundness.MarkSound(types.Availability{Epoch: b.Slot.Epoch,
 			Payload: b.Header.Payload}); err != nil {
 			return nil, err
 		}
 	}
-	return x.indexTransactions(b.Height, data)
+	return i.indexTransactions(b.Height, data)
 }
 
-// retrievePayload asks until it has the payload, since the honest signers of the certificate hold enough shares, or
-// until it is too old to be had: nil. The tip moves on meanwhile, and the retention with it.
-func (x *indexer) retrievePayload(ctx context.Context, b *types.Block) (*availability.Data, error) {
+// retrievePayload retries until it has the payload, which is possible because the honest signers of the certificate
+// hold enough shares. It returns nil if the payload passes the retention period first.
+func (i *indexer) retrievePayload(ctx context.Context, b *types.Block) (*availability.Data, error) {
 	for {
-		if expired, err := x.disk.Expired(b, x.retain); err != nil || expired {
+		if expired, err := i.disk.Expired(b, i.retain); err != nil || expired {
 			return nil, err
 		}
-		_, open := x.tables.TableOrStored(b.Slot.Epoch) // again, if this index is far behind the chain
-		data, err := x.data.Retrieve(ctx, b)
+		_, open := i.tables.TableOrStored(b.Slot.Epoch) // Reload the epoch if the index is far behind.
+		data, err := i.data.Retrieve(ctx, b)
 		if err == nil {
 			return data, nil
 		}
@@ -172,52 +177,49 @@ func (x *indexer) retrievePayload(ctx context.Context, b *types.Block) (*availab
 			return nil, ctx.Err()
 		}
 		if open && errors.Is(err, availability.ErrUnknownEpoch) {
-			continue // closed in between, since others asked for older ones
+			continue // The epoch was evicted in the meantime by requests for other old epochs.
 		}
 		if !errors.Is(err, availability.ErrUnavailable) {
 			return nil, fmt.Errorf("retrieve height %d: %w", b.Height, err)
 		}
-		x.progress.AddFault(progress.DataUnavailable, fmt.Sprintf("height %d: %v", b.Height, err))
-		x.log.Warn().Err(err).Uint64("height", uint64(b.Height)).Msg("payload not retrieved yet")
-		if other := x.refetchBlock(ctx, b.Hash()); other != nil {
-			// whoever gave this one may have put another namespace table beside the hashed words: then no share fits
+		i.progress.AddFault(progress.DataUnavailable, fmt.Sprintf("height %d: %v", b.Height, err))
+		i.log.Warn().Err(err).Uint64("height", uint64(b.Height)).Msg("failed to retrieve payload; retrying")
+		if other := i.refetchBlock(ctx, b.Hash()); other != nil {
+			// The stored block may have a forged namespace table, which the hash does not cover and no share matches.
 			b = other
 		}
-		timer := time.NewTimer(retryPause)
-		select {
-		case <-ctx.Done():
-			timer.Stop()
-			return nil, ctx.Err()
-		case <-timer.C:
+		if err := clock.Sleep(ctx, retrieveRetryInterval); err != nil {
+			return nil, err
 		}
 	}
 }
 
-// repairTable replaces the namespace table of a block that a peer gave: the block hash covers the payload commitment,
-// and only the payload or its shares prove the table.
-func (x *indexer) repairTable(b *types.Block, data *availability.Data) error {
+// repairTable replaces a block's namespace table if it does not match the payload. A peer can send a wrong table,
+// because the block hash only covers the payload commitment.
+func (i *indexer) repairTable(b *types.Block, data *availability.Data) error {
 	if slices.Equal(b.Namespaces, data.Namespaces) {
 		return nil
 	}
-	mended := *b
-	mended.Namespaces = data.Namespaces
-	return x.disk.PutBlocks(&mended)
+	repaired := *b
+	repaired.Namespaces = data.Namespaces
+	return i.disk.PutBlocks(&repaired)
 }
 
-// indexTransactions writes where each transaction stands. A payload that is no codeword is empty by rule.
-func (x *indexer) indexTransactions(h types.Height, data *availability.Data) ([]types.Hash, error) {
+// indexTransactions stores the location of each transaction. By protocol rule, a badly encoded payload has no
+// transactions.
+func (i *indexer) indexTransactions(h types.Height, data *availability.Data) ([]types.Hash, error) {
 	if !data.Sound {
 		return nil, nil
 	}
 	hashes := data.Transactions()
-	if err := x.disk.PutTransactions(h, locate(data.Payload, data.Namespaces, hashes)); err != nil {
+	if err := i.disk.PutTransactions(h, locate(data.Payload, data.Namespaces, hashes)); err != nil {
 		return nil, err
 	}
 	return hashes, nil
 }
 
-// locate gives the hashes of a payload's transactions their places. Where there are as many as the table counts, no
-// namespace has a bad prefix, and the payload, which has left the processor's cache by now, is not read again.
+// locate returns the namespace and index of each transaction hash. If the number of hashes matches the namespace table,
+// no length prefix is invalid. It then avoids reading the payload again, which is no longer in the CPU cache.
 func locate(data []byte, table []types.Namespace, hashes []types.Hash) []store.Tx {
 	counted := 0
 	for _, ns := range table {
@@ -237,11 +239,11 @@ func locate(data []byte, table []types.Namespace, hashes []types.Hash) []store.T
 	return rows
 }
 
-// prune forgets what is older than the retention, now and then.
-func (x *indexer) prune(ctx context.Context, h types.Height) error {
+// prune removes data that is past the retention period, once every 1,024 heights.
+func (i *indexer) prune(ctx context.Context, h types.Height) error {
 	if h%1024 != 0 {
 		return nil
 	}
-	_, err := x.disk.Retain(ctx, x.retain)
+	_, err := i.disk.Retain(ctx, i.retain)
 	return err
 }

@@ -22,18 +22,17 @@ import (
 	"github.com/espresso-avs/espresso/operator/store/storetest"
 )
 
-// cancellingFetcher is a peer that has nothing and ends the search.
+// cancellingFetcher is a peer that has no data, and cancels the retrieval when it is queried.
 type cancellingFetcher struct{ stop context.CancelFunc }
 
-func (a cancellingFetcher) Fetch(ctx context.Context, _ types.Epoch, _ types.OperatorIndex, _ []byte,
+func (c cancellingFetcher) Fetch(ctx context.Context, _ types.Epoch, _ types.OperatorIndex, _ []byte,
 	_ int) ([]byte, error) {
-	a.stop()
+	c.stop()
 	return nil, ctx.Err()
 }
 
-// A newcomer finds payloads that everybody has pruned. It takes those blocks without them; only an archive goes on
-// looking.
-func TestPrunedPayloadsDoNotHoldUpTheIndex(t *testing.T) {
+// A new node indexes blocks without their payloads if all peers have pruned them. Only an archive keeps trying.
+func TestIndexerSkipsPrunedPayloads(t *testing.T) {
 	for name, r := range map[string]store.Retention{"node": {L1Blocks: 50}, "archive": {L1Blocks: 50, Archive: true}} {
 		t.Run(name, func(t *testing.T) {
 			disk, members := storetest.New(t), epochstest.Members(t, 4)
@@ -85,7 +84,7 @@ func TestPrunedPayloadsDoNotHoldUpTheIndex(t *testing.T) {
 	}
 }
 
-func TestTransactionsBehindABadPrefixHaveNoPlace(t *testing.T) {
+func TestLocateSkipsTransactionsAfterInvalidPrefix(t *testing.T) {
 	txs := []payload.Transaction{{Namespace: 1, Data: []byte("a")}, {Namespace: 1, Data: []byte("b")},
 		{Namespace: 7, Data: []byte("c")}, {Namespace: 7, Data: []byte("d")}}
 	data, table, err := payload.Build(txs, 1024)
@@ -99,7 +98,7 @@ func TestTransactionsBehindABadPrefixHaveNoPlace(t *testing.T) {
 	if got := locate(data, table, payload.HashAll(data, table)); !slices.Equal(got, want) {
 		t.Errorf("a payload that parses whole: %v, want %v", got, want)
 	}
-	data[txs[0].Size()] = 0xff // the second one's length
+	data[txs[0].Size()] = 0xff // Corrupt the length of the second transaction.
 	want = slices.Delete(want, 1, 2)
 	if got := locate(data, table, payload.HashAll(data, table)); !slices.Equal(got, want) {
 		t.Errorf("with a bad prefix: %v, want %v", got, want)

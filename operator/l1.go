@@ -16,26 +16,26 @@ import (
 	"github.com/espresso-avs/espresso/operator/epochs"
 )
 
-// finalizedChain is what the node reads of Ethereum while it runs; Ethereum is one. It has no way to write.
+// finalizedChain is the node's read-only access to finalized Ethereum blocks. The Ethereum type implements it.
 type finalizedChain interface {
 	epochs.TableSource
 	Watch(ctx context.Context) <-chan types.L1Ref
 	Header(ctx context.Context, hash types.Hash) (*gethtypes.Header, error)
 }
 
-// Ethereum is the read side of L1 for one deployment.
+// Ethereum reads the contracts of one deployment from L1.
 type Ethereum struct {
 	*chain.Chain
 	reader     *registry.Reader
 	deployment *deploy.Deployment
 }
 
-// NewEthereum reads a deployment through a chain.
+// NewEthereum returns a reader for deployment d on chain c.
 func NewEthereum(c *chain.Chain, d *deploy.Deployment) Ethereum {
 	return Ethereum{c, registry.NewReader(c, d), d}
 }
 
-// Table implements finalizedChain: the operator set at a finalized block, remembered by the block's hash.
+// Table returns the operators and their sockets at a finalized block. Results are cached by block hash.
 func (e Ethereum) Table(ctx context.Context, at types.L1Ref) ([]committee.Member, []string, error) {
 	t, err := e.reader.Table(ctx, at)
 	if err != nil {
@@ -44,60 +44,63 @@ func (e Ethereum) Table(ctx context.Context, at types.L1Ref) ([]committee.Member
 	return t.Members, t.Sockets, nil
 }
 
-// Releases implements releaseSource.
+// Releases returns the release notices in the given range of L1 blocks.
 func (e Ethereum) Releases(ctx context.Context, from, to uint64) ([]registry.Release, error) {
 	return registry.Releases(ctx, e.Chain, e.deployment, max(from, e.deployment.DeployedAtBlock), to)
 }
 
-// followL1 tells every part of the node what L1 finalizes.
+// followL1 passes each newly finalized L1 block to the node's components, until ctx ends.
 func (n *Node) followL1(ctx context.Context) error {
-	var warned types.Epoch // of a stake table that ends soon
-	seen := func(ref types.L1Ref) {
+	var warned types.Epoch // The last epoch for which the expiry warning was logged.
+	noteFinalized := func(ref types.L1Ref) {
 		n.epochs.NoteFinalized(ref)
 		n.releases.noteFinalized(ref)
-		n.news.seen(ref)
-		n.standing.seen(ref)
+		n.l1Events.noteFinalized(ref)
+		n.operatorMetrics.noteFinalized(ref)
 		n.progress.Health.NoteFinalizedL1(ref.Number)
 		e := n.progress.Epoch()
 		if com, ok := n.tables.Table(e); ok && e > warned && !n.progress.Health.TableLasts(com) {
 			warned = e
 			n.deps.Log.Warn().Uint64("epoch", uint64(e)).Uint64("l1_block", ref.Number).
 				Uint64("expires", com.Expires()).
-				Msg("the stake table ends soon and the epoch does not: then no transaction is ordered until the next " +
-					"one")
+				Msg("the stake table will expire before the epoch ends; no transactions will be ordered from then " +
+					"until the next epoch")
 		}
 	}
-	return watchL1(ctx, n.deps.L1, n.tip.Header.L1.Number, seen, n.consensus.Deliver, n.deps.Log)
+	return watchL1(ctx, n.deps.L1, n.tip.Header.L1.Number, noteFinalized, n.consensus.Deliver, n.deps.Log)
 }
 
-// maxL1Gap is how many finalized blocks are read at once, header by header, while this node votes for nothing. After a
-// longer gap the newest ones are enough: leaders name no others, and a block may always repeat its parent's.
+// maxL1Gap is the maximum number of finalized headers that are read in one pass, during which this node cannot vote.
+// After a longer gap, the newest headers are enough, because leaders either reference a recent block or repeat the
+// parent's.
 const maxL1Gap = 512
 
-// watchL1 tells the machine every finalized L1 block from a number on: in order, none left out but after a long outage.
+// watchL1 delivers every finalized L1 block to the state machine in order, starting with block from. It only skips
+// blocks after a gap of more than maxL1Gap.
 func watchL1(ctx context.Context, l1 finalizedChain, from uint64,
-	seen func(types.L1Ref), answer func(context.Context, hotshot.Event) error, log zerolog.Logger) error {
+	noteFinalized func(types.L1Ref), deliver func(context.Context, hotshot.Event) error, log zerolog.Logger) error {
 	next := from
 	for ref := range l1.Watch(ctx) {
-		seen(ref)
+		noteFinalized(ref)
 		blocks, err := ancestry(ctx, l1, ref, next)
 		if err != nil {
 			log.Warn().Err(err).Uint64("l1_block", ref.Number).
-				Msg("finalized L1 blocks not read; the next one will fill the gap")
+				Msg("failed to read finalized L1 blocks; retrying at the next finalized block")
 			continue
 		}
 		if len(blocks) == 0 {
 			continue
 		}
 		next = ref.Number + 1
-		if err := answer(ctx, hotshot.L1Finalized{L1: blocks}); err != nil {
+		if err := deliver(ctx, hotshot.L1Finalized{L1: blocks}); err != nil {
 			return err
 		}
 	}
 	return ctx.Err()
 }
 
-// ancestry is ref and its ancestors down to number from, ascending; each is known by the hash that its child names.
+// ancestry returns ref and its ancestors back to block from, in ascending order. It follows parent hashes, and returns
+// at most maxL1Gap blocks.
 func ancestry(ctx context.Context, l1 finalizedChain, ref types.L1Ref, from uint64) ([]types.L1Ref, error) {
 	var out []types.L1Ref
 	for at := ref; at.Number >= from && len(out) < maxL1Gap; {

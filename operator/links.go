@@ -11,14 +11,14 @@ import (
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
-// protoData: shares and payloads by commitment (availability).
+// protoData is the protocol for fetching shares and payloads by commitment (see package availability).
 var protoData = p2p.Protocol{Name: "data", MaxRequest: availability.MaxRequest, MaxResponse: availability.MaxAnswer,
 	Timeout: 10 * time.Second, Concurrent: 32, PerPeer: 16, Rate: 2000}
 
-// links reach operators by their index.
+// links returns a requester that addresses operators by their stake table index.
 func (n *Node) links() epochs.Links { return epochs.Links{Network: n.network, Tables: n.tables} }
 
-// dataFetcher asks operators for shares and payloads.
+// dataFetcher requests shares and payloads from operators.
 type dataFetcher struct{ epochs.Links }
 
 // Fetch implements availability.Fetcher.
@@ -27,7 +27,7 @@ func (f dataFetcher) Fetch(ctx context.Context, e types.Epoch, to types.Operator
 	return f.Request(ctx, e, to, protoData, request, limit)
 }
 
-// newRelayClient is the client of the configured relays; nil without any.
+// newRelayClient returns a client for the configured Cocoa relays, or nil if there are none.
 func (n *Node) newRelayClient(t *epochs.Tables) (*client.Client, error) {
 	if len(n.cfg.Relays) == 0 {
 		return nil, nil

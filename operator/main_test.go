@@ -7,8 +7,8 @@ import (
 	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
-// TestMain lets networks run beside each other: they mostly wait for their timeouts. Under the race detector
-// they compute instead, and four of them starve each other's views.
+// TestMain runs several test networks in parallel, because they mostly wait for timeouts. It runs fewer under the race
+// detector, where they are CPU-bound and would starve each other.
 func TestMain(m *testing.M) {
 	testsize.AtOnce(testsize.Pick(4, 2))
 	os.Exit(m.Run())

@@ -27,8 +27,8 @@ import (
 	"github.com/espresso-avs/espresso/slashing/cases"
 )
 
-// Node is a wired operator. New opens its disk and listens; Run works until its context ends. Its fields stand in the
-// order in which New makes them: each part uses those above it.
+// Node is an operator's node. Its fields are listed in the order in which New creates them, and each component only
+// uses those above it.
 type Node struct {
 	cfg    Config
 	deps   Dependencies
@@ -36,7 +36,7 @@ type Node struct {
 
 	disk     *store.Store
 	evidence *cases.Store
-	tip      *types.Block // the newest decided one, at the start
+	tip      *types.Block // The newest decided block at startup.
 	keys     *epochs.KeyCache
 	self     types.Address
 
@@ -50,29 +50,30 @@ type Node struct {
 	admitted *p2p.Committees
 	pool     *proposer.Pool
 	batches  *batches.Exchange
-	relays   *client.Client // nil: none
+	relays   *client.Client // Nil if no relay is configured.
 	data     *availability.Layer
 	epochs   *epochs.Epochs
 
-	soundness    *soundness.Collector
-	doppelganger *doppelganger.Detector
-	proposer     *proposer.Proposer
-	blocks       *consensus.BlockFetcher
-	indexer      *indexer
-	upgrade      *upgrade.Coordinator
-	releases     *releaseWatcher
-	news         *newsReader
-	account      *accountReader
-	standing     *standing
-	consensus    *consensus.Consensus
+	soundness       *soundness.Collector
+	doppelganger    *doppelganger.Detector
+	proposer        *proposer.Proposer
+	blocks          *consensus.BlockFetcher
+	indexer         *indexer
+	upgrade         *upgrade.Coordinator
+	releases        *releaseWatcher
+	l1Events        *l1EventReader
+	account         *accountReader
+	operatorMetrics *operatorMetrics
+	consensus       *consensus.Consensus
 
 	listener net.Listener
 	server   *api.Server
 }
 
-// New wires a node: stores first, then who talks, then who decides.
-func New(cfg Config, out Dependencies) (_ *Node, err error) {
-	n := &Node{cfg: cfg, deps: out, signer: out.Keeper, keys: epochs.NewKeyCache()}
+// New opens the node's stores, creates its components and starts listening. The node serves nothing until Run is
+// called.
+func New(cfg Config, deps Dependencies) (_ *Node, err error) {
+	n := &Node{cfg: cfg, deps: deps, signer: deps.Keeper, keys: epochs.NewKeyCache()}
 	for _, open := range []func() error{
 		n.openStores, n.findOperator, n.openTables, n.openNetwork, n.openBatches, n.openData, n.openEpochs,
 		n.openSoundness, n.openProposer, n.openIndexer, n.openL1Readers, n.openConsensus, n.openAPI,
@@ -84,12 +85,14 @@ func New(cfg Config, out Dependencies) (_ *Node, err error) {
 	return n, nil
 }
 
-// Run works until ctx ends; then everything is closed. Any other error means: stop, look, keep the disk.
+// Run runs the node until ctx ends, and then closes it and returns nil. An error means that the node cannot continue.
+// The operator should then investigate without deleting the data directory.
 func (n *Node) Run(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
 	for _, run := range []func(context.Context) error{
 		n.network.Run, n.serveAPI, n.consensus.Run, n.batches.Run, n.soundness.Run, n.indexer.run,
-		n.doppelganger.Run, n.recoverRecord, n.followL1, n.releases.run, n.news.run, n.standing.run, n.account.run,
+		n.doppelganger.Run, n.recoverRecord, n.followL1, n.releases.run, n.l1Events.run, n.operatorMetrics.run,
+		n.account.run,
 		n.progress.Traces.Run, n.disk.RunVerifier, n.repairStore,
 	} {
 		group.Go(func() error { return run(ctx) })
@@ -108,10 +111,10 @@ func (n *Node) Run(ctx context.Context) error {
 
 func (n *Node) serveAPI(ctx context.Context) error { return n.server.Serve(ctx, n.listener) }
 
-// API is where the API listens.
+// API returns the address that the API listens on.
 func (n *Node) API() string { return n.listener.Addr().String() }
 
-// Socket is where the network listens, in the form that the stake table holds.
+// Socket returns the peer-to-peer address in the format of the stake table.
 func (n *Node) Socket() string { return n.network.Socket() }
 
 func (n *Node) connectedPeers() []types.Address {
@@ -124,7 +127,7 @@ func (n *Node) connectedPeers() []types.Address {
 	return out
 }
 
-// close lets go of what was opened, in reverse.
+// close releases the node's resources in reverse order of creation.
 func (n *Node) close() error {
 	var errs []error
 	if n.listener != nil {

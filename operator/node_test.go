@@ -25,7 +25,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault"
 )
 
-// staticL1 is an L1 on which nothing happens: block 1 is final for ever.
+// staticL1 is an L1 whose finalized block is always block 1.
 type staticL1 struct{ ref types.L1Ref }
 
 func (s staticL1) Watch(ctx context.Context) <-chan types.L1Ref {
@@ -57,11 +57,11 @@ type cluster struct {
 	done     []chan error
 	cfg      func(*Config)
 	quiet    bool
-	empty    func(types.Slot) bool // see Dependencies
-	l1       finalizedChain        // nil: one on which nothing happens
+	empty    func(types.Slot) bool // See Dependencies.Empty.
+	l1       finalizedChain        // If nil, a staticL1 is used.
 	escrow   builders.Escrow
-	treeFrom int // see Dependencies
-	// signed hears what a node signs; nil: nobody listens
+	treeFrom int // See Dependencies.TreeFrom.
+	// signed, if set, is called for each statement that a node signs.
 	signed  func(i int, s types.Statement)
 	members []committee.Member
 }
@@ -97,141 +97,142 @@ func newCluster(t testing.TB, n int, cfg func(*Config)) *cluster {
 	return w
 }
 
-// setGenesis makes the first n operators the genesis table.
-func (w *cluster) setGenesis(p types.Params, n int) {
-	w.t.Helper()
-	w.start.Params, w.start.Window, w.start.Tables = p, 1<<40, nil
+// setGenesis puts the first n operators into the genesis stake table.
+func (cl *cluster) setGenesis(p types.Params, n int) {
+	cl.t.Helper()
+	cl.start.Params, cl.start.Window, cl.start.Tables = p, 1<<40, nil
 	for e := range types.Epoch(2) {
-		c, err := committee.New(e, types.Hash{5}, w.members[:n])
+		c, err := committee.New(e, types.Hash{5}, cl.members[:n])
 		if err != nil {
-			w.t.Fatal(err)
+			cl.t.Fatal(err)
 		}
-		w.start.Tables = append(w.start.Tables, c)
+		cl.start.Tables = append(cl.start.Tables, c)
 	}
-	w.start.Genesis = types.Genesis(types.GenesisParams{L1: types.L1Ref{Number: 1, Hash: types.Hash{1}}, TimestampMs: 1,
-		Table: w.start.Tables[0].Commitment(),
-		Seed:  types.Hash{5}, EmptyPayload: savoiardi.EmptyCommitment})
+	cl.start.Genesis = types.Genesis(types.GenesisParams{L1: types.L1Ref{Number: 1, Hash: types.Hash{1}},
+		TimestampMs: 1,
+		Table:       cl.start.Tables[0].Commitment(),
+		Seed:        types.Hash{5}, EmptyPayload: savoiardi.EmptyCommitment})
 }
 
-func (w *cluster) run(i int) {
-	w.t.Helper()
-	if err := w.tryRun(i); err != nil {
-		w.t.Fatal(err)
+func (cl *cluster) run(i int) {
+	cl.t.Helper()
+	if err := cl.tryRun(i); err != nil {
+		cl.t.Fatal(err)
 	}
 }
 
 // tryRun starts a node, or returns the error of New.
-func (w *cluster) tryRun(i int) error {
-	w.t.Helper()
+func (cl *cluster) tryRun(i int) error {
+	cl.t.Helper()
 	cfg := DefaultConfig()
-	cfg.Name, cfg.DataDir = fmt.Sprint("node", i), w.dirs[i]
-	cfg.Key.Vault = filepath.Join(w.dirs[i], "vault")
-	cfg.P2P.Listen = []string{w.start.Sockets[i]}
+	cfg.Name, cfg.DataDir = fmt.Sprint("node", i), cl.dirs[i]
+	cfg.Key.Vault = filepath.Join(cl.dirs[i], "vault")
+	cfg.P2P.Listen = []string{cl.start.Sockets[i]}
 	cfg.API.Listen = "127.0.0.1:0"
 	cfg.API.RatePerSec, cfg.API.Burst = 1e6, 1e6
 	cfg.Storage.CacheMB = 4
 	cfg.Consensus.L1Delay, cfg.Key.Doppelganger = 0, 0
-	if w.cfg != nil {
-		w.cfg(&cfg)
+	if cl.cfg != nil {
+		cl.cfg(&cfg)
 	}
 	log := zerolog.Nop()
-	if !w.quiet {
-		log = zerolog.New(zerolog.NewTestWriter(w.t)).Level(zerolog.WarnLevel)
+	if !cl.quiet {
+		log = zerolog.New(zerolog.NewTestWriter(cl.t)).Level(zerolog.WarnLevel)
 	}
-	key, err := vault.Open(cfg.Key.Vault, w.keys[i], w.start.Domain)
+	key, err := vault.Open(cfg.Key.Vault, cl.keys[i], cl.start.Domain)
 	if errors.Is(err, vault.ErrNoRecord) {
-		key, err = vault.Observe(cfg.Key.Vault, w.keys[i], w.start.Domain)
+		key, err = vault.Observe(cfg.Key.Vault, cl.keys[i], cl.start.Domain)
 	}
 	if err != nil {
-		w.t.Fatal(err)
+		cl.t.Fatal(err)
 	}
-	l1 := w.l1
+	l1 := cl.l1
 	if l1 == nil {
-		l1 = staticL1{w.start.Genesis.Header.L1}
+		l1 = staticL1{cl.start.Genesis.Header.L1}
 	}
 	signer := Signer(key)
-	if w.signed != nil {
-		signer = heard{key, func(s types.Statement) { w.signed(i, s) }}
+	if cl.signed != nil {
+		signer = recordingSigner{key, func(s types.Statement) { cl.signed(i, s) }}
 	}
-	start := w.start
+	start := cl.start
 	start.Tables = nil
-	for _, c := range w.start.Tables {
+	for _, c := range cl.start.Tables {
 		start.Tables = append(start.Tables, ownTable(c))
 	}
-	node, err := New(cfg, Dependencies{Start: start, L1: l1, Members: w.members, Keeper: signer, Version: "test",
-		Now: time.Now, Log: log, Empty: w.empty, Escrow: w.escrow, TreeFrom: w.treeFrom})
+	node, err := New(cfg, Dependencies{Start: start, L1: l1, Members: cl.members, Keeper: signer, Version: "test",
+		Now: time.Now, Log: log, Empty: cl.empty, Escrow: cl.escrow, TreeFrom: cl.treeFrom})
 	if err != nil {
 		return errors.Join(err, key.Close())
 	}
 	ctx, stop := context.WithCancel(context.Background())
 	done := make(chan error, 1)
-	w.nodes[i], w.stops[i], w.done[i] = node, stop, done
+	cl.nodes[i], cl.stops[i], cl.done[i] = node, stop, done
 	go func() { done <- errors.Join(node.Run(ctx), key.Close()) }()
 	return nil
 }
 
-// ownTable is a table as another process has it. A shared one would let one node prepare the keys of a certificate's
-// signers for all.
+// ownTable returns a private copy of a stake table, as a separate process would have. With a shared table, one node's
+// cached keys would speed up all the others.
 func ownTable(c *committee.Committee) *committee.Committee { return c.WithEpoch(c.Epoch(), c.Seed()) }
 
-func (w *cluster) stop(i int) {
-	w.t.Helper()
-	if w.nodes[i] == nil {
+func (cl *cluster) stop(i int) {
+	cl.t.Helper()
+	if cl.nodes[i] == nil {
 		return
 	}
-	w.stops[i]()
-	if err := <-w.done[i]; err != nil {
-		w.t.Errorf("node %d: %v", i, err)
+	cl.stops[i]()
+	if err := <-cl.done[i]; err != nil {
+		cl.t.Errorf("node %d: %v", i, err)
 	}
-	w.nodes[i] = nil
+	cl.nodes[i] = nil
 }
 
-func (w *cluster) runAll() {
-	for i := range w.nodes {
-		w.run(i)
+func (cl *cluster) runAll() {
+	for i := range cl.nodes {
+		cl.run(i)
 	}
-	w.t.Cleanup(func() {
-		for i := range w.nodes {
-			w.stop(i)
+	cl.t.Cleanup(func() {
+		for i := range cl.nodes {
+			cl.stop(i)
 		}
 	})
 }
 
-func (w *cluster) await(i int, h types.Height) {
-	w.t.Helper()
-	ctx, cancel := context.WithTimeout(w.t.Context(), 2*time.Minute)
+func (cl *cluster) await(i int, h types.Height) {
+	cl.t.Helper()
+	ctx, cancel := context.WithTimeout(cl.t.Context(), 2*time.Minute)
 	defer cancel()
-	if err := w.nodes[i].progress.AwaitIndexed(ctx, h); err != nil {
-		w.t.Fatalf("node %d stands at height %d and should reach %d: %v", i, w.nodes[i].progress.IndexedHeight(), h,
+	if err := cl.nodes[i].progress.AwaitIndexed(ctx, h); err != nil {
+		cl.t.Fatalf("node %d stands at height %d and should reach %d: %v", i, cl.nodes[i].progress.IndexedHeight(), h,
 			err)
 	}
 }
 
-func (w *cluster) submit(i int, ns types.NamespaceID, data string) types.Hash {
-	w.t.Helper()
+func (cl *cluster) submit(i int, ns types.NamespaceID, data string) types.Hash {
+	cl.t.Helper()
 	tx := payload.Transaction{Namespace: ns, Data: []byte(data)}
-	if err := w.nodes[i].pool.Add(tx, tx.Hash()); err != nil {
-		w.t.Fatal(err)
+	if err := cl.nodes[i].pool.Add(tx, tx.Hash()); err != nil {
+		cl.t.Fatal(err)
 	}
 	return tx.Hash()
 }
 
-// awaitTransaction waits until a node has a transaction in its chain.
-func (w *cluster) awaitTransaction(i int, tx types.Hash) types.Height {
-	w.t.Helper()
-	ctx, cancel := context.WithTimeout(w.t.Context(), 2*time.Minute)
+// awaitTransaction waits until node i has the transaction in its chain.
+func (cl *cluster) awaitTransaction(i int, tx types.Hash) types.Height {
+	cl.t.Helper()
+	ctx, cancel := context.WithTimeout(cl.t.Context(), 2*time.Minute)
 	defer cancel()
 	for h := types.Height(1); ; h++ {
-		if p, err := w.nodes[i].disk.Transaction(tx); err == nil {
+		if p, err := cl.nodes[i].disk.Transaction(tx); err == nil {
 			return p.Height
 		}
-		if err := w.nodes[i].progress.AwaitIndexed(ctx, h); err != nil {
-			w.t.Fatalf("transaction not decided: %v", err)
+		if err := cl.nodes[i].progress.AwaitIndexed(ctx, h); err != nil {
+			cl.t.Fatalf("transaction not decided: %v", err)
 		}
 	}
 }
 
-func TestFourNodesDecideATransactionOnce(t *testing.T) {
+func TestNodesDecideTransactionOnce(t *testing.T) {
 	w := newCluster(t, 4, nil)
 	w.runAll()
 	var txs []types.Hash

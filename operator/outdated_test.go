@@ -11,51 +11,51 @@ import (
 	"github.com/espresso-avs/espresso/operator/doppelganger"
 )
 
-// heard tells a test what its vault signs.
-type heard struct {
+// recordingSigner reports every signed statement to the test.
+type recordingSigner struct {
 	Signer
-	tell func(types.Statement)
+	announce func(types.Statement)
 }
 
-func (h heard) Sign(s types.Statement) (types.Signature, error) {
-	sig, err := h.Signer.Sign(s)
+func (r recordingSigner) Sign(s types.Statement) (types.Signature, error) {
+	sig, err := r.Signer.Sign(s)
 	if err == nil {
-		h.tell(s)
+		r.announce(s)
 	}
 	return sig, err
 }
 
-// past is everything that one key signed in all its lives, and that a slot binds.
-type past struct {
+// signingHistory holds all slot-bound statements that one key has signed, across restarts.
+type signingHistory struct {
 	t      *testing.T
-	mu     sync.Mutex // guards signed
+	mu     sync.Mutex // Guards signed.
 	signed []types.Statement
 }
 
-func (p *past) add(s types.Statement) {
+func (h *signingHistory) add(s types.Statement) {
 	switch s.(type) {
 	case types.Vote, types.Proposal, types.Timeout, types.Coin, types.Toss:
 	default:
 		return
 	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	for _, was := range p.signed {
-		if was != s && (offence(was, s) || offence(s, was)) {
-			p.t.Errorf("signed %T %+v, and before that %T %+v", s, s, was, was)
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	for _, was := range h.signed {
+		if was != s && (isOffense(was, s) || isOffense(s, was)) {
+			h.t.Errorf("signed %T %+v, and before that %T %+v", s, s, was, was)
 		}
 	}
-	p.signed = append(p.signed, s)
+	h.signed = append(h.signed, s)
 }
 
-func (p *past) count() int {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return len(p.signed)
+func (h *signingHistory) count() int {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return len(h.signed)
 }
 
-// offence is evidence E1, E2 or E3.
-func offence(a, b types.Statement) bool {
+// isOffense reports whether two statements form offense E1, E2 or E3.
+func isOffense(a, b types.Statement) bool {
 	switch a := a.(type) {
 	case types.Vote:
 		if t, ok := b.(types.Timeout); ok {
@@ -71,11 +71,11 @@ func offence(a, b types.Statement) bool {
 	return false
 }
 
-// aged is a network whose operator 3 was stopped after it signed on from a copy of its directory; restore brings the
-// copy back.
-func aged(t *testing.T) (w *cluster, p *past, restore func()) {
+// clusterWithBackup returns a network in which operator 3 was backed up, continued to sign, and was then stopped. The
+// restore function restores the backup.
+func clusterWithBackup(t *testing.T) (w *cluster, p *signingHistory, restore func()) {
 	t.Helper()
-	w, p = newCluster(t, 4, fastViews), &past{t: t}
+	w, p = newCluster(t, 4, fastViews), &signingHistory{t: t}
 	w.signed = func(i int, s types.Statement) {
 		if i == 3 {
 			p.add(s)
@@ -100,14 +100,13 @@ func aged(t *testing.T) (w *cluster, p *past, restore func()) {
 	}
 }
 
-// TestRestoredBackupSignsNoLie: a copy of a whole data directory comes back while the others live, and while nobody
-// does.
-func TestRestoredBackupSignsNoLie(t *testing.T) {
+// The whole data directory is restored from a backup, both while the other nodes run and before they start.
+func TestNodeSignsNothingSlashableAfterRestore(t *testing.T) {
 	t.Parallel()
 	for name, alone := range map[string]bool{"beside the others": false, "before the others": true} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			w, p, restore := aged(t)
+			w, p, restore := clusterWithBackup(t)
 			if alone {
 				for i := range 3 {
 					w.stop(i)
@@ -129,7 +128,7 @@ func TestRestoredBackupSignsNoLie(t *testing.T) {
 			})
 			tip := w.nodes[0].disk.Tip().Height
 			w.await(0, tip+5)
-			w.await(3, tip+5) // it follows all the same
+			w.await(3, tip+5) // The node still follows the chain.
 			if p.count() != signed {
 				t.Errorf("%d signatures from an old record", p.count()-signed)
 			}
@@ -137,9 +136,9 @@ func TestRestoredBackupSignsNoLie(t *testing.T) {
 	}
 }
 
-// TestWholeRecordsStartTogether: all four stop and start, and then two of them beside one that is gone. Nobody takes
-// its own record for an old copy.
-func TestWholeRecordsStartTogether(t *testing.T) {
+// All four nodes restart, and then two restart while another is offline. None may mistake its record for an outdated
+// copy.
+func TestNodesRestartTogetherWithoutRecovery(t *testing.T) {
 	t.Parallel()
 	w := newCluster(t, 4, fastViews)
 	w.runAll()
@@ -158,17 +157,16 @@ func TestWholeRecordsStartTogether(t *testing.T) {
 	tip = w.nodes[0].disk.Tip().Height
 	w.await(3, tip+5)
 	for _, i := range []int{0, 2, 3} {
-		if w.nodes[i].silent() {
+		if w.nodes[i].mustObserve() {
 			t.Errorf("node %d observes", i)
 		}
 	}
 }
 
-// TestTwinOfALivingNodeStops: a copy that starts while the first machine still signs is no restored backup, and says
-// so.
-func TestTwinOfALivingNodeStops(t *testing.T) {
+// A copy that starts while the original still signs must be reported as a duplicate instance, not as a restored backup.
+func TestNodeStopsIfDuplicateInstanceSigns(t *testing.T) {
 	t.Parallel()
-	w, _, restore := aged(t)
+	w, _, restore := clusterWithBackup(t)
 	w.run(3)
 	w.await(3, w.nodes[0].disk.Tip().Height+1)
 	real, stop, done := w.nodes[3], w.stops[3], w.done[3]

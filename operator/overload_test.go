@@ -15,11 +15,11 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// BenchmarkOverload (docs/performance.md, "Full blocks"): for as many seconds as there are rounds users send about
-// twice what the chain orders, to all operators alike. It reports how long it took from the acceptance of a transaction
-// until an operator had it in its index, and fails if one is never there.
+// BenchmarkOverload sends about twice the chain's capacity to all operators for b.N seconds. It reports the time from
+// accepting a transaction to indexing it, and fails if an accepted transaction is never indexed. See
+// docs/performance.md.
 func BenchmarkOverload(b *testing.B) {
-	defer debug.SetGCPercent(debug.SetGCPercent(400)) // like a node's program (internal/app/daemon)
+	defer debug.SetGCPercent(debug.SetGCPercent(400)) // Match the production setting in internal/app/daemon.
 	for _, n := range []int{4, 16} {
 		b.Run(fmt.Sprintf("n=%d", n), func(b *testing.B) {
 			const size = 1_000_000
@@ -43,7 +43,7 @@ func BenchmarkOverload(b *testing.B) {
 			carried := c.clear() / int(trial/time.Second)
 			first := c.sent.Load()
 			b.ResetTimer()
-			c.send(time.Duration(b.N)*time.Second, 5*carried/2) // under load it carries more than before
+			c.send(time.Duration(b.N)*time.Second, 5*carried/2) // Throughput rises under load.
 			b.StopTimer()
 			close(sent)
 			if err := <-over; err != nil {
@@ -54,34 +54,34 @@ func BenchmarkOverload(b *testing.B) {
 	}
 }
 
-// userLoad is the users of all operators. mu guards what follows it.
+// userLoad simulates the users of all operators. Its mutex guards the fields after it.
 type userLoad struct {
 	w    *cluster
 	sent atomic.Uint64
 
 	mu        sync.Mutex
-	waiting   map[types.Hash]time.Time // accepted, by when
-	latencies []time.Duration          // of what was decided
-	last      time.Time                // when a block came
-	gap       time.Duration            // the longest time without one
-	eras      int                      // fallback eras that began
+	waiting   map[types.Hash]time.Time // The acceptance times of the pending transactions.
+	latencies []time.Duration          // The latencies of the decided transactions.
+	last      time.Time                // When the last block arrived.
+	gap       time.Duration            // The longest time between two blocks.
+	eras      int                      // The number of fallback eras.
 	era       types.Era
 }
 
-// send offers so many transactions a second for a while, or as many as are taken.
-func (c *userLoad) send(length time.Duration, perSecond int) {
-	const pause = 10 * time.Millisecond
+// send submits perSecond transactions per second for the given time, or as many as the nodes accept.
+func (u *userLoad) send(length time.Duration, perSecond int) {
+	const pollInterval = 10 * time.Millisecond
 	end := time.Now().Add(length)
 	var users sync.WaitGroup
-	for _, node := range c.w.nodes {
+	for _, node := range u.w.nodes {
 		to := node.newAPIView()
 		users.Go(func() {
-			tick := time.NewTicker(pause)
+			tick := time.NewTicker(pollInterval)
 			defer tick.Stop()
-			share, due := float64(perSecond)*pause.Seconds()/float64(len(c.w.nodes)), 0.0
+			share, due := float64(perSecond)*pollInterval.Seconds()/float64(len(u.w.nodes)), 0.0
 			for ; time.Now().Before(end); <-tick.C {
 				for due += share; due >= 1 || perSecond == 0; due-- {
-					if !c.submit(to) && perSecond == 0 {
+					if !u.submit(to) && perSecond == 0 {
 						break
 					}
 				}
@@ -91,48 +91,48 @@ func (c *userLoad) send(length time.Duration, perSecond int) {
 	users.Wait()
 }
 
-func (c *userLoad) submit(to *apiView) bool {
-	k := c.sent.Add(1)
+func (u *userLoad) submit(to *apiView) bool {
+	k := u.sent.Add(1)
 	tx := payload.Transaction{Namespace: types.NamespaceID(k % 3), Data: make([]byte, 512)}
 	binary.BigEndian.PutUint64(tx.Data, k)
 	hash := tx.Hash()
-	c.mu.Lock()
-	c.waiting[hash] = time.Now() // before it can be decided
-	c.mu.Unlock()
-	if _, err := to.Submit(c.w.t.Context(), tx); err == nil {
+	u.mu.Lock()
+	u.waiting[hash] = time.Now() // Record it before it can be decided.
+	u.mu.Unlock()
+	if _, err := to.Submit(u.w.t.Context(), tx); err == nil {
 		return true
 	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	delete(c.waiting, hash)
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	delete(u.waiting, hash)
 	return false
 }
 
-// watch reads the chain until everything that was sent is there.
-func (c *userLoad) watch(sent chan struct{}) error {
-	node := c.w.nodes[0]
+// watch follows the chain until it contains every accepted transaction.
+func (u *userLoad) watch(sent chan struct{}) error {
+	node := u.w.nodes[0]
 	for h := types.Height(1); ; h++ {
-		ctx, stop := context.WithTimeout(c.w.t.Context(), time.Minute)
+		ctx, stop := context.WithTimeout(u.w.t.Context(), time.Minute)
 		err := node.progress.AwaitIndexed(ctx, h)
 		stop()
 		if err != nil {
-			return fmt.Errorf("%d transactions were accepted and are not decided: %w", c.left(), err)
+			return fmt.Errorf("%d transactions were accepted and are not decided: %w", u.left(), err)
 		}
 		b, err := node.disk.BlockAt(h)
 		if err != nil {
 			return err
 		}
-		c.noteBlock(b)
+		u.noteBlock(b)
 		if b.Header.PayloadSize > 0 {
-			data, err := node.data.Retrieve(c.w.t.Context(), b)
+			data, err := node.data.Retrieve(u.w.t.Context(), b)
 			if err != nil {
 				return err
 			}
-			c.decided(data.Transactions())
+			u.decided(data.Transactions())
 		}
 		select {
 		case <-sent:
-			if c.left() == 0 {
+			if u.left() == 0 {
 				return nil
 			}
 		default:
@@ -140,59 +140,59 @@ func (c *userLoad) watch(sent chan struct{}) error {
 	}
 }
 
-func (c *userLoad) noteBlock(b *types.Block) {
+func (u *userLoad) noteBlock(b *types.Block) {
 	now := time.Now()
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if !c.last.IsZero() {
-		c.gap = max(c.gap, now.Sub(c.last))
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if !u.last.IsZero() {
+		u.gap = max(u.gap, now.Sub(u.last))
 	}
-	if b.Slot.Era != c.era {
-		c.eras++
+	if b.Slot.Era != u.era {
+		u.eras++
 	}
-	c.last, c.era = now, b.Slot.Era
+	u.last, u.era = now, b.Slot.Era
 }
 
-func (c *userLoad) decided(txs []types.Hash) {
+func (u *userLoad) decided(txs []types.Hash) {
 	now := time.Now()
-	c.mu.Lock()
-	defer c.mu.Unlock()
+	u.mu.Lock()
+	defer u.mu.Unlock()
 	for _, tx := range txs {
-		if began, ok := c.waiting[tx]; ok {
-			delete(c.waiting, tx)
-			c.latencies = append(c.latencies, now.Sub(began))
+		if began, ok := u.waiting[tx]; ok {
+			delete(u.waiting, tx)
+			u.latencies = append(u.latencies, now.Sub(began))
 		}
 	}
 }
 
-func (c *userLoad) left() int {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return len(c.waiting)
+func (u *userLoad) left() int {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	return len(u.waiting)
 }
 
-// clear forgets what was measured, and gives how many transactions were decided.
-func (c *userLoad) clear() int {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	n := len(c.latencies)
-	c.latencies, c.gap, c.eras = nil, 0, 0
+// clear resets the measurements, and returns the number of decided transactions.
+func (u *userLoad) clear() int {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	n := len(u.latencies)
+	u.latencies, u.gap, u.eras = nil, 0, 0
 	return n
 }
 
-func (c *userLoad) report(b *testing.B, offered uint64) {
+func (u *userLoad) report(b *testing.B, offered uint64) {
 	b.Helper()
-	slices.Sort(c.latencies)
-	n := len(c.latencies)
+	slices.Sort(u.latencies)
+	n := len(u.latencies)
 	if n == 0 {
 		b.Fatal("nothing was decided")
 	}
-	b.ReportMetric(c.latencies[n/2].Seconds(), "p50-s")
-	b.ReportMetric(c.latencies[n*99/100].Seconds(), "p99-s")
-	b.ReportMetric(c.latencies[n-1].Seconds(), "max-s")
-	b.ReportMetric(c.gap.Seconds(), "longest-gap-s")
-	b.ReportMetric(float64(c.eras), "eras")
-	b.ReportMetric(float64(c.w.nodes[0].progress.Epoch()), "epochs")
+	b.ReportMetric(u.latencies[n/2].Seconds(), "p50-s")
+	b.ReportMetric(u.latencies[n*99/100].Seconds(), "p99-s")
+	b.ReportMetric(u.latencies[n-1].Seconds(), "max-s")
+	b.ReportMetric(u.gap.Seconds(), "longest-gap-s")
+	b.ReportMetric(float64(u.eras), "eras")
+	b.ReportMetric(float64(u.w.nodes[0].progress.Epoch()), "epochs")
 	b.ReportMetric(float64(n)/b.Elapsed().Seconds(), "tx/s")
 	b.ReportMetric(float64(offered)/float64(n), "offered/taken")
 	b.ReportMetric(0, "ns/op")

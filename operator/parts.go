@@ -29,21 +29,22 @@ import (
 	"github.com/espresso-avs/espresso/operator/traces"
 )
 
-// The steps of New, in its order.
+// This file contains the steps of New, in order.
 
-// findOperator finds whose key this is.
+// findOperator determines which operator the signer's key belongs to.
 func (n *Node) findOperator() (err error) {
 	if n.self, err = n.operatorOfKey(); err != nil {
 		return err
 	}
 	if n.signer.Observing() {
 		n.deps.Log.Error().Stringer("operator", n.self).
-			Msg("no safety record: this node observes and signs nothing that a slot binds")
+			Msg("no safety record; observing without signing votes, proposals or timeouts")
 	}
 	return nil
 }
 
-// openTables makes what everything else looks things up in, and counts with.
+// openTables creates the stake tables, the verifier, the progress tracker and the metrics, which the other components
+// depend on.
 func (n *Node) openTables() (err error) {
 	start := &n.deps.Start
 	n.tables = epochs.NewTables(n.self, start.Params, start.Tables...)
@@ -51,7 +52,7 @@ func (n *Node) openTables() (err error) {
 		Crypto: verify.BLS{}, Params: start.Params, Mascarpone: n.tables.Mascarpone})
 	n.progress = progress.New(n.deps.Now)
 	n.progress.Traces = traces.New(traces.Config{Settings: n.cfg.Traces, Self: n.self, Version: n.deps.Version,
-		Checkpoints: func() []schema.L1Checkpoint { return n.news.latest().Checkpoints }, Now: n.deps.Now,
+		Checkpoints: func() []schema.L1Checkpoint { return n.l1Events.latest().Checkpoints }, Now: n.deps.Now,
 		Log: n.deps.Log})
 	n.registry = prometheus.NewRegistry()
 	n.registry.MustRegister(collectors.NewGoCollector(),
@@ -62,7 +63,7 @@ func (n *Node) openTables() (err error) {
 	return err
 }
 
-// openNetwork listens for other operators. Nobody is served before Run.
+// openNetwork starts listening for other operators. No peer is served before Run.
 func (n *Node) openNetwork() error {
 	identity, err := p2p.LoadIdentity(filepath.Join(n.cfg.DataDir, "identity"))
 	if err != nil {
@@ -78,7 +79,8 @@ func (n *Node) openNetwork() error {
 	return err
 }
 
-// receive is the network's handler; consensus needs the network, and so comes after it.
+// receive forwards a network message to consensus. The indirection is needed because consensus is created after the
+// network.
 func (n *Node) receive(ctx context.Context, from types.Address, class p2p.Class, body []byte) error {
 	return n.consensus.Receive(ctx, from, class, body)
 }
@@ -87,7 +89,7 @@ func (n *Node) receiveEvidence(ctx context.Context, from types.Address, body []b
 	return n.consensus.ReceiveEvidence(ctx, from, body)
 }
 
-// openBatches opens both mempools: what waits here, and what is in certified batches.
+// openBatches creates the local mempool and the exchange of certified batches.
 func (n *Node) openBatches() (err error) {
 	limits := &n.cfg.Payload
 	n.pool = proposer.NewPool(mempool.Limits{Bytes: limits.MempoolBytes, NamespaceBytes: limits.NamespaceBytes,
@@ -96,12 +98,12 @@ func (n *Node) openBatches() (err error) {
 	return err
 }
 
-// openData opens payloads and shares, and the relays that carry them.
+// openData creates the availability layer for payloads and shares, and the relay client.
 func (n *Node) openData() (err error) {
 	if n.relays, err = n.newRelayClient(n.tables); err != nil {
 		return err
 	}
-	var relay availability.Relay // an interface with nothing in it, when there is none
+	var relay availability.Relay // Stays a nil interface if there is no relay.
 	if n.relays != nil {
 		relay = n.relays
 	}
@@ -136,7 +138,7 @@ func (n *Node) openEpochs() (err error) {
 	return err
 }
 
-// openSoundness lets operators sign that a payload is there and well encoded.
+// openSoundness creates the collector of signatures which attest that a payload is available and correctly encoded.
 func (n *Node) openSoundness() (err error) {
 	n.soundness, err = soundness.New(soundness.Config{
 		Self: n.self, Domain: n.deps.Start.Domain, Committees: n.tables, Crypto: verify.BLS{}, Signer: durableSigner{n},
@@ -164,8 +166,8 @@ func (n *Node) openProposer() error {
 	n.proposer = proposer.New(proposer.Config{
 		Self: n.self, Domain: n.deps.Start.Domain, Params: n.deps.Start.Params, Limit: limit,
 		MinInterval: timing.MinBlockInterval, ViewTimeout: timing.ViewTimeout, Tables: n.tables, Disk: n.disk,
-		Data: n.data, Batches: n.batches, Pool: n.pool, Buyer: buyer, Wrap: n.deps.composer(), Network: n.network,
-		Signer: n.signer, Silent: n.silent, Progress: n.progress, Metrics: n.metrics, Now: n.deps.Now,
+		Data: n.data, Batches: n.batches, Pool: n.pool, Buyer: buyer, Wrap: n.deps.wrapComposer(), Network: n.network,
+		Signer: n.signer, Silent: n.mustObserve, Progress: n.progress, Metrics: n.metrics, Now: n.deps.Now,
 	})
 	return nil
 }
@@ -182,14 +184,14 @@ func (n *Node) openIndexer() (err error) {
 	return nil
 }
 
-// openL1Readers reads on L1 what changes the protocol, and what the node's page and metrics show.
+// openL1Readers creates the L1 readers for protocol upgrades, the web page and the metrics.
 func (n *Node) openL1Readers() error {
 	n.joinUpgrades()
-	n.news = newNewsReader(n.deps.L1, n.self, n.deps.Log)
-	n.account = newAccountReader(n.deps.L1, n.self, n.news.finalized, n.deps.Now, n.deps.Log)
+	n.l1Events = newL1EventReader(n.deps.L1, n.self, n.deps.Log)
+	n.account = newAccountReader(n.deps.L1, n.self, n.l1Events.finalized, n.deps.Now, n.deps.Log)
 	changes := func() (map[epochs.Change]int, error) { return n.epochs.Changes(n.progress.Epoch()) }
-	n.standing = newStanding(n.deps.L1, n.self, changes, n.cfg.P2P.Refresh, n.deps.Log)
-	return n.registry.Register(n.standing)
+	n.operatorMetrics = newOperatorMetrics(n.deps.L1, n.self, changes, n.cfg.P2P.Refresh, n.deps.Log)
+	return n.registry.Register(n.operatorMetrics)
 }
 
 func (n *Node) openConsensus() (err error) {
@@ -197,13 +199,15 @@ func (n *Node) openConsensus() (err error) {
 	n.network.Handle(protoRecovery, n.serveRecovery)
 	n.network.Handle(protoProven, n.serveProven)
 	timing := &n.cfg.Consensus
+	checkRecord := n.deps.wrapRecordCheck(n.checkRecord, n.doppelganger)
 	n.consensus, err = consensus.New(consensus.Config{
 		Machine: hotshot.Config{Operator: n.self, Genesis: n.deps.Start.Genesis, Params: n.deps.Start.Params,
 			Protocol: n.deps.Start.protocol(), Committees: n.tables, Crypto: verify.BLS{},
 			TauMs: uint64(timing.ViewTimeout.Milliseconds()), L1DelayMs: uint64(timing.L1Delay.Milliseconds()),
 			TreeFrom: n.deps.TreeFrom},
-		Domain: n.deps.Start.Domain, Tip: n.tip, ViewTimeout: timing.ViewTimeout, Signer: n.signer, Silent: n.silent,
-		CheckRecord: n.checkRecord, Disk: n.disk, Evidence: n.evidence, Tables: n.tables, Epochs: n.epochs,
+		Domain: n.deps.Start.Domain, Tip: n.tip, ViewTimeout: timing.ViewTimeout, Signer: n.signer,
+		Silent:      n.mustObserve,
+		CheckRecord: checkRecord, Disk: n.disk, Evidence: n.evidence, Tables: n.tables, Epochs: n.epochs,
 		Proposer: n.proposer, Data: n.data, Soundness: n.soundness, Batches: n.batches, Network: n.network,
 		Peers: n.connectedPeers, Relays: n.relays, Doppelganger: n.doppelganger, Upgrade: n.upgrade,
 		Verifier: n.verifier, Blocks: n.blocks, Decided: n.indexer.wake, Progress: n.progress, Metrics: n.metrics,
@@ -212,7 +216,7 @@ func (n *Node) openConsensus() (err error) {
 	return err
 }
 
-// openAPI listens for the API.
+// openAPI creates the API server and starts listening.
 func (n *Node) openAPI() (err error) {
 	v := n.newAPIView()
 	n.network.Handle(protoResume, func(_ context.Context, _ p2p.Caller, b []byte) ([]byte, error) {
@@ -223,13 +227,14 @@ func (n *Node) openAPI() (err error) {
 	}
 	limits := n.cfg.API.limits()
 	limits.TxBytes = n.txLimit()
-	if n.server, err = api.New(v, n.registry, n.deps.Log, n.deps.Now, limits); err != nil {
+	backend := n.deps.wrapAPI(v)
+	if n.server, err = api.New(backend, n.registry, n.deps.Log, n.deps.Now, limits); err != nil {
 		return err
 	}
 	n.server.NameNamespaces(n.cfg.API.NamespaceNames)
-	n.server.Mount(espressoapi.Routes(v, limits))
+	n.server.Mount(espressoapi.Routes(backend, limits))
 	if n.listener, err = net.Listen("tcp", n.cfg.API.Listen); err != nil { //nolint:noctx // binding a local port does not wait
-		return fmt.Errorf("listen for the API on %s: %w; change api.listen or stop what uses the port",
+		return fmt.Errorf("listen for the API on %s: %w; change api.listen, or stop the process that uses the port",
 			n.cfg.API.Listen, err)
 	}
 	return nil

@@ -9,7 +9,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// evidence is the file of cases against operators.
+// evidence returns the path of the evidence file.
 func (c *Config) evidence() string {
 	if c.EvidenceFile != "" {
 		return c.EvidenceFile
@@ -17,40 +17,41 @@ func (c *Config) evidence() string {
 	return filepath.Join(c.DataDir, "evidence")
 }
 
-// place fills in where the first configurations had their vault, and refuses one that names a new place while the
-// record or the evidence still lies in the old one: a node without its record signs nothing for up to two epochs.
-func (c *Config) place() error {
+// resolvePaths sets the default path of the slashing protection database. It returns an error if the configuration
+// names a new location while the safety record or the evidence is still at the default one. A node that starts without
+// its record cannot sign for up to two epochs.
+func (c *Config) resolvePaths() error {
 	vault := filepath.Join(c.DataDir, "vault")
 	if c.Key.Vault == "" {
 		c.Key.Vault = vault
 	}
 	var left []error
 	if !c.Signer.Set() {
-		left = append(left, moved("key.vault", c.Key.Vault, vault, "record"))
+		left = append(left, checkRelocated("key.vault", c.Key.Vault, vault, "record"))
 	}
-	return errors.Join(append(left, moved("evidence_file", c.evidence(), filepath.Join(c.DataDir, "evidence"), ""))...)
+	return errors.Join(append(left, checkRelocated("evidence_file", c.evidence(), filepath.Join(c.DataDir, "evidence"),
+		""))...)
 }
 
-// moved is an error when there is nothing at the place that a key names, and something at the old one.
-func moved(key, now, old, file string) error {
+// checkRelocated returns an error if a file is missing at the configured location but exists at the old one.
+func checkRelocated(key, now, old, file string) error {
 	if _, err := os.Lstat(filepath.Join(now, file)); err == nil || now == old {
 		return nil
 	}
 	if _, err := os.Lstat(filepath.Join(old, file)); err != nil {
-		return nil //nolint:nilerr // nothing lies there either
+		return nil //nolint:nilerr // The old location is empty too.
 	}
-	return fmt.Errorf("%s names %s, and what belongs there is in %s: write that path, or move it while the node is "+
-		"stopped "+
-		"(move, never copy)", key, now, old)
+	return fmt.Errorf("%s is set to %s, but the data is in %s: use that path, or move the data while the node is "+
+		"stopped (move, never copy)", key, now, old)
 }
 
-// removable adds to an error about the data directory what may be removed from it and what never.
-func (c *Config) removable(err error) error {
+// withRemovalAdvice extends an error about the data directory with advice on which files are safe to remove.
+func (c *Config) withRemovalAdvice(err error) error {
 	if err == nil || errors.Is(err, store.ErrInUse) || errors.Is(err, store.ErrSchema) ||
-		errors.Is(err, store.ErrCorrupt) { // a DamageError has its own remedy
+		errors.Is(err, store.ErrCorrupt) { // A DamageError includes its own remedy.
 		return err
 	}
-	return fmt.Errorf("%w. If there is no other way, stop the node and remove %s: it is fetched again from the "+
-		"others. Never remove "+
-		"%s (what the key signed) or %s (evidence)", err, filepath.Join(c.DataDir, "store"), c.Key.Vault, c.evidence())
+	return fmt.Errorf("%w. As a last resort, stop the node and remove %s, which is then fetched again from peers. "+
+		"Never remove %s (slashing protection) or %s (evidence)", err, filepath.Join(c.DataDir, "store"), c.Key.Vault,
+		c.evidence())
 }

@@ -8,18 +8,19 @@ import (
 	"github.com/espresso-avs/espresso/operator/progress"
 )
 
-// reachServices are what the other operators need to talk with this one: a clock like theirs, which this node's is
-// clockOffset ahead of, and a socket where the stake table has it. When one is down its description says what is wrong.
+// reachServices returns the health of the two things that peers need to reach this node: an accurate clock, and a
+// working socket at the registered address. The clockOffset is how far this node's clock is ahead of its peers. The
+// description of a failing service includes the problem.
 func reachServices(clockOffset time.Duration, socketProblem string) []api.Service {
 	clock := api.Service{ID: string(progress.Clock), Name: "Clock", Status: api.Up,
-		Description: "the same time as on the other operators' clocks"}
+		Description: "this node's clock agrees with the other operators' clocks"}
 	if clockOffset.Abs() > p2p.ClockTolerance {
 		clock.Status = api.Down
-		clock.Reason = "this node's clock is " + p2p.Ahead(clockOffset) + " the others': set it, and keep it with NTP"
-		clock.Description += "; this node's is " + p2p.Ahead(clockOffset) + " them"
+		clock.Reason = "this node's clock is " + p2p.Ahead(clockOffset) + " its peers' clocks: synchronize it with NTP"
+		clock.Description += "; this node's clock is " + p2p.Ahead(clockOffset) + " theirs"
 	}
 	socket := api.Service{ID: string(progress.Socket), Name: "Socket", Status: api.Up,
-		Description: "this node answers at its socket in the stake table"}
+		Description: "this node is reachable at its socket in the stake table"}
 	if socketProblem != "" {
 		socket.Status = api.Down
 		socket.Reason = socketProblem

@@ -8,7 +8,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/api"
 )
 
-func TestHealthNamesClockAndSocket(t *testing.T) {
+func TestReachServicesReportClockAndSocket(t *testing.T) {
 	for _, s := range reachServices(2*time.Second, "") {
 		if s.Status != api.Up {
 			t.Errorf("%s is %s: %s", s.ID, s.Status, s.Description)

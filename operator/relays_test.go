@@ -18,7 +18,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
-// knownTables are the network's tables, as a relay gets them from L1.
+// knownTables gives a relay the network's stake tables, which it would normally read from L1.
 type knownTables struct{ w *cluster }
 
 func (k knownTables) Committee(e types.Epoch) (*committee.Committee, bool) {
@@ -30,7 +30,7 @@ func (k knownTables) Committee(e types.Epoch) (*committee.Committee, bool) {
 	return nil, false
 }
 
-// relayedProposal reports whether a relay was given a proposal.
+// relayedProposal reports whether the relay has received a proposal.
 func relayedProposal(t *testing.T, relay string) bool {
 	t.Helper()
 	resp, err := http.Get("http://" + relay + "/metrics")
@@ -45,8 +45,9 @@ func relayedProposal(t *testing.T, relay string) bool {
 	return !strings.Contains(string(text), "espresso_cocoa_proposals_total 0\n")
 }
 
-// Large payloads travel through a relay; when it is gone, they come all the same, and no view is lost.
-func TestALargePayloadTravelsThroughTheRelayOrWithout(t *testing.T) {
+// Large payloads are distributed through a relay. If the relay goes offline, they must still arrive without any view
+// failing.
+func TestNodeDistributesLargePayloadWithOrWithoutRelay(t *testing.T) {
 	address, err := p2p.Loopback()
 	if err != nil {
 		t.Fatal(err)
@@ -87,7 +88,7 @@ func TestALargePayloadTravelsThroughTheRelayOrWithout(t *testing.T) {
 	if up, all := w.nodes[0].relays.Up(); up != 1 || all != 1 {
 		t.Errorf("%d of %d relays are up", up, all)
 	}
-	// Whom a leader cannot reach directly may hear its proposals from the relay.
+	// An operator that the leader cannot reach directly can get its proposals from the relay.
 	w.stop(3)
 	for k := 0; !relayedProposal(t, address); k++ {
 		w.awaitTransaction(2, w.submit(2, 1, fmt.Sprint("to somebody out of reach ", k)))

@@ -11,6 +11,7 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/registry"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/backoff"
 	"github.com/espresso-avs/espresso/internal/ethlogs"
 	"github.com/espresso-avs/espresso/operator/store"
 )
@@ -24,7 +25,9 @@ type releaseSource interface {
 const (
 	// releaseLookBack is how many L1 blocks before its first start a node searches for notices: one week.
 	releaseLookBack = 50_400
-	// maxReleaseRetry is the longest backoff before an unread range is tried again, in L1 blocks: one day.
+	// firstReleaseRetry is the first backoff before an unread range is tried again, in L1 blocks.
+	firstReleaseRetry = 32
+	// maxReleaseRetry is the longest such backoff, in L1 blocks: one day.
 	maxReleaseRetry = 7_200
 	// releasesKey is the key of releaseNotes in the store.
 	releasesKey = "releases"
@@ -54,16 +57,19 @@ type releaseWatcher struct {
 	heads    chan types.L1Ref
 	log      zerolog.Logger
 
-	retryAt, backoff uint64 // for releaseNotes.Unread, in L1 blocks
+	// retryAt is the L1 block at which releaseNotes.Unread is next retried.
+	retryAt uint64
+	// retries counts the failed attempts to read that range.
+	retries int
 }
 
 func newReleaseWatcher(l1 finalizedChain, disk *store.Store,
-	tell func(registry.Release), log zerolog.Logger) *releaseWatcher {
+	announce func(registry.Release), log zerolog.Logger) *releaseWatcher {
 	source, _ := l1.(releaseSource)
-	return &releaseWatcher{source: source, disk: disk, announce: tell, heads: make(chan types.L1Ref, 1), log: log}
+	return &releaseWatcher{source: source, disk: disk, announce: announce, heads: make(chan types.L1Ref, 1), log: log}
 }
 
-// noteFinalized takes a new finalized block. While one is read, the next ones wait for the newest of them.
+// noteFinalized queues a new finalized block without blocking. It replaces any block that is still queued.
 func (w *releaseWatcher) noteFinalized(ref types.L1Ref) {
 	select {
 	case <-w.heads:
@@ -75,7 +81,7 @@ func (w *releaseWatcher) noteFinalized(ref types.L1Ref) {
 	}
 }
 
-// run reads what is new whenever L1 finalized more, until ctx ends.
+// run reads new notices whenever L1 finalizes a block, until ctx ends.
 func (w *releaseWatcher) run(ctx context.Context) error {
 	if w.source == nil {
 		return nil
@@ -117,14 +123,15 @@ func (w *releaseWatcher) readReleases(ctx context.Context, notes *releaseNotes, 
 	}
 	if unread := notes.Unread; unread != nil && to >= w.retryAt {
 		notes.Unread = w.readRange(ctx, notes, *unread)
-		w.backoff = min(max(2*w.backoff, 32), maxReleaseRetry)
-		w.retryAt = to + w.backoff
+		// The delay is measured in L1 blocks.
+		w.retryAt = to + uint64(backoff.Delay(firstReleaseRetry, maxReleaseRetry, w.retries))
+		w.retries++
 	}
 	if unread := w.readRange(ctx, notes, blockRange{notes.Next, to}); unread != nil {
 		if notes.Unread != nil {
 			unread.From = notes.Unread.From
 		}
-		notes.Unread, w.retryAt, w.backoff = unread, 0, 0
+		notes.Unread, w.retryAt, w.retries = unread, 0, 0
 	}
 	if notes.Unread != nil && notes.Protocol != nil && notes.Protocol.L1Block > notes.Unread.To {
 		notes.Unread = nil // this notice supersedes all older ones
@@ -180,7 +187,7 @@ func (w *releaseWatcher) storedNotes() (*releaseNotes, error) {
 		err = json.Unmarshal(raw, notes)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("release notices on disk: %w", err)
+		return nil, fmt.Errorf("load stored release notices: %w", err)
 	}
 	return notes, nil
 }

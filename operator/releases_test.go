@@ -22,10 +22,10 @@ import (
 // noticeReader is a releaseWatcher on a provider of its own.
 type noticeReader struct {
 	*releaseWatcher
-	provider *rpctest.Provider
-	chain    *chain.Chain
-	seen     []string
-	warnings bytes.Buffer
+	provider      *rpctest.Provider
+	chain         *chain.Chain
+	noteFinalized []string
+	warnings      bytes.Buffer
 }
 
 func newNoticeReader(t *testing.T, w *avstest.Fixture, b rpctest.Behaviour) *noticeReader {
@@ -37,7 +37,7 @@ func newNoticeReader(t *testing.T, w *avstest.Fixture, b rpctest.Behaviour) *not
 	}
 	t.Cleanup(r.chain.Close)
 	r.releaseWatcher = newReleaseWatcher(NewEthereum(r.chain, w.Deployment), storetest.New(t),
-		func(notice registry.Release) { r.seen = append(r.seen, notice.Version) },
+		func(notice registry.Release) { r.noteFinalized = append(r.noteFinalized, notice.Version) },
 		zerolog.New(&r.warnings).Level(zerolog.WarnLevel))
 	return r
 }
@@ -97,8 +97,8 @@ func TestReleaseWatcherReadsNewNoticesIfTheProviderLacksOldLogs(t *testing.T) {
 	}
 	announceRelease(t, w, later)
 	for name, r := range readers {
-		if r.read(t); !slices.Equal(r.seen, []string{recent, later}) {
-			t.Errorf("%s: the watcher saw %q", name, r.seen)
+		if r.read(t); !slices.Equal(r.noteFinalized, []string{recent, later}) {
+			t.Errorf("%s: the watcher saw %q", name, r.noteFinalized)
 		}
 		if !strings.Contains(r.warnings.String(), "cannot read release notices") {
 			t.Errorf("%s: no warning about the unread blocks: %s", name, &r.warnings)
@@ -110,9 +110,9 @@ func TestReleaseWatcherReadsNewNoticesIfTheProviderLacksOldLogs(t *testing.T) {
 	w.Mine(t, 40)
 	for name, r := range readers {
 		notes := r.read(t)
-		if !slices.Equal(r.seen, []string{recent, later, old}) || notes.Unread != nil ||
+		if !slices.Equal(r.noteFinalized, []string{recent, later, old}) || notes.Unread != nil ||
 			notes.Newest.Version != later || notes.Protocol.Version != old {
-			t.Errorf("%s: the watcher saw %q and stored %+v", name, r.seen, notes)
+			t.Errorf("%s: the watcher saw %q and stored %+v", name, r.noteFinalized, notes)
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/espresso-avs/espresso/internal/backoff"
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
@@ -17,13 +18,15 @@ const (
 // repairStore fetches damaged payloads and shares from peers until ctx ends. A failure is retried and reported by the
 // health check. It does not stop the node, which can still vote and serve all other blocks.
 func (n *Node) repairStore(ctx context.Context) error {
-	for backoff := firstRepairRetry; ; {
+	delays := backoff.New(firstRepairRetry, maxRepairRetry)
+	for {
 		var retry <-chan time.Time
 		if err := n.repairPayloads(ctx); err != nil && ctx.Err() == nil {
-			n.deps.Log.Warn().Err(err).Stringer("retry_in", backoff).Msg("failed to repair damaged payloads")
-			retry, backoff = time.After(backoff), min(2*backoff, maxRepairRetry)
+			delay := delays.Next()
+			n.deps.Log.Warn().Err(err).Stringer("retry_in", delay).Msg("failed to repair damaged payloads")
+			retry = time.After(delay)
 		} else {
-			backoff = firstRepairRetry
+			delays.Reset()
 		}
 		select {
 		case <-ctx.Done():

@@ -42,14 +42,14 @@ func httpGet(t testing.TB, n *Node, path string) (int, string) {
 }
 
 // responsesAbout waits until the victim has a transaction, and returns its responses about it.
-func (w *cluster) responsesAbout(tx types.Hash) (out []storedResponse) {
-	h := w.awaitTransaction(victim, tx)
-	w.await(victim, h+2)
+func (cl *cluster) responsesAbout(tx types.Hash) (out []storedResponse) {
+	h := cl.awaitTransaction(victim, tx)
+	cl.await(victim, h+2)
 	for _, path := range []string{fmt.Sprint("header/", h), fmt.Sprint("payload/", h),
 		"transaction/hash/" + schema.TxHash(tx).String() + "/noproof"} {
-		status, body := httpGet(w.t, w.nodes[victim], "/v0/availability/"+path)
+		status, body := httpGet(cl.t, cl.nodes[victim], "/v0/availability/"+path)
 		if status != http.StatusOK {
-			w.t.Fatalf("%s: %d %s", path, status, body)
+			cl.t.Fatalf("%s: %d %s", path, status, body)
 		}
 		out = append(out, storedResponse{"/v0/availability/" + path, body, h})
 	}
@@ -58,41 +58,41 @@ func (w *cluster) responsesAbout(tx types.Hash) (out []storedResponse) {
 
 // writeSegment makes the victim's index write a segment. It indexes made-up transactions in an empty block, a few at a
 // time, so that the block's row stays small.
-func (w *cluster) writeSegment() {
-	n := w.nodes[victim]
+func (cl *cluster) writeSegment() {
+	n := cl.nodes[victim]
 	h, txs, random := n.progress.IndexedHeight(), make([]store.Tx, 128), rand.NewChaCha8([32]byte{})
 	for range 1024 {
 		for i := range txs {
 			_, _ = random.Read(txs[i].Hash[:])
 		}
 		if err := n.disk.PutTransactions(h, txs); err != nil {
-			w.t.Fatal(err)
+			cl.t.Fatal(err)
 		}
 	}
 }
 
 // fillStore gives the victim every kind of file, and stops it.
-func (w *cluster) fillStore() (responses []storedResponse) {
-	honest := w.runBribed(true) // so that the first payload is made of batches, and stored as linked files
+func (cl *cluster) fillStore() (responses []storedResponse) {
+	honest := cl.runBribed(true) // so that the first payload is made of batches, and stored as linked files
 	var txs []types.Hash
 	for k := range 8 {
-		txs = append(txs, w.submit(k%4, 1, fmt.Sprintf("%20000d", k)))
+		txs = append(txs, cl.submit(k%4, 1, fmt.Sprintf("%20000d", k)))
 	}
-	for i := range w.nodes {
-		w.awaitCertified(i, txs...)
+	for i := range cl.nodes {
+		cl.awaitCertified(i, txs...)
 	}
 	honest.Store(true)
-	responses = w.responsesAbout(txs[0])
+	responses = cl.responsesAbout(txs[0])
 	for round := range 2 {
 		for _, size := range []int{5000, 100_000} { // for a blob file and for a payload file
-			responses = append(responses, w.responsesAbout(w.submit(0, 2, fmt.Sprintf("%*d", size, round)))...)
+			responses = append(responses, cl.responsesAbout(cl.submit(0, 2, fmt.Sprintf("%*d", size, round)))...)
 		}
-		w.writeSegment()
-		w.stop(victim)
-		w.run(victim) // this moves the write-ahead log into a table, and starts a new payload file
+		cl.writeSegment()
+		cl.stop(victim)
+		cl.run(victim) // this moves the write-ahead log into a table, and starts a new payload file
 	}
-	responses = append(responses, w.responsesAbout(w.submit(0, 3, "only in the write-ahead log"))...)
-	w.stop(victim)
+	responses = append(responses, cl.responsesAbout(cl.submit(0, 3, "only in the write-ahead log"))...)
+	cl.stop(victim)
 	return responses
 }
 
@@ -137,57 +137,57 @@ func TestOperatorRepairsOrReportsEveryDamagedFile(t *testing.T) {
 
 // checkResponses waits until the victim has given every response or has reported damage, and stops it. It returns the
 // error with which the node exited. With background set, the repair must happen before any request asks for the data.
-func (w *cluster) checkResponses(want []storedResponse, dir string, background bool) (reported bool, exit error) {
-	n, done := w.nodes[victim], w.done[victim]
+func (cl *cluster) checkResponses(want []storedResponse, dir string, background bool) (reported bool, exit error) {
+	n, done := cl.nodes[victim], cl.done[victim]
 	defer func() {
-		w.stops[victim]()
-		exit, w.nodes[victim] = <-done, nil
+		cl.stops[victim]()
+		exit, cl.nodes[victim] = <-done, nil
 	}()
 	if n.disk.Tip().Height < want[len(want)-1].height { // it learns of lost blocks from a running chain
 		for _, i := range []int{1, 2} {
-			w.run(i)
-			defer w.stop(i)
+			cl.run(i)
+			defer cl.stop(i)
 		}
 	}
 	if background {
-		w.eventually("a verification pass", func() bool {
-			return gauges(w.t.(*testing.T), n.registry)["espresso_store_last_verified_time"] > 0
+		cl.eventually("a verification pass", func() bool {
+			return gauges(cl.t.(*testing.T), n.registry)["espresso_store_last_verified_time"] > 0
 		})
 	}
 	hasReported := func() bool {
-		_, health := httpGet(w.t, n, "/healthz")
+		_, health := httpGet(cl.t, n, "/healthz")
 		reported = strings.Contains(health, "remove the directory "+dir)
 		return reported || len(done) > 0
 	}
-	w.eventually("the repair", func() bool { return hasReported() || n.disk.Problem() == "" })
+	cl.eventually("the repair", func() bool { return hasReported() || n.disk.Problem() == "" })
 	for _, r := range want {
-		w.eventually(r.path, func() bool {
+		cl.eventually(r.path, func() bool {
 			behind := n.progress.IndexedHeight() < r.height
-			status, body := httpGet(w.t, n, r.path)
+			status, body := httpGet(cl.t, n, r.path)
 			switch {
 			case status == http.StatusOK && body == r.body:
 				return true
 			case status == http.StatusOK, status == http.StatusNotFound && !behind, status == http.StatusGone:
-				w.t.Fatalf("wrong response to %s: %d %.200s", r.path, status, body)
+				cl.t.Fatalf("wrong response to %s: %d %.200s", r.path, status, body)
 			}
 			return hasReported()
 		})
 	}
 	if background && len(done) == 0 {
-		w.checkPayloadsAreStored(want)
+		cl.checkPayloadsAreStored(want)
 	}
 	return reported, nil
 }
 
-func (w *cluster) checkPayloadsAreStored(want []storedResponse) {
-	disk := w.nodes[victim].disk
+func (cl *cluster) checkPayloadsAreStored(want []storedResponse) {
+	disk := cl.nodes[victim].disk
 	for _, r := range want {
 		b, err := disk.BlockAt(r.height)
 		if err != nil {
-			w.t.Fatal(err)
+			cl.t.Fatal(err)
 		}
 		if record, err := disk.Payload(b.Slot.Epoch, b.Header.Payload); record == nil {
-			w.t.Errorf("the payload at height %d is not on disk: %v", r.height, err)
+			cl.t.Errorf("the payload at height %d is not on disk: %v", r.height, err)
 		}
 	}
 }

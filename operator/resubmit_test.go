@@ -10,8 +10,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// A client that lost its answer submits again, just when the node has lost its memory.
-func TestWhatWasDecidedBeforeARestartIsNotOrderedAgain(t *testing.T) {
+// A client misses the response and submits again, just after the node has restarted.
+func TestNodeRejectsDecidedTransactionAfterRestart(t *testing.T) {
 	w := newCluster(t, 4, nil)
 	w.runAll()
 	tx := payload.Transaction{Namespace: 1, Data: []byte("once")}

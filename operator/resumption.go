@@ -16,36 +16,38 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// protoResume: epoch in, signature out.
+// protoResume is the protocol for requesting a Resume signature. The request is an epoch.
 var protoResume = p2p.Protocol{Name: "resume", MaxRequest: 8, MaxResponse: len(types.Signature{}),
 	Timeout: 3 * time.Second, Concurrent: 16, PerPeer: 1, Rate: 2}
 
-// resumptionSigner signs what takes the light client up again when every table on L1 has expired (docs/deploying.md,
-// "Start and recovery"). A node signs one statement an epoch, made of nothing but what it has decided itself: the
-// epoch's first block, the tables of the epoch and of the next one, and the L1 block at which the older of them was
-// read, so that on L1, too, no table counts for longer than the stake behind it. All honest nodes sign the same,
-// whoever asks.
+// resumptionSigner signs the Resume statement that restarts the light client after all of its stake tables have expired
+// (docs/deploying.md).
+//
+// A node signs one statement per epoch, built only from its own decided chain, so all honest nodes sign the same one
+// regardless of the requester. It contains the epoch's first block, the stake tables of this epoch and the next, and
+// the L1 block at which the older table was read. That L1 block ensures that the light client never accepts a table for
+// longer than its stake is slashable.
 type resumptionSigner struct {
 	self      types.Address
 	params    types.Params
 	disk      *store.Store
 	signer    Signer
 	requester p2p.Requester
-	peers     func() []types.Address // connected operators
+	peers     func() []types.Address // Returns the connected operators.
 	log       zerolog.Logger
 }
 
-// errOtherEpoch is for who asks for another epoch than this node is in.
+// errOtherEpoch is returned if a peer requests a different epoch than this node's current one.
 var errOtherEpoch = errors.New("this node is in another epoch")
 
-// statement is that of the epoch of the newest decided block.
+// statement returns the Resume statement for the epoch of the newest decided block.
 func (r *resumptionSigner) statement() (types.Resume, error) {
 	agenda, err := hotshot.DecodeAgenda(r.disk.Tip().Agenda)
 	if err != nil {
 		return types.Resume{}, err
 	}
 	first, err := r.disk.BlockAt(r.params.First(agenda.Now.Epoch))
-	if err != nil { // there is none above genesis yet
+	if err != nil { // No block has been decided after genesis yet.
 		return types.Resume{}, fmt.Errorf("first block of epoch %d: %w", agenda.Now.Epoch, err)
 	}
 	return types.Resume{
@@ -54,7 +56,7 @@ func (r *resumptionSigner) statement() (types.Resume, error) {
 	}, nil
 }
 
-// serve signs for a peer: an epoch in, the signature out.
+// serve handles a protoResume request, and returns the signature.
 func (r *resumptionSigner) serve(body []byte) ([]byte, error) {
 	rd := types.NewReader(body)
 	epoch := types.Epoch(rd.U64())
@@ -72,8 +74,8 @@ func (r *resumptionSigner) serve(body []byte) ([]byte, error) {
 	return sig[:], err
 }
 
-// collect signs, asks every connected operator to sign the same, and gives what came. Nothing is verified here: who
-// posts it must, against today's stake.
+// collect signs the current statement, requests the same signature from every connected operator, and returns the
+// signatures that it received. It does not verify them. The submitter must verify them against the current stake.
 func (r *resumptionSigner) collect(ctx context.Context) (*api.Resumption, error) {
 	s, err := r.statement()
 	if err != nil {
@@ -83,19 +85,20 @@ func (r *resumptionSigner) collect(ctx context.Context) (*api.Resumption, error)
 	own, err := r.signer.Sign(s)
 	if err == nil {
 		out.Signatures[r.self] = own
-	} else { // an observer still asks the others
+	} else { // An observer can still collect the other operators' signatures.
 		r.log.Warn().Err(err).Uint64("epoch", uint64(s.Epoch)).
-			Msg("this node does not sign the resumption of the light client")
+			Msg("failed to sign the light client's Resume statement")
 	}
 	w := types.Writer{}
 	w.U64(uint64(s.Epoch))
-	var mu sync.Mutex // guards out.Signatures
+	var mu sync.Mutex // Guards out.Signatures.
 	var all sync.WaitGroup
 	for _, to := range r.peers() {
 		all.Go(func() {
 			answer, err := r.requester.Request(ctx, to, protoResume, w.Bytes())
 			if err != nil || len(answer) != len(types.Signature{}) {
-				r.log.Debug().Err(err).Stringer("operator", to).Msg("does not sign the resumption of the light client")
+				r.log.Debug().Err(err).Stringer("operator", to).Msg(
+					"peer did not sign the light client's Resume statement")
 				return
 			}
 			mu.Lock()

@@ -6,13 +6,13 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault"
 )
 
-// Signer is the sole authority to sign: *vault.Vault in this process, or *remote.Client for one in a process of its
-// own. Whoever opened it closes it.
+// Signer holds the operator's BLS key and enforces slashing protection. It is a *vault.Vault for a local key, or a
+// *remote.Client for a remote signer. The node does not close it.
 type Signer interface {
 	Public() *bls.PublicKey
-	Record() []byte // of the machine, as it was persisted last; empty for a new key
+	Record() []byte // The last persisted safety record, which is empty for a new key.
 	Protection() vault.Protection
-	Observing() bool // nothing that a slot binds is signed until Return
+	Observing() bool // If true, slot-bound statements are rejected until Return is called.
 	Persist(record []byte, about ...types.Statement) error
 	Sign(types.Statement) (types.Signature, error)
 	Return(highest types.Rank) error

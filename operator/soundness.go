@@ -10,11 +10,12 @@ import (
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
-// protoSoundness: payloads in, certificates or own signatures out (availability/soundness).
+// protoSoundness is the protocol for requesting the soundness certificates of payloads, or the peer's own signatures
+// for them (see package soundness).
 var protoSoundness = p2p.Protocol{Name: "soundness", MaxRequest: soundness.MaxRequest,
 	MaxResponse: soundness.MaxAnswer, Timeout: 10 * time.Second, Concurrent: 16, PerPeer: 4, Rate: 100}
 
-// soundnessNetwork carries Availability signatures between the operators of one epoch.
+// soundnessNetwork exchanges Availability signatures between the operators of an epoch.
 type soundnessNetwork struct {
 	network *p2p.Network
 	links   epochs.Links
@@ -35,7 +36,7 @@ func (s soundnessNetwork) Fetch(ctx context.Context, e types.Epoch, to types.Ope
 	return s.links.Request(ctx, e, to, protoSoundness, request, limit)
 }
 
-// durableSigner signs what is said about data, once the data is durable.
+// durableSigner syncs the store before it signs, so that the node never attests to data that a crash could lose.
 type durableSigner struct{ n *Node }
 
 // Sign implements soundness.Signer.

@@ -6,21 +6,22 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Start is what all nodes of a chain agree on before it begins.
+// Start is the initial state of a chain, which must be identical on all nodes.
 type Start struct {
 	Domain  types.Domain
 	Genesis *types.Block
 	Params  types.Params
-	Window  uint64                 // slashable window, L1 blocks; a table counts for half of it
-	Tables  []*committee.Committee // of epochs 0 and 1
-	Sockets []string               // of their operators
-	// Protocol is that of epochs 0 and 1; zero: types.ProtocolBase.
+	Window  uint64                 // The slashable window in L1 blocks. A stake table expires after half of it.
+	Tables  []*committee.Committee // The stake tables of epochs 0 and 1.
+	Sockets []string               // The sockets of the operators in those tables.
+	// Protocol is the protocol version of epochs 0 and 1. Zero means types.ProtocolBase.
 	Protocol types.Protocol
 }
 
 func (s *Start) protocol() types.Protocol { return max(s.Protocol, types.ProtocolBase) }
 
-// FromRegistry is the start that was read from L1 and checked there.
+// FromRegistry converts the initial state that was read and validated from L1. It returns an error if a stake table is
+// invalid.
 func FromRegistry(s *registry.Start) (Start, error) {
 	out := Start{Domain: s.Domain, Genesis: s.Block, Params: s.Params, Window: s.Window, Sockets: s.Sockets,
 		Protocol: s.Protocol}

@@ -14,11 +14,12 @@ import (
 	"github.com/espresso-avs/espresso/slashing/cases"
 )
 
-// ErrNotMember: the key is not in the stake table.
-var ErrNotMember = errors.New("this BLS key belongs to no operator of the AVS: run `espresso operator register` first")
+// ErrNotMember means that the signer's key does not belong to any known operator.
+var ErrNotMember = errors.New("this BLS key is not registered with the AVS: run `espresso operator register` first")
 
-// operatorOfKey finds whose key this is: in the genesis table, among those that are registered now, or in a table that
-// this node has seen, since an operator that left votes and serves for a while yet.
+// operatorOfKey returns the operator that owns the signer's key. It searches the genesis table, the current
+// registrations and the stored tables. The stored tables matter because an operator that has deregistered keeps voting
+// and serving for a while.
 func (n *Node) operatorOfKey() (types.Address, error) {
 	hash := n.signer.Public().Hash()
 	stored, err := epochs.StoredMembers(n.disk, n.tip.Slot.Epoch, n.keys)
@@ -34,14 +35,15 @@ func (n *Node) operatorOfKey() (types.Address, error) {
 	return types.Address{}, ErrNotMember
 }
 
-// openStores opens what is durable: the store and the evidence.
+// openStores opens the block store and the evidence store. It checks that the stored chain has the expected genesis
+// block.
 func (n *Node) openStores() (err error) {
 	if err := os.MkdirAll(n.cfg.DataDir, 0o700); err != nil {
 		return fmt.Errorf("create data directory: %w", err)
 	}
 	if n.disk, err = store.Open(filepath.Join(n.cfg.DataDir, "store"), store.Options{CacheMB: n.cfg.Storage.CacheMB,
 		MemTableMB: 8, Log: n.deps.Log, Fatal: n.deps.Fatal}); err != nil {
-		return n.cfg.removable(err)
+		return n.cfg.withRemovalAdvice(err)
 	}
 	genesis := n.deps.Start.Genesis
 	if n.disk.Tip() == nil {
@@ -54,7 +56,7 @@ func (n *Node) openStores() (err error) {
 	}
 	first, err := n.disk.HashAt(0)
 	if err != nil || first != genesis.Hash() {
-		return n.cfg.removable(errors.Join(err,
+		return n.cfg.withRemovalAdvice(errors.Join(err,
 			fmt.Errorf("data directory %s holds another chain: block 0 is %s there and %s on L1", n.cfg.DataDir, first,
 				genesis.Hash())))
 	}
@@ -65,8 +67,7 @@ func (n *Node) openStores() (err error) {
 	return err
 }
 
-// retention is how long data is kept: as long as an operator's stake answers for it, if the configuration does not say
-// otherwise.
+// retention returns the retention policy. By default, data is kept for the slashable window.
 func retention(s Storage, window uint64) store.Retention {
 	r := store.Retention{L1Blocks: s.Retention, Archive: s.Archive}
 	if r.L1Blocks == 0 {

@@ -11,10 +11,10 @@ import (
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 )
 
-// A collector sees a transaction's way under its hash, and what all operators say of a view in one trace.
-func TestACollectorSeesTheWayOfATransaction(t *testing.T) {
+// A collector must see a transaction's lifecycle under its hash, and all operators' spans for a view in one trace.
+func TestTracesCoverTransactionLifecycle(t *testing.T) {
 	var mu sync.Mutex
-	names, views := map[string][]string{}, map[string]int{} // by trace
+	names, views := map[string][]string{}, map[string]int{} // Keyed by trace ID.
 	collector := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		var request struct {
 			ResourceSpans []struct {
@@ -50,7 +50,7 @@ func TestACollectorSeesTheWayOfATransaction(t *testing.T) {
 	w.awaitTransaction(0, tx)
 	w.await(0, w.nodes[0].disk.Tip().Height)
 	for i := range w.nodes {
-		w.stop(i) // what was noted is sent first
+		w.stop(i) // Stopping a node flushes its spans.
 	}
 	mu.Lock()
 	defer mu.Unlock()

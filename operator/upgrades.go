@@ -15,12 +15,12 @@ import (
 	"github.com/espresso-avs/espresso/operator/upgrade"
 )
 
-// protoUpgrade: an epoch and a protocol in, the peer's program and whether it is ready out (upgrade). Operators of
-// version 0.1.0 do not serve it.
+// protoUpgrade is the protocol for asking a peer about its version and its readiness for a protocol upgrade (see
+// package upgrade). Version 0.1.0 does not serve it.
 var protoUpgrade = p2p.Protocol{Name: "upgrade", MaxRequest: upgrade.RequestBytes, MaxResponse: upgrade.AnswerBytes,
 	Timeout: 3 * time.Second, Concurrent: 32, PerPeer: 1, Rate: 5}
 
-// joinUpgrades lets this node take part in changes of the protocol.
+// joinUpgrades creates the components that take part in protocol upgrades.
 func (n *Node) joinUpgrades() {
 	n.upgrade = upgrade.New(upgrade.Config{
 		Self: n.self, Version: n.deps.Version, Latest: types.ProtocolLatest, Signer: n.signer,
@@ -47,7 +47,7 @@ func markProtocolAdvisory(services []api.Service, s upgrade.Status) {
 	}
 }
 
-// upgradeStatus is the JSON form, operators in the order of their addresses.
+// upgradeStatus converts the upgrade status to its JSON form, with the operators sorted by address.
 func upgradeStatus(s upgrade.Status) schema.Upgrade {
 	out := schema.Upgrade{Protocol: s.Protocol, Speaks: s.Latest, Next: s.Next, From: s.From, Outdated: s.Outdated,
 		Programs: []schema.Program{}}

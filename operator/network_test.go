@@ -19,13 +19,14 @@ import (
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
-// fastViews makes views short, so that a dead leader costs little test time.
+// fastViews shortens the view timeout, so that an offline leader costs little test time.
 func fastViews(c *Config) {
 	c.Consensus.ViewTimeout = testsize.Pick[time.Duration](400, 800) * time.Millisecond
 }
 
-// One of four is gone: the chain goes on. It comes back from its disk, catches up, votes again, and all have one chain.
-func TestADeadOperatorLeavesTheChainLiveAndRejoins(t *testing.T) {
+// The chain continues with one of four nodes offline. That node then restarts from its disk, catches up and votes
+// again.
+func TestNodeRejoinsAfterBeingOffline(t *testing.T) {
 	t.Parallel()
 	w := newCluster(t, 4, fastViews)
 	w.runAll()
@@ -51,8 +52,7 @@ func TestADeadOperatorLeavesTheChainLiveAndRejoins(t *testing.T) {
 	}
 }
 
-// All stop and start again: the chain goes on from their disks.
-func TestTheWholeNetworkResumesFromItsDisks(t *testing.T) {
+func TestNodesResumeAfterAllRestart(t *testing.T) {
 	w := newCluster(t, 4, fastViews)
 	w.runAll()
 	first := w.awaitTransaction(0, w.submit(1, 9, "first life"))
@@ -74,62 +74,63 @@ func TestTheWholeNetworkResumesFromItsDisks(t *testing.T) {
 	}
 }
 
-// checkResumption asks one node what all sign to take the light client up again: the same, and what they decided.
-func (w *cluster) checkResumption(i int) {
-	w.t.Helper()
-	table := w.start.Tables[0]
+// checkResumption collects Resume signatures through node i. All nodes must sign the same statement, which must match
+// the decided chain.
+func (cl *cluster) checkResumption(i int) {
+	cl.t.Helper()
+	table := cl.start.Tables[0]
 	var got *api.Resumption
-	w.eventually("everybody signs", func() (all bool) {
+	cl.eventually("everybody signs", func() (all bool) {
 		var err error
-		if got, err = w.nodes[i].newResumptionSigner().collect(w.t.Context()); err != nil {
-			w.t.Fatal(err)
+		if got, err = cl.nodes[i].newResumptionSigner().collect(cl.t.Context()); err != nil {
+			cl.t.Fatal(err)
 		}
-		return len(got.Signatures) == len(w.nodes)
+		return len(got.Signatures) == len(cl.nodes)
 	})
 	for k, m := range table.Members() {
-		if err := table.Verify(types.OperatorIndex(k), w.start.Domain.Digest(got.Statement),
+		if err := table.Verify(types.OperatorIndex(k), cl.start.Domain.Digest(got.Statement),
 			got.Signatures[m.Operator]); err != nil {
-			w.t.Errorf("signature of operator %d: %v", k, err)
+			cl.t.Errorf("signature of operator %d: %v", k, err)
 		}
 	}
-	first, err := w.nodes[0].disk.BlockAt(1)
+	first, err := cl.nodes[0].disk.BlockAt(1)
 	if err != nil {
-		w.t.Fatal(err)
+		cl.t.Fatal(err)
 	}
 	if s := got.Statement; s.Height != 1 || s.Block != first.Hash() || s.Table != table.Commitment() ||
 		s.NextTable != table.Commitment() || s.L1.Hash.IsZero() {
-		w.t.Errorf("they sign %+v", s)
+		cl.t.Errorf("they sign %+v", s)
 	}
 }
 
-// connectStranger connects under a member's key and may send anything.
-func (w *cluster) connectStranger(i int) (*p2p.Network, func()) {
-	w.t.Helper()
+// connectStranger connects with an operator's key, and lets the test send arbitrary messages.
+func (cl *cluster) connectStranger(i int) (*p2p.Network, func()) {
+	cl.t.Helper()
 	identity, _, err := crypto.GenerateEd25519Key(rand.Reader)
 	if err != nil {
-		w.t.Fatal(err)
+		cl.t.Fatal(err)
 	}
-	table := w.start.Tables[0]
+	table := cl.start.Tables[0]
 	self := table.Member(types.OperatorIndex(i)).Operator
-	members := p2p.NewCommittees(w.start.Domain, self)
+	members := p2p.NewCommittees(cl.start.Domain, self)
 	members.Set(table)
-	n, err := p2p.New(p2p.Config{Listen: []string{"127.0.0.1:0"}, Identity: identity, Domain: w.start.Domain,
-		Operator: self, Signer: stolenKey{w, i},
+	n, err := p2p.New(p2p.Config{Listen: []string{"127.0.0.1:0"}, Identity: identity, Domain: cl.start.Domain,
+		Operator: self, Signer: stolenKey{cl, i},
 		Members: members, Handler: func(context.Context, types.Address, p2p.Class, []byte) error { return nil },
 		Log: zerolog.Nop(),
 		Topics: []p2p.Topic{{Name: consensus.TopicEvidence, MaxSize: 4096,
 			Validate: func(context.Context, types.Address, []byte) error { return nil }}}})
 	if err != nil {
-		w.t.Fatal(err)
+		cl.t.Fatal(err)
 	}
 	var peers []p2p.Peer
 	for k, m := range table.Members() {
 		if k != i {
-			peers = append(peers, p2p.Peer{Operator: m.Operator, Socket: w.start.Sockets[k]})
+			peers = append(peers, p2p.Peer{Operator: m.Operator, Socket: cl.start.Sockets[k]})
 		}
 	}
 	if err := n.SetPeers(peers); err != nil {
-		w.t.Fatal(err)
+		cl.t.Fatal(err)
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
@@ -143,7 +144,7 @@ func (w *cluster) connectStranger(i int) (*p2p.Network, func()) {
 	}
 }
 
-// stolenKey signs whatever it is asked to: it has the key and no vault.
+// stolenKey signs anything, because it has no slashing protection.
 type stolenKey struct {
 	w *cluster
 	i int
@@ -153,24 +154,24 @@ func (s stolenKey) Sign(st types.Statement) (types.Signature, error) {
 	return s.w.keys[s.i].Sign(s.w.start.Domain.Digest(st)), nil
 }
 
-func (w *cluster) eventually(what string, holds func() bool) {
-	w.t.Helper()
-	ctx, cancel := context.WithTimeout(w.t.Context(), testsize.Pick(time.Minute, 3*time.Minute))
+func (cl *cluster) eventually(what string, holds func() bool) {
+	cl.t.Helper()
+	ctx, cancel := context.WithTimeout(cl.t.Context(), testsize.Pick(time.Minute, 3*time.Minute))
 	defer cancel()
 	tick := time.NewTicker(10 * time.Millisecond)
 	defer tick.Stop()
 	for !holds() {
 		select {
 		case <-ctx.Done():
-			w.t.Fatalf("not seen: %s", what)
+			cl.t.Fatalf("not seen: %s", what)
 		case <-tick.C:
 		}
 	}
 }
 
-// A stolen key signs two votes for one slot: every honest node soon serves evidence that stands, and it accuses nobody
-// else.
-func TestTwoVotesForOneSlotConvictTheirKeyEverywhere(t *testing.T) {
+// A compromised key signs two votes for one slot. Every honest node must serve valid evidence against that operator
+// only.
+func TestNodesServeEvidenceOfDoubleVote(t *testing.T) {
 	w := newCluster(t, 4, fastViews)
 	for i := range 3 {
 		w.run(i)
@@ -204,8 +205,9 @@ func TestTwoVotesForOneSlotConvictTheirKeyEverywhere(t *testing.T) {
 	}
 }
 
-// Garbage of every kind from a member: nothing crashes, the chain goes on, and whoever got it cuts the sender.
-func TestGarbageFromAMemberIsRefusedAndCut(t *testing.T) {
+// An operator sends many kinds of invalid messages. The chain must continue, and each recipient must disconnect the
+// sender.
+func TestNodeDisconnectsPeerOnInvalidMessages(t *testing.T) {
 	const n = 7
 	w := newCluster(t, n, fastViews)
 	for i := range n - 1 {
@@ -261,18 +263,18 @@ func linked(n *p2p.Network, to types.Address) bool {
 	return false
 }
 
-// A large payload goes ahead of its block: the data committee signs for it, its certificate stands in the header, and
-// every node has the bytes.
-func TestLargePayloadsCarryTheirCommitteesCertificate(t *testing.T) {
+// A large payload is sent ahead of its block. The DA committee signs for it, the header references that certificate,
+// and every node gets the payload.
+func TestLargePayloadCarriesDACertificate(t *testing.T) {
 	t.Parallel()
-	// nobody is dead, and the committee has an eighth of it
+	// No node is offline, so a long timeout is free. The DA committee gets an eighth of it.
 	w := newCluster(t, 4, func(c *Config) { c.Consensus.ViewTimeout = 8 * time.Second })
 	w.runAll()
 	certified := func(h types.Height) bool {
 		b, err := w.nodes[1].disk.BlockAt(h)
 		return err == nil && b.DA != nil && b.DA.Hash() == b.Header.DACert
 	}
-	for k := range 20 { // a committee may be slower than its deadline, a proposal then stands without it
+	for k := range 20 { // If the committee misses its deadline, the proposal has no certificate.
 		large := strings.Repeat(fmt.Sprintf("large transaction %d ", k), 20_000)
 		at := w.awaitTransaction(1, w.submit(k%4, 9, large))
 		b, err := w.nodes[2].disk.BlockAt(at)
@@ -293,9 +295,9 @@ func TestLargePayloadsCarryTheirCommitteesCertificate(t *testing.T) {
 	t.Error("no payload had its certificate in time")
 }
 
-// Rule R3 with real signatures over real sockets: votes go up the aggregation tree, also while one of seven is gone,
-// who may be an inner node.
-func TestVotesGoUpTheTree(t *testing.T) {
+// Rule R3 with real signatures and sockets. Votes are aggregated in a tree, even while one of seven operators, possibly
+// an inner node, is offline.
+func TestNodesAggregateVotesInTree(t *testing.T) {
 	t.Parallel()
 	w := newCluster(t, 7, fastViews)
 	w.treeFrom = 1

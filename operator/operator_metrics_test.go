@@ -14,7 +14,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/epochs"
 )
 
-// slashingChain is an L1 that slashed the operator at a block, and refuses to say so at another.
+// slashingChain is an L1 that slashes the operator at one block, and fails the query at another.
 type slashingChain struct {
 	finalizedChain
 	slashedAt, refusesAt uint64
@@ -30,10 +30,9 @@ func (c slashingChain) SlashedPart(_ context.Context, _ types.Address, at types.
 	return 0, nil
 }
 
-// An operator's alarms hear of a slash, and of what is on its way into the stake table, from its own node.
-func TestTheMetricsSayHowEthereumSeesTheOperator(t *testing.T) {
+func TestOperatorMetricsReportSlashesAndPendingChanges(t *testing.T) {
 	left := map[epochs.Change]int{}
-	s := newStanding(slashingChain{slashedAt: 7, refusesAt: 8}, types.Address{1},
+	s := newOperatorMetrics(slashingChain{slashedAt: 7, refusesAt: 8}, types.Address{1},
 		func() (map[epochs.Change]int, error) { return left, nil }, time.Second, zerolog.Nop())
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(s)
@@ -54,7 +53,7 @@ func TestTheMetricsSayHowEthereumSeesTheOperator(t *testing.T) {
 		"espresso_epochs_left": 2})
 }
 
-// gauges are the values of a registry's gauges, by name.
+// gauges returns the values of a registry's gauges by name.
 func gauges(t *testing.T, registry *prometheus.Registry) map[string]float64 {
 	t.Helper()
 	families, err := registry.Gather()

@@ -8,9 +8,9 @@ import (
 	"testing"
 )
 
-// TestTheRecordIsFoundWhereItWas: a configuration of the first release finds its vault, and one that names a new place
-// does not leave the record behind.
-func TestTheRecordIsFoundWhereItWas(t *testing.T) {
+// A configuration from the first release must find its slashing protection database. A configuration with a new path
+// must be rejected while the record is still at the old one.
+func TestLoadConfigFindsExistingSafetyRecord(t *testing.T) {
 	dir := t.TempDir()
 	write := func(name, text string) string {
 		t.Helper()
@@ -41,7 +41,7 @@ func TestTheRecordIsFoundWhereItWas(t *testing.T) {
 			t.Errorf("the record was left behind: %v, want %q", err, want)
 		}
 	}
-	refusal := c.removable(errors.New("damaged")).Error()
+	refusal := c.withRemovalAdvice(errors.New("damaged")).Error()
 	for _, want := range []string{filepath.Join(dir, "data", "store") + ": it is fetched again",
 		"Never remove " + c.Key.Vault, c.evidence()} {
 		if !strings.Contains(refusal, want) {

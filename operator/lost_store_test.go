@@ -8,15 +8,15 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Whoever removes the store and nothing else gets it back from the others, from any epoch, and votes again.
-func TestAnOperatorThatLostItsStoreComesBack(t *testing.T) {
+// A node whose store was deleted must fetch the chain from its peers, across epochs, and vote again.
+func TestNodeResyncsAfterLosingStore(t *testing.T) {
 	t.Parallel()
 	w := newCluster(t, 4, fastViews)
 	p := types.DefaultParams()
 	p.EpochBlocks, p.BeaconSteps, p.RootLag = types.MinEpochBlocks, 2_000, 1<<20
 	w.setGenesis(p, 4)
 	l1 := newChangingL1(w, w.members)
-	l1.drifts = true // each epoch has a table of its own
+	l1.drifts = true // Each epoch has a different table.
 	w.l1 = l1
 	w.runAll()
 	first := w.submit(0, 7, "before the loss")
@@ -31,6 +31,6 @@ func TestAnOperatorThatLostItsStoreComesBack(t *testing.T) {
 		t.Errorf("the transaction is at height %d, and was at %d", again, at)
 	}
 	w.awaitEpoch(3, 7)
-	w.stop(2) // nothing is decided without the fourth from here on
+	w.stop(2) // From now on, every decision needs the fourth node.
 	w.awaitTransaction(3, w.submit(3, 7, "with its votes"))
 }

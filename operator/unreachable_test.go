@@ -10,9 +10,9 @@ import (
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
-// Five of seven operators run, so nothing is decided without the votes of all five; the first two have no way to each
-// other. Each of them gets the other's proposals and votes for them.
-func TestTwoOperatorsThatCannotReachEachOtherVoteForEachOther(t *testing.T) {
+// Five of seven operators run, so every decision needs all five votes. The first two cannot connect to each other, but
+// must still receive and vote for each other's proposals.
+func TestNodesVoteForEachOtherWithoutDirectConnection(t *testing.T) {
 	t.Parallel()
 	w := newCluster(t, 7, func(c *Config) { c.Consensus.ViewTimeout = 2 * time.Second })
 	sockets := w.start.Sockets
