@@ -12,18 +12,18 @@ import (
 	manet "github.com/multiformats/go-multiaddr/net"
 )
 
-// maxSocket bounds a socket string from the chain.
+// maxSocket is the maximum length of a socket string from the chain.
 const maxSocket = 256
 
-// Socket is where an operator listens, as the stake table says it: "host:port", or a TCP multiaddr with or without
-// /p2p/<id>. Without an id the identity is learnt from the TLS handshake; the stake-table key vouches for it either
-// way.
+// Socket is an operator's network address from the stake table. Its text form is "host:port", or a TCP multiaddr with
+// an optional /p2p/<id> suffix. Without an ID, the peer's identity is taken from the TLS handshake. In both cases, the
+// operator's BLS key authenticates that identity during admission.
 type Socket struct {
-	Addr ma.Multiaddr // without the id
-	ID   peer.ID      // empty: not known yet
+	Addr ma.Multiaddr // The address without the peer ID.
+	ID   peer.ID      // Empty if the socket does not include one.
 }
 
-// ParseSocket reads a socket; its error is a sentence for the operator.
+// ParseSocket parses the text form of a socket. Its errors are suitable for showing to the operator.
 func ParseSocket(s string) (Socket, error) {
 	s = strings.TrimSpace(s)
 	if len(s) > maxSocket {
@@ -69,35 +69,36 @@ func fromHostPort(s string) (ma.Multiaddr, error) {
 	return addr, nil
 }
 
-// Dialable is nil when others can dial the socket, which one to listen on need not be: port 0 picks one, and
-// 0.0.0.0 is every address of a machine.
+// Dialable returns an error if the socket is only valid for listening, because it has port 0 or an unspecified address
+// such as 0.0.0.0.
 func (s Socket) Dialable() error {
 	if port(s.Addr) == "0" {
-		return fmt.Errorf("socket %s: port 0 picks one to listen on, and nobody can dial it: give the port", s)
+		return fmt.Errorf("socket %s: port 0 cannot be dialed: give the node's actual port", s)
 	}
 	if s.ip().IsUnspecified() {
-		return fmt.Errorf("socket %s is where to listen, not where to be found: give the node's public address or name",
+		return fmt.Errorf("socket %s is a listen address and cannot be dialed: give the node's public address or name",
 			s)
 	}
 	return nil
 }
 
-// sharedSpace is what providers put between them and their customers (RFC 6598).
-var sharedSpace = netip.MustParsePrefix("100.64.0.0/10")
+// carrierNATRange is the address range for carrier-grade NAT (RFC 6598).
+var carrierNATRange = netip.MustParsePrefix("100.64.0.0/10")
 
-// Loopback reports that only this machine can dial the socket.
+// Loopback reports whether the socket can only be dialed from the same machine.
 func (s Socket) Loopback() bool {
 	addr := s.ip()
 	return addr.IsLoopback() || strings.HasSuffix(s.Addr.String()+"/", "/localhost/tcp/"+port(s.Addr)+"/")
 }
 
-// Private reports that only a network of its own knows the socket's address. Other names are taken for public ones.
+// Private reports whether the socket's address is not publicly routable. All host names except localhost count as
+// public.
 func (s Socket) Private() bool {
 	addr := s.ip()
-	return s.Loopback() || addr.IsPrivate() || addr.IsLinkLocalUnicast() || sharedSpace.Contains(addr)
+	return s.Loopback() || addr.IsPrivate() || addr.IsLinkLocalUnicast() || carrierNATRange.Contains(addr)
 }
 
-// ip is the zero address for a name.
+// ip returns the socket's IP address, or the zero address for a host name.
 func (s Socket) ip() netip.Addr {
 	ip, err := manet.ToIP(s.Addr)
 	if err != nil {
@@ -107,7 +108,7 @@ func (s Socket) ip() netip.Addr {
 	return addr.Unmap()
 }
 
-// String is the multiaddr, with the id when it is known.
+// String returns the multiaddr, including the peer ID if it is known.
 func (s Socket) String() string {
 	if s.Addr == nil {
 		return ""

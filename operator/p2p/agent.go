@@ -7,14 +7,14 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 )
 
-// A node tells its peers a name for people, where libp2p's programs say what they are. Nobody vouches for it, and only
-// a node's page shows it.
+// A node announces a display name in its libp2p user agent. The name is not authenticated, and is only shown on the web
+// page.
 const (
 	agentPrefix = "espresso/"
-	maxName     = 32 // characters
+	maxName     = 32 // In characters.
 )
 
-// cleanName leaves out what people do not see, or see as something else.
+// cleanName removes invisible and control characters from a name, and truncates it.
 func cleanName(name string) string {
 	out := []rune(strings.Map(func(r rune) rune {
 		if unicode.IsGraphic(r) && r != unicode.ReplacementChar {
@@ -25,7 +25,7 @@ func cleanName(name string) string {
 	return strings.TrimSpace(string(out[:min(maxName, len(out))]))
 }
 
-// nameOf is what a connected peer calls itself; empty: it did not say.
+// nameOf returns the display name of a connected peer, or "" if it has announced none.
 func (n *Network) nameOf(id peer.ID) string {
 	agent, err := n.host.Peerstore().Get(id, "AgentVersion")
 	if err != nil {

@@ -7,8 +7,8 @@ import (
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
-// A name is anybody's word: it must not make a page look like what it is not, nor fill it.
-func TestPeersTellTheirNames(t *testing.T) {
+// Names are not authenticated, so they must not be able to distort or flood the web page.
+func TestPeersReportSanitizedNames(t *testing.T) {
 	names := map[string]string{
 		"operator-1": "operator-1", "": "", " a\u202eb\x00\n ": "ab", strings.Repeat("é", 100): strings.Repeat("é", 32),
 	}

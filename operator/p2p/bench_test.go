@@ -12,7 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
-// fan is n nodes whose handlers count down.
+// fan returns n nodes whose handlers count down a wait group.
 func fan(b *testing.B, n int) ([]*replica, *sync.WaitGroup) {
 	b.Helper()
 	var pending sync.WaitGroup
@@ -26,8 +26,8 @@ func fan(b *testing.B, n int) ([]*replica, *sync.WaitGroup) {
 	return nodes, &pending
 }
 
-// BenchmarkFanOut (docs/performance.md, "Full blocks") is one frame from a leader until the last peer has it whole. All
-// nodes share the machine.
+// BenchmarkFanOut measures the time until the last peer has received a leader's frame. All nodes run on one machine.
+// See docs/performance.md.
 func BenchmarkFanOut(b *testing.B) {
 	for _, c := range []struct{ size, peers int }{{200, 3}, {200, 9}, {32 << 10, 9}, {1 << 20, 9}} {
 		b.Run(fmt.Sprintf("%dB-%dpeers", c.size, c.peers), func(b *testing.B) {

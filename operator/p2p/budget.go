@@ -7,28 +7,29 @@ import (
 	"time"
 
 	"golang.org/x/time/rate"
+
+	"github.com/espresso-avs/espresso/internal/clock"
 )
 
-// budget is what one peer may send of one class. Above it the peer is read more slowly, which TCP lets it feel; a peer
-// that does so for too long, without leaving half of its burst unused in between, is cut. Two streams of one peer share
-// it.
+// budget rate-limits the frames of one class from one peer, across all of its streams. A peer above the limit is read
+// more slowly, so TCP applies backpressure. A peer that stays above it for too long is disconnected.
 type budget struct {
 	frames, bytes *rate.Limiter
-	patience      time.Duration
+	timeLimit     time.Duration
 
 	mu      sync.Mutex
-	since   time.Time        // when throttling began, zero: the peer is well below its budget
-	streams []*inboundStream // that are read, the oldest first
+	since   time.Time        // When throttling began, or zero if the peer is well below the limit.
+	streams []*inboundStream // The streams that are being read, oldest first.
 }
 
-// inboundStream is a stream that is read; end gives it up.
+// inboundStream is a stream that is being read. Calling end resets it.
 type inboundStream struct{ end func() }
 
-// maxInboundStreams are the stream of a connection and that of the one that takes over from it. Each may have a frame
-// of the largest size half here.
+// maxInboundStreams allows one stream for the current connection, and one for a connection that replaces it. Each can
+// hold a partial frame of the maximum size in memory.
 const maxInboundStreams = 2
 
-// enter notes one more stream that is read, until leave; when there are too many, the oldest one is given up.
+// enter registers a stream until leave is called. If there are too many, it resets the oldest.
 func (b *budget) enter(end func()) (leave func()) {
 	in := &inboundStream{end}
 	b.mu.Lock()
@@ -49,16 +50,16 @@ func (b *budget) enter(end func()) (leave func()) {
 	}
 }
 
-func newBudget(frames, bytes, largest int, patience time.Duration) *budget {
+func newBudget(frames, bytes, largest int, timeLimit time.Duration) *budget {
 	return &budget{
-		frames:   rate.NewLimiter(rate.Limit(frames), frames),
-		bytes:    rate.NewLimiter(rate.Limit(bytes), max(bytes, largest+frameHeader)),
-		patience: patience,
+		frames:    rate.NewLimiter(rate.Limit(frames), frames),
+		bytes:     rate.NewLimiter(rate.Limit(bytes), max(bytes, largest+frameHeader)),
+		timeLimit: timeLimit,
 	}
 }
 
-// spend accounts for a frame, waits while the peer is above its budget, and calls it an offence when that has lasted
-// too long.
+// spend charges a frame to the budget, and waits while the peer is above the limit. It returns an offense if the peer
+// has been throttled for longer than timeLimit.
 func (b *budget) spend(ctx context.Context, size int) error {
 	now := time.Now()
 	delay := max(b.frames.ReserveN(now, 1).DelayFrom(now), b.bytes.ReserveN(now, size).DelayFrom(now))
@@ -66,22 +67,16 @@ func (b *budget) spend(ctx context.Context, size int) error {
 	if delay == 0 {
 		return nil
 	}
-	if now.Sub(since) >= b.patience {
-		return offence(ReasonFlood, "above %v frames or %v bytes per second for %s", b.frames.Limit(), b.bytes.Limit(),
-			b.patience)
+	if now.Sub(since) >= b.timeLimit {
+		return offense(ReasonFlood, "above %v frames or %v bytes per second for %s", b.frames.Limit(), b.bytes.Limit(),
+			b.timeLimit)
 	}
-	wait := time.NewTimer(delay)
-	defer wait.Stop()
-	select {
-	case <-wait.C:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
+	return clock.Sleep(ctx, delay)
 }
 
-// throttled notes whether the peer had to wait and says since when it does. That it had not to wait once means little:
-// this node may have slept longer than it meant to.
+// throttled records whether the peer had to wait, and returns when the throttling began. Throttling only ends once half
+// of the burst is unused. A single frame without a wait is not enough, because this node may simply have been slow to
+// read.
 func (b *budget) throttled(now time.Time, waits bool) time.Time {
 	b.mu.Lock()
 	defer b.mu.Unlock()

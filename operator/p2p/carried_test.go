@@ -11,7 +11,7 @@ import (
 	"golang.org/x/time/rate"
 )
 
-// readStream is a stream of which only the reading side is there.
+// readStream is a stream that only supports reading.
 type readStream struct {
 	network.Stream
 	from *strings.Reader
@@ -22,9 +22,9 @@ func (s readStream) Read(b []byte) (int, error) { return s.from.Read(b) }
 func TestCircuitsOfOneOperatorShareItsRate(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	carried := rate.NewLimiter(rate.Every(time.Hour), 10)
+	relayLimiter := rate.NewLimiter(rate.Every(time.Hour), 10)
 	stream := func() *meteredStream {
-		return &meteredStream{readStream{from: strings.NewReader("0123456789")}, ctx, carried}
+		return &meteredStream{readStream{from: strings.NewReader("0123456789")}, ctx, relayLimiter}
 	}
 	first, second, third := stream(), stream(), stream()
 	for _, s := range []*meteredStream{first, second} {

@@ -18,27 +18,30 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/backoff"
 	"github.com/espresso-avs/espresso/internal/clock"
 )
 
-// Two operators that cannot dial each other connect through a third one: a libp2p circuit, inside of which they do TLS
-// and admission as on any connection (docs/adr/0013-circuits-between-operators.md). Whoever lies between can read,
-// change and forge nothing. Operators of version 0.1.0 carry no circuits and are not asked twice.
+// Two operators that cannot dial each other connect through a third one, using a libp2p circuit
+// (docs/adr/0013-circuits-between-operators.md). They run TLS and admission inside the circuit, as on any other
+// connection, so the intermediary cannot read, alter or forge messages. Version 0.1.0 does not relay circuits, and is
+// not asked for a reservation twice.
 const (
-	maxCarriers     = 3                         // are tried before the next pause between dials
-	maxCircuits     = 32                        // of one operator through this node
-	circuitBuffer   = 32 << 10                  // bytes, two for each circuit
-	circuitRate     = 8 << 20                   // bytes per second that this node carries for one operator
-	circuitBurst    = 1 << 20                   // bytes
-	directAgain     = time.Minute               // between two tries to replace a circuit by a direct connection
-	reservationLife = 10 * 365 * 24 * time.Hour // it ends with the connection
+	maxCircuitAttempts  = 3                         // The intermediaries that are tried before backing off.
+	maxCircuits         = 32                        // The circuits that one operator may have through this node.
+	circuitBuffer       = 32 << 10                  // In bytes. Each circuit has two buffers.
+	circuitRate         = 8 << 20                   // The bytes per second that this node relays for one operator.
+	circuitBurst        = 1 << 20                   // In bytes.
+	directRetryInterval = time.Minute               // How often to try replacing a circuit with a direct connection.
+	reservationLife     = 10 * 365 * 24 * time.Hour // A reservation lasts as long as its connection.
 )
 
-// protoIdentity: an operator's address in, the libp2p identity under which the asked one is connected with it out.
+// protoIdentity is the protocol for asking a peer for the libp2p identity of an operator that it is directly connected
+// to.
 var protoIdentity = Protocol{Name: "identity", MaxRequest: len(types.Address{}), MaxResponse: 64,
 	Timeout: 2 * time.Second, Concurrent: 64, PerPeer: 8, Rate: 50}
 
-// serveCircuits carries connections between admitted operators that are connected with this node directly.
+// serveCircuits starts relaying connections between admitted operators that are directly connected to this node.
 func (n *Network) serveCircuits() error {
 	n.Handle(protoIdentity, n.serveIdentity)
 	carrier, err := relay.New(&meteredHost{Host: n.host, network: n}, relay.WithACL(circuitRules{n}),
@@ -46,7 +49,7 @@ func (n *Network) serveCircuits() error {
 			MaxCircuits: maxCircuits, BufferSize: circuitBuffer,
 			MaxReservationsPerIP: maxPeers, MaxReservationsPerASN: maxPeers}))
 	if err != nil {
-		return fmt.Errorf("offer circuits: %w", err)
+		return fmt.Errorf("start circuit relay: %w", err)
 	}
 	n.carrier = carrier
 	return nil
@@ -55,7 +58,7 @@ func (n *Network) serveCircuits() error {
 func (n *Network) serveIdentity(_ context.Context, _ Caller, request []byte) ([]byte, error) {
 	var operator types.Address
 	if copy(operator[:], request) != len(request) || len(request) != len(operator) {
-		return nil, errors.New("want the address of an operator")
+		return nil, errors.New("the request must be an operator address")
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -66,7 +69,7 @@ func (n *Network) serveIdentity(_ context.Context, _ Caller, request []byte) ([]
 	return []byte(l.id), nil
 }
 
-// circuitRules admit operators only, at both ends.
+// circuitRules only allows circuits whose two ends are admitted operators.
 type circuitRules struct{ network *Network }
 
 // AllowReserve implements relay.ACLFilter.
@@ -79,7 +82,7 @@ func (r circuitRules) AllowConnect(from peer.ID, _ ma.Multiaddr, to peer.ID) boo
 	return r.network.linkOf(from) != nil && r.network.linkOf(to) != nil
 }
 
-// meteredHost is the host with a bound on what it carries for each operator.
+// meteredHost wraps the host to rate-limit the data that is relayed for each operator.
 type meteredHost struct {
 	host.Host
 	network *Network
@@ -89,7 +92,7 @@ type meteredHost struct {
 func (h *meteredHost) SetStreamHandler(id protocol.ID, serve network.StreamHandler) {
 	h.Host.SetStreamHandler(id, func(s network.Stream) {
 		if l := h.network.linkOf(s.Conn().RemotePeer()); l != nil {
-			serve(&meteredStream{s, h.network.ctx, l.carried})
+			serve(&meteredStream{s, h.network.ctx, l.relayLimiter})
 			return
 		}
 		reset(s)
@@ -106,25 +109,25 @@ func (h *meteredHost) NewStream(ctx context.Context, to peer.ID, ids ...protocol
 	if err != nil {
 		return nil, err
 	}
-	return &meteredStream{s, h.network.ctx, l.carried}, nil
+	return &meteredStream{s, h.network.ctx, l.relayLimiter}, nil
 }
 
-// meteredStream reads no faster than its operator may send through this node.
+// meteredStream limits reads to the relay rate of its operator.
 type meteredStream struct {
 	network.Stream
-	ctx     context.Context //nolint:containedctx // Run's: libp2p reads without one
-	carried *rate.Limiter
+	ctx          context.Context //nolint:containedctx // This is Run's context, because libp2p reads without one.
+	relayLimiter *rate.Limiter
 }
 
 func (s *meteredStream) Read(b []byte) (int, error) {
 	n, err := s.Stream.Read(b[:min(len(b), circuitBurst)])
-	if wait := s.carried.WaitN(s.ctx, n); wait != nil && err == nil {
+	if wait := s.relayLimiter.WaitN(s.ctx, n); wait != nil && err == nil {
 		err = wait
 	}
 	return n, err
 }
 
-func newCarried() *rate.Limiter { return rate.NewLimiter(circuitRate, circuitBurst) }
+func newRelayLimiter() *rate.Limiter { return rate.NewLimiter(circuitRate, circuitBurst) }
 
 // reserve lets others reach this node through the peer of a new link. It retries with backoff until it succeeds or
 // the link ends. The first attempt can fail because it arrives before the peer has finished admitting this node.
@@ -133,7 +136,8 @@ func (n *Network) reserve(l *link) {
 		return
 	}
 	limits := &n.cfg.Limits
-	for backoff := limits.Backoff; ; backoff = min(2*backoff, limits.BackoffTo) {
+	retry := backoff.New(limits.Backoff, limits.BackoffTo)
+	for {
 		ctx, cancel := context.WithTimeout(l.ctx, limits.Handshake)
 		_, err := circuit.Reserve(network.WithNoDial(ctx, "connected"), n.host, peer.AddrInfo{ID: l.id})
 		cancel()
@@ -141,14 +145,15 @@ func (n *Network) reserve(l *link) {
 			return
 		}
 		n.cfg.Log.Debug().Err(err).Stringer("operator", l.operator).Msg("circuit reservation failed")
-		if errors.Is(err, multistream.ErrNotSupported[protocol.ID]{}) || clock.Sleep(l.ctx, jitter(backoff)) != nil {
+		unsupported := errors.Is(err, multistream.ErrNotSupported[protocol.ID]{})
+		if unsupported || clock.Sleep(l.ctx, jitter(retry.Next())) != nil {
 			return
 		}
 	}
 }
 
-// connectThrough connects with an operator through a few of those that are connected, one after another in random
-// order: one that drops what it carries is soon followed by another.
+// connectThrough connects to an operator through one of the connected peers. It tries a few in random order, so that a
+// peer that drops relayed traffic is soon replaced.
 func (n *Network) connectThrough(ctx context.Context, t *target) error {
 	n.mu.Lock()
 	var carriers []*link
@@ -161,30 +166,31 @@ func (n *Network) connectThrough(ctx context.Context, t *target) error {
 	rand.Shuffle(len(carriers), func(i, j int) { carriers[i], carriers[j] = carriers[j], carriers[i] })
 	err, tried := ErrNoPeer, 0
 	for _, l := range carriers {
-		answer, ask := n.Request(ctx, l.operator, protoIdentity, t.operator[:])
-		if ask != nil {
-			continue // not connected with it, or of another version
+		answer, requestErr := n.Request(ctx, l.operator, protoIdentity, t.operator[:])
+		if requestErr != nil {
+			continue // This peer is not connected to the operator, or runs an older release.
 		}
 		if err = n.connectOver(ctx, l, peer.ID(answer), t); err == nil {
 			return nil
 		}
-		if tried++; tried == maxCarriers {
+		if tried++; tried == maxCircuitAttempts {
 			break
 		}
 	}
-	return fmt.Errorf("through other operators: %w", err)
+	return fmt.Errorf("connect through other operators: %w", err)
 }
 
-// connectOver takes the carrier's word for the identity: admission tells whether it was true.
+// connectOver dials the identity that the intermediary reported. Admission then verifies that it belongs to the
+// operator.
 func (n *Network) connectOver(ctx context.Context, carrier *link, id peer.ID, t *target) error {
 	ctx, cancel := context.WithTimeout(ctx, n.cfg.Limits.Handshake)
 	defer cancel()
 	if err := id.Validate(); err != nil || id == n.host.ID() {
-		return fmt.Errorf("operator %s names no identity of %s", carrier.operator, t.operator)
+		return fmt.Errorf("operator %s returned an invalid identity for %s", carrier.operator, t.operator)
 	}
 	addr, err := ma.NewMultiaddr("/p2p/" + carrier.id.String() + "/p2p-circuit")
 	if err != nil {
-		return fmt.Errorf("address of a circuit: %w", err)
+		return fmt.Errorf("build circuit address: %w", err)
 	}
 	conn, err := n.dial(ctx, id, Socket{Addr: addr})
 	if err != nil {
@@ -193,8 +199,8 @@ func (n *Network) connectOver(ctx context.Context, carrier *link, id peer.ID, t 
 	return n.admitAs(ctx, conn, t, addr)
 }
 
-// closeCircuit gives up a circuit that another connection has taken over from, for others pay for it. What was written
-// has a while to arrive.
+// closeCircuit closes a circuit that another connection has replaced, because it uses the intermediary's bandwidth. It
+// waits first, so that data in flight can arrive.
 func (n *Network) closeCircuit(l *link) {
 	if !isCircuit(l.conn) {
 		return
@@ -204,12 +210,12 @@ func (n *Network) closeCircuit(l *link) {
 			return
 		}
 		if err := l.conn.Close(); err != nil {
-			n.cfg.Log.Debug().Err(err).Stringer("operator", l.operator).Msg("close circuit")
+			n.cfg.Log.Debug().Err(err).Stringer("operator", l.operator).Msg("failed to close circuit")
 		}
 	})
 }
 
-// isCircuit reports that a connection goes through another operator.
+// isCircuit reports whether a connection is relayed through another operator.
 func isCircuit(conn network.Conn) bool {
 	_, err := conn.RemoteMultiaddr().ValueForProtocol(ma.P_CIRCUIT)
 	return err == nil

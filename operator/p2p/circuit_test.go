@@ -12,7 +12,7 @@ import (
 	"github.com/libp2p/go-libp2p/p2p/protocol/circuitv2/proto"
 )
 
-// deadSocket is one that nobody listens on.
+// deadSocket returns a socket that no process listens on.
 func deadSocket(t *testing.T) string {
 	t.Helper()
 	socket, err := p2p.Loopback()
@@ -22,7 +22,7 @@ func deadSocket(t *testing.T) string {
 	return socket
 }
 
-// apart starts operators of whom the first two know no way to each other.
+// apart starts operators, of which the first two cannot dial each other.
 func apart(t *testing.T, count int, change func(*p2p.Config), prepare ...func(*p2p.Network)) []*replica {
 	t.Helper()
 	w := newCluster(t, count)
@@ -60,7 +60,7 @@ func apart(t *testing.T, count int, change func(*p2p.Config), prepare ...func(*p
 var echo = p2p.Protocol{Name: "echo", MaxRequest: 10, MaxResponse: 10, Timeout: 5 * time.Second, Concurrent: 4,
 	PerPeer: 4, Rate: 100}
 
-func TestOperatorsWithoutADirectWayTalkThroughOthers(t *testing.T) {
+func TestCircuitConnectsUnreachableOperators(t *testing.T) {
 	nodes := apart(t, 7, nil)
 	for _, n := range nodes {
 		eventually(t, "all connected", func() bool { return n.Connected() == len(nodes)-1 })
@@ -119,7 +119,7 @@ func TestCircuitsAreForOperatorsOnly(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := s.Write([]byte{2, 8, 0}); err != nil { // RESERVE
+	if _, err := s.Write([]byte{2, 8, 0}); err != nil { // A RESERVE message.
 		t.Fatal(err)
 	}
 	if answer, err := io.ReadAll(s); err == nil || len(answer) > 0 {

@@ -8,24 +8,26 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// ClockTolerance is how far this node's clock may be from those of the other operators. They refuse the blocks of a
-// leader that is 12 seconds ahead, and at clockSkew beyond a proof's life its connections.
+// ClockTolerance is how far this node's clock may differ from its peers' clocks before it reports a problem. Peers
+// reject the blocks of a leader that is 12 seconds ahead. They reject the connections of a node that is more than
+// proofLife plus clockSkew behind.
 const ClockTolerance = 10 * time.Second
 
-// clockReading is what an operator's clock showed when it signed its proof of admission.
+// clockReading is the time on an operator's clock when it signed its admission proof.
 type clockReading struct {
 	theirs time.Time
-	at     time.Time // with the monotonic reading, which a clock that is set does not change
+	at     time.Time // The local time of the reading. It is monotonic, so clock adjustments do not affect it.
 }
 
-// ahead is how far a clock that shows now is ahead of the operator's.
+// ahead returns how far a clock that shows now is ahead of the operator's clock.
 func (r clockReading) ahead(now time.Time) time.Duration {
 	return now.Round(0).Sub(r.theirs.Add(time.Since(r.at)))
 }
 
-// noteClock takes the time from a proof whose signature holds: it expires proofLife after it was made.
+// noteClock derives an operator's clock from the expiry of its verified proof, which is proofLife after signing. It
+// returns how far this node's clock is ahead.
 func (n *Network) noteClock(operator types.Address, expiry uint64) time.Duration {
-	const farFuture = 1 << 40 // an expiry is the peer's word
+	const farFuture = 1 << 40 // Caps the expiry, which the peer controls.
 	r := clockReading{time.Unix(int64(min(expiry, farFuture)), 0).Add(-proofLife), time.Now()}
 	n.mu.Lock()
 	n.clocks[operator] = r
@@ -33,14 +35,14 @@ func (n *Network) noteClock(operator types.Address, expiry uint64) time.Duration
 	if off := n.ClockOffset(); off.Abs() > ClockTolerance {
 		n.clockWarning.Do(func() {
 			n.cfg.Log.Warn().Stringer("offset", off).Msg("this node's clock is " + Ahead(off) +
-				" the other operators': set it, or they refuse its connections and blocks")
+				" its peers' clocks: synchronize it, or peers will reject its connections and blocks")
 		})
 	}
 	return r.ahead(n.cfg.Now())
 }
 
-// ClockOffset is how far this node's clock is ahead of the other operators', negative when it is behind: the median of
-// what they showed when they connected or tried to, so that a few wrong clocks do not matter. 0 when nobody has.
+// ClockOffset returns how far this node's clock is ahead of its peers' clocks, which is negative if it is behind. It is
+// the median over the peers' admission proofs, so a few wrong clocks do not affect it. It is 0 before the first proof.
 func (n *Network) ClockOffset() time.Duration {
 	now := n.cfg.Now()
 	n.mu.Lock()
@@ -57,9 +59,9 @@ func (n *Network) ClockOffset() time.Duration {
 	return low + (high-low)/2
 }
 
-// explainRefusal adds to the error of an admission that failed at the other side how far the clocks are apart, if they
-// are.
-func (n *Network) explainRefusal(operator types.Address, err error) error {
+// explainRejection adds the clock difference to the error of a failed admission, if that difference exceeds
+// ClockTolerance.
+func (n *Network) explainRejection(operator types.Address, err error) error {
 	n.mu.Lock()
 	r, ok := n.clocks[operator]
 	n.mu.Unlock()
@@ -69,7 +71,7 @@ func (n *Network) explainRefusal(operator types.Address, err error) error {
 	return err
 }
 
-// Ahead is an offset in words, "5m0s ahead of" or "5m0s behind".
+// Ahead formats a clock offset for a message, such as "5m0s ahead of" or "5m0s behind".
 func Ahead(offset time.Duration) string {
 	if offset < 0 {
 		return fmt.Sprintf("%s behind", (-offset).Round(time.Second))

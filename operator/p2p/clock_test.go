@@ -8,7 +8,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
-func TestAWrongClockIsNoticedByItsOwner(t *testing.T) {
+func TestClockOffsetDetectsOwnWrongClock(t *testing.T) {
 	for direction, off := range map[string]time.Duration{" behind": -5 * time.Minute, " ahead of": 5 * time.Minute} {
 		w := newCluster(t, 4)
 		nodes := []*replica{w.start(t, 0, func(c *p2p.Config) {

@@ -15,13 +15,14 @@ import (
 )
 
 const (
-	tlsRecord = 16 << 10 // plain bytes in one, at most
-	// coalesced is how many bytes are worth a system call: a frame of yamux.
+	tlsRecord = 16 << 10 // The maximum plaintext size of a TLS record.
+	// coalesced is the number of bytes that are collected for one system call, which equals one yamux frame.
 	coalesced = 64 << 10
 )
 
-// coalescingTLS is libp2p's TLS with the records of one write in one system call. crypto/tls makes a call for each,
-// which is a quarter of what sending and receiving cost where calls are dear. The bytes on the wire are the same.
+// coalescingTLS is libp2p's TLS transport, modified to send the records of one write in fewer system calls. Package
+// crypto/tls makes one call per record, which is a quarter of the network cost on systems with expensive calls. The
+// bytes on the wire are unchanged.
 type coalescingTLS struct{ sec.SecureTransport }
 
 func newCoalescingTLS(id protocol.ID, key crypto.PrivKey, muxers []upgrader.StreamMuxer) (*coalescingTLS, error) {
@@ -35,20 +36,20 @@ func newCoalescingTLS(id protocol.ID, key crypto.PrivKey, muxers []upgrader.Stre
 // SecureInbound implements sec.SecureTransport.
 func (t *coalescingTLS) SecureInbound(ctx context.Context, conn net.Conn, p peer.ID) (sec.SecureConn, error) {
 	socket := &coalescingSocket{Conn: conn}
-	return socket.below(t.SecureTransport.SecureInbound(ctx, socket, p))
+	return socket.wrap(t.SecureTransport.SecureInbound(ctx, socket, p))
 }
 
 // SecureOutbound implements sec.SecureTransport.
 func (t *coalescingTLS) SecureOutbound(ctx context.Context, conn net.Conn, p peer.ID) (sec.SecureConn, error) {
 	socket := &coalescingSocket{Conn: conn}
-	return socket.below(t.SecureTransport.SecureOutbound(ctx, socket, p))
+	return socket.wrap(t.SecureTransport.SecureOutbound(ctx, socket, p))
 }
 
-// announcingConn tells the socket below TLS how much each write brings.
+// announcingConn tells the underlying socket the size of each write before TLS splits it into records.
 type announcingConn struct {
 	sec.SecureConn
 	socket *coalescingSocket
-	mu     sync.Mutex // one write after the other
+	mu     sync.Mutex // Serializes writes.
 }
 
 // Write implements net.Conn.
@@ -59,19 +60,19 @@ func (c *announcingConn) Write(b []byte) (int, error) {
 	return c.SecureConn.Write(b)
 }
 
-// coalescingSocket holds records back while more are announced. Records are longer than what they carry, so all have
-// left when the write above returns: errors, deadlines and Close reach TLS as they do on a plain socket. TLS writes
-// one record at a time.
+// coalescingSocket buffers TLS records while more bytes are announced. Records are longer than their plaintext, so the
+// buffer is always flushed before the outer write returns. Errors, deadlines and Close therefore behave as on a plain
+// socket. TLS never writes two records concurrently.
 type coalescingSocket struct {
 	net.Conn
-	announced atomic.Int64 // at least so many bytes are still to come
-	held      *[]byte      // from recordBuffers; nil: nothing, so an idle connection costs no memory
+	announced atomic.Int64 // A lower bound on the bytes that are still to be written.
+	held      *[]byte      // A buffer from recordBuffers. It is nil while idle, to save memory.
 }
 
 var recordBuffers = sync.Pool{New: func() any { return new(make([]byte, 0, coalesced+2*tlsRecord)) }}
 
-// below puts the socket to work for the connection that a handshake on it gave.
-func (s *coalescingSocket) below(conn sec.SecureConn, err error) (sec.SecureConn, error) {
+// wrap links the result of a TLS handshake on this socket back to the socket.
+func (s *coalescingSocket) wrap(conn sec.SecureConn, err error) (sec.SecureConn, error) {
 	if err != nil {
 		return nil, err
 	}

@@ -29,8 +29,8 @@ func (c *countedConn) Write(b []byte) (int, error) {
 	return c.Conn.Write(b)
 }
 
-// coalescingPair connects a sender that coalesces with libp2p's plain TLS, which earlier releases have. A pipe holds no
-// byte: a write lasts until it is read.
+// coalescingPair connects a coalescing sender to libp2p's plain TLS, which earlier releases use. The pipe is
+// unbuffered, so a write blocks until it is read.
 func coalescingPair(t *testing.T) (sender, receiver sec.SecureConn, socket *countedConn) {
 	t.Helper()
 	ourKey, _, err := crypto.GenerateEd25519Key(nil)
@@ -59,12 +59,12 @@ func coalescingPair(t *testing.T) (sender, receiver sec.SecureConn, socket *coun
 	return sender, receiver, socket
 }
 
-// Nothing may stay behind for a write that never comes, least of all a last record of a few bytes.
-func TestEveryWriteArrivesWholeInFewCalls(t *testing.T) {
+// No bytes may stay buffered after a write, even if the last record is tiny.
+func TestCoalescingTLSFlushesEveryWriteInFewCalls(t *testing.T) {
 	sender, receiver, socket := coalescingPair(t)
 	random := rand.NewChaCha8([32]byte{1})
 	for _, c := range []struct{ size, calls int }{
-		{1 << 20, 16}, // TLS begins with small records
+		{1 << 20, 16}, // TLS starts with small records.
 		{1, 1}, {tlsRecord, 1}, {tlsRecord + 1, 2}, {tlsRecord + 100, 1}, {3*tlsRecord + 30, 2},
 		{coalesced, 1}, {coalesced + 1, 2}, {1 << 20, 16},
 	} {
@@ -89,7 +89,7 @@ func TestEveryWriteArrivesWholeInFewCalls(t *testing.T) {
 	}
 }
 
-func TestAWriteThatNobodyReadsEnds(t *testing.T) {
+func TestCoalescingTLSInterruptsBlockedWrite(t *testing.T) {
 	for name, c := range map[string]struct {
 		end  func(sec.SecureConn) error
 		want error
@@ -104,7 +104,7 @@ func TestAWriteThatNobodyReadsEnds(t *testing.T) {
 				_, err := sender.Write(make([]byte, 4*coalesced))
 				return err
 			})
-			if _, err := receiver.Read(make([]byte, 1)); err != nil { // the write is under way, and stays so
+			if _, err := receiver.Read(make([]byte, 1)); err != nil { // The write has started, and now blocks.
 				t.Fatal(err)
 			}
 			if err := c.end(sender); err != nil {

@@ -10,7 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-func TestFullQueueDropsItsOldest(t *testing.T) {
+func TestQueueDropsOldestWhenFull(t *testing.T) {
 	q := newQueue(3, 100)
 	dropped := 0
 	for i := range 5 {
@@ -77,7 +77,7 @@ func FuzzAnswer(f *testing.F) {
 	f.Add([]byte{statusOK, 0, 0, 0, 1, 7})
 	f.Add([]byte{statusRefused, 0, 0, 0, 0})
 	f.Fuzz(func(t *testing.T, b []byte) {
-		body, err := readAnswer(bytes.NewReader(b), 1<<10)
+		body, err := readResponse(bytes.NewReader(b), 1<<10)
 		if err == nil && (len(body) > 1<<10 || !bytes.HasPrefix(b[5:], body)) {
 			t.Errorf("answer %x of %x", body, b)
 		}
@@ -102,8 +102,8 @@ func FuzzSocket(f *testing.F) {
 	})
 }
 
-// TestFloodIsSeenByABusyNode: a node that oversleeps gives the flooder a token now and then; that must not clear it.
-func TestFloodIsSeenByABusyNode(t *testing.T) {
+// A slow node lets a flooding peer accumulate a few tokens, which must not end the throttling.
+func TestBudgetDetectsFloodOnBusyNode(t *testing.T) {
 	b := newBudget(100, 1<<20, 1<<10, time.Second)
 	start := time.Now()
 	if since := b.throttled(start, true); since != start {

@@ -9,32 +9,32 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Committees is the usual Members: whoever stands in the stake table of an open epoch, waits on L1 for the first one
-// that has it, so that a newcomer can catch up before its stake counts, or stood in one that is long over and still
-// serves its shares.
+// Committees is the standard implementation of Members. It admits the members of all open epochs, and the additional
+// operators that are passed to Admit. Those are new operators that need to catch up, and former members that still
+// serve their shares.
 type Committees struct {
 	domain types.Domain
 	self   types.Address
 
-	mu     sync.RWMutex // guards the rest
+	mu     sync.RWMutex // Guards the fields below.
 	tables []*committee.Committee
 	others map[types.Address]*bls.PublicKey
 }
 
-// NewCommittees knows no committee yet: nobody is admitted before Set.
+// NewCommittees returns a Committees that admits no operator until Set or Admit is called.
 func NewCommittees(domain types.Domain, self types.Address) *Committees {
 	return &Committees{domain: domain, self: self}
 }
 
-// Set replaces the committees whose members may connect; the first one that holds this node is the one under which it
-// proves itself.
+// Set replaces the committees whose members may connect. This node authenticates under the epoch of the first one that
+// includes it.
 func (c *Committees) Set(tables ...*committee.Committee) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.tables = append([]*committee.Committee(nil), tables...)
 }
 
-// Admit replaces those who may connect beside the committees' members; the last one of an operator's keys counts.
+// Admit replaces the additional operators that may connect. If an operator is listed twice, its last key is used.
 func (c *Committees) Admit(members []committee.Member) {
 	others := make(map[types.Address]*bls.PublicKey, len(members))
 	for _, m := range members {
@@ -58,9 +58,9 @@ func (c *Committees) Self() (types.Epoch, types.Address, bool) {
 	return 0, c.self, ok
 }
 
-// Verify implements Members. An operator may have changed its key from one table to the next: any of them proves it.
+// Verify implements Members. It accepts any known key of the operator, because the key may have changed between tables.
 func (c *Committees) Verify(operator types.Address, auth types.PeerAuth, sig types.Signature) error {
-	err := fmt.Errorf("operator %s is in no committee", operator)
+	err := fmt.Errorf("operator %s is not in any committee", operator)
 	digest := c.domain.Digest(auth)
 	for _, key := range c.keys(operator) {
 		if err = bls.Verify(key, digest, sig); err == nil {
@@ -70,7 +70,7 @@ func (c *Committees) Verify(operator types.Address, auth types.PeerAuth, sig typ
 	return err
 }
 
-// keys are the different keys of an operator.
+// keys returns the distinct known keys of an operator.
 func (c *Committees) keys(operator types.Address) (out []*bls.PublicKey) {
 	seen := map[types.Hash]bool{}
 	add := func(k *bls.PublicKey) {

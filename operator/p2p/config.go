@@ -13,21 +13,22 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Class separates frames that must not wait for each other. Every class has a stream, a queue and a budget of its own.
-// When a queue is full its oldest frame is dropped: what it says is the most likely to be out of date, and the protocol
-// re-sends what must arrive (timeouts every tau by R4, proposals and shares by request).
+// Class separates frames that must not delay each other. Each class has its own stream, queue and rate limit. A full
+// queue drops its oldest frame, which is the most likely to be outdated. The protocol recovers from drops, because
+// timeouts are rebroadcast (Rule R4) and proposals and shares can be requested.
 type Class uint8
 
-// The classes.
+// These are the frame classes.
 const (
-	ClassConsensus Class = 0 // proposals, votes, timeouts, certificates
-	ClassBulk      Class = 1 // shares
-	classGossip    Class = 2 // Publish
+	ClassConsensus Class = 0 // Proposals, votes, timeouts and certificates.
+	ClassBulk      Class = 1 // Proposals with shares.
+	classGossip    Class = 2 // Messages sent with Publish.
 	classes              = 3
 )
 
 var classNames = [classes]string{"consensus", "bulk", "gossip"}
 
+// String returns the name of the class, as used in protocol IDs and metric labels.
 func (c Class) String() string {
 	if int(c) < len(classNames) {
 		return classNames[c]
@@ -35,33 +36,33 @@ func (c Class) String() string {
 	return fmt.Sprintf("class %d", uint8(c))
 }
 
-// Signer signs the proof of admission; operator/vault is one.
+// Signer signs admission proofs. It is implemented by *vault.Vault.
 type Signer interface {
 	Sign(types.Statement) (types.Signature, error)
 }
 
-// Members knows the committees that may connect.
+// Members decides which operators may connect.
 type Members interface {
-	// Self is the epoch and operator under which this node proves itself; ok is false for a node that nobody would
-	// admit.
+	// Self returns the epoch and the operator address with which this node authenticates. It returns false if no peer
+	// would admit this node.
 	Self() (epoch types.Epoch, operator types.Address, ok bool)
-	// Verify is nil when operator may connect and signed auth.
+	// Verify returns nil if the operator may connect and sig is its signature of auth.
 	Verify(operator types.Address, auth types.PeerAuth, sig types.Signature) error
 }
 
-// Handler takes a frame. It owns body. An error means that the peer sent what an honest one never does: it is cut and
-// banned for a while.
+// Handler processes a frame, and may keep body. An error means that no honest peer would have sent the frame. The peer
+// is then disconnected and temporarily banned.
 type Handler func(ctx context.Context, from types.Address, class Class, body []byte) error
 
-// Config of a node's network. Zero limits take the defaults.
+// Config configures a Network. Limits that are zero take their default values.
 type Config struct {
-	Listen   []string       // "host:port" or multiaddr; port 0 picks one
-	Announce []string       // as in the table, when it differs from Listen
-	Identity crypto.PrivKey // LoadIdentity
-	Domain   types.Domain   // peers of another chain or AVS do not even share a protocol name
-	Operator types.Address  // this node's own, to break ties between two dials
-	Name     string         // for people, told to peers; may be empty
-	Public   bool           // serve public requests to peers outside the committees
+	Listen   []string       // Each is "host:port" or a multiaddr. Port 0 picks a free port.
+	Announce []string       // The public addresses, if they differ from Listen.
+	Identity crypto.PrivKey // The libp2p key, from LoadIdentity.
+	Domain   types.Domain   // Part of every protocol ID, which separates chains and AVSs.
+	Operator types.Address  // This node's address, which breaks ties between simultaneous dials.
+	Name     string         // An optional display name that is announced to peers.
+	Public   bool           // Whether to serve public requests to peers outside the committees.
 
 	Signer  Signer
 	Members Members
@@ -69,34 +70,34 @@ type Config struct {
 	Topics  []Topic
 
 	Limits  Limits
-	Now     func() time.Time      // for the expiry of proofs; nil: time.Now
-	Log     zerolog.Logger        // debug: connections; warn: cuts
-	Metrics prometheus.Registerer // nil: none
+	Now     func() time.Time      // The clock for proof expiry. The default is time.Now.
+	Log     zerolog.Logger        // Logs connections at debug level, and forced disconnects as warnings.
+	Metrics prometheus.Registerer // May be nil.
 }
 
-// Limits bound what a peer can make this node do. Zero means default. Where there is one value for each class, they are
-// for ClassConsensus, ClassBulk and announcements, in this order.
+// Limits bounds the resources that a peer can make this node use. Zero selects the default. The arrays are indexed by
+// class: consensus, bulk and gossip.
 type Limits struct {
-	Frame [classes]int // largest frame, bytes
-	Queue [classes]int // frames waiting for one peer
-	Bytes [classes]int // bytes waiting for one peer
+	Frame [classes]int // The maximum frame size in bytes.
+	Queue [classes]int // The maximum number of frames queued for one peer.
+	Bytes [classes]int // The maximum number of bytes queued for one peer.
 
-	FrameRate [classes]int  // frames per second from one peer; the burst is one second's worth
-	ByteRate  [classes]int  // bytes per second from one peer; the burst is one second's worth and at least one frame
-	Throttle  time.Duration // how long a peer may stand at its budget before it is cut
+	FrameRate [classes]int  // Frames per second from one peer, with a burst of one second.
+	ByteRate  [classes]int  // Bytes per second from one peer, with a burst of one second or one frame.
+	Throttle  time.Duration // How long a peer may stay at its rate limit before it is disconnected.
 
-	Handshake time.Duration // admission, all of it
-	Stall     time.Duration // a started frame must arrive, or be taken, within this and a second per MinSpeed bytes
-	MinSpeed  int           // bytes per second
-	Ban       time.Duration // after an offence
-	Backoff   time.Duration // first pause between dials; doubles
-	BackoffTo time.Duration // longest pause
+	Handshake time.Duration // The timeout for the whole admission.
+	Stall     time.Duration // The timeout for a started frame, plus one second per MinSpeed bytes.
+	MinSpeed  int           // In bytes per second.
+	Ban       time.Duration // How long a misbehaving peer is banned.
+	Backoff   time.Duration // The first delay between dials, which doubles after each failure.
+	BackoffTo time.Duration // The longest delay between dials.
 
-	Clients int // connections outside the committees, when Public
-	Visits  int // of strangers in a minute (Visitor)
+	Clients int // The number of connections from non-members, if Config.Public is set.
+	Visits  int // The number of reachability checks served per minute (see Visitor).
 }
 
-// DefaultLimits are sized for a hundred operators on a data-centre line.
+// DefaultLimits returns limits that suit 100 operators on data center links.
 func DefaultLimits() Limits {
 	return Limits{
 		Frame:     [classes]int{types.MaxMessage, 32 << 20, maxGossip + 2*maxTopic},
@@ -143,34 +144,34 @@ func orDefault[T int | time.Duration](v *T, def T) {
 	}
 }
 
-// patience is how long a message of n bytes may take once it has begun.
-func (l *Limits) patience(n int) time.Duration {
+// timeLimit returns how long the transfer of an n-byte message may take once it has started.
+func (l *Limits) timeLimit(n int) time.Duration {
 	return l.Stall + time.Duration(n)*time.Second/time.Duration(l.MinSpeed)
 }
 
 func (c *Config) validate() error {
-	var faults []error
+	var errs []error
 	if len(c.Listen) == 0 {
-		faults = append(faults, errors.New("no listen address"))
+		errs = append(errs, errors.New("no listen address"))
 	}
 	for name, missing := range map[string]bool{
 		"identity": c.Identity == nil, "signer": c.Signer == nil, "members": c.Members == nil,
 		"handler": c.Handler == nil,
 	} {
 		if missing {
-			faults = append(faults, fmt.Errorf("no %s", name))
+			errs = append(errs, fmt.Errorf("no %s", name))
 		}
 	}
 	for _, s := range append(append([]string(nil), c.Listen...), c.Announce...) {
 		if _, err := ParseSocket(s); err != nil {
-			faults = append(faults, err)
+			errs = append(errs, err)
 		}
 	}
 	for _, t := range c.Topics {
 		if t.Name == "" || len(t.Name) > maxTopic || t.Validate == nil || t.MaxSize <= 0 || t.MaxSize > maxGossip {
-			faults = append(faults, fmt.Errorf("topic %q: want a short name, a validator and a size of at most %d",
+			errs = append(errs, fmt.Errorf("topic %q: want a short name, a validator and a size of at most %d",
 				t.Name, maxGossip))
 		}
 	}
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }

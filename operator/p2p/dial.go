@@ -14,19 +14,21 @@ import (
 	"github.com/libp2p/go-libp2p/p2p/net/swarm"
 
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/backoff"
+	"github.com/espresso-avs/espresso/internal/clock"
 )
 
-// target is an operator that this node wants to be connected with; one goroutine dials it for as long as it is wanted.
+// target is an operator that this node should be connected to. One goroutine dials it for as long as it is a target.
 type target struct {
 	operator types.Address
-	text     string // the socket as the table has it
-	socket   Socket // zero Addr: unreadable, only the other side can dial
+	text     string // The socket as written in the stake table.
+	socket   Socket // If Addr is nil, the socket is invalid and only the peer can dial.
 	lost     chan struct{}
-	stop     context.CancelFunc // ends the goroutine
-	problem  string             // of the last dial; guarded by Network.mu
+	stop     context.CancelFunc // Stops the goroutine.
+	problem  string             // The error of the last dial. Guarded by Network.mu.
 }
 
-// target keeps the running one when nothing changed. The caller holds mu.
+// target returns the existing target if its socket is unchanged, and creates one otherwise. The caller must hold mu.
 func (n *Network) target(operator types.Address, text string, socket Socket) *target {
 	if t := n.targets[operator]; t != nil && t.text == text {
 		return t
@@ -34,13 +36,13 @@ func (n *Network) target(operator types.Address, text string, socket Socket) *ta
 	t := &target{operator: operator, text: text, socket: socket, lost: make(chan struct{}, 1), stop: func() {}}
 	select {
 	case <-n.started:
-		n.startDialling(t)
-	default: // Run will
+		n.startDialing(t)
+	default: // Run will start dialing.
 	}
 	return t
 }
 
-// redial wakes the dialler after a connection was lost.
+// redial wakes the dialing goroutine after a connection was lost.
 func (t *target) redial() {
 	select {
 	case t.lost <- struct{}{}:
@@ -48,7 +50,7 @@ func (t *target) redial() {
 	}
 }
 
-func (n *Network) startDialling(t *target) {
+func (n *Network) startDialing(t *target) {
 	if t.socket.Addr == nil || n.closing {
 		return
 	}
@@ -61,21 +63,17 @@ func (n *Network) startDialling(t *target) {
 	})
 }
 
-// keepConnected dials until the operator is admitted, and again when it is lost. Pauses double and are spread, so that
-// a restarted network does not dial in step. Of two operators the lower address dials at once and the other one a pause
-// later.
+// keepConnected dials an operator until it is admitted, and again whenever the connection is lost. It uses exponential
+// backoff with jitter, so that a restarted network does not dial in lockstep. The operator with the lower address makes
+// its first attempt immediately, and the other waits, which avoids most simultaneous dials.
 func (n *Network) keepConnected(ctx context.Context, t *target) {
-	limits := &n.cfg.Limits
-	pause := limits.Backoff
-	if bytes.Compare(n.cfg.Operator[:], t.operator[:]) < 0 {
-		pause = 0
+	retry := backoff.New(n.cfg.Limits.Backoff, n.cfg.Limits.BackoffTo)
+	var delay time.Duration
+	if bytes.Compare(n.cfg.Operator[:], t.operator[:]) >= 0 {
+		delay = retry.Next()
 	}
 	for {
-		timer := time.NewTimer(jitter(pause))
-		select {
-		case <-timer.C:
-		case <-ctx.Done():
-			timer.Stop()
+		if clock.Sleep(ctx, jitter(delay)) != nil {
 			return
 		}
 		err := n.connect(ctx, t)
@@ -91,23 +89,24 @@ func (n *Network) keepConnected(ctx context.Context, t *target) {
 		n.mu.Unlock()
 		if l == nil {
 			n.metrics.dialFailed()
-			n.cfg.Log.Debug().Err(err).Stringer("operator", t.operator).Str("socket", t.text).Msg("dial")
-			pause = min(max(2*pause, limits.Backoff), limits.BackoffTo)
+			n.cfg.Log.Debug().Err(err).Stringer("operator", t.operator).Str("socket", t.text).Msg("failed to dial peer")
+			delay = retry.Next()
 			continue
 		}
 		if !t.awaitLoss(ctx, isCircuit(l.conn)) {
 			return
 		}
-		pause = limits.Backoff
+		retry.Reset()
+		delay = retry.Next()
 	}
 }
 
-// awaitLoss returns when the operator is to be dialled again, or false when ctx ended. A circuit is replaced as soon as
-// there is a direct way.
+// awaitLoss returns true when the operator should be dialed again, and false if ctx ends. For a circuit, it also
+// returns periodically, so that a direct connection can replace it.
 func (t *target) awaitLoss(ctx context.Context, circuit bool) bool {
 	var again <-chan time.Time
 	if circuit {
-		timer := time.NewTimer(jitter(directAgain))
+		timer := time.NewTimer(jitter(directRetryInterval))
 		defer timer.Stop()
 		again = timer.C
 	}
@@ -126,7 +125,7 @@ func (n *Network) isConnected(operator types.Address) bool {
 	return n.operators[operator] != nil
 }
 
-// unreachableError: nobody answered at the operator's socket.
+// unreachableError means that no connection could be made to the operator's socket.
 type unreachableError struct {
 	socket Socket
 	err    error
@@ -135,7 +134,7 @@ type unreachableError struct {
 func (e *unreachableError) Error() string { return fmt.Sprintf("dial %s: %v", e.socket, e.err) }
 func (e *unreachableError) Unwrap() error { return e.err }
 
-// jitter is a random duration from half of d to d and a half.
+// jitter returns a random duration between 0.5 and 1.5 times d.
 func jitter(d time.Duration) time.Duration {
 	if d <= 0 {
 		return 0
@@ -143,7 +142,8 @@ func jitter(d time.Duration) time.Duration {
 	return d/2 + rand.N(d)
 }
 
-// connect dials the operator and has both sides admitted; nil when it is connected directly, by whatever side.
+// connect dials the operator and runs admission. It returns nil if there is a direct connection, whichever side opened
+// it.
 func (n *Network) connect(ctx context.Context, t *target) error {
 	n.mu.Lock()
 	l, until := n.operators[t.operator], n.bans[t.operator]
@@ -152,7 +152,7 @@ func (n *Network) connect(ctx context.Context, t *target) error {
 		return nil
 	}
 	if n.cfg.Now().Before(until) {
-		return offence(ReasonBanned, "until %s", until.Format(time.TimeOnly))
+		return offense(ReasonBanned, "until %s", until.Format(time.TimeOnly))
 	}
 	ctx, cancel := context.WithTimeout(ctx, n.cfg.Limits.Handshake)
 	defer cancel()
@@ -164,7 +164,7 @@ func (n *Network) connect(ctx context.Context, t *target) error {
 		}
 	}
 	if id == n.host.ID() {
-		return errors.New("the socket is this node's own")
+		return errors.New("the socket belongs to this node")
 	}
 	conn, err := n.dial(network.WithForceDirectDial(ctx, "its own socket"), id, t.socket)
 	if err != nil {
@@ -173,7 +173,7 @@ func (n *Network) connect(ctx context.Context, t *target) error {
 	return n.admitAs(ctx, conn, t, t.socket)
 }
 
-// admitAs has both sides of a dialled connection admitted and checks that it is the operator that was meant.
+// admitAs runs admission on a dialed connection, and checks that the peer is the intended operator.
 func (n *Network) admitAs(ctx context.Context, conn network.Conn, t *target, at fmt.Stringer) error {
 	operator, err := n.hello(ctx, conn)
 	if err != nil {
@@ -181,21 +181,21 @@ func (n *Network) admitAs(ctx context.Context, conn network.Conn, t *target, at 
 		return errors.Join(fmt.Errorf("admission at %s: %w", at, err), conn.Close())
 	}
 	if operator != t.operator {
-		return offence(ReasonOtherKey, "operator %s answers at %s", operator, at)
+		return offense(ReasonOtherKey, "found a different operator, %s, at %s", operator, at)
 	}
 	return nil
 }
 
 func (n *Network) dial(ctx context.Context, id peer.ID, socket Socket) (network.Conn, error) {
-	n.host.Peerstore().ClearAddrs(id) // a circuit of another day is no way to it
+	n.host.Peerstore().ClearAddrs(id) // Drop stale addresses, such as an old circuit.
 	n.host.Peerstore().AddAddr(id, socket.Addr, peerstore.TempAddrTTL)
 	if s, ok := n.host.Network().(*swarm.Swarm); ok {
-		s.Backoff().Clear(id) // keepConnected has its own
+		s.Backoff().Clear(id) // keepConnected has its own backoff.
 	}
 	return n.host.Network().DialPeer(ctx, id)
 }
 
-// hello runs the dialling side of admission on one connection.
+// hello runs the dialer's side of admission on a connection.
 func (n *Network) hello(ctx context.Context, conn network.Conn) (types.Address, error) {
 	s, err := n.open(ctx, conn, protocolID(n.separator, "hello"))
 	if err != nil {

@@ -1,20 +1,28 @@
-// Package p2p carries bytes between operators: libp2p over TCP and TLS 1.3 with yamux, and nothing else (no noise,
-// QUIC, mDNS or DHT). It knows nothing of consensus: bytes in, bytes out.
+// Package p2p transports bytes between operators, and knows nothing about consensus. It uses libp2p with TCP, TLS 1.3
+// and yamux. It does not use Noise, QUIC, mDNS or a DHT, because peer addresses come from the stake table (address.go).
 //
-// Admission is by stake-table key. On every connection both sides prove with a PeerAuth signature over a fresh
-// challenge (docs/protocol.md, section 2) that the key of a committee member stands behind this libp2p identity.
-// Whoever does not is cut, or with Config.Public served the public requests.
+// # Admission
 //
-// Addresses admit and refuse nobody: a committee may stand behind one (limits.go). Operators that cannot dial each
-// other connect through a third one, with TLS and admission between the two as on any connection (circuit.go).
+// Peers are authenticated by their BLS key in the stake table. On every connection, each side signs a PeerAuth
+// statement over its libp2p identity and the other side's fresh challenge (docs/protocol.md, section 2). A peer that
+// fails is disconnected or, if Config.Public is set, limited to public requests.
 //
-// Three ways to talk. Frames: one persistent stream per peer, class and direction, with a bounded queue that drops its
-// oldest frame when it is full, so that a caller never blocks and a slow peer slows nobody (network.go, link.go).
-// Requests: one at a time on a stream, bounded in size, time, number and rate (request.go, idle.go). Gossip: small
-// announcements that everybody relays once; payloads are never gossiped (gossip.go).
+// Admitted operators are not limited by IP address, because many may share one (limits.go). Operators that cannot dial
+// each other connect through a third one, with end-to-end TLS and admission (circuit.go).
 //
-// Every length is checked before memory is taken, every read and write of a started message has a deadline, every peer
-// has a budget, and every cut and drop has a Reason, which is a log field and a metric label. Sockets come from the
-// chain (address.go). All exported methods may be called concurrently. Handlers run on the goroutine that reads the
-// peer: a slow handler slows that peer alone.
+// # Messaging
+//
+// There are three ways to communicate:
+//
+//   - Frames use one persistent stream per peer, class and direction. A full queue drops its oldest frame, so the
+//     sender never blocks and a slow peer does not affect others (network.go, link.go).
+//   - Requests run one at a time on a stream, and are limited in size, duration, concurrency and rate (request.go,
+//     idle.go).
+//   - Gossip carries small announcements, which every node relays once. Payloads are never gossiped (gossip.go).
+//
+// Every length is checked before memory is allocated, every started message has a deadline, and every peer is
+// rate-limited. Each disconnect and dropped frame has a Reason, which is used as a log field and a metric label.
+//
+// All exported methods are safe for concurrent use. Handlers run on the goroutine that reads from the peer, so a slow
+// handler only delays that peer.
 package p2p

@@ -12,23 +12,23 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// What the hostile tests need to speak the protocol by hand.
+// These constants let the external tests speak the protocol directly.
 const (
 	ChallengeBytes = challengeBytes
 	ProofBytes     = proofBytes
 )
 
-// ProtocolID names a protocol of a domain.
+// ProtocolID returns the ID of a protocol in the given domain.
 func ProtocolID(d types.Domain, name string) protocol.ID { return protocolID(d.Separator(), name) }
 
-// Prove signs a challenge as a peer would, under any identity, operator and expiry.
+// Prove signs a challenge as a peer would, with an arbitrary identity, operator and expiry.
 func Prove(s Signer, id peer.ID, operator types.Address, expiry uint64, challenge types.Hash) ([]byte, error) {
 	sig, err := s.Sign(types.PeerAuth{PeerIDHash: peerIDHash(id), Expiry: expiry, Challenge: challenge})
 	p := proof{0, operator, expiry, sig}
 	return p.encode(), err
 }
 
-// MaxIdle bounds the streams that a node keeps for later requests.
+// MaxIdle is the maximum number of streams that a node keeps for reuse.
 const MaxIdle = maxIdle
 
 // RejectFirstReservations makes a network that does not run yet reject the first three circuit

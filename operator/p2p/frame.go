@@ -11,26 +11,26 @@ import (
 
 const (
 	frameHeader = 4
-	// firstBuffer is what a declared length is trusted with before its bytes arrive: the largest batch, which would be
-	// copied otherwise.
+	// firstBuffer is the most memory that is allocated for a frame before its bytes arrive. It fits the largest batch,
+	// which avoids copying batches.
 	firstBuffer = 1<<20 + 32<<10
 )
 
-// fault is a peer's offence.
-type fault struct {
+// offenseError describes a protocol violation by a peer.
+type offenseError struct {
 	reason Reason
 	detail string
 }
 
-func (f *fault) Error() string { return string(f.reason) + ": " + f.detail }
+func (o *offenseError) Error() string { return string(o.reason) + ": " + o.detail }
 
-func offence(reason Reason, format string, args ...any) error {
-	return &fault{reason, fmt.Sprintf(format, args...)}
+func offense(reason Reason, format string, args ...any) error {
+	return &offenseError{reason, fmt.Sprintf(format, args...)}
 }
 
-// reasonOf is the offence inside err, or "" when there is none.
+// reasonOf returns the reason of the offense in err, or "" if there is none.
 func reasonOf(err error) Reason {
-	var f *fault
+	var f *offenseError
 	if errors.As(err, &f) {
 		return f.reason
 	}
@@ -42,8 +42,8 @@ type deadlineReader interface {
 	SetReadDeadline(time.Time) error
 }
 
-// frameReader takes length-prefixed frames off a stream. Between frames it waits for ever; once a frame has begun it
-// must arrive in time.
+// frameReader reads length-prefixed frames from a stream. There is no timeout between frames, but a started frame has a
+// deadline.
 type frameReader struct {
 	stream deadlineReader
 	buf    *bufio.Reader
@@ -54,7 +54,7 @@ func newFrameReader(s deadlineReader, l *Limits) *frameReader {
 	return &frameReader{s, bufio.NewReaderSize(s, 16<<10), l}
 }
 
-// next is the body of the next frame, of at most limit bytes. The caller owns it.
+// next returns the body of the next frame, which may be at most limit bytes long. The caller owns the result.
 func (r *frameReader) next(limit int) ([]byte, error) {
 	if _, err := r.buf.Peek(1); err != nil {
 		return nil, err
@@ -69,9 +69,9 @@ func (r *frameReader) next(limit int) ([]byte, error) {
 	n := binary.BigEndian.Uint32(head[:])
 	switch {
 	case n == 0:
-		return nil, offence(ReasonEmpty, "frame without a body")
+		return nil, offense(ReasonEmpty, "frame without a body")
 	case uint64(n) > uint64(limit):
-		return nil, offence(ReasonOversize, "frame of %d bytes, limit %d", n, limit)
+		return nil, offense(ReasonOversize, "frame of %d bytes, limit %d", n, limit)
 	}
 	if r.buf.Buffered() < int(n) {
 		if err := r.arm(int(n)); err != nil {
@@ -92,10 +92,11 @@ func (r *frameReader) arm(n int) error {
 	if r.buf.Buffered() >= n {
 		return nil
 	}
-	return r.stream.SetReadDeadline(time.Now().Add(r.limits.patience(n)))
+	return r.stream.SetReadDeadline(time.Now().Add(r.limits.timeLimit(n)))
 }
 
-// readGrowing takes memory as the bytes arrive, so that a length alone costs little.
+// readGrowing reads n bytes, and grows its buffer as they arrive. A false length therefore cannot force a large
+// allocation.
 func readGrowing(r io.Reader, n int) ([]byte, error) {
 	b := make([]byte, min(n, firstBuffer))
 	for have := 0; ; {
@@ -114,7 +115,7 @@ func readGrowing(r io.Reader, n int) ([]byte, error) {
 func stalled(err error) error {
 	var t interface{ Timeout() bool }
 	if errors.As(err, &t) && t.Timeout() {
-		return offence(ReasonStalled, "a started message did not arrive in time")
+		return offense(ReasonStalled, "timed out in the middle of a message")
 	}
 	if errors.Is(err, io.EOF) {
 		return io.ErrUnexpectedEOF
@@ -122,13 +123,13 @@ func stalled(err error) error {
 	return err
 }
 
-// appendFrame adds header and body to b.
+// appendFrame appends a frame's header and body to b.
 func appendFrame(b, body []byte) []byte {
 	return append(binary.BigEndian.AppendUint32(b, uint32(len(body))), body...)
 }
 
-// writeFrames sends frames in as few writes as their size allows: small ones together, a large one without copying its
-// body.
+// writeFrames writes frames with as few calls as possible. It combines small frames, and writes large bodies without
+// copying them.
 func writeFrames(w io.Writer, buf []byte, frames [][]byte) error {
 	for _, body := range frames {
 		if len(body) <= writeBatch/2 {

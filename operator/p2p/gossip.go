@@ -10,40 +10,42 @@ import (
 )
 
 const (
-	// maxGossip bounds every announcement: payloads are never gossiped.
+	// maxGossip is the maximum size of an announcement. Payloads are never gossiped.
 	maxGossip = 64 << 10
 	maxTopic  = 64
-	// maxSeen announcements are known as old; maxRecent of them are told to whoever connects.
+	// The last maxSeen announcements are recognized as duplicates. The last maxRecent are sent to newly connected
+	// peers.
 	maxSeen   = 8192
 	maxRecent = 256
-	// maxRefusals announcements of one peer may be refused at once, and then one a second.
-	maxRefusals = 16
+	// maxInvalidGossip is the burst of invalid announcements that a peer may send. After that, it may send one per
+	// second.
+	maxInvalidGossip = 16
 )
 
-// ErrIgnore from a validator drops an announcement that is old or known, without blame.
+// ErrIgnore is returned by a validator to drop an old or known announcement without penalizing the peer.
 var ErrIgnore = errors.New("ignore this message")
 
-// Topic is a kind of small announcement that every operator relays once.
+// Topic is a type of small announcement that every operator relays once.
 type Topic struct {
 	Name    string
 	MaxSize int
-	// Validate sees every new announcement of others once, before it is relayed, and is where the node takes it: there
-	// is no second delivery. nil relays it; ErrIgnore drops it; any other error drops it and is counted. from is who
-	// relayed it.
+	// Validate is called once for each new announcement from a peer, and is the only place where the node receives it.
+	// The from argument is the peer that relayed it. If Validate returns nil, the announcement is relayed. ErrIgnore
+	// drops it, and any other error drops it and counts against the peer.
 	Validate func(ctx context.Context, from types.Address, body []byte) error
 }
 
-// gossip floods small announcements over the admitted links: whoever hears one for the first time validates it and
-// passes it on to everybody else. Its truth is what the validator finds in it. Operators that connect later are told
-// the recent ones, so an announcement made to nobody is not lost; gossipsub loses what is published before its mesh of
-// the topic has formed.
+// gossip floods small announcements over the admitted links. A node that sees one for the first time validates it and
+// forwards it to all other peers. Newly connected operators receive the recent ones, so an announcement is not lost if
+// no peer was connected. The package does not use gossipsub, which loses messages that are published before its mesh
+// has formed.
 type gossip struct {
 	topics map[string]Topic
 
-	mu     sync.Mutex // guards the fields below
+	mu     sync.Mutex // Guards the fields below.
 	seen   map[types.Hash]bool
-	order  []types.Hash // of seen, oldest first
-	recent [][]byte     // frames, oldest first
+	order  []types.Hash // The keys of seen, oldest first.
+	recent [][]byte     // The most recent frames, oldest first.
 }
 
 func newGossip(topics []Topic) *gossip {
@@ -54,7 +56,7 @@ func newGossip(topics []Topic) *gossip {
 	return g
 }
 
-// first notes an announcement and reports whether it is new.
+// first records an announcement, and reports whether it is new.
 func (g *gossip) first(frame []byte) bool {
 	h := types.Keccak(frame)
 	g.mu.Lock()
@@ -70,7 +72,7 @@ func (g *gossip) first(frame []byte) bool {
 	return true
 }
 
-// keep remembers a frame for those who connect later.
+// keep stores a frame for peers that connect later.
 func (g *gossip) keep(frame []byte) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -86,13 +88,13 @@ func (g *gossip) latest() [][]byte {
 	return append([][]byte(nil), g.recent...)
 }
 
-// Publish announces body on a topic of Config.Topics to every operator that is connected, and to those that connect
-// later. It never blocks.
+// Publish sends body to all connected operators, and to those that connect later. The topic must be in Config.Topics.
+// It never blocks.
 func (n *Network) Publish(_ context.Context, topic string, body []byte) error {
 	t, ok := n.gossip.topics[topic]
 	switch {
 	case !ok:
-		return fmt.Errorf("publish: no topic %q", topic)
+		return fmt.Errorf("publish: unknown topic %q", topic)
 	case len(body) == 0 || len(body) > t.MaxSize:
 		return fmt.Errorf("publish on %s: %d bytes, limit %d", topic, len(body), t.MaxSize)
 	}
@@ -103,9 +105,9 @@ func (n *Network) Publish(_ context.Context, topic string, body []byte) error {
 	return nil
 }
 
-// flood passes a frame on to all but the operator that it came from.
+// flood forwards a frame to every operator except its sender.
 func (n *Network) flood(frame []byte, from types.Address) {
-	n.gossip.keep(frame) // before the links are read: whoever connects meanwhile gets it on one way or the other
+	n.gossip.keep(frame) // Store it first, so that a peer that is connecting right now cannot miss it.
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	for operator, l := range n.operators {
@@ -115,28 +117,28 @@ func (n *Network) flood(frame []byte, from types.Address) {
 	}
 }
 
-// sendRecent tells a new link what was announced lately.
+// sendRecent sends the recent announcements to a new link.
 func (n *Network) sendRecent(l *link) {
 	for _, frame := range n.gossip.latest() {
 		n.pushTo(l, classGossip, frame)
 	}
 }
 
-// receiveAnnouncement takes an announcement from a peer. What a validator refuses may be a matter of who has which
-// version, so it is an offence only when there is much of it: honest operators pass on what they have validated, and to
-// validate costs pairings.
+// receiveAnnouncement handles an announcement from a peer. An occasional invalid one is tolerated, because different
+// releases may disagree. Many are an offense, because validation costs pairings and honest operators only relay what
+// they have validated.
 func (n *Network) receiveAnnouncement(ctx context.Context, l *link, frame []byte) error {
 	from := l.operator
 	topic, body, err := decodeGossip(frame)
 	if err != nil {
-		return offence(ReasonGossip, "%v", err)
+		return offense(ReasonGossip, "%v", err)
 	}
 	t, ok := n.gossip.topics[topic]
 	if !ok {
-		return nil // a peer of another version
+		return nil // The peer may run another version.
 	}
 	if len(body) > t.MaxSize {
-		return offence(ReasonOversize, "announcement of %d bytes on %s, limit %d", len(body), topic, t.MaxSize)
+		return offense(ReasonOversize, "announcement of %d bytes on %s, limit %d", len(body), topic, t.MaxSize)
 	}
 	if !n.gossip.first(frame) {
 		return nil
@@ -148,9 +150,9 @@ func (n *Network) receiveAnnouncement(ctx context.Context, l *link, frame []byte
 	case !errors.Is(err, ErrIgnore):
 		n.metrics.gossipRefused()
 		n.cfg.Log.Debug().Err(err).Str("topic", topic).Stringer("operator", from).Str("reason", string(ReasonGossip)).
-			Msg("announcement refused")
-		if !l.refusals.Allow() {
-			return offence(ReasonGossip, "more than %d announcements that do not hold", maxRefusals)
+			Msg("rejected gossip message")
+		if !l.invalidGossip.Allow() {
+			return offense(ReasonGossip, "more than %d invalid announcements", maxInvalidGossip)
 		}
 	}
 	return nil

@@ -13,8 +13,8 @@ import (
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
-// Anybody may connect and begin an admission. Who then says nothing keeps no operator out.
-func TestSilentStrangersKeepNoOperatorOut(t *testing.T) {
+// Anyone can connect, start an admission and then send nothing.
+func TestAdmissionIsNotBlockedBySilentPeers(t *testing.T) {
 	w := newCluster(t, 2)
 	b := w.start(t, 1, func(c *p2p.Config) { c.Limits.Handshake = time.Hour })
 	stranger := newAttacker(t)
@@ -31,9 +31,9 @@ func TestSilentStrangersKeepNoOperatorOut(t *testing.T) {
 	eventually(t, "connected", func() bool { return a.Connected() == 1 })
 }
 
-// A frame takes memory as it arrives, and counts once it is whole. So an operator may have two half frames of a class
-// here, and not hundreds.
-func TestHalfFramesAreFew(t *testing.T) {
+// A partial frame uses memory, but only counts toward the rate limit once it is complete. An operator may therefore
+// only have two per class.
+func TestBudgetLimitsPartialFrames(t *testing.T) {
 	w := newCluster(t, 2)
 	b := w.start(t, 0, func(c *p2p.Config) { c.Limits.Stall = time.Hour })
 	a := newAttacker(t)
@@ -61,8 +61,8 @@ func TestHalfFramesAreFew(t *testing.T) {
 	}
 }
 
-// To validate an announcement costs pairings, and honest operators pass on only what holds.
-func TestWhoAnnouncesInventionsIsCut(t *testing.T) {
+// Validating an announcement costs pairings, and honest operators only relay valid ones.
+func TestGossipDisconnectsPeerOnInvalidMessages(t *testing.T) {
 	w := newCluster(t, 2)
 	b := w.start(t, 0, func(c *p2p.Config) {
 		c.Topics = []p2p.Topic{{Name: "evidence", MaxSize: 100,
@@ -79,7 +79,7 @@ func TestWhoAnnouncesInventionsIsCut(t *testing.T) {
 		frame.Var([]byte{k})
 		if _, err := s.Write(append(binary.BigEndian.AppendUint32(nil, uint32(len(frame.Bytes()))),
 			frame.Bytes()...)); err != nil {
-			break // cut, as it should be
+			break // The node has disconnected the peer, as expected.
 		}
 	}
 	eventually(t, "cut", func() bool { return b.cuts(t, p2p.ReasonGossip) == 1 })

@@ -13,14 +13,14 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Admission, on one stream opened by the side that dialled. Each signature covers the signer's own libp2p identity,
-// which TLS proved, and the other side's fresh challenge: it can be neither relayed from another connection nor
-// replayed.
+// Admission runs on one stream that the dialer opens. Each signature covers the signer's libp2p identity, which TLS has
+// authenticated, and the other side's fresh challenge. It can therefore be neither replayed nor relayed from another
+// connection.
 //
-//	dialler  -> challenge
-//	listener -> challenge, proof over the dialler's challenge
-//	dialler  -> proof over the listener's challenge      (the dialler expects streams of the listener by now)
-//	listener -> one byte: 1 admitted, 0 refused
+//	dialer   -> challenge
+//	listener -> challenge, proof over the dialer's challenge
+//	dialer   -> proof over the listener's challenge  (the dialer now accepts the listener's streams)
+//	listener -> one byte: 1 for admitted, 0 for rejected
 const (
 	challengeBytes = 32
 	proofBytes     = 1 + 8 + 20 + 8 + 64
@@ -30,7 +30,7 @@ const (
 	clockSkew      = 30 * time.Second
 )
 
-// proof is a PeerAuth on the wire, without what the receiver knows.
+// proof is the wire form of a signed PeerAuth. It omits the fields that the receiver already knows.
 type proof struct {
 	epoch    types.Epoch
 	operator types.Address
@@ -60,11 +60,11 @@ func decodeProof(b []byte) (p proof, err error) {
 	return p, r.Finish()
 }
 
-// prove signs the other side's challenge.
+// prove returns this node's encoded proof for the other side's challenge.
 func (n *Network) prove(challenge types.Hash) ([]byte, error) {
 	epoch, operator, ok := n.cfg.Members.Self()
 	if !ok {
-		return nil, errors.New("this node is in no committee")
+		return nil, errors.New("this node is not in any committee")
 	}
 	auth := types.PeerAuth{
 		PeerIDHash: peerIDHash(n.host.ID()), Epoch: epoch, Expiry: uint64(n.cfg.Now().Add(proofLife).Unix()),
@@ -78,29 +78,29 @@ func (n *Network) prove(challenge types.Hash) ([]byte, error) {
 	return p.encode(), nil
 }
 
-// check names the operator behind a proof.
+// check verifies a peer's proof, and returns its operator address.
 func (n *Network) check(id peer.ID, challenge types.Hash, b []byte) (types.Address, error) {
 	p, err := decodeProof(b)
 	if err != nil {
-		return types.Address{}, offence(ReasonHello, "%v", err)
+		return types.Address{}, offense(ReasonHello, "%v", err)
 	}
 	auth := types.PeerAuth{PeerIDHash: peerIDHash(id), Epoch: p.epoch, Expiry: p.expiry, Challenge: challenge}
 	if err := n.cfg.Members.Verify(p.operator, auth, p.sig); err != nil {
-		return types.Address{}, offence(ReasonNotMember, "%v", err)
+		return types.Address{}, offense(ReasonNotMember, "%v", err)
 	}
 	if p.operator == n.cfg.Operator {
-		return types.Address{}, offence(ReasonNotMember,
-			"the peer has this node's own key: two nodes with one key get it slashed")
+		return types.Address{}, offense(ReasonNotMember,
+			"the peer uses this node's own key: running two nodes with one key leads to slashing")
 	}
 	ahead, now := n.noteClock(p.operator, p.expiry), n.cfg.Now()
 	if p.expiry > uint64(now.Add(maxProofLife).Unix()) || p.expiry < uint64(now.Add(-clockSkew).Unix()) {
-		return types.Address{}, offence(ReasonExpired, "this node's clock is %s that of operator %s", Ahead(ahead),
+		return types.Address{}, offense(ReasonExpired, "this node's clock is %s that of operator %s", Ahead(ahead),
 			p.operator)
 	}
 	return p.operator, nil
 }
 
-// proveAsDialer is the dialling side; it returns the operator that answered.
+// proveAsDialer runs the dialer's side of admission, and returns the peer's operator address.
 func (n *Network) proveAsDialer(s network.Stream) (types.Address, error) {
 	id := s.Conn().RemotePeer()
 	mine, err := newChallenge()
@@ -129,12 +129,12 @@ func (n *Network) proveAsDialer(s network.Stream) (types.Address, error) {
 	}
 	if err := finishHandshake(s, own); err != nil {
 		n.cancelExpected(l)
-		return operator, n.explainRefusal(operator, err)
+		return operator, n.explainRejection(operator, err)
 	}
 	return operator, n.admit(l)
 }
 
-// finishHandshake sends the last proof and waits for what the other side thinks of it.
+// finishHandshake sends the dialer's proof, and waits for the listener's verdict.
 func finishHandshake(s network.Stream, own []byte) error {
 	if _, err := s.Write(own); err != nil {
 		return fmt.Errorf("send proof: %w", err)
@@ -144,17 +144,17 @@ func finishHandshake(s network.Stream, own []byte) error {
 		return fmt.Errorf("read verdict: %w", err)
 	}
 	if answer[0] != 1 {
-		return errors.New("the peer refused this node: it does not know the key yet, or has banned it")
+		return errors.New("the peer rejected this node: it does not know the key yet, or has banned it")
 	}
 	return nil
 }
 
-// proveAsListener is the listening side.
+// proveAsListener runs the listener's side of admission.
 func (n *Network) proveAsListener(s network.Stream) error {
 	id := s.Conn().RemotePeer()
 	var theirs types.Hash
 	if err := readAll(s, theirs[:]); err != nil {
-		return offence(ReasonHello, "read challenge: %v", err)
+		return offense(ReasonHello, "read challenge: %v", err)
 	}
 	mine, err := newChallenge()
 	if err != nil {
@@ -169,7 +169,7 @@ func (n *Network) proveAsListener(s network.Stream) error {
 	}
 	answer := make([]byte, proofBytes)
 	if err := readAll(s, answer); err != nil {
-		return offence(ReasonHello, "read proof: %v", err)
+		return offense(ReasonHello, "read proof: %v", err)
 	}
 	var operator types.Address
 	err = n.withProofSlot(func() (err error) { operator, err = n.check(id, mine, answer); return err })
@@ -188,8 +188,8 @@ func (n *Network) proveAsListener(s network.Stream) error {
 	return n.admit(l)
 }
 
-// withProofSlot signs or verifies for a peer that dialled, a few at a time. To wait for one takes no place: anybody may
-// connect and say nothing.
+// withProofSlot runs a signing or verification step for an inbound peer, with limited concurrency. The slot is not held
+// while waiting for the peer, because an attacker could connect and then send nothing.
 func (n *Network) withProofSlot(step func() error) error {
 	select {
 	case n.proofSlots <- struct{}{}:
@@ -202,7 +202,7 @@ func (n *Network) withProofSlot(step func() error) error {
 
 func newChallenge() (c types.Hash, err error) {
 	if _, err := rand.Read(c[:]); err != nil {
-		return c, fmt.Errorf("make challenge: %w", err)
+		return c, fmt.Errorf("generate challenge: %w", err)
 	}
 	return c, nil
 }

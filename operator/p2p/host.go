@@ -123,8 +123,8 @@ func multiaddrs(sockets []string) ([]ma.Multiaddr, error) {
 	return out, nil
 }
 
-// newMuxer is yamux without the pause that gathers small writes (link.go gathers them itself) and with windows for
-// shares on a long line.
+// newMuxer returns yamux with windows that are large enough for shares on high-latency links. It turns off yamux's
+// write coalescing delay, because the link already batches small frames.
 func newMuxer() *yamux.Transport {
 	c := yamuxconfig.Config(*yamux.DefaultTransport)
 	c.WriteCoalesceDelay = 0
@@ -133,13 +133,14 @@ func newMuxer() *yamux.Transport {
 	return (*yamux.Transport)(&c)
 }
 
-// protocolID names a protocol of this chain and AVS; peers of another network fail at the negotiation of the name.
+// protocolID returns a protocol ID that is specific to this chain and AVS, so that peers of another network fail at
+// protocol negotiation.
 func protocolID(domain types.Hash, name string) protocol.ID {
 	return protocol.ID(fmt.Sprintf("/espresso/%x/%s/1", domain[:8], name))
 }
 
-// learnID asks the socket who it is: a TLS handshake, then goodbye. Whether that identity may be a peer is decided at
-// admission.
+// learnID returns the libp2p identity at an address, by completing a TLS handshake and disconnecting. It does not check
+// whether that identity may be admitted.
 func learnID(ctx context.Context, key crypto.PrivKey, addr ma.Multiaddr) (peer.ID, error) {
 	kind, hostPort, err := manet.DialArgs(addr)
 	if err != nil {

@@ -50,14 +50,14 @@ func (a *attacker) connect(n *replica) {
 	}
 }
 
-// listen takes the node's streams with a handler, which an operator that does not is not connected with.
+// listen handles the streams that the node opens. The node drops a peer that does not accept them.
 func (a *attacker) listen(handle func(network.Stream)) {
 	for _, name := range []string{"consensus", "bulk", "gossip"} {
 		a.SetStreamHandler(p2p.ProtocolID(domain, name), handle)
 	}
 }
 
-// stream opens a protocol of the node by name.
+// stream opens a stream to the node for the named protocol.
 func (a *attacker) stream(n *replica, name string) network.Stream {
 	a.t.Helper()
 	s, err := a.open(n, name)
@@ -67,7 +67,7 @@ func (a *attacker) stream(n *replica, name string) network.Stream {
 	return s
 }
 
-// open is stream where the node may refuse: its reset can overtake its answer to the name.
+// open is like stream, but returns an error, because the node may reset the stream before negotiation finishes.
 func (a *attacker) open(n *replica, name string) (network.Stream, error) {
 	id, err := peer.Decode(n.ID())
 	if err != nil {
@@ -80,7 +80,7 @@ func (a *attacker) open(n *replica, name string) (network.Stream, error) {
 	return s, s.SetDeadline(time.Now().Add(20 * time.Second))
 }
 
-// handshake runs admission with a proof that prove returns for the listener's challenge; it reports the verdict.
+// handshake runs admission with the proof that prove returns for the listener's challenge, and reports the verdict.
 func (a *attacker) handshake(n *replica, prove func(challenge types.Hash) []byte) (admitted bool) {
 	a.t.Helper()
 	return a.handshakeOn(a.stream(n, "hello"), prove)
@@ -108,7 +108,7 @@ func (a *attacker) handshakeOn(s network.Stream, prove func(challenge types.Hash
 
 func soon() uint64 { return uint64(time.Now().Add(time.Minute).Unix()) }
 
-// honest proves operator i's key for the attacker's own identity.
+// honest returns a function that proves operator i's key for the attacker's own identity.
 func (a *attacker) honest(w *cluster, i int) func(types.Hash) []byte {
 	return func(challenge types.Hash) []byte {
 		b, err := p2p.Prove(signer{w.keys[i], domain}, a.ID(), operatorAddress(i), soon(), challenge)
@@ -119,7 +119,7 @@ func (a *attacker) honest(w *cluster, i int) func(types.Hash) []byte {
 	}
 }
 
-// join connects and is admitted as operator i.
+// join connects to the node and authenticates as operator i.
 func (a *attacker) join(n *replica, w *cluster, i int) {
 	a.t.Helper()
 	a.connect(n)
@@ -136,10 +136,10 @@ func (a *attacker) join(n *replica, w *cluster, i int) {
 	})
 }
 
-func TestOnlyAFreshProofOfTheOwnIdentityAdmits(t *testing.T) {
+func TestAdmissionRequiresFreshProofOfOwnIdentity(t *testing.T) {
 	w := newCluster(t, 3)
 	n := w.start(t, 0, nil)
-	victim := newAttacker(t) // whose proofs an attacker sees
+	victim := newAttacker(t) // The attacker can observe this peer's proofs.
 	by := func(key int, id peer.ID, index int, expiry uint64, d types.Domain) func(types.Hash) []byte {
 		return func(challenge types.Hash) []byte {
 			b, err := p2p.Prove(signer{w.keys[key], d}, id, operatorAddress(index), expiry, challenge)
@@ -194,7 +194,7 @@ func TestOnlyAFreshProofOfTheOwnIdentityAdmits(t *testing.T) {
 	}
 }
 
-func TestPeersWithoutAProofAreCut(t *testing.T) {
+func TestAdmissionDisconnectsPeerWithoutProof(t *testing.T) {
 	w := newCluster(t, 2)
 	n := w.start(t, 0, func(c *p2p.Config) { c.Limits.Handshake = 200 * time.Millisecond })
 	a := newAttacker(t)
@@ -221,7 +221,7 @@ func TestPeersWithoutAProofAreCut(t *testing.T) {
 	}
 }
 
-func TestGarbageOnEveryProtocolHurtsNobody(t *testing.T) {
+func TestNetworkSurvivesGarbageOnEveryProtocol(t *testing.T) {
 	w, nodes := mesh(t, 2, func(c *p2p.Config) {
 		c.Limits.Stall, c.Limits.Ban = stall, time.Nanosecond
 		c.Topics = []p2p.Topic{{Name: "evidence", MaxSize: 100,
@@ -254,7 +254,7 @@ func (a *attacker) garbage(n *replica, id protocol.ID, random *rand.ChaCha8) {
 	}
 	s, err := a.NewStream(a.t.Context(), to, id)
 	if err != nil {
-		return // cut already, or nobody serves it
+		return // The peer was already disconnected, or the protocol is not served.
 	}
 	b := make([]byte, 1+random.Uint64()%4096)
 	if _, err := random.Read(b); err != nil {
@@ -268,12 +268,12 @@ func (a *attacker) garbage(n *replica, id protocol.ID, random *rand.ChaCha8) {
 	}
 }
 
-// stall is how long the tests let a peer stand in the middle of a frame: long enough for an honest one on a machine
-// that is busy with something else.
+// stall is how long a peer may pause in the middle of a frame in these tests. It is long enough for an honest peer on a
+// busy machine.
 const stall = 2 * time.Second
 
-// offences are what a peer may do on a stream, and what it is cut for.
-var offences = map[string]struct {
+// offenses lists ways to misbehave on a stream, each with the expected disconnect reason.
+var offenses = map[string]struct {
 	send   func(network.Stream) error
 	reason p2p.Reason
 }{
@@ -286,7 +286,7 @@ var offences = map[string]struct {
 		frame := append(frameHeader(1), 7)
 		for {
 			if _, err := s.Write(frame); err != nil {
-				return nil // cut, as it should be
+				return nil // The node has disconnected the peer, as expected.
 			}
 		}
 	}, p2p.ReasonFlood},
@@ -298,14 +298,14 @@ func sends(b []byte) func(network.Stream) error {
 	return func(s network.Stream) error { _, err := s.Write(b); return err }
 }
 
-func TestOffendersAreCutAndBanned(t *testing.T) {
-	for name, c := range offences {
+func TestNetworkDisconnectsAndBansOffenders(t *testing.T) {
+	for name, c := range offenses {
 		t.Run(name, func(t *testing.T) {
 			if c.reason == p2p.ReasonStalled {
-				t.Parallel() // they wait
+				t.Parallel() // These cases mostly wait.
 			}
 			w := newCluster(t, 3)
-			n := w.impatient(t, 0)
+			n := w.startWithLowLimits(t, 0)
 			honest := w.start(t, 2, nil)
 			if err := honest.SetPeers([]p2p.Peer{{Operator: operatorAddress(0), Socket: n.Socket()}}); err != nil {
 				t.Fatal(err)
@@ -313,7 +313,7 @@ func TestOffendersAreCutAndBanned(t *testing.T) {
 			a := newAttacker(t)
 			a.listen(func(s network.Stream) {
 				if _, err := io.Copy(io.Discard, s); err != nil {
-					return // cut
+					return // The node has disconnected the peer.
 				}
 			})
 			a.join(n, w, 1)
@@ -340,10 +340,10 @@ func TestOffendersAreCutAndBanned(t *testing.T) {
 	}
 }
 
-// impatient starts a node with low limits, whose handler refuses what says "bad".
-func (w *cluster) impatient(t *testing.T, i int) *replica {
+// startWithLowLimits starts a node with low limits, whose handler rejects the frame "bad".
+func (cl *cluster) startWithLowLimits(t *testing.T, i int) *replica {
 	t.Helper()
-	cfg, n := w.config(t, i, func(c *p2p.Config) {
+	cfg, n := cl.config(t, i, func(c *p2p.Config) {
 		c.Limits.Frame, c.Limits.FrameRate = [3]int{1 << 20, 1 << 20}, [3]int{100, 100}
 		c.Limits.Stall, c.Limits.Throttle = stall, 300*time.Millisecond
 	})
@@ -362,7 +362,7 @@ func (w *cluster) impatient(t *testing.T, i int) *replica {
 	return n
 }
 
-// again tries to join once more; a connection that is being cut is no success.
+// again tries to join once more. A connection that is being closed counts as a failure.
 func (a *attacker) again(n *replica, w *cluster, i int) bool {
 	a.t.Helper()
 	info, err := peer.AddrInfoFromString(n.Socket())
@@ -379,17 +379,17 @@ func (a *attacker) again(n *replica, w *cluster, i int) bool {
 	return a.handshakeOn(s, a.honest(w, i))
 }
 
-// drainFor looks through what arrived for a body.
-func (n *replica) drainFor(body string) bool {
-	for len(n.frames) > 0 {
-		if f := <-n.frames; string(f.body) == body {
+// drainFor reports whether a frame with the given body has arrived.
+func (r *replica) drainFor(body string) bool {
+	for len(r.frames) > 0 {
+		if f := <-r.frames; string(f.body) == body {
 			return true
 		}
 	}
 	return false
 }
 
-func TestSlowReaderBlocksNobodyAndIsCut(t *testing.T) {
+func TestNetworkDisconnectsSlowReaderWithoutBlocking(t *testing.T) {
 	w := newCluster(t, 3)
 	n := w.start(t, 0, func(c *p2p.Config) {
 		c.Limits.Queue, c.Limits.Bytes, c.Limits.Stall, c.Limits.MinSpeed = [3]int{16, 16}, [3]int{1 << 20, 1 << 20},
@@ -402,7 +402,7 @@ func TestSlowReaderBlocksNobodyAndIsCut(t *testing.T) {
 	a := newAttacker(t)
 	hold := make(chan struct{})
 	t.Cleanup(func() { close(hold) })
-	a.listen(func(network.Stream) { <-hold }) // takes the streams and never reads
+	a.listen(func(network.Stream) { <-hold }) // Accept the streams, but never read.
 	a.join(n, w, 1)
 	eventually(t, "honest connected", func() bool { return n.Connected() == 2 })
 	body := make([]byte, 256<<10)

@@ -13,8 +13,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// LoadIdentity reads the node's ed25519 network key, or makes one on the first start. It is worth nothing without the
-// stake-table key that vouches for it, and may be replaced at any time.
+// LoadIdentity reads the node's ed25519 network key, or generates one if the file does not exist. The key grants
+// nothing without a signature from the operator's BLS key, so it can be replaced at any time.
 func LoadIdentity(path string) (crypto.PrivKey, error) {
 	b, err := os.ReadFile(path)
 	if errors.Is(err, os.ErrNotExist) {
@@ -33,14 +33,14 @@ func LoadIdentity(path string) (crypto.PrivKey, error) {
 func newIdentity(path string) (crypto.PrivKey, error) {
 	key, _, err := crypto.GenerateEd25519Key(rand.Reader)
 	if err != nil {
-		return nil, fmt.Errorf("make network key: %w", err)
+		return nil, fmt.Errorf("generate network key: %w", err)
 	}
 	b, err := crypto.MarshalPrivateKey(key)
 	if err != nil {
 		return nil, fmt.Errorf("encode network key: %w", err)
 	}
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
-		return nil, fmt.Errorf("make directory of network key: %w", err)
+		return nil, fmt.Errorf("create directory for network key: %w", err)
 	}
 	if err := os.WriteFile(path, b, 0o600); err != nil {
 		return nil, fmt.Errorf("write network key: %w", err)
@@ -48,10 +48,10 @@ func newIdentity(path string) (crypto.PrivKey, error) {
 	return key, nil
 }
 
-// peerIDHash is what PeerAuth binds to the stake-table key.
+// peerIDHash returns the hash of a libp2p identity that a PeerAuth statement signs.
 func peerIDHash(id peer.ID) types.Hash { return types.Keccak([]byte(id)) }
 
-// ReadID is the name of a network key that is there already.
+// ReadID returns the libp2p peer ID of an existing network key file.
 func ReadID(path string) (string, error) {
 	if _, err := os.Stat(path); err != nil {
 		return "", fmt.Errorf("read network key: %w", err)
@@ -62,7 +62,7 @@ func ReadID(path string) (string, error) {
 	}
 	id, err := peer.IDFromPrivateKey(key)
 	if err != nil {
-		return "", fmt.Errorf("name of the network key: %w", err)
+		return "", fmt.Errorf("derive peer ID from network key: %w", err)
 	}
 	return id.String(), nil
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
-func TestIdentityIsMadeOnceAndPrivate(t *testing.T) {
+func TestLoadIdentityCreatesPrivateKeyOnce(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "node", "identity")
 	first, err := p2p.LoadIdentity(path)
 	if err != nil {
@@ -33,7 +33,7 @@ func TestIdentityIsMadeOnceAndPrivate(t *testing.T) {
 	}
 }
 
-func TestCommitteesAdmitTheirMembersAndWhoIsRegistered(t *testing.T) {
+func TestCommitteesAdmitMembersAndRegisteredOperators(t *testing.T) {
 	w := newCluster(t, 3)
 	c := p2p.NewCommittees(domain, operatorAddress(1))
 	auth := types.PeerAuth{Challenge: types.Hash{1}}
@@ -83,7 +83,7 @@ func TestCommitteesAdmitTheirMembersAndWhoIsRegistered(t *testing.T) {
 	}
 }
 
-func TestConfigurationFaultsAreToldTogether(t *testing.T) {
+func TestNewReportsAllConfigurationErrors(t *testing.T) {
 	_, err := p2p.New(p2p.Config{Listen: []string{"nowhere"}, Topics: []p2p.Topic{{Name: "x"}}})
 	if err == nil {
 		t.Fatal("an empty configuration was accepted")

@@ -9,19 +9,20 @@ import (
 	"github.com/libp2p/go-libp2p/core/network"
 )
 
-// Opening and closing a stream takes more packets than a small request with its answer. So an operator that has
-// answered may offer the stream for another request, with one byte behind the answer. Releases that know nothing of it
-// close the stream there, and do not read that byte.
+// Opening and closing a stream takes more packets than a small request and its response. A server may therefore offer
+// the stream for reuse, by sending one byte after the response. Older releases close the stream instead, and do not
+// read that byte.
 const (
 	offerStream = 1
-	// idleFor is how long the offer is taken up. Who made it waits longer: the two must not cross.
-	idleFor = 5 * time.Second
-	// maxIdle bounds such streams in each direction; each holds on to its window's share of the muxer's memory.
+	// idleTimeout is how long a client may reuse an offered stream. The server waits longer, so that a request cannot
+	// race with its close.
+	idleTimeout = 5 * time.Second
+	// maxIdle is the maximum number of idle streams in each direction. Each one reserves memory in the muxer.
 	maxIdle = 64
 )
 
-// idleStreams are those that were offered to this node: at most one for each link and protocol. The zero value is
-// ready.
+// idleStreams holds the streams that peers have offered for reuse, at most one per link and protocol. The zero value is
+// ready to use.
 type idleStreams struct {
 	mu      sync.Mutex
 	streams map[idleKey]*idleStream
@@ -38,19 +39,19 @@ type idleStream struct {
 	expiry *time.Timer
 }
 
-// take is nil when there is none.
+// take removes and returns an idle stream, or nil if there is none.
 func (i *idleStreams) take(k idleKey) network.Stream {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	s := i.streams[k]
-	if s == nil || time.Since(s.since) >= idleFor || !s.expiry.Stop() { // a paused process has late timers
+	if s == nil || time.Since(s.since) >= idleTimeout || !s.expiry.Stop() { // Timers are late after a pause.
 		return nil
 	}
 	delete(i.streams, k)
 	return s.Stream
 }
 
-// keep is false when there is no place.
+// keep stores a stream for reuse. It returns false if there is no capacity.
 func (i *idleStreams) keep(k idleKey, s network.Stream) bool {
 	i.mu.Lock()
 	defer i.mu.Unlock()
@@ -60,7 +61,7 @@ func (i *idleStreams) keep(k idleKey, s network.Stream) bool {
 	if i.streams == nil {
 		i.streams = map[idleKey]*idleStream{}
 	}
-	i.streams[k] = &idleStream{s, time.Now(), time.AfterFunc(idleFor, func() {
+	i.streams[k] = &idleStream{s, time.Now(), time.AfterFunc(idleTimeout, func() {
 		i.mu.Lock()
 		delete(i.streams, k)
 		i.mu.Unlock()
@@ -69,19 +70,19 @@ func (i *idleStreams) keep(k idleKey, s network.Stream) bool {
 	return true
 }
 
-// readOffer reads behind an answer.
+// readOffer reports whether the server has offered the stream for reuse after its response.
 func readOffer(s io.Reader) bool {
 	var b [1]byte
 	_, err := io.ReadFull(s, b[:])
 	return err == nil && b[0] == offerStream
 }
 
-// servedStream is a stream on which this node answers.
+// servedStream is a stream on which this node serves requests.
 type servedStream struct {
 	network.Stream
-	offers  chan struct{} // the network's: a token for each stream that was offered
+	offers  chan struct{} // The network's semaphore, with one token for each offered stream.
 	offered bool
-	ahead   []byte // of the request, read while waiting for it
+	ahead   []byte // The start of the next request, which awaitRequest has already read.
 }
 
 func (s *servedStream) Read(b []byte) (int, error) {
@@ -93,7 +94,7 @@ func (s *servedStream) Read(b []byte) (int, error) {
 	return n, nil
 }
 
-// offer is what goes behind an answer: nothing when there is no place.
+// offer returns the byte that offers the stream for reuse, or nil if too many streams are idle.
 func (s *servedStream) offer() []byte {
 	if !s.offered {
 		select {
@@ -106,17 +107,18 @@ func (s *servedStream) offer() []byte {
 	return []byte{offerStream}
 }
 
-// withdraw gives the stream's place back.
+// withdraw releases the stream's token.
 func (s *servedStream) withdraw() {
 	if s.offered {
 		<-s.offers
 	}
 }
 
-// awaitRequest reports whether another request has begun. The last answer may be on its way for all of timeout.
+// awaitRequest waits for the start of another request, and reports whether one arrived. It allows an extra timeout,
+// because the previous response may still be in transit.
 func (s *servedStream) awaitRequest(ctx context.Context, timeout time.Duration) bool {
 	defer context.AfterFunc(ctx, func() { reset(s) })()
-	if s.SetDeadline(time.Now().Add(timeout+2*idleFor)) != nil {
+	if s.SetDeadline(time.Now().Add(timeout+2*idleTimeout)) != nil {
 		return false
 	}
 	s.ahead = make([]byte, frameHeader)

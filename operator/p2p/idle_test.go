@@ -18,9 +18,9 @@ var echoProtocol = p2p.Protocol{Name: "echo", MaxRequest: 1 << 20, MaxResponse: 
 	Concurrent: 8, PerPeer: 8, Rate: 10_000}
 
 // serving starts operator 1 with one protocol.
-func (w *cluster) serving(t *testing.T, p p2p.Protocol, serve p2p.Serve) *replica {
+func (cl *cluster) serving(t *testing.T, p p2p.Protocol, serve p2p.Serve) *replica {
 	t.Helper()
-	cfg, b := w.config(t, 1, nil)
+	cfg, b := cl.config(t, 1, nil)
 	var err error
 	if b.Network, err = p2p.New(cfg); err != nil {
 		t.Fatal(err)
@@ -30,10 +30,10 @@ func (w *cluster) serving(t *testing.T, p p2p.Protocol, serve p2p.Serve) *replic
 	return b
 }
 
-// asking starts operator 0, connected with another one.
-func (w *cluster) asking(t *testing.T, b *replica) *replica {
+// asking starts operator 0, and connects it to b.
+func (cl *cluster) asking(t *testing.T, b *replica) *replica {
 	t.Helper()
-	a := w.start(t, 0, nil)
+	a := cl.start(t, 0, nil)
 	introduce(t, a, b)
 	eventually(t, "connected", func() bool { return a.Connected() == 1 })
 	return a
@@ -41,8 +41,8 @@ func (w *cluster) asking(t *testing.T, b *replica) *replica {
 
 func serveEcho(_ context.Context, _ p2p.Caller, request []byte) ([]byte, error) { return request, nil }
 
-// Version 0.1.0 closes a stream behind its answer.
-func TestAStreamIsUsedAgainOnlyWhenItIsOffered(t *testing.T) {
+// Version 0.1.0 closes the stream after its response.
+func TestRequestReusesStreamOnlyIfOffered(t *testing.T) {
 	for offer, want := range map[string]int32{"": 3, "\x01": 1} {
 		w := newCluster(t, 2)
 		a, peer := w.start(t, 0, nil), newAttacker(t)
@@ -74,7 +74,7 @@ func TestAStreamIsUsedAgainOnlyWhenItIsOffered(t *testing.T) {
 	}
 }
 
-func TestOfferedStreamsAreBoundedAndKeepNobodyOut(t *testing.T) {
+func TestIdleStreamsAreBounded(t *testing.T) {
 	w := newCluster(t, 3)
 	b, peer := w.serving(t, echoProtocol, serveEcho), newAttacker(t)
 	peer.listen(func(network.Stream) {})
@@ -105,7 +105,7 @@ func TestOfferedStreamsAreBoundedAndKeepNobodyOut(t *testing.T) {
 	eventually(t, "its place is free", func() bool { return offers(peer.stream(b, "request/echo")) })
 }
 
-func TestTheLateAnswerToACancelledRequestReachesNobody(t *testing.T) {
+func TestRequestDiscardsLateResponseAfterCancel(t *testing.T) {
 	w := newCluster(t, 2)
 	ctx, cancel := context.WithCancel(t.Context())
 	gone := make(chan struct{})
@@ -129,19 +129,19 @@ func TestTheLateAnswerToACancelledRequestReachesNobody(t *testing.T) {
 	echo("after")
 }
 
-func TestARequestBeyondTheWindowHearsThatThePeerIsBusy(t *testing.T) {
+func TestRequestLargerThanWindowReturnsErrBusy(t *testing.T) {
 	w, p := newCluster(t, 2), echoProtocol
 	p.Rate, p.MaxRequest = 1, 4<<20
 	a := w.asking(t, w.serving(t, p, func(context.Context, p2p.Caller, []byte) ([]byte, error) { return nil, nil }))
-	// The first refusal ends the stream that was used, so the second comes on a new one.
-	for size, refusals := 1, 0; refusals < 2; size = p.MaxRequest {
+	// The first rejection closes the reused stream, so the second happens on a new one.
+	for size, invalidGossip := 1, 0; invalidGossip < 2; size = p.MaxRequest {
 		switch _, err := a.Request(t.Context(), operatorAddress(1), p, make([]byte, size)); {
 		case errors.Is(err, p2p.ErrBusy):
-			refusals++
+			invalidGossip++
 		case err != nil:
 			t.Fatal(err)
 		default:
-			refusals = 0
+			invalidGossip = 0
 		}
 	}
 }

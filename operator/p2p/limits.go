@@ -14,19 +14,19 @@ import (
 )
 
 const (
-	// maxPeers bounds the connections to operators; a committee larger than that talks through a part of it.
+	// maxPeers is the maximum number of connections to operators.
 	maxPeers = 1024
-	// maxUnadmitted and maxUnadmittedFrom bound the connections that others opened and have not proven a key on, all of
-	// them and those of one address. Admission takes a few round trips, so the second one is room for every operator
-	// behind one NAT, balancer or container host, and leaves three quarters of the first to the rest of the world.
+	// maxUnadmitted limits the inbound connections that have not authenticated yet, and maxUnadmittedFrom limits those
+	// from one address. The second limit is large enough for many operators behind one NAT or load balancer, and still
+	// leaves three quarters of the total for other addresses.
 	maxUnadmitted     = 1024
 	maxUnadmittedFrom = 256
 )
 
-var errUnadmitted = errors.New("too many connections that have not proven a key")
+var errUnadmitted = errors.New("too many unauthenticated connections")
 
-// newResources bounds connections, streams and muxer memory as a whole and per peer; what a stream may carry is in
-// Limits. libp2p's own limits for each address are off: they admit by address, this network by key.
+// newResources returns the resource manager that limits connections, streams and muxer memory, in total and per peer.
+// It turns off libp2p's per-address limits, because this network admits peers by key.
 func newResources(l Limits) (network.ResourceManager, error) {
 	conns := 2*maxPeers + l.Clients
 	limits := rcmgr.PartialLimitConfig{
@@ -36,7 +36,7 @@ func newResources(l Limits) (network.ResourceManager, error) {
 			ConnsOutbound: rcmgr.LimitVal(conns), FD: rcmgr.LimitVal(2*conns + maxUnadmitted),
 			Streams: 64 * maxPeers, StreamsInbound: 32 * maxPeers, StreamsOutbound: 32 * maxPeers, Memory: 1 << 30,
 		},
-		Transient: rcmgr.ResourceLimits{ // before TLS has named the peer
+		Transient: rcmgr.ResourceLimits{ // Applies until TLS has identified the peer.
 			Conns: 2 * maxUnadmitted, ConnsInbound: maxUnadmitted, ConnsOutbound: maxUnadmitted, FD: 2 * maxUnadmitted,
 			Streams: 2048, StreamsInbound: 1024, StreamsOutbound: 1024, Memory: 128 << 20,
 		},
@@ -47,20 +47,20 @@ func newResources(l Limits) (network.ResourceManager, error) {
 		Conn: rcmgr.ResourceLimits{Conns: 1, ConnsInbound: 1, ConnsOutbound: 1, FD: 1, Memory: 32 << 20},
 	}
 	m, err := rcmgr.NewResourceManager(rcmgr.NewFixedLimiter(limits.Build(rcmgr.InfiniteLimits)),
-		rcmgr.WithMetricsDisabled(), // nobody exports them
+		rcmgr.WithMetricsDisabled(), // The node does not export them.
 		rcmgr.WithLimitPerSubnet([]rcmgr.ConnLimitPerSubnet{}, []rcmgr.ConnLimitPerSubnet{}),
 		rcmgr.WithConnRateLimiters(&rate.Limiter{}))
 	if err != nil {
-		return nil, fmt.Errorf("make resource limits: %w", err)
+		return nil, fmt.Errorf("create resource manager: %w", err)
 	}
 	return &resources{ResourceManager: m, from: map[netip.Prefix]int{}}, nil
 }
 
-// resources is libp2p's resource manager with a bound for connections that others opened and that are not admitted.
+// resources extends libp2p's resource manager with limits on unauthenticated inbound connections.
 type resources struct {
 	network.ResourceManager
 
-	mu         sync.Mutex // guards the rest
+	mu         sync.Mutex // Guards the fields below.
 	unadmitted int
 	from       map[netip.Prefix]int
 }
@@ -104,7 +104,7 @@ func (r *resources) leave(from netip.Prefix) {
 	}
 }
 
-// networkOf is what one subscriber of a provider has: an IPv4 address, or 64 bits of IPv6.
+// networkOf returns the prefix that one subscriber typically controls: an IPv4 address, or an IPv6 /64.
 func networkOf(endpoint ma.Multiaddr) netip.Prefix {
 	ip, err := manet.ToIP(endpoint)
 	if err != nil {
@@ -115,11 +115,11 @@ func networkOf(endpoint ma.Multiaddr) netip.Prefix {
 	if addr = addr.Unmap(); addr.Is4() {
 		bits = 32
 	}
-	from, _ := addr.Prefix(bits) // the zero prefix for no address, which counts like any other
+	from, _ := addr.Prefix(bits) // An invalid address gives the zero prefix, which is limited like any other.
 	return from
 }
 
-// inboundConn counts as not admitted until it is, or until it ends.
+// inboundConn counts toward the limits on unauthenticated connections until it is admitted or closed.
 type inboundConn struct {
 	network.ConnManagementScope
 	admitted func()
@@ -131,7 +131,7 @@ func (c *inboundConn) Done() {
 	c.ConnManagementScope.Done()
 }
 
-// markAdmitted takes a connection out of those that are bounded for each address.
+// markAdmitted stops counting a connection as unauthenticated.
 func markAdmitted(conn network.Conn) {
 	if c, ok := conn.Scope().(*inboundConn); ok {
 		c.admitted()

@@ -10,7 +10,7 @@ import (
 	ma "github.com/multiformats/go-multiaddr"
 )
 
-// oneAddress is not loopback: libp2p counts nobody there.
+// oneAddress is not a loopback address, because libp2p exempts those from its limits.
 var oneAddress = ma.StringCast("/ip4/192.0.2.1/tcp/4000")
 
 func openResources(t *testing.T) network.ResourceManager {
@@ -27,7 +27,7 @@ func openResources(t *testing.T) network.ResourceManager {
 	return r
 }
 
-func TestAdmittedOperatorsAreNotCountedByAddress(t *testing.T) {
+func TestResourcesDoNotLimitAdmittedPeersByAddress(t *testing.T) {
 	r := openResources(t)
 	for _, dir := range []network.Direction{network.DirInbound, network.DirOutbound} {
 		for i := range maxPeers {
@@ -45,7 +45,7 @@ func TestAdmittedOperatorsAreNotCountedByAddress(t *testing.T) {
 	}
 }
 
-func TestConnectionsWithoutAKeyAreBoundedByAddress(t *testing.T) {
+func TestResourcesLimitUnauthenticatedPeersByAddress(t *testing.T) {
 	r := openResources(t)
 	var last network.ConnManagementScope
 	for i := range maxUnadmittedFrom {
@@ -64,7 +64,7 @@ func TestConnectionsWithoutAKeyAreBoundedByAddress(t *testing.T) {
 	}
 	elsewhere.Done()
 	last.Done()
-	last.Done() // a scope may end twice; its place is free once
+	last.Done() // Closing a scope twice must only free one slot.
 	if _, err := r.OpenConnection(network.DirInbound, true, oneAddress); err != nil {
 		t.Fatalf("after one has ended: %v", err)
 	}
@@ -73,7 +73,7 @@ func TestConnectionsWithoutAKeyAreBoundedByAddress(t *testing.T) {
 	}
 }
 
-func TestAnIPv6SubscriberIsOneAddress(t *testing.T) {
+func TestNetworkOfGroupsIPv6By64Bits(t *testing.T) {
 	a, b := networkOf(ma.StringCast("/ip6/2001:db8::1/tcp/1")), networkOf(ma.StringCast("/ip6/2001:db8::2/tcp/1"))
 	if a != b || a == networkOf(ma.StringCast("/ip6/2001:db8:0:1::1/tcp/1")) {
 		t.Errorf("networks %s and %s", a, b)

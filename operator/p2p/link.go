@@ -17,42 +17,42 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// link is an admitted operator: one connection, a queue and an outgoing stream for every class.
+// link is the connection to an admitted operator, with a queue and an outbound stream for each class.
 type link struct {
-	operator types.Address
-	id       peer.ID
-	conn     network.Conn
-	since    time.Time
-	queues   [classes]*queue
-	budgets  [classes]*budget
-	requests *client
-	refusals *rate.Limiter // announcements that did not hold
-	carried  *rate.Limiter // bytes of its circuits through this node
-	// beside is the operator's first identity, while this link is its newest: all that is sent goes to both
-	beside atomic.Pointer[link]
-	end    context.CancelFunc
-	ctx    context.Context //nolint:containedctx // ends with the link; libp2p's goroutines, which read it, have none
+	operator      types.Address
+	id            peer.ID
+	conn          network.Conn
+	since         time.Time
+	queues        [classes]*queue
+	budgets       [classes]*budget
+	requests      *client
+	invalidGossip *rate.Limiter // Limits the invalid announcements from this operator.
+	relayLimiter  *rate.Limiter // Limits the bytes that this node relays for this operator.
+	// older is set if the operator is also connected under an earlier identity. All frames are then sent to both.
+	older atomic.Pointer[link]
+	end   context.CancelFunc
+	ctx   context.Context //nolint:containedctx // It ends with the link. The libp2p goroutines that read it have none.
 }
 
-// writeBatch is how many bytes of small frames share one write.
+// writeBatch is the number of bytes of small frames that are combined into one write.
 const writeBatch = 64 << 10
 
-// expect lets an identity that has proven its key open streams here. It is not connected before both sides know that
-// both are admitted (admit).
+// expect lets an authenticated identity open streams to this node. The operator only counts as connected after admit,
+// once both sides have accepted each other.
 func (n *Network) expect(conn network.Conn, operator types.Address) (*link, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.closing {
-		return nil, errors.New("this node is closing")
+		return nil, errors.New("this node is shutting down")
 	}
 	if until, ok := n.bans[operator]; ok && n.cfg.Now().Before(until) {
-		return nil, offence(ReasonBanned, "until %s", until.Format(time.TimeOnly))
+		return nil, offense(ReasonBanned, "until %s", until.Format(time.TimeOnly))
 	}
 	delete(n.bans, operator)
 	l := n.newLink(conn, operator)
 	if old := n.links[l.id]; old != nil && old.operator == operator {
-		l.queues, l.budgets, l.requests, l.refusals = old.queues, old.budgets, old.requests, old.refusals
-		l.carried = old.carried
+		l.queues, l.budgets, l.requests, l.invalidGossip = old.queues, old.budgets, old.requests, old.invalidGossip
+		l.relayLimiter = old.relayLimiter
 	} else {
 		n.links[l.id] = l
 	}
@@ -61,18 +61,18 @@ func (n *Network) expect(conn network.Conn, operator types.Address) (*link, erro
 	return l, nil
 }
 
-// admit makes l the way to its operator. A second connection of the same identity takes over from the first, whose
-// queues it has. Another identity may be the operator's new machine or a thief of its key: it is heard and told
-// everything beside the first one, which loses nothing. A third one replaces the second.
+// admit makes l the active link to its operator. A second connection with the same identity replaces the first, and
+// inherits its queues. A different identity may be the operator's new machine, or an attacker with a stolen key. It is
+// therefore served in addition to the first identity, which loses no messages. A third identity replaces the second.
 func (n *Network) admit(l *link) error {
 	n.mu.Lock()
 	if n.closing {
 		n.mu.Unlock()
-		return errors.New("this node is closing")
+		return errors.New("this node is shutting down")
 	}
 	old := n.operators[l.operator]
-	if old != nil && old.besides(l.id) {
-		old = old.beside.Load()
+	if old != nil && old.hasOlderIdentity(l.id) {
+		old = old.older.Load()
 	}
 	if old != nil && n.keepsOld(old, l) {
 		n.mu.Unlock()
@@ -106,48 +106,49 @@ func (n *Network) admit(l *link) error {
 	return nil
 }
 
-// besides says whether an identity is the first one beside this link.
-func (l *link) besides(id peer.ID) bool {
-	first := l.beside.Load()
+// hasOlderIdentity reports whether id is the identity of this link's older connection.
+func (l *link) hasOlderIdentity(id peer.ID) bool {
+	first := l.older.Load()
 	return first != nil && first.id == id
 }
 
-// place puts a link where another one of its operator is, and gives the one that has to go. The caller holds mu.
+// place installs l in the position of old, and returns the link that must be closed, if any. The caller must hold mu.
 func (n *Network) place(old, l *link) (gone *link) {
 	newest := n.operators[l.operator]
 	if old != newest {
-		newest.beside.Store(l)
+		newest.older.Store(l)
 		return old
 	}
 	n.operators[l.operator] = l
 	if old == nil {
 		return nil
 	}
-	if first := old.beside.Load(); first != nil || old.id == l.id {
-		l.beside.Store(first)
+	if first := old.older.Load(); first != nil || old.id == l.id {
+		l.older.Store(first)
 		return old
 	}
-	l.beside.Store(old)
+	l.older.Store(old)
 	return nil
 }
 
-// keepsOld decides between two connections that both sides dialled at about the same time: the lower operator's stays,
-// so both sides choose alike. Later on the newer connection wins, for the older one may be dead without having noticed.
-// A direct one always wins against a circuit, or who carries circuits could draw others away from each other.
+// keepsOld reports whether the existing connection wins against a new one. If both sides dialed at about the same time,
+// the connection that the lower address dialed wins, so that both sides agree. Otherwise the newer one wins, because
+// the older one may be dead. A direct connection always beats a circuit, or an intermediary could pull operators off
+// their direct connections.
 func (n *Network) keepsOld(old, l *link) bool {
 	if isCircuit(old.conn) != isCircuit(l.conn) {
 		return isCircuit(l.conn) && !old.conn.IsClosed()
 	}
-	dialled := network.DirInbound
+	dialed := network.DirInbound
 	if bytes.Compare(n.cfg.Operator[:], l.operator[:]) < 0 {
-		dialled = network.DirOutbound
+		dialed = network.DirOutbound
 	}
 	return old.id == l.id && old.conn != l.conn && !old.conn.IsClosed() &&
 		l.since.Sub(old.since) < n.cfg.Limits.Handshake &&
-		old.conn.Stat().Direction == dialled && l.conn.Stat().Direction != dialled
+		old.conn.Stat().Direction == dialed && l.conn.Stat().Direction != dialed
 }
 
-// cancelExpected undoes expect for a connection that was not admitted after all.
+// cancelExpected undoes expect for a connection whose admission failed.
 func (n *Network) cancelExpected(l *link) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -161,7 +162,7 @@ func (n *Network) cancelExpected(l *link) {
 
 func (n *Network) newLink(conn network.Conn, operator types.Address) *link {
 	l := &link{operator: operator, id: conn.RemotePeer(), conn: conn, since: n.cfg.Now(), requests: newClient(),
-		refusals: rate.NewLimiter(1, maxRefusals), carried: newCarried()}
+		invalidGossip: rate.NewLimiter(1, maxInvalidGossip), relayLimiter: newRelayLimiter()}
 	l.ctx, l.end = context.WithCancel(n.ctx)
 	limits := &n.cfg.Limits
 	for c := range classes {
@@ -171,14 +172,14 @@ func (n *Network) newLink(conn network.Conn, operator types.Address) *link {
 	return l
 }
 
-// linkOf is the link of an admitted identity, or nil.
+// linkOf returns the link of an admitted identity, or nil.
 func (n *Network) linkOf(id peer.ID) *link {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return n.links[id]
 }
 
-// cut closes every connection of the link's identity.
+// cut closes all connections to the link's identity, and optionally bans the operator.
 func (n *Network) cut(l *link, reason Reason, detail string, ban bool) {
 	n.mu.Lock()
 	if ban {
@@ -190,10 +191,10 @@ func (n *Network) cut(l *link, reason Reason, detail string, ban bool) {
 	n.closePeer(l.id)
 	n.metrics.cut(reason)
 	n.cfg.Log.Warn().Stringer("operator", l.operator).Stringer("peer", l.id).Str("reason", string(reason)).Str("detail",
-		detail).Msg("operator cut")
+		detail).Msg("disconnected operator")
 }
 
-// forget removes a link from the tables, unless a newer one has taken its place. The caller holds mu.
+// forget removes a link from the maps, unless a newer one has replaced it. The caller must hold mu.
 func (n *Network) forget(l *link) {
 	if n.links[l.id] == l {
 		delete(n.links, l.id)
@@ -201,9 +202,9 @@ func (n *Network) forget(l *link) {
 	switch newest := n.operators[l.operator]; {
 	case newest == nil:
 	case newest != l:
-		newest.beside.CompareAndSwap(l, nil)
-	case l.beside.Load() != nil:
-		n.operators[l.operator] = l.beside.Load()
+		newest.older.CompareAndSwap(l, nil)
+	case l.older.Load() != nil:
+		n.operators[l.operator] = l.older.Load()
 	default:
 		delete(n.operators, l.operator)
 		if t := n.targets[l.operator]; t != nil {
@@ -213,14 +214,14 @@ func (n *Network) forget(l *link) {
 	n.metrics.connected.Set(float64(len(n.operators)))
 }
 
-// closePeer ends the connections of an identity. The error says that they were closed already.
+// closePeer closes all connections to an identity. An error only means that they were already closed.
 func (n *Network) closePeer(id peer.ID) {
 	if err := n.host.Network().ClosePeer(id); err != nil {
-		n.cfg.Log.Debug().Err(err).Stringer("peer", id).Msg("close connection")
+		n.cfg.Log.Debug().Err(err).Stringer("peer", id).Msg("failed to close connection")
 	}
 }
 
-// connected gives a new inbound connection a while to be admitted.
+// connected starts the admission timer for a new inbound connection.
 func (n *Network) connected(_ network.Network, conn network.Conn) {
 	if conn.Stat().Direction != network.DirInbound {
 		return
@@ -235,7 +236,8 @@ func (n *Network) connected(_ network.Network, conn network.Conn) {
 			return
 		}
 		n.metrics.cut(ReasonNoHello)
-		n.cfg.Log.Debug().Stringer("peer", id).Str("reason", string(ReasonNoHello)).Msg("peer cut")
+		n.cfg.Log.Debug().Stringer("peer", id).Str("reason", string(ReasonNoHello)).Msg(
+			"disconnected peer that did not authenticate")
 		n.closePeer(id)
 	})
 }
@@ -258,7 +260,7 @@ func (n *Network) disconnected(_ network.Network, conn network.Conn) {
 	}
 }
 
-// serveHello admits a peer that dialled.
+// serveHello runs admission for an inbound peer.
 func (n *Network) serveHello(_ context.Context, s network.Stream) {
 	err := s.SetDeadline(time.Now().Add(n.cfg.Limits.Handshake))
 	if err == nil {
@@ -272,8 +274,8 @@ func (n *Network) serveHello(_ context.Context, s network.Stream) {
 	closeStream(s)
 }
 
-// refused records why a peer was not admitted. Its connection stays for public requests until the admission timer
-// closes it, so that it can read the verdict.
+// refused records why a peer was not admitted. The connection stays open until the admission timer closes it, so that
+// the peer can read the verdict and send public requests.
 func (n *Network) refused(conn network.Conn, err error) {
 	reason := reasonOf(err)
 	if reason == "" {
@@ -283,7 +285,7 @@ func (n *Network) refused(conn network.Conn, err error) {
 	n.cfg.Log.Debug().Err(err).Stringer("peer", conn.RemotePeer()).Msg("peer not admitted")
 }
 
-// open starts a stream on the link's own connection and negotiates its protocol.
+// open opens a stream on the given connection, and negotiates its protocol.
 func (n *Network) open(ctx context.Context, conn network.Conn, id protocol.ID) (network.Stream, error) {
 	ctx, cancel := context.WithTimeout(ctx, n.cfg.Limits.Handshake)
 	defer cancel()
@@ -306,13 +308,13 @@ func (n *Network) open(ctx context.Context, conn network.Conn, id protocol.ID) (
 	return s, nil
 }
 
-// writeFrames empties one queue into one stream until the link ends.
+// writeFrames writes the queued frames of one class to a stream until the link ends.
 func (n *Network) writeFrames(l *link, class Class) {
 	s, err := n.open(l.ctx, l.conn, protocolID(n.separator, class.String()))
 	if err == nil {
 		err = n.drain(l, class, s)
 		if l.ctx.Err() != nil {
-			closeStream(s) // what was written still arrives when another connection took over
+			closeStream(s) // A graceful close delivers the written data if another connection took over.
 		} else {
 			reset(s)
 		}
@@ -321,21 +323,21 @@ func (n *Network) writeFrames(l *link, class Class) {
 		return
 	}
 	if !isTimeout(err) {
-		n.cfg.Log.Debug().Err(err).Stringer("operator", l.operator).Msg("write")
+		n.cfg.Log.Debug().Err(err).Stringer("operator", l.operator).Msg("failed to write to peer")
 		n.closeLink(l)
 		return
 	}
 	n.cut(l, ReasonSlowReader, err.Error(), false)
 }
 
-// closeLink ends a link whose connection failed; the dialler tries again.
+// closeLink closes a link whose connection has failed. The dialing goroutine then reconnects.
 func (n *Network) closeLink(l *link) {
 	n.mu.Lock()
 	n.forget(l)
 	n.mu.Unlock()
 	l.end()
 	if err := l.conn.Close(); err != nil {
-		n.cfg.Log.Debug().Err(err).Stringer("operator", l.operator).Msg("close connection")
+		n.cfg.Log.Debug().Err(err).Stringer("operator", l.operator).Msg("failed to close connection")
 	}
 }
 
@@ -359,8 +361,8 @@ func (n *Network) drain(l *link, class Class, s network.Stream) error {
 		for _, body := range frames {
 			size += frameHeader + len(body)
 		}
-		if patience := n.cfg.Limits.patience(size); time.Until(deadline) < patience {
-			deadline = time.Now().Add(patience + patience/8) // spares a new timer for every frame
+		if timeLimit := n.cfg.Limits.timeLimit(size); time.Until(deadline) < timeLimit {
+			deadline = time.Now().Add(timeLimit + timeLimit/8) // The slack avoids a new timer for every frame.
 			if err := s.SetWriteDeadline(deadline); err != nil {
 				return err
 			}
@@ -374,7 +376,7 @@ func (n *Network) drain(l *link, class Class, s network.Stream) error {
 	return nil
 }
 
-// serveFrames reads one class of an admitted peer.
+// serveFrames reads the frames of one class from an admitted peer.
 func (n *Network) serveFrames(_ context.Context, s network.Stream, class Class) {
 	l := n.linkOf(s.Conn().RemotePeer())
 	if l == nil {
@@ -386,7 +388,7 @@ func (n *Network) serveFrames(_ context.Context, s network.Stream, class Class) 
 	defer leave()
 	err := n.readFrames(l, s, class)
 	reset(s)
-	// When this node stops, its receivers fail whatever was sent.
+	// Handlers fail during shutdown, which is not the peer's fault.
 	if reason := reasonOf(err); reason != "" && n.ctx.Err() == nil {
 		n.cut(l, reason, err.Error(), true)
 	}
@@ -409,18 +411,18 @@ func (n *Network) readFrames(l *link, s network.Stream, class Class) error {
 	}
 }
 
-// deliverFrame hands a frame to its receiver.
+// deliverFrame passes a frame to the gossip layer or to the handler.
 func (n *Network) deliverFrame(l *link, class Class, body []byte) error {
 	if class == classGossip {
 		return n.receiveAnnouncement(n.ctx, l, body)
 	}
 	if err := n.cfg.Handler(n.ctx, l.operator, class, body); err != nil {
-		return offence(ReasonHandler, "%v", err)
+		return offense(ReasonHandler, "%v", err)
 	}
 	return nil
 }
 
-// reset gives a stream up; one that cannot be reset is gone already.
+// reset aborts a stream. It ignores the error, which only means that the stream is already closed.
 func reset(s network.Stream) { _ = s.Reset() }
 
 func closeStream(s network.Stream) {

@@ -8,25 +8,25 @@ import (
 	"strconv"
 )
 
-// Ports that systems do not hand to outgoing connections: one that was found free here stays free until its program
-// listens on it.
+// Operating systems do not use this port range for outgoing connections, so a port that is found free is likely to stay
+// free until it is used.
 const (
 	firstPort = 10_000
 	lastPort  = 32_000
 	portTries = 100
 )
 
-// Loopback is an address on this machine that nobody listens on, for private networks of several programs whose
-// addresses must be known before they start.
+// Loopback returns a free TCP address on 127.0.0.1. It is for local multi-process networks, whose addresses must be
+// known before they start.
 func Loopback() (string, error) {
 	var last error
 	for range portTries {
 		address := net.JoinHostPort("127.0.0.1", strconv.Itoa(firstPort+rand.IntN(lastPort-firstPort)))
-		l, err := net.Listen("tcp", address) //nolint:noctx // binding a local port does not wait
+		l, err := net.Listen("tcp", address) //nolint:noctx // Binding a local port does not block.
 		if err == nil {
 			return address, l.Close()
 		}
 		last = errors.Join(errors.New("no free port on 127.0.0.1"), err)
 	}
-	return "", fmt.Errorf("%d tries: %w", portTries, last)
+	return "", fmt.Errorf("after %d attempts: %w", portTries, last)
 }

@@ -10,17 +10,17 @@ import (
 
 type metrics struct {
 	connected prometheus.Gauge
-	frames    *prometheus.CounterVec // direction, class
-	bytes     *prometheus.CounterVec // direction, class
-	drops     *prometheus.CounterVec // class, reason
-	cuts      *prometheus.CounterVec // reason
-	requests  *prometheus.CounterVec // side, protocol, status
+	frames    *prometheus.CounterVec // Labels: direction, class.
+	bytes     *prometheus.CounterVec // Labels: direction, class.
+	drops     *prometheus.CounterVec // Labels: class, reason.
+	cuts      *prometheus.CounterVec // Label: reason.
+	requests  *prometheus.CounterVec // Labels: side, protocol, status.
 	dials     prometheus.Counter
 	refused   prometheus.Counter
-	in, out   [classes]flow // of frames and bytes: looked up once, for every frame counts
+	in, out   [classes]flow // The frame and byte counters, cached because every frame updates them.
 }
 
-// flow counts one class in one direction.
+// flow holds the counters of one class in one direction.
 type flow struct{ frames, bytes prometheus.Counter }
 
 func (f flow) add(frames, size int) {
@@ -35,16 +35,16 @@ func newMetrics(r prometheus.Registerer) (*metrics, error) {
 	}
 	m := &metrics{
 		connected: prometheus.NewGauge(prometheus.GaugeOpts{Namespace: "espresso", Subsystem: "p2p",
-			Name: "connected_operators", Help: "Admitted operators."}),
+			Name: "connected_operators", Help: "Number of connected and authenticated operators."}),
 		frames:   counter("frames_total", "Frames on direct streams.", "direction", "class"),
 		bytes:    counter("bytes_total", "Bytes on direct streams.", "direction", "class"),
 		drops:    counter("dropped_frames_total", "Frames that were not sent.", "class", "reason"),
-		cuts:     counter("cuts_total", "Peers cut or not admitted.", "reason"),
-		requests: counter("requests_total", "Requests.", "side", "protocol", "status"),
+		cuts:     counter("cuts_total", "Peers that were disconnected or rejected, by reason.", "reason"),
+		requests: counter("requests_total", "Requests sent to and served for peers.", "side", "protocol", "status"),
 		dials: prometheus.NewCounter(prometheus.CounterOpts{Namespace: "espresso", Subsystem: "p2p",
-			Name: "failed_dials_total", Help: "Dials without admission."}),
+			Name: "failed_dials_total", Help: "Dial attempts that did not result in an authenticated connection."}),
 		refused: prometheus.NewCounter(prometheus.CounterOpts{Namespace: "espresso", Subsystem: "p2p",
-			Name: "refused_gossip_total", Help: "Gossip messages refused."}),
+			Name: "refused_gossip_total", Help: "Gossip messages that failed validation."}),
 	}
 	for c := range Class(classes) {
 		m.in[c] = flow{m.frames.WithLabelValues("in", c.String()), m.bytes.WithLabelValues("in", c.String())}
@@ -62,13 +62,13 @@ func newMetrics(r prometheus.Registerer) (*metrics, error) {
 	return m, nil
 }
 
-// registerClock exports how far the node's clock is off.
+// registerClock registers the gauge for the node's clock offset.
 func registerClock(r prometheus.Registerer, offset func() time.Duration) error {
 	if r == nil {
 		return nil
 	}
 	if err := r.Register(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "espresso_p2p_clock_offset_seconds",
-		Help: "How far this node's clock is ahead of the other operators'."},
+		Help: "Median offset of this node's clock from its peers' clocks. Positive if it is ahead."},
 		func() float64 { return offset().Seconds() })); err != nil {
 		return fmt.Errorf("register network metrics: %w", err)
 	}

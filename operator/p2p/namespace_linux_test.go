@@ -12,11 +12,11 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// insideNamespace is set in the process that runs a test in a network of its own.
+// insideNamespace is the environment variable that is set in a process running inside a network namespace.
 const insideNamespace = "ESPRESSO_TEST_NAMESPACE"
 
-// inNamespace runs the calling test again in a network namespace of its own, where these addresses belong to nobody
-// else, and reports whether the caller is that second run. Where the system allows no namespaces it gives loopback.
+// inNamespace reruns the calling test in a new network namespace with the given addresses, and reports whether the
+// caller is that second run. If namespaces are not available, the test uses loopback instead.
 func inNamespace(t *testing.T, addresses ...string) (inside, loopback bool) {
 	t.Helper()
 	if os.Getenv(insideNamespace) == t.Name() {
@@ -24,7 +24,7 @@ func inNamespace(t *testing.T, addresses ...string) (inside, loopback bool) {
 		for _, a := range addresses {
 			args := []string{"address", "add", a, "dev", "lo"}
 			if strings.Contains(a, ":") {
-				args = append(args, "nodad") // usable at once: nobody else is here to have it
+				args = append(args, "nodad") // Skip duplicate address detection, which is unnecessary here.
 			}
 			ip(t, args...)
 		}
@@ -54,7 +54,7 @@ func ip(t *testing.T, args ...string) {
 	}
 }
 
-func TestTwelveOperatorsBehindOneAddressMesh(t *testing.T) {
+func TestNetworkConnectsOperatorsBehindOneAddress(t *testing.T) {
 	inside, loopback := inNamespace(t, "192.0.2.1/32")
 	if !inside {
 		return
@@ -72,8 +72,8 @@ func TestTwelveOperatorsBehindOneAddressMesh(t *testing.T) {
 	}
 }
 
-// libp2p stops dialling IPv6 after a hundred failures in a row, for everybody.
-func TestOneDeadOperatorDoesNotStopIPv6(t *testing.T) {
+// By default, libp2p stops all IPv6 dials after 100 consecutive failures.
+func TestNetworkKeepsDialingIPv6AfterFailures(t *testing.T) {
 	inside, loopback := inNamespace(t, "2600:1::1/128")
 	if !inside {
 		return
@@ -101,7 +101,7 @@ func TestOneDeadOperatorDoesNotStopIPv6(t *testing.T) {
 	eventually(t, "the living one connected", func() bool { return a.Connected() == 1 })
 }
 
-// total is the value of a counter without labels.
+// total returns the value of a counter without labels.
 func total(t *testing.T, reg *prometheus.Registry, name string) float64 {
 	t.Helper()
 	families, err := reg.Gather()

@@ -18,12 +18,12 @@ import (
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
-// patience ends a test that would hang. It is long, for a busy machine is no fault of the network.
-const patience = 2 * time.Minute
+// timeLimit ends a test that hangs. It is long, so that a busy machine does not cause failures.
+const timeLimit = 2 * time.Minute
 
 var domain = types.Domain{ChainID: 31337, AVS: types.Address{0xA5}}
 
-// signer is a vault without a disk.
+// signer signs without slashing protection.
 type signer struct {
 	key    *bls.SecretKey
 	domain types.Domain
@@ -69,7 +69,7 @@ type frame struct {
 	body  []byte
 }
 
-// replica is a Network under test with what it received.
+// replica is a Network under test, with the frames that it has received.
 type replica struct {
 	*p2p.Network
 	frames chan frame
@@ -87,16 +87,16 @@ func identity(t testing.TB) crypto.PrivKey {
 	return key
 }
 
-// config is that of operator i; change may turn it into something else.
-func (w *cluster) config(t testing.TB, i int, change func(*p2p.Config)) (p2p.Config, *replica) {
+// config returns the configuration of operator i, after applying change.
+func (cl *cluster) config(t testing.TB, i int, change func(*p2p.Config)) (p2p.Config, *replica) {
 	t.Helper()
 	members := p2p.NewCommittees(domain, operatorAddress(i))
-	members.Set(w.table)
+	members.Set(cl.table)
 	n := &replica{frames: make(chan frame, 1<<14), reg: prometheus.NewRegistry()}
 	cfg := p2p.Config{
 		Listen: []string{"127.0.0.1:0"}, Identity: identity(t), Domain: domain, Operator: operatorAddress(i),
 		Metrics: n.reg,
-		Signer:  signer{w.keys[i], domain}, Members: members,
+		Signer:  signer{cl.keys[i], domain}, Members: members,
 		Handler: func(_ context.Context, from types.Address, class p2p.Class, body []byte) error {
 			if n.refuse != nil {
 				if err := n.refuse(body); err != nil {
@@ -116,9 +116,9 @@ func (w *cluster) config(t testing.TB, i int, change func(*p2p.Config)) (p2p.Con
 }
 
 // start runs operator i until the test ends or stop is called.
-func (w *cluster) start(t testing.TB, i int, change func(*p2p.Config)) *replica {
+func (cl *cluster) start(t testing.TB, i int, change func(*p2p.Config)) *replica {
 	t.Helper()
-	cfg, n := w.config(t, i, change)
+	cfg, n := cl.config(t, i, change)
 	network, err := p2p.New(cfg)
 	if err != nil {
 		t.Fatal(err)
@@ -128,18 +128,18 @@ func (w *cluster) start(t testing.TB, i int, change func(*p2p.Config)) *replica 
 	return n
 }
 
-func (n *replica) run(t testing.TB) {
+func (r *replica) run(t testing.TB) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error, 1)
-	go func() { done <- n.Run(ctx) }()
-	n.stop = sync.OnceFunc(func() {
+	go func() { done <- r.Run(ctx) }()
+	r.stop = sync.OnceFunc(func() {
 		cancel()
 		if err := <-done; err != nil {
 			t.Errorf("run: %v", err)
 		}
 	})
-	t.Cleanup(n.stop)
+	t.Cleanup(r.stop)
 }
 
 // mesh starts n operators that know each other.
@@ -157,7 +157,7 @@ func mesh(t testing.TB, n int, change func(*p2p.Config)) (*cluster, []*replica) 
 	return w, nodes
 }
 
-// introduce tells nodes each other's sockets; node i is operator i.
+// introduce gives the nodes each other's sockets. Node i is operator i.
 func introduce(t testing.TB, nodes ...*replica) {
 	t.Helper()
 	var peers []p2p.Peer
@@ -174,7 +174,7 @@ func introduce(t testing.TB, nodes ...*replica) {
 // eventually polls a condition that has no channel to wait on.
 func eventually(t testing.TB, what string, ok func() bool) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), timeLimit)
 	defer cancel()
 	tick := time.NewTicker(time.Millisecond)
 	defer tick.Stop()
@@ -187,12 +187,12 @@ func eventually(t testing.TB, what string, ok func() bool) {
 	}
 }
 
-func (n *replica) next(t testing.TB) frame {
+func (r *replica) next(t testing.TB) frame {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), timeLimit)
 	defer cancel()
 	select {
-	case f := <-n.frames:
+	case f := <-r.frames:
 		return f
 	case <-ctx.Done():
 		t.Fatal("no frame in time")
@@ -200,10 +200,10 @@ func (n *replica) next(t testing.TB) frame {
 	}
 }
 
-// cuts is how often the node cut somebody for a reason.
-func (n *replica) cuts(t testing.TB, reason p2p.Reason) float64 {
+// cuts returns how often the node has disconnected a peer for the given reason.
+func (r *replica) cuts(t testing.TB, reason p2p.Reason) float64 {
 	t.Helper()
-	return metric(t, n.reg, "espresso_p2p_cuts_total", string(reason))
+	return metric(t, r.reg, "espresso_p2p_cuts_total", string(reason))
 }
 
 func metric(t testing.TB, reg *prometheus.Registry, name, label string) (sum float64) {
@@ -227,7 +227,7 @@ func metric(t testing.TB, reg *prometheus.Registry, name, label string) (sum flo
 	return sum
 }
 
-func TestFramesReachEveryoneOnceAndWhole(t *testing.T) {
+func TestFramesReachEveryPeerOnceAndIntact(t *testing.T) {
 	_, nodes := mesh(t, 4, nil)
 	sizes := []int{1, 100, 32 << 10, 32<<10 + 1, 64 << 10, 1 << 20, 3 << 20}
 	for _, size := range sizes {
@@ -269,7 +269,7 @@ func TestFramesOfOneClassKeepTheirOrder(t *testing.T) {
 	}
 }
 
-func TestSocketsWithoutAnIDAreLearnt(t *testing.T) {
+func TestDialLearnsMissingPeerID(t *testing.T) {
 	w := newCluster(t, 2)
 	a, b := w.start(t, 0, nil), w.start(t, 1, nil)
 	socket := b.Socket()
@@ -287,7 +287,7 @@ func TestSocketsWithoutAnIDAreLearnt(t *testing.T) {
 	}
 }
 
-func TestBadSocketsAreSentences(t *testing.T) {
+func TestParseSocketExplainsInvalidInput(t *testing.T) {
 	for socket, want := range map[string]string{
 		"":                          "want host:port",
 		"example.org":               "want host:port",
@@ -305,7 +305,7 @@ func TestBadSocketsAreSentences(t *testing.T) {
 	}
 }
 
-func TestRestartedPeerIsFoundAgain(t *testing.T) {
+func TestDialReconnectsToRestartedPeer(t *testing.T) {
 	w := newCluster(t, 2)
 	key := identity(t)
 	fixed := func(c *p2p.Config) { c.Identity = key }
@@ -325,8 +325,8 @@ func TestRestartedPeerIsFoundAgain(t *testing.T) {
 	}
 }
 
-// A receiver that is interrupted because its own node stops has refused nothing.
-func TestANodeThatStopsBlamesNobody(t *testing.T) {
+// A handler that fails because its own node is stopping must not get the peer penalized.
+func TestRunPenalizesNoPeerDuringShutdown(t *testing.T) {
 	waiting := make(chan struct{})
 	_, nodes := mesh(t, 2, func(c *p2p.Config) {
 		c.Handler = func(ctx context.Context, _ types.Address, _ p2p.Class, _ []byte) error {
@@ -343,19 +343,19 @@ func TestANodeThatStopsBlamesNobody(t *testing.T) {
 	}
 }
 
-// A thief of a key, or the operator's new machine, is heard beside the identity that was there first: that one loses no
-// frame either way, however many others come.
-func TestAnotherIdentityTakesNothingFromTheFirst(t *testing.T) {
+// A second identity may be a stolen key or a new machine. The first identity must lose no frames, however many others
+// connect.
+func TestAdmitKeepsFirstIdentityConnected(t *testing.T) {
 	w := newCluster(t, 2)
 	a := w.start(t, 1, nil)
-	other := func() *replica { // operator 0's key, and a network identity of its own; it dials once
+	other := func() *replica { // Uses operator 0's key with a new network identity, and dials once.
 		n := w.start(t, 0, func(c *p2p.Config) { c.Limits.Backoff = time.Hour })
 		if err := n.SetPeers([]p2p.Peer{{Operator: operatorAddress(1), Socket: a.Socket()}}); err != nil {
 			t.Fatal(err)
 		}
 		eventually(t, "the newest identity is shown", func() bool {
 			p := a.Peers()
-			return len(p) == 1 && p[0].ID == n.ID() && n.Connected() == 1 // who dials admits last
+			return len(p) == 1 && p[0].ID == n.ID() && n.Connected() == 1 // The dialer finishes admission last.
 		})
 		return n
 	}

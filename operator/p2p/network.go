@@ -19,34 +19,34 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Peer is an operator to be connected with, and where the chain says that it listens.
+// Peer is an operator to connect to, with its socket from the chain.
 type Peer struct {
 	Operator types.Address
 	Socket   string
 }
 
-// Network is one node's side of the operators' network. New listens, Run works, and ending Run's context closes it.
+// Network is a node's connection to the other operators. New starts listening, and Run serves until its context ends.
 type Network struct {
 	cfg        Config
-	separator  types.Hash // of cfg.Domain
+	separator  types.Hash // The separator of cfg.Domain.
 	host       host.Host
 	metrics    *metrics
 	gossip     *gossip
-	proofSlots chan struct{} // bounds the signatures and pairings of admissions at once
+	proofSlots chan struct{} // Limits the concurrent signing and verification for admissions.
 	idle       idleStreams
-	offers     chan struct{} // bounds the streams that this node keeps for others
+	offers     chan struct{} // Limits the streams that this node keeps open for reuse.
 
-	started chan struct{}   // closed when the two fields below are set
-	ctx     context.Context //nolint:containedctx // Run's: libp2p calls stream handlers without one
-	group   *errgroup.Group // Run's
+	started chan struct{}   // Closed once ctx and group are set.
+	ctx     context.Context //nolint:containedctx // Run's context. libp2p calls stream handlers without one.
+	group   *errgroup.Group // The group that Run waits for.
 
-	mu        sync.Mutex // guards everything below
-	closing   bool       // no goroutine may join the group any more
+	mu        sync.Mutex // Guards the fields below.
+	closing   bool       // Once it is set, no goroutine may join the group.
 	targets   map[types.Address]*target
 	links     map[peer.ID]*link
 	operators map[types.Address]*link
 	bans      map[types.Address]time.Time
-	clients   map[peer.ID]*client // peers outside the committees
+	clients   map[peer.ID]*client // The connected peers that are not operators.
 	clocks    map[types.Address]clockReading
 
 	carrier      *relay.Relay
@@ -54,7 +54,7 @@ type Network struct {
 	registered   registeredSocket
 }
 
-// New listens on cfg.Listen and serves nothing until Run.
+// New returns a Network that listens on cfg.Listen. It serves nothing until Run is called.
 func New(cfg Config) (*Network, error) {
 	cfg.Limits = cfg.Limits.withDefaults()
 	if cfg.Now == nil {
@@ -94,13 +94,13 @@ func New(cfg Config) (*Network, error) {
 	return n, nil
 }
 
-// Run connects to the peers, keeps them connected and serves them until ctx ends and every handler has returned. It is
-// called once.
+// Run connects to the peers and serves them until ctx ends. It returns after all handlers have returned, and must only
+// be called once.
 func (n *Network) Run(ctx context.Context) error {
 	n.group, n.ctx = errgroup.WithContext(ctx)
 	n.mu.Lock()
 	for _, t := range n.targets {
-		n.startDialling(t)
+		n.startDialing(t)
 	}
 	n.mu.Unlock()
 	close(n.started)
@@ -115,7 +115,7 @@ func (n *Network) Run(ctx context.Context) error {
 	return n.group.Wait()
 }
 
-// Close ends all connections. Run does it by itself; it is for a Network that never ran.
+// Close closes all connections. Run calls it, so it is only needed for a Network that was never run.
 func (n *Network) Close() error {
 	if n.carrier != nil {
 		if err := n.carrier.Close(); err != nil {
@@ -128,10 +128,10 @@ func (n *Network) Close() error {
 	return nil
 }
 
-// ID is the node's libp2p identity.
+// ID returns the node's libp2p peer ID.
 func (n *Network) ID() string { return n.host.ID().String() }
 
-// Socket is where this node listens, with its id, in the form that the stake table holds.
+// Socket returns the node's address and peer ID, in the format of the stake table.
 func (n *Network) Socket() string {
 	for _, a := range n.host.Addrs() {
 		return Socket{a, n.host.ID()}.String()
@@ -139,11 +139,10 @@ func (n *Network) Socket() string {
 	return ""
 }
 
-// SetPeers replaces the set of operators to be connected with. Those that left it are cut; this node's own entry says
-// where others look for it (SocketProblem). Sockets that cannot be read are reported together; their operators may
-// still connect from their side.
+// SetPeers replaces the set of operators to connect to, and disconnects all others. This node's own entry is used for
+// SocketProblem. It returns an error that lists the invalid sockets. Those operators can still connect to this node.
 func (n *Network) SetPeers(peers []Peer) error {
-	var faults []error
+	var errs []error
 	n.mu.Lock()
 	next := map[types.Address]*target{}
 	for _, p := range peers {
@@ -156,7 +155,7 @@ func (n *Network) SetPeers(peers []Peer) error {
 			err = socket.Dialable()
 		}
 		if err != nil {
-			faults, socket = append(faults, fmt.Errorf("operator %s: %w", p.Operator, err)), Socket{}
+			errs, socket = append(errs, fmt.Errorf("operator %s: %w", p.Operator, err)), Socket{}
 		}
 		next[p.Operator] = n.target(p.Operator, p.Socket, socket)
 	}
@@ -171,7 +170,7 @@ func (n *Network) SetPeers(peers []Peer) error {
 	for a, l := range n.operators {
 		if next[a] == nil {
 			left = append(left, l)
-			if first := l.beside.Load(); first != nil {
+			if first := l.older.Load(); first != nil {
 				left = append(left, first)
 			}
 		}
@@ -180,11 +179,11 @@ func (n *Network) SetPeers(peers []Peer) error {
 	for _, l := range left {
 		n.cut(l, ReasonLeft, "no longer a peer", false)
 	}
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
 
-// Send queues a frame for one operator and reports whether it could be queued; it never blocks. body is shared, nobody
-// may change it afterwards.
+// Send queues a frame for one operator without blocking, and reports whether it was queued. The caller must not modify
+// body afterward.
 func (n *Network) Send(to types.Address, class Class, body []byte) bool {
 	n.mu.Lock()
 	l := n.operators[to]
@@ -196,8 +195,8 @@ func (n *Network) Send(to types.Address, class Class, body []byte) bool {
 	return n.push(l, class, body)
 }
 
-// SendAll queues one frame for each of some operators, without copying or encoding it again, and returns how many could
-// be reached; it never blocks.
+// SendAll queues the same frame for several operators, without copying it or blocking. It returns the number of
+// operators for which it was queued.
 func (n *Network) SendAll(to []types.Address, class Class, body []byte) int {
 	n.mu.Lock()
 	links := make([]*link, 0, len(to))
@@ -219,8 +218,8 @@ func (n *Network) SendAll(to []types.Address, class Class, body []byte) int {
 	return sent
 }
 
-// Broadcast queues one frame for every connected operator, without copying or encoding it again, and returns their
-// number; it never blocks.
+// Broadcast queues the same frame for every connected operator, without copying it or blocking. It returns the number
+// of operators for which it was queued.
 func (n *Network) Broadcast(class Class, body []byte) int {
 	n.mu.Lock()
 	all := slices.Collect(maps.Values(n.operators))
@@ -234,9 +233,9 @@ func (n *Network) Broadcast(class Class, body []byte) int {
 	return sent
 }
 
-// push queues a frame for an operator, whatever identities it is connected under.
+// push queues a frame for each identity under which an operator is connected.
 func (n *Network) push(l *link, class Class, body []byte) bool {
-	if first := l.beside.Load(); first != nil {
+	if first := l.older.Load(); first != nil {
 		n.pushTo(first, class, body)
 	}
 	return n.pushTo(l, class, body)
@@ -253,8 +252,8 @@ func (n *Network) pushTo(l *link, class Class, body []byte) bool {
 	return true
 }
 
-// Cut ends the connection with an operator that proved to be malicious or broken, and bans it for Limits.Ban. The
-// reason is the caller's constant.
+// Cut disconnects a malicious or faulty operator, and bans it for Limits.Ban. The reason is used as a metric label, so
+// it must be a constant.
 func (n *Network) Cut(operator types.Address, reason Reason, detail string) {
 	n.mu.Lock()
 	l := n.operators[operator]
@@ -262,27 +261,27 @@ func (n *Network) Cut(operator types.Address, reason Reason, detail string) {
 	if l == nil {
 		return
 	}
-	if first := l.beside.Load(); first != nil {
+	if first := l.older.Load(); first != nil {
 		n.cut(first, reason, detail, true)
 	}
 	n.cut(l, reason, detail, true)
 }
 
-// Status is what is known of one peer.
+// Status describes the connection to one operator.
 type Status struct {
 	Operator  types.Address `json:"operator"`
-	Name      string        `json:"name,omitempty"`   // its own word, while it is connected
-	Socket    string        `json:"socket,omitempty"` // as the table says
+	Name      string        `json:"name,omitempty"`   // The self-reported name, while it is connected.
+	Socket    string        `json:"socket,omitempty"` // The socket from the stake table.
 	ID        string        `json:"id,omitempty"`
 	Connected bool          `json:"connected"`
-	Inbound   bool          `json:"inbound"`           // who dialled
-	Circuit   bool          `json:"circuit,omitempty"` // through another operator: no direct way was found
+	Inbound   bool          `json:"inbound"`           // Whether the peer dialed this node.
+	Circuit   bool          `json:"circuit,omitempty"` // Whether the connection is relayed by another operator.
 	Since     time.Time     `json:"since,omitzero"`
-	Problem   string        `json:"problem,omitempty"` // of the last dial
-	Queued    int           `json:"queued"`            // frames waiting
+	Problem   string        `json:"problem,omitempty"` // The error of the last dial.
+	Queued    int           `json:"queued"`            // The number of frames waiting to be sent.
 }
 
-// Peers lists the operators of SetPeers and those that are connected, in order of address.
+// Peers returns the status of every configured or connected operator, sorted by address.
 func (n *Network) Peers() []Status {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -305,14 +304,14 @@ func (n *Network) Peers() []Status {
 	return out
 }
 
-// Connected is the number of admitted operators.
+// Connected returns the number of admitted operators.
 func (n *Network) Connected() int {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return len(n.operators)
 }
 
-// handle serves a protocol; a stream that comes before Run waits for it.
+// handle registers a stream handler. A stream that arrives before Run is called waits for it.
 func (n *Network) handle(name string, serve func(context.Context, network.Stream)) {
 	n.host.SetStreamHandler(protocolID(n.separator, name), func(s network.Stream) {
 		select {
@@ -324,7 +323,7 @@ func (n *Network) handle(name string, serve func(context.Context, network.Stream
 	})
 }
 
-// serve runs a stream's handler in Run's group: once Run has returned, no handler reaches what the node closes then.
+// serve runs a stream's handler in Run's group, so that no handler is still running when the node closes its stores.
 func (n *Network) serve(s network.Stream, serve func(context.Context, network.Stream)) {
 	n.mu.Lock()
 	defer n.mu.Unlock()

@@ -2,13 +2,13 @@ package p2p
 
 import "sync"
 
-// queue holds the frames that wait for one peer. It never blocks its writer: when it is full the oldest frame goes.
-// Bodies are shared between the queues of all peers and never changed.
+// queue holds the frames that are waiting to be sent to one peer. It never blocks the sender, and drops the oldest
+// frame if it is full. Frame bodies are shared between queues, and are never modified.
 type queue struct {
 	maxFrames, maxBytes int
-	wake                chan struct{} // holds a token when there may be something
+	wake                chan struct{} // Holds a token if the queue may be non-empty.
 
-	mu     sync.Mutex // guards frames and bytes
+	mu     sync.Mutex // Guards frames and bytes.
 	frames [][]byte
 	bytes  int
 }
@@ -17,7 +17,7 @@ func newQueue(frames, bytes int) *queue {
 	return &queue{maxFrames: frames, maxBytes: bytes, wake: make(chan struct{}, 1)}
 }
 
-// push adds a frame and says how many older ones it displaced.
+// push adds a frame, and returns the number of older frames that it dropped.
 func (q *queue) push(body []byte) (dropped int) {
 	q.mu.Lock()
 	for len(q.frames) > 0 && (len(q.frames) >= q.maxFrames || q.bytes+len(body) > q.maxBytes) {
@@ -36,8 +36,8 @@ func (q *queue) push(body []byte) (dropped int) {
 	return dropped
 }
 
-// take removes the oldest frames: at least one if there is any, and no more than fit into size bytes with their
-// headers.
+// take removes and returns the oldest frames that fit into size bytes, including their headers. It returns at least one
+// frame unless the queue is empty.
 func (q *queue) take(into [][]byte, size int) [][]byte {
 	q.mu.Lock()
 	defer q.mu.Unlock()

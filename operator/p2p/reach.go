@@ -13,29 +13,29 @@ import (
 	"golang.org/x/time/rate"
 )
 
-// What visits may cost an operator (Visitor). They come from anybody, operator or not, and a stranger's connection is
-// closed after Limits.Handshake.
+// These constants limit the cost of a reachability check (see Visitor), which any peer may request without
+// authenticating. Such a connection is closed after Limits.Handshake.
 const (
 	reachName    = "reach"
-	reachLoad    = 1 << 20 // bytes in each direction
+	reachLoad    = 1 << 20 // The bytes of test data in each direction.
 	reachTimeout = 8 * time.Second
 	reachDial    = 4 * time.Second
-	reachBurst   = 8 // visits at once; Limits.Visits are those of a minute
+	reachBurst   = 8 // The burst of checks. Limits.Visits is the rate per minute.
 )
 
-// serveReach tells a visitor whether its socket is open to this node, and gives back as many bytes as came, so that it
-// can time them:
+// serveReach returns the handler for reachability checks. It echoes test data, so that the visitor can measure
+// bandwidth, and reports whether this node can reach the visitor's socket:
 //
 //	visitor  -> its socket
-//	operator -> go on, or busy
-//	visitor  -> a load
-//	operator -> the load
-//	operator -> who answers at the socket, that nobody does, or that it dials no such socket
+//	operator -> OK or busy
+//	visitor  -> test data
+//	operator -> the same data
+//	operator -> the peer ID at the socket, "unreachable", or "not allowed to dial"
 func (n *Network) serveReach() func(context.Context, network.Stream) {
-	turns := rate.NewLimiter(rate.Every(time.Minute/time.Duration(n.cfg.Limits.Visits)), reachBurst)
+	limiter := rate.NewLimiter(rate.Every(time.Minute/time.Duration(n.cfg.Limits.Visits)), reachBurst)
 	return func(ctx context.Context, s network.Stream) {
-		if err := n.reach(ctx, s, turns); err != nil {
-			n.cfg.Log.Debug().Err(err).Stringer("peer", s.Conn().RemotePeer()).Msg("visit")
+		if err := n.reach(ctx, s, limiter); err != nil {
+			n.cfg.Log.Debug().Err(err).Stringer("peer", s.Conn().RemotePeer()).Msg("reachability check failed")
 			reset(s)
 			return
 		}
@@ -43,7 +43,7 @@ func (n *Network) serveReach() func(context.Context, network.Stream) {
 	}
 }
 
-func (n *Network) reach(ctx context.Context, s network.Stream, turns *rate.Limiter) error {
+func (n *Network) reach(ctx context.Context, s network.Stream, limiter *rate.Limiter) error {
 	if err := s.SetDeadline(time.Now().Add(reachTimeout)); err != nil {
 		return err
 	}
@@ -51,34 +51,34 @@ func (n *Network) reach(ctx context.Context, s network.Stream, turns *rate.Limit
 	if err != nil {
 		return fmt.Errorf("read the visitor's socket: %w", err)
 	}
-	if !turns.Allow() {
-		return writeAnswer(s, statusBusy, nil)
+	if !limiter.Allow() {
+		return writeResponse(s, statusBusy, nil)
 	}
-	if err := writeAnswer(s, statusOK, nil); err != nil {
+	if err := writeResponse(s, statusOK, nil); err != nil {
 		return err
 	}
 	load, err := readBody(s, reachLoad)
 	if err != nil {
-		return fmt.Errorf("read the visitor's load: %w", err)
+		return fmt.Errorf("read the visitor's test data: %w", err)
 	}
-	if err := writeAnswer(s, statusOK, load); err != nil {
+	if err := writeResponse(s, statusOK, load); err != nil {
 		return err
 	}
 	socket, err := n.visitorSocket(string(text), s.Conn().RemoteMultiaddr())
 	if err != nil {
-		return writeAnswer(s, statusNotFound, nil)
+		return writeResponse(s, statusNotFound, nil)
 	}
 	ctx, cancel := context.WithTimeout(ctx, reachDial)
 	defer cancel()
 	id, err := learnID(ctx, n.cfg.Identity, socket.Addr)
-	if err != nil { // the reason stays here: it would tell strangers about ports that are none of ours
-		return writeAnswer(s, statusRefused, nil)
+	if err != nil { // Hide the cause, so that the check cannot be used to scan ports.
+		return writeResponse(s, statusRefused, nil)
 	}
-	return writeAnswer(s, statusOK, []byte(id.String()))
+	return writeResponse(s, statusOK, []byte(id.String()))
 }
 
-// visitorSocket is what may be dialled for a visitor: a port of its own address, or a socket that the stake table has.
-// Anything else would let strangers have this node dial third parties.
+// visitorSocket returns the socket to dial for a visitor. It only allows the visitor's own IP address, or a socket from
+// the stake table. Otherwise anyone could make this node dial third parties.
 func (n *Network) visitorSocket(text string, from ma.Multiaddr) (Socket, error) {
 	socket, err := ParseSocket(text)
 	if err != nil {
@@ -96,7 +96,8 @@ func (n *Network) visitorSocket(text string, from ma.Multiaddr) (Socket, error) 
 	if socket.ip() == own || n.isRegistered(text) {
 		return socket, nil
 	}
-	return Socket{}, fmt.Errorf("you come from %s, and %s is neither there nor in the stake table", own, socket)
+	return Socket{}, fmt.Errorf("the visitor connects from %s, and %s is neither at that address nor in the stake "+
+		"table", own, socket)
 }
 
 func (n *Network) isRegistered(text string) bool {

@@ -9,14 +9,14 @@ import (
 	ma "github.com/multiformats/go-multiaddr"
 )
 
-// registeredEvery is how often a node tries its own socket of the stake table; besides, whenever that changes.
-const registeredEvery = time.Minute
+// socketCheckInterval is how often a node dials its own registered socket. It also does so whenever the socket changes.
+const socketCheckInterval = time.Minute
 
-// registeredSocket is where the stake table says that this node listens.
+// registeredSocket holds this node's socket from the stake table, and the result of the last check.
 type registeredSocket struct {
-	changed chan struct{} // holds a token when text changed
+	changed chan struct{} // Holds a token if text has changed.
 
-	mu      sync.Mutex // guards the rest
+	mu      sync.Mutex // Guards the fields below.
 	text    string
 	problem string
 }
@@ -41,16 +41,16 @@ func (r *registeredSocket) get() (text, problem string) {
 	return r.text, r.problem
 }
 
-// SocketProblem says why the other operators do not find this node where the stake table has it; "": nothing speaks
-// against it.
+// SocketProblem explains why other operators cannot reach this node at its registered socket. It returns "" if no
+// problem is known.
 func (n *Network) SocketProblem() string {
 	_, problem := n.registered.get()
 	return problem
 }
 
-// watchRegistered compares where this node listens with where it is registered, until ctx ends.
+// watchRegistered periodically checks the registered socket until ctx ends.
 func (n *Network) watchRegistered(ctx context.Context) {
-	ticker := time.NewTicker(registeredEvery)
+	ticker := time.NewTicker(socketCheckInterval)
 	defer ticker.Stop()
 	for {
 		select {
@@ -74,7 +74,8 @@ func (n *Network) watchRegistered(ctx context.Context) {
 	}
 }
 
-// warnPrivate says when only this node's own private network knows the registered address. Loopback is a devnet's.
+// warnPrivate logs a warning if the registered socket has a private address. It ignores loopback addresses, which
+// devnets use.
 func (n *Network) warnPrivate() {
 	text, _ := n.registered.get()
 	if socket, err := ParseSocket(text); err == nil && socket.Private() && !socket.Loopback() {
@@ -83,8 +84,9 @@ func (n *Network) warnPrivate() {
 	}
 }
 
-// checkRegistered dials the socket as others do. A router that sends nobody back to his own address is no proof against
-// it, so silence counts only when the port is another one, too.
+// checkRegistered dials the registered socket as a peer would, and describes any problem. A failed dial alone proves
+// nothing, because many routers do not support hairpin NAT. It only counts if the node also does not listen on that
+// port or IP version.
 func (n *Network) checkRegistered(ctx context.Context, text string) string {
 	const advice = "; change it with `espresso operator register --socket`"
 	socket, err := ParseSocket(text)
@@ -95,7 +97,7 @@ func (n *Network) checkRegistered(ctx context.Context, text string) string {
 	case err != nil:
 		return "no operator can dial the registered socket: " + err.Error() + advice
 	case socket.ID != "" && socket.ID != n.host.ID():
-		return fmt.Sprintf("the registered socket names the network identity %s and this node has %s", socket.ID,
+		return fmt.Sprintf("the registered socket has the network identity %s, but this node has %s", socket.ID,
 			n.host.ID()) + advice
 	}
 	ctx, cancel := context.WithTimeout(ctx, n.cfg.Limits.Handshake)
@@ -104,11 +106,11 @@ func (n *Network) checkRegistered(ctx context.Context, text string) string {
 	family := ipFamilyProblem(socket.Addr, n.host.Network().ListenAddresses())
 	switch {
 	case err != nil && family != "":
-		return fmt.Sprintf("nobody answers at the registered socket %s: %s", text, family)
+		return fmt.Sprintf("the registered socket %s is unreachable: %s", text, family)
 	case err == nil && id != n.host.ID():
-		return fmt.Sprintf("another node answers at the registered socket %s", text) + advice
+		return fmt.Sprintf("a different node is listening at the registered socket %s", text) + advice
 	case err != nil && !n.listensOn(port(socket.Addr)):
-		return fmt.Sprintf("nobody answers at the registered socket %s, this node listens at %s", text,
+		return fmt.Sprintf("the registered socket %s is unreachable, and this node listens at %s", text,
 			n.Socket()) + advice
 	}
 	return ""
@@ -123,7 +125,7 @@ func (n *Network) listensOn(want string) bool {
 	return false
 }
 
-// port is that of a TCP address, "" when there is none.
+// port returns the port of a TCP address, or "" if it has none.
 func port(a ma.Multiaddr) string {
 	p, err := a.ValueForProtocol(ma.P_TCP)
 	if err != nil {

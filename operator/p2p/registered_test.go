@@ -7,7 +7,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
-func TestANodeKnowsWhetherItsRegisteredSocketIsItsOwn(t *testing.T) {
+func TestSocketProblemDetectsWrongRegistration(t *testing.T) {
 	w := newCluster(t, 2)
 	a, b := w.start(t, 0, nil), w.start(t, 1, nil)
 	free, err := p2p.Loopback()
@@ -16,11 +16,11 @@ func TestANodeKnowsWhetherItsRegisteredSocketIsItsOwn(t *testing.T) {
 	}
 	own, other := a.Socket(), b.Socket()
 	for _, c := range []struct{ socket, want string }{
-		{free, "nobody answers at the registered socket"},
+		{free, "is unreachable"},
 		{"  " + own + "\n", ""},
-		{strings.Split(other, "/p2p/")[0], "another node answers"},
+		{strings.Split(other, "/p2p/")[0], "a different node is listening"},
 		{own[:strings.Index(own, "/p2p/")], ""},
-		{strings.Split(own, "/p2p/")[0] + "/p2p/" + b.ID(), "the registered socket names the network identity"},
+		{strings.Split(own, "/p2p/")[0] + "/p2p/" + b.ID(), "the registered socket has the network identity"},
 		{own, ""},
 		{"127.0.0.1:0", "port 0"},
 	} {
@@ -34,14 +34,14 @@ func TestANodeKnowsWhetherItsRegisteredSocketIsItsOwn(t *testing.T) {
 	}
 }
 
-func TestSocketsThatNobodyCanDialAreNamed(t *testing.T) {
+func TestDialableRejectsListenOnlySockets(t *testing.T) {
 	for text, want := range map[string]string{
 		" 192.0.2.1:9470 ":       "",
 		"node.example.org:9470":  "",
 		"192.0.2.1:0":            "port 0",
 		"/ip4/192.0.2.1/tcp/0":   "port 0",
-		"0.0.0.0:9470":           "where to listen",
-		"[::]:9470":              "where to listen",
+		"0.0.0.0:9470":           "is a listen address",
+		"[::]:9470":              "is a listen address",
 		"/ip6/2001:db8::1/tcp/1": "",
 	} {
 		socket, err := p2p.ParseSocket(text)
@@ -62,8 +62,8 @@ func TestSocketsThatNobodyCanDialAreNamed(t *testing.T) {
 	}
 }
 
-func TestPrivateAddressesAreKnown(t *testing.T) {
-	for text, want := range map[string][2]bool{ // private, loopback
+func TestSocketClassifiesPrivateAddresses(t *testing.T) {
+	for text, want := range map[string][2]bool{ // The values are {private, loopback}.
 		"10.1.2.3:1":         {true, false},
 		"172.17.0.2:1":       {true, false},
 		"192.168.0.9:1":      {true, false},

@@ -18,37 +18,37 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Protocol is a kind of request: a name and the limits that both sides hold each other to.
+// Protocol defines a type of request, with the limits that both sides enforce.
 type Protocol struct {
 	Name        string
 	MaxRequest  int
 	MaxResponse int
-	Timeout     time.Duration // of the whole exchange
-	Concurrent  int           // served at once, for everybody together; shared fairly when that is too few
-	PerPeer     int           // served at once for one peer
-	Rate        int           // per second from one peer; the burst is one second's worth
-	Public      bool          // also for peers outside the committees, when Config.Public
+	Timeout     time.Duration // The timeout of the whole exchange.
+	Concurrent  int           // The concurrent requests from all peers, which are shared fairly.
+	PerPeer     int           // The concurrent requests from one peer.
+	Rate        int           // The requests per second from one peer, with a burst of one second.
+	Public      bool          // Whether non-members may use it, if Config.Public is set.
 }
 
-// Caller is who asks.
+// Caller identifies the sender of a request.
 type Caller struct {
-	Operator types.Address // zero: outside the committees
-	Peer     string        // libp2p identity
+	Operator types.Address // Zero if the peer is not an admitted operator.
+	Peer     string        // The libp2p peer ID.
 }
 
-// Serve answers a request; it owns the request's bytes. ErrNotFound is passed on as such, any other error as a short
-// text.
+// Serve handles a request, and may keep its bytes. The caller receives ErrNotFound unchanged, and any other error as
+// ErrRefused with the truncated message.
 type Serve func(ctx context.Context, from Caller, request []byte) ([]byte, error)
 
 var (
-	// ErrNotFound: the peer does not have it.
-	ErrNotFound = errors.New("the peer does not have it")
-	// ErrBusy: the peer serves too many requests; ask another one, or later.
+	// ErrNotFound means that the peer does not have the requested data.
+	ErrNotFound = errors.New("not found on the peer")
+	// ErrBusy means that the peer is serving too many requests. Retry later, or try another peer.
 	ErrBusy = errors.New("the peer is busy")
-	// ErrNoPeer: no admitted connection to that operator.
+	// ErrNoPeer means that there is no admitted connection to the operator.
 	ErrNoPeer = errors.New("the operator is not connected")
-	// ErrRefused: the peer answered with a text of its own.
-	ErrRefused = errors.New("the peer refused")
+	// ErrRefused means that the peer responded with an error message.
+	ErrRefused = errors.New("the peer rejected the request")
 )
 
 const (
@@ -59,7 +59,7 @@ const (
 	maxText        = 256
 )
 
-// client counts what one peer asks for.
+// client tracks the open requests and the request rates of one peer.
 type client struct {
 	mu    sync.Mutex
 	open  map[string]int
@@ -68,7 +68,7 @@ type client struct {
 
 func newClient() *client { return &client{open: map[string]int{}, rates: map[string]*rate.Limiter{}} }
 
-// enter admits one more request of a peer, or says why not.
+// enter counts a new request from the peer. It returns "" if the request is allowed, and the reason otherwise.
 func (c *client) enter(p *Protocol) Reason {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -91,18 +91,18 @@ func (c *client) leave(p *Protocol) {
 	c.open[p.Name]--
 }
 
-// Handle serves a protocol. It is called before Run.
+// Handle registers the handler for a protocol. It must be called before Run.
 func (n *Network) Handle(p Protocol, serve Serve) {
-	places := &requestSlots{limit: p.Concurrent}
+	slots := &requestSlots{limit: p.Concurrent}
 	n.handle("request/"+p.Name, func(ctx context.Context, stream network.Stream) {
 		s := &servedStream{Stream: stream, offers: n.offers}
 		defer s.withdraw()
 		for {
-			status, err := n.answer(ctx, s, &p, places, serve)
+			status, err := n.answer(ctx, s, &p, slots, serve)
 			n.metrics.served(p.Name, status)
 			if err != nil {
 				n.cfg.Log.Debug().Err(err).Str("protocol", p.Name).Stringer("peer", s.Conn().RemotePeer()).
-					Msg("request")
+					Msg("failed to serve request")
 				reset(s)
 				return
 			}
@@ -114,8 +114,8 @@ func (n *Network) Handle(p Protocol, serve Serve) {
 	})
 }
 
-// answer serves one request; status is a metric label.
-func (n *Network) answer(ctx context.Context, s *servedStream, p *Protocol, places *requestSlots,
+// answer serves one request, and returns its status for the metrics.
+func (n *Network) answer(ctx context.Context, s *servedStream, p *Protocol, slots *requestSlots,
 	serve Serve) (status string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, p.Timeout)
 	defer cancel()
@@ -126,43 +126,43 @@ func (n *Network) answer(ctx context.Context, s *servedStream, p *Protocol, plac
 	}
 	from, who, reason := n.caller(s.Conn().RemotePeer(), p)
 	if reason != "" {
-		return string(reason), writeAnswer(s, statusRefused, []byte(reason))
+		return string(reason), writeResponse(s, statusRefused, []byte(reason))
 	}
 	if reason := who.enter(p); reason != "" {
-		return string(reason), writeAnswer(s, statusBusy, []byte(reason))
+		return string(reason), writeResponse(s, statusBusy, []byte(reason))
 	}
 	defer who.leave(p)
-	place := places.acquire(who, cancel)
+	place := slots.acquire(who, cancel)
 	if place == nil {
-		return string(ReasonBusy), writeAnswer(s, statusBusy, []byte(ReasonBusy))
+		return string(ReasonBusy), writeResponse(s, statusBusy, []byte(ReasonBusy))
 	}
-	defer places.release(place)
-	stop := context.AfterFunc(ctx, func() { reset(s) }) // reading and writing end with the place
+	defer slots.release(place)
+	stop := context.AfterFunc(ctx, func() { reset(s) }) // Abort any read or write if the request loses its slot.
 	defer stop()
 	request, err := readBody(s, p.MaxRequest)
 	if err != nil {
 		return "broken", fmt.Errorf("read request: %w", err)
 	}
-	places.setWorking(place, true)
+	slots.setWorking(place, true)
 	response, err := serve(ctx, from, request)
-	places.setWorking(place, false)
+	slots.setWorking(place, false)
 	switch {
 	case errors.Is(err, ErrNotFound):
-		return "not_found", writeAnswer(s, statusNotFound, nil)
+		return "not_found", writeResponse(s, statusNotFound, nil)
 	case err == nil && len(response) > p.MaxResponse:
 		err = fmt.Errorf("response of %d bytes, limit %d", len(response), p.MaxResponse)
 	}
 	if err != nil {
 		text := err.Error()
-		return "refused", writeAnswer(s, statusRefused, []byte(text[:min(len(text), maxText)]))
+		return "refused", writeResponse(s, statusRefused, []byte(text[:min(len(text), maxText)]))
 	}
 	if from.Operator == (types.Address{}) {
-		return "ok", writeAnswer(s, statusOK, response)
+		return "ok", writeResponse(s, statusOK, response)
 	}
-	return "ok", writeAnswer(s, statusOK, response, s.offer()...)
+	return "ok", writeResponse(s, statusOK, response, s.offer()...)
 }
 
-// caller finds the account of a peer, or the reason not to serve it.
+// caller returns a peer's identity and request accounting, or the reason for not serving it.
 func (n *Network) caller(id peer.ID, p *Protocol) (Caller, *client, Reason) {
 	if l := n.linkOf(id); l != nil {
 		return Caller{l.operator, id.String()}, l.requests, ""
@@ -183,7 +183,7 @@ func (n *Network) caller(id peer.ID, p *Protocol) (Caller, *client, Reason) {
 	return Caller{Peer: id.String()}, c, ""
 }
 
-// allowClient keeps a connection outside the committees when there is room for it.
+// allowClient reports whether a connection from a non-member may stay open, and registers it if so.
 func (n *Network) allowClient(id peer.ID) bool {
 	if !n.cfg.Public {
 		return false
@@ -196,8 +196,8 @@ func (n *Network) allowClient(id peer.ID) bool {
 	return n.clients[id] != nil
 }
 
-// Request asks one operator and waits for its answer: ErrNoPeer, ErrNotFound, ErrBusy, ErrRefused, or what the
-// connection says.
+// Request sends a request to an operator and returns the response. It fails with ErrNoPeer, ErrNotFound, ErrBusy,
+// ErrRefused or a connection error.
 func (n *Network) Request(ctx context.Context, to types.Address, p Protocol, request []byte) ([]byte, error) {
 	n.mu.Lock()
 	l := n.operators[to]
@@ -207,7 +207,7 @@ func (n *Network) Request(ctx context.Context, to types.Address, p Protocol, req
 	}
 	ctx, cancel := context.WithTimeout(ctx, p.Timeout)
 	defer cancel()
-	response, err := n.ask(ctx, l, &p, request)
+	response, err := n.roundTrip(ctx, l, &p, request)
 	n.metrics.asked(p.Name, err)
 	if err != nil {
 		return nil, fmt.Errorf("request %s from %s: %w", p.Name, to, err)
@@ -215,7 +215,7 @@ func (n *Network) Request(ctx context.Context, to types.Address, p Protocol, req
 	return response, nil
 }
 
-func (n *Network) ask(ctx context.Context, l *link, p *Protocol, request []byte) ([]byte, error) {
+func (n *Network) roundTrip(ctx context.Context, l *link, p *Protocol, request []byte) ([]byte, error) {
 	if len(request) > p.MaxRequest {
 		return nil, fmt.Errorf("request of %d bytes, limit %d", len(request), p.MaxRequest)
 	}
@@ -234,12 +234,12 @@ func (n *Network) ask(ctx context.Context, l *link, p *Protocol, request []byte)
 	}
 	offered := err == nil && readOffer(s)
 	if !stop() || !offered || !n.idle.keep(idleKey{l, p.Name}, s) {
-		reset(s) // after a whole answer there is nothing left to lose
+		reset(s) // This is safe, because the exchange is over.
 	}
 	return answer, err
 }
 
-// requestStream is an idle stream or a new one, and the way to talk on it.
+// requestStream returns an idle or new stream, and the reader and writer to use on it.
 func (n *Network) requestStream(ctx context.Context, l *link, p *Protocol) (network.Stream, io.ReadWriter, error) {
 	if s := n.idle.take(idleKey{l, p.Name}); s != nil {
 		return s, s, nil
@@ -251,29 +251,29 @@ func (n *Network) requestStream(ctx context.Context, l *link, p *Protocol) (netw
 	id := protocolID(n.separator, "request/"+p.Name)
 	if err := s.SetProtocol(id); err != nil {
 		reset(s)
-		return nil, nil, fmt.Errorf("name the protocol: %w", err)
+		return nil, nil, fmt.Errorf("set stream protocol: %w", err)
 	}
-	return s, multistream.NewMSSelect(s, id), nil // the protocol's name goes with the request: one round trip, not two
+	return s, multistream.NewMSSelect(s, id), nil // Sending the protocol ID with the request saves a round trip.
 }
 
-// exchange listens while it sends: a peer that refuses reads nothing, and a request beyond the stream's window would
-// wait for its timeout.
+// exchange reads the response while it writes the request. A peer that rejects a request does not read it, so a request
+// larger than the stream's window would otherwise block until the timeout.
 func exchange(s network.Stream, named io.ReadWriter, request []byte, limit int) ([]byte, error) {
 	sent := make(chan error, 1)
 	go func() { sent <- writeFrames(named, nil, [][]byte{request}) }()
-	answer, err := readAnswer(named, limit)
+	answer, err := readResponse(named, limit)
 	if err != nil {
 		reset(s)
 	}
-	failed := <-sent // only now the request is the caller's again
+	failed := <-sent // The caller may only reuse the request after the write has ended.
 	if err == nil && failed != nil {
 		return nil, fmt.Errorf("send: %w", failed)
 	}
 	return answer, err
 }
 
-func writeAnswer(s io.Writer, status byte, body []byte, behind ...byte) error {
-	parts := [][]byte{binary.BigEndian.AppendUint32([]byte{status}, uint32(len(body))), body, behind}
+func writeResponse(s io.Writer, status byte, body []byte, trailer ...byte) error {
+	parts := [][]byte{binary.BigEndian.AppendUint32([]byte{status}, uint32(len(body))), body, trailer}
 	if len(body) <= writeBatch/2 {
 		parts = [][]byte{slices.Concat(parts...)}
 	}
@@ -282,23 +282,23 @@ func writeAnswer(s io.Writer, status byte, body []byte, behind ...byte) error {
 			continue
 		}
 		if _, err := s.Write(part); err != nil {
-			return fmt.Errorf("send answer: %w", err)
+			return fmt.Errorf("send response: %w", err)
 		}
 	}
 	return nil
 }
 
-func readAnswer(r io.Reader, limit int) ([]byte, error) {
+func readResponse(r io.Reader, limit int) ([]byte, error) {
 	var status [1]byte
 	if _, err := io.ReadFull(r, status[:]); err != nil {
-		return nil, fmt.Errorf("read answer: %w", err)
+		return nil, fmt.Errorf("read response: %w", err)
 	}
 	if status[0] != statusOK {
 		limit = maxText
 	}
 	body, err := readBody(r, limit)
 	if err != nil {
-		return nil, fmt.Errorf("read answer: %w", err)
+		return nil, fmt.Errorf("read response: %w", err)
 	}
 	switch status[0] {
 	case statusOK:
@@ -310,11 +310,11 @@ func readAnswer(r io.Reader, limit int) ([]byte, error) {
 	case statusRefused:
 		return nil, fmt.Errorf("%w: %q", ErrRefused, body)
 	default:
-		return nil, offence(ReasonHello, "answer with status %d", status[0])
+		return nil, offense(ReasonHello, "response with unknown status %d", status[0])
 	}
 }
 
-// readBody reads a length and that many bytes; an empty body is fine here.
+// readBody reads a length-prefixed body, which may be empty.
 func readBody(r io.Reader, limit int) ([]byte, error) {
 	var head [frameHeader]byte
 	if _, err := io.ReadFull(r, head[:]); err != nil {
@@ -322,7 +322,7 @@ func readBody(r io.Reader, limit int) ([]byte, error) {
 	}
 	n := binary.BigEndian.Uint32(head[:])
 	if uint64(n) > uint64(limit) {
-		return nil, offence(ReasonOversize, "%d bytes, limit %d", n, limit)
+		return nil, offense(ReasonOversize, "%d bytes, limit %d", n, limit)
 	}
 	return readGrowing(r, int(n))
 }

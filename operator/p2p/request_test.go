@@ -16,7 +16,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
-func TestRequestsAnswerOrSayWhyNot(t *testing.T) {
+func TestRequestReturnsResponseOrTypedError(t *testing.T) {
 	w := newCluster(t, 2)
 	echo := p2p.Protocol{Name: "echo", MaxRequest: 1 << 20, MaxResponse: 8 << 20, Timeout: 10 * time.Second,
 		Concurrent: 8, PerPeer: 8, Rate: 1000}
@@ -70,8 +70,8 @@ func TestRequestsAnswerOrSayWhyNot(t *testing.T) {
 	}
 }
 
-// A handler reads the node's store, which is closed as soon as Run has returned.
-func TestRunOutlivesItsHandlers(t *testing.T) {
+// Handlers read the node's store, which is closed as soon as Run returns.
+func TestRunWaitsForHandlers(t *testing.T) {
 	w := newCluster(t, 2)
 	slow := p2p.Protocol{Name: "slow", MaxRequest: 16, MaxResponse: 16, Timeout: 20 * time.Second, Concurrent: 8,
 		PerPeer: 8, Rate: 100}
@@ -166,9 +166,9 @@ func TestRequestsAreBoundedInNumberAndRate(t *testing.T) {
 	}
 }
 
-// One operator that asks and sends no request, or reads no answer, holds as many places as it may. The others are
-// served all the same.
-func TestASlowAskerKeepsNobodyOut(t *testing.T) {
+// One operator holds all the slots that it can, by not sending its requests or not reading the responses. Other peers
+// must still be served.
+func TestRequestSlotsDisplaceSlowPeer(t *testing.T) {
 	w := newCluster(t, 3)
 	p := p2p.Protocol{Name: "data", MaxRequest: 16, MaxResponse: 16, Timeout: 20 * time.Second, Concurrent: 4,
 		PerPeer: 4, Rate: 100}
@@ -192,7 +192,7 @@ func TestASlowAskerKeepsNobodyOut(t *testing.T) {
 		}
 	}
 	eventually(t, "all places are taken", func() bool {
-		return strings.Contains(slow.ask(b, "data"), string(p2p.ReasonBusy))
+		return strings.Contains(slow.roundTrip(b, "data"), string(p2p.ReasonBusy))
 	})
 	for range 2 * p.Concurrent {
 		if got, err := a.Request(t.Context(), operatorAddress(1), p, nil); err != nil || string(got) != "here" {
@@ -201,7 +201,8 @@ func TestASlowAskerKeepsNobodyOut(t *testing.T) {
 	}
 }
 
-// hearing subscribes a node to a topic: what is good is heard, what begins with "bad" does not verify.
+// hearing subscribes a node to a topic. Messages that start with "bad" fail validation, and all others are sent to
+// heard.
 func hearing(heard chan<- string) func(*p2p.Config) {
 	return func(c *p2p.Config) {
 		c.Topics = []p2p.Topic{{Name: "evidence", MaxSize: 1024,

@@ -6,12 +6,12 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Requester asks one operator and gives its answer; *Network is one.
+// Requester sends a request to one operator and returns the response. It is implemented by *Network.
 type Requester interface {
 	Request(ctx context.Context, to types.Address, p Protocol, body []byte) ([]byte, error)
 }
 
-// Registrar is where requests are served; *Network is one. Handle is called before the network runs.
+// Registrar registers request handlers, before the network runs. It is implemented by *Network.
 type Registrar interface {
 	Handle(p Protocol, serve Serve)
 }

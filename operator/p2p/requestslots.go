@@ -6,28 +6,28 @@ import (
 	"time"
 )
 
-// requestSlots are the requests of one protocol that are served at once, for everybody together. Who sends or reads
-// slowly holds a slot for as long as the whole exchange may take. So when all are taken, a peer that has fewer than
-// another one gets that one's oldest: a few cannot keep everybody else out. mu guards held and what is in it.
+// requestSlots limits the concurrent requests of one protocol across all peers. A slow peer can hold a slot until the
+// request times out. If all slots are taken, a peer with fewer slots therefore displaces the oldest request of a peer
+// with more, so that a few peers cannot block the rest. The mutex guards held and its elements.
 type requestSlots struct {
 	limit int
 
 	mu   sync.Mutex
-	held []*requestSlot // oldest first
+	held []*requestSlot // Ordered from oldest to newest.
 }
 
-// requestSlot is one request under way.
+// requestSlot is a request in progress.
 type requestSlot struct {
 	by      *client
 	since   time.Time
-	working bool   // this node does, and waits for nobody: it is not cut short
-	end     func() // cuts it short; it does not block
+	working bool   // Set while the handler runs. The request cannot be displaced then.
+	end     func() // Cancels the request without blocking.
 }
 
-// fairShare is how long a peer may surely hold its only slot.
+// fairShare is the time for which a peer's only slot cannot be displaced.
 const fairShare = time.Second
 
-// acquire is nil when there is no place.
+// acquire returns a slot, or nil if none is available.
 func (s *requestSlots) acquire(by *client, end func()) *requestSlot {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -39,8 +39,8 @@ func (s *requestSlots) acquire(by *client, end func()) *requestSlot {
 	return taken
 }
 
-// displace ends the oldest request of a peer that has more of them than by will have, or as many when it was long
-// enough. The caller holds mu.
+// displace cancels the oldest request of a peer that holds at least two more slots than by. One more is enough if the
+// request is older than fairShare. The caller must hold mu.
 func (s *requestSlots) displace(by *client) bool {
 	has := map[*client]int{}
 	for _, h := range s.held {
@@ -56,7 +56,7 @@ func (s *requestSlots) displace(by *client) bool {
 	return false
 }
 
-// setWorking says whether this node is at work on a request, or waits for its peer.
+// setWorking records whether the handler is running, rather than waiting for the peer.
 func (s *requestSlots) setWorking(on *requestSlot, works bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -13,7 +13,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
-func TestAnotherChainIsAnotherNetwork(t *testing.T) {
+func TestNetworkRejectsPeerOfAnotherChain(t *testing.T) {
 	w := newCluster(t, 2)
 	n := w.start(t, 0, nil)
 	other := w.start(t, 1, func(c *p2p.Config) { c.Domain = types.Domain{ChainID: 1, AVS: domain.AVS} })
@@ -27,7 +27,7 @@ func TestAnotherChainIsAnotherNetwork(t *testing.T) {
 	}
 }
 
-func TestStrangersGetPublicRequestsOnly(t *testing.T) {
+func TestNetworkServesOnlyPublicRequestsToNonMembers(t *testing.T) {
 	open := p2p.Protocol{Name: "open", MaxRequest: 10, MaxResponse: 10, Timeout: 5 * time.Second, Concurrent: 4,
 		PerPeer: 4, Rate: 100, Public: true}
 	closed := open
@@ -51,10 +51,10 @@ func TestStrangersGetPublicRequestsOnly(t *testing.T) {
 		n.run(t)
 		a := newAttacker(t)
 		a.connect(n)
-		if got := a.ask(n, "open"); (got == "\x00\x00\x00\x00\x05hello") != public {
+		if got := a.roundTrip(n, "open"); (got == "\x00\x00\x00\x00\x05hello") != public {
 			t.Errorf("public %v: open answered %q", public, got)
 		}
-		if got := a.ask(n, "closed"); !strings.HasSuffix(got, string(p2p.ReasonNotPublic)) {
+		if got := a.roundTrip(n, "closed"); !strings.HasSuffix(got, string(p2p.ReasonNotPublic)) {
 			t.Errorf("public %v: closed answered %q", public, got)
 		}
 		if got := a.raw(n, "open", binary.BigEndian.AppendUint32(nil, 11)); strings.HasPrefix(got, "\x00") {
@@ -66,12 +66,12 @@ func TestStrangersGetPublicRequestsOnly(t *testing.T) {
 	}
 }
 
-func (a *attacker) ask(n *replica, name string) string {
+func (a *attacker) roundTrip(n *replica, name string) string {
 	a.t.Helper()
 	return a.raw(n, name, append(binary.BigEndian.AppendUint32(nil, 1), 'x'))
 }
 
-// raw sends bytes as a request and returns all that comes back.
+// raw sends b as a request, and returns the entire response.
 func (a *attacker) raw(n *replica, name string, b []byte) string {
 	a.t.Helper()
 	s := a.stream(n, "request/"+name)
@@ -79,7 +79,7 @@ func (a *attacker) raw(n *replica, name string, b []byte) string {
 	if _, err := s.Write(b); err != nil {
 		a.t.Fatal(err)
 	}
-	_ = s.CloseWrite() // no other request follows
+	_ = s.CloseWrite() // No further request follows.
 	out, err := io.ReadAll(s)
 	if err != nil && len(out) > 0 {
 		a.t.Errorf("half an answer: %q, %v", out, err)

@@ -21,11 +21,11 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// ErrOlder says that an operator's release answers no visitors.
-var ErrOlder = errors.New("its release answers no visitors")
+// ErrOlder means that the operator runs a release that does not support reachability checks.
+var ErrOlder = errors.New("the operator's release does not support reachability checks")
 
-// Visitor looks at operators from outside, without being one of them: it proves no key and signs nothing. It is for a
-// machine that is to become an operator's, and for one whose node is stopped or in trouble.
+// Visitor tests the connectivity between this machine and running operators, without authenticating or signing
+// anything. It is used to diagnose a machine before its node runs, or while that node is stopped or failing.
 type Visitor struct {
 	host     host.Host
 	identity crypto.PrivKey
@@ -34,16 +34,17 @@ type Visitor struct {
 	now      func() time.Time
 }
 
-// Visit is what an operator showed.
+// Visit holds the measurements from one operator.
 type Visit struct {
 	RoundTrip time.Duration
-	Ahead     time.Duration // of this machine's clock before the operator's; half a second is nothing
-	Up, Down  float64       // bytes a second; 0: not measured
-	Answers   string        // network identity at the visitor's socket, as the operator sees it; empty: not known
-	Closed    bool          // the operator finds nobody at the visitor's socket
+	Ahead     time.Duration // How far this machine's clock is ahead, accurate to half a second.
+	Up, Down  float64       // The bandwidth in bytes per second, or 0 if it was not measured.
+	Answers   string        // The peer ID that the operator found at the visitor's socket, if any.
+	Closed    bool          // Set if the operator could not reach the visitor's socket.
 }
 
-// NewVisitor listens on some sockets, or on none, so that others can answer there. Members are whom it may visit.
+// NewVisitor returns a Visitor that can visit the given members. It listens on the given sockets, if any, so that
+// operators can dial it back.
 func NewVisitor(listen []string, domain types.Domain, members []committee.Member,
 	now func() time.Time) (*Visitor, error) {
 	for _, text := range listen {
@@ -53,7 +54,7 @@ func NewVisitor(listen []string, domain types.Domain, members []committee.Member
 	}
 	identity, _, err := crypto.GenerateEd25519Key(rand.Reader)
 	if err != nil {
-		return nil, fmt.Errorf("make a network key: %w", err)
+		return nil, fmt.Errorf("generate network key: %w", err)
 	}
 	h, err := newHost(&Config{Listen: listen, Identity: identity, Name: "doctor", Limits: DefaultLimits()})
 	if err != nil {
@@ -64,7 +65,7 @@ func NewVisitor(listen []string, domain types.Domain, members []committee.Member
 	return &Visitor{host: h, identity: identity, domain: domain, members: known, now: now}, nil
 }
 
-// tryListening finds out whether a port is free. libp2p would log that it is not.
+// tryListening checks that a port is free, because libp2p would only log the failure.
 func tryListening(text string) error {
 	socket, err := ParseSocket(text)
 	if err != nil {
@@ -77,25 +78,25 @@ func tryListening(text string) error {
 	return l.Close()
 }
 
-// ID is who answers where the visitor listens.
+// ID returns the visitor's libp2p peer ID.
 func (v *Visitor) ID() string { return v.host.ID().String() }
 
-// Listens are the sockets where it answers.
+// Listens returns the sockets that the visitor listens on.
 func (v *Visitor) Listens() (out []string) {
 	for _, a := range v.host.Network().ListenAddresses() {
-		if port(a) != "" { // else it is for circuits
+		if port(a) != "" { // Skip the circuit address.
 			out = append(out, a.String())
 		}
 	}
 	return out
 }
 
-// Close ends all visits.
+// Close closes the visitor's listeners and connections.
 func (v *Visitor) Close() error { return v.host.Close() }
 
-// Visit connects with an operator, reads its clock, and asks it to dial a socket of the visitor's: "host:port" or a
-// multiaddr, ":port" for the address that the operator sees. It dials no address but that one and what the stake table
-// has. ErrOlder comes with what was learnt all the same.
+// Visit connects to an operator, reads its clock, measures the bandwidth, and asks it to dial the socket own. That
+// socket is "host:port", a multiaddr, or ":port" for the address that the operator sees. The operator only dials that
+// address or one from the stake table. If the error is ErrOlder, the result still holds what was measured.
 func (v *Visitor) Visit(ctx context.Context, to Peer, own string) (Visit, error) {
 	ctx, cancel := context.WithTimeout(ctx, reachTimeout)
 	defer cancel()
@@ -103,8 +104,8 @@ func (v *Visitor) Visit(ctx context.Context, to Peer, own string) (Visit, error)
 	if err != nil {
 		return Visit{}, err
 	}
-	if socket.ip().IsLinkLocalUnicast() { // no operator's: a cloud's own services are there
-		return Visit{}, fmt.Errorf("socket %s is nowhere to be visited", socket)
+	if socket.ip().IsLinkLocalUnicast() { // Cloud metadata services use link-local addresses, and operators do not.
+		return Visit{}, fmt.Errorf("refusing to dial the link-local socket %s", socket)
 	}
 	id := socket.ID
 	if id == "" {
@@ -115,15 +116,15 @@ func (v *Visitor) Visit(ctx context.Context, to Peer, own string) (Visit, error)
 	if err := v.host.Connect(ctx, peer.AddrInfo{ID: id, Addrs: []ma.Multiaddr{socket.Addr}}); err != nil {
 		return Visit{}, &unreachableError{socket, err}
 	}
-	defer func() { _ = v.host.Network().ClosePeer(id) }() // nothing is left to say
+	defer func() { _ = v.host.Network().ClosePeer(id) }() // The visit is over, so the error does not matter.
 	var out Visit
 	if err := v.readClock(ctx, id, to.Operator, &out); err != nil {
 		return out, err
 	}
-	return out, v.askReach(ctx, id, own, &out)
+	return out, v.checkReachability(ctx, id, own, &out)
 }
 
-// readClock begins an admission and leaves it: the operator proves its key first, with the time.
+// readClock starts an admission and abandons it after the operator's proof, which reveals the operator's time.
 func (v *Visitor) readClock(ctx context.Context, id peer.ID, operator types.Address, out *Visit) error {
 	s, err := v.open(ctx, id, "hello")
 	if err != nil {
@@ -150,38 +151,38 @@ func (v *Visitor) readClock(ctx context.Context, id peer.ID, operator types.Addr
 	}
 	auth := types.PeerAuth{PeerIDHash: peerIDHash(id), Epoch: p.epoch, Expiry: p.expiry, Challenge: challenge}
 	if err := v.members.Verify(p.operator, auth, p.sig); err != nil || p.operator != operator {
-		return fmt.Errorf("somebody else than operator %s answers there", operator)
+		return fmt.Errorf("the node at that socket is not operator %s", operator)
 	}
-	const cut = time.Second / 2 // proofs have whole seconds
+	const cut = time.Second / 2 // Proofs are truncated to whole seconds.
 	out.Ahead = v.now().Sub(time.Unix(int64(p.expiry), 0).Add(cut - proofLife))
 	return nil
 }
 
-// askReach has the operator dial the visitor's socket, and times a load in both directions.
-func (v *Visitor) askReach(ctx context.Context, id peer.ID, own string, out *Visit) error {
+// checkReachability asks the operator to dial the visitor's socket, and measures the bandwidth in both directions.
+func (v *Visitor) checkReachability(ctx context.Context, id peer.ID, own string, out *Visit) error {
 	s, err := v.open(ctx, id, reachName)
 	if err != nil {
 		return err
 	}
 	defer reset(s)
 	if _, err := s.Write(appendFrame(nil, []byte(own))); err != nil {
-		return fmt.Errorf("send a socket: %w", err)
+		return fmt.Errorf("send socket: %w", err)
 	}
-	if _, err := readAnswer(s, maxText); err != nil {
+	if _, err := readResponse(s, maxText); err != nil {
 		return err
 	}
 	load, began := appendFrame(nil, make([]byte, reachLoad)), time.Now()
 	if _, err := s.Write(load); err != nil {
-		return fmt.Errorf("send a load: %w", err)
+		return fmt.Errorf("send test data: %w", err)
 	}
 	back := &timedReader{Reader: s}
-	if _, err := readAnswer(back, reachLoad); err != nil {
+	if _, err := readResponse(back, reachLoad); err != nil {
 		return err
 	}
 	ended := time.Now()
 	out.Up = perSecond(reachLoad, back.first.Sub(began)-out.RoundTrip)
 	out.Down = perSecond(reachLoad, ended.Sub(back.first))
-	answers, err := readAnswer(s, maxText)
+	answers, err := readResponse(s, maxText)
 	switch out.Answers = string(answers); {
 	case errors.Is(err, ErrRefused):
 		out.Closed = true
@@ -195,7 +196,7 @@ func perSecond(bytes int, took time.Duration) float64 {
 	return float64(bytes) / max(took, time.Microsecond).Seconds()
 }
 
-// timedReader notes when the first byte came.
+// timedReader records when the first byte was read.
 type timedReader struct {
 	io.Reader
 	first time.Time
@@ -209,14 +210,15 @@ func (r *timedReader) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// open starts a stream and negotiates its protocol at once, so that a release without it is known.
+// open opens a stream and negotiates its protocol immediately. It returns ErrOlder if the operator does not support the
+// protocol.
 func (v *Visitor) open(ctx context.Context, id peer.ID, name string) (network.Stream, error) {
 	s, err := v.host.NewStream(ctx, id, protocolID(v.domain.Separator(), name))
 	if errors.As(err, new(multistream.ErrNotSupported[protocol.ID])) {
 		return nil, ErrOlder
 	}
 	if err != nil {
-		return nil, fmt.Errorf("open a stream: %w", err)
+		return nil, fmt.Errorf("open stream: %w", err)
 	}
 	deadline, _ := ctx.Deadline()
 	if err := s.SetDeadline(deadline); err != nil {

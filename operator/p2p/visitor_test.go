@@ -8,8 +8,8 @@ import (
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
-// A machine that is no operator's learns from operators what they see of it, and whose clock is off.
-func TestAVisitorLearnsWhatOperatorsSeeOfIt(t *testing.T) {
+// A machine that is not an operator can check its reachability and its clock.
+func TestVisitorReportsReachabilityAndClockOffset(t *testing.T) {
 	w := newCluster(t, 3)
 	a := w.start(t, 0, nil)
 	late := w.start(t, 1, func(c *p2p.Config) {
