@@ -82,10 +82,10 @@ func (n *Node) newRecovery(t *epochs.Tables) doppelganger.Recovery {
 
 // queryKeyHistory asks a peer what it has seen from this node's key. It requests a response with proof first, and falls
 // back to the protocol that older releases support.
-func (n *Node) queryKeyHistory(ctx context.Context, to types.Address, newRecovery []byte) ([]byte, error) {
-	b, err := n.network.Request(ctx, to, protoProven, newRecovery)
+func (n *Node) queryKeyHistory(ctx context.Context, to types.Address, question []byte) ([]byte, error) {
+	b, err := n.network.Request(ctx, to, protoProven, question)
 	if err != nil {
-		return n.network.Request(ctx, to, protoRecovery, newRecovery)
+		return n.network.Request(ctx, to, protoRecovery, question)
 	}
 	answer, proof, err := doppelganger.DecodeProven(b)
 	if err == nil && len(proof) > 0 {

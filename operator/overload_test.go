@@ -70,15 +70,15 @@ type userLoad struct {
 
 // send submits perSecond transactions per second for the given time, or as many as the nodes accept.
 func (u *userLoad) send(length time.Duration, perSecond int) {
-	const pollInterval = 10 * time.Millisecond
+	const interval = 10 * time.Millisecond
 	end := time.Now().Add(length)
 	var users sync.WaitGroup
 	for _, node := range u.w.nodes {
 		to := node.newAPIView()
 		users.Go(func() {
-			tick := time.NewTicker(pollInterval)
+			tick := time.NewTicker(interval)
 			defer tick.Stop()
-			share, due := float64(perSecond)*pollInterval.Seconds()/float64(len(u.w.nodes)), 0.0
+			share, due := float64(perSecond)*interval.Seconds()/float64(len(u.w.nodes)), 0.0
 			for ; time.Now().Before(end); <-tick.C {
 				for due += share; due >= 1 || perSecond == 0; due-- {
 					if !u.submit(to) && perSecond == 0 {

@@ -36,13 +36,13 @@ func TestLoadConfigFindsExistingSafetyRecord(t *testing.T) {
 		t.Errorf("an old node: %+v, %v", c.Key, err)
 	}
 	_, err = LoadConfig(apart)
-	for _, want := range []string{"key.vault names", "evidence_file names", filepath.Join("data", "vault")} {
+	for _, want := range []string{"key.vault is set to", "evidence_file is set to", filepath.Join("data", "vault")} {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("the record was left behind: %v, want %q", err, want)
 		}
 	}
 	refusal := c.withRemovalAdvice(errors.New("damaged")).Error()
-	for _, want := range []string{filepath.Join(dir, "data", "store") + ": it is fetched again",
+	for _, want := range []string{filepath.Join(dir, "data", "store") + ", which is then fetched again",
 		"Never remove " + c.Key.Vault, c.evidence()} {
 		if !strings.Contains(refusal, want) {
 			t.Errorf("%q lacks %q", refusal, want)

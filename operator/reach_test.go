@@ -14,8 +14,8 @@ func TestReachServicesReportClockAndSocket(t *testing.T) {
 			t.Errorf("%s is %s: %s", s.ID, s.Status, s.Description)
 		}
 	}
-	found := reachServices(-5*time.Minute, "nobody answers at the registered socket")
-	for i, want := range []string{"5m0s behind", "nobody answers"} {
+	found := reachServices(-5*time.Minute, "the registered socket is unreachable")
+	for i, want := range []string{"5m0s behind", "unreachable"} {
 		if s := found[i]; s.Status != api.Down || !strings.Contains(s.Description, want) {
 			t.Errorf("%s is %s: %s", s.ID, s.Status, s.Description)
 		}

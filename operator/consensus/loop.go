@@ -90,7 +90,7 @@ func (l *loop) run(ctx context.Context, recovery *hotshot.RecordRecovery) error 
 		timer.Reset(l.timers.wait(l.now()))
 		quick, quickJobs := l.quick.next()
 		slow, slowJobs := l.slow.next()
-		epochJobs, epochQueue := l.epochJobs.next()
+		epochJob, epochQueue := l.epochJobs.next()
 		read, readJobs := l.reads.next()
 		var err error
 		select {
@@ -104,7 +104,7 @@ func (l *loop) run(ctx context.Context, recovery *hotshot.RecordRecovery) error 
 			l.quick.taken()
 		case slowJobs <- slow:
 			l.slow.taken()
-		case epochQueue <- epochJobs:
+		case epochQueue <- epochJob:
 			l.epochJobs.taken()
 		case readJobs <- read:
 			l.reads.taken()

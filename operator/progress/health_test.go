@@ -47,8 +47,8 @@ func TestHealthReportsEachProblem(t *testing.T) {
 	now.Member = false
 	wantDown(t, s, "before it is in the stake table", now, "membership ")
 	now.Joins, now.JoinsIn = 3, 40
-	if text := s.Health.Services(now)[3].Reason; !strings.Contains(text, "from epoch 3 on, which begins in 40 blocks") {
-		t.Errorf("who waits for its epoch reads %q", text)
+	if text := s.Health.Services(now)[3].Reason; !strings.Contains(text, "epoch 3, which begins in 40 blocks") {
+		t.Errorf("a node that waits for its epoch reports %q", text)
 	}
 	wantDown(t, s, "at work", healthy, "")
 	now = healthy

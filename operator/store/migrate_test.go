@@ -128,7 +128,7 @@ func TestMigrationResumesAfterError(t *testing.T) {
 		}
 		return testSteps[0].row(b, key, value)
 	}}}
-	if _, err := openWith(disk, steps); !errors.Is(err, broken) || !strings.Contains(err.Error(), "start again") {
+	if _, err := openWith(disk, steps); !errors.Is(err, broken) || !strings.Contains(err.Error(), "restart the") {
 		t.Fatal(err)
 	}
 	s, err := openWith(disk, steps)

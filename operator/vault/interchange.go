@@ -199,9 +199,9 @@ func DecodeInterchange(b []byte, key *bls.PublicKey, domain types.Domain) (p Por
 	var all *keyHistory
 	for i := range file.Data {
 		e := &file.Data[i]
-		if equalJournals, err := samePubkey(e.Pubkey, key); err != nil {
+		if same, err := samePubkey(e.Pubkey, key); err != nil {
 			return p, 0, interchangeError("entry %d: %v", i, err)
-		} else if !equalJournals {
+		} else if !same {
 			others++
 			continue
 		}

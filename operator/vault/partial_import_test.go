@@ -78,8 +78,8 @@ func snapshots(t *testing.T, scenario string, seed uint64) map[types.OperatorInd
 func shorten(t *testing.T, random *rand.Rand, newest, older []byte) []byte {
 	t.Helper()
 	var file, old map[string]any
-	for text, mergeInto := range map[*[]byte]*map[string]any{&newest: &file, &older: &old} {
-		if err := json.Unmarshal(*text, mergeInto); err != nil {
+	for text, target := range map[*[]byte]*map[string]any{&newest: &file, &older: &old} {
+		if err := json.Unmarshal(*text, target); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -189,10 +189,10 @@ func TestImportOfPartialFileNeverAllowsConflict(t *testing.T) {
 		scenario := scenarios[seed%uint64(len(scenarios))]
 		lives := snapshots(t, scenario, seed)
 		for _, op := range slices.Sorted(maps.Keys(lives)) { // Sorted, so that a seed is reproducible.
-			signingLog := lives[op]
-			for range min(40, 2*len(signingLog)) {
-				at := random.IntN(len(signingLog))
-				newest, older := signingLog[at], signingLog[random.IntN(at+1)]
+			timeline := lives[op]
+			for range min(40, 2*len(timeline)) {
+				at := random.IntN(len(timeline))
+				newest, older := timeline[at], timeline[random.IntN(at+1)]
 				text := shorten(t, random, newest.export(t), older.export(t))
 				in, _, err := DecodeInterchange(text, newKey(t, 1).Public(), domain)
 				if cases++; err != nil {
@@ -202,12 +202,12 @@ func TestImportOfPartialFileNeverAllowsConflict(t *testing.T) {
 				if older.isCopiedBy(in) {
 					newest = older // the changes reproduced the older export, which only has to protect its own moment
 				}
-				mergeInto := Observer(newKey(t, 1), domain)
+				target := Observer(newKey(t, 1), domain)
 				if random.IntN(2) == 0 {
-					mergeInto = older.vault(t)
-					mergeInto.journal.retired = random.IntN(2) == 0
+					target = older.vault(t)
+					target.journal.retired = random.IntN(2) == 0
 				}
-				j, record := mergeInto.merged(in)
+				j, record := target.merged(in)
 				if _, lostAt := (Protection{journal: j}).Comeback(); lostAt {
 					back++
 				} else if !bytes.Equal(record, newest.keyHistory().record) {
@@ -236,8 +236,8 @@ func TestImportOfCompleteExportResumes(t *testing.T) {
 	odd := 0
 	for seed := range uint64(testsize.Pick(16, 4)) {
 		for _, scenario := range []string{"epochs", "eras", "async", "twins"} {
-			for op, signingLog := range snapshots(t, scenario, seed) {
-				for _, m := range slices.DeleteFunc(signingLog,
+			for op, timeline := range snapshots(t, scenario, seed) {
+				for _, m := range slices.DeleteFunc(timeline,
 					func(m *snapshot) bool { return !m.journal.hasMarks() }) {
 					in, _, err := DecodeInterchange(m.export(t), newKey(t, 1).Public(), domain)
 					if err != nil || !in.Whole() {

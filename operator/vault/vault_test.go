@@ -346,15 +346,15 @@ func (h history) sign(t *testing.T, v *Vault, s types.Statement) {
 }
 
 // live runs a vault until its disk fails. Two blocks compete in every view, and the preferred one differs between runs.
-func live(t *testing.T, d *crashDisk, key *bls.SecretKey, h history, signingLog byte, record int) error {
+func live(t *testing.T, d *crashDisk, key *bls.SecretKey, h history, run byte, record int) error {
 	t.Helper()
 	v, err := open(d, key, domain)
 	if err != nil {
 		return err
 	}
 	for view := types.View(1); view <= 6; view++ {
-		block := signingLog + byte(view)
-		if err := v.Persist(bytes.Repeat([]byte{signingLog}, record*int(view)), proposal(view, block),
+		block := run + byte(view)
+		if err := v.Persist(bytes.Repeat([]byte{run}, record*int(view)), proposal(view, block),
 			vote(view, block)); err == nil {
 			h.sign(t, v, proposal(view, block))
 		} else if errors.Is(err, ErrBroken) {
@@ -424,12 +424,12 @@ func TestVaultSurvivesRandomlyTornWrites(t *testing.T) {
 			t.Fatal(err)
 		}
 		h := history{}
-		for signingLog := range 6 {
+		for run := range 6 {
 			d.random, d.ops, d.failAt = random, 0, 1+random.IntN(30)
-			if err := live(t, d, key, h, byte(signingLog*20), 10+random.IntN(2)*(50<<10)); errors.Is(err,
+			if err := live(t, d, key, h, byte(run*20), 10+random.IntN(2)*(50<<10)); errors.Is(err,
 				ErrNoRecord) &&
 				!d.off {
-				t.Fatalf("seed %d, life %d: %v", seed, signingLog, err)
+				t.Fatalf("seed %d, life %d: %v", seed, run, err)
 			}
 			d = d.restart()
 		}
