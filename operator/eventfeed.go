@@ -14,13 +14,13 @@ import (
 // such as a full node. It only sends requests while the page is open in a browser.
 type EventFeed struct {
 	l1     Ethereum
-	reader *newsReader
+	reader *l1EventReader
 	log    zerolog.Logger
 }
 
 // NewEventFeed returns a feed that stays empty until Run is called.
 func NewEventFeed(l1 Ethereum, log zerolog.Logger) *EventFeed {
-	return &EventFeed{l1: l1, reader: newNewsReader(l1, types.Address{}, log), log: log}
+	return &EventFeed{l1: l1, reader: newL1EventReader(l1, types.Address{}, log), log: log}
 }
 
 // Latest returns the events that have been read so far, and schedules the next read.
@@ -32,17 +32,17 @@ func (f *EventFeed) Run(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-f.reader.asked:
+		case <-f.reader.requested:
 		}
 		head, err := f.l1.Finalized(ctx)
 		if err == nil {
-			f.reader.seen(head)
+			f.reader.noteFinalized(head)
 			err = f.reader.read(ctx, f.l1)
 		}
 		if err != nil && ctx.Err() == nil {
 			f.log.Warn().Err(err).Msg("failed to read checkpoints for the web page")
 		}
-		if clock.Sleep(ctx, newsPause) != nil {
+		if clock.Sleep(ctx, minPollInterval) != nil {
 			return
 		}
 	}

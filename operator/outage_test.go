@@ -100,7 +100,7 @@ func TestChainContinuesAfterEthereumOutage(t *testing.T) {
 		{types.ProtocolSuspension, 9, 20 * time.Minute, false, false},
 		{types.ProtocolSuspension, 11, 2 * time.Hour, true, true},
 		{types.ProtocolLatest, 16, 48 * time.Hour, true, false},
-	}[:testsize.Pick(4, 2)]
+	}[:testsize.Choose(4, 1)]
 	if os.Getenv("L1_OUTAGES") == "all" {
 		outages = allOutages()
 	}

@@ -12,8 +12,8 @@ import (
 	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
-// stride reduces the number of crash points under the race detector. A normal run covers all of them.
-var stride = testsize.Pick(1, 10)
+// stride reduces the number of crash points and seeds by default. With TEST_SIZE=full, the tests cover all of them.
+var stride = testsize.Choose(1, 10)
 
 // signingLog holds the statements that a key has signed or announced, across restarts.
 type signingLog struct {

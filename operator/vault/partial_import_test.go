@@ -234,7 +234,7 @@ func TestImportOfPartialFileNeverAllowsConflict(t *testing.T) {
 // A real export must be accepted as intact if it contains a signature.
 func TestImportOfCompleteExportResumes(t *testing.T) {
 	odd := 0
-	for seed := range uint64(testsize.Pick(16, 4)) {
+	for seed := range uint64(testsize.Choose(16, 4)) {
 		for _, scenario := range []string{"epochs", "eras", "async", "twins"} {
 			for op, timeline := range snapshots(t, scenario, seed) {
 				for _, m := range slices.DeleteFunc(timeline,

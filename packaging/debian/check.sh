@@ -35,7 +35,7 @@ if [ "$(id -u)" = 0 ]; then # Check that the service's user can read its files.
   chown -R "$uid:$gid" "$state" "$root/$given"
   chmod 755 "$root"
   chroot --userspec="$uid:$gid" "$root" /usr/bin/espresso keys list --dir "/$given" \
-    --vault /var/lib/espresso/operator/vault | says "armed"
+    --vault /var/lib/espresso/operator/vault | says "active"
 fi
 before=$(sha256sum "$state"/vault/* "$root"/etc/espresso/keys/*)
 
