@@ -239,7 +239,7 @@ func TestRegisterExplainsBadInput(t *testing.T) {
 	s.refused(base+keys+" --deposit 1e3", "is no amount")
 	s.refused(base+keys+" --magnitude 2", "up to 1")
 	s.refused(base+keys+" --strategy 0x12", "is not a valid address")
-	s.refused(strings.Replace(base, "127.0.0.1/tcp/9470", "0.0.0.0/tcp/9470", 1)+keys, "not where to be found")
+	s.refused(strings.Replace(base, "127.0.0.1/tcp/9470", "0.0.0.0/tcp/9470", 1)+keys, "is a listen address")
 	s.refused(strings.Replace(base, "/ip4/127.0.0.1/tcp/9470", "node.example.org", 1)+keys, "host:port or a multiaddr")
 	s.refused(base+" --bls-keystore @bls.json --bls-password-file @password", "--ecdsa-keystore is missing")
 	s.refused(base+

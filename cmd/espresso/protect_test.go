@@ -81,11 +81,11 @@ func (s *shell) says(line, want string) {
 func TestProtectionMovesToAnotherMachine(t *testing.T) {
 	s, domain := deployedShell(t)
 	const with = " --keystore @bls.json --password-file @password --deployment @deployment.json"
-	s.says("keys protect show --vault @vault", "armed above epoch/era/view 0/0/5")
-	s.says("keys list --dir @. --vault @vault", "armed above epoch/era/view 0/0/5")
+	s.says("keys protect show --vault @vault", "active: signs only above epoch/era/view 0/0/5")
+	s.says("keys list --dir @. --vault @vault", "active: signs only above epoch/era/view 0/0/5")
 	// A mistyped path must not be reported as a lost record.
-	s.refused("keys protect show --vault @nowhere", "there is no vault")
-	s.refused("keys protect show --vault @.", "there is no vault")
+	s.refused("keys protect show --vault @nowhere", "no slashing protection database")
+	s.refused("keys protect show --vault @.", "no slashing protection database")
 	s.refused("keys protect export --vault @nowhere --out @p.json"+with, "no slashing protection database")
 	s.says("keys protect export --vault @vault --out @early.json"+with, "still signs")
 	s.says("keys protect export --vault @vault --out @p.json --retire"+with, "retired at epoch/era/view 0/0/5")
@@ -103,7 +103,7 @@ func TestProtectionMovesToAnotherMachine(t *testing.T) {
 	}
 	s.refused("keys protect import --vault @there --from @p.json --write"+with, "--nothing-signed-since")
 	s.says("keys protect import --vault @there --from @p.json --write --nothing-signed-since"+with,
-		"armed above epoch/era/view 0/0/5")
+		"active: signs only above epoch/era/view 0/0/5")
 	v := s.vault("there", domain)
 	if _, err := v.Sign(voteIn(5)); err != nil {
 		t.Errorf("the same vote: %v", err)
@@ -152,7 +152,7 @@ func TestProtectImportTreatsAPartialFileAsALostRecord(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.write("part.json", string(part))
-	s.says("keys protect import --vault @there --from @part.json --write --nothing-signed-since"+with, "coming back")
+	s.says("keys protect import --vault @there --from @part.json --write --nothing-signed-since"+with, "recovering")
 	v := s.vault("there", domain)
 	defer v.Close()
 	other := voteIn(5)
@@ -174,8 +174,8 @@ func TestProtectExplainsRejectedInput(t *testing.T) {
 	s.write("cut.json", string(text[:len(text)/2]))
 	s.write("votes.json", strings.Replace(string(text), `"signed_votes"`, `"signed_proposals"`, 1))
 	s.write("record.json", strings.Replace(string(text), `"record": "`, `"record": "AAAA`, 1))
-	for file, want := range map[string]string{"chain.json": "it is for chain 8", "cut.json": "cut off",
-		"record.json": "bad safety record", "votes.json": "stands twice", "none.json": "no such file"} {
+	for file, want := range map[string]string{"chain.json": "is for chain 8", "cut.json": "truncated JSON",
+		"record.json": "bad safety record", "votes.json": "duplicate field", "none.json": "no such file"} {
 		s.refused("keys protect import --vault @vault --write --from @"+file+with, want)
 	}
 	v := s.vault("vault", domain)
