@@ -88,7 +88,7 @@ func TestRefusalOfTheChainIsDecoded(t *testing.T) {
 	}
 	_, err := w.operator(t, cfg).Run(t.Context(), true)
 	if !revert.Is(err, "StakeBelowMinimum") || !strings.Contains(err.Error(),
-		"weighs 100000000000 gwei of slashable stake and 200000000000 are needed") {
+		"weighs 100000000000 gwei of slashable stake, but 200000000000 are needed") {
 		t.Fatalf("got %v", err)
 	}
 }

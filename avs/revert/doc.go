@@ -1,12 +1,12 @@
-// Package revert turns a contract's refusal into a sentence that says what to do.
+// Package revert translates contract reverts into error messages that explain the cause and the remedy.
 //
-// EigenLayer's and our contracts refuse with custom errors: four bytes and some words, which nodes report as hex and
-// most tools print as such. Explain finds them in an RPC error, decodes them with the ABIs of all contracts that an
-// operator, an aggregator or a slasher meets, and adds the sentence of this package's tables. Every custom error of our
-// own contracts has one; a test walks their ABIs.
+// EigenLayer's contracts and this project's contracts revert with custom errors, which Ethereum nodes report as hex
+// data. Explain extracts that data from an RPC error, decodes it with the ABIs of all contracts that operators,
+// aggregators and slashers call, and adds a message from the tables in this package. A test checks that every custom
+// error in those ABIs has a message.
 //
-// It refuses to guess: an error that carries no revert data comes back unchanged, an unknown selector is named as
-// unknown.
+// An error without revert data is returned unchanged, unless it is a well-known rejection by an Ethereum node. An
+// unknown selector is reported as unknown.
 //
-// Everything that sends transactions or calls contracts uses it. It is stateless and safe for concurrent use.
+// The package is stateless and safe for concurrent use.
 package revert

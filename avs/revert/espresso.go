@@ -1,170 +1,180 @@
 package revert
 
-// espressoSentences are the custom errors of this project's contracts.
-var espressoSentences = map[string]string{
+// espressoMessages explains the custom errors of this project's contracts.
+var espressoMessages = map[string]string{
 	// EspressoAVS
 	"NotAllocationManager()": "only EigenLayer's AllocationManager may call this: register with " +
 		"`espresso operator register`",
 	"WrongAVS(address)": "this registrar serves only its own AVS, not {0}: check espresso_avs " +
 		"in the deployment file",
-	"NotOperator(address,address)": "{1} may not act for operator {0}: use the operator's key, or let " +
-		"the operator appoint {1} in the PermissionController",
-	"MustJoinSetZero(address)": "{0} is not in operator set 0: register for set 0 first, all other " +
-		"sets require it",
+	"NotOperator(address,address)": "{1} is not authorized to act for operator {0}: use the operator's " +
+		"key, or have the operator appoint {1} in the PermissionController",
+	"MustJoinSetZero(address)": "{0} is not in operator set 0: register for set 0 first, because all " +
+		"other sets require it",
 	"KeyNotRegistered(address)": "{0} has no BLS key in the KeyRegistrar for this operator set: " +
-		"register it first (`espresso operator register` does)",
-	"StakeBelowMinimum(address,uint64,uint64)": "{0} weighs {1} gwei of slashable stake and {2} are needed: deposit " +
+		"register one with `espresso operator register`",
+	"StakeBelowMinimum(address,uint64,uint64)": "{0} has {1} gwei of slashable stake, but {2} are required: deposit " +
 		"more or allocate a larger magnitude to operator set 0, and wait until the allocation takes effect",
 	"CapacityReached(uint32)": "the operator set is full, or the capacity is above the limit ({0} " +
 		"members): wait until an operator leaves or the owner raises the capacity",
-	"InvalidSocket()": "the socket is empty or longer than 255 bytes: give the address at " +
-		"which peers reach the node",
+	"InvalidSocket()": "the socket is empty or longer than 255 bytes: provide the address at which peers can reach " +
+		"the node",
 	"InvalidRegistrationData()": "the registration data must be abi.encode(string socket): register with " +
 		"`espresso operator register`",
-	"InvalidMultiplier(address)": "the multiplier of strategy {0} is zero: a strategy in the set must " +
-		"weigh something",
-	"LengthMismatch()":   "the lists differ in length: give one multiplier per strategy",
+	"InvalidMultiplier(address)": "the multiplier of strategy {0} is zero: every strategy in the " +
+		"operator set needs a positive multiplier",
+	"LengthMismatch()":   "the lists have different lengths: provide one multiplier per strategy",
 	"NotJoined(address)": "{0} has never joined this AVS: register first",
-	"NotSteward(address)": "{0} is not the steward of this AVS: ask the steward, or the owner " +
-		"to name another",
-	"NoGrounds(address)": "{0} has enough stake, and only the steward may start an ejection " +
-		"for another reason, not soon after one was contested",
-	"EjectionUnderWay(address,uint64)": "the ejection of {0} runs already and may be completed after block {1}",
-	"EjectionTooEarly(address,uint64)": "{0} may contest its ejection until block {1}: complete it after that",
-	"NoEjection(address)":              "no ejection of {0} is under way: nothing to do",
-	"StillBelowMinimum(address,uint64,uint64)": "{0} weighs {1} gwei and {2} are needed: deposit or allocate more, " +
-		"then contest",
-	"WeightOverflow(address)": "the stake of {0} does not fit a 64-bit weight in gwei: the " +
-		"multiplier of a strategy is too large",
+	"NotSteward(address)": "{0} is not the AVS admin (steward): use the admin's account, or ask " +
+		"the owner to appoint a new admin",
+	"NoGrounds(address)": "{0} has enough stake, so only the AVS admin (steward) can start its " +
+		"ejection, and not shortly after an ejection was contested",
+	"EjectionUnderWay(address,uint64)": "the ejection of {0} is already pending and can be completed after " +
+		"block {1}",
+	"EjectionTooEarly(address,uint64)": "{0} can contest its ejection until block {1}: complete the ejection " +
+		"after that block",
+	"NoEjection(address)": "{0} has no pending ejection: nothing to do",
+	"StillBelowMinimum(address,uint64,uint64)": "{0} has a weight of {1} gwei, but {2} are required: deposit or " +
+		"allocate more, then contest the ejection",
+	"WeightOverflow(address)": "the stake of {0} overflows a 64-bit weight in gwei: the multiplier " +
+		"of a strategy is too large",
 
 	// BuilderEscrow
-	"NoFee(bytes32)":          "block {0} names no fee: there is nothing to settle",
-	"AlreadySettled(bytes32)": "the fee of block {0} was paid already",
-	"NotFinal(bytes32)":       "L1 does not know yet that block {0} is final: wait for the next checkpoint",
-	"NotOffered(address,address)": "{0} signed the offer and the block names {1}: the signature is another " +
-		"block's",
-	"AlreadyPaid(address,uint64)": "the operators were paid in token {0} for all days before {1} (unix " +
-		"seconds): a day is paid once, the earlier ones first",
-	"NotTheProposer(bytes32)": "block {0} was proposed by another operator than the one that was given, " +
-		"or L1 does not know the stake table of its epoch",
+	"NoFee(bytes32)":          "block {0} has no builder fee: there is nothing to settle",
+	"AlreadySettled(bytes32)": "the fee of block {0} has already been paid",
+	"NotFinal(bytes32)":       "the light client has not finalized block {0} yet: wait for the next checkpoint",
+	"NotOffered(address,address)": "the offer was signed by {0}, but the block's builder is {1}: the signature " +
+		"belongs to a different block",
+	"AlreadyPaid(address,uint64)": "the operators have already been paid in token {0} for all days before {1} (Unix " +
+		"time): each day is paid once, in chronological order",
+	"NotTheProposer(bytes32)": "block {0} was not proposed by the given operator, or the light client does not " +
+		"have the stake table of its epoch",
 	"NotCovered(address,uint256,uint256)": "builder {0} has {1} wei left and owes {2}: settle again when it has " +
 		"deposited more",
-	"NothingToWithdraw()": "nothing is there for this account: look with `espresso market show`",
-	"NoticeRuns(uint256)": "the deposit covers offers until block {0}: withdraw after that",
+	"NothingToWithdraw()": "this account has nothing to withdraw: check its balance with `espresso market show`",
+	"NoticeRuns(uint256)": "the deposit is locked until block {0} to cover open offers: withdraw after that block",
 
 	// SequencingMarket
 	"NotForSale(address,uint64)": "{0} does not sell the right to order namespace {1}",
-	"Closed(uint64,uint64)":      "tenure {0} has begun (it is tenure {1} now): bid for a later one",
-	"TooEarly(uint64,uint64)": "tenure {0} is too far ahead, or not over its beginning: the latest that can be " +
-		"used now is {1}",
-	"BidTooLow(uint256,uint256)": "{0} wei are not enough: bid {1} or more",
+	"Closed(uint64,uint64)": "auction period (tenure) {0} has already started, and the current one is {1}: bid " +
+		"for a later period",
+	"TooEarly(uint64,uint64)": "auction period (tenure) {0} is too far in the future or has not started yet: the " +
+		"latest period that can be used now is {1}",
+	"BidTooLow(uint256,uint256)": "the bid of {0} wei is too low: bid at least {1}",
 
 	// LightClient: snapshot and start
-	"NoOperators()":          "the list of operators is empty: name the members of operator set 0",
-	"AlreadyMarked(address)": "{0} is in this snapshot already: send each operator once",
+	"NoOperators()":          "the list of operators is empty: provide the members of operator set 0",
+	"AlreadyMarked(address)": "{0} is already in this snapshot: send each operator only once",
 	"NotMember(address)":     "{0} is not a member of operator set 0: leave it out of the snapshot",
 	"TooManyMembers()":       "the operator set has more members than a committee can hold",
-	"KeyMissing(address)":    "{0} is a member without a BN254 key: it cannot be in a stake table",
-	"SnapshotNotSealed(uint256,uint256)": "the snapshot has {0} of {1} members: send the others in the same way, " +
-		"then start",
-	"SnapshotExpired(uint256)": "the snapshot was opened in block {0}, more than 256 blocks ago: begin a " +
-		"new one",
-	"AlreadyStarted()": "the light client has started already: nothing to do",
-	"NotStarted()": "the light client has not started yet: the owner seals a snapshot and " +
-		"starts it first",
-	"StakeTooLow(uint64,uint64)": "the stake table weighs {0} gwei and {1} were asked for: wait for more " +
-		"operators",
+	"KeyMissing(address)":    "{0} is a member but has no BN254 key, so it cannot be in a stake table",
+	"SnapshotNotSealed(uint256,uint256)": "the snapshot has only {0} of {1} members: add the remaining members, then " +
+		"start the light client",
+	"SnapshotExpired(uint256)": "the snapshot has expired because it was opened in block {0}, more than " +
+		"256 blocks ago: open a new snapshot",
+	"AlreadyStarted()": "the light client has already started: nothing to do",
+	"NotStarted()": "the light client has not started yet: the owner must seal a snapshot and " +
+		"start it first",
+	"StakeTooLow(uint64,uint64)": "the stake table has a total weight of {0} gwei, but {1} are required: " +
+		"wait for more operators to join",
 
 	// LightClient: checkpoints
-	"UnknownEpoch(uint64)": "the contract does not know the stake table of epoch {0}: post the root of " +
-		"an earlier epoch first",
-	"TableExpired(uint64,uint64)": "the stake table of epoch {0} expired in block {1}: the light client must " +
-		"be resumed from a fresh snapshot, see `espresso aggregator resume`",
-	"HeightOutsideEpoch(uint64,uint64)": "height {0} is no height of epoch {1}: the block's slot and height do not " +
-		"fit together",
-	"RootSkipped(uint64,uint64)": "the root of epoch {0} (height {1}) is below this block and L1 does not " +
-		"know it: post it first, or prove it in the same transaction",
-	"NotTheRoot(uint64,uint64)": "height {0} is not the epoch root that L1 waits for, which has height {1}",
-	"NotAnAncestor(uint64)": "the block of height {0} is not shown to be below the final block: the path " +
-		"or the headers between do not fit",
-	"NothingToPost()":     "the list of checkpoints is empty",
-	"InvalidParameters()": "a parameter of the chain is out of its bounds: see docs for each",
-	"NotExpired(uint64,uint64)": "the table of epoch {0} counts until block {1}: a Resume is only for when " +
-		"all have expired",
-	"WrongL1Block(uint64,bytes32)": "L1 block {0} does not have the hash {1}, is still to come, or is too old " +
+	"UnknownEpoch(uint64)": "the light client does not have the stake table of epoch {0}: post the root " +
+		"of an earlier epoch first",
+	"TableExpired(uint64,uint64)": "the stake table of epoch {0} expired in block {1}: resume the light client " +
+		"from a new snapshot with `espresso aggregator resume`",
+	"HeightOutsideEpoch(uint64,uint64)": "height {0} is outside epoch {1}: the block's slot and height are " +
+		"inconsistent",
+	"RootSkipped(uint64,uint64)": "the root of epoch {0} (height {1}) precedes this block and has not been " +
+		"posted: post it first, or prove it in the same transaction",
+	"NotTheRoot(uint64,uint64)": "height {0} is not the epoch root that the light client expects next, which " +
+		"is at height {1}",
+	"NotAnAncestor(uint64)": "the block at height {0} is not proven to be an ancestor of the final " +
+		"block: the Merkle path or the intermediate headers do not match",
+	"NothingToPost()": "the list of checkpoints is empty",
+	"InvalidParameters()": "a chain parameter is out of range: check each parameter against the " +
+		"documentation",
+	"NotExpired(uint64,uint64)": "the stake table of epoch {0} is valid until block {1}: the light client " +
+		"can only be resumed after all stake tables have expired",
+	"WrongL1Block(uint64,bytes32)": "L1 block {0} does not have the hash {1}, is in the future, or is too old " +
 		"to be checked",
-	"EpochMismatch()": "the child is of another epoch than its parent: post a block whose child is " +
-		"in the same epoch",
-	"NotSteady()": "the block is of a fallback era: post its first steady descendant",
-	"ViewNotConsecutive()": "the child's view is not the parent's plus one, so it commits nothing: post " +
-		"a pair of consecutive views",
-	"JustifyMismatch()": "the child was not built on the parent's certificate, so it commits " +
-		"nothing: post the block that it justifies",
-	"ParentMismatch()": "the child's parent hash is not the parent's hash: the two blocks do not " +
-		"belong together",
-	"ClosingParent()": "the parent is a closing block, which is no block of the chain: post an " +
-		"ordinary pair",
-	"NotNewer(uint64,uint64)": "height {0} is not above the final height {1}: another aggregator was " +
-		"faster, nothing is lost",
-	"WrongTable(bytes32)": "the stake table given (commitment {0}) is not the one of the block's " +
-		"epoch: the calldata was made from another table",
-	"QuorumMissing(uint256,uint256)": "the signers weigh {0} gwei and a quorum is {1}: the certificate is not one " +
-		"of this epoch's table",
-	"InvalidMultiproof()": "the Merkle proof of the non-signers does not fit the stake table: was it " +
-		"made for another epoch, or not in ascending order?",
-	"InvalidPoint()": "a coordinate is not on the curve or not below the field size: the key or " +
-		"signature is damaged",
-	"InvalidHint()": "the square root given for the hash-to-curve is wrong: the calldata was " +
-		"made for another digest",
-	"ReentrancyGuardReentrantCall()": "the contract was called from inside its own call: send the transaction " +
-		"from an ordinary account",
+	"EpochMismatch()": "the child block is in a different epoch than its parent: post a block " +
+		"whose child is in the same epoch",
+	"NotSteady()": "the block is from a fallback era: post its first descendant from a steady " +
+		"era",
+	"ViewNotConsecutive()": "the child's view does not directly follow the parent's view, so it does " +
+		"not finalize the parent: post two blocks with consecutive views",
+	"JustifyMismatch()": "the child was not built on the parent's certificate, so it does not " +
+		"finalize the parent: post the block that the child's certificate is for",
+	"ParentMismatch()": "the child's parent hash does not match the given parent block",
+	"ClosingParent()": "the parent is a closing block, which is not part of the chain: post two " +
+		"ordinary blocks",
+	"NotNewer(uint64,uint64)": "height {0} is not above the finalized height {1}: another aggregator " +
+		"posted first, so no action is needed",
+	"WrongTable(bytes32)": "the given stake table (commitment {0}) does not belong to the block's " +
+		"epoch: the calldata was built from a different table",
+	"QuorumMissing(uint256,uint256)": "the signers have a weight of {0} gwei, but a quorum requires {1}: the " +
+		"certificate is not valid for this epoch's stake table",
+	"InvalidMultiproof()": "the Merkle proof of the non-signers does not match the stake table: check " +
+		"that it is for this epoch and in ascending order",
+	"InvalidPoint()": "a point is not on the curve, or a coordinate exceeds the field size: the " +
+		"key or signature is corrupt",
+	"InvalidHint()": "the square root hint for hash-to-curve is wrong: the calldata was built " +
+		"for a different digest",
+	"ReentrancyGuardReentrantCall()": "the contract rejected a reentrant call: send the transaction from an " +
+		"externally owned account",
 
 	// EquivocationSlasher
-	"InvalidShare(uint256)": "the share {0} to slash must be above 0 and at most 1e18 (all of it)",
-	"NotConflicting()": "the two messages do not conflict: they are equal or of different slots, " +
-		"which is no offence",
-	"NotCanonical()":           "the two messages stand in the wrong order: the smaller digest comes first",
-	"AlreadyPunished(bytes32)": "this offence was punished already (case {0}): nothing to do",
-	"EpochCapReached(bytes32)": "the operator's punishments of this kind have reached the cap of the epoch " +
-		"(mark {0}): nothing to do",
-	"WrongKey(address)": "the key given is not the one that {0} signs with now: evidence under an " +
-		"earlier key cannot be proven here",
-	"BeforeJoining(uint64,uint64)": "the messages are of epoch {0} and the operator joined in epoch {1}: it " +
-		"cannot have signed them as a member",
-	"EvidenceTooOld(uint256,uint256)": "the evidence is of L1 block {0} and could be used until block {1}: it is " +
-		"too late",
-	"NotSlashable(address)": "{0} is not slashable any more: it left and its window is over",
-	"NoLie()": "the timeout hides nothing: the vote is of another epoch or lane, came " +
-		"later, or was justified no higher",
-	"NobodyGuilty()":         "nobody signed both certificates",
-	"AlreadyProven(bytes32)": "case {0} stands already: execute it",
-	"NotProven(bytes32)":     "case {0} was not proven: prove it first, and give it as its event says",
-	"UnknownTable(uint64)":   "L1 does not know the table of epoch {0}: certificates of it cannot be judged",
-	"NoFork()": "the two blocks are no fork: they are of different heights or epochs, or the " +
-		"same block",
-	"TooManyOperators(uint256)": "{0} operators or keys do not fit: at most 25 operators in a transaction, " +
-		"each with its key",
-	"NotGuilty(uint32)":         "row {0} of the table is not guilty in this case",
-	"InvalidSignatures()":       "the two signatures do not verify under the operator's key: this is no evidence",
-	"AlreadyCommitted(bytes32)": "commitment {0} was made already: nothing to do",
-	"NothingToClaim(bytes32)": "there is no reward in pot {0}: nothing was slashed, nobody claimed in time, " +
-		"or it is settled",
-	"ClaimsClosed(bytes32,uint256)":    "claims for {0} were open until block {1}: it is too late",
-	"ClaimsOpen(bytes32,uint256)":      "claims for {0} are open until block {1}: settle after that",
-	"NotCommittedInTime(bytes32)":      "commitment {0} was not made in a block before the slash: no reward",
-	"OlderCommitment(address)":         "{0} committed earlier: the reward is theirs",
-	"NotSlasher(address)":              "{0} is not the slasher of record: only that may owe rewards",
-	"NotOwed(address,uint256,uint256)": "{0} is owed {1} and asked for {2}",
+	"InvalidShare(uint256)": "the fraction to slash, {0}, must be greater than 0 and at most 1e18 (100%)",
+	"NotConflicting()": "the two messages do not conflict, because they are identical or for " +
+		"different slots: this is not an offense",
+	"NotCanonical()":           "the two messages are in the wrong order: the smaller digest must come first",
+	"AlreadyPunished(bytes32)": "this offense has already been punished (case {0}): nothing to do",
+	"EpochCapReached(bytes32)": "the operator's penalties for this kind of offense have reached the cap for " +
+		"the epoch (mark {0}): nothing to do",
+	"WrongKey(address)": "the given key is not the current signing key of {0}: evidence for an " +
+		"earlier key cannot be proven with this function",
+	"BeforeJoining(uint64,uint64)": "the messages are from epoch {0}, but the operator joined in epoch {1}, so " +
+		"it did not sign them as a member",
+	"EvidenceTooOld(uint256,uint256)": "the evidence has expired: it is from L1 block {0} and was valid until block " +
+		"{1}",
+	"NotSlashable(address)": "{0} is no longer slashable: it has left and its slashable window has ended",
+	"NoLie()": "the timeout does not under-report the high QC: the vote is from a different " +
+		"epoch or lane, came later, or has a justify that is not higher",
+	"NobodyGuilty()":         "no operator signed both certificates",
+	"AlreadyProven(bytes32)": "case {0} has already been proven: execute it",
+	"NotProven(bytes32)": "case {0} has not been proven: prove it first, and pass the values from its " +
+		"event",
+	"UnknownTable(uint64)": "the light client does not have the stake table of epoch {0}, so " +
+		"certificates from that epoch cannot be verified",
+	"NoFork()": "the two blocks are not a fork: they are identical, or have different " +
+		"heights or epochs",
+	"TooManyOperators(uint256)": "invalid number of operators or keys ({0}): a transaction takes at most 25 " +
+		"operators, each with its key",
+	"NotGuilty(uint32)": "entry {0} of the stake table is not an offender in this case",
+	"InvalidSignatures()": "the evidence is invalid: the two signatures do not verify with the " +
+		"operator's key",
+	"AlreadyCommitted(bytes32)": "commitment {0} already exists: nothing to do",
+	"NothingToClaim(bytes32)": "pot {0} has no reward: no stake was slashed, no claim was made in time, or " +
+		"the pot is already settled",
+	"ClaimsClosed(bytes32,uint256)": "the claim period for {0} ended in block {1}",
+	"ClaimsOpen(bytes32,uint256)":   "the claim period for {0} lasts until block {1}: settle after that block",
+	"NotCommittedInTime(bytes32)": "commitment {0} is not eligible for the reward, because it was not made in a " +
+		"block before the slash",
+	"OlderCommitment(address)": "{0} committed earlier and is entitled to the reward",
+	"NotSlasher(address)": "{0} is not the registered slasher contract, which is the only contract that " +
+		"can grant rewards",
+	"NotOwed(address,uint256,uint256)": "{0} requested {2}, but is only owed {1}",
 	"UnknownStrategy(address)":         "strategy {0} has no multiplier in this AVS: its token cannot be priced",
-	"NothingSlashed(address)": "{0} has nothing allocated to slash (any more): the case stays open until it " +
-		"has",
+	"NothingSlashed(address)":          "{0} has no allocated stake to slash: the case stays open until it has some",
 
 	// LightClientView
-	"NotTheLastFinalBlock(bytes32,bytes32)": "{1} is the last block that the light client has, not {0}: " +
-		"a checkpoint came in this moment; run the command again",
-	"OutdatedState()": "this final block is recorded already: wait for the next checkpoint",
+	"NotTheLastFinalBlock(bytes32,bytes32)": "the light client's latest block is {1}, not {0}, because a new " +
+		"checkpoint has just been posted: run the command again",
+	"OutdatedState()": "this finalized block has already been recorded: wait for the next " +
+		"checkpoint",
 	"InvalidHotShotBlockForCommitmentCheck()": "no recorded block is above this height: run " +
 		"`espresso deploy record` after the next checkpoint",
-	"InsufficientSnapshotHistory()": "nothing recorded tells whether the chain lagged at this L1 block: ask about " +
-		"one behind the last checkpoint",
+	"InsufficientSnapshotHistory()": "the recorded history does not show whether the chain was lagging at this L1 " +
+		"block: query a block after the last checkpoint",
 }

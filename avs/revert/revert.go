@@ -13,16 +13,17 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 )
 
-// Error is a decoded refusal. Branch on Name with errors.As.
+// Error is a decoded contract revert. Callers can obtain it with errors.As and branch on Name.
 type Error struct {
-	// of the custom error; "Error" for a require with text, "Panic" for a failed assertion, "" when the selector is
-	// unknown
+	// Name is the name of the custom error. It is "Error" for a require statement with a reason string, "Panic" for a
+	// failed assertion, and empty if the selector is unknown.
 	Name     string
-	Args     []any  // as abi unpacks them
-	Sentence string // what it means and what to do
+	Args     []any  // The error's arguments, as unpacked by the abi package.
+	Sentence string // The message that explains the error and how to fix it.
 	cause    error
 }
 
+// Error returns the custom error with its arguments, followed by the explanation.
 func (e *Error) Error() string {
 	if e.Name == "" {
 		return e.Sentence
@@ -30,26 +31,26 @@ func (e *Error) Error() string {
 	return e.Call() + ": " + e.Sentence
 }
 
-// Unwrap is the RPC's own error.
+// Unwrap returns the original RPC error.
 func (e *Error) Unwrap() error { return e.cause }
 
-// Call is the error the way Solidity writes it, e.g. StakeBelowMinimum(0xab…, 31, 32).
+// Call formats the error in Solidity syntax, for example StakeBelowMinimum(0xab…, 31, 32).
 func (e *Error) Call() string {
 	shown := make([]string, len(e.Args))
 	for i, a := range e.Args {
-		shown[i] = show(a)
+		shown[i] = formatArg(a)
 	}
 	return e.Name + "(" + strings.Join(shown, ", ") + ")"
 }
 
-// Is reports whether err is or wraps a refusal with this custom error's name.
+// Is reports whether err is, or wraps, a revert with the custom error of the given name.
 func Is(err error, name string) bool {
 	var decoded *Error
 	return errors.As(Explain(err), &decoded) && decoded.Name == name
 }
 
-// Explain returns an *Error when err carries revert data, adds a sentence to the errors by which nodes refuse to take a
-// transaction, and returns everything else (nil too) as it is.
+// Explain returns an *Error if err carries revert data. If err is a well-known reason for an Ethereum node to reject a
+// transaction, Explain wraps it with an explanation. Any other error, including nil, is returned unchanged.
 func Explain(err error) error {
 	var known *Error
 	if err == nil || errors.As(err, &known) {
@@ -60,16 +61,16 @@ func Explain(err error) error {
 		e.cause = err
 		return e
 	}
-	for part, sentence := range nodeErrors {
+	for part, message := range nodeErrors {
 		if strings.Contains(err.Error(), part) {
-			return fmt.Errorf("%s: %w", sentence, err)
+			return fmt.Errorf("%s: %w", message, err)
 		}
 	}
 	return err
 }
 
-// Data finds the revert data in an RPC error. Clients put it into the error's data field as hex; some write "Reverted "
-// before it.
+// Data returns the revert data of an RPC error, and whether there is any. Ethereum clients put it in the error's data
+// field as hex, and some add the prefix "Reverted ".
 func Data(err error) ([]byte, bool) {
 	var rpc interface{ ErrorData() any }
 	if !errors.As(err, &rpc) {
@@ -83,11 +84,13 @@ func Data(err error) ([]byte, bool) {
 	return data, err == nil
 }
 
-// Decode reads revert data. It always returns an Error: for unknown or damaged data one that says so.
+// Decode parses revert data. It never returns nil. If the data is unknown or malformed, the returned Error reports
+// that.
 func Decode(data []byte) *Error {
 	if len(data) < 4 {
 		return &Error{
-			Sentence: "the contract refused without a reason (often: an address without that contract, or out of gas)"}
+			Sentence: "the contract reverted without a reason (usually the address is not the expected contract, or " +
+				"the call ran out of gas)"}
 	}
 	if e, ok := decodeBuiltin(data); ok {
 		return e
@@ -96,17 +99,17 @@ func Decode(data []byte) *Error {
 	if !ok {
 		return &Error{
 			Sentence: fmt.Sprintf(
-				"the contract refused with the unknown error 0x%x: is the deployment file the right one for this "+
-					"chain, and this program as new as the contracts?", data[:4])}
+				"the contract reverted with the unknown error 0x%x: check that the deployment file is for this "+
+					"chain, and that this binary is not older than the contracts", data[:4])}
 	}
 	args, err := definition.Inputs.Unpack(data[4:])
 	if err != nil {
-		return &Error{Name: definition.Name, Sentence: "its arguments are damaged: " + err.Error()}
+		return &Error{Name: definition.Name, Sentence: "the error's arguments are malformed: " + err.Error()}
 	}
-	return &Error{Name: definition.Name, Args: args, Sentence: fill(sentences()[definition.Sig], args)}
+	return &Error{Name: definition.Name, Args: args, Sentence: fill(messages()[definition.Sig], args)}
 }
 
-// decodeBuiltin reads the two errors that the Solidity compiler makes itself.
+// decodeBuiltin decodes Error(string) and Panic(uint256), the two errors that are built into Solidity.
 func decodeBuiltin(data []byte) (*Error, bool) {
 	switch [4]byte(data) {
 	case [4]byte{0x08, 0xc3, 0x79, 0xa0}: // Error(string)
@@ -114,32 +117,33 @@ func decodeBuiltin(data []byte) (*Error, bool) {
 		if err != nil {
 			return nil, false
 		}
-		return &Error{Name: "Error", Args: []any{reason}, Sentence: "the contract refused with these words"}, true
+		return &Error{Name: "Error", Args: []any{reason}, Sentence: "the contract reverted with this reason"}, true
 	case [4]byte{0x4e, 0x48, 0x7b, 0x71}: // Panic(uint256)
 		if len(data) != 36 {
 			return nil, false
 		}
 		code := new(big.Int).SetBytes(data[4:])
-		sentence, ok := panics[code.Uint64()]
+		message, ok := panics[code.Uint64()]
 		if !ok || !code.IsUint64() {
-			sentence = "an assertion in the contract failed"
+			message = "an assertion in the contract failed"
 		}
-		return &Error{Name: "Panic", Args: []any{code}, Sentence: sentence}, true
+		return &Error{Name: "Panic", Args: []any{code}, Sentence: message}, true
 	default:
 		return nil, false
 	}
 }
 
-// fill puts arguments into the places {0}, {1}, … of a sentence.
-func fill(sentence string, args []any) string {
+// fill replaces the placeholders {0}, {1}, … in a message with the corresponding arguments.
+func fill(message string, args []any) string {
 	for i, a := range args {
-		sentence = strings.ReplaceAll(sentence, "{"+strconv.Itoa(i)+"}", show(a))
+		message = strings.ReplaceAll(message, "{"+strconv.Itoa(i)+"}", formatArg(a))
 	}
-	return sentence
+	return message
 }
 
-// show prints an argument the way people paste it: addresses with checksum, hashes in hex, structs as (a, b).
-func show(v any) string {
+// formatArg formats an argument so that it can be copied into other tools: addresses with a checksum, hashes in hex,
+// and structs as (a, b).
+func formatArg(v any) string {
 	switch v := v.(type) {
 	case common.Address:
 		return v.Hex()
@@ -153,7 +157,7 @@ func show(v any) string {
 	if r := reflect.ValueOf(v); r.Kind() == reflect.Struct {
 		parts := make([]string, r.NumField())
 		for i := range parts {
-			parts[i] = show(r.Field(i).Interface())
+			parts[i] = formatArg(r.Field(i).Interface())
 		}
 		return "(" + strings.Join(parts, ", ") + ")"
 	}

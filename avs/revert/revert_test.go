@@ -21,10 +21,10 @@ type rpcError struct{ data any }
 func (rpcError) Error() string    { return "execution reverted" }
 func (e rpcError) ErrorData() any { return e.data }
 
-// Every custom error of every contract has a sentence, and every place in it has an argument.
-func TestEveryCustomErrorHasASentence(t *testing.T) {
+// The test also checks that every placeholder in a message refers to an existing argument.
+func TestMessagesCoverEveryCustomError(t *testing.T) {
 	seen := make(map[string]bool)
-	for _, contracts := range []map[string]*bind.MetaData{ours(), eigenLayer()} {
+	for _, contracts := range []map[string]*bind.MetaData{projectContracts(), eigenLayerContracts()} {
 		for name, meta := range contracts {
 			parsed, err := meta.GetAbi()
 			if err != nil {
@@ -32,30 +32,30 @@ func TestEveryCustomErrorHasASentence(t *testing.T) {
 			}
 			for _, e := range parsed.Errors {
 				seen[e.Sig] = true
-				sentence, ok := sentences()[e.Sig]
+				message, ok := messages()[e.Sig]
 				if !ok {
-					t.Errorf("%s: %s has no sentence", name, e.Sig)
+					t.Errorf("%s: %s has no message", name, e.Sig)
 				}
 				for i := range 10 {
-					if i >= len(e.Inputs) && strings.Contains(sentence, "{"+strconv.Itoa(i)+"}") {
-						t.Errorf("%s: the sentence of %s has a place {%d} without an argument", name, e.Sig, i)
+					if i >= len(e.Inputs) && strings.Contains(message, "{"+strconv.Itoa(i)+"}") {
+						t.Errorf("%s: the message of %s has a place {%d} without an argument", name, e.Sig, i)
 					}
 				}
 			}
 		}
 	}
-	for signature := range sentences() {
+	for signature := range messages() {
 		if !seen[signature] {
-			t.Errorf("%s is in no ABI: remove its sentence", signature)
+			t.Errorf("%s is in no ABI: remove its message", signature)
 		}
 	}
 }
 
-func TestSignatureIsInOneTableOnly(t *testing.T) {
-	count := len(espressoSentences) + len(coreSentences) + len(strategySentences) + len(permissionSentences) +
-		len(rewardSentences) + len(podSentences) + len(openZeppelinSentences)
-	if count != len(sentences()) {
-		t.Fatalf("%d sentences in the tables, %d signatures", count, len(sentences()))
+func TestMessagesHaveNoDuplicateSignatures(t *testing.T) {
+	count := len(espressoMessages) + len(coreMessages) + len(strategyMessages) + len(permissionMessages) +
+		len(rewardMessages) + len(podMessages) + len(openZeppelinMessages)
+	if count != len(messages()) {
+		t.Fatalf("%d messages in the tables, %d signatures", count, len(messages()))
 	}
 }
 
@@ -73,30 +73,30 @@ func encode(t testing.TB, meta *bind.MetaData, name string, args ...any) []byte 
 	return append(append([]byte{}, e.ID[:4]...), data...)
 }
 
-func TestRefusalBecomesASentence(t *testing.T) {
+func TestExplainDecodesReverts(t *testing.T) {
 	operator := common.HexToAddress("0x00000000000000000000000000000000000000aB")
 	data := encode(t, bindings.EspressoAVSMetaData, "StakeBelowMinimum", operator, uint64(31), uint64(32))
 	type set = struct {
 		Avs common.Address
 		Id  uint32
 	}
-	still := encode(t, eigenLayer()["KeyRegistrar"], "OperatorStillSlashable", set{operator, 3}, operator)
+	still := encode(t, eigenLayerContracts()["KeyRegistrar"], "OperatorStillSlashable", set{operator, 3}, operator)
 	for name, c := range map[string]struct {
 		data any
 		name string
 		want string
 	}{
 		"custom error": {"0x" + hex.EncodeToString(data), "StakeBelowMinimum",
-			"weighs 31 gwei of slashable stake and 32 are needed"},
+			"has 31 gwei of slashable stake, but 32 are required"},
 		"with prefix": {"Reverted 0x" + hex.EncodeToString(data), "StakeBelowMinimum", operator.Hex()},
 		"struct argument": {"0x" + hex.EncodeToString(still), "OperatorStillSlashable",
-			"in set (" + operator.Hex() + ", 3)"},
+			"in operator set (" + operator.Hex() + ", 3)"},
 		"text": {"0x08c379a0" + word(32) + word(4) + hex.EncodeToString([]byte("nope")) +
 			strings.Repeat("00", 28), "Error", `"nope"`},
 		"panic":         {"0x4e487b71" + word(0x11), "Panic", "minimum withdrawal delay"},
 		"unknown panic": {"0x4e487b71" + word(0x99), "Panic", "assertion"},
 		"unknown":       {"0xdeadbeef", "", "unknown error 0xdeadbeef"},
-		"cut off":       {"0x" + hex.EncodeToString(data[:40]), "StakeBelowMinimum", "damaged"},
+		"cut off":       {"0x" + hex.EncodeToString(data[:40]), "StakeBelowMinimum", "malformed"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			cause := rpcError{c.data}
@@ -119,15 +119,15 @@ func TestRefusalBecomesASentence(t *testing.T) {
 	}
 }
 
-func TestOtherErrorsStayAsTheyAre(t *testing.T) {
+func TestExplainLeavesOtherErrorsUnchanged(t *testing.T) {
 	for _, err := range []error{nil, errors.New("connection refused"), rpcError{nil}, rpcError{"0x"}, rpcError{"zz"},
 		rpcError{7}} {
-		if got := Explain(err); got != err { //nolint:errorlint // identity is the claim
+		if got := Explain(err); got != err { //nolint:errorlint // the test checks identity
 			t.Errorf("%v became %v", err, got)
 		}
 	}
 	poor := errors.New("insufficient funds for gas * price + value")
-	if got := Explain(poor); !errors.Is(got, poor) || !strings.Contains(got.Error(), "send ether") {
+	if got := Explain(poor); !errors.Is(got, poor) || !strings.Contains(got.Error(), "send ETH") {
 		t.Errorf("got %v", got)
 	}
 }
@@ -141,7 +141,7 @@ func FuzzDecode(f *testing.F) {
 	f.Add([]byte{})
 	f.Fuzz(func(t *testing.T, data []byte) {
 		if e := Decode(data); e == nil || e.Sentence == "" || e.Error() == "" {
-			t.Fatalf("%x: no sentence", data)
+			t.Fatalf("%x: no message", data)
 		}
 	})
 }

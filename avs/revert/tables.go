@@ -20,8 +20,8 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 )
 
-// ours are the contracts of this repository, including the parts of OpenZeppelin that it deploys.
-func ours() map[string]*bind.MetaData {
+// projectContracts returns the contracts of this repository, including the OpenZeppelin contracts that it deploys.
+func projectContracts() map[string]*bind.MetaData {
 	return map[string]*bind.MetaData{
 		"EspressoAVS":                 bindings.EspressoAVSMetaData,
 		"LightClient":                 bindings.LightClientMetaData,
@@ -38,8 +38,8 @@ func ours() map[string]*bind.MetaData {
 	}
 }
 
-// eigenLayer are the core contracts that an operator's transactions pass through.
-func eigenLayer() map[string]*bind.MetaData {
+// eigenLayerContracts returns the EigenLayer core contracts that an operator's transactions call.
+func eigenLayerContracts() map[string]*bind.MetaData {
 	return map[string]*bind.MetaData{
 		"AllocationManager":     AllocationManager.AllocationManagerMetaData,
 		"AllocationManagerView": AllocationManagerView.AllocationManagerViewMetaData,
@@ -54,15 +54,15 @@ func eigenLayer() map[string]*bind.MetaData {
 	}
 }
 
-// errorsBySelector merges the custom errors of all contracts. One selector is one signature, whichever contract it
-// comes from.
+// errorsBySelector returns the custom errors of all contracts, indexed by selector. Contracts that declare the same
+// signature share one entry.
 var errorsBySelector = sync.OnceValue(func() map[[4]byte]abi.Error {
 	all := make(map[[4]byte]abi.Error)
-	for _, contracts := range []map[string]*bind.MetaData{ours(), eigenLayer()} {
+	for _, contracts := range []map[string]*bind.MetaData{projectContracts(), eigenLayerContracts()} {
 		for _, meta := range contracts {
 			parsed, err := meta.GetAbi()
 			if err != nil {
-				continue // a broken binding; the package's test fails on it
+				continue // The binding is invalid, which the package's test reports.
 			}
 			for _, e := range parsed.Errors {
 				all[[4]byte(e.ID[:4])] = e
@@ -72,34 +72,36 @@ var errorsBySelector = sync.OnceValue(func() map[[4]byte]abi.Error {
 	return all
 })
 
-// sentences are keyed by the error's signature; {0}, {1}, … are its arguments.
-var sentences = sync.OnceValue(func() map[string]string {
+// messages returns the explanations of all custom errors, indexed by signature. The placeholders {0}, {1}, … stand for
+// the error's arguments.
+var messages = sync.OnceValue(func() map[string]string {
 	all := make(map[string]string)
-	for _, part := range []map[string]string{espressoSentences, coreSentences, strategySentences, permissionSentences,
-		rewardSentences, podSentences, openZeppelinSentences} {
+	for _, part := range []map[string]string{espressoMessages, coreMessages, strategyMessages, permissionMessages,
+		rewardMessages, podMessages, openZeppelinMessages} {
 		maps.Copy(all, part)
 	}
 	return all
 })
 
-// panics are the codes of Solidity's failed assertions.
+// panics explains Solidity's panic codes.
 var panics = map[uint64]string{
 	0x01: "an assertion in the contract failed",
-	0x11: "a number in the contract ran over or under; from slashOperator it means that the chain is younger than " +
-		"EigenLayer's minimum withdrawal delay: wait until block.number is above it",
+	0x11: "arithmetic overflow or underflow in the contract. In slashOperator, this means that the chain is younger " +
+		"than EigenLayer's minimum withdrawal delay: wait until block.number exceeds that delay",
 	0x12: "the contract divided by zero",
-	0x32: "the contract read beyond the end of a list",
-	0x41: "the contract asked for too much memory: the arguments are too large",
+	0x32: "the contract accessed an array index that is out of bounds",
+	0x41: "the contract allocated too much memory: the arguments are too large",
 }
 
-// nodeErrors are refusals of a node, before any contract runs.
+// nodeErrors explains the errors with which an Ethereum node or client library rejects a call before any contract runs.
+// The keys are substrings of those errors.
 var nodeErrors = map[string]string{
-	"insufficient funds": "the account cannot pay for this transaction: send ether to it",
-	"nonce too low": "the account has sent another transaction meanwhile: run the command " +
-		"again, and let one program use the key at a time",
-	"replacement transaction underpriced": "a transaction with this nonce waits in the node already: wait until it " +
-		"is mined, or raise the fees by a tenth",
-	"already known": "the node has this transaction already: wait until it is mined",
-	"no contract code at given address": "there is no contract at this address: is the deployment file the right " +
-		"one for this chain?",
+	"insufficient funds": "the account cannot pay for this transaction: send ETH to it",
+	"nonce too low": "the account has sent another transaction in the meantime: run the " +
+		"command again, and do not use the key in two programs at once",
+	"replacement transaction underpriced": "a transaction with this nonce is already pending: wait until it is " +
+		"mined, or raise the fees by 10%",
+	"already known": "the Ethereum node already has this transaction: wait until it is mined",
+	"no contract code at given address": "there is no contract at this address: check that the deployment file is " +
+		"for this chain",
 }

@@ -133,7 +133,7 @@ func TestPayoutUsesTheStakeOfThePeriodAndResumes(t *testing.T) {
 		t.Fatalf("the second run plans %+v", p)
 	}
 	w.send(p.Steps)
-	w.wantRejected(r, "a day is paid once")
+	w.wantRejected(r, "day is paid once")
 	if got := w.balance(w.d.RewardsCoordinator); got.Cmp(tokens(100)) != 0 {
 		t.Fatalf("EigenLayer received %v", got)
 	}
@@ -171,5 +171,5 @@ func TestPayoutSubmitsForAThousandOperators(t *testing.T) {
 
 	// Earlier releases submitted the entire amount for set 0. Set 1 must not be paid on top of that.
 	w.send(w.payout(w.madeUp(3, 1, 6)).Steps)
-	w.wantRejected(w.madeUp(3, 2, 6), "a day is paid once")
+	w.wantRejected(w.madeUp(3, 2, 6), "day is paid once")
 }

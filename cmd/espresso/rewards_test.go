@@ -130,8 +130,8 @@ func TestADayIsPaidOnce(t *testing.T) {
 		!strings.Contains(text, "done") {
 		t.Fatalf("paid: %s", text)
 	}
-	s.refused(pay(1), "a day is paid once")
-	s.refused(pay(2), "a day is paid once")
+	s.refused(pay(1), "day is paid once")
+	s.refused(pay(2), "day is paid once")
 	if got, err := token.BalanceOf(nil, d.RewardsCoordinator); err != nil || got.Cmp(big.NewInt(5e18)) != 0 {
 		t.Fatalf("EigenLayer has %v, %v", got, err)
 	}
