@@ -22,19 +22,19 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// checkpointJobs lets a newer checkpoint take the nonce of one that waits.
+// checkpointJobs is the replacement key (poster.Job.Lane) that lets a newer checkpoint take the nonce of a pending one.
 const checkpointJobs = "checkpoint"
 
-// Settings are the values that New needs of a configuration.
+// Settings are the configuration values that New needs.
 type Settings struct {
 	Policy  Policy
-	Peers   []common.Address // accounts of other aggregators that run side by side
-	Poll    time.Duration    // how often operators and L1 are asked
-	Timeout time.Duration    // of one question to an operator
-	State   string           // file
+	Peers   []common.Address // Accounts of the other aggregators, which take turns with this one.
+	Poll    time.Duration    // Interval at which operators and L1 are polled.
+	Timeout time.Duration    // Timeout of one request to an operator or to L1.
+	State   string           // Path of the state file.
 }
 
-// Poster is the part of a poster that the aggregator needs.
+// Poster is the part of the transaction manager that the aggregator needs. *poster.Poster implements it.
 type Poster interface {
 	Address() common.Address
 	Submit(ctx context.Context, job poster.Job) error
@@ -43,35 +43,35 @@ type Poster interface {
 	Run(ctx context.Context) error
 }
 
-// Deps are the parts that an aggregator is wired to.
+// Deps are the components that an aggregator depends on.
 type Deps struct {
 	Domain      types.Domain
-	Genesis     func(types.Epoch) (*committee.Committee, error) // the tables of epochs 0 and 1
-	Tables      []operatorapi.TableSource                       // show later ones; L1 or a certified root confirms them
-	Sources     []Source                                        // any one suffices
+	Genesis     func(types.Epoch) (*committee.Committee, error) // Returns the stake tables of epochs 0 and 1.
+	Tables      []operatorapi.TableSource                       // Provide later tables, which are verified before use.
+	Sources     []Source                                        // Operators that provide checkpoints. One is enough.
 	L1          L1
 	LightClient common.Address
 	Poster      Poster
 	Log         zerolog.Logger
-	Metrics     *Metrics // may be nil
+	Metrics     *Metrics // Optional.
 }
 
-// Stats is a snapshot for people and the devnet's summary.
+// Stats is a snapshot of the aggregator's progress. It is served at /stats and shown in the devnet's summary.
 type Stats struct {
-	Best      types.Height `json:"best"`       // newest provable block seen
-	RootOf    types.Epoch  `json:"root_of"`    // epoch whose root L1 waits for
-	OnChain   types.Height `json:"on_chain"`   // what L1 calls final
-	InFlight  types.Height `json:"in_flight"`  // sent, not settled; 0: none
-	Accepted  int          `json:"accepted"`   // checkpoints confirmed since the start
-	Failed    int          `json:"failed"`     // refused or reverted since the start
-	LastTx    common.Hash  `json:"last_tx"`    // of the last confirmed one
-	LastBlock uint64       `json:"last_block"` // L1 block of it
+	Best      types.Height `json:"best"`       // Highest block with a verified finality proof.
+	RootOf    types.Epoch  `json:"root_of"`    // Epoch whose root the light client expects next.
+	OnChain   types.Height `json:"on_chain"`   // Highest block that the light client has finalized.
+	InFlight  types.Height `json:"in_flight"`  // Highest block in a pending transaction, or 0.
+	Accepted  int          `json:"accepted"`   // Checkpoints confirmed since the process started.
+	Failed    int          `json:"failed"`     // Checkpoints that reverted, in simulation or on chain.
+	LastTx    common.Hash  `json:"last_tx"`    // Transaction of the last confirmed checkpoint.
+	LastBlock uint64       `json:"last_block"` // L1 block of that transaction.
 	LastGas   uint64       `json:"last_gas"`
 	LastCost  *big.Int     `json:"last_cost_wei"`
-	Error     string       `json:"error,omitempty"` // what holds it up now
+	Error     string       `json:"error,omitempty"` // Why checkpoints cannot be posted at the moment.
 }
 
-// Aggregator posts checkpoints.
+// Aggregator posts checkpoints to the light client contract.
 type Aggregator struct {
 	set         Settings
 	d           Deps
@@ -80,20 +80,21 @@ type Aggregator struct {
 	state       *state
 
 	best    *types.Checkpoint
-	roots   map[types.Epoch]*Proof // verified, not on L1 when last looked
+	roots   map[types.Epoch]*Proof // Verified epoch roots that were not on L1 at the last poll.
 	round   round
 	peerTxs map[common.Address]pendingTx
-	seen    *l1State // what L1 showed last
+	seen    *l1State // The result of the last L1 poll.
 	blocks  ethrpc.Blocks
 
-	mu    sync.Mutex // guards stats
+	mu    sync.Mutex // Guards stats.
 	stats Stats
 }
 
-// New reads the state file. It asks nobody anything.
+// New returns an Aggregator and loads its state file. It makes no network requests.
 func New(set Settings, d Deps) (*Aggregator, error) {
 	if len(d.Sources) == 0 || d.Genesis == nil || d.Poster == nil || d.L1 == nil {
-		return nil, errors.New("an aggregator needs operators to ask, a stake table, Ethereum and a poster")
+		return nil, errors.New("an aggregator requires operators, a stake table, an Ethereum client and a " +
+			"transaction manager")
 	}
 	light, err := bindings.NewLightClientCaller(d.LightClient, d.L1)
 	if err != nil {
@@ -109,7 +110,7 @@ func New(set Settings, d Deps) (*Aggregator, error) {
 	return a, nil
 }
 
-// Run works until the context ends, and runs the poster beside it.
+// Run runs the aggregator and its transaction manager until the context ends.
 func (a *Aggregator) Run(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return a.d.Poster.Run(ctx) })
@@ -134,43 +135,44 @@ func (a *Aggregator) loop(ctx context.Context) error {
 	}
 }
 
-// Step looks at L1 and at the operators once and posts what is due. Faults of others are logged and shown in Stats; an
-// error is a broken disk.
+// Step polls L1 and the operators once, and posts a checkpoint if one is due. It only returns an error if the state
+// file or the transaction journal fails. Other errors are logged and reported in Stats.
 func (a *Aggregator) Step(ctx context.Context) error {
 	if err := a.settlePosts(ctx); err != nil {
 		return err
 	}
 	l1, err := a.readL1(ctx)
-	faults := []error{err, a.askOperators(ctx, l1)}
+	errs := []error{err, a.pollOperators(ctx, l1)}
 	if l1 != nil {
-		faults = append(faults, a.postIfDue(ctx, l1))
+		errs = append(errs, a.postIfDue(ctx, l1))
 	}
-	fault := errors.Join(faults...)
-	again := a.reportFault(fault, l1)
-	if errors.Is(fault, ErrDisk) || errors.Is(fault, poster.ErrJournal) {
-		return fault
+	failure := errors.Join(errs...)
+	again := a.updateStats(failure, l1)
+	if errors.Is(failure, ErrDisk) || errors.Is(failure, poster.ErrJournal) {
+		return failure
 	}
-	if fault != nil && ctx.Err() == nil {
-		level := zerolog.InfoLevel // a moment's fault is no news: operators that start, an RPC that is asked again
+	if failure != nil && ctx.Err() == nil {
+		level := zerolog.InfoLevel // A single failure is normal, for example while operators start.
 		if again {
 			level = zerolog.WarnLevel
 		}
-		a.d.Log.WithLevel(level).Err(fault).Msg("checkpoints are held up")
+		a.d.Log.WithLevel(level).Err(failure).Msg("checkpoints are held up")
 	}
 	return nil
 }
 
-// ErrDisk marks faults of the own disk, after which nothing is known of what was sent: stop and look.
+// ErrDisk means that the state file cannot be written. The aggregator must stop, because it cannot track what it has
+// sent.
 var ErrDisk = errors.New("aggregator state")
 
-// reportFault says whether there was a fault the last time, too.
-func (a *Aggregator) reportFault(fault error, l1 *l1State) (again bool) {
+// updateStats records the result of a step, and reports whether the previous step failed.
+func (a *Aggregator) updateStats(failure error, l1 *l1State) (again bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	again = a.stats.Error != ""
 	a.stats.Error = ""
-	if fault != nil {
-		a.stats.Error = fault.Error()
+	if failure != nil {
+		a.stats.Error = failure.Error()
 	}
 	if a.best != nil {
 		a.stats.Best = a.best.Parent.Height

@@ -13,10 +13,10 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// One chain serves all laws: each goes on where the one before ended, with an aggregator that nobody knows yet.
+// The subtests share one chain. Each continues where the previous one ended, with a new aggregator.
 func TestAggregator(t *testing.T) {
 	w := newTestChain(t)
-	for _, law := range []struct {
+	for _, scenario := range []struct {
 		name string
 		test func(*testing.T, *testChain)
 	}{
@@ -31,24 +31,24 @@ func TestAggregator(t *testing.T) {
 		{"AfterAnOutageRootsTravelTogether", afterAnOutageRootsTravelTogether},
 		{"ARootWhoseChildSkippedAViewIsAnAncestor", aRootWhoseChildSkippedAViewIsAnAncestor},
 	} {
-		t.Run(law.name, func(t *testing.T) { law.test(t, w) })
+		t.Run(scenario.name, func(t *testing.T) { scenario.test(t, w) })
 	}
 }
 
-// growTo grows the chain until a height can be proven.
+// growTo extends the chain until the given height has a finality proof.
 func (w *testChain) growTo(t testing.TB, h types.Height) {
 	t.Helper()
 	w.grow(t, max(0, int(h)+2-len(w.blocks)))
 }
 
-// passInterval makes an interval of L1 time pass.
+// passInterval advances L1 time by one posting interval.
 func (p *process) passInterval() { p.w.Mine(p.t, 12) }
 
 func checkpointsReachL1(t *testing.T, w *testChain) {
 	p := w.newProcess(t, &honestOperator{t: t, w: w, without: []types.OperatorIndex{3}}) // operator 3 never signs
 	p.start()
 	defer p.kill()
-	p.step() // nothing is final yet
+	p.step() // Nothing is final yet.
 	w.growTo(t, 2)
 	p.step()
 	p.steps(2)
@@ -78,7 +78,7 @@ func killedBetweenPersistAndSendPostsOnce(t *testing.T, w *testChain) {
 	p.start()
 	w.growTo(t, 6)
 	p.passInterval()
-	p.wire.drop = true // signed and journalled, and the network never hears of it
+	p.wire.drop = true // The transaction is signed and journaled, but never reaches the network.
 	p.step()
 	p.kill()
 	p.wire.drop = false
@@ -107,7 +107,7 @@ func newerCheckpointSupersedesOneThatWaits(t *testing.T, w *testChain) {
 	p.wire.drop = true
 	w.growTo(t, 8)
 	p.step()
-	w.growTo(t, 19) // across the root of epoch 0
+	w.growTo(t, 19) // This crosses the root of epoch 0.
 	p.wire.drop = false
 	p.step()
 	p.steps(2)
@@ -120,7 +120,7 @@ func newerCheckpointSupersedesOneThatWaits(t *testing.T, w *testChain) {
 	}
 }
 
-// lyingOperator is an operator that says what the test wants it to say.
+// lyingOperator is an operator whose latest checkpoint the test controls.
 type lyingOperator struct {
 	*honestOperator
 	latest func() (*types.Checkpoint, error)
@@ -128,12 +128,12 @@ type lyingOperator struct {
 
 func (l *lyingOperator) Latest(context.Context) (*types.Checkpoint, error) { return l.latest() }
 
-// Any operator may lie, lag or be silent; one that answers honestly suffices.
+// One honest operator is enough, even if the others return false data, lag or do not respond.
 func liesOfOperatorsAreNotPosted(t *testing.T, w *testChain) {
 	lie := func(spoil func(c *types.Checkpoint)) aggregator.Source {
 		return &lyingOperator{&honestOperator{t: t, w: w}, func() (*types.Checkpoint, error) {
 			c, _ := w.checkpoint(t, w.height())
-			c.Parent.Height += 3 // looks newest
+			c.Parent.Height += 3 // Make it look like the latest checkpoint.
 			c.Child.Parent = c.Parent.Hash()
 			spoil(c)
 			return c, nil
@@ -151,7 +151,7 @@ func liesOfOperatorsAreNotPosted(t *testing.T, w *testChain) {
 	p.start()
 	p.passInterval()
 	p.step()
-	if s := p.aggregator.Stats(); s.Best != 0 || !strings.Contains(s.Error, "no operator gives a good checkpoint") {
+	if s := p.aggregator.Stats(); s.Best != 0 || !strings.Contains(s.Error, "no operator returned a valid checkpoint") {
 		t.Fatalf("stats %+v", s)
 	}
 	probe := httptest.NewRecorder()
@@ -188,7 +188,7 @@ func somebodyElsePostedIt(t *testing.T, w *testChain) {
 	one.step()
 	one.steps(2)
 	w.wantFinal(t, 23)
-	other.start() // it knows nothing of the first
+	other.start() // It has no record of the first aggregator.
 	defer other.kill()
 	other.passInterval()
 	other.step()
@@ -198,7 +198,7 @@ func somebodyElsePostedIt(t *testing.T, w *testChain) {
 	}
 }
 
-// The root goes up as soon as it can be proven, whatever else is due, and a head beyond the next root waits for it.
+// An epoch root is posted as soon as it has a proof, and any later block waits for it.
 func noEpochRootIsSkipped(t *testing.T, w *testChain) {
 	p := w.newProcess(t)
 	p.start()
@@ -216,13 +216,13 @@ func noEpochRootIsSkipped(t *testing.T, w *testChain) {
 	}
 }
 
-// Everybody was away for three epochs: L1 does not even know the table of the newest certificates. One transaction
-// brings it up to date.
+// After an outage of three epochs, L1 lacks the stake table of the latest certificates. One transaction must bring it
+// up to date.
 func afterAnOutageRootsTravelTogether(t *testing.T, w *testChain) {
 	e := params.EpochOf(w.final(t))
 	w.growTo(t, params.Last(e+3)+4)
 	p := w.newProcess(t)
-	// It brings four blocks and is worth the budget of as many: with that of one it would wait for cheaper gas.
+	// The transaction proves four blocks, so it gets four budgets. With one, it would wait for cheaper gas.
 	p.budget = new(big.Int).Mul(w.price(t), big.NewInt(400_000))
 	p.start()
 	defer p.kill()
@@ -242,7 +242,7 @@ func afterAnOutageRootsTravelTogether(t *testing.T, w *testChain) {
 
 func aRootWhoseChildSkippedAViewIsAnAncestor(t *testing.T, w *testChain) {
 	root := params.Root(params.EpochOf(w.final(t)))
-	w.growTo(t, root-1) // the root is there, and nothing commits it yet
+	w.growTo(t, root-1) // The root exists, but is not final yet.
 	w.skip()
 	w.skip()
 	w.grow(t, 2)

@@ -12,7 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/configfile"
 )
 
-// Config is config-files/aggregator.yaml.
+// Config is the aggregator's configuration file. config-files/aggregator.yaml documents each key.
 type Config struct {
 	posting.Config `yaml:",inline"`
 	Every          struct {
@@ -30,7 +30,7 @@ type Config struct {
 	Listen string `yaml:"listen"`
 }
 
-// LoadConfig reads a file.
+// LoadConfig reads and validates a configuration file.
 func LoadConfig(path string) (*Config, error) {
 	c := &Config{Config: posting.Default()}
 	if err := configfile.Load(path, "config-files/aggregator.yaml", c, c.Validate, c.Paths()...); err != nil {
@@ -39,21 +39,21 @@ func LoadConfig(path string) (*Config, error) {
 	return c, nil
 }
 
-// Validate lists all faults at once.
+// Validate returns all problems with the configuration in one error.
 func (c *Config) Validate() error {
 	var f configfile.Faults
 	c.Check(&f)
-	f.Check(len(c.Operators) > 0, "operators: give the API of at least one operator, any one suffices")
+	f.Check(len(c.Operators) > 0, "operators: provide the API URL of at least one operator")
 	f.Check(c.Every.Blocks > 0 && c.Every.Time > 0,
-		"every.blocks and every.time: must be positive; whichever is reached first posts")
+		"every.blocks and every.time: must be positive; a checkpoint is posted when either is reached")
 	f.Check(c.Freshness.Longest >= 0 && c.Peers.Turn >= 0, "freshness.longest and peers.turn: must not be negative")
 	for _, a := range c.Peers.Accounts {
-		f.Check(common.IsHexAddress(a), "peers.accounts: %q is no Ethereum address", a)
+		f.Check(common.IsHexAddress(a), "peers.accounts: %q is not a valid Ethereum address", a)
 	}
 	return f.Err()
 }
 
-// Settings are the values that New takes.
+// Settings returns the values to pass to New.
 func (c *Config) Settings() Settings {
 	s := Settings{
 		Policy: Policy{
@@ -68,7 +68,7 @@ func (c *Config) Settings() Settings {
 	return s
 }
 
-// Endorsers are the configured operators, for a recovery.
+// Endorsers returns the configured operators as sources of signatures for a Recovery.
 func (c *Config) Endorsers() []Endorser {
 	var out []Endorser
 	for _, n := range c.Nodes() {
@@ -77,7 +77,7 @@ func (c *Config) Endorsers() []Endorser {
 	return out
 }
 
-// Sources are the configured operators.
+// Sources returns the configured operators as sources of checkpoints.
 func (c *Config) Sources() []Source {
 	var out []Source
 	for _, n := range c.Nodes() {

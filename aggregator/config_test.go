@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-func TestCommittedConfigurationLoads(t *testing.T) {
+func TestLoadConfigAcceptsTheSample(t *testing.T) {
 	c, err := LoadConfig("../config-files/aggregator.yaml")
 	if err != nil {
 		t.Fatal(err)
@@ -21,7 +21,7 @@ func TestCommittedConfigurationLoads(t *testing.T) {
 	}
 }
 
-func TestBadConfigurationNamesEveryFault(t *testing.T) {
+func TestLoadConfigReportsEveryError(t *testing.T) {
 	write := func(text string) string {
 		path := filepath.Join(t.TempDir(), "a.yaml")
 		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {

@@ -11,14 +11,17 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Policy says how often to post: when either bound is reached and there is something new.
+// Policy determines how often checkpoints are posted. A checkpoint is due when there is a new finalized block, and
+// either Blocks or Time is reached.
 type Policy struct {
-	Blocks types.Height  // chain blocks between two checkpoints
-	Time   time.Duration // at most so long, while the chain grows: an interval
-	// wei that an interval of freshness is worth; nil or zero: any price, the poster's budget alone limits it
+	Blocks types.Height  // Number of sequencer blocks between checkpoints.
+	Time   time.Duration // The posting interval, which is the maximum time between checkpoints.
+	// Value is the amount in wei that it is worth paying for a checkpoint per elapsed interval. If it is nil or zero,
+	// only the transaction manager's budget limits the cost.
 	Value   *big.Int
-	Longest time.Duration // with expensive gas, never later than this; zero: ten intervals
-	// how long each aggregator before this one in the order of a round has; zero: a fifth of an interval
+	Longest time.Duration // Maximum delay because of expensive gas. The default is 10 intervals.
+	// Turn is how long each aggregator that is earlier in the round's order has to post. The default is a fifth of the
+	// interval.
 	Turn time.Duration
 }
 
@@ -36,45 +39,45 @@ func (p Policy) turn() time.Duration {
 	return p.Turn
 }
 
-// Situation is all that the decision depends on. Times are those of L1's blocks, so that all aggregators decide by one
+// Situation is the complete input of Decide. All times are L1 block timestamps, so that every aggregator uses the same
 // clock.
 type Situation struct {
-	Best     *types.Words // newest final block that can be proven; nil: none
-	Roots    int          // epoch roots that can be proven, are due, and are not on L1: never skipped
-	OnChain  types.Height // what L1 calls final
-	Last     time.Time    // when L1 learnt it; zero: never
-	Due      time.Time    // when a checkpoint became due in this round; zero: it is not known yet
-	InFlight types.Height // highest that was sent and is not settled; 0: none
-	Refused  types.Height // highest that L1 refused within the last interval; 0: none
-	Waiting  bool         // another aggregator's transaction is in the pool and not stuck
-	Place    int          // in the order of this round: 0 is first
-	Cost     *big.Int     // wei that posting costs now; nil: not known
+	Best     *types.Words // The highest block with a finality proof, or nil.
+	Roots    int          // Number of provable epoch roots that are not on L1. They are never skipped.
+	OnChain  types.Height // The height that the light client has finalized.
+	Last     time.Time    // When that height was posted, or zero if none has been.
+	Due      time.Time    // When a checkpoint became due in this round, or zero if none has yet.
+	InFlight types.Height // The highest height in a pending transaction, or 0.
+	Refused  types.Height // The highest height that reverted within the last interval, or 0.
+	Waiting  bool         // Whether another aggregator has a pending transaction that is not stuck.
+	Place    int          // This aggregator's position in the round's order, starting at 0.
+	Cost     *big.Int     // The estimated cost of a checkpoint in wei, or nil if it is unknown.
 	Now      time.Time
 }
 
-// Decision is a decision with its reason, for logs.
+// Decision is the result of Decide. Why explains it, for logs.
 type Decision struct {
 	Post bool
-	Due  bool // a checkpoint should be posted now, by somebody
+	Due  bool // Whether a checkpoint is due, even if another aggregator should post it.
 	Why  string
 }
 
-// Decide says whether to post now: the roots that are due, then Best. Heights only grow, so what is not above
-// everything sent before is never posted; a closing block is no part of the chain (Rule R12) and waits for the next one
-// that is.
+// Decide determines whether this aggregator should post now. Epoch roots are posted first, and then Best. A block is
+// never posted unless it is higher than everything sent before. A closing block is not posted either, because it is not
+// part of the chain (Rule R12).
 func Decide(p Policy, s Situation) Decision {
 	due, why := s.due(p)
 	switch {
 	case !due:
 		return Decision{false, false, why}
 	case s.InFlight > s.OnChain && (s.Best == nil || s.Best.Height < s.InFlight+p.Blocks):
-		return Decision{false, true, "one is in flight"}
+		return Decision{false, true, "a checkpoint is already pending"}
 	case s.Waiting:
-		return Decision{false, true, "another aggregator's transaction waits in the pool"}
+		return Decision{false, true, "another aggregator has a pending transaction"}
 	case s.InFlight <= s.OnChain && s.Now.Sub(s.dueSince()) < time.Duration(s.Place)*p.turn():
 		return Decision{false, true, "it is another aggregator's turn"}
 	case s.isOverBudget(p):
-		return Decision{false, true, "gas costs more than the freshness is worth"}
+		return Decision{false, true, "gas costs more than the freshness setting allows"}
 	default:
 		return Decision{true, true, why}
 	}
@@ -87,11 +90,11 @@ func (s *Situation) dueSince() time.Time {
 	return s.Due
 }
 
-// due says whether the next checkpoint should be on its way, whoever sends it.
+// due reports whether any aggregator should post a checkpoint now, and the reason.
 func (s *Situation) due(p Policy) (bool, string) {
 	if s.Roots > 0 {
 		if s.Refused > 0 {
-			return false, "L1 refused the epoch root a moment ago"
+			return false, "the epoch root recently reverted on L1"
 		}
 		return true, "an epoch root"
 	}
@@ -99,7 +102,7 @@ func (s *Situation) due(p Policy) (bool, string) {
 	case s.Best == nil:
 		return false, "nothing is final yet"
 	case s.Best.Closing():
-		return false, "a closing block is no part of the chain"
+		return false, "a closing block is not part of the chain"
 	}
 	floor := max(s.OnChain, s.InFlight, s.Refused)
 	switch {
@@ -114,8 +117,8 @@ func (s *Situation) due(p Policy) (bool, string) {
 	}
 }
 
-// isOverBudget weighs freshness against gas: after k intervals a checkpoint may cost k times the value of one. Roots do
-// not wait, and nothing waits too long.
+// isOverBudget reports whether a checkpoint should wait for cheaper gas. After k intervals, it may cost k times
+// Policy.Value. Epoch roots never wait, and no checkpoint waits for longer than Policy.Longest.
 func (s *Situation) isOverBudget(p Policy) bool {
 	age := s.Now.Sub(s.Last)
 	if p.Value == nil || p.Value.Sign() == 0 || s.Cost == nil || s.Roots > 0 || s.Last.IsZero() || age >= p.longest() {
@@ -125,8 +128,9 @@ func (s *Situation) isOverBudget(p Policy) bool {
 	return s.Cost.Cmp(worth.Div(worth, big.NewInt(int64(p.Time)))) > 0
 }
 
-// TurnPosition is the position of an account in the order of a round. The seed is the block that the last checkpoint
-// made final, which all see alike, so nobody is always first, and whoever is away costs one turn.
+// TurnPosition returns an account's position in the order in which aggregators take turns. The seed is the hash of the
+// last block that the light client finalized. All aggregators therefore compute the same order, and it changes in every
+// round. An offline aggregator delays a checkpoint by one turn.
 func TurnPosition(seed types.Hash, me common.Address, peers []common.Address) int {
 	key := func(a common.Address) types.Hash { return types.Keccak(seed[:], a[:]) }
 	mine := key(me)

@@ -20,7 +20,7 @@ func at(h types.Height) *types.Words { return &types.Words{Height: h} }
 
 func after(s int) time.Time { return noon.Add(time.Duration(s) * time.Second) }
 
-// decisions are situations, and whether a checkpoint is posted in them.
+// decisions lists situations and whether a checkpoint should be posted in each.
 var decisions = map[string]struct {
 	s    Situation
 	post bool
@@ -78,9 +78,9 @@ func TestDecide(t *testing.T) {
 	}
 }
 
-// Whatever happens, what is posted stands above everything posted or final before; and once an interval is over, the
-// chain grew and nothing is on its way, something is posted.
-func TestHeightsOnlyGrow(t *testing.T) {
+// Every posted height must exceed all earlier ones. A checkpoint must be posted once the interval has passed, if the
+// chain has grown and nothing is pending.
+func TestDecidePostsIncreasingHeights(t *testing.T) {
 	r := rand.New(rand.NewPCG(7, 7))
 	posts := 0
 	for range 300 {
@@ -108,7 +108,7 @@ func TestHeightsOnlyGrow(t *testing.T) {
 				s.OnChain, s.InFlight, s.Last = max(s.OnChain, s.InFlight), 0, s.Now
 			case 1:
 				s.Refused, s.InFlight = max(s.Refused, s.InFlight), 0
-			case 2: // somebody else posts
+			case 2: // Another aggregator posts.
 				s.OnChain, s.Last = max(s.OnChain, best-types.Height(r.IntN(int(best)+1))), s.Now
 			}
 		}
@@ -118,7 +118,7 @@ func TestHeightsOnlyGrow(t *testing.T) {
 	}
 }
 
-func TestThePlacesOfARoundAreAPermutation(t *testing.T) {
+func TestTurnPositionIsAPermutation(t *testing.T) {
 	var all []common.Address
 	for i := range 7 {
 		all = append(all, common.Address{byte(i + 1)})

@@ -1,26 +1,26 @@
 package aggregator
 
-// Posts is Poster.
+// Posts is the former name of Poster.
 //
 // Deprecated: use Poster.
 type Posts = Poster
 
-// RecoveryPosts is RecoveryPoster.
+// RecoveryPosts is the former name of RecoveryPoster.
 //
 // Deprecated: use RecoveryPoster.
 type RecoveryPosts = RecoveryPoster
 
-// Verdict is Decision.
+// Verdict is the former name of Decision.
 //
 // Deprecated: use Decision.
 type Verdict = Decision
 
-// Place is TurnPosition.
+// Place is the former name of TurnPosition.
 //
 // Deprecated: use TurnPosition.
 var Place = TurnPosition
 
-// ErrNothing is ErrNotFound.
+// ErrNothing is the former name of ErrNotFound.
 //
 // Deprecated: use ErrNotFound.
 var ErrNothing = ErrNotFound

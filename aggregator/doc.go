@@ -1,10 +1,13 @@
-// Package aggregator carries finality to Ethereum: it takes the newest provable checkpoint from any operator, verifies
-// it, and posts it to LightClient every N blocks or T seconds, following each transaction to its confirmations.
+// Package aggregator posts checkpoints to the light client contract on Ethereum. A checkpoint is a proof that a
+// sequencer block is final. The aggregator fetches the latest one from any operator and verifies it. It posts one after
+// a configured number of blocks or amount of time, and tracks each transaction until it is confirmed.
 //
-// It holds no power: anybody may post, the contract believes only a quorum of the stake table, and if every aggregator
-// stops, the chain goes on and L1 merely learns later. It trusts no operator either: what it posts it has verified
-// against the table. What to post next is decided by a pure function (decide.go). A newer checkpoint supersedes one
-// that waits, so nothing is paid twice (package poster).
+// An aggregator has no privileges. Anyone can run one, because the contract only accepts checkpoints that a quorum of
+// the stake has signed. If all aggregators stop, the sequencer continues and Ethereum only sees its blocks later. The
+// aggregator does not trust operators either, and verifies everything against the stake table.
 //
-// One goroutine owns the state; Stats may be called from any goroutine.
+// The pure function Decide determines when to post. A newer checkpoint replaces a pending one, so that only one of them
+// is paid for (see package poster).
+//
+// One goroutine owns the state. Stats is safe to call from any goroutine.
 package aggregator

@@ -10,45 +10,46 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// maxRoots bounds the epoch roots of one transaction: each costs about as much as a checkpoint.
+// maxRoots is the maximum number of epoch roots in one transaction. Each costs about as much gas as a checkpoint.
 const maxRoots = 8
 
-// askOperators asks all operators for what is newest, follows the epoch roots that L1 does not know yet, and keeps the
-// newest checkpoint that verifies. It is a fault when no operator gives a good answer.
-func (a *Aggregator) askOperators(ctx context.Context, l1 *l1State) error {
+// pollOperators requests the latest checkpoint from every operator, and keeps the highest valid one. It also collects
+// the epoch roots that are not on L1 yet. It returns an error if every operator fails.
+func (a *Aggregator) pollOperators(ctx context.Context, l1 *l1State) error {
 	ctx, cancel := context.WithTimeout(ctx, a.set.Timeout)
 	defer cancel()
-	type answer struct {
+	type response struct {
 		c    *types.Checkpoint
 		err  error
 		from Source
 	}
-	answers := make(chan answer, len(a.d.Sources))
+	responses := make(chan response, len(a.d.Sources))
 	for _, s := range a.d.Sources {
 		go func() {
 			c, err := s.Latest(ctx)
-			answers <- answer{c, err, s}
+			responses <- response{c, err, s}
 		}()
 	}
-	var faults []error
+	var errs []error
 	for range a.d.Sources {
-		got := <-answers
+		got := <-responses
 		if got.err == nil && l1 != nil {
 			got.err = errors.Join(a.collectRoots(ctx, l1, got.c.Parent.Height), a.acceptCheckpoint(ctx, got.c))
 		}
 		if got.err != nil && !errors.Is(got.err, ErrNotFound) {
-			faults = append(faults, got.err)
-			a.d.Log.Debug().Err(got.err).Stringer("operator", got.from).Msg("no checkpoint from this operator")
+			errs = append(errs, got.err)
+			a.d.Log.Debug().Err(got.err).Stringer("operator", got.from).Msg("failed to get a checkpoint from operator")
 		}
 	}
-	if len(faults) == len(a.d.Sources) {
-		return fmt.Errorf("no operator gives a good checkpoint: %w", faults[0])
+	if len(errs) == len(a.d.Sources) {
+		return fmt.Errorf("no operator returned a valid checkpoint: %w", errs[0])
 	}
 	return nil
 }
 
-// collectRoots collects proofs of the epoch roots that L1 waits for, up to a height that an operator claims. Each
-// teaches the table of the epoch after the next, so a light client that is several epochs behind catches up in order.
+// collectRoots fetches proofs of the epoch roots that are missing on L1, up to the height that an operator reports.
+// Each root commits to the stake table of the epoch after the next, so a light client that is several epochs behind can
+// catch up in order.
 func (a *Aggregator) collectRoots(ctx context.Context, l1 *l1State, claimed types.Height) error {
 	for e := range a.roots {
 		if e < l1.nextRootEpoch {
@@ -69,7 +70,7 @@ func (a *Aggregator) collectRoots(ctx context.Context, l1 *l1State, claimed type
 			chain := types.Params{EpochBlocks: uint64(l1.epochBlocks)}
 			p, err = a.proveInNextEpoch(ctx, p, chain.First(epoch+1))
 		}
-		if errors.Is(err, ErrNotFound) { // the claim was too high
+		if errors.Is(err, ErrNotFound) { // The operator reported a height that is not final yet.
 			return nil
 		}
 		if err != nil {
@@ -80,13 +81,13 @@ func (a *Aggregator) collectRoots(ctx context.Context, l1 *l1State, claimed type
 	return nil
 }
 
-// fetchProof takes the proof of one height from the first operator whose answer verifies.
+// fetchProof returns the finality proof for a height from the first operator that has a valid one.
 func (a *Aggregator) fetchProof(ctx context.Context, height types.Height) (*Proof, error) {
-	var faults []error
+	var errs []error
 	for _, s := range a.d.Sources {
 		p, err := s.Final(ctx, height)
 		if err == nil && p.Block.Height != height {
-			err = fmt.Errorf("asked for height %d, got %d", height, p.Block.Height)
+			err = fmt.Errorf("requested height %d, got %d", height, p.Block.Height)
 		}
 		if err == nil {
 			err = errors.Join(p.checkLinks(), a.verifyCheckpoint(ctx, p.Checkpoint))
@@ -95,22 +96,23 @@ func (a *Aggregator) fetchProof(ctx context.Context, height types.Height) (*Proo
 		case err == nil:
 			return p, nil
 		case !errors.Is(err, ErrNotFound):
-			faults = append(faults, fmt.Errorf("%s: %w", s, err))
+			errs = append(errs, fmt.Errorf("%s: %w", s, err))
 		}
 	}
-	if len(faults) == 0 {
+	if len(errs) == 0 {
 		return nil, ErrNotFound
 	}
-	return nil, errors.Join(faults...)
+	return nil, errors.Join(errs...)
 }
 
-// proveInNextEpoch shows a root below the first block of the next epoch, whose table L1 believes for longer.
+// proveInNextEpoch proves an epoch root as an ancestor of the next epoch's first block. That is needed if the root's
+// own stake table has expired on L1 and the next one has not.
 func (a *Aggregator) proveInNextEpoch(ctx context.Context, root *Proof, first types.Height) (*Proof, error) {
 	top, err := a.fetchProof(ctx, first)
 	if err != nil {
 		return nil, err
 	}
-	var faults []error
+	var errs []error
 	for _, s := range a.d.Sources {
 		p := &Proof{Block: root.Block, Checkpoint: top.Checkpoint}
 		if p.Path, err = s.Path(ctx, root.Block.Height, top.Checkpoint.Parent.Height); err == nil {
@@ -119,19 +121,19 @@ func (a *Aggregator) proveInNextEpoch(ctx context.Context, root *Proof, first ty
 		if err == nil {
 			return p, nil
 		}
-		faults = append(faults, fmt.Errorf("%s: %w", s, err))
+		errs = append(errs, fmt.Errorf("%s: %w", s, err))
 	}
-	return nil, errors.Join(faults...)
+	return nil, errors.Join(errs...)
 }
 
-// acceptCheckpoint verifies a checkpoint and keeps it when it is newer than the best one.
+// acceptCheckpoint makes c the best checkpoint if it is valid and higher than the current one.
 func (a *Aggregator) acceptCheckpoint(ctx context.Context, c *types.Checkpoint) error {
 	if a.best != nil && c.Parent.Height <= a.best.Parent.Height {
 		return nil
 	}
 	err := a.verifyCheckpoint(ctx, c)
 	if errors.Is(err, operatorapi.ErrNoTable) && len(a.roots) > 0 {
-		return nil // its epoch comes after the roots that are posted first
+		return nil // Its stake table becomes available once the earlier epoch roots are posted.
 	}
 	if err == nil {
 		a.best = c

@@ -8,7 +8,8 @@ import (
 	"github.com/espresso-avs/espresso/avs/ethrpc/rpctest"
 )
 
-// Providers charge for requests: while there is nothing to post an L1 block costs two, its header and what is final.
+// Providers charge per request. While there is nothing to post, each L1 block may only cost two requests, for its
+// header and for the finalized height.
 func aQuietChainCostsTwoRequestsABlock(t *testing.T, w *testChain) {
 	rpc := rpctest.New(t, w.L1.HTTP(), rpctest.Behaviour{})
 	client, err := ethclient.DialContext(t.Context(), rpc.URL)

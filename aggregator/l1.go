@@ -14,7 +14,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// L1 is the part of an Ethereum client that deciding needs; *ethclient.Client has it.
+// L1 is the part of an Ethereum client that the aggregator needs. *ethclient.Client implements it.
 type L1 interface {
 	bind.ContractCaller
 	HeaderByNumber(ctx context.Context, number *big.Int) (*gethtypes.Header, error)
@@ -22,28 +22,28 @@ type L1 interface {
 	PendingNonceAt(ctx context.Context, account common.Address) (uint64, error)
 }
 
-// l1State is what one look at L1 shows, all at one block.
+// l1State is the state of Ethereum and the light client at one L1 block.
 type l1State struct {
-	height           types.Height // that is final
+	height           types.Height // The height that the light client has finalized.
 	block            types.Hash
-	updatedAt        time.Time    // of the checkpoint that brought it
-	nextRootEpoch    types.Epoch  // the epoch whose root comes next
-	nextRoot         types.Height // and where it stands
-	epochBlocks      types.Height // blocks of an epoch
-	head             uint64       // L1 block
-	now              time.Time    // of the head
-	gasPrice         *big.Int     // wei per gas
-	peerPending      bool         // a peer's transaction is in the pool
-	rootTableExpired bool         // it believes no certificate of that epoch any more, but those of the next one
-	expired          error        // why L1 would refuse every checkpoint now; nil: it would not
+	updatedAt        time.Time    // When that height was posted.
+	nextRootEpoch    types.Epoch  // The epoch whose root the light client expects next.
+	nextRoot         types.Height // The height of that root.
+	epochBlocks      types.Height // The number of blocks in an epoch.
+	head             uint64       // The number of the L1 head.
+	now              time.Time    // The timestamp of the L1 head.
+	gasPrice         *big.Int     // The base fee, in wei per gas.
+	peerPending      bool         // Whether another aggregator has a pending transaction.
+	rootTableExpired bool         // Whether nextRootEpoch's stake table has expired, but not the next one.
+	expired          error        // Set if every checkpoint would revert because the tables have expired.
 
-	hash    common.Hash // of the head
-	brought uint64      // L1 block of the last checkpoint
-	lasts   [2]uint64   // L1 blocks until which the tables of rootOf and of the epoch after count
+	hash       common.Hash // The hash of the L1 head.
+	postedAt   uint64      // The L1 block of the last checkpoint.
+	validUntil [2]uint64   // The last L1 blocks in which the tables of nextRootEpoch and the next epoch are valid.
 }
 
-// readL1 reads what is new: nothing before L1 can have another block, and most of the light client only when a
-// checkpoint has changed it.
+// readL1 returns the current L1 state. To save requests, it returns the cached state until a new L1 block is expected,
+// and rereads most of the light client's values only after a checkpoint.
 func (a *Aggregator) readL1(ctx context.Context) (*l1State, error) {
 	ctx, cancel := context.WithTimeout(ctx, a.set.Timeout)
 	defer cancel()
@@ -58,7 +58,7 @@ func (a *Aggregator) readL1(ctx context.Context) (*l1State, error) {
 	if a.seen != nil && a.seen.hash == head.Hash() {
 		return a.seen, nil
 	}
-	l, err := a.lookAt(ctx, head)
+	l, err := a.readLightClient(ctx, head)
 	if err == nil {
 		l.peerPending, err = a.isPeerPending(ctx, l.now)
 	}
@@ -69,26 +69,26 @@ func (a *Aggregator) readL1(ctx context.Context) (*l1State, error) {
 	return l, nil
 }
 
-// lookAt reads the light client after a block.
-func (a *Aggregator) lookAt(ctx context.Context, head *gethtypes.Header) (*l1State, error) {
+// readLightClient reads the light client's state at an L1 block.
+func (a *Aggregator) readLightClient(ctx context.Context, head *gethtypes.Header) (*l1State, error) {
 	at := &bind.CallOpts{Context: ctx, BlockHash: head.Hash()}
 	f, err := a.lightClient.Finalized(at)
 	if err != nil {
-		return nil, fmt.Errorf("ask the light client what is final: %w", err)
+		return nil, fmt.Errorf("read the light client's finalized block: %w", err)
 	}
 	l := &l1State{
-		height: types.Height(f.Height), block: f.BlockHash, brought: f.L1Block,
+		height: types.Height(f.Height), block: f.BlockHash, postedAt: f.L1Block,
 		head: head.Number.Uint64(), hash: head.Hash(), now: time.Unix(int64(head.Time), 0), gasPrice: head.BaseFee,
 	}
-	if old := a.seen; old != nil && old.block == l.block && old.brought == l.brought {
-		l.updatedAt, l.nextRootEpoch, l.nextRoot, l.epochBlocks, l.lasts = old.updatedAt, old.nextRootEpoch,
-			old.nextRoot, old.epochBlocks, old.lasts
-	} else if err := a.lookAtCheckpoint(at, l); err != nil {
+	if old := a.seen; old != nil && old.block == l.block && old.postedAt == l.postedAt {
+		l.updatedAt, l.nextRootEpoch, l.nextRoot, l.epochBlocks, l.validUntil = old.updatedAt, old.nextRootEpoch,
+			old.nextRoot, old.epochBlocks, old.validUntil
+	} else if err := a.readCheckpointState(at, l); err != nil {
 		return nil, err
 	}
 	switch {
-	case l.head <= l.lasts[0]:
-	case l.head <= l.lasts[1]:
+	case l.head <= l.validUntil[0]:
+	case l.head <= l.validUntil[1]:
 		l.rootTableExpired = true
 	default:
 		l.expired = ErrExpired
@@ -96,44 +96,45 @@ func (a *Aggregator) lookAt(ctx context.Context, head *gethtypes.Header) (*l1Sta
 	return l, nil
 }
 
-// lookAtCheckpoint reads what changes with a checkpoint only.
-func (a *Aggregator) lookAtCheckpoint(at *bind.CallOpts, l *l1State) error {
+// readCheckpointState reads the values that only change when a checkpoint is posted.
+func (a *Aggregator) readCheckpointState(at *bind.CallOpts, l *l1State) error {
 	root, err := a.lightClient.NextRoot(at)
 	if err != nil {
-		return fmt.Errorf("ask the light client for the next epoch root: %w", err)
+		return fmt.Errorf("read the light client's next epoch root: %w", err)
 	}
 	chain, err := a.lightClient.Parameters(at)
 	if err != nil {
-		return fmt.Errorf("ask the light client for the chain's parameters: %w", err)
+		return fmt.Errorf("read the chain parameters from the light client: %w", err)
 	}
-	brought, err := a.d.L1.HeaderByNumber(at.Context, new(big.Int).SetUint64(l.brought))
+	postedAt, err := a.d.L1.HeaderByNumber(at.Context, new(big.Int).SetUint64(l.postedAt))
 	if err != nil {
-		return fmt.Errorf("read L1 block %d: %w", l.brought, err)
+		return fmt.Errorf("read L1 block %d: %w", l.postedAt, err)
 	}
-	l.updatedAt, l.nextRootEpoch = time.Unix(int64(brought.Time), 0), types.Epoch(root.Epoch)
+	l.updatedAt, l.nextRootEpoch = time.Unix(int64(postedAt.Time), 0), types.Epoch(root.Epoch)
 	l.nextRoot, l.epochBlocks = types.Height(root.Height), types.Height(chain.EpochBlocks)
-	for i := range l.lasts {
+	for i := range l.validUntil {
 		age, err := a.lightClient.EpochAge(at, root.Epoch+uint64(i))
 		if err != nil {
-			return fmt.Errorf("ask the light client for the age of epoch %d: %w", root.Epoch+uint64(i), err)
+			return fmt.Errorf("read the age of epoch %d from the light client: %w", root.Epoch+uint64(i), err)
 		}
-		l.lasts[i] = age.Expires
+		l.validUntil[i] = age.Expires
 	}
 	return nil
 }
 
-// ErrExpired: L1 believes no certificate any more, neither of the epoch that it waits for nor of the next one.
+// ErrExpired means that the light client rejects all certificates, because the stake tables of its current epoch and of
+// the next one have both expired.
 var ErrExpired = errors.New(
-	"the stake tables on L1 have expired and every checkpoint would be refused: run `espresso aggregator resume`")
+	"the stake tables on L1 have expired, so every checkpoint would revert: run `espresso aggregator resume`")
 
-// pendingTx is a peer's transaction that waits in the pool.
+// pendingTx is another aggregator's pending transaction.
 type pendingTx struct {
 	nonce uint64
 	since time.Time
 }
 
-// isPeerPending looks whether a transaction of another aggregator waits in the pool. One that waits for more than two
-// turns is stuck and counts no more.
+// isPeerPending reports whether another aggregator has a pending transaction. A transaction that has been pending for
+// more than two turns is considered stuck and is ignored.
 func (a *Aggregator) isPeerPending(ctx context.Context, now time.Time) (bool, error) {
 	waiting := false
 	for _, peer := range a.set.Peers {
@@ -161,12 +162,13 @@ func (a *Aggregator) isPeerPending(ctx context.Context, now time.Time) (bool, er
 	return waiting, nil
 }
 
-// tableCommitment of an epoch's table: by a root that was verified here, or as L1 holds it.
+// tableCommitment returns the commitment to an epoch's stake table. It uses a locally verified epoch root if there is
+// one, and the light client otherwise.
 func (a *Aggregator) tableCommitment(ctx context.Context, epoch types.Epoch) (types.Hash, error) {
 	if epoch >= 2 {
 		if p := a.roots[epoch-2]; p != nil && !p.Block.Header.NextTable.IsZero() {
 			return p.Block.Header.NextTable, nil
-		} else if p != nil { // nobody had the minimum weight: the table of the epoch before is kept
+		} else if p != nil { // No operator had the minimum weight, so the previous table is reused.
 			return a.tableCommitment(ctx, epoch-1)
 		}
 	}

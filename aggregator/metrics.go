@@ -13,7 +13,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/httpjson"
 )
 
-// Metrics are the aggregator's figures for Prometheus. A nil one counts nothing.
+// Metrics holds the aggregator's Prometheus metrics. A nil *Metrics is valid and records nothing.
 type Metrics struct {
 	registry    *prometheus.Registry
 	best, chain prometheus.Gauge
@@ -21,7 +21,7 @@ type Metrics struct {
 	gas, cost   prometheus.Gauge
 }
 
-// NewMetrics makes a registry of its own.
+// NewMetrics creates the metrics in their own registry.
 func NewMetrics() *Metrics {
 	gauge := func(name, help string) prometheus.Gauge {
 		return prometheus.NewGauge(prometheus.GaugeOpts{Namespace: "espresso", Subsystem: "aggregator", Name: name,
@@ -33,12 +33,13 @@ func NewMetrics() *Metrics {
 	}
 	m := &Metrics{
 		registry: prometheus.NewRegistry(),
-		best:     gauge("provable_height", "Newest block that a certificate proves final."),
-		chain:    gauge("l1_height", "Newest block that L1 calls final."),
-		ok:       counter("checkpoints_confirmed_total", "Checkpoints confirmed on L1."),
-		bad:      counter("checkpoints_failed_total", "Checkpoints refused or reverted."),
-		gas:      gauge("checkpoint_gas", "Gas of the last confirmed checkpoint."),
-		cost:     gauge("checkpoint_cost_gwei", "Cost of the last confirmed checkpoint."),
+		best: gauge("provable_height",
+			"Height of the highest block for which the aggregator has a finality proof."),
+		chain: gauge("l1_height", "Height of the highest block that the light client has finalized."),
+		ok:    counter("checkpoints_confirmed_total", "Checkpoints confirmed on L1."),
+		bad:   counter("checkpoints_failed_total", "Checkpoints that reverted, in simulation or on L1."),
+		gas:   gauge("checkpoint_gas", "Gas used by the last confirmed checkpoint."),
+		cost:  gauge("checkpoint_cost_gwei", "Cost of the last confirmed checkpoint, in gwei."),
 	}
 	m.registry.MustRegister(m.best, m.chain, m.ok, m.bad, m.gas, m.cost, build.Metric())
 	return m
@@ -80,7 +81,7 @@ func (a *Aggregator) Handler() http.Handler {
 		return nil
 	})
 	mux.HandleFunc("GET /stats", func(w http.ResponseWriter, _ *http.Request) {
-		_ = httpjson.Write(w, http.StatusOK, a.Stats()) // numbers, which encode
+		_ = httpjson.Write(w, http.StatusOK, a.Stats()) // Stats can always be encoded.
 	})
 	return mux
 }

@@ -16,49 +16,52 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// What a checkpoint costs about (contracts/testdata/gas.json), for weighing it against the value of freshness and for
-// knowing how many fit into a transaction; the poster asks for the exact figure.
+// Approximate gas costs, from contracts/testdata/gas.json. They are used to compare a checkpoint's cost with
+// Policy.Value, and to decide how many checkpoints fit in a transaction. The transaction manager estimates the actual
+// gas.
 const (
-	checkpointGas = 260_000 // with the table that an epoch root brings
-	nonSignerGas  = 10_000  // more for each operator that did not sign
+	checkpointGas = 260_000 // Includes storing the stake table of an epoch root.
+	nonSignerGas  = 10_000  // Additional gas for each operator that did not sign.
 )
 
-// rootBudgetFactor is how many checkpoints an epoch root may cost: L1 accepts nothing above it before it, so it does
-// not wait for cheap gas.
+// rootBudgetFactor multiplies the fee budget of an epoch root. A root must not wait for cheap gas, because the light
+// client accepts no later block until it is posted.
 const rootBudgetFactor = 10
 
-// round is the time from one checkpoint on L1 to the next.
+// round is the period between two checkpoints on L1.
 type round struct {
-	height types.Height // that was final when it began
-	since  time.Time    // when the next one became due
+	height types.Height // The light client's finalized height at the start of the round.
+	since  time.Time    // When the next checkpoint became due.
 }
 
-// postIfDue posts what is due, if it is this aggregator's turn.
+// postIfDue posts a checkpoint if one is due and it is this aggregator's turn.
 func (a *Aggregator) postIfDue(ctx context.Context, l1 *l1State) error {
 	if l1.expired != nil {
 		return l1.expired
 	}
 	if root := a.roots[l1.nextRootEpoch]; l1.rootTableExpired && (root == nil || len(root.Path) == 0) {
 		return fmt.Errorf(
-			"the stake table of epoch %d has expired on L1; its root is posted below the first block of epoch %d",
+			"the stake table of epoch %d has expired on L1; its root will be posted as an ancestor of the first "+
+				"block of epoch %d",
 			l1.nextRootEpoch, l1.nextRootEpoch+1)
 	}
 	s := a.situation(l1)
-	verdict := Decide(a.set.Policy, s)
+	decision := Decide(a.set.Policy, s)
 	switch {
-	case a.round.height != l1.height, !verdict.Due:
+	case a.round.height != l1.height, !decision.Due:
 		a.round = round{height: l1.height}
 	}
-	if verdict.Due && a.round.since.IsZero() {
+	if decision.Due && a.round.since.IsZero() {
 		a.round.since = l1.now
 		s.Due = l1.now
-		verdict = Decide(a.set.Policy, s)
+		decision = Decide(a.set.Policy, s)
 	}
-	if !verdict.Post {
-		a.d.Log.Debug().Str("why", verdict.Why).Uint64("on_chain", uint64(l1.height)).Msg("no checkpoint now")
+	if !decision.Post {
+		a.d.Log.Debug().Str("why", decision.Why).Uint64("on_chain", uint64(l1.height)).Msg(
+			"not posting a checkpoint yet")
 		return nil
 	}
-	return a.postDue(ctx, l1, verdict)
+	return a.postDue(ctx, l1, decision)
 }
 
 func (a *Aggregator) situation(l1 *l1State) Situation {
@@ -69,7 +72,7 @@ func (a *Aggregator) situation(l1 *l1State) Situation {
 			big.NewInt(checkpointGas)),
 	}
 	if l1.height == 0 {
-		s.Last = time.Time{} // L1 knows the start of the chain only
+		s.Last = time.Time{} // The light client only has the genesis block.
 	}
 	if a.round.height == l1.height {
 		s.Due = a.round.since
@@ -83,7 +86,7 @@ func (a *Aggregator) situation(l1 *l1State) Situation {
 	return s
 }
 
-// pendingRoots are the roots that L1 waits for and that can be proven, oldest first without a gap.
+// pendingRoots returns proofs of the consecutive epoch roots that the light client needs next, oldest first.
 func (a *Aggregator) pendingRoots(l1 *l1State) (out []*Proof) {
 	for e := l1.nextRootEpoch; a.roots[e] != nil && len(out) < maxRoots; e++ {
 		out = append(out, a.roots[e])
@@ -91,36 +94,36 @@ func (a *Aggregator) pendingRoots(l1 *l1State) (out []*Proof) {
 	return out
 }
 
-// postDue hands one transaction to the poster: the roots that are due, and the best checkpoint when nothing below it is
+// postDue submits one transaction with the pending epoch roots. It includes the best checkpoint if no earlier root is
 // missing.
-func (a *Aggregator) postDue(ctx context.Context, l1 *l1State, verdict Decision) error {
+func (a *Aggregator) postDue(ctx context.Context, l1 *l1State, decision Decision) error {
 	roots := a.pendingRoots(l1)
 	job, top, err := a.buildJob(ctx, l1, roots)
 	if err != nil {
 		return err
 	}
-	// L1 lacks what a confirmed transaction brought, and is beyond its block: a deep reorganisation took it out, and
-	// the poster takes no job twice.
+	// If this job was confirmed but its effect is not on L1, a deep reorg removed it. It then needs a new ID, because
+	// the transaction manager ignores a job that it has already confirmed.
 	for o, known := a.d.Poster.Outcome(job.ID); known && o.State == poster.Confirmed && o.Block <= l1.head; o,
 		known = a.d.Poster.Outcome(job.ID) {
 		job.ID = common.Hash(types.Keccak(job.ID[:], o.Tx[:]))
 	}
-	// The state first: a post that the poster never got is found out by settle, one that nobody remembers is not.
+	// Save the state first. settlePosts can detect a job that was recorded but never submitted, but not the reverse.
 	a.state.InFlight = append(a.state.InFlight, pendingPost{Height: top.Height, Block: top.Hash(), Job: job.ID,
 		Sent: l1.now})
 	if err := a.saveState(); err != nil {
 		return err
 	}
 	if err := a.d.Poster.Submit(ctx, job); err != nil {
-		return fmt.Errorf("hand checkpoint of height %d to the poster: %w", top.Height, err)
+		return fmt.Errorf("submit the checkpoint for height %d to the transaction manager: %w", top.Height, err)
 	}
 	a.d.Log.Info().Uint64("height", uint64(top.Height)).Stringer("rank", top.Slot.Rank()).Int("epoch_roots",
-		len(roots)).Str("why", verdict.Why).Msg("posting checkpoint")
+		len(roots)).Str("why", decision.Why).Msg("posting checkpoint")
 	return nil
 }
 
-// buildJob is the call LightClient.checkpoint, or checkpoints when epoch roots come with it; the same content is the
-// same job. top is the highest block that becomes final.
+// buildJob builds a call to LightClient.checkpoint, or to LightClient.checkpoints if there are several proofs or an
+// ancestor. The job's ID is a hash of its content. top is the highest block that the call finalizes.
 func (a *Aggregator) buildJob(ctx context.Context, l1 *l1State,
 	roots []*Proof) (job poster.Job, top *types.Words, err error) {
 	list := a.proofsToPost(l1, roots)
@@ -128,7 +131,7 @@ func (a *Aggregator) buildJob(ctx context.Context, l1 *l1State,
 		return poster.Job{}, nil, errors.New("there is nothing to post")
 	}
 	data, gas, err := a.encodeCalldata(ctx, list, len(roots))
-	// the rest comes with the next transaction
+	// Proofs that do not fit are posted in the next transaction.
 	for err == nil && len(list) > 1 && (len(data) > poster.MaxData || gas > poster.MaxGas/3*2) {
 		list = list[:len(list)-1]
 		data, gas, err = a.encodeCalldata(ctx, list, len(roots))
@@ -142,7 +145,7 @@ func (a *Aggregator) buildJob(ctx context.Context, l1 *l1State,
 	return job, &list[len(list)-1].Checkpoint.Parent, nil
 }
 
-// proofsToPost are the roots, and the best checkpoint when it is newer and no root is missing below it.
+// proofsToPost returns the roots, followed by the best checkpoint if it is higher and no root before it is missing.
 func (a *Aggregator) proofsToPost(l1 *l1State, roots []*Proof) []*Proof {
 	list, top := slices.Clone(roots), l1.height
 	if n := len(roots); n > 0 {
@@ -155,12 +158,12 @@ func (a *Aggregator) proofsToPost(l1 *l1State, roots []*Proof) []*Proof {
 	return list
 }
 
-// encodeCalldata prepares the calldata and guesses its gas; the first proofs are of epoch roots. Two roots that one
-// checkpoint proves travel together.
+// encodeCalldata returns the calldata and its approximate gas. The first roots elements of list are proofs of epoch
+// roots.
 func (a *Aggregator) encodeCalldata(ctx context.Context, list []*Proof, roots int) (data []byte, gas int, err error) {
 	contract, err := bindings.LightClientMetaData.GetAbi()
 	if err != nil {
-		return nil, 0, fmt.Errorf("read the light client's interface: %w", err)
+		return nil, 0, fmt.Errorf("read the light client's ABI: %w", err)
 	}
 	var commits []bindings.LightClientCommit
 	for i, p := range list {
@@ -187,8 +190,8 @@ func (a *Aggregator) encodeCalldata(ctx context.Context, list []*Proof, roots in
 	return data, gas, err
 }
 
-// ancestor shows the root below the checkpoint, by its tree or by the headers between, which the contract wants highest
-// first.
+// ancestor proves that an epoch root is an ancestor of its checkpoint, with either a Merkle path or the intermediate
+// headers. The contract expects those headers in descending order.
 func ancestor(p *Proof) bindings.LightClientAncestor {
 	if len(p.Path) > 0 {
 		return calldata.RootByTree(&p.Block, p.Path)
@@ -214,7 +217,7 @@ func (a *Aggregator) saveState() error {
 	return nil
 }
 
-// settlePosts takes over what became of the posts in flight.
+// settlePosts removes the pending checkpoints whose transactions have ended, and records their outcomes.
 func (a *Aggregator) settlePosts(ctx context.Context) error {
 	var open []pendingPost
 	var refused types.Height
@@ -238,7 +241,8 @@ func (a *Aggregator) settlePosts(ctx context.Context) error {
 	return a.saveState()
 }
 
-// l1Time is L1's time; when L1 does not answer, a refusal counts as long past and is tried again.
+// l1Time returns the timestamp of the L1 head. If L1 is unreachable it returns the zero time, so that a reverted
+// checkpoint is retried without delay.
 func (a *Aggregator) l1Time(ctx context.Context) time.Time {
 	ctx, cancel := context.WithTimeout(ctx, a.set.Timeout)
 	defer cancel()
@@ -249,7 +253,7 @@ func (a *Aggregator) l1Time(ctx context.Context) time.Time {
 	return time.Unix(int64(head.Time), 0)
 }
 
-// settlePost logs and counts; true when L1 did not take the checkpoint.
+// settlePost logs and counts the outcome of a checkpoint, and reports whether it reverted.
 func (a *Aggregator) settlePost(p pendingPost, o poster.Outcome) (refused bool) {
 	log := a.d.Log.With().Uint64("height", uint64(p.Height)).Stringer("tx", o.Tx).Logger()
 	a.mu.Lock()
@@ -264,13 +268,13 @@ func (a *Aggregator) settlePost(p pendingPost, o poster.Outcome) (refused bool) 
 		a.stats.Failed++
 		a.d.Metrics.failed()
 		log.Warn().Str("state", string(o.State)).Str("reason", o.Reason).
-			Msg("checkpoint was not taken; a later one will be")
+			Msg("checkpoint reverted; a later one will be posted")
 		return true
 	case poster.Superseded:
 		log.Debug().Msg("checkpoint superseded by a later one")
 	case poster.Queued, poster.Sent, poster.Mined:
-	default: // the poster forgot it, or never got it: the next decision starts from what L1 says
-		log.Debug().Msg("checkpoint is unknown to the poster")
+	default: // The transaction manager has no record of it, so the next decision uses the state on L1.
+		log.Debug().Msg("checkpoint is unknown to the transaction manager")
 	}
 	return false
 }

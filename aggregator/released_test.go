@@ -10,8 +10,8 @@ import (
 	"github.com/espresso-avs/espresso/internal/released"
 )
 
-// This release reads what each one wrote, and writes the same bytes, so that the way back is open.
-func TestTheStateOfEveryReleaseIsRead(t *testing.T) {
+// This release must also write the same bytes, so that a downgrade remains possible.
+func TestStateOfEveryReleaseIsReadable(t *testing.T) {
 	for _, r := range released.All {
 		path := filepath.Join(r.Unpack(t, "aggregator/data"), "checkpoints.json")
 		before, err := os.ReadFile(path)
@@ -34,13 +34,13 @@ func TestTheStateOfEveryReleaseIsRead(t *testing.T) {
 	}
 }
 
-// A newer release may add what this one can do without; what it cannot is refused, and the file stays.
-func TestTheStateOfANewerRelease(t *testing.T) {
+// Unknown fields are ignored. A newer version is rejected, and the file is not changed.
+func TestLoadStateHandlesNewerRelease(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "checkpoints.json")
 	for content, says := range map[string]string{
 		`{"refused":7,"fees":[1,2]}`:                "",
 		`{"version":1,"refused":7}`:                 "",
-		`{"version":2,"refused":"another meaning"}`: "a newer release of this program wrote it (version 2",
+		`{"version":2,"refused":"another meaning"}`: "a newer release (it has version 2",
 	} {
 		if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
 			t.Fatal(err)

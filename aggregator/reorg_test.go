@@ -10,8 +10,8 @@ import (
 	"github.com/espresso-avs/espresso/avs/poster"
 )
 
-// orphaningPoster is a poster whose first transaction was confirmed and then taken out by a deep reorganisation. Like
-// the real one it takes no confirmed job twice.
+// orphaningPoster is a transaction manager whose first transaction was confirmed and then removed by a deep reorg. Like
+// the real one, it ignores a job that it has already confirmed.
 type orphaningPoster struct {
 	aggregator.Poster
 	lost common.Hash
@@ -34,8 +34,8 @@ func (o *orphaningPoster) Outcome(id common.Hash) (poster.Outcome, bool) {
 	return o.Poster.Outcome(id)
 }
 
-// What an epoch root's transaction carries does not change until the root is on L1: were it the same job for ever, it
-// would never be sent again.
+// The calldata of an epoch root stays the same until the root is on L1. Without a new job ID, it would never be sent
+// again.
 func anOrphanedCheckpointIsPostedAgain(t *testing.T, w *testChain) {
 	p := w.newProcess(t)
 	p.posts = func(real aggregator.Poster) aggregator.Poster { return &orphaningPoster{Poster: real} }

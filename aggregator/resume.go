@@ -21,42 +21,44 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Recovery takes up a light client whose tables have all expired, because nobody posted for half the slashable window
-// (docs/deploying.md, "Start and recovery"): a fresh snapshot says who has stake, and a quorum of it says where the
-// chain is. Anybody may do it, and nobody is trusted: the contract checks both.
+// Recovery resumes a light client whose stake tables have all expired, which happens if no checkpoint is posted for
+// half of the slashable window (see docs/deploying.md). It takes a new snapshot of the operators' stake, and then posts
+// a statement of the chain's position that a quorum of that snapshot has signed. Anyone can run it, because the
+// contract verifies both steps.
 type Recovery struct {
 	Deployment *deploy.Deployment
 	L1         RecoveryL1
 	Poster     RecoveryPoster
 	Sources    []Endorser
-	Now        func(context.Context) (*committee.Committee, error) // the operators' keys and stake as L1 has them today
-	Log        zerolog.Logger
+	// Returns the operators' current keys and stake from L1.
+	Now func(context.Context) (*committee.Committee, error)
+	Log zerolog.Logger
 }
 
-// RecoveryL1 is the part of an Ethereum client that a recovery needs; *ethclient.Client has it.
+// RecoveryL1 is the part of an Ethereum client that a Recovery needs. *ethclient.Client implements it.
 type RecoveryL1 interface {
 	bind.ContractCaller
 	HeaderByNumber(ctx context.Context, number *big.Int) (*gethtypes.Header, error)
 	FilterLogs(ctx context.Context, q ethereum.FilterQuery) ([]gethtypes.Log, error)
 }
 
-// RecoveryPoster is the part of a poster that a recovery needs; somebody else runs it.
+// RecoveryPoster is the part of the transaction manager that a Recovery needs. The caller must run it.
 type RecoveryPoster interface {
 	Submit(ctx context.Context, job poster.Job) error
 	Wait(ctx context.Context, id common.Hash) (poster.Outcome, error)
 }
 
-// Endorser gives the statement from which an operator would go on, with the signatures that it and its peers put under
-// it. They are verified here.
+// Endorser is an operator that provides a statement of where the light client should resume, with the signatures that
+// it has collected for it. Recovery verifies the signatures.
 type Endorser interface {
 	Resumption(ctx context.Context) (types.Resume, map[types.Address]types.Signature, error)
 	String() string
 }
 
-// ErrNotExpired means that the light client still believes a table: checkpoints are the way on.
+// ErrNotExpired means that the light client still has a valid stake table, so ordinary checkpoints still work.
 var ErrNotExpired = errors.New("the light client needs no recovery")
 
-// Endorsed is a statement with those of a table who signed it.
+// Endorsed is a resume statement and the members of a stake table that signed it.
 type Endorsed struct {
 	Statement types.Resume
 	Signers   types.Bitmap
@@ -65,20 +67,21 @@ type Endorsed struct {
 	sigs      []types.Signature
 }
 
-// Look says whether a recovery is due and what today's operators would sign. It posts nothing.
+// Look checks that a recovery is needed, and returns the statement that a quorum of the current operators has signed.
+// It sends no transactions.
 func (r *Recovery) Look(ctx context.Context) (*Endorsed, error) {
 	if err := r.checkExpired(ctx); err != nil {
 		return nil, err
 	}
 	now, err := r.Now(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("read the stake of today: %w", err)
+		return nil, fmt.Errorf("read the current stake table: %w", err)
 	}
 	return r.collectSignatures(ctx, now)
 }
 
-// Run takes the snapshot, collects the signatures of a quorum of it, and posts them. It pays for nothing when no quorum
-// signs today.
+// Run takes a snapshot, collects signatures from a quorum of it, and posts them. It calls Look first, so that it spends
+// nothing unless a quorum is signing.
 func (r *Recovery) Run(ctx context.Context) (*Endorsed, error) {
 	if _, err := r.Look(ctx); err != nil {
 		return nil, err
@@ -118,7 +121,7 @@ func (r *Recovery) l1Head(ctx context.Context) (uint64, error) {
 	return head.Number.Uint64(), nil
 }
 
-// checkExpired is nil when every table that the light client knows has expired.
+// checkExpired returns ErrNotExpired unless all of the light client's stake tables have expired.
 func (r *Recovery) checkExpired(ctx context.Context) error {
 	light, err := r.lightClient()
 	if err != nil {
@@ -127,30 +130,31 @@ func (r *Recovery) checkExpired(ctx context.Context) error {
 	at := &bind.CallOpts{Context: ctx}
 	next, err := light.NextRoot(at)
 	if err != nil {
-		return fmt.Errorf("ask the light client for the next epoch root: %w", err)
+		return fmt.Errorf("read the light client's next epoch root: %w", err)
 	}
 	newest, err := light.EpochAge(at, next.Epoch+1)
 	if err != nil {
-		return fmt.Errorf("ask the light client for the age of epoch %d: %w", next.Epoch+1, err)
+		return fmt.Errorf("read the age of epoch %d from the light client: %w", next.Epoch+1, err)
 	}
 	head, err := r.l1Head(ctx)
 	if err == nil && head <= newest.Expires {
-		err = fmt.Errorf("%w: the table of epoch %d counts until L1 block %d, now it is %d", ErrNotExpired,
+		err = fmt.Errorf("%w: the stake table of epoch %d is valid until L1 block %d, and the current block is %d",
+			ErrNotExpired,
 			next.Epoch+1, newest.Expires, head)
 	}
 	return err
 }
 
-// collectSignatures asks everybody and keeps the statement with the most weight of a table under it; an error when that
-// is no quorum, or L1 is further already.
+// collectSignatures queries every operator, and returns the statement whose signers have the most weight in table. It
+// returns an error if they are not a quorum.
 func (r *Recovery) collectSignatures(ctx context.Context, table *committee.Committee) (*Endorsed, error) {
 	found := map[types.Resume]*Endorsed{}
 	var best *Endorsed
-	var faults []error
+	var errs []error
 	for _, from := range r.Sources {
 		s, sigs, err := from.Resumption(ctx)
 		if err != nil {
-			faults = append(faults, fmt.Errorf("%s: %w", from, err))
+			errs = append(errs, fmt.Errorf("%s: %w", from, err))
 			continue
 		}
 		if found[s] == nil {
@@ -162,17 +166,17 @@ func (r *Recovery) collectSignatures(ctx context.Context, table *committee.Commi
 		}
 	}
 	if best == nil {
-		return nil, fmt.Errorf("no operator says where the chain is: %w", errors.Join(faults...))
+		return nil, fmt.Errorf("no operator returned a resume statement: %w", errors.Join(errs...))
 	}
 	if best.Weight < table.Quorum() {
-		return nil, fmt.Errorf("operators with %d of %d gwei sign, %d are needed: ask again when more of them are "+
-			"connected, and give the URLs of several",
+		return nil, fmt.Errorf("operators with %d of %d gwei have signed, but %d are needed: try again when more "+
+			"operators are connected, and provide the URLs of several",
 			best.Weight, best.Total, table.Quorum())
 	}
 	return best, nil
 }
 
-// addSignatures counts the signatures that verify and are new.
+// addSignatures adds the valid signatures of members that have not been counted yet.
 func (e *Endorsed) addSignatures(digest types.Hash, table *committee.Committee,
 	sigs map[types.Address]types.Signature) {
 	for operator, sig := range sigs {
@@ -184,11 +188,11 @@ func (e *Endorsed) addSignatures(digest types.Hash, table *committee.Committee,
 	}
 }
 
-// postCall sends one call of the light client, which may cost so many budgets, and waits until it is confirmed.
+// postCall sends one call to the light client and waits until it is confirmed. budgets multiplies its fee budget.
 func (r *Recovery) postCall(ctx context.Context, budgets int, method string, args ...any) error {
 	contract, err := bindings.LightClientMetaData.GetAbi()
 	if err != nil {
-		return fmt.Errorf("read the light client's interface: %w", err)
+		return fmt.Errorf("read the light client's ABI: %w", err)
 	}
 	data, err := contract.Pack(method, args...)
 	if err != nil {
@@ -198,11 +202,11 @@ func (r *Recovery) postCall(ctx context.Context, budgets int, method string, arg
 	if err != nil {
 		return err
 	}
-	// the same chunk may be due again in another snapshot
+	// The ID includes the L1 block, because a later snapshot may need the same call again.
 	id := types.Keccak([]byte("espresso/aggregator/recovery/v1"), new(big.Int).SetUint64(head).Bytes(), data)
 	job := poster.Job{ID: common.Hash(id), To: r.Deployment.LightClient, Data: data, Deeds: uint64(budgets)}
 	if err := r.Poster.Submit(ctx, job); err != nil {
-		return fmt.Errorf("hand %s to the poster: %w", method, err)
+		return fmt.Errorf("submit %s to the transaction manager: %w", method, err)
 	}
 	o, err := r.Poster.Wait(ctx, job.ID)
 	if err != nil {
@@ -212,6 +216,6 @@ func (r *Recovery) postCall(ctx context.Context, budgets int, method string, arg
 		return fmt.Errorf("%s was %s: %s", method, o.State, o.Reason)
 	}
 	r.Log.Info().Str("call", method).Stringer("tx", o.Tx).Uint64("l1_block", o.Block).Uint64("gas", o.GasUsed).
-		Msg("the light client took a step of its recovery")
+		Msg("light client recovery step confirmed")
 	return nil
 }

@@ -17,7 +17,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/ethlogs"
 )
 
-// Resumption is what operators say who have decided this chain.
+// Resumption returns the resume statement for the test chain, with the operators' signatures.
 func (o *honestOperator) Resumption(context.Context) (types.Resume, map[types.Address]types.Signature, error) {
 	epoch := params.EpochOf(o.w.height())
 	first := &o.w.blocks[params.First(epoch)]
@@ -33,9 +33,9 @@ func (o *honestOperator) Resumption(context.Context) (types.Resume, map[types.Ad
 	return s, sigs, nil
 }
 
-// Nobody posted for half the window: every table has expired on L1, and checkpoints are refused for ever. A quorum of
-// today's stake takes the light client up again, and the same aggregator goes on.
-func TestAnExpiredLightClientIsTakenUpAgain(t *testing.T) {
+// After half of the slashable window without checkpoints, every stake table on L1 has expired. A quorum of the current
+// stake resumes the light client, and the same aggregator continues.
+func TestRecoveryResumesExpiredLightClient(t *testing.T) {
 	const window = 400
 	w := newTestChainWith(t, window)
 	p := w.newProcess(t)
@@ -55,13 +55,13 @@ func TestAnExpiredLightClientIsTakenUpAgain(t *testing.T) {
 	}
 
 	w.Mine(t, window/2)
-	w.growTo(t, params.First(4)+2) // the chain went on without L1
+	w.growTo(t, params.First(4)+2) // The sequencer continued while nothing was posted.
 	paid := p.nonce()
 	p.step()
 	p.steps(2)
 	w.wantFinal(t, 3)
-	if fault := p.aggregator.Stats().Error; !strings.Contains(fault, "aggregator resume") || p.nonce() != paid {
-		t.Errorf("what the aggregator says of it: %q, after %d transactions", fault, p.nonce()-paid)
+	if failure := p.aggregator.Stats().Error; !strings.Contains(failure, "aggregator resume") || p.nonce() != paid {
+		t.Errorf("what the aggregator says of it: %q, after %d transactions", failure, p.nonce()-paid)
 	}
 	if _, err := recovery(0, 1).Run(t.Context()); err == nil || !strings.Contains(err.Error(), "are needed") ||
 		p.nonce() != paid {
@@ -113,7 +113,7 @@ func (w *testChain) recover(t *testing.T, p *process, r *aggregator.Recovery) *a
 	return e
 }
 
-// tryRecover runs a recovery with its poster while L1 makes blocks.
+// tryRecover runs a recovery and its transaction manager while L1 mines blocks.
 func (w *testChain) tryRecover(t *testing.T, p *process, r *aggregator.Recovery) (e *aggregator.Endorsed, err error) {
 	t.Helper()
 	ctx, stop := context.WithCancel(t.Context())
@@ -142,11 +142,10 @@ func (w *testChain) tryRecover(t *testing.T, p *process, r *aggregator.Recovery)
 	return e, err
 }
 
-// aRootOutlivesItsTable begins when L1 knows the table of an epoch and waits for the root of the one before. Then
-// nobody posts for a while, and only the older of the two tables that L1 knows expires: the next root goes to L1 below
-// a block of the next epoch.
+// aRootOutlivesItsTable lets only the older of the light client's two stake tables expire. The next epoch root must
+// then be posted as an ancestor of a block in the following epoch.
 func aRootOutlivesItsTable(t *testing.T, w *testChain, p *process, old types.Epoch) {
-	w.Mine(t, 40) // so that the next table is younger
+	w.Mine(t, 40) // Make the next table expire later than this one.
 	w.growTo(t, params.Root(old-1)+1)
 	p.step()
 	p.steps(2)
@@ -154,11 +153,11 @@ func aRootOutlivesItsTable(t *testing.T, w *testChain, p *process, old types.Epo
 	paid := p.nonce()
 
 	w.Mine(t, int(w.tableExpiry(t, old)-w.head(t))+1)
-	w.growTo(t, params.Root(old)+1) // its certificates come too late
+	w.growTo(t, params.Root(old)+1) // Its certificates arrive after the table has expired.
 	p.step()
 	p.steps(2)
-	if fault := p.aggregator.Stats().Error; p.nonce() != paid || !strings.Contains(fault, "has expired on L1") {
-		t.Fatalf("%d transactions, %q", p.nonce()-paid, fault)
+	if failure := p.aggregator.Stats().Error; p.nonce() != paid || !strings.Contains(failure, "has expired on L1") {
+		t.Fatalf("%d transactions, %q", p.nonce()-paid, failure)
 	}
 	w.growTo(t, params.First(old+1)+1)
 	p.step()

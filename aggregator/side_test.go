@@ -12,9 +12,9 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 )
 
-// Four aggregators at once, the first in the order of a round killed in a third of the rounds, at the moment before it
-// would post: at most 1.1 transactions for a checkpoint, and no checkpoint later than two intervals.
-func TestFourSideBySideWasteNoGas(t *testing.T) {
+// Four aggregators run at once. In a third of the rounds, the first in the order is killed just before it would post.
+// They may send at most 1.1 transactions per checkpoint, and no checkpoint may take longer than two intervals.
+func TestAggregatorsTakeTurnsWithoutWastingGas(t *testing.T) {
 	const (
 		rounds   = 24
 		interval = 6 * time.Second
@@ -63,7 +63,7 @@ func TestFourSideBySideWasteNoGas(t *testing.T) {
 		interval)
 }
 
-// sideBySide starts n aggregators that know of one another.
+// sideBySide starts n aggregators that have each other configured as peers.
 func (w *testChain) sideBySide(t *testing.T, n int, interval time.Duration) (all []*process, at []common.Address) {
 	t.Helper()
 	for range n {
@@ -79,7 +79,7 @@ func (w *testChain) sideBySide(t *testing.T, n int, interval time.Duration) (all
 	return all, at
 }
 
-// postAtOnce lets all but the dead one decide at the same moment, before any of them has sent: the worst case.
+// postAtOnce makes all aggregators except dead decide before any of them sends, which is the worst case.
 func postAtOnce(all []*process, order []int, dead *process) {
 	for _, i := range order {
 		if all[i] != dead {
@@ -93,7 +93,7 @@ func postAtOnce(all []*process, order []int, dead *process) {
 	}
 }
 
-// firstInRound is who comes first in the round that begins now.
+// firstInRound returns the aggregator that is first in the current round's order.
 func (w *testChain) firstInRound(t *testing.T, all []*process, accounts []common.Address) *process {
 	t.Helper()
 	seed := w.blocks[w.final(t)].Hash()
@@ -106,7 +106,7 @@ func (w *testChain) firstInRound(t *testing.T, all []*process, accounts []common
 	return nil
 }
 
-// checkpointTimes are the L1 times at which checkpoints came.
+// checkpointTimes returns the L1 timestamps at which checkpoints were posted.
 func (w *testChain) checkpointTimes(t *testing.T) (out []time.Time) {
 	t.Helper()
 	lc, err := bindings.NewLightClientFilterer(w.Deployment.LightClient, w.L1.Client())
@@ -125,7 +125,7 @@ func (w *testChain) checkpointTimes(t *testing.T) (out []time.Time) {
 	seen := map[common.Hash]bool{}
 	for events.Next() {
 		if seen[events.Event.Raw.TxHash] {
-			continue // several in one transaction count once
+			continue // Several checkpoints in one transaction count once.
 		}
 		seen[events.Event.Raw.TxHash] = true
 		h, err := w.L1.Client().HeaderByHash(t.Context(), events.Event.Raw.BlockHash)

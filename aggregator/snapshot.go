@@ -22,21 +22,21 @@ import (
 )
 
 const (
-	// snapshotRounds is how often the set may change under a snapshot before this gives up.
+	// snapshotRounds is the number of attempts to complete a snapshot while the operator set keeps changing.
 	snapshotRounds = 8
-	// snapshotReserve is how many L1 blocks a snapshot must still count when it is used: the signatures are collected
-	// and posted meanwhile.
+	// snapshotReserve is the number of L1 blocks for which a snapshot must remain valid, which leaves time to collect
+	// and post the signatures.
 	snapshotReserve = 64
 )
 
-// takeSnapshot has the light client read today's operators, chunk by chunk, and gives them in its order. One that
-// somebody else took a moment ago will do.
+// takeSnapshot makes the light client record the current operators, in chunks, and returns them in the snapshot's
+// order. It reuses a recent snapshot if there is one.
 func (r *Recovery) takeSnapshot(ctx context.Context) (*committee.Committee, error) {
 	manager, err := AllocationManager.NewAllocationManagerCaller(r.Deployment.AllocationManager, r.L1)
 	if err != nil {
 		return nil, fmt.Errorf("bind allocation manager: %w", err)
 	}
-	var seen []common.Address // who leaves meanwhile must be marked, too
+	var seen []common.Address // Includes operators that have since left, because they must be marked too.
 	for range snapshotRounds {
 		if table, err := r.sealedSnapshot(ctx); table != nil || err != nil {
 			return table, err
@@ -63,16 +63,16 @@ func (r *Recovery) takeSnapshot(ctx context.Context) (*committee.Committee, erro
 		}
 		for _, chunk := range chunks {
 			if err := r.postCall(ctx, len(chunk), "snapshot", chunk); err != nil {
-				// somebody else marked one of them, or one left
-				r.Log.Warn().Err(err).Msg("a chunk of the snapshot was not taken; looking again")
+				// Another transaction has marked one of these operators, or one of them has left.
+				r.Log.Warn().Err(err).Msg("snapshot chunk failed; retrying")
 				break
 			}
 		}
 	}
-	return nil, errors.New("the operator set changes faster than its snapshot is taken: try again")
+	return nil, errors.New("the operator set changed too often to complete a snapshot: try again")
 }
 
-// sealedSnapshot is the last snapshot, when it still counts for long enough.
+// sealedSnapshot returns the light client's latest complete snapshot, or nil if there is none or it expires too soon.
 func (r *Recovery) sealedSnapshot(ctx context.Context) (*committee.Committee, error) {
 	light, err := r.lightClient()
 	if err != nil {
@@ -81,11 +81,11 @@ func (r *Recovery) sealedSnapshot(ctx context.Context) (*committee.Committee, er
 	at := &bind.CallOpts{Context: ctx}
 	s, err := light.SealedSnapshot(at)
 	if err != nil {
-		return nil, fmt.Errorf("ask for the sealed snapshot: %w", err)
+		return nil, fmt.Errorf("read the sealed snapshot: %w", err)
 	}
 	life, err := light.SNAPSHOTBLOCKS(at)
 	if err != nil {
-		return nil, fmt.Errorf("ask for the life of a snapshot: %w", err)
+		return nil, fmt.Errorf("read the lifetime of a snapshot: %w", err)
 	}
 	head, err := r.l1Head(ctx)
 	if err != nil || s.L1Block == 0 || head+snapshotReserve > s.L1Block+life.Uint64() {
@@ -107,13 +107,13 @@ func (r *Recovery) sealedSnapshot(ctx context.Context) (*committee.Committee, er
 	return table, err
 }
 
-// snapshotMembers reads a snapshot's rows from its events, from the L1 block in which it was opened to the newest.
+// snapshotMembers reads a snapshot's members from its events in the L1 blocks since to head.
 func (r *Recovery) snapshotMembers(ctx context.Context, id *big.Int, since, head uint64) ([]committee.Member, error) {
 	contract, err := bindings.LightClientMetaData.GetAbi()
 	if err != nil {
-		return nil, fmt.Errorf("read the light client's interface: %w", err)
+		return nil, fmt.Errorf("read the light client's ABI: %w", err)
 	}
-	events, err := bindings.NewLightClientFilterer(r.Deployment.LightClient, nil) // it only decodes
+	events, err := bindings.NewLightClientFilterer(r.Deployment.LightClient, nil) // It only decodes logs.
 	if err != nil {
 		return nil, fmt.Errorf("bind light client: %w", err)
 	}

@@ -10,13 +10,15 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Source tells what it knows to be final. What it says is verified.
+// Source provides finality proofs. It is not trusted, because the aggregator verifies every proof.
 type Source interface {
-	// Latest is the newest checkpoint; ErrNothing when there is none yet.
+	// Latest returns the latest checkpoint, or ErrNotFound if there is none yet.
 	Latest(ctx context.Context) (*types.Checkpoint, error)
-	// Final proves the block at a height final; ErrNothing when it is not, or not known any more.
+	// Final returns the finality proof of the block at a height, or ErrNotFound if that block is not final or has been
+	// pruned.
 	Final(ctx context.Context, height types.Height) (*Proof, error)
-	// Path proves the block at a height in the tree of a higher one (types.VerifyTree).
+	// Path returns the Merkle path of the block at height in the block tree of the block at anchor (see
+	// types.VerifyTree).
 	Path(ctx context.Context, height, anchor types.Height) ([]types.Hash, error)
 	String() string
 }
@@ -24,15 +26,16 @@ type Source interface {
 // ErrNotFound means that the source has no such checkpoint yet.
 var ErrNotFound = operatorapi.ErrNothing
 
-// Proof is a final block: the checkpoint's parent itself, or below it by the parent hashes or by its tree.
+// Proof proves that Block is final. Block is either the checkpoint's parent, or an ancestor of that parent that is
+// linked to it by Between or by Path.
 type Proof struct {
 	Block      types.Words
-	Between    []types.Words // from the block's child up to the checkpoint's parent, without either end
-	Path       []types.Hash  // instead of them, in the tree of the checkpoint's parent
+	Between    []types.Words // The blocks strictly between Block and the checkpoint's parent, in ascending order.
+	Path       []types.Hash  // Alternatively, Block's Merkle path in the parent's block tree.
 	Checkpoint *types.Checkpoint
 }
 
-// checkLinks checks that the hashes lead from the checkpoint's parent down to the block.
+// checkLinks verifies that the block is the checkpoint's parent or one of its ancestors.
 func (p *Proof) checkLinks() error {
 	if top := &p.Checkpoint.Parent; len(p.Path) > 0 {
 		if !types.VerifyTree(top.Header.TreeRoot, uint64(top.Height), uint64(p.Block.Height), p.Block.Hash(), p.Path) {
@@ -49,7 +52,7 @@ func (p *Proof) checkLinks() error {
 	below := p.Block.Hash()
 	for i := range p.Between {
 		if p.Between[i].Parent != below || p.Between[i].Closing() {
-			return fmt.Errorf("block %d of the path does not follow", i)
+			return fmt.Errorf("block %d of the path is not a child of the previous block", i)
 		}
 		below = p.Between[i].Hash()
 	}
@@ -59,23 +62,23 @@ func (p *Proof) checkLinks() error {
 	return nil
 }
 
-// Node is an operator's REST API.
+// Node implements Source and Endorser with an operator's REST API.
 type Node struct{ *operatorapi.Node }
 
-// Latest asks GET /v0/checkpoint/latest. Only the canonical bytes are read.
+// Latest requests GET /v0/checkpoint/latest. It only uses the canonical bytes in the response.
 func (n Node) Latest(ctx context.Context) (*types.Checkpoint, error) {
 	body, err := n.Get(ctx, "/v0/checkpoint/latest", operatorapi.MaxCheckpoint)
 	if err != nil {
 		return nil, err
 	}
-	c, err := decodeAnswer(body)
+	c, err := decodeCheckpoint(body)
 	if err != nil {
-		return nil, fmt.Errorf("read the answer of %s: %w", n.URL, err)
+		return nil, fmt.Errorf("read the response of %s: %w", n.URL, err)
 	}
 	return c, nil
 }
 
-// Final asks GET /v0/checkpoint/{height}.
+// Final requests GET /v0/checkpoint/{height}.
 func (n Node) Final(ctx context.Context, height types.Height) (*Proof, error) {
 	body, err := n.Get(ctx, fmt.Sprintf("/v0/checkpoint/%d", height), operatorapi.MaxTable)
 	if err != nil {
@@ -86,34 +89,34 @@ func (n Node) Final(ctx context.Context, height types.Height) (*Proof, error) {
 		err = fmt.Errorf("height %d", p.Block.Height)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("read what %s says of height %d: %w", n.URL, height, err)
+		return nil, fmt.Errorf("read the response of %s for height %d: %w", n.URL, height, err)
 	}
 	return p, nil
 }
 
-// Resumption asks GET /v0/checkpoint/resume.
+// Resumption requests GET /v0/checkpoint/resume.
 func (n Node) Resumption(ctx context.Context) (types.Resume, map[types.Address]types.Signature, error) {
 	body, err := n.Get(ctx, "/v0/checkpoint/resume", operatorapi.MaxCheckpoint)
 	if err != nil {
 		return types.Resume{}, nil, err
 	}
-	var answer schema.Resumption
-	if err := json.Unmarshal(body, &answer); err != nil {
-		return types.Resume{}, nil, fmt.Errorf("read the answer of %s: %w", n.URL, err)
+	var response schema.Resumption
+	if err := json.Unmarshal(body, &response); err != nil {
+		return types.Resume{}, nil, fmt.Errorf("read the response of %s: %w", n.URL, err)
 	}
-	return answer.Core()
+	return response.Core()
 }
 
-func decodeAnswer(body []byte) (*types.Checkpoint, error) {
-	var answer struct {
+func decodeCheckpoint(body []byte) (*types.Checkpoint, error) {
+	var response struct {
 		Checkpoint struct {
 			Bytes string `json:"bytes"`
 		} `json:"checkpoint"`
 	}
-	if err := json.Unmarshal(body, &answer); err != nil {
+	if err := json.Unmarshal(body, &response); err != nil {
 		return nil, err
 	}
-	b, err := operatorapi.Hex(answer.Checkpoint.Bytes)
+	b, err := operatorapi.Hex(response.Checkpoint.Bytes)
 	if err != nil {
 		return nil, fmt.Errorf("checkpoint.bytes: %w", err)
 	}
@@ -133,7 +136,7 @@ func decodeProof(body []byte) (*Proof, error) {
 		return nil, err
 	}
 	p := &Proof{Block: f.Header.Words(), Checkpoint: c}
-	for i := 0; i+1 < len(f.Path); i++ { // the last one is the checkpoint's parent
+	for i := 0; i+1 < len(f.Path); i++ { // The last element is the checkpoint's parent.
 		p.Between = append(p.Between, f.Path[i].Words())
 	}
 	return p, p.checkLinks()

@@ -43,7 +43,7 @@ func TestNodeReadsCanonicalBytesOnly(t *testing.T) {
 	}
 }
 
-func TestBadAnswersAreErrors(t *testing.T) {
+func TestNodeRejectsInvalidResponses(t *testing.T) {
 	for name, n := range map[string]Node{
 		"server fault": serve(t, 500, ""), "no JSON": serve(t, 200, "<html>"), "no bytes": serve(t, 200, `{}`),
 		"not hex":      serve(t, 200, `{"checkpoint":{"bytes":"0xzz"}}`),
@@ -61,7 +61,7 @@ func FuzzAnswer(f *testing.F) {
 	f.Add([]byte(answerOf(&types.Checkpoint{Parent: types.Words{Height: 7}})))
 	f.Add([]byte(`{"checkpoint":{"bytes":"0x"}}`))
 	f.Fuzz(func(t *testing.T, b []byte) {
-		if c, err := decodeAnswer(b); err == nil && c == nil {
+		if c, err := decodeCheckpoint(b); err == nil && c == nil {
 			t.Fatal("neither a checkpoint nor an error")
 		}
 	})
@@ -96,7 +96,7 @@ func FuzzProof(f *testing.F) {
 	})
 }
 
-func TestAProofMustLeadToItsBlock(t *testing.T) {
+func TestProofMustLinkToItsBlock(t *testing.T) {
 	block := types.Words{Height: 7}
 	one := types.Words{Height: 8, Parent: block.Hash()}
 	top := types.Words{Height: 9, Parent: one.Hash()}

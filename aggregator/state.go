@@ -12,9 +12,10 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/atomicfile"
 )
 
-// pendingPost is a checkpoint that was handed to the poster and is not settled.
+// pendingPost is a checkpoint that was submitted to the transaction manager and has no final outcome yet.
 type pendingPost struct {
 	Height types.Height `json:"height"`
 	Block  types.Hash   `json:"block"`
@@ -22,18 +23,19 @@ type pendingPost struct {
 	Sent   time.Time    `json:"sent"`
 }
 
-// state is what a restart must know: the poster's journal has the transactions, this has what they mean.
+// state is what the aggregator stores across restarts. The transaction journal holds the transactions, and this records
+// which checkpoints they carry.
 type state struct {
 	InFlight  []pendingPost `json:"in_flight"`
 	Refused   types.Height  `json:"refused"`
 	RefusedAt time.Time     `json:"refused_at"`
 }
 
-// stateVersion goes up when a program that skips what it does not know would misread the file. The first version has no
-// field for it; a later one stands in "version".
+// stateVersion must be increased if an older binary, which ignores unknown fields, would misread the file. Version 1
+// has no version field. Later versions store it as "version".
 const stateVersion = 1
 
-// maxState bounds the file; in flight are at most a few.
+// maxState is the maximum file size. It is generous, because only a few checkpoints are ever pending.
 const maxState = 1 << 20
 
 func loadState(path string) (*state, error) {
@@ -52,7 +54,8 @@ func loadState(path string) (*state, error) {
 	return s, nil
 }
 
-// decodeState skips fields that it does not know, so that a newer release may add some and the way back stays open.
+// decodeState parses the state file. It ignores unknown fields, so that a newer release can add fields and a downgrade
+// remains possible.
 func decodeState(b []byte) (*state, error) {
 	if len(b) > maxState {
 		return nil, fmt.Errorf("%d bytes, limit %d", len(b), maxState)
@@ -61,7 +64,8 @@ func decodeState(b []byte) (*state, error) {
 		Version int `json:"version"`
 	}
 	if err := json.Unmarshal(b, &of); err == nil && of.Version > stateVersion {
-		return nil, fmt.Errorf("a newer release of this program wrote it (version %d, this one reads %d)",
+		return nil, fmt.Errorf("the file was written by a newer release (it has version %d, and this binary reads "+
+			"version %d)",
 			of.Version, stateVersion)
 	}
 	d := json.NewDecoder(bytes.NewReader(b))
@@ -70,29 +74,21 @@ func decodeState(b []byte) (*state, error) {
 		return nil, err
 	}
 	if d.More() {
-		return nil, errors.New("bytes behind the state")
+		return nil, errors.New("unexpected data after the end of the state")
 	}
 	return &s, nil
 }
 
-// save replaces the file as a whole: a new file, synced, then renamed.
+// save atomically writes the state to a file.
 func (s *state) save(path string) error {
 	b, err := json.Marshal(s)
 	if err != nil {
 		return fmt.Errorf("encode aggregator state: %w", err)
 	}
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
-		return fmt.Errorf("make data directory: %w", err)
+		return fmt.Errorf("create the data directory: %w", err)
 	}
-	f, err := os.OpenFile(path+".next", os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
-	if err != nil {
-		return fmt.Errorf("write aggregator state: %w", err)
-	}
-	_, err = f.Write(b)
-	if err = errors.Join(err, f.Sync(), f.Close()); err == nil {
-		err = os.Rename(path+".next", path)
-	}
-	if err != nil {
+	if err := atomicfile.Write(path, b, 0o600); err != nil {
 		return fmt.Errorf("write aggregator state: %w", err)
 	}
 	return nil

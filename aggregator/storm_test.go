@@ -8,10 +8,10 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// One aggregator, killed between any two of its steps, with a third of its transactions lost, an endpoint that fails, a
-// base fee that grows with full blocks, and operators that are away for a while. It ends level with the chain, knows
-// every epoch root, and has paid for nothing that failed.
-func TestAStormCostsNothingTwice(t *testing.T) {
+// The aggregator is killed between steps, a third of its transactions are dropped, its endpoint fails, the base fee
+// rises, and operators go offline. It must still catch up with the chain, post every epoch root, and pay for no failed
+// transaction.
+func TestAggregatorCatchesUpUnderFaults(t *testing.T) {
 	w := newTestChain(t)
 	p := w.newProcess(t)
 	r := rand.New(rand.NewPCG(15, 6))
@@ -20,9 +20,9 @@ func TestAStormCostsNothingTwice(t *testing.T) {
 	for range 70 {
 		w.grow(t, r.IntN(4))
 		p.wire.drop = r.IntN(10) < 3
-		p.wire.fault = nil
+		p.wire.failure = nil
 		if r.IntN(8) == 0 {
-			p.wire.fault = errors.New("502 bad gateway")
+			p.wire.failure = errors.New("502 bad gateway")
 		}
 		if r.IntN(5) == 0 {
 			p.kill()
@@ -35,15 +35,15 @@ func TestAStormCostsNothingTwice(t *testing.T) {
 			p.kill()
 			p.start()
 		}
-		_ = p.poster.Step(t.Context()) // the endpoint's faults are tried again
+		_ = p.poster.Step(t.Context()) // Endpoint errors are retried in the next step.
 		if r.IntN(3) > 0 {
 			w.Mine(t, 1)
 		}
 	}
-	p.wire.drop, p.wire.fault = false, nil
+	p.wire.drop, p.wire.failure = false, nil
 	top := w.height()
 	for top > 0 && w.blocks[top].Slot.Epoch != w.blocks[top+1].Slot.Epoch {
-		top-- // the last block of an epoch is proven by the next ones only
+		top-- // The last block of an epoch is only proven by later blocks.
 	}
 	for range 40 {
 		p.steps(1)

@@ -23,17 +23,17 @@ import (
 	"github.com/espresso-avs/espresso/internal/avstest"
 )
 
-// epochBlocks is the shortest epoch there is: a test passes several.
+// epochBlocks is the minimum epoch length, so that a test can cover several epochs.
 const epochBlocks = 16
 
 var params = types.Params{EpochBlocks: epochBlocks}
 
-// testChain is a chain of blocks that operators certify, over a real L1.
+// testChain is a sequencer chain that the test's operators certify, on top of a real L1.
 type testChain struct {
 	*avstest.Fixture
-	blocks []types.Words // by height, from genesis
-	next   types.Hash    // table that epoch roots name
-	l1     types.L1Ref   // that headers name
+	blocks []types.Words // Indexed by height, starting at genesis.
+	next   types.Hash    // The stake table that epoch roots commit to.
+	l1     types.L1Ref   // The L1 block that headers refer to.
 }
 
 func newTestChain(t *testing.T) *testChain {
@@ -41,7 +41,7 @@ func newTestChain(t *testing.T) *testChain {
 	return newTestChainWith(t, 0)
 }
 
-// newTestChainWith has another slashable window, in L1 blocks: a stake table counts for half of it.
+// newTestChainWith sets the slashable window, in L1 blocks. A stake table is valid for half of it.
 func newTestChainWith(t *testing.T, window uint32) *testChain {
 	t.Helper()
 	w := &testChain{Fixture: avstest.New(t, avstest.Options{Operators: 4, EpochBlocks: epochBlocks, Window: window})}
@@ -54,11 +54,10 @@ func newTestChainWith(t *testing.T, window uint32) *testChain {
 	return w
 }
 
-// height is that of the newest block that can be proven.
+// height returns the height of the latest block that has a finality proof.
 func (w *testChain) height() types.Height { return types.Height(max(0, len(w.blocks)-2)) }
 
-// grow appends chain blocks, one per view. After a skip the next block comes a view later, so nothing commits its
-// parent.
+// grow appends n blocks, one per view. In contrast, skip leaves out a view, so its block does not finalize its parent.
 func (w *testChain) grow(t testing.TB, n int) {
 	t.Helper()
 	at, err := w.Chain.Finalized(t.Context())
@@ -87,7 +86,7 @@ func (w *testChain) child(views types.View) types.Words {
 		tree = tree.Append(h)
 	}
 	b.Header.TreeRoot = tree.Root()
-	if epoch != last.Slot.Epoch { // the hand-over
+	if epoch != last.Slot.Epoch { // This is the handover to the next epoch.
 		b.Slot.View, b.Justify = 1, types.HandOverSlot(epoch)
 	}
 	if height == params.Root(epoch) {
@@ -96,7 +95,7 @@ func (w *testChain) child(views types.View) types.Words {
 	return b
 }
 
-// hashes are those of the blocks below a height.
+// hashes returns the hashes of the blocks below a height.
 func (w *testChain) hashes(below types.Height) (out []types.Hash) {
 	for i := range w.blocks[:below] {
 		out = append(out, w.blocks[i].Hash())
@@ -104,7 +103,8 @@ func (w *testChain) hashes(below types.Height) (out []types.Hash) {
 	return out
 }
 
-// checkpoint proves the block at a height final, if its child came one view later in the same epoch.
+// checkpoint returns the finality proof of a height. It only exists if the child is from the next view of the same
+// epoch.
 func (w *testChain) checkpoint(t testing.TB, h types.Height, without ...types.OperatorIndex) (*types.Checkpoint, bool) {
 	t.Helper()
 	c := &types.Checkpoint{Parent: w.blocks[h], Child: w.blocks[h+1]}
@@ -128,7 +128,7 @@ func (w *testChain) checkpoint(t testing.TB, h types.Height, without ...types.Op
 	return c, true
 }
 
-// honestOperator is one that tells the truth: it signs with everybody except the given ones.
+// honestOperator serves valid proofs, signed by all operators except those in without.
 type honestOperator struct {
 	t       testing.TB
 	w       *testChain
@@ -159,7 +159,7 @@ func (o *honestOperator) Path(_ context.Context, h, anchor types.Height) ([]type
 	return types.TreeProof(o.w.hashes(anchor), uint64(h)), nil
 }
 
-// Table is that of every epoch: nobody comes or goes here.
+// Table returns the same members for every epoch.
 func (o *honestOperator) Table(_ context.Context, e types.Epoch) (*committee.Committee, error) {
 	c, err := o.w.Start.Committee(0)
 	if err != nil {
@@ -168,17 +168,17 @@ func (o *honestOperator) Table(_ context.Context, e types.Epoch) (*committee.Com
 	return c.WithEpoch(e, types.Hash{}), nil
 }
 
-// flakyClient is the way to the node: it may lose what is sent.
+// flakyClient is an Ethereum client that can drop transactions.
 type flakyClient struct {
 	*ethclient.Client
-	drop  bool
-	fault error
-	sent  int
+	drop    bool
+	failure error
+	sent    int
 }
 
 func (w *flakyClient) HeaderByNumber(ctx context.Context, n *big.Int) (*gethtypes.Header, error) {
-	if w.fault != nil {
-		return nil, w.fault
+	if w.failure != nil {
+		return nil, w.failure
 	}
 	return w.Client.HeaderByNumber(ctx, n)
 }
@@ -191,7 +191,7 @@ func (w *flakyClient) SendTransaction(ctx context.Context, tx *gethtypes.Transac
 	return w.Client.SendTransaction(ctx, tx)
 }
 
-// process is one aggregator's process.
+// process simulates the process of one aggregator.
 type process struct {
 	t          testing.TB
 	w          *testChain
@@ -200,9 +200,9 @@ type process struct {
 	wire       *flakyClient
 	sources    []aggregator.Source
 	set        aggregator.Settings
-	budget     *big.Int // of one checkpoint, in wei; nil: the poster's default
+	budget     *big.Int // Fee budget of one checkpoint in wei, or nil for the default.
 	poster     *poster.Poster
-	posts      func(aggregator.Poster) aggregator.Poster // nil: the poster as it is
+	posts      func(aggregator.Poster) aggregator.Poster // Optionally wraps the transaction manager.
 	aggregator *aggregator.Aggregator
 }
 
@@ -221,7 +221,7 @@ func (w *testChain) newProcess(t testing.TB, sources ...aggregator.Source) *proc
 
 func (p *process) address() common.Address { return p.w.L1.Account(p.account).Address }
 
-// start starts the aggregator on what is on disk.
+// start starts the aggregator from its state on disk.
 func (p *process) start() {
 	p.t.Helper()
 	var err error
@@ -247,7 +247,7 @@ func (p *process) start() {
 	}
 }
 
-// kill drops everything that was only in memory.
+// kill discards all state that was only in memory.
 func (p *process) kill() {
 	p.t.Helper()
 	if p.poster == nil {
@@ -259,7 +259,7 @@ func (p *process) kill() {
 	p.poster = nil
 }
 
-// step lets the aggregator and its poster look at the world once.
+// step runs one step of the aggregator and of its transaction manager.
 func (p *process) step() {
 	p.t.Helper()
 	p.decide()
@@ -293,7 +293,7 @@ func (p *process) steps(n int) {
 
 func (p *process) nonce() uint64 { return p.w.Nonce(p.t, p.account) }
 
-// price is what gas costs now, in wei.
+// price returns the current gas price, in wei.
 func (w *testChain) price(t testing.TB) *big.Int {
 	t.Helper()
 	price, err := w.L1.Client().SuggestGasPrice(t.Context())
@@ -303,7 +303,7 @@ func (w *testChain) price(t testing.TB) *big.Int {
 	return price
 }
 
-// final is what the light client says, asked directly.
+// final reads the finalized height directly from the light client.
 func (w *testChain) final(t testing.TB) types.Height {
 	t.Helper()
 	lc, err := bindings.NewLightClientCaller(w.Deployment.LightClient, w.L1.Client())
@@ -321,7 +321,7 @@ func (w *testChain) final(t testing.TB) types.Height {
 	return h
 }
 
-// table is what the light client holds of an epoch, and its next root.
+// table reads an epoch's stake table commitment from the light client.
 func (w *testChain) table(t testing.TB, e types.Epoch) types.Hash {
 	t.Helper()
 	lc, err := bindings.NewLightClientCaller(w.Deployment.LightClient, w.L1.Client())
@@ -342,7 +342,7 @@ func (w *testChain) wantFinal(t testing.TB, h types.Height) {
 	}
 }
 
-// tableExpiry is the last L1 block in which the light client believes an epoch's table.
+// tableExpiry returns the last L1 block in which an epoch's stake table is valid.
 func (w *testChain) tableExpiry(t testing.TB, e types.Epoch) uint64 {
 	t.Helper()
 	lc, err := bindings.NewLightClientCaller(w.Deployment.LightClient, w.L1.Client())

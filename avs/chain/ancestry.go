@@ -8,13 +8,13 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// maxWalk is how many blocks back parents are followed one by one: three hours of mainnet. After a longer outage a
-// quorum names the old block.
+// maxWalk is the maximum number of parent links that are followed one by one, which is about three hours on mainnet.
+// After a longer outage, a quorum is asked for the hash of the old block instead.
 const maxWalk = 1024
 
-// checkDescent checks that a finalized block which a quorum named has the one known before among its ancestors.
-//
-//	last ←─ parent ←─ … ←─ parent ←─ at    every header is hashed here; from at downwards nobody needs to be believed
+// checkDescent verifies that the new finalized block, at, descends from the previous one, last. It returns ErrConflict
+// if it does not. Every header between them is hashed locally, so the endpoint that serves them does not have to be
+// trusted.
 func (c *Chain) checkDescent(ctx context.Context, from []*endpoint, at, last types.L1Ref) error {
 	if last == (types.L1Ref{}) {
 		return nil
@@ -40,11 +40,12 @@ func (c *Chain) checkDescent(ctx context.Context, from []*endpoint, at, last typ
 	return nil
 }
 
-// parents asks one endpoint after the other; one whose blocks are no chain is dropped.
+// parents returns the hash of the nth ancestor of top. It tries the endpoints in turn, and drops any whose headers do
+// not form a chain.
 func (c *Chain) parents(ctx context.Context, from []*endpoint, top types.L1Ref, n uint64) (types.Hash, error) {
-	var refused *noAnswerError
+	var declined *declinedError
 	for _, e := range from {
-		one, cancel := context.WithTimeout(ctx, patience(c.cfg.Timeout))
+		one, cancel := context.WithTimeout(ctx, totalTimeout(c.cfg.Timeout))
 		parent, err := e.parents(one, c.cfg.ChainID, top, n)
 		cancel()
 		if ctx.Err() != nil {
@@ -53,25 +54,27 @@ func (c *Chain) parents(ctx context.Context, from []*endpoint, top types.L1Ref, 
 		if err == nil {
 			return parent, nil
 		}
-		if !errors.As(err, &refused) {
+		if !errors.As(err, &declined) {
 			c.fail(e, err)
 		}
 	}
-	return types.Hash{}, fmt.Errorf("%w: no RPC has the %d ancestors of block %d", ErrUnavailable, n, top.Number)
+	return types.Hash{}, fmt.Errorf("%w: no RPC endpoint has the %d ancestors of block %d", ErrUnavailable, n,
+		top.Number)
 }
 
-// conflictError says what two histories mean and what to do.
+// conflictError returns an ErrConflict for two different finalized blocks at the same height, with advice.
 func (c *Chain) conflictError(was, is types.L1Ref) error {
 	return fmt.Errorf(
-		"%w: block %d was %s and is now %s. Ethereum does not do that: the RPCs are of another chain or lie (replace "+
-			"them and start again)%s",
+		"%w: block %d was %s and is now %s. The RPC endpoints serve a different chain or return false data (replace "+
+			"them and restart)%s",
 		ErrConflict, was.Number, was.Hash, is.Hash, c.removePositionAdvice())
 }
 
-// removePositionAdvice is the way out of a kept position that no chain has any more.
+// removePositionAdvice returns advice for the case that the stored position belongs to a chain that no longer exists.
+// It is empty if there is no position file.
 func (c *Chain) removePositionAdvice() string {
 	if path := c.positionPath(); path != "" {
-		return "; only if this is a development chain that was made anew, remove " + path
+		return "; only if this is a development chain that was reset, remove " + path
 	}
 	return ""
 }

@@ -15,33 +15,34 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Bounds of CallAll: what most providers take in one request (for the others it is halved), and how many requests are
-// under way at once.
+// Limits of CallAll. MaxBatch is a batch size that most providers accept, and it is halved automatically for the
+// others. batchesAtOnce is the number of concurrent requests.
 const (
 	MaxBatch      = 50
 	batchesAtOnce = 4
 )
 
-// Call is one question to a contract.
+// Call is a read-only call to a contract.
 type Call struct {
 	To   common.Address
 	Data []byte
 }
 
-// Result answers a Call: what the contract returned, or an error with the data of its revert.
+// Result is the result of a Call, which is either the contract's return data or a revert.
 type Result struct {
 	Data []byte
-	Err  error // a revert that a quorum reports, see Reverted
+	Err  error // A revert that a quorum agrees on. Use Reverted to get its data.
 }
 
-// Reverted is the data of a revert with words, which a quorum has reported: a fact about the chain, the same for
-// everybody. Other errors, reverts without data among them (they may come from a provider's gas limit), are not.
+// Reverted returns the revert data if err is a revert with data that a quorum has reported. Such a revert is a fact
+// about the chain, which every node sees in the same way. Reverted returns false for all other errors. That includes a
+// revert without data, which a provider's gas limit may have caused.
 func Reverted(err error) ([]byte, bool) {
-	var founded *answerError
-	if !errors.As(err, &founded) {
+	var reverted *revertError
+	if !errors.As(err, &reverted) {
 		return nil, false
 	}
-	text, ok := founded.data.(string)
+	text, ok := reverted.data.(string)
 	if !ok {
 		return nil, false
 	}
@@ -49,25 +50,26 @@ func Reverted(err error) ([]byte, bool) {
 	return data, err == nil && len(data) >= 4
 }
 
-// CallAll runs many calls on the view's block: as one where the chain has Multicall3, because providers charge for
-// each, otherwise in JSON-RPC batches. What goes together is decided by the quorum as one answer.
+// CallAll executes calls at the view's block, and returns their results in order. If the chain has Multicall3, it
+// combines the calls, because providers charge for each one. Otherwise, it uses JSON-RPC batches. The quorum must agree
+// on each combined call or batch as a whole.
 func (v View) CallAll(ctx context.Context, calls []Call) ([]Result, error) {
-	gathers := false
+	hasMulticall := false
 	if len(calls) > 1 {
 		var err error
-		if gathers, err = v.gathers(ctx); err != nil {
+		if hasMulticall, err = v.hasMulticall(ctx); err != nil {
 			return nil, err
 		}
 	}
-	if !gathers {
+	if !hasMulticall {
 		return v.callEach(ctx, calls)
 	}
 	out := make([]Result, len(calls))
 	var alone []int
 	for from := 0; from < len(calls); from += MaxGathered {
 		to := min(from+MaxGathered, len(calls))
-		left, err := v.gather(ctx, calls[from:to], out[from:to])
-		if err != nil { // more gas than the node allows, say
+		left, err := v.callAggregated(ctx, calls[from:to], out[from:to])
+		if err != nil { // For example, the combined call may exceed the node's gas limit.
 			return v.callEach(ctx, calls)
 		}
 		for _, i := range left {
@@ -85,7 +87,7 @@ func (v View) CallAll(ctx context.Context, calls []Call) ([]Result, error) {
 	return out, err
 }
 
-// callEach runs calls in batches of MaxBatch, a few at a time.
+// callEach executes calls in batches of MaxBatch, with a few batches in flight at a time.
 func (v View) callEach(ctx context.Context, calls []Call) ([]Result, error) {
 	out := make([]Result, len(calls))
 	group, ctx := errgroup.WithContext(ctx)
@@ -108,27 +110,27 @@ func (v View) callEach(ctx context.Context, calls []Call) ([]Result, error) {
 	return out, group.Wait()
 }
 
-// callOne is one of them.
+// callOne executes a single call.
 func (v View) callOne(ctx context.Context, c Call) ([]byte, error) {
 	call := callObject(ethereum.CallMsg{To: &c.To, Data: c.Data})
 	return quorum[hexutil.Bytes](ctx, v.chain, "eth_call", call, v.block())
 }
 
-// outcome is a Result in the form in which endpoints' answers are compared.
+// outcome is a Result in the form that is compared between endpoints.
 type outcome struct {
 	Data   hexutil.Bytes
 	Revert any
-	text   string // words differ between honest clients
+	text   string // Not compared, because honest clients word a revert differently.
 }
 
 func (o outcome) result() Result {
 	if o.Revert != nil {
-		return Result{Err: &answerError{text: o.text, data: o.Revert}}
+		return Result{Err: &revertError{text: o.text, data: o.Revert}}
 	}
 	return Result{Data: o.Data}
 }
 
-// calls is one batch to one endpoint; it has an answer to every call or none.
+// calls sends one batch of calls to the endpoint. It returns either an outcome for every call or an error.
 func (e *endpoint) calls(ctx context.Context, v View, calls []Call) ([]outcome, error) {
 	batch, data := make([]rpc.BatchElem, len(calls)), make([]hexutil.Bytes, len(calls))
 	for i, call := range calls {
@@ -145,16 +147,16 @@ func (e *endpoint) calls(ctx context.Context, v View, calls []Call) ([]outcome, 
 			continue
 		}
 		err := e.classifyError(batch[i].Error)
-		var founded *answerError
-		if !errors.As(err, &founded) {
+		var reverted *revertError
+		if !errors.As(err, &reverted) {
 			return nil, err
 		}
-		out[i] = outcome{Revert: founded.data, text: founded.text}
+		out[i] = outcome{Revert: reverted.data, text: reverted.text}
 	}
 	return out, nil
 }
 
-// batch sends several requests in one. Errors of single requests stay in the elements.
+// batch sends a JSON-RPC batch. The errors of individual calls are stored in the elements.
 func (e *endpoint) batch(ctx context.Context, chainID uint64, batch []rpc.BatchElem) error {
 	client, err := e.connect(ctx, chainID)
 	if err != nil {
@@ -171,12 +173,12 @@ func (e *endpoint) batch(ctx context.Context, chainID uint64, batch []rpc.BatchE
 	return nil
 }
 
-// parents asks for a range of blocks by number, hashes each here, and returns the parent of the lowest. All must be a
-// chain that ends in top.
+// parents fetches the n headers that end at top, and returns the parent hash of the oldest one. It hashes each header
+// locally, and returns an error unless they form a chain.
 func (e *endpoint) parents(ctx context.Context, chainID uint64, top types.L1Ref, n uint64) (types.Hash, error) {
 	batch, raw := make([]rpc.BatchElem, n), make([]headerReply, n)
 	for i := range n {
-		// far below 2^63
+		// Block numbers are far below 2^63, so the conversion is safe.
 		batch[i] = rpc.BatchElem{Method: "eth_getBlockByNumber", Args: []any{rpc.BlockNumber(top.Number - i), false},
 			Result: &raw[i]}
 	}
@@ -189,11 +191,12 @@ func (e *endpoint) parents(ctx context.Context, chainID uint64, top types.L1Ref,
 			return types.Hash{}, e.classifyError(batch[i].Error)
 		}
 		if !raw[i].isFound() {
-			return types.Hash{}, fmt.Errorf("it has no block %d", top.Number-uint64(i))
+			return types.Hash{}, fmt.Errorf("the endpoint does not have block %d", top.Number-uint64(i))
 		}
 		e.seen.keep(want, &raw[i].Header)
 		if types.Hash(raw[i].Header.Hash()) != want {
-			return types.Hash{}, fmt.Errorf("it lies or was reorganised: its block %d is not the parent of block %d",
+			return types.Hash{}, fmt.Errorf(
+				"invalid headers or a reorg: the endpoint's block %d is not the parent of block %d",
 				top.Number-uint64(i), top.Number-uint64(i)+1)
 		}
 		want = types.Hash(raw[i].Header.ParentHash)

@@ -15,42 +15,42 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Errors to branch on. ErrUnavailable is temporary; ErrConflict means that Ethereum's finality, or a quorum of
-// providers, cannot be trusted.
+// Errors that callers can test for. ErrUnavailable is temporary. ErrConflict means that either Ethereum's finality or a
+// quorum of the providers has failed.
 var (
 	ErrUnavailable = errors.New("too few Ethereum RPCs agree")
 	ErrConflict    = errors.New("finalized Ethereum history changed")
 )
 
-// Chain is Ethereum as a quorum of endpoints sees it.
+// Chain reads Ethereum through several endpoints, and only accepts responses on which a quorum agrees.
 type Chain struct {
 	cfg       Config
 	endpoints []*endpoint
 
-	mu   sync.Mutex // guards last and path
+	mu   sync.Mutex // Guards last and path.
 	last types.L1Ref
-	path string // of the position file; empty: none
+	path string // Path of the position file, or empty if there is none.
 
-	writing sync.Mutex // guards written
-	written uint64     // number in the position file
+	writing sync.Mutex // Guards written.
+	written uint64     // The block number in the position file.
 
-	seen      headers
-	multicall atomic.Int32 // what is known of Multicall3
+	seen      headerCache
+	multicall atomic.Int32 // One of multicallUnknown, multicallPresent and multicallAbsent.
 
-	lateAnswers sync.WaitGroup // of answers that came after the decision
-	closing     chan struct{}
-	once        sync.Once
+	lateResponses sync.WaitGroup // Goroutines that check responses which arrive after the quorum.
+	closing       chan struct{}
+	once          sync.Once
 }
 
-// Status is what is thought of one endpoint.
+// Status describes the health of one endpoint.
 type Status struct {
-	Endpoint  string // without secrets
+	Endpoint  string // The URL, with secrets removed.
 	Live      bool
-	Reason    string      // why it is dropped
-	Finalized types.L1Ref // its last good answer
+	Reason    string      // Why the endpoint was dropped, if it is not live.
+	Finalized types.L1Ref // The finalized block in its last valid response.
 }
 
-// New checks the configuration; it does not dial.
+// New returns a Chain, or an error if the configuration is invalid. It does not connect to the endpoints.
 func New(cfg Config) (*Chain, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
@@ -68,19 +68,19 @@ func New(cfg Config) (*Chain, error) {
 	return c, nil
 }
 
-// ChainID is the configured one, which every live endpoint has confirmed.
+// ChainID returns the configured chain ID. Each endpoint must confirm it before it is used.
 func (c *Chain) ChainID() uint64 { return c.cfg.ChainID }
 
-// Close ends the connections. It may be called more than once.
+// Close closes all connections. It can be called more than once.
 func (c *Chain) Close() {
 	c.once.Do(func() { close(c.closing) })
-	c.lateAnswers.Wait()
+	c.lateResponses.Wait()
 	for _, e := range c.endpoints {
 		e.Close()
 	}
 }
 
-// Endpoints reports on all endpoints in the configured order.
+// Endpoints returns the status of every endpoint, in the configured order.
 func (c *Chain) Endpoints() []Status {
 	out := make([]Status, len(c.endpoints))
 	for i, e := range c.endpoints {
@@ -89,8 +89,8 @@ func (c *Chain) Endpoints() []Status {
 	return out
 }
 
-// Trust sets the finalized block to continue from, e.g. the last one persisted before a restart. Later ones must
-// descend from it.
+// Trust sets the finalized block to continue from, such as the last one that was stored before a restart. Later
+// finalized blocks must descend from it. An older block than the current one is ignored.
 func (c *Chain) Trust(ref types.L1Ref) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -99,7 +99,8 @@ func (c *Chain) Trust(ref types.L1Ref) {
 	}
 }
 
-// Finalized is the highest block that a quorum of endpoints calls finalized. It never goes back.
+// Finalized returns the highest block that a quorum of endpoints reports as finalized. The result never decreases. The
+// error is ErrUnavailable if there is no quorum, and ErrConflict if the block does not descend from the previous one.
 func (c *Chain) Finalized(ctx context.Context) (types.L1Ref, error) {
 	c.mu.Lock()
 	last := c.last
@@ -122,16 +123,16 @@ func (c *Chain) Finalized(ctx context.Context) (types.L1Ref, error) {
 	return last, nil
 }
 
-// finalizedAnswer is what one endpoint says.
-type finalizedAnswer struct {
+// blockResponse is one endpoint's response to a request for a block.
+type blockResponse struct {
 	from *endpoint
 	ref  types.L1Ref
 	err  error
 }
 
-// finalizedOfEach asks all endpoints that are due. The ones that fail are dropped.
-func (c *Chain) finalizedOfEach(ctx context.Context) ([]finalizedAnswer, error) {
-	got := c.askEach(ctx, c.dueEndpoints(), func(ctx context.Context, e *endpoint) (types.L1Ref, error) {
+// finalizedOfEach requests the finalized block from all endpoints that are due, and drops those that fail.
+func (c *Chain) finalizedOfEach(ctx context.Context) ([]blockResponse, error) {
+	got := c.queryEach(ctx, c.dueEndpoints(), func(ctx context.Context, e *endpoint) (types.L1Ref, error) {
 		return e.header(ctx, c.cfg.ChainID, rpc.FinalizedBlockNumber)
 	})
 	if err := ctx.Err(); err != nil {
@@ -144,14 +145,15 @@ func (c *Chain) finalizedOfEach(ctx context.Context) ([]finalizedAnswer, error) 
 	return good, nil
 }
 
-// agreed finds the highest number that a quorum has finalized and checks that a quorum names the same hash there.
-func (c *Chain) agreed(ctx context.Context, got []finalizedAnswer, last types.L1Ref) (types.L1Ref, error) {
-	slices.SortFunc(got, func(a, b finalizedAnswer) int { return compareNumbers(b.ref.Number, a.ref.Number) })
+// agreed returns the highest block that a quorum has finalized, after checking that a quorum agrees on its hash. It
+// drops endpoints that lag too far behind.
+func (c *Chain) agreed(ctx context.Context, got []blockResponse, last types.L1Ref) (types.L1Ref, error) {
+	slices.SortFunc(got, func(a, b blockResponse) int { return compareNumbers(b.ref.Number, a.ref.Number) })
 	number := got[c.cfg.Quorum-1].ref.Number
-	compared := fmt.Sprintf("others %d", number)
+	compared := fmt.Sprintf("other endpoints are at %d", number)
 	if last.Number > number {
 		number = last.Number
-		compared = fmt.Sprintf("%d was final before%s", number, c.removePositionAdvice())
+		compared = fmt.Sprintf("%d was already finalized%s", number, c.removePositionAdvice())
 	}
 	var ahead []*endpoint
 	for _, o := range got {
@@ -159,13 +161,13 @@ func (c *Chain) agreed(ctx context.Context, got []finalizedAnswer, last types.L1
 		case o.ref.Number >= number:
 			ahead = append(ahead, o.from)
 		case number-o.ref.Number > c.cfg.MaxLag:
-			c.drop(o.from, fmt.Sprintf("it lags: finalized block %d, %s", o.ref.Number, compared))
+			c.drop(o.from, fmt.Sprintf("the endpoint lags: its finalized block is %d, but %s", o.ref.Number, compared))
 		}
 	}
-	if len(ahead) < c.cfg.Quorum { // all are behind what was seen before: nothing new
+	if len(ahead) < c.cfg.Quorum { // Too few endpoints have reached the known finalized block.
 		return last, nil
 	}
-	at, agreed := same(got, number)
+	at, agreed := unanimous(got, number)
 	if !agreed {
 		var err error
 		if at, err = c.hashAt(ctx, ahead, number); err != nil {
@@ -177,15 +179,16 @@ func (c *Chain) agreed(ctx context.Context, got []finalizedAnswer, last types.L1
 	}
 	now := c.cfg.Now()
 	for _, o := range got {
-		if o.from.isDue(now) { // whoever was dropped just now is not
+		if o.from.isDue(now) { // This is false for an endpoint that was just dropped.
 			c.restore(o.from, o.ref)
 		}
 	}
 	return at, nil
 }
 
-// same reports that everybody has named this very block already, as a rule: then nobody needs to be asked for its hash.
-func same(got []finalizedAnswer, number uint64) (types.L1Ref, bool) {
+// unanimous reports whether all endpoints returned the same block, with the given number. That is the usual case, and
+// saves a request for the block's hash.
+func unanimous(got []blockResponse, number uint64) (types.L1Ref, bool) {
 	for _, o := range got {
 		if o.ref != got[0].ref || o.ref.Number != number {
 			return types.L1Ref{}, false
@@ -194,9 +197,9 @@ func same(got []finalizedAnswer, number uint64) (types.L1Ref, bool) {
 	return got[0].ref, true
 }
 
-// hashAt asks for the block of a number and drops those that contradict a quorum.
+// hashAt returns the block with the given number on which a quorum agrees, and drops the endpoints that disagree.
 func (c *Chain) hashAt(ctx context.Context, from []*endpoint, number uint64) (types.L1Ref, error) {
-	got := c.askEach(ctx, from, func(ctx context.Context, e *endpoint) (types.L1Ref, error) {
+	got := c.queryEach(ctx, from, func(ctx context.Context, e *endpoint) (types.L1Ref, error) {
 		return e.header(ctx, c.cfg.ChainID, rpc.BlockNumber(number))
 	})
 	if err := ctx.Err(); err != nil {
@@ -208,46 +211,48 @@ func (c *Chain) hashAt(ctx context.Context, from []*endpoint, number uint64) (ty
 		votes[o.ref]++
 	}
 	for ref, n := range votes {
-		if n < c.cfg.Quorum || 2*n <= len(got) { // a configured quorum may be no majority; a tie decides nothing
+		if n < c.cfg.Quorum || 2*n <= len(got) { // The configured quorum may be less than a majority.
 			continue
 		}
 		for _, o := range got {
 			if o.ref != ref {
-				c.drop(o.from, fmt.Sprintf("it lies: block %d is %s there, %s elsewhere", number, o.ref.Hash, ref.Hash))
+				c.drop(o.from, fmt.Sprintf("the endpoint disagrees with the quorum: its block %d is %s, not %s",
+					number, o.ref.Hash, ref.Hash))
 			}
 		}
 		return ref, nil
 	}
 	return types.L1Ref{},
-		fmt.Errorf("%w on the hash of block %d: %d hashes from %d RPCs; replace the wrong one, or add another provider",
+		fmt.Errorf("%w on the hash of block %d: %d hashes from %d RPCs; replace the faulty endpoint, or add another "+
+			"provider",
 			ErrUnavailable, number, len(votes), len(got))
 }
 
-// askEach puts one question to several endpoints at once, each under the request timeout.
-func (c *Chain) askEach(ctx context.Context, from []*endpoint,
-	question func(context.Context, *endpoint) (types.L1Ref, error)) []finalizedAnswer {
+// queryEach sends a request to several endpoints concurrently, and waits for at most the request timeout.
+func (c *Chain) queryEach(ctx context.Context, from []*endpoint,
+	request func(context.Context, *endpoint) (types.L1Ref, error)) []blockResponse {
 	ctx, cancel := context.WithTimeout(ctx, c.cfg.Timeout)
 	defer cancel()
-	out := make([]finalizedAnswer, len(from))
+	out := make([]blockResponse, len(from))
 	var all sync.WaitGroup
 	for i, e := range from {
 		all.Go(func() {
-			ref, err := question(ctx, e)
-			out[i] = finalizedAnswer{e, ref, err}
+			ref, err := request(ctx, e)
+			out[i] = blockResponse{e, ref, err}
 		})
 	}
 	all.Wait()
 	return out
 }
 
-// keepGood drops the endpoints that gave no answer, but for those that limit requests, and returns the others' answers.
-func (c *Chain) keepGood(got []finalizedAnswer) []finalizedAnswer {
-	good := make([]finalizedAnswer, 0, len(got))
+// keepGood returns the successful responses. It drops the endpoints that failed, unless they were only rate limited.
+func (c *Chain) keepGood(got []blockResponse) []blockResponse {
+	good := make([]blockResponse, 0, len(got))
 	for _, o := range got {
 		switch {
 		case o.err == nil:
 			good = append(good, o)
-		case !isBusy(o.err):
+		case !isRateLimited(o.err):
 			c.fail(o.from, o.err)
 		}
 	}
@@ -265,43 +270,46 @@ func (c *Chain) dueEndpoints() []*endpoint {
 	return out
 }
 
-func (c *Chain) drop(e *endpoint, reason string) { c.dropFor(e, reason, retryFirst) }
+func (c *Chain) drop(e *endpoint, reason string) { c.dropFor(e, reason, firstBackoff) }
 
-// fail drops who gave no answer. One that was silent is left alone for longer, because everybody waits for it.
+// fail drops an endpoint that returned an error. After a timeout the backoff is longer, because each retry of an
+// unresponsive endpoint delays the caller.
 func (c *Chain) fail(e *endpoint, err error) {
-	pause := retryFirst
+	pause := firstBackoff
 	if errors.Is(err, context.DeadlineExceeded) {
-		pause = min(patience(c.cfg.Timeout), retryLast)
+		pause = min(totalTimeout(c.cfg.Timeout), maxBackoff)
 	}
 	c.dropFor(e, err.Error(), pause)
 }
 
 func (c *Chain) dropFor(e *endpoint, reason string, least time.Duration) {
 	if e.drop(reason, c.cfg.Now(), least) {
-		c.cfg.Log.Warn().Str("endpoint", e.Name()).Str("reason", reason).Msg("ethereum rpc dropped")
+		c.cfg.Log.Warn().Str("endpoint", e.Name()).Str("reason", reason).Msg("dropped Ethereum RPC endpoint")
 	}
 }
 
 func (c *Chain) restore(e *endpoint, final types.L1Ref) {
 	if e.restore(final) {
-		c.cfg.Log.Info().Str("endpoint", e.Name()).Uint64("finalized", final.Number).Msg("ethereum rpc is back")
+		c.cfg.Log.Info().Str("endpoint", e.Name()).Uint64("finalized", final.Number).Msg(
+			"Ethereum RPC endpoint recovered")
 	}
 }
 
-// unavailableBecause is unavailable, with the words of those who limit requests.
-func (c *Chain) unavailableBecause(got []finalizedAnswer, have int) error {
+// unavailableBecause is like unavailable, and adds the errors of the endpoints that are rate limited.
+func (c *Chain) unavailableBecause(got []blockResponse, have int) error {
 	err := c.unavailable(have)
 	for _, o := range got {
-		if isBusy(o.err) {
+		if isRateLimited(o.err) {
 			err = fmt.Errorf("%w\n  %s: %w", err, o.from.Name(), o.err)
 		}
 	}
 	return err
 }
 
-// unavailable names every endpoint that is missing and why.
+// unavailable returns an ErrUnavailable that lists every dropped endpoint and the reason.
 func (c *Chain) unavailable(have int) error {
-	err := fmt.Errorf("%w: %d of %d answer and %d are needed; check the URLs, or add another provider", ErrUnavailable,
+	err := fmt.Errorf("%w: %d of %d responded and %d are needed; check the URLs, or add another provider",
+		ErrUnavailable,
 		have, len(c.endpoints), c.cfg.Quorum)
 	for _, e := range c.endpoints {
 		if s := e.status(); !s.Live {

@@ -32,31 +32,31 @@ func tokenAddress(l1 *devl1.L1) common.Address {
 	return crypto.CreateAddress(l1.Account(0).Address, 0)
 }
 
-// clock is turned by the test.
+// clock is a fake clock that the test advances.
 type clock struct{ ms atomic.Int64 }
 
 func (c *clock) now() time.Time          { return time.UnixMilli(c.ms.Load()) }
 func (c *clock) advance(d time.Duration) { c.ms.Add(d.Milliseconds()) }
 
-// logBuffer may be written to by many goroutines.
+// logBuffer collects log output, and is safe for concurrent use.
 type logBuffer struct {
 	mu  sync.Mutex
 	buf bytes.Buffer
 }
 
-func (j *logBuffer) Write(p []byte) (int, error) {
-	j.mu.Lock()
-	defer j.mu.Unlock()
-	return j.buf.Write(p)
+func (l *logBuffer) Write(p []byte) (int, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.buf.Write(p)
 }
 
-func (j *logBuffer) String() string {
-	j.mu.Lock()
-	defer j.mu.Unlock()
-	return j.buf.String()
+func (l *logBuffer) String() string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.buf.String()
 }
 
-// newReader is a Chain over the URLs with a clock that the test turns, and what it logged.
+// newReader returns a Chain, its fake clock and its log output.
 func newReader(t *testing.T, cfg chain.Config) (*chain.Chain, *clock, *logBuffer) {
 	t.Helper()
 	logged, now := new(logBuffer), new(clock)
@@ -89,7 +89,7 @@ func finalized(t *testing.T, c *chain.Chain, want types.L1Ref) {
 	}
 }
 
-// dropped checks that exactly one endpoint is dropped, for a reason with these words.
+// dropped checks that only the given endpoint is dropped, and that the reason contains words.
 func dropped(t *testing.T, c *chain.Chain, endpoint int, words string) {
 	t.Helper()
 	for i, s := range c.Endpoints() {
@@ -99,7 +99,7 @@ func dropped(t *testing.T, c *chain.Chain, endpoint int, words string) {
 	}
 }
 
-func TestOneEndpointIsEnoughForADevnet(t *testing.T) {
+func TestChainWorksWithOneEndpoint(t *testing.T) {
 	l1, _ := ethereum(t, "a")
 	c, _, _ := newReader(t, chain.Config{URLs: []string{l1.HTTP()}})
 	finalized(t, c, at(t, l1, 8))
@@ -110,16 +110,16 @@ func TestOneEndpointIsEnoughForADevnet(t *testing.T) {
 	}
 }
 
-// A chain with the same id and another history is the most thorough lie; two of three decide against it.
-func TestALiarIsDroppedAndTheTruthReported(t *testing.T) {
+// The faulty endpoint serves a valid chain with the same ID and a different history.
+func TestFinalizedDropsEndpointWithDifferentHistory(t *testing.T) {
 	l1, _ := ethereum(t, "a")
 	other, _ := ethereum(t, "b")
 	c, _, _ := newReader(t, chain.Config{URLs: []string{l1.HTTP(), newProvider(t, l1.HTTP()).URL, other.HTTP()}})
 	finalized(t, c, at(t, l1, 8))
-	dropped(t, c, 2, "it lies")
+	dropped(t, c, 2, "disagrees with the quorum")
 }
 
-func TestTwoThatContradictEachOtherDecideNothing(t *testing.T) {
+func TestFinalizedFailsIfTwoEndpointsDisagree(t *testing.T) {
 	l1, _ := ethereum(t, "a")
 	other, _ := ethereum(t, "b")
 	c, _, _ := newReader(t, chain.Config{URLs: []string{l1.HTTP(), other.HTTP()}})
@@ -128,7 +128,7 @@ func TestTwoThatContradictEachOtherDecideNothing(t *testing.T) {
 	}
 }
 
-func TestAHeaderThatDoesNotHashToItsNameIsRefused(t *testing.T) {
+func TestFinalizedRejectsHeaderWithWrongHash(t *testing.T) {
 	l1, _ := ethereum(t, "a")
 	p := newProvider(t, l1.HTTP())
 	p.behave(func(method string, _ []json.RawMessage, result json.RawMessage) json.RawMessage {
@@ -143,7 +143,7 @@ func TestAHeaderThatDoesNotHashToItsNameIsRefused(t *testing.T) {
 	}
 }
 
-func TestALaggingEndpointIsDroppedAndReturns(t *testing.T) {
+func TestFinalizedDropsAndRestoresLaggingEndpoint(t *testing.T) {
 	l1, _ := ethereum(t, "a")
 	slow := newProvider(t, l1.HTTP())
 	old, err := json.Marshal(rawBlock(t, l1, "0x3"))
@@ -159,11 +159,11 @@ func TestALaggingEndpointIsDroppedAndReturns(t *testing.T) {
 	c, now, logged := newReader(t, chain.Config{URLs: []string{l1.HTTP(), newProvider(t, l1.HTTP()).URL, slow.URL},
 		MaxLag: 3})
 	finalized(t, c, at(t, l1, 8))
-	dropped(t, c, 2, "it lags")
+	dropped(t, c, 2, "endpoint lags")
 
 	slow.behave(nil, nil)
 	finalized(t, c, at(t, l1, 8))
-	dropped(t, c, 2, "it lags") // its pause is not over
+	dropped(t, c, 2, "endpoint lags") // Its backoff has not ended yet.
 	now.advance(time.Hour)
 	finalized(t, c, at(t, l1, 8))
 	for i, s := range c.Endpoints() {
@@ -171,7 +171,7 @@ func TestALaggingEndpointIsDroppedAndReturns(t *testing.T) {
 			t.Errorf("endpoint %d did not come back: %s", i, s.Reason)
 		}
 	}
-	for _, want := range []string{"ethereum rpc dropped", "ethereum rpc is back"} {
+	for _, want := range []string{"dropped Ethereum RPC endpoint", "Ethereum RPC endpoint recovered"} {
 		if strings.Count(logged.String(), want) != 1 {
 			t.Errorf("%q is not logged once:\n%s", want, logged)
 		}
@@ -192,7 +192,7 @@ func rawBlock(t *testing.T, l1 *devl1.L1, number string) map[string]any {
 	return block
 }
 
-func TestAHangingEndpointDoesNotStopTheOthers(t *testing.T) {
+func TestChainDoesNotWaitForHangingEndpoint(t *testing.T) {
 	l1, token := ethereum(t, "a")
 	stuck := newProvider(t, l1.HTTP())
 	release := make(chan struct{})
@@ -201,8 +201,8 @@ func TestAHangingEndpointDoesNotStopTheOthers(t *testing.T) {
 	c, now, _ := newReader(t, chain.Config{URLs: []string{stuck.URL, l1.HTTP(), newProvider(t, l1.HTTP()).URL},
 		Timeout: 3 * time.Second})
 	finalized(t, c, at(t, l1, 8))
-	dropped(t, c, 0, "no answer in time")
-	// Reads return with the quorum and do not wait for it, even when its pause is over.
+	dropped(t, c, 0, "request timed out")
+	// Reads return as soon as there is a quorum, even after the endpoint's backoff has ended.
 	now.advance(time.Hour)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
@@ -213,7 +213,7 @@ func TestAHangingEndpointDoesNotStopTheOthers(t *testing.T) {
 	mint(t, l1, token, 1)
 }
 
-func TestFinalizedHistoryDoesNotChange(t *testing.T) {
+func TestFinalizedRejectsChangedHistory(t *testing.T) {
 	l1, _ := ethereum(t, "a")
 	c, _, _ := newReader(t, chain.Config{URLs: []string{l1.HTTP()}})
 	c.Trust(at(t, l1, 5))
@@ -227,7 +227,7 @@ func TestFinalizedHistoryDoesNotChange(t *testing.T) {
 	}
 }
 
-func TestAViewReadsItsBlockAndNoOther(t *testing.T) {
+func TestViewReadsOnlyItsBlock(t *testing.T) {
 	l1, token := ethereum(t, "a")
 	c, _, _ := newReader(t, chain.Config{URLs: []string{l1.HTTP()}})
 	before, after := at(t, l1, 8), at(t, l1, 9)
@@ -250,11 +250,11 @@ func TestAViewReadsItsBlockAndNoOther(t *testing.T) {
 	}
 }
 
-func TestARevertKeepsItsData(t *testing.T) {
+func TestViewReturnsRevertData(t *testing.T) {
 	l1, _ := ethereum(t, "a")
 	c, _, _ := newReader(t, chain.Config{URLs: []string{l1.HTTP(), newProvider(t, l1.HTTP()).URL}})
 	to := tokenAddress(l1)
-	// transfer(address,uint256) of more than there is.
+	// Call transfer(address,uint256) with more than the balance.
 	call := append(common.FromHex("0xa9059cbb"), make([]byte, 64)...)
 	call[35], call[67] = 1, 0xff
 	_, err := c.At(at(t, l1, 9)).CallContract(t.Context(), geth.CallMsg{From: common.Address{5}, To: &to, Data: call},
@@ -274,7 +274,7 @@ func TestARevertKeepsItsData(t *testing.T) {
 	}
 }
 
-func TestTruncatedLogsAreNotBelieved(t *testing.T) {
+func TestLogsRejectsTruncatedResponse(t *testing.T) {
 	l1, token := ethereum(t, "a")
 	mint(t, l1, token, 3)
 	cut := newProvider(t, l1.HTTP())
@@ -289,7 +289,7 @@ func TestTruncatedLogsAreNotBelieved(t *testing.T) {
 		}
 		return out
 	}, nil)
-	// A quorum of all three must fail on the difference; a quorum of two must give the whole answer.
+	// A quorum of three must fail because of the difference. A quorum of two must return all logs.
 	query := geth.FilterQuery{Addresses: []common.Address{tokenAddress(l1)}, FromBlock: big(0), ToBlock: big(11)}
 	urls := []string{cut.URL, l1.HTTP(), newProvider(t, l1.HTTP()).URL}
 	strict, _, _ := newReader(t, chain.Config{URLs: urls, Quorum: 3})
@@ -303,8 +303,8 @@ func TestTruncatedLogsAreNotBelieved(t *testing.T) {
 	}
 }
 
-// Clients of other makers, and older ones, send logs without the time of their block, which no consensus secures.
-func TestLogsAgreeWhateverTheClient(t *testing.T) {
+// Some clients omit the block timestamp from logs. Consensus does not cover that field.
+func TestLogsIgnoresBlockTimestamps(t *testing.T) {
 	l1, token := ethereum(t, "a")
 	mint(t, l1, token, 8)
 	other := newProvider(t, l1.HTTP())
@@ -351,7 +351,7 @@ func TestWatchFollowsAndEnds(t *testing.T) {
 	}
 }
 
-func TestMistakesGetASentenceWithoutSecrets(t *testing.T) {
+func TestChainErrorsNameTheCauseWithoutSecrets(t *testing.T) {
 	l1, _ := ethereum(t, "a")
 	host := strings.TrimPrefix(l1.HTTP(), "http://")
 	cases := map[string]struct {
@@ -362,7 +362,7 @@ func TestMistakesGetASentenceWithoutSecrets(t *testing.T) {
 			"127.0.0.1:1"},
 		"no websocket": {chain.Config{URLs: []string{"ws://me:hunter22@127.0.0.1:1/v3/SECRETKEY"}}, "check the URLs"},
 		"wrong chain": {chain.Config{URLs: []string{"http://me:hunter22@" + host + "/?key=SECRETKEY"}, ChainID: 5},
-			"it is chain 31337, not 5"},
+			"serves chain 31337, not 5"},
 		"wrong path": {chain.Config{URLs: []string{"http://" + host + "/SECRETKEY"}}, "404"},
 		"not a JSON-RPC": {chain.Config{URLs: []string{newProvider(t, "http://127.0.0.1:1").URL + "/SECRETKEY"}},
 			"502"},
@@ -384,13 +384,13 @@ func TestMistakesGetASentenceWithoutSecrets(t *testing.T) {
 	}
 }
 
-func TestConfigurationFaultsAreListedTogether(t *testing.T) {
+func TestNewReportsAllConfigurationErrors(t *testing.T) {
 	_, err := chain.New(chain.Config{URLs: []string{"ftp://a/SECRETKEY", "nonsense", "http://b/SECRETKEY",
 		"http://b/SECRETKEY"}, Quorum: 9})
 	if err == nil {
 		t.Fatal("accepted")
 	}
-	for _, want := range []string{`scheme "ftp"`, "RPC 2 is no URL", "twice", "no chain id", "quorum 9 of 4"} {
+	for _, want := range []string{`scheme "ftp"`, "RPC 2 is not a valid URL", "twice", "no chain id", "quorum 9 of 4"} {
 		if !strings.Contains(err.Error(), want) {
 			t.Errorf("%q does not say %q", err, want)
 		}

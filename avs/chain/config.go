@@ -12,70 +12,73 @@ import (
 	"github.com/espresso-avs/espresso/avs/ethrpc"
 )
 
-// Defaults of Config's zero fields.
+// Default values for the zero fields of Config.
 const (
 	DefaultTimeout  = 5 * time.Second
 	DefaultInterval = 4 * time.Second
-	DefaultMaxLag   = 64 // two Ethereum epochs
+	DefaultMaxLag   = 64 // Two Ethereum epochs.
 )
 
-// Bounds of the pause before a dropped endpoint is tried again; it doubles with every failure.
+// Bounds of the backoff before a dropped endpoint is tried again. The backoff doubles with every failure.
 const (
-	retryFirst = time.Second
-	retryLast  = time.Minute
+	firstBackoff = time.Second
+	maxBackoff   = time.Minute
 )
 
-// Config says where Ethereum is.
+// Config configures the Ethereum endpoints of a Chain.
 type Config struct {
-	URLs     []string      // http(s):// or ws(s)://; several that belong to different parties. One is for devnets
-	ChainID  uint64        // what they must all be
-	Quorum   int           // how many must agree; 0: the only one, or a majority and at least two
-	Timeout  time.Duration // of one request; 0: DefaultTimeout
-	Interval time.Duration // between two looks of Watch; 0: DefaultInterval
-	// blocks behind the quorum's finalized block before an endpoint counts as lagging; 0: DefaultMaxLag
+	URLs     []string      // http(s) or ws(s) URLs of independent providers. A single one is fully trusted.
+	ChainID  uint64        // The chain ID that every endpoint must have.
+	Quorum   int           // Endpoints that must agree. The default is a majority, and 2 out of 2.
+	Timeout  time.Duration // Timeout of one request. The default is DefaultTimeout.
+	Interval time.Duration // Polling interval of Watch. The default is DefaultInterval.
+	// MaxLag is how many blocks an endpoint's finalized block may be behind the quorum's before the endpoint is
+	// dropped. The default is DefaultMaxLag.
 	MaxLag uint64
-	Log    zerolog.Logger   // drops and returns of endpoints, at warn and info; the zero logger is silent
-	Now    func() time.Time // ends the pauses of dropped endpoints; nil: time.Now
+	Log    zerolog.Logger   // Logs dropped and recovered endpoints. The zero value logs nothing.
+	Now    func() time.Time // Clock for the backoff of dropped endpoints. The default is time.Now.
 
-	Transport http.RoundTripper // of http and https; nil: one for each endpoint
-	// Observe hears of each request that was answered, or failed, and how long that took; nil: nobody does.
+	Transport http.RoundTripper // Transport for http and https. If nil, each endpoint creates its own.
+	// Observe is optional. It is called with the duration of every request, whether it succeeded or failed.
 	Observe func(method string, took time.Duration)
 	// ObserveClient is like Observe, and also receives the name and version of the endpoint's Ethereum client, or
 	// "unknown". If it is set, each endpoint is asked for its web3_clientVersion whenever it is connected.
 	ObserveClient func(method, clientVersion string, took time.Duration)
 }
 
-// Validate lists every fault at once. Its messages do not contain secrets.
+// Validate returns all problems with the configuration in one error, which contains no secrets.
 func (c Config) Validate() error {
-	var faults []error
+	var errs []error
 	if len(c.URLs) == 0 {
-		faults = append(faults,
-			errors.New("no Ethereum RPC is configured: give at least one URL, for a public chain two or more of "+
-				"different providers"))
+		errs = append(errs,
+			errors.New("no Ethereum RPC is configured: provide at least one URL, and for a public chain two or more "+
+				"from different providers"))
 	}
 	seen := make(map[string]bool, len(c.URLs))
 	for i, raw := range c.URLs {
 		u, err := url.Parse(raw)
 		switch {
 		case err != nil || u.Host == "":
-			faults = append(faults, fmt.Errorf("ethereum RPC %d is no URL: write it like https://host/path", i+1))
+			errs = append(errs, fmt.Errorf("ethereum RPC %d is not a valid URL: use the form https://host/path", i+
+				1))
 		case u.Scheme != "http" && u.Scheme != "https" && u.Scheme != "ws" && u.Scheme != "wss":
-			faults = append(faults, fmt.Errorf("ethereum RPC %d has scheme %q: use http, https, ws or wss", i+1,
+			errs = append(errs, fmt.Errorf("ethereum RPC %d has scheme %q: use http, https, ws or wss", i+1,
 				u.Scheme))
 		case seen[raw]:
-			faults = append(faults, fmt.Errorf("ethereum RPC %d (%s) is there twice: it would agree with itself", i+1,
+			errs = append(errs, fmt.Errorf(
+				"ethereum RPC %d (%s) is listed twice, so it would count twice toward the quorum", i+1,
 				Redact(raw)))
 		}
 		seen[raw] = true
 	}
 	if c.ChainID == 0 {
-		faults = append(faults, errors.New("no chain id is configured: it is 1 for mainnet, 31337 for the devnet"))
+		errs = append(errs, errors.New("no chain id is configured: use 1 for mainnet or 31337 for the devnet"))
 	}
 	if c.Quorum < 0 || c.Quorum > len(c.URLs) {
-		faults = append(faults, fmt.Errorf("quorum %d of %d Ethereum RPCs: use 1 to %d, or 0 for the default", c.Quorum,
+		errs = append(errs, fmt.Errorf("quorum %d of %d Ethereum RPCs: use 1 to %d, or 0 for the default", c.Quorum,
 			len(c.URLs), len(c.URLs)))
 	}
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
 
 func (c Config) withDefaults() Config {
@@ -102,5 +105,5 @@ func (c Config) withDefaults() Config {
 	return c
 }
 
-// Redact is the part of an endpoint's URL that may be shown: scheme and host.
+// Redact returns the parts of an endpoint's URL that are safe to print, which are the scheme and the host.
 func Redact(raw string) string { return ethrpc.Redact(raw) }

@@ -7,15 +7,16 @@ import (
 	"fmt"
 )
 
-// endpointAnswer is one endpoint's answer to a question, value or well-founded error, with the text that is compared.
-type endpointAnswer[T any] struct {
+// endpointResponse is one endpoint's response to a request. key is the text that is compared between endpoints. It is
+// set for a value or a revert, and is empty if the request failed.
+type endpointResponse[T any] struct {
 	from  *endpoint
 	value T
 	err   error
 	key   string
 }
 
-// quorum puts one request to the endpoints.
+// quorum sends one JSON-RPC call to the endpoints, and returns the result on which a quorum agrees.
 func quorum[T any](ctx context.Context, c *Chain, method string, params ...any) (T, error) {
 	return decide(ctx, c, method, func(ctx context.Context, e *endpoint) (out T, err error) {
 		err = e.call(ctx, c.cfg.ChainID, &out, method, params...)
@@ -23,20 +24,20 @@ func quorum[T any](ctx context.Context, c *Chain, method string, params ...any) 
 	})
 }
 
-// decide puts one question to all endpoints that are due and returns the answer that a quorum gives. It does not wait
-// for the slowest; they are judged when they answer.
+// decide sends a request to all endpoints that are due, and returns as soon as a quorum has given the same response.
+// Responses that arrive later are compared with that one in the background.
 func decide[T any](ctx context.Context, c *Chain, method string,
 	ask func(context.Context, *endpoint) (T, error)) (T, error) {
-	asking, cancel := context.WithTimeout(context.WithoutCancel(ctx), patience(c.cfg.Timeout))
+	asking, cancel := context.WithTimeout(context.WithoutCancel(ctx), totalTimeout(c.cfg.Timeout))
 	from := c.dueEndpoints()
-	replies := make(chan endpointAnswer[T], len(from))
+	replies := make(chan endpointResponse[T], len(from))
 	for _, e := range from {
-		go func() { replies <- askEndpoint(asking, e, ask) }()
+		go func() { replies <- queryEndpoint(asking, e, ask) }()
 	}
-	var got []endpointAnswer[T]
+	var got []endpointResponse[T]
 	votes := make(map[string]int)
 	for len(got) < len(from) {
-		var r endpointAnswer[T]
+		var r endpointResponse[T]
 		select {
 		case r = <-replies:
 		case <-ctx.Done():
@@ -53,7 +54,7 @@ func decide[T any](ctx context.Context, c *Chain, method string,
 			dropDissenter(c, method, o, r.key)
 		}
 		late := len(from) - len(got)
-		c.lateAnswers.Go(func() {
+		c.lateResponses.Go(func() {
 			defer cancel()
 			for range late {
 				select {
@@ -70,53 +71,56 @@ func decide[T any](ctx context.Context, c *Chain, method string,
 	return noQuorum(c, method, got)
 }
 
-// dropDissenter drops who gave another answer than the quorum, or none.
-func dropDissenter[T any](c *Chain, method string, r endpointAnswer[T], decided string) {
-	var refused *noAnswerError
+// dropDissenter drops an endpoint that failed or whose response differs from the quorum's. It does not drop an endpoint
+// that only declined to respond (see declinedError).
+func dropDissenter[T any](c *Chain, method string, r endpointResponse[T], decided string) {
+	var declined *declinedError
 	switch {
-	case r.key == decided || errors.As(r.err, &refused) || errors.Is(r.err, context.Canceled):
+	case r.key == decided || errors.As(r.err, &declined) || errors.Is(r.err, context.Canceled):
 	case r.key != "":
-		c.drop(r.from, "it lies or truncates: another answer to "+method+" than the quorum's")
+		c.drop(r.from, "the endpoint disagrees with the quorum: its response to "+method+" is false or truncated")
 	default:
 		c.fail(r.from, r.err)
 	}
 }
 
-// noQuorum drops those who did not answer and says who is missing.
-func noQuorum[T any](c *Chain, method string, got []endpointAnswer[T]) (T, error) {
+// noQuorum drops the endpoints that failed, and returns an ErrUnavailable that explains why there is no quorum.
+func noQuorum[T any](c *Chain, method string, got []endpointResponse[T]) (T, error) {
 	var none T
 	answered, refusals := 0, ""
 	for _, r := range got {
-		var refused *noAnswerError
+		var declined *declinedError
 		switch {
 		case r.key != "":
 			answered++
-		case errors.As(r.err, &refused):
-			refusals += fmt.Sprintf("\n  %s: %s", r.from.Name(), refused.text)
+		case errors.As(r.err, &declined):
+			refusals += fmt.Sprintf("\n  %s: %s", r.from.Name(), declined.text)
 		case !errors.Is(r.err, context.Canceled):
 			c.fail(r.from, r.err)
 		}
 	}
 	if answered >= c.cfg.Quorum {
-		return none, fmt.Errorf("%w on the answer to %s: no %d of %d say the same", ErrUnavailable, method,
+		return none, fmt.Errorf("%w on the response to %s: no %d of the %d responses are identical", ErrUnavailable,
+			method,
 			c.cfg.Quorum, answered)
 	}
 	return none, fmt.Errorf("%s: %w%s", method, c.unavailable(answered), refusals)
 }
 
-// askEndpoint asks one endpoint. Honest clients word a revert differently, its data is what counts.
-func askEndpoint[T any](ctx context.Context, e *endpoint,
-	ask func(context.Context, *endpoint) (T, error)) endpointAnswer[T] {
-	r := endpointAnswer[T]{from: e}
+// queryEndpoint sends a request to one endpoint. Only the data of a revert is compared, because honest clients word the
+// message differently.
+func queryEndpoint[T any](ctx context.Context, e *endpoint,
+	ask func(context.Context, *endpoint) (T, error)) endpointResponse[T] {
+	r := endpointResponse[T]{from: e}
 	r.value, r.err = ask(ctx, e)
-	var founded *answerError
+	var reverted *revertError
 	switch {
-	case errors.As(r.err, &founded):
-		r.key = fmt.Sprintf("revert %v", founded.data)
+	case errors.As(r.err, &reverted):
+		r.key = fmt.Sprintf("revert %v", reverted.data)
 	case r.err == nil:
 		raw, err := json.Marshal(r.value)
 		if err != nil {
-			r.err = fmt.Errorf("compare answers: %w", err)
+			r.err = fmt.Errorf("compare responses: %w", err)
 			return r
 		}
 		r.key = "value " + string(raw)

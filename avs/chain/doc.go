@@ -1,14 +1,14 @@
-// Package chain reads Ethereum without trusting one provider.
+// Package chain reads Ethereum without trusting any single RPC provider.
 //
-// Several RPC endpoints are asked the same question and a quorum must give the same answer: which block is finalized
-// (number and hash, the header hashed here), what a contract says at a block hash (EIP-1898), which logs there are. An
-// endpoint that lies, lags, hangs, truncates or sits on another chain is dropped with a reason and comes back on its
-// own when it answers well again.
+// Each request is sent to several endpoints, and a quorum of them must return the same response. This applies to the
+// finalized block (whose header is hashed locally), to contract calls at a block hash (EIP-1898), and to logs. An
+// endpoint that returns false or truncated data, lags, hangs or serves a different chain is dropped. It is used again
+// automatically once it responds correctly.
 //
-// It refuses to go back: a finalized block once reported stays an ancestor of every later one, otherwise reading stops
-// with ErrConflict. It never writes, and never prints an endpoint's path, query or password, where providers put their
-// keys.
+// Every finalized block must descend from the one that was reported before it. Otherwise, reads fail with ErrConflict.
+// The package never sends transactions. It never prints an endpoint's path, query or password, because providers put
+// API keys there.
 //
-// Called by the operator (its view of L1), registry, aggregator, slasher and the commands. A Chain may be used from
-// many goroutines.
+// The operator, the aggregator, the slasher, package registry and the commands use it. A Chain is safe for concurrent
+// use.
 package chain

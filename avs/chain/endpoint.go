@@ -17,63 +17,64 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/ethrpc"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/backoff"
 )
 
-// endpoint is one RPC provider and what we think of it.
+// endpoint is one RPC provider and its health.
 type endpoint struct {
 	*ethrpc.Endpoint
 	logDepth atomic.Uint64 // the number of recent blocks for which it is known to have logs
-	seen     *headers      // of all endpoints
+	seen     *headerCache  // Header cache, shared by all endpoints.
 	observe  func(method string, took time.Duration)
 	// identifies is true if connect also asks for the client version.
 	identifies bool
 
-	mu          sync.Mutex // guards everything below
-	chainIDSeen bool       // its chain id was seen
-	reason      string     // why it is dropped; empty: live
-	retryPause  time.Duration
-	retryAt     time.Time // not asked before
+	mu          sync.Mutex // Guards the fields below.
+	chainIDSeen bool       // Whether its chain ID has been verified.
+	reason      string     // Why it was dropped, or empty if it is live.
+	failures    int        // Number of times that it was dropped since its last valid response.
+	retryAt     time.Time  // A dropped endpoint is not queried before this time.
 	final       types.L1Ref
 
 	client         string // name and version of the endpoint's Ethereum client
 	clientVersions int    // how many values client has had
 }
 
-func newEndpoint(url string, timeout time.Duration, transport http.RoundTripper, seen *headers) (*endpoint, error) {
-	e, err := ethrpc.New(url, ethrpc.Options{Timeout: timeout, Patience: patience(timeout), Transport: transport})
+func newEndpoint(url string, timeout time.Duration, transport http.RoundTripper, seen *headerCache) (*endpoint, error) {
+	e, err := ethrpc.New(url, ethrpc.Options{Timeout: timeout, Patience: totalTimeout(timeout), Transport: transport})
 	return &endpoint{Endpoint: e, seen: seen}, err
 }
 
-// patience is how long a question of several requests may take, or one whose provider limits requests. A quorum that
-// answers earlier is not held up by it.
-func patience(timeout time.Duration) time.Duration { return 6 * timeout }
+// totalTimeout returns the time limit of an operation that takes several requests or waits for a rate limit. It does
+// not delay a quorum that responds sooner.
+func totalTimeout(timeout time.Duration) time.Duration { return 6 * timeout }
 
-// answerError is an error that an honest endpoint may give about the question itself, such as a revert. It is compared
-// like a value.
-type answerError struct {
+// revertError is a contract revert. An honest endpoint can return one, so it is compared between endpoints like a
+// value.
+type revertError struct {
 	text string
 	data any
 }
 
-func (a *answerError) Error() string  { return a.text }
-func (a *answerError) ErrorData() any { return a.data }
+func (r *revertError) Error() string  { return r.text }
+func (r *revertError) ErrorData() any { return r.data }
 
-// noAnswerError is an endpoint's answer that it cannot answer: it does not have the block yet, it limits requests. No
-// vote, and no reason to drop it.
-type noAnswerError struct {
+// declinedError means that an endpoint declined a request, for example because it does not have the block yet or is
+// rate limited. It does not count toward the quorum, and is not a reason to drop the endpoint.
+type declinedError struct {
 	text string
-	busy bool // it limits requests
+	busy bool // Whether the endpoint is rate limited.
 }
 
-func (r *noAnswerError) Error() string { return r.text }
+func (d *declinedError) Error() string { return d.text }
 
-// isBusy reports that an endpoint limits requests: it is not asked for now, and no worse than others.
-func isBusy(err error) bool {
-	var refused *noAnswerError
-	return errors.As(err, &refused) && refused.busy
+// isRateLimited reports whether err means that an endpoint is rate limited, which does not make it faulty.
+func isRateLimited(err error) bool {
+	var declined *declinedError
+	return errors.As(err, &declined) && declined.busy
 }
 
-// connect checks the chain id, once after each drop.
+// connect returns the endpoint's client. It verifies the chain ID on first use and after each drop.
 func (e *endpoint) connect(ctx context.Context, chainID uint64) (*rpc.Client, error) {
 	e.mu.Lock()
 	known := e.chainIDSeen
@@ -86,7 +87,7 @@ func (e *endpoint) connect(ctx context.Context, chainID uint64) (*rpc.Client, er
 		return nil, e.classifyError(err)
 	}
 	if !got.IsUint64() || got.Uint64() != chainID {
-		return nil, fmt.Errorf("it is chain %v, not %d: give an RPC of the right chain", got, chainID)
+		return nil, fmt.Errorf("the endpoint serves chain %v, not %d: use an RPC for the right chain", got, chainID)
 	}
 	if e.identifies {
 		e.identify(ctx)
@@ -97,39 +98,39 @@ func (e *endpoint) connect(ctx context.Context, chainID uint64) (*rpc.Client, er
 	return e.RPC(), nil
 }
 
-// classifyError sorts an error of the endpoint.
+// classifyError converts an endpoint's error to a timeout, a revertError or a declinedError, if one of them applies.
 func (e *endpoint) classifyError(err error) error {
-	var outer *url.Error // of go-ethereum's client; it names the endpoint once more
+	var outer *url.Error // go-ethereum's client adds the URL, which the caller already reports.
 	if errors.As(err, &outer) {
 		err = outer.Err
 	}
 	var busy *ethrpc.RateLimited
 	var coded rpc.DataError
-	var refused rpc.Error
+	var declined rpc.Error
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
-		return fmt.Errorf("no answer in time: %w", context.DeadlineExceeded)
+		return fmt.Errorf("request timed out: %w", context.DeadlineExceeded)
 	case errors.Is(err, context.Canceled):
 		return context.Canceled
 	case errors.As(err, &busy):
-		return &noAnswerError{text: busy.Error(), busy: true}
+		return &declinedError{text: busy.Error(), busy: true}
 	case errors.As(err, &coded) && isRevert(coded.ErrorData()):
-		return &answerError{text: coded.Error(), data: coded.ErrorData()}
-	case errors.As(err, &refused):
-		return &noAnswerError{text: err.Error()}
+		return &revertError{text: coded.Error(), data: coded.ErrorData()}
+	case errors.As(err, &declined):
+		return &declinedError{text: err.Error()}
 	default:
 		return err
 	}
 }
 
-// isRevert tells what a contract returned from what providers put into errors of their own, such as a link to their
-// limits.
+// isRevert reports whether an error's data field holds revert data. Providers also use that field for other things,
+// such as a link to their rate limits.
 func isRevert(data any) bool {
 	text, ok := data.(string)
 	return ok && strings.HasPrefix(text, "0x")
 }
 
-// call is one JSON-RPC request.
+// call makes one JSON-RPC call and decodes the result into out.
 func (e *endpoint) call(ctx context.Context, chainID uint64, out any, method string, params ...any) error {
 	client, err := e.connect(ctx, chainID)
 	if err != nil {
@@ -144,48 +145,49 @@ func (e *endpoint) call(ctx context.Context, chainID uint64, out any, method str
 	return nil
 }
 
-// header asks for a block by number or tag and hashes it here.
+// header fetches a block header by number or tag, and verifies its hash.
 func (e *endpoint) header(ctx context.Context, chainID uint64, block rpc.BlockNumber) (types.L1Ref, error) {
 	var raw headerReply
 	if err := e.call(ctx, chainID, &raw, "eth_getBlockByNumber", block, false); err != nil {
 		return types.L1Ref{}, err
 	}
 	if !raw.isFound() {
-		return types.L1Ref{}, fmt.Errorf("it has no block %s", block)
+		return types.L1Ref{}, fmt.Errorf("the endpoint does not have block %s", block)
 	}
 	if computed := raw.Header.Hash(); computed != raw.Hash {
 		return types.L1Ref{},
-			fmt.Errorf("block %v does not hash to the %s it names (a fork that this program does not know, or a lie)",
+			fmt.Errorf("block %v does not hash to the reported value %s (either the data is false, or this binary "+
+				"does not support the current fork)",
 				raw.Header.Number, hexutil.Encode(raw.Hash[:4]))
 	}
 	if block >= 0 && raw.Header.Number.Uint64() != uint64(block) {
-		return types.L1Ref{}, fmt.Errorf("it answered block %v when asked for %d", raw.Header.Number, block)
+		return types.L1Ref{}, fmt.Errorf("the endpoint returned block %v instead of block %d", raw.Header.Number, block)
 	}
 	e.seen.keep(types.Hash(raw.Hash), &raw.Header)
 	return types.L1Ref{Number: raw.Header.Number.Uint64(), Hash: types.Hash(raw.Hash)}, nil
 }
 
-// drop puts the endpoint aside, for so long at least; it reports whether it was live before.
+// drop stops using the endpoint for at least the given duration, and reports whether it was live before.
 func (e *endpoint) drop(reason string, now time.Time, least time.Duration) bool {
-	e.Close() // begin again with a new connection and a new look at the chain id
+	e.Close() // The retry opens a new connection and verifies the chain ID again.
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	live := e.reason == ""
-	e.retryPause = min(max(2*e.retryPause, least), retryLast)
-	e.reason, e.retryAt, e.chainIDSeen = reason, now.Add(e.retryPause), false
+	e.reason, e.retryAt, e.chainIDSeen = reason, now.Add(backoff.Delay(least, maxBackoff, e.failures)), false
+	e.failures++
 	return live
 }
 
-// restore marks a good answer; it reports whether the endpoint was dropped before.
+// restore records a valid response, and reports whether the endpoint had been dropped.
 func (e *endpoint) restore(final types.L1Ref) bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	back := e.reason != ""
-	e.reason, e.retryPause, e.retryAt, e.final = "", 0, time.Time{}, final
+	e.reason, e.failures, e.retryAt, e.final = "", 0, time.Time{}, final
 	return back
 }
 
-// isDue reports whether the endpoint may be asked: live, or dropped long enough ago.
+// isDue reports whether the endpoint can be queried, which is when it is live or its backoff has ended.
 func (e *endpoint) isDue(now time.Time) bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()

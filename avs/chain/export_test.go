@@ -1,7 +1,7 @@
 package chain
 
-// Multicall3 is where tests put a stand-in.
-var Multicall3 = multicallAt
+// Multicall3 is the address at which tests simulate the contract.
+var Multicall3 = multicallAddress
 
-// TrustMulticall skips the look at the contract's code.
-func (c *Chain) TrustMulticall() { c.multicall.Store(multicallThere) }
+// TrustMulticall skips the verification of the contract's code.
+func (c *Chain) TrustMulticall() { c.multicall.Store(multicallPresent) }

@@ -9,7 +9,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Whatever a provider sends for a block: no crash, and a header that is found can be hashed.
+// Parsing a block must never panic, and any header that is found must be hashable.
 func FuzzHeaderReply(f *testing.F) {
 	f.Add([]byte("null"))
 	f.Add([]byte(`{"hash":"0x00"}`))
@@ -25,7 +25,7 @@ func FuzzHeaderReply(f *testing.F) {
 	})
 }
 
-// Whatever stands in a position file: no crash, and what is accepted is exactly what would be written.
+// Parsing a position file must never panic, and any accepted input must encode to the same bytes.
 func FuzzPosition(f *testing.F) {
 	f.Add(encodePosition(31337, types.L1Ref{Number: 7, Hash: types.Hash{1}}))
 	f.Add([]byte(positionMagic))
@@ -37,7 +37,7 @@ func FuzzPosition(f *testing.F) {
 	})
 }
 
-// No part of a URL that may be a key survives.
+// Redact must remove every part of a URL that could be an API key.
 func FuzzRedact(f *testing.F) {
 	f.Add("https", "eth.example", "v3/abcdef", "token", "hunter22")
 	f.Fuzz(func(t *testing.T, scheme, host, path, user, password string) {

@@ -11,8 +11,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// headerReply is a block's header and the hash that the server claims for it. A JSON null, "no such block", leaves it
-// empty.
+// headerReply is a block header together with the hash that the server reports for it. It stays empty if the response
+// is null, which means that the block was not found.
 type headerReply struct {
 	Hash   common.Hash
 	Header gethtypes.Header
@@ -20,7 +20,7 @@ type headerReply struct {
 
 func (h *headerReply) isFound() bool { return h.Header.Number != nil }
 
-// UnmarshalJSON reads eth_getBlockBy… without its transactions.
+// UnmarshalJSON parses the result of eth_getBlockByNumber or eth_getBlockByHash, ignoring the transactions.
 func (h *headerReply) UnmarshalJSON(b []byte) error {
 	if string(b) == "null" {
 		return nil
@@ -35,18 +35,19 @@ func (h *headerReply) UnmarshalJSON(b []byte) error {
 	return json.Unmarshal(b, &h.Header)
 }
 
-// maxHeaders bounds the headers that are kept: a few hours of Ethereum.
+// maxHeaders is the capacity of the header cache, which is a few hours of Ethereum blocks.
 const maxHeaders = 2 * maxWalk
 
-// headers are those that were hashed here lately. What is known by its hash need not be asked for again.
-type headers struct {
-	mu    sync.Mutex // guards the rest
+// headerCache holds recently verified headers by hash, so that they do not have to be fetched again.
+type headerCache struct {
+	mu    sync.Mutex // Guards the fields below.
 	known map[types.Hash]*gethtypes.Header
-	order []types.Hash // the oldest first
+	order []types.Hash // Oldest first.
 }
 
-// keep takes a header that has this hash. Those with more than Ethereum allows in them are of another chain, and large.
-func (h *headers) keep(hash types.Hash, header *gethtypes.Header) {
+// keep caches a header if it has the given hash. To bound memory use, it skips a header with more extra data than
+// Ethereum allows.
+func (h *headerCache) keep(hash types.Hash, header *gethtypes.Header) {
 	if len(header.Extra) > int(params.MaximumExtraDataSize) || types.Hash(header.Hash()) != hash {
 		return
 	}
@@ -62,7 +63,7 @@ func (h *headers) keep(hash types.Hash, header *gethtypes.Header) {
 	h.known[hash], h.order = gethtypes.CopyHeader(header), append(h.order, hash)
 }
 
-func (h *headers) find(hash types.Hash) *gethtypes.Header {
+func (h *headerCache) find(hash types.Hash) *gethtypes.Header {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return h.known[hash]

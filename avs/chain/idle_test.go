@@ -19,36 +19,36 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// mainnet is an RPC in memory whose chain moves with the clock: a block every 12 s, 32 of them final at a time, 64 to
-// 96 behind the head.
+// mainnet is an in-memory RPC whose chain advances with the clock. It has a block every 12 seconds, and finalizes 32
+// blocks at a time, 64 to 96 blocks behind the head.
 type mainnet struct {
 	began time.Time
 
-	mu      sync.Mutex
-	headers []*gethtypes.Header
-	asked   map[string]int // calls by method, batches' items one by one
-	posts   int
+	mu          sync.Mutex
+	headerCache []*gethtypes.Header
+	asked       map[string]int // Number of calls per method, counting each call in a batch.
+	posts       int
 }
 
 const slot = 12 * time.Second
 
-// head is the newest block, and age how long its epoch has lasted.
+// head returns the latest block number, and age returns the time since its epoch started.
 func (m *mainnet) head() int          { return 200 + int(time.Since(m.began)/slot) }
 func (m *mainnet) age() time.Duration { return time.Duration(m.head()%32) * slot }
 
 func (m *mainnet) final() int { return m.head()/32*32 - 64 }
 
-// block is made when it is asked for.
+// block returns a header, which it creates on first use.
 func (m *mainnet) block(n int) *gethtypes.Header {
-	for len(m.headers) <= n {
-		number := len(m.headers)
+	for len(m.headerCache) <= n {
+		number := len(m.headerCache)
 		h := &gethtypes.Header{Number: big(int64(number)), Difficulty: new(bigInt), Time: uint64(number) * 12}
-		if len(m.headers) > 0 {
-			h.ParentHash = m.headers[len(m.headers)-1].Hash()
+		if len(m.headerCache) > 0 {
+			h.ParentHash = m.headerCache[len(m.headerCache)-1].Hash()
 		}
-		m.headers = append(m.headers, h)
+		m.headerCache = append(m.headerCache, h)
 	}
-	return m.headers[n]
+	return m.headerCache[n]
 }
 
 func (m *mainnet) RoundTrip(r *http.Request) (*http.Response, error) {
@@ -100,9 +100,9 @@ func (m *mainnet) RoundTrip(r *http.Request) (*http.Response, error) {
 	return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(bytes.NewReader(raw))}, err
 }
 
-// Providers charge for requests. Who watches Ethereum for a day learns of every epoch within half a minute, for a
-// twentieth of what asking every four seconds would cost.
-func TestAnIdleDayCostsFewRequests(t *testing.T) {
+// Providers charge per request. Over one day, Watch must report every epoch within 30 seconds, with 5% of the requests
+// that polling every 4 seconds would make.
+func TestWatchMakesFewRequestsPerDay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		m := &mainnet{began: time.Now(), asked: map[string]int{}}
 		c, err := chain.New(chain.Config{URLs: []string{"http://provider.example"}, ChainID: 1, Transport: m})
@@ -115,13 +115,13 @@ func TestAnIdleDayCostsFewRequests(t *testing.T) {
 		epochs := 0
 		for ref := range c.Watch(ctx) {
 			if epochs++; epochs == 1 {
-				continue // that epoch had begun before
+				continue // That epoch started before the watch did.
 			}
 			if int(ref.Number) != m.final() || m.age() > 30*time.Second {
 				t.Errorf("block %d became known %v after the epoch began", ref.Number, m.age())
 			}
 			hash := ref.Hash
-			for range 32 { // a node wants them all
+			for range 32 { // A node fetches every header.
 				header, err := c.Header(ctx, hash)
 				if err != nil {
 					t.Fatal(err)

@@ -64,7 +64,7 @@ func (s logSource) checkRange(ctx context.Context, from, to, final uint64, logs 
 	}
 	served, err := ethlogs.Check(ctx, s, from, to, logs)
 	if errors.Is(err, ethlogs.ErrPruned) {
-		return &noAnswerError{text: err.Error()}
+		return &declinedError{text: err.Error()}
 	}
 	if served && age > s.logDepth.Load() {
 		s.logDepth.Store(min(age, ethlogs.Recent))
@@ -101,7 +101,7 @@ func (s logSource) HeaderByNumber(ctx context.Context, number *big.Int) (*gethty
 		return nil, err
 	}
 	if !reply.isFound() {
-		return nil, &noAnswerError{text: "it does not have block " + number.String()}
+		return nil, &declinedError{text: "the endpoint does not have block " + number.String()}
 	}
 	return &reply.Header, nil
 }

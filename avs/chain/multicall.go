@@ -12,11 +12,11 @@ import (
 	"github.com/ethereum/go-ethereum/crypto"
 )
 
-// Multicall3 runs many calls as one. It stands at this address on Ethereum and its test networks; its code is compared,
-// because a stake table is only as true as who reads it.
+// Multicall3 executes many calls in one. It has the same address on Ethereum and its testnets. Its code hash is
+// verified before use, because a different contract at that address could falsify the stake table.
 var (
-	multicallAt   = common.HexToAddress("0xcA11bde05977b3631167028862bE2a173976CA11")
-	multicallCode = common.HexToHash("0xd5c15df687b16f2ff992fc8d767b4216323184a2bbc6ee2f9c398c318e770891")
+	multicallAddress = common.HexToAddress("0xcA11bde05977b3631167028862bE2a173976CA11")
+	multicallCode    = common.HexToHash("0xd5c15df687b16f2ff992fc8d767b4216323184a2bbc6ee2f9c398c318e770891")
 )
 
 const multicallABI = `[{"type":"function","name":"aggregate3","stateMutability":"payable",
@@ -27,37 +27,38 @@ const multicallABI = `[{"type":"function","name":"aggregate3","stateMutability":
 
 var multicall = sync.OnceValues(func() (abi.ABI, error) { return abi.JSON(strings.NewReader(multicallABI)) })
 
-// MaxGathered is how many calls one eth_call runs: small views, which together stay far below the gas that nodes allow.
+// MaxGathered is the maximum number of calls that are combined into one eth_call. The calls are small view functions,
+// so their total gas stays far below the limit of nodes.
 const MaxGathered = 150
 
-// What is known of Multicall3 on this chain.
+// Whether Multicall3 is deployed on the chain.
 const (
 	multicallUnknown = iota
-	multicallThere
+	multicallPresent
 	multicallAbsent
 )
 
-// gathers reports whether many calls can go as one. The chain is asked once.
-func (v View) gathers(ctx context.Context) (bool, error) {
+// hasMulticall reports whether Multicall3 is deployed. The result is cached.
+func (v View) hasMulticall(ctx context.Context) (bool, error) {
 	if known := v.chain.multicall.Load(); known != multicallUnknown {
-		return known == multicallThere, nil
+		return known == multicallPresent, nil
 	}
-	code, err := v.CodeAt(ctx, multicallAt, nil)
+	code, err := v.CodeAt(ctx, multicallAddress, nil)
 	if err != nil {
-		return false, fmt.Errorf("look for Multicall3: %w", err)
+		return false, fmt.Errorf("check for Multicall3: %w", err)
 	}
 	there := crypto.Keccak256Hash(code) == multicallCode
 	if there {
-		v.chain.multicall.Store(multicallThere)
+		v.chain.multicall.Store(multicallPresent)
 	} else {
 		v.chain.multicall.Store(multicallAbsent)
 	}
 	return there, nil
 }
 
-// gather runs calls as one. It gives the places of those that must be asked alone: a failure without words may come
-// from what the others used.
-func (v View) gather(ctx context.Context, calls []Call, out []Result) (alone []int, err error) {
+// callAggregated executes calls through Multicall3 and stores their results in out. It returns the indexes of calls
+// that reverted without data. Those must be repeated individually, because the other calls may have used up their gas.
+func (v View) callAggregated(ctx context.Context, calls []Call, out []Result) (alone []int, err error) {
 	contract, err := multicall()
 	if err != nil {
 		return nil, err
@@ -75,7 +76,7 @@ func (v View) gather(ctx context.Context, calls []Call, out []Result) (alone []i
 	if err != nil {
 		return nil, fmt.Errorf("encode %d calls: %w", len(calls), err)
 	}
-	raw, err := v.callOne(ctx, Call{To: multicallAt, Data: data})
+	raw, err := v.callOne(ctx, Call{To: multicallAddress, Data: data})
 	if err != nil {
 		return nil, err
 	}
@@ -84,14 +85,14 @@ func (v View) gather(ctx context.Context, calls []Call, out []Result) (alone []i
 		ReturnData []byte
 	}
 	if err := contract.UnpackIntoInterface(&got, "aggregate3", raw); err != nil || len(got) != len(calls) {
-		return nil, fmt.Errorf("%d answers to %d calls: %w", len(got), len(calls), err)
+		return nil, fmt.Errorf("%d results for %d calls: %w", len(got), len(calls), err)
 	}
 	for i, g := range got {
 		switch {
 		case g.Success:
 			out[i].Data = g.ReturnData
 		case len(g.ReturnData) >= 4:
-			out[i].Err = &answerError{text: "execution reverted", data: hexutil.Encode(g.ReturnData)}
+			out[i].Err = &revertError{text: "execution reverted", data: hexutil.Encode(g.ReturnData)}
 		default:
 			alone = append(alone, i)
 		}

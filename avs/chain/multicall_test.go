@@ -15,7 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/revert"
 )
 
-// gathered is a call in the words of Multicall3, and its answer.
+// gathered and ungathered are Multicall3's call and result types.
 type gathered struct {
 	Target       common.Address
 	AllowFailure bool
@@ -27,7 +27,7 @@ type ungathered struct {
 	ReturnData []byte
 }
 
-// multicall answers for the contract, which the embedded chain does not have, by asking for one call after the other.
+// multicall simulates the contract, which the embedded chain lacks, by executing the calls one at a time.
 func multicall(t *testing.T, l1 *devl1.L1, input []byte) []byte {
 	t.Helper()
 	tuples := func(parts ...abi.ArgumentMarshaling) abi.Arguments {
@@ -59,8 +59,7 @@ func multicall(t *testing.T, l1 *devl1.L1, input []byte) []byte {
 	return out
 }
 
-// Where the chain has Multicall3 many calls are few requests, with the same answers.
-func TestManyCallsGoAsOne(t *testing.T) {
+func TestCallAllUsesMulticall(t *testing.T) {
 	l1, _ := ethereum(t, "a")
 	p, asked := newProvider(t, l1.HTTP()), new(atomic.Int32)
 	p.behave(func(method string, params []json.RawMessage, result json.RawMessage) json.RawMessage {

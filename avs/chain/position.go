@@ -7,26 +7,28 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"path/filepath"
 
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/atomicfile"
 )
 
-// A position file is the last finalized block that this program saw:
+// A position file stores the last finalized block that this process saw. Its fields and their sizes in bytes are:
 //
-//	magic 8 | version 1 | chain id 8 | number 8 | hash 32 | first 4 bytes of the keccak of all before
+//	magic 8 | version 1 | chain ID 8 | number 8 | hash 32 | checksum 4
+//
+// The checksum is the start of the Keccak hash of all preceding bytes.
 const (
 	positionMagic   = "ESPL1POS"
 	positionVersion = 1
 	positionSize    = 8 + 1 + 8 + 8 + 32 + 4
 )
 
-// ErrDamagedPosition means that the file that Resume reads is damaged.
+// ErrDamagedPosition means that the position file that Resume reads is corrupt.
 var ErrDamagedPosition = errors.New("the file is damaged")
 
-// Resume continues from the position kept in a file, so that a finalized chain which contradicts it is refused also
-// after a restart, and keeps the file up to date from now on. A missing file begins at the first answer. Call it before
-// the Chain is used.
+// Resume loads the last finalized block from the position file at path, and keeps that file up to date. This lets the
+// Chain detect a conflicting finalized history across restarts. If the file does not exist, the first finalized block
+// that a quorum reports is trusted. Call Resume before any other use of the Chain.
 func (c *Chain) Resume(path string) error {
 	raw, err := os.ReadFile(path)
 	switch {
@@ -40,8 +42,8 @@ func (c *Chain) Resume(path string) error {
 		}
 		if id != c.cfg.ChainID {
 			return fmt.Errorf(
-				"the Ethereum position %s is of chain %d, the configuration says %d: use the data directory of this "+
-					"chain", path, id, c.cfg.ChainID)
+				"the Ethereum position %s is for chain %d, but chain %d is configured: use the data directory of "+
+					"this chain", path, id, c.cfg.ChainID)
 		}
 		c.Trust(ref)
 	}
@@ -57,8 +59,8 @@ func (c *Chain) positionPath() string {
 	return c.path
 }
 
-// savePosition writes the position, whole or not at all. A disk that refuses costs the check of the next start, not
-// this run.
+// savePosition writes the position file atomically. A failure is only logged, because it affects the check after the
+// next restart and not the running process.
 func (c *Chain) savePosition(ref types.L1Ref) {
 	path := c.positionPath()
 	if path == "" {
@@ -66,11 +68,11 @@ func (c *Chain) savePosition(ref types.L1Ref) {
 	}
 	c.writing.Lock()
 	defer c.writing.Unlock()
-	if ref.Number <= c.written { // another goroutine wrote a later one
+	if ref.Number <= c.written { // Another goroutine has already written a later block.
 		return
 	}
-	if err := replaceFile(path, encodePosition(c.cfg.ChainID, ref)); err != nil {
-		c.cfg.Log.Warn().Err(err).Msg("ethereum position not kept")
+	if err := atomicfile.Write(path, encodePosition(c.cfg.ChainID, ref), 0o600); err != nil {
+		c.cfg.Log.Warn().Err(err).Msg("failed to save the last finalized Ethereum block")
 		return
 	}
 	c.written = ref.Number
@@ -88,10 +90,11 @@ func encodePosition(chainID uint64, ref types.L1Ref) []byte {
 
 func decodePosition(raw []byte) (chainID uint64, ref types.L1Ref, err error) {
 	if len(raw) != positionSize || string(raw[:8]) != positionMagic {
-		return 0, ref, fmt.Errorf("%w: it was cut off, or is not a position file", ErrDamagedPosition)
+		return 0, ref, fmt.Errorf("%w: it is truncated or is not a position file", ErrDamagedPosition)
 	}
 	if raw[8] != positionVersion {
-		return 0, ref, fmt.Errorf("it has version %d, this program knows %d", raw[8], positionVersion)
+		return 0, ref, fmt.Errorf("the file has version %d, but this binary supports version %d", raw[8],
+			positionVersion)
 	}
 	body := raw[:positionSize-4]
 	if sum := types.Keccak(body); !bytes.Equal(sum[:4], raw[positionSize-4:]) {
@@ -99,28 +102,4 @@ func decodePosition(raw []byte) (chainID uint64, ref types.L1Ref, err error) {
 	}
 	ref = types.L1Ref{Number: binary.BigEndian.Uint64(body[17:]), Hash: types.Hash(body[25:])}
 	return binary.BigEndian.Uint64(body[9:]), ref, nil
-}
-
-// replaceFile is durable when it returns.
-func replaceFile(path string, content []byte) error {
-	dir := filepath.Dir(path)
-	tmp, err := os.CreateTemp(dir, filepath.Base(path)+".*.tmp")
-	if err != nil {
-		return err
-	}
-	_, err = tmp.Write(content)
-	if err == nil {
-		err = tmp.Sync()
-	}
-	if err = errors.Join(err, tmp.Close()); err == nil {
-		err = os.Rename(tmp.Name(), path)
-	}
-	if err != nil {
-		return errors.Join(err, os.Remove(tmp.Name()))
-	}
-	parent, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	return errors.Join(parent.Sync(), parent.Close())
 }

@@ -15,8 +15,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// View reads the state after one block, named by its hash (EIP-1898). It is a bind.ContractCaller, so abigen's callers
-// work on it.
+// View reads the state after one block, which it identifies by hash (EIP-1898). It implements bind.ContractCaller, so
+// it works with abigen bindings.
 type View struct {
 	chain *Chain
 	ref   types.L1Ref
@@ -24,20 +24,20 @@ type View struct {
 
 var _ bind.ContractCaller = View{}
 
-// At reads the state after a block, best a finalized one.
+// At returns a View of the state after a block, which should be finalized.
 func (c *Chain) At(ref types.L1Ref) View { return View{c, ref} }
 
-// Ref is the block whose state this is.
+// Ref returns the view's block.
 func (v View) Ref() types.L1Ref { return v.ref }
 
 func (v View) block() map[string]any {
 	return map[string]any{"blockHash": common.Hash(v.ref.Hash), "requireCanonical": true}
 }
 
-// CallContract runs a call on the view's block. A revert that a quorum reports is returned with its data, for decoding.
+// CallContract executes a call at the view's block. If a quorum reports a revert, the error carries the revert data.
 func (v View) CallContract(ctx context.Context, msg ethereum.CallMsg, block *big.Int) ([]byte, error) {
 	if block != nil && (!block.IsUint64() || block.Uint64() != v.ref.Number) {
-		return nil, fmt.Errorf("block %v asked of a view at %d", block, v.ref.Number)
+		return nil, fmt.Errorf("cannot read block %v from a view at block %d", block, v.ref.Number)
 	}
 	return quorum[hexutil.Bytes](ctx, v.chain, "eth_call", callObject(msg), v.block())
 }
@@ -56,15 +56,16 @@ func callObject(msg ethereum.CallMsg) map[string]any {
 	return call
 }
 
-// CodeAt is the code of a contract at the view's block.
+// CodeAt returns the code of a contract at the view's block.
 func (v View) CodeAt(ctx context.Context, contract common.Address, _ *big.Int) ([]byte, error) {
 	return quorum[hexutil.Bytes](ctx, v.chain, "eth_getCode", contract, v.block())
 }
 
-// ErrNoContract: at this block there is none at the address; a later one may have it.
+// ErrNoContract means that the address has no code at this block. The contract may exist at a later block.
 var ErrNoContract = errors.New("no contract")
 
-// Require is an error with a sentence when there is no contract at the address.
+// Require returns an error that wraps ErrNoContract if the address has no code. The error refers to the contract by
+// name.
 func (v View) Require(ctx context.Context, name string, contract common.Address) error {
 	code, err := v.CodeAt(ctx, contract, nil)
 	if err != nil {
@@ -78,12 +79,12 @@ func (v View) Require(ctx context.Context, name string, contract common.Address)
 	return nil
 }
 
-// Header is the header of a block that is known by its hash; it is hashed here, so one endpoint is enough.
+// Header returns the header of the block with the given hash. It verifies the hash locally, so one endpoint is enough.
 func (c *Chain) Header(ctx context.Context, hash types.Hash) (*gethtypes.Header, error) {
 	if known := c.seen.find(hash); known != nil {
 		return gethtypes.CopyHeader(known), nil
 	}
-	err := errors.New("all RPCs are dropped")
+	err := errors.New("all RPC endpoints have been dropped")
 	for _, e := range c.endpoints {
 		if !e.isLive() {
 			continue
@@ -97,7 +98,7 @@ func (c *Chain) Header(ctx context.Context, hash types.Hash) (*gethtypes.Header,
 			return &raw.Header, nil
 		}
 		if err == nil {
-			err = errors.New("the block is unknown there")
+			err = errors.New("the endpoint does not have the block")
 		}
 	}
 	return nil, fmt.Errorf("%w: read block %s: %w", ErrUnavailable, hash, err)

@@ -18,7 +18,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/devl1"
 )
 
-func TestRestartRefusesAnotherFinalizedHistory(t *testing.T) {
+func TestResumeRejectsDifferentFinalizedHistory(t *testing.T) {
 	l1, _ := ethereum(t, "a")
 	path := filepath.Join(t.TempDir(), "l1.position")
 	first, _, _ := newReader(t, chain.Config{URLs: []string{l1.HTTP()}})
@@ -29,13 +29,13 @@ func TestRestartRefusesAnotherFinalizedHistory(t *testing.T) {
 	mine(t, l1, 70)
 	finalized(t, first, at(t, l1, 78))
 
-	same, _, _ := newReader(t, chain.Config{URLs: []string{l1.HTTP()}})
-	if err := same.Resume(path); err != nil {
+	unanimous, _, _ := newReader(t, chain.Config{URLs: []string{l1.HTTP()}})
+	if err := unanimous.Resume(path); err != nil {
 		t.Fatal(err)
 	}
-	finalized(t, same, at(t, l1, 78))
-	mine(t, l1, 120) // more than one request's worth of parents
-	finalized(t, same, at(t, l1, 198))
+	finalized(t, unanimous, at(t, l1, 78))
+	mine(t, l1, 120) // This is more parents than fit in one request.
+	finalized(t, unanimous, at(t, l1, 198))
 
 	other, _ := ethereum(t, "b")
 	mine(t, other, 300)
@@ -49,8 +49,8 @@ func TestRestartRefusesAnotherFinalizedHistory(t *testing.T) {
 	}
 }
 
-// An RPC that is behind the kept position has nothing to add; the position stands.
-func TestAPositionNeverGoesBack(t *testing.T) {
+// An RPC that is behind the stored position must not change it.
+func TestResumeNeverMovesPositionBack(t *testing.T) {
 	l1, _ := ethereum(t, "a")
 	path := filepath.Join(t.TempDir(), "l1.position")
 	first, _, _ := newReader(t, chain.Config{URLs: []string{l1.HTTP()}})
@@ -76,8 +76,8 @@ func TestAPositionNeverGoesBack(t *testing.T) {
 	finalized(t, again, at(t, l1, 8))
 }
 
-// Who starts a development chain anew reads what to remove, also when the new chain is still the shorter one.
-func TestAShorterChainIsExplained(t *testing.T) {
+// After a development chain is reset, the error must name the file to remove, even if the new chain is shorter.
+func TestResumeExplainsShorterChain(t *testing.T) {
 	l1, _ := ethereum(t, "a")
 	path := filepath.Join(t.TempDir(), "l1.position")
 	first, _, _ := newReader(t, chain.Config{URLs: []string{l1.HTTP()}})
@@ -95,7 +95,7 @@ func TestAShorterChainIsExplained(t *testing.T) {
 	dropped(t, again, 0, "18 was final before; only if this is a development chain that was made anew, remove "+path)
 }
 
-func TestBadPositionFilesGetASentence(t *testing.T) {
+func TestResumeReportsInvalidPositionFile(t *testing.T) {
 	l1, _ := ethereum(t, "a")
 	path := filepath.Join(t.TempDir(), "l1.position")
 	first, _, _ := newReader(t, chain.Config{URLs: []string{l1.HTTP()}})
@@ -111,7 +111,7 @@ func TestBadPositionFilesGetASentence(t *testing.T) {
 	flipped[30] ^= 1
 	newer := append([]byte(nil), good...)
 	newer[8] = 9
-	for want, raw := range map[string][]byte{"damaged": flipped, "cut off": good[:20], "version 9": newer} {
+	for want, raw := range map[string][]byte{"damaged": flipped, "truncated": good[:20], "version 9": newer} {
 		if err := os.WriteFile(path, raw, 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -125,13 +125,13 @@ func TestBadPositionFilesGetASentence(t *testing.T) {
 		t.Fatal(err)
 	}
 	c, _, _ := newReader(t, chain.Config{URLs: []string{l1.HTTP()}, ChainID: 1})
-	if err := c.Resume(path); err == nil || !strings.Contains(err.Error(), "of chain 31337") {
+	if err := c.Resume(path); err == nil || !strings.Contains(err.Error(), "for chain 31337") {
 		t.Errorf("another chain: %v", err)
 	}
 }
 
-// A provider that names the right finalized block and another history below it is found out by the parents.
-func TestParentsAreFollowed(t *testing.T) {
+// The provider returns the correct finalized block, but ancestors from a different chain.
+func TestFinalizedVerifiesAncestors(t *testing.T) {
 	l1, _ := ethereum(t, "a")
 	other, _ := ethereum(t, "b")
 	p := newProvider(t, l1.HTTP())
@@ -159,8 +159,8 @@ func TestParentsAreFollowed(t *testing.T) {
 	dropped(t, helped, 0, "is not the parent")
 }
 
-// A quorum is enough for an answer, but who answers otherwise later is found out all the same.
-func TestALateLieIsStillALie(t *testing.T) {
+// An endpoint must be dropped for a false response even if that arrives after the quorum.
+func TestChainDropsEndpointForLateFalseResponse(t *testing.T) {
 	l1, _ := ethereum(t, "a")
 	late := newProvider(t, l1.HTTP())
 	release := make(chan struct{})
@@ -189,10 +189,10 @@ func TestALateLieIsStillALie(t *testing.T) {
 			t.Fatal("the late liar stays")
 		}
 	}
-	dropped(t, c, 0, "it lies")
+	dropped(t, c, 0, "disagrees with the quorum")
 }
 
-func TestManyCallsAreAnsweredInOrder(t *testing.T) {
+func TestCallAllReturnsResultsInOrder(t *testing.T) {
 	l1, _ := ethereum(t, "a")
 	c, _, _ := newReader(t, chain.Config{URLs: []string{l1.HTTP(), newProvider(t, l1.HTTP()).URL}})
 	answeredInOrder(t, l1, c)
@@ -203,8 +203,8 @@ func answeredInOrder(t *testing.T, l1 *devl1.L1, c *chain.Chain) {
 	balance := func(who common.Address) []byte {
 		return append(common.FromHex("0x70a08231"), common.LeftPadBytes(who[:], 32)...)
 	}
-	refused := append(common.FromHex("0xa9059cbb"), make([]byte, 64)...) // a transfer of more than there is
-	refused[35], refused[67] = 1, 0xff
+	declined := append(common.FromHex("0xa9059cbb"), make([]byte, 64)...) // This transfers more than the balance.
+	declined[35], declined[67] = 1, 0xff
 	var calls []chain.Call
 	for i := range 3*chain.MaxBatch + 7 {
 		data := balance(common.Address{byte(i)})
@@ -212,7 +212,7 @@ func answeredInOrder(t *testing.T, l1 *devl1.L1, c *chain.Chain) {
 		case 3:
 			data = balance(l1.Account(0).Address)
 		case 4:
-			data = refused
+			data = declined
 		}
 		calls = append(calls, chain.Call{To: tokenAddress(l1), Data: data})
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 )
 
-// ethereum is a chain of ten blocks that moves only when told to, with a token whose first mint is in block 9.
+// ethereum starts a chain of ten blocks that only advances when the test mines. Its token is first minted in block 9.
 func ethereum(t *testing.T, seed string) (*devl1.L1, *bindings.DevToken) {
 	t.Helper()
 	l1, err := devl1.Start(t.Context(), devl1.Config{BlockTime: -1, Seed: seed, Accounts: 2})
@@ -60,7 +60,7 @@ func mine(t *testing.T, l1 *devl1.L1, n int) {
 	}
 }
 
-// caller is for bindings that are called, not sent to.
+// caller returns a read-only binding of the token.
 func caller(t *testing.T, at bind.ContractCaller, l1 *devl1.L1) *bindings.DevTokenCaller {
 	t.Helper()
 	token, err := bindings.NewDevTokenCaller(tokenAddress(l1), at)
@@ -70,12 +70,12 @@ func caller(t *testing.T, at bind.ContractCaller, l1 *devl1.L1) *bindings.DevTok
 	return token
 }
 
-// provider is a real RPC with a fault: it hands requests to an embedded chain and may change what comes back.
+// provider is a proxy in front of an embedded chain that can alter the responses.
 type provider struct {
 	*httptest.Server
 	mu    sync.Mutex
 	fault func(method string, params []json.RawMessage, result json.RawMessage) json.RawMessage
-	hang  chan struct{} // not nil: no answer before it is closed
+	hang  chan struct{} // If it is not nil, responses wait until it is closed.
 }
 
 func newProvider(t *testing.T, behind string) *provider {
@@ -88,7 +88,7 @@ func newProvider(t *testing.T, behind string) *provider {
 	return p
 }
 
-// behave sets the fault; nil is an honest provider again.
+// behave sets the function that alters responses. nil makes the provider honest again.
 func (p *provider) behave(fault func(method string, params []json.RawMessage, result json.RawMessage) json.RawMessage,
 	hang chan struct{}) {
 	p.mu.Lock()
@@ -128,7 +128,7 @@ func (p *provider) serve(w http.ResponseWriter, r *http.Request, behind string) 
 	w.Write(answer)
 }
 
-// changeResults changes the results of a request or a batch of them.
+// changeResults applies fault to each result of a call or a batch.
 func changeResults(body, answer []byte, fault func(string, []json.RawMessage, json.RawMessage) json.RawMessage) []byte {
 	type request struct {
 		ID     json.RawMessage   `json:"id"`

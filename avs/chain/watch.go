@@ -9,9 +9,9 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Watch reports the finalized block now and whenever it advances, until ctx ends; then the channel is closed. A slow
-// reader misses blocks in between, never the newest one. Errors are logged and tried again; after ErrConflict, too, but
-// nothing is sent while it lasts.
+// Watch sends the current finalized block, and then each newer one, until ctx ends and the channel is closed. A slow
+// reader skips intermediate blocks but always receives the latest one. Errors are logged and retried. That includes
+// ErrConflict, during which nothing is sent.
 func (c *Chain) Watch(ctx context.Context) <-chan types.L1Ref {
 	out := make(chan types.L1Ref, 1)
 	go func() {
@@ -19,7 +19,7 @@ func (c *Chain) Watch(ctx context.Context) <-chan types.L1Ref {
 		timer := time.NewTimer(0)
 		defer timer.Stop()
 		var sent types.L1Ref
-		var finality rhythm
+		var finality finalityTimer
 		for {
 			select {
 			case <-ctx.Done():
@@ -31,11 +31,11 @@ func (c *Chain) Watch(ctx context.Context) <-chan types.L1Ref {
 			case ctx.Err() != nil:
 				return
 			case errors.Is(err, ErrConflict):
-				c.cfg.Log.Error().Err(err).Msg("ethereum history contradicts itself: check the rpc providers")
+				c.cfg.Log.Error().Err(err).Msg("conflicting finalized Ethereum history: check the RPC providers")
 			case err != nil:
-				c.cfg.Log.Warn().Err(err).Msg("finalized ethereum block unknown")
+				c.cfg.Log.Warn().Err(err).Msg("failed to read the finalized Ethereum block")
 			case ref != sent:
-				finality.beat(ref.Number, time.Now())
+				finality.observe(ref.Number, time.Now())
 				replace(out, ref)
 				sent = ref
 			}
@@ -45,37 +45,39 @@ func (c *Chain) Watch(ctx context.Context) <-chan types.L1Ref {
 	return out
 }
 
-// slots is how many blocks Ethereum finalizes at a time, every 6.4 minutes. In between there is nothing new.
-const slots = 32
+// slotsPerEpoch is the number of blocks that Ethereum finalizes at a time, which happens every 6.4 minutes.
+const slotsPerEpoch = 32
 
-// rhythm is when finality moved, and how long an epoch of the chain takes, once that is known. Chains that finalize a
-// few blocks at a time, such as the devnet, have no such pauses.
-type rhythm struct {
+// finalityTimer estimates when finality will next advance, from the time of the last advance and the length of an
+// epoch. It makes no estimate for chains that finalize a few blocks at a time, such as the devnet.
+type finalityTimer struct {
 	number uint64
 	at     time.Time
 	epoch  time.Duration
 }
 
-// beat notes that finality has moved. When it had stalled, the next epoch takes no longer for that.
-func (r *rhythm) beat(number uint64, now time.Time) {
-	blocks := number - min(number, r.number)
-	if first := r.at.IsZero(); first || blocks < slots/2 {
-		r.epoch = 0
+// observe records that finality has advanced. The estimated epoch length is capped, so that a stall does not delay the
+// next poll.
+func (f *finalityTimer) observe(number uint64, now time.Time) {
+	blocks := number - min(number, f.number)
+	if first := f.at.IsZero(); first || blocks < slotsPerEpoch/2 {
+		f.epoch = 0
 	} else {
-		r.epoch = min(now.Sub(r.at), now.Sub(r.at)*slots/time.Duration(blocks), slots*ethrpc.Slot)
+		f.epoch = min(now.Sub(f.at), now.Sub(f.at)*slotsPerEpoch/time.Duration(blocks), slotsPerEpoch*ethrpc.Slot)
 	}
-	r.number, r.at = number, now
+	f.number, f.at = number, now
 }
 
-// next is how long to wait for the next look: until shortly before the next epoch can be final, then a slot at a time.
-func (r *rhythm) next(interval time.Duration, now time.Time) time.Duration {
-	if r.epoch == 0 {
+// next returns the delay until the next poll. It waits until shortly before the next epoch can be finalized, and then
+// polls once per Ethereum slot.
+func (f *finalityTimer) next(interval time.Duration, now time.Time) time.Duration {
+	if f.epoch == 0 {
 		return interval
 	}
-	return max(interval, r.epoch*8/10-now.Sub(r.at), r.epoch/slots)
+	return max(interval, f.epoch*8/10-now.Sub(f.at), f.epoch/slotsPerEpoch)
 }
 
-// replace puts the value into the channel of one, over an unread older one. Only one goroutine sends.
+// replace sends ref on a channel of capacity 1, and discards any unread older value. There must be only one sender.
 func replace(out chan types.L1Ref, ref types.L1Ref) {
 	select {
 	case <-out:

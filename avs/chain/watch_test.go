@@ -7,12 +7,12 @@ import (
 	"github.com/espresso-avs/espresso/avs/ethrpc"
 )
 
-func TestStalledFinalityIsNotWaitedForAgain(t *testing.T) {
-	var r rhythm
+func TestFinalityTimerIgnoresStalls(t *testing.T) {
+	var r finalityTimer
 	now := time.Unix(1_800_000_000, 0)
-	r.beat(slots, now.Add(-5*time.Hour))
-	r.beat(2*slots, now)
-	if wait := r.next(time.Second, now); wait >= slots*ethrpc.Slot {
+	r.observe(slotsPerEpoch, now.Add(-5*time.Hour))
+	r.observe(2*slotsPerEpoch, now)
+	if wait := r.next(time.Second, now); wait >= slotsPerEpoch*ethrpc.Slot {
 		t.Errorf("the next look comes after %v, later than the next epoch", wait)
 	}
 }

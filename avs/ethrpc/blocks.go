@@ -6,41 +6,43 @@ import (
 	"github.com/ethereum/go-ethereum/core/types"
 )
 
-// Slot is the time between two blocks of Ethereum. What takes longer is a pause, which says nothing of the next block.
+// Slot is the length of an Ethereum slot. A longer gap between blocks is treated as a stall, and is not used to predict
+// the next block.
 const Slot = 12 * time.Second
 
-// Blocks tells when a chain can have its next block: until then there is nothing new to ask for. The zero value knows
-// of none yet. It is for one goroutine.
+// Blocks predicts when the chain's next block will arrive, so that callers do not poll before then. The zero value has
+// not seen any block. It is not safe for concurrent use.
 type Blocks struct {
-	number uint64
-	made   time.Time // by the chain's clock
-	seen   time.Time // by ours
-	pace   time.Duration
+	number    uint64
+	timestamp time.Time // The timestamp of the latest block.
+	seen      time.Time // The local time at which that block was first seen.
+	interval  time.Duration
 }
 
-// Saw notes the newest block.
+// Saw records the latest block header, which was observed at the local time now.
 func (b *Blocks) Saw(head *types.Header, now time.Time) {
-	number, made := head.Number.Uint64(), time.Unix(int64(head.Time), 0)
+	number, timestamp := head.Number.Uint64(), time.Unix(int64(head.Time), 0)
 	switch {
 	case number == b.number:
 		return
 	case b.number == 0 || number < b.number:
-		b.pace = 0
+		b.interval = 0
 	default:
-		if pace := made.Sub(b.made) / time.Duration(number-b.number); pace <= Slot {
-			b.pace = pace
+		if interval := timestamp.Sub(b.timestamp) / time.Duration(number-b.number); interval <= Slot {
+			b.interval = interval
 		}
 	}
-	b.number, b.made, b.seen = number, made, now
+	b.number, b.timestamp, b.seen = number, timestamp, now
 }
 
-// Next is when the next block can be there. A chain whose clock runs ahead of ours is late by a block at most.
+// Next returns the earliest time at which the next block is expected. If the chain's clock is ahead of the local one,
+// the result is at most one block interval after the latest block was seen.
 func (b *Blocks) Next() time.Time { return b.After(1) }
 
-// After is when so many more can be there.
+// After returns the earliest time at which n more blocks are expected.
 func (b *Blocks) After(n int) time.Time {
-	wait := b.pace * time.Duration(n)
-	next := b.made.Add(wait)
+	wait := b.interval * time.Duration(n)
+	next := b.timestamp.Add(wait)
 	if late := b.seen.Add(wait); late.Before(next) {
 		return late
 	}

@@ -10,11 +10,11 @@ import (
 	"github.com/espresso-avs/espresso/avs/ethrpc"
 )
 
-func TestNobodyAsksBeforeTheNextBlock(t *testing.T) {
+func TestBlocksPredictsTheNextBlock(t *testing.T) {
 	now := time.Unix(1_800_000_000, 0)
 	var b ethrpc.Blocks
-	saw := func(number, made int64) time.Duration {
-		b.Saw(&types.Header{Number: big.NewInt(number), Time: uint64(now.Unix() + made)}, now)
+	saw := func(number, timestamp int64) time.Duration {
+		b.Saw(&types.Header{Number: big.NewInt(number), Time: uint64(now.Unix() + timestamp)}, now)
 		return b.Next().Sub(now)
 	}
 	if wait := saw(10, -14); wait > 0 {
@@ -31,8 +31,8 @@ func TestNobodyAsksBeforeTheNextBlock(t *testing.T) {
 	}
 }
 
-// Aggregators and slashers would sleep for as long again as the chain had stood still.
-func TestAPauseOfTheChainIsNotItsPace(t *testing.T) {
+// Otherwise, aggregators and slashers would sleep for as long as the chain had been stalled.
+func TestBlocksIgnoresStallsWhenEstimatingTheInterval(t *testing.T) {
 	now := time.Unix(1_800_000_000, 0)
 	var b ethrpc.Blocks
 	for i, c := range []struct{ after, wait time.Duration }{

@@ -1,13 +1,15 @@
-// Package ethrpc is the way to Ethereum's JSON-RPC as providers really sell it.
+// Package ethrpc is an Ethereum JSON-RPC transport that handles the limits of commercial RPC providers.
 //
-// A provider refuses batches and ranges of logs that are too large for its plan: they are halved, down to single calls
-// and blocks, and what it takes is remembered. It limits requests (429, 402, Retry-After): it is left alone for as long
-// as it says, and then asked again. A gateway fails for a moment (502): the same call is repeated. Several endpoints of
-// a Pool stand in for each other.
+//   - If a provider rejects a batch or a log range as too large, the request is halved, down to single calls and single
+//     blocks. The size that succeeded is remembered.
+//   - If a provider rate limits a request (HTTP 429 or 402), the request is retried after a backoff that respects
+//     Retry-After.
+//   - If a gateway fails temporarily (for example with HTTP 502), the request is retried.
+//   - A Pool fails over between several endpoints.
 //
-// None of this concerns who asks: RPC gives a client of go-ethereum for which an endpoint has no such habits. Answers
-// are bounded before they are read. No error has the secret part of a URL, where providers put their keys.
+// Callers do not need to handle any of this, because Endpoint.RPC and Pool.RPC return a standard go-ethereum client.
+// The size of responses is limited. Errors never contain the parts of a URL in which providers put API keys.
 //
-// Used by avs/chain, which believes only what several endpoints say, and by the commands and programs that write to
-// Ethereum. Endpoints may be used from many goroutines.
+// The package is used by avs/chain, which requires a quorum of endpoints to agree, and by the commands and services
+// that send transactions. Endpoints are safe for concurrent use.
 package ethrpc

@@ -13,17 +13,17 @@ import (
 	"github.com/ethereum/go-ethereum/rpc"
 )
 
-// Defaults of Options' zero fields.
+// Default values for the zero fields of Options.
 const (
 	DefaultTimeout  = 10 * time.Second
 	DefaultPatience = time.Minute
 )
 
-// Options of an endpoint.
+// Options configures an Endpoint.
 type Options struct {
-	Timeout   time.Duration     // of one request, with its answer; 0: DefaultTimeout
-	Patience  time.Duration     // that a call has in all for a provider that limits requests; 0: DefaultPatience
-	Transport http.RoundTripper // of http and https; nil: one of its own
+	Timeout   time.Duration     // Timeout of one request, including its response. The default is DefaultTimeout.
+	Patience  time.Duration     // Total time that a call may wait for rate limits. The default is DefaultPatience.
+	Transport http.RoundTripper // Transport for http and https URLs. If nil, the endpoint creates its own.
 }
 
 func (o Options) withDefaults() Options {
@@ -42,19 +42,19 @@ func (o Options) withDefaults() Options {
 	return o
 }
 
-// Endpoint is one RPC of one provider, and what it has shown of its habits.
+// Endpoint is a connection to one RPC provider. It tracks the provider's rate limit and request size limits.
 type Endpoint struct {
 	name    string
 	options Options
 	scrub   *strings.Replacer
 	wire    wire
 	limiter *limiter
-	items   sizeLimit // of a batch
-	blocks  sizeLimit // of a range of logs
+	items   sizeLimit // Maximum number of calls in a batch.
+	blocks  sizeLimit // Maximum number of blocks in a log range.
 	client  *rpc.Client
 }
 
-// New asks nobody anything. The URL is http(s):// or ws(s)://.
+// New returns an Endpoint for an http, https, ws or wss URL. It does not connect until the first request.
 func New(url string, o Options) (*Endpoint, error) {
 	e := &Endpoint{name: Redact(url), options: o.withDefaults(), scrub: scrubber(url), limiter: newLimiter()}
 	if strings.HasPrefix(url, "ws") {
@@ -67,50 +67,51 @@ func New(url string, o Options) (*Endpoint, error) {
 	return e, err
 }
 
-// Name is the URL without its secrets.
+// Name returns the endpoint's URL with its secrets removed.
 func (e *Endpoint) Name() string { return e.name }
 
-// RPC is a client of go-ethereum for which this endpoint has no habits; ethclient.NewClient takes it. It lives as long
-// as the endpoint, and closing it changes nothing.
+// RPC returns a go-ethereum client that handles the provider's limits. It can be passed to ethclient.NewClient. The
+// client is valid for the lifetime of the endpoint, and closing it has no effect.
 func (e *Endpoint) RPC() *rpc.Client { return e.client }
 
-// Close gives the connections back. The endpoint may be used again.
+// Close releases the endpoint's connections. A later request opens a new connection.
 func (e *Endpoint) Close() { e.wire.close() }
 
-// answerer gives each JSON-RPC call a reply, in their order. Patience is for providers that limit requests.
-type answerer interface {
-	answer(ctx context.Context, calls []call, patience time.Duration) ([]reply, error)
-	patience() time.Duration
+// executor executes JSON-RPC calls and returns one reply per call, in the same order. maxWait is the total time that it
+// may wait for rate limits.
+type executor interface {
+	answer(ctx context.Context, calls []call, maxWait time.Duration) ([]reply, error)
+	maxWait() time.Duration
 }
 
-func (e *Endpoint) patience() time.Duration { return e.options.Patience }
+func (e *Endpoint) maxWait() time.Duration { return e.options.Patience }
 
-func (e *Endpoint) answer(ctx context.Context, calls []call, patience time.Duration) ([]reply, error) {
+func (e *Endpoint) answer(ctx context.Context, calls []call, maxWait time.Duration) ([]reply, error) {
 	if len(calls) == 1 && calls[0].Method == "eth_getLogs" {
-		r, err := e.logs(ctx, calls[0], patience)
+		r, err := e.logs(ctx, calls[0], maxWait)
 		return []reply{r}, err
 	}
-	return e.run(ctx, calls, patience)
+	return e.run(ctx, calls, maxWait)
 }
 
-// transport is where go-ethereum's client lets us in: it is the client's way to carry HTTP.
-type transport struct{ to answerer }
+// transport is an http.RoundTripper that passes the requests of a go-ethereum client to an executor.
+type transport struct{ to executor }
 
-// newClient makes a client whose requests go to an answerer. The name stands in errors.
-func newClient(name string, to answerer) (*rpc.Client, error) {
+// newClient returns a go-ethereum client whose requests go to an executor. The host in name appears in its errors.
+func newClient(name string, to executor) (*rpc.Client, error) {
 	_, host, _ := strings.Cut(name, "://")
 	host, _, _ = strings.Cut(host, "/")
-	now := context.Background() //nolint:forbidigo // nobody is dialled
+	now := context.Background() //nolint:forbidigo // no connection is opened here
 	client, err := rpc.DialOptions(now, "http://"+host, rpc.WithHTTPClient(&http.Client{Transport: transport{to}}))
 	if err != nil {
-		return nil, fmt.Errorf("make a client for %s: %w", name, err)
+		return nil, fmt.Errorf("create a client for %s: %w", name, err)
 	}
 	return client, nil
 }
 
 // RoundTrip implements http.RoundTripper for JSON-RPC.
-func (s transport) RoundTrip(request *http.Request) (*http.Response, error) {
-	defer func() { _ = request.Body.Close() }() // it is a buffer
+func (t transport) RoundTrip(request *http.Request) (*http.Response, error) {
+	defer func() { _ = request.Body.Close() }() // The body is an in-memory buffer.
 	body, err := io.ReadAll(request.Body)
 	if err != nil {
 		return nil, fmt.Errorf("read the request: %w", err)
@@ -119,7 +120,7 @@ func (s transport) RoundTrip(request *http.Request) (*http.Response, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the request: %w", err)
 	}
-	replies, err := s.to.answer(request.Context(), calls, s.to.patience())
+	replies, err := t.to.answer(request.Context(), calls, t.to.maxWait())
 	if err != nil {
 		return nil, err
 	}
@@ -133,7 +134,7 @@ func (s transport) RoundTrip(request *http.Request) (*http.Response, error) {
 		out, err = json.Marshal(replies[0])
 	}
 	if err != nil {
-		return nil, fmt.Errorf("write the answer: %w", err)
+		return nil, fmt.Errorf("encode the response: %w", err)
 	}
 	return &http.Response{
 		Status: "200 OK", StatusCode: http.StatusOK, Proto: "HTTP/1.1", ProtoMajor: 1, ProtoMinor: 1, Request: request,

@@ -22,7 +22,7 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 )
 
-// ethereum is a chain with a token that was minted once in each of its last blocks.
+// ethereum starts a chain with a token, and mints that token once in each of the last blocks.
 func ethereum(t *testing.T, mints int) *devl1.L1 {
 	t.Helper()
 	l1, err := devl1.Start(t.Context(), devl1.Config{BlockTime: -1, Seed: t.Name(), Accounts: 2})
@@ -66,7 +66,7 @@ func endpoint(t *testing.T, url string) *ethrpc.Endpoint {
 	return e
 }
 
-// blocks asks for the first n blocks in one batch.
+// blocks requests the first n blocks in one batch.
 func blocks(t *testing.T, c *rpc.Client, n int) error {
 	t.Helper()
 	batch, got := make([]rpc.BatchElem, n), make([]struct{ Number hexutil.Uint64 }, n)
@@ -92,7 +92,7 @@ func logsOf(t *testing.T, c *rpc.Client, last int64) int {
 	return len(logs)
 }
 
-func TestEveryHabitIsHiddenFromWhoAsks(t *testing.T) {
+func TestEndpointHandlesProviderLimits(t *testing.T) {
 	const mints = 20
 	l1 := ethereum(t, mints)
 	for name, h := range map[string]rpctest.Behaviour{
@@ -119,11 +119,11 @@ func TestEveryHabitIsHiddenFromWhoAsks(t *testing.T) {
 	}
 }
 
-func TestWhatAnEndpointTakesIsRemembered(t *testing.T) {
+func TestEndpointRemembersSizeLimits(t *testing.T) {
 	l1 := ethereum(t, 12)
 	p := rpctest.New(t, l1.HTTP(), rpctest.Behaviour{Batch: 3, LogBlocks: 4})
 	c := endpoint(t, p.URL).RPC()
-	ask := func() int {
+	query := func() int {
 		before := p.MethodCounts()[""]
 		if err := blocks(t, c, 12); err != nil {
 			t.Fatal(err)
@@ -131,13 +131,13 @@ func TestWhatAnEndpointTakesIsRemembered(t *testing.T) {
 		logsOf(t, c, 11)
 		return p.MethodCounts()[""] - before
 	}
-	first, second := ask(), ask()
+	first, second := query(), query()
 	if want := 12/3 + 12/3; second != want || first <= second {
 		t.Errorf("%d requests at first, then %d, want %d", first, second, want)
 	}
 }
 
-func TestARefusalThatNothingHelpsIsTold(t *testing.T) {
+func TestEndpointReturnsPermanentErrors(t *testing.T) {
 	for text, status := range map[string]int{
 		"401 Unauthorized": http.StatusUnauthorized,
 		"502 Bad Gateway":  http.StatusBadGateway,
@@ -154,8 +154,7 @@ func TestARefusalThatNothingHelpsIsTold(t *testing.T) {
 	}
 }
 
-// Who is told to wait for longer than it can goes on with another endpoint.
-func TestALongPauseIsNotWaitedFor(t *testing.T) {
+func TestPoolFailsOverInsteadOfWaitingForALongRateLimit(t *testing.T) {
 	l1 := ethereum(t, 1)
 	p := rpctest.New(t, l1.HTTP(), rpctest.Behaviour{Limited: 1, RetryAfter: 3600})
 	limited := endpoint(t, p.URL)
@@ -176,7 +175,7 @@ func TestALongPauseIsNotWaitedFor(t *testing.T) {
 	}
 }
 
-func TestASilentSocketIsPassedOver(t *testing.T) {
+func TestPoolSkipsUnresponsiveWebSocket(t *testing.T) {
 	l1 := ethereum(t, 1)
 	provider := rpctest.New(t, l1.HTTP(), rpctest.Behaviour{Silent: true})
 	silent, err := ethrpc.New(provider.WS(), ethrpc.Options{Timeout: 50 * time.Millisecond})
@@ -193,16 +192,16 @@ func TestASilentSocketIsPassedOver(t *testing.T) {
 	}
 }
 
-// In the words of geth and reth, Nethermind, Besu and Erigon; and when the answer gets lost.
-func TestATransactionThatWasTakenIsSent(t *testing.T) {
+// The test covers the messages of Geth, Reth, Nethermind, Besu and Erigon, as well as a lost response.
+func TestPoolTreatsKnownTransactionAsSent(t *testing.T) {
 	l1 := ethereum(t, 0)
 	id := new(big.Int).SetUint64(l1.ChainID())
 	signer := types.LatestSignerForChainID(id)
-	for nonce, said := range []string{
+	for nonce, message := range []string{
 		"already known", "AlreadyKnown", "Known transaction", "nonce too low: next nonce 2, tx nonce 1", "OldNonce",
 		"502",
 	} {
-		pool, err := ethrpc.NewPool(endpoint(t, rpctest.New(t, l1.HTTP(), rpctest.Behaviour{Taken: said}).URL))
+		pool, err := ethrpc.NewPool(endpoint(t, rpctest.New(t, l1.HTTP(), rpctest.Behaviour{Taken: message}).URL))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -214,7 +213,7 @@ func TestATransactionThatWasTakenIsSent(t *testing.T) {
 			t.Fatal(err)
 		}
 		if err := ethclient.NewClient(pool.RPC()).SendTransaction(t.Context(), tx); err != nil {
-			t.Errorf("%s: %v", said, err)
+			t.Errorf("%s: %v", message, err)
 		}
 	}
 	pool, err := ethrpc.NewPool(endpoint(t, l1.HTTP()))

@@ -7,115 +7,121 @@ import (
 	"sync"
 	"time"
 
+	"github.com/espresso-avs/espresso/internal/backoff"
 	"github.com/espresso-avs/espresso/internal/clock"
 )
 
-// Bounds of the pause after a refusal that names none; it doubles with every one that follows.
+// Bounds of the backoff after a rate limit response that has no retry time. The backoff doubles with each consecutive
+// one.
 const (
-	pauseFirst = 100 * time.Millisecond
-	pauseLast  = 30 * time.Second
+	firstBackoff = 100 * time.Millisecond
+	maxBackoff   = 30 * time.Second
 )
 
-// singleFor is how long after a refusal an endpoint gets one request at a time.
-const singleFor = time.Minute
+// serialPeriod is how long an endpoint is sent only one request at a time after it has rate limited a request.
+const serialPeriod = time.Minute
 
-// RateLimited says that a provider limits requests, and until when it wants to be left alone. It is no fault of the
-// endpoint: who can goes on with another one, or asks again then.
+// RateLimited is the error for a request that a provider has rate limited. It does not mean that the endpoint is
+// faulty. The caller can use a different endpoint, or retry after Until.
 type RateLimited struct {
-	Said  string // its words, without secrets
+	Said string // The provider's error message, with secrets removed.
+	// The earliest time to retry.
 	Until time.Time
 }
 
-func (b *RateLimited) Error() string {
-	wait := max(time.Until(b.Until), 0).Round(time.Second)
-	return fmt.Sprintf("it limits requests (%s) and wants no more for %v: wait, or give another RPC", b.Said, wait)
+// Error describes the rate limit and when to retry.
+func (r *RateLimited) Error() string {
+	wait := max(time.Until(r.Until), 0).Round(time.Second)
+	return fmt.Sprintf("rate limited by the RPC provider (%s): retry in %v or add another endpoint", r.Said, wait)
 }
 
-// limiter keeps to the times that a provider asks for.
+// limiter delays requests to comply with a provider's rate limit.
 type limiter struct {
-	single chan struct{} // holds who asks while only one may
+	single chan struct{} // Semaphore that admits one request at a time during serialPeriod.
 
-	mu    sync.Mutex    // guards the rest
-	until time.Time     // nothing is asked before
-	pause time.Duration // after the next refusal that names none
-	noted time.Time     // of the last refusal
-	said  string
+	mu          sync.Mutex // Guards the fields below.
+	until       time.Time  // No request is sent before this time.
+	attempts    int        // Number of consecutive rate limit responses, which determines the backoff.
+	lastLimited time.Time  // Time of the last rate limit response.
+	message     string
 }
 
 func newLimiter() *limiter { return &limiter{single: make(chan struct{}, 1)} }
 
-// wait waits until a request may be sent, and takes the time from what the caller has left for waiting. It is a Busy
-// when that or the context does not last so long. Whoever may send calls leave when the answer is there.
-func (p *limiter) wait(ctx context.Context, left *time.Duration) (leave func(), err error) {
+// wait blocks until a request may be sent, and subtracts the time that it waited from budget. It returns a RateLimited
+// error if the budget or the context would expire first. Otherwise, the caller must call leave once the response has
+// arrived.
+func (l *limiter) wait(ctx context.Context, budget *time.Duration) (leave func(), err error) {
 	leave = func() {}
-	if p.isSingle() {
+	if l.isSerial() {
 		select {
-		case p.single <- struct{}{}:
-			leave = func() { <-p.single }
+		case l.single <- struct{}{}:
+			leave = func() { <-l.single }
 		case <-ctx.Done():
-			return nil, p.waitError(ctx)
+			return nil, l.waitError(ctx)
 		}
 	}
 	for {
-		wait := p.remaining()
+		wait := l.remaining()
 		if wait <= 0 {
 			return leave, nil
 		}
-		if end, ok := ctx.Deadline(); wait > *left || ok && time.Until(end) <= wait {
+		if end, ok := ctx.Deadline(); wait > *budget || ok && time.Until(end) <= wait {
 			leave()
-			return nil, p.rateLimited()
+			return nil, l.rateLimited()
 		}
-		*left -= wait
+		*budget -= wait
 		if err := clock.Sleep(ctx, wait); err != nil {
 			leave()
-			return nil, p.waitError(ctx)
+			return nil, l.waitError(ctx)
 		}
 	}
 }
 
-// refused notes that the provider limits requests. Those that were on their way at the same time are one refusal.
-func (p *limiter) refused(sent time.Time, said string, after time.Duration) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
+// recordRateLimit starts a backoff after a request was rate limited. Requests that were in flight at the same time only
+// double the backoff once.
+func (l *limiter) recordRateLimit(sent time.Time, message string, after time.Duration) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
 	now := time.Now()
-	if sent.After(p.noted) || p.pause == 0 {
-		p.pause = min(max(2*p.pause, pauseFirst), pauseLast)
+	if sent.After(l.lastLimited) || l.attempts == 0 {
+		l.attempts++
 	}
-	if until := now.Add(max(after, p.pause)); until.After(p.until) {
-		p.until = until
+	if until := now.Add(max(after, backoff.Delay(firstBackoff, maxBackoff, l.attempts-1))); until.After(l.until) {
+		l.until = until
 	}
-	p.noted, p.said = now, said
+	l.lastLimited, l.message = now, message
 }
 
-// answered notes that the provider did not.
-func (p *limiter) answered() {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.pause = 0
+// recordSuccess resets the backoff after a request that was not rate limited.
+func (l *limiter) recordSuccess() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.attempts = 0
 }
 
-func (p *limiter) isSingle() bool {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return !p.noted.IsZero() && time.Since(p.noted) < singleFor
+func (l *limiter) isSerial() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return !l.lastLimited.IsZero() && time.Since(l.lastLimited) < serialPeriod
 }
 
-func (p *limiter) remaining() time.Duration {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return time.Until(p.until)
+func (l *limiter) remaining() time.Duration {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return time.Until(l.until)
 }
 
-func (p *limiter) rateLimited() *RateLimited {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return &RateLimited{Said: p.said, Until: p.until}
+func (l *limiter) rateLimited() *RateLimited {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return &RateLimited{Said: l.message, Until: l.until}
 }
 
-// waitError tells who gave up from whose time was over.
-func (p *limiter) waitError(ctx context.Context) error {
+// waitError returns context.Canceled if the caller canceled the wait, and a RateLimited error if the deadline passed.
+func (l *limiter) waitError(ctx context.Context) error {
 	if errors.Is(ctx.Err(), context.Canceled) {
 		return context.Canceled
 	}
-	return p.rateLimited()
+	return l.rateLimited()
 }

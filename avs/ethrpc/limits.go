@@ -1,18 +1,18 @@
 package ethrpc
 
-// Limits are what an endpoint takes at once, as far as it has shown; 0: no limit is known.
+// Limits are the request size limits that an endpoint has been observed to enforce. Zero means that no limit is known.
 type Limits struct {
-	Batch     uint64 // calls in one request
-	LogBlocks uint64 // blocks of a range of logs
+	Batch     uint64 // Maximum number of calls in one batch.
+	LogBlocks uint64 // Maximum number of blocks in one eth_getLogs range.
 }
 
-// Limits tells what was learnt from this endpoint's refusals.
+// Limits returns the limits that were inferred from the requests that this endpoint rejected.
 func (e *Endpoint) Limits() Limits {
 	return Limits{Batch: e.items.known(), LogBlocks: e.blocks.known()}
 }
 
-func (b *sizeLimit) known() uint64 {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.limit
+func (s *sizeLimit) known() uint64 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.limit
 }

@@ -10,12 +10,12 @@ import (
 	"github.com/ethereum/go-ethereum/common/hexutil"
 )
 
-// logs asks for a range of blocks in pieces that the endpoint takes, and puts the answers together. A filter without
-// numbers is asked as it is.
-func (e *Endpoint) logs(ctx context.Context, c call, patience time.Duration) (reply, error) {
+// logs executes an eth_getLogs call. It splits the block range into chunks that the endpoint accepts, and concatenates
+// the results. A filter without a numeric range is sent unchanged.
+func (e *Endpoint) logs(ctx context.Context, c call, maxWait time.Duration) (reply, error) {
 	filter, from, to, ok := blockRange(c.Params)
 	if !ok {
-		return e.logsOnce(ctx, c, patience)
+		return e.logsOnce(ctx, c, maxWait)
 	}
 	var found []json.RawMessage
 	size, halved, span := 0, false, e.blocks.largestOf(to-from+1)
@@ -25,7 +25,7 @@ func (e *Endpoint) logs(ctx context.Context, c call, patience time.Duration) (re
 		if c.Params, err = filter.params(from, end); err != nil {
 			return reply{}, err
 		}
-		r, err := e.logsOnce(ctx, c, patience)
+		r, err := e.logsOnce(ctx, c, maxWait)
 		switch {
 		case err != nil:
 			return r, err
@@ -37,10 +37,10 @@ func (e *Endpoint) logs(ctx context.Context, c call, patience time.Duration) (re
 		}
 		var part []json.RawMessage
 		if err := json.Unmarshal(r.Result, &part); err != nil {
-			return r, fmt.Errorf("its logs are no list: %w", err)
+			return r, fmt.Errorf("the eth_getLogs result is not a list: %w", err)
 		}
-		if size += len(r.Result); size > maxAnswer {
-			return r, fmt.Errorf("the logs have more than %d bytes: ask for fewer blocks", maxAnswer)
+		if size += len(r.Result); size > maxResponseBytes {
+			return r, fmt.Errorf("the logs exceed %d bytes: request fewer blocks", maxResponseBytes)
 		}
 		e.blocks.accepted(end-from+1, halved)
 		found, halved, from = append(found, part...), false, end+1
@@ -49,8 +49,8 @@ func (e *Endpoint) logs(ctx context.Context, c call, patience time.Duration) (re
 	return reply{Result: out}, err
 }
 
-func (e *Endpoint) logsOnce(ctx context.Context, c call, patience time.Duration) (reply, error) {
-	replies, err := e.run(ctx, []call{c}, patience)
+func (e *Endpoint) logsOnce(ctx context.Context, c call, maxWait time.Duration) (reply, error) {
+	replies, err := e.run(ctx, []call{c}, maxWait)
 	if err != nil {
 		return reply{}, err
 	}
@@ -60,7 +60,7 @@ func (e *Endpoint) logsOnce(ctx context.Context, c call, patience time.Duration)
 // logFilter is the parameter of eth_getLogs.
 type logFilter map[string]json.RawMessage
 
-// blockRange reads a filter that has a first and a last block by number.
+// blockRange parses a log filter. ok is false unless the filter has a numeric range of at least two blocks.
 func blockRange(params json.RawMessage) (f logFilter, from, to uint64, ok bool) {
 	var list []logFilter
 	if json.Unmarshal(params, &list) != nil || len(list) != 1 || list[0] == nil || list[0]["blockHash"] != nil {

@@ -15,24 +15,25 @@ type call struct {
 	Params  json.RawMessage `json:"params,omitempty"`
 }
 
-// reply answers a call: a result, which may be null, or an error.
+// reply is the JSON-RPC response to one call. It has either a result, which may be null, or an error.
 type reply struct {
 	Version string          `json:"jsonrpc"`
 	ID      json.RawMessage `json:"id"`
 	Result  json.RawMessage `json:"result,omitempty"`
-	Error   *fault          `json:"error,omitempty"`
+	Error   *rpcError       `json:"error,omitempty"`
 }
 
 func (r *reply) empty() bool { return r.Error == nil && r.Result == nil }
 
-// fault is the error of a reply.
-type fault struct {
+// rpcError is the error object of a JSON-RPC response.
+type rpcError struct {
 	Code    int             `json:"code"`
 	Message string          `json:"message"`
 	Data    json.RawMessage `json:"data,omitempty"`
 }
 
-// encodeCalls writes one call as such, because some providers know no batches, and several as a batch.
+// encodeCalls encodes several calls as a batch. A single call is not wrapped in a batch, because some providers do not
+// support batches.
 func encodeCalls(calls []call) ([]byte, error) {
 	if len(calls) == 1 {
 		return json.Marshal(calls[0])
@@ -40,7 +41,7 @@ func encodeCalls(calls []call) ([]byte, error) {
 	return json.Marshal(calls)
 }
 
-// decodeCalls reads what a client of go-ethereum sends.
+// decodeCalls parses the request body of a go-ethereum client, which is either one call or a batch.
 func decodeCalls(body []byte) (calls []call, batch bool, err error) {
 	if isArray(body) {
 		err = json.Unmarshal(body, &calls)
@@ -51,7 +52,7 @@ func decodeCalls(body []byte) (calls []call, batch bool, err error) {
 	return calls, false, err
 }
 
-// decodeReplies reads what an endpoint answers.
+// decodeReplies parses the response body of an endpoint, which is either one reply or a batch.
 func decodeReplies(body []byte) (replies []reply, err error) {
 	if isArray(body) {
 		err = json.Unmarshal(body, &replies)
@@ -62,14 +63,14 @@ func decodeReplies(body []byte) (replies []reply, err error) {
 		return nil, err
 	}
 	if replies[0].empty() {
-		return nil, errors.New("neither a result nor an error")
+		return nil, errors.New("the response has neither a result nor an error")
 	}
 	return replies, nil
 }
 
 func isArray(body []byte) bool { return bytes.HasPrefix(bytes.TrimSpace(body), []byte("[")) }
 
-// excerpt is the beginning of a text that is no JSON-RPC, for people.
+// excerpt quotes the start of a response that is not JSON-RPC, for use in an error message.
 func excerpt(body []byte) string {
 	const enough = 200
 	text := bytes.TrimSpace(body)

@@ -13,62 +13,63 @@ import (
 	"github.com/espresso-avs/espresso/internal/failover"
 )
 
-// Pool is several endpoints that stand in for each other. The one that answered last is asked; when it limits requests,
-// fails, or does not have what is asked for, the others are, in turn. It believes whom it asks: who cannot, compares
-// them first.
+// Pool fails over between several endpoints. A request goes to the endpoint that last responded. If that endpoint is
+// rate limited, fails or lacks the data, the others are tried in turn. A Pool trusts the first response, so callers
+// that cannot trust their endpoints must compare them separately.
 //
-// What it sends is sent when any endpoint has it, whatever words that is told in: a transaction is known by its hash.
+// A transaction counts as sent if any endpoint knows its hash, even if sending it returned an error.
 type Pool struct {
-	ends   []*Endpoint // at least one
-	group  *failover.Group[*Endpoint]
-	client *rpc.Client
+	endpoints []*Endpoint // Never empty.
+	group     *failover.Group[*Endpoint]
+	client    *rpc.Client
 }
 
-// NewPool puts endpoints together, the best first. The pool closes them.
-func NewPool(ends ...*Endpoint) (*Pool, error) {
-	if len(ends) == 0 {
-		return nil, errors.New("no Ethereum RPC was given")
+// NewPool returns a Pool of the given endpoints, in order of preference. Closing the pool closes the endpoints. It
+// returns an error if there are no endpoints.
+func NewPool(endpoints ...*Endpoint) (*Pool, error) {
+	if len(endpoints) == 0 {
+		return nil, errors.New("no Ethereum RPC endpoint was given")
 	}
-	members := make([]*failover.Member[*Endpoint], len(ends))
-	for i, e := range ends {
+	members := make([]*failover.Member[*Endpoint], len(endpoints))
+	for i, e := range endpoints {
 		members[i] = &failover.Member[*Endpoint]{Name: e.name, Endpoint: e}
 	}
-	p := &Pool{ends: ends, group: failover.New(failover.Options{}, members...)}
+	p := &Pool{endpoints: endpoints, group: failover.New(failover.Options{}, members...)}
 	var err error
-	p.client, err = newClient(ends[0].name, p)
+	p.client, err = newClient(endpoints[0].name, p)
 	return p, err
 }
 
-// RPC is a client of go-ethereum for which the pool is one endpoint without habits.
+// RPC returns a go-ethereum client that fails over between the pool's endpoints and handles their limits.
 func (p *Pool) RPC() *rpc.Client { return p.client }
 
-// Close gives the connections back.
+// Close releases the connections of all endpoints.
 func (p *Pool) Close() {
-	for _, e := range p.ends {
+	for _, e := range p.endpoints {
 		e.Close()
 	}
 }
 
-func (p *Pool) patience() time.Duration { return p.ends[0].options.Patience }
+func (p *Pool) maxWait() time.Duration { return p.endpoints[0].options.Patience }
 
-func (p *Pool) answer(ctx context.Context, calls []call, patience time.Duration) ([]reply, error) {
+func (p *Pool) answer(ctx context.Context, calls []call, maxWait time.Duration) ([]reply, error) {
 	if len(calls) == 1 && calls[0].isTransaction() {
-		r, err := p.sendTransaction(ctx, calls[0], patience)
+		r, err := p.sendTransaction(ctx, calls[0], maxWait)
 		return []reply{r}, err
 	}
-	return p.ask(ctx, calls, patience)
+	return p.query(ctx, calls, maxWait)
 }
 
 // errTryAnother marks a response that another endpoint may improve on.
 var errTryAnother = errors.New("another endpoint may have a better response")
 
-// ask tries each endpoint once without waiting for its rate limit, and then once more with waiting.
-func (p *Pool) ask(ctx context.Context, calls []call, patience time.Duration) (replies []reply, err error) {
+// query tries each endpoint once without waiting for its rate limit, and then once more with waiting.
+func (p *Pool) query(ctx context.Context, calls []call, maxWait time.Duration) (replies []reply, err error) {
 	var fallback []reply // the first response that another endpoint might have improved on
-	for _, patience := range p.rounds(patience) {
+	for _, maxWait := range p.rounds(maxWait) {
 		replies, err = failover.First(ctx, p.group, func(ctx context.Context, e *Endpoint) ([]reply, error) {
-			replies, err := e.answer(ctx, calls, patience)
-			if err != nil || len(p.ends) == 1 || !mayDifferElsewhere(calls, replies) {
+			replies, err := e.answer(ctx, calls, maxWait)
+			if err != nil || len(p.endpoints) == 1 || !mayDifferElsewhere(calls, replies) {
 				return replies, err
 			}
 			if fallback == nil {
@@ -88,16 +89,16 @@ func (p *Pool) ask(ctx context.Context, calls []call, patience time.Duration) (r
 	return nil, err
 }
 
-func (p *Pool) rounds(patience time.Duration) []time.Duration {
-	if len(p.ends) == 1 {
-		return []time.Duration{patience}
+func (p *Pool) rounds(maxWait time.Duration) []time.Duration {
+	if len(p.endpoints) == 1 {
+		return []time.Duration{maxWait}
 	}
-	return []time.Duration{0, patience}
+	return []time.Duration{0, maxWait}
 }
 
-// mayDifferElsewhere reports an error that another endpoint may not have: pruned state or logs, a method that is not
-// served. What a contract says is the same everywhere. That there is no such transaction may only mean that this
-// endpoint is behind.
+// mayDifferElsewhere reports whether another endpoint might return a better response. That is true for errors such as
+// pruned data or an unsupported method, and for an unknown transaction, because this endpoint may be lagging. It is not
+// true for a revert, which is the same on every endpoint.
 func mayDifferElsewhere(calls []call, replies []reply) bool {
 	for i := range replies {
 		switch calls[i].Method {
@@ -113,16 +114,17 @@ func mayDifferElsewhere(calls []call, replies []reply) bool {
 	return false
 }
 
-// sendTransaction hands a transaction to one endpoint after the other until one has it.
-func (p *Pool) sendTransaction(ctx context.Context, c call, patience time.Duration) (reply, error) {
-	replies, err := p.ask(ctx, []call{c}, patience)
+// sendTransaction sends a transaction to each endpoint in turn until one of them accepts it or already has it.
+func (p *Pool) sendTransaction(ctx context.Context, c call, maxWait time.Duration) (reply, error) {
+	replies, err := p.query(ctx, []call{c}, maxWait)
 	hash := c.transaction()
 	switch {
 	case hash == nil || err == nil && replies[0].Error == nil:
 	case err == nil && Known(replies[0].Error), p.knowsTransaction(ctx, hash):
 		return reply{Result: hash}, nil
 	case err != nil:
-		err = fmt.Errorf("%w\nnobody confirms to have transaction %s: look for it before you send another",
+		err = fmt.Errorf("%w\nno endpoint confirms that it received transaction %s: check its status before you send "+
+			"another one",
 			err, strings.Trim(string(hash), `"`))
 	}
 	if err != nil {
@@ -131,16 +133,16 @@ func (p *Pool) sendTransaction(ctx context.Context, c call, patience time.Durati
 	return replies[0], nil
 }
 
-// knowsTransaction reports that an endpoint knows a transaction: it was taken although the answer got lost, or is mined
-// already.
+// knowsTransaction reports whether any endpoint has the transaction. That is the case if it was accepted but the
+// response was lost, or if it has already been mined.
 func (p *Pool) knowsTransaction(ctx context.Context, hash json.RawMessage) bool {
 	params, err := json.Marshal([]json.RawMessage{hash})
 	if err != nil {
 		return false
 	}
 	question := []call{{Version: "2.0", ID: json.RawMessage("1"), Method: "eth_getTransactionByHash", Params: params}}
-	for _, e := range p.ends {
-		replies, err := e.answer(ctx, question, pauseFirst)
+	for _, e := range p.endpoints {
+		replies, err := e.answer(ctx, question, firstBackoff)
 		if err == nil && replies[0].Error == nil && string(replies[0].Result) != "null" {
 			return true
 		}

@@ -16,8 +16,8 @@ import (
 	"github.com/espresso-avs/espresso/avs/ethrpc"
 )
 
-// An endpoint that is behind says of a mined transaction that there is none.
-func TestAReceiptIsFoundWhereverItIs(t *testing.T) {
+// An endpoint that is lagging reports that a mined transaction does not exist.
+func TestPoolFindsReceiptOnAnyEndpoint(t *testing.T) {
 	behind, ahead := ethereum(t, 0), ethereum(t, 0)
 	id := new(big.Int).SetUint64(ahead.ChainID())
 	tx, err := types.SignNewTx(ahead.Account(1).Key, types.LatestSignerForChainID(id), &types.DynamicFeeTx{
@@ -45,10 +45,10 @@ func TestAReceiptIsFoundWhereverItIs(t *testing.T) {
 	}
 }
 
-// One that takes connections and says nothing is the usual way in which a node breaks.
-func TestAnEndpointThatHangsLeavesTimeForTheOthers(t *testing.T) {
+// A broken node commonly accepts connections but never responds.
+func TestPoolFailsOverFromHangingEndpoint(t *testing.T) {
 	silent := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
-		_, _ = io.Copy(io.Discard, r.Body) // the server sees a lost connection only after that
+		_, _ = io.Copy(io.Discard, r.Body) // The server only notices a closed connection after it has read the body.
 		<-r.Context().Done()
 	}))
 	t.Cleanup(silent.Close)

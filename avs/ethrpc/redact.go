@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// Redact is the part of an endpoint's URL that may be shown: scheme and host.
+// Redact returns the parts of an endpoint's URL that are safe to print, which are the scheme and the host.
 func Redact(raw string) string {
 	u, err := url.Parse(raw)
 	if err != nil || u.Host == "" {
@@ -18,7 +18,8 @@ func Redact(raw string) string {
 	return shown
 }
 
-// scrubber removes every secret part of one URL from texts: libraries put the URL into their errors, servers echo keys.
+// scrubber returns a replacer that removes the secret parts of a URL from text. It is needed because libraries include
+// the URL in their errors, and some servers echo API keys.
 func scrubber(raw string) *strings.Replacer {
 	pairs := []string{raw, Redact(raw)}
 	hide := func(secret string) {

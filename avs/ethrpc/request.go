@@ -13,25 +13,25 @@ import (
 	"github.com/espresso-avs/espresso/internal/clock"
 )
 
-// faultsForgiven is how often a gateway may fail at one call before the endpoint counts as broken.
-const faultsForgiven = 2
+// maxGatewayRetries is how many times in a row a request is retried after a gateway failure.
+const maxGatewayRetries = 2
 
-// request is some calls on their way to one endpoint.
+// request tracks a list of calls until one endpoint has replied to all of them.
 type request struct {
 	*Endpoint
 	calls      []call
 	replies    []reply
-	unanswered []int // calls without a reply
-	size       int   // of the next batch
-	halved     bool  // a larger batch was refused just before
-	limited    int   // refusals for their number, in a row
-	faults     int   // of the gateway, in a row
-	patience   time.Duration
+	unanswered []int // Indexes of the calls that have no reply yet.
+	size       int   // Number of calls in the next batch.
+	halved     bool  // Whether a larger batch has just been rejected.
+	limited    int   // Number of consecutive rate limit responses.
+	failures   int   // Number of consecutive gateway failures.
+	maxWait    time.Duration
 }
 
-// run gets a reply to every call, several in a batch, as many as the endpoint takes.
-func (e *Endpoint) run(ctx context.Context, calls []call, patience time.Duration) ([]reply, error) {
-	r := &request{Endpoint: e, calls: calls, replies: make([]reply, len(calls)), patience: patience}
+// run returns a reply for every call. It sends the calls in the largest batches that the endpoint accepts.
+func (e *Endpoint) run(ctx context.Context, calls []call, maxWait time.Duration) ([]reply, error) {
+	r := &request{Endpoint: e, calls: calls, replies: make([]reply, len(calls)), maxWait: maxWait}
 	for i := range calls {
 		r.unanswered = append(r.unanswered, i)
 	}
@@ -44,10 +44,10 @@ func (e *Endpoint) run(ctx context.Context, calls []call, patience time.Duration
 	return r.replies, nil
 }
 
-// step sends one batch and draws the conclusions.
+// step sends one batch and stores its replies. If the batch fails, step prepares a retry or returns an error.
 func (r *request) step(ctx context.Context) error {
 	part := slices.Clone(r.unanswered[:min(r.size, len(r.unanswered))])
-	leave, err := r.limiter.wait(ctx, &r.patience)
+	leave, err := r.limiter.wait(ctx, &r.maxWait)
 	if err != nil {
 		return err
 	}
@@ -61,27 +61,27 @@ func (r *request) step(ctx context.Context) error {
 	r.unanswered = append(left, r.unanswered[len(part):]...)
 	switch {
 	case limit != "":
-		r.limiter.refused(sent, r.scrub.Replace(limit), a.after)
-		if r.limited++; r.limited%2 == 0 { // it may count the calls of a batch
+		r.limiter.recordRateLimit(sent, r.scrub.Replace(limit), a.after)
+		if r.limited++; r.limited%2 == 0 { // The provider may count each call in a batch toward its rate limit.
 			r.halve(len(part))
 		}
 		return nil
 	case len(left) == 0:
-		r.limiter.answered()
+		r.limiter.recordSuccess()
 		r.items.accepted(uint64(len(part)), r.halved)
-		r.halved, r.limited, r.faults = false, 0, 0
+		r.halved, r.limited, r.failures = false, 0, 0
 		return nil
 	case len(left) < len(part):
 		return nil
 	case a.status >= http.StatusInternalServerError:
-		return r.retryOrFail(ctx, errors.New(r.scrub.Replace(a.said)))
+		return r.retryOrFail(ctx, errors.New(r.scrub.Replace(a.message)))
 	case len(part) > 1 && !a.isFinal():
 		r.halve(len(part))
 		return nil
-	case a.said != "":
-		return errors.New(r.scrub.Replace(a.said))
+	case a.message != "":
+		return errors.New(r.scrub.Replace(a.message))
 	default:
-		return fmt.Errorf("it truncates: no answer to %s", r.calls[part[0]].Method)
+		return fmt.Errorf("the response is truncated: no reply to %s", r.calls[part[0]].Method)
 	}
 }
 
@@ -91,7 +91,7 @@ func (r *request) halve(n int) {
 	}
 }
 
-// post sends a batch once. Its errors have no secrets.
+// post sends a batch once. The errors that it returns contain no secrets.
 func (r *request) post(ctx context.Context, part []int) (*answer, error) {
 	calls := make([]call, len(part))
 	for i, k := range part {
@@ -106,13 +106,14 @@ func (r *request) post(ctx context.Context, part []int) (*answer, error) {
 	case errors.Is(ctx.Err(), context.Canceled):
 		return nil, context.Canceled
 	case errors.Is(err, context.DeadlineExceeded) || short.Err() != nil:
-		return nil, fmt.Errorf("no answer in time: %w", context.DeadlineExceeded)
+		return nil, fmt.Errorf("request timed out: %w", context.DeadlineExceeded)
 	default:
 		return nil, &wireError{text: r.scrub.Replace(err.Error()), cause: err}
 	}
 }
 
-// wireError is a fault of the connection. It hides the words of its cause, and lets only errors of the system through.
+// wireError is a connection error whose message has been scrubbed of secrets. It only unwraps to a syscall.Errno,
+// because other causes may contain the URL.
 type wireError struct {
 	text  string
 	cause error
@@ -128,28 +129,29 @@ func (e *wireError) Unwrap() error {
 	return nil
 }
 
-// isConnectionLost says that the connection broke under the request, as it does when a load balancer restarts.
+// isConnectionLost reports whether the connection broke during the request, as it does when a load balancer restarts.
 func (e *wireError) isConnectionLost() bool {
 	return errors.Is(e.cause, io.EOF) || errors.Is(e.cause, io.ErrUnexpectedEOF) ||
 		errors.Is(e.cause, syscall.ECONNRESET)
 }
 
-// retryOrFail waits a moment when it is worth while to ask again, and gives the fault back otherwise.
-func (r *request) retryOrFail(ctx context.Context, fault error) error {
+// retryOrFail waits briefly and returns nil if the request should be retried. Otherwise, it returns err.
+func (r *request) retryOrFail(ctx context.Context, err error) error {
 	var connection *wireError
-	if errors.Is(fault, context.DeadlineExceeded) || errors.Is(fault, context.Canceled) || r.faults >= faultsForgiven ||
-		errors.As(fault, &connection) && !connection.isConnectionLost() {
-		return fault
+	if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) ||
+		r.failures >= maxGatewayRetries ||
+		errors.As(err, &connection) && !connection.isConnectionLost() {
+		return err
 	}
-	r.faults++
-	if clock.Sleep(ctx, pauseFirst*time.Duration(r.faults)) != nil {
-		return fault
+	r.failures++
+	if clock.Sleep(ctx, firstBackoff*time.Duration(r.failures)) != nil {
+		return err
 	}
 	return nil
 }
 
-// keepReplies keeps the replies that stand and gives the calls that are to be asked again, and the provider's words
-// when it limits requests.
+// keepReplies stores the final replies in a response, and returns the calls that must be retried. If the provider rate
+// limited any of them, limit is its error message.
 func (r *request) keepReplies(part []int, a *answer) (left []int, limit string) {
 	if a.status == http.StatusTooManyRequests || a.status == http.StatusPaymentRequired {
 		return part, a.words()
@@ -158,7 +160,7 @@ func (r *request) keepReplies(part []int, a *answer) (left []int, limit string) 
 	for i := range a.replies {
 		byID[string(a.replies[i].ID)] = &a.replies[i]
 	}
-	if len(part) == 1 && len(a.replies) == 1 { // some forget the id of what they refuse
+	if len(part) == 1 && len(a.replies) == 1 { // Some providers omit the ID when they reject a call.
 		byID[string(r.calls[part[0]].ID)] = &a.replies[0]
 	}
 	for _, k := range part {
@@ -178,13 +180,13 @@ func (r *request) keepReplies(part []int, a *answer) (left []int, limit string) 
 	return left, limit
 }
 
-// cleanReply is the reply without secrets. A transaction that an earlier try of this request has brought is no news to
-// the endpoint, and sent.
+// cleanReply removes secrets from a reply. If a retried transaction is already known to the endpoint, an earlier
+// attempt delivered it, so the error is replaced with a successful result.
 func (r *request) cleanReply(k int, got *reply) reply {
 	if got.Error == nil {
 		return *got
 	}
-	if r.faults > 0 && r.calls[k].isTransaction() && Known(got.Error) {
+	if r.failures > 0 && r.calls[k].isTransaction() && Known(got.Error) {
 		return reply{Result: r.calls[k].transaction()}
 	}
 	clean := *got.Error

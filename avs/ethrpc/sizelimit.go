@@ -2,39 +2,40 @@ package ethrpc
 
 import "sync"
 
-// sizeLimit is how much of something an endpoint takes at once, as far as it has shown: items of a batch, blocks of a
-// range of logs. It is learnt from what was refused before a smaller piece was accepted, and doubted now and then, for
-// plans change and a fault may look like a limit.
+// sizeLimit estimates the largest request that an endpoint accepts, in calls per batch or in blocks per log range. It
+// learns the limit when a request is rejected and a smaller one is then accepted. It occasionally tries a larger size,
+// because subscription plans change and a temporary failure can look like a limit.
 type sizeLimit struct {
-	mu         sync.Mutex // guards the rest
-	limit      uint64     // zero: no limit is known
-	fullPieces uint64     // pieces of that size that were accepted since
-	doubt      uint64     // after so many a larger one is tried
+	mu           sync.Mutex // Guards the fields below.
+	limit        uint64     // Zero if no limit is known.
+	fullRequests uint64     // Number of accepted requests of exactly that size since the limit last changed.
+	probeAfter   uint64     // The limit is doubled once fullRequests reaches this number.
 }
 
-// firstDoubt is how many full pieces make a limit doubtful; each time that it is confirmed they are twice as many.
-const firstDoubt = 32
+// firstProbeAfter is the number of full-size requests after which a larger one is first tried. The number doubles every
+// time that a limit is confirmed.
+const firstProbeAfter = 32
 
-// largestOf is the largest piece of n that may be tried.
-func (b *sizeLimit) largestOf(n uint64) uint64 {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if b.limit == 0 {
+// largestOf returns n, capped at the known limit.
+func (s *sizeLimit) largestOf(n uint64) uint64 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.limit == 0 {
 		return n
 	}
-	return min(n, b.limit)
+	return min(n, s.limit)
 }
 
-// accepted notes a piece that the endpoint took; halved says that it had refused a larger one just before.
-func (b *sizeLimit) accepted(n uint64, halved bool) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
+// accepted records that the endpoint accepted a request of size n. halved is true if it had just rejected a larger one.
+func (s *sizeLimit) accepted(n uint64, halved bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	switch {
-	case halved && (b.limit == 0 || n < b.limit):
-		b.limit, b.fullPieces, b.doubt = n, 0, max(firstDoubt, 2*b.doubt)
-	case n == b.limit:
-		if b.fullPieces++; b.fullPieces >= b.doubt {
-			b.limit, b.fullPieces = 2*b.limit, 0
+	case halved && (s.limit == 0 || n < s.limit):
+		s.limit, s.fullRequests, s.probeAfter = n, 0, max(firstProbeAfter, 2*s.probeAfter)
+	case n == s.limit:
+		if s.fullRequests++; s.fullRequests >= s.probeAfter {
+			s.limit, s.fullRequests = 2*s.limit, 0
 		}
 	}
 }

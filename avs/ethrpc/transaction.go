@@ -8,38 +8,38 @@ import (
 	"github.com/ethereum/go-ethereum/core/types"
 )
 
-// What pools say of a transaction, in lower case without spaces: geth, reth and Erigon speak alike, Nethermind writes
-// its words together, Besu uses its own.
+// Substrings of the errors that transaction pools return, in lower case and without spaces. Geth, Reth and Erigon use
+// the same messages, Nethermind omits the spaces, and Besu has its own wording.
 var (
-	knownWords       = []string{"alreadyknown", "knowntransaction", "alreadyimported", "alreadyexists"}
-	outdatedWords    = []string{"noncetoolow", "oldnonce", "noncelessthan"}
-	underpricedWords = []string{"underpriced", "replacementnotallowed", "feetoolow", "couldnotreplace"}
-	replacementWords = []string{"replacement", "couldnotreplace"}
+	knownPhrases       = []string{"alreadyknown", "knowntransaction", "alreadyimported", "alreadyexists"}
+	outdatedPhrases    = []string{"noncetoolow", "oldnonce", "noncelessthan"}
+	underpricedPhrases = []string{"underpriced", "replacementnotallowed", "feetoolow", "couldnotreplace"}
+	replacementPhrases = []string{"replacement", "couldnotreplace"}
 )
 
-// Known reports an error that says that the pool has this very transaction: it is sent.
-func Known(err error) bool { return containsAny(err, knownWords) }
+// Known reports whether err means that the pool already has this exact transaction, which therefore counts as sent.
+func Known(err error) bool { return containsAny(err, knownPhrases) }
 
-// Outdated reports an error that says that the nonce is used up: by another transaction, or by this one, which was
-// mined meanwhile. Its hash tells.
-func Outdated(err error) bool { return containsAny(err, outdatedWords) }
+// Outdated reports whether err means that the nonce has already been used. It may have been used by this same
+// transaction, which the caller can check by looking up its hash.
+func Outdated(err error) bool { return containsAny(err, outdatedPhrases) }
 
-// Underpriced reports an error that says that another fee would do.
-func Underpriced(err error) bool { return containsAny(err, underpricedWords) }
+// Underpriced reports whether err means that the transaction's fee is too low.
+func Underpriced(err error) bool { return containsAny(err, underpricedPhrases) }
 
 // ReplacementUnderpriced reports whether a pool rejected a transaction because it holds another one with the same
 // nonce, and the new one does not pay enough to replace it.
 func ReplacementUnderpriced(err error) bool {
-	return Underpriced(err) && containsAny(err, replacementWords)
+	return Underpriced(err) && containsAny(err, replacementPhrases)
 }
 
 func containsAny(err error, list []string) bool {
 	if err == nil {
 		return false
 	}
-	said := strings.ReplaceAll(strings.ToLower(err.Error()), " ", "")
+	message := strings.ReplaceAll(strings.ToLower(err.Error()), " ", "")
 	for _, words := range list {
-		if strings.Contains(said, words) {
+		if strings.Contains(message, words) {
 			return true
 		}
 	}
@@ -48,7 +48,8 @@ func containsAny(err error, list []string) bool {
 
 func (c *call) isTransaction() bool { return c.Method == "eth_sendRawTransaction" }
 
-// transaction is the hash of what eth_sendRawTransaction sends, as its result has it.
+// transaction returns the hash of the transaction in an eth_sendRawTransaction call, encoded as the call's result. It
+// returns nil if the parameters are invalid.
 func (c *call) transaction() json.RawMessage {
 	var params []hexutil.Bytes
 	var tx types.Transaction

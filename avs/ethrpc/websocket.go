@@ -11,12 +11,12 @@ import (
 	"github.com/ethereum/go-ethereum/rpc"
 )
 
-// socketWire is ws and wss. It knows no batches: calls go side by side over one connection. A connection that leaves a
-// call without an answer is given up, and the next call opens another.
+// socketWire sends calls over WebSocket (ws and wss). Instead of batching them, it sends them concurrently over one
+// connection. If a call gets no response, the connection is closed and the next call opens a new one.
 type socketWire struct {
 	url string
 
-	mu     sync.Mutex // guards client
+	mu     sync.Mutex // Guards client.
 	client *rpc.Client
 }
 
@@ -28,7 +28,7 @@ func (w *socketWire) current() *rpc.Client {
 	return w.client
 }
 
-// drop gives a connection up, unless another has taken its place.
+// drop closes a connection, unless it has already been replaced.
 func (w *socketWire) drop(client *rpc.Client) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -38,7 +38,8 @@ func (w *socketWire) drop(client *rpc.Client) {
 	}
 }
 
-// connect does not hold the lock while it dials: a silent server would hold up everybody.
+// connect returns the current connection, or opens one. It does not hold the lock while it dials, because an
+// unresponsive server would then block all callers.
 func (w *socketWire) connect(ctx context.Context) (*rpc.Client, error) {
 	if client := w.current(); client != nil {
 		return client, nil
@@ -49,7 +50,7 @@ func (w *socketWire) connect(ctx context.Context) (*rpc.Client, error) {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.client != nil { // another goroutine was faster
+	if w.client != nil { // Another goroutine connected first.
 		client.Close()
 		return w.client, nil
 	}
@@ -62,13 +63,13 @@ func (w *socketWire) send(ctx context.Context, calls []call) (*answer, error) {
 	if err != nil {
 		return nil, err
 	}
-	a, faults := &answer{status: http.StatusOK, replies: make([]reply, len(calls))}, make([]error, len(calls))
+	a, failures := &answer{status: http.StatusOK, replies: make([]reply, len(calls))}, make([]error, len(calls))
 	var all sync.WaitGroup
 	for i := range calls {
-		all.Go(func() { a.replies[i], faults[i] = ask(ctx, client, &calls[i]) })
+		all.Go(func() { a.replies[i], failures[i] = callOverSocket(ctx, client, &calls[i]) })
 	}
 	all.Wait()
-	for _, err := range faults {
+	for _, err := range failures {
 		if err != nil {
 			if !errors.Is(err, context.Canceled) {
 				w.drop(client)
@@ -79,27 +80,28 @@ func (w *socketWire) send(ctx context.Context, calls []call) (*answer, error) {
 	return a, nil
 }
 
-// ask puts one call. An error is one of the connection; what the endpoint says stands in the reply.
-func ask(ctx context.Context, client *rpc.Client, c *call) (reply, error) {
+// callOverSocket executes one call. It only returns an error if the connection fails. An error from the endpoint is
+// returned in the reply.
+func callOverSocket(ctx context.Context, client *rpc.Client, c *call) (reply, error) {
 	params, err := splitParams(c.Params)
 	if err != nil {
 		return reply{}, err
 	}
 	result := json.RawMessage("null")
 	err = client.CallContext(ctx, &result, c.Method, params...)
-	var said rpc.Error
+	var rpcErr rpc.Error
 	switch {
 	case err == nil:
 		return reply{ID: c.ID, Result: result}, nil
-	case errors.As(err, &said):
-		return reply{ID: c.ID, Error: faultOf(said)}, nil
+	case errors.As(err, &rpcErr):
+		return reply{ID: c.ID, Error: toRPCError(rpcErr)}, nil
 	default:
 		return reply{}, err
 	}
 }
 
-func faultOf(err rpc.Error) *fault {
-	f := &fault{Code: err.ErrorCode(), Message: err.Error()}
+func toRPCError(err rpc.Error) *rpcError {
+	f := &rpcError{Code: err.ErrorCode(), Message: err.Error()}
 	var more rpc.DataError
 	if errors.As(err, &more) && more.ErrorData() != nil {
 		if data, err := json.Marshal(more.ErrorData()); err == nil {

@@ -13,24 +13,25 @@ import (
 	"time"
 )
 
-// maxAnswer bounds one answer: a batch of stake table rows has a tenth, a large block's receipts a third of that.
-const maxAnswer = 32 << 20
+// maxResponseBytes limits the size of one response. A batch of stake table entries uses about a tenth of it, and the
+// receipts of a large block about a third.
+const maxResponseBytes = 32 << 20
 
-// wire carries calls to an endpoint once and brings back what it says.
+// wire sends calls to an endpoint once, without retries, and returns its response.
 type wire interface {
 	send(ctx context.Context, calls []call) (*answer, error)
 	close()
 }
 
-// answer is what an endpoint said to one request.
+// answer is an endpoint's response to one request, which may contain several calls.
 type answer struct {
-	status  int           // of HTTP
-	replies []reply       // in any order, not necessarily to all calls; none when the whole was refused
-	said    string        // in that case
-	after   time.Duration // Retry-After; zero: it names none
+	status  int           // HTTP status code.
+	replies []reply       // In any order, and possibly incomplete. Empty if the whole request was rejected.
+	message string        // Describes the response if it is not valid JSON-RPC.
+	after   time.Duration // Value of the Retry-After header, or zero if there is none.
 }
 
-// httpWire is http and https.
+// httpWire sends calls over HTTP or HTTPS.
 type httpWire struct {
 	url    string
 	client *http.Client
@@ -45,42 +46,43 @@ func (w *httpWire) send(ctx context.Context, calls []call) (*answer, error) {
 	}
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, w.url, bytes.NewReader(body))
 	if err != nil {
-		return nil, errors.New("its URL cannot be used")
+		return nil, errors.New("the endpoint's URL is invalid")
 	}
 	request.Header.Set("Content-Type", "application/json")
 	request.Header.Set("Accept", "application/json")
 	response, err := w.client.Do(request)
 	if err != nil {
-		var outer *url.Error // its text has the whole URL
+		var outer *url.Error // A url.Error contains the full URL, including secrets.
 		if errors.As(err, &outer) {
 			err = outer.Err
 		}
 		return nil, err
 	}
-	defer func() { _ = response.Body.Close() }() // read or not, nothing more is wanted of it
-	raw, err := io.ReadAll(io.LimitReader(response.Body, maxAnswer+1))
+	defer func() { _ = response.Body.Close() }() // An error on close does not affect the response.
+	raw, err := io.ReadAll(io.LimitReader(response.Body, maxResponseBytes+1))
 	if err != nil {
-		return nil, fmt.Errorf("read its answer: %w", err)
+		return nil, fmt.Errorf("read the response: %w", err)
 	}
-	return readAnswer(response, raw), nil
+	return parseResponse(response, raw), nil
 }
 
-func readAnswer(response *http.Response, raw []byte) *answer {
+func parseResponse(response *http.Response, raw []byte) *answer {
 	a := &answer{status: response.StatusCode, after: retryAfter(response.Header)}
-	if len(raw) > maxAnswer {
-		a.status, a.said = http.StatusRequestEntityTooLarge, fmt.Sprintf("an answer of more than %d bytes", maxAnswer)
+	if len(raw) > maxResponseBytes {
+		a.status, a.message = http.StatusRequestEntityTooLarge, fmt.Sprintf("the response exceeds %d bytes",
+			maxResponseBytes)
 		return a
 	}
 	replies, err := decodeReplies(raw)
 	if err != nil {
-		a.said = fmt.Sprintf("no JSON-RPC but %s: %s", response.Status, excerpt(raw))
+		a.message = fmt.Sprintf("invalid JSON-RPC response with status %s: %s", response.Status, excerpt(raw))
 		return a
 	}
 	a.replies = replies
 	return a
 }
 
-// retryAfter is the header in both its forms.
+// retryAfter parses the Retry-After header, which is either a number of seconds or a date.
 func retryAfter(h http.Header) time.Duration {
 	text := strings.TrimSpace(h.Get("Retry-After"))
 	if seconds, err := strconv.ParseUint(text, 10, 31); err == nil {

@@ -12,9 +12,9 @@ import (
 	"github.com/ethereum/go-ethereum/core/types"
 )
 
-func TestKilledBetweenPersistAndSendPaysOnce(t *testing.T) {
+func TestPosterPaysOnceIfKilledBetweenPersistAndSend(t *testing.T) {
 	w := newTestChain(t)
-	w.wire.drop = true // the process dies after the journal was written and before the network heard
+	w.wire.drop = true // The process is killed after the journal is written, but before the broadcast.
 	id := w.submit(1, "")
 	w.step()
 	before := w.want(id, Sent).Tx
@@ -33,9 +33,9 @@ func TestKilledBetweenPersistAndSendPaysOnce(t *testing.T) {
 	}
 }
 
-// The process dies while the network already has the transaction: what is on disk at that very moment must be enough
-// not to pay again, even when the transaction was mined before the restart.
-func TestDiskAtTheMomentOfSendingIsEnough(t *testing.T) {
+// The process is killed just after the network has received the transaction. The journal at that moment must be enough
+// to prevent a second payment, even if the transaction is mined before the restart.
+func TestPosterJournalIsCompleteAtBroadcast(t *testing.T) {
 	w := newTestChain(t)
 	path := w.config().Journal
 	var disk []byte
@@ -61,16 +61,16 @@ func TestDiskAtTheMomentOfSendingIsEnough(t *testing.T) {
 	}
 }
 
-// G15 in docs/verification.md: base fee times 20, 30 % of the transactions dropped, RPC faults, kills at any step.
-// Nothing is lost, nothing is paid twice, no budget is broken.
-func TestNothingIsLostOrPaidTwice(t *testing.T) {
+// The base fee rises 20-fold, 30% of transactions are dropped, RPC calls fail, and the process is killed at random
+// steps. No job may be lost, paid for twice or exceed its budget.
+func TestPosterExecutesJobsOnceUnderFaults(t *testing.T) {
 	for seed := range uint64(4) {
 		t.Run(fmt.Sprintf("seed %d", seed), func(t *testing.T) {
 			w := newTestChain(t)
 			r := rand.New(rand.NewPCG(seed, 15))
 			var ids []common.Hash
 			calm := false
-			w.wire.fault = func() error {
+			w.wire.failure = func() error {
 				if !calm && r.IntN(20) == 0 {
 					return errors.New("502 bad gateway")
 				}
@@ -120,7 +120,7 @@ func TestNothingIsLostOrPaidTwice(t *testing.T) {
 	}
 }
 
-func TestKilledAfterSendPaysOnce(t *testing.T) {
+func TestPosterPaysOnceIfKilledAfterSend(t *testing.T) {
 	for name, killAt := range map[string]int{"before mined": 0, "mined": 1, "confirming": 2} {
 		t.Run(name, func(t *testing.T) {
 			w := newTestChain(t)
@@ -139,7 +139,7 @@ func TestKilledAfterSendPaysOnce(t *testing.T) {
 	}
 }
 
-func TestKilledBeforeSigningStillPosts(t *testing.T) {
+func TestPosterResumesIfKilledBeforeSigning(t *testing.T) {
 	w := newTestChain(t)
 	id := w.submit(1, "")
 	w.kill()
@@ -149,9 +149,9 @@ func TestKilledBeforeSigningStillPosts(t *testing.T) {
 	w.want(id, Confirmed)
 }
 
-// A node gives the transactions of a short reorg back to its pool by itself, so this one is deeper than the 64 blocks
-// for which it does.
-func TestReorgedOutTransactionIsSentAgain(t *testing.T) {
+// After a reorg of up to 64 blocks, geth returns the transactions to its pool by itself. This test therefore uses a
+// deeper reorg.
+func TestPosterResendsAfterReorg(t *testing.T) {
 	const depth = 66
 	w := newTestChain(t)
 	w.kill()
@@ -194,7 +194,7 @@ func TestReorgedOutTransactionIsSentAgain(t *testing.T) {
 	}
 }
 
-func TestForeignTransactionOnOurNonce(t *testing.T) {
+func TestPosterRequeuesJobIfNonceIsTaken(t *testing.T) {
 	w := newTestChain(t)
 	w.wire.drop = true
 	id := w.submit(1, "")
@@ -227,7 +227,7 @@ func TestForeignTransactionOnOurNonce(t *testing.T) {
 	}
 }
 
-func TestRefusedByTheNetworkIsTriedAgain(t *testing.T) {
+func TestPosterRetriesRejectedTransaction(t *testing.T) {
 	w := newTestChain(t)
 	w.wire.refuse = errors.New("insufficient funds for gas * price + value")
 	id := w.submit(1, "")

@@ -1,11 +1,11 @@
 package poster
 
-// Several is Endpoints.
+// Several is the former name of Endpoints.
 //
 // Deprecated: use Endpoints.
 type Several = Endpoints
 
-// NewSeveral is NewEndpoints.
+// NewSeveral is the former name of NewEndpoints.
 //
 // Deprecated: use NewEndpoints.
 var NewSeveral = NewEndpoints

@@ -20,27 +20,26 @@ import (
 	"github.com/espresso-avs/espresso/internal/failover"
 )
 
-// maxLag is how many blocks an endpoint may be behind the others before it is asked last.
+// maxLag is how many blocks an endpoint may lag behind the others before it is considered unhealthy.
 const maxLag = 3
 
-// quietPeriod is how long an endpoint that did not answer in time is left alone while others answer: waiting for it
-// would hold up everything.
+// quietPeriod is how long an endpoint is skipped after a timeout, as long as others respond. Waiting for it again would
+// delay every request.
 const quietPeriod = 15 * time.Second
 
-// Endpoint is one way to Ethereum. Name is for logs and must hold no secret.
+// Endpoint is one Ethereum RPC endpoint. Name appears in logs and must not contain secrets.
 type Endpoint struct {
 	Name  string
 	Chain Chain
 }
 
-// Endpoints is a Chain over several endpoints: what is sent goes to all of them, what is read comes from the best one
-// that answers. An endpoint that is dead, hangs, serves another chain or lags is passed over with a reason in the log,
-// and comes back by itself.
+// Endpoints implements Chain on top of several endpoints. Transactions are sent to all of them, and reads go to the
+// best one that responds. An endpoint that is offline, hangs or lags is logged and skipped until it recovers.
 type Endpoints struct {
 	group *failover.Group[Chain]
 	log   zerolog.Logger
 
-	mu        sync.Mutex // guards unhealthy
+	mu        sync.Mutex // Guards unhealthy.
 	unhealthy map[*member]bool
 }
 
@@ -49,57 +48,59 @@ type (
 	headerReply = failover.Response[Chain, *types.Header]
 )
 
-// NewEndpoints makes no requests. patience is the timeout of one request to one endpoint, and defaults to 3 seconds.
-func NewEndpoints(patience time.Duration, log zerolog.Logger, endpoints ...Endpoint) (*Endpoints, error) {
+// NewEndpoints combines the given endpoints without contacting them, and returns an error if there are none. timeout
+// applies to one request to one endpoint, and defaults to 3 seconds.
+func NewEndpoints(timeout time.Duration, log zerolog.Logger, endpoints ...Endpoint) (*Endpoints, error) {
 	if len(endpoints) == 0 {
-		return nil, errors.New("posting needs at least one Ethereum endpoint")
+		return nil, errors.New("sending transactions requires at least one Ethereum endpoint")
 	}
-	if patience == 0 {
-		patience = 3 * time.Second
+	if timeout == 0 {
+		timeout = 3 * time.Second
 	}
 	members := make([]*member, len(endpoints))
 	for i, e := range endpoints {
 		members[i] = &member{Name: e.Name, Endpoint: e.Chain}
 	}
-	group := failover.New(failover.Options{Timeout: patience, Skip: quietPeriod}, members...)
+	group := failover.New(failover.Options{Timeout: timeout, Skip: quietPeriod}, members...)
 	return &Endpoints{group: group, log: log, unhealthy: map[*member]bool{}}, nil
 }
 
 // healthy returns the available endpoints that had a current head when it was last read, or all if none had.
-func (s *Endpoints) healthy() []*member {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	ends := slices.DeleteFunc(s.group.Available(), func(e *member) bool { return s.unhealthy[e] })
-	if len(ends) == 0 {
-		return s.group.Available()
+func (en *Endpoints) healthy() []*member {
+	en.mu.Lock()
+	defer en.mu.Unlock()
+	members := slices.DeleteFunc(en.group.Available(), func(e *member) bool { return en.unhealthy[e] })
+	if len(members) == 0 {
+		return en.group.Available()
 	}
-	return ends
+	return members
 }
 
-// logFault logs when an endpoint becomes unhealthy, and when it recovers.
-func (s *Endpoints) logFault(e *member, err error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
+// updateHealth records the result of a request, and logs when the endpoint becomes unhealthy or recovers.
+func (en *Endpoints) updateHealth(e *member, err error) {
+	en.mu.Lock()
+	defer en.mu.Unlock()
 	switch {
-	case err == nil && s.unhealthy[e]:
-		s.log.Info().Str("endpoint", e.Name).Msg("Ethereum endpoint is back")
-	case err != nil && !s.unhealthy[e]:
-		s.log.Warn().Str("endpoint", e.Name).Err(err).Msg("Ethereum endpoint passed over")
+	case err == nil && en.unhealthy[e]:
+		en.log.Info().Str("endpoint", e.Name).Msg("Ethereum endpoint recovered")
+	case err != nil && !en.unhealthy[e]:
+		en.log.Warn().Str("endpoint", e.Name).Err(err).Msg("skipping unhealthy Ethereum endpoint")
 	}
-	s.unhealthy[e] = err != nil
+	en.unhealthy[e] = err != nil
 }
 
-// ChainID is the id on which the endpoints that answer agree: on another chain money would be lost.
-func (s *Endpoints) ChainID(ctx context.Context) (*big.Int, error) {
+// ChainID returns the chain ID of the endpoints that respond. It returns an error if they disagree, because sending
+// transactions to the wrong chain could lose funds.
+func (en *Endpoints) ChainID(ctx context.Context) (*big.Int, error) {
 	var id *big.Int
-	var faults []error
+	var errs []error
 	request := func(ctx context.Context, c Chain) (*big.Int, error) {
 		return c.ChainID(ctx)
 	}
-	for _, got := range failover.All(ctx, s.group, s.group.Available(), request) {
+	for _, got := range failover.All(ctx, en.group, en.group.Available(), request) {
 		switch {
 		case got.Err != nil:
-			faults = append(faults, got.Err)
+			errs = append(errs, got.Err)
 		case id != nil && id.Cmp(got.Value) != 0:
 			return nil, fmt.Errorf("endpoints serve different chains: %s and %s (%s)", id, got.Value, got.From.Name)
 		default:
@@ -107,41 +108,42 @@ func (s *Endpoints) ChainID(ctx context.Context) (*big.Int, error) {
 		}
 	}
 	if id == nil {
-		return nil, errors.Join(faults...)
+		return nil, errors.Join(errs...)
 	}
 	return id, nil
 }
 
-// HeaderByNumber without a number asks all endpoints and puts those that are up to date first. Of three or more the
-// highest claim alone is not believed.
-func (s *Endpoints) HeaderByNumber(ctx context.Context, number *big.Int) (*types.Header, error) {
-	question := func(ctx context.Context, c Chain) (*types.Header, error) { return c.HeaderByNumber(ctx, number) }
+// HeaderByNumber returns a block header. If number is nil, it queries all endpoints for their head and prefers those
+// that are up to date from then on. If three or more respond, the highest head is ignored, so that one endpoint cannot
+// make the others appear to lag.
+func (en *Endpoints) HeaderByNumber(ctx context.Context, number *big.Int) (*types.Header, error) {
+	request := func(ctx context.Context, c Chain) (*types.Header, error) { return c.HeaderByNumber(ctx, number) }
 	if number != nil {
-		return failover.First(ctx, s.group, question)
+		return failover.First(ctx, en.group, request)
 	}
 	var heights []uint64
-	var faults []error
-	answers := failover.All(ctx, s.group, s.group.Available(), question)
-	for _, got := range answers {
+	var errs []error
+	responses := failover.All(ctx, en.group, en.group.Available(), request)
+	for _, got := range responses {
 		if got.Err == nil {
 			heights = append(heights, got.Value.Number.Uint64())
 		} else {
-			faults = append(faults, got.Err)
+			errs = append(errs, got.Err)
 		}
 	}
 	if len(heights) == 0 {
-		return nil, errors.Join(faults...)
+		return nil, errors.Join(errs...)
 	}
 	slices.Sort(heights)
 	best := heights[len(heights)-1]
 	if len(heights) > 2 {
 		best = heights[len(heights)-2]
 	}
-	return s.rank(answers, best), nil
+	return en.rank(responses, best), nil
 }
 
-// rank puts the endpoints in order by how far they are from the best height, and gives the head of the first.
-func (s *Endpoints) rank(answers []headerReply, best uint64) *types.Header {
+// rank sorts the endpoints by their distance from the height best, and returns the head of the closest one.
+func (en *Endpoints) rank(responses []headerReply, best uint64) *types.Header {
 	distance := func(a headerReply) uint64 {
 		switch h := a.Value; {
 		case a.Err != nil:
@@ -152,9 +154,10 @@ func (s *Endpoints) rank(answers []headerReply, best uint64) *types.Header {
 			return best - h.Number.Uint64()
 		}
 	}
-	slices.SortStableFunc(answers, func(a, b headerReply) int {
+	slices.SortStableFunc(responses, func(a, b headerReply) int {
 		da, db := distance(a), distance(b)
-		if da <= maxLag && db <= maxLag { // nearly level: keep the order, so that reads do not jump between endpoints
+		// Keep the order of endpoints that are nearly in sync, so that reads do not alternate.
+		if da <= maxLag && db <= maxLag {
 			da, db = 0, 0
 		}
 		switch {
@@ -166,44 +169,44 @@ func (s *Endpoints) rank(answers []headerReply, best uint64) *types.Header {
 			return 0
 		}
 	})
-	ends := make([]*member, len(answers))
-	for i, a := range answers {
-		ends[i] = a.From
-		fault := a.Err
-		if d := distance(a); fault == nil && d > maxLag {
-			fault = fmt.Errorf("its head is %d blocks from that of the others", d)
+	members := make([]*member, len(responses))
+	for i, a := range responses {
+		members[i] = a.From
+		failure := a.Err
+		if d := distance(a); failure == nil && d > maxLag {
+			failure = fmt.Errorf("its head differs from that of the other endpoints by %d blocks", d)
 		}
-		s.logFault(a.From, fault)
+		en.updateHealth(a.From, failure)
 	}
-	s.group.Prefer(ends...)
-	return answers[0].Value
+	en.group.Prefer(members...)
+	return responses[0].Value
 }
 
-// NonceAt fails over.
-func (s *Endpoints) NonceAt(ctx context.Context, a common.Address, number *big.Int) (uint64, error) {
-	return failover.First(ctx, s.group, func(ctx context.Context, c Chain) (uint64, error) {
+// NonceAt returns the account's nonce from the best endpoint that responds.
+func (en *Endpoints) NonceAt(ctx context.Context, a common.Address, number *big.Int) (uint64, error) {
+	return failover.First(ctx, en.group, func(ctx context.Context, c Chain) (uint64, error) {
 		return c.NonceAt(ctx, a, number)
 	})
 }
 
 // BalanceAt returns the account's balance from the best endpoint that responds.
-func (s *Endpoints) BalanceAt(ctx context.Context, a common.Address, number *big.Int) (*big.Int, error) {
-	return failover.First(ctx, s.group, func(ctx context.Context, c Chain) (*big.Int, error) {
+func (en *Endpoints) BalanceAt(ctx context.Context, a common.Address, number *big.Int) (*big.Int, error) {
+	return failover.First(ctx, en.group, func(ctx context.Context, c Chain) (*big.Int, error) {
 		return balanceAt(ctx, c, a, number)
 	})
 }
 
-// SuggestGasTipCap fails over.
-func (s *Endpoints) SuggestGasTipCap(ctx context.Context) (*big.Int, error) {
-	return failover.First(ctx, s.group, func(ctx context.Context, c Chain) (*big.Int, error) {
+// SuggestGasTipCap returns the suggested priority fee from the best endpoint that responds.
+func (en *Endpoints) SuggestGasTipCap(ctx context.Context) (*big.Int, error) {
+	return failover.First(ctx, en.group, func(ctx context.Context, c Chain) (*big.Int, error) {
 		return c.SuggestGasTipCap(ctx)
 	})
 }
 
-// EstimateGas gives the first endpoint's estimate; a revert counts when no endpoint says otherwise.
-func (s *Endpoints) EstimateGas(ctx context.Context, call ethereum.CallMsg) (uint64, error) {
+// EstimateGas returns the first successful estimate. It only returns a revert if no endpoint succeeds.
+func (en *Endpoints) EstimateGas(ctx context.Context, call ethereum.CallMsg) (uint64, error) {
 	var reverted error
-	gas, err := failover.First(ctx, s.group, func(ctx context.Context, c Chain) (uint64, error) {
+	gas, err := failover.First(ctx, en.group, func(ctx context.Context, c Chain) (uint64, error) {
 		gas, err := c.EstimateGas(ctx, call)
 		if reverted == nil && Reverts(err) {
 			reverted = err
@@ -216,7 +219,7 @@ func (s *Endpoints) EstimateGas(ctx context.Context, call ethereum.CallMsg) (uin
 	return gas, err
 }
 
-// Reverts reports whether an RPC error says that the contract refused, as opposed to a fault of the endpoint.
+// Reverts reports whether an RPC error is a contract revert, as opposed to a failure of the endpoint.
 func Reverts(err error) bool {
 	if err == nil {
 		return false
@@ -225,39 +228,39 @@ func Reverts(err error) bool {
 	return ok || strings.Contains(err.Error(), "execution reverted")
 }
 
-// SendTransaction hands the transaction to every endpoint: one pool that takes it suffices.
-func (s *Endpoints) SendTransaction(ctx context.Context, tx *types.Transaction) error {
-	var faults []error
+// SendTransaction sends the transaction to every endpoint, and succeeds if at least one accepts it.
+func (en *Endpoints) SendTransaction(ctx context.Context, tx *types.Transaction) error {
+	var errs []error
 	request := func(ctx context.Context, c Chain) (struct{}, error) {
 		return struct{}{}, c.SendTransaction(ctx, tx)
 	}
-	for _, got := range failover.All(ctx, s.group, s.group.Available(), request) {
+	for _, got := range failover.All(ctx, en.group, en.group.Available(), request) {
 		if got.Err == nil {
 			return nil
 		}
 		if ethrpc.Known(got.Err) {
-			return got.Err // so the caller does not take it for news
+			return got.Err // This lets the caller see that the transaction was not new.
 		}
-		faults = append(faults, got.Err)
+		errs = append(errs, got.Err)
 	}
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
 
-// TransactionReceipt is the receipt that any sound endpoint knows. Endpoints that are on different branches give no
-// answer until they agree. NotFound when all that answer say so.
-func (s *Endpoints) TransactionReceipt(ctx context.Context, tx common.Hash) (*types.Receipt, error) {
+// TransactionReceipt returns the receipt if any healthy endpoint has it. It returns an error if endpoints have
+// conflicting receipts, as they can during a reorg, and ethereum.NotFound if none that responds has one.
+func (en *Endpoints) TransactionReceipt(ctx context.Context, tx common.Hash) (*types.Receipt, error) {
 	var found *types.Receipt
-	var faults []error
+	var errs []error
 	missing := false
 	request := func(ctx context.Context, c Chain) (*types.Receipt, error) {
 		return c.TransactionReceipt(ctx, tx)
 	}
-	for _, got := range failover.All(ctx, s.group, s.healthy(), request) {
+	for _, got := range failover.All(ctx, en.group, en.healthy(), request) {
 		switch {
 		case errors.Is(got.Err, ethereum.NotFound):
 			missing = true
 		case got.Err != nil:
-			faults = append(faults, got.Err)
+			errs = append(errs, got.Err)
 		case found == nil:
 			found = got.Value
 		case found.BlockHash != got.Value.BlockHash || found.Status != got.Value.Status:
@@ -271,6 +274,6 @@ func (s *Endpoints) TransactionReceipt(ctx context.Context, tx common.Hash) (*ty
 	case missing:
 		return nil, ethereum.NotFound
 	default:
-		return nil, errors.Join(faults...)
+		return nil, errors.Join(errs...)
 	}
 }

@@ -16,11 +16,11 @@ import (
 	"github.com/rs/zerolog"
 )
 
-// scriptedEndpoint is an endpoint that says what the test wants.
+// scriptedEndpoint is an endpoint with responses that the test sets.
 type scriptedEndpoint struct {
 	id      int64
 	height  int64
-	fault   error
+	failure error
 	gas     error
 	receipt *types.Receipt
 	hangs   bool
@@ -32,7 +32,7 @@ func (s *scriptedEndpoint) say(ctx context.Context) error {
 		<-ctx.Done()
 		return ctx.Err()
 	}
-	return s.fault
+	return s.failure
 }
 
 func (s *scriptedEndpoint) ChainID(ctx context.Context) (*big.Int, error) {
@@ -73,10 +73,10 @@ func (s *scriptedEndpoint) TransactionReceipt(ctx context.Context, _ common.Hash
 	return s.receipt, nil
 }
 
-func several(t *testing.T, ends ...*scriptedEndpoint) *Endpoints {
+func several(t *testing.T, members ...*scriptedEndpoint) *Endpoints {
 	t.Helper()
 	var list []Endpoint
-	for i, e := range ends {
+	for i, e := range members {
 		list = append(list, Endpoint{Name: string(rune('a' + i)), Chain: e})
 	}
 	s, err := NewEndpoints(20*time.Millisecond, zerolog.Nop(), list...)
@@ -86,20 +86,20 @@ func several(t *testing.T, ends ...*scriptedEndpoint) *Endpoints {
 	return s
 }
 
-func TestReadsComeFromAnEndpointThatIsUpToDate(t *testing.T) {
+func TestEndpointsPreferUpToDateEndpoint(t *testing.T) {
 	for name, c := range map[string]struct {
-		ends []*scriptedEndpoint
-		want int64
+		members []*scriptedEndpoint
+		want    int64
 	}{
 		"the first of two that agree": {[]*scriptedEndpoint{{height: 10}, {height: 11}}, 10},
-		"dead":                        {[]*scriptedEndpoint{{fault: errors.New("refused")}, {height: 11}}, 11},
+		"dead":                        {[]*scriptedEndpoint{{failure: errors.New("refused")}, {height: 11}}, 11},
 		"hanging":                     {[]*scriptedEndpoint{{hangs: true}, {height: 11}}, 11},
 		"frozen":                      {[]*scriptedEndpoint{{height: 10}, {height: 99}}, 99},
 		"one of three claims a great height": {[]*scriptedEndpoint{{height: 1_000_000}, {height: 50}, {height: 51}},
 			50},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := several(t, c.ends...)
+			s := several(t, c.members...)
 			h, err := s.HeaderByNumber(t.Context(), nil)
 			if err != nil || h.Number.Int64() != c.want {
 				t.Fatalf("head %v, %v, want %d", h, err, c.want)
@@ -111,52 +111,52 @@ func TestReadsComeFromAnEndpointThatIsUpToDate(t *testing.T) {
 	}
 }
 
-func TestAnEndpointComesBackByItself(t *testing.T) {
-	a, b := &scriptedEndpoint{height: 10, fault: errors.New("refused")}, &scriptedEndpoint{height: 10}
+func TestEndpointsReuseRecoveredEndpoint(t *testing.T) {
+	a, b := &scriptedEndpoint{height: 10, failure: errors.New("refused")}, &scriptedEndpoint{height: 10}
 	s := several(t, a, b)
 	for _, want := range []string{"b", "b"} {
 		if _, err := s.HeaderByNumber(t.Context(), nil); err != nil || s.group.Available()[0].Name != want {
 			t.Fatalf("first is %s, %v", s.group.Available()[0].Name, err)
 		}
 	}
-	a.fault = nil
-	b.fault = errors.New("refused")
+	a.failure = nil
+	b.failure = errors.New("refused")
 	if _, err := s.HeaderByNumber(t.Context(), nil); err != nil || s.group.Available()[0].Name != "a" {
 		t.Fatalf("first is %s, %v", s.group.Available()[0].Name, err)
 	}
 }
 
-func TestASendReachesEveryEndpoint(t *testing.T) {
-	a, b, c := &scriptedEndpoint{}, &scriptedEndpoint{fault: errors.New("refused")}, &scriptedEndpoint{}
+func TestEndpointsSendToAll(t *testing.T) {
+	a, b, c := &scriptedEndpoint{}, &scriptedEndpoint{failure: errors.New("refused")}, &scriptedEndpoint{}
 	s := several(t, a, b, c)
 	if err := s.SendTransaction(t.Context(), types.NewTx(&types.DynamicFeeTx{})); err != nil || len(a.got) != 1 ||
 		len(c.got) != 1 {
 		t.Fatalf("%v, %d and %d", err, len(a.got), len(c.got))
 	}
-	a.fault, c.fault = b.fault, errors.New("replacement transaction underpriced")
+	a.failure, c.failure = b.failure, errors.New("replacement transaction underpriced")
 	if err := s.SendTransaction(t.Context(), types.NewTx(&types.DynamicFeeTx{})); err == nil ||
 		!strings.Contains(err.Error(), "underpriced") {
 		t.Fatalf("nobody took it: %v", err)
 	}
 }
 
-func TestOneEndpointsRevertIsNoRefusal(t *testing.T) {
+func TestEndpointsIgnoreRevertFromOneEndpoint(t *testing.T) {
 	s := several(t, &scriptedEndpoint{gas: errors.New("execution reverted: NotNewer")}, &scriptedEndpoint{height: 7})
 	if gas, err := s.EstimateGas(t.Context(), ethereum.CallMsg{}); err != nil || gas != 7 {
 		t.Fatalf("%d, %v", gas, err)
 	}
 	s = several(t, &scriptedEndpoint{gas: errors.New("execution reverted: NotNewer")},
-		&scriptedEndpoint{fault: errors.New("refused")})
+		&scriptedEndpoint{failure: errors.New("refused")})
 	if _, err := s.EstimateGas(t.Context(), ethereum.CallMsg{}); !Reverts(err) {
 		t.Fatalf("a revert is hidden: %v", err)
 	}
-	s = several(t, &scriptedEndpoint{fault: errors.New("refused")})
+	s = several(t, &scriptedEndpoint{failure: errors.New("refused")})
 	if _, err := s.EstimateGas(t.Context(), ethereum.CallMsg{}); err == nil || Reverts(err) {
 		t.Fatalf("a dead endpoint counts as a revert: %v", err)
 	}
 }
 
-func TestBranchesMustAgreeBeforeAReceiptCounts(t *testing.T) {
+func TestEndpointsRejectConflictingReceipts(t *testing.T) {
 	at := func(b byte) *types.Receipt { return &types.Receipt{BlockHash: common.Hash{b}} }
 	if _, err := several(t, &scriptedEndpoint{receipt: at(1)}, &scriptedEndpoint{receipt: at(2)}).
 		TransactionReceipt(t.Context(), common.Hash{}); err == nil || errors.Is(err, ethereum.NotFound) {
@@ -166,34 +166,34 @@ func TestBranchesMustAgreeBeforeAReceiptCounts(t *testing.T) {
 		common.Hash{}); err != nil || r == nil {
 		t.Fatalf("one endpoint is behind: %v", err)
 	}
-	if _, err := several(t, &scriptedEndpoint{}, &scriptedEndpoint{fault: errors.New("refused")}).
+	if _, err := several(t, &scriptedEndpoint{}, &scriptedEndpoint{failure: errors.New("refused")}).
 		TransactionReceipt(t.Context(), common.Hash{}); !errors.Is(err, ethereum.NotFound) {
 		t.Fatalf("a dead endpoint hides that there is none: %v", err)
 	}
 }
 
-func TestEndpointsOfTwoChainsAreRefused(t *testing.T) {
+func TestEndpointsRejectDifferentChains(t *testing.T) {
 	if _, err := several(t, &scriptedEndpoint{id: 1}, &scriptedEndpoint{id: 2}).ChainID(t.Context()); err == nil {
 		t.Fatal("two chains at a time")
 	}
-	if id, err := several(t, &scriptedEndpoint{id: 1, fault: errors.New("refused")}, &scriptedEndpoint{id: 2}).
+	if id, err := several(t, &scriptedEndpoint{id: 1, failure: errors.New("refused")}, &scriptedEndpoint{id: 2}).
 		ChainID(t.Context()); err != nil || id.Int64() != 2 {
 		t.Fatalf("%v, %v", id, err)
 	}
 }
 
-// relay is a block builder: what it gets nobody else sees.
+// relay is a fake block builder that does not share the transactions that it receives.
 type relay struct {
-	got   []*types.Transaction
-	fault error
+	got     []*types.Transaction
+	failure error
 }
 
 func (r *relay) SendTransaction(_ context.Context, tx *types.Transaction) error {
 	r.got = append(r.got, tx)
-	return r.fault
+	return r.failure
 }
 
-func TestPrivateEvidenceIsHiddenUntilTheRelaysTimeIsOver(t *testing.T) {
+func TestPosterHidesPrivateJobUntilPublicAfter(t *testing.T) {
 	w := newTestChain(t)
 	w.kill()
 	builder := &relay{}
@@ -231,7 +231,7 @@ func TestPrivateEvidenceIsHiddenUntilTheRelaysTimeIsOver(t *testing.T) {
 	}
 }
 
-func TestOneProcessPerKey(t *testing.T) {
+func TestOpenLocksTheKeyFile(t *testing.T) {
 	w := newTestChain(t)
 	w.kill()
 	key := filepath.Join(w.dir, "key.json")

@@ -2,29 +2,30 @@ package poster
 
 import "math/big"
 
-// fees are the two EIP-1559 fields, in wei per gas.
+// fees holds the EIP-1559 priority fee (tip) and fee cap, in wei per gas.
 type fees struct{ tip, cap *big.Int }
 
-// quote is what a fresh transaction offers: twice the base fee, so that six full blocks in a row do not price it out,
-// and the tip.
+// quote returns the fees for a new transaction. The fee cap is the tip plus twice the base fee, so that the transaction
+// stays includable through about six consecutive full blocks.
 func quote(base, tip *big.Int) fees {
 	c := new(big.Int).Lsh(base, 1)
 	return fees{tip: new(big.Int).Set(tip), cap: c.Add(c, tip)}
 }
 
-// replace raises both fields to the quote, and by at least a tenth over what was sent: nodes drop a smaller rise.
+// replace returns the fees for a replacement transaction. Each is at least the value in want, and at least 10% above
+// the value in sent, because pools reject a smaller increase.
 func replace(sent, want fees) fees {
 	return fees{tip: larger(raise(sent.tip), want.tip), cap: larger(raise(sent.cap), want.cap)}
 }
 
-// raise is v * 1.1 rounded up, plus one.
+// raise returns v * 1.1 rounded up, plus one.
 func raise(v *big.Int) *big.Int {
 	r := new(big.Int).Mul(v, big.NewInt(11))
 	r.Add(r, big.NewInt(9)).Div(r, big.NewInt(10))
 	return r.Add(r, big.NewInt(1))
 }
 
-// within lowers a first offer to the budget per gas; false when even that does not carry the base fee.
+// within caps the fees of a first attempt at limit, in wei per gas. It returns false if limit is below the base fee.
 func (f fees) within(limit, base *big.Int) (fees, bool) {
 	if f.cap.Cmp(limit) <= 0 {
 		return f, true

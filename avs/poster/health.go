@@ -33,7 +33,7 @@ type health struct {
 	low     error // the balance does not cover reserveGas
 	checked time.Time
 	steps   streak
-	reads   streak // of the balance
+	reads   streak // Failures to read the balance.
 }
 
 // streak counts consecutive failures.
@@ -102,7 +102,8 @@ func (p *Poster) watchBalance(ctx context.Context) {
 	if err == nil {
 		err = p.checkBalance(ctx, v, nil, new(big.Int))
 	}
-	if errors.Is(err, ErrInsufficientFunds) { // the read succeeded, and recordBalance has judged the result
+	// The read succeeded, and recordBalance has already evaluated the balance.
+	if errors.Is(err, ErrInsufficientFunds) {
 		err = nil
 	}
 	p.health.mu.Lock()

@@ -12,41 +12,41 @@ import (
 )
 
 // failingBlocks mines n blocks. Before each one, it submits a new checkpoint and runs a step that must fail.
-func (w *testChain) failingBlocks(n int) (last common.Hash) {
-	w.t.Helper()
+func (t *testChain) failingBlocks(n int) (last common.Hash) {
+	t.t.Helper()
 	for i := range n {
-		last = w.submit(byte(i+1), "checkpoint", byte(i))
-		if err := w.p.Step(w.t.Context()); err == nil {
-			w.t.Fatal("the step did not report the failure")
+		last = t.submit(byte(i+1), "checkpoint", byte(i))
+		if err := t.p.Step(t.t.Context()); err == nil {
+			t.t.Fatal("the step did not report the failure")
 		}
-		w.chain.Commit()
+		t.chain.Commit()
 	}
 	return last
 }
 
-func (w *testChain) wantUnhealthy(reason string) {
-	w.t.Helper()
-	err := w.p.Health()
-	if err == nil || !strings.Contains(err.Error(), reason) || !strings.Contains(err.Error(), w.p.Address().Hex()) {
-		w.t.Fatalf("health is %v, want the account and %q", err, reason)
+func (t *testChain) wantUnhealthy(reason string) {
+	t.t.Helper()
+	err := t.p.Health()
+	if err == nil || !strings.Contains(err.Error(), reason) || !strings.Contains(err.Error(), t.p.Address().Hex()) {
+		t.t.Fatalf("health is %v, want the account and %q", err, reason)
 	}
 }
 
 // wantMarketPrice confirms the job, and checks that it paid no more than the suggested tip.
-func (w *testChain) wantMarketPrice(id common.Hash) {
-	w.t.Helper()
-	tip, err := w.wire.SuggestGasTipCap(w.t.Context())
+func (t *testChain) wantMarketPrice(id common.Hash) {
+	t.t.Helper()
+	tip, err := t.wire.SuggestGasTipCap(t.t.Context())
 	if err != nil {
-		w.t.Fatal(err)
+		t.t.Fatal(err)
 	}
-	w.step()
-	w.mine(3)
-	tx, _, err := w.wire.TransactionByHash(w.t.Context(), w.want(id, Confirmed).Tx)
-	if err != nil || tx.GasTipCap().Cmp(tip) > 0 || w.effects() != 1 {
-		w.t.Fatalf("paid a tip of %v instead of %v for %d calls (%v)", tx.GasTipCap(), tip, w.effects(), err)
+	t.step()
+	t.mine(3)
+	tx, _, err := t.wire.TransactionByHash(t.t.Context(), t.want(id, Confirmed).Tx)
+	if err != nil || tx.GasTipCap().Cmp(tip) > 0 || t.effects() != 1 {
+		t.t.Fatalf("paid a tip of %v instead of %v for %d calls (%v)", tx.GasTipCap(), tip, t.effects(), err)
 	}
-	if err := w.p.Health(); err != nil {
-		w.t.Fatalf("still unhealthy: %v", err)
+	if err := t.p.Health(); err != nil {
+		t.t.Fatalf("still unhealthy: %v", err)
 	}
 }
 
@@ -108,7 +108,7 @@ func TestIdlePosterWatchesItsBalanceAndItsEndpoint(t *testing.T) {
 	if check(); w.p.Health() != nil || w.p.Balance().Cmp(big.NewInt(1e18)) < 0 {
 		t.Fatalf("after a refill: health %v, balance %v", w.p.Health(), w.p.Balance())
 	}
-	w.wire.fault = func() error { return errGateway }
+	w.wire.failure = func() error { return errGateway }
 	for range failuresBeforeUnhealthy {
 		check()
 	}

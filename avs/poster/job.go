@@ -9,30 +9,31 @@ import (
 	"github.com/ethereum/go-ethereum/common/hexutil"
 )
 
-// What one transaction may carry. A caller with more to do sends several.
+// Limits of one transaction. A caller with more work must split it into several transactions.
 const (
-	// MaxData bounds calldata: Ethereum's pools refuse transactions above 128 KiB.
+	// MaxData is the maximum calldata size, because Ethereum's pools reject transactions above 128 KiB.
 	MaxData = 120 << 10
 	// MaxGas is the most execution gas that one transaction may use (EIP-7825). Use it to split work into
 	// transactions. It is not the cap on the gas limit, which depends on the fork and is read from the chain.
 	MaxGas = 1 << 24
-	// maxBudgetFactor bounds the budget of one job.
+	// maxBudgetFactor is the maximum value of Job.Deeds.
 	maxBudgetFactor = 1000
 )
 
-// Job is one call to a contract, paid once.
+// Job is a contract call that a Poster executes at most once.
 type Job struct {
-	// ID is the caller's name for the deed; submitting it again changes nothing.
+	// ID identifies the job. Submitting the same ID again has no effect, unless the earlier job failed or was
+	// superseded.
 	ID common.Hash `json:"id"`
-	// Lane, when not empty, makes the job skippable: a later job of the same lane supersedes it until it is mined.
+	// Lane is an optional replacement key. Until the job is mined, a later job with the same Lane supersedes it.
 	Lane string         `json:"lane,omitempty"`
 	To   common.Address `json:"to"`
 	Data hexutil.Bytes  `json:"data"`
-	// Deeds is how many things the call does at once (operators slashed, checkpoints brought): its budget is so many
-	// times that of one. Zero is one.
+	// Deeds multiplies the job's fee budget. Set it to the number of operations in the call, such as operators slashed
+	// or checkpoints posted. Zero counts as one.
 	Deeds uint64 `json:"deeds,omitempty"`
-	// Private hides the transaction from the public pool while the relay has time to bring it in (Config.Relay,
-	// Config.PublicAfter).
+	// Private sends the transaction only to Config.Relay for the first Config.PublicAfter blocks, which hides it from
+	// the public pool.
 	Private bool `json:"private,omitempty"`
 	// Value is the amount of wei to send with the call. It does not count against the budget for fees.
 	Value *hexutil.Big `json:"value,omitempty"`
@@ -60,32 +61,33 @@ func (j *Job) cost(gas uint64, feeCap *big.Int) *big.Int {
 
 func (j *Job) check() error {
 	if j.ID == (common.Hash{}) || j.To == (common.Address{}) && !j.Create {
-		return errors.New("a job needs an id and a contract")
+		return errors.New("a job requires an ID and a contract address")
 	}
 	if len(j.Data) > MaxData || len(j.Lane) > 64 {
-		return fmt.Errorf("job of %d bytes with lane %q, limits %d and 64", len(j.Data), j.Lane, MaxData)
+		return fmt.Errorf("job too large: it has %d bytes and the lane %q, but the limits are %d bytes of data and "+
+			"64 bytes for the lane", len(j.Data), j.Lane, MaxData)
 	}
 	if j.Deeds > maxBudgetFactor {
-		return fmt.Errorf("job of %d deeds, limit %d", j.Deeds, maxBudgetFactor)
+		return fmt.Errorf("the job's budget multiplier of %d exceeds the limit of %d", j.Deeds, maxBudgetFactor)
 	}
 	return nil
 }
 
-// State is how far a job came.
+// State is the stage of a job's lifecycle.
 type State string
 
 // The states of a job. The last four are final.
 const (
-	Queued     State = "queued"     // waiting for a nonce, or for fees to fall under the budget
-	Sent       State = "sent"       // in the hands of the network
-	Mined      State = "mined"      // in a block, waiting for confirmations
-	Confirmed  State = "confirmed"  // succeeded, N blocks deep
-	Reverted   State = "reverted"   // failed on chain, N blocks deep: paid, without effect
-	Refused    State = "refused"    // would revert: not sent, nothing paid
-	Superseded State = "superseded" // a later job of the lane took its place
+	Queued     State = "queued"     // Waiting for a nonce, or for fees to fall within the budget.
+	Sent       State = "sent"       // Signed and broadcast, but not mined yet.
+	Mined      State = "mined"      // Included in a block, and waiting for confirmations.
+	Confirmed  State = "confirmed"  // Succeeded, and has the required confirmations.
+	Reverted   State = "reverted"   // Reverted on chain, and has the required confirmations. The gas was paid.
+	Refused    State = "refused"    // Reverted in simulation, so it was not sent and cost nothing.
+	Superseded State = "superseded" // Replaced by a later job with the same Lane.
 )
 
-// Final reports whether nothing more happens to the job.
+// Final reports whether a job in this state has ended.
 func (s State) Final() bool {
 	switch s {
 	case Confirmed, Reverted, Refused, Superseded:
@@ -97,20 +99,20 @@ func (s State) Final() bool {
 	}
 }
 
-// Outcome is what is known of a job.
+// Outcome is the current state of a job, with the details of its transaction.
 type Outcome struct {
 	ID       common.Hash    `json:"id"`
 	State    State          `json:"state"`
 	Tx       common.Hash    `json:"tx"`
 	Block    uint64         `json:"block,omitempty"`
 	GasUsed  uint64         `json:"gas_used,omitempty"`
-	GasPrice *hexutil.Big   `json:"gas_price,omitempty"` // wei, really paid
+	GasPrice *hexutil.Big   `json:"gas_price,omitempty"` // Effective gas price, in wei.
 	Reason   string         `json:"reason,omitempty"`
-	Revert   hexutil.Bytes  `json:"revert,omitempty"` // the contract's error data, when State is Refused
+	Revert   hexutil.Bytes  `json:"revert,omitempty"` // The contract's revert data, if State is Refused.
 	To       common.Address `json:"to"`
 }
 
-// Cost is what the transaction cost, in wei.
+// Cost returns the fee that was paid for the transaction, in wei.
 func (o *Outcome) Cost() *big.Int {
 	if o.GasPrice == nil {
 		return new(big.Int)

@@ -8,56 +8,57 @@ import (
 	"hash/crc32"
 	"io"
 	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
 
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/common/hexutil"
 	"github.com/ethereum/go-ethereum/core/types"
+
+	"github.com/espresso-avs/espresso/internal/atomicfile"
 )
 
-// ErrJournal means that this process can no longer remember what it sent: it must stop, the disk must be kept.
-var ErrJournal = errors.New("poster journal")
+// ErrJournal means that the transaction journal cannot be read or written. The process must stop, because it cannot
+// track what it has sent. The journal file must not be deleted.
+var ErrJournal = errors.New("transaction journal")
 
 // errLocked means that another process holds the journal's lock.
-var errLocked = errors.New("another process posts with this journal")
+var errLocked = errors.New("another process is using this transaction journal")
 
-// errNewer: a later version of this package wrote the journal.
-var errNewer = errors.New("a newer release of this program wrote it: start that release again")
+// errNewer means that a later version of this package wrote the journal.
+var errNewer = errors.New("it was written by a newer release: run that release again")
 
-// keepAdvice ends each refusal to read a journal.
-const keepAdvice = "never remove it while a transaction of the account waits at Ethereum, for nothing else knows " +
-	"what was " +
-	"sent, and it may be paid for twice"
+// keepAdvice is appended to every error about an unreadable journal.
+const keepAdvice = "never delete it while the account has a pending transaction, because it is the only record of " +
+	"what was sent, and a call could be paid for twice"
 
-// journalMax bounds a journal file: jobs waiting and in flight, and remembered outcomes.
+// Format and size limits of the journal.
 const (
-	journalMax = 64 << 20
-	// The first line is name, version and checksum. A field that the release before does not know makes that one refuse
-	// the journal, so a new field is left out while it is empty.
-	journalName  = "espresso-poster "
-	journalHead  = journalName + "1 "
-	maxOutcomes  = 256
-	maxQueue     = 256
-	maxAttempts  = 512
-	crcHexLength = 8
+	maxJournalBytes = 64 << 20
+	// The first line holds the name, the format version and a checksum. Earlier releases reject a journal with unknown
+	// fields, so a new field must be omitted while it is empty.
+	journalName   = "espresso-poster "
+	journalHeader = journalName + "1 "
+	maxOutcomes   = 256
+	maxQueue      = 256
+	maxAttempts   = 512
+	crcHexLength  = 8
 )
 
-// journal is everything that must survive the process.
+// journal is the state that must survive a restart.
 type journal struct {
 	ChainID  uint64         `json:"chain_id"`
 	Account  common.Address `json:"account"`
 	Queue    []Job          `json:"queue"`
-	Nonces   []*nonceEntry  `json:"seats"` // ascending by nonce
+	Nonces   []*nonceEntry  `json:"seats"` // Pending transactions, sorted by nonce.
 	Outcomes []Outcome      `json:"outcomes"`
-	Settled  []*nonceEntry  `json:"settled,omitempty"` // ascending by nonce, see settled.go
+	Settled  []*nonceEntry  `json:"settled,omitempty"` // Confirmed but not finalized, sorted by nonce (see settled.go).
 	// Actions are the unfinished commands of a Sender. A service's journal has none.
 	Actions []*action `json:"actions,omitempty"`
 }
 
-// nonceEntry is one nonce of the account: the job that sits on it and every transaction that was signed for it. At most
-// one of them is ever mined.
+// nonceEntry tracks one nonce of the account. It holds the job that is assigned to the nonce, and every transaction
+// that was signed with it. At most one of those transactions can be mined.
 type nonceEntry struct {
 	Nonce    uint64    `json:"nonce"`
 	Job      Job       `json:"job"`
@@ -72,11 +73,11 @@ type nonceEntry struct {
 	rejection     error       // why the newest attempt was not accepted when it was last broadcast
 	overtaken     bool        // the nonce is used, but no attempt has a receipt; only set for a Sender
 	atLimit       bool        // a replacement is due, but would exceed the fee limit
-	resend        bool        // the network may have lost it
+	resend        bool        // the network may have dropped the transaction, so it must be broadcast again
 	underpriced   bool        // a pool has another transaction with this nonce, and wants a higher fee to replace it
-	lastSentBlock uint64      // block at which the network last heard of it in this process
-	lastSentTx    common.Hash // what it heard then
-	missingSince  uint64      // block at which no receipt was found first, although the nonce is taken
+	lastSentBlock uint64      // the block at which this process last broadcast the transaction
+	lastSentTx    common.Hash // the hash of the transaction in that broadcast
+	missingSince  uint64      // the first block at which the nonce was used but no receipt was found
 }
 
 // attempt is one signed transaction.
@@ -85,7 +86,7 @@ type attempt struct {
 	Job    common.Hash   `json:"job"`
 	Tip    *hexutil.Big  `json:"tip"`
 	Cap    *hexutil.Big  `json:"cap"`
-	SentAt uint64        `json:"sent_at"` // L1 block
+	SentAt uint64        `json:"sent_at"` // The L1 block at which it was signed.
 	Raw    hexutil.Bytes `json:"raw"`
 }
 
@@ -106,17 +107,18 @@ func encodeJournal(j *journal) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return append(fmt.Appendf(nil, "%s%s\n", journalHead, checksum(body)), body...), nil
+	return append(fmt.Appendf(nil, "%s%s\n", journalHeader, checksum(body)), body...), nil
 }
 
-// decodeJournal reads what encodeJournal wrote. Anything else is a fault: forgetting a nonce costs money.
+// decodeJournal parses the output of encodeJournal. It rejects any other input, because a forgotten nonce could make
+// the account pay twice.
 func decodeJournal(b []byte) (*journal, error) {
-	head := len(journalHead) + crcHexLength + 1
+	head := len(journalHeader) + crcHexLength + 1
 	if isNewerJournal(b) {
 		return nil, errNewer
 	}
-	if len(b) > journalMax || len(b) < head || !bytes.HasPrefix(b, []byte(journalHead)) || b[head-1] != '\n' {
-		return nil, errors.New("it is no journal, or was cut off")
+	if len(b) > maxJournalBytes || len(b) < head || !bytes.HasPrefix(b, []byte(journalHeader)) || b[head-1] != '\n' {
+		return nil, errors.New("the file is truncated or is not a transaction journal")
 	}
 	body := b[head:]
 	if checksum(body) != string(b[head-1-crcHexLength:head-1]) {
@@ -125,11 +127,11 @@ func decodeJournal(b []byte) (*journal, error) {
 	d := json.NewDecoder(bytes.NewReader(body))
 	d.DisallowUnknownFields()
 	var j journal
-	if err := d.Decode(&j); err != nil { // the checksum is right
+	if err := d.Decode(&j); err != nil { // The checksum matches, so the file is intact but has a newer format.
 		return nil, fmt.Errorf("%w (%w)", errNewer, err)
 	}
 	if _, err := d.Token(); !errors.Is(err, io.EOF) {
-		return nil, errors.New("bytes behind the journal")
+		return nil, errors.New("unexpected data after the end of the journal")
 	}
 	return &j, j.check()
 }
@@ -138,7 +140,7 @@ func checksum(body []byte) string {
 	return fmt.Sprintf("%08x", crc32.Checksum(body, crc32.MakeTable(crc32.Castagnoli)))
 }
 
-// isNewerJournal says that the first line names a version above this one's.
+// isNewerJournal reports whether the header has a higher format version than this release supports.
 func isNewerJournal(b []byte) bool {
 	rest, ours := bytes.CutPrefix(b, []byte(journalName))
 	number, _, _ := bytes.Cut(rest, []byte(" "))
@@ -180,13 +182,13 @@ func checkNonces(entries []*nonceEntry) error {
 	return nil
 }
 
-// disk keeps one journal: the file, or the simulated disk of a test. read gives nil when there is none yet.
+// disk stores one journal, either in a file or in a test's simulated disk. read returns nil if there is no journal yet.
 type disk interface {
 	read() ([]byte, error)
 	write(b []byte) error
 }
 
-// file is a disk: one path.
+// file implements disk with the file at this path.
 type file string
 
 func (f file) read() ([]byte, error) {
@@ -197,9 +199,9 @@ func (f file) read() ([]byte, error) {
 	return b, err
 }
 
-func (f file) write(b []byte) error { return writeDurably(string(f), b) }
+func (f file) write(b []byte) error { return atomicfile.Write(string(f), b, 0o600) }
 
-// loadJournal reads what is on disk; nothing there is an empty journal.
+// loadJournal reads the stored journal. It returns an empty journal if none has been stored.
 func loadJournal(from disk) (*journal, error) {
 	b, err := from.read()
 	if err != nil {
@@ -213,27 +215,6 @@ func loadJournal(from disk) (*journal, error) {
 		return nil, fmt.Errorf("%w %v: %w; %s", ErrJournal, from, err, keepAdvice)
 	}
 	return j, nil
-}
-
-// writeDurably replaces the file as a whole: new file, fsync, rename, fsync of the directory.
-func writeDurably(path string, b []byte) error {
-	next := path + ".next"
-	f, err := os.OpenFile(next, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(b)
-	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
-		return err
-	}
-	if err := os.Rename(next, path); err != nil {
-		return err
-	}
-	dir, err := os.Open(filepath.Dir(path))
-	if err != nil {
-		return err
-	}
-	return errors.Join(dir.Sync(), dir.Close())
 }
 
 func (j *journal) addOutcome(o Outcome) {

@@ -26,7 +26,7 @@ func sample() *journal {
 	}
 }
 
-func TestDamagedJournalIsNeverRead(t *testing.T) {
+func TestDecodeJournalRejectsCorruption(t *testing.T) {
 	good, err := encodeJournal(sample())
 	if err != nil {
 		t.Fatal(err)
@@ -51,7 +51,7 @@ func FuzzJournal(f *testing.F) {
 		f.Fatal(err)
 	}
 	f.Add(good)
-	f.Add([]byte(journalHead + "00000000\n{}"))
+	f.Add([]byte(journalHeader + "00000000\n{}"))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		j, err := decodeJournal(b)
 		if err != nil {
@@ -67,7 +67,7 @@ func FuzzJournal(f *testing.F) {
 	})
 }
 
-func TestReplacementRaisesByATenth(t *testing.T) {
+func TestRaiseAddsAtLeastTenPercent(t *testing.T) {
 	for _, v := range []int64{0, 1, 9, 10, 11, 1e9, 123456789} {
 		is := raise(big.NewInt(v))
 		if new(big.Int).Mul(is, big.NewInt(10)).Cmp(big.NewInt(v*11)) < 0 || is.Cmp(big.NewInt(v)) <= 0 {

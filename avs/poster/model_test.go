@@ -15,19 +15,19 @@ import (
 	"github.com/ethereum/go-ethereum/crypto"
 )
 
-// modelChain is a model of Ethereum for one account: blocks, a pool with the replacement rule, a base fee, reorgs. It
-// is here for its speed; the stories on a real chain (crash_test.go) hold it to the truth.
+// modelChain is a fast model of Ethereum for one account. It has blocks, a pool with the replacement rule, a base fee
+// and reorgs. The tests in crash_test.go cover the same scenarios on a real chain.
 type modelChain struct {
 	mu     sync.Mutex
 	blocks []modelBlock
 	pool   map[uint64]*types.Transaction
 	base   *big.Int
-	salt   uint64 // so that the blocks of a new branch have other hashes
+	salt   uint64 // Makes the block hashes of a new branch different.
 }
 
 type modelBlock struct {
 	hash  common.Hash
-	nonce uint64 // of the account, after it
+	nonce uint64 // The account's nonce after this block.
 	base  *big.Int
 	txs   []*types.Transaction
 }
@@ -38,7 +38,7 @@ func newModelChain() *modelChain {
 	return c
 }
 
-// mine makes a block of what pays its base fee; include is asked for each transaction.
+// mine builds a block from the transactions that pay the base fee and for which include returns true.
 func (c *modelChain) mine(include func() bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -54,7 +54,7 @@ func (c *modelChain) mine(include func() bool) {
 	c.blocks = append(c.blocks, b)
 }
 
-// reorg takes the last blocks away; keep is asked whether the pool gets a transaction back.
+// reorg removes the last depth blocks. Each of their transactions returns to the pool if keep returns true.
 func (c *modelChain) reorg(depth int, keep func() bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -69,7 +69,7 @@ func (c *modelChain) reorg(depth int, keep func() bool) {
 	}
 }
 
-// executed is what the chain did, by calldata.
+// executed returns how often each calldata was executed.
 func (c *modelChain) executed() map[string]int {
 	out := map[string]int{}
 	for _, b := range c.blocks {
@@ -98,22 +98,22 @@ func (c *modelChain) submit(tx *types.Transaction) error {
 	return nil
 }
 
-// tenthMore reports whether b misses a * 1.1.
+// tenthMore reports whether b is less than a * 1.1.
 func tenthMore(a, b *big.Int) bool {
 	return new(big.Int).Mul(b, big.NewInt(10)).Cmp(new(big.Int).Mul(a, big.NewInt(11))) < 0
 }
 
-// modelEndpoint is one RPC of the model: it fails, loses transactions and lags as its own seed says, so that a run
-// replays whatever goroutine came first.
+// modelEndpoint is an RPC endpoint of the model that fails, drops transactions and lags. It has its own random source,
+// so that a run is reproducible regardless of goroutine scheduling.
 type modelEndpoint struct {
 	*modelChain
 	mu    sync.Mutex
 	r     *rand.Rand
 	calm  bool
-	fails int  // in a hundred calls
-	drops int  // in a hundred transactions
-	lag   int  // blocks
-	blind bool // shows no receipts: its index is behind its blocks
+	fails int  // Percentage of calls that fail.
+	drops int  // Percentage of transactions that are dropped.
+	lag   int  // Number of blocks by which it lags.
+	blind bool // Returns no receipts, like a node that is still indexing.
 }
 
 var errGateway = errors.New("502 bad gateway")
@@ -194,10 +194,10 @@ func (e *modelEndpoint) TransactionReceipt(_ context.Context, hash common.Hash) 
 	return nil, ethereum.NotFound
 }
 
-// crash ends the process of a run: everything but the disk is gone.
+// crash is the panic value that simulates a killed process. Only the disk survives it.
 type crash struct{}
 
-// crashingProcess is the process's life: at any write or send it may end, before or after the deed.
+// crashingProcess wraps the disk and the chain, and may crash before or after any write or send.
 type crashingProcess struct {
 	Chain
 	content []byte
@@ -205,38 +205,38 @@ type crashingProcess struct {
 	onSend  func(tx *types.Transaction, disk []byte)
 }
 
-func (m *crashingProcess) maybeCrash() {
-	if m.crashes() {
+func (c *crashingProcess) maybeCrash() {
+	if c.crashes() {
 		panic(crash{})
 	}
 }
 
-func (m *crashingProcess) read() ([]byte, error) { return m.content, nil }
+func (c *crashingProcess) read() ([]byte, error) { return c.content, nil }
 
-func (m *crashingProcess) write(b []byte) error {
-	m.maybeCrash()
-	m.content = append([]byte(nil), b...)
-	m.maybeCrash()
+func (c *crashingProcess) write(b []byte) error {
+	c.maybeCrash()
+	c.content = append([]byte(nil), b...)
+	c.maybeCrash()
 	return nil
 }
 
-func (m *crashingProcess) SendTransaction(ctx context.Context, tx *types.Transaction) error {
-	m.maybeCrash()
-	m.onSend(tx, m.content)
-	err := m.Chain.SendTransaction(ctx, tx)
-	m.maybeCrash()
+func (c *crashingProcess) SendTransaction(ctx context.Context, tx *types.Transaction) error {
+	c.maybeCrash()
+	c.onSend(tx, c.content)
+	err := c.Chain.SendTransaction(ctx, tx)
+	c.maybeCrash()
 	return err
 }
 
-// recoverCrash runs a deed and reports whether the process lived through it.
-func recoverCrash(deed func() error) (lives bool, err error) {
+// recoverCrash runs an operation and reports whether it finished without a crash.
+func recoverCrash(operation func() error) (survived bool, err error) {
 	defer func() {
 		if r := recover(); r != nil {
 			if _, ok := r.(crash); !ok {
 				panic(fmt.Sprint(r))
 			}
-			lives = false
+			survived = false
 		}
 	}()
-	return true, deed()
+	return true, operation()
 }

@@ -22,7 +22,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/ethrpc"
 )
 
-// Chain is the part of an Ethereum client that posting needs; *ethclient.Client has it, over HTTP, WS or in process.
+// Chain is the part of an Ethereum client that a Poster needs. *ethclient.Client implements it.
 type Chain interface {
 	ChainID(ctx context.Context) (*big.Int, error)
 	HeaderByNumber(ctx context.Context, number *big.Int) (*types.Header, error)
@@ -33,23 +33,23 @@ type Chain interface {
 	TransactionReceipt(ctx context.Context, tx common.Hash) (*types.Receipt, error)
 }
 
-// Relay takes transactions that the public must not see before they are mined: eth_sendRawTransaction at a block
-// builder. *ethclient.Client has it.
+// Relay is a private transaction endpoint, such as a block builder's eth_sendRawTransaction. It receives transactions
+// that must not be public before they are mined. *ethclient.Client implements it.
 type Relay interface {
 	SendTransaction(ctx context.Context, tx *types.Transaction) error
 }
 
-// Config says how to post. The zero value of a number takes the default in its comment.
+// Config configures a Poster. A zero number selects the default that is given in parentheses.
 type Config struct {
-	Journal       string        // file; its directory is made when missing
-	Confirmations uint64        // blocks that must stand on a receipt's block, itself included (2)
-	BumpAfter     uint64        // blocks that a transaction may wait before its fees are raised (3)
-	MaxInFlight   int           // nonces used at a time (4)
-	MaxCost       *big.Int      // wei, the budget of one deed: gas times fee cap, over all replacements (0.05 ether)
-	Poll          time.Duration // how often Run looks at the chain (1 s)
-	CallTimeout   time.Duration // of one RPC call (10 s)
-	Relay         Relay         // for private jobs; nil: they are public
-	PublicAfter   uint64        // blocks that the relay has before a private job is sent to everybody (4)
+	Journal       string        // Path of the journal file. Its directory is created if necessary.
+	Confirmations uint64        // Required confirmations, counting the transaction's own block (2).
+	BumpAfter     uint64        // Number of blocks after which a pending transaction's fees are raised (3).
+	MaxInFlight   int           // Maximum number of unconfirmed nonces (4).
+	MaxCost       *big.Int      // Limit on gas times fee cap in wei, multiplied by Job.Deeds (0.05 ETH).
+	Poll          time.Duration // Interval at which Run polls the chain (1 s).
+	CallTimeout   time.Duration // Timeout of one RPC call (10 s).
+	Relay         Relay         // Endpoint for private jobs. If it is nil, they are sent publicly.
+	PublicAfter   uint64        // Number of blocks after which a private job is sent publicly (4).
 	// StopOnFailure makes Run return the error once jobs cannot be sent, instead of retrying. The jobs stay in the
 	// journal. It is for commands that share a service's journal.
 	StopOnFailure bool
@@ -80,7 +80,8 @@ func (c Config) withDefaults() Config {
 	return c
 }
 
-// Poster owns the nonces of one account.
+// Poster is the transaction manager for services. It assigns the nonces of one account, and sends, replaces and
+// confirms its transactions.
 type Poster struct {
 	cfg    Config
 	chain  Chain
@@ -92,37 +93,37 @@ type Poster struct {
 	feeLimit *big.Int
 	health   health
 
-	token        chan struct{} // one token: who holds it may touch what follows
+	token        chan struct{} // Holds one token. Taking the token grants access to the fields in this group.
 	j            *journal
-	onDisk       []byte   // what the file holds
-	chainID      *big.Int // chain id, once asked
+	onDisk       []byte   // The last content that was written to the journal file.
+	chainID      *big.Int // Nil until it has been read from the chain.
 	tooExpensive tooExpensive
 	blocks       ethrpc.Blocks
 
-	next atomic.Int64 // unix nanoseconds: nothing to do before, unless a job comes
+	next atomic.Int64 // Unix time in nanoseconds until which Run stays idle, unless a job is submitted.
 
 	wake     chan struct{}
-	mu       sync.Mutex // guards seen and changed
+	mu       sync.Mutex // Guards outcomes and changed.
 	outcomes map[common.Hash]Outcome
-	changed  chan struct{} // closed and replaced whenever seen changes
+	changed  chan struct{} // Closed and replaced whenever outcomes is updated.
 }
 
-// Open reads the journal and takes its lock, and the lock of the key's file when the signer names one. It asks the
-// chain nothing. What was in flight is sent again by the first Step.
+// Open locks and loads the journal. It also locks the signer's key file, if there is one. It does not contact the
+// chain. The first Step resends any transactions that were in flight.
 func Open(cfg Config, chain Chain, signer Signer, log zerolog.Logger) (*Poster, error) {
 	if cfg.Journal == "" || signer.Sign == nil {
-		return nil, errors.New("posting needs a journal file and a signer")
+		return nil, errors.New("the transaction manager requires a journal file and a signer")
 	}
 	if err := os.MkdirAll(filepath.Dir(cfg.Journal), 0o700); err != nil {
-		return nil, fmt.Errorf("make journal directory: %w", err)
+		return nil, fmt.Errorf("create the journal directory: %w", err)
 	}
-	held, err := lock(cfg.Journal + ".lock")
+	held, err := lockJournal(cfg.Journal + ".lock")
 	if err != nil {
 		return nil, fmt.Errorf("lock journal: %w", err)
 	}
 	locks := []io.Closer{held}
 	if signer.File != "" {
-		if held, err = lockFile(signer.File); err != nil {
+		if held, err = lockKey(signer.File); err != nil {
 			return nil, errors.Join(fmt.Errorf("lock key: %w", err), closeAll(locks))
 		}
 		locks = append(locks, held)
@@ -141,7 +142,7 @@ func open(cfg Config, chain Chain, signer Signer, store disk, log zerolog.Logger
 		return nil, err
 	}
 	if j.Account != (common.Address{}) && j.Account != signer.Address {
-		return nil, fmt.Errorf("%w %s belongs to account %s, the key is %s", ErrJournal, cfg.Journal, j.Account,
+		return nil, fmt.Errorf("%w %s belongs to account %s, but the key is for %s", ErrJournal, cfg.Journal, j.Account,
 			signer.Address)
 	}
 	return newPoster(cfg, chain, signer, store, j, log), nil
@@ -163,23 +164,24 @@ func newPoster(cfg Config, chain Chain, signer Signer, store disk, j *journal, l
 }
 
 func closeAll(list []io.Closer) error {
-	var faults []error
+	var errs []error
 	for _, c := range list {
-		faults = append(faults, c.Close())
+		errs = append(errs, c.Close())
 	}
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
 
-// Address is the account that pays.
+// Address returns the account that sends and pays for the transactions.
 func (p *Poster) Address() common.Address { return p.signer.Address }
 
-// Close gives the locks back. Nothing is lost: the next Open goes on.
+// Close releases the locks. Unfinished jobs stay in the journal, and resume after the next Open.
 func (p *Poster) Close() error { return closeAll(p.locks) }
 
-// ErrFull means that too many jobs wait; nothing was accepted.
-var ErrFull = errors.New("too many jobs wait to be posted")
+// ErrFull means that a job was not accepted because the queue is full.
+var ErrFull = errors.New("the transaction queue is full")
 
-// Submit makes the job durable and returns; Run does the rest. A job that is known and not failed is not taken twice.
+// Submit writes the job to the journal and returns without waiting for Run to send it. It does nothing if a job with
+// the same ID is in progress or confirmed. It returns ErrFull if the queue is full.
 func (p *Poster) Submit(ctx context.Context, job Job) error {
 	if err := job.check(); err != nil {
 		return err
@@ -206,7 +208,8 @@ func (p *Poster) Submit(ctx context.Context, job Job) error {
 	return nil
 }
 
-// Outcome is what is known of a job; false when it is not known (any more: the last 256 that ended are remembered).
+// Outcome returns the current state of a job, or false if the job is unknown. Only the last 256 finished jobs are
+// remembered.
 func (p *Poster) Outcome(id common.Hash) (Outcome, bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -214,14 +217,15 @@ func (p *Poster) Outcome(id common.Hash) (Outcome, bool) {
 	return o, ok
 }
 
-// Wait returns when the job's state is final, or with the context's error.
+// Wait blocks until the job has ended, and returns its outcome. It returns an error if the job is unknown or the
+// context ends first.
 func (p *Poster) Wait(ctx context.Context, id common.Hash) (Outcome, error) {
 	for {
 		p.mu.Lock()
 		o, ok, changed := p.outcomes[id], p.outcomes[id].ID == id, p.changed
 		p.mu.Unlock()
 		if !ok {
-			return Outcome{}, fmt.Errorf("job %s is not known", id)
+			return Outcome{}, fmt.Errorf("unknown job %s", id)
 		}
 		if o.State.Final() {
 			return o, nil
@@ -234,14 +238,14 @@ func (p *Poster) Wait(ctx context.Context, id common.Hash) (Outcome, error) {
 	}
 }
 
-// Changed is closed when any outcome changes next.
+// Changed returns a channel that is closed the next time that the outcomes are updated.
 func (p *Poster) Changed() <-chan struct{} {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.changed
 }
 
-// Run works until the context ends. It returns an error only if the journal is broken, or as
+// Run calls Step repeatedly until the context ends. It returns an error only if the journal fails, or as
 // Config.StopOnFailure describes.
 func (p *Poster) Run(ctx context.Context) error {
 	tick := time.NewTicker(p.cfg.Poll)
@@ -251,7 +255,7 @@ func (p *Poster) Run(ctx context.Context) error {
 			if errors.Is(err, ErrJournal) {
 				return err
 			}
-			p.log.Warn().Err(err).Msg("posting is held up")
+			p.log.Warn().Err(err).Msg("transactions are held up; retrying")
 		}
 		if err := p.stuck(); err != nil && p.cfg.StopOnFailure {
 			return err
@@ -281,7 +285,7 @@ func (p *Poster) acquire(ctx context.Context) error {
 
 func (p *Poster) release() { p.token <- struct{}{} }
 
-// save makes the journal durable and shows the world what it says.
+// save writes the journal to disk if it has changed, and then publishes the outcomes.
 func (p *Poster) save() error {
 	if p.store == nil {
 		p.publish()
@@ -322,14 +326,14 @@ func (p *Poster) publish() {
 	p.changed = make(chan struct{})
 }
 
-func (s *nonceEntry) outcome() Outcome {
+func (n *nonceEntry) outcome() Outcome {
 	switch {
-	case s.Mined != nil && s.Mined.Job == s.Job.ID:
-		return s.Mined.outcome(Mined, s.Job.To)
-	case len(s.Attempts) > 0:
-		return Outcome{ID: s.Job.ID, State: Sent, Tx: s.Attempts[len(s.Attempts)-1].Tx, To: s.Job.To}
+	case n.Mined != nil && n.Mined.Job == n.Job.ID:
+		return n.Mined.outcome(Mined, n.Job.To)
+	case len(n.Attempts) > 0:
+		return Outcome{ID: n.Job.ID, State: Sent, Tx: n.Attempts[len(n.Attempts)-1].Tx, To: n.Job.To}
 	default:
-		return Outcome{ID: s.Job.ID, State: Queued, To: s.Job.To}
+		return Outcome{ID: n.Job.ID, State: Queued, To: n.Job.To}
 	}
 }
 
@@ -337,7 +341,7 @@ func (m *mined) outcome(state State, to common.Address) Outcome {
 	return Outcome{ID: m.Job, State: state, Tx: m.Tx, Block: m.Block, GasUsed: m.GasUsed, GasPrice: m.GasPrice, To: to}
 }
 
-// InFlight is the number of nonces that are used and not confirmed.
+// InFlight returns the number of nonces that are assigned to a job but not confirmed yet.
 func (p *Poster) InFlight(ctx context.Context) (int, error) {
 	if err := p.acquire(ctx); err != nil {
 		return 0, err

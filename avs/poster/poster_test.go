@@ -10,7 +10,7 @@ import (
 	"github.com/rs/zerolog"
 )
 
-func TestPostsOnceAndWaitsForConfirmations(t *testing.T) {
+func TestPosterSendsOnceAndWaitsForConfirmations(t *testing.T) {
 	w := newTestChain(t)
 	id := w.submit(1, "")
 	w.want(id, Queued)
@@ -23,14 +23,14 @@ func TestPostsOnceAndWaitsForConfirmations(t *testing.T) {
 	if o.GasUsed == 0 || o.Cost().Sign() <= 0 {
 		t.Fatalf("outcome without cost: %+v", o)
 	}
-	w.submit(1, "") // the same deed again
+	w.submit(1, "") // Submit the same job again.
 	w.mine(4)
 	if w.effects() != 1 || w.nonce() != 1 {
 		t.Fatalf("effects %d, nonce %d, want 1 and 1", w.effects(), w.nonce())
 	}
 }
 
-func TestDroppedTransactionIsReplacedWithHigherFees(t *testing.T) {
+func TestPosterReplacesDroppedTransactionWithHigherFees(t *testing.T) {
 	w := newTestChain(t)
 	w.wire.drop = true
 	id := w.submit(1, "")
@@ -57,7 +57,7 @@ func TestDroppedTransactionIsReplacedWithHigherFees(t *testing.T) {
 	}
 }
 
-func TestReplacementIsAcceptedByARealPool(t *testing.T) {
+func TestPosterReplacementIsAcceptedByGeth(t *testing.T) {
 	w := newTestChain(t)
 	id := w.submit(1, "")
 	w.step()
@@ -72,7 +72,7 @@ func TestReplacementIsAcceptedByARealPool(t *testing.T) {
 	}
 }
 
-func TestBudgetIsNeverExceeded(t *testing.T) {
+func TestPosterNeverExceedsBudget(t *testing.T) {
 	w := newTestChain(t)
 	w.wire.drop = true
 	budget := big.NewInt(1_000_000_000_000_000)
@@ -97,7 +97,7 @@ func TestBudgetIsNeverExceeded(t *testing.T) {
 	w.want(job.ID, Confirmed)
 }
 
-func TestFirstOfferAboveTheBudgetWaits(t *testing.T) {
+func TestPosterWaitsIfFirstAttemptExceedsBudget(t *testing.T) {
 	w := newTestChain(t)
 	w.p.cfg.MaxCost = big.NewInt(1)
 	job := Job{ID: common.Hash{1}, To: counter}
@@ -111,9 +111,9 @@ func TestFirstOfferAboveTheBudgetWaits(t *testing.T) {
 	}
 }
 
-// Gas costs the same until the next block: what waits for cheaper gas must not use up the questions that an endpoint
-// answers.
-func TestWhatIsTooDearIsAskedForOnceABlock(t *testing.T) {
+// The base fee only changes with a new block, so a job that waits for cheaper gas must not use up the endpoint's
+// request quota.
+func TestPosterSimulatesExpensiveJobOncePerBlock(t *testing.T) {
 	w := newTestChain(t)
 	w.p.cfg.MaxCost = big.NewInt(1)
 	for id := range byte(5) {
@@ -130,9 +130,9 @@ func TestWhatIsTooDearIsAskedForOnceABlock(t *testing.T) {
 	}
 }
 
-// A chunk of a fork takes most of what a transaction may (EIP-7825). The margin on the estimate must not push the limit
-// over it: pools refuse that.
-func TestDearCallStaysUnderTheGasOfATransaction(t *testing.T) {
+// Slashing a batch of operators for a fork uses most of the gas that EIP-7825 allows. The margin on the estimate must
+// not push the gas limit above that cap, because pools would reject the transaction.
+func TestPosterCapsGasLimit(t *testing.T) {
 	w := newTestChain(t)
 	job := Job{ID: common.Hash{1}, To: furnace}
 	if err := w.p.Submit(t.Context(), job); err != nil {
@@ -144,9 +144,9 @@ func TestDearCallStaysUnderTheGasOfATransaction(t *testing.T) {
 	}
 }
 
-func TestCallsForManyHaveTheBudgetOfMany(t *testing.T) {
+func TestPosterMultipliesBudget(t *testing.T) {
 	w := newTestChain(t)
-	w.p.cfg.MaxCost = big.NewInt(30_000 * 1e9) // a call takes more gas than 30,000, and the base fee begins at 1 gwei
+	w.p.cfg.MaxCost = big.NewInt(30_000 * 1e9) // A call uses more than 30,000 gas, and the base fee starts at 1 gwei.
 	one, many := Job{ID: common.Hash{1}, To: counter}, Job{ID: common.Hash{2}, To: counter, Deeds: 25}
 	for _, job := range []Job{one, many} {
 		if err := w.p.Submit(t.Context(), job); err != nil {
@@ -158,7 +158,7 @@ func TestCallsForManyHaveTheBudgetOfMany(t *testing.T) {
 	w.want(many.ID, Sent)
 }
 
-func TestLaterCheckpointTakesTheNonceOver(t *testing.T) {
+func TestPosterReusesNonceOfSupersededJob(t *testing.T) {
 	w := newTestChain(t)
 	w.wire.drop = true
 	first := w.submit(1, "checkpoint", 1)
@@ -174,10 +174,10 @@ func TestLaterCheckpointTakesTheNonceOver(t *testing.T) {
 	}
 }
 
-func TestSupersededJobThatWinsTheRaceIsKept(t *testing.T) {
+func TestPosterRecordsSupersededJobThatIsMined(t *testing.T) {
 	w := newTestChain(t)
 	first := w.submit(1, "checkpoint", 1)
-	w.step() // the network has it
+	w.step() // The network receives the first transaction.
 	w.wire.drop = true
 	second := w.submit(2, "checkpoint", 2)
 	w.step() // the replacement is lost
@@ -191,7 +191,7 @@ func TestSupersededJobThatWinsTheRaceIsKept(t *testing.T) {
 	}
 }
 
-func TestEvidenceIsNeverSuperseded(t *testing.T) {
+func TestPosterNeverSupersedesJobWithoutLane(t *testing.T) {
 	w := newTestChain(t)
 	w.wire.drop = true
 	a, b := w.submit(1, "", 1), w.submit(2, "", 2)
@@ -207,7 +207,7 @@ func TestEvidenceIsNeverSuperseded(t *testing.T) {
 	}
 }
 
-func TestRevertInSimulationIsNotPaid(t *testing.T) {
+func TestPosterDoesNotSendJobThatRevertsInSimulation(t *testing.T) {
 	w := newTestChain(t)
 	id := w.submit(1, "", 0xff)
 	w.step()
@@ -217,7 +217,7 @@ func TestRevertInSimulationIsNotPaid(t *testing.T) {
 	}
 }
 
-func TestRevertOnChainIsNotSuccess(t *testing.T) {
+func TestPosterReportsRevertOnChain(t *testing.T) {
 	w := newTestChain(t)
 	a, b := w.submit(1, "", 0xee), w.submit(2, "", 0xee)
 	w.step() // both pass the simulation
@@ -226,7 +226,7 @@ func TestRevertOnChainIsNotSuccess(t *testing.T) {
 	w.want(b, Reverted)
 }
 
-func TestOneNonceOwnerPerJournal(t *testing.T) {
+func TestOpenLocksTheJournal(t *testing.T) {
 	w := newTestChain(t)
 	if _, err := Open(w.config(), w.wire, FromKey(w.key), zerolog.Nop()); err == nil {
 		t.Fatal("two posters own one journal")

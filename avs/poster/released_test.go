@@ -13,8 +13,8 @@ import (
 	"github.com/espresso-avs/espresso/internal/released"
 )
 
-// This release reads the journals that each one wrote, and writes the same bytes, so that the way back is open.
-func TestJournalsOfEveryReleaseAreRead(t *testing.T) {
+// This release must also write the same bytes, so that a downgrade remains possible.
+func TestJournalOfEveryReleaseIsReadable(t *testing.T) {
 	for _, r := range released.All {
 		for _, who := range []string{"aggregator", "slasher"} {
 			path := filepath.Join(r.Unpack(t, who+"/data"), "posts.json")
@@ -36,15 +36,15 @@ func TestJournalsOfEveryReleaseAreRead(t *testing.T) {
 	}
 }
 
-func TestAJournalOfANewerReleaseIsRefusedAndLeftAlone(t *testing.T) {
+func TestOpenRejectsNewerJournalWithoutChangingIt(t *testing.T) {
 	good, err := encodeJournal(sample())
 	if err != nil {
 		t.Fatal(err)
 	}
 	body := []byte(`{"chain_id":1,"blobs":[]}`)
 	for name, later := range map[string][]byte{
-		"version": bytes.Replace(good, []byte(journalHead), []byte(journalName+"12 "), 1),
-		"field":   append([]byte(journalHead+checksum(body)+"\n"), body...),
+		"version": bytes.Replace(good, []byte(journalHeader), []byte(journalName+"12 "), 1),
+		"field":   append([]byte(journalHeader+checksum(body)+"\n"), body...),
 	} {
 		path := filepath.Join(t.TempDir(), "posts.json")
 		if err := os.WriteFile(path, later, 0o600); err != nil {
@@ -52,7 +52,7 @@ func TestAJournalOfANewerReleaseIsRefusedAndLeftAlone(t *testing.T) {
 		}
 		_, err := loadJournal(file(path))
 		if !errors.Is(err, ErrJournal) || !errors.Is(err, errNewer) || !strings.Contains(err.Error(),
-			"never remove it") {
+			"never delete it") {
 			t.Errorf("%s: %v", name, err)
 		}
 		if after, err := os.ReadFile(path); err != nil || !bytes.Equal(after, later) {

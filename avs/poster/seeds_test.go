@@ -17,13 +17,13 @@ import (
 	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
-// crashRun is one seed: a process that posts, is killed and comes back, over endpoints that fail, on a chain that
-// reorganises.
+// crashRun simulates one seed. A process sends transactions, is killed and restarts, while its endpoints fail and the
+// chain reorgs.
 type crashRun struct {
 	t       *testing.T
 	r       *rand.Rand
 	chain   *modelChain
-	ends    []*modelEndpoint
+	members []*modelEndpoint
 	process *crashingProcess
 	signer  Signer
 	p       *Poster
@@ -32,19 +32,19 @@ type crashRun struct {
 	calm    bool
 }
 
-// wei: 75,000 gas at 53 gwei, so the spike (20 gwei) is carried with few rises only
+// budget is 75,000 gas at 53 gwei, in wei. It allows only a few fee increases during the spike to 20 gwei.
 const budget = 4_000_000_000_000_000
 
 func newCrashRun(t *testing.T, seed uint64, key Signer) *crashRun {
 	w := &crashRun{t: t, r: rand.New(rand.NewPCG(seed, 15)), chain: newModelChain(), signer: key}
-	var ends []Endpoint
+	var members []Endpoint
 	for i := range 3 {
 		e := &modelEndpoint{modelChain: w.chain, r: rand.New(rand.NewPCG(seed, uint64(100+i))), fails: 5, drops: 30,
 			lag: max(0, i-1)}
-		w.ends = append(w.ends, e)
-		ends = append(ends, Endpoint{Name: fmt.Sprint("endpoint ", i), Chain: e})
+		w.members = append(w.members, e)
+		members = append(members, Endpoint{Name: fmt.Sprint("endpoint ", i), Chain: e})
 	}
-	s, err := NewEndpoints(time.Minute, zerolog.Nop(), ends...)
+	s, err := NewEndpoints(time.Minute, zerolog.Nop(), members...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -54,56 +54,56 @@ func newCrashRun(t *testing.T, seed uint64, key Signer) *crashRun {
 	return w
 }
 
-func (w *crashRun) open() {
-	w.t.Helper()
-	p, err := open(Config{Confirmations: 4, BumpAfter: 2, MaxCost: big.NewInt(budget)}, w.process, w.signer, w.process,
+func (c *crashRun) open() {
+	c.t.Helper()
+	p, err := open(Config{Confirmations: 4, BumpAfter: 2, MaxCost: big.NewInt(budget)}, c.process, c.signer, c.process,
 		zerolog.Nop())
 	if err != nil {
-		w.t.Fatal(err)
+		c.t.Fatal(err)
 	}
-	w.p = p
+	c.p = p
 }
 
-// sending checks what must hold at the moment when the world first hears of a transaction.
-func (w *crashRun) sending(tx *types.Transaction, disk []byte) {
+// sending checks the invariants that must hold when a transaction is first broadcast.
+func (c *crashRun) sending(tx *types.Transaction, disk []byte) {
 	if !bytes.Contains(disk, []byte(tx.Hash().Hex())) {
-		w.t.Errorf("transaction %s is sent before it is on disk", tx.Hash())
+		c.t.Errorf("transaction %s is sent before it is on disk", tx.Hash())
 	}
 	if cost := new(big.Int).Mul(tx.GasFeeCap(), new(big.Int).SetUint64(tx.Gas())); cost.Cmp(big.NewInt(budget)) > 0 {
-		w.t.Errorf("transaction %s may cost %v", tx.Hash(), cost)
+		c.t.Errorf("transaction %s may cost %v", tx.Hash(), cost)
 	}
 }
 
-// do runs a deed of the process; when it dies of it, it comes back.
-func (w *crashRun) do(deed func() error) error {
-	lives, err := recoverCrash(deed)
+// do runs an operation, and restarts the process if it crashes.
+func (c *crashRun) do(operation func() error) error {
+	lives, err := recoverCrash(operation)
 	if !lives {
-		w.kills++
-		w.open()
+		c.kills++
+		c.open()
 	}
 	if errors.Is(err, ErrJournal) {
-		w.t.Fatal(err)
+		c.t.Fatal(err)
 	}
 	return err
 }
 
-// submit hands a job over until it is taken, as a caller that survives kills does.
-func (w *crashRun) submit(job Job) {
-	w.jobs = append(w.jobs, job)
+// submit retries a job until it is accepted, as a caller would after a restart.
+func (c *crashRun) submit(job Job) {
+	c.jobs = append(c.jobs, job)
 	for {
-		if err := w.do(func() error { return w.p.Submit(w.t.Context(), job) }); err != nil {
-			w.t.Fatal(err)
+		if err := c.do(func() error { return c.p.Submit(c.t.Context(), job) }); err != nil {
+			c.t.Fatal(err)
 		}
-		if _, known := w.p.Outcome(job.ID); known {
+		if _, known := c.p.Outcome(job.ID); known {
 			return
 		}
 	}
 }
 
-func (w *crashRun) storm(i int) {
-	w.chain.base = big.NewInt(1e9)
+func (c *crashRun) storm(i int) {
+	c.chain.base = big.NewInt(1e9)
 	if i/12%2 == 1 {
-		w.chain.base = big.NewInt(20e9)
+		c.chain.base = big.NewInt(20e9)
 	}
 	if i%5 == 0 {
 		job := Job{ID: common.Hash{1, byte(i)}, To: common.Address{1}, Data: fmt.Appendf(nil, "case %d", i),
@@ -114,74 +114,74 @@ func (w *crashRun) storm(i int) {
 		case 10:
 			job.Data = fmt.Appendf(nil, "bad %d", i)
 		}
-		w.submit(job)
+		c.submit(job)
 	}
-	blind := w.r.IntN(3) == 0 && i%6 < 3 // for at most two looks in a row
-	for _, e := range w.ends {
+	blind := c.r.IntN(3) == 0 && i%6 < 3 // Lasts for at most two consecutive polls.
+	for _, e := range c.members {
 		e.blind = blind && i%3 != 0
 	}
-	_ = w.do(func() error { return w.p.Step(w.t.Context()) }) // what an endpoint does wrong is tried again
-	if w.r.IntN(3) > 0 {
-		w.chain.mine(func() bool { return w.r.IntN(4) > 0 })
+	_ = c.do(func() error { return c.p.Step(c.t.Context()) }) // Endpoint errors are retried in the next step.
+	if c.r.IntN(3) > 0 {
+		c.chain.mine(func() bool { return c.r.IntN(4) > 0 })
 	}
-	if w.r.IntN(12) == 0 {
-		depth := 1 + w.r.IntN(2)
-		if !blind && w.r.IntN(4) == 0 {
-			depth = 8 // takes out what had its four confirmations
+	if c.r.IntN(12) == 0 {
+		depth := 1 + c.r.IntN(2)
+		if !blind && c.r.IntN(4) == 0 {
+			depth = 8 // This removes transactions that already had their four confirmations.
 		}
-		w.chain.reorg(depth, func() bool { return w.r.IntN(2) == 0 })
+		c.chain.reorg(depth, func() bool { return c.r.IntN(2) == 0 })
 		for range depth {
-			w.chain.mine(func() bool { return w.r.IntN(2) > 0 })
+			c.chain.mine(func() bool { return c.r.IntN(2) > 0 })
 		}
 	}
-	if w.r.IntN(10) == 0 {
-		clear(w.chain.pool) // evicted
+	if c.r.IntN(10) == 0 {
+		clear(c.chain.pool) // The pool evicts all transactions.
 	}
 }
 
-func (w *crashRun) settle() {
-	w.calm = true
-	w.chain.base = big.NewInt(1e9)
-	for _, e := range w.ends {
+func (c *crashRun) settle() {
+	c.calm = true
+	c.chain.base = big.NewInt(1e9)
+	for _, e := range c.members {
 		e.calm, e.lag, e.blind = true, 0, false
 	}
 	for range 60 {
-		if err := w.do(func() error { return w.p.Step(w.t.Context()) }); err != nil {
-			w.t.Fatal(err)
+		if err := c.do(func() error { return c.p.Step(c.t.Context()) }); err != nil {
+			c.t.Fatal(err)
 		}
-		w.chain.mine(func() bool { return true })
+		c.chain.mine(func() bool { return true })
 	}
 }
 
-// checkChain holds what the chain executed against what was asked for.
-func (w *crashRun) checkChain() {
-	did := w.chain.executed()
+// checkChain compares the calls that the chain executed with the jobs that were submitted.
+func (c *crashRun) checkChain() {
+	did := c.chain.executed()
 	total := 0
-	for i, job := range w.jobs {
-		o, _ := w.p.Outcome(job.ID)
+	for i, job := range c.jobs {
+		o, _ := c.p.Outcome(job.ID)
 		want, state := 1, Confirmed
 		switch {
 		case bytes.HasPrefix(job.Data, []byte("bad")):
 			want, state = 0, Refused
-		case o.State == Superseded && job.Lane != "" && i < len(w.jobs)-1:
+		case o.State == Superseded && job.Lane != "" && i < len(c.jobs)-1:
 			want, state = 0, Superseded
 		}
 		if o.State != state || did[string(job.Data)] != want {
-			w.t.Errorf("%s: state %q, done %d times, want %q and %d", job.Data, o.State, did[string(job.Data)], state,
+			c.t.Errorf("%s: state %q, done %d times, want %q and %d", job.Data, o.State, did[string(job.Data)], state,
 				want)
 		}
 		total += did[string(job.Data)]
 	}
-	if nonce := w.chain.blocks[len(w.chain.blocks)-1].nonce; int(nonce) != total {
-		w.t.Errorf("%d transactions paid for %d jobs", nonce, total)
+	if nonce := c.chain.blocks[len(c.chain.blocks)-1].nonce; int(nonce) != total {
+		c.t.Errorf("%d transactions paid for %d jobs", nonce, total)
 	}
 }
 
-// G15 in docs/verification.md at CI size: base fee times 20, 30 % of the transactions dropped, RPC faults, lagging
-// endpoints, evictions, reorgs below and above the confirmations, and a kill before or after any write and any send.
-// Nothing is lost, nothing is paid twice, no budget is broken, nothing is sent before it is on disk. POSTER_SEEDS takes
-// another number.
-func TestNothingIsLostOrPaidTwiceIn500Seeds(t *testing.T) {
+// The base fee rises 20-fold, 30% of transactions are dropped, and endpoints fail or lag. Pools evict transactions, and
+// reorgs are both shallower and deeper than the confirmations. The process is killed before or after any write or send.
+// No job may be lost, paid for twice, exceed its budget or be sent before it is on disk. POSTER_SEEDS sets the number
+// of seeds.
+func TestPosterExecutesJobsOnceInSimulation(t *testing.T) {
 	all := testsize.Of(t, "POSTER_SEEDS", 500, 50)
 	key, err := crypto.ToECDSA(crypto.Keccak256([]byte("poster")))
 	if err != nil {
@@ -206,16 +206,16 @@ func TestNothingIsLostOrPaidTwiceIn500Seeds(t *testing.T) {
 	t.Logf("%d seeds, %d kills", seed, kills)
 }
 
-// A reorganisation below the confirmations takes settled transactions out, and no pool has them any more: the later
-// nonces would wait for ever.
-func TestWhatADeepReorganisationTookIsSentAgain(t *testing.T) {
+// A reorg that is deeper than the confirmations removes settled transactions that no pool has anymore. Unless they are
+// resent, all later nonces are stuck.
+func TestPosterResendsSettledTransactionsAfterDeepReorg(t *testing.T) {
 	key, err := crypto.GenerateKey()
 	if err != nil {
 		t.Fatal(err)
 	}
 	w := newCrashRun(t, 1, FromKey(key))
 	w.calm = true
-	for _, e := range w.ends {
+	for _, e := range w.members {
 		e.calm, e.lag = true, 0
 	}
 	for i := range byte(3) {
@@ -227,12 +227,12 @@ func TestWhatADeepReorganisationTookIsSentAgain(t *testing.T) {
 			w.chain.mine(func() bool { return true })
 		}
 	}
-	w.chain.reorg(11, func() bool { return false }) // the second and the third
+	w.chain.reorg(11, func() bool { return false }) // This removes the second and third transactions.
 	for range 11 {
 		w.chain.mine(func() bool { return true })
 	}
 	w.submit(Job{ID: common.Hash{9}, To: common.Address{1}, Data: []byte("later")})
-	w.open() // the process has forgotten everything but its disk
+	w.open() // Restart with only the state on disk.
 	w.settle()
 	w.checkChain()
 }

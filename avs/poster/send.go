@@ -18,7 +18,7 @@ const maxRejectedAttempts = 32
 var errOverBudget = errors.New("the fee is at the limit")
 
 func (p *Poster) sendAll(ctx context.Context, v *chainState) error {
-	var faults error
+	var errs error
 	for _, s := range p.j.Nonces {
 		// A used nonce is skipped, because a pool that lags behind the head would reject it as a cheap replacement.
 		if v.used > s.Nonce || s.Abandoned {
@@ -28,10 +28,10 @@ func (p *Poster) sendAll(ctx context.Context, v *chainState) error {
 			if errors.Is(err, ErrJournal) {
 				return err
 			}
-			faults = errors.Join(faults, fmt.Errorf("send nonce %d: %w", s.Nonce, err))
+			errs = errors.Join(errs, fmt.Errorf("send nonce %d: %w", s.Nonce, err))
 		}
 	}
-	return faults
+	return errs
 }
 
 // send signs a first transaction or a replacement for a pending nonce if one is due. It broadcasts the newest attempt
@@ -153,20 +153,20 @@ func (p *Poster) broadcast(ctx context.Context, s *nonceEntry, head uint64) erro
 }
 
 // last returns the newest attempt. There must be one.
-func (s *nonceEntry) last() *attempt { return &s.Attempts[len(s.Attempts)-1] }
+func (n *nonceEntry) last() *attempt { return &n.Attempts[len(n.Attempts)-1] }
 
 // accepted reports whether a pool has accepted the newest attempt.
-func (s *nonceEntry) accepted() bool { return s.pooled != nil && s.pooled.Tx == s.last().Tx }
+func (n *nonceEntry) accepted() bool { return n.pooled != nil && n.pooled.Tx == n.last().Tx }
 
 // toOutbid returns the attempt whose fees a replacement must exceed, or nil if no pool is known to hold the nonce.
-func (s *nonceEntry) toOutbid() *attempt {
+func (n *nonceEntry) toOutbid() *attempt {
 	switch {
-	case s == nil || len(s.Attempts) == 0:
+	case n == nil || len(n.Attempts) == 0:
 		return nil
-	case s.underpriced:
-		return s.last()
+	case n.underpriced:
+		return n.last()
 	default:
-		return s.pooled
+		return n.pooled
 	}
 }
 
@@ -180,8 +180,8 @@ func (a *attempt) transaction() (*types.Transaction, error) {
 	return tx, nil
 }
 
-// isRelayOnly reports whether a nonce's transaction may go to the relay alone: its job asks for it and the relay still
-// has time.
+// isRelayOnly reports whether a nonce's transaction should only be sent to the private endpoint. That is the case for a
+// private job during its first Config.PublicAfter blocks.
 func (p *Poster) isRelayOnly(s *nonceEntry, head uint64) bool {
 	return s.Job.Private && p.cfg.Relay != nil && head < s.Attempts[0].SentAt+p.cfg.PublicAfter
 }
@@ -189,7 +189,7 @@ func (p *Poster) isRelayOnly(s *nonceEntry, head uint64) bool {
 func (p *Poster) submit(ctx context.Context, tx *types.Transaction, hidden bool) error {
 	if hidden {
 		if err := p.cfg.Relay.SendTransaction(ctx, tx); err != nil {
-			return fmt.Errorf("hand to the private relay: %w", err)
+			return fmt.Errorf("send to the private transaction endpoint: %w", err)
 		}
 		return nil
 	}

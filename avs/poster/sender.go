@@ -18,8 +18,7 @@ var (
 	// ErrFeeLimit means that nothing was sent because gas costs more than SenderConfig.MaxFee.
 	ErrFeeLimit = errors.New("the fee limit is reached")
 	// ErrNonceUsed means that a call was not sent because the account sent a transaction that the plan did not see.
-	ErrNonceUsed = errors.New("another transaction of the account came between the plan and this step: " +
-		"run the command again")
+	ErrNonceUsed = errors.New("the account sent another transaction after this step was planned: run the command again")
 	// ErrRejected means that no transaction pool accepted the transaction.
 	ErrRejected = errors.New("the transaction pool rejected the transaction")
 	// ErrReverted means that a call reverted, either in simulation or in a block.
@@ -116,7 +115,7 @@ func (s *Sender) Settle(ctx context.Context) error {
 // includes them. On an error it returns the receipts so far, so calls[len(receipts)] is the call that failed.
 func (s *Sender) Send(ctx context.Context, calls ...Call) (receipts []*types.Receipt, err error) {
 	if s == nil || s.signer.Sign == nil {
-		return nil, errors.New("this account cannot sign: give its keystore")
+		return nil, errors.New("this account cannot sign: provide its keystore")
 	}
 	err = s.withJournal(ctx, func(x *session) error {
 		if s.next == nil {

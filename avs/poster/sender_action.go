@@ -84,9 +84,9 @@ func randomID() (id common.Hash) {
 func (s *Sender) actionKey() common.Hash { return crypto.Keccak256Hash([]byte(s.cfg.Action)) }
 
 // action returns the record of this Sender's action, or nil if there is none.
-func (x *session) action() *action {
-	key := x.actionKey()
-	for _, a := range x.p.j.Actions {
+func (se *session) action() *action {
+	key := se.actionKey()
+	for _, a := range se.p.j.Actions {
 		if a.Key == key {
 			return a
 		}
@@ -95,8 +95,8 @@ func (x *session) action() *action {
 }
 
 // previous returns the outcome of the call in an interrupted run, or nil if the call still has to be sent.
-func (x *session) previous(call *Call) *Outcome {
-	a := x.action()
+func (se *session) previous(call *Call) *Outcome {
+	a := se.action()
 	if a == nil || call.ID == "" {
 		return nil
 	}
@@ -108,14 +108,14 @@ func (x *session) previous(call *Call) *Outcome {
 
 // register returns the job ID for a call that is about to be signed. If the call has an ID, register adds it and the
 // plans to the action's record, which is then written to disk together with the signed transaction.
-func (x *session) register(call *Call) common.Hash {
+func (se *session) register(call *Call) common.Hash {
 	if call.ID == "" {
 		return randomID()
 	}
-	a := x.action()
+	a := se.action()
 	if a == nil {
-		a = &action{Key: x.actionKey(), Salt: randomID()}
-		x.p.j.Actions = append(x.p.j.Actions, a)
+		a = &action{Key: se.actionKey(), Salt: randomID()}
+		se.p.j.Actions = append(se.p.j.Actions, a)
 	}
 	if a.Plans == nil {
 		a.Plans = plans{}
@@ -123,17 +123,17 @@ func (x *session) register(call *Call) common.Hash {
 	if a.Outcomes == nil {
 		a.Outcomes = map[common.Hash]*Outcome{}
 	}
-	maps.Copy(a.Plans, x.plans)
+	maps.Copy(a.Plans, se.plans)
 	id := a.jobID(call.ID)
 	a.Outcomes[id] = nil
 	return id
 }
 
 // forgetAction removes the record of this Sender's action.
-func (x *session) forgetAction() {
-	own := x.action()
-	x.p.j.Actions = slices.DeleteFunc(x.p.j.Actions, func(a *action) bool { return a == own })
-	clear(x.plans)
+func (se *session) forgetAction() {
+	own := se.action()
+	se.p.j.Actions = slices.DeleteFunc(se.p.j.Actions, func(a *action) bool { return a == own })
+	clear(se.plans)
 }
 
 // pruneActions removes the records of actions that have executed nothing and have no signed transaction left.

@@ -25,21 +25,21 @@ const (
 )
 
 // sendAll implements Sender.Send.
-func (x *session) sendAll(ctx context.Context, calls []Call) ([]*types.Receipt, error) {
+func (se *session) sendAll(ctx context.Context, calls []Call) ([]*types.Receipt, error) {
 	var receipts []*types.Receipt
 	for len(receipts) < len(calls) {
 		rest := calls[len(receipts):]
-		if o := x.previous(&rest[0]); o != nil {
-			receipt, err := x.replay(ctx, o)
+		if o := se.previous(&rest[0]); o != nil {
+			receipt, err := se.replay(ctx, o)
 			if err != nil {
 				return receipts, err
 			}
 			receipts = append(receipts, receipt)
 			continue
 		}
-		entries, stopped := x.startBatch(ctx, rest)
+		entries, stopped := se.startBatch(ctx, rest)
 		for _, s := range entries {
-			receipt, err := x.await(ctx, s)
+			receipt, err := se.await(ctx, s)
 			if err != nil {
 				return receipts, err
 			}
@@ -55,12 +55,12 @@ func (x *session) sendAll(ctx context.Context, calls []Call) ([]*types.Receipt, 
 
 // startBatch sends the first call, and as many of the following ones as can be pending together with it. It stops at
 // a call that no pool has accepted, because a later nonce could not be mined before that one.
-func (x *session) startBatch(ctx context.Context, calls []Call) (entries []*nonceEntry, err error) {
+func (se *session) startBatch(ctx context.Context, calls []Call) (entries []*nonceEntry, err error) {
 	for i := range calls[:min(len(calls), maxPipelined)] {
-		if i > 0 && (calls[i].Gas == 0 || x.previous(&calls[i]) != nil || !entries[i-1].accepted()) {
+		if i > 0 && (calls[i].Gas == 0 || se.previous(&calls[i]) != nil || !entries[i-1].accepted()) {
 			break
 		}
-		s, err := x.start(ctx, &calls[i])
+		s, err := se.start(ctx, &calls[i])
 		if err != nil {
 			return entries, err
 		}
@@ -70,37 +70,37 @@ func (x *session) startBatch(ctx context.Context, calls []Call) (entries []*nonc
 }
 
 // start checks a call, signs it, writes it to the journal and broadcasts it once.
-func (x *session) start(ctx context.Context, call *Call) (*nonceEntry, error) {
-	v, err := x.p.readChain(ctx)
+func (se *session) start(ctx context.Context, call *Call) (*nonceEntry, error) {
+	v, err := se.p.readChain(ctx)
 	if err != nil {
 		return nil, err
 	}
-	s, err := x.reserveNonce(ctx, call)
+	s, err := se.reserveNonce(ctx, call)
 	if err != nil {
 		return nil, err
 	}
 	s.Job = call.job(common.Hash{})
-	if s.Gas, err = x.gasLimit(ctx, v, call); err != nil {
+	if s.Gas, err = se.gasLimit(ctx, v, call); err != nil {
 		return nil, err
 	}
 	f := quote(v.head.BaseFee, v.tip)
-	if f.cap.Cmp(x.cfg.MaxFee) > 0 {
+	if f.cap.Cmp(se.cfg.MaxFee) > 0 {
 		return nil, fmt.Errorf("%w: gas costs up to %s gwei now and the limit is %s: try again later, or raise "+
-			"--max-fee", ErrFeeLimit, decimal(f.cap, 9), decimal(x.cfg.MaxFee, 9))
+			"--max-fee", ErrFeeLimit, decimal(f.cap, 9), decimal(se.cfg.MaxFee, 9))
 	}
-	if err := x.p.checkBalance(ctx, v, nil, s.Job.cost(s.Gas, f.cap)); err != nil {
+	if err := se.p.checkBalance(ctx, v, nil, s.Job.cost(s.Gas, f.cap)); err != nil {
 		return nil, err
 	}
-	s.Job.ID = x.register(call)
-	before := x.p.j.Nonces
+	s.Job.ID = se.register(call)
+	before := se.p.j.Nonces
 	others := slices.DeleteFunc(slices.Clone(before), func(o *nonceEntry) bool { return o.Nonce == s.Nonce })
-	x.p.j.Nonces = insertNonce(others, s)
+	se.p.j.Nonces = insertNonce(others, s)
 	head := v.head.Number.Uint64()
-	if err := x.p.sign(ctx, s, f, head); err != nil {
-		x.p.j.Nonces = before
+	if err := se.p.sign(ctx, s, f, head); err != nil {
+		se.p.j.Nonces = before
 		return nil, err
 	}
-	err = x.p.broadcast(ctx, s, head)
+	err = se.p.broadcast(ctx, s, head)
 	// Another program has just used the nonce. Outbidding it would cancel a transaction that is not ours.
 	if ethrpc.Outdated(s.rejection) || s.underpriced && len(s.Attempts) == 1 {
 		s.Abandoned = true
@@ -109,23 +109,23 @@ func (x *session) start(ctx context.Context, call *Call) (*nonceEntry, error) {
 	if errors.Is(err, ErrJournal) {
 		return nil, err
 	}
-	*x.next = s.Nonce + 1
-	x.watchOf(s).onSend = call.OnSend
-	return s, x.announce(s)
+	*se.next = s.Nonce + 1
+	se.watchOf(s).onSend = call.OnSend
+	return s, se.announce(s)
 }
 
 // reserveNonce returns a new entry for the nonce that follows the state on which the call was planned. The entry
 // inherits the attempts of an abandoned one, so that their receipts are still recognized.
-func (x *session) reserveNonce(ctx context.Context, call *Call) (*nonceEntry, error) {
-	pending, err := x.chain.PendingNonceAt(ctx, x.signer.Address)
+func (se *session) reserveNonce(ctx context.Context, call *Call) (*nonceEntry, error) {
+	pending, err := se.chain.PendingNonceAt(ctx, se.signer.Address)
 	if err != nil {
 		return nil, fmt.Errorf("read the account's pending nonce: %w", err)
 	}
-	s := &nonceEntry{Nonce: *x.next}
+	s := &nonceEntry{Nonce: *se.next}
 	if pending > s.Nonce || call.Nonce != nil && *call.Nonce != s.Nonce {
 		return nil, ErrNonceUsed
 	}
-	for _, old := range x.p.j.Nonces {
+	for _, old := range se.p.j.Nonces {
 		if old.Nonce == s.Nonce && !old.Abandoned {
 			return nil, ErrNonceUsed
 		}
@@ -137,14 +137,14 @@ func (x *session) reserveNonce(ctx context.Context, call *Call) (*nonceEntry, er
 }
 
 // gasLimit returns the call's own gas limit, or an estimate with a margin.
-func (x *session) gasLimit(ctx context.Context, v *chainState, call *Call) (uint64, error) {
+func (se *session) gasLimit(ctx context.Context, v *chainState, call *Call) (uint64, error) {
 	if call.Gas > 0 {
 		return min(call.Gas, gaslimit.Cap(v.head)), nil
 	}
-	gas, err := x.p.estimate(ctx, v, call.job(common.Hash{}))
+	gas, err := se.p.estimate(ctx, v, call.job(common.Hash{}))
 	switch {
 	case Reverts(err):
-		x.forgetAction() // otherwise, every later run would resume a plan that cannot succeed
+		se.forgetAction() // otherwise, every later run would resume a plan that cannot succeed
 		return 0, revertedError{revert.Explain(err)}
 	case errors.Is(err, ErrInsufficientFunds):
 		return 0, err
@@ -158,42 +158,42 @@ func (x *session) gasLimit(ctx context.Context, v *chainState, call *Call) (uint
 }
 
 // await waits until the job of a nonce has ended, and returns its receipt if it succeeded.
-func (x *session) await(ctx context.Context, s *nonceEntry) (*types.Receipt, error) {
-	ended := func() bool { return s.Abandoned || !slices.Contains(x.p.j.Nonces, s) }
+func (se *session) await(ctx context.Context, s *nonceEntry) (*types.Receipt, error) {
+	ended := func() bool { return s.Abandoned || !slices.Contains(se.p.j.Nonces, s) }
 	if !ended() {
-		if err := x.drive(ctx, ended); err != nil {
+		if err := se.drive(ctx, ended); err != nil {
 			return nil, err
 		}
 	}
 	switch m := s.Mined; {
 	case m == nil && s.Abandoned:
-		return nil, x.failures[s.Job.ID]
+		return nil, se.failures[s.Job.ID]
 	case m == nil:
-		x.forgetAction()
+		se.forgetAction()
 		return nil, overtakenError(s.last().Tx)
 	case m.Job != s.Job.ID: // an abandoned transaction of another command was mined instead
 		return nil, ErrNonceUsed
 	case !m.OK:
-		x.forgetAction()
+		se.forgetAction()
 		return nil, revertedError{fmt.Errorf("transaction %s reverted in block %d: %w", m.Tx, m.Block,
-			x.revertReason(ctx, s))}
+			se.revertReason(ctx, s))}
 	default:
 		return m.receipt, nil
 	}
 }
 
 // replay returns the receipt of a call that an interrupted run sent.
-func (x *session) replay(ctx context.Context, o *Outcome) (*types.Receipt, error) {
+func (se *session) replay(ctx context.Context, o *Outcome) (*types.Receipt, error) {
 	if o.State != Confirmed {
-		x.forgetAction()
+		se.forgetAction()
 		return nil, overtakenError(o.Tx)
 	}
-	receipt, err := x.chain.TransactionReceipt(ctx, o.Tx)
+	receipt, err := se.chain.TransactionReceipt(ctx, o.Tx)
 	if err != nil {
 		return nil, fmt.Errorf("read the receipt of transaction %s, which an interrupted run sent in block %d "+
-			"(journal: %s): %w", o.Tx, o.Block, x.path(), err)
+			"(journal: %s): %w", o.Tx, o.Block, se.path(), err)
 	}
-	x.notef("not sending again: an interrupted run already did this with transaction %s in block %d", o.Tx, o.Block)
+	se.notef("not sending again: an interrupted run already did this with transaction %s in block %d", o.Tx, o.Block)
 	return receipt, nil
 }
 
@@ -204,16 +204,16 @@ func overtakenError(tx common.Hash) error {
 
 // revertReason repeats a reverted call to find out why it failed. It tries the state before the transaction's block,
 // and then the state after it, in case an earlier transaction of the same block was the cause.
-func (x *session) revertReason(ctx context.Context, s *nonceEntry) error {
+func (se *session) revertReason(ctx context.Context, s *nonceEntry) error {
 	call := ethereum.CallMsg{
-		From:  x.signer.Address,
+		From:  se.signer.Address,
 		To:    s.Job.recipient(),
 		Gas:   s.Gas,
 		Data:  s.Job.Data,
 		Value: s.Job.Value.ToInt(),
 	}
 	for _, block := range []uint64{s.Mined.Block - 1, s.Mined.Block} {
-		if _, err := x.chain.CallContract(ctx, call, new(big.Int).SetUint64(block)); err != nil {
+		if _, err := se.chain.CallContract(ctx, call, new(big.Int).SetUint64(block)); err != nil {
 			return revert.Explain(err)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/rs/zerolog"
 
+	"github.com/espresso-avs/espresso/internal/backoff"
 	"github.com/espresso-avs/espresso/internal/clock"
 )
 
@@ -78,7 +79,7 @@ func (s *Sender) lock(ctx context.Context) (io.Closer, error) {
 		return nil, fmt.Errorf("create the directory of the transaction journal: %w", err)
 	}
 	for first := true; ; first = false {
-		held, err := lock(s.path() + ".lock")
+		held, err := lockJournal(s.path() + ".lock")
 		if !errors.Is(err, errLocked) {
 			return held, err
 		}
@@ -93,62 +94,63 @@ func (s *Sender) lock(ctx context.Context) (io.Closer, error) {
 
 // close saves the journal, or removes its file if nothing is unfinished. Without the file, a later command never
 // resends a finished command's transaction, for example on a devnet that was reset.
-func (x *session) close() error {
-	j := x.p.j
+func (se *session) close() error {
+	j := se.p.j
 	j.pruneActions()
-	j.Outcomes, x.memory.Settled = nil, j.Settled
-	if len(j.Actions) > 0 || len(j.Nonces) > 0 || x.p.store == nil {
-		return x.p.save()
+	j.Outcomes, se.memory.Settled = nil, j.Settled
+	if len(j.Actions) > 0 || len(j.Nonces) > 0 || se.p.store == nil {
+		return se.p.save()
 	}
-	if err := os.Remove(x.path()); err != nil && !errors.Is(err, os.ErrNotExist) {
+	if err := os.Remove(se.path()); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return fmt.Errorf("%w: %w", ErrJournal, err)
 	}
 	return nil
 }
 
 // settle implements Sender.Settle.
-func (x *session) settle(ctx context.Context) error {
-	for _, s := range x.inFlight() {
-		x.notef("completing transaction %s of an interrupted run", s.last().Tx)
+func (se *session) settle(ctx context.Context) error {
+	for _, s := range se.inFlight() {
+		se.notef("completing transaction %s of an interrupted run", s.last().Tx)
 	}
-	for pause := pollFirst; ; pause = min(2*pause, pollLast) {
-		mined, err := x.chain.NonceAt(ctx, x.signer.Address, nil)
+	for poll := backoff.New(pollFirst, pollLast); ; {
+		mined, err := se.chain.NonceAt(ctx, se.signer.Address, nil)
 		if err != nil {
 			return fmt.Errorf("read the account's nonce: %w", err)
 		}
 		// This follows the read of the nonce, so that it sees an abandoned transaction that was mined after all.
-		if err := x.drive(ctx, x.resolved); err != nil {
+		if err := se.drive(ctx, se.resolved); err != nil {
 			return err
 		}
-		pending, err := x.chain.PendingNonceAt(ctx, x.signer.Address)
+		pending, err := se.chain.PendingNonceAt(ctx, se.signer.Address)
 		if err != nil {
 			return fmt.Errorf("read the account's pending nonce: %w", err)
 		}
-		for _, s := range x.p.j.Settled { // behind a load balancer, a node may not have seen these yet
+		for _, s := range se.p.j.Settled { // behind a load balancer, a node may not have seen these yet
 			pending = max(pending, s.Nonce+1)
 		}
 		if mined >= pending {
-			x.next = &mined
+			se.next = &mined
 			return nil
 		}
-		if x.p.firstFreeNonce(mined) < pending {
-			x.noteOnce("waiting until %d earlier transactions of %s are mined (if nonce %d is stuck, replace it in "+
-				"your wallet)", pending-mined, x.signer.Address, mined)
+		if se.p.firstFreeNonce(mined) < pending {
+			se.noteOnce("waiting until %d earlier transactions of %s are mined (if nonce %d is stuck, replace it in "+
+				"your wallet)", pending-mined, se.signer.Address, mined)
 		}
-		if err := clock.Sleep(ctx, pause); err != nil {
+		if err := poll.Wait(ctx); err != nil {
 			return err
 		}
 	}
 }
 
 // resolved reports whether no transaction is in flight, and no used nonce is still waiting for its receipt.
-func (x *session) resolved() bool {
-	return len(x.inFlight()) == 0 && !slices.ContainsFunc(x.p.j.Nonces, func(s *nonceEntry) bool { return s.overtaken })
+func (se *session) resolved() bool {
+	return len(se.inFlight()) == 0 && !slices.ContainsFunc(se.p.j.Nonces,
+		func(s *nonceEntry) bool { return s.overtaken })
 }
 
 // inFlight returns the nonces whose transactions are still being broadcast.
-func (x *session) inFlight() (entries []*nonceEntry) {
-	for _, s := range x.p.j.Nonces {
+func (se *session) inFlight() (entries []*nonceEntry) {
+	for _, s := range se.p.j.Nonces {
 		if !s.Abandoned && len(s.Attempts) > 0 {
 			entries = append(entries, s)
 		}
@@ -157,9 +159,9 @@ func (x *session) inFlight() (entries []*nonceEntry) {
 }
 
 // noteOnce reports progress, unless the message is the same as the previous one.
-func (x *session) noteOnce(format string, args ...any) {
-	if text := fmt.Sprintf(format, args...); text != x.lastNote {
-		x.lastNote = text
-		x.cfg.Note(text)
+func (se *session) noteOnce(format string, args ...any) {
+	if text := fmt.Sprintf(format, args...); text != se.lastNote {
+		se.lastNote = text
+		se.cfg.Note(text)
 	}
 }

@@ -257,19 +257,19 @@ type lateReceipts struct {
 	misses int
 }
 
-func (c *lateReceipts) TransactionReceipt(ctx context.Context, tx common.Hash) (*types.Receipt, error) {
-	if c.misses--; c.misses >= 0 {
+func (l *lateReceipts) TransactionReceipt(ctx context.Context, tx common.Hash) (*types.Receipt, error) {
+	if l.misses--; l.misses >= 0 {
 		return nil, ethereum.NotFound
 	}
-	return c.commandChain.TransactionReceipt(ctx, tx)
+	return l.commandChain.TransactionReceipt(ctx, tx)
 }
 
 // SendTransaction acts like a proxy that retries a request whose first attempt succeeded.
-func (c *lateReceipts) SendTransaction(ctx context.Context, tx *types.Transaction) error {
-	if err := c.commandChain.SendTransaction(ctx, tx); err != nil || tx.Nonce() > 0 {
+func (l *lateReceipts) SendTransaction(ctx context.Context, tx *types.Transaction) error {
+	if err := l.commandChain.SendTransaction(ctx, tx); err != nil || tx.Nonce() > 0 {
 		return err
 	}
-	c.w.chain.Commit()
+	l.w.chain.Commit()
 	return poolError("nonce too low")
 }
 

@@ -11,7 +11,7 @@ import (
 	"github.com/ethereum/go-ethereum/rpc"
 
 	"github.com/espresso-avs/espresso/avs/revert"
-	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/internal/backoff"
 )
 
 const (
@@ -33,42 +33,42 @@ type watch struct {
 	missing    int
 }
 
-func (x *session) watchOf(s *nonceEntry) *watch {
-	if x.watches[s] == nil {
-		x.watches[s] = new(watch)
+func (se *session) watchOf(s *nonceEntry) *watch {
+	if se.watches[s] == nil {
+		se.watches[s] = new(watch)
 	}
-	return x.watches[s]
+	return se.watches[s]
 }
 
 // drive runs the Poster's steps until done returns true. While a transaction is in flight, it retries after every
 // error except ErrJournal, because the transaction may be mined whether or not the RPC responds.
-func (x *session) drive(ctx context.Context, done func() bool) error {
+func (se *session) drive(ctx context.Context, done func() bool) error {
 	failures := 0
-	for pause := pollFirst; ; pause = min(2*pause, pollLast) {
-		signed := x.attempts()
-		err := x.p.Step(ctx)
-		if x.attempts() > signed && err == nil { // a replacement may be mined at once
-			pause = pollFirst
+	for poll := backoff.New(pollFirst, pollLast); ; {
+		signed := se.attempts()
+		err := se.p.Step(ctx)
+		if se.attempts() > signed && err == nil { // a replacement may be mined at once
+			poll.Reset()
 		}
 		if !errors.Is(err, ErrJournal) {
-			err = errors.Join(err, x.review(ctx))
+			err = errors.Join(err, se.review(ctx))
 		}
 		switch {
 		case errors.Is(err, ErrJournal):
 			return err
-		case done() && (err == nil || len(x.failures) > 0):
+		case done() && (err == nil || len(se.failures) > 0):
 			return nil
 		case err == nil:
 			failures = 0
 		case failures < quietFailures:
 			failures++
-		case len(x.inFlight()) == 0:
+		case len(se.inFlight()) == 0:
 			return err
 		default:
-			x.noteOnce("retrying after an error: %v", err)
+			se.noteOnce("retrying after an error: %v", err)
 		}
-		if err := clock.Sleep(ctx, pause); err != nil {
-			if pending := x.inFlight(); len(pending) > 0 {
+		if err := poll.Wait(ctx); err != nil {
+			if pending := se.inFlight(); len(pending) > 0 {
 				return fmt.Errorf("stopped waiting for transaction %s, which may still be mined; run the same "+
 					"command again to complete it: %w", pending[0].last().Tx, err)
 			}
@@ -78,29 +78,29 @@ func (x *session) drive(ctx context.Context, done func() bool) error {
 }
 
 // attempts returns the number of signed transactions for the pending nonces.
-func (x *session) attempts() (n int) {
-	for _, s := range x.p.j.Nonces {
+func (se *session) attempts() (n int) {
+	for _, s := range se.p.j.Nonces {
 		n += len(s.Attempts)
 	}
 	return n
 }
 
 // review makes the decisions in which a command differs from a service, which would retry forever.
-func (x *session) review(ctx context.Context) error {
-	for _, s := range slices.Clone(x.p.j.Nonces) {
-		if err := x.announce(s); err != nil {
+func (se *session) review(ctx context.Context) error {
+	for _, s := range slices.Clone(se.p.j.Nonces) {
+		if err := se.announce(s); err != nil {
 			return err
 		}
 		if s.overtaken {
-			x.dropOvertaken(s)
+			se.dropOvertaken(s)
 			continue
 		}
-		x.watchOf(s).missing = 0
+		se.watchOf(s).missing = 0
 		if s.atLimit {
-			x.noteOnce("waiting until transaction %s is mined: its fee is at the limit of %s gwei", s.last().Tx,
-				decimal(x.cfg.MaxFee, 9))
+			se.noteOnce("waiting until transaction %s is mined: its fee is at the limit of %s gwei", s.last().Tx,
+				decimal(se.cfg.MaxFee, 9))
 		}
-		if err := x.abandonRejected(ctx, s); err != nil {
+		if err := se.abandonRejected(ctx, s); err != nil {
 			return err
 		}
 	}
@@ -108,8 +108,8 @@ func (x *session) review(ctx context.Context) error {
 }
 
 // announce reports a transaction that a pool has accepted, once.
-func (x *session) announce(s *nonceEntry) error {
-	w := x.watchOf(s)
+func (se *session) announce(s *nonceEntry) error {
+	w := se.watchOf(s)
 	if s.pooled == nil || s.pooled.Tx == w.announced {
 		return nil
 	}
@@ -118,7 +118,7 @@ func (x *session) announce(s *nonceEntry) error {
 		return err
 	}
 	if w.announced != (common.Hash{}) {
-		x.notef("transaction %s is stuck; replaced it with %s, for up to %s gwei per gas", w.announced, tx.Hash(),
+		se.notef("transaction %s is stuck; replaced it with %s, for up to %s gwei per gas", w.announced, tx.Hash(),
 			decimal(tx.GasFeeCap(), 9))
 	}
 	if w.announced = tx.Hash(); w.onSend != nil {
@@ -129,20 +129,20 @@ func (x *session) announce(s *nonceEntry) error {
 
 // dropOvertaken ends a job whose nonce was used by a transaction that is not in the journal. The job is never sent
 // again automatically, because that transaction may be the same call, sped up in a wallet.
-func (x *session) dropOvertaken(s *nonceEntry) {
-	w := x.watchOf(s)
-	if w.missing++; (!s.Abandoned || x.p.j.hasActionFor(s)) && w.missing < maxMissingReceipts {
+func (se *session) dropOvertaken(s *nonceEntry) {
+	w := se.watchOf(s)
+	if w.missing++; (!s.Abandoned || se.p.j.hasActionFor(s)) && w.missing < maxMissingReceipts {
 		return
 	}
-	x.p.removeNonce(s)
+	se.p.removeNonce(s)
 	if !s.Abandoned {
-		x.p.j.addOutcome(Outcome{ID: s.Job.ID, State: Superseded, Tx: s.last().Tx, To: s.Job.To})
+		se.p.j.addOutcome(Outcome{ID: s.Job.ID, State: Superseded, Tx: s.last().Tx, To: s.Job.To})
 	}
 }
 
 // abandonRejected stops broadcasting a transaction that pools keep rejecting, so that it does not block the account.
-func (x *session) abandonRejected(ctx context.Context, s *nonceEntry) error {
-	w := x.watchOf(s)
+func (se *session) abandonRejected(ctx context.Context, s *nonceEntry) error {
+	w := se.watchOf(s)
 	var response rpc.Error // without a response, the pool may have the transaction
 	if s.Abandoned || s.underpriced || !errors.As(s.rejection, &response) {
 		w.rejections = 0
@@ -151,15 +151,15 @@ func (x *session) abandonRejected(ctx context.Context, s *nonceEntry) error {
 	if w.rejections++; w.rejections < maxRejections {
 		return nil
 	}
-	pending, err := x.chain.PendingNonceAt(ctx, x.signer.Address)
+	pending, err := se.chain.PendingNonceAt(ctx, se.signer.Address)
 	if err != nil {
 		return fmt.Errorf("read the account's pending nonce: %w", err)
 	}
 	// A pool that has an earlier attempt, or still has an earlier nonce, may yet execute the job.
-	if waiting := x.inFlight(); pending > s.Nonce || waiting[0] != s {
+	if waiting := se.inFlight(); pending > s.Nonce || waiting[0] != s {
 		return nil
 	}
 	s.Abandoned = true
-	x.failures[s.Job.ID] = fmt.Errorf("%w, so it was not sent: %w", ErrRejected, revert.Explain(s.rejection))
+	se.failures[s.Job.ID] = fmt.Errorf("%w, so it was not sent: %w", ErrRejected, revert.Explain(s.rejection))
 	return nil
 }

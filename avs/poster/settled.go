@@ -9,16 +9,16 @@ import (
 	"github.com/ethereum/go-ethereum/core/types"
 )
 
-// A reorganisation deeper than the confirmations may take out what was settled, at a time when no pool has it any more:
-// all later nonces would wait for it for ever. So the transaction that was mined is kept until Ethereum has finalized
-// it, as a rule after 64 to 96 blocks.
+// A reorg that is deeper than the required confirmations can remove a settled transaction that no pool has anymore. All
+// later nonces would then be stuck forever. The journal therefore retains each mined transaction until Ethereum has
+// finalized it, which usually takes 64 to 96 blocks.
 const (
-	settledFor = 128 // L1 blocks
-	maxSettled = 64  // the newest
+	settledFor = 128 // Number of L1 blocks for which a settled transaction is retained.
+	maxSettled = 64  // Maximum number of retained transactions. The oldest are dropped first.
 )
 
-// keepSettled remembers a settled nonce. The transaction that was mined comes last, with the calldata; of the others
-// the hashes are enough, by which they are known again when one of them is mined instead.
+// keepSettled retains a settled nonce. The mined transaction is stored last and in full. The other attempts are stored
+// without their bytes, because a hash is enough to recognize one that is mined after a reorg.
 func (p *Poster) keepSettled(s *nonceEntry) {
 	kept := &nonceEntry{Nonce: s.Nonce, Job: s.Job, Gas: s.Gas, Mined: s.Mined}
 	kept.Job.ID, kept.Job.Data = s.Mined.Job, nil
@@ -36,8 +36,9 @@ func (p *Poster) keepSettled(s *nonceEntry) {
 	p.j.Settled = p.j.Settled[max(0, len(p.j.Settled)-maxSettled):]
 }
 
-// restoreReorged takes settled transactions up again whose nonce is free again on a chain that is long enough
-// to have them. The same bytes are sent again, or a replacement under the same nonce, so nothing is paid twice.
+// restoreReorged makes settled transactions pending again if a reorg has freed their nonce, and drops those that are
+// old enough to be final. It waits until the chain has reached the transaction's former block, so that a lagging
+// endpoint is not mistaken for a reorg. The nonce stays the same, so the call cannot be executed twice.
 func (p *Poster) restoreReorged(v *chainState) error {
 	head := v.head.Number.Uint64()
 	for _, s := range slices.Clone(p.j.Settled) {
@@ -55,7 +56,7 @@ func (p *Poster) restoreReorged(v *chainState) error {
 			return fmt.Errorf("%w: settled transaction of nonce %d: %w", ErrJournal, s.Nonce, err)
 		}
 		p.log.Warn().Uint64("nonce", s.Nonce).Stringer("tx", s.Mined.Tx).Uint64("block", s.Mined.Block).
-			Msg("a deep reorg took a settled transaction out; sending it again")
+			Msg("a deep reorg removed a settled transaction; sending it again")
 		for _, a := range p.j.Actions {
 			if _, ours := a.Outcomes[s.Mined.Job]; ours {
 				a.Outcomes[s.Mined.Job] = nil
@@ -73,13 +74,13 @@ func (p *Poster) restoreReorged(v *chainState) error {
 	return nil
 }
 
-// insertNonce adds an entry to a list in ascending order of nonces.
+// insertNonce inserts an entry into a list that is sorted by nonce.
 func insertNonce(list []*nonceEntry, s *nonceEntry) []*nonceEntry {
 	i, _ := slices.BinarySearchFunc(list, s, func(a, b *nonceEntry) int { return cmp.Compare(a.Nonce, b.Nonce) })
 	return slices.Insert(list, i, s)
 }
 
-// firstFreeNonce is the first nonce from this one on that no transaction of ours has.
+// firstFreeNonce returns the lowest nonce, starting at the given one, that no transaction in the journal uses.
 func (p *Poster) firstFreeNonce(nonce uint64) uint64 {
 	ours := func(s *nonceEntry) bool { return s.Nonce == nonce }
 	for slices.ContainsFunc(p.j.Nonces, ours) || slices.ContainsFunc(p.j.Settled, ours) {

@@ -10,17 +10,17 @@ import (
 	"github.com/ethereum/go-ethereum/crypto"
 )
 
-// Signer is an Ethereum account that signs; where the key lives is its own affair (file, hardware, remote).
+// Signer signs transactions for an Ethereum account. The key can be in a file, in hardware or in a remote service.
 //
-// File, when not empty, is the file of the key: it is locked, so that one process of this machine owns the account's
-// nonces, whatever its journal.
+// File is the path of the key file, if there is one. A Poster locks that file, so that only one process on the machine
+// assigns the account's nonces, even if other processes use different journals.
 type Signer struct {
 	Address common.Address
 	File    string
 	Sign    func(ctx context.Context, chainID *big.Int, tx *types.Transaction) (*types.Transaction, error)
 }
 
-// FromKey signs with a key in memory.
+// FromKey returns a Signer for a private key in memory.
 func FromKey(key *ecdsa.PrivateKey) Signer {
 	return Signer{
 		Address: crypto.PubkeyToAddress(key.PublicKey),

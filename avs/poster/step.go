@@ -17,17 +17,17 @@ import (
 	"github.com/espresso-avs/espresso/internal/gaslimit"
 )
 
-// chainState is what one Step knows of the chain.
+// chainState is the view of the chain that one Step works with.
 type chainState struct {
 	head *types.Header
-	used uint64 // nonces below are taken at the head
+	used uint64 // The account's nonce at the head. All lower nonces have been used.
 	tip  *big.Int
 	// balance is read only when a transaction is about to be signed.
 	balance *big.Int
 }
 
-// Step looks at the chain once and does what is due: settle what was mined, give waiting jobs their nonce, send,
-// replace. An error is temporary (the next Step tries again) unless it is ErrJournal.
+// Step polls the chain once. It settles mined transactions, assigns nonces to queued jobs, and sends or replaces
+// pending transactions. Any error other than ErrJournal is temporary, and the next Step retries.
 func (p *Poster) Step(ctx context.Context) error {
 	if err := p.acquire(ctx); err != nil {
 		return err
@@ -61,21 +61,22 @@ func (p *Poster) step(ctx context.Context) error {
 	}
 	err = errors.Join(assigned, p.sendAll(ctx, v), p.save())
 	if err == nil {
-		p.next.Store(p.rest().UnixNano())
+		p.next.Store(p.idleUntil().UnixNano())
 	}
 	return err
 }
 
-// settledRest is how many blocks pass between two looks at settled transactions: only a deep reorganisation moves them.
-const settledRest = 16
+// settledPollBlocks is the number of blocks between polls if there are only settled transactions. It can be long
+// because only a deep reorg affects them.
+const settledPollBlocks = 16
 
-// rest is until when there is nothing to do.
-func (p *Poster) rest() time.Time {
+// idleUntil returns the time before which another step would have nothing to do.
+func (p *Poster) idleUntil() time.Time {
 	if slices.ContainsFunc(p.j.Nonces, func(s *nonceEntry) bool { return s.resend || s.underpriced }) {
 		return time.Time{}
 	}
 	if len(p.j.Queue) == 0 && len(p.j.Nonces) == 0 {
-		return p.blocks.After(settledRest)
+		return p.blocks.After(settledPollBlocks)
 	}
 	return p.blocks.After(1)
 }
@@ -86,10 +87,11 @@ func (p *Poster) readChain(ctx context.Context) (*chainState, error) {
 	if p.chainID == nil {
 		id, err := p.chain.ChainID(ctx)
 		if err != nil {
-			return nil, fmt.Errorf("ask chain id: %w", err)
+			return nil, fmt.Errorf("read the chain ID: %w", err)
 		}
 		if p.j.ChainID != 0 && p.j.ChainID != id.Uint64() {
-			return nil, fmt.Errorf("%w is of chain %d, the endpoint serves chain %d", ErrJournal, p.j.ChainID, id)
+			return nil, fmt.Errorf("%w belongs to chain %d, but the endpoint serves chain %d", ErrJournal, p.j.ChainID,
+				id)
 		}
 		p.chainID, p.j.ChainID = id, id.Uint64()
 	}
@@ -107,7 +109,7 @@ func (p *Poster) readChain(ctx context.Context) (*chainState, error) {
 	}
 	tip, err := p.chain.SuggestGasTipCap(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("ask tip: %w", err)
+		return nil, fmt.Errorf("read the suggested tip: %w", err)
 	}
 	return &chainState{head: head, used: used, tip: tip}, nil
 }
@@ -121,7 +123,8 @@ func (p *Poster) settleAll(ctx context.Context, v *chainState) error {
 	return nil
 }
 
-// settle compares one nonce with the chain.
+// settle checks whether a nonce's transaction was mined or reorged out, and finishes its job once it has enough
+// confirmations.
 func (p *Poster) settle(ctx context.Context, v *chainState, s *nonceEntry) error {
 	was := s.Mined
 	s.Mined, s.overtaken = nil, false
@@ -145,26 +148,26 @@ func (p *Poster) settle(ctx context.Context, v *chainState, s *nonceEntry) error
 	case s.Mined == nil && was != nil:
 		s.resend = true
 		p.log.Warn().Uint64("nonce", s.Nonce).Stringer("tx", was.Tx).Uint64("block", was.Block).
-			Msg("a reorg took the transaction out; sending it again")
+			Msg("a reorg removed the transaction; sending it again")
 	case s.Mined != nil && v.head.Number.Uint64()+1 >= s.Mined.Block+p.cfg.Confirmations:
 		p.finishJob(s)
 	}
 	return nil
 }
 
-// receipt finds which of the nonce's transactions was mined; nil when the endpoint shows none.
+// receipt returns the transaction that was mined for the nonce, or nil if the endpoint has no receipt for any attempt.
 func (p *Poster) receipt(ctx context.Context, s *nonceEntry) (*mined, error) {
 	ctx, cancel := context.WithTimeout(ctx, p.cfg.CallTimeout)
 	defer cancel()
-	var fault error
+	var failure error
 	for i := len(s.Attempts) - 1; i >= 0; i-- {
 		a := &s.Attempts[i]
 		r, err := p.chain.TransactionReceipt(ctx, a.Tx)
 		if errors.Is(err, ethereum.NotFound) {
 			continue
 		}
-		if err != nil { // nodes that still index say so for what they do not find; another attempt may have been mined
-			fault = fmt.Errorf("read receipt: %w", err)
+		if err != nil { // A node that is still indexing fails for unknown hashes, so check the other attempts too.
+			failure = fmt.Errorf("read receipt: %w", err)
 			continue
 		}
 		return &mined{
@@ -173,12 +176,12 @@ func (p *Poster) receipt(ctx context.Context, s *nonceEntry) (*mined, error) {
 			GasUsed: r.GasUsed, GasPrice: (*hexutil.Big)(r.EffectiveGasPrice), receipt: r,
 		}, nil
 	}
-	return nil, fault
+	return nil, failure
 }
 
-// nonceTaken handles a nonce that somebody else's transaction took: once that is confirmed, and as many blocks later no
-// endpoint knows a receipt still, the job goes back into the queue. An endpoint that merely forgot the receipt must not
-// make us pay twice.
+// nonceTaken handles a nonce that was used by a transaction that is not in the journal. It only requeues the job once
+// that use is confirmed and the receipt has been missing for the same number of blocks. Otherwise, an endpoint that is
+// slow to show a receipt could make the account pay twice.
 func (p *Poster) nonceTaken(ctx context.Context, v *chainState, s *nonceEntry) error {
 	head := v.head.Number.Uint64()
 	if s.missingSince == 0 || s.missingSince > head {
@@ -196,14 +199,14 @@ func (p *Poster) nonceTaken(ctx context.Context, v *chainState, s *nonceEntry) e
 	}
 	if used > s.Nonce {
 		p.log.Error().Uint64("nonce", s.Nonce).
-			Msg("another program uses this key: its transaction took the nonce; give the poster a key of its own")
+			Msg("another program used this account's nonce; give this service its own key")
 		p.removeNonce(s)
 		p.j.Queue = append([]Job{s.Job}, p.j.Queue...)
 	}
 	return nil
 }
 
-// finishJob ends a nonce whose transaction is deep enough.
+// finishJob records the outcome of a nonce whose transaction has enough confirmations.
 func (p *Poster) finishJob(s *nonceEntry) {
 	m := s.Mined
 	o := m.outcome(Confirmed, s.Job.To)
@@ -221,20 +224,22 @@ func (p *Poster) finishJob(s *nonceEntry) {
 		Uint64("gas", o.GasUsed).Msg("transaction settled")
 }
 
-// tooExpensive are the jobs that cost too much after a block: until the next one there is nothing to ask.
+// tooExpensive holds the jobs that exceeded their budget at a given block. They are not simulated again until the next
+// block, because the base fee cannot change before then.
 type tooExpensive struct {
 	block uint64
 	jobs  map[common.Hash]bool
 }
 
-// assignNonces gives waiting jobs a nonce: that of the lane's waiting transaction, or the next one.
+// assignNonces simulates the queued jobs, and assigns a nonce to each one that can be sent. A job takes over the nonce
+// of a pending job in the same lane, or else gets the next free nonce.
 func (p *Poster) assignNonces(ctx context.Context, v *chainState) error {
 	if head := v.head.Number.Uint64(); p.tooExpensive.block != head || p.tooExpensive.jobs == nil {
 		p.tooExpensive = tooExpensive{head, map[common.Hash]bool{}}
 	}
 	p.j.Queue = p.dropSuperseded(p.j.Queue)
 	var waiting []Job
-	var faults error
+	var errs error
 	for _, job := range p.j.Queue {
 		s := p.replaceable(job.Lane)
 		if s == nil && len(p.j.Nonces) >= p.cfg.MaxInFlight || p.tooExpensive.jobs[job.ID] {
@@ -243,13 +248,14 @@ func (p *Poster) assignNonces(ctx context.Context, v *chainState) error {
 		}
 		gas, refusal, err := p.simulate(ctx, v, job)
 		if err != nil {
-			faults = errors.Join(faults, err)
+			errs = errors.Join(errs, err)
 			waiting = append(waiting, job)
 			continue
 		}
 		if refusal != nil {
 			p.j.addOutcome(*refusal)
-			p.log.Warn().Stringer("job", job.ID).Str("reason", refusal.Reason).Msg("not sent: it would revert")
+			p.log.Warn().Stringer("job", job.ID).Str("reason", refusal.Reason).Msg(
+				"transaction not sent because it would revert")
 			continue
 		}
 		f, ok := p.quoteFees(v, s, job, gas)
@@ -259,17 +265,17 @@ func (p *Poster) assignNonces(ctx context.Context, v *chainState) error {
 			continue
 		}
 		if err := p.checkBalance(ctx, v, s, job.cost(gas, f.cap)); err != nil {
-			faults = errors.Join(faults, err)
+			errs = errors.Join(errs, err)
 			waiting = append(waiting, job)
 			continue
 		}
 		p.assignJob(v, s, job, gas)
 	}
 	p.j.Queue = waiting
-	return faults
+	return errs
 }
 
-// dropSuperseded drops queued jobs that a later queued one of their lane supersedes.
+// dropSuperseded removes each queued job that is followed by another job in the same lane.
 func (p *Poster) dropSuperseded(queue []Job) []Job {
 	var out []Job
 	for i, job := range queue {
@@ -282,7 +288,7 @@ func (p *Poster) dropSuperseded(queue []Job) []Job {
 	return out
 }
 
-// replaceable is the group's entry that still waits to be mined.
+// replaceable returns the entry in the given lane that has not been mined yet, or nil if there is none.
 func (p *Poster) replaceable(lane string) *nonceEntry {
 	for _, s := range p.j.Nonces {
 		if lane != "" && s.Job.Lane == lane && s.Mined == nil {

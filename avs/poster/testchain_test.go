@@ -19,17 +19,17 @@ import (
 	"github.com/rs/zerolog"
 )
 
-// counter counts its successful calls in slot 0. Calldata that begins with 0xff reverts; with 0xee it reverts unless it
-// is the first.
+// counter is a contract that counts its successful calls in storage slot 0. It reverts if the calldata starts with
+// 0xff. If the calldata starts with 0xee, it reverts unless this is the first call.
 var (
 	counter     = common.HexToAddress("0xc0")
 	counterCode = common.FromHex("5f355f1a8060ff14601e5760ee145f54151516601e575f546001015f55005b5f5ffd")
-	// furnace burns 12 million gas: a loop of 26 gas.
+	// furnace is a contract that burns 12 million gas, in a loop of 26 gas per iteration.
 	furnace     = common.HexToAddress("0xf0")
 	furnaceCode = common.FromHex("62070ae25b60019003806004570000")
 )
 
-// testChain is a real Ethereum chain in the process, mined by hand.
+// testChain is an in-process Ethereum chain whose blocks the test mines explicitly.
 type testChain struct {
 	t             *testing.T
 	chain         *simulated.Backend
@@ -37,77 +37,77 @@ type testChain struct {
 	dir           string
 	wire          *flakyClient
 	p             *Poster
-	confirmations uint64 // confirmations; 0: 3
+	confirmations uint64 // Defaults to 3.
 }
 
-// flakyClient is the way to the node: it may lose or refuse what is sent.
+// flakyClient is an Ethereum client that can drop or reject transactions.
 type flakyClient struct {
 	simulated.Client
-	drop    bool         // swallow transactions silently
-	refuse  error        // answer with this instead of sending
-	onSend  func()       // called when the network has the transaction and the caller does not know it yet
-	fault   func() error // asked before every call
-	spike   int64        // the base fee that is shown is so many times the real one; 0: the real one
+	drop    bool         // Drop transactions silently.
+	refuse  error        // Return this error instead of sending.
+	onSend  func()       // Called after the network has received a transaction, before the send returns.
+	failure func() error // Called before every request, which fails if it returns an error.
+	spike   int64        // Multiplies the reported base fee, unless it is 0.
 	balance *big.Int     // reported instead of the real one, unless it is nil
 	sent    int
-	asked   int // for the gas of a call
+	asked   int // Number of gas estimates.
 }
 
-func (w *flakyClient) broken() error {
-	if w.fault == nil {
+func (f *flakyClient) broken() error {
+	if f.failure == nil {
 		return nil
 	}
-	return w.fault()
+	return f.failure()
 }
 
-func (w *flakyClient) HeaderByNumber(ctx context.Context, n *big.Int) (*types.Header, error) {
-	if err := w.broken(); err != nil {
+func (f *flakyClient) HeaderByNumber(ctx context.Context, n *big.Int) (*types.Header, error) {
+	if err := f.broken(); err != nil {
 		return nil, err
 	}
-	h, err := w.Client.HeaderByNumber(ctx, n)
-	if err == nil && w.spike > 0 {
-		h.BaseFee = new(big.Int).Mul(h.BaseFee, big.NewInt(w.spike))
+	h, err := f.Client.HeaderByNumber(ctx, n)
+	if err == nil && f.spike > 0 {
+		h.BaseFee = new(big.Int).Mul(h.BaseFee, big.NewInt(f.spike))
 	}
 	return h, err
 }
 
-func (w *flakyClient) TransactionReceipt(ctx context.Context, tx common.Hash) (*types.Receipt, error) {
-	if err := w.broken(); err != nil {
+func (f *flakyClient) TransactionReceipt(ctx context.Context, tx common.Hash) (*types.Receipt, error) {
+	if err := f.broken(); err != nil {
 		return nil, err
 	}
-	return w.Client.TransactionReceipt(ctx, tx)
+	return f.Client.TransactionReceipt(ctx, tx)
 }
 
-func (w *flakyClient) NonceAt(ctx context.Context, a common.Address, n *big.Int) (uint64, error) {
-	if err := w.broken(); err != nil {
+func (f *flakyClient) NonceAt(ctx context.Context, a common.Address, n *big.Int) (uint64, error) {
+	if err := f.broken(); err != nil {
 		return 0, err
 	}
-	return w.Client.NonceAt(ctx, a, n)
+	return f.Client.NonceAt(ctx, a, n)
 }
 
-func (w *flakyClient) EstimateGas(ctx context.Context, call ethereum.CallMsg) (uint64, error) {
-	w.asked++
-	return w.Client.EstimateGas(ctx, call)
+func (f *flakyClient) EstimateGas(ctx context.Context, call ethereum.CallMsg) (uint64, error) {
+	f.asked++
+	return f.Client.EstimateGas(ctx, call)
 }
 
-func (w *flakyClient) BalanceAt(ctx context.Context, a common.Address, n *big.Int) (*big.Int, error) {
-	if w.balance != nil {
-		return w.balance, nil
+func (f *flakyClient) BalanceAt(ctx context.Context, a common.Address, n *big.Int) (*big.Int, error) {
+	if f.balance != nil {
+		return f.balance, nil
 	}
-	return w.Client.BalanceAt(ctx, a, n)
+	return f.Client.BalanceAt(ctx, a, n)
 }
 
-func (w *flakyClient) SendTransaction(ctx context.Context, tx *types.Transaction) error {
-	w.sent++
-	if w.refuse != nil {
-		return w.refuse
+func (f *flakyClient) SendTransaction(ctx context.Context, tx *types.Transaction) error {
+	f.sent++
+	if f.refuse != nil {
+		return f.refuse
 	}
-	if w.drop {
+	if f.drop {
 		return nil
 	}
-	err := w.Client.SendTransaction(ctx, tx)
-	if w.onSend != nil {
-		w.onSend()
+	err := f.Client.SendTransaction(ctx, tx)
+	if f.onSend != nil {
+		f.onSend()
 	}
 	return err
 }
@@ -135,88 +135,88 @@ func newTestChain(t *testing.T) *testChain {
 	return w
 }
 
-func (w *testChain) config() Config {
-	return Config{Journal: filepath.Join(w.dir, "posts.json"), Confirmations: cmp.Or(w.confirmations, 3), BumpAfter: 2}
+func (t *testChain) config() Config {
+	return Config{Journal: filepath.Join(t.dir, "posts.json"), Confirmations: cmp.Or(t.confirmations, 3), BumpAfter: 2}
 }
 
-func (w *testChain) open() {
-	w.t.Helper()
-	p, err := Open(w.config(), w.wire, FromKey(w.key), zerolog.Nop())
+func (t *testChain) open() {
+	t.t.Helper()
+	p, err := Open(t.config(), t.wire, FromKey(t.key), zerolog.Nop())
 	if err != nil {
-		w.t.Fatal(err)
+		t.t.Fatal(err)
 	}
-	w.p = p
+	t.p = p
 }
 
-// kill drops everything that was only in memory.
-func (w *testChain) kill() {
-	w.t.Helper()
-	if w.p == nil {
+// kill discards all state that was only in memory.
+func (t *testChain) kill() {
+	t.t.Helper()
+	if t.p == nil {
 		return
 	}
-	if err := w.p.Close(); err != nil {
-		w.t.Fatal(err)
+	if err := t.p.Close(); err != nil {
+		t.t.Fatal(err)
 	}
-	w.p = nil
+	t.p = nil
 }
 
-func (w *testChain) submit(id byte, lane string, data ...byte) common.Hash {
-	w.t.Helper()
+func (t *testChain) submit(id byte, lane string, data ...byte) common.Hash {
+	t.t.Helper()
 	job := Job{ID: common.Hash{id}, Lane: lane, To: counter, Data: data}
-	if err := w.p.Submit(w.t.Context(), job); err != nil {
-		w.t.Fatal(err)
+	if err := t.p.Submit(t.t.Context(), job); err != nil {
+		t.t.Fatal(err)
 	}
 	return job.ID
 }
 
-func (w *testChain) step() {
-	w.t.Helper()
-	err := w.p.Step(w.t.Context())
-	// geth indexes transactions in the background; until it has caught up it does not say that it lacks one.
-	deadline, cancel := context.WithTimeout(w.t.Context(), time.Minute)
+func (t *testChain) step() {
+	t.t.Helper()
+	err := t.p.Step(t.t.Context())
+	// Geth indexes transactions in the background, and fails lookups of unknown ones until it has caught up.
+	deadline, cancel := context.WithTimeout(t.t.Context(), time.Minute)
 	defer cancel()
 	for err != nil {
 		if deadline.Err() != nil || !strings.Contains(err.Error(), "indexing is in progress") {
-			w.t.Fatal(err)
+			t.t.Fatal(err)
 		}
 		runtime.Gosched()
-		err = w.p.Step(w.t.Context())
+		err = t.p.Step(t.t.Context())
 	}
 }
 
-// mine makes n blocks, with a Step after each.
-func (w *testChain) mine(n int) {
-	w.t.Helper()
+// mine mines n blocks, and runs a Step after each.
+func (t *testChain) mine(n int) {
+	t.t.Helper()
 	for range n {
-		w.chain.Commit()
-		w.step()
+		t.chain.Commit()
+		t.step()
 	}
 }
 
-func (w *testChain) want(id common.Hash, s State) Outcome {
-	w.t.Helper()
-	o, ok := w.p.Outcome(id)
+func (t *testChain) want(id common.Hash, s State) Outcome {
+	t.t.Helper()
+	o, ok := t.p.Outcome(id)
 	if !ok || o.State != s {
-		w.t.Fatalf("job %x: state %q (known %v), want %q", id[:1], o.State, ok, s)
+		t.t.Fatalf("job %x: state %q (known %v), want %q", id[:1], o.State, ok, s)
 	}
 	return o
 }
 
-// effects is how often the contract was really called.
-func (w *testChain) effects() uint64 {
-	w.t.Helper()
-	v, err := w.wire.StorageAt(w.t.Context(), counter, common.Hash{}, nil)
+// effects returns the number of successful calls to the counter contract.
+func (t *testChain) effects() uint64 {
+	t.t.Helper()
+	v, err := t.wire.StorageAt(t.t.Context(), counter, common.Hash{}, nil)
 	if err != nil {
-		w.t.Fatal(err)
+		t.t.Fatal(err)
 	}
 	return new(big.Int).SetBytes(v).Uint64()
 }
 
-func (w *testChain) nonce() uint64 {
-	w.t.Helper()
-	n, err := w.wire.NonceAt(w.t.Context(), w.p.Address(), nil)
+func (t *testChain) nonce() uint64 {
+	t.t.Helper()
+	n, err := t.wire.NonceAt(t.t.Context(), t.p.Address(), nil)
 	if err != nil {
-		w.t.Fatal(err)
+		t.t.Fatal(err)
 	}
 	return n
 }

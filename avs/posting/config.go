@@ -1,5 +1,5 @@
-// Package posting is the configuration that aggregator and slasher share: Ethereum, operators, and the account that
-// pays.
+// Package posting holds what the aggregator and the slasher have in common: the configuration of Ethereum endpoints,
+// operators and the paying account, and the health and metrics routes.
 package posting
 
 import (
@@ -12,7 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/configfile"
 )
 
-// Config is the part of a configuration file that the programs have in common.
+// Config is the part of the configuration file that the aggregator and the slasher share.
 type Config struct {
 	DataDir    string          `yaml:"data_dir"`
 	Deployment string          `yaml:"deployment"`
@@ -24,19 +24,19 @@ type Config struct {
 	LogLevel   string          `yaml:"log_level"`
 }
 
-// Default is what a file that leaves them out gets.
+// Default returns the default values for keys that the file omits.
 func Default() Config {
 	return Config{Poll: 2 * time.Second, Timeout: 5 * time.Second, LogLevel: "info"}
 }
 
-// Paths are relative to the file.
+// Paths returns the fields that hold paths, so that they can be resolved relative to the configuration file.
 func (c *Config) Paths() []*string {
 	return []*string{&c.DataDir, &c.Deployment, &c.Account.Keystore, &c.Account.PasswordFile}
 }
 
-// Check finds all faults of the common part. No operators is allowed here.
+// Check adds every problem with the shared settings to f. It allows the list of operators to be empty.
 func (c *Config) Check(f *configfile.Faults) {
-	f.Check(c.DataDir != "", "data_dir: name a directory; what must survive a restart is kept there")
+	f.Check(c.DataDir != "", "data_dir: set it to a directory for state that must survive a restart")
 	f.Deployment(c.Deployment)
 	f.L1(c.L1RPC)
 	f.Operators(c.Operators)
@@ -45,10 +45,10 @@ func (c *Config) Check(f *configfile.Faults) {
 	c.Account.Check(f)
 }
 
-// Journal is the poster's file.
+// Journal returns the path of the transaction journal.
 func (c *Config) Journal() string { return filepath.Join(c.DataDir, "posts.json") }
 
-// Nodes are the configured operators.
+// Nodes returns an API client for each configured operator.
 func (c *Config) Nodes() []*operatorapi.Node {
 	client := &http.Client{Timeout: c.Timeout}
 	out := make([]*operatorapi.Node, 0, len(c.Operators))

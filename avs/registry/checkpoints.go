@@ -45,12 +45,12 @@ func CheckpointsAfter(ctx context.Context, c *chain.Chain, d *deploy.Deployment,
 }
 
 // checkpoints reads from the cursor up to the block of the view, and verifies the events against the contract.
-func (r *contracts) checkpoints(ctx context.Context, cursor CheckpointCursor) ([]Checkpoint, CheckpointCursor, error) {
-	from, to := max(cursor.Next, r.d.DeployedAtBlock), r.view.Ref().Number
+func (c *contracts) checkpoints(ctx context.Context, cursor CheckpointCursor) ([]Checkpoint, CheckpointCursor, error) {
+	from, to := max(cursor.Next, c.d.DeployedAtBlock), c.view.Ref().Number
 	if from > to {
 		return nil, cursor, nil
 	}
-	events, err := r.historyEvents(ctx, from, to)
+	events, err := c.historyEvents(ctx, from, to)
 	if err != nil {
 		return nil, cursor, err
 	}
@@ -65,17 +65,17 @@ func (r *contracts) checkpoints(ctx context.Context, cursor CheckpointCursor) ([
 			found = append(found, e.Checkpoint)
 		}
 	}
-	if err := r.checkNewest(ctx, from, events); err != nil {
+	if err := c.checkNewest(ctx, from, events); err != nil {
 		return nil, cursor, err
 	}
 	return found, CheckpointCursor{Next: to + 1, Entry: entry}, nil
 }
 
 // checkNewest verifies that the events since a block end with what finalized() reports.
-func (r *contracts) checkNewest(ctx context.Context, from uint64, events []historyEvent) error {
-	final, err := r.light.Finalized(options(ctx))
+func (c *contracts) checkNewest(ctx context.Context, from uint64, events []historyEvent) error {
+	final, err := c.light.Finalized(options(ctx))
 	if err != nil {
-		if age, failed := r.light.EpochAge(options(ctx), 0); failed == nil && !age.Known && len(events) == 0 {
+		if age, failed := c.light.EpochAge(options(ctx), 0); failed == nil && !age.Known && len(events) == 0 {
 			return nil // finalized() reverts until the light client is started
 		}
 		return fmt.Errorf("read the light client's last checkpoint: %w", err)
@@ -87,7 +87,7 @@ func (r *contracts) checkNewest(ctx context.Context, from uint64, events []histo
 			last.L1.Number == final.L1Block
 	}
 	if !complete {
-		return ethlogs.Unreadable(from, r.view.Ref().Number, fmt.Errorf("the provider's logs do not end with the "+
+		return ethlogs.Unreadable(from, c.view.Ref().Number, fmt.Errorf("the provider's logs do not end with the "+
 			"checkpoint for height %d, which the contract accepted in block %d", final.Height, final.L1Block))
 	}
 	return nil
@@ -99,7 +99,7 @@ type historyEvent struct {
 	resumption bool
 }
 
-func (r *contracts) historyEvents(ctx context.Context, from, to uint64) ([]historyEvent, error) {
+func (c *contracts) historyEvents(ctx context.Context, from, to uint64) ([]historyEvent, error) {
 	checkpoint, err := eventID(bindings.LightClientMetaData, "Checkpoint")
 	if err != nil {
 		return nil, err
@@ -108,11 +108,11 @@ func (r *contracts) historyEvents(ctx context.Context, from, to uint64) ([]histo
 	if err != nil {
 		return nil, err
 	}
-	decoder, err := bindings.NewLightClientFilterer(r.d.LightClient, nil)
+	decoder, err := bindings.NewLightClientFilterer(c.d.LightClient, nil)
 	if err != nil {
 		return nil, err
 	}
-	raw, err := logs(ctx, r.chain, r.d.LightClient, from, to, checkpoint, resumed)
+	raw, err := logs(ctx, c.chain, c.d.LightClient, from, to, checkpoint, resumed)
 	if err != nil {
 		return nil, err
 	}

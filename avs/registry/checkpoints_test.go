@@ -14,22 +14,22 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// certified is a certificate of all members of the table over a block.
-func (w *testChain) certified(s *registry.Start, b *types.Words) types.QC {
-	w.t.Helper()
+// certified returns a certificate for a block that all members of the table have signed.
+func (t *testChain) certified(s *registry.Start, b *types.Words) types.QC {
+	t.t.Helper()
 	vote := types.Vote{Slot: b.Slot, Block: b.Hash(), Justify: b.Justify.Rank()}
 	var signers types.Bitmap
 	var sigs []types.Signature
 	for i, m := range s.Table {
 		signers = signers.With(types.OperatorIndex(i))
-		sigs = append(sigs, w.keys[m.Operator].Sign(s.Domain.Digest(vote)))
+		sigs = append(sigs, t.keys[m.Operator].Sign(s.Domain.Digest(vote)))
 	}
 	sig, err := bls.Aggregate(sigs)
-	must(w.t, err)
+	must(t.t, err)
 	return types.QC{Slot: b.Slot, Block: vote.Block, Justify: vote.Justify, Signers: signers, Sig: sig}
 }
 
-// The genesis that registry rebuilds is one on which the light client accepts checkpoints, and registry sees them.
+// The light client must accept checkpoints signed by the rebuilt genesis committee, and this package must report them.
 func TestCheckpointsOfTheRebuiltCommitteeAreAccepted(t *testing.T) {
 	w := newTestChain(t, 100, 200, 300)
 	w.start()
@@ -76,10 +76,10 @@ func TestCheckpointsOfTheRebuiltCommitteeAreAccepted(t *testing.T) {
 	}
 }
 
-// What a slash takes shows in the operator's allocation, stake and weight, and only there.
-func TestASlashShowsInTheOperators(t *testing.T) {
+// A slash must change the operator's allocation, stake and weight, and nothing else.
+func TestOperatorsReflectsSlash(t *testing.T) {
 	w := newTestChain(t, 100, 200)
-	must(t, w.Mine(int(shortDelays.Withdrawal))) // EigenLayer slashes above this height only
+	must(t, w.Mine(int(shortDelays.Withdrawal))) // EigenLayer can only slash above this block number.
 	w.start()
 	s, err := registry.Genesis(t.Context(), w.chain, w.d)
 	must(t, err)
@@ -112,7 +112,7 @@ func TestASlashShowsInTheOperators(t *testing.T) {
 			}
 			continue
 		}
-		// A tenth of the half that is allocated. EigenLayer rounds shares down, so a gwei may be missing.
+		// The penalty is 10% of the allocated half. EigenLayer rounds shares down, so the result may be 1 gwei less.
 		want := was.Weight / 10 * 9
 		if got := o.Stakes[0]; got.Allocated != 45e16 || got.Slashed != 5e16 || o.Weight > want || o.Weight < want-1 {
 			t.Errorf("guilty: %+v, was %+v", o, was)

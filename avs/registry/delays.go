@@ -16,30 +16,31 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// DelayKind says what happens when a delay is over.
+// DelayKind identifies what an operator is waiting for.
 type DelayKind string
 
-// The delays of EigenLayer and of the AVS.
+// The delays of EigenLayer and of the AVS. Each comment states what happens when the delay ends.
 const (
-	DelayAllocation    DelayKind = "allocation"       // more stake counts
-	DelayDeallocation  DelayKind = "deallocation"     // stake is free again
-	DelayWithdrawal    DelayKind = "withdrawal"       // it can be completed
-	DelayConfiguration DelayKind = "allocation_delay" // another allocation delay holds
-	DelayLeaving       DelayKind = "leaving"          // an operator set that was left can slash no more
-	DelayEjection      DelayKind = "ejection"         // anybody may remove the operator
+	DelayAllocation    DelayKind = "allocation"       // Newly allocated stake starts to count.
+	DelayDeallocation  DelayKind = "deallocation"     // Deallocated stake becomes available.
+	DelayWithdrawal    DelayKind = "withdrawal"       // A queued withdrawal can be completed.
+	DelayConfiguration DelayKind = "allocation_delay" // A new allocation delay takes effect.
+	DelayLeaving       DelayKind = "leaving"          // An operator set that the operator left can no longer slash it.
+	DelayEjection      DelayKind = "ejection"         // Anyone can complete the operator's ejection.
 )
 
-// Delay is something that an operator waits for.
+// Delay is a waiting period that applies to an operator.
 type Delay struct {
 	Kind DelayKind
-	Ends uint64 // the first L1 block in which it is over
+	Ends uint64 // The first L1 block after the delay.
 }
 
-// operatorSets are those of the AVS.
+// operatorSets are the IDs of the AVS's operator sets.
 var operatorSets = []uint32{0, 1}
 
-// ReadDelays are those of an operator at a block, the nearest end first. Withdrawals and ejections stay until somebody
-// completes them. Two delays have no view function: they come from the history, which should reach up to that block.
+// ReadDelays returns an operator's delays at a block, sorted by their end. Withdrawals and ejections are listed until
+// they are completed. DelayConfiguration and DelayLeaving have no view function, so they are taken from history, which
+// should have been advanced to the same block.
 func ReadDelays(ctx context.Context, c *chain.Chain, d *deploy.Deployment, operator types.Address, at types.L1Ref,
 	history *History) ([]Delay, error) {
 	r, err := open(ctx, c, d, at)
@@ -70,9 +71,9 @@ func ReadDelays(ctx context.Context, c *chain.Chain, d *deploy.Deployment, opera
 	return slices.Compact(delays), nil
 }
 
-// allocationDelays are AllocationManager's, also some that are over.
-func (r *contracts) allocationDelays(ctx context.Context, operator common.Address, h *History) ([]Delay, error) {
-	manager, err := AllocationManager.NewAllocationManagerCaller(r.d.AllocationManager, r.view)
+// allocationDelays returns the delays in AllocationManager, including some that have already ended.
+func (c *contracts) allocationDelays(ctx context.Context, operator common.Address, h *History) ([]Delay, error) {
+	manager, err := AllocationManager.NewAllocationManagerCaller(c.d.AllocationManager, c.view)
 	if err != nil {
 		return nil, err
 	}
@@ -85,7 +86,7 @@ func (r *contracts) allocationDelays(ctx context.Context, operator common.Addres
 		delays = append(delays, Delay{DelayLeaving, h.leftAt + uint64(blocks) + 1})
 	}
 	for _, id := range operatorSets {
-		set := AllocationManager.OperatorSet{Avs: r.d.EspressoAVS, Id: id}
+		set := AllocationManager.OperatorSet{Avs: c.d.EspressoAVS, Id: id}
 		strategies, err := manager.GetAllocatedStrategies(options(ctx), operator, set)
 		if err != nil {
 			return nil, err
@@ -105,8 +106,8 @@ func (r *contracts) allocationDelays(ctx context.Context, operator common.Addres
 	return delays, nil
 }
 
-func (r *contracts) withdrawalDelays(ctx context.Context, operator common.Address) ([]Delay, error) {
-	manager, err := DelegationManager.NewDelegationManagerCaller(r.d.DelegationManager, r.view)
+func (c *contracts) withdrawalDelays(ctx context.Context, operator common.Address) ([]Delay, error) {
+	manager, err := DelegationManager.NewDelegationManagerCaller(c.d.DelegationManager, c.view)
 	if err != nil {
 		return nil, err
 	}
@@ -125,14 +126,15 @@ func (r *contracts) withdrawalDelays(ctx context.Context, operator common.Addres
 	return delays, nil
 }
 
-// paceBlocks are how many blocks tell how long one takes. The fastest counts: the others may have followed a pause.
+// paceBlocks is the number of block intervals that ReadPace measures. It uses the shortest, because the others may
+// include missed slots or a stall.
 const paceBlocks = 3
 
-// Pace turns numbers of L1 blocks into times.
+// Pace converts L1 block numbers to estimated times.
 type Pace struct {
 	Block uint64
-	Time  time.Time     // of that block
-	Each  time.Duration // between two of those before it
+	Time  time.Time     // The timestamp of Block.
+	Each  time.Duration // The interval between blocks.
 }
 
 // At estimates the time of a block.
@@ -140,7 +142,7 @@ func (p Pace) At(block uint64) time.Time {
 	return time.UnixMilli(p.Time.UnixMilli() + (int64(block)-int64(p.Block))*p.Each.Milliseconds())
 }
 
-// ReadPace measures the blocks before a finalized one.
+// ReadPace measures the block interval just before the finalized block at.
 func ReadPace(ctx context.Context, c *chain.Chain, at types.L1Ref) (Pace, error) {
 	child, err := c.Header(ctx, at.Hash)
 	if err != nil {

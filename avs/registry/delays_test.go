@@ -18,36 +18,36 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// history is all of an account's, read backwards from the newest block.
-func (w *testChain) history(account int) *registry.History {
-	w.t.Helper()
-	h := registry.NewHistory(w.chain, w.d, types.Address(w.Account(account).Address))
-	must(w.t, h.Advance(w.t.Context(), w.head()))
+// history returns an account's complete History, read backward from the latest block.
+func (t *testChain) history(account int) *registry.History {
+	t.t.Helper()
+	h := registry.NewHistory(t.chain, t.d, types.Address(t.Account(account).Address))
+	must(t.t, h.Advance(t.t.Context(), t.head()))
 	for !h.Complete() {
-		must(w.t, h.Extend(w.t.Context()))
+		must(t.t, h.Extend(t.t.Context()))
 	}
 	return h
 }
 
-func (w *testChain) wantDelays(account int, want ...registry.Delay) {
-	w.t.Helper()
-	got, err := registry.ReadDelays(w.t.Context(), w.chain, w.d, types.Address(w.Account(account).Address), w.head(),
-		w.history(account))
+func (t *testChain) wantDelays(account int, want ...registry.Delay) {
+	t.t.Helper()
+	got, err := registry.ReadDelays(t.t.Context(), t.chain, t.d, types.Address(t.Account(account).Address), t.head(),
+		t.history(account))
 	if err != nil || !slices.Equal(got, want) {
-		w.t.Errorf("delays of account %d: %v, %v; want %v", account, got, err, want)
+		t.t.Errorf("delays of account %d: %v, %v; want %v", account, got, err, want)
 	}
 }
 
-// minedIn is the block of a transaction.
-func (w *testChain) minedIn(tx *gethtypes.Transaction, err error) uint64 {
-	w.t.Helper()
-	w.sent(tx, err)
-	receipt, err := w.Client().TransactionReceipt(w.t.Context(), tx.Hash())
-	must(w.t, err)
+// minedIn returns the number of the block that includes a transaction.
+func (t *testChain) minedIn(tx *gethtypes.Transaction, err error) uint64 {
+	t.t.Helper()
+	t.sent(tx, err)
+	receipt, err := t.Client().TransactionReceipt(t.t.Context(), tx.Hash())
+	must(t.t, err)
 	return receipt.BlockNumber.Uint64()
 }
 
-func TestEachDelayEndsWhenEigenLayerEndsIt(t *testing.T) {
+func TestReadDelaysMatchesEigenLayer(t *testing.T) {
 	const blocks = 50
 	w := newTestChainWith(t, devl1.DefaultFinality,
 		deploy.Delays{Deallocation: blocks, Configuration: blocks, Withdrawal: blocks}, 100, 100)
@@ -88,7 +88,7 @@ func TestEachDelayEndsWhenEigenLayerEndsIt(t *testing.T) {
 	w.wantDelays(1, out, registry.Delay{Kind: registry.DelayAllocation, Ends: allocate(6e17) + 20})
 }
 
-func TestRewardsAreFoundOnceForwardsAndBackwards(t *testing.T) {
+func TestHistoryFindsEachRewardOnce(t *testing.T) {
 	const day = 86_400
 	w := newTestChain(t, 100, 100)
 	following := w.history(1)

@@ -1,25 +1,26 @@
-// Package registry turns contracts into what the protocol works with: the genesis (block 0, the first committee, where
-// its members listen), the operators as they stand now, and what the light client knows.
+// Package registry reads the protocol's inputs from the contracts: the genesis block and first committee, the stake
+// tables, the current operators, and the light client's state.
 //
-// Everything is read at one finalized block hash through package chain. Nothing is believed twice over: the genesis
-// table is rebuilt from the snapshot's events, every key is checked to be a point of the right group, and root, total
-// weight, commitment, seed and the genesis block hash must equal what the light client stored and announced. Two nodes
-// with different providers get identical tables.
+// All reads go through package chain at one finalized block hash, so nodes with different providers get identical
+// results. The genesis stake table is rebuilt from the snapshot's events, and every key is checked to be in the right
+// group. The table's commitment, the seed and the genesis block hash must equal what the light client stored and
+// emitted. A difference is reported as ErrMismatch, and a light client that has not started as ErrNotStarted. The
+// package never sends transactions.
 //
-// It refuses to write and to guess: a light client that has not started is ErrNotStarted, a difference is ErrMismatch.
-// Called by the operator, aggregator, slasher, client and the commands; its functions keep no state.
+// ReadTable and Reader read a stake table in chunks of 48 operators, through Multicall3 or in JSON-RPC batches. A
+// Reader caches tables by block hash, and resumes a read that an outage interrupted. A member of the operator set is
+// left out of the table in these cases:
 //
-// A stake table (ReadTable, Reader) is read 48 operators at a time, their calls together through Multicall3 or in
-// JSON-RPC batches of 50, kept by block hash; a reading that an outage interrupts goes on where it stopped. A member
-// has no row when
+//   - It has no stake, or its stake overflows 64 bits of gwei.
+//   - KeyRegistrar has no key for it, or the key is not a valid pair of G1 and G2 points with the same secret.
+//   - Its key differs from the one that EspressoAVS recorded when it joined, so it could not be slashed for what it
+//     signs.
+//   - An earlier entry has the same key, although KeyRegistrar does not allow that.
 //
-//   - it has no stake, or a stake that does not fit 64 bits of gwei (EspressoAVS refuses to weigh it);
-//   - KeyRegistrar has no key for it, or one that is not two points of the right groups with one secret;
-//   - its key is not the one that EspressoAVS recorded when it joined: evidence against it would convict nobody;
-//   - its key stands in an earlier row (KeyRegistrar does not allow that).
+// The light client's snapshot has the same entries in the same order if its chunks are sent in ascending order, as
+// deploy.Genesis does. A test compares the two commitments.
 //
-// The light client's snapshot has the same rows in the same order when its chunks come in ascending order, as
-// deploy.Genesis sends them; a test compares the commitments. REGISTRY_REORGS, REGISTRY_REAL_REORGS and REGISTRY_SEEDS
-// set how much the tests play, which is 500 generated reorganisations of depth 1 to 64 with joins, leaves, slashes,
-// deposits and broken keys, 16 more on EigenLayer's bytecode, and 16 faults of one provider among two and three.
+// Three environment variables set the size of the tests. REGISTRY_REORGS is the number of simulated reorgs of depth 1
+// to 64, REGISTRY_REAL_REORGS is the number of reorgs with EigenLayer's bytecode, and REGISTRY_SEEDS is the number of
+// seeds for each kind of faulty provider.
 package registry

@@ -21,15 +21,15 @@ import (
 	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
-// replay is the table by another way: who joined and left, with which key and socket, from EspressoAVS's events;
-// weights from one plain call.
-func (w *testChain) replay(at types.L1Ref) string {
-	w.t.Helper()
-	avs, err := bindings.NewEspressoAVS(w.d.EspressoAVS, w.Client())
-	must(w.t, err)
-	logs, err := w.Client().FilterLogs(w.t.Context(), geth.FilterQuery{Addresses: []common.Address{w.d.EspressoAVS},
+// replay computes the stake table independently. It takes members, keys and sockets from EspressoAVS's events, and
+// weights from one direct call.
+func (t *testChain) replay(at types.L1Ref) string {
+	t.t.Helper()
+	avs, err := bindings.NewEspressoAVS(t.d.EspressoAVS, t.Client())
+	must(t.t, err)
+	logs, err := t.Client().FilterLogs(t.t.Context(), geth.FilterQuery{Addresses: []common.Address{t.d.EspressoAVS},
 		ToBlock: new(big.Int).SetUint64(at.Number)})
-	must(w.t, err)
+	must(t.t, err)
 	type joined struct {
 		key    *bls.PublicKey
 		socket string
@@ -37,7 +37,7 @@ func (w *testChain) replay(at types.L1Ref) string {
 	operators := make(map[common.Address]joined)
 	for _, l := range logs {
 		if e, err := avs.ParseOperatorJoined(l); err == nil {
-			operators[e.Operator] = joined{w.keys[types.Address(e.Operator)].Public(), e.Socket}
+			operators[e.Operator] = joined{t.keys[types.Address(e.Operator)].Public(), e.Socket}
 		}
 		if e, err := avs.ParseOperatorLeft(l); err == nil && slices.Contains(e.OperatorSetIds, 0) {
 			delete(operators, e.Operator)
@@ -51,9 +51,9 @@ func (w *testChain) replay(at types.L1Ref) string {
 	var members []committee.Member
 	var sockets []string
 	for o, s := range operators {
-		weight, err := avs.Weights(&bind.CallOpts{Context: w.t.Context(), BlockHash: common.Hash(at.Hash)},
+		weight, err := avs.Weights(&bind.CallOpts{Context: t.t.Context(), BlockHash: common.Hash(at.Hash)},
 			[]common.Address{o})
-		must(w.t, err)
+		must(t.t, err)
 		if weight[0] > 0 {
 			members = append(members, committee.Member{Operator: types.Address(o), Key: s.key,
 				Weight: types.Weight(weight[0])})
@@ -66,12 +66,12 @@ func (w *testChain) replay(at types.L1Ref) string {
 	return bytesOf(at, uint64(shortDelays.Withdrawal), members, sockets)
 }
 
-// G13 in docs/verification.md on EigenLayer's own bytecode: operators join, leave, deposit, allocate, deallocate,
-// change their sockets and are slashed while up to 64 blocks are taken back. REGISTRY_REAL_REORGS is how often.
-func TestTablesOfEigenLayerUnderReorganisations(t *testing.T) {
+// With EigenLayer's real bytecode, operators join, leave, deposit, allocate, deallocate, change sockets and are slashed
+// during reorgs of up to 64 blocks. REGISTRY_REAL_REORGS sets the number of reorgs.
+func TestReadTableSurvivesReorgsOnEigenLayer(t *testing.T) {
 	t.Parallel()
 	n := int(testsize.Of(t, "REGISTRY_REAL_REORGS", 16, 2))
-	rng := rand.New(rand.NewPCG(18, 0)) // a seed that anyone can replay
+	rng := rand.New(rand.NewPCG(18, 0)) // A fixed seed makes the test reproducible.
 	w := newTestChainWith(t, 64, shortDelays, 100, 200, 300, 400)
 	must(t, w.Mine(int(shortDelays.Withdrawal)))
 	w.start()
@@ -101,73 +101,73 @@ func TestTablesOfEigenLayerUnderReorganisations(t *testing.T) {
 	t.Logf("%d different tables", len(seen))
 }
 
-// changeSomething is the i-th thing that operators do or suffer.
-func (w *testChain) changeSomething(i int, next *int, s *registry.Start) {
-	w.t.Helper()
+// changeSomething makes the ith change to the state of the operators.
+func (t *testChain) changeSomething(i int, next *int, s *registry.Start) {
+	t.t.Helper()
 	who := 1 + i%4
-	signer, err := w.Signer(who)
-	must(w.t, err)
-	am, err := AllocationManager.NewAllocationManager(w.d.AllocationManager, w.Client())
-	must(w.t, err)
+	signer, err := t.Signer(who)
+	must(t.t, err)
+	am, err := AllocationManager.NewAllocationManager(t.d.AllocationManager, t.Client())
+	must(t.t, err)
 	switch i % 6 {
 	case 0:
-		w.slash(s.Table[i%len(s.Table)].Operator, types.View(i+1), s)
+		t.slash(s.Table[i%len(s.Table)].Operator, types.View(i+1), s)
 	case 1:
-		w.register(*next, int64(50+*next))
+		t.register(*next, int64(50+*next))
 		*next++
 	case 2:
-		token, err := bindings.NewDevToken(w.d.Token, w.Client())
-		must(w.t, err)
-		manager, err := StrategyManager.NewStrategyManager(w.d.StrategyManager, w.Client())
-		must(w.t, err)
-		w.sent(token.Mint(signer, signer.From, big.NewInt(7e18)))
-		w.sent(token.Approve(signer, w.d.StrategyManager, big.NewInt(7e18)))
-		w.sent(manager.DepositIntoStrategy(signer, w.d.Strategies[0], w.d.Token, big.NewInt(7e18)))
+		token, err := bindings.NewDevToken(t.d.Token, t.Client())
+		must(t.t, err)
+		manager, err := StrategyManager.NewStrategyManager(t.d.StrategyManager, t.Client())
+		must(t.t, err)
+		t.sent(token.Mint(signer, signer.From, big.NewInt(7e18)))
+		t.sent(token.Approve(signer, t.d.StrategyManager, big.NewInt(7e18)))
+		t.sent(manager.DepositIntoStrategy(signer, t.d.Strategies[0], t.d.Token, big.NewInt(7e18)))
 	case 3:
-		// Down for one, up for another; a change that another is pending for reverts, which is fine as well.
+		// This lowers some allocations and raises others. It may revert because of a pending change, which is fine.
 		magnitude := uint64(3e17 + i*1e15)
 		if tx, err := am.ModifyAllocations(signer, signer.From,
 			[]AllocationManager.IAllocationManagerTypesAllocateParams{{
-				OperatorSet: AllocationManager.OperatorSet{Avs: w.d.EspressoAVS}, Strategies: w.d.Strategies,
+				OperatorSet: AllocationManager.OperatorSet{Avs: t.d.EspressoAVS}, Strategies: t.d.Strategies,
 				NewMagnitudes: []uint64{magnitude},
 			}}); err == nil {
-			w.sent(tx, nil)
+			t.sent(tx, nil)
 		}
 	case 4:
-		last, err := w.Signer(*next - 1)
-		must(w.t, err)
+		last, err := t.Signer(*next - 1)
+		must(t.t, err)
 		if tx, err := am.DeregisterFromOperatorSets(last, AllocationManager.IAllocationManagerTypesDeregisterParams{
-			Operator: last.From, Avs: w.d.EspressoAVS, OperatorSetIds: []uint32{0},
+			Operator: last.From, Avs: t.d.EspressoAVS, OperatorSetIds: []uint32{0},
 		}); err == nil {
-			w.sent(tx, nil)
+			t.sent(tx, nil)
 		}
 	case 5:
-		avs, err := bindings.NewEspressoAVS(w.d.EspressoAVS, w.Client())
-		must(w.t, err)
-		w.sent(avs.UpdateSocket(signer, signer.From, socket(100+i)))
+		avs, err := bindings.NewEspressoAVS(t.d.EspressoAVS, t.Client())
+		must(t.t, err)
+		t.sent(avs.UpdateSocket(signer, signer.From, socket(100+i)))
 	}
 }
 
-// slash convicts an operator of two votes. Evidence that has become too old convicts nobody; then nothing happens.
-func (w *testChain) slash(guilty types.Address, view types.View, s *registry.Start) {
-	w.t.Helper()
+// slash slashes an operator for two conflicting votes. It has no effect if the evidence has expired.
+func (t *testChain) slash(guilty types.Address, view types.View, s *registry.Start) {
+	t.t.Helper()
 	slot := types.Slot{View: view}
 	a, b := types.Vote{Slot: slot, Block: types.Hash{1}}, types.Vote{Slot: slot, Block: types.Hash{2}}
-	key := w.keys[guilty]
+	key := t.keys[guilty]
 	call := calldata.TwoVotes(s.Domain, guilty, key.Public(), a, b, key.Sign(s.Domain.Digest(a)),
 		key.Sign(s.Domain.Digest(b)))
-	slasher, err := bindings.NewEquivocationSlasher(w.d.Slasher, w.Client())
-	must(w.t, err)
-	stranger, err := w.Signer(40)
-	must(w.t, err)
+	slasher, err := bindings.NewEquivocationSlasher(t.d.Slasher, t.Client())
+	must(t.t, err)
+	stranger, err := t.Signer(40)
+	must(t.t, err)
 	if tx, err := slasher.ProveVotes(stranger, call.Operator, call.Slot, call.A, call.B, call.Proof); err == nil {
-		w.sent(tx, nil)
+		t.sent(tx, nil)
 	}
 }
 
-// The table that the light client takes at the start is the one that everybody reads at that block: same rows, same
-// order, same root.
-func TestTheSnapshotOnL1IsTheTableThatNodesRead(t *testing.T) {
+// The light client's genesis snapshot must have the same entries, order and root as the table that nodes read at that
+// block.
+func TestReadTableMatchesLightClientSnapshot(t *testing.T) {
 	w := newTestChain(t, 100, 300, 200, 50, 70)
 	w.start()
 	s, err := registry.Genesis(t.Context(), w.chain, w.d)

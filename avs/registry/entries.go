@@ -78,11 +78,11 @@ var entryWords = sync.OnceValues(func() (out abi.Arguments, err error) {
 
 // HashAfter is the contract's running hash behind this entry, given the one before it.
 func (e *Entry) HashAfter(before common.Hash) (common.Hash, error) {
-	words, err := entryWords()
+	pointBytes, err := entryWords()
 	if err != nil {
 		return common.Hash{}, err
 	}
-	raw, err := words.Pack(before, e.Number, new(big.Int).SetUint64(e.L1.Number), e.To, e.AmountGwei,
+	raw, err := pointBytes.Pack(before, e.Number, new(big.Int).SetUint64(e.L1.Number), e.To, e.AmountGwei,
 		crypto.Keccak256Hash(e.Transaction))
 	return crypto.Keccak256Hash(raw), err
 }

@@ -19,15 +19,15 @@ import (
 	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
-// faultyProvider is what one provider does wrong. always: every answer that matters is wrong, so that two providers of
-// which one does it cannot agree.
+// faultyProvider is one kind of misbehavior. If always is true, every relevant response is wrong, so the provider can
+// never agree with an honest one.
 type faultyProvider struct {
 	name   string
 	always bool
 	make   func(t *testing.T, l *simChain, rng *rand.Rand) *fault
 }
 
-// onAnswer changes what contracts say.
+// onAnswer returns a fault that alters the results of contract calls.
 func onAnswer(name string, change func(rng *rand.Rand, method string, out []any) ([]any, error)) faultyProvider {
 	return faultyProvider{name, true, func(_ *testing.T, _ *simChain, rng *rand.Rand) *fault {
 		return &fault{answer: serially(rng, change)}
@@ -44,7 +44,7 @@ func serially(rng *rand.Rand, change func(*rand.Rand, string, []any) ([]any, err
 	}
 }
 
-// onHTTP changes whole HTTP answers.
+// onHTTP returns a fault that replaces entire HTTP responses.
 func onHTTP(name string, change func(w http.ResponseWriter, body []byte) bool) faultyProvider {
 	return faultyProvider{name, false, func(*testing.T, *simChain, *rand.Rand) *fault { return &fault{whole: change} }}
 }
@@ -119,7 +119,7 @@ var faultyProviders = []faultyProvider{
 			return false
 		}
 		var one [1]byte
-		conn.Read(one[:]) // ends when the client gives up
+		conn.Read(one[:]) // Returns when the client disconnects.
 		conn.Close()
 		return true
 	}),
@@ -149,29 +149,29 @@ var faultyProviders = []faultyProvider{
 	}),
 }
 
-// manualClock is a clock that the test turns.
+// manualClock is a fake clock that the test advances.
 type manualClock struct{ ms atomic.Int64 }
 
 func (c *manualClock) now() time.Time { return time.UnixMilli(c.ms.Load()) }
 
-// G14 in docs/verification.md. Of three providers one lies, lags, hangs or truncates, in one of these ways: every table
-// that is read is the true one, a table is read, and the provider comes back when it behaves. Of two providers one does
-// it: there is the true table or none. REGISTRY_SEEDS is how many chains each fault meets.
-func TestAFaultyProviderNeverMakesAWrongTable(t *testing.T) {
-	seeds := testsize.Of(t, "REGISTRY_SEEDS", 50, 5) // of 16 faults: 800 readings
+// One provider returns false data, lags, hangs or truncates. With three providers, the correct table must be read, and
+// the faulty one must be used again after it recovers. With two providers, the result must be the correct table or an
+// error. REGISTRY_SEEDS sets the number of chains for each fault.
+func TestReaderNeverReturnsWrongTableWithFaultyProvider(t *testing.T) {
+	seeds := testsize.Of(t, "REGISTRY_SEEDS", 50, 5) // There are 16 faults, so 50 seeds make 800 reads.
 	d := simDeployment(t)
 	for k, f := range faultyProviders {
 		t.Run(f.name, func(t *testing.T) {
 			t.Parallel()
 			l, alone := newSimChain(64, 6, uint64(k)), 0
-			rng := rand.New(rand.NewPCG(15, uint64(k))) // a seed that anyone can replay
+			rng := rand.New(rand.NewPCG(15, uint64(k))) // A fixed seed makes the test reproducible.
 			for range 80 {
 				l.reorganise(0, rng)
 			}
 			good, other, bad := newSimRPC(t, d, l), newSimRPC(t, d, l), newSimRPC(t, d, l)
 			seed := uint64(0)
 			for ; testsize.More(t, seed < seeds); seed++ {
-				rng := rand.New(rand.NewPCG(uint64(k), seed)) // a seed that anyone can replay
+				rng := rand.New(rand.NewPCG(uint64(k), seed))
 				l.reorganise(1+rng.IntN(8), rng)
 				_, final := l.heights()
 				truth := l.block(final)
@@ -193,17 +193,17 @@ func TestAFaultyProviderNeverMakesAWrongTable(t *testing.T) {
 	}
 }
 
-// patience is the first timeout of requests to a provider that may hang. A slow machine may miss it, too: then the next
-// is twice as long.
+// patience is the initial request timeout for a provider that may hang. It doubles on each retry, in case the machine
+// is slow.
 const patience = 150 * time.Millisecond
 
-// watchedNode is a node with its clock.
+// watchedNode is a node with a fake clock.
 type watchedNode struct {
 	*node
 	clock *manualClock
 }
 
-// outvoted reads with a faulty provider at some place among two honest ones until there is a table.
+// outvoted reads until it gets a table, with the faulty provider at the given position among two honest ones.
 func outvoted(t *testing.T, d *deploy.Deployment, truth *simBlock, place int, a, b string, bad *simRPC) *watchedNode {
 	t.Helper()
 	urls := []string{a, b}
@@ -228,8 +228,8 @@ func outvoted(t *testing.T, d *deploy.Deployment, truth *simBlock, place int, a,
 	}
 }
 
-// attempt is what a node does: look for the finalized block, read the table there. A finalized block that is older than
-// the truth is no fault.
+// attempt reads the table at the finalized block, as a node does. It is acceptable for that block to be an ancestor of
+// truth.
 func (n *watchedNode) attempt(ctx context.Context, truth *simBlock) (string, error) {
 	at, err := n.chain.Finalized(ctx)
 	if err != nil {
@@ -245,7 +245,7 @@ func (n *watchedNode) attempt(ctx context.Context, truth *simBlock) (string, err
 	return tableBytes(table), nil
 }
 
-// twoOfTwo tries once, with a block that is known to be final; it reports whether there was a table.
+// twoOfTwo reads the table at a known finalized block once, and reports whether that succeeded.
 func twoOfTwo(t *testing.T, d *deploy.Deployment, truth *simBlock, urls []string) bool {
 	t.Helper()
 	one := newNode(t, d, chain.Config{URLs: urls, Timeout: patience})
@@ -268,7 +268,7 @@ func isAncestor(at types.L1Ref, of *simBlock) bool {
 	return false
 }
 
-// comesBack asks on until the healed provider is live.
+// comesBack polls until the recovered provider is live again.
 func comesBack(t *testing.T, one *watchedNode, url string) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
@@ -288,10 +288,10 @@ func comesBack(t *testing.T, one *watchedNode, url string) {
 	}
 }
 
-// Two nodes that share no provider, one of each of which misbehaves in its own way, have the same table to the byte.
-func TestTwoNodesWithOtherProvidersHaveTheSameTable(t *testing.T) {
+// Two nodes share no provider, and each has one faulty provider. Their tables must be identical.
+func TestReadersWithDifferentProvidersAgree(t *testing.T) {
 	d, l := simDeployment(t), newSimChain(64, poolSize, 4)
-	rng := rand.New(rand.NewPCG(16, 0)) // a seed that anyone can replay
+	rng := rand.New(rand.NewPCG(16, 0))
 	for range 300 {
 		l.reorganise(0, rng)
 	}
@@ -315,10 +315,10 @@ func TestTwoNodesWithOtherProvidersHaveTheSameTable(t *testing.T) {
 	}
 }
 
-// An outage in the middle of a large table loses what was not yet read, no more.
-func TestAReadingContinuesAfterAnOutage(t *testing.T) {
+// An outage in the middle of a large table must not discard the chunks that were already read.
+func TestReaderResumesAfterOutage(t *testing.T) {
 	d, l := simDeployment(t), newSimChain(64, poolSize, 5)
-	rng := rand.New(rand.NewPCG(17, 0)) // a seed that anyone can replay
+	rng := rand.New(rand.NewPCG(17, 0))
 	for range 600 {
 		l.reorganise(0, rng)
 	}
@@ -327,7 +327,7 @@ func TestAReadingContinuesAfterAnOutage(t *testing.T) {
 	rpc, clock := newSimRPC(t, d, l), new(manualClock)
 	one := newNode(t, d, chain.Config{URLs: []string{rpc.URL}, Now: clock.now})
 	var asked, budget atomic.Int64
-	const enough = 100 // two chunks of 48 rows, which are read at once
+	const enough = 100 // Two chunks of 48 rows are read concurrently.
 	budget.Store(enough)
 	rpc.behave(&fault{answer: func(method string, out []any) ([]any, error) {
 		if method == "currentKey" {

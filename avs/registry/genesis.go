@@ -18,42 +18,44 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Start is where a chain begins: what every node must agree on, and where the first operators listen.
+// Start describes the genesis of a chain. It holds the values that all nodes must agree on, and the network addresses
+// of the first operators.
 type Start struct {
 	Domain  types.Domain
-	Params  types.Params // of the chain, for ever
-	Window  uint64       // slashable window in L1 blocks, at the block that was read; a table counts for half of it
+	Params  types.Params // The chain's parameters, which never change.
+	Window  uint64       // Current slashable window, in L1 blocks. A stake table is valid for half of it.
 	Genesis types.GenesisParams
-	// Protocol is that of epochs 0 and 1.
+	// Protocol is the protocol version of epochs 0 and 1.
 	Protocol types.Protocol
-	Block    *types.Block // block 0, rebuilt here
+	Block    *types.Block // Block 0, rebuilt locally.
 	Table    []committee.Member
-	Sockets  []string // of Table, as they are at the block that was read
+	Sockets  []string // The current socket of each member of Table.
 
 	first  *committee.Committee
 	record *Record
 }
 
-// Record is what the start was read from, for a file.
+// Record returns the proof from which the genesis was loaded, so that it can be saved to a file.
 func (s *Start) Record() *Record { return s.record }
 
-// Committee of an epoch that the genesis table serves: 0 and 1. It counts from the block in which its snapshot was
-// opened.
+// Committee returns the committee of epoch 0 or 1, which both use the genesis stake table. It returns an error for any
+// other epoch. The table's validity starts at the L1 block in which its snapshot was opened.
 func (s *Start) Committee(epoch types.Epoch) (*committee.Committee, error) {
 	if epoch > 1 {
-		return nil, fmt.Errorf("the genesis table serves epochs 0 and 1, not %d", epoch)
+		return nil, fmt.Errorf("the genesis stake table is for epochs 0 and 1, not %d", epoch)
 	}
 	return s.first.WithEpoch(epoch, s.Genesis.Seed), nil
 }
 
-// Genesis is Recall without files.
+// Genesis is like LoadStart without any files.
 func Genesis(ctx context.Context, c *chain.Chain, d *deploy.Deployment) (*Start, error) {
 	return LoadStart(ctx, c, d)
 }
 
-// LoadStart rebuilds the start of the chain at the finalized block, from the first of the files that the light client's
-// state confirms, or from the events of the start, which most nodes forget. What it finds it keeps in the other files;
-// one that cannot be written is left alone. ErrNotStarted while the start is not final.
+// LoadStart rebuilds the genesis as of the finalized L1 block. It uses the first of the record files that matches the
+// light client's state. If there is none, it reads the light client's events, which most nodes prune eventually. It
+// then saves the record to the other files, and ignores write errors. It returns ErrNotStarted until the light client's
+// start is finalized.
 func LoadStart(ctx context.Context, c *chain.Chain, d *deploy.Deployment, files ...string) (*Start, error) {
 	at, err := c.Finalized(ctx)
 	if err != nil {
@@ -85,12 +87,12 @@ func loadStartAt(ctx context.Context, o *startContext, files []string) (*Start, 
 	return start, err
 }
 
-// startContext is what the light client's state says about its start, and where it was announced.
+// startContext holds the light client's stored genesis values, and the range of L1 blocks that contains its start.
 type startContext struct {
 	*contracts
 	params   types.Params
-	table    types.Hash // commitment of epoch 0's
-	from, to uint64     // L1 blocks: the snapshot was opened in the first, the start came by the last
+	table    types.Hash // Commitment to the stake table of epoch 0.
+	from, to uint64     // The snapshot was opened in L1 block from, and the start is no later than block to.
 	expires  uint64
 }
 
@@ -106,12 +108,12 @@ func openStart(ctx context.Context, c *chain.Chain, d *deploy.Deployment, at typ
 	}
 	if !age.Known {
 		return nil,
-			fmt.Errorf("%w as of this finalized block: wait until the start is final, or let its owner start it",
+			fmt.Errorf("%w as of this finalized block: wait until its start is finalized, or have its owner start it",
 				ErrNotStarted)
 	}
 	life, err := r.light.SNAPSHOTBLOCKS(options(ctx))
 	if err != nil {
-		return nil, fmt.Errorf("read the life of a snapshot: %w", err)
+		return nil, fmt.Errorf("read the lifetime of a snapshot: %w", err)
 	}
 	o.from, o.to, o.expires = age.L1Block, min(at.Number, age.L1Block+life.Uint64()), age.Expires
 	if o.table, err = r.light.TableOf(options(ctx), 0); err != nil {
@@ -121,69 +123,70 @@ func openStart(ctx context.Context, c *chain.Chain, d *deploy.Deployment, at typ
 	return o, err
 }
 
-// archiveAdvice goes before the name of a file.
-const archiveAdvice = "Nodes forget old logs. Give an RPC that has them (an archive node) for this one start; or " +
-	"take the " +
-	"file that `espresso client table` prints there, or the one of anybody who runs this chain, and put it at"
+// archiveAdvice is the advice for ErrForgotten. A file path follows it.
+const archiveAdvice = "Ethereum nodes prune old logs. Use an RPC that has them (an archive node) for this first " +
+	"start. Alternatively, run `espresso client table` against such an RPC, or copy the file from any node of this " +
+	"chain, and save it as"
 
-// loadStart is the start that a file has, or else the logs.
-func (o *startContext) loadStart(ctx context.Context, files []string) (*Start, error) {
-	var faults []error
+// loadStart returns the genesis from the first valid file, or otherwise from the logs.
+func (c *startContext) loadStart(ctx context.Context, files []string) (*Start, error) {
+	var errs []error
 	for _, path := range files {
 		record, err := readRecord(path)
 		if err == nil && record != nil {
 			var start *Start
-			if start, err = o.confirm(ctx, record); err == nil {
+			if start, err = c.confirm(ctx, record); err == nil {
 				return start, nil
 			}
 		}
 		if err != nil {
-			faults = append(faults, fmt.Errorf("\n  file %s: %w", path, err))
+			errs = append(errs, fmt.Errorf("\n  file %s: %w", path, err))
 		}
 	}
-	start, err := o.searchLogs(ctx)
+	start, err := c.searchLogs(ctx)
 	if errors.Is(err, ErrForgotten) && len(files) > 0 {
 		err = fmt.Errorf("%w\n%s %s", err, archiveAdvice, files[len(files)-1])
 	}
 	if err != nil {
-		return nil, errors.Join(append([]error{err}, faults...)...)
+		return nil, errors.Join(append([]error{err}, errs...)...)
 	}
 	return start, nil
 }
 
-// confirm checks a record against what the light client stored and what L1's headers commit to.
-func (o *startContext) confirm(ctx context.Context, record *Record) (*Start, error) {
-	if record.Started.Block < o.from || record.Started.Block > o.to {
-		return nil, fmt.Errorf("%w: a start in L1 block %d, it was in %d to %d",
-			ErrMismatch, record.Started.Block, o.from, o.to)
+// confirm verifies a record against the light client's state and the L1 header, and returns the genesis.
+func (c *startContext) confirm(ctx context.Context, record *Record) (*Start, error) {
+	if record.Started.Block < c.from || record.Started.Block > c.to {
+		return nil, fmt.Errorf("%w: the record has the start in L1 block %d, but it was in blocks %d to %d",
+			ErrMismatch, record.Started.Block, c.from, c.to)
 	}
 	rows, err := record.Committee()
 	if err != nil {
 		return nil, err
 	}
-	at, err := o.chain.Number(ctx, record.Started.Block)
+	at, err := c.chain.Number(ctx, record.Started.Block)
 	if err != nil {
 		return nil, fmt.Errorf("read the L1 block of the start: %w", err)
 	}
-	header, err := o.chain.Header(ctx, at.Hash)
+	header, err := c.chain.Header(ctx, at.Hash)
 	if err != nil {
 		return nil, err
 	}
-	announced, err := record.startedEvent(header, o.d.LightClient)
+	announced, err := record.startedEvent(header, c.d.LightClient)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrMismatch, err)
 	}
-	s := &Start{Domain: o.d.Domain(), Params: o.params, Table: rows.Members(), record: record}
+	s := &Start{Domain: c.d.Domain(), Params: c.params, Table: rows.Members(), record: record}
 	if s.first, err = committee.New(0, types.Hash(announced.Seed), s.Table); err != nil {
-		return nil, fmt.Errorf("the snapshot is no committee: %w", err)
+		return nil, fmt.Errorf("the snapshot is not a valid committee: %w", err)
 	}
-	if err := s.check(ctx, o, announced); err != nil {
+	if err := s.check(ctx, c, announced); err != nil {
 		return nil, err
 	}
 	return s, nil
 }
 
-// Snapshot is the table that the light client read in a snapshot, in its order, from the events of the chunks.
+// Snapshot rebuilds the stake table of the snapshot with the given ID from the light client's MemberRead events. The
+// events must be in order.
 func Snapshot(rows []*bindings.LightClientMemberRead, id *big.Int) ([]committee.Member, error) {
 	var members []committee.Member
 	for _, row := range rows {
@@ -191,7 +194,7 @@ func Snapshot(rows []*bindings.LightClientMemberRead, id *big.Int) ([]committee.
 			continue
 		}
 		if int(row.Index) != len(members) {
-			return nil, fmt.Errorf("%w: member %d of the snapshot came at place %d", ErrMismatch, row.Index,
+			return nil, fmt.Errorf("%w: member %d of the snapshot is at position %d", ErrMismatch, row.Index,
 				len(members))
 		}
 		key, err := publicKey(row.G1, row.G2)
@@ -204,25 +207,26 @@ func Snapshot(rows []*bindings.LightClientMemberRead, id *big.Int) ([]committee.
 	return members, nil
 }
 
-// publicKey checks the points.
+// publicKey converts the contract's points to a validated BLS key.
 func publicKey(g1 bindings.G1Point, g2 bindings.G2Point) (*bls.PublicKey, error) {
-	a, b := words(g1, g2)
+	a, b := pointBytes(g1, g2)
 	return bls.ParsePublicKey(a, b)
 }
 
-// words are the points' bytes. The contract's G2 has the imaginary part first, as the EVM's precompile and package bls.
-func words(g1 bindings.G1Point, g2 bindings.G2Point) (a [64]byte, b [128]byte) {
+// pointBytes serializes the points. The contract's G2 coordinates have the imaginary part first, as do the EVM
+// precompile and package bls.
+func pointBytes(g1 bindings.G1Point, g2 bindings.G2Point) (a [64]byte, b [128]byte) {
 	for _, w := range []struct {
 		from *big.Int
 		to   []byte
 	}{{g1.X, a[:32]}, {g1.Y, a[32:]}, {g2.X[0], b[:32]}, {g2.X[1], b[32:64]}, {g2.Y[0], b[64:96]}, {g2.Y[1], b[96:]}} {
-		w.from.FillBytes(w.to) // uint256 by its ABI type
+		w.from.FillBytes(w.to) // The ABI type is uint256, so the value fits.
 	}
 	return a, b
 }
 
-// check compares what was rebuilt with what the light client stored and announced. The commitment binds root, size,
-// total and aggregate key.
+// check compares the rebuilt genesis with what the light client stored and emitted. The table's commitment covers its
+// root, size, total weight and aggregate key.
 func (s *Start) check(ctx context.Context, o *startContext, announced *bindings.LightClientStarted) error {
 	s.Genesis = types.GenesisParams{
 		L1:           types.L1Ref{Number: announced.L1Number, Hash: types.Hash(announced.L1Hash)},
@@ -243,39 +247,41 @@ func (s *Start) check(ctx context.Context, o *startContext, announced *bindings.
 		{"block of the start", announced.Raw.BlockNumber, announced.L1Number + 1},
 	} {
 		if c.got != c.want {
-			return fmt.Errorf("%w: %s is %v by the events and %v in the contract", ErrMismatch, c.what, c.got, c.want)
+			return fmt.Errorf("%w: %s is %v according to the events, but %v in the contract", ErrMismatch, c.what,
+				c.got, c.want)
 		}
 	}
 	header, err := o.chain.Header(ctx, s.Genesis.L1.Hash)
 	if err != nil {
-		return fmt.Errorf("read the L1 block that the genesis names: %w", err)
+		return fmt.Errorf("read the L1 block that the genesis refers to: %w", err)
 	}
 	if header.Number.Uint64() != s.Genesis.L1.Number {
-		return fmt.Errorf("%w: L1 block %s is number %v, the genesis says %d", ErrMismatch, s.Genesis.L1.Hash,
+		return fmt.Errorf("%w: L1 block %s has number %v, but the genesis has %d", ErrMismatch, s.Genesis.L1.Hash,
 			header.Number, s.Genesis.L1.Number)
 	}
 	return nil
 }
 
-// completeTerms completes what the chain's rules need from L1: the window, and how long the first table counts.
-func (o *startContext) completeTerms(ctx context.Context, s *Start) (err error) {
-	if s.Window, err = window(ctx, o.view, o.d); err != nil {
+// completeTerms reads the remaining values that the protocol needs from L1: the slashable window, the protocol version
+// and the validity period of the first stake table.
+func (c *startContext) completeTerms(ctx context.Context, s *Start) (err error) {
+	if s.Window, err = window(ctx, c.view, c.d); err != nil {
 		return err
 	}
-	if s.Protocol, err = firstProtocol(ctx, o.contracts); err != nil {
+	if s.Protocol, err = firstProtocol(ctx, c.contracts); err != nil {
 		return err
 	}
-	at, err := o.chain.Number(ctx, o.from)
+	at, err := c.chain.Number(ctx, c.from)
 	if err != nil {
 		return fmt.Errorf("read the L1 block in which the snapshot was opened: %w", err)
 	}
-	s.first = s.first.WithTerms(committee.Terms{ReadAt: at, Expires: o.expires, CoinSeed: s.Block.Header.CoinSeed,
+	s.first = s.first.WithTerms(committee.Terms{ReadAt: at, Expires: c.expires, CoinSeed: s.Block.Header.CoinSeed,
 		Protocol: s.Protocol})
 	return nil
 }
 
-// firstProtocol is that of epochs 0 and 1. Light clients deployed by version 0.1.0 do not name it: they have no such
-// function, which their code shows.
+// firstProtocol returns the protocol version of epochs 0 and 1. A light client that was deployed by version 0.1.0 has
+// no PROTOCOL function, which is detected by searching its code for the selector.
 func firstProtocol(ctx context.Context, r *contracts) (types.Protocol, error) {
 	parsed, err := bindings.LightClientMetaData.GetAbi()
 	if err != nil {
@@ -296,7 +302,7 @@ func firstProtocol(ctx context.Context, r *contracts) (types.Protocol, error) {
 	return types.Protocol(p), nil
 }
 
-// parameters are what the chain was made with; the light client holds them and nobody can change them.
+// parameters reads the chain's immutable parameters from the light client.
 func parameters(ctx context.Context, r *contracts) (types.Params, error) {
 	p, err := r.light.Parameters(options(ctx))
 	if err != nil {
@@ -308,13 +314,13 @@ func parameters(ctx context.Context, r *contracts) (types.Params, error) {
 		MaxPayload: p.MaxPayload, DADraws: p.DaDraws, DAPercent: p.DaPercent,
 	}
 	if err := out.Validate(); err != nil {
-		return types.Params{}, fmt.Errorf("%w: the light client has parameters that no chain can have: %w", ErrMismatch,
+		return types.Params{}, fmt.Errorf("%w: the light client has invalid chain parameters: %w", ErrMismatch,
 			err)
 	}
 	return out, nil
 }
 
-// sockets asks EspressoAVS where the members listen.
+// sockets reads the members' network addresses from EspressoAVS.
 func sockets(ctx context.Context, r *contracts, members []committee.Member) ([]string, error) {
 	calls := make([]contractCall, len(members))
 	for i, m := range members {
@@ -329,7 +335,7 @@ func sockets(ctx context.Context, r *contracts, members []committee.Member) ([]s
 	for i := range members {
 		socket, ok := values[i][0].(string)
 		if !ok {
-			return nil, fmt.Errorf("%w: a socket that is no text", ErrMismatch)
+			return nil, fmt.Errorf("%w: a socket is not a string", ErrMismatch)
 		}
 		out[i] = socket
 	}

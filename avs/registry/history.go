@@ -21,42 +21,43 @@ import (
 )
 
 const (
-	// historyBlocks are 30 days of mainnet, which is longer than each of EigenLayer's delays.
+	// historyBlocks is 30 days on mainnet, which is longer than any of EigenLayer's delays.
 	historyBlocks = 216_000
 	keptRewards   = 64
 	symbolBytes   = 20
 )
 
-// Reward is what the AVS handed to EigenLayer for an operator and those who delegate to it.
+// Reward is a payment that the AVS submitted to EigenLayer for an operator and its delegators.
 type Reward struct {
 	Token           types.Address
-	Symbol          string   // the token's own word; empty: it has none
-	Decimals        uint8    // 0 also when it does not say
-	Amount          *big.Int // in its smallest unit
-	Start, Duration uint32   // of the time that is paid, in seconds
+	Symbol          string   // The token's symbol, or empty if it has none.
+	Decimals        uint8    // The token's decimals, or 0 if it does not report them.
+	Amount          *big.Int // In the token's smallest unit.
+	Start, Duration uint32   // The reward period, in seconds.
 	L1Block         uint64
 }
 
-// History is what only logs say of an operator, over a range of finalized blocks that grows at both ends. It is for one
-// goroutine.
+// History holds the facts about an operator that are only available from logs. It covers a range of finalized blocks,
+// which Advance and Extend grow. It is not safe for concurrent use.
 type History struct {
-	From    uint64   // the first L1 block that was read
-	Rewards []Reward // the latest ones, newest first
+	From    uint64   // The first L1 block that was read.
+	Rewards []Reward // The most recent rewards, newest first.
 
 	chain     *chain.Chain
 	d         *deploy.Deployment
 	operator  common.Address
-	head      types.L1Ref // the last one
-	leftAt    uint64      // when it last left an operator set; 0: not in this range
-	delayFrom uint64      // from when its last allocation delay holds
+	head      types.L1Ref // The last L1 block that was read.
+	leftAt    uint64      // Block in which the operator last left an operator set, or 0 if not in the range.
+	delayFrom uint64      // Block at which the operator's latest allocation delay takes effect.
 }
 
-// NewHistory has read nothing.
+// NewHistory returns an empty History for an operator.
 func NewHistory(c *chain.Chain, d *deploy.Deployment, operator types.Address) *History {
 	return &History{chain: c, d: d, operator: common.Address(operator)}
 }
 
-// Advance reads up to a newer block, with at most one request for logs: after a longer pause the range begins anew.
+// Advance extends the range to a newer block, with at most one log request. If the gap is too large for one request, it
+// discards the history and starts again at that block.
 func (h *History) Advance(ctx context.Context, head types.L1Ref) error {
 	if head.Number <= h.head.Number {
 		return nil
@@ -74,14 +75,14 @@ func (h *History) Advance(ctx context.Context, head types.L1Ref) error {
 	return nil
 }
 
-// Complete says that nothing older is of interest.
+// Complete reports whether the range reaches back far enough, which is 30 days or to the deployment.
 func (h *History) Complete() bool { return h.From <= h.oldest() }
 
 func (h *History) oldest() uint64 {
 	return max(h.d.DeployedAtBlock, h.head.Number-min(h.head.Number, historyBlocks))
 }
 
-// Extend reads older blocks, with at most one request for logs.
+// Extend grows the range toward older blocks, with at most one log request.
 func (h *History) Extend(ctx context.Context) error {
 	if h.Complete() {
 		return nil
@@ -95,7 +96,7 @@ func (h *History) Extend(ctx context.Context) error {
 	return nil
 }
 
-// read adds what stands in a range. It is called on a copy, so that a failure leaves nothing half read.
+// read adds the events in a range of blocks. Callers use it on a copy, so that a failure leaves the History unchanged.
 func (h *History) read(ctx context.Context, from, to uint64) error {
 	left, err1 := eventID(bindings.EspressoAVSMetaData, "OperatorLeft")
 	delay, err2 := eventID(AllocationManager.AllocationManagerMetaData, "AllocationDelaySet")
@@ -161,7 +162,7 @@ func (h *History) noteReward(ctx context.Context, l gethtypes.Log) error {
 		}
 		r := Reward{Token: types.Address(paid.Token), Amount: part.Amount, Start: paid.StartTimestamp,
 			Duration: paid.Duration, L1Block: l.BlockNumber}
-		if r.Symbol, r.Decimals, err = h.unit(ctx, r.Token); err != nil {
+		if r.Symbol, r.Decimals, err = h.tokenUnit(ctx, r.Token); err != nil {
 			return err
 		}
 		h.Rewards = append(h.Rewards, r)
@@ -169,9 +170,9 @@ func (h *History) noteReward(ctx context.Context, l gethtypes.Log) error {
 	return nil
 }
 
-// unit is how a token is counted. ERC-20 makes both functions optional, and a symbol without the decimals would make
-// an amount look far too large.
-func (h *History) unit(ctx context.Context, token types.Address) (symbol string, decimals uint8, err error) {
+// tokenUnit returns a token's symbol and decimals. ERC-20 makes both functions optional. The symbol is omitted if the
+// decimals are unknown, because the amount would otherwise look far too large.
+func (h *History) tokenUnit(ctx context.Context, token types.Address) (symbol string, decimals uint8, err error) {
 	if i := slices.IndexFunc(h.Rewards, func(r Reward) bool { return r.Token == token }); i >= 0 {
 		return h.Rewards[i].Symbol, h.Rewards[i].Decimals, nil
 	}

@@ -9,24 +9,25 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Finality is what the light client knows: the last block that is final on L1.
+// Finality is the latest sequencer block that the light client has finalized.
 type Finality struct {
 	Height  types.Height
 	Block   types.Hash
 	Epoch   types.Epoch
-	L1Block uint64 // of the checkpoint that brought it; the start for block 0
+	L1Block uint64 // The L1 block of its checkpoint, or of the light client's start for block 0.
 }
 
-// Checkpoint is one accepted checkpoint.
+// Checkpoint is a checkpoint that the light client has accepted.
 type Checkpoint struct {
 	Height types.Height
 	Block  types.Hash
-	Entry  uint64 // position in the light client's history, which keeps the last 64
+	Entry  uint64 // Position in the light client's history, which holds the last 64 entries.
 	L1     types.L1Ref
 	Tx     types.Hash
 }
 
-// LightClient reads the last final block at an L1 block. ErrNotStarted before its start.
+// LightClient reads the light client's latest finalized block as of an L1 block. It returns ErrNotStarted if the light
+// client had not started by then.
 func LightClient(ctx context.Context, c *chain.Chain, d *deploy.Deployment, at types.L1Ref) (Finality, error) {
 	f, err := lightClient(ctx, c, d, at)
 	if err != nil {

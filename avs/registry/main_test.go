@@ -7,7 +7,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
-// TestMain lets faulty providers be met beside each other: whoever reads from them mostly waits.
+// TestMain runs more tests in parallel, because the tests with faulty providers mostly wait.
 func TestMain(m *testing.M) {
 	testsize.AtOnce(8)
 	os.Exit(m.Run())

@@ -16,29 +16,29 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// FullMagnitude is an operator's whole stake in a strategy before any slash (EigenLayer's WAD).
+// FullMagnitude is the magnitude of an operator's entire stake in a strategy before any slash (EigenLayer's WAD).
 const FullMagnitude uint64 = 1e18
 
-// Operator is a member of operator set 0 as the contracts show it at one block. The table of an epoch is another thing:
-// it is fixed.
+// Operator is the state of a member of operator set 0 at one L1 block. It can differ from the operator's entry in an
+// epoch's stake table, which is fixed.
 type Operator struct {
 	Address     types.Address
-	Weight      types.Weight // gwei, what a snapshot would take now
+	Weight      types.Weight // The weight in gwei that a snapshot at this block would record.
 	Socket      string
-	KeyHash     types.Hash // EspressoAVS.currentKey
+	KeyHash     types.Hash // The value of EspressoAVS.currentKey.
 	JoinedBlock uint64
 	JoinedEpoch types.Epoch
-	Stakes      []Stake // per strategy of the set, in AllocationManager's order
+	Stakes      []Stake // One for each strategy of the set, in AllocationManager's order.
 }
 
-// Stake is what an operator has at risk in one strategy.
+// Stake is an operator's slashable stake in one strategy.
 type Stake struct {
 	Strategy  types.Address
-	Slashable *big.Int // shares that a slash by this AVS can reach now
-	Allocated uint64   // magnitude allocated to operator set 0
-	Pending   *big.Int // change of Allocated that waits for EffectBlock
-	Effect    uint32   // L1 block
-	Slashed   uint64   // magnitude lost to slashes of any AVS: FullMagnitude - max magnitude
+	Slashable *big.Int // Shares that this AVS can currently slash.
+	Allocated uint64   // Magnitude allocated to operator set 0.
+	Pending   *big.Int // Pending change to Allocated.
+	Effect    uint32   // The L1 block at which Pending takes effect.
+	Slashed   uint64   // Magnitude that any AVS has slashed, which is FullMagnitude minus the max magnitude.
 }
 
 // Operators reads all members of operator set 0 at a block, in ascending order of address.
@@ -73,7 +73,7 @@ func operators(ctx context.Context, c *chain.Chain, d *deploy.Deployment, at typ
 	if err != nil {
 		return nil, fmt.Errorf("read strategies: %w", err)
 	}
-	// the ABI's type
+	// The ABI uses uint32 for block numbers.
 	slashable, err := manager.GetMinimumSlashableStake(options(ctx), set, members, strategies, uint32(at.Number))
 	if err != nil {
 		return nil, fmt.Errorf("read slashable stake: %w", err)
@@ -96,7 +96,7 @@ func operators(ctx context.Context, c *chain.Chain, d *deploy.Deployment, at typ
 	return out, group.Wait()
 }
 
-// readStakes reads what has to be asked per operator.
+// readStakes fills in the fields of o that require separate calls for each operator.
 func readStakes(ctx context.Context, r *contracts, manager *AllocationManager.AllocationManagerCaller,
 	set AllocationManager.OperatorSet, o *Operator) error {
 	opts, operator := options(ctx), common.Address(o.Address)
@@ -110,7 +110,7 @@ func readStakes(ctx context.Context, r *contracts, manager *AllocationManager.Al
 	}
 	joined, err := r.avs.JoinedAt(opts, operator)
 	if err != nil {
-		return fmt.Errorf("read the joining: %w", err)
+		return fmt.Errorf("read when the operator joined: %w", err)
 	}
 	o.KeyHash, o.JoinedBlock, o.JoinedEpoch = key, joined.L1Block, types.Epoch(joined.Epoch)
 	for j := range o.Stakes {

@@ -16,43 +16,44 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Bounds of a Reader.
+// Limits of a Reader.
 const (
-	chunkMembers = 48 // whose weights fit into one call's gas, also with eight strategies
+	chunkMembers = 48 // Their weights fit in the gas limit of one call, even with eight strategies.
 	chunksAtOnce = 2
-	// the two that every voter of an epoch's root asks for, and those of reorganised or contested roots
+	// tablesKept covers the two tables that are needed to vote on an epoch root, and those of reorged or competing
+	// roots.
 	tablesKept    = 6
 	maxKeysCached = 2 * types.MaxOperators
 )
 
-// Reader reads tables and keeps them by block hash. What was read of a table stays when an RPC fails, so that the next
-// attempt continues. It may be used from many goroutines; two that want the same table share the work.
+// Reader reads stake tables and caches them by block hash. If an RPC fails, the next attempt continues where the failed
+// one stopped. It is safe for concurrent use, and concurrent requests for the same table share the work.
 type Reader struct {
 	chain *chain.Chain
 	d     *deploy.Deployment
 
-	mu       sync.Mutex      // guards the rest
-	readings []*tableReading // newest last, at most tablesKept
+	mu       sync.Mutex      // Guards the fields below.
+	readings []*tableReading // At most tablesKept, oldest first.
 	keys     map[types.Hash]*bls.PublicKey
 }
 
-// tableReading is a table on its way.
+// tableReading is the progress of reading one stake table.
 type tableReading struct {
 	at types.L1Ref
 
-	mu      sync.Mutex // held while it is read
+	mu      sync.Mutex // Held while the table is being read.
 	members []common.Address
 	window  uint64
-	chunks  [][]row // nil: not read yet
+	chunks  [][]row // A chunk is nil until it has been read.
 	table   *Table
 }
 
-// NewReader asks nothing yet.
+// NewReader returns a Reader with an empty cache. It makes no requests.
 func NewReader(c *chain.Chain, d *deploy.Deployment) *Reader {
 	return &Reader{chain: c, d: d, keys: make(map[types.Hash]*bls.PublicKey)}
 }
 
-// Table is the table at a block; see ReadTable for the errors.
+// Table returns the stake table at an L1 block. ReadTable describes the errors.
 func (r *Reader) Table(ctx context.Context, at types.L1Ref) (*Table, error) {
 	w := r.readingAt(at)
 	w.mu.Lock()
@@ -65,7 +66,8 @@ func (r *Reader) Table(ctx context.Context, at types.L1Ref) (*Table, error) {
 	return w.table, nil
 }
 
-// readingAt finds the work on a block or begins it; the oldest makes room.
+// readingAt returns the cache entry for a block. If there is none, it creates one, and evicts the oldest if the cache
+// is full.
 func (r *Reader) readingAt(at types.L1Ref) *tableReading {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -80,7 +82,7 @@ func (r *Reader) readingAt(at types.L1Ref) *tableReading {
 	return w
 }
 
-// read does what is missing.
+// read fetches the parts of the table that have not been read yet.
 func (r *Reader) read(ctx context.Context, w *tableReading) error {
 	if w.chunks == nil {
 		if err := r.readMembers(ctx, w); err != nil {
@@ -109,15 +111,14 @@ func (r *Reader) read(ctx context.Context, w *tableReading) error {
 	return nil
 }
 
-// readMembers reads who the members are.
+// readMembers reads the slashable window and the members of the operator set.
 func (r *Reader) readMembers(ctx context.Context, w *tableReading) error {
 	if r.chain.ChainID() != r.d.ChainID {
 		return fmt.Errorf(
-			"the deployment file is for chain %d, the RPCs are chain %d: use the file or the RPCs of the right chain",
+			"the deployment file is for chain %d, but the RPCs serve chain %d: use a file and RPCs for the same chain",
 			r.d.ChainID, r.chain.ChainID())
 	}
-	// The block itself is checked, too: contracts are asked by its hash, and its number must be the one that the name
-	// says.
+	// Contracts are called by block hash, so verify that the hash belongs to the given block number.
 	header, err := r.chain.Header(ctx, w.at.Hash)
 	if err != nil {
 		return err
@@ -139,9 +140,9 @@ func (r *Reader) readMembers(ctx context.Context, w *tableReading) error {
 	return nil
 }
 
-// key validates a key's points once: most operators have the same key in the next table.
+// key validates a key's points and caches the result, because most operators have the same key in the next table.
 func (r *Reader) key(g1 bindings.G1Point, g2 bindings.G2Point) (*bls.PublicKey, error) {
-	a, b := words(g1, g2)
+	a, b := pointBytes(g1, g2)
 	name := types.Keccak(a[:], b[:])
 	r.mu.Lock()
 	key := r.keys[name]

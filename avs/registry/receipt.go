@@ -16,31 +16,33 @@ import (
 	"github.com/ethereum/go-ethereum/triedb"
 )
 
-// Receipt proves the receipt of one transaction by the header of its block, which every node keeps.
+// Receipt is a Merkle proof of a transaction's receipt. Verifying it only requires the block header, which nodes do not
+// prune.
 type Receipt struct {
 	Block uint64          `json:"l1_block"`
-	Index uint64          `json:"transaction"` // in the block
-	Proof []hexutil.Bytes `json:"proof"`       // nodes of the block's tree of receipts, from the root down
+	Index uint64          `json:"transaction"` // The transaction's index in the block.
+	Proof []hexutil.Bytes `json:"proof"`       // Nodes of the receipt trie, starting at the root.
 }
 
-// maxProof bounds the nodes of a proof: a tree of 2^32 receipts has fewer levels.
+// maxProof is the maximum number of nodes in a proof. It is more than enough for a trie of 2^32 receipts.
 const maxProof = 16
 
-// proveReceipt makes the proof from all receipts of a block, when they are those of its header.
+// proveReceipt builds the proof for one receipt from all receipts of a block. It returns an error if they do not match
+// the header.
 func proveReceipt(header *gethtypes.Header, all gethtypes.Receipts, index uint64) (*Receipt, error) {
 	if index >= uint64(len(all)) {
-		return nil, fmt.Errorf("block %v has %d receipts, none at place %d", header.Number, len(all), index)
+		return nil, fmt.Errorf("block %v has %d receipts, and none at index %d", header.Number, len(all), index)
 	}
 	tree := trie.NewEmpty(triedb.NewDatabase(rawdb.NewMemoryDatabase(), nil))
 	for i := range all {
 		var value bytes.Buffer
 		all.EncodeIndex(i, &value)
 		if err := tree.Update(rlp.AppendUint64(nil, uint64(i)), value.Bytes()); err != nil {
-			return nil, fmt.Errorf("put receipt %d into the tree: %w", i, err)
+			return nil, fmt.Errorf("insert receipt %d into the trie: %w", i, err)
 		}
 	}
 	if tree.Hash() != header.ReceiptHash {
-		return nil, fmt.Errorf("the receipts are not those of block %v", header.Number)
+		return nil, fmt.Errorf("the receipts do not match block %v", header.Number)
 	}
 	var nodes trienode.ProofList
 	if err := tree.Prove(rlp.AppendUint64(nil, index), &nodes); err != nil {
@@ -53,10 +55,11 @@ func proveReceipt(header *gethtypes.Header, all gethtypes.Receipts, index uint64
 	return out, nil
 }
 
-// logs are those of the proven receipt with one address, in order. They name the block and no transaction.
+// logs verifies the proof against the header, and returns the receipt's logs from one contract, in order. The logs have
+// a block number and hash, but no transaction hash.
 func (r *Receipt) logs(header *gethtypes.Header, contract common.Address) ([]gethtypes.Log, error) {
 	if len(r.Proof) > maxProof {
-		return nil, errors.New("a proof with too many nodes")
+		return nil, errors.New("the receipt proof has too many nodes")
 	}
 	nodes := trienode.NewProofSet()
 	for _, n := range r.Proof {

@@ -12,30 +12,33 @@ import (
 	"strings"
 
 	"github.com/espresso-avs/espresso/client/schema"
+	"github.com/espresso-avs/espresso/internal/atomicfile"
 )
 
-// Record is what the start of a chain was announced with, when no node serves its logs any more: the file that programs
-// keep and `espresso client table` prints. Nobody has to trust it: the contracts' state and L1's headers prove it.
+// Record holds the genesis stake table and the proof of the light client's start, for use after Ethereum nodes have
+// pruned those logs. Services store it in a file, and `espresso client table` prints it. It does not have to be
+// trusted, because it is verified against the contracts' state and an L1 header.
 type Record struct {
-	Version int `json:"version"` // recordVersion
+	Version int `json:"version"` // Always recordVersion.
 	schema.StakeTable
-	Started Receipt `json:"started"` // of the transaction that started the light client
+	Started Receipt `json:"started"` // Proof of the transaction that started the light client.
 }
 
-// recordVersion goes up when an older program would misread a file. One of another version is left alone.
+// recordVersion must be increased if an older binary would misread the file. A file with a different version is never
+// overwritten.
 const recordVersion = 1
 
 var errVersion = errors.New("written by a newer version")
 
-// maxRecord bounds a file: the largest committee has half of it.
+// maxRecord is the maximum file size. The largest possible committee needs half of it.
 const maxRecord = 16 << 20
 
-// RecordFile is where the record of a deployment's chain lies beside the deployment file.
+// RecordFile returns the path of the genesis record that is stored alongside a deployment file.
 func RecordFile(deployment string) string {
 	return strings.TrimSuffix(deployment, filepath.Ext(deployment)) + ".genesis.json"
 }
 
-// readRecord reads a file; nil when there is none.
+// readRecord reads a record file. It returns nil if the file does not exist.
 func readRecord(path string) (*Record, error) {
 	f, err := os.Open(path)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -44,52 +47,44 @@ func readRecord(path string) (*Record, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = f.Close() }() // it was only read
+	defer func() { _ = f.Close() }() // The file was only read.
 	raw, err := io.ReadAll(io.LimitReader(f, maxRecord+1))
 	if err != nil {
 		return nil, err
 	}
 	if len(raw) > maxRecord {
-		return nil, fmt.Errorf("more than %d bytes are no stake table", maxRecord)
+		return nil, fmt.Errorf("the file exceeds %d bytes, which is too large for a stake table", maxRecord)
 	}
 	var r Record
 	if err := json.Unmarshal(raw, &r); err != nil {
 		return nil, err
 	}
 	if r.Version != recordVersion {
-		return nil, fmt.Errorf("%w (%d): it is left alone", errVersion, r.Version)
+		return nil, fmt.Errorf("%w (%d): the file was not changed", errVersion, r.Version)
 	}
 	return &r, nil
 }
 
-// saveIfMissing saves the record where there is no such file. A directory that cannot be written is nobody's fault: the
-// next start looks elsewhere.
+// saveIfMissing writes the record, unless the file already contains it or has a different version. Write errors are
+// ignored, because the next start can use another source.
 func (r *Record) saveIfMissing(path string) {
 	old, err := readRecord(path)
 	if errors.Is(err, errVersion) || err == nil && old != nil && reflect.DeepEqual(old, r) {
 		return
 	}
 	if os.MkdirAll(filepath.Dir(path), 0o700) == nil {
-		_ = r.Save(path) // see above
+		_ = r.Save(path)
 	}
 }
 
-// Save replaces a file as a whole.
+// Save atomically writes the record to a file.
 func (r *Record) Save(path string) error {
 	raw, err := json.MarshalIndent(r, "", "  ")
 	if err != nil {
-		return fmt.Errorf("encode the start of the chain: %w", err)
+		return fmt.Errorf("encode the genesis record: %w", err)
 	}
-	next, err := os.CreateTemp(filepath.Dir(path), filepath.Base(path)+".*.tmp")
-	if err != nil {
-		return fmt.Errorf("keep the start of the chain: %w", err)
-	}
-	_, err = next.Write(append(raw, '\n'))
-	if err = errors.Join(err, next.Chmod(0o644), next.Sync(), next.Close()); err == nil {
-		err = os.Rename(next.Name(), path)
-	}
-	if err != nil {
-		return errors.Join(fmt.Errorf("keep the start of the chain: %w", err), os.Remove(next.Name()))
+	if err := atomicfile.Write(path, append(raw, '\n'), 0o644); err != nil {
+		return fmt.Errorf("save the genesis record: %w", err)
 	}
 	return nil
 }

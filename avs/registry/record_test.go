@@ -13,8 +13,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Nodes forget the logs of the start, some without a word. Who has a record of it starts all the same.
-func TestTheStartIsKnownWhenItsLogsAreForgotten(t *testing.T) {
+// Ethereum nodes prune the logs of the start, some without returning an error.
+func TestLoadStartUsesRecordIfLogsArePruned(t *testing.T) {
 	w := newTestChain(t, 100, 200)
 	w.start()
 	must(t, w.Mine(60))
@@ -34,7 +34,7 @@ func TestTheStartIsKnownWhenItsLogsAreForgotten(t *testing.T) {
 
 	for _, url := range []string{pruned, silent} {
 		_, err := registry.LoadStart(t.Context(), w.reader(url), w.d, own, beside)
-		if !errors.Is(err, registry.ErrForgotten) || !strings.Contains(err.Error(), "put it at "+beside) {
+		if !errors.Is(err, registry.ErrForgotten) || !strings.Contains(err.Error(), "save it as "+beside) {
 			t.Fatalf("got %v", err)
 		}
 	}
@@ -43,11 +43,11 @@ func TestTheStartIsKnownWhenItsLogsAreForgotten(t *testing.T) {
 	same([]string{own}, pruned)
 	same([]string{beside}, silent)
 	must(t, os.WriteFile(own, []byte("{"), 0o600))
-	same([]string{own, beside}, pruned) // and it mends the file
+	same([]string{own, beside}, pruned) // This also repairs the file.
 	same([]string{own}, pruned)
 }
 
-func TestARecordIsNotBelieved(t *testing.T) {
+func TestLoadStartRejectsForgedRecord(t *testing.T) {
 	w := newTestChain(t, 100, 200)
 	w.start()
 	must(t, w.Mine(60))

@@ -17,16 +17,16 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Errors to branch on: ErrNotStarted is temporary, ErrMismatch is not.
+// Errors that callers can test for. ErrNotStarted is temporary, and ErrMismatch is permanent.
 var (
 	ErrNotStarted = errors.New("the light client is not started")
-	ErrMismatch   = errors.New("the chain contradicts itself")
+	ErrMismatch   = errors.New("inconsistent data from Ethereum")
 )
 
-// logRange is how many blocks one request for logs covers; public providers refuse more than 10,000.
+// logRange is the number of blocks in one log request. Public providers reject ranges of more than 10,000.
 const logRange = 5_000
 
-// contracts are the readers of one deployment at one block.
+// contracts holds the bindings for reading one deployment at one block.
 type contracts struct {
 	chain *chain.Chain
 	view  chain.View
@@ -35,11 +35,11 @@ type contracts struct {
 	light *bindings.LightClientCaller
 }
 
-// open checks that chain and deployment fit and that the contracts are there.
+// open returns the bindings at a block. It checks that the deployment is for this chain and that the contracts exist.
 func open(ctx context.Context, c *chain.Chain, d *deploy.Deployment, at types.L1Ref) (*contracts, error) {
 	if c.ChainID() != d.ChainID {
-		return nil, fmt.Errorf("the deployment file is for chain %d, the RPCs are chain %d: use the file or the RPCs "+
-			"of the right chain", d.ChainID, c.ChainID())
+		return nil, fmt.Errorf("the deployment file is for chain %d, but the RPCs serve chain %d: use a file and "+
+			"RPCs for the same chain", d.ChainID, c.ChainID())
 	}
 	r := &contracts{chain: c, view: c.At(at), d: d}
 	if err := r.view.Require(ctx, "light_client", d.LightClient); err != nil {
@@ -73,7 +73,8 @@ func logs(ctx context.Context, c *chain.Chain, contract common.Address, from, to
 		}
 		for _, l := range part {
 			if l.Address != contract || l.BlockNumber < from || l.BlockNumber > to || l.Removed {
-				return nil, fmt.Errorf("%w: a log that was not asked for, of %s in block %d", ErrMismatch, l.Address,
+				return nil, fmt.Errorf("%w: received a log that was not requested, from %s in block %d", ErrMismatch,
+					l.Address,
 					l.BlockNumber)
 			}
 		}
@@ -82,7 +83,7 @@ func logs(ctx context.Context, c *chain.Chain, contract common.Address, from, to
 	return out, nil
 }
 
-// eventID is the topic of one of our events; the ABI is compiled in, so an unknown name is a mistake of this package.
+// eventID returns the topic of an event. The ABI is compiled in, so an unknown name is a bug in this package.
 func eventID(meta *bind.MetaData, name string) (common.Hash, error) {
 	parsed, err := meta.GetAbi()
 	if err != nil {

@@ -21,7 +21,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// One started chain serves the tests that only read it.
+// The subtests only read, so they share one chain.
 func TestStartedChain(t *testing.T) {
 	w := newTestChain(t, 100, 300, 200)
 	w.start()
@@ -49,7 +49,8 @@ func testGenesisIsWhatTheContractFixed(t *testing.T, w *testChain) {
 	}
 	weight := make(map[types.Address]types.Weight)
 	for i, tokens := range []types.Weight{100, 300, 200} {
-		weight[types.Address(w.Account(i+1).Address)] = tokens / 2 * 1e9 // half is allocated; gwei
+		// Half of the stake is allocated, and weights are in gwei.
+		weight[types.Address(w.Account(i+1).Address)] = tokens / 2 * 1e9
 	}
 	if len(s.Table) != 3 || len(s.Sockets) != 3 {
 		t.Fatalf("%d members, %d sockets", len(s.Table), len(s.Sockets))
@@ -92,8 +93,7 @@ func testGenesisIsWhatTheContractFixed(t *testing.T, w *testChain) {
 	}
 }
 
-// Two nodes with different providers, and one that comes later, must have identical tables (docs/ethereum.md, "Reading
-// Ethereum").
+// Nodes with different providers must get identical tables, regardless of when they read them.
 func testGenesisIsTheSameForEverybody(t *testing.T, w *testChain) {
 	first, err := registry.Genesis(t.Context(), w.chain, w.d)
 	must(t, err)
@@ -142,8 +142,8 @@ func testGenesisTwiceIsGenesisOnce(t *testing.T, w *testChain) {
 	}
 }
 
-// Anybody may read any member into the light client, in any order; the start goes on from there.
-func TestGenesisContinuesASnapshotThatSomebodyBegan(t *testing.T) {
+// Anyone can add members to a snapshot, in any order, and deploy.Genesis must continue from there.
+func TestGenesisContinuesPartialSnapshot(t *testing.T) {
 	w := newTestChain(t, 100, 200, 300)
 	members := []common.Address{w.Account(1).Address, w.Account(2).Address, w.Account(3).Address}
 	slices.SortFunc(members, func(a, b common.Address) int { return a.Cmp(b) })
@@ -157,8 +157,8 @@ func TestGenesisContinuesASnapshotThatSomebodyBegan(t *testing.T) {
 	}
 }
 
-// Somebody else's snapshots, before and after the start, change nothing: the start names the one it used.
-func TestOtherSnapshotsDoNotConfuse(t *testing.T) {
+// The Started event identifies its snapshot, so earlier and later snapshots have no effect.
+func TestGenesisIgnoresOtherSnapshots(t *testing.T) {
 	w := newTestChain(t, 100, 200)
 	light, err := bindings.NewLightClient(w.d.LightClient, w.Client())
 	must(t, err)
@@ -173,8 +173,7 @@ func TestOtherSnapshotsDoNotConfuse(t *testing.T) {
 	}
 }
 
-// A provider that forges the weight of a member in the logs is caught by the table's commitment, even if it is the only
-// one.
+// The table's commitment must expose a forged weight in the logs, even if there is only one provider.
 func testForgedEventsAreAMismatch(t *testing.T, w *testChain) {
 	weight := func(tokens uint64) []byte { return fmt.Appendf(nil, "%064x", tokens*1e9) }
 	liar := httptest.NewServer(http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
@@ -236,7 +235,7 @@ func testMistakesGetASentence(t *testing.T, w *testChain) {
 	other := *w.d
 	other.ChainID = 1
 	if _, err := registry.Genesis(t.Context(), w.chain, &other); err == nil || !strings.Contains(err.Error(),
-		"right chain") {
+		"same chain") {
 		t.Errorf("wrong chain: %v", err)
 	}
 	nobody, err := chain.New(chain.Config{URLs: []string{"http://127.0.0.1:1/KEY12345"}, ChainID: w.ChainID()})

@@ -13,23 +13,24 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Release is a notice of the AVS's steward: what operators should run from a time on.
+// Release is a notice from the AVS admin that announces which version operators should run by a deadline.
 type Release struct {
-	Version  string // with the protocol, if the release brings one: v1.2.0+protocol.3
+	Version  string // Includes the protocol version if the release introduces one, as in v1.2.0+protocol.3.
 	Digest   types.Hash
-	Deadline uint64 // unix seconds
+	Deadline uint64 // Unix time, in seconds.
 	URI      string
-	Protocol types.Protocol // that the network may change to after the deadline; zero: none
+	Protocol types.Protocol // The protocol version that may activate after the deadline, or 0 for none.
 	L1Block  uint64
 }
 
-// Time is the deadline.
+// Time returns the deadline as a time in UTC.
 func (r *Release) Time() time.Time { return time.Unix(int64(min(r.Deadline, 1<<40)), 0).UTC() }
 
-// protocolMark is semver build metadata: it names the protocol that a release speaks.
+// protocolMark starts the semver build metadata that holds a release's protocol version.
 const protocolMark = "+protocol."
 
-// VersionWith is how a release that brings a protocol is announced.
+// VersionWith returns the version string that announces a release with protocol version p. If p is 0, it returns
+// version unchanged.
 func VersionWith(version string, p types.Protocol) string {
 	if p == 0 {
 		return version
@@ -37,7 +38,7 @@ func VersionWith(version string, p types.Protocol) string {
 	return version + protocolMark + strconv.Itoa(int(p))
 }
 
-// protocolOf reads what VersionWith wrote; zero when a version names no protocol.
+// protocolOf returns the protocol version in a string from VersionWith, or 0 if there is none.
 func protocolOf(version string) types.Protocol {
 	_, mark, _ := strings.Cut(version, protocolMark)
 	n, err := strconv.ParseUint(mark, 10, 16)
@@ -47,19 +48,19 @@ func protocolOf(version string) types.Protocol {
 	return types.Protocol(n)
 }
 
-// Releases are the notices in a range of L1 blocks up to a finalized one, oldest first.
+// Releases returns the release notices in a range of finalized L1 blocks, oldest first.
 func Releases(ctx context.Context, c *chain.Chain, d *deploy.Deployment, from, to uint64) ([]Release, error) {
 	id, err := eventID(bindings.EspressoAVSMetaData, "ReleaseNotice")
 	if err != nil {
 		return nil, err
 	}
-	filterer, err := bindings.NewEspressoAVSFilterer(d.EspressoAVS, nil) // it only decodes
+	filterer, err := bindings.NewEspressoAVSFilterer(d.EspressoAVS, nil) // It only decodes logs, so it needs no client.
 	if err != nil {
 		return nil, err
 	}
 	raw, err := logs(ctx, c, d.EspressoAVS, from, to, id)
 	if err != nil {
-		return nil, fmt.Errorf("release notices of the AVS: %w", err)
+		return nil, fmt.Errorf("read the AVS's release notices: %w", err)
 	}
 	out := make([]Release, len(raw))
 	for i, l := range raw {

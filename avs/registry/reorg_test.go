@@ -14,7 +14,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
-// node is one program that reads tables: its own providers, its own cache, its own kept position.
+// node is a process that reads stake tables, with its own providers, cache and position file.
 type node struct {
 	chain *chain.Chain
 	*registry.Reader
@@ -24,7 +24,7 @@ func newNode(t *testing.T, d *deploy.Deployment, cfg chain.Config) *node {
 	t.Helper()
 	cfg.ChainID = d.ChainID
 	if cfg.Timeout == 0 {
-		cfg.Timeout = time.Minute // a slow machine is no fault of a provider
+		cfg.Timeout = time.Minute // A slow machine must not make a provider look faulty.
 	}
 	c, err := chain.New(cfg)
 	must(t, err)
@@ -32,7 +32,7 @@ func newNode(t *testing.T, d *deploy.Deployment, cfg chain.Config) *node {
 	return &node{c, registry.NewReader(c, d)}
 }
 
-// bytesOf writes down all of a table that anybody acts on.
+// bytesOf serializes every part of a table that the protocol uses.
 func bytesOf(at types.L1Ref, window uint64, members []committee.Member, sockets []string) string {
 	out := fmt.Sprintf("%d %s window %d", at.Number, at.Hash, window)
 	for i, m := range members {
@@ -46,21 +46,21 @@ func tableBytes(table *registry.Table) string {
 	return bytesOf(table.L1, table.Window, table.Members, table.Sockets)
 }
 
-func (e *simBlock) bytes() string {
-	members, sockets := e.expected()
-	return bytesOf(e.ref(), 300, members, sockets)
+func (sb *simBlock) bytes() string {
+	members, sockets := sb.expected()
+	return bytesOf(sb.ref(), 300, members, sockets)
 }
 
-// G13 in docs/verification.md. Two nodes with different providers live through reorganisations of depth 1 to 64 with
-// joins, leaves, slashes, deposits and broken keys; after each one both have, at the finalized block, byte for byte the
-// table of a fresh replay. REGISTRY_REORGS is how many.
-func TestTablesUnderReorganisationsEqualAFreshReplay(t *testing.T) {
+// Two nodes with different providers go through reorgs of depth 1 to 64 with joins, leaves, slashes, deposits and
+// invalid keys. After each reorg, their tables at the finalized block must be identical to a fresh replay.
+// REGISTRY_REORGS sets the number of reorgs.
+func TestReaderMatchesReplayUnderReorgs(t *testing.T) {
 	t.Parallel()
 	n := int(testsize.Of(t, "REGISTRY_REORGS", 500, 50))
-	rng := rand.New(rand.NewPCG(13, 0)) // a seed that anyone can replay
+	rng := rand.New(rand.NewPCG(13, 0)) // A fixed seed makes the test reproducible.
 	d, l := simDeployment(t), newSimChain(64, 12, 1)
 	l.reorganise(0, rng)
-	for range 70 { // room for the first deep one
+	for range 70 { // Build enough blocks for the first deep reorg.
 		l.reorganise(0, rng)
 	}
 	var urls []string
@@ -78,7 +78,7 @@ func TestTablesUnderReorganisationsEqualAFreshReplay(t *testing.T) {
 		truth := l.block(final)
 		want := truth.bytes()
 		for name, one := range map[string]*node{"a": a, "b": b} {
-			if name == "b" && i%4 != 0 { // the second node sleeps at times, and must bridge a longer gap then
+			if name == "b" && i%4 != 0 { // The second node skips rounds, so that it has to catch up.
 				continue
 			}
 			at, err := one.chain.Finalized(t.Context())
@@ -110,9 +110,9 @@ func TestTablesUnderReorganisationsEqualAFreshReplay(t *testing.T) {
 	}
 }
 
-// What was read at a block that a reorganisation took away is not what the new block of that number has.
-func TestATakenAwayBlockIsNotConfusedWithItsSuccessor(t *testing.T) {
-	rng := rand.New(rand.NewPCG(14, 0)) // a seed that anyone can replay
+// A table that was cached for a reorged block must not be returned for the new block with the same number.
+func TestReaderDoesNotReuseTableOfReorgedBlock(t *testing.T) {
+	rng := rand.New(rand.NewPCG(14, 0))
 	d, l := simDeployment(t), newSimChain(64, 100, 2)
 	for range 80 {
 		l.reorganise(0, rng)

@@ -15,14 +15,14 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// row is what was read of one member. out says why it is in no table.
+// row is the data of one member of the operator set. leftOutBecause is empty if the member belongs in the stake table.
 type row struct {
 	member         committee.Member
 	socket         string
 	leftOutBecause string
 }
 
-// contractCall is one call to a contract, by its ABI.
+// contractCall is a call to a contract method, before ABI encoding.
 type contractCall struct {
 	to     common.Address
 	meta   *bind.MetaData
@@ -30,8 +30,8 @@ type contractCall struct {
 	args   []any
 }
 
-// callAll packs the calls, runs them on the view in batches and unpacks the answers; a revert with words is an answer
-// too.
+// callAll encodes the calls, executes them in batches and decodes the results. If a call reverts with data, the revert
+// is returned at its index in the second result.
 func callAll(ctx context.Context, v chain.View, calls []contractCall) ([][]any, []error, error) {
 	raw := make([]chain.Call, len(calls))
 	parsed := make([]*abi.ABI, len(calls))
@@ -52,7 +52,7 @@ func callAll(ctx context.Context, v chain.View, calls []contractCall) ([][]any, 
 	}
 	values, reverts := make([][]any, len(calls)), make([]error, len(calls))
 	for i, r := range results {
-		if _, founded := chain.Reverted(r.Err); founded {
+		if _, reverted := chain.Reverted(r.Err); reverted {
 			reverts[i] = r.Err
 			continue
 		}
@@ -60,13 +60,13 @@ func callAll(ctx context.Context, v chain.View, calls []contractCall) ([][]any, 
 			return nil, nil, fmt.Errorf("call %s of %s: %w", calls[i].method, calls[i].to, r.Err)
 		}
 		if values[i], err = parsed[i].Unpack(calls[i].method, r.Data); err != nil {
-			return nil, nil, fmt.Errorf("decode the answer of %s from %s: %w", calls[i].method, calls[i].to, err)
+			return nil, nil, fmt.Errorf("decode the result of %s from %s: %w", calls[i].method, calls[i].to, err)
 		}
 	}
 	return values, reverts, nil
 }
 
-// rows reads some members.
+// rows reads the weight, key and socket of each of the given members.
 func (r *Reader) rows(ctx context.Context, v chain.View, members []common.Address) ([]row, error) {
 	weights, err := r.weights(ctx, v, members)
 	if err != nil {
@@ -95,13 +95,13 @@ func (r *Reader) rows(ctx context.Context, v chain.View, members []common.Addres
 	return out, nil
 }
 
-// completeRow completes a row or says why it stays out. These rules are the same for everybody, for they look at one
-// block only: an operator needs a key that is a point of the right groups, that EspressoAVS knows as its current one
-// (otherwise evidence would not convict it), and stake.
+// completeRow fills in a row's key and socket, or sets the reason to leave it out. An operator needs stake and a valid
+// key. That key must be the current one in EspressoAVS, because the operator could not be slashed otherwise. All nodes
+// reach the same result, because these rules only depend on one block.
 func (r *Reader) completeRow(o *row, values [][]any, reverts []error) error {
 	for _, revert := range reverts {
 		if revert != nil && o.leftOutBecause == "" {
-			o.leftOutBecause = "the contracts refuse to answer for it: " + revert.Error()
+			o.leftOutBecause = "a contract call for the operator reverted: " + revert.Error()
 		}
 	}
 	if o.leftOutBecause != "" {
@@ -112,7 +112,7 @@ func (r *Reader) completeRow(o *row, values [][]any, reverts []error) error {
 	known, ok := values[1][0].([32]byte)
 	socket, isText := values[2][0].(string)
 	if !ok || !isText {
-		return fmt.Errorf("%w: a key hash or a socket of another type", ErrMismatch)
+		return fmt.Errorf("%w: a key hash or a socket has an unexpected type", ErrMismatch)
 	}
 	key, err := r.key(g1, g2)
 	switch {
@@ -134,7 +134,8 @@ type memberWeight struct {
 	leftOutBecause string
 }
 
-// weights asks EspressoAVS for the weights of all at once; when it refuses, because of one that overflows, of each.
+// weights reads the members' weights from EspressoAVS in one call. If that reverts because one weight overflows, it
+// reads each weight separately.
 func (r *Reader) weights(ctx context.Context, v chain.View, members []common.Address) ([]memberWeight, error) {
 	ask := func(m []common.Address) contractCall {
 		return contractCall{r.d.EspressoAVS, bindings.EspressoAVSMetaData, "weights", []any{m}}
@@ -147,7 +148,7 @@ func (r *Reader) weights(ctx context.Context, v chain.View, members []common.Add
 	if reverts[0] == nil {
 		gwei, ok := values[0][0].([]uint64)
 		if !ok || len(gwei) != len(members) {
-			return nil, fmt.Errorf("%w: weights of another number of operators than asked for", ErrMismatch)
+			return nil, fmt.Errorf("%w: the number of weights differs from the number of operators", ErrMismatch)
 		}
 		for i := range out {
 			out[i].gwei = gwei[i]
@@ -163,12 +164,12 @@ func (r *Reader) weights(ctx context.Context, v chain.View, members []common.Add
 	}
 	for i := range out {
 		if reverts[i] != nil {
-			out[i].leftOutBecause = "its stake cannot be weighed: " + reverts[i].Error()
+			out[i].leftOutBecause = "its weight cannot be computed: " + reverts[i].Error()
 			continue
 		}
 		gwei, ok := values[i][0].([]uint64)
 		if !ok || len(gwei) != 1 {
-			return nil, fmt.Errorf("%w: weights of another number of operators than asked for", ErrMismatch)
+			return nil, fmt.Errorf("%w: the number of weights differs from the number of operators", ErrMismatch)
 		}
 		out[i].gwei = gwei[0]
 	}

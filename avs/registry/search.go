@@ -19,28 +19,28 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// ErrForgotten means that no RPC serves the logs in which the chain started, and that no file has them either.
-var ErrForgotten = errors.New("no RPC shows how the chain started")
+// ErrForgotten means that the logs of the light client's start are not available from any RPC endpoint or record file.
+var ErrForgotten = errors.New("no RPC endpoint has the logs of the light client's start")
 
-// searchLogs finds the record in the logs of the L1 blocks in which the chain started. Nodes forget logs, some after a
-// day and without a word, so one endpoint after the other is asked until what it shows is proven.
-func (o *startContext) searchLogs(ctx context.Context) (start *Start, err error) {
-	err = o.chain.Each(ctx, func(ctx context.Context, client *ethclient.Client) error {
-		record, err := o.recordOf(ctx, client)
+// searchLogs rebuilds the genesis from the logs of the light client's start. Nodes prune logs, some after only a day
+// and without returning an error. It therefore tries each endpoint until one returns logs that can be verified.
+func (c *startContext) searchLogs(ctx context.Context) (start *Start, err error) {
+	err = c.chain.Each(ctx, func(ctx context.Context, client *ethclient.Client) error {
+		record, err := c.recordOf(ctx, client)
 		if err == nil {
-			start, err = o.confirm(ctx, record)
+			start, err = c.confirm(ctx, record)
 		}
 		return err
 	})
 	if err != nil {
-		return nil, fmt.Errorf("%w, blocks %d to %d: %w", ErrForgotten, o.from, o.to, err)
+		return nil, fmt.Errorf("%w, blocks %d to %d: %w", ErrForgotten, c.from, c.to, err)
 	}
 	return start, nil
 }
 
-// recordOf makes the record from what one endpoint shows.
-func (o *startContext) recordOf(ctx context.Context, client *ethclient.Client) (*Record, error) {
-	started, read, err := o.events(ctx, client)
+// recordOf builds an unverified record from one endpoint's logs and receipts.
+func (c *startContext) recordOf(ctx context.Context, client *ethclient.Client) (*Record, error) {
+	started, read, err := c.events(ctx, client)
 	if err != nil {
 		return nil, err
 	}
@@ -50,9 +50,9 @@ func (o *startContext) recordOf(ctx context.Context, client *ethclient.Client) (
 	}
 	table, err := committee.New(0, types.Hash(started.Seed), members)
 	if err != nil {
-		return nil, fmt.Errorf("the snapshot is no committee: %w", err)
+		return nil, fmt.Errorf("the snapshot is not a valid committee: %w", err)
 	}
-	header, err := o.chain.Header(ctx, types.Hash(started.Raw.BlockHash))
+	header, err := c.chain.Header(ctx, types.Hash(started.Raw.BlockHash))
 	if err != nil {
 		return nil, err
 	}
@@ -65,12 +65,12 @@ func (o *startContext) recordOf(ctx context.Context, client *ethclient.Client) (
 	if err != nil {
 		return nil, err
 	}
-	rows := schema.NewStakeTable(o.d.Domain(), o.params, table)
+	rows := schema.NewStakeTable(c.d.Domain(), c.params, table)
 	return &Record{Version: recordVersion, StakeTable: rows, Started: *receipt}, nil
 }
 
-// events are the one Started and the rows of all snapshots around it.
-func (o *startContext) events(ctx context.Context, client *ethclient.Client) (
+// events returns the Started event, and the MemberRead events of all snapshots in the same range of blocks.
+func (c *startContext) events(ctx context.Context, client *ethclient.Client) (
 	started *bindings.LightClientStarted, rows []*bindings.LightClientMemberRead, err error,
 ) {
 	var ids []common.Hash
@@ -82,13 +82,13 @@ func (o *startContext) events(ctx context.Context, client *ethclient.Client) (
 		ids = append(ids, id)
 	}
 	found, err := client.FilterLogs(ctx, geth.FilterQuery{
-		Addresses: []common.Address{o.d.LightClient}, Topics: [][]common.Hash{ids},
-		FromBlock: new(big.Int).SetUint64(o.from), ToBlock: new(big.Int).SetUint64(o.to),
+		Addresses: []common.Address{c.d.LightClient}, Topics: [][]common.Hash{ids},
+		FromBlock: new(big.Int).SetUint64(c.from), ToBlock: new(big.Int).SetUint64(c.to),
 	})
 	if err != nil {
 		return nil, nil, err
 	}
-	decode, err := bindings.NewLightClientFilterer(o.d.LightClient, nil) // it only decodes
+	decode, err := bindings.NewLightClientFilterer(c.d.LightClient, nil) // It only decodes logs, so it needs no client.
 	if err != nil {
 		return nil, nil, err
 	}
@@ -105,12 +105,12 @@ func (o *startContext) events(ctx context.Context, client *ethclient.Client) (
 		}
 	}
 	if started == nil {
-		return nil, nil, fmt.Errorf("it shows %d logs and no start", len(found))
+		return nil, nil, fmt.Errorf("the endpoint returned %d logs, but no Started event", len(found))
 	}
 	return started, rows, nil
 }
 
-// startedEvent is the Started event that a record proves.
+// startedEvent verifies the record's receipt proof, and returns the Started event in that receipt.
 func (r *Record) startedEvent(header *gethtypes.Header, light common.Address) (*bindings.LightClientStarted, error) {
 	logs, err := r.Started.logs(header, light)
 	if err != nil {
@@ -122,9 +122,9 @@ func (r *Record) startedEvent(header *gethtypes.Header, light common.Address) (*
 	}
 	i := slices.IndexFunc(logs, func(l gethtypes.Log) bool { return len(l.Topics) > 0 && l.Topics[0] == id })
 	if i < 0 {
-		return nil, fmt.Errorf("the transaction in block %v started nothing", header.Number)
+		return nil, fmt.Errorf("the transaction in block %v has no Started event", header.Number)
 	}
-	decode, err := bindings.NewLightClientFilterer(light, nil) // it only decodes
+	decode, err := bindings.NewLightClientFilterer(light, nil) // It only decodes logs, so it needs no client.
 	if err != nil {
 		return nil, err
 	}

@@ -20,16 +20,16 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// simChain is a generated Ethereum: a tree of real headers, each with what operators did in its block. It exists for
-// numbers of reorganisations that a real node is too slow for; the same laws are shown on EigenLayer's bytecode in
-// table_test.go.
+// simChain is a simulated Ethereum. It is a tree of real headers, each with the operators' actions in that block. It
+// allows more reorgs than a real node has time for. eigenlayer_test.go tests the same properties with EigenLayer's
+// bytecode.
 type simChain struct {
 	mu     sync.RWMutex
 	byHash map[common.Hash]*simBlock
-	chain  []*simBlock // the canonical blocks by number
+	chain  []*simBlock // The canonical blocks, by number.
 	final  int
 	lag    int
-	pool   int // operators who may join
+	pool   int // The number of operators that can join.
 }
 
 // simBlock is one block.
@@ -38,21 +38,21 @@ type simBlock struct {
 	hash    common.Hash
 	parent  *simBlock
 	actions []operatorAction
-	state   map[int]operatorState // of the operators who ever joined, after the block
+	state   map[int]operatorState // The state after this block of every operator that has ever joined.
 }
 
-// operatorState is what the contracts know of one operator.
+// operatorState is one operator's state in the contracts.
 type operatorState struct {
 	member  bool
 	gwei    uint64
-	key     *bls.PublicKey // registered; nil: none
-	current types.Hash     // EspressoAVS's hash of it
+	key     *bls.PublicKey // The registered key, or nil.
+	current types.Hash     // The key hash in EspressoAVS.
 	socket  string
-	broken  bool // the key registrar answers with a point that is on no curve
-	huge    bool // the weight overflows: EspressoAVS refuses to weigh it
+	broken  bool // KeyRegistrar returns a point that is not on the curve.
+	huge    bool // The weight overflows, so EspressoAVS reverts.
 }
 
-// operatorAction is something that one operator does or suffers.
+// operatorAction is a change to one operator's state.
 type operatorAction struct {
 	kind, operator int
 	amount         uint64
@@ -63,27 +63,27 @@ const (
 	leave
 	slash
 	deposit
-	move           // to another socket
-	rotate         // a key that EspressoAVS does not know
-	breakKey       // a key that is no point
-	overflowWeight // a weight that overflows
+	move           // Change the socket.
+	rotate         // Register a key that EspressoAVS does not know.
+	breakKey       // Register an invalid point.
+	overflowWeight // Make the weight overflow.
 	kinds
 )
 
-func (d operatorAction) apply(s operatorState) operatorState {
-	switch d.kind {
+func (o operatorAction) apply(s operatorState) operatorState {
+	switch o.kind {
 	case join:
-		key := simKey(d.operator, int(d.amount%2))
-		s = operatorState{member: true, gwei: d.amount%1000 + 1, key: key, current: key.Hash(),
-			socket: fmt.Sprintf("/ip4/10.0.0.1/tcp/%d", d.amount%60_000)}
+		key := simKey(o.operator, int(o.amount%2))
+		s = operatorState{member: true, gwei: o.amount%1000 + 1, key: key, current: key.Hash(),
+			socket: fmt.Sprintf("/ip4/10.0.0.1/tcp/%d", o.amount%60_000)}
 	case leave:
 		s.member = false
 	case slash:
-		s.gwei -= s.gwei / 10 * (d.amount%10 + 1)
+		s.gwei -= s.gwei / 10 * (o.amount%10 + 1)
 	case deposit:
-		s.gwei += d.amount % 1000
+		s.gwei += o.amount % 1000
 	case move:
-		s.socket = fmt.Sprintf("/dns4/o%d.example/tcp/9", d.amount)
+		s.socket = fmt.Sprintf("/dns4/o%d.example/tcp/9", o.amount)
 	case rotate:
 		s.current = types.Keccak([]byte("another key"))
 	case breakKey:
@@ -94,7 +94,7 @@ func (d operatorAction) apply(s operatorState) operatorState {
 	return s
 }
 
-// poolSize is how many operators there are; a generated chain uses some of them.
+// poolSize is the total number of operators. A simulated chain uses some of them.
 const poolSize = 300
 
 var simKeys = sync.OnceValue(func() []*bls.PublicKey {
@@ -109,10 +109,10 @@ var simKeys = sync.OnceValue(func() []*bls.PublicKey {
 	return out
 })
 
-// simKey is the operator's first or second key.
+// simKey returns the operator's first or second key.
 func simKey(operator, which int) *bls.PublicKey { return simKeys()[2*operator+which] }
 
-// simPool are the operators' addresses, in no order, and who has which.
+// simPool returns the operators' unsorted addresses, and the index of each address.
 var simPool = sync.OnceValues(func() (of []common.Address, who map[common.Address]int) {
 	who = make(map[common.Address]int, poolSize)
 	for i := range poolSize {
@@ -134,8 +134,8 @@ func newSimChain(lag, pool int, seed uint64) *simChain {
 	return l
 }
 
-// seal makes a block on a parent.
-func (l *simChain) seal(parent *simBlock, actions []operatorAction, salt uint64) *simBlock {
+// seal builds a block on top of parent.
+func (s *simChain) seal(parent *simBlock, actions []operatorAction, salt uint64) *simBlock {
 	e := &simBlock{parent: parent, actions: actions, state: map[int]operatorState{}, header: &gethtypes.Header{
 		Number: new(big.Int), Difficulty: new(big.Int), BaseFee: big.NewInt(1), UncleHash: gethtypes.EmptyUncleHash,
 		Extra: binary.BigEndian.AppendUint64(nil, salt),
@@ -151,76 +151,76 @@ func (l *simChain) seal(parent *simBlock, actions []operatorAction, salt uint64)
 		}
 	}
 	e.hash = e.header.Hash()
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.byHash[e.hash] = e
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.byHash[e.hash] = e
 	return e
 }
 
-// adopt makes these blocks canonical from a number on and moves finality, which never goes back.
-func (l *simChain) adopt(branch []*simBlock, from int) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.chain = append(slices.Clone(l.chain[:from]), branch...)
-	l.final = max(l.final, len(l.chain)-1-l.lag)
+// adopt makes a branch canonical, starting at the block number from, and advances finality.
+func (s *simChain) adopt(branch []*simBlock, from int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.chain = append(slices.Clone(s.chain[:from]), branch...)
+	s.final = max(s.final, len(s.chain)-1-s.lag)
 }
 
-// reorganise replaces the newest depth blocks by at least one more.
-func (l *simChain) reorganise(depth int, rng *rand.Rand) {
-	l.mu.RLock()
-	fork := len(l.chain) - depth
-	parent := l.chain[fork-1]
-	l.mu.RUnlock()
+// reorganise replaces the last depth blocks with a longer branch.
+func (s *simChain) reorganise(depth int, rng *rand.Rand) {
+	s.mu.RLock()
+	fork := len(s.chain) - depth
+	parent := s.chain[fork-1]
+	s.mu.RUnlock()
 	var branch []*simBlock
 	for range depth + 1 + rng.IntN(3) {
-		parent = l.seal(parent, l.randomActions(rng), rng.Uint64())
+		parent = s.seal(parent, s.randomActions(rng), rng.Uint64())
 		branch = append(branch, parent)
 	}
-	l.adopt(branch, fork)
+	s.adopt(branch, fork)
 }
 
-func (l *simChain) randomActions(rng *rand.Rand) []operatorAction {
+func (s *simChain) randomActions(rng *rand.Rand) []operatorAction {
 	var out []operatorAction
 	for range rng.IntN(3) {
 		kind := rng.IntN(2 * kinds)
-		if kind >= rotate && rng.IntN(4) != 0 { // mostly joins; faults are rare
+		if kind >= rotate && rng.IntN(4) != 0 { // Make joins common and invalid states rare.
 			kind = join
 		}
-		out = append(out, operatorAction{kind, rng.IntN(l.pool), rng.Uint64()})
+		out = append(out, operatorAction{kind, rng.IntN(s.pool), rng.Uint64()})
 	}
 	return out
 }
 
-func (l *simChain) at(hash common.Hash) *simBlock {
-	l.mu.RLock()
-	defer l.mu.RUnlock()
-	return l.byHash[hash]
+func (s *simChain) at(hash common.Hash) *simBlock {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.byHash[hash]
 }
 
-// block is a canonical one by number; nil when there is none.
-func (l *simChain) block(number int) *simBlock {
-	l.mu.RLock()
-	defer l.mu.RUnlock()
-	if number < 0 || number >= len(l.chain) {
+// block returns the canonical block with the given number, or nil.
+func (s *simChain) block(number int) *simBlock {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	if number < 0 || number >= len(s.chain) {
 		return nil
 	}
-	return l.chain[number]
+	return s.chain[number]
 }
 
-func (l *simChain) heights() (head, final int) {
-	l.mu.RLock()
-	defer l.mu.RUnlock()
-	return len(l.chain) - 1, l.final
+func (s *simChain) heights() (head, final int) {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return len(s.chain) - 1, s.final
 }
 
-func (e *simBlock) ref() types.L1Ref {
-	return types.L1Ref{Number: e.header.Number.Uint64(), Hash: types.Hash(e.hash)}
+func (sb *simBlock) ref() types.L1Ref {
+	return types.L1Ref{Number: sb.header.Number.Uint64(), Hash: types.Hash(sb.hash)}
 }
 
-// members are the addresses in no particular order, as EigenLayer's sets have none.
-func (e *simBlock) members() []common.Address {
+// members returns the members' addresses unsorted, as EigenLayer does.
+func (sb *simBlock) members() []common.Address {
 	var out []common.Address
-	for i, s := range e.state {
+	for i, s := range sb.state {
 		if s.member {
 			out = append(out, simAddress(i))
 		}
@@ -229,16 +229,16 @@ func (e *simBlock) members() []common.Address {
 	return out
 }
 
-func (e *simBlock) stateOf(at common.Address) operatorState {
+func (sb *simBlock) stateOf(at common.Address) operatorState {
 	_, who := simPool()
-	return e.state[who[at]]
+	return sb.state[who[at]]
 }
 
-// expected is a fresh replay of everything from block 0 to this one by the rules of section 5, without any code of
-// package registry.
-func (e *simBlock) expected() ([]committee.Member, []string) {
+// expected computes this block's stake table by replaying all actions since block 0. It uses no code from package
+// registry.
+func (sb *simBlock) expected() ([]committee.Member, []string) {
 	var path []*simBlock
-	for b := e; b != nil; b = b.parent {
+	for b := sb; b != nil; b = b.parent {
 		path = append(path, b)
 	}
 	state := make(map[int]operatorState)
@@ -260,7 +260,7 @@ func (e *simBlock) expected() ([]committee.Member, []string) {
 	return members, sockets
 }
 
-// simDeployment is where the chain's contracts stand.
+// simDeployment returns the contract addresses of the simulated chain.
 func simDeployment(t *testing.T) *deploy.Deployment {
 	t.Helper()
 	d := &deploy.Deployment{ChainID: 31337, EspressoAVS: common.Address{1}, LightClient: common.Address{2},

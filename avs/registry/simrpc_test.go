@@ -25,7 +25,7 @@ import (
 	"github.com/espresso-avs/espresso/core/bls"
 )
 
-// simRPC serves a chain as JSON-RPC over a loopback socket. Its fault, if any, changes what it serves.
+// simRPC serves a simulated chain over JSON-RPC on loopback. An optional fault alters the responses.
 type simRPC struct {
 	*httptest.Server
 	d    *deploy.Deployment
@@ -34,15 +34,15 @@ type simRPC struct {
 	bad  *fault
 }
 
-// fault is one way in which a provider is wrong. Every part is optional.
+// fault describes how a provider misbehaves. Every field is optional.
 type fault struct {
-	history *simChain                                               // another chain's
-	id      uint64                                                  // another chain id
-	back    int                                                     // blocks behind
-	stale   bool                                                    // states of the parent block
-	answer  func(method string, out []any) ([]any, error)           // what contracts say
-	result  func(method string, raw []byte) []byte                  // one JSON-RPC result
-	whole   func(w http.ResponseWriter, body []byte) (handled bool) // the HTTP answer
+	history *simChain                                               // Serve this chain instead.
+	id      uint64                                                  // Report this chain ID instead.
+	back    int                                                     // Lag by this many blocks.
+	stale   bool                                                    // Serve the state of the parent block.
+	answer  func(method string, out []any) ([]any, error)           // Alter the result of a contract call.
+	result  func(method string, raw []byte) []byte                  // Alter a JSON-RPC result.
+	whole   func(w http.ResponseWriter, body []byte) (handled bool) // Replace the HTTP response.
 }
 
 func newSimRPC(t *testing.T, d *deploy.Deployment, from *simChain) *simRPC {
@@ -121,7 +121,7 @@ func (s *simRPC) reply(bad *fault, q simRequest) []byte {
 	return fmt.Appendf(nil, `{"jsonrpc":"2.0","id":%s,"result":%s}`, q.ID, raw)
 }
 
-// simRevert is what a contract says when it refuses.
+// simRevert is a contract revert.
 type simRevert struct{ data []byte }
 
 func (*simRevert) Error() string { return "execution reverted" }
@@ -170,23 +170,23 @@ func (s *simRPC) result(bad *fault, q simRequest) (any, error) {
 	return s.call(block, call.To, call.Input, bad)
 }
 
-// tagged is a block by tag or number, as a node sees it that is some blocks behind.
-func (l *simChain) tagged(tag string, back int) *simBlock {
-	head, final := l.heights()
+// tagged resolves a block tag or number as a node would that lags by back blocks.
+func (s *simChain) tagged(tag string, back int) *simBlock {
+	head, final := s.heights()
 	switch tag {
 	case "latest":
-		return l.block(max(head-back, 0))
+		return s.block(max(head-back, 0))
 	case "finalized":
-		return l.block(max(final-back, 0))
+		return s.block(max(final-back, 0))
 	}
 	n, err := hexutil.DecodeUint64(tag)
 	if err != nil || int(n) > head-back {
 		return nil
 	}
-	return l.block(int(n))
+	return s.block(int(n))
 }
 
-// stateOf is the block of an EIP-1898 parameter; blocks that are not canonical have no state for anybody.
+// stateOf resolves an EIP-1898 block parameter. It fails for blocks that are not canonical.
 func (s *simRPC) stateOf(from *simChain, raw json.RawMessage, bad *fault) (*simBlock, error) {
 	var at struct {
 		BlockHash        common.Hash
@@ -206,8 +206,8 @@ func (s *simRPC) stateOf(from *simChain, raw json.RawMessage, bad *fault) (*simB
 	return b, nil
 }
 
-func (l *simChain) newest() int {
-	head, _ := l.heights()
+func (s *simChain) newest() int {
+	head, _ := s.heights()
 	return head
 }
 
@@ -243,12 +243,12 @@ func (s *simRPC) call(b *simBlock, to common.Address, input []byte, bad *fault) 
 	return hexutil.Bytes(data), err
 }
 
-// view is what the contracts answer after the block.
-func (e *simBlock) view(method string, in []any) ([]any, error) {
-	operator := func(v any) operatorState { return e.stateOf(v.(common.Address)) } //nolint:forcetypeassert // unpacked by the ABI
+// view returns the result of a contract call after this block.
+func (sb *simBlock) view(method string, in []any) ([]any, error) {
+	operator := func(v any) operatorState { return sb.stateOf(v.(common.Address)) } //nolint:forcetypeassert // unpacked by the ABI
 	switch method {
 	case "getMembers":
-		return []any{e.members()}, nil
+		return []any{sb.members()}, nil
 	case "DEALLOCATION_DELAY":
 		return []any{uint32(400)}, nil
 	case "minWithdrawalDelayBlocks":
@@ -256,7 +256,7 @@ func (e *simBlock) view(method string, in []any) ([]any, error) {
 	case "weights":
 		var gwei []uint64
 		for _, o := range in[0].([]common.Address) { //nolint:forcetypeassert // unpacked by the ABI
-			s := e.stateOf(o)
+			s := sb.stateOf(o)
 			if s.huge {
 				return nil, &simRevert{append([]byte{1, 2, 3, 4}, common.LeftPadBytes(o[:], 32)...)}
 			}
@@ -277,7 +277,7 @@ func (e *simBlock) view(method string, in []any) ([]any, error) {
 	return nil, fmt.Errorf("the generated contracts have no %s", method)
 }
 
-// points are a key as KeyRegistrar returns it; without a key all words are the same number.
+// points returns a key in KeyRegistrar's format. If key is nil, every coordinate is set to otherwise.
 func points(key *bls.PublicKey, otherwise int64) []any {
 	n := func(b []byte) *big.Int {
 		if b == nil {
@@ -285,13 +285,14 @@ func points(key *bls.PublicKey, otherwise int64) []any {
 		}
 		return new(big.Int).SetBytes(b)
 	}
-	words := make([][]byte, 6)
+	pointBytes := make([][]byte, 6)
 	if key != nil {
 		g1, g2 := key.G1(), key.G2()
-		words = [][]byte{g1[:32], g1[32:], g2[:32], g2[32:64], g2[64:96], g2[96:]}
+		pointBytes = [][]byte{g1[:32], g1[32:], g2[:32], g2[32:64], g2[64:96], g2[96:]}
 	}
 	return []any{
-		*abi.ConvertType(bindings.G1Point{X: n(words[0]), Y: n(words[1])}, new(KeyRegistrar.BN254G1Point)).(*KeyRegistrar.BN254G1Point), //nolint:forcetypeassert // same fields
-		KeyRegistrar.BN254G2Point{X: [2]*big.Int{n(words[2]), n(words[3])}, Y: [2]*big.Int{n(words[4]), n(words[5])}},
+		*abi.ConvertType(bindings.G1Point{X: n(pointBytes[0]), Y: n(pointBytes[1])}, new(KeyRegistrar.BN254G1Point)).(*KeyRegistrar.BN254G1Point), //nolint:forcetypeassert // same fields
+		KeyRegistrar.BN254G2Point{X: [2]*big.Int{n(pointBytes[2]), n(pointBytes[3])}, Y: [2]*big.Int{n(pointBytes[4]),
+			n(pointBytes[5])}},
 	}
 }

@@ -32,7 +32,7 @@ func SlashedPart(
 	}
 	left, err := manager.GetMaxMagnitudes0(options(ctx), common.Address(operator), strategies)
 	if err != nil {
-		return 0, fmt.Errorf("read what slashes have left of the stake: %w", err)
+		return 0, fmt.Errorf("read the remaining magnitudes: %w", err)
 	}
 	part := 0.0
 	for _, magnitude := range left {

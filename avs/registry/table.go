@@ -16,30 +16,31 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Table is the stake table as it stands after one L1 block: the same bytes for everybody who reads that block
-// (docs/protocol.md, section 5). A reader returns it more than once: nobody changes it.
+// Table is the stake table after one L1 block. Every node that reads that block gets an identical table (see
+// docs/protocol.md). A Reader returns the same Table to several callers, so it must not be modified.
 type Table struct {
 	L1 types.L1Ref
-	// in ascending order of operator address; none: committee.Successor keeps the table of the epoch before
+	// Members is sorted by operator address. If it is empty, committee.Successor reuses the previous epoch's table.
 	Members []committee.Member
-	Sockets []string  // of Members, up to 255 bytes that the operators chose
-	Window  uint64    // L1 blocks; the table counts until L1.Number + Window/2
-	LeftOut []LeftOut // members of the set that the table has no row for, in ascending order
+	Sockets []string  // One per member. Each is up to 255 bytes, chosen by the operator.
+	Window  uint64    // Slashable window in L1 blocks. The table is valid until L1.Number + Window/2.
+	LeftOut []LeftOut // Members of the operator set that are not in the table, sorted by address.
 }
 
-// LeftOut is a member of operator set 0 without a row, by one of the rules of weigh and admit.
+// LeftOut is a member of operator set 0 that is not in the stake table. The package comment lists the possible reasons.
 type LeftOut struct {
 	Operator types.Address
 	Reason   string
 }
 
-// ReadTable reads the table at one block, best a finalized one. Errors that wrap chain.ErrUnavailable are
-// temporary. Programs that read many use a Reader, which continues where a failed attempt stopped.
+// ReadTable reads the stake table at an L1 block, which should be finalized. Errors that wrap chain.ErrUnavailable are
+// temporary. To read many tables, or to resume after a failure, use a Reader.
 func ReadTable(ctx context.Context, c *chain.Chain, d *deploy.Deployment, at types.L1Ref) (*Table, error) {
 	return NewReader(c, d).Table(ctx, at)
 }
 
-// window is how long stake stays slashable after its owner decided to leave, in L1 blocks.
+// window returns the slashable window, which is the number of L1 blocks for which stake stays slashable after its owner
+// starts to remove it.
 func window(ctx context.Context, v chain.View, d *deploy.Deployment) (uint64, error) {
 	am, err := AllocationManager.NewAllocationManagerCaller(d.AllocationManager, v)
 	if err != nil {
@@ -60,7 +61,7 @@ func window(ctx context.Context, v chain.View, d *deploy.Deployment) (uint64, er
 	return uint64(min(deallocation, withdrawal)), nil
 }
 
-// membersOf are the members of operator set 0, in ascending order.
+// membersOf returns the members of operator set 0, sorted by address.
 func membersOf(ctx context.Context, v chain.View, d *deploy.Deployment) ([]common.Address, error) {
 	am, err := AllocationManager.NewAllocationManagerCaller(d.AllocationManager, v)
 	if err != nil {
@@ -71,7 +72,7 @@ func membersOf(ctx context.Context, v chain.View, d *deploy.Deployment) ([]commo
 		return nil, fmt.Errorf("read the members of operator set 0: %w", err)
 	}
 	if len(members) > types.MaxOperators {
-		return nil, fmt.Errorf("operator set 0 has %d members, a committee at most %d", len(members),
+		return nil, fmt.Errorf("operator set 0 has %d members, but a committee can have at most %d", len(members),
 			types.MaxOperators)
 	}
 	slices.SortFunc(members, func(a, b common.Address) int { return bytes.Compare(a[:], b[:]) })
@@ -83,13 +84,13 @@ func membersOf(ctx context.Context, v chain.View, d *deploy.Deployment) ([]commo
 	return members, nil
 }
 
-// assemble makes the table of the rows, which are in order.
+// assemble builds a stake table from rows that are sorted by address.
 func assemble(at types.L1Ref, window uint64, rows []row) *Table {
 	t := &Table{L1: at, Window: window}
 	keys := make(map[types.Hash]bool, len(rows))
 	for _, r := range rows {
-		if r.leftOutBecause == "" && keys[r.member.Key.Hash()] { // KeyRegistrar does not allow it
-			r.leftOutBecause = "its key stands before it"
+		if r.leftOutBecause == "" && keys[r.member.Key.Hash()] { // KeyRegistrar should make this impossible.
+			r.leftOutBecause = "an earlier entry has the same key"
 		}
 		if r.leftOutBecause != "" {
 			t.LeftOut = append(t.LeftOut, LeftOut{r.member.Operator, r.leftOutBecause})

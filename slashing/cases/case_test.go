@@ -18,7 +18,7 @@ func joint(view types.View) []byte {
 	return (&evidence.Joint{A: t(1), B: t(2)}).Encode()
 }
 
-func TestOneProcessWorksOnACaseFile(t *testing.T) {
+func TestOpenLocksTheStore(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "docket")
 	d := openStore(t, path)
 	if _, err := cases.Open(path); err == nil {
@@ -31,7 +31,7 @@ func TestOneProcessWorksOnACaseFile(t *testing.T) {
 	closeStore(t, openStore(t, path))
 }
 
-func TestThePledgedSaltIsKept(t *testing.T) {
+func TestPledgeKeepsTheFirstSalt(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "docket")
 	d := openStore(t, path)
 	add(t, d, 1)
@@ -56,7 +56,7 @@ func TestThePledgedSaltIsKept(t *testing.T) {
 	mark(t, d, 1, cases.Mark{State: cases.Final})
 }
 
-func TestCasesOfManyAreKept(t *testing.T) {
+func TestStoreLimitsMultiOperatorCases(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "docket")
 	d := openStore(t, path)
 	for view := range types.View(cases.MaxJoint + 1) {
@@ -65,7 +65,7 @@ func TestCasesOfManyAreKept(t *testing.T) {
 			t.Fatalf("case %d: fresh %v, %v", view, fresh, err)
 		}
 	}
-	add(t, d, 1) // the single cases of an operator have a bound of their own
+	add(t, d, 1) // Single-operator cases have their own limit.
 	if _, err := d.Add(types.Hash{3}, types.Address{}, joint(1)[:20]); err == nil {
 		t.Error("half a case was taken")
 	}
@@ -75,10 +75,10 @@ func TestCasesOfManyAreKept(t *testing.T) {
 	}
 }
 
-func TestACaseFileThatCannotBeWrittenSaysSo(t *testing.T) {
+func TestStoreReportsWriteFailure(t *testing.T) {
 	d := openStore(t, filepath.Join(t.TempDir(), "docket"))
 	add(t, d, 1)
-	closeStore(t, d) // what a disk that went away looks like to a write
+	closeStore(t, d) // Closing the file simulates a failed disk.
 	for range 2 {
 		if _, err := d.Add(types.Hash{2}, types.Address{2}, proof(2, 0)); !errors.Is(err, cases.ErrWrite) {
 			t.Fatalf("a case is lost without a word: %v", err)

@@ -1,16 +1,16 @@
-// Package cases is the durable list of slashing cases: found, committed, revealed (sent to L1), included, final, or
-// refused with a reason.
+// Package cases is the evidence store. It durably records slashing cases and their state: found, committed, revealed
+// (sent to L1), included, final, or refused with a reason.
 //
-// It is one append-only file. Every record carries a version, a length and a checksum, and is fsynced before Add or
-// Mark returns, so whatever was announced is still known after a crash. A record that a crash tore off at the end is
-// dropped; damage before the end is a fault for a person to look at. A case is known by its evidence id: reporting it
-// again changes nothing.
+// The store is one append-only file. Each record has a version, a length and a checksum, and is synced to disk before
+// Add or Mark returns. A case that has been announced therefore survives a crash. An incomplete record at the end of
+// the file is dropped, but corruption before the end is an error that needs manual repair. A case is identified by its
+// evidence ID, so reporting it twice has no effect.
 //
-// It keeps what is useful: a few cases per (operator, epoch, kind), of which the contract punishes one, so that an
-// offender cannot fill the disk; and when a case first came as certificates, which the contract cannot judge, single
-// signatures that arrive later replace them.
+// To prevent an offender from filling the disk, the store only keeps a few cases for each operator, epoch and kind of
+// offense. The contract punishes only one of them anyway. If a case was first stored in a form that the contract cannot
+// verify, it is replaced when individual signatures arrive.
 //
-// The evidence store judges nothing: evidence is verified before it is added. Operators' nodes keep one to serve, the
-// slasher keeps one to work through; one process per file, which a lock holds. All methods may be called from any
-// goroutine; a mutex guards the file and the map.
+// The store does not verify evidence, so callers must do that before adding it. Operator nodes use a store to serve
+// evidence, and the slasher uses one as its work queue. A file lock limits each file to one process. All methods are
+// safe for concurrent use.
 package cases

@@ -17,9 +17,9 @@ func offence(epoch types.Epoch, view types.View) []byte {
 	return (&evidence.Evidence{Kind: evidence.TwoVotes, A: vote(1), B: vote(2)}).Encode()
 }
 
-// Who left long ago can sign offences in all the epochs of its time, and pays for none. It must not fill the evidence
-// store with them and hide what is done today.
-func TestOldOffencesDoNotHideNewOnes(t *testing.T) {
+// An operator that left long ago can create offenses for all of its past epochs without being slashed. Those must not
+// fill the store and displace new cases.
+func TestStoreEvictsOldestEpoch(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "docket")
 	d, err := openWith(path, 8)
 	if err != nil {
@@ -53,8 +53,8 @@ func TestOldOffencesDoNotHideNewOnes(t *testing.T) {
 		if c, today := d.Case(types.Hash{101}); !today || c.State != Revealed || old || !kept || len(d.Cases()) != 8 {
 			t.Errorf("today's %t, the oldest %t, the next %t, %d cases", today, old, kept, len(d.Cases()))
 		}
-		if news, _ := d.News(0); len(news) != 8 {
-			t.Errorf("%d cases are news", len(news))
+		if updates, _ := d.News(0); len(updates) != 8 {
+			t.Errorf("%d cases are news", len(updates))
 		}
 	}
 	look()

@@ -10,42 +10,42 @@ import (
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
-// Limits of a record, checked before memory is taken.
+// Size limits of a record, which are checked before memory is allocated.
 const (
 	MaxEvidence = evidence.MaxJointBytes
 	MaxDetail   = 1024
-	frame       = 8 // length and checksum
+	frame       = 8 // Bytes for the length and the checksum.
 	maxRecord   = 1 + 1 + 32 + 20 + 1 + 4 + MaxEvidence + 32 + 8 + 4 + MaxDetail
 )
 
-// recordVersion is the first byte of every record. Length and checksum before it are the same in all versions.
+// recordVersion is the first byte of every record's body. The length and checksum that precede it have the same format
+// in all versions.
 const recordVersion = 1
 
 const (
-	recordCase = 1
-	recordMark = 2
-	recordNews = 3 // better evidence for a known case
-	recordSalt = 4 // of the reporter's commitment
-	lastRecord = recordSalt
+	recordCase   = 1
+	recordMark   = 2
+	recordUpdate = 3 // Replaces the evidence of a known case with a provable form.
+	recordSalt   = 4 // Stores the salt of the reporter's commitment.
+	lastRecord   = recordSalt
 )
 
 var (
-	// ErrDamaged means that the file was changed by something other than this package; it must be looked at, not
-	// overwritten.
+	// ErrDamaged means that the file is corrupt. It must be inspected manually, and is never overwritten.
 	ErrDamaged = errors.New("evidence store is damaged")
 	// ErrNewer means that a later version of this package wrote the file.
-	ErrNewer = errors.New("a newer release of this program wrote it")
+	ErrNewer = errors.New("it was written by a newer release")
 )
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// record is one line of the file: a new case or a mark on one.
+// record is one entry in the file. It adds a case, or changes the evidence, salt or state of an existing case.
 type record struct {
-	add  *Case // without mark
-	news []byte
-	salt *types.Hash
-	id   types.Hash
-	mark Mark
+	add         *Case // A new case. Its Mark is not stored.
+	replacement []byte
+	salt        *types.Hash
+	id          types.Hash
+	mark        Mark
 }
 
 func (rec *record) encode() []byte {
@@ -57,10 +57,10 @@ func (rec *record) encode() []byte {
 		w.Raw(c.ID[:])
 		w.Raw(c.Operator[:])
 		w.Var(c.Evidence)
-	case rec.news != nil:
-		w.U8(recordNews)
+	case rec.replacement != nil:
+		w.U8(recordUpdate)
 		w.Raw(rec.id[:])
-		w.Var(rec.news)
+		w.Var(rec.replacement)
 	case rec.salt != nil:
 		w.U8(recordSalt)
 		w.Raw(rec.id[:])
@@ -94,9 +94,9 @@ func decodeBody(b []byte) (*record, error) {
 		r.Raw(rec.add.Operator[:])
 		rec.add.Evidence = r.Var(MaxEvidence)
 		rec.id = rec.add.ID
-	case recordNews:
+	case recordUpdate:
 		rec.id = r.Hash()
-		if rec.news = r.Var(MaxEvidence); rec.news == nil {
+		if rec.replacement = r.Var(MaxEvidence); rec.replacement == nil {
 			r.Fail("no evidence")
 		}
 	case recordSalt:
@@ -118,7 +118,8 @@ func decodeBody(b []byte) (*record, error) {
 	return rec, r.Finish()
 }
 
-// split takes the first record off the file's bytes. Nothing left: nil, 0, nil. A torn end: errTorn.
+// split decodes the first record in b, and returns it with its size. It returns a nil record if b is empty, and errTorn
+// if the record was only partly written.
 func split(b []byte) (*record, int, error) {
 	if len(b) == 0 {
 		return nil, 0, nil
@@ -127,7 +128,7 @@ func split(b []byte) (*record, int, error) {
 		return nil, 0, errTorn
 	}
 	n := int(binary.BigEndian.Uint32(b))
-	if n == 0 && allZero(b) { // blocks that the disk gave and never wrote
+	if n == 0 && allZero(b) { // The file system allocated these blocks, but never wrote them.
 		return nil, 0, errTorn
 	}
 	if n == 0 || n > maxRecord {
@@ -153,7 +154,7 @@ func split(b []byte) (*record, int, error) {
 	return rec, frame + n, nil
 }
 
-// newer says that this release never wrote such a record, although it is whole.
+// newer reports whether an intact record has a version or kind that only a later release writes.
 func newer(body []byte) bool {
 	return body[0] > recordVersion || body[0] == recordVersion && len(body) > 1 && body[1] > lastRecord
 }

@@ -11,7 +11,7 @@ import (
 func FuzzRecord(f *testing.F) {
 	f.Add((&record{add: &Case{ID: types.Hash{1}, Operator: types.Address{2}, Evidence: []byte{3}}}).encode())
 	f.Add((&record{id: types.Hash{1}, mark: Mark{State: Final, Tx: types.Hash{4}, Block: 5, Detail: "x"}}).encode())
-	f.Add((&record{id: types.Hash{1}, news: []byte{3}}).encode())
+	f.Add((&record{id: types.Hash{1}, replacement: []byte{3}}).encode())
 	f.Add((&record{id: types.Hash{1}, salt: &types.Hash{3}}).encode())
 	f.Add(make([]byte, 20))
 	f.Fuzz(func(t *testing.T, b []byte) {

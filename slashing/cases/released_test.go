@@ -12,9 +12,8 @@ import (
 	"github.com/espresso-avs/espresso/internal/released"
 )
 
-// The evidence stores of each release, an operator's and the slasher's, have their cases, and this release writes every
-// record as that one did.
-func TestCaseFilesOfEveryReleaseHaveTheirCases(t *testing.T) {
+// This release must read the operator's and the slasher's store of each release, and encode every record identically.
+func TestStoreOfEveryReleaseIsReadable(t *testing.T) {
 	for _, r := range released.All {
 		for _, path := range []string{
 			filepath.Join(r.Unpack(t, "operator-0/data"), "evidence"), filepath.Join(r.Unpack(t, "slasher/data"),
@@ -45,8 +44,8 @@ func TestCaseFilesOfEveryReleaseHaveTheirCases(t *testing.T) {
 	}
 }
 
-// A record of a later version, or of a kind that this one does not know, is neither damage nor a torn end.
-func TestANewerCaseFileIsRefusedAndLeftAlone(t *testing.T) {
+// A record with a later version or an unknown kind must not be treated as corrupt or incomplete.
+func TestOpenRejectsNewerStoreWithoutChangingIt(t *testing.T) {
 	good := (&record{id: types.Hash{1}, salt: &types.Hash{2}}).encode()
 	known := (&record{add: &Case{ID: types.Hash{1}, Evidence: []byte{99, 1, 2}}}).encode()
 	for name, later := range map[string][]byte{

@@ -3,6 +3,7 @@ package cases
 import (
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -10,29 +11,35 @@ import (
 
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
+	"github.com/espresso-avs/espresso/internal/atomicfile"
+	"github.com/espresso-avs/espresso/internal/filelock"
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
-// MaxCases bounds an evidence store, MaxPerOffender what one operator can put into it in an epoch with one kind of
-// offence: the contract punishes one of them. Cases that the contract cannot judge have the same bound of their own, so
-// that they never displace one that it can. When the evidence store is full the case of the oldest epoch makes room:
-// offences of long ago cost nothing any more, and whoever signs them now must not hide what is done today.
+// Capacity limits of a store.
+//
+// MaxCases is the total. When the store is full, a case from the oldest epoch is evicted. Old offenses can no longer be
+// slashed, so an attacker must not be able to use them to displace new ones.
+//
+// MaxPerOffender is the limit for one operator, epoch and kind of offense. Cases that the contract cannot verify are
+// counted separately, so that they never displace one that it can.
 const (
 	MaxCases       = 65_536
 	MaxPerOffender = 4
-	MaxJoint       = 64 // cases of many of one epoch and kind: the groups of a few timeout certificates
+	MaxJoint       = 64 // Multi-operator cases per epoch and kind. It covers a few timeout certificates.
 )
 
-// offenceKey is what the contract punishes once.
+// offenceKey identifies a group of cases that count toward the same limit. The contract punishes only one case in each
+// group.
 type offenceKey struct {
 	operator types.Address
 	epoch    types.Epoch
 	kind     evidence.Kind
-	provable bool // by the contract
-	limit    int  // of such cases
+	provable bool // Whether the contract can verify the evidence.
+	limit    int  // The maximum number of cases in the group.
 }
 
-// readOffence reads canonical evidence, of one operator or of many, as far as the evidence store must know it.
+// readOffence decodes single-operator or multi-operator evidence, and returns its offenceKey.
 func readOffence(operator types.Address, canonical []byte) (offenceKey, error) {
 	if evidence.IsJoint(canonical) {
 		j, err := evidence.DecodeJoint(canonical)
@@ -48,24 +55,25 @@ func readOffence(operator types.Address, canonical []byte) (offenceKey, error) {
 	return offenceKey{operator, e.Epoch(), e.Kind, e.Provable(), MaxPerOffender}, nil
 }
 
-// State is how far a case came.
+// State is the stage of a case's lifecycle.
 type State uint8
 
-// The states of a case, in the order in which they come but for Committed, which came last into the files. Final and
-// Refused end it.
+// The states of a case, in lifecycle order. The numbers are stored on disk, and Committed has the highest because it
+// was added last. Final and Refused are terminal.
 const (
-	Found     State = 0 // verified and stored
-	Committed State = 5 // the reporter's commitment is on its way or in an L1 block; no signature is shown yet
-	Revealed  State = 1 // a transaction was signed and may be public
-	Included  State = 2 // the transaction is in an L1 block
-	Final     State = 3 // deep enough; Detail says what was really slashed
-	Refused   State = 4 // cannot be slashed; Detail says why
+	Found     State = 0 // The evidence is verified and stored.
+	Committed State = 5 // The reporter's commitment was sent, and the signatures are still private.
+	Revealed  State = 1 // The slashing transaction was signed and may be public.
+	Included  State = 2 // The transaction is in an L1 block.
+	Final     State = 3 // The transaction is finalized. Detail describes what was slashed.
+	Refused   State = 4 // The offense cannot be slashed. Detail gives the reason.
 )
 
 const lastState = Committed
 
 var stateNames = [...]string{"found", "revealed", "included", "final", "refused", "committed"}
 
+// String returns the state's name.
 func (s State) String() string {
 	if int(s) < len(stateNames) {
 		return stateNames[s]
@@ -73,33 +81,33 @@ func (s State) String() string {
 	return fmt.Sprintf("state %d", uint8(s))
 }
 
-// MarshalText writes the name, for JSON.
+// MarshalText returns the state's name, which is used in JSON.
 func (s State) MarshalText() ([]byte, error) { return []byte(s.String()), nil }
 
-// Ended reports whether nothing more is due.
+// Ended reports whether the state is terminal.
 func (s State) Ended() bool { return s == Final || s == Refused }
 
-// Mark is what happened to a case last.
+// Mark is the latest state of a case.
 type Mark struct {
 	State  State      `json:"state"`
-	Tx     types.Hash `json:"tx"`     // of L1
-	Block  uint64     `json:"block"`  // of L1
-	Detail string     `json:"detail"` // at most MaxDetail bytes: a sentence
+	Tx     types.Hash `json:"tx"`     // The L1 transaction.
+	Block  uint64     `json:"block"`  // The L1 block.
+	Detail string     `json:"detail"` // A message of at most MaxDetail bytes.
 }
 
-// Case is one offence of one operator, or of many that certificates accuse together: then Operator is zero.
+// Case is one offense and its state. Operator is zero if the evidence accuses multiple operators.
 type Case struct {
 	ID       types.Hash    `json:"id"`
 	Operator types.Address `json:"operator"`
-	Epoch    types.Epoch   `json:"-"` // of the offence
-	Salt     types.Hash    `json:"-"` // of the reporter's commitment; zero: none was made
-	Evidence []byte        `json:"-"` // canonical bytes, evidence.Decode
+	Epoch    types.Epoch   `json:"-"` // The epoch of the offense.
+	Salt     types.Hash    `json:"-"` // The salt of the reporter's commitment, or zero if there is none.
+	Evidence []byte        `json:"-"` // Canonical bytes, for evidence.Decode or evidence.DecodeJoint.
 	Mark
 }
 
-// ErrUnknown is returned for a mark on a case that is not there; ErrFull when MaxCases are stored and none of them is
-// older; ErrEnded for a mark on a case that ended; ErrWrite when the disk does not take a record: what is found from
-// then on would be forgotten, so the caller must stop.
+// Errors of a Store. ErrWrite means that a record could not be written, and the caller must stop because later cases
+// would be lost. ErrUnknown and ErrEnded are returned for an update to a case that does not exist or has ended. ErrFull
+// means that the store has MaxCases cases, and none is older than the new one.
 var (
 	ErrWrite   = errors.New("evidence store cannot be written")
 	ErrUnknown = errors.New("no such case")
@@ -107,37 +115,40 @@ var (
 	ErrEnded   = errors.New("the case has ended")
 )
 
-// Store is an open file of cases.
+// Store is an open evidence store.
 type Store struct {
-	mu       sync.Mutex // guards everything below
+	mu       sync.Mutex // Guards the fields below.
 	file     *os.File
-	broken   error // the first failed write: the file's end is unknown from then on
+	lock     io.Closer
+	broken   error // The first write error, after which the end of the file is unknown.
 	byID     map[types.Hash]*Case
 	order    []types.Hash
 	maxCases int
 	counts   map[offenceKey]int
-	news     []types.Hash  // cases as they became known, and once more when their evidence became provable
-	more     chan struct{} // closed and replaced with each piece of news
+	updates  []types.Hash  // IDs of cases in the order in which they were added or became provable.
+	more     chan struct{} // Closed and replaced whenever updates grows.
 }
 
-// Open reads the file, drops a torn end, and is ready to append; no other process can open it meanwhile. A missing file
-// is an empty evidence store; its directory is made.
+// Open locks and loads the store at path, and drops an incomplete record at its end. It creates the file and its
+// directory if necessary. It returns an error if another process has the store open.
 func Open(path string) (*Store, error) { return openWith(path, MaxCases) }
 
 func openWith(path string, limit int) (*Store, error) {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
-		return nil, fmt.Errorf("make directory of the evidence store: %w", err)
+		return nil, fmt.Errorf("create the directory of the evidence store: %w", err)
 	}
 	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
 		return nil, fmt.Errorf("open evidence store: %w", err)
 	}
-	if err := lock(f); err != nil {
-		return nil, errors.Join(fmt.Errorf("another process works on evidence store %s: %w", path, err), f.Close())
+	lock, err := filelock.AcquireExisting(path)
+	if err != nil {
+		return nil, errors.Join(fmt.Errorf("lock evidence store %s: %w", path, err), f.Close())
 	}
 	d := newStore(f, limit)
+	d.lock = lock
 	if err := d.load(path); err != nil {
-		return nil, errors.Join(err, f.Close())
+		return nil, errors.Join(err, d.Close())
 	}
 	return d, nil
 }
@@ -147,7 +158,8 @@ func newStore(f *os.File, limit int) *Store {
 		more: make(chan struct{})}
 }
 
-// Read is a look at an evidence store that another process may hold open; a torn end is ignored.
+// Read returns the cases in a store without locking it, so it works while another process has the store open. It
+// ignores an incomplete record at the end.
 func Read(path string) ([]Case, error) {
 	b, err := os.ReadFile(path)
 	if err != nil {
@@ -155,50 +167,46 @@ func Read(path string) ([]Case, error) {
 	}
 	d := newStore(nil, MaxCases)
 	if _, err := d.replay(b); err != nil {
-		return nil, refusal(path, err)
+		return nil, readError(path, err)
 	}
 	return d.Cases(), nil
 }
 
-// refusal says what to do about a file that cannot be read.
-func refusal(path string, err error) error {
+// readError wraps an error about an unreadable store with advice on how to fix it.
+func readError(path string, err error) error {
 	switch {
 	case errors.Is(err, ErrNewer):
 		return fmt.Errorf(
-			"read evidence store %s: %w. Start that release again. Never remove the file: nobody else may have "+
-				"this evidence", path, err)
+			"read evidence store %s: %w. Run that release again. Never remove the file, because it may hold the only "+
+				"copy of some evidence", path, err)
 	case errors.Is(err, ErrDamaged):
 		return fmt.Errorf(
-			"read evidence store %s: %w. Put a copy from before in its place, or move it away and keep it: "+
-				"what other operators know of comes back", path, err)
+			"read evidence store %s: %w. Restore it from a backup, or move it away and keep it. Evidence that other "+
+				"operators have will be collected again", path, err)
 	}
 	return fmt.Errorf("read evidence store %s: %w", path, err)
 }
 
-func (d *Store) load(path string) error {
+func (s *Store) load(path string) error {
 	b, err := os.ReadFile(path)
 	if err != nil {
 		return fmt.Errorf("read evidence store: %w", err)
 	}
-	good, err := d.replay(b)
+	good, err := s.replay(b)
 	if err != nil {
-		return refusal(path, err)
+		return readError(path, err)
 	}
-	if err := d.file.Truncate(int64(good)); err != nil {
-		return fmt.Errorf("drop the torn end of the evidence store: %w", err)
+	if err := s.file.Truncate(int64(good)); err != nil {
+		return fmt.Errorf("truncate the incomplete record at the end of the evidence store: %w", err)
 	}
-	if _, err := d.file.Seek(int64(good), 0); err != nil {
+	if _, err := s.file.Seek(int64(good), 0); err != nil {
 		return fmt.Errorf("seek evidence store: %w", err)
 	}
-	dir, err := os.Open(filepath.Dir(path))
-	if err != nil {
-		return fmt.Errorf("open directory of the evidence store: %w", err)
-	}
-	return errors.Join(d.file.Sync(), dir.Sync(), dir.Close())
+	return errors.Join(s.file.Sync(), atomicfile.SyncDir(filepath.Dir(path)))
 }
 
-// replay applies every whole record and returns where the last one ends.
-func (d *Store) replay(b []byte) (int, error) {
+// replay applies every complete record in b, and returns the offset after the last one.
+func (s *Store) replay(b []byte) (int, error) {
 	at := 0
 	for {
 		rec, n, err := split(b[at:])
@@ -208,14 +216,15 @@ func (d *Store) replay(b []byte) (int, error) {
 		if err != nil {
 			return at, fmt.Errorf("at byte %d: %w", at, err)
 		}
-		if err := d.apply(rec); err != nil {
+		if err := s.apply(rec); err != nil {
 			return at, fmt.Errorf("at byte %d: %w: %w", at, explainRecord(err), err)
 		}
 		at += n
 	}
 }
 
-// explainRecord tells a whole record with evidence of a later version from one that no release would have written here.
+// explainRecord classifies an intact record that cannot be applied. It returns ErrNewer if the record's evidence cannot
+// be decoded, and ErrDamaged otherwise.
 func explainRecord(err error) error {
 	var unread *verify.Error
 	if errors.As(err, &unread) {
@@ -224,30 +233,30 @@ func explainRecord(err error) error {
 	return ErrDamaged
 }
 
-func (d *Store) apply(rec *record) error {
-	known := d.byID[rec.id]
+func (s *Store) apply(rec *record) error {
+	known := s.byID[rec.id]
 	switch {
 	case rec.add != nil && known != nil:
-		return errors.New("a case stands twice")
+		return errors.New("duplicate case")
 	case rec.add != nil:
 		c, err := readOffence(rec.add.Operator, rec.add.Evidence)
 		if err != nil {
 			return err
 		}
-		if len(d.byID) >= d.maxCases {
-			d.dropCase(d.oldestCase())
+		if len(s.byID) >= s.maxCases {
+			s.dropCase(s.oldestCase())
 		}
-		d.counts[c]++
+		s.counts[c]++
 		rec.add.Epoch = c.epoch
-		d.byID[rec.id] = rec.add
-		d.order = append(d.order, rec.id)
-		d.addNews(rec.id)
+		s.byID[rec.id] = rec.add
+		s.order = append(s.order, rec.id)
+		s.notifyUpdate(rec.id)
 	case known == nil:
 		return ErrUnknown
 	case known.State.Ended():
 		return ErrEnded
-	case rec.news != nil:
-		return d.replace(known, rec.news)
+	case rec.replacement != nil:
+		return s.replace(known, rec.replacement)
 	case rec.salt != nil:
 		known.Salt = *rec.salt
 	default:
@@ -256,84 +265,84 @@ func (d *Store) apply(rec *record) error {
 	return nil
 }
 
-// oldestCase is the first case of the oldest epoch.
-func (d *Store) oldestCase() (id types.Hash) {
-	for i, other := range d.order {
-		if i == 0 || d.byID[other].Epoch < d.byID[id].Epoch {
+// oldestCase returns the first case of the oldest epoch.
+func (s *Store) oldestCase() (id types.Hash) {
+	for i, other := range s.order {
+		if i == 0 || s.byID[other].Epoch < s.byID[id].Epoch {
 			id = other
 		}
 	}
 	return id
 }
 
-// dropCase drops a case; its charge stays counted.
-func (d *Store) dropCase(id types.Hash) {
-	delete(d.byID, id)
-	d.order = slices.DeleteFunc(d.order, func(other types.Hash) bool { return other == id })
+// dropCase evicts a case. The case still counts toward the limit of its offenceKey.
+func (s *Store) dropCase(id types.Hash) {
+	delete(s.byID, id)
+	s.order = slices.DeleteFunc(s.order, func(other types.Hash) bool { return other == id })
 }
 
-func (d *Store) replace(known *Case, news []byte) error {
+func (s *Store) replace(known *Case, replacement []byte) error {
 	before, err := readOffence(known.Operator, known.Evidence)
 	if err != nil {
 		return err
 	}
-	after, err := readOffence(known.Operator, news)
+	after, err := readOffence(known.Operator, replacement)
 	if err != nil {
 		return err
 	}
-	d.counts[before]--
-	d.counts[after]++
-	known.Evidence = news
-	d.addNews(known.ID)
+	s.counts[before]--
+	s.counts[after]++
+	known.Evidence = replacement
+	s.notifyUpdate(known.ID)
 	return nil
 }
 
-func (d *Store) addNews(id types.Hash) {
-	d.news = append(d.news, id)
-	close(d.more)
-	d.more = make(chan struct{})
+func (s *Store) notifyUpdate(id types.Hash) {
+	s.updates = append(s.updates, id)
+	close(s.more)
+	s.more = make(chan struct{})
 }
 
-// Add stores verified evidence. When it returns true the case is on disk, and is new or can now be proven on L1 where
-// it could not before. It returns false when the evidence store has enough of it: the id is known, or MaxPerOffender
-// such cases of the operator, epoch and kind are.
-func (d *Store) Add(id types.Hash, operator types.Address, canonical []byte) (bool, error) {
+// Add stores evidence that the caller has verified. It returns true once the case is on disk, if the case is new or has
+// just become provable on L1. It returns false if the ID is already known, or if the limit for the operator, epoch and
+// kind is reached.
+func (s *Store) Add(id types.Hash, operator types.Address, canonical []byte) (bool, error) {
 	of, err := readOffence(operator, canonical)
 	if err != nil {
 		return false, err
 	}
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if known := d.byID[id]; known != nil {
-		return d.replaceUnprovable(known, of, canonical)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if known := s.byID[id]; known != nil {
+		return s.replaceUnprovable(known, of, canonical)
 	}
-	if d.counts[of] >= of.limit {
+	if s.counts[of] >= of.limit {
 		return false, nil
 	}
-	if len(d.byID) >= d.maxCases && of.epoch <= d.byID[d.oldestCase()].Epoch {
+	if len(s.byID) >= s.maxCases && of.epoch <= s.byID[s.oldestCase()].Epoch {
 		return false, ErrFull
 	}
 	c := &Case{ID: id, Operator: operator, Evidence: append([]byte(nil), canonical...)}
-	return true, d.write(&record{add: c, id: id})
+	return true, s.write(&record{add: c, id: id})
 }
 
-// replaceUnprovable replaces evidence that the contract cannot judge by evidence that it can.
-func (d *Store) replaceUnprovable(known *Case, news offenceKey, canonical []byte) (bool, error) {
+// replaceUnprovable replaces a case's evidence if the contract can verify the new evidence but not the old.
+func (s *Store) replaceUnprovable(known *Case, key offenceKey, canonical []byte) (bool, error) {
 	old, err := readOffence(known.Operator, known.Evidence)
 	if err != nil {
 		return false, err
 	}
-	if known.State.Ended() || old.provable || !news.provable {
+	if known.State.Ended() || old.provable || !key.provable {
 		return false, nil
 	}
-	return true, d.write(&record{id: known.ID, news: append([]byte(nil), canonical...)})
+	return true, s.write(&record{id: known.ID, replacement: append([]byte(nil), canonical...)})
 }
 
-// Mark records what happened to a case. It is on disk when Mark returns; a mark equal to the last one costs nothing.
-func (d *Store) Mark(id types.Hash, m Mark) error {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	c := d.byID[id]
+// Mark durably records a new state for a case. It writes nothing if m equals the current state.
+func (s *Store) Mark(id types.Hash, m Mark) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	c := s.byID[id]
 	switch {
 	case c == nil:
 		return fmt.Errorf("%w: %s", ErrUnknown, id)
@@ -345,15 +354,15 @@ func (d *Store) Mark(id types.Hash, m Mark) error {
 	if len(m.Detail) > MaxDetail {
 		m.Detail = m.Detail[:MaxDetail]
 	}
-	return d.write(&record{id: id, mark: m})
+	return s.write(&record{id: id, mark: m})
 }
 
-// Pledge keeps the salt of the reporter's commitment, before anything is committed. A case has one: what it returns is
-// the first that was pledged.
-func (d *Store) Pledge(id, salt types.Hash) (types.Hash, error) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	c := d.byID[id]
+// Pledge durably stores the salt of the reporter's commitment. Call it before sending the commitment. A case has only
+// one salt, so Pledge returns the first one that was stored.
+func (s *Store) Pledge(id, salt types.Hash) (types.Hash, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	c := s.byID[id]
 	switch {
 	case c == nil:
 		return types.Hash{}, fmt.Errorf("%w: %s", ErrUnknown, id)
@@ -362,56 +371,57 @@ func (d *Store) Pledge(id, salt types.Hash) (types.Hash, error) {
 	case c.State.Ended():
 		return types.Hash{}, fmt.Errorf("%w: %s is %s", ErrEnded, id, c.State)
 	}
-	return salt, d.write(&record{id: id, salt: &salt})
+	return salt, s.write(&record{id: id, salt: &salt})
 }
 
-func (d *Store) write(rec *record) error {
-	if d.broken != nil {
-		return fmt.Errorf("%w after an earlier fault: %w", ErrWrite, d.broken)
+func (s *Store) write(rec *record) error {
+	if s.broken != nil {
+		return fmt.Errorf("%w after an earlier error: %w", ErrWrite, s.broken)
 	}
-	if _, err := d.file.Write(rec.encode()); err != nil {
-		d.broken = err
+	if _, err := s.file.Write(rec.encode()); err != nil {
+		s.broken = err
 		return fmt.Errorf("%w: %w", ErrWrite, err)
 	}
-	if err := d.file.Sync(); err != nil {
-		d.broken = err
+	if err := s.file.Sync(); err != nil {
+		s.broken = err
 		return fmt.Errorf("%w: sync: %w", ErrWrite, err)
 	}
-	return d.apply(rec)
+	return s.apply(rec)
 }
 
-// Case is a copy of one case.
-func (d *Store) Case(id types.Hash) (Case, bool) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if c := d.byID[id]; c != nil {
+// Case returns a copy of the case with the given ID, and whether it exists.
+func (s *Store) Case(id types.Hash) (Case, bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if c := s.byID[id]; c != nil {
 		return *c, true
 	}
 	return Case{}, false
 }
 
-// Cases are copies of all cases, in the order in which they were found.
-func (d *Store) Cases() []Case {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	out := make([]Case, 0, len(d.order))
-	for _, id := range d.order {
-		out = append(out, *d.byID[id])
+// Cases returns copies of all cases, in the order in which they were found.
+func (s *Store) Cases() []Case {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	out := make([]Case, 0, len(s.order))
+	for _, id := range s.order {
+		out = append(out, *s.byID[id])
 	}
 	return out
 }
 
-// News are the cases behind the first n pieces of news, as they are now; more is closed when there is another piece.
-func (d *Store) News(n int) (cases []Case, more <-chan struct{}) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	for _, id := range d.news[min(n, len(d.news)):] {
-		if c := d.byID[id]; c != nil {
+// News returns the current state of the cases in all updates after the first n. An update occurs when a case is added
+// or becomes provable. more is closed at the next update.
+func (s *Store) News(n int) (cases []Case, more <-chan struct{}) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, id := range s.updates[min(n, len(s.updates)):] {
+		if c := s.byID[id]; c != nil {
 			cases = append(cases, *c)
 		}
 	}
-	return cases, d.more
+	return cases, s.more
 }
 
-// Close releases the file.
-func (d *Store) Close() error { return d.file.Close() }
+// Close closes the file and releases its lock.
+func (s *Store) Close() error { return errors.Join(s.file.Close(), s.lock.Close()) }

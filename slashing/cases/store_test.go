@@ -21,7 +21,7 @@ func openStore(t testing.TB, path string) *cases.Store {
 	return d
 }
 
-// proof is evidence against operator 0 with the signers given; nobody verifies it here.
+// proof returns unverified evidence against operator 0 with the given signers.
 func proof(view types.View, signers ...types.OperatorIndex) []byte {
 	t := func(block byte) evidence.SignedStatement {
 		return evidence.SignedStatement{Statement: types.Vote{Slot: types.Slot{View: view}, Block: types.Hash{block}},
@@ -90,9 +90,9 @@ func TestCasesSurviveRestart(t *testing.T) {
 	}
 }
 
-// A crash may stop the last write at any byte: everything before it is kept, and the next write stands where the torn
-// one began.
-func TestTornEndIsDropped(t *testing.T) {
+// A crash can interrupt the last write at any byte. All earlier records must survive, and the next write must replace
+// the incomplete one.
+func TestOpenDropsIncompleteLastRecord(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "docket")
 	d := openStore(t, path)
 	add(t, d, 1)
@@ -107,7 +107,7 @@ func TestTornEndIsDropped(t *testing.T) {
 		t.Fatal(err)
 	}
 	for cut := len(whole); cut < len(both); cut++ {
-		// missing, or zeros where the disk never wrote
+		// The rest of the record is either missing or filled with zeros.
 		for _, tail := range [][]byte{nil, make([]byte, len(both)-cut)} {
 			if err := os.WriteFile(path, append(bytes.Clone(both[:cut]), tail...), 0o600); err != nil {
 				t.Fatal(err)
@@ -126,7 +126,7 @@ func TestTornEndIsDropped(t *testing.T) {
 	}
 }
 
-func TestDamageBeforeTheEndIsAFault(t *testing.T) {
+func TestOpenRejectsCorruptionBeforeTheEnd(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "docket")
 	d := openStore(t, path)
 	for i := range byte(3) {
@@ -137,7 +137,7 @@ func TestDamageBeforeTheEndIsAFault(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for at := 8; at < len(good)/3; at++ { // the body of the first record
+	for at := 8; at < len(good)/3; at++ { // Corrupt each byte in the body of the first record.
 		bad := bytes.Clone(good)
 		bad[at] ^= 0x40
 		if err := os.WriteFile(path, bad, 0o600); err != nil {
@@ -149,9 +149,9 @@ func TestDamageBeforeTheEndIsAFault(t *testing.T) {
 	}
 }
 
-// Certificates prove the offence to Go but not to the contract; single signatures that come later must not be thrown
-// away as known.
-func TestSingleSignaturesReplaceCertificates(t *testing.T) {
+// The contract cannot verify single-operator evidence that consists of certificates. Individual signatures that arrive
+// later must not be discarded as duplicates.
+func TestAddReplacesCertificatesWithSingleSignatures(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "docket")
 	d := openStore(t, path)
 	give := func(id byte, canonical []byte) bool {
@@ -180,10 +180,10 @@ func TestSingleSignaturesReplaceCertificates(t *testing.T) {
 	closeStore(t, d)
 }
 
-func TestAnOffenderCannotFillTheDisk(t *testing.T) {
+func TestAddLimitsCasesPerOffender(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "docket")
 	stored := 0
-	for range 2 { // the bound survives a restart
+	for range 2 { // The limit must survive a restart.
 		d := openStore(t, path)
 		for i := range byte(20) {
 			fresh, err := d.Add(types.Hash{i + 1}, types.Address{1}, proof(types.View(i), 0))
@@ -201,8 +201,7 @@ func TestAnOffenderCannotFillTheDisk(t *testing.T) {
 	}
 }
 
-// Certificates that the contract cannot judge must not use up the room of the single signatures that it can.
-func TestUnprovableCasesLeaveRoomForProvableOnes(t *testing.T) {
+func TestAddCountsProvableCasesSeparately(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "docket")
 	d := openStore(t, path)
 	give := func(id byte, canonical []byte) bool {

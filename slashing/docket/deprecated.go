@@ -1,36 +1,36 @@
-// Package docket has the earlier names of package cases.
+// Package docket provides deprecated aliases for package cases, which is the evidence store.
 package docket
 
 import (
 	"github.com/espresso-avs/espresso/slashing/cases"
 )
 
-// Case is cases.Case.
+// Case is an alias for cases.Case.
 //
 // Deprecated: use cases.Case.
 type Case = cases.Case
 
-// Docket is cases.Store.
+// Docket is an alias for cases.Store.
 //
 // Deprecated: use cases.Store.
 type Docket = cases.Store
 
-// Mark is cases.Mark.
+// Mark is an alias for cases.Mark.
 //
 // Deprecated: use cases.Mark.
 type Mark = cases.Mark
 
-// State is cases.State.
+// State is an alias for cases.State.
 //
 // Deprecated: use cases.State.
 type State = cases.State
 
-// Open is cases.Open.
+// Open is an alias for cases.Open.
 //
 // Deprecated: use cases.Open.
 var Open = cases.Open
 
-// Read is cases.Read.
+// Read is an alias for cases.Read.
 //
 // Deprecated: use cases.Read.
 var Read = cases.Read

@@ -4,39 +4,41 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Branch proves one block final: the checkpoint's parent, or a block below it in the tree that the parent's header
-// commits to. Two branches of a fork need not have their certificates at the same heights.
+// Branch proves that one block is final. The block is either the checkpoint's parent or an ancestor in that parent's
+// block tree. This allows proof of a fork whose two branches have their checkpoints at different heights.
 type Branch struct {
 	types.Checkpoint
 	Height types.Height
 	Block  types.Hash
-	Path   []types.Hash // bottom up (types.VerifyTree); empty: the block is the checkpoint's parent
+	Path   []types.Hash // Merkle path from the leaf up (see types.VerifyTree). Empty for the checkpoint's parent.
 }
 
-// maxPath is the depth of a tree over all heights there are.
+// maxPath is the depth of a block tree that covers every possible height.
 const maxPath = 64
 
-// DirectBranch is the checkpoint's parent.
+// DirectBranch returns the Branch for the checkpoint's parent.
 func DirectBranch(c types.Checkpoint) Branch {
 	return Branch{Checkpoint: c, Height: c.Parent.Height, Block: c.Parent.Hash()}
 }
 
-// checkLinks checks that the block is what the checkpoint makes final; the checkpoint itself is for verify.Finality.
+// checkLinks verifies that the checkpoint finalizes the block. It does not verify the checkpoint itself, which
+// verify.Finality does.
 func (b *Branch) checkLinks() error {
 	if len(b.Path) == 0 {
 		if b.Height != b.Parent.Height || b.Block != b.Parent.Hash() {
-			return refuse(NoOffence, "block %s is not the checkpoint's", b.Block.Short())
+			return reject(NoOffence, "block %s is not the checkpoint's parent", b.Block.Short())
 		}
 		return nil
 	}
 	if !types.VerifyTree(b.Parent.Header.TreeRoot, uint64(b.Parent.Height), uint64(b.Height), b.Block, b.Path) {
-		return refuse(NoOffence, "block %s of height %d is not below the checkpoint of height %d", b.Block.Short(),
+		return reject(NoOffence, "block %s of height %d is not an ancestor of the checkpoint at height %d",
+			b.Block.Short(),
 			b.Height, b.Parent.Height)
 	}
 	return nil
 }
 
-// encode writes the height and the hash only when the checkpoint does not say them.
+// encode serializes the branch. The height and hash are omitted if the block is the checkpoint's parent.
 func (b *Branch) encode(w *types.Writer) {
 	w.Var(types.EncodeCheckpoint(&b.Checkpoint))
 	w.U8(uint8(len(b.Path)))

@@ -9,15 +9,16 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Cases are all that the transcript proves in an epoch: one for each id, single signatures (which convict alone) before
-// certificates. They are sorted, so the order in which messages came does not show.
+// Cases returns evidence for every offense that the transcript proves in an epoch, one per evidence ID. It prefers
+// individual signatures to certificates, because the contract can verify those directly. The result is sorted, so it
+// does not depend on the order in which messages were added.
 func (t *Transcript) Cases(epoch types.Epoch) ([]*Evidence, error) {
 	table, err := t.tables(epoch)
 	if err != nil {
 		return nil, err
 	}
 	found := map[types.Hash]*Evidence{}
-	for _, e := range append(t.findDoubleSigners(epoch), t.findLies(epoch)...) {
+	for _, e := range append(t.findDoubleSigners(epoch), t.findUnderReports(epoch)...) {
 		id := e.ID(table.Member(e.Operator).Operator)
 		if old := found[id]; old == nil || e.hasSingleSigners() && !old.hasSingleSigners() {
 			found[id] = e
@@ -31,13 +32,14 @@ func (t *Transcript) Cases(epoch types.Epoch) ([]*Evidence, error) {
 	return out, nil
 }
 
-// findDoubleSigners accuses whoever signed two digests at one place (E1, E2).
+// findDoubleSigners returns evidence against each operator that signed two different votes or proposals for one slot
+// (offenses E1 and E2).
 func (t *Transcript) findDoubleSigners(epoch types.Epoch) (out []*Evidence) {
-	for p, said := range t.bySlot {
-		if p.slot.Epoch != epoch || len(said) < 2 {
+	for p, signed := range t.bySlot {
+		if p.slot.Epoch != epoch || len(signed) < 2 {
 			continue
 		}
-		for operator, own := range t.digests(said) {
+		for operator, own := range t.digests(signed) {
 			if len(own) < 2 {
 				continue
 			}
@@ -50,13 +52,13 @@ func (t *Transcript) findDoubleSigners(epoch types.Epoch) (out []*Evidence) {
 	return out
 }
 
-// digestedStatement is a testimony with its digest.
+// digestedStatement is a signed statement with its digest.
 type digestedStatement struct {
 	SignedStatement
 	digest types.Hash
 }
 
-// compare puts single signatures first, then orders by digest and bytes.
+// compare orders individual signatures before certificates, and then by digest and bytes.
 func compare(a, b digestedStatement) int {
 	return cmp.Or(cmp.Compare(signedByMany(a.SignedStatement), signedByMany(b.SignedStatement)),
 		a.digest.Compare(b.digest), bytes.Compare(a.Sig[:], b.Sig[:]), bytes.Compare(a.Signers, b.Signers))
@@ -69,54 +71,55 @@ func signedByMany(s SignedStatement) int {
 	return 1
 }
 
-// digests is the best testimony for each digest that an operator signed.
-func (t *Transcript) digests(said []SignedStatement) map[types.OperatorIndex][]digestedStatement {
+// digests returns, for each operator, the preferred signed statement for every digest that it signed.
+func (t *Transcript) digests(signed []SignedStatement) map[types.OperatorIndex][]digestedStatement {
 	out := map[types.OperatorIndex][]digestedStatement{}
-	for _, s := range said {
-		news := digestedStatement{s, t.domain.Digest(s.Statement)}
+	for _, s := range signed {
+		candidate := digestedStatement{s, t.domain.Digest(s.Statement)}
 		for operator := range s.Signers.All() {
 			own := out[operator]
-			at := slices.IndexFunc(own, func(o digestedStatement) bool { return o.digest == news.digest })
+			at := slices.IndexFunc(own, func(o digestedStatement) bool { return o.digest == candidate.digest })
 			switch {
 			case at < 0:
-				out[operator] = append(own, news)
-			case compare(news, own[at]) < 0:
-				own[at] = news
+				out[operator] = append(own, candidate)
+			case compare(candidate, own[at]) < 0:
+				own[at] = candidate
 			}
 		}
 	}
 	return out
 }
 
-// votesByRank is one operator's votes by rank, each with the best vote up to there: the one that had shown the highest
-// justify.
+// votesByRank holds one operator's votes, sorted by rank. best[i] is the vote with the highest justify among those up
+// to ranks[i].
 type votesByRank struct {
 	ranks []types.Rank
 	best  []digestedStatement
 }
 
-func (l *votesByRank) bestUpTo(r types.Rank) (digestedStatement, bool) {
-	n := sort.Search(len(l.ranks), func(i int) bool { return r.Less(l.ranks[i]) })
+func (v *votesByRank) bestUpTo(r types.Rank) (digestedStatement, bool) {
+	n := sort.Search(len(v.ranks), func(i int) bool { return r.Less(v.ranks[i]) })
 	if n == 0 {
 		return digestedStatement{}, false
 	}
-	return l.best[n-1], true
+	return v.best[n-1], true
 }
 
-// findLies accuses whoever named a lower rank in a timeout than an earlier vote of the same key had shown (E3).
-func (t *Transcript) findLies(epoch types.Epoch) (out []*Evidence) {
+// findUnderReports returns evidence against each operator whose timeout reports a lower high QC than the justify of one
+// of its earlier votes (offense E3).
+func (t *Transcript) findUnderReports(epoch types.Epoch) (out []*Evidence) {
 	single, all := t.votesOfOperators(epoch, true), t.votesOfOperators(epoch, false)
 	for _, o := range t.timeouts[epoch] {
 		timeout := o.Statement.(types.Timeout)
 		rank := types.Rank{Epoch: timeout.Epoch, Era: timeout.Era, View: timeout.View}
 		for operator := range o.Signers.All() {
-			for _, ladders := range []map[types.OperatorIndex]*votesByRank{single, all} {
-				l := ladders[operator]
+			for _, votes := range []map[types.OperatorIndex]*votesByRank{single, all} {
+				l := votes[operator]
 				if l == nil {
 					continue
 				}
 				vote, ok := l.bestUpTo(rank)
-				if !ok || checkLie(vote.Statement.(types.Vote), timeout) != nil {
+				if !ok || checkUnderReport(vote.Statement.(types.Vote), timeout) != nil {
 					continue
 				}
 				if e, err := New(t.domain, LyingTimeout, operator, vote.SignedStatement, o); err == nil {
@@ -129,14 +132,15 @@ func (t *Transcript) findLies(epoch types.Epoch) (out []*Evidence) {
 	return out
 }
 
-// votesOfOperators are the votes of each operator that count for E3, by rank.
+// votesOfOperators returns each operator's votes that are relevant to offense E3. If single is true, it ignores
+// certificates.
 func (t *Transcript) votesOfOperators(epoch types.Epoch, single bool) map[types.OperatorIndex]*votesByRank {
 	var votes []digestedStatement
-	for p, said := range t.bySlot {
+	for p, signed := range t.bySlot {
 		if p.kind != TwoVotes || p.slot.Epoch != epoch || p.slot.Lane != 0 && p.slot.View != 1 {
 			continue
 		}
-		for _, s := range said {
+		for _, s := range signed {
 			if s.Statement.(types.Vote).Justify.Epoch == epoch && (!single || s.Signers.Count() == 1) {
 				votes = append(votes, digestedStatement{s, t.domain.Digest(s.Statement)})
 			}
@@ -164,8 +168,9 @@ func (t *Transcript) votesOfOperators(epoch types.Epoch, single bool) map[types.
 	return out
 }
 
-// Joints are cases of many which together accuse everybody whom certificates of an epoch accuse; each adds somebody.
-// They are forks when two blocks of one height are final in that epoch. The order of arrival does not show.
+// Joints returns multi-operator evidence that covers every operator that the epoch's certificates incriminate. Each
+// element adds at least one operator. If two different blocks at one height are final in the epoch, the elements are
+// forks. The result does not depend on the order in which messages were added.
 func (t *Transcript) Joints(epoch types.Epoch) ([]*Joint, error) {
 	var all []*Joint
 	slots := map[types.Slot][]types.QC{}
@@ -205,14 +210,14 @@ func (t *Transcript) Joints(epoch types.Epoch) ([]*Joint, error) {
 	return out, nil
 }
 
-// branches are the lowest two final blocks of one height; nil when the epoch has no fork.
+// branches returns the lowest pair of different final blocks at the same height, or nil if the epoch has no fork.
 func (t *Transcript) branches(epoch types.Epoch) *[2]Branch {
 	list := slices.Clone(t.finals[epoch])
 	slices.SortFunc(list, func(a, b Branch) int {
 		return cmp.Or(cmp.Compare(a.Height, b.Height), a.Block.Compare(b.Block))
 	})
 	for i := 1; i < len(list); i++ {
-		if list[i].Height == list[i-1].Height { // of other blocks: each is there once
+		if list[i].Height == list[i-1].Height { // The list has no duplicates, so the two blocks differ.
 			return &[2]Branch{list[i-1], list[i]}
 		}
 	}

@@ -5,11 +5,11 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// MaxBytes bounds encoded evidence: two votes with the bitmaps of the largest committee.
+// MaxBytes is the maximum size of encoded Evidence. It fits two votes with the signer bitmaps of the largest committee.
 const MaxBytes = 3072
 
-// version is the first byte of evidence, whatever nodes speak to each other: it is kept for as long as stake answers
-// for it, and handed from program to program.
+// version is the first byte of encoded evidence. It is independent of the network protocol version, because evidence is
+// stored for the whole slashable window and is passed between different programs.
 const version = 1
 
 func readVersion(r *types.Reader) {
@@ -18,18 +18,19 @@ func readVersion(r *types.Reader) {
 	}
 }
 
-// Encode is the canonical form: version, kind, accused, then each statement with its signers.
+// Encode returns the canonical encoding, which consists of the version, the kind, the accused operator, and both
+// statements with their signers.
 func (e *Evidence) Encode() []byte {
 	w := types.Writer{}
 	w.U8(version)
 	w.U8(uint8(e.Kind))
 	w.U32(uint32(e.Operator))
-	writeTestimony(&w, &e.A)
-	writeTestimony(&w, &e.B)
+	writeStatement(&w, &e.A)
+	writeStatement(&w, &e.B)
 	return w.Bytes()
 }
 
-func writeTestimony(w *types.Writer, t *SignedStatement) {
+func writeStatement(w *types.Writer, t *SignedStatement) {
 	switch s := t.Statement.(type) {
 	case types.Vote:
 		w.Slot(s.Slot)
@@ -46,27 +47,27 @@ func writeTestimony(w *types.Writer, t *SignedStatement) {
 	w.Raw(t.Sig[:])
 }
 
-// Decode reads what Encode wrote and nothing else. What it returns has the shape of evidence and is not yet judged.
-// Errors are *verify.Error.
+// Decode parses the output of Encode, and rejects any other input. It checks the structure of the evidence but does not
+// verify it. Errors are of type *verify.Error.
 func Decode(b []byte) (*Evidence, error) {
 	r := types.NewReader(b)
 	if len(b) > MaxBytes {
-		return nil, refuse(Malformed, "%d bytes, limit %d", len(b), MaxBytes)
+		return nil, reject(Malformed, "%d bytes, limit %d", len(b), MaxBytes)
 	}
 	readVersion(r)
 	e := &Evidence{Kind: Kind(r.U8()), Operator: types.OperatorIndex(r.U32())}
-	e.A = readTestimony(r, e.Kind, false)
-	e.B = readTestimony(r, e.Kind, true)
+	e.A = readStatement(r, e.Kind, false)
+	e.B = readStatement(r, e.Kind, true)
 	if err := r.Finish(); err != nil {
 		return nil, &verify.Error{Reason: Malformed, Detail: err}
 	}
-	if err := e.shape(); err != nil {
+	if err := e.checkShape(); err != nil {
 		return nil, err
 	}
 	return e, nil
 }
 
-func readTestimony(r *types.Reader, k Kind, second bool) (t SignedStatement) {
+func readStatement(r *types.Reader, k Kind, second bool) (t SignedStatement) {
 	switch {
 	case k == TwoVotes, k == LyingTimeout && !second:
 		t.Statement = types.Vote{Slot: r.Slot(), Block: r.Hash(), Justify: r.Rank()}

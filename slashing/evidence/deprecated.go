@@ -1,16 +1,16 @@
 package evidence
 
-// Testimony is SignedStatement.
+// Testimony is the former name of SignedStatement.
 //
 // Deprecated: use SignedStatement.
 type Testimony = SignedStatement
 
-// MaxTestimonies is MaxStatements.
+// MaxTestimonies is the former name of MaxStatements.
 //
 // Deprecated: use MaxStatements.
 const MaxTestimonies = MaxStatements
 
-// Direct is DirectBranch.
+// Direct is the former name of DirectBranch.
 //
 // Deprecated: use DirectBranch.
 var Direct = DirectBranch

@@ -1,12 +1,12 @@
-// Package evidence is the proof of an offence: two statements that one key signed and that no honest key signs together
-// (docs/protocol.md, section 8).
+// Package evidence represents and verifies proofs of slashable offenses. A proof consists of two statements that the
+// same key signed, and that an honest operator never signs together (see docs/protocol.md).
 //
-// Each offence is a predicate over two testimonies, written once, in verify.go. Evidence is pure data: it is found by
-// the machine (its Accuse effect), travels as canonical bytes, and is judged by Verify with nothing but the epoch's
-// table. Its id names (kind, operator, slot) and does not change with the order or the encoding of the two statements,
-// so one offence is one case however often it is reported.
+// Each offense is a predicate over two signed statements, defined in verify.go. The consensus state machine detects
+// offenses and reports them with its Accuse effect. Evidence is transmitted in a canonical encoding, and Verify needs
+// only the epoch's stake table to check it. An evidence ID is derived from the kind, the operator and the slot. It does
+// not depend on the order or content of the statements, so one offense is one case however often it is reported.
 //
-// The package convicts nobody: the contract does, from the words of Votes and Proposals. It imports core only, keeps no
-// state, starts no goroutine. Operators' nodes, the evidence store and the slasher use it. Values are immutable after
-// New or Decode.
+// This package does not slash. The contract does that, with the arguments that Votes, Proposals and Lie return. The
+// package only imports core, has no global state and starts no goroutines. Operator nodes, the evidence store and the
+// slasher use it. Values must not be modified after New or Decode.
 package evidence

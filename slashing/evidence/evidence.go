@@ -6,18 +6,19 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Kind is a row of the table in docs/protocol.md, section 8. The numbers are part of the evidence id and of the
-// contract.
+// Kind is a kind of slashable offense, as defined in docs/protocol.md. The numbers must not change, because the
+// evidence ID and the contract use them.
 type Kind uint8
 
-// The offences.
+// The slashable offenses.
 const (
-	TwoVotes     Kind = 1 // E1: two votes for one slot with different digests
-	TwoProposals Kind = 2 // E2: two proposals for one slot
-	LyingTimeout Kind = 3 // E3: a timeout whose high rank is below the justify rank of an earlier vote
-	Fork         Kind = 4 // E1 or E3 of many, while two blocks of one height are final; see Joint
+	TwoVotes     Kind = 1 // E1: two different votes for the same slot.
+	TwoProposals Kind = 2 // E2: two different proposals for the same slot.
+	LyingTimeout Kind = 3 // E3: a timeout whose high QC is below the justify of an earlier vote.
+	Fork         Kind = 4 // E1 or E3 by many operators, with two final blocks at one height (see Joint).
 )
 
+// String returns the offense's number and name, as it appears in logs and API responses.
 func (k Kind) String() string {
 	switch k {
 	case TwoVotes:
@@ -33,27 +34,29 @@ func (k Kind) String() string {
 	}
 }
 
-// SignedStatement is a statement with who signed it: one key, or the signers of a certificate together.
+// SignedStatement is a statement with its signature. The signature is from one operator, or is the aggregate signature
+// of a certificate.
 type SignedStatement struct {
-	Statement types.Statement // types.Vote, types.Proposal or types.Timeout
+	Statement types.Statement // A types.Vote, types.Proposal or types.Timeout.
 	Signers   types.Bitmap
 	Sig       types.Signature
 }
 
-// Evidence accuses one operator. For E1 and E2 the digest of A is below that of B; for E3 A is the vote and B the
-// timeout.
+// Evidence accuses one operator of an offense. For E1 and E2, the digest of A is lower than that of B. For E3, A is the
+// vote and B is the timeout.
 type Evidence struct {
 	Kind     Kind
-	Operator types.OperatorIndex // in the committee of Epoch
+	Operator types.OperatorIndex // The index in the committee of the offense's epoch.
 	A, B     SignedStatement
 }
 
-// New brings two testimonies into canonical order. It judges nothing but their kind: Verify does.
+// New returns evidence with the two statements in canonical order. It only checks that they match the kind and list the
+// operator as a signer. Use Verify to check the offense and the signatures.
 func New(d types.Domain, k Kind, operator types.OperatorIndex, a, b SignedStatement) (*Evidence, error) {
 	e := &Evidence{Kind: k, Operator: operator, A: a, B: b}
-	if err := e.shape(); err != nil {
+	if err := e.checkShape(); err != nil {
 		e.A, e.B = b, a
-		if e.shape() != nil {
+		if e.checkShape() != nil {
 			return nil, err
 		}
 	}
@@ -63,10 +66,10 @@ func New(d types.Domain, k Kind, operator types.OperatorIndex, a, b SignedStatem
 	return e, nil
 }
 
-// Epoch is the committee that must judge.
+// Epoch returns the epoch of the offense, whose stake table is needed to verify it.
 func (e *Evidence) Epoch() types.Epoch { return e.Slot().Epoch }
 
-// Slot is where the offence was committed; for E3 that of the timeout.
+// Slot returns the slot of the offense. For E3, that is the slot of the timeout.
 func (e *Evidence) Slot() types.Slot {
 	switch s := e.B.Statement.(type) {
 	case types.Vote:
@@ -80,7 +83,7 @@ func (e *Evidence) Slot() types.Slot {
 	}
 }
 
-// ID names the case: keccak256(abi.encode(kind, operator, slot)), as the contract computes it.
+// ID returns the evidence ID, which is keccak256(abi.encode(kind, operator, slot)) as in the contract.
 func (e *Evidence) ID(operator types.Address) types.Hash { return idOf(e.Kind, operator, e.Slot()) }
 
 func idOf(k Kind, operator types.Address, s types.Slot) types.Hash {

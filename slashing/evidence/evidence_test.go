@@ -84,7 +84,7 @@ func timeoutMsg(k *bls.SecretKey, i types.OperatorIndex, view, high types.View) 
 	return &types.TimeoutMsg{Signed: types.Signed[types.Timeout]{Body: s, Signer: i, Sig: k.Sign(domain.Digest(s))}}
 }
 
-func TestEquivocationConvictsSigner(t *testing.T) {
+func TestVerifyAcceptsEquivocation(t *testing.T) {
 	c, keys := table(t, 4)
 	for name, pair := range map[string]struct {
 		a, b    types.Message
@@ -148,8 +148,8 @@ func TestIDIsIndependentOfWhatWasSigned(t *testing.T) {
 	if other := one(voteMsg(keys[2], 2, vote(8, 1)), voteMsg(keys[2], 2, vote(8, 2))); other == base {
 		t.Error("two slots share an id")
 	}
-	// cast keccak $(cast abi-encode "f(uint8,address,(uint64,uint64,uint64,uint32))" ...), as the contract does; fixed
-	// so that it never drifts.
+	// The ID must equal the contract's, which is: cast keccak $(cast abi-encode
+	// "f(uint8,address,(uint64,uint64,uint64,uint32))" ...).
 	if want := types.Keccak(append(append(append(word(1), addressWord(types.Address{3})...), word(epoch)...),
 		append(append(word(0), word(7)...), word(0)...)...)); base != want {
 		t.Errorf("id %s, want %s", base, want)
@@ -160,7 +160,7 @@ func word(v byte) []byte { return append(make([]byte, 31), v) }
 
 func addressWord(a types.Address) []byte { return append(make([]byte, 12), a[:]...) }
 
-func TestHonestPairsAreNoOffence(t *testing.T) {
+func TestVerifyRejectsHonestPairs(t *testing.T) {
 	c, keys := table(t, 4)
 	k := keys[0]
 	lane := func(view types.View, l types.Lane) types.Vote {
@@ -194,7 +194,7 @@ func TestHonestPairsAreNoOffence(t *testing.T) {
 				t.Fatal(err)
 			}
 			err = e.Verify(domain, c)
-			// judged by the other table it is no offence either
+			// It is not an offense with the other epoch's table either.
 			if tc.want == evidence.OtherEpoch && e.Epoch() != c.Epoch() {
 				other := c.WithEpoch(e.Epoch(), types.Hash{})
 				wantReason(t, e.Verify(domain, other), evidence.OtherEpoch)
@@ -204,8 +204,8 @@ func TestHonestPairsAreNoOffence(t *testing.T) {
 	}
 }
 
-// honestSignatures are all that an honest key may sign around slot 7: on this chain and another, for this AVS and
-// another, in this epoch and its neighbours. Elsewhere it also signs what would convict it here.
+// honestSignatures returns everything that an honest key may sign around slot 7, on two chains, for two AVSs and in
+// adjacent epochs. In other domains, it also signs statements that would be an offense in this one.
 func honestSignatures(k *bls.SecretKey) (out []types.Signature) {
 	for _, d := range []types.Domain{domain, {ChainID: 1, AVS: domain.AVS},
 		{ChainID: domain.ChainID, AVS: types.Address{1}}} {
@@ -235,9 +235,9 @@ func honestSignatures(k *bls.SecretKey) (out []types.Signature) {
 	return out
 }
 
-// An honest key signs at most one statement per kind and slot. Whatever else it signs, no signature of it completes a
-// case: the full cross product.
-func TestAnHonestKeyCannotBeFramed(t *testing.T) {
+// An honest key signs at most one statement per kind and slot. No combination of its signatures may form valid
+// evidence.
+func TestVerifyCannotFrameHonestKey(t *testing.T) {
 	c, keys := table(t, 4)
 	k := keys[0]
 	pool := honestSignatures(k)
@@ -271,7 +271,7 @@ func TestAnHonestKeyCannotBeFramed(t *testing.T) {
 	}
 }
 
-func TestBadEvidenceIsRefusedWithAReason(t *testing.T) {
+func TestVerifyReportsReasonForInvalidEvidence(t *testing.T) {
 	c, keys := table(t, 4)
 	good := func() *evidence.Evidence {
 		cases, err := evidence.FromMessages(domain, voteMsg(keys[2], 2, vote(7, 1)), voteMsg(keys[2], 2, vote(7, 2)))
@@ -319,7 +319,7 @@ func TestBadEvidenceIsRefusedWithAReason(t *testing.T) {
 	}
 }
 
-func TestOnlySingleSignaturesGoOnChain(t *testing.T) {
+func TestVotesRequiresSingleSignatures(t *testing.T) {
 	_, keys := table(t, 4)
 	cases, err := evidence.FromMessages(domain, voteMsg(keys[2], 2, vote(7, 1)), voteMsg(keys[2], 2, vote(7, 2)))
 	if err != nil {
@@ -359,8 +359,8 @@ func FuzzDecode(f *testing.F) {
 	f.Fuzz(func(t *testing.T, b []byte) {
 		e, err := evidence.Decode(b)
 		if err != nil {
-			var refusal *verify.Error
-			if !errors.As(err, &refusal) {
+			var rejection *verify.Error
+			if !errors.As(err, &rejection) {
 				t.Fatalf("refused without a reason: %v", err)
 			}
 			return

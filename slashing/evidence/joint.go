@@ -9,18 +9,20 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// Joint accuses everybody who signed two certificates that no honest key signs together: two quorum certificates of one
-// slot (E1), or a quorum certificate and a group of a timeout certificate that denies it (E3). The contract judges it
-// once and slashes in chunks.
+// Joint is multi-operator evidence. It accuses every operator that signed both of two conflicting certificates. Those
+// are either two quorum certificates for the same slot (E1), or a quorum certificate and a group of a timeout
+// certificate that under-reports it (E3). The contract verifies the evidence once and then slashes the operators in
+// batches.
 //
-// With two branches, different blocks of one height that are both final, it is a fork, which costs everything.
-// Certificates of different slots at one height alone are none: a view change makes them, and nobody lied.
+// If Branches proves that two different blocks at the same height are both final, the offense is a fork, for which the
+// entire allocation is slashed. Two certificates at the same height but for different slots are not an offense, because
+// an honest view change can produce them.
 type Joint struct {
-	A, B     SignedStatement // E1: ascending digests; E3: the votes, then the timeouts
+	A, B     SignedStatement // For E1, in ascending order of digest. For E3, the votes and then the timeouts.
 	Branches *[2]Branch
 }
 
-// NewJoint brings two certificates into canonical order. It judges nothing.
+// NewJoint returns evidence with the two certificates in canonical order. It does not verify them.
 func NewJoint(d types.Domain, a, b SignedStatement) *Joint {
 	_, voteA := a.Statement.(types.Vote)
 	_, voteB := b.Statement.(types.Vote)
@@ -34,7 +36,7 @@ func NewJoint(d types.Domain, a, b SignedStatement) *Joint {
 	return &Joint{A: a, B: b}
 }
 
-// WithBranches makes a fork of it: two final blocks of one height.
+// WithBranches returns a copy of j that proves a fork with two final blocks at the same height.
 func (j *Joint) WithBranches(a, b Branch) *Joint {
 	if a.Block.Compare(b.Block) > 0 {
 		a, b = b, a
@@ -42,7 +44,7 @@ func (j *Joint) WithBranches(a, b Branch) *Joint {
 	return &Joint{A: j.A, B: j.B, Branches: &[2]Branch{a, b}}
 }
 
-// Offence is the kind without the branches: E1 or E3.
+// Offence returns the offense that the certificates prove without the branches, which is TwoVotes or LyingTimeout.
 func (j *Joint) Offence() Kind {
 	if _, timeout := j.B.Statement.(types.Timeout); timeout {
 		return LyingTimeout
@@ -50,7 +52,7 @@ func (j *Joint) Offence() Kind {
 	return TwoVotes
 }
 
-// Kind is what everybody is slashed for.
+// Kind returns the offense for which the operators are slashed, which is Fork if there are branches.
 func (j *Joint) Kind() Kind {
 	if j.Branches != nil {
 		return Fork
@@ -58,10 +60,11 @@ func (j *Joint) Kind() Kind {
 	return j.Offence()
 }
 
-// Epoch is the committee that must judge.
+// Epoch returns the epoch of the offense, whose stake table is needed to verify it.
 func (j *Joint) Epoch() types.Epoch { return j.slot().Epoch }
 
-// Slot names the case; a fork is one for the whole epoch.
+// Slot returns the slot that identifies the offense. For a fork only the epoch is set, because an epoch has at most one
+// fork case.
 func (j *Joint) Slot() types.Slot {
 	if j.Branches != nil {
 		return types.Slot{Epoch: j.Epoch()}
@@ -76,10 +79,11 @@ func (j *Joint) slot() types.Slot {
 	return slotOf(j.B.Statement)
 }
 
-// Guilty are all who signed both, as the certificates say; Verify says whether they did.
+// Guilty returns the operators that both certificates list as signers. Only Verify checks that they really signed.
 func (j *Joint) Guilty() types.Bitmap { return j.A.Signers.And(j.B.Signers) }
 
-// ID names the case: kind, slot, what was said and who said it, whichever signatures prove it.
+// ID returns the case ID. It covers the kind, the slot, both statements and the accused operators, but not the
+// signatures.
 func (j *Joint) ID(d types.Domain) types.Hash {
 	a, b, s := d.Digest(j.A.Statement), d.Digest(j.B.Statement), j.Slot()
 	place := binary.BigEndian.AppendUint64([]byte{byte(j.Kind())}, uint64(s.Epoch))
@@ -88,40 +92,40 @@ func (j *Joint) ID(d types.Domain) types.Hash {
 	return types.Keccak([]byte("espresso/evidence/joint/v1"), place, a[:], b[:], j.Guilty())
 }
 
-// Pot is the id under which the contract pays for all cases of this kind and slot.
+// Pot returns the ID under which the contract accumulates the reporter's reward for all cases of this kind and slot.
 func (j *Joint) Pot() types.Hash { return idOf(j.Kind(), types.Address{}, j.Slot()) }
 
-// Conflict is the predicate over what was signed, without the signatures.
+// Conflict returns nil if the two statements constitute an offense. It does not verify the signatures.
 func (j *Joint) Conflict(d types.Domain) error {
 	a, voteA := j.A.Statement.(types.Vote)
 	if !voteA {
-		return refuse(Malformed, "the first certificate is a %T", j.A.Statement)
+		return reject(Malformed, "the first certificate is a %T", j.A.Statement)
 	}
 	if j.Guilty().Count() == 0 {
-		return refuse(NoCommonSigner, "nobody signed both certificates")
+		return reject(NoCommonSigner, "no operator signed both certificates")
 	}
 	switch b := j.B.Statement.(type) {
 	case types.Timeout:
-		if err := checkLie(a, b); err != nil {
+		if err := checkUnderReport(a, b); err != nil {
 			return err
 		}
 	case types.Vote:
 		digestA, digestB := d.Digest(a), d.Digest(b)
 		switch {
 		case digestA == digestB:
-			return refuse(NoOffence, "both certificates say the same")
+			return reject(NoOffence, "both certificates are for the same statement")
 		case a.Slot != b.Slot:
-			return refuse(OtherSlot, "slots %s and %s", a.Slot, b.Slot)
+			return reject(OtherSlot, "slots %s and %s", a.Slot, b.Slot)
 		case digestA.Compare(digestB) > 0:
-			return refuse(NotCanonical, "digest %s stands before %s", digestA.Short(), digestB.Short())
+			return reject(NotCanonical, "digests %s and %s are in descending order", digestA.Short(), digestB.Short())
 		}
 	default:
-		return refuse(Malformed, "the second certificate is a %T", b)
+		return reject(Malformed, "the second certificate is a %T", b)
 	}
 	return j.checkBranches()
 }
 
-// checkBranches checks what the words of the two branches must say.
+// checkBranches verifies that the two branches conflict. It does not verify their signatures.
 func (j *Joint) checkBranches() error {
 	if j.Branches == nil {
 		return nil
@@ -129,17 +133,17 @@ func (j *Joint) checkBranches() error {
 	a, b := &j.Branches[0], &j.Branches[1]
 	switch {
 	case a.Parent.Closing() || b.Parent.Closing():
-		return refuse(NoOffence, "a closing block is no part of the chain")
+		return reject(NoOffence, "a closing block is not part of the chain")
 	case a.Height != b.Height:
-		return refuse(NoOffence, "heights %d and %d", a.Height, b.Height)
+		return reject(NoOffence, "heights %d and %d", a.Height, b.Height)
 	case a.Block == b.Block:
-		return refuse(NoOffence, "both branches are one")
+		return reject(NoOffence, "both branches are the same block")
 	case a.Block.Compare(b.Block) > 0:
-		return refuse(NotCanonical, "the branches stand in descending order")
+		return reject(NotCanonical, "the branches are in descending order")
 	}
 	for i := range j.Branches {
 		if own := j.Branches[i].Child.Slot.Epoch; own != j.Epoch() && own != j.Epoch()+1 {
-			return refuse(OtherEpoch, "certificates of epoch %d, a branch of epoch %d", j.Epoch(), own)
+			return reject(OtherEpoch, "certificates of epoch %d, a branch of epoch %d", j.Epoch(), own)
 		}
 		if err := j.Branches[i].checkLinks(); err != nil {
 			return err
@@ -148,7 +152,7 @@ func (j *Joint) checkBranches() error {
 	return nil
 }
 
-// Verify convicts all who are Guilty. Errors are *verify.Error.
+// Verify returns nil if the evidence proves the offense for every operator in Guilty. Errors are of type *verify.Error.
 func (j *Joint) Verify(d types.Domain, tables func(types.Epoch) (*committee.Committee, error)) error {
 	if err := j.Conflict(d); err != nil {
 		return err
@@ -162,7 +166,7 @@ func (j *Joint) Verify(d types.Domain, tables func(types.Epoch) (*committee.Comm
 		return err
 	}
 	if j.Offence() == LyingTimeout {
-		least = 1 // a group need not be a quorum
+		least = 1 // A group of a timeout certificate does not have to be a quorum.
 	}
 	if err := checkWeight(d, c, j.B, least); err != nil || j.Branches == nil {
 		return err
@@ -186,23 +190,24 @@ func checkWeight(d types.Domain, c *committee.Committee, t SignedStatement, leas
 		return &verify.Error{Reason: UnknownSigner, Detail: err}
 	}
 	if w < least {
-		return refuse(NoQuorum, "weight %d, want %d", w, least)
+		return reject(NoQuorum, "weight %d, want %d", w, least)
 	}
 	return check(c, t, d.Digest(t.Statement))
 }
 
-// MaxJointBytes bounds an encoded case: certificates of the largest committee and two proofs of finality, each with a
-// path in the block tree.
+// MaxJointBytes is the maximum size of an encoded Joint. It fits the certificates of the largest committee and two
+// finality proofs with Merkle paths.
 const MaxJointBytes = 16 << 10
 
-// Encode is the canonical form. Its second byte is Fork's number, which no single offence has.
+// Encode returns the canonical encoding. Its second byte is always the number of Fork, which distinguishes it from
+// single-operator evidence.
 func (j *Joint) Encode() []byte {
 	w := types.Writer{}
 	w.U8(version)
 	w.U8(uint8(Fork))
 	w.U8(uint8(j.Offence()))
-	writeTestimony(&w, &j.A)
-	writeTestimony(&w, &j.B)
+	writeStatement(&w, &j.A)
+	writeStatement(&w, &j.B)
 	if w.Option(j.Branches != nil) {
 		for i := range j.Branches {
 			j.Branches[i].encode(&w)
@@ -211,21 +216,22 @@ func (j *Joint) Encode() []byte {
 	return w.Bytes()
 }
 
-// DecodeJoint reads what Encode wrote and nothing else. Nothing is judged yet. Errors are *verify.Error.
+// DecodeJoint parses the output of Joint.Encode, and rejects any other input. It does not verify the evidence. Errors
+// are of type *verify.Error.
 func DecodeJoint(b []byte) (*Joint, error) {
 	if len(b) > MaxJointBytes {
-		return nil, refuse(Malformed, "%d bytes, limit %d", len(b), MaxJointBytes)
+		return nil, reject(Malformed, "%d bytes, limit %d", len(b), MaxJointBytes)
 	}
 	r := types.NewReader(b)
 	readVersion(r)
 	if k := Kind(r.U8()); k != Fork {
-		return nil, refuse(Malformed, "kind %d is no case of many", k)
+		return nil, reject(Malformed, "kind %d is not multi-operator evidence", k)
 	}
 	kind := Kind(r.U8())
 	if kind == TwoProposals {
 		r.Fail("proposals have no certificates")
 	}
-	j := &Joint{A: readTestimony(r, kind, false), B: readTestimony(r, kind, true)}
+	j := &Joint{A: readStatement(r, kind, false), B: readStatement(r, kind, true)}
 	if r.Option() {
 		j.Branches = new([2]Branch)
 		for i := range j.Branches {
@@ -238,5 +244,5 @@ func DecodeJoint(b []byte) (*Joint, error) {
 	return j, nil
 }
 
-// IsJoint reports whether encoded evidence is a case of many.
+// IsJoint reports whether b encodes multi-operator evidence.
 func IsJoint(b []byte) bool { return len(b) > 1 && Kind(b[1]) == Fork }

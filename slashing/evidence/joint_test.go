@@ -11,7 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
-// timeouts makes a timeout certificate in which each signer names what it is given.
+// timeouts builds a timeout certificate in which each signer reports the given high QC.
 func timeouts(t testing.TB, keys []*bls.SecretKey, view types.View, highest types.QC,
 	highs map[types.OperatorIndex]types.View) types.TC {
 	t.Helper()
@@ -37,7 +37,7 @@ func timeouts(t testing.TB, keys []*bls.SecretKey, view types.View, highest type
 	return tc
 }
 
-// final is the checkpoint that proves parent: its child has a certificate of these signers.
+// final returns the checkpoint that finalizes parent, with a certificate of child from the given signers.
 func final(t testing.TB, keys []*bls.SecretKey, parent, child types.Words,
 	signers ...types.OperatorIndex) types.Checkpoint {
 	t.Helper()
@@ -45,20 +45,20 @@ func final(t testing.TB, keys []*bls.SecretKey, parent, child types.Words,
 	return types.Checkpoint{Parent: parent, Child: child, Cert: certificate(t, keys, v, signers...).QC}
 }
 
-// branch is the second side of a fork: a block that shows the conflict, and the proof that it is final.
+// branch is the second side of a fork. It has a conflicting block and the proof that the block is final.
 type branch struct {
 	block *types.Block
 	final evidence.Branch
-	cases int // that it makes with the first side
+	cases int // The number of cases that it forms with the first side.
 }
 
-// certified is a block on a certificate of operators 1 to 3 for its parent, whose own justify is view 6.
+// certified returns a block with a certificate from operators 1 to 3 for its parent, whose justify is view 6.
 func certified(t testing.TB, keys []*bls.SecretKey, b, parent types.Words) *types.Block {
 	return &types.Block{Words: b, Cert: certificate(t, keys, types.Vote{Slot: parent.Slot, Block: parent.Hash(),
 		Justify: types.Rank{Epoch: epoch, View: 6}}, 1, 2, 3).QC}
 }
 
-// siblingBranch has a certificate of slot 7, as the first side has.
+// siblingBranch returns a branch that has a certificate for slot 7, like the first side.
 func siblingBranch(t testing.TB, keys []*bls.SecretKey) branch {
 	sibling := types.Words{Slot: slot(7), Height: 5, Justify: slot(6), Header: types.Header{TimestampMs: 1}}
 	nephew := types.Words{Slot: slot(8), Height: 6, Parent: sibling.Hash(), Justify: slot(7)}
@@ -66,7 +66,8 @@ func siblingBranch(t testing.TB, keys []*bls.SecretKey) branch {
 		evidence.DirectBranch(final(t, keys, sibling, nephew, 1, 2, 3)), 1}
 }
 
-// timeoutBranch goes on from view 4, with a timeout certificate in which operators 2 and 3 hide what they voted for.
+// timeoutBranch returns a branch that continues from view 4, with a timeout certificate in which operators 2 and 3
+// under-report their high QC.
 func timeoutBranch(t testing.TB, keys []*bls.SecretKey) branch {
 	old := certificate(t, keys, vote(4, 4), 0, 1, 2, 3)
 	lying := timeouts(t, keys, 9, old.QC, map[types.OperatorIndex]types.View{1: 4, 2: 4, 3: 3})
@@ -76,8 +77,7 @@ func timeoutBranch(t testing.TB, keys []*bls.SecretKey) branch {
 		evidence.DirectBranch(final(t, keys, other, grand, 1, 2, 3)), 2}
 }
 
-// lateBranch never has two certificates in a row where the first side has one: its block of that height is proven by a
-// later one.
+// lateBranch returns a branch whose conflicting block is only finalized through a later block.
 func lateBranch(t testing.TB, keys []*bls.SecretKey) branch {
 	cousin := types.Words{Slot: slot(8), Height: 5, Justify: slot(6)}
 	leaves := []types.Hash{{1}, {2}, {3}, {4}, {5}, cousin.Hash()}
@@ -92,9 +92,9 @@ func lateBranch(t testing.TB, keys []*bls.SecretKey) branch {
 		Height: 5, Block: cousin.Hash(), Path: types.TreeProof(leaves, 5)}, 1}
 }
 
-// Operators 2 and 3 of four fork the chain in the two ways there are. Both branches' blocks, each from one node,
-// convict both and nobody else.
-func TestEveryForkConvictsABlockingWeight(t *testing.T) {
+// Operators 2 and 3 of four fork the chain in both possible ways. The blocks of the two branches must incriminate
+// exactly those two.
+func TestJointsIdentifiesMoreThanAThirdAfterFork(t *testing.T) {
 	c, keys := table(t, 4)
 	parent := types.Words{Slot: slot(7), Height: 5, Justify: slot(6)}
 	child := types.Words{Slot: slot(8), Height: 6, Parent: parent.Hash(), Justify: slot(7)}
@@ -129,7 +129,8 @@ func TestEveryForkConvictsABlockingWeight(t *testing.T) {
 	}
 }
 
-// guiltyOf are all whom these forks convict. Each holds by itself, also after its way over the wire.
+// guiltyOf returns the operators that the forks incriminate. Each fork must verify on its own, also after an encoding
+// round trip.
 func guiltyOf(t *testing.T, c *committee.Committee, forks []*evidence.Joint) (guilty types.Bitmap) {
 	t.Helper()
 	for _, f := range forks {
@@ -149,7 +150,7 @@ func guiltyOf(t *testing.T, c *committee.Committee, forks []*evidence.Joint) (gu
 	return guilty
 }
 
-func TestWhatIsNoCaseOfMany(t *testing.T) {
+func TestJointVerifyRejectsInvalidEvidence(t *testing.T) {
 	c, keys := table(t, 4)
 	at := func(v types.View, block byte, justify types.View, signers ...types.OperatorIndex) evidence.SignedStatement {
 		q := certificate(t, keys, types.Vote{Slot: slot(v), Block: types.Hash{block}, Justify: types.Rank{Epoch: epoch,
@@ -170,7 +171,7 @@ func TestWhatIsNoCaseOfMany(t *testing.T) {
 	child := types.Words{Slot: slot(8), Height: 6, Parent: parent.Hash(), Justify: slot(7)}
 	proven := final(t, keys, parent, child, 0, 2, 3)
 	elsewhere := evidence.DirectBranch(proven)
-	elsewhere.Block = types.Hash{9} // of no certificate
+	elsewhere.Block = types.Hash{9} // No certificate covers this block.
 	higher, closing, unsigned := proven, proven, proven
 	higher.Parent.Height++
 	closing.Parent.Header.Flags = types.FlagClosing
@@ -211,11 +212,11 @@ func TestWhatIsNoCaseOfMany(t *testing.T) {
 
 func FuzzDecodeJoint(f *testing.F) {
 	_, keys := table(f, 4)
-	said := func(q types.QC) evidence.SignedStatement {
+	signed := func(q types.QC) evidence.SignedStatement {
 		return evidence.SignedStatement{Statement: q.Vote(), Signers: q.Signers, Sig: q.Sig}
 	}
-	j := evidence.NewJoint(domain, said(certificate(f, keys, vote(8, 1), 0, 1, 2).QC),
-		said(certificate(f, keys, vote(8, 2), 1, 2, 3).QC))
+	j := evidence.NewJoint(domain, signed(certificate(f, keys, vote(8, 1), 0, 1, 2).QC),
+		signed(certificate(f, keys, vote(8, 2), 1, 2, 3).QC))
 	f.Add(j.Encode())
 	f.Add(j.WithBranches(evidence.DirectBranch(types.Checkpoint{Parent: types.Words{Height: 3}}),
 		evidence.Branch{Height: 3, Path: []types.Hash{{1}}}).Encode())

@@ -2,36 +2,37 @@ package evidence
 
 import "github.com/espresso-avs/espresso/core/types"
 
-// FromMessages makes one case for each operator that signed both messages: two votes or certificates (E1), two
-// proposals (E2), or a vote or certificate and a timeout or timeout certificate (E3). The messages may be unverified;
-// what may honestly be signed together is refused here already.
+// FromMessages returns evidence against each operator that signed both messages. The messages can be two votes or
+// certificates (E1), two proposals (E2), or a vote or certificate and a timeout or timeout certificate (E3). It returns
+// an error if an honest operator could have signed both. It does not verify the signatures.
 func FromMessages(d types.Domain, a, b types.Message) ([]*Evidence, error) {
-	as, err := testimonies(a)
+	as, err := signedStatements(a)
 	if err != nil {
 		return nil, err
 	}
-	bs, err := testimonies(b)
+	bs, err := signedStatements(b)
 	if err != nil {
 		return nil, err
 	}
 	var cases []*Evidence
-	refusal := refuse(NoOffence, "nobody signed anything with one of the messages")
+	rejection := reject(NoOffence, "one of the messages has no signers")
 	for _, ta := range as {
 		for _, tb := range bs {
 			found, err := accuseCommonSigners(d, ta, tb)
 			if err != nil {
-				refusal = err
+				rejection = err
 			}
 			cases = append(cases, found...)
 		}
 	}
 	if len(cases) == 0 {
-		return nil, refusal
+		return nil, rejection
 	}
 	return cases, nil
 }
 
-// accuseCommonSigners accuses everybody who signed both testimonies, if that is an offence.
+// accuseCommonSigners returns evidence against each operator that signed both statements, or an error if doing so is
+// not an offense.
 func accuseCommonSigners(d types.Domain, a, b SignedStatement) ([]*Evidence, error) {
 	kind, err := offence(a.Statement, b.Statement)
 	if err != nil {
@@ -39,7 +40,7 @@ func accuseCommonSigners(d types.Domain, a, b SignedStatement) ([]*Evidence, err
 	}
 	both := a.Signers.And(b.Signers)
 	if both.Count() == 0 {
-		return nil, refuse(NoCommonSigner, "nobody signed both messages")
+		return nil, reject(NoCommonSigner, "no operator signed both messages")
 	}
 	var cases []*Evidence
 	for i := range both.All() {
@@ -55,9 +56,9 @@ func accuseCommonSigners(d types.Domain, a, b SignedStatement) ([]*Evidence, err
 	return cases, nil
 }
 
-// testimonies are what a message's own signers said with it; a timeout certificate says something else for each of its
-// groups. Certificates that travel inside of a message are not its own: see Transcript.
-func testimonies(m types.Message) ([]SignedStatement, error) {
+// signedStatements returns the statements that a message's own signers signed. A timeout certificate has one statement
+// per group. Certificates that are embedded in a message are not included, but Transcript handles those.
+func signedStatements(m types.Message) ([]SignedStatement, error) {
 	switch m := m.(type) {
 	case *types.VoteMsg:
 		return []SignedStatement{{m.Body, types.NewBitmap(m.Signer), m.Sig}}, nil
@@ -70,11 +71,12 @@ func testimonies(m types.Message) ([]SignedStatement, error) {
 	case *types.ProposalMsg:
 		return []SignedStatement{{m.Statement(), types.NewBitmap(m.Block.Header.Proposer), m.Sig}}, nil
 	default:
-		return nil, refuse(Malformed, "a message of type %T proves nothing", m)
+		return nil, reject(Malformed, "a message of type %T cannot be evidence", m)
 	}
 }
 
-// certificate is what the signers of a QC said; a hand-over has none (Rule R12).
+// certificate returns the statement that the signers of a QC signed. The QC of a handover has no signers and yields
+// nothing (Rule R12).
 func certificate(q *types.QC) []SignedStatement {
 	if q.Signers.Count() == 0 {
 		return nil
@@ -104,6 +106,6 @@ func offence(a, b types.Statement) (Kind, error) {
 	case (voteA || voteB) && !propA && !propB:
 		return LyingTimeout, nil
 	default:
-		return 0, refuse(NoOffence, "a %T and a %T are no offence together", a, b)
+		return 0, reject(NoOffence, "signing both a %T and a %T is not an offense", a, b)
 	}
 }

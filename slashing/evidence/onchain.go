@@ -6,11 +6,12 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// ErrOffChain means that the offence is proven, but that the contract cannot judge it from these statements.
-var ErrOffChain = errors.New("the contract judges single signatures of one steady era, or certificates together")
+// ErrOffChain means that the evidence is valid, but the contract cannot verify it in this form.
+var ErrOffChain = errors.New("the contract cannot verify this evidence: it requires two individual signatures or two " +
+	"certificates, and a steady era for a timeout offense")
 
-// Votes are the words of EquivocationSlasher.proveVotes; ErrOffChain when this is not E1 or a certificate's signature
-// stands for many.
+// Votes returns the two votes to pass to EquivocationSlasher.proveVotes. It returns ErrOffChain unless the offense is
+// E1 and both signatures are individual.
 func (e *Evidence) Votes() (a, b types.Vote, err error) {
 	va, okA := e.A.Statement.(types.Vote)
 	vb, okB := e.B.Statement.(types.Vote)
@@ -20,7 +21,8 @@ func (e *Evidence) Votes() (a, b types.Vote, err error) {
 	return va, vb, nil
 }
 
-// Proposals are the words of EquivocationSlasher.proveProposals; ErrOffChain when this is not E2.
+// Proposals returns the two proposals to pass to EquivocationSlasher.proveProposals. It returns ErrOffChain unless the
+// offense is E2.
 func (e *Evidence) Proposals() (a, b types.Proposal, err error) {
 	pa, okA := e.A.Statement.(types.Proposal)
 	pb, okB := e.B.Statement.(types.Proposal)
@@ -30,7 +32,8 @@ func (e *Evidence) Proposals() (a, b types.Proposal, err error) {
 	return pa, pb, nil
 }
 
-// Lie are the words of EquivocationSlasher.proveLie; ErrOffChain when this is not E3, or not one that L1 judges.
+// Lie returns the vote and the timeout to pass to EquivocationSlasher.proveLie. It returns ErrOffChain unless the
+// offense is E3 in a form that the contract can verify.
 func (e *Evidence) Lie() (v types.Vote, t types.Timeout, err error) {
 	v, okA := e.A.Statement.(types.Vote)
 	t, okB := e.B.Statement.(types.Timeout)
@@ -40,12 +43,12 @@ func (e *Evidence) Lie() (v types.Vote, t types.Timeout, err error) {
 	return v, t, nil
 }
 
-// isSteadyVote says what L1 asks of an E3: a vote of a steady era, justified in one.
+// isSteadyVote reports whether a vote and its justify are both from steady eras, which the contract requires for E3.
 func isSteadyVote(v types.Vote) bool {
 	return v.Slot.Lane == 0 && v.Slot.Era.Steady() && v.Justify.Era.Steady()
 }
 
-// Provable reports whether the contract has a call for this evidence as it stands.
+// Provable reports whether the contract can verify the evidence in its current form.
 func (e *Evidence) Provable() bool {
 	if v, ok := e.A.Statement.(types.Vote); ok && e.Kind == LyingTimeout && !isSteadyVote(v) {
 		return false
@@ -53,7 +56,7 @@ func (e *Evidence) Provable() bool {
 	return e.hasSingleSigners()
 }
 
-// Provable reports whether the contract has a call for this case as it stands.
+// Provable reports whether the contract can verify the evidence in its current form.
 func (j *Joint) Provable() bool {
 	v, ok := j.A.Statement.(types.Vote)
 	return ok && (j.Offence() != LyingTimeout || isSteadyVote(v))

@@ -9,32 +9,33 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// MaxStatements bounds a transcript; a fork needs a few dozen.
+// MaxStatements is the capacity of a transcript. Proving a fork only takes a few dozen statements.
 const MaxStatements = 1 << 16
 
-// ErrTranscriptFull says that a transcript takes no more.
+// ErrTranscriptFull means that a transcript already has MaxStatements statements.
 var ErrTranscriptFull = errors.New("transcript is full")
 
-// Transcript is what operators were seen to sign, gathered from as many nodes as answer. After a fork it names
-// everybody who can be proven guilty: the certificates that each branch carries suffice (docs/protocol.md, section 8).
-// Only what verifies gets in, so no invented message hides a real one. It is not safe for concurrent use.
+// Transcript collects the statements that operators have signed, from any number of nodes. After a fork, the
+// certificates in the two branches are enough to identify the offenders (see docs/protocol.md). A transcript only
+// stores statements with valid signatures, so a forged message cannot displace a real one. It is not safe for
+// concurrent use.
 type Transcript struct {
 	domain   types.Domain
 	tables   func(types.Epoch) (*committee.Committee, error)
 	seen     map[types.Hash]bool
-	bySlot   map[signingSlot][]SignedStatement // votes and proposals by slot
-	timeouts map[types.Epoch][]SignedStatement // timeouts
+	bySlot   map[signingSlot][]SignedStatement // Votes and proposals.
+	timeouts map[types.Epoch][]SignedStatement
 	qcs      map[types.Epoch][]types.QC
 	finals   map[types.Epoch][]Branch
 }
 
-// signingSlot is where a key may sign one digest only.
+// signingSlot is a kind of statement and a slot, for which a key may sign only one digest.
 type signingSlot struct {
 	kind Kind // TwoVotes or TwoProposals
 	slot types.Slot
 }
 
-// NewTranscript judges with these tables.
+// NewTranscript returns an empty transcript that verifies signatures with the given stake tables.
 func NewTranscript(d types.Domain, tables func(types.Epoch) (*committee.Committee, error)) *Transcript {
 	return &Transcript{
 		domain: d, tables: tables, seen: map[types.Hash]bool{}, bySlot: map[signingSlot][]SignedStatement{},
@@ -43,16 +44,16 @@ func NewTranscript(d types.Domain, tables func(types.Epoch) (*committee.Committe
 	}
 }
 
-// Add takes every signed statement of a message, also those of the certificates inside. What does not verify is left
-// out and told.
+// Add adds every signed statement in a message, including those of embedded certificates. It skips statements that do
+// not verify, and returns their errors.
 func (t *Transcript) Add(m types.Message) error {
-	var faults []error
+	var errs []error
 	switch m := m.(type) {
 	case *types.VoteMsg, *types.QCMsg, *types.TCMsg:
 	case *types.TimeoutMsg:
-		faults = append(faults, t.qc(&m.Cert), t.tc(m.LastTC), t.handOver(m.HandOver))
+		errs = append(errs, t.qc(&m.Cert), t.tc(m.LastTC), t.handOver(m.HandOver))
 	case *types.ProposalMsg:
-		faults = append(faults, t.AddBlock(m.Block), t.handOver(m.HandOver))
+		errs = append(errs, t.AddBlock(m.Block), t.handOver(m.HandOver))
 	case *types.HandOverMsg:
 		return t.handOver(&m.HandOver)
 	case *types.LaneDoneMsg:
@@ -60,35 +61,35 @@ func (t *Transcript) Add(m types.Message) error {
 	case *types.CoinMsg:
 		return t.qc(m.Best)
 	default:
-		return refuse(Malformed, "a message of type %T proves nothing", m)
+		return reject(Malformed, "a message of type %T cannot be evidence", m)
 	}
 	switch m := m.(type) {
 	case *types.QCMsg:
-		faults = append(faults, t.qc(&m.QC))
+		errs = append(errs, t.qc(&m.QC))
 	case *types.TCMsg:
-		faults = append(faults, t.tc(&m.TC))
+		errs = append(errs, t.tc(&m.TC))
 	default:
-		own, err := testimonies(m)
-		faults = append(faults, err)
-		for _, said := range own {
-			faults = append(faults, t.addStatement(said))
+		own, err := signedStatements(m)
+		errs = append(errs, err)
+		for _, signed := range own {
+			errs = append(errs, t.addStatement(signed))
 		}
 	}
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
 
-// AddBlock takes the certificates that a block carries. Who proposed it is not signed in it.
+// AddBlock adds the certificates in a block. A block does not contain the proposer's signature.
 func (t *Transcript) AddBlock(b *types.Block) error {
 	return errors.Join(t.qc(&b.Cert), t.tc(b.TC))
 }
 
-// AddCheckpoint takes a proof that its parent is final.
+// AddCheckpoint adds the proof that the checkpoint's parent is final.
 func (t *Transcript) AddCheckpoint(c *types.Checkpoint) error {
 	return t.AddFinal(c.Parent.Slot.Epoch, DirectBranch(*c))
 }
 
-// AddFinal takes a proof that a block of an epoch is final: two of one height make a fork of what is proven in that
-// epoch.
+// AddFinal adds the proof that a block in an epoch is final. If two different blocks at one height are added, Joints
+// reports that epoch's offenses as a fork.
 func (t *Transcript) AddFinal(epoch types.Epoch, b Branch) error {
 	table, err := t.tables(b.Child.Slot.Epoch)
 	if err != nil {
@@ -112,7 +113,7 @@ func (t *Transcript) handOver(h *types.HandOver) error {
 }
 
 func (t *Transcript) qc(q *types.QC) error {
-	if q == nil || q.Signers.Count() == 0 { // a hand-over stands for the pair that proves it
+	if q == nil || q.Signers.Count() == 0 { // A handover's QC has no signers, because a pair of other QCs proves it.
 		return nil
 	}
 	fresh, err := t.verifyStatement(certificate(q)[0])
@@ -126,51 +127,51 @@ func (t *Transcript) tc(c *types.TC) error {
 	if c == nil {
 		return nil
 	}
-	faults := []error{t.qc(&c.Highest)}
+	errs := []error{t.qc(&c.Highest)}
 	for _, g := range groups(c) {
-		faults = append(faults, t.addStatement(g))
+		errs = append(errs, t.addStatement(g))
 	}
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
 
-func (t *Transcript) addStatement(said SignedStatement) error {
-	_, err := t.verifyStatement(said)
+func (t *Transcript) addStatement(signed SignedStatement) error {
+	_, err := t.verifyStatement(signed)
 	return err
 }
 
-// verifyStatement verifies a testimony and files it; true when it is new.
-func (t *Transcript) verifyStatement(said SignedStatement) (bool, error) {
-	digest := t.domain.Digest(said.Statement)
-	key := types.Keccak(digest[:], said.Sig[:], said.Signers)
+// verifyStatement verifies and stores a signed statement, and reports whether it is new.
+func (t *Transcript) verifyStatement(signed SignedStatement) (bool, error) {
+	digest := t.domain.Digest(signed.Statement)
+	key := types.Keccak(digest[:], signed.Sig[:], signed.Signers)
 	if t.seen[key] {
 		return false, nil
 	}
 	if len(t.seen) >= MaxStatements {
 		return false, ErrTranscriptFull
 	}
-	table, err := t.tables(epochOf(said.Statement))
+	table, err := t.tables(epochOf(signed.Statement))
 	if err != nil {
 		return false, &verify.Error{Reason: OtherEpoch, Detail: err}
 	}
-	if err := check(table, said, digest); err != nil {
+	if err := check(table, signed, digest); err != nil {
 		return false, err
 	}
 	t.seen[key] = true
-	switch s := said.Statement.(type) {
+	switch s := signed.Statement.(type) {
 	case types.Vote:
-		t.storeStatement(signingSlot{TwoVotes, s.Slot}, said)
+		t.storeStatement(signingSlot{TwoVotes, s.Slot}, signed)
 	case types.Proposal:
-		t.storeStatement(signingSlot{TwoProposals, s.Slot}, said)
+		t.storeStatement(signingSlot{TwoProposals, s.Slot}, signed)
 	case types.Timeout:
-		t.timeouts[s.Epoch] = append(t.timeouts[s.Epoch], said)
+		t.timeouts[s.Epoch] = append(t.timeouts[s.Epoch], signed)
 	default:
-		return false, refuse(Malformed, "a %T proves nothing", s)
+		return false, reject(Malformed, "a %T cannot be evidence", s)
 	}
 	return true, nil
 }
 
-func (t *Transcript) storeStatement(p signingSlot, said SignedStatement) {
-	t.bySlot[p] = append(t.bySlot[p], said)
+func (t *Transcript) storeStatement(p signingSlot, signed SignedStatement) {
+	t.bySlot[p] = append(t.bySlot[p], signed)
 }
 
 func epochOf(s types.Statement) types.Epoch {

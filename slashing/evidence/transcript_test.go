@@ -12,9 +12,8 @@ import (
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
-// signer is one operator of a random history. An honest one keeps the rules that evidence relies on: one vote and one
-// proposal for a slot, no vote at or below a view that it gave up, no timeout that names less than its votes had shown.
-// The others sign anything.
+// signer is one operator in a random history. An honest signer signs one vote and one proposal per slot, does not vote
+// in or before a view that it has timed out, and does not under-report its high QC. A dishonest signer signs anything.
 type signer struct {
 	index   types.OperatorIndex
 	key     *bls.SecretKey
@@ -41,7 +40,7 @@ func (s *signer) vote(r *rand.Rand) types.Message {
 func (s *signer) timeout(r *rand.Rand) types.Message {
 	at, high := types.View(1+r.IntN(12)), types.View(r.IntN(12))
 	if s.honest {
-		at = max(at, s.timed, s.voted) // a timeout may follow a vote of its view
+		at = max(at, s.timed, s.voted) // A timeout may follow a vote in the same view.
 		high = max(high, s.highest.View)
 		s.timed = max(s.timed, at)
 		s.highest.View = high
@@ -53,7 +52,7 @@ func (s *signer) proposal(r *rand.Rand) types.Message {
 	at := types.View(1 + r.IntN(6))
 	block := uint64(r.IntN(3))
 	if s.honest {
-		block = uint64(at) // one block for a slot, sent as often as asked
+		block = uint64(at) // An honest proposer repeats the same block for a slot.
 	}
 	b := &types.Block{Words: types.Words{Slot: slot(at), Justify: types.HandOverSlot(epoch),
 		Header: types.Header{Proposer: s.index, TimestampMs: block}}}
@@ -80,7 +79,7 @@ func history(r *rand.Rand, keys []*bls.SecretKey, honest int, length int) []type
 	return all
 }
 
-// combined makes certificates of what was said with one voice, as a leader would.
+// combined aggregates identical statements into certificates, as a leader would.
 func combined(t *testing.T, all []types.Message) []types.Message {
 	t.Helper()
 	type pile struct {
@@ -134,7 +133,7 @@ func transcript(t *testing.T, c *committee.Committee, all []types.Message) *evid
 	return x
 }
 
-// oracle is the definition: every pair of messages, judged by Verify.
+// oracle finds offenses by calling Verify on every pair of messages.
 func oracle(c *committee.Committee, all []types.Message) map[types.Hash]bool {
 	out := map[types.Hash]bool{}
 	for i, a := range all {
@@ -153,9 +152,9 @@ func oracle(c *committee.Committee, all []types.Message) map[types.Hash]bool {
 	return out
 }
 
-// Random histories of two honest and two lying operators: the transcript finds exactly what the slow definition finds,
-// never the honest, and says the same whatever order the messages come in.
-func TestATranscriptNamesAllTheGuiltyAndNobodyElse(t *testing.T) {
+// In random histories of two honest and two dishonest operators, the transcript must find exactly what the oracle
+// finds, in any message order. It must never accuse an honest operator.
+func TestTranscriptMatchesOracle(t *testing.T) {
 	c, keys := table(t, 4)
 	found := map[evidence.Kind]int{}
 	for seed := range uint64(12) {
@@ -198,8 +197,8 @@ func TestATranscriptNamesAllTheGuiltyAndNobodyElse(t *testing.T) {
 	}
 }
 
-// The definition itself must not accuse the honest: all pairs of what they sign, over more histories.
-func TestNoPairOfHonestMessagesIsEvidence(t *testing.T) {
+// No pair of messages from an honest operator may be accepted as evidence.
+func TestFromMessagesNeverAccusesHonestOperator(t *testing.T) {
 	_, keys := table(t, 4)
 	for seed := range uint64(60) {
 		all := history(rand.New(rand.NewPCG(seed, 9)), keys[:2], 2, 12)
@@ -213,7 +212,7 @@ func TestNoPairOfHonestMessagesIsEvidence(t *testing.T) {
 	}
 }
 
-func TestACaseIsTheSameHoweverItIsWritten(t *testing.T) {
+func TestIDIsIndependentOfEncoding(t *testing.T) {
 	c, keys := table(t, 4)
 	all := history(rand.New(rand.NewPCG(3, 3)), keys, 0, 16)
 	tried := 0
@@ -241,14 +240,14 @@ func TestACaseIsTheSameHoweverItIsWritten(t *testing.T) {
 	}
 }
 
-func TestForgedMessagesStayOutsideTheTranscript(t *testing.T) {
+func TestTranscriptRejectsForgedMessages(t *testing.T) {
 	c, keys := table(t, 4)
 	x := evidence.NewTranscript(domain, tables(c))
 	honest := voteMsg(keys[0], 0, vote(7, 1))
 	if err := x.Add(honest); err != nil {
 		t.Fatal(err)
 	}
-	forged := voteMsg(keys[1], 0, vote(7, 2)) // signed with another key
+	forged := voteMsg(keys[1], 0, vote(7, 2)) // This is signed with the wrong key.
 	wantReason(t, x.Add(forged), evidence.BadSignature)
 	lie := timeoutMsg(keys[1], 0, 8, 1)
 	wantReason(t, x.Add(lie), evidence.BadSignature)

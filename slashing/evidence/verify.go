@@ -10,7 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// The reasons why evidence proves nothing.
+// The reasons for which evidence is rejected. Reasons explains each one.
 const (
 	Malformed      verify.Reason = "evidence_malformed"
 	OtherEpoch     verify.Reason = "evidence_epoch"
@@ -24,41 +24,45 @@ const (
 	NoQuorum       verify.Reason = "evidence_no_quorum"
 )
 
-// Reasons is every reason of this package with its sentence; docs/reasons.md is generated from it.
+// Reasons returns every reason code of this package with its explanation. docs/reasons.md is generated from it.
 func Reasons() []verify.Explained {
 	return []verify.Explained{
 		{Reason: Malformed,
-			Sentence: "The evidence is no evidence of this version, or its statements do not fit its kind."},
+			Sentence: "The evidence cannot be decoded by this version, or its statements do not match its kind of " +
+				"offense."},
 		{Reason: OtherEpoch,
-			Sentence: "The evidence is about another epoch than the stake table given, or about two epochs."},
+			Sentence: "The evidence is for a different epoch than the given stake table, or its statements are from " +
+				"two epochs."},
 		{Reason: UnknownSigner,
-			Sentence: "The accused, or a co-signer of a certificate, is not in the epoch's stake table."},
-		{Reason: NoCommonSigner, Sentence: "The accused did not sign both statements."},
-		{Reason: OtherSlot, Sentence: "The two statements are about different slots."},
-		{Reason: NoOffence, Sentence: "The two statements may honestly be signed together."},
+			Sentence: "The accused operator, or another signer of a certificate, is not in the epoch's stake table."},
+		{Reason: NoCommonSigner, Sentence: "The accused operator did not sign both statements."},
+		{Reason: OtherSlot, Sentence: "The two statements are for different slots."},
+		{Reason: NoOffence, Sentence: "An honest operator can sign both statements, so they are not an offense."},
 		{Reason: NotCanonical, Sentence: "The two statements are not in ascending order of their digests."},
-		{Reason: BadSignature, Sentence: "A signature does not verify, or is no point of the curve."},
+		{Reason: BadSignature, Sentence: "A signature is invalid or is not a point on the curve."},
 		{Reason: NeedsCoin,
-			Sentence: "The vote counts only when the coin of its era elects its lane, and the evidence carries none."},
-		{Reason: NoQuorum, Sentence: "A certificate of a fork has no quorum of the epoch's stake table."},
+			Sentence: "The vote only counts if the era's common coin elects its lane, and the evidence does not " +
+				"include the coin."},
+		{Reason: NoQuorum, Sentence: "The signers of a certificate in the evidence are not a quorum of the epoch's " +
+			"stake table."},
 	}
 }
 
-func refuse(r verify.Reason, format string, args ...any) error {
+func reject(r verify.Reason, format string, args ...any) error {
 	return &verify.Error{Reason: r, Detail: fmt.Errorf(format, args...)}
 }
 
-// Verify convicts: nil means that the accused key signed both statements and that no honest key does. The committee
-// must be that of Epoch. Errors are *verify.Error with a reason of this package.
+// Verify returns nil if the accused operator signed both statements and doing so is an offense. c must be the committee
+// of the evidence's epoch. Errors are of type *verify.Error, with a reason from this package.
 func (e *Evidence) Verify(d types.Domain, c *committee.Committee) error {
-	if err := e.shape(); err != nil {
+	if err := e.checkShape(); err != nil {
 		return err
 	}
 	if e.Epoch() != c.Epoch() {
-		return refuse(OtherEpoch, "evidence of epoch %d, table of epoch %d", e.Epoch(), c.Epoch())
+		return reject(OtherEpoch, "evidence of epoch %d, table of epoch %d", e.Epoch(), c.Epoch())
 	}
 	if !c.Has(e.Operator) {
-		return refuse(UnknownSigner, "operator %d of %d", e.Operator, c.N())
+		return reject(UnknownSigner, "operator %d of %d", e.Operator, c.N())
 	}
 	a, b := d.Digest(e.A.Statement), d.Digest(e.B.Statement)
 	if err := e.offence(a, b); err != nil {
@@ -89,9 +93,9 @@ func check(c *committee.Committee, t SignedStatement, digest types.Hash) error {
 	}
 }
 
-// shape checks what the types alone must say: the statements fit the kind, and the accused is among the signers of
-// both.
-func (e *Evidence) shape() error {
+// checkShape checks that the statements have the types that the kind requires, and that both list the accused operator
+// as a signer.
+func (e *Evidence) checkShape() error {
 	_, voteA := e.A.Statement.(types.Vote)
 	_, voteB := e.B.Statement.(types.Vote)
 	_, propA := e.A.Statement.(types.Proposal)
@@ -100,56 +104,61 @@ func (e *Evidence) shape() error {
 	switch e.Kind {
 	case TwoVotes:
 		if !voteA || !voteB {
-			return refuse(Malformed, "%s wants two votes", e.Kind)
+			return reject(Malformed, "%s requires two votes", e.Kind)
 		}
 	case TwoProposals:
 		if !propA || !propB {
-			return refuse(Malformed, "%s wants two proposals", e.Kind)
+			return reject(Malformed, "%s requires two proposals", e.Kind)
 		}
 	case LyingTimeout:
 		if !voteA || !timeB {
-			return refuse(Malformed, "%s wants a vote and a timeout", e.Kind)
+			return reject(Malformed, "%s requires a vote and a timeout", e.Kind)
 		}
 	default:
-		return refuse(Malformed, "kind %d", e.Kind)
+		return reject(Malformed, "kind %d", e.Kind)
 	}
 	if !e.A.Signers.Has(e.Operator) || !e.B.Signers.Has(e.Operator) {
-		return refuse(NoCommonSigner, "operator %d did not sign both statements", e.Operator)
+		return reject(NoCommonSigner, "operator %d did not sign both statements", e.Operator)
 	}
 	return nil
 }
 
-// offence is the predicate: what makes two well-signed statements a crime.
+// offence returns nil if the two statements, whose digests are a and b, constitute an offense in canonical order.
 func (e *Evidence) offence(a, b types.Hash) error {
 	if e.Kind == LyingTimeout {
-		return checkLie(e.A.Statement.(types.Vote), e.B.Statement.(types.Timeout))
+		return checkUnderReport(e.A.Statement.(types.Vote), e.B.Statement.(types.Timeout))
 	}
 	if a == b {
-		return refuse(NoOffence, "both statements are the same")
+		return reject(NoOffence, "both statements are the same")
 	}
 	if slotOf(e.A.Statement) != slotOf(e.B.Statement) {
-		return refuse(OtherSlot, "slots %s and %s", slotOf(e.A.Statement), slotOf(e.B.Statement))
+		return reject(OtherSlot, "slots %s and %s", slotOf(e.A.Statement), slotOf(e.B.Statement))
 	}
 	if a.Compare(b) > 0 {
-		return refuse(NotCanonical, "digest %s stands before %s", a.Short(), b.Short())
+		return reject(NotCanonical, "digests %s and %s are in descending order", a.Short(), b.Short())
 	}
 	return nil
 }
 
-// checkLie is E3: within one epoch, a timeout whose high rank is below the justify rank of a vote for a slot not above
-// the timeout's. A lane-2 vote counts only when the coin elects its lane, which this version cannot show. Ranks of
-// other epochs make a statement malformed, not a crime (Rule R12).
-func checkLie(v types.Vote, t types.Timeout) error {
+// checkUnderReport returns nil if a vote and a timeout constitute offense E3. That is the case if the vote's slot is
+// not after the timeout's, and the timeout's high QC is below the vote's justify. An honest operator cannot do this,
+// because its high QC never decreases.
+//
+// A vote in the second view of a fallback lane only counts if the common coin elects that lane, which this version of
+// the evidence cannot prove. A rank from a different epoch makes a statement malformed, but is not an offense (Rule
+// R12).
+func checkUnderReport(v types.Vote, t types.Timeout) error {
 	rank := types.Rank{Epoch: t.Epoch, Era: t.Era, View: t.View}
 	switch {
 	case v.Slot.Epoch != t.Epoch || v.Justify.Epoch != t.Epoch || t.High.Epoch != t.Epoch:
-		return refuse(OtherEpoch, "vote and timeout must name one epoch only")
+		return reject(OtherEpoch, "the vote and the timeout must only refer to one epoch")
 	case v.Slot.Rank().Compare(rank) > 0:
-		return refuse(NoOffence, "the vote at %s came after the timeout of %s", v.Slot, rank)
+		return reject(NoOffence, "the vote at %s came after the timeout of %s", v.Slot, rank)
 	case !t.High.Less(v.Justify):
-		return refuse(NoOffence, "the timeout names rank %s, the vote only knew %s", t.High, v.Justify)
+		return reject(NoOffence, "the timeout reports rank %s, which is not below the vote's justify %s", t.High,
+			v.Justify)
 	case v.Slot.Lane != 0 && v.Slot.View != 1:
-		return refuse(NeedsCoin, "vote at %s", v.Slot)
+		return reject(NeedsCoin, "vote at %s", v.Slot)
 	default:
 		return nil
 	}

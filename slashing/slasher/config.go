@@ -7,7 +7,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/configfile"
 )
 
-// Config is config-files/slasher.yaml.
+// Config is the slasher's configuration file. config-files/slasher.yaml documents each key.
 type Config struct {
 	posting.Config `yaml:",inline"`
 	Broadcast      bool `yaml:"broadcast"`
@@ -16,7 +16,8 @@ type Config struct {
 	Listen string `yaml:"listen"`
 }
 
-// LoadConfig reads a file. No operators is allowed: evidence may come by hand (submit).
+// LoadConfig reads and validates a configuration file. The list of operators may be empty, because evidence can also be
+// submitted manually.
 func LoadConfig(path string) (*Config, error) {
 	c := &Config{Config: posting.Default()}
 	validate := func() error {
@@ -33,15 +34,15 @@ func LoadConfig(path string) (*Config, error) {
 	return c, nil
 }
 
-// DocketFile is where cases are kept.
+// DocketFile returns the path of the evidence store.
 func (c *Config) DocketFile() string { return filepath.Join(c.DataDir, "docket") }
 
-// Settings are the values that New takes.
+// Settings returns the values to pass to New.
 func (c *Config) Settings() Settings {
 	return Settings{Broadcast: c.Broadcast, Reward: c.Reward, Poll: c.Poll, Timeout: c.Timeout}
 }
 
-// Sources are the configured operators.
+// Sources returns the configured operators as sources of evidence.
 func (c *Config) Sources() []Source {
 	var out []Source
 	for _, n := range c.Nodes() {

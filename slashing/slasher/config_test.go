@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestCommittedConfigurationLoads(t *testing.T) {
+func TestLoadConfigAcceptsTheSample(t *testing.T) {
 	c, err := LoadConfig("../../config-files/slasher.yaml")
 	if err != nil {
 		t.Fatal(err)
@@ -20,7 +20,7 @@ func TestCommittedConfigurationLoads(t *testing.T) {
 	}
 }
 
-func TestBadConfigurationNamesEveryFault(t *testing.T) {
+func TestLoadConfigReportsEveryError(t *testing.T) {
 	write := func(text string) string {
 		path := filepath.Join(t.TempDir(), "a.yaml")
 		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {

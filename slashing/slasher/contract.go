@@ -22,7 +22,7 @@ import (
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
-// L1 is the part of an Ethereum client that judging needs; *ethclient.Client has it.
+// L1 is the part of an Ethereum client that the slasher needs. *ethclient.Client implements it.
 type L1 interface {
 	bind.ContractCaller
 	HeaderByNumber(ctx context.Context, number *big.Int) (*types.Header, error)
@@ -30,15 +30,15 @@ type L1 interface {
 	FilterLogs(ctx context.Context, q ethereum.FilterQuery) ([]types.Log, error)
 }
 
-// Contracts are the addresses that a slasher talks to and believes.
+// Contracts are the addresses of the contracts that a slasher calls and trusts.
 type Contracts struct {
-	Slasher           common.Address // EquivocationSlasher
-	AllocationManager common.Address // EigenLayer's
-	LightClient       common.Address // knows the tables of epochs
-	Since             uint64         // L1 block of the deployment: no log is older
+	Slasher           common.Address // The EquivocationSlasher contract.
+	AllocationManager common.Address // EigenLayer's AllocationManager.
+	LightClient       common.Address // Provides the stake table commitment of each epoch.
+	Since             uint64         // The L1 block of the deployment, before which there are no logs.
 }
 
-// slasherContract is EquivocationSlasher as seen from here.
+// slasherContract wraps the bindings of EquivocationSlasher.
 type slasherContract struct {
 	at   Contracts
 	l1   L1
@@ -63,17 +63,17 @@ func newSlasherContract(at Contracts, l1 L1) (*slasherContract, error) {
 	return &slasherContract{at: at, l1: l1, call: call, logs: logs, core: core}, nil
 }
 
-// Calldata is the call that proves the evidence. It must have been verified; evidence.ErrOffChain when the contract has
-// no call for it.
+// Calldata returns the contract call that proves the evidence, which must already be verified. It returns
+// evidence.ErrOffChain if the contract cannot verify evidence of this form.
 func Calldata(d etypes.Domain, c *committee.Committee, e *evidence.Evidence) ([]byte, error) {
 	return callOf(d, c, e, "prove", nil)
 }
 
-// callOf packs prove or claim, whose arguments begin alike.
+// callOf encodes a prove or claim call, depending on verb. Both start with the same arguments.
 func callOf(d etypes.Domain, c *committee.Committee, e *evidence.Evidence, verb string, more []any) ([]byte, error) {
 	contract, err := bindings.EquivocationSlasherMetaData.GetAbi()
 	if err != nil {
-		return nil, fmt.Errorf("read the slasher's interface: %w", err)
+		return nil, fmt.Errorf("read the slasher contract's ABI: %w", err)
 	}
 	m := c.Member(e.Operator)
 	switch e.Kind {
@@ -106,20 +106,20 @@ func callOf(d etypes.Domain, c *committee.Committee, e *evidence.Evidence, verb 
 	}
 }
 
-// SimulateCall runs a call of the slasher's contract at the head as anybody would, without paying. A refusal is a
-// *revert.Error.
+// SimulateCall executes a call to the slasher contract at the head, without sending a transaction. A revert is returned
+// as a *revert.Error.
 func SimulateCall(ctx context.Context, l1 L1, at Contracts, data []byte) error {
 	return simulate(ctx, l1, at, common.Address{}, data, nil)
 }
 
-// KindName is an offence by the contract's number.
+// KindName returns the name of an offense, given its number in the contract.
 func KindName(kind uint8) string { return evidence.Kind(kind).String() }
 
-// MaxInFlight is how many transactions a slasher keeps in flight: each case has a commitment, a proof and a claim, and
-// many cases come together.
+// MaxInFlight is the maximum number of pending transactions of a slasher. It is high because each case needs a
+// commitment, a proof and a claim, and many cases can arrive at once.
 const MaxInFlight = 16
 
-// simulate runs a call after a block; nil: after the newest.
+// simulate executes a call on the state after a block, or after the latest block if block is nil.
 func simulate(ctx context.Context, l1 L1, at Contracts, from common.Address, data []byte, block *big.Int) error {
 	if _, err := l1.CallContract(ctx, ethereum.CallMsg{From: from, To: &at.Slasher, Data: data}, block); err != nil {
 		return revert.Explain(err)
@@ -127,17 +127,17 @@ func simulate(ctx context.Context, l1 L1, at Contracts, from common.Address, dat
 	return nil
 }
 
-// finalRefusals are the contract's refusals that time does not heal. Everything else (EigenLayer paused, nothing
-// allocated yet) is tried again.
-var finalRefusals = map[string]bool{
+// permanentReverts are the contract errors that waiting cannot fix. Any other revert is retried, for example if
+// EigenLayer is paused or the operator has nothing allocated yet.
+var permanentReverts = map[string]bool{
 	"AlreadyPunished": true, "EpochCapReached": true, "WrongKey": true, "BeforeJoining": true, "EvidenceTooOld": true,
 	"NotSlashable": true, "InvalidSignatures": true, "NotCanonical": true, "NotConflicting": true, "InvalidPoint": true,
 	"NoLie": true, "NoFork": true,
 }
 
-func isFinalRefusal(err error) bool { return finalRefusals[contractError(err)] }
+func isPermanentRevert(err error) bool { return permanentReverts[contractError(err)] }
 
-// contractError is the name of the contract's error; empty when it is none.
+// contractError returns the name of the custom error in err, or "" if err is not a revert.
 func contractError(err error) string {
 	var r *revert.Error
 	if errors.As(err, &r) {
@@ -146,7 +146,8 @@ func contractError(err error) string {
 	return ""
 }
 
-// Cut is what one strategy of one operator set lost: magnitudes of the operator's allocation before and after.
+// Cut is the effect of a slash on one strategy in one operator set. Before and After are the operator's allocated
+// magnitude.
 type Cut struct {
 	Set      uint32         `json:"operator_set"`
 	Strategy common.Address `json:"strategy"`
@@ -154,16 +155,17 @@ type Cut struct {
 	After    uint64         `json:"after"`
 }
 
-// Slash is what a confirmed transaction really did.
+// Slash is the effect of a confirmed slashing transaction.
 type Slash struct {
-	Operator  common.Address   `json:"operator"`            // of a case of many: the last one
-	Operators []common.Address `json:"operators,omitempty"` // once for each set in which something was taken
+	Operator  common.Address   `json:"operator"`            // The last operator that was slashed.
+	Operators []common.Address `json:"operators,omitempty"` // One entry per slashed operator and operator set.
 	Tx        common.Hash      `json:"tx"`
 	Block     uint64           `json:"block"`
 	GasUsed   uint64           `json:"gas_used"`
 	Cuts      []Cut            `json:"cuts"`
 }
 
+// String lists the allocation before and after the slash for each operator set and strategy.
 func (s *Slash) String() string {
 	parts := make([]string, 0, len(s.Cuts))
 	for _, c := range s.Cuts {
@@ -177,8 +179,8 @@ func (s *Slash) String() string {
 	return strings.Join(parts, "; ")
 }
 
-// slashed reads from the receipt what was taken: the contract's account of the magnitudes, which AllocationManager's
-// own OperatorSlashed must accompany. A case of many is named by the ids of all whom it accuses.
+// slashed reads the effect of a transaction on the given evidence IDs from its receipt. It takes the magnitudes from
+// the slasher contract's events, and requires an OperatorSlashed event from AllocationManager to confirm them.
 func (c *slasherContract) slashed(ctx context.Context, ids map[etypes.Hash]bool, tx common.Hash) (*Slash, error) {
 	r, err := c.l1.TransactionReceipt(ctx, tx)
 	if err != nil {
@@ -209,7 +211,8 @@ func (c *slasherContract) slashed(ctx context.Context, ids map[etypes.Hash]bool,
 	}
 	for _, cut := range s.Cuts {
 		if !taken[cut.Set] || cut.After > cut.Before {
-			return nil, fmt.Errorf("transaction %s claims a slash in set %d that AllocationManager does not confirm",
+			return nil, fmt.Errorf("transaction %s reports a slash in operator set %d that AllocationManager does "+
+				"not confirm",
 				tx, cut.Set)
 		}
 	}
@@ -219,8 +222,8 @@ func (c *slasherContract) slashed(ctx context.Context, ids map[etypes.Hash]bool,
 	return s, nil
 }
 
-// isPunished reports that an operator was punished for this kind and epoch, and that no operator set is left that
-// refused then.
+// isPunished reports whether an operator has been slashed for this kind of offense in this epoch, with no operator set
+// still outstanding.
 func (c *slasherContract) isPunished(ctx context.Context, j *evidence.Joint, operator etypes.Address,
 	at *big.Int) (bool, error) {
 	opts := &bind.CallOpts{Context: ctx, BlockNumber: at}
@@ -229,13 +232,13 @@ func (c *slasherContract) isPunished(ctx context.Context, j *evidence.Joint, ope
 		return false, err
 	}
 	if calldata.EvidenceID(uint8(j.Kind()), operator, j.Slot()) != mark {
-		return true, nil // for another slot: that case has the rest
+		return true, nil // It was slashed for a different slot, and that case covers any remaining sets.
 	}
 	sets, err := c.call.Remaining(opts, mark)
 	return err == nil && sets.Sign() == 0, err
 }
 
-// punished counts those whom the contract has punished for this very case, by its state after a block.
+// punished returns the number of operators that the contract has slashed for exactly this case, as of a block.
 func (c *slasherContract) punished(ctx context.Context, j *evidence.Joint, table *committee.Committee,
 	at *big.Int) (n int, err error) {
 	opts := &bind.CallOpts{Context: ctx, BlockNumber: at}
@@ -243,7 +246,7 @@ func (c *slasherContract) punished(ctx context.Context, j *evidence.Joint, table
 		operator := table.Member(i).Operator
 		mark, err := c.call.Punished(opts, common.Address(operator), uint64(j.Epoch()), uint8(j.Kind()))
 		if err != nil {
-			return 0, fmt.Errorf("ask whether %s was punished: %w", operator, err)
+			return 0, fmt.Errorf("check whether %s was slashed: %w", operator, err)
 		}
 		if mark == calldata.EvidenceID(uint8(j.Kind()), operator, j.Slot()) {
 			n++
@@ -252,12 +255,13 @@ func (c *slasherContract) punished(ctx context.Context, j *evidence.Joint, table
 	return n, nil
 }
 
-// logBlocks bounds how far back logs are asked for; a case is executed within a few blocks of its proof.
+// logBlocks is the number of recent blocks whose logs are searched. It is enough because a case is executed within a
+// few blocks of its proof.
 const logBlocks = 5000
 
-// Convictions are what the contract announced of these operators (all of them when none is given) in the newest blocks,
-// oldest first. If the provider lacks the logs of the older blocks, it returns the convictions in the others together
-// with an error.
+// Convictions returns the contract's recent Convicted events, oldest first, for the given operators or for all if none
+// is given. If the provider lacks the logs of the older blocks, it returns the events in the newer ones together with
+// an error.
 func Convictions(ctx context.Context, l1 L1, at Contracts, head uint64,
 	operators ...common.Address) ([]*bindings.EquivocationSlasherConvicted, error) {
 	c, err := newSlasherContract(at, l1)
@@ -284,13 +288,13 @@ func (c *slasherContract) logsOf(ctx context.Context, head uint64, ids,
 	operators []common.Hash) ([]*bindings.EquivocationSlasherConvicted, error) {
 	contract, err := bindings.EquivocationSlasherMetaData.GetAbi()
 	if err != nil {
-		return nil, fmt.Errorf("read the slasher's interface: %w", err)
+		return nil, fmt.Errorf("read the slasher contract's ABI: %w", err)
 	}
 	from := c.at.Since
 	if head > logBlocks {
 		from = max(from, head-logBlocks)
 	}
-	newest, err := c.l1.HeaderByNumber(ctx, nil) // providers that limit the range want its end
+	newest, err := c.l1.HeaderByNumber(ctx, nil) // Providers that limit log ranges require an explicit end.
 	if err != nil {
 		return nil, fmt.Errorf("read L1 head: %w", err)
 	}

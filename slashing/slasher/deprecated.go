@@ -1,21 +1,21 @@
 package slasher
 
-// Posts is Poster.
+// Posts is the former name of Poster.
 //
 // Deprecated: use Poster.
 type Posts = Poster
 
-// InFlight is MaxInFlight.
+// InFlight is the former name of MaxInFlight.
 //
 // Deprecated: use MaxInFlight.
 const InFlight = MaxInFlight
 
-// Parse is ParseEvidence.
+// Parse is the former name of ParseEvidence.
 //
 // Deprecated: use ParseEvidence.
 var Parse = ParseEvidence
 
-// TryCall is SimulateCall.
+// TryCall is the former name of SimulateCall.
 //
 // Deprecated: use SimulateCall.
 var TryCall = SimulateCall

@@ -1,11 +1,12 @@
-// Package slasher turns evidence into a slash: it collects cases from operators, verifies and stores them, simulates
-// the transaction, submits it, follows it to its confirmations, and reports what AllocationManager really took.
+// Package slasher submits evidence of slashable offenses to Ethereum. It collects evidence from operators, verifies and
+// stores it, simulates and sends the transaction, and tracks it until it is finalized. It then reports how much stake
+// AllocationManager slashed.
 //
-// Anybody may run one: it needs an Ethereum account and no permission, and the contract convicts on signatures alone.
-// Evidence is trusted only after evidence.Verify; a case is in the evidence store before anything is announced or sent;
-// a transaction that would revert is not sent. Without broadcast nothing is sent at all. A case is given up only for a
-// reason that time does not heal; while EigenLayer is paused it waits.
+// Anyone with an Ethereum account can run a slasher, because the contract only relies on the signatures in the
+// evidence. The slasher verifies all evidence, and writes each case to the evidence store before it announces or sends
+// anything. It does not send a transaction that would revert, and sends nothing at all unless broadcast is enabled. It
+// only abandons a case after a permanent error. For example, it waits while EigenLayer is paused.
 //
-// Operators are followed, so a case is heard when they hear it, and asked now and then for what was missed. One
-// goroutine works through the evidence store; Offer may be called from any.
+// The slasher subscribes to each operator's evidence stream, and also polls the operators for anything that it missed.
+// One goroutine processes the evidence store. Offer is safe to call from any goroutine.
 package slasher

@@ -15,11 +15,11 @@ import (
 	"github.com/espresso-avs/espresso/slashing/cases"
 )
 
-// A case ends by what is final on L1 and by nothing newer: blocks at the head may be reorganised away, and the guilty
-// may see to it. It may show its own offence in a block that will be orphaned, and spend the nonce otherwise
-// afterwards; whoever gave the case up at that sight would never slash.
+// A case is only closed on the basis of finalized L1 state, because a reorg can remove recent blocks. An offender could
+// report its own offense in a block that it expects to be orphaned, and then reuse the nonce for something else. If the
+// slasher closed the case on seeing that block, the offender would never be slashed.
 
-// finalizedL1 is the number of the finalized L1 block, asked for once while the evidence store is worked through.
+// finalizedL1 returns the number of the finalized L1 block. It is cached for one pass over the evidence store.
 func (s *Slasher) finalizedL1(ctx context.Context) (uint64, error) {
 	if s.finalized != 0 {
 		return s.finalized, nil
@@ -34,50 +34,51 @@ func (s *Slasher) finalizedL1(ctx context.Context) (uint64, error) {
 	return s.finalized, nil
 }
 
-// awaitsFinality reports a case that is over at the head and waits until that is final. There is nothing to ask until
-// then.
+// awaitsFinality reports whether a case appears to be resolved in an L1 block that is not finalized yet. Such a case
+// needs no requests until then.
 func (s *Slasher) awaitsFinality(ctx context.Context, id types.Hash) bool {
-	if s.overSince[id] == 0 {
+	if s.resolvedSince[id] == 0 {
 		return false
 	}
 	final, err := s.finalizedL1(ctx)
-	return err == nil && final < s.overSince[id]
+	return err == nil && final < s.resolvedSince[id]
 }
 
-// finalSinceOver reports that the head at which a case was first seen to be over is final now. Then the same question
-// is worth asking at the finalized block.
-func (s *Slasher) finalSinceOver(ctx context.Context, id types.Hash) (at *big.Int, err error) {
-	if s.overSince[id] == 0 {
-		if s.overSince[id], err = s.l1Head(ctx); err != nil {
+// finalSinceResolved returns the finalized block once it includes the head at which the case first appeared to be
+// resolved. The caller should then repeat its check at that block. Until then, it returns nil.
+func (s *Slasher) finalSinceResolved(ctx context.Context, id types.Hash) (at *big.Int, err error) {
+	if s.resolvedSince[id] == 0 {
+		if s.resolvedSince[id], err = s.l1Head(ctx); err != nil {
 			return nil, err
 		}
 	}
 	final, err := s.finalizedL1(ctx)
-	if err != nil || final < s.overSince[id] {
+	if err != nil || final < s.resolvedSince[id] {
 		return nil, err
 	}
 	return new(big.Int).SetUint64(final), nil
 }
 
-// giveUp ends a case that the contract refuses for good, once it does so at a final block, too.
-func (s *Slasher) giveUp(ctx context.Context, c cases.Case, why error, again func(at *big.Int) error) error {
-	at, err := s.finalSinceOver(ctx, c.ID)
+// abandon marks a case as refused after a permanent revert, but only once the call also reverts at a finalized block.
+func (s *Slasher) abandon(ctx context.Context, c cases.Case, why error, again func(at *big.Int) error) error {
+	at, err := s.finalSinceResolved(ctx, c.ID)
 	if err != nil {
 		return err
 	}
 	if at == nil {
-		s.logWaiting(c.ID, fmt.Errorf("until this is final: %w", why))
+		s.logWaiting(c.ID, fmt.Errorf("waiting for L1 finality: %w", why))
 		return nil
 	}
-	if why = again(at); !isFinalRefusal(why) {
-		delete(s.overSince, c.ID) // that branch is gone
+	if why = again(at); !isPermanentRevert(why) {
+		delete(s.resolvedSince, c.ID) // A reorg removed the cause of the revert.
 		return nil
 	}
 	return s.mark(c.ID, cases.Mark{State: cases.Refused, Detail: why.Error()}, nil)
 }
 
-// currentJob is what became of a job, or of the one that took its place: a transaction that was confirmed, and that no
-// block has now that its height is final, was lost to a deep reorganisation, and another follows it.
+// currentJob returns the ID and outcome of the job first, or of the job that replaces it. A job is replaced if its
+// transaction was confirmed but has no receipt after its block height is finalized, which means that a deep reorg
+// removed it.
 func (s *Slasher) currentJob(ctx context.Context,
 	first common.Hash) (job common.Hash, o poster.Outcome, known bool, err error) {
 	for job = first; ; job = jobID("again", types.Keccak(job[:], o.Tx[:])) {
@@ -88,8 +89,8 @@ func (s *Slasher) currentJob(ctx context.Context,
 		if err != nil || o.Block > final {
 			return job, o, known, err
 		}
-		ask, cancel := context.WithTimeout(ctx, s.set.Timeout)
-		_, err = s.d.L1.TransactionReceipt(ask, o.Tx)
+		requestCtx, cancel := context.WithTimeout(ctx, s.set.Timeout)
+		_, err = s.d.L1.TransactionReceipt(requestCtx, o.Tx)
 		cancel()
 		if !errors.Is(err, ethereum.NotFound) {
 			return job, o, known, err

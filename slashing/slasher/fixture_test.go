@@ -21,23 +21,23 @@ import (
 	"github.com/espresso-avs/espresso/slashing/slasher"
 )
 
-// slasherFixture is one slasher over a shared L1 with registered operators.
+// slasherFixture is one slasher on a shared L1 with registered operators.
 type slasherFixture struct {
 	*avstest.Fixture
 	t     *testing.T
 	dir   string
-	payer int         // account of the slasher
-	l1    slasher.L1  // nil: the chain as it is
-	lost  common.Hash // see forgetful
+	payer int         // The index of the slasher's account.
+	l1    slasher.L1  // Optionally replaces the real chain.
+	lost  common.Hash // The transaction that forgetfulPoster reports as confirmed.
 
 	stored        *cases.Store
 	poster        *poster.Poster
 	s             *slasher.Slasher
-	slash         *slasher.Slash // what Notify heard last
-	mostOperators atomic.Uint64  // most that one job did at once
+	slash         *slasher.Slash // The last slash that was passed to Notify.
+	mostOperators atomic.Uint64  // The largest number of operators in one job.
 }
 
-// countingPoster is the poster, and notes what jobs are worth.
+// countingPoster wraps the transaction manager and records the largest budget multiplier.
 type countingPoster struct {
 	*poster.Poster
 	mostOperators *atomic.Uint64
@@ -48,13 +48,13 @@ func (c countingPoster) Submit(ctx context.Context, job poster.Job) error {
 	return c.Poster.Submit(ctx, job)
 }
 
-// newSlasherFixture is the same world for one test, with a slasher that nobody knows yet.
+// newSlasherFixture creates a new slasher for one test on the shared L1.
 func newSlasherFixture(t *testing.T, shared *avstest.Fixture) *slasherFixture {
 	t.Helper()
 	return &slasherFixture{Fixture: shared, t: t, dir: t.TempDir(), payer: shared.Payer()}
 }
 
-// open starts the slasher on what is on disk.
+// open starts the slasher from its state on disk.
 func (w *slasherFixture) open(set slasher.Settings, sources ...slasher.Source) {
 	w.t.Helper()
 	var err error
@@ -89,7 +89,7 @@ func (w *slasherFixture) open(set slasher.Settings, sources ...slasher.Source) {
 	}
 }
 
-// kill drops everything that was only in memory.
+// kill discards all state that was only in memory.
 func (w *slasherFixture) kill() {
 	w.t.Helper()
 	if err := w.stored.Close(); err != nil {
@@ -100,7 +100,7 @@ func (w *slasherFixture) kill() {
 	}
 }
 
-// step lets the slasher and its poster look at the chain once.
+// step runs one step of the slasher and of its transaction manager.
 func (w *slasherFixture) step() {
 	w.t.Helper()
 	for range 2 {
@@ -147,13 +147,13 @@ func (w *slasherFixture) state(id types.Hash) cases.State {
 	return c.State
 }
 
-// contextUntil is the test's context with a way to end it early.
+// contextUntil returns the test's context with a cancel function.
 func contextUntil(t *testing.T) (context.Context, context.CancelFunc) {
 	t.Helper()
 	return context.WithTimeout(t.Context(), time.Minute)
 }
 
-// magnitude is what AllocationManager says, asked directly.
+// magnitude reads an operator's allocation directly from AllocationManager.
 func (w *slasherFixture) magnitude(i types.OperatorIndex) uint64 {
 	w.t.Helper()
 	am, err := AllocationManager.NewAllocationManagerCaller(w.Deployment.AllocationManager, w.L1.Client())
@@ -186,7 +186,7 @@ func (w *slasherFixture) want(id types.Hash, s cases.State) cases.Case {
 	return c
 }
 
-// Messages.
+// The following functions build signed messages and evidence.
 
 func (w *slasherFixture) vote(i types.OperatorIndex, v types.Vote) types.Message {
 	return &types.VoteMsg{Signed: types.Signed[types.Vote]{Body: v, Signer: i,
@@ -202,7 +202,7 @@ func (w *slasherFixture) cases(a, b types.Message) []*evidence.Evidence {
 	return cases
 }
 
-// twoVotes are two votes of operator i of the table for one slot.
+// twoVotes returns evidence that operator i signed two votes for one slot.
 func (w *slasherFixture) twoVotes(i types.OperatorIndex, view types.View) *evidence.Evidence {
 	w.t.Helper()
 	return w.votesIn(0, i, view)

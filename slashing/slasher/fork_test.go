@@ -14,11 +14,11 @@ import (
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
-// branchSource is an operator that follows one branch of a fork and shows what an honest one shows.
+// branchSource is an honest operator that follows one branch of a fork.
 type branchSource struct {
 	name   string
 	blocks []*types.Block
-	tip    types.QC // certifies the last block
+	tip    types.QC // The certificate of the last block.
 }
 
 func (b *branchSource) String() string { return b.name }
@@ -38,13 +38,13 @@ func (b *branchSource) Latest(ctx context.Context) (c *types.Checkpoint, err err
 }
 
 func (b *branchSource) Block(_ context.Context, h types.Height) (*types.Block, error) {
-	if int(h) >= len(b.blocks)-1 { // the last one is not decided
+	if int(h) >= len(b.blocks)-1 { // The last block is not decided.
 		return nil, errors.New("not decided")
 	}
 	return b.blocks[h], nil
 }
 
-// Final is the first checkpoint at or above a height.
+// Final returns the first checkpoint at or above a height.
 func (b *branchSource) Final(ctx context.Context, h types.Height) (*types.Checkpoint, error) {
 	if int(h) > len(b.blocks)-2 {
 		return nil, errors.New("not final")
@@ -88,17 +88,18 @@ func (w *slasherFixture) extend(b *branchSource, view types.View, mark uint64, s
 	b.tip = w.certificate(types.Vote{Slot: x.Slot, Block: x.Hash(), Justify: parent.Slot.Rank()}, signers...)
 }
 
-// pruned is a node that has forgotten its logs and does not say so: a case ends by what the contract knows.
+// pruned is an Ethereum node that has pruned its logs and returns empty lists, so a case must be closed from the
+// contract's state.
 type pruned struct{ *ethclient.Client }
 
 func (pruned) FilterLogs(context.Context, ethereum.FilterQuery) ([]gethtypes.Log, error) {
 	return nil, nil
 }
 
-// Four of ten operators fork the chain. Two honest operators on different branches are asked; everybody who signed on
-// both loses everything, also the one that had reported its own small offence in time. At no height have both branches
-// two certificates in a row: one block of the fork is final only through a later one.
-func aForkTakesEverything(t *testing.T, w *slasherFixture) {
+// Four of ten operators fork the chain, and the slasher polls one honest operator on each branch. Every operator that
+// signed on both branches loses its entire allocation, even one that first reported a smaller offense of its own. The
+// branches have their checkpoints at different heights, so one conflicting block is only final through a later one.
+func forkSlashesEntireAllocation(t *testing.T, w *slasherFixture) {
 	common := []types.OperatorIndex{0, 1, 2, 3, 4, 5, 6, 7, 8, 9}
 	one := &branchSource{name: "one", blocks: []*types.Block{w.Start.Block}}
 	for view := types.View(1); view <= 3; view++ {
@@ -113,7 +114,7 @@ func aForkTakesEverything(t *testing.T, w *slasherFixture) {
 	defer func() { w.l1 = nil }()
 	w.open(withoutReward, one, other)
 	defer w.kill()
-	small := w.offer(w.votesIn(0, 6, 99)) // it was not slashed for this kind in epoch 0 yet
+	small := w.offer(w.votesIn(0, 6, 99)) // This operator has not been slashed for this offense in epoch 0 yet.
 	w.until(6, func() bool { return w.state(small) == cases.Final })
 	ctx, stop := contextUntil(t)
 	done := make(chan error, 1)

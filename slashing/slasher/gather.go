@@ -12,41 +12,41 @@ import (
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
-// Around the lowest height on which two operators differ: what is read of each branch. The certificates that contradict
-// each other stand within a few blocks of it; views that gave up in between leave their timeout certificates in the
-// block that ended them.
+// The number of blocks that are read from each branch around the lowest height at which two operators differ. The
+// conflicting certificates are within a few blocks of that height. If views timed out in between, their timeout
+// certificates are in the next block.
 const (
 	blocksBelowFork = 2
 	blocksAboveFork = 24
 )
 
-// freeRefusals is how many refused cases of one operator, in one connection or answer, cost it nothing. Each costs this
-// slasher a pairing, or a question to Ethereum when nobody knows its epoch: who has more of them is heard more slowly.
-const freeRefusals = 16
+// freeRejections is how many invalid cases an operator can send in one connection or response before it is throttled.
+// Each one costs the slasher a pairing check, or an Ethereum request if its epoch is unknown.
+const freeRejections = 16
 
-// refusalPause is how long an operator waits after so many refused cases.
-func refusalPause(refused int) time.Duration {
-	return time.Duration(min(max(0, refused-freeRefusals), 20)) * 50 * time.Millisecond
+// rejectionDelay returns how long to stop reading from an operator after this many invalid cases.
+func rejectionDelay(rejected int) time.Duration {
+	return time.Duration(min(max(0, rejected-freeRejections), 20)) * 50 * time.Millisecond
 }
 
-// followOperator follows one operator and takes what it hears at once; when the connection ends it begins anew.
+// followOperator processes an operator's evidence stream, and reconnects whenever the connection ends.
 func (s *Slasher) followOperator(ctx context.Context, from Source) error {
 	pause := time.NewTicker(s.set.Poll)
 	defer pause.Stop()
 	for {
-		refused := 0
+		rejected := 0
 		err := from.Follow(ctx, func(e *evidence.Evidence) error {
-			good, err := s.receiveEvidence(ctx, from, e, refused)
+			good, err := s.receiveEvidence(ctx, from, e, rejected)
 			if good || err != nil {
 				return err
 			}
-			refused++
-			return clock.Sleep(ctx, refusalPause(refused))
+			rejected++
+			return clock.Sleep(ctx, rejectionDelay(rejected))
 		})
 		if errors.Is(err, ErrDisk) {
 			return err
 		}
-		s.d.Log.Debug().Err(err).Stringer("operator", from).Msg("this operator is not followed now")
+		s.d.Log.Debug().Err(err).Stringer("operator", from).Msg("evidence stream of operator disconnected")
 		select {
 		case <-ctx.Done():
 			return nil
@@ -55,43 +55,43 @@ func (s *Slasher) followOperator(ctx context.Context, from Source) error {
 	}
 }
 
-// receiveEvidence takes what an operator says and tells whether it was good; of many that are not, the first few are
-// logged. An error is a broken disk: what is found now would be forgotten.
+// receiveEvidence offers evidence from an operator, and reports whether it was valid. Only the first few rejections are
+// logged. It only returns an error if the evidence store cannot be written.
 func (s *Slasher) receiveEvidence(ctx context.Context, from Source, e *evidence.Evidence,
-	refused int) (good bool, err error) {
+	rejected int) (good bool, err error) {
 	_, err = s.Offer(ctx, e)
 	if err == nil || errors.Is(err, ErrDisk) {
 		return err == nil, err
 	}
-	if refused < freeRefusals {
-		s.d.Log.Warn().Err(err).Stringer("operator", from).Msg("evidence refused")
+	if rejected < freeRejections {
+		s.d.Log.Warn().Err(err).Stringer("operator", from).Msg("rejected invalid evidence")
 	}
 	return false, nil
 }
 
-// pollOperators asks every source once, for what its stream may have missed, and compares what they call final. An
-// error is a broken disk.
+// pollOperators requests the evidence of every operator once, in case a stream missed some, and then checks for forks.
+// It only returns an error if the evidence store cannot be written.
 func (s *Slasher) pollOperators(ctx context.Context) error {
 	var failures []error
 	for _, from := range s.d.Sources {
-		ask, cancel := context.WithTimeout(ctx, s.set.Timeout)
-		cases, err := from.Evidence(ask)
+		requestCtx, cancel := context.WithTimeout(ctx, s.set.Timeout)
+		cases, err := from.Evidence(requestCtx)
 		cancel()
 		if err != nil {
-			s.d.Log.Debug().Err(err).Stringer("operator", from).Msg("no evidence from this operator")
+			s.d.Log.Debug().Err(err).Stringer("operator", from).Msg("failed to get evidence from operator")
 			failures = append(failures, err)
 			continue
 		}
-		refused := 0
-		for _, e := range slices.Backward(cases) { // the newest first
-			good, err := s.receiveEvidence(ctx, from, e, refused)
+		rejected := 0
+		for _, e := range slices.Backward(cases) { // Process the newest cases first.
+			good, err := s.receiveEvidence(ctx, from, e, rejected)
 			if err != nil {
 				return err
 			}
 			if !good {
-				refused++
+				rejected++
 			}
-			if refused == freeRefusals {
+			if rejected == freeRejections {
 				break
 			}
 		}
@@ -100,18 +100,18 @@ func (s *Slasher) pollOperators(ctx context.Context) error {
 	return s.findForks(ctx)
 }
 
-// finalTip is the newest block that a source proves final.
+// finalTip is an operator and its latest checkpoint.
 type finalTip struct {
 	from  Source
 	proof *types.Checkpoint
 }
 
-// findForks looks for a fork: two sources that prove different blocks of one height final.
+// findForks checks whether two operators have finalized different blocks at the same height.
 func (s *Slasher) findForks(ctx context.Context) error {
 	var tips []finalTip
 	for _, from := range s.d.Sources {
-		ask, cancel := context.WithTimeout(ctx, s.set.Timeout)
-		c, err := from.Latest(ask)
+		requestCtx, cancel := context.WithTimeout(ctx, s.set.Timeout)
+		c, err := from.Latest(requestCtx)
 		cancel()
 		if err == nil {
 			tips = append(tips, finalTip{from, c})
@@ -120,8 +120,8 @@ func (s *Slasher) findForks(ctx context.Context) error {
 	if len(tips) < 2 {
 		return nil
 	}
-	// One is compared with all others, another one each time: so a liar hides no fork between two honest ones, and
-	// nobody is asked too much.
+	// Each round compares a different operator with all the others. That limits the number of requests, and a dishonest
+	// operator cannot hide a fork between two honest ones.
 	s.nextComparison++
 	one := tips[s.nextComparison%len(tips)]
 	for _, other := range tips {
@@ -132,14 +132,14 @@ func (s *Slasher) findForks(ctx context.Context) error {
 			return err
 		} else if err != nil {
 			s.d.Log.Debug().Err(err).Stringer("one", one.from).Stringer("other", other.from).
-				Msg("two operators were not compared")
+				Msg("fork check failed")
 		}
 	}
 	return nil
 }
 
-// compareOperators compares two operators at the highest height that both have decided, and when they differ gathers
-// both branches from where they part.
+// compareOperators compares the blocks of two operators at the highest height that both have finalized. If they differ,
+// it finds the height at which they diverge and collects evidence from both branches.
 func (s *Slasher) compareOperators(ctx context.Context, a, b finalTip) error {
 	ctx, cancel := context.WithTimeout(ctx, 10*s.set.Timeout)
 	defer cancel()
@@ -148,7 +148,7 @@ func (s *Slasher) compareOperators(ctx context.Context, a, b finalTip) error {
 	if err != nil || same {
 		return err
 	}
-	low, high := types.Height(0), top // they agree at low (genesis), differ at high
+	low, high := types.Height(0), top // Binary search: the blocks match at low and differ at high.
 	for high-low > 1 {
 		middle := low + (high-low)/2
 		if same, err = sameBlock(ctx, a.from, b.from, middle); err != nil {
@@ -165,7 +165,7 @@ func (s *Slasher) compareOperators(ctx context.Context, a, b finalTip) error {
 		return nil
 	}
 	s.d.Log.Error().Uint64("height", uint64(high)).Stringer("one", a.from).Stringer("other", b.from).
-		Msg("two operators decided different blocks")
+		Msg("fork detected: two operators decided different blocks")
 	if err := s.offerFork(ctx, high, top, a.from, b.from); err != nil {
 		return err
 	}
@@ -173,7 +173,7 @@ func (s *Slasher) compareOperators(ctx context.Context, a, b finalTip) error {
 	return nil
 }
 
-// forkKey is what was read of a fork already.
+// forkKey identifies a range of a fork that has already been processed.
 type forkKey struct {
 	part, top  types.Height
 	one, other string
@@ -191,7 +191,8 @@ func sameBlock(ctx context.Context, a, b Source, h types.Height) (bool, error) {
 	return one.Hash() == other.Hash(), nil
 }
 
-// offerFork merges what both branches carry and stores everything that it proves.
+// offerFork collects the certificates of both branches around the height at which they diverge, and stores all evidence
+// that they yield.
 func (s *Slasher) offerFork(ctx context.Context, part, top types.Height, sources ...Source) error {
 	t := evidence.NewTranscript(s.d.Domain, s.tables.At(ctx))
 	epochs := map[types.Epoch]bool{}
@@ -199,23 +200,23 @@ func (s *Slasher) offerFork(ctx context.Context, part, top types.Height, sources
 		for h := part - min(part, blocksBelowFork); h <= min(top, part+blocksAboveFork); h++ {
 			b, err := from.Block(ctx, h)
 			if err != nil {
-				continue // what is missing of one is perhaps in the next
+				continue // Other blocks or operators may have the certificates that are needed.
 			}
 			epochs[b.Slot.Epoch] = true
 			if err := t.AddBlock(b); err != nil {
 				s.d.Log.Debug().Err(err).Stringer("operator", from).Uint64("height", uint64(h)).
-					Msg("certificate refused")
+					Msg("rejected invalid certificate")
 			}
 			if c, err := from.Final(ctx, h); err == nil {
 				if err := t.AddCheckpoint(c); err != nil {
 					s.d.Log.Debug().Err(err).Stringer("operator", from).Uint64("height", uint64(h)).
-						Msg("proof of finality refused")
+						Msg("rejected invalid finality proof")
 				}
 			}
 		}
 		if err := proveBranchFinal(ctx, t, from, part); err != nil {
 			s.d.Log.Debug().Err(err).Stringer("operator", from).Uint64("height", uint64(part)).
-				Msg("the first block of its branch is not proven final yet")
+				Msg("no finality proof yet for the first block of the operator's branch")
 		}
 	}
 	for epoch := range epochs {
@@ -226,8 +227,9 @@ func (s *Slasher) offerFork(ctx context.Context, part, top types.Height, sources
 	return nil
 }
 
-// proveBranchFinal proves the first block of a source's branch final, if need be through a later one: the other branch
-// may have its certificates at other heights, and only two final blocks of one height make a fork.
+// proveBranchFinal adds a finality proof for the first block of an operator's branch, through a later checkpoint if
+// necessary. A fork requires two final blocks at the same height, but the branches may have their checkpoints at
+// different heights.
 func proveBranchFinal(ctx context.Context, t *evidence.Transcript, from Source, part types.Height) error {
 	b, err := from.Block(ctx, part)
 	if err != nil {
@@ -260,7 +262,7 @@ func (s *Slasher) offerAll(ctx context.Context, t *evidence.Transcript, epoch ty
 	}
 	for _, e := range cases {
 		if !e.Provable() {
-			continue // it is in a case of many
+			continue // Multi-operator evidence already covers this offense.
 		}
 		if _, err := s.Offer(ctx, e); err != nil {
 			return err

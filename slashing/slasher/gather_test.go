@@ -13,7 +13,7 @@ import (
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
-// inventingSource tells of offences in epochs that do not exist.
+// inventingSource reports offenses in epochs that do not exist.
 type inventingSource struct {
 	Source
 	cases []*evidence.Evidence
@@ -29,9 +29,8 @@ func (*inventingSource) Latest(context.Context) (*types.Checkpoint, error) {
 	return nil, operatorapi.ErrNothing
 }
 
-// Each invented epoch is a question to Ethereum: an operator that invents many must not use up what the slasher may
-// ask.
-func TestInventedEvidenceCostsFewQuestions(t *testing.T) {
+// Each unknown epoch costs an Ethereum request, so an operator must not be able to use up the slasher's quota.
+func TestSlasherLimitsRequestsForFabricatedEvidence(t *testing.T) {
 	b := &inventingSource{}
 	for epoch := range types.Epoch(maxCases) {
 		said := func(block byte) evidence.SignedStatement {
@@ -50,10 +49,11 @@ func TestInventedEvidenceCostsFewQuestions(t *testing.T) {
 	if err := s.pollOperators(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if asked > 2*freeRefusals {
+	if asked > 2*freeRejections {
 		t.Errorf("%d questions to Ethereum", asked)
 	}
-	if refusalPause(freeRefusals) != 0 || refusalPause(freeRefusals+1) == 0 || refusalPause(1<<40) != time.Second {
+	if rejectionDelay(freeRejections) != 0 || rejectionDelay(freeRejections+1) == 0 ||
+		rejectionDelay(1<<40) != time.Second {
 		t.Error("who babbles on is not heard more slowly")
 	}
 }

@@ -19,16 +19,16 @@ import (
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
-// jointCase is a case of many before the contract: the certificates are proven once, a fork by its two branches then,
-// and everybody guilty is slashed in chunks.
+// jointCase holds what is needed to submit multi-operator evidence. The contract first verifies the certificates, then
+// the two branches if the case is a fork, and finally slashes the offenders in batches.
 type jointCase struct {
 	j     *evidence.Joint
 	table *committee.Committee
 	abi   *abi.ABI
-	proof bindings.CasesCase // what proving the certificates stores
+	proof bindings.CasesCase // The case that the contract stores once the certificates are proven.
 }
 
-// executedCase is the case that is executed: the fork, when there are branches.
+// executedCase returns the case to slash for, which is the fork if the evidence has branches.
 func (t *jointCase) executedCase() bindings.CasesCase {
 	c := t.proof
 	if t.j.Branches != nil {
@@ -37,7 +37,7 @@ func (t *jointCase) executedCase() bindings.CasesCase {
 	return c
 }
 
-// caseID is how the contract stores a case: keccak256(abi.encode(case)).
+// caseID returns the key under which the contract stores a case, which is keccak256(abi.encode(case)).
 func (t *jointCase) caseID(c bindings.CasesCase) (types.Hash, error) {
 	packed, err := t.abi.Methods["claimCase"].Inputs[:1].Pack(c)
 	if err != nil {
@@ -49,7 +49,7 @@ func (t *jointCase) caseID(c bindings.CasesCase) (types.Hash, error) {
 func (s *Slasher) newJointCase(ctx context.Context, j *evidence.Joint) (*jointCase, error) {
 	contract, err := bindings.EquivocationSlasherMetaData.GetAbi()
 	if err != nil {
-		return nil, fmt.Errorf("read the slasher's interface: %w", err)
+		return nil, fmt.Errorf("read the slasher contract's ABI: %w", err)
 	}
 	table, err := s.tables.Committee(ctx, j.Epoch())
 	if err != nil {
@@ -70,7 +70,8 @@ func (s *Slasher) newJointCase(ctx context.Context, j *evidence.Joint) (*jointCa
 	}}, nil
 }
 
-// advanceJoint brings a case of many further: one transaction at a time, each simulated at the head first.
+// advanceJoint performs the next step of a multi-operator case. It sends one transaction at a time, after simulating it
+// at the head.
 func (s *Slasher) advanceJoint(ctx context.Context, c cases.Case) error {
 	j, err := evidence.DecodeJoint(c.Evidence)
 	if err != nil {
@@ -85,8 +86,8 @@ func (s *Slasher) advanceJoint(ctx context.Context, c cases.Case) error {
 	}
 	next, err := s.nextStep(ctx, t, nil)
 	switch {
-	case isFinalRefusal(err):
-		return s.giveUp(ctx, c, err, func(at *big.Int) error {
+	case isPermanentRevert(err):
+		return s.abandon(ctx, c, err, func(at *big.Int) error {
 			_, err := s.nextStep(ctx, t, at)
 			return err
 		})
@@ -96,7 +97,7 @@ func (s *Slasher) advanceJoint(ctx context.Context, c cases.Case) error {
 		return s.closeJoint(ctx, c, t)
 	}
 	if !s.set.Broadcast {
-		s.logWaiting(c.ID, errors.New("it would be slashed; not sent, because broadcast is off"))
+		s.logWaiting(c.ID, errors.New("the operator would be slashed, but nothing is sent because broadcast is off"))
 		return nil
 	}
 	if ready, err := s.ensureCommitment(ctx, c, j.Pot(), signaturesOf(&j.A, &j.B)); err != nil || !ready {
@@ -109,10 +110,10 @@ func (s *Slasher) advanceJoint(ctx context.Context, c cases.Case) error {
 type caseStep struct {
 	name      string
 	data      []byte
-	operators int // operators whom it brings to justice: each is worth the budget of a slash
+	operators int // The number of operators that it covers, which multiplies its fee budget.
 }
 
-// postStep posts one step of a case and marks how far it came.
+// postStep submits one step of a case, or records the progress of a step that is already submitted.
 func (s *Slasher) postStep(ctx context.Context, c cases.Case, next *caseStep) error {
 	job, o, known, err := s.currentJob(ctx, jobID(next.name, types.Keccak(c.ID[:], next.data)))
 	switch {
@@ -131,8 +132,8 @@ func (s *Slasher) postStep(ctx context.Context, c cases.Case, next *caseStep) er
 	}
 }
 
-// nextStep is the transaction of a case that is due after an L1 block (nil: the newest) and would go through there; nil
-// when everything is done.
+// nextStep returns the case's next transaction as of an L1 block (nil for the latest), together with the result of
+// simulating it. It returns nil if no step remains.
 func (s *Slasher) nextStep(ctx context.Context, t *jointCase, at *big.Int) (*caseStep, error) {
 	next, err := s.dueStep(ctx, t, at)
 	if err != nil || next == nil {
@@ -143,20 +144,20 @@ func (s *Slasher) nextStep(ctx context.Context, t *jointCase, at *big.Int) (*cas
 
 func (s *Slasher) dueStep(ctx context.Context, t *jointCase, at *big.Int) (*caseStep, error) {
 	guilty := t.j.Guilty().Count()
-	stands, err := s.isCaseStored(ctx, t, t.proof, at)
+	proven, err := s.isCaseStored(ctx, t, t.proof, at)
 	if err != nil {
 		return nil, err
 	}
-	if !stands {
+	if !proven {
 		data, err := s.proofCall(t)
 		return &caseStep{"proof of the certificates", data, guilty}, err
 	}
 	final := t.executedCase()
 	if t.j.Branches != nil {
-		if stands, err = s.isCaseStored(ctx, t, final, at); err != nil {
+		if proven, err = s.isCaseStored(ctx, t, final, at); err != nil {
 			return nil, err
 		}
-		if !stands {
+		if !proven {
 			data, err := s.forkCall(ctx, t)
 			return &caseStep{"proof of the fork", data, guilty}, err
 		}
@@ -165,7 +166,7 @@ func (s *Slasher) dueStep(ctx context.Context, t *jointCase, at *big.Int) (*case
 	if err != nil || len(left) == 0 {
 		return nil, err
 	}
-	// with many strategies the contract slashes as many of them as its gas allows, and the rest comes next
+	// With many strategies, the contract slashes as many as its gas allows and leaves the rest for the next step.
 	left = left[:min(len(left), calldata.MaxSlashed)]
 	call := calldata.Execute(final, t.table, left)
 	data, err := t.abi.Pack("execute", call.Case, call.Table, call.Rows, call.Proof, call.Keys)
@@ -179,16 +180,16 @@ func (s *Slasher) isCaseStored(ctx context.Context, t *jointCase, c bindings.Cas
 	}
 	ctx, cancel := context.WithTimeout(ctx, s.set.Timeout)
 	defer cancel()
-	stands, err := s.contract.call.Proven(&bind.CallOpts{Context: ctx, BlockNumber: at}, id)
+	proven, err := s.contract.call.Proven(&bind.CallOpts{Context: ctx, BlockNumber: at}, id)
 	if err != nil {
-		return false, fmt.Errorf("ask whether the case stands: %w", err)
+		return false, fmt.Errorf("check whether the case is proven: %w", err)
 	}
-	return stands, nil
+	return proven, nil
 }
 
 func (s *Slasher) proofCall(t *jointCase) ([]byte, error) {
 	certificate := func(x *evidence.SignedStatement) types.QC {
-		v, _ := x.Statement.(types.Vote) // Verify has seen that it is one
+		v, _ := x.Statement.(types.Vote) // Verify has already checked the type.
 		return types.QC{Slot: v.Slot, Block: v.Block, Justify: v.Justify, Signers: x.Signers, Sig: x.Sig}
 	}
 	a := certificate(&t.j.A)
@@ -227,14 +228,14 @@ func (s *Slasher) forkCall(ctx context.Context, t *jointCase) ([]byte, error) {
 	return t.abi.Pack("proveFork", t.proof, sides[0], sides[1])
 }
 
-// unpunished are the guilty from whom the case can still take something now.
+// unpunished returns the offenders that still have stake that this case can slash.
 func (s *Slasher) unpunished(ctx context.Context, t *jointCase, at *big.Int) (left []types.OperatorIndex, err error) {
 	ctx, cancel := context.WithTimeout(ctx, s.set.Timeout)
 	defer cancel()
 	for i := range t.j.Guilty().All() {
 		operator := t.table.Member(i).Operator
 		if done, err := s.contract.isPunished(ctx, t.j, operator, at); err != nil {
-			return nil, fmt.Errorf("ask whether %s was punished: %w", operator, err)
+			return nil, fmt.Errorf("check whether %s was slashed: %w", operator, err)
 		} else if done {
 			continue
 		}
@@ -245,7 +246,7 @@ func (s *Slasher) unpunished(ctx context.Context, t *jointCase, at *big.Int) (le
 		}
 		err = simulate(ctx, s.d.L1, s.d.Contracts, s.d.Poster.Address(), data, at)
 		if contractError(err) == "NothingSlashed" {
-			continue // unslashable: it left long ago, or nothing is allocated
+			continue // The operator left too long ago, or has nothing allocated.
 		}
 		if err != nil {
 			return nil, err
@@ -255,15 +256,15 @@ func (s *Slasher) unpunished(ctx context.Context, t *jointCase, at *big.Int) (le
 	return left, nil
 }
 
-// closeJoint closes a case when everybody who can be slashed is, at a final block. Others may have executed chunks of
-// it.
+// closeJoint closes a case once a finalized block shows that no offender remains to be slashed. Other slashers may have
+// executed some of the batches.
 func (s *Slasher) closeJoint(ctx context.Context, c cases.Case, t *jointCase) error {
-	at, err := s.finalSinceOver(ctx, c.ID)
+	at, err := s.finalSinceResolved(ctx, c.ID)
 	if err != nil || at == nil {
 		return err
 	}
 	if next, err := s.nextStep(ctx, t, at); err != nil || next != nil {
-		delete(s.overSince, c.ID) // that branch is gone
+		delete(s.resolvedSince, c.ID) // A reorg removed some of the slashes.
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, s.set.Timeout)
@@ -283,7 +284,7 @@ func (s *Slasher) closeJoint(ctx context.Context, c cases.Case, t *jointCase) er
 	}
 	if slashed == 0 {
 		return s.mark(c.ID, cases.Mark{State: cases.Refused,
-			Detail: "everybody whom this case accuses was punished already, or has nothing to slash"}, nil)
+			Detail: "every accused operator was punished already or has nothing to slash"}, nil)
 	}
 	detail := fmt.Sprintf("%d of %d accused are slashed", slashed, t.j.Guilty().Count())
 	convicted, _ := s.contract.convictions(ctx, ids, head) // the newest logs are sufficient

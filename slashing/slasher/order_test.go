@@ -23,7 +23,7 @@ import (
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
-// expiredEthereum is an Ethereum for which every offence is too old. It notes the epochs that it was asked about.
+// expiredEthereum is an L1 on which all evidence has expired. It records the epoch of each call.
 type expiredEthereum struct {
 	L1
 	head, final int64
@@ -38,7 +38,8 @@ func (tooOld) ErrorData() any {
 }
 
 func (s *expiredEthereum) CallContract(_ context.Context, call ethereum.CallMsg, _ *big.Int) ([]byte, error) {
-	s.asked = append(s.asked, new(big.Int).SetBytes(call.Data[36:68]).Uint64()) // proveVotes(operator, slot, …)
+	// The arguments are proveVotes(operator, slot, …).
+	s.asked = append(s.asked, new(big.Int).SetBytes(call.Data[36:68]).Uint64())
 	return nil, tooOld{}
 }
 
@@ -49,13 +50,13 @@ func (s *expiredEthereum) HeaderByNumber(_ context.Context, n *big.Int) (*gethty
 	return &gethtypes.Header{Number: big.NewInt(s.head)}, nil
 }
 
-// idlePoster posts nothing.
+// idlePoster sends nothing.
 type idlePoster struct{ Poster }
 
 func (idlePoster) Address() common.Address                    { return common.Address{1} }
 func (idlePoster) Outcome(common.Hash) (poster.Outcome, bool) { return poster.Outcome{}, false }
 
-// twoVotes is the evidence that a key voted for two blocks in a slot.
+// twoVotes returns evidence that a key voted for two blocks in one slot.
 func twoVotes(t *testing.T, key *bls.SecretKey, at types.Slot) *evidence.Evidence {
 	t.Helper()
 	said := func(block byte) evidence.SignedStatement {
@@ -70,9 +71,9 @@ func twoVotes(t *testing.T, key *bls.SecretKey, at types.Slot) *evidence.Evidenc
 	return e
 }
 
-// An operator can sign offences of every epoch that there was. What is done today comes before them, and no question is
-// asked twice for nothing.
-func TestOldOffencesDoNotHoldUpNewOnes(t *testing.T) {
+// An operator can create offenses for every past epoch. New offenses must be processed first, and no request may be
+// repeated needlessly.
+func TestSlasherProcessesNewestEpochFirst(t *testing.T) {
 	key, err := bls.SecretKeyFromBytes(append(make([]byte, 31), 7))
 	if err != nil {
 		t.Fatal(err)
@@ -105,7 +106,7 @@ func TestOldOffencesDoNotHoldUpNewOnes(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for range 3 { // the answer is not final yet
+	for range 3 { // The revert is not finalized yet.
 		if err := s.advanceCases(t.Context()); err != nil {
 			t.Fatal(err)
 		}

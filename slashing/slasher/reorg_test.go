@@ -16,8 +16,8 @@ import (
 	"github.com/espresso-avs/espresso/slashing/cases"
 )
 
-// reorgingEthereum is an Ethereum whose newest blocks, while punished is set, hold somebody's slash for everything; no
-// final block does.
+// reorgingEthereum is an L1 that reports every offense as already slashed while punished is set, but only in blocks
+// that are not finalized.
 type reorgingEthereum struct {
 	*ethclient.Client
 	punished atomic.Bool
@@ -36,9 +36,9 @@ func (b *reorgingEthereum) CallContract(ctx context.Context, call ethereum.CallM
 	return b.Client.CallContract(ctx, call, block)
 }
 
-// The guilty may show its own offence in a block that it knows will be orphaned, and spend the nonce otherwise after
-// that. Who gave the case up at that sight would never slash.
-func anOrphanedSlashEndsNothing(t *testing.T, w *slasherFixture) {
+// An offender can report its own offense in a block that will be orphaned. The slasher must not close the case because
+// of that block.
+func orphanedSlashDoesNotCloseCase(t *testing.T, w *slasherFixture) {
 	l1 := &reorgingEthereum{Client: w.L1.Client()}
 	w.l1 = l1
 	w.open(withoutReward)
@@ -48,15 +48,14 @@ func anOrphanedSlashEndsNothing(t *testing.T, w *slasherFixture) {
 	id := w.offer(w.votesIn(1, 4, 5))
 	w.steps(1)
 	w.want(id, cases.Found)
-	l1.punished.Store(false) // the branch is gone
+	l1.punished.Store(false) // The reorg removes the slash.
 	w.until(8, func() bool { return w.state(id) == cases.Final })
 	if after := w.magnitude(4); after != before-before/10 {
 		t.Errorf("allocation %d -> %d", before, after)
 	}
 }
 
-// forgetfulPoster is a poster that confirmed the first transaction of a case, which a deep reorganisation took out
-// afterwards.
+// forgetfulPoster is a transaction manager that confirmed a case's first transaction before a deep reorg removed it.
 type forgetfulPoster struct {
 	countingPoster
 	lost common.Hash
@@ -69,7 +68,7 @@ func (f forgetfulPoster) Outcome(id common.Hash) (poster.Outcome, bool) {
 	return f.countingPoster.Outcome(id)
 }
 
-func aSlashThatVanishedIsDoneAgain(t *testing.T, w *slasherFixture) {
+func reorgedSlashIsSentAgain(t *testing.T, w *slasherFixture) {
 	e := w.votesIn(1, 7, 5)
 	w.lost = common.Hash(e.ID(w.Start.Table[7].Operator))
 	w.open(withoutReward)

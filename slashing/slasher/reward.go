@@ -21,21 +21,21 @@ import (
 )
 
 const (
-	// commitmentBlocks is how many L1 blocks the slash waits for the commitment: a reward may be lost, punishment never
-	// waits for long.
+	// commitmentBlocks is the maximum number of L1 blocks for which a slash waits for the reporter's commitment. Losing
+	// the reward is preferable to delaying the slash.
 	commitmentBlocks = 2
-	// rewardEvery is how often rewards are looked after, in L1 blocks.
+	// rewardEvery is the interval between checks of a reward, in L1 blocks.
 	rewardEvery = 4
 	// claimGas and claimGasAmsterdam are the cost of claiming and settling a reward under each fork, with a margin.
 	// They only decide whether a reward is worth claiming. The transactions themselves are estimated.
 	claimGas          = 450_000
 	claimGasAmsterdam = 850_000
-	// neverAgain is the block until which a case rests whose reward is paid or lost.
+	// neverAgain is the next check of a reward that has been paid or lost.
 	neverAgain = math.MaxUint64
 )
 
-// ensureCommitment sees to the commitment that makes the reward ours, before anybody sees the signatures; true when the
-// case may be revealed.
+// ensureCommitment sends the commitment that entitles this account to the reward, before the signatures become public.
+// It returns true once the evidence may be revealed.
 func (s *Slasher) ensureCommitment(ctx context.Context, c cases.Case, pot, signatures types.Hash) (bool, error) {
 	if !s.set.Reward {
 		return true, nil
@@ -51,16 +51,16 @@ func (s *Slasher) ensureCommitment(ctx context.Context, c cases.Case, pot, signa
 	if !known {
 		order, err := s.contract.call.OrderOf(&bind.CallOpts{Context: ctx}, commitment)
 		if err != nil {
-			return false, fmt.Errorf("ask for the commitment: %w", err)
+			return false, fmt.Errorf("read the commitment: %w", err)
 		}
 		if order.Sign() > 0 {
-			return true, nil // made before the poster forgot it
+			return true, nil // The commitment is on chain, but no longer in the transaction journal.
 		}
 		return false, s.postCall(ctx, job, "commit", commitment)
 	}
 	switch {
 	case o.State == poster.Mined, o.State.Final():
-		return true, nil // confirmed; or failed, and punishment does not wait
+		return true, nil // The slash proceeds even if the commitment failed.
 	case o.State == poster.Sent:
 		if err := s.mark(c.ID, cases.Mark{State: cases.Committed, Tx: types.Hash(o.Tx)}, nil); err != nil {
 			return false, err
@@ -76,7 +76,7 @@ func (s *Slasher) ensureCommitment(ctx context.Context, c cases.Case, pot, signa
 	return head >= s.commitmentSince[c.ID]+commitmentBlocks, nil
 }
 
-// commitmentSalt is the case's salt, on disk before it is used.
+// commitmentSalt returns the case's salt. A new salt is written to disk before it is returned.
 func (s *Slasher) commitmentSalt(c cases.Case) (types.Hash, error) {
 	if !c.Salt.IsZero() {
 		return c.Salt, nil
@@ -106,11 +106,11 @@ func jobID(what string, of types.Hash) common.Hash {
 	return common.Hash(types.Keccak([]byte("espresso/slasher/"+what+"/v1"), of[:]))
 }
 
-// postCall hands a call of the slasher's contract to the poster.
+// postCall submits a call to the slasher contract to the transaction manager.
 func (s *Slasher) postCall(ctx context.Context, job common.Hash, method string, args ...any) error {
 	contract, err := bindings.EquivocationSlasherMetaData.GetAbi()
 	if err != nil {
-		return fmt.Errorf("read the slasher's interface: %w", err)
+		return fmt.Errorf("read the slasher contract's ABI: %w", err)
 	}
 	data, err := contract.Pack(method, args...)
 	if err != nil {
@@ -119,12 +119,13 @@ func (s *Slasher) postCall(ctx context.Context, job common.Hash, method string, 
 	return s.d.Poster.Submit(ctx, poster.Job{ID: job, To: s.d.Contracts.Slasher, Data: data})
 }
 
-// claimRewards claims what was committed to, whoever executed the slash, and settles when the claims are closed.
+// claimRewards claims the reward of every case that this slasher committed to, even if another account executed the
+// slash. It settles each reward after the claim period.
 func (s *Slasher) claimRewards(ctx context.Context) error {
 	if !s.set.Reward || !s.set.Broadcast {
 		return nil
 	}
-	var faults []error
+	var errs []error
 	head := uint64(0)
 	for _, c := range s.d.Docket.Cases() {
 		if c.Salt.IsZero() || s.rewardCheckAt[c.ID] == neverAgain {
@@ -141,10 +142,10 @@ func (s *Slasher) claimRewards(ctx context.Context) error {
 		}
 		s.rewardCheckAt[c.ID] = head + rewardEvery
 		if err := s.claimReward(ctx, c, head); err != nil {
-			faults = append(faults, fmt.Errorf("reward of case %s: %w", c.ID.Short(), err))
+			errs = append(errs, fmt.Errorf("reward of case %s: %w", c.ID.Short(), err))
 		}
 	}
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
 
 func (s *Slasher) claimReward(ctx context.Context, c cases.Case, head uint64) error {
@@ -161,7 +162,7 @@ func (s *Slasher) claimReward(ctx context.Context, c cases.Case, head uint64) er
 	}
 	blocks, err := s.contract.call.CLAIMBLOCKS(at)
 	if err != nil {
-		return fmt.Errorf("read the time for claims: %w", err)
+		return fmt.Errorf("read the claim period: %w", err)
 	}
 	order, err := s.contract.call.OrderOf(at, claim.commitment)
 	if err != nil {
@@ -171,9 +172,9 @@ func (s *Slasher) claimReward(ctx context.Context, c cases.Case, head uint64) er
 	me, open := s.d.Poster.Address(), head <= closes
 	switch {
 	case pot.SlashedAt == 0 && !c.State.Ended():
-		return nil // claims do not wait for the end of the case, which may come after them
+		return nil // Keep checking, because the claim period may end before the case does.
 	case pot.SlashedAt == 0 || order.Sign() == 0 || new(big.Int).Rsh(order, 64).Uint64() >= pot.SlashedAt:
-		s.rewardCheckAt[c.ID] = neverAgain // nothing was slashed, or the commitment came too late
+		s.rewardCheckAt[c.ID] = neverAgain // Nothing was slashed, or the commitment was too late.
 		return nil
 	case open && pot.Reporter == me:
 		s.rewardCheckAt[c.ID] = closes + 1
@@ -184,14 +185,15 @@ func (s *Slasher) claimReward(ctx context.Context, c cases.Case, head uint64) er
 		return s.d.Poster.Submit(ctx, poster.Job{ID: jobID("claim", claim.commitment), To: s.d.Contracts.Slasher,
 			Data: claim.data})
 	case pot.Reporter != me || pot.Reward.Sign() == 0:
-		s.rewardCheckAt[c.ID] = neverAgain // somebody else was earlier, or it is paid
+		s.rewardCheckAt[c.ID] = neverAgain // Another reporter committed earlier, or the reward is already paid.
 		return nil
 	default:
 		return s.postCall(ctx, jobID("settle", types.Keccak(claim.pot[:], pot.Reward.Bytes())), "settle", claim.pot)
 	}
 }
 
-// isNotWorthClaim reports that a reward is not worth its claim; unknown prices count as fair.
+// isNotWorthClaim reports whether claiming a reward would cost more than the reward. It returns false if the gas price
+// is unknown.
 func (s *Slasher) isNotWorthClaim(ctx context.Context, reward *big.Int) bool {
 	h, err := s.d.L1.HeaderByNumber(ctx, nil)
 	if err != nil || h.BaseFee == nil {
@@ -204,7 +206,7 @@ func (s *Slasher) isNotWorthClaim(ctx context.Context, reward *big.Int) bool {
 	return reward.Cmp(gas.Mul(gas, h.BaseFee)) < 0
 }
 
-// rewardClaim is what is needed to claim one reward.
+// rewardClaim holds the pot ID, the commitment and the calldata for claiming one reward.
 type rewardClaim struct {
 	pot, commitment types.Hash
 	data            []byte

@@ -15,7 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
-// advanceCase brings a case against one operator further.
+// advanceCase performs the next step of a single-operator case.
 func (s *Slasher) advanceCase(ctx context.Context, c cases.Case) error {
 	job, o, known, err := s.currentJob(ctx, common.Hash(c.ID))
 	if err != nil {
@@ -33,12 +33,12 @@ func (s *Slasher) advanceCase(ctx context.Context, c cases.Case) error {
 		return s.mark(c.ID, cases.Mark{State: cases.Included, Tx: tx, Block: o.Block}, nil)
 	case o.State == poster.Confirmed:
 		return s.closeCase(ctx, c.ID, o.Tx)
-	default: // refused or reverted: look again, perhaps somebody else was first
+	default: // The transaction reverted. Simulate again, because another slasher may have been first.
 		return s.postProof(ctx, c, job)
 	}
 }
 
-// closeCase closes a case with what its transaction really took.
+// closeCase records what the case's transaction slashed, and closes the case once that transaction is finalized.
 func (s *Slasher) closeCase(ctx context.Context, id types.Hash, tx common.Hash) error {
 	ctx, cancel := context.WithTimeout(ctx, s.set.Timeout)
 	defer cancel()
@@ -57,7 +57,7 @@ func (s *Slasher) closeCase(ctx context.Context, id types.Hash, tx common.Hash) 
 		slash)
 }
 
-// postProof simulates and, when the contract would convict and the commitment stands, hands the case to the poster.
+// postProof simulates the proof. If it succeeds, postProof submits it as soon as the commitment is in place.
 func (s *Slasher) postProof(ctx context.Context, c cases.Case, job common.Hash) error {
 	e, err := evidence.Decode(c.Evidence)
 	if err != nil {
@@ -65,17 +65,17 @@ func (s *Slasher) postProof(ctx context.Context, c cases.Case, job common.Hash) 
 	}
 	data, err := s.Simulate(ctx, e)
 	switch {
-	case isFinalRefusal(err) && !c.Tx.IsZero() && c.State != cases.Committed &&
+	case isPermanentRevert(err) && !c.Tx.IsZero() && c.State != cases.Committed &&
 		s.closeCase(ctx, c.ID, common.Hash(c.Tx)) == nil:
-		return nil // it was this slasher's own transaction, which the poster does not remember any more
-	case isFinalRefusal(err): // not ErrOffChain: single signatures may still arrive
-		return s.giveUp(ctx, c, err, func(at *big.Int) error {
+		return nil // This slasher's own transaction succeeded, but is no longer in the journal.
+	case isPermanentRevert(err): // ErrOffChain is not permanent, because individual signatures may still arrive.
+		return s.abandon(ctx, c, err, func(at *big.Int) error {
 			return simulate(ctx, s.d.L1, s.d.Contracts, s.d.Poster.Address(), data, at)
 		})
 	case err != nil:
 		return err
 	case !s.set.Broadcast:
-		s.logWaiting(c.ID, errors.New("it would be slashed; not sent, because broadcast is off"))
+		s.logWaiting(c.ID, errors.New("the operator would be slashed, but nothing is sent because broadcast is off"))
 		return nil
 	}
 	ready, err := s.ensureCommitment(ctx, c, c.ID, signaturesOf(&e.A, &e.B))
@@ -89,8 +89,8 @@ func signaturesOf(a, b *evidence.SignedStatement) types.Hash {
 	return calldata.SignaturesHash(calldata.G1(a.Sig), calldata.G1(b.Sig))
 }
 
-// Simulate runs a stored case's transaction at the head without sending it; it returns the calldata. The case was
-// verified before it was stored, and here the contract judges.
+// Simulate executes the proof of verified evidence at the head without sending it. It returns the calldata and any
+// revert.
 func (s *Slasher) Simulate(ctx context.Context, e *evidence.Evidence) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, s.set.Timeout)
 	defer cancel()

@@ -24,7 +24,7 @@ import (
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
-// Poster is the part of a poster that the slasher needs.
+// Poster is the part of the transaction manager that the slasher needs. *poster.Poster implements it.
 type Poster interface {
 	Address() common.Address
 	Submit(ctx context.Context, job poster.Job) error
@@ -33,51 +33,52 @@ type Poster interface {
 	Run(ctx context.Context) error
 }
 
-// Settings are the values that New needs of a configuration.
+// Settings are the configuration values that New needs.
 type Settings struct {
-	Broadcast bool          // without it nothing is sent
-	Reward    bool          // commit to the signatures before they are shown, and claim the reporter's reward
-	Poll      time.Duration // how often operators and L1 are asked
-	Timeout   time.Duration // of one question
+	Broadcast bool          // Whether to send transactions. If false, they are only simulated.
+	Reward    bool          // Whether to commit to evidence before revealing it, and claim the reward.
+	Poll      time.Duration // Interval at which operators and L1 are polled.
+	Timeout   time.Duration // Timeout of one request.
 }
 
-// Deps are the parts that a slasher is wired to.
+// Deps are the components that a slasher depends on.
 type Deps struct {
 	Domain    types.Domain
-	Genesis   func(types.Epoch) (*committee.Committee, error) // the tables of epochs 0 and 1
-	Tables    []operatorapi.TableSource                       // show later ones; L1 confirms them
+	Genesis   func(types.Epoch) (*committee.Committee, error) // Returns the stake tables of epochs 0 and 1.
+	Tables    []operatorapi.TableSource                       // Provide later tables, which are verified against L1.
 	Contracts Contracts
 	L1        L1
 	Docket    *cases.Store
 	Poster    Poster
-	Sources   []Source // followed, and asked every Poll for what was missed
+	Sources   []Source // Operators whose evidence is streamed and polled.
 	Log       zerolog.Logger
-	// Notify, when not nil, hears of every case that moved; slash is set when it became final. It is called from
-	// several goroutines and must not block.
+	// Notify is optional. It is called whenever a case is added or changes state, and slash is set when the case
+	// becomes final. It is called from several goroutines and must not block.
 	Notify func(c cases.Case, slash *Slash)
 }
 
-// Slasher works through an evidence store.
+// Slasher collects evidence and submits the cases in its evidence store to Ethereum.
 type Slasher struct {
 	set             Settings
 	d               Deps
 	contract        *slasherContract
 	tables          *operatorapi.Tables
-	woken           chan struct{}         // there is a new case
-	waitReasons     map[types.Hash]string // what a case waits for, so that it is logged once
-	commitmentSince map[types.Hash]uint64 // L1 block since which a commitment is on its way
-	rewardCheckAt   map[types.Hash]uint64 // L1 block until which a reward needs no look
+	woken           chan struct{}         // Signals that there is a new case.
+	waitReasons     map[types.Hash]string // The last logged reason why each case is waiting.
+	commitmentSince map[types.Hash]uint64 // The L1 block at which each commitment was first pending.
+	rewardCheckAt   map[types.Hash]uint64 // The L1 block at which each reward is next checked.
 	forks           map[forkKey]bool
-	nextComparison  int                   // whom compare begins with
-	overSince       map[types.Hash]uint64 // L1 head at which a case was first seen to be over
-	finalized       uint64                // L1 block; zero: not asked for yet in this round
-	unreachable     atomic.Pointer[error] // set while no operator responds
+	nextComparison  int                   // Rotates the operator that findForks compares with the others.
+	resolvedSince   map[types.Hash]uint64 // The L1 head at which each case first appeared to be resolved.
+	finalized       uint64                // The finalized L1 block, or 0 if not read in this pass yet.
+	unreachable     atomic.Pointer[error] // Set while no operator responds.
 }
 
-// New asks nobody anything.
+// New returns a Slasher. It makes no network requests.
 func New(set Settings, d Deps) (*Slasher, error) {
 	if d.Genesis == nil || d.Docket == nil || d.Poster == nil || d.L1 == nil {
-		return nil, errors.New("a slasher needs a stake table, an evidence store, Ethereum and a poster")
+		return nil, errors.New("a slasher requires a stake table, an evidence store, an Ethereum client and a " +
+			"transaction manager")
 	}
 	c, err := newSlasherContract(d.Contracts, d.L1)
 	if err != nil {
@@ -91,11 +92,11 @@ func New(set Settings, d Deps) (*Slasher, error) {
 		set: set, d: d, contract: c, tables: tables, woken: make(chan struct{}, 1),
 		waitReasons: map[types.Hash]string{}, commitmentSince: map[types.Hash]uint64{},
 		rewardCheckAt: map[types.Hash]uint64{},
-		forks:         map[forkKey]bool{}, overSince: map[types.Hash]uint64{},
+		forks:         map[forkKey]bool{}, resolvedSince: map[types.Hash]uint64{},
 	}, nil
 }
 
-// Tables are the committees by epoch as the light client confirms them.
+// Tables returns a source of stake tables that verifies each table against the light client's commitment.
 func Tables(l1 L1, lightClient common.Address,
 	genesis func(types.Epoch) (*committee.Committee, error), sources []operatorapi.TableSource) (*operatorapi.Tables,
 	error) {
@@ -109,8 +110,8 @@ func Tables(l1 L1, lightClient common.Address,
 	return operatorapi.NewTables(genesis, held, sources...), nil
 }
 
-// Run works until the context ends, and runs the poster beside it. It returns an error only when the evidence store or
-// the poster's journal is broken.
+// Run runs the slasher and its transaction manager until the context ends. It returns an error only if the evidence
+// store or the transaction journal fails.
 func (s *Slasher) Run(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return s.d.Poster.Run(ctx) })
@@ -123,7 +124,7 @@ func (s *Slasher) Run(ctx context.Context) error {
 	return group.Wait()
 }
 
-// repeat does something that nobody waits for at each Poll; an error ends the slasher.
+// repeat calls do once per polling interval, until the context ends or do returns an error.
 func (s *Slasher) repeat(ctx context.Context, do func(context.Context) error) error {
 	tick := time.NewTicker(s.set.Poll)
 	defer tick.Stop()
@@ -139,8 +140,8 @@ func (s *Slasher) repeat(ctx context.Context, do func(context.Context) error) er
 	}
 }
 
-// loop works through the evidence store whenever something may have moved. Slow operators and rewards must not hold up
-// a slash: they have goroutines of their own.
+// loop processes the evidence store whenever a case may have changed. Operators and rewards are polled in other
+// goroutines, so that they cannot delay a slash.
 func (s *Slasher) loop(ctx context.Context) error {
 	tick := time.NewTicker(s.set.Poll)
 	defer tick.Stop()
@@ -159,7 +160,7 @@ func (s *Slasher) loop(ctx context.Context) error {
 	}
 }
 
-// Judge verifies evidence against the table of its epoch and gives its id and the accused.
+// Judge verifies evidence against the stake table of its epoch, and returns its ID and the accused operator.
 func (s *Slasher) Judge(ctx context.Context, e *evidence.Evidence) (types.Hash, types.Address, error) {
 	c, err := s.tables.Committee(ctx, e.Epoch())
 	if err != nil {
@@ -172,8 +173,8 @@ func (s *Slasher) Judge(ctx context.Context, e *evidence.Evidence) (types.Hash, 
 	return e.ID(operator), operator, nil
 }
 
-// Offer takes evidence from anywhere: verified, then stored. True when the case is new; it is on disk then. What only
-// certificates prove is stored as a case of many, too, which the contract judges at once.
+// Offer verifies and stores evidence from any source. It returns true if the case is new, once it is on disk. Evidence
+// that consists of certificates is also stored as multi-operator evidence, which the contract can verify.
 func (s *Slasher) Offer(ctx context.Context, e *evidence.Evidence) (bool, error) {
 	if s.isKnown(ctx, e) {
 		return false, nil
@@ -200,8 +201,8 @@ func (s *Slasher) Offer(ctx context.Context, e *evidence.Evidence) (bool, error)
 	return fresh, nil
 }
 
-// isKnown reports that the evidence store has this very evidence and needs no better one, before anything expensive is
-// done: operators tell the same cases again and again.
+// isKnown reports whether the store already has exactly this provable evidence. It avoids verifying signatures again,
+// because operators report the same cases repeatedly.
 func (s *Slasher) isKnown(ctx context.Context, e *evidence.Evidence) bool {
 	table, err := s.tables.Committee(ctx, e.Epoch())
 	if err != nil || !table.Has(e.Operator) || !e.Provable() {
@@ -218,7 +219,7 @@ func (s *Slasher) wake() {
 	}
 }
 
-// OfferJoint takes a case of many.
+// OfferJoint is like Offer for multi-operator evidence.
 func (s *Slasher) OfferJoint(ctx context.Context, j *evidence.Joint) (bool, error) {
 	if err := j.Verify(s.d.Domain, s.tables.At(ctx)); err != nil {
 		return false, err
@@ -230,7 +231,7 @@ func (s *Slasher) OfferJoint(ctx context.Context, j *evidence.Joint) (bool, erro
 	}
 	s.wake()
 	s.d.Log.Warn().Stringer("case", id).Int("operators", j.Guilty().Count()).Stringer("slot", j.Slot()).Str("offence",
-		j.Kind().String()).Msg("new case of many")
+		j.Kind().String()).Msg("new multi-operator case")
 	s.notify(id, nil)
 	return true, nil
 }
@@ -243,15 +244,15 @@ func (s *Slasher) add(id types.Hash, operator types.Address, canonical []byte) (
 	return fresh, err
 }
 
-// Step moves every open case as far as it goes now, and looks after rewards, for who does not Run. An error is a broken
-// disk.
+// Step advances every open case and checks the rewards once. It is for callers that do not use Run. It only returns an
+// error if the evidence store or the transaction journal fails.
 func (s *Slasher) Step(ctx context.Context) error {
 	return errors.Join(s.advanceCases(ctx), s.checkRewards(ctx))
 }
 
-// advanceCases moves every open case as far as it goes now, what was done last first: an operator can sign offences of
-// long ago by the thousand, and each is a question to Ethereum. When another case comes meanwhile it begins anew.
-// Faults of others keep a case where it is and are logged once; an error is a broken disk.
+// advanceCases advances every open case, starting with the newest epoch. That order matters because an operator can
+// create thousands of expired offenses, and each costs an Ethereum request. It returns early if a new case arrives, so
+// that the caller starts over. Disk errors are returned, and other errors are logged once.
 func (s *Slasher) advanceCases(ctx context.Context) error {
 	select {
 	case <-s.woken:
@@ -272,7 +273,7 @@ func (s *Slasher) advanceCases(ctx context.Context) error {
 			move = s.advanceJoint
 		}
 		if err := move(ctx, c); err != nil {
-			if isDiskFault(err) {
+			if isDiskError(err) {
 				return err
 			}
 			s.logWaiting(c.ID, err)
@@ -281,9 +282,9 @@ func (s *Slasher) advanceCases(ctx context.Context) error {
 	return nil
 }
 
-// checkRewards looks after rewards once.
+// checkRewards calls claimRewards, and logs any error other than a disk error.
 func (s *Slasher) checkRewards(ctx context.Context) error {
-	if err := s.claimRewards(ctx); isDiskFault(err) {
+	if err := s.claimRewards(ctx); isDiskError(err) {
 		return err
 	} else if err != nil && ctx.Err() == nil {
 		s.d.Log.Warn().Err(err).Msg("rewards are held up")
@@ -291,10 +292,10 @@ func (s *Slasher) checkRewards(ctx context.Context) error {
 	return nil
 }
 
-// ErrDisk marks an evidence store that takes nothing any more: what is found would be forgotten, so stop and look.
+// ErrDisk means that the evidence store cannot be written. The slasher must stop, because new evidence would be lost.
 var ErrDisk = errors.New("slasher: evidence store")
 
-func isDiskFault(err error) bool { return errors.Is(err, ErrDisk) || errors.Is(err, poster.ErrJournal) }
+func isDiskError(err error) bool { return errors.Is(err, ErrDisk) || errors.Is(err, poster.ErrJournal) }
 
 func (s *Slasher) mark(id types.Hash, m cases.Mark, slash *Slash) error {
 	before, _ := s.d.Docket.Case(id)
@@ -302,26 +303,26 @@ func (s *Slasher) mark(id types.Hash, m cases.Mark, slash *Slash) error {
 		return nil
 	}
 	if err := s.d.Docket.Mark(id, m); errors.Is(err, cases.ErrUnknown) {
-		return nil // it made room for a younger one
+		return nil // The case was evicted for a newer one.
 	} else if err != nil {
 		return fmt.Errorf("%w: %w", ErrDisk, err)
 	}
 	delete(s.waitReasons, id)
 	if m.State.Ended() {
-		delete(s.overSince, id)
+		delete(s.resolvedSince, id)
 	}
 	s.d.Log.Warn().Stringer("case", id).Stringer("operator", before.Operator).Stringer("state", m.State).Stringer("tx",
 		m.Tx).
-		Uint64("l1_block", m.Block).Str("detail", m.Detail).Msg("case moved")
+		Uint64("l1_block", m.Block).Str("detail", m.Detail).Msg("case state changed")
 	s.notify(id, slash)
 	return nil
 }
 
-// logWaiting logs what a case waits for, once.
+// logWaiting logs why a case is waiting, unless the reason is the same as last time.
 func (s *Slasher) logWaiting(id types.Hash, why error) {
 	if s.waitReasons[id] != why.Error() {
 		s.waitReasons[id] = why.Error()
-		s.d.Log.Warn().Stringer("case", id).Err(why).Msg("case waits")
+		s.d.Log.Warn().Stringer("case", id).Err(why).Msg("case is waiting")
 	}
 }
 

@@ -24,14 +24,14 @@ var (
 	withReward    = slasher.Settings{Broadcast: true, Reward: true}
 )
 
-// One chain serves all laws: each accuses operators of its own and pays from an account of its own.
+// The subtests share one chain. Each accuses different operators and pays from a different account.
 func TestSlasher(t *testing.T) {
 	shared := avstest.New(t, avstest.Options{Operators: 10, Window: 700})
-	for _, law := range []struct {
+	for _, scenario := range []struct {
 		name string
 		test func(*testing.T, *slasherFixture)
 	}{
-		{"AStrangerSlashesExactlyTheShare", aStrangerSlashesExactlyTheShare},
+		{"AStrangerSlashesExactlyTheShare", anyAccountSlashesTheConfiguredFraction},
 		{"SecondSubmissionIsRefused", secondSubmissionIsRefused},
 		{"OfTwoSlashersOneWins", ofTwoSlashersOneWins},
 		{"KilledAtEveryStepSlashesOnce", killedAtEveryStepSlashesOnce},
@@ -39,17 +39,17 @@ func TestSlasher(t *testing.T) {
 		{"ForgedEvidenceIsNotStored", forgedEvidenceIsNotStored},
 		{"ALyingTimeoutIsSlashed", aLyingTimeoutIsSlashed},
 		{"RunTakesEvidenceFromAnOperator", runTakesEvidenceFromAnOperator},
-		{"WhoCommittedFirstIsPaid", whoCommittedFirstIsPaid},
-		{"AnOrphanedSlashEndsNothing", anOrphanedSlashEndsNothing},
-		{"ASlashThatVanishedIsDoneAgain", aSlashThatVanishedIsDoneAgain},
-		{"CertificatesAreACaseOfMany", certificatesAreACaseOfMany},
-		{"AForkTakesEverything", aForkTakesEverything},
+		{"WhoCommittedFirstIsPaid", firstCommitterIsPaid},
+		{"AnOrphanedSlashEndsNothing", orphanedSlashDoesNotCloseCase},
+		{"ASlashThatVanishedIsDoneAgain", reorgedSlashIsSentAgain},
+		{"CertificatesAreACaseOfMany", certificatesSlashAllCommonSigners},
+		{"AForkTakesEverything", forkSlashesEntireAllocation},
 	} {
-		t.Run(law.name, func(t *testing.T) { law.test(t, newSlasherFixture(t, shared)) })
+		t.Run(scenario.name, func(t *testing.T) { scenario.test(t, newSlasherFixture(t, shared)) })
 	}
 }
 
-func aStrangerSlashesExactlyTheShare(t *testing.T, w *slasherFixture) {
+func anyAccountSlashesTheConfiguredFraction(t *testing.T, w *slasherFixture) {
 	w.open(withoutReward)
 	defer w.kill()
 	before := w.magnitude(2)
@@ -96,7 +96,7 @@ func secondSubmissionIsRefused(t *testing.T, w *slasherFixture) {
 	once := w.magnitude(1)
 	w.kill()
 
-	// Another slasher, which does not know of the first: the contract refuses, and nothing is paid.
+	// A second slasher does not know about the first. Its simulation reverts, so it pays nothing.
 	w.dir = t.TempDir()
 	w.open(withoutReward)
 	defer w.kill()
@@ -105,7 +105,7 @@ func secondSubmissionIsRefused(t *testing.T, w *slasherFixture) {
 	if c := w.want(again, cases.Refused); !strings.Contains(c.Detail, "AlreadyPunished") {
 		t.Errorf("refused because of %s", c.Detail)
 	}
-	// Another offence of the same kind in the same epoch is capped; another kind is not.
+	// A second offense of the same kind in the same epoch is capped, but a different kind is not.
 	capped := w.offer(w.twoVotes(1, 6))
 	w.until(4, func() bool { return w.state(capped).Ended() })
 	if c := w.want(capped, cases.Refused); !strings.Contains(c.Detail, "EpochCapReached") {
@@ -123,7 +123,7 @@ func secondSubmissionIsRefused(t *testing.T, w *slasherFixture) {
 	}
 }
 
-// Two strangers send the same case into one block: one slashes, the other's transaction reverts and the case is closed
+// Two slashers send the same case in one block. One succeeds. The other's transaction reverts, and its case is closed
 // with the reason.
 func ofTwoSlashersOneWins(t *testing.T, w *slasherFixture) {
 	other := newSlasherFixture(t, w.Fixture)
@@ -154,7 +154,7 @@ func ofTwoSlashersOneWins(t *testing.T, w *slasherFixture) {
 	}
 }
 
-// With a commitment there are two transactions, and still no third, wherever the process dies.
+// With a commitment, a slash takes exactly two transactions, regardless of when the process is killed.
 func killedAtEveryStepSlashesOnce(t *testing.T, w *slasherFixture) {
 	w.open(withReward)
 	before := w.magnitude(0)
@@ -170,7 +170,8 @@ func killedAtEveryStepSlashesOnce(t *testing.T, w *slasherFixture) {
 	w.step()
 	w.want(id, cases.Final)
 	defer w.kill()
-	if n := w.Nonce(t, w.payer); n > 3 || w.magnitude(0) != before-before/10 { // commit, slash, claim
+	// The commitment, the slash and the claim.
+	if n := w.Nonce(t, w.payer); n > 3 || w.magnitude(0) != before-before/10 {
 		t.Fatalf("%d transactions, allocation %d -> %d", n, before, w.magnitude(0))
 	}
 }
@@ -211,8 +212,8 @@ func aLyingTimeoutIsSlashed(t *testing.T, w *slasherFixture) {
 	}
 }
 
-// Run takes evidence from an operator's API to a slash without further help.
-// What an operator's stream brings is taken at once, what only its list has is found by asking.
+// Run must slash on the basis of an operator's API alone. It uses evidence from the stream immediately, and finds the
+// rest by polling.
 func runTakesEvidenceFromAnOperator(t *testing.T, w *slasherFixture) {
 	listed, streamed := w.twoVotes(5, 5), w.votesIn(1, 5, 5)
 	node := httptest.NewServer(http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
@@ -248,9 +249,9 @@ func runTakesEvidenceFromAnOperator(t *testing.T, w *slasherFixture) {
 	}
 }
 
-// The reporter commits, slashes, claims, and after the time for claims is over the treasury owes it a part of what was
-// taken. A copier, who claims with the same evidence without a commitment of its own, gets nothing.
-func whoCommittedFirstIsPaid(t *testing.T, w *slasherFixture) {
+// The reporter commits, slashes and claims. After the claim period, the treasury owes it a part of the slashed stake.
+// An account that copies the evidence without its own commitment gets nothing.
+func firstCommitterIsPaid(t *testing.T, w *slasherFixture) {
 	w.open(withReward)
 	defer w.kill()
 	id := w.offer(w.votesIn(1, 6, 5))
@@ -291,15 +292,15 @@ func whoCommittedFirstIsPaid(t *testing.T, w *slasherFixture) {
 	}
 }
 
-// Two certificates of one slot prove who signed both: one case, one chunk, everybody slashed by a share.
-func certificatesAreACaseOfMany(t *testing.T, w *slasherFixture) {
+// Two certificates for one slot form one case, which slashes every operator that signed both in one batch.
+func certificatesSlashAllCommonSigners(t *testing.T, w *slasherFixture) {
 	w.open(withReward)
 	defer w.kill()
 	v := types.Vote{Slot: types.Slot{View: 70}, Block: types.Hash{1}, Justify: types.Rank{View: 69}}
 	other := v
 	other.Block = types.Hash{2}
 	a, b := w.certificate(v, 0, 1, 2, 3, 7, 8, 9), w.certificate(other, 3, 4, 5, 6, 7, 8, 9)
-	guilty := []types.OperatorIndex{7, 8, 9} // 3 was slashed for this kind and epoch before
+	guilty := []types.OperatorIndex{7, 8, 9} // Operator 3 was already slashed for this offense in this epoch.
 	before := map[types.OperatorIndex]uint64{}
 	for _, i := range append(guilty, 3) {
 		before[i] = w.magnitude(i)
@@ -308,7 +309,7 @@ func certificatesAreACaseOfMany(t *testing.T, w *slasherFixture) {
 	if len(stored) != 4 {
 		t.Fatalf("%d cases", len(stored))
 	}
-	w.offer(stored[0]) // one report by certificates is enough for all
+	w.offer(stored[0]) // Evidence against one operator is enough to slash all of them.
 	w.until(12, func() bool {
 		for _, c := range w.stored.Cases() {
 			if c.Operator == (types.Address{}) && c.State == cases.Final {

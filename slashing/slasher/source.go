@@ -12,49 +12,51 @@ import (
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
-// Source is an operator: it tells the cases that it knows, and shows its chain. What it says is verified.
+// Source is an operator that provides evidence and its view of the chain. It is not trusted, because the slasher
+// verifies everything.
 type Source interface {
-	// Evidence are the cases that it knows.
+	// Evidence returns the evidence that the operator has.
 	Evidence(ctx context.Context) ([]*evidence.Evidence, error)
-	// Follow hands over every case that it knows, then each new one at once. It returns when the context or the
-	// connection ends, or with the error of hear.
-	Follow(ctx context.Context, hear func(*evidence.Evidence) error) error
-	// Latest is its newest proof of finality.
+	// Follow calls handle with all evidence that the operator has, and then with each new piece as it arrives. It
+	// returns when the context or the connection ends, or when handle returns an error.
+	Follow(ctx context.Context, handle func(*evidence.Evidence) error) error
+	// Latest returns the operator's latest checkpoint.
 	Latest(ctx context.Context) (*types.Checkpoint, error)
-	// Block is what it calls decided at a height, with the certificates that consensus attached.
+	// Block returns the operator's decided block at a height, including its certificates.
 	Block(ctx context.Context, height types.Height) (*types.Block, error)
-	// Final proves the block at a height, or one above it, final.
+	// Final returns a checkpoint that finalizes the block at a height, or a later block.
 	Final(ctx context.Context, height types.Height) (*types.Checkpoint, error)
-	// Path proves the block at a height in the tree of a higher one (types.VerifyTree).
+	// Path returns the Merkle path of the block at height in the block tree of the block at anchor (see
+	// types.VerifyTree).
 	Path(ctx context.Context, height, anchor types.Height) ([]types.Hash, error)
 	String() string
 }
 
-// Limits of one operator's answer.
+// Limits of one response from an operator.
 const (
-	maxAnswer = 8 << 20
-	maxCases  = 1024
-	maxLine   = 16 << 10 // of the stream: one case in hex
+	maxResponseBytes = 8 << 20
+	maxCases         = 1024
+	maxLine          = 16 << 10 // One line of the stream, which holds one case in hex.
 )
 
-// Node is an operator's REST API.
+// Node implements Source with an operator's REST API.
 type Node struct{ *operatorapi.Node }
 
-// Evidence asks GET /v0/evidence. Only the canonical bytes are read.
+// Evidence requests GET /v0/evidence. It only uses the canonical bytes in the response.
 func (n Node) Evidence(ctx context.Context) ([]*evidence.Evidence, error) {
-	body, err := n.Get(ctx, "/v0/evidence", maxAnswer)
+	body, err := n.Get(ctx, "/v0/evidence", maxResponseBytes)
 	if err != nil {
 		return nil, err
 	}
-	cases, err := decodeAnswer(body)
+	cases, err := decodeCases(body)
 	if err != nil {
-		return nil, fmt.Errorf("read the answer of %s: %w", n.URL, err)
+		return nil, fmt.Errorf("read the response of %s: %w", n.URL, err)
 	}
 	return cases, nil
 }
 
-// Follow reads GET /v0/evidence/stream. A line that is no evidence ends it.
-func (n Node) Follow(ctx context.Context, hear func(*evidence.Evidence) error) error {
+// Follow reads GET /v0/evidence/stream. It returns an error at the first line that cannot be decoded.
+func (n Node) Follow(ctx context.Context, handle func(*evidence.Evidence) error) error {
 	return n.Lines(ctx, "/v0/evidence/stream", maxLine, func(line []byte) error {
 		var one struct {
 			Bytes string `json:"bytes"`
@@ -66,35 +68,35 @@ func (n Node) Follow(ctx context.Context, hear func(*evidence.Evidence) error) e
 		if err != nil {
 			return fmt.Errorf("read a line of %s: %w", n.URL, err)
 		}
-		return hear(e)
+		return handle(e)
 	})
 }
 
-// Latest asks GET /v0/checkpoint/latest.
+// Latest requests GET /v0/checkpoint/latest.
 func (n Node) Latest(ctx context.Context) (*types.Checkpoint, error) {
 	return n.checkpoint(ctx, "/v0/checkpoint/latest")
 }
 
-// Final asks GET /v0/checkpoint/{height}.
+// Final requests GET /v0/checkpoint/{height}.
 func (n Node) Final(ctx context.Context, height types.Height) (*types.Checkpoint, error) {
 	return n.checkpoint(ctx, fmt.Sprintf("/v0/checkpoint/%d", height))
 }
 
 func (n Node) checkpoint(ctx context.Context, path string) (*types.Checkpoint, error) {
-	body, err := n.Get(ctx, path, maxAnswer)
+	body, err := n.Get(ctx, path, maxResponseBytes)
 	if err != nil {
 		return nil, err
 	}
 	var f schema.Finality
 	if err := json.Unmarshal(body, &f); err != nil {
-		return nil, fmt.Errorf("read the answer of %s: %w", n.URL, err)
+		return nil, fmt.Errorf("read the response of %s: %w", n.URL, err)
 	}
 	return f.Checkpoint.Decode()
 }
 
-// Block asks GET /v0/availability/leaf/{height}.
+// Block requests GET /v0/availability/leaf/{height}.
 func (n Node) Block(ctx context.Context, height types.Height) (*types.Block, error) {
-	body, err := n.Get(ctx, fmt.Sprintf("/v0/availability/leaf/%d", height), maxAnswer)
+	body, err := n.Get(ctx, fmt.Sprintf("/v0/availability/leaf/%d", height), maxResponseBytes)
 	if err != nil {
 		return nil, err
 	}
@@ -102,7 +104,7 @@ func (n Node) Block(ctx context.Context, height types.Height) (*types.Block, err
 		Bytes schema.Hex `json:"bytes"`
 	}
 	if err := json.Unmarshal(body, &leaf); err != nil {
-		return nil, fmt.Errorf("read the answer of %s: %w", n.URL, err)
+		return nil, fmt.Errorf("read the response of %s: %w", n.URL, err)
 	}
 	b, err := types.DecodeBlock(leaf.Bytes)
 	if err != nil {
@@ -111,33 +113,33 @@ func (n Node) Block(ctx context.Context, height types.Height) (*types.Block, err
 	return b, nil
 }
 
-// decodeAnswer keeps what is well-formed of the newest cases (a node lists them as they were found): one bad case does
-// not hide the others. It is an error when nothing is.
-func decodeAnswer(body []byte) ([]*evidence.Evidence, error) {
-	var answer []struct {
+// decodeCases decodes the last maxCases cases in a response, which are the newest. It skips malformed cases, so that
+// one of them cannot hide the others. It returns an error if all are malformed.
+func decodeCases(body []byte) ([]*evidence.Evidence, error) {
+	var response []struct {
 		Bytes string `json:"bytes"`
 	}
-	if err := json.Unmarshal(body, &answer); err != nil {
+	if err := json.Unmarshal(body, &response); err != nil {
 		return nil, err
 	}
 	var cases []*evidence.Evidence
-	var faults []error
-	answer = answer[max(0, len(answer)-maxCases):]
-	for i := range answer {
-		e, err := ParseEvidence(answer[i].Bytes)
+	var errs []error
+	response = response[max(0, len(response)-maxCases):]
+	for i := range response {
+		e, err := ParseEvidence(response[i].Bytes)
 		if err != nil {
-			faults = append(faults, fmt.Errorf("case %d: %w", i, err))
+			errs = append(errs, fmt.Errorf("case %d: %w", i, err))
 			continue
 		}
 		cases = append(cases, e)
 	}
 	if len(cases) == 0 {
-		return nil, errors.Join(faults...)
+		return nil, errors.Join(errs...)
 	}
 	return cases, nil
 }
 
-// ParseEvidence reads canonical evidence against one operator from 0x-prefixed hex.
+// ParseEvidence decodes single-operator evidence from 0x-prefixed hex.
 func ParseEvidence(text string) (*evidence.Evidence, error) {
 	b, err := operatorapi.Hex(text)
 	if err != nil {

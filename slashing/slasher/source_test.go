@@ -9,8 +9,8 @@ import (
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
-// A node lists its cases as they were found; a slasher that reads only so many must not stop at the old ones.
-func TestTheNewestCasesOfALongAnswerAreRead(t *testing.T) {
+// A node lists its cases oldest first. If there are too many, the slasher must read the newest ones.
+func TestDecodeCasesKeepsTheNewest(t *testing.T) {
 	type row struct {
 		Bytes string `json:"bytes"`
 	}
@@ -27,7 +27,7 @@ func TestTheNewestCasesOfALongAnswerAreRead(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cases, err := decodeAnswer(body)
+	cases, err := decodeCases(body)
 	if err != nil || len(cases) != maxCases {
 		t.Fatalf("%d cases, %v", len(cases), err)
 	}

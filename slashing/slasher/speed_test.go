@@ -9,10 +9,9 @@ import (
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
-// Many cases at once are all slashed within three L1 blocks, the reporter's commitment included: three kinds of
-// offence, two epochs, six at a time. From the votes on the wire to the slash: TestFromTwoGossipedVotesToTheSlash in
-// cmd/espresso.
-func TestManyCasesAtOnceAreSlashedWithinThreeBlocks(t *testing.T) {
+// Simultaneous cases must all be slashed within three L1 blocks, including the reporter's commitment. The test covers
+// three kinds of offense and two epochs, with six cases at a time.
+func TestSlasherSlashesManyCasesWithinThreeBlocks(t *testing.T) {
 	const operators, together = 6, 6
 	w := newSlasherFixture(t, avstest.New(t, avstest.Options{Operators: operators, Window: 250}))
 	w.open(withReward)

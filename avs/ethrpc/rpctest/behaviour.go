@@ -9,7 +9,7 @@ import (
 	"github.com/ethereum/go-ethereum/common/hexutil"
 )
 
-// reply is the answer to one call, with the habits that concern it.
+// reply returns the response to one call, modified according to h.
 func (p *Provider) reply(h Behaviour, q request) response {
 	out := response{Version: "2.0", ID: q.ID}
 	head := uint64(0)
@@ -49,7 +49,7 @@ func (p *Provider) reply(h Behaviour, q request) response {
 	return out
 }
 
-// logs refuses or forgets a range.
+// logs sets an error or an empty result if h does not allow the requested range, and reports whether it did so.
 func (p *Provider) logs(h Behaviour, q request, head uint64, out *response) (done bool) {
 	var filter struct{ FromBlock, ToBlock hexutil.Uint64 }
 	if json.Unmarshal(q.Params[0], &filter) != nil {
@@ -69,7 +69,7 @@ func (p *Provider) logs(h Behaviour, q request, head uint64, out *response) (don
 	return true
 }
 
-// number is a block parameter's, when it names an old one.
+// number resolves a block parameter that is a number or a hash. It returns false for tags such as "latest".
 func (p *Provider) number(raw json.RawMessage) (uint64, bool) {
 	var n hexutil.Uint64
 	if json.Unmarshal(raw, &n) == nil {
@@ -86,7 +86,7 @@ func (p *Provider) number(raw json.RawMessage) (uint64, bool) {
 		return known, true
 	}
 	var block struct{ Number hexutil.Uint64 }
-	if !p.ask("eth_getBlockByHash", `"`+at.BlockHash+`",false`, &block) {
+	if !p.query("eth_getBlockByHash", `"`+at.BlockHash+`",false`, &block) {
 		return 0, false
 	}
 	p.mu.Lock()
@@ -97,17 +97,18 @@ func (p *Provider) number(raw json.RawMessage) (uint64, bool) {
 
 func (p *Provider) head() uint64 {
 	var n hexutil.Uint64
-	p.ask("eth_blockNumber", "", &n)
+	p.query("eth_blockNumber", "", &n)
 	return uint64(n)
 }
 
-func (p *Provider) ask(method, params string, into any) bool {
+func (p *Provider) query(method, params string, into any) bool {
 	var out response
 	p.forward(request{ID: json.RawMessage("1"), Method: method, Params: []json.RawMessage{}}, &out, params)
 	return out.Error == nil && json.Unmarshal(out.Result, into) == nil
 }
 
-// forward lets the node behind answer; params, when given, are the parameters as text.
+// forward sends the call to the upstream node. If params is given, it replaces the call's parameters with that JSON
+// text.
 func (p *Provider) forward(q request, out *response, params ...string) {
 	list, err := json.Marshal(q.Params)
 	if len(params) > 0 {
@@ -116,9 +117,9 @@ func (p *Provider) forward(q request, out *response, params ...string) {
 	if err == nil {
 		body := fmt.Appendf(nil, `{"jsonrpc":"2.0","id":%s,"method":%q,"params":%s}`, q.ID, q.Method, list)
 		var answer *http.Response
-		if answer, err = http.Post(p.behind, "application/json", bytes.NewReader(body)); err == nil {
+		if answer, err = http.Post(p.upstream, "application/json", bytes.NewReader(body)); err == nil {
 			err = json.NewDecoder(answer.Body).Decode(out)
-			_ = answer.Body.Close() // it was read
+			_ = answer.Body.Close() // The body has already been read.
 		}
 	}
 	if err != nil {

@@ -1,7 +1,6 @@
-// Package rpctest has an Ethereum provider with the habits of real ones, for tests: it stands before an honest RPC, as
-// a rule that of avs/devnet, and refuses, limits, forgets or answers wrongly as it is told. It listens on loopback.
-//
-// It is for tests only; no program imports it.
+// Package rpctest simulates a commercial Ethereum RPC provider in tests. A Provider is a proxy in front of an honest
+// node, usually one from avs/devl1. It can be configured to reject large requests, rate limit, prune history and fail.
+// It listens on loopback.
 package rpctest
 
 import (
@@ -17,58 +16,60 @@ import (
 	"testing"
 )
 
-// Behaviour are what a provider does otherwise than a node of one's own. The zero value has none.
+// Behaviour describes how a provider differs from a self-hosted node. With the zero value, it forwards all requests
+// unchanged.
 type Behaviour struct {
-	Batch      int    // most items of a batch
-	NoBatch    bool   // none at all
-	LogBlocks  uint64 // most blocks of a range of logs
-	Limited    int    // one HTTP request in so many gets 429 Too Many Requests
-	RetryAfter int    // seconds, which it names then
-	Down       int    // one HTTP request in so many gets 502 Bad Gateway
-	LogsKept   uint64 // blocks behind the head whose logs are served; 0: all
-	Forgets    bool   // it answers [] for older logs, no error
-	StateKept  uint64 // blocks behind the head whose state is served; 0: all
-	Finality   uint64 // blocks by which the finalized block is behind the head; 0: as the node says
-	Silent     bool   // it takes connections and answers nothing
-	Taken      string // what it says of a transaction that it has taken, instead of its hash; "502": the gateway fails
+	Batch      int    // Maximum number of calls in a batch.
+	NoBatch    bool   // Reject all batches.
+	LogBlocks  uint64 // Maximum number of blocks in a log range.
+	Limited    int    // Every nth HTTP request fails with 429 Too Many Requests.
+	RetryAfter int    // Retry-After value of those responses, in seconds.
+	Down       int    // Every nth HTTP request fails with 502 Bad Gateway.
+	LogsKept   uint64 // Number of recent blocks whose logs are served, or 0 for all.
+	Forgets    bool   // Return an empty list instead of an error for older logs.
+	StateKept  uint64 // Number of recent blocks whose state is served, or 0 for all.
+	Finality   uint64 // Distance from the head to the finalized block, or 0 to use the node's.
+	Silent     bool   // Accept connections but never respond.
+	Taken      string // Error to return for a transaction that was accepted. "502" fails the HTTP request instead.
 }
 
-// Provider is a server with habits.
+// Provider is a JSON-RPC proxy that misbehaves as its Behaviour describes.
 type Provider struct {
 	*httptest.Server
-	behind string
+	upstream string
 
-	mu        sync.Mutex // guards the rest
+	mu        sync.Mutex // Guards the fields below.
 	behaviour Behaviour
 	served    int
 	methods   map[string]int
-	numbers   map[string]uint64 // of blocks by hash
+	numbers   map[string]uint64 // Block numbers by hash.
 }
 
-// New serves what stands at a URL until the test ends.
-func New(t testing.TB, behind string, h Behaviour) *Provider {
+// New starts a Provider in front of the node at the URL upstream. The Provider stops when the test ends.
+func New(t testing.TB, upstream string, h Behaviour) *Provider {
 	t.Helper()
-	p := &Provider{behind: behind, behaviour: h, methods: map[string]int{}, numbers: map[string]uint64{}}
+	p := &Provider{upstream: upstream, behaviour: h, methods: map[string]int{}, numbers: map[string]uint64{}}
 	p.Server = httptest.NewServer(http.HandlerFunc(p.serve))
 	t.Cleanup(func() {
-		p.CloseClientConnections() // silent ones hold requests
+		p.CloseClientConnections() // A silent provider has requests that never finish.
 		p.Close()
 	})
 	return p
 }
 
-// WS is the provider's WebSocket URL. Only silent ones have one.
+// WS returns the provider's WebSocket URL. It is only useful for a silent provider, because WebSocket is not
+// implemented.
 func (p *Provider) WS() string { return "ws" + strings.TrimPrefix(p.URL, "http") }
 
-// SetBehaviour changes the habits.
+// SetBehaviour changes how the provider handles later requests.
 func (p *Provider) SetBehaviour(h Behaviour) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.behaviour = h
 }
 
-// MethodCounts is how often each method was asked for, items of batches one by one, and "" how many HTTP requests there
-// were.
+// MethodCounts returns the number of calls to each method, counting each call in a batch. The key "" holds the number
+// of HTTP requests.
 func (p *Provider) MethodCounts() map[string]int {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -118,19 +119,19 @@ func (p *Provider) serve(w http.ResponseWriter, r *http.Request) {
 		<-r.Context().Done()
 	case h.Limited > 0 && n%h.Limited == 0:
 		w.Header().Set("Retry-After", strconv.Itoa(h.RetryAfter))
-		refuse(w, http.StatusTooManyRequests, -32005, "Too Many Requests")
+		reject(w, http.StatusTooManyRequests, -32005, "Too Many Requests")
 	case h.Down > 0 && n%h.Down == 0:
 		http.Error(w, "<html>502 Bad Gateway</html>", http.StatusBadGateway)
 	case batch && h.NoBatch:
-		refuse(w, http.StatusBadRequest, -32600, "batch requests are not supported")
+		reject(w, http.StatusBadRequest, -32600, "batch requests are not supported")
 	case batch && h.Batch > 0 && len(list) > h.Batch:
-		refuse(w, http.StatusOK, -32600, "batch too large: the limit is "+strconv.Itoa(h.Batch))
+		reject(w, http.StatusOK, -32600, "batch too large: the limit is "+strconv.Itoa(h.Batch))
 	default:
 		p.answer(w, h, list, batch)
 	}
 }
 
-// countRequest counts a request; n is its number among all.
+// countRequest records an HTTP request, and returns the current behavior and the number of requests so far.
 func (p *Provider) countRequest(list []request) (h Behaviour, n int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -141,14 +142,14 @@ func (p *Provider) countRequest(list []request) (h Behaviour, n int) {
 	return p.behaviour, p.served
 }
 
-func refuse(w http.ResponseWriter, status, code int, text string) {
+func reject(w http.ResponseWriter, status, code int, text string) {
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(status)
 	write(w, response{Version: "2.0", ID: json.RawMessage("null"), Error: &failure{Code: code, Message: text}})
 }
 
 func write(w io.Writer, v any) {
-	_ = json.NewEncoder(w).Encode(v) // a client that went away misses it
+	_ = json.NewEncoder(w).Encode(v) // A write only fails if the client has disconnected.
 }
 
 func (p *Provider) answer(w http.ResponseWriter, h Behaviour, list []request, batch bool) {

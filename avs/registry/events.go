@@ -12,34 +12,35 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// News is what happened to the AVS on L1 in a range of blocks, for people who look at a node.
+// News holds the AVS's L1 events in a range of blocks, for display in a node's status.
 type News struct {
 	Checkpoints []Checkpoint
 	Slashes     []Slash
-	Ejection    *Ejection // of the operator that was asked for; nil: nobody wants it out
+	Ejection    *Ejection // The operator's pending ejection, or nil if there is none.
 }
 
-// Slash is what a proven case cost an operator in one operator set.
+// Slash is the penalty that one operator received in one operator set.
 type Slash struct {
-	Case types.Hash // id of the evidence
-	Part float64    // of the allocation, in the strategy that lost most
+	Case types.Hash // The ID of the evidence.
+	Part float64    // The fraction of the allocation that was slashed, in the strategy that lost the most.
 	L1   types.L1Ref
 	Tx   types.Hash
 }
 
-// Ejection is on its way until the operator contests it.
+// Ejection is a pending ejection, which the operator can still contest.
 type Ejection struct {
-	After    uint64 // L1 block after which anybody may complete it
-	ForStake bool   // the stake is below the minimum: only more stake helps
+	After    uint64 // The L1 block after which anyone can complete the ejection.
+	ForStake bool   // Whether the reason is stake below the minimum, which only more stake can fix.
 }
 
-// ReadNews reads a range of L1 blocks up to a finalized one, and the operator's standing there.
+// ReadNews reads the checkpoints and slashes in a range of L1 blocks up to a finalized one, and whether the operator is
+// being ejected at that block.
 func ReadNews(
 	ctx context.Context, c *chain.Chain, d *deploy.Deployment, operator types.Address, from uint64, to types.L1Ref,
 ) (*News, error) {
 	r, err := open(ctx, c, d, to)
 	if err != nil {
-		return nil, fmt.Errorf("read news of the AVS: %w", err)
+		return nil, fmt.Errorf("read the AVS's L1 events: %w", err)
 	}
 	news := &News{}
 	from = max(from, d.DeployedAtBlock)
@@ -59,16 +60,17 @@ func ReadNews(
 	return news, nil
 }
 
-func (r *contracts) slashes(ctx context.Context, from, to uint64) ([]Slash, error) {
+func (c *contracts) slashes(ctx context.Context, from, to uint64) ([]Slash, error) {
 	id, err := eventID(bindings.EquivocationSlasherMetaData, "Slashed")
 	if err != nil {
 		return nil, err
 	}
-	filterer, err := bindings.NewEquivocationSlasherFilterer(r.d.Slasher, nil) // it only decodes
+	// It only decodes logs, so it needs no client.
+	filterer, err := bindings.NewEquivocationSlasherFilterer(c.d.Slasher, nil)
 	if err != nil {
 		return nil, err
 	}
-	raw, err := logs(ctx, r.chain, r.d.Slasher, from, to, id)
+	raw, err := logs(ctx, c.chain, c.d.Slasher, from, to, id)
 	if err != nil {
 		return nil, err
 	}
@@ -79,15 +81,15 @@ func (r *contracts) slashes(ctx context.Context, from, to uint64) ([]Slash, erro
 			return nil, fmt.Errorf("decode a slash in block %d: %w", l.BlockNumber, err)
 		}
 		out[i] = Slash{
-			Case: e.EvidenceId, Part: worst(e.BeforeSlash, e.AfterSlash),
+			Case: e.EvidenceId, Part: largestLoss(e.BeforeSlash, e.AfterSlash),
 			L1: types.L1Ref{Number: l.BlockNumber, Hash: types.Hash(l.BlockHash)}, Tx: types.Hash(l.TxHash),
 		}
 	}
 	return out, nil
 }
 
-// worst is the greatest part that was taken of any allocation.
-func worst(before, after []uint64) (part float64) {
+// largestLoss returns the largest fraction by which any allocation was reduced.
+func largestLoss(before, after []uint64) (part float64) {
 	for i := range min(len(before), len(after)) {
 		if before[i] > 0 && after[i] < before[i] {
 			part = max(part, 1-float64(after[i])/float64(before[i]))
