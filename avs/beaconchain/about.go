@@ -10,8 +10,8 @@ import (
 	"strings"
 )
 
-// provenAtOnce is how many validators a node proves in one answer: Lodestar refuses a shape of more than 1,024 bytes,
-// and one validator with its balance takes some 23.
+// provenAtOnce is the number of validators in one multiproof request. Lodestar rejects a descriptor of more than 1,024
+// bytes, and one validator with its balance needs about 23.
 const provenAtOnce = 40
 
 // About is like Block, but the result only needs to prove the given validators. If the node serves multiproofs, as
@@ -42,13 +42,13 @@ func (n *Node) About(ctx context.Context, root Root, validators ...int) (Header,
 	return h, s, nil
 }
 
-// excerpt asks for the validators' proofs. Whatever a node without such answers says, its state will do.
+// excerpt requests multiproofs for the validators. After any error, the caller falls back to the whole state.
 func (n *Node) excerpt(ctx context.Context, h Header, validators []int) (*Excerpt, error) {
 	tree, keys := partialTree{1: h.State}, map[int]Pubkey{}
-	for some := range slices.Chunk(validators, provenAtOnce) {
-		part, err := n.multiproof(ctx, "0x"+hex.EncodeToString(h.State[:]), positionsOf(some))
-		if err != nil { // some nodes find a state by its slot only
-			part, err = n.multiproof(ctx, strconv.FormatUint(h.Slot, 10), positionsOf(some))
+	for batch := range slices.Chunk(validators, provenAtOnce) {
+		part, err := n.multiproof(ctx, "0x"+hex.EncodeToString(h.State[:]), positionsOf(batch))
+		if err != nil { // Some nodes only find a state by its slot.
+			part, err = n.multiproof(ctx, strconv.FormatUint(h.Slot, 10), positionsOf(batch))
 		}
 		if err != nil {
 			return nil, err
@@ -59,7 +59,7 @@ func (n *Node) excerpt(ctx context.Context, h Header, validators []int) (*Excerp
 		for at, node := range part {
 			tree[at] = node
 		}
-		listed, err := n.ByIndex(ctx, some...)
+		listed, err := n.ByIndex(ctx, batch...)
 		if err != nil {
 			return nil, err
 		}
@@ -75,7 +75,7 @@ func (n *Node) excerpt(ctx context.Context, h Header, validators []int) (*Excerp
 	return newExcerpt(tree, keys)
 }
 
-// multiproof asks for some nodes of a state's tree.
+// multiproof requests the given nodes of a state's Merkle tree, with their proof.
 func (n *Node) multiproof(ctx context.Context, state string, wanted []position) (partialTree, error) {
 	shape := shapeOf(wanted)
 	var reply struct {
@@ -102,11 +102,11 @@ func (n *Node) multiproof(ctx context.Context, state string, wanted []position) 
 	return newPartialTree(shape, given)
 }
 
-// ByIndex looks validators up by their numbers; the node leaves out those that it does not know.
+// ByIndex returns the validators with the given indices at the node's head. It omits unknown indices.
 func (n *Node) ByIndex(ctx context.Context, indices ...int) (out []Listed, err error) {
-	for some := range slices.Chunk(indices, 10*idsAtOnce) {
-		ids := make([]string, len(some))
-		for k, i := range some {
+	for batch := range slices.Chunk(indices, 10*idsAtOnce) {
+		ids := make([]string, len(batch))
+		for k, i := range batch {
 			ids[k] = strconv.Itoa(i)
 		}
 		found, err := n.validators(ctx, "head", "id="+strings.Join(ids, ","))

@@ -13,13 +13,13 @@ import (
 	"github.com/espresso-avs/espresso/avs/beaconchain"
 )
 
-// nodeOf serves one state: whole, by multiproofs, or both. spoil may change a proof.
+// nodeOf is a fake beacon node that serves one state, either whole, as multiproofs, or both. spoil can corrupt a proof.
 type nodeOf struct {
 	state        *beaconchain.State
 	header       beaconchain.Header
 	whole, parts bool
 	spoil        func([]beaconchain.Root)
-	states       int // sent whole
+	states       int // The number of times that the whole state was sent.
 }
 
 func (n *nodeOf) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -97,8 +97,8 @@ func newNodeOf(t *testing.T) *nodeOf {
 	return &nodeOf{state: state, header: beaconchain.Header{Slot: 77, State: state.Root()}, whole: true, parts: true}
 }
 
-// A node that serves multiproofs sends no state, and the proofs are those that a whole state gives.
-func TestMultiproofsGiveTheSameProofs(t *testing.T) {
+// If the node serves multiproofs, no state is downloaded, and the proofs equal those from the whole state.
+func TestAboutMultiproofsMatchWholeState(t *testing.T) {
 	n := newNodeOf(t)
 	n.whole = false
 	var all []int
@@ -128,8 +128,8 @@ func TestMultiproofsGiveTheSameProofs(t *testing.T) {
 	}
 }
 
-// Without such answers, or with wrong ones, the whole state is asked for; without either there is an error.
-func TestTheWholeStateIsTheFallback(t *testing.T) {
+// If multiproofs are missing or invalid, the whole state is requested. If that also fails, the result is an error.
+func TestAboutFallsBackToWholeState(t *testing.T) {
 	for name, change := range map[string]func(*nodeOf){
 		"no multiproofs":  func(n *nodeOf) { n.parts = false },
 		"another node":    func(n *nodeOf) { n.spoil = func(p []beaconchain.Root) { p[len(p)/2][3] ^= 1 } },

@@ -9,7 +9,7 @@ import (
 	bls "github.com/consensys/gnark-crypto/ecc/bls12-381"
 )
 
-// Deposit is what turns ether into a validator, signed by the validator's key.
+// Deposit is a validator deposit, signed with the validator's key.
 type Deposit struct {
 	Pubkey      Pubkey
 	Credentials Root
@@ -29,20 +29,20 @@ func (d *Deposit) message() []byte {
 	return binary.LittleEndian.AppendUint64(out, d.Gwei)
 }
 
-// Root is deposit_data_root, which the deposit contract compares.
+// Root returns the deposit_data_root, which the deposit contract verifies.
 func (d *Deposit) Root() Root {
-	r, _ := depositData.root(append(d.message(), d.Signature[:]...)) // the lengths are right
+	r, _ := depositData.root(append(d.message(), d.Signature[:]...)) // This cannot fail, because the lengths are fixed.
 	return r
 }
 
-// MessageRoot is deposit_message_root, which deposit tools write beside it.
+// MessageRoot returns the deposit_message_root, which deposit tools also write.
 func (d *Deposit) MessageRoot() Root {
 	r, _ := depositMessage.root(d.message())
 	return r
 }
 
-// signed is the point that the signature is over. Deposits are signed for the genesis fork version of a chain alone, so
-// that they stay good over forks.
+// signed returns the curve point that the signature covers. Deposits are always signed for the chain's genesis fork
+// version, so that they stay valid across forks.
 func (d *Deposit) signed(genesisFork [4]byte) (bls.G2Affine, error) {
 	var version, domain Root
 	copy(version[:], genesisFork[:])
@@ -53,7 +53,8 @@ func (d *Deposit) signed(genesisFork [4]byte) (bls.G2Affine, error) {
 	return bls.HashToG2(root[:], ciphersuite)
 }
 
-// SignDeposit makes a deposit with a validator's key, for development chains: a real key belongs into a deposit tool.
+// SignDeposit creates a deposit with a validator's secret key. It is for development chains. Use a deposit tool for
+// real keys.
 func SignDeposit(secret *big.Int, credentials Root, gwei uint64, genesisFork [4]byte) (*Deposit, error) {
 	_, _, g1, _ := bls.Generators()
 	d := &Deposit{Pubkey: new(bls.G1Affine).ScalarMultiplication(&g1, secret).Bytes(), Credentials: credentials,
@@ -66,8 +67,8 @@ func SignDeposit(secret *big.Int, credentials Root, gwei uint64, genesisFork [4]
 	return d, nil
 }
 
-// Verify refuses a deposit whose signature the beacon chain would not take: it would keep the ether and make no
-// validator.
+// Verify returns an error if the deposit's signature is invalid. The beacon chain would keep the ETH of such a deposit
+// without creating a validator.
 func (d *Deposit) Verify(genesisFork [4]byte) error {
 	var key bls.G1Affine
 	var signature bls.G2Affine

@@ -21,7 +21,7 @@ func depositFile(t *testing.T) string {
 	return string(raw)
 }
 
-func TestADepositFileIsReadAsPeopleBringIt(t *testing.T) {
+func TestParseDepositsAcceptsCommonVariants(t *testing.T) {
 	file := depositFile(t)
 	one := strings.Trim(strings.TrimSpace(file), "[]")
 	for name, text := range map[string]string{
@@ -36,8 +36,8 @@ func TestADepositFileIsReadAsPeopleBringIt(t *testing.T) {
 	}
 }
 
-// The deposit contract takes any signature, and the beacon chain keeps the ether of a wrong one.
-func TestADepositThatWouldLoseTheEtherIsRefused(t *testing.T) {
+// The deposit contract accepts any signature, and the ETH is lost if it is invalid.
+func TestParseDepositsRejectsInvalidDeposits(t *testing.T) {
 	change := func(what func(map[string]any)) string {
 		var list []map[string]any
 		if err := json.Unmarshal([]byte(depositFile(t)), &list); err != nil {
@@ -54,7 +54,7 @@ func TestADepositThatWouldLoseTheEtherIsRefused(t *testing.T) {
 		"not a deposit_data file": "hello",
 		"no deposit in it":        "[]",
 		"signature does not":      change(func(d map[string]any) { d["fork_version"] = "00000000" }),
-		"roots do not fit":        change(func(d map[string]any) { d["amount"] = 31000000000 }),
+		"roots do not match":      change(func(d map[string]any) { d["amount"] = 31000000000 }),
 		"96 hexadecimal":          change(func(d map[string]any) { d["pubkey"] = "b96b" }),
 	} {
 		if _, err := beaconchain.ParseDeposits([]byte(text)); err == nil || !strings.Contains(err.Error(), want) {
@@ -63,7 +63,7 @@ func TestADepositThatWouldLoseTheEtherIsRefused(t *testing.T) {
 	}
 }
 
-func TestASignedDepositComesBackFromItsFile(t *testing.T) {
+func TestWriteDepositsRoundTrips(t *testing.T) {
 	d, err := beaconchain.SignDeposit(big.NewInt(1234), beaconchain.Credentials(2, [20]byte{1}), 64e9, [4]byte{1})
 	if err != nil {
 		t.Fatal(err)

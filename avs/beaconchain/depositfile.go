@@ -13,8 +13,8 @@ import (
 // DepositEntry is an entry of a deposit_data file, as Ethereum's deposit tools write it.
 type DepositEntry struct {
 	Deposit
-	Fork    [4]byte // genesis fork version that it is signed for
-	Network string  // its name, for people
+	Fork    [4]byte // The genesis fork version that the deposit is signed for.
+	Network string  // The network's name, for display.
 }
 
 type entryFile struct {
@@ -88,7 +88,7 @@ func (f *entryFile) parse(item configfile.JSONValue) (e DepositEntry, err error)
 		messageRoot = e.MessageRoot()
 	}
 	if e.MessageRoot() != messageRoot || e.Root() != dataRoot {
-		return e, item.Errorf("the roots do not fit the other fields: the file was changed after the deposit tool " +
+		return e, item.Errorf("the roots do not match the other fields: the file was changed after the deposit tool " +
 			"wrote it")
 	}
 	if err := e.Verify(e.Fork); err != nil {
@@ -97,7 +97,7 @@ func (f *entryFile) parse(item configfile.JSONValue) (e DepositEntry, err error)
 	return e, nil
 }
 
-// decodeHex takes any letter case, with or without 0x.
+// decodeHex fills into from hex in any letter case, with or without 0x.
 func decodeHex(into []byte, text string) error {
 	text = strings.TrimSpace(text)
 	if len(text) > 1 && (text[:2] == "0x" || text[:2] == "0X") {
@@ -111,7 +111,7 @@ func decodeHex(into []byte, text string) error {
 	return nil
 }
 
-// WriteDeposits is ParseDeposits backwards.
+// WriteDeposits encodes entries as a deposit_data file, which ParseDeposits can read.
 func WriteDeposits(entries ...DepositEntry) ([]byte, error) {
 	files := make([]entryFile, len(entries))
 	for i, e := range entries {

@@ -1,16 +1,16 @@
-// Package beaconchain reads Ethereum's beacon chain and proves to EigenPods what is in it.
+// Package beaconchain reads Ethereum's beacon chain, and generates the proofs that EigenPods verify.
 //
-// Node asks a beacon node by the standard API. State is a whole beacon state (280 MB on mainnet) as such a node sends
-// it, hashed field by field; from it come the two proofs that EigenLayer's contracts take: that validators withdraw to
-// a pod (Credentials), and what they own (Balances). Deposit is an entry of a deposit tool's file, checked before 32
-// ETH leave.
+// Node is a client for the standard beacon node API. State is a whole beacon state (280 MB on mainnet), hashed field by
+// field. It provides the two proofs that EigenLayer's contracts accept: a validator's withdrawal credentials
+// (ProveValidators) and its balance (ProveBalances). Deposit is an entry in a deposit tool's file, which is checked
+// before any ETH is sent.
 //
-// Every state is checked against the root that the execution layer has of its block (EIP-4788), so a beacon node can
-// refuse to help but cannot lie. It refuses forks whose trees the deployed EigenPods do not know, by their names.
+// Every state is verified against the beacon block root in the execution layer (EIP-4788), so a beacon node can
+// withhold a state but cannot forge one. States of forks that the deployed EigenPods do not support are rejected.
 //
-// The SSZ part is written here, since a proof needs the branches of five subtrees and nothing else of the consensus
-// layer: libraries for it decode two million validators into objects first, and take gigabytes.
+// The package implements SSZ hashing itself, because the proofs only need a few Merkle branches. General libraries
+// first decode two million validators into objects, which takes gigabytes of memory.
 //
-// Called by avs/pod, and by avs/devl1, whose simulated beacon chain has states of the same form. Values are not changed
-// after they are made, and may be shared.
+// avs/pod uses this package, and so does the simulated beacon chain in avs/devl1. Values are immutable once they are
+// created, and can be shared.
 package beaconchain

@@ -5,33 +5,34 @@ import (
 	"fmt"
 )
 
-// View shows validators of one state, and proves what it shows: a State shows all, an Excerpt some.
+// View provides validators of one beacon state, with their proofs. A State has all validators, and an Excerpt has only
+// some.
 type View interface {
 	Validator(i int) Indexed
 	ProveValidators(h Header, indices ...int) ([]ValidatorProof, error)
 	ProveBalances(h Header, indices ...int) (BalancesProof, []BalanceProof, error)
 }
 
-// Excerpt is what a beacon node has proven about some validators of a state: kilobytes in the place of the whole.
+// Excerpt is the part of a beacon state that a multiproof covers. It takes a few kilobytes instead of the whole state.
 type Excerpt struct {
 	tree partialTree
 	keys map[int]Pubkey
 }
 
-// newExcerpt checks that the keys are those of the proven validators.
+// newExcerpt returns an Excerpt after checking that the keys match the proven validators.
 func newExcerpt(tree partialTree, keys map[int]Pubkey) (*Excerpt, error) {
 	for i, key := range keys {
 		if tree[leafAt(i, 0)] != PubkeyHash(key) {
-			return nil, fmt.Errorf("%w: validator %d has another key", errMultiproof, i)
+			return nil, fmt.Errorf("%w: validator %d has a different key", errMultiproof, i)
 		}
 	}
 	return &Excerpt{tree, keys}, nil
 }
 
-// Root is the state's hash tree root.
+// Root returns the state's hash tree root.
 func (e *Excerpt) Root() Root { return e.tree[1] }
 
-// Validator number i, one of those that the excerpt is about.
+// Validator returns the validator with index i, which must be in the excerpt.
 func (e *Excerpt) Validator(i int) Indexed {
 	number := func(field int) uint64 {
 		leaf := e.tree[leafAt(i, field)]
@@ -43,7 +44,7 @@ func (e *Excerpt) Validator(i int) Indexed {
 		Eligible: number(4), Active: number(5), Exit: number(6), Withdrawable: number(7)}}
 }
 
-// ProveValidators is State.ProveValidators.
+// ProveValidators is like State.ProveValidators, for validators in the excerpt.
 func (e *Excerpt) ProveValidators(h Header, indices ...int) ([]ValidatorProof, error) {
 	if e.Root() != h.State {
 		return nil, errOtherBlock
@@ -57,7 +58,7 @@ func (e *Excerpt) ProveValidators(h Header, indices ...int) ([]ValidatorProof, e
 	return out, nil
 }
 
-// ProveBalances is State.ProveBalances.
+// ProveBalances is like State.ProveBalances, for validators in the excerpt.
 func (e *Excerpt) ProveBalances(h Header, indices ...int) (BalancesProof, []BalanceProof, error) {
 	if e.Root() != h.State {
 		return BalancesProof{}, nil, errOtherBlock

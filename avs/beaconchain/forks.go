@@ -6,18 +6,18 @@ import (
 	"strings"
 )
 
-// Positions of the fields of a BeaconState that are read here; they are the same since phase 0 and Electra.
+// Indices of the BeaconState fields that this package reads. They have not changed since the fields were introduced.
 const (
 	slotField            = 2
 	validatorsField      = 11
 	balancesField        = 12
-	participationField   = 15 // of the epoch before; the next one is that of this epoch
+	participationField   = 15 // For the previous epoch. The next field is for the current epoch.
 	inactivityField      = 21
 	payloadHeaderField   = 24
 	pendingDepositsField = 34
 )
 
-const registryLimit = 1 << 40 // of validators, balances and what else there is of each
+const registryLimit = 1 << 40 // The SSZ limit of the lists that have one element per validator.
 
 var (
 	u64, b4, b20, b32, b48, b96 = fixed(8), fixed(4), fixed(20), fixed(32), fixed(48), fixed(96)
@@ -44,25 +44,27 @@ var (
 	fulu = append(slices.Clone(electra), vector(u64, 64))
 )
 
-// forks whose states the deployed EigenPods verify: the tree over the fields has 64 leaves in both.
+// forks holds the state schemas of the forks that the deployed EigenPods support. Both have a field tree with 64
+// leaves.
 var forks = map[string][]schema{"electra": electra, "fulu": fulu}
 
 const stateDepth = 6
 
-// CheckFork refuses a fork whose proofs no deployed EigenPod takes; name is what beacon nodes call it.
+// CheckFork returns an error unless the deployed EigenPods accept proofs from the fork. name is the fork's name in the
+// beacon node API.
 func CheckFork(name string) error {
 	switch name = strings.ToLower(name); {
 	case forks[name] != nil:
 		return nil
 	case name == "phase0" || name == "altair" || name == "bellatrix" || name == "capella" || name == "deneb":
-		return fmt.Errorf("the beacon node is at fork %s: it has not caught up, or its chain is older than restaking "+
-			"with this program", name)
+		return fmt.Errorf("the beacon node is at fork %s: it has not caught up, or its chain is too old for native "+
+			"restaking with this binary", name)
 	case name == "gloas":
-		return fmt.Errorf("the beacon chain is at fork gloas, whose state has other trees (EIP-7688), and EigenLayer " +
-			"has published no EigenPod that verifies them: its core v1.13.0 ends with fulu. What is restaked stays " +
-			"restaked; update this program when EigenLayer has upgraded its pods")
+		return fmt.Errorf("the beacon chain is at fork gloas, which changes the state's Merkle trees (EIP-7688), and " +
+			"EigenLayer has published no EigenPod that verifies them (core v1.13.0 supports up to fulu). Restaked " +
+			"ETH stays restaked. Upgrade this binary after EigenLayer has upgraded its pods")
 	default:
-		return fmt.Errorf("the beacon chain is at fork %q, which this program does not know (it knows electra and "+
-			"fulu): update it", name)
+		return fmt.Errorf("the beacon chain is at fork %q, but this binary only supports electra and fulu: update it",
+			name)
 	}
 }

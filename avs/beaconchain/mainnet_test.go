@@ -7,7 +7,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/beaconchain"
 )
 
-// stateOfMainnet has as many validators as mainnet has, and so 280 MB.
+// stateOfMainnet returns a state of 280 MB, with as many validators as mainnet.
 func stateOfMainnet(b *testing.B) []byte {
 	b.Helper()
 	const count = 2 << 20
@@ -26,7 +26,7 @@ func stateOfMainnet(b *testing.B) []byte {
 	return s.Encode()
 }
 
-// What a proof costs on mainnet once the state has come.
+// The benchmark measures the cost of a proof on mainnet, without the download.
 func BenchmarkProofsFromAStateOfMainnet(b *testing.B) {
 	raw := stateOfMainnet(b)
 	b.SetBytes(int64(len(raw)))

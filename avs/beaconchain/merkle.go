@@ -9,7 +9,7 @@ import (
 // Root is a node of an SSZ Merkle tree.
 type Root = [32]byte
 
-// zeros are the roots of empty trees by their depth.
+// zeros holds the root of an empty tree of each depth.
 var zeros = func() (z [64]Root) {
 	for k := range 63 {
 		z[k+1] = hashPair(z[k], z[k])
@@ -24,7 +24,8 @@ func hashPair(a, b Root) Root {
 	return sha256.Sum256(both[:])
 }
 
-// merkleize hashes leaves up to a tree of this depth and gives the siblings on the way from some of them, lowest first.
+// merkleize returns the root of a tree with the given leaves and depth, and the Merkle branch of each index, from the
+// bottom up.
 func merkleize(level []Root, depth int, indices ...int) (Root, [][]Root) {
 	branches := make([][]Root, len(indices))
 	for height := range depth {
@@ -49,7 +50,7 @@ func merkleize(level []Root, depth int, indices ...int) (Root, [][]Root) {
 	return level[0], branches
 }
 
-// depthOf the tree that holds so many leaves.
+// depthOf returns the depth of the smallest tree that holds the given number of leaves.
 func depthOf(leaves uint64) int { return bits.Len64(max(leaves, 1) - 1) }
 
 // chunks packs bytes into leaves.
@@ -71,7 +72,7 @@ func uintRoot(n uint64) (r Root) {
 	return r
 }
 
-// flatten is how contracts take a branch.
+// flatten concatenates a Merkle branch into the format that the contracts take.
 func flatten(branch []Root) (out []byte) {
 	for _, r := range branch {
 		out = append(out, r[:]...)

@@ -6,14 +6,14 @@ import (
 	"slices"
 )
 
-// A multiproof is some nodes of a Merkle tree with all that it takes to hash them up to its root. Its shape is a list
-// of bits, from the root down and from left to right: 0 where both children follow, 1 for a node that is given
-// (EIP-8364).
+// A multiproof is a set of Merkle tree nodes that is enough to compute the root. Its shape is a list of bits in
+// depth-first order. A 0 is an inner node whose two children follow, and a 1 is a node whose value is given (EIP-8364).
 
-// position of a node: 1 is the root, 2k and 2k+1 are the children of k.
+// position is the generalized index of a node. The root is 1, and the children of k are 2k and 2k+1.
 type position uint64
 
-// shapeOf is the smallest multiproof that has these nodes, none of which stands above another.
+// shapeOf returns the shape of the smallest multiproof that contains the wanted nodes. None of them may be an ancestor
+// of another.
 func shapeOf(wanted []position) (shape []bool) {
 	above := map[position]bool{}
 	for _, at := range wanted {
@@ -33,7 +33,7 @@ func shapeOf(wanted []position) (shape []bool) {
 	return shape
 }
 
-// pack writes a shape as nodes take it: the first bit is a byte's highest.
+// pack encodes a shape for the beacon node API, starting with the most significant bit of each byte.
 func pack(shape []bool) []byte {
 	out := make([]byte, (len(shape)+7)/8)
 	for i, given := range shape {
@@ -44,12 +44,12 @@ func pack(shape []bool) []byte {
 	return out
 }
 
-// partialTree has the nodes of a multiproof, and those that follow from them.
+// partialTree holds the nodes of a multiproof and all nodes that can be computed from them.
 type partialTree map[position]Root
 
-var errMultiproof = errors.New("the beacon node sent another proof than it was asked for")
+var errMultiproof = errors.New("the beacon node's proof does not match the request")
 
-// newPartialTree hashes the nodes that were given for a shape up to the root.
+// newPartialTree computes the tree up to its root from the given nodes of a shape.
 func newPartialTree(shape []bool, given []Root) (partialTree, error) {
 	if len(shape) != 2*len(given)-1 {
 		return nil, fmt.Errorf("%w: %d nodes for %d bits", errMultiproof, len(given), len(shape))
@@ -72,7 +72,7 @@ func newPartialTree(shape []bool, given []Root) (partialTree, error) {
 	return tree, nil
 }
 
-// branch is the way from a node up to another one, lowest sibling first.
+// branch returns the siblings on the path from a node up to its ancestor to, from the bottom up.
 func (t partialTree) branch(from, to position) (out []Root) {
 	for ; from > to; from >>= 1 {
 		out = append(out, t[from^1])
@@ -80,13 +80,14 @@ func (t partialTree) branch(from, to position) (out []Root) {
 	return out
 }
 
-// Positions in a state. A list has its elements on the left, and its length on the right.
+// These functions return positions in a state's tree. An SSZ list has its elements in the left subtree, and its length
+// in the right one.
 func fieldAt(field int) position   { return 1<<stateDepth + position(field) }
 func validatorAt(i int) position   { return fieldAt(validatorsField)*2<<validatorDepth + position(i) }
 func balanceAt(i int) position     { return fieldAt(balancesField)*2<<balanceDepth + position(i/4) }
 func leafAt(i, field int) position { return validatorAt(i)*8 + position(field) }
 
-// positionsOf is all that proofs about validators need.
+// positionsOf returns the positions that are needed to prove the validators' fields and balances.
 func positionsOf(validators []int) (out []position) {
 	for _, i := range validators {
 		for field := range 8 {
@@ -95,5 +96,5 @@ func positionsOf(validators []int) (out []position) {
 		out = append(out, balanceAt(i))
 	}
 	slices.Sort(out)
-	return slices.Compact(out) // four validators share a leaf of balances
+	return slices.Compact(out) // Four validators share one leaf of balances.
 }

@@ -5,18 +5,18 @@ import "errors"
 // Depths of the trees that EigenPods verify.
 const (
 	validatorDepth = 40
-	balanceDepth   = 38 // four balances a leaf
+	balanceDepth   = 38 // Each leaf holds four balances.
 )
 
-var errOtherBlock = errors.New("the beacon node sent the state of another block: ask another node")
+var errOtherBlock = errors.New("the beacon node returned data for a different block: use a different node")
 
-// StateProof shows that a state belongs to a block.
+// StateProof proves that a state root belongs to a beacon block.
 type StateProof struct {
 	Root  Root
 	Proof []byte
 }
 
-// ValidatorProof shows a validator's entry in a state.
+// ValidatorProof proves a validator's fields against a state root.
 type ValidatorProof struct {
 	Index  uint64
 	Pubkey Pubkey
@@ -24,13 +24,14 @@ type ValidatorProof struct {
 	Proof  []byte
 }
 
-// ProveState is the first argument of verifyWithdrawalCredentials.
+// ProveState returns the state root proof that verifyWithdrawalCredentials takes.
 func ProveState(h Header) StateProof {
 	_, up := merkleize(h.leaves(), headerDepth, stateInHeader)
 	return StateProof{Root: h.State, Proof: flatten(up[0])}
 }
 
-// ProveValidators shows who validators are, to whom their ether goes, and whether they were slashed.
+// ProveValidators returns proofs of the validators' fields, which include the key, the withdrawal credentials and the
+// slashed flag. h must be the state's block.
 func (s *State) ProveValidators(h Header, indices ...int) ([]ValidatorProof, error) {
 	root, toRoot := merkleize(s.fields, stateDepth, validatorsField)
 	if root != h.State {
@@ -51,20 +52,20 @@ func (s *State) ProveValidators(h Header, indices ...int) ([]ValidatorProof, err
 	return out, nil
 }
 
-// BalancesProof shows the tree of all balances in a block.
+// BalancesProof proves that the root of the balances list belongs to a beacon block.
 type BalancesProof struct {
 	Root  Root
 	Proof []byte
 }
 
-// BalanceProof shows one validator's balance in that tree.
+// BalanceProof proves one validator's balance against the root of the balances list.
 type BalanceProof struct {
 	PubkeyHash Root
-	Leaf       Root // four balances
+	Leaf       Root // Contains the balances of four validators.
 	Proof      []byte
 }
 
-// ProveBalances shows what validators own.
+// ProveBalances returns proofs of the validators' balances. h must be the state's block.
 func (s *State) ProveBalances(h Header, indices ...int) (BalancesProof, []BalanceProof, error) {
 	root, toRoot := merkleize(s.fields, stateDepth, balancesField)
 	if root != h.State {

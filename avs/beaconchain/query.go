@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// Genesis is the fork version that deposits are signed for.
+// Genesis returns the genesis fork version, which deposits are signed for.
 func (n *Node) Genesis(ctx context.Context) (fork [4]byte, err error) {
 	var reply struct {
 		Data struct {
@@ -25,7 +25,7 @@ func (n *Node) Genesis(ctx context.Context) (fork [4]byte, err error) {
 	return fork, err
 }
 
-// DepositContract is where the node's chain takes deposits, and that chain's id.
+// DepositContract returns the chain ID and the deposit contract of the node's execution layer.
 func (n *Node) DepositContract(ctx context.Context) (chainID uint64, address [20]byte, err error) {
 	var reply struct {
 		Data struct {
@@ -76,7 +76,7 @@ type Listed struct {
 	Status  string // such as active_ongoing or pending_queued
 }
 
-// Slashed are the validators that were slashed and still own something.
+// Slashed returns the slashed validators whose balance is not withdrawable yet.
 func (n *Node) Slashed(ctx context.Context) ([]Listed, error) {
 	return n.validators(ctx, "head", "status=active_slashed,exited_slashed")
 }
@@ -87,9 +87,9 @@ func (n *Node) Validators(ctx context.Context, keys ...Pubkey) (out []Listed, er
 }
 
 func (n *Node) validatorsByKey(ctx context.Context, state string, keys []Pubkey) (out []Listed, err error) {
-	for some := range slices.Chunk(keys, idsAtOnce) {
-		ids := make([]string, len(some))
-		for i, key := range some {
+	for batch := range slices.Chunk(keys, idsAtOnce) {
+		ids := make([]string, len(batch))
+		for i, key := range batch {
 			ids[i] = "0x" + hex.EncodeToString(key[:])
 		}
 		found, err := n.validators(ctx, state, "id="+strings.Join(ids, ","))
@@ -101,7 +101,7 @@ func (n *Node) validatorsByKey(ctx context.Context, state string, keys []Pubkey)
 	return out, nil
 }
 
-const idsAtOnce = 30 // servers take some 4 KB of address
+const idsAtOnce = 30 // Servers limit a URL to about 4 KB.
 
 func (n *Node) validators(ctx context.Context, state, query string) ([]Listed, error) {
 	var reply struct {

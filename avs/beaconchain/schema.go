@@ -7,34 +7,34 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// schema is an SSZ type, as far as hashing an encoded value needs one.
+// schema describes an SSZ type in enough detail to hash an encoded value.
 type schema struct {
-	size  int  // of the encoding; 0: it varies
-	basic bool // unsigned numbers are packed into the leaves of their list
+	size  int  // The size of the encoding, or 0 if it is variable.
+	basic bool // Whether values are packed into the leaves of a list, as integers are.
 	root  func(raw []byte) (Root, error)
 }
 
-// fixed is a byte vector, and every unsigned number.
+// fixed returns the schema of a byte vector or an unsigned integer of n bytes.
 func fixed(n int) schema {
 	return schema{n, n <= 8, func(raw []byte) (Root, error) {
 		if len(raw) != n {
-			return Root{}, fmt.Errorf("%d bytes where %d are due", len(raw), n)
+			return Root{}, fmt.Errorf("got %d bytes, expected %d", len(raw), n)
 		}
 		r, _ := merkleize(chunks(raw), depthOf(uint64(n+31)/32))
 		return r, nil
 	}}
 }
 
-// leaves of a list or vector.
+// leaves returns the Merkle leaves of an encoded list or vector of this element type.
 func (s schema) leaves(raw []byte) ([]Root, error) {
 	if len(raw)%s.size != 0 {
-		return nil, fmt.Errorf("%d bytes are no list of elements of %d", len(raw), s.size)
+		return nil, fmt.Errorf("%d bytes is not a multiple of the element size %d", len(raw), s.size)
 	}
 	if s.basic {
 		return chunks(raw), nil
 	}
 	out := make([]Root, len(raw)/s.size)
-	var cores errgroup.Group // a state of mainnet takes one of them many seconds
+	var cores errgroup.Group // Hashing a mainnet state would take one core many seconds.
 	for from := 0; from < len(out); from += atOnce {
 		cores.Go(func() (err error) {
 			for k := from; k < min(from+atOnce, len(out)) && err == nil; k++ {
@@ -49,7 +49,7 @@ func (s schema) leaves(raw []byte) ([]Root, error) {
 // atOnce is how many elements one goroutine hashes.
 const atOnce = 1 << 16
 
-// depth of the tree over n elements.
+// depth returns the depth of the Merkle tree over n elements.
 func (s schema) depth(n uint64) int {
 	if s.basic {
 		n = (n*uint64(s.size) + 31) / 32
@@ -61,7 +61,7 @@ func vector(element schema, n int) schema {
 	size := element.size * n
 	return schema{size, false, func(raw []byte) (Root, error) {
 		if len(raw) != size {
-			return Root{}, fmt.Errorf("a vector of %d bytes where %d are due", len(raw), size)
+			return Root{}, fmt.Errorf("got a vector of %d bytes, expected %d", len(raw), size)
 		}
 		leaves, err := element.leaves(raw)
 		if err != nil {
@@ -72,7 +72,7 @@ func vector(element schema, n int) schema {
 	}}
 }
 
-// list has up to limit elements of one size.
+// list returns the schema of a list of at most limit fixed-size elements.
 func list(element schema, limit uint64) schema {
 	return schema{0, false, func(raw []byte) (Root, error) {
 		leaves, err := element.leaves(raw)
@@ -80,7 +80,7 @@ func list(element schema, limit uint64) schema {
 			return Root{}, err
 		}
 		if n := uint64(len(raw) / element.size); n > limit {
-			return Root{}, fmt.Errorf("%d elements in a list of %d", n, limit)
+			return Root{}, fmt.Errorf("%d elements exceed the list's limit of %d", n, limit)
 		}
 		r, _ := merkleize(leaves, element.depth(limit))
 		return hashPair(r, lengthRoot(len(raw)/element.size)), nil
@@ -120,7 +120,8 @@ func rootsOf(fields []schema, parts [][]byte) (out []Root, err error) {
 	return out, nil
 }
 
-// split finds the fields of an encoded container: the variable ones stand behind the others, which have their offsets.
+// split returns the fields of an encoded container. Variable-size fields come after the fixed part, which holds their
+// offsets.
 func split(fields []schema, raw []byte) ([][]byte, error) {
 	parts, at, open, start := make([][]byte, len(fields)), 0, -1, fixedPart(fields)
 	for k, f := range fields {
@@ -129,7 +130,7 @@ func split(fields []schema, raw []byte) ([][]byte, error) {
 			width = 4
 		}
 		if at+width > len(raw) {
-			return nil, fmt.Errorf("it ends in field %d", k)
+			return nil, fmt.Errorf("the data is truncated in field %d", k)
 		}
 		if f.size != 0 {
 			parts[k] = raw[at : at+width]
@@ -151,7 +152,7 @@ func split(fields []schema, raw []byte) ([][]byte, error) {
 	return parts, nil
 }
 
-// fixedPart is how long a container is without its variable fields.
+// fixedPart returns the size of a container without the content of its variable-size fields.
 func fixedPart(fields []schema) (n int) {
 	for _, f := range fields {
 		if n += f.size; f.size == 0 {
@@ -161,7 +162,7 @@ func fixedPart(fields []schema) (n int) {
 	return n
 }
 
-// join is split backwards.
+// join is the inverse of split.
 func join(fields []schema, parts [][]byte) []byte {
 	var head, tail []byte
 	for k, f := range fields {
@@ -175,7 +176,7 @@ func join(fields []schema, parts [][]byte) []byte {
 	return append(head, tail...)
 }
 
-// emptyOf is the encoding of a value whose every byte is zero and every list empty.
+// emptyOf returns the encoded fields of a container in which all bytes are zero and all lists are empty.
 func emptyOf(fields []schema) [][]byte {
 	out := make([][]byte, len(fields))
 	for k, f := range fields {

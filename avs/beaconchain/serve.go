@@ -5,11 +5,11 @@ import (
 	"math/bits"
 )
 
-// maxShape bounds a multiproof that is served, in bits.
+// maxShape is the maximum size of a requested multiproof's shape, in bits.
 const maxShape = 1 << 14
 
-// Multiproof is what beacon nodes answer to GET /eth/v0/beacon/proof/state/{id}?format=…: the nodes of this shape. A
-// development chain has validators and balances to prove, and nothing else below the state's fields.
+// Multiproof returns the nodes for a request to GET /eth/v0/beacon/proof/state/{id}?format=…. It is for development
+// chains, and can only prove validators, balances and the roots of the state's fields.
 func (s *State) Multiproof(format []byte) ([]Root, error) {
 	given, err := givenIn(format)
 	if err != nil {
@@ -29,7 +29,7 @@ func (s *State) Multiproof(format []byte) ([]Root, error) {
 		case depth <= stateDepth:
 			out[k] = top.node(depth, at)
 		case field != validatorsField && field != balancesField:
-			return nil, errors.New("only validators and balances are proven here")
+			return nil, errors.New("only validators and balances can be proven")
 		case depth == stateDepth+1 && at&1 == 1:
 			out[k] = lengthRoot(len(leaves))
 		case field == balancesField:
@@ -50,9 +50,9 @@ func (s *State) Multiproof(format []byte) ([]Root, error) {
 	return out, nil
 }
 
-// givenIn reads a packed shape and gives the positions of its nodes, from left to right.
+// givenIn decodes a packed shape, and returns the positions of its given nodes from left to right.
 func givenIn(format []byte) (out []position, err error) {
-	bit, wrong := 0, errors.New("format is no shape of a multiproof")
+	bit, wrong := 0, errors.New("format is not a valid multiproof descriptor")
 	var visit func(at position)
 	visit = func(at position) {
 		switch {
@@ -75,7 +75,7 @@ func givenIn(format []byte) (out []position, err error) {
 	return out, err
 }
 
-// levels are those of a tree, the lowest first, without what stands above empty leaves alone.
+// levels holds the levels of a Merkle tree, starting with the leaves. It omits nodes that only cover empty leaves.
 type levels [][]Root
 
 func levelsOf(leaves []Root, depth int) levels {
@@ -95,7 +95,7 @@ func levelsOf(leaves []Root, depth int) levels {
 	return out
 }
 
-// node is the one so many steps below the tree's root, where at leads to.
+// node returns the node that is down levels below the root, on the path that the low bits of at describe.
 func (l levels) node(down int, at position) Root {
 	height, k := len(l)-1-down, int(at&(1<<down-1))
 	if height < 0 || k >= len(l[height]) {

@@ -26,7 +26,7 @@ func (h Header) leaves() []Root {
 	return []Root{uintRoot(h.Slot), uintRoot(h.Proposer), h.Parent, h.State, h.Body}
 }
 
-// Root is what the execution layer knows the block by (EIP-4788).
+// Root returns the beacon block root, which the execution layer stores (EIP-4788).
 func (h Header) Root() Root {
 	r, _ := merkleize(h.leaves(), headerDepth)
 	return r
@@ -39,8 +39,8 @@ type State struct {
 	fields []Root
 }
 
-// ParseState reads what a beacon node answers with octets to GET /eth/v2/debug/beacon/states/{id}; fork is the answer's
-// Eth-Consensus-Version. Hashing a state of mainnet takes some seconds.
+// ParseState parses and hashes the SSZ response to GET /eth/v2/debug/beacon/states/{id}. fork is the response's
+// Eth-Consensus-Version header. Hashing a mainnet state takes a few seconds.
 func ParseState(fork string, raw []byte) (*State, error) {
 	if err := CheckFork(fork); err != nil {
 		return nil, err
@@ -56,35 +56,35 @@ func ParseState(fork string, raw []byte) (*State, error) {
 	return &State{fork, parts, fields}, nil
 }
 
-// Encode is ParseState backwards.
+// Encode returns the state's SSZ encoding.
 func (s *State) Encode() []byte { return join(forks[s.fork], s.parts) }
 
-// Fork is what beacon nodes call the state's rules.
+// Fork returns the name of the state's fork in the beacon node API.
 func (s *State) Fork() string { return s.fork }
 
-// Slot of the state.
+// Slot returns the state's Ethereum slot.
 func (s *State) Slot() uint64 { return binary.LittleEndian.Uint64(s.parts[slotField]) }
 
-// Root is the state's hash tree root.
+// Root returns the state's hash tree root.
 func (s *State) Root() Root {
 	r, _ := merkleize(s.fields, stateDepth)
 	return r
 }
 
-// Indexed is a validator with its number and what it owns, in gwei.
+// Indexed is a validator with its index and its balance in gwei.
 type Indexed struct {
 	Validator
 	Index   int
 	Balance uint64
 }
 
-// Validator number i of the registry.
+// Validator returns the validator with index i.
 func (s *State) Validator(i int) Indexed {
 	return Indexed{Validator: decodeValidator(s.parts[validatorsField][i*validatorSize:]), Index: i,
 		Balance: binary.LittleEndian.Uint64(s.parts[balancesField][8*i:])}
 }
 
-// Withdrawing are the validators whose ether goes to an address.
+// Withdrawing returns the validators whose withdrawal credentials point to an address.
 func (s *State) Withdrawing(to [20]byte) (out []Indexed) {
 	registry := s.parts[validatorsField]
 	for i := range min(len(registry)/validatorSize, len(s.parts[balancesField])/8) {
@@ -95,14 +95,14 @@ func (s *State) Withdrawing(to [20]byte) (out []Indexed) {
 	return out
 }
 
-// Pending is a deposit that waits to become a validator, or more of one.
+// Pending is a deposit in the beacon chain's queue.
 type Pending struct {
 	Pubkey Pubkey
 	Gwei   uint64
-	Ahead  int // deposits before it
+	Ahead  int // The number of deposits before it in the queue.
 }
 
-// PendingFor are the waiting deposits whose ether will go to an address.
+// PendingFor returns the queued deposits whose withdrawal credentials point to an address.
 func (s *State) PendingFor(address [20]byte) (out []Pending) {
 	raw, size := s.parts[pendingDepositsField], pendingDeposit.size
 	for i := range len(raw) / size {
@@ -129,15 +129,15 @@ func (s *State) WithPendingDeposits(deposits []Deposit) (*State, error) {
 	return out, nil
 }
 
-// emptyState is what new states differ from little. Its payload header has one variable field, so zeros would not do.
+// emptyState is the template for new states. Its payload header has a variable-size field, so it cannot be all zeros.
 var emptyState = sync.OnceValue(func() *State {
 	parts := emptyOf(fulu)
 	parts[payloadHeaderField] = join(payloadHeader, emptyOf(payloadHeader))
-	fields, _ := rootsOf(fulu, parts) // nothing in it can be wrong; ParseState's test shows it
+	fields, _ := rootsOf(fulu, parts) // This cannot fail, which a test of ParseState confirms.
 	return &State{"fulu", parts, fields}
 })
 
-// NewState is a state of Fulu with nothing but these: what a development chain shows.
+// NewState returns a Fulu state that only has a slot, validators and balances. It is meant for development chains.
 func NewState(slot uint64, validators []Validator, balances []uint64) (*State, error) {
 	empty := emptyState()
 	out := &State{fork: empty.fork, parts: slices.Clone(empty.parts), fields: slices.Clone(empty.fields)}

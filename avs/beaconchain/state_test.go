@@ -11,7 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/beaconchain"
 )
 
-// fuluRoot is what another library makes of testdata/fulu.ssz.zst.
+// fuluRoot is the root of testdata/fulu.ssz.zst according to an independent library.
 const fuluRoot = "5d1fa107b4d656e99f057804d4278d7aa3846c2fa3d74fceefe5965fa9d328d8"
 
 func fixture(t testing.TB) []byte {
@@ -32,7 +32,7 @@ func fixture(t testing.TB) []byte {
 	return raw
 }
 
-func TestAStateHasTheRootThatOtherLibrariesFind(t *testing.T) {
+func TestParseStateMatchesReferenceRoot(t *testing.T) {
 	raw := fixture(t)
 	s, err := beaconchain.ParseState("fulu", raw)
 	if err != nil {
@@ -47,7 +47,7 @@ func TestAStateHasTheRootThatOtherLibrariesFind(t *testing.T) {
 	}
 }
 
-func TestAStateMadeHereIsOneThatNodesWouldSend(t *testing.T) {
+func TestNewStateRoundTrips(t *testing.T) {
 	v := beaconchain.Validator{Credentials: beaconchain.Credentials(1, [20]byte{7}), EffectiveBalance: 32e9, Exit: 9}
 	made, err := beaconchain.NewState(77, []beaconchain.Validator{{}, v}, []uint64{1, 32e9})
 	if err != nil {
@@ -63,7 +63,7 @@ func TestAStateMadeHereIsOneThatNodesWouldSend(t *testing.T) {
 	}
 }
 
-func TestADamagedStateIsRefused(t *testing.T) {
+func TestParseStateRejectsTruncatedState(t *testing.T) {
 	raw := fixture(t)
 	for name, bad := range map[string][]byte{"nothing": nil, "half": raw[:len(raw)/2],
 		"one byte less": raw[:len(raw)-1]} {
@@ -76,8 +76,8 @@ func TestADamagedStateIsRefused(t *testing.T) {
 	}
 }
 
-// The deployed EigenPods know the trees of two forks. Every other one is refused by its name, with what to do.
-func TestAForkThatNoPodVerifiesIsRefusedByName(t *testing.T) {
+// The deployed EigenPods support two forks. The error for any other fork must name it and give advice.
+func TestParseStateRejectsUnsupportedForks(t *testing.T) {
 	for fork, want := range map[string]string{"gloas": "published no EigenPod", "deneb": "caught up",
 		"heze": "update it"} {
 		_, err := beaconchain.ParseState(fork, fixture(t))

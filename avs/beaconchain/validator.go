@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 )
 
-// Never is an epoch that does not come.
+// Never is FAR_FUTURE_EPOCH, the epoch of an event that is not scheduled.
 const Never = 1<<64 - 1
 
 // Pubkey is a validator's public key, compressed.
@@ -16,7 +16,7 @@ type Validator struct {
 	Credentials      Root
 	EffectiveBalance uint64
 	Slashed          bool
-	Eligible         uint64 // epochs from here on
+	Eligible         uint64 // This field and the following ones are epochs.
 	Active           uint64
 	Exit             uint64
 	Withdrawable     uint64
@@ -44,7 +44,7 @@ func decodeValidator(raw []byte) Validator {
 		Slashed: raw[88] != 0, Eligible: number(89), Active: number(97), Exit: number(105), Withdrawable: number(113)}
 }
 
-// fields are the leaves that EigenPods take of a validator.
+// fields returns the validator's eight Merkle leaves, which EigenPods take as arguments.
 func (v *Validator) fields() [8]Root {
 	out := [8]Root{PubkeyHash(v.Pubkey), v.Credentials, uintRoot(v.EffectiveBalance), {}, uintRoot(v.Eligible),
 		uintRoot(v.Active), uintRoot(v.Exit), uintRoot(v.Withdrawable)}
@@ -54,7 +54,7 @@ func (v *Validator) fields() [8]Root {
 	return out
 }
 
-// validatorRoot takes no memory: there are millions.
+// validatorRoot hashes an encoded validator. It does not allocate, because a state has millions of validators.
 func validatorRoot(raw []byte) (Root, error) {
 	v := decodeValidator(raw)
 	f := v.fields()
@@ -62,15 +62,15 @@ func validatorRoot(raw []byte) (Root, error) {
 		hashPair(hashPair(f[4], f[5]), hashPair(f[6], f[7]))), nil
 }
 
-// PubkeyHash is what EigenPods know a validator by.
+// PubkeyHash returns the hash by which EigenPods identify a validator.
 func PubkeyHash(key Pubkey) Root {
 	var second Root
 	copy(second[:], key[32:])
 	return hashPair(Root(key[:32]), second)
 }
 
-// Credentials point a validator's withdrawals at an address: kind 1 keeps 32 ETH and pays out the rest, kind 2
-// compounds.
+// Credentials returns withdrawal credentials for an address. With kind 1, any balance above 32 ETH is paid out. With
+// kind 2, it compounds.
 func Credentials(kind byte, address [20]byte) (c Root) {
 	c[0] = kind
 	copy(c[12:], address[:])

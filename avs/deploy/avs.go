@@ -17,14 +17,15 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 )
 
-// Defaults of AVSConfig's zero fields.
+// Default values for the zero fields of AVSConfig.
 const (
 	DefaultCapacity = 200
-	// DefaultNotice of a builder's withdrawal is a day of twelve-second blocks; a final block reaches L1 long before.
+	// DefaultNotice is the notice period for withdrawing a builder's deposit, in L1 blocks. It is one day, which is far
+	// longer than a finalized block takes to reach L1.
 	DefaultNotice = 7_200
-	// DefaultAuctionPeriod of a sequencing right is an hour of them.
+	// DefaultAuctionPeriod is the duration of a sequencing right, in L1 blocks. It is one hour.
 	DefaultAuctionPeriod = 300
-	// DefaultEjectionDelay is a day of twelve-second blocks.
+	// DefaultEjectionDelay is the time to contest an ejection, in L1 blocks. It is one day.
 	DefaultEjectionDelay = 7_200
 	DefaultMetadataURI   = `data:application/json,{"name":"Espresso AVS",` +
 		`"description":"shared sequencer of restaked operators"}`
@@ -32,39 +33,41 @@ const (
 
 var (
 	one          = big.NewInt(1e18)
-	defaultShare = big.NewInt(1e17) // a tenth
+	defaultShare = big.NewInt(1e17) // 10%.
 )
 
-// DefaultParameters are what a chain runs with unless configured.
+// DefaultParameters are the chain parameters that are used if AVSConfig.Parameters is nil.
 var DefaultParameters = bindings.ILightClientChainParameters{
 	EpochBlocks: 16_384, RootLag: 64, BeaconSteps: 200_000, MinWeight: 1, MaxPayload: 16 << 20, DaDraws: 20,
 	DaPercent: 80,
 }
 
-// AVSConfig says what to put on an EigenLayer core.
+// AVSConfig describes the AVS to deploy on an EigenLayer core.
 type AVSConfig struct {
 	Core         CoreAddresses
-	Strategies   []common.Address // of operator set 0
-	Multipliers  []*big.Int       // weight of one share per strategy, 1e18: one wei; nil: 1e18 each
-	Owner        common.Address   // of EspressoAVS and its proxy; zero: a timelock of its own. Only tests want another
-	Timelock     TimelockConfig   // when Owner is zero
-	MinimumStake uint64           // gwei of weight that an operator needs to join
-	Capacity     uint32           // operators; 0: DefaultCapacity
-	Share        *big.Int         // of the allocation that an equivocation costs, 1e18: all; nil: a tenth
-	MetadataURI  string           // empty: DefaultMetadataURI
+	Strategies   []common.Address // The strategies of operator set 0.
+	Multipliers  []*big.Int       // Weight per share of each strategy. 1e18 is 1 wei, and is the default.
+	Owner        common.Address   // Owner of EspressoAVS and its proxy. Leave it zero, except in tests.
+	Timelock     TimelockConfig   // Configures the timelock that becomes the owner if Owner is zero.
+	MinimumStake uint64           // The weight in gwei that an operator needs to join.
+	Capacity     uint32           // Maximum number of operators. The default is DefaultCapacity.
+	Share        *big.Int         // Fraction of the allocation slashed per offense, of 1e18. The default is 10%.
+	MetadataURI  string           // The default is DefaultMetadataURI.
 
-	// strategies of operator set 1, whose slashed stake goes to the treasury; may be none
+	// Redistributing lists the strategies of operator set 1, whose slashed stake goes to the treasury. It may be empty.
 	Redistributing            []common.Address
-	RedistributingMultipliers []*big.Int // nil: 1e18 each
-	// starts ejections, submits rewards, announces releases; zero: the signer
+	RedistributingMultipliers []*big.Int // The default is 1e18 for each strategy.
+	// Steward is the AVS admin, which starts ejections, submits rewards and announces releases. The default is the
+	// signer.
 	Steward common.Address
-	// L1 blocks in which an operator may contest; 0: DefaultEjectionDelay
+	// EjectionDelay is the number of L1 blocks in which an operator can contest its ejection. The default is
+	// DefaultEjectionDelay.
 	EjectionDelay uint32
-	// L1 blocks before a builder's deposit may leave; 0: DefaultNotice
+	// Notice is the number of L1 blocks before a builder's deposit can be withdrawn. The default is DefaultNotice.
 	Notice        uint64
-	AuctionPeriod uint64                                // L1 blocks of a sequencing right; 0: DefaultAuctionPeriod
-	Parameters    *bindings.ILightClientChainParameters // of the chain; nil: DefaultParameters
-	Begun         *Unfinished                           // a deployment to go on with; nil: a new one
+	AuctionPeriod uint64                                // In L1 blocks. The default is DefaultAuctionPeriod.
+	Parameters    *bindings.ILightClientChainParameters // The default is DefaultParameters.
+	Begun         *Unfinished                           // A deployment to resume, or nil to start a new one.
 
 	// Tenure is used if AuctionPeriod is 0.
 	//
@@ -73,21 +76,21 @@ type AVSConfig struct {
 }
 
 func (c AVSConfig) validate() error {
-	var faults []error
+	var errs []error
 	if len(c.Strategies) == 0 {
-		faults = append(faults, errors.New("no strategy: operators could not stake"))
+		errs = append(errs, errors.New("no strategy is configured, so operators could not stake"))
 	}
 	if slices.Contains(c.Strategies, common.Address{}) {
-		faults = append(faults, errors.New("a strategy has address zero"))
+		errs = append(errs, errors.New("a strategy has address zero"))
 	}
 	if len(c.Multipliers) != 0 && len(c.Multipliers) != len(c.Strategies) {
-		faults = append(faults, fmt.Errorf("%d multipliers for %d strategies", len(c.Multipliers), len(c.Strategies)))
+		errs = append(errs, fmt.Errorf("%d multipliers for %d strategies", len(c.Multipliers), len(c.Strategies)))
 	}
 	if c.Core.AllocationManager == (common.Address{}) || c.Core.KeyRegistrar == (common.Address{}) {
-		faults = append(faults,
+		errs = append(errs,
 			errors.New("the EigenLayer core has no AllocationManager or KeyRegistrar on this chain"))
 	}
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
 
 // CheckStrategies returns an error if a strategy does not exist on the chain. EigenLayer accepts any address, so this
@@ -171,7 +174,8 @@ func (s *Deployer) AVS(ctx context.Context, cfg AVSConfig) (*Deployment, error) 
 	if d.DeployedAtBlock, err = s.run(ctx, steps); err != nil {
 		return nil, fmt.Errorf("deploy the AVS: %w", err)
 	}
-	if len(steps) == 0 || steps[0].nonce == nil || *steps[0].nonce != cfg.Begun.Nonce { // an earlier run began
+	// An earlier run started the deployment.
+	if len(steps) == 0 || steps[0].nonce == nil || *steps[0].nonce != cfg.Begun.Nonce {
 		d.DeployedAtBlock = cfg.Begun.Block
 	}
 	return d, nil
@@ -238,7 +242,7 @@ func plan(ctx context.Context, backend Backend, from common.Address, nonce uint6
 	}
 	id, err := backend.ChainID(ctx)
 	if err != nil {
-		return nil, nil, fmt.Errorf("ask the RPC for its chain id (is it up?): %w", err)
+		return nil, nil, fmt.Errorf("read the chain ID (check that the RPC is reachable): %w", err)
 	}
 	c := cfg.withDefaults(from)
 	d := &Deployment{ChainID: id.Uint64(), CoreAddresses: c.Core, Strategies: c.Strategies,

@@ -14,7 +14,7 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 )
 
-func TestEigenLayerKnowsTheAVS(t *testing.T) {
+func TestAVSRegistersWithEigenLayer(t *testing.T) {
 	l1, signer := chain(t)
 	client := dial(t, l1)
 	begin := time.Now()
@@ -76,7 +76,7 @@ func TestGenesisNeedsOperators(t *testing.T) {
 	}
 }
 
-func TestASecondStrategyForATokenIsTheFirst(t *testing.T) {
+func TestStrategyReturnsExistingStrategy(t *testing.T) {
 	l1, signer := chain(t)
 	d, err := deploy.Dev(t.Context(), l1.Client(), signer)
 	if err != nil {
@@ -112,7 +112,7 @@ func TestDeploymentFilesRoundTrip(t *testing.T) {
 
 	wrong := *d
 	wrong.LightClient, wrong.Slasher = d.Slasher, d.LightClient
-	if err := wrong.Verify(t.Context(), l1.Client()); err == nil || !strings.Contains(err.Error(), "does not fit") {
+	if err := wrong.Verify(t.Context(), l1.Client()); err == nil || !strings.Contains(err.Error(), "does not match") {
 		t.Errorf("exchanged contracts: %v", err)
 	}
 	wrong = *d
@@ -127,7 +127,7 @@ func TestDeploymentFilesRoundTrip(t *testing.T) {
 	}
 }
 
-// The committed files decode; those without our contracts say what is missing instead of pointing nowhere.
+// Every committed file must decode. A file without the AVS's contracts must report which ones are missing.
 func TestCommittedDeploymentFiles(t *testing.T) {
 	for name, complete := range map[string]bool{"devnet": true, "mainnet": false, "sepolia": false, "hoodi": false} {
 		_, err := deploy.Load(filepath.Join("../../config-files/deployments", name+".json"))
@@ -143,7 +143,7 @@ func TestCommittedDeploymentFiles(t *testing.T) {
 	}
 }
 
-func TestUnknownKeysInADeploymentFileAreRefused(t *testing.T) {
+func TestDecodeRejectsMisspelledKey(t *testing.T) {
 	if _,
 		err := deploy.Decode(
 		[]byte(`{"chain_id": 1, "light_cleint": "0x0000000000000000000000000000000000000001"}`)); err == nil {
@@ -174,7 +174,7 @@ func FuzzDecode(f *testing.F) {
 	})
 }
 
-// BenchmarkSetUp prints what a devnet's start costs: the chain, EigenLayer, the AVS.
+// BenchmarkSetUp measures the start of a devnet, including the chain, EigenLayer and the AVS.
 func BenchmarkSetUp(b *testing.B) {
 	for b.Loop() {
 		l1, signer := chain(b)

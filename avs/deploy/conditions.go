@@ -12,26 +12,26 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Conditions are what the parameters of a network must fit, since nobody can change them later: EigenLayer and Ethereum
-// below it, and the pace of its operators.
+// Conditions are the properties of EigenLayer, Ethereum and the operators' configuration that a network's parameters
+// must suit. They are checked before deployment, because the parameters cannot be changed afterward.
 type Conditions struct {
-	Window      uint64 // L1 blocks in which stake stays slashable after its operator wants it back
+	Window      uint64 // The slashable window, in L1 blocks.
 	L1Block     time.Duration
-	Finality    uint64        // L1 blocks that the finalized one may be behind the head
-	ViewTimeout time.Duration // consensus.view_timeout of the operators
-	L1Delay     time.Duration // consensus.l1_delay of the operators
+	Finality    uint64        // The maximum number of L1 blocks between the head and the finalized block.
+	ViewTimeout time.Duration // The operators' consensus.view_timeout.
+	L1Delay     time.Duration // The operators' consensus.l1_delay.
 }
 
 const (
-	// l1Epoch is by how many blocks Ethereum's finality moves at once.
+	// l1Epoch is the number of blocks that Ethereum finalizes at a time.
 	l1Epoch = 32
-	// squaringTime is what the fastest attacker is taken to need for a step of the beacon, and grindTaus how many view
-	// timeouts he may have (core/beacon/doc.go).
+	// squaringTime is the assumed time that the fastest attacker needs for one step of the VDF. maxGrindTimeouts is the
+	// number of view timeouts for which an attacker is assumed to be able to compute (see core/beacon/doc.go).
 	squaringTime     = 10 * time.Nanosecond
 	maxGrindTimeouts = 20
 )
 
-// Measure reads the conditions of a chain that has EigenLayer.
+// Measure reads the slashable window, block time and finality delay of a chain that has EigenLayer.
 func Measure(ctx context.Context, backend Backend, core CoreAddresses) (Conditions, error) {
 	window, lasts, err := SlashableWindow(ctx, backend, core)
 	if err != nil {
@@ -50,23 +50,25 @@ func Measure(ctx context.Context, backend Backend, core CoreAddresses) (Conditio
 		Finality: behind + l1Epoch}, nil
 }
 
-// timing is that of a network whose every second leader is missing: its tables must live that long, too.
+// timing returns the timing of a network in which every second leader is offline. Stake tables must remain valid even
+// at that speed.
 func (c *Conditions) timing() ChainTiming {
 	return ChainTiming{Block: c.ViewTimeout, L1Block: c.L1Block, Finality: c.Finality}
 }
 
-// minRootLag is how many L1 blocks an honest root may be behind a voter's finalized one: what its leader waits for, and
-// one move of the finality.
+// minRootLag returns the number of L1 blocks by which an honest epoch root can be behind a voter's finalized block.
+// That is the leader's L1 delay plus one advance of finality.
 func (c *Conditions) minRootLag() uint64 { return uint64(c.L1Delay/c.L1Block) + 1 + l1Epoch }
 
-// minBeaconSteps are so many that nobody knows an output while he can still choose its input.
+// minBeaconSteps returns the number of VDF steps that prevents a proposer from learning the output while it can still
+// choose the input.
 func (c *Conditions) minBeaconSteps() uint64 {
 	return uint64(maxGrindTimeouts * c.ViewTimeout / squaringTime)
 }
 
-// maxEpochBlocks is that whose tables live long enough.
+// maxEpochBlocks returns the longest epoch for which stake tables do not expire while in use.
 func (c *Conditions) maxEpochBlocks(p types.Params) uint64 {
-	spent := p.RootLag + c.Finality + postingRoom
+	spent := p.RootLag + c.Finality + postingMargin
 	if c.Window/2 <= spent {
 		return 0
 	}
@@ -74,7 +76,7 @@ func (c *Conditions) maxEpochBlocks(p types.Params) uint64 {
 	return min(blocks/2-min(blocks/2, 8), types.MaxEpochBlocks)
 }
 
-// Fill replaces zeros by values that fit.
+// Fill sets the zero values among RootLag, BeaconSteps and EpochBlocks to values that suit the conditions.
 func (c *Conditions) Fill(p *types.Params) {
 	if p.RootLag == 0 {
 		p.RootLag = 2 * c.minRootLag()
@@ -87,34 +89,35 @@ func (c *Conditions) Fill(p *types.Params) {
 	}
 }
 
-// Check lists every parameter that cannot work under these conditions, with the numbers.
+// Check returns an error that lists every parameter that does not suit the conditions, with the limit that it violates.
 func (c *Conditions) Check(p types.Params) error {
-	var faults []error
-	fault := func(format string, args ...any) { faults = append(faults, fmt.Errorf(format, args...)) }
+	var errs []error
+	addError := func(format string, args ...any) { errs = append(errs, fmt.Errorf(format, args...)) }
 	if least := c.minRootLag(); p.RootLag < least {
-		fault("root_lag: %d L1 blocks; leaders name a block that they have seen final for %v, and finality moves %d "+
-			"blocks at once: at least %d",
+		addError("root_lag: %d L1 blocks is too small, because leaders use a block that has been finalized for %v, "+
+			"and finality advances %d blocks at a time: use at least %d",
 			p.RootLag, c.L1Delay, l1Epoch, least)
 	}
 	if least := c.minBeaconSteps(); p.BeaconSteps < least {
-		fault("beacon_steps: %d, about %v of work for fast hardware; with a view timeout of %v who proposes could "+
-			"choose among outputs: at least %d",
+		addError("beacon_steps: %d steps take about %v on fast hardware, so with a view timeout of %v a proposer "+
+			"could bias the randomness: use at least %d",
 			p.BeaconSteps, time.Duration(p.BeaconSteps)*squaringTime, c.ViewTimeout, least)
 	}
 	if life := TableLife(p, c.timing()); c.Window/2 < life {
-		fault("epoch_blocks: %d; a stake table counts for %d L1 blocks here, half of the window in which stake can "+
-			"be slashed, and is used for up to %d: %s",
+		addError("epoch_blocks: %d is too long, because a stake table is valid for %d L1 blocks here (half of the "+
+			"slashable window), but is used for up to %d: %s",
 			p.EpochBlocks, c.Window/2, life, c.epochAdvice(p))
 	}
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
 
-// epochAdvice says what to do about epochs that are too long.
+// epochAdvice returns advice for an epoch length that is too long.
 func (c *Conditions) epochAdvice(p types.Params) string {
 	if longest := c.maxEpochBlocks(p); longest >= types.MinEpochBlocks {
-		return fmt.Sprintf("at most %d", longest)
+		return fmt.Sprintf("use at most %d", longest)
 	}
 	return fmt.Sprintf(
-		"no epoch is short enough, since finality and root_lag alone take %d; this EigenLayer returns stake too soon",
+		"no epoch is short enough, because finality and root_lag alone take %d blocks; this EigenLayer's slashable "+
+			"window is too short",
 		c.Finality+p.RootLag)
 }

@@ -8,11 +8,11 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// mainnet has EigenLayer's fourteen days and Ethereum's finality.
+// mainnet has EigenLayer's 14-day slashable window and Ethereum's finality delay.
 var mainnet = Conditions{Window: 100_800, L1Block: 12 * time.Second, Finality: 96, ViewTimeout: 2 * time.Second,
 	L1Delay: 30 * time.Second}
 
-func TestParametersFitTheirChain(t *testing.T) {
+func TestConditionsCheckRejectsUnsuitableParameters(t *testing.T) {
 	good := types.DefaultParams()
 	good.EpochBlocks, good.BeaconSteps = types.MaxEpochBlocks, 4_000_000_000
 	testnet := mainnet
@@ -22,17 +22,17 @@ func TestParametersFitTheirChain(t *testing.T) {
 	for name, c := range map[string]struct {
 		on     Conditions
 		change func(*types.Params)
-		want   []string // parts of the refusal; none: it fits
+		want   []string // Substrings of the expected error, or none if the parameters are valid.
 	}{
 		"mainnet": {mainnet, func(*types.Params) {}, nil},
 		"a lag below the delay": {mainnet, func(p *types.Params) { p.RootLag = 34 },
 			[]string{"root_lag: 34", "at least 35"}},
 		"a beacon of half a second": {mainnet, func(p *types.Params) { p.BeaconSteps = 200_000 },
 			[]string{"beacon_steps: 200000, about 2ms", "4000000000"}},
-		"a window of a day": {day, func(*types.Params) {}, []string{"counts for 3600 L1 blocks",
+		"a window of a day": {day, func(*types.Params) {}, []string{"valid for 3600 L1 blocks",
 			"at most 10216"}},
-		"a window of ten minutes": {testnet, func(*types.Params) {}, []string{"counts for 25 L1 blocks",
-			"returns stake too soon"}},
+		"a window of ten minutes": {testnet, func(*types.Params) {}, []string{"valid for 25 L1 blocks",
+			"window is too short"}},
 		"everything at once": {testnet, func(p *types.Params) { p.RootLag, p.BeaconSteps = 1, 1 },
 			[]string{"root_lag", "beacon_steps", "epoch_blocks"}},
 	} {
@@ -50,8 +50,8 @@ func TestParametersFitTheirChain(t *testing.T) {
 	}
 }
 
-// TestDerivedParametersFit: whatever the window, what Fill chooses passes Check, unless nothing can.
-func TestDerivedParametersFit(t *testing.T) {
+// For any window, the values from Fill must pass Check, unless no values can.
+func TestConditionsFillPassesCheck(t *testing.T) {
 	for window := uint64(300); window < 200_000; window += 331 {
 		c := mainnet
 		c.Window = window

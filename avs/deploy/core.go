@@ -28,7 +28,8 @@ import (
 // CoreVersion is the release of eigenlayer-contracts that Core deploys.
 const CoreVersion = "1.13.0"
 
-// CoreAddresses are the EigenLayer contracts (proxies where upgradeable).
+// CoreAddresses are the addresses of the EigenLayer core contracts. For an upgradeable contract, it is that of the
+// proxy.
 type CoreAddresses struct {
 	AllocationManager    common.Address `json:"allocation_manager"`
 	DelegationManager    common.Address `json:"delegation_manager"`
@@ -41,14 +42,15 @@ type CoreAddresses struct {
 	StrategyFactory      common.Address `json:"strategy_factory"`
 }
 
-// Delays are EigenLayer's windows in blocks; they are constructor arguments. Mainnet has 100,800, 126,000 and 100,800.
+// Delays are EigenLayer's delays in blocks, which are constructor arguments. On mainnet, they are 100,800, 126,000 and
+// 100,800.
 type Delays struct {
-	Deallocation  uint32 // an operator that leaves stays slashable this long
-	Configuration uint32 // before a new allocation delay counts
-	Withdrawal    uint32 // minimum; slashing reverts while block.number is not above it
+	Deallocation  uint32 // How long stake stays slashable after an operator leaves or deallocates.
+	Configuration uint32 // How long a new allocation delay takes to come into effect.
+	Withdrawal    uint32 // Minimum withdrawal delay. Slashing reverts until block.number exceeds it.
 }
 
-// ShortDelays suit a devnet: long enough to see a window at work, short enough to mine past in a moment (see
+// ShortDelays are delays for a devnet. They are long enough to observe, and short enough to mine past quickly (see
 // Delays.Withdrawal).
 var ShortDelays = Delays{Deallocation: 1000, Configuration: 1, Withdrawal: 1000}
 
@@ -57,8 +59,8 @@ func Core(ctx context.Context, backend Backend, signer *bind.TransactOpts) (Core
 	return CoreWith(ctx, backend, signer, ShortDelays)
 }
 
-// CoreWith deploys EigenLayer. All addresses follow from the signer's nonce, so contracts that point at each other need
-// no second step.
+// CoreWith deploys EigenLayer with the given delays. All addresses are computed from the signer's nonce in advance, so
+// contracts that refer to each other need no separate setup step.
 func CoreWith(ctx context.Context, backend Backend, signer *bind.TransactOpts, delays Delays) (CoreAddresses, error) {
 	var a CoreAddresses
 	if err := DeployerFor(backend, signer).createAll(ctx, coreCreations(&a, signer.From, delays)); err != nil {
@@ -67,20 +69,20 @@ func CoreWith(ctx context.Context, backend Backend, signer *bind.TransactOpts, d
 	return a, nil
 }
 
-// NativeETH is EigenLayer's name for the ether of validators, as a strategy.
+// NativeETH is the placeholder address that EigenLayer uses as the strategy for natively restaked ETH.
 var NativeETH = common.HexToAddress("0xbeaC0eeEeeeeEEeEeEEEEeeEEeEeeeEeeEEBEaC0")
 
-// depositContract is Ethereum's staking deposit contract on mainnet, and on devl1's chains.
+// depositContract is the address of Ethereum's staking deposit contract, on mainnet and on devl1's chains.
 var depositContract = common.HexToAddress("0x00000000219ab540356cBB839Cbe05303d7705Fa")
 
-// implementations are the addresses behind the proxies and beacons.
+// implementations holds the addresses of the implementation contracts and their upgrade beacons.
 type implementations struct {
 	pauser, view, delegation, strategies, allocation, permission, directory, pod, podManager,
 	rewards, keys, factory, base, vault, podBeacon, baseBeacon, vaultBeacon common.Address
 }
 
-// coreCreations is the deployment in nonce order: implementations, then beacons, then the proxies that initialise
-// themselves.
+// coreCreations returns the core's contracts in nonce order: implementations, beacons, and then the proxies, which are
+// initialized on creation.
 func coreCreations(a *CoreAddresses, owner common.Address, d Delays) []creation {
 	zero, none := common.Address{}, common.Big0
 	i := new(implementations)
@@ -139,7 +141,8 @@ func coreCreations(a *CoreAddresses, owner common.Address, d Delays) []creation 
 	}
 }
 
-// rewardsParams are mainnet's calendar: days, 70 days, 84 days back, 30 ahead.
+// rewardsParams returns RewardsCoordinator's constructor arguments with mainnet's limits. Rewards are paid in whole
+// days, for at most 70 days, starting at most 84 days in the past or 30 days in the future.
 func rewardsParams(a *CoreAddresses,
 	i *implementations) RewardsCoordinator.IRewardsCoordinatorTypesRewardsCoordinatorConstructorParams {
 	const day = 86_400
@@ -153,12 +156,13 @@ func rewardsParams(a *CoreAddresses,
 	}
 }
 
-// Strategy makes the factory's strategy for a token and returns it; deposits into it are whitelisted at once.
+// Strategy returns the factory's strategy for a token, and creates it if necessary. The factory immediately whitelists
+// it for deposits.
 func Strategy(ctx context.Context, backend Backend, signer *bind.TransactOpts, factory,
 	token common.Address) (common.Address, error) {
 	at, err := strategy(ctx, backend, signer, factory, token)
 	if err != nil {
-		return common.Address{}, fmt.Errorf("make a strategy for token %s: %w", token, err)
+		return common.Address{}, fmt.Errorf("create a strategy for token %s: %w", token, err)
 	}
 	return at, nil
 }
@@ -171,7 +175,7 @@ func strategy(ctx context.Context, backend Backend, signer *bind.TransactOpts, f
 	}
 	known, err := contract.DeployedStrategies(&bind.CallOpts{Context: ctx}, token)
 	if err != nil || known != (common.Address{}) {
-		return known, err // one strategy per token is all a factory makes
+		return known, err // A factory creates only one strategy per token.
 	}
 	if err := DeployerFor(backend, signer).sendCall(ctx, factory, StrategyFactory.StrategyFactoryMetaData,
 		"deployNewStrategy", token); err != nil {
@@ -180,7 +184,8 @@ func strategy(ctx context.Context, backend Backend, signer *bind.TransactOpts, f
 	made, err := contract.DeployedStrategies(&bind.CallOpts{Context: ctx}, token)
 	if err == nil && made == (common.Address{}) {
 		err = errors.New(
-			"it was made, but the RPC does not show it: does it mix nodes of which some lag? Run this again")
+			"the strategy was created, but the RPC does not show it yet, possibly because one of its nodes lags: run " +
+				"this again")
 	}
 	return made, err
 }

@@ -24,7 +24,7 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 )
 
-// chain is an embedded Ethereum in fast mode and the signer of its first account.
+// chain starts an embedded Ethereum that mines instantly, and returns the signer of its first account.
 func chain(tb testing.TB) (*devl1.L1, *bind.TransactOpts) {
 	tb.Helper()
 	begin := time.Now()
@@ -47,7 +47,7 @@ func dial(tb testing.TB, l1 *devl1.L1) *ethclient.Client {
 	return client
 }
 
-func TestCoreContractsKnowEachOther(t *testing.T) {
+func TestCoreLinksItsContracts(t *testing.T) {
 	l1, signer := chain(t)
 	client := dial(t, l1) // over HTTP, as on any chain
 	begin := time.Now()
@@ -104,7 +104,7 @@ func TestCoreContractsKnowEachOther(t *testing.T) {
 	}
 }
 
-func TestDeployWithoutFundsSaysWhichContract(t *testing.T) {
+func TestCoreWithoutFundsNamesTheContract(t *testing.T) {
 	l1, _ := chain(t)
 	poor, err := l1.Signer(1000) // not funded
 	if err != nil {
@@ -117,12 +117,13 @@ func TestDeployWithoutFundsSaysWhichContract(t *testing.T) {
 	}
 }
 
-func TestDeployEndsWithItsContext(t *testing.T) {
+func TestCoreStopsWhenContextEnds(t *testing.T) {
 	l1, signer := chain(t)
-	if err := l1.Fast(false); err != nil { // nothing is mined any more
+	if err := l1.Fast(false); err != nil { // Stop mining.
 		t.Fatal(err)
 	}
-	// Not a deadline: go-ethereum's pipe may time out on one a moment before the context says so.
+	// The test cancels instead of using a deadline, because go-ethereum's pipe can time out just before the context
+	// does.
 	ctx, cancel := context.WithCancel(t.Context())
 	defer time.AfterFunc(50*time.Millisecond, cancel).Stop()
 	if _, err := deploy.Core(ctx, l1.Client(), signer); !errors.Is(err, context.Canceled) {
@@ -130,8 +131,8 @@ func TestDeployEndsWithItsContext(t *testing.T) {
 	}
 }
 
-// laggingClient answers from an older block than its receipts are from, as a node does for a moment and a load balancer
-// for longer: it moves on one question for the newest block late.
+// laggingClient serves state from an older block than its receipts, as a load balancer can. It catches up one request
+// for the head later.
 type laggingClient struct {
 	*ethclient.Client
 	shown uint64
@@ -147,7 +148,7 @@ func (l *laggingClient) BlockNumber(ctx context.Context) (uint64, error) {
 func (l *laggingClient) HeaderByNumber(ctx context.Context, number *big.Int) (*types.Header, error) {
 	if number == nil {
 		number = new(big.Int).SetUint64(l.shown)
-		defer l.BlockNumber(ctx) // moves on
+		defer l.BlockNumber(ctx) // Catch up after this request.
 	}
 	return l.Client.HeaderByNumber(ctx, number)
 }
@@ -159,7 +160,7 @@ func (l *laggingClient) CallContract(ctx context.Context, msg ethereum.CallMsg, 
 	return l.Client.CallContract(ctx, msg, block)
 }
 
-// A receipt may be seen before the state it made; what was just deployed must still be found.
+// A receipt can be visible before its state is. The deployment must still find the contract that it just created.
 func TestDeploymentWaitsForTheStateOfItsReceipts(t *testing.T) {
 	l1, signer := chain(t)
 	d, err := deploy.Dev(t.Context(), l1.Client(), signer)
@@ -171,7 +172,7 @@ func TestDeploymentWaitsForTheStateOfItsReceipts(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := l1.Mine(0); err != nil { // returns when the pool is empty
+	if err := l1.Mine(0); err != nil { // This returns once the pool is empty.
 		t.Fatal(err)
 	}
 	late := &laggingClient{Client: l1.Client()}

@@ -13,9 +13,9 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 )
 
-// creation is one contract of a deployment. at receives its address before any argument is read, so that creations may
-// point at each other in both directions: an argument that is a *common.Address or a late stands for its value at that
-// time.
+// creation is one contract to create. The addresses of all creations are stored in their at fields before any argument
+// is evaluated, so contracts can refer to each other in both directions. An argument of type *common.Address or lazy is
+// resolved at that point.
 type creation struct {
 	at   *common.Address
 	name string
@@ -31,18 +31,18 @@ type (
 // Step is one transaction of a deployment.
 type Step struct {
 	Name string          `json:"step"`
-	To   *common.Address `json:"to,omitempty"`      // nil: it creates a contract
-	At   *common.Address `json:"creates,omitempty"` // the contract
+	To   *common.Address `json:"to,omitempty"`      // Nil for a contract creation.
+	At   *common.Address `json:"creates,omitempty"` // The address of the created contract.
 	Data hexutil.Bytes   `json:"data"`
-	Gas  uint64          `json:"gas"` // the gas limit according to Simulate; 0 if the step was not simulated
+	Gas  uint64          `json:"gas"` // The gas limit according to Simulate, or 0.
 	// Simulated reports that the step succeeded on the state that the previous step leaves.
 	Simulated bool `json:"simulated,omitempty"`
 
-	nonce *uint64 // from which At follows; nil if any nonce will do
-	id    string  // under which the transaction manager records the step; see SendOnce
+	nonce *uint64 // The nonce from which At is derived, or nil if any nonce can be used.
+	id    string  // The ID under which the transaction manager records the step (see SendOnce).
 }
 
-// creations gives every contract its address by nonce, and then encodes them all.
+// creations computes the address of every contract from its nonce, and then encodes the creation steps.
 func creations(from common.Address, nonce uint64, all []creation) ([]Step, error) {
 	for k, c := range all {
 		*c.at = crypto.CreateAddress(from, nonce+uint64(k))
@@ -142,8 +142,8 @@ func pack(meta *bind.MetaData, method string, arguments ...any) ([]byte, error) 
 	return data, nil
 }
 
-// proxy is a TransparentUpgradeableProxy that calls its implementation once while it is created. OpenZeppelin 5 refuses
-// empty call data, so contracts without an initializer get a harmless view call.
+// proxy returns the creation of a TransparentUpgradeableProxy, which calls its implementation once in its constructor.
+// OpenZeppelin 5 rejects empty calldata, so a contract without an initializer is given a harmless view call.
 func proxy(at *common.Address, name string, implementation *common.Address, admin common.Address, meta *bind.MetaData,
 	method string, arguments ...any) creation {
 	first := lazy(func() any {

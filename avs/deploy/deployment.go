@@ -25,23 +25,23 @@ import (
 // still have operators on those releases.
 type Deployment struct {
 	ChainID     uint64         `json:"chain_id"`
-	EspressoAVS common.Address `json:"espresso_avs"` // the AVS of the operator sets, and the EIP-712 verifying contract
+	EspressoAVS common.Address `json:"espresso_avs"` // The AVS, and the EIP-712 verifying contract.
 	LightClient common.Address `json:"light_client"`
 	Slasher     common.Address `json:"slasher"`
-	Treasury    common.Address `json:"treasury"`          // of reporters' rewards
-	Escrow      common.Address `json:"builder_escrow"`    // of builders' fees
-	Market      common.Address `json:"sequencing_market"` // of the right to order a namespace
-	Timelock    common.Address `json:"timelock"`          // owner of EspressoAVS
+	Treasury    common.Address `json:"treasury"`          // Holds the rewards of reporters.
+	Escrow      common.Address `json:"builder_escrow"`    // Holds the deposits of builders.
+	Market      common.Address `json:"sequencing_market"` // Auctions the right to order a namespace.
+	Timelock    common.Address `json:"timelock"`          // The owner of EspressoAVS.
 	CoreAddresses
-	Strategies      []common.Address `json:"strategies"`               // of operator set 0
-	Redistributing  []common.Address `json:"redistributing,omitempty"` // strategies of operator set 1
-	Token           common.Address   `json:"token"`                    // test token of a private core
-	DeployedAtBlock uint64           `json:"deployed_at_block"`        // no log of ours is older
+	Strategies      []common.Address `json:"strategies"`               // The strategies of operator set 0.
+	Redistributing  []common.Address `json:"redistributing,omitempty"` // The strategies of operator set 1.
+	Token           common.Address   `json:"token"`                    // The test token of a private core.
+	DeployedAtBlock uint64           `json:"deployed_at_block"`        // The contracts have no earlier logs.
 
-	unknown map[string]json.RawMessage // keys of a later release, which Encode writes back
+	unknown map[string]json.RawMessage // Keys from a later release, which Encode preserves.
 }
 
-// Domain is the EIP-712 domain of every signature on this deployment.
+// Domain returns the EIP-712 domain of all signatures on this deployment.
 func (d *Deployment) Domain() types.Domain {
 	return types.Domain{ChainID: d.ChainID, AVS: types.Address(d.EspressoAVS)}
 }
@@ -50,35 +50,35 @@ func (d *Deployment) Domain() types.Domain {
 // that this release does not know.
 func (d *Deployment) Inherit(core *Deployment) { d.Token, d.unknown = core.Token, core.unknown }
 
-// optional are the fields that a usable deployment may leave empty.
+// optional lists the fields that may be empty in a valid deployment.
 var optional = map[string]bool{
 	"token": true, "treasury": true, "timelock": true, "builder_escrow": true, "sequencing_market": true,
 	"eigen_pod_manager": true, "avs_directory": true, "rewards_coordinator": true, "permission_controller": true,
 	"strategy_factory": true,
 }
 
-// Validate lists every fault at once: what the operator's and the aggregator's programs cannot do without.
+// Validate returns one error that lists every missing field that operators and aggregators require.
 func (d *Deployment) Validate() error {
-	var faults []error
+	var errs []error
 	if d.ChainID == 0 {
-		faults = append(faults, errors.New("chain_id is missing"))
+		errs = append(errs, errors.New("chain_id is missing"))
 	}
 	for _, c := range d.contracts() {
 		if c.at == (common.Address{}) && !optional[c.name] {
-			faults = append(faults, fmt.Errorf("%s is missing: this project or EigenLayer is not deployed on chain %d",
+			errs = append(errs, fmt.Errorf("%s is missing: this project or EigenLayer is not deployed on chain %d",
 				c.name, d.ChainID))
 		}
 	}
 	if len(d.Strategies) == 0 {
-		faults = append(faults, errors.New("strategies is empty: nothing counts as stake"))
+		errs = append(errs, errors.New("strategies is empty: nothing counts as stake"))
 	}
 	if slices.Contains(d.Strategies, common.Address{}) {
-		faults = append(faults, errors.New("strategies has address zero: nobody can stake there"))
+		errs = append(errs, errors.New("strategies contains the zero address, which is not a valid strategy"))
 	}
 	if d.DeployedAtBlock == 0 {
-		faults = append(faults, errors.New("deployed_at_block is missing: logs would be searched from the first block"))
+		errs = append(errs, errors.New("deployed_at_block is missing: logs would be searched from the first block"))
 	}
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
 
 type named struct {
@@ -113,10 +113,10 @@ func (d *Deployment) eachField(visit func(name string, value any)) {
 	walk(reflect.ValueOf(*d))
 }
 
-// ErrWrongFile marks a deployment file that does not fit the chain. It stays wrong, unlike an RPC that does not answer.
+// ErrWrongFile means that a deployment file does not match the chain. Unlike an RPC failure, it is permanent.
 var ErrWrongFile = errors.New("wrong deployment file")
 
-// wrongFile is an ErrWrongFile with a sentence of its own.
+// wrongFile is an error that matches ErrWrongFile and has its own message.
 type wrongFile string
 
 func (m wrongFile) Error() string        { return string(m) }
@@ -124,11 +124,12 @@ func (m wrongFile) Is(target error) bool { return target == ErrWrongFile }
 
 func wrongFilef(text string, a ...any) error { return wrongFile(fmt.Sprintf(text, a...)) }
 
-// Verify compares the file with the chain: its id, code at every address, and our contracts pointing at each other.
+// Verify checks the deployment against the chain. The chain ID must match, every address must have code, and the
+// contracts must refer to each other. It returns ErrWrongFile if they do not.
 func (d *Deployment) Verify(ctx context.Context, backend Backend) error {
 	id, err := backend.ChainID(ctx)
 	if err != nil {
-		return fmt.Errorf("ask the RPC for its chain id (is it up?): %w", err)
+		return fmt.Errorf("read the chain ID (check that the RPC is reachable): %w", err)
 	}
 	if !id.IsUint64() || id.Uint64() != d.ChainID {
 		return wrongFilef("the RPC is chain %v, the deployment file is for chain %d: "+
@@ -151,12 +152,12 @@ func (d *Deployment) Verify(ctx context.Context, backend Backend) error {
 	return d.verifyLinks(&bind.CallOpts{Context: ctx}, backend)
 }
 
-// isUnanswered tells an RPC that gave no answer from a contract that gave another one than ours.
-func isUnanswered(err error) bool {
+// isRPCFailure reports whether err is a failure of the RPC, as opposed to a revert or an unexpected result.
+func isRPCFailure(err error) bool {
 	var connection *url.Error
-	var refused rpc.Error
+	var rpcErr rpc.Error
 	return errors.As(err, &connection) ||
-		errors.As(err, &refused) && !strings.Contains(err.Error(), "execution reverted")
+		errors.As(err, &rpcErr) && !strings.Contains(err.Error(), "execution reverted")
 }
 
 func (d *Deployment) verifyLinks(opts *bind.CallOpts, backend Backend) error {
@@ -183,19 +184,19 @@ func (d *Deployment) verifyLinks(opts *bind.CallOpts, backend Backend) error {
 		{"espresso_avs.LIGHT_CLIENT", avs.LIGHTCLIENT, d.LightClient},
 		{"espresso_avs.ALLOCATION_MANAGER", avs.ALLOCATIONMANAGER, d.AllocationManager},
 	}
-	var faults []string
+	var errs []string
 	for _, l := range links {
-		if got, err := l.read(opts); isUnanswered(err) {
-			return fmt.Errorf("ask the contracts for %s: %w", l.name, err)
+		if got, err := l.read(opts); isRPCFailure(err) {
+			return fmt.Errorf("read %s: %w", l.name, err)
 		} else if err != nil {
-			faults = append(faults, fmt.Sprintf("%s does not answer: %v", l.name, err))
+			errs = append(errs, fmt.Sprintf("%s cannot be read: %v", l.name, err))
 		} else if got != l.want {
-			faults = append(faults, fmt.Sprintf("%s is %s, the file says %s", l.name, got, l.want))
+			errs = append(errs, fmt.Sprintf("%s is %s, but the file has %s", l.name, got, l.want))
 		}
 	}
-	if len(faults) != 0 {
-		return wrongFilef("the deployment file does not fit the contracts on chain %d:\n  %s", d.ChainID,
-			strings.Join(faults, "\n  "))
+	if len(errs) != 0 {
+		return wrongFilef("the deployment file does not match the contracts on chain %d:\n  %s", d.ChainID,
+			strings.Join(errs, "\n  "))
 	}
 	return nil
 }

@@ -14,12 +14,12 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// DevConfig says what a development chain is to be like. The zero value is types.DefaultParams with ShortDelays.
+// DevConfig configures a development deployment. The zero value uses types.DefaultParams and ShortDelays.
 type DevConfig struct {
-	Params types.Params   // of the chain; EpochBlocks 0: types.DefaultParams
-	Delays Delays         // of EigenLayer; Withdrawal 0: ShortDelays
-	Native bool           // native ETH counts in operator set 0, too, and EigenPods take proofs
-	Owner  common.Address // of EspressoAVS, for tests of what an owner may do; zero: a timelock, as on a public chain
+	Params types.Params   // If EpochBlocks is 0, types.DefaultParams is used.
+	Delays Delays         // If Withdrawal is 0, ShortDelays is used.
+	Native bool           // Whether operator set 0 accepts native ETH, and EigenPods accept proofs.
+	Owner  common.Address // The owner of EspressoAVS, for tests. If it is zero, a timelock is deployed.
 }
 
 // Dev deploys everything that a development chain needs: EigenLayer, the AVS as on a public chain, and a token with a
@@ -28,7 +28,7 @@ func Dev(ctx context.Context, backend Backend, signer *bind.TransactOpts) (*Depl
 	return DevWith(ctx, backend, signer, DevConfig{})
 }
 
-// DevWith is Dev with a choice.
+// DevWith is like Dev with a custom configuration.
 func DevWith(ctx context.Context, backend Backend, signer *bind.TransactOpts, cfg DevConfig) (*Deployment, error) {
 	if cfg.Params.EpochBlocks == 0 {
 		cfg.Params = types.DefaultParams()
@@ -37,7 +37,7 @@ func DevWith(ctx context.Context, backend Backend, signer *bind.TransactOpts, cf
 		cfg.Delays = ShortDelays
 	}
 	if err := cfg.Params.Validate(); err != nil {
-		return nil, fmt.Errorf("parameters of the chain: %w", err)
+		return nil, fmt.Errorf("invalid chain parameters: %w", err)
 	}
 	core, err := CoreWith(ctx, backend, signer, cfg.Delays)
 	if err != nil {
@@ -68,7 +68,7 @@ func DevWith(ctx context.Context, backend Backend, signer *bind.TransactOpts, cf
 		return nil, fmt.Errorf("the strategy of operator set 1 was created at %s instead of %s", created, second)
 	}
 	if cfg.Native {
-		err = openPods(ctx, backend, signer, core.EigenPodManager)
+		err = enablePods(ctx, backend, signer, core.EigenPodManager)
 	}
 	return d, err
 }
@@ -88,9 +88,9 @@ func devStake(ctx context.Context, backend Backend, signer *bind.TransactOpts, f
 	return token, strategy, err
 }
 
-// openPods tells EigenPods since when Pectra's rules hold; until then they refuse every proof. On a development chain
-// that is always.
-func openPods(ctx context.Context, backend Backend, signer *bind.TransactOpts, manager common.Address) error {
+// enablePods sets the timestamp of the Pectra fork in EigenPodManager, without which EigenPods reject every proof. A
+// development chain has Pectra from the start.
+func enablePods(ctx context.Context, backend Backend, signer *bind.TransactOpts, manager common.Address) error {
 	s, meta := DeployerFor(backend, signer), EigenPodManager.EigenPodManagerMetaData
 	if err := s.sendCall(ctx, manager, meta, "setProofTimestampSetter", signer.From); err != nil {
 		return err
@@ -98,7 +98,7 @@ func openPods(ctx context.Context, backend Backend, signer *bind.TransactOpts, m
 	return s.sendCall(ctx, manager, meta, "setPectraForkTimestamp", uint64(1))
 }
 
-// ChainParameters are the light client's constructor argument for a chain.
+// ChainParameters converts chain parameters to the light client's constructor argument.
 func ChainParameters(p types.Params) bindings.ILightClientChainParameters {
 	return bindings.ILightClientChainParameters{
 		EpochBlocks: p.EpochBlocks, RootLag: p.RootLag, BeaconSteps: p.BeaconSteps, MinWeight: uint64(p.MinWeight),
@@ -106,43 +106,45 @@ func ChainParameters(p types.Params) bindings.ILightClientChainParameters {
 	}
 }
 
-// ChainTiming is how fast the two chains move: the slowest blocks of ours that are still healthy, L1's blocks, and how
-// far L1's finality lags.
+// ChainTiming describes the speed of both chains. Block is the longest block time of a healthy sequencer, and L1Block
+// is Ethereum's block time.
 type ChainTiming struct {
 	Block    time.Duration
 	L1Block  time.Duration
-	Finality uint64 // L1 blocks
+	Finality uint64 // The number of L1 blocks between the head and the finalized block.
 }
 
-// postingRoom is how many L1 blocks a checkpoint of the last block of an epoch may take to be mined.
-const postingRoom = 32
+// postingMargin is the number of L1 blocks that are allowed for posting the checkpoint of an epoch's last block.
+const postingMargin = 32
 
-// TableLife is how many L1 blocks a table must count so that it does not expire while it is used:
+// TableLife returns the number of L1 blocks for which a stake table must be valid, so that it does not expire while it
+// is in use. A table that is read at L1 block r has this timeline:
 //
 //	r ──── at most RootLag + Finality ──── root of e ── 5 blocks ── epoch e+1 ── epoch e+2 ── posting ──▶ r + window/2
 //
-// The first table, read before epoch 0 and used until the end of epoch 1, is younger than that.
+// The genesis table, which is used until the end of epoch 1, needs less than that.
 func TableLife(p types.Params, pace ChainTiming) uint64 {
-	blocks := uint64(p.Last(2) - p.Root(0)) // from the root of an epoch to the last block of the epoch after the next
+	blocks := uint64(p.Last(2) - p.Root(0)) // From an epoch's root to the end of the epoch after the next.
 	used := (blocks*uint64(pace.Block) + uint64(pace.L1Block) - 1) / uint64(pace.L1Block)
-	return p.RootLag + pace.Finality + used + postingRoom
+	return p.RootLag + pace.Finality + used + postingMargin
 }
 
-// DelaysFor are the shortest delays under which tables live long enough: half of the window is the table's, the other
-// half is for evidence. Slashing works only above block Withdrawal, so a fresh chain mines that many blocks first.
+// DelaysFor returns the shortest delays with which stake tables stay valid long enough. A table is valid for half of
+// the slashable window, and the other half is reserved for submitting evidence. Slashing only works once the block
+// number exceeds Withdrawal, so a new chain must mine that many blocks first.
 func DelaysFor(p types.Params, pace ChainTiming) Delays {
-	window := uint32(2 * TableLife(p, pace)) // epochs have at most 16,384 blocks
+	window := uint32(2 * TableLife(p, pace)) // Epochs have at most 16,384 blocks, so this cannot overflow.
 	return Delays{Deallocation: window, Configuration: ShortDelays.Configuration, Withdrawal: window}
 }
 
-// CheckWindow refuses delays under which a table would expire while its epoch runs.
+// CheckWindow returns an error if a stake table would expire during its epoch with these delays.
 func (d Delays) CheckWindow(p types.Params, pace ChainTiming) error {
 	window, life := uint64(min(d.Deallocation, d.Withdrawal)), TableLife(p, pace)
 	if window/2 >= life {
 		return nil
 	}
 	return fmt.Errorf(
-		"a stake table counts for %d L1 blocks and two epochs of %d blocks take up to %d: choose shorter epochs, "+
+		"a stake table is valid for %d L1 blocks, but two epochs of %d blocks take up to %d: choose shorter epochs, "+
 			"faster blocks, or delays of %d",
 		window/2, p.EpochBlocks, life, 2*life)
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-func TestTheChainsParametersAreOnL1(t *testing.T) {
+func TestDevWithStoresParametersOnL1(t *testing.T) {
 	l1, signer := chain(t)
 	p := types.Params{EpochBlocks: 100, RootLag: 7, BeaconSteps: 11, MinWeight: 13, MaxPayload: 17 << 10, DADraws: 19,
 		DAPercent: 67}
@@ -43,7 +43,7 @@ func TestTheChainsParametersAreOnL1(t *testing.T) {
 	}
 }
 
-func TestBadParametersAreRefusedBeforeAnythingIsSent(t *testing.T) {
+func TestDevWithRejectsInvalidParametersBeforeSending(t *testing.T) {
 	l1, signer := chain(t)
 	if _, err := deploy.DevWith(t.Context(), l1.Client(), signer,
 		deploy.DevConfig{Params: types.Params{EpochBlocks: 3}}); err == nil {
@@ -54,8 +54,9 @@ func TestBadParametersAreRefusedBeforeAnythingIsSent(t *testing.T) {
 	}
 }
 
-// A table is read at most RootLag + finality before its root is made, and used to the end of the epoch after the next.
-func TestATableLivesThroughTwoEpochs(t *testing.T) {
+// A stake table is read at most RootLag plus the finality delay before its root, and is used until the end of the epoch
+// after the next.
+func TestDelaysForCoversTwoEpochs(t *testing.T) {
 	p := types.DefaultParams()
 	pace := deploy.ChainTiming{Block: 250 * time.Millisecond, L1Block: time.Second, Finality: 2}
 	d := deploy.DelaysFor(p, pace)
@@ -64,7 +65,7 @@ func TestATableLivesThroughTwoEpochs(t *testing.T) {
 	}
 	read := uint64(10_000)
 	made := read + p.RootLag + pace.Finality
-	over := made + uint64(p.Last(2)-p.Root(0))/4 // four blocks of ours in one of L1
+	over := made + uint64(p.Last(2)-p.Root(0))/4 // There are four sequencer blocks per L1 block.
 	if expires := read + uint64(d.Withdrawal)/2; over >= expires || over+60 < expires {
 		t.Errorf("used until L1 block %d, expires at %d", over, expires)
 	}

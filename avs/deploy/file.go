@@ -3,7 +3,6 @@ package deploy
 import (
 	"bytes"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -11,10 +10,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/espresso-avs/espresso/internal/atomicfile"
 	"github.com/espresso-avs/espresso/internal/configfile"
 )
 
-// maxFile bounds what Decode reads; a deployment is about 1.5 kB.
+// maxFile is the maximum size that Decode accepts. A deployment file has about 1.5 kB.
 const maxFile = 1 << 20
 
 // Load reads and validates a deployment file.
@@ -125,18 +125,10 @@ func (d *Deployment) Save(path string) error {
 	return nil
 }
 
-// writeFile replaces a file atomically. The content is on disk before the file appears.
+// writeFile atomically writes a file, and creates its directory if necessary.
 func writeFile(path string, content []byte) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return err
 	}
-	tmp, err := os.OpenFile(path+".tmp", os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o644)
-	if err != nil {
-		return err
-	}
-	_, err = tmp.Write(content)
-	if err := errors.Join(err, tmp.Sync(), tmp.Close()); err != nil {
-		return err
-	}
-	return os.Rename(tmp.Name(), path)
+	return atomicfile.Write(path, content, 0o644)
 }

@@ -108,7 +108,7 @@ func SnapshotChunks(ctx context.Context, l1 bind.ContractCaller, head *types.Hea
 	return chunks, nil
 }
 
-// membersLeft are the members of operator set 0 that the open snapshot has not marked, in ascending order.
+// membersLeft returns the members of operator set 0 that are not in the open snapshot yet, sorted by address.
 func membersLeft(ctx context.Context, backend Backend, client *bindings.LightClientCaller,
 	d *Deployment) ([]common.Address, error) {
 	opts := &bind.CallOpts{Context: ctx}
@@ -134,8 +134,8 @@ func membersLeft(ctx context.Context, backend Backend, client *bindings.LightCli
 	return Unmarked(ctx, backend, d.LightClient, members)
 }
 
-// Unmarked are those members whom the light client's open snapshot has not read. Anybody may have begun it, in any
-// order, and the contract tells nobody whom it has marked: it is asked about each.
+// Unmarked returns the members that are not in the light client's open snapshot yet. Any account may have added members
+// in any order, and the contract has no getter for them, so Unmarked simulates a call for each member.
 func Unmarked(ctx context.Context, l1 bind.ContractCaller, light common.Address,
 	members []common.Address) (left []common.Address, err error) {
 	for _, m := range members {
@@ -149,13 +149,13 @@ func Unmarked(ctx context.Context, l1 bind.ContractCaller, light common.Address,
 			left = append(left, m)
 		case revert.Is(err, "AlreadyMarked"), revert.Is(err, "NotMember"):
 		default:
-			return nil, fmt.Errorf("ask whether %s is in the snapshot: %w", m, revert.Explain(err))
+			return nil, fmt.Errorf("check whether %s is in the snapshot: %w", m, revert.Explain(err))
 		}
 	}
 	return left, nil
 }
 
-// Registered counts the members of operator set 0 and what they weigh together, in gwei.
+// Registered returns the number of members of operator set 0, and their total weight in gwei.
 func Registered(ctx context.Context, backend Backend, d *Deployment) (members int, weight uint64, err error) {
 	opts := &bind.CallOpts{Context: ctx}
 	manager, err := AllocationManager.NewAllocationManagerCaller(d.AllocationManager, backend)

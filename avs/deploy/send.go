@@ -150,7 +150,7 @@ func (s *Deployer) transact(ctx context.Context, step Step) (*types.Receipt, err
 // nonceTracker adds NonceAt, which the transaction manager needs, to a Backend that lacks it.
 type nonceTracker struct {
 	Backend
-	sent []*types.Transaction // under the last nonce
+	sent []*types.Transaction // The transactions that were sent with the latest nonce.
 }
 
 func (b *nonceTracker) SendTransaction(ctx context.Context, tx *types.Transaction) error {

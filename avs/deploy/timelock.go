@@ -15,15 +15,15 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 )
 
-// TimelockConfig says who may propose changes of EspressoAVS, and how long everybody can see them before they happen.
-// Anyone executes them then.
+// TimelockConfig configures the timelock that owns EspressoAVS. It sets the account that can propose changes, and how
+// long a change is public before anyone can execute it.
 type TimelockConfig struct {
-	Proposer common.Address // may also cancel; zero: the signer. Public chains: a multisig
-	Delay    time.Duration  // longer than the window; 0: the window and a quarter
+	Proposer common.Address // Can propose and cancel. The default is the signer. Use a multisig in production.
+	Delay    time.Duration  // Must exceed the slashable window. The default is 1.25 times the window.
 }
 
-// creation is the timelock's, without its place. Its delay exceeds the window, so that an operator who disagrees with a
-// change has left, and evidence of today has been executed, before it happens.
+// creation returns the timelock's creation, without its address. The delay must exceed the slashable window. That lets
+// an operator that objects to a change leave first, and lets existing evidence be executed under the old rules.
 func (t TimelockConfig) creation(ctx context.Context, backend Backend, core CoreAddresses,
 	signer common.Address) (creation, error) {
 	blocks, window, err := SlashableWindow(ctx, backend, core)
@@ -35,24 +35,24 @@ func (t TimelockConfig) creation(ctx context.Context, backend Backend, core Core
 	}
 	if t.Delay <= window {
 		return creation{},
-			fmt.Errorf("a timelock of %v is no longer than the window of %d blocks, about %v: owners could act "+
-				"before stake can leave; take at least %v",
+			fmt.Errorf("the timelock delay of %v must exceed the slashable window of %d blocks (about %v), or the "+
+				"owner could make changes before operators can leave: use at least %v",
 				t.Delay, blocks, window, (window + window/4).Round(time.Hour))
 	}
 	if t.Proposer == (common.Address{}) {
 		t.Proposer = signer
 	}
-	// Rounded up to a second. Nobody is admin but the timelock itself, and the zero address as executor means anyone.
+	// The delay is rounded up to a second. The timelock is its own admin, and a zero executor allows anyone to execute.
 	seconds := big.NewInt(int64((t.Delay + time.Second - 1) / time.Second))
 	return creation{name: "TimelockController", meta: bindings.TimelockControllerMetaData,
 		args: args{seconds, []common.Address{t.Proposer}, []common.Address{{}}, common.Address{}}}, nil
 }
 
-// paceBlocks is over how many blocks the chain's pace is measured: a day of Ethereum's.
+// paceBlocks is the number of blocks over which the block time is measured, which is one day on Ethereum.
 const paceBlocks = 7_200
 
-// SlashableWindow is for how many blocks stake stays slashable after its operator wants it back, and about how long
-// that takes at the chain's present pace.
+// SlashableWindow returns the number of blocks for which stake stays slashable after it is deallocated or withdrawn,
+// and the approximate duration at the chain's current block time.
 func SlashableWindow(ctx context.Context, backend Backend,
 	core CoreAddresses) (blocks uint64, lasts time.Duration, err error) {
 	allocation, err := AllocationManager.NewAllocationManagerCaller(core.AllocationManager, backend)
@@ -77,7 +77,7 @@ func SlashableWindow(ctx context.Context, backend Backend,
 	return blocks, time.Duration(blocks) * pace, err
 }
 
-// pace is the mean time between two of the last blocks.
+// pace returns the mean block time of recent blocks.
 func pace(ctx context.Context, backend Backend) (time.Duration, error) {
 	head, err := backend.HeaderByNumber(ctx, nil)
 	if err != nil {

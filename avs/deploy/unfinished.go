@@ -25,7 +25,7 @@ var ErrCannotResume = errors.New("the deployment cannot be resumed")
 type Unfinished struct {
 	ChainID uint64         `json:"chain_id"`
 	From    common.Address `json:"from"`
-	Nonce   uint64         `json:"nonce"`  // of the first transaction
+	Nonce   uint64         `json:"nonce"`  // The nonce of the first transaction.
 	Block   uint64         `json:"block"`  // the head block before the first transaction
 	Config  hexutil.Bytes  `json:"config"` // digest of the configuration
 }

@@ -30,7 +30,7 @@ func (c *killedBackend) SendTransaction(ctx context.Context, tx *types.Transacti
 	return c.Backend.SendTransaction(ctx, tx)
 }
 
-// laggingBackend has not counted the last transactions, every other time that it is asked.
+// laggingBackend returns an outdated pending nonce on every other request.
 type laggingBackend struct {
 	*ethclient.Client
 	behind, asked uint64
@@ -42,8 +42,8 @@ func (c *laggingBackend) PendingNonceAt(ctx context.Context, account common.Addr
 	return nonce - c.asked%2*c.behind, err
 }
 
-// TestAnInterruptedDeploymentGoesOn: killed after any number of transactions, the next run sends only the others.
-func TestAnInterruptedDeploymentGoesOn(t *testing.T) {
+// After a kill at any transaction, the next run must send only the remaining ones.
+func TestAVSResumesInterruptedDeployment(t *testing.T) {
 	l1, signer := chain(t)
 	client := dial(t, l1)
 	base, err := deploy.Dev(t.Context(), client, signer)

@@ -28,8 +28,9 @@ func View(ctx context.Context, backend Backend, from common.Address, d *Deployme
 	return steps, Simulate(ctx, backend, from, steps)
 }
 
-// Record plans to show a view the words of the last block that Ethereum holds as final. header gives them, and may
-// come from anybody: the contract compares.
+// Record plans and simulates the transaction that records the light client's latest finalized block in a
+// LightClientView. header returns that block's header. It does not have to be trusted, because the contract verifies
+// the hash.
 func Record(ctx context.Context, backend Backend, from, view common.Address, d *Deployment,
 	header func(height uint64) (*schema.Header, error)) ([]Step, error) {
 	light, err := bindings.NewLightClientCaller(d.LightClient, backend)

@@ -15,17 +15,18 @@ import (
 	"github.com/ethereum/go-ethereum/core/types"
 
 	"github.com/espresso-avs/espresso/avs/beaconchain"
+	"github.com/espresso-avs/espresso/internal/atomicfile"
 )
 
-// GenesisFork is the fork version that deposits for a development chain are signed for: no other network has it.
+// GenesisFork is the fork version that deposits on a development chain are signed for. No public network uses it.
 var GenesisFork = [4]byte{'d', 'e', 'v', 1}
 
-// DepositContract stands where mainnet has it, with the same code.
+// DepositContract is the address of the deposit contract. Its address and code are the same as on mainnet.
 var DepositContract = common.HexToAddress("0x00000000219ab540356cBB839Cbe05303d7705Fa")
 
 const (
 	slotsPerEpoch = 32
-	rootsKept     = 8191 // blocks whose beacon roots the execution layer has (EIP-4788)
+	rootsKept     = 8191 // The number of beacon block roots that the execution layer stores (EIP-4788).
 )
 
 // beaconChain simulates a beacon chain with one honest proposer and one execution block per slot. Its blocks and states
@@ -33,10 +34,10 @@ const (
 // the registry changes. beaconrules.go contains the state transition.
 type beaconChain struct {
 	chain *core.BlockChain
-	file  string // empty: in memory
+	file  string // Empty if the chain is only kept in memory.
 
 	mu       sync.Mutex
-	stakings []staking // by number; guarded by mu, as the others
+	stakings []staking // Sorted by block number. mu guards this field and the following ones.
 	gains    map[beaconchain.Pubkey]int64
 	slashed  map[beaconchain.Pubkey]bool
 
@@ -49,8 +50,8 @@ type staking struct {
 	Block      common.Hash             `json:"block"`
 	Validators []beaconchain.Validator `json:"validators"`
 	Balances   []uint64                `json:"balances"` // gwei
-	Due        []*types.Withdrawal     `json:"due"`      // paid by the next block
-	Paid       uint64                  `json:"paid"`     // number of withdrawals before those
+	Due        []*types.Withdrawal     `json:"due"`      // The withdrawals that the next block pays.
+	Paid       uint64                  `json:"paid"`     // The number of withdrawals before those.
 
 	// Versions 0.1.0 and 0.2.0 had no queues, so their files are read as having empty ones.
 	Deposits       []pendingDeposit                `json:"pending_deposits,omitempty"`
@@ -108,7 +109,7 @@ func openBeaconChain(chain *core.BlockChain, dataDir string) (*beaconChain, erro
 	return b, nil
 }
 
-// at is who stakes after an execution block. What was noted for blocks that did not stay in the chain does not count.
+// at returns the validator registry after an execution block. It ignores entries for blocks that were reorged out.
 func (b *beaconChain) at(block *types.Header) staking {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -121,14 +122,14 @@ func (b *beaconChain) at(block *types.Header) staking {
 	return staking{}
 }
 
-// block is the beacon block with this execution block, and the state after it.
+// block returns the beacon block that contains an execution block, and the state after it.
 func (b *beaconChain) block(execution *types.Header) (h beaconchain.Header, s *beaconchain.State, err error) {
-	who := b.at(execution)
-	if s, err = beaconchain.NewState(execution.Number.Uint64(), who.Validators, who.Balances); err != nil {
+	state := b.at(execution)
+	if s, err = beaconchain.NewState(execution.Number.Uint64(), state.Validators, state.Balances); err != nil {
 		return h, nil, err
 	}
-	if len(who.Deposits) > 0 {
-		if s, err = s.WithPendingDeposits(who.queuedDeposits()); err != nil {
+	if len(state.Deposits) > 0 {
+		if s, err = s.WithPendingDeposits(state.queuedDeposits()); err != nil {
 			return h, nil, err
 		}
 	}
@@ -158,12 +159,12 @@ func (b *beaconChain) extend(parent *types.Header, block *types.Block, requests 
 		return nil
 	}
 	b.stakings = append(b.stakings, next)
-	b.forget(next.Number)
+	b.prune(next.Number)
 	return b.save()
 }
 
-// forget drops what belongs to blocks whose roots the execution layer has forgotten.
-func (b *beaconChain) forget(head uint64) {
+// prune drops the registries of blocks whose beacon roots the execution layer no longer stores.
+func (b *beaconChain) prune(head uint64) {
 	for len(b.stakings) > 1 && b.stakings[1].Number+rootsKept < head {
 		b.stakings = b.stakings[1:]
 	}
@@ -175,10 +176,7 @@ func (b *beaconChain) save() error {
 	}
 	raw, err := json.Marshal(b.stakings)
 	if err == nil {
-		err = os.WriteFile(b.file+".tmp", raw, 0o600)
-	}
-	if err == nil {
-		err = os.Rename(b.file+".tmp", b.file)
+		err = atomicfile.Write(b.file, raw, 0o600)
 	}
 	if err != nil {
 		return fmt.Errorf("write the devnet's validators: %w", err)
@@ -186,7 +184,7 @@ func (b *beaconChain) save() error {
 	return nil
 }
 
-// RewardValidator gives or takes a validator's gwei with the next block.
+// RewardValidator adds gwei, which may be negative, to a validator's balance in the next block.
 func (l *L1) RewardValidator(key beaconchain.Pubkey, gwei int64) {
 	b := l.producer.beacon
 	b.mu.Lock()
@@ -194,7 +192,7 @@ func (l *L1) RewardValidator(key beaconchain.Pubkey, gwei int64) {
 	b.gains[key] += gwei
 }
 
-// SlashValidator has the beacon chain slash a validator with the next block, for gwei.
+// SlashValidator makes the beacon chain slash a validator by the given amount in the next block.
 func (l *L1) SlashValidator(key beaconchain.Pubkey, gwei uint64) {
 	b := l.producer.beacon
 	b.mu.Lock()

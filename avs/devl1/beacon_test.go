@@ -43,7 +43,7 @@ func stake(t *testing.T, l1 *devl1.L1, secret int64, fork [4]byte) beaconchain.P
 	return d.Pubkey
 }
 
-// registry is the beacon state that the newest execution block has the root of.
+// registry returns an execution block, and the beacon state whose block root it contains.
 func registry(t *testing.T, l1 *devl1.L1, number *big.Int) (*types.Header, *beaconchain.State) {
 	t.Helper()
 	head, err := l1.Client().HeaderByNumber(t.Context(), number)
@@ -61,8 +61,8 @@ func registry(t *testing.T, l1 *devl1.L1, number *big.Int) (*types.Header, *beac
 	return head, state
 }
 
-// Who has staked is a validator after a restart, too, and blocks from before it can still be proven.
-func TestValidatorsOutliveARestart(t *testing.T) {
+// Validators must survive a restart, and earlier blocks must remain provable.
+func TestBeaconChainSurvivesRestart(t *testing.T) {
 	cfg := manual()
 	cfg.DataDir = t.TempDir()
 	first, err := devl1.Start(t.Context(), cfg)
@@ -70,7 +70,7 @@ func TestValidatorsOutliveARestart(t *testing.T) {
 		t.Fatal(err)
 	}
 	stake(t, first, 5, devl1.GenesisFork)
-	stake(t, first, 6, [4]byte{}) // signed for mainnet: the ether is lost
+	stake(t, first, 6, [4]byte{}) // This deposit is signed for mainnet, so its ETH is lost.
 	if err := first.Mine(1); err != nil {
 		t.Fatal(err)
 	}
@@ -91,8 +91,8 @@ func TestValidatorsOutliveARestart(t *testing.T) {
 	}
 }
 
-// A deposit whose block was taken back is made once, in the block that has its transaction in the end.
-func TestAReorganisationTakesDepositsBack(t *testing.T) {
+// A deposit whose block was reorged out must be applied once, in the block that finally includes it.
+func TestReorgAppliesDepositOnce(t *testing.T) {
 	cfg := manual()
 	cfg.Finality = 8
 	l1 := start(t, cfg)

@@ -15,25 +15,25 @@ import (
 	"github.com/espresso-avs/espresso/avs/beaconchain"
 )
 
-// api is the part of Ethereum's standard beacon node API that deposits and proofs need.
+// api returns a handler for the part of the standard beacon node API that deposits and proofs need.
 func (b *beaconChain) api() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /eth/v1/node/version", func(w http.ResponseWriter, _ *http.Request) {
-		answer(w, map[string]any{"version": "espresso-devnet"})
+		respond(w, map[string]any{"version": "espresso-devnet"})
 	})
 	mux.HandleFunc("GET /eth/v1/beacon/genesis", func(w http.ResponseWriter, _ *http.Request) {
-		answer(w, map[string]any{"genesis_time": decimal(b.chain.Genesis().Time()),
+		respond(w, map[string]any{"genesis_time": decimal(b.chain.Genesis().Time()),
 			"genesis_validators_root": common.Hash{},
 			"genesis_fork_version":    "0x" + hex.EncodeToString(GenesisFork[:])})
 	})
 	mux.HandleFunc("GET /eth/v1/config/deposit_contract", func(w http.ResponseWriter, _ *http.Request) {
-		answer(w, map[string]any{"chain_id": b.chain.Config().ChainID.String(), "address": DepositContract})
+		respond(w, map[string]any{"chain_id": b.chain.Config().ChainID.String(), "address": DepositContract})
 	})
 	mux.HandleFunc("GET /eth/v1/node/syncing", func(w http.ResponseWriter, _ *http.Request) {
-		answer(w, map[string]any{"head_slot": b.chain.CurrentBlock().Number.String(), "sync_distance": "0",
+		respond(w, map[string]any{"head_slot": b.chain.CurrentBlock().Number.String(), "sync_distance": "0",
 			"is_syncing": false, "is_optimistic": false, "el_offline": false})
 	})
-	mux.HandleFunc("GET /eth/v1/config/spec", func(w http.ResponseWriter, _ *http.Request) { answer(w, beaconSpec()) })
+	mux.HandleFunc("GET /eth/v1/config/spec", func(w http.ResponseWriter, _ *http.Request) { respond(w, beaconSpec()) })
 	mux.HandleFunc("GET /eth/v1/beacon/states/{id}/{queue}", b.serveQueue)
 	mux.HandleFunc("GET /eth/v1/beacon/headers/{id}", b.serveHeader)
 	mux.HandleFunc("GET /eth/v2/debug/beacon/states/{id}", b.serveState)
@@ -44,12 +44,12 @@ func (b *beaconChain) api() http.Handler {
 
 func decimal(n uint64) string { return strconv.FormatUint(n, 10) }
 
-func answer(w http.ResponseWriter, data any) {
+func respond(w http.ResponseWriter, data any) {
 	w.Header().Set("Content-Type", "application/json")
 	_ = json.NewEncoder(w).Encode(map[string]any{"execution_optimistic": false, "finalized": false, "data": data})
 }
 
-// find gives the execution block of what a caller names: head, finalized, a slot, or the root of a block or state.
+// find returns the execution block for an ID in the API, which is a tag, a slot, or the root of a block or state.
 func (b *beaconChain) find(id string) *types.Header {
 	switch {
 	case id == "head":
@@ -81,7 +81,7 @@ func (b *beaconChain) serveHeader(w http.ResponseWriter, r *http.Request) {
 	if !ok {
 		return
 	}
-	answer(w, map[string]any{"root": common.Hash(h.Root()), "canonical": true, "header": map[string]any{
+	respond(w, map[string]any{"root": common.Hash(h.Root()), "canonical": true, "header": map[string]any{
 		"message": map[string]any{"slot": decimal(h.Slot), "proposer_index": decimal(h.Proposer),
 			"parent_root": common.Hash(h.Parent), "state_root": common.Hash(h.State), "body_root": common.Hash(h.Body)},
 		"signature": "0x" + strings.Repeat("00", 96)}})
@@ -95,7 +95,7 @@ func (b *beaconChain) serveState(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// serveMultiproof answers as Lodestar does.
+// serveMultiproof serves a multiproof in Lodestar's format.
 func (b *beaconChain) serveMultiproof(w http.ResponseWriter, r *http.Request) {
 	_, s, ok := b.serve(w, r)
 	if !ok {
@@ -119,7 +119,7 @@ func (b *beaconChain) serveMultiproof(w http.ResponseWriter, r *http.Request) {
 		"data": map[string]any{"leaves": leaves, "descriptor": "0x" + hex.EncodeToString(format)}})
 }
 
-// serve finds the block that a request is about, or answers that there is none.
+// serve returns the block and state that a request refers to. If there is none, it responds with 404.
 func (b *beaconChain) serve(w http.ResponseWriter, r *http.Request) (h beaconchain.Header, s *beaconchain.State,
 	ok bool) {
 	if block := b.find(r.PathValue("id")); block != nil {
@@ -141,19 +141,19 @@ func (b *beaconChain) serveQueue(w http.ResponseWriter, r *http.Request) {
 		http.NotFound(w, r)
 		return
 	}
-	switch who := b.at(block); r.PathValue("queue") {
+	switch state := b.at(block); r.PathValue("queue") {
 	case "pending_deposits":
 		out := []any{}
-		for _, d := range who.Deposits {
+		for _, d := range state.Deposits {
 			out = append(out, map[string]any{"pubkey": hexutil.Bytes(d.Pubkey[:]), "amount": decimal(d.Gwei),
 				"withdrawal_credentials": common.Hash(d.Credentials), "signature": hexutil.Bytes(d.Signature[:]),
 				"slot": "0"})
 		}
-		answer(w, out)
+		respond(w, out)
 	case "pending_partial_withdrawals":
-		answer(w, append([]beaconchain.PartialWithdrawal{}, who.Withdrawals...))
+		respond(w, append([]beaconchain.PartialWithdrawal{}, state.Withdrawals...))
 	case "pending_consolidations":
-		answer(w, append([]beaconchain.Consolidation{}, who.Consolidations...))
+		respond(w, append([]beaconchain.Consolidation{}, state.Consolidations...))
 	default:
 		http.NotFound(w, r)
 	}
@@ -165,23 +165,23 @@ func (b *beaconChain) serveValidators(w http.ResponseWriter, r *http.Request) {
 		http.NotFound(w, r)
 		return
 	}
-	who, out, query := b.at(block), []any{}, r.URL.Query()
+	state, out, query := b.at(block), []any{}, r.URL.Query()
 	ids, statuses := strings.Split(query.Get("id"), ","), strings.Split(query.Get("status"), ",")
-	for k, v := range who.Validators {
+	for k, v := range state.Validators {
 		key := "0x" + hex.EncodeToString(v.Pubkey[:])
-		status := statusOf(&v, who.Balances[k], block.Number.Uint64()/slotsPerEpoch)
+		status := statusOf(&v, state.Balances[k], block.Number.Uint64()/slotsPerEpoch)
 		if ids[0] != "" && !slices.Contains(ids, key) && !slices.Contains(ids, strconv.Itoa(k)) ||
 			statuses[0] != "" && !slices.Contains(statuses, status) {
 			continue
 		}
-		out = append(out, map[string]any{"index": strconv.Itoa(k), "balance": decimal(who.Balances[k]),
+		out = append(out, map[string]any{"index": strconv.Itoa(k), "balance": decimal(state.Balances[k]),
 			"status": status,
 			"validator": map[string]any{"pubkey": key, "withdrawal_credentials": common.Hash(v.Credentials),
 				"effective_balance": decimal(v.EffectiveBalance), "slashed": v.Slashed,
 				"activation_eligibility_epoch": decimal(v.Eligible), "activation_epoch": decimal(v.Active),
 				"exit_epoch": decimal(v.Exit), "withdrawable_epoch": decimal(v.Withdrawable)}})
 	}
-	answer(w, out)
+	respond(w, out)
 }
 
 // statusOf returns the status of a validator as the beacon node API defines it.

@@ -13,7 +13,7 @@ import (
 	"github.com/ethereum/go-ethereum/crypto"
 )
 
-// Defaults of Config's zero fields.
+// Default values for the zero fields of Config.
 const (
 	DefaultChainID   = 31337
 	DefaultBlockTime = time.Second
@@ -21,42 +21,44 @@ const (
 	DefaultAccounts  = 64
 )
 
-// GenesisAge is how far in the past a fresh chain begins. Block timestamps grow by at least a second per block, so
-// blocks made faster than that in set-up would otherwise run ahead of the wall clock.
+// GenesisAge is how far in the past a new chain starts. Each block's timestamp is at least one second after its
+// parent's, so blocks that are mined faster during setup would otherwise run ahead of the wall clock.
 const GenesisAge = time.Hour
 
-// Config says what chain to run. The zero value is a chain in memory on a free port with one block per second.
+// Config configures a development chain. The zero value is an in-memory chain on a free port, with one block per
+// second.
 type Config struct {
-	ChainID uint64 // 0: DefaultChainID
-	// one block per interval, at least a millisecond; 0: DefaultBlockTime; negative: no clock, blocks come from Fast
-	// and Mine
+	ChainID uint64 // The default is DefaultChainID.
+	// BlockTime is the interval between blocks. It must be at least a millisecond, and defaults to DefaultBlockTime. If
+	// it is negative, blocks are only produced by fast mode and Mine.
 	BlockTime time.Duration
-	Fast      bool          // begin in fast mode: mine at once while transactions are pending
-	Finality  uint64        // the finalized block is this many behind the head; 0: DefaultFinality
-	Port      uint16        // JSON-RPC over HTTP and WebSocket on 127.0.0.1; 0: a free one, see L1.HTTP
-	Seed      string        // accounts derive from it; it protects nothing
-	Accounts  int           // how many are funded with Balance; 0: DefaultAccounts
-	Age       time.Duration // how far in the past a fresh chain begins; 0: GenesisAge
-	DataDir   string        // empty: in memory; otherwise a second start resumes the chain found there
+	Fast      bool          // Start in fast mode, which mines pending transactions immediately.
+	Finality  uint64        // Blocks from the head to the finalized block. The default is DefaultFinality.
+	Port      uint16        // The JSON-RPC port on 127.0.0.1, or 0 for any free port (see L1.HTTP).
+	Seed      string        // The seed from which accounts are derived. It is not a secret.
+	Accounts  int           // Number of accounts that are funded with Balance. The default is DefaultAccounts.
+	Age       time.Duration // How far in the past a new chain starts. The default is GenesisAge.
+	DataDir   string        // Where the chain is stored and resumed from, or empty to keep it in memory.
 	// Amsterdam runs a new chain under the Amsterdam (Glamsterdam) rules instead of Osaka. The choice is stored in
 	// DataDir, so a resumed chain keeps its fork.
 	Amsterdam bool
 }
 
-// Validate lists every fault at once.
+// Validate returns all problems with the configuration in one error.
 func (c Config) Validate() error {
-	var faults []error
+	var errs []error
 	if c.BlockTime > 0 && c.BlockTime < time.Millisecond {
-		faults = append(faults,
-			fmt.Errorf("block time %v is too short: use 1ms or more, or a negative one for no clock", c.BlockTime))
+		errs = append(errs,
+			fmt.Errorf("block time %v is too short: use 1ms or more, or a negative value to disable timed blocks",
+				c.BlockTime))
 	}
 	if c.Accounts < 0 || c.Accounts > 1<<16 {
-		faults = append(faults, fmt.Errorf("%d accounts: use 0 to %d", c.Accounts, 1<<16))
+		errs = append(errs, fmt.Errorf("%d accounts: use 0 to %d", c.Accounts, 1<<16))
 	}
 	if c.Finality > 128 {
-		faults = append(faults, fmt.Errorf("finality of %d blocks: use 1 to 128", c.Finality))
+		errs = append(errs, fmt.Errorf("finality of %d blocks: use 1 to 128", c.Finality))
 	}
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
 
 func (c Config) withDefaults() Config {
@@ -78,29 +80,29 @@ func (c Config) withDefaults() Config {
 	return c
 }
 
-// Balance is what every funded account starts with: 10,000 ether.
+// Balance is the initial balance of each funded account, which is 10,000 ETH.
 var Balance = new(big.Int).Mul(big.NewInt(10_000), big.NewInt(1e18))
 
-// Account is one funded key.
+// Account is a private key and its address.
 type Account struct {
 	Key     *ecdsa.PrivateKey
 	Address common.Address
 }
 
-// NewAccount derives account i of a seed; the same pair gives the same account for ever.
+// NewAccount derives account i from a seed. The result must never change between releases.
 func NewAccount(seed string, i int) Account {
 	material := append([]byte("espresso/devnet/account/v1\x00"+seed+"\x00"), binary.BigEndian.AppendUint64(nil,
 		uint64(i))...)
 	for {
 		material = crypto.Keccak256(material)
-		// Retries are for hashes that are no secp256k1 scalar, one in 2^128.
+		// Retry if the hash is not a valid secp256k1 scalar, which has a probability of 2^-128.
 		if key, err := crypto.ToECDSA(material); err == nil {
 			return Account{Key: key, Address: crypto.PubkeyToAddress(key.PublicKey)}
 		}
 	}
 }
 
-// Signer signs this account's transactions on a chain.
+// Signer returns a transaction signer for this account on the given chain.
 func (a Account) Signer(chainID uint64) (*bind.TransactOpts, error) {
 	return bind.NewKeyedTransactorWithChainID(a.Key, new(big.Int).SetUint64(chainID))
 }

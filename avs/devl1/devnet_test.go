@@ -20,7 +20,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/devl1"
 )
 
-// manual is a chain that moves only when told to.
+// manual returns the configuration of a chain that only advances when the test mines.
 func manual() devl1.Config { return devl1.Config{BlockTime: -1, Seed: "test", Accounts: 4} }
 
 func start(t *testing.T, cfg devl1.Config) *devl1.L1 {
@@ -57,7 +57,7 @@ func transfer(t *testing.T, l1 *devl1.L1, client *ethclient.Client, nonce uint64
 	return tx
 }
 
-// await reads new heads over the WebSocket until ok says yes.
+// await reads new heads over WebSocket until ok returns true.
 func await(t *testing.T, l1 *devl1.L1, ok func(*types.Header) bool) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
@@ -131,8 +131,8 @@ func TestFastModeMinesWhileTransactionsArePending(t *testing.T) {
 	}
 }
 
-// Who has seen a receipt reads its effects in the latest state, without waiting.
-func TestAReceiptIsNeverAheadOfTheHead(t *testing.T) {
+// Once a receipt is visible, its effects must be visible in the latest state.
+func TestReceiptIsNeverAheadOfTheHead(t *testing.T) {
 	cfg := manual()
 	cfg.Fast = true
 	l1 := start(t, cfg)
@@ -174,7 +174,7 @@ func TestWithoutFastModeTransactionsWaitForABlock(t *testing.T) {
 	}
 }
 
-func TestTheClockMakesBlocksAtWallTime(t *testing.T) {
+func TestTimedBlocksUseWallClock(t *testing.T) {
 	cfg := manual()
 	cfg.BlockTime = 20 * time.Millisecond
 	l1 := start(t, cfg)
@@ -231,8 +231,8 @@ func TestSecondStartResumesTheChain(t *testing.T) {
 	}
 }
 
-// A copy of the files of a running chain is what a killed process leaves behind.
-func TestAKilledProcessLosesNothing(t *testing.T) {
+// A copy of a running chain's files simulates what a killed process leaves behind.
+func TestStartRecoversAfterKill(t *testing.T) {
 	cfg := manual()
 	cfg.DataDir = t.TempDir()
 	running := start(t, cfg)
@@ -261,7 +261,7 @@ func TestAKilledProcessLosesNothing(t *testing.T) {
 	}
 }
 
-func TestWebPagesOfOtherHostsAreRefused(t *testing.T) {
+func TestServerRejectsForeignHostHeader(t *testing.T) {
 	l1 := start(t, manual())
 	for host, want := range map[string]int{"attacker.example": http.StatusForbidden, "localhost": http.StatusOK} {
 		body := strings.NewReader(`{"jsonrpc":"2.0","id":1,"method":"eth_chainId"}`)
@@ -333,7 +333,7 @@ func TestOldStateIsReadableByHash(t *testing.T) {
 	}
 }
 
-func TestBadSettingsGetASentence(t *testing.T) {
+func TestStartExplainsInvalidSettings(t *testing.T) {
 	taken, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

@@ -16,12 +16,14 @@ import (
 	"github.com/ethereum/go-ethereum/eth/ethconfig"
 	"github.com/ethereum/go-ethereum/params"
 
+	"github.com/espresso-avs/espresso/internal/atomicfile"
 	"github.com/espresso-avs/espresso/internal/evmnode"
 )
 
-// genesisInputs is what must be the same at every start of one data directory; genesis follows from it.
+// genesisInputs are the values from which the genesis block is derived. They must be the same at every start with one
+// data directory.
 type genesisInputs struct {
-	Version  int    `json:"version,omitempty"` // of what follows from it; left out: the first
+	Version  int    `json:"version,omitempty"` // Omitted for the first version.
 	ChainID  uint64 `json:"chain_id"`
 	Time     uint64 `json:"genesis_time"`
 	Seed     string `json:"seed"`
@@ -43,7 +45,7 @@ const (
 	genesisInputsVersion = versionAmsterdam
 )
 
-// loadGenesis reads the origin of the chain in the data directory, or writes the one of a new chain.
+// loadGenesis returns the genesis of the chain in the data directory. For a new chain, it stores the inputs first.
 func loadGenesis(cfg Config) (*core.Genesis, error) {
 	fresh := genesisInputs{Version: versionDeposits, ChainID: cfg.ChainID, Seed: cfg.Seed, Accounts: cfg.Accounts,
 		Time: uint64(time.Now().Add(-cfg.Age).Unix())}
@@ -59,15 +61,15 @@ func loadGenesis(cfg Config) (*core.Genesis, error) {
 		return fresh.genesis(), fresh.write(path)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("read the devnet's origin: %w", err)
+		return nil, fmt.Errorf("read the devnet's genesis settings: %w", err)
 	}
 	var kept genesisInputs
 	if err := json.Unmarshal(raw, &kept); err != nil {
-		return nil, fmt.Errorf("%s is damaged (%w): remove the data directory to begin a new devnet", path, err)
+		return nil, fmt.Errorf("%s is damaged (%w): remove the data directory to start a new devnet", path, err)
 	}
 	if kept.Version > genesisInputsVersion {
-		return nil, fmt.Errorf("a newer release of this program wrote the devnet in %s (version %d, this one reads "+
-			"%d): start that release again, or begin another devnet elsewhere", cfg.DataDir, kept.Version,
+		return nil, fmt.Errorf("a newer release wrote the devnet in %s (it has version %d, and this binary reads "+
+			"version %d): start that release again, or use a different data directory", cfg.DataDir, kept.Version,
 			genesisInputsVersion)
 	}
 	if kept.ChainID != cfg.ChainID || kept.Seed != cfg.Seed || kept.Accounts != cfg.Accounts {
@@ -82,40 +84,37 @@ func loadGenesis(cfg Config) (*core.Genesis, error) {
 	return kept.genesis(), nil
 }
 
-func (o genesisInputs) write(path string) error {
-	raw, err := json.MarshalIndent(o, "", "  ")
+func (g genesisInputs) write(path string) error {
+	raw, err := json.MarshalIndent(g, "", "  ")
 	if err != nil {
-		return fmt.Errorf("encode the devnet's origin: %w", err)
+		return fmt.Errorf("encode the devnet's genesis settings: %w", err)
 	}
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
-		return fmt.Errorf("make the devnet's data directory: %w", err)
+		return fmt.Errorf("create the devnet's data directory: %w", err)
 	}
-	tmp := path + ".tmp"
-	if err := os.WriteFile(tmp, raw, 0o600); err != nil {
-		return fmt.Errorf("write the devnet's origin: %w", err)
-	}
-	if err := os.Rename(tmp, path); err != nil {
-		return fmt.Errorf("write the devnet's origin: %w", err)
+	if err := atomicfile.Write(path, raw, 0o600); err != nil {
+		return fmt.Errorf("write the devnet's genesis settings: %w", err)
 	}
 	return nil
 }
 
-func (o genesisInputs) genesis() *core.Genesis {
+func (g genesisInputs) genesis() *core.Genesis {
 	alloc := core.SystemContractAllocs()
-	for i := range o.Accounts {
-		alloc[NewAccount(o.Seed, i).Address] = types.Account{Balance: Balance}
+	for i := range g.Accounts {
+		alloc[NewAccount(g.Seed, i).Address] = types.Account{Balance: Balance}
 	}
-	config := evmnode.OsakaRules(o.ChainID)
-	if o.Amsterdam {
+	config := evmnode.OsakaRules(g.ChainID)
+	if g.Amsterdam {
 		config.AmsterdamTime = new(uint64)
 	}
-	if o.Version >= versionDeposits {
-		alloc[DepositContract] = core.DefaultHoodiGenesisBlock().Alloc[DepositContract] // as it stands on every network
+	if g.Version >= versionDeposits {
+		// The code is the same on every network.
+		alloc[DepositContract] = core.DefaultHoodiGenesisBlock().Alloc[DepositContract]
 		config.DepositContractAddress = DepositContract
 	}
 	return &core.Genesis{
 		Config:     config,
-		Timestamp:  o.Time,
+		Timestamp:  g.Time,
 		GasLimit:   ethconfig.Defaults.Miner.GasCeil,
 		Difficulty: common.Big0,
 		BaseFee:    big.NewInt(params.InitialBaseFee),

@@ -23,10 +23,11 @@ type L1 struct {
 	client   *ethclient.Client
 	producer *blockProducer
 	stop     context.CancelFunc
-	done     chan struct{} // closed when the maker's goroutine has ended
+	done     chan struct{} // Closed when the block producer's goroutine has exited.
 }
 
-// Start opens or creates the chain and begins making blocks. Blocks stop with ctx; Close releases everything else.
+// Start opens or creates the chain and starts producing blocks. Block production stops when ctx ends, and Close
+// releases all other resources.
 func Start(ctx context.Context, cfg Config) (*L1, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
@@ -54,7 +55,7 @@ func Start(ctx context.Context, cfg Config) (*L1, error) {
 	return l, nil
 }
 
-// listen takes the port, so that a port in use is an error before anything else is opened.
+// listen binds the port first, so that a port conflict is reported before anything else is opened.
 func listen(ctx context.Context, port uint16) (net.Listener, error) {
 	var how net.ListenConfig
 	listener, err := how.Listen(ctx, "tcp", fmt.Sprintf("127.0.0.1:%d", port))
@@ -65,17 +66,17 @@ func listen(ctx context.Context, port uint16) (net.Listener, error) {
 	return listener, nil
 }
 
-// open builds everything that does not run by itself.
+// open creates the node and the block producer without starting them.
 func open(cfg Config, genesis *core.Genesis) (*L1, error) {
 	chain, err := evmnode.Open(evmnode.Settings{Name: "l1", Version: "espresso-devnet", DataDir: cfg.DataDir,
 		Genesis: genesis, Change: func(c *ethconfig.Config) {
-			// a block is built once; geth's 2 s would leave transactions out, or all of them, where the machine is busy
+			// Each block is built only once. Geth's default of 2 seconds would omit transactions on a busy machine.
 			c.Miner.Recommit = time.Minute
 			c.TxPool = legacypool.DefaultConfig
 			c.TxPool.NoLocals = true
 		}})
 	if err != nil {
-		return nil, fmt.Errorf("the devnet's Ethereum: %w", err)
+		return nil, fmt.Errorf("open the devnet's Ethereum: %w", err)
 	}
 	l := &L1{cfg: cfg, node: chain, done: make(chan struct{})}
 	if l.producer, err = newBlockProducer(chain.Ethereum, cfg); err != nil {
@@ -86,28 +87,28 @@ func open(cfg Config, genesis *core.Genesis) (*L1, error) {
 	return l, nil
 }
 
-// HTTP is the JSON-RPC URL, e.g. http://127.0.0.1:41234.
+// HTTP returns the JSON-RPC URL, such as http://127.0.0.1:41234.
 func (l *L1) HTTP() string { return "http://" + l.node.Server.Address() }
 
-// Beacon is the URL of the beacon node's API: the same server has it, as paths under /eth/.
+// Beacon returns the URL of the beacon node API, which the same server provides under /eth/.
 func (l *L1) Beacon() string { return l.HTTP() }
 
-// WS is the WebSocket URL, for subscriptions.
+// WS returns the WebSocket URL, for subscriptions.
 func (l *L1) WS() string { return "ws://" + l.node.Server.Address() }
 
-// Client talks to the chain without a network. It is closed with the chain.
+// Client returns an in-process client, which is closed together with the chain.
 func (l *L1) Client() *ethclient.Client { return l.client }
 
-// ChainID is the EIP-155 chain id.
+// ChainID returns the EIP-155 chain ID.
 func (l *L1) ChainID() uint64 { return l.cfg.ChainID }
 
-// Finality is how many blocks the finalized block is behind the head.
+// Finality returns the number of blocks between the head and the finalized block.
 func (l *L1) Finality() uint64 { return l.cfg.Finality }
 
 // Account derives account i of the chain's seed; indexes below Config.Accounts are funded.
 func (l *L1) Account(i int) Account { return NewAccount(l.cfg.Seed, i) }
 
-// Signer is account i as a transaction signer for this chain.
+// Signer returns a transaction signer for account i on this chain.
 func (l *L1) Signer(i int) (*bind.TransactOpts, error) { return l.Account(i).Signer(l.cfg.ChainID) }
 
 // Close stops block production, the server and the database. It may be called more than once.

@@ -12,7 +12,7 @@ import (
 	"github.com/ethereum/go-ethereum/params"
 )
 
-// unstarted is a chain in fast mode whose producer the test runs.
+// unstarted returns a chain in fast mode whose producer the test must run.
 func unstarted(t *testing.T) *L1 {
 	t.Helper()
 	cfg := Config{BlockTime: -1, Fast: true, Seed: "test", Accounts: 1}.withDefaults()
@@ -32,9 +32,9 @@ func unstarted(t *testing.T) *L1 {
 	return l1
 }
 
-// A transaction may be in the pool before anybody listens: the server takes calls before the maker runs, and a pool
-// outlives a restart.
-func TestATransactionFromBeforeTheFirstListenerIsMined(t *testing.T) {
+// A transaction can be in the pool before the producer subscribes, because the server starts first and the pool
+// survives a restart.
+func TestProducerMinesTransactionsFromBeforeItStarted(t *testing.T) {
 	l1 := unstarted(t)
 	signer, err := l1.Signer(0)
 	if err != nil {
@@ -69,10 +69,10 @@ func TestATransactionFromBeforeTheFirstListenerIsMined(t *testing.T) {
 	<-ended
 }
 
-// Who stops a chain at once closes the pool next, and a listener that comes later than that would end the process.
-func TestAProducerThatStopsAtOnceLeavesNoListener(t *testing.T) {
+// The pool is closed right after the producer stops. A subscription after that would crash the process.
+func TestProducerLeavesNoListenerAfterStop(t *testing.T) {
 	l1 := unstarted(t)
-	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // a goroutine runs when this one waits for it
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // With one thread, other goroutines only run while this one waits.
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	l1.producer.run(ctx)
@@ -82,9 +82,8 @@ func TestAProducerThatStopsAtOnceLeavesNoListener(t *testing.T) {
 	}
 }
 
-// The pool takes a transaction in before it counts it. Mine(0) has to wait for that, or it leaves the transaction for
-// later.
-func TestMineTakesWhatWasSentJustBefore(t *testing.T) {
+// The pool accepts a transaction before it counts it. Mine(0) must wait for that, or it would miss the transaction.
+func TestMineIncludesTransactionSentJustBefore(t *testing.T) {
 	l1, err := Start(t.Context(), Config{BlockTime: -1, Fast: true, Seed: "test", Accounts: 1})
 	if err != nil {
 		t.Fatal(err)

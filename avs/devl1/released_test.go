@@ -10,8 +10,8 @@ import (
 	"github.com/espresso-avs/espresso/internal/released"
 )
 
-// The Ethereum of each release's devnet goes on where it stopped: same genesis, same rules, same contracts.
-func TestTheEthereumOfEveryReleaseGoesOn(t *testing.T) {
+// The devnet chain of each release must resume with the same genesis, rules and contracts.
+func TestStartResumesChainOfEveryRelease(t *testing.T) {
 	for _, r := range released.All {
 		l1 := start(t, devl1.Config{BlockTime: -1, Accounts: 12, DataDir: r.Unpack(t, "l1")})
 		before, err := l1.Client().BlockNumber(t.Context())
@@ -27,7 +27,7 @@ func TestTheEthereumOfEveryReleaseGoesOn(t *testing.T) {
 	}
 }
 
-func TestADevnetOfANewerReleaseIsRefused(t *testing.T) {
+func TestStartRejectsChainOfNewerRelease(t *testing.T) {
 	dir := t.TempDir()
 	origin := filepath.Join(dir, "l1.json")
 	if err := os.WriteFile(origin, []byte(`{"version":4,"chain_id":31337,"forks":"other"}`), 0o600); err != nil {

@@ -8,8 +8,8 @@ import (
 	"github.com/ethereum/go-ethereum/rpc"
 )
 
-// A reorganisation replaces blocks above finality by others, and no transaction is lost.
-func TestAReorganisationReplacesTheNewestBlocks(t *testing.T) {
+// A reorg must replace the blocks above the finalized one without losing any transaction.
+func TestReorgReplacesLatestBlocks(t *testing.T) {
 	cfg := manual()
 	cfg.Finality = 64
 	l1 := start(t, cfg)

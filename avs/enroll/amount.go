@@ -14,24 +14,25 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 )
 
-// ParseUnits reads a decimal number of whole units ("32", "0.25") into the smallest unit, exactly.
+// ParseUnits converts a decimal amount such as "32" or "0.25" to the token's smallest unit. It returns an error instead
+// of rounding.
 func ParseUnits(text string, decimals uint8) (*big.Int, error) {
 	whole, fraction, _ := strings.Cut(text, ".")
 	digits := whole + fraction
 	if digits == "" || len(text) > 100 || strings.Trim(digits, "0123456789") != "" {
-		return nil, fmt.Errorf("%q is no amount: write digits, with a point if need be", text)
+		return nil, fmt.Errorf("%q is not a valid amount: use digits and an optional decimal point", text)
 	}
 	if fraction = strings.TrimRight(fraction, "0"); len(fraction) > int(decimals) {
 		return nil, fmt.Errorf("%q has more than %d decimals", text, decimals)
 	}
 	value, ok := new(big.Int).SetString("0"+whole+fraction+strings.Repeat("0", int(decimals)-len(fraction)), 10)
 	if !ok {
-		return nil, fmt.Errorf("%q is no amount", text)
+		return nil, fmt.Errorf("%q is not a valid amount", text)
 	}
 	return value, nil
 }
 
-// Unit is how people count a token.
+// Unit is a token's symbol and number of decimals.
 type Unit struct {
 	Symbol   string `json:"symbol"`
 	Decimals uint8  `json:"decimals"`
@@ -40,8 +41,8 @@ type Unit struct {
 // Format prints an amount with its unit, e.g. "0.25 stETH".
 func (u Unit) Format(amount *big.Int) string { return FormatUnits(amount, u.Decimals) + " " + u.Symbol }
 
-// unitOf reads a token's own words for its unit. A token that has none is counted in its smallest unit and named by its
-// address.
+// unitOf reads a token's symbol and decimals. If the token lacks them, it uses the address and the smallest unit
+// instead.
 func unitOf(r *reader, token *bindings.DevTokenCaller, at common.Address) Unit {
 	if r.err != nil {
 		return Unit{}
@@ -59,7 +60,7 @@ func unitOf(r *reader, token *bindings.DevTokenCaller, at common.Address) Unit {
 	return Unit{Symbol: symbol, Decimals: decimals}
 }
 
-// Unit is how the token of the operator's strategy is counted.
+// Unit returns the unit of the token in the operator's strategy.
 func (o *Operator) Unit(ctx context.Context) (Unit, error) {
 	if o.cfg.Strategy == beaconStrategy {
 		return Unit{Symbol: "ETH", Decimals: 18}, nil
@@ -75,7 +76,7 @@ func (o *Operator) Unit(ctx context.Context) (Unit, error) {
 	return TokenUnit(ctx, o.chain, at)
 }
 
-// TokenUnit is how a token is counted.
+// TokenUnit returns the unit of an ERC-20 token.
 func TokenUnit(ctx context.Context, chain Chain, at common.Address) (Unit, error) {
 	token, err := bindings.NewDevTokenCaller(at, chain) // only its ERC-20 part is used
 	if err != nil {

@@ -9,7 +9,7 @@ func TestUnits(t *testing.T) {
 	for _, c := range []struct {
 		text     string
 		decimals uint8
-		want     string // "" is a refusal
+		want     string // Empty if an error is expected.
 	}{
 		{"32", 18, "32000000000000000000"},
 		{"0.25", 18, "250000000000000000"},

@@ -6,7 +6,8 @@ import (
 	"github.com/espresso-avs/espresso/avs/enroll"
 )
 
-// The whole registration of one operator on an instantly mining chain, and the gas of each of its steps.
+// BenchmarkRegistration measures the registration of one operator on a chain that mines instantly, and the gas of each
+// step.
 func BenchmarkRegistration(b *testing.B) {
 	w := newTestChain(b)
 	gas, n := make(map[enroll.Kind]uint64), 0

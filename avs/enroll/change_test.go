@@ -6,8 +6,8 @@ import (
 	"github.com/espresso-avs/espresso/avs/enroll"
 )
 
-// TestRegisterChangesWhatItIsAskedTo: a member that registers again changes what is given, and nothing besides.
-func TestRegisterChangesWhatItIsAskedTo(t *testing.T) {
+// If a member registers again, only the given values may change.
+func TestRunChangesOnlyConfiguredValues(t *testing.T) {
 	w := newTestChain(t)
 	w.mint(t, 1, stake)
 	cfg := w.config(t, 1)

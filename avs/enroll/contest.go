@@ -7,9 +7,9 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 )
 
-// Contest ends an ejection that somebody has started, by saying that the operator is there; with broadcast false it
-// only says what that takes. One for too little stake ends only with the stake. Without an ejection there is nothing to
-// do.
+// Contest cancels a pending ejection of the operator, and does nothing if there is none. An ejection for insufficient
+// stake can only be contested once the stake is above the minimum. If broadcast is false, Contest only simulates the
+// step.
 func (o *Operator) Contest(ctx context.Context, broadcast bool) ([]Step, error) {
 	sender := o.sender(broadcast)
 	if err := sender.Settle(ctx); err != nil {
@@ -36,12 +36,12 @@ func (o *Operator) Contest(ctx context.Context, broadcast bool) ([]Step, error) 
 func contestStep(v *chainState, c Config) (Step, error) {
 	if v.ejectForStake && v.weight < v.minimum {
 		return Step{},
-			refused("the stake weighs %d gwei and the AVS asks for %d: raise it with `espresso operator stake` "+
-				"first, that is what the ejection is for", v.weight, v.minimum)
+			refused("the operator is being ejected because its stake of %d gwei is below the minimum of %d: raise it "+
+				"with `espresso operator stake` first", v.weight, v.minimum)
 	}
 	b := new(stepBuilder)
 	b.call(Contest, c.Deployment.EspressoAVS, bindings.EspressoAVSMetaData, "contestEjection", []any{v.operator},
-		"contest the ejection that could happen after block %d", v.ejection)
+		"contest the ejection that can be completed after block %d", v.ejection)
 	if b.err != nil {
 		return Step{}, b.err
 	}

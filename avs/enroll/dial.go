@@ -15,19 +15,20 @@ import (
 	"github.com/espresso-avs/espresso/avs/ethrpc"
 )
 
-// How long Dial waits for an RPC, with the pauses that it wants: alone, and when another one has answered.
+// dialTimeout is how long Dial waits for the first RPC, including rate limits. dialGrace is how long it then waits for
+// the others.
 const (
 	dialTimeout = 15 * time.Second
 	dialGrace   = 3 * time.Second
 )
 
-// Heights of honest RPCs differ by some blocks.
+// Tolerances for the heads of honest RPCs, which usually differ by a few blocks.
 const (
-	tipBlocks = 3  // of the newest blocks may differ between them
-	maxBehind = 64 // blocks behind the best one, an RPC is no help
+	tipBlocks = 3  // The number of recent blocks that may differ between RPCs.
+	maxBehind = 64 // An RPC that is further behind the best one is not used.
 )
 
-// candidate is an RPC that answers, and its newest block.
+// candidate is an RPC that responds, with its latest block number.
 type candidate struct {
 	*ethrpc.Endpoint
 	head uint64
@@ -35,12 +36,12 @@ type candidate struct {
 
 func (c *candidate) client() *ethclient.Client { return ethclient.NewClient(c.RPC()) }
 
-// Dial connects to several RPCs after they have agreed on a recent block: the freshest is asked, and the others when it
-// limits requests, fails or does not have something. Those that do not answer, lag or are of another chain are left out
-// and named in warnings; two that contradict each other are an error, because the plan would be made on a lie.
+// Dial connects to several RPCs and checks that they agree on a recent block. The returned client prefers the most
+// up-to-date RPC and fails over to the others. RPCs that do not respond, lag or serve a different chain are skipped and
+// reported in warnings. Dial returns an error if two RPCs disagree, because a plan could then be based on false data.
 func Dial(ctx context.Context, urls []string, chainID uint64) (_ *ethclient.Client, warnings []error, err error) {
-	found, faults := checkRPCs(ctx, urls, chainID)
-	for _, err := range faults {
+	found, errs := checkRPCs(ctx, urls, chainID)
+	for _, err := range errs {
 		if err != nil {
 			warnings = append(warnings, err)
 		}
@@ -56,7 +57,7 @@ func Dial(ctx context.Context, urls []string, chainID uint64) (_ *ethclient.Clie
 	var ends []*ethrpc.Endpoint
 	for _, c := range all {
 		if c.head+maxBehind < all[0].head {
-			warnings = append(warnings, fmt.Errorf("RPC %s: it is at block %d, another one at %d",
+			warnings = append(warnings, fmt.Errorf("RPC %s: it lags at block %d, while another RPC is at %d",
 				c.Name(), c.head, all[0].head))
 			continue
 		}
@@ -69,21 +70,21 @@ func Dial(ctx context.Context, urls []string, chainID uint64) (_ *ethclient.Clie
 	return ethclient.NewClient(pool.RPC()), warnings, nil
 }
 
-// checkRPCs asks every RPC at the same time for its chain and its newest block; who cannot be used has a fault.
+// checkRPCs concurrently requests the chain ID and head of every RPC. It returns a candidate or an error for each.
 func checkRPCs(parent context.Context, urls []string, chainID uint64) ([]*candidate, []error) {
 	ctx, cancel := context.WithTimeout(parent, dialTimeout)
 	defer cancel()
-	found, faults := make([]*candidate, len(urls)), make([]error, len(urls))
+	found, errs := make([]*candidate, len(urls)), make([]error, len(urls))
 	var all sync.WaitGroup
 	var grace sync.Once
 	for i, url := range urls {
 		all.Go(func() {
 			c, err := checkRPC(ctx, url, chainID)
 			if errors.Is(err, context.Canceled) && parent.Err() == nil {
-				err = errors.New("no answer in time")
+				err = errors.New("request timed out")
 			}
 			if err != nil {
-				faults[i] = fmt.Errorf("RPC %s: %w", ethrpc.Redact(url), err)
+				errs[i] = fmt.Errorf("RPC %s: %w", ethrpc.Redact(url), err)
 				return
 			}
 			found[i] = c
@@ -91,7 +92,7 @@ func checkRPCs(parent context.Context, urls []string, chainID uint64) ([]*candid
 		})
 	}
 	all.Wait()
-	return found, faults
+	return found, errs
 }
 
 func checkRPC(ctx context.Context, url string, chainID uint64) (*candidate, error) {
@@ -102,18 +103,18 @@ func checkRPC(ctx context.Context, url string, chainID uint64) (*candidate, erro
 	c := &candidate{Endpoint: e}
 	id, err := c.client().ChainID(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("ask for the chain id: %w", err)
+		return nil, fmt.Errorf("read the chain ID: %w", err)
 	}
 	if !id.IsUint64() || id.Uint64() != chainID {
 		return nil, fmt.Errorf("it serves chain %v and the deployment file is for chain %d", id, chainID)
 	}
 	if c.head, err = c.client().BlockNumber(ctx); err != nil {
-		return nil, fmt.Errorf("ask for the newest block: %w", err)
+		return nil, fmt.Errorf("read the latest block number: %w", err)
 	}
 	return c, nil
 }
 
-// compareRPCs compares a block that all should have, and gives those that show it.
+// compareRPCs returns the RPCs that have a common recent block, or an error if they disagree on its hash.
 func compareRPCs(ctx context.Context, all []*candidate, warnings *[]error) ([]*candidate, error) {
 	if len(all) == 1 {
 		return all, nil
@@ -133,8 +134,8 @@ func compareRPCs(ctx context.Context, all []*candidate, warnings *[]error) ([]*c
 		case same == nil:
 			first = header.Hash()
 		case header.Hash() != first:
-			return nil, fmt.Errorf("the RPCs disagree about block %d (%s and %s): at least one is wrong or of a fork, "+
-				"find out which before you send anything", number, first, header.Hash())
+			return nil, fmt.Errorf("the RPCs disagree about block %d (%s and %s): at least one is faulty or on a "+
+				"fork, so find out which before you send anything", number, first, header.Hash())
 		}
 		same = append(same, c)
 	}

@@ -18,7 +18,7 @@ func (o *Operator) Do(ctx context.Context, broadcast bool, plan func(opts *bind.
 	sender := o.sender(broadcast)
 	var call poster.Call
 	steps, err := poster.Plan(ctx, sender, "steps", func() ([]Step, error) {
-		opts, err := o.lookAtAccount(ctx)
+		opts, err := o.pinBlock(ctx)
 		if err != nil {
 			return nil, err
 		}
@@ -37,12 +37,12 @@ func (o *Operator) Do(ctx context.Context, broadcast bool, plan func(opts *bind.
 		if err := o.doStep(ctx, sender, &steps[i], call); err != nil {
 			return steps[:i], fmt.Errorf("%s: %w", steps[i].Text, err)
 		}
-		call.Nonce = nil // the sender counts from here on
+		call.Nonce = nil // The sender tracks the following nonces itself.
 	}
 	return steps, nil
 }
 
-// NewStep is one transaction of a plan for Do: a call of a contract's method, and a sentence that says what it does.
+// NewStep returns a step for Do that calls a contract's method. text and a are formatted into the step's description.
 func NewStep(kind Kind, to common.Address, contract *bind.MetaData, method string, args []any, text string,
 	a ...any) (Step, error) {
 	b := new(stepBuilder)

@@ -1,20 +1,20 @@
-// Package enroll takes an operator through its life on EigenLayer: become an operator, stake, allocate to an operator
-// set, register the BLS key with proof of possession, join with a socket, and leave again (docs/eigenlayer.md,
-// "The core").
+// Package enroll manages an operator's lifecycle on EigenLayer. It registers the operator, deposits and allocates
+// stake, registers the BLS key with a proof of possession, joins the operator set with a socket, and leaves it again
+// (see docs/eigenlayer.md).
 //
-// It looks at the chain, works out what is missing (plan, a pure function), and does the first missing thing; then it
-// looks again. So every run is idempotent: one that was interrupted continues, one that has nothing to do sends
-// nothing. Waits (allocation delay, the window after leaving) are steps too and count blocks.
+// Each operation reads the chain, computes the missing steps with the pure function plan, performs the first one, and
+// repeats. Operations are therefore idempotent. An interrupted run continues where it stopped, and a run with nothing
+// to do sends nothing. Waiting for a delay is also a step, which counts blocks.
 //
-// It refuses to send a registration that must fail (too little stake, full set, foreign or used key, empty account), to
-// sign a proof of possession over a digest that it has not computed itself, and to send while another transaction of
-// the account is unmined.
+// The package does not send a registration that is certain to fail, for example because of insufficient stake, a full
+// operator set or a key that was used before. It only signs a proof of possession over a digest that it has computed
+// itself. It waits for the account's pending transactions before it sends anything.
 //
-// cmd/espresso and the devnet call it. An Operator is used by one goroutine; many operators may enroll in parallel
-// through one client.
+// cmd/espresso and the devnet use this package. An Operator is not safe for concurrent use, but several Operators can
+// share one client.
 //
-// Stake grows by a deposit and by an allocation, which counts after the operator's allocation delay. It shrinks by a
-// deallocation; what is taken away counts, and can be slashed, until the deallocation delay is over. EigenLayer takes
-// one change at a time for each strategy. A registration counts for the sequencer when Ethereum has finalized it, after
-// a quarter of an hour.
+// A deposit or an allocation increases stake, and an allocation takes effect after the operator's allocation delay.
+// Deallocated stake still counts and stays slashable until the deallocation delay has passed. EigenLayer allows one
+// pending change per strategy. The sequencer sees a registration once Ethereum has finalized it, which takes about 15
+// minutes.
 package enroll

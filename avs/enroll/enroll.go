@@ -18,7 +18,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/core/bls"
 	core "github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/internal/backoff"
 )
 
 // FullMagnitude allocates all of an operator's stake in a strategy.
@@ -27,7 +27,7 @@ const FullMagnitude uint64 = 1e18
 // MaxSocket is the longest socket that EspressoAVS stores, in bytes.
 const MaxSocket = 255
 
-// Chain is the part of an Ethereum client that enrolling needs; *ethclient.Client is one.
+// Chain is the part of an Ethereum client that this package needs. *ethclient.Client implements it.
 type Chain interface {
 	bind.ContractBackend
 	ethereum.ChainIDReader
@@ -37,13 +37,13 @@ type Chain interface {
 	TransactionReceipt(ctx context.Context, hash common.Hash) (*types.Receipt, error)
 }
 
-// Wallet is the operator's Ethereum account. Sign may be nil for one that only looks.
+// Wallet is the Ethereum account that sends the operator's transactions. Sign may be nil for read-only use.
 type Wallet struct {
 	Address common.Address
 	Sign    func(ctx context.Context, chainID *big.Int, tx *types.Transaction) (*types.Transaction, error)
 }
 
-// FromKey is a wallet around a key in memory.
+// FromKey returns a Wallet for a private key in memory.
 func FromKey(key *ecdsa.PrivateKey) Wallet {
 	return Wallet{
 		Address: crypto.PubkeyToAddress(key.PublicKey),
@@ -53,73 +53,79 @@ func FromKey(key *ecdsa.PrivateKey) Wallet {
 	}
 }
 
-// BLS is the operator's consensus key; *bls.SecretKey is one. A remote signer can be another.
+// BLS signs with the operator's consensus key. *bls.SecretKey implements it, and a remote signer can too.
 type BLS interface {
 	Public() *bls.PublicKey
 	Sign(digest core.Hash) core.Signature
 }
 
-// Config says what the operator wants to be. All amounts are targets, not additions: running twice deposits once.
+// Config describes the desired state of an operator. All amounts are totals rather than increments, so running twice
+// deposits only once.
 type Config struct {
 	Deployment *deploy.Deployment
 	Wallet     Wallet
-	// whom the wallet acts for, as an admin or appointee of EigenLayer's PermissionController; zero: itself
+	// Operator is the operator that the wallet acts for, as an admin or appointee in EigenLayer's PermissionController.
+	// The default is the wallet itself.
 	Operator common.Address
-	BLS      BLS // nil: look only
-	// give up another key that is registered for this operator, for good; only who has left the set can
+	BLS      BLS // May be nil for read-only use.
+	// ReplaceKey permanently deregisters a different key that the operator has registered. The operator must have left
+	// the set.
 	ReplaceKey bool
-	Socket     string // where peers reach the node, at most MaxSocket bytes; empty: look only
-	// operator set: 0, which everybody joins, or 1, whose slashed stake pays reporters, beside it
+	Socket     string // The address at which peers reach the node, in at most MaxSocket bytes.
+	// Set is the operator set. Every operator joins set 0. Set 1 is optional, and its slashed stake pays the reporters
+	// of offenses.
 	Set      uint32
-	Strategy common.Address // where to stake; zero: the deployment's first of the set
-	// own deposit to reach, in the token's smallest unit; nil: none (stake comes from delegation or an EigenPod)
+	Strategy common.Address // The strategy to stake in. The default is the set's first one.
+	// Deposit is the operator's own total deposit, in the token's smallest unit. Leave it nil if the stake comes from
+	// delegation or an EigenPod.
 	Deposit *big.Int
-	// share of the stake to allocate to the operator set, FullMagnitude is all; 0: what is allocated already, or all
-	// for who has allocated nothing
+	// Magnitude is the fraction of the stake to allocate, where FullMagnitude is 100%. If it is 0, an existing
+	// allocation is kept, or else everything is allocated.
 	Magnitude       uint64
-	AllocationDelay uint32      // blocks until an allocation counts
-	ChangeDelay     bool        // AllocationDelay is also for who has another one already
-	MetadataURI     string      // where the operator describes itself; empty: as it is
-	MaxFee          *big.Int    // what a unit of gas may cost at most, in wei; nil: DefaultMaxFee
-	Observe         func(Event) // called in order as things happen; may be nil
+	AllocationDelay uint32      // The number of blocks until an allocation takes effect.
+	ChangeDelay     bool        // Whether to replace an existing allocation delay with AllocationDelay.
+	MetadataURI     string      // The URI of the operator's metadata, or empty to keep the current one.
+	MaxFee          *big.Int    // The maximum fee per gas, in wei. The default is DefaultMaxFee.
+	Observe         func(Event) // Optionally receives progress events, in order.
 	// Sender sends the wallet's transactions, with its own fee limit. The caller calls its Finish after each Do. If
 	// Sender is nil, each operation uses one that keeps its journal in memory.
 	Sender *poster.Sender
 }
 
 func (c Config) validate() error {
-	var faults []error
+	var errs []error
 	if c.Deployment == nil {
-		faults = append(faults, errors.New("the deployment is missing"))
+		errs = append(errs, errors.New("the deployment is missing"))
 	} else if err := c.Deployment.Validate(); err != nil {
-		faults = append(faults, err)
+		errs = append(errs, err)
 	}
 	if c.Wallet.Address == (common.Address{}) {
-		faults = append(faults, errors.New("the operator's Ethereum account is missing"))
+		errs = append(errs, errors.New("the operator's Ethereum account is missing"))
 	}
 	if len(c.Socket) > MaxSocket {
-		faults = append(faults, fmt.Errorf("the socket has %d bytes, at most %d are stored", len(c.Socket), MaxSocket))
+		errs = append(errs, fmt.Errorf("the socket has %d bytes, but at most %d are allowed", len(c.Socket),
+			MaxSocket))
 	}
 	if c.Deposit != nil && c.Deposit.Sign() < 0 {
-		faults = append(faults, errors.New("the deposit is negative"))
+		errs = append(errs, errors.New("the deposit is negative"))
 	}
 	if c.MaxFee != nil && c.MaxFee.Sign() <= 0 {
-		faults = append(faults, errors.New("the fee limit is zero"))
+		errs = append(errs, errors.New("the fee limit is zero"))
 	}
 	if c.Set > 1 {
-		faults = append(faults, fmt.Errorf("operator set %d: there are 0 and 1", c.Set))
+		errs = append(errs, fmt.Errorf("invalid operator set %d: use 0 or 1", c.Set))
 	} else if c.Deployment != nil && c.Set == 1 && c.Strategy == (common.Address{}) &&
 		len(c.Deployment.Redistributing) == 0 {
-		faults = append(faults, errors.New("the deployment file names no strategy of operator set 1: choose one"))
+		errs = append(errs, errors.New("the deployment file lists no strategy for operator set 1: specify one"))
 	}
 	if c.Magnitude > FullMagnitude {
-		faults = append(faults, fmt.Errorf("magnitude %d is more than all of the stake (%d)", c.Magnitude,
+		errs = append(errs, fmt.Errorf("magnitude %d is more than all of the stake (%d)", c.Magnitude,
 			FullMagnitude))
 	}
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
 
-// operator is the account that is an operator, or wants to become one.
+// operator returns the operator's address, which defaults to that of the wallet.
 func (c *Config) operator() common.Address {
 	if c.Operator != (common.Address{}) {
 		return c.Operator
@@ -127,7 +133,7 @@ func (c *Config) operator() common.Address {
 	return c.Wallet.Address
 }
 
-// strategies are those of the operator set, as the deployment file names them.
+// strategies returns the operator set's strategies from the deployment file.
 func (c *Config) strategies() []common.Address {
 	if c.Set == 1 {
 		return c.Deployment.Redistributing
@@ -135,21 +141,21 @@ func (c *Config) strategies() []common.Address {
 	return c.Deployment.Strategies
 }
 
-// Operator is one operator on one deployment.
+// Operator plans and sends the transactions of one operator on one deployment.
 type Operator struct {
 	cfg              Config
 	chain            Chain
-	lastReceiptBlock uint64 // block of our last receipt: state from before it is stale
-	// of the account in the state looked at last: what was planned on it can only be sent with this one
+	lastReceiptBlock uint64 // The block of the last receipt. State from an earlier block is stale.
+	// nonce is the account's nonce in the state that was read last. A step that was planned on that state must use it.
 	nonce       uint64
-	metadataURI string        // the last one known to be on the chain, which only logs tell
-	pace        time.Duration // between blocks; 0 until somebody asked
+	metadataURI string        // The last metadata URI known to be on chain. Only logs record it.
+	pace        time.Duration // The block time, or 0 if it has not been measured yet.
 }
 
-// New checks the configuration and sends nothing.
+// New returns an Operator, or an error if the configuration is invalid. It does not access the chain.
 func New(chain Chain, cfg Config) (*Operator, error) {
 	if err := cfg.validate(); err != nil {
-		return nil, fmt.Errorf("operator's configuration:\n%w", err)
+		return nil, fmt.Errorf("invalid operator configuration:\n%w", err)
 	}
 	if cfg.Strategy == (common.Address{}) {
 		cfg.Strategy = cfg.strategies()[0]
@@ -166,8 +172,8 @@ func New(chain Chain, cfg Config) (*Operator, error) {
 	return &Operator{cfg: cfg, chain: chain}, nil
 }
 
-// Plan looks at the chain and lists what is missing, in order; an empty plan means that the operator is registered as
-// configured. It is an error when the plan cannot succeed; the sentence says why.
+// Plan returns the steps that remain until the operator is registered as configured, in order. It returns an error with
+// the reason if they cannot succeed.
 func (o *Operator) Plan(ctx context.Context) ([]Step, error) {
 	steps, err := o.missing(ctx)
 	if err != nil {
@@ -176,7 +182,7 @@ func (o *Operator) Plan(ctx context.Context) ([]Step, error) {
 	return steps, o.finishPlan(ctx, steps)
 }
 
-// finishPlan signs what a plan lacks for being sent by anybody, and tries it.
+// finishPlan adds the proof of possession, so that the steps can be sent by another tool, and then simulates them.
 func (o *Operator) finishPlan(ctx context.Context, steps []Step) error {
 	for i := range steps {
 		if err := o.signRegistration(ctx, &steps[i]); err != nil {
@@ -197,20 +203,20 @@ func (o *Operator) missing(ctx context.Context) ([]Step, error) {
 	return plan(v, o.cfg)
 }
 
-// Run plans, and with broadcast carries the plan out until nothing is missing. It returns the steps that it has done,
-// or with broadcast false those that it would do. An interrupted Run may be started again.
+// Run executes the plan until no step remains, and returns the steps that it executed. If broadcast is false, it only
+// returns the plan. An interrupted Run can be started again.
 func (o *Operator) Run(ctx context.Context, broadcast bool) ([]Step, error) {
 	if !broadcast {
 		return o.Plan(ctx)
 	}
-	return o.carryOut(ctx, o.missing)
+	return o.execute(ctx, o.missing)
 }
 
-// carryOut does the first missing step until none is missing.
-func (o *Operator) carryOut(ctx context.Context, missing func(context.Context) ([]Step, error)) ([]Step, error) {
+// execute repeatedly performs the first missing step until none remains.
+func (o *Operator) execute(ctx context.Context, missing func(context.Context) ([]Step, error)) ([]Step, error) {
 	var done []Step
 	sender := o.sender(true)
-	for pause := pollFirst; ; {
+	for retry := backoff.New(pollFirst, pollLast); ; {
 		if err := sender.Settle(ctx); err != nil {
 			return done, err
 		}
@@ -221,27 +227,27 @@ func (o *Operator) carryOut(ctx context.Context, missing func(context.Context) (
 		next := steps[0]
 		if n := len(done); n > 0 && next.Kind != Wait && done[n-1].Kind == next.Kind {
 			return done,
-				fmt.Errorf("%q was mined but the chain does not show it: is another program using the account, or "+
-					"does the RPC mix several nodes?", next.Kind)
+				fmt.Errorf("%q was mined, but the chain does not show its effect: check that no other program uses "+
+					"the account, and that the RPC's nodes are in sync", next.Kind)
 		}
 		err = o.doStep(ctx, sender, &next, o.planned())
 		if errors.Is(err, poster.ErrNonceUsed) {
-			if err := clock.Sleep(ctx, pause); err != nil {
+			if err := retry.Wait(ctx); err != nil {
 				return done, err
 			}
-			pause = longerPause(pause)
 			continue
 		}
 		if err != nil {
 			return done, fmt.Errorf("%s: %w", next.Text, err)
 		}
-		done, pause = append(done, next), pollFirst
+		done = append(done, next)
+		retry.Reset()
 	}
 }
 
-// Deregister leaves both operator sets, or set 1 alone when that is the configured one; with broadcast false it only
-// says what that would cost and mean. Leaving twice is no error. The stake stays slashable for the deallocation delay,
-// and the node must keep its safety record: signatures from before still count.
+// Deregister leaves both operator sets, or only set 1 if that is the configured set. It does nothing if the operator
+// has already left, and only simulates the step if broadcast is false. The stake stays slashable until the deallocation
+// delay has passed, so the node's slashing protection database must be kept.
 func (o *Operator) Deregister(ctx context.Context, broadcast bool) ([]Step, error) {
 	sender := o.sender(broadcast)
 	if err := sender.Settle(ctx); err != nil {

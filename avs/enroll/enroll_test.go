@@ -25,12 +25,12 @@ import (
 	"github.com/espresso-avs/espresso/core/bls"
 )
 
-var stake = new(big.Int).Mul(big.NewInt(100), big.NewInt(1e18)) // 100 tokens weigh 100e9 gwei
+var stake = new(big.Int).Mul(big.NewInt(100), big.NewInt(1e18)) // 100 tokens have a weight of 100e9 gwei.
 
-// delays that a test mines past in a moment.
+// delays are short enough for a test to mine past them quickly.
 var delays = deploy.Delays{Deallocation: 100, Configuration: 1, Withdrawal: 100}
 
-// testChain is a chain with the real EigenLayer core and our contracts, mining instantly.
+// testChain is a chain that mines instantly, with the real EigenLayer core and the AVS's contracts.
 type testChain struct {
 	l1         *devl1.L1
 	client     *ethclient.Client
@@ -58,14 +58,14 @@ func newTestChain(t testing.TB) *testChain {
 	return &testChain{l1, client, owner, at}
 }
 
-// send carries out one of the owner's transactions.
+// send executes a transaction from the owner's account.
 func (w *testChain) send(t testing.TB, call func(*bind.TransactOpts) (*types.Transaction, error)) {
 	t.Helper()
 	tx, err := call(w.owner)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := w.l1.Mine(0); err != nil { // returns when the pool is empty
+	if err := w.l1.Mine(0); err != nil { // This returns once the pool is empty.
 		t.Fatal(err)
 	}
 	receipt, err := w.client.TransactionReceipt(t.Context(), tx.Hash())
@@ -149,7 +149,7 @@ func kinds(steps []enroll.Step) string {
 
 const allSteps = "become_operator approve deposit allocate register_key join"
 
-func TestFourOperatorsRegisterInParallel(t *testing.T) {
+func TestRunRegistersOperatorsInParallel(t *testing.T) {
 	w := newTestChain(t)
 	for i := 1; i <= 4; i++ {
 		w.mint(t, i, stake)
@@ -229,8 +229,8 @@ func TestDryRunSimulatesEveryStepAndSendsNothing(t *testing.T) {
 	}
 }
 
-// A run that is cut off after any step goes on where it stopped and does nothing twice.
-func TestInterruptedRunResumes(t *testing.T) {
+// A run that is interrupted after any step must continue without repeating anything.
+func TestRunResumesAfterInterruption(t *testing.T) {
 	w := newTestChain(t)
 	all := strings.Fields(allSteps)
 	for cut := 1; cut < len(all); cut++ {
@@ -255,7 +255,7 @@ func TestInterruptedRunResumes(t *testing.T) {
 	}
 }
 
-func TestAllocationDelayIsWaitedFor(t *testing.T) {
+func TestRunWaitsForAllocationDelay(t *testing.T) {
 	w := newTestChain(t)
 	w.mint(t, 1, stake)
 	cfg := w.config(t, 1)
@@ -287,7 +287,7 @@ func TestAllocationDelayIsWaitedFor(t *testing.T) {
 	}
 }
 
-func TestLeavingAndComingBack(t *testing.T) {
+func TestRunRejoinsAfterDeregister(t *testing.T) {
 	w := newTestChain(t)
 	w.mint(t, 1, stake)
 	cfg := w.config(t, 1)
@@ -325,7 +325,7 @@ func TestLeavingAndComingBack(t *testing.T) {
 		t.Fatalf("came back by %s", kinds(done))
 	}
 
-	// A key in foreign hands is given up on the way back.
+	// A compromised key is replaced when the operator joins again.
 	if _, err := op.Deregister(t.Context(), true); err != nil {
 		t.Fatal(err)
 	}
@@ -341,7 +341,7 @@ func TestLeavingAndComingBack(t *testing.T) {
 	}
 }
 
-func TestNewSocketAndLargerStake(t *testing.T) {
+func TestRunUpdatesSocketAndStake(t *testing.T) {
 	w := newTestChain(t)
 	w.mint(t, 1, new(big.Int).Mul(stake, big.NewInt(2)))
 	cfg := w.config(t, 1)
@@ -358,7 +358,7 @@ func TestNewSocketAndLargerStake(t *testing.T) {
 	}
 }
 
-func TestPendingTransactionIsWaitedFor(t *testing.T) {
+func TestRunWaitsForPendingTransaction(t *testing.T) {
 	w := newTestChain(t)
 	w.mint(t, 1, stake)
 	if err := w.l1.Fast(false); err != nil {

@@ -11,7 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/ethlogs"
 )
 
-// logRange is how many blocks one eth_getLogs asks for: what public providers allow.
+// logRange is the number of blocks in one eth_getLogs request, which is the most that public providers allow.
 const logRange = 10_000
 
 // searchBackwards calls f on block ranges from head down to depth blocks below it, until f has found the newest event
@@ -42,7 +42,7 @@ func (o *Operator) searchBackwards(ctx context.Context, head, depth uint64,
 	}
 }
 
-// leftAt is the block in which the operator left the set last.
+// leftAt returns the block in which the operator last left the set.
 func (o *Operator) leftAt(ctx context.Context, c contracts, v *chainState) (left uint64, err error) {
 	err = o.searchBackwards(ctx, v.head, uint64(v.deallocationDelay), func(opts *bind.FilterOpts) (bool, error) {
 		it, err := c.allocation.FilterOperatorRemovedFromOperatorSet(opts, []common.Address{v.operator})
@@ -58,13 +58,14 @@ func (o *Operator) leftAt(ctx context.Context, c contracts, v *chainState) (left
 	})
 	if err == nil && left == 0 {
 		err = fmt.Errorf(
-			"the operator is slashable without being a member, but no event within %d blocks says when it left: does "+
-				"this RPC serve logs?", v.deallocationDelay)
+			"the operator is slashable but not a member, and no event in the last %d blocks shows when it left: "+
+				"check that this RPC serves logs", v.deallocationDelay)
 	}
 	return left, err
 }
 
-// pendingDelay is the allocation delay that was set last and the block from which it counts; 0 when none was set.
+// pendingDelay returns the most recently set allocation delay, and the block at which it takes effect. That block is 0
+// if none was set recently.
 func (o *Operator) pendingDelay(ctx context.Context, c contracts,
 	v *chainState) (from uint64, delay uint32, err error) {
 	err = o.searchBackwards(ctx, v.head, uint64(v.configuration)+1, func(opts *bind.FilterOpts) (bool, error) {
@@ -82,13 +83,14 @@ func (o *Operator) pendingDelay(ctx context.Context, c contracts,
 	return from, delay, err
 }
 
-// descriptionDepth is how many blocks back an operator's last description is looked for: two weeks.
-const descriptionDepth = 10 * logRange
+// metadataSearchDepth is the number of blocks that are searched for an operator's metadata URI, which is two weeks.
+const metadataSearchDepth = 10 * logRange
 
-// lastMetadataURI is where the operator said last that it describes itself, if that was not long ago.
+// lastMetadataURI returns the metadata URI that the operator set within metadataSearchDepth blocks, or "" if it set
+// none.
 func (o *Operator) lastMetadataURI(ctx context.Context, c contracts, v *chainState) (uri string, err error) {
-	err = o.searchBackwards(ctx, v.head, descriptionDepth, func(opts *bind.FilterOpts) (bool, error) {
-		it, err := c.descriptions.FilterOperatorMetadataURIUpdated(opts, []common.Address{v.operator})
+	err = o.searchBackwards(ctx, v.head, metadataSearchDepth, func(opts *bind.FilterOpts) (bool, error) {
+		it, err := c.metadataEvents.FilterOperatorMetadataURIUpdated(opts, []common.Address{v.operator})
 		if err != nil {
 			return false, err
 		}

@@ -21,7 +21,7 @@ import (
 	core "github.com/espresso-avs/espresso/core/types"
 )
 
-// lyingChain answers one method of KeyRegistrar with a digest of its own choice: a consensus message, say.
+// lyingChain returns a false registration digest, which could be that of a consensus message.
 type lyingChain struct{ *ethclient.Client }
 
 func (c lyingChain) CallContract(ctx context.Context, call ethereum.CallMsg, block *big.Int) ([]byte, error) {
@@ -32,7 +32,7 @@ func (c lyingChain) CallContract(ctx context.Context, call ethereum.CallMsg, blo
 	return c.Client.CallContract(ctx, call, block)
 }
 
-// signCounter records what it is asked to sign.
+// signCounter counts the requests to sign.
 type signCounter struct {
 	*bls.SecretKey
 	signed *int
@@ -43,7 +43,7 @@ func (w signCounter) Sign(d core.Hash) core.Signature {
 	return w.SecretKey.Sign(d)
 }
 
-func TestNothingIsSignedForALyingRPC(t *testing.T) {
+func TestRunDoesNotSignDigestFromRPC(t *testing.T) {
 	w := newTestChain(t)
 	w.mint(t, 1, stake)
 	cfg, signed := w.config(t, 1), 0
@@ -60,8 +60,8 @@ func TestNothingIsSignedForALyingRPC(t *testing.T) {
 	}
 }
 
-// A transaction that passes its estimate and reverts when mined is a failure, with the reason.
-func TestRevertedReceiptIsNoSuccess(t *testing.T) {
+// A transaction that passes estimation and then reverts on chain must be reported as an error with the reason.
+func TestRunReportsRevertedTransaction(t *testing.T) {
 	w := newTestChain(t)
 	w.mint(t, 1, stake)
 	cfg := w.config(t, 1)
@@ -83,10 +83,10 @@ func TestRevertedReceiptIsNoSuccess(t *testing.T) {
 	}
 }
 
-// staleChain is a load balancer: the node that tells the head lags behind, the node that tells nonces does not.
+// staleChain is a load balancer that serves the head from a lagging node, and nonces from an up-to-date one.
 type staleChain struct {
 	*ethclient.Client
-	head *uint64 // 0: no lag
+	head *uint64 // The head to report, or 0 for no lag.
 }
 
 func (c staleChain) BlockNumber(ctx context.Context) (uint64, error) {
@@ -97,7 +97,7 @@ func (c staleChain) BlockNumber(ctx context.Context) (uint64, error) {
 }
 
 // A deposit that is mined but not yet visible must not be made again.
-func TestStaleStateNeverDepositsTwice(t *testing.T) {
+func TestRunNeverDepositsTwiceOnStaleState(t *testing.T) {
 	w := newTestChain(t)
 	w.mint(t, 1, new(big.Int).Mul(stake, big.NewInt(3)))
 	cfg, stop, before := w.config(t, 1), errors.New("killed"), uint64(0)

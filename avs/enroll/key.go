@@ -23,32 +23,32 @@ var (
 	domainName = crypto.Keccak256([]byte("EigenLayer"))
 )
 
-// keyData is KeyRegistrar's encoding of a BN254 key: G1, then G2 with imaginary parts first.
+// keyData encodes a BN254 key for KeyRegistrar, as the G1 point followed by the G2 point with imaginary parts first.
 func keyData(key *bls.PublicKey) []byte {
 	g1, g2 := key.G1(), key.G2()
 	return slices.Concat(g1[:], g2[:])
 }
 
-// registrarHash is KeyRegistrar's name of a key: the hash of its G1 point alone.
+// registrarHash returns KeyRegistrar's identifier of a key, which is the hash of its G1 point.
 func registrarHash(key *bls.PublicKey) core.Hash {
 	g1 := key.G1()
 	return core.Keccak(g1[:])
 }
 
-// possessionDigest is what a key signs to be registered (KeyRegistrar.getBN254KeyRegistrationMessageHash). It is built
-// here, from its typed parts: a digest taken from an RPC could be that of a consensus message, and the signature would
-// be evidence.
+// possessionDigest returns the digest that a key signs to register (KeyRegistrar.getBN254KeyRegistrationMessageHash).
+// It is computed locally, because a malicious RPC could return the digest of a consensus message, and signing that
+// could get the operator slashed.
 func possessionDigest(chainID uint64, registrar common.Address, major string, operator, avs common.Address,
 	key *bls.PublicKey) core.Hash {
 	word := func(a common.Address) []byte { return common.LeftPadBytes(a[:], 32) }
 	domain := crypto.Keccak256(domainType, domainName, crypto.Keccak256([]byte(major)),
 		common.BigToHash(new(big.Int).SetUint64(chainID)).Bytes(), word(registrar))
-	// operator set 0
+	// The 32 zero bytes are the ID of operator set 0.
 	message := crypto.Keccak256(keyType, word(operator), word(avs), make([]byte, 32), crypto.Keccak256(keyData(key)))
 	return core.Keccak([]byte{0x19, 0x01}, domain, message)
 }
 
-// signPossession signs the proof of possession after the chain has named the same digest.
+// signPossession signs the proof of possession, after checking that the contract computes the same digest.
 func (o *Operator) signPossession(ctx context.Context) (core.Signature, error) {
 	d, key := o.cfg.Deployment, o.cfg.BLS.Public()
 	registrar, err := KeyRegistrar.NewKeyRegistrarCaller(d.KeyRegistrar, o.chain)
@@ -68,8 +68,9 @@ func (o *Operator) signPossession(ctx context.Context) (core.Signature, error) {
 	}
 	if core.Hash(onChain) != digest {
 		return core.Signature{},
-			fmt.Errorf("the chain asks to sign %x for the key's registration and we compute %s: not signed. Is the "+
-				"deployment file of this chain, and the RPC honest?", onChain, digest)
+			fmt.Errorf("the proof of possession was not signed, because the chain expects the digest %x, but it "+
+				"should be %s: check that the deployment file is for this chain and that the RPC is trustworthy",
+				onChain, digest)
 	}
 	signature := o.cfg.BLS.Sign(digest)
 	if err := bls.Verify(key, digest, signature); err != nil {

@@ -9,9 +9,9 @@ import (
 	"github.com/espresso-avs/espresso/avs/enroll"
 )
 
-// A member's key is replaced in one go: it leaves, waits until nothing can be slashed, and is back with the new key. A
-// run that is cut off on the way goes on.
-func TestAMembersKeyIsRotated(t *testing.T) {
+// The operator leaves, waits until it is no longer slashable, and joins with the new key. An interrupted run must
+// resume.
+func TestRotateReplacesKey(t *testing.T) {
 	w := newTestChain(t)
 	w.mint(t, 1, stake)
 	cfg := w.config(t, 1)
@@ -46,8 +46,8 @@ func TestAMembersKeyIsRotated(t *testing.T) {
 	}
 }
 
-// A member keeps the least stake that the AVS asks for; who has left takes all of it back.
-func TestAllocationsGrowAndShrink(t *testing.T) {
+// A member must keep the minimum stake, but an operator that has left can deallocate everything.
+func TestAllocateAndDeallocate(t *testing.T) {
 	w := newTestChain(t)
 	w.mint(t, 1, stake)
 	cfg := w.config(t, 1)
@@ -80,13 +80,12 @@ func TestAllocationsGrowAndShrink(t *testing.T) {
 		t.Fatal(err)
 	}
 	done, err := op.Deallocate(t.Context(), 0, true)
-	if err != nil || kinds(done) != "deallocate" || !strings.Contains(done[0].Text, "free at once") {
+	if err != nil || kinds(done) != "deallocate" || !strings.Contains(done[0].Text, "immediately") {
 		t.Fatalf("after leaving: %+v, %v", done, err)
 	}
 }
 
-// Whoever waits for blocks reads how long that is.
-func TestStatusSaysBlocksAndTime(t *testing.T) {
+func TestStatusShowsBlocksAndTime(t *testing.T) {
 	s := &enroll.Status{Block: 100, EtherWei: new(big.Int), Slashable: true, SlashableUntil: 100_900, BlockSeconds: 12,
 		DeallocationBlocks: 100_800}
 	const slashable = "slashable for 100800 more blocks (until block 100900, about 14 days 0 h)"

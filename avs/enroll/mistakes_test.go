@@ -15,21 +15,21 @@ import (
 	core "github.com/espresso-avs/espresso/core/types"
 )
 
-// The mistakes that fill the support channels of other AVSs: each is refused before anything is sent, with a sentence.
-func TestMistakesAreRefusedBeforeSending(t *testing.T) {
+// Each of these common mistakes must be rejected with an explanation before anything is sent.
+func TestRunRejectsMistakesBeforeSending(t *testing.T) {
 	w := newTestChain(t)
 	w.mint(t, 1, stake)
 	w.run(t, w.config(t, 1))
 	poor := devl1.NewAccount("nobody funded this", 0)
 	for _, c := range []struct {
 		name    string
-		prepare func() // changes of the world stay for the cases after
+		prepare func() // Its changes to the chain persist for later cases.
 		edit    func(*enroll.Config)
 		want    string
 	}{
-		{"no tokens", nil, func(*enroll.Config) {}, "bring tokens, or deposit less"},
-		{"no stake", nil, func(c *enroll.Config) { c.Deposit = nil }, "would weigh 0 gwei"},
-		{"somebody else's key", nil, func(c *enroll.Config) { c.BLS = blsKey(t, 1) }, "takes a key only once"},
+		{"no tokens", nil, func(*enroll.Config) {}, "send tokens to it"},
+		{"no stake", nil, func(c *enroll.Config) { c.Deposit = nil }, "a weight of 0 gwei"},
+		{"somebody else's key", nil, func(c *enroll.Config) { c.BLS = blsKey(t, 1) }, "a key only once"},
 		{"another key", nil, func(c *enroll.Config) {
 			c.Wallet, c.BLS = enroll.FromKey(w.l1.Account(1).Key),
 				blsKey(t, 9)
@@ -43,7 +43,7 @@ func TestMistakesAreRefusedBeforeSending(t *testing.T) {
 			w.send(t, func(o *bind.TransactOpts) (*types.Transaction, error) {
 				return w.avs(t).SetMinimumStake(o, 200e9)
 			})
-		}, func(*enroll.Config) {}, "would weigh 100000000000 gwei and the AVS asks for 200000000000"},
+		}, func(*enroll.Config) {}, "of 100000000000 gwei, but the AVS requires 200000000000"},
 		{"full set", func() {
 			w.send(t, func(o *bind.TransactOpts) (*types.Transaction, error) { return w.avs(t).SetMinimumStake(o, 0) })
 			w.send(t, func(o *bind.TransactOpts) (*types.Transaction, error) { return w.avs(t).SetCapacity(o, 1) })
@@ -67,8 +67,7 @@ func TestMistakesAreRefusedBeforeSending(t *testing.T) {
 	}
 }
 
-// When the chain itself refuses, the custom error reaches the caller as a sentence.
-func TestRefusalOfTheChainIsDecoded(t *testing.T) {
+func TestRunExplainsContractRevert(t *testing.T) {
 	w := newTestChain(t)
 	w.mint(t, 1, stake)
 	cfg := w.config(t, 1)
@@ -93,7 +92,7 @@ func TestRefusalOfTheChainIsDecoded(t *testing.T) {
 	}
 }
 
-func TestConfigurationFaultsAreListedTogether(t *testing.T) {
+func TestNewReportsAllConfigurationErrors(t *testing.T) {
 	_, err := enroll.New(nil, enroll.Config{Socket: strings.Repeat("x", 256), Magnitude: enroll.FullMagnitude + 1,
 		Deposit: big.NewInt(-1)})
 	for _, want := range []string{"deployment is missing", "account is missing", "at most 255", "negative",
@@ -104,7 +103,7 @@ func TestConfigurationFaultsAreListedTogether(t *testing.T) {
 	}
 }
 
-// mismatchedKey shows one key and signs with another.
+// mismatchedKey reports one public key and signs with a different key.
 type mismatchedKey struct{ shown, used *bls.SecretKey }
 
 func (l mismatchedKey) Public() *bls.PublicKey          { return l.shown.Public() }

@@ -12,7 +12,8 @@ import (
 	"github.com/espresso-avs/espresso/core/bls"
 )
 
-// OwnerOf is the operator that registered a key with the AVS, also when it has left since; the zero address: nobody.
+// OwnerOf returns the operator that registered a key with the AVS, even if it has since left. It returns the zero
+// address if the key is not registered.
 func OwnerOf(ctx context.Context, c bind.ContractCaller, d *deploy.Deployment,
 	key *bls.PublicKey) (common.Address, error) {
 	registrar, err := KeyRegistrar.NewKeyRegistrarCaller(d.KeyRegistrar, c)
@@ -22,7 +23,7 @@ func OwnerOf(ctx context.Context, c bind.ContractCaller, d *deploy.Deployment,
 	owner, _, err := registrar.GetOperatorFromSigningKey(&bind.CallOpts{Context: ctx},
 		KeyRegistrar.OperatorSet{Avs: d.EspressoAVS}, keyData(key))
 	if err != nil {
-		return common.Address{}, fmt.Errorf("ask whose key this is: %w", err)
+		return common.Address{}, fmt.Errorf("look up the key's operator: %w", err)
 	}
 	return owner, nil
 }

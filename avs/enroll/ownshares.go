@@ -7,8 +7,8 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 )
 
-// ownShares are what an account has restaked already in the strategy, which will be the operator's as soon as it is
-// one: a validator's owner proves its EigenPod first, and registers then.
+// ownShares returns the shares that an account will have as an operator, including those that it has already restaked.
+// This matters to validator owners, which verify their EigenPod before they register.
 func ownShares(r *reader, c contracts, v *chainState) *big.Int {
 	own := read(r, "DelegationManager.getWithdrawableShares", func(opts *bind.CallOpts) (*big.Int, error) {
 		s, err := c.delegation.GetWithdrawableShares(opts, v.operator, []common.Address{v.strategy})

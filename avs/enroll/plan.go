@@ -17,13 +17,13 @@ import (
 	core "github.com/espresso-avs/espresso/core/types"
 )
 
-// plan says what is missing between the view and the configuration. It is pure; the calldata of RegisterKey is signed
-// later.
+// plan returns the steps that lead from the chain's state to the configured one. It is a pure function, so the calldata
+// of RegisterKey is signed later.
 func plan(v *chainState, c Config) ([]Step, error) {
 	if c.Magnitude == 0 {
 		c.Magnitude = cmp.Or(plannedMagnitude(v), FullMagnitude)
 	}
-	if err := refuse(v, c); err != nil {
+	if err := checkRegistration(v, c); err != nil {
 		return nil, err
 	}
 	b := new(stepBuilder)
@@ -55,19 +55,19 @@ func planOperator(b *stepBuilder, v *chainState, c Config) {
 func planMetadata(b *stepBuilder, v *chainState, c Config) {
 	if c.MetadataURI != "" && c.MetadataURI != v.metadataURI {
 		b.call(UpdateMetadata, c.Deployment.DelegationManager, DelegationManager.DelegationManagerMetaData,
-			"updateOperatorMetadataURI", []any{v.operator, c.MetadataURI}, "let the operator describe itself at %s",
+			"updateOperatorMetadataURI", []any{v.operator, c.MetadataURI}, "set the operator's metadata URI to %s",
 			c.MetadataURI)
 	}
 }
 
-// planDelay gives the operator its first allocation delay, without which it cannot allocate, or another one when asked.
+// planDelay sets the operator's first allocation delay, which is required to allocate, or changes it if requested.
 func planDelay(b *stepBuilder, v *chainState, c Config) {
 	if v.delaySet && (!c.ChangeDelay || v.delay == c.AllocationDelay) {
 		return
 	}
-	if v.delayFault != nil { // setting it again would begin the wait anew
-		b.err = fmt.Errorf("%w\nwhether an allocation delay is under way stands in old logs: give an RPC that has them",
-			v.delayFault)
+	if v.delayErr != nil { // Setting the delay again would restart the wait.
+		b.err = fmt.Errorf("%w\nonly old logs show whether an allocation delay is pending: use an RPC that has them",
+			v.delayErr)
 		return
 	}
 	const until = "until the allocation delay is in effect (EigenLayer's configuration delay)"
@@ -85,10 +85,10 @@ func planDelay(b *stepBuilder, v *chainState, c Config) {
 	}
 }
 
-// dust is how much of a token the rounding between tokens and shares may lose; it is not worth a deposit.
+// dust is the largest amount that rounding between tokens and shares can lose. It is too small to deposit.
 var dust = big.NewInt(1_000)
 
-// missingDeposit is how much more must be deposited to reach the target, in tokens.
+// missingDeposit returns the amount of tokens that must be deposited to reach the target.
 func missingDeposit(deposited, target *big.Int) *big.Int {
 	missing := new(big.Int).Sub(target, deposited)
 	if missing.Cmp(dust) <= 0 && deposited.Sign() > 0 || missing.Sign() < 0 {
@@ -105,19 +105,18 @@ func planStake(b *stepBuilder, v *chainState, c Config) {
 	manager := c.Deployment.StrategyManager
 	if v.allowance.Cmp(missing) < 0 {
 		b.call(Approve, v.token, bindings.DevTokenMetaData, "approve", []any{manager, missing},
-			"let EigenLayer's StrategyManager take %s (token %s)", v.unit.Format(missing), v.token)
+			"approve EigenLayer's StrategyManager to spend %s (token %s)", v.unit.Format(missing), v.token)
 	}
 	b.call(Deposit, manager, StrategyManager.StrategyManagerMetaData, "depositIntoStrategy",
 		[]any{v.strategy, v.token, missing}, "deposit %s into strategy %s", v.unit.Format(missing), v.strategy)
 }
 
-// reachableMagnitude is the magnitude that the allocation can have: the wish, or what slashes and other sets leave of
-// it.
-func reachableMagnitude(v *chainState, wish uint64) uint64 {
-	return min(wish, plannedMagnitude(v)+v.allocatable)
+// reachableMagnitude returns the desired magnitude, capped at what remains after slashes and other allocations.
+func reachableMagnitude(v *chainState, desired uint64) uint64 {
+	return min(desired, plannedMagnitude(v)+v.allocatable)
 }
 
-// plannedMagnitude is the magnitude once the change under way has taken effect.
+// plannedMagnitude returns the magnitude after the pending change has taken effect.
 func plannedMagnitude(v *chainState) uint64 {
 	sum := new(big.Int).Add(new(big.Int).SetUint64(v.allocated), v.pending)
 	if sum.Sign() < 0 {
@@ -128,7 +127,7 @@ func plannedMagnitude(v *chainState) uint64 {
 
 func planAllocation(b *stepBuilder, v *chainState, c Config) {
 	if plannedMagnitude(v) > c.Magnitude {
-		b.err = errors.Join(b.err, refuseLittleStake(v, c, c.Magnitude))
+		b.err = errors.Join(b.err, checkMinimumStake(v, c, c.Magnitude))
 		planDeallocation(b, v, c, c.Magnitude)
 		return
 	}
@@ -144,7 +143,7 @@ func planAllocation(b *stepBuilder, v *chainState, c Config) {
 		[]any{v.operator, []AllocationManager.IAllocationManagerTypesAllocateParams{{
 			OperatorSet: AllocationManager.OperatorSet{Avs: c.Deployment.EspressoAVS, Id: c.Set},
 			Strategies:  []common.Address{v.strategy}, NewMagnitudes: []uint64{target},
-		}}}, "allocate %s of the stake in strategy %s to operator set %d of %s: from then on it can be slashed",
+		}}}, "allocate %s of the stake in strategy %s to operator set %d of %s, which makes it slashable",
 		percent(target), v.strategy, c.Set, c.Deployment.EspressoAVS)
 	delay := v.delay
 	if !v.isOperator || !v.delaySet {
@@ -161,7 +160,7 @@ func planKey(b *stepBuilder, v *chainState, c Config) {
 		waitForRejoin(b, v)
 		b.call(RemoveKey, c.Deployment.KeyRegistrar, KeyRegistrar.KeyRegistrarMetaData, "deregisterKey",
 			[]any{v.operator, KeyRegistrar.OperatorSet{Avs: c.Deployment.EspressoAVS}},
-			"give up the BLS key %s for good", v.keyHash)
+			"permanently deregister the BLS key %s", v.keyHash)
 	}
 	if replace || v.keyHash == (core.Hash{}) {
 		b.steps = append(b.steps, Step{Kind: RegisterKey, To: c.Deployment.KeyRegistrar, Gas: usualGas[RegisterKey],
@@ -169,17 +168,17 @@ func planKey(b *stepBuilder, v *chainState, c Config) {
 	}
 }
 
-// lookAgain is how many blocks pass between two looks for the end of a wait that no log tells.
-const lookAgain = 50
+// recheckBlocks is the number of blocks between checks of a delay whose end is unknown because its log is unavailable.
+const recheckBlocks = 50
 
 func waitForRejoin(b *stepBuilder, v *chainState) {
 	if v.slashable && v.rejoinBlock == 0 {
-		b.waitFor(v.head, v.head+lookAgain,
-			"until the next look whether the operator, which left before, may join again "+
-				"(within %d blocks)", v.deallocationDelay)
+		b.waitFor(v.head, v.head+recheckBlocks,
+			"until the next check of whether the operator can join again after leaving (within %d blocks)",
+			v.deallocationDelay)
 	} else if v.slashable {
 		b.waitFor(v.head, v.rejoinBlock,
-			"until the operator, which left before, is no longer slashable and may join again")
+			"until the operator is no longer slashable after leaving, and can join again")
 	}
 }
 
@@ -191,7 +190,7 @@ func planMembership(b *stepBuilder, v *chainState, c Config) {
 		}
 		return
 	}
-	if !replacesKey(v, c) { // else the key has waited
+	if !replacesKey(v, c) { // Otherwise, planKey has already added this wait.
 		waitForRejoin(b, v)
 	}
 	socket, err := encodeString(c.Socket)
@@ -205,7 +204,7 @@ func planMembership(b *stepBuilder, v *chainState, c Config) {
 		"join operator set 0 with socket %q", c.Socket)
 }
 
-// planSecondSet joins operator set 1. The key and the socket are those of set 0.
+// planSecondSet joins operator set 1, which uses the key and the socket of set 0.
 func planSecondSet(b *stepBuilder, v *chainState, c Config) {
 	if v.member {
 		return
@@ -215,10 +214,10 @@ func planSecondSet(b *stepBuilder, v *chainState, c Config) {
 	b.call(Join, d.AllocationManager, AllocationManager.AllocationManagerMetaData, "registerForOperatorSets",
 		[]any{v.operator, AllocationManager.IAllocationManagerTypesRegisterParams{Avs: d.EspressoAVS,
 			OperatorSetIds: []uint32{1}}},
-		"join operator set 1: what an offence costs there pays those who report it")
+		"join operator set 1, whose slashed stake pays the reporters of offenses")
 }
 
-// setsToLeave are the sets to leave: set 1 cannot stay without set 0.
+// setsToLeave returns the operator sets to leave. Leaving set 0 also leaves set 1, which requires it.
 func setsToLeave(v *chainState, c Config) (ids []uint32) {
 	if v.member {
 		ids = append(ids, c.Set)
@@ -229,7 +228,7 @@ func setsToLeave(v *chainState, c Config) (ids []uint32) {
 	return ids
 }
 
-// leaveStep is the transaction that leaves.
+// leaveStep returns the transaction that deregisters from the operator sets.
 func leaveStep(v *chainState, c Config) (Step, error) {
 	b := new(stepBuilder)
 	b.call(Leave, c.Deployment.AllocationManager, AllocationManager.AllocationManagerMetaData,
@@ -252,7 +251,7 @@ func encodeString(s string) ([]byte, error) {
 	return abi.Arguments{{Type: kind}}.Pack(s)
 }
 
-// percent prints a magnitude as a share of FullMagnitude.
+// percent formats a magnitude as a percentage of FullMagnitude.
 func percent(magnitude uint64) string {
 	return new(big.Rat).SetFrac(new(big.Int).Mul(big.NewInt(100), new(big.Int).SetUint64(magnitude)),
 		new(big.Int).SetUint64(FullMagnitude)).FloatString(2) + " %"

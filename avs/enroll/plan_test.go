@@ -25,7 +25,7 @@ func planKeyPair(t *testing.T, seed byte) *bls.SecretKey {
 	return key
 }
 
-// completeState is a member with everything in order, and the configuration that it fulfils.
+// completeState returns a fully registered member and the matching configuration.
 func completeState(t *testing.T) (*chainState, Config) {
 	key := planKeyPair(t, 1)
 	at := func(b byte) common.Address { return common.Address{19: b} }
@@ -47,12 +47,12 @@ func completeState(t *testing.T) (*chainState, Config) {
 	}, c
 }
 
-// leaveSet makes the member one that never joined.
+// leaveSet changes the state to that of an operator that never joined.
 func leaveSet(v *chainState) {
 	v.member, v.slashable, v.currentKey, v.socket, v.joined = false, false, core.Hash{}, "", 0
 }
 
-// plans are changes to a complete member or its configuration, and the steps that they need.
+// plans lists changes to a complete state or its configuration, and the steps that each one requires.
 var plans = map[string]struct {
 	edit func(*chainState, *Config)
 	want string
@@ -119,7 +119,7 @@ var plans = map[string]struct {
 	"the key that is there is not replaced": {func(_ *chainState, c *Config) { c.ReplaceKey = true }, ""},
 }
 
-func TestPlanSaysWhatIsMissing(t *testing.T) {
+func TestPlanReturnsMissingSteps(t *testing.T) {
 	for name, c := range plans {
 		t.Run(name, func(t *testing.T) {
 			v, cfg := completeState(t)
@@ -148,7 +148,7 @@ func TestPlanSaysWhatIsMissing(t *testing.T) {
 	}
 }
 
-func TestPlanRefusesWhatCannotSucceed(t *testing.T) {
+func TestPlanRejectsImpossibleConfigurations(t *testing.T) {
 	for name, c := range map[string]struct {
 		edit func(*chainState, *Config)
 		want string
@@ -158,7 +158,7 @@ func TestPlanRefusesWhatCannotSucceed(t *testing.T) {
 			v.isOperator, v.delegatedTo = false, common.Address{1}
 		}, "cannot become one"},
 		"rotated key": {func(v *chainState, _ *Config) { v.currentKey = core.Hash{1} },
-			"joined with another BLS key"},
+			"joined with a BLS key other"},
 		"another key, not replaced": {func(v *chainState, _ *Config) {
 			leaveSet(v)
 			v.keyHash, v.keyUsed = core.Hash{9}, false
@@ -173,12 +173,12 @@ func TestPlanRefusesWhatCannotSucceed(t *testing.T) {
 		"all slashed": {func(v *chainState, _ *Config) {
 			leaveSet(v)
 			v.allocated, v.maximum, v.allocatable = 0, 0, 0
-		}, "nothing of the stake"},
+		}, "no stake in strategy"},
 		"slashed below the minimum": {func(v *chainState, _ *Config) {
 			leaveSet(v)
 			v.allocated, v.maximum, v.shares = 9e17, 9e17, new(big.Int).Div(new(big.Int).Mul(ether(32), big.NewInt(9)),
 				big.NewInt(10))
-		}, "would weigh 28800000000 gwei"},
+		}, "a weight of 28800000000 gwei"},
 		"native stake is not deposited": {func(v *chainState, c *Config) {
 			v.strategy, c.Strategy = beaconStrategy, beaconStrategy
 		}, "EigenPod"},
@@ -186,7 +186,7 @@ func TestPlanRefusesWhatCannotSucceed(t *testing.T) {
 		"dust weighs nothing": {func(v *chainState, _ *Config) {
 			leaveSet(v)
 			v.shares, v.minimum = big.NewInt(1e8), 0
-		}, "would weigh 0 gwei"},
+		}, "a weight of 0 gwei"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			v, cfg := completeState(t)
@@ -198,7 +198,7 @@ func TestPlanRefusesWhatCannotSucceed(t *testing.T) {
 	}
 }
 
-// The weight counts every strategy of the set, as EspressoAVS does: rounded down once.
+// Like EspressoAVS, the prediction must sum all strategies and round down once.
 func TestPredictedWeightSumsBeforeRounding(t *testing.T) {
 	v, cfg := completeState(t)
 	leaveSet(v)
@@ -208,11 +208,11 @@ func TestPredictedWeightSumsBeforeRounding(t *testing.T) {
 	}
 }
 
-// The wait for an allocation delay would begin anew if it was set again because a node has forgotten that it was set.
-func TestAForgottenDelayIsNotSetAgain(t *testing.T) {
+// If the node has pruned the event of a pending allocation delay, setting the delay again would restart the wait.
+func TestPlanFailsIfPendingDelayIsUnknown(t *testing.T) {
 	v, cfg := completeState(t)
-	v.delaySet, v.delayFault = false, errors.New("pruned history unavailable")
-	if steps, err := plan(v, cfg); err == nil || !strings.Contains(err.Error(), "give an RPC that has them") {
+	v.delaySet, v.delayErr = false, errors.New("pruned history unavailable")
+	if steps, err := plan(v, cfg); err == nil || !strings.Contains(err.Error(), "use an RPC that has them") {
 		t.Fatalf("%v, %v", steps, err)
 	}
 }

@@ -6,8 +6,8 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 )
 
-// Update brings what the operator says about itself to what the configuration has: MetadataURI, Socket, and
-// AllocationDelay with ChangeDelay. What is left out there stays as it is.
+// Update sets the operator's metadata URI and socket to the configured values, unless those are empty. It also sets the
+// allocation delay if ChangeDelay is true. If broadcast is false, it only simulates the steps.
 func (o *Operator) Update(ctx context.Context, broadcast bool) ([]Step, error) {
 	missing := func(ctx context.Context) ([]Step, error) {
 		v, err := o.readState(ctx)
@@ -16,14 +16,15 @@ func (o *Operator) Update(ctx context.Context, broadcast bool) ([]Step, error) {
 		}
 		return planUpdate(v, o.cfg)
 	}
-	return o.reach(ctx, broadcast, missing)
+	return o.executeOrSimulate(ctx, broadcast, missing)
 }
 
-// reach carries a plan out until nothing is missing, or only simulates it.
-func (o *Operator) reach(ctx context.Context, broadcast bool, missing func(context.Context) ([]Step, error)) ([]Step,
+// executeOrSimulate executes a plan until no step remains, or only simulates it if broadcast is false.
+func (o *Operator) executeOrSimulate(ctx context.Context, broadcast bool, missing func(context.Context) ([]Step,
+	error)) ([]Step,
 	error) {
 	if broadcast {
-		return o.carryOut(ctx, missing)
+		return o.execute(ctx, missing)
 	}
 	steps, err := missing(ctx)
 	if err != nil {
@@ -34,7 +35,7 @@ func (o *Operator) reach(ctx context.Context, broadcast bool, missing func(conte
 
 func planUpdate(v *chainState, c Config) ([]Step, error) {
 	if !v.isOperator {
-		return nil, refused("%s is not an EigenLayer operator yet: `espresso operator register` makes it one",
+		return nil, refused("%s is not an EigenLayer operator yet: register it with `espresso operator register`",
 			v.operator)
 	}
 	b := new(stepBuilder)
@@ -44,7 +45,7 @@ func planUpdate(v *chainState, c Config) ([]Step, error) {
 	}
 	if c.Socket != "" && c.Socket != v.socket {
 		if !v.member {
-			return nil, refused("%s is not a member of operator set 0, where sockets are kept: register it first",
+			return nil, refused("%s has no socket because it is not a member of operator set 0: register it first",
 				v.operator)
 		}
 		planSocket(b, v, c)

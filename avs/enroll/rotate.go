@@ -5,12 +5,13 @@ import (
 	"errors"
 )
 
-// Rotate replaces the operator's BLS key by the configured one. EigenLayer lets go of a key only when nothing can be
-// slashed with it any more, so a member leaves, waits for the deallocation delay, gives the old key up for good, and
-// joins with the new one. It may be interrupted and started again at any point.
+// Rotate replaces the operator's BLS key with the configured one. EigenLayer only deregisters a key once it is no
+// longer slashable. The operator therefore leaves, waits for the deallocation delay, deregisters the old key, and joins
+// with the new one. Rotate can be interrupted and restarted at any point.
 func (o *Operator) Rotate(ctx context.Context, broadcast bool) ([]Step, error) {
 	if o.cfg.BLS == nil || o.cfg.Socket == "" || o.cfg.Set != 0 {
-		return nil, errors.New("another key needs its keystore and a socket; it belongs to operator set 0")
+		return nil, errors.New("rotating a key requires the new keystore and a socket, and only applies to operator " +
+			"set 0")
 	}
 	missing := func(ctx context.Context) ([]Step, error) {
 		v, err := o.readState(ctx)
@@ -20,7 +21,7 @@ func (o *Operator) Rotate(ctx context.Context, broadcast bool) ([]Step, error) {
 		return planRotation(v, o.cfg)
 	}
 	if broadcast {
-		return o.carryOut(ctx, missing)
+		return o.execute(ctx, missing)
 	}
 	steps, err := missing(ctx)
 	if err != nil {
@@ -38,7 +39,7 @@ func planRotation(v *chainState, c Config) ([]Step, error) {
 	if err != nil {
 		return nil, err
 	}
-	// What comes after is planned before anything is sent: it must not fail on the way back.
+	// Plan the return before leaving, so that the operator does not leave if it could not join again.
 	gone := *v
 	gone.member, gone.inOtherSet, gone.slashable = false, false, true
 	gone.members--

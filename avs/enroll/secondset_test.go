@@ -33,8 +33,8 @@ func (w *testChain) mintForSecondSet(t *testing.T, account int, amount *big.Int)
 	})
 }
 
-// Operator set 1 is joined beside set 0, with its own stake and without a key; leaving set 0 leaves both.
-func TestTheSecondSetIsJoinedBesideTheFirst(t *testing.T) {
+// Operator set 1 has its own stake and no key. Leaving set 0 leaves both sets.
+func TestRunJoinsSecondSet(t *testing.T) {
 	w := newTestChain(t)
 	w.mint(t, 1, stake)
 	w.mintForSecondSet(t, 1, new(big.Int).Mul(stake, big.NewInt(2)))
@@ -59,7 +59,7 @@ func TestTheSecondSetIsJoinedBesideTheFirst(t *testing.T) {
 		t.Fatalf("the second run did %s", kinds(done))
 	}
 	s, err := w.operator(t, second).Status(t.Context())
-	// half of 100 in set 0, and a quarter of 200 in set 1
+	// The weight is half of 100 in set 0, plus a quarter of 200 in set 1.
 	if err != nil || !s.Member || !s.OtherSet || s.Magnitude != enroll.FullMagnitude/4 || s.WeightGwei != 100e9 {
 		t.Fatalf("status %+v, %v", s, err)
 	}
@@ -76,7 +76,7 @@ func TestTheSecondSetIsJoinedBesideTheFirst(t *testing.T) {
 	}
 }
 
-func TestAnEjectionIsContested(t *testing.T) {
+func TestContestCancelsEjection(t *testing.T) {
 	w := newTestChain(t)
 	w.mint(t, 1, stake)
 	cfg := w.config(t, 1)

@@ -12,16 +12,14 @@ import (
 	"github.com/ethereum/go-ethereum/params"
 
 	"github.com/espresso-avs/espresso/avs/poster"
-	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/internal/backoff"
 )
 
-// Pauses between two looks at the chain grow from the first (an instant devnet) to the last (a public chain).
+// The polling interval grows from pollFirst, which suits a devnet that mines instantly, to pollLast.
 const (
 	pollFirst = 500 * time.Microsecond
 	pollLast  = 2 * time.Second
 )
-
-func longerPause(pause time.Duration) time.Duration { return min(2*pause, pollLast) }
 
 // DefaultMaxFee is the highest fee per gas unless Config.MaxFee is set, in wei: 500 gwei.
 var DefaultMaxFee = big.NewInt(500 * params.GWei)
@@ -72,7 +70,8 @@ func (o *Operator) doStep(ctx context.Context, sender *poster.Sender, s *Step, c
 	return nil
 }
 
-// signRegistration signs the proof of possession, the one part of a plan that needs a key.
+// signRegistration adds the proof of possession to a RegisterKey step. It is the only part of a plan that needs the BLS
+// key.
 func (o *Operator) signRegistration(ctx context.Context, s *Step) error {
 	if s.Kind != RegisterKey || len(s.Data) > 0 {
 		return nil
@@ -92,16 +91,16 @@ func (o *Operator) signRegistration(ctx context.Context, s *Step) error {
 	return nil
 }
 
-// waitUntil counts blocks.
+// waitUntil waits for the block that a Wait step specifies, and reports progress.
 func (o *Operator) waitUntil(ctx context.Context, s *Step) error {
 	if s.Until == 0 {
-		return errors.New("a wait without a block: a step before it must be sent first")
+		return errors.New("the end of this wait is unknown until the previous step has been sent")
 	}
 	each := o.blockTime(ctx)
-	for last, pause := uint64(0), pollFirst; ; pause = longerPause(pause) {
+	for last, poll := uint64(0), backoff.New(pollFirst, pollLast); ; {
 		head, err := o.chain.BlockNumber(ctx)
 		if err != nil {
-			return fmt.Errorf("ask the RPC for its newest block: %w", err)
+			return fmt.Errorf("read the latest block number: %w", err)
 		}
 		if head >= s.Until {
 			s.Block, s.Blocks = head, 0
@@ -111,10 +110,10 @@ func (o *Operator) waitUntil(ctx context.Context, s *Step) error {
 		if head != last {
 			last = head
 			o.cfg.Observe(Event{State: Waiting, Step: *s, Remaining: s.Until - head,
-				Left: lasting(s.Until-head, each)})
+				Left: durationOf(s.Until-head, each)})
 		}
-		if err := clock.Sleep(ctx, pause); err != nil {
-			return fmt.Errorf("%d blocks remain, run the command again to go on: %w", s.Until-head, err)
+		if err := poll.Wait(ctx); err != nil {
+			return fmt.Errorf("%d blocks remain; run the command again to continue: %w", s.Until-head, err)
 		}
 	}
 }

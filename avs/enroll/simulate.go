@@ -11,12 +11,12 @@ import (
 	"github.com/espresso-avs/espresso/avs/simulate"
 )
 
-// simulate runs the plan up to its first wait, each step on the state that the one before leaves, fills in the gas and
-// returns the first refusal. A node that cannot simulate leaves the usual gas standing.
+// simulate runs the steps before the first wait in sequence, and fills in their gas. It returns the first revert. If
+// the node cannot simulate, the steps keep their typical gas.
 func (o *Operator) simulate(ctx context.Context, steps []Step) error {
 	for i := range steps {
 		if steps[i].Kind == Wait {
-			steps[i].Seconds = uint64(lasting(steps[i].Blocks, o.blockTime(ctx)) / time.Second)
+			steps[i].Seconds = uint64(durationOf(steps[i].Blocks, o.blockTime(ctx)) / time.Second)
 		}
 	}
 	var calls []ethereum.CallMsg
@@ -29,7 +29,7 @@ func (o *Operator) simulate(ctx context.Context, steps []Step) error {
 	gas, err := simulate.Run(ctx, o.chain, calls)
 	var refusal *simulate.Refusal
 	if errors.As(err, &refusal) {
-		return fmt.Errorf("%s would be refused: %w", steps[refusal.Call].Text, refusal.Reason)
+		return fmt.Errorf("%s would revert: %w", steps[refusal.Call].Text, refusal.Reason)
 	}
 	for i := range gas {
 		steps[i].Gas, steps[i].Simulated = gas[i], true

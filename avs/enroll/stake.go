@@ -9,16 +9,16 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 )
 
-// Target says how much a member wants at stake in its strategy. Both are totals to reach, not changes: running twice
-// changes nothing.
+// Target is the desired stake of a member in its strategy. Both fields are totals rather than increments, so running
+// twice has no further effect.
 type Target struct {
-	// own deposit, in the token's smallest unit; nil: as it is. It only grows: EigenLayer's withdrawals are another
-	// matter
+	// Deposit is the operator's own deposit in the token's smallest unit, or nil to keep it. It can only be increased,
+	// because withdrawals are handled by package restaking.
 	Deposit   *big.Int
-	Magnitude uint64 // share of the stake for the operator set, FullMagnitude is all; 0: as it is
+	Magnitude uint64 // The fraction to allocate, where FullMagnitude is 100%, or 0 to keep it.
 }
 
-// PlanStake says what is to be done for a target, in order; an empty plan means that nothing is.
+// PlanStake returns the steps that are needed to reach a target, in order.
 func (o *Operator) PlanStake(ctx context.Context, t Target) ([]Step, error) {
 	steps, err := o.missingStake(ctx, t)
 	if err != nil {
@@ -27,14 +27,14 @@ func (o *Operator) PlanStake(ctx context.Context, t Target) ([]Step, error) {
 	return steps, o.simulate(ctx, steps)
 }
 
-// Stake grows or shrinks what a member has at stake; with broadcast false it only says what that takes. More counts
-// after the operator's allocation delay. Less counts in the tables only after the deallocation delay, for it stays
-// slashable until then.
+// Stake increases or decreases a member's stake, or only returns the plan if broadcast is false. An increase takes
+// effect after the operator's allocation delay. A decrease only shows in stake tables after the deallocation delay,
+// because the stake is slashable until then.
 func (o *Operator) Stake(ctx context.Context, t Target, broadcast bool) ([]Step, error) {
 	if !broadcast {
 		return o.PlanStake(ctx, t)
 	}
-	return o.carryOut(ctx, func(ctx context.Context) ([]Step, error) { return o.missingStake(ctx, t) })
+	return o.execute(ctx, func(ctx context.Context) ([]Step, error) { return o.missingStake(ctx, t) })
 }
 
 func (o *Operator) missingStake(ctx context.Context, t Target) ([]Step, error) {
@@ -44,28 +44,28 @@ func (o *Operator) missingStake(ctx context.Context, t Target) ([]Step, error) {
 	if t.Deposit != nil && t.Deposit.Sign() < 0 {
 		return nil, refused("the deposit is negative")
 	}
-	// The view's missing deposit is that of the target.
+	// Read the state with the target's deposit, because that determines the missing amount.
 	c := o.cfg
 	c.Deposit = new(big.Int)
 	if t.Deposit != nil {
 		c.Deposit = t.Deposit
 	}
-	wish := *o
-	wish.cfg = c
-	v, err := wish.readState(ctx)
+	desired := *o
+	desired.cfg = c
+	v, err := desired.readState(ctx)
 	if err != nil {
 		return nil, err
 	}
-	o.nonce = wish.nonce
+	o.nonce = desired.nonce
 	return planChange(v, c, t.Magnitude)
 }
 
-// planChange is plan for a member's stake; it is pure.
+// planChange is like plan for a change to a member's stake. It is a pure function.
 func planChange(v *chainState, c Config, magnitude uint64) ([]Step, error) {
 	if !v.member {
 		return nil, refused("%s is not a member of operator set %d: register it first", v.operator, c.Set)
 	}
-	if err := refuseStake(v, c); err != nil {
+	if err := checkStake(v, c); err != nil {
 		return nil, err
 	}
 	b := new(stepBuilder)
@@ -75,12 +75,12 @@ func planChange(v *chainState, c Config, magnitude uint64) ([]Step, error) {
 	case magnitude > now:
 		c.Magnitude = magnitude
 		if reachableMagnitude(v, magnitude) == now {
-			return nil, refused("nothing of the stake in strategy %s is left to allocate: it was slashed away or is "+
-				"allocated to other sets", v.strategy)
+			return nil, refused("no stake in strategy %s is left to allocate: it was slashed or is allocated to "+
+				"other sets", v.strategy)
 		}
 		planAllocation(b, v, c)
 	default:
-		if err := refuseLittleStake(v, c, magnitude); err != nil {
+		if err := checkMinimumStake(v, c, magnitude); err != nil {
 			return nil, err
 		}
 		planDeallocation(b, v, c, magnitude)
@@ -88,19 +88,19 @@ func planChange(v *chainState, c Config, magnitude uint64) ([]Step, error) {
 	return b.steps, b.err
 }
 
-// Allocate raises the share of the stake that the operator set can slash to magnitude, whether or not the operator is a
-// member. A larger one stays.
+// Allocate raises the operator's allocation to magnitude, whether or not it is a member. It never lowers the
+// allocation.
 func (o *Operator) Allocate(ctx context.Context, magnitude uint64, broadcast bool) ([]Step, error) {
 	return o.share(ctx, broadcast, func(now uint64) uint64 { return max(now, magnitude) })
 }
 
-// Deallocate lowers that share to magnitude; 0 takes all of it back. A smaller one stays.
+// Deallocate lowers the operator's allocation to magnitude, which may be 0. It never raises the allocation.
 func (o *Operator) Deallocate(ctx context.Context, magnitude uint64, broadcast bool) ([]Step, error) {
 	return o.share(ctx, broadcast, func(now uint64) uint64 { return min(now, magnitude) })
 }
 
 func (o *Operator) share(ctx context.Context, broadcast bool, target func(now uint64) uint64) ([]Step, error) {
-	return o.reach(ctx, broadcast, func(ctx context.Context) ([]Step, error) {
+	return o.executeOrSimulate(ctx, broadcast, func(ctx context.Context) ([]Step, error) {
 		v, err := o.readState(ctx)
 		if err != nil {
 			return nil, err
@@ -115,18 +115,19 @@ func planShare(v *chainState, c Config, magnitude uint64) ([]Step, error) {
 	case magnitude == now:
 		return nil, nil
 	case v.multiplier == nil && magnitude > now:
-		return nil, refuseStake(v, c)
+		return nil, checkStake(v, c)
 	case !v.delaySet && magnitude > now:
-		return nil, refused("%s has no allocation delay in effect, and EigenLayer wants one before an allocation: set "+
-			"it with `espresso operator allocation-delay`", v.operator)
+		return nil, refused("%s has no allocation delay in effect, which EigenLayer requires before an allocation: "+
+			"set it with `espresso operator allocation-delay`", v.operator)
 	case magnitude > now && reachableMagnitude(v, magnitude) == now:
-		return nil, refused("nothing of the stake in strategy %s is left to allocate: it was slashed away or is "+
-			"allocated to other sets", v.strategy)
+		return nil,
+			refused("no stake in strategy %s is left to allocate: it was slashed or is allocated to other sets",
+				v.strategy)
 	}
 	b := new(stepBuilder)
 	if magnitude < now {
 		if v.member {
-			if err := refuseLittleStake(v, c, magnitude); err != nil {
+			if err := checkMinimumStake(v, c, magnitude); err != nil {
 				return nil, err
 			}
 		}
@@ -134,26 +135,26 @@ func planShare(v *chainState, c Config, magnitude uint64) ([]Step, error) {
 		return b.steps, b.err
 	}
 	staying := *v
-	staying.member = true // nobody waits for the allocation in order to join
+	staying.member = true // Plan as for a member, so that no wait for the allocation is added.
 	c.Magnitude = magnitude
 	planAllocation(b, &staying, c)
 	return b.steps, b.err
 }
 
-// refuseLittleStake refuses a share that is too small for a member of operator set 0.
-func refuseLittleStake(v *chainState, c Config, magnitude uint64) error {
+// checkMinimumStake returns an error if a magnitude would leave a member of operator set 0 below the minimum stake.
+func checkMinimumStake(v *chainState, c Config, magnitude uint64) error {
 	if weight := weightAt(v, magnitude); c.Set == 0 && weight < max(v.minimum, 1) {
 		return refused(
-			"the stake would weigh %d gwei and the AVS asks for %d: keep more, or leave with `espresso operator "+
-				"deregister`", weight, max(v.minimum, 1))
+			"the stake would have a weight of %d gwei, but the AVS requires %d: keep more, or leave with `espresso "+
+				"operator deregister`", weight, max(v.minimum, 1))
 	}
 	return nil
 }
 
 func planDeallocation(b *stepBuilder, v *chainState, c Config, magnitude uint64) {
-	until := "what is taken away is free at once"
+	until := "the deallocated stake is available immediately"
 	if v.slashable {
-		until = fmt.Sprintf("what is taken away can be slashed for %d more blocks", v.deallocationDelay)
+		until = fmt.Sprintf("the deallocated stake can be slashed for %d more blocks", v.deallocationDelay)
 	}
 	b.waitFor(v.head, v.effectBlock, "until the allocation's earlier change takes effect")
 	b.call(Deallocate, c.Deployment.AllocationManager, AllocationManager.AllocationManagerMetaData, "modifyAllocations",

@@ -73,7 +73,7 @@ func TestStakeGrowsAndShrinks(t *testing.T) {
 	}
 }
 
-func TestStakeThatCannotBeIsRefused(t *testing.T) {
+func TestStakeRejectsImpossibleTargets(t *testing.T) {
 	w := newTestChain(t)
 	w.mint(t, 1, stake)
 	cfg := w.config(t, 1)
@@ -88,20 +88,20 @@ func TestStakeThatCannotBeIsRefused(t *testing.T) {
 	}
 	refused(enroll.Target{Magnitude: enroll.FullMagnitude}, "not a member")
 	w.run(t, cfg)
-	refused(enroll.Target{Magnitude: 1}, "would weigh 0 gwei")
-	refused(enroll.Target{Deposit: stakeTimes(5)}, "still to be deposited")
+	refused(enroll.Target{Magnitude: 1}, "a weight of 0 gwei")
+	refused(enroll.Target{Deposit: stakeTimes(5)}, "still be deposited")
 	if _, err := op.Stake(t.Context(), enroll.Target{Magnitude: 2 * enroll.FullMagnitude}, true); err == nil {
 		t.Error("more than everything was allocated")
 	}
 }
 
-// lowFeeChain is an RPC that tells of a base fee from better times, so that what is sent at its word stays in the pool.
-// A block is made whenever somebody asks for the newest one.
+// lowFeeChain reports an outdated, low base fee, so that transactions stay pending. It mines a block whenever the head
+// is requested.
 type lowFeeChain struct {
 	*ethclient.Client
 	w       *testChain
-	answers int      // of old times; then the truth
-	tip     *big.Int // nil: the node's
+	answers int      // The number of responses with the outdated fee.
+	tip     *big.Int // Overrides the node's suggested tip, unless it is nil.
 }
 
 func (c *lowFeeChain) HeaderByNumber(ctx context.Context, number *big.Int) (*types.Header, error) {
@@ -123,7 +123,7 @@ func (c *lowFeeChain) SuggestGasTipCap(ctx context.Context) (*big.Int, error) {
 	return c.Client.SuggestGasTipCap(ctx)
 }
 
-func TestAStuckTransactionIsSentAgainForMore(t *testing.T) {
+func TestRunReplacesStuckTransaction(t *testing.T) {
 	w := newTestChain(t)
 	w.mint(t, 1, stake)
 	cfg := w.config(t, 1)
@@ -150,11 +150,11 @@ func TestAStuckTransactionIsSentAgainForMore(t *testing.T) {
 	}
 }
 
-func TestNoFeeIsAboveItsLimit(t *testing.T) {
+func TestRunRespectsMaxFee(t *testing.T) {
 	w := newTestChain(t)
 	w.mint(t, 1, stake)
 	cfg := w.config(t, 1)
-	cfg.MaxFee = big.NewInt(30) // wei: far below the base fee
+	cfg.MaxFee = big.NewInt(30) // This is far below the base fee.
 	if done, err := w.operator(t, cfg).Run(t.Context(), true); err == nil || len(done) != 0 ||
 		!strings.Contains(err.Error(), "the limit is") {
 		t.Fatalf("did %s, %v", kinds(done), err)

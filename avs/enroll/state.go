@@ -16,10 +16,11 @@ import (
 	"github.com/espresso-avs/espresso/avs/revert"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	core "github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/internal/backoff"
 )
 
-// beaconStrategy is EigenLayer's name for native ETH; its shares come from EigenPods, never from deposits.
+// beaconStrategy is EigenLayer's placeholder strategy for native ETH. Its shares come from EigenPods instead of
+// deposits.
 var beaconStrategy = common.HexToAddress("0xbeaC0eeEeeeeEEeEeEEEEeeEEeEeeeEeeEEBEaC0")
 
 // chainState is everything that a plan depends on, read at one block.
@@ -31,49 +32,49 @@ type chainState struct {
 	isOperator    bool
 	delegatedTo   common.Address
 	delaySet      bool
-	delay         uint32 // blocks, when delaySet
-	delayFrom     uint64 // block in which a pending allocation delay begins to count; 0: none pending
-	nextDelay     uint32 // the pending one
-	delayFault    error  // why that is not known
-	configuration uint32 // ALLOCATION_CONFIGURATION_DELAY
-	metadataURI   string // where the operator describes itself; empty: none, or nobody knows
+	delay         uint32 // The allocation delay in blocks, if delaySet is true.
+	delayFrom     uint64 // The block at which a pending allocation delay takes effect, or 0.
+	nextDelay     uint32 // The pending allocation delay.
+	delayErr      error  // Why the pending delay could not be read.
+	configuration uint32 // EigenLayer's ALLOCATION_CONFIGURATION_DELAY.
+	metadataURI   string // Empty if there is none or it is unknown.
 
 	strategy  common.Address
 	token     common.Address
 	unit      Unit
-	balance   *big.Int // of the token
-	allowance *big.Int // of the token to StrategyManager
-	deposited *big.Int // own deposit, in tokens
-	newShares *big.Int // shares that the missing deposit will give
-	shares    *big.Int // delegated to the operator, its own included
+	balance   *big.Int // The operator's token balance.
+	allowance *big.Int // The operator's token allowance for StrategyManager.
+	deposited *big.Int // The operator's own deposit, in tokens.
+	newShares *big.Int // The shares that the missing deposit will add.
+	shares    *big.Int // All shares delegated to the operator, including its own.
 
-	allocated   uint64   // magnitude that counts now
-	pending     *big.Int // change under way, may be negative
-	effectBlock uint64   // block of the change under way; 0: none
-	allocatable uint64   // magnitude that no set has yet
-	maximum     uint64   // all of it; slashes reduce it
+	allocated   uint64   // The magnitude that is currently allocated.
+	pending     *big.Int // The pending change in magnitude, which may be negative.
+	effectBlock uint64   // The block at which that change takes effect, or 0.
+	allocatable uint64   // The magnitude that is not allocated to any set.
+	maximum     uint64   // The total magnitude, which slashes reduce.
 
-	keyHash     core.Hash // EigenLayer's hash of the operator's key for set 0; zero: none
-	keyUsed     bool      // our BLS key was registered by anybody before
+	keyHash     core.Hash // KeyRegistrar's hash of the operator's key for set 0, or zero.
+	keyUsed     bool      // Whether any operator has ever registered the configured BLS key.
 	member      bool
-	inOtherSet  bool // member of the other operator set
+	inOtherSet  bool // Whether the operator is a member of the other operator set.
 	slashable   bool
-	rejoinBlock uint64 // first block in which an operator that left may join again; 0: now, or nobody knows
+	rejoinBlock uint64 // The first block in which the operator can join again, or 0 if now or unknown.
 	socket      string
-	currentKey  core.Hash // EspressoAVS's hash of both points
-	joined      uint64    // L1 block
-	joinedEpoch uint64    // that Ethereum knew then
+	currentKey  core.Hash // EspressoAVS's hash of the key's two points.
+	joined      uint64    // The L1 block in which the operator joined.
+	joinedEpoch uint64    // The light client's epoch at that block.
 
-	ejection      uint64 // L1 block after which the operator can be removed; 0: nobody wants to
-	ejectForStake bool   // because of its stake
+	ejection      uint64 // The L1 block after which the operator can be ejected, or 0.
+	ejectForStake bool   // Whether the ejection is for insufficient stake.
 
-	weight            uint64   // that both sets count now, gwei
-	othersWei         *big.Int // weight in wei·1e18 of the set's other strategies
-	multiplier        *big.Int // of the strategy; nil: not in the set
-	minimum           uint64   // gwei
+	weight            uint64   // The current weight in both sets, in gwei.
+	othersWei         *big.Int // The weight from the set's other strategies, in wei times 1e18.
+	multiplier        *big.Int // The strategy's multiplier, or nil if it is not in the set.
+	minimum           uint64   // The minimum weight, in gwei.
 	members           uint64
 	capacity          uint32
-	deallocationDelay uint32 // DEALLOCATION_DELAY
+	deallocationDelay uint32 // EigenLayer's DEALLOCATION_DELAY.
 }
 
 // reader reads contracts at one block and keeps the first error.
@@ -96,11 +97,11 @@ type contracts struct {
 	avs        *bindings.EspressoAVSCaller
 	allocation *AllocationManager.AllocationManager
 	delegation *DelegationManager.DelegationManagerCaller
-	// events of the same contract
-	descriptions *DelegationManager.DelegationManagerFilterer
-	keys         *KeyRegistrar.KeyRegistrarCaller
-	manager      *StrategyManager.StrategyManagerCaller
-	strategy     *StrategyBase.StrategyBaseCaller
+	// metadataEvents reads the events of DelegationManager.
+	metadataEvents *DelegationManager.DelegationManagerFilterer
+	keys           *KeyRegistrar.KeyRegistrarCaller
+	manager        *StrategyManager.StrategyManagerCaller
+	strategy       *StrategyBase.StrategyBaseCaller
 }
 
 func (o *Operator) bind() (c contracts, err error) {
@@ -114,7 +115,8 @@ func (o *Operator) bind() (c contracts, err error) {
 	if c.delegation, err = DelegationManager.NewDelegationManagerCaller(d.DelegationManager, o.chain); err != nil {
 		return c, err
 	}
-	if c.descriptions, err = DelegationManager.NewDelegationManagerFilterer(d.DelegationManager, o.chain); err != nil {
+	if c.metadataEvents, err = DelegationManager.NewDelegationManagerFilterer(d.DelegationManager,
+		o.chain); err != nil {
 		return c, err
 	}
 	if c.keys, err = KeyRegistrar.NewKeyRegistrarCaller(d.KeyRegistrar, o.chain); err != nil {
@@ -127,10 +129,10 @@ func (o *Operator) bind() (c contracts, err error) {
 	return c, err
 }
 
-// readState reads the view at one block, not older than our last receipt (a load balancer may answer from a node that
-// lags).
+// readState reads the chain's state at one block. That block is never older than the last receipt, because a load
+// balancer may respond from a node that lags.
 func (o *Operator) readState(ctx context.Context) (*chainState, error) {
-	opts, err := o.lookAtAccount(ctx)
+	opts, err := o.pinBlock(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -144,17 +146,17 @@ func (o *Operator) readState(ctx context.Context) (*chainState, error) {
 	v.ether = read(r, "the account's ether", func(*bind.CallOpts) (*big.Int, error) {
 		return o.chain.BalanceAt(ctx, o.cfg.Wallet.Address, opts.BlockNumber)
 	})
-	o.lookAtOperator(r, c, v)
-	o.lookAtStake(r, c, v)
-	o.lookAtAllocation(r, c, v)
-	o.lookAtMembership(r, c, v)
-	o.lookAtWeights(r, c, v)
-	o.lookAtDelays(r, c, v)
+	o.readOperator(r, c, v)
+	o.readStake(r, c, v)
+	o.readAllocation(r, c, v)
+	o.readMembership(r, c, v)
+	o.readWeights(r, c, v)
+	o.readDelays(r, c, v)
 	return v, r.err
 }
 
-// lookAtAccount picks the block that a plan is made on, and remembers the account's nonce there.
-func (o *Operator) lookAtAccount(ctx context.Context) (*bind.CallOpts, error) {
+// pinBlock selects the block that a plan is based on, and records the account's nonce at that block.
+func (o *Operator) pinBlock(ctx context.Context) (*bind.CallOpts, error) {
 	head, err := o.head(ctx, o.lastReceiptBlock)
 	if err != nil {
 		return nil, err
@@ -166,23 +168,23 @@ func (o *Operator) lookAtAccount(ctx context.Context) (*bind.CallOpts, error) {
 	return &bind.CallOpts{Context: ctx, BlockNumber: at}, nil
 }
 
-// head is the newest block, waiting until it is at least min.
+// head returns the latest block number, after waiting until it is at least min.
 func (o *Operator) head(ctx context.Context, min uint64) (uint64, error) {
-	for pause := pollFirst; ; pause = longerPause(pause) {
+	for poll := backoff.New(pollFirst, pollLast); ; {
 		head, err := o.chain.BlockNumber(ctx)
 		if err != nil {
-			return 0, fmt.Errorf("ask the RPC for its newest block (is it up?): %w", err)
+			return 0, fmt.Errorf("read the latest block number (check that the RPC is reachable): %w", err)
 		}
 		if head >= min {
 			return head, nil
 		}
-		if err := clock.Sleep(ctx, pause); err != nil {
+		if err := poll.Wait(ctx); err != nil {
 			return 0, err
 		}
 	}
 }
 
-func (o *Operator) lookAtOperator(r *reader, c contracts, v *chainState) {
+func (o *Operator) readOperator(r *reader, c contracts, v *chainState) {
 	v.isOperator = read(r, "DelegationManager.isOperator", func(opts *bind.CallOpts) (bool, error) {
 		return c.delegation.IsOperator(opts, v.operator)
 	})
@@ -198,7 +200,7 @@ func (o *Operator) lookAtOperator(r *reader, c contracts, v *chainState) {
 	})
 }
 
-func (o *Operator) lookAtStake(r *reader, c contracts, v *chainState) {
+func (o *Operator) readStake(r *reader, c contracts, v *chainState) {
 	v.shares = read(r, "DelegationManager.operatorShares", func(opts *bind.CallOpts) (*big.Int, error) {
 		return c.delegation.OperatorShares(opts, v.operator, v.strategy)
 	})
@@ -208,7 +210,7 @@ func (o *Operator) lookAtStake(r *reader, c contracts, v *chainState) {
 	v.balance, v.allowance, v.deposited, v.newShares = new(big.Int), new(big.Int), new(big.Int), new(big.Int)
 	if v.strategy == beaconStrategy || r.err != nil {
 		v.unit = Unit{Symbol: "ETH", Decimals: 18}
-		return // there is no contract behind native ETH
+		return // Native ETH has no strategy contract.
 	}
 	v.token = read(r, "the strategy's token (is --strategy or strategies in the deployment file right?)",
 		c.strategy.UnderlyingToken)
@@ -238,7 +240,7 @@ func (o *Operator) lookAtStake(r *reader, c contracts, v *chainState) {
 	}
 }
 
-func (o *Operator) lookAtAllocation(r *reader, c contracts, v *chainState) {
+func (o *Operator) readAllocation(r *reader, c contracts, v *chainState) {
 	allocation := read(r, "AllocationManager.getAllocation",
 		func(opts *bind.CallOpts) (AllocationManager.IAllocationManagerTypesAllocation, error) {
 			return c.allocation.GetAllocation(opts, v.operator, o.set(), v.strategy)
@@ -255,7 +257,7 @@ func (o *Operator) lookAtAllocation(r *reader, c contracts, v *chainState) {
 	})
 }
 
-func (o *Operator) lookAtMembership(r *reader, c contracts, v *chainState) {
+func (o *Operator) readMembership(r *reader, c contracts, v *chainState) {
 	keySet := KeyRegistrar.OperatorSet(o.setOf(0))
 	v.keyHash = read(r, "KeyRegistrar.getKeyHash", func(opts *bind.CallOpts) (core.Hash, error) {
 		h, err := c.keys.GetKeyHash(opts, keySet, v.operator)
@@ -294,7 +296,7 @@ func (o *Operator) lookAtMembership(r *reader, c contracts, v *chainState) {
 	})
 }
 
-func (o *Operator) lookAtWeights(r *reader, c contracts, v *chainState) {
+func (o *Operator) readWeights(r *reader, c contracts, v *chainState) {
 	v.minimum = read(r, "EspressoAVS.minimumStake", c.avs.MinimumStake)
 	v.capacity = read(r, "EspressoAVS.capacity", c.avs.Capacity)
 	v.members = read(r, "AllocationManager.getMemberCount", func(opts *bind.CallOpts) (uint64, error) {
@@ -332,22 +334,21 @@ func (o *Operator) lookAtWeights(r *reader, c contracts, v *chainState) {
 	}
 }
 
-// lookAtDelays finds what no view function tells: the ends of two waits, in events no older than the wait itself, and
-// the operator's description.
-func (o *Operator) lookAtDelays(r *reader, c contracts, v *chainState) {
+// readDelays reads the values that only events provide, which are the ends of two delays and the metadata URI.
+func (o *Operator) readDelays(r *reader, c contracts, v *chainState) {
 	if change := o.cfg.ChangeDelay && v.delay != o.cfg.AllocationDelay; v.isOperator && (!v.delaySet || change) {
-		if v.delayFrom, v.nextDelay, v.delayFault = o.pendingDelay(r.opts.Context, c, v); v.delayFault != nil {
-			v.delayFault = fmt.Errorf("read event AllocationDelaySet: %w", v.delayFault)
+		if v.delayFrom, v.nextDelay, v.delayErr = o.pendingDelay(r.opts.Context, c, v); v.delayErr != nil {
+			v.delayErr = fmt.Errorf("read event AllocationDelaySet: %w", v.delayErr)
 		}
 	}
 	if v.isOperator && o.cfg.MetadataURI != "" {
-		if o.metadataURI == "" { // without the logs it is written again, which costs little and changes nothing
+		if o.metadataURI == "" { // If the logs are unavailable, the URI is set again, which is cheap and harmless.
 			o.metadataURI, _ = o.lastMetadataURI(r.opts.Context, c, v)
 		}
 		v.metadataURI = o.metadataURI
 	}
 	if v.slashable && !v.member {
-		// Many nodes have forgotten the event before the wait is over; the contracts say when it is.
+		// Many nodes prune this event before the delay ends. The plan then polls the contract instead.
 		if left, err := o.leftAt(r.opts.Context, c, v); err == nil {
 			v.rejoinBlock = left + uint64(v.deallocationDelay) + 1
 		}

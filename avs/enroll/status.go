@@ -11,41 +11,41 @@ import (
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 )
 
-// Status is what the chain says about an operator. Amounts of stake are in the token's smallest unit, weights in gwei.
+// Status is an operator's state on chain. Amounts of stake are in the token's smallest unit, and weights are in gwei.
 type Status struct {
 	Block            uint64   `json:"block"`
 	Operator         string   `json:"operator"`
-	OperatorSet      uint32   `json:"operator_set"` // that everything below is about
+	OperatorSet      uint32   `json:"operator_set"` // The set that the other fields describe.
 	EtherWei         *big.Int `json:"ether_wei"`
 	IsOperator       bool     `json:"is_operator"`
-	AllocationDelay  *uint32  `json:"allocation_delay,omitempty"` // blocks; absent until one is in effect
+	AllocationDelay  *uint32  `json:"allocation_delay,omitempty"` // In blocks, if one is in effect.
 	DelayFromBlock   uint64   `json:"allocation_delay_from_block,omitempty"`
 	Strategy         string   `json:"strategy"`
 	Token            string   `json:"token,omitempty"`
-	Unit             Unit     `json:"unit"` // of the amounts of stake
+	Unit             Unit     `json:"unit"` // The unit of the amounts of stake.
 	TokenBalance     *big.Int `json:"token_balance"`
 	Deposited        *big.Int `json:"deposited"`
 	DelegatedShares  *big.Int `json:"delegated_shares"`
-	Magnitude        uint64   `json:"magnitude"`         // allocated to the operator set, of 1e18
-	PendingMagnitude *big.Int `json:"pending_magnitude"` // change under way
+	Magnitude        uint64   `json:"magnitude"`         // The allocated fraction, of 1e18.
+	PendingMagnitude *big.Int `json:"pending_magnitude"` // The pending change to Magnitude.
 	EffectBlock      uint64   `json:"effect_block,omitempty"`
-	MaxMagnitude     uint64   `json:"max_magnitude"` // slashes reduce it
+	MaxMagnitude     uint64   `json:"max_magnitude"` // Reduced by slashes.
 	KeyRegistered    bool     `json:"key_registered"`
-	KeyIsOurs        *bool    `json:"key_is_ours,omitempty"` // when a BLS key was given
+	KeyIsOurs        *bool    `json:"key_is_ours,omitempty"` // Only set if a BLS key was given.
 	Member           bool     `json:"member"`
 	Slashable        bool     `json:"slashable"`
-	SlashableUntil   uint64   `json:"slashable_until_block,omitempty"` // after leaving
+	SlashableUntil   uint64   `json:"slashable_until_block,omitempty"` // Only set after leaving.
 	JoinedAtBlock    uint64   `json:"joined_at_block,omitempty"`
-	// a member's first epoch in the stake table
+	// FirstVote is a member's first epoch in the stake table.
 	FirstVote *FirstVote `json:"first_vote,omitempty"`
-	// between the newest blocks, to turn blocks into time; 0: nobody can tell
+	// BlockSeconds is the recent block time, or 0 if it is unknown.
 	BlockSeconds float64 `json:"block_seconds,omitempty"`
 	Socket       string  `json:"socket,omitempty"`
 	OtherSet     bool    `json:"member_of_other_set"`
-	// somebody wants the operator out; it may contest until then
+	// EjectionAfterBlock is set if an ejection is pending. The operator can contest it until that block.
 	EjectionAfterBlock uint64 `json:"ejection_after_block,omitempty"`
-	EjectionForStake   bool   `json:"ejection_for_stake,omitempty"` // and only more stake helps
-	WeightGwei         uint64 `json:"weight_gwei"`                  // of both sets
+	EjectionForStake   bool   `json:"ejection_for_stake,omitempty"` // Whether the reason is insufficient stake.
+	WeightGwei         uint64 `json:"weight_gwei"`                  // The total for both sets.
 	MinimumWeightGwei  uint64 `json:"minimum_weight_gwei"`
 	Members            uint64 `json:"members"`
 	Capacity           uint32 `json:"capacity"`
@@ -53,7 +53,7 @@ type Status struct {
 	Exact              Exact  `json:"exact"`
 }
 
-// Exact has the numbers of a Status again that are larger than what many readers of JSON keep exactly: as texts.
+// Exact repeats the large numbers of a Status as strings, because many JSON parsers would round them.
 type Exact struct {
 	EtherWei         string `json:"ether_wei"`
 	TokenBalance     string `json:"token_balance"`
@@ -70,7 +70,7 @@ func (s *Status) exact() Exact {
 		PendingMagnitude: s.PendingMagnitude.String(), MaxMagnitude: strconv.FormatUint(s.MaxMagnitude, 10)}
 }
 
-// Status looks at the chain and sends nothing.
+// Status reads the operator's current state. It sends no transactions.
 func (o *Operator) Status(ctx context.Context) (*Status, error) {
 	v, err := o.readState(ctx)
 	if err != nil {
@@ -112,7 +112,7 @@ func (o *Operator) Status(ctx context.Context) (*Status, error) {
 	return s, nil
 }
 
-// String is for people: one fact a line, with what to do about it and how many blocks to wait.
+// String formats the status for display, with one fact per line and advice on what to do next.
 func (s *Status) String() string {
 	b := new(strings.Builder)
 	line := func(name, text string, a ...any) { fmt.Fprintf(b, "%-12s %s\n", name, fmt.Sprintf(text, a...)) }
@@ -120,7 +120,7 @@ func (s *Status) String() string {
 	line("ether", "%s", FormatUnits(s.EtherWei, 18))
 	switch {
 	case !s.IsOperator:
-		line("eigenlayer", "not an operator yet: `espresso operator register` makes it one")
+		line("eigenlayer", "not an operator yet: register it with `espresso operator register`")
 	case s.AllocationDelay != nil:
 		line("eigenlayer", "operator, allocation delay %d blocks", *s.AllocationDelay)
 	case s.DelayFromBlock > s.Block:
@@ -128,7 +128,7 @@ func (s *Status) String() string {
 	default:
 		line("eigenlayer", "operator without an allocation delay: `espresso operator register` sets it")
 	}
-	line("stake", "%s deposited, %s shares delegated in all, %s in the account", s.Unit.Format(s.Deposited),
+	line("stake", "%s deposited, %s shares delegated in total, %s in the account", s.Unit.Format(s.Deposited),
 		FormatUnits(s.DelegatedShares, 18), s.Unit.Format(s.TokenBalance))
 	line("allocation", "%s of the stake to operator set %d", percent(s.Magnitude), s.OperatorSet)
 	if s.EffectBlock > s.Block {
@@ -142,7 +142,7 @@ func (s *Status) String() string {
 	case !s.KeyRegistered:
 		line("bls key", "none registered")
 	case s.KeyIsOurs != nil && !*s.KeyIsOurs:
-		line("bls key", "registered, but not the one of the keystore given")
+		line("bls key", "registered, but different from the key in the given keystore")
 	default:
 		line("bls key", "registered")
 	}
@@ -158,7 +158,7 @@ func (s *Status) membership(line func(string, string, ...any)) {
 			line("votes", "%s", s.VotesFrom())
 		}
 	case s.Slashable && s.SlashableUntil == 0:
-		line("member", "left; slashable for %d more blocks at most (this RPC has forgotten since when)",
+		line("member", "left; slashable for %d more blocks at most (this RPC has pruned the log with the exact block)",
 			s.DeallocationBlocks)
 	case s.Slashable:
 		line("member", "left; slashable for %s", s.until(s.SlashableUntil))
@@ -166,9 +166,9 @@ func (s *Status) membership(line func(string, string, ...any)) {
 		line("member", "no")
 	}
 	if s.Member || !s.Slashable {
-		line("weight", "%d gwei, the AVS asks for %d", s.WeightGwei, s.MinimumWeightGwei)
+		line("weight", "%d gwei, the AVS requires %d", s.WeightGwei, s.MinimumWeightGwei)
 	} else {
-		line("weight", "none any more, but %d gwei can still be slashed", s.WeightGwei)
+		line("weight", "no voting weight, but %d gwei can still be slashed", s.WeightGwei)
 	}
 	leaving := fmt.Sprintf("leaving takes %d blocks%s", s.DeallocationBlocks, s.time(uint64(s.DeallocationBlocks)))
 	if s.OperatorSet == 0 {
@@ -179,7 +179,8 @@ func (s *Status) membership(line func(string, string, ...any)) {
 	s.ejection(line)
 }
 
-// Leaving is how long the stake can be slashed after the operator has left, counted down when it has.
+// Leaving describes how long the stake stays slashable after leaving. If the operator has left, it gives the remaining
+// time.
 func (s *Status) Leaving() string {
 	if s.Member || s.SlashableUntil == 0 {
 		return fmt.Sprintf("%d blocks%s", s.DeallocationBlocks, s.time(uint64(s.DeallocationBlocks)))
@@ -187,21 +188,21 @@ func (s *Status) Leaving() string {
 	return s.until(s.SlashableUntil)
 }
 
-// until counts down to a block.
+// until formats the number of blocks and the time until a block.
 func (s *Status) until(block uint64) string {
 	left := block - min(block, s.Block)
 	return fmt.Sprintf("%d more blocks (until block %d%s)", left, block, s.time(left))
 }
 
-// time is how long so many blocks take, behind a comma.
+// time formats the approximate duration of a number of blocks, with a leading comma.
 func (s *Status) time(blocks uint64) string {
 	if s.BlockSeconds == 0 {
 		return ""
 	}
-	return ", about " + About(lasting(blocks, time.Duration(s.BlockSeconds*float64(time.Second))))
+	return ", about " + About(durationOf(blocks, time.Duration(s.BlockSeconds*float64(time.Second))))
 }
 
-// VotesFrom says from when on the operator is in the stake table; empty when it is no member.
+// VotesFrom describes the first epoch in which the operator is in the stake table. It is empty for a non-member.
 func (s *Status) VotesFrom() string {
 	first := s.FirstVote
 	if first == nil {
@@ -212,12 +213,12 @@ func (s *Status) VotesFrom() string {
 		text += ", at the earliest"
 	}
 	if left := first.FromBlock - min(first.FromBlock, s.Block); left > 0 {
-		text += fmt.Sprintf(", which begins in some %d blocks%s", left, s.time(left))
+		text += fmt.Sprintf(", which begins in about %d blocks%s", left, s.time(left))
 	}
 	return text
 }
 
-// ejection warns an operator that somebody wants out, and says what helps.
+// ejection prints a warning about a pending ejection, with the remedy.
 func (s *Status) ejection(line func(string, string, ...any)) {
 	if s.EjectionAfterBlock == 0 {
 		return
@@ -226,10 +227,10 @@ func (s *Status) ejection(line func(string, string, ...any)) {
 	when := fmt.Sprintf("in %d blocks (after block %d%s)", left, s.EjectionAfterBlock, s.time(left))
 	if s.EjectionForStake {
 		line("WARNING",
-			"anybody may remove this operator %s because of too little stake: raise it with `espresso operator "+
-				"stake`, then `espresso operator contest`", when)
+			"anyone can eject this operator %s because of too little stake: raise it with `espresso operator stake`, "+
+				"then run `espresso operator contest`", when)
 	} else {
-		line("WARNING", "anybody may remove this operator %s: if it is there, say so with `espresso operator contest`",
+		line("WARNING", "anyone can eject this operator %s: to cancel the ejection, run `espresso operator contest`",
 			when)
 	}
 }

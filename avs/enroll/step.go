@@ -9,10 +9,10 @@ import (
 	"github.com/ethereum/go-ethereum/common/hexutil"
 )
 
-// Kind names a step.
+// Kind identifies the type of a step.
 type Kind string
 
-// The steps of an operator's life, in their order.
+// The kinds of steps, in the order of an operator's lifecycle.
 const (
 	BecomeOperator Kind = "become_operator"
 	UpdateMetadata Kind = "update_metadata"
@@ -27,31 +27,32 @@ const (
 	UpdateSocket   Kind = "update_socket"
 	Leave          Kind = "leave"
 	Contest        Kind = "contest_ejection"
-	Wait           Kind = "wait" // for a block; nothing is sent
+	Wait           Kind = "wait" // Waits for a block, and sends nothing.
 )
 
-// Step is one transaction or wait. A multisig can send To and Data itself.
+// Step is one transaction or one wait. To and Data can also be sent from a multisig.
 type Step struct {
 	Kind Kind           `json:"step"`
 	Text string         `json:"text"`
 	To   common.Address `json:"to"`
 	Data hexutil.Bytes  `json:"data,omitempty"`
-	// Gas is the limit needed, from a simulation when Simulated, otherwise what the step usually takes.
+	// Gas is the required gas limit. It comes from a simulation if Simulated is true, and is a typical value otherwise.
 	Gas       uint64 `json:"gas,omitempty"`
 	Simulated bool   `json:"simulated,omitempty"`
-	// Until is the block that a Wait waits for and Blocks how many that are; a Wait that follows an unsent step knows
-	// only Blocks.
+	// Until is the block that a Wait waits for, and Blocks is the number of blocks until then. If the Wait follows a
+	// step that has not been sent yet, only Blocks is set.
 	Until  uint64 `json:"until_block,omitempty"`
 	Blocks uint64 `json:"blocks,omitempty"`
-	// Seconds is about how long a Wait takes, by the pace of the newest blocks; 0: nobody can tell.
+	// Seconds is the approximate duration of a Wait at the recent block time, or 0 if that is unknown.
 	Seconds uint64 `json:"seconds,omitempty"`
-	// Set when done.
+	// The remaining fields are set once the step is done.
 	Tx      *common.Hash `json:"tx,omitempty"`
 	Block   uint64       `json:"block,omitempty"`
 	GasUsed uint64       `json:"gas_used,omitempty"`
 }
 
-// usualGas was measured on EigenLayer core v1.13.0 with a simple ERC-20 strategy, rounded up.
+// usualGas is the typical gas of each step, measured on EigenLayer core v1.13.0 with a simple ERC-20 strategy and
+// rounded up.
 var usualGas = map[Kind]uint64{
 	BecomeOperator: 130_000, UpdateMetadata: 60_000, SetDelay: 90_000, Approve: 50_000,
 	Deposit: 260_000, Allocate: 300_000,
@@ -59,7 +60,7 @@ var usualGas = map[Kind]uint64{
 	RemoveKey:  60_000, RegisterKey: 450_000, Join: 420_000, UpdateSocket: 60_000, Leave: 110_000, Contest: 90_000,
 }
 
-// State says how far a step is.
+// State is the progress of a step.
 type State string
 
 // States of an Event.
@@ -73,8 +74,8 @@ const (
 type Event struct {
 	State     State
 	Step      Step
-	Remaining uint64 // blocks, when Waiting
-	// about how long these take; 0: nobody can tell
+	Remaining uint64 // The number of blocks left, if State is Waiting.
+	// Left is the approximate time for those blocks, or 0 if it is unknown.
 	Left time.Duration
 }
 
@@ -101,14 +102,14 @@ func (b *stepBuilder) call(kind Kind, to common.Address, meta *bind.MetaData, me
 	}
 }
 
-// waitFor adds a wait for a known block, in the future of head.
+// waitFor adds a wait until a known block, unless head has already reached it.
 func (b *stepBuilder) waitFor(head, until uint64, text string, a ...any) {
 	if until > head {
 		b.steps = append(b.steps, Step{Kind: Wait, Text: fmt.Sprintf(text, a...), Until: until, Blocks: until - head})
 	}
 }
 
-// waitAfter adds a wait that begins when the step before is mined.
+// waitAfter adds a wait that starts when the previous step is mined.
 func (b *stepBuilder) waitAfter(blocks uint64, text string, a ...any) {
 	if blocks > 0 {
 		b.steps = append(b.steps, Step{Kind: Wait, Text: fmt.Sprintf(text, a...), Blocks: blocks})

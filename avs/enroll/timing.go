@@ -13,11 +13,11 @@ import (
 	core "github.com/espresso-avs/espresso/core/types"
 )
 
-// paceBlocks are how many of the newest blocks tell how long one takes. Ethereum that stood still for a while, as a
-// devnet does, is not slow over all of them.
+// paceBlocks are the numbers of recent blocks over which Pace measures. It uses the fastest result, so that a stall,
+// which is common on a devnet, does not distort it.
 var paceBlocks = []uint64{1, 16, 1_000}
 
-// Pace is how long a block has taken lately; 0 when the chain does not tell.
+// Pace returns the chain's recent block time, or 0 if it cannot be measured.
 func Pace(ctx context.Context, chain Chain) (pace time.Duration) {
 	newest, err := chain.HeaderByNumber(ctx, nil)
 	if err != nil {
@@ -46,12 +46,12 @@ func (o *Operator) blockTime(ctx context.Context) time.Duration {
 	return o.pace
 }
 
-// lasting is how long so many blocks will take; 0 when nobody can tell.
-func lasting(blocks uint64, each time.Duration) time.Duration {
+// durationOf returns the duration of a number of blocks at the given block time.
+func durationOf(blocks uint64, each time.Duration) time.Duration {
 	return time.Duration(min(blocks, 1<<31)) * each
 }
 
-// About says how long something will take, in two units at most.
+// About formats an approximate duration, with at most two units.
 func About(d time.Duration) string {
 	const day = 24 * time.Hour
 	switch d = max(d, 0); {
@@ -66,19 +66,20 @@ func About(d time.Duration) string {
 	}
 }
 
-// FirstVote is the first epoch whose stake table has an operator that joined.
+// FirstVote is the first epoch whose stake table includes a new operator.
 type FirstVote struct {
 	Epoch uint64 `json:"epoch"`
-	// The table is on Ethereum; otherwise the operator votes in this epoch at the earliest.
+	// Certain is true if that table is already on Ethereum. Otherwise, Epoch is the earliest possible one.
 	Certain bool `json:"certain"`
-	// L1 block, estimated from the chain's pace, in which the epoch begins; 0: nobody can tell.
+	// FromBlock is the estimated L1 block at which the epoch starts, or 0 if it is unknown.
 	FromBlock uint64 `json:"from_block,omitempty"`
 }
 
-// newTables is how many tables after its joining an operator can be missing in: Ethereum learns of epochs late.
+// newTables is the number of epochs to search after an operator joins. Several may not include it, because the light
+// client lags behind the sequencer.
 const newTables = 8
 
-// firstVote looks for the first table that was read after the operator joined.
+// firstVote finds the first epoch whose stake table was read after the operator joined.
 func (o *Operator) firstVote(opts *bind.CallOpts, joined, epoch uint64) (*FirstVote, error) {
 	c, err := bindings.NewLightClientCaller(o.cfg.Deployment.LightClient, o.chain)
 	if err != nil {
@@ -92,11 +93,11 @@ func (o *Operator) firstVote(opts *bind.CallOpts, joined, epoch uint64) (*FirstV
 		}
 	}
 	first := &FirstVote{Epoch: epoch, Certain: at >= joined && at > 0}
-	first.FromBlock = o.beginning(opts, c, core.Epoch(epoch))
+	first.FromBlock = o.epochStart(opts, c, core.Epoch(epoch))
 	return first, r.err
 }
 
-// readAt is the L1 block whose stake an epoch's table has; 0 before Ethereum knows the table.
+// readAt returns the L1 block at which an epoch's stake table was read, or 0 if the light client does not have it yet.
 func readAt(r *reader, c *bindings.LightClientCaller, epoch uint64) uint64 {
 	return read(r, "LightClient.epochAge", func(opts *bind.CallOpts) (uint64, error) {
 		age, err := c.EpochAge(opts, epoch)
@@ -104,9 +105,9 @@ func readAt(r *reader, c *bindings.LightClientCaller, epoch uint64) uint64 {
 	})
 }
 
-// beginning estimates in which L1 block an epoch begins: the chain goes on as fast as since the root that fixed the
-// table of its newest epoch on Ethereum. It is 0 when nobody can tell, as before the chain has started.
-func (o *Operator) beginning(opts *bind.CallOpts, c *bindings.LightClientCaller, epoch core.Epoch) uint64 {
+// epochStart estimates the L1 block at which an epoch starts. It assumes that the sequencer keeps the speed that it has
+// had since the root of the light client's current stake table. It returns 0 if there is not enough data.
+func (o *Operator) epochStart(opts *bind.CallOpts, c *bindings.LightClientCaller, epoch core.Epoch) uint64 {
 	r := &reader{opts: opts}
 	blocks := read(r, "LightClient.parameters", func(opts *bind.CallOpts) (uint64, error) {
 		p, err := c.Parameters(opts)
@@ -123,7 +124,7 @@ func (o *Operator) beginning(opts *bind.CallOpts, c *bindings.LightClientCaller,
 		return 0
 	}
 	params, root := core.Params{EpochBlocks: blocks}, uint64(0)
-	if now > 1 { // the first two tables are those of the start
+	if now > 1 { // Epochs 0 and 1 use the genesis table.
 		root = uint64(params.Root(core.Epoch(now - 2)))
 	}
 	if height <= root || l1 <= since {
@@ -134,7 +135,7 @@ func (o *Operator) beginning(opts *bind.CallOpts, c *bindings.LightClientCaller,
 	return l1 + to*(l1-since)/(height-root) + o.finality(opts)
 }
 
-// finality is how many blocks the finalized one is behind: the chain names no newer one.
+// finality returns the distance from the head to the finalized block. The sequencer only refers to finalized L1 blocks.
 func (o *Operator) finality(opts *bind.CallOpts) uint64 {
 	final, err := o.chain.HeaderByNumber(opts.Context, big.NewInt(int64(rpc.FinalizedBlockNumber)))
 	if err != nil || final.Number.Cmp(opts.BlockNumber) > 0 {

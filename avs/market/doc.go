@@ -1,4 +1,4 @@
-// Package market is what builders and holders of sequencing rights have on Ethereum. Reader tells which deposit covers
-// an offer and who may order a namespace: from finalized state alone, through package chain, so that all who ask about
-// the same block get the same answer. Settle has the fee of a block paid to its proposer.
+// Package market reads and settles the Ethereum state of builders and sequencing rights. Reader returns a builder's
+// available deposit and the holder of the right to order a namespace. It only reads finalized state through package
+// chain, so all nodes get the same result for the same block. Settle pays a block's fee to its proposer.
 package market

@@ -15,16 +15,16 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Reader asks about finalized L1. It is safe for concurrent use.
+// Reader reads the escrow and market contracts at the finalized L1 block. It is safe for concurrent use.
 type Reader struct {
 	chain *chain.Chain
 	d     *deploy.Deployment
 }
 
-// NewReader asks nothing yet.
+// NewReader returns a Reader. It makes no requests.
 func NewReader(c *chain.Chain, d *deploy.Deployment) *Reader { return &Reader{c, d} }
 
-// Available is what a builder's deposit covers, in gwei.
+// Available returns the part of a builder's deposit that can pay fees, in gwei.
 func (r *Reader) Available(ctx context.Context, builder types.Address) (uint64, error) {
 	at, err := r.chain.Finalized(ctx)
 	if err != nil {
@@ -63,7 +63,7 @@ func (r *Reader) Settled(ctx context.Context, block types.Hash) (bool, error) {
 	return settled, nil
 }
 
-// Tenure is the length of a sequencing right in L1 blocks.
+// Tenure returns the length of an auction period, in L1 blocks.
 func (r *Reader) Tenure(ctx context.Context) (uint64, error) {
 	at, err := r.chain.Finalized(ctx)
 	if err != nil {
@@ -76,9 +76,9 @@ func (r *Reader) Tenure(ctx context.Context) (uint64, error) {
 	return sale.TENURE(&bind.CallOpts{Context: ctx})
 }
 
-// Holder is who may order a seller's namespace in a tenure that a block of the sequencer has reached; zero: nobody. The
-// block named an L1 block of the tenure as final, so this node sees it final sooner or later; until then the answer is
-// chain.ErrUnavailable.
+// Holder returns the account that may order a seller's namespace in an auction period (tenure), or zero if there is
+// none. It returns chain.ErrUnavailable until this node's finalized L1 block has reached that period. If a sequencer
+// block refers to the period, that is bound to happen.
 func (r *Reader) Holder(ctx context.Context, seller types.Address, ns types.NamespaceID,
 	tenure uint64) (types.Address, error) {
 	at, err := r.chain.Finalized(ctx)
@@ -92,10 +92,11 @@ func (r *Reader) Holder(ctx context.Context, seller types.Address, ns types.Name
 	opts := &bind.CallOpts{Context: ctx}
 	now, err := sale.Current(opts)
 	if err != nil {
-		return types.Address{}, fmt.Errorf("read the tenure at L1 block %d: %w", at.Number, err)
+		return types.Address{}, fmt.Errorf("read the auction period at L1 block %d: %w", at.Number, err)
 	}
 	if now < tenure {
-		return types.Address{}, fmt.Errorf("%w: final L1 is in tenure %d, not yet in %d", chain.ErrUnavailable, now,
+		return types.Address{}, fmt.Errorf("%w: the finalized L1 block is in auction period %d, not yet in %d",
+			chain.ErrUnavailable, now,
 			tenure)
 	}
 	holder, err := sale.Holder(opts, common.Address(seller), uint64(ns), tenure)

@@ -17,8 +17,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Only what is final counts: neither a deposit nor a holder that a reorganisation could take back.
-func TestOnlyFinalMoneyAndHoldersCount(t *testing.T) {
+// A deposit or holder that a reorg could still remove must not count.
+func TestReaderUsesOnlyFinalizedState(t *testing.T) {
 	l1 := devl1test.Start(t, devl1.Config{BlockTime: -1, Fast: true, Seed: "market", Accounts: 2})
 	owner, err := l1.Signer(0)
 	must(t, err)

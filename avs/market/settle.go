@@ -15,9 +15,9 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Settle makes the transaction that brings the fee of a final block to its proposer. It shows the light client that the
-// block is final, by the last one that it knows, and the escrow that the block's builder offered its fee. Nodes need no
-// trust: the contracts refuse what does not fit.
+// Settle builds the transaction that pays a finalized block's fee to its proposer. It proves that the block is an
+// ancestor of the light client's latest block, and that the builder signed the offer. The nodes that provide the data
+// do not have to be trusted, because the contracts verify it.
 func Settle(ctx context.Context, opts *bind.TransactOpts, eth bind.ContractBackend, d *deploy.Deployment,
 	nodes *client.Client, h types.Height) (*gethtypes.Transaction, error) {
 	light, err := bindings.NewLightClient(d.LightClient, eth)
@@ -33,14 +33,15 @@ func Settle(ctx context.Context, opts *bind.TransactOpts, eth bind.ContractBacke
 		return nil, err
 	}
 	if uint64(h) > final.Height {
-		return nil, fmt.Errorf("L1 knows blocks up to height %d: wait for the next checkpoint", final.Height)
+		return nil, fmt.Errorf("the light client has only finalized blocks up to height %d: wait for the next "+
+			"checkpoint", final.Height)
 	}
 	block, err := nodes.Block(ctx, h)
 	if err != nil {
 		return nil, err
 	}
 	if block.Builder == nil {
-		return nil, fmt.Errorf("block %d names no fee: there is nothing to settle", h)
+		return nil, fmt.Errorf("block %d has no builder fee: there is nothing to settle", h)
 	}
 	proof, err := proveBlock(ctx, nodes, light, h, types.Height(final.Height), final.BlockHash)
 	if err != nil {
@@ -50,18 +51,20 @@ func Settle(ctx context.Context, opts *bind.TransactOpts, eth bind.ContractBacke
 	if err != nil {
 		return nil, err
 	}
-	table, err := rows.Committee() // a wrong one is refused: L1 knows its commitment
+	table, err := rows.Committee() // The contract checks it against the light client's commitment.
 	if err != nil {
 		return nil, err
 	}
 	if !table.Has(block.Header.Proposer) {
-		return nil, fmt.Errorf("block %d names operator %d of %d", h, block.Header.Proposer, table.N())
+		return nil, fmt.Errorf("block %d has proposer index %d, but the stake table has %d entries", h,
+			block.Header.Proposer, table.N())
 	}
 	return escrow.Settle(opts, calldata.Words(&block.Words), calldata.ProposerRow(table, block.Header.Proposer),
 		block.Builder[:], proof)
 }
 
-// proveBlock proves a block by the final one, whose place in the light client's history is looked up there.
+// proveBlock proves that the block at height h is an ancestor of anchor, which it looks up in the light client's
+// history.
 func proveBlock(ctx context.Context, nodes *client.Client, light *bindings.LightClient, h, anchor types.Height,
 	hash types.Hash) (p bindings.ILightClientBlockProof, err error) {
 	head, err := nodes.Header(ctx, anchor)
@@ -90,5 +93,5 @@ func proveBlock(ctx context.Context, nodes *client.Client, light *bindings.Light
 			return calldata.Below(i, &words, path), nil
 		}
 	}
-	return p, fmt.Errorf("block %d left L1's history in this moment: run the command again", anchor)
+	return p, fmt.Errorf("block %d is no longer in the light client's history: run the command again", anchor)
 }

@@ -1,5 +1,5 @@
-// Package operatorapi asks operators for what aggregator and slasher need, and believes none of them: stake tables
-// count when L1 confirms them.
+// Package operatorapi is the client for the parts of the operators' REST API that the aggregator and the slasher use.
+// Operators are not trusted, so stake tables are only accepted if they match the commitment on L1.
 package operatorapi
 
 import (
@@ -19,63 +19,64 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// ErrNothing means that the operator has no such thing, or not yet.
-var ErrNothing = errors.New("nothing there yet")
+// ErrNothing means that the operator does not have the requested data, at least not yet.
+var ErrNothing = errors.New("not found on the operator")
 
-// Limits of one answer.
+// Size limits of one response, in bytes.
 const (
-	MaxCheckpoint = 1 << 20 // a checkpoint of the largest committee in hex and in words
+	MaxCheckpoint = 1 << 20 // Fits a checkpoint of the largest committee, in both hex and JSON.
 	MaxTable      = 8 << 20
 )
 
-// Node is an operator's REST API.
+// Node is a client for one operator's REST API.
 type Node struct {
-	URL    string // without /v0
+	URL    string // The base URL, without /v0.
 	Client *http.Client
 }
 
+// String returns the operator's URL.
 func (n *Node) String() string { return n.URL }
 
-// open asks GET path; ErrNothing for 404. The caller closes the body.
+// open sends a GET request, and returns ErrNothing for status 404. The caller must close the body.
 func (n *Node) open(ctx context.Context, client *http.Client, path string) (*http.Response, error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, strings.TrimRight(n.URL, "/")+path, nil)
 	if err != nil {
-		return nil, fmt.Errorf("ask %s: %w", n.URL, err)
+		return nil, fmt.Errorf("request to %s: %w", n.URL, err)
 	}
-	answer, err := client.Do(request)
+	response, err := client.Do(request)
 	if err != nil {
-		return nil, fmt.Errorf("ask %s: %w", n.URL, err)
+		return nil, fmt.Errorf("request to %s: %w", n.URL, err)
 	}
-	if answer.StatusCode == http.StatusOK {
-		return answer, nil
+	if response.StatusCode == http.StatusOK {
+		return response, nil
 	}
-	defer func() { _ = answer.Body.Close() }() // nothing more is wanted of it
-	if answer.StatusCode == http.StatusNotFound {
+	defer func() { _ = response.Body.Close() }()
+	if response.StatusCode == http.StatusNotFound {
 		return nil, ErrNothing
 	}
-	return nil, fmt.Errorf("%s answers %s", n.URL, answer.Status)
+	return nil, fmt.Errorf("%s returned %s", n.URL, response.Status)
 }
 
-// maxSilence is how long a stream may show no sign of life: nodes send an empty line every 15 s.
-const maxSilence = time.Minute
+// streamIdleTimeout is how long a stream may be idle. Nodes send an empty line every 15 seconds.
+const streamIdleTimeout = time.Minute
 
-// Lines follows the stream at GET path and hands over each line that is not empty, at most limit bytes long. It returns
-// when the context or the stream ends, or with the error of take.
+// Lines reads the stream at path, and calls take with each non-empty line of at most limit bytes. It returns when the
+// context or the stream ends, or when take returns an error.
 func (n *Node) Lines(ctx context.Context, path string, limit int, take func(line []byte) error) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	idle := time.AfterFunc(maxSilence, cancel)
+	idle := time.AfterFunc(streamIdleTimeout, cancel)
 	defer idle.Stop()
-	// without the time limit of a single answer
-	answer, err := n.open(ctx, &http.Client{Transport: n.Client.Transport}, path)
+	// A stream must not use the client's timeout for single responses.
+	response, err := n.open(ctx, &http.Client{Transport: n.Client.Transport}, path)
 	if err != nil {
 		return err
 	}
-	defer func() { _ = answer.Body.Close() }() // it ends with the context
-	lines := bufio.NewScanner(answer.Body)
+	defer func() { _ = response.Body.Close() }()
+	lines := bufio.NewScanner(response.Body)
 	lines.Buffer(nil, limit)
 	for lines.Scan() {
-		idle.Reset(maxSilence)
+		idle.Reset(streamIdleTimeout)
 		if len(lines.Bytes()) == 0 {
 			continue
 		}
@@ -89,24 +90,25 @@ func (n *Node) Lines(ctx context.Context, path string, limit int, take func(line
 	return fmt.Errorf("%s ended its stream", n.URL)
 }
 
-// Get reads the answer to GET path, at most limit bytes; ErrNothing for 404.
+// Get returns the response to a GET request for path. It returns ErrNothing for status 404, and an error if the
+// response exceeds limit bytes.
 func (n *Node) Get(ctx context.Context, path string, limit int64) ([]byte, error) {
-	answer, err := n.open(ctx, n.Client, path)
+	response, err := n.open(ctx, n.Client, path)
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = answer.Body.Close() }() // read or not, nothing more is wanted of it
-	body, err := io.ReadAll(io.LimitReader(answer.Body, limit+1))
+	defer func() { _ = response.Body.Close() }()
+	body, err := io.ReadAll(io.LimitReader(response.Body, limit+1))
 	if err != nil {
-		return nil, fmt.Errorf("read the answer of %s: %w", n.URL, err)
+		return nil, fmt.Errorf("read the response of %s: %w", n.URL, err)
 	}
 	if int64(len(body)) > limit {
-		return nil, fmt.Errorf("read the answer of %s: longer than %d bytes", n.URL, limit)
+		return nil, fmt.Errorf("read the response of %s: longer than %d bytes", n.URL, limit)
 	}
 	return body, nil
 }
 
-// Table asks for the stake table of an epoch. It is a committee; whose is for the caller to check.
+// Table requests the stake table of an epoch. The caller must verify it against a trusted commitment.
 func (n *Node) Table(ctx context.Context, epoch types.Epoch) (*committee.Committee, error) {
 	body, err := n.Get(ctx, fmt.Sprintf("/v0/node/stake-table/%d", epoch), MaxTable)
 	if err != nil {
@@ -114,12 +116,12 @@ func (n *Node) Table(ctx context.Context, epoch types.Epoch) (*committee.Committ
 	}
 	_, c, err := schema.ParseStakeTable(body)
 	if err != nil {
-		return nil, fmt.Errorf("stake table of epoch %d by %s: %w", epoch, n.URL, err)
+		return nil, fmt.Errorf("stake table of epoch %d from %s: %w", epoch, n.URL, err)
 	}
 	return c, nil
 }
 
-// Path asks for the proof of a block in the tree of a higher one (types.VerifyTree).
+// Path requests the Merkle path of the block at height in the block tree of the block at anchor (see types.VerifyTree).
 func (n *Node) Path(ctx context.Context, height, anchor types.Height) ([]types.Hash, error) {
 	body, err := n.Get(ctx, fmt.Sprintf("/v0/checkpoint/%d/below/%d", height, anchor), MaxCheckpoint)
 	if err != nil {
@@ -127,16 +129,16 @@ func (n *Node) Path(ctx context.Context, height, anchor types.Height) ([]types.H
 	}
 	var a schema.Ancestry
 	if err := json.Unmarshal(body, &a); err != nil {
-		return nil, fmt.Errorf("read the answer of %s: %w", n.URL, err)
+		return nil, fmt.Errorf("read the response of %s: %w", n.URL, err)
 	}
 	return a.Path, nil
 }
 
-// Hex reads 0x-prefixed hex.
+// Hex decodes 0x-prefixed hex.
 func Hex(text string) ([]byte, error) {
 	raw, ok := strings.CutPrefix(strings.TrimSpace(text), "0x")
 	if !ok {
-		return nil, errors.New("want 0x-prefixed hex")
+		return nil, errors.New("expected 0x-prefixed hex")
 	}
 	return hex.DecodeString(raw)
 }

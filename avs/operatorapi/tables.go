@@ -10,36 +10,38 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// ErrNoTable means that L1 does not hold the epoch's table, or that no operator shows it.
+// ErrNoTable means that an epoch's stake table is not on L1 yet, or that no operator returned it.
 var ErrNoTable = errors.New("no stake table")
 
-// TableSource tells a stake table. It is checked against L1.
+// TableSource provides stake tables. It is not trusted, because Tables verifies them against L1.
 type TableSource interface {
 	Table(ctx context.Context, epoch types.Epoch) (*committee.Committee, error)
 }
 
-// Tables are the committees by epoch: the genesis table of epochs 0 and 1, later ones from operators, by the commitment
-// that the light client learnt from a certified epoch root (Rule R12).
+// Tables provides the committee of each epoch. Epochs 0 and 1 use the genesis stake table. Later tables are fetched
+// from operators, and verified against the commitment that the light client took from a certified epoch root (Rule
+// R12).
 type Tables struct {
 	genesis    func(types.Epoch) (*committee.Committee, error)
 	commitment func(context.Context, types.Epoch) (types.Hash, error)
 	sources    []TableSource
 
-	mu    sync.Mutex // guards known
+	mu    sync.Mutex // Guards known.
 	known map[types.Epoch]*committee.Committee
 }
 
-// maxTables bounds the cache; a program works on two or three epochs at a time.
+// maxTables is the capacity of the cache. A service only uses two or three epochs at a time.
 const maxTables = 16
 
-// NewTables asks nobody anything. commitment is the light client's tableOf, zero for what it does not know.
+// NewTables returns a Tables without making any requests. commitment must return the light client's commitment for an
+// epoch, or zero if it has none.
 func NewTables(genesis func(types.Epoch) (*committee.Committee, error), commitment func(context.Context,
 	types.Epoch) (types.Hash, error), sources ...TableSource) *Tables {
 	return &Tables{genesis: genesis, commitment: commitment, sources: sources,
 		known: map[types.Epoch]*committee.Committee{}}
 }
 
-// Committee of an epoch.
+// Committee returns the verified committee of an epoch. It returns ErrNoTable if the stake table is unavailable.
 func (t *Tables) Committee(ctx context.Context, epoch types.Epoch) (*committee.Committee, error) {
 	if epoch <= 1 {
 		return t.genesis(epoch)
@@ -52,7 +54,7 @@ func (t *Tables) Committee(ctx context.Context, epoch types.Epoch) (*committee.C
 	}
 	want, err := t.commitment(ctx, epoch)
 	if err != nil {
-		return nil, fmt.Errorf("ask L1 for the table of epoch %d: %w", epoch, err)
+		return nil, fmt.Errorf("read the stake table commitment of epoch %d from L1: %w", epoch, err)
 	}
 	if want.IsZero() {
 		return nil, fmt.Errorf("%w of epoch %d on L1 yet", ErrNoTable, epoch)
@@ -69,26 +71,27 @@ func (t *Tables) Committee(ctx context.Context, epoch types.Epoch) (*committee.C
 	return c, nil
 }
 
-// fetch takes the table from the first operator whose answer L1 confirms. Nothing but the rows counts: who may vote,
-// not who leads.
+// fetch returns the first table from an operator that matches the commitment. The commitment only covers the members,
+// so the result can be used to verify votes but not to determine leaders.
 func (t *Tables) fetch(ctx context.Context, epoch types.Epoch, want types.Hash) (*committee.Committee, error) {
-	var faults []error
+	var errs []error
 	for _, s := range t.sources {
 		c, err := s.Table(ctx, epoch)
 		switch {
 		case err != nil:
-			faults = append(faults, err)
+			errs = append(errs, err)
 		case c.Commitment() != want:
-			faults = append(faults, fmt.Errorf("an operator's table of epoch %d is %s, L1 holds %s", epoch,
+			errs = append(errs, fmt.Errorf("an operator's table of epoch %d has commitment %s, but L1 has %s",
+				epoch,
 				c.Commitment().Short(), want.Short()))
 		default:
 			return c.WithEpoch(epoch, c.Seed()), nil
 		}
 	}
-	return nil, fmt.Errorf("%w of epoch %d from any operator: %w", ErrNoTable, epoch, errors.Join(faults...))
+	return nil, fmt.Errorf("%w of epoch %d from any operator: %w", ErrNoTable, epoch, errors.Join(errs...))
 }
 
-// At binds the context, for code that knows of none.
+// At returns Committee as a function that is bound to ctx, for code that takes no context.
 func (t *Tables) At(ctx context.Context) func(types.Epoch) (*committee.Committee, error) {
 	return func(e types.Epoch) (*committee.Committee, error) { return t.Committee(ctx, e) }
 }

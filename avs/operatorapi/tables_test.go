@@ -36,7 +36,7 @@ func table(t *testing.T, epoch types.Epoch, weight types.Weight) *committee.Comm
 	return c
 }
 
-// api is an operator that serves this table whatever epoch is asked for.
+// api starts an operator that serves the same table for every epoch.
 func api(t *testing.T, c *committee.Committee, asked *int) *operatorapi.Node {
 	t.Helper()
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -51,14 +51,14 @@ func api(t *testing.T, c *committee.Committee, asked *int) *operatorapi.Node {
 	return &operatorapi.Node{URL: s.URL, Client: s.Client()}
 }
 
-func TestATableCountsOnlyWhenL1HoldsItsCommitment(t *testing.T) {
+func TestTablesRequiresCommitmentOnL1(t *testing.T) {
 	genesis, right, wrong := table(t, 0, 10), table(t, 5, 11), table(t, 5, 12)
 	held := map[types.Epoch]types.Hash{5: right.Commitment()}
 	first := func(e types.Epoch) (*committee.Committee, error) { return genesis.WithEpoch(e, types.Hash{}), nil }
 	l1 := func(_ context.Context, e types.Epoch) (types.Hash, error) { return held[e], nil }
 	asked := 0
 	tables := operatorapi.NewTables(first, l1, api(t, nil, &asked), api(t, wrong, &asked))
-	for _, e := range []types.Epoch{5, 6} { // 6 is not on L1 at all
+	for _, e := range []types.Epoch{5, 6} { // Epoch 6 is not on L1.
 		if _, err := tables.Committee(t.Context(), e); !errors.Is(err, operatorapi.ErrNoTable) {
 			t.Fatalf("epoch %d: %v", e, err)
 		}
@@ -86,7 +86,7 @@ func TestATableCountsOnlyWhenL1HoldsItsCommitment(t *testing.T) {
 	}
 }
 
-func TestAnswersAreBounded(t *testing.T) {
+func TestGetLimitsResponseSize(t *testing.T) {
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/gone" {
 			http.NotFound(w, r)

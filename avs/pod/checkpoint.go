@@ -212,5 +212,5 @@ func planBalances(b *builder, proofs *Proofs, batch []Provable) {
 	b.call(ProveBalances, proofs.Pod, EigenPod.EigenPodMetaData, nil, "verifyCheckpointProofs",
 		[]any{EigenPod.BeaconChainProofsBalanceContainerProof{BalanceContainerRoot: proofs.Root,
 			Proof: proofs.Proof}, list},
-		"prove the balances of %s, %s ETH", some(len(batch)), ether(gwei))
+		"prove the balances of %s, %s ETH", countValidators(len(batch)), ether(gwei))
 }

@@ -53,7 +53,7 @@ func (r switchRequest) addStep(b *builder, keys []beaconchain.Pubkey, value *big
 		requests[i] = EigenPod.IEigenPodTypesConsolidationRequest{SrcPubkey: key[:], TargetPubkey: key[:]}
 	}
 	b.call(Compound, r.pod.Address, EigenPod.EigenPodMetaData, value, "requestConsolidation", []any{requests},
-		"switch %s to compounding (0x02) credentials, which cannot be undone", some(len(keys)))
+		"switch %s to compounding (0x02) credentials, which cannot be undone", countValidators(len(keys)))
 }
 
 func (switchRequest) effect(view *beaconView, before requested) string {
@@ -130,7 +130,7 @@ func (r *consolidationRequest) addStep(b *builder, keys []beaconchain.Pubkey, va
 		requests[i] = EigenPod.IEigenPodTypesConsolidationRequest{SrcPubkey: key[:], TargetPubkey: r.target[:]}
 	}
 	b.call(Consolidate, r.pod.Address, EigenPod.EigenPodMetaData, value, "requestConsolidation", []any{requests},
-		"consolidate %s into validator 0x%x", some(len(keys)), r.target)
+		"consolidate %s into validator 0x%x", countValidators(len(keys)), r.target)
 }
 
 func (r *consolidationRequest) effect(view *beaconView, before requested) string {

@@ -108,7 +108,7 @@ func (r exitRequest) addStep(b *builder, keys []beaconchain.Pubkey, value *big.I
 		text = "request a withdrawal of " + ether(r.gwei) + " ETH per validator from %s"
 	}
 	b.call(Exit, r.pod.Address, EigenPod.EigenPodMetaData, value, "requestWithdrawal", []any{requests}, text,
-		some(len(keys)))
+		countValidators(len(keys)))
 }
 
 func (r exitRequest) effect(view *beaconView, before requested) string {

@@ -73,7 +73,7 @@ func (p *Pod) sort(ctx context.Context, all []beaconchain.Indexed) (ready []beac
 		if err != nil {
 			return nil, nil, err
 		}
-		text := standing(&v.Validator, known.Status)
+		text := unverifiableReason(&v.Validator, known.Status)
 		if text == "" {
 			ready = append(ready, v)
 			continue

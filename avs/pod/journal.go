@@ -11,13 +11,14 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"syscall"
 
 	"github.com/ethereum/go-ethereum"
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/core/types"
 
 	"github.com/espresso-avs/espresso/avs/beaconchain"
+	"github.com/espresso-avs/espresso/internal/atomicfile"
+	"github.com/espresso-avs/espresso/internal/filelock"
 )
 
 // journal records which deposits of a deposit file were sent. Its file is a JSON object with three kinds of entries:
@@ -153,18 +154,14 @@ func (p *Pod) checkNotPending(ctx context.Context, tx *types.Transaction, file s
 // lock prevents other processes from sending deposits whose journal is in the same directory, until unlock is called or
 // the process ends.
 func lock(journal string) (unlock func(), err error) {
-	dir, err := os.Open(filepath.Dir(journal))
+	held, err := filelock.AcquireExisting(filepath.Dir(journal))
+	if errors.Is(err, filelock.ErrLocked) {
+		return nil, refused("another process is sending deposits from %s: wait for it", filepath.Dir(journal))
+	}
 	if err != nil {
 		return nil, fmt.Errorf("lock the deposits: %w", err)
 	}
-	if err := syscall.Flock(int(dir.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
-		_ = dir.Close()
-		if errors.Is(err, syscall.EWOULDBLOCK) {
-			return nil, refused("another process is sending deposits from %s: wait for it", filepath.Dir(journal))
-		}
-		return nil, fmt.Errorf("lock the deposits: %w", err)
-	}
-	return func() { _ = dir.Close() }, nil
+	return func() { _ = held.Close() }, nil
 }
 
 // writeFile atomically replaces a file with the JSON form of content.
@@ -173,16 +170,5 @@ func writeFile(file string, content any) error {
 	if err != nil {
 		return err
 	}
-	tmp, err := os.CreateTemp(filepath.Dir(file), ".pod-*")
-	if err != nil {
-		return err
-	}
-	_, err = tmp.Write(append(raw, '\n'))
-	if err = errors.Join(err, tmp.Sync(), tmp.Close()); err == nil {
-		err = os.Rename(tmp.Name(), file)
-	}
-	if err != nil {
-		_ = os.Remove(tmp.Name()) // the write error is the one to report
-	}
-	return err
+	return atomicfile.Write(file, append(raw, '\n'), 0o600)
 }

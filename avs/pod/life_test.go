@@ -19,17 +19,17 @@ import (
 	"github.com/espresso-avs/espresso/core/bls"
 )
 
-// world is an Ethereum with EigenLayer, the AVS, and one owner of a pod.
+// world is an Ethereum chain with EigenLayer, the AVS and one pod owner.
 type world struct {
 	*testing.T
 	l1   *devl1.L1
 	cfg  pod.Config
 	node *beaconchain.Node
-	// received are the bytes of beacon states that the node sent whole
+	// received is the number of bytes of whole beacon states that were downloaded.
 	received int64
 }
 
-const owner = 1 // account; 0 deploys
+const owner = 1 // The index of the owner's account. Account 0 deploys the contracts.
 
 func newWorld(t *testing.T) *world {
 	t.Helper()
@@ -39,7 +39,7 @@ func newWorld(t *testing.T) *world {
 	delays := deploy.Delays{Deallocation: 200, Configuration: 1, Withdrawal: 200}
 	d, err := deploy.DevWith(t.Context(), l1.Client(), signer, deploy.DevConfig{Native: true, Delays: delays})
 	must(t, err)
-	must(t, l1.Mine(int(delays.Withdrawal)+1)) // slashing works above that block only
+	must(t, l1.Mine(int(delays.Withdrawal)+1)) // Slashing only works above that block number.
 	w := &world{T: t, l1: l1, cfg: pod.Config{Deployment: d, Wallet: enroll.FromKey(l1.Account(owner).Key)}}
 	w.node, err = beaconchain.NewNode(l1.Beacon(), func(received, _ int64) { w.received += received })
 	must(t, err)
@@ -60,7 +60,7 @@ func (w *world) open() *pod.Pod {
 	return p
 }
 
-// did fails the test unless the deed took these steps.
+// did fails the test unless an operation performed exactly these kinds of steps.
 func (w *world) did(steps []pod.Step, err error, want ...pod.Kind) {
 	w.Helper()
 	must(w, err)
@@ -75,7 +75,7 @@ func (w *world) did(steps []pod.Step, err error, want ...pod.Kind) {
 	}
 }
 
-// deposits are what a deposit tool would write for validators of the pod.
+// deposits returns the entries that a deposit tool would write for validators of the pod.
 func (w *world) deposits(p *pod.Pod, kind byte, gwei uint64, keys ...int64) (out []beaconchain.DepositEntry) {
 	w.Helper()
 	for _, k := range keys {
@@ -87,7 +87,7 @@ func (w *world) deposits(p *pod.Pod, kind byte, gwei uint64, keys ...int64) (out
 	return out
 }
 
-// counts fails the test unless the owner has so much restaked, in thousandths of an ether.
+// counts fails the test unless the owner has this much restaked, in thousandths of an ETH.
 func (w *world) counts(when string, milli int64) {
 	w.Helper()
 	s, err := w.open().Status(w.Context(), nil)
@@ -98,9 +98,9 @@ func (w *world) counts(when string, milli int64) {
 	}
 }
 
-// A validator's whole life, on EigenLayer's and Ethereum's own code: staked through a pod, proven, an operator of the
-// AVS, rewarded, let go, and paid out.
-func TestAValidatorRestakesAndLeaves(t *testing.T) {
+// The test covers a validator's lifecycle with the real EigenLayer and Ethereum contracts. It is staked through a pod,
+// verified, used as an operator's stake, rewarded, exited and paid out.
+func TestPodValidatorLifecycle(t *testing.T) {
 	w, ctx := newWorld(t), t.Context()
 	p, journal := w.open(), filepath.Join(t.TempDir(), "sent")
 	from := pod.Source{Node: w.node, File: filepath.Join(t.TempDir(), "verify.json")}
@@ -112,7 +112,7 @@ func TestAValidatorRestakesAndLeaves(t *testing.T) {
 	steps, err = p.Stake(ctx, deposits, true)
 	w.did(steps, err, pod.Stake)
 	steps, err = p.Stake(ctx, deposits, true)
-	w.did(steps, err) // nothing is paid twice
+	w.did(steps, err) // A second run must not deposit again.
 	must(t, w.l1.Mine(1))
 	w.counts("before the proof", 0)
 	steps, _, err = p.Verify(ctx, from, true)
@@ -159,7 +159,7 @@ func TestAValidatorRestakesAndLeaves(t *testing.T) {
 	w.counts("after the withdrawal", 31_500)
 }
 
-// join registers the owner as an operator with native stake, and gives its weight in gwei.
+// join registers the owner as an operator with native stake, and returns its weight in gwei.
 func (w *world) join(ctx context.Context) uint64 {
 	w.Helper()
 	secret := [32]byte{31: 9}
@@ -173,7 +173,7 @@ func (w *world) join(ctx context.Context) uint64 {
 	return w.weight()
 }
 
-// weight of the owner in the stake table, in gwei.
+// weight returns the owner's weight in the stake table, in gwei.
 func (w *world) weight() uint64 {
 	w.Helper()
 	avs, err := bindings.NewEspressoAVS(w.cfg.Deployment.EspressoAVS, w.l1.Client())

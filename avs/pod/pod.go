@@ -32,7 +32,7 @@ func refused(text string, a ...any) error {
 type Config struct {
 	Deployment *deploy.Deployment
 	Wallet     enroll.Wallet
-	Owner      common.Address // of the pod; zero means the wallet's account
+	Owner      common.Address // The pod's owner. The default is the wallet's account.
 	MaxFee     *big.Int       // limit in wei per gas if Sender is nil; nil means enroll.DefaultMaxFee
 	Observe    func(Event)    // called before and after each transaction; may be nil
 	Notify     func(string)   // called with progress messages and warnings; may be nil
@@ -74,8 +74,8 @@ func Open(ctx context.Context, chain enroll.Chain, cfg Config) (*Pod, error) {
 		cfg.MaxRequestFee = big.NewInt(DefaultMaxRequestFee)
 	}
 	if cfg.Deployment.EigenPodManager == (common.Address{}) {
-		return nil, refused("the deployment file names no EigenPodManager: EigenLayer takes no native ETH on this " +
-			"chain")
+		return nil, refused("the deployment file has no EigenPodManager, so native restaking is not available on " +
+			"this chain")
 	}
 	p := &Pod{cfg: cfg, chain: chain}
 	var err error

@@ -17,35 +17,38 @@ import (
 	"github.com/espresso-avs/espresso/avs/revert"
 )
 
-// Source is where proofs come from. With a node and a file, proofs in the file that still help are used, others are
-// made and written there. Without a node the file must have them: another machine has made it.
+// Source specifies where proofs come from. If it has both a node and a file, proofs in the file are reused while they
+// are valid, and new ones are generated and saved there. Without a node, the file must already contain the proofs, for
+// example from another machine.
 type Source struct {
 	Node *beaconchain.Node // may be nil
 	File string            // may be empty
-	// Validators to verify; nil: all that withdraw to the pod, which takes a whole beacon state to find.
+	// Validators lists the validators to verify. If it is nil, all that withdraw to the pod are used, and finding them
+	// requires a whole beacon state.
 	Validators []beaconchain.Pubkey
 }
 
-// wants says whether a validator is to be verified.
+// wants reports whether a validator should be verified.
 func (s *Source) wants(key []byte) bool {
 	return len(s.Validators) == 0 || slices.Contains(s.Validators, beaconchain.Pubkey(key))
 }
 
-// proofsVersion goes up when the file's meaning changes.
+// proofsVersion must be increased whenever the meaning of the file changes.
 const proofsVersion = 1
 
-// Proofs are what one beacon block shows of a pod's validators. The contracts check them, nobody else has to.
+// Proofs holds proofs about a pod's validators at one beacon block. They need no trust, because the contracts verify
+// them.
 type Proofs struct {
 	Version  int            `json:"version"`
-	Kind     Kind           `json:"for"` // Verify or ProveBalances
+	Kind     Kind           `json:"for"` // Either Verify or ProveBalances.
 	ChainID  uint64         `json:"chain_id"`
 	Pod      common.Address `json:"pod"`
-	Time     uint64         `json:"execution_time"` // timestamp of the block that has the root, in seconds
+	Time     uint64         `json:"execution_time"` // Timestamp of the execution block that contains the root.
 	Block    common.Hash    `json:"beacon_block_root"`
-	Root     common.Hash    `json:"root"` // of the state, or of all balances
+	Root     common.Hash    `json:"root"` // The root of the state, or of the list of balances.
 	Proof    hexutil.Bytes  `json:"proof"`
 	Provable []Provable     `json:"validators"`
-	Others   []Standing     `json:"others,omitempty"` // who withdraws to the pod and cannot be proven
+	Others   []Standing     `json:"others,omitempty"` // Validators of the pod that cannot be proven.
 }
 
 // Provable is a validator with its proof.
@@ -53,7 +56,7 @@ type Provable struct {
 	Index  uint64        `json:"index"`
 	Pubkey hexutil.Bytes `json:"pubkey"`
 	Gwei   uint64        `json:"gwei"`
-	Leaves []common.Hash `json:"leaves"` // its eight fields, or the leaf with its balance
+	Leaves []common.Hash `json:"leaves"` // The validator's eight fields, or the leaf with its balance.
 	Proof  hexutil.Bytes `json:"proof"`
 }
 
@@ -61,36 +64,38 @@ func (v *Provable) hash() beaconchain.Root {
 	return beaconchain.PubkeyHash(beaconchain.Pubkey(v.Pubkey))
 }
 
-// readProofs reads a file that this program wrote, here or elsewhere; nil: there is none.
+// readProofs reads a proofs file, and checks that it is for this pod and purpose. It returns nil if there is no file.
 func (p *Pod) readProofs(file string, kind Kind) (*Proofs, error) {
 	if file == "" {
-		return nil, nil //nolint:nilnil // no file is no fault
+		return nil, nil //nolint:nilnil // a missing file is not an error
 	}
 	raw, err := os.ReadFile(file)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil //nolint:nilnil // no file is no fault
+		return nil, nil //nolint:nilnil // a missing file is not an error
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read the proofs: %w", err)
 	}
 	out := new(Proofs)
 	if err := json.Unmarshal(raw, out); err != nil {
-		return nil, refused("%s is no file of proofs: %v", file, err)
+		return nil, refused("%s is not a valid proofs file: %v", file, err)
 	}
 	switch {
 	case out.Version != proofsVersion:
-		return nil, refused("%s is of version %d, this program reads %d: make the proofs with the same release", file,
+		return nil, refused("%s has version %d, but this binary reads version %d: generate the proofs with the same "+
+			"release", file,
 			out.Version, proofsVersion)
 	case out.Kind != kind:
-		return nil, refused("the proofs in %s are for %q, not for %q: name another file", file, out.Kind, kind)
+		return nil, refused("the proofs in %s are for %q, not for %q: use a different file", file, out.Kind, kind)
 	case out.Pod != p.Address || out.ChainID != p.cfg.Deployment.ChainID:
 		return nil,
-			refused("the proofs in %s are for pod %s on chain %d, yours is %s on chain %d: name another file", file,
+			refused("the proofs in %s are for pod %s on chain %d, but yours is %s on chain %d: use a different file",
+				file,
 				out.Pod, out.ChainID, p.Address, p.cfg.Deployment.ChainID)
 	}
 	for _, v := range out.Provable {
 		if len(v.Pubkey) != len(beaconchain.Pubkey{}) || len(v.Leaves) == 0 {
-			return nil, refused("%s is damaged: delete it and make the proofs again", file)
+			return nil, refused("%s is damaged: delete it and generate the proofs again", file)
 		}
 	}
 	return out, nil
@@ -154,7 +159,7 @@ func (p *Pod) newProofs(ctx context.Context, node *beaconchain.Node, kind Kind) 
 		Time: head.Time, Block: *head.ParentBeaconRoot}, nil
 }
 
-// save writes proofs to the source's file, where it has one.
+// save writes proofs to the source's file, if it has one.
 func (s *Source) save(proofs *Proofs) error {
 	if s.File == "" {
 		return nil

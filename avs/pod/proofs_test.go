@@ -11,7 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/pod"
 )
 
-// withValidators gives the owner's pod so many validators.
+// withValidators creates the owner's pod with count validators.
 func (w *world) withValidators(count int) *pod.Pod {
 	w.Helper()
 	p := w.open()
@@ -26,8 +26,8 @@ func (w *world) withValidators(count int) *pod.Pod {
 	return p
 }
 
-// A machine without the key makes the proofs, and the one with the key needs no beacon node.
-func TestAnotherMachineMakesTheProofs(t *testing.T) {
+// A machine without the key generates the proofs, so the machine with the key needs no beacon node.
+func TestVerifyUsesProofsFromAnotherMachine(t *testing.T) {
 	w, ctx := newWorld(t), t.Context()
 	w.withValidators(1)
 	file := filepath.Join(t.TempDir(), "proofs.json")
@@ -43,9 +43,9 @@ func TestAnotherMachineMakesTheProofs(t *testing.T) {
 	w.counts("after the other machine's proof", 32_000)
 }
 
-// Whoever has more validators than a transaction takes is interrupted after the first of them, and goes on with the
-// proofs in the file, without a beacon node.
-func TestBatchesGoOnAfterAnInterruption(t *testing.T) {
+// The validators need more than one transaction. After an interruption, the proofs in the file must be enough to
+// continue without a beacon node.
+func TestProofBatchesResumeAfterInterruption(t *testing.T) {
 	w := newWorld(t)
 	w.withValidators(71)
 	source := pod.Source{Node: w.node, File: filepath.Join(t.TempDir(), "verify.json")}
@@ -69,8 +69,8 @@ func TestBatchesGoOnAfterAnInterruption(t *testing.T) {
 	}
 }
 
-// interrupted stops a deed after its first step of a kind.
-func (w *world) interrupted(deed func(context.Context, *pod.Pod) error, after pod.Kind) {
+// interrupted stops an operation after its first step of the given kind.
+func (w *world) interrupted(operation func(context.Context, *pod.Pod) error, after pod.Kind) {
 	w.Helper()
 	ctx, stop := context.WithCancel(w.Context())
 	defer stop()
@@ -82,13 +82,13 @@ func (w *world) interrupted(deed func(context.Context, *pod.Pod) error, after po
 	}
 	p, err := pod.Open(ctx, w.l1.Client(), cfg)
 	must(w, err)
-	if err := deed(ctx, p); !errors.Is(err, context.Canceled) {
+	if err := operation(ctx, p); !errors.Is(err, context.Canceled) {
 		w.Fatalf("it was not interrupted: %v", err)
 	}
 }
 
-// What the beacon chain takes from a validator leaves the operator's stake as soon as somebody reports it.
-func TestABeaconSlashReachesTheStake(t *testing.T) {
+// Once a beacon chain slash is reported, it must reduce the operator's stake.
+func TestReportReducesOperatorStake(t *testing.T) {
 	w, ctx := newWorld(t), t.Context()
 	p := w.withValidators(1)
 	_, _, err := p.Verify(ctx, pod.Source{Node: w.node}, true)

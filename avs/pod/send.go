@@ -11,7 +11,7 @@ import (
 
 	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/avs/simulate"
-	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/internal/backoff"
 )
 
 // The polling interval grows from the first value, which suits a devnet, to the last, which suits a public chain.
@@ -22,11 +22,11 @@ const (
 
 // poll calls check until it returns true or an error, or until ctx ends.
 func poll(ctx context.Context, check func() (bool, error)) error {
-	for interval := pollFirst; ; interval = min(2*interval, pollLast) {
+	for interval := backoff.New(pollFirst, pollLast); ; {
 		if done, err := check(); done || err != nil {
 			return err
 		}
-		if err := clock.Sleep(ctx, interval); err != nil {
+		if err := interval.Wait(ctx); err != nil {
 			return err
 		}
 	}
@@ -90,7 +90,7 @@ func (p *Pod) simulate(ctx context.Context, b *builder) ([]Step, error) {
 	}
 	var revert *simulate.Refusal
 	if errors.As(err, &revert) {
-		return steps, refused("%s would be refused: %v", steps[revert.Call].Text, revert.Reason)
+		return steps, refused("%s would revert: %v", steps[revert.Call].Text, revert.Reason)
 	}
 	return steps, err
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/pod"
 )
 
-// refuses fails the test unless a deed is refused with this reason.
+// refuses fails the test unless err is a rejection with the given reason.
 func (w *world) refuses(err error, reason string) {
 	w.Helper()
 	if !errors.Is(err, pod.ErrRefused) || !strings.Contains(err.Error(), reason) {
@@ -21,8 +21,8 @@ func (w *world) refuses(err error, reason string) {
 	}
 }
 
-// The deposit contract takes every deposit. These would lose their ether, or bring it to somebody else.
-func TestDepositsThatWouldLoseEtherAreRefused(t *testing.T) {
+// The deposit contract accepts every deposit. These would lose their ETH or credit it to a different owner.
+func TestStakeRejectsDepositsThatWouldLoseETH(t *testing.T) {
 	w, ctx := newWorld(t), t.Context()
 	p := w.open()
 	_, err := p.Create(ctx, true)
@@ -56,7 +56,7 @@ func TestDepositsThatWouldLoseEtherAreRefused(t *testing.T) {
 	}
 }
 
-// stakesElsewhere makes a validator of another account's pod with the same key.
+// stakesElsewhere creates a validator with the same key for another account's pod.
 func (w *world) stakesElsewhere(key int64) {
 	w.Helper()
 	cfg := w.cfg
@@ -69,11 +69,11 @@ func (w *world) stakesElsewhere(key int64) {
 	must(w, w.l1.Mine(1))
 }
 
-// A lost journal costs nothing: the beacon chain knows who has staked.
-func TestNothingIsPaidTwiceWithoutAJournal(t *testing.T) {
+// If the journal is lost, the beacon chain still shows which deposits were made.
+func TestStakeDoesNotDepositTwiceWithoutJournal(t *testing.T) {
 	w, ctx := newWorld(t), t.Context()
 	p := w.open()
-	for _, want := range [][]pod.Kind{{pod.Stake}, nil} { // the first makes the pod, too
+	for _, want := range [][]pod.Kind{{pod.Stake}, nil} { // The first run also creates the pod.
 		steps, err := p.Stake(ctx, pod.Deposits{Entries: w.deposits(p, 1, 32e9, 22), Fork: devl1.GenesisFork,
 			Node:    w.node,
 			Journal: filepath.Join(t.TempDir(), "sent")}, true)

@@ -21,15 +21,15 @@ type Status struct {
 	Exists      bool            `json:"exists"`
 	Submitter   *common.Address `json:"proof_submitter,omitempty"`
 	Validators  uint64          `json:"restaked_validators"`
-	Shares      *Wei            `json:"restaked_wei"`    // after all slashes
-	Withdrawing []Withdrawal    `json:"withdrawals"`     // waiting to be paid out
-	InPod       *Wei            `json:"pod_balance_wei"` // checkpointed or not
-	Payable     *Wei            `json:"payable_wei"`     // a withdrawal can be paid from it
+	Shares      *Wei            `json:"restaked_wei"`    // Net of all slashes.
+	Withdrawing []Withdrawal    `json:"withdrawals"`     // Queued withdrawals.
+	InPod       *Wei            `json:"pod_balance_wei"` // Includes ETH that no checkpoint has counted.
+	Payable     *Wei            `json:"payable_wei"`     // The ETH that can pay withdrawals.
 	Checkpoint  uint64          `json:"open_checkpoint,omitempty"`
 	Remaining   uint64          `json:"proofs_remaining,omitempty"`
-	Last        uint64          `json:"last_checkpoint,omitempty"` // time in seconds, as Checkpoint
+	Last        uint64          `json:"last_checkpoint,omitempty"` // A Unix timestamp, like Checkpoint.
 	Block       uint64          `json:"block"`
-	OnBeacon    []Standing      `json:"validators,omitempty"` // with a beacon node
+	OnBeacon    []Standing      `json:"validators,omitempty"` // Only set if a beacon node was used.
 }
 
 // Status reads the pod's state. If node is not nil, it also downloads a beacon state to list the pod's validators.
@@ -69,7 +69,7 @@ func (p *Pod) Status(ctx context.Context, node *beaconchain.Node) (*Status, erro
 		}
 		for _, v := range ready {
 			s.OnBeacon = append(s.OnBeacon, Standing{Index: &v.Index, Pubkey: v.Pubkey[:], Gwei: v.Balance,
-				Text: "not restaked yet: `espresso operator pod verify` does it"})
+				Text: "not restaked yet: run `espresso operator pod verify`"})
 		}
 		s.OnBeacon = append(append(s.OnBeacon, others...), found.others...)
 	}
@@ -122,7 +122,7 @@ func (s *Status) String() string {
 	} else {
 		line("pod", "%s of %s", s.Pod, s.Owner)
 	}
-	line("restaked", "%s, from %s and the ETH in the pod", ether(s.Shares), some(int(s.Validators)))
+	line("restaked", "%s, from %s and the ETH in the pod", ether(s.Shares), countValidators(int(s.Validators)))
 	line("in the pod", "%s, of which %s can pay withdrawals; a checkpoint adds the rest", ether(s.InPod),
 		ether(s.Payable))
 	if s.Submitter != nil {

@@ -11,10 +11,10 @@ import (
 	"github.com/espresso-avs/espresso/avs/enroll"
 )
 
-// Kind names a step.
+// Kind identifies the type of a step.
 type Kind string
 
-// The steps of native restaking, in their order.
+// The kinds of steps in native restaking.
 const (
 	Create          Kind = "create_pod"
 	Stake           Kind = "stake"
@@ -38,8 +38,8 @@ type Step struct {
 	Data      hexutil.Bytes  `json:"data"`
 	Value     *Wei           `json:"value_wei,omitempty"`
 	Gas       uint64         `json:"gas,omitempty"`
-	Simulated bool           `json:"simulated,omitempty"` // on the state that the step before leaves
-	// Set when done.
+	Simulated bool           `json:"simulated,omitempty"` // Whether it succeeded in simulation after the previous step.
+	// The remaining fields are set once the step is done.
 	Tx      *common.Hash `json:"tx,omitempty"`
 	Block   uint64       `json:"block,omitempty"`
 	GasUsed uint64       `json:"gas_used,omitempty"`
@@ -47,21 +47,21 @@ type Step struct {
 
 // Result is the outcome of an operation that affects validators on the beacon chain.
 type Result struct {
-	Steps      []Step     // that were sent, or that a dry run would send
+	Steps      []Step     // The steps that were sent, or that a dry run would send.
 	Validators []Standing // why a validator was skipped, or which effect the beacon chain shows for it
 	Confirmed  bool       // steps were sent, and the beacon chain shows the effect of all of them
 }
 
-// Wei is an amount, a string in JSON: other programs' numbers end before it.
+// Wei is an amount of wei. It is encoded as a JSON string, because many JSON parsers would round a large number.
 type Wei big.Int
 
-// MarshalText writes it in decimal.
+// MarshalText encodes the amount in decimal.
 func (w *Wei) MarshalText() ([]byte, error) { return (*big.Int)(w).MarshalText() }
 
-// UnmarshalText is MarshalText backwards.
+// UnmarshalText parses the output of MarshalText.
 func (w *Wei) UnmarshalText(text []byte) error { return (*big.Int)(w).UnmarshalText(text) }
 
-// Int is the amount, zero for nil.
+// Int returns the amount as a big.Int, or zero if w is nil.
 func (w *Wei) Int() *big.Int {
 	if w == nil {
 		return new(big.Int)
@@ -69,7 +69,7 @@ func (w *Wei) Int() *big.Int {
 	return (*big.Int)(w)
 }
 
-// Event reports progress: a step is being sent, or has been done when its Tx is set.
+// Event reports progress. The step is done if its Tx is set, and is about to be sent otherwise.
 type Event struct{ Step Step }
 
 // builder collects steps and the first error of packing their calldata.
@@ -95,13 +95,13 @@ func (b *builder) call(kind Kind, to common.Address, meta *bind.MetaData, value 
 	}
 }
 
-// some counts validators: "1 validator", "2 validators".
-func some(n int) string {
+// countValidators formats a count, as in "1 validator" or "2 validators".
+func countValidators(n int) string {
 	if n == 1 {
 		return "1 validator"
 	}
 	return fmt.Sprintf("%d validators", n)
 }
 
-// ether prints gwei.
+// ether formats an amount of gwei in ETH.
 func ether(gwei uint64) string { return enroll.FormatUnits(new(big.Int).SetUint64(gwei), 9) }

@@ -15,7 +15,8 @@ import (
 	"github.com/espresso-avs/espresso/avs/revert"
 )
 
-// Validators proven in one transaction: calldata stays below the 128 KiB that pools take, gas below Ethereum's limit.
+// The number of validators that are proven in one transaction. It keeps the calldata below the pools' limit of 128 KiB,
+// and the gas below Ethereum's limit.
 const (
 	verifiedAtOnce = 50
 	balancesAtOnce = 70
@@ -23,7 +24,7 @@ const (
 
 // Standing describes the status of a validator.
 type Standing struct {
-	Index  *int          `json:"index,omitempty"` // absent while its deposit waits
+	Index  *int          `json:"index,omitempty"` // Absent while the validator's deposit is queued.
 	Pubkey hexutil.Bytes `json:"pubkey"`
 	Gwei   uint64        `json:"gwei"`
 	Text   string        `json:"standing"`
@@ -172,8 +173,8 @@ func (p *Pod) ProveValidators(ctx context.Context, from Source) (*Proofs, error)
 	return proofs, from.save(proofs)
 }
 
-// standing returns the reason why a validator cannot be verified, or "" if it can.
-func standing(v *beaconchain.Validator, inPod uint8) string {
+// unverifiableReason returns the reason why a validator cannot be verified, or "" if it can.
+func unverifiableReason(v *beaconchain.Validator, inPod uint8) string {
 	switch {
 	case inPod == active && v.Slashed:
 		return "restaked, and slashed by the beacon chain: run `espresso operator pod checkpoint` to record the loss"
@@ -210,5 +211,5 @@ func planVerification(b *builder, proofs *Proofs, batch []Provable) {
 	b.call(Verify, proofs.Pod, EigenPod.EigenPodMetaData, nil, "verifyWithdrawalCredentials",
 		[]any{proofs.Time, EigenPod.BeaconChainProofsStateRootProof{BeaconStateRoot: proofs.Root, Proof: proofs.Proof},
 			indices, branches, fields},
-		"restake %s ETH by proving the withdrawal credentials of %s", ether(gwei), some(len(batch)))
+		"restake %s ETH by proving the withdrawal credentials of %s", ether(gwei), countValidators(len(batch)))
 }

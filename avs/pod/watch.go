@@ -19,10 +19,10 @@ import (
 	"github.com/espresso-avs/espresso/avs/revert"
 )
 
-// Stale is a validator that the beacon chain has slashed and whose pod still counts what it had before.
+// Stale is a validator that the beacon chain has slashed, but whose pod still counts its earlier balance.
 type Stale struct {
-	Owner      common.Address     `json:"owner"`    // of the pod
-	Operator   common.Address     `json:"operator"` // whose stake it is
+	Owner      common.Address     `json:"owner"`    // The pod's owner.
+	Operator   common.Address     `json:"operator"` // The operator to which the owner has delegated.
 	Pod        common.Address     `json:"pod"`
 	Index      uint64             `json:"index"`
 	Pubkey     beaconchain.Pubkey `json:"-"`
@@ -71,7 +71,8 @@ func FindStale(ctx context.Context, chain enroll.Chain, cfg Config, node *beacon
 	return out, failed
 }
 
-// staleIn looks a slashed validator up in the pod that it withdraws to; nil: that is no pod, or does not count it.
+// staleIn looks up a slashed validator in the pod that it withdraws to. It returns nil if that address is not a pod, or
+// if the validator is not restaked in it.
 func staleIn(ctx context.Context, chain enroll.Chain, cfg Config, v *beaconchain.Listed) (*Stale, error) {
 	address := common.Address(v.Credentials[12:])
 	owner, err := ownerOf(ctx, chain, address)
@@ -89,7 +90,7 @@ func staleIn(ctx context.Context, chain enroll.Chain, cfg Config, v *beaconchain
 	}
 	operator, err := p.delegation.DelegatedTo(&bind.CallOpts{Context: ctx}, cfg.Owner)
 	if err != nil {
-		return nil, fmt.Errorf("ask for the operator of %s: %w", cfg.Owner, revert.Explain(err))
+		return nil, fmt.Errorf("read the operator of %s: %w", cfg.Owner, revert.Explain(err))
 	}
 	return &Stale{Owner: cfg.Owner, Operator: operator, Pod: address, Index: v.Index, Pubkey: v.Pubkey,
 		CountsGwei: known.RestakedBalanceGwei, HasGwei: v.Balance}, nil
@@ -136,8 +137,8 @@ func executionFailed(err error) bool {
 		slices.ContainsFunc(evmFailures, func(part string) bool { return strings.Contains(message, part) })
 }
 
-// Report proves to a pod that the beacon chain has slashed its validator, which begins a checkpoint against the owner's
-// will, and finishes it.
+// Report proves to a pod that the beacon chain has slashed one of its validators. That starts an EigenPod checkpoint
+// without the owner's consent, which Report then completes.
 func Report(ctx context.Context, chain enroll.Chain, cfg Config, node *beaconchain.Node, s *Stale,
 	send bool) ([]Step, error) {
 	cfg.Owner = s.Owner

@@ -17,7 +17,7 @@ import (
 
 // Withdrawal is a withdrawal of native ETH in EigenLayer's queue.
 type Withdrawal struct {
-	Wei   *Wei   `json:"wei"`         // as of now: it can be slashed until Ready
+	Wei   *Wei   `json:"wei"`         // The current amount, which can be slashed until Ready.
 	Ready uint64 `json:"ready_block"` // first block in which it can be completed
 
 	call DelegationManager.IDelegationManagerTypesWithdrawal
@@ -119,7 +119,7 @@ func (p *Pod) planQueue(ctx context.Context, b *builder, amount *big.Int) error 
 	if have.Sign() == 0 {
 		return refused("%s has no restaked ETH to withdraw", p.cfg.Owner)
 	}
-	if amount.Cmp(have) < 0 { // slashes have made shares worth less than what they were deposited for
+	if amount.Cmp(have) < 0 { // After a slash, withdrawable shares are worth less than deposit shares.
 		deposited = new(big.Int).Div(new(big.Int).Mul(deposited, amount), have)
 	} else {
 		amount = have

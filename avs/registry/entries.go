@@ -15,7 +15,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Entry is what the inbox of a Rollup contract was given: a deposit, or a transaction that nobody can leave out.
+// Entry is an item in a Rollup contract's inbox. It is either a deposit or a forced transaction, which the rollup must
+// include.
 type Entry struct {
 	Number      uint64
 	L1          types.L1Ref
@@ -24,20 +25,20 @@ type Entry struct {
 	Transaction []byte
 }
 
-// Entries are those in a range of L1 blocks up to a finalized one, by number.
+// Entries returns the inbox entries in a range of L1 blocks up to a finalized one, in order.
 func Entries(ctx context.Context, c *chain.Chain, contract common.Address, from uint64,
 	to types.L1Ref) ([]Entry, error) {
 	id, err := eventID(bindings.RollupMetaData, "Entry")
 	if err != nil {
 		return nil, err
 	}
-	filterer, err := bindings.NewRollupFilterer(contract, nil) // it only decodes
+	filterer, err := bindings.NewRollupFilterer(contract, nil) // It only decodes logs, so it needs no client.
 	if err != nil {
 		return nil, err
 	}
 	raw, err := logs(ctx, c, contract, from, to.Number, id)
 	if err != nil {
-		return nil, fmt.Errorf("events Entry of the rollup: %w", err)
+		return nil, fmt.Errorf("read the rollup's Entry events: %w", err)
 	}
 	out := make([]Entry, len(raw))
 	for i, l := range raw {
@@ -51,7 +52,7 @@ func Entries(ctx context.Context, c *chain.Chain, contract common.Address, from 
 	return out, nil
 }
 
-// EntriesHash is the running hash over all entries, which the contract has at a finalized block.
+// EntriesHash returns the contract's running hash over all entries, as of a finalized block.
 func EntriesHash(ctx context.Context, c *chain.Chain, contract common.Address, at types.L1Ref) (common.Hash, error) {
 	caller, err := bindings.NewRollupCaller(contract, c.At(at))
 	if err != nil {
@@ -64,7 +65,7 @@ func EntriesHash(ctx context.Context, c *chain.Chain, contract common.Address, a
 	return hash, nil
 }
 
-// entryWords is how Inbox.sol encodes an entry for its running hash.
+// entryWords returns the ABI types with which Inbox.sol encodes an entry for its running hash.
 var entryWords = sync.OnceValues(func() (out abi.Arguments, err error) {
 	for _, name := range [...]string{"bytes32", "uint64", "uint256", "address", "uint64", "bytes32"} {
 		t, err := abi.NewType(name, "", nil)
@@ -76,7 +77,7 @@ var entryWords = sync.OnceValues(func() (out abi.Arguments, err error) {
 	return out, nil
 })
 
-// HashAfter is the contract's running hash behind this entry, given the one before it.
+// HashAfter returns the contract's running hash after this entry, given the hash before it.
 func (e *Entry) HashAfter(before common.Hash) (common.Hash, error) {
 	pointBytes, err := entryWords()
 	if err != nil {

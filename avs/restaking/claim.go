@@ -88,7 +88,7 @@ func (a *Account) checkClaimOptions(p *Proof, o ClaimOptions) error {
 		return err
 	}
 	if claimer != o.Sender {
-		return refused("%s claims for %s, and nobody else may; use the claimer's account", claimer, a.Operator)
+		return refused("only %s can claim for %s: use the claimer's account", claimer, a.Operator)
 	}
 	for _, token := range o.Tokens {
 		if !hasEarned(token) {

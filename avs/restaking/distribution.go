@@ -8,16 +8,16 @@ import (
 	"github.com/ethereum/go-ethereum/crypto"
 )
 
-// Distribution is what everybody has earned until a day, as EigenLayer publishes it, and the Merkle tree over it whose
-// root is on the chain.
+// Distribution holds the cumulative earnings of all earners up to a day, as EigenLayer publishes them, and the Merkle
+// tree whose root is on chain.
 type Distribution struct {
-	earners []earner // ascending
+	earners []earner // Sorted by address.
 	layers  [][]common.Hash
 }
 
 type earner struct {
 	address common.Address
-	tokens  []earning // ascending
+	tokens  []earning // Sorted by token address.
 	layers  [][]common.Hash
 }
 
@@ -26,7 +26,7 @@ type earning struct {
 	amount *big.Int
 }
 
-// The first byte of a leaf keeps earners and tokens apart.
+// The first byte of a leaf distinguishes earner leaves from token leaves.
 const earnerLeaf, tokenLeaf = 0, 1
 
 func distribution(all map[common.Address]map[common.Address]*big.Int) *Distribution {
@@ -54,14 +54,14 @@ func distribution(all map[common.Address]map[common.Address]*big.Int) *Distribut
 	return d
 }
 
-// Root is what the RewardsCoordinator has of this distribution.
+// Root returns the distribution's Merkle root, as it is stored in RewardsCoordinator.
 func (d *Distribution) Root() common.Hash { return root(d.layers) }
 
 func (d *Distribution) find(address common.Address) (int, bool) {
 	return slices.BinarySearchFunc(d.earners, address, func(e earner, a common.Address) int { return e.address.Cmp(a) })
 }
 
-// merkle makes all layers of a tree, leaves first, filled up to a power of two with zeros.
+// merkle returns all layers of a Merkle tree, starting with the leaves, which it pads with zeros to a power of two.
 func merkle(leaves []common.Hash) [][]common.Hash {
 	for len(leaves)&(len(leaves)-1) != 0 {
 		leaves = append(leaves, common.Hash{})
@@ -79,7 +79,7 @@ func merkle(leaves []common.Hash) [][]common.Hash {
 
 func root(layers [][]common.Hash) common.Hash { return layers[len(layers)-1][0] }
 
-// branch proves a leaf: its siblings from the bottom to the top.
+// branch returns the Merkle proof of a leaf, which is its siblings from the bottom up.
 func branch(layers [][]common.Hash, leaf int) []byte {
 	proof := []byte{}
 	for _, layer := range layers[:len(layers)-1] {

@@ -1,9 +1,9 @@
-// Package restaking is what an operator does with EigenLayer beside joining the AVS (avs/enroll): see where its stake
-// is allocated, withdraw it, let other accounts act for it, and claim what it has earned.
+// Package restaking implements an operator's EigenLayer actions other than joining the AVS, which avs/enroll handles.
+// It lists allocations, withdraws stake, manages admins and appointees, and claims rewards.
 //
-// It reads the chain at one block and makes the steps that enroll.Operator.Do sends, or that a multisig sends itself.
-// It holds no key and no state, and refuses what EigenLayer's contracts would refuse with a sentence that says what to
-// do. cmd/espresso calls it.
+// It reads the chain at one block, and returns steps that enroll.Operator.Do or a multisig can send. It holds no keys
+// and no state. If EigenLayer's contracts would revert, it returns an error that explains what to do. cmd/espresso uses
+// it.
 package restaking
 
 import (
@@ -28,7 +28,7 @@ type Account struct {
 	At         *bind.CallOpts
 }
 
-// Amount is a number that may be larger than what JSON's readers take: it is written as a string.
+// Amount is an integer that is encoded as a JSON string, because many JSON parsers would round a large number.
 type Amount struct{ *big.Int }
 
 // MarshalJSON writes the decimal digits in quotes.
@@ -43,11 +43,11 @@ func refused(text string, a ...any) error {
 	return fmt.Errorf("%w: %s", enroll.ErrRefused, fmt.Sprintf(text, a...))
 }
 
-func unread(what string, err error) error {
+func readError(what string, err error) error {
 	return fmt.Errorf("read %s: %w", what, revert.Explain(err))
 }
 
-// errNoContract is for contracts that a deployment file may leave out.
+// errNoContract returns the error for an optional contract that the deployment file lacks.
 func errNoContract(name string) error {
-	return errors.New("the deployment file has no " + name + ": put EigenLayer's address of it there")
+	return errors.New("the deployment file has no " + name + ": add the address of that EigenLayer contract")
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/revert"
 )
 
-// Steps of EigenLayer's PermissionController.
+// The kinds of steps that call EigenLayer's PermissionController.
 const (
 	ProposeAdmin    enroll.Kind = "propose_admin"
 	CancelAdmin     enroll.Kind = "cancel_admin"
@@ -23,10 +23,10 @@ const (
 	RemoveAppointee enroll.Kind = "remove_appointee"
 )
 
-// Admins may do everything for an operator, also name other admins.
+// Admins lists the accounts that have all permissions for an operator, including the permission to add other admins.
 type Admins struct {
 	Admins  []common.Address `json:"admins"`
-	Pending []common.Address `json:"pending"` // proposed, and not accepted yet
+	Pending []common.Address `json:"pending"` // Proposed admins that have not accepted yet.
 }
 
 func (a *Account) permissions() (*elcontracts.ChainReader, error) {
@@ -36,23 +36,23 @@ func (a *Account) permissions() (*elcontracts.ChainReader, error) {
 	return a.reader()
 }
 
-// Admins are the operator's, itself when it has never named one.
+// Admins returns the operator's admins. An operator that has never added one is its own admin.
 func (a *Account) Admins() (all Admins, err error) {
 	c, err := a.permissions()
 	if err != nil {
 		return all, err
 	}
 	if all.Admins, err = c.ListAdmins(a.At.Context, a.Operator); err != nil {
-		return all, unread("PermissionController.getAdmins", err)
+		return all, readError("PermissionController.getAdmins", err)
 	}
 	if all.Pending, err = c.ListPendingAdmins(a.At.Context, a.Operator); err != nil {
-		return all, unread("PermissionController.getPendingAdmins", err)
+		return all, readError("PermissionController.getPendingAdmins", err)
 	}
 	return all, nil
 }
 
-// ProposeAdmin proposes an admin, who has to accept. The first one would take all rights from the operator's own
-// account, which therefore becomes an admin itself before, unless handOver says that this is meant.
+// ProposeAdmin plans to propose an admin, which must then accept. Adding the first admin would remove all permissions
+// from the operator's own account. That account is therefore made an admin first, unless handOver is true.
 func (a *Account) ProposeAdmin(ctx context.Context, admin common.Address, handOver bool) ([]enroll.Step, error) {
 	now, err := a.Admins()
 	if err != nil {
@@ -62,14 +62,15 @@ func (a *Account) ProposeAdmin(ctx context.Context, admin common.Address, handOv
 		return nil, nil
 	}
 	var steps []enroll.Step
-	if !handOver && slices.Equal(now.Admins, []common.Address{a.Operator}) && !a.namedItself(ctx) {
+	if !handOver && slices.Equal(now.Admins, []common.Address{a.Operator}) && !a.isExplicitAdmin(ctx) {
 		if !slices.Contains(now.Pending, a.Operator) {
 			if steps, err = a.add(steps, ProposeAdmin, "addPendingAdmin", []any{a.Operator, a.Operator},
-				"propose %s as its own admin, so that it keeps its rights beside others", a.Operator); err != nil {
+				"propose %s as its own admin, so that it keeps its permissions when other admins are added",
+				a.Operator); err != nil {
 				return nil, err
 			}
 		}
-		if steps, err = a.add(steps, AcceptAdmin, "acceptAdmin", []any{a.Operator}, "accept that"); err != nil {
+		if steps, err = a.add(steps, AcceptAdmin, "acceptAdmin", []any{a.Operator}, "accept the proposal"); err != nil {
 			return nil, err
 		}
 	}
@@ -77,12 +78,13 @@ func (a *Account) ProposeAdmin(ctx context.Context, admin common.Address, handOv
 		return steps, nil
 	}
 	return a.add(steps, ProposeAdmin, "addPendingAdmin", []any{a.Operator, admin},
-		"propose %s as an admin of %s: with `espresso operator admin accept` it may do everything for the operator "+
-			"but move its stake", admin, a.Operator)
+		"propose %s as an admin of %s: after `espresso operator admin accept`, it can do everything for the operator "+
+			"except move its stake", admin, a.Operator)
 }
 
-// namedItself tells an operator that is its own admin by name from one that never had any: no view does.
-func (a *Account) namedItself(ctx context.Context) bool {
+// isExplicitAdmin reports whether the operator was explicitly added as its own admin. It simulates a call, because no
+// view function distinguishes that from having no admins.
+func (a *Account) isExplicitAdmin(ctx context.Context) bool {
 	ask, err := enroll.NewStep("", a.Deployment.PermissionController,
 		PermissionController.PermissionControllerMetaData, "addPendingAdmin", []any{a.Operator, a.Operator}, "")
 	if err != nil {
@@ -93,7 +95,7 @@ func (a *Account) namedItself(ctx context.Context) bool {
 	return revert.Is(err, "AdminAlreadySet")
 }
 
-// AcceptAdmin makes the account that sends it an admin of the operator.
+// AcceptAdmin plans for sender to accept its proposal as an admin of the operator.
 func (a *Account) AcceptAdmin(sender common.Address) ([]enroll.Step, error) {
 	now, err := a.Admins()
 	if err != nil {
@@ -105,30 +107,30 @@ func (a *Account) AcceptAdmin(sender common.Address) ([]enroll.Step, error) {
 	case slices.Contains(now.Admins, sender):
 		return nil, nil
 	default:
-		return nil, refused("%s was not proposed as an admin of %s: an admin does that with `espresso operator admin "+
-			"add`", sender, a.Operator)
+		return nil, refused("%s was not proposed as an admin of %s: an existing admin must run `espresso operator "+
+			"admin add` first", sender, a.Operator)
 	}
 }
 
-// RemoveAdmin takes an admin's rights, or a proposal back.
+// RemoveAdmin plans to remove an admin, or to cancel its proposal if it has not accepted yet.
 func (a *Account) RemoveAdmin(admin common.Address) ([]enroll.Step, error) {
 	now, err := a.Admins()
 	switch {
 	case err != nil:
 		return nil, err
 	case slices.Contains(now.Pending, admin):
-		return a.add(nil, CancelAdmin, "removePendingAdmin", []any{a.Operator, admin}, "take back the proposal of %s",
+		return a.add(nil, CancelAdmin, "removePendingAdmin", []any{a.Operator, admin}, "cancel the proposal of %s",
 			admin)
 	case !slices.Contains(now.Admins, admin):
 		return nil, nil
 	case len(now.Admins) == 1:
 		return nil, refused("%s is the only admin, and the last one cannot be removed: add another one first", admin)
 	default:
-		return a.add(nil, RemoveAdmin, "removeAdmin", []any{a.Operator, admin}, "take all rights from admin %s", admin)
+		return a.add(nil, RemoveAdmin, "removeAdmin", []any{a.Operator, admin}, "remove admin %s", admin)
 	}
 }
 
-// Appointed are the rights that somebody has on the operator's behalf.
+// Appointed returns the permissions that an appointee has for the operator.
 func (a *Account) Appointed(appointee common.Address) ([]Right, error) {
 	c, err := a.permissions()
 	if err != nil {
@@ -136,7 +138,7 @@ func (a *Account) Appointed(appointee common.Address) ([]Right, error) {
 	}
 	targets, selectors, err := c.ListAppointeePermissions(a.At.Context, a.Operator, appointee)
 	if err != nil {
-		return nil, unread("PermissionController.getAppointeePermissions", err)
+		return nil, readError("PermissionController.getAppointeePermissions", err)
 	}
 	out, known := []Right{}, Rights(a.Deployment)
 	for i, target := range targets {
@@ -145,7 +147,7 @@ func (a *Account) Appointed(appointee common.Address) ([]Right, error) {
 	return out, nil
 }
 
-// Appointees are all who have one of the named rights.
+// Appointees returns the appointees of each permission in Rights, by the permission's name.
 func (a *Account) Appointees() (map[string][]common.Address, error) {
 	c, err := a.permissions()
 	if err != nil {
@@ -155,7 +157,7 @@ func (a *Account) Appointees() (map[string][]common.Address, error) {
 	for _, r := range Rights(a.Deployment) {
 		who, err := c.ListAppointees(a.At.Context, a.Operator, r.Target, r.selector())
 		if err != nil {
-			return nil, unread("PermissionController.getAppointees", err)
+			return nil, readError("PermissionController.getAppointees", err)
 		}
 		if len(who) > 0 {
 			out[r.Name] = who
@@ -164,7 +166,8 @@ func (a *Account) Appointees() (map[string][]common.Address, error) {
 	return out, nil
 }
 
-// Appoint gives somebody rights, or takes them with take; what is so already is left alone.
+// Appoint plans to grant permissions to an appointee, or to revoke them if take is true. It skips permissions that are
+// already in the desired state.
 func (a *Account) Appoint(appointee common.Address, rights []Right, take bool) (steps []enroll.Step, err error) {
 	has, err := a.Appointed(appointee)
 	if err != nil {
@@ -176,10 +179,10 @@ func (a *Account) Appoint(appointee common.Address, rights []Right, take bool) (
 		}
 		args := []any{a.Operator, appointee, r.Target, r.selector()}
 		if take {
-			steps, err = a.add(steps, RemoveAppointee, "removeAppointee", args, "take the right %q from %s", r,
+			steps, err = a.add(steps, RemoveAppointee, "removeAppointee", args, "revoke the permission %q from %s", r,
 				appointee)
 		} else {
-			steps, err = a.add(steps, AddAppointee, "setAppointee", args, "give %s the right %q", appointee, r)
+			steps, err = a.add(steps, AddAppointee, "setAppointee", args, "grant %s the permission %q", appointee, r)
 		}
 		if err != nil {
 			return nil, err

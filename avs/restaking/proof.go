@@ -120,7 +120,7 @@ func (a *Account) rootIndex(d *Distribution) (uint32, error) {
 		return 0, refused("the chain has no distribution with these earnings (root %s); use the complete file of "+
 			"root %d, which covers the time until %s", d.Root(), newest.Index, newest.Until.Format(time.DateOnly))
 	case err != nil:
-		return 0, unread("RewardsCoordinator.getRootIndexFromHash", err)
+		return 0, readError("RewardsCoordinator.getRootIndexFromHash", err)
 	}
 	return index, nil
 }
@@ -136,7 +136,7 @@ func (a *Account) verify(claim merkleClaim) (*Proof, error) {
 	case executionFailed(err):
 		return nil, refused("RewardsCoordinator rejects the proof: %v", revert.Explain(err))
 	case err != nil:
-		return nil, unread("RewardsCoordinator.checkClaim", err)
+		return nil, readError("RewardsCoordinator.checkClaim", err)
 	case !valid:
 		return nil, refused("RewardsCoordinator rejects the proof")
 	}
@@ -144,7 +144,7 @@ func (a *Account) verify(claim merkleClaim) (*Proof, error) {
 	for _, leaf := range claim.TokenLeaves {
 		claimed, err := c.CumulativeClaimed(a.At, a.Operator, leaf.Token)
 		if err != nil {
-			return nil, unread("RewardsCoordinator.cumulativeClaimed", err)
+			return nil, readError("RewardsCoordinator.cumulativeClaimed", err)
 		}
 		proof.earnings = append(proof.earnings, Earnings{leaf.Token, Amount{leaf.CumulativeEarnings}, Amount{claimed}})
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 )
 
-// reader is eigensdk-go's, for allocations, permissions and rewards.
+// reader returns eigensdk-go's reader for allocations, permissions and rewards.
 func (a *Account) reader() (*elcontracts.ChainReader, error) {
 	d, chain := a.Deployment, pinned{a.Chain, a.At.BlockNumber}
 	rewards, err1 := rewardscoordinator.NewContractRewardsCoordinator(d.RewardsCoordinator, chain)
@@ -28,8 +28,8 @@ func (a *Account) reader() (*elcontracts.ChainReader, error) {
 	return elcontracts.NewChainReader(nil, nil, nil, rewards, allocations, permissions, silent, nil), nil
 }
 
-// pinned answers every call at one block. The reader asks for the newest, which behind a load balancer may be older
-// than the transaction that was just sent.
+// pinned executes every call at one block. The SDK's reader would use the latest block, which behind a load balancer
+// can be older than the transaction that was just sent.
 type pinned struct {
 	bind.ContractBackend
 	block *big.Int

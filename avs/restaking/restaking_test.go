@@ -22,12 +22,12 @@ import (
 	"github.com/espresso-avs/espresso/core/bls"
 )
 
-// delays that a test mines past in a moment.
+// delays are short enough for a test to mine past them quickly.
 var delays = deploy.Delays{Deallocation: 50, Configuration: 1, Withdrawal: 50}
 
 var stake = new(big.Int).Mul(big.NewInt(100), big.NewInt(1e18))
 
-// world is a chain with EigenLayer and one operator, account 1, that has joined.
+// world is a chain with EigenLayer on which account 1 is a registered operator.
 type world struct {
 	*testing.T
 	l1    *devl1.L1
@@ -85,7 +85,7 @@ func (w *world) operator(account int, change ...func(*enroll.Config)) *enroll.Op
 	return op
 }
 
-// at looks at the operator in the newest block.
+// at returns the operator's Account at a block.
 func (w *world) at(opts *bind.CallOpts) *restaking.Account {
 	w.Helper()
 	if opts == nil {
@@ -96,7 +96,7 @@ func (w *world) at(opts *bind.CallOpts) *restaking.Account {
 	return &restaking.Account{Deployment: w.d, Chain: w.l1.Client(), Operator: w.l1.Account(1).Address, At: opts}
 }
 
-// do plans and sends as an account.
+// do plans an action and sends it from the given account.
 func (w *world) do(account int, plan func(*restaking.Account) ([]enroll.Step, error)) (done []enroll.Step, err error) {
 	w.Helper()
 	err = devl1test.Within(w.Context(), devl1test.Limit, func(ctx context.Context) error {
@@ -135,8 +135,7 @@ func (w *world) wantTokens(of common.Address, want *big.Int) {
 	}
 }
 
-// Stake comes back as tokens when EigenLayer's delay is over, and not before.
-func TestStakeIsWithdrawnAfterTheDelay(t *testing.T) {
+func TestWithdrawalCompletesOnlyAfterDelay(t *testing.T) {
 	w := newWorld(t)
 	unit, strategy := enroll.Unit{Symbol: "STAKE", Decimals: 18}, w.d.Strategies[0]
 	operator := w.l1.Account(1).Address
@@ -148,7 +147,7 @@ func TestStakeIsWithdrawnAfterTheDelay(t *testing.T) {
 
 	w.refused("can withdraw 100 STAKE at most", 1, queue(tokens(101)))
 	w.refused("only "+operator.Hex()+" itself", 2, func(a *restaking.Account) ([]enroll.Step, error) {
-		return a.Withdraw(w.l1.Account(2).Address, strategy, nil, unit) // an admin's own stake would go
+		return a.Withdraw(w.l1.Account(2).Address, strategy, nil, unit) // This would withdraw the admin's own stake.
 	})
 	w.did(1, "queue_withdrawal", queue(tokens(30)))
 	w.did(1, "", complete)
@@ -161,14 +160,15 @@ func TestStakeIsWithdrawnAfterTheDelay(t *testing.T) {
 	w.wantTokens(w.l1.Account(1).Address, tokens(30))
 
 	w.did(1, "queue_withdrawal", queue(nil))
-	w.refused("nothing of its own", 1, queue(nil))
+	w.refused("no stake of its own", 1, queue(nil))
 	w.must(w.l1.Mine(int(delays.Withdrawal) + 1))
 	w.did(1, "complete_withdrawal", complete)
 	w.wantTokens(w.l1.Account(1).Address, stake)
 }
 
-// An appointee may do what it was given, an admin may give, and the operator's own account loses nothing by either.
-func TestOthersActForAnOperatorWithinTheirRights(t *testing.T) {
+// An appointee can use its permissions and an admin can grant them. The operator's own account must keep all of its
+// permissions.
+func TestAdminsAndAppointeesActWithinPermissions(t *testing.T) {
 	w := newWorld(t)
 	admin, appointee := w.l1.Account(2).Address, w.l1.Account(3).Address
 	accept := func(a *restaking.Account) ([]enroll.Step, error) { return a.AcceptAdmin(admin) }
@@ -211,9 +211,9 @@ func TestOthersActForAnOperatorWithinTheirRights(t *testing.T) {
 	w.refused("the only admin", 1, remove(w.l1.Account(1).Address))
 }
 
-// The proof that is made from EigenLayer's file is paid by its contract, for any number of earners and tokens, and only
-// once.
-func TestRewardsAreClaimedFromThePublishedEarnings(t *testing.T) {
+// The contract must pay a proof that is built from EigenLayer's file exactly once, for any number of earners and
+// tokens.
+func TestClaimPaysPublishedEarningsOnce(t *testing.T) {
 	w := newWorld(t)
 	operator := w.l1.Account(1).Address
 	coordinator, err := RewardsCoordinator.NewRewardsCoordinator(w.d.RewardsCoordinator, w.l1.Client())
@@ -239,7 +239,7 @@ func TestRewardsAreClaimedFromThePublishedEarnings(t *testing.T) {
 			w.refused("no distribution with these earnings", 1, claim(d, operator))
 		}
 		w.sent(coordinator.SubmitRoot(w.owner, d.Root(), uint32(1_700_000_000+86_400*day)))
-		w.refused("nobody else may", 2, func(a *restaking.Account) ([]enroll.Step, error) {
+		w.refused("can claim for", 2, func(a *restaking.Account) ([]enroll.Step, error) {
 			return a.Claim(d, w.l1.Account(2).Address, operator)
 		})
 		w.did(1, "claim_rewards", claim(d, common.Address{9}))

@@ -12,14 +12,14 @@ import (
 	"github.com/espresso-avs/espresso/avs/enroll"
 )
 
-// Steps of EigenLayer's RewardsCoordinator.
+// The kinds of steps that call EigenLayer's RewardsCoordinator.
 const (
 	ClaimRewards   enroll.Kind = "claim_rewards"
 	SetClaimer     enroll.Kind = "set_claimer"
 	SetRewardSplit enroll.Kind = "set_reward_split"
 )
 
-// Root is the newest distribution that can be claimed from.
+// Root identifies a claimable rewards distribution.
 type Root struct {
 	Root   common.Hash `json:"root"`
 	Until  time.Time   `json:"earned_until"` // the end of the period that the root covers
@@ -27,14 +27,14 @@ type Root struct {
 	Index  uint32      `json:"index"` // the sidecar identifies a root by its index
 }
 
-// Earnings are an operator's in one token, in its smallest unit.
+// Earnings are an account's rewards in one token, in the token's smallest unit.
 type Earnings struct {
 	Token   common.Address `json:"token"`
-	Earned  Amount         `json:"earned"` // since ever
+	Earned  Amount         `json:"earned"` // The cumulative total.
 	Claimed Amount         `json:"claimed"`
 }
 
-// Left is what can be claimed.
+// Left returns the amount that has not been claimed yet.
 func (e Earnings) Left() *big.Int { return new(big.Int).Sub(e.Earned.Int, e.Claimed.Int) }
 
 func (a *Account) coordinator() (*elcontracts.ChainReader, error) {
@@ -44,7 +44,7 @@ func (a *Account) coordinator() (*elcontracts.ChainReader, error) {
 	return a.reader()
 }
 
-// NewestRoot is the newest distribution that can be claimed from; Exists is false before the first.
+// NewestRoot returns the latest claimable distribution. Its Exists field is false if there is none yet.
 func (a *Account) NewestRoot() (Root, error) {
 	c, err := a.coordinator()
 	if err != nil {
@@ -52,7 +52,7 @@ func (a *Account) NewestRoot() (Root, error) {
 	}
 	r, err := c.GetCurrentClaimableDistributionRoot(a.At.Context)
 	if err != nil {
-		return Root{}, unread("RewardsCoordinator.getCurrentClaimableDistributionRoot", err)
+		return Root{}, readError("RewardsCoordinator.getCurrentClaimableDistributionRoot", err)
 	}
 	newest := Root{Root: r.Root, Until: time.Unix(int64(r.RewardsCalculationEndTimestamp), 0).UTC()}
 	if newest.Exists = r.Root != [32]byte{}; !newest.Exists {
@@ -71,12 +71,12 @@ func (a *Account) indexOf(until uint32) (uint32, error) {
 	}
 	count, err := c.GetDistributionRootsLength(a.At)
 	if err != nil {
-		return 0, unread("RewardsCoordinator.getDistributionRootsLength", err)
+		return 0, readError("RewardsCoordinator.getDistributionRootsLength", err)
 	}
 	for i := count.Int64() - 1; i >= 0; i-- {
 		r, err := c.GetDistributionRootAtIndex(a.At, big.NewInt(i))
 		if err != nil {
-			return 0, unread("RewardsCoordinator.getDistributionRootAtIndex", err)
+			return 0, readError("RewardsCoordinator.getDistributionRootAtIndex", err)
 		}
 		if r.RewardsCalculationEndTimestamp == until {
 			return uint32(i), nil
@@ -85,7 +85,7 @@ func (a *Account) indexOf(until uint32) (uint32, error) {
 	return 0, errors.New("the RPC returned a claimable root that is not in the list of roots")
 }
 
-// Claimer is the account that may claim the operator's rewards.
+// Claimer returns the account that may claim the operator's rewards.
 func (a *Account) Claimer() (common.Address, error) {
 	c, err := a.coordinator()
 	if err != nil {
@@ -93,7 +93,7 @@ func (a *Account) Claimer() (common.Address, error) {
 	}
 	claimer, err := c.GetClaimerFor(a.At.Context, a.Operator)
 	if err != nil {
-		return common.Address{}, unread("RewardsCoordinator.claimerFor", err)
+		return common.Address{}, readError("RewardsCoordinator.claimerFor", err)
 	}
 	if claimer == (common.Address{}) {
 		return a.Operator, nil
@@ -116,7 +116,7 @@ func (a *Account) Earnings(d *Distribution) ([]Earnings, error) {
 	for _, t := range d.earners[i].tokens {
 		claimed, err := c.GetCumulativeClaimed(a.At.Context, a.Operator, t.token)
 		if err != nil {
-			return nil, unread("RewardsCoordinator.cumulativeClaimed", err)
+			return nil, readError("RewardsCoordinator.cumulativeClaimed", err)
 		}
 		out = append(out, Earnings{t.token, Amount{t.amount}, Amount{claimed}})
 	}

@@ -17,19 +17,20 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 )
 
-// Right is one function that an operator can let somebody else call on its behalf.
+// Right is a permission to call one contract function on an operator's behalf.
 type Right struct {
-	Name     string         `json:"name,omitempty"` // of Rights; empty: another contract's
+	Name     string         `json:"name,omitempty"` // Its name in Rights, or empty for any other function.
 	Target   common.Address `json:"target"`
-	Selector string         `json:"selector"` // 0x and eight digits
+	Selector string         `json:"selector"` // 0x followed by eight hex digits.
 }
 
 func (r Right) selector() (s [4]byte) {
-	raw, _ := hex.DecodeString(strings.TrimPrefix(r.Selector, "0x")) // made by Rights or checked by ParseRight
+	raw, _ := hex.DecodeString(strings.TrimPrefix(r.Selector, "0x")) // Rights or ParseRight has validated it.
 	copy(s[:], raw)
 	return s
 }
 
+// String returns the permission's name, or its contract and selector if it has no name.
 func (r Right) String() string {
 	if r.Name != "" {
 		return r.Name
@@ -37,7 +38,7 @@ func (r Right) String() string {
 	return r.Target.Hex() + ":" + r.Selector
 }
 
-// Rights are those that an operator of this AVS gives away most, by name.
+// Rights returns the named permissions that operators of this AVS commonly grant.
 func Rights(d *deploy.Deployment) []Right {
 	var all []Right
 	add := func(name string, target common.Address, contract *bind.MetaData, method string) {
@@ -63,7 +64,7 @@ func Rights(d *deploy.Deployment) []Right {
 	return all
 }
 
-// ParseRight reads a name of Rights, or a contract's address and a selector: 0x…:0x12345678.
+// ParseRight parses a name from Rights, or a contract address and a selector in the form 0x…:0x12345678.
 func ParseRight(d *deploy.Deployment, text string) (Right, error) {
 	text = strings.TrimSpace(text)
 	known := Rights(d)
@@ -77,8 +78,8 @@ func ParseRight(d *deploy.Deployment, text string) (Right, error) {
 		for _, r := range known {
 			names = append(names, r.Name)
 		}
-		return Right{}, fmt.Errorf("%q is no right: choose from %s, or write a contract and a selector as "+
-			"0x…:0x12345678", text, strings.Join(names, ", "))
+		return Right{}, fmt.Errorf("%q is not a valid permission: choose from %s, or give a contract and a selector "+
+			"as 0x…:0x12345678", text, strings.Join(names, ", "))
 	}
 	return named(known, common.HexToAddress(target), [4]byte(raw)), nil
 }

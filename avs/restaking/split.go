@@ -47,7 +47,7 @@ func (a *Account) DelegatedTo() (common.Address, error) {
 	}
 	operator, err := c.DelegatedTo(a.At, a.Operator)
 	if err != nil {
-		return common.Address{}, unread("DelegationManager.delegatedTo", err)
+		return common.Address{}, readError("DelegationManager.delegatedTo", err)
 	}
 	return operator, nil
 }
@@ -65,7 +65,7 @@ func (a *Account) Splits() ([]Split, error) {
 	splits := []Split{{Set: 0}, {Set: 1}}
 	for i := range splits {
 		if splits[i].Bips, err = c.GetOperatorSetSplit(a.At, a.Operator, a.rewardsSet(splits[i].Set)); err != nil {
-			return nil, unread("RewardsCoordinator.getOperatorSetSplit", err)
+			return nil, readError("RewardsCoordinator.getOperatorSetSplit", err)
 		}
 	}
 	if err := a.findPendingSplits(c, splits); err != nil {

@@ -11,16 +11,16 @@ import (
 	"github.com/espresso-avs/espresso/avs/enroll"
 )
 
-// Steps of a withdrawal.
+// The kinds of steps of a withdrawal.
 const (
 	QueueWithdrawal    enroll.Kind = "queue_withdrawal"
 	CompleteWithdrawal enroll.Kind = "complete_withdrawal"
 )
 
-// native is EigenLayer's name for ether on the beacon chain: no contract is behind it.
+// native is EigenLayer's placeholder strategy for ETH on the beacon chain. There is no contract at that address.
 var native = common.HexToAddress("0xbeaC0eeEeeeeEEeEeEEEEeeEEeEeeeEeeEEBEaC0")
 
-// Withdrawal waits in EigenLayer's queue, and can be slashed until it is ready.
+// Withdrawal is a queued withdrawal. It stays slashable until it is ready.
 type Withdrawal struct {
 	FromBlock uint64 `json:"ready_from_block"`
 	Ready     bool   `json:"ready"`
@@ -29,15 +29,15 @@ type Withdrawal struct {
 	raw DelegationManager.IDelegationManagerTypesWithdrawal
 }
 
-// Part is what a withdrawal takes out of one strategy.
+// Part is the amount that a withdrawal takes from one strategy.
 type Part struct {
 	Strategy common.Address `json:"strategy"`
-	Token    common.Address `json:"token"`  // zero for native ether
-	Shares   Amount         `json:"shares"` // after slashes
-	Tokens   Amount         `json:"tokens"` // worth of the shares now, in the token's smallest unit
+	Token    common.Address `json:"token"`  // Zero for native ETH.
+	Shares   Amount         `json:"shares"` // The shares that remain after slashes.
+	Tokens   Amount         `json:"tokens"` // Their current value, in the token's smallest unit.
 }
 
-// Withdrawals lists what waits, the oldest first.
+// Withdrawals returns the operator's queued withdrawals, oldest first.
 func (a *Account) Withdrawals() ([]Withdrawal, error) {
 	manager, delay, err := a.delegation()
 	if err != nil {
@@ -45,15 +45,15 @@ func (a *Account) Withdrawals() ([]Withdrawal, error) {
 	}
 	queue, err := manager.GetQueuedWithdrawals(a.At, a.Operator)
 	if err != nil {
-		return nil, unread("DelegationManager.getQueuedWithdrawals", err)
+		return nil, readError("DelegationManager.getQueuedWithdrawals", err)
 	}
 	out := make([]Withdrawal, len(queue.Withdrawals))
 	for i, raw := range queue.Withdrawals {
 		from := uint64(raw.StartBlock) + uint64(delay) + 1
-		// Nodes estimate gas on the newest block, so that one counts, and not the next.
+		// Readiness is checked at the latest block instead of the next one, because nodes estimate gas there.
 		out[i] = Withdrawal{FromBlock: from, Ready: a.At.BlockNumber.Uint64() >= from, raw: raw}
 		for j, strategy := range raw.Strategies {
-			part, err := a.worth(strategy, queue.Shares[i][j])
+			part, err := a.valueOf(strategy, queue.Shares[i][j])
 			if err != nil {
 				return nil, err
 			}
@@ -71,12 +71,12 @@ func (a *Account) delegation() (*DelegationManager.DelegationManagerCaller, uint
 	}
 	delay, err := manager.MinWithdrawalDelayBlocks(a.At)
 	if err != nil {
-		return nil, 0, unread("DelegationManager.minWithdrawalDelayBlocks", err)
+		return nil, 0, readError("DelegationManager.minWithdrawalDelayBlocks", err)
 	}
 	return manager, delay, nil
 }
 
-func (a *Account) worth(strategy common.Address, shares *big.Int) (Part, error) {
+func (a *Account) valueOf(strategy common.Address, shares *big.Int) (Part, error) {
 	part := Part{Strategy: strategy, Shares: Amount{shares}, Tokens: Amount{shares}}
 	if strategy == native {
 		return part, nil
@@ -86,18 +86,18 @@ func (a *Account) worth(strategy common.Address, shares *big.Int) (Part, error) 
 		return part, err
 	}
 	if part.Token, err = contract.UnderlyingToken(a.At); err != nil {
-		return part, unread("the strategy's token", err)
+		return part, readError("the strategy's token", err)
 	}
 	if part.Tokens.Int, err = contract.SharesToUnderlyingView(a.At, shares); err != nil {
-		return part, unread("Strategy.sharesToUnderlyingView", err)
+		return part, readError("Strategy.sharesToUnderlyingView", err)
 	}
 	return part, nil
 }
 
-// Complete takes every withdrawal that is ready out of the queue, as tokens, or back into the strategies as shares.
-// Only the operator itself can send that. Native ether is left to avs/pod: it must have come out of the beacon chain.
+// Complete plans to complete every withdrawal that is ready, either as tokens or as shares in the strategies. sender
+// must be the operator. It skips native ETH, which avs/pod handles because it must first leave the beacon chain.
 func (a *Account) Complete(sender common.Address, asShares bool) ([]enroll.Step, error) {
-	if err := a.own(sender); err != nil {
+	if err := a.requireOperator(sender); err != nil {
 		return nil, err
 	}
 	queue, err := a.Withdrawals()
@@ -122,29 +122,29 @@ func (a *Account) Complete(sender common.Address, asShares bool) ([]enroll.Step,
 	}
 	to := "as tokens"
 	if asShares {
-		to = "back into the strategies"
+		to = "as shares in the strategies"
 	}
 	return one(enroll.NewStep(CompleteWithdrawal, a.Deployment.DelegationManager,
 		DelegationManager.DelegationManagerMetaData, "completeQueuedWithdrawals", []any{ready, tokens, asTokens},
-		"take %d withdrawals out of the queue, %s", len(ready), to))
+		"complete %d withdrawals %s", len(ready), to))
 }
 
-// own refuses another sender than the operator: EigenLayer would withdraw the sender's own stake.
-func (a *Account) own(sender common.Address) error {
+// requireOperator rejects any sender other than the operator, because EigenLayer would withdraw the sender's own stake.
+func (a *Account) requireOperator(sender common.Address) error {
 	if sender != a.Operator {
-		return refused("only %s itself can withdraw its stake, no admin and no appointee", a.Operator)
+		return refused("only %s itself can withdraw its stake; admins and appointees cannot", a.Operator)
 	}
 	return nil
 }
 
-// Withdraw puts stake of one strategy into the queue: an amount in the token's smallest unit, or all of it for nil.
-// Only the operator itself can send that.
+// Withdraw plans to queue a withdrawal from one strategy. tokens is the amount in the token's smallest unit, or nil for
+// everything. sender must be the operator.
 func (a *Account) Withdraw(sender, strategy common.Address, tokens *big.Int, unit enroll.Unit) ([]enroll.Step, error) {
-	if err := a.own(sender); err != nil {
+	if err := a.requireOperator(sender); err != nil {
 		return nil, err
 	}
 	if strategy == native {
-		return nil, refused("native ether leaves by way of its EigenPod: use `espresso operator pod withdraw`")
+		return nil, refused("native ETH is withdrawn through its EigenPod: use `espresso operator pod withdraw`")
 	}
 	manager, delay, err := a.delegation()
 	if err != nil {
@@ -153,23 +153,23 @@ func (a *Account) Withdraw(sender, strategy common.Address, tokens *big.Int, uni
 	strategies := []common.Address{strategy}
 	has, err := manager.GetWithdrawableShares(a.At, a.Operator, strategies)
 	if err != nil {
-		return nil, unread("DelegationManager.getWithdrawableShares", err)
+		return nil, readError("DelegationManager.getWithdrawableShares", err)
 	}
-	all, err := a.worth(strategy, has.WithdrawableShares[0])
+	all, err := a.valueOf(strategy, has.WithdrawableShares[0])
 	if err != nil {
 		return nil, err
 	}
 	deposit := has.DepositShares[0]
 	switch {
 	case deposit.Sign() == 0 || all.Shares.Sign() == 0:
-		return nil, refused("%s has nothing of its own in strategy %s: stake that others delegate is theirs to "+
-			"withdraw", a.Operator, strategy)
+		return nil, refused("%s has no stake of its own in strategy %s, and only delegators can withdraw delegated "+
+			"stake", a.Operator, strategy)
 	case tokens == nil:
 		tokens = all.Tokens.Int
 	case tokens.Cmp(all.Tokens.Int) > 0:
 		return nil, refused("%s can withdraw %s at most, not %s", a.Operator, unit.Format(all.Tokens.Int),
 			unit.Format(tokens))
-	default: // the part of the deposit that the tokens are of what it is worth now
+	default: // Withdraw the same fraction of the deposit shares as tokens is of their current value.
 		deposit = new(big.Int).Mul(deposit, tokens)
 		deposit.Div(deposit, all.Tokens.Int)
 	}
@@ -177,8 +177,8 @@ func (a *Account) Withdraw(sender, strategy common.Address, tokens *big.Int, uni
 		DelegationManager.DelegationManagerMetaData, "queueWithdrawals",
 		[]any{[]DelegationManager.IDelegationManagerTypesQueuedWithdrawalParams{{Strategies: strategies,
 			DepositShares: []*big.Int{deposit}}}},
-		"put %s into the withdrawal queue: it no longer counts as stake, can be slashed for %d more blocks, and is "+
-			"taken out after them", unit.Format(tokens), delay))
+		"queue a withdrawal of %s: it no longer counts as stake, can be slashed for %d more blocks, and can be "+
+			"completed after that", unit.Format(tokens), delay))
 }
 
 func one(s enroll.Step, err error) ([]enroll.Step, error) {

@@ -1,8 +1,9 @@
-// Package signer signs Ethereum transactions: with the key of a keystore, or with one that never comes to this machine,
-// in AWS KMS, a web3signer, or an Ethereum node that holds accounts. The first two are eigensdk-go's signers.
+// Package signer signs Ethereum transactions with a local key, AWS KMS, Web3Signer or an Ethereum node that holds
+// accounts. The first two use eigensdk-go's signers.
 //
-// A signer that answers with another transaction than it was asked for, or another account's signature, is refused.
-// cmd/espresso puts it behind every command that sends; a keystore is opened by operator/vault/keystore.
+// The response of a remote signer is rejected unless it is the requested transaction, signed by the expected account.
+// cmd/espresso uses this package for every command that sends transactions. Keystores are opened by
+// operator/vault/keystore.
 package signer
 
 import (
@@ -14,22 +15,22 @@ import (
 	"github.com/ethereum/go-ethereum/core/types"
 )
 
-// Func signs for one account.
+// Func signs a transaction for one account.
 type Func func(ctx context.Context, chainID *big.Int, tx *types.Transaction) (*types.Transaction, error)
 
-// check compares what came back with what was asked for.
-func check(asked, signed *types.Transaction, chainID *big.Int, account common.Address) error {
+// check verifies that signed is the requested transaction, signed by account for the given chain.
+func check(requested, signed *types.Transaction, chainID *big.Int, account common.Address) error {
 	rules := types.LatestSignerForChainID(chainID)
 	from, err := types.Sender(rules, signed)
 	switch {
 	case err != nil:
-		return fmt.Errorf("the signer's answer is not signed for chain %v (is the signer set up for another one?): %w",
+		return fmt.Errorf("the signer's response is not signed for chain %v (check the signer's chain ID): %w",
 			chainID, err)
-	case rules.Hash(signed) != rules.Hash(asked):
-		return fmt.Errorf("the signer signed another transaction than it was asked for: is it set up for chain %v, "+
-			"and does it know transactions of EIP-1559?", chainID)
+	case rules.Hash(signed) != rules.Hash(requested):
+		return fmt.Errorf("the signer signed a different transaction than requested: check that it is configured for "+
+			"chain %v and supports EIP-1559 transactions", chainID)
 	case from != account:
-		return fmt.Errorf("the signer signed as %s, and %s was asked for", from, account)
+		return fmt.Errorf("the signer signed as %s instead of %s", from, account)
 	}
 	return nil
 }

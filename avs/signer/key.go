@@ -11,7 +11,7 @@ import (
 	"github.com/ethereum/go-ethereum/crypto"
 )
 
-// Key signs with the key of an opened keystore.
+// Key returns the address and the signing function of a private key.
 func Key(key *ecdsa.PrivateKey) (common.Address, Func) {
 	account := crypto.PubkeyToAddress(key.PublicKey)
 	return account, func(_ context.Context, chainID *big.Int, tx *types.Transaction) (*types.Transaction, error) {

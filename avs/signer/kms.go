@@ -19,10 +19,10 @@ import (
 	"github.com/ethereum/go-ethereum/crypto"
 )
 
-// kmsTimeout is for one request with its retries.
+// kmsTimeout is the timeout of one KMS request, including its retries.
 const kmsTimeout = 30 * time.Second
 
-// KMS signs with a key in AWS KMS, which is named by its id, alias or ARN.
+// KMS returns the address and the signing function of a key in AWS KMS. id is the key's ID, alias or ARN.
 func KMS(ctx context.Context, id string) (common.Address, Func, error) {
 	ctx, cancel := context.WithTimeout(ctx, kmsTimeout)
 	defer cancel()
@@ -33,8 +33,8 @@ func KMS(ctx context.Context, id string) (common.Address, Func, error) {
 	}
 	public, err := eigenkms.GetECDSAPublicKey(ctx, service, id)
 	if err != nil {
-		return common.Address{}, nil, fmt.Errorf("ask KMS for the account (it takes a key of type ECC_SECG_P256K1 and "+
-			"the right kms:GetPublicKey): %w", err)
+		return common.Address{}, nil, fmt.Errorf("get the public key from KMS (this requires a key of type "+
+			"ECC_SECG_P256K1 and the permission kms:GetPublicKey): %w", err)
 	}
 	account := crypto.PubkeyToAddress(*public)
 	return account, func(ctx context.Context, chainID *big.Int, tx *types.Transaction) (*types.Transaction, error) {
@@ -46,14 +46,14 @@ func KMS(ctx context.Context, id string) (common.Address, Func, error) {
 		}
 		signed, err := sign(account, tx)
 		if err != nil {
-			return nil, fmt.Errorf("ask KMS to sign as %s (it takes the right kms:Sign): %w", account, err)
+			return nil, fmt.Errorf("sign with KMS as %s (this requires the permission kms:Sign): %w", account, err)
 		}
 		return signed, check(tx, signed, chainID, account)
 	}, nil
 }
 
-// dialKMS uses the credentials that the user names in AWS's variables and profiles. eigensdk-go's own client would,
-// where there are none, ask the machine's metadata service and act with whatever role it finds there.
+// dialKMS creates a client with the credentials in AWS's environment variables and profiles. It does not use
+// eigensdk-go's client, which would fall back to the instance metadata service and act with whatever role it finds.
 func dialKMS(ctx context.Context, id string) (*kms.Client, error) {
 	options := []func(*config.LoadOptions) error{config.WithEC2IMDSClientEnableState(imds.ClientDisabled)}
 	if name, err := arn.Parse(id); err == nil {
@@ -64,7 +64,7 @@ func dialKMS(ctx context.Context, id string) (*kms.Client, error) {
 		return nil, fmt.Errorf("read AWS's configuration: %w", err)
 	}
 	if cfg.Region == "" {
-		return nil, errors.New("the KMS key's region is unknown: name the key by its ARN, or set AWS_REGION")
+		return nil, errors.New("the KMS key's region is unknown: use the key's ARN, or set AWS_REGION")
 	}
 	if _, err := cfg.Credentials.Retrieve(ctx); err != nil {
 		return nil, fmt.Errorf("no credentials for KMS; set AWS_PROFILE, or AWS_ACCESS_KEY_ID and "+

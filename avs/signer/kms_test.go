@@ -9,10 +9,10 @@ import (
 	"github.com/espresso-avs/espresso/avs/signer/kmstest"
 )
 
-func TestAKeyInKMSSignsAsItDoesFromAKeystore(t *testing.T) {
+func TestKMSSignsLikeLocalKey(t *testing.T) {
 	key, want := newKey(t)
 	kmstest.Start(t, &key.PublicKey, key)
-	t.Setenv("AWS_REGION", "") // an ARN has it
+	t.Setenv("AWS_REGION", "") // The ARN contains the region.
 	account, sign, err := KMS(t.Context(), "arn:aws:kms:eu-west-1:111122223333:"+kmstest.Alias+"\r\n")
 	if err != nil || account != want {
 		t.Fatalf("account %s, %v; want %s", account, err, want)
@@ -28,13 +28,13 @@ func TestAKeyInKMSSignsAsItDoesFromAKeystore(t *testing.T) {
 	}
 }
 
-func TestAnotherKeysSignatureFromKMSIsRefused(t *testing.T) {
+func TestKMSRejectsSignatureFromDifferentKey(t *testing.T) {
 	key, _ := newKey(t)
 	other, err := crypto.GenerateKey()
 	if err != nil {
 		t.Fatal(err)
 	}
-	kmstest.Start(t, &key.PublicKey, other) // as when an alias is moved
+	kmstest.Start(t, &key.PublicKey, other) // This happens if an alias is moved to a different key.
 	_, sign, err := KMS(t.Context(), kmstest.Alias)
 	if err != nil {
 		t.Fatal(err)
@@ -44,7 +44,7 @@ func TestAnotherKeysSignatureFromKMSIsRefused(t *testing.T) {
 	}
 }
 
-func TestWhatKMSLacksIsNamed(t *testing.T) {
+func TestKMSNamesMissingConfiguration(t *testing.T) {
 	key, _ := newKey(t)
 	for _, c := range []struct{ id, unset, want string }{
 		{kmstest.Alias, "AWS_REGION", "set AWS_REGION"},

@@ -16,44 +16,45 @@ import (
 	"github.com/espresso-avs/espresso/avs/ethrpc"
 )
 
-// remoteTimeout leaves a person the time to say yes on a device.
+// remoteTimeout is long enough for a person to confirm the transaction on a hardware wallet.
 const remoteTimeout = 5 * time.Minute
 
-// Remote asks the JSON-RPC method eth_signTransaction at url.
+// Remote returns a signing function that calls the JSON-RPC method eth_signTransaction at url.
 func Remote(url string, account common.Address) Func {
 	return func(ctx context.Context, chainID *big.Int, tx *types.Transaction) (*types.Transaction, error) {
-		raw, err := ask(ctx, url, account, tx)
+		raw, err := requestSignature(ctx, url, account, tx)
 		if err != nil {
-			return nil, fmt.Errorf("ask the signer at %s: %w", ethrpc.Redact(url), err)
+			return nil, fmt.Errorf("request a signature from %s: %w", ethrpc.Redact(url), err)
 		}
 		signed := new(types.Transaction)
 		if err := signed.UnmarshalBinary(raw); err != nil {
-			return nil, fmt.Errorf("read the signer's answer: %w", err)
+			return nil, fmt.Errorf("read the signer's response: %w", err)
 		}
 		return signed, check(tx, signed, chainID, account)
 	}
 }
 
-func ask(ctx context.Context, url string, account common.Address, tx *types.Transaction) (hexutil.Bytes, error) {
+func requestSignature(ctx context.Context, url string, account common.Address, tx *types.Transaction) (hexutil.Bytes,
+	error) {
 	client, err := rpc.DialOptions(ctx, url, rpc.WithHTTPClient(&http.Client{Timeout: remoteTimeout}))
 	if err != nil {
 		return nil, err
 	}
 	defer client.Close()
-	var answer json.RawMessage
-	if err := client.CallContext(ctx, &answer, "eth_signTransaction", map[string]any{
+	var response json.RawMessage
+	if err := client.CallContext(ctx, &response, "eth_signTransaction", map[string]any{
 		"from": account, "to": tx.To(), "nonce": hexutil.Uint64(tx.Nonce()), "gas": hexutil.Uint64(tx.Gas()),
 		"maxFeePerGas": (*hexutil.Big)(tx.GasFeeCap()), "maxPriorityFeePerGas": (*hexutil.Big)(tx.GasTipCap()),
 		"value": (*hexutil.Big)(tx.Value()), "data": hexutil.Bytes(tx.Data()),
 	}); err != nil {
 		return nil, err
 	}
-	var raw hexutil.Bytes // web3signer answers with the transaction, Ethereum nodes with an object that has it
-	if json.Unmarshal(answer, &raw) == nil {
+	var raw hexutil.Bytes // Web3Signer returns the raw transaction, and Ethereum nodes wrap it in an object.
+	if json.Unmarshal(response, &raw) == nil {
 		return raw, nil
 	}
 	var object struct {
 		Raw hexutil.Bytes `json:"raw"`
 	}
-	return object.Raw, json.Unmarshal(answer, &object)
+	return object.Raw, json.Unmarshal(response, &object)
 }

@@ -31,8 +31,8 @@ func transaction() *types.Transaction {
 		GasFeeCap: big.NewInt(9), Gas: 21_000, To: &common.Address{1}, Value: big.NewInt(32), Data: []byte{1, 2}})
 }
 
-// web3signer answers eth_signTransaction for a key; answer shapes what it signs and how it says so.
-func web3signer(t *testing.T, answer func(types.DynamicFeeTx) any) string {
+// web3signer starts a fake remote signer. The callback builds the response to eth_signTransaction.
+func web3signer(t *testing.T, response func(types.DynamicFeeTx) any) string {
 	t.Helper()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		var request struct {
@@ -52,7 +52,7 @@ func web3signer(t *testing.T, answer func(types.DynamicFeeTx) any) string {
 		}
 		p := request.Params[0]
 		w.Header().Set("Content-Type", "application/json")
-		result := answer(types.DynamicFeeTx{ChainID: chainID, Nonce: uint64(p.Nonce), Gas: uint64(p.Gas),
+		result := response(types.DynamicFeeTx{ChainID: chainID, Nonce: uint64(p.Nonce), Gas: uint64(p.Gas),
 			GasFeeCap: p.MaxFeePerGas.ToInt(), GasTipCap: p.MaxPriorityFeePerGas.ToInt(), To: &p.To,
 			Value: p.Value.ToInt(), Data: p.Data})
 		_ = json.NewEncoder(w).Encode(map[string]any{"jsonrpc": "2.0", "id": request.ID, "result": result})
@@ -61,8 +61,8 @@ func web3signer(t *testing.T, answer func(types.DynamicFeeTx) any) string {
 	return server.URL
 }
 
-// What a remote signer gives back counts only when it is the transaction that was asked for, signed by the account.
-func TestARemoteSignerIsCheckedAndNotTrusted(t *testing.T) {
+// A response is only accepted if it is the requested transaction, signed by the account.
+func TestRemoteVerifiesResponse(t *testing.T) {
 	key, account := newKey(t)
 	sign := func(tx types.DynamicFeeTx, chain *big.Int) hexutil.Bytes {
 		tx.ChainID = chain
@@ -73,9 +73,9 @@ func TestARemoteSignerIsCheckedAndNotTrusted(t *testing.T) {
 		return raw
 	}
 	for name, c := range map[string]struct {
-		account common.Address
-		answer  func(types.DynamicFeeTx) any
-		want    string // empty: signed
+		account  common.Address
+		response func(types.DynamicFeeTx) any
+		want     string // Empty if signing succeeds.
 	}{
 		"web3signer": {account, func(tx types.DynamicFeeTx) any { return sign(tx, chainID) }, ""},
 		"clef": {account, func(tx types.DynamicFeeTx) any {
@@ -84,14 +84,14 @@ func TestARemoteSignerIsCheckedAndNotTrusted(t *testing.T) {
 		"another value": {account, func(tx types.DynamicFeeTx) any {
 			tx.Value = new(big.Int)
 			return sign(tx, chainID)
-		}, "another transaction"},
-		"another chain": {account, func(tx types.DynamicFeeTx) any { return sign(tx, big.NewInt(1)) }, "another one"},
+		}, "different transaction"},
+		"another chain": {account, func(tx types.DynamicFeeTx) any { return sign(tx, big.NewInt(1)) }, "chain ID"},
 		"another account": {common.Address{9}, func(tx types.DynamicFeeTx) any {
 			return sign(tx, chainID)
 		}, "signed as"},
-		"nothing": {account, func(types.DynamicFeeTx) any { return nil }, "read the signer's answer"},
+		"nothing": {account, func(types.DynamicFeeTx) any { return nil }, "read the signer's response"},
 	} {
-		signed, err := Remote(web3signer(t, c.answer), c.account)(t.Context(), chainID, transaction())
+		signed, err := Remote(web3signer(t, c.response), c.account)(t.Context(), chainID, transaction())
 		if c.want != "" {
 			if err == nil || !strings.Contains(err.Error(), c.want) {
 				t.Errorf("%s: got %v, want %q", name, err, c.want)

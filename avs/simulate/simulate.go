@@ -1,6 +1,6 @@
-// Package simulate runs transactions one after the other on top of the newest block without sending any, so that a plan
-// of several steps is checked before the first of them is paid for. It believes the node that it asks; sending checks
-// each step again in any case. avs/enroll and avs/deploy make their dry runs with it. It has no state.
+// Package simulate executes a sequence of transactions on the latest block without sending them, so that a plan can be
+// checked before its first step is paid for. It trusts the Ethereum node, because each step is checked again when it is
+// sent. avs/enroll and avs/deploy use it for dry runs. It is stateless.
 package simulate
 
 import (
@@ -16,23 +16,26 @@ import (
 	"github.com/espresso-avs/espresso/avs/revert"
 )
 
-// Refusal says which of the calls would be refused, and why.
+// Refusal is the error for a simulated call that fails. Call is the call's index.
 type Refusal struct {
 	Call   int
 	Reason error
 }
 
+// Error returns the call's index and the reason why it fails.
 func (r *Refusal) Error() string { return fmt.Sprintf("call %d: %v", r.Call, r.Reason) }
+
+// Unwrap returns the reason why the call fails.
 func (r *Refusal) Unwrap() error { return r.Reason }
 
-// simulator serves eth_simulateV1; *ethclient.Client is one, but not every node behind it does.
+// simulator is a client with eth_simulateV1. *ethclient.Client implements it, but not every node supports the method.
 type simulator interface {
 	SimulateV1(ctx context.Context, opts ethclient.SimulateOptions,
 		block *rpc.BlockNumberOrHash) ([]ethclient.SimulateBlockResult, error)
 }
 
-// Run gives the gas that each call needs on the state that the one before leaves, or the first Refusal. A chain that
-// cannot simulate gives none of both.
+// Run simulates the calls in sequence, and returns the gas that each one needs. It returns a *Refusal for the first
+// call that fails. If the node cannot simulate, both results are nil.
 func Run(ctx context.Context, chain any, calls []ethereum.CallMsg) ([]uint64, error) {
 	node, ok := chain.(simulator)
 	if !ok || len(calls) == 0 {

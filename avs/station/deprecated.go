@@ -5,22 +5,22 @@ import (
 	"github.com/espresso-avs/espresso/avs/posting"
 )
 
-// Config is posting.Config.
+// Config is an alias for posting.Config.
 //
 // Deprecated: use posting.Config.
 type Config = posting.Config
 
-// Node is operatorapi.Node.
+// Node is an alias for operatorapi.Node.
 //
 // Deprecated: use operatorapi.Node.
 type Node = operatorapi.Node
 
-// TableSource is operatorapi.TableSource.
+// TableSource is an alias for operatorapi.TableSource.
 //
 // Deprecated: use operatorapi.TableSource.
 type TableSource = operatorapi.TableSource
 
-// Tables is operatorapi.Tables.
+// Tables is an alias for operatorapi.Tables.
 //
 // Deprecated: use operatorapi.Tables.
 type Tables = operatorapi.Tables

@@ -5,37 +5,37 @@ import (
 	"github.com/espresso-avs/espresso/avs/posting"
 )
 
-// MaxCheckpoint is operatorapi.MaxCheckpoint.
+// MaxCheckpoint is an alias for operatorapi.MaxCheckpoint.
 //
 // Deprecated: use operatorapi.MaxCheckpoint.
 const MaxCheckpoint = operatorapi.MaxCheckpoint
 
-// MaxTable is operatorapi.MaxTable.
+// MaxTable is an alias for operatorapi.MaxTable.
 //
 // Deprecated: use operatorapi.MaxTable.
 const MaxTable = operatorapi.MaxTable
 
-// ErrNoTable is operatorapi.ErrNoTable.
+// ErrNoTable is an alias for operatorapi.ErrNoTable.
 //
 // Deprecated: use operatorapi.ErrNoTable.
 var ErrNoTable = operatorapi.ErrNoTable
 
-// ErrNothing is operatorapi.ErrNothing.
+// ErrNothing is an alias for operatorapi.ErrNothing.
 //
 // Deprecated: use operatorapi.ErrNothing.
 var ErrNothing = operatorapi.ErrNothing
 
-// Hex is operatorapi.Hex.
+// Hex is an alias for operatorapi.Hex.
 //
 // Deprecated: use operatorapi.Hex.
 var Hex = operatorapi.Hex
 
-// NewTables is operatorapi.NewTables.
+// NewTables is an alias for operatorapi.NewTables.
 //
 // Deprecated: use operatorapi.NewTables.
 var NewTables = operatorapi.NewTables
 
-// Default is posting.Default.
+// Default is an alias for posting.Default.
 //
 // Deprecated: use posting.Default.
 var Default = posting.Default

@@ -1,4 +1,5 @@
-// Package station keeps names that earlier releases offered to programs which embed the aggregator or the slasher.
+// Package station provides deprecated names for programs that embed the aggregator or the slasher of an earlier
+// release.
 //
 // Deprecated: use avs/ethrpc, avs/operatorapi and avs/posting.
 package station

@@ -13,7 +13,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/station"
 )
 
-// endpoint answers with its height, a fault, or not at all.
+// endpoint returns its height, returns an error, or hangs.
 type endpoint struct {
 	station.Endpoint
 	height int64
@@ -36,7 +36,7 @@ func (e *endpoint) CallContract(context.Context, ethereum.CallMsg, *big.Int) ([]
 	return nil, e.fault
 }
 
-func TestADeadEndpointIsPassedOver(t *testing.T) {
+func TestL1SkipsFailedEndpoint(t *testing.T) {
 	for name, bad := range map[string]*endpoint{"dead": {fault: errors.New("connection refused")},
 		"hanging": {hangs: true}} {
 		good := &endpoint{height: 7}
@@ -63,7 +63,7 @@ func TestADeadEndpointIsPassedOver(t *testing.T) {
 	}
 }
 
-func TestARevertIsAnAnswer(t *testing.T) {
+func TestL1DoesNotFailOverOnRevert(t *testing.T) {
 	one, other := &endpoint{fault: errors.New("execution reverted: NotNewer")}, &endpoint{}
 	l, err := station.NewL1(time.Second, one, other)
 	if err != nil {

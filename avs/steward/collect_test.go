@@ -14,9 +14,9 @@ import (
 	"github.com/espresso-avs/espresso/avs/steward"
 )
 
-// core is EigenLayer's StrategyManager with two slashes. Before 1.13 it holds none back, and has no function for it.
+// core is a fake StrategyManager with two slashes. Before version 1.13, it has no delay for them and no getter for it.
 type core struct {
-	deploy.Backend // nothing else is asked for
+	deploy.Backend // No other method is called.
 	old            bool
 }
 
@@ -45,7 +45,7 @@ func (c core) CallContract(_ context.Context, call ethereum.CallMsg, _ *big.Int)
 	return nil, errors.New("execution reverted")
 }
 
-func TestCollectAsksTheChainWhatItHas(t *testing.T) {
+func TestCollectSupportsOldAndNewEigenLayer(t *testing.T) {
 	for name, c := range map[string]struct {
 		old            bool
 		steps, waiting int

@@ -11,8 +11,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Divide gives each operator its part of an amount, rounded down, in ascending order of address as EigenLayer wants
-// them. Who gets nothing is left out.
+// Divide splits an amount between operators in proportion to the weight that they signed with, rounding down. The
+// result is sorted by address, as EigenLayer requires, and omits operators whose amount is zero.
 func Divide(amount *big.Int, signed map[types.Address]uint64) (out []bindings.IRewardsCoordinatorOperatorReward) {
 	total := new(big.Int)
 	for _, weight := range signed {

@@ -221,7 +221,7 @@ func (r Rewards) addSubmission(p *Payout, avs common.Address, id uint32) error {
 		Duration:                 r.Duration,
 		Description:              "weight signed",
 	}
-	s, err := step(fmt.Sprintf("hand out rewards to %d operators of operator set %d", len(amounts), id), avs,
+	s, err := step(fmt.Sprintf("submit rewards for %d operators of operator set %d", len(amounts), id), avs,
 		bindings.EspressoAVSMetaData, "submitRewards", id,
 		[]bindings.IRewardsCoordinatorOperatorDirectedRewardsSubmission{submission})
 	if err != nil {

@@ -29,19 +29,20 @@ func step(name string, to common.Address, meta *bind.MetaData, method string, ar
 	return deploy.Step{Name: name, To: &to, Data: data}, nil
 }
 
-// Release tells operators which files to run from the deadline (unix seconds) on; the digest is the files'.
+// Release plans the announcement of a release that operators should run by the deadline, which is in Unix seconds.
+// digest is the hash of the release's files.
 func Release(d *deploy.Deployment, version string, digest types.Hash, deadline uint64,
 	uri string) ([]deploy.Step, error) {
 	if version == "" || digest.IsZero() {
-		return nil, errors.New("a release has a version and a digest")
+		return nil, errors.New("a release requires a version and a digest")
 	}
 	s, err := step("announce release "+version, d.EspressoAVS, bindings.EspressoAVSMetaData, "announceRelease",
 		version, digest, deadline, uri)
 	return []deploy.Step{s}, err
 }
 
-// Eject starts the removal of an operator, or ends one whose time to contest is over. One that is under way has no
-// step.
+// Eject plans to start an operator's ejection, or to complete it if the time to contest has passed. It returns no steps
+// while the ejection can still be contested.
 func Eject(ctx context.Context, backend deploy.Backend, d *deploy.Deployment, operator common.Address,
 	reason string) ([]deploy.Step, error) {
 	avs, err := bindings.NewEspressoAVSCaller(d.EspressoAVS, backend)
@@ -55,7 +56,7 @@ func Eject(ctx context.Context, backend deploy.Backend, d *deploy.Deployment, op
 	}
 	head, err := backend.BlockNumber(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("ask the RPC for its newest block: %w", err)
+		return nil, fmt.Errorf("read the latest block number: %w", err)
 	}
 	var s deploy.Step
 	switch {
@@ -71,9 +72,9 @@ func Eject(ctx context.Context, backend deploy.Backend, d *deploy.Deployment, op
 	return []deploy.Step{s}, err
 }
 
-// Collect brings what offences have cost in operator set 1 to the treasury, from where reporters are paid. EigenLayer
-// holds it back for a while: waiting is how many slashes are still held, and until is the block in which the next one
-// is free. Anybody may send it.
+// Collect plans the transfer of stake that was slashed in operator set 1 to the treasury, which pays the reporters.
+// Anyone can send the steps. EigenLayer holds slashed stake for a delay. waiting is the number of slashes that are
+// still held, and until is the block at which the next one is released.
 func Collect(ctx context.Context, backend deploy.Backend,
 	d *deploy.Deployment) (steps []deploy.Step, waiting int, until uint64, err error) {
 	manager, err := StrategyManager.NewStrategyManagerCaller(d.StrategyManager, backend)
@@ -87,11 +88,11 @@ func Collect(ctx context.Context, backend deploy.Backend,
 	}
 	head, err := backend.BlockNumber(ctx)
 	if err != nil {
-		return nil, 0, 0, fmt.Errorf("ask the RPC for its newest block: %w", err)
+		return nil, 0, 0, fmt.Errorf("read the latest block number: %w", err)
 	}
 	for _, id := range ids {
 		free, err := manager.GetSlashResolutionBlock(opts, set, id)
-		if err != nil && !absent(err) {
+		if err != nil && !isMissingFunction(err) {
 			return nil, 0, 0, fmt.Errorf("read StrategyManager.getSlashResolutionBlock: %w", err)
 		}
 		if next := uint64(free) + 1; head+1 < next {
@@ -100,7 +101,7 @@ func Collect(ctx context.Context, backend deploy.Backend,
 			}
 			continue
 		}
-		s, err := step(fmt.Sprintf("bring slash %v to the treasury", id), d.StrategyManager,
+		s, err := step(fmt.Sprintf("transfer the stake of slash %v to the treasury", id), d.StrategyManager,
 			StrategyManager.StrategyManagerMetaData,
 			"clearBurnOrRedistributableShares", set, id)
 		if err != nil {
@@ -111,8 +112,9 @@ func Collect(ctx context.Context, backend deploy.Backend,
 	return steps, waiting, until, nil
 }
 
-// absent reports a contract that has no such function. EigenLayer before 1.13 holds no slash back and names no block.
-func absent(err error) bool {
+// isMissingFunction reports whether a call reverted without data, which means that the contract lacks the function.
+// EigenLayer before 1.13 has no delay for slashed stake.
+func isMissingFunction(err error) bool {
 	data, ok := revert.Data(err)
 	return len(data) == 0 && (ok || strings.Contains(err.Error(), "execution reverted"))
 }
@@ -142,7 +144,7 @@ func allow(ctx context.Context, backend deploy.Backend, avs *bindings.EspressoAV
 		amounts = []*big.Int{new(big.Int), sum}
 	}
 	for _, amount := range amounts {
-		s, err := step(fmt.Sprintf("let EspressoAVS take %v units of the token", amount), token,
+		s, err := step(fmt.Sprintf("approve EspressoAVS to spend %v units of the token", amount), token,
 			bindings.DevTokenMetaData, "approve", to, amount)
 		if err != nil {
 			return nil, err

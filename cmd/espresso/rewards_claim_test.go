@@ -132,7 +132,7 @@ func TestDelegatorAndAVSAdminClaimThroughTheSidecar(t *testing.T) {
 
 	show := "delegator rewards show" + earner + sidecar + s.chainFlags()
 	s.prints(show, "earned    3 STAKE, unclaimed 3 STAKE", "pending   1 STAKE")
-	s.refused("delegator rewards claim"+earner+sidecar+s.as(2), "nobody else may")
+	s.refused("delegator rewards claim"+earner+sidecar+s.as(2), "can claim for")
 	s.refused("delegator rewards claimer --claimer "+claimer.Hex()+earner+s.as(2), "only its own account")
 	s.must("delegator rewards claimer --broadcast --claimer " + claimer.Hex() + s.as(1))
 	s.must("delegator rewards claim --broadcast" + earner + sidecar + s.as(2))
@@ -143,7 +143,7 @@ func TestDelegatorAndAVSAdminClaimThroughTheSidecar(t *testing.T) {
 	avs := s.d.EspressoAVS.Hex()
 	s.refused("operator rewards claim --broadcast --operator "+avs+sidecar+s.as(0), "espresso steward refund")
 	s.refused("steward refund --broadcast --recipient "+avs+sidecar+s.as(0), "cannot pay tokens out")
-	s.refused("steward refund --broadcast"+sidecar+s.as(1), "nobody else may")
+	s.refused("steward refund --broadcast"+sidecar+s.as(1), "can claim for")
 	s.prints("steward refund"+sidecar+s.as(0), "Nothing was sent")
 	s.must("steward refund --broadcast" + sidecar + s.as(0))
 	s.wantBalance(admin, 2e18)

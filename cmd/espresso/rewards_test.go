@@ -126,7 +126,7 @@ func TestADayIsPaidOnce(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if text := s.must(pay(1)); !strings.Contains(text, "hand out rewards to 1 operators") ||
+	if text := s.must(pay(1)); !strings.Contains(text, "submit rewards for 1 operators") ||
 		!strings.Contains(text, "done") {
 		t.Fatalf("paid: %s", text)
 	}

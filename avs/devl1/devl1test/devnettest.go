@@ -1,7 +1,7 @@
-// Package devl1test starts private Ethereums for tests and bounds how long a test waits for them.
+// Package devl1test starts private Ethereum chains for tests, and limits how long a test waits for them.
 //
-// A test that looks at single blocks makes them by hand: BlockTime below zero, and L1.Mine. Where a program under test
-// waits for something that takes several blocks, finality for example, the chain needs a clock: BlockTime above zero.
+// A test that inspects individual blocks should set a negative BlockTime and call L1.Mine. If the code under test waits
+// for several blocks, for example for finality, the chain needs a positive BlockTime.
 package devl1test
 
 import (
@@ -31,11 +31,11 @@ func Start(t testing.TB, cfg devl1.Config) *devl1.L1 {
 	return l1
 }
 
-// Mined has a chain in fast mode make the block of a transaction, and gives its receipt: nobody has to look again and
-// again. Out of fast mode it must be in a block already.
+// Mined waits until a chain in fast mode has mined a transaction, and returns its receipt. If fast mode is off, the
+// transaction must already be in a block.
 func Mined(t testing.TB, l1 *devl1.L1, tx *types.Transaction) *types.Receipt {
 	t.Helper()
-	if err := l1.Mine(0); err != nil { // returns when the pool is empty
+	if err := l1.Mine(0); err != nil { // This returns once the pool is empty.
 		t.Fatal(err)
 	}
 	receipt, err := l1.Client().TransactionReceipt(t.Context(), tx.Hash())
@@ -45,18 +45,19 @@ func Mined(t testing.TB, l1 *devl1.L1, tx *types.Transaction) *types.Receipt {
 	return receipt
 }
 
-// Limit is what a busy machine may need for one program's work, and a small part of the ten minutes after which
-// `go test` gives up on a package.
+// Limit is a timeout that is long enough for a busy machine, but far below the ten minutes after which `go test` aborts
+// a package.
 const Limit = 2 * time.Minute
 
-// Within does some work and ends it after a limit, with an error that says so. The tests after it still run.
+// Within runs work and cancels it after limit, with an error that explains the timeout. This lets later tests still
+// run.
 func Within(ctx context.Context, limit time.Duration, work func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	err := work(ctx)
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		return fmt.Errorf(
-			"stopped after %s: it waits for what does not come, such as an L1 block that nobody makes: %w",
+			"timed out after %s, possibly while waiting for an L1 block that is never mined: %w",
 			limit, errors.Join(err, ctx.Err()))
 	}
 	return err

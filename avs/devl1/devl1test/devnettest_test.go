@@ -14,8 +14,8 @@ import (
 	"github.com/espresso-avs/espresso/avs/devl1/devl1test"
 )
 
-// Who waits for finality on a chain without a clock is told so, and on one with a clock the wait ends.
-func TestAWaitForFinalityEnds(t *testing.T) {
+// Waiting for finality must time out on a chain without timed blocks, and succeed on a chain with them.
+func TestWithinEndsWaitForFinality(t *testing.T) {
 	for _, c := range []struct {
 		blockTime, limit time.Duration
 		ends             bool
@@ -33,7 +33,7 @@ func TestAWaitForFinalityEnds(t *testing.T) {
 		if c.ends && err != nil {
 			t.Error(err)
 		}
-		if !c.ends && (!errors.Is(err, context.DeadlineExceeded) || !strings.Contains(err.Error(), "nobody makes")) {
+		if !c.ends && (!errors.Is(err, context.DeadlineExceeded) || !strings.Contains(err.Error(), "never mined")) {
 			t.Errorf("a wait for nothing ended with %v", err)
 		}
 	}

@@ -1,4 +1,4 @@
-// Package kmstest plays AWS KMS for tests, on a port of this machine.
+// Package kmstest provides a fake AWS KMS server on loopback for tests.
 package kmstest
 
 import (
@@ -15,11 +15,11 @@ import (
 	"github.com/ethereum/go-ethereum/crypto"
 )
 
-// Alias names the one key that there is.
+// Alias is the alias of the server's only key.
 const Alias = "alias/espresso"
 
-// Start serves a key until the test ends. It replaces all of AWS's variables, so that its library reaches nothing but
-// this server; a request for the machine's metadata comes here too, and fails the test.
+// Start serves a key until the test ends. It overrides all AWS environment variables, so that the SDK can only reach
+// this server. Requests for instance metadata also go to it, and fail the test.
 func Start(t *testing.T, public *ecdsa.PublicKey, signs *ecdsa.PrivateKey) {
 	t.Helper()
 	server := httptest.NewServer(service{t, public, signs})
@@ -64,10 +64,10 @@ func (s service) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if err != nil {
 		s.t.Errorf("KMS was asked to %s %s: %v", r.Method, r.URL, err)
 	}
-	_ = json.NewEncoder(w).Encode(answer) // the client may be gone
+	_ = json.NewEncoder(w).Encode(answer) // The client may have disconnected.
 }
 
-// publicKey is a SubjectPublicKeyInfo for secp256k1.
+// publicKey returns the key as a DER SubjectPublicKeyInfo for secp256k1.
 func (s service) publicKey() ([]byte, error) {
 	point := crypto.FromECDSAPub(s.public)
 	return asn1.Marshal(struct {
@@ -79,7 +79,8 @@ func (s service) publicKey() ([]byte, error) {
 	})
 }
 
-// sign answers with the high s, which KMS gives every other time and Ethereum refuses.
+// sign returns a signature with a high s value. KMS does that half of the time, and Ethereum rejects it unless it is
+// normalized.
 func (s service) sign(digest []byte) ([]byte, error) {
 	sig, err := crypto.Sign(digest, s.signs)
 	if err != nil {

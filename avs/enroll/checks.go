@@ -11,18 +11,18 @@ import (
 	core "github.com/espresso-avs/espresso/core/types"
 )
 
-// ErrRefused marks plans that cannot succeed; the message says what to change.
+// ErrRefused means that a plan cannot succeed. The wrapping error explains what to change.
 var ErrRefused = errors.New("refused")
 
 func refused(text string, a ...any) error {
 	return fmt.Errorf("%w: %s", ErrRefused, fmt.Sprintf(text, a...))
 }
 
-// refuse finds what would make a registration fail, before anything is sent.
-func refuse(v *chainState, c Config) error {
-	checks := []func(*chainState, Config) error{refuseAccount, refuseKey, refuseStake, refuseMembership}
+// checkRegistration returns an error if a registration would fail, so that nothing is sent.
+func checkRegistration(v *chainState, c Config) error {
+	checks := []func(*chainState, Config) error{checkAccount, checkKey, checkStake, checkMembership}
 	if c.Set == 1 {
-		checks = []func(*chainState, Config) error{refuseSecondSetAlone, refuseStake, refuseEmpty}
+		checks = []func(*chainState, Config) error{checkInSetZero, checkStake, checkAllocatable}
 	}
 	for _, check := range checks {
 		if err := check(v, c); err != nil {
@@ -32,9 +32,9 @@ func refuse(v *chainState, c Config) error {
 	return nil
 }
 
-func refuseAccount(v *chainState, c Config) error {
+func checkAccount(v *chainState, c Config) error {
 	if c.Wallet.Address != v.operator && !v.isOperator {
-		return refused("only %s itself can become an operator, nobody on its behalf", v.operator)
+		return refused("only %s itself can become an operator; another account cannot register it", v.operator)
 	}
 	if !v.isOperator && v.delegatedTo != (common.Address{}) && v.delegatedTo != v.operator {
 		return refused(
@@ -44,42 +44,43 @@ func refuseAccount(v *chainState, c Config) error {
 	return nil
 }
 
-// refuseSecondSetAlone: set 1 has no key of its own.
-func refuseSecondSetAlone(v *chainState, _ Config) error {
+// checkInSetZero requires membership of operator set 0, because set 1 has no key of its own.
+func checkInSetZero(v *chainState, _ Config) error {
 	if !v.inOtherSet {
-		return refused("%s is not a member of operator set 0, and set 1 is joined beside it: register for set 0 first",
+		return refused("%s is not a member of operator set 0, which set 1 requires: register for set 0 first",
 			v.operator)
 	}
 	return nil
 }
 
-func refuseKey(v *chainState, c Config) error {
+func checkKey(v *chainState, c Config) error {
 	key := c.BLS.Public()
 	ours := registrarHash(key)
 	switch {
 	case v.keyHash != ours && v.keyUsed && (v.keyHash == (core.Hash{}) || c.ReplaceKey):
 		return refused(
-			"the BLS key %s was registered before (by this or another operator, for this or another AVS), and "+
-				"EigenLayer takes a key only once: make a new one with `espresso keys new`", key)
+			"the BLS key %s was registered before (by any operator, for any AVS), and EigenLayer accepts a key only "+
+				"once: generate a new one with `espresso keys new`", key)
 	case replacesKey(v, c) && v.member:
-		return refused("%s is a member with another BLS key: leave the set first, and replace the key on the way back",
+		return refused("%s is a member with another BLS key: leave the set first, and replace the key when you "+
+			"register again",
 			v.operator)
 	case v.keyHash != (core.Hash{}) && v.keyHash != ours && !c.ReplaceKey:
 		return refused(
-			"%s has another BLS key registered for operator set 0: use that key's keystore, or to give it up for "+
-				"good leave the set and register with --replace-key", v.operator)
+			"%s has another BLS key registered for operator set 0: use that key's keystore, or replace the key "+
+				"permanently by leaving the set and registering with --replace-key", v.operator)
 	case v.member && v.currentKey != key.Hash():
-		return refused("%s joined with another BLS key than %s: use that key's keystore", v.operator, key)
+		return refused("%s joined with a BLS key other than %s: use that key's keystore", v.operator, key)
 	}
 	return nil
 }
 
-// replacesKey reports whether another key must go before ours is registered.
+// replacesKey reports whether a different key must be deregistered before the configured one is registered.
 func replacesKey(v *chainState, c Config) bool {
 	return c.ReplaceKey && v.keyHash != (core.Hash{}) && v.keyHash != registrarHash(c.BLS.Public())
 }
 
-func refuseStake(v *chainState, c Config) error {
+func checkStake(v *chainState, c Config) error {
 	if v.multiplier == nil {
 		return refused("strategy %s does not count in operator set %d: use one of %v", v.strategy, c.Set,
 			c.strategies())
@@ -92,13 +93,13 @@ func refuseStake(v *chainState, c Config) error {
 		return refused("only %s itself can deposit its stake: leave the deposit out", v.operator)
 	}
 	if v.balance.Cmp(missing) < 0 {
-		return refused("%s holds %s (token %s) and %s are still to be deposited: bring tokens, or deposit less",
+		return refused("%s holds %s (token %s), but %s must still be deposited: send tokens to it, or deposit less",
 			v.operator, v.unit.Format(v.balance), v.token, v.unit.Format(missing))
 	}
 	return nil
 }
 
-func refuseMembership(v *chainState, c Config) error {
+func checkMembership(v *chainState, c Config) error {
 	if v.member {
 		return nil
 	}
@@ -107,32 +108,32 @@ func refuseMembership(v *chainState, c Config) error {
 			"operator set 0 is full with %d of %d operators: wait until one leaves or the owner raises the capacity",
 			v.members, v.capacity)
 	}
-	if err := refuseEmpty(v, c); err != nil {
+	if err := checkAllocatable(v, c); err != nil {
 		return err
 	}
 	if weight := predictWeight(v, c); weight < max(v.minimum, 1) {
 		return refused(
-			"the stake would weigh %d gwei and the AVS asks for %d: deposit more, get more delegated, or allocate a "+
-				"larger share", weight, max(v.minimum, 1))
+			"the stake would have a weight of %d gwei, but the AVS requires %d: deposit more, get more stake "+
+				"delegated, or allocate a larger fraction", weight, max(v.minimum, 1))
 	}
 	return nil
 }
 
-func refuseEmpty(v *chainState, c Config) error {
+func checkAllocatable(v *chainState, c Config) error {
 	if !v.member && reachableMagnitude(v, c.Magnitude) == 0 {
 		return refused(
-			"nothing of the stake in strategy %s is left to allocate: it was slashed away or is "+
-				"allocated to other sets", v.strategy)
+			"no stake in strategy %s is left to allocate: it was slashed or is allocated to other sets", v.strategy)
 	}
 	return nil
 }
 
-// predictWeight is the weight in gwei after the planned deposit and allocation, as EspressoAVS.weights will count it.
+// predictWeight returns the weight in gwei that EspressoAVS.weights will report after the planned deposit and
+// allocation.
 func predictWeight(v *chainState, c Config) uint64 {
 	return weightAt(v, max(plannedMagnitude(v), reachableMagnitude(v, c.Magnitude)))
 }
 
-// weightAt is the weight in gwei with another magnitude.
+// weightAt returns the weight in gwei that the operator would have with the given magnitude.
 func weightAt(v *chainState, magnitude uint64) uint64 {
 	shares := new(big.Int).Add(v.shares, v.newShares)
 	if v.maximum == 0 {
