@@ -11,12 +11,14 @@ import (
 	"github.com/espresso-avs/espresso/avs/devl1/devl1test"
 	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/internal/avstest"
+	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
 // Under Amsterdam, the first snapshot of 50 members needs more than 2^24 gas. The fixture takes that one when it starts
-// the light client, and the recovery takes another.
+// the light client, and the recovery takes another. Only a run with TEST_SIZE=full has that many members.
 func TestTakeSnapshotUnderAmsterdam(t *testing.T) {
-	const operators, snapshotLife = 50, 256
+	const snapshotLife = 256
+	operators := testsize.Choose(50, 8)
 	w := avstest.New(t, avstest.Options{Operators: operators, Amsterdam: true})
 	w.Mine(t, snapshotLife)
 	if err := w.L1.Fast(true); err != nil {

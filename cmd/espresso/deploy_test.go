@@ -69,7 +69,7 @@ func TestDeployLeadsToAStartedLightClient(t *testing.T) {
 
 	account := " --rpc " + l1.HTTP() +
 		" --deployment @deployment.json --ecdsa-keystore @eth.json --ecdsa-password-file @password"
-	s.refused("deploy --config @hasty.yaml"+account, "no longer than the window of 1000 blocks")
+	s.refused("deploy --config @hasty.yaml"+account, "exceed the slashable window of 1000 blocks")
 	if out := s.must("deploy --config @deploy.yaml" + account); !strings.Contains(out, "create TimelockController") ||
 		!strings.Contains(out, "Nothing was sent") {
 		t.Fatalf("the plan: %s", out)

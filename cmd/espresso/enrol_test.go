@@ -235,8 +235,8 @@ func TestRegisterExplainsBadInput(t *testing.T) {
 	keys := " --ecdsa-keystore @eth.json --ecdsa-password-file @password --bls-keystore @bls.json " +
 		"--bls-password-file @password"
 	s.refused(base+keys+" --deposit 99", "holds 50 STAKE")
-	s.refused(base+keys, "would weigh 0 gwei")
-	s.refused(base+keys+" --deposit 1e3", "is no amount")
+	s.refused(base+keys, "a weight of 0 gwei")
+	s.refused(base+keys+" --deposit 1e3", "not a valid amount")
 	s.refused(base+keys+" --magnitude 2", "up to 1")
 	s.refused(base+keys+" --strategy 0x12", "is not a valid address")
 	s.refused(strings.Replace(base, "127.0.0.1/tcp/9470", "0.0.0.0/tcp/9470", 1)+keys, "is a listen address")
