@@ -92,7 +92,7 @@ func TestResumeExplainsShorterChain(t *testing.T) {
 		t.Fatal(err)
 	}
 	finalized(t, again, at(t, l1, 18))
-	dropped(t, again, 0, "18 was final before; only if this is a development chain that was made anew, remove "+path)
+	dropped(t, again, 0, "18 was already finalized; only if this is a development chain that was reset, remove "+path)
 }
 
 func TestResumeReportsInvalidPositionFile(t *testing.T) {
