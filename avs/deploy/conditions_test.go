@@ -28,7 +28,7 @@ func TestConditionsCheckRejectsUnsuitableParameters(t *testing.T) {
 		"a lag below the delay": {mainnet, func(p *types.Params) { p.RootLag = 34 },
 			[]string{"root_lag: 34", "at least 35"}},
 		"a beacon of half a second": {mainnet, func(p *types.Params) { p.BeaconSteps = 200_000 },
-			[]string{"beacon_steps: 200000, about 2ms", "4000000000"}},
+			[]string{"beacon_steps: 200000 steps take about 2ms", "4000000000"}},
 		"a window of a day": {day, func(*types.Params) {}, []string{"valid for 3600 L1 blocks",
 			"at most 10216"}},
 		"a window of ten minutes": {testnet, func(*types.Params) {}, []string{"valid for 25 L1 blocks",
