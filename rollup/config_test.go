@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestTheExampleHoldsTheDefaults(t *testing.T) {
+func TestSampleConfigHasTheDefaults(t *testing.T) {
 	c, err := LoadConfig(filepath.Join("..", "config-files", "rollup.yaml"))
 	if err != nil {
 		t.Fatal(err)
@@ -14,6 +14,6 @@ func TestTheExampleHoldsTheDefaults(t *testing.T) {
 	want := DefaultConfig()
 	if fmt.Sprint(c.RPC) != fmt.Sprint(want.RPC) || c.LogLevel != want.LogLevel ||
 		filepath.Base(c.DataDir) != want.DataDir {
-		t.Fatalf("the file says %+v, the defaults are %+v", c, want)
+		t.Fatalf("the file has %+v, the defaults are %+v", c, want)
 	}
 }

@@ -71,6 +71,18 @@ func TestGenesisVersion2LacksTheKeyThatOlderNodesNeed(t *testing.T) {
 	}
 }
 
+// Every existing version 2 genesis would be rejected if this hash changed.
+func TestBuildGenesisKeepsTheEncodingOfItsParameters(t *testing.T) {
+	p := testParams()
+	p.Terms.Deadline, p.Terms.Submitters, p.Terms.Partners = 60, []common.Address{{1}}, testPartners[:1]
+	g, err := BuildGenesis(p)
+	ok(t, err)
+	const want = "0xcac5b736190143494010e1b9f78b24ececb98a7369895c0cc85d4a14593c277d"
+	if got := g.Ethereum.Mixhash.Hex(); got != want {
+		t.Errorf("mixHash is %s, want %s", got, want)
+	}
+}
+
 func TestParseGenesisRejectsInvalidFiles(t *testing.T) {
 	type edit struct{ old, new, want string }
 	shared := []edit{

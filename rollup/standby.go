@@ -93,6 +93,3 @@ func (e *Ethereum) duration(ctx context.Context, blocks uint64) (time.Duration, 
 	first, err := e.Block(ctx, last.Number-min(last.Number, blocks))
 	return max(time.Duration(last.Seconds-min(last.Seconds, first.Seconds))*time.Second, time.Second), err
 }
-
-// sleep waits for a duration, or until ctx ends.
-func sleep(ctx context.Context, d time.Duration) error { return clock.Sleep(ctx, d) }

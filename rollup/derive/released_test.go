@@ -13,13 +13,19 @@ import (
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
 
-// releasedHead is the last block that release 0.2.0 derives in TestVersion1DerivesTheBlocksOfTheRelease. It must never
-// change.
-const releasedHead = "0x21c816e78ef97026219fe855e01b8ce6736970f754db4e1eae3c7a49b6182ed3"
-
-// The input covers the cases that version 2 treats differently: full blocks, transactions that are out of order,
-// underpriced or short of gas, a forced transaction after its deposit, and the backlog of an outage.
+// The expected hashes must never change, because running rollups would split. Release 0.2.0 computed this one.
 func TestVersion1DerivesTheBlocksOfTheRelease(t *testing.T) {
+	checkFixedInput(t, newRollup, "0x21c816e78ef97026219fe855e01b8ce6736970f754db4e1eae3c7a49b6182ed3")
+}
+
+func TestVersion2DerivesUnchangedBlocks(t *testing.T) {
+	checkFixedInput(t, newRollupV2, "0xa7d1085176f5d6053473e71ff0bbd53d2b504ccba674fefd042f76626bfa34e5")
+}
+
+// checkFixedInput compares the hash of the last block. The input covers the cases that the versions treat differently:
+// full blocks, transactions that are out of order, underpriced or short of gas, a forced transaction after its deposit,
+// and the backlog of an outage.
+func checkFixedInput(t *testing.T, newRollup constructor, want string) {
 	r := newRollup(t, 5*params.TxGas, entries(
 		derive.Entry{To: addressOf(account(3)), AmountGwei: 1e9},
 		derive.Entry{Transaction: derive.Decode(transfer(t, account(3), 0, 8))[0]},
@@ -54,7 +60,7 @@ func TestVersion1DerivesTheBlocksOfTheRelease(t *testing.T) {
 	if r.balance(*receiver(9)) == 0 || r.balance(*receiver(6)) == 0 {
 		t.Error("no transactions were executed")
 	}
-	if got := r.chain.CurrentBlock().Hash().Hex(); got != releasedHead {
-		t.Errorf("the last block is %s, want %s", got, releasedHead)
+	if got := r.chain.CurrentBlock().Hash().Hex(); got != want {
+		t.Errorf("the last block is %s, want %s", got, want)
 	}
 }
