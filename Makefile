@@ -30,7 +30,7 @@ lint: ## formatting, vet, who imports whom
 # The laws of docs/verification.md that play seeds: a package, and its tests.
 LAWS ?= core/sim:NoForkAndNoFraming core/sim:ErasUnderChaos core/sim:ErasAndEpochs core/sim:EpochsUnderChaos core/sim:TooManyTwins core/sim:CrashAtEvery \
   core/sim:NobodyStalls core/sim:FallbackErasCommit core/sim:LatencyIsSix core/sim:MessagesPerBlock core/sim:Soak core/sim:SameSeed \
-  core/sim:ProviderFaults core/hotshot:TheSimulatorKillsMutants operator/vault:NoCrash avs/registry:TablesUnderReorg avs/registry:FaultyProvider avs/poster:500Seeds
+  core/sim:ProviderFaults core/hotshot:SimulatorKillsMutants operator/vault:NoCrash avs/registry:TablesUnderReorg avs/registry:FaultyProvider avs/poster:500Seeds
 FOR ?= 30m
 
 hunt: ## every law that plays seeds, each for FOR (30m); LAWS=core/sim:Soak picks

@@ -9,34 +9,36 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Plan is what certified headers fixed about an epoch: the root two epochs before it, the root's child, and one header
-// each with the beacon's output and the coin.
+// Plan holds the parameters of an epoch, as far as certified headers have fixed them. They come from the epoch root two
+// epochs earlier, the root's child, and the headers that carry the VDF output and the coin.
 type Plan struct {
 	Epoch    types.Epoch
-	Table    types.Hash  // commitment of the stake table
-	L1       types.L1Ref // where it was read
-	CoinSeed types.Hash  // lanes are drawn from it, unless there is a
-	// that the epoch's operators dealt, by the hash of its dealing; zero: no header of the epoch before names one
-	Coin         types.Hash
-	BeaconInput  types.Hash // zero: the root's child is not there yet, or the epoch needs no beacon (0 and 1)
-	BeaconOutput types.Hash // zero: no header carries it yet
+	Table    types.Hash  // commitment to the stake table
+	L1       types.L1Ref // L1 block at which the stake table was read
+	CoinSeed types.Hash  // seed that elects a fallback lane if the epoch has no dealt coin
+	// Coin is the hash of the dealing of the epoch's common coin. It is zero if no header of the previous epoch names
+	// one.
+	Coin types.Hash
+	// BeaconInput is the input of the VDF. It is zero until the root's child exists, and always in epochs 0 and 1.
+	BeaconInput  types.Hash
+	BeaconOutput types.Hash // BeaconOutput is the output of the VDF. It is zero until a header carries it.
 	Protocol     types.Protocol
 }
 
-// Agenda is what a chain up to a block fixed about the block's epoch and the two after it. Every block has one, as it
-// has a tree.
+// Agenda is the epoch schedule: the parameters that the chain up to some block has fixed for that block's epoch and the
+// next two. Every block has its own Agenda.
 type Agenda struct {
-	Leaders *committee.Leaders // who leads nothing for a while; nil: the epoch's protocol has no suspensions
-	Seed    types.Hash         // of the leaders of Now
-	Now     Plan               // of the block's epoch
-	Next    Plan               // of the epoch after it
-	After   Plan               // of the one after that: nothing but the epoch until the root
+	Leaders *committee.Leaders // suspended leaders, or nil if the epoch's protocol has no suspensions
+	Seed    types.Hash         // seed for leader election in the current epoch
+	Now     Plan               // the block's epoch
+	Next    Plan               // the following epoch
+	After   Plan               // the epoch after Next, whose stake table is unknown until the epoch root
 }
 
-// GenesisAgenda is that of block 0: its table and seed serve epochs 0 and 1.
+// GenesisAgenda returns the schedule at block 0. The genesis table and seed apply to epochs 0 and 1.
 func GenesisAgenda(genesis *types.Block) Agenda { return FirstAgenda(genesis, types.ProtocolBase) }
 
-// FirstAgenda is the GenesisAgenda of a network that begins with a protocol.
+// FirstAgenda is like GenesisAgenda for a network that starts with protocol p.
 func FirstAgenda(genesis *types.Block, p types.Protocol) Agenda {
 	h := &genesis.Header
 	plan := func(e types.Epoch) Plan {
@@ -45,7 +47,8 @@ func FirstAgenda(genesis *types.Block, p types.Protocol) Agenda {
 	return Agenda{Seed: h.CoinSeed, Now: plan(0), Next: plan(1), After: Plan{Epoch: 2, Protocol: p}}
 }
 
-// NextSeed is the leaders' seed of the next epoch, if the current one ended here (docs/protocol.md, section 5).
+// NextSeed returns the leader election seed that the next epoch would have if the current one ended at this block
+// (docs/protocol.md, section 5).
 func (a *Agenda) NextSeed() types.Hash {
 	switch {
 	case a.Next.Epoch == 1:
@@ -56,7 +59,7 @@ func (a *Agenda) NextSeed() types.Hash {
 	return beacon.Seed(a.Next.Epoch, a.Next.BeaconOutput)
 }
 
-// afterEpoch is the agenda at the beginning of the next epoch.
+// afterEpoch returns the schedule at the start of the next epoch.
 func (a *Agenda) afterEpoch() Agenda {
 	out := Agenda{Seed: a.NextSeed(), Now: a.Next, Next: a.After, After: Plan{Epoch: a.After.Epoch + 1,
 		Protocol: a.After.Protocol}}
@@ -64,7 +67,7 @@ func (a *Agenda) afterEpoch() Agenda {
 	return out
 }
 
-// afterBlock is the agenda after a block whose parent's agenda is a.
+// afterBlock returns the schedule after block b, given that a is the schedule of its parent.
 func (a *Agenda) afterBlock(p *types.Params, b *types.Block) Agenda {
 	if b.Closing() {
 		return *a
@@ -95,12 +98,12 @@ func (a *Agenda) afterBlock(p *types.Params, b *types.Block) Agenda {
 	return out
 }
 
-// wantsCoin reports whether a header may still name a coin for the next epoch. Epochs 0 and 1 have none: they draw from
-// genesis' seed.
+// wantsCoin reports whether a header may still name a common coin for the next epoch. Epochs 0 and 1 have no dealt
+// coin, and use the genesis seed instead.
 func (a *Agenda) wantsCoin() bool { return a.Next.Epoch > 1 && a.Next.Coin.IsZero() }
 
-// beaconDue is the plan whose beacon output a header may carry now: the oldest that has an input and no output, so that
-// the header's words alone say whose it is.
+// beaconDue returns the epoch whose VDF output the next header may carry, or nil. That is always the oldest epoch with
+// an input but no output, so a header does not need to state which epoch its output belongs to.
 func (a *Agenda) beaconDue() *Plan {
 	for _, p := range []*Plan{&a.Next, &a.After} {
 		if !p.BeaconInput.IsZero() && p.BeaconOutput.IsZero() {
@@ -110,17 +113,17 @@ func (a *Agenda) beaconDue() *Plan {
 	return nil
 }
 
-// The versions of an encoded agenda, its first byte. The older one is written as long as it can say everything, so that
-// who goes back to a program that knows no other finds its directory whole.
+// The first byte of an encoded Agenda is its version. The older version is written whenever it can represent the value,
+// so that an operator can still downgrade to a release that only reads that version.
 const (
-	agendaBase     = 2 // all epochs have ProtocolBase
-	agendaProtocol = 3 // each plan has its protocol, and the leaders are there
+	agendaBase     = 2 // all three epochs use ProtocolBase
+	agendaProtocol = 3 // adds each epoch's protocol and the suspended leaders
 )
 
-// ErrAgenda is wrapped by every refusal of an encoded agenda.
-var ErrAgenda = errors.New("bad agenda")
+// ErrAgenda is wrapped by every error of DecodeAgenda.
+var ErrAgenda = errors.New("invalid epoch schedule")
 
-// EncodeAgenda is the canonical form, which the shell stores with the tip.
+// EncodeAgenda returns the canonical encoding, which the caller stores with the last decided block.
 func EncodeAgenda(a Agenda) []byte {
 	w := types.Writer{}
 	w.Grow(640)
@@ -143,12 +146,12 @@ func EncodeAgenda(a Agenda) []byte {
 	return w.Bytes()
 }
 
-// DecodeAgenda reads what EncodeAgenda wrote and nothing else.
+// DecodeAgenda decodes the output of EncodeAgenda. It rejects every encoding that is not canonical.
 func DecodeAgenda(b []byte) (Agenda, error) {
 	r := types.NewReader(b)
 	version := r.U8()
 	if version != agendaBase && version != agendaProtocol {
-		r.Fail("agenda version %d; this program reads %d and %d", version, agendaBase, agendaProtocol)
+		r.Fail("unsupported version %d (this program reads %d and %d)", version, agendaBase, agendaProtocol)
 	}
 	a := Agenda{Seed: r.Hash()}
 	for _, p := range a.plans() {
@@ -165,7 +168,7 @@ func DecodeAgenda(b []byte) (Agenda, error) {
 		a.Leaders = readLeaders(r)
 	}
 	if r.Err() == nil && a.version() != version {
-		r.Fail("agenda version %d, want %d", version, a.version())
+		r.Fail("encoded as version %d, expected %d", version, a.version())
 	}
 	if err := r.Finish(); err != nil {
 		return Agenda{}, fmt.Errorf("%w: %w", ErrAgenda, err)
@@ -196,7 +199,7 @@ func readLeaders(r *types.Reader) *committee.Leaders {
 	return l
 }
 
-// version is the oldest that says everything.
+// version returns the oldest encoding version that can represent a.
 func (a *Agenda) version() uint8 {
 	if a.Leaders != nil {
 		return agendaProtocol
@@ -211,7 +214,7 @@ func (a *Agenda) version() uint8 {
 
 func (a *Agenda) plans() []*Plan { return []*Plan{&a.Now, &a.Next, &a.After} }
 
-// hashes are a plan's in the order of its encoding.
+// hashes returns pointers to the hash fields, in the order in which they are encoded.
 func (p *Plan) hashes() []*types.Hash {
 	return []*types.Hash{&p.Table, &p.L1.Hash, &p.CoinSeed, &p.Coin, &p.BeaconInput, &p.BeaconOutput}
 }

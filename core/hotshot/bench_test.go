@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// BenchmarkMachine is the rules alone: n machines, no signatures, no network, no disk; one operation is one view of all
-// of them, with the encoding and decoding of every message.
+// BenchmarkMachine measures the state machine without signatures, network or disk. One operation is one view on all n
+// machines, including the encoding and decoding of messages.
 func BenchmarkMachine(b *testing.B) {
 	for _, n := range []int{4, 16, 64} {
 		b.Run(fmt.Sprintf("n=%d", n), func(b *testing.B) {

@@ -14,11 +14,10 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// cancelSig is of keys that add up to nothing: alone, their sum is the neutral element, which verifies nowhere.
+// cancelSig stands for the signatures of keys that sum to zero. An aggregate of only these never verifies.
 var cancelSig = types.Signature{0xca}
 
-// trustingCrypto signs nothing and believes everything but the signature 0xbad...: stories are about rules, not about
-// signatures.
+// trustingCrypto accepts every signature except badSig, because the scripted tests check rules and not cryptography.
 type trustingCrypto struct{}
 
 func (trustingCrypto) Aggregate(sigs []types.Signature) (types.Signature, error) {
@@ -44,43 +43,43 @@ func (trustingCrypto) Verify(claims ...verify.Claim) error {
 
 var badSig = types.Signature{0xba, 0xd0}
 
-// roundRobin is a committee whose leader of view v is v mod n, for readable stories.
+// roundRobin is a committee whose leader of view v is v mod n, which keeps the scripted tests readable.
 type roundRobin struct{ *committee.Committee }
 
-func (c roundRobin) Leader(s types.Slot) types.OperatorIndex {
+func (r roundRobin) Leader(s types.Slot) types.OperatorIndex {
 	if s.Lane != 0 {
 		return types.OperatorIndex(s.Lane - 1)
 	}
-	return types.OperatorIndex(uint64(s.View) % uint64(c.N()))
+	return types.OperatorIndex(uint64(s.View) % uint64(r.N()))
 }
 
-// Redraw goes on with the next operator.
-func (c roundRobin) Redraw(s types.Slot, draw uint64) types.OperatorIndex {
-	return types.OperatorIndex((uint64(s.View) + draw) % uint64(c.N()))
+// Redraw selects the next operator.
+func (r roundRobin) Redraw(s types.Slot, draw uint64) types.OperatorIndex {
+	return types.OperatorIndex((uint64(s.View) + draw) % uint64(r.N()))
 }
 
-// cluster is a few machines whose messages wait to be delivered by hand.
+// cluster is a set of machines whose messages are queued until the test delivers them.
 type cluster struct {
 	t          testing.TB
 	cfg        hotshot.Config
-	verifier   *verify.Verifier // of a node that knows every table
+	verifier   *verify.Verifier // knows the stake table of every epoch
 	genesis    *types.Block
-	protocol   types.Protocol // of epochs 0 and 1
+	protocol   types.Protocol // protocol of epochs 0 and 1
 	members    []committee.Member
 	membership func(types.Epoch) []types.OperatorIndex // the replicas in an epoch's committee, in table order
 	nowMs      uint64
 	nodes      []*replica
 	deliveries []delivery
 	log        strings.Builder
-	blockNames map[types.Hash]string                                             // names of blocks
+	blockNames map[types.Hash]string                                             // short names for transcripts
 	newMachine func(hotshot.Config, hotshot.DiskState) (*hotshot.Machine, error) // hotshot.New unless a rule is broken
-	silent     bool                                                              // writes no transcript
-	// only this node is in the transcript; -1: all are
+	silent     bool                                                              // disables the transcript
+	// watched is the only node that appears in the transcript, or -1 for all nodes.
 	watched int
 	effects int
 }
 
-// replica is one machine and what it asked for last.
+// replica is one machine with its simulated disk and its latest requests.
 type replica struct {
 	*hotshot.Machine
 	index           types.OperatorIndex
@@ -92,10 +91,10 @@ type replica struct {
 	dealingFetches  []hotshot.FetchDealing
 	handOverFetches []hotshot.FetchHandOver
 	beaconRequests  []hotshot.EvaluateBeacon
-	opensByHand     bool                 // opens epochs by hand
-	readsByHand     bool                 // reads tables by hand
-	noBeacons       bool                 // evaluates no beacon
-	handOvers       []*types.HandOverMsg // hand-overs on its disk
+	opensByHand     bool                 // the test responds to OpenEpoch
+	readsByHand     bool                 // the test responds to ReadTable
+	noBeacons       bool                 // ignores EvaluateBeacon
+	handOvers       []*types.HandOverMsg // stored handovers
 	record          *hotshot.Record
 	stored          map[types.Hash]*types.Block
 	tip             *hotshot.Decided
@@ -110,10 +109,10 @@ type replica struct {
 	reasons         []verify.Reason
 	signed          []types.Statement
 	outdated        []hotshot.UnsupportedProtocol
-	gaveUp          []hotshot.GaveUpEra
+	hasTimedOut     []hotshot.GaveUpEra
 	entered         []hotshot.EnteredView
 	disconnected    bool
-	sharesByHand    bool // shares are announced by hand
+	sharesByHand    bool // the test sends SharesAvailable
 }
 
 type delivery struct {
@@ -121,7 +120,7 @@ type delivery struct {
 	msg      types.Message
 }
 
-// tableSet is the tables that one node knows.
+// tableSet holds the stake tables that one node knows.
 type tableSet struct {
 	known map[types.Epoch]verify.Committee
 }
@@ -136,14 +135,14 @@ func newCluster(t testing.TB, n int) *cluster {
 	return newClusterOf(t, n, types.MaxEpochBlocks, nil)
 }
 
-// newClusterOf is n machines whose epochs have so many blocks; members says who is in which committee, nil: everybody
-// in all.
+// newClusterOf returns n machines with the given epoch length. members selects each epoch's committee, and nil selects
+// all machines.
 func newClusterOf(t testing.TB, n int, epochBlocks uint64, members func(types.Epoch) []types.OperatorIndex) *cluster {
 	t.Helper()
 	return newClusterWith(t, n, epochBlocks, members, types.ProtocolBase)
 }
 
-// newClusterWith begins with a protocol.
+// newClusterWith is like newClusterOf, and also sets the initial protocol.
 func newClusterWith(t testing.TB, n int, epochBlocks uint64,
 	members func(types.Epoch) []types.OperatorIndex, p types.Protocol) *cluster {
 	t.Helper()
@@ -171,7 +170,7 @@ func newClusterWith(t testing.TB, n int, epochBlocks uint64,
 	params := types.DefaultParams()
 	params.EpochBlocks, params.BeaconSteps = epochBlocks, 8
 	h.cfg = hotshot.Config{Genesis: h.genesis, Crypto: trustingCrypto{}, Params: params, TauMs: 1000, L1DelayMs: 30_000,
-		Protocol: h.protocol, ExchangeUpTo: -1} // votes to everybody: core/sim
+		Protocol: h.protocol, ExchangeUpTo: -1} // core/sim tests the broadcast route
 	h.verifier = h.newVerifier(allTables{h})
 	for i := range n {
 		h.nodes = append(h.nodes, h.open(types.OperatorIndex(i),
@@ -183,121 +182,122 @@ func newClusterWith(t testing.TB, n int, epochBlocks uint64,
 // allTables knows the committee of every epoch.
 type allTables struct{ h *cluster }
 
-func (e allTables) Committee(epoch types.Epoch) (verify.Committee, bool) {
-	return roundRobin{e.h.table(epoch).WithTerms(committee.Terms{Protocol: e.h.protocol})}, true
+func (a allTables) Committee(epoch types.Epoch) (verify.Committee, bool) {
+	return roundRobin{a.h.table(epoch).WithTerms(committee.Terms{Protocol: a.h.protocol})}, true
 }
 
-func (h *cluster) newVerifier(c verify.Committees) *verify.Verifier {
-	return verify.New(verify.Config{Genesis: h.genesis.Hash(), Committees: c, Crypto: trustingCrypto{},
-		Params: h.cfg.Params})
+func (cl *cluster) newVerifier(c verify.Committees) *verify.Verifier {
+	return verify.New(verify.Config{Genesis: cl.genesis.Hash(), Committees: c, Crypto: trustingCrypto{},
+		Params: cl.cfg.Params})
 }
 
-func (h *cluster) newTableSet() *tableSet {
-	return &tableSet{map[types.Epoch]verify.Committee{0: roundRobin{h.table(0).
-		WithTerms(committee.Terms{Expires: 1 << 62, Protocol: h.protocol})}}}
+func (cl *cluster) newTableSet() *tableSet {
+	return &tableSet{map[types.Epoch]verify.Committee{0: roundRobin{cl.table(0).
+		WithTerms(committee.Terms{Expires: 1 << 62, Protocol: cl.protocol})}}}
 }
 
-// table is the stake table of an epoch, without a seed.
-func (h *cluster) table(e types.Epoch) *committee.Committee {
-	h.t.Helper()
+// table returns the stake table of an epoch, without a seed.
+func (cl *cluster) table(e types.Epoch) *committee.Committee {
+	cl.t.Helper()
 	if e == 1 {
-		return h.table(0).WithEpoch(1, types.Hash{})
+		return cl.table(0).WithEpoch(1, types.Hash{})
 	}
 	var rows []committee.Member
-	for _, i := range h.membership(e) {
-		rows = append(rows, h.members[i])
+	for _, i := range cl.membership(e) {
+		rows = append(rows, cl.members[i])
 	}
 	c, err := committee.New(e, types.Hash{}, rows)
 	if err != nil {
-		h.t.Fatal(err)
+		cl.t.Fatal(err)
 	}
 	return c
 }
 
-// replicasIn are those of an epoch's committee.
-func (h *cluster) replicasIn(e types.Epoch) []types.OperatorIndex {
+// replicasIn returns the members of an epoch's committee.
+func (cl *cluster) replicasIn(e types.Epoch) []types.OperatorIndex {
 	if e == 1 {
 		e = 0
 	}
-	return h.membership(e)
+	return cl.membership(e)
 }
 
-func (h *cluster) open(i types.OperatorIndex, found hotshot.DiskState, tables *tableSet) *replica {
-	h.t.Helper()
-	cfg := h.cfg
+func (cl *cluster) open(i types.OperatorIndex, found hotshot.DiskState, tables *tableSet) *replica {
+	cl.t.Helper()
+	cfg := cl.cfg
 	cfg.Operator, cfg.Committees = types.Address{byte(i + 1)}, tables
-	m, err := h.newMachine(cfg, found)
+	m, err := cl.newMachine(cfg, found)
 	if err != nil {
-		h.t.Fatal(err)
+		cl.t.Fatal(err)
 	}
-	return &replica{Machine: m, index: i, tables: tables, verifier: h.newVerifier(tables), record: found.Record,
+	return &replica{Machine: m, index: i, tables: tables, verifier: cl.newVerifier(tables), record: found.Record,
 		stored: map[types.Hash]*types.Block{},
 		timers: map[hotshot.TimerKind]hotshot.Timer{}}
 }
 
-// restart replaces a machine by one made from what the old one persisted.
-func (h *cluster) restart(i types.OperatorIndex) *replica {
-	h.t.Helper()
-	old := h.nodes[i]
+// restart replaces a machine with a new one that is created from the persisted state.
+func (cl *cluster) restart(i types.OperatorIndex) *replica {
+	cl.t.Helper()
+	old := cl.nodes[i]
 	found := hotshot.DiskState{Record: old.record, Tip: old.tip}
 	for _, b := range old.stored {
 		if old.tip == nil || b.Height > old.tip.Block.Height {
 			found.Blocks = append(found.Blocks, b)
 		}
 	}
-	h.nodes[i] = h.open(i, found, old.tables)
-	h.nodes[i].signed, h.nodes[i].opensByHand, h.nodes[i].readsByHand, h.nodes[i].noBeacons = old.signed,
+	cl.nodes[i] = cl.open(i, found, old.tables)
+	cl.nodes[i].signed, cl.nodes[i].opensByHand, cl.nodes[i].readsByHand, cl.nodes[i].noBeacons = old.signed,
 		old.opensByHand, old.readsByHand, old.noBeacons
-	h.nodes[i].handOvers, h.nodes[i].stored, h.nodes[i].tip, h.nodes[i].decided = old.handOvers, old.stored, old.tip,
+	cl.nodes[i].handOvers, cl.nodes[i].stored, cl.nodes[i].tip, cl.nodes[i].decided = old.handOvers, old.stored,
+		old.tip,
 		old.decided
-	return h.nodes[i]
+	return cl.nodes[i]
 }
 
-func (h *cluster) start() {
-	for i := range h.nodes {
-		h.step(types.OperatorIndex(i), "", hotshot.Start{})
+func (cl *cluster) start() {
+	for i := range cl.nodes {
+		cl.step(types.OperatorIndex(i), "", hotshot.Start{})
 	}
 }
 
-// step feeds one event to a machine and carries the effects out; answers of the machine's own parts follow at once.
-func (h *cluster) step(i types.OperatorIndex, from hotshot.Peer, e hotshot.Event) {
-	h.t.Helper()
+// step passes one event to a machine and performs its effects. Local responses are delivered immediately.
+func (cl *cluster) step(i types.OperatorIndex, from hotshot.Peer, e hotshot.Event) {
+	cl.t.Helper()
 	todo := []hotshot.Event{e}
 	for len(todo) > 0 {
-		effects, err := h.nodes[i].Step(hotshot.Input{NowMs: h.nowMs, From: from, Event: todo[0]})
+		effects, err := cl.nodes[i].Step(hotshot.Input{NowMs: cl.nowMs, From: from, Event: todo[0]})
 		if err != nil {
-			h.t.Fatalf("node %d: %v", i, err)
+			cl.t.Fatalf("node %d: %v", i, err)
 		}
 		todo = todo[1:]
 		for _, e := range effects {
-			h.effects++
-			if line := h.show(e); line != "" && (h.watched < 0 || h.watched == int(i)) {
-				fmt.Fprintf(&h.log, "%d: %s\n", i, line)
+			cl.effects++
+			if line := cl.show(e); line != "" && (cl.watched < 0 || cl.watched == int(i)) {
+				fmt.Fprintf(&cl.log, "%d: %s\n", i, line)
 			}
-			todo = append(todo, h.carryOut(h.nodes[i], e)...)
+			todo = append(todo, cl.perform(cl.nodes[i], e)...)
 		}
 	}
 }
 
-// carryOut does what an effect says; what its result is comes back as events. What only tests look at is noted.
-func (h *cluster) carryOut(r *replica, e hotshot.Effect) []hotshot.Event {
+// perform performs an effect and returns the resulting events.
+func (cl *cluster) perform(r *replica, e hotshot.Effect) []hotshot.Event {
 	switch e := e.(type) {
 	case hotshot.Store:
 		r.stored[e.Hash] = e.Block
 	case hotshot.Persist:
-		h.persist(r, e)
+		cl.persist(r, e)
 	case hotshot.Sign:
 		if err := r.record.Covers(e.Statement); err != nil {
-			h.t.Fatalf("node %d: %v", r.index, err)
+			cl.t.Fatalf("node %d: %v", r.index, err)
 		}
 		r.signed = append(r.signed, e.Statement)
 		return []hotshot.Event{hotshot.Signed{Statement: e.Statement, Sig: types.Signature{byte(r.index + 1)}}}
 	case hotshot.Send:
 		for _, to := range e.To {
-			h.deliveries = append(h.deliveries, delivery{r.index, h.replicasIn(e.Message.Epoch())[to], e.Message})
+			cl.deliveries = append(cl.deliveries, delivery{r.index, cl.replicasIn(e.Message.Epoch())[to], e.Message})
 		}
 	case hotshot.Broadcast:
-		h.broadcast(r.index, e.Message)
+		cl.broadcast(r.index, e.Message)
 	case hotshot.SetTimer:
 		r.timers[e.Timer.Kind] = e.Timer
 	case hotshot.BuildPayload:
@@ -310,7 +310,7 @@ func (h *cluster) carryOut(r *replica, e hotshot.Effect) []hotshot.Event {
 	case hotshot.Certify:
 		answer, err := e.Answer(r.verifier)
 		if err != nil {
-			h.t.Fatal(err)
+			cl.t.Fatal(err)
 		}
 		return []hotshot.Event{answer}
 	case hotshot.Decide:
@@ -318,39 +318,39 @@ func (h *cluster) carryOut(r *replica, e hotshot.Effect) []hotshot.Event {
 		r.decides = append(r.decides, e)
 		r.tip = &e.Blocks[len(e.Blocks)-1]
 	case hotshot.ReadTable, hotshot.OpenEpoch, hotshot.EvaluateBeacon:
-		return h.carryOutOfEpochs(r, e)
+		return cl.performEpochEffect(r, e)
 	default:
 		r.note(e)
 	}
 	return nil
 }
 
-// carryOutOfEpochs does what the next epoch needs.
-func (h *cluster) carryOutOfEpochs(r *replica, e hotshot.Effect) []hotshot.Event {
+// performEpochEffect performs the effects that prepare the next epoch.
+func (cl *cluster) performEpochEffect(r *replica, e hotshot.Effect) []hotshot.Event {
 	switch e := e.(type) {
 	case hotshot.ReadTable:
 		r.tableReads = append(r.tableReads, e)
 		if !r.readsByHand {
-			return []hotshot.Event{hotshot.TableRead{Epoch: e.Epoch, L1: e.L1, Table: h.table(e.Epoch).Commitment()}}
+			return []hotshot.Event{hotshot.TableRead{Epoch: e.Epoch, L1: e.L1, Table: cl.table(e.Epoch).Commitment()}}
 		}
 	case hotshot.OpenEpoch:
 		r.openEpochs = append(r.openEpochs, e)
-		if want := h.table(e.Plan.Epoch).Commitment(); e.Plan.Table != want {
-			h.t.Fatalf("node %d opens epoch %d with table %s, want %s", r.index, e.Plan.Epoch, e.Plan.Table, want)
+		if want := cl.table(e.Plan.Epoch).Commitment(); e.Plan.Table != want {
+			cl.t.Fatalf("node %d opens epoch %d with table %s, want %s", r.index, e.Plan.Epoch, e.Plan.Table, want)
 		}
 		if !r.opensByHand {
-			return []hotshot.Event{h.onOpenEpoch(r, e)}
+			return []hotshot.Event{cl.onOpenEpoch(r, e)}
 		}
 	case hotshot.EvaluateBeacon:
 		r.beaconRequests = append(r.beaconRequests, e)
 		if !r.noBeacons {
-			return []hotshot.Event{h.onEvaluateBeacon(e)}
+			return []hotshot.Event{cl.onEvaluateBeacon(e)}
 		}
 	}
 	return nil
 }
 
-// note keeps what a test may ask for later.
+// note records an effect that a test may inspect later.
 func (r *replica) note(e hotshot.Effect) {
 	switch e := e.(type) {
 	case hotshot.PreparePayload:
@@ -370,17 +370,17 @@ func (r *replica) note(e hotshot.Effect) {
 	case hotshot.EnteredView:
 		r.entered = append(r.entered, e)
 	case hotshot.GaveUpEra:
-		r.gaveUp = append(r.gaveUp, e)
+		r.hasTimedOut = append(r.hasTimedOut, e)
 	case hotshot.Reject:
 		r.reasons = append(r.reasons, e.Reason)
 	}
 }
 
-// persist keeps a record as the disk would: encoded, and decoded again.
-func (h *cluster) persist(r *replica, e hotshot.Persist) {
+// persist stores a record after encoding and decoding it, as a disk would.
+func (cl *cluster) persist(r *replica, e hotshot.Persist) {
 	rec, err := hotshot.DecodeRecord(hotshot.EncodeRecord(e.Record))
 	if err != nil {
-		h.t.Fatal(err)
+		cl.t.Fatal(err)
 	}
 	r.record = rec
 	if rec.HandOver != nil && !slices.ContainsFunc(r.handOvers, func(m *types.HandOverMsg) bool {
@@ -390,11 +390,11 @@ func (h *cluster) persist(r *replica, e hotshot.Persist) {
 	}
 }
 
-// broadcast sends a message to its epoch's members, a hand-over to those of the next epoch, too.
-func (h *cluster) broadcast(from types.OperatorIndex, message types.Message) {
-	to := h.replicasIn(message.Epoch())
+// broadcast queues a message for the members of its epoch. A handover also goes to the members of the next epoch.
+func (cl *cluster) broadcast(from types.OperatorIndex, message types.Message) {
+	to := cl.replicasIn(message.Epoch())
 	if m, ok := message.(*types.HandOverMsg); ok {
-		for _, i := range h.replicasIn(m.Into) {
+		for _, i := range cl.replicasIn(m.Into) {
 			if !slices.Contains(to, i) {
 				to = append(slices.Clone(to), i)
 			}
@@ -402,117 +402,117 @@ func (h *cluster) broadcast(from types.OperatorIndex, message types.Message) {
 	}
 	for _, i := range to {
 		if i != from {
-			h.deliveries = append(h.deliveries, delivery{from, i, message})
+			cl.deliveries = append(cl.deliveries, delivery{from, i, message})
 		}
 	}
 }
 
-// onOpenEpoch is what the shell does with Open.
-func (h *cluster) onOpenEpoch(r *replica, e hotshot.OpenEpoch) hotshot.Event {
-	c := h.table(e.Plan.Epoch).WithEpoch(e.Plan.Epoch, e.Seed)
+// onOpenEpoch responds to OpenEpoch as the operator does.
+func (cl *cluster) onOpenEpoch(r *replica, e hotshot.OpenEpoch) hotshot.Event {
+	c := cl.table(e.Plan.Epoch).WithEpoch(e.Plan.Epoch, e.Seed)
 	r.tables.known[e.Plan.Epoch] = roundRobin{c.WithTerms(committee.Terms{ReadAt: e.Plan.L1,
 		Expires: e.Plan.L1.Number + 1000, CoinSeed: e.Plan.CoinSeed, Protocol: e.Plan.Protocol})}
 	return hotshot.EpochOpened{Epoch: e.Plan.Epoch}
 }
 
-// onEvaluateBeacon is what the shell's worker does with Evaluate.
-func (h *cluster) onEvaluateBeacon(e hotshot.EvaluateBeacon) hotshot.Event {
-	steps := beacon.Squarings(h.cfg.Params.BeaconSteps)
+// onEvaluateBeacon responds to EvaluateBeacon as the operator does.
+func (cl *cluster) onEvaluateBeacon(e hotshot.EvaluateBeacon) hotshot.Event {
+	steps := beacon.Squarings(cl.cfg.Params.BeaconSteps)
 	v, err := beacon.New(e.Input, steps)
 	for err == nil && !v.Finished() {
 		v = v.Advance(steps)
 	}
 	if err != nil {
-		h.t.Fatal(err)
+		cl.t.Fatal(err)
 	}
 	out, err := v.Result()
 	if err != nil {
-		h.t.Fatal(err)
+		cl.t.Fatal(err)
 	}
 	return hotshot.BeaconEvaluated{Epoch: e.Epoch, Input: e.Input, Result: out.Encode()}
 }
 
 // receive verifies a message and gives it to a machine.
-func (h *cluster) receive(from, to types.OperatorIndex, m types.Message) {
-	h.t.Helper()
-	e, err := hotshot.Decode(h.nodes[to].verifier, types.EncodeMessage(m))
+func (cl *cluster) receive(from, to types.OperatorIndex, m types.Message) {
+	cl.t.Helper()
+	e, err := hotshot.Decode(cl.nodes[to].verifier, types.EncodeMessage(m))
 	if err != nil {
-		h.t.Fatalf("%d to %d: %v", from, to, err)
+		cl.t.Fatalf("%d to %d: %v", from, to, err)
 	}
-	h.step(to, hotshot.Peer(fmt.Sprint(from)), e)
+	cl.step(to, hotshot.Peer(fmt.Sprint(from)), e)
 }
 
-// deliver hands over what waits; messages that this causes wait for the next time.
-func (h *cluster) deliver() int {
-	waiting := h.deliveries
-	h.deliveries = nil
+// deliver delivers the queued messages. Messages that this causes stay queued for the next call.
+func (cl *cluster) deliver() int {
+	waiting := cl.deliveries
+	cl.deliveries = nil
 	n := 0
 	for _, l := range waiting {
-		if !h.nodes[l.from].disconnected && !h.nodes[l.to].disconnected {
+		if !cl.nodes[l.from].disconnected && !cl.nodes[l.to].disconnected {
 			n++
-			h.receive(l.from, l.to, l.msg)
+			cl.receive(l.from, l.to, l.msg)
 		}
 	}
 	return n
 }
 
-func (h *cluster) deliverAll() {
-	for h.deliver() > 0 {
+func (cl *cluster) deliverAll() {
+	for cl.deliver() > 0 {
 	}
 }
 
-// answerBuild answers the newest BuildPayload of a node with a payload of that many bytes.
-func (h *cluster) answerBuild(i types.OperatorIndex, size uint64) {
-	h.t.Helper()
-	b := h.nodes[i].build
+// answerBuild responds to a node's latest BuildPayload with a payload of the given size.
+func (cl *cluster) answerBuild(i types.OperatorIndex, size uint64) {
+	cl.t.Helper()
+	b := cl.nodes[i].build
 	if b == nil {
-		h.t.Fatalf("node %d builds nothing", i)
+		cl.t.Fatalf("node %d builds nothing", i)
 	}
-	p := hotshot.Payload{Slot: b.Slot, Parent: b.Parent, Commitment: h.genesis.Header.Payload}
+	p := hotshot.Payload{Slot: b.Slot, Parent: b.Parent, Commitment: cl.genesis.Header.Payload}
 	if size > 0 {
 		p.Size, p.Commitment = size, types.Keccak([]byte(fmt.Sprint(b.Slot, size)))
 		p.Namespaces = []types.Namespace{{ID: 1, End: uint32(size), Count: 1}}
 	}
-	h.step(i, "", p)
+	cl.step(i, "", p)
 }
 
-func (h *cluster) fire(i types.OperatorIndex, k hotshot.TimerKind) {
-	h.t.Helper()
-	t, ok := h.nodes[i].timers[k]
+func (cl *cluster) fire(i types.OperatorIndex, k hotshot.TimerKind) {
+	cl.t.Helper()
+	t, ok := cl.nodes[i].timers[k]
 	if !ok {
-		h.t.Fatalf("node %d has no timer %d", i, k)
+		cl.t.Fatalf("node %d has no timer %d", i, k)
 	}
-	h.step(i, "", hotshot.TimerFired{Timer: t})
+	cl.step(i, "", hotshot.TimerFired{Timer: t})
 }
 
-// runViews lets the leaders of the next views propose, one after the other, with everything delivered.
-func (h *cluster) runViews(n int, size uint64) {
-	h.t.Helper()
-	h.deliverAll()
+// runViews runs n views in which the leader proposes and all messages are delivered.
+func (cl *cluster) runViews(n int, size uint64) {
+	cl.t.Helper()
+	cl.deliverAll()
 	for range n {
-		leader := h.leader()
+		leader := cl.leader()
 		if at := leader.Rank(); leader.build == nil || leader.build.Slot != (types.Slot{Epoch: at.Epoch, Era: at.Era,
 			View: at.View}) {
-			h.t.Fatalf("the leader %d of %s builds nothing", leader.index, leader.Rank())
+			cl.t.Fatalf("the leader %d of %s builds nothing", leader.index, leader.Rank())
 		}
-		h.answerBuild(leader.index, size)
-		h.deliverAll()
+		cl.answerBuild(leader.index, size)
+		cl.deliverAll()
 	}
 }
 
-// leader leads the highest view that anybody entered.
-func (h *cluster) leader() *replica {
+// leader returns the leader of the highest view that any node has entered.
+func (cl *cluster) leader() *replica {
 	var top types.Rank
-	for _, r := range h.nodes {
+	for _, r := range cl.nodes {
 		if !r.disconnected && top.Less(r.Rank()) {
 			top = r.Rank()
 		}
 	}
-	for _, r := range h.nodes {
+	for _, r := range cl.nodes {
 		if b := r.build; !r.disconnected && b != nil && b.Slot.Rank() == top && b.Slot.Lane == 0 && r.Rank() == top {
 			return r
 		}
 	}
-	members := h.replicasIn(top.Epoch)
-	return h.nodes[members[uint64(top.View)%uint64(len(members))]]
+	members := cl.replicasIn(top.Epoch)
+	return cl.nodes[members[uint64(top.View)%uint64(len(members))]]
 }

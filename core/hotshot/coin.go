@@ -10,18 +10,18 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// eraCoin is the common coin of the fallback eras (Rule R10). It must be unique: whatever shares are combined, the same
-// lane is elected.
+// eraCoin is the common coin that ends a fallback era (Rule R10). Safety requires it to be unique: any sufficient set
+// of shares must elect the same lane. Otherwise two nodes could commit blocks from different lanes.
 type eraCoin interface {
-	// combine makes the coin of an era out of verified shares of distinct signers; nil while they are too few.
+	// combine builds an era's coin from verified shares of distinct signers. It returns nil if there are too few.
 	combine(com verify.Committee, crypto verify.Crypto, shares []types.Signed[types.Coin]) (*types.CoinCert, error)
-	// electedLane is the lane of a coin that is held.
+	// electedLane returns the lane that the coin elects.
 	electedLane(com verify.Committee, k *types.CoinCert) types.Lane
 }
 
-// protocolCoin is the coin of the protocol: the one that the epoch's operators dealt, which nobody knows before it is
-// tossed, or, where they dealt none, one drawn from the epoch's seed. That one is unique, too, and predictable: against
-// an adversary that schedules messages knowing the lane it promises no liveness.
+// protocolCoin is the real eraCoin. If the epoch's operators have dealt a coin, its value is unpredictable until enough
+// of them release their shares. Otherwise the lane is derived from the epoch's seed. That is also unique, but
+// predictable, so it does not guarantee liveness against an adversary that controls message delivery.
 type protocolCoin struct{}
 
 func (protocolCoin) combine(com verify.Committee, crypto verify.Crypto,
@@ -46,7 +46,7 @@ func (protocolCoin) combine(com verify.Committee, crypto verify.Crypto,
 		Sigs: []types.Signature{sum}}, nil
 }
 
-// combineTosses makes the dealt coin out of no more tosses than it takes, so that certificates stay small.
+// combineTosses builds the dealt coin from as few shares as possible, to keep the certificate small.
 func combineTosses(com verify.Committee, dealt committee.Coin,
 	shares []types.Signed[types.Coin]) (*types.CoinCert, error) {
 	body := shares[0].Body
@@ -70,7 +70,7 @@ func combineTosses(com verify.Committee, dealt committee.Coin,
 
 func (protocolCoin) electedLane(_ verify.Committee, k *types.CoinCert) types.Lane { return k.Lane }
 
-// coinStatement is what an operator signs to give its share of an era's coin away.
+// coinStatement returns the statement that an operator signs to release its share of an era's coin.
 func coinStatement(com verify.Committee, epoch types.Epoch, era types.Era) types.Statement {
 	if com.Dealt() != nil {
 		return types.Toss{Epoch: epoch, Era: era}
@@ -78,7 +78,7 @@ func coinStatement(com verify.Committee, epoch types.Epoch, era types.Era) types
 	return types.Coin{Epoch: epoch, Era: era}
 }
 
-// coinOf is the coin of an era of this epoch; nil: not known.
+// coinOf returns the coin of an era in the current epoch, or nil if this node does not have it.
 func (m *Machine) coinOf(era types.Era) *types.CoinCert {
 	for i := range m.rec.Coins {
 		if m.rec.Coins[i].Era == era {
@@ -88,12 +88,13 @@ func (m *Machine) coinOf(era types.Era) *types.CoinCert {
 	return nil
 }
 
-// maxTosses bounds the tosses in a record, which is written for every vote: 4 MiB.
+// maxTosses limits the coin shares in the safety record to 4 MiB, because the record is written for every vote.
 const maxTosses = 1 << 16
 
-// addCoin. A dealt coin's certificate is as long as the committee, so the oldest ones go when they are too long
-// together, but for those of certificates that the record holds. A lane's certificate brings its coin along; who is
-// still in an era of that long ago waits for the hand-over.
+// addCoin adds a coin to the record. A dealt coin's certificate grows with the committee, so the oldest coins are
+// dropped once the total exceeds maxTosses. The coins of certificates in the record are always kept. Dropping the
+// others is safe, because a lane's certificate is sent together with its coin, and a node that is still in such an old
+// era catches up at the epoch handover.
 func (r *Record) addCoin(k *types.CoinCert) {
 	coins, tosses := append(slices.Clone(r.Coins), *k), 0
 	for i := range coins {
@@ -109,7 +110,7 @@ func (r *Record) addCoin(k *types.CoinCert) {
 	})
 }
 
-// coinFor is what a certificate of a lane travels with, outside its era.
+// coinFor returns the coin that must accompany a lane's certificate outside its era, or nil for other certificates.
 func (m *Machine) coinFor(q *types.QC) *types.CoinCert {
 	if q.Slot.Lane == 0 {
 		return nil
@@ -117,19 +118,20 @@ func (m *Machine) coinFor(q *types.QC) *types.CoinCert {
 	return m.coinOf(q.Slot.Era)
 }
 
-// isEndorsed. Section 1: only such certificates are high QCs, justify across eras, commit, or hand over. A lane's needs
-// the coin of its era, and that it elects the lane.
+// isEndorsed reports whether a certificate is from a steady era, or from the lane that its era's coin elected. Only an
+// endorsed certificate can be a high QC, justify a block in a later era, commit a block or prove a handover. The lanes
+// of a fallback era conflict with each other by design, so counting a lane that was not elected would fork the chain.
 func isEndorsed(m *Machine, q *types.QC) bool {
 	return q.Slot.Lane == 0 || m.isElected(q.Slot)
 }
 
-// isElected reports whether the coin of a lane's era is held and elects the lane.
+// isElected reports whether this node has the coin of the slot's era, and that coin elects the slot's lane.
 func (m *Machine) isElected(s types.Slot) bool {
 	k := m.coinOf(s.Era)
 	return k != nil && m.rules.coin.electedLane(m.committee, k) == s.Lane
 }
 
-// sendCoinShare sends this node's share.
+// sendCoinShare broadcasts this node's coin share once it is signed.
 func (m *Machine) sendCoinShare(s types.Coin, sig types.Signature) error {
 	if !m.isCurrent(s.Epoch, s.Era) {
 		return nil
@@ -147,7 +149,7 @@ func (m *Machine) addCoinShare(s types.Signed[types.Coin]) {
 	}
 }
 
-// combineCoin. Rule R10: at threshold weight the shares are the coin.
+// combineCoin builds the coin as soon as there are enough shares (Rule R10).
 func (m *Machine) combineCoin() error {
 	if !m.epochOpen || m.rec.Era.Steady() || len(m.lanes.shares) == 0 {
 		return nil
@@ -159,8 +161,11 @@ func (m *Machine) combineCoin() error {
 	return m.onCoin("", k, nil)
 }
 
-// onCoin takes a verified coin in. While this node recorded certificates of lanes in its own fallback era, a coin of a
-// later one waits: that of its own comes first (Rule R8).
+// onCoin handles a verified coin.
+//
+// If this node has recorded lane certificates, it ignores the coin of a later era until it has the coin of its own era
+// (Rule R8). One of those certificates may belong to the elected lane, and may therefore protect a committed block.
+// Skipping ahead would discard it, and this node's later timeouts would under-report its high QC.
 func (m *Machine) onCoin(from Peer, k *types.CoinCert, best *types.QC) error {
 	if k == nil || !m.epochOpen || k.Epoch != m.rec.Epoch {
 		return nil
@@ -182,8 +187,9 @@ func (m *Machine) onCoin(from Peer, k *types.CoinCert, best *types.QC) error {
 	return nil
 }
 
-// exitFallback. Rule R11: the coin ends its fallback era and opens the next steady one, at view 0: everybody gives that
-// view up at once, so that the first leader proposes from a certificate of what a quorum knows.
+// exitFallback ends a fallback era and starts the next steady era at view 0 (Rule R11). Every node times out view 0
+// immediately. The first leader must then justify its block with a TC, which shows the highest certificate of a quorum
+// and so preserves any block that the elected lane committed.
 func (m *Machine) exitFallback(k *types.CoinCert, best *types.QC) error {
 	lane := m.rules.coin.electedLane(m.committee, k)
 	if q := m.lanes.best[lane]; k.Era == m.rec.Era && q != nil && (best == nil || best.Rank().Less(q.Rank())) {
@@ -201,11 +207,11 @@ func (m *Machine) exitFallback(k *types.CoinCert, best *types.QC) error {
 			return err
 		}
 	}
-	return m.giveUpView()
+	return m.timeOutView()
 }
 
-// mergeLaneQC. Rules R4 and R11: a vote for height 2 of the elected lane counts from now on, and so does the
-// certificate that it recorded.
+// mergeLaneQC applies the certificate that this node recorded when it voted for the second block of the elected lane
+// (Rules R4 and R11). From now on, that vote locks the node in the same way as a vote in a steady era.
 func mergeLaneQC(r *Record, era types.Era, lane types.Lane) {
 	for i := range r.LaneQCs {
 		q := &r.LaneQCs[i]
@@ -219,7 +225,7 @@ func mergeLaneQC(r *Record, era types.Era, lane types.Lane) {
 	}
 }
 
-// highQCOf is the high QC when it is of that fallback era.
+// highQCOf returns the high QC if it is from the given fallback era, and nil otherwise.
 func (m *Machine) highQCOf(era types.Era) *types.QC {
 	if q := m.rec.HighQC; q.Slot.Era == era && q.Slot.Lane != 0 {
 		return &q

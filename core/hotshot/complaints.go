@@ -2,22 +2,25 @@ package hotshot
 
 import "github.com/espresso-avs/espresso/core/types"
 
-// Rule R7, together. Nothing binds an operator less than the timeout of a view that has its vote already. So who alone
-// has a reason to give its era up goes on voting and says so with such a timeout, once in tau; when others of blocking
-// weight say the same, it gives the era up. An operator whose clock jumped, or who alone sees a transaction, costs the
-// chain nothing.
+// This file lets operators agree to end a steady era (Rule R7).
+//
+// An operator that signs an era timeout cannot vote again in that era, so it should not do so alone. Instead it
+// complains: once per view timeout, it signs a timeout for a view in which it has already voted. That restricts
+// nothing, and it keeps voting. It times out the era only after operators with more than one third of the stake have
+// also complained. As a result, an operator whose clock jumped, or that is the only one to see a transaction, does not
+// harm the chain.
 
 const (
-	complaintTaus = 4   // how long a complaint counts: it is said again every tau
-	votedViews    = 256 // how many of the views with this node's vote are remembered
+	complaintTaus = 4   // number of view timeouts for which a complaint counts
+	votedViews    = 256 // number of views for which this node remembers that it voted
 )
 
-// complaints are the last timeouts of others, and where this node voted: timeouts of those views are no dead leader's
-// doing.
+// complaints holds each operator's latest timeout, and the views in which this node voted. A timeout for such a view is
+// a complaint, because it cannot have been caused by an offline leader.
 type complaints struct {
 	byOperator map[types.OperatorIndex]complaint
 	ownVotes   [votedViews]types.View
-	sentMs     uint64 // this node's last
+	sentMs     uint64 // when this node last complained
 }
 
 type complaint struct {
@@ -29,7 +32,7 @@ func (c *complaints) votedIn(v types.View) bool { return v > 0 && c.ownVotes[v%v
 
 func (c *complaints) addVote(v types.View) { c.ownVotes[v%votedViews] = v }
 
-// addComplaint notes a verified timeout of a view of this era; those of the era itself are kept as long as it lasts.
+// addComplaint records a verified view timeout of the current era. Era timeouts are stored in Machine.eraTimeouts.
 func (m *Machine) addComplaint(t *types.TimeoutMsg) {
 	if t.Body.View == types.ViewEra {
 		return
@@ -40,8 +43,9 @@ func (m *Machine) addComplaint(t *types.TimeoutMsg) {
 	m.complaints.byOperator[t.Signer] = complaint{t.Body.View, m.nowMs}
 }
 
-// othersComplain reports whether others of blocking weight lately gave a view up, or the era: any view, or one that has
-// this node's vote. An operator with as much stake needs nobody, since all join it.
+// othersComplain reports whether other operators with more than one third of the stake recently timed out a view or the
+// era. Unless anyView is set, only views in which this node voted count. It is also true if this operator has that much
+// stake itself, because all others will then join its era timeout.
 func (m *Machine) othersComplain(anyView bool) bool {
 	if !m.canSign {
 		return false
@@ -61,10 +65,11 @@ func (m *Machine) othersComplain(anyView bool) bool {
 	return max(others, m.weights[m.self]) >= m.committee.Blocking()
 }
 
-// complain says that leaders leave a transaction out (Rule R7(c)), in a view that has this node's vote.
+// complain signals that leaders are censoring a transaction, by timing out a view in which this node has already voted
+// (Rule R7(c)).
 func (m *Machine) complain() error {
 	c := &m.complaints
-	if !m.epochOpen || !m.rec.Era.Steady() || !c.votedIn(m.view) || m.rec.gaveUp(m.view) || m.missesBlocks() ||
+	if !m.epochOpen || !m.rec.Era.Steady() || !c.votedIn(m.view) || m.rec.hasTimedOut(m.view) || m.missesBlocks() ||
 		!m.leadersCensor() {
 		return nil
 	}
@@ -72,5 +77,5 @@ func (m *Machine) complain() error {
 		return nil
 	}
 	c.sentMs = m.nowMs
-	return m.giveUpView()
+	return m.timeOutView()
 }

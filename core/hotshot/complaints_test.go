@@ -7,9 +7,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// TestWhoAloneHasAReasonGoesOnVoting: one operator alone knows a transaction that leaders leave out, or heard nobody
-// for long. It gives no era up, and no view is lost.
-func TestWhoAloneHasAReasonGoesOnVoting(t *testing.T) {
+// One operator sees a censored transaction, or hears from no peer for a long time. It must not time out the era alone.
+func TestComplaintOfOneOperatorLosesNoView(t *testing.T) {
 	for name, trouble := range map[string]func(h *cluster){
 		"a transaction that nobody else sees": func(h *cluster) {
 			h.nowMs += h.cfg.TauMs / 2
@@ -31,7 +30,7 @@ func TestWhoAloneHasAReasonGoesOnVoting(t *testing.T) {
 			h.run(2)
 			for range 100 {
 				trouble(h)
-				h.run(h.nodes[1].height() + 1) // fails when the leader's view does
+				h.run(h.nodes[1].height() + 1) // fails if the leader's view fails
 			}
 			if len(timeouts(h.nodes[0])) == 0 {
 				t.Fatal("said nothing")

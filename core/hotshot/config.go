@@ -8,48 +8,53 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// Config is what a machine is made of. It does not change while the machine runs.
+// Config holds the settings of a Machine. They do not change while it runs.
 type Config struct {
-	Operator   types.Address // this node's; it observes epochs whose table does not have it
-	Genesis    *types.Block  // the hand-over into epoch 0 (Rule R12)
+	// Operator is this node's address. The node only observes an epoch whose stake table does not contain it.
+	Operator   types.Address
+	Genesis    *types.Block // block 0, which acts as the handover into epoch 0 (Rule R12)
 	Params     types.Params
-	Protocol   types.Protocol // of epochs 0 and 1; zero: types.ProtocolBase
+	Protocol   types.Protocol // protocol of epochs 0 and 1, where zero means types.ProtocolBase
 	Committees verify.Committees
-	Crypto     verify.Crypto // only Aggregate is called
-	TauMs      uint64        // Rules R1 and R4: the view timer
-	L1DelayMs  uint64        // section 5: how long a leader has seen an L1 block final before it names it (30 s)
-	// Rule R3: the smallest committee whose votes go up a tree, the same for all operators; 0: committee.TreeFrom
+	Crypto     verify.Crypto // used only to aggregate signatures
+	TauMs      uint64        // view timeout, called tau in the rules (Rules R1 and R4)
+	// L1DelayMs is how long a leader must have seen an L1 block as finalized before it refers to it, usually 30 s.
+	L1DelayMs uint64
+	// TreeFrom is the smallest committee size at which votes use the aggregation tree (Rule R3). It must be the same
+	// for all operators. Zero means committee.TreeFrom.
 	TreeFrom int
-	// Rule R3: the largest committee whose votes go to everybody over long lines; 0: committee.ExchangeUpTo; negative:
-	// none
+	// ExchangeUpTo is the largest committee size at which votes may be broadcast on high-latency links (Rule R3). Zero
+	// means committee.ExchangeUpTo, and a negative value disables broadcasting.
 	ExchangeUpTo int
 }
 
-// Validate lists all faults at once.
+// Validate returns an error that lists all invalid settings.
 func (c *Config) Validate() error {
-	var faults []error
+	var errs []error
 	if c.Genesis == nil {
-		faults = append(faults, errors.New("no genesis block"))
+		errs = append(errs, errors.New("the genesis block is missing"))
 	}
 	if c.Committees == nil || c.Crypto == nil {
-		faults = append(faults, errors.New("no committees or no cryptography"))
+		errs = append(errs, errors.New("the committees or the signature scheme are missing"))
 	}
 	if err := c.Params.Validate(); err != nil {
-		faults = append(faults, err)
+		errs = append(errs, err)
 	}
 	if c.TauMs < 8 {
-		faults = append(faults, fmt.Errorf("view timer of %d ms, want 8 at least", c.TauMs))
+		errs = append(errs, fmt.Errorf("the view timer is %d ms, but must be at least 8 ms", c.TauMs))
 	}
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
 
-// DiskState is what a node found on its disk. For a new key: NewRecord, and nothing else.
+// DiskState is the state that a node loads at startup. For a new key, set only Record, to the result of NewRecord.
 type DiskState struct {
-	Record *Record  // nil: lost or torn; the machine observes, and signs only what Return allows (section 7)
-	Tip    *Decided // last decided block with its frontier; nil: genesis
+	// Record is nil if the safety record is lost or corrupt. The machine then signs nothing until it has recovered
+	// (docs/protocol.md, section 7).
+	Record *Record
+	Tip    *Decided // last decided block, or nil for the genesis block
+	// Blocks are the stored blocks above Tip, in any order. The machine fetches any that are missing.
 	Blocks []*types.Block
-	// Blocks are those stored above the tip (Store), in any order; gaps are fetched.
 
-	// HandOver is the stored one into the tip's epoch. Only a node without a record needs it, and only above epoch 0.
+	// HandOver is the stored handover into the epoch of Tip. It is only needed if Record is nil and the epoch is not 0.
 	HandOver *types.HandOverMsg
 }

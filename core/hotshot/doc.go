@@ -1,90 +1,86 @@
-// Package hotshot is the machine: HotStuff-2's two-chain with timeout certificates that justify, fallback eras that
-// need no synchrony, and epochs with changing committees (docs/protocol.md). Step takes one verified input and returns,
-// in order, what must be done. It decides, and does nothing: no goroutine, clock, disk, socket or key. The same inputs
-// give the same effects on every machine. The operator's loop owns it and is its only caller; core/sim runs the same
-// code against the worst network there is.
+// Package hotshot implements the consensus protocol as a pure state machine. The protocol is HotStuff-2's two-chain
+// commit with timeout certificates, plus an asynchronous fallback and epochs with changing committees. docs/protocol.md
+// is the specification, and comments cite its rules by number.
 //
-// The rules, and where each stands:
+// [Machine.Step] takes one verified input and returns an ordered list of effects for the caller to perform. The machine
+// uses no goroutine, clock, disk, socket or key, so the same inputs always give the same effects. The operator runs it
+// against the real world, and core/sim runs it against a hostile simulated network.
 //
-//	R1  Enter.    A QC or TC for v: current view becomes v+1; relay the TC once; timer tau.
-//	              A later era only with its coin.                                          pacemaker.go
-//	R2  Propose.  Leader of v, once, recorded before signing: justify with QC(v-1), or with
-//	              the high QC and TC(v-1).                                                 propose.go
-//	R3  Vote.     To the proposer and to who leads next, iff safe, own shares on disk, header
-//	              valid; over long lines to everybody; in a large committee up a tree. The leader
-//	              of v broadcasts QC(v) when no proposal of v+1 comes within tau/2, or by 7/8 of its view.
-//	                                                           votes.go, safety.go, route.go
-//	R4  Timeout.  After tau: never again vote <= v; broadcast, and again every tau, with
-//	              certificate, last TC and coin.                                           pacemaker.go
-//	R5  Join.     Timeouts of blocking weight: time out too. Of quorum weight for one view:
-//	              form the TC and broadcast it.                                            pacemaker.go
-//	R6  Commit.   Certificates of b and of its child at consecutive views, one era and epoch:
-//	              b and its ancestors are final.                                           safety.go, forks.go
-//	R7  Escalate. Four failed views; 20 tau without a commit or a certified transaction left
-//	              out for 3n/2 views, where others say the same; or era timeouts of blocking
-//	              weight: sign an era timeout, and nothing more in the era.                escalate.go
-//	R8  Fall back on an FTC; a recorded lane certificate waits for the coin of its era before
-//	              a later era is entered.                                                  escalate.go, coin.go
-//	R9  Lanes.    Everybody proposes F(i,1) on its high QC with the FTC, then F(i,2); one vote
-//	              a lane and height.                                                       lanes.go
-//	R10 Coin.     Lanes of quorum weight are done: release the share; everything is sent again
-//	              every tau until the coin.                                                lanes.go, coin.go
-//	R11 Exit.     The elected lane's certificate becomes the high QC; commit by R6; give view 0
-//	              of the next era up.                                                      coin.go
-//	R12 Hand-over. Closing blocks certify the last block of an epoch; whatever pair proves it,
-//	              it is one certificate, (e+1, 0, 0, 0). Roots fix tables, a delay function the
-//	              leaders' seed.                                              epochs.go, roots.go, agenda.go
-//	R13 Root.     A voter reads the root's stake table from Ethereum itself. In a lane, a root may
-//	              keep the current table instead, so that the era ends without Ethereum.   roots.go, laneroot.go
-//	5   Leaders:  a chain suspends those whose views it skipped, until it shows their vote. leaders.go, reinstate.go
-//	7   Lost record: observe, and sign again only where the key cannot have signed.        recovery.go
-//	8   Evidence: E1, E2, E3, by messages and by certificates.                             evidence.go
+// safety.go explains why two honest nodes never commit conflicting blocks. Read it first.
 //
-// Persist before Sign, Sign before Send: Step puts one Persist in front of the signatures that it protects, and sends a
-// message only when its signature has come back as Signed. After a restart the same statements may be signed again; the
-// record refuses others (Record.Covers). A hand-over is persisted in the step that completes or receives it, and from
-// then on nothing of the epoch before is signed.
+// # Where each rule is implemented
 //
-// Between epochs. When the last block of an epoch is final the machine asks for the next committee (Open) and does
-// nothing but catch up until Opened. What a chain fixed about coming epochs travels with every block as its Agenda. A
-// beacon output in a header belongs to the oldest epoch that lacks one. One that is not in an epoch's committee
-// observes it.
+//	R1   enter a view            pacemaker.go
+//	R2   propose                 propose.go
+//	R3   vote                    safety.go, header.go, votes.go, route.go
+//	R4   time out                pacemaker.go, safety.go
+//	R5   join a timeout          pacemaker.go
+//	R6   commit                  safety.go, forks.go
+//	R7   time out an era         escalate.go, complaints.go
+//	R8   enter a fallback era    escalate.go, coin.go
+//	R9   propose in lanes        lanes.go
+//	R10  common coin             lanes.go, coin.go, roots.go
+//	R11  leave a fallback era    coin.go
+//	R12  epoch handover          epochs.go, roots.go, agenda.go
+//	R13  epoch roots             roots.go, laneroot.go
+//	     leader suspension       leaders.go, reinstate.go
+//	     lost safety record      recovery.go
+//	     slashing evidence       evidence.go
 //
-//   - At the root, the leader chooses the L1 block first, reads the table there, and proposes when it is read. A voter
-//     reads the table itself and holds its vote until then. It never votes for a root with a different table. A root
-//     that names table zero keeps the current table, with its expiry. That happens if there is too little stake on L1,
-//     and in a fallback era, which must end without Ethereum (Rule R13, laneroot.go).
-//   - At the end, whoever finishes L (by L and c1 at consecutive views, or by a later pair of closing blocks when a
-//     view failed in between) makes the hand-over, *persists its record in e+1*, and from there on signs nothing of e.
-//     Then it makes the committee of e+1 known (table by commitment, seed from the agenda) and begins. Whoever receives
-//     a hand-over does the same, first fetching L and its ancestors when it lacks them. A crash in between finds the
-//     hand-over in the record, and asks again for what is missing.
-//   - Behind. A message of an epoch whose table is not known is either read for the hand-over that it carries, or makes
-//     the node ask for the next one, once in tau. Away for k epochs is k times: hand-over, blocks, committee. Whoever
-//     still speaks in the epoch before is answered with the hand-over, once in tau.
-//   - An operator that learns the coin of its era merges the elected lane's certificate into its high QC *in the write*
-//     that enters era s+2, with the timeout for view 0. Its vote for height 2 of that lane binds its timeouts (E3) from
-//     the same moment on; votes for other lanes' height 2 never do.
-//   - Skipping: with no lane certificate recorded, a later coin is taken at once. With one, the coin of its own era
-//     comes first. Both are safe to lose messages in: everything is re-sent every tau until the coin.
-//   - Lanes carry everything that leaders' blocks carry, roots and closing blocks included. A pair of closing blocks in
-//     the elected lane is a hand-over, which then carries the coin.
+// # Persist, then sign, then send
 //
-// The coin is dealt by the epoch's operators in the epoch before, and named by one header of it (roots.go); without
-// one, lanes are drawn from a seed that everybody knows, and asynchronous liveness against an adaptive scheduler is not
-// claimed (coin.go). Certificates of an era whose coin a signing node lacks are not kept: its own messages, sent again
-// every tau, are answered with the coin. Who signs nothing follows them at once.
+// Step places one [Persist] effect before the [Sign] effects that it protects. The machine sends a message only after
+// the signature has come back as a [Signed] event. A crash at any point therefore leaves a safety record that covers
+// every signature that may have left the process. After a restart, the machine may sign the same statements again, but
+// never conflicting ones (see [Record.Covers]).
 //
-// Idle chains. A leader with nothing to order holds its proposal, but only while no block with transactions waits for
-// its certificates: such a block gets two more views at once, and so does the last block of an epoch. A held proposal
-// goes out empty shortly before tau/2, when the leader before would broadcast its certificate.
+// # Epochs
 //
-// Bounds. Votes: one statement opened by each sender and four signatures under each, 64 views ahead. Proposals: four a
-// slot. Orphans: 16,384. L1 blocks: 8,192. Stake tables asked for: 64. A step costs time linear in the committee at
-// most, except that a Decide or a long fetch is linear in its blocks, and that a timeout is compared with the
-// certificates of 256 views.
+// The parameters that the chain has fixed for coming epochs are stored with every block, as its [Agenda]. A node that
+// is not in an epoch's committee observes that epoch.
 //
-// Mutants. The predicates of the rules stand in a struct of functions (ruleset) that New fills with the rules; the
-// package's tests, and nobody else, can put a broken one in its place (export_test.go) and demand that a story or the
-// simulator finds it.
+//   - At the epoch root, the leader chooses an L1 block, reads the stake table at that block, and then proposes. Each
+//     voter reads the table itself, and never votes for a root with a different table. A root that names table zero
+//     keeps the current table and its expiry. That happens if there is too little stake on L1, or in a fallback era,
+//     which must be able to end without Ethereum.
+//   - The node that commits the last block of an epoch builds the handover. It persists a safety record for the next
+//     epoch in the same step, and signs nothing of the old epoch afterward. It then requests the new committee with
+//     [OpenEpoch], and only catches up until [EpochOpened] arrives. A node that receives a handover does the same,
+//     after fetching any missing blocks. If it crashes in between, it finds the handover in its record.
+//   - A message from an unknown epoch either carries a handover, or makes the node request the next handover. A node
+//     that is k epochs behind repeats this k times. A peer that is still in the previous epoch is sent the handover.
+//     Both happen at most once per view timeout.
+//
+// # Fallback eras
+//
+//   - When a node learns its era's coin, it merges the elected lane's certificate into its high QC. It does so in the
+//     same write that enters the next era and records the timeout for view 0. From then on, its vote for the second
+//     block of that lane binds its timeouts. Votes for the second blocks of other lanes never do.
+//   - A node that has recorded a lane certificate needs the coin of its own era before it accepts a later coin. Other
+//     nodes accept a later coin immediately. Lost messages do no harm, because every node resends its messages after
+//     each view timeout until it has the coin.
+//   - A signing node drops certificates of an era whose coin it lacks. Its peers respond to its resent messages with
+//     that coin. An observer follows such certificates immediately.
+//   - Blocks in lanes can carry everything that other blocks can, including epoch roots and closing blocks. Two closing
+//     blocks in the elected lane form a handover, which then includes the coin.
+//   - The operators of an epoch deal its coin during the previous epoch, and one header names it. Without a dealt coin,
+//     the lane is predictable, and there is no liveness guarantee against an adversary that schedules messages.
+//
+// # Idle chains
+//
+// A leader without transactions delays its proposal, and proposes an empty block shortly before half of the view
+// timeout. It does not delay if an earlier block with transactions, or the last block of an epoch, still needs
+// certificates to become final.
+//
+// # Memory and time limits
+//
+// Each sender can open one tally per slot and add four signatures to each tally, at most 64 views ahead. The machine
+// retains 4 proposals per slot, 16,384 orphan blocks, 8,192 L1 blocks and 64 stake table requests. A step takes time
+// linear in the committee size, with two exceptions: deciding or fetching is linear in the number of blocks, and a
+// timeout is compared with the certificates of 256 views.
+//
+// # Mutation tests
+//
+// The safety predicates are fields of a ruleset. The tests of this package replace one at a time with a broken version
+// (export_test.go), and require a scripted test or the simulator to detect it.
 package hotshot

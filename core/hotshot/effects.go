@@ -5,92 +5,95 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// Effect is one of the types below: what the shell must do, in the order in which Step returned them. An effect may
-// only be begun when all Store, Persist and Sign effects before it are done.
+// Effect is an action that the caller of Step must perform, in the order returned. The caller may only start an effect
+// after all preceding Store, Persist and Sign effects have completed.
 type Effect interface{ effect() }
 
-// Store keeps a block that this node is about to vote for or follows: fsync it together with the next Persist. The
-// shell serves it to FetchBlock requests and gives it back in Recovered.
+// Store asks the caller to write a block to disk, and to sync it together with the next Persist. The caller serves
+// stored blocks to peers, and passes them in DiskState after a restart.
 type Store struct {
 	Block *types.Block
 	Hash  types.Hash
 }
 
-// Persist writes the safety record (docs/protocol.md, section 7) and fsyncs it before anything after it happens.
+// Persist asks the caller to write and sync the safety record before it performs any later effect (docs/protocol.md,
+// section 7).
 type Persist struct{ Record *Record }
 
-// Sign asks the vault for this node's signature; Signed answers. The Persist before it covers the statement
-// (Record.Covers). It may be asked again for the same statement, after a restart.
+// Sign requests this node's signature, which the caller returns as a Signed event. The preceding Persist covers the
+// statement. After a restart, the machine may request a signature for the same statement again.
 type Sign struct{ Statement types.Statement }
 
-// Send goes to some operators of the message's epoch. The sender is never among them.
+// Send asks the caller to send a message to the given operators of the message's epoch. To never contains this node.
 type Send struct {
 	To      []types.OperatorIndex
 	Message types.Message
 }
 
-// Broadcast goes to every other operator of the message's epoch, and a HandOverMsg also to those of the epoch that it
-// opens (Rule R12). With a ProposalMsg the shell sends each operator its shares.
+// Broadcast asks the caller to send a message to all other operators of the message's epoch. A HandOverMsg also goes to
+// the operators of the new epoch (Rule R12). With a ProposalMsg, the caller sends each operator its shares.
 type Broadcast struct{ Message types.Message }
 
-// SetTimer asks for Fired{Timer} after so many milliseconds. A timer of the same kind that was set before is replaced.
+// SetTimer requests a TimerFired event after AfterMs milliseconds. It replaces any earlier timer of the same kind.
 type SetTimer struct {
 	Timer   Timer
 	AfterMs uint64
 }
 
-// TimerKind tells timers apart; there is at most one of each.
+// TimerKind identifies a timer. At most one timer of each kind is running.
 type TimerKind uint8
 
-// The timers.
+// The kinds of timer.
 const (
-	TimerView    TimerKind = iota + 1 // Rule R4: tau in the view; then every tau
-	TimerPropose                      // Rule R2: an idle leader proposes empty
-	TimerCert                         // Rule R3: leader v saw no proposal of v+1
-	TimerFetch                        // ask again for a missing block
-	TimerGather                       // Rule R3: the votes that a tree has not brought yet had their time
-	TimerVote                         // Rule R3: no certificate came of a vote that went up the tree
+	TimerView    TimerKind = iota + 1 // the view timeout, which repeats until the view ends (Rule R4)
+	TimerPropose                      // an idle leader proposes an empty block (Rule R2)
+	TimerCert                         // the leader has not seen the next view's proposal (Rule R3)
+	TimerFetch                        // missing blocks are requested again
+	TimerGather                       // a node in the aggregation tree stops waiting for votes (Rule R3)
+	TimerVote                         // a vote that was sent up the tree has not led to a certificate (Rule R3)
 )
 
-// Timer is a kind and the slot it was set for; one whose slot is over is ignored when it fires.
+// Timer is a timer's kind and the slot for which it was set. The machine ignores it if that slot has ended.
 type Timer struct {
 	Kind TimerKind
 	Slot types.Slot
 }
 
-// BuildPayload asks for the payload of this node's proposal; Payload answers. Urgent: answer at once, empty if need be.
-// Otherwise answer when there is something to order; the machine proposes empty by itself when nothing came in time.
-// Only the newest request counts.
+// BuildPayload requests the payload for this node's proposal, which the caller returns as a Payload event. If Urgent is
+// set, the caller must respond immediately, even with an empty payload. Otherwise it responds once it has transactions,
+// and the machine proposes an empty block if that takes too long. A new request replaces earlier ones.
 type BuildPayload struct {
 	Slot   types.Slot
 	Parent types.Hash
-	Height types.Height // of the block to fill
-	// blocks above the last decided one that the proposal extends, newest first: their transactions are taken
+	Height types.Height // height of the new block
+	// Undecided lists the undecided ancestors of the new block, newest first. Their transactions must not be repeated.
 	Undecided []Store
 	Urgent    bool
 }
 
-// PreparePayload says that this node will most likely make this request soon: the payload may be made ready. Nothing
-// answers.
+// PreparePayload announces a BuildPayload request that will probably follow soon, so that the caller can start early.
+// It has no response.
 type PreparePayload struct{ Request BuildPayload }
 
-// ObtainShares asks the shell to get, verify and fsync this node's own shares of a proposed block; Available answers.
+// ObtainShares asks the caller to fetch, verify and sync this node's shares of a proposed block. The response is a
+// SharesAvailable event.
 type ObtainShares struct {
 	Block *types.Block
 	Hash  types.Hash
 	From  Peer
 }
 
-// Certify asks for the certificate of a vote out of parts that share no signer. Certified answers; Answer works it out,
-// if need be on another goroutine.
+// Certify asks the caller to verify and aggregate votes. Its parts have no signer in common. The caller computes the
+// response with Answer, which may run on another goroutine.
 type Certify struct {
 	Vote    types.Vote
 	Parts   []types.Part
-	Combine bool // one part of them is enough: they go up the tree (Rule R3)
-	Alive   bool // the one vote is for a header that reinstates its signer
+	Combine bool // aggregate the parts for the tree, without requiring a quorum (Rule R3)
+	Alive   bool // verify a single vote, which will end its signer's suspension
 }
 
-// Answer adds the parts up and checks one pairing; only when that fails it finds the bad ones.
+// Answer aggregates the parts and verifies the sum with one pairing. Only if that fails does it search for the invalid
+// parts.
 func (c Certify) Answer(v *verify.Verifier) (Certified, error) {
 	out := Certified{Vote: c.Vote, Combine: c.Combine, Alive: c.Alive}
 	var err error
@@ -102,137 +105,139 @@ func (c Certify) Answer(v *verify.Verifier) (Certified, error) {
 	return out, err
 }
 
-// FetchBlock asks for a block and up to Ancestors of its ancestors: From first when it is not "", else anybody. Fetched
-// answers; the machine asks again when nothing comes.
+// FetchBlock requests a block and up to Ancestors of its ancestors. The caller tries From first, unless it is empty.
+// The response is a BlocksFetched event. The machine repeats the request if no response arrives.
 type FetchBlock struct {
 	Block     types.Hash
 	Ancestors int
 	From      Peer
 }
 
-// Decide says that blocks are final (Rule R6), in ascending order. The last one is proven to outsiders by Child and
-// Cert (types.Checkpoint).
+// Decide reports blocks that have become final, in ascending order (Rule R6). Child and Cert prove the last one to
+// clients and contracts (see types.Checkpoint).
 type Decide struct {
-	Blocks []Decided // of the chain; closing blocks are never among them
-	// of the last block, one view later; nil when no single certificate proves it: a later block of the chain will
+	Blocks []Decided // never includes closing blocks
+	// Child is the child of the last block, from the next view. It is nil if no single certificate proves the last
+	// block. A later Decide then proves a descendant.
 	Child *types.Block
 	Cert  types.QC // certifies Child
 }
 
-// Decided is one final block.
+// Decided is a final block with the state that must be stored alongside it.
 type Decided struct {
 	Block  *types.Block
 	Hash   types.Hash
-	Tree   types.Tree // frontier of the block tree with this block in it; store it with the block (Recovered)
-	Agenda Agenda     // with this block in it; store it with the block too (EncodeAgenda)
+	Tree   types.Tree // frontier of the block tree, including this block
+	Agenda Agenda     // epoch schedule after this block (see EncodeAgenda)
 }
 
-// Accuse hands two messages over that together may prove an offence (docs/protocol.md, section 8). Both are
-// *types.VoteMsg or *types.QCMsg (E1), or *types.ProposalMsg (E2); with E3 A is a *types.VoteMsg or *types.QCMsg and B
-// a *types.TimeoutMsg or *types.TCMsg. Votes are as received, their signatures unchecked: evidence.Verify judges before
-// anything is stored.
+// Accuse reports two messages that together may prove a slashable offense (docs/protocol.md, section 8). For E1, each
+// is a *types.VoteMsg or *types.QCMsg. For E2, both are a *types.ProposalMsg. For E3, A is a *types.VoteMsg or
+// *types.QCMsg, and B is a *types.TimeoutMsg or *types.TCMsg.
+//
+// The signatures of votes have not been checked, so the caller must call evidence.Verify before it stores anything.
 type Accuse struct {
 	Offence Offence
 	Epoch   types.Epoch
-	Signers types.Bitmap // who signed both
+	Signers types.Bitmap // operators that signed both messages
 	A, B    types.Message
 }
 
-// Offence names a row of the table in docs/protocol.md, section 8.
+// Offence is a kind of slashable offense (docs/protocol.md, section 8).
 type Offence uint8
 
-// The offences that one machine can see.
+// The offenses that a single node can detect.
 const (
 	E1 Offence = 1 // two votes for one slot
 	E2 Offence = 2 // two proposals for one slot
-	E3 Offence = 3 // a timeout that names a lower rank than a vote of the same key followed
+	E3 Offence = 3 // a timeout that reports an older certificate than the signer has voted on top of
 )
 
-// Reject says that a peer sent something that no honest operator sends now, or that came too late or too early to
-// count.
+// Reject reports that a peer's message was ignored, because it is invalid or arrived too early or too late.
 type Reject struct {
 	From   Peer
 	Reason verify.Reason
 }
 
-// ReadTable asks for the stake table of an epoch as it stands at a finalized L1 block: the leader before it proposes an
-// epoch root, a voter of one. TableRead answers. The shell applies committee.Successor and keeps the table on disk; the
-// same question may come again.
+// ReadTable requests an epoch's stake table as of a finalized L1 block. A node needs it to propose or vote for an epoch
+// root. The caller applies committee.Successor, stores the table and responds with TableRead. The machine may repeat
+// the request.
 type ReadTable struct {
 	Epoch types.Epoch
 	L1    types.L1Ref
 }
 
-// OpenEpoch says that the last block of an epoch is final, so the next one is fixed: make its committee known to
-// Config.Committees, with its table (the node's own reading, or a peer's checked against Plan.Table), its seed, its
-// coin and its terms (read at Plan.L1), then say Opened. It may be asked again after a restart.
+// OpenEpoch reports that the last block of an epoch is final, which fixes the next epoch's committee. The caller adds
+// that committee to Config.Committees and responds with EpochOpened. It reads the stake table at Plan.L1, or takes it
+// from a peer and checks it against Plan.Table. The machine may repeat the request after a restart.
 type OpenEpoch struct {
 	Plan Plan
-	Seed types.Hash // of the leaders
+	Seed types.Hash // seed for leader election
 }
 
-// FetchHandOver asks for the hand-over into an epoch: From first when it is not "", else anybody. Received answers with
-// a HandOverMsg. A node that was away for k epochs asks k times, and fetches each epoch's blocks in between.
+// FetchHandOver requests the handover into an epoch. The caller tries From first, unless it is empty. The response is a
+// Received event with a HandOverMsg. A node that is k epochs behind makes k requests, and fetches each epoch's blocks
+// in between.
 type FetchHandOver struct {
 	Into types.Epoch
 	From Peer
 }
 
-// EvaluateBeacon asks for the beacon of an epoch: package beacon's evaluation of Input, Params.BeaconSteps long.
-// Evaluated answers, the sooner the better; nothing waits for it. It may be asked again after a restart.
+// EvaluateBeacon asks the caller to evaluate the VDF on Input, for Params.BeaconSteps steps. The response is a
+// BeaconEvaluated event. Consensus does not wait for it. The machine may repeat the request after a restart.
 type EvaluateBeacon struct {
 	Epoch types.Epoch
 	Input types.Hash
 }
 
-// DealCoin says that the operators of the next epoch, whose table is fixed, should deal its coin now (Rule R10, package
-// coin). Dealt answers whenever this node has a whole dealing that verifies and lies on its disk. It may be asked again
-// after a restart.
+// DealCoin reports that the next epoch's stake table is fixed, so its operators should now deal its common coin (Rule
+// R10). The caller sends CoinDealt whenever it has verified and stored a complete dealing. The machine may repeat the
+// request after a restart.
 type DealCoin struct {
 	Epoch types.Epoch
-	Table types.Hash // commitment, as in Plan
+	Table types.Hash // commitment to the stake table
 }
 
-// FetchDealing asks for a dealing that a header names, its proposer first and then anybody. Dealt answers. What the
-// same proposer named before is not wanted any more.
+// FetchDealing requests the coin dealing that a header names. The caller tries the header's proposer first, and
+// responds with CoinDealt. The request replaces any earlier one for the same proposer.
 type FetchDealing struct {
-	Epoch types.Epoch // of the coin: the one after the proposer's
+	Epoch types.Epoch // the coin's epoch, which follows the header's
 	Coin  types.Hash
 	By    types.OperatorIndex
 }
 
-// UnsupportedProtocol says that the chain goes on with a protocol that this program does not speak. The machine signs
-// nothing of that epoch; a newer program goes on from the same disk.
+// UnsupportedProtocol reports that the next epoch uses a protocol that this release does not implement. The machine
+// signs nothing in that epoch. A newer release can continue with the same data.
 type UnsupportedProtocol struct {
 	Epoch    types.Epoch
 	Protocol types.Protocol
 }
 
-// EnteredView reports the current view after it changed, for logs and metrics.
+// EnteredView reports that the current view has changed.
 type EnteredView struct {
 	Rank types.Rank
-	// Leaders lead this steady view and those after it, if each of them gets its block, as long as the epoch's blocks
-	// may hold something.
+	// Leaders lists the leaders of this steady view and the following ones, assuming that no view fails. It ends with
+	// the last view of the epoch whose block can contain transactions.
 	Leaders []types.OperatorIndex
-	Patient bool // the view's leader waits for something to order, unless it has it already
+	Patient bool // the leader will wait for transactions if it has none
 }
 
-// GaveUpEra reports that this node gave its era up (Rule R7), for logs, metrics and health: until the era ends it signs
-// nothing more, and when others do not give it up, that is the end of the epoch.
+// GaveUpEra reports that this node has signed an era timeout (Rule R7). It signs nothing more until the era ends. If
+// the other operators do not time out the era as well, that lasts until the end of the epoch.
 type GaveUpEra struct {
-	Rank  types.Rank // the view that it was in
+	Rank  types.Rank // the view in which the node timed out the era
 	Cause Cause
 }
 
-// Cause is a reason to give an era up.
+// Cause is the reason for an era timeout.
 type Cause string
 
-// The causes, by the parts of Rule R7.
+// The causes correspond to the conditions of Rule R7.
 const (
-	ViewsFailed    Cause = "views_failed"    // (a) several views in a row came to nothing
-	NothingDecided Cause = "nothing_decided" // (b) for 20 tau
-	LeftOut        Cause = "left_out"        // (c) a certified transaction, by all leaders
-	Joined         Cause = "joined"          // (d) others of blocking weight gave it up
+	ViewsFailed    Cause = "views_failed"    // (a) several views failed without a commit in between
+	NothingDecided Cause = "nothing_decided" // (b) no block was committed for 20 view timeouts
+	LeftOut        Cause = "left_out"        // (c) leaders keep omitting a certified transaction
+	Joined         Cause = "joined"          // (d) more than one third of the stake timed out the era
 )
 
 func (Store) effect()               {}

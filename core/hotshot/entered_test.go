@@ -4,9 +4,9 @@ import (
 	"testing"
 )
 
-// Operators hand their transactions to the leaders that are named here. None is for a closing block, which takes
-// nothing, and who waits for transactions is called so: otherwise they go to the leader after it, and both wait.
-func TestOnlyLeadersThatMayOrderAreNamed(t *testing.T) {
+// Operators forward transactions to the leaders in EnteredView. The list must omit the leaders of closing blocks, and
+// must mark a leader that waits for transactions. Otherwise they go to the following leader, and both leaders wait.
+func TestEnteredViewListsOnlyLeadersThatCanIncludeTransactions(t *testing.T) {
 	h := newEpochCluster(t, 4, nil)
 	h.deliverAll()
 	for i := range uint64(2 * epochBlocks) {
@@ -19,7 +19,7 @@ func TestOnlyLeadersThatMayOrderAreNamed(t *testing.T) {
 			if at.Leaders[0] != l.index || at.Patient == b.Urgent {
 				t.Fatalf("%+v, and the leader %d asks with %+v", at, l.index, b)
 			}
-			h.answerBuild(l.index, i%5/4) // one of five has transactions
+			h.answerBuild(l.index, i%5/4) // every fifth block has transactions
 		}
 		h.deliverAll()
 	}

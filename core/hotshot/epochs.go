@@ -7,40 +7,40 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// epochChange is what a machine remembers between epochs and about those that are not its own.
+// epochChange is the state for entering an epoch and for peers that are in a different one.
 type epochChange struct {
-	openingBlock types.Hash                     // the block whose hand-over opened the record's epoch
-	highestEpoch types.Epoch                    // highest that was heard of
-	askedMs      uint64                         // when a hand-over was asked for last
-	asked        bool                           // one was
-	answeredMs   map[types.OperatorIndex]uint64 // when a member of the epoch before was sent the hand-over last
+	openingBlock types.Hash                     // last block of the previous epoch
+	highestEpoch types.Epoch                    // highest epoch seen in any message
+	askedMs      uint64                         // when this node last requested a handover
+	asked        bool                           // whether askedMs is set
+	answeredMs   map[types.OperatorIndex]uint64 // when each lagging operator was last sent the handover
 }
 
-// enterEpoch is the one write that goes with a hand-over (Rule R12): nothing of the epoch before is signed after it.
+// enterEpoch resets the record for the epoch that a handover opens (Rule R12). The old votes can be forgotten, because
+// the node never signs anything of an earlier epoch again.
 func (r *Record) enterEpoch(h *types.HandOverMsg, cert types.QC) {
 	*r = Record{Epoch: h.Into, HighQC: cert, HandOver: h}
 }
 
-// onHandOver takes a verified hand-over in (Rule R12). It counts whether this node knows its last block or not: the
-// epoch before is over.
+// onHandOver handles a verified handover (Rule R12). It ends the current epoch even if this node does not have the
+// epoch's last block yet.
 func (m *Machine) onHandOver(from Peer, h *types.HandOverMsg) error {
 	if h.Into != m.rec.Epoch+1 || !m.epochOpen {
-		return nil // old, or of an epoch that this node has yet to reach
+		return nil // outdated, or for an epoch that this node has not reached
 	}
 	return m.leaveEpoch(from, h)
 }
 
-// leaveEpoch ends the epoch for this node, for good: the record is in the next one from here on, before its committee
-// is known.
+// leaveEpoch permanently ends the current epoch. The record moves to the next epoch before its committee is known.
 func (m *Machine) leaveEpoch(from Peer, h *types.HandOverMsg) error {
 	m.rec.enterEpoch(h, m.rules.openingQC(h))
-	m.out.persist, m.out.signs = true, m.out.signs[:0] // what this step was about to sign is of the epoch before
+	m.out.persist, m.out.signs = true, m.out.signs[:0] // drop signatures of the old epoch
 	m.resetEpoch()
 	m.out.add(Broadcast{h}) // relay once, to both committees
 	return m.decideLastBlock(from)
 }
 
-// resetEpoch puts everything away that belonged to the epoch before.
+// resetEpoch clears all state of the previous epoch.
 func (m *Machine) resetEpoch() {
 	m.epochOpen, m.canSign, m.committee, m.view, m.highestProposal = false, false, nil, 0, 0
 	m.epochChange.openingBlock = m.genesis
@@ -57,8 +57,8 @@ func (m *Machine) resetEpoch() {
 	m.roots = newRoots()
 }
 
-// decideLastBlock decides the last block of the epoch before as soon as its ancestors are there, by the hand-over, and
-// then asks for the committee.
+// decideLastBlock commits the previous epoch's last block, which the handover proves final, and then requests the new
+// committee. It fetches the block and its ancestors first if necessary.
 func (m *Machine) decideLastBlock(from Peer) error {
 	f := &m.forks
 	if f.tip.hash == m.epochChange.openingBlock {
@@ -66,7 +66,8 @@ func (m *Machine) decideLastBlock(from Peer) error {
 	}
 	last := m.cfg.Params.Last(m.rec.Epoch - 1)
 	if f.tip.block.Height >= last {
-		return fmt.Errorf("%w: the chain has %s at height %d, the hand-over into epoch %d has %s", ErrState, f.tip.hash,
+		return fmt.Errorf("%w: the chain has block %s at height %d, but the handover into epoch %d has %s", ErrState,
+			f.tip.hash,
 			f.tip.block.Height, m.rec.Epoch, m.epochChange.openingBlock)
 	}
 	if n := f.nodes[m.epochChange.openingBlock]; n != nil {
@@ -79,7 +80,8 @@ func (m *Machine) decideLastBlock(from Peer) error {
 func (m *Machine) requestCommittee() error {
 	a := &m.forks.tip.agenda
 	if a.Next.Epoch != m.rec.Epoch {
-		return fmt.Errorf("%w: the agenda at height %d is for epoch %d, the hand-over is into %d", ErrState,
+		return fmt.Errorf("%w: the epoch schedule at height %d leads to epoch %d, but the handover leads to %d",
+			ErrState,
 			m.forks.tip.block.Height, a.Next.Epoch, m.rec.Epoch)
 	}
 	if p := a.Next.Protocol; p > types.ProtocolLatest {
@@ -90,7 +92,7 @@ func (m *Machine) requestCommittee() error {
 	return nil
 }
 
-// onEpochOpened begins the record's epoch, once its committee is known.
+// onEpochOpened starts the record's epoch, now that its committee is known.
 func (m *Machine) onEpochOpened(e types.Epoch) error {
 	if m.epochOpen || e != m.rec.Epoch || m.forks.tip.hash != m.epochChange.openingBlock {
 		return nil
@@ -100,7 +102,7 @@ func (m *Machine) onEpochOpened(e types.Epoch) error {
 		return fmt.Errorf("%w: epoch %d was opened without its stake table", ErrState, e)
 	}
 	m.forks.forgetOrphans()
-	m.forks.tip.finalHeight = m.forks.tip.block.Height // the hand-over tells everybody
+	m.forks.tip.finalHeight = m.forks.tip.block.Height // the handover proves it to all nodes
 	m.joinCommittee(com)
 	m.restartView()
 	m.dealCoin()
@@ -109,7 +111,7 @@ func (m *Machine) onEpochOpened(e types.Epoch) error {
 	return nil
 }
 
-// joinCommittee takes this node's place in the committee of the record's epoch: a member's, or an observer's.
+// joinCommittee adopts the committee of the record's epoch, as a member or as an observer.
 func (m *Machine) joinCommittee(com verify.Committee) {
 	m.epochOpen, m.committee, m.weights = true, com, com.Weights()
 	self, member := com.Index(m.cfg.Operator)
@@ -128,8 +130,9 @@ func (m *Machine) joinCommittee(com verify.Committee) {
 	}
 }
 
-// closeEpoch does what follows from the end of the chain's epoch: the last of its closing blocks, or itself, and child,
-// certified by q, finished its last block. From now on there is one hand-over, whatever pair proved it.
+// closeEpoch builds the handover if the tip is the last block of its epoch. closing lists the closing blocks that were
+// committed above the tip, and q certifies their child. Different nodes may use different pairs of certificates, but
+// all pairs result in the same handover certificate.
 func (m *Machine) closeEpoch(closing []*blockNode, child *blockNode, q *types.QC) error {
 	tip := m.forks.tip
 	if tip.block.Height != m.cfg.Params.Last(tip.block.Slot.Epoch) {
@@ -147,7 +150,7 @@ func (m *Machine) closeEpoch(closing []*blockNode, child *blockNode, q *types.QC
 	return m.leaveEpoch("", h)
 }
 
-// chainTo is the path from below (excluded) up to n, in order.
+// chainTo returns the blocks after below, up to and including n, in ascending order.
 func chainTo(below, n *blockNode) (path []*blockNode) {
 	for ; n != nil && n != below; n = n.parent {
 		path = append([]*blockNode{n}, path...)
@@ -155,27 +158,28 @@ func chainTo(below, n *blockNode) (path []*blockNode) {
 	return path
 }
 
-// onOtherEpoch takes what a message of another epoch says about epochs.
+// onOtherEpoch handles a message that is not from the open epoch.
 func (m *Machine) onOtherEpoch(from Peer, msg types.Message) error {
 	e := msg.Epoch()
 	switch h := carriedHandOver(msg); {
 	case h != nil && h.Into == m.rec.Epoch+1:
 		return m.onHandOver(from, h)
 	case e+1 == m.rec.Epoch:
-		m.answerOldEpoch(from, msg)
+		m.sendHandOverToLaggingPeer(from, msg)
 	case e > m.rec.Epoch:
 		m.noteLaterEpoch(from, e)
 	case e == m.rec.Epoch:
-		// It has not begun here yet; what matters comes again.
+		// The epoch is not open here yet. The sender will resend anything important.
 	default:
 		m.reject(from, verify.OtherEra)
 	}
 	return nil
 }
 
-// answerOldEpoch. Rule R12, old operators keep answering: whoever still speaks in the epoch before did not hear that it
-// is over. Once in tau.
-func (m *Machine) answerOldEpoch(from Peer, msg types.Message) {
+// sendHandOverToLaggingPeer sends the handover to a peer that is still in the previous epoch (Rule R12), at most once
+// per view
+// timeout.
+func (m *Machine) sendHandOverToLaggingPeer(from Peer, msg types.Message) {
 	to, known := senderOf(msg)
 	if last, told := m.epochChange.answeredMs[to]; !known || m.rec.HandOver == nil || told && m.nowMs >= last &&
 		m.nowMs < last+m.cfg.TauMs {
@@ -186,13 +190,14 @@ func (m *Machine) answerOldEpoch(from Peer, msg types.Message) {
 	m.out.add(Send{[]types.OperatorIndex{to}, m.rec.HandOver})
 }
 
-// noteLaterEpoch notes that others are in a later epoch.
+// noteLaterEpoch records that a peer is in epoch e, and starts to catch up.
 func (m *Machine) noteLaterEpoch(from Peer, e types.Epoch) {
 	m.epochChange.highestEpoch = max(m.epochChange.highestEpoch, e)
 	m.fetchHandOver(from)
 }
 
-// fetchHandOver asks for the hand-over out of this node's epoch, when a later one was heard of; once in tau.
+// fetchHandOver requests the handover into the next epoch if a later epoch has been seen, at most once per view
+// timeout.
 func (m *Machine) fetchHandOver(from Peer) {
 	p := &m.epochChange
 	if !m.epochOpen || p.highestEpoch <= m.rec.Epoch || p.asked && m.nowMs >= p.askedMs &&
@@ -203,7 +208,7 @@ func (m *Machine) fetchHandOver(from Peer) {
 	m.out.add(FetchHandOver{Into: m.rec.Epoch + 1, From: from})
 }
 
-// carriedHandOver is what a message of a young epoch carries for those who are not there yet.
+// carriedHandOver returns the handover that a message includes for lagging peers, or nil.
 func carriedHandOver(msg types.Message) *types.HandOverMsg {
 	var h *types.HandOver
 	switch m := msg.(type) {
@@ -220,7 +225,8 @@ func carriedHandOver(msg types.Message) *types.HandOverMsg {
 	return &types.HandOverMsg{Into: msg.Epoch(), HandOver: *h}
 }
 
-// openingHandOver is what this node's messages carry until its epoch has a certificate of its own (Rule R12).
+// openingHandOver returns the handover to include in outgoing messages. It returns nil once the epoch has a certificate
+// of its own (Rule R12).
 func (m *Machine) openingHandOver() *types.HandOver {
 	if h := m.rec.HandOver; h != nil && m.rec.HighQC.Slot.IsHandOver() {
 		return &h.HandOver
@@ -228,7 +234,8 @@ func (m *Machine) openingHandOver() *types.HandOver {
 	return nil
 }
 
-// isForeignHandOver reports whether a certificate stands for another hand-over than the one into this epoch.
+// isForeignHandOver reports whether q is a handover certificate for a different block than the one that opened this
+// epoch.
 func (m *Machine) isForeignHandOver(q *types.QC) bool {
 	return q.Slot.IsHandOver() && q.Block != m.epochChange.openingBlock
 }

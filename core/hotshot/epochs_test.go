@@ -10,9 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// TestEpochsFollowOneAnother: five epochs, everybody in all of them; roots, beacons and hand-overs are where they
-// belong.
-func TestEpochsFollowOneAnother(t *testing.T) {
+func TestEpochsHaveRootsBeaconsAndHandOversInPlace(t *testing.T) {
 	h := newEpochCluster(t, 4, nil)
 	h.run(5*epochBlocks + 3)
 	h.wantAgreement()
@@ -60,8 +58,7 @@ func TestEpochsFollowOneAnother(t *testing.T) {
 	}
 }
 
-// TestWithoutABeaconTheSeedFallsBack: nobody evaluates; the chain goes on.
-func TestWithoutABeaconTheSeedFallsBack(t *testing.T) {
+func TestSeedFallsBackWithoutBeaconOutput(t *testing.T) {
 	h := newClusterOf(t, 4, epochBlocks, nil)
 	h.silent = true
 	for _, r := range h.nodes {
@@ -80,9 +77,8 @@ func TestWithoutABeaconTheSeedFallsBack(t *testing.T) {
 	}
 }
 
-// TestMembersComeAndGo: operator 4 joins with epoch 2, operator 0 leaves with it and observes, and comes back with
-// epoch 4.
-func TestMembersComeAndGo(t *testing.T) {
+// Operator 4 joins in epoch 2. Operator 0 leaves in epoch 2, observes, and returns in epoch 4.
+func TestCommitteeMembersJoinAndLeave(t *testing.T) {
 	h := newEpochCluster(t, 5, func(e types.Epoch) []types.OperatorIndex {
 		if e == 2 || e == 3 {
 			return []types.OperatorIndex{4, 1, 2, 3}
@@ -91,7 +87,7 @@ func TestMembersComeAndGo(t *testing.T) {
 	})
 	run := func(to types.Height, apart types.OperatorIndex) {
 		t.Helper()
-		h.nodes[apart].disconnected = true // who is not in the committee hears no proposals
+		h.nodes[apart].disconnected = true // a node outside the committee receives no proposals
 		h.run(to)
 		h.nodes[apart].disconnected = false
 	}
@@ -127,26 +123,25 @@ func TestMembersComeAndGo(t *testing.T) {
 	}
 }
 
-// catchUp tells a node that others are in an epoch, and answers what it asks.
-func (h *cluster) catchUp(i types.OperatorIndex, e types.Epoch) {
-	h.t.Helper()
-	h.nowMs += 5000
-	h.step(i, "x", hotshot.Behind{Epoch: e})
-	h.answerFetches()
-	if got := h.nodes[i].Rank().Epoch; got != e {
-		h.t.Fatalf("node %d is in epoch %d, want %d: %s", i, got, e, h.heights())
+// catchUp informs a node that its peers are in epoch e, and serves its requests.
+func (cl *cluster) catchUp(i types.OperatorIndex, e types.Epoch) {
+	cl.t.Helper()
+	cl.nowMs += 5000
+	cl.step(i, "x", hotshot.Behind{Epoch: e})
+	cl.answerFetches()
+	if got := cl.nodes[i].Rank().Epoch; got != e {
+		cl.t.Fatalf("node %d is in epoch %d, want %d: %s", i, got, e, cl.heights())
 	}
 }
 
-// TestANodeBehindByThreeEpochsCatchesUp: three hand-overs, each followed by its epoch's blocks, and then it votes.
-func TestANodeBehindByThreeEpochsCatchesUp(t *testing.T) {
+func TestNodeCatchesUpThreeEpochsAndVotes(t *testing.T) {
 	h := newEpochCluster(t, 4, nil)
 	h.run(4)
 	h.nodes[3].disconnected = true
 	h.runWithDead(3*epochBlocks+5, 3)
 	r := h.nodes[3]
 	r.disconnected = false
-	h.fire(0, hotshot.TimerView) // its timeout is of an epoch whose table node 3 does not know
+	h.fire(0, hotshot.TimerView) // node 3 does not know the stake table of this timeout's epoch
 	h.deliverAll()
 	h.answerFetches()
 	if got := r.Rank().Epoch; got != 3 {
@@ -160,48 +155,48 @@ func TestANodeBehindByThreeEpochsCatchesUp(t *testing.T) {
 	}
 }
 
-// runWithDead runs to a height with a node dead: its views time out.
-func (h *cluster) runWithDead(to types.Height, dead types.OperatorIndex) {
-	h.t.Helper()
+// runWithDead runs to the given height with one node offline, whose views time out.
+func (cl *cluster) runWithDead(to types.Height, dead types.OperatorIndex) {
+	cl.t.Helper()
 	for range 100 * to {
-		h.deliverAll()
-		h.answerFetches()
+		cl.deliverAll()
+		cl.answerFetches()
 		done := true
-		for _, r := range h.nodes {
+		for _, r := range cl.nodes {
 			done = done && (r.disconnected || r.height() >= to)
 		}
 		if done {
 			return
 		}
-		if h.answerLaneBuilds() {
+		if cl.answerLaneBuilds() {
 			continue
 		}
-		l := h.leader()
+		l := cl.leader()
 		if l.index == dead || l.disconnected {
-			for _, r := range h.nodes {
-				if !r.disconnected && r.Rank() == l.sameView(h) {
-					h.fire(r.index, hotshot.TimerView)
+			for _, r := range cl.nodes {
+				if !r.disconnected && r.Rank() == l.sameView(cl) {
+					cl.fire(r.index, hotshot.TimerView)
 				}
 			}
 			continue
 		}
 		if l.build != nil && l.build.Slot.Rank() == l.Rank() && !l.record.EraTimedOut && (l.record.Proposed == nil ||
 			l.record.Proposed.Slot != l.build.Slot) {
-			h.answerBuild(l.index, uint64(3+len(l.decided)%5))
+			cl.answerBuild(l.index, uint64(3+len(l.decided)%5))
 			continue
 		}
-		for _, r := range h.nodes {
+		for _, r := range cl.nodes {
 			if !r.disconnected {
-				h.fire(r.index, hotshot.TimerView)
+				cl.fire(r.index, hotshot.TimerView)
 			}
 		}
 	}
-	h.t.Fatalf("no node decided height %d: %s", to, h.heights())
+	cl.t.Fatalf("no node decided height %d: %s", to, cl.heights())
 }
 
-// answerLaneBuilds answers everybody who builds in a lane.
-func (h *cluster) answerLaneBuilds() (any bool) {
-	for i, r := range h.nodes {
+// answerLaneBuilds responds to the payload requests of all lanes.
+func (cl *cluster) answerLaneBuilds() (any bool) {
+	for i, r := range cl.nodes {
 		b := r.build
 		if b == nil || r.disconnected || b.Slot.Lane == 0 || b.Slot.Era != r.Rank().Era ||
 			b.Slot.Epoch != r.Rank().Epoch {
@@ -210,14 +205,14 @@ func (h *cluster) answerLaneBuilds() (any bool) {
 		if own := r.record.Lanes[b.Slot.View-1]; own == nil {
 			any = true
 			r.build = nil
-			h.step(types.OperatorIndex(i), "", hotshot.Payload{Slot: b.Slot, Parent: b.Parent,
-				Commitment: h.genesis.Header.Payload})
+			cl.step(types.OperatorIndex(i), "", hotshot.Payload{Slot: b.Slot, Parent: b.Parent,
+				Commitment: cl.genesis.Header.Payload})
 		}
 	}
 	return any
 }
 
-// sameView is the highest view of those that are not cut.
+// sameView returns the highest view of the connected nodes.
 func (r *replica) sameView(h *cluster) (top types.Rank) {
 	for _, o := range h.nodes {
 		if !o.disconnected && top.Less(o.Rank()) {
@@ -227,9 +222,8 @@ func (r *replica) sameView(h *cluster) (top types.Rank) {
 	return top
 }
 
-// TestARestartAnywhereAroundTheHandOver: every node is restarted after every single delivery from the root on, one node
-// at a time; nothing is lost, nothing signed twice.
-func TestARestartAnywhereAroundTheHandOver(t *testing.T) {
+// One node at a time is restarted after each delivery, starting at the epoch root.
+func TestRestartAroundHandOverLosesNothingAndSignsNothingTwice(t *testing.T) {
 	for at := range 24 {
 		h := newEpochCluster(t, 4, nil)
 		h.run(epochBlocks - 4)
@@ -262,9 +256,8 @@ func TestARestartAnywhereAroundTheHandOver(t *testing.T) {
 	}
 }
 
-// TestNothingOfTheOldEpochIsSignedAfterTheHandOver, though its messages still come; who sends them is answered with the
-// hand-over, once in tau.
-func TestNothingOfTheOldEpochIsSignedAfterTheHandOver(t *testing.T) {
+// A peer that still sends messages of the old epoch receives the handover, once per view timeout.
+func TestHandOverStopsSigningInTheOldEpoch(t *testing.T) {
 	h := newEpochCluster(t, 4, nil)
 	h.run(epochBlocks + 2)
 	r := h.nodes[0]

@@ -5,60 +5,63 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// Rule R7: when a steady era is given up.
+// The thresholds for timing out a steady era (Rule R7).
 const (
-	maxFailedViews = 4 // (a) timeout certificates of its views since the last commit
-	// (b) tau without a commit, by this node's own view timer: a process that slept is not carried away
+	maxFailedViews = 4 // (a) timeout certificates since the last commit
+	// (b) View timeouts without a commit. The node counts timer events instead of elapsed time, so a process that was
+	// suspended does not time out the era when it resumes.
 	maxIdleTaus = 20
-	// (c) tau beside the 3n/2 views, which a busy chain passes sooner than this node has read its blocks
+	// (c) View timeouts that must pass in addition to the 3n/2 views. A busy chain can pass that many views before this
+	// node has read the blocks.
 	minWaitTaus = 2
 )
 
-// FullPart of the largest payload makes a block full: a reason why transactions wait (Rule R7(c)). Every leader of a
-// chain must make room for twice as much, or honest ones look bribed when the chain has more to order than it can.
+// FullPart defines when a block is full: at 1/FullPart of the maximum payload size. A full block is a valid reason to
+// omit a transaction (Rule R7(c)). Every leader must allow payloads of at least twice that size, or honest leaders
+// would appear to censor when the chain is overloaded.
 const FullPart = 8
 
-// eraProgress is what a machine counts to know that its steady era does not get on. It begins anew with every era and,
-// but for the waiting transactions, every commit.
+// eraProgress holds the counters that detect a steady era without progress. Every new era resets all of them. A commit
+// resets all except those of the pending transactions.
 type eraProgress struct {
 	failedViews int
 	idleTicks   int
-	hasDecided  bool // something was decided in this era
+	hasDecided  bool // whether any block was committed in this era
 	waiting     map[types.Hash]waitStart
 }
 
-// waitStart is since when a transaction is left out.
+// waitStart is the view and time since which a transaction has been omitted.
 type waitStart struct {
 	view types.View
 	ms   uint64
 }
 
-// reset begins to count anew, with the first view. A transaction that was left out before gives the new leaders half a
-// tau at least.
-func (s *eraProgress) reset(nowMs, tauMs uint64) {
-	for tx, at := range s.waiting {
-		s.waiting[tx] = waitStart{0, max(at.ms, nowMs+tauMs/2-min(nowMs, minWaitTaus*tauMs))}
+// reset restarts the counters for a new era. The new leaders get at least half a view timeout to include a transaction
+// that was already pending.
+func (e *eraProgress) reset(nowMs, tauMs uint64) {
+	for tx, at := range e.waiting {
+		e.waiting[tx] = waitStart{0, max(at.ms, nowMs+tauMs/2-min(nowMs, minWaitTaus*tauMs))}
 	}
-	*s = eraProgress{waiting: s.waiting}
+	*e = eraProgress{waiting: e.waiting}
 }
 
-// resetWaiting begins to count anew for every transaction that waits.
-func (s *eraProgress) resetWaiting(at waitStart) {
-	for tx := range s.waiting {
-		s.waiting[tx] = at
-	}
-}
-
-// addFailedViews notes views that ended without a block. They leave nothing out: neither they nor their time count for
-// transactions that wait.
-func (s *eraProgress) addFailedViews(views types.View, now waitStart, tauMs uint64) {
-	s.failedViews++
-	for tx, at := range s.waiting {
-		s.waiting[tx] = waitStart{min(at.view+views, now.view), min(at.ms+tauMs, max(at.ms, now.ms))}
+// resetWaiting restarts the counters of all pending transactions.
+func (e *eraProgress) resetWaiting(at waitStart) {
+	for tx := range e.waiting {
+		e.waiting[tx] = at
 	}
 }
 
-// noteDecided notes a decision. A full block is a reason why transactions wait; an empty or under-full one is none.
+// addFailedViews records views that ended without a block. Such views do not censor anything, so neither they nor their
+// duration count toward the wait of a pending transaction.
+func (e *eraProgress) addFailedViews(views types.View, now waitStart, tauMs uint64) {
+	e.failedViews++
+	for tx, at := range e.waiting {
+		e.waiting[tx] = waitStart{min(at.view+views, now.view), min(at.ms+tauMs, max(at.ms, now.ms))}
+	}
+}
+
+// noteDecided records a commit. A full block resets the wait of pending transactions, because it had no space for them.
 func (m *Machine) noteDecided(blocks []Decided) {
 	m.progress.failedViews, m.progress.idleTicks, m.progress.hasDecided = 0, 0, true
 	for i := range blocks {
@@ -68,7 +71,7 @@ func (m *Machine) noteDecided(blocks []Decided) {
 	}
 }
 
-// onWaiting keeps since when each certified transaction is left out. Rule R7(c).
+// onWaiting updates the set of certified transactions that have not been included yet (Rule R7(c)).
 func (m *Machine) onWaiting(list []types.Hash) {
 	before := m.progress.waiting
 	m.progress.waiting = make(map[types.Hash]waitStart, min(len(list), MaxWaiting))
@@ -81,29 +84,31 @@ func (m *Machine) onWaiting(list []types.Hash) {
 	}
 }
 
-// checkEscalation. Rule R7(a) to (c); (d) is countEras. A reason that a quorum has not signed for needs company: who
-// gives an era up alone is mute until it ends, and ends nothing.
+// checkEscalation times out the era if one of the conditions (a) to (c) of Rule R7 holds. countEraTimeouts checks (d).
+//
+// Conditions (b) and (c) rest on this node's own observations, so they also require complaints from other operators. A
+// node that timed out the era alone would not end it, and would be unable to vote for the rest of it.
 func (m *Machine) checkEscalation() error {
 	if !m.epochOpen || !m.rec.Era.Steady() || m.rec.EraTimedOut || m.missesBlocks() {
 		return nil
 	}
 	switch {
 	case m.progress.failedViews >= maxFailedViews:
-		return m.giveUpEra(ViewsFailed)
+		return m.timeOutEra(ViewsFailed)
 	case m.progress.idleTicks >= maxIdleTaus && m.othersComplain(true):
-		return m.giveUpEra(NothingDecided)
+		return m.timeOutEra(NothingDecided)
 	case m.leadersCensor() && m.othersComplain(false):
-		return m.giveUpEra(LeftOut)
+		return m.timeOutEra(LeftOut)
 	}
 	return nil
 }
 
-// missesBlocks: the block of the highest certificate is still to come, so others may have decided what this node
-// misses.
+// missesBlocks reports whether this node lacks the block of its high QC. Other nodes may then have committed blocks
+// that it does not know about.
 func (m *Machine) missesBlocks() bool { return m.forks.nodes[m.rec.HighQC.Block] == nil }
 
-// leadersCensor: leaders that never time out leave a certified transaction out for three rounds of half the committee.
-// Under an expired table all must.
+// leadersCensor reports whether a certified transaction has been omitted for 3n/2 views although blocks are being
+// committed. It is false if the stake table has expired, because all blocks must then be empty.
 func (m *Machine) leadersCensor() bool {
 	if !m.progress.hasDecided || len(m.progress.waiting) == 0 || m.isTableExpired(m.forks.tip.block.Header.L1) {
 		return false
@@ -116,8 +121,8 @@ func (m *Machine) leadersCensor() bool {
 	return false
 }
 
-// giveUpEra. Rule R7: after it nothing more is signed in the era.
-func (m *Machine) giveUpEra(why Cause) error {
+// timeOutEra signs an era timeout (Rule R7). The node signs nothing else in the era afterward.
+func (m *Machine) timeOutEra(why Cause) error {
 	if !m.canSign || m.rec.EraTimedOut || !m.rec.Era.Steady() {
 		return nil
 	}
@@ -127,14 +132,14 @@ func (m *Machine) giveUpEra(why Cause) error {
 	}
 	m.rec.EraTimedOut = true
 	m.ownTimeout = nil
-	m.out.dropSigns(isTimeout) // of a view that this step gave up: the record has one timeout, and the era's says more
+	m.out.dropSigns(isTimeout) // the record holds one timeout, and this one replaces that of the view
 	m.sign(body)
 	m.out.add(GaveUpEra{types.Rank{Epoch: m.rec.Epoch, Era: m.rec.Era, View: m.view}, why})
 	return nil
 }
 
-// countEraTimeouts. Rule R7(d): era timeouts of blocking weight carry one away; of quorum weight they end the era (Rule
-// R8).
+// countEraTimeouts joins the era timeouts of more than one third of the stake (Rule R7(d)). With those of a quorum, it
+// forms the certificate that ends the era (Rule R8).
 func (m *Machine) countEraTimeouts() error {
 	signers := signersOf(m.eraTimeouts)
 	w, err := m.committee.Weight(signers)
@@ -142,7 +147,7 @@ func (m *Machine) countEraTimeouts() error {
 		return nil
 	}
 	if m.rules.joinsTimeout(w, m.committee.Blocking()) {
-		if err := m.giveUpEra(Joined); err != nil {
+		if err := m.timeOutEra(Joined); err != nil {
 			return err
 		}
 	}
@@ -158,8 +163,8 @@ func signersOf(list []*types.TimeoutMsg) (b types.Bitmap) {
 	return b
 }
 
-// enterFallback. Rule R8: an FTC opens the fallback era. The lane tables are clear: leaving the fallback before, by its
-// coin, cleared them.
+// enterFallback starts a fallback era with the certificate that ended the steady era (Rule R8). The record holds no
+// lane state at this point, because leaving the previous fallback era cleared it.
 func (m *Machine) enterFallback(t *types.TC) {
 	m.out.add(Broadcast{&types.TCMsg{TC: *t}})
 	m.rec.beginEra(t.Era + 1)
@@ -167,29 +172,29 @@ func (m *Machine) enterFallback(t *types.TC) {
 	m.resetEra()
 }
 
-// beginEra: eras only grow, and nothing of the era before is signed again.
+// beginEra moves the record to a later era. The node never signs anything of an earlier era again.
 func (r *Record) beginEra(s types.Era) {
 	r.Era, r.Voted, r.TimedOut, r.EraTimedOut = s, 0, 0, false
 	r.Vote, r.Timeout, r.Proposed, r.HighTC = nil, nil, nil, nil
 	r.Lanes, r.LaneVotes, r.LaneQCs = [2]*types.Block{}, nil, nil
 }
 
-// resetEra puts everything away that belonged to the era before.
+// resetEra clears all state of the previous era.
 func (m *Machine) resetEra() {
-	m.out.signs = m.out.signs[:0] // what this step was about to sign is of the era before
+	m.out.signs = m.out.signs[:0] // drop signatures of the old era
 	m.view, m.highestProposal, m.leaders, m.pending = 0, 0, [8]viewLeader{}, pendingProposal{}
 	clear(m.timeouts)
 	clear(m.eraTimeouts)
 	clear(m.ballots)
 	m.ownTimeout, m.candidates, m.timeoutsChanged, m.roots.heldPayload = nil, m.candidates[:0], false, nil
 	m.progress.reset(m.nowMs, m.cfg.TauMs)
-	m.out.persist, m.out.signs = true, m.out.signs[:0] // what this step was about to sign is of the era before
+	m.out.persist = true
 	m.lanes, m.eraAnsweredMs, m.complaints = newLanes(), map[types.OperatorIndex]uint64{}, complaints{}
 	m.evidence.sweepEras(m.rec.Era)
 	m.restartView()
 }
 
-// senderOf is who a message's sender must be, as far as it shows that.
+// senderOf returns the operator that must have sent a message, if the message shows that.
 func senderOf(msg types.Message) (types.OperatorIndex, bool) {
 	switch m := msg.(type) {
 	case *types.TimeoutMsg:
@@ -204,9 +209,10 @@ func senderOf(msg types.Message) (types.OperatorIndex, bool) {
 	return 0, false
 }
 
-// answerOldEra tells an operator that is still in an earlier era how it ended: by its coin, or by the coin of the
-// fallback after it. Once in tau.
-func (m *Machine) answerOldEra(from Peer, msg types.Message, era types.Era) {
+// sendCoinToLaggingPeer sends a lagging operator the coin that ended its era, or the fallback era after it. It does so
+// at most
+// once per view timeout.
+func (m *Machine) sendCoinToLaggingPeer(from Peer, msg types.Message, era types.Era) {
 	to, known := senderOf(msg)
 	k := m.coinOf(era | 1)
 	last, told := m.eraAnsweredMs[to]

@@ -6,17 +6,17 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Bounds of what is kept to compare.
+// Limits on the messages that are retained for comparison.
 const (
 	windowViews       = 256 // views of the current era
-	windowEras        = 4   // eras before it
-	timeoutsPerSigner = 512 // timeouts kept of one signer
-	proposalsOf       = 4   // proposals kept of one slot
+	windowEras        = 4   // eras before the current one
+	timeoutsPerSigner = 512 // timeouts of one signer
+	proposalsPerSlot  = 4   // proposals for one slot
 	tcsPerRank        = 4
 )
 
-// evidenceWindow keeps what was signed for recent slots, to see two different things signed for one (E1, E2), and a
-// timeout that names less than a vote followed (E3; docs/protocol.md, section 8).
+// evidenceWindow retains recently signed messages in order to detect slashable offenses: two different messages for one
+// slot (E1 and E2), and a timeout that under-reports the signer's high QC (E3). See docs/protocol.md, section 8.
 type evidenceWindow struct {
 	votes     map[types.OperatorIndex]map[types.Slot][]*types.VoteMsg
 	proposals map[types.Slot][]hashedProposal
@@ -41,8 +41,8 @@ func (w *evidenceWindow) isTooOld(m *Machine, s types.Slot) bool {
 	return s.Era+windowEras < m.rec.Era || s.Era == m.rec.Era && s.View+windowViews < m.view
 }
 
-// addVote compares a vote with the signer's others for the slot, and with its timeouts. The votes' signatures may be
-// forged, so a few copies of each are kept and the shell judges.
+// addVote compares a vote with its signer's other votes for the slot, and with the signer's timeouts. The signatures of
+// votes have not been checked, so it keeps several copies. Otherwise a forged vote could hide a real one.
 func (w *evidenceWindow) addVote(m *Machine, v *types.VoteMsg) {
 	s := v.Body.Slot
 	if w.isTooOld(m, s) {
@@ -68,14 +68,15 @@ func (w *evidenceWindow) addVote(m *Machine, v *types.VoteMsg) {
 		m.out.add(Accuse{E1, s.Epoch, types.NewBitmap(v.Signer), m.asEvidence(q), v})
 	}
 	for _, t := range w.timeouts[v.Signer] {
-		if m.isLie(v.Body, t.Body) {
+		if m.underReportsHighQC(v.Body, t.Body) {
 			m.accuse(types.NewBitmap(v.Signer), v, t)
 		}
 	}
 }
 
-// addProposal compares a verified proposal with its proposer's first for the slot. It is false for a third one: two are
-// enough to convict and to follow. On top of different blocks different operators may lead, so there may be two of two.
+// addProposal compares a verified proposal with the proposer's earlier one for the slot. It returns false for a third
+// proposal, because two already prove the offense. A slot can have two proposers, because the leader depends on the
+// parent block.
 func (w *evidenceWindow) addProposal(m *Machine, p *types.ProposalMsg, hash types.Hash) bool {
 	s := p.Block.Slot
 	var known []hashedProposal
@@ -87,7 +88,7 @@ func (w *evidenceWindow) addProposal(m *Machine, p *types.ProposalMsg, hash type
 			known = append(known, o)
 		}
 	}
-	if len(known) == 2 || len(w.proposals[s]) == proposalsOf {
+	if len(known) == 2 || len(w.proposals[s]) == proposalsPerSlot {
 		return false
 	}
 	if len(known) == 1 {
@@ -97,8 +98,8 @@ func (w *evidenceWindow) addProposal(m *Machine, p *types.ProposalMsg, hash type
 	return true
 }
 
-// addQC compares a verified certificate with the first for its slot: two convict all that signed both. And with
-// timeouts.
+// addQC compares a verified certificate with the first one for its slot, and with known votes and timeouts. Two
+// different certificates for one slot incriminate every operator that signed both.
 func (w *evidenceWindow) addQC(m *Machine, q *types.QC) {
 	first := w.certs[q.Slot]
 	switch {
@@ -115,26 +116,26 @@ func (w *evidenceWindow) addQC(m *Machine, q *types.QC) {
 	}
 	for i := range q.Signers.All() {
 		for _, v := range w.votes[i][q.Slot] {
-			if v.Body != q.Vote() { // the other vote may have come as a part of many
+			if v.Body != q.Vote() { // the conflicting vote may only be known as part of q
 				m.out.add(Accuse{E1, q.Slot.Epoch, types.NewBitmap(i), m.asEvidence(q), v})
 			}
 		}
 		for _, t := range w.timeouts[i] {
-			if m.isLie(q.Vote(), t.Body) {
+			if m.underReportsHighQC(q.Vote(), t.Body) {
 				m.accuse(types.NewBitmap(i), m.asEvidence(q), t)
 			}
 		}
 	}
 	for _, list := range w.tcs {
 		for _, t := range list {
-			w.findLies(m, q, t)
+			w.findUnderReports(m, q, t)
 		}
 	}
 }
 
-// addTimeout compares a verified timeout with what its signer voted for.
+// addTimeout compares a verified timeout with its signer's votes.
 func (w *evidenceWindow) addTimeout(m *Machine, t *types.TimeoutMsg) {
-	// What is far ahead would crowd out what is compared.
+	// Timeouts that are far ahead would displace the ones that can be compared.
 	if t.Body.View != types.ViewEra && t.Body.View > m.view+maxViewsAhead || t.Body.Era > m.rec.Era {
 		return
 	}
@@ -150,19 +151,19 @@ func (w *evidenceWindow) addTimeout(m *Machine, t *types.TimeoutMsg) {
 	by := types.NewBitmap(t.Signer)
 	for _, votes := range w.votes[t.Signer] {
 		for _, v := range votes {
-			if m.isLie(v.Body, t.Body) {
+			if m.underReportsHighQC(v.Body, t.Body) {
 				m.accuse(by, v, t)
 			}
 		}
 	}
 	for _, q := range w.certs {
-		if q.Signers.Has(t.Signer) && m.isLie(q.Vote(), t.Body) {
+		if q.Signers.Has(t.Signer) && m.underReportsHighQC(q.Vote(), t.Body) {
 			m.accuse(by, m.asEvidence(q), t)
 		}
 	}
 }
 
-// addTC compares a verified timeout certificate with certificates.
+// addTC compares a verified timeout certificate with the known QCs.
 func (w *evidenceWindow) addTC(m *Machine, t *types.TC) {
 	known := w.tcs[t.Rank()]
 	if w.isTooOld(m, types.Slot{Era: t.Era, View: t.View}) || len(known) >= tcsPerRank {
@@ -173,24 +174,26 @@ func (w *evidenceWindow) addTC(m *Machine, t *types.TC) {
 	}
 	w.tcs[t.Rank()] = append(known, t)
 	for _, q := range w.certs {
-		w.findLies(m, q, t)
+		w.findUnderReports(m, q, t)
 	}
 }
 
-// findLies convicts everybody who signed a certificate and gave up, in a group that names less than the certificate's
-// block followed.
-func (w *evidenceWindow) findLies(m *Machine, q *types.QC, t *types.TC) {
+// findUnderReports accuses the signers of q whose timeout in t reports an older certificate than the one that q's block
+// extends.
+func (w *evidenceWindow) findUnderReports(m *Machine, q *types.QC, t *types.TC) {
 	for i := range t.Groups {
 		g := &t.Groups[i]
-		if q.Signers.Intersects(g.Signers) && m.isLie(q.Vote(), t.Timeout(g)) {
+		if q.Signers.Intersects(g.Signers) && m.underReportsHighQC(q.Vote(), t.Timeout(g)) {
 			m.accuse(q.Signers.And(g.Signers), m.asEvidence(q), &types.TCMsg{TC: *t})
 		}
 	}
 }
 
-// isLie is E3: within one epoch, a timeout whose high rank is below the justify rank of a vote of the same key at or
-// before it. A vote for height 2 of a lane counts when the coin elects the lane, and in later eras only.
-func (m *Machine) isLie(v types.Vote, t types.Timeout) bool {
+// underReportsHighQC reports whether a vote and a timeout of one signer are offense E3: the timeout is for the vote's
+// view or a
+// later one in the same epoch, but reports a high QC below the vote's justify. The commit rule is only safe if no
+// quorum does that (see safety.go).
+func (m *Machine) underReportsHighQC(v types.Vote, t types.Timeout) bool {
 	at := types.Rank{Epoch: t.Epoch, Era: t.Era, View: t.View}
 	return t.High.Less(v.Justify) && !at.Less(v.Slot.Rank()) && t.Epoch == v.Slot.Epoch &&
 		m.rules.bindsTimeouts(m, v.Slot, t.Era)
@@ -200,7 +203,7 @@ func (m *Machine) accuse(who types.Bitmap, a, b types.Message) {
 	m.out.add(Accuse{E3, a.Epoch(), who, a, b})
 }
 
-// asEvidence is a certificate as evidence: that of an elected lane comes with its coin.
+// asEvidence wraps a certificate as evidence. The certificate of an elected lane is accompanied by its coin.
 func (m *Machine) asEvidence(q *types.QC) *types.QCMsg {
 	if q.Slot.Lane != 0 && isEndorsed(m, q) {
 		return &types.QCMsg{QC: *q, Coin: m.coinFor(q)}
@@ -208,7 +211,8 @@ func (m *Machine) asEvidence(q *types.QC) *types.QCMsg {
 	return &types.QCMsg{QC: *q}
 }
 
-// bindsTimeouts reports whether a vote's justify binds the timeouts of an era (section 8).
+// bindsTimeouts reports whether a vote in slot s restricts its signer's timeouts in the given era. A vote for the
+// second block of a lane only does so in later eras, and only if the coin elected that lane.
 func bindsTimeouts(m *Machine, s types.Slot, era types.Era) bool {
 	if s.Lane == 0 || s.View == 1 {
 		return true
@@ -216,7 +220,7 @@ func bindsTimeouts(m *Machine, s types.Slot, era types.Era) bool {
 	return era > s.Era && m.isElected(s)
 }
 
-// sweep forgets slots that are too old, now and then.
+// sweep periodically drops messages of old views.
 func (w *evidenceWindow) sweep(era types.Era, v types.View) {
 	if v < w.sweptView+windowViews/4 {
 		return
@@ -225,7 +229,7 @@ func (w *evidenceWindow) sweep(era types.Era, v types.View) {
 	w.drop(func(s types.Rank) bool { return s.Era == era && s.View+windowViews < v })
 }
 
-// sweepEras forgets eras that are too old.
+// sweepEras drops messages of old eras.
 func (w *evidenceWindow) sweepEras(era types.Era) {
 	w.sweptView = 0
 	w.drop(func(s types.Rank) bool { return s.Era+windowEras < era })

@@ -9,8 +9,8 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// TestEquivocationConvictsSigner: E1 with two votes, whether this node leads or not, and only once for the same pair.
-func TestEquivocationConvictsSigner(t *testing.T) {
+// Any node detects offense E1, whether it leads or not, and reports each pair once.
+func TestEvidenceAccusesSignerOfTwoVotes(t *testing.T) {
 	h := newCluster(t, 4)
 	h.start()
 	vote := func(to, signer types.OperatorIndex, block byte) {
@@ -38,8 +38,7 @@ func TestEquivocationConvictsSigner(t *testing.T) {
 	}
 }
 
-// TestTwoCertificatesOfOneSlotConvictWhoSignedBoth.
-func TestTwoCertificatesOfOneSlotConvictWhoSignedBoth(t *testing.T) {
+func TestEvidenceAccusesCommonSignersOfTwoCertificates(t *testing.T) {
 	h := newCluster(t, 4)
 	h.start()
 	slot := types.Slot{View: 1}
@@ -55,8 +54,7 @@ func TestTwoCertificatesOfOneSlotConvictWhoSignedBoth(t *testing.T) {
 	}
 }
 
-// TestAVoteThatHidesInACertificateConvicts: one vote came as a part of many, the other by itself.
-func TestAVoteThatHidesInACertificateConvicts(t *testing.T) {
+func TestEvidenceComparesVoteWithCertificate(t *testing.T) {
 	for _, first := range []bool{true, false} {
 		h := newCluster(t, 4)
 		h.start()
@@ -77,8 +75,8 @@ func TestAVoteThatHidesInACertificateConvicts(t *testing.T) {
 	}
 }
 
-// TestTwoProposalsConvictTheLeader: E2; both are followed, a third is refused.
-func TestTwoProposalsConvictTheLeader(t *testing.T) {
+// The node accepts both proposals as blocks, and rejects a third.
+func TestEvidenceAccusesLeaderOfTwoProposals(t *testing.T) {
 	h := newCluster(t, 4)
 	h.start()
 	b := func(ms uint64) *types.Block {
@@ -102,8 +100,7 @@ func TestTwoProposalsConvictTheLeader(t *testing.T) {
 	}
 }
 
-// TestTheWindowForgets: memory is bounded by views, and what fell out is not judged.
-func TestTheWindowForgets(t *testing.T) {
+func TestEvidenceWindowDropsOldViews(t *testing.T) {
 	h := newCluster(t, 4)
 	h.start()
 	h.runViews(400, 1)
@@ -128,9 +125,9 @@ func TestTheWindowForgets(t *testing.T) {
 	}
 }
 
-// TestALyingTimeoutConvictsItsSigner: E3, in whatever order the two come, by votes or certificates; and never what
-// docs/protocol.md, section 8 lets pass.
-func TestALyingTimeoutConvictsItsSigner(t *testing.T) {
+// Offense E3 must be detected in either order, from votes or certificates. The combinations that docs/protocol.md
+// allows must not be reported.
+func TestEvidenceAccusesTimeoutThatUnderReportsHighQC(t *testing.T) {
 	slot := func(view types.View) types.Slot { return types.Slot{View: view} }
 	type vote struct {
 		slot    types.Slot
@@ -164,7 +161,7 @@ func TestALyingTimeoutConvictsItsSigner(t *testing.T) {
 		for i, a := range saying {
 			for j, b := range yielding {
 				if i == 0 && j == 1 {
-					continue // votes are compared with timeouts: they reach the leaders only
+					continue // single votes only reach the leaders
 				}
 				for _, order := range [][]types.Message{{a, b}, {b, a, b}} {
 					h := newCluster(t, 4)
@@ -180,7 +177,7 @@ func TestALyingTimeoutConvictsItsSigner(t *testing.T) {
 						}
 					}
 					if c.timeout == types.ViewEra && j == 1 && order[0] == b && i == 1 {
-						continue // the era is over: the certificate comes as evidence of nothing here
+						continue // the era has ended, so the node does not compare this certificate
 					}
 					if (len(got) > 0) != c.guilty || c.guilty && !got[0].Signers.Has(3) {
 						t.Errorf("%s (%T, %T): accused %v", name, order[0], order[1], got)
@@ -191,8 +188,7 @@ func TestALyingTimeoutConvictsItsSigner(t *testing.T) {
 	}
 }
 
-// TestALaneVoteBindsOnlyWhenElected: E3 of a vote for height 2 counts in later eras, when the coin elected its lane.
-func TestALaneVoteBindsOnlyWhenElected(t *testing.T) {
+func TestEvidenceCountsSecondLaneVoteOnlyIfLaneIsElected(t *testing.T) {
 	for _, shift := range []types.Lane{0, 1} {
 		h := newFallbackCluster(t, 4)
 		lane := (h.elected(1)-1+shift)%4 + 1

@@ -2,8 +2,8 @@ package hotshot
 
 import "github.com/espresso-avs/espresso/core/types"
 
-// Untimed is Byzantine: it justifies with genesis and shows no timeout certificate, votes for anything, and decides
-// nothing.
+// Untimed makes a Byzantine machine that proposes on top of the genesis block without a TC, votes for anything, and
+// never commits.
 func Untimed(r *Rules, cfg Config) {
 	r.justify = func(rec *Record, s types.Slot) (types.QC, *types.TC, bool) {
 		_, _, ok := justify(rec, s)

@@ -9,7 +9,7 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// Reseal gives bytes a good checksum, so that fuzzing gets past it.
+// Reseal appends a valid checksum, so that fuzzing reaches the decoder behind it.
 func Reseal(b []byte) []byte {
 	if len(b) < 4 {
 		return b
@@ -18,11 +18,10 @@ func Reseal(b []byte) []byte {
 	return binary.BigEndian.AppendUint32(body, crc32.Checksum(body, castagnoli))
 }
 
-// Broken makes machines whose rules were changed: mutants that the simulator must kill, and Byzantine machines for its
-// twins.
+// Broken returns a constructor for machines with changed rules. Tests use it for mutants and for Byzantine nodes.
 func Broken(change func(*Rules, Config)) func(Config, DiskState) (*Machine, error) {
 	return func(cfg Config, found DiskState) (*Machine, error) {
-		rules := theRules
+		rules := defaultRules
 		change(&rules, cfg)
 		return newMachine(cfg, found, rules)
 	}
@@ -52,7 +51,7 @@ var (
 		again := map[types.Slot]int{}
 		r.mayVote = func(rec *Record, current types.View, s types.Slot) bool {
 			if rec.Voted == s.View && s.View >= current {
-				again[s]++ // a second vote in the view, for either proposal; not for ever
+				again[s]++ // allow a limited number of extra votes in the view
 				return again[s] < 50
 			}
 			return mayVote(rec, current, s)
@@ -86,7 +85,7 @@ var (
 	CoinUnrecorded = func(r *Rules, _ Config) {
 		r.persisted = func(rec Record) Record { rec.Coins = nil; return rec }
 	}
-	// EraUnrecorded goes back to the first steady era when it crashes in a later one.
+	// EraUnrecorded returns to the first steady era after a crash in a later era.
 	EraUnrecorded = func(r *Rules, _ Config) {
 		r.persisted = func(rec Record) Record {
 			if rec.Era.Steady() {
@@ -108,7 +107,7 @@ var (
 	LaneTwice      = func(r *Rules, _ Config) {
 		asked := map[types.Slot]int{}
 		r.mayVoteLane = func(rec *Record, s types.Slot) bool {
-			asked[s]++ // again after a while, for either block; not for ever
+			asked[s]++ // allow a limited number of extra votes in the slot
 			return mayVoteLane(rec, s) || s.Era == rec.Era && asked[s] > 7 && asked[s] < 40
 		}
 	}
@@ -121,7 +120,7 @@ var (
 		}
 	}
 	HighNotRaised = func(r *Rules, _ Config) { r.raiseHighQC = func(*Record, *types.QC) {} }
-	// SuspensionForgotten remembers nobody whose view was skipped a while ago.
+	// SuspensionForgotten drops suspensions too early.
 	SuspensionForgotten = func(r *Rules, _ Config) {
 		r.leaders = func(l committee.Leaders, t committee.Table, parent *types.Words, s types.Slot) committee.Leaders {
 			if l = l.Next(t, parent, s); s.View%16 == 0 {
@@ -130,14 +129,14 @@ var (
 			return l
 		}
 	}
-	// AnySignOfLife lets a vote of before the failure bring its signer back.
+	// AnySignOfLife reinstates a leader with a vote from before the view that it missed.
 	AnySignOfLife = func(r *Rules, _ Config) {
 		r.reinstate = func(l committee.Leaders, op types.Address, _ types.Rank) bool {
 			return l.MayReturn(op, types.Rank{Epoch: 1 << 32})
 		}
 	}
-	// Amnesiac is Byzantine: with a timeout certificate it justifies with genesis whatever it knows, votes for
-	// anything, and decides nothing.
+	// Amnesiac makes a Byzantine machine that proposes on top of the genesis block after any TC, votes for anything,
+	// and never commits.
 	Amnesiac = func(r *Rules, cfg Config) {
 		r.justify = func(rec *Record, s types.Slot) (types.QC, *types.TC, bool) {
 			cert, tc, ok := justify(rec, s)
@@ -151,13 +150,13 @@ var (
 	}
 )
 
-// Orphans is how many blocks wait for an ancestor, and how many ancestors are asked for.
+// Orphans returns the number of orphan blocks and of pending block requests.
 func Orphans(m *Machine) (waiting, wanted int) { return len(m.forks.orphans), len(m.forks.missing) }
 
-// MayRecover is the condition of section 7.
+// MayRecover exposes mayRecover to tests.
 func MayRecover(r *Record, m types.Rank) bool { return mayRecover(r, m) }
 
-// twoCoins elects another lane at every other operator.
+// twoCoins is a broken coin that elects different lanes on different operators.
 type twoCoins struct {
 	protocolCoin
 	by types.Address
@@ -168,7 +167,7 @@ func (c twoCoins) electedLane(com verify.Committee, k *types.CoinCert) types.Lan
 	return types.Lane((uint64(k.Lane-1)+uint64(i)%2)%uint64(com.N())) + 1
 }
 
-// LanesOf is what a machine knows of the lanes: certificates, lanes that are done, shares of the coin.
+// LanesOf returns the numbers of lane certificates, completed lanes and coin shares that a machine has.
 func LanesOf(m *Machine) (best, done, shares int) {
 	return len(m.lanes.best), m.lanes.done.Count(), len(m.lanes.shares)
 }

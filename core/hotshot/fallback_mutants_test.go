@@ -9,31 +9,31 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// runToEpochEnd is a cluster whose last block of epoch 0 is certified, with nothing on its way.
-func (h *cluster) runToEpochEnd() {
-	h.t.Helper()
-	h.startEpochs()
-	h.run(epochBlocks - 6)
+// runToEpochEnd runs until the last block of epoch 0 is certified, and leaves no message queued.
+func (cl *cluster) runToEpochEnd() {
+	cl.t.Helper()
+	cl.startEpochs()
+	cl.run(epochBlocks - 6)
 	for range 100 {
-		h.deliverAll()
-		l := h.leader()
-		h.answerBuild(l.index, 3)
+		cl.deliverAll()
+		l := cl.leader()
+		cl.answerBuild(l.index, 3)
 		if b := l.record.Proposed; b.Height == epochBlocks && !b.Closing() {
 			for range 3 {
-				h.deliver() // the block, its votes, and the first closing block with its certificate
+				cl.deliver() // the block, its votes, and the first closing block with its certificate
 			}
-			h.deliveries = nil
+			cl.deliveries = nil
 			return
 		}
 	}
-	h.t.Fatal("the epoch does not end")
+	cl.t.Fatal("the epoch does not end")
 }
 
-// handOverFromFallback: the steady era stops between the last block and its hand-over; the lanes make the pair, and the
-// coin travels with it.
+// handOverFromFallback ends the steady era between the last block and the handover, so that a lane produces the
+// handover.
 func handOverFromFallback(h *cluster) {
 	h.runToEpochEnd()
-	h.giveUpEra(0, 1, 2, 3)
+	h.timeOutEra(0, 1, 2, 3)
 	h.deliverAll()
 	h.runLanes()
 	if kept := h.nodes[0].handOvers; len(kept) != 1 || kept[0].HandOver.Coin == nil ||
@@ -44,8 +44,8 @@ func handOverFromFallback(h *cluster) {
 	h.wantAgreement()
 }
 
-// TestAHandOverOutOfAFallbackEra: Rule R12. It includes the coin, and eras begin at 0 again.
-func TestAHandOverOutOfAFallbackEra(t *testing.T) {
+// The handover includes the coin, and the next epoch starts at era 0 (Rule R12).
+func TestHandOverFromFallbackEra(t *testing.T) {
 	h := newClusterOf(t, 4, epochBlocks, nil)
 	h.silent = true
 	handOverFromFallback(h)
@@ -61,40 +61,40 @@ func TestAHandOverOutOfAFallbackEra(t *testing.T) {
 	}
 }
 
-// secondLaneBlock is a height-2 block of a lane, on a certificate that only this story has.
-func (h *cluster) secondLaneBlock(lane types.Lane) *types.Block {
-	parent := h.nodes[0].stored[h.nodes[0].record.HighQC.Block]
+// secondLaneBlock returns the second block of a lane, on a certificate that the test makes up.
+func (cl *cluster) secondLaneBlock(lane types.Lane) *types.Block {
+	parent := cl.nodes[0].stored[cl.nodes[0].record.HighQC.Block]
 	first := &types.Block{Words: types.Words{Slot: types.Slot{Era: 1, View: 1, Lane: lane},
 		Height: parent.Height + 1, Parent: parent.Hash(), Justify: parent.Slot}}
 	cert := types.QC{Slot: first.Slot, Block: first.Hash(), Justify: parent.Slot.Rank(),
 		Signers: types.NewBitmap(0, 1, 2)}
 	return &types.Block{Words: types.Words{Slot: types.Slot{Era: 1, View: 2, Lane: lane}, Height: parent.Height + 2,
 		Parent: cert.Block, Justify: cert.Slot,
-		Header: types.Header{Proposer: types.OperatorIndex(lane - 1), Payload: h.genesis.Header.Payload}}, Cert: cert}
+		Header: types.Header{Proposer: types.OperatorIndex(lane - 1), Payload: cl.genesis.Header.Payload}}, Cert: cert}
 }
 
-// coinOf is the certificate that elects a lane of an era.
-func (h *cluster) coinOf(era types.Era) *types.CoinMsg {
-	return &types.CoinMsg{Coin: types.CoinCert{Era: era, Lane: h.elected(era), Signers: types.NewBitmap(0, 1, 2),
+// coinOf returns the coin of an era.
+func (cl *cluster) coinOf(era types.Era) *types.CoinMsg {
+	return &types.CoinMsg{Coin: types.CoinCert{Era: era, Lane: cl.elected(era), Signers: types.NewBitmap(0, 1, 2),
 		Sigs: make([]types.Signature, 1)}}
 }
 
-// beginEra1: three blocks are decided, then everybody gives the steady era up.
-func (h *cluster) beginEra1() {
-	h.startEpochs()
-	h.run(3)
-	h.deliveries = nil
-	h.giveUpEra(0, 1, 2, 3)
-	h.deliverAll()
+// beginEra1 decides three blocks, and then makes all nodes time out the steady era.
+func (cl *cluster) beginEra1() {
+	cl.startEpochs()
+	cl.run(3)
+	cl.deliveries = nil
+	cl.timeOutEra(0, 1, 2, 3)
+	cl.deliverAll()
 }
 
-// restartWith crashes node 0 and starts it again with a record that had more in it.
-func (h *cluster) restartWith(change func(*hotshot.Record)) {
-	record := *h.nodes[0].record
+// restartWith restarts node 0 with a modified safety record.
+func (cl *cluster) restartWith(change func(*hotshot.Record)) {
+	record := *cl.nodes[0].record
 	change(&record)
-	h.nodes[0].record = &record
-	h.restart(0)
-	h.step(0, "", hotshot.Start{})
+	cl.nodes[0].record = &record
+	cl.restart(0)
+	cl.step(0, "", hotshot.Start{})
 }
 
 // eraMutants break the rules of fallback eras.
@@ -110,8 +110,7 @@ var eraMutants = map[string]ruleMutant{
 	"no era-entry TC":                {hotshot.NoEntryTC, erasOpenWithACertificate},
 }
 
-// TestEraMutantsDieInStories: as TestMutantsDieInStories, for the rules of fallback eras.
-func TestEraMutantsDieInStories(t *testing.T) {
+func TestScriptsDetectFallbackMutants(t *testing.T) {
 	for name, m := range eraMutants {
 		t.Run(name, m.dies)
 	}
@@ -153,7 +152,7 @@ func electedLaneIsMerged(h *cluster) {
 	h.answerLaneBuilds()
 	h.deliveries = nil
 	h.restartWith(func(r *hotshot.Record) {
-		r.LaneQCs = []types.QC{b.Cert} // it voted for height 2, and crashed
+		r.LaneQCs = []types.QC{b.Cert} // it voted for the second block and then crashed
 		r.LaneVotes = append(r.LaneVotes, types.Vote{Slot: b.Slot, Block: b.Hash(), Justify: b.Words.Justify.Rank()})
 	})
 	h.receive(1, 0, h.coinOf(1))
@@ -219,7 +218,7 @@ func erasOpenWithACertificate(h *cluster) {
 	h.beginEra1()
 	h.runLanes()
 	r := h.nodes[0]
-	for i := range h.nodes { // all but node 0 get on
+	for i := range h.nodes { // all nodes except node 0 advance
 		h.nodes[i].disconnected = i != 0
 	}
 	parent := h.decidedAt(3)
@@ -233,7 +232,7 @@ func erasOpenWithACertificate(h *cluster) {
 	}
 }
 
-// decidedAt is the decided block at a height.
-func (h *cluster) decidedAt(height types.Height) *types.Block {
-	return h.nodes[0].decided[height-1].Block
+// decidedAt returns the decided block at a height.
+func (cl *cluster) decidedAt(height types.Height) *types.Block {
+	return cl.nodes[0].decided[height-1].Block
 }

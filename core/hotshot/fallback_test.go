@@ -9,7 +9,7 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// eraTimeouts are what so many nodes signed for the era that they were in.
+// eraTimeouts returns the era timeouts that a node has signed.
 func eraTimeouts(r *replica) (out []types.Timeout) {
 	for _, t := range timeouts(r) {
 		if t.View == types.ViewEra {
@@ -19,26 +19,26 @@ func eraTimeouts(r *replica) (out []types.Timeout) {
 	return out
 }
 
-// giveUpEra has nodes hear nothing for 20 tau, and then each other: Rule R7(b).
-func (h *cluster) giveUpEra(nodes ...types.OperatorIndex) {
+// timeOutEra isolates the nodes for 20 view timeouts and then reconnects them, which triggers Rule R7(b).
+func (cl *cluster) timeOutEra(nodes ...types.OperatorIndex) {
 	for _, i := range nodes {
 		for range 19 {
-			h.fire(i, hotshot.TimerView)
+			cl.fire(i, hotshot.TimerView)
 		}
 	}
-	h.deliveries = nil
+	cl.deliveries = nil
 	for _, i := range nodes {
-		h.fire(i, hotshot.TimerView)
+		cl.fire(i, hotshot.TimerView)
 	}
-	h.deliver()
-	h.deliveries = slices.DeleteFunc(h.deliveries, func(l delivery) bool {
+	cl.deliver()
+	cl.deliveries = slices.DeleteFunc(cl.deliveries, func(l delivery) bool {
 		t, ok := l.msg.(*types.TimeoutMsg)
 		return !ok || t.Body.View != types.ViewEra
 	})
 }
 
-// newFallbackCluster is a cluster whose first steady era was given up after a few blocks; the FTC is delivered, the
-// lanes' first blocks are not.
+// newFallbackCluster returns a cluster that has just entered its first fallback era. The first blocks of the lanes have
+// not been delivered.
 func newFallbackCluster(t testing.TB, n int) *cluster {
 	t.Helper()
 	h := newEpochCluster(t, n, nil)
@@ -48,7 +48,7 @@ func newFallbackCluster(t testing.TB, n int) *cluster {
 	for i := range all {
 		all[i] = types.OperatorIndex(i)
 	}
-	h.giveUpEra(all...)
+	h.timeOutEra(all...)
 	for h.nodes[0].Rank().Era == 0 {
 		if h.deliver() == 0 {
 			t.Fatal("the era does not end")
@@ -63,17 +63,17 @@ func newFallbackCluster(t testing.TB, n int) *cluster {
 	return h
 }
 
-// runLanes lets lanes propose and delivers everything until nothing moves.
-func (h *cluster) runLanes() {
-	h.deliverAll()
-	for h.answerLaneBuilds() {
-		h.deliverAll()
-		h.answerFetches()
+// runLanes lets the lanes propose, and delivers messages until there are none left.
+func (cl *cluster) runLanes() {
+	cl.deliverAll()
+	for cl.answerLaneBuilds() {
+		cl.deliverAll()
+		cl.answerFetches()
 	}
 }
 
-// A leader whose payload is ready only after it gave the era up signs no proposal (Rule R7): its vault would refuse.
-func TestNobodyProposesInAnEraThatItGaveUp(t *testing.T) {
+// The payload arrives after the era timeout. The signer would reject such a proposal (Rule R7).
+func TestLeaderDoesNotProposeAfterEraTimeout(t *testing.T) {
 	h := newCluster(t, 7)
 	h.start()
 	h.answerBuild(1, 100)
@@ -83,10 +83,11 @@ func TestNobodyProposesInAnEraThatItGaveUp(t *testing.T) {
 		return i == leader.index
 	})
 	leader.disconnected = true
-	h.giveUpEra(others...)
+	h.timeOutEra(others...)
 	leader.disconnected = false
 	h.deliveries = slices.DeleteFunc(h.deliveries, func(l delivery) bool {
-		return l.to != leader.index || !slices.Contains(others[:3], l.from) // Rule R7(d): three are enough to join them
+		// three era timeouts make the leader join them (Rule R7(d))
+		return l.to != leader.index || !slices.Contains(others[:3], l.from)
 	})
 	h.deliver()
 	h.answerBuild(leader.index, 100)
@@ -95,9 +96,8 @@ func TestNobodyProposesInAnEraThatItGaveUp(t *testing.T) {
 	}
 }
 
-// TestAFallbackEraCommits: Rules R8 to R11. Every lane makes its two blocks, the coin elects one, its first block is
-// final, and the next steady era goes on from it.
-func TestAFallbackEraCommits(t *testing.T) {
+// Every lane proposes two blocks, the coin elects one lane, and the next steady era extends it (Rules R8 to R11).
+func TestFallbackEraCommitsElectedLane(t *testing.T) {
 	h := newFallbackCluster(t, 4)
 	height := h.nodes[0].height()
 	h.runLanes()
@@ -124,26 +124,26 @@ func TestAFallbackEraCommits(t *testing.T) {
 			t.Fatalf("node %d keeps %d coins, %d lane votes", i, len(r.record.Coins), len(r.record.LaneVotes))
 		}
 	}
-	h.run(epochBlocks + 3) // and through the next epoch, whose eras begin at 0
+	h.run(epochBlocks + 3) // continue into the next epoch, which starts at era 0
 	h.wantAgreement()
 	if got := h.nodes[0].Rank(); got.Epoch != 1 || got.Era != 0 {
 		t.Fatalf("in %s", got)
 	}
 }
 
-// gaveUpView delivers a timeout that names the hand-over.
-func (h *cluster) gaveUpView(from, to types.OperatorIndex, v types.View) {
-	h.t.Helper()
+// deliverTimeout delivers a timeout that reports the handover as its high QC.
+func (cl *cluster) deliverTimeout(from, to types.OperatorIndex, v types.View) {
+	cl.t.Helper()
 	t := types.Signed[types.Timeout]{Body: types.Timeout{View: v}, Signer: from}
-	h.receive(from, to, &types.TimeoutMsg{Signed: t, Cert: types.HandOverQC(0, h.genesis.Hash())})
+	cl.receive(from, to, &types.TimeoutMsg{Signed: t, Cert: types.HandOverQC(0, cl.genesis.Hash())})
 }
 
-func (h *cluster) elected(era types.Era) types.Lane {
-	c, _ := h.nodes[0].tables.Committee(0)
+func (cl *cluster) elected(era types.Era) types.Lane {
+	c, _ := cl.nodes[0].tables.Committee(0)
 	return c.Drawn(era)
 }
 
-// escalations are the reasons to give an era up (Rule R7), each by itself.
+// escalations has one check for each condition of Rule R7.
 var escalations = map[string]func(t *testing.T, h *cluster){
 	"four failed views":                   afterFourFailedViews,
 	"twenty tau":                          afterTwentyTau,
@@ -153,8 +153,7 @@ var escalations = map[string]func(t *testing.T, h *cluster){
 	"full blocks are a reason to wait":    fullBlocksLeaveNothingOut,
 }
 
-// TestEscalation: Rule R7, each reason by itself, and none of them a moment too early.
-func TestEscalation(t *testing.T) {
+func TestEraTimesOutOnEachConditionAndNotEarlier(t *testing.T) {
 	for name, check := range escalations {
 		t.Run(name, func(t *testing.T) { check(t, newEpochCluster(t, 4, nil)) })
 	}
@@ -176,8 +175,8 @@ func afterTwentyTau(t *testing.T, h *cluster) {
 	for range 19 {
 		h.fire(0, hotshot.TimerView)
 	}
-	h.gaveUpView(1, 0, 1)
-	h.gaveUpView(2, 0, 1)
+	h.deliverTimeout(1, 0, 1)
+	h.deliverTimeout(2, 0, 1)
 	if n := len(eraTimeouts(h.nodes[0])); n != 0 {
 		t.Fatal("too early")
 	}
@@ -196,7 +195,7 @@ func afterTwentyTau(t *testing.T, h *cluster) {
 	if len(h.deliveries) != 3 {
 		t.Fatalf("%d messages, the era timeout is sent again every tau", len(h.deliveries))
 	}
-	// A restart signs the same again, and nothing else.
+	// After a restart, the node signs only the same statement again.
 	h.restart(0)
 	h.deliveries = nil
 	h.step(0, "", hotshot.Start{})
@@ -206,40 +205,40 @@ func afterTwentyTau(t *testing.T, h *cluster) {
 }
 
 func withOthersOfBlockingWeight(t *testing.T, h *cluster) {
-	h.gaveUpView(1, 0, types.ViewEra)
-	h.gaveUpView(1, 0, types.ViewEra)
+	h.deliverTimeout(1, 0, types.ViewEra)
+	h.deliverTimeout(1, 0, types.ViewEra)
 	if len(eraTimeouts(h.nodes[0])) != 0 {
 		t.Fatal("one carried it away")
 	}
-	h.gaveUpView(2, 0, types.ViewEra)
+	h.deliverTimeout(2, 0, types.ViewEra)
 	if len(eraTimeouts(h.nodes[0])) != 1 || h.nodes[0].Rank() != (types.Rank{Era: 1}) {
 		t.Fatalf("in %s", h.nodes[0].Rank())
 	}
 }
 
-// leaveOut lets leaders order other things, each view so much later, until node 0 gives the era up, and says after how
-// many views that was.
-func (h *cluster) leaveOut(laterMs uint64, disturb func()) types.View {
-	h.t.Helper()
-	h.run(2)
-	since := h.nodes[0].Rank().View
-	for len(eraTimeouts(h.nodes[0])) == 0 {
-		for i := range h.nodes {
-			h.step(types.OperatorIndex(i), "", hotshot.WaitingTransactions{Transactions: []types.Hash{{1}, {2}}})
+// leaveOut runs views of laterMs each that omit a transaction, until node 0 times out the era. It returns the number of
+// views.
+func (cl *cluster) leaveOut(laterMs uint64, disturb func()) types.View {
+	cl.t.Helper()
+	cl.run(2)
+	since := cl.nodes[0].Rank().View
+	for len(eraTimeouts(cl.nodes[0])) == 0 {
+		for i := range cl.nodes {
+			cl.step(types.OperatorIndex(i), "", hotshot.WaitingTransactions{Transactions: []types.Hash{{1}, {2}}})
 		}
-		if at := h.nodes[0].Rank(); at.View > since+40 {
-			h.t.Fatal("never")
+		if at := cl.nodes[0].Rank(); at.View > since+40 {
+			cl.t.Fatal("never")
 		}
-		h.deliverAll()
+		cl.deliverAll()
 		disturb()
-		h.nowMs += laterMs
-		h.answerBuild(h.leader().index, 3)
-		h.deliverAll()
+		cl.nowMs += laterMs
+		cl.answerBuild(cl.leader().index, 3)
+		cl.deliverAll()
 	}
-	return h.nodes[0].gaveUp[0].Rank.View - since
+	return cl.nodes[0].hasTimedOut[0].Rank.View - since
 }
 
-// whenLeadersLeaveOut: bribed leaders have 3n/2 views, and on a busy chain two tau.
+// whenLeadersLeaveOut checks that censorship is detected after 3n/2 views, but not before two view timeouts.
 func whenLeadersLeaveOut(t *testing.T, h *cluster) {
 	if got := h.leaveOut(h.cfg.TauMs/2, func() {}); got != 6 {
 		t.Fatalf("after %d views", got)
@@ -251,8 +250,8 @@ func whenLeadersLeaveOut(t *testing.T, h *cluster) {
 }
 
 func failedViewsLeaveNothingOut(t *testing.T, h *cluster) {
-	const failed = 3   // in a row: one more is a reason of its own
-	left := 1 + failed // the first round only tells everybody the certificate of the last block
+	const failed = 3   // one more would trigger Rule R7(a)
+	left := 1 + failed // the first round only distributes the last block's certificate
 	got := h.leaveOut(h.cfg.TauMs/2, func() {
 		for ; left > 0; left-- {
 			h.nowMs += h.cfg.TauMs
@@ -281,9 +280,7 @@ func fullBlocksLeaveNothingOut(t *testing.T, h *cluster) {
 	}
 }
 
-// TestALaneVoteIsOnceAndSentAgain: Rules R9 and R10. Another block in the slot gets nothing, the same one the same
-// vote, and the coin ends it.
-func TestALaneVoteIsOnceAndSentAgain(t *testing.T) {
+func TestLaneVoteIsRepeatedOnlyForTheSameBlock(t *testing.T) {
 	h := newFallbackCluster(t, 4)
 	h.nodes[3].disconnected = true
 	h.answerLaneBuilds()
@@ -318,7 +315,7 @@ func TestALaneVoteIsOnceAndSentAgain(t *testing.T) {
 	if got := mine(); len(got) != 2 || got[0] != got[1] || len(h.deliveries) != 1 || h.deliveries[0].to != 2 {
 		t.Fatalf("votes %v, sent %d", got, len(h.deliveries))
 	}
-	// The FTC forbids what justifies with less.
+	// A block whose justify is below the era timeout certificate's is rejected.
 	low, err := types.DecodeBlock(types.EncodeBlock(first.Block))
 	if err != nil {
 		t.Fatal(err)
@@ -333,8 +330,7 @@ func TestALaneVoteIsOnceAndSentAgain(t *testing.T) {
 	}
 }
 
-// TestEverythingIsSentAgainUntilTheCoin: Rule R10.
-func TestEverythingIsSentAgainUntilTheCoin(t *testing.T) {
+func TestFallbackMessagesAreResentUntilTheCoin(t *testing.T) {
 	h := newFallbackCluster(t, 4)
 	h.nodes[3].disconnected = true
 	for range 4 {
@@ -362,7 +358,7 @@ func TestEverythingIsSentAgainUntilTheCoin(t *testing.T) {
 		kinds[types.KindCoinShare] != 1 {
 		t.Fatalf("sent %v", kinds)
 	}
-	// A restart loses nothing of it.
+	// The messages survive a restart.
 	for i := range types.OperatorIndex(3) {
 		h.restart(i)
 		h.step(i, "", hotshot.Start{})
@@ -382,13 +378,12 @@ func TestEverythingIsSentAgainUntilTheCoin(t *testing.T) {
 	}
 }
 
-// TestWhoIsInAnEarlierEraIsToldHowItEnded: Rule R1, a later era is entered with its coin only.
-func TestWhoIsInAnEarlierEraIsToldHowItEnded(t *testing.T) {
+func TestLaggingPeerReceivesTheCoinOfItsEra(t *testing.T) {
 	h := newEpochCluster(t, 4, nil)
 	h.run(3)
 	h.deliveries = nil
 	h.nodes[3].disconnected = true
-	h.giveUpEra(0, 1, 2)
+	h.timeOutEra(0, 1, 2)
 	h.deliverAll()
 	h.runLanes()
 	h.runWithDead(6, 3)
@@ -414,13 +409,13 @@ func TestWhoIsInAnEarlierEraIsToldHowItEnded(t *testing.T) {
 	if got := r.Rank().Era; got != 2 || len(r.record.Coins) != 1 {
 		t.Fatalf("in era %d with %d coins", got, len(r.record.Coins))
 	}
-	// Messages of lanes that are over are answered too, once in tau.
+	// Messages of old lanes also get a response, once per view timeout.
 	share := types.Coin{Era: 1}
 	h.deliveries, h.nowMs = nil, h.nowMs+5000
 	for range 3 {
 		h.receive(1, 3, &types.CoinShareMsg{Signed: types.Signed[types.Coin]{Body: share, Signer: 1}})
 	}
-	// not there yet
+	// A message of a future era gets no response.
 	h.receive(1, 3, &types.CoinShareMsg{Signed: types.Signed[types.Coin]{Body: types.Coin{Era: 9}, Signer: 1}})
 	if len(h.deliveries) != 1 {
 		t.Fatalf("%d answers", len(h.deliveries))
@@ -429,9 +424,9 @@ func TestWhoIsInAnEarlierEraIsToldHowItEnded(t *testing.T) {
 	h.wantAgreement()
 }
 
-// TestARecordedLaneWaitsForItsCoin: Rule R8. A node that voted for a second height learns the coin of a later era
-// first; until its own comes, it signs nothing there.
-func TestARecordedLaneWaitsForItsCoin(t *testing.T) {
+// A node that voted for a lane's second block receives the coin of a later era first. It must not sign in that era
+// until it has the coin of its own era (Rule R8).
+func TestRecordedLaneCertificateDelaysLaterCoin(t *testing.T) {
 	h := newFallbackCluster(t, 4)
 	r := h.nodes[3]
 	for range 2 {
@@ -462,21 +457,20 @@ func TestARecordedLaneWaitsForItsCoin(t *testing.T) {
 	if r.Rank().Era != 4 {
 		t.Fatalf("in %s", r.Rank())
 	}
-	h.receive(0, 3, &types.CoinMsg{Coin: own}) // known
+	h.receive(0, 3, &types.CoinMsg{Coin: own}) // a duplicate
 	if n := len(r.record.Coins); n != 2 {
 		t.Fatalf("%d coins", n)
 	}
 }
 
-// TestAnObserverFollowsTheErasByCertificates: who signs nothing needs no coin.
-func TestAnObserverFollowsTheErasByCertificates(t *testing.T) {
+func TestObserverEntersErasWithoutCoins(t *testing.T) {
 	h := newEpochCluster(t, 4, nil)
 	h.run(3)
 	h.deliveries = nil
-	h.nodes[3] = h.open(3, hotshot.DiskState{}, h.newTableSet()) // without its record
+	h.nodes[3] = h.open(3, hotshot.DiskState{}, h.newTableSet()) // no safety record
 	h.step(3, "", hotshot.Start{})
 	h.nodes[3].disconnected = true
-	h.giveUpEra(0, 1, 2)
+	h.timeOutEra(0, 1, 2)
 	h.deliverAll()
 	h.runLanes()
 	h.runWithDead(7, 3)

@@ -13,23 +13,22 @@ type scriptedLeaders struct {
 	leaders []types.OperatorIndex // by view
 }
 
-func (c scriptedLeaders) Leader(s types.Slot) types.OperatorIndex {
-	if s.Lane == 0 && s.View < types.View(len(c.leaders)) {
-		return c.leaders[s.View]
+func (l scriptedLeaders) Leader(s types.Slot) types.OperatorIndex {
+	if s.Lane == 0 && s.View < types.View(len(l.leaders)) {
+		return l.leaders[s.View]
 	}
-	return c.roundRobin.Leader(s)
+	return l.roundRobin.Leader(s)
 }
 
-// fastHotStuff is the schedule in which Twins found the flaw of Fast-HotStuff: four honest nodes, eleven views, and one
-// node cut off in most of them. The chain goes on from two blocks in turns, b4 and b6 on b3, and each of them gets a
-// certified child, four views later:
+// fastHotStuff runs the schedule with which the Twins paper broke Fast-HotStuff: four honest nodes, eleven views, and
+// one node disconnected in most of them. Two branches, b4 and b6, grow from b3. Each gets a certified child several
+// views later.
 //
-//	b3 ─ b4 ─────── b8     QC(b4) and QC(b8) are known to node 1 alone, which is then cut off
-//	  └───── b6 ─────── b9  the others do not know them and go on from here
+//	b3 ─ b4 ─────── b8      only node 1 knows QC(b4) and QC(b8), and is then disconnected
+//	  └───── b6 ─────── b9  the other nodes continue from here
 //
-// Fast-HotStuff took both, b4 and b6, for final; here only certificates of consecutive views are a commit (Rule R6).
-// The original spends one more view on QC(b8), which would be the fourth that fails in a row: Rule R7 gives the era up
-// then.
+// Fast-HotStuff commits both b4 and b6. This protocol commits neither, because it requires consecutive views (Rule R6).
+// The original schedule has one more failed view, which would trigger an era timeout here (Rule R7).
 func fastHotStuff(h *cluster) {
 	const nobody = 4
 	leaders := []types.OperatorIndex{0, 0, 0, 0, 0, 1, 0, 2, 1, 2, 2, 2}
@@ -47,7 +46,7 @@ func fastHotStuff(h *cluster) {
 		}
 		leader := h.nodes[leaders[v]]
 		for tries := 0; !leader.disconnected && leader.Rank().View < v && tries < 8; tries++ {
-			h.giveUpAll()
+			h.timeOutAll()
 		}
 		if leader.Rank().View != v {
 			h.t.Fatalf("the leader of view %d is in %s", v, leader.Rank())
@@ -56,7 +55,7 @@ func fastHotStuff(h *cluster) {
 		h.deliverAll()
 		if v == 8 {
 			h.cutOff(1)
-			h.fire(1, hotshot.TimerCert) // the leader of the next view did not get the votes
+			h.fire(1, hotshot.TimerCert) // the next leader did not receive the votes
 		}
 	}
 	h.wantAgreement()
@@ -64,7 +63,7 @@ func fastHotStuff(h *cluster) {
 		h.nodes[i].disconnected = false
 	}
 	for range 4 {
-		h.giveUpAll()
+		h.timeOutAll()
 	}
 	h.runViews(3, 1)
 	h.wantAgreement()
@@ -73,23 +72,22 @@ func fastHotStuff(h *cluster) {
 	}
 }
 
-// giveUpAll lets the view timers of all who are connected run out.
-func (h *cluster) giveUpAll() {
-	for i := range h.nodes {
-		if !h.nodes[i].disconnected {
-			h.fire(types.OperatorIndex(i), hotshot.TimerView)
+// timeOutAll fires the view timers of all connected nodes.
+func (cl *cluster) timeOutAll() {
+	for i := range cl.nodes {
+		if !cl.nodes[i].disconnected {
+			cl.fire(types.OperatorIndex(i), hotshot.TimerView)
 		}
 	}
-	h.deliverAll()
-	for i := range h.nodes {
-		h.answerBlockFetches(types.OperatorIndex(i))
+	cl.deliverAll()
+	for i := range cl.nodes {
+		cl.answerBlockFetches(types.OperatorIndex(i))
 	}
-	h.deliverAll()
+	cl.deliverAll()
 }
 
-// TestB16ElevenViewsOfFastHotStuff: B16 of docs/verification.md. Without the check that Fast-HotStuff lacked the same
-// schedule forks.
-func TestB16ElevenViewsOfFastHotStuff(t *testing.T) {
+// The same schedule must fork if the check for consecutive views is removed.
+func TestCommitRuleSurvivesFastHotStuffAttack(t *testing.T) {
 	if why := brokenBy(t, nil, fastHotStuff); why != "" {
 		t.Fatalf("under the rules: %s", why)
 	}

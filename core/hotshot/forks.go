@@ -8,34 +8,34 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// blockNode is a block whose whole ancestry down to the tip is known and whose header is valid.
+// blockNode is a block with a valid header whose ancestors are known down to the last decided block.
 type blockNode struct {
 	block  *types.Block
 	hash   types.Hash
 	parent *blockNode // nil for the tip
 	tree   types.Tree
 	agenda Agenda
-	// highest block that the certificates inside this chain, up to this block's own, make final
+	// finalHeight is the highest height that is final by the certificates contained in this block and its ancestors.
 	finalHeight types.Height
 
-	from          Peer // who proposed it to this node
-	isAvailable   bool // own shares on disk
-	isProposed    bool // its leader's signature was seen
+	from          Peer // the peer that sent the proposal
+	isAvailable   bool // this node's shares are on disk
+	isProposed    bool // this node has seen the leader's signature
 	isCandidate   bool
-	isRefused     bool // its table is not the one that this node read
-	isCoinFetched bool // the coin that it names was asked for
+	isRejected    bool // the block names a different stake table than this node read
+	isCoinFetched bool // this node has requested the coin that the block names
 }
 
-// forks is the tree above the last decided block, and the blocks that wait for an ancestor.
+// forks holds the tree of blocks above the last decided block (the tip), and the orphans whose ancestors are missing.
 type forks struct {
 	params   types.Params
 	tip      *blockNode
 	nodes    map[types.Hash]*blockNode
 	byHeight map[types.Height][]*blockNode
-	proposed map[types.Hash]struct{} // proposals that wait for an ancestor
+	proposed map[types.Hash]struct{} // orphans that arrived as signed proposals
 
 	orphans map[types.Hash]*orphan
-	waiting map[types.Hash][]types.Hash // parent: the orphans that wait for it
+	waiting map[types.Hash][]types.Hash // the orphans of each missing parent
 	queue   []types.Hash                // orphans, oldest first
 	missing []missingBlock
 }
@@ -53,16 +53,16 @@ func newForks(cfg *Config, genesis types.Hash, tip *Decided) forks {
 	}
 }
 
-// attach adds a checked block under its parent, with what the chain then says about leaders.
+// attach adds a validated block below its parent. l is the state of leader suspensions after the block.
 func (f *forks) attach(b *types.Block, hash types.Hash, parent *blockNode, l committee.Leaders) *blockNode {
 	n := &blockNode{block: b, hash: hash, parent: parent, tree: parent.tree, agenda: parent.agenda.afterBlock(&f.params,
 		b), finalHeight: parent.finalHeight}
-	n.agenda.lead(l)
+	n.agenda.setLeaders(l)
 	if !b.Closing() {
-		n.tree = parent.tree.Append(hash) // a closing block is no part of the chain (Rule R12)
+		n.tree = parent.tree.Append(hash) // closing blocks are not part of the chain (Rule R12)
 	}
 	if g := parent.parent; g != nil && commits(g.block.Slot, parent.block.Slot) {
-		// this block carries the parent's certificate, the parent the grandparent's
+		// This block contains the parent's certificate, and the parent contains the grandparent's.
 		n.finalHeight = max(n.finalHeight, g.block.Height)
 	}
 	if _, n.isProposed = f.proposed[hash]; n.isProposed {
@@ -73,7 +73,7 @@ func (f *forks) attach(b *types.Block, hash types.Hash, parent *blockNode, l com
 	return n
 }
 
-// markProposed notes that a block's leader proposed it.
+// markProposed records that the block was signed by its leader.
 func (f *forks) markProposed(hash types.Hash) {
 	if n := f.nodes[hash]; n != nil {
 		n.isProposed = true
@@ -82,14 +82,15 @@ func (f *forks) markProposed(hash types.Hash) {
 	f.proposed[hash] = struct{}{}
 }
 
-// markAvailable notes that this node holds its shares of a block.
+// markAvailable records that this node has stored its shares of the block.
 func (f *forks) markAvailable(hash types.Hash) {
 	if n := f.nodes[hash]; n != nil {
 		n.isAvailable = true
 	}
 }
 
-// isUrgent: blocks with transactions need two more views to be final for everybody; so does the first block of all.
+// isUrgent reports whether a child of parent must be proposed without waiting for transactions. That is the case if a
+// block with transactions, or the chain's first block, still needs more views to become final for all nodes.
 func (f *forks) isUrgent(parent *blockNode) bool {
 	if parent.finalHeight == 0 {
 		return true
@@ -102,7 +103,7 @@ func (f *forks) isUrgent(parent *blockNode) bool {
 	return false
 }
 
-// undecided are the blocks above the tip that a child of n extends, newest first.
+// undecided returns n and its ancestors above the tip, newest first.
 func (f *forks) undecided(n *blockNode) []Store {
 	var out []Store
 	for ; n != nil && n != f.tip; n = n.parent {
@@ -111,7 +112,8 @@ func (f *forks) undecided(n *blockNode) []Store {
 	return out
 }
 
-// applyQC. Rule R6: a certificate of n, which carries its parent's.
+// applyQC commits the parent of n if q certifies n and the two blocks are from consecutive views (Rule R6). The
+// parent's certificate is contained in n.
 func (m *Machine) applyQC(n *blockNode, q *types.QC) error {
 	b := n.parent
 	if b == nil || b == m.forks.tip || q.Slot != n.block.Slot || !m.rules.commits(b.block.Slot, n.block.Slot) {
@@ -120,8 +122,8 @@ func (m *Machine) applyQC(n *blockNode, q *types.QC) error {
 	return m.decide(b, n, q)
 }
 
-// decide makes b and its ancestors final, and forgets what cannot be final any more. Of a closing block it finishes the
-// chain below (Rule R12). Without child and certificate, a hand-over finished b.
+// decide commits b and its ancestors, and prunes the branches that conflict with them. If b is a closing block, it
+// commits the epoch's last block instead (Rule R12). child and q are nil if a handover proved b final.
 func (m *Machine) decide(b, child *blockNode, q *types.QC) error {
 	f := &m.forks
 	last := b
@@ -142,12 +144,12 @@ func (m *Machine) decide(b, child *blockNode, q *types.QC) error {
 	}
 	slices.Reverse(path)
 	d := Decide{Blocks: path}
-	if child != nil && b == last && child.block.Slot.Lane == 0 { // a lane's pair convinces no outsider (Rule R6)
+	if child != nil && b == last && child.block.Slot.Lane == 0 { // clients cannot verify a commit in a lane (Rule R6)
 		d.Child, d.Cert = child.block, *q
 	}
 	m.out.add(d)
 	m.noteDecided(path)
-	closing := chainTo(last, b) // before the tree forgets them: they stand at the last block's height
+	closing := chainTo(last, b) // collect them before prune drops the blocks at this height
 	f.prune(last)
 	for i := range path {
 		if !path[i].Block.Header.BeaconInput.IsZero() {
@@ -157,7 +159,8 @@ func (m *Machine) decide(b, child *blockNode, q *types.QC) error {
 	return m.closeEpoch(closing, child, q)
 }
 
-// prune drops everything below the new tip and its siblings; what hangs on them goes when its height is reached.
+// prune makes a block the new tip, and drops all other blocks up to its height. Their descendants are dropped when the
+// tip reaches them.
 func (f *forks) prune(tip *blockNode) {
 	for h := f.tip.block.Height; h <= tip.block.Height; h++ {
 		for _, n := range f.byHeight[h] {

@@ -9,12 +9,11 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// TestWhateverPairProvesItTheHandOverIsOneCertificate: one node ends its epoch by another pair than the rest, and they
-// go on together.
-func TestWhateverPairProvesItTheHandOverIsOneCertificate(t *testing.T) {
+// One node proves the end of the epoch with different closing blocks than the others.
+func TestHandOverCertificateIsTheSameForAnyClosingPair(t *testing.T) {
 	h := newClusterOf(t, 4, epochBlocks, nil)
 	h.silent = true
-	lateLast(h)
+	closeEpochAfterFailedView(h)
 	late := h.nodes[0].handOvers[0]
 	other := newClusterOf(t, 4, epochBlocks, nil)
 	other.silent = true
@@ -28,7 +27,7 @@ func TestWhateverPairProvesItTheHandOverIsOneCertificate(t *testing.T) {
 		len(b.Signers) != 0 {
 		t.Fatalf("two ranks: %v and %v", a, b)
 	}
-	// By the late pair no single certificate proves the last block to outsiders; the next decision does.
+	// With the later pair, no single certificate proves the last block to clients. The next decision does.
 	for _, r := range h.nodes {
 		for _, d := range r.decides {
 			last := d.Blocks[len(d.Blocks)-1].Block
@@ -46,9 +45,7 @@ func TestWhateverPairProvesItTheHandOverIsOneCertificate(t *testing.T) {
 	}
 }
 
-// TestAHandOverBeforeItsBlocks: a node hears that the epoch is over before it knows the last block; it fetches what is
-// missing and then opens the next epoch.
-func TestAHandOverBeforeItsBlocks(t *testing.T) {
+func TestHandOverBeforeItsBlocksFetchesThemFirst(t *testing.T) {
 	h := newEpochCluster(t, 4, nil)
 	h.run(4)
 	h.nodes[3].disconnected = true
@@ -60,9 +57,9 @@ func TestAHandOverBeforeItsBlocks(t *testing.T) {
 	}
 	signed := len(r.signed)
 	h.fire(3, hotshot.TimerView)
-	h.step(3, "", hotshot.EpochOpened{Epoch: 1}) // nobody asked yet
-	h.receive(0, 3, h.nodes[0].handOvers[0])     // again
-	// It restarts in between: the record knows where it stands.
+	h.step(3, "", hotshot.EpochOpened{Epoch: 1}) // not requested yet
+	h.receive(0, 3, h.nodes[0].handOvers[0])     // a duplicate
+	// After a restart, the node finds the handover in its record.
 	h.restart(3)
 	r = h.nodes[3]
 	r.opensByHand = true
@@ -75,14 +72,13 @@ func TestAHandOverBeforeItsBlocks(t *testing.T) {
 	h.restart(3)
 	r = h.nodes[3]
 	r.opensByHand = false
-	h.step(3, "", hotshot.Start{}) // asks for the committee again
+	h.step(3, "", hotshot.Start{}) // requests the committee again
 	if len(r.openEpochs) != 1 || r.Rank() != (types.Rank{Epoch: 1, View: 1}) {
 		t.Fatalf("opened %d, in %s", len(r.openEpochs), r.Rank())
 	}
 }
 
-// TestAnEpochOpenedWithoutItsTableStopsTheNode.
-func TestAnEpochOpenedWithoutItsTableStopsTheNode(t *testing.T) {
+func TestEpochOpenedWithoutTableIsFatal(t *testing.T) {
 	h := newEpochCluster(t, 4, nil)
 	for _, r := range h.nodes {
 		r.opensByHand = true
@@ -102,8 +98,7 @@ func TestAnEpochOpenedWithoutItsTableStopsTheNode(t *testing.T) {
 	}
 }
 
-// TestBehindAsksOnceInTau, and only for what comes next.
-func TestBehindAsksOnceInTau(t *testing.T) {
+func TestBehindRequestsNextHandOverOncePerTimeout(t *testing.T) {
 	h := newEpochCluster(t, 4, nil)
 	h.run(3)
 	r := h.nodes[0]
@@ -122,8 +117,7 @@ func TestBehindAsksOnceInTau(t *testing.T) {
 	}
 }
 
-// TestAForeignHandOverCertificateIsRefused: in a proposal, a timeout, a timeout certificate.
-func TestAForeignHandOverCertificateIsRefused(t *testing.T) {
+func TestForeignHandOverCertificateIsRejected(t *testing.T) {
 	h := newEpochCluster(t, 4, nil)
 	h.run(epochBlocks + 2)
 	r := h.nodes[0]
@@ -149,8 +143,7 @@ func TestAForeignHandOverCertificateIsRefused(t *testing.T) {
 	}
 }
 
-// TestMessagesOfAnotherEpochTellOfIt: a young one carries the hand-over, a later one makes the node ask.
-func TestMessagesOfAnotherEpochTellOfIt(t *testing.T) {
+func TestLaterEpochMessageDeliversOrRequestsHandOver(t *testing.T) {
 	h := newEpochCluster(t, 4, nil)
 	h.run(4)
 	h.nodes[3].disconnected = true

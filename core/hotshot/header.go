@@ -5,11 +5,11 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// maxAheadMs is how far ahead of a voter's clock a block's time may be (docs/protocol.md, section 5).
+// maxAheadMs is how far a block's timestamp may be ahead of a voter's clock (docs/protocol.md, section 5).
 const maxAheadMs = 12_000
 
-// checkHeader is what section 5 says about a block and its parent, without clock or L1; "" when it is valid. A block
-// that fails can never be certified, so it is not followed.
+// checkHeader validates a block against its parent, and returns "" if it is valid. These checks depend on neither the
+// clock nor L1, so all honest nodes agree on the result. A block that fails can never be certified, and is dropped.
 func (m *Machine) checkHeader(b *types.Block, parent *blockNode, com verify.Committee) verify.Reason {
 	h, p := &b.Header, parent.block
 	switch {
@@ -30,7 +30,8 @@ func (m *Machine) checkHeader(b *types.Block, parent *blockNode, com verify.Comm
 	return m.checkEpochFields(b, parent)
 }
 
-// checkLeader: on top of this parent, the proposer leads the slot, and who is reinstated may return.
+// checkLeader checks that the proposer is the slot's leader, given this parent. If the block reinstates a suspended
+// operator, it also checks that the operator is allowed to return.
 func (m *Machine) checkLeader(b *types.Block, parent *blockNode, com verify.Committee) verify.Reason {
 	l := parent.leaders().At(com, parent.block.Slot, b.Slot)
 	if l.Of(com, b.Slot) != b.Header.Proposer {
@@ -42,12 +43,12 @@ func (m *Machine) checkLeader(b *types.Block, parent *blockNode, com verify.Comm
 	return ""
 }
 
-// isSuccessor is the shape of the chain (Rule R12): at the end of an epoch only its closing blocks follow, at the same
-// height, and the first block of the next epoch, whose justify is the hand-over; everywhere else the epoch's next
-// block.
+// isSuccessor reports whether b may follow parent (Rule R12). Within an epoch, b must have the next height. The last
+// block L of an epoch can have two kinds of child: a closing block at the same height, or the first block of the next
+// epoch, which is justified by the handover.
 //
-//	... - L-1 - L ------------- first block of e+1, justify (e+1, 0, 0)
-//	             \- c1 - c2      justify L's own certificate, then c1's
+//	... - L-1 - L ------------- first block of e+1, justified by (e+1, 0, 0)
+//	             \- c1 - c2      closing blocks, justified by the certificates of L and c1
 func (m *Machine) isSuccessor(b *types.Block, parent *blockNode) bool {
 	p, e := parent.block, parent.agenda.Now.Epoch
 	switch {
@@ -57,20 +58,22 @@ func (m *Machine) isSuccessor(b *types.Block, parent *blockNode) bool {
 		return !p.Closing() && !b.Closing() && b.Slot.Epoch == e+1 && b.Height == p.Height+1 &&
 			b.Words.Justify == types.HandOverSlot(e+1)
 	}
-	// The hand-over into epoch 0 has genesis' own slot.
+	// This also covers block 1, because the handover into epoch 0 has the genesis block's slot.
 	return !b.Closing() && b.Slot.Epoch == e && b.Height == p.Height+1 && b.Words.Justify == p.Slot
 }
 
-// isVisible: what is not visible yet holds the vote until the view ends (section 5).
-func (m *Machine) isVisible(n *blockNode) bool {
+// matchesLocalView reports whether a block agrees with this node's clock, view of L1, stake table and coins. If it does
+// not,
+// the node delays its vote instead of rejecting the block, because the node itself may be behind.
+func (m *Machine) matchesLocalView(n *blockNode) bool {
 	h := &n.block.Header
 	late := m.isTableExpired(h.L1)
 	if !n.block.Slot.Era.Steady() {
-		// A lane's block is proposed once: what passes outside must not take every vote from it for ever.
+		// A lane's block is proposed only once, so L1 progress after the proposal must not invalidate it.
 		late = h.L1.Number > m.committee.Expires()
 	}
 	if h.TimestampMs > m.nowMs+maxAheadMs || h.PayloadSize > 0 && late || !m.rootTableMatches(n) ||
-		!m.holdsNamedCoin(n) || m.holdsL1Back(n.block) {
+		!m.holdsNamedCoin(n) || m.namesStaleL1(n.block) {
 		return false
 	}
 	return m.namesFinalL1(n)

@@ -5,33 +5,33 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// Input is one step's cause. The clock is an input: the machine reads no other.
+// Input is the argument of Step. It includes the current time, because the machine reads no clock.
 type Input struct {
-	NowMs uint64 // the node's clock, unix milliseconds; it may jump, safety does not depend on it
-	From  Peer   // of Received, Voted and Fetched
+	NowMs uint64 // Unix time in milliseconds, on which safety does not depend
+	From  Peer   // the sender, for Received, Voted and BlocksFetched
 	Event Event
 }
 
-// Event is one of the types below.
+// Event is something that the machine reacts to. The types below implement it.
 type Event interface{ event() }
 
-// Start is the first event, once, after New: it sets the timers and sends again what the last run may have left unsent.
+// Start must be the first event after New. It sets the timers, and resends messages that may have been lost in a crash.
 type Start struct{}
 
-// Received is a message that package verify found good, of any kind but a vote.
+// Received delivers a message that package verify has accepted. Votes arrive as Voted instead.
 type Received struct {
 	Message verify.Verified[types.Message]
-	block   types.Hash // of a proposal's block, worked out off the machine's goroutine; zero: not yet
+	block   types.Hash // hash of a proposal's block if Decode has computed it, or else zero
 }
 
-// Voted is a vote, a part of several, or the call for one. Its signature is not checked yet; the machine asks with
-// Certify when it matters.
+// Voted delivers a vote, an aggregate of votes, or a request for a vote. Signatures have not been checked yet. The
+// machine has them checked with Certify once it needs them.
 type Voted struct {
 	Claim verify.Claimed[types.Message]
 }
 
-// Sender is who must have sent it, in the committee of its epoch: the shell compares it with the link, so that nobody
-// speaks for others.
+// Sender returns the operator that the message claims to be from. The caller must compare it with the authenticated
+// peer, so that a peer cannot impersonate another operator.
 func (v Voted) Sender() types.OperatorIndex {
 	switch m := v.Claim.Value().(type) {
 	case *types.VoteMsg:
@@ -41,10 +41,11 @@ func (v Voted) Sender() types.OperatorIndex {
 	case *types.VoteRequestMsg:
 		return m.From
 	}
-	return types.MaxOperators // nobody
+	return types.MaxOperators // not a valid index
 }
 
-// Certified answers Certify. Either QC or Part holds what was asked for, or Bad those parts whose signatures are bad.
+// Certified is the response to Certify. On success, QC or Part is set. Otherwise Bad lists the parts with invalid
+// signatures.
 type Certified struct {
 	Vote    types.Vote // as in Certify
 	Combine bool       // as in Certify
@@ -54,17 +55,17 @@ type Certified struct {
 	Bad     []types.Part
 }
 
-// Signed answers Sign.
+// Signed is the response to Sign.
 type Signed struct {
 	Statement types.Statement // as in Sign
 	Sig       types.Signature
 }
 
-// SharesAvailable says: the node's own shares of this block's payload are verified and on disk (fsync), so it may vote
-// (docs/protocol.md, section 6).
+// SharesAvailable reports that this node's shares of a block's payload are verified and synced to disk. The node may
+// only vote for the block after that (docs/protocol.md, section 6).
 type SharesAvailable struct{ Block types.Hash }
 
-// Payload answers BuildPayload. The builder's own shares are on disk.
+// Payload is the response to BuildPayload. This node's own shares must already be on disk.
 type Payload struct {
 	Slot       types.Slot // as in BuildPayload
 	Parent     types.Hash // as in BuildPayload
@@ -75,73 +76,73 @@ type Payload struct {
 	Fee        Fee
 }
 
-// Fee is what a builder pays for a payload that a leader took from it, with its signature (package market); the zero
-// value: the leader's own payload.
+// Fee is the amount that an outside builder pays for its payload, with the builder's signature (see package market). It
+// is zero if the leader built the payload itself.
 type Fee struct {
 	Account   types.Address
 	Gwei      uint64
 	Signature *types.AccountSignature
 }
 
-// BlocksFetched answers FetchBlock, or part of it: a chain, newest first. Each block's own certificates were verified.
+// BlocksFetched is a complete or partial response to FetchBlock. It holds a chain of blocks, newest first, whose
+// certificates have been verified.
 type BlocksFetched struct {
 	Blocks []verify.Verified[*types.Block]
 }
 
-// L1Finalized lists L1 blocks that became final in the node's own view: ascending, no number left out (the shell fills
-// gaps), from the last decided block's L1 number on after a restart. The machine keeps the last 8,192.
+// L1Finalized lists L1 blocks that this node has seen finalized, in ascending order and without gaps. After a restart,
+// the list starts at the L1 block of the last decided block. The machine retains the last 8,192.
 type L1Finalized struct{ L1 []types.L1Ref }
 
-// TimerFired says that a timer ran out (SetTimer).
+// TimerFired reports that a timer from SetTimer has expired.
 type TimerFired struct{ Timer Timer }
 
-// CoinDealt says that this node has a coin of the next epoch (Deal, FetchDealing): more than a third of its stake dealt
-// it, it verified, and it is on disk.
+// CoinDealt is the response to DealCoin and FetchDealing. It reports that this node has verified and stored a dealing
+// of the next epoch's coin, to which more than one third of that epoch's stake contributed.
 type CoinDealt struct {
 	Epoch types.Epoch
 	Coin  types.Hash
 }
 
-// ProtocolReady says that nine tenths of the epoch's stake can follow a protocol, verified (types.ReadyCert).
+// ProtocolReady reports a verified certificate that 90% of the epoch's stake supports a protocol.
 type ProtocolReady struct {
 	Epoch    types.Epoch
 	Protocol types.Protocol
 	Cert     types.ReadyCert
 }
 
-// TableRead answers ReadTable. Table is the commitment of the table that the epoch would get (committee.Successor),
-// zero when it keeps the one of the epoch before: a kept table is as old as it was, so it expires when it would have.
+// TableRead is the response to ReadTable. Table is the commitment to the stake table that the epoch would get. It is
+// zero if the epoch keeps the previous table, whose expiry then stays the same.
 type TableRead struct {
 	Epoch types.Epoch // as in ReadTable
 	L1    types.L1Ref // as in ReadTable
 	Table types.Hash
 }
 
-// EpochOpened answers Open: from now on Config.Committees knows the epoch's table.
+// EpochOpened is the response to OpenEpoch. Config.Committees must now know the epoch's committee.
 type EpochOpened struct{ Epoch types.Epoch }
 
-// Behind says that a message of an epoch came whose table this node does not know, from a peer or about an epoch that
-// it has reason to believe. The shell may say it as often as such messages come; the machine asks for the next
-// hand-over at most once in tau.
+// Behind reports a message from an epoch whose stake table this node does not know. The caller may send it for every
+// such message, because the machine requests the next handover at most once per view timeout.
 type Behind struct{ Epoch types.Epoch }
 
-// BeaconEvaluated answers Evaluate: the encoded result of package beacon.
+// BeaconEvaluated is the response to EvaluateBeacon. Result is an encoded result of package beacon.
 type BeaconEvaluated struct {
-	Epoch  types.Epoch // as in Evaluate
-	Input  types.Hash  // as in Evaluate
+	Epoch  types.Epoch // as in EvaluateBeacon
+	Input  types.Hash  // as in EvaluateBeacon
 	Result []byte
 }
 
-// WaitingTransactions lists transactions whose availability certificates this node holds and that no decided block has,
-// the oldest first, at most MaxWaiting. It replaces the list before. Rule R7(c): a transaction that stays in it for too
-// many views makes this node give the era up.
+// WaitingTransactions lists the transactions that have an availability certificate but are not in a decided block,
+// oldest first. It replaces the previous list. If a transaction stays on the list for too many views, the node times
+// out the era (Rule R7(c)).
 type WaitingTransactions struct{ Transactions []types.Hash }
 
-// MaxWaiting bounds Waiting.
+// MaxWaiting is the maximum number of entries that the machine reads from WaitingTransactions.
 const MaxWaiting = 64
 
-// RecordRecovery says what a quorum of peers answered to a node whose record is lost (docs/protocol.md, section 7): the
-// highest rank that they signed. The node signs again only from far enough above it, where its key cannot have signed.
+// RecordRecovery gives a node that has lost its safety record the highest rank that a quorum of peers reported having
+// signed (docs/protocol.md, section 7). The node resumes signing only at a rank that its key cannot have reached.
 type RecordRecovery struct{ Max types.Rank }
 
 func (Start) event()               {}
@@ -163,8 +164,8 @@ func (BeaconEvaluated) event()     {}
 func (WaitingTransactions) event() {}
 func (RecordRecovery) event()      {}
 
-// Decode turns a frame into the event that it is for the machine: Received or Voted. A message of an epoch whose table
-// is not known becomes the hand-over that it carries, or else Behind. Errors are *verify.Error.
+// Decode verifies a frame from the network and returns it as a Received or Voted event. For a message from an unknown
+// epoch, it returns the handover that the message carries, or else Behind. Errors are of type *verify.Error.
 func Decode(v *verify.Verifier, frame []byte) (Event, error) {
 	m, claim, err := v.Bytes(frame)
 	switch {

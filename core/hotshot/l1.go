@@ -2,17 +2,19 @@ package hotshot
 
 import "github.com/espresso-avs/espresso/core/types"
 
-// l1Window bounds how many finalized L1 blocks are kept: more than a day.
+// l1Window is the number of finalized L1 blocks that the machine retains, which is more than one day's worth.
 const l1Window = 8192
 
-// l1Chain is the finalized L1 chain as this node sees it: consecutive numbers, and when each was seen first.
+// l1Chain holds consecutive finalized L1 blocks, with the time at which this node first saw each one.
 type l1Chain struct {
 	refs   []types.L1Ref
 	seenMs []uint64
-	failed uint64 // the newest that this node named in a view that came to nothing: too many others may not see it
+	// failed is the newest L1 block that this node proposed in a view that then failed. Too many other operators may
+	// not have seen it.
+	failed uint64
 }
 
-// add appends; a gap starts the view anew, an old number is ignored (what is final does not change).
+// add appends finalized blocks. It ignores numbers that it already has, and starts over after a gap.
 func (l *l1Chain) add(refs []types.L1Ref, nowMs uint64) {
 	for _, r := range refs {
 		if n := len(l.refs); n > 0 {
@@ -39,7 +41,7 @@ func (l *l1Chain) at(number uint64) (types.L1Ref, bool) {
 	return l.refs[number-l.refs[0].Number], true
 }
 
-// head is the number of the newest finalized block.
+// head returns the number of the newest finalized block, or false if there is none.
 func (l *l1Chain) head() (uint64, bool) {
 	if len(l.refs) == 0 {
 		return 0, false
@@ -57,13 +59,13 @@ func (l *l1Chain) contradicts(r types.L1Ref) bool {
 	return known && mine != r
 }
 
-// seenBy reports whether a block of this number or a higher one was seen final by a time.
+// seenBy reports whether this node had seen the given block number, or a higher one, finalized by time ms.
 func (l *l1Chain) seenBy(number, ms uint64) bool {
 	head, known := l.head()
 	return known && number <= head && l.seenMs[number-min(number, l.refs[0].Number)] <= ms
 }
 
-// choose is the newest block that was seen long enough ago, or the parent's.
+// choose returns the newest block that this node saw finalized at least delayMs ago, or else the parent's L1 block.
 func (l *l1Chain) choose(parent types.L1Ref, nowMs, delayMs uint64) types.L1Ref {
 	for i := len(l.refs) - 1; i >= 0 && l.refs[i].Number > max(parent.Number, l.failed); i-- {
 		if l.seenMs[i]+delayMs <= nowMs {
@@ -73,8 +75,9 @@ func (l *l1Chain) choose(parent types.L1Ref, nowMs, delayMs uint64) types.L1Ref 
 	return parent
 }
 
-// nextL1 is the L1 block that this node names in a block on top of another (section 5). In a lane it is the parent's: a
-// lane proposes once, and an L1 block that some do not see would hold the era open for as long as Ethereum is silent.
+// nextL1 returns the L1 block that this node's proposal refers to. In a lane, that is always the parent's. A lane
+// proposes only once, so an L1 block that some voters cannot see would stall the era for as long as Ethereum is
+// unreachable.
 func (m *Machine) nextL1(s types.Slot, parent *types.Block) types.L1Ref {
 	if !s.Era.Steady() {
 		return parent.Header.L1
@@ -82,17 +85,20 @@ func (m *Machine) nextL1(s types.Slot, parent *types.Block) types.L1Ref {
 	return m.l1.choose(parent.Header.L1, m.nowMs, m.cfg.L1DelayMs)
 }
 
-// holdsL1Back reports whether a block of a steady era names an L1 block more than RootLag behind one that this node saw
-// final for twice as long as its leader had to wait. Who found no quorum for a newer one demands none: too many others
-// may have lost Ethereum, and that must not stop the chain (docs/protocol.md, section 5).
-func (m *Machine) holdsL1Back(b *types.Block) bool {
+// namesStaleL1 reports whether a block of a steady era refers to an outdated L1 block. That means more than RootLag
+// behind a block that this node has seen finalized for twice L1DelayMs.
+//
+// It returns false if this node's own proposal of a newer L1 block has failed. Too many operators may then have lost
+// their connection to Ethereum, and that must not stop the chain (docs/protocol.md, section 5).
+func (m *Machine) namesStaleL1(b *types.Block) bool {
 	named, waited := b.Header.L1.Number, min(2*m.cfg.L1DelayMs, m.nowMs)
 	return b.Slot.Era.Steady() && m.l1.failed <= named && m.l1.seenBy(named+m.cfg.Params.RootLag+1, m.nowMs-waited)
 }
 
-// giveUpL1 notes that the views up to one came to nothing. When this node led one of them with an L1 block that its
-// parent did not name, it names a newer one next time or none: so Ethereum's silence costs each leader one view.
-func (m *Machine) giveUpL1(until types.View) {
+// noteFailedL1Block handles the failure of all views up to until. If this node proposed a new L1 block in one of them,
+// it does
+// not propose that block again. An Ethereum outage therefore costs each leader at most one view.
+func (m *Machine) noteFailedL1Block(until types.View) {
 	b := m.rec.Proposed
 	if b == nil || !m.isCurrent(b.Slot.Epoch, b.Slot.Era) || b.Slot.View < m.view || b.Slot.View > until {
 		return

@@ -6,9 +6,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// TestASilentEthereumHoldsNoFallbackEraOpen: it falls silent for everybody when some have seen one finalized block
-// more.
-func TestASilentEthereumHoldsNoFallbackEraOpen(t *testing.T) {
+// Ethereum becomes unreachable when some nodes have seen one more finalized block than the others.
+func TestEthereumOutageDoesNotStallFallbackEra(t *testing.T) {
 	for ahead := range types.OperatorIndex(5) {
 		h := newFallbackCluster(t, 4)
 		for i := range ahead {
@@ -24,22 +23,21 @@ func TestASilentEthereumHoldsNoFallbackEraOpen(t *testing.T) {
 	}
 }
 
-// TestASilentEthereumCostsEachLeaderOneView: who names an L1 block that too many others do not see keeps the parent's
-// next time.
-func TestASilentEthereumCostsEachLeaderOneView(t *testing.T) {
+// A leader whose L1 block too few voters have seen uses the parent's L1 block next time.
+func TestEthereumOutageCostsEachLeaderOneView(t *testing.T) {
 	h := newEpochCluster(t, 4, nil)
 	h.run(3)
 	h.finalized(0, 121, 121)
 	h.finalized(1, 121, 121)
 	h.nowMs += 3_600_000
 	failed := 0
-	for h.nodes[0].height() < epochBlocks-6 { // the root is one more
+	for h.nodes[0].height() < epochBlocks-6 { // stop before the epoch root
 		before := h.leader().Rank()
 		h.answerBuild(h.leader().index, 3)
 		h.deliverAll()
 		if h.leader().Rank() == before {
 			failed++
-			h.giveUpAll()
+			h.timeOutAll()
 			h.deliverAll()
 		}
 		if failed > 2 {
@@ -49,7 +47,7 @@ func TestASilentEthereumCostsEachLeaderOneView(t *testing.T) {
 	if failed != 2 {
 		t.Fatalf("%d views failed, want one of each leader that is ahead", failed)
 	}
-	for i := range h.nodes { // Ethereum is back
+	for i := range h.nodes { // Ethereum is reachable again
 		h.finalized(types.OperatorIndex(i), 121, 153)
 	}
 	h.nowMs += h.cfg.L1DelayMs
@@ -59,8 +57,7 @@ func TestASilentEthereumCostsEachLeaderOneView(t *testing.T) {
 	}
 }
 
-// TestNoVoteForABlockThatHoldsEthereumBack: its leader names the parent's L1 block while the voters know better.
-func TestNoVoteForABlockThatHoldsEthereumBack(t *testing.T) {
+func TestStaleL1BlockGetsNoVote(t *testing.T) {
 	for name, c := range map[string]struct {
 		ahead, seenMs uint64
 		certified     bool
@@ -87,8 +84,8 @@ func TestNoVoteForABlockThatHoldsEthereumBack(t *testing.T) {
 	}
 }
 
-// TestWhoCouldNotNameANewerL1BlockDemandsNone: half of the operators lost their endpoints long ago.
-func TestWhoCouldNotNameANewerL1BlockDemandsNone(t *testing.T) {
+// Half of the operators lost their Ethereum endpoints long ago.
+func TestStaleL1BlockIsAcceptedAfterOwnProposalFailed(t *testing.T) {
 	h := newClusterOf(t, 4, 600, nil)
 	h.silent = true
 	h.startEpochs()
@@ -104,7 +101,7 @@ func TestWhoCouldNotNameANewerL1BlockDemandsNone(t *testing.T) {
 			if failed++; failed > 8 {
 				t.Fatalf("%d views failed: %s", failed, h.heights())
 			}
-			h.giveUpAll()
+			h.timeOutAll()
 		}
 		if !h.nodes[0].Rank().Era.Steady() {
 			h.runLanes()

@@ -72,7 +72,7 @@ func (m *Machine) laneRootMatches(n *blockNode) bool {
 	// Lanes that proposed a table before its state was pruned cannot propose again, so they need another way to be
 	// checked. Each way relies only on what this node has read itself. Trusting other proposers would let less than a
 	// quorum replace the committee, without committing a slashable offense.
-	return !n.isRefused && (m.hasProposedTable(h) || m.isProbablyPruned(h.L1) && m.isCurrentTable(h.NextTable))
+	return !n.isRejected && (m.hasProposedTable(h) || m.isProbablyPruned(h.L1) && m.isCurrentTable(h.NextTable))
 }
 
 // hasProposedTable reports whether this node's own lane names the same table at the same L1 block as h. The node read

@@ -32,31 +32,31 @@ func newRootFallback(t *testing.T, protocol types.Protocol, released ...types.Op
 		h.answerBuild(h.leader().index, 3)
 	}
 	h.deliverAll()
-	h.giveUpEra(0, 1, 2, 3)
+	h.timeOutEra(0, 1, 2, 3)
 	h.deliverAll()
 	return h
 }
 
 // advanceL1 lets Ethereum finalize more blocks. The given nodes restart with the current rules in the meantime.
-func (h *cluster) advanceL1(blocks uint64, restarted ...types.OperatorIndex) {
+func (cl *cluster) advanceL1(blocks uint64, restarted ...types.OperatorIndex) {
 	final := rootL1 + blocks
-	h.nowMs += 12_000 * blocks
+	cl.nowMs += 12_000 * blocks
 	for _, i := range restarted {
-		h.restart(i)
-		h.step(i, "", hotshot.Start{})
-		h.finalized(i, max(rootL1, final-min(final, 511)), final) // a node reads at most 512 blocks at its start
+		cl.restart(i)
+		cl.step(i, "", hotshot.Start{})
+		cl.finalized(i, max(rootL1, final-min(final, 511)), final) // a node reads at most 512 blocks at its start
 	}
-	for i := range h.nodes {
-		h.finalized(types.OperatorIndex(i), rootL1+1, final)
+	for i := range cl.nodes {
+		cl.finalized(types.OperatorIndex(i), rootL1+1, final)
 	}
 }
 
 // answerRecentReads responds to every node's requests for a stake table at a block after rootL1.
-func (h *cluster) answerRecentReads(table types.Hash) {
-	for _, r := range h.nodes {
+func (cl *cluster) answerRecentReads(table types.Hash) {
+	for _, r := range cl.nodes {
 		for _, q := range slices.Clone(r.tableReads) {
 			if q.L1.Number > rootL1 {
-				h.step(r.index, "", hotshot.TableRead{Epoch: q.Epoch, L1: q.L1, Table: table})
+				cl.step(r.index, "", hotshot.TableRead{Epoch: q.Epoch, L1: q.L1, Table: table})
 			}
 		}
 	}
@@ -64,25 +64,25 @@ func (h *cluster) answerRecentReads(table types.Hash) {
 
 // runUntilRoot runs up to 50 view timeouts, in which only the given nodes can read the stake table at rootL1. All nodes
 // can read it at later blocks, where it is unchanged. It returns the decided root, or nil if there is none.
-func (h *cluster) runUntilRoot(readers ...types.OperatorIndex) *types.Block {
-	return h.runUntilRootWith(h.table(2).Commitment(), readers...)
+func (cl *cluster) runUntilRoot(readers ...types.OperatorIndex) *types.Block {
+	return cl.runUntilRootWith(cl.table(2).Commitment(), readers...)
 }
 
 // runUntilRootWith is like runUntilRoot, with the given stake table at the later blocks.
-func (h *cluster) runUntilRootWith(recent types.Hash, readers ...types.OperatorIndex) *types.Block {
-	root := h.cfg.Params.Root(0)
+func (cl *cluster) runUntilRootWith(recent types.Hash, readers ...types.OperatorIndex) *types.Block {
+	root := cl.cfg.Params.Root(0)
 	for range 50 {
-		h.nowMs += h.cfg.TauMs
-		h.answerRecentReads(recent)
+		cl.nowMs += cl.cfg.TauMs
+		cl.answerRecentReads(recent)
 		for _, i := range readers {
-			h.answerTableRead(i, h.table(2).Commitment())
+			cl.answerTableRead(i, cl.table(2).Commitment())
 		}
-		h.runLanes()
-		if h.nodes[0].height() >= root {
-			h.wantAgreement()
-			return h.nodes[0].decided[root-1].Block
+		cl.runLanes()
+		if cl.nodes[0].height() >= root {
+			cl.wantAgreement()
+			return cl.nodes[0].decided[root-1].Block
 		}
-		h.giveUpAll()
+		cl.timeOutAll()
 	}
 	return nil
 }
@@ -233,7 +233,7 @@ func TestLaneRootForgedByHalfOfTheStakeGetsNoVote(t *testing.T) {
 				h.answerTableRead(i, types.Hash{0xba, 0xd})
 			}
 			h.runLanes()
-			h.giveUpAll()
+			h.timeOutAll()
 			h.runUntilRoot(c.readers...)
 			for _, i := range honest {
 				if slices.ContainsFunc(votes(h.nodes[i]), func(v types.Vote) bool {

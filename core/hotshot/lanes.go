@@ -5,13 +5,13 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// lanes is what a machine knows of the current fallback era beside its record (Rules R9 and R10).
+// lanes is the state of the current fallback era that is not in the safety record (Rules R9 and R10).
 type lanes struct {
-	ownBlocks    [2]*types.ProposalMsg    // F(i,1) and F(i,2), once signed
+	ownBlocks    [2]*types.ProposalMsg    // this node's two proposals, once they are signed
 	best         map[types.Lane]*types.QC // highest certificate of each lane
-	done         types.Bitmap             // operators whose lane is done
+	done         types.Bitmap             // operators whose lane has both blocks certified
 	ownDone      *types.LaneDoneMsg
-	shareAsked   bool // the coin share is to be signed
+	shareAsked   bool // this node has requested the signature for its coin share
 	ownShare     *types.CoinShareMsg
 	shares       []types.Signed[types.Coin]
 	shareSigners types.Bitmap // signers of shares
@@ -22,7 +22,9 @@ type lanes struct {
 
 func newLanes() lanes { return lanes{best: map[types.Lane]*types.QC{}} }
 
-// mayVoteLane. Rule R9: once per lane and height, in this era; its coin ends it.
+// mayVoteLane reports whether this node may vote in a lane's slot (Rule R9). It votes at most once per slot, and only
+// in its current era. As in a steady era, two quorums overlap in an honest node, so each slot certifies at most one
+// block.
 func mayVoteLane(r *Record, s types.Slot) bool {
 	if s.Epoch != r.Epoch || s.Era != r.Era || s.Era.Steady() {
 		return false
@@ -40,8 +42,9 @@ func (r *Record) laneVote(s types.Slot) (types.Vote, bool) {
 	return types.Vote{}, false
 }
 
-// laneJustified. Rule R9: height 1 stands on a certificate that is at least as high as any that the FTC's signers
-// named; height 2 on height 1 of its lane.
+// laneJustified reports whether a lane's block extends the right certificate (Rule R9). The first block must extend a
+// certificate at least as high as any in the certificate that ended the steady era, so that it preserves every block
+// committed there. The second block must extend the first block of the same lane.
 func laneJustified(b *types.Block) bool {
 	s, j := b.Slot, b.Words.Justify
 	if s.View == 2 {
@@ -52,8 +55,9 @@ func laneJustified(b *types.Block) bool {
 		t.Era+1 == s.Era && !j.Rank().Less(t.High())
 }
 
-// recordLaneVote is the one write that goes with a lane vote (Rule R9). Height 1 counts as in R3; height 2 records the
-// lane's certificate, which counts when the coin elects the lane.
+// recordLaneVote updates the safety record for a vote in a lane, and returns the vote (Rule R9). A vote for the first
+// block locks the node immediately. A vote for the second block stores the lane's certificate, which only locks the
+// node if the coin elects that lane.
 func (r *Record) recordLaneVote(rules *ruleset, b *types.Block, hash types.Hash) types.Vote {
 	vote := types.Vote{Slot: b.Slot, Block: hash, Justify: b.Words.Justify.Rank()}
 	r.LaneVotes = append(r.LaneVotes[:len(r.LaneVotes):len(r.LaneVotes)], vote)
@@ -69,20 +73,22 @@ func (r *Record) recordLaneVote(rules *ruleset, b *types.Block, hash types.Hash)
 	return vote
 }
 
-// countsAtOnce. Rule R4: highest justify counts a lane vote at once only at height 1.
+// countsAtOnce reports whether a lane vote raises Record.HighestJustify immediately (Rule R4).
 func countsAtOnce(s types.Slot) bool { return s.View == 1 }
 
-// recordsLaneQC. Rule R9: a vote for height 2 records the certificate of height 1, which the coin may elect.
+// recordsLaneQC reports whether a lane vote stores the certificate of the lane's first block (Rule R9).
 func recordsLaneQC(s types.Slot) bool { return s.View == 2 }
 
-// resendLaneVote. Rule R10: a lane vote is sent again on every F that is sent again.
+// resendLaneVote repeats this node's vote when a lane's block is received again, because the vote may have been lost
+// (Rule R10).
 func (m *Machine) resendLaneVote(s types.Slot, hash types.Hash) {
 	if v, voted := m.rec.laneVote(s); m.canSign && voted && v.Block == hash {
 		m.sign(v)
 	}
 }
 
-// proposeLane. Rule R9: F(i,1) on the high QC with the FTC, F(i,2) on the certificate of F(i,1).
+// proposeLane proposes the next block of this node's lane (Rule R9). The first block extends the high QC, and the
+// second extends the first.
 func (m *Machine) proposeLane() {
 	lane := types.LaneOf(m.self)
 	b := pendingProposal{slot: types.Slot{Epoch: m.rec.Epoch, Era: m.rec.Era, View: 1, Lane: lane}, cert: m.rec.HighQC,
@@ -97,7 +103,8 @@ func (m *Machine) proposeLane() {
 	m.startProposal(b)
 }
 
-// onLaneQC takes a certificate of a lane of this era in: it counts in its lane only, until the coin is out.
+// onLaneQC handles the certificate of a lane in the current era. It has no effect outside that lane until the coin is
+// known.
 func (m *Machine) onLaneQC(q *types.QC) {
 	lane := q.Slot.Lane
 	if old := m.lanes.best[lane]; old != nil && !old.Rank().Less(q.Rank()) {
@@ -111,7 +118,8 @@ func (m *Machine) onLaneQC(q *types.QC) {
 	}
 }
 
-// onLaneDone. Rule R10: on LaneDone of quorum weight release the coin share.
+// onLaneDone releases this node's coin share once the lanes of a quorum are complete (Rule R10). An earlier release
+// would let an adversary learn the elected lane in time to delay it.
 func (m *Machine) onLaneDone(q *types.QC) {
 	m.onLaneQC(q)
 	m.lanes.done = m.lanes.done.With(types.OperatorIndex(q.Slot.Lane - 1))
@@ -123,7 +131,8 @@ func (m *Machine) onLaneDone(q *types.QC) {
 	m.sign(coinStatement(m.committee, m.rec.Epoch, m.rec.Era))
 }
 
-// resendFallback. Rule R10: until it holds the coin, everybody sends all that it said again, every tau.
+// resendFallback resends all of this node's messages of the fallback era. It runs after every view timeout until the
+// coin is known (Rule R10).
 func (m *Machine) resendFallback() {
 	if t := m.rec.HighTC; t != nil {
 		m.out.add(Broadcast{&types.TCMsg{TC: *t}})
@@ -141,7 +150,7 @@ func (m *Machine) resendFallback() {
 	}
 }
 
-// sendLaneBlock sends this node's own F once it is signed.
+// sendLaneBlock broadcasts a block of this node's lane once it is signed.
 func (m *Machine) sendLaneBlock(s types.Proposal, sig types.Signature) {
 	for i, b := range m.rec.Lanes {
 		if isProposalOf(b, s) {
@@ -151,14 +160,14 @@ func (m *Machine) sendLaneBlock(s types.Proposal, sig types.Signature) {
 	}
 }
 
-// onFallbackMessage takes the kinds in that only fallback eras have.
+// onFallbackMessage handles the message types that exist only in fallback eras.
 func (m *Machine) onFallbackMessage(from Peer, msg types.Message, era types.Era) {
 	switch {
 	case era < m.rec.Era:
-		m.answerOldEra(from, msg, era)
+		m.sendCoinToLaggingPeer(from, msg, era)
 		return
 	case era > m.rec.Era:
-		m.reject(from, verify.OtherEra) // it comes again
+		m.reject(from, verify.OtherEra) // the sender will resend it
 		return
 	}
 	switch msg := msg.(type) {

@@ -6,21 +6,21 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// Who leads a steady view depends on the block below it (docs/protocol.md, section 5, committee.Leaders). So votes for
-// a block go to its proposer and to who leads on top of it, and whoever gets votes for a block that it does not know
-// yet is one of them.
+// The leader of a steady view depends on the parent block, because the chain suspends leaders (see committee.Leaders).
+// Votes for a block go to its proposer and to the leader that follows on that block. A node that receives votes for an
+// unknown block therefore assumes that it is one of the two.
 
-// comingViews is how far ahead Entered tells who leads.
+// comingViews is the number of future leaders that EnteredView lists.
 const comingViews = 8
 
-// viewLeader remembers who leads a slot on top of a block: every vote and every step asks.
+// viewLeader caches the leader of a slot for a given parent block, because every step needs it.
 type viewLeader struct {
 	slot   types.Slot
 	on     types.Hash
 	leader types.OperatorIndex
 }
 
-// leaders is what the chain up to this block says about who leads next.
+// leaders returns the state of leader suspensions after this block.
 func (n *blockNode) leaders() committee.Leaders {
 	if l := n.agenda.Leaders; l != nil {
 		return *l
@@ -28,14 +28,14 @@ func (n *blockNode) leaders() committee.Leaders {
 	return committee.Leaders{}
 }
 
-// lead adds to a block's agenda who leads after it.
-func (a *Agenda) lead(l committee.Leaders) {
+// setLeaders stores the state of leader suspensions in the schedule.
+func (a *Agenda) setLeaders(l committee.Leaders) {
 	if a.Leaders = nil; l.ClockMs > 0 || l.Suspended != nil {
 		a.Leaders = &l
 	}
 }
 
-// committeeOf is the table of a block's epoch: this one's, or one before while the node catches up.
+// committeeOf returns the committee of the current epoch, or of an earlier one while the node catches up.
 func (m *Machine) committeeOf(e types.Epoch) (verify.Committee, bool) {
 	if m.committee != nil && m.committee.Epoch() == e {
 		return m.committee, true
@@ -43,7 +43,7 @@ func (m *Machine) committeeOf(e types.Epoch) (verify.Committee, bool) {
 	return m.cfg.Committees.Committee(e)
 }
 
-// leaderOn is who leads a slot of this epoch on top of a block.
+// leaderOn returns the leader of slot s if its parent block is n.
 func (m *Machine) leaderOn(n *blockNode, s types.Slot) types.OperatorIndex {
 	d := &m.leaders[s.View%types.View(len(m.leaders))]
 	if d.slot != s || d.on != n.hash {
@@ -58,12 +58,12 @@ func viewAfter(s types.Slot) types.Slot {
 	return s
 }
 
-// leadsAfter reports whether this node leads the view after a block.
+// leadsAfter reports whether this node leads the view after block n.
 func (m *Machine) leadsAfter(n *blockNode) bool {
 	return m.canSign && m.leaderOn(n, viewAfter(n.block.Slot)) == m.self
 }
 
-// head is the block of the highest certificate; the tip while this node lacks it.
+// head returns the block of the high QC, or the tip if this node does not have that block.
 func (m *Machine) head() *blockNode {
 	if n := m.forks.nodes[m.rec.HighQC.Block]; n != nil {
 		return n
@@ -71,8 +71,8 @@ func (m *Machine) head() *blockNode {
 	return m.forks.tip
 }
 
-// top is the highest certified block below a view that this node knows.
-func (m *Machine) top(v types.View) *blockNode {
+// certifiedBelow returns the highest certified block that this node knows below view v.
+func (m *Machine) certifiedBelow(v types.View) *blockNode {
 	n := m.head()
 	for s := m.slotOf(v); n.parent != nil && n.block.Slot.Lane == 0 && !n.block.Slot.Rank().Less(s.Rank()); {
 		n = n.parent
@@ -80,8 +80,8 @@ func (m *Machine) top(v types.View) *blockNode {
 	return n
 }
 
-// at is a block of a slot: a candidate, or one with a certificate.
-func (m *Machine) at(s types.Slot) *blockNode {
+// blockAt returns a candidate or certified block of the slot, or nil.
+func (m *Machine) blockAt(s types.Slot) *blockNode {
 	for _, n := range m.candidates {
 		if n.block.Slot == s {
 			return n
@@ -95,26 +95,27 @@ func (m *Machine) at(s types.Slot) *blockNode {
 	return nil
 }
 
-// nextLeader is who leads the view after a slot: on top of its block, or before that is known, of any on the highest
-// certificate.
+// nextLeader returns the leader of the view after slot s. If the slot's block is not known yet, it assumes that the
+// block extends the highest certified one.
 func (m *Machine) nextLeader(s types.Slot) types.OperatorIndex {
-	if n := m.at(s); n != nil {
+	if n := m.blockAt(s); n != nil {
 		return m.leaderOn(n, viewAfter(s))
 	}
-	n := m.top(s.View)
+	n := m.certifiedBelow(s.View)
 	l := n.leaders().Next(m.committee, &n.block.Words, s)
 	return l.Of(m.committee, viewAfter(s))
 }
 
 func (m *Machine) leadsNext(s types.Slot) bool { return m.canSign && m.nextLeader(s) == m.self }
 
-// coming are the leaders of the current view and of those after it, if each gets its block, up to the epoch's last one:
-// closing blocks order nothing. patient says that the current one waits for transactions (Rule R2).
-func (m *Machine) coming() (leaders []types.OperatorIndex, patient bool) {
+// comingLeaders returns the leaders of the current view and the following ones, assuming that no view fails. The list
+// ends with the epoch's last block, because closing blocks contain no transactions. patient reports whether the current
+// leader will wait for transactions (Rule R2).
+func (m *Machine) comingLeaders() (leaders []types.OperatorIndex, patient bool) {
 	if !m.epochOpen || !m.rec.Era.Steady() {
 		return nil, false
 	}
-	s, n := m.slotOf(m.view), m.top(m.view)
+	s, n := m.slotOf(m.view), m.certifiedBelow(m.view)
 	left := m.cfg.Params.Last(m.rec.Epoch) - min(n.block.Height, m.cfg.Params.Last(m.rec.Epoch))
 	if left == 0 {
 		return nil, false
@@ -128,9 +129,10 @@ func (m *Machine) coming() (leaders []types.OperatorIndex, patient bool) {
 	return leaders, patient
 }
 
-// collectsVotes reports whether this node makes the certificate of a vote's block: as its proposer, or at once (next)
-// as leader of the view after it or of its lane, or because everybody does.
-func (m *Machine) collectsVotes(v types.Vote) (makes, next bool) {
+// collectsVotes reports whether this node builds the certificate for a vote's block. next reports whether it does so
+// immediately, which is the case for the next leader, the owner of a lane, and every node if votes are broadcast. The
+// block's proposer only builds it later, if the next leader fails.
+func (m *Machine) collectsVotes(v types.Vote) (builds, next bool) {
 	if !m.canSign || v.Slot.Lane != 0 {
 		own := m.canSign && v.Slot.Lane == types.LaneOf(m.self)
 		return own, own

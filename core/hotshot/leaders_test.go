@@ -8,8 +8,8 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// suspending is a cluster in which chains suspend leaders.
-func suspending(t testing.TB, n int) *cluster {
+// newSuspendingCluster returns a cluster whose protocol suspends leaders.
+func newSuspendingCluster(t testing.TB, n int) *cluster {
 	t.Helper()
 	h := newClusterWith(t, n, types.MaxEpochBlocks, nil, types.ProtocolSuspension)
 	h.silent = true
@@ -17,42 +17,41 @@ func suspending(t testing.TB, n int) *cluster {
 	return h
 }
 
-// runLater is run with so much time before each block.
-func (h *cluster) runLater(to types.Height, ms uint64) {
-	h.t.Helper()
-	for at := h.nodes[0].height() + 1; at <= to; at++ {
-		h.nowMs += ms
-		h.run(at)
+// runLater is like run, and advances the clock by ms before each block.
+func (cl *cluster) runLater(to types.Height, ms uint64) {
+	cl.t.Helper()
+	for at := cl.nodes[0].height() + 1; at <= to; at++ {
+		cl.nowMs += ms
+		cl.run(at)
 	}
 }
 
-// turn lets the leader of the highest view propose. When it cannot, the one before shows its certificate, or the view
-// is lost.
-func (h *cluster) turn() (lost bool) {
-	h.t.Helper()
-	l := h.leader()
+// turn lets the leader of the highest view propose. If that leader is offline, the previous leader broadcasts its
+// certificate, or the view is lost.
+func (cl *cluster) turn() (lost bool) {
+	cl.t.Helper()
+	l := cl.leader()
 	fresh := l.build != nil && l.build.Slot.Rank() == l.Rank()
 	if fresh && l.record.Proposed != nil {
 		fresh = l.record.Proposed.Slot != l.build.Slot
 	}
 	switch {
 	case !l.disconnected && fresh:
-		h.answerBuild(l.index, 3)
+		cl.answerBuild(l.index, 3)
 	case !l.disconnected && l.timers[hotshot.TimerCert].Slot.Rank() == l.Rank():
-		h.fire(l.index, hotshot.TimerCert)
+		cl.fire(l.index, hotshot.TimerCert)
 	default:
-		h.giveUpAll()
+		cl.timeOutAll()
 		lost = true
 	}
-	h.deliverAll()
-	h.answerFetches()
+	cl.deliverAll()
+	cl.answerFetches()
 	return lost
 }
 
-// TestADeadLeaderLosesOneView: the chain passes over it from then on, and it leads again as soon as a leader shows its
-// vote.
-func TestADeadLeaderLosesOneView(t *testing.T) {
-	h := suspending(t, 4)
+// The chain then skips the leader until a block includes one of its votes.
+func TestOfflineLeaderCostsOneView(t *testing.T) {
+	h := newSuspendingCluster(t, 4)
 	h.run(5)
 	h.nodes[3].disconnected = true
 	lost := 0
@@ -84,9 +83,7 @@ func TestADeadLeaderLosesOneView(t *testing.T) {
 	h.wantAgreement()
 }
 
-// TestOnlyWhoLeadsOnTopOfItsParentIsFollowed: a proposal of anybody else gets no vote, and a header reinstates nobody
-// that may not return.
-func TestOnlyWhoLeadsOnTopOfItsParentIsFollowed(t *testing.T) {
+func TestWrongLeaderOrEarlyReinstatementGetsNoVote(t *testing.T) {
 	for name, c := range map[string]struct {
 		change func(*types.Block)
 		want   verify.Reason
@@ -96,7 +93,7 @@ func TestOnlyWhoLeadsOnTopOfItsParentIsFollowed(t *testing.T) {
 		"nobody to be back": {func(b *types.Block) { reinstate(b, 0) }, verify.HeaderFields},
 	} {
 		t.Run(name, func(t *testing.T) {
-			h := suspending(t, 4)
+			h := newSuspendingCluster(t, 4)
 			h.run(2)
 			h.deliverAll()
 			l := h.leader()
@@ -132,9 +129,8 @@ func reinstate(b *types.Block, i types.OperatorIndex) {
 	b.Alive = &types.Signed[types.Vote]{Body: types.Vote{Slot: types.Slot{View: 1}}, Signer: i, Sig: types.Signature{1}}
 }
 
-// TestARestartKeepsWhoIsSuspended: it is stored with the chain, so a node that comes back names the same leaders.
-func TestARestartKeepsWhoIsSuspended(t *testing.T) {
-	h := suspending(t, 4)
+func TestSuspensionsSurviveRestart(t *testing.T) {
+	h := newSuspendingCluster(t, 4)
 	h.run(5)
 	h.nodes[3].disconnected = true
 	for h.nodes[0].height() < 12 {
@@ -147,6 +143,6 @@ func TestARestartKeepsWhoIsSuspended(t *testing.T) {
 	}
 	h.deliverAll()
 	h.answerFetches()
-	h.run(30) // fails when a view is lost
+	h.run(30) // fails if a view is lost
 	h.wantAgreement()
 }

@@ -12,67 +12,68 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// ErrState says that this node's own state contradicts itself: stop and keep the disk. Every error of Step wraps it.
-var ErrState = errors.New("the node's own state cannot be trusted")
+// ErrState means that the node's own state is inconsistent. The caller must stop and preserve the data directory. Every
+// error of Step wraps it.
+var ErrState = errors.New("inconsistent consensus state")
 
-// Machine is one operator's part in consensus. It is not safe for concurrent use: one goroutine owns it.
+// Machine is one operator's consensus state machine. It is not safe for concurrent use.
 type Machine struct {
 	cfg          Config
 	genesis      types.Hash
 	rules        ruleset
-	committee    verify.Committee // of rec.Epoch
+	committee    verify.Committee // committee of the record's epoch
 	self         types.OperatorIndex
 	leaders      [8]viewLeader // leaders of recent views
-	epochOpen    bool          // the record's epoch has begun here: its committee is known
-	canSign      bool          // this node is in the committee and has its record
-	recordLost   bool          // it has none
+	epochOpen    bool          // the committee of the record's epoch is known
+	canSign      bool          // this node is in the committee and has its safety record
+	recordLost   bool          // the safety record is lost
 	recoveryRank *types.Rank
 
 	nowMs uint64
 	out   outbox
 	fatal error
-	rec   Record // the working copy; every Persist hands out a snapshot
+	rec   Record // working copy, of which each Persist gets a snapshot
 
 	// Pacemaker.
-	view            types.View // current
-	viewSinceMs     uint64     // when its timer began
+	view            types.View // current view
+	viewSinceMs     uint64     // when the view's timer started
 	pace            pace
-	timeouts        []*types.TimeoutMsg // by signer, its highest view
-	timeoutsChanged bool                // timeouts or view changed
-	ownTimeout      *types.TimeoutMsg   // of the current view or, after it was given up, of the era; once signed
+	timeouts        []*types.TimeoutMsg // each signer's timeout for its highest view
+	timeoutsChanged bool                // the timeouts must be counted again
+	ownTimeout      *types.TimeoutMsg   // this node's signed timeout for the current view or era
 	progress        eraProgress
 
 	complaints    complaints
-	alive         map[types.OperatorIndex]signOfLife // suspended operators
+	alive         map[types.OperatorIndex]signOfLife // latest vote of each suspended operator
 	eraTimeouts   []*types.TimeoutMsg                // by signer
 	lanes         lanes
-	eraAnsweredMs map[types.OperatorIndex]uint64 // when an operator in an earlier era was told how it ended
+	eraAnsweredMs map[types.OperatorIndex]uint64 // when each lagging operator was last sent a coin
 
 	forks           forks
-	storedBlocks    []*types.Block // until Start
+	storedBlocks    []*types.Block // blocks from disk, until Start processes them
 	candidates      []*blockNode   // proposals of the current view, at most two
-	highestProposal types.View     // highest view of a proposal that came
+	highestProposal types.View     // highest view for which a proposal has arrived
 
 	ballots    map[types.Slot]*ballot
-	weights    []types.Weight // of the committee
-	trees      [4]slotTree    // of recent views
-	treeVote   *types.VoteMsg // the last vote that went up a tree
-	calledSlot types.Slot     // whose next leader called for this node's vote
+	weights    []types.Weight // stake of each committee member
+	trees      [4]slotTree    // aggregation trees of recent views
+	treeVote   *types.VoteMsg // this node's latest vote that used the tree
+	calledSlot types.Slot     // slot for which the next leader requested this node's vote
 
 	pending     pendingProposal
 	evidence    evidenceWindow
 	l1          l1Chain
 	epochChange epochChange
 	roots       roots
-	beacons     map[types.Hash]beacon.Output // evaluated here, by input
+	beacons     map[types.Hash]beacon.Output // VDF results that this node has computed, by input
 }
 
-// New makes a machine from what its node's disk holds. The first input must be Start.
-func New(cfg Config, rec DiskState) (*Machine, error) { return newMachine(cfg, rec, theRules) }
+// New creates a machine from the state on the node's disk. The first input must be Start.
+func New(cfg Config, rec DiskState) (*Machine, error) { return newMachine(cfg, rec, defaultRules) }
 
 func newMachine(cfg Config, found DiskState, rules ruleset) (*Machine, error) {
 	if err := cfg.Validate(); err != nil {
-		return nil, fmt.Errorf("check the machine's configuration: %w", err)
+		return nil, fmt.Errorf("invalid consensus configuration: %w", err)
 	}
 	if cfg.TreeFrom == 0 {
 		cfg.TreeFrom = committee.TreeFrom
@@ -96,38 +97,38 @@ func newMachine(cfg Config, found DiskState, rules ruleset) (*Machine, error) {
 	case ok && m.forks.tip.block.Height+1 >= first:
 		m.joinCommittee(com)
 	case m.rec.Epoch == 0 || m.forks.tip.block.Height >= first:
-		return nil, fmt.Errorf("%w: no stake table of epoch %d", ErrState, m.rec.Epoch)
+		return nil, fmt.Errorf("%w: the stake table of epoch %d is missing", ErrState, m.rec.Epoch)
 	}
 	return m, nil
 }
 
-// alignEpoch brings record and chain together. A node without its record, or with one that is older than its chain,
-// stands in the epoch of its chain.
+// alignEpoch moves the record to the epoch of the stored chain if the record is lost or older than the chain.
 func (m *Machine) alignEpoch(h *types.HandOverMsg) error {
 	tip := m.forks.tip
 	e := m.cfg.Params.EpochOf(tip.block.Height)
 	if tip.agenda.Now.Epoch != e {
-		return fmt.Errorf("%w: the agenda stored at height %d is of epoch %d", ErrState, tip.block.Height,
+		return fmt.Errorf("%w: the epoch schedule stored at height %d belongs to epoch %d", ErrState, tip.block.Height,
 			tip.agenda.Now.Epoch)
 	}
 	if m.rec.Epoch < e {
 		if h == nil || h.Into != e {
-			return fmt.Errorf("%w: the record is in epoch %d, the chain in %d, and the hand-over into it is missing",
+			return fmt.Errorf("%w: the safety record is in epoch %d and the chain is in epoch %d, but the handover "+
+				"is missing",
 				ErrState, m.rec.Epoch, e)
 		}
 		m.rec.enterEpoch(h, m.rules.openingQC(h))
 	}
 	if m.rec.Epoch > 0 && m.rec.HandOver == nil {
-		return fmt.Errorf("%w: the record of epoch %d has no hand-over", ErrState, m.rec.Epoch)
+		return fmt.Errorf("%w: the safety record of epoch %d has no handover", ErrState, m.rec.Epoch)
 	}
 	return nil
 }
 
-// Rank is the current view, for status pages.
+// Rank returns the current epoch, era and view.
 func (m *Machine) Rank() types.Rank { return m.slotOf(m.view).Rank() }
 
-// Step takes one input and returns what must now be done, in order. An error is final: the machine does nothing any
-// more.
+// Step processes one input and returns the effects that the caller must perform, in order. An error is permanent, and
+// every later call returns it too.
 func (m *Machine) Step(in Input) ([]Effect, error) {
 	if m.fatal != nil {
 		return nil, m.fatal
@@ -151,7 +152,7 @@ func (m *Machine) handle(in Input) error {
 	case Received:
 		return m.onMessage(in.From, e)
 	case Voted:
-		m.onClaim(in.From, e.Claim.Value())
+		m.onVoted(in.From, e.Claim.Value())
 	case Certified:
 		return m.onCertified(e)
 	case Signed:
@@ -216,9 +217,10 @@ func (m *Machine) onMessage(from Peer, in Received) error {
 	return nil
 }
 
-// applyRules does what the rules allow now: it runs after every event, so no rule waits for a particular one.
+// applyRules applies every rule whose conditions hold. It runs after each event, so the order of events does not
+// matter.
 func (m *Machine) applyRules() error {
-	if m.timeoutsChanged { // a complaint more may be enough company, and the certificate that it makes would hide why
+	if m.timeoutsChanged { // check this first, because a TC from the same timeouts would hide the cause
 		if err := m.checkEscalation(); err != nil {
 			return err
 		}
@@ -241,23 +243,23 @@ func (m *Machine) applyRules() error {
 	return m.complain()
 }
 
-// start brings the stored blocks back and signs the last statements again: the run before may have ended between
+// start loads the stored blocks and signs the last statements again, because the previous run may have crashed between
 // Persist and Send.
 func (m *Machine) start() error {
 	slices.SortStableFunc(m.storedBlocks, func(a, b *types.Block) int {
-		// closing blocks share a height
+		// Closing blocks have the same height, so compare ranks too.
 		return cmp.Or(cmp.Compare(a.Height, b.Height), a.Slot.Rank().Compare(b.Slot.Rank()))
 	})
 	for _, b := range m.storedBlocks {
 		if b.Slot.Epoch > m.rec.Epoch {
-			break // the record is lost that knew the hand-over: it comes from peers, and these blocks after it
+			break // the handover was lost with the record, so fetch it and these blocks from peers
 		}
 		if _, err := m.addBlock("", b, b.Hash()); err != nil {
 			return err
 		}
 	}
 	m.storedBlocks = nil
-	m.out.stores = m.out.stores[:0] // they come from the store
+	m.out.stores = m.out.stores[:0] // they are already on disk
 	m.evaluateBeacons(&m.forks.tip.agenda)
 	if !m.epochOpen {
 		return m.decideLastBlock("")
@@ -272,7 +274,7 @@ func (m *Machine) start() error {
 		m.onLaneQC(&b.Cert)
 	}
 	if m.epochOpen && m.forks.tip.block.Height == m.cfg.Params.Last(m.rec.Epoch) {
-		m.noteLaterEpoch("", m.rec.Epoch+1) // its hand-over is known to others
+		m.noteLaterEpoch("", m.rec.Epoch+1) // other nodes have the handover
 	}
 	if !m.epochOpen || !m.canSign {
 		return nil
@@ -290,11 +292,11 @@ func (m *Machine) resumeSigning() error {
 		if _, err := m.addBlock("", b, hash); err != nil {
 			return err
 		}
-		m.forks.markAvailable(hash) // the builder's shares were on disk before it proposed
+		m.forks.markAvailable(hash) // the shares were on disk before the block was proposed
 		m.addCandidate("", hash)
 		m.noteProposal(b.Slot)
 		m.sign(types.Proposal{Slot: b.Slot, Block: hash})
-		m.resendLaneVote(b.Slot, hash) // one's own vote for one's own lane
+		m.resendLaneVote(b.Slot, hash) // this node also votes in its own lane
 	}
 	if v := m.rec.Vote; v != nil && m.isCurrent(v.Slot.Epoch, v.Slot.Era) && v.Slot.View+1 >= m.view {
 		m.sign(*v)
@@ -303,19 +305,19 @@ func (m *Machine) resumeSigning() error {
 	case t != nil && m.isCurrent(t.Body.Epoch, t.Body.Era) && (t.Body.View == m.view || t.Body.View == types.ViewEra):
 		m.sign(t.Body)
 	case m.view == 0 && m.rec.Era > 0:
-		return m.giveUpView() // Rule R11: the run before ended between the coin and this
+		return m.timeOutView() // the previous run crashed between the coin and this timeout (Rule R11)
 	}
 	return nil
 }
 
-// noteProposal notes the highest view of a proposal that came.
+// noteProposal updates the highest view for which a proposal has arrived.
 func (m *Machine) noteProposal(s types.Slot) {
 	if s.Era.Steady() {
 		m.highestProposal = max(m.highestProposal, s.View)
 	}
 }
 
-// onSigned sends what has its signature now.
+// onSigned sends the message whose signature has just been created.
 func (m *Machine) onSigned(e Signed) error {
 	switch s := e.Statement.(type) {
 	case types.Proposal:
@@ -338,14 +340,14 @@ func (m *Machine) onSigned(e Signed) error {
 	return nil
 }
 
-// sign asks for a signature; the record that covers it is persisted before (outbox.take).
+// sign requests a signature. outbox.flush ensures that the safety record is persisted first.
 func (m *Machine) sign(s types.Statement) { m.out.signs = append(m.out.signs, Sign{s}) }
 
 func (m *Machine) slotOf(v types.View) types.Slot {
 	return types.Slot{Epoch: m.rec.Epoch, Era: m.rec.Era, View: v}
 }
 
-// isCurrent reports whether something of this epoch and era is meant.
+// isCurrent reports whether the machine is in the given epoch and era.
 func (m *Machine) isCurrent(e types.Epoch, s types.Era) bool {
 	return m.epochOpen && e == m.rec.Epoch && s == m.rec.Era
 }
@@ -354,17 +356,17 @@ func (m *Machine) reject(from Peer, r verify.Reason) {
 	m.out.add(Reject{from, r})
 }
 
-// outbox puts one step's effects in order: blocks to store, one Persist, the signatures that it protects, then the
-// rest.
+// outbox orders the effects of one step: first the blocks to store, then one Persist, then the signatures that it
+// protects, and then everything else.
 type outbox struct {
 	stores, signs, rest []Effect
-	persist             bool // the record changed in a way that must outlive this step
+	persist             bool // the record must be written even if nothing is signed
 }
 
 func (o *outbox) add(e Effect) { o.rest = append(o.rest, e) }
 
-// dropSigns takes back what this step asked to have signed and what its record does not have any more: there is one
-// timeout in it, and one vote of a steady era.
+// dropSigns cancels signature requests of this step that the record no longer covers. The record holds only one timeout
+// and one steady vote, so a newer one replaces the older.
 func (o *outbox) dropSigns(old func(types.Statement) bool) {
 	o.signs = slices.DeleteFunc(o.signs, func(e Effect) bool {
 		s, ok := e.(Sign)

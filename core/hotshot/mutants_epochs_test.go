@@ -10,7 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
-// doubleCounting is a committee that counts one vote twice, that of the twin.
+// doubleCounting is a broken committee that counts the vote of operator 1 twice.
 type doubleCounting struct{ verify.Committee }
 
 func (c doubleCounting) Weight(b types.Bitmap) (types.Weight, error) {
@@ -21,16 +21,14 @@ func (c doubleCounting) Weight(b types.Bitmap) (types.Weight, error) {
 	return w, err
 }
 
-// Weights is what a leader adds up while votes come in.
+// Weights returns the stakes that a leader adds up as votes arrive.
 func (c doubleCounting) Weights() []types.Weight {
 	w := c.Committee.Weights()
 	w[1] *= 2
 	return w
 }
 
-// TestTheSimulatorKillsMutantsOfEpochs is the same as TestTheSimulatorKillsMutants for what epochs, restarts and lost
-// records add.
-func TestTheSimulatorKillsMutantsOfEpochs(t *testing.T) {
+func TestSimulatorKillsMutantsOfEpochs(t *testing.T) {
 	c, err := sim.NewOperators(3, 2, 2, 2, 2, 2, 0, 0)
 	if err != nil {
 		t.Fatal(err)
@@ -41,10 +39,10 @@ func TestTheSimulatorKillsMutantsOfEpochs(t *testing.T) {
 		return func(s *sim.Config) { s.Honest = hotshot.Broken(change) }
 	}
 	for name, m := range map[string]struct {
-		change func(*sim.Config)
-		law    string // in the violation
-		rare   bool   // dies after hundreds of schedules
-		from   uint64 // seed to begin with, near one that is known to kill
+		change    func(*sim.Config)
+		invariant string // expected in the violation's text
+		rare      bool   // takes hundreds of seeds to detect
+		from      uint64 // first seed, chosen near one that detects the mutant
 	}{
 		"QC view unchecked": {func(s *sim.Config) {
 			s.Honest, s.Byzantine, s.EpochBlocks, s.Churn, s.Blocks = hotshot.Broken(hotshot.ViewUnchecked),
@@ -72,14 +70,13 @@ func TestTheSimulatorKillsMutantsOfEpochs(t *testing.T) {
 			t.Parallel()
 			cfg := base
 			m.change(&cfg)
-			wantViolation(t, cfg, m.from, 400, m.law)
+			wantViolation(t, cfg, m.from, 400, m.invariant)
 		})
 	}
 }
 
-// TestUntimedTwinsBreakNothing: the Byzantine machine that kills those who do not check a justify's view is harmless
-// under the rules.
-func TestUntimedTwinsBreakNothing(t *testing.T) {
+// These Byzantine nodes fork a chain that does not check the justify's view. The real rules must withstand them.
+func TestRulesWithstandUntimedTwins(t *testing.T) {
 	c, err := sim.NewOperators(3, 2, 2, 2, 2, 2, 0, 0)
 	if err != nil {
 		t.Fatal(err)
@@ -101,16 +98,15 @@ func TestUntimedTwinsBreakNothing(t *testing.T) {
 	}
 }
 
-// TestTheSimulatorKillsMutantsOfLeaders is the same for the rule that says who leads (docs/protocol.md, section 5).
-func TestTheSimulatorKillsMutantsOfLeaders(t *testing.T) {
+func TestSimulatorKillsMutantsOfLeaders(t *testing.T) {
 	c, err := sim.NewOperators(1, 1, 1, 1)
 	if err != nil {
 		t.Fatal(err)
 	}
 	base := sim.Config{Operators: c, Protocol: types.ProtocolSuspension, ChaosMs: 20_000, Blocks: 60, Busy: true}
 	for name, m := range map[string]struct {
-		change func(*hotshot.Rules, hotshot.Config)
-		law    string
+		change    func(*hotshot.Rules, hotshot.Config)
+		invariant string
 	}{
 		"suspensions forgotten":   {hotshot.SuspensionForgotten, "was led by operator"},
 		"an old vote brings back": {hotshot.AnySignOfLife, "which may not return"},
@@ -119,7 +115,7 @@ func TestTheSimulatorKillsMutantsOfLeaders(t *testing.T) {
 			t.Parallel()
 			cfg := base
 			cfg.Honest = hotshot.Broken(m.change)
-			wantViolation(t, cfg, 0, 200, m.law)
+			wantViolation(t, cfg, 0, 200, m.invariant)
 		})
 	}
 }

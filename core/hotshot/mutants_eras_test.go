@@ -9,9 +9,9 @@ import (
 	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
-// skipped: operator 0 votes in the lanes of era 1, and for a minute hears neither its coin nor anything of era 2; the
-// others go on to era 3, whose coin it hears. It may take that coin only after the other. The seventh operator is dead,
-// so that a coin may elect a lane without certificates, which hides nothing.
+// skipped returns a schedule in which operator 0 votes in the lanes of era 1, and then receives neither that era's coin
+// nor anything of era 2 for a minute. The others advance to era 3, whose coin it does receive. The seventh operator is
+// offline, so a coin may elect a lane without certificates.
 func skipped(c *sim.Operators) sim.Config {
 	return sim.Config{Operators: c, Blocks: 8, GapTau: 400, Down: []types.OperatorIndex{6},
 		Drop: func(l sim.Delivery) bool {
@@ -36,9 +36,7 @@ func skipped(c *sim.Operators) sim.Config {
 		}}
 }
 
-// TestAReplicaSkipsNoCoin: whoever hears the coin of era 3 before that of era 1, in whose lanes it voted, goes on when
-// it has both.
-func TestAReplicaSkipsNoCoin(t *testing.T) {
+func TestNodeContinuesAfterReceivingCoinsOutOfOrder(t *testing.T) {
 	c, err := sim.NewOperators(1, 1, 1, 1, 1, 1, 1)
 	if err != nil {
 		t.Fatal(err)
@@ -54,11 +52,10 @@ func TestAReplicaSkipsNoCoin(t *testing.T) {
 	}
 }
 
-// TestTheSimulatorKillsMutantsOfEras is the same for the rules of fallback eras (R7 to R11). An era that begins without
-// its entry certificate does harm in one of thousands of schedules: TestEraMutantsDieInStories and, by a fork,
-// core/model have it. A machine that takes any lane for endorsed dies before it can do harm: package verify refuses
-// certificates of other lanes with a coin (TestCoins there), and core/model forks without that.
-func TestTheSimulatorKillsMutantsOfEras(t *testing.T) {
+// This covers Rules R7 to R11, except for two mutants. An era that starts without its certificate causes harm too
+// rarely, so TestScriptsDetectFallbackMutants and core/model cover it. A machine that endorses any lane is stopped by
+// package verify before it can fork, so core/model covers it.
+func TestSimulatorKillsMutantsOfEras(t *testing.T) {
 	c, err := sim.NewOperators(1, 1, 1, 1)
 	if err != nil {
 		t.Fatal(err)
@@ -68,10 +65,10 @@ func TestTheSimulatorKillsMutantsOfEras(t *testing.T) {
 		return func(s *sim.Config) { s.Honest = hotshot.Broken(change) }
 	}
 	for name, m := range map[string]struct {
-		change func(*sim.Config)
-		law    string // in the violation
-		rare   bool   // dies after hundreds of schedules
-		from   uint64 // seed to begin with, near one that is known to kill
+		change    func(*sim.Config)
+		invariant string // expected in the violation's text
+		rare      bool   // takes hundreds of seeds to detect
+		from      uint64 // first seed, chosen near one that detects the mutant
 	}{
 		"unendorsed lane":                 {honest(hotshot.UnendorsedLane), "", true, 0},
 		"two coins":                       {honest(hotshot.TwoCoins), "", true, 0},
@@ -79,7 +76,7 @@ func TestTheSimulatorKillsMutantsOfEras(t *testing.T) {
 		"lane-2 vote as highest justify":  {honest(hotshot.LaneTwoCounts), "", true, 0},
 		"two votes in a lane":             {honest(hotshot.LaneTwice), "", true, 0},
 		"no lane lock":                    {honest(hotshot.NoLaneLock), "", true, 0},
-		"coin not recorded":               {honest(hotshot.CoinUnrecorded), "without its era's coin", false, 0},
+		"coin not recorded":               {honest(hotshot.CoinUnrecorded), "lacks its era's coin", false, 0},
 		"an earlier era after a later":    {honest(hotshot.EraUnrecorded), "signed in era 0/0 after 0/2", false, 33},
 		"E3 counts every lane-2 vote":     {honest(hotshot.EveryLaneBinds), "", true, 0},
 		"high QC not raised, with lanes":  {honest(hotshot.HighNotRaised), "", false, 0},
@@ -92,7 +89,7 @@ func TestTheSimulatorKillsMutantsOfEras(t *testing.T) {
 			t.Parallel()
 			cfg := base
 			m.change(&cfg)
-			wantViolation(t, cfg, m.from, 600, m.law)
+			wantViolation(t, cfg, m.from, 600, m.invariant)
 		})
 	}
 }

@@ -16,9 +16,8 @@ type lowQuorum struct{ verify.Committee }
 
 func (l lowQuorum) Quorum() types.Weight { return l.Committee.Quorum() - 1 }
 
-// wantViolation plays schedules until one breaks the law that the mutant stands for, whatever else it breaks; with
-// HUNT_FOR it counts how many do.
-func wantViolation(t *testing.T, cfg sim.Config, from, within uint64, law string) {
+// wantViolation runs seeds until one violates the given invariant. With HUNT_FOR, it counts how many do.
+func wantViolation(t *testing.T, cfg sim.Config, from, within uint64, invariant string) {
 	t.Helper()
 	killed, seed := 0, from
 	for ; testsize.More(t, killed == 0 && seed < from+within); seed++ {
@@ -26,22 +25,21 @@ func wantViolation(t *testing.T, cfg sim.Config, from, within uint64, law string
 		if err != nil {
 			t.Fatal(err)
 		}
-		if res.Violation == "" || !strings.Contains(res.Violation, law) {
-			continue // a broken rule may break other laws first
+		if res.Violation == "" || !strings.Contains(res.Violation, invariant) {
+			continue // the mutant may violate other invariants first
 		}
 		if killed++; killed == 1 {
 			t.Logf("seed %d: %s", seed, res.Violation)
 		}
 	}
 	if killed == 0 {
-		t.Fatalf("no violation %q in %d schedules", law, seed-from)
+		t.Fatalf("no violation %q in %d schedules", invariant, seed-from)
 	}
 	t.Logf("killed in %d of %d schedules", killed, seed-from)
 }
 
-// TestTheSimulatorKillsMutants breaks one rule at a time and demands that the simulator says so, with the law that was
-// broken.
-func TestTheSimulatorKillsMutants(t *testing.T) {
+// Each case breaks one rule, and requires the simulator to report the matching invariant.
+func TestSimulatorKillsMutants(t *testing.T) {
 	c, err := sim.NewOperators(1, 1, 1, 1)
 	if err != nil {
 		t.Fatal(err)
@@ -51,9 +49,9 @@ func TestTheSimulatorKillsMutants(t *testing.T) {
 		return func(s *sim.Config) { s.Honest = hotshot.Broken(change) }
 	}
 	for name, m := range map[string]struct {
-		change func(*sim.Config)
-		law    string // in the violation
-		rare   bool   // dies after hundreds of schedules
+		change    func(*sim.Config)
+		invariant string // expected in the violation's text
+		rare      bool   // takes hundreds of seeds to detect
 	}{
 		"no TC-max check": {func(s *sim.Config) {
 			s.Honest, s.Byzantine = hotshot.Broken(hotshot.NoTCMax), hotshot.Broken(hotshot.Amnesiac)
@@ -61,7 +59,7 @@ func TestTheSimulatorKillsMutants(t *testing.T) {
 		"vote after timeout":  {honest(hotshot.VoteAfterTimeout), "E3", true},
 		"two votes in a view": {honest(hotshot.VoteTwice), "E1", false},
 		"commit across a gap": {honest(hotshot.GapCommit), "convinces no outsider", false},
-		"low timeout":         {honest(hotshot.LowTimeout), "votes followed", false},
+		"low timeout":         {honest(hotshot.LowTimeout), "has voted on top of", false},
 		"quorum of two thirds": {func(s *sim.Config) {
 			s.Committee = func(c verify.Committee) verify.Committee {
 				return lowQuorum{c}
@@ -77,14 +75,13 @@ func TestTheSimulatorKillsMutants(t *testing.T) {
 			t.Parallel()
 			cfg := base
 			m.change(&cfg)
-			wantViolation(t, cfg, 0, 3000, m.law)
+			wantViolation(t, cfg, 0, 3000, m.invariant)
 		})
 	}
 }
 
-// TestAmnesiacTwinsBreakNothing: the Byzantine machine that forks the chain without the TC-max check is harmless under
-// the rules.
-func TestAmnesiacTwinsBreakNothing(t *testing.T) {
+// These Byzantine nodes fork a chain that does not compare the justify with the TC. The real rules must withstand them.
+func TestRulesWithstandAmnesiacTwins(t *testing.T) {
 	c, err := sim.NewOperators(1, 1, 1, 1)
 	if err != nil {
 		t.Fatal(err)

@@ -8,10 +8,10 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// maxGroups is the limit of a timeout certificate's groups on the wire.
+// maxGroups is the maximum number of groups in an encoded timeout certificate.
 const maxGroups = 256
 
-// onQC takes a verified certificate in: high QC, Rule R1, Rule R6.
+// onQC handles a verified certificate. It raises the high QC, enters the next view (Rule R1) and commits (Rule R6).
 func (m *Machine) onQC(from Peer, q *types.QC) error {
 	if m.isForeignHandOver(q) {
 		m.reject(from, verify.BadHandOver)
@@ -32,10 +32,10 @@ func (m *Machine) onQC(from Peer, q *types.QC) error {
 		return nil
 	}
 	if q.Slot.Era > m.rec.Era && q.Slot.Era.Steady() && !m.canSign {
-		m.rec.beginEra(q.Slot.Era) // who signs nothing follows the certificates
+		m.rec.beginEra(q.Slot.Era) // an observer does not need the coin to enter an era
 		m.resetEra()
 	}
-	if q.Slot.Era <= m.rec.Era { // a later era is entered with its coin only
+	if q.Slot.Era <= m.rec.Era { // a signing node enters a later era only with its coin
 		m.rules.raiseHighQC(&m.rec, q)
 	}
 	if q.Slot.Era == m.rec.Era && q.Slot.Era.Steady() {
@@ -43,15 +43,15 @@ func (m *Machine) onQC(from Peer, q *types.QC) error {
 	}
 	n := m.forks.nodes[q.Block]
 	if n == nil {
-		// A certificate does not wait for its block.
+		// The certificate already counts, although its block is missing.
 		m.fetchBlock(from, missingBlock{q.Block, 1})
 		return nil
 	}
 	return m.applyQC(n, q)
 }
 
-// onTC takes a verified timeout certificate in (Rules R1, R5, R8): relay it once, that is when it moves the view
-// or the era.
+// onTC handles a verified timeout certificate (Rules R1, R5 and R8). It relays the certificate only if it advances the
+// view or the era, which happens once.
 func (m *Machine) onTC(from Peer, t *types.TC) error {
 	if m.isForeignHandOver(&t.Highest) {
 		m.reject(from, verify.BadHandOver)
@@ -76,9 +76,9 @@ func (m *Machine) onTC(from Peer, t *types.TC) error {
 		m.rec.HighTC = t
 	}
 	if t.View >= m.view {
-		if t.View > 0 { // with view 0 an era begins
+		if t.View > 0 { // view 0 starts an era and does not count as failed
 			m.progress.addFailedViews(t.View+1-m.view, waitStart{t.View + 1, m.nowMs}, m.cfg.TauMs)
-			m.giveUpL1(t.View)
+			m.noteFailedL1Block(t.View)
 		}
 		m.out.add(Broadcast{&types.TCMsg{TC: *t}})
 		m.enterView(t.View + 1)
@@ -86,7 +86,7 @@ func (m *Machine) onTC(from Peer, t *types.TC) error {
 	return nil
 }
 
-// enterView. Rule R1: views only grow.
+// enterView advances to view v if it is higher than the current view (Rule R1).
 func (m *Machine) enterView(v types.View) {
 	if v <= m.view {
 		return
@@ -105,7 +105,7 @@ func (m *Machine) enterView(v types.View) {
 
 func (m *Machine) restartView() {
 	m.viewSinceMs = m.nowMs
-	leaders, patient := m.coming()
+	leaders, patient := m.comingLeaders()
 	m.out.add(EnteredView{m.Rank(), leaders, patient})
 	m.out.add(SetTimer{Timer{TimerView, m.slotOf(m.view)}, m.cfg.TauMs})
 }
@@ -125,14 +125,14 @@ func (m *Machine) onTimer(t Timer) error {
 			m.proposeEmpty()
 		}
 	case !m.epochOpen || t.Slot != m.slotOf(m.view):
-		// Its view is over.
+		// The timer's view has ended.
 	case t.Kind == TimerView:
 		return m.onViewTimer()
 	}
 	return nil
 }
 
-// onViewTimer. Rule R4: give the view up after tau, say so again every tau.
+// onViewTimer times out the view, or resends the timeout if it has already done so (Rule R4).
 func (m *Machine) onViewTimer() error {
 	m.out.add(SetTimer{Timer{TimerView, m.slotOf(m.view)}, m.cfg.TauMs})
 	m.progress.idleTicks++
@@ -145,12 +145,12 @@ func (m *Machine) onViewTimer() error {
 		m.resendTimeout()
 		return nil
 	}
-	return m.giveUpView()
+	return m.timeOutView()
 }
 
-// giveUpView. Rule R4: sign the timeout of the current view, once.
-func (m *Machine) giveUpView() error {
-	if !m.canSign || !m.rec.Era.Steady() || m.rec.EraTimedOut || m.rec.gaveUp(m.view) {
+// timeOutView signs the timeout for the current view, unless it has already done so (Rule R4).
+func (m *Machine) timeOutView() error {
+	if !m.canSign || !m.rec.Era.Steady() || m.rec.EraTimedOut || m.rec.hasTimedOut(m.view) {
 		return nil
 	}
 	body, err := m.rec.recordTimeout(m.view, m.rules.highQC(&m.rec))
@@ -175,8 +175,8 @@ func (m *Machine) sendTimeout(t types.Timeout, sig types.Signature) error {
 	return nil
 }
 
-// resendTimeout. Rule R4: the same statement and certificate; the last TC and, until this era has a certificate, the
-// coin that opened it bring up a peer that is behind.
+// resendTimeout broadcasts this node's timeout (Rule R4). To let lagging peers catch up, it attaches the last TC and,
+// until the era has a certificate, the coin that started the era.
 func (m *Machine) resendTimeout() {
 	again := *m.ownTimeout
 	again.LastTC, again.HandOver, again.Coin = m.rec.HighTC, m.openingHandOver(), m.coinFor(&again.Cert)
@@ -190,7 +190,7 @@ func (m *Machine) resendTimeout() {
 	m.out.add(Broadcast{&again})
 }
 
-// onTimeout takes a verified timeout in.
+// onTimeout handles a verified timeout.
 func (m *Machine) onTimeout(from Peer, t *types.TimeoutMsg) error {
 	if m.isForeignHandOver(&t.Cert) {
 		m.reject(from, verify.BadHandOver)
@@ -201,7 +201,7 @@ func (m *Machine) onTimeout(from Peer, t *types.TimeoutMsg) error {
 	}
 	m.evidence.addTimeout(m, t)
 	if t.Body.Era < m.rec.Era {
-		m.answerOldEra(from, t, t.Body.Era)
+		m.sendCoinToLaggingPeer(from, t, t.Body.Era)
 		return nil
 	}
 	if err := m.onQC(from, &t.Cert); err != nil || !m.epochOpen {
@@ -221,7 +221,8 @@ func (m *Machine) onTimeout(from Peer, t *types.TimeoutMsg) error {
 	return nil
 }
 
-// addTimeout keeps a signer's highest view; an honest signer in a later view sends the TC that ended the one before.
+// addTimeout retains only each signer's highest timeout. No information is lost, because an honest signer attaches the
+// TC that ended its previous view.
 func (m *Machine) addTimeout(t *types.TimeoutMsg) {
 	if t.Body.View == types.ViewEra {
 		m.eraTimeouts[t.Signer], m.timeoutsChanged = t, true
@@ -233,7 +234,7 @@ func (m *Machine) addTimeout(t *types.TimeoutMsg) {
 	m.timeouts[t.Signer], m.timeoutsChanged = t, true
 }
 
-// countTimeouts. Rule R5, each time the timeouts or the view changed.
+// countTimeouts forms timeout certificates and joins the timeouts of others (Rule R5).
 func (m *Machine) countTimeouts() error {
 	for m.timeoutsChanged {
 		m.timeoutsChanged = false
@@ -257,7 +258,7 @@ func (m *Machine) countTimeouts() error {
 		}
 		if w, err := m.committee.Weight(ahead); err == nil && !m.timeoutsChanged &&
 			m.rules.joinsTimeout(w, m.committee.Blocking()) {
-			if err := m.giveUpView(); err != nil {
+			if err := m.timeOutView(); err != nil {
 				return err
 			}
 		}
@@ -265,8 +266,8 @@ func (m *Machine) countTimeouts() error {
 	return nil
 }
 
-// formTC. Rule R5, when timeouts of quorum weight give one view up: one group for each high rank, ascending; the
-// attached certificate is the last group's.
+// formTC builds the timeout certificate for view v if a quorum has timed out (Rule R5). It has one group of signers for
+// each reported high QC rank, in ascending order, and includes the certificate of the last group.
 func (m *Machine) formTC(list []*types.TimeoutMsg, v types.View) error {
 	groups := map[types.Rank][]*types.TimeoutMsg{}
 	var ranks []types.Rank
@@ -281,8 +282,7 @@ func (m *Machine) formTC(list []*types.TimeoutMsg, v types.View) error {
 		}
 		groups[t.Body.High] = append(groups[t.Body.High], t)
 	}
-	// Adding signatures up is expensive: it waits until there are enough, or a failed view would cost n^2
-	// additions.
+	// Aggregate only once there is a quorum. Otherwise a failed view would cost n^2 signature additions.
 	if w, err := m.committee.Weight(all); err != nil || w < m.committee.Quorum() || v < m.view {
 		return nil
 	}
@@ -294,8 +294,8 @@ func (m *Machine) formTC(list []*types.TimeoutMsg, v types.View) error {
 		if err != nil {
 			return err
 		}
-		// Keys that add up to nothing sign, and their sum verifies nowhere: their group is left out, and never one with
-		// an honest signer in it.
+		// Byzantine keys can be chosen to sum to zero, and their aggregate never verifies. Omit such a group, because
+		// it would invalidate the whole certificate. It cannot contain an honest signer.
 		if g.Sig == (types.Signature{}) {
 			continue
 		}

@@ -2,14 +2,14 @@ package hotshot
 
 import "github.com/espresso-avs/espresso/core/types"
 
-// Peer names where a message came from, so that the shell can answer, ask and cut. The machine never looks into it; ""
-// is nobody in particular.
+// Peer identifies the source of a message, so that the caller can respond to it or disconnect it. The machine treats it
+// as opaque. The empty value means no particular peer.
 type Peer string
 
-// PeerOf names an operator.
+// PeerOf returns the Peer for an operator's address.
 func PeerOf(operator types.Address) Peer { return Peer(operator[:]) }
 
-// Operator is who PeerOf named; false for nobody in particular.
+// Operator returns the address that was passed to PeerOf, or false if p was not created that way.
 func (p Peer) Operator() (operator types.Address, ok bool) {
 	return operator, copy(operator[:], p) == len(operator) && len(p) == len(operator)
 }

@@ -9,14 +9,14 @@ import (
 type pendingProposal struct {
 	slot   types.Slot
 	parent *blockNode
-	cert   types.QC // of parent
+	cert   types.QC // certificate of the parent
 	tc     *types.TC
 	l1     types.L1Ref
 	urgent bool
 }
 
-// propose. Rule R2: the leader of the current view asks for a payload as soon as it may propose, and again when a
-// better justify arrived. In a fallback era everybody leads its lane (Rule R9).
+// propose starts a proposal if this node leads the current view and can justify a block (Rule R2). It starts again if a
+// higher certificate arrives. In a fallback era, every operator proposes in its own lane (Rule R9).
 func (m *Machine) propose() {
 	if !m.rec.Era.Steady() {
 		m.proposeLane()
@@ -33,13 +33,12 @@ func (m *Machine) propose() {
 	case m.leaderOn(parent, s) == m.self:
 		m.startProposal(pendingProposal{slot: s, cert: cert, tc: tc, urgent: tc != nil})
 	case m.pending.slot == s:
-		m.pending = pendingProposal{} // on top of this block another one leads
+		m.pending = pendingProposal{} // with this parent, a different operator is the leader
 	}
 }
 
-// preparePayload lets the leader of the next view begin with its payload when it votes for the block that it will
-// extend if all goes well: encoding and dispersing go on beside the votes (docs/tiramisu.md, "Dispersal before the
-// view").
+// preparePayload lets the next leader start building its payload when it votes for the likely parent block. Encoding
+// and dispersal then overlap with the voting (docs/tiramisu.md).
 func (m *Machine) preparePayload(parent *blockNode) {
 	next := viewAfter(parent.block.Slot)
 	if m.leadsAfter(parent) && !m.atEpochEnd(parent) && !m.isTableExpired(parent.block.Header.L1) &&
@@ -49,7 +48,7 @@ func (m *Machine) preparePayload(parent *blockNode) {
 	}
 }
 
-// startProposal starts to build a proposal, unless it is under way.
+// startProposal starts to build a proposal, unless the same one is already being built.
 func (m *Machine) startProposal(b pendingProposal) {
 	b.parent = m.forks.nodes[b.cert.Block]
 	if b.parent == nil || m.pending.slot == b.slot && m.pending.parent == b.parent {
@@ -72,7 +71,7 @@ func (m *Machine) startProposal(b pendingProposal) {
 	m.out.add(SetTimer{Timer{TimerPropose, b.slot}, m.idleHoldMs()})
 }
 
-// atEpochEnd reports whether only closing blocks follow in this epoch (Rule R12).
+// atEpochEnd reports whether a child of parent in this epoch must be a closing block (Rule R12).
 func (m *Machine) atEpochEnd(parent *blockNode) bool {
 	return parent.block.Height == m.cfg.Params.Last(m.rec.Epoch)
 }
@@ -81,11 +80,12 @@ func (m *Machine) beforeRoot(parent *blockNode) bool {
 	return parent.block.Height+1 == m.cfg.Params.Root(m.rec.Epoch)
 }
 
-// idleHoldMs is how long an idle leader holds its proposal: an eighth of tau before the leader of the view before would
-// broadcast its certificate.
+// idleHoldMs returns how long a leader without transactions delays its proposal. The delay ends an eighth of the view
+// timeout before the previous leader would assume a failure and broadcast its certificate.
 func (m *Machine) idleHoldMs() uint64 { return m.cfg.TauMs/2 - m.cfg.TauMs/8 }
 
-// hasProposed. Rules R2 and R9: once, whatever happened to the first proposal.
+// hasProposed reports whether this node has already proposed in the slot or a later one. A second proposal would be
+// slashable, even if the first was never delivered (Rules R2 and R9).
 func (m *Machine) hasProposed(s types.Slot) bool {
 	if s.Lane != 0 {
 		return m.rec.Lanes[s.View-1] != nil
@@ -94,15 +94,16 @@ func (m *Machine) hasProposed(s types.Slot) bool {
 	return b != nil && b.Slot.Rank().Compare(s.Rank()) >= 0
 }
 
-// isBuilding reports whether the proposal that is being built is still wanted. Rule R7: not after the era was given up.
+// isBuilding reports whether the pending proposal may still be signed. That is not the case after its view has ended,
+// or after an era timeout (Rule R7).
 func (m *Machine) isBuilding() bool {
 	s := m.pending.slot
 	return m.pending.parent != nil && m.epochOpen && !m.rec.EraTimedOut && m.isCurrent(s.Epoch, s.Era) &&
 		(s.Lane != 0 || s.View == m.view) && !m.hasProposed(s)
 }
 
-// onPayload proposes what the builder made, if it still fits. An empty answer to a patient request leaves the proposal
-// held.
+// onPayload proposes the payload if it matches the pending proposal. An empty payload is ignored unless the proposal is
+// urgent.
 func (m *Machine) onPayload(p Payload) {
 	if !m.isBuilding() || p.Slot != m.pending.slot || p.Parent != m.pending.parent.hash || p.Size == 0 &&
 		!m.pending.urgent {
@@ -117,10 +118,11 @@ func (m *Machine) proposeEmpty() {
 	}
 }
 
-// signProposal records the proposal, then has it signed; Signed sends it. A root waits until its table is read.
+// signProposal adds the proposal to the safety record and requests its signature. An epoch root is delayed until its
+// stake table has been read.
 func (m *Machine) signProposal(p Payload) {
 	parent := m.pending.parent
-	if !m.beforeRoot(parent) { // whose table is read at the block that was chosen first
+	if !m.beforeRoot(parent) { // a root keeps the L1 block at which its table is being read
 		m.pending.l1 = m.nextL1(m.pending.slot, parent.block)
 	}
 	b := &types.Block{
@@ -164,8 +166,8 @@ func (m *Machine) signProposal(p Payload) {
 	m.candidates = append(m.candidates, n)
 }
 
-// onProposal takes a leader's verified proposal in: its certificates first (Rules R1, R8), then the block. A zero hash
-// is not known yet.
+// onProposal handles a verified proposal and the certificates that it carries (Rules R1 and R8). hash is zero if the
+// block's hash has not been computed yet.
 func (m *Machine) onProposal(from Peer, p *types.ProposalMsg, hash types.Hash) error {
 	b := p.Block
 	if m.isForeignHandOver(&b.Cert) {
@@ -177,13 +179,13 @@ func (m *Machine) onProposal(from Peer, p *types.ProposalMsg, hash types.Hash) e
 	}
 	switch {
 	case b.Slot.Era < m.rec.Era:
-		m.answerOldEra(from, p, b.Slot.Era)
+		m.sendCoinToLaggingPeer(from, p, b.Slot.Era)
 		return nil
 	case b.Slot.Era > m.rec.Era:
 		m.reject(from, verify.OtherEra)
 		return nil
 	case m.evidence.isTooOld(m, b.Slot):
-		m.reject(from, verify.StaleView) // if it was certified, it comes as an ancestor
+		m.reject(from, verify.StaleView) // if it was certified, it will be fetched as an ancestor
 		return nil
 	case !m.rules.justified(b):
 		m.reject(from, verify.NotJustified)
@@ -205,7 +207,7 @@ func (m *Machine) onProposal(from Peer, p *types.ProposalMsg, hash types.Hash) e
 	if err != nil || !m.epochOpen {
 		return err
 	}
-	if m.forks.nodes[hash] != nil { // else nobody can tell yet whether its proposer leads
+	if m.forks.nodes[hash] != nil { // without the parent, it is unknown whether the proposer is the leader
 		m.noteProposal(b.Slot)
 	}
 	m.fetchBlock(from, missing)
@@ -222,8 +224,7 @@ func (m *Machine) onProposal(from Peer, p *types.ProposalMsg, hash types.Hash) e
 	return nil
 }
 
-// enterEraOf lets the certificates of a block of a later era bring this node there: the coin of its justify, and the
-// FTC of a lane's first block.
+// enterEraOf advances to the era of a block, using the coin or the era timeout certificate that the block carries.
 func (m *Machine) enterEraOf(from Peer, b *types.Block) error {
 	if err := m.onCoin(from, b.Coin, nil); err != nil || !m.epochOpen {
 		return err
@@ -242,8 +243,7 @@ func (m *Machine) enterEraOf(from Peer, b *types.Block) error {
 	return m.onQC(from, &b.Cert)
 }
 
-// addCandidate makes a block that its leader proposed in the current view a candidate for this node's vote, and gets
-// its shares.
+// addCandidate considers a proposal of the current view for this node's vote, and requests its shares.
 func (m *Machine) addCandidate(from Peer, hash types.Hash) {
 	n := m.forks.nodes[hash]
 	if n == nil || !m.epochOpen || !n.isProposed || n.isCandidate || !m.isVotable(n.block.Slot) {
@@ -258,14 +258,14 @@ func (m *Machine) addCandidate(from Peer, hash types.Hash) {
 		m.reject(from, verify.HeaderL1)
 	}
 	if n.block.Header.PayloadSize == 0 {
-		n.isAvailable = true // nothing to hold
+		n.isAvailable = true // an empty block has no shares
 	}
 	if m.canSign && !n.isAvailable && m.mayVote(n.block.Slot) {
 		m.out.add(ObtainShares{n.block, hash, from})
 	}
 }
 
-// isVotable: a block of the current view, or of any lane of the current fallback era.
+// isVotable reports whether s is the current view, or any lane of the current fallback era.
 func (m *Machine) isVotable(s types.Slot) bool {
 	return s == m.slotOf(m.view) || s.Lane != 0 && m.isCurrent(s.Epoch, s.Era)
 }

@@ -7,17 +7,15 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// makeReady tells every node that all operators can follow a protocol.
-func (h *cluster) makeReady(e types.Epoch, p types.Protocol) {
-	for i := range h.nodes {
-		h.step(types.OperatorIndex(i), "", hotshot.ProtocolReady{Epoch: e, Protocol: p,
-			Cert: types.ReadyCert{Signers: types.NewBitmap(h.replicasIn(e)...), Sig: types.Signature{1}}})
+// makeReady informs every node that all operators support a protocol.
+func (cl *cluster) makeReady(e types.Epoch, p types.Protocol) {
+	for i := range cl.nodes {
+		cl.step(types.OperatorIndex(i), "", hotshot.ProtocolReady{Epoch: e, Protocol: p,
+			Cert: types.ReadyCert{Signers: types.NewBitmap(cl.replicasIn(e)...), Sig: types.Signature{1}}})
 	}
 }
 
-// TestAProtocolBeginsTwoEpochsAfterItsHeader: one header of epoch 1 proposes it, and epoch 3 begins with it, for
-// everybody and for good.
-func TestAProtocolBeginsTwoEpochsAfterItsHeader(t *testing.T) {
+func TestProtocolActivatesTwoEpochsAfterItsProposal(t *testing.T) {
 	h := newEpochCluster(t, 4, nil)
 	h.run(epochBlocks + 2)
 	h.makeReady(1, types.ProtocolLatest)
@@ -43,9 +41,8 @@ func TestAProtocolBeginsTwoEpochsAfterItsHeader(t *testing.T) {
 	}
 }
 
-// TestAProgramThatIsTooOldStopsAtTheChange: it votes until the epoch begins whose protocol it does not speak, and signs
-// nothing of it, also after a restart.
-func TestAProgramThatIsTooOldStopsAtTheChange(t *testing.T) {
+// The node votes until the new protocol activates. It signs nothing afterward, even after a restart.
+func TestUnsupportedProtocolStopsSigning(t *testing.T) {
 	h := newEpochCluster(t, 4, nil)
 	h.run(2)
 	h.makeReady(0, types.ProtocolLatest+1)
@@ -68,8 +65,8 @@ func TestAProgramThatIsTooOldStopsAtTheChange(t *testing.T) {
 	}
 }
 
-// TestAgendasOfTheFirstProtocolKeepTheirBytes: the program before this one reads them.
-func TestAgendasOfTheFirstProtocolKeepTheirBytes(t *testing.T) {
+// This lets an older release read them.
+func TestEncodeAgendaUsesOldVersionForBaseProtocol(t *testing.T) {
 	genesis := types.Genesis(types.GenesisParams{})
 	old, next := hotshot.EncodeAgenda(hotshot.GenesisAgenda(genesis)),
 		hotshot.EncodeAgenda(hotshot.FirstAgenda(genesis, 2))
@@ -78,7 +75,7 @@ func TestAgendasOfTheFirstProtocolKeepTheirBytes(t *testing.T) {
 	}
 	plan := (len(old)-1-len(types.Hash{}))/3 + 2
 	for i := range 3 {
-		next[1+len(types.Hash{})+(i+1)*plan-1] = 1 // the first protocol after all
+		next[1+len(types.Hash{})+(i+1)*plan-1] = 1 // set each epoch back to the base protocol
 	}
 	for _, b := range [][]byte{old, next} {
 		a, err := hotshot.DecodeAgenda(b)

@@ -8,46 +8,46 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// ErrRecord is wrapped by every refusal to read a safety record: torn, changed, or of another version. A key whose
-// record is lost observes (docs/protocol.md, section 7); nobody may start it afresh.
+// ErrRecord is wrapped by every error of DecodeRecord. A node whose safety record cannot be read must go through
+// recovery (docs/protocol.md, section 7). Starting with a new record instead could get the operator slashed.
 var ErrRecord = errors.New("bad safety record")
 
-// ErrNotCovered says that the persisted record does not cover a statement, so it must not be signed.
+// ErrNotCovered means that the persisted record does not contain a statement, so the statement must not be signed.
 var ErrNotCovered = errors.New("statement not covered by the safety record")
 
-// Record is what a key must never forget (docs/protocol.md, section 7). One write, fsynced, precedes every signature.
-// Records are immutable once handed out.
+// Record is the safety record: the state that prevents a key from signing conflicting messages (docs/protocol.md,
+// section 7). It is written and synced before every signature. The machine never changes a Record that it has returned.
 type Record struct {
 	Epoch          types.Epoch
 	Era            types.Era
-	Voted          types.View // highest view voted in this era
-	TimedOut       types.View // highest view given up in this era
-	EraTimedOut    bool       // R7: nothing more is signed in this era
+	Voted          types.View // highest view of this era in which the key voted
+	TimedOut       types.View // highest view of this era that the key timed out
+	EraTimedOut    bool       // the key signed an era timeout, and signs nothing more in this era (Rule R7)
 	HighQC         types.QC   // highest endorsed certificate
 	HighTC         *types.TC
-	HighestJustify types.Rank      // of all votes, R4
-	Vote           *types.Vote     // last signed vote of a steady era
-	Timeout        *SignedTimeout  // last signed timeout
-	Proposed       *types.Block    // last proposed in a steady era: slot, hash and bytes
-	Lanes          [2]*types.Block // own F(i,1) and F(i,2), R9
-	LaneVotes      []types.Vote    // R9, one per lane and height
-	LaneQCs        []types.QC      // R9
+	HighestJustify types.Rank      // highest justify of any vote, which timeouts must not go below (Rule R4)
+	Vote           *types.Vote     // last vote in a steady era
+	Timeout        *SignedTimeout  // last timeout
+	Proposed       *types.Block    // last proposal in a steady era
+	Lanes          [2]*types.Block // this node's two proposals in the fallback era (Rule R9)
+	LaneVotes      []types.Vote    // at most one vote for each slot of each lane (Rule R9)
+	LaneQCs        []types.QC      // certificates from votes for the second block of a lane (Rule R9)
 	Coins          []types.CoinCert
-	HandOver       *types.HandOverMsg // into this epoch; nil for epoch 0
+	HandOver       *types.HandOverMsg // handover into this epoch, or nil in epoch 0
 }
 
-// SignedTimeout is a timeout with the certificate of its high rank, so that exactly the same can be sent again.
+// SignedTimeout is a timeout with the certificate that it reports, so that it can be resent unchanged after a restart.
 type SignedTimeout struct {
 	Body types.Timeout
 	Cert types.QC
 }
 
-// NewRecord is the record of a key that has signed nothing: a new vault is empty. Genesis is the block that opens epoch
-// 0.
+// NewRecord returns the safety record of a key that has never signed. genesis is the hash of block 0.
 func NewRecord(genesis types.Hash) *Record { return &Record{HighQC: types.HandOverQC(0, genesis)} }
 
-// Covers refuses a statement that this record does not show as the last one of its kind. The vault, which does not read
-// the record, judges by a journal of its own; this is the law that simulator and tests hold the machine to.
+// Covers returns ErrNotCovered unless the record contains the statement as the latest of its kind. The simulator and
+// the tests check this for every signature. The real signer keeps its own slashing protection journal as a second,
+// independent check.
 func (r *Record) Covers(s types.Statement) error {
 	covered := false
 	switch s := s.(type) {
@@ -60,7 +60,7 @@ func (r *Record) Covers(s types.Statement) error {
 	case types.Toss:
 		return r.Covers(types.Coin(s))
 	case types.Coin:
-		covered = !s.Era.Steady() && s.Epoch == r.Epoch && s.Era == r.Era // there is one statement an era
+		covered = !s.Era.Steady() && s.Epoch == r.Epoch && s.Era == r.Era // an era has only one coin statement
 	}
 	if !covered {
 		return fmt.Errorf("%w: %T %v", ErrNotCovered, s, s)
@@ -84,14 +84,15 @@ func isProposalOf(b *types.Block, s types.Proposal) bool {
 // recordVersion is the first byte of an encoded record.
 const recordVersion = 2
 
-// MaxRecord bounds an encoded record: three blocks, certificates, and a fallback era's tables.
+// MaxRecord is the maximum size of an encoded record in bytes. It allows for three blocks, the certificates and the
+// votes of a fallback era.
 const MaxRecord = 32 << 20
 
 const maxLanes = 2 * types.MaxOperators
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// EncodeRecord is the canonical form: version, fields, CRC-32C of everything before it.
+// EncodeRecord returns the canonical encoding: the version, the fields, and a CRC-32C of both.
 func EncodeRecord(r *Record) []byte {
 	w := types.Writer{}
 	w.Grow(512)
@@ -142,14 +143,14 @@ func writeLanes(w *types.Writer, r *Record) {
 	}
 }
 
-// DecodeRecord reads what EncodeRecord wrote and nothing else; every error wraps ErrRecord.
+// DecodeRecord decodes the output of EncodeRecord. Every error wraps ErrRecord.
 func DecodeRecord(b []byte) (*Record, error) {
 	if len(b) < 5 || len(b) > MaxRecord {
-		return nil, fmt.Errorf("%w: %d bytes", ErrRecord, len(b))
+		return nil, fmt.Errorf("%w: invalid length of %d bytes", ErrRecord, len(b))
 	}
 	body, tail := b[:len(b)-4], types.NewReader(b[len(b)-4:])
 	if crc32.Checksum(body, castagnoli) != tail.U32() {
-		return nil, fmt.Errorf("%w: checksum", ErrRecord)
+		return nil, fmt.Errorf("%w: checksum mismatch", ErrRecord)
 	}
 	rd := types.NewReader(body)
 	if v := rd.U8(); v != recordVersion {

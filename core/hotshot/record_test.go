@@ -10,7 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// fullRecord has every field set.
+// fullRecord returns a record in which every field is set.
 func fullRecord() *hotshot.Record {
 	qc := types.QC{Slot: types.Slot{View: 7}, Block: types.Hash{1}, Justify: types.Rank{View: 6},
 		Signers: types.NewBitmap(0, 2), Sig: types.Signature{9}}
@@ -44,9 +44,7 @@ func TestRecordRoundTrip(t *testing.T) {
 	}
 }
 
-// TestATornRecordIsRefused: every cut and every changed byte is noticed; a key whose record is lost must not start
-// afresh.
-func TestATornRecordIsRefused(t *testing.T) {
+func TestDecodeRecordRejectsEveryTruncationAndChangedByte(t *testing.T) {
 	b := hotshot.EncodeRecord(fullRecord())
 	for i := range b {
 		if _, err := hotshot.DecodeRecord(b[:i]); !errors.Is(err, hotshot.ErrRecord) {
@@ -60,8 +58,7 @@ func TestATornRecordIsRefused(t *testing.T) {
 	}
 }
 
-// TestTheRecordCoversOnlyWhatItShows: the vault asks it before every signature.
-func TestTheRecordCoversOnlyWhatItShows(t *testing.T) {
+func TestRecordCoversOnlyRecordedStatements(t *testing.T) {
 	r := fullRecord()
 	vote, lane, timeout := *r.Vote, r.LaneVotes[0], r.Timeout.Body
 	proposal := types.Proposal{Slot: r.Proposed.Slot, Block: r.Proposed.Hash()}
@@ -96,16 +93,15 @@ func FuzzRecord(f *testing.F) {
 	})
 }
 
-// wideCoin is a dealt coin that many operators must toss.
+// wideCoin is a dealt coin whose certificate needs many shares.
 type wideCoin struct{}
 
 func (wideCoin) Enough(types.Bitmap) bool                                  { return true }
 func (wideCoin) Check(types.Hash, types.Bitmap, []types.Signature) error   { return nil }
 func (wideCoin) Value(types.Bitmap, []types.Signature) (types.Hash, error) { return types.Hash{}, nil }
 
-// TestOldCoinsLeaveTheRecord: it is written for every vote, and a certificate of a dealt coin is as long as the
-// committee. That of the highest certificate stays.
-func TestOldCoinsLeaveTheRecord(t *testing.T) {
+// The record is written for every vote, so it must stay small. The coin of the high QC must be kept.
+func TestRecordDropsOldCoins(t *testing.T) {
 	h := newEpochCluster(t, 4, nil)
 	tables := h.newTableSet()
 	com := h.table(0).WithTerms(committee.Terms{Coin: wideCoin{}, Expires: 1000})

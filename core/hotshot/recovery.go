@@ -2,13 +2,16 @@ package hotshot
 
 import "github.com/espresso-avs/espresso/core/types"
 
-// A node whose record is lost or torn observes: it signs nothing and writes no record, because a record on the disk
-// would look like one that knows what the key signed. What peers saw of the key (Return) says how far it can have come;
-// above that, it cannot have signed (docs/protocol.md, section 7).
+// A node whose safety record is lost or corrupt only observes. It signs nothing, and it writes no record, because a new
+// record would wrongly appear to know what the key has signed. Its peers report how far consensus had advanced
+// (RecordRecovery), and the node resumes once it is safely past that point (docs/protocol.md, section 7).
 
-// mayRecover is the condition: a certificate from an era that the key cannot have been in. Whoever signed in era s of
-// an epoch holds an FTC or a coin that a quorum signed for; m is the highest of a quorum's answers, so nothing was
-// signed above era m.era+1 of m's epoch, and era 1 of the next.
+// mayRecover reports whether the node has reached an era in which its key cannot have signed. m is the highest rank
+// that a quorum of peers reported.
+//
+// To sign in an era, the key needed the certificate or coin that ended the previous era. That took the signatures of a
+// quorum, which overlaps the reporting quorum in an honest operator. The key was therefore at most one era ahead of m:
+// it signed nothing above era m.Era+1 of m's epoch, and nothing above era 1 of the next epoch.
 func mayRecover(r *Record, m types.Rank) bool {
 	q := r.HighQC.Slot
 	switch {
@@ -22,7 +25,7 @@ func mayRecover(r *Record, m types.Rank) bool {
 	return r.Epoch == m.Epoch && q.Era > m.Era+1
 }
 
-// tryRecovery begins to sign again when the condition holds.
+// tryRecovery resumes signing once mayRecover allows it.
 func (m *Machine) tryRecovery() {
 	if !m.recordLost || m.recoveryRank == nil || !m.rules.mayRecover(&m.rec, *m.recoveryRank) {
 		return
@@ -34,7 +37,7 @@ func (m *Machine) tryRecovery() {
 	}
 }
 
-// onRecordRecovery keeps the highest answer.
+// onRecordRecovery retains the highest rank that has been reported.
 func (m *Machine) onRecordRecovery(r types.Rank) {
 	if m.recoveryRank == nil || m.recoveryRank.Less(r) {
 		m.recoveryRank = &r

@@ -8,10 +8,10 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// storyFailure is how a story ends when one of its laws is broken.
+// storyFailure is the panic value with which a scripted test reports a violated invariant.
 type storyFailure string
 
-// panickingTB turns the end of a test into the end of a story.
+// panickingTB turns a test failure into a storyFailure, so that a test can expect it.
 type panickingTB struct{ testing.TB }
 
 func (panickingTB) Fatal(args ...any) { panic(storyFailure(fmt.Sprint(args...))) }
@@ -19,7 +19,7 @@ func (panickingTB) Fatalf(format string, args ...any) {
 	panic(storyFailure(fmt.Sprintf(format, args...)))
 }
 
-// brokenBy says why a story with one rule broken ended early; "" when it went well.
+// brokenBy runs a script with changed rules and returns its failure message, or "" if it passed.
 func brokenBy(t *testing.T, change func(*hotshot.Rules, hotshot.Config), story func(h *cluster)) (why string) {
 	h := newClusterOf(t, 4, epochBlocks, nil)
 	h.t, h.silent = panickingTB{t}, true
@@ -39,32 +39,32 @@ func brokenBy(t *testing.T, change func(*hotshot.Rules, hotshot.Config), story f
 	return ""
 }
 
-// wantNoDoubleSign fails when an honest key signed two statements for one slot.
-func (h *cluster) wantNoDoubleSign(i types.OperatorIndex) {
+// wantNoDoubleSign fails if an honest key signed two statements for one slot.
+func (cl *cluster) wantNoDoubleSign(i types.OperatorIndex) {
 	votes, proposals := map[types.Slot]types.Vote{}, map[types.Slot]types.Proposal{}
-	for _, s := range h.nodes[i].signed {
+	for _, s := range cl.nodes[i].signed {
 		switch s := s.(type) {
 		case types.Vote:
 			if o, again := votes[s.Slot]; again && o != s {
-				h.t.Fatalf("two votes at %s", s.Slot)
+				cl.t.Fatalf("two votes at %s", s.Slot)
 			}
 			votes[s.Slot] = s
 		case types.Proposal:
 			if o, again := proposals[s.Slot]; again && o != s {
-				h.t.Fatalf("two proposals at %s", s.Slot)
+				cl.t.Fatalf("two proposals at %s", s.Slot)
 			}
 			proposals[s.Slot] = s
 		}
 	}
 }
 
-// ruleMutant breaks one rule, and has a story that ends early without it.
+// ruleMutant is a broken rule, together with a script that detects it.
 type ruleMutant struct {
 	change func(*hotshot.Rules, hotshot.Config)
 	story  func(h *cluster)
 }
 
-// dies plays the story under the rules, where it goes well, and with one of them broken, where it must not.
+// dies checks that the script passes with the real rules and fails with the broken one.
 func (m ruleMutant) dies(t *testing.T) {
 	if why := brokenBy(t, nil, m.story); why != "" {
 		t.Fatalf("under the rules: %s", why)
@@ -95,8 +95,8 @@ var steadyMutants = map[string]ruleMutant{
 		h.run(epochBlocks + 3)
 		h.wantAgreement()
 	}},
-	"closing block taken for the chain": {hotshot.ClosingInChain, lateLast},
-	"gap commit":                        {hotshot.GapCommit, lateLast},
+	"closing block taken for the chain": {hotshot.ClosingInChain, closeEpochAfterFailedView},
+	"gap commit":                        {hotshot.GapCommit, closeEpochAfterFailedView},
 	"hand-over not kept in the record": {hotshot.HandOverUnrecorded, func(h *cluster) {
 		h.startEpochs()
 		h.run(epochBlocks + 3)
@@ -138,16 +138,15 @@ var steadyMutants = map[string]ruleMutant{
 	}},
 }
 
-// TestMutantsDieInStories: each story goes well under the rules, and ends when one of them is broken.
-func TestMutantsDieInStories(t *testing.T) {
+func TestScriptsDetectSteadyMutants(t *testing.T) {
 	for name, m := range steadyMutants {
 		t.Run(name, m.dies)
 	}
 }
 
-// lateLast: the first closing block gets no certificate. The next two, in the views after it, make the pair, with a gap
-// to the last block's own certificate.
-func lateLast(h *cluster) {
+// closeEpochAfterFailedView drops the votes for the first closing block, so that the next two closing blocks prove the
+// handover.
+func closeEpochAfterFailedView(h *cluster) {
 	h.startEpochs()
 	h.run(epochBlocks - 6)
 	for h.nodes[0].Rank().Epoch == 0 {
@@ -163,7 +162,7 @@ func lateLast(h *cluster) {
 			for range 3 {
 				h.deliver() // the last block, its votes, and the first closing block with its certificate
 			}
-			h.deliveries = nil // the votes for it
+			h.deliveries = nil // drop the votes for the first closing block
 			h.fireAll()
 		}
 	}
@@ -174,16 +173,15 @@ func lateLast(h *cluster) {
 	h.wantAgreement()
 }
 
-func (h *cluster) fireAll() {
-	for i, r := range h.nodes {
+func (cl *cluster) fireAll() {
+	for i, r := range cl.nodes {
 		if !r.disconnected {
-			h.fire(types.OperatorIndex(i), hotshot.TimerView)
+			cl.fire(types.OperatorIndex(i), hotshot.TimerView)
 		}
 	}
 }
 
-// TestALostRecordSignsOnlyFromFarEnoughOn: section 7, the three ways back, and none before.
-func TestALostRecordSignsOnlyFromFarEnoughOn(t *testing.T) {
+func TestRecoveryResumesSigningOnlyAtASafeRank(t *testing.T) {
 	h := newEpochCluster(t, 4, nil)
 	h.run(4)
 	r := h.open(3, hotshot.DiskState{}, h.newTableSet())
@@ -191,7 +189,7 @@ func TestALostRecordSignsOnlyFromFarEnoughOn(t *testing.T) {
 	h.step(3, "", hotshot.Start{})
 	h.finalized(3, 100, 120)
 	h.step(3, "", hotshot.RecordRecovery{Max: types.Rank{Epoch: 0, View: 9}})
-	h.step(3, "", hotshot.RecordRecovery{Max: types.Rank{Epoch: 0, View: 2}}) // the highest counts
+	h.step(3, "", hotshot.RecordRecovery{Max: types.Rank{Epoch: 0, View: 2}}) // a lower rank is ignored
 	h.runWithDead(2*epochBlocks-6, 3)
 	if len(r.signed) != 0 || r.record != nil {
 		t.Fatalf("signed %d, wrote a record %v, in %s", len(r.signed), r.record != nil, r.Rank())
@@ -201,7 +199,7 @@ func TestALostRecordSignsOnlyFromFarEnoughOn(t *testing.T) {
 		t.Fatalf("in %s: signed %d", r.Rank(), len(r.signed))
 	}
 	h.wantAgreement()
-	// Without an answer from its peers it never signs.
+	// Without a response from its peers, the node never signs.
 	h.nodes[3] = h.open(3, hotshot.DiskState{Tip: r.tip, HandOver: r.handOvers[len(r.handOvers)-1]}, r.tables)
 	h.step(3, "", hotshot.Start{})
 	h.finalized(3, 100, 120)
@@ -211,10 +209,9 @@ func TestALostRecordSignsOnlyFromFarEnoughOn(t *testing.T) {
 	}
 }
 
-// TestMayReturn is the condition by itself. TestALostRecordGoesBackToItsChainsEpoch: the disk holds blocks of the next
-// epoch, but its decisions end with this one. Those blocks wait for the hand-over; to decide them before it once left a
-// node with a chain that its own epoch did not have.
-func TestALostRecordGoesBackToItsChainsEpoch(t *testing.T) {
+// The disk holds blocks of the next epoch, but the decided chain ends in this one. Those blocks must not be decided
+// before the handover arrives.
+func TestRecoveryStartsInTheEpochOfTheDecidedChain(t *testing.T) {
 	h := newEpochCluster(t, 4, nil)
 	h.run(epochBlocks + 4)
 	r := h.nodes[0]
@@ -236,7 +233,7 @@ func TestALostRecordGoesBackToItsChainsEpoch(t *testing.T) {
 	}
 }
 
-func TestMayReturn(t *testing.T) {
+func TestMayRecover(t *testing.T) {
 	m := types.Rank{Epoch: 5, Era: 2, View: 7}
 	at := func(e types.Epoch, era types.Era, view types.View) *hotshot.Record {
 		return &hotshot.Record{Epoch: e, Era: era, HighQC: types.QC{Slot: types.Slot{Epoch: e, Era: era, View: view}}}

@@ -2,17 +2,19 @@ package hotshot
 
 import "github.com/espresso-avs/espresso/core/types"
 
-// A suspended operator leads again when a header shows a vote of it that is later than the view that it lost
-// (docs/protocol.md, section 5). Who gets such a vote has it checked, and shows it in its own next block.
+// A suspended operator becomes a leader again when a block includes one of its votes from after the view that it missed
+// (docs/protocol.md, section 5). A node that receives such a vote verifies it and includes it in its next block.
 
-// signOfLife is a vote of a suspended operator.
+// signOfLife is a vote by a suspended operator.
 type signOfLife struct {
 	vote    types.Signed[types.Vote]
 	checked bool
 }
 
-// seesVote has a vote checked that may bring its signer back: one at a time.
-func (m *Machine) seesVote(v *types.VoteMsg) {
+// checkSuspendedVote requests the verification of a vote that could end its signer's suspension. It keeps one such vote
+// per
+// operator.
+func (m *Machine) checkSuspendedVote(v *types.VoteMsg) {
 	l := m.head().leaders()
 	if len(l.Suspended) == 0 || !m.canSign {
 		return
@@ -27,15 +29,15 @@ func (m *Machine) seesVote(v *types.VoteMsg) {
 	m.out.add(Certify{Vote: v.Body, Parts: []types.Part{one}, Alive: true})
 }
 
-// sawVote takes the answer in.
-func (m *Machine) sawVote(e Certified) {
+// onSuspendedVoteChecked handles the result of verifying a suspended operator's vote.
+func (m *Machine) onSuspendedVoteChecked(e Certified) {
 	for i, s := range m.alive {
 		if s.vote.Body != e.Vote || s.checked {
 			continue
 		}
 		if e.Part == nil || !e.Part.Signers.Has(i) {
 			if len(e.Bad) > 0 && e.Bad[0].Signers.Has(i) {
-				delete(m.alive, i) // the next vote may be better
+				delete(m.alive, i) // forged, so wait for another vote
 			}
 			continue
 		}
@@ -44,12 +46,12 @@ func (m *Machine) sawVote(e Certified) {
 	}
 }
 
-// reinstate ends, in this node's own block, the suspension of an operator that is alive.
+// reinstate adds a suspended operator's verified vote to this node's block, which ends the suspension.
 func (m *Machine) reinstate(b *types.Block, parent *blockNode) {
 	if m.committee.Protocol() < types.ProtocolSuspension || b.Height == m.cfg.Params.Last(b.Slot.Epoch) {
 		return
 	}
-	done, named := parent.block.Header.Reinstated() // that counts from this block on
+	done, named := parent.block.Header.Reinstated() // the parent's reinstatement takes effect with this block
 	l := parent.leaders().At(m.committee, parent.block.Slot, b.Slot)
 	for _, s := range l.Suspended {
 		i, member := m.committee.Index(s.Operator)
@@ -66,8 +68,8 @@ func (m *Machine) reinstate(b *types.Block, parent *blockNode) {
 	}
 }
 
-// isSuspended reports whether this node leads nothing: its votes then go to leaders straight, also in a large
-// committee.
+// isSuspended reports whether this node is suspended as a leader. It then sends its votes directly to the next leader,
+// even in a committee that uses the tree.
 func (m *Machine) isSuspended() bool {
 	l := m.head().leaders()
 	return l.Suspends(m.cfg.Operator)

@@ -9,57 +9,57 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// maxReadings bounds the stake tables that are asked for at once.
-const maxReadings = 64
+// maxTableRequests limits the number of cached stake table requests and VDF results.
+const maxTableRequests = 64
 
-// tableQuery is a question to the shell: the table of an epoch at an L1 block.
+// tableQuery identifies the stake table of an epoch as of an L1 block.
 type tableQuery struct {
 	epoch types.Epoch
 	l1    types.L1Ref
 }
 
-// tableAnswer is a commitment, zero when the table of the epoch before is kept.
-type tableAnswer struct {
+// tableResult is the result of a tableQuery. A zero table means that the previous epoch's table is kept.
+type tableResult struct {
 	table types.Hash
-	known bool // false while it is asked for
+	known bool // false while the request is pending
 }
 
-// roots is what a machine needs for epoch roots and the beacon (docs/protocol.md, section 5).
+// roots is the state for proposing and checking epoch roots and other epoch fields (docs/protocol.md, section 5).
 type roots struct {
-	tables      map[tableQuery]tableAnswer
-	heldPayload *Payload       // of this node's own root, until the table is read
-	coins       []types.Hash   // coins of the next epoch that this node has
-	ready       *ProtocolReady // for another protocol; nil: too few operators are
+	tables      map[tableQuery]tableResult
+	heldPayload *Payload       // payload of this node's own root, while its table is being read
+	coins       []types.Hash   // dealings of the next epoch's coin that this node has
+	ready       *ProtocolReady // set once enough operators support a newer protocol
 }
 
-func newRoots() roots { return roots{tables: map[tableQuery]tableAnswer{}} }
+func newRoots() roots { return roots{tables: map[tableQuery]tableResult{}} }
 
-// dealCoin. Rule R10: the next epoch's table is fixed, so its operators deal its coin, while this one lasts.
+// dealCoin starts the dealing of the next epoch's coin, whose stake table is already fixed (Rule R10).
 func (m *Machine) dealCoin() {
 	if a := m.forks.tip.agendaFor(m.rec.Epoch); a.wantsCoin() {
 		m.out.add(DealCoin{Epoch: a.Next.Epoch, Table: a.Next.Table})
 	}
 }
 
-// onCoinDealt notes a coin of the next epoch. There is no bound but the disk's, where the shell has it: of an honest
-// operator's lane none may be left out.
+// onCoinDealt records a dealing of the next epoch's coin. The list has no limit of its own, because dropping the
+// dealing of an honest lane could stall a fallback era. The caller bounds the dealings that it stores.
 func (m *Machine) onCoinDealt(e CoinDealt) {
 	if r := &m.roots; m.epochOpen && e.Epoch == m.rec.Epoch+1 && !slices.Contains(r.coins, e.Coin) {
 		r.coins = append(r.coins, e.Coin)
 	}
 }
 
-// onProtocolReady notes that the operators of this epoch can follow another protocol. The next leader who can say so
-// puts it into its header.
+// onProtocolReady records that this epoch's operators support a newer protocol. This node then proposes the upgrade in
+// its next block, if the epoch root has not passed.
 func (m *Machine) onProtocolReady(e ProtocolReady) {
 	if m.epochOpen && e.Epoch == m.rec.Epoch {
 		m.roots.ready = &e
 	}
 }
 
-// holdsNamedCoin. Rule R10: while this node does not have the coin that a header names, it holds its vote. So what a
-// quorum certified can be had by all. It asks once for every proposal: rubbish that some name must not keep out what
-// others do.
+// holdsNamedCoin reports whether this node has the coin dealing that a block names (Rule R10). The node does not vote
+// without it, which guarantees that a certified dealing is available to all operators. It makes one request per
+// proposal, so invalid dealings from Byzantine proposers cannot displace the request for an honest one.
 func (m *Machine) holdsNamedCoin(n *blockNode) bool {
 	named := n.block.Header.CoinSeed
 	if named.IsZero() || slices.Contains(m.roots.coins, named) {
@@ -72,14 +72,15 @@ func (m *Machine) holdsNamedCoin(n *blockNode) bool {
 	return false
 }
 
-// tableCommitment is what a root must say of an epoch's table at an L1 block, or a question to the shell.
+// tableCommitment returns the stake table commitment that a root must contain. If it is not known yet, it requests the
+// table and returns false.
 func (m *Machine) tableCommitment(r tableQuery) (types.Hash, bool) {
 	a, asked := m.roots.tables[r]
 	if !asked {
-		if len(m.roots.tables) >= maxReadings {
+		if len(m.roots.tables) >= maxTableRequests {
 			clear(m.roots.tables)
 		}
-		m.roots.tables[r] = tableAnswer{}
+		m.roots.tables[r] = tableResult{}
 		m.out.add(ReadTable{Epoch: r.epoch, L1: r.l1})
 	}
 	return a.table, a.known
@@ -90,7 +91,7 @@ func (m *Machine) onTableRead(e TableRead) {
 	if _, asked := m.roots.tables[r]; !asked {
 		return
 	}
-	m.roots.tables[r] = tableAnswer{e.Table, true}
+	m.roots.tables[r] = tableResult{e.Table, true}
 	m.proposeHeldPayload()
 }
 
@@ -125,19 +126,19 @@ func (m *Machine) rootTableMatches(n *blockNode) bool {
 // readTableMatches reports whether this node has read the table that a root names. It requests the table if necessary.
 // If it has read a different table, it rejects the root permanently.
 func (m *Machine) readTableMatches(n *blockNode) bool {
-	if n.isRefused {
+	if n.isRejected {
 		return false
 	}
 	h := &n.block.Header
 	t, known := m.tableCommitment(tableQuery{n.block.Slot.Epoch + 2, h.L1})
 	if known && t != h.NextTable {
-		n.isRefused = true
+		n.isRejected = true
 		m.reject(n.from, verify.HeaderTable)
 	}
 	return known && t == h.NextTable
 }
 
-// agendaFor is the agenda that a child of n in an epoch starts from.
+// agendaFor returns the schedule that applies to a child of n in epoch e.
 func (n *blockNode) agendaFor(e types.Epoch) Agenda {
 	if e > n.agenda.Now.Epoch {
 		return n.agenda.afterEpoch()
@@ -145,8 +146,7 @@ func (n *blockNode) agendaFor(e types.Epoch) Agenda {
 	return n.agenda
 }
 
-// checkEpochFields is what a block's header must say about coming epochs, given its parent: what anybody can check at
-// any time.
+// checkEpochFields validates the header fields about future epochs. It depends only on the block and its parent.
 func (m *Machine) checkEpochFields(b *types.Block, parent *blockNode) verify.Reason {
 	h, a := &b.Header, parent.agendaFor(b.Slot.Epoch)
 	if !h.CoinSeed.IsZero() && !a.wantsCoin() || h.Protocol() != 0 && h.Protocol() <= a.After.Protocol {
@@ -155,7 +155,7 @@ func (m *Machine) checkEpochFields(b *types.Block, parent *blockNode) verify.Rea
 	if h.BeaconOutput.IsZero() {
 		return ""
 	}
-	// Package verify has shown that the output follows from the input that the bytes name.
+	// Package verify has already checked the VDF proof for the input at the start of b.Beacon.
 	due := a.beaconDue()
 	if due == nil || len(b.Beacon) < len(due.BeaconInput) ||
 		types.Hash(b.Beacon[:len(due.BeaconInput)]) != due.BeaconInput {
@@ -164,8 +164,8 @@ func (m *Machine) checkEpochFields(b *types.Block, parent *blockNode) verify.Rea
 	return ""
 }
 
-// fillEpochFields puts into this node's own block what its place in the epoch demands. It is false while the table is
-// not read.
+// fillEpochFields sets the header fields about future epochs in this node's own block. It returns false if the block is
+// an epoch root whose stake table has not been read yet.
 func (m *Machine) fillEpochFields(b *types.Block, parent *blockNode) bool {
 	h, a := &b.Header, parent.agendaFor(b.Slot.Epoch)
 	switch root := m.cfg.Params.Root(b.Slot.Epoch); {
@@ -196,20 +196,20 @@ func (m *Machine) fillEpochFields(b *types.Block, parent *blockNode) bool {
 	return true
 }
 
-// onBeacon keeps a beacon until a header has it.
+// onBeacon stores a VDF result, so that this node can include it in a block.
 func (m *Machine) onBeacon(e BeaconEvaluated) error {
 	r, err := beacon.DecodeResult(e.Result)
 	if err != nil {
-		return fmt.Errorf("%w: read the own beacon of epoch %d: %w", ErrState, e.Epoch, err)
+		return fmt.Errorf("%w: decode this node's VDF result for epoch %d: %w", ErrState, e.Epoch, err)
 	}
-	if len(m.beacons) >= maxReadings {
+	if len(m.beacons) >= maxTableRequests {
 		clear(m.beacons)
 	}
 	m.beacons[e.Input] = beacon.Output{Input: e.Input, Result: r}
 	return nil
 }
 
-// evaluateBeacons asks for the beacons that the decided chain ordered and does not have.
+// evaluateBeacons requests the VDF results whose input is decided and whose output is still missing.
 func (m *Machine) evaluateBeacons(a *Agenda) {
 	for _, p := range []*Plan{&a.Next, &a.After} {
 		if _, done := m.beacons[p.BeaconInput]; !done && !p.BeaconInput.IsZero() && p.BeaconOutput.IsZero() {
@@ -218,8 +218,9 @@ func (m *Machine) evaluateBeacons(a *Agenda) {
 	}
 }
 
-// isTableExpired: from half the slashable window after the table was read, its operators order no payload
-// (docs/protocol.md section 5).
+// isTableExpired reports whether half of the slashable window has passed since the stake table was read. From then on,
+// only empty blocks are allowed, because the stake may be withdrawn before it can be slashed (docs/protocol.md, section
+// 5).
 func (m *Machine) isTableExpired(l1 types.L1Ref) bool {
 	head, _ := m.l1.head()
 	return max(head, l1.Number) > m.committee.Expires()

@@ -10,7 +10,8 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// newRootCluster is a cluster whose next proposal is the root of epoch 0; all nodes read tables by hand.
+// newRootCluster returns a cluster whose next proposal is the root of epoch 0. The test responds to stake table
+// requests.
 func newRootCluster(t *testing.T) (h *cluster, leader *replica) {
 	t.Helper()
 	h = newEpochCluster(t, 4, nil)
@@ -30,17 +31,16 @@ func newRootCluster(t *testing.T) (h *cluster, leader *replica) {
 	return h, l
 }
 
-func (h *cluster) answerTableRead(i types.OperatorIndex, table types.Hash) {
-	r := h.nodes[i]
+func (cl *cluster) answerTableRead(i types.OperatorIndex, table types.Hash) {
+	r := cl.nodes[i]
 	for _, q := range r.tableReads {
-		h.step(i, "", hotshot.TableRead{Epoch: q.Epoch, L1: q.L1, Table: table})
+		cl.step(i, "", hotshot.TableRead{Epoch: q.Epoch, L1: q.L1, Table: table})
 	}
 	r.tableReads = nil
 }
 
-// TestARootWaitsForItsTable: the leader asks when it starts to build, holds the proposal, and names the L1 block that
-// the table was read at.
-func TestARootWaitsForItsTable(t *testing.T) {
+// The leader requests the table when it starts to build, and its root names the L1 block of that request.
+func TestRootProposalWaitsForItsTable(t *testing.T) {
 	h, l := newRootCluster(t)
 	if want := []hotshot.ReadTable{{Epoch: 2, L1: types.L1Ref{Number: 120, Hash: types.Hash{120}}}}; !slices.Equal(
 		l.tableReads, want) {
@@ -51,9 +51,10 @@ func TestARootWaitsForItsTable(t *testing.T) {
 	if l.record.Proposed.Slot == at {
 		t.Fatal("proposed without the table")
 	}
-	h.finalized(l.index, 121, 130) // the L1 block stays the one that was asked about
+	h.finalized(l.index, 121, 130) // the root must keep the requested L1 block
 	h.nowMs += 60_000
-	h.step(l.index, "", hotshot.TableRead{Epoch: 3, L1: types.L1Ref{Number: 120}, Table: types.Hash{1}}) // nobody asked
+	// not requested
+	h.step(l.index, "", hotshot.TableRead{Epoch: 3, L1: types.L1Ref{Number: 120}, Table: types.Hash{1}})
 	h.answerTableRead(l.index, types.Hash{9})
 	b := l.record.Proposed
 	if b.Slot != at || b.Header.NextTable != (types.Hash{9}) || b.Header.L1.Number != 120 || b.Header.PayloadSize != 3 {
@@ -64,9 +65,9 @@ func TestARootWaitsForItsTable(t *testing.T) {
 	}
 }
 
-// TestAVoterOfARootReadsTheTableItself: until it has, it holds its vote; it refuses another table; a root whose L1
-// block is too old or not visible gets no vote.
-func TestAVoterOfARootReadsTheTableItself(t *testing.T) {
+// The voter waits until it has read the table. It rejects a different table, and an L1 block that is too old or
+// unknown.
+func TestRootVoterReadsTheTableItself(t *testing.T) {
 	table := types.Hash{9}
 	for name, c := range map[string]struct {
 		before func(h *cluster, i types.OperatorIndex)
@@ -97,7 +98,8 @@ func TestAVoterOfARootReadsTheTableItself(t *testing.T) {
 				t.Fatal("voted before it read")
 			}
 			h.answerTableRead(voter, c.answer)
-			h.step(voter, "", hotshot.TableRead{Epoch: 2, L1: l.record.Proposed.Header.L1, Table: c.answer}) // again
+			// a duplicate
+			h.step(voter, "", hotshot.TableRead{Epoch: 2, L1: l.record.Proposed.Header.L1, Table: c.answer})
 			r := h.nodes[voter]
 			if got := len(votes(r)) > n; got != c.voted {
 				t.Fatalf("voted %v", got)
@@ -109,8 +111,7 @@ func TestAVoterOfARootReadsTheTableItself(t *testing.T) {
 	}
 }
 
-// TestABeaconThatNobodyOrderedIsRefused.
-func TestABeaconThatNobodyOrderedIsRefused(t *testing.T) {
+func TestBeaconOutputWithoutInputIsRejected(t *testing.T) {
 	h, l := newRootCluster(t)
 	h.answerBuild(l.index, 3)
 	h.answerTableRead(l.index, types.Hash{9})
@@ -133,19 +134,18 @@ func TestABeaconThatNobodyOrderedIsRefused(t *testing.T) {
 	}
 }
 
-// TestOneHeaderNamesTheNextEpochsCoin: Rule R10. The first leader that has a dealt coin names it, nobody a second one;
-// a voter without it asks, and holds its vote.
-func TestOneHeaderNamesTheNextEpochsCoin(t *testing.T) {
+// The first leader that has a dealing names it. A voter without that dealing requests it before it votes (Rule R10).
+func TestCoinDealingIsNamedByOneHeader(t *testing.T) {
 	h := newEpochCluster(t, 4, nil)
 	h.run(epochBlocks + 2)
-	if deals := h.nodes[0].deals; !slices.Equal(deals, []types.Epoch{2}) { // epochs 0 and 1 draw from genesis' seed
+	if deals := h.nodes[0].deals; !slices.Equal(deals, []types.Epoch{2}) { // epochs 0 and 1 use the genesis seed
 		t.Fatalf("dealt for %v", deals)
 	}
 	h.deliverAll()
 	l := h.leader()
 	voter := h.nodes[(l.index+2)%4]
 	one, other := types.Hash{1}, types.Hash{2}
-	h.step(l.index, "", hotshot.CoinDealt{Epoch: 3, Coin: other}) // not the next one
+	h.step(l.index, "", hotshot.CoinDealt{Epoch: 3, Coin: other}) // the wrong epoch
 	h.step(l.index, "", hotshot.CoinDealt{Epoch: 2, Coin: one})
 	h.step(voter.index, "", hotshot.CoinDealt{Epoch: 2, Coin: other})
 	h.answerBuild(l.index, 3)
@@ -178,9 +178,9 @@ func TestOneHeaderNamesTheNextEpochsCoin(t *testing.T) {
 	}
 }
 
-// TestRubbishKeepsNoCoinOut: Rule R10. However many coins that nobody has dishonest leaders name, a voter still asks
-// for an honest one's: its lane's block is proposed once, and without votes for it the era would never end.
-func TestRubbishKeepsNoCoinOut(t *testing.T) {
+// Byzantine leaders name many dealings that do not exist. A voter must still request the dealing of an honest lane,
+// because that lane proposes only once and the era cannot end without it (Rule R10).
+func TestInvalidDealingsDoNotDisplaceHonestOne(t *testing.T) {
 	h := newClusterOf(t, 4, 160, nil)
 	h.silent = true
 	h.startEpochs()
@@ -215,8 +215,7 @@ func TestRubbishKeepsNoCoinOut(t *testing.T) {
 	}
 }
 
-// TestASecondCoinIsRefused, and any in epoch 0.
-func TestASecondCoinIsRefused(t *testing.T) {
+func TestCoinDealingIsRejectedInEpochZeroOrIfRepeated(t *testing.T) {
 	for epoch := range types.Epoch(2) {
 		h := newEpochCluster(t, 4, nil)
 		h.run(types.Height(epoch)*epochBlocks + 2)
@@ -241,8 +240,7 @@ func TestASecondCoinIsRefused(t *testing.T) {
 	}
 }
 
-// TestTheChildOfARootMaySkipAView: its input is the certificate that it names itself.
-func TestTheChildOfARootMaySkipAView(t *testing.T) {
+func TestBeaconInputIsValidIfRootChildSkipsAView(t *testing.T) {
 	h := newEpochCluster(t, 4, nil)
 	root := h.cfg.Params.Root(0)
 	for h.nodes[0].height() < root {
@@ -265,11 +263,9 @@ func TestTheChildOfARootMaySkipAView(t *testing.T) {
 	}
 }
 
-// TestAnExpiredTableOrdersNothing: section 5. Only blocks without payload get votes until the hand-over, and an honest
-// leader proposes no other.
-func TestAnExpiredTableOrdersNothing(t *testing.T) {
+func TestExpiredTableAllowsOnlyEmptyBlocks(t *testing.T) {
 	h := newEpochCluster(t, 4, nil)
-	h.run(epochBlocks + 2) // the table of epoch 1 expires 1,000 blocks after genesis'
+	h.run(epochBlocks + 2) // the table of epoch 1 expires 1,000 L1 blocks after the genesis
 	h.deliverAll()
 	l := h.leader()
 	voter := (l.index + 2) % 4
@@ -278,7 +274,7 @@ func TestAnExpiredTableOrdersNothing(t *testing.T) {
 		refs = append(refs, types.L1Ref{Number: n, Hash: types.Hash{byte(n)}})
 	}
 	n := len(votes(h.nodes[voter]))
-	h.step(voter, "", hotshot.L1Finalized{L1: refs[:len(refs)-1]}) // 1100, the last block at which it counts
+	h.step(voter, "", hotshot.L1Finalized{L1: refs[:len(refs)-1]}) // 1100 is the last block before the expiry
 	h.answerBuild(l.index, 3)
 	h.deliverAll()
 	if len(votes(h.nodes[voter])) != n+1 {
@@ -289,7 +285,7 @@ func TestAnExpiredTableOrdersNothing(t *testing.T) {
 		h.step(types.OperatorIndex(i), "", hotshot.L1Finalized{L1: refs})
 	}
 	l = h.leader()
-	h.answerBuild(l.index, 3) // asked for before
+	h.answerBuild(l.index, 3) // requested before the expiry
 	h.deliver()
 	for i, r := range h.nodes {
 		if r != l && votes(r)[len(votes(r))-1].Slot == l.record.Proposed.Slot {

@@ -10,25 +10,25 @@ import "github.com/espresso-avs/espresso/core/types"
 // that receives no votes gets the certificate from the next proposal.
 type broadcastRoute struct{ directRoute }
 
-func (broadcastRoute) send(m *Machine, v *types.VoteMsg) { m.sendVoteTo(v, m.everybody()...) }
+func (broadcastRoute) send(m *Machine, v *types.VoteMsg) { m.sendVoteTo(v, m.allOperators()...) }
 func (broadcastRoute) allCertify() bool                  { return true }
 
-// longViewMs is a view between operators that are 40 ms apart. In a shorter one there is less to gain than the messages
-// cost, above all where the processor is what the view waits for.
+// longViewMs is the duration of a view between operators that are 40 ms apart. Shorter views gain less from
+// broadcasting than the extra messages cost.
 const longViewMs = 80
 
-// Views are long because of the processor, not of the lines, when one certificate takes more than a busyPart-th of a
-// view: then it is not made a second time for busyViews views.
+// If building a certificate takes more than 1/busyPart of a view, the CPU is the bottleneck instead of the network. The
+// node then stops broadcasting votes for busyViews views.
 const (
 	busyPart  = 16
 	busyViews = 64
 )
 
-// pace is how long views take.
+// pace measures how long views take.
 type pace struct {
-	enteredMs [4]uint64 // the last views
-	viewMs    uint64    // mean of them: a certificate that comes earlier makes one shorter and the next one longer
-	busyUntil uint64    // ms: the processor has no time for more certificates
+	enteredMs [4]uint64 // when the last views started
+	viewMs    uint64    // mean duration, which is steadier than that of a single view
+	busyUntil uint64    // Unix milliseconds until which the CPU counts as the bottleneck
 }
 
 func (p *pace) enter(v types.View, nowMs uint64) {
@@ -36,22 +36,22 @@ func (p *pace) enter(v types.View, nowMs uint64) {
 	p.viewMs, *entered = (nowMs-*entered)/uint64(len(p.enteredMs)), nowMs
 }
 
-// noteCertificate takes in how long one's own processor needed for a certificate.
+// noteCertificate records how long this node took to build a certificate.
 func (p *pace) noteCertificate(tookMs, nowMs uint64) {
 	if tookMs*busyPart > p.viewMs {
 		p.busyUntil = nowMs + busyViews*p.viewMs
 	}
 }
 
-// broadcastsVotes reports whether the votes of a slot go to everybody: views are long, not for want of processors, and
-// the committee is small enough.
+// broadcastsVotes reports whether votes of the slot are sent to all operators. That requires a small committee, and
+// views that are long because of network latency.
 func (m *Machine) broadcastsVotes(s types.Slot) bool {
 	return s.Lane == 0 && len(m.weights) <= m.cfg.ExchangeUpTo && m.pace.viewMs >= longViewMs &&
 		m.nowMs >= m.pace.busyUntil
 }
 
-// everybody are all operators of the epoch.
-func (m *Machine) everybody() []types.OperatorIndex {
+// allOperators returns the indexes of all operators of the epoch.
+func (m *Machine) allOperators() []types.OperatorIndex {
 	all := make([]types.OperatorIndex, len(m.weights))
 	for i := range all {
 		all[i] = types.OperatorIndex(i)

@@ -26,5 +26,5 @@ func (m *Machine) collectors(v types.Vote) []types.OperatorIndex {
 	if n := m.forks.nodes[v.Block]; n != nil {
 		return []types.OperatorIndex{n.block.Header.Proposer, m.leaderOn(n, viewAfter(v.Slot))}
 	}
-	return []types.OperatorIndex{m.leaderOn(m.top(v.Slot.View), v.Slot), m.nextLeader(v.Slot)}
+	return []types.OperatorIndex{m.leaderOn(m.certifiedBelow(v.Slot.View), v.Slot), m.nextLeader(v.Slot)}
 }

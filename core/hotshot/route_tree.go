@@ -8,19 +8,17 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// treeRoute is the aggregation tree of Rule R3, in committees of Config.TreeFrom operators and more. About √n inner
-// nodes gather the
-// votes of as many others each, check their sum and send it to the leader of the next view.
+// treeRoute sends votes up an aggregation tree (Rule R3). It is used in committees of at least Config.TreeFrom
+// operators. About √n inner nodes each collect about √n votes, verify their sum, and send it to the next leader.
 //
-//	vote ─► inner node ─► leader v+1 ─► proposal of v+1
-//	            │              └ lacks a quorum: calls those whose votes did not come, who send them straight
-//	            └ waits for all, but for the last half of the stake only three times as long as the first half took
-//	no proposal of v+1 by tau/2: everybody sends its vote to the leaders of v and v+1, as without a tree;
-//	leader v broadcasts the certificate
+//   - An inner node waits for all of its votes. Once it has half of the stake, it waits at most three times as long as
+//     that half took.
+//   - If the next leader lacks a quorum, it requests the missing votes directly from the voters.
+//   - If no new proposal arrives within half of the view timeout, each voter sends its vote to both leaders, as on the
+//     direct route. The current leader then broadcasts the certificate.
 //
-// So an inner node that is silent, lies or leaves votes out costs a little time and never a vote. Nothing here is
-// signed by whom it names before a pairing said so: parts never enter the window of evidence, the certificates made of
-// them do.
+// An inner node that is offline, lies or omits votes can therefore cause a delay, but cannot suppress a vote. An
+// aggregate is never used as evidence, because its list of signers is unverified. Only the resulting certificate is.
 type treeRoute struct{}
 
 func (treeRoute) allCertify() bool                   { return false }
@@ -34,23 +32,23 @@ func (treeRoute) overdue(m *Machine, t *tally) bool { return m.nowMs >= t.sinceM
 // usesTree reports whether the votes of a slot travel up the tree.
 func (m *Machine) usesTree(s types.Slot) bool { return s.Lane == 0 && len(m.weights) >= m.cfg.TreeFrom }
 
-// slotTree is the tree of a view.
+// slotTree caches the aggregation tree of a view.
 type slotTree struct {
 	slot types.Slot
 	root types.OperatorIndex
 	tree *committee.Tree
 }
 
-// subtreeProgress is how far a tally's votes are on their way up.
+// subtreeProgress tracks the collection of votes at a node of the tree.
 type subtreeProgress struct {
-	expected  types.Weight // how much stake sends its votes here
-	halfVoted bool         // that much of it did
-	done      bool         // the others had their time, or nobody is missing
-	sent      bool         // the part was asked for; there is one of each statement
+	expected  types.Weight // stake of the voters that send to this node
+	halfVoted bool         // half of that stake has voted
+	done      bool         // all votes have arrived, or the wait is over
+	sent      bool         // the aggregate has been requested, which happens once per tally
 }
 
-// treeOf is who gathers the votes of a slot; nil: they go straight to the leaders. Votes of two views meet at most, so
-// two trees are kept.
+// treeOf returns the aggregation tree for a slot, or nil if the slot does not use one. It caches the trees of recent
+// views.
 func (m *Machine) treeOf(s types.Slot) *committee.Tree {
 	if !m.usesTree(s) {
 		return nil
@@ -62,13 +60,13 @@ func (m *Machine) treeOf(s types.Slot) *committee.Tree {
 	return t.tree
 }
 
-// keeps reports whether this node is the inner node that a vote goes through.
+// keeps reports whether this node is the inner node that collects the voter's vote.
 func (treeRoute) keeps(m *Machine, s types.Slot, voter types.OperatorIndex) bool {
 	t := m.treeOf(s)
 	return m.canSign && t.Gathers(m.self) && (voter == m.self || t.Up(voter) == m.self)
 }
 
-// send sends one's own vote to who gathers it, and keeps it in case that was in vain.
+// send sends this node's vote to its inner node, and retains it in case it must be sent again directly.
 func (treeRoute) send(m *Machine, v *types.VoteMsg) {
 	s := v.Body.Slot
 	t := m.treeOf(s)
@@ -82,21 +80,22 @@ func (treeRoute) send(m *Machine, v *types.VoteMsg) {
 	if n := m.forks.nodes[v.Body.Block]; n != nil && n.block.Header.Proposer == m.self {
 		to = append(to, m.self)
 	}
-	// the leader called before this node could vote, or shall see that it lives
+	// Also send it directly if the next leader has already requested it, or needs it to end this node's suspension.
 	if m.calledSlot == s || m.isSuspended() {
 		to = append(to, m.nextLeader(s))
 	}
 	m.sendVoteTo(v, to...)
 }
 
-// onVoteTimer: no certificate came of the vote that went up the tree.
+// onVoteTimer sends this node's vote directly to both leaders, because the tree has not produced a certificate in time.
 func (m *Machine) onVoteTimer(s types.Slot) {
 	if v := m.treeVote; v != nil && v.Body.Slot == s && s == m.slotOf(m.view) && m.epochOpen {
 		m.sendVoteTo(v, m.collectors(v.Body)...)
 	}
 }
 
-// onPart takes what an inner node gathered, from its own subtree only: so honest nodes' parts are disjoint.
+// onPart handles an inner node's aggregate. It may only contain signers from that node's subtree, so the aggregates of
+// honest nodes never overlap with others.
 func (m *Machine) onPart(from Peer, p *types.PartMsg) {
 	s := p.Body.Slot
 	if !m.isTimely(from, s) || !m.leadsNext(s) {
@@ -109,8 +108,8 @@ func (m *Machine) onPart(from Peer, p *types.PartMsg) {
 	m.addPart(p.Body, part{p.Part, p.From, from, p.Signers.Count()})
 }
 
-// waitForSubtree gives who did not vote yet its time: an eighth of tau, or when half of the stake was quicker, three
-// times as long as it took.
+// waitForSubtree sets the timer for the remaining votes. The wait is an eighth of the view timeout, or three times as
+// long as the first half of the stake took, whichever is shorter.
 func (m *Machine) waitForSubtree(t *tally) {
 	s, c := t.vote.Slot, &t.subtree
 	tree := m.treeOf(s)
@@ -133,7 +132,7 @@ func (m *Machine) waitForSubtree(t *tally) {
 	c.halfVoted = half
 }
 
-// subtreeWeight is the stake whose votes come to this node: its subtree's, or as the root everybody's.
+// subtreeWeight returns the stake whose votes this node collects: its subtree's, or all of it if this node is the root.
 func (m *Machine) subtreeWeight(t *committee.Tree) (w types.Weight) {
 	below := t.Below(m.self)
 	for i := range m.weights {
@@ -155,7 +154,7 @@ func (m *Machine) onGatherTimer(s types.Slot) {
 	m.callMissingVoters(s)
 }
 
-// sendSubtreeVotes sends the subtree's votes up: the shell checks their sum first.
+// sendSubtreeVotes has the subtree's votes verified and aggregated. onCombined then forwards the result.
 func (m *Machine) sendSubtreeVotes(t *tally) {
 	t.subtree.done = true
 	below := m.treeOf(t.vote.Slot).Below(m.self)
@@ -174,7 +173,8 @@ func (m *Machine) sendSubtreeVotes(t *tally) {
 	}
 }
 
-// onCombined takes the answer in: the part goes to the next leader, or once more without the bad votes.
+// onCombined sends a verified aggregate to the next leader. If some votes were invalid, it aggregates again without
+// them.
 func (m *Machine) onCombined(t *tally, e Certified) {
 	if e.Part != nil {
 		s := t.vote.Slot
@@ -188,8 +188,8 @@ func (m *Machine) onCombined(t *tally, e Certified) {
 	}
 }
 
-// callMissingVoters asks, once a slot, those whose votes the next leader lacks, when the tree had its time and there is
-// no quorum.
+// callMissingVoters requests the missing votes directly, if this node is the next leader and the tree did not deliver a
+// quorum in time. It does so once per slot.
 func (m *Machine) callMissingVoters(s types.Slot) {
 	b := m.ballots[s]
 	if m.treeOf(s) == nil || b == nil || b.called || !m.leadsNext(s) || s != m.slotOf(m.view) {
@@ -212,7 +212,8 @@ func (m *Machine) callMissingVoters(s types.Slot) {
 	}
 }
 
-// onVoteCall answers the next leader with the vote itself, now or as soon as there is one.
+// onVoteCall handles the next leader's request for this node's vote. If the node has not voted yet, it sends the vote
+// when it does.
 func (m *Machine) onVoteCall(c *types.VoteRequestMsg) {
 	s := c.Slot
 	if !m.epochOpen || s != m.slotOf(m.view) || m.treeOf(s) == nil || !m.canSign || c.From != m.nextLeader(s) {

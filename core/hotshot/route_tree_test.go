@@ -9,8 +9,7 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// newTreeCluster is a cluster of sixteen whose votes go up a tree, in view 1 with its proposal made and nothing
-// delivered.
+// newTreeCluster returns 16 nodes that use the aggregation tree. The proposal of view 1 is queued but not delivered.
 func newTreeCluster(t testing.TB) (h *cluster, b types.Vote) {
 	t.Helper()
 	h = newCluster(t, 16)
@@ -25,7 +24,7 @@ func newTreeCluster(t testing.TB) (h *cluster, b types.Vote) {
 	return h, types.Vote{Slot: types.Slot{View: 1}, Block: h.nodes[1].record.Proposed.Hash()}
 }
 
-// gatherer is an inner node of view 1 and one of its leaves; neither leads view 1.
+// gatherer returns an inner node of view 1 and one of its leaves. Neither of them leads view 1.
 func gatherer(t testing.TB, h *cluster) (inner, leaf types.OperatorIndex) {
 	t.Helper()
 	tree := h.table(0).Tree(types.Slot{View: 1}, 2)
@@ -38,9 +37,9 @@ func gatherer(t testing.TB, h *cluster) (inner, leaf types.OperatorIndex) {
 	return 0, 0
 }
 
-// sent counts what waits to be delivered, by kind.
-func (h *cluster) sent(k types.MessageKind) (n int) {
-	for _, l := range h.deliveries {
+// sent counts the queued messages of one kind.
+func (cl *cluster) sent(k types.MessageKind) (n int) {
+	for _, l := range cl.deliveries {
 		if l.msg.Kind() == k {
 			n++
 		}
@@ -48,8 +47,8 @@ func (h *cluster) sent(k types.MessageKind) (n int) {
 	return n
 }
 
-// TestVotesClimbTheTree: a view takes one vote or part of everybody but the next leader, who makes the certificate.
-func TestVotesClimbTheTree(t *testing.T) {
+// Every node except the next leader sends one vote or one aggregate per view.
+func TestTreeRouteDeliversVotesToNextLeader(t *testing.T) {
 	h, _ := newTreeCluster(t)
 	votes, parts := h.sent(types.KindVote), 0
 	for h.leader().index == 1 {
@@ -64,9 +63,7 @@ func TestVotesClimbTheTree(t *testing.T) {
 	}
 }
 
-// TestAVoteThatTheTreeLostIsCalled: inner nodes are silent; the next leader calls who is missing, and they send their
-// votes straight.
-func TestAVoteThatTheTreeLostIsCalled(t *testing.T) {
+func TestTreeRouteRequestsVotesIfInnerNodesAreSilent(t *testing.T) {
 	h, _ := newTreeCluster(t)
 	h.deliverWithout(types.KindPart)
 	h.step(2, "", hotshot.TimerFired{Timer: h.nodes[2].timers[hotshot.TimerGather]})
@@ -79,9 +76,7 @@ func TestAVoteThatTheTreeLostIsCalled(t *testing.T) {
 	}
 }
 
-// TestTheOldLeaderRescuesAViewOfTheTree: the next leader is dead, so the votes go to the leader of the view after half
-// of tau, which broadcasts the certificate.
-func TestTheOldLeaderRescuesAViewOfTheTree(t *testing.T) {
+func TestTreeRouteFallsBackToProposerIfNextLeaderIsOffline(t *testing.T) {
 	h, _ := newTreeCluster(t)
 	h.nodes[2].disconnected = true
 	h.deliverAll()
@@ -100,16 +95,15 @@ func TestTheOldLeaderRescuesAViewOfTheTree(t *testing.T) {
 }
 
 // deliverWithout delivers everything but one kind of message.
-func (h *cluster) deliverWithout(k types.MessageKind) {
-	for len(h.deliveries) > 0 {
-		h.deliveries = slices.DeleteFunc(h.deliveries, func(l delivery) bool { return l.msg.Kind() == k })
-		h.deliver()
+func (cl *cluster) deliverWithout(k types.MessageKind) {
+	for len(cl.deliveries) > 0 {
+		cl.deliveries = slices.DeleteFunc(cl.deliveries, func(l delivery) bool { return l.msg.Kind() == k })
+		cl.deliver()
 	}
 }
 
-// TestALyingPartFramesNobody: an inner node says that its leaves voted for another block. They are not accused, and
-// their votes count when they come.
-func TestALyingPartFramesNobody(t *testing.T) {
+// An inner node claims that its leaves voted for a different block. They are not accused, and their real votes count.
+func TestTreeRouteFalseAggregateFramesNoVoter(t *testing.T) {
 	h, b := newTreeCluster(t)
 	inner, leaf := gatherer(t, h)
 	below := h.table(0).Tree(b.Slot, 2).Below(inner)
@@ -132,9 +126,8 @@ func TestALyingPartFramesNobody(t *testing.T) {
 	}
 }
 
-// TestAForgedVoteEndsAtItsInnerNode: who gathers it finds it and sends the others' on, so that nobody blames an honest
-// inner node.
-func TestAForgedVoteEndsAtItsInnerNode(t *testing.T) {
+// The inner node forwards the valid votes, so that it is not blamed for the forged one.
+func TestTreeRouteInnerNodeDropsForgedVote(t *testing.T) {
 	h, b := newTreeCluster(t)
 	inner, leaf := gatherer(t, h)
 	h.receive(leaf, inner, &types.VoteMsg{Signed: types.Signed[types.Vote]{Body: b, Signer: leaf, Sig: badSig}})
@@ -155,8 +148,7 @@ func TestAForgedVoteEndsAtItsInnerNode(t *testing.T) {
 	}
 }
 
-// TestAPartSpeaksForItsSubtree only, and only to the next leader.
-func TestAPartSpeaksForItsSubtree(t *testing.T) {
+func TestTreeRouteRejectsAggregateFromOtherSubtree(t *testing.T) {
 	h, b := newTreeCluster(t)
 	inner, leaf := gatherer(t, h)
 	stranger := h.table(0).Tree(b.Slot, 2).Below(inner).With(2)
@@ -167,8 +159,7 @@ func TestAPartSpeaksForItsSubtree(t *testing.T) {
 	}
 }
 
-// TestInventedStatementsCrowdNobodyOut: a voter names one block after the other before anybody else votes.
-func TestInventedStatementsCrowdNobodyOut(t *testing.T) {
+func TestVotesForMadeUpBlocksDoNotDisplaceHonestVotes(t *testing.T) {
 	h := newCluster(t, 4)
 	h.start()
 	h.answerBuild(1, 5)

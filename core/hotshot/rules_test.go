@@ -11,19 +11,19 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// child is a valid block for a view under a certificate of its parent.
-func (h *cluster) child(view types.View, parent *types.Block, tree types.Tree, tc *types.TC) *types.Block {
+// child returns a valid block for the view that carries a certificate of its parent.
+func (cl *cluster) child(view types.View, parent *types.Block, tree types.Tree, tc *types.TC) *types.Block {
 	slot := types.Slot{View: view}
 	return &types.Block{
 		Words: types.Words{Slot: slot, Height: parent.Height + 1, Parent: parent.Hash(), Justify: parent.Slot,
-			Header: types.Header{Payload: h.genesis.Header.Payload, L1: parent.Header.L1, TimestampMs: h.nowMs,
+			Header: types.Header{Payload: cl.genesis.Header.Payload, L1: parent.Header.L1, TimestampMs: cl.nowMs,
 				TreeRoot: tree.Root(),
-				Proposer: types.OperatorIndex(uint64(view) % uint64(len(h.nodes)))}},
+				Proposer: types.OperatorIndex(uint64(view) % uint64(len(cl.nodes)))}},
 		Cert: certOf(parent), TC: tc,
 	}
 }
 
-// certOf is a certificate that the trusting scheme believes.
+// certOf returns a certificate that trustingCrypto accepts.
 func certOf(b *types.Block) types.QC {
 	if b.Slot.View == 0 {
 		return types.HandOverQC(0, b.Hash())
@@ -36,13 +36,13 @@ func timeoutCert(view types.View, highest types.QC) *types.TC {
 		Highest: highest}
 }
 
-func (h *cluster) propose(to types.OperatorIndex, b *types.Block) {
-	h.t.Helper()
-	h.receive(b.Header.Proposer, to, &types.ProposalMsg{Block: b})
+func (cl *cluster) propose(to types.OperatorIndex, b *types.Block) {
+	cl.t.Helper()
+	cl.receive(b.Header.Proposer, to, &types.ProposalMsg{Block: b})
 }
 
-func (h *cluster) tree(blocks ...*types.Block) types.Tree {
-	t := types.EmptyTree().Append(h.genesis.Hash())
+func (cl *cluster) tree(blocks ...*types.Block) types.Tree {
+	t := types.EmptyTree().Append(cl.genesis.Hash())
 	for _, b := range blocks {
 		t = t.Append(b.Hash())
 	}
@@ -67,8 +67,7 @@ func timeouts(r *replica) (out []types.Timeout) {
 	return out
 }
 
-// TestInvalidHeadersGetNoVote: section 5, one fault at a time.
-func TestInvalidHeadersGetNoVote(t *testing.T) {
+func TestInvalidHeaderGetsNoVote(t *testing.T) {
 	for name, c := range map[string]struct {
 		change func(*types.Block)
 		want   verify.Reason
@@ -99,8 +98,7 @@ func TestInvalidHeadersGetNoVote(t *testing.T) {
 	}
 }
 
-// TestWhatIsNotVisibleYetHoldsTheVote: an L1 block that this node does not see, and a clock that is behind.
-func TestWhatIsNotVisibleYetHoldsTheVote(t *testing.T) {
+func TestVoteWaitsForUnknownL1BlockAndFutureTimestamp(t *testing.T) {
 	h := newCluster(t, 4)
 	h.start()
 	b := h.child(1, h.genesis, h.tree(), nil)
@@ -121,7 +119,7 @@ func TestWhatIsNotVisibleYetHoldsTheVote(t *testing.T) {
 	if len(votes(r)) != 1 {
 		t.Fatal("the held vote was forgotten")
 	}
-	// Another node knows better.
+	// This node has seen a different L1 block at that height.
 	h.step(3, "", hotshot.L1Finalized{L1: []types.L1Ref{{Number: 102, Hash: types.Hash{66}}}})
 	h.propose(3, b)
 	if len(votes(h.nodes[3])) != 0 || !slices.Contains(h.nodes[3].reasons, verify.HeaderL1) {
@@ -129,8 +127,7 @@ func TestWhatIsNotVisibleYetHoldsTheVote(t *testing.T) {
 	}
 }
 
-// TestALeaderNamesAnL1BlockItHasSeenLongEnough: section 5, 30 s.
-func TestALeaderNamesAnL1BlockItHasSeenLongEnough(t *testing.T) {
+func TestProposalNamesL1BlockOnlyAfterTheDelay(t *testing.T) {
 	h := newCluster(t, 4)
 	h.start()
 	var refs []types.L1Ref
@@ -139,18 +136,18 @@ func TestALeaderNamesAnL1BlockItHasSeenLongEnough(t *testing.T) {
 	}
 	h.step(1, "", hotshot.L1Finalized{L1: refs[:40]})
 	h.nowMs += 29_000
-	h.step(1, "", hotshot.L1Finalized{L1: refs[20:50]}) // overlaps
+	h.step(1, "", hotshot.L1Finalized{L1: refs[20:50]}) // overlaps with known blocks
 	h.nowMs += 1_000
 	h.answerBuild(1, 0)
 	if got := h.nodes[1].record.Proposed.Header.L1; got != refs[39] {
 		t.Fatalf("named %v", got)
 	}
-	// A gap starts anew, and the window is bounded.
+	// A gap restarts the list, and its length is bounded.
 	h.step(1, "", hotshot.L1Finalized{L1: refs[60:]})
 	h.step(1, "", hotshot.L1Finalized{L1: nil})
 }
 
-func TestNoVoteBeforeTheSharesAreOnDisk(t *testing.T) {
+func TestVoteWaitsForSharesOnDisk(t *testing.T) {
 	h := newCluster(t, 4)
 	h.start()
 	r := h.nodes[0]
@@ -172,9 +169,7 @@ func TestNoVoteBeforeTheSharesAreOnDisk(t *testing.T) {
 	}
 }
 
-// TestNoVoteAfterTimeout: Rule R4, never again at or below a view that was given up; and again the same timeout every
-// tau.
-func TestNoVoteAfterTimeout(t *testing.T) {
+func TestTimeoutIsResentAndPreventsLaterVote(t *testing.T) {
 	h := newCluster(t, 4)
 	h.start()
 	r := h.nodes[0]
@@ -193,8 +188,7 @@ func TestNoVoteAfterTimeout(t *testing.T) {
 	}
 }
 
-// TestOnlyTheHighestOfTheTCJustifiesAGap: Rule R3.
-func TestOnlyTheHighestOfTheTCJustifiesAGap(t *testing.T) {
+func TestJustifyMustReachHighestRankInTC(t *testing.T) {
 	h := newCluster(t, 4)
 	h.start()
 	b1 := h.child(1, h.genesis, h.tree(), nil)
@@ -221,8 +215,7 @@ func TestOnlyTheHighestOfTheTCJustifiesAGap(t *testing.T) {
 	}
 }
 
-// TestForgedVotesAreFoundWhenTheAggregateFails, and the honest ones still make the certificate.
-func TestForgedVotesAreFoundWhenTheAggregateFails(t *testing.T) {
+func TestCertifyDropsForgedVotesAndUsesHonestOnes(t *testing.T) {
 	h := newCluster(t, 4)
 	h.start()
 	b := h.child(1, h.genesis, h.tree(), nil)
@@ -239,15 +232,14 @@ func TestForgedVotesAreFoundWhenTheAggregateFails(t *testing.T) {
 		t.Fatalf("reasons %v, view %v", r.reasons, r.Rank())
 	}
 	for range 6 {
-		vote(3, types.Signature{4}) // the true one, which the forged one must not keep out
+		vote(3, types.Signature{4}) // the real vote, which the forged one must not displace
 	}
 	if r.Rank().View != 2 {
 		t.Fatalf("no certificate: view %v", r.Rank())
 	}
 }
 
-// TestTheOldLeaderMakesTheCertificate when no successor speaks, past a forged vote too (Rule R3).
-func TestTheOldLeaderMakesTheCertificate(t *testing.T) {
+func TestProposerBuildsCertificateIfNextLeaderIsOffline(t *testing.T) {
 	h := newCluster(t, 4)
 	h.start()
 	h.cutOff(2)
@@ -268,14 +260,14 @@ func TestTheOldLeaderMakesTheCertificate(t *testing.T) {
 	}
 }
 
-// TestTheOldLeaderShowsACertificateThatItMadeAtOnce: each decides for itself whether votes go to everybody, so the
-// others may have none, and would give up a view that has its certificate (Rule R3).
-func TestTheOldLeaderShowsACertificateThatItMadeAtOnce(t *testing.T) {
+// Each node decides for itself whether to broadcast votes. The others may therefore lack the certificate, and would
+// time out a view that has one (Rule R3).
+func TestProposerBroadcastsCertificateThatItBuiltEarly(t *testing.T) {
 	h := newCluster(t, 4)
 	h.cfg.ExchangeUpTo = 4
 	leader := h.restart(2)
 	h.start()
-	h.answerBuild(1, 10) // from this view it knows that views are long
+	h.answerBuild(1, 10) // after this view, the node knows that views are long
 	h.deliverAll()
 	h.cutOff(3)
 	h.answerBuild(2, 10)
@@ -295,10 +287,9 @@ func TestTheOldLeaderShowsACertificateThatItMadeAtOnce(t *testing.T) {
 	}
 }
 
-func (h *cluster) cutOff(i types.OperatorIndex) { h.nodes[i].disconnected = true }
+func (cl *cluster) cutOff(i types.OperatorIndex) { cl.nodes[i].disconnected = true }
 
-// TestALostRecordObserves: section 7. It follows and decides, and never signs.
-func TestALostRecordObserves(t *testing.T) {
+func TestLostRecordMakesNodeObserve(t *testing.T) {
 	h := newCluster(t, 4)
 	h.nodes[0] = h.open(0, hotshot.DiskState{}, h.newTableSet())
 	h.start()
@@ -315,8 +306,8 @@ func TestALostRecordObserves(t *testing.T) {
 	}
 }
 
-// TestAForkBelowTheTipStopsTheMachine: certified both, so more than a third is Byzantine; the disk is kept.
-func TestAForkBelowTheTipStopsTheMachine(t *testing.T) {
+// Both branches are certified, so more than one third of the stake is Byzantine.
+func TestForkBelowTipIsFatal(t *testing.T) {
 	h := newCluster(t, 4)
 	h.start()
 	a1 := h.child(1, h.genesis, h.tree(), nil)
@@ -345,7 +336,7 @@ func TestAForkBelowTheTipStopsTheMachine(t *testing.T) {
 	}
 }
 
-func TestOtherErasAndEpochsAreRefused(t *testing.T) {
+func TestMessagesOfOtherErasAndEpochsAreRejected(t *testing.T) {
 	h := newCluster(t, 4)
 	h.start()
 	slot := types.Slot{Era: 2, View: 1}
@@ -375,10 +366,10 @@ func TestOtherErasAndEpochsAreRefused(t *testing.T) {
 		t.Errorf("far vote: %v", r)
 	}
 	avail := &types.AvailabilityMsg{}
-	h.receive(1, 0, avail) // none of the machine's business
+	h.receive(1, 0, avail) // the machine ignores this kind of message
 }
 
-func TestConfigurationsAreChecked(t *testing.T) {
+func TestNewRejectsInvalidConfig(t *testing.T) {
 	if _, err := hotshot.New(hotshot.Config{}, hotshot.DiskState{}); err == nil || !strings.Contains(err.Error(),
 		"genesis") || !strings.Contains(err.Error(), "timer") {
 		t.Fatalf("empty: %v", err)
@@ -406,9 +397,8 @@ func TestConfigurationsAreChecked(t *testing.T) {
 	}
 }
 
-// TestKeysThatAddUpToNothingSpoilNoTimeoutCertificate: two operators whose keys cancel each other could name a rank of
-// their own, and every certificate with their group would be refused by everybody.
-func TestKeysThatAddUpToNothingSpoilNoTimeoutCertificate(t *testing.T) {
+// Two operators whose keys cancel out could report a rank of their own. Every node would reject a TC with their group.
+func TestFormTCOmitsKeysThatSumToZero(t *testing.T) {
 	h := newCluster(t, 4)
 	h.start()
 	b1 := h.child(1, h.genesis, h.tree(), nil)
@@ -422,7 +412,7 @@ func TestKeysThatAddUpToNothingSpoilNoTimeoutCertificate(t *testing.T) {
 			High: cert.Rank()}, Signer: from, Sig: sig}, Cert: cert})
 	}
 	give(2, opening, cancelSig)
-	give(3, opening, cancelSig) // with this node's own, which they carried away, quorum weight
+	give(3, opening, cancelSig) // this node joins the timeout, which makes a quorum
 	if r.Rank().View != view {
 		t.Fatalf("entered view %d by a certificate that verifies nowhere", r.Rank().View)
 	}
@@ -435,9 +425,7 @@ func TestKeysThatAddUpToNothingSpoilNoTimeoutCertificate(t *testing.T) {
 	}
 }
 
-// A leader may begin with its payload while the view before it is under way: it hears of its turn when it votes, on top
-// of the block that it then extends.
-func TestTheNextLeaderPreparesWhenItVotes(t *testing.T) {
+func TestNextLeaderPreparesPayloadWhenItVotes(t *testing.T) {
 	h := newEpochCluster(t, 4, nil)
 	h.run(4)
 	seen := 0

@@ -7,7 +7,36 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// ruleset is where safety stands: pure predicates over the record and a block. There is one in the product.
+// ruleset holds the predicates on which safety depends. They are fields so that tests can break one at a time.
+// Production code always uses defaultRules.
+//
+// # Why honest nodes never commit conflicting blocks
+//
+// Assume that less than one third of the stake is Byzantine. Any two quorums then have an honest operator in common.
+//
+// Claim 1: each view certifies at most one block. An honest operator votes once per view (mayVote), and it records the
+// vote on disk before it signs. Two certificates for one view would need two votes from the honest operator that their
+// quorums share.
+//
+// Claim 2: if block B of view v is committed, every block that is certified in a later view extends B. B is committed
+// because its child was certified in view v+1 (commits). A quorum voted for that child, and each honest voter raised
+// its high QC to B's certificate in the same write (recordVote). It voted before it timed out any view from v+1 on
+// (mayVote), so all of those timeouts report a rank of at least v (recordTimeout).
+//
+// Now take a block that is certified in a view w > v+1. Honest voters accept it in only two cases (justified). If it
+// extends the certificate of view w-1, that block extends B by induction. Otherwise it carries a TC for view w-1, and
+// extends a certificate that is at least as high as any that the TC reports. The TC's quorum includes an honest
+// operator that voted for B's child, so that certificate has a view between v and w-1. By claim 1 and induction, its
+// block is B or extends B.
+//
+// The argument carries over to fallback eras, in which only the lane that the coin elects counts (isEndorsed). The era
+// timeout certificate plays the role of the TC when the era starts (laneJustified), and the TC for view 0 does so when
+// it ends (exitFallback). It carries over to the next epoch because all of that epoch's blocks extend the committed
+// last block of this one (openingQC).
+//
+// A fork therefore requires more than one third of the stake to break one of two rules: vote twice in a slot (offense
+// E1), or under-report the high QC in a timeout (offense E3). Both can be proven to the slashing contract. core/model
+// checks the argument exhaustively for small committees.
 type ruleset struct {
 	justify       func(r *Record, s types.Slot) (cert types.QC, tc *types.TC, ok bool)
 	mayVote       func(r *Record, current types.View, s types.Slot) bool
@@ -23,7 +52,7 @@ type ruleset struct {
 	isEndorsed    func(m *Machine, q *types.QC) bool
 	bindsTimeouts func(m *Machine, s types.Slot, era types.Era) bool
 	mergeLaneQC   func(r *Record, era types.Era, lane types.Lane)
-	skipsCoin     bool // an era with recorded lane certificates is left without its coin
+	skipsCoin     bool // set by tests, to leave an era with recorded lane certificates without its coin
 	coin          eraCoin
 	openingQC     func(h *types.HandOverMsg) types.QC
 	persisted     func(r Record) Record
@@ -35,15 +64,31 @@ type ruleset struct {
 	laneRootNeedsL1 bool
 }
 
-var theRules = ruleset{isEndorsed: isEndorsed, justify: justify, mayVote: mayVote, justified: justified, highQC: highQC,
-	joinsTimeout: joinsTimeout, commits: commits, raiseHighQC: raiseHighQC,
-	mayVoteLane: mayVoteLane, countsAtOnce: countsAtOnce, recordsLaneQC: recordsLaneQC, mergeLaneQC: mergeLaneQC,
-	coin: protocolCoin{}, bindsTimeouts: bindsTimeouts, isChain: isChain, openingQC: openingQC, persisted: persisted,
-	mayRecover: mayRecover,
-	leaders:    committee.Leaders.Next, reinstate: committee.Leaders.MayReturn}
+var defaultRules = ruleset{
+	justify:       justify,
+	mayVote:       mayVote,
+	justified:     justified,
+	highQC:        highQC,
+	joinsTimeout:  joinsTimeout,
+	commits:       commits,
+	raiseHighQC:   raiseHighQC,
+	isChain:       isChain,
+	mayVoteLane:   mayVoteLane,
+	countsAtOnce:  countsAtOnce,
+	recordsLaneQC: recordsLaneQC,
+	isEndorsed:    isEndorsed,
+	bindsTimeouts: bindsTimeouts,
+	mergeLaneQC:   mergeLaneQC,
+	coin:          protocolCoin{},
+	openingQC:     openingQC,
+	persisted:     persisted,
+	mayRecover:    mayRecover,
+	leaders:       committee.Leaders.Next,
+	reinstate:     committee.Leaders.MayReturn,
+}
 
-// justify. Rule R2: the certificate of the view before, or the highest one and the timeout certificate of the view
-// before.
+// justify returns the certificates for a proposal in slot s (Rule R2): the QC of the previous view, or else the high QC
+// together with the TC of the previous view. ok is false if the leader has neither.
 func justify(r *Record, s types.Slot) (cert types.QC, tc *types.TC, ok bool) {
 	if followsView(s, r.HighQC.Slot) {
 		return r.HighQC, nil, true
@@ -52,15 +97,19 @@ func justify(r *Record, s types.Slot) (cert types.QC, tc *types.TC, ok bool) {
 	return r.HighQC, tc, tc != nil && tc.View+1 == s.View
 }
 
-// mayVote. Rule R3: one vote a view, upwards; none at or below a view that was given up; none in an era that was given
-// up.
+// mayVote reports whether this node may vote in a steady slot (Rule R3). It votes at most once per view, and never in
+// or before a view that it has timed out. A vote after a timeout would be unsafe, because the timeout has already
+// reported a high QC that does not reflect the vote. A later leader could then use it to abandon a committed block.
 func mayVote(r *Record, current types.View, s types.Slot) bool {
 	return s.Epoch == r.Epoch && s.Era == r.Era && !r.EraTimedOut && s.View >= current && s.View > r.Voted &&
 		s.View > r.TimedOut
 }
 
-// justified. Rule R3: the justify is of the view before (or the hand-over at view 1), or a timeout certificate of the
-// view before shows that nobody of its quorum had a higher one. There is deliberately no check against one's own lock.
+// justified reports whether a block extends a certificate that is high enough (Rule R3). That is the certificate of the
+// previous view, or one that is at least as high as all those reported in a TC for the previous view.
+//
+// The voter deliberately does not compare it with its own high QC. The TC already proves that no committed block is
+// lost. With such a check, a leader would have to wait for the high QC of every honest node before it proposes.
 func justified(b *types.Block) bool {
 	if !b.Slot.Era.Steady() {
 		return laneJustified(b)
@@ -81,15 +130,17 @@ func gapAllowed(b *types.Block) bool {
 		!b.Words.Justify.Rank().Less(t.High())
 }
 
-// highQC. Rule R4: a timeout names the highest endorsed certificate.
+// highQC returns the certificate that a timeout reports, which is the highest endorsed one (Rule R4).
 func highQC(r *Record) types.QC { return r.HighQC }
 
-// joinsTimeout. Rule R5: timeouts of blocking weight carry one away; at least one of them is honest.
+// joinsTimeout reports whether the timeouts of others make this node time out too (Rule R5). More than one third of the
+// stake includes an honest operator, so Byzantine operators cannot end a view by themselves.
 func joinsTimeout(weight, blocking types.Weight) bool { return weight >= blocking }
 
-// gaveUp reports whether a view of the current era was given up; view 0, with which eras after a fallback begin, by its
-// timeout.
-func (r *Record) gaveUp(v types.View) bool {
+// hasTimedOut reports whether this node has timed out view v of the current era. Only an era that follows a fallback
+// has a
+// view 0.
+func (r *Record) hasTimedOut(v types.View) bool {
 	if v == 0 {
 		t := r.Timeout
 		return t != nil && t.Body.Epoch == r.Epoch && t.Body.Era == r.Era
@@ -97,28 +148,33 @@ func (r *Record) gaveUp(v types.View) bool {
 	return r.TimedOut >= v
 }
 
-// commits. Rule R6: certificates at consecutive views of one era.
+// commits reports whether certificates for a block and its child commit the block (Rule R6). The views must be
+// consecutive. If there were a gap, a conflicting block could have been certified in between, and later leaders could
+// extend that one.
 func commits(b, child types.Slot) bool {
 	return b.Epoch == child.Epoch && b.Era == child.Era && b.Lane == child.Lane && b.View+1 == child.View
 }
 
-// raiseHighQC. Rules R3, R8, R11: the high QC only grows.
+// raiseHighQC replaces the high QC if q is higher. The high QC never decreases (Rules R3, R8 and R11).
 func raiseHighQC(r *Record, q *types.QC) {
 	if r.HighQC.Rank().Less(q.Rank()) {
 		r.HighQC = *q
 	}
 }
 
-// isChain. Rule R12: a closing block is no part of the chain.
+// isChain reports whether a block is part of the chain. Closing blocks are not (Rule R12).
 func isChain(b *types.Block) bool { return !b.Closing() }
 
-// openingQC. Rule R12: whatever pair proves a hand-over, it is one certificate, of the last block, at rank (e+1, 0, 0).
+// openingQC returns the certificate that starts an epoch (Rule R12). It always certifies the previous epoch's last
+// block at rank (e+1, 0, 0), regardless of which closing blocks proved it. All nodes therefore start from the same
+// certificate.
 func openingQC(h *types.HandOverMsg) types.QC { return h.Cert() }
 
-// persisted. Section 7: all of the record outlives the process.
+// persisted returns the part of the record that survives a restart, which is all of it.
 func persisted(r Record) Record { return r }
 
-// recordVote is the one write that goes with a vote (Rule R3).
+// recordVote updates the safety record for a vote, and returns the vote (Rule R3). Raising the high QC in the same
+// write guarantees that later timeouts report the block's justify, even after a crash.
 func (r *Record) recordVote(rules *ruleset, b *types.Block, hash types.Hash) types.Vote {
 	vote := types.Vote{Slot: b.Slot, Block: hash, Justify: b.Words.Justify.Rank()}
 	r.Voted, r.Vote = b.Slot.View, &vote
@@ -129,12 +185,13 @@ func (r *Record) recordVote(rules *ruleset, b *types.Block, hash types.Hash) typ
 	return vote
 }
 
-// recordTimeout is the one write that goes with a timeout (Rule R4). It refuses to name a rank below a vote's justify:
-// that would be a lie (E3).
+// recordTimeout updates the safety record for a timeout, and returns the timeout (Rule R4). It fails if cert is below
+// the justify of an earlier vote, because signing that would be the slashable offense E3.
 func (r *Record) recordTimeout(v types.View, cert types.QC) (types.Timeout, error) {
 	t := types.Timeout{Epoch: r.Epoch, Era: r.Era, View: v, High: cert.Rank()}
 	if t.High.Less(r.HighestJustify) {
-		return t, fmt.Errorf("%w: timeout for %d would name rank %s, votes followed %s", ErrState, v, t.High,
+		return t, fmt.Errorf("%w: the timeout for view %d would report rank %s, but this node has voted on top of "+
+			"rank %s", ErrState, v, t.High,
 			r.HighestJustify)
 	}
 	if v != types.ViewEra {

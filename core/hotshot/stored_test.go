@@ -5,11 +5,11 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// stored is a chain from what any node stored, newest first, verified.
-func (h *cluster) stored(hash types.Hash, ancestors int) (chain []verify.Verified[*types.Block]) {
+// stored returns a verified chain from the blocks that any node has stored, newest first.
+func (cl *cluster) stored(hash types.Hash, ancestors int) (chain []verify.Verified[*types.Block]) {
 	for len(chain) <= ancestors {
 		var b *types.Block
-		for _, r := range h.nodes {
+		for _, r := range cl.nodes {
 			if b == nil {
 				b = r.stored[hash]
 			}
@@ -17,9 +17,9 @@ func (h *cluster) stored(hash types.Hash, ancestors int) (chain []verify.Verifie
 		if b == nil {
 			return chain
 		}
-		v, err := h.verifier.Block(b)
+		v, err := cl.verifier.Block(b)
 		if err != nil {
-			h.t.Fatal(err)
+			cl.t.Fatal(err)
 		}
 		chain = append(chain, v)
 		hash = b.Parent

@@ -15,9 +15,9 @@ import (
 
 var rewrite = flag.Bool("rewrite", false, "write what happened into the transcripts")
 
-// TestStories plays the transcripts in testdata: a command, a line "----", and everything that the machines did, up to
-// an empty line.
-func TestStories(t *testing.T) {
+// Each transcript in testdata is a series of commands. A command is followed by a line "----" and the expected effects,
+// up to an empty line.
+func TestMachineMatchesTranscripts(t *testing.T) {
 	files, err := filepath.Glob("testdata/*.txt")
 	if err != nil || len(files) == 0 {
 		t.Fatal("no transcripts", err)
@@ -42,7 +42,7 @@ func TestStories(t *testing.T) {
 	}
 }
 
-// tell runs a transcript's commands and writes it anew.
+// tell runs the commands of a transcript and returns the actual transcript.
 func tell(t *testing.T, script string) string {
 	h := newClusterOf(t, 4, epochBlocks, nil)
 	var out strings.Builder
@@ -71,11 +71,11 @@ func tell(t *testing.T, script string) string {
 var timerKinds = map[string]hotshot.TimerKind{"view": hotshot.TimerView, "propose": hotshot.TimerPropose,
 	"cert": hotshot.TimerCert, "fetch": hotshot.TimerFetch}
 
-func (h *cluster) command(t *testing.T, line string) {
+func (cl *cluster) command(t *testing.T, line string) {
 	if rest, quietly := strings.CutPrefix(line, "quietly "); quietly {
-		h.silent = true
-		h.command(t, rest)
-		h.silent = false
+		cl.silent = true
+		cl.command(t, rest)
+		cl.silent = false
 		return
 	}
 	word := strings.Fields(line)
@@ -87,69 +87,69 @@ func (h *cluster) command(t *testing.T, line string) {
 	}
 	switch word[0] {
 	case "start":
-		h.start()
+		cl.start()
 	case "deliver":
-		h.deliver()
+		cl.deliver()
 	case "settle":
-		h.deliverAll()
+		cl.deliverAll()
 	case "cut":
-		h.nodes[who].disconnected = true
+		cl.nodes[who].disconnected = true
 	case "heal":
-		h.nodes[who].disconnected = false
+		cl.nodes[who].disconnected = false
 	case "restart":
-		h.restart(who)
-		h.step(who, "", hotshot.Start{})
+		cl.restart(who)
+		cl.step(who, "", hotshot.Start{})
 	case "order":
 		var size uint64
 		if _, err := fmt.Sscan(word[2], &size); err != nil {
 			t.Fatalf("%s: %v", line, err)
 		}
-		h.answerBuild(who, size)
+		cl.answerBuild(who, size)
 	case "fire":
-		h.fire(who, timerKinds[word[2]])
+		cl.fire(who, timerKinds[word[2]])
 	case "serve":
-		h.answerBlockFetches(who)
+		cl.answerBlockFetches(who)
 	case "watch":
-		h.watched = int(who)
-	case "live": // with an L1 behind
-		h.startEpochs()
-	case "run": // until everybody decided the height
-		h.run(types.Height(who))
-	case "fail": // the view, for everybody
-		h.giveUpAll()
-	case "lanes": // propose what they can now
-		h.answerLaneBuilds()
+		cl.watched = int(who)
+	case "live": // start with finalized L1 blocks
+		cl.startEpochs()
+	case "run": // until all nodes have decided the height
+		cl.run(types.Height(who))
+	case "fail": // time out the view on all nodes
+		cl.timeOutAll()
+	case "lanes": // let all lanes propose
+		cl.answerLaneBuilds()
 	case "equivocate":
-		h.equivocate(who)
-	case "waiting": // transactions that leaders leave out, as everybody knows
-		for i := range h.nodes {
-			h.step(types.OperatorIndex(i), "", hotshot.WaitingTransactions{Transactions: []types.Hash{{1}}})
+		cl.equivocate(who)
+	case "waiting": // all nodes learn of a censored transaction
+		for i := range cl.nodes {
+			cl.step(types.OperatorIndex(i), "", hotshot.WaitingTransactions{Transactions: []types.Hash{{1}}})
 		}
-	case "pass": // so many tau
-		h.nowMs += uint64(who) * h.cfg.TauMs
+	case "pass": // let a number of view timeouts pass
+		cl.nowMs += uint64(who) * cl.cfg.TauMs
 	default:
 		t.Fatalf("no command %q", line)
 	}
 }
 
-// equivocate sends everybody a second proposal after the one that is on its way.
-func (h *cluster) equivocate(i types.OperatorIndex) {
-	for _, l := range h.deliveries {
+// equivocate queues a second, conflicting proposal for all nodes.
+func (cl *cluster) equivocate(i types.OperatorIndex) {
+	for _, l := range cl.deliveries {
 		p, ok := l.msg.(*types.ProposalMsg)
 		if !ok || l.from != i {
 			continue
 		}
 		second := *p.Block
 		second.Header.TimestampMs++
-		h.deliveries = append(h.deliveries, delivery{i, l.to, &types.ProposalMsg{Block: &second, Sig: p.Sig}})
+		cl.deliveries = append(cl.deliveries, delivery{i, l.to, &types.ProposalMsg{Block: &second, Sig: p.Sig}})
 	}
 }
 
-// answerBlockFetches answers a node's fetches from whatever the others stored.
-func (h *cluster) answerBlockFetches(i types.OperatorIndex) {
-	asked := h.nodes[i].fetch
-	h.nodes[i].fetch = nil
+// answerBlockFetches serves a node's block requests from the other nodes' disks.
+func (cl *cluster) answerBlockFetches(i types.OperatorIndex) {
+	asked := cl.nodes[i].fetch
+	cl.nodes[i].fetch = nil
 	for _, f := range asked {
-		h.step(i, "", hotshot.BlocksFetched{Blocks: h.stored(f.Block, f.Ancestors)})
+		cl.step(i, "", hotshot.BlocksFetched{Blocks: cl.stored(f.Block, f.Ancestors)})
 	}
 }

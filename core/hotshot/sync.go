@@ -7,11 +7,11 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// Bounds of catching up.
+// Limits for catching up.
 const (
 	maxOrphans = 16_384
 	maxWanted  = 64
-	fetchChain = 64 // ancestors asked for at once
+	fetchChain = 64 // ancestors per request
 )
 
 // orphan is a verified block whose parent is not known yet.
@@ -20,14 +20,14 @@ type orphan struct {
 	from  Peer
 }
 
-// missingBlock is a block that this node misses.
+// missingBlock is a block to fetch, with the number of its ancestors to request.
 type missingBlock struct {
 	hash      types.Hash
 	ancestors int
 }
 
-// addBlock puts a verified block into the tree and then whatever waited for it; or among the orphans, and says what is
-// missing.
+// addBlock adds a verified block to the tree, followed by any orphans that descend from it. If its parent is unknown,
+// it stores the block as an orphan and returns what to fetch.
 func (m *Machine) addBlock(from Peer, b *types.Block, hash types.Hash) (missing missingBlock, err error) {
 	f := &m.forks
 	if f.nodes[hash] != nil || f.orphans[hash] != nil {
@@ -36,19 +36,19 @@ func (m *Machine) addBlock(from Peer, b *types.Block, hash types.Hash) (missing 
 	if parent := f.nodes[b.Parent]; parent != nil {
 		return missingBlock{}, m.attachBlock(from, b, hash, parent)
 	}
-	above := b.Height - f.tip.block.Height // ancestors above the tip that a chain block can have, and one
+	above := b.Height - f.tip.block.Height // the number of possible ancestors above the tip, plus one
 	if b.Closing() {
-		above = fetchChain + 1 // any number of closing blocks
+		above = fetchChain + 1 // there can be any number of closing blocks
 	}
 	if b.Height <= f.tip.block.Height || above <= 1 {
-		f.dropWithDescendants(hash) // it is final already, or forks off below what is
+		f.dropWithDescendants(hash) // it is already final, or conflicts with a final block
 		return missingBlock{}, nil
 	}
 	f.addOrphan(from, b, hash)
 	return missingBlock{b.Parent, int(min(fetchChain, above-1))}, nil
 }
 
-// attachBlock attaches a block and, breadth first, the orphans that waited for it.
+// attachBlock validates and attaches a block, and then its orphaned descendants in breadth-first order.
 func (m *Machine) attachBlock(from Peer, b *types.Block, hash types.Hash, parent *blockNode) error {
 	f := &m.forks
 	type item struct {
@@ -60,7 +60,7 @@ func (m *Machine) attachBlock(from Peer, b *types.Block, hash types.Hash, parent
 	for todo := []item{{from, b, hash, parent}}; len(todo) > 0; todo = todo[1:] {
 		it := todo[0]
 		if f.nodes[it.parent.hash] == nil {
-			f.dropWithDescendants(it.hash) // a decision on the way pruned its branch
+			f.dropWithDescendants(it.hash) // a commit in this loop has pruned its branch
 			continue
 		}
 		com, known := m.committeeOf(it.block.Slot.Epoch)
@@ -100,7 +100,7 @@ func (m *Machine) attachBlock(from Peer, b *types.Block, hash types.Hash, parent
 	return nil
 }
 
-// forgetOrphans drops whatever waited in the epoch before.
+// forgetOrphans drops the orphans and block requests of the previous epoch.
 func (f *forks) forgetOrphans() {
 	clear(f.orphans)
 	clear(f.waiting)
@@ -108,7 +108,7 @@ func (f *forks) forgetOrphans() {
 	f.queue, f.missing = nil, nil
 }
 
-// addOrphan holds an orphan; the newest goes when there are too many, because sync proceeds from the oldest.
+// addOrphan stores a block until its parent arrives. If there are too many orphans, it evicts one first.
 func (f *forks) addOrphan(from Peer, b *types.Block, hash types.Hash) {
 	if len(f.orphans) >= maxOrphans {
 		f.dropOrphan()
@@ -118,7 +118,8 @@ func (f *forks) addOrphan(from Peer, b *types.Block, hash types.Hash) {
 	f.queue = append(f.queue, hash)
 }
 
-// dropOrphan forgets the orphan that was kept first: walking down from the head, that is the one nearest to the head.
+// dropOrphan evicts the orphan that arrived first. Blocks are fetched from the head downward, so that is the one
+// furthest from the tip and the last to be needed.
 func (f *forks) dropOrphan() {
 	for len(f.queue) > 0 {
 		hash := f.queue[0]
@@ -141,7 +142,7 @@ func (f *forks) stopWaiting(parent, hash types.Hash) {
 	f.waiting[parent] = rest
 }
 
-// dropWithDescendants drops a block that can never be followed, and all that wait for it.
+// dropWithDescendants drops a block that can never be attached, and all orphans that descend from it.
 func (f *forks) dropWithDescendants(hash types.Hash) {
 	for todo := []types.Hash{hash}; len(todo) > 0; todo = todo[1:] {
 		h := todo[0]
@@ -152,7 +153,7 @@ func (f *forks) dropWithDescendants(hash types.Hash) {
 	}
 }
 
-// fetchBlock asks for a block, first where it was heard of.
+// fetchBlock requests a missing block, preferably from the peer that referred to it.
 func (m *Machine) fetchBlock(from Peer, w missingBlock) {
 	f, hash := &m.forks, w.hash
 	if hash.IsZero() || f.nodes[hash] != nil || f.orphans[hash] != nil || slices.ContainsFunc(f.missing,
@@ -169,7 +170,7 @@ func (m *Machine) fetchBlock(from Peer, w missingBlock) {
 	m.out.add(FetchBlock{Block: hash, Ancestors: w.ancestors, From: from})
 }
 
-// refetchBlocks asks anybody for what is still missing and still waited for.
+// refetchBlocks requests the blocks that are still missing and still needed, from any peer.
 func (m *Machine) refetchBlocks() {
 	f := &m.forks
 	f.missing = slices.DeleteFunc(f.missing, func(w missingBlock) bool {
@@ -184,7 +185,8 @@ func (m *Machine) refetchBlocks() {
 	}
 }
 
-// onFetched takes blocks that were asked for, newest first; each makes its parent one.
+// onFetched handles fetched blocks, newest first. It accepts a block only if it was requested, or is the parent of an
+// accepted one.
 func (m *Machine) onFetched(from Peer, blocks []verify.Verified[*types.Block]) error {
 	f := &m.forks
 	var missing missingBlock

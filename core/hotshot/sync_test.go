@@ -10,8 +10,8 @@ import (
 	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
-// TestALongGapIsWalkedByParents: a node that missed 300 blocks asks for them, 64 at a time, and decides the same chain.
-func TestALongGapIsWalkedByParents(t *testing.T) {
+// A node that missed 300 blocks fetches them 64 at a time, and decides the same chain.
+func TestSyncFetchesLongGapInBatches(t *testing.T) {
 	h := newCluster(t, 7)
 	h.silent = true
 	h.start()
@@ -46,30 +46,29 @@ func TestALongGapIsWalkedByParents(t *testing.T) {
 	}
 }
 
-// progress lets the leader of the highest view propose; when it is cut off, everybody gives the view up.
-func (h *cluster) progress() {
-	h.t.Helper()
-	leader := h.leader()
+// progress lets the leader of the highest view propose. If that leader is disconnected, all nodes time out the view.
+func (cl *cluster) progress() {
+	cl.t.Helper()
+	leader := cl.leader()
 	v := leader.Rank().View
 	if p := leader.record.Proposed; !leader.disconnected && leader.build != nil && leader.build.Slot.View == v &&
 		(p == nil || p.Slot.View < v) {
-		h.answerBuild(leader.index, 1)
-		h.deliverAll()
+		cl.answerBuild(leader.index, 1)
+		cl.deliverAll()
 		return
 	}
-	// A leader whose votes went to a dead successor shows the certificate; then the view is given up.
+	// The previous leader broadcasts its certificate first, and then the view times out.
 	for _, kind := range []hotshot.TimerKind{hotshot.TimerCert, hotshot.TimerView} {
-		for i, r := range h.nodes {
+		for i, r := range cl.nodes {
 			if _, ok := r.timers[kind]; ok && !r.disconnected {
-				h.fire(types.OperatorIndex(i), kind)
+				cl.fire(types.OperatorIndex(i), kind)
 			}
 		}
-		h.deliverAll()
+		cl.deliverAll()
 	}
 }
 
-// TestMissingBlocksAreAskedAgain of anybody, every half tau, until they come; what nobody asked for is refused.
-func TestMissingBlocksAreAskedAgain(t *testing.T) {
+func TestSyncRetriesMissingBlocksAndRejectsUnrequestedOnes(t *testing.T) {
 	h := newCluster(t, 4)
 	h.start()
 	b1 := h.child(1, h.genesis, h.tree(), nil)
@@ -113,8 +112,7 @@ func TestMissingBlocksAreAskedAgain(t *testing.T) {
 	}
 }
 
-// TestABadAncestorTakesItsDescendantsWithIt.
-func TestABadAncestorTakesItsDescendantsWithIt(t *testing.T) {
+func TestSyncDropsDescendantsOfInvalidBlock(t *testing.T) {
 	h := newCluster(t, 4)
 	h.start()
 	b1 := h.child(1, h.genesis, h.tree(), nil)
@@ -131,8 +129,7 @@ func TestABadAncestorTakesItsDescendantsWithIt(t *testing.T) {
 	h.fire(0, hotshot.TimerFetch)
 }
 
-// TestARestartedNodeGoesOnFromItsStore: decided tip, blocks above it, record.
-func TestARestartedNodeGoesOnFromItsStore(t *testing.T) {
+func TestRestartContinuesFromStoredState(t *testing.T) {
 	h := newCluster(t, 4)
 	h.start()
 	h.runViews(10, 3)
@@ -153,10 +150,9 @@ func TestARestartedNodeGoesOnFromItsStore(t *testing.T) {
 	}
 }
 
-// TestARestartAsksForOneVote: a leader whose clock was behind held the vote for its own block, and crashed. With the
-// clock right again it votes at once, and the vote of the view before, which the record does not have any more, is not
-// asked for.
-func TestARestartAsksForOneVote(t *testing.T) {
+// A leader whose clock was behind delayed the vote for its own block, and then crashed. After the restart it votes
+// immediately. It must not also sign the previous view's vote, which the record no longer covers.
+func TestRestartSignsOnlyTheNewestVote(t *testing.T) {
 	h := newCluster(t, 4)
 	h.start()
 	h.runViews(1, 3)
@@ -173,8 +169,7 @@ func TestARestartAsksForOneVote(t *testing.T) {
 	}
 }
 
-// TestATimeoutBringsAPeerUp: Rule R4, the certificate and the last TC travel with it.
-func TestATimeoutBringsAPeerUp(t *testing.T) {
+func TestTimeoutLetsLaggingPeerCatchUp(t *testing.T) {
 	h := newCluster(t, 4)
 	h.start()
 	h.cutOff(3)
@@ -191,7 +186,7 @@ func TestATimeoutBringsAPeerUp(t *testing.T) {
 	if got := timeouts(h.nodes[3]); len(got) != 0 {
 		t.Fatalf("one timeout carried it away: %v", got)
 	}
-	// Rule R5: a second one does.
+	// A second timeout makes the node join (Rule R5).
 	h.fire(1, hotshot.TimerView)
 	h.deliverAll()
 	if got := timeouts(h.nodes[3]); len(got) != 1 || got[0].View != 2 {
@@ -204,8 +199,8 @@ func TestATimeoutBringsAPeerUp(t *testing.T) {
 	}
 }
 
-// TestAnAnswerForAnotherParentIsIgnored, and an empty answer to a patient request holds the proposal (Rule R2).
-func TestAnAnswerForAnotherParentIsIgnored(t *testing.T) {
+// An empty payload is also ignored unless the proposal is urgent (Rule R2).
+func TestPayloadForDifferentParentIsIgnored(t *testing.T) {
 	h := newCluster(t, 4)
 	h.start()
 	h.step(1, "", hotshot.Payload{Slot: types.Slot{View: 1}, Parent: types.Hash{1}})
@@ -229,16 +224,15 @@ func TestAnAnswerForAnotherParentIsIgnored(t *testing.T) {
 	if p := h.nodes[0].record.Proposed; p == nil || p.Header.PayloadSize != 9 {
 		t.Fatal("did not propose what came")
 	}
-	h.fire(0, hotshot.TimerPropose) // too late: proposed once
+	h.fire(0, hotshot.TimerPropose) // the node has already proposed
 	h.answerBuild(0, 10)
 	if p := h.nodes[0].record.Proposed; p.Header.PayloadSize != 9 {
 		t.Fatal("proposed twice")
 	}
 }
 
-// TestOrphansAreBounded: certified blocks whose ancestors never come (more than a third is Byzantine, or this node is
-// years behind) do not fill the memory.
-func TestOrphansAreBounded(t *testing.T) {
+// Certified blocks whose ancestors never arrive must not fill the memory.
+func TestSyncLimitsOrphans(t *testing.T) {
 	if testsize.Raced {
 		t.Skip("17,000 blocks for one goroutine; plays without the race detector")
 	}

@@ -8,19 +8,18 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// countingCrypto counts how often signatures are added up.
+// countingCrypto counts the calls to Aggregate.
 type countingCrypto struct {
 	verify.Crypto
 	sums *int
 }
 
-func (a countingCrypto) Aggregate(sigs []types.Signature) (types.Signature, error) {
-	*a.sums++
-	return a.Crypto.Aggregate(sigs)
+func (c countingCrypto) Aggregate(sigs []types.Signature) (types.Signature, error) {
+	*c.sums++
+	return c.Crypto.Aggregate(sigs)
 }
 
-// TestAFailedViewAddsSignaturesUpOnce: only when the timeouts have quorum weight, not with every one that comes.
-func TestAFailedViewAddsSignaturesUpOnce(t *testing.T) {
+func TestFormTCAggregatesOnlyOnceWithQuorum(t *testing.T) {
 	h := newCluster(t, 10)
 	sums := 0
 	h.cfg.Crypto = countingCrypto{trustingCrypto{}, &sums}

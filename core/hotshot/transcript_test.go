@@ -8,36 +8,36 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-func (h *cluster) nameOf(hash types.Hash) string {
-	if s, ok := h.blockNames[hash]; ok {
+func (cl *cluster) nameOf(hash types.Hash) string {
+	if s, ok := cl.blockNames[hash]; ok {
 		return s
 	}
 	return hash.Short()
 }
 
 // nameBlock names a block by its height and view, and in a lane by its operator.
-func (h *cluster) nameBlock(b *types.Block, hash types.Hash) {
-	if _, named := h.blockNames[hash]; named {
+func (cl *cluster) nameBlock(b *types.Block, hash types.Hash) {
+	if _, named := cl.blockNames[hash]; named {
 		return
 	}
 	name := fmt.Sprintf("%s%d@%d", map[bool]string{false: "b", true: "c"}[b.Closing()], b.Height, b.Slot.View)
 	if b.Slot.Lane != 0 {
 		name += fmt.Sprintf(" of lane %d", b.Slot.Lane)
 	}
-	for _, other := range h.blockNames {
+	for _, other := range cl.blockNames {
 		if other == name && b.Slot.Lane == 0 {
 			name += "'"
 		}
 	}
-	h.blockNames[hash] = name
+	cl.blockNames[hash] = name
 }
 
-// show is one line of a transcript.
-func (h *cluster) show(e hotshot.Effect) string {
+// show formats an effect as a line of a transcript.
+func (cl *cluster) show(e hotshot.Effect) string {
 	if s, ok := e.(hotshot.Store); ok {
-		h.nameBlock(s.Block, s.Hash)
+		cl.nameBlock(s.Block, s.Hash)
 	}
-	if h.silent {
+	if cl.silent {
 		return ""
 	}
 	switch e := e.(type) {
@@ -46,31 +46,31 @@ func (h *cluster) show(e hotshot.Effect) string {
 		if e.Block.Header.PayloadSize > 0 {
 			kind = fmt.Sprintf("%d bytes", e.Block.Header.PayloadSize)
 		}
-		return fmt.Sprintf("Store %s on %s, %s", h.nameOf(e.Hash), h.nameOf(e.Block.Parent), kind)
+		return fmt.Sprintf("Store %s on %s, %s", cl.nameOf(e.Hash), cl.nameOf(e.Block.Parent), kind)
 	case hotshot.Persist:
 		r := e.Record
 		return fmt.Sprintf("Persist voted %d, timed out %d, high QC %s", r.Voted, r.TimedOut, r.HighQC.Rank())
 	case hotshot.Sign:
-		return "Sign " + h.statement(e.Statement)
+		return "Sign " + cl.statement(e.Statement)
 	case hotshot.Send:
-		return fmt.Sprintf("Send to %v: %s", e.To, h.message(e.Message))
+		return fmt.Sprintf("Send to %v: %s", e.To, cl.message(e.Message))
 	case hotshot.Broadcast:
-		return "Broadcast " + h.message(e.Message)
+		return "Broadcast " + cl.message(e.Message)
 	case hotshot.BuildPayload:
-		return fmt.Sprintf("BuildPayload for %s on %s, urgent %v", e.Slot, h.nameOf(e.Parent), e.Urgent)
+		return fmt.Sprintf("BuildPayload for %s on %s, urgent %v", e.Slot, cl.nameOf(e.Parent), e.Urgent)
 	case hotshot.Certify:
-		return fmt.Sprintf("Certify %d votes for %s", len(e.Parts), h.nameOf(e.Vote.Block))
+		return fmt.Sprintf("Certify %d votes for %s", len(e.Parts), cl.nameOf(e.Vote.Block))
 	case hotshot.FetchBlock:
-		return fmt.Sprintf("FetchBlock %s and %d ancestors from %q", h.nameOf(e.Block), e.Ancestors, e.From)
+		return fmt.Sprintf("FetchBlock %s and %d ancestors from %q", cl.nameOf(e.Block), e.Ancestors, e.From)
 	case hotshot.Decide:
 		var names []string
 		for _, d := range e.Blocks {
-			names = append(names, h.nameOf(d.Hash))
+			names = append(names, cl.nameOf(d.Hash))
 		}
-		if e.Child == nil { // a lane's pair convinces no outsider
+		if e.Child == nil { // a commit in a lane has no proof for clients
 			return "Decide " + strings.Join(names, " ")
 		}
-		return "Decide " + strings.Join(names, " ") + " by " + h.nameOf(e.Cert.Block)
+		return "Decide " + strings.Join(names, " ") + " by " + cl.nameOf(e.Cert.Block)
 	case hotshot.Accuse:
 		return fmt.Sprintf("Accuse E%d of %d signers", e.Offence, e.Signers.Count())
 	case hotshot.Reject:
@@ -89,12 +89,12 @@ func (h *cluster) show(e hotshot.Effect) string {
 	return ""
 }
 
-func (h *cluster) statement(s types.Statement) string {
+func (cl *cluster) statement(s types.Statement) string {
 	switch s := s.(type) {
 	case types.Vote:
-		return fmt.Sprintf("vote for %s at %s, justify %s", h.nameOf(s.Block), s.Slot, s.Justify)
+		return fmt.Sprintf("vote for %s at %s, justify %s", cl.nameOf(s.Block), s.Slot, s.Justify)
 	case types.Proposal:
-		return fmt.Sprintf("proposal %s at %s", h.nameOf(s.Block), s.Slot)
+		return fmt.Sprintf("proposal %s at %s", cl.nameOf(s.Block), s.Slot)
 	case types.Timeout:
 		if s.View == types.ViewEra {
 			return fmt.Sprintf("timeout for era %d, high %s", s.Era, s.High)
@@ -106,38 +106,38 @@ func (h *cluster) statement(s types.Statement) string {
 	return fmt.Sprintf("%T", s)
 }
 
-func (h *cluster) message(m types.Message) string {
+func (cl *cluster) message(m types.Message) string {
 	switch m := m.(type) {
 	case *types.ProposalMsg:
 		tc := ""
 		if m.Block.TC != nil {
-			tc = " and " + h.message(&types.TCMsg{TC: *m.Block.TC})
+			tc = " and " + cl.message(&types.TCMsg{TC: *m.Block.TC})
 		}
-		return fmt.Sprintf("proposal %s with QC %d%s", h.nameOf(m.Block.Hash()), m.Block.Cert.Slot.View, tc)
+		return fmt.Sprintf("proposal %s with QC %d%s", cl.nameOf(m.Block.Hash()), m.Block.Cert.Slot.View, tc)
 	case *types.VoteMsg:
-		return h.statement(m.Body)
+		return cl.statement(m.Body)
 	case *types.TimeoutMsg:
-		return h.statement(m.Body)
+		return cl.statement(m.Body)
 	case *types.TCMsg:
 		if m.View == types.ViewEra {
 			return fmt.Sprintf("end of era %d, high %s", m.Era, m.High())
 		}
 		return fmt.Sprintf("TC %d, high %s", m.View, m.High())
 	case *types.QCMsg:
-		return fmt.Sprintf("QC %d of %s", m.Slot.View, h.nameOf(m.Block))
+		return fmt.Sprintf("QC %d of %s", m.Slot.View, cl.nameOf(m.Block))
 	case *types.LaneDoneMsg:
 		return fmt.Sprintf("lane %d is done", m.Cert.Slot.Lane)
 	case *types.CoinShareMsg:
-		return h.statement(m.Body)
+		return cl.statement(m.Body)
 	case *types.CoinMsg:
 		best := "nothing of its lane"
 		if m.Best != nil {
-			best = "QC of " + h.nameOf(m.Best.Block)
+			best = "QC of " + cl.nameOf(m.Best.Block)
 		}
 		return fmt.Sprintf("coin of era %d with %s", m.Coin.Era, best)
 	case *types.HandOverMsg:
 		return fmt.Sprintf("hand-over into epoch %d: %s and %d closing blocks", m.Into,
-			h.nameOf(m.HandOver.Last.Hash()), len(m.HandOver.Closing))
+			cl.nameOf(m.HandOver.Last.Hash()), len(m.HandOver.Closing))
 	}
 	return fmt.Sprintf("%T", m)
 }

@@ -7,50 +7,50 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// Bounds of what is kept of votes.
+// Limits on retained votes.
 const (
-	maxViewsAhead  = 64 // votes and proposals further ahead are refused
-	copiesPerVoter = 4  // different signatures of one sender under one statement: all but one are forged
+	maxViewsAhead  = 64 // votes and proposals that are further ahead are rejected
+	copiesPerVoter = 4  // signatures per sender and statement, of which at most one is valid
 )
 
 // ballot counts the votes of one slot.
 type ballot struct {
 	tallies []*tally
-	called  bool // who is missing was asked for its vote (route_tree.go)
+	called  bool // the missing voters have been asked for their votes (route_tree.go)
 }
 
-// tally gathers the votes for one statement until their certificate is due.
+// tally collects the votes for one statement until the certificate is built.
 type tally struct {
 	vote        types.Vote
-	firstSender types.OperatorIndex // who sent the first
-	sinceMs     uint64              // when
+	firstSender types.OperatorIndex // sender of the first vote
+	sinceMs     uint64              // when the first vote arrived
 	parts       []part
-	signers     types.Bitmap // of all parts
-	weight      types.Weight // of signers: a certificate cannot have more
-	certifying  bool         // Certify is under way
-	askedMs     uint64       // since when
+	signers     types.Bitmap // union of the signers of all parts
+	weight      types.Weight // stake of signers, an upper bound until the votes are verified
+	certifying  bool         // a Certify effect is pending
+	askedMs     uint64       // when that effect was issued
 	timerSet    bool         // TimerCert is set
-	broadcast   bool         // Rule R3: the certificate goes to everybody
+	broadcast   bool         // broadcast the certificate once it is built (Rule R3)
 	subtree     subtreeProgress
 }
 
-// part is a vote, or what an inner node of the tree made of several.
+// part is a single vote, or an inner node's aggregate of several votes.
 type part struct {
 	types.Part
-	by   types.OperatorIndex // who sent it
+	by   types.OperatorIndex // the operator that sent it
 	from Peer
-	size int // of Signers
+	size int // number of signers
 }
 
-// voteForCandidates. Rule R3, for the proposals of the current view.
+// voteForCandidates votes for each pending proposal that meets all conditions of Rule R3, or of Rule R9 in a lane.
 func (m *Machine) voteForCandidates() {
 	for _, n := range m.candidates {
 		s := n.block.Slot
-		if !n.isAvailable || !m.mayVote(s) || !m.rules.justified(n.block) || !m.isVisible(n) {
+		if !n.isAvailable || !m.mayVote(s) || !m.rules.justified(n.block) || !m.matchesLocalView(n) {
 			continue
 		}
 		if s.Era.Steady() {
-			m.out.dropSigns(isSteadyVote) // asked for again after a restart, in the view before
+			m.out.dropSigns(isSteadyVote) // a restart may have requested the previous view's vote again
 			m.sign(m.rec.recordVote(&m.rules, n.block, n.hash))
 			m.complaints.addVote(s.View)
 			m.preparePayload(n)
@@ -60,7 +60,7 @@ func (m *Machine) voteForCandidates() {
 	}
 }
 
-// mayVote: Rule R3 in steady eras, Rule R9 in lanes.
+// mayVote applies Rule R3 in a steady era, and Rule R9 in a fallback era.
 func (m *Machine) mayVote(s types.Slot) bool {
 	if s.Era.Steady() {
 		return m.rules.mayVote(&m.rec, m.view, s)
@@ -68,8 +68,8 @@ func (m *Machine) mayVote(s types.Slot) bool {
 	return m.rules.mayVoteLane(&m.rec, s)
 }
 
-// onClaim takes in what gathers votes; its signatures are not checked yet.
-func (m *Machine) onClaim(from Peer, msg types.Message) {
+// onVoted handles a vote, an aggregate or a vote request. Its signatures have not been checked yet.
+func (m *Machine) onVoted(from Peer, msg types.Message) {
 	switch msg := msg.(type) {
 	case *types.VoteMsg:
 		m.addVote(from, msg)
@@ -80,20 +80,20 @@ func (m *Machine) onClaim(from Peer, msg types.Message) {
 	}
 }
 
-// addVote keeps a vote for as long as this node may need it, as leader of its view or of the next, or on the way there.
+// addVote checks a vote for evidence, and counts it if this node builds the certificate or forwards the vote.
 func (m *Machine) addVote(from Peer, v *types.VoteMsg) {
 	s := v.Body.Slot
 	if !m.isTimely(from, s) {
 		return
 	}
 	m.evidence.addVote(m, v)
-	m.seesVote(v)
+	m.checkSuspendedVote(v)
 	if makes, _ := m.collectsVotes(v.Body); makes || m.routeOf(s).keeps(m, s, v.Signer) {
 		m.addPart(v.Body, part{types.Part{Signers: types.NewBitmap(v.Signer), Sig: v.Sig}, v.Signer, from, 1})
 	}
 }
 
-// isTimely refuses votes of other eras and of views too far ahead.
+// isTimely rejects votes from other eras, and from views that are too far ahead.
 func (m *Machine) isTimely(from Peer, s types.Slot) bool {
 	if !m.isCurrent(s.Epoch, s.Era) {
 		m.reject(from, verify.OtherEra)
@@ -108,7 +108,7 @@ func (m *Machine) isTimely(from Peer, s types.Slot) bool {
 
 func (m *Machine) addPart(v types.Vote, p part) {
 	if v.Slot.View+1 < m.view {
-		return // late
+		return // too late to be useful
 	}
 	b := m.ballots[v.Slot]
 	if b == nil {
@@ -120,8 +120,9 @@ func (m *Machine) addPart(v types.Vote, p part) {
 	}
 }
 
-// tallyOf finds the statement's. Everybody may open one: who invents statements does not crowd out those that others
-// vote for.
+// tallyOf returns the tally for v, creating it if necessary. Each sender may create only one tally per slot, so a
+// Byzantine sender cannot displace honest votes by voting for made-up blocks. It returns nil if the sender has already
+// created one.
 func (b *ballot) tallyOf(v types.Vote, by types.OperatorIndex, nowMs uint64) *tally {
 	opened := false
 	for _, t := range b.tallies {
@@ -139,7 +140,7 @@ func (b *ballot) tallyOf(v types.Vote, by types.OperatorIndex, nowMs uint64) *ta
 }
 
 func (t *tally) add(p part, weights []types.Weight) bool {
-	if t.signers.Intersects(p.Signers) { // else it is new
+	if t.signers.Intersects(p.Signers) { // a part without overlap cannot be a duplicate
 		copies := 0
 		for i := range t.parts {
 			if o := &t.parts[i]; o.by == p.by {
@@ -164,8 +165,8 @@ func (t *tally) count(p *part, weights []types.Weight) {
 	}
 }
 
-// disjoint are parts that share no signer, the larger ones first: a single vote fills the hole that a missing or bad
-// part leaves, and never keeps a good one out.
+// disjoint selects parts that have no signer in common, largest first. A single vote can therefore fill the gap that a
+// missing or invalid aggregate leaves, but never displaces a valid aggregate.
 func (t *tally) disjoint(weights []types.Weight) (parts []types.Part, sum tally) {
 	order := slices.Clone(t.parts)
 	slices.SortStableFunc(order, func(a, b part) int { return b.size - a.size })
@@ -178,15 +179,15 @@ func (t *tally) disjoint(weights []types.Weight) (parts []types.Part, sum tally)
 	return parts, sum
 }
 
-// certifyIfDue asks for the certificate once its votes are there: at once as the next leader, or when everybody does;
-// else as the leader of the view, only when no proposal follows in time.
+// certifyIfDue requests the certificate once the tally has a quorum. The next leader does so immediately, as does every
+// node if votes are broadcast. The block's proposer only does so if the next proposal does not arrive in time.
 func (m *Machine) certifyIfDue(t *tally) {
 	s := t.vote.Slot
 	route := m.routeOf(s)
 	route.tallied(m, t)
-	makes, next := m.collectsVotes(t.vote)
+	builds, next := m.collectsVotes(t.vote)
 	switch {
-	case t.certifying || t.weight < m.committee.Quorum() || !makes:
+	case t.certifying || t.weight < m.committee.Quorum() || !builds:
 	case next:
 		m.requestQC(t)
 		if m.owesCertificate(t.vote) {
@@ -201,16 +202,17 @@ func (m *Machine) certifyIfDue(t *tally) {
 	}
 }
 
-// owesCertificate reports whether this node proposed a vote's block, and another one has yet to propose on top of it.
-// That it has the certificate says nothing of the others: each decides whether votes go to everybody (Rule R3).
+// owesCertificate reports whether this node proposed the block and the next leader has not extended it yet. The
+// proposer must then still be ready to broadcast the certificate. Other nodes may lack it, because each node decides
+// for itself whether to broadcast its vote (Rule R3).
 func (m *Machine) owesCertificate(v types.Vote) bool {
 	n := m.forks.nodes[v.Block]
 	return v.Slot.Lane == 0 && n != nil && n.block.Header.Proposer == m.self && !m.leadsAfter(n) &&
 		m.highestProposal <= v.Slot.View
 }
 
-// awaitSuccessor. Rule R3: the next leader has half of tau to show the certificate (onCertTimer), and less when the
-// votes came late: the last eighth of the view is for the certificate to reach those who would give the view up.
+// awaitSuccessor gives the next leader half of the view timeout to propose (Rule R3). If the votes arrived late, the
+// wait is shorter, so that the last eighth of the view remains for broadcasting the certificate before others time out.
 func (m *Machine) awaitSuccessor(t *tally) {
 	if t.timerSet {
 		return
@@ -231,7 +233,8 @@ func (m *Machine) requestQC(t *tally) {
 	}
 }
 
-// onCertTimer. Rule R3: leader v that sees no proposal of v+1 broadcasts QC(v), so that a dead successor loses nothing.
+// onCertTimer broadcasts the certificate of this node's block if the next leader has not proposed (Rule R3). The block
+// is then not lost if that leader is offline.
 func (m *Machine) onCertTimer(s types.Slot) {
 	b := m.ballots[s]
 	if b == nil || !m.isCurrent(s.Epoch, s.Era) || m.highestProposal > s.View || m.view > s.View+1 {
@@ -249,15 +252,15 @@ func (m *Machine) onCertTimer(s types.Slot) {
 	}
 }
 
-// onCertified takes the answer to Certify in.
+// onCertified handles the response to Certify.
 func (m *Machine) onCertified(e Certified) error {
 	if e.Alive {
-		m.sawVote(e)
+		m.onSuspendedVoteChecked(e)
 		return nil
 	}
 	b := m.ballots[e.Vote.Slot]
 	if b == nil {
-		return nil // its view is over
+		return nil // the view has ended
 	}
 	i := slices.IndexFunc(b.tallies, func(t *tally) bool { return t.vote == e.Vote })
 	if i < 0 {
@@ -288,7 +291,7 @@ func (m *Machine) dropForged(t *tally, bad []types.Part) {
 	m.dropParts(t, bad)
 	switch {
 	case len(bad) == 0:
-		// The shell could not say: the votes stay, the next one asks again.
+		// The caller could not identify the invalid votes. Keep them all, and retry when the next vote arrives.
 	case t.broadcast:
 		m.onCertTimer(t.vote.Slot)
 	default:
@@ -297,7 +300,7 @@ func (m *Machine) dropForged(t *tally, bad []types.Part) {
 	}
 }
 
-// dropParts forgets parts whose signatures are bad, and says who sent them.
+// dropParts removes the parts with invalid signatures, and reports the peers that sent them.
 func (m *Machine) dropParts(t *tally, bad []types.Part) {
 	kept := t.parts[:0]
 	for _, p := range t.parts {

@@ -2,10 +2,9 @@ package verify
 
 import "github.com/espresso-avs/espresso/core/types"
 
-// Messages verifies what many operators say at about the same time, as when they give a view up: all signatures and
-// certificates in one product of pairings, a certificate that several of them carry only once, and only when that fails
-// a bisection that finds the bad messages. The answers are those of Message for each by itself: ms[i] holds iff errs[i]
-// is nil.
+// Messages verifies many messages at once, such as the timeouts of a failed view. It checks all signatures in one
+// multi-pairing, and checks a certificate only once even if several messages carry it. If that fails, it bisects to
+// find the invalid messages. The results equal those of Message: ms[i] is valid if and only if errs[i] is nil.
 func (v *Verifier) Messages(ms []types.Message) (held []Verified[types.Message], errs []error) {
 	t := batchVerification{crypto: v.cfg.Crypto, checks: make([]check, len(ms)), errs: make([]error, len(ms)),
 		good: map[claimID]struct{}{}}
@@ -28,15 +27,15 @@ func (v *Verifier) Messages(ms []types.Message) (held []Verified[types.Message],
 	return held, t.errs
 }
 
-// batchVerification finds out which of several messages' claims hold.
+// batchVerification determines which messages of a batch have valid signatures.
 type batchVerification struct {
 	crypto Crypto
 	checks []check
 	errs   []error
-	good   map[claimID]struct{} // claims that hold
+	good   map[claimID]struct{} // signature checks that have passed
 }
 
-// claimID is a claim's identity; the digest stands for the epoch, too.
+// claimID identifies a signature check. The digest includes the epoch, so it also determines the committee.
 type claimID struct {
 	digest  types.Hash
 	signers string
@@ -45,29 +44,29 @@ type claimID struct {
 
 func (c *Claim) id() claimID { return claimID{c.Digest, string(c.Signers), c.Sig} }
 
-// verifyAll tries the messages at these places together, and by halves when that fails; bad says that one of them is
-// known to be. It reports whether all hold.
-func (t *batchVerification) verifyAll(at []int, bad bool) bool {
+// verifyAll verifies the messages with the given indexes together, and bisects if that fails. bad means that one of
+// them is already known to be invalid. It reports whether all are valid.
+func (b *batchVerification) verifyAll(at []int, bad bool) bool {
 	if !bad || len(at) == 1 {
-		if err := t.verify(at); err == nil || len(at) == 1 {
-			t.setResult(at, err)
+		if err := b.verify(at); err == nil || len(at) == 1 {
+			b.setResult(at, err)
 			return err == nil
 		}
 	}
 	mid := len(at) / 2
-	first := t.verifyAll(at[:mid], false)
-	t.verifyAll(at[mid:], first)
+	first := b.verifyAll(at[:mid], false)
+	b.verifyAll(at[mid:], first)
 	return false
 }
 
-// verify checks the claims that are not known to hold, each once.
-func (t *batchVerification) verify(at []int) error {
+// verify performs each signature check of the messages once, skipping those that have already passed.
+func (b *batchVerification) verify(at []int) error {
 	var claims []Claim
 	asked := map[claimID]struct{}{}
 	for _, i := range at {
-		for _, c := range t.checks[i].claims {
+		for _, c := range b.checks[i].claims {
 			id := c.id()
-			_, good := t.good[id]
+			_, good := b.good[id]
 			if _, twice := asked[id]; good || twice {
 				continue
 			}
@@ -78,20 +77,20 @@ func (t *batchVerification) verify(at []int) error {
 	if len(claims) == 0 {
 		return nil
 	}
-	if err := t.crypto.Verify(claims...); err != nil {
+	if err := b.crypto.Verify(claims...); err != nil {
 		return &Error{BadSignature, err}
 	}
 	for id := range asked {
-		t.good[id] = struct{}{}
+		b.good[id] = struct{}{}
 	}
 	return nil
 }
 
-// setResult notes the verdict on the signatures, or on what comes after them.
-func (t *batchVerification) setResult(at []int, err error) {
+// setResult stores the result of the signature checks. If they passed, it runs the remaining checks.
+func (b *batchVerification) setResult(at []int, err error) {
 	for _, i := range at {
-		if t.errs[i] = err; err == nil {
-			t.errs[i] = t.checks[i].finish()
+		if b.errs[i] = err; err == nil {
+			b.errs[i] = b.checks[i].finish()
 		}
 	}
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// countingCrypto counts products of pairings.
+// countingCrypto counts multi-pairings.
 type countingCrypto struct {
 	verify.BLS
 	n int
@@ -24,27 +24,25 @@ func (c *countingCrypto) Verify(claims ...verify.Claim) error {
 	return c.BLS.Verify(claims...)
 }
 
-// failedView is what n operators say when they give view 3 up, every fourth with an older certificate than the others.
-func (w *testCommittee) failedView(t testing.TB, n int) []types.Message {
-	b1 := w.block(1, w.genesis, types.HandOverQC(0, w.genesis.Hash()))
-	q1 := w.certify(t, b1, upTo(n)...)
-	q2 := w.certify(t, w.block(2, b1, q1), upTo(n)...)
+// failedView returns the timeouts of n operators for view 3. Every fourth one has an older certificate.
+func (te *testCommittee) failedView(t testing.TB, n int) []types.Message {
+	b1 := te.block(1, te.genesis, types.HandOverQC(0, te.genesis.Hash()))
+	q1 := te.certify(t, b1, upTo(n)...)
+	q2 := te.certify(t, te.block(2, b1, q1), upTo(n)...)
 	ms := make([]types.Message, n)
 	for i := range ms {
-		ms[i] = w.timeout(types.OperatorIndex(i), []types.QC{q1, q2, q2, q2}[i%4])
+		ms[i] = te.timeout(types.OperatorIndex(i), []types.QC{q1, q2, q2, q2}[i%4])
 	}
 	return ms
 }
 
-func (w *testCommittee) timeout(by types.OperatorIndex, cert types.QC) *types.TimeoutMsg {
+func (te *testCommittee) timeout(by types.OperatorIndex, cert types.QC) *types.TimeoutMsg {
 	body := types.Timeout{View: 3, High: cert.Rank()}
-	return &types.TimeoutMsg{Signed: types.Signed[types.Timeout]{Body: body, Signer: by, Sig: w.sign(by, body)},
+	return &types.TimeoutMsg{Signed: types.Signed[types.Timeout]{Body: body, Signer: by, Sig: te.sign(by, body)},
 		Cert: cert}
 }
 
-// TestMessagesTogetherAreMessagesOneByOne compares the product of pairings and its bisection with the slow way,
-// whatever is bad among them.
-func TestMessagesTogetherAreMessagesOneByOne(t *testing.T) {
+func TestMessagesAgreesWithMessage(t *testing.T) {
 	const n = 12
 	w := newTestCommitteeOf(t, n)
 	ms := w.failedView(t, n)
@@ -80,8 +78,7 @@ func TestMessagesTogetherAreMessagesOneByOne(t *testing.T) {
 	}
 }
 
-// A failed view costs one product of pairings, one bad signature a bisection, and no more.
-func TestABadTimeoutCostsOneBisection(t *testing.T) {
+func TestMessagesBisectsOnceForOneInvalidTimeout(t *testing.T) {
 	const n = 16
 	w := newTestCommitteeOf(t, n)
 	ms := w.failedView(t, n)
@@ -119,8 +116,8 @@ func upTo(n int) []types.OperatorIndex {
 	return all
 }
 
-// BenchmarkFailedView verifies the timeouts of a view, all together and one by one. It reports processor time, which
-// says the same on a busy machine.
+// BenchmarkFailedView verifies the timeouts of a view, as a batch and one by one. It reports CPU time, which does not
+// depend on the machine's load.
 func BenchmarkFailedView(b *testing.B) {
 	together := func(v *verify.Verifier, ms []types.Message) error {
 		_, errs := v.Messages(ms)
@@ -140,20 +137,20 @@ func BenchmarkFailedView(b *testing.B) {
 		for name, verified := range map[string]func(*verify.Verifier, []types.Message) error{
 			"together": together, "apart": apart} {
 			b.Run(fmt.Sprintf("n=%d/%s", n, name), func(b *testing.B) {
-				began := processor(b)
+				began := cpuTime(b)
 				for b.Loop() {
 					if err := verified(w.newVerifier(), ms); err != nil {
 						b.Fatal(err)
 					}
 				}
-				b.ReportMetric(float64((processor(b)-began).Microseconds())/1000/float64(b.N), "cpu-ms/view")
+				b.ReportMetric(float64((cpuTime(b)-began).Microseconds())/1000/float64(b.N), "cpu-ms/view")
 			})
 		}
 	}
 }
 
-// processor is the time that this process has had on all cores.
-func processor(b *testing.B) time.Duration {
+// cpuTime returns the CPU time that this process has used.
+func cpuTime(b *testing.B) time.Duration {
 	b.Helper()
 	var u syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {

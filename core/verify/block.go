@@ -14,8 +14,8 @@ func (c *check) proposal(m *types.ProposalMsg) error {
 	return c.signed(m.Statement(), m.Block.Slot.Epoch, m.Block.Header.Proposer, m.Sig)
 }
 
-// block checks what a block says by itself; what depends on its parent, on the clock or on L1 is the machine's
-// (docs/protocol.md, section 5).
+// block performs the checks that need only the block itself. Package hotshot checks everything that depends on the
+// parent, the clock or L1 (docs/protocol.md, section 5).
 func (c *check) block(b *types.Block) error {
 	if err := c.shape(b.Slot); err != nil {
 		return err
@@ -29,7 +29,8 @@ func (c *check) block(b *types.Block) error {
 	}
 	if b.Cert.Slot != b.Words.Justify || b.Cert.Block != b.Parent || b.Cert.Slot.Epoch != b.Slot.Epoch ||
 		!b.Cert.Rank().Less(b.Slot.Rank()) {
-		return refuse(BadJustify, "certificate %s of block %s under slot %s", b.Cert.Slot, b.Cert.Block.Short(), b.Slot)
+		return rejectf(BadJustify, "certificate %s of block %s cannot justify slot %s", b.Cert.Slot,
+			b.Cert.Block.Short(), b.Slot)
 	}
 	if err := c.justify(b); err != nil {
 		return err
@@ -51,7 +52,7 @@ func (c *check) block(b *types.Block) error {
 func (c *check) payload(b *types.Block) error {
 	h := &b.Header
 	if h.PayloadSize > c.v.cfg.Params.MaxPayload {
-		return refuse(PayloadSize, "%d bytes, limit %d", h.PayloadSize, c.v.cfg.Params.MaxPayload)
+		return rejectf(PayloadSize, "%d bytes, limit %d", h.PayloadSize, c.v.cfg.Params.MaxPayload)
 	}
 	if err := c.da(b); err != nil {
 		return err
@@ -59,20 +60,20 @@ func (c *check) payload(b *types.Block) error {
 	return Namespaces(b.Namespaces, h.PayloadSize)
 }
 
-// da checks the certificate of the committee for data availability behind the header's hash (docs/tiramisu.md,
-// "Mascarpone"). A block stands without one.
+// da checks the DA committee's certificate against the hash in the header (docs/tiramisu.md). A block is also valid
+// without such a certificate.
 func (c *check) da(b *types.Block) error {
 	switch {
 	case b.DA == nil && b.Header.DACert.IsZero():
 		return nil
 	case b.DA == nil:
-		return refuse(BadDA, "the certificate behind the header's hash is missing")
+		return rejectf(BadDA, "the header has a DA certificate hash, but the certificate is missing")
 	case c.v.cfg.Mascarpone == nil:
-		return refuse(BadDA, "no committee for data availability")
+		return rejectf(BadDA, "this verifier has no DA committee")
 	}
 	draws, ok := c.v.cfg.Mascarpone(b.Slot.Epoch)
 	if !ok {
-		return refuse(BadDA, "no committee for data availability in epoch %d", b.Slot.Epoch)
+		return rejectf(BadDA, "the DA committee of epoch %d is unknown", b.Slot.Epoch)
 	}
 	if err := draws.Check(&b.Header, b.Slot.Epoch, b.DA); err != nil {
 		return &Error{BadDA, err}
@@ -86,24 +87,24 @@ func (c *check) da(b *types.Block) error {
 	return nil
 }
 
-// Namespaces checks a namespace table: ascending ids, contiguous non-empty ranges from 0 to the payload's length
-// (docs/tiramisu.md). Whether the commitment binds it is checked with the shares.
+// Namespaces checks a namespace table. The ids must be ascending, and the ranges must be non-empty and cover the
+// payload without gaps (docs/tiramisu.md). Whether the table matches the payload commitment is checked with the shares.
 func Namespaces(table []types.Namespace, size uint64) error {
 	if len(table) > types.MaxNamespaces {
-		return refuse(BadNamespaces, "%d rows, limit %d", len(table), types.MaxNamespaces)
+		return rejectf(BadNamespaces, "%d rows, limit %d", len(table), types.MaxNamespaces)
 	}
 	end := uint32(0)
 	for i, n := range table {
 		if i > 0 && n.ID <= table[i-1].ID {
-			return refuse(BadNamespaces, "id %d after %d", n.ID, table[i-1].ID)
+			return rejectf(BadNamespaces, "namespace %d follows namespace %d", n.ID, table[i-1].ID)
 		}
 		if n.End <= end {
-			return refuse(BadNamespaces, "namespace %d ends at %d, after %d", n.ID, n.End, end)
+			return rejectf(BadNamespaces, "namespace %d ends at byte %d, but starts at byte %d", n.ID, n.End, end)
 		}
 		end = n.End
 	}
 	if uint64(end) != size {
-		return refuse(BadNamespaces, "the table ends at %d of %d bytes", end, size)
+		return rejectf(BadNamespaces, "the table covers %d of %d bytes", end, size)
 	}
 	return nil
 }

@@ -6,13 +6,14 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// cacheSize bounds each of the cache's two generations: about 100 KiB in all.
+// cacheSize is the number of entries in each of the cache's two generations, about 100 KiB in total.
 const cacheSize = 1024
 
-// cache remembers the certificates that were found good, by the hash of all their bytes (signers and signature
-// included): a hit says exactly what the pairing would say. Two generations make it forget the old ones.
+// cache remembers valid certificates. The key is the hash of all of a certificate's bytes, including signers and
+// signature, so a hit cannot accept anything that the pairing would reject. When the newer generation is full, the
+// older one is evicted.
 type cache struct {
-	mu       sync.Mutex // guards young and old
+	mu       sync.Mutex // guards recent and older
 	recent   map[types.Hash]struct{}
 	older    map[types.Hash]struct{}
 	capacity int

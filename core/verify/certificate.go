@@ -2,7 +2,7 @@ package verify
 
 import "github.com/espresso-avs/espresso/core/types"
 
-// qc checks a certificate: shape, weight, and one claim, unless the same bytes were found good before.
+// qc checks a quorum certificate's form, stake and signature, unless the same bytes have been verified before.
 func (c *check) qc(q *types.QC) error {
 	if q.Slot.IsHandOver() {
 		return c.opening(q)
@@ -22,18 +22,19 @@ func (c *check) qc(q *types.QC) error {
 	return c.aggregate(com, com.Quorum(), q.Vote(), q.Signers, q.Sig)
 }
 
-// vote checks the shape of a vote's statement.
+// vote checks that a vote's slot can exist, and that its justify is an earlier rank of the same epoch.
 func (c *check) vote(v types.Vote) error {
 	if err := c.shape(v.Slot); err != nil {
 		return err
 	}
 	if v.Justify.Epoch != v.Slot.Epoch || !v.Justify.Less(v.Slot.Rank()) {
-		return refuse(BadJustify, "justify %s under slot %s", v.Justify, v.Slot)
+		return rejectf(BadJustify, "rank %s cannot justify slot %s", v.Justify, v.Slot)
 	}
 	return nil
 }
 
-// qcMsg: a lane's certificate may come without its coin, and then counts in its lane only.
+// qcMsg checks a certificate message. A lane's certificate may arrive without its coin, and then only counts within
+// that lane.
 func (c *check) qcMsg(m *types.QCMsg) error {
 	if m.Coin != nil {
 		if err := c.endorsed(&m.QC, m.Coin); err != nil {
@@ -50,8 +51,12 @@ func (c *check) voteMsg(m *types.VoteMsg) error {
 	return c.signed(m.Body, m.Body.Slot.Epoch, m.Signer, m.Sig)
 }
 
-// tc checks a timeout certificate (section 2): distinct ranks in ascending order, disjoint signers, quorum weight, and
-// an attached certificate of exactly the highest rank.
+// tc checks a timeout certificate (docs/protocol.md, section 2). Its groups must have ascending ranks and disjoint
+// signers that add up to a quorum. It must include a QC of exactly the highest rank.
+//
+// The next leader must extend that QC. Without the QC as proof, a Byzantine signer could report a rank that does not
+// exist, and no leader could ever satisfy the TC. Without disjoint groups, it could count its stake several times and
+// replace the honest signer whose high QC protects a committed block.
 func (c *check) tc(t *types.TC) error {
 	if err := c.timeoutRank(t.Rank()); err != nil {
 		return err
@@ -73,7 +78,8 @@ func (c *check) tc(t *types.TC) error {
 		return err
 	}
 	if t.Highest.Rank() != t.High() {
-		return refuse(BadHigh, "certificate %s, highest group %s", t.Highest.Rank(), t.High())
+		return rejectf(BadHigh, "the certificate has rank %s, but the highest group reports %s", t.Highest.Rank(),
+			t.High())
 	}
 	c.newlyVerified = append(c.newlyVerified, id)
 	return c.qc(&t.Highest)
@@ -88,10 +94,10 @@ func (c *check) groups(com Committee, t *types.TC) error {
 			return err
 		}
 		if i > 0 && !t.Groups[i-1].High.Less(g.High) {
-			return refuse(BadGroups, "group %d: rank %s after %s", i, g.High, t.Groups[i-1].High)
+			return rejectf(BadGroups, "group %d: rank %s is not higher than %s", i, g.High, t.Groups[i-1].High)
 		}
 		if g.Signers.Count() == 0 || c.v.rules.countsTwice(seen, g.Signers) {
-			return refuse(BadGroups, "group %d is empty or counts a signer twice", i)
+			return rejectf(BadGroups, "group %d is empty or counts a signer twice", i)
 		}
 		w, err := com.Weight(g.Signers)
 		if err != nil {
@@ -104,30 +110,30 @@ func (c *check) groups(com Committee, t *types.TC) error {
 		c.claims = append(c.claims, Claim{com, g.Signers, types.Digest(c.v.separator, t.Timeout(g)), g.Sig})
 	}
 	if total < com.Quorum() {
-		return refuse(NoQuorum, "weight %d, want %d", total, com.Quorum())
+		return rejectf(NoQuorum, "the signers have weight %d, but %d is required", total, com.Quorum())
 	}
 	return nil
 }
 
-// timeoutRank: a view of a steady era may be given up, or the whole era (Rule R7); view 0 only where an era begins
-// after a fallback (Rule R11).
+// timeoutRank checks that a timeout is for a view of a steady era, or for the whole era (Rule R7). View 0 exists only
+// in an era that follows a fallback (Rule R11).
 func (c *check) timeoutRank(r types.Rank) error {
 	if !r.Era.Steady() || r.View == 0 && r.Era == 0 {
-		return refuse(BadSlot, "timeout for %s", r)
+		return rejectf(BadSlot, "%s cannot be timed out", r)
 	}
 	return nil
 }
 
-// highRank: the certificate is of the same epoch (so no rank below its hand-over) and older than the view that is given
-// up.
+// highRank checks that a reported high QC is from the timeout's epoch, and older than the view that timed out.
 func highRank(high, view types.Rank) error {
 	if high.Epoch != view.Epoch || !high.Less(view) {
-		return refuse(BadHigh, "high rank %s in a timeout for %s", high, view)
+		return rejectf(BadHigh, "high rank %s in a timeout for %s", high, view)
 	}
 	return nil
 }
 
-// timeout: it counts only with the certificate of exactly its high rank (section 2).
+// timeout checks a timeout message. It must carry a certificate of exactly the rank that it reports, because otherwise
+// a TC that includes it could not be proven (see tc).
 func (c *check) timeout(m *types.TimeoutMsg) error {
 	rank := types.Rank{Epoch: m.Body.Epoch, Era: m.Body.Era, View: m.Body.View}
 	if err := c.timeoutRank(rank); err != nil {
@@ -137,7 +143,7 @@ func (c *check) timeout(m *types.TimeoutMsg) error {
 		return err
 	}
 	if !c.v.rules.hasRank(&m.Cert, m.Body.High) {
-		return refuse(BadHigh, "certificate %s, timeout names %s", m.Cert.Rank(), m.Body.High)
+		return rejectf(BadHigh, "the certificate has rank %s, but the timeout reports %s", m.Cert.Rank(), m.Body.High)
 	}
 	if err := c.endorsed(&m.Cert, m.Coin); err != nil {
 		return err

@@ -5,33 +5,33 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// shape says which slots can be: leaders' views from 1 in steady eras, lanes of members and heights 1 and 2 in fallback
-// eras (docs/protocol.md, section 1).
+// shape checks that a slot can exist. A steady era has views from 1 and no lanes. A fallback era has views 1 and 2 in
+// each member's lane (docs/protocol.md, section 1).
 func (c *check) shape(s types.Slot) error {
 	if s.Era.Steady() {
 		if s.Lane != 0 || s.View == 0 || s.View == types.ViewEra {
-			return refuse(BadSlot, "slot %s", s)
+			return rejectf(BadSlot, "slot %s cannot exist", s)
 		}
 		return nil
 	}
 	if s.Lane == 0 || s.View != 1 && s.View != 2 {
-		return refuse(BadSlot, "slot %s", s)
+		return rejectf(BadSlot, "slot %s cannot exist", s)
 	}
 	com, err := c.committee(s.Epoch)
 	if err != nil {
 		return err
 	}
 	if uint64(s.Lane) > uint64(com.N()) {
-		return refuse(BadSlot, "lane %d of %d", s.Lane, com.N())
+		return rejectf(BadSlot, "lane %d in a committee of %d", s.Lane, com.N())
 	}
 	return nil
 }
 
-// coin checks that the coin of a fallback era is out and elects its lane (Rule R10): Coin signatures of quorum weight,
-// or, of a dealt coin, enough tosses.
+// coin checks that a fallback era's coin has been released and elects the stated lane (Rule R10). A dealt coin needs
+// enough shares. Otherwise the certificate needs the signatures of a quorum.
 func (c *check) coin(k *types.CoinCert) error {
 	if k.Era.Steady() {
-		return refuse(BadCoin, "coin of the steady era %d", k.Era)
+		return rejectf(BadCoin, "era %d is steady and has no coin", k.Era)
 	}
 	com, err := c.committee(k.Epoch)
 	if err != nil {
@@ -46,31 +46,33 @@ func (c *check) coin(k *types.CoinCert) error {
 	c.newlyVerified = append(c.newlyVerified, id)
 	if dealt := com.Dealt(); dealt != nil {
 		if !dealt.Enough(k.Signers) {
-			return refuse(NoQuorum, "%d operators toss too little", k.Signers.Count())
+			return rejectf(NoQuorum, "the coin shares of %d operators are not enough", k.Signers.Count())
 		}
 		c.afterSignatures = append(c.afterSignatures, func() error { return c.v.checkDealtCoin(com, dealt, k) })
 		return nil
 	}
 	if len(k.Sigs) != 1 || k.Lane != com.Drawn(k.Era) {
-		return refuse(BadCoin, "lane %d with %d signatures, the coin elects %d", k.Lane, len(k.Sigs), com.Drawn(k.Era))
+		return rejectf(BadCoin, "lane %d with %d signatures, but the coin elects lane %d", k.Lane, len(k.Sigs),
+			com.Drawn(k.Era))
 	}
 	return c.aggregate(com, com.Quorum(), types.Coin{Epoch: k.Epoch, Era: k.Era}, k.Signers, k.Sigs[0])
 }
 
-// checkDealtCoin: the tosses are their signers', and their coin elects the lane.
+// checkDealtCoin checks each share of a dealt coin, and that the resulting value elects the stated lane.
 func (v *Verifier) checkDealtCoin(com Committee, dealt committee.Coin, k *types.CoinCert) error {
 	lane, err := v.tosses.electedLane(com, dealt, types.Digest(v.separator, types.Toss{Epoch: k.Epoch, Era: k.Era}), k)
 	if err != nil {
 		return &Error{BadCoin, err}
 	}
 	if lane != k.Lane {
-		return refuse(BadCoin, "lane %d, the coin elects %d", k.Lane, lane)
+		return rejectf(BadCoin, "lane %d, but the coin elects lane %d", k.Lane, lane)
 	}
 	return nil
 }
 
-// endorsed: a certificate of a lane counts outside its era only with the coin that elects the lane (section 1). A
-// steady one needs none, and may come without.
+// endorsed checks that a lane's certificate is accompanied by the coin that elects the lane. The lanes of an era
+// conflict with each other, so accepting any other lane outside its era could fork the chain. A certificate from a
+// steady era needs no coin.
 func (c *check) endorsed(q *types.QC, k *types.CoinCert) error {
 	if k != nil {
 		if err := c.coin(k); err != nil {
@@ -81,50 +83,51 @@ func (c *check) endorsed(q *types.QC, k *types.CoinCert) error {
 		return nil
 	}
 	if k == nil || k.Epoch != q.Slot.Epoch || k.Era != q.Slot.Era {
-		return refuse(BadCoin, "certificate of lane slot %s without its era's coin", q.Slot)
+		return rejectf(BadCoin, "the certificate for lane slot %s lacks its era's coin", q.Slot)
 	}
 	if k.Lane != q.Slot.Lane {
-		return refuse(BadCoin, "certificate of lane %d, the coin elects %d", q.Slot.Lane, k.Lane)
+		return rejectf(BadCoin, "the certificate is from lane %d, but the coin elects lane %d", q.Slot.Lane, k.Lane)
 	}
 	return nil
 }
 
-// justify checks how a block stands on its certificate, as far as the block alone shows it (Rules R3 and R9): in a
-// lane, height 1 carries the certificate that ended the steady era before, and height 2 stands on height 1; everywhere
-// else a lane's certificate comes with its coin.
+// justify checks that a block carries the certificates that its slot requires (Rules R3 and R9). The first block of a
+// lane must carry the era timeout certificate, and the second must extend the first. Any other block that extends a
+// lane must carry that era's coin.
 func (c *check) justify(b *types.Block) error {
 	s, j := b.Slot, b.Cert.Slot
 	if !s.Era.Steady() && s.View == 2 {
 		if j != (types.Slot{Epoch: s.Epoch, Era: s.Era, View: 1, Lane: s.Lane}) || b.TC != nil || b.Coin != nil {
-			return refuse(BadJustify, "height 2 of lane %d on %s", s.Lane, j)
+			return rejectf(BadJustify, "the second block of lane %d extends %s instead of its first block", s.Lane, j)
 		}
 		return nil
 	}
 	if !s.Era.Steady() && (j.Era == s.Era || b.TC == nil || b.TC.Epoch != s.Epoch || b.TC.Era+1 != s.Era ||
 		b.TC.View != types.ViewEra) {
-		return refuse(BadJustify, "height 1 of lane %d without the certificate that ended era %d", s.Lane, s.Era-1)
+		return rejectf(BadJustify, "the first block of lane %d lacks the certificate that ended era %d", s.Lane,
+			s.Era-1)
 	}
 	if s.Era.Steady() && b.TC != nil && b.TC.View == types.ViewEra {
-		return refuse(BadJustify, "a steady block on the end of an era")
+		return rejectf(BadJustify, "a block of a steady era carries an era timeout certificate")
 	}
 	return c.endorsed(&b.Cert, b.Coin)
 }
 
-// laneDone: height 2 of a lane is certified (Rule R9).
+// laneDone checks that a certificate is for the second block of a lane (Rule R9).
 func (c *check) laneDone(q *types.QC) error {
 	if q.Slot.Era.Steady() || q.Slot.View != 2 {
-		return refuse(BadSlot, "a lane that is done at %s", q.Slot)
+		return rejectf(BadSlot, "slot %s does not complete a lane", q.Slot)
 	}
 	return c.qc(q)
 }
 
-// coinMsg: the coin, and a certificate of the lane that it elects (Rule R10).
+// coinMsg checks a coin, and that the optional certificate is from the lane that it elects (Rule R10).
 func (c *check) coinMsg(m *types.CoinMsg) error {
 	if m.Best == nil {
 		return c.coin(&m.Coin)
 	}
 	if m.Best.Slot.Lane == 0 {
-		return refuse(BadCoin, "a steady certificate with the coin")
+		return rejectf(BadCoin, "the coin comes with a certificate from a steady era")
 	}
 	if err := c.endorsed(m.Best, &m.Coin); err != nil {
 		return err
@@ -134,7 +137,7 @@ func (c *check) coinMsg(m *types.CoinMsg) error {
 
 func (c *check) coinShare(m *types.CoinShareMsg) error {
 	if m.Body.Era.Steady() {
-		return refuse(BadCoin, "share for the steady era %d", m.Body.Era)
+		return rejectf(BadCoin, "coin share for era %d, which is steady", m.Body.Era)
 	}
 	com, err := c.committee(m.Body.Epoch)
 	if err != nil {

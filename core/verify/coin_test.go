@@ -7,8 +7,7 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// fallbackEra is era 1 after era 0 was given up with q2 as its highest certificate: the FTC, the coin, and both blocks
-// of the elected lane.
+// fallbackEra holds the era timeout certificate, the coin and the elected lane's blocks for era 1.
 type fallbackEra struct {
 	lane   types.Lane
 	high   types.QC
@@ -18,33 +17,32 @@ type fallbackEra struct {
 	q1, q2 types.QC
 }
 
-func (w *testCommittee) coin(t testing.TB, era types.Era, signers ...types.OperatorIndex) types.CoinCert {
-	return types.CoinCert{Era: era, Lane: w.com.Drawn(era), Signers: types.NewBitmap(signers...),
-		Sigs: []types.Signature{w.aggregate(t, types.Coin{Era: era}, signers...)}}
+func (te *testCommittee) coin(t testing.TB, era types.Era, signers ...types.OperatorIndex) types.CoinCert {
+	return types.CoinCert{Era: era, Lane: te.com.Drawn(era), Signers: types.NewBitmap(signers...),
+		Sigs: []types.Signature{te.aggregate(t, types.Coin{Era: era}, signers...)}}
 }
 
-func (w *testCommittee) fallback(t testing.TB, shift types.Lane) *fallbackEra {
+func (te *testCommittee) fallback(t testing.TB, shift types.Lane) *fallbackEra {
 	t.Helper()
-	_, b2, _, q2 := w.chain(t)
-	f := &fallbackEra{lane: (w.com.Drawn(1)-1+shift)%4 + 1, high: q2, coin: w.coin(t, 1, 0, 1, 3)}
-	f.ftc = w.timeoutCert(t, types.ViewEra, map[types.Rank][]types.OperatorIndex{q2.Rank(): {0, 1, 2}},
+	_, b2, _, q2 := te.chain(t)
+	f := &fallbackEra{lane: (te.com.Drawn(1)-1+shift)%4 + 1, high: q2, coin: te.coin(t, 1, 0, 1, 3)}
+	f.ftc = te.timeoutCert(t, types.ViewEra, map[types.Rank][]types.OperatorIndex{q2.Rank(): {0, 1, 2}},
 		[]types.Rank{q2.Rank()}, q2)
-	f.f1 = w.laneBlock(f.lane, 1, b2, q2)
+	f.f1 = te.laneBlock(f.lane, 1, b2, q2)
 	f.f1.TC = &f.ftc
-	f.q1 = w.certify(t, f.f1, 0, 1, 2)
-	f.f2 = w.laneBlock(f.lane, 2, f.f1, f.q1)
-	f.q2 = w.certify(t, f.f2, 1, 2, 3)
+	f.q1 = te.certify(t, f.f1, 0, 1, 2)
+	f.f2 = te.laneBlock(f.lane, 2, f.f1, f.q1)
+	f.q2 = te.certify(t, f.f2, 1, 2, 3)
 	return f
 }
 
-func (w *testCommittee) laneBlock(lane types.Lane, view types.View, parent *types.Block, cert types.QC) *types.Block {
-	b := w.block(view, parent, cert)
+func (te *testCommittee) laneBlock(lane types.Lane, view types.View, parent *types.Block, cert types.QC) *types.Block {
+	b := te.block(view, parent, cert)
 	b.Slot.Era, b.Slot.Lane, b.Header.Proposer = 1, lane, types.OperatorIndex(lane-1)
 	return b
 }
 
-// TestLaneBlocks: Rule R9, by the block alone.
-func TestLaneBlocks(t *testing.T) {
+func TestLaneBlockNeedsItsCertificates(t *testing.T) {
 	w := newTestCommittee(t)
 	f := w.fallback(t, 0)
 	for name, c := range map[string]struct {
@@ -86,8 +84,7 @@ func TestLaneBlocks(t *testing.T) {
 	}
 }
 
-// TestCoins: a lane's certificate counts outside its era only with the coin that elects the lane (section 1).
-func TestCoins(t *testing.T) {
+func TestLaneCertificateNeedsTheCoinThatElectsIt(t *testing.T) {
 	w := newTestCommittee(t)
 	f, lost := w.fallback(t, 0), w.fallback(t, 1)
 	light, other := w.coin(t, 1, 0, 1), w.coin(t, 3, 0, 1, 3)
@@ -142,13 +139,12 @@ func TestCoins(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			v := w.newVerifier()
 			wantReason(t, v, c.m, c.want)
-			wantReason(t, v, c.m, c.want) // from the cache
+			wantReason(t, v, c.m, c.want) // again, with a warm cache
 		})
 	}
 }
 
-// TestAHandOverOutOfALaneNeedsItsCoin: Rule R12.
-func TestAHandOverOutOfALaneNeedsItsCoin(t *testing.T) {
+func TestHandOverFromLaneNeedsItsCoin(t *testing.T) {
 	w := newTestCommittee(t)
 	e := w.ending(t)
 	for _, shift := range []types.Lane{0, 1} {

@@ -8,19 +8,19 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// maxFoundCoins bounds the eras whose tosses are kept: 100 kB each at a thousand operators. There are few in an epoch,
-// and who sends old ones again shall not pay with others' time.
+// maxFoundCoins is the number of eras whose coin shares are cached. Each takes 100 kB with 1,000 operators. An epoch
+// has few fallback eras, so this also covers a peer that replays old coins to waste CPU time.
 const maxFoundCoins = 16
 
-// coinCache remembers the dealt coins that were found. An era has one coin and every operator one toss for it, so
-// whoever knows them compares bytes: when an era ends everybody sends a certificate of its own, and each would cost
-// most of a second at a thousand operators.
+// coinCache remembers verified coin shares and the lanes that they elect. Each operator has exactly one valid share per
+// era, so a known share can be checked by comparing bytes. That matters because every operator sends its own
+// certificate when an era ends, and verifying each one would take most of a second with 1,000 operators.
 type coinCache struct {
-	mu   sync.Mutex  // held while a coin is found, too: the next certificate is of the same one
+	mu   sync.Mutex  // also held while verifying, so that concurrent callers reuse the result
 	eras []foundCoin // oldest first
 }
 
-// foundCoin is an era whose coin was found.
+// foundCoin holds the verified shares and the elected lane of one era.
 type foundCoin struct {
 	epoch types.Epoch
 	era   types.Era
@@ -28,20 +28,21 @@ type foundCoin struct {
 	of    map[types.OperatorIndex]types.Signature
 }
 
-// electedLane is the one that a certificate's tosses elect. It is as strict as checking all of them.
-func (t *coinCache) electedLane(com Committee, dealt committee.Coin, digest types.Hash,
+// electedLane verifies a certificate's shares and returns the lane that they elect. It rejects exactly what an uncached
+// check would reject.
+func (c *coinCache) electedLane(com Committee, dealt committee.Coin, digest types.Hash,
 	k *types.CoinCert) (types.Lane, error) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	at := slices.IndexFunc(t.eras, func(e foundCoin) bool { return e.epoch == k.Epoch && e.era == k.Era })
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	at := slices.IndexFunc(c.eras, func(e foundCoin) bool { return e.epoch == k.Epoch && e.era == k.Era })
 	if at < 0 {
-		return t.findCoin(com, dealt, digest, k)
+		return c.findCoin(com, dealt, digest, k)
 	}
-	e := &t.eras[at]
+	e := &c.eras[at]
 	return e.lane, e.check(dealt, digest, k)
 }
 
-func (t *coinCache) findCoin(com Committee, dealt committee.Coin, digest types.Hash,
+func (c *coinCache) findCoin(com Committee, dealt committee.Coin, digest types.Hash,
 	k *types.CoinCert) (types.Lane, error) {
 	e := foundCoin{epoch: k.Epoch, era: k.Era, of: map[types.OperatorIndex]types.Signature{}}
 	if err := e.check(dealt, digest, k); err != nil {
@@ -52,22 +53,22 @@ func (t *coinCache) findCoin(com Committee, dealt committee.Coin, digest types.H
 		return 0, err
 	}
 	e.lane = com.Found(value)
-	if t.eras = append(t.eras, e); len(t.eras) > maxFoundCoins {
-		t.eras = slices.Delete(t.eras, 0, 1)
+	if c.eras = append(c.eras, e); len(c.eras) > maxFoundCoins {
+		c.eras = slices.Delete(c.eras, 0, 1)
 	}
 	return e.lane, nil
 }
 
-// check is nil iff each toss is its signer's.
-func (e *foundCoin) check(dealt committee.Coin, digest types.Hash, k *types.CoinCert) error {
+// check returns an error unless every share is valid for its signer. It caches the valid ones.
+func (f *foundCoin) check(dealt committee.Coin, digest types.Hash, k *types.CoinCert) error {
 	if k.Signers.Count() != len(k.Sigs) {
-		return dealt.Check(digest, k.Signers, k.Sigs) // which says what is wrong
+		return dealt.Check(digest, k.Signers, k.Sigs) // returns the error for the mismatch
 	}
 	var signers types.Bitmap
 	var sigs []types.Signature
 	i := 0
 	for s := range k.Signers.All() {
-		if e.of[s] != k.Sigs[i] {
+		if f.of[s] != k.Sigs[i] {
 			signers, sigs = signers.With(s), append(sigs, k.Sigs[i])
 		}
 		i++
@@ -80,7 +81,7 @@ func (e *foundCoin) check(dealt committee.Coin, digest types.Hash, k *types.Coin
 	}
 	i = 0
 	for s := range signers.All() {
-		e.of[s] = sigs[i]
+		f.of[s] = sigs[i]
 		i++
 	}
 	return nil

@@ -6,41 +6,44 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Committee is what verification and the machine need of an epoch's stake table; *committee.Committee is one.
+// Committee is the view of an epoch's stake table that verification and consensus need. *committee.Committee implements
+// it.
 type Committee interface {
 	Epoch() types.Epoch
 	N() int
 	Quorum() types.Weight
 	Blocking() types.Weight
 	Weight(types.Bitmap) (types.Weight, error)
-	Weights() []types.Weight // of all operators, by index
-	// Leader leads a slot if nobody is suspended; else the draws go on (committee.Leaders).
+	Weights() []types.Weight // each operator's stake, by index
+	// Leader returns a slot's leader if no operator is suspended. Redraw returns the replacements (see
+	// committee.Leaders).
 	Leader(types.Slot) types.OperatorIndex
 	Redraw(s types.Slot, draw uint64) types.OperatorIndex
-	// Tree is who gathers the votes of a slot for its root, the next leader (Rule R3).
+	// Tree returns the aggregation tree for a slot's votes, whose root is the next leader (Rule R3).
 	Tree(s types.Slot, root types.OperatorIndex) *committee.Tree
 	Index(types.Address) (types.OperatorIndex, bool)
-	// Operator is the address of an index below N.
+	// Operator returns the address of an index below N.
 	Operator(types.OperatorIndex) types.Address
 	Prepared(types.Bitmap) (*bls.PreparedKey, error)
-	// Protocol numbers the rules that the epoch's operators follow.
+	// Protocol returns the version of the rules that apply in this epoch.
 	Protocol() types.Protocol
-	// Expires is the last L1 block at which the table counts (docs/protocol.md, section 5).
+	// Expires returns the last L1 block at which the stake table is valid (docs/protocol.md, section 5).
 	Expires() uint64
-	// Dealt is the epoch's dealt coin (Rule R10); nil: there is none, and lanes are Drawn.
+	// Dealt returns the epoch's dealt coin, or nil if it has none (Rule R10).
 	Dealt() committee.Coin
-	// Drawn is the lane that an era elects without a dealt coin, Found the one that the value of a dealt coin elects.
+	// Drawn returns the lane that an era elects if there is no dealt coin. Found returns the lane that a dealt coin's
+	// value elects.
 	Drawn(types.Era) types.Lane
 	Found(value types.Hash) types.Lane
 }
 
-// Committees finds the table of an epoch; ok is false when the node does not have it. It may be called by many
-// goroutines at once, and always gives the same table for the same epoch.
+// Committees looks up the committee of an epoch, and returns false if it is unknown. An implementation must be safe for
+// concurrent use, and must always return the same stake table for the same epoch.
 type Committees interface {
 	Committee(types.Epoch) (c Committee, ok bool)
 }
 
-// Claim is one statement under a (possibly aggregate) signature.
+// Claim is a signature check that has not been performed yet: a digest, its signers, and their aggregate signature.
 type Claim struct {
 	Committee Committee
 	Signers   types.Bitmap
@@ -48,21 +51,21 @@ type Claim struct {
 	Sig       types.Signature
 }
 
-// Crypto is the signature scheme. The product has one, BLS; the simulator puts cheap unforgeable tokens in its place.
+// Crypto is the signature scheme. Production code uses BLS. The simulator uses cheap tokens that it cannot forge.
 type Crypto interface {
-	// Aggregate adds signatures up without checking that they verify.
+	// Aggregate adds signatures without verifying them.
 	Aggregate([]types.Signature) (types.Signature, error)
-	// Verify is nil iff every claim holds.
+	// Verify returns nil if and only if all signatures are valid.
 	Verify(claims ...Claim) error
 }
 
-// BLS is the product's scheme.
+// BLS implements Crypto with BLS signatures on the BN254 curve.
 type BLS struct{}
 
 // Aggregate implements Crypto.
 func (BLS) Aggregate(sigs []types.Signature) (types.Signature, error) { return bls.Aggregate(sigs) }
 
-// Verify implements Crypto: one product of pairings for all claims.
+// Verify implements Crypto. It checks all signatures with one multi-pairing.
 func (BLS) Verify(claims ...Claim) error {
 	batch := make([]bls.Claim, len(claims))
 	for i := range claims {
@@ -76,7 +79,7 @@ func (BLS) Verify(claims ...Claim) error {
 	return bls.VerifyAll(batch...)
 }
 
-// FixedCommittees is one table for one epoch and the next, as at genesis, or any other fixed list.
+// FixedCommittees implements Committees with a fixed list, such as the two committees that are known at genesis.
 type FixedCommittees []Committee
 
 // Committee implements Committees.

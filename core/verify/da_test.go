@@ -8,8 +8,7 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// A block may carry its committee's certificate: exactly the one in its header, with enough draws behind it, and good.
-func TestCertificatesOfTheDataCommittee(t *testing.T) {
+func TestDACertificateMustMatchHeaderAndCommittee(t *testing.T) {
 	w := newTestCommittee(t)
 	draws, err := mascarpone.Draw(w.com, 20, 80)
 	if err != nil {

@@ -11,23 +11,23 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// countingCoin counts what a dealt coin is asked for.
+// countingCoin counts the calls to a dealt coin.
 type countingCoin struct {
 	committee.Coin
 	checked, found int
 }
 
-func (m *countingCoin) Check(digest types.Hash, signers types.Bitmap, tosses []types.Signature) error {
-	m.checked += len(tosses)
-	return m.Coin.Check(digest, signers, tosses)
+func (c *countingCoin) Check(digest types.Hash, signers types.Bitmap, tosses []types.Signature) error {
+	c.checked += len(tosses)
+	return c.Coin.Check(digest, signers, tosses)
 }
 
-func (m *countingCoin) Value(signers types.Bitmap, tosses []types.Signature) (types.Hash, error) {
-	m.found++
-	return m.Coin.Value(signers, tosses)
+func (c *countingCoin) Value(signers types.Bitmap, tosses []types.Signature) (types.Hash, error) {
+	c.found++
+	return c.Coin.Value(signers, tosses)
 }
 
-// newDealtCommittee is a world whose epoch has a dealt coin.
+// newDealtCommittee returns a committee whose epoch has a dealt coin.
 func newDealtCommittee(t testing.TB, n int) (*testCommittee, *countingCoin) {
 	t.Helper()
 	w := newTestCommitteeOf(t, n)
@@ -48,24 +48,23 @@ func newDealtCommittee(t testing.TB, n int) (*testCommittee, *countingCoin) {
 	return w, m
 }
 
-// tossed is the certificate that some operators' tosses make.
-func (w *testCommittee) tossed(t testing.TB, era types.Era, signers ...types.OperatorIndex) types.CoinCert {
+// tossed returns the coin certificate that consists of the given operators' shares.
+func (te *testCommittee) tossed(t testing.TB, era types.Era, signers ...types.OperatorIndex) types.CoinCert {
 	t.Helper()
 	k := types.CoinCert{Era: era, Signers: types.NewBitmap(signers...)}
-	digest := w.domain.Digest(types.Toss{Era: era})
+	digest := te.domain.Digest(types.Toss{Era: era})
 	for i := range k.Signers.All() {
-		k.Sigs = append(k.Sigs, w.keys[i].Toss(digest))
+		k.Sigs = append(k.Sigs, te.keys[i].Toss(digest))
 	}
-	value, err := w.com.Dealt().(*countingCoin).Coin.Value(k.Signers, k.Sigs)
+	value, err := te.com.Dealt().(*countingCoin).Coin.Value(k.Signers, k.Sigs)
 	if err != nil {
 		t.Fatal(err)
 	}
-	k.Lane = w.com.Found(value)
+	k.Lane = te.com.Found(value)
 	return k
 }
 
-// TestDealtCoins: Rule R10. The verdict does not depend on what the verifier saw before.
-func TestDealtCoins(t *testing.T) {
+func TestDealtCoinResultDoesNotDependOnTheCache(t *testing.T) {
 	w, _ := newDealtCommittee(t, 4)
 	good, other := w.tossed(t, 1, 0, 2), w.tossed(t, 3, 0, 2)
 	change := func(f func(*types.CoinCert)) types.CoinCert {
@@ -115,9 +114,8 @@ func TestDealtCoins(t *testing.T) {
 	}
 }
 
-// TestAnErasCoinIsFoundOnce: when a fallback era ends everybody sends a certificate, and hardly two have the same
-// tosses in them.
-func TestAnErasCoinIsFoundOnce(t *testing.T) {
+// When a fallback era ends, every operator sends a certificate, and most have different sets of shares.
+func TestDealtCoinIsComputedOncePerEra(t *testing.T) {
 	w, m := newDealtCommittee(t, 7)
 	var certs []types.CoinCert
 	for a := range types.OperatorIndex(7) {

@@ -1,12 +1,14 @@
-// Package verify is the only way from bytes off the wire to values that the machine accepts.
+// Package verify checks messages from the network before consensus uses them.
 //
-// A Verifier knows the domain and the committees. It checks everything that can be checked without the machine's state:
-// signatures, thresholds, leaders, the shape of timeout certificates, the namespace table (docs/protocol.md sections 2
-// and 5). What it gives out is a Verified[T], which nobody else can make. A single vote's signature is checked later,
-// together with the others (section 2, "single votes are checked lazily"), so a vote comes out as a Claimed[T]. Every
-// refusal is an *Error with one Reason, the word that logs, metrics and docs/reasons.md use.
+// A [Verifier] performs every check that does not need the state of consensus: signatures, stake thresholds, leaders,
+// the structure of certificates, and namespace tables (docs/protocol.md, sections 2 and 5). It returns a [Verified]
+// value, which no other package can create. Package hotshot accepts only such values, so the compiler ensures that no
+// code path skips verification.
 //
-// It refuses to decide: whether a true message matters now is the machine's question. The node's receiving goroutines,
-// the aggregator, the slasher and the clients call it; a Verifier may be used by many goroutines at once (mutexes guard
-// what it remembers of certificates that were found good).
+// Votes are the exception. Checking each signature separately would cost one pairing per vote, so a vote is returned as
+// [Claimed], and the signatures are checked together when the certificate is built. A forged vote therefore cannot
+// enter a certificate, and it cannot get its alleged signer accused, because evidence is verified again.
+//
+// Every rejection is an [*Error] with a [Reason], which also appears in logs, metrics and docs/reasons.md. Whether a
+// valid message is still relevant is for package hotshot to decide. A Verifier is safe for concurrent use.
 package verify

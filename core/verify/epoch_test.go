@@ -8,7 +8,7 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// epochEnd is the end of epoch 0, of 16 blocks: the last block at view 20, and closing blocks at 21, 23 and 24.
+// epochEnd is the end of an epoch of 16 blocks: the last block in view 20, and closing blocks in views 21, 23 and 24.
 type epochEnd struct {
 	last       *types.Block
 	closing    []*types.Block
@@ -16,21 +16,21 @@ type epochEnd struct {
 	closingQCs []types.QC
 }
 
-func (w *testCommittee) ending(t testing.TB) *epochEnd {
+func (te *testCommittee) ending(t testing.TB) *epochEnd {
 	parent := &types.Block{Words: types.Words{Slot: types.Slot{View: 19}, Height: 15}}
-	e := &epochEnd{last: w.block(20, parent, w.certify(t, parent, 0, 1, 2))}
-	e.lastQC = w.certify(t, e.last, 0, 1, 2)
+	e := &epochEnd{last: te.block(20, parent, te.certify(t, parent, 0, 1, 2))}
+	e.lastQC = te.certify(t, e.last, 0, 1, 2)
 	at, cert := e.last, e.lastQC
 	for _, v := range []types.View{21, 23, 24} {
-		c := w.block(v, at, cert)
+		c := te.block(v, at, cert)
 		c.Height, c.Header.Flags = at.Height, types.FlagClosing
-		at, cert = c, w.certify(t, c, 1, 2, 3)
+		at, cert = c, te.certify(t, c, 1, 2, 3)
 		e.closing, e.closingQCs = append(e.closing, c), append(e.closingQCs, cert)
 	}
 	return e
 }
 
-// byFirstPair is the hand-over by the last block and its first closing block; late that by the second pair.
+// byFirstPair returns the handover that the last block and the first closing block prove.
 func (e *epochEnd) byFirstPair() *types.HandOverMsg {
 	return &types.HandOverMsg{Into: 1, HandOver: types.HandOver{Last: e.last.Words,
 		Closing: []types.Words{e.closing[0].Words}, First: e.lastQC, Second: e.closingQCs[0]}}
@@ -44,8 +44,7 @@ func (e *epochEnd) bySecondPair() *types.HandOverMsg {
 	return &types.HandOverMsg{Into: 1, HandOver: h}
 }
 
-// TestHandOvers: Rule R12. One certificate, whatever pair proves it.
-func TestHandOvers(t *testing.T) {
+func TestHandOverAcceptsOnlyConsecutiveCertifiedBlocks(t *testing.T) {
 	w := newTestCommittee(t)
 	e := w.ending(t)
 	a, b := e.byFirstPair().Cert(), e.bySecondPair().Cert()
@@ -104,8 +103,7 @@ func TestHandOvers(t *testing.T) {
 	}
 }
 
-// TestACarriedHandOverIsVerified, and it is the one that the certificate stands for.
-func TestACarriedHandOverIsVerified(t *testing.T) {
+func TestCarriedHandOverMustMatchOpeningCertificate(t *testing.T) {
 	w := newTestCommittee(t)
 	e := w.ending(t)
 	verifier := verify.New(verify.Config{Domain: w.domain, Genesis: w.genesis.Hash(),
@@ -126,7 +124,7 @@ func TestACarriedHandOverIsVerified(t *testing.T) {
 	if _, err := verifier.Message(m); reason(t, err) != verify.BadSignature {
 		t.Fatalf("forged: %v", err)
 	}
-	// No rank below the hand-over may be signed in its epoch.
+	// A timeout must not report a rank from before its epoch.
 	low := types.Timeout{Epoch: 1, View: 3, High: e.closingQCs[0].Rank()}
 	m = &types.TimeoutMsg{Signed: types.Signed[types.Timeout]{Body: low, Signer: 2, Sig: w.sign(2, low)},
 		Cert: e.closingQCs[0]}
@@ -135,8 +133,7 @@ func TestACarriedHandOverIsVerified(t *testing.T) {
 	}
 }
 
-// TestAClosingBlockProvesOnlyTheLastBlock to outsiders.
-func TestAClosingBlockProvesOnlyTheLastBlock(t *testing.T) {
+func TestFinalityByClosingBlockProvesOnlyTheLastBlock(t *testing.T) {
 	w := newTestCommittee(t)
 	e := w.ending(t)
 	good := &types.Checkpoint{Child: e.closing[0].Words, Parent: e.last.Words, Cert: e.closingQCs[0]}
@@ -149,10 +146,10 @@ func TestAClosingBlockProvesOnlyTheLastBlock(t *testing.T) {
 	}
 }
 
-// dueAt is a block of epoch 0 with the fields that are due at its height.
-func (w *testCommittee) dueAt(t testing.TB, h types.Height) *types.Block {
+// dueAt returns a block of epoch 0 with the fields that its height requires.
+func (te *testCommittee) dueAt(t testing.TB, h types.Height) *types.Block {
 	parent := &types.Block{Words: types.Words{Slot: types.Slot{View: types.View(h - 1)}, Height: h - 1}}
-	b := w.block(types.View(h), parent, w.certify(t, parent, 0, 1, 2))
+	b := te.block(types.View(h), parent, te.certify(t, parent, 0, 1, 2))
 	switch h {
 	case 11:
 		b.Header.NextTable, b.Header.CoinSeed = types.Hash{1}, types.Hash{2}
@@ -162,8 +159,7 @@ func (w *testCommittee) dueAt(t testing.TB, h types.Height) *types.Block {
 	return b
 }
 
-// TestFieldsStandWhereTheyAreDue: section 5, by the block alone.
-func TestFieldsStandWhereTheyAreDue(t *testing.T) {
+func TestHeaderFieldsAreAllowedOnlyAtTheirHeights(t *testing.T) {
 	w := newTestCommittee(t)
 	out := w.output(t)
 	withBeacon := func(b *types.Block) {
@@ -217,12 +213,12 @@ func TestFieldsStandWhereTheyAreDue(t *testing.T) {
 			c.change(b)
 			v := w.newVerifier()
 			wantBlockReason(t, v, b, c.want)
-			wantBlockReason(t, v, b, c.want) // from the cache
+			wantBlockReason(t, v, b, c.want) // again, with a warm cache
 		})
 	}
 }
 
-func (w *testCommittee) output(t testing.TB) beacon.Output {
+func (te *testCommittee) output(t testing.TB) beacon.Output {
 	t.Helper()
 	p := params()
 	input := types.Keccak([]byte("root"))

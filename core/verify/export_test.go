@@ -8,7 +8,7 @@ var (
 	InventedRank      = broken(func(r *ruleset) { r.hasRank = func(*types.QC, types.Rank) bool { return true } })
 )
 
-// broken makes verifiers that one check was taken from.
+// broken returns a constructor for verifiers that lack one check.
 func broken(change func(*ruleset)) func(Config) *Verifier {
 	return func(cfg Config) *Verifier {
 		v := New(cfg)

@@ -2,28 +2,33 @@ package verify
 
 import "github.com/espresso-avs/espresso/core/types"
 
-// Finality proves to an outsider, with one certificate, that a block is final (Rule R6): the certificate is of a child
-// whose justify slot is the block's and whose slot is the block's with the view plus one, in one even era, lane 0. A
-// closing block may finish the last block of its epoch, and is itself never final (Rule R12). It needs the committee of
-// the block's epoch and nothing else. Errors are *Error.
+// Finality checks that a checkpoint proves its parent block final (Rule R6). It needs only the committee of the block's
+// epoch. Errors are of type *Error.
+//
+// One certificate is enough, although the commit rule needs two. The certified child must be from the view directly
+// after the parent's, and must name the parent's slot as its justify. The honest operators in the child's quorum only
+// voted after they had verified the parent's certificate, so that certificate exists. This does not work in a fallback
+// era, where every lane has such certificates and only the elected one counts. A closing block may prove the last block
+// of its epoch, but is never final itself (Rule R12).
 func Finality(d types.Domain, c Committee, p *types.Checkpoint) error {
 	return FinalityWith(BLS{}, d, c, p)
 }
 
-// FinalityWith is Finality under another signature scheme: the simulator's.
+// FinalityWith is like Finality with a different signature scheme. The simulator uses it.
 func FinalityWith(crypto Crypto, d types.Domain, c Committee, p *types.Checkpoint) error {
 	if err := consecutive(p); err != nil {
 		return err
 	}
 	if c.Epoch() != p.Parent.Slot.Epoch {
-		return refuse(UnknownEpoch, "committee of epoch %d for a block of epoch %d", c.Epoch(), p.Parent.Slot.Epoch)
+		return rejectf(UnknownEpoch, "the committee is for epoch %d, but the block is from epoch %d", c.Epoch(),
+			p.Parent.Slot.Epoch)
 	}
 	w, err := c.Weight(p.Cert.Signers)
 	if err != nil {
 		return &Error{UnknownSigner, err}
 	}
 	if w < c.Quorum() {
-		return refuse(NoQuorum, "weight %d, want %d", w, c.Quorum())
+		return rejectf(NoQuorum, "the signers have weight %d, but %d is required", w, c.Quorum())
 	}
 	if err := crypto.Verify(Claim{c, p.Cert.Signers, d.Digest(p.Cert.Vote()), p.Cert.Sig}); err != nil {
 		return &Error{BadSignature, err}
@@ -37,15 +42,16 @@ func consecutive(p *types.Checkpoint) error {
 	next.View++
 	switch {
 	case !parent.Slot.Era.Steady() || parent.Slot.Lane != 0 || next.View == types.ViewEra:
-		return refuse(BadSlot, "slot %s proves nothing to outsiders", parent.Slot)
+		return rejectf(BadSlot, "a block in slot %s cannot be proven final by one certificate", parent.Slot)
 	case parent.Closing():
-		return refuse(BadSlot, "a closing block is no part of the chain")
+		return rejectf(BadSlot, "a closing block is not part of the chain")
 	case child.Slot != next:
-		return refuse(BadSlot, "child at %s, parent at %s", child.Slot, parent.Slot)
+		return rejectf(BadSlot, "the child's slot %s does not directly follow the parent's slot %s", child.Slot,
+			parent.Slot)
 	case child.Parent != parent.Hash() || child.Justify != parent.Slot:
-		return refuse(BadJustify, "the child does not carry the parent's certificate")
+		return rejectf(BadJustify, "the child does not carry the parent's certificate")
 	case p.Cert.Slot != child.Slot || p.Cert.Block != child.Hash() || p.Cert.Justify != parent.Slot.Rank():
-		return refuse(BadJustify, "the certificate is not the child's")
+		return rejectf(BadJustify, "the certificate is not for the child")
 	}
 	return nil
 }

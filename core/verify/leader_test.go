@@ -8,9 +8,7 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// TestAHeaderReinstatesOnlyWithAVote: of that operator, from this epoch, before the block, and in epochs that have
-// suspensions.
-func TestAHeaderReinstatesOnlyWithAVote(t *testing.T) {
+func TestReinstatementNeedsAnEarlierVoteOfTheOperator(t *testing.T) {
 	w := newTestCommittee(t)
 	b1, _, q1, _ := w.chain(t)
 	voted := types.Vote{Slot: types.Slot{View: 1}, Block: b1.Hash(), Justify: b1.Words.Justify.Rank()}
@@ -29,7 +27,7 @@ func TestAHeaderReinstatesOnlyWithAVote(t *testing.T) {
 	}{
 		"its vote":                 {2, 3, alive(3, voted), ""},
 		"an epoch without":         {1, 3, alive(3, voted), verify.HeaderFields},
-		"no vote":                  {2, 3, nil, verify.Malformed}, // it does not even decode
+		"no vote":                  {2, 3, nil, verify.Malformed}, // fails to decode
 		"another operator's":       {2, 3, alive(2, voted), verify.HeaderFields},
 		"a forged one":             {2, 3, forged, verify.BadSignature},
 		"of the block's own slot":  {2, 3, alive(3, later), verify.HeaderFields},
@@ -49,8 +47,8 @@ func TestAHeaderReinstatesOnlyWithAVote(t *testing.T) {
 	}
 }
 
-// TestAnybodyMayLeadASuspendedOnesSlot, as far as a block by itself can tell; outsiders of the table never.
-func TestAnybodyMayLeadASuspendedOnesSlot(t *testing.T) {
+// The block alone does not show which leaders are suspended.
+func TestLeaderCheckAcceptsAnyMemberIfLeadersCanBeSuspended(t *testing.T) {
 	w := newTestCommittee(t)
 	w.com = w.com.WithTerms(committee.Terms{Protocol: types.ProtocolSuspension})
 	for i := range types.OperatorIndex(5) {

@@ -9,8 +9,8 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// countItselfTwice ends a view with one honest timeout: the liar counts itself twice, under ranks that it makes up
-// below the honest one's.
+// countItselfTwice ends a view with only one honest timeout, by counting the Byzantine signer twice under made-up
+// ranks.
 func countItselfTwice(l *sim.ByzantineReplica, m types.Message) {
 	t, ok := m.(*types.TimeoutMsg)
 	if !ok || t.Body.View == types.ViewEra || t.Body.High.View < 2 || t.Cert.Slot.Lane != 0 || t.Signer == l.Index {
@@ -27,7 +27,7 @@ func countItselfTwice(l *sim.ByzantineReplica, m types.Message) {
 	l.Broadcast(&types.TCMsg{TC: tc})
 }
 
-// inventRank gives a view up and names a certificate that nobody has.
+// inventRank sends a timeout that reports a certificate which does not exist.
 func inventRank(l *sim.ByzantineReplica, m types.Message) {
 	t, ok := m.(*types.TimeoutMsg)
 	if !ok || t.Body.View == types.ViewEra || t.Body.View < 2 || t.Signer == l.Index {
@@ -39,9 +39,8 @@ func inventRank(l *sim.ByzantineReplica, m types.Message) {
 		Cert: t.Cert, Coin: t.Coin, HandOver: t.HandOver})
 }
 
-// TestTheSimulatorKillsMutants takes one check of certificates away, and lets a liar use it. With the check the same
-// liar breaks nothing.
-func TestTheSimulatorKillsMutants(t *testing.T) {
+// Each case removes one check and lets a Byzantine node exploit that. With the check, the same node must do no harm.
+func TestSimulatorKillsMutants(t *testing.T) {
 	c, err := sim.NewOperators(1, 1, 1, 1)
 	if err != nil {
 		t.Fatal(err)

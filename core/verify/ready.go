@@ -2,18 +2,17 @@ package verify
 
 import "github.com/espresso-avs/espresso/core/types"
 
-// ready checks the certificate behind a protocol that a header proposes: nine tenths of the epoch's stake can follow
-// it. The number may be one that this program does not know: it then votes until the change, and says that it is too
-// old.
+// ready checks that a header which proposes a protocol upgrade has the signatures of 90% of the stake. This release may
+// not know that protocol. The node then keeps voting until it activates, and reports that it must be upgraded.
 func (c *check) ready(b *types.Block) error {
 	p := b.Header.Protocol()
 	switch {
 	case p == 0 && b.Ready == nil:
 		return nil
 	case p == 0 || b.Ready == nil:
-		return refuse(HeaderFields, "a proposed protocol and its certificate do not come together")
+		return rejectf(HeaderFields, "a proposed protocol and its certificate must be present together")
 	case b.Closing() || b.Height > c.v.cfg.Params.Root(b.Slot.Epoch):
-		return refuse(HeaderFields, "protocol %d proposed at height %d, after the epoch's root", p, b.Height)
+		return rejectf(HeaderFields, "protocol %d proposed at height %d, after the epoch's root", p, b.Height)
 	}
 	com, err := c.committee(b.Slot.Epoch)
 	if err != nil {
@@ -23,7 +22,7 @@ func (c *check) ready(b *types.Block) error {
 		b.Ready.Sig)
 }
 
-// ReadyWeight is the stake of a committee that must be ready for another protocol.
+// ReadyWeight returns the stake that must support a protocol upgrade.
 func ReadyWeight(com Committee) types.Weight {
 	var total types.Weight
 	for _, w := range com.Weights() {
@@ -32,7 +31,7 @@ func ReadyWeight(com Committee) types.Weight {
 	return types.ReadyWeight(total)
 }
 
-// Ready verifies signatures under one statement, of any weight.
+// Ready verifies an aggregate of upgrade readiness signatures, regardless of how much stake signed.
 func (v *Verifier) Ready(s types.Ready, cert types.ReadyCert) error {
 	return v.run(func(c *check) error {
 		com, err := c.committee(s.Epoch)

@@ -7,9 +7,8 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// TestAProtocolChangesWhenNineTenthsAreReady: of twenty operators eighteen must have signed, in this epoch, for this
-// protocol.
-func TestAProtocolChangesWhenNineTenthsAreReady(t *testing.T) {
+// Eighteen of twenty operators must have signed for this epoch and protocol.
+func TestProtocolProposalNeedsNinetyPercentOfStake(t *testing.T) {
 	w := newTestCommitteeOf(t, 20)
 	everybody := make([]types.OperatorIndex, 20)
 	for i := range everybody {

@@ -2,12 +2,11 @@ package verify
 
 import "fmt"
 
-// Reason says in one word why something from outside was refused. It is a log field, a metric label and a row of
-// docs/reasons.md.
+// Reason is a stable code for why a message was rejected. It appears in logs, as a metric label and in docs/reasons.md.
 type Reason string
 
-// The reasons. The first group is given by this package, the second by the machine (core/hotshot), which knows the
-// current view and the tree.
+// The reasons for rejecting a message. This package returns the first group. Package hotshot, which knows the current
+// view and the block tree, reports the second.
 const (
 	Malformed     Reason = "malformed"
 	UnknownEpoch  Reason = "unknown_epoch"
@@ -44,62 +43,64 @@ const (
 	HeaderFee     Reason = "header_fee"
 )
 
-// Explained is a reason with its sentence for people.
+// Explained is a reason code with its description.
 type Explained struct {
 	Reason   Reason
 	Sentence string
 }
 
 var explained = []Explained{
-	{Malformed, "The bytes are no message of this version, or longer than a message may be."},
+	{Malformed, "The message cannot be decoded, or is too long."},
 	{UnknownEpoch, "This node does not have the stake table of the message's epoch."},
 	{UnknownSigner, "The signer is not in the stake table of the message's epoch."},
-	{BadSignature, "A signature does not verify, or is no point of the curve."},
+	{BadSignature, "A signature is invalid, or is not a point on the curve."},
 	{NoQuorum, "The signers of a certificate hold too little stake."},
-	{BadSlot, "The slot cannot exist: a lane in a steady era, view 0, or the view that stands for the era."},
+	{BadSlot, "The slot cannot exist, for example because it has a lane in a steady era or an invalid view."},
 	{WrongLeader, "The block's proposer is not the leader of its slot."},
 	{BadJustify,
-		"The block's certificate is not the one that its hashed words name, or does not stand below the block."},
+		"The block's certificate does not match its justify field, or is not from an earlier view."},
 	{BadGroups, "The groups of a timeout certificate are empty, out of order, or count a signer twice."},
-	{BadHigh, "The attached certificate does not have the rank that the timeouts name."},
+	{BadHigh, "The attached certificate does not have the rank that the timeouts report."},
 	{BadHandOver,
-		"The epoch's opening certificate is not that of the last block of the epoch before, or of genesis."},
-	{BadNamespaces, "The namespace table is not ascending, not contiguous, or does not end at the payload's length."},
+		"The handover is invalid, or does not name the last block of the previous epoch."},
+	{BadNamespaces, "The namespace table is not sorted, has gaps, or does not cover the payload."},
 	{PayloadSize, "The payload is larger than the epoch allows."},
-	{BadDA, "The data availability certificate is missing, is not the one in the header, or does not verify."},
-	{BadCoin, "The coin of a fallback era is missing, is of another era, or does not elect the lane."},
+	{BadDA, "The DA certificate is missing, does not match the header, or is invalid."},
+	{BadCoin, "The coin of a fallback era is missing, is from a different era, or does not elect the lane."},
 	{NotItsSigner,
-		"A proposal, a vote, or a sum of votes came from another operator than the one it names."},
-	{StaleView, "The message is about a view that is over."},
-	{FutureView, "The message is about a view too far ahead to keep."},
-	{OtherEra, "The message is about another era or epoch than the current one."},
+		"A proposal, vote or aggregate was sent by a different operator than the one it names."},
+	{StaleView, "The message is for a view that has ended."},
+	{FutureView, "The message is for a view that is too far ahead."},
+	{OtherEra, "The message is for a different era or epoch than the current one."},
 	{NotJustified,
-		"The proposal neither follows the view before nor has the timeout certificate that a gap needs (R3)."},
-	{ThirdProposal, "The leader already sent two different blocks for this slot; both are kept as evidence."},
-	{NotAsked, "Nobody asked for this block."},
-	{ForgedVote, "The peer sent a vote, or the sum of several, whose signature is bad."},
-	{OtherSubtree, "The peer sent votes of operators whose votes it does not gather."},
-	{HeaderParent, "The block's height or slot does not follow its parent's, or the height lies outside its epoch."},
-	{HeaderTime, "The block's time is before its parent's, or more than 12 s ahead of this node's clock."},
-	{HeaderTree, "The block tree root is not that of the blocks before it."},
-	{HeaderL1, "The block names an older L1 block than its parent, or one that is not on the finalized chain."},
+		"The proposal skips a view without the required timeout certificate (Rule R3)."},
+	{ThirdProposal, "The leader has already sent two different blocks for this slot. Both are kept as evidence."},
+	{NotAsked, "This node did not request the block."},
+	{ForgedVote, "The peer sent a vote or an aggregate with an invalid signature."},
+	{OtherSubtree, "The peer sent an aggregate with votes from outside its subtree."},
+	{HeaderParent, "The block's height or slot does not follow its parent's, or the height is outside its epoch."},
+	{HeaderTime, "The block's timestamp is before its parent's, or more than 12 s ahead of this node's clock."},
+	{HeaderTree, "The block tree root does not match the preceding blocks."},
+	{HeaderL1, "The block refers to an older L1 block than its parent does, or to one that is not finalized."},
 	{HeaderFields,
-		"The header has a field that is not due, lacks one that is, or commits to an empty payload wrongly."},
-	{HeaderTable, "The epoch root commits to another stake table than this node read at the root's L1 block."},
+		"The header has a field that is not allowed, lacks a required one, or has a wrong commitment for an empty " +
+			"payload."},
+	{HeaderTable, "The epoch root commits to a different stake table than this node read at the root's L1 block."},
 	{HeaderBeacon,
-		"The beacon's input is not the root certificate's hash, or its output is not that of the input due."},
-	{HeaderFee, "The header names a builder's fee that its account did not offer for this payload, slot and proposer."},
+		"The VDF input is not the hash of the root's certificate, or the VDF output does not match the input."},
+	{HeaderFee, "The builder did not sign the header's fee for this payload, slot and proposer."},
 }
 
-// Reasons is every reason with its sentence, in a fixed order; docs/reasons.md is generated from it.
+// Reasons returns all reasons with their descriptions, in a fixed order. docs/reasons.md is generated from it.
 func Reasons() []Explained { return append([]Explained(nil), explained...) }
 
-// Error is a refusal.
+// Error describes why a message was rejected.
 type Error struct {
 	Reason Reason
 	Detail error // may be nil
 }
 
+// Error returns the reason code, followed by the details if there are any.
 func (e *Error) Error() string {
 	if e.Detail == nil {
 		return string(e.Reason)
@@ -107,9 +108,9 @@ func (e *Error) Error() string {
 	return fmt.Sprintf("%s: %v", e.Reason, e.Detail)
 }
 
-// Unwrap gives the detail to errors.Is.
+// Unwrap returns Detail.
 func (e *Error) Unwrap() error { return e.Detail }
 
-func refuse(r Reason, format string, args ...any) error {
+func rejectf(r Reason, format string, args ...any) error {
 	return &Error{r, fmt.Errorf(format, args...)}
 }

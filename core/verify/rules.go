@@ -2,17 +2,17 @@ package verify
 
 import "github.com/espresso-avs/espresso/core/types"
 
-// ruleset are the checks whose loss the simulator must notice: New fills it with the rules, and the package's tests,
-// nobody else, put a broken one in their place (export_test.go).
+// ruleset holds checks that the mutation tests replace with broken versions (export_test.go). Production code always
+// uses defaultRules.
 type ruleset struct {
 	countsTwice func(seen, signers types.Bitmap) bool
 	hasRank     func(q *types.QC, high types.Rank) bool
 }
 
-var theRules = ruleset{countsTwice: countsTwice, hasRank: hasRank}
+var defaultRules = ruleset{countsTwice: countsTwice, hasRank: hasRank}
 
-// countsTwice: a signer counts once, whatever ranks it names (section 2).
+// countsTwice reports whether a TC group repeats a signer of an earlier group.
 func countsTwice(seen, signers types.Bitmap) bool { return seen.Intersects(signers) }
 
-// hasRank: a rank counts only with a certificate of exactly this rank (section 2).
+// hasRank reports whether q proves the rank that a timeout reports.
 func hasRank(q *types.QC, high types.Rank) bool { return q.Rank() == high }

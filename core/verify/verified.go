@@ -1,14 +1,13 @@
 package verify
 
-// Verified is a value whose every signature and certificate holds. Only this package makes one.
+// Verified holds a value whose signatures and certificates are all valid. Only this package can create one.
 type Verified[T any] struct{ value T }
 
-// Value is what was verified. It is shared: nobody may change it.
+// Value returns the verified value. It is shared, so the caller must not modify it.
 func (v Verified[T]) Value() T { return v.value }
 
-// Claimed is a value that is well-formed and names a member of the committee as its signer, whose signature nobody has
-// checked yet.
+// Claimed holds a well-formed value whose alleged signer is a committee member. Its signature has not been checked.
 type Claimed[T any] struct{ value T }
 
-// Value is what is claimed. It is shared: nobody may change it.
+// Value returns the unverified value. It is shared, so the caller must not modify it.
 func (c Claimed[T]) Value() T { return c.value }

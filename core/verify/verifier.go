@@ -8,18 +8,18 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Config is what a Verifier is made of.
+// Config holds the settings of a Verifier.
 type Config struct {
 	Domain     types.Domain
-	Genesis    types.Hash // block 0, which the hand-over into epoch 0 certifies
+	Genesis    types.Hash // hash of block 0
 	Committees Committees
 	Crypto     Crypto
 	Params     types.Params
-	// Mascarpone is an epoch's committee for data availability, drawn once; nil: certificates of one are refused.
+	// Mascarpone returns an epoch's DA committee. If it is nil, blocks with a DA certificate are rejected.
 	Mascarpone func(types.Epoch) (*mascarpone.Committee, bool)
 }
 
-// Verifier turns messages into Verified ones. It is safe for concurrent use.
+// Verifier checks consensus messages. It is safe for concurrent use.
 type Verifier struct {
 	cfg       Config
 	separator types.Hash
@@ -28,12 +28,14 @@ type Verifier struct {
 	rules     ruleset
 }
 
-// New makes a Verifier.
+// New returns a Verifier with empty caches.
 func New(cfg Config) *Verifier {
-	return &Verifier{cfg: cfg, separator: cfg.Domain.Separator(), good: newCache(cacheSize), rules: theRules}
+	return &Verifier{cfg: cfg, separator: cfg.Domain.Separator(), good: newCache(cacheSize),
+		rules: defaultRules}
 }
 
-// Message verifies any message but what only claims (Claim). Errors are *Error.
+// Message verifies a message completely, including its signatures. Use Claim for aggregates and vote requests. Errors
+// are of type *Error.
 func (v *Verifier) Message(m types.Message) (Verified[types.Message], error) {
 	if err := v.run(func(c *check) error { return c.message(m) }); err != nil {
 		return Verified[types.Message]{}, err
@@ -41,7 +43,8 @@ func (v *Verifier) Message(m types.Message) (Verified[types.Message], error) {
 	return Verified[types.Message]{m}, nil
 }
 
-// Signed checks of a proposal that its proposer signed it, and nothing else: that much a relay answers for.
+// Signed checks only that a proposal was signed by its proposer. A Cocoa relay checks no more than that before it
+// forwards one.
 func (v *Verifier) Signed(m *types.ProposalMsg) error {
 	return v.run(func(c *check) error {
 		return c.signed(m.Statement(), m.Block.Slot.Epoch, m.Block.Header.Proposer, m.Sig)
@@ -71,11 +74,11 @@ func (c *check) message(m types.Message) error {
 	case *types.VoteMsg:
 		return c.voteMsg(m)
 	}
-	return refuse(Malformed, "message kind %d", m.Kind())
+	return rejectf(Malformed, "unexpected message kind %d", m.Kind())
 }
 
-// Block verifies a block that was fetched by its hash: everything but its leader's signature, which the hash makes
-// superfluous.
+// Block verifies a block that was fetched by its hash. It does not need the leader's signature, because a certificate
+// or a descendant already vouches for that hash.
 func (v *Verifier) Block(b *types.Block) (Verified[*types.Block], error) {
 	if err := v.run(func(c *check) error { return c.block(b) }); err != nil {
 		return Verified[*types.Block]{}, err
@@ -91,8 +94,8 @@ func (v *Verifier) QC(q *types.QC) (Verified[*types.QC], error) {
 	return Verified[*types.QC]{q}, nil
 }
 
-// Soundness verifies the soundness certificate of a payload: Availability signatures of blocking weight of the whole
-// table (docs/tiramisu.md).
+// Soundness verifies a payload's soundness certificate, which needs availability signatures from more than one third of
+// the stake. At least one honest operator has then checked the whole encoding (docs/tiramisu.md).
 func (v *Verifier) Soundness(a *types.AvailabilityCert) error {
 	return v.run(func(c *check) error {
 		com, err := c.committee(a.Epoch)
@@ -104,12 +107,12 @@ func (v *Verifier) Soundness(a *types.AvailabilityCert) error {
 	})
 }
 
-// check gathers the signature claims of one message, so that they are verified together, after all that is cheap.
+// check collects the signature checks of one message, so that they run together after all cheap checks have passed.
 type check struct {
 	v               *Verifier
 	claims          []Claim
-	afterSignatures []func() error // what costs most
-	newlyVerified   []types.Hash   // what to remember when everything holds
+	afterSignatures []func() error // the most expensive checks
+	newlyVerified   []types.Hash   // cache keys to add if all checks pass
 }
 
 func (v *Verifier) run(rules func(*check) error) error {
@@ -125,7 +128,7 @@ func (v *Verifier) run(rules func(*check) error) error {
 	return c.finish()
 }
 
-// finish does what comes after the signatures.
+// finish runs the remaining checks after the signatures have been verified. Only then does it update the cache.
 func (c *check) finish() error {
 	for _, f := range c.afterSignatures {
 		if err := f(); err != nil {
@@ -139,7 +142,7 @@ func (c *check) finish() error {
 func (c *check) committee(e types.Epoch) (Committee, error) {
 	com, ok := c.v.cfg.Committees.Committee(e)
 	if !ok {
-		return nil, refuse(UnknownEpoch, "epoch %d", e)
+		return nil, rejectf(UnknownEpoch, "epoch %d", e)
 	}
 	return com, nil
 }
@@ -150,12 +153,12 @@ func (c *check) member(e types.Epoch, i types.OperatorIndex) error {
 		return err
 	}
 	if uint64(i) >= uint64(com.N()) {
-		return refuse(UnknownSigner, "index %d of %d", i, com.N())
+		return rejectf(UnknownSigner, "index %d in a committee of %d", i, com.N())
 	}
 	return nil
 }
 
-// signed claims one operator's signature.
+// signed queues the check of one operator's signature.
 func (c *check) signed(s types.Statement, e types.Epoch, i types.OperatorIndex, sig types.Signature) error {
 	if err := c.member(e, i); err != nil {
 		return err
@@ -168,7 +171,7 @@ func (c *check) signed(s types.Statement, e types.Epoch, i types.OperatorIndex, 
 	return nil
 }
 
-// aggregate claims the signatures of at least the threshold's weight.
+// aggregate checks that the signers have at least the threshold's stake, and queues the check of their signature.
 func (c *check) aggregate(com Committee, threshold types.Weight, s types.Statement, signers types.Bitmap,
 	sig types.Signature) error {
 	w, err := com.Weight(signers)
@@ -176,13 +179,13 @@ func (c *check) aggregate(com Committee, threshold types.Weight, s types.Stateme
 		return &Error{UnknownSigner, err}
 	}
 	if w < threshold {
-		return refuse(NoQuorum, "weight %d, want %d", w, threshold)
+		return rejectf(NoQuorum, "the signers have weight %d, but %d is required", w, threshold)
 	}
 	c.claims = append(c.claims, Claim{com, signers, types.Digest(c.v.separator, s), sig})
 	return nil
 }
 
-// ReasonOf is the reason of a refusal of this package; Malformed for any other error.
+// ReasonOf returns the reason of an *Error, and Malformed for any other error.
 func ReasonOf(err error) Reason {
 	var e *Error
 	if errors.As(err, &e) {
@@ -191,8 +194,8 @@ func ReasonOf(err error) Reason {
 	return Malformed
 }
 
-// Bytes decodes a frame and verifies it: a Verified message, or of what gathers votes a Claimed one. Exactly one of the
-// results is set when err is nil.
+// Bytes decodes and checks a frame. It returns votes, aggregates and vote requests as claim, and all other messages as
+// m. If err is nil, exactly one of the two is set.
 func (v *Verifier) Bytes(frame []byte) (m Verified[types.Message], claim *Claimed[types.Message], err error) {
 	raw, err := types.DecodeMessage(frame)
 	if err != nil {

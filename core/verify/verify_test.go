@@ -10,7 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// testCommittee is a committee with one of stake each, its keys, and a verifier.
+// testCommittee is a committee with equal stakes, together with its keys and a verifier.
 type testCommittee struct {
 	domain   types.Domain
 	keys     []*bls.SecretKey
@@ -51,21 +51,21 @@ func params() types.Params {
 	return p
 }
 
-// newVerifier is a verifier that remembers nothing.
-func (w *testCommittee) newVerifier() *verify.Verifier {
-	return verify.New(verify.Config{Domain: w.domain, Genesis: w.genesis.Hash(),
-		Committees: verify.FixedCommittees{w.com}, Crypto: verify.BLS{}, Params: params()})
+// newVerifier returns a verifier with empty caches.
+func (te *testCommittee) newVerifier() *verify.Verifier {
+	return verify.New(verify.Config{Domain: te.domain, Genesis: te.genesis.Hash(),
+		Committees: verify.FixedCommittees{te.com}, Crypto: verify.BLS{}, Params: params()})
 }
 
-func (w *testCommittee) sign(i types.OperatorIndex, s types.Statement) types.Signature {
-	return w.keys[i].Sign(w.domain.Digest(s))
+func (te *testCommittee) sign(i types.OperatorIndex, s types.Statement) types.Signature {
+	return te.keys[i].Sign(te.domain.Digest(s))
 }
 
-func (w *testCommittee) aggregate(t testing.TB, s types.Statement, signers ...types.OperatorIndex) types.Signature {
+func (te *testCommittee) aggregate(t testing.TB, s types.Statement, signers ...types.OperatorIndex) types.Signature {
 	t.Helper()
 	sigs := make([]types.Signature, len(signers))
 	for i, o := range signers {
-		sigs[i] = w.sign(o, s)
+		sigs[i] = te.sign(o, s)
 	}
 	sum, err := bls.Aggregate(sigs)
 	if err != nil {
@@ -74,46 +74,46 @@ func (w *testCommittee) aggregate(t testing.TB, s types.Statement, signers ...ty
 	return sum
 }
 
-func (w *testCommittee) qc(t testing.TB, v types.Vote, signers ...types.OperatorIndex) types.QC {
+func (te *testCommittee) qc(t testing.TB, v types.Vote, signers ...types.OperatorIndex) types.QC {
 	t.Helper()
 	return types.QC{Slot: v.Slot, Block: v.Block, Justify: v.Justify, Signers: types.NewBitmap(signers...),
-		Sig: w.aggregate(t, v, signers...)}
+		Sig: te.aggregate(t, v, signers...)}
 }
 
-// block is the child of a block under a certificate of it.
-func (w *testCommittee) block(view types.View, parent *types.Block, cert types.QC) *types.Block {
+// block returns a child of parent that carries cert.
+func (te *testCommittee) block(view types.View, parent *types.Block, cert types.QC) *types.Block {
 	s := types.Slot{View: view}
 	return &types.Block{
 		Words: types.Words{Slot: s, Height: parent.Height + 1, Parent: parent.Hash(), Justify: cert.Slot,
-			Header: types.Header{Payload: types.Hash{5}, Proposer: w.com.Leader(s)}},
+			Header: types.Header{Payload: types.Hash{5}, Proposer: te.com.Leader(s)}},
 		Cert: cert,
 	}
 }
 
-func (w *testCommittee) certify(t testing.TB, b *types.Block, signers ...types.OperatorIndex) types.QC {
-	return w.qc(t, types.Vote{Slot: b.Slot, Block: b.Hash(), Justify: b.Words.Justify.Rank()}, signers...)
+func (te *testCommittee) certify(t testing.TB, b *types.Block, signers ...types.OperatorIndex) types.QC {
+	return te.qc(t, types.Vote{Slot: b.Slot, Block: b.Hash(), Justify: b.Words.Justify.Rank()}, signers...)
 }
 
-func (w *testCommittee) propose(b *types.Block) *types.ProposalMsg {
-	return &types.ProposalMsg{Block: b, Sig: w.sign(b.Header.Proposer, types.Proposal{Slot: b.Slot, Block: b.Hash()})}
+func (te *testCommittee) propose(b *types.Block) *types.ProposalMsg {
+	return &types.ProposalMsg{Block: b, Sig: te.sign(b.Header.Proposer, types.Proposal{Slot: b.Slot, Block: b.Hash()})}
 }
 
-// chain is two blocks on genesis with their certificates.
-func (w *testCommittee) chain(t testing.TB) (b1, b2 *types.Block, q1, q2 types.QC) {
-	b1 = w.block(1, w.genesis, types.HandOverQC(0, w.genesis.Hash()))
-	q1 = w.certify(t, b1, 0, 1, 2)
-	b2 = w.block(2, b1, q1)
-	q2 = w.certify(t, b2, 1, 2, 3)
+// chain returns the first two blocks and their certificates.
+func (te *testCommittee) chain(t testing.TB) (b1, b2 *types.Block, q1, q2 types.QC) {
+	b1 = te.block(1, te.genesis, types.HandOverQC(0, te.genesis.Hash()))
+	q1 = te.certify(t, b1, 0, 1, 2)
+	b2 = te.block(2, b1, q1)
+	q2 = te.certify(t, b2, 1, 2, 3)
 	return b1, b2, q1, q2
 }
 
-func (w *testCommittee) timeoutCert(t testing.TB, view types.View, groups map[types.Rank][]types.OperatorIndex,
+func (te *testCommittee) timeoutCert(t testing.TB, view types.View, groups map[types.Rank][]types.OperatorIndex,
 	order []types.Rank, highest types.QC) types.TC {
 	tc := types.TC{View: view, Highest: highest}
 	for _, r := range order {
 		s := types.Timeout{View: view, High: r}
 		tc.Groups = append(tc.Groups, types.TCGroup{High: r, Signers: types.NewBitmap(groups[r]...),
-			Sig: w.aggregate(t, s, groups[r]...)})
+			Sig: te.aggregate(t, s, groups[r]...)})
 	}
 	return tc
 }
@@ -133,7 +133,7 @@ func reason(t testing.TB, err error) verify.Reason {
 	return e.Reason
 }
 
-// wantReason fails unless a message is refused for this reason; "" means that it is good.
+// wantReason fails unless the message is rejected with the given reason. An empty reason means that it must be valid.
 func wantReason(t testing.TB, v *verify.Verifier, m types.Message, want verify.Reason) {
 	t.Helper()
 	_, err := v.Message(m)
@@ -142,7 +142,7 @@ func wantReason(t testing.TB, v *verify.Verifier, m types.Message, want verify.R
 	}
 }
 
-// wantBlockReason is wantReason for a block by itself.
+// wantBlockReason is like wantReason for a block without a signature.
 func wantBlockReason(t testing.TB, v *verify.Verifier, b *types.Block, want verify.Reason) {
 	t.Helper()
 	_, err := v.Block(b)
@@ -228,7 +228,7 @@ func TestNamespaceTables(t *testing.T) {
 	}
 }
 
-func TestHandOverIntoEpochZeroIsGenesisAlone(t *testing.T) {
+func TestOpeningCertificateOfEpochZeroMustNameGenesis(t *testing.T) {
 	w := newTestCommittee(t)
 	good := types.HandOverQC(0, w.genesis.Hash())
 	if _, err := w.verifier.QC(&good); err != nil {
@@ -247,8 +247,7 @@ func TestHandOverIntoEpochZeroIsGenesisAlone(t *testing.T) {
 	}
 }
 
-// TestTimeoutCertificates: section 2. Nobody stalls views with an invented rank or counts a signer twice.
-func TestTimeoutCertificates(t *testing.T) {
+func TestTimeoutCertificateRejectsInventedRanksAndRepeatedSigners(t *testing.T) {
 	w := newTestCommittee(t)
 	_, _, q1, q2 := w.chain(t)
 	r0, r1, r2 := types.Rank{}, q1.Rank(), q2.Rank()
@@ -330,7 +329,7 @@ func TestTimeouts(t *testing.T) {
 	}
 }
 
-// parts are votes as the leader adds them up.
+// parts converts votes to the form that Certify takes.
 func parts(votes ...types.Signed[types.Vote]) (out []types.Part) {
 	for _, v := range votes {
 		out = append(out, types.Part{Signers: types.NewBitmap(v.Signer), Sig: v.Sig})
@@ -338,9 +337,7 @@ func parts(votes ...types.Signed[types.Vote]) (out []types.Part) {
 	return out
 }
 
-// TestVotesAreClaimsUntilCertified: a vote's signature is not looked at alone; the aggregate is, and a bad vote is
-// found by bisection.
-func TestVotesAreClaimsUntilCertified(t *testing.T) {
+func TestCertifyFindsForgedVotesByBisection(t *testing.T) {
 	w := newTestCommittee(t)
 	b1, _, q1, _ := w.chain(t)
 	body := q1.Vote()
@@ -386,8 +383,7 @@ func TestVotesAreClaimsUntilCertified(t *testing.T) {
 	}
 }
 
-// TestCacheNeverSaysMoreThanThePairing: a certificate that was found good is found again, a changed copy is not.
-func TestCacheNeverSaysMoreThanThePairing(t *testing.T) {
+func TestCacheRejectsChangedCopyOfValidCertificate(t *testing.T) {
 	w := newTestCommittee(t)
 	_, _, q1, _ := w.chain(t)
 	for range 2 {
@@ -409,8 +405,7 @@ func TestCacheNeverSaysMoreThanThePairing(t *testing.T) {
 	}
 }
 
-// TestFinalityForOutsiders: Rule R6, one certificate.
-func TestFinalityForOutsiders(t *testing.T) {
+func TestFinalityNeedsCertifiedChildOfNextView(t *testing.T) {
 	w := newTestCommittee(t)
 	b1, b2, q1, q2 := w.chain(t)
 	b4 := w.block(4, b2, q2)
@@ -489,8 +484,7 @@ func TestSoundnessCertificate(t *testing.T) {
 	}
 }
 
-// TestEveryReasonHasASentence: docs/reasons.md is made from the table.
-func TestEveryReasonHasASentence(t *testing.T) {
+func TestReasonsAreUniqueAndDescribed(t *testing.T) {
 	seen := map[verify.Reason]bool{}
 	for _, e := range verify.Reasons() {
 		if seen[e.Reason] || len(e.Sentence) < 20 || e.Sentence[len(e.Sentence)-1] != '.' {
@@ -503,8 +497,8 @@ func TestEveryReasonHasASentence(t *testing.T) {
 	}
 }
 
-// FuzzBytes: arbitrary bytes are refused with a reason or are a message that encodes back to themselves and whose
-// signatures hold.
+// FuzzBytes checks that any input is either rejected with a reason, or is a valid message that encodes to the same
+// bytes.
 func FuzzBytes(f *testing.F) {
 	w := newTestCommittee(f)
 	b1, b2, q1, q2 := w.chain(f)

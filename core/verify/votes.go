@@ -6,7 +6,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Claim checks everything but the signature of a vote, of a part of votes, or of the call for one.
+// Claim checks everything except the signature of a vote, an aggregate or a vote request.
 func (v *Verifier) Claim(m types.Message) (Claimed[types.Message], error) {
 	c := check{v: v}
 	var err error
@@ -22,7 +22,7 @@ func (v *Verifier) Claim(m types.Message) (Claimed[types.Message], error) {
 			err = c.member(m.Slot.Epoch, m.From)
 		}
 	default:
-		err = refuse(Malformed, "message kind %d claims nothing", m.Kind())
+		err = rejectf(Malformed, "message kind %d is not a vote, aggregate or vote request", m.Kind())
 	}
 	if err != nil {
 		return Claimed[types.Message]{}, err
@@ -39,14 +39,14 @@ func (c *check) claimed(v types.Vote, by types.OperatorIndex) error {
 
 func (c *check) signers(e types.Epoch, signers types.Bitmap) error {
 	if signers.Count() == 0 {
-		return refuse(UnknownSigner, "a part of no votes")
+		return rejectf(UnknownSigner, "the aggregate has no signers")
 	}
 	return c.member(e, signers.Max()-1)
 }
 
-// Certify makes the certificate of a vote out of parts that share no signer: one pairing over the sum, and only when
-// that fails a bisection that names the bad ones. It returns either a certificate or bad parts; an error when they hold
-// too little stake.
+// Certify builds the certificate for a vote from parts that have no signer in common. It verifies their sum with one
+// pairing, and bisects only if that fails. It returns the certificate, or the invalid parts, or an error if the parts
+// have too little stake.
 func (v *Verifier) Certify(vote types.Vote, parts []types.Part) (*Verified[*types.QC], []types.Part, error) {
 	sum, err := v.add(parts)
 	if err == nil {
@@ -61,7 +61,7 @@ func (v *Verifier) Certify(vote types.Vote, parts []types.Part) (*Verified[*type
 	return nil, nil, err
 }
 
-// Combine is Certify for less than a quorum: it makes one good part out of several, or names the bad ones.
+// Combine is like Certify, but does not require a quorum. It returns one verified aggregate, or the invalid parts.
 func (v *Verifier) Combine(vote types.Vote, parts []types.Part) (*types.Part, []types.Part, error) {
 	sum, err := v.add(parts)
 	if err == nil && v.holds(vote, sum) {
@@ -73,15 +73,15 @@ func (v *Verifier) Combine(vote types.Vote, parts []types.Part) (*types.Part, []
 	return nil, nil, err
 }
 
-// add sums parts up. A signature that is no point has no sum: the bisection finds it.
+// add aggregates the parts. It fails if a signature is not a point on the curve, and badParts then finds that part.
 func (v *Verifier) add(parts []types.Part) (sum types.Part, err error) {
 	if len(parts) == 0 {
-		return sum, refuse(NoQuorum, "no votes")
+		return sum, rejectf(NoQuorum, "no votes")
 	}
 	sigs := make([]types.Signature, len(parts))
 	for i := range parts {
 		if sum.Signers.Intersects(parts[i].Signers) {
-			return sum, refuse(Malformed, "part %d has a signer of another one", i)
+			return sum, rejectf(Malformed, "part %d repeats a signer", i)
 		}
 		sum.Signers, sigs[i] = sum.Signers.Or(parts[i].Signers), parts[i].Sig
 	}
@@ -93,7 +93,8 @@ func (v *Verifier) add(parts []types.Part) (sum types.Part, err error) {
 	return sum, err
 }
 
-// badParts bisects: a sum that holds has no bad part in it (up to colluders whose errors cancel, who all voted then).
+// badParts finds the invalid parts by bisection, treating a set whose sum verifies as valid. Signers could craft
+// invalid signatures whose errors cancel out, but the sum then still proves that all of them voted.
 func (v *Verifier) badParts(vote types.Vote, parts []types.Part) []types.Part {
 	if sum, err := v.add(parts); len(parts) == 0 || err == nil && v.holds(vote, sum) {
 		return nil
