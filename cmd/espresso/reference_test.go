@@ -1,0 +1,139 @@
+package main
+
+import (
+	"fmt"
+	"maps"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/espresso-avs/espresso/compat"
+	"github.com/espresso-avs/espresso/internal/doccheck"
+)
+
+// commandHelp returns the help of a command and of all its subcommands as sections of a page.
+func commandHelp(t *testing.T, name string, c *cli.Command) string {
+	if c.Hidden || c.Name == "help" {
+		return ""
+	}
+	help, code := runLine(t, name+" --help")
+	if code != 0 {
+		t.Errorf("%s --help exits with %d", name, code)
+	}
+	page := fmt.Sprintf("\n## espresso %s\n\n```text\n%s\n```\n", name, strings.TrimSpace(help))
+	for _, sub := range c.Subcommands {
+		page += commandHelp(t, name+" "+sub.Name, sub)
+	}
+	return page
+}
+
+func TestCommandReferenceIsCurrent(t *testing.T) {
+	index := doccheck.Generated + "# Commands\n\nEach page has the help of a command and of its subcommands. " +
+		"See also the [exit codes](../exit-codes.md).\n\n"
+	for _, c := range newApp().Commands {
+		if help := commandHelp(t, c.Name, c); help != "" {
+			index += doccheck.ListItem(fmt.Sprintf("[`%[1]s`](commands/%[1]s.md): %s", c.Name, c.Usage))
+			doccheck.Compare(t, "../../docs/reference/commands/"+c.Name+".md",
+				doccheck.Generated+"# Command reference: "+c.Name+"\n"+help)
+		}
+	}
+	doccheck.Compare(t, "../../docs/reference/commands.md", index)
+}
+
+// sampleKey is a key in a sample configuration file.
+type sampleKey struct {
+	path, value, comment string
+}
+
+// keyLine matches a key, also if it is commented out or starts a list item.
+var keyLine = regexp.MustCompile(`^( *)(# )?( *(?:- )?)([a-z][a-z0-9_]*):(?: +([^#]*?))?(?: +# (.*))?$`)
+
+// sampleKeys returns the known keys of a sample in order, each with the comment above it or on its line. A key without
+// a comment shares the comment of the key on the previous line.
+func sampleKeys(sample string, known map[string]string) (keys []sampleKey) {
+	var parents []string
+	var indents []int
+	comment, commentUsed := "", false
+	for line := range strings.SplitSeq(sample, "\n") {
+		if m := keyLine.FindStringSubmatch(line); m != nil {
+			indent, depth := len(m[1])+len(m[3]), len(indents)
+			for depth > 0 && indents[depth-1] >= indent {
+				depth--
+			}
+			if names := append(slices.Clone(parents[:depth]), m[4]); known[strings.Join(names, ".")] != "" {
+				parents, indents, commentUsed = names, append(indents[:depth], indent), true
+				if m[6] != "" {
+					comment = m[6]
+				}
+				keys = append(keys, sampleKey{strings.Join(names, "."), m[5], comment})
+				continue
+			}
+		}
+		text, isComment := strings.CutPrefix(strings.TrimSpace(line), "#")
+		if commentUsed && isComment || line == "" {
+			comment, commentUsed = "", false
+		}
+		if isComment && !strings.HasPrefix(text, "   - ") {
+			comment += text
+		}
+	}
+	return keys
+}
+
+func configSection(t *testing.T, file string, config any) string {
+	sample, err := os.ReadFile("../../config-files/" + file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	types := map[string]string{}
+	for _, field := range compat.Fields("", config, "yaml") {
+		if path := strings.Join(strings.Fields(strings.ReplaceAll(field.Name, "[]", "")), "."); types[path] == "" {
+			types[path] = field.Meaning
+		}
+	}
+	delete(types, "")
+	section := fmt.Sprintf("\n## %[1]s\n\nSample: [config-files/%[1]s](../../config-files/%[1]s)\n\n", file)
+	previous := sampleKey{}
+	for _, key := range sampleKeys(string(sample), types) {
+		kind, pending := types[key.path]
+		if !pending {
+			continue
+		}
+		delete(types, key.path)
+		text := key.comment
+		switch {
+		case text == "" && kind == "object":
+			continue
+		case text == "":
+			t.Errorf("%s: %s has no comment", file, key.path)
+		case text == previous.comment:
+			text = "See `" + previous.path + "`."
+		default:
+			previous = key
+		}
+		if key.value != "" {
+			kind += ", sample `" + key.value + "`"
+		}
+		section += doccheck.ListItem(fmt.Sprintf("`%s` (%s): %s", key.path, kind, text))
+	}
+	if len(types) > 0 {
+		t.Errorf("config-files/%s does not describe %q", file, slices.Sorted(maps.Keys(types)))
+	}
+	return section
+}
+
+func TestConfigurationReferenceIsCurrent(t *testing.T) {
+	page := doccheck.Generated + "# Configuration keys\n\nRelative paths are relative to the configuration file. " +
+		"An unknown key is an error.\n"
+	files := configTypes()
+	for _, file := range slices.Sorted(maps.Keys(files)) {
+		if strings.HasSuffix(file, ".yaml") {
+			page += configSection(t, file, files[file])
+		}
+	}
+	doccheck.Compare(t, "../../docs/reference/configuration.md", page)
+}
