@@ -81,8 +81,8 @@ func (s *shell) says(line, want string) {
 func TestProtectionMovesToAnotherMachine(t *testing.T) {
 	s, domain := deployedShell(t)
 	const with = " --keystore @bls.json --password-file @password --deployment @deployment.json"
-	s.says("keys protect show --vault @vault", "active: signs only above epoch/era/view 0/0/5")
-	s.says("keys list --dir @. --vault @vault", "active: signs only above epoch/era/view 0/0/5")
+	s.says("keys protect show --vault @vault", "armed above epoch/era/view 0/0/5")
+	s.says("keys list --dir @. --vault @vault", "armed above epoch/era/view 0/0/5")
 	// A mistyped path must not be reported as a lost record.
 	s.refused("keys protect show --vault @nowhere", "no slashing protection database")
 	s.refused("keys protect show --vault @.", "no slashing protection database")
@@ -103,7 +103,7 @@ func TestProtectionMovesToAnotherMachine(t *testing.T) {
 	}
 	s.refused("keys protect import --vault @there --from @p.json --write"+with, "--nothing-signed-since")
 	s.says("keys protect import --vault @there --from @p.json --write --nothing-signed-since"+with,
-		"active: signs only above epoch/era/view 0/0/5")
+		"armed above epoch/era/view 0/0/5")
 	v := s.vault("there", domain)
 	if _, err := v.Sign(voteIn(5)); err != nil {
 		t.Errorf("the same vote: %v", err)
@@ -152,7 +152,7 @@ func TestProtectImportTreatsAPartialFileAsALostRecord(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.write("part.json", string(part))
-	s.says("keys protect import --vault @there --from @part.json --write --nothing-signed-since"+with, "recovering")
+	s.says("keys protect import --vault @there --from @part.json --write --nothing-signed-since"+with, "coming back")
 	v := s.vault("there", domain)
 	defer v.Close()
 	other := voteIn(5)

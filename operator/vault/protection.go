@@ -138,7 +138,7 @@ func DecodeProtection(b []byte) (Protection, error) {
 	return p, r.Finish()
 }
 
-// String returns a one-line description for the operator.
+// String returns a one-line description for the operator. Its first words appear in JSON output, and must not change.
 func (p Protection) String() string {
 	top, signed := p.Top()
 	switch {
@@ -147,11 +147,11 @@ func (p Protection) String() string {
 	case p.journal.retired:
 		return fmt.Sprintf("retired at epoch/era/view %s: the key signs on another machine", top)
 	case !signed:
-		return "active: nothing has been signed yet"
+		return "armed: nothing has been signed yet"
 	}
-	text := fmt.Sprintf("active: signs only above epoch/era/view %s", top)
+	text := fmt.Sprintf("armed above epoch/era/view %s", top)
 	if m, back := p.Comeback(); back {
-		text = fmt.Sprintf("recovering: the safety record was lost at about %s; signing resumes in era %d of epoch "+
+		text = fmt.Sprintf("coming back: the safety record was lost at about %s; signing resumes in era %d of epoch "+
 			"%d, in era 2 of the next epoch, or in the epoch after that", m, m.Era+2, m.Epoch)
 	}
 	return text
