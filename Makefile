@@ -80,5 +80,8 @@ launch-test: ## run docs/launch.md on anvil and under the Amsterdam rules (needs
 reasons: ## docs/reasons.md from the code
 	go test ./cmd/espresso -run TestReasonsDocument -update
 
+reference: reasons ## regenerate docs/reference from the code and the sample configurations
+	go test ./cmd/espresso ./internal/doccheck -run ReferenceIsCurrent -update
+
 offered: ## compat/offered, with what a new release offers to others
 	go test ./compat ./cmd/espresso ./aggregator ./operator ./operator/cocoa -run WasOffered -update

@@ -123,20 +123,7 @@ func defaultOf(f cli.Flag) string {
 // Configuration files written for an earlier release must still load.
 func TestTheConfigurationKeysAreWhatWasOffered(t *testing.T) {
 	var now []compat.Entry
-	files := map[string]any{
-		"aggregator.yaml": aggregator.Config{},
-		"altda.yaml":      altda.Config{},
-		"builder.yaml":    builders.Config{},
-		"cocoa.yaml":      cocoa.Config{},
-		"deploy.yaml":     deployconfig.Config{},
-		"deployment.json": deploy.Deployment{},
-		"devnet.yaml":     devnet.Config{},
-		"node.yaml":       node.Config{},
-		"operator.yaml":   operator.Config{},
-		"rollup.yaml":     rollup.Config{},
-		"signer.yaml":     daemon.SignerConfig{},
-		"slasher.yaml":    slasher.Config{},
-	}
+	files := configTypes()
 	for file, v := range files {
 		now = append(now, compat.Fields(file, v, filepath.Ext(file)[1:])...)
 	}
@@ -152,5 +139,23 @@ func TestTheConfigurationKeysAreWhatWasOffered(t *testing.T) {
 		if files[filepath.Base(example)] == nil {
 			t.Errorf("the keys of %s are not checked: add its type to this test", example)
 		}
+	}
+}
+
+// configTypes returns the type into which each configuration file is decoded.
+func configTypes() map[string]any {
+	return map[string]any{
+		"aggregator.yaml": aggregator.Config{},
+		"altda.yaml":      altda.Config{},
+		"builder.yaml":    builders.Config{},
+		"cocoa.yaml":      cocoa.Config{},
+		"deploy.yaml":     deployconfig.Config{},
+		"deployment.json": deploy.Deployment{},
+		"devnet.yaml":     devnet.Config{},
+		"node.yaml":       node.Config{},
+		"operator.yaml":   operator.Config{},
+		"rollup.yaml":     rollup.Config{},
+		"signer.yaml":     daemon.SignerConfig{},
+		"slasher.yaml":    slasher.Config{},
 	}
 }
