@@ -68,8 +68,17 @@ sync_from: []
 # An optional Ethereum account. The node uses it to post the sequencer's checkpoints if none has been posted for half of
 # the genesis parameter `silence`, and to sign batches if the genesis lists submitters. Without it, the node has no key.
 # account:
-#   keystore: keys/rollup.json
-#   password_file: keys/rollup.password
+#   keystore: keys/rollup.json # The account's keystore, in geth's V3 format.
+#   password_file: keys/rollup.password # The file with the keystore's password.
+#   web3signer: "" # The URL of a web3signer that holds the key, instead of a keystore.
+#   address: "" # The address that web3signer signs for.
+#   kms_key: "" # The ID, alias or ARN of a key in AWS KMS, instead of a keystore.
+#   confirmations: 2 # The number of L1 blocks after its receipt before a checkpoint counts as posted.
+#   bump_after_blocks: 3 # The number of L1 blocks after which a pending transaction is replaced with higher fees.
+#   max_cost_gwei: 10000000 # The maximum cost of one checkpoint, in gwei.
+#   poll: 1s # The interval at which pending transactions are checked.
+#   private_relay: "" # A private transaction endpoint. Checkpoints are not secret, so this is usually empty.
+#   public_after_blocks: 4 # The number of L1 blocks after which a private transaction is sent publicly.
 
 # JSON-RPC URL of a submitter's node. Set it if the genesis lists submitters and this node is not one of them.
 gateway: ""

@@ -52,7 +52,7 @@ type gossipNetwork struct {
 // sent its transactions, so the load on the machine does not matter. To mine every 2 seconds instead, and start one run
 // in each block, use:
 //
-//	GOSSIP_RUNS=100 go test ./cmd/espresso -run FromTwoGossipedVotes -v
+//	GOSSIP_RUNS=100 go test ./cmd/espresso -run TestSlasherSlashesFromTwoGossipedVotes -v
 func TestSlasherSlashesFromTwoGossipedVotes(t *testing.T) {
 	t.Parallel()
 	runs, clock := 2, false

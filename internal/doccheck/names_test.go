@@ -71,7 +71,7 @@ func TestCommentsAndDocsNameOnlyExistingFiles(t *testing.T) {
 		strings.ReplaceAll(read(t, "internal/doccheck/testdata/external_names.txt"), "\n", "\n/")
 	for name, text := range texts {
 		for _, match := range fileName.FindAllStringSubmatch(text, -1) {
-			if !strings.Contains(known, "/"+strings.TrimLeft(match[1], "./")+"\n") {
+			if !path.IsAbs(match[1]) && !strings.Contains(known, "/"+strings.TrimLeft(match[1], "./")+"\n") {
 				t.Errorf("%s mentions the file %s, which does not exist", name, match[1])
 			}
 		}

@@ -60,5 +60,5 @@
 // with an oracle that remembers every signature. They also tear each write at every byte, and inject full, read-only
 // and failing disks. For a long run, use:
 //
-//	VAULT_CRASH_POINTS=1000000 go test -run NoCrash -timeout 0
+//	VAULT_CRASH_POINTS=1000000 go test -run TestVaultNoCrashCausesConflictingSignatures -timeout 0
 package vault
