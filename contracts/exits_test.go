@@ -20,13 +20,13 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 )
 
-// exit is ether that left a rollup.
+// exit is ETH that was sent through a rollup's Outbox.
 type exit struct {
 	to   common.Address
 	gwei uint64
 }
 
-// outboxState is a rollup's state in which these exits stand, and what proves each of them to Rollup.withdraw.
+// outboxState returns the root of a rollup state that contains these exits, and a function that proves each of them.
 func (w *fixture) outboxState(exits ...exit) (root common.Hash, prove func(id int) (account, slot [][]byte)) {
 	t := w.t
 	word := func(n uint64) []byte { return common.BigToHash(new(big.Int).SetUint64(n)).Bytes() }
@@ -59,7 +59,7 @@ func (w *fixture) outboxState(exits ...exit) (root common.Hash, prove func(id in
 	}
 }
 
-// deployRollup names the attesters, with this much ether.
+// deployRollup deploys the Rollup contract with an exit delay and a balance.
 func (w *fixture) deployRollup(delay int64, ether int64, attesters ...operator) (common.Address, *bindings.Rollup) {
 	w.t.Helper()
 	at, tx, rollup, err := bindings.DeployRollup(paying(w.owner, gwei(uint64(ether)*1e9)), w.client, w.avsAt,
@@ -68,7 +68,7 @@ func (w *fixture) deployRollup(delay int64, ether int64, attesters ...operator) 
 	return at, rollup
 }
 
-// attest has operators agree on a root, and tells whether it counts.
+// attest sends the operators' attestations to a root, and reports whether the root is accepted.
 func (w *fixture) attest(rollup *bindings.Rollup, number uint64, root common.Hash, by ...operator) bool {
 	w.t.Helper()
 	for _, op := range by {
@@ -80,7 +80,7 @@ func (w *fixture) attest(rollup *bindings.Rollup, number uint64, root common.Has
 	return r.StateRoot == root
 }
 
-func TestAttestersAreNamedOnceAndHaveStake(t *testing.T) {
+func TestRollupRejectsDuplicateAndUnstakedAttesters(t *testing.T) {
 	w := newFixture(t, 1)
 	a, b := w.enroll(1, 100), w.enroll(2, 100)
 	for want, named := range map[string][]common.Address{
@@ -93,8 +93,8 @@ func TestAttestersAreNamedOnceAndHaveStake(t *testing.T) {
 	}
 }
 
-// Two of four leave, and their stake with them. The others, now everybody, must not decide alone over the ether of all.
-func TestWhoLeavesMakesNoSmallerStakeSuffice(t *testing.T) {
+// If two of four attesters leave, the remaining two must not control the funds.
+func TestRollupThresholdDoesNotShrinkWhenAttestersLeave(t *testing.T) {
 	w := newFixture(t, 1)
 	all := []operator{w.enroll(1, 100), w.enroll(2, 100), w.enroll(3, 100), w.enroll(4, 100)}
 	_, rollup := w.deployRollup(1, 0, all...)
@@ -107,21 +107,21 @@ func TestWhoLeavesMakesNoSmallerStakeSuffice(t *testing.T) {
 	}
 	w.deposit(all[2].TransactOpts, 100)
 	if !w.attest(rollup, 1, root, all[2]) {
-		t.Fatal("who stayed put up what was missing, and still decides nothing")
+		t.Fatal("the remaining attesters added the missing stake, but their root was not accepted")
 	}
 }
 
-func TestAnExitIsPaidOnceToWhomItNames(t *testing.T) {
+func TestRollupPaysAnExitOnceToItsRecipient(t *testing.T) {
 	w := newFixture(t, 1)
 	op := w.enroll(1, 100)
 	bank, rollup := w.deployRollup(1, 10, op)
 	_, other := w.deployRollup(1, 10, op)
-	refuses := w.deployRaw(t, []byte{0x5f, 0x5f, 0xfd}) // revert(0, 0)
+	rejecting := w.deployRaw(t, []byte{0x5f, 0x5f, 0xfd}) // revert(0, 0)
 	nonce, err := w.client.PendingNonceAt(t.Context(), w.owner.From)
 	must(t, err)
-	greedy := crypto.CreateAddress(w.owner.From, nonce)
+	reentrant := crypto.CreateAddress(w.owner.From, nonce)
 	guest := common.Address{0x77}
-	exits := []exit{{guest, 2e9}, {refuses, 1e9}, {greedy, 1e9}}
+	exits := []exit{{guest, 2e9}, {rejecting, 1e9}, {reentrant, 1e9}}
 	root, prove := w.outboxState(exits...)
 	claim := func(id int, e exit) []any {
 		account, slot := prove(id)
@@ -131,11 +131,11 @@ func TestAnExitIsPaidOnceToWhomItNames(t *testing.T) {
 	must(t, err)
 	again, err := parsed.Pack("withdraw", claim(2, exits[2])...)
 	must(t, err)
-	if at := w.deployCaller(again); at != greedy {
-		t.Fatalf("the contract is at %s, want %s", at, greedy)
+	if at := w.deployCaller(again); at != reentrant {
+		t.Fatalf("the contract is at %s, want %s", at, reentrant)
 	}
 	if !w.attest(rollup, 5, root, op) {
-		t.Fatal("the root does not count")
+		t.Fatal("the root was not accepted")
 	}
 	must(t, w.l1.Mine(1))
 	call := func(on *bindings.Rollup, id int, e exit) (*types.Transaction, error) {
@@ -158,19 +158,19 @@ func TestAnExitIsPaidOnceToWhomItNames(t *testing.T) {
 	tx, err = call(rollup, 0, exits[0])
 	w.refused("AlreadyWithdrawn", tx, err)
 	if _, err = call(rollup, 1, exits[1]); err == nil {
-		t.Error("paid to a contract that takes nothing")
+		t.Error("paid a contract that rejects ETH")
 	}
 	if done, err := rollup.Withdrawn(w.call(), big.NewInt(1)); err != nil || done {
-		t.Errorf("an exit that was not paid counts as done: %v", err)
+		t.Errorf("an exit that was not paid is marked as withdrawn: %v", err)
 	}
 	tx, err = call(rollup, 2, exits[2])
 	w.sent("withdraw to a contract that calls withdraw again", tx, err)
 	balance(guest, 2)
-	balance(greedy, 1)
+	balance(reentrant, 1)
 	balance(bank, 7)
 }
 
-// deployCaller makes a contract that calls whoever pays it, with this input, and does not mind a refusal.
+// deployCaller deploys a contract that calls its caller with this input, and ignores a revert.
 func (w *fixture) deployCaller(input []byte) common.Address {
 	w.t.Helper()
 	size := binary.BigEndian.AppendUint16(nil, uint16(len(input)))
@@ -183,9 +183,8 @@ func (w *fixture) deployCaller(input []byte) common.Address {
 	return at
 }
 
-// A partner's contract pays in what moved here. An account that sends ether without a word means a deposit, and is
-// told so.
-func TestARollupTakesEtherFromContractsOnly(t *testing.T) {
+// A partner's contract pays its debts with a plain transfer. A plain transfer from an ordinary account reverts.
+func TestRollupAcceptsPlainTransfersOnlyFromContracts(t *testing.T) {
 	w := newFixture(t, 1)
 	op := w.enroll(1, 100)
 	partner, _ := w.deployRollup(1, 0, op)

@@ -357,7 +357,7 @@ func errorName(raw []byte) string {
 		bindings.BountyTreasuryMetaData,
 		AllocationManager.AllocationManagerMetaData, bindings.TimelockControllerMetaData,
 		bindings.BuilderEscrowMetaData, bindings.SequencingMarketMetaData, bindings.RollupMetaData,
-		bindings.NamespaceReaderMetaData, bindings.LightClientViewMetaData,
+		bindings.NamespaceReaderMetaData, bindings.LightClientViewMetaData, bindings.RollupBridgeMetaData,
 	} {
 		parsed, err := meta.GetAbi()
 		if err != nil {

@@ -15,8 +15,14 @@ import (
 	avs "github.com/espresso-avs/espresso/core/types"
 )
 
-// carry adds a block with a payload, and gives what opens it.
-func (c *chain) carry(txs []payload.Transaction) (*avs.Words, func(avs.NamespaceID) bindings.NamespacesOpening) {
+// payloadProofs creates the proofs for one block's payload.
+type payloadProofs struct {
+	opening func(avs.NamespaceID) bindings.NamespacesOpening
+	absence func(avs.NamespaceID) bindings.NamespacesAbsence
+}
+
+// addPayload adds a block with these transactions to the chain.
+func (c *chain) addPayload(txs []payload.Transaction) (*avs.Words, payloadProofs) {
 	t := c.w.t
 	t.Helper()
 	params, err := savoiardi.NewParams(c.table.Weights())
@@ -29,24 +35,33 @@ func (c *chain) carry(txs []payload.Transaction) (*avs.Words, func(avs.Namespace
 	must(t, err)
 	b := *c.fork().next()
 	b.Header.Payload, b.Header.PayloadSize = claim.Commitment, claim.Size
-	return c.add(b), func(id avs.NamespaceID) bindings.NamespacesOpening {
+	prove := func(id avs.NamespaceID) *payload.Proof {
 		proof, err := payload.Prove(raw, table, params.Code, encoder.ShardRoots(), id)
 		must(t, err)
-		out, err := calldata.Opening(table, params.Code, id, proof)
-		must(t, err)
-		return out
+		return proof
+	}
+	return c.add(b), payloadProofs{
+		opening: func(id avs.NamespaceID) bindings.NamespacesOpening {
+			out, err := calldata.Opening(table, params.Code, id, prove(id))
+			must(t, err)
+			return out
+		},
+		absence: func(id avs.NamespaceID) bindings.NamespacesAbsence {
+			out, err := calldata.Absence(table, params.Code, prove(id))
+			must(t, err)
+			return out
+		},
 	}
 }
 
-// A contract sees all bytes of a rollup in a final block, and none that are not there.
-func TestAContractReadsANamespace(t *testing.T) {
+func TestNamespaceReaderReturnsExactlyTheNamespace(t *testing.T) {
 	w, c := startedChain(t, 100, 100, 100, 100)
 	_, tx, reader, err := bindings.DeployNamespaceReader(w.owner, w.client, w.lightClientAt, w.avsAt)
 	w.sent("deploy reader", tx, err)
 	txs := []payload.Transaction{{Namespace: 3, Data: bytes.Repeat([]byte{3}, 700)},
 		{Namespace: 7, Data: bytes.Repeat([]byte{7}, 5000)}, {Namespace: 7, Data: []byte("last")},
 		{Namespace: 9, Data: bytes.Repeat([]byte{9}, 90)}}
-	block, open := c.carry(txs)
+	block, proofs := c.addPayload(txs)
 	tx, err = w.post(c.commit())
 	w.sent("checkpoint", tx, err)
 	below := calldata.Below(entryOf(t, w, block.Hash()).Uint64(), block, nil)
@@ -55,7 +70,7 @@ func TestAContractReadsANamespace(t *testing.T) {
 	sound, err := calldata.Certificate(c.table, signers, sig, w.domain.Digest(statement))
 	must(t, err)
 	for _, id := range []avs.NamespaceID{3, 7, 9} {
-		got, err := reader.Read(w.call(), calldata.Words(block), below, sound, open(id), uint64(id))
+		got, err := reader.Read(w.call(), calldata.Words(block), below, sound, proofs.opening(id), uint64(id))
 		must(t, err)
 		var want [][]byte
 		for _, tx := range txs {
@@ -79,18 +94,45 @@ func TestAContractReadsANamespace(t *testing.T) {
 		"NotUnderCommitment": func(o *bindings.NamespacesOpening) { o.Covered[2000] ^= 1 },
 		"WrongLength":        func(o *bindings.NamespacesOpening) { o.Path = append(o.Path, [32]byte{}) },
 	} {
-		o := open(7)
+		o := proofs.opening(7)
 		o.Covered = bytes.Clone(o.Covered)
 		spoil(&o)
 		_, err := reader.Read(w.call(), calldata.Words(block), below, sound, o, 7)
 		if got := refusal(err); got != want {
-			t.Errorf("refused as %s, want %s", got, want)
+			t.Errorf("reverted with %s, want %s", got, want)
 		}
 	}
+	must(t, w.l1.Mine(delay))
+	_, err = reader.Read(w.call(), calldata.Words(block), below, sound, proofs.opening(7), 7)
+	w.refused("TableExpired", nil, err)
 }
 
-// Two thirds of the attesters' stake make a root count, not their number; until exits begin they may take it back.
-func TestStakeAttestsToARollupsState(t *testing.T) {
+func TestNamespaceReaderProvesAbsence(t *testing.T) {
+	w, c := startedChain(t, 100)
+	_, tx, reader, err := bindings.DeployNamespaceReader(w.owner, w.client, w.lightClientAt, w.avsAt)
+	w.sent("deploy reader", tx, err)
+	finalize := func(block *avs.Words) func(bindings.NamespacesAbsence, uint64) error {
+		tx, err := w.post(c.commit())
+		w.sent("checkpoint", tx, err)
+		below := calldata.Below(entryOf(t, w, block.Hash()).Uint64(), block, nil)
+		return func(proof bindings.NamespacesAbsence, id uint64) error {
+			return reader.RequireAbsent(w.call(), calldata.Words(block), below, proof, id)
+		}
+	}
+	block, proofs := c.addPayload([]payload.Transaction{
+		{Namespace: 3, Data: []byte{3}}, {Namespace: 7, Data: []byte{7}}})
+	requireAbsent, proof := finalize(block), proofs.absence(5)
+	must(t, requireAbsent(proof, 5))
+	w.refused("NamespacePresent", nil, requireAbsent(proof, 7))
+	proof.Table = proof.Table[:16] // without the row of namespace 7
+	w.refused("NotUnderCommitment", nil, requireAbsent(proof, 7))
+	empty := *c.fork().next()
+	empty.Header.PayloadSize = 0
+	must(t, finalize(c.add(empty))(bindings.NamespacesAbsence{}, 7))
+}
+
+// A root needs two thirds of the attesters' stake, whatever their number. They can retract it until exits begin.
+func TestRollupAcceptsRootsByStake(t *testing.T) {
 	w, c := startedChain(t, 500, 100, 100, 100)
 	var operators []operator
 	var named []common.Address
@@ -123,27 +165,27 @@ func TestStakeAttestsToARollupsState(t *testing.T) {
 	if root() != (common.Hash{}) {
 		t.Error("three operators of four with three eighths of the stake decided")
 	}
-	chief, other := operators[large], operators[(large+1)%4]
-	tx, err = rollup.Attest(chief.TransactOpts, other.From, 5, right)
+	largest, other := operators[large], operators[(large+1)%4]
+	tx, err = rollup.Attest(largest.TransactOpts, other.From, 5, right)
 	w.refused("NotAllowed", tx, err)
-	tx, err = rollup.Attest(chief.TransactOpts, chief.From, 5, right)
+	tx, err = rollup.Attest(largest.TransactOpts, largest.From, 5, right)
 	w.sent("attest", tx, err)
 	tx, err = rollup.Attest(other.TransactOpts, other.From, 5, right)
-	w.sent("change one's mind", tx, err)
+	w.sent("change an attestation", tx, err)
 	if root() != right {
 		t.Error("six eighths of the stake did not decide")
 	}
 	tx, err = rollup.Withdraw(w.owner, new(big.Int), w.owner.From, 1, 5, nil, nil)
 	w.refused("NoExit", tx, err)
-	tx, err = rollup.Attest(chief.TransactOpts, chief.From, 5, common.Hash{})
-	w.sent("take it back", tx, err)
+	tx, err = rollup.Attest(largest.TransactOpts, largest.From, 5, common.Hash{})
+	w.sent("retract", tx, err)
 	if root() != (common.Hash{}) {
-		t.Error("the root counts without its support")
+		t.Error("the root is still accepted after its support was retracted")
 	}
-	tx, err = rollup.Attest(chief.TransactOpts, chief.From, 5, right)
+	tx, err = rollup.Attest(largest.TransactOpts, largest.From, 5, right)
 	w.sent("attest again", tx, err)
 	must(t, w.l1.Mine(delay))
-	tx, err = rollup.Attest(chief.TransactOpts, chief.From, 5, common.Hash{})
+	tx, err = rollup.Attest(largest.TransactOpts, largest.From, 5, common.Hash{})
 	w.refused("Settled", tx, err)
 	tx, err = rollup.Prove(w.owner, 5, wrong, nil)
 	w.refused("NotProven", tx, err)

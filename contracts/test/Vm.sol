@@ -18,6 +18,8 @@ interface Vm {
     function expectRevert() external;
     function loadAllocs(string calldata path) external;
     function roll(uint256 number) external;
+    function getBlockNumber() external view returns (uint256);
+    function getCode(string calldata artifact) external view returns (bytes memory);
     function warp(uint256 timestamp) external;
     function prank(address sender) external;
     function deal(address who, uint256 balance) external;
