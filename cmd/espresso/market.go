@@ -92,7 +92,7 @@ func runMarketCall(c *cli.Context, act func(*cli.Context, *marketCall) (*gethtyp
 	if err != nil {
 		return err
 	}
-	call, err := on.plan(c.Context, "call", func(opts *bind.TransactOpts) (*gethtypes.Transaction, error) {
+	call, err := on.Plan(c.Context, "call", func(opts *bind.TransactOpts) (*gethtypes.Transaction, error) {
 		t.opts = opts
 		return act(c, t)
 	})
@@ -103,7 +103,7 @@ func runMarketCall(c *cli.Context, act func(*cli.Context, *marketCall) (*gethtyp
 	text := fmt.Sprintf("to %s with %s ETH, gas %d (simulated)\nNothing was sent. Add --broadcast to do it.\n", out.To,
 		enroll.FormatUnits(call.Value.ToInt(), 18), out.Gas)
 	if out.Sent {
-		receipt, err := on.send(c.Context, call, func(tx *gethtypes.Transaction) { note(c, "sent %s …\n", tx.Hash()) })
+		receipt, err := on.Send(c.Context, call, func(tx *gethtypes.Transaction) { note(c, "sent %s …\n", tx.Hash()) })
 		if err != nil {
 			return err
 		}

@@ -151,7 +151,7 @@ func changeAttesters(c *cli.Context, act bridgeAction) error {
 	if s.Contract, err = bridge.OpenContract(c.Context, l1, address); err != nil {
 		return err
 	}
-	if s.OnL1, err = bridgeAccount(c, l1, wallet, address); err != nil {
+	if s.OnL1, err = newPayer(c, l1, wallet, address.Hex()); err != nil {
 		return err
 	}
 	if err := act(c, s); err != nil {

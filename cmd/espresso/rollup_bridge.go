@@ -15,7 +15,6 @@ import (
 	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/avs/revert"
 	"github.com/espresso-avs/espresso/internal/app/bridge"
-	paying "github.com/espresso-avs/espresso/internal/app/payer"
 	"github.com/espresso-avs/espresso/rollup"
 )
 
@@ -175,7 +174,7 @@ func runBridgeCommand(c *cli.Context, act bridgeAction) error {
 		return err
 	}
 	status := s.Bridge.Status
-	if s.OnRollup, err = bridgeAccount(c, node, wallet, status.Contract); err != nil {
+	if s.OnRollup, err = newPayer(c, node, wallet, status.Contract.Hex()); err != nil {
 		return err
 	}
 	if c.Command.Name != "move" {
@@ -190,7 +189,7 @@ func runBridgeCommand(c *cli.Context, act bridgeAction) error {
 		if s.Contract, err = bridge.OpenContractOf(c.Context, s.Bridge); err != nil {
 			return err
 		}
-		if s.OnL1, err = bridgeAccount(c, l1, wallet, status.Contract); err != nil {
+		if s.OnL1, err = newPayer(c, l1, wallet, status.Contract.Hex()); err != nil {
 			return err
 		}
 	}
@@ -205,12 +204,6 @@ func newBridgeSession(c *cli.Context, wallet enroll.Wallet) *bridge.Session {
 		Signer: poster.Signer{Address: wallet.Address, Sign: wallet.Sign},
 		Note:   func(message string) { note(c, "%s\n", message) },
 	}
-}
-
-func bridgeAccount(c *cli.Context, chain *ethclient.Client, wallet enroll.Wallet,
-	contract common.Address) (paying.Account, error) {
-	sender, err := newSenderFor(c, chain, wallet, contract.Hex())
-	return paying.Account{Chain: chain, Address: wallet.Address, Sender: sender}, err
 }
 
 // dialL1Of connects to the endpoints in --l1-rpc that serve a rollup's L1.
