@@ -146,7 +146,7 @@ abstract contract AttesterSet {
 
     /// @dev Reverts unless the operator is an attester, and the caller is that operator or its appointee for the
     /// current function in EigenLayer's PermissionController.
-    function authorize(address operator) internal {
+    function authorize(address operator) internal view {
         bool allowed =
             msg.sender == operator || PERMISSION_CONTROLLER.canCall(operator, msg.sender, address(this), msg.sig);
         require(attests[operator] && allowed, NotAllowed(operator, msg.sender));

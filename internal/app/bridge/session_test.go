@@ -8,10 +8,14 @@ import (
 
 	"github.com/Layr-Labs/eigenlayer-contracts/pkg/bindings/DelegationManager"
 	"github.com/ethereum/go-ethereum/common"
+	"github.com/ethereum/go-ethereum/ethclient"
 	"github.com/ethereum/go-ethereum/params"
 
+	"github.com/espresso-avs/espresso/avs/devl1/devl1test"
+	"github.com/espresso-avs/espresso/avs/ethrpc/rpctest"
 	"github.com/espresso-avs/espresso/contracts/bindings"
 	"github.com/espresso-avs/espresso/internal/app/payer"
+	"github.com/espresso-avs/espresso/rollup"
 )
 
 func TestSession(t *testing.T) {
@@ -22,6 +26,8 @@ func TestSession(t *testing.T) {
 		withdrawTooMuch(t, current)
 		withdrawTooMuch(t, released)
 	})
+	t.Run("a withdrawal is found on a node that limits log queries", func(t *testing.T) { findOldExit(t, current) })
+	t.Run("a withdrawal uses the newest settled root", func(t *testing.T) { chooseRoot(t, released) })
 	t.Run("the attesters of the Rollup contract are fixed", func(t *testing.T) {
 		if err := released.session(0).Activate(t.Context()); !errors.Is(err, errFixedAttesters) {
 			t.Error(err)
@@ -82,6 +88,41 @@ func withdrawTooMuch(t *testing.T, w *world) {
 	}
 	check(user, 10, "")
 	check(user, 11, "of which 1 ETH")
+}
+
+func findOldExit(t *testing.T, w *world) {
+	address, tx, outbox, err := bindings.DeployOutbox(w.transactor(0), w.L1.Client())
+	w.mined(tx, err)
+	opts := w.transactor(0)
+	opts.Value = big.NewInt(params.GWei)
+	tx, err = outbox.Send(opts, new(big.Int), opts.From)
+	ok(t, err)
+	want := devl1test.Mined(t, w.L1, tx).BlockNumber.Uint64()
+	w.Mine(t, 80)
+	node, err := ethclient.Dial(rpctest.New(t, w.L1.HTTP(), rpctest.Behaviour{LogBlocks: 64}).URL)
+	ok(t, err)
+	defer node.Close()
+	b := &rollup.Bridge{Node: node}
+	b.Outbox, err = bindings.NewOutbox(address, node)
+	ok(t, err)
+	if got, err := b.LeftIn(t.Context(), new(big.Int)); err != nil || got != want {
+		t.Errorf("found block %d, want %d (%v)", got, want, err)
+	}
+}
+
+func chooseRoot(t *testing.T, w *world) {
+	for _, number := range []uint64{5, 6, 7, 8} {
+		if number == 7 {
+			w.Mine(t, testExitDelay)
+		}
+		w.attestDirectly(number, common.Hash{1}, 1, 2, 3)
+	}
+	b := w.session(0).Bridge
+	for block, want := range map[uint64]uint64{5: 6, 7: 7} { // 7 and 8 have not settled, and 7 settles first
+		if got, _, err := b.Accepted(t.Context(), block); err != nil || got != want {
+			t.Errorf("a withdrawal in block %d uses block %d, want %d (%v)", block, got, want, err)
+		}
+	}
 }
 
 // unstake queues the withdrawal of an operator's whole stake.
