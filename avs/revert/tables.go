@@ -30,6 +30,10 @@ func projectContracts() map[string]*bind.MetaData {
 		"BountyTreasury":              bindings.BountyTreasuryMetaData,
 		"BuilderEscrow":               bindings.BuilderEscrowMetaData,
 		"SequencingMarket":            bindings.SequencingMarketMetaData,
+		"Rollup":                      bindings.RollupMetaData,
+		"RollupBridge":                bindings.RollupBridgeMetaData,
+		"Outbox":                      bindings.OutboxMetaData,
+		"NamespaceReader":             bindings.NamespaceReaderMetaData,
 		"DevToken":                    bindings.DevTokenMetaData,
 		"TimelockController":          bindings.TimelockControllerMetaData,
 		"ProxyAdmin":                  bindings.ProxyAdminMetaData,
@@ -77,7 +81,7 @@ var errorsBySelector = sync.OnceValue(func() map[[4]byte]abi.Error {
 var messages = sync.OnceValue(func() map[string]string {
 	all := make(map[string]string)
 	for _, part := range []map[string]string{espressoMessages, coreMessages, strategyMessages, permissionMessages,
-		rewardMessages, podMessages, openZeppelinMessages} {
+		rewardMessages, podMessages, rollupMessages, openZeppelinMessages} {
 		maps.Copy(all, part)
 	}
 	return all
