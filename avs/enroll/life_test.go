@@ -93,7 +93,7 @@ func TestStatusShowsBlocksAndTime(t *testing.T) {
 		t.Errorf("%s", text)
 	}
 	s.Member, s.FirstVote = true, &enroll.FirstVote{Epoch: 7, Certain: true, FromBlock: 400}
-	if text := s.String(); !strings.Contains(text, "from epoch 7 on, which begins in some 300 blocks, about 60 min") {
+	if text := s.String(); !strings.Contains(text, "from epoch 7 on, which begins in about 300 blocks, about 60 min") {
 		t.Errorf("%s", text)
 	}
 	for d, want := range map[time.Duration]string{0: "0 s", 119 * time.Second: "119 s", 2 * time.Minute: "2 min",

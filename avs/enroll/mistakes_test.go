@@ -87,7 +87,7 @@ func TestRunExplainsContractRevert(t *testing.T) {
 	}
 	_, err := w.operator(t, cfg).Run(t.Context(), true)
 	if !revert.Is(err, "StakeBelowMinimum") || !strings.Contains(err.Error(),
-		"weighs 100000000000 gwei of slashable stake, but 200000000000 are needed") {
+		"has 100000000000 gwei of slashable stake, but 200000000000 are required") {
 		t.Fatalf("got %v", err)
 	}
 }

@@ -29,6 +29,7 @@ func TestReaderUsesOnlyFinalizedState(t *testing.T) {
 	d.Escrow, _, escrow, err = bindings.DeployBuilderEscrow(owner, l1.Client(), common.Address{1}, common.Address{2},
 		10)
 	must(t, err)
+	must(t, l1.Mine(0)) // The pool must count the first transaction before the next nonce is read.
 	d.Market, _, sale, err = bindings.DeploySequencingMarket(owner, l1.Client(), tenure)
 	must(t, err)
 	must(t, l1.Mine(int(l1.Finality())+1))
