@@ -10,12 +10,14 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// Blocks are final blocks that follow one another, as consensus has them.
+// Blocks is a verified range of consecutive finalized blocks.
 type Blocks struct {
 	Blocks []*types.Block
-	// Soundness shows of each block's payload commitment that it is a codeword; nil: the node has no certificate yet.
+	// Soundness holds each block's soundness certificate, which shows that its payload was encoded correctly. An entry
+	// is nil if the node has no certificate for that block yet.
 	Soundness []*types.AvailabilityCert
-	// Final proves the last block final, or the first one behind it that a single certificate proves.
+	// Final is the checkpoint that proves finality of the last block, or of its first descendant that a single
+	// certificate can prove.
 	Final *types.Checkpoint
 }
 
@@ -26,10 +28,10 @@ type Blocks struct {
 // Builder, Beacon, Ready and Alive. Payloads and Parts replace Namespaces with the verified table.
 func (c *Client) Blocks(ctx context.Context, v *Verifier, from, until types.Height) (*Blocks, error) {
 	if from >= until {
-		return nil, fmt.Errorf("no block from height %d to before %d", from, until)
+		return nil, fmt.Errorf("empty height range [%d, %d)", from, until)
 	}
 	var out *Blocks
-	err := c.askNodes(ctx, func(base string) (err error) {
+	err := c.tryNodes(ctx, func(base string) (err error) {
 		leaves, err := c.leaves(ctx, base, from, until)
 		if err != nil {
 			return err
@@ -49,7 +51,7 @@ func (c *Client) Blocks(ctx context.Context, v *Verifier, from, until types.Heig
 	return out, err
 }
 
-// leaves fetches blocks at once, or one by one from a node of a release that does not give several.
+// leaves fetches a range of blocks in one request, or one at a time if the node is too old to have the range route.
 func (c *Client) leaves(ctx context.Context, base string, from, until types.Height) ([]schema.Leaf, error) {
 	var out []schema.Leaf
 	err := c.do(ctx, http.MethodGet, base, fmt.Sprintf("/v0/availability/leaf/%d/%d", from, until), nil, &out)
@@ -58,7 +60,7 @@ func (c *Client) leaves(ctx context.Context, base string, from, until types.Heig
 	}
 	for h := from; h < until; h++ {
 		var leaf schema.Leaf
-		if err := patiently(ctx, func() error {
+		if err := retryRateLimited(ctx, func() error {
 			return c.do(ctx, http.MethodGet, base, fmt.Sprintf("/v0/availability/leaf/%d", h), nil, &leaf)
 		}); err != nil {
 			return nil, err
@@ -68,10 +70,10 @@ func (c *Client) leaves(ctx context.Context, base string, from, until types.Heig
 	return out, nil
 }
 
-// blocks checks what a node gave for a range.
+// blocks verifies a node's response for the heights [from, until).
 func (v *Verifier) blocks(from, until types.Height, leaves []schema.Leaf, f *schema.Finality) (*Blocks, error) {
 	if uint64(len(leaves)) != uint64(until-from) {
-		return nil, unproven("%d blocks, want %d", len(leaves), until-from)
+		return nil, unproven("got %d blocks, want %d", len(leaves), until-from)
 	}
 	last, err := v.Finality(f)
 	if err != nil {
@@ -89,7 +91,8 @@ func (v *Verifier) blocks(from, until types.Height, leaves []schema.Leaf, f *sch
 			return nil, unproven("block: %w", err)
 		}
 		if b.Hash() != want || b.Height != from+types.Height(i) {
-			return nil, unproven("the block at height %d is not the one that the next names", from+types.Height(i))
+			return nil, unproven("the block at height %d is not an ancestor of the finalized block", from+
+				types.Height(i))
 		}
 		out.Blocks[i], want = b, b.Parent
 		if claims, err = v.certificates(claims, b, leaves[i].Soundness); err != nil {
@@ -106,7 +109,8 @@ func (v *Verifier) blocks(from, until types.Height, leaves []schema.Leaf, f *sch
 	return out, nil
 }
 
-// certificates adds what a block's certificates claim: of its parent, and of its payload.
+// certificates appends the signature checks for b's justify certificate and its soundness certificate s to claims. It
+// returns an error if the signers of either have too little stake.
 func (v *Verifier) certificates(claims []verify.Claim, b *types.Block, s *schema.Soundness) ([]verify.Claim, error) {
 	table, err := v.tables(b.Slot.Epoch)
 	if err != nil {
@@ -118,7 +122,7 @@ func (v *Verifier) certificates(claims []verify.Claim, b *types.Block, s *schema
 			return unproven("certificate: %w", err)
 		}
 		if weight < threshold {
-			return unproven("certificate of weight %d, want %d", weight, threshold)
+			return unproven("certificate has weight %d, need %d", weight, threshold)
 		}
 		claims = append(claims, verify.Claim{Committee: table, Signers: signers, Digest: v.domain.Digest(statement),
 			Sig: sig})
@@ -126,7 +130,7 @@ func (v *Verifier) certificates(claims []verify.Claim, b *types.Block, s *schema
 	}
 	if b.Cert.Slot.IsHandOver() || b.Height == 0 {
 		if opening := types.HandOverQC(b.Slot.Epoch, b.Parent); b.Height > 0 && !b.Cert.Equal(&opening) {
-			return nil, unproven("height %d opens epoch %d with another certificate", b.Height, b.Slot.Epoch)
+			return nil, unproven("height %d starts epoch %d without the handover certificate", b.Height, b.Slot.Epoch)
 		}
 	} else if err := add(table.Quorum(), b.Cert.Vote(), b.Cert.Signers, b.Cert.Sig); err != nil {
 		return nil, err
@@ -136,7 +140,7 @@ func (v *Verifier) certificates(claims []verify.Claim, b *types.Block, s *schema
 	}
 	cert := s.Cert()
 	if cert.Epoch != b.Slot.Epoch || cert.Payload != b.Header.Payload {
-		return nil, unproven("height %d: the availability certificate is of another payload or epoch", b.Height)
+		return nil, unproven("height %d: the availability certificate is for a different payload or epoch", b.Height)
 	}
 	return claims, add(table.Blocking(), types.Availability{Epoch: cert.Epoch, Payload: cert.Payload}, cert.Signers,
 		cert.Sig)

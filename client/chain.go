@@ -11,9 +11,9 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Chain are the stake tables of a chain, followed from the genesis table that one trusts: the root of epoch e, final
-// under the table of e, names the table of e+2, and any node may give its rows. So a verifier needs L1 once, or never
-// again. It is safe for concurrent use.
+// Chain derives the stake table of every epoch from a trusted genesis table. The root block of epoch e, which is
+// verified with the table of epoch e, commits to the table of epoch e+2. The entries of that table can therefore come
+// from any node, and a verifier needs L1 only for the genesis table. Chain is safe for concurrent use.
 type Chain struct {
 	domain types.Domain
 	params types.Params
@@ -22,35 +22,36 @@ type Chain struct {
 	known map[types.Epoch]*committee.Committee
 }
 
-// NewChain trusts the genesis table, which serves epochs 0 and 1.
+// NewChain returns a Chain that trusts the genesis table, which is used for epochs 0 and 1.
 func NewChain(domain types.Domain, params types.Params, genesis *committee.Committee) *Chain {
 	return &Chain{domain: domain, params: params, known: map[types.Epoch]*committee.Committee{
 		0: genesis.WithEpoch(0, genesis.Seed()), 1: genesis.WithEpoch(1, genesis.Seed())}}
 }
 
-// Table is the table of an epoch that was reached before, or an error that wraps ErrTable.
+// Table returns the stake table of epoch e. The error wraps ErrTable if that table has not been verified yet.
 func (c *Chain) Table(e types.Epoch) (*committee.Committee, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if found := c.known[e]; found != nil {
 		return found, nil
 	}
-	return nil, fmt.Errorf("%w: epoch %d is not reached", ErrTable, e)
+	return nil, fmt.Errorf("%w: the table of epoch %d has not been fetched yet", ErrTable, e)
 }
 
-// nextUnknown is the first epoch that is not known.
+// nextUnknown returns the first epoch whose stake table is not known.
 func (c *Chain) nextUnknown() types.Epoch {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return types.Epoch(len(c.known))
 }
 
-// Reach follows the roots up to an epoch, asking node after node. What does not hold is refused; nothing is believed.
+// Reach fetches and verifies the stake tables of all epochs up to and including to. If a node is unreachable or its
+// proof is invalid, Reach tries the next node.
 func (c *Chain) Reach(ctx context.Context, nodes *Client, to types.Epoch) error {
-	return nodes.askNodes(ctx, func(base string) error { return c.reachVia(ctx, nodes, base, to) })
+	return nodes.tryNodes(ctx, func(base string) error { return c.reachVia(ctx, nodes, base, to) })
 }
 
-// Reached is the table of an epoch, after Reach.
+// Reached calls Reach and then returns the stake table of epoch e.
 func (c *Chain) Reached(ctx context.Context, nodes *Client, e types.Epoch) (*committee.Committee, error) {
 	if err := c.Reach(ctx, nodes, e); err != nil {
 		return nil, err
@@ -71,7 +72,8 @@ func (c *Chain) reachVia(ctx context.Context, nodes *Client, base string, to typ
 	return nil
 }
 
-// fetchTables gets the tables that a proof of finality needs: of the block's epoch and of the checkpoint's.
+// fetchTables fetches the stake tables that are needed to verify f: those of the block's epoch and of the checkpoint's
+// epoch. It does nothing if the verifier has fixed tables.
 func (v *Verifier) fetchTables(ctx context.Context, nodes *Client, base string, f *schema.Finality) error {
 	if v.chain == nil {
 		return nil
@@ -81,14 +83,14 @@ func (v *Verifier) fetchTables(ctx context.Context, nodes *Client, base string, 
 	if c, err := f.Checkpoint.Decode(); err == nil {
 		to = max(to, c.Parent.Slot.Epoch)
 	}
-	// a lie must not send anybody through a million epochs
+	// Bound the epoch, so that a forged proof cannot make the client fetch an arbitrary number of tables.
 	if limit := v.chain.params.EpochOf(block.Height) + 1; to > limit {
-		return unproven("height %d is in epoch %d, the proof names epoch %d", block.Height, limit-1, to)
+		return unproven("height %d is in epoch %d, but the proof refers to epoch %d", block.Height, limit-1, to)
 	}
 	return v.chain.reachVia(ctx, nodes, base, to)
 }
 
-// proveTable proves the table of one epoch by the root two epochs before.
+// proveTable fetches the stake table of epoch next and verifies it against the root block of epoch next-2.
 func (c *Chain) proveTable(ctx context.Context, nodes *Client, base string,
 	next types.Epoch) (*committee.Committee, error) {
 	at := c.params.Root(next - 2)
@@ -101,10 +103,11 @@ func (c *Chain) proveTable(ctx context.Context, nodes *Client, base string,
 		return nil, err
 	}
 	if root.Height != at || root.Slot.Epoch != next-2 {
-		return nil, unproven("block at height %d of epoch %d, the root is at height %d", root.Height, root.Slot.Epoch,
+		return nil, unproven("got the block at height %d of epoch %d, want the epoch root at height %d", root.Height,
+			root.Slot.Epoch,
 			at)
 	}
-	if root.Header.NextTable.IsZero() { // too little stake on L1: the table before is kept
+	if root.Header.NextTable.IsZero() { // L1 had too little stake, so the previous table stays in use
 		kept, err := c.Table(next - 1)
 		if err != nil {
 			return nil, err
@@ -121,14 +124,14 @@ func (c *Chain) proveTable(ctx context.Context, nodes *Client, base string,
 		return nil, unproven("stake table: %w", err)
 	}
 	if table.Commitment() != root.Header.NextTable {
-		return nil, unproven("stake table with commitment %s, the root has %s", table.Commitment(),
+		return nil, unproven("stake table has commitment %s, but the epoch root commits to %s", table.Commitment(),
 			root.Header.NextTable)
 	}
 	return table.WithEpoch(next, table.Seed()), nil
 }
 
-// Add takes a table that was proven before, from the caller's own disk. The tables of a chain come in order; what is
-// known stays as it is.
+// Add adds a stake table that the caller verified earlier, for example one loaded from its own disk. Tables must be
+// added in epoch order. Add does nothing unless e is the first unknown epoch.
 func (c *Chain) Add(e types.Epoch, table *committee.Committee) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -18,7 +18,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/api/apitest"
 )
 
-// epochs is a chain of four epochs: two operators leave after epoch 1, the weights change after epoch 2.
+// epochs returns a chain of four epochs. Two operators leave after epoch 1, and the weights change after epoch 2.
 func epochs(t *testing.T) *apitest.Chain {
 	t.Helper()
 	c := apitest.NewChain(t, 3, 5, 5, 5, 5)
@@ -47,7 +47,7 @@ func epochs(t *testing.T) *apitest.Chain {
 	return c
 }
 
-func TestTablesAreFollowedThroughRoots(t *testing.T) {
+func TestChainDerivesTablesFromEpochRoots(t *testing.T) {
 	c := epochs(t)
 	server := serve(t, apitest.NewNode(c, mempool.Limits{}))
 	node, err := client.New([]string{server.URL})
@@ -76,8 +76,7 @@ func TestTablesAreFollowedThroughRoots(t *testing.T) {
 	}
 }
 
-// A node that lies about a root or about a table's rows is found out.
-func TestLiesAboutTablesAreRefused(t *testing.T) {
+func TestChainRejectsForgedRootsAndTables(t *testing.T) {
 	c := epochs(t)
 	server := serve(t, apitest.NewNode(c, mempool.Limits{}))
 	for name, lie := range map[string]func(path string, body []byte) []byte{
@@ -126,7 +125,7 @@ func TestLiesAboutTablesAreRefused(t *testing.T) {
 	}
 }
 
-// tamperingServer passes a node's answers on, changed.
+// tamperingServer returns a proxy that modifies the responses of the node at target.
 func tamperingServer(t *testing.T, target string, change func(path string, body []byte) []byte) *httptest.Server {
 	t.Helper()
 	to, err := url.Parse(target)

@@ -19,40 +19,45 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Client talks to nodes. Make it with New.
+// Client sends requests to one or more nodes, and fails over between them. Create one with New. It is safe for
+// concurrent use.
 type Client struct {
-	urls    []string
-	http    *http.Client
-	prefer  atomic.Int64  // the node that answered last
-	timeout time.Duration // for one answer of one node
-	pause   time.Duration // before a stream tries again when no node helped; it doubles up to maxPauses of them
-	idle    time.Duration // without a line, not even an empty one, a stream is given up
-	notice  func(error)
+	urls          []string
+	http          *http.Client
+	prefer        atomic.Int64  // index of the last node that responded successfully
+	timeout       time.Duration // limit for one request to one node
+	retryInterval time.Duration // initial retry interval
+	idle          time.Duration // a stream without data or heartbeats for this long is closed
+	notice        func(error)
 }
 
-// Option changes a Client.
+// Option configures a Client.
 type Option func(*Client)
 
-// WithHTTP makes requests with another http.Client; it must have no timeout of its own, which would cut streams.
+// WithHTTP sets the HTTP client. Its Timeout must be zero, because a timeout would end streams.
 func WithHTTP(h *http.Client) Option { return func(c *Client) { c.http = h } }
 
-// WithPause sets how long a stream waits before it tries again.
-func WithPause(d time.Duration) Option { return func(c *Client) { c.pause = d } }
+// WithPause sets the retry interval, which defaults to 250 ms. Polling uses it as is. Streams double it after each
+// failed round of all nodes, up to 20 times the initial value.
+func WithPause(d time.Duration) Option { return func(c *Client) { c.retryInterval = d } }
 
-// WithTimeout bounds one answer of one node.
+// WithTimeout sets the timeout for one request to one node. The default is 10 seconds. It does not apply to streams.
 func WithTimeout(d time.Duration) Option { return func(c *Client) { c.timeout = d } }
 
-// WithNotice is told why a stream has to try again or elsewhere, each trouble once, and when the stream goes on.
+// WithNotice sets a callback for stream problems. It is called once for each distinct failure that causes a retry or a
+// failover, and once when the stream resumes.
 func WithNotice(f func(error)) Option { return func(c *Client) { c.notice = f } }
 
-// New makes a client of one or more nodes, given as base URLs without /v0.
+// New returns a client for the nodes at the given base URLs, such as "https://node.example". It returns an error if the
+// list is empty or a URL is not an HTTP or HTTPS URL. It does not contact the nodes.
 func New(urls []string, opts ...Option) (*Client, error) {
-	c := &Client{http: &http.Client{}, timeout: 10 * time.Second, pause: 250 * time.Millisecond, idle: time.Minute,
+	c := &Client{http: &http.Client{}, timeout: 10 * time.Second, retryInterval: 250 * time.Millisecond,
+		idle:   time.Minute,
 		notice: func(error) {}}
 	for _, u := range urls {
 		parsed, err := url.Parse(u)
 		if err != nil || parsed.Host == "" || parsed.Scheme != "http" && parsed.Scheme != "https" {
-			return nil, fmt.Errorf("node URL %q: want http://host:port or https://host", u)
+			return nil, fmt.Errorf("invalid node URL %q: want http://host:port or https://host", u)
 		}
 		c.urls = append(c.urls, strings.TrimSuffix(strings.TrimSuffix(u, "/"), "/v0"))
 	}
@@ -65,22 +70,24 @@ func New(urls []string, opts ...Option) (*Client, error) {
 	return c, nil
 }
 
-// Error is a node's refusal.
+// Error is an error response from a node. Answer.Reason is the machine-readable cause.
 type Error struct {
 	URL    string
 	Status int
 	Answer schema.Error
 }
 
+// Error returns the node's URL, the message, the reason code and the hint.
 func (e *Error) Error() string {
 	return fmt.Sprintf("%s: %s (%s): %s", e.URL, e.Answer.Error, e.Answer.Reason, e.Answer.Hint)
 }
 
-// maxAnswer bounds an answer: the largest payload in base64, and some.
-const maxAnswer = 192 << 20
+// maxResponseBytes limits the size of a response. It fits the largest payload in base64, with some margin.
+const maxResponseBytes = 192 << 20
 
-// Submit hands a transaction over and returns its hash, which is computed here and compared. A transaction that the
-// node knows already counts as submitted, so it is safe to submit again. It is queued then, not decided.
+// Submit sends a transaction to a node and returns its hash. The hash is computed locally and compared with the node's.
+// It is safe to submit again, because a transaction that the node already knows counts as submitted. Success only means
+// that the node accepted the transaction. Use FinalByProof to wait until it is final.
 func (c *Client) Submit(ctx context.Context, namespace types.NamespaceID, data []byte) (types.Hash, error) {
 	tx := payload.Transaction{Namespace: namespace, Data: data}
 	body, err := json.Marshal(schema.NewTransaction(tx))
@@ -89,7 +96,7 @@ func (c *Client) Submit(ctx context.Context, namespace types.NamespaceID, data [
 	}
 	want := tx.Hash()
 	var got schema.TxHash
-	err = c.askNodes(ctx, func(base string) error {
+	err = c.tryNodes(ctx, func(base string) error {
 		got = schema.TxHash{}
 		err := c.do(ctx, http.MethodPost, base, "/v0/submit/submit", body, &got)
 		var known *Error
@@ -98,27 +105,28 @@ func (c *Client) Submit(ctx context.Context, namespace types.NamespaceID, data [
 			got, err = schema.TxHash(want), nil
 		}
 		if err == nil && types.Hash(got) != want {
-			return fmt.Errorf("%s: took the transaction for %s, it is %s", base, got, schema.TxHash(want))
+			return fmt.Errorf("%s: node returned transaction hash %s, want %s", base, got, schema.TxHash(want))
 		}
 		return err
 	})
 	return want, err
 }
 
-// Height is the height of the latest decided block that a node knows.
+// Height returns the height of the latest finalized block, as reported by a node.
 func (c *Client) Height(ctx context.Context) (types.Height, error) {
 	var h types.Height
 	return h, c.Get(ctx, "/v0/status/block-height", &h)
 }
 
-// Header is an unverified header. Finality verifies one.
+// Header returns the header at height h without verifying it. For a verified header, pass the result of Finality to
+// Verifier.Finality.
 func (c *Client) Header(ctx context.Context, h types.Height) (*schema.Header, error) {
 	out := &schema.Header{}
 	return out, c.Get(ctx, fmt.Sprintf("/v0/availability/header/%d", h), out)
 }
 
-// Block is a block as consensus has it, unverified: with its certificates, and its builder's signature when there is a
-// fee.
+// Block returns the consensus block at height h without verifying it. The block includes its certificates and, if it
+// pays a fee, the builder's signature.
 func (c *Client) Block(ctx context.Context, h types.Height) (*types.Block, error) {
 	var leaf schema.Leaf
 	if err := c.Get(ctx, fmt.Sprintf("/v0/availability/leaf/%d", h), &leaf); err != nil {
@@ -127,46 +135,48 @@ func (c *Client) Block(ctx context.Context, h types.Height) (*types.Block, error
 	return types.DecodeBlock(leaf.Bytes)
 }
 
-// Finality is the proof that the block at a height is final.
+// Finality fetches the finality proof for the block at height h. Check it with Verifier.Finality.
 func (c *Client) Finality(ctx context.Context, h types.Height) (*schema.Finality, error) {
 	out := &schema.Finality{}
 	return out, c.Get(ctx, fmt.Sprintf("/v0/checkpoint/%d", h), out)
 }
 
-// Ancestry proves a block by a later one, for LightClient.verifyBlock on L1.
+// Ancestry fetches a Merkle proof that the block at height h is an ancestor of the block at height anchor, in the form
+// that LightClient.verifyBlock on L1 needs. It does not verify the proof.
 func (c *Client) Ancestry(ctx context.Context, h, anchor types.Height) (*schema.Ancestry, error) {
 	out := &schema.Ancestry{}
 	return out, c.Get(ctx, fmt.Sprintf("/v0/checkpoint/%d/below/%d", h, anchor), out)
 }
 
-// Latest is the newest proof of finality.
+// Latest fetches the most recent finality proof. Check it with Verifier.Finality.
 func (c *Client) Latest(ctx context.Context) (*schema.Finality, error) {
 	out := &schema.Finality{}
 	return out, c.Get(ctx, "/v0/checkpoint/latest", out)
 }
 
-// NamespaceBlock is a rollup's part of a block with its proof, unverified.
+// NamespaceBlock fetches the transactions of namespace ns at height h and their proof, without verifying them. Verified
+// fetches and verifies them.
 func (c *Client) NamespaceBlock(ctx context.Context, h types.Height,
 	ns types.NamespaceID) (*schema.NamespaceData, error) {
 	out := &schema.NamespaceData{}
 	return out, c.Get(ctx, fmt.Sprintf("/v0/availability/block/%d/namespace/%d", h, ns), out)
 }
 
-// Transaction is where a transaction was decided, unverified.
+// Transaction looks up a finalized transaction and its position by hash. The result is not verified.
 func (c *Client) Transaction(ctx context.Context, hash types.Hash) (*schema.TransactionData, error) {
 	out := &schema.TransactionData{}
 	return out, c.Get(ctx, "/v0/availability/transaction/hash/"+schema.TxHash(hash).String(), out)
 }
 
-// Has reports whether a node says that the chain has a transaction, unverified.
+// Has reports whether the chain contains the transaction, according to a node. The result is not verified.
 func (c *Client) Has(ctx context.Context, hash types.Hash) (bool, error) {
 	err := c.Get(ctx, "/v0/availability/transaction/hash/"+schema.TxHash(hash).String()+"/noproof",
 		&schema.TransactionData{})
-	var refused *Error
-	if !errors.As(err, &refused) {
+	var apiErr *Error
+	if !errors.As(err, &apiErr) {
 		return err == nil, err
 	}
-	switch refused.Status {
+	switch apiErr.Status {
 	case http.StatusNotFound:
 		return false, nil
 	case http.StatusGone: // its payload was pruned
@@ -176,51 +186,53 @@ func (c *Client) Has(ctx context.Context, hash types.Hash) (bool, error) {
 	}
 }
 
-// Payload is a whole payload, unverified.
+// Payload returns the complete payload at height h without verifying it.
 func (c *Client) Payload(ctx context.Context, h types.Height) (*schema.PayloadData, error) {
 	out := &schema.PayloadData{}
 	return out, c.Get(ctx, fmt.Sprintf("/v0/availability/payload/%d", h), out)
 }
 
-// StakeTable is the stake table that a node claims for an epoch. Compare its commitment with L1 before trusting it.
+// StakeTable returns the stake table of epoch e, as reported by a node. Compare its commitment with L1 before you trust
+// it.
 func (c *Client) StakeTable(ctx context.Context, e types.Epoch) (*schema.StakeTable, error) {
 	out := &schema.StakeTable{}
 	return out, c.Get(ctx, fmt.Sprintf("/v0/node/stake-table/%d", e), out)
 }
 
-// Status is a node's view of itself.
+// Status returns a node's status report.
 func (c *Client) Status(ctx context.Context) (*schema.Status, error) {
 	out := &schema.Status{}
 	return out, c.Get(ctx, "/v0/status", out)
 }
 
-// Get reads any JSON answer from the first node that gives one.
+// Get sends a GET request for path to one node after another, and decodes the first successful JSON response into out.
 func (c *Client) Get(ctx context.Context, path string, out any) error {
-	return c.askNodes(ctx, func(base string) error { return c.do(ctx, http.MethodGet, base, path, nil, out) })
+	return c.tryNodes(ctx, func(base string) error { return c.do(ctx, http.MethodGet, base, path, nil, out) })
 }
 
-// askNodes asks node after node, the one that answered last first. A refusal that every node would repeat ends it.
-func (c *Client) askNodes(ctx context.Context, ask func(base string) error) error {
+// tryNodes calls request with each node's base URL until one call succeeds, starting with the node that succeeded last.
+// It stops early on an error that every node would return. If no call succeeds, it returns all errors.
+func (c *Client) tryNodes(ctx context.Context, request func(base string) error) error {
 	var errs []error
 	first := int(c.prefer.Load())
 	for i := range c.urls {
 		at := (first + i) % len(c.urls)
-		err := ask(c.urls[at])
+		err := request(c.urls[at])
 		if err == nil {
 			c.prefer.Store(int64(at))
 			return nil
 		}
 		errs = append(errs, err)
-		var refused *Error
-		if ctx.Err() != nil || errors.As(err, &refused) && isFinal(refused) {
+		var apiErr *Error
+		if ctx.Err() != nil || errors.As(err, &apiErr) && isPermanent(apiErr) {
 			break
 		}
 	}
 	return errors.Join(errs...)
 }
 
-// isFinal refusals are about the request itself.
-func isFinal(e *Error) bool {
+// isPermanent reports whether the request itself is invalid, so that neither a retry nor another node can help.
+func isPermanent(e *Error) bool {
 	switch e.Status {
 	case http.StatusBadRequest, http.StatusMethodNotAllowed, http.StatusRequestEntityTooLarge,
 		http.StatusUnsupportedMediaType:
@@ -238,20 +250,20 @@ func (c *Client) do(ctx context.Context, method, base, path string, body []byte,
 		return err
 	}
 	defer func() { _ = response.Body.Close() }()
-	b, err := io.ReadAll(io.LimitReader(response.Body, maxAnswer+1))
+	b, err := io.ReadAll(io.LimitReader(response.Body, maxResponseBytes+1))
 	if err != nil {
-		return fmt.Errorf("%s%s: read the answer: %w", base, path, err)
+		return fmt.Errorf("%s%s: read response: %w", base, path, err)
 	}
-	if len(b) > maxAnswer {
-		return fmt.Errorf("%s%s: answer above %d bytes", base, path, maxAnswer)
+	if len(b) > maxResponseBytes {
+		return fmt.Errorf("%s%s: response exceeds %d bytes", base, path, maxResponseBytes)
 	}
 	if err := json.Unmarshal(b, out); err != nil {
-		return fmt.Errorf("%s%s: answer is not as expected: %w; is this the URL of an Espresso node?", base, path, err)
+		return fmt.Errorf("%s%s: invalid response: %w; check that this is the URL of an Espresso node", base, path, err)
 	}
 	return nil
 }
 
-// open makes a request and gives the response when its status is 200, else the node's refusal.
+// open sends a request and returns the response if its status is 200. Any other status results in an *Error.
 func (c *Client) open(ctx context.Context, method, base, path string, body []byte) (*http.Response, error) {
 	request, err := http.NewRequestWithContext(ctx, method, base+path, bytes.NewReader(body))
 	if err != nil {
@@ -259,22 +271,23 @@ func (c *Client) open(ctx context.Context, method, base, path string, body []byt
 	}
 	if body != nil {
 		request.Header.Set("Content-Type", "application/json")
-		// never sent: it lets net/http try again when an idle connection was closed, and a transaction counts once
+		// A nil header is not sent, but it lets net/http retry if an idle connection was closed. That is safe, because
+		// submitting a transaction is idempotent.
 		request.Header["Idempotency-Key"] = nil
 	}
 	response, err := c.http.Do(request)
 	if err != nil {
-		return nil, fmt.Errorf("ask %s: %w", base, err)
+		return nil, fmt.Errorf("request to %s failed: %w", base, err)
 	}
 	if response.StatusCode == http.StatusOK {
 		return response, nil
 	}
 	defer func() { _ = response.Body.Close() }()
-	refused := &Error{URL: base, Status: response.StatusCode}
+	apiErr := &Error{URL: base, Status: response.StatusCode}
 	b, err := io.ReadAll(io.LimitReader(response.Body, 64<<10))
-	if err != nil || json.Unmarshal(b, &refused.Answer) != nil || refused.Answer.Reason == "" {
-		refused.Answer = schema.Error{Error: response.Status, Reason: "unknown",
+	if err != nil || json.Unmarshal(b, &apiErr.Answer) != nil || apiErr.Answer.Reason == "" {
+		apiErr.Answer = schema.Error{Error: response.Status, Reason: "unknown",
 			Hint: "Is this the URL of an Espresso node?"}
 	}
-	return nil, refused
+	return nil, apiErr
 }

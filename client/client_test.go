@@ -24,7 +24,7 @@ import (
 
 var errEnough = errors.New("enough")
 
-// follow collects a namespace from a height until so many blocks were delivered.
+// follow collects a namespace's blocks, starting at height from, until the requested number has been delivered.
 func follow(t *testing.T, c *client.Client, v *client.Verifier, from types.Height,
 	blocks int) (heights []types.Height, data []string) {
 	t.Helper()
@@ -50,9 +50,9 @@ func upTo(from, to types.Height) (out []types.Height) {
 	return out
 }
 
-// A node, or a proxy before it, closes an idle connection at the moment when the client uses it again: the client says
-// it once more on another one.
-func TestASubmissionOutlivesAClosedConnection(t *testing.T) {
+// A node or a proxy can close an idle connection just as the client reuses it. The client must then resend the request
+// on a new connection.
+func TestSubmitRetriesOnClosedIdleConnection(t *testing.T) {
 	c := chain(t)
 	n := serve(t, node(c))
 	to, err := url.Parse(n.URL)
@@ -105,14 +105,14 @@ func TestSubmitIsSafeToRepeat(t *testing.T) {
 	if err != nil || string(found.Transaction.Payload) != "once" {
 		t.Fatalf("%v", err)
 	}
-	var refused *client.Error
-	if _, err := d.Submit(t.Context(), 9, make([]byte, 300<<10)); !errors.As(err, &refused) || refused.Status != 413 ||
+	var apiErr *client.Error
+	if _, err := d.Submit(t.Context(), 9, make([]byte, 300<<10)); !errors.As(err, &apiErr) || apiErr.Status != 413 ||
 		!strings.Contains(err.Error(), "Split") {
 		t.Fatalf("too large: %v", err)
 	}
 }
 
-// TestFollowDeliversEveryHeightOnce, while the chain grows.
+// The chain grows while the client follows it.
 func TestFollowDeliversEveryHeightOnce(t *testing.T) {
 	c := chain(t)
 	n := node(c)
@@ -139,7 +139,7 @@ func TestFollowDeliversEveryHeightOnce(t *testing.T) {
 	}
 }
 
-// proxy stands between a client and a node and may change or cut what passes.
+// proxy starts a proxy for target that can modify or truncate responses, and returns its URL.
 func proxy(t *testing.T, target string, change func(http.ResponseWriter, *http.Request, http.Handler)) string {
 	t.Helper()
 	to, err := url.Parse(target)
@@ -156,7 +156,7 @@ func proxy(t *testing.T, target string, change func(http.ResponseWriter, *http.R
 	return server.URL
 }
 
-// cuttingWriter ends the answer after so many lines.
+// cuttingWriter aborts the response after a set number of lines.
 type cuttingWriter struct {
 	http.ResponseWriter
 	lines int
@@ -198,11 +198,11 @@ func TestFollowResumesAfterCuts(t *testing.T) {
 	}
 }
 
-// TestALyingNodeIsLeftForAnother: lies about heights, payloads, proofs or hashes cost time, never correctness.
-func TestALyingNodeIsLeftForAnother(t *testing.T) {
+// Wrong heights, payloads, proofs or hashes may delay the client, but never change its results.
+func TestClientFailsOverFromDishonestNode(t *testing.T) {
 	c := chain(t)
 	honest := serve(t, node(c)).URL
-	other := apitest.NewChain(t, 99, 5, 5, 5, 5) // a chain of strangers
+	other := apitest.NewChain(t, 99, 5, 5, 5, 5) // a chain with different operators
 	for range 6 {
 		other.Append(tx(42, "forged"))
 	}
@@ -257,7 +257,7 @@ func TestALyingNodeIsLeftForAnother(t *testing.T) {
 	}
 }
 
-func TestASubmitUnderAnotherHashIsRefused(t *testing.T) {
+func TestSubmitRejectsWrongHash(t *testing.T) {
 	liar := proxy(t, "http://127.0.0.1:1", func(w http.ResponseWriter, _ *http.Request, _ http.Handler) {
 		_, _ = w.Write([]byte(`"` + schema.TxHash{1}.String() + `"`))
 	})
@@ -266,7 +266,7 @@ func TestASubmitUnderAnotherHashIsRefused(t *testing.T) {
 	}
 }
 
-// TestFollowWaitsForAPayload: what cannot be had now is waited for, not skipped.
+// A height whose payload is temporarily unavailable must be retried, not skipped.
 func TestFollowWaitsForAPayload(t *testing.T) {
 	c := chain(t)
 	n := node(c)
@@ -298,7 +298,7 @@ func TestHeadersStream(t *testing.T) {
 	}
 }
 
-func TestBadURLsAreRefused(t *testing.T) {
+func TestNewRejectsInvalidURLs(t *testing.T) {
 	for _, urls := range [][]string{nil, {""}, {"localhost:1"}, {"ftp://x"}, {"http://"}, {"http://ok", "://"}} {
 		if _, err := client.New(urls); err == nil {
 			t.Errorf("%q was taken", urls)
@@ -306,19 +306,18 @@ func TestBadURLsAreRefused(t *testing.T) {
 	}
 }
 
-// Who watches while all nodes are away reads so once, and once that it is over.
-func TestALongSilenceIsToldOnce(t *testing.T) {
+func TestStreamReportsOutageAndRecoveryOnce(t *testing.T) {
 	c := chain(t)
 	var tries atomic.Int64
-	away := proxy(t, serve(t, node(c)).URL, func(w http.ResponseWriter, r *http.Request, next http.Handler) {
+	unreachable := proxy(t, serve(t, node(c)).URL, func(w http.ResponseWriter, r *http.Request, next http.Handler) {
 		if tries.Add(1) <= 5 {
 			panic(http.ErrAbortHandler)
 		}
 		next.ServeHTTP(w, r)
 	})
-	var told []string
-	d, err := client.New([]string{away}, client.WithPause(time.Millisecond), client.WithNotice(func(err error) {
-		told = append(told, err.Error())
+	var reported []string
+	d, err := client.New([]string{unreachable}, client.WithPause(time.Millisecond), client.WithNotice(func(err error) {
+		reported = append(reported, err.Error())
 	}))
 	if err != nil {
 		t.Fatal(err)
@@ -326,7 +325,7 @@ func TestALongSilenceIsToldOnce(t *testing.T) {
 	if heights, _ := follow(t, d, verifier(c), 0, 3); !slices.Equal(heights, upTo(0, 2)) {
 		t.Fatal(heights)
 	}
-	if len(told) != 2 || !strings.Contains(told[1], "goes on") {
-		t.Errorf("told %q", told)
+	if len(reported) != 2 || !strings.Contains(reported[1], "has resumed") {
+		t.Errorf("told %q", reported)
 	}
 }

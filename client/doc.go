@@ -1,17 +1,22 @@
-// Package client is for rollups: submit transactions, read blocks, follow a namespace, and verify all of it against
-// nothing but a stake table.
+// Package client lets a rollup submit transactions to the sequencer, read blocks and follow a namespace. It can verify
+// the results against a trusted stake table, so the nodes that serve them do not need to be trusted.
 //
-// A Client talks to one or several nodes and trusts none: it tries the next one when a node is down, late or wrong. A
-// Verifier checks what came:
+// A Client sends requests to one or more nodes. It fails over to the next node if one is offline, lagging or returns
+// invalid data. A typical rollup calls New and TrustFile at startup, Client.Submit to send transactions, and
+// Client.Follow to read its transactions in their final order. Methods that take a Verifier verify their results. The
+// others return what the node sent.
 //
-//	header words ─► block hash ─► certificate of quorum weight (R6) ─► payload commitment ─► namespace proof
-//	                                                                       └─► Availability certificate, or
-//	                                                                           encoding the whole payload again
+// A Verifier checks this chain of commitments:
 //
-// The last line matters: a proof alone shows bytes under a commitment, but a dishonest proposer may have committed to
-// what is no codeword, which by rule counts as empty, and a proof of that passes for an answer. Without any of these it
-// is ErrNotYetKnown, never a guess (docs/tiramisu.md, "Soundness certificate").
+//	header fields ─► block hash ─► quorum certificate (R6) ─► payload commitment ─► namespace proof
+//	                                                           └─► availability certificate, or
+//	                                                               re-encoding the whole payload
 //
-// Stake tables come from a file or from L1 (package registry, in cmd); this package reads no chain. Clients and
-// Verifiers may be shared by goroutines.
+// The last step is necessary because a namespace proof only shows that some bytes are under the commitment. A dishonest
+// proposer can commit to data that is not a valid erasure codeword. The protocol treats such a payload as empty, and a
+// bad-encoding proof is then the valid result. If the verifier has no certificate, no complete payload and no
+// bad-encoding proof, it returns ErrNotYetKnown. See "Soundness certificate" in docs/tiramisu.md.
+//
+// The trusted stake table comes from a file (TrustFile) or from L1 (package avs/registry). This package does not
+// connect to Ethereum. Clients and Verifiers are safe for concurrent use.
 package client

@@ -12,40 +12,55 @@ import (
 	"github.com/espresso-avs/espresso/internal/clock"
 )
 
-// Ground is why a transaction counts as final: how long that takes, and whom you believe.
-type Ground struct {
+// FinalityLevel describes a way to establish that a transaction is final: how long it takes, and what you must trust.
+type FinalityLevel struct {
 	Name    string `json:"by"`
 	Latency string `json:"latency"`
 	Trust   string `json:"trust"`
 }
 
-// The four grounds, the fastest first. Each has a call: FinalByServer, FinalByExecution, FinalByProof, FinalByEthereum.
+// Ground is the previous name of FinalityLevel.
+//
+// Deprecated: Use FinalityLevel.
+type Ground = FinalityLevel
+
+// These are the four finality levels, fastest first. To wait for one, call FinalByServer, FinalByExecution,
+// FinalByProof or FinalByEthereum.
 var (
-	ByServer = Ground{"server", "one decision of the operators",
-		"the node that answers: it may say what it likes"}
-	ByExecution = Ground{"execution", "one decision, and a check of every block on the way",
-		"the stake table for the order; nobody for the results, which you compute"}
-	ByProof = Ground{"proof", "one decision, and one check",
-		"the stake table: two histories cost a third of the stake"}
-	ByEthereum = Ground{"ethereum", "the next checkpoint, and two epochs of Ethereum (13 minutes)",
-		"Ethereum, and no operator that could still change its mind"}
+	ByServer = FinalityLevel{"server", "one consensus decision",
+		"the responding node, whose response is not verified"}
+	ByExecution = FinalityLevel{"execution", "one consensus decision, plus verifying every block up to it",
+		"the stake table, for the order only: you compute the results yourself"}
+	ByProof = FinalityLevel{"proof", "one consensus decision, plus verifying one proof",
+		"the stake table: finalizing a conflicting block gets a third of the stake slashed"}
+	ByEthereum = FinalityLevel{"ethereum", "the next checkpoint, plus two Ethereum epochs (13 minutes)",
+		"Ethereum: the operators can no longer revert the block"}
 )
 
-// Grounds are all four.
-func Grounds() []Ground { return []Ground{ByServer, ByExecution, ByProof, ByEthereum} }
+// FinalityLevels returns all finality levels, fastest first.
+func FinalityLevels() []FinalityLevel {
+	return []FinalityLevel{ByServer, ByExecution, ByProof, ByEthereum}
+}
 
-// Final is where a transaction stands, and why that stays.
+// Grounds returns all finality levels, fastest first.
+//
+// Deprecated: Use FinalityLevels.
+func Grounds() []Ground { return FinalityLevels() }
+
+// Final identifies the block that contains a transaction, and the finality level that was established. The embedded
+// field is a FinalityLevel. It is named Ground for compatibility.
 type Final struct {
 	Ground
 	Height types.Height
 	Block  types.Hash
-	Waited time.Duration // from the call to the answer
+	Waited time.Duration // how long the call took
 }
 
-// Settled gives the last block that LightClient holds on finalized Ethereum (package registry reads it).
+// Settled is a function that returns the height and hash of the latest block in the LightClient contract, as of a
+// finalized Ethereum block. Package avs/registry can read them.
 type Settled func(context.Context) (types.Height, types.Hash, error)
 
-// FinalByServer waits until a node says that a transaction was decided, and believes it.
+// FinalByServer waits until a node reports that the transaction is final. It trusts the node and verifies nothing.
 func (c *Client) FinalByServer(ctx context.Context, tx types.Hash) (*Final, error) {
 	start := time.Now()
 	found, err := c.waitDecided(ctx, tx)
@@ -55,8 +70,8 @@ func (c *Client) FinalByServer(ctx context.Context, tx types.Hash) (*Final, erro
 	return &Final{ByServer, types.Height(found.BlockHeight), types.Hash(found.BlockHash), time.Since(start)}, nil
 }
 
-// FinalByExecution executes a rollup from a height on, every block once, in order and verified, until one has the
-// transaction. An error of execute ends it.
+// FinalByExecution follows namespace ns starting at height from, until a block contains the transaction. It calls
+// execute once for each verified block, in order. If execute fails, FinalByExecution returns that error.
 func (c *Client) FinalByExecution(ctx context.Context, v *Verifier, tx types.Hash, ns types.NamespaceID,
 	from types.Height, execute func(*Namespace) error) (*Final, error) {
 	start, out := time.Now(), (*Final)(nil)
@@ -77,11 +92,12 @@ func (c *Client) FinalByExecution(ctx context.Context, v *Verifier, tx types.Has
 	return out, err
 }
 
-// FinalByProof waits for a proof that a transaction stands in a final block.
+// FinalByProof waits until a node proves that the transaction is in a finalized block. If ctx ends first, it returns
+// the error of the last attempt.
 func (c *Client) FinalByProof(ctx context.Context, v *Verifier, tx types.Hash) (*Final, error) {
 	start, out := time.Now(), (*Namespace)(nil)
 	err := c.until(ctx, func() error {
-		return c.askNodes(ctx, func(base string) (err error) {
+		return c.tryNodes(ctx, func(base string) (err error) {
 			out, err = c.locate(ctx, base, v, tx)
 			return err
 		})
@@ -92,7 +108,8 @@ func (c *Client) FinalByProof(ctx context.Context, v *Verifier, tx types.Hash) (
 	return &Final{ByProof, out.Height, out.Block, time.Since(start)}, nil
 }
 
-// FinalByEthereum waits for a proof, and then until Ethereum holds the block or a later one that commits to it.
+// FinalByEthereum calls FinalByProof, and then waits until the light client on Ethereum has the block or one of its
+// descendants.
 func (c *Client) FinalByEthereum(ctx context.Context, v *Verifier, tx types.Hash, settled Settled) (*Final, error) {
 	start := time.Now()
 	out, err := c.FinalByProof(ctx, v, tx)
@@ -105,9 +122,10 @@ func (c *Client) FinalByEthereum(ctx context.Context, v *Verifier, tx types.Hash
 			return fmt.Errorf("read the last checkpoint on Ethereum: %w", err)
 		}
 		if anchor < out.Height {
-			return fmt.Errorf("block %d is final; Ethereum has blocks up to %d", out.Height, anchor)
+			return fmt.Errorf("block %d is final, but the last checkpoint on Ethereum is at height %d", out.Height,
+				anchor)
 		}
-		return c.askNodes(ctx, func(base string) error { return c.checkBelow(ctx, base, out, anchor, hash) })
+		return c.tryNodes(ctx, func(base string) error { return c.checkAncestry(ctx, base, out, anchor, hash) })
 	})
 	if err != nil {
 		return nil, err
@@ -116,7 +134,7 @@ func (c *Client) FinalByEthereum(ctx context.Context, v *Verifier, tx types.Hash
 	return out, nil
 }
 
-// Has reports whether a transaction is among those of the block.
+// Has reports whether the transaction with hash tx is in n.Transactions.
 func (n *Namespace) Has(tx types.Hash) bool {
 	for i := range n.Transactions {
 		if n.Transactions[i].Hash() == tx {
@@ -126,27 +144,28 @@ func (n *Namespace) Has(tx types.Hash) bool {
 	return false
 }
 
-// locate has a node say where a transaction stands, and prove it.
+// locate looks up the transaction's block on one node, and verifies that the block contains it.
 func (c *Client) locate(ctx context.Context, base string, v *Verifier, tx types.Hash) (*Namespace, error) {
 	var at schema.TransactionData
-	if err := c.do(ctx, http.MethodGet, base, placeOf(tx), nil, &at); err != nil {
+	if err := c.do(ctx, http.MethodGet, base, lookupPath(tx), nil, &at); err != nil {
 		return nil, err
 	}
 	h, ns := types.Height(at.BlockHeight), types.NamespaceID(at.Transaction.Namespace)
 	out, _, err := c.proveVia(ctx, base, v, h, ns, false)
 	if err == nil && !out.Has(tx) {
 		err = fmt.Errorf("%s: %w", base,
-			unproven("%s is not at height %d, where the node has it", schema.TxHash(tx), h))
+			unproven("transaction %s is not at height %d, where the node reported it", schema.TxHash(tx), h))
 	}
 	return out, err
 }
 
-// checkBelow checks that a block is the one that Ethereum holds, or in the tree of all blocks below that.
-func (c *Client) checkBelow(ctx context.Context, base string, block *Final, anchor types.Height,
+// checkAncestry verifies that block is the anchor block that is stored on Ethereum, or is in the anchor's Merkle tree
+// of earlier blocks.
+func (c *Client) checkAncestry(ctx context.Context, base string, block *Final, anchor types.Height,
 	hash types.Hash) error {
 	if anchor == block.Height {
 		if hash != block.Block {
-			return unproven("Ethereum has another block at height %d", anchor)
+			return unproven("Ethereum has a different block at height %d", anchor)
 		}
 		return nil
 	}
@@ -158,17 +177,18 @@ func (c *Client) checkBelow(ctx context.Context, base string, block *Final, anch
 	top := below.Anchor.Words()
 	if top.Hash() != hash || !types.VerifyTree(top.Header.TreeRoot, uint64(top.Height), uint64(block.Height),
 		block.Block, below.Path) {
-		return fmt.Errorf("%s: %w", base, unproven("block %d does not lead to the one on Ethereum", block.Height))
+		return fmt.Errorf("%s: %w", base, unproven("block %d is not an ancestor of the checkpoint on Ethereum",
+			block.Height))
 	}
 	return nil
 }
 
-// waitDecided waits until a node tells where a transaction was decided.
+// waitDecided polls until a node reports the block that contains the transaction.
 func (c *Client) waitDecided(ctx context.Context, tx types.Hash) (*schema.TransactionData, error) {
 	var out *schema.TransactionData
 	err := c.until(ctx, func() error {
 		out = &schema.TransactionData{}
-		return c.Get(ctx, placeOf(tx), out)
+		return c.Get(ctx, lookupPath(tx), out)
 	})
 	if err != nil {
 		return nil, err
@@ -176,24 +196,25 @@ func (c *Client) waitDecided(ctx context.Context, tx types.Hash) (*schema.Transa
 	return out, nil
 }
 
-func placeOf(tx types.Hash) string {
+func lookupPath(tx types.Hash) string {
 	return "/v0/availability/transaction/hash/" + schema.TxHash(tx).String() + "/noproof"
 }
 
-// until tries again until it succeeds, or until time cannot help. When ctx ends it tells what was missing before.
+// until calls try until it succeeds or returns an error that a retry cannot fix. If ctx ends first, it returns the last
+// error that was not caused by the cancellation.
 func (c *Client) until(ctx context.Context, try func() error) error {
-	var missing error
+	var lastErr error
 	for {
 		err := try()
-		var refused *Error
-		if err == nil || errors.Is(err, ErrTable) || errors.As(err, &refused) && isFinal(refused) {
+		var apiErr *Error
+		if err == nil || errors.Is(err, ErrTable) || errors.As(err, &apiErr) && isPermanent(apiErr) {
 			return err
 		}
-		if ctx.Err() == nil || missing == nil {
-			missing = err
+		if ctx.Err() == nil || lastErr == nil {
+			lastErr = err
 		}
-		if clock.Sleep(ctx, c.pause) != nil {
-			return missing
+		if clock.Sleep(ctx, c.retryInterval) != nil {
+			return lastErr
 		}
 	}
 }

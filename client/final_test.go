@@ -11,14 +11,13 @@ import (
 	"github.com/espresso-avs/espresso/operator/api/apitest"
 )
 
-// All four grounds agree on where a transaction stands, and each names its own.
-func TestFourWaysToFinality(t *testing.T) {
+func TestFinalityLevelsAgreeOnBlock(t *testing.T) {
 	c := chain(t)
 	n := node(c)
 	d, v, hello := dial(t, serve(t, n).URL), verifier(c), tx(42, "hello").Hash()
 	var executed []string
 	ethereum := types.Height(0)
-	settled := func(context.Context) (types.Height, types.Hash, error) { // a checkpoint comes with every question
+	settled := func(context.Context) (types.Height, types.Hash, error) { // each call posts a new checkpoint
 		ethereum++
 		b, err := n.Block(t.Context(), ethereum-1)
 		if err != nil {
@@ -27,7 +26,7 @@ func TestFourWaysToFinality(t *testing.T) {
 		return ethereum - 1, b.Hash(), nil
 	}
 	for _, one := range []struct {
-		by   client.Ground
+		by   client.FinalityLevel
 		wait func(context.Context) (*client.Final, error)
 	}{
 		{client.ByServer, func(ctx context.Context) (*client.Final, error) { return d.FinalByServer(ctx, hello) }},
@@ -60,8 +59,7 @@ func TestFourWaysToFinality(t *testing.T) {
 	}
 }
 
-// What is not final yet, or was invented, is never called final.
-func TestWhatIsNotFinalIsWaitedFor(t *testing.T) {
+func TestFinalityLevelsWaitForPendingAndRejectForged(t *testing.T) {
 	c := chain(t)
 	n := node(c)
 	d, v := dial(t, serve(t, n).URL), verifier(c)
@@ -70,8 +68,8 @@ func TestWhatIsNotFinalIsWaitedFor(t *testing.T) {
 		t.Cleanup(cancel)
 		return ctx
 	}
-	var refused *client.Error
-	if _, err := d.FinalByServer(soon(), types.Hash{1}); !errors.As(err, &refused) {
+	var apiErr *client.Error
+	if _, err := d.FinalByServer(soon(), types.Hash{1}); !errors.As(err, &apiErr) {
 		t.Errorf("unknown to the server: %v", err)
 	}
 	hello := tx(42, "hello").Hash()

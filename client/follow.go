@@ -12,25 +12,26 @@ import (
 
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/internal/backoff"
 )
 
-// maxPauses bounds how long a stream waits between tries, in pauses.
-const maxPauses = 20
+// maxBackoffFactor limits the backoff between attempts to this multiple of the retry interval.
+const maxBackoffFactor = 20
 
-// Verified fetches a rollup's part of a block and verifies it, asking node after node until one tells the truth. When
-// no node has an availability certificate it fetches the whole payload and encodes it again.
+// Verified fetches the transactions of namespace ns at height h and verifies them. It tries each node until one returns
+// a valid proof. If that node has no availability certificate, Verified downloads the whole payload and re-encodes it.
 func (c *Client) Verified(ctx context.Context, v *Verifier, h types.Height, ns types.NamespaceID) (*Namespace, error) {
 	out, _, err := c.Prove(ctx, v, h, ns, false)
 	return out, err
 }
 
-// Prove is Verified with the proof, to keep. With whole the payload is encoded again even when there is a certificate.
+// Prove is like Verified, but also returns the proof, which can be stored and verified offline. If whole is true, Prove
+// re-encodes the payload even if there is an availability certificate.
 func (c *Client) Prove(ctx context.Context, v *Verifier, h types.Height, ns types.NamespaceID,
 	whole bool) (*Namespace, *schema.NamespaceProof, error) {
 	var out *Namespace
 	var proof *schema.NamespaceProof
-	err := c.askNodes(ctx, func(base string) (err error) {
+	err := c.tryNodes(ctx, func(base string) (err error) {
 		out, proof, err = c.proveVia(ctx, base, v, h, ns, whole)
 		return err
 	})
@@ -40,7 +41,7 @@ func (c *Client) Prove(ctx context.Context, v *Verifier, h types.Height, ns type
 	return out, proof, nil
 }
 
-// proveVia is Prove with one node.
+// proveVia implements Prove for a single node.
 func (c *Client) proveVia(ctx context.Context, base string, v *Verifier, h types.Height, ns types.NamespaceID,
 	whole bool) (*Namespace, *schema.NamespaceProof, error) {
 	data := &schema.NamespaceData{}
@@ -55,21 +56,23 @@ func (c *Client) proveVia(ctx context.Context, base string, v *Verifier, h types
 	return out, data.Proof, err
 }
 
-// Decided waits at most so long until a node tells where a transaction was decided. The answer is unverified.
+// Decided waits until a node reports the block that contains the transaction, for at most the duration within. The
+// result is not verified.
 func (c *Client) Decided(ctx context.Context, tx types.Hash, within time.Duration) (*schema.TransactionData, error) {
 	ctx, cancel := context.WithTimeout(ctx, within)
 	defer cancel()
 	return c.waitDecided(ctx, tx)
 }
 
-// check verifies what a node gave for a height and namespace.
+// check verifies the proof that a node returned for height h and namespace ns.
 func (c *Client) check(ctx context.Context, base string, v *Verifier, p *schema.NamespaceProof, h types.Height,
 	ns types.NamespaceID) (*Namespace, error) {
 	if p == nil {
-		return nil, fmt.Errorf("%s: height %d: %w", base, h, unproven("no proof was given"))
+		return nil, fmt.Errorf("%s: height %d: %w", base, h, unproven("the response contains no proof"))
 	}
 	if p.Height != uint64(h) || p.Namespace != uint64(ns) {
-		return nil, fmt.Errorf("%s: %w", base, unproven("the proof is of height %d, namespace %d; wanted %d, %d",
+		return nil, fmt.Errorf("%s: %w", base, unproven(
+			"got a proof for height %d and namespace %d, want height %d and namespace %d",
 			p.Height, p.Namespace, h, ns))
 	}
 	if err := v.fetchTables(ctx, c, base, &p.Finality); err != nil {
@@ -85,7 +88,8 @@ func (c *Client) check(ctx context.Context, base string, v *Verifier, p *schema.
 	return out, nil
 }
 
-// reencode replaces the availability certificate by fetching the payload and encoding it again.
+// reencode downloads the whole payload and verifies it by re-encoding, which makes an availability certificate
+// unnecessary. It adds the payload to p.
 func (c *Client) reencode(ctx context.Context, base string, v *Verifier, p *schema.NamespaceProof) error {
 	whole := &schema.PayloadData{}
 	if err := c.do(ctx, http.MethodGet, base, fmt.Sprintf("/v0/availability/payload/%d", p.Height), nil,
@@ -96,13 +100,14 @@ func (c *Client) reencode(ctx context.Context, base string, v *Verifier, p *sche
 	if err := v.Payload(&block, schema.Table(p.Table), whole.Data.Raw); err != nil {
 		return err
 	}
-	p.Payload = whole.Data.Raw // the proof stands alone from now on
+	p.Payload = whole.Data.Raw // the proof can now be verified offline
 	return nil
 }
 
-// Follow delivers a rollup's part of every block from a height on, verified, in order, each height once and none
-// skipped, until ctx ends or deliver returns an error, which it returns. A node that is gone, late or wrong is left for
-// the next one; so after a restart, follow from the height behind the last delivered.
+// Follow streams the verified transactions of namespace ns, starting at height from. It calls deliver exactly once for
+// each height, in order, including heights without transactions. If a node is offline, lagging or sends invalid data,
+// Follow fails over to the next one. It runs until ctx ends or deliver fails, and returns that error. To resume after a
+// restart, pass the last delivered height plus one.
 func (c *Client) Follow(ctx context.Context, v *Verifier, from types.Height, ns types.NamespaceID,
 	deliver func(*Namespace) error) error {
 	path := func(h types.Height) string {
@@ -111,7 +116,7 @@ func (c *Client) Follow(ctx context.Context, v *Verifier, from types.Height, ns 
 	return c.stream(ctx, from, path, func(base string, h types.Height, line []byte) error {
 		var data schema.StreamedNamespace
 		if err := json.Unmarshal(line, &data); err != nil {
-			return fmt.Errorf("%s: height %d: line is not as expected: %w", base, h, err)
+			return fmt.Errorf("%s: height %d: invalid stream message: %w", base, h, err)
 		}
 		out, err := c.check(ctx, base, v, data.Proof, h, ns)
 		if err != nil {
@@ -121,7 +126,7 @@ func (c *Client) Follow(ctx context.Context, v *Verifier, from types.Height, ns 
 	})
 }
 
-// Watch is Follow without verification: for people who look, not for rollups that derive.
+// Watch is like Follow, but does not verify the data. Use it for monitoring, not to derive a rollup's state.
 func (c *Client) Watch(ctx context.Context, from types.Height, ns types.NamespaceID,
 	deliver func(*schema.StreamedNamespace) error) error {
 	path := func(h types.Height) string {
@@ -130,31 +135,32 @@ func (c *Client) Watch(ctx context.Context, from types.Height, ns types.Namespac
 	return c.stream(ctx, from, path, func(base string, h types.Height, line []byte) error {
 		var data schema.StreamedNamespace
 		if err := json.Unmarshal(line, &data); err != nil {
-			return fmt.Errorf("%s: height %d: line is not as expected: %w", base, h, err)
+			return fmt.Errorf("%s: height %d: invalid stream message: %w", base, h, err)
 		}
 		if data.Height != uint64(h) {
-			return fmt.Errorf("%s: sent height %d in the place of %d", base, data.Height, h)
+			return fmt.Errorf("%s: got height %d, want %d", base, data.Height, h)
 		}
 		return asCallerError(deliver(&data))
 	})
 }
 
-// Headers delivers every header from a height on, unverified, in order and none skipped.
+// Headers streams every header in order, starting at height from, without verifying it. It runs until ctx ends or
+// deliver fails, and returns that error.
 func (c *Client) Headers(ctx context.Context, from types.Height, deliver func(*schema.Header) error) error {
 	path := func(h types.Height) string { return fmt.Sprintf("/v0/availability/stream/headers/%d", h) }
 	return c.stream(ctx, from, path, func(base string, h types.Height, line []byte) error {
 		var header schema.Header
 		if err := json.Unmarshal(line, &header); err != nil {
-			return fmt.Errorf("%s: height %d: line is not as expected: %w", base, h, err)
+			return fmt.Errorf("%s: height %d: invalid stream message: %w", base, h, err)
 		}
 		if header.Fields.Height != uint64(h) {
-			return fmt.Errorf("%s: sent height %d in the place of %d", base, header.Fields.Height, h)
+			return fmt.Errorf("%s: got height %d, want %d", base, header.Fields.Height, h)
 		}
 		return asCallerError(deliver(&header))
 	})
 }
 
-// callerError is an error of the caller's own, which ends a stream.
+// callerError wraps an error from the caller's callback. It ends the stream instead of causing a retry.
 type callerError struct{ error }
 
 func asCallerError(err error) error {
@@ -164,16 +170,16 @@ func asCallerError(err error) error {
 	return &callerError{err}
 }
 
-// handler takes the line of a height; nil when the height is done.
+// handler processes the stream line for height h. If it returns nil, the stream advances to the next height.
 type handler func(base string, h types.Height, line []byte) error
 
-// stream reads one line per height, from node after node, and always asks for the height behind the last one that was
-// done.
+// stream reads one line per height, starting at next. After a failure, it resumes at the first unprocessed height on
+// the next node. It backs off when all nodes have failed without progress.
 func (c *Client) stream(ctx context.Context, next types.Height, path func(types.Height) string, handle handler) error {
-	wait, useless, said := c.pause, 0, &troubleLog{c.notice, map[string]string{}}
+	retry, failedNodes, failures := c.newBackoff(), 0, &failureLog{c.notice, map[string]string{}}
 	for at := int(c.prefer.Load()); ; at++ {
 		base := c.urls[at%len(c.urls)]
-		reached, err := c.readStream(ctx, base, path(next), next, handle, said)
+		reached, err := c.readStream(ctx, base, path(next), next, handle, failures)
 		var end *callerError
 		switch {
 		case errors.As(err, &end):
@@ -181,50 +187,55 @@ func (c *Client) stream(ctx context.Context, next types.Height, path func(types.
 		case ctx.Err() != nil:
 			return ctx.Err()
 		}
-		said.report(base, err)
+		failures.report(base, err)
 		if reached > next {
-			next, wait, useless = reached, c.pause, 0
+			next, failedNodes = reached, 0
+			retry.Reset()
 			continue
 		}
-		if useless++; useless < len(c.urls) {
+		if failedNodes++; failedNodes < len(c.urls) {
 			continue
 		}
-		if err := clock.Sleep(ctx, wait); err != nil {
+		if err := retry.Wait(ctx); err != nil {
 			return err
 		}
-		wait, useless = min(2*wait, maxPauses*c.pause), 0
+		failedNodes = 0
 	}
 }
 
-// errIdle ends a stream that shows no sign of life.
-var errIdle = errors.New("the stream fell silent")
+func (c *Client) newBackoff() *backoff.Backoff {
+	return backoff.New(c.retryInterval, maxBackoffFactor*c.retryInterval)
+}
 
-// readStream reads one connection's lines until it ends. It returns the height behind the last one that was done, and
-// why it ended.
+// errIdle ends a stream that has sent neither data nor a heartbeat within the idle timeout.
+var errIdle = errors.New("stream idle timeout")
+
+// readStream processes the lines of one connection until it ends. It returns the first unprocessed height and the
+// reason why the connection ended.
 func (c *Client) readStream(ctx context.Context, base, path string, next types.Height, handle handler,
-	said *troubleLog) (types.Height, error) {
+	failures *failureLog) (types.Height, error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	silence := time.AfterFunc(c.idle, func() { cancel(errIdle) })
-	defer silence.Stop()
+	idleTimer := time.AfterFunc(c.idle, func() { cancel(errIdle) })
+	defer idleTimer.Stop()
 	response, err := c.open(ctx, http.MethodGet, base, path, nil)
 	if err != nil {
 		return next, err
 	}
 	defer func() { _ = response.Body.Close() }()
 	lines := bufio.NewScanner(response.Body)
-	lines.Buffer(make([]byte, 0, 64<<10), maxAnswer)
+	lines.Buffer(make([]byte, 0, 64<<10), maxResponseBytes)
 	for lines.Scan() {
-		silence.Stop() // a slow receiver is not a silent node
+		idleTimer.Stop() // time spent in the callback does not count as idle time
 		line := bytes.TrimSpace(lines.Bytes())
 		if err := c.handleLine(base, next, line, handle); err != nil {
 			return next, err
 		}
-		said.reportEnd(base)
+		failures.reportEnd(base)
 		if len(line) > 0 {
 			next++
 		}
-		silence.Reset(c.idle)
+		idleTimer.Reset(c.idle)
 	}
 	if err := lines.Err(); err != nil {
 		return next, fmt.Errorf("%s: stream: %w", base, errors.Join(err, context.Cause(ctx)))
@@ -232,17 +243,17 @@ func (c *Client) readStream(ctx context.Context, base, path string, next types.H
 	return next, fmt.Errorf("%s: the stream ended before height %d", base, next)
 }
 
-// handleLine handles one line: an empty one is a heartbeat, an error is the node's last word.
+// handleLine processes one line of a stream. An empty line is a heartbeat, and an error object ends the stream.
 func (c *Client) handleLine(base string, next types.Height, line []byte, handle handler) error {
 	if len(line) == 0 {
 		return nil
 	}
 	if bytes.HasPrefix(line, []byte(`{"error":`)) {
-		refused := &Error{URL: base, Status: http.StatusOK}
-		if err := json.Unmarshal(line, &refused.Answer); err != nil {
-			return fmt.Errorf("%s: height %d: line is not as expected: %w", base, next, err)
+		apiErr := &Error{URL: base, Status: http.StatusOK}
+		if err := json.Unmarshal(line, &apiErr.Answer); err != nil {
+			return fmt.Errorf("%s: height %d: invalid stream message: %w", base, next, err)
 		}
-		return refused
+		return apiErr
 	}
 	return handle(base, next, line)
 }

@@ -13,9 +13,8 @@ import (
 	"github.com/espresso-avs/espresso/operator/api/apitest"
 )
 
-// forge is a proof of what a node would like to be true: a block of its own making, consistent in itself, with a
-// payload, a namespace proof, and an availability certificate that honest operators would give for that payload. Only
-// nobody certified the block.
+// forge returns a proof for a made-up block. The payload, the namespace proof and the availability certificate are all
+// valid for that block, but no quorum certified it.
 func forge(t *testing.T, c *apitest.Chain, h types.Height) *schema.NamespaceProof {
 	t.Helper()
 	raw, table, err := payload.Build([]payload.Transaction{tx(42, "forged")}, 1000)
@@ -44,7 +43,7 @@ func forge(t *testing.T, c *apitest.Chain, h types.Height) *schema.NamespaceProo
 	}
 }
 
-// checkpoint is a true one, of the block at h.
+// checkpoint returns the genuine checkpoint of the block at h.
 func checkpoint(t *testing.T, c *apitest.Chain, h types.Height) schema.Checkpoint {
 	t.Helper()
 	p, ok := c.Checkpoint(h)
@@ -75,7 +74,8 @@ func copied(t *testing.T, p *schema.NamespaceProof) *schema.NamespaceProof {
 	return out
 }
 
-// linksToAForgedBlock are true or consistent by themselves; each is given to a proof of a forged block at height 1.
+// linksToAForgedBlock returns functions that add genuine or self-consistent parts to the finality proof of a forged
+// block at height 1.
 func linksToAForgedBlock(t *testing.T, c *apitest.Chain) map[string]func(*schema.Finality) {
 	return map[string]func(*schema.Finality){
 		"a true checkpoint of the block that the forged one replaces": func(f *schema.Finality) {
@@ -99,7 +99,7 @@ func linksToAForgedBlock(t *testing.T, c *apitest.Chain) map[string]func(*schema
 	}
 }
 
-// misplacedParts put something true into a true proof, where it does not belong.
+// misplacedParts returns functions that replace part of a genuine proof with a genuine part of a different one.
 func misplacedParts(t *testing.T, c *apitest.Chain) map[string]func(*schema.NamespaceProof) {
 	other := c.Sound[c.Blocks[3].Header.Payload]
 	return map[string]func(*schema.NamespaceProof){
@@ -120,9 +120,8 @@ func misplacedParts(t *testing.T, c *apitest.Chain) map[string]func(*schema.Name
 	}
 }
 
-// TestForgeriesAreRefused: everything in these proofs is true or consistent by itself; what is missing is the link
-// between the parts.
-func TestForgeriesAreRefused(t *testing.T) {
+// Each part of these proofs is valid on its own, but the parts do not commit to each other.
+func TestVerifierRejectsUnlinkedProofParts(t *testing.T) {
 	c := chain(t)
 	v := verifier(c)
 	truth := proofOf(t, c, 1, 42)
@@ -147,9 +146,9 @@ func TestForgeriesAreRefused(t *testing.T) {
 	}
 }
 
-// TestClosingBlocksAreNoPartOfTheChain, even when a quorum certified them (R12): neither as the block, nor on the way,
-// nor as the checkpoint's parent.
-func TestClosingBlocksAreNoPartOfTheChain(t *testing.T) {
+// A closing block is not part of the chain, even if a quorum certified it (R12). It must be rejected as the proven
+// block, in the header path and as the checkpoint's parent.
+func TestVerifierRejectsClosingBlocks(t *testing.T) {
 	c := chain(t)
 	closing := c.Blocks[1].Words
 	closing.Header.Flags = types.FlagClosing

@@ -12,7 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/api/apitest"
 )
 
-// FuzzNamespaceProof: whatever a node sends as a proof is refused, or says what the chain says.
+// FuzzNamespaceProof checks that any proof is either rejected or yields the chain's real transactions.
 func FuzzNamespaceProof(f *testing.F) {
 	c := apitest.NewChain(f, 1, 5, 5, 5, 5)
 	c.Append(tx(7, "seven"), tx(42, "hello"))

@@ -7,17 +7,21 @@ import (
 	"github.com/espresso-avs/espresso/core/market"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/internal/backoff"
 )
 
-// Holders finds who bought the right to order a namespace in a tenure of L1 blocks; zero: nobody. SequencingMarket
-// answers the same for ever once the tenure has begun, and every block here names an L1 block that is final (avs/market
-// reads it).
+// Holders is a function that returns the account that bought the right to order a namespace in an auction period
+// (tenure), or the zero address if there is none. Package avs/market reads it from the SequencingMarket contract. The
+// result is the same for all callers, because it is fixed once the period has begun, and sequencer blocks only refer to
+// finalized L1 blocks.
 type Holders func(ctx context.Context, tenure uint64) (types.Address, error)
 
-// Ordered is Follow for a rollup that sells the right to order its namespace (docs/market.md): it delivers the
-// transactions in the order that all its nodes agree on. tenure is the length of one in L1 blocks. Start Terms.Patience
-// + Terms.Window blocks before the first height that you want: earlier deliveries may lack what waited.
+// Ordered is like Follow, for a rollup that auctions the right to order its namespace (docs/market.md). It applies the
+// auction winner's ordering, so all of the rollup's nodes get the same order. The tenure argument is the length of an
+// auction period in L1 blocks.
+//
+// Start t.Patience + t.Window blocks before the first height that you need. Earlier deliveries can be incomplete,
+// because transactions from before the starting height may still have been waiting for an ordering.
 func (c *Client) Ordered(ctx context.Context, v *Verifier, from types.Height, t market.Terms, tenure uint64,
 	holders Holders, deliver func(*Namespace) error) error {
 	if tenure == 0 || t.Patience == 0 || t.Window == 0 {
@@ -46,19 +50,19 @@ func (c *Client) Ordered(ctx context.Context, v *Verifier, from types.Height, t 
 	})
 }
 
-// holder asks until it is told: the block names an L1 block as final that the caller's own provider may see a moment
-// later, and a rollup must not stop over that.
+// holder calls holders until it succeeds or ctx ends. A block can refer to a finalized L1 block shortly before the
+// caller's RPC provider has it, and that must not stop the rollup.
 func (c *Client) holder(ctx context.Context, holders Holders, tenure uint64) (types.Address, error) {
-	said := troubleLog{c.notice, map[string]string{}}
-	for wait := c.pause; ; wait = min(2*wait, maxPauses*c.pause) {
+	failures := failureLog{c.notice, map[string]string{}}
+	for retry := c.newBackoff(); ; {
 		found, err := holders(ctx, tenure)
 		if err == nil {
-			said.reportEnd("L1")
+			failures.reportEnd("L1")
 			return found, nil
 		}
-		err = fmt.Errorf("holder of tenure %d: %w", tenure, err)
-		said.report("L1", err)
-		if clock.Sleep(ctx, wait) != nil {
+		err = fmt.Errorf("read the winner of auction period %d: %w", tenure, err)
+		failures.report("L1", err)
+		if retry.Wait(ctx) != nil {
 			return types.Address{}, err
 		}
 	}

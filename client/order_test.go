@@ -13,8 +13,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// A rollup that sold the right to order its namespace reads it in its holder's order, verified like everything else.
-func TestTheHolderOfTheRightOrders(t *testing.T) {
+func TestOrderedAppliesAuctionWinnersOrdering(t *testing.T) {
 	c := chain(t)
 	key, err := crypto.ToECDSA(append(make([]byte, 31), 7))
 	if err != nil {

@@ -8,21 +8,23 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Participation is how much each operator has signed: its weight, once for each certificate that has it.
+// Participation measures how much each operator has signed. An operator's stake is counted once for each sampled
+// certificate that contains its signature.
 type Participation struct {
-	Blocks int                      // whose certificates were looked at
-	Signed map[types.Address]uint64 // gwei; operators that signed nothing are in it with zero
+	Blocks int                      // number of blocks sampled
+	Signed map[types.Address]uint64 // summed stake in gwei, or zero if the operator signed nothing
 }
 
-// maxSamples bounds what one question costs the nodes.
+// maxSamples limits the load that one call to Participation puts on the nodes.
 const maxSamples = 10_000
 
-// Participation reads the certificates of some blocks that were made in a span of time, evenly spread over it, and
-// checks each: a node can leave none out and change none. It refuses while the answer may still change.
+// Participation samples the certificates of up to samples blocks, evenly spread over the blocks with timestamps in
+// [from, to), and verifies each certificate. It returns an error if there are no such blocks, or if the result could
+// still change because the chain has not advanced far enough.
 func (c *Client) Participation(ctx context.Context, v *Verifier, from, to time.Time,
 	samples int) (*Participation, error) {
 	if samples < 1 || samples > maxSamples {
-		return nil, fmt.Errorf("%d samples: take 1 to %d", samples, maxSamples)
+		return nil, fmt.Errorf("invalid sample count %d: must be between 1 and %d", samples, maxSamples)
 	}
 	top, err := c.Height(ctx)
 	if err != nil {
@@ -36,12 +38,12 @@ func (c *Client) Participation(ctx context.Context, v *Verifier, from, to time.T
 	if err != nil {
 		return nil, err
 	}
-	if end > top { // what is asked later would count more
-		return nil, fmt.Errorf("no block was made since %s yet: ask when the chain has gone on",
+	if end > top { // more blocks could still fall into the interval
+		return nil, fmt.Errorf("no block was produced since %s yet: retry when the chain has advanced",
 			to.UTC().Format(time.DateTime))
 	}
 	if first >= end {
-		return nil, fmt.Errorf("no block was made from %s to %s", from.UTC().Format(time.DateTime),
+		return nil, fmt.Errorf("no block was produced from %s to %s", from.UTC().Format(time.DateTime),
 			to.UTC().Format(time.DateTime))
 	}
 	p := &Participation{Signed: map[types.Address]uint64{}}
@@ -54,8 +56,8 @@ func (c *Client) Participation(ctx context.Context, v *Verifier, from, to time.T
 	return p, nil
 }
 
-// firstHeightSince is the first height whose block was made at a time or later, and top+1 if none was; timestamps never
-// decrease.
+// firstHeightSince returns the first height whose timestamp is t or later, or top+1 if there is none. It uses binary
+// search, because timestamps never decrease.
 func (c *Client) firstHeightSince(ctx context.Context, t time.Time, top types.Height) (types.Height, error) {
 	low, high := types.Height(1), top+1
 	for low < high {
@@ -78,7 +80,7 @@ func (c *Client) countSigners(ctx context.Context, v *Verifier, p *Participation
 	if err != nil {
 		return err
 	}
-	if err := c.askNodes(ctx, func(base string) error { return v.fetchTables(ctx, c, base, proof) }); err != nil {
+	if err := c.tryNodes(ctx, func(base string) error { return v.fetchTables(ctx, c, base, proof) }); err != nil {
 		return err
 	}
 	if _, err := v.Finality(proof); err != nil {
@@ -88,9 +90,9 @@ func (c *Client) countSigners(ctx context.Context, v *Verifier, p *Participation
 	if err != nil {
 		return fmt.Errorf("height %d: %w", h, err)
 	}
-	// each node has its own certificate of the newest block; the chain has one of all others
+	// Nodes can hold different certificates for the newest block. Only a certificate inside a block is canonical.
 	if checkpoint.Parent.Height+2 > top {
-		return fmt.Errorf("height %d: the certificate that proves it is in no block yet: ask in a moment", h)
+		return fmt.Errorf("height %d: its certificate is not in a finalized block yet: retry shortly", h)
 	}
 	table, err := v.tables(checkpoint.Parent.Slot.Epoch)
 	if err != nil {

@@ -7,14 +7,14 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Who is absent from certificates has signed less; blocks of other times count nothing.
-func TestParticipationCountsWhoSigned(t *testing.T) {
+// An operator that is missing from certificates scores less. Blocks outside the interval are not counted.
+func TestParticipationCountsSigners(t *testing.T) {
 	c := chain(t)
 	for range 10 {
 		c.Append()
 	}
 	const absent = 2
-	for h := range c.Blocks { // the certificate of each second block lacks one of four
+	for h := range c.Blocks { // every second certificate lacks one of the four signers
 		if h%2 == 1 {
 			c.Certs[h] = c.Certify(&c.Blocks[h].Words, types.NewBitmap(0, 1, 3))
 		}

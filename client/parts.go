@@ -17,61 +17,63 @@ import (
 	"github.com/espresso-avs/espresso/internal/clock"
 )
 
-// Parts are namespaces of a final block's payload.
+// Parts holds the verified data of selected namespaces of one finalized block.
 type Parts struct {
-	// Proofs are canonical forms of payload.Proof by namespace. They hold its bytes, or show that it has none.
+	// Proofs holds an encoded payload.Proof for each namespace. A proof contains the namespace's bytes, or shows that
+	// the namespace is absent.
 	Proofs map[types.NamespaceID][]byte
-	// Soundness came with the proofs of a block that had none before.
+	// Soundness is a soundness certificate that arrived with the proofs, for a block that had none before.
 	Soundness *types.AvailabilityCert
-	// BadEncoding shows that the commitment is no codeword, and the payload therefore empty by rule.
+	// BadEncoding is a proof that the payload was encoded incorrectly. The protocol treats such a payload as empty.
 	BadEncoding []byte
-	// Pruned: no node that was asked keeps data of this age, or of these namespaces.
+	// Pruned is true if none of the nodes stores these namespaces at this height.
 	Pruned bool
 }
 
 func (p *Parts) known() bool { return p.Proofs != nil || p.BadEncoding != nil }
 
-// Parts fetches namespaces of verified blocks that follow one another: many blocks' in an answer, at most
-// schema.MaxParts of each. It checks them against the blocks' headers and writes the namespace tables that the
-// commitments bind into the blocks. What one node has pruned, or claims to have, the next one is asked for. A node of a
-// release without such answers is asked for each block and namespace alone.
+// Parts fetches the namespaces ids, at most schema.MaxParts of them, for consecutive blocks that Blocks returned. It
+// verifies them against the headers, and stores the verified namespace tables in the blocks. If a node reports data as
+// pruned, Parts tries the next node. It requests many blocks at once, but falls back to one request per block and
+// namespace for older nodes.
 func (c *Client) Parts(ctx context.Context, v *Verifier, b *Blocks, ids []types.NamespaceID) ([]Parts, error) {
 	f := &partsFetch{client: c, verifier: v, Blocks: b, ids: slices.Compact(slices.Sorted(slices.Values(ids))),
 		got: make([]Parts, len(b.Blocks)), params: map[types.Epoch]*savoiardi.Params{}}
-	return f.got, c.askKeepers(ctx, func(base string) error {
+	return f.got, c.tryUntilUnpruned(ctx, func(base string) error {
 		f.base = base
 		return f.fetchAll(ctx)
 	}, func() int { return slices.IndexFunc(f.got, func(p Parts) bool { return p.Pruned }) }, b.Blocks)
 }
 
-// askKeepers asks node after node until none of the blocks is pruned. That all have pruned one is no error.
-func (c *Client) askKeepers(ctx context.Context, fetch func(base string) error, pruned func() int,
+// tryUntilUnpruned calls fetch for one node after another, until pruned returns a negative index. It also returns nil
+// if every node responded and some blocks are pruned on all of them.
+func (c *Client) tryUntilUnpruned(ctx context.Context, fetch func(base string) error, pruned func() int,
 	blocks []*types.Block) error {
-	answered := 0
-	err := c.askNodes(ctx, func(base string) error {
+	responded := 0
+	err := c.tryNodes(ctx, func(base string) error {
 		if err := fetch(base); err != nil {
 			return err
 		}
-		answered++
+		responded++
 		if i := pruned(); i >= 0 {
 			return fmt.Errorf("%s has pruned the payload at height %d", base, blocks[i].Height)
 		}
 		return nil
 	})
-	if answered == len(c.urls) {
+	if responded == len(c.urls) {
 		return nil
 	}
 	return err
 }
 
-// partsFetch is the namespaces of some blocks on their way.
+// partsFetch is the state of one call to Parts.
 type partsFetch struct {
 	*Blocks
 	client   *Client
 	verifier *Verifier
 	ids      []types.NamespaceID // ascending
 	got      []Parts
-	base     string // whom to ask
+	base     string // URL of the current node
 	params   map[types.Epoch]*savoiardi.Params
 }
 
@@ -79,7 +81,7 @@ func (f *partsFetch) wants(i int) bool {
 	return f.Blocks.Blocks[i].Header.PayloadSize > 0 && !f.got[i].known()
 }
 
-// fetchAll asks for what is missing. Each answer says how far it reaches.
+// fetchAll requests all missing namespaces. A response may cover only the first of the requested blocks.
 func (f *partsFetch) fetchAll(ctx context.Context) error {
 	var list []string
 	for _, id := range f.ids {
@@ -91,24 +93,24 @@ func (f *partsFetch) fetchAll(ctx context.Context) error {
 			continue
 		}
 		first := f.Blocks.Blocks[i].Height
-		var answers []schema.BlockParts
-		err := patiently(ctx, func() error {
+		var responses []schema.BlockParts
+		err := retryRateLimited(ctx, func() error {
 			return f.client.do(ctx, http.MethodGet, f.base, fmt.Sprintf("/v0/availability/block/%d/%d/namespaces/%s",
-				first, first+types.Height(len(f.got)-i), strings.Join(list, ",")), nil, &answers)
+				first, first+types.Height(len(f.got)-i), strings.Join(list, ",")), nil, &responses)
 		})
 		if lacksRoute(err) {
 			return f.fetchEach(ctx)
 		}
-		if err == nil && (len(answers) == 0 || len(answers) > len(f.got)-i) {
-			err = unproven("%d blocks' namespaces, want 1 to %d", len(answers), len(f.got)-i)
+		if err == nil && (len(responses) == 0 || len(responses) > len(f.got)-i) {
+			err = unproven("got namespaces for %d blocks, want 1 to %d", len(responses), len(f.got)-i)
 		}
-		for n := 0; err == nil && n < len(answers); n++ {
-			err = f.take(ctx, i+n, &answers[n])
+		for n := 0; err == nil && n < len(responses); n++ {
+			err = f.accept(ctx, i+n, &responses[n])
 		}
 		if err != nil {
-			return fmt.Errorf("%s: namespaces from height %d on: %w", f.base, first, err)
+			return fmt.Errorf("%s: namespaces starting at height %d: %w", f.base, first, err)
 		}
-		i += len(answers)
+		i += len(responses)
 	}
 	return nil
 }
@@ -122,9 +124,9 @@ func (f *partsFetch) fetchEach(ctx context.Context) error {
 	return nil
 }
 
-// take checks a node's answer for a block. What it leaves open, the node is asked for alone: whether there is a payload
-// at all, and the whole of it when nobody has signed yet that the commitment is a codeword.
-func (f *partsFetch) take(ctx context.Context, i int, a *schema.BlockParts) error {
+// accept verifies a node's response for block i. It falls back to fetchOne if proofs are missing, or if the block has
+// no soundness certificate and its whole payload may be needed.
+func (f *partsFetch) accept(ctx context.Context, i int, a *schema.BlockParts) error {
 	b := f.Blocks.Blocks[i]
 	if !f.wants(i) {
 		return nil
@@ -161,7 +163,7 @@ func (f *partsFetch) take(ctx context.Context, i int, a *schema.BlockParts) erro
 	return nil
 }
 
-// fetchOne asks for a block's namespaces one by one, with proofs that stand alone.
+// fetchOne requests the namespaces of block i one at a time, each with a self-contained proof.
 func (f *partsFetch) fetchOne(ctx context.Context, i int) error {
 	if !f.wants(i) {
 		return nil
@@ -170,17 +172,17 @@ func (f *partsFetch) fetchOne(ctx context.Context, i int) error {
 	for _, id := range f.ids {
 		var part *Namespace
 		var proof *schema.NamespaceProof
-		err := patiently(ctx, func() (err error) {
+		err := retryRateLimited(ctx, func() (err error) {
 			part, proof, err = f.client.proveVia(ctx, f.base, f.verifier, b.Height, id, false)
 			return err
 		})
-		var refused *Error
-		if errors.As(err, &refused) && refused.Answer.Reason == schema.ReasonPruned {
+		var apiErr *Error
+		if errors.As(err, &apiErr) && apiErr.Answer.Reason == schema.ReasonPruned {
 			f.got[i] = Parts{Pruned: true}
 			return nil
 		}
 		if err == nil && part.Block != b.Hash() {
-			err = unproven("%s: the proof for height %d is of another block", f.base, b.Height)
+			err = unproven("%s: the proof for height %d is for a different block", f.base, b.Height)
 		}
 		if err != nil {
 			return err
@@ -200,25 +202,26 @@ func (f *partsFetch) fetchOne(ctx context.Context, i int) error {
 	return nil
 }
 
-// Nodes that limit how often they are asked say so; whoever asks for many small things waits then, so often in a row.
+// These constants control how retryRateLimited retries a request that a node rejected with a rate limit error.
 const (
-	ratePause = time.Second
-	rateTries = 10
+	rateLimitDelay    = time.Second
+	rateLimitAttempts = 10
 )
 
-func patiently(ctx context.Context, ask func() error) error {
+func retryRateLimited(ctx context.Context, ask func() error) error {
 	for try := 1; ; try++ {
 		err := ask()
-		var refused *Error
-		if !errors.As(err, &refused) || refused.Answer.Reason != schema.ReasonRate || try == rateTries ||
-			clock.Sleep(ctx, ratePause) != nil {
+		var apiErr *Error
+		if !errors.As(err, &apiErr) || apiErr.Answer.Reason != schema.ReasonRate || try == rateLimitAttempts ||
+			clock.Sleep(ctx, rateLimitDelay) != nil {
 			return err
 		}
 	}
 }
 
-// lacksRoute says that a node's release does not have what it was asked for. All releases say it in these words.
+// lacksRoute reports whether err means that the node's version does not have the requested route. All releases use the
+// same error text for this.
 func lacksRoute(err error) bool {
-	var refused *Error
-	return errors.As(err, &refused) && refused.Status == http.StatusNotFound && refused.Answer.Error == "no such path"
+	var apiErr *Error
+	return errors.As(err, &apiErr) && apiErr.Status == http.StatusNotFound && apiErr.Answer.Error == "no such path"
 }

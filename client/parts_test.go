@@ -14,8 +14,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/api/apitest"
 )
 
-// TestNamespacesOfManyBlocksAreNotBelieved: what a node changes in them is found out, and another node asked.
-func TestNamespacesOfManyBlocksAreNotBelieved(t *testing.T) {
+func TestPartsRejectsTamperedDataAndFailsOver(t *testing.T) {
 	c := apitest.NewChain(t, 3, 5, 5, 5, 5)
 	c.Epochs.EpochBlocks = types.MinEpochBlocks
 	for h := range 12 {

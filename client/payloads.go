@@ -13,41 +13,42 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Payload is the data of a final block.
+// Payload is the verified payload of a finalized block.
 type Payload struct {
 	Raw []byte
-	// BadEncoding shows that the commitment is no codeword, and the payload therefore empty by rule.
+	// BadEncoding is a proof that the payload was encoded incorrectly. The protocol treats such a payload as empty.
 	BadEncoding []byte
-	// Pruned: no node that was asked keeps data of this age.
+	// Pruned is true if none of the nodes still stores this payload.
 	Pruned bool
 }
 
-// known says that there is nothing more to ask for.
+// known reports whether the payload or a bad-encoding proof has been fetched.
 func (p *Payload) known() bool { return p.Raw != nil || p.BadEncoding != nil }
 
-// maxFetch bounds the payloads of one answer, which other readers of a node wait for, too; a larger one comes alone.
+// These limits on bytes and blocks per request keep one client from delaying a node's other readers. A payload larger
+// than maxFetch is requested on its own.
 const (
 	maxFetch       = 8 << 20
 	maxFetchBlocks = 100
 )
 
-// Payloads fetches the payloads of final blocks that follow one another, as Blocks gives them, and encodes each again:
-// no certificate is needed. It writes the namespace tables that the commitments bind into the blocks. What one node has
-// pruned, or claims to have, the next one is asked for.
+// Payloads fetches the payloads of consecutive blocks that Blocks returned. It verifies each payload by re-encoding it,
+// so it needs no availability certificates, and stores the verified namespace tables in the blocks. If a node reports a
+// payload as pruned, Payloads tries the next node.
 func (c *Client) Payloads(ctx context.Context, v *Verifier, blocks []*types.Block) ([]Payload, error) {
 	f := &payloadFetch{client: c, verifier: v, blocks: blocks, got: make([]Payload, len(blocks)),
 		encoders: map[types.Epoch]*savoiardi.Encoder{}}
-	return f.got, c.askKeepers(ctx, func(base string) error {
+	return f.got, c.tryUntilUnpruned(ctx, func(base string) error {
 		f.base = base
 		return f.fetchAll(ctx)
 	}, func() int { return slices.IndexFunc(f.got, func(p Payload) bool { return p.Pruned }) }, blocks)
 }
 
-// payloadFetch is the payloads of some blocks on their way.
+// payloadFetch is the state of one call to Payloads.
 type payloadFetch struct {
 	client   *Client
 	verifier *Verifier
-	base     string // whom to ask
+	base     string // URL of the current node
 	blocks   []*types.Block
 	got      []Payload
 	encoders map[types.Epoch]*savoiardi.Encoder
@@ -57,7 +58,8 @@ func (f *payloadFetch) wants(i int) bool {
 	return f.blocks[i].Header.PayloadSize > 0 && !f.got[i].known()
 }
 
-// fetchAll asks for what is missing, the newest first: where one is pruned, the older ones are, too.
+// fetchAll requests the missing payloads, newest first. It stops at the first pruned one, because all older payloads
+// are then pruned too.
 func (f *payloadFetch) fetchAll(ctx context.Context) error {
 	for until := len(f.blocks); until > 0; {
 		if !f.wants(until - 1) {
@@ -83,30 +85,30 @@ func (f *payloadFetch) fetchAll(ctx context.Context) error {
 	return nil
 }
 
-// fetch asks for the blocks [from, until) at once, or in halves when a part of them is pruned.
+// fetch requests the payloads of f.blocks[from:until]. It splits the range if part of it is pruned.
 func (f *payloadFetch) fetch(ctx context.Context, from, until int) error {
-	var answers []schema.Block
+	var responses []schema.Block
 	first := f.blocks[from].Height
 	err := f.client.do(ctx, http.MethodGet, f.base, fmt.Sprintf("/v0/availability/block/%d/%d", first,
-		first+types.Height(until-from)), nil, &answers)
-	var refused *Error
+		first+types.Height(until-from)), nil, &responses)
+	var apiErr *Error
 	switch {
-	case errors.As(err, &refused) && refused.Answer.Reason == schema.ReasonPruned:
+	case errors.As(err, &apiErr) && apiErr.Answer.Reason == schema.ReasonPruned:
 		return f.halve(ctx, from, until)
 	case err != nil:
 		return err
-	case len(answers) != until-from:
-		return unproven("%s: %d payloads, want %d", f.base, len(answers), until-from)
+	case len(responses) != until-from:
+		return unproven("%s: got %d payloads, want %d", f.base, len(responses), until-from)
 	}
-	for i := range answers {
-		if err := f.check(ctx, from+i, &answers[i].Payload); err != nil {
+	for i := range responses {
+		if err := f.check(ctx, from+i, &responses[i].Payload); err != nil {
 			return fmt.Errorf("%s: height %d: %w", f.base, f.blocks[from+i].Height, err)
 		}
 	}
 	return nil
 }
 
-// halve finds the pruned part, which is the older one.
+// halve fetches the newer half of a partly pruned range, and then the older half unless it is known to be pruned.
 func (f *payloadFetch) halve(ctx context.Context, from, until int) error {
 	if until-from == 1 {
 		f.got[from].Pruned = f.wants(from)
@@ -125,7 +127,7 @@ func (f *payloadFetch) halve(ctx context.Context, from, until int) error {
 	return f.fetch(ctx, from, middle)
 }
 
-// check encodes a payload again, or asks for the proof that there is none.
+// check verifies payload i by re-encoding it. If the node sent no data, check requests a bad-encoding proof.
 func (f *payloadFetch) check(ctx context.Context, i int, p *schema.Payload) error {
 	block := f.blocks[i]
 	if !f.wants(i) {
@@ -144,7 +146,8 @@ func (f *payloadFetch) check(ctx context.Context, i int, p *schema.Payload) erro
 	return nil
 }
 
-// encoder is made once an epoch: that takes longer than encoding a small payload.
+// encoder returns the encoder for b's epoch. Encoders are cached, because creating one takes longer than encoding a
+// small payload.
 func (f *payloadFetch) encoder(b *types.Block) (e *savoiardi.Encoder, err error) {
 	if e = f.encoders[b.Slot.Epoch]; e == nil {
 		e, err = f.verifier.encoder(&b.Words)
@@ -153,8 +156,8 @@ func (f *payloadFetch) encoder(b *types.Block) (e *savoiardi.Encoder, err error)
 	return e, err
 }
 
-// checkEmpty proves a block empty that its header gives a payload: the commitment is no codeword. Any namespace's proof
-// says so.
+// checkEmpty verifies that block i is empty even though its header declares a payload, which requires a bad-encoding
+// proof. The response for any namespace contains that proof.
 func (f *payloadFetch) checkEmpty(ctx context.Context, i int) error {
 	block := f.blocks[i]
 	var data schema.NamespaceData
@@ -163,10 +166,10 @@ func (f *payloadFetch) checkEmpty(ctx context.Context, i int) error {
 		return err
 	}
 	if data.Proof == nil || data.Proof.BadEncoding == nil {
-		return unproven("the payload is missing, and nothing shows that its commitment is no codeword")
+		return unproven("the node sent neither the payload nor a bad-encoding proof")
 	}
 	if data.Proof.Height != uint64(block.Height) || types.Hash(data.Proof.Finality.Hash) != block.Hash() {
-		return unproven("the proof is of another block")
+		return unproven("the proof is for a different block")
 	}
 	if _, err := f.verifier.Namespace(data.Proof); err != nil {
 		return err
@@ -175,14 +178,14 @@ func (f *payloadFetch) checkEmpty(ctx context.Context, i int) error {
 	return nil
 }
 
-// checkPayload checks a whole payload against a final header, by encoding it again.
+// checkPayload verifies a complete payload against a finalized header by re-encoding it.
 func checkPayload(h *types.Header, table []types.Namespace, raw []byte,
 	encoder func() (*savoiardi.Encoder, error)) error {
 	if err := payload.Check(h, table); err != nil {
 		return unproven("payload: %w", err)
 	}
 	if uint64(len(raw)) != h.PayloadSize {
-		return unproven("payload of %d bytes, the header says %d", len(raw), h.PayloadSize)
+		return unproven("payload has %d bytes, but the header declares %d", len(raw), h.PayloadSize)
 	}
 	claim := payload.ClaimOf(h, table)
 	if claim.Empty() {

@@ -12,29 +12,33 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// ErrNoBeacon says that a node shows no block with the beacon's output: it is not due yet, or came too late for the
-// chain. That is the node's word, so it is no ground for taking another beacon instead.
-var ErrNoBeacon = errors.New("no block carries the beacon's output")
+// ErrNoBeacon means that a node has no block with the output of the randomness beacon. Either the output is not due
+// yet, or it was computed too late to be included. This response is not verified, so do not use it as a reason to
+// switch to a different beacon output.
+var ErrNoBeacon = errors.New("no block contains the randomness beacon's output")
 
-// Randomness is an output of the beacon. Leaders must choose its input before anybody can have computed what follows
-// from it, if the deployment's delay is long enough (package core/beacon); a devnet's is not.
+// Randomness is an output of the randomness beacon. It is unpredictable if the deployment's VDF delay is long enough
+// that leaders must choose the input before they can compute the output (see package core/beacon). The delay of a
+// devnet is too short for that.
 type Randomness struct {
 	Value  types.Hash   `json:"value"`
-	Epoch  types.Epoch  `json:"epoch"`  // whose leaders are drawn from Value
-	After  types.Height `json:"after"`  // nobody knew Value when the blocks up to this height were made
-	Height types.Height `json:"height"` // of the block that carries the output
+	Epoch  types.Epoch  `json:"epoch"`  // the epoch whose leaders are drawn from Value
+	After  types.Height `json:"after"`  // Value was unknown when blocks up to this height were built
+	Height types.Height `json:"height"` // height of the block that contains the output
 }
 
-// Randomness is the first output of the beacon that nobody could know when the block at a height was made. There is one
-// an epoch, so it comes up to two epochs after that block; until then the error wraps ErrNoBeacon. It checks that input
-// and output stand in final blocks, and the proof that one follows from the other. The verifier must follow the chain
-// from its genesis table.
+// Randomness returns the first output of the randomness beacon that was unknown when the block at height after was
+// built. There is one output per epoch, so it can take up to two epochs to appear. Until then, the error wraps
+// ErrNoBeacon.
+//
+// Randomness verifies the VDF proof, and that the input and the output are in finalized blocks. The verifier must be
+// based on the genesis table. Otherwise the error wraps ErrTable.
 func (c *Client) Randomness(ctx context.Context, v *Verifier, after types.Height) (*Randomness, error) {
 	if v.chain == nil {
-		return nil, fmt.Errorf("%w: a beacon spans two epochs; trust the genesis table", ErrTable)
+		return nil, fmt.Errorf("%w: verifying randomness spans two epochs, so it requires the genesis table", ErrTable)
 	}
 	var out *Randomness
-	err := c.askNodes(ctx, func(base string) (err error) {
+	err := c.tryNodes(ctx, func(base string) (err error) {
 		search := beaconSearch{nodes: c, verifier: v, base: base}
 		if out, err = search.first(ctx, after); err != nil {
 			return fmt.Errorf("%s: randomness after height %d: %w", base, after, err)
@@ -44,7 +48,7 @@ func (c *Client) Randomness(ctx context.Context, v *Verifier, after types.Height
 	return out, err
 }
 
-// beaconSearch looks for an output in the chain of one node.
+// beaconSearch searches one node's blocks for an output of the randomness beacon.
 type beaconSearch struct {
 	nodes    *Client
 	verifier *Verifier
@@ -63,7 +67,8 @@ func (s *beaconSearch) first(ctx context.Context, after types.Height) (*Randomne
 	if err := s.get(ctx, &tip, "/v0/status/block-height"); err != nil {
 		return nil, err
 	}
-	missing := fmt.Errorf("%w: it is due between heights %d and %d, the node is at %d", ErrNoBeacon, root+2, last, tip)
+	missing := fmt.Errorf("%w: it is due between heights %d and %d, and the node is at height %d", ErrNoBeacon, root+2,
+		last, tip)
 	if tip < max(after, root+2) {
 		return nil, missing
 	}
@@ -76,26 +81,28 @@ func (s *beaconSearch) first(ctx context.Context, after types.Height) (*Randomne
 	}
 	page := types.Height(max(s.limits.Headers, 1))
 	for from, until := root+2, min(tip, last)+1; from < until; from += page {
-		carrier, err := s.carrier(ctx, child.Header.BeaconInput, from, min(from+page, until))
+		findOutput, err := s.findOutput(ctx, child.Header.BeaconInput, from, min(from+page, until))
 		if err != nil {
 			return nil, err
 		}
-		if carrier != nil {
-			return &Randomness{beacon.Seed(epoch+2, carrier.Header.BeaconOutput), epoch + 2, root, carrier.Height}, nil
+		if findOutput != nil {
+			return &Randomness{beacon.Seed(epoch+2, findOutput.Header.BeaconOutput), epoch + 2, root,
+				findOutput.Height}, nil
 		}
 	}
 	return nil, missing
 }
 
-// carrier is the block of the heights [from, until) that has the output for an input, or nil. The last blocks of an
-// epoch may carry that of the beacon before.
-func (s *beaconSearch) carrier(ctx context.Context, input types.Hash, from, until types.Height) (*types.Words, error) {
+// findOutput returns the block in the heights [from, until) that contains the output for input, or nil. It has to
+// compare inputs, because the last blocks of an epoch can contain the previous epoch's output.
+func (s *beaconSearch) findOutput(ctx context.Context, input types.Hash, from, until types.Height) (*types.Words,
+	error) {
 	var headers []schema.Header
 	if err := s.get(ctx, &headers, "/v0/availability/header/%d/%d", from, until); err != nil {
 		return nil, err
 	}
 	if uint64(len(headers)) != uint64(until-from) {
-		return nil, unproven("%d headers, want %d", len(headers), until-from)
+		return nil, unproven("got %d headers, want %d", len(headers), until-from)
 	}
 	for i := range headers {
 		if headers[i].Words().Header.BeaconOutput.IsZero() {
@@ -112,7 +119,7 @@ func (s *beaconSearch) carrier(ctx context.Context, input types.Hash, from, unti
 	return nil, nil
 }
 
-// inputOf is the input from which the output in a final block follows.
+// inputOf verifies the VDF output in a finalized block, and returns the input that it was computed from.
 func (s *beaconSearch) inputOf(ctx context.Context, block *types.Words) (types.Hash, error) {
 	var leaf schema.Leaf
 	if err := s.get(ctx, &leaf, "/v0/availability/leaf/%d", block.Height); err != nil {
@@ -125,12 +132,14 @@ func (s *beaconSearch) inputOf(ctx context.Context, block *types.Words) (types.H
 	out, err := beacon.DecodeOutput(whole.Beacon)
 	if h := &block.Header; err != nil || out.Result.OutputHash() != h.BeaconOutput ||
 		out.Result.ProofHash() != h.BeaconProof {
-		return types.Hash{}, unproven("the beacon's output at height %d is not the header's", block.Height)
+		return types.Hash{}, unproven("the randomness beacon's output at height %d does not match the header",
+			block.Height)
 	}
-	// The node's word for the delay does no harm: a certified output and proof hold for one delay alone.
+	// It is safe to take the delay from the node, because a certified output and proof are valid for only one delay.
 	delay := beacon.Squarings(cmp.Or(s.verifier.chain.params.BeaconSteps, s.limits.BeaconSteps))
 	if delay == 0 {
-		return types.Hash{}, errors.New("the node does not tell the beacon's delay: ask a newer one, or Ethereum")
+		return types.Hash{}, errors.New(
+			"the node does not report the VDF delay: use a newer node, or read the chain parameters from Ethereum")
 	}
 	if err := beacon.Verify(out.Input, delay, out.Result); err != nil {
 		return types.Hash{}, unproven("height %d: %w", block.Height, err)
@@ -138,7 +147,7 @@ func (s *beaconSearch) inputOf(ctx context.Context, block *types.Words) (types.H
 	return out.Input, nil
 }
 
-// final is the block at a height, proven.
+// final returns the verified hashed fields of the block at height h.
 func (s *beaconSearch) final(ctx context.Context, h types.Height) (*types.Words, error) {
 	var proof schema.Finality
 	if err := s.get(ctx, &proof, "/v0/checkpoint/%d", h); err != nil {
@@ -149,13 +158,13 @@ func (s *beaconSearch) final(ctx context.Context, h types.Height) (*types.Words,
 	}
 	block, err := s.verifier.Finality(&proof)
 	if err == nil && block.Height != h {
-		return nil, unproven("a proof of height %d, want %d", block.Height, h)
+		return nil, unproven("got a proof for height %d, want %d", block.Height, h)
 	}
 	return block, err
 }
 
 func (s *beaconSearch) get(ctx context.Context, out any, path string, args ...any) error {
-	return patiently(ctx, func() error {
+	return retryRateLimited(ctx, func() error {
 		return s.nodes.do(ctx, http.MethodGet, s.base, fmt.Sprintf(path, args...), nil, out)
 	})
 }

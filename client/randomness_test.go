@@ -17,8 +17,8 @@ import (
 
 const beaconSteps = 777
 
-// beacons is a chain with epochs of 20 blocks, whose roots are at 15, 35, 55 and 75. The output for the first root is
-// so late that it stands where the second one's could, and that for the third root never comes.
+// beacons returns a chain with epochs of 20 blocks and roots at heights 15, 35, 55 and 75. The output for the first
+// root is so late that it falls into the range for the second root. The output for the third root is missing.
 func beacons(t *testing.T) *apitest.Chain {
 	t.Helper()
 	c := apitest.NewChain(t, 3, 5, 5, 5, 5)
@@ -56,7 +56,7 @@ func evaluated(t *testing.T, input types.Hash) beacon.Output {
 	return beacon.Output{Input: input, Result: result}
 }
 
-// fromTableFile knows of a chain what a table file says, which is not the beacon's delay.
+// fromTableFile returns a verifier that knows only what a stake table file contains, which excludes the VDF delay.
 func fromTableFile(c *apitest.Chain) *client.Verifier {
 	return client.Trust(c.Domain, types.Params{EpochBlocks: c.Epochs.EpochBlocks}, c.Table(0))
 }
@@ -85,7 +85,7 @@ func TestRandomnessIsTheFirstBeaconUnknownAtAHeight(t *testing.T) {
 	}
 }
 
-func TestLiesAboutTheBeaconAreRefused(t *testing.T) {
+func TestRandomnessRejectsForgedOutputs(t *testing.T) {
 	c := beacons(t)
 	honest, input := serve(t, node(c)).URL, c.Blocks[36].Header.BeaconInput
 	carrying := func(output []byte) func(string, []byte) []byte {

@@ -6,29 +6,30 @@ import (
 	"net/url"
 )
 
-// troubleLog says once what keeps a stream from going on, however often it tries, and once that it goes on.
-type troubleLog struct {
+// failureLog deduplicates a stream's notifications. It reports each node's failure once, regardless of the number of
+// retries, and reports once when the stream resumes.
+type failureLog struct {
 	notify func(error)
-	last   map[string]string // the trouble that was told of each node
+	last   map[string]string // the last failure reported for each node
 }
 
-func (n *troubleLog) report(base string, err error) {
+func (f *failureLog) report(base string, err error) {
 	text := err.Error()
-	var away *url.Error
-	if errors.As(err, &away) {
-		text = "" // it did not answer, and each try may say so in other words
+	var unreachable *url.Error
+	if errors.As(err, &unreachable) {
+		text = "" // treat all connection errors as one, because their text varies between attempts
 	}
-	if last, told := n.last[base]; told && last == text {
+	if last, reported := f.last[base]; reported && last == text {
 		return
 	}
-	n.last[base] = text
-	n.notify(err)
+	f.last[base] = text
+	f.notify(err)
 }
 
-func (n *troubleLog) reportEnd(base string) {
-	if len(n.last) == 0 {
+func (f *failureLog) reportEnd(base string) {
+	if len(f.last) == 0 {
 		return
 	}
-	clear(n.last)
-	n.notify(fmt.Errorf("%s answers: the stream goes on", base))
+	clear(f.last)
+	f.notify(fmt.Errorf("%s is responding: the stream has resumed", base))
 }

@@ -14,12 +14,12 @@ import (
 )
 
 var (
-	// ErrProof is wrapped by every refusal of a Verifier: whoever gave this is wrong, ask another node.
+	// ErrProof is wrapped by every error for invalid data. The node that sent the data is faulty, so try another one.
 	ErrProof = errors.New("not proven")
-	// ErrNotYetKnown says that everything given is right but nothing shows that the payload commitment is a codeword.
-	// Ask again later, or encode the payload again (Verifier.Payload).
+	// ErrNotYetKnown means that a proof is valid, but does not show that the payload was encoded correctly. Retry
+	// later, when the node may have an availability certificate, or check the whole payload with Verifier.Payload.
 	ErrNotYetKnown = errors.New("not yet known: no availability certificate")
-	// ErrTable says that the verifier does not have the stake table of an epoch.
+	// ErrTable means that the verifier does not have the stake table of the required epoch.
 	ErrTable = errors.New("no stake table for this epoch")
 )
 
@@ -27,10 +27,10 @@ func unproven(format string, args ...any) error {
 	return fmt.Errorf("%w: %w", ErrProof, fmt.Errorf(format, args...))
 }
 
-// Tables gives the stake table of an epoch, or an error that wraps ErrTable.
+// Tables is a function that returns the trusted stake table of an epoch, or an error that wraps ErrTable.
 type Tables func(types.Epoch) (*committee.Committee, error)
 
-// FixedTable serves the epochs of a table; the genesis table serves epochs 0 and 1.
+// FixedTable returns a Tables function that knows only c's epoch. The genesis table is valid for epochs 0 and 1.
 func FixedTable(c *committee.Committee) Tables {
 	return func(e types.Epoch) (*committee.Committee, error) {
 		switch {
@@ -39,29 +39,29 @@ func FixedTable(c *committee.Committee) Tables {
 		case c.Epoch() == 0 && e == 1:
 			return c.WithEpoch(1, c.Seed()), nil
 		default:
-			return nil, fmt.Errorf("%w: epoch %d, the table is of epoch %d", ErrTable, e, c.Epoch())
+			return nil, fmt.Errorf("%w: need epoch %d, but the trusted table is for epoch %d", ErrTable, e, c.Epoch())
 		}
 	}
 }
 
-// Verifier checks proofs against stake tables. It believes nothing else.
+// Verifier checks proofs against trusted stake tables. It makes no network requests itself.
 type Verifier struct {
 	domain types.Domain
 	tables Tables
-	chain  *Chain // nil: tables are all there are
+	chain  *Chain // nil if the verifier cannot learn further tables
 }
 
-// NewVerifier trusts these tables, whose operators sign for this domain.
+// NewVerifier returns a verifier that trusts the given stake tables, and checks signatures for the given domain.
 func NewVerifier(domain types.Domain, tables Tables) *Verifier {
 	return &Verifier{domain: domain, tables: tables}
 }
 
-// NewFollower trusts the genesis table of a chain and follows it through its epochs: a Client's Verified, Prove and
-// Follow fetch what is missing.
+// NewFollower returns a verifier that takes its stake tables from c. Client methods such as Verified, Prove and Follow
+// fetch and verify the tables of later epochs as they are needed.
 func NewFollower(c *Chain) *Verifier { return &Verifier{domain: c.domain, tables: c.Table, chain: c} }
 
-// Trust trusts one stake table: a genesis table for its whole chain, which is followed through its epochs, a later one
-// for its own epoch alone.
+// Trust returns a verifier that trusts one stake table. With a genesis table and a nonzero params.EpochBlocks, it can
+// verify blocks of any epoch. Otherwise it can only verify the table's own epoch.
 func Trust(domain types.Domain, params types.Params, table *committee.Committee) *Verifier {
 	if table.Epoch() > 0 || params.EpochBlocks == 0 {
 		return NewVerifier(domain, FixedTable(table))
@@ -69,7 +69,8 @@ func Trust(domain types.Domain, params types.Params, table *committee.Committee)
 	return NewFollower(NewChain(domain, params, table))
 }
 
-// TrustFile trusts the stake table in a file, as `espresso client table` reads it from Ethereum and prints it.
+// TrustFile is like Trust, but reads the stake table from a file. `espresso client table` creates that file from
+// Ethereum.
 func TrustFile(path string) (*Verifier, error) {
 	raw, err := os.ReadFile(path)
 	if err != nil {
@@ -82,17 +83,18 @@ func TrustFile(path string) (*Verifier, error) {
 	return Trust(table.Domain(), types.Params{EpochBlocks: table.Blocks}, com), nil
 }
 
-// Namespace is a rollup's part of a final block.
+// Namespace holds one namespace's transactions in a finalized block.
 type Namespace struct {
 	Height       types.Height
 	Block        types.Hash
 	TimestampMs  uint64
-	L1           types.L1Ref // finalized on Ethereum before the block was made
+	L1           types.L1Ref // an Ethereum block that was finalized before this block was built
 	ID           types.NamespaceID
-	Transactions []payload.Transaction // in order; none when the block has nothing of this namespace
+	Transactions []payload.Transaction // in sequence order, or empty if the block has none for this namespace
 }
 
-// Finality checks that a block is final and gives its words.
+// Finality verifies that a block is final, and returns its hashed fields. Use the result only if the error is nil. The
+// error wraps ErrProof if the proof is invalid, and ErrTable if the stake table is unknown.
 func (v *Verifier) Finality(f *schema.Finality) (*types.Words, error) {
 	block, c, err := checkLinks(f)
 	if err != nil {
@@ -101,8 +103,8 @@ func (v *Verifier) Finality(f *schema.Finality) (*types.Words, error) {
 	return block, v.Checkpoint(c)
 }
 
-// checkLinks checks everything of a proof of finality but the certificate: hashes are cheap, so lies that they show
-// cost no pairing.
+// checkLinks verifies all of a finality proof except the certificate. It runs first, because hashes are much cheaper to
+// check than a pairing.
 func checkLinks(f *schema.Finality) (*types.Words, *types.Checkpoint, error) {
 	block := f.Header.Words()
 	if block.Hash() != types.Hash(f.Hash) || uint64(block.Height) != f.Height {
@@ -117,15 +119,17 @@ func checkLinks(f *schema.Finality) (*types.Words, *types.Checkpoint, error) {
 		return nil, nil, unproven("checkpoint: %w", err)
 	}
 	if c.Parent.Hash() != top.Hash() {
-		return nil, nil, unproven("the checkpoint is of block %s, the headers lead to %s", c.Parent.Hash(), top.Hash())
+		return nil, nil, unproven("the checkpoint is for block %s, but the headers lead to %s", c.Parent.Hash(),
+			top.Hash())
 	}
 	return &block, c, nil
 }
 
-// followHeaders follows headers from a block to its descendant; each names the one before it as its parent.
+// followHeaders checks that each header in path is the child of the previous one, starting at block, and returns the
+// last one.
 func followHeaders(block *types.Words, path []schema.Header) (*types.Words, error) {
 	if len(path) > schema.MaxPath {
-		return nil, unproven("%d headers, limit %d", len(path), schema.MaxPath)
+		return nil, unproven("path has %d headers, but the limit is %d", len(path), schema.MaxPath)
 	}
 	top := block
 	for i := range path {
@@ -134,17 +138,17 @@ func followHeaders(block *types.Words, path []schema.Header) (*types.Words, erro
 			return nil, unproven("header %d does not follow height %d", i, top.Height)
 		}
 		if top.Closing() || next.Closing() {
-			return nil, unproven("a closing block is no part of the chain")
+			return nil, unproven("a closing block is not part of the chain")
 		}
 		top = &next
 	}
 	return top, nil
 }
 
-// Checkpoint checks that c.Parent is final, by one certificate (R6, the outsider's rule).
+// Checkpoint verifies that c.Parent is final, using the single-certificate rule for external verifiers (R6).
 func (v *Verifier) Checkpoint(c *types.Checkpoint) error {
 	if c.Parent.Closing() {
-		return unproven("a closing block is no part of the chain")
+		return unproven("a closing block is not part of the chain")
 	}
 	table, err := v.tables(c.Parent.Slot.Epoch)
 	if err != nil {
@@ -156,8 +160,9 @@ func (v *Verifier) Checkpoint(c *types.Checkpoint) error {
 	return nil
 }
 
-// Namespace checks everything about a rollup's part of a block. With ErrNotYetKnown the result is right if the payload
-// commitment is a codeword, and empty if not.
+// Namespace verifies a namespace proof, including the block's finality, and returns the transactions. If the error is
+// ErrNotYetKnown, the result is provisional. It is correct if the payload was encoded correctly, and otherwise the
+// block counts as empty.
 func (v *Verifier) Namespace(p *schema.NamespaceProof) (*Namespace, error) {
 	block, checkpoint, err := checkLinks(&p.Finality)
 	if err != nil {
@@ -193,7 +198,7 @@ func (v *Verifier) Namespace(p *schema.NamespaceProof) (*Namespace, error) {
 		return nil, err
 	}
 	if !proof.Present {
-		return out, nil // absent from the table, and absent from the empty payload: nothing, codeword or not
+		return out, nil // an absent namespace is empty whether or not the encoding is valid
 	}
 	switch {
 	case p.Soundness != nil:
@@ -209,8 +214,8 @@ func (v *Verifier) Namespace(p *schema.NamespaceProof) (*Namespace, error) {
 	return out, nil
 }
 
-// checkBadEncoding checks that a final block is empty by rule: no shards under its payload commitment give a payload
-// that matches it (docs/tiramisu.md).
+// checkBadEncoding verifies that a finalized block counts as empty, because its shards do not decode to a payload that
+// matches the commitment (docs/tiramisu.md).
 func (v *Verifier) checkBadEncoding(block *types.Words, c *types.Checkpoint, p *schema.NamespaceProof) error {
 	table := schema.Table(p.Table)
 	if err := payload.Check(&block.Header, table); err != nil {
@@ -241,12 +246,12 @@ func (v *Verifier) params(block *types.Words) (*savoiardi.Params, error) {
 	return savoiardi.NewParams(table.Weights())
 }
 
-// soundness checks that signers of blocking weight of the whole table encoded the payload again and found the
-// commitment right.
+// soundness verifies a certificate in which operators with more than one third of the stake confirm that they
+// re-encoded the payload and got the same commitment.
 func (v *Verifier) soundness(block *types.Words, s *schema.Soundness) error {
 	cert := s.Cert()
 	if cert.Epoch != block.Slot.Epoch || cert.Payload != block.Header.Payload {
-		return unproven("the availability certificate is of another payload or epoch")
+		return unproven("the availability certificate is for a different payload or epoch")
 	}
 	table, err := v.tables(cert.Epoch)
 	if err != nil {
@@ -257,7 +262,7 @@ func (v *Verifier) soundness(block *types.Words, s *schema.Soundness) error {
 		return unproven("availability certificate: %w", err)
 	}
 	if weight < table.Blocking() {
-		return unproven("availability certificate of weight %d, want %d", weight, table.Blocking())
+		return unproven("availability certificate has weight %d, need %d", weight, table.Blocking())
 	}
 	digest := v.domain.Digest(types.Availability{Epoch: cert.Epoch, Payload: cert.Payload})
 	if err := table.VerifyAggregate(cert.Signers, digest, cert.Sig); err != nil {
@@ -266,13 +271,13 @@ func (v *Verifier) soundness(block *types.Words, s *schema.Soundness) error {
 	return nil
 }
 
-// Payload checks a whole payload against the header of a final block, by encoding it again: it needs no certificate and
-// leaves no doubt.
+// Payload verifies a complete payload by re-encoding it and comparing the result with the header's commitment. It needs
+// no availability certificate. The caller must already have verified that block is final.
 func (v *Verifier) Payload(block *types.Words, table []types.Namespace, raw []byte) error {
 	return checkPayload(&block.Header, table, raw, func() (*savoiardi.Encoder, error) { return v.encoder(block) })
 }
 
-// encoder has the code of a block's epoch.
+// encoder returns an encoder for the erasure code of the block's epoch.
 func (v *Verifier) encoder(block *types.Words) (*savoiardi.Encoder, error) {
 	params, err := v.params(block)
 	if err != nil {

@@ -30,7 +30,8 @@ func tx(ns types.NamespaceID, text string) payload.Transaction {
 	return payload.Transaction{Namespace: ns, Data: []byte(text)}
 }
 
-// chain has two rollups at height 1, nothing at 2, a view without a block behind 3, and a certified end.
+// chain returns a chain with two namespaces at height 1, an empty block at height 2, a skipped view after height 3, and
+// a certified tip.
 func chain(t testing.TB) *apitest.Chain {
 	t.Helper()
 	c := apitest.NewChain(t, 1, 5, 5, 5, 5)
@@ -51,7 +52,7 @@ func limits() api.Limits {
 	return l
 }
 
-// serve puts a node's API on loopback.
+// serve serves a node's API on a loopback port.
 func serve(t testing.TB, n api.Node) *httptest.Server {
 	t.Helper()
 	s, err := api.New(n, prometheus.NewRegistry(), zerolog.Nop(), time.Now, limits())
@@ -79,7 +80,7 @@ func dial(t testing.TB, urls ...string) *client.Client {
 	return c
 }
 
-// proofOf is a true proof, as it goes over the wire.
+// proofOf returns a genuine proof in its JSON form.
 func proofOf(t testing.TB, c *apitest.Chain, h types.Height, ns types.NamespaceID) *schema.NamespaceProof {
 	t.Helper()
 	d, err := dial(t, serve(t, node(c)).URL).NamespaceBlock(t.Context(), h, ns)
@@ -97,7 +98,7 @@ func textsOf(n *client.Namespace) []string {
 	return out
 }
 
-func TestTrueProofsVerify(t *testing.T) {
+func TestVerifierAcceptsValidProofs(t *testing.T) {
 	c := chain(t)
 	for _, x := range []struct {
 		h    types.Height
@@ -109,7 +110,7 @@ func TestTrueProofsVerify(t *testing.T) {
 		{1, 7, []string{"seven"}},
 		{1, 8, nil},
 		{2, 42, nil},
-		{3, 42, []string{string(apitest.Bytes("big", 3_000))}}, // proven by a checkpoint above it
+		{3, 42, []string{string(apitest.Bytes("big", 3_000))}}, // proven by a later checkpoint
 	} {
 		p := proofOf(t, c, x.h, x.ns)
 		n, err := verifier(c).Namespace(p)
@@ -125,12 +126,12 @@ func TestTrueProofsVerify(t *testing.T) {
 	}
 }
 
-// TestNoChangedProofSaysSomethingElse changes every value of a true proof, one at a time and in several ways. Whatever
-// is accepted says what the true one said.
-func TestNoChangedProofSaysSomethingElse(t *testing.T) {
+// Every value of a genuine proof is mutated in several ways, one at a time. A mutated proof must either be rejected or
+// give the original result.
+func TestVerifierRejectsMutationsThatChangeResult(t *testing.T) {
 	c := chain(t)
 	v := verifier(c)
-	refused, accepted := 0, 0
+	apiErr, accepted := 0, 0
 	for _, x := range []struct {
 		h  types.Height
 		ns types.NamespaceID
@@ -151,7 +152,7 @@ func TestNoChangedProofSaysSomethingElse(t *testing.T) {
 			}
 			var q schema.NamespaceProof
 			if json.Unmarshal(changed, &q) != nil {
-				refused++
+				apiErr++
 				continue
 			}
 			got, err := v.Namespace(&q)
@@ -160,11 +161,11 @@ func TestNoChangedProofSaysSomethingElse(t *testing.T) {
 					!errors.Is(err, client.ErrNotYetKnown) {
 					t.Fatalf("%s: %v", where, err)
 				}
-				refused++
+				apiErr++
 				continue
 			}
 			accepted++
-			if got.ID != truth.ID { // it became a true proof of another namespace's absence
+			if got.ID != truth.ID { // it is now a valid proof that a different namespace is absent
 				if _, _, there := payload.Find(c.Blocks[got.Height].Namespaces, got.ID); there ||
 					len(got.Transactions) != 0 {
 					t.Fatalf("%s: accepted as namespace %d", where, got.ID)
@@ -176,12 +177,12 @@ func TestNoChangedProofSaysSomethingElse(t *testing.T) {
 			}
 		}
 	}
-	if refused < 500 || accepted == 0 {
-		t.Fatalf("%d refused, %d accepted: the mutations do not reach far", refused, accepted)
+	if apiErr < 500 || accepted == 0 {
+		t.Fatalf("%d refused, %d accepted: the mutations do not reach far", apiErr, accepted)
 	}
 }
 
-// mutate applies the i-th mutation to a JSON document; nil when there is none.
+// mutate applies the i-th mutation to a JSON document. It returns nil if there are fewer mutations.
 func mutate(t *testing.T, raw []byte, i int) (changed []byte, where string) {
 	t.Helper()
 	var doc any
@@ -201,13 +202,13 @@ func mutate(t *testing.T, raw []byte, i int) (changed []byte, where string) {
 	return changed, m.where
 }
 
-// mutation counts the places of a document until its own.
+// mutation counts candidate mutations while walking a document, and applies the selected one.
 type mutation struct {
 	left  int
 	where string
 }
 
-// hit sets a place to the one of these values whose turn it is, if it is one's.
+// hit calls set with one of values if the selected mutation is among them, and reports whether it did.
 func (m *mutation) hit(at string, set func(any), values ...any) bool {
 	if m.left < len(values) {
 		set(values[m.left])
@@ -248,7 +249,8 @@ func (m *mutation) walk(at string, v any, set func(any)) bool {
 	return false
 }
 
-// otherStrings are the empty one, and v with a character changed or left out: near its start, its middle and its end.
+// otherStrings returns the empty string, and variants of v with one character changed or removed near the start, the
+// middle and the end.
 func otherStrings(v string) []any {
 	values := []any{""}
 	for _, p := range []int{2, len(v) / 2, len(v) - 2} {
@@ -263,9 +265,8 @@ func otherStrings(v string) []any {
 	return values
 }
 
-// TestCertificatesMustWeighEnough: one signer short of quorum, or of blocking weight, proves nothing; nor do signatures
-// of another chain.
-func TestCertificatesMustWeighEnough(t *testing.T) {
+// A certificate that is one signer short of its threshold is invalid, and so are signatures for a different chain.
+func TestVerifierEnforcesCertificateThresholds(t *testing.T) {
 	c := apitest.NewChain(t, 3, 10, 1, 1, 1, 1, 1) // total 15: quorum 11, blocking 6
 	c.Append(tx(1, "x"))
 	c.Append()
@@ -315,9 +316,9 @@ func TestCertificatesMustWeighEnough(t *testing.T) {
 	}
 }
 
-// TestGarbageParityIsNeverBelieved: a quorum may sign a commitment to good data shards and garbage parity. The proof is
-// right and the answer still unknown, since by rule that payload is empty.
-func TestGarbageParityIsNeverBelieved(t *testing.T) {
+// A quorum can certify a commitment to valid data shards and invalid parity shards. The namespace proof is then valid,
+// but must not be accepted, because the payload counts as empty.
+func TestVerifierRejectsInvalidParity(t *testing.T) {
 	c := chain(t)
 	raw, table, err := payload.Build([]payload.Transaction{tx(42, "looks real")}, 1000)
 	if err != nil {
@@ -354,9 +355,8 @@ func TestGarbageParityIsNeverBelieved(t *testing.T) {
 	}
 }
 
-// TestFollowersPassABlockThatIsNoCodeword: one dishonest proposer must not stop every rollup. Its block is empty by
-// rule, and that is proven too.
-func TestFollowersPassABlockThatIsNoCodeword(t *testing.T) {
+// One dishonest proposer must not halt rollups. Its block counts as empty, and there is a proof of that.
+func TestFollowDeliversBadlyEncodedBlockAsEmpty(t *testing.T) {
 	c := chain(t)
 	bad := c.AppendGarbled(tx(42, "looks real"))
 	c.Append(tx(42, "after it"))
@@ -388,7 +388,7 @@ func TestFollowersPassABlockThatIsNoCodeword(t *testing.T) {
 	}
 }
 
-func TestWithoutACertificateThePayloadIsEncodedAgain(t *testing.T) {
+func TestProveReencodesPayloadWithoutCertificate(t *testing.T) {
 	c := chain(t)
 	n := node(c)
 	n.Sound = func(types.Hash) bool { return false }
@@ -396,7 +396,7 @@ func TestWithoutACertificateThePayloadIsEncodedAgain(t *testing.T) {
 	if err != nil || len(got.Transactions) != 2 {
 		t.Fatal(err)
 	}
-	alone, err := verifier(c).Namespace(kept) // with no node
+	alone, err := verifier(c).Namespace(kept) // offline
 	if err != nil || !reflect.DeepEqual(alone, got) {
 		t.Fatalf("the kept proof: %v", err)
 	}

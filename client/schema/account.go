@@ -2,37 +2,38 @@ package schema
 
 import "github.com/espresso-avs/espresso/core/types"
 
-// Account is what a node's operator waits for and was paid, by finalized L1. The node reads it while somebody asks.
+// Account lists the pending changes and the rewards of a node's operator, as of a finalized L1 block. The node only
+// refreshes it while clients request it.
 type Account struct {
-	L1Block  uint64        `json:"l1_block"`      // that it was read at; 0: not yet
-	From     uint64        `json:"from_l1_block"` // logs were read from here on
-	Complete bool          `json:"complete"`      // that is 30 days back, or since the deployment
-	Delays   []Delay       `json:"delays"`        // the nearest end first
+	L1Block  uint64        `json:"l1_block"`      // the L1 block of this data, or 0 before the first read
+	From     uint64        `json:"from_l1_block"` // the first L1 block whose logs were read
+	Complete bool          `json:"complete"`      // the logs cover 30 days, or all time since deployment
+	Delays   []Delay       `json:"delays"`        // sorted by end, earliest first
 	Changes  []TableChange `json:"changes"`
 	Rewards  []Reward      `json:"rewards"` // newest first
 }
 
-// Delay is one of EigenLayer or of the AVS.
+// Delay is a waiting period that EigenLayer or the AVS imposes on the operator.
 type Delay struct {
-	// allocation, deallocation, withdrawal, allocation_delay, leaving or ejection
+	// Kind is allocation, deallocation, withdrawal, allocation_delay, leaving or ejection.
 	Kind    string `json:"kind"`
 	L1Block uint64 `json:"ends_l1_block"`
-	Ends    uint64 `json:"ends_millis"` // estimated
+	Ends    uint64 `json:"ends_millis"` // estimated end, in Unix milliseconds
 }
 
-// TableChange is on Ethereum, and not yet in the stake table.
+// TableChange is a change that was made on Ethereum, but is not in the stake table yet.
 type TableChange struct {
 	Kind   string `json:"kind"`   // joins, leaves, key or stake
-	Epochs uint64 `json:"epochs"` // until it is, at least
+	Epochs uint64 `json:"epochs"` // minimum number of epochs until it takes effect
 }
 
-// Reward is what the AVS handed to EigenLayer for an operator and those who delegate to it.
+// Reward is a payment that the AVS submitted to EigenLayer for an operator and its delegators.
 type Reward struct {
 	Token    types.Address `json:"token"`
-	Symbol   string        `json:"symbol"` // the token's own word; may be empty
+	Symbol   string        `json:"symbol"` // as reported by the token contract, may be empty
 	Decimals uint8         `json:"decimals"`
-	Amount   string        `json:"amount"`           // in its smallest unit
-	Start    uint64        `json:"start"`            // of the time that is paid, unix seconds
-	Duration uint64        `json:"duration_seconds"` // of that time
+	Amount   string        `json:"amount"`           // in the token's smallest unit
+	Start    uint64        `json:"start"`            // start of the rewarded period, in Unix seconds
+	Duration uint64        `json:"duration_seconds"` // length of the rewarded period
 	L1Block  uint64        `json:"l1_block"`
 }

@@ -5,27 +5,28 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Error is every answer that is not 2xx. Reason is one of a closed list (docs/openapi.yaml); Hint says what to do.
+// Error is the body of every response whose status is not 2xx. Reason is one of a fixed set of codes
+// (docs/openapi.yaml), and Hint suggests a remedy.
 type Error struct {
 	Error  string `json:"error"`
 	Reason string `json:"reason"`
 	Hint   string `json:"hint"`
 }
 
-// Reasons of the API itself. Refusals of the mempool have theirs (core/mempool).
+// These are the API's own error reasons. Package core/mempool defines the reasons for rejected transactions.
 const (
-	ReasonBadRequest  = "bad_request"              // the path, a parameter or the body is not what the API takes
-	ReasonNotFound    = "not_found"                // no such thing, or not decided yet
-	ReasonMethod      = "method_not_allowed"       // another HTTP method
-	ReasonContentType = "unsupported_content_type" // send application/json
-	ReasonBodyLarge   = "body_too_large"           // above the limit of a body
-	ReasonRange       = "range_too_large"          // above the limit of a range; ask in pages
-	ReasonRate        = "rate_exceeded"            // too many requests of one client; wait as Retry-After says
-	ReasonStreams     = "too_many_streams"         // too many open streams
-	ReasonUnavailable = "unavailable"              // there, but not at hand now, while it is being retrieved; ask again
-	ReasonPruned      = "pruned"                   // older than what this node keeps; ask an archive node
-	ReasonNoIndex     = "no_index"                 // this node does not keep what the search needs; ask another kind
-	ReasonInternal    = "internal"                 // a fault of the node, told to its operator in the log
+	ReasonBadRequest  = "bad_request"              // The path, a parameter or the body is invalid.
+	ReasonNotFound    = "not_found"                // The object does not exist, or is not final yet.
+	ReasonMethod      = "method_not_allowed"       // The route requires a different HTTP method.
+	ReasonContentType = "unsupported_content_type" // The body must be application/json.
+	ReasonBodyLarge   = "body_too_large"           // The body exceeds the size limit.
+	ReasonRange       = "range_too_large"          // The range exceeds the limit. Request smaller ranges.
+	ReasonRate        = "rate_exceeded"            // The client is rate limited. Wait as given by Retry-After.
+	ReasonStreams     = "too_many_streams"         // Too many streams are open.
+	ReasonUnavailable = "unavailable"              // The data exists, but is still being retrieved. Retry later.
+	ReasonPruned      = "pruned"                   // The node no longer stores the data. Use an archive node.
+	ReasonNoIndex     = "no_index"                 // The node lacks the index that this search needs.
+	ReasonInternal    = "internal"                 // The node had an internal error, and has logged it.
 )
 
 // Reasons lists the API's own reasons.
@@ -35,13 +36,13 @@ func Reasons() []string {
 		ReasonUnavailable, ReasonPruned, ReasonNoIndex, ReasonInternal}
 }
 
-// Transaction is a rollup's transaction; Payload is base64 in JSON.
+// Transaction is a rollup transaction. In JSON, Payload is encoded as base64.
 type Transaction struct {
 	Namespace uint64 `json:"namespace"`
 	Payload   []byte `json:"payload"`
 }
 
-// NewTransaction is the JSON form.
+// NewTransaction returns the JSON form of t.
 func NewTransaction(t payload.Transaction) Transaction {
 	b := t.Data
 	if b == nil {
@@ -50,7 +51,7 @@ func NewTransaction(t payload.Transaction) Transaction {
 	return Transaction{uint64(t.Namespace), b}
 }
 
-// Core is the transaction as core knows it.
+// Core converts t to a payload.Transaction.
 func (t Transaction) Core() payload.Transaction {
 	return payload.Transaction{Namespace: types.NamespaceID(t.Namespace), Data: t.Payload}
 }
@@ -64,7 +65,7 @@ type Block struct {
 	Payload         Payload   `json:"payload"`
 }
 
-// Payload is the bytes of all namespaces, one after the other, and the table that cuts them.
+// Payload holds the concatenated bytes of all namespaces, and the table of their boundaries.
 type Payload struct {
 	Raw        []byte      `json:"raw_payload"`
 	Namespaces []Namespace `json:"ns_table"`
@@ -77,7 +78,7 @@ type Namespace struct {
 	Count uint32 `json:"num_transactions"`
 }
 
-// Table is the namespace table of rows.
+// Table converts a namespace table from its JSON form.
 func Table(rows []Namespace) []types.Namespace {
 	var out []types.Namespace
 	for _, n := range rows {
@@ -86,7 +87,7 @@ func Table(rows []Namespace) []types.Namespace {
 	return out
 }
 
-// NewNamespaces is the JSON form of a namespace table.
+// NewNamespaces returns the JSON form of a namespace table.
 func NewNamespaces(table []types.Namespace) []Namespace {
 	out := []Namespace{}
 	for _, n := range table {
@@ -95,7 +96,7 @@ func NewNamespaces(table []types.Namespace) []Namespace {
 	return out
 }
 
-// PayloadData is a payload by itself.
+// PayloadData is a block's payload without the header.
 type PayloadData struct {
 	Height    uint64      `json:"height"`
 	BlockHash BlockHash   `json:"block_hash"`
@@ -104,8 +105,9 @@ type PayloadData struct {
 	Data      Payload     `json:"data"`
 }
 
-// Leaf is a block as consensus has it: Bytes is types.EncodeBlock, with all its certificates; QC certifies it when its
-// child was decided. Soundness shows that the payload commitment is a codeword, once operators said so.
+// Leaf is a consensus block. Bytes is the output of types.EncodeBlock, which includes the block's certificates. QC
+// certifies the block, and is present once its child is final. Soundness is present once operators have certified that
+// the payload was encoded correctly.
 type Leaf struct {
 	Header    Header       `json:"header"`
 	Hash      BlockHash    `json:"hash"`
@@ -114,23 +116,24 @@ type Leaf struct {
 	Soundness *Soundness   `json:"soundness,omitempty"`
 }
 
-// MaxParts is how many namespaces BlockParts may be asked for.
+// MaxParts is the maximum number of namespaces in one request for BlockParts.
 const MaxParts = 256
 
-// BlockParts are namespaces of a block for who has verified its header: that they are all of it, and nothing else.
+// BlockParts holds selected namespaces of a block, with proofs that each is complete. It is for clients that have
+// already verified the block's header.
 type BlockParts struct {
 	Height uint64 `json:"height"`
 	// Table is the block's namespace table, which the payload commitment binds.
 	Table []Namespace `json:"ns_table"`
-	// Proofs are canonical forms of payload.Proof, one for each namespace that was asked for, in order. There is none
-	// when the block is empty, when its payload commitment is no codeword, and when Pruned says so.
+	// Proofs holds an encoded payload.Proof for each requested namespace, in order. It is empty if the block is empty,
+	// if the payload was encoded incorrectly, or if Pruned is true.
 	Proofs [][]byte `json:"namespace_proofs"`
-	// Pruned: this node does not keep what was asked for.
+	// Pruned is true if the node does not store the requested data.
 	Pruned bool `json:"pruned,omitempty"`
 }
 
-// Ancestry proves a block by a later one: Path leads from its hash to the anchor's block_merkle_tree_root (RFC 9162,
-// bottom up).
+// Ancestry proves that a block is an ancestor of the anchor block. Path is the Merkle path from the block's hash to the
+// anchor's block_merkle_tree_root (RFC 9162, leaf first).
 type Ancestry struct {
 	Height uint64       `json:"height"`
 	Hash   BlockHash    `json:"hash"`
@@ -138,26 +141,26 @@ type Ancestry struct {
 	Path   []types.Hash `json:"path"`
 }
 
-// NamespaceData is a rollup's part of a block with its proof.
+// NamespaceData holds one namespace's transactions in a block, and their proof.
 type NamespaceData struct {
 	Proof        *NamespaceProof `json:"proof"`
 	Transactions []Transaction   `json:"transactions"`
-	Hashes       []TxHash        `json:"hashes"` // of the transactions, in their order; absent from old nodes
+	Hashes       []TxHash        `json:"hashes"` // one per transaction, omitted by older nodes
 }
 
-// TransactionData is a decided transaction and where it stands.
+// TransactionData is a finalized transaction and its position in the chain.
 type TransactionData struct {
 	Transaction Transaction     `json:"transaction"`
 	Hash        TxHash          `json:"hash"`
 	Index       uint64          `json:"index"` // among its namespace's transactions in the block
 	BlockHash   BlockHash       `json:"block_hash"`
 	BlockHeight uint64          `json:"block_height"`
-	Proof       *NamespaceProof `json:"proof,omitempty"` // of the whole namespace
+	Proof       *NamespaceProof `json:"proof,omitempty"` // covers the whole namespace
 }
 
-// Limits are what a server allows, in Espresso's words where it has them.
+// Limits describes a server's limits. Fields that Espresso's API also has use its JSON names.
 type Limits struct {
-	Headers     int     `json:"small_object_range_limit"` // in one range
+	Headers     int     `json:"small_object_range_limit"` // maximum headers per range request
 	Blocks      int     `json:"large_object_range_limit"`
 	RangeBytes  int64   `json:"range_bytes_limit"` // held in memory for one range; larger ones are streamed
 	SubmitBytes int64   `json:"submit_body_bytes"`
@@ -165,10 +168,10 @@ type Limits struct {
 	Streams     int     `json:"streams_per_client"`
 	Rate        float64 `json:"requests_per_second"`
 	Burst       int     `json:"requests_burst"`
-	BeaconSteps uint64  `json:"beacon_steps,omitempty"` // the chain's: squarings between the beacon's input and output
+	BeaconSteps uint64  `json:"beacon_steps,omitempty"` // VDF squarings of the chain's randomness beacon
 }
 
-// Evidence is one case of equivocation; Bytes is the canonical form of slashing/evidence.
+// Evidence is the proof of one slashable offense. Bytes is its encoding by package slashing/evidence.
 type Evidence struct {
 	ID       types.Hash    `json:"id"`
 	Kind     string        `json:"kind"`
@@ -177,7 +180,7 @@ type Evidence struct {
 	Bytes    Hex           `json:"bytes"`
 }
 
-// Status is a node's view of itself.
+// Status is a node's report of its own state.
 type Status struct {
 	Name            string              `json:"name"`
 	Version         string              `json:"version"`
@@ -198,59 +201,59 @@ type Status struct {
 	LatencyP50      float64             `json:"commit_latency_p50_ms"`
 	LatencyP99      float64             `json:"commit_latency_p99_ms"`
 	Peers           int                 `json:"peers"`
-	ClockOffset     float64             `json:"clock_offset_seconds"` // ahead of the other operators', negative: behind
+	ClockOffset     float64             `json:"clock_offset_seconds"` // positive if ahead of the other operators
 	Health          string              `json:"health"`
 	Faults          []Fault             `json:"faults"`
 	Upgrade         Upgrade             `json:"upgrade"`
 }
 
-// Upgrade is what a node knows of its network's programs and protocols.
+// Upgrade describes the software and protocol versions of the network, as seen by one node.
 type Upgrade struct {
-	Protocol types.Protocol `json:"protocol"` // of the current epoch
-	Speaks   types.Protocol `json:"speaks"`   // the newest that this node's program knows
-	// that the chain has fixed, from the epoch on; the same as protocol: no change
+	Protocol types.Protocol `json:"protocol"` // the protocol version of the current epoch
+	Speaks   types.Protocol `json:"speaks"`   // the newest version that this node supports
+	// Next is the protocol version that activates at epoch From. It equals Protocol if no change is scheduled.
 	Next     types.Protocol `json:"next"`
 	From     types.Epoch    `json:"from_epoch"`
-	Outdated bool           `json:"outdated"` // the program cannot follow what the network changes to, or has announced
-	Release  *Release       `json:"release"`  // the newest that the AVS announced on L1
-	Programs []Program      `json:"programs"` // of the operators that said so
+	Outdated bool           `json:"outdated"` // this node does not support a scheduled or announced version
+	Release  *Release       `json:"release"`  // the newest release that the AVS announced on L1
+	Programs []Program      `json:"programs"` // the versions that operators have reported
 }
 
 // Release is an announced release of the software.
 type Release struct {
 	Version  string         `json:"version"`
-	Digest   types.Hash     `json:"digest"`   // SHA-256 of its file
+	Digest   types.Hash     `json:"digest"`   // SHA-256 of the release file
 	Deadline string         `json:"deadline"` // RFC 3339
 	URI      string         `json:"uri"`
-	Protocol types.Protocol `json:"protocol"` // that it lets the network change to after the deadline; 0: none
+	Protocol types.Protocol `json:"protocol"` // may activate after the deadline, or 0 for no change
 }
 
-// Program is what an operator runs.
+// Program is the software version that an operator runs, and the newest protocol version that it supports.
 type Program struct {
 	Operator types.Address  `json:"operator"`
 	Version  string         `json:"version"`
 	Speaks   types.Protocol `json:"speaks"`
 }
 
-// Fault is something that went wrong lately.
+// Fault is a recent error on the node.
 type Fault struct {
 	At     string `json:"at"` // RFC 3339
 	Reason string `json:"reason"`
 	Detail string `json:"detail"`
 }
 
-// Health is the answer of healthcheck, in Espresso's words.
+// Health is the response of the healthcheck route, in Espresso's format.
 type Health struct {
 	Status string `json:"status"`
 }
 
-// Checks is the answer of healthz and readyz.
+// Checks is the response of the healthz and readyz routes.
 type Checks struct {
 	Status  string        `json:"status"`  // "ok" or "unavailable"
-	Reasons []CheckReason `json:"reasons"` // none when ok
+	Reasons []CheckReason `json:"reasons"` // empty if Status is "ok"
 }
 
-// CheckReason is a service that is not up.
+// CheckReason explains why a service is not healthy.
 type CheckReason struct {
 	Reason string `json:"reason"` // the service's id
 	Detail string `json:"detail"`
@@ -262,14 +265,14 @@ type StreamedNamespace struct {
 	NamespaceData
 }
 
-// EigenNode is who answers, in the words of the Eigen node API.
+// EigenNode identifies the node software, as specified by the EigenLayer Node API.
 type EigenNode struct {
 	Name        string `json:"node_name"`
 	SpecVersion string `json:"spec_version"`
 	Version     string `json:"node_version"`
 }
 
-// EigenService is one service in the words of the Eigen node API.
+// EigenService describes one of the node's services, as specified by the EigenLayer Node API.
 type EigenService struct {
 	ID          string `json:"id"`
 	Name        string `json:"name"`

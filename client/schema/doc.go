@@ -1,11 +1,11 @@
-// Package schema is what the REST API says: the JSON forms of blocks, proofs, stake tables, transactions and errors,
-// for both ends of the wire.
+// Package schema defines the JSON forms of the REST API's blocks, proofs, stake tables, transactions and errors. Both
+// the server (operator/api) and the client use it.
 //
-// Paths, names and encodings are those of Espresso's public API wherever they mean the same: hashes are TaggedBase64
-// (BLOCK~, TX~, HASH~), bytes are base64, a header is {version, fields}, a transaction is {namespace, payload}. What is
-// ours alone (slots, certificates, stake tables) is 0x-prefixed hex.
+// Paths, names and encodings match Espresso's public API wherever the meaning is the same. Hashes are TaggedBase64
+// (BLOCK~, TX~, HASH~), bytes are base64, a header is {version, fields}, and a transaction is {namespace, payload}.
+// Binary values in the other types (certificates and stake tables) are 0x-prefixed hex.
 //
-// Everything that a proof needs goes over the wire whole: a header has every word that the block hash covers, a
-// certificate its canonical bytes. The package checks form, never truth; package client verifies. It is used by
-// operator/api, client and cmd; it has no state.
+// Responses contain everything that is needed to verify them. A header has every field that the block hash covers, and
+// a checkpoint includes its canonical encoding. This package only checks that values are well formed. Package client
+// verifies proofs.
 package schema

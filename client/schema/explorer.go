@@ -2,37 +2,37 @@ package schema
 
 import "github.com/espresso-avs/espresso/core/types"
 
-// BlockSummary is a decided block as people look at it: who led it, who signed it, how much is in it.
+// BlockSummary describes a finalized block for display: its proposer, its signers and its size.
 type BlockSummary struct {
 	Height       uint64              `json:"height"`
 	Epoch        types.Epoch         `json:"epoch"`
 	Era          types.Era           `json:"era"`
 	View         types.View          `json:"view"`
 	Timestamp    uint64              `json:"timestamp_millis"`
-	Proposer     types.OperatorIndex `json:"proposer"` // in the epoch's stake table, like the signers
-	Signers      []uint32            `json:"signers"`  // of its certificate; none for the latest: its child has it
+	Proposer     types.OperatorIndex `json:"proposer"` // index in the epoch's stake table, like Signers
+	Signers      []uint32            `json:"signers"`  // signers of its certificate, empty for the latest block
 	Transactions uint64              `json:"num_transactions"`
-	Size         uint64              `json:"size"` // of the payload
+	Size         uint64              `json:"size"` // payload size in bytes
 	// Pruned is set if the node lacks the data to verify the number of transactions. Transactions is then 0.
 	Pruned bool `json:"pruned,omitempty"`
 }
 
-// Live is a node at a moment, the same for everybody who asks within a second.
+// Live is a snapshot of a node's state and recent blocks. All requests within one second share a snapshot.
 type Live struct {
 	Moment
-	Blocks  []BlockSummary `json:"blocks"`  // above the height that was asked for, oldest first; all certified
-	Seconds []Second       `json:"seconds"` // from that block's on, oldest first
+	Blocks  []BlockSummary `json:"blocks"`  // certified blocks above the requested height, oldest first
+	Seconds []Second       `json:"seconds"` // starting with the second of that block, oldest first
 }
 
-// Moment is what a Live repeats each time.
+// Moment is the part of Live that every response contains in full.
 type Moment struct {
 	Now      uint64         `json:"now_millis"` // by the node's clock
-	Status   Status         `json:"status"`     // without the operators' programs, which OperatorTotals name
+	Status   Status         `json:"status"`     // omits the operators' versions, which are in OperatorTotals
 	Services []EigenService `json:"services"`
-	Reasons  []CheckReason  `json:"reasons"` // why a service is not up, and what to do
+	Reasons  []CheckReason  `json:"reasons"` // why a service is unhealthy, and how to fix it
 }
 
-// Second is what was decided in a second, by the timestamps of the blocks.
+// Second sums up the blocks whose timestamps fall in one second.
 type Second struct {
 	Timestamp    uint64 `json:"timestamp"` // unix seconds
 	Blocks       uint64 `json:"blocks"`
@@ -40,62 +40,63 @@ type Second struct {
 	Size         uint64 `json:"size"`
 }
 
-// Totals are sums over the latest blocks that a node looks through for its page.
+// Totals sums up the recent blocks that a node scans for its web page.
 type Totals struct {
-	From        uint64            `json:"from"` // the first of these blocks
+	From        uint64            `json:"from"` // height of the first block
 	Blocks      uint64            `json:"blocks"`
-	Operators   []OperatorTotals  `json:"operators"`      // of the current stake table, in its order
-	Namespaces  []NamespaceTotals `json:"namespaces"`     // with the most transactions, at most 100
-	Spaces      uint64            `json:"num_namespaces"` // that have any
-	Checkpoints []L1Checkpoint    `json:"checkpoints"`    // on finalized L1, the latest ones, oldest first
-	Ejection    *Ejection         `json:"ejection"`       // of this node's operator; null: nobody wants it out
+	Operators   []OperatorTotals  `json:"operators"`      // in the order of the current stake table
+	Namespaces  []NamespaceTotals `json:"namespaces"`     // the 100 with the most transactions
+	Spaces      uint64            `json:"num_namespaces"` // number of namespaces with transactions
+	Checkpoints []L1Checkpoint    `json:"checkpoints"`    // the latest ones on finalized L1, oldest first
+	Ejection    *Ejection         `json:"ejection"`       // pending ejection of this node's operator, or nil
 	// Names are the display names from the node's configuration.
 	Names []NamespaceName `json:"namespace_names,omitempty"`
 	// NoL1 is set if the node has no Ethereum endpoint. Checkpoints is then always empty.
 	NoL1 bool `json:"no_l1,omitempty"`
 }
 
-// Ejection is on its way until the operator contests it (`espresso operator contest`).
+// Ejection is a pending ejection. The operator can cancel it with `espresso operator contest`.
 type Ejection struct {
-	After    uint64 `json:"after_l1_block"` // anybody may complete it then
-	L1Block  uint64 `json:"l1_block"`       // finalized
-	ForStake bool   `json:"for_stake"`      // the stake is below the minimum: only more stake helps
+	After    uint64 `json:"after_l1_block"` // anyone can complete the ejection after this block
+	L1Block  uint64 `json:"l1_block"`       // the latest finalized L1 block
+	ForStake bool   `json:"for_stake"`      // the stake is below the minimum, so only adding stake helps
 }
 
-// OperatorTotals are what an operator did in these blocks. A certificate closes at two thirds of the stake: standing in
-// fewer than all is no fault.
+// OperatorTotals counts an operator's activity in the blocks of Totals. A certificate is complete at two thirds of the
+// stake, so it is normal for a healthy operator to be missing from some.
 type OperatorTotals struct {
 	Operator   types.Address `json:"operator"`
-	Name       string        `json:"name"`    // its own word, for people; empty: unknown here
-	Version    string        `json:"version"` // of its program; empty: unknown here
+	Name       string        `json:"name"`    // self-reported display name, empty if unknown
+	Version    string        `json:"version"` // software version, empty if unknown
 	Connected  bool          `json:"connected"`
-	Blocks     uint64        `json:"blocks"` // while it was in the stake table
+	Blocks     uint64        `json:"blocks"` // blocks during which it was in the stake table
 	Signed     uint64        `json:"signed"`
 	Led        uint64        `json:"led"`
-	LastSigned uint64        `json:"last_signed_millis"` // timestamp of the latest block that it signed; 0: none
+	LastSigned uint64        `json:"last_signed_millis"` // timestamp of the latest block that it signed, or 0
 }
 
-// Attendance is how often an operator signed and led in a span of time, by this node's blocks. Of a long span the node
-// reads stretches of blocks that are evenly spread.
+// Attendance counts how often an operator signed and proposed blocks in a period of time. For a long period, the node
+// samples evenly spaced runs of blocks.
 type Attendance struct {
 	Operator types.Address   `json:"operator"`
 	Epochs   []AttendedEpoch `json:"epochs"` // oldest first
 }
 
-// AttendedEpoch counts blocks by their certificates. The blocks that an operator did not sign are Silent ones, or their
-// certificates were complete before its signature came, which is no fault.
+// AttendedEpoch counts an operator's signatures in the certificates of one epoch. A block that it did not sign either
+// counts as Silent, or had a complete certificate before the signature arrived, which is normal.
 type AttendedEpoch struct {
 	Epoch  types.Epoch `json:"epoch"`
-	Since  uint64      `json:"since_millis"` // the first of these blocks
-	Member bool        `json:"member"`       // of the epoch's stake table
+	Since  uint64      `json:"since_millis"` // timestamp of the first counted block
+	Member bool        `json:"member"`       // the operator was in the epoch's stake table
 	Blocks uint64      `json:"blocks"`
 	Signed uint64      `json:"signed"`
 	Led    uint64      `json:"led"`
-	// Silent are those in stretches of which it neither signed nor led any: it was away, or always late.
+	// Silent counts the blocks in runs during which the operator neither signed nor proposed any block. It was offline
+	// or consistently late.
 	Silent uint64 `json:"silent"`
 }
 
-// NamespaceTotals are what a rollup has in these blocks.
+// NamespaceTotals sums up one namespace's activity in recent blocks.
 type NamespaceTotals struct {
 	ID            uint64 `json:"id"`
 	Transactions  uint64 `json:"num_transactions"`
@@ -105,7 +106,7 @@ type NamespaceTotals struct {
 	LastTimestamp uint64 `json:"last_timestamp_millis"`
 }
 
-// L1Checkpoint is a checkpoint that the light client on L1 accepted: it proves the block and all before it.
+// L1Checkpoint is a checkpoint that the light client on L1 accepted. It proves a block and all of its ancestors.
 type L1Checkpoint struct {
 	Height    uint64     `json:"height"`
 	L1Block   uint64     `json:"l1_block"`
@@ -113,19 +114,19 @@ type L1Checkpoint struct {
 	Timestamp uint64     `json:"timestamp"` // of the L1 block, unix seconds
 }
 
-// NamespaceActivity is what a rollup did in the latest blocks, with its newest transactions first.
+// NamespaceActivity holds a namespace's recent totals and its latest transactions, newest first.
 type NamespaceActivity struct {
 	NamespaceTotals
 	Latest []TransactionSummary `json:"transactions"`
 }
 
-// BlockContents is what a block has for each rollup: the first 100 namespaces and transactions.
+// BlockContents lists the first 100 namespaces and the first 100 transactions of a block.
 type BlockContents struct {
 	Namespaces   []NamespacePart      `json:"namespaces"`
 	Transactions []TransactionSummary `json:"transactions"`
 }
 
-// NamespacePart is what a rollup has in a block.
+// NamespacePart gives the transaction count and size of one namespace in a block.
 type NamespacePart struct {
 	ID           uint64 `json:"id"`
 	Transactions uint64 `json:"num_transactions"`
@@ -142,36 +143,36 @@ type TransactionSummary struct {
 	Start     []byte `json:"start"` // its first bytes, at most 96
 }
 
-// TransactionState says how far a transaction came.
+// TransactionState reports whether a transaction is pending or final.
 type TransactionState struct {
 	Hash   TxHash  `json:"hash"`
 	State  string  `json:"state"`        // one of TransactionStates
-	Height *uint64 `json:"block_height"` // of the block that has it; null: none
+	Height *uint64 `json:"block_height"` // height of the block that contains it, or nil
 }
 
-// The states of a transaction. A transaction may wait at another node than the one that is asked.
+// These are the states of a transaction. A transaction that is unknown to one node may be pending on another.
 const (
-	StateDecided = "decided" // it is in a block, which is final
-	StateWaiting = "waiting" // this node has it and no block does yet
-	StateUnknown = "unknown" // this node never heard of it, or forgot it
+	StateDecided = "decided" // The transaction is in a finalized block.
+	StateWaiting = "waiting" // The transaction is in this node's mempool.
+	StateUnknown = "unknown" // This node has no record of the transaction.
 )
 
-// TransactionStates lists them.
+// TransactionStates returns all transaction states.
 func TransactionStates() []string { return []string{StateDecided, StateWaiting, StateUnknown} }
 
-// EvidenceSummary is a case of equivocation in a list. GET /v0/evidence has the proof.
+// EvidenceSummary describes a slashable offense in a list. GET /v0/evidence returns the proofs.
 type EvidenceSummary struct {
 	ID        types.Hash    `json:"id"`
 	Kind      string        `json:"kind"`
 	Operator  types.Address `json:"operator"`
 	Slot      Slot          `json:"slot"`
-	Timestamp uint64        `json:"timestamp_millis"` // of the first block decided there or after it; 0: none yet
-	Slash     *Slash        `json:"slash"`            // null: none on finalized L1 lately, as far as this node has read
+	Timestamp uint64        `json:"timestamp_millis"` // time of the first final block at or after Slot, or 0
+	Slash     *Slash        `json:"slash"`            // nil if the node has seen no recent slash on finalized L1
 }
 
-// Slash is what a case cost on L1.
+// Slash is the penalty that was applied on L1 for an offense.
 type Slash struct {
-	Part      float64    `json:"part"` // of the allocation to the AVS, from 0 to 1
+	Part      float64    `json:"part"` // fraction of the allocation to the AVS, from 0 to 1
 	L1Block   uint64     `json:"l1_block"`
 	Tx        types.Hash `json:"tx"`
 	Timestamp uint64     `json:"timestamp"` // of the L1 block, unix seconds

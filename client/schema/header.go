@@ -6,7 +6,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// HeaderVersion is this chain's header version, in Espresso's {"Version": {major, minor}} form. Espresso's own are 0.x.
+// HeaderVersion is the header version, in Espresso's {"Version": {major, minor}} form. This chain uses 1.0, and
+// Espresso's own chain uses 0.x.
 type HeaderVersion struct {
 	Version struct {
 		Major uint16 `json:"major"`
@@ -14,13 +15,13 @@ type HeaderVersion struct {
 	} `json:"Version"`
 }
 
-// Header is a block's words, all that its hash covers.
+// Header contains all fields that the block hash covers.
 type Header struct {
 	Version HeaderVersion `json:"version"`
 	Fields  Fields        `json:"fields"`
 }
 
-// Fields are the header's fields: Espresso's names where they mean the same, ours for the rest.
+// Fields holds the header's fields. Those that Espresso's headers also have use the same JSON names.
 type Fields struct {
 	Height          uint64              `json:"height"`
 	Timestamp       uint64              `json:"timestamp"` // unix seconds
@@ -37,7 +38,8 @@ type Fields struct {
 	Flags           uint64              `json:"flags"`
 	DACert          types.Hash          `json:"da_certificate"`
 	Proposer        types.OperatorIndex `json:"proposer"`
-	// the next epoch's dealt coin, in at most one header of an epoch; in genesis, the seed
+	// CoinSeed commits to the next epoch's common coin, in at most one header per epoch. In the genesis block, it is
+	// the seed.
 	CoinSeed     types.Hash `json:"coin_seed"`
 	BeaconInput  types.Hash `json:"beacon_input"`
 	BeaconOutput types.Hash `json:"beacon_output"`
@@ -50,7 +52,7 @@ type L1Ref struct {
 	Hash   types.Hash `json:"hash"`
 }
 
-// FeeInfo is what the builder pays.
+// FeeInfo is the fee that the block's builder pays, and the account that pays it.
 type FeeInfo struct {
 	Account    types.Address `json:"account"`
 	AmountGwei uint64        `json:"amount_gwei"`
@@ -64,7 +66,7 @@ type Slot struct {
 	Lane  types.Lane  `json:"lane"`
 }
 
-// NewHeader is the JSON form of words.
+// NewHeader returns the JSON form of a block's hashed fields.
 func NewHeader(w *types.Words) Header {
 	h := &w.Header
 	out := Header{Fields: Fields{
@@ -92,7 +94,8 @@ func NewHeader(w *types.Words) Header {
 	return out
 }
 
-// Words are what the header says; hash them to know which block it is. Timestamp is derived and not read.
+// Words returns the hashed fields, whose Hash method gives the block hash. It ignores Timestamp, which is derived from
+// TimestampMillis.
 func (h *Header) Words() types.Words {
 	f := &h.Fields
 	return types.Words{
@@ -120,14 +123,14 @@ func (h *Header) Words() types.Words {
 	}
 }
 
-// UnmarshalJSON refuses a header of another version: its words would hash to something else.
+// UnmarshalJSON decodes a header. It rejects versions other than 1.0, because their hash would be computed differently.
 func (h *Header) UnmarshalJSON(b []byte) error {
-	type plain Header // without this method
+	type plain Header // has no UnmarshalJSON method, which avoids recursion
 	if err := json.Unmarshal(b, (*plain)(h)); err != nil {
 		return err
 	}
 	if v := h.Version.Version; v.Major != 1 || v.Minor != 0 {
-		return malformed("header version %d.%d, want 1.0", v.Major, v.Minor)
+		return malformed("unsupported header version %d.%d, want 1.0", v.Major, v.Minor)
 	}
 	return nil
 }

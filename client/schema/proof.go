@@ -9,7 +9,7 @@ import (
 // MaxPath bounds the headers between a block and the checkpoint that proves it final.
 const MaxPath = 512
 
-// Hex is bytes that print as 0x-prefixed hex.
+// Hex is a byte slice that is encoded as 0x-prefixed hex.
 type Hex []byte
 
 // MarshalText implements encoding.TextMarshaler.
@@ -28,12 +28,12 @@ func (h *Hex) UnmarshalText(b []byte) error {
 	return nil
 }
 
-// Finality proves that a block is final by one certificate (R6, the outsider's rule).
+// Finality proves that a block is final with a single certificate (R6, the rule for external verifiers).
 //
 //	block ◄─ path[0] ◄─ … ◄─ checkpoint.parent ◄─ checkpoint.child ◄─ certificate
 //
-// The block is checkpoint.parent itself when Path is empty; else Path has the headers from the block's child up to
-// checkpoint.parent, each naming the hash of the one before it as its parent.
+// If Path is empty, the block is checkpoint.parent. Otherwise Path holds the consecutive headers from the block's child
+// up to checkpoint.parent.
 type Finality struct {
 	Height     uint64     `json:"height"`
 	Hash       BlockHash  `json:"hash"`
@@ -42,8 +42,8 @@ type Finality struct {
 	Checkpoint Checkpoint `json:"checkpoint"`
 }
 
-// Checkpoint is what the aggregator posts. Bytes is the canonical form, types.EncodeCheckpoint; the rest repeats it for
-// people, and nobody verifies it.
+// Checkpoint is a finality proof of the kind that the aggregator posts to Ethereum. Bytes is the output of
+// types.EncodeCheckpoint. The other fields repeat its content for display, and are not verified.
 type Checkpoint struct {
 	Bytes       Hex         `json:"bytes"`
 	Child       Header      `json:"child"`
@@ -51,7 +51,7 @@ type Checkpoint struct {
 	Certificate Certificate `json:"certificate"`
 }
 
-// Certificate is a QC.
+// Certificate is a quorum certificate (QC).
 type Certificate struct {
 	Slot      Slot            `json:"slot"`
 	Block     BlockHash       `json:"block"`
@@ -67,7 +67,7 @@ type Rank struct {
 	View  types.View  `json:"view"`
 }
 
-// NewCheckpoint is the JSON form of a checkpoint.
+// NewCheckpoint returns the JSON form of a checkpoint.
 func NewCheckpoint(c *types.Checkpoint) Checkpoint {
 	return Checkpoint{
 		Bytes:       types.EncodeCheckpoint(c),
@@ -77,10 +77,10 @@ func NewCheckpoint(c *types.Checkpoint) Checkpoint {
 	}
 }
 
-// Decode is the checkpoint that Bytes says.
+// Decode parses c.Bytes. It returns an error if they are malformed, but does not verify the signature.
 func (c *Checkpoint) Decode() (*types.Checkpoint, error) { return types.DecodeCheckpoint(c.Bytes) }
 
-// NewCertificate is the JSON form of a certificate.
+// NewCertificate returns the JSON form of a quorum certificate.
 func NewCertificate(q *types.QC) Certificate {
 	out := Certificate{Slot: Slot(q.Slot), Block: BlockHash(q.Block), Justify: Rank(q.Justify), Signers: []uint32{},
 		Signature: q.Sig}
@@ -90,30 +90,29 @@ func NewCertificate(q *types.QC) Certificate {
 	return out
 }
 
-// NamespaceProof is everything that shows a rollup its part of a block: that the block is final, that these are its
-// bytes, and that the payload commitment is sound. It stands alone: saved to a file, it verifies years later against
-// the stake table of its epoch.
+// NamespaceProof proves that a block is final, that it contains exactly these bytes for a namespace, and that its
+// payload was encoded correctly. It is self-contained, so it can be saved and later verified offline against the stake
+// table of its epoch.
 type NamespaceProof struct {
 	Height    uint64   `json:"height"`
 	Namespace uint64   `json:"namespace"`
 	Finality  Finality `json:"finality"`
 	// Table is the block's namespace table, which the payload commitment binds.
 	Table []Namespace `json:"ns_table"`
-	// Proof is the canonical form of payload.Proof against the header's payload commitment. It holds the namespace's
-	// bytes.
+	// Proof is an encoded payload.Proof against the header's payload commitment. It contains the namespace's bytes.
 	Proof []byte `json:"namespace_proof"`
-	// Soundness is the Availability certificate of blocking weight; absent while it is not known. Without it the
-	// payload must be re-encoded.
+	// Soundness is the availability certificate, signed by more than one third of the stake. If the node does not have
+	// it yet, it is nil and the client must re-encode the payload.
 	Soundness *Soundness `json:"soundness,omitempty"`
-	// Payload is the block's whole payload, which a client that encoded it again keeps in the place of the certificate.
-	// Nodes do not send it here.
+	// Payload is the block's complete payload. Nodes do not set it. A client that re-encoded the payload stores it here
+	// in place of the certificate.
 	Payload []byte `json:"raw_payload,omitempty"`
-	// BadEncoding shows that the payload commitment is no codeword: the block is empty by rule, and Proof, Soundness
-	// and Payload are absent.
+	// BadEncoding proves that the payload was encoded incorrectly, so that the block counts as empty. If it is set,
+	// Proof, Soundness and Payload are absent.
 	BadEncoding []byte `json:"bad_encoding,omitempty"`
 }
 
-// Soundness is an Availability certificate.
+// Soundness is a soundness (availability) certificate. Its signers confirm that a payload was encoded correctly.
 type Soundness struct {
 	Epoch     types.Epoch     `json:"epoch"`
 	Payload   PayloadHash     `json:"payload_commitment"`
@@ -121,7 +120,7 @@ type Soundness struct {
 	Signature types.Signature `json:"signature"`
 }
 
-// NewSoundness is the JSON form of an Availability certificate, nil for none.
+// NewSoundness returns the JSON form of c, or nil if c is nil.
 func NewSoundness(c *types.AvailabilityCert) *Soundness {
 	if c == nil {
 		return nil
@@ -129,7 +128,7 @@ func NewSoundness(c *types.AvailabilityCert) *Soundness {
 	return &Soundness{c.Epoch, PayloadHash(c.Payload), Hex(c.Signers), c.Sig}
 }
 
-// Cert is the certificate.
+// Cert converts s to a types.AvailabilityCert, without verifying it.
 func (s *Soundness) Cert() types.AvailabilityCert {
 	return types.AvailabilityCert{Epoch: s.Epoch, Payload: types.Hash(s.Payload), Signers: types.Bitmap(s.Signers),
 		Sig: s.Signature}

@@ -8,7 +8,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Resumption is what operators sign to take the L1 light client up again after every table there has expired.
+// Resumption is the statement that operators sign to restart the L1 light client after all of its stake tables have
+// expired.
 type Resumption struct {
 	Epoch      uint64        `json:"epoch"`
 	Height     uint64        `json:"height"`
@@ -26,7 +27,7 @@ type Endorsement struct {
 	Signature Hex           `json:"signature"`
 }
 
-// NewResumption shows a statement with its signatures, by operator.
+// NewResumption returns the JSON form of a statement and its signatures, sorted by operator address.
 func NewResumption(r types.Resume, signatures map[types.Address]types.Signature) *Resumption {
 	out := &Resumption{Epoch: uint64(r.Epoch), Height: uint64(r.Height), Block: r.Block, TreeRoot: r.TreeRoot,
 		Table: r.Table, NextTable: r.NextTable,
@@ -38,7 +39,7 @@ func NewResumption(r types.Resume, signatures map[types.Address]types.Signature)
 	return out
 }
 
-// Core is the statement and its signatures, unverified.
+// Core returns the statement and its signatures without verifying them. It fails if a signature has the wrong length.
 func (r *Resumption) Core() (types.Resume, map[types.Address]types.Signature, error) {
 	signatures := map[types.Address]types.Signature{}
 	for _, s := range r.Signatures {

@@ -14,7 +14,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Values that Espresso's nodes printed (its repository's data/v1 and v2 reference files).
+// printed holds values from Espresso's reference files (data/v1 and data/v2 in its repository).
 var printed = []string{
 	"NSTABLE~tMW0-hGn0563bgYgvsO9r95f2AUiTD_2tvjDOuGRwNA5",
 	"L1BLOCK~4HpzluLK2Isz3RdPNvNrDAyQcWOF2c9JeLZzVNLmfpQ9",
@@ -25,7 +25,7 @@ var printed = []string{
 	"BLOCK~V0GJjL19nCrlm9n1zZ6gaOKEekSMCT6uR5P-h7Gi6UJR",
 }
 
-func TestTaggedBase64IsEspressos(t *testing.T) {
+func TestTaggedMatchesEspressoEncoding(t *testing.T) {
 	for _, text := range printed {
 		tag, value, err := ParseTagged(text)
 		if err != nil || len(value) != 32 || Tagged(tag, value) != text {
@@ -34,8 +34,7 @@ func TestTaggedBase64IsEspressos(t *testing.T) {
 	}
 }
 
-// TestOneWrongCharacterIsRefused: the checksum finds every single changed character.
-func TestOneWrongCharacterIsRefused(t *testing.T) {
+func TestParseTaggedDetectsAnyChangedCharacter(t *testing.T) {
 	for _, text := range printed {
 		for i := range text {
 			for _, c := range "Ab~-_0" {
@@ -50,7 +49,7 @@ func TestOneWrongCharacterIsRefused(t *testing.T) {
 	}
 }
 
-func TestBadTaggedFormsAreRefused(t *testing.T) {
+func TestParseTaggedRejectsMalformedInput(t *testing.T) {
 	for _, text := range []string{"", "~", "TX~", "TX", "~AAAA", "TX~A",
 		"TX~EikfLslj3g6sIWRZYpN6ZuU1gadN77AHXmRA56yNnPrQ=", "TX~\n", strings.Repeat("A", 300), "0x12"} {
 		var h TxHash
@@ -60,8 +59,7 @@ func TestBadTaggedFormsAreRefused(t *testing.T) {
 	}
 }
 
-// TestHeaderKeepsEveryWord: a header read back hashes to the same block.
-func TestHeaderKeepsEveryWord(t *testing.T) {
+func TestHeaderRoundTripPreservesHash(t *testing.T) {
 	law := func(w types.Words) bool {
 		b, err := json.Marshal(NewHeader(&w))
 		if err != nil {
@@ -99,7 +97,7 @@ func table(t testing.TB) StakeTable {
 	return NewStakeTable(types.Domain{ChainID: 5, AVS: types.Address{6}}, types.Params{EpochBlocks: 16}, c)
 }
 
-func TestStakeTableReadsBackAsItself(t *testing.T) {
+func TestStakeTableRoundTrip(t *testing.T) {
 	want := table(t)
 	b, err := json.Marshal(want)
 	if err != nil {
@@ -112,7 +110,7 @@ func TestStakeTableReadsBackAsItself(t *testing.T) {
 	}
 }
 
-func TestFalseStakeTablesAreRefused(t *testing.T) {
+func TestParseStakeTableRejectsInconsistentTables(t *testing.T) {
 	for name, spoil := range map[string]func(*StakeTable){
 		"stake":            func(s *StakeTable) { s.Members[0].Stake++ },
 		"no stake":         func(s *StakeTable) { s.Members[0].Stake = 0 },

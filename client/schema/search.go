@@ -1,13 +1,13 @@
 package schema
 
-// FoundHeaders are a page of headers.
+// FoundHeaders is one page of header search results.
 type FoundHeaders struct {
 	Headers []Header `json:"headers"`
-	Next    string   `json:"next"` // what to give as `after` for the next page; empty: there is no more now
+	Next    string   `json:"next"` // the `after` parameter for the next page, or empty at the end
 }
 
-// FoundTransactions are a page of transactions in the order of the chain.
+// FoundTransactions is one page of transaction search results, in chain order.
 type FoundTransactions struct {
 	Transactions []TransactionSummary `json:"transactions"`
-	Next         string               `json:"next"` // like that of FoundHeaders
+	Next         string               `json:"next"` // the `after` parameter for the next page, or empty at the end
 }

@@ -8,14 +8,13 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// StakeTable is an epoch's committee, in index order, and the domain that its signatures are made for. Saved to a file
-// it is all that a verifier needs to trust; Commitment is what the L1 light client stores for the epoch, so anybody can
-// compare the two.
+// StakeTable lists an epoch's operators in index order, and the domain of their signatures. It is the only input that a
+// verifier has to trust. The L1 light client stores Commitment for the epoch, so anyone can check the table against L1.
 type StakeTable struct {
 	ChainID    uint64        `json:"chain_id"`
 	AVS        types.Address `json:"avs"`
 	Epoch      types.Epoch   `json:"epoch"`
-	Blocks     uint64        `json:"epoch_blocks"` // of every epoch of the chain: so its roots are found
+	Blocks     uint64        `json:"epoch_blocks"` // blocks per epoch, needed to locate the epoch roots
 	Seed       types.Hash    `json:"seed"`
 	Root       types.Hash    `json:"root"`
 	Commitment types.Hash    `json:"commitment"`
@@ -32,7 +31,7 @@ type Member struct {
 	G2       Hex           `json:"key_g2"` // as the EVM precompile takes it: 128 bytes
 }
 
-// NewStakeTable is the JSON form of a committee.
+// NewStakeTable returns the JSON form of a committee.
 func NewStakeTable(d types.Domain, p types.Params, c *committee.Committee) StakeTable {
 	out := StakeTable{
 		ChainID: d.ChainID, AVS: d.AVS, Epoch: c.Epoch(), Blocks: p.EpochBlocks, Seed: c.Seed(), Root: c.Root(),
@@ -46,16 +45,16 @@ func NewStakeTable(d types.Domain, p types.Params, c *committee.Committee) Stake
 	return out
 }
 
-// Domain is what the table's operators sign for.
+// Domain returns the signature domain of the table's operators.
 func (t *StakeTable) Domain() types.Domain { return types.Domain{ChainID: t.ChainID, AVS: t.AVS} }
 
-// Committee builds the table from its members, checks every key, and refuses derived fields that do not follow from
-// them.
+// Committee builds the committee from t.Members. It returns an error that wraps ErrForm if a key is invalid, or if the
+// root, commitment, total or quorum does not match the members.
 func (t *StakeTable) Committee() (*committee.Committee, error) {
 	var members []committee.Member
 	for i, m := range t.Members {
 		if len(m.G1) != 64 || len(m.G2) != 128 {
-			return nil, malformed("operator %d: keys of %d and %d bytes, want 64 and 128", i, len(m.G1), len(m.G2))
+			return nil, malformed("operator %d: keys have %d and %d bytes, want 64 and 128", i, len(m.G1), len(m.G2))
 		}
 		key, err := bls.ParsePublicKey([64]byte(m.G1), [128]byte(m.G2))
 		if err != nil {
@@ -68,12 +67,12 @@ func (t *StakeTable) Committee() (*committee.Committee, error) {
 		return nil, malformed("%v", err)
 	}
 	if c.Root() != t.Root || c.Commitment() != t.Commitment || c.Total() != t.Total || c.Quorum() != t.Quorum {
-		return nil, malformed("root, commitment, total or quorum do not follow from the table's rows")
+		return nil, malformed("root, commitment, total or quorum does not match the table's entries")
 	}
 	return c, nil
 }
 
-// ParseStakeTable reads a table file.
+// ParseStakeTable parses a stake table from JSON, and checks it with StakeTable.Committee.
 func ParseStakeTable(b []byte) (*StakeTable, *committee.Committee, error) {
 	var t StakeTable
 	if err := json.Unmarshal(b, &t); err != nil {

@@ -9,31 +9,31 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Tags of TaggedBase64 (Espresso's tagged-base64 crate).
+// These are the TaggedBase64 tags, as defined by Espresso's tagged-base64 crate.
 const (
 	TagBlock   = "BLOCK"
 	TagTx      = "TX"
 	TagPayload = "HASH"
 )
 
-// ErrForm is wrapped by every error about the form of a value.
-var ErrForm = errors.New("bad form")
+// ErrForm is wrapped by every error for a malformed value.
+var ErrForm = errors.New("malformed value")
 
 func malformed(format string, args ...any) error {
 	return fmt.Errorf("%w: %s", ErrForm, fmt.Sprintf(format, args...))
 }
 
-// maxTagged bounds the text of a tagged value.
+// maxTagged is the maximum length of a TaggedBase64 string.
 const maxTagged = 256
 
-// Tagged is TAG~base64url(value ‖ checksum), where the checksum is CRC-8 (polynomial 7) over tag and value, xor the
-// value's length.
+// Tagged encodes value as TAG~base64url(value ‖ checksum). The checksum is the CRC-8 (polynomial 7) of the tag and the
+// value, XORed with the value's length.
 func Tagged(tag string, value []byte) string {
 	sum := append(append([]byte(nil), value...), checksum(tag, value))
 	return tag + "~" + base64.RawURLEncoding.EncodeToString(sum)
 }
 
-// ParseTagged reads what Tagged wrote and nothing else.
+// ParseTagged decodes the output of Tagged. Any other spelling results in an error that wraps ErrForm.
 func ParseTagged(text string) (tag string, value []byte, err error) {
 	if len(text) > maxTagged {
 		return "", nil, malformed("%d characters, limit %d", len(text), maxTagged)
@@ -43,13 +43,13 @@ func ParseTagged(text string) (tag string, value []byte, err error) {
 		return "", nil, malformed("want TAG~base64, got %q", text)
 	}
 	b, err := base64.RawURLEncoding.Strict().DecodeString(body)
-	// the decoder skips line ends; one text per value
+	// The decoder ignores line breaks. Reject them, so that each value has exactly one encoding.
 	if err != nil || len(b) == 0 || strings.ContainsAny(body, "\r\n") {
-		return "", nil, malformed("not base64url without padding after %s~", tag)
+		return "", nil, malformed("the text after %s~ is not unpadded base64url", tag)
 	}
 	value = b[:len(b)-1]
 	if checksum(tag, value) != b[len(b)-1] {
-		return "", nil, malformed("checksum of %s~ is wrong: a character was changed or lost", tag)
+		return "", nil, malformed("invalid checksum in %s~ value: a character is wrong or missing", tag)
 	}
 	return tag, value, nil
 }
@@ -75,15 +75,21 @@ func checksum(tag string, value []byte) byte {
 	return crc ^ byte(len(value))
 }
 
-// BlockHash, TxHash and PayloadHash print as BLOCK~, TX~ and HASH~. They read that or 0x-prefixed hex.
+// BlockHash, TxHash and PayloadHash are encoded as TaggedBase64, with the tags BLOCK, TX and HASH. They also accept
+// 0x-prefixed hex as input.
 type (
 	BlockHash   types.Hash
 	TxHash      types.Hash
 	PayloadHash types.Hash
 )
 
-func (h BlockHash) String() string   { return Tagged(TagBlock, h[:]) }
-func (h TxHash) String() string      { return Tagged(TagTx, h[:]) }
+// String returns the hash in TaggedBase64.
+func (h BlockHash) String() string { return Tagged(TagBlock, h[:]) }
+
+// String returns the hash in TaggedBase64.
+func (h TxHash) String() string { return Tagged(TagTx, h[:]) }
+
+// String returns the hash in TaggedBase64.
 func (h PayloadHash) String() string { return Tagged(TagPayload, h[:]) }
 
 // MarshalText implements encoding.TextMarshaler.

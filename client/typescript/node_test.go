@@ -6,8 +6,7 @@ import (
 	"testing"
 )
 
-// TestTheTypeScriptClient runs the client's own tests where its packages are installed:
-// npm ci --prefix client/typescript.
+// This runs the TypeScript client's own tests if its packages are installed (npm ci --prefix client/typescript).
 func TestTheTypeScriptClient(t *testing.T) {
 	npm, err := exec.LookPath("npm")
 	if err != nil {

@@ -1,4 +1,4 @@
-// Package typescript_test makes what the TypeScript client takes from the Go code, and runs its tests.
+// Package typescript_test generates the TypeScript client's types and test vectors, and runs its tests.
 package typescript_test
 
 import (
@@ -14,7 +14,7 @@ import (
 
 var update = flag.Bool("update", false, "write src/types.ts and testdata/vectors.json")
 
-// TestTypesFollowTheDocument makes the client's types from docs/openapi.yaml.
+// The client's types must match docs/openapi.yaml. With -update, this test regenerates them.
 func TestTypesFollowTheDocument(t *testing.T) {
 	raw, err := os.ReadFile("../../docs/openapi.yaml")
 	if err != nil {
@@ -32,14 +32,14 @@ func TestTypesFollowTheDocument(t *testing.T) {
 		"import type { Integer } from \"./bytes.js\";\n")
 	schemas := doc.Components.Schemas.Content
 	for i := 0; i < len(schemas); i += 2 {
-		if name := schemas[i].Value; !strings.HasPrefix(name, "V1") { // Espresso's own forms have their own clients
+		if name := schemas[i].Value; !strings.HasPrefix(name, "V1") { // the /v1 schemas are for Espresso's SDKs
 			fmt.Fprintf(out, "\nexport type %s = %s;\n", name, typeOf(schemas[i+1], ""))
 		}
 	}
 	compare(t, "src/types.ts", out.Bytes())
 }
 
-// typeOf is a schema in TypeScript.
+// typeOf returns the TypeScript type for a schema.
 func typeOf(schema *yaml.Node, indent string) string {
 	if ref := field(schema, "$ref"); ref != nil {
 		return ref.Value[strings.LastIndex(ref.Value, "/")+1:]
@@ -92,7 +92,7 @@ func objectOf(schema *yaml.Node, indent string) string {
 	return out + indent + "}"
 }
 
-// field is the value of a key in a mapping.
+// field returns the value of a key in a YAML mapping.
 func field(m *yaml.Node, key string) *yaml.Node {
 	for i := 0; m.Kind == yaml.MappingNode && i < len(m.Content); i += 2 {
 		if m.Content[i].Value == key {
@@ -102,7 +102,7 @@ func field(m *yaml.Node, key string) *yaml.Node {
 	return nil
 }
 
-// compare holds a committed file to what the code makes, or writes it.
+// compare checks that a committed file has the generated content. With -update, it writes the file.
 func compare(t *testing.T, file string, want []byte) {
 	t.Helper()
 	if *update {

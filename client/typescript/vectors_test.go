@@ -23,7 +23,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/api/apitest"
 )
 
-// vectors are what a node answered, by path, and what the Go client made of it.
+// vectors holds a node's responses by path, and the Go client's results for them.
 type vectors struct {
 	Table   schema.StakeTable          `json:"table"`
 	Answers map[string]json.RawMessage `json:"answers"`
@@ -38,9 +38,9 @@ type vector struct {
 	Names        []schema.TxHash      `json:"names"`
 }
 
-const far = types.NamespaceID(1<<63 + 1) // JavaScript's numbers would round it
+const far = types.NamespaceID(1<<63 + 1) // too large for a JavaScript number
 
-// chain has four epochs: two operators leave after epoch 1, the weights change after epoch 2.
+// chain returns a chain of four epochs. Two operators leave after epoch 1, and the weights change after epoch 2.
 func chain(t *testing.T) *apitest.Chain {
 	t.Helper()
 	c := apitest.NewChain(t, 3, 5, 5, 5, 5)
@@ -63,7 +63,7 @@ func chain(t *testing.T) *apitest.Chain {
 	c.Append()
 	c.Append(tx(7, apitest.Bytes("before", 2_500)), tx(42, apitest.Bytes("long", 9_000)),
 		tx(43, apitest.Bytes("behind", 700)))
-	c.SkipView() // block 3 is final through a later one
+	c.SkipView() // so block 3 needs a later checkpoint
 	c.AppendGarbled(tx(42, []byte("lost")))
 	delete(c.Sound, c.Append(tx(42, apitest.Bytes("uncertified", 3_000))).Header.Payload)
 	for len(c.Blocks) <= 3*types.MinEpochBlocks+4 {
@@ -72,7 +72,7 @@ func chain(t *testing.T) *apitest.Chain {
 	return c
 }
 
-// recorder keeps the answers of a handler.
+// recorder records the responses of a handler.
 func recorder(into map[string]json.RawMessage, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		answer := httptest.NewRecorder()

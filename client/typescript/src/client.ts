@@ -1,9 +1,10 @@
-// Talks to one or several nodes and trusts none.
+// An HTTP client that fails over between nodes and verifies their data.
 import { parseJSON, toBase64, type Integer } from "./bytes.js";
 import { maxEncoded, TooLargeError } from "./encoding.js";
 import { NotYetKnownError, ProofError, transactionName, type Verifier, type VerifiedNamespace } from "./verifier.js";
 import type { Error as Refusal, Finality, NamespaceData, NamespaceProof, PayloadData, StakeTable, TransactionData } from "./types.js";
 
+// An error response from a node. `reason` is a machine-readable code, and `hint` suggests a remedy.
 /** A node's refusal: `reason` is one of a closed list, `hint` says what to do. */
 export class NodeError extends Error {
   constructor(readonly url: string, readonly status: number, readonly reason: string, readonly hint: string, message: string) {
@@ -12,10 +13,10 @@ export class NodeError extends Error {
 }
 
 export interface Options {
-  timeoutMs?: number; // for one answer of one node
-  pauseMs?: number; // before the same is asked again
-  whole?: boolean; // encode every payload again, though operators have certified it
-  notice?: (trouble: unknown) => void; // told why something is asked again
+  timeoutMs?: number; // timeout for one request to one node
+  pauseMs?: number; // retry interval
+  whole?: boolean; // re-encode every payload, even if it has an availability certificate
+  notice?: (trouble: unknown) => void; // called with the error before each retry
   fetch?: typeof fetch;
 }
 
@@ -30,8 +31,9 @@ const pause = (ms: number, signal?: AbortSignal) =>
 export class Client {
   private readonly urls: string[];
   private readonly options: Required<Options>;
-  private prefer = 0; // the node that answered last
+  private prefer = 0; // index of the last node that responded successfully
 
+  // Creates a client for the nodes at these base URLs, without /v0.
   /** Takes base URLs of nodes, without /v0. */
   constructor(urls: string[], options: Options = {}) {
     if (urls.length === 0) throw new TypeError("no node URL was given");
@@ -39,6 +41,7 @@ export class Client {
     this.options = { timeoutMs: 10_000, pauseMs: 250, whole: false, notice: () => {}, fetch: globalThis.fetch, ...options };
   }
 
+  // Submits a transaction and returns its hash (TX~…). It is safe to submit again.
   /** Hands a transaction over and gives its name. It is safe to submit again. */
   async submit(namespace: Integer | bigint, data: Uint8Array): Promise<string> {
     const name = transactionName(namespace, data);
@@ -53,16 +56,19 @@ export class Client {
     return name;
   }
 
+  // Fetches any route's JSON response without verifying it.
   /** Reads any answer, unverified. */
   get<T>(path: string): Promise<T> {
     return this.ask((url) => this.do<T>(url, path));
   }
 
+  // Returns the latest height, as reported by a node.
   /** The latest height, unverified. */
   height(): Promise<number> {
     return this.get<number>("/v0/status/block-height");
   }
 
+  // Looks up a finalized transaction without verifying it. Returns undefined if the nodes do not have it yet.
   /** Where a transaction was decided, unverified; undefined when the nodes do not know it yet. */
   async find(name: string): Promise<TransactionData | undefined> {
     try {
@@ -73,11 +79,12 @@ export class Client {
     }
   }
 
+  // Fetches and verifies a namespace's transactions at a height.
   /** A rollup's part of a block, verified. */
   verified(v: Verifier, height: number, namespace: Integer | bigint): Promise<VerifiedNamespace> {
     return this.ask(async (url) => {
       const { proof } = await this.do<NamespaceData>(url, `/v0/availability/block/${height}/namespace/${namespace}`);
-      if (!proof || Number(proof.height) !== height || BigInt(proof.namespace) !== BigInt(namespace)) throw new ProofError(`${url}: not proven: this is of another block or namespace`);
+      if (!proof || Number(proof.height) !== height || BigInt(proof.namespace) !== BigInt(namespace)) throw new ProofError(`${url}: not proven: the proof is missing, or is for a different block or namespace`);
       for (let next; (next = v.missing(v.epochOf(height))); ) {
         const { epoch, root } = next;
         await v.learn(epoch, await this.do<Finality>(url, `/v0/checkpoint/${root}`), () => this.do<StakeTable>(url, `/v0/node/stake-table/${epoch}`));
@@ -86,7 +93,7 @@ export class Client {
     });
   }
 
-  // Without a certificate, the payload itself shows that it can be recovered.
+  // If there is no availability certificate, the proof is completed by downloading and re-encoding the payload.
   private async open(v: Verifier, url: string, proof: NamespaceProof): Promise<VerifiedNamespace> {
     if (this.options.whole) delete proof.soundness;
     try {
@@ -99,6 +106,8 @@ export class Client {
     return v.namespace({ ...proof, raw_payload: data.raw_payload });
   }
 
+  // Yields the verified namespace for every height starting at `from`, once and in order. Throws the signal's reason if
+  // it is aborted, and a TooLargeError if a payload is too large to verify.
   /**
    * Every height from `from` on, once and in order, each verified. Ends with the signal, whose reason it throws, and with
    * a TooLargeError.
@@ -107,17 +116,18 @@ export class Client {
     for (let height = from; ; height++) yield await this.wait(() => this.verified(v, height, namespace), signal);
   }
 
+  // Waits for a proof that the transaction with hash `name` is final, and returns its verified namespace.
   /** Waits for a proof that a transaction is final, and gives its block. */
   final(v: Verifier, name: string, signal?: AbortSignal): Promise<VerifiedNamespace> {
     return this.wait(async () => {
       const at = await this.get<TransactionData>(`/v0/availability/transaction/hash/${name}/noproof`);
       const out = await this.verified(v, Number(at.block_height), at.transaction.namespace);
-      if (!out.transactions.some((tx) => transactionName(out.namespace, tx) === name)) throw new ProofError(`not proven: ${name} is not where a node has it`);
+      if (!out.transactions.some((tx) => transactionName(out.namespace, tx) === name)) throw new ProofError(`not proven: ${name} is not in the block that the node reported`);
       return out;
     }, signal);
   }
 
-  // Time may help against everything but a request that is wrong in itself.
+  // Retries after every error, except for invalid requests and payloads that are too large.
   private async wait<T>(try_: () => Promise<T>, signal?: AbortSignal): Promise<T> {
     for (;;) {
       signal?.throwIfAborted();
@@ -131,14 +141,14 @@ export class Client {
     }
   }
 
-  // Asks node after node, the one that answered last first.
-  private async ask<T>(question: (url: string) => Promise<T>): Promise<T> {
+  // Tries one node after another, starting with the last one that succeeded.
+  private async ask<T>(request: (url: string) => Promise<T>): Promise<T> {
     const first = this.prefer;
     let worst: unknown;
     for (let i = 0; i < this.urls.length; i++) {
       const at = (first + i) % this.urls.length;
       try {
-        const out = await question(this.urls[at]!);
+        const out = await request(this.urls[at]!);
         this.prefer = at;
         return out;
       } catch (err) {
@@ -153,12 +163,12 @@ export class Client {
     const response = await this.options.fetch(url + path, { ...init, signal: AbortSignal.timeout(this.options.timeoutMs) });
     const text = await response.text();
     if (response.ok) return parseJSON<T>(text);
-    let said: Partial<Refusal> = {};
+    let failure: Partial<Refusal> = {};
     try {
-      said = parseJSON<Partial<Refusal>>(text);
+      failure = parseJSON<Partial<Refusal>>(text);
     } catch {
-      // not a node's answer
+      // the body is not a node's error object
     }
-    throw new NodeError(url, response.status, said.reason ?? "unknown", said.hint ?? "Is this the URL of a node?", said.error ?? response.statusText);
+    throw new NodeError(url, response.status, failure.reason ?? "unknown", failure.hint ?? "Is this the URL of a node?", failure.error ?? response.statusText);
   }
 }

@@ -1,13 +1,16 @@
-// The erasure code: any k of n shards give all others (docs/tiramisu.md, "Savoiardi"). A codeword has the values of a
-// polynomial. Up to 256 shards the field has 2^8 elements and each value is a sum; above it has 2^16, and transforms
-// take the sums' place.
+// The Reed-Solomon erasure code, in which any k of n shards determine the rest (docs/tiramisu.md, "Savoiardi"). A
+// codeword consists of the values of a polynomial. Up to 256 shards, the field is GF(2^8) and values are computed by
+// Lagrange interpolation. Above that, it is GF(2^16) and values are computed with FFTs.
 
+// An erasure code. Any k of the n shards recover a payload, and the first k contain its bytes.
 /** Any k of n shards give a payload back, and the first k are its bytes. */
 export interface Code {
   k: number;
   n: number;
 }
 
+// Returns all shards, computed from the first k that are present. Shards must have the same length, a multiple of 64
+// bytes.
 /** All shards, from the first k that are there. They are equally long, a multiple of 64 bytes. */
 export function complete(code: Code, shards: readonly (Uint8Array | undefined)[]): Uint8Array[] {
   const known = [...shards.keys()].filter((s) => shards[s] && s < code.n).slice(0, code.k);
@@ -19,10 +22,12 @@ export function complete(code: Code, shards: readonly (Uint8Array | undefined)[]
   return out;
 }
 
+// A binary field. Each bit of an element selects one value in `basis`, which holds polynomials over GF(2) modulo
+// `polynomial`.
 /** Numbers are elements, whose bits stand for the values in `basis`: polynomials over GF(2), modulo one of them. */
 class Field {
   readonly order: number; // of the multiplicative group
-  readonly log: Uint16Array; // of 0 it means nothing
+  readonly log: Uint16Array; // undefined for 0
   readonly exp: Uint16Array;
 
   constructor(private readonly bits: number, polynomial: number, basis: number[]) {
@@ -41,6 +46,7 @@ class Field {
     }
   }
 
+  // Fills `out` with the products of exp[power] and each low byte, followed by those for each high byte in GF(2^16).
   /** The products of exp[power] with the elements of 8 bits, and behind them with those of 16 bits by their upper byte. */
   products(power: number, out: Uint16Array): void {
     for (let bit = 0; bit < this.bits; bit++) {
@@ -63,7 +69,7 @@ class Field {
 let small: Field | undefined;
 let large: Field | undefined;
 
-// Shard s has the polynomial's values at s: Lagrange's formula gives the missing ones, here four at a time.
+// Shard s holds the polynomial's values at s. Lagrange's formula computes the missing shards, four at a time.
 function sums({ n }: Code, shards: Uint8Array[], known: number[]): void {
   const field = (small ??= new Field(8, 0x11d, [1, 2, 4, 8, 16, 32, 64, 128]));
   const apart = field.differences(n, known);
@@ -87,15 +93,16 @@ function sums({ n }: Code, shards: Uint8Array[], known: number[]): void {
   }
 }
 
-// With Cantor's basis, where v[i]² + v[i] = v[i-1], the polynomial that vanishes on the first 2^i elements is x >> i.
-// These are the constants of Leopard, whose code this is.
+// In the Cantor basis, where v[i]² + v[i] = v[i-1], the polynomial that vanishes on the first 2^i elements is x >> i.
+// The constants match the Leopard codec, which the Go implementation uses.
 const cantor = [
   0x0001, 0xacca, 0x3c0e, 0x163e, 0xc582, 0xed2e, 0x914c, 0x4012, 0x6c98, 0x10d8, 0x6a72, 0xb900, 0xfdb8, 0xfb34, 0xff38, 0x991e,
 ];
-const maxLanes = 512; // codewords that are worked on side by side
+const maxLanes = 512; // codewords that are processed together
 
-// Parity stands at the points from 0 on, data from a power of two on, and zeros behind it. Let e be zero at all unknown
-// points. Then e*f is known everywhere, and its derivative is e'*f where e is zero.
+// Parity shards are the values at the points starting at 0. Data shards start at a power of two, and are followed by
+// zeros. Let e be a polynomial that is zero at all unknown points. Then e*f is known everywhere, and its derivative
+// equals e'*f wherever e is zero.
 function transforms({ k, n }: Code, shards: Uint8Array[], known: number[]): void {
   const field = (large ??= new Field(16, 0x1002d, cantor));
   const start = 2 ** Math.ceil(Math.log2(n - k));
@@ -124,7 +131,7 @@ function transforms({ k, n }: Code, shards: Uint8Array[], known: number[]): void
   }
 }
 
-// 64 bytes have the lower bytes of 32 elements, then their upper ones.
+// Each 64-byte block holds the low bytes of 32 elements, followed by their high bytes.
 const byteOf = (i: number) => 2 * i - (i & 31);
 
 function read(shard: Uint8Array, row: Uint16Array): void {
@@ -145,7 +152,8 @@ function scale(row: Uint16Array, power: number, field: Field): void {
   for (let i = 0; i < row.length; i++) row[i] = table[row[i]! & 255]! ^ table[256 + (row[i]! >> 8)]!;
 }
 
-// Coefficients stand before products of the polynomials that vanish: number 5 is (x >> 0) * (x >> 2).
+// The coefficients refer to a basis of products of vanishing polynomials. For example, basis element 5 is (x >> 0) * (x
+// >> 2).
 function evaluate(work: Uint16Array, lanes: number, field: Field): void {
   for (let half = work.length / 2; half >= lanes; half /= 2) {
     for (let from = 0; from < work.length; from += 2 * half) {
@@ -179,7 +187,7 @@ function multiples(element: number, field: Field): void {
   else field.products(field.log[element]!, table);
 }
 
-// Each of those polynomials has the derivative 1.
+// Each vanishing polynomial has the derivative 1.
 function derive(work: Uint16Array, lanes: number): void {
   for (let x = 1; x < work.length / lanes; x++) {
     const step = (x & -x) * lanes;

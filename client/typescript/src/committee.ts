@@ -1,4 +1,4 @@
-// An epoch's stake table: weights, keys, and the commitment that headers and Ethereum carry.
+// An epoch's stake table, with its weights, its keys, and the commitment that headers and Ethereum store.
 import { bn254 } from "@noble/curves/bn254";
 import { keccak } from "./block.js";
 import { concat, equal, FormError, fromHex, toBigInt, uint } from "./bytes.js";
@@ -21,18 +21,19 @@ function field(b: Uint8Array): bigint {
 
 function parseG1(b: Uint8Array): Point1 {
   const p = G1.fromAffine({ x: field(b.subarray(0, 32)), y: field(b.subarray(32, 64)) });
-  p.assertValidity(); // also refuses the identity
+  p.assertValidity(); // also rejects the identity
   return p;
 }
 
-// The order of the EVM's precompile: imaginary parts first.
+// Coordinates are in the order of the EVM precompile, with imaginary parts first.
 function parseG2(b: Uint8Array): Point2 {
   const [x1, x0, y1, y0] = [0, 32, 64, 96].map((i) => field(b.subarray(i, i + 32))) as [bigint, bigint, bigint, bigint];
   const p = G2.fromAffine({ x: Fp2.fromBigTuple([x0, x1]), y: Fp2.fromBigTuple([y0, y1]) });
-  p.assertValidity(); // and is in the subgroup
+  p.assertValidity(); // also checks subgroup membership
   return p;
 }
 
+// Maps a digest to the curve as EigenLayer's BN254 library does, by incrementing x until it is on the curve.
 /** Maps a digest to the curve as EigenLayer's BN254 does: the first x from it on that has a y. */
 function mapToG1(digest: Uint8Array): Point1 {
   for (let x = Fp.create(toBigInt(digest)); ; x = Fp.add(x, 1n)) {
@@ -55,6 +56,7 @@ interface Member {
   g2: Point2;
 }
 
+// A stake table whose keys have all been validated.
 /** A stake table whose every key was checked. */
 export class Committee {
   readonly total: bigint;
@@ -62,6 +64,7 @@ export class Committee {
     this.total = members.reduce((sum, m) => sum + m.weight, 0n);
   }
 
+  // Builds a committee from a table's entries. Throws if they are invalid or do not match the commitment.
   /** Reads a table's rows, and refuses a commitment that does not follow from them. */
   static from(table: StakeTable): Committee {
     const keys = new Set<string>();
@@ -72,9 +75,9 @@ export class Committee {
       keys.add(row.operator.toLowerCase()).add(row.key_g1.toLowerCase());
       return m;
     });
-    if (members.length === 0 || keys.size !== 2 * members.length) throw new FormError("an operator or a key stands twice, or there is none");
+    if (members.length === 0 || keys.size !== 2 * members.length) throw new FormError("the stake table is empty, or repeats an operator or a key");
     const out = new Committee(members);
-    if (out.total >> 62n !== 0n || !equal(out.commitment(), fromHex(table.commitment, 32))) throw new FormError("the commitment does not follow from the rows");
+    if (out.total >> 62n !== 0n || !equal(out.commitment(), fromHex(table.commitment, 32))) throw new FormError("the commitment does not match the table's entries");
     return out;
   }
 
@@ -82,16 +85,19 @@ export class Committee {
     return this.members.map((m) => m.weight);
   }
 
+  // The quorum weight. Any two quorums share more than a third of the stake.
   /** Two sets of this weight share more than a third of the stake. */
   get quorum(): bigint {
     return (2n * this.total) / 3n + 1n;
   }
 
+  // The smallest weight above one third of the stake, which must include an honest operator.
   /** A set of this weight has an honest member. */
   get blocking(): bigint {
     return this.total / 3n + 1n;
   }
 
+  // Returns the commitment that the LightClient contract and epoch roots store.
   /** What LightClient and the header of an epoch root carry. */
   commitment(): Uint8Array {
     const sum = this.members.reduce((p, m) => p.add(m.g1), G1.ZERO).toAffine();
@@ -103,22 +109,23 @@ export class Committee {
       const key = m.g1.toAffine();
       return leafHash(concat(uint(i, 4), m.operator, uint(m.weight, 8), uint(key.x, 32), uint(key.y, 32)));
     });
-    while (level.length & (level.length - 1)) level.push(new Uint8Array(32)); // up to a power of two
+    while (level.length & (level.length - 1)) level.push(new Uint8Array(32)); // pad to a power of two
     while (level.length > 1) level = pairs(level);
     return level[0]!;
   }
 
+  // Reports whether the signers have at least the weight `least`, and the aggregate signature is valid for the digest.
   /** Reports whether these operators have the weight and signed the digest together. */
   signed(signers: number[], least: bigint, digest: Uint8Array, signature: string): boolean {
     if (new Set(signers).size !== signers.length || signers.some((i) => !this.members[i])) return false;
-    const who = signers.map((i) => this.members[i]!);
-    if (who.reduce((sum, m) => sum + m.weight, 0n) < least) return false;
-    const key = who.reduce((p, m) => p.add(m.g2), G2.ZERO);
+    const members = signers.map((i) => this.members[i]!);
+    if (members.reduce((sum, m) => sum + m.weight, 0n) < least) return false;
+    const key = members.reduce((p, m) => p.add(m.g2), G2.ZERO);
     if (key.equals(G2.ZERO)) return false;
     try {
       return samePairing(parseG1(fromHex(signature, 64)), G2.BASE, mapToG1(digest), key);
     } catch {
-      return false; // no point on the curve
+      return false; // not a curve point
     }
   }
 }

@@ -1,22 +1,25 @@
-// Whole payloads: does the commitment follow from these bytes, or from none at all? (docs/tiramisu.md, "Recover")
+// Verification of complete payloads and of bad-encoding proofs (docs/tiramisu.md, "Recover").
 import { equal, FormError, Reader } from "./bytes.js";
 import { complete } from "./code.js";
 import type { Claim } from "./payload.js";
 import { chunkSize, join, leavesOf, rootOf } from "./tree.js";
 
+// The largest payload in bytes that this client encodes. That takes several seconds, and four times the size in memory.
 /** The largest payload in bytes that is encoded here, in seconds and in four times its memory. */
 export const maxEncoded = 16 << 20;
 
+// Thrown if a payload is too large for this client to encode. Use `espresso client verify` for it.
 /** A payload is too large to be encoded here: `espresso client verify` takes it. */
 export class TooLargeError extends Error {
   constructor(size: number) {
-    super(`a payload of ${size} bytes is encoded by espresso client verify alone, here at most ${maxEncoded}`);
+    super(`a payload of ${size} bytes exceeds this client's limit of ${maxEncoded}: use espresso client verify`);
   }
 }
 
+// Throws unless the payload encodes to the claim's commitment.
 /** Refuses what does not encode to the commitment. */
 export function checkPayload(claim: Claim, payload: Uint8Array): void {
-  if (payload.length !== claim.size) throw new FormError(`a payload of ${payload.length} bytes, the header says ${claim.size}`);
+  if (payload.length !== claim.size) throw new FormError(`payload has ${payload.length} bytes, but the header declares ${claim.size}`);
   const { shard, shares } = claim;
   const padded = new Uint8Array(shares.k * shard);
   padded.set(payload);
@@ -25,6 +28,8 @@ export function checkPayload(claim: Claim, payload: Uint8Array): void {
   }
 }
 
+// Throws unless the proof shows that the payload was encoded incorrectly. The proof contains either k + 1 chunks of one
+// column that do not belong to one codeword, or k shards whose codeword has a different commitment.
 /**
  * Refuses what does not show that the commitment is no codeword. The proof has k + 1 chunks of one column that no
  * codeword has together, or k shards whose codeword has another commitment.
@@ -35,12 +40,12 @@ export function checkBadEncoding(claim: Claim, proof: Uint8Array): void {
   const form = r.u8();
   if (form !== 1 && form !== 2) throw new FormError(`bad-encoding proof of form ${form}`);
   const bad = form === 1 ? contradicts(claim, readColumn(claim, r)) : !encodes(claim, readShards(claim, r));
-  if (!bad) throw new FormError("the proof is of a codeword");
+  if (!bad) throw new FormError("the proof does not show an incorrect encoding");
 }
 
 type Shards = (Uint8Array | undefined)[];
 
-// Whether the codeword of these shards has the commitment, and zeros behind the payload.
+// Reports whether the codeword of these shards matches the commitment, and has only zeros after the payload.
 function encodes(claim: Claim, some: Shards): boolean {
   if (claim.size > maxEncoded) throw new TooLargeError(claim.size);
   const shards = complete(claim.shares, some);
@@ -52,10 +57,10 @@ function contradicts({ shares }: Claim, column: Shards): boolean {
   const there = [...column.keys()].filter((s) => column[s]);
   if (there.length !== shares.k + 1) throw new FormError(`${there.length} chunks, want ${shares.k + 1}`);
   const last = there.at(-1)!;
-  return !equal(complete(shares, column)[last]!, column[last]!); // it takes the k before
+  return !equal(complete(shares, column)[last]!, column[last]!); // complete uses the first k chunks
 }
 
-// For each operator its shards' chunks in this column or, where they are not used, the shards' roots.
+// For each operator, the proof has its shards' chunks in this column, or the roots of shards that are not used.
 function readColumn(claim: Claim, r: Reader): Shards {
   const at = r.u32();
   const chunks = Math.ceil(claim.shard / chunkSize);
@@ -70,7 +75,7 @@ function readColumn(claim: Claim, r: Reader): Shards {
   return column;
 }
 
-// Whole shares, as operators store them.
+// Reads complete shares, in the format in which operators store them.
 function readShards(claim: Claim, r: Reader): Shards {
   const shards: Shards = [];
   const operator = () => {
@@ -81,7 +86,7 @@ function readShards(claim: Claim, r: Reader): Shards {
   return shards;
 }
 
-// Reads some operators' parts in order. Each leads from the roots of the operator's shards to the commitment.
+// Reads the operators' parts in index order. Each has a Merkle path from the operator's shard roots to the commitment.
 function readOperators(claim: Claim, r: Reader, operator: () => number, root: (shard: number) => Uint8Array): void {
   const { first, n } = claim.shares;
   for (let left = r.u32(), least = 0; left > 0; left--) {
@@ -90,7 +95,7 @@ function readOperators(claim: Claim, r: Reader, operator: () => number, root: (s
     if (i < least || from === undefined || to === undefined) throw new FormError(`operator ${i} in a bad-encoding proof`);
     least = i + 1;
     const roots = Array.from({ length: to - from }, (_, j) => root(from + j));
-    if (!claim.has(join(n, from, roots, () => r.take(32)))) throw new FormError(`the part of operator ${i} is not under the commitment`);
+    if (!claim.has(join(n, from, roots, () => r.take(32)))) throw new FormError(`the part of operator ${i} does not match the commitment`);
   }
   r.finish();
 }

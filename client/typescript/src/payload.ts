@@ -1,5 +1,5 @@
-// A rollup's part of a payload: the namespace table, who holds which shards, and the proof under the commitment
-// (docs/tiramisu.md). The code is systematic, so that no proof of a namespace needs its arithmetic.
+// Namespace tables, the assignment of shards to operators, and namespace proofs (docs/tiramisu.md). The erasure code is
+// systematic, so verifying a namespace proof does not require decoding.
 import { sha256 } from "@noble/hashes/sha2";
 import { concat, equal, FormError, fromTagged, Reader, uint, type Integer } from "./bytes.js";
 import type { Code } from "./code.js";
@@ -9,11 +9,13 @@ import type { Header, Namespace } from "./types.js";
 const maxPayload = 128 << 20;
 const empty = sha256(new TextEncoder().encode("espresso/tiramisu/empty/v1"));
 
+// An epoch's erasure code. Operator i holds the shards from first[i] up to, but not including, first[i + 1].
 /** An epoch's code; operator i holds the shards from first[i] to first[i + 1]. */
 export interface Shares extends Code {
   first: number[];
 }
 
+// Derives the erasure code and the shard assignment from a committee's weights.
 /** What follows from a committee's weights. */
 export function sharesOf(weights: bigint[]): Shares {
   const count = weights.length;
@@ -36,7 +38,7 @@ function rowsOf(table: Namespace[], size: number): Row[] {
   const rows = table.map((row, i) => {
     const out = { id: BigInt(row.id), start: end, end: Number(row.end), count: Number(row.num_transactions) };
     if ((i > 0 && out.id <= BigInt(table[i - 1]!.id)) || out.end <= end || out.count < 1 || 4 * out.count > out.end - end) {
-      throw new FormError(`row ${i} of the namespace table does not follow`);
+      throw new FormError(`row ${i} of the namespace table is invalid`);
     }
     end = out.end;
     return out;
@@ -45,10 +47,11 @@ function rowsOf(table: Namespace[], size: number): Row[] {
   return rows;
 }
 
+// A header's payload commitment and size, together with the namespace table that the commitment covers.
 /** What a header says of its payload, with the namespace table that it binds. */
 export class Claim {
   readonly size: number;
-  readonly shard: number; // bytes of each
+  readonly shard: number; // size of each shard in bytes
   private readonly rows: Row[];
   private readonly commitment: Uint8Array;
 
@@ -56,10 +59,11 @@ export class Claim {
     this.size = Number(header.fields.payload_size);
     this.shard = Math.ceil(Math.ceil(this.size / shares.k) / 64) * 64;
     this.commitment = fromTagged("HASH", header.fields.payload_commitment);
-    if (!(this.size <= maxPayload) || (this.size === 0) !== equal(this.commitment, empty)) throw new FormError("payload size and commitment do not fit");
+    if (!(this.size <= maxPayload) || (this.size === 0) !== equal(this.commitment, empty)) throw new FormError("payload size and commitment are inconsistent");
     this.rows = rowsOf(table, this.size);
   }
 
+  // Reports whether this Merkle root over all shards matches the commitment.
   /** Whether this is the root over all shards. */
   has(root: Uint8Array): boolean {
     const { k, n } = this.shares;
@@ -67,11 +71,12 @@ export class Claim {
     return equal(this.commitment, hash(2, Uint8Array.of(1, n <= 256 ? 1 : 2), uint(k, 4), uint(n, 4), uint(this.size, 8), table, root));
   }
 
+  // Returns the namespace's transactions. Throws unless the proof shows that they are correct and complete.
   /** The namespace's transactions, when the proof shows that these are all of them. Otherwise it throws. */
   open(namespace: Integer | bigint, proof: Uint8Array): { present: boolean; transactions: Uint8Array[] } {
     const row = this.rows.find((r) => r.id === BigInt(namespace));
     const p = decode(proof);
-    if (p.present !== (row !== undefined)) throw new FormError("the proof says whether the namespace is there, the table says otherwise");
+    if (p.present !== (row !== undefined)) throw new FormError("the proof and the table disagree on whether the namespace is present");
     if (this.size === 0) return { present: false, transactions: [] };
     if (!this.has(p.present ? rootOver(this, row!, p) : p.root)) throw new FormError("the proof does not lead to the payload commitment");
     return { present: p.present, transactions: p.present ? split(p.data, row!.count) : [] };
@@ -93,7 +98,7 @@ function decode(b: Uint8Array): Proof {
   return out;
 }
 
-// Transactions stand behind their length. Behind a bad one there are none.
+// Each transaction is prefixed with its length. Parsing stops at the first invalid length.
 function split(data: Uint8Array, count: number): Uint8Array[] {
   const out: Uint8Array[] = [];
   for (let at = 0; out.length < count && at + 4 <= data.length; ) {
@@ -105,7 +110,8 @@ function split(data: Uint8Array, count: number): Uint8Array[] {
   return out;
 }
 
-// The root over all shards, from the namespace's bytes, what completes their first and last chunk, and the path.
+// Computes the root over all shards from the namespace's bytes, the rest of their first and last chunk, and the Merkle
+// path.
 function rootOver({ size, shard, shares }: Claim, row: Row, p: Extract<Proof, { present: true }>): Uint8Array {
   const first = Math.floor(row.start / shard);
   const last = Math.floor((row.end - 1) / shard);
@@ -115,7 +121,7 @@ function rootOver({ size, shard, shares }: Claim, row: Row, p: Extract<Proof, { 
   const covers = last * shard + Math.min(hi * chunkSize, shard);
   const to = Math.min(covers, size);
   if (p.data.length !== row.end - row.start || p.head.length !== row.start - from || p.tail.length !== to - row.end) {
-    throw new FormError("the proof's parts have other lengths than the table says");
+    throw new FormError("the proof's parts do not have the lengths that the table requires");
   }
   const covered = concat(p.head, p.data, p.tail, new Uint8Array(covers - to)); // the last shard is padded with zeros
   const path = p.path[Symbol.iterator]();

@@ -1,17 +1,21 @@
-// Merkle trees over a payload: of the chunks of each shard, and of the shards' roots. An odd last node goes up unchanged.
+// Merkle trees over each shard's chunks, and over the shards' roots. An unpaired last node moves up unchanged.
 import { sha256 } from "@noble/hashes/sha2";
 import { concat } from "./bytes.js";
 
 export const chunkSize = 1024;
 
+// Hashes with a one-byte prefix for domain separation.
 /** Hashes under a prefix, so that nothing hashed for one purpose stands for another. */
 export const hash = (prefix: number, ...parts: Uint8Array[]) => sha256(concat(Uint8Array.of(prefix), ...parts));
 
+// Returns the leaf hashes of data that starts at a chunk boundary.
 /** The leaves over bytes that begin with a chunk. */
 export function leavesOf(data: Uint8Array): Uint8Array[] {
   return Array.from({ length: Math.ceil(data.length / chunkSize) }, (_, i) => hash(0, data.subarray(i * chunkSize, (i + 1) * chunkSize)));
 }
 
+// Returns the root of a tree of n leaves, given the leaves `nodes` starting at index `lo`. Calls `next` for each other
+// node that it needs.
 /** The root over n leaves, of which `nodes` stand at `lo`. The others come from the proof, in the order of need. */
 export function join(n: number, lo: number, nodes: Uint8Array[], next: () => Uint8Array): Uint8Array {
   for (; n > 1; n = Math.ceil(n / 2), lo = Math.floor(lo / 2)) {
@@ -27,5 +31,6 @@ export function join(n: number, lo: number, nodes: Uint8Array[], next: () => Uin
   return nodes[0]!;
 }
 
+// Returns the root of a tree, given all of its leaves.
 /** The root over all leaves. */
 export const rootOf = (leaves: Uint8Array[]) => join(leaves.length, 0, leaves, () => new Uint8Array());

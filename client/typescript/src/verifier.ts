@@ -1,4 +1,4 @@
-// Checks what nodes say against stake tables, and believes nothing else.
+// Verifies data from untrusted nodes against trusted stake tables.
 import { availabilityDigest, hashHeader, hashTransaction, voteDigest, type Domain } from "./block.js";
 import { equal, FormError, fromBase64, fromHex, fromTagged, tagged, type Integer } from "./bytes.js";
 import { Committee } from "./committee.js";
@@ -6,18 +6,21 @@ import { checkBadEncoding, checkPayload } from "./encoding.js";
 import { Claim, sharesOf } from "./payload.js";
 import type { Finality, Header, NamespaceProof, Slot, Soundness, StakeTable } from "./types.js";
 
+// Thrown for invalid data. The node that sent it is faulty, so try another one.
 /** Whoever gave this is wrong: ask another node. */
 export class ProofError extends Error {}
 
+// Thrown if a proof is valid, but does not show that the payload was encoded correctly. Retry later.
 /** All that was given is right, and nothing shows yet that the payload can be recovered. Ask again later. */
 export class NotYetKnownError extends Error {}
 
+// One namespace's transactions in a finalized block.
 /** A rollup's part of a final block. */
 export interface VerifiedNamespace {
   height: number;
   block: string;
   timestampMs: number;
-  l1: { number: number; hash: string }; // finalized on Ethereum before the block was made
+  l1: { number: number; hash: string }; // an Ethereum block that was finalized before this block was built
   namespace: bigint;
   transactions: Uint8Array[]; // in order
 }
@@ -28,6 +31,8 @@ function must(ok: boolean, what: string): asserts ok {
   if (!ok) throw new ProofError(`not proven: ${what}`);
 }
 
+// Verifies proofs, starting from a trusted genesis stake table as printed by `espresso client table`. Later tables are
+// verified against the chain.
 /** Trusts a genesis stake table, as `espresso client table` prints it, and the tables that its chain certifies. */
 export class Verifier {
   private readonly domain: Domain;
@@ -43,6 +48,8 @@ export class Verifier {
     if (first === 0) this.tables.set(1, table);
   }
 
+  // Returns the first epoch up to `epoch` whose table is missing, and the height of the root that commits to it. Pass
+  // both to `learn`.
   /** The first epoch at or below `epoch` whose table is missing, if any. Give its root and its rows to `learn`. */
   missing(epoch: number): { epoch: number; root: number } | undefined {
     for (let e = Math.min(...this.tables.keys()); e <= epoch; e++) {
@@ -51,11 +58,14 @@ export class Verifier {
     return undefined;
   }
 
+  // Returns the epoch that contains a height.
   /** The epoch of a height. */
   epochOf(height: number): number {
     return height === 0 || this.epochBlocks === 0 ? 0 : Math.floor((height - 1) / this.epochBlocks);
   }
 
+  // Verifies and stores an epoch's table, using the root block two epochs earlier. Does not call `rows` if the table is
+  // unchanged.
   /** Takes the table of an epoch from the root two epochs before, which names it. `rows` is not needed when it names none. */
   learn(epoch: number, root: Finality, rows: () => Promise<StakeTable>): Promise<void> {
     return checked(async () => {
@@ -63,15 +73,16 @@ export class Verifier {
       const at = header.fields;
       must(Number(at.height) === (epoch - 1) * this.epochBlocks - 5 && Number(at.slot.epoch) === epoch - 2, `this is not the root of epoch ${epoch - 2}`);
       const named = fromHex(at.next_stake_table_hash, 32);
-      let table = this.table(epoch - 1); // kept when too little stake was there
+      let table = this.table(epoch - 1); // the previous table stays in use if L1 had too little stake
       if (named.some((b) => b !== 0)) {
         table = Committee.from(await rows());
-        must(equal(table.commitment(), named), `the root names another table for epoch ${epoch}`);
+        must(equal(table.commitment(), named), `the root commits to a different table for epoch ${epoch}`);
       }
       this.tables.set(epoch, table);
     });
   }
 
+  // Verifies a finality proof and returns the block's header. Throws a ProofError if it is invalid.
   /** The header of a block that is final. */
   finality(proof: Finality): Header {
     return unchecked(() => {
@@ -79,29 +90,30 @@ export class Verifier {
       must(path.length <= 512, "too many headers");
       let top = proof.header;
       let hash = hashHeader(top);
-      must(equal(hash, fromTagged("BLOCK", proof.hash)) && BigInt(top.fields.height) === BigInt(proof.height), "the header is not the block's");
+      must(equal(hash, fromTagged("BLOCK", proof.hash)) && BigInt(top.fields.height) === BigInt(proof.height), "the header does not match the block hash or height");
       for (const next of [...path]) {
         must(equal(fromTagged("BLOCK", next.fields.parent), hash) && BigInt(next.fields.height) === BigInt(top.fields.height) + 1n, "a header does not follow");
-        must(!closing(top) && !closing(next), "a closing block is no part of the chain");
+        must(!closing(top) && !closing(next), "a closing block is not part of the chain");
         [top, hash] = [next, hashHeader(next)];
       }
-      must(equal(hashHeader(c.parent), hash), "the checkpoint is of another block");
+      must(equal(hashHeader(c.parent), hash), "the checkpoint is for a different block");
       this.certified(c.parent, hash, c);
       return proof.header;
     });
   }
 
-  // Rule R6, for outsiders: a quorum voted for the child, one view later in the same steady era.
+  // Checks rule R6 for external verifiers: a quorum voted for the child, in the next view of the same steady era.
   private certified(parent: Header, hash: Uint8Array, { child, certificate }: Finality["checkpoint"]): void {
     const [at, next] = [parent.fields.slot, child.fields.slot];
-    must(BigInt(at.era) % 2n === 0n && BigInt(at.lane) === 0n && !closing(parent), "this block proves nothing to outsiders");
-    must(sameSlot(next, { ...at, view: String(BigInt(at.view) + 1n) }), "the child is not of the next view");
+    must(BigInt(at.era) % 2n === 0n && BigInt(at.lane) === 0n && !closing(parent), "a single certificate cannot prove this block final");
+    must(sameSlot(next, { ...at, view: String(BigInt(at.view) + 1n) }), "the child is not from the next view");
     must(equal(fromTagged("BLOCK", child.fields.parent), hash) && sameSlot(child.fields.justify, at), "the child does not carry the parent's certificate");
     const table = this.table(Number(at.epoch));
     const digest = voteDigest(this.domain, next, hashHeader(child), at);
-    must(table.signed(certificate.signers.map(Number), table.quorum, digest, certificate.signature), "no quorum signed");
+    must(table.signed(certificate.signers.map(Number), table.quorum, digest, certificate.signature), "the quorum certificate is invalid");
   }
 
+  // Verifies a namespace proof and returns the transactions. Throws a ProofError or a NotYetKnownError.
   /** All that a final block has for a rollup. */
   namespace(proof: NamespaceProof): VerifiedNamespace {
     return unchecked(() => {
@@ -118,7 +130,7 @@ export class Verifier {
     });
   }
 
-  // A payload is empty by rule when its commitment is no codeword.
+  // A payload that was encoded incorrectly counts as empty.
   private transactions(proof: NamespaceProof, claim: Claim, table: Committee): Uint8Array[] {
     if (proof.bad_encoding) {
       checkBadEncoding(claim, fromBase64(proof.bad_encoding));
@@ -131,13 +143,13 @@ export class Verifier {
     return transactions;
   }
 
-  // Somebody honest encoded the payload again: without that, a leader may have committed to what is no codeword, and
-  // such a payload counts as empty.
+  // The certificate shows that at least one honest operator re-encoded the payload. Without it, the leader may have
+  // committed to an invalid encoding, which counts as an empty payload.
   private sound(header: Header, cert: Soundness, table: Committee): void {
     const payload = fromTagged("HASH", header.fields.payload_commitment);
-    must(BigInt(cert.epoch) === BigInt(header.fields.slot.epoch) && equal(fromTagged("HASH", cert.payload_commitment), payload), "the availability certificate is of another payload");
+    must(BigInt(cert.epoch) === BigInt(header.fields.slot.epoch) && equal(fromTagged("HASH", cert.payload_commitment), payload), "the availability certificate is for a different payload");
     const digest = availabilityDigest(this.domain, cert.epoch, payload);
-    must(table.signed(membersOf(fromHex(cert.signers)), table.blocking, digest, cert.signature), "too few signed the availability certificate");
+    must(table.signed(membersOf(fromHex(cert.signers)), table.blocking, digest, cert.signature), "the availability certificate is invalid or has too little weight");
   }
 
   private table(epoch: number): Committee {
@@ -147,6 +159,7 @@ export class Verifier {
   }
 }
 
+// Returns a transaction's hash in the form TX~….
 /** The name of a transaction, TX~…. */
 export function transactionName(namespace: Integer | bigint, data: Uint8Array): string {
   return tagged("TX", hashTransaction(namespace, data));
@@ -156,7 +169,7 @@ const closing = (h: Header) => (BigInt(h.fields.flags) & 1n) === 1n;
 
 const membersOf = (bitmap: Uint8Array) => [...bitmap].flatMap((b, at) => [0, 1, 2, 3, 4, 5, 6, 7].filter((i) => b & (1 << i)).map((i) => 8 * at + i));
 
-// A proof of a wrong form is a wrong proof.
+// A malformed proof is reported as an invalid proof.
 function asProofError(err: unknown): unknown {
   return err instanceof FormError || err instanceof TypeError || err instanceof SyntaxError || err instanceof RangeError
     ? new ProofError(`not proven: ${err.message}`) : err;

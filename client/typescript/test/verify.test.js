@@ -4,7 +4,7 @@ import { createServer } from "node:http";
 import { after, before, test } from "node:test";
 import { Client, NodeError, NotYetKnownError, parseJSON, ProofError, transactionName, Verifier } from "../dist/index.js";
 
-// What a node answered in Go, and what the Go client made of it (vectors_test.go).
+// These are a Go node's responses, and the Go client's results for them (vectors_test.go).
 const text = readFileSync(new URL("../testdata/vectors.json", import.meta.url), "utf8");
 const vectors = parseJSON(text);
 const clone = structuredClone;
@@ -13,7 +13,7 @@ const base64 = (tx) => Buffer.from(tx).toString("base64");
 
 let server, url, submitted;
 before(async () => {
-  // signatures may keep this process from its sockets for long
+  // Verifying signatures can block the event loop for longer than the keep-alive timeout.
   server = createServer({ keepAliveTimeout: 0 }, (request, response) => {
     let body = "";
     request.on("data", (part) => (body += part));
@@ -41,7 +41,7 @@ test("finds what the Go client finds, through all epochs", async () => {
   }
 });
 
-test("no changed answer says something else", () => {
+test("a modified proof is rejected or gives the same result", () => {
   const verifier = new Verifier(vectors.table);
   const truth = verifier.namespace(proofAt(1, 42));
   let refused = 0;
@@ -72,13 +72,13 @@ test("no changed answer says something else", () => {
   assert.ok(refused > 50, `only ${refused} changes were refused`);
 });
 
-// flip changes a character in the middle, and leaves the text's form.
+// flip changes one character in the middle of a string, and keeps it well formed.
 function flip(text) {
   const at = Math.floor(text.length / 2);
   return text.slice(0, at) + (text[at] === "1" ? "2" : "1") + text.slice(at + 1);
 }
 
-test("a quorum is a quorum", () => {
+test("a certificate needs a quorum of distinct signers", () => {
   const proof = proofAt(1, 42);
   const verifier = new Verifier(vectors.table);
   const { certificate } = proof.finality.checkpoint;
@@ -102,20 +102,20 @@ test("without an availability certificate the payload itself is the proof", asyn
   assert.deepEqual(asked.map((to) => to.slice(url.length)), ["/v0/availability/block/5/namespace/42", "/v0/availability/payload/5"]);
 });
 
-test("a payload that nobody can recover is empty, and only when that is proven", () => {
+test("an incorrectly encoded payload is empty only with a valid proof", () => {
   const verifier = new Verifier(vectors.table);
   const proof = proofAt(4, 42);
   assert.deepEqual(verifier.namespace(proof).transactions, []);
   assert.throws(() => verifier.namespace({ ...proofAt(1, 42), bad_encoding: proof.bad_encoding }), ProofError);
 });
 
-test("a table whose rows were changed is refused", () => {
+test("a table whose rows were changed is rejected", () => {
   const table = clone(vectors.table);
   table.stake_table[0].stake_gwei = 6;
-  assert.throws(() => new Verifier(table), /does not follow/);
+  assert.throws(() => new Verifier(table), /does not match/);
 });
 
-test("follows a rollup past a node that lies and one that is gone", async () => {
+test("follow fails over from dishonest and offline nodes", async () => {
   const liar = createServer((_, response) => response.end('{"proof": null, "transactions": []}'));
   await new Promise((done) => liar.listen(0, "127.0.0.1", done));
   const client = nodes(`http://127.0.0.1:${liar.address().port}`, "http://127.0.0.1:1", url);
