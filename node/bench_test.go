@@ -10,7 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/api/apitest"
 )
 
-// BenchmarkCatchingUp is a node that keeps one of two rollups, from an empty directory on.
+// BenchmarkCatchingUp measures the initial sync of a node that retains one of two namespaces.
 func BenchmarkCatchingUp(b *testing.B) {
 	const count = 2000
 	c := apitest.NewChain(b, 1, 5, 5, 5, 5)

@@ -27,7 +27,8 @@ import (
 	"github.com/espresso-avs/espresso/operator/api/apitest"
 )
 
-// runAsNode makes this program the node with that configuration, so that it can be killed.
+// runAsNode is an environment variable with the path of a configuration file. If it is set, the test binary runs as a
+// node, which a test can kill.
 const runAsNode = "TEST_RUN_AS_NODE"
 
 func TestMain(m *testing.M) {
@@ -39,8 +40,8 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// TestANodeKilledTwiceCatchesUpAndServes: from an empty directory, with PostgreSQL, while the chain grows. With
-// NODE_BLOCKS=10000 it is the measurement of docs/performance.md.
+// The node syncs into an empty PostgreSQL database while the chain grows. Run this with NODE_BLOCKS=10000 to reproduce
+// the measurement in docs/performance.md.
 func TestANodeKilledTwiceCatchesUpAndServes(t *testing.T) {
 	count := int(testsize.Of(t, "NODE_BLOCKS", 600, 100))
 	database := pgtest.Start(t).New(t)
@@ -53,7 +54,8 @@ func TestANodeKilledTwiceCatchesUpAndServes(t *testing.T) {
 	for range count {
 		extend(c)
 	}
-	defer debug.SetGCPercent(debug.SetGCPercent(800)) // the operators' chain in memory must not slow the node down
+	// keep garbage collection of the in-memory chain from slowing the node
+	defer debug.SetGCPercent(debug.SetGCPercent(800))
 	op := apitest.NewNode(c, mempool.DefaultLimits())
 	config, url := processConfig(t, c, serve(t, op))
 	began := time.Now()
@@ -131,8 +133,8 @@ func startProcess(t *testing.T, config, database string) *exec.Cmd {
 	return cmd
 }
 
-// load asks questions in turn, at a fixed rate, about any height, and tells how long the answers took from when each
-// question was due.
+// load sends the given requests in turn, at a fixed rate and for random heights. It logs the latencies, measured from
+// when each request was due.
 func load(t *testing.T, url string, count, perSecond int, last time.Duration, questions ...func(h int) string) {
 	t.Helper()
 	client := &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 64}}

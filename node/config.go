@@ -10,35 +10,35 @@ import (
 	"github.com/espresso-avs/espresso/operator/api"
 )
 
-// Config is config-files/node.yaml.
+// Config is the configuration of a full node. The sample config-files/node.yaml describes every key.
 type Config struct {
 	Name       string   `yaml:"name"`
 	DataDir    string   `yaml:"data_dir"`
 	Deployment string   `yaml:"deployment"`
 	L1RPC      []string `yaml:"l1_rpc"`
-	Table      string   `yaml:"stake_table"` // the genesis table in a file, in the place of deployment and l1_rpc
-	Operators  []string `yaml:"operators"`   // APIs that are followed and submitted to
+	Table      string   `yaml:"stake_table"` // genesis stake table file, instead of deployment and l1_rpc
+	Operators  []string `yaml:"operators"`   // API URLs to sync from and to submit transactions to
 	Keep       Keep     `yaml:"keep"`
 	Postgres   Postgres `yaml:"postgres"`
 	API        API      `yaml:"api"`
 	LogLevel   string   `yaml:"log_level"`
 }
 
-// Keep says of which blocks the payloads are fetched and kept. Blocks themselves are always kept, all of them.
+// Keep selects which payloads the node fetches and retains. The blocks themselves are always retained.
 type Keep struct {
-	Namespaces []types.NamespaceID `yaml:"namespaces"` // none: all
+	Namespaces []types.NamespaceID `yaml:"namespaces"` // empty for all namespaces
 	From       types.Height        `yaml:"from"`
-	Blocks     uint64              `yaml:"blocks"` // the newest so many; 0: all
-	Gaps       bool                `yaml:"gaps"`   // go on without payloads that no operator has any more
+	Blocks     uint64              `yaml:"blocks"` // retain this many recent payloads, or all if 0
+	Gaps       bool                `yaml:"gaps"`   // skip payloads that all operators have pruned
 }
 
-// Postgres is a database in the place of the one in DataDir.
+// Postgres configures a PostgreSQL archive, which replaces the one in DataDir.
 type Postgres struct {
 	Enabled bool   `yaml:"enabled"`
-	URLFile string `yaml:"url_file"` // with the connection string; empty: it is in ESPRESSO_POSTGRES_URL
+	URLFile string `yaml:"url_file"` // holds the connection string, or empty to use ESPRESSO_POSTGRES_URL
 }
 
-// API is where the node is asked, and how often by one client.
+// API configures the listening address and the per-client limits of the node's API.
 type API struct {
 	Listen     string      `yaml:"listen"`
 	RatePerSec float64     `yaml:"rate_per_second"`
@@ -56,7 +56,7 @@ func (a API) limits() api.Limits {
 	return l
 }
 
-// DefaultConfig is what a file that names only operators and whom to trust gets.
+// DefaultConfig returns the default values. The operators and the source of the genesis stake table have no default.
 func DefaultConfig() Config {
 	name, err := os.Hostname()
 	if err != nil {
@@ -67,7 +67,7 @@ func DefaultConfig() Config {
 			NamespaceNames: api.NamespaceNames{}}}
 }
 
-// LoadConfig reads a file over the defaults.
+// LoadConfig reads and validates a configuration file. Missing keys get their default values.
 func LoadConfig(path string) (Config, error) {
 	c := DefaultConfig()
 	if err := configfile.Load(path, "config-files/node.yaml", &c, c.Validate, &c.DataDir, &c.Deployment,
@@ -77,30 +77,30 @@ func LoadConfig(path string) (Config, error) {
 	return c, nil
 }
 
-// Validate lists every fault, one a line.
+// Validate returns an error that lists every invalid setting, one per line.
 func (c *Config) Validate() error {
-	var faults configfile.Faults
-	faults.Check(c.DataDir != "", "data_dir: name a directory for the chain")
-	faults.Check(len(c.Operators) > 0, "operators: give at least one operator's API, better several")
-	faults.Operators(c.Operators)
+	var errs configfile.Faults
+	errs.Check(c.DataDir != "", "data_dir: set a directory for the chain data")
+	errs.Check(len(c.Operators) > 0, "operators: list at least one operator API URL, preferably several")
+	errs.Operators(c.Operators)
 	if c.Table == "" {
-		faults.Deployment(c.Deployment)
-		faults.L1(c.L1RPC)
+		errs.Deployment(c.Deployment)
+		errs.L1(c.L1RPC)
 	} else {
-		faults.Check(c.Deployment == "" && len(c.L1RPC) == 0,
-			"stake_table: it takes the place of deployment and l1_rpc; leave those out")
+		errs.Check(c.Deployment == "" && len(c.L1RPC) == 0,
+			"stake_table: cannot be combined with deployment or l1_rpc; remove those")
 	}
-	faults.Check(len(c.Keep.Namespaces) <= schema.MaxParts, "keep.namespaces: name at most %d, or none to keep all",
+	errs.Check(len(c.Keep.Namespaces) <= schema.MaxParts, "keep.namespaces: list at most %d, or none to retain all",
 		schema.MaxParts)
-	faults.Listen("api.listen", c.API.Listen, "127.0.0.1:8780")
-	faults.Check(c.API.RatePerSec > 0 && c.API.Burst > 0 && c.API.Streams > 0,
+	errs.Listen("api.listen", c.API.Listen, "127.0.0.1:8780")
+	errs.Check(c.API.RatePerSec > 0 && c.API.Burst > 0 && c.API.Streams > 0,
 		"api: rate_per_second, burst and streams must be positive")
 	if err := c.API.Origins.Check(); err != nil {
-		faults.Check(false, "api.origins: %w", err)
+		errs.Check(false, "api.origins: %w", err)
 	}
 	if err := c.API.NamespaceNames.Check(); err != nil {
-		faults.Check(false, "api.namespace_names: %w", err)
+		errs.Check(false, "api.namespace_names: %w", err)
 	}
-	faults.LogLevel(c.LogLevel)
-	return faults.Err()
+	errs.LogLevel(c.LogLevel)
+	return errs.Err()
 }

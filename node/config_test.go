@@ -9,7 +9,7 @@ import (
 	"github.com/espresso-avs/espresso/node"
 )
 
-func TestTheExampleIsValid(t *testing.T) {
+func TestLoadConfigAcceptsSample(t *testing.T) {
 	c, err := node.LoadConfig(filepath.Join("..", "config-files", "node.yaml"))
 	if err != nil {
 		t.Fatal(err)
@@ -20,7 +20,7 @@ func TestTheExampleIsValid(t *testing.T) {
 	}
 }
 
-func TestFaultsOfTheConfigurationAreTold(t *testing.T) {
+func TestLoadConfigReportsAllErrors(t *testing.T) {
 	for text, wants := range map[string][]string{
 		"name: x\n": {"operators", "deployment", "l1_rpc"},
 		"operators: [http://127.0.0.1:1]\nstake_table: t.json\ndeployment: d.json\n": {"stake_table"},

@@ -12,22 +12,22 @@ import (
 	"github.com/espresso-avs/espresso/node/archive"
 )
 
-// wants says whether the data of a block is kept, seen from the newest one.
+// wants reports whether b's payload should be retained, given the height of the newest block.
 func (k Keep) wants(b *types.Block, newest types.Height) bool {
 	return b.Header.PayloadSize > 0 && b.Height >= k.From &&
 		(k.Blocks == 0 || uint64(b.Height)+k.Blocks > uint64(newest))
 }
 
-// errResting says that no source gave what was asked for, and that each has got its rest for it.
-var errResting = errors.New("all sources rest")
+// errBackingOff means that no source provided the data, and that the follower must wait for a source's backoff to end.
+var errBackingOff = errors.New("all sources are in backoff")
 
-// fetchData gets what is to be kept of the blocks' payloads: from their source, and what it does not have from the
-// others in turn.
+// fetchData fills in the payload data to retain for entries. It tries the source first, and then the other sources for
+// any data that is still missing.
 func (f *follower) fetchData(ctx context.Context, first *source, entries []archive.Entry) error {
 	newest := types.Height(first.count.Load() - 1)
 	missing := f.keep.missing(entries, newest)
-	pruned, hope := 0, false
-	for _, s := range f.inTurn(first) {
+	pruned, mayRecover := 0, false
+	for _, s := range f.sourcesFrom(first) {
 		if len(missing) == 0 {
 			break
 		}
@@ -40,19 +40,20 @@ func (f *follower) fetchData(ctx context.Context, first *source, entries []archi
 		}
 		if err != nil {
 			s.failed(err, f.now())
-			hope = hope || !s.fails.Load()
+			mayRecover = mayRecover || !s.failing.Load()
 			continue
 		}
 		pruned++
 		missing = f.keep.missing(missing, newest)
 	}
-	if len(missing) > 0 && (pruned == 0 || hope) {
-		return errResting
+	if len(missing) > 0 && (pruned == 0 || mayRecover) {
+		return errBackingOff
 	}
 	return f.noteMissing(missing, entries)
 }
 
-// missing are the entries from the first to the last one whose data is to be kept and is not there.
+// missing returns the shortest run of entries that includes all those whose data should be retained but has not been
+// fetched.
 func (k Keep) missing(entries []archive.Entry, newest types.Height) []archive.Entry {
 	lacks := func(e archive.Entry) bool { return e.Data == nil && k.wants(e.Block, newest) }
 	from := slices.IndexFunc(entries, lacks)
@@ -66,13 +67,13 @@ func (k Keep) missing(entries []archive.Entry, newest types.Height) []archive.En
 	return entries[from:until]
 }
 
-// inTurn are all sources, from one on.
-func (f *follower) inTurn(first *source) []*source {
+// sourcesFrom returns all sources in rotation, starting with first.
+func (f *follower) sourcesFrom(first *source) []*source {
 	at := slices.Index(f.sources, first)
 	return slices.Concat(f.sources[at:], f.sources[:at])
 }
 
-// fetchFrom asks one source for the data of blocks. What it has pruned stays as it is.
+// fetchFrom fetches the data of entries from one source. Entries that the source has pruned are left unchanged.
 func (f *follower) fetchFrom(ctx context.Context, s *source, entries []archive.Entry) error {
 	if len(f.keep.Namespaces) > 0 {
 		return f.fetchParts(ctx, s, entries)
@@ -93,7 +94,7 @@ func (f *follower) fetchFrom(ctx context.Context, s *source, entries []archive.E
 	return nil
 }
 
-// fetchParts gets the namespaces that are kept, each with its proof.
+// fetchParts fetches the retained namespaces with their proofs.
 func (f *follower) fetchParts(ctx context.Context, s *source, entries []archive.Entry) error {
 	var blocks client.Blocks
 	for i := range entries {
@@ -116,66 +117,71 @@ func (f *follower) fetchParts(ctx context.Context, s *source, entries []archive.
 	return nil
 }
 
-// lackError says what nobody has who answers, and what helps.
-type lackError struct {
+// prunedError means that all responding sources have pruned the payloads starting at height from. Its text includes the
+// remedy.
+type prunedError struct {
 	from types.Height
 	text string
 }
 
-func (e *lackError) Error() string { return e.text }
+func (e *prunedError) Error() string { return e.text }
 
-// noteMissing decides about payloads that all sources that answer have pruned. A chain may begin late; a gap in it
-// takes the user's word.
+// noteMissing handles payloads that all responding sources have pruned. The retained payloads may start at any height,
+// but a later gap requires keep.gaps.
 func (f *follower) noteMissing(missing, entries []archive.Entry) error {
 	if len(missing) > 0 {
-		if err := f.leaveOut(missing); err != nil {
+		if err := f.skipPruned(missing); err != nil {
 			return err
 		}
 		entries = entries[missing[len(missing)-1].Block.Height-entries[0].Block.Height+1:]
 	}
 	if i := slices.IndexFunc(entries, func(e archive.Entry) bool { return e.Data != nil }); f.gap && i >= 0 {
 		f.gap = false
-		f.log.Info().Uint64("height", uint64(entries[i].Block.Height)).Msg("payloads are kept from here on")
+		f.log.Info().Uint64("height", uint64(entries[i].Block.Height)).Msg("retaining payloads starting at this height")
 	}
 	return nil
 }
 
-func (f *follower) leaveOut(missing []archive.Entry) error {
+func (f *follower) skipPruned(missing []archive.Entry) error {
 	first, last := missing[0].Block.Height, missing[len(missing)-1].Block.Height
-	what := fmt.Sprintf("the payloads from height %d on are pruned by all operators that answer", first)
-	var away []string
+	what := fmt.Sprintf("the payloads starting at height %d are pruned by all reachable operators", first)
+	var offline []string
 	for _, s := range f.sources {
-		if f.awaits(s, last) {
-			away = append(away, s.url)
+		if f.shouldWaitFor(s, last) {
+			offline = append(offline, s.url)
 		}
 	}
-	if len(away) > 0 {
-		return &lackError{first, fmt.Sprintf("%s, and %s is away or behind: start it again, take it out of operators, "+
-			"or name one that keeps everything", what, strings.Join(away, ", "))}
+	if len(offline) > 0 {
+		return &prunedError{first, fmt.Sprintf(
+			"%s, and %s is offline or behind: restart it, remove it from operators, "+
+				"or add an operator that keeps everything", what, strings.Join(offline, ", "))}
 	}
 	tip, _, _ := f.view.state()
 	if begun := tip != nil && tip.Transactions > 0; begun && !f.keep.Gaps {
-		return &lackError{first, what + ": name one in operators that keeps everything, or set keep.gaps to go on " +
+		return &prunedError{first, what +
+			": add an operator that keeps everything, or set keep.gaps to continue without them" +
 			"without them"}
 	}
 	if !f.gap {
 		f.gap = true
-		f.log.Warn().Msg(what + " and are left out: to have them, name one that keeps everything and start with an " +
+		f.log.Warn().Msg(what + " and are skipped: to get them, add an operator that keeps everything and restart " +
+			"with an empty data_dir or database" +
 			"empty data_dir or database")
 	}
 	return nil
 }
 
-// awaits says whether a source may have a payload that the others have pruned. Who allows gaps waits for one that is
-// away as long as its rests grow.
-func (f *follower) awaits(s *source, h types.Height) bool {
+// shouldWaitFor reports whether s may have a payload that the other sources have pruned. With keep.gaps, the node waits
+// for an offline source only until its backoff reaches the maximum.
+func (f *follower) shouldWaitFor(s *source, h types.Height) bool {
 	if !s.reaches(h) {
 		return !f.keep.Gaps
 	}
-	return (s.fails.Load() || s.count.Load() == 0) && (!f.keep.Gaps || s.rest < maxRest)
+	return (s.failing.Load() || s.count.Load() == 0) && (!f.keep.Gaps || s.delay < maxBackoff)
 }
 
-// noteKeep tells of namespaces that are kept from now on and were not before: of past blocks nothing is fetched again.
+// noteKeep logs a warning if the configuration now retains namespaces that the archive lacks, because the node does not
+// backfill old blocks.
 func (f *follower) noteKeep(ctx context.Context) error {
 	for h := f.view.next(); h > 0 && h+batchBlocks > f.view.next(); h-- {
 		b, err := f.view.Block(ctx, h-1)
@@ -195,8 +201,8 @@ func (f *follower) noteKeep(ctx context.Context) error {
 		next := f.view.next()
 		if data.Raw == nil && (len(f.keep.Namespaces) == 0 || slices.ContainsFunc(f.keep.Namespaces,
 			func(ns types.NamespaceID) bool { return data.Parts[ns] == nil })) {
-			f.log.Warn().Msgf("keep asks for namespaces that this archive does not have below height %d: to have them "+
-				"from the beginning, start with an empty data_dir or database", next)
+			f.log.Warn().Msgf("keep selects namespaces that this archive lacks below height %d: to get their full "+
+				"history, restart with an empty data_dir or database", next)
 		}
 		return nil
 	}

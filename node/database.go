@@ -72,7 +72,7 @@ func (f *follower) recover(ctx context.Context, err error) error {
 				logged = err.Error()
 				f.log.Warn().Err(err).Msg("the database is unavailable; retrying")
 			}
-			_ = clock.Sleep(ctx, patience) // the loop ends if ctx has ended
+			_ = clock.Sleep(ctx, pollInterval) // the loop ends if ctx has ended
 		} else if !errors.Is(err, archive.ErrMoved) {
 			return err
 		}

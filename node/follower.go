@@ -14,18 +14,19 @@ import (
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/clock"
+	"github.com/espresso-avs/espresso/internal/backoff"
 	"github.com/espresso-avs/espresso/node/archive"
 )
 
 const (
-	batchBlocks = 500      // that one request gives
-	batchBytes  = 64 << 20 // of payloads in memory
-	patience    = time.Second
-	pruneEvery  = 256
+	batchBlocks = 500      // maximum blocks per request
+	batchBytes  = 64 << 20 // maximum payload bytes in memory
+	// base interval for polling and retries
+	pollInterval = time.Second
+	pruneEvery   = 256
 )
 
-// follower takes the chain from its sources, block after block, and is the only writer of the archive.
+// follower fetches and verifies the chain from the sources, in order. It is the archive's only writer.
 type follower struct {
 	archive  archive.Archive
 	chain    *client.Chain
@@ -37,25 +38,26 @@ type follower struct {
 	view     *view
 	log      zerolog.Logger
 	now      func() time.Time
-	news     chan struct{}
-	tables   types.Epoch // kept on disk below this epoch
-	late     []*types.Block
-	lateAt   time.Time
-	gap      bool                   // payloads are left out that nobody has
-	lack     atomic.Pointer[string] // what it waits for that nobody has; nil: nothing
-	pause    time.Duration          // before it asks for that again
-	moved    atomic.Bool            // the archive's tip differs from the one that the API shows
-	repairs  repairer
+	updated  chan struct{}
+	tables   types.Epoch // the stake tables of all earlier epochs are stored
+	// stored blocks that have no soundness certificate yet
+	late        []*types.Block
+	lateAt      time.Time
+	gap         bool                   // the node is currently skipping pruned payloads
+	pruneStall  atomic.Pointer[string] // the text of the current prunedError, or nil
+	prunedRetry *backoff.Backoff       // delays the next request for pruned payloads
+	moved       atomic.Bool            // the archive's tip differs from the one that the API shows
+	repairs     repairer
 }
 
 func (f *follower) wake() {
 	select {
-	case f.news <- struct{}{}:
+	case f.updated <- struct{}{}:
 	default:
 	}
 }
 
-// run follows until ctx ends. Errors are of the archive.
+// run syncs the chain until ctx ends. It returns early only if the archive fails permanently.
 func (f *follower) run(ctx context.Context) error {
 	if err := f.recover(ctx, archive.ErrMoved); err != nil {
 		return err
@@ -82,27 +84,27 @@ func (f *follower) run(ctx context.Context) error {
 		failures := s.failures
 		blocks, err := s.nodes.Blocks(ctx, f.verifier, next, until)
 		if err == nil {
-			err = f.take(ctx, s, blocks)
+			err = f.storeBlocks(ctx, s, blocks)
 		}
 		var broken *archiveError
-		var lack *lackError
+		var pruneStall *prunedError
 		switch {
 		case ctx.Err() != nil:
-		case errors.Is(err, errResting):
+		case errors.Is(err, errBackingOff):
 			f.await(ctx)
-		case errors.As(err, &lack):
-			f.awaitMissing(ctx, lack)
+		case errors.As(err, &pruneStall):
+			f.awaitMissing(ctx, pruneStall)
 		case errors.As(err, &broken):
 			if err := f.recover(ctx, broken.error); err != nil {
 				return err
 			}
 		case err != nil:
-			if !s.wentBack(ctx, err) {
+			if !s.checkRollback(ctx, err) {
 				s.failed(err, f.now())
 			}
 		default:
-			f.lack.Store(nil)
-			f.pause = 0
+			f.pruneStall.Store(nil)
+			f.prunedRetry.Reset()
 			if s.failures == failures {
 				s.served()
 			}
@@ -112,16 +114,16 @@ func (f *follower) run(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// awaitMissing says what nobody has, in log and health, and lets the sources be asked again after a pause that grows.
-func (f *follower) awaitMissing(ctx context.Context, lack *lackError) {
-	if said := f.lack.Swap(&lack.text); said == nil || *said != lack.text {
-		f.log.Warn().Msg(lack.text)
+// awaitMissing reports pruned payloads in the log and the health check, and backs off before they are requested again.
+func (f *follower) awaitMissing(ctx context.Context, stall *prunedError) {
+	if previous := f.pruneStall.Swap(&stall.text); previous == nil || *previous != stall.text {
+		f.log.Warn().Msg(stall.text)
 	}
-	f.pause = min(max(2*f.pause, patience/10), maxRest)
-	_ = clock.Sleep(ctx, f.pause) // run sees that ctx has ended
+	_ = f.prunedRetry.Wait(ctx) // run notices if ctx has ended
 }
 
-// choose is the source that says to have most, of those that do not rest; nil: none has the next block.
+// choose returns the source that reports the most blocks among those that are not in backoff. It returns nil if none of
+// them has block next.
 func (f *follower) choose(next types.Height) (best *source) {
 	now := f.now()
 	for _, s := range f.sources {
@@ -133,25 +135,26 @@ func (f *follower) choose(next types.Height) (best *source) {
 	return best
 }
 
-// await waits for news, or for the end of a rest.
+// await waits until a source has a new block, or briefly, so that the caller notices when a backoff ends.
 func (f *follower) await(ctx context.Context) {
-	timer := time.NewTimer(patience / 10)
+	timer := time.NewTimer(pollInterval / 10)
 	defer timer.Stop()
 	select {
 	case <-ctx.Done():
-	case <-f.news:
+	case <-f.updated:
 	case <-timer.C:
 	}
 }
 
-// archiveError is a fault of the archive, which no source can mend.
+// archiveError is an error of the archive, so trying another source would not help.
 type archiveError struct{ error }
 
-// take fetches what is to be kept of verified blocks, and keeps it, as much at once as memory has room for.
-func (f *follower) take(ctx context.Context, s *source, got *client.Blocks) error {
+// storeBlocks fetches the payloads of verified blocks and appends them to the archive, in batches of at most
+// batchBytes. A larger payload is a batch of its own.
+func (f *follower) storeBlocks(ctx context.Context, s *source, got *client.Blocks) error {
 	if tip, _, _ := f.view.state(); tip != nil && got.Blocks[0].Parent != tip.Hash {
-		return fmt.Errorf("%s: the block at height %d does not follow the chain that this node keeps: a network "+
-			"that was started anew takes an empty data_dir or database", s.url, got.Blocks[0].Height)
+		return fmt.Errorf("%s: the block at height %d does not extend this node's chain: if the network was "+
+			"restarted from genesis, use an empty data_dir or database", s.url, got.Blocks[0].Height)
 	}
 	for from := 0; from < len(got.Blocks); {
 		until, size := from, uint64(0)
@@ -163,10 +166,10 @@ func (f *follower) take(ctx context.Context, s *source, got *client.Blocks) erro
 		for i := from; i < until; i++ {
 			entries = append(entries, archive.Entry{Block: got.Blocks[i], Soundness: got.Soundness[i]})
 		}
-		var lack *lackError
+		var pruneStall *prunedError
 		err := f.fetchData(ctx, s, entries)
-		if errors.As(err, &lack) { // the chain goes on up to there
-			entries = entries[:lack.from-entries[0].Block.Height]
+		if errors.As(err, &pruneStall) { // store the blocks before the pruned payload
+			entries = entries[:pruneStall.from-entries[0].Block.Height]
 		} else if err != nil {
 			return err
 		}
@@ -183,15 +186,15 @@ func (f *follower) take(ctx context.Context, s *source, got *client.Blocks) erro
 	return nil
 }
 
-// append keeps blocks and then shows them.
+// append stores blocks, makes them visible to the API, and prunes old payloads.
 func (f *follower) append(ctx context.Context, entries []archive.Entry, final *types.Checkpoint) error {
 	last := entries[len(entries)-1].Block
-	if err := f.keepTables(ctx, last.Slot.Epoch); err != nil {
+	if err := f.storeTables(ctx, last.Slot.Epoch); err != nil {
 		return &archiveError{err}
 	}
 	f.view.verified.admit(entries)
 	if err := f.archive.Append(ctx, entries, final); err != nil {
-		return &archiveError{fmt.Errorf("keep heights %d to %d: %w", entries[0].Block.Height, last.Height, err)}
+		return &archiveError{fmt.Errorf("store heights %d to %d: %w", entries[0].Block.Height, last.Height, err)}
 	}
 	f.view.unwritable.Store(false)
 	if err := f.view.refresh(ctx); err != nil {
@@ -212,16 +215,17 @@ func (f *follower) append(ctx context.Context, entries []archive.Entry, final *t
 	return nil
 }
 
-// addLate looks now and then for certificates of soundness that came after their blocks.
+// addLate fetches soundness certificates that were completed after their blocks were stored, at most once per
+// pollInterval.
 func (f *follower) addLate(ctx context.Context, s *source) {
-	if len(f.late) == 0 || f.now().Before(f.lateAt.Add(patience)) {
+	if len(f.late) == 0 || f.now().Before(f.lateAt.Add(pollInterval)) {
 		return
 	}
 	f.lateAt = f.now()
 	from := f.late[0].Height
 	got, err := s.nodes.Blocks(ctx, f.verifier, from, min(f.late[len(f.late)-1].Height+1, from+batchBlocks))
 	if err != nil {
-		f.log.Debug().Err(err).Msg("certificates of soundness")
+		f.log.Debug().Err(err).Msg("failed to fetch soundness certificates")
 		return
 	}
 	var certs []*types.AvailabilityCert
@@ -234,11 +238,11 @@ func (f *follower) addLate(ctx context.Context, s *source) {
 		return true
 	})
 	if err := f.archive.AddSoundness(ctx, certs); err != nil {
-		f.log.Warn().Err(err).Msg("certificates of soundness")
+		f.log.Warn().Err(err).Msg("failed to store soundness certificates")
 	}
 }
 
-// loadTables takes up the stake tables that were proven before.
+// loadTables loads the previously verified stake tables from the archive.
 func (f *follower) loadTables(ctx context.Context) error {
 	for f.tables = max(f.tables, 2); ; f.tables++ {
 		raw, err := f.archive.Table(ctx, f.tables)
@@ -256,8 +260,8 @@ func (f *follower) loadTables(ctx context.Context) error {
 	}
 }
 
-// keepTables keeps the tables up to an epoch, which the chain has proven.
-func (f *follower) keepTables(ctx context.Context, last types.Epoch) error {
+// storeTables stores the verified stake tables up to and including epoch last.
+func (f *follower) storeTables(ctx context.Context, last types.Epoch) error {
 	for ; f.tables <= last; f.tables++ {
 		table, err := f.chain.Table(f.tables)
 		if err != nil {

@@ -13,48 +13,51 @@ import (
 	"github.com/espresso-avs/espresso/operator/progress"
 )
 
-// wentBack is how many blocks behind this node all sources are who were restored from a backup, and not just slower.
-const wentBack = 20
+// rollbackThreshold is the number of blocks by which all sources must trail this node before the health check assumes
+// that they were restored from a backup.
+const rollbackThreshold = 20
 
-// network is how many blocks the sources say to have that did not fail, and what is wrong with the others.
-func (f *follower) network() (count uint64, faults string) {
+// network returns the highest block count that a working source reports, and the sources' current errors.
+func (f *follower) network() (count uint64, errs string) {
 	var texts []string
 	for _, s := range f.sources {
-		if !s.fails.Load() {
+		if !s.failing.Load() {
 			count = max(count, s.count.Load())
 		}
-		if fault := s.fault.Load(); fault != nil {
-			texts = append(texts, *fault)
+		if lastErr := s.lastErr.Load(); lastErr != nil {
+			texts = append(texts, *lastErr)
 		}
 	}
 	return count, strings.Join(texts, "; ")
 }
 
-// services say what keeps the node from its work, and what helps.
+// services returns the health of the node's components, with a reason and a remedy for each unhealthy one.
 func (v *view) services() []api.Service {
-	network := api.Service{ID: "network", Name: "network", Description: "the operators whose API is followed",
+	network := api.Service{ID: "network", Name: "network", Description: "The operator APIs that this node syncs from " +
+		"are reachable",
 		Status: api.Up}
-	chain := api.Service{ID: "protocol", Name: "chain", Description: "the chain up to its end", Status: api.Up}
-	far, faults := v.network()
+	chain := api.Service{ID: "protocol", Name: "chain", Description: "The node is in sync with the chain",
+		Status: api.Up}
+	far, errs := v.network()
 	next := uint64(v.next())
 	switch {
-	case far == 0 && faults == "":
-		network.Status, network.Reason = api.Initializing, "no operator has answered yet"
+	case far == 0 && errs == "":
+		network.Status, network.Reason = api.Initializing, "no operator has responded yet"
 	case far == 0:
-		network.Status, network.Reason = api.Down, "no operator answers with the truth; check operators: "+faults
-	case far+wentBack < next:
-		network.Status, network.Reason = api.Down, fmt.Sprintf("the operators have %d blocks and this node %d: they "+
-			"were restored from a backup, or belong to a network that was started anew", far, next)
+		network.Status, network.Reason = api.Down, "no operator returns valid data; check operators: "+errs
+	case far+rollbackThreshold < next:
+		network.Status, network.Reason = api.Down, fmt.Sprintf("the operators have %d blocks, but this node has %d: "+
+			"they were restored from a backup, or their network was restarted from genesis", far, next)
 	}
-	if lack := v.lack.Load(); lack != nil {
-		chain.Status, chain.Reason = api.Down, *lack
+	if pruneStall := v.pruneStall.Load(); pruneStall != nil {
+		chain.Status, chain.Reason = api.Down, *pruneStall
 	} else if idle := v.progress.Idle(); idle >= health.ChainTimeout && next > 0 {
 		chain.Status, chain.Reason = api.Down, fmt.Sprintf("no new block was stored for %s; check that the operators "+
 			"are reachable and that their chain is growing", idle)
 	} else if far > next+batchBlocks {
-		chain.Status, chain.Reason = api.Initializing, fmt.Sprintf("%d blocks behind; it catches up", far-next)
+		chain.Status, chain.Reason = api.Initializing, fmt.Sprintf("catching up: %d blocks behind", far-next)
 	} else if next == 0 {
-		chain.Status, chain.Reason = api.Initializing, "there is no block here yet"
+		chain.Status, chain.Reason = api.Initializing, "no block has been stored yet"
 	}
 	return []api.Service{network, chain, v.archiveService()}
 }
@@ -81,7 +84,7 @@ func (v *view) healthy() bool {
 	return !slices.ContainsFunc(v.services(), func(s api.Service) bool { return s.Status != api.Up })
 }
 
-// awaitFirst answers in the place of the API as long as there is no block: with what keeps the first one away.
+// awaitFirst responds to every request with 503 and the unhealthy services, until the first block is stored.
 func (v *view) awaitFirst(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if v.next() > 0 {
@@ -96,12 +99,12 @@ func (v *view) awaitFirst(next http.Handler) http.Handler {
 				texts = append(texts, s.Reason)
 			}
 		}
-		var answer any = schema.Error{Error: "this node has no block yet", Reason: schema.ReasonUnavailable,
+		var response any = schema.Error{Error: "this node has no block yet", Reason: schema.ReasonUnavailable,
 			Hint: strings.Join(texts, "; ")}
 		if r.URL.Path == "/healthz" || r.URL.Path == "/readyz" {
-			answer = schema.Checks{Status: "unavailable", Reasons: reasons}
+			response = schema.Checks{Status: "unavailable", Reasons: reasons}
 		}
 		w.Header().Set("Retry-After", "1")
-		_ = httpjson.Write(w, http.StatusServiceUnavailable, answer) // both can be encoded
+		_ = httpjson.Write(w, http.StatusServiceUnavailable, response) // encoding these types cannot fail
 	})
 }

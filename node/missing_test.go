@@ -19,7 +19,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/api/apitest"
 )
 
-// pruned is an operator that keeps no payloads below a height.
+// pruned is an operator that has pruned the payloads below a height.
 type pruned struct {
 	*apitest.Node
 	below types.Height
@@ -39,14 +39,14 @@ func (p *pruned) Prove(ctx context.Context, h types.Height, ns types.NamespaceID
 	return p.Node.Prove(ctx, h, ns)
 }
 
-// awaitHealth waits until the node's own word on itself has a text in it.
+// awaitHealth waits until the node's health check contains want.
 func awaitHealth(t *testing.T, url, want string) {
 	t.Helper()
 	var last string
 	for end := time.Now().Add(10 * time.Second); time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
 		response, err := http.Get(url + "/healthz")
 		if err != nil {
-			continue // it does not listen yet
+			continue // the node is not listening yet
 		}
 		var checks schema.Checks
 		err = json.NewDecoder(response.Body).Decode(&checks)
@@ -65,14 +65,14 @@ func awaitHealth(t *testing.T, url, want string) {
 	t.Fatalf("health says %q, want %q", last, want)
 }
 
-// TestANodeBeginsWhereOperatorsStillHavePayloads: and keeps all blocks before. It waits for who is away and may have
-// more, and says so.
-func TestANodeBeginsWhereOperatorsStillHavePayloads(t *testing.T) {
+// The node still stores all earlier blocks. It first waits for an offline operator that may have more, and reports
+// that.
+func TestFullNodeStartsAtOldestAvailablePayload(t *testing.T) {
 	c, op := operators(t, 45)
-	away := freeAddress(t)
+	offline := freeAddress(t)
 	url, _ := start(t, c, disk(t), node.Keep{Namespaces: []types.NamespaceID{42}}, serve(t, &pruned{op, 20}),
-		"http://"+away)
-	awaitHealth(t, url, away+" is away or behind: start it again, take it out of operators")
+		"http://"+offline)
+	awaitHealth(t, url, offline+" is offline or behind: restart it, remove it from operators")
 	url, _ = start(t, c, disk(t), node.Keep{Namespaces: []types.NamespaceID{42}}, serve(t, &pruned{op, 20}))
 	v := client.NewFollower(client.NewChain(c.Domain, c.Epochs, c.Table(0)))
 	nodes := await(t, url, c.Tip())
@@ -83,8 +83,8 @@ func TestANodeBeginsWhereOperatorsStillHavePayloads(t *testing.T) {
 	}
 }
 
-// TestAGapTakesTheUsersWord: a node was away for so long that the operators have pruned what it needs.
-func TestAGapTakesTheUsersWord(t *testing.T) {
+// The node was offline for so long that the operators have pruned payloads that it needs.
+func TestFullNodeSkipsPrunedPayloadsOnlyWithGaps(t *testing.T) {
 	c, op := operators(t, 20)
 	kept := disk(t)
 	url, stop := start(t, c, kept, node.Keep{}, serve(t, op))
@@ -97,7 +97,7 @@ func TestAGapTakesTheUsersWord(t *testing.T) {
 	})
 	late := serve(t, &pruned{op, 30})
 	url, stop = start(t, c, kept, node.Keep{}, late)
-	awaitHealth(t, url, "set keep.gaps to go on without them")
+	awaitHealth(t, url, "set keep.gaps to continue without them")
 	stop()
 	url, _ = start(t, c, kept, node.Keep{Gaps: true}, late)
 	await(t, url, c.Tip())
@@ -112,7 +112,7 @@ func TestAGapTakesTheUsersWord(t *testing.T) {
 	}
 }
 
-// earlier is an operator of version 0.1.0, which gives neither several leaves nor several blocks' namespaces at once.
+// earlier imitates an operator of version 0.1.0, which lacks the range routes for leaves and namespaces.
 func earlier(now http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		path := strings.Split(r.URL.Path, "/")
@@ -125,16 +125,16 @@ func earlier(now http.Handler) http.Handler {
 	})
 }
 
-func TestOperatorsOfAnEarlierReleaseServe(t *testing.T) {
+func TestFullNodeSyncsFromOlderOperators(t *testing.T) {
 	c, op := operators(t, 45)
-	l := api.DefaultLimits() // a node is asked more often than it likes, and says so
+	l := api.DefaultLimits() // the node must cope with being rate limited
 	l.Rate, l.Burst = 500, 40
 	from := serveHandler(t, earlier(handler(t, op, l)))
 	url, _ := start(t, c, disk(t), node.Keep{Namespaces: []types.NamespaceID{42}}, from)
 	verifyAll(t, c, await(t, url, c.Tip()))
 }
 
-func TestHealthNamesWhatIsWrongWithASource(t *testing.T) {
+func TestHealthReportsSourceErrors(t *testing.T) {
 	c, op := operators(t, 45)
 	other := apitest.NewChain(t, 2, 5)
 	other.Domain.AVS[0]++
@@ -142,8 +142,8 @@ func TestHealthNamesWhatIsWrongWithASource(t *testing.T) {
 		_, _ = w.Write([]byte("<html>"))
 	}))
 	for url, want := range map[string]string{
-		serve(t, apitest.NewNode(other, mempool.DefaultLimits())): "is of another network",
-		page:                                    "is this the URL of an Espresso node?",
+		serve(t, apitest.NewNode(other, mempool.DefaultLimits())): "belongs to another network",
+		page:                                    "this is the URL of an Espresso node",
 		serveHandler(t, http.NotFoundHandler()): "Is this the URL of an Espresso node?",
 		"http://" + freeAddress(t):              "connection refused",
 	} {
@@ -163,11 +163,11 @@ func TestHealthNamesWhatIsWrongWithASource(t *testing.T) {
 		}
 	})
 	url, _ = start(t, c, kept, node.Keep{}, serve(t, op))
-	awaitHealth(t, url, "started anew takes an empty data_dir")
+	awaitHealth(t, url, "from genesis, use an empty data_dir")
 }
 
-// TestASourceMayGoBack: it was restored from a backup. The node says so, and follows when the chain goes on.
-func TestASourceMayGoBack(t *testing.T) {
+// The source was restored from a backup. The node reports that, and resumes when the source catches up.
+func TestFullNodeHandlesSourceRollback(t *testing.T) {
 	c, op := operators(t, 45)
 	kept := disk(t)
 	url, stop := start(t, c, kept, node.Keep{}, serve(t, op))
@@ -184,7 +184,7 @@ func TestASourceMayGoBack(t *testing.T) {
 	await(t, url, 58)
 }
 
-func TestAWiderKeepIsToldWhatItLacks(t *testing.T) {
+func TestFullNodeDoesNotBackfillAddedNamespaces(t *testing.T) {
 	c, op := operators(t, 20)
 	kept, from := disk(t), serve(t, op)
 	url, stop := start(t, c, kept, node.Keep{Namespaces: []types.NamespaceID{42}}, from)

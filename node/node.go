@@ -15,6 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/core/committee"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/backoff"
 	"github.com/espresso-avs/espresso/internal/health"
 	"github.com/espresso-avs/espresso/node/archive"
 	"github.com/espresso-avs/espresso/operator/api"
@@ -22,17 +23,17 @@ import (
 	"github.com/espresso-avs/espresso/operator/explorer"
 )
 
-// Trust is what a node believes without asking anybody.
+// Trust is the node's trust anchor. All other data is verified against it.
 type Trust struct {
 	Domain types.Domain
 	Params types.Params
-	Table  *committee.Committee // of genesis
+	Table  *committee.Committee // the genesis stake table
 }
 
-// Dependencies are what a node is given.
+// Dependencies are the resources that the caller provides to a node.
 type Dependencies struct {
 	Trust   Trust
-	Archive archive.Archive // whoever opened it closes it
+	Archive archive.Archive // the caller must close it
 	Version string
 	Now     func() time.Time
 	Log     zerolog.Logger
@@ -40,17 +41,17 @@ type Dependencies struct {
 	Events func() explorer.News
 }
 
-// Node follows the chain and serves it. Make it with New, start it once with Run.
+// Node is a full node. Create it with New, and call Run once.
 type Node struct {
 	follower *follower
 	view     *view
 	server   *api.Server
 }
 
-// New makes a node. It asks nobody yet.
+// New creates a node without contacting any source. It fails if deps.Trust.Table is not the genesis table.
 func New(cfg Config, deps Dependencies) (*Node, error) {
 	if deps.Trust.Table.Epoch() != 0 {
-		return nil, fmt.Errorf("the stake table is of epoch %d: the way to all others begins at that of genesis",
+		return nil, fmt.Errorf("the stake table is for epoch %d, but a full node needs the genesis table (epoch 0)",
 			deps.Trust.Table.Epoch())
 	}
 	all, err := client.New(cfg.Operators)
@@ -59,7 +60,8 @@ func New(cfg Config, deps Dependencies) (*Node, error) {
 	}
 	chain := client.NewChain(deps.Trust.Domain, deps.Trust.Params, deps.Trust.Table)
 	f := &follower{archive: deps.Archive, chain: chain, verifier: client.NewFollower(chain), domain: deps.Trust.Domain,
-		params: deps.Trust.Params, keep: cfg.Keep, log: deps.Log, now: deps.Now, news: make(chan struct{}, 1)}
+		params: deps.Trust.Params, keep: cfg.Keep, log: deps.Log, now: deps.Now, updated: make(chan struct{}, 1),
+		prunedRetry: backoff.New(pollInterval/10, maxBackoff)}
 	for _, url := range cfg.Operators {
 		s, err := newSource(url, deps.Log)
 		if err != nil {
@@ -68,7 +70,7 @@ func New(cfg Config, deps Dependencies) (*Node, error) {
 		f.sources = append(f.sources, s)
 	}
 	f.view = &view{archive: deps.Archive, keep: cfg.Keep, chain: chain, nodes: all, proofs: newProver(),
-		network: f.network, lack: &f.lack, verified: newVerifiedSet(),
+		network: f.network, pruneStall: &f.pruneStall, verified: newVerifiedSet(),
 		blocks: lru.NewCache[types.Height, *types.Block](recentBlocks), changed: make(chan struct{}),
 		identity: api.Status{Name: cfg.Name, Version: deps.Version, Domain: deps.Trust.Domain,
 			Params: deps.Trust.Params}}
@@ -91,8 +93,8 @@ func New(cfg Config, deps Dependencies) (*Node, error) {
 	return &Node{follower: f, view: f.view, server: server}, nil
 }
 
-// Run follows and serves until ctx ends, and closes the listener. Before the first block the API says
-// what keeps it away.
+// Run syncs the chain and serves the API until ctx ends, and then closes the listener. Until the first block is stored,
+// the API responds with 503 and the reason.
 func (n *Node) Run(ctx context.Context, listener net.Listener) error {
 	defer func() { _ = listener.Close() }() // the server may have closed it
 	if err := n.follower.reload(ctx); errors.Is(err, archive.ErrUnavailable) {

@@ -33,7 +33,7 @@ import (
 
 const epochBlocks = types.MinEpochBlocks
 
-// operators make a chain over several epochs, whose stake tables change.
+// operators returns a chain of several epochs with changing stake tables, and an operator that serves it.
 func operators(t testing.TB, blocks int) (*apitest.Chain, *apitest.Node) {
 	t.Helper()
 	c := apitest.NewChain(t, 1, 5, 5, 5, 5)
@@ -45,8 +45,8 @@ func operators(t testing.TB, blocks int) (*apitest.Chain, *apitest.Node) {
 	return c, apitest.NewNode(c, mempool.DefaultLimits())
 }
 
-// grow adds a block with what blocks differ in: nothing, two rollups, a gap before it, a commitment that is no
-// codeword.
+// grow appends one of several kinds of block, depending on i: empty, with two namespaces, after a skipped view, or
+// incorrectly encoded.
 func grow(c *apitest.Chain, i int) {
 	switch {
 	case i%7 == 0:
@@ -66,7 +66,7 @@ func tx(ns types.NamespaceID, text string) payload.Transaction {
 	return payload.Transaction{Namespace: ns, Data: []byte(text)}
 }
 
-// serve puts an operator's API on loopback.
+// serve serves an operator's API on a loopback port.
 func serve(t testing.TB, n api.Node) string {
 	t.Helper()
 	l := api.DefaultLimits()
@@ -136,7 +136,7 @@ func freeAddress(t testing.TB) string {
 	return l.Addr().String()
 }
 
-// disk is an archive until the test ends.
+// disk returns an archive that is closed when the test ends.
 func disk(t testing.TB) archive.Archive {
 	t.Helper()
 	d := openDisk(t, t.TempDir())
@@ -153,7 +153,7 @@ func openDisk(t testing.TB, dir string) archive.Archive {
 	return d
 }
 
-// withArchives runs a test with each kind of archive. open opens the same one again, after it was closed.
+// withArchives runs a test with each kind of archive. Calling open again reopens the same archive.
 func withArchives(t *testing.T, test func(t *testing.T, open func() archive.Archive)) {
 	t.Run("disk", func(t *testing.T) {
 		dir := t.TempDir()
@@ -188,9 +188,9 @@ func await(t testing.TB, url string, h types.Height) *client.Client {
 
 var errReached = errors.New("reached")
 
-// TestANodeAnswersAsOperatorsDo: every route that is about the chain gives the same bytes, and each namespace verifies
-// against nothing but the genesis table. After a restart the node goes on where it was.
-func TestANodeAnswersAsOperatorsDo(t *testing.T) {
+// Every route that serves chain data returns the same response as an operator, and each namespace verifies against the
+// genesis table. The node resumes after a restart.
+func TestFullNodeRespondsLikeOperator(t *testing.T) {
 	withArchives(t, func(t *testing.T, open func() archive.Archive) {
 		c, op := operators(t, 30)
 		from, kept := serve(t, op), open()
@@ -216,7 +216,7 @@ func TestANodeAnswersAsOperatorsDo(t *testing.T) {
 	})
 }
 
-// verifyAll checks a rollup's part of every block.
+// verifyAll verifies a namespace in every block.
 func verifyAll(t *testing.T, c *apitest.Chain, nodes *client.Client) {
 	t.Helper()
 	v := client.NewFollower(client.NewChain(c.Domain, c.Epochs, c.Table(0)))
@@ -263,9 +263,9 @@ func fetch(t *testing.T, url string) (out any) {
 	return out
 }
 
-// TestSourcesAreNotBelieved: one is gone, one stands still, one changes what it gives, one claims a chain that is far
-// longer. The node follows the honest one.
-func TestSourcesAreNotBelieved(t *testing.T) {
+// One source is offline, one has stalled, one modifies its responses, and one reports a much longer chain. The node
+// must follow the honest source.
+func TestFullNodeIgnoresFaultySources(t *testing.T) {
 	c, op := operators(t, 45)
 	honest := serve(t, op)
 	_, early := operators(t, 3)
@@ -279,7 +279,7 @@ func TestSourcesAreNotBelieved(t *testing.T) {
 	compareAnswers(t, c, honest, url)
 }
 
-// liar passes an operator's answers on, and changes one text in some of them.
+// liar returns a proxy for the honest operator that replaces old with changed in the responses for path.
 func liar(t *testing.T, honest, path, old, changed string) string {
 	return serveHandler(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if strings.Contains(r.URL.Path, "/stream/") {
@@ -302,7 +302,7 @@ func liar(t *testing.T, honest, path, old, changed string) string {
 	}))
 }
 
-func TestANodeKeepsWhatItIsAskedTo(t *testing.T) {
+func TestFullNodeRetainsConfiguredData(t *testing.T) {
 	withArchives(t, func(t *testing.T, open func() archive.Archive) {
 		c, op := operators(t, 45)
 		kept := open()

@@ -11,8 +11,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// prover makes namespace proofs from whole payloads. A proof needs the roots of all shards, which are computed again:
-// that is quicker than reading them for small payloads, and large ones are remembered.
+// prover builds namespace proofs from complete payloads. A proof needs the roots of all shards. The prover recomputes
+// them, which is faster than reading them from disk for small payloads, and caches the most recent results.
 type prover struct {
 	roots *lru.Cache[types.Hash, []types.Hash] // by payload commitment
 
@@ -20,13 +20,13 @@ type prover struct {
 	codes map[types.Epoch]*code
 }
 
-// code is an epoch's, with the encoders that nobody uses now.
+// code holds an epoch's erasure code parameters and a pool of idle encoders.
 type code struct {
 	params *savoiardi.Params
 	idle   chan *savoiardi.Encoder
 }
 
-// Bounds of what is kept: epochs, and encoders of each.
+// These limit the number of cached epochs, and of idle encoders per epoch.
 const (
 	codesKept    = 16
 	encodersKept = 4
@@ -54,7 +54,7 @@ func (p *prover) code(table *committee.Committee) (*code, error) {
 	return c, nil
 }
 
-// prove proves a namespace of a payload that was verified before.
+// prove builds the proof for one namespace of a payload that has already been verified.
 func (p *prover) prove(table *committee.Committee, b *types.Block, raw []byte,
 	ns types.NamespaceID) (*payload.Proof, error) {
 	c, err := p.code(table)

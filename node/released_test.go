@@ -16,7 +16,7 @@ import (
 	"github.com/espresso-avs/espresso/node/postgres/pgtest"
 )
 
-func TestArchivesOfEveryReleaseOpenIntact(t *testing.T) {
+func TestArchiveOpensDataOfEveryRelease(t *testing.T) {
 	for _, r := range released.All {
 		if !r.FullNodes {
 			continue

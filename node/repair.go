@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/backoff"
 	"github.com/espresso-avs/espresso/node/archive"
 	"github.com/espresso-avs/espresso/operator/store"
 )
@@ -16,11 +17,11 @@ const repairTimeout = time.Minute
 
 // repairer is the follower's position in the list of damaged payloads.
 type repairer struct {
-	disk     *archive.Disk // nil if the archive is not on disk
-	previous *store.Repair // the last one that was tried in this round
-	failure  error         // the last failure in this round
-	backoff  time.Duration
-	retryAt  time.Time
+	disk         *archive.Disk // nil if the archive is not on disk
+	previous     *store.Repair // the last one that was tried in this round
+	failure      error         // the last failure in this round
+	failedRounds int           // consecutive rounds with a failure
+	retryAt      time.Time
 }
 
 // repairNext tries to repair one damaged payload, and reports whether there was one. It runs between two batches of
@@ -41,11 +42,12 @@ func (f *follower) repairNext(ctx context.Context) bool {
 	case next != nil:
 		return true
 	case r.failure == nil:
-		r.backoff = 0
+		r.failedRounds = 0
 	default:
-		r.backoff = min(max(2*r.backoff, firstRest), maxRest)
-		f.log.Warn().Err(r.failure).Stringer("retry_in", r.backoff).Msg("failed to repair damaged payloads")
-		r.failure, r.retryAt = nil, f.now().Add(r.backoff)
+		delay := backoff.Delay(firstBackoff, maxBackoff, r.failedRounds)
+		r.failedRounds++
+		f.log.Warn().Err(r.failure).Stringer("retry_in", delay).Msg("failed to repair damaged payloads")
+		r.failure, r.retryAt = nil, f.now().Add(delay)
 	}
 	return false
 }

@@ -16,7 +16,7 @@ func (v *view) HeightOfPayload(ctx context.Context, commitment types.Hash) (type
 	return h, apiError(err)
 }
 
-// KeepsFrom implements api.Finder. Namespaces by themselves are no payload.
+// KeepsFrom implements api.Finder. A node that retains only selected namespaces has no complete payloads.
 func (v *view) KeepsFrom(context.Context) (types.Height, error) {
 	end := v.Tip() + 1
 	switch {

@@ -18,7 +18,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/api/apitest"
 )
 
-// search asks for a page and gives its status.
+// search requests a page of results and returns the HTTP status.
 func search(t *testing.T, url string, into any) int {
 	t.Helper()
 	response, err := http.Get(url)
@@ -32,14 +32,14 @@ func search(t *testing.T, url string, into any) int {
 	return response.StatusCode
 }
 
-// senders make a chain in which two accounts write into namespace 42, one of them in every second block, a second
-// apart.
+// senders returns a chain with one block per second, in which two accounts write to namespace 42. One of them writes to
+// every second block only.
 func senders(t *testing.T, blocks int) *apitest.Chain {
 	t.Helper()
 	c := apitest.NewChain(t, 1, 5, 5)
 	c.Epochs = types.Params{EpochBlocks: epochBlocks}
 	for i := 1; i <= blocks; i++ {
-		c.Wait(750 * time.Millisecond) // and the usual quarter
+		c.Wait(750 * time.Millisecond) // in addition to the default 250 ms
 		txs := []payload.Transaction{tx(7, "alice elsewhere"), tx(42, fmt.Sprintf("%-20s%03d", "alice", i))}
 		if i%2 == 0 {
 			txs = append(txs, tx(42, fmt.Sprintf("%-20s%03d", "bob", i)), tx(42, fmt.Sprintf("%-20s%03d", "bob", -i)))
@@ -49,8 +49,8 @@ func senders(t *testing.T, blocks int) *apitest.Chain {
 	return c
 }
 
-// TestTransactionsAreFoundBySender and by time, in pages, where an index has them. Other nodes say what to ask.
-func TestTransactionsAreFoundBySender(t *testing.T) {
+// Nodes with an index support paged searches by sender and time. Other nodes return an error with a hint.
+func TestSearchFindsTransactionsBySender(t *testing.T) {
 	withArchives(t, func(t *testing.T, open func() archive.Archive) {
 		c := senders(t, 21)
 		op := serve(t, apitest.NewNode(c, mempool.DefaultLimits()))
@@ -109,8 +109,8 @@ func TestTransactionsAreFoundBySender(t *testing.T) {
 	})
 }
 
-// TestHeadersAreFoundByTime on every node, and blocks by their payloads.
-func TestHeadersAreFoundByTime(t *testing.T) {
+// Every node can find headers by time, and blocks by payload commitment.
+func TestSearchFindsHeadersByTime(t *testing.T) {
 	withArchives(t, func(t *testing.T, open func() archive.Archive) {
 		c := senders(t, 12)
 		op := serve(t, apitest.NewNode(c, mempool.DefaultLimits()))

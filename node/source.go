@@ -13,94 +13,98 @@ import (
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/backoff"
 	"github.com/espresso-avs/espresso/internal/clock"
 )
 
-// How long a source rests after a failure; it doubles up to the maximum.
+// The backoff after a source fails starts at firstBackoff and doubles up to maxBackoff.
 const (
-	firstRest = time.Second
-	maxRest   = time.Minute
+	firstBackoff = time.Second
+	maxBackoff   = time.Minute
 )
 
-// source is a node that is followed. It is believed to be as far as it says until it is asked for that.
+// source is a node that this node syncs from. The height that it reports is unverified, and only used to choose a
+// source.
 type source struct {
-	url   string
-	nodes *client.Client         // of this url alone
-	count atomic.Uint64          // blocks that it says to have
-	fails atomic.Bool            // at its last try: what it says counts for nothing
-	fault atomic.Pointer[string] // of its last try; nil: none
-	log   zerolog.Logger
+	url     string
+	nodes   *client.Client         // a client for this URL only
+	count   atomic.Uint64          // number of blocks that the source reports
+	failing atomic.Bool            // the last request failed, so count is ignored
+	lastErr atomic.Pointer[string] // the error of the last request, or nil
+	log     zerolog.Logger
 
-	// of the follower's goroutine
-	rest     time.Duration
+	// Only the follower's goroutine uses the following fields.
+	retry    *backoff.Backoff
+	delay    time.Duration // the current backoff, or 0 after a success
 	until    time.Time
 	failures int
 }
 
-// reaches says whether the source has a block, or may have: it has not said yet how far it is.
+// reaches reports whether the source has the block at height h, or has not reported its height yet.
 func (s *source) reaches(h types.Height) bool {
 	count := s.count.Load()
 	return count == 0 || count > uint64(h)
 }
 
 func newSource(url string, log zerolog.Logger) (*source, error) {
-	s := &source{url: url, log: log.With().Str("source", url).Logger()}
+	s := &source{url: url, log: log.With().Str("source", url).Logger(), retry: backoff.New(firstBackoff, maxBackoff)}
 	var err error
 	s.nodes, err = client.New([]string{url}, client.WithNotice(func(err error) {
-		s.log.Info().Err(err).Msg("headers")
+		s.log.Info().Err(err).Msg("header stream status changed")
 	}))
 	return s, err
 }
 
-// meet learns how far the source is, and that it is of this chain.
-func (s *source) meet(ctx context.Context, domain types.Domain) (types.Height, error) {
+// handshake returns the source's height, or an error if it belongs to a different network.
+func (s *source) handshake(ctx context.Context, domain types.Domain) (types.Height, error) {
 	tip, err := s.nodes.Height(ctx)
 	if err != nil {
 		return 0, err
 	}
 	who, err := s.nodes.Status(ctx)
 	if err == nil && (types.Domain{ChainID: who.ChainID, AVS: who.AVS}) != domain {
-		err = fmt.Errorf("%s is of another network: chain %d, AVS %s; this node follows chain %d, AVS %s", s.url,
+		err = fmt.Errorf("%s belongs to another network: chain %d, AVS %s; this node follows chain %d, AVS %s", s.url,
 			who.ChainID, who.AVS, domain.ChainID, domain.AVS)
 	}
 	return tip, err
 }
 
-// watch learns how far the source is, until ctx ends. Each block that it has more is news.
-func (s *source) watch(ctx context.Context, domain types.Domain, news func()) {
+// watch tracks the source's height until ctx ends, and calls notify for every new block.
+func (s *source) watch(ctx context.Context, domain types.Domain, notify func()) {
 	note := func(h types.Height) {
 		s.count.Store(uint64(h) + 1)
-		news()
+		notify()
 	}
-	tip, err := s.meet(ctx, domain)
-	for pause := firstRest; err != nil; tip, err = s.meet(ctx, domain) {
-		s.blame(err)
-		s.log.Warn().Err(err).Stringer("pause", pause).Msg("a source cannot be followed yet")
-		if clock.Sleep(ctx, pause) != nil {
+	tip, err := s.handshake(ctx, domain)
+	for retry := backoff.New(firstBackoff, maxBackoff); err != nil; tip, err = s.handshake(ctx, domain) {
+		s.setError(err)
+		delay := retry.Next()
+		s.log.Warn().Err(err).Stringer("pause", delay).Msg("failed to connect to source; retrying")
+		if clock.Sleep(ctx, delay) != nil {
 			return
 		}
-		pause = min(2*pause, maxRest)
 	}
-	s.fault.Store(nil)
+	s.lastErr.Store(nil)
 	note(tip)
 	err = s.nodes.Headers(ctx, tip+1, func(h *schema.Header) error {
 		note(types.Height(h.Fields.Height))
 		return nil
 	})
 	if ctx.Err() == nil {
-		s.log.Error().Err(err).Msg("a source is watched no longer")
+		s.log.Error().Err(err).Msg("stopped watching source")
 	}
 }
 
-func (s *source) blame(err error) {
+func (s *source) setError(err error) {
 	text := err.Error()
-	s.fault.Store(&text)
+	s.lastErr.Store(&text)
 }
 
-// wentBack says that a source has less than it had, and learns how far it is: it was restored from a backup, perhaps.
-func (s *source) wentBack(ctx context.Context, err error) bool {
-	var refused *client.Error
-	if !errors.As(err, &refused) || refused.Status != http.StatusNotFound {
+// checkRollback reports whether err was caused by the source having fewer blocks than before, for example after it was
+// restored from a backup. If so, it updates the source's block count.
+func (s *source) checkRollback(ctx context.Context, err error) bool {
+	var apiErr *client.Error
+	if !errors.As(err, &apiErr) || apiErr.Status != http.StatusNotFound {
 		return false
 	}
 	had := s.count.Load()
@@ -109,29 +113,31 @@ func (s *source) wentBack(ctx context.Context, err error) bool {
 		return false
 	}
 	s.count.Store(uint64(tip) + 1)
-	s.log.Warn().Uint64("height", uint64(tip)).Uint64("before", had-1).Msg("a source has gone back")
+	s.log.Warn().Uint64("height", uint64(tip)).Uint64("before", had-1).Msg("source has fewer blocks than before")
 	return true
 }
 
-// failed lets the source rest, unless it only has to wait for a certificate.
+// failed records an error and starts the source's backoff. If the data is only temporarily unavailable, such as a
+// pending certificate, the source is retried shortly without a penalty.
 func (s *source) failed(err error, now time.Time) {
 	s.failures++
-	var refused *client.Error
-	if errors.As(err, &refused) && refused.Status == http.StatusServiceUnavailable &&
-		refused.Answer.Reason == schema.ReasonUnavailable {
-		s.until = now.Add(firstRest / 10)
+	var apiErr *client.Error
+	if errors.As(err, &apiErr) && apiErr.Status == http.StatusServiceUnavailable &&
+		apiErr.Answer.Reason == schema.ReasonUnavailable {
+		s.until = now.Add(firstBackoff / 10)
 		return
 	}
-	s.blame(err)
-	s.fails.Store(true)
-	s.rest = min(max(2*s.rest, firstRest), maxRest)
-	s.until = now.Add(s.rest)
-	s.log.Warn().Err(err).Stringer("rest", s.rest).Msg("a source fails")
+	s.setError(err)
+	s.failing.Store(true)
+	s.delay = s.retry.Next()
+	s.until = now.Add(s.delay)
+	s.log.Warn().Err(err).Stringer("rest", s.delay).Msg("request to source failed; backing off")
 }
 
-// served ends its rests.
+// served clears the source's error and backoff after a successful request.
 func (s *source) served() {
-	s.fails.Store(false)
-	s.fault.Store(nil)
-	s.rest, s.until = 0, time.Time{}
+	s.failing.Store(false)
+	s.lastErr.Store(nil)
+	s.retry.Reset()
+	s.delay, s.until = 0, time.Time{}
 }

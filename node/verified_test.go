@@ -261,4 +261,4 @@ type fixedStatus struct {
 	status api.Status
 }
 
-func (n fixedStatus) Status() api.Status { return n.status }
+func (f fixedStatus) Status() api.Status { return f.status }

@@ -23,26 +23,27 @@ import (
 	"github.com/espresso-avs/espresso/operator/explorer"
 )
 
-// recentBlocks are kept decoded: an answer reads a block and its children several times.
+// recentBlocks is the size of the cache of decoded blocks. One response can read a block and its children several
+// times.
 const recentBlocks = 16_384
 
-// view is the archive as the API sees it.
+// view implements api.Node on top of the archive.
 type view struct {
 	archive     archive.Archive
 	keep        Keep
 	chain       *client.Chain
-	nodes       *client.Client // whom transactions go to
+	nodes       *client.Client // submitted transactions are forwarded to these nodes
 	proofs      *prover
 	verified    *verifiedSet
 	blocks      *lru.Cache[types.Height, *types.Block]
-	identity    api.Status                           // what never changes
-	network     func() (count uint64, faults string) // what the network has; 0: nobody says
-	lack        *atomic.Pointer[string]              // of the follower
-	disk        *archive.Disk                        // nil if the archive is not on disk
-	progress    *health.Progress                     // of the tip
-	events      func() explorer.News                 // nil if the node has no L1 endpoint
-	unreachable atomic.Bool                          // the last poll of the database failed
-	unwritable  atomic.Bool                          // the follower's last use of the database failed
+	identity    api.Status                         // the constant fields of Status
+	network     func() (count uint64, errs string) // see follower.network
+	pruneStall  *atomic.Pointer[string]            // points to the follower's field of the same name
+	disk        *archive.Disk                      // nil if the archive is not on disk
+	progress    *health.Progress                   // tracks when the tip last advanced
+	events      func() explorer.News               // nil if the node has no L1 endpoint
+	unreachable atomic.Bool                        // the last poll of the database failed
+	unwritable  atomic.Bool                        // the follower's last use of the database failed
 
 	mu      sync.Mutex // guards all below
 	tip     *archive.Tip
@@ -52,7 +53,7 @@ type view struct {
 
 var _ api.Node = (*view)(nil)
 
-// refresh reads how far the chain reaches.
+// refresh reloads the tip from the archive, and wakes the callers of Await.
 func (v *view) refresh(ctx context.Context) error {
 	tip, err := v.archive.Tip(ctx)
 	if err != nil || tip == nil {
@@ -77,7 +78,7 @@ func (v *view) state() (*archive.Tip, *types.Block, chan struct{}) {
 	return v.tip, v.last, v.changed
 }
 
-// next is the height behind the chain's end.
+// next returns the first height that is not stored.
 func (v *view) next() types.Height {
 	if tip, _, _ := v.state(); tip != nil {
 		return tip.Height + 1
@@ -85,7 +86,7 @@ func (v *view) next() types.Height {
 	return 0
 }
 
-// apiError gives the archive's errors the names that the API knows.
+// apiError wraps an archive error in the corresponding error of package api.
 func apiError(err error) error {
 	switch {
 	case errors.Is(err, archive.ErrNotFound):
@@ -101,12 +102,12 @@ func apiError(err error) error {
 	}
 }
 
-// Submit implements api.Node: the operators take it.
+// Submit implements api.Node by forwarding the transaction to the operators.
 func (v *view) Submit(ctx context.Context, tx payload.Transaction) (types.Hash, error) {
 	hash, err := v.nodes.Submit(ctx, tx.Namespace, tx.Data)
-	var refused *client.Error
-	if errors.As(err, &refused) {
-		if reason := mempool.Reason(refused.Answer.Reason); slices.Contains(mempool.Reasons(), reason) {
+	var apiErr *client.Error
+	if errors.As(err, &apiErr) {
+		if reason := mempool.Reason(apiErr.Answer.Reason); slices.Contains(mempool.Reasons(), reason) {
 			return hash, &mempool.Refusal{Reason: reason, Have: tx.Size()}
 		}
 	}
@@ -157,8 +158,8 @@ func (v *view) HeightOf(ctx context.Context, block types.Hash) (types.Height, er
 	return h, apiError(err)
 }
 
-// Checkpoint implements api.Node. The certificate of a block's child stands in its grandchild; that of the newest one
-// came with it.
+// Checkpoint implements api.Node. The certificate for a block's child is in its grandchild. For the newest blocks, it
+// is in the checkpoint that was stored with the tip.
 func (v *view) Checkpoint(ctx context.Context, h types.Height) (*types.Checkpoint, error) {
 	tip, _, _ := v.state()
 	if f := tip.Final; f != nil && f.Parent.Height == h {
@@ -212,7 +213,7 @@ func (v *view) Prove(ctx context.Context, h types.Height, ns types.NamespaceID) 
 		return nil, err
 	}
 	if b.Header.PayloadSize == 0 {
-		return &payload.Proof{}, nil // the empty payload has one commitment, which shows it
+		return &payload.Proof{}, nil // the fixed commitment of the empty payload is proof enough
 	}
 	data, err := v.archive.Data(ctx, b)
 	if err != nil {
@@ -282,12 +283,12 @@ func (v *view) Status() api.Status {
 	return s
 }
 
-// Resumption implements api.Node: only operators sign.
+// Resumption implements api.Node. It always fails, because only operators sign resumptions.
 func (v *view) Resumption(context.Context) (*api.Resumption, error) {
-	return nil, fmt.Errorf("%w: ask an operator", api.ErrNotFound)
+	return nil, fmt.Errorf("%w: only operators serve resumptions", api.ErrNotFound)
 }
 
-// Evidence implements api.Node: operators gather it.
+// Evidence implements api.Node. It returns nothing, because only operators collect evidence.
 func (v *view) Evidence(context.Context) ([]api.Evidence, error) { return nil, nil }
 
 // NewEvidence implements api.Node.

@@ -1,9 +1,9 @@
-// Package archive is what a node without stake keeps of the chain: every block, the payloads that it was asked to keep,
-// where each transaction stands, and the stake tables. Whoever appends has verified everything; nothing is checked here
-// but that the chain goes on.
+// Package archive stores a full node's copy of the chain: every block, the payloads that the node is configured to
+// retain, a transaction index and the stake tables. The caller must verify data before appending it. The archive only
+// checks that new blocks extend the stored chain.
 //
-// Disk is the embedded one, over operator/store; package postgres keeps the same in a database. All methods may be
-// called concurrently; Append and Prune have one caller.
+// Disk is the embedded implementation, built on operator/store. Package postgres stores the same data in a database.
+// All methods are safe for concurrent use, but only one goroutine may call Append and Prune.
 package archive
 
 import (
@@ -16,98 +16,98 @@ import (
 )
 
 var (
-	// ErrNotFound: there is no such thing in the archive.
+	// ErrNotFound means that the archive does not contain the requested object.
 	ErrNotFound = errors.New("not found")
-	// ErrNotKept: the block is there, this part of it is not: it is outside of what the node keeps.
-	ErrNotKept = errors.New("not kept here")
-	// ErrMoved: another process has gone on with this archive. Read the tip again.
-	ErrMoved = errors.New("the archive has grown meanwhile")
-	// ErrNoIndex: this kind of archive cannot be asked that.
+	// ErrNotKept means that the block exists, but the node does not retain the requested part of it.
+	ErrNotKept = errors.New("not stored on this node")
+	// ErrMoved means that another process has appended to the archive. Read the tip again.
+	ErrMoved = errors.New("another process has appended to the archive")
+	// ErrNoIndex means that this kind of archive does not support the query.
 	ErrNoIndex = errors.New("no such index")
-	// ErrUnavailable: ask again later.
-	ErrUnavailable = errors.New("the archive does not answer")
+	// ErrUnavailable means that the request failed temporarily and can be retried.
+	ErrUnavailable = errors.New("the archive is unavailable")
 )
 
-// Archive keeps a chain.
+// Archive stores a chain of finalized blocks.
 type Archive interface {
-	// Tip is how far the chain reaches here; nil before the first block.
+	// Tip returns the end of the stored chain, or nil if the archive is empty.
 	Tip(ctx context.Context) (*Tip, error)
-	// Append goes on with the chain: all entries or none. final proves the last one, or the first one behind it that a
-	// single certificate proves.
+	// Append adds entries to the chain atomically. The checkpoint final proves the last entry, or its first descendant
+	// that a single certificate can prove.
 	Append(ctx context.Context, entries []Entry, final *types.Checkpoint) error
-	// AddSoundness keeps certificates that came after their blocks.
+	// AddSoundness stores soundness certificates that arrived after their blocks.
 	AddSoundness(ctx context.Context, certs []*types.AvailabilityCert) error
-	// Prune forgets the payloads and transactions of heights below keep.
+	// Prune deletes the payloads and transactions of all heights below keep.
 	Prune(ctx context.Context, keep types.Height) error
 
 	Block(ctx context.Context, h types.Height) (*types.Block, error)
 	HeightOf(ctx context.Context, block types.Hash) (types.Height, error)
-	// Path proves the block at a height in the tree of all blocks before anchor.
+	// Path returns the Merkle path of the block at height h in the tree of all blocks before anchor.
 	Path(ctx context.Context, h, anchor types.Height) ([]types.Hash, error)
-	// Data is what is kept of a block's payload; ErrNotKept when that is nothing.
+	// Data returns the retained parts of a block's payload, or ErrNotKept if there are none.
 	Data(ctx context.Context, b *types.Block) (*Data, error)
-	// Soundness is the certificate of a payload, nil when there is none.
+	// Soundness returns a payload's soundness certificate, or nil if there is none.
 	Soundness(ctx context.Context, e types.Epoch, commitment types.Hash) (*types.AvailabilityCert, error)
 	BadEncoding(ctx context.Context, e types.Epoch, commitment types.Hash) ([]byte, error)
 	Transaction(ctx context.Context, tx types.Hash) (*Location, error)
-	// HeightOfPayload is the first block whose payload has this commitment.
+	// HeightOfPayload returns the height of the first block with this payload commitment.
 	HeightOfPayload(ctx context.Context, commitment types.Hash) (types.Height, error)
-	// Search lists transactions in the order of the chain; ErrNoIndex when they are kept by hash alone.
+	// Search lists transactions in chain order. It returns ErrNoIndex if they are only indexed by hash.
 	Search(ctx context.Context, q Query) ([]Found, error)
 
-	// Table is the stake table of an epoch, as PutTable got it.
+	// Table returns the stake table of an epoch, as it was passed to PutTable.
 	Table(ctx context.Context, e types.Epoch) ([]byte, error)
 	PutTable(ctx context.Context, e types.Epoch, table []byte) error
 
 	Close() error
 }
 
-// Tip is the end of the chain, with what has come together up to it.
+// Tip describes the last stored block, with cumulative totals.
 type Tip struct {
 	Height       types.Height
 	Hash         types.Hash
-	Tree         types.Tree // frontier with the tip in it
-	Transactions uint64     // of the payloads that were read
-	Bytes        uint64     // of all payloads
+	Tree         types.Tree // frontier of the block tree, including this block
+	Transactions uint64     // counts only payloads that were fetched
+	Bytes        uint64     // counts all payloads
 	Final        *types.Checkpoint
 }
 
-// Entry is a final block and what is to be kept of its data.
+// Entry is a finalized block and the data to store with it.
 type Entry struct {
 	Block     *types.Block
-	Soundness *types.AvailabilityCert // nil: not known
-	Data      *Data                   // nil: not kept, or there is none
+	Soundness *types.AvailabilityCert // nil if unknown
+	Data      *Data                   // nil if the payload is empty or not retained
 }
 
-// Data is a block's payload, or the parts of it that a node keeps.
+// Data is a block's payload, or the namespaces of it that the node retains.
 type Data struct {
-	Raw []byte // the whole
-	// Parts are encoded namespace proofs (payload.EncodeProof), in the place of Raw.
+	Raw []byte // the complete payload
+	// Parts holds encoded namespace proofs (payload.EncodeProof). It is set instead of Raw.
 	Parts map[types.NamespaceID][]byte
-	// BadEncoding shows that there is no payload: it is empty by rule.
+	// BadEncoding is a proof that the payload was encoded incorrectly, and therefore counts as empty.
 	BadEncoding []byte
 }
 
-// Location is where a transaction stands.
+// Location is a transaction's position in the chain.
 type Location struct {
 	Height    types.Height
 	Namespace types.NamespaceID
-	Index     int // in its namespace
+	Index     int // within its namespace
 }
 
-// Transaction is one to index.
+// Transaction is a transaction with the fields that the index needs.
 type Transaction struct {
 	Hash      types.Hash
 	Namespace types.NamespaceID
-	Index     uint32 // in its namespace
-	Start     int    // of Data, in Raw or in the part
+	Index     uint32 // within its namespace
+	Start     int    // offset of Data in Raw or in the namespace proof
 	Data      []byte
 }
 
-// partStart is where a part's data begins (payload.EncodeProof).
+// partStart is the offset of the namespace's bytes in an encoded proof (payload.EncodeProof).
 const partStart = 1 + 1 + 4
 
-// Transactions lists what is kept of a block's.
+// Transactions lists the transactions in the entry's retained data.
 func (e *Entry) Transactions() ([]Transaction, error) {
 	if e.Data == nil || e.Data.BadEncoding != nil {
 		return nil, nil
@@ -138,7 +138,8 @@ func (e *Entry) Transactions() ([]Transaction, error) {
 	return out, nil
 }
 
-// Follow is the tip after these entries, and refuses what does not go on with the chain.
+// Follow returns the tip that results from appending entries, or an error if they do not extend the chain. It calls
+// each for every entry, with the block tree before that entry and the tip after it.
 func Follow(tip *Tip, entries []Entry, final *types.Checkpoint, each func(*Entry, types.Tree, *Tip) error) (*Tip,
 	error) {
 	next := Tip{Tree: types.EmptyTree()}
@@ -150,16 +151,17 @@ func Follow(tip *Tip, entries []Entry, final *types.Checkpoint, each func(*Entry
 		e := &entries[i]
 		b, before := e.Block, next.Tree
 		if uint64(b.Height) != before.Size() || b.Height > 0 && b.Parent != next.Hash {
-			return nil, fmt.Errorf("height %d on %s does not follow height %d, %s", b.Height, b.Parent, next.Height,
+			return nil, fmt.Errorf("block at height %d with parent %s does not extend the tip at height %d (%s)",
+				b.Height, b.Parent, next.Height,
 				next.Hash)
 		}
 		if b.Header.TreeRoot != before.Root() {
-			return nil, fmt.Errorf("height %d commits to another tree of blocks", b.Height)
+			return nil, fmt.Errorf("height %d commits to a different block tree", b.Height)
 		}
 		next.Height, next.Hash = b.Height, b.Hash()
 		next.Tree = before.Append(next.Hash)
 		next.Bytes += b.Header.PayloadSize
-		if e.Data != nil && e.Data.BadEncoding == nil { // only then is the namespace table proven
+		if e.Data != nil && e.Data.BadEncoding == nil { // the namespace table is verified only in this case
 			for _, n := range b.Namespaces {
 				next.Transactions += uint64(n.Count)
 			}

@@ -12,12 +12,13 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// Disk is an archive in a directory. One process opens it at a time.
+// Disk is an Archive in a local directory. Only one process can open it at a time.
 type Disk struct{ store *store.Store }
 
 var _ Archive = (*Disk)(nil)
 
-// OpenDisk opens or creates it. fatal must end the program: the disk takes nothing any more.
+// OpenDisk opens or creates the archive in dir. It calls fatal if the disk stops accepting writes, and fatal must then
+// end the program.
 func OpenDisk(dir string, log zerolog.Logger, fatal func(error)) (*Disk, error) {
 	s, err := store.Open(dir, store.Options{Log: log, Fatal: fatal})
 	if err != nil {
@@ -29,13 +30,13 @@ func OpenDisk(dir string, log zerolog.Logger, fatal func(error)) (*Disk, error) 
 // Close implements Archive.
 func (d *Disk) Close() error { return d.store.Close() }
 
-// How a payload record begins.
+// The first byte of a payload record is one of these.
 const (
 	recordWhole = 0
 	recordParts = 1
 )
 
-// maxPart bounds a namespace proof: a payload with its hashes.
+// maxPart is the maximum size of a namespace proof, which can hold a whole payload and its hashes.
 const maxPart = 256 << 20
 
 // Tip implements Archive.
@@ -53,13 +54,13 @@ func (d *Disk) Tip(context.Context) (*Tip, error) {
 		out.Final, err = types.DecodeCheckpoint(final)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("the end of the chain cannot be read; was this directory an operator's? %w", err)
+		return nil, fmt.Errorf("cannot read the archive's tip (is this an operator's data directory?): %w", err)
 	}
 	return out, nil
 }
 
-// Append implements Archive. The data is durable before the chain speaks of it; the chain itself is only in order, and
-// what the power takes of it is fetched again.
+// Append implements Archive. It syncs the payloads before it writes the blocks that refer to them. The blocks are
+// written in order but not synced, so those lost in a power failure are fetched again.
 func (d *Disk) Append(ctx context.Context, entries []Entry, final *types.Checkpoint) error {
 	tip, err := d.Tip(ctx)
 	if err != nil {
@@ -100,7 +101,7 @@ func (d *Disk) put(e *Entry) error {
 	return d.store.PutTransactions(e.Block.Height, rows)
 }
 
-// putData stores what is to be kept of a block's data.
+// putData stores an entry's soundness certificate and retained data.
 func (d *Disk) putData(e *Entry) error {
 	epoch, commitment := e.Block.Slot.Epoch, e.Block.Header.Payload
 	if e.Soundness != nil {
@@ -166,7 +167,7 @@ func (d *Disk) Prune(ctx context.Context, keep types.Height) error {
 	return err
 }
 
-func missing(err error) error {
+func translateNotFound(err error) error {
 	if errors.Is(err, store.ErrNotFound) {
 		return fmt.Errorf("%w: %w", ErrNotFound, err)
 	}
@@ -176,19 +177,19 @@ func missing(err error) error {
 // Block implements Archive.
 func (d *Disk) Block(_ context.Context, h types.Height) (*types.Block, error) {
 	b, err := d.store.BlockAt(h)
-	return b, missing(err)
+	return b, translateNotFound(err)
 }
 
 // HeightOf implements Archive.
 func (d *Disk) HeightOf(_ context.Context, block types.Hash) (types.Height, error) {
 	h, err := d.store.HeightOf(block)
-	return h, missing(err)
+	return h, translateNotFound(err)
 }
 
 // Path implements Archive.
 func (d *Disk) Path(_ context.Context, h, anchor types.Height) ([]types.Hash, error) {
 	path, err := d.store.Path(h, anchor)
-	return path, missing(err)
+	return path, translateNotFound(err)
 }
 
 // Data implements Archive.
@@ -225,7 +226,7 @@ func (d *Disk) BadEncoding(_ context.Context, e types.Epoch, commitment types.Ha
 func (d *Disk) Transaction(_ context.Context, tx types.Hash) (*Location, error) {
 	at, err := d.store.Transaction(tx)
 	if err != nil {
-		return nil, missing(err)
+		return nil, translateNotFound(err)
 	}
 	return &Location{at.Height, at.Namespace, int(at.Index)}, nil
 }
@@ -233,7 +234,7 @@ func (d *Disk) Transaction(_ context.Context, tx types.Hash) (*Location, error) 
 // HeightOfPayload implements Archive.
 func (d *Disk) HeightOfPayload(_ context.Context, commitment types.Hash) (types.Height, error) {
 	h, err := d.store.HeightOfPayload(commitment)
-	return h, missing(err)
+	return h, translateNotFound(err)
 }
 
 // Search implements Archive.
@@ -242,7 +243,7 @@ func (d *Disk) Search(context.Context, Query) ([]Found, error) { return nil, Err
 // Table implements Archive.
 func (d *Disk) Table(_ context.Context, e types.Epoch) ([]byte, error) {
 	table, err := d.store.Table(e)
-	return table, missing(err)
+	return table, translateNotFound(err)
 }
 
 // PutTable implements Archive.

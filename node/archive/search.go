@@ -2,20 +2,20 @@ package archive
 
 import "github.com/espresso-avs/espresso/core/types"
 
-// Query asks for the kept transactions of a namespace.
+// Query selects retained transactions of one namespace.
 type Query struct {
 	Namespace types.NamespaceID
-	Sender    []byte       // how they begin, at most 32 bytes; empty: any
-	From      types.Height // the first block
-	Index     int          // in the namespace, of the first transaction in that block
-	Until     types.Height // behind the last block
+	Sender    []byte       // required prefix of up to 32 bytes, or empty for any
+	From      types.Height // first height, inclusive
+	Index     int          // first index within the namespace at height From
+	Until     types.Height // last height, exclusive
 	Limit     int
 }
 
-// Found is a transaction and where it stands.
+// Found is one result of a search.
 type Found struct {
 	Height      types.Height
-	Index       int // in its namespace
+	Index       int // within its namespace
 	TimestampMs uint64
 	Hash        types.Hash
 	Size        int

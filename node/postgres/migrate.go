@@ -10,12 +10,12 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// migrations have numbers from 1 on and never change once released; what is new comes as the next one.
+// migrations holds the schema migrations, numbered from 1. Never edit a released migration. Add a new one instead.
 //
 //go:embed migrations/*.sql
 var migrations embed.FS
 
-// migrationLock is held while the schema changes: several nodes may start at once.
+// migrationLock is the advisory lock that is held during a migration, because several nodes may start at once.
 const migrationLock = 0x65737072657373 // "espress"
 
 // migrationTimeout limits one migration, which may have to index a large table.
@@ -23,7 +23,7 @@ const migrationTimeout = 24 * time.Hour
 
 var errNewerSchema = errors.New("a newer release wrote the database")
 
-// migrate brings the schema to this program's version, each step in a transaction of its own.
+// migrate upgrades the schema to this release's version, with one transaction per migration.
 func (a *Archive) migrate(ctx context.Context) error {
 	files, err := migrations.ReadDir("migrations")
 	if err != nil {

@@ -1,12 +1,12 @@
-// Package postgres keeps the archive of a node without stake in PostgreSQL, for teams that query it: the API's answers
-// come from the same tables as everybody's SQL (migrations/). A namespace, a time, a height, a hash or the first bytes
-// of a transaction, where a rollup may put its sender, find transactions by an index.
+// Package postgres stores a full node's archive in PostgreSQL, for teams that want to query it with SQL. The API reads
+// the same tables, which are defined in migrations/. Transactions are indexed by namespace, time, height, hash and
+// their first bytes, where a rollup can put the sender.
 //
-// Several nodes may have one database: each block is written once, by who comes first, and all serve it. Others read
-// with a role that may only select. Everything of a block, its payload included, stands in the database, so that one
-// backup and one replica have all of it.
+// Several nodes can share one database. The first node to fetch a block writes it, and all of them serve it. Other
+// applications should use a read-only role. The database contains complete blocks, including payloads, so a backup or a
+// replica has all the data.
 //
-// The connection string has a password. It comes from a file or the environment, and no error repeats it.
+// The connection string contains a password, so it is read from a file or the environment and never appears in errors.
 package postgres
 
 import (
@@ -26,7 +26,7 @@ import (
 // EnvURL is the environment variable with the connection string.
 const EnvURL = "ESPRESSO_POSTGRES_URL"
 
-// Archive is a chain in a database.
+// Archive is an archive.Archive in a PostgreSQL database.
 type Archive struct {
 	pool     *pgxpool.Pool
 	timeouts lockTimeouts
@@ -35,13 +35,14 @@ type Archive struct {
 
 var _ archive.Archive = (*Archive)(nil)
 
-// ReadURL is the connection string in a file, or in the environment when no file is named.
+// ReadURL reads the connection string from file, or from the environment variable EnvURL if file is empty.
 func ReadURL(file string) (string, error) {
 	if file == "" {
 		if url := os.Getenv(EnvURL); url != "" {
 			return url, nil
 		}
-		return "", errors.New("postgres: name a file with the connection string in postgres.url_file, or set " + EnvURL)
+		return "", errors.New("postgres: no connection string: put it in a file and set postgres.url_file, or set " +
+			EnvURL)
 	}
 	raw, err := os.ReadFile(file)
 	if err != nil {
@@ -66,8 +67,8 @@ func Open(ctx context.Context, url string) (*Archive, error) {
 // come before all other calls.
 func New(ctx context.Context, url string) (*Archive, error) {
 	cfg, err := pgxpool.ParseConfig(url)
-	if err != nil { // its text repeats parts of the string
-		return nil, errors.New("postgres: the connection string cannot be read: write " +
+	if err != nil { // do not wrap the error, because it can contain the password
+		return nil, errors.New("postgres: invalid connection string: use the form " +
 			"postgres://user:password@host:5432/database")
 	}
 	// The driver's default mode creates named prepared statements. These belong to one server connection, and a pooler
@@ -96,7 +97,7 @@ func (a *Archive) prepare(ctx context.Context) error {
 		a.migrated.Store(true)
 		return nil
 	case isTemporary(err):
-		return named("postgres", err)
+		return translateError("postgres", err)
 	default:
 		return fmt.Errorf("postgres: %w", err)
 	}
@@ -108,9 +109,9 @@ func (a *Archive) Close() error {
 	return nil
 }
 
-// named translates the driver's errors into the archive's. Once the node has started, it retries after every error of
-// the server or the network.
-func named(what string, err error) error {
+// translateError converts the driver's errors into the archive's. Once the node has started, it retries after every
+// error of the server or the network.
+func translateError(what string, err error) error {
 	switch {
 	case err == nil:
 		return nil

@@ -17,7 +17,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/api/apitest"
 )
 
-// blocks are a chain's, ready to be kept: two senders, of whom each writes into two namespaces in every block.
+// blocks returns archive entries in which each of two senders writes to two namespaces in every block.
 func blocks(t testing.TB, count int) ([]archive.Entry, *types.Checkpoint) {
 	t.Helper()
 	c := apitest.NewChain(t, 1, 1)
@@ -52,8 +52,8 @@ func open(t testing.TB, url string) *postgres.Archive {
 	return a
 }
 
-// TestTransactionsAreFoundWithSQL: by namespace, sender, time and height, with their bytes.
-func TestTransactionsAreFoundWithSQL(t *testing.T) {
+// Transactions and their bytes can be found by namespace, sender, time and height.
+func TestArchiveIsQueryableWithSQL(t *testing.T) {
 	url := pgtest.Start(t).New(t)
 	entries, final := blocks(t, 20)
 	if err := open(t, url).Append(t.Context(), entries, final); err != nil {
@@ -80,8 +80,8 @@ func TestTransactionsAreFoundWithSQL(t *testing.T) {
 	}
 }
 
-// TestOneOfTwoNodesWritesABlock: the other is told, and finds it there.
-func TestOneOfTwoNodesWritesABlock(t *testing.T) {
+// The second node gets ErrMoved, and can then read the block.
+func TestAppendWritesEachBlockOnce(t *testing.T) {
 	url := pgtest.Start(t).New(t)
 	first, second := open(t, url), open(t, url)
 	entries, final := blocks(t, 10)
@@ -100,7 +100,7 @@ func TestOneOfTwoNodesWritesABlock(t *testing.T) {
 	}
 }
 
-func TestANewerSchemaIsLeftAsItIs(t *testing.T) {
+func TestOpenRejectsNewerSchema(t *testing.T) {
 	url := pgtest.Start(t).New(t)
 	if err := open(t, url).Close(); err != nil {
 		t.Fatal(err)
@@ -118,7 +118,7 @@ func TestANewerSchemaIsLeftAsItIs(t *testing.T) {
 	}
 }
 
-func TestNoErrorRepeatsThePassword(t *testing.T) {
+func TestOpenErrorsOmitPassword(t *testing.T) {
 	for _, url := range []string{"postgres://me:hunter2@/db?host=/nowhere&sslmode=disable",
 		"postgres://me:hunter2@%zz/db",
 		"host=/nowhere password=hunter2 port=x", "hunter2"} {

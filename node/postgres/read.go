@@ -27,7 +27,7 @@ func (a *Archive) Tip(ctx context.Context) (*archive.Tip, error) {
 	if errors.Is(err, pgx.ErrNoRows) {
 		return nil, nil
 	}
-	return tip, named("end of the chain", err)
+	return tip, translateError("read the tip", err)
 }
 
 func readTip(ctx context.Context, from querier, lock string) (*archive.Tip, error) {
@@ -54,7 +54,7 @@ func (a *Archive) Block(ctx context.Context, h types.Height) (*types.Block, erro
 	defer cancel()
 	var body []byte
 	if err := a.pool.QueryRow(ctx, "select body from blocks where height = $1", int64(h)).Scan(&body); err != nil {
-		return nil, named(fmt.Sprintf("block at height %d", h), err)
+		return nil, translateError(fmt.Sprintf("block at height %d", h), err)
 	}
 	return types.DecodeBlock(body)
 }
@@ -65,10 +65,10 @@ func (a *Archive) HeightOf(ctx context.Context, block types.Hash) (types.Height,
 	defer cancel()
 	var h int64
 	err := a.pool.QueryRow(ctx, "select height from blocks where hash = $1", block[:]).Scan(&h)
-	return types.Height(h), named(fmt.Sprintf("block %s", block), err)
+	return types.Height(h), translateError(fmt.Sprintf("block %s", block), err)
 }
 
-// Path implements archive.Archive. One query reads all that the path is made of.
+// Path implements archive.Archive. It reads all nodes of the path in one query.
 func (a *Archive) Path(ctx context.Context, h, anchor types.Height) ([]types.Hash, error) {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
@@ -92,7 +92,7 @@ func (a *Archive) Path(ctx context.Context, h, anchor types.Height) ([]types.Has
 		left join tree t on n.level > 0 and t.level = n.level and t.place = n.place
 		left join blocks b on n.level = 0 and b.height = n.place`, levels, places)
 	if err != nil {
-		return nil, named("tree of blocks", err)
+		return nil, translateError("block tree", err)
 	}
 	nodes := map[node]types.Hash{}
 	var level int16
@@ -100,7 +100,7 @@ func (a *Archive) Path(ctx context.Context, h, anchor types.Height) ([]types.Has
 	var hash []byte
 	if _, err := pgx.ForEachRow(found, []any{&level, &place, &hash}, func() error {
 		if len(hash) != len(types.Hash{}) {
-			return fmt.Errorf("tree of blocks, level %d, place %d: %w", level, place, archive.ErrNotFound)
+			return fmt.Errorf("block tree, level %d, position %d: %w", level, place, archive.ErrNotFound)
 		}
 		value := types.Hash(hash)
 		if level == 0 {
@@ -111,7 +111,7 @@ func (a *Archive) Path(ctx context.Context, h, anchor types.Height) ([]types.Has
 	}); errors.Is(err, archive.ErrNotFound) {
 		return nil, err
 	} else if err != nil {
-		return nil, named("tree of blocks", err)
+		return nil, translateError("block tree", err)
 	}
 	return types.TreePath(uint64(anchor), uint64(h), func(level int, place uint64) (types.Hash, error) {
 		return nodes[node{level, place}], nil
@@ -129,11 +129,11 @@ func (a *Archive) Data(ctx context.Context, b *types.Block) (*archive.Data, erro
 		return &archive.Data{Raw: raw}, nil
 	}
 	if !errors.Is(err, pgx.ErrNoRows) {
-		return nil, named(what, err)
+		return nil, translateError(what, err)
 	}
 	found, err := a.pool.Query(ctx, "select namespace, proof from parts where height = $1", int64(b.Height))
 	if err != nil {
-		return nil, named(what, err)
+		return nil, translateError(what, err)
 	}
 	parts := map[types.NamespaceID][]byte{}
 	var ns int64
@@ -142,7 +142,7 @@ func (a *Archive) Data(ctx context.Context, b *types.Block) (*archive.Data, erro
 		parts[types.NamespaceID(ns)] = append([]byte{}, proof...)
 		return nil
 	}); err != nil {
-		return nil, named(what, err)
+		return nil, translateError(what, err)
 	}
 	if len(parts) > 0 {
 		return &archive.Data{Parts: parts}, nil
@@ -154,7 +154,7 @@ func (a *Archive) Data(ctx context.Context, b *types.Block) (*archive.Data, erro
 	return &archive.Data{BadEncoding: bad}, err
 }
 
-// certificate reads one column; nil: there is none.
+// certificate reads one column of the certificates table. It returns nil if there is no value.
 func (a *Archive) certificate(ctx context.Context, column string, e types.Epoch, commitment types.Hash) (b []byte,
 	err error) {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
@@ -164,7 +164,7 @@ func (a *Archive) certificate(ctx context.Context, column string, e types.Epoch,
 	if errors.Is(err, pgx.ErrNoRows) {
 		return nil, nil
 	}
-	return b, named(column, err)
+	return b, translateError(column, err)
 }
 
 // Soundness implements archive.Archive.
@@ -192,7 +192,7 @@ func (a *Archive) Transaction(ctx context.Context, tx types.Hash) (*archive.Loca
 	err := a.pool.QueryRow(ctx, `select height, namespace, index from transactions where hash = $1
 		order by height limit 1`, tx[:]).Scan(&height, &ns, &index)
 	return &archive.Location{Height: types.Height(height), Namespace: types.NamespaceID(ns), Index: int(index)},
-		named(fmt.Sprintf("transaction %s", tx), err)
+		translateError(fmt.Sprintf("transaction %s", tx), err)
 }
 
 // Table implements archive.Archive.
@@ -200,5 +200,5 @@ func (a *Archive) Table(ctx context.Context, e types.Epoch) (body []byte, err er
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 	err = a.pool.QueryRow(ctx, "select body from stake_tables where epoch = $1", int64(e)).Scan(&body)
-	return body, named(fmt.Sprintf("stake table of epoch %d", e), err)
+	return body, translateError(fmt.Sprintf("stake table of epoch %d", e), err)
 }

@@ -18,13 +18,13 @@ func (a *Archive) HeightOfPayload(ctx context.Context, commitment types.Hash) (t
 	var h int64
 	err := a.pool.QueryRow(ctx, `select height from blocks where substring(body from 106 for 32) = $1
 		order by height limit 1`, commitment[:]).Scan(&h)
-	return types.Height(h), named(fmt.Sprintf("payload %s", commitment), err)
+	return types.Height(h), translateError(fmt.Sprintf("payload %s", commitment), err)
 }
 
-// startBytes of a transaction are given with it.
+// startBytes is the number of leading bytes of a transaction in a search result.
 const startBytes = 96
 
-// Search implements archive.Archive. Of a large payload only the pieces with the transactions are read.
+// Search implements archive.Archive. It reads only the parts of a payload that contain the results.
 func (a *Archive) Search(ctx context.Context, q archive.Query) ([]archive.Found, error) {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
@@ -34,7 +34,7 @@ func (a *Archive) Search(ctx context.Context, q archive.Query) ([]archive.Found,
 		where, args = "and sender = $7", append(args, q.Sender)
 	case len(q.Sender) > 0:
 		where, args = "and sender >= $7", append(args, q.Sender)
-		if end := behind(q.Sender); end != nil {
+		if end := prefixEnd(q.Sender); end != nil {
 			where, args = where+" and sender < $8", append(args, end)
 		}
 	}
@@ -45,7 +45,7 @@ func (a *Archive) Search(ctx context.Context, q archive.Query) ([]archive.Found,
 		from (select * from transactions where namespace = $1 and (height, index) >= ($2, $3) and height < $4 `+where+`
 			order by height, index limit $5) t order by t.height, t.index`, args...)
 	if err != nil {
-		return nil, named("search", err)
+		return nil, translateError("search", err)
 	}
 	found, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (f archive.Found, err error) {
 		var height int64
@@ -57,11 +57,11 @@ func (a *Archive) Search(ctx context.Context, q archive.Query) ([]archive.Found,
 		copy(f.Hash[:], hash)
 		return f, err
 	})
-	return found, named("search", err)
+	return found, translateError("search", err)
 }
 
-// behind is the smallest text above all that begin with this one; nil: there is none.
-func behind(prefix []byte) []byte {
+// prefixEnd returns the smallest byte string that sorts after all strings with this prefix, or nil if there is none.
+func prefixEnd(prefix []byte) []byte {
 	end := append([]byte(nil), prefix...)
 	for i := len(end) - 1; i >= 0; i-- {
 		if end[i]++; end[i] != 0 {

@@ -12,16 +12,16 @@ import (
 	"github.com/espresso-avs/espresso/node/archive"
 )
 
-// senderBytes of a transaction are indexed.
+// senderBytes is the number of leading bytes of a transaction that are indexed.
 const senderBytes = 32
 
-// rows are what a batch adds, table by table.
+// rows collects the rows that one Append inserts, by table.
 type rows struct {
 	blocks, tree, payloads, parts, transactions [][]any
 	certificates                                pgx.Batch
 }
 
-// Append implements archive.Archive. The row of the tip is locked first, so one node at a time writes.
+// Append implements archive.Archive. It locks the tip's row first, so that only one node writes at a time.
 func (a *Archive) Append(ctx context.Context, entries []archive.Entry, final *types.Checkpoint) error {
 	if len(entries) == 0 {
 		return nil
@@ -51,10 +51,10 @@ func (a *Archive) Append(ctx context.Context, entries []archive.Entry, final *ty
 			types.EncodeCheckpoint(final))
 		return err
 	})
-	return named(fmt.Sprintf("write from height %d on", first), err)
+	return translateError(fmt.Sprintf("write blocks starting at height %d", first), err)
 }
 
-// entry gathers the rows of a block.
+// entry adds the rows for one block.
 func (r *rows) entry(e *archive.Entry, before types.Tree, tip *archive.Tip) error {
 	b := e.Block
 	height, at := int64(b.Height), time.UnixMilli(int64(b.Header.TimestampMs))
@@ -62,7 +62,7 @@ func (r *rows) entry(e *archive.Entry, before types.Tree, tip *archive.Tip) erro
 	r.blocks = append(r.blocks, []any{height, hash[:], at, int64(b.Slot.Epoch), int64(b.Header.L1.Number),
 		int64(b.Header.PayloadSize), types.EncodeBlock(b)})
 	for level, node := range before.Completes(hash) {
-		if level > 0 { // a leaf is made of the block's hash
+		if level > 0 { // leaves are computed from the block hash instead
 			r.tree = append(r.tree, []any{int16(level), height >> level, node[:]})
 		}
 	}
@@ -131,7 +131,7 @@ func (a *Archive) AddSoundness(ctx context.Context, certs []*types.AvailabilityC
 	for _, c := range certs {
 		add.certificate(c)
 	}
-	return named("store soundness certificates", a.write(ctx, writeTimeout, add.write))
+	return translateError("store soundness certificates", a.write(ctx, writeTimeout, add.write))
 }
 
 // Prune implements archive.Archive.
@@ -144,7 +144,7 @@ func (a *Archive) Prune(ctx context.Context, keep types.Height) error {
 		}
 		return nil
 	})
-	return named(fmt.Sprintf("prune below height %d", keep), err)
+	return translateError(fmt.Sprintf("prune below height %d", keep), err)
 }
 
 // PutTable implements archive.Archive.
@@ -154,5 +154,5 @@ func (a *Archive) PutTable(ctx context.Context, e types.Epoch, table []byte) err
 			int64(e), table)
 		return err
 	})
-	return named(fmt.Sprintf("stake table of epoch %d", e), err)
+	return translateError(fmt.Sprintf("stake table of epoch %d", e), err)
 }

@@ -4,15 +4,15 @@ package pgtest
 
 import "testing"
 
-// Server is a running one.
+// Server is a placeholder on platforms other than Unix.
 type Server struct{}
 
-// New makes an empty database and gives its connection string.
+// New returns an empty string. It is never reached, because Start skips the test.
 func (*Server) New(testing.TB) string { return "" }
 
 // Start skips the test.
 func Start(t testing.TB) *Server {
 	t.Helper()
-	t.Skip("left out: PostgreSQL is started on Unix alone")
+	t.Skip("the PostgreSQL test server requires Unix")
 	return nil
 }

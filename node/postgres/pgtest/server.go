@@ -1,7 +1,7 @@
 //go:build unix
 
-// Package pgtest starts a PostgreSQL server for a test, with the programs that the machine has: on a socket in a
-// temporary directory, reachable by nobody else, and gone with the test.
+// Package pgtest starts a PostgreSQL server for a test, using the installed binaries. The server only listens on a Unix
+// socket in a temporary directory, and is removed when the test ends.
 package pgtest
 
 import (
@@ -18,7 +18,7 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// Server is a running one.
+// Server is a PostgreSQL server for one test.
 type Server struct {
 	dir       string
 	databases int
@@ -27,12 +27,12 @@ type Server struct {
 	process   *exec.Cmd // nil while the server is stopped
 }
 
-// URL is the connection string of a database.
+// url returns the connection string of a database.
 func (s *Server) url(database string) string {
 	return "host=" + s.dir + " user=espresso dbname=" + database + " sslmode=disable"
 }
 
-// New makes an empty database and gives its connection string.
+// New creates an empty database and returns its connection string.
 func (s *Server) New(t testing.TB) string {
 	t.Helper()
 	s.databases++
@@ -48,14 +48,14 @@ func (s *Server) New(t testing.TB) string {
 	return s.url(name)
 }
 
-// Start starts a server that ends with the test, or skips the test when the machine has none.
+// Start starts a server that stops when the test ends. It skips the test if PostgreSQL is not installed.
 func Start(t testing.TB) *Server {
 	t.Helper()
 	bin := find()
 	if bin == "" {
-		t.Skip("left out: PostgreSQL is not installed (Debian: apt install postgresql)")
+		t.Skip("PostgreSQL is not installed (Debian: apt install postgresql)")
 	}
-	dir, err := os.MkdirTemp("", "pg") // t.TempDir is long for a socket, and closed to the server's user
+	dir, err := os.MkdirTemp("", "pg") // t.TempDir is too long for a socket path, and private
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -112,7 +112,7 @@ func (s *Server) start(t testing.TB, cmd *exec.Cmd) {
 	}
 }
 
-// find is the directory of the server's programs: Debian has them beside the path.
+// find returns the directory of the PostgreSQL binaries, or an empty string. On Debian, it is not in PATH.
 func find() string {
 	places, _ := filepath.Glob("/usr/lib/postgresql/*/bin")
 	if initdb, err := exec.LookPath("initdb"); err == nil {
@@ -126,7 +126,8 @@ func find() string {
 	return ""
 }
 
-// serverUser gives the directory to somebody else when root runs the test: PostgreSQL refuses to be root.
+// serverUser selects an unprivileged user and makes it the owner of dir if the test runs as root, because PostgreSQL
+// does not run as root.
 func serverUser(t testing.TB, dir string) *syscall.SysProcAttr {
 	if os.Getuid() != 0 {
 		return nil
@@ -143,11 +144,11 @@ func serverUser(t testing.TB, dir string) *syscall.SysProcAttr {
 		}
 		return &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: uint32(uid), Gid: uint32(gid)}}
 	}
-	t.Skip("left out: root may not run PostgreSQL, and there is no user postgres or nobody")
+	t.Skip("PostgreSQL cannot run as root, and neither the user postgres nor the user nobody exists")
 	return nil
 }
 
-// await waits until the server answers.
+// await waits until the server accepts connections.
 func (s *Server) await(t testing.TB, url string) {
 	t.Helper()
 	tick := time.NewTicker(20 * time.Millisecond)
@@ -158,6 +159,6 @@ func (s *Server) await(t testing.TB, url string) {
 			return
 		}
 	}
-	said, _ := os.ReadFile(filepath.Join(s.dir, "log"))
-	t.Fatalf("PostgreSQL does not start:\n%s", said)
+	output, _ := os.ReadFile(filepath.Join(s.dir, "log"))
+	t.Fatalf("PostgreSQL did not start:\n%s", output)
 }
