@@ -8,7 +8,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// benchCode runs with the code of n equal operators, its encoder, and payloads of 1, 5, 16 and 64 MB.
+// benchCode runs a benchmark for several committee sizes with equal weights, and payloads of 1, 5, 16 and 64 MB.
 func benchCode(b *testing.B, run func(b *testing.B, l *Layer, enc *savoiardi.Encoder, payload []byte)) {
 	for _, n := range []int{16, 64, 256} {
 		for _, mb := range []int{1, 5, 16, 64} {
@@ -36,7 +36,7 @@ func benchCode(b *testing.B, run func(b *testing.B, l *Layer, enc *savoiardi.Enc
 	}
 }
 
-// BenchmarkEncodeAllCores is encode, hash and commit, everything kept, on all cores.
+// BenchmarkEncodeAllCores encodes, hashes and commits to a payload on all cores, retaining all shards.
 func BenchmarkEncodeAllCores(b *testing.B) {
 	benchCode(b, func(b *testing.B, l *Layer, enc *savoiardi.Encoder, payload []byte) {
 		for b.Loop() {
@@ -47,8 +47,7 @@ func BenchmarkEncodeAllCores(b *testing.B) {
 	})
 }
 
-// BenchmarkRecoverAllCores decodes from parity alone, encodes again and compares, on all cores; the shares were
-// verified before.
+// BenchmarkRecoverAllCores decodes a payload from verified parity shards, re-encodes it and compares, on all cores.
 func BenchmarkRecoverAllCores(b *testing.B) {
 	benchCode(b, func(b *testing.B, l *Layer, enc *savoiardi.Encoder, payload []byte) {
 		params := enc.Params()

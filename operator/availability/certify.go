@@ -5,25 +5,25 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// Certifier adds Availability signatures up. Immutable.
+// Certifier aggregates Availability signatures into certificates. It is immutable.
 type Certifier struct {
 	separator types.Hash
 	crypto    verify.Crypto
 }
 
-// NewCertifier makes one for a domain.
+// NewCertifier returns a Certifier for a signature domain.
 func NewCertifier(domain types.Domain, crypto verify.Crypto) *Certifier {
 	return &Certifier{domain.Separator(), crypto}
 }
 
-// Claim is what verification needs of a certificate.
+// Claim returns the signature check that verifies cert. It does not check the signers' weight.
 func (c *Certifier) Claim(com verify.Committee, cert *types.AvailabilityCert) verify.Claim {
 	digest := types.Digest(c.separator, types.Availability{Epoch: cert.Epoch, Payload: cert.Payload})
 	return verify.Claim{Committee: com, Signers: cert.Signers, Digest: digest, Sig: cert.Sig}
 }
 
-// Sum is the certificate of signatures of distinct signers under one statement, verified once; or the bad ones among
-// them, found by bisection.
+// Sum aggregates signatures of one statement by distinct signers, and verifies the aggregate. If it is invalid, Sum
+// returns no certificate and the invalid signatures, which it finds by bisection.
 func (c *Certifier) Sum(com verify.Committee,
 	shares []types.Signed[types.Availability]) (*types.AvailabilityCert, []types.Signed[types.Availability]) {
 	if cert := c.sum(com, shares); cert != nil {
@@ -32,8 +32,7 @@ func (c *Certifier) Sum(com verify.Committee,
 	return nil, c.bisect(com, shares)
 }
 
-// Add is the certificate of signatures that nobody has verified; nil when one of them is no point of the curve, or
-// there are none.
+// Add aggregates signatures without verifying them. It returns nil if there are none, or if one is not a curve point.
 func (c *Certifier) Add(shares []types.Signed[types.Availability]) *types.AvailabilityCert {
 	if len(shares) == 0 {
 		return nil
@@ -50,7 +49,7 @@ func (c *Certifier) Add(shares []types.Signed[types.Availability]) *types.Availa
 	return cert
 }
 
-// sum is nil when one of the signatures is bad.
+// sum returns the verified aggregate, or nil if it is invalid.
 func (c *Certifier) sum(com verify.Committee, shares []types.Signed[types.Availability]) *types.AvailabilityCert {
 	if cert := c.Add(shares); cert != nil && c.crypto.Verify(c.Claim(com, cert)) == nil {
 		return cert
@@ -58,8 +57,8 @@ func (c *Certifier) sum(com verify.Committee, shares []types.Signed[types.Availa
 	return nil
 }
 
-// bisect finds the bad ones: a sum that holds has none in it (up to colluders whose errors cancel, who both signed
-// then).
+// bisect returns the invalid signatures. It treats a subset with a valid aggregate as valid. Two colluding signers
+// could make their errors cancel out, but then both have effectively signed the statement.
 func (c *Certifier) bisect(com verify.Committee,
 	shares []types.Signed[types.Availability]) []types.Signed[types.Availability] {
 	if len(shares) == 0 || c.sum(com, shares) != nil {

@@ -14,40 +14,40 @@ import (
 	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
-// The long run of G11 in docs/verification.md is `go test ./operator/availability -run TestClaim1 -timeout 0 -blocks
+// For the long run in docs/verification.md, use `go test ./operator/availability -run TestClaim1 -timeout 0 -blocks
 // 1000000`.
 var (
 	blocks = flag.Int("blocks", testsize.Choose(1000, 200), "blocks of TestClaim1")
 	seed   = flag.Uint64("seed", 1, "seed of TestClaim1")
 )
 
-// fault is what a byzantine or crashed operator, or the relay, does with a request.
-func (w *cluster) fault(rng *rand.Rand, honest func(ctx context.Context, raw []byte) ([]byte, error)) behaviour {
+// fault returns a random way in which a Byzantine or crashed operator, or the relay, handles requests.
+func (c *cluster) fault(rng *rand.Rand, honest func(ctx context.Context, raw []byte) ([]byte, error)) behaviour {
 	switch kind := rng.IntN(5); kind {
 	case 0:
 		return crashed
 	case 1:
 		return hanging
-	case 2: // knows nothing
+	case 2: // responds with "not found"
 		return func(context.Context, []byte) ([]byte, error) { return notFound(), nil }
-	default: // lies: one bit, or the length
+	default: // corrupts one bit or the length
 		at, bit, cut := rng.Uint64(), byte(1)<<rng.IntN(8), kind == 3 && rng.IntN(2) == 0
 		return func(ctx context.Context, raw []byte) ([]byte, error) {
-			answer, err := honest(ctx, raw)
-			if err != nil || len(answer) == 0 {
-				return answer, err
+			response, err := honest(ctx, raw)
+			if err != nil || len(response) == 0 {
+				return response, err
 			}
-			answer = bytes.Clone(answer)
+			response = bytes.Clone(response)
 			if cut {
-				return answer[:at%uint64(len(answer))], nil
+				return response[:at%uint64(len(response))], nil
 			}
-			answer[at%uint64(len(answer))] ^= bit
-			return answer, nil
+			response[at%uint64(len(response))] ^= bit
+			return response, nil
 		}
 	}
 }
 
-// pick chooses operators at random while their stake stays below a third, not among the spared ones.
+// pick selects random operators that are not in spare, and that together have less than a third of the stake.
 func pick(rng *rand.Rand, weights []types.Weight, spare map[int]bool) map[int]bool {
 	total, stake, out := types.Weight(0), types.Weight(0), map[int]bool{}
 	for _, w := range weights {
@@ -62,13 +62,13 @@ func pick(rng *rand.Rand, weights []types.Weight, spare map[int]bool) map[int]bo
 	return out
 }
 
-// Claims 1 and 3 in docs/tiramisu.md over random committees, payloads and faults, with the relay gone or lying and the
-// committee among the faulty: whatever a quorum voted for is retrieved bit for bit by every honest operator with any f
-// of the stake gone, crashed, hanging and lying together; and after repair with any f more. Nobody ever gets a wrong
-// byte, and nobody honest is blamed.
+// This checks claims 1 and 3 in docs/tiramisu.md with random committees, payloads and faults. The relay is offline or
+// dishonest, and the DA committee can be faulty. Every honest operator must retrieve exactly the payload that a quorum
+// voted for, while any f of the stake crashes, hangs or lies. After repair, that must still hold if a further f fails.
+// No operator may return wrong data or report an honest operator.
 func TestClaim1EveryDecidedPayloadIsRetrieved(t *testing.T) {
 	for begin := 0; begin < *blocks; begin += 10 {
-		synctest.Test(t, func(t *testing.T) { // an epoch
+		synctest.Test(t, func(t *testing.T) { // one epoch
 			rng := rand.New(rand.NewPCG(*seed, uint64(begin)))
 			weights := make([]types.Weight, 4+rng.IntN(12))
 			for i := range weights {
@@ -82,106 +82,107 @@ func TestClaim1EveryDecidedPayloadIsRetrieved(t *testing.T) {
 	}
 }
 
-func (w *cluster) claim1(rng *rand.Rand, block int) {
-	w.t.Helper()
-	w.reset()
-	proposer := types.OperatorIndex(rng.IntN(len(w.layers)))
-	b, d, data := w.propose(proposer, 1+rng.IntN(3000))
-	gone := pick(rng, w.weights, nil)
-	w.vote(rng, b, d, gone)
+func (c *cluster) claim1(rng *rand.Rand, block int) {
+	c.t.Helper()
+	c.reset()
+	proposer := types.OperatorIndex(rng.IntN(len(c.layers)))
+	b, d, data := c.propose(proposer, 1+rng.IntN(3000))
+	gone := pick(rng, c.weights, nil)
+	c.vote(rng, b, d, gone)
 	for i := range gone {
-		w.act(w.fault(rng, w.layers[i].Serve), types.OperatorIndex(i))
+		c.act(c.fault(rng, c.layers[i].Serve), types.OperatorIndex(i))
 	}
 	document := encodePayload(&Data{Payload: data, Namespaces: b.Namespaces})
-	w.relay.set(w.fault(rng, func(context.Context, []byte) ([]byte, error) { return document, nil }))
-	if rng.IntN(2) == 0 { // what the certificate says is no promise
-		b.DA = &types.AvailabilityCert{Signers: types.NewBitmap(types.OperatorIndex(rng.IntN(len(w.layers))),
-			types.OperatorIndex(rng.IntN(len(w.layers))))}
+	c.relay.setDefault(c.fault(rng, func(context.Context, []byte) ([]byte, error) { return document, nil }))
+	if rng.IntN(2) == 0 { // the signers of the DA certificate may not have the payload
+		b.DA = &types.AvailabilityCert{Signers: types.NewBitmap(types.OperatorIndex(rng.IntN(len(c.layers))),
+			types.OperatorIndex(rng.IntN(len(c.layers))))}
 	}
 	retrieve := func(i int) {
-		got, err := w.layers[i].Retrieve(w.t.Context(), b)
+		got, err := c.layers[i].Retrieve(c.t.Context(), b)
 		if err != nil || !got.Sound || !bytes.Equal(got.Payload, data) {
-			w.t.Fatalf("seed %d, block %d: weights %v without %v, operator %d: %v", *seed, block, w.weights, gone, i,
+			c.t.Fatalf("seed %d, block %d: weights %v without %v, operator %d: %v", *seed, block, c.weights, gone, i,
 				err)
 		}
 	}
-	for i := range w.layers {
+	for i := range c.layers {
 		if !gone[i] {
 			retrieve(i)
-			delete(w.stores[i].payloads, key{testEpoch, b.Header.Payload}) // the next one needs the shares again
-			w.layers[i].recent = nil
+			delete(c.stores[i].payloads, key{testEpoch, b.Header.Payload}) // force the next operator to use shares too
+			c.layers[i].recent = nil
 		}
 	}
-	more := pick(rng, w.weights, gone)
+	more := pick(rng, c.weights, gone)
 	for i := range more {
-		w.act([]behaviour{crashed, hanging}[rng.IntN(2)], types.OperatorIndex(i))
+		c.act([]behaviour{crashed, hanging}[rng.IntN(2)], types.OperatorIndex(i))
 	}
-	for i := range w.layers {
+	for i := range c.layers {
 		if !gone[i] && !more[i] {
 			retrieve(i)
 			break
 		}
 	}
-	for r := range w.reasons() {
+	for r := range c.reasons() {
 		if r.from != RelayIndex && !gone[int(r.from)] {
-			w.t.Fatalf("seed %d, block %d: honest operator %d was blamed for %s", *seed, block, r.from, r.reason)
+			c.t.Fatalf("seed %d, block %d: honest operator %d was blamed for %s", *seed, block, r.from, r.reason)
 		}
 	}
-	time.Sleep(time.Hour) // penalties pass
+	time.Sleep(time.Hour) // let penalties expire
 }
 
-// vote gives shares to a quorum only: those that are gone first, so that as few honest operators as possible hold one.
-func (w *cluster) vote(rng *rand.Rand, b *types.Block, d *Dispersal, gone map[int]bool) {
-	w.t.Helper()
+// vote gives shares to a minimal quorum. It starts with the faulty operators, so that as few honest ones as possible
+// hold a share.
+func (c *cluster) vote(rng *rand.Rand, b *types.Block, d *Dispersal, gone map[int]bool) {
+	c.t.Helper()
 	total, stake := types.Weight(0), types.Weight(0)
-	for i, weight := range w.weights {
+	for i, weight := range c.weights {
 		total += weight
 		if gone[i] {
 			stake += weight
 		}
 	}
-	for _, i := range rng.Perm(len(w.weights)) {
+	for _, i := range rng.Perm(len(c.weights)) {
 		if gone[i] || 3*stake > 2*total {
 			continue
 		}
-		stake += w.weights[i]
-		if err := w.layers[i].Accept(w.t.Context(), b, d.Share(types.OperatorIndex(i))); err != nil {
-			w.t.Fatal(err)
+		stake += c.weights[i]
+		if err := c.layers[i].Accept(c.t.Context(), b, d.Share(types.OperatorIndex(i))); err != nil {
+			c.t.Fatal(err)
 		}
 	}
-	for i := range w.layers { // the proposer holds no more than its vote says
+	for i := range c.layers { // the proposer also retains only its share
 		k := key{testEpoch, b.Header.Payload}
-		delete(w.stores[i].payloads, k)
-		w.layers[i].recent, w.layers[i].dispersals = nil, nil
+		delete(c.stores[i].payloads, k)
+		c.layers[i].recent, c.layers[i].dispersals = nil, nil
 	}
 	if 3*stake <= 2*total {
-		w.t.Fatal("no quorum")
+		c.t.Fatal("no quorum")
 	}
 }
 
-// reset makes everybody honest again.
-func (w *cluster) reset() {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.acts, w.reports, w.asked = map[types.OperatorIndex]behaviour{}, nil, nil
-	if w.relay == nil {
-		w.relay = newMemoryRelay()
-		for i, l := range w.layers {
+// reset makes all operators honest again.
+func (c *cluster) reset() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.acts, c.reports, c.asked = map[types.OperatorIndex]behaviour{}, nil, nil
+	if c.relay == nil {
+		c.relay = newMemoryRelay()
+		for i, l := range c.layers {
 			if i%2 == 0 {
-				l.cfg.Relay = w.relay
+				l.cfg.Relay = c.relay
 			}
 		}
 	}
 }
 
-// The claim needs its bound: with more than f gone, some payload is not retrieved. So the test above can fail.
+// If more than f of the stake is offline, retrieval can fail. This shows that the test above can detect a failure.
 func TestClaim1NeedsItsBound(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newCluster(t, equal(6)...)
 		b, d, _ := w.propose(0, 2000)
 		w.vote(rand.New(rand.NewPCG(1, 1)), b, d, map[int]bool{5: true})
 		held := 0
-		for i := range w.layers { // keep one holder of less than a third
+		for i := range w.layers { // the remaining holder has less than a third of the stake
 			if holds, err := w.layers[i].Holds(b); err == nil && holds {
 				if held++; held > 1 {
 					w.act(crashed, types.OperatorIndex(i))

@@ -6,9 +6,9 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Claim 2 in docs/tiramisu.md, in bytes on the wire: what a leader uploads does not grow with the operators. Without a
-// relay it is at most 3.9 payloads plus proofs; through a relay it is one payload and a few hundred bytes for each
-// member of the committee.
+// This checks claim 2 in docs/tiramisu.md by counting bytes sent: a leader's upload does not grow with the number of
+// operators. Without a relay, it is at most 3.9 payloads plus proofs. With a relay, it is one payload plus a few
+// hundred bytes per member of the DA committee.
 func TestClaim2UploadIsIndependentOfN(t *testing.T) {
 	const size = 400_000
 	for _, n := range []int{4, 16, 64} {
@@ -16,7 +16,7 @@ func TestClaim2UploadIsIndependentOfN(t *testing.T) {
 		for i := range weights {
 			weights[i] = types.Weight(100 + 37*i%91)
 		}
-		f := newDispatchCluster(t, 1, weights...) // no upload of whole payloads to the committee
+		f := newDispatchCluster(t, 1, weights...) // the budget is too small to send whole payloads
 		p, data := f.prepare(size)
 		if err := f.nodes[0].Send(t.Context(), p); err != nil {
 			t.Fatal(err)
@@ -49,7 +49,7 @@ func TestClaim2UploadIsIndependentOfN(t *testing.T) {
 	}
 }
 
-// A small payload goes to the committee whole, within the budget.
+// A small payload is sent in full to the DA committee, within the upload budget.
 func TestClaim2CommitteeStaysWithinItsBudget(t *testing.T) {
 	const size, budget = 100_000, 1 << 20
 	for _, n := range []int{4, 64} {
@@ -71,11 +71,11 @@ func TestClaim2CommitteeStaysWithinItsBudget(t *testing.T) {
 	}
 }
 
-// uploaded adds up what the leader sent.
-func (f *dispatchCluster) uploaded() (sum int) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	for _, n := range f.sent {
+// uploaded returns the number of bytes that the leader sent.
+func (c *dispatchCluster) uploaded() (sum int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, n := range c.sent {
 		sum += n
 	}
 	return sum

@@ -11,9 +11,9 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Claim 3 in docs/tiramisu.md, for what a voter takes: every corruption of a share, a table, a size or a commitment is
-// refused with its reason.
-func TestClaim3CorruptionIsRefusedWithItsReason(t *testing.T) {
+// This checks claim 3 in docs/tiramisu.md for voters: any corrupted share, table, size or commitment is rejected with
+// the matching reason.
+func TestClaim3CorruptionIsRejectedWithItsReason(t *testing.T) {
 	w := newCluster(t, 3, 4, 5, 6)
 	b, d, _ := w.propose(0, 20_000)
 	share := d.Share(2)
@@ -61,8 +61,8 @@ func TestClaim3CorruptionIsRefusedWithItsReason(t *testing.T) {
 	}
 }
 
-// Claim 3, for what a rollup takes: no byte of a namespace proof, its table or the header's words may change, and
-// nobody proves a namespace that is not there, or hides one that is.
+// This checks claim 3 for rollups: changing any byte of a namespace proof, its table or the header invalidates it. A
+// proof can neither add a namespace nor hide one.
 func TestClaim3NoNamespaceIsForged(t *testing.T) {
 	rng := rand.New(rand.NewPCG(3, 3))
 	w := newCluster(t, 3, 4, 5, 6)

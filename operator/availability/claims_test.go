@@ -10,9 +10,9 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Claim 2 in docs/tiramisu.md, by the shares alone: what a leader sends with its proposal is at most 3.9 payloads plus
-// proofs, whatever n is, and an operator of weight w downloads at most (3 w/W + 3/M) of the payload plus its proof
-// before it votes.
+// This checks claim 2 in docs/tiramisu.md for shares. A leader sends at most 3.9 payloads plus proofs with its
+// proposal, for any n. Before it votes, an operator of weight w downloads at most (3 w/W + 3/M) of the payload plus its
+// proof.
 func TestClaim2SharesAreBounded(t *testing.T) {
 	const size = 600_000
 	for n, granularity := range map[int]float64{4: 32, 16: 128, 40: 217, 100: 800} {
@@ -29,7 +29,7 @@ func TestClaim2SharesAreBounded(t *testing.T) {
 			t.Fatal(err)
 		}
 		payload, sent := float64(b.Header.PayloadSize), 0.0
-		padding := 64 * float64(params.N) // shards are whole columns
+		padding := 64 * float64(params.N) // shards are padded to whole columns
 		for i := range weights {
 			_, count := params.Range(types.OperatorIndex(i))
 			got := float64(len(d.Share(types.OperatorIndex(i))))
@@ -45,9 +45,9 @@ func TestClaim2SharesAreBounded(t *testing.T) {
 	}
 }
 
-// Retrieval of a large payload does not fall upon its proposer: operators serve each other shares, nobody much more
-// than one payload.
-func TestLargePayloadsAreRetrievedFromEverybody(t *testing.T) {
+// Operators serve each other shares of a large payload, so neither the proposer nor any other operator uploads much
+// more than one payload.
+func TestRetrieveSpreadsLoadForLargePayloads(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		weights := make([]types.Weight, 16)
 		for i := range weights {
@@ -59,11 +59,11 @@ func TestLargePayloadsAreRetrievedFromEverybody(t *testing.T) {
 		served := make([]int, len(weights))
 		for i := range w.layers {
 			w.act(func(ctx context.Context, raw []byte) ([]byte, error) {
-				answer, err := w.layers[i].Serve(ctx, raw)
+				response, err := w.layers[i].Serve(ctx, raw)
 				w.mu.Lock()
 				defer w.mu.Unlock()
-				served[i] += len(answer)
-				return answer, err
+				served[i] += len(response)
+				return response, err
 			}, types.OperatorIndex(i))
 		}
 		for i, l := range w.layers {
@@ -79,8 +79,8 @@ func TestLargePayloadsAreRetrievedFromEverybody(t *testing.T) {
 	})
 }
 
-// The same with a third gone, hanging or lying, the proposer among them: shares of others fill in.
-func TestLargePayloadsAreRetrievedPastBadPeers(t *testing.T) {
+// A third of the stake, including the proposer, is offline, hangs or lies.
+func TestRetrieveLargePayloadDespiteFaultyPeers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		weights := make([]types.Weight, 16)
 		for i := range weights {

@@ -15,7 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// memoryStore is a Store without a disk.
+// memoryStore is an in-memory Store.
 type memoryStore struct {
 	mu       sync.Mutex
 	shares   map[key][]byte
@@ -74,7 +74,7 @@ func (m *memoryStore) get(at map[key][]byte, k key) ([]byte, error) {
 	return bytes.Clone(at[k]), m.broken
 }
 
-// behaviour replaces an operator's answers.
+// behaviour replaces an operator's request handler.
 type behaviour func(ctx context.Context, raw []byte) ([]byte, error)
 
 var errGone = errors.New("connection refused")
@@ -86,15 +86,15 @@ func hanging(ctx context.Context, _ []byte) ([]byte, error) {
 	return nil, ctx.Err()
 }
 
-// lying answers with one wrong byte at the end.
-func (w *cluster) lying(i int) behaviour {
+// lying returns a handler that corrupts the last byte of each response.
+func (c *cluster) lying(i int) behaviour {
 	return func(ctx context.Context, raw []byte) ([]byte, error) {
-		answer, err := w.layers[i].Serve(ctx, raw)
+		response, err := c.layers[i].Serve(ctx, raw)
 		if err != nil {
 			return nil, err
 		}
-		answer[len(answer)-1] ^= 1
-		return answer, nil
+		response[len(response)-1] ^= 1
+		return response, nil
 	}
 }
 
@@ -104,15 +104,15 @@ type report struct {
 	reason Reason
 }
 
-// cluster is a committee of layers over one network.
+// cluster is a committee with one Layer per operator, on a simulated network.
 type cluster struct {
 	t       testing.TB
 	weights []types.Weight
 	layers  []*Layer
 	stores  []*memoryStore
 	relays  []Relay
-	relay   *memoryRelay // of every second operator, in the test of claim 1
-	size    int          // of the last payload, for tests that want many
+	relay   *memoryRelay // used by every second operator in the claim 1 test
+	size    int          // size of the last payload
 
 	mu      sync.Mutex
 	acts    map[types.OperatorIndex]behaviour
@@ -135,57 +135,57 @@ func newCluster(t testing.TB, weights ...types.Weight) *cluster {
 	return w
 }
 
-// restart builds operator i's layer anew over its old store.
-func (w *cluster) restart(i int) {
-	l, err := New(Config{MaxPayload: 4 << 20, Cores: 2, Relay: w.relays[i],
+// restart creates a new Layer for operator i on its existing store.
+func (c *cluster) restart(i int) {
+	l, err := New(Config{MaxPayload: 4 << 20, Cores: 2, Relay: c.relays[i],
 		Report: func(_ types.Epoch, from types.OperatorIndex, r *Refusal) {
-			w.mu.Lock()
-			defer w.mu.Unlock()
-			w.reports = append(w.reports, report{from, r.Reason})
-		}}, w.stores[i], w)
+			c.mu.Lock()
+			defer c.mu.Unlock()
+			c.reports = append(c.reports, report{from, r.Reason})
+		}}, c.stores[i], c)
 	if err != nil {
-		w.t.Fatal(err)
+		c.t.Fatal(err)
 	}
-	if err := l.Open(testEpoch, w.weights, Membership{types.OperatorIndex(i), true}); err != nil {
-		w.t.Fatal(err)
+	if err := l.Open(testEpoch, c.weights, Membership{types.OperatorIndex(i), true}); err != nil {
+		c.t.Fatal(err)
 	}
-	w.layers[i] = l
+	c.layers[i] = l
 }
 
-// forget takes a block's whole payload from operator i, and leaves it its share.
-func (w *cluster) forget(i int, b *types.Block) {
-	delete(w.stores[i].payloads, key{testEpoch, b.Header.Payload})
-	w.restart(i)
+// forget deletes a block's payload from operator i, but not its share.
+func (c *cluster) forget(i int, b *types.Block) {
+	delete(c.stores[i].payloads, key{testEpoch, b.Header.Payload})
+	c.restart(i)
 }
 
-// Fetch is the network.
-func (w *cluster) Fetch(ctx context.Context, _ types.Epoch, to types.OperatorIndex, raw []byte,
+// Fetch implements Fetcher.
+func (c *cluster) Fetch(ctx context.Context, _ types.Epoch, to types.OperatorIndex, raw []byte,
 	limit int) ([]byte, error) {
-	w.mu.Lock()
-	w.asked = append(w.asked, to)
-	act := w.acts[to]
-	w.mu.Unlock()
+	c.mu.Lock()
+	c.asked = append(c.asked, to)
+	act := c.acts[to]
+	c.mu.Unlock()
 	if act == nil {
-		act = w.layers[to].Serve
+		act = c.layers[to].Serve
 	}
-	answer, err := act(ctx, raw)
-	if len(answer) > limit {
+	response, err := act(ctx, raw)
+	if len(response) > limit {
 		return nil, errors.New("answer above the limit")
 	}
-	return answer, err
+	return response, err
 }
 
-func (w *cluster) act(b behaviour, operators ...types.OperatorIndex) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
+func (c *cluster) act(b behaviour, operators ...types.OperatorIndex) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
 	for _, i := range operators {
-		w.acts[i] = b
+		c.acts[i] = b
 	}
 }
 
-// propose disperses a random payload of about size bytes from operator i and gives the block.
-func (w *cluster) propose(i types.OperatorIndex, size int) (*types.Block, *Dispersal, []byte) {
-	w.t.Helper()
+// propose has operator i disperse a random payload of about size bytes, and returns the block.
+func (c *cluster) propose(i types.OperatorIndex, size int) (*types.Block, *Dispersal, []byte) {
+	c.t.Helper()
 	rng := rand.New(rand.NewPCG(uint64(size), uint64(i)))
 	var txs []payload.Transaction
 	for left := size; left > 0; left -= 1000 {
@@ -198,11 +198,11 @@ func (w *cluster) propose(i types.OperatorIndex, size int) (*types.Block, *Dispe
 	}
 	data, table, err := payload.Build(txs, 4<<20)
 	if err != nil {
-		w.t.Fatal(err)
+		c.t.Fatal(err)
 	}
-	d, err := w.layers[i].Disperse(w.t.Context(), testEpoch, data, table)
+	d, err := c.layers[i].Disperse(c.t.Context(), testEpoch, data, table)
 	if err != nil {
-		w.t.Fatal(err)
+		c.t.Fatal(err)
 	}
 	return blockOf(i, d), d, data
 }
@@ -214,21 +214,21 @@ func blockOf(proposer types.OperatorIndex, d *Dispersal) *types.Block {
 	return b
 }
 
-// accept hands every operator its share.
-func (w *cluster) accept(b *types.Block, d *Dispersal) {
-	w.t.Helper()
-	for i, l := range w.layers {
-		if err := l.Accept(w.t.Context(), b, d.Share(types.OperatorIndex(i))); err != nil {
-			w.t.Fatalf("operator %d: %v", i, err)
+// accept delivers its share to every operator.
+func (c *cluster) accept(b *types.Block, d *Dispersal) {
+	c.t.Helper()
+	for i, l := range c.layers {
+		if err := l.Accept(c.t.Context(), b, d.Share(types.OperatorIndex(i))); err != nil {
+			c.t.Fatalf("operator %d: %v", i, err)
 		}
 	}
 }
 
-func (w *cluster) reasons() map[report]bool {
-	w.mu.Lock()
-	defer w.mu.Unlock()
+func (c *cluster) reasons() map[report]bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
 	out := map[report]bool{}
-	for _, r := range w.reports {
+	for _, r := range c.reports {
 		out[r] = true
 	}
 	return out
@@ -242,8 +242,8 @@ func wantReason(t testing.TB, what string, err error, want Reason) {
 	}
 }
 
-// garbled is a dispersal whose last parity shard is garbage, under a commitment that is honest about it: every share
-// verifies, no payload matches. The Merkle proofs come from the definition, not from the code under test.
+// garbled returns a dispersal whose last parity shard is garbage, with a commitment over that garbage. Every share
+// verifies, but no payload matches. The Merkle proofs are built independently of the code under test.
 func garbled(t testing.TB, w *cluster, d *Dispersal) *Dispersal {
 	t.Helper()
 	params, err := savoiardi.NewParams(w.weights)
@@ -300,9 +300,9 @@ func garbled(t testing.TB, w *cluster, d *Dispersal) *Dispersal {
 	return bad
 }
 
-// handmadeShares is shares made by hand.
+// handmadeShares is a sharer with precomputed shares.
 type handmadeShares map[types.OperatorIndex][]byte
 
-func (c handmadeShares) AppendShare(dst []byte, i types.OperatorIndex) ([]byte, error) {
-	return append(dst, c[i]...), nil
+func (h handmadeShares) AppendShare(dst []byte, i types.OperatorIndex) ([]byte, error) {
+	return append(dst, h[i]...), nil
 }

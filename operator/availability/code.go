@@ -11,7 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// acquire takes a token, or gives up with the context.
+// acquire takes a token from a semaphore, or returns the error of ctx.
 func acquire(ctx context.Context, tokens chan struct{}) error {
 	select {
 	case tokens <- struct{}{}:
@@ -46,7 +46,8 @@ func withEncoder(ctx context.Context, tokens chan struct{}, e *epoch, f func(*sa
 	return f(encoder)
 }
 
-// encode is savoiardi's Encode on all cores. from is what the payload was decoded from, nil when it came whole.
+// encode is a parallel version of savoiardi's Encode. If the payload was decoded from shards, from is that recovery,
+// and its shards are not hashed again. Otherwise from is nil.
 func (l *Layer) encode(ctx context.Context, enc *savoiardi.Encoder, payload []byte, table types.Hash,
 	keep savoiardi.Keep, from *savoiardi.Recovery) (savoiardi.Claim, error) {
 	if err := enc.Start(payload, table, keep); err != nil {
@@ -77,7 +78,7 @@ func (l *Layer) encode(ctx context.Context, enc *savoiardi.Encoder, payload []by
 	return enc.Finish(), nil
 }
 
-// decode is savoiardi's Recovery on all cores, without the check.
+// decode decodes a payload from its shards in parallel. It does not compare the result with the commitment.
 func (l *Layer) decode(ctx context.Context, enc *savoiardi.Encoder, r *savoiardi.Recovery) ([]byte, error) {
 	if err := r.Start(); err != nil {
 		return nil, err
@@ -88,7 +89,7 @@ func (l *Layer) decode(ctx context.Context, enc *savoiardi.Encoder, r *savoiardi
 	return r.Payload(), nil
 }
 
-// parallel runs jobs 0 to n-1 on so many workers and waits for them.
+// parallel runs jobs 0 to n-1 on at most workers goroutines, and waits for them.
 func (l *Layer) parallel(ctx context.Context, workers, n int, job func(worker, j int) error) error {
 	var next atomic.Int64
 	work := func(ctx context.Context, w int) error {
@@ -112,7 +113,7 @@ func (l *Layer) parallel(ctx context.Context, workers, n int, job func(worker, j
 	return g.Wait()
 }
 
-// verifyShare checks a share, its shards hashed on the cores that are free.
+// verifyShare verifies a share. It hashes the shards in parallel on the available cores.
 func (l *Layer) verifyShare(ctx context.Context, e *epoch, c savoiardi.Claim, i types.OperatorIndex,
 	raw []byte) (savoiardi.Piece, error) {
 	share, err := e.params.DecodeShare(i, c.Size, raw)

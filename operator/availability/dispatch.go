@@ -14,17 +14,18 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// Pusher sends a push to an operator of an epoch, whose Receive answers it.
+// Pusher sends a push message to an operator of an epoch, and returns the response of that operator's
+// Dispatcher.Receive.
 type Pusher interface {
 	Push(ctx context.Context, epoch types.Epoch, to types.OperatorIndex, body []byte, limit int) ([]byte, error)
 }
 
-// Signer is the one authority to sign.
+// Signer signs statements with the operator's BLS key.
 type Signer interface {
 	Sign(types.Statement) (types.Signature, error)
 }
 
-// DispatcherConfig is what a Dispatcher is made of.
+// DispatcherConfig holds the settings and dependencies of a Dispatcher.
 type DispatcherConfig struct {
 	Self       types.Address
 	Domain     types.Domain
@@ -32,64 +33,66 @@ type DispatcherConfig struct {
 	Crypto     verify.Crypto
 	Signer     Signer
 	Pusher     Pusher
-	// Mascarpone is the committee of an epoch, drawn once (mascarpone.Draw); false: there is none.
+	// Mascarpone returns the DA committee of an epoch (mascarpone.Draw), or false if there is none.
 	Mascarpone func(types.Epoch) (*mascarpone.Committee, bool)
-	// LeadsSoon says whether this operator leads a slot that is near: nobody else makes this node keep and sign whole
-	// payloads. It must not block.
+	// LeadsSoon reports whether an operator leads the given slot, and the slot is near. Only such an operator can make
+	// this node store and sign whole payloads. It must not block.
 	LeadsSoon func(types.Slot, types.OperatorIndex) bool
-	// Sync makes durable what the layer's store was given; it comes before every signature.
+	// Sync flushes the layer's store to disk. It is called before every signature.
 	Sync   func() error
-	Budget uint64 // bytes that a leader uploads to the committee in whole payloads when no relay does; default 8 MiB
-	Pushes int    // at once; default 64
+	Budget uint64 // bytes of whole payloads to upload to the DA committee without a relay (default 8 MiB)
+	Pushes int    // concurrent pushes (default 64)
 }
 
-// Dispatcher sends payloads ahead of their blocks and answers for the committee that holds whole ones
-// (docs/tiramisu.md, "Mascarpone"). A coming leader prepares while the view before is under way: everybody's share and
-// the committee's signatures are there when it proposes. What did not come in time is sent with the proposal, and a
-// proposal stands without a certificate. Safe for concurrent use; mu guards taken and slots.
+// Dispatcher sends payloads before their blocks are proposed, and acts as a member of the DA committee, which stores
+// whole payloads (docs/tiramisu.md, "Mascarpone"). The next leader prepares its payload during the previous view, so
+// that the shares and the DA certificate are ready when it proposes. Shares that were not delivered in time are sent
+// with the proposal, and a proposal is valid without a DA certificate. Dispatcher is safe for concurrent use.
 type Dispatcher struct {
 	cfg       DispatcherConfig
 	layer     *Layer
 	certifier *Certifier
 
+	// guards taken and slots
 	mu    sync.Mutex
-	taken map[types.Slot]types.Hash // whole payloads: one for each slot
-	slots []types.Slot              // of taken, oldest first
+	taken map[types.Slot]types.Hash // the one whole payload that is accepted for each slot
+	slots []types.Slot              // the keys of taken, oldest first
 }
 
-// maxTaken bounds the slots that are remembered.
+// maxTaken is the number of slots that Dispatcher.taken remembers.
 const maxTaken = 256
 
-// NewDispatcher makes one.
+// NewDispatcher returns a Dispatcher that stores its data in layer.
 func NewDispatcher(cfg DispatcherConfig, layer *Layer) *Dispatcher {
-	set(&cfg.Budget, wholeBudget)
-	set(&cfg.Pushes, 64)
+	setDefault(&cfg.Budget, wholeBudget)
+	setDefault(&cfg.Pushes, 64)
 	return &Dispatcher{cfg: cfg, layer: layer, certifier: NewCertifier(cfg.Domain, cfg.Crypto),
 		taken: map[types.Slot]types.Hash{}}
 }
 
-// Prepared is a payload on its way ahead of its block. mu guards cert.
+// Prepared is an encoded payload that is being sent before its block is proposed.
 type Prepared struct {
 	*Dispersal
 	Slot     types.Slot
 	whole    *Data
-	document []byte // of whole, while it is sent
+	document []byte // the encoding of whole, set only during Send
 
+	// guards cert
 	mu   sync.Mutex
 	cert *types.AvailabilityCert
-	done chan struct{} // closed when the certificate is there, or none will come
+	done chan struct{} // closed when the certificate is complete or can no longer be formed
 	once sync.Once
 }
 
-// DA is the committee's certificate, nil when it is not there.
+// DA returns the DA committee's certificate, or nil if it has not been formed.
 func (p *Prepared) DA() *types.AvailabilityCert {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.cert
 }
 
-// Done is closed when waiting longer brings nothing: the certificate is there, or none will come. A leader waits for it
-// for a fraction of its view's timer at most and proposes without.
+// Done returns a channel that is closed when the DA certificate is complete or can no longer be formed. A leader waits
+// for at most a fraction of the view timeout, and then proposes without the certificate.
 func (p *Prepared) Done() <-chan struct{} { return p.done }
 
 func (p *Prepared) finish(cert *types.AvailabilityCert) {
@@ -101,9 +104,9 @@ func (p *Prepared) finish(cert *types.AvailabilityCert) {
 	})
 }
 
-// Prepare encodes a payload for a slot that this node will lead and stores it with the own share. Claim and Namespaces
-// go into the block. The payload must not change afterwards. Send comes next; Layer.Dispersed finds the shares of what
-// was prepared when the block is proposed.
+// Prepare encodes a payload for a slot that this node will lead, and stores it with this node's share. The result's
+// Claim and Namespaces go into the block. The caller must not modify data afterward, and should call Send next. When
+// the block is proposed, Layer.Dispersed returns the prepared shares.
 func (d *Dispatcher) Prepare(ctx context.Context, slot types.Slot, data []byte,
 	table []types.Namespace) (*Prepared, error) {
 	dispersal, err := d.layer.Disperse(ctx, slot.Epoch, data, table)
@@ -114,9 +117,10 @@ func (d *Dispatcher) Prepare(ctx context.Context, slot types.Slot, data []byte,
 		done: make(chan struct{})}, nil
 }
 
-// Send disperses what was prepared: through the relay, which sends everybody its share, or else to everybody directly;
-// to the members of the committee goes the whole payload, as far as the budget allows. It returns when all have
-// answered or ctx ends, which the caller does when the view is over. What fails costs speed only.
+// Send distributes a prepared payload. The relay sends each operator its share, or Send does so directly if there is no
+// working relay. Members of the DA committee get the whole payload if the budget allows. Send returns when all
+// operators have responded or ctx ends, and the caller should cancel ctx when the view is over. A failed delivery only
+// affects latency.
 func (d *Dispatcher) Send(ctx context.Context, p *Prepared) error {
 	defer p.finish(nil)
 	com, ok := d.cfg.Committees.Committee(p.Epoch)
@@ -126,7 +130,7 @@ func (d *Dispatcher) Send(ctx context.Context, p *Prepared) error {
 	upload, stop := context.WithCancel(ctx)
 	relayed, uploaded := d.relay(upload, p)
 	defer func() {
-		stop() // an upload that is slower than everybody's own share is of no use any more
+		stop() // the upload is useless once all shares were sent directly
 		<-uploaded
 		p.document = nil
 	}()
@@ -145,11 +149,12 @@ func (d *Dispatcher) Send(ctx context.Context, p *Prepared) error {
 	if err := group.Wait(); err != nil && ctx.Err() == nil {
 		return err
 	}
-	return nil // all have answered, or the view is over
+	return nil // all operators have responded, or the view is over
 }
 
-// relay uploads the document. It reports whether the relay has it, and false once that takes longer than its recent
-// p95: then shares go out directly, and the upload goes on beside them. The channel is closed when it has ended.
+// relay uploads the encoded payload and reports whether the relay accepted it. If the upload takes longer than its
+// recent p95 latency, relay returns false so that shares are sent directly, and the upload continues in the background.
+// The channel is closed when the upload ends.
 func (d *Dispatcher) relay(ctx context.Context, p *Prepared) (relayed bool, ended <-chan struct{}) {
 	done, taken := make(chan struct{}), make(chan bool, 1)
 	to := source{0, RelayIndex}
@@ -164,7 +169,7 @@ func (d *Dispatcher) relay(ctx context.Context, p *Prepared) (relayed bool, ende
 		err := d.layer.cfg.Relay.Put(ctx, p.Epoch, p.Claim.Commitment, p.document)
 		if err == nil {
 			d.layer.sample(toRelay, time.Since(began))
-			d.layer.reputations.forgive(to)
+			d.layer.reputations.clearPenalty(to)
 			p.ackAll()
 		}
 		taken <- err == nil
@@ -180,11 +185,11 @@ func (d *Dispatcher) relay(ctx context.Context, p *Prepared) (relayed bool, ende
 	case <-ctx.Done():
 		return false, done
 	}
-	d.layer.reputations.blame(to, slowPenalty)
+	d.layer.reputations.penalize(to, slowPenalty)
 	return false, done
 }
 
-// sending is one Send. mu guards tally.
+// sending is the state of one call to Send.
 type sending struct {
 	d       *Dispatcher
 	p       *Prepared
@@ -192,13 +197,14 @@ type sending struct {
 	self    types.OperatorIndex
 	relayed bool
 	members *mascarpone.Committee
-	whole   pushKind // what members get; 0: their share only
+	whole   pushKind // the kind of push for DA committee members, or 0 for shares only
 
+	// guards tally
 	mu    sync.Mutex
 	tally *mascarpone.Tally
 }
 
-// begin finds the committee and signs as one of it.
+// begin decides what the DA committee is sent, and adds this node's signature if it is a member.
 func (s *sending) begin() error {
 	members, ok := s.d.cfg.Mascarpone(s.p.Epoch)
 	if !ok {
@@ -217,7 +223,7 @@ func (s *sending) begin() error {
 			p.document = encodePayload(p.whole)
 		}
 	default:
-		return nil // too much for one uplink: shares do
+		return nil // whole payloads exceed the budget, so send only shares
 	}
 	s.members, s.tally = members, mascarpone.NewTally(members, s.p.Claim.Commitment)
 	if !members.Has(s.self) {
@@ -231,7 +237,7 @@ func (s *sending) begin() error {
 	return nil
 }
 
-// order is everybody who is sent something, the members of the committee first.
+// order returns the recipients of pushes, with the members of the DA committee first.
 func (s *sending) order() []types.OperatorIndex {
 	var first, rest []types.OperatorIndex
 	for i := range types.OperatorIndex(s.com.N()) {
@@ -246,7 +252,7 @@ func (s *sending) order() []types.OperatorIndex {
 	return append(first, rest...)
 }
 
-// push sends one operator its part. That an operator does not answer is no error.
+// push sends one operator its share or the payload. An unreachable operator is not an error.
 func (s *sending) push(ctx context.Context, to types.OperatorIndex) error {
 	m := push{Kind: pushShare, Slot: s.p.Slot, Claim: s.p.Claim}
 	member := s.tally != nil && s.members.Has(to)
@@ -264,9 +270,9 @@ func (s *sending) push(ctx context.Context, to types.OperatorIndex) error {
 	raw, err := s.d.cfg.Pusher.Push(ctx, s.p.Epoch, to, body, MaxPushAnswer)
 	if err != nil {
 		s.p.mark(to, false)
-		return nil //nolint:nilerr // it gets its share with the proposal
+		return nil //nolint:nilerr // the operator gets its share with the proposal
 	}
-	taken, sig, err := openPush(raw)
+	taken, sig, err := decodePushResponse(raw)
 	if err != nil {
 		s.d.layer.cfg.Report(s.p.Epoch, to, &Refusal{Malformed, err})
 	}
@@ -277,7 +283,7 @@ func (s *sending) push(ctx context.Context, to types.OperatorIndex) error {
 	return nil
 }
 
-// signed counts a member's signature and forms the certificate once there are enough good ones.
+// signed adds a member's signature, and forms the certificate once there are enough valid ones.
 func (s *sending) signed(i types.OperatorIndex, sig types.Signature) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -298,12 +304,12 @@ func (s *sending) signed(i types.OperatorIndex, sig types.Signature) {
 	}
 }
 
-var errBadSignature = errors.New("the signature does not verify")
+var errBadSignature = errors.New("invalid signature")
 
-// attest signs, once everything that was stored is durable.
+// attest syncs the store and then signs the Availability statement.
 func (d *Dispatcher) attest(a types.Availability) (types.Signature, error) {
 	if err := d.cfg.Sync(); err != nil {
-		return types.Signature{}, fmt.Errorf("settle payload %s: %w", a.Payload.Short(), err)
+		return types.Signature{}, fmt.Errorf("sync payload %s: %w", a.Payload.Short(), err)
 	}
 	sig, err := d.cfg.Signer.Sign(a)
 	if err != nil {

@@ -17,7 +17,7 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// dispatchCluster is a committee of dispatchers over a world of layers.
+// dispatchCluster adds a Dispatcher to each Layer of a cluster.
 type dispatchCluster struct {
 	*cluster
 	domain  types.Domain
@@ -35,7 +35,7 @@ type dispatchCluster struct {
 
 var slot = types.Slot{Epoch: testEpoch, View: 3}
 
-// Sign implements Signer for operator i, and minds that storing comes first.
+// signer is the Signer of operator i. It checks that data is stored before it is signed for.
 type signer struct {
 	f *dispatchCluster
 	i int
@@ -48,21 +48,21 @@ func (s signer) Sign(a types.Statement) (types.Signature, error) {
 	return s.f.keys[s.i].Sign(s.f.domain.Digest(a)), nil
 }
 
-// Push implements Pusher: the network from the leader.
-func (f *dispatchCluster) Push(ctx context.Context, _ types.Epoch, to types.OperatorIndex, body []byte,
+// Push implements Pusher for the leader.
+func (c *dispatchCluster) Push(ctx context.Context, _ types.Epoch, to types.OperatorIndex, body []byte,
 	limit int) ([]byte, error) {
-	f.mu.Lock()
-	f.sent[to] += len(body)
-	act := f.pushes[to]
-	f.mu.Unlock()
+	c.mu.Lock()
+	c.sent[to] += len(body)
+	act := c.pushes[to]
+	c.mu.Unlock()
 	if act == nil {
 		act = func(ctx context.Context, raw []byte) ([]byte, error) {
-			return f.nodes[to].Receive(ctx, f.com.Member(f.leader).Operator, bytes.Clone(raw))
+			return c.nodes[to].Receive(ctx, c.com.Member(c.leader).Operator, bytes.Clone(raw))
 		}
 	}
 	b, err := act(ctx, body)
 	if len(b) > limit {
-		f.t.Errorf("answer of %d bytes", len(b))
+		c.t.Errorf("answer of %d bytes", len(b))
 	}
 	return b, err
 }
@@ -95,54 +95,54 @@ func newDispatchCluster(t testing.TB, budget uint64, weights ...types.Weight) *d
 	return f
 }
 
-func (f *dispatchCluster) dispatcher(i int, budget uint64) {
-	f.nodes[i] = NewDispatcher(DispatcherConfig{Self: f.com.Member(types.OperatorIndex(i)).Operator, Domain: f.domain,
-		Committees: verify.FixedCommittees{f.com},
-		Crypto:     verify.BLS{}, Signer: signer{f, i}, Pusher: f, Budget: budget,
-		Mascarpone: func(e types.Epoch) (*mascarpone.Committee, bool) { return f.members, e == testEpoch },
-		LeadsSoon:  func(s types.Slot, from types.OperatorIndex) bool { return s.View < 1000 && from == f.leader },
-		Sync:       func() error { f.synced[i] = true; return nil }}, f.layers[i])
+func (c *dispatchCluster) dispatcher(i int, budget uint64) {
+	c.nodes[i] = NewDispatcher(DispatcherConfig{Self: c.com.Member(types.OperatorIndex(i)).Operator, Domain: c.domain,
+		Committees: verify.FixedCommittees{c.com},
+		Crypto:     verify.BLS{}, Signer: signer{c, i}, Pusher: c, Budget: budget,
+		Mascarpone: func(e types.Epoch) (*mascarpone.Committee, bool) { return c.members, e == testEpoch },
+		LeadsSoon:  func(s types.Slot, from types.OperatorIndex) bool { return s.View < 1000 && from == c.leader },
+		Sync:       func() error { c.synced[i] = true; return nil }}, c.layers[i])
 }
 
-// relayed gives everybody a relay.
-func (f *dispatchCluster) relayed(r Relay, budget uint64) {
-	for i := range f.nodes {
-		f.withRelay(i, r)
-		f.dispatcher(i, budget)
+// relayed configures a relay for all operators.
+func (c *dispatchCluster) relayed(r Relay, budget uint64) {
+	for i := range c.nodes {
+		c.withRelay(i, r)
+		c.dispatcher(i, budget)
 	}
 }
 
-func (f *dispatchCluster) prepare(size int) (*Prepared, []byte) {
-	f.t.Helper()
-	_, d, data := f.propose(f.leader, size)
-	p, err := f.nodes[f.leader].Prepare(f.t.Context(), slot, data, d.Namespaces)
+func (c *dispatchCluster) prepare(size int) (*Prepared, []byte) {
+	c.t.Helper()
+	_, d, data := c.propose(c.leader, size)
+	p, err := c.nodes[c.leader].Prepare(c.t.Context(), slot, data, d.Namespaces)
 	if err != nil {
-		f.t.Fatal(err)
+		c.t.Fatal(err)
 	}
 	return p, data
 }
 
-// block is what the leader proposes: with the certificate, if it is there.
-func (f *dispatchCluster) block(p *Prepared) *types.Block {
-	b := blockOf(f.leader, p.Dispersal)
+// block returns the leader's proposal, with the DA certificate if there is one.
+func (c *dispatchCluster) block(p *Prepared) *types.Block {
+	b := blockOf(c.leader, p.Dispersal)
 	if b.DA = p.DA(); b.DA != nil {
 		b.Header.DACert = b.DA.Hash()
 	}
 	return b
 }
 
-// wantCertificate checks the committee's certificate with nothing of this package.
-func (f *dispatchCluster) wantCertificate(b *types.Block) {
-	f.t.Helper()
+// wantCertificate verifies the DA certificate without using this package.
+func (c *dispatchCluster) wantCertificate(b *types.Block) {
+	c.t.Helper()
 	if b.DA == nil {
-		f.t.Fatal("no certificate")
+		c.t.Fatal("no certificate")
 	}
-	if err := f.members.Check(&b.Header, testEpoch, b.DA); err != nil {
-		f.t.Error(err)
+	if err := c.members.Check(&b.Header, testEpoch, b.DA); err != nil {
+		c.t.Error(err)
 	}
-	if err := f.com.VerifyAggregate(b.DA.Signers, f.domain.Digest(types.Availability{Epoch: testEpoch,
+	if err := c.com.VerifyAggregate(b.DA.Signers, c.domain.Digest(types.Availability{Epoch: testEpoch,
 		Payload: b.Header.Payload}), b.DA.Sig); err != nil {
-		f.t.Error(err)
+		c.t.Error(err)
 	}
 }
 
@@ -154,9 +154,9 @@ func equal(n int) []types.Weight {
 	return out
 }
 
-// Everything is there before the proposal: everybody votes without a share in it and without asking anybody, and
-// members hold the whole payload.
-func TestPreparedPayloadIsThereBeforeTheProposal(t *testing.T) {
+// All operators can vote without a share in the proposal and without any request. DA committee members hold the whole
+// payload.
+func TestSendDeliversPayloadBeforeProposal(t *testing.T) {
 	f := newDispatchCluster(t, 0, equal(12)...)
 	p, data := f.prepare(50_000)
 	if err := f.nodes[0].Send(t.Context(), p); err != nil {
@@ -164,7 +164,7 @@ func TestPreparedPayloadIsThereBeforeTheProposal(t *testing.T) {
 	}
 	b := f.block(p)
 	f.wantCertificate(b)
-	forged := *b // under another table the early share is none
+	forged := *b // the early share is invalid for a different table
 	forged.Namespaces = []types.Namespace{{ID: 99, End: uint32(len(data)), Count: 1}}
 	for i, l := range f.layers {
 		if !f.members.Has(types.OperatorIndex(i)) && types.OperatorIndex(i) != f.leader {
@@ -194,8 +194,8 @@ func TestPreparedPayloadIsThereBeforeTheProposal(t *testing.T) {
 	}
 }
 
-// A proposal that overtakes the push carries no share either, and its voter waits for what is arriving instead of
-// asking for it once more. Where the push failed the proposal carries the share.
+// A proposal that overtakes the push has no share, and the voter waits for the push instead of requesting the share. If
+// the push failed, the proposal includes the share.
 func TestProposalMayOvertakeThePush(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newDispatchCluster(t, 0, equal(4)...)
@@ -224,16 +224,17 @@ func TestProposalMayOvertakeThePush(t *testing.T) {
 	})
 }
 
-// slowStore is a store that takes half a second.
+// slowStore is a store whose PutShare takes half a second.
 type slowStore struct{ *memoryStore }
 
-func (l slowStore) PutShare(e types.Epoch, c types.Hash, b []byte) error {
+func (s slowStore) PutShare(e types.Epoch, c types.Hash, b []byte) error {
 	time.Sleep(500 * time.Millisecond)
-	return l.memoryStore.PutShare(e, c, b)
+	return s.memoryStore.PutShare(e, c, b)
 }
 
-// A committee that hangs, dies or signs nonsense costs the leader its deadline, and the proposal stands without.
-func TestSilentCommitteeCostsTheDeadlineOnly(t *testing.T) {
+// If the DA committee hangs, crashes or signs invalid data, the leader waits until its deadline and proposes without a
+// certificate.
+func TestSendSurvivesUnresponsiveCommittee(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newDispatchCluster(t, 0, equal(7)...)
 		for _, i := range f.members.Members() {
@@ -241,7 +242,9 @@ func TestSilentCommitteeCostsTheDeadlineOnly(t *testing.T) {
 				continue
 			}
 			f.pushes[i] = []func(context.Context, []byte) ([]byte, error){hanging, crashed,
-				func(context.Context, []byte) ([]byte, error) { return answerPush(true, &types.Signature{1}), nil },
+				func(context.Context, []byte) ([]byte, error) {
+					return encodePushResponse(true, &types.Signature{1}), nil
+				},
 				func(context.Context, []byte) ([]byte, error) { return []byte{7}, nil }}[int(i)%4]
 		}
 		p, _ := f.prepare(20_000)
@@ -268,9 +271,9 @@ func TestSilentCommitteeCostsTheDeadlineOnly(t *testing.T) {
 	})
 }
 
-// A relay that hangs costs a leader one hedge: then everybody gets its share directly. One that failed just now is
-// passed by, and it comes back.
-func TestHangingRelayIsPassedBy(t *testing.T) {
+// A hanging relay delays the leader by one hedge delay, after which it sends the shares directly. A relay that recently
+// failed is skipped, and used again later.
+func TestSendSkipsHangingRelay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newDispatchCluster(t, 0, equal(7)...)
 		r := &hangingRelay{memoryRelay: newMemoryRelay()}
@@ -280,7 +283,7 @@ func TestHangingRelayIsPassedBy(t *testing.T) {
 			took           time.Duration
 		}{{false, true, 0}, {true, false, 250 * time.Millisecond}, {false, false, 0}, {false, true, 0}} {
 			if round == 3 {
-				time.Sleep(time.Hour) // its penalty passes
+				time.Sleep(time.Hour) // let its penalty expire
 			}
 			r.hanging = c.stuck
 			f.sent = map[types.OperatorIndex]int{}
@@ -313,27 +316,27 @@ type hangingRelay struct {
 	hanging bool
 }
 
-func (s *hangingRelay) Put(ctx context.Context, e types.Epoch, c types.Hash, b []byte) error {
-	if s.hanging {
+func (h *hangingRelay) Put(ctx context.Context, e types.Epoch, c types.Hash, b []byte) error {
+	if h.hanging {
 		<-ctx.Done()
 		return ctx.Err()
 	}
-	return s.memoryRelay.Put(ctx, e, c, b)
+	return h.memoryRelay.Put(ctx, e, c, b)
 }
 
-func TestBadCommitteeSignaturesAreDroppedAndNamed(t *testing.T) {
+func TestSendDropsAndReportsInvalidSignatures(t *testing.T) {
 	f := newDispatchCluster(t, 0, equal(20)...)
 	bad := types.OperatorIndex(0)
-	for _, i := range f.members.Members() { // whose loss leaves the threshold
+	for _, i := range f.members.Members() { // find a member that the threshold does not depend on
 		if i != f.leader && f.members.Draws(i) <= 20-f.members.Threshold() {
 			bad = i
 			break
 		}
 	}
 	sig := f.keys[bad].Sign(types.Hash{1})
-	f.pushes[bad] = func(context.Context, []byte) ([]byte, error) { return answerPush(true, &sig), nil }
+	f.pushes[bad] = func(context.Context, []byte) ([]byte, error) { return encodePushResponse(true, &sig), nil }
 	p, _ := f.prepare(20_000)
-	f.nodes[0].cfg.Pushes = 1 // the bad one is heard before the last
+	f.nodes[0].cfg.Pushes = 1 // so that the invalid signature arrives before the last one
 	if err := f.nodes[0].Send(t.Context(), p); err != nil {
 		t.Fatal(err)
 	}
@@ -347,7 +350,7 @@ func TestBadCommitteeSignaturesAreDroppedAndNamed(t *testing.T) {
 	}
 }
 
-// pushTest is a payload on its way from the leader to one member.
+// pushTest holds a push from the leader to one member of the DA committee.
 type pushTest struct {
 	*dispatchCluster
 	member  types.OperatorIndex
@@ -368,19 +371,19 @@ func newPushTest(t *testing.T) *pushTest {
 		Body: encodePayload(&Data{Payload: data, Namespaces: p.Namespaces})}}
 }
 
-// with is the good push, changed.
-func (f *pushTest) with(change func(*push)) []byte {
-	m := f.good
+// with returns a modified copy of the valid push.
+func (p *pushTest) with(change func(*push)) []byte {
+	m := p.good
 	m.Body = bytes.Clone(m.Body)
 	change(&m)
 	return m.encode()
 }
 
-func (f *pushTest) receive(from types.Address, raw []byte) ([]byte, error) {
-	return f.nodes[f.member].Receive(f.t.Context(), from, raw)
+func (p *pushTest) receive(from types.Address, raw []byte) ([]byte, error) {
+	return p.nodes[p.member].Receive(p.t.Context(), from, raw)
 }
 
-func TestPushesAreRefusedWithTheirReason(t *testing.T) {
+func TestReceiveRejectsInvalidPushes(t *testing.T) {
 	f := newPushTest(t)
 	share := func(i types.OperatorIndex, change func(*push)) []byte {
 		return f.with(func(m *push) { m.Kind, m.Body = pushShare, bytes.Clone(f.payload.Share(i)); change(m) })
@@ -411,8 +414,8 @@ func TestPushesAreRefusedWithTheirReason(t *testing.T) {
 		"empty":           f.with(func(m *push) { m.Claim.Size = 0 }),
 		"without a relay": f.with(func(m *push) { m.Kind, m.Body, m.Slot.View = pushReference, nil, 77 }),
 	} {
-		if answer, err := f.receive(f.leader, raw); err != nil || !bytes.Equal(answer, []byte{0}) {
-			t.Errorf("%s: %v, %v", name, answer, err)
+		if response, err := f.receive(f.leader, raw); err != nil || !bytes.Equal(response, []byte{0}) {
+			t.Errorf("%s: %v, %v", name, response, err)
 		}
 	}
 	if _, err := f.receive(f.com.Member((f.member+1)%4).Operator, f.good.encode()); err != nil {
@@ -423,23 +426,23 @@ func TestPushesAreRefusedWithTheirReason(t *testing.T) {
 	}
 }
 
-// A push that is sent again is signed again; a second payload in its slot is not.
-func TestOnePayloadASlotIsSigned(t *testing.T) {
+// A repeated push is signed again, but a second payload for the same slot is not.
+func TestReceiveSignsOnePayloadPerSlot(t *testing.T) {
 	f := newPushTest(t)
 	for range 2 {
-		answer, err := f.receive(f.leader, f.good.encode())
-		if _, sig, oerr := openPush(answer); err != nil || oerr != nil || sig == nil {
-			t.Errorf("a good push: %v, %v", answer, err)
+		response, err := f.receive(f.leader, f.good.encode())
+		if _, sig, oerr := decodePushResponse(response); err != nil || oerr != nil || sig == nil {
+			t.Errorf("a good push: %v, %v", response, err)
 		}
 	}
 	_, other, _ := f.propose(0, 21_000)
 	second := f.with(func(m *push) { m.Claim = other.Claim })
-	if answer, err := f.receive(f.leader, second); err != nil || !bytes.Equal(answer, []byte{0}) {
-		t.Errorf("a second payload for one slot: %v, %v", answer, err)
+	if response, err := f.receive(f.leader, second); err != nil || !bytes.Equal(response, []byte{0}) {
+		t.Errorf("a second payload for one slot: %v, %v", response, err)
 	}
 }
 
-// Shares that are never proposed displace only those of who sent them, and never reach the disk.
+// Shares that are never proposed only evict those of the same sender, and are never written to disk.
 func TestEarlySharesAreBounded(t *testing.T) {
 	f := newDispatchCluster(t, 0, equal(4)...)
 	for from := range types.OperatorIndex(3) {
@@ -459,7 +462,7 @@ func TestEarlySharesAreBounded(t *testing.T) {
 	}
 }
 
-func TestDiskFailureIsNotSignedOver(t *testing.T) {
+func TestSendDoesNotSignAfterDiskFailure(t *testing.T) {
 	f := newDispatchCluster(t, 0, equal(4)...)
 	full := errors.New("no space left")
 	f.nodes[0].cfg.Sync = func() error { return full }
@@ -472,12 +475,12 @@ func TestDiskFailureIsNotSignedOver(t *testing.T) {
 func FuzzPush(f *testing.F) {
 	f.Add((&push{Kind: pushShare, Slot: slot, Body: []byte("share")}).encode())
 	f.Add((&push{Kind: pushReference, Slot: slot}).encode())
-	f.Add(answerPush(true, &types.Signature{1}))
+	f.Add(encodePushResponse(true, &types.Signature{1}))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		if m, err := decodePush(b); err == nil && !bytes.Equal(m.encode(), b) {
 			t.Fatal("encode(decode(push)) is not the push")
 		}
-		if taken, sig, err := openPush(b); err == nil && !bytes.Equal(answerPush(taken, sig), b) {
+		if taken, sig, err := decodePushResponse(b); err == nil && !bytes.Equal(encodePushResponse(taken, sig), b) {
 			t.Fatal("encode(decode(answer)) is not the answer")
 		}
 	})

@@ -10,28 +10,31 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// sharer cuts shares out of an encoded payload; *savoiardi.Shards does.
+// sharer extracts shares from an encoded payload. *savoiardi.Shards implements it.
 type sharer interface {
 	AppendShare(dst []byte, i types.OperatorIndex) ([]byte, error)
 }
 
-// Dispersal is one payload, encoded for the operators of an epoch. It does not change, but for the leader's note and
-// what is known of who has its share; mu guards these.
+// Dispersal is a payload that is encoded for the operators of an epoch. It also tracks which operators have received
+// their shares. It is safe for concurrent use.
 type Dispersal struct {
 	Epoch      types.Epoch
 	Claim      savoiardi.Claim
 	Namespaces []types.Namespace
 	params     *savoiardi.Params
 	shards     sharer // nil for the empty payload
-	whole      []byte // the document of a small payload; nil: operators get shares
+	whole      []byte // the encoded form of a small payload, or nil to send shares
 
-	mu    sync.Mutex
-	has   map[types.OperatorIndex]bool // it has its share, or that is on its way
+	// guards the fields below
+	mu  sync.Mutex
+	has map[types.OperatorIndex]bool // operators whose share has been sent or is being sent
+	// no operator needs a share with the proposal
 	every bool
-	note  []byte // of the leader, beside its proposal
+	note  []byte // the leader's note, which is sent with the proposal
 }
 
-// Annotate sets what goes with every share. With alone that is all: the operators make the payload out of it.
+// Annotate sets the note that is sent with every proposal message. If alone is true, the message has no share, because
+// operators rebuild the payload from the note.
 func (d *Dispersal) Annotate(note []byte, alone bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -44,8 +47,8 @@ func (d *Dispersal) annotation() []byte {
 	return d.note
 }
 
-// Has reports whether operator i has its share ahead of the block, or it is on its way, so that the proposal need not
-// carry it: nothing is uploaded twice. An operator that finds none after all asks the proposer.
+// Has reports whether operator i's share has been sent or is being sent, so that the proposal can omit it. If the share
+// does not arrive, the operator requests it from the proposer.
 func (d *Dispersal) Has(i types.OperatorIndex) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -67,12 +70,11 @@ func (d *Dispersal) ackAll() {
 	d.every = true
 }
 
-// Share is what operator i gets with the proposal; nil for the empty payload, or when there is no such operator. It is
-// cut out anew, and the caller's.
+// Share returns a new copy of operator i's share. It returns nil for the empty payload or an invalid index.
 func (d *Dispersal) Share(i types.OperatorIndex) []byte { return d.appendShare(nil, i) }
 
-// EncodeProposal is the message with operator i's share, or without one when it has it already; the share is copied
-// once. A small payload goes whole.
+// EncodeProposal returns the proposal message for operator i. It includes the operator's share, or the whole payload if
+// that is small, unless the operator already has its share.
 func (d *Dispersal) EncodeProposal(message []byte, i types.OperatorIndex) []byte {
 	p := ProposalWithShare{Message: message, Note: d.annotation()}
 	if d.Has(i) {
@@ -92,14 +94,14 @@ func (d *Dispersal) appendShare(dst []byte, i types.OperatorIndex) []byte {
 	out := make([]byte, 0, len(dst)+d.params.ShareLen(i, d.Claim.Size))
 	out, err := d.shards.AppendShare(append(out, dst...), i)
 	if err != nil {
-		return dst // an index outside of the table
+		return dst // the index is not in the stake table
 	}
 	return out
 }
 
-// Disperse encodes a payload for an epoch's operators and stores it with this node's own share, so that both are
-// durable before anybody hears of the payload. Claim and Namespaces go into the block. The payload must not change
-// afterwards.
+// Disperse encodes a payload for an epoch's operators. It stores the payload and this node's share, so that both are
+// durable before the payload is announced. The result's Claim and Namespaces go into the block. The caller must not
+// modify data afterward.
 func (l *Layer) Disperse(ctx context.Context, ep types.Epoch, data []byte,
 	table []types.Namespace) (*Dispersal, error) {
 	e, d, err := l.newDispersal(ep, data, table)
@@ -121,25 +123,25 @@ func (l *Layer) Disperse(ctx context.Context, ep types.Epoch, data []byte,
 	return d, nil
 }
 
-// newDispersal checks a payload. The claim is that of the empty one, until it is encoded.
+// newDispersal validates a payload's size and table. The result has the empty commitment until the payload is encoded.
 func (l *Layer) newDispersal(ep types.Epoch, data []byte, table []types.Namespace) (*epoch, *Dispersal, error) {
 	e, err := l.epoch(ep)
 	if err != nil {
 		return nil, nil, err
 	}
 	if uint64(len(data)) > l.cfg.MaxPayload {
-		return nil, nil, refuse(fmt.Errorf("%w: %d bytes, this chain allows %d", savoiardi.ErrOversize, len(data),
+		return nil, nil, reject(fmt.Errorf("%w: %d bytes, this chain allows %d", savoiardi.ErrOversize, len(data),
 			l.cfg.MaxPayload))
 	}
 	if err := payload.CheckTable(table, uint64(len(data))); err != nil {
-		return nil, nil, refuse(err)
+		return nil, nil, reject(err)
 	}
 	return e, &Dispersal{Epoch: ep, Namespaces: table, Claim: savoiardi.Claim{Commitment: savoiardi.EmptyCommitment,
 		Table: payload.HashTable(table)}}, nil
 }
 
-// Dispersed gives the dispersal of a block that this node proposed, from memory or by encoding the stored payload again
-// (after a restart).
+// Dispersed returns the dispersal of a block that this node proposed. If it is not in memory, for example after a
+// restart, Dispersed encodes the stored payload again.
 func (l *Layer) Dispersed(ctx context.Context, b *types.Block) (*Dispersal, error) {
 	e, err := l.admit(b)
 	if err != nil {
@@ -170,8 +172,8 @@ func (l *Layer) Dispersed(ctx context.Context, b *types.Block) (*Dispersal, erro
 	return d, nil
 }
 
-// attachedPayloads is what a proposer uploads at most in whole payloads beside its proposal. Everybody needs the
-// payload after the decision, and would ask for it.
+// attachedPayloads is the total number of bytes up to which a proposer sends the whole payload to all operators instead
+// of shares. They would otherwise request it after the block is final.
 const attachedPayloads = 128 << 10
 
 // encodeShares fills in a dispersal's claim and shares.
@@ -191,8 +193,8 @@ func (l *Layer) encodeShares(ctx context.Context, e *epoch, d *Dispersal, data [
 	})
 }
 
-// storeData stores the own share of a member, and then retrieved or proposed data: writes reach the disk in their
-// order, so whoever finds the payload there after a loss of power finds its share too.
+// storeData stores this node's share, if it is a member, and then the payload. Writes reach the disk in order, so if
+// the payload survives a power failure, the share does too.
 func (l *Layer) storeData(k key, d *Data, share []byte, member bool) error {
 	if member && share != nil {
 		if err := l.store.PutShare(k.Epoch, k.Commitment, share); err != nil {
@@ -206,7 +208,7 @@ func (l *Layer) storeData(k key, d *Data, share []byte, member bool) error {
 	return nil
 }
 
-// rememberDispersal keeps the newest dispersals to be sent again and to serve shares from.
+// rememberDispersal caches the most recent dispersals, to resend proposals and to serve shares.
 func (l *Layer) rememberDispersal(d *Dispersal) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -1,22 +1,24 @@
-// Package availability carries payloads between operators: the shell around core/tiramisu (docs/tiramisu.md;
-// docs/protocol.md section 6).
+// Package availability distributes payloads among operators. It adds storage and networking to core/tiramisu
+// (docs/tiramisu.md and docs/protocol.md, section 6).
 //
-// A leader disperses: the payload is encoded once, stored, and every operator gets its own share with the proposal. An
-// operator accepts: it verifies its share and has it on disk before it votes. Everybody retrieves: after a decision the
-// whole payload is fetched, from a peer that has it or from any k shards, encoded again, compared with its commitment,
-// and stored together with the own share (repair). Peers are served what is on disk.
+// A payload passes through three steps:
+//   - Dispersal: the leader encodes and stores the payload, and sends each operator its share with the proposal.
+//   - Acceptance: an operator verifies its share and writes it to disk before it votes.
+//   - Retrieval: after the block is final, each operator fetches the whole payload from a peer, or decodes it from any
+//     k shards. It re-encodes the payload, compares the commitment, and stores it together with its own share, which
+//     repairs a missing share.
 //
-// Nothing that a peer sends is believed: a payload counts when encoding it again gives the commitment, a share when its
-// proof does, and every refusal is a *Refusal with a reason. The package signs nothing and knows no consensus rule;
-// operator's node loop calls it.
+// Peers are not trusted. A payload is accepted only if re-encoding it gives the commitment, and a share only if its
+// proof verifies. Invalid data results in a *Refusal with a reason. Layer signs nothing and has no consensus logic.
 //
-// A Layer is safe for concurrent use. Its mutex guards the open epochs, the payloads being fetched and the recent
-// dispersals. Work is bounded: so many encodings at once, so many cores, so many requests per payload; callers wait
-// with their context. No goroutine outlives the call that started it.
+// A Layer is safe for concurrent use. It limits the number of concurrent encodings, cores, and requests per payload,
+// and callers wait for capacity until their context ends. No goroutine outlives the call that started it.
 //
-// Whom Retrieve asks. The data committee when the block has its certificate: its signers, a different one first for
-// every operator. Without one, small payloads come whole from the proposer; large ones from shares, so that nobody
-// serves much more than one payload. Each operator has at most 8 requests of ours. Who gave bad data is asked last for
-// a second, doubled each time; who did not answer in time for a quarter of one; a good answer ends it. Nobody is left
-// out: with f gone everybody else is needed.
+// If a block has a DA certificate, Retrieve requests the payload from its signers, and each operator starts with a
+// different one. Otherwise it gets a small payload from the proposer, and a large one from shares, so that no operator
+// uploads much more than one payload. By default, at most 8 requests to one operator are in flight.
+//
+// A peer that sent invalid data is tried last for 1 second, and one that was too slow for 250 ms. The penalty doubles
+// on each failure, and a valid response ends it. No peer is ever excluded, because all others may be needed if f of the
+// stake is offline.
 package availability

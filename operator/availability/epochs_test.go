@@ -8,10 +8,9 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Shares are for the committee of the block's own epoch. Who joined later, or left, retrieves old payloads from the old
-// committee's members, holds no share of them, and disturbs nobody's; the same bytes in the next epoch are another
-// payload with other shares.
-func TestPayloadsBelongToTheirBlocksEpoch(t *testing.T) {
+// Shares belong to the committee of the block's epoch. An operator that joined later retrieves old payloads from that
+// committee and holds no share of them. The same bytes in the next epoch have different shares.
+func TestLayerUsesCommitteeOfBlockEpoch(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		old, next := []types.Weight{3, 3, 2, 2}, []types.Weight{1, 9, 9, 9, 30}
 		w := newCluster(t, old...)
@@ -20,7 +19,7 @@ func TestPayloadsBelongToTheirBlocksEpoch(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		w.layers[4] = late // in epoch 7 it was no member
+		w.layers[4] = late // not a member in epoch 7
 		if err := late.Open(testEpoch, old, Membership{}); err != nil {
 			t.Fatal(err)
 		}
@@ -61,7 +60,7 @@ func TestPayloadsBelongToTheirBlocksEpoch(t *testing.T) {
 		}
 		w.act(crashed, 1)
 		w.fetch(4, later, data)
-		w.layers[3].Close(testEpoch) // it is no longer retrieved there, and still served
+		w.layers[3].Close(testEpoch) // it no longer retrieves data of that epoch, but still serves it
 		delete(w.stores[2].payloads, key{testEpoch, b.Header.Payload})
 		w.layers[2].recent = nil
 		w.act(nil, 0, 1)

@@ -5,31 +5,31 @@ import (
 	"time"
 )
 
-// tier is where data comes from, the fastest first (docs/tiramisu.md, "Retrieval").
+// tier is a kind of data source, ordered from fastest to slowest (docs/tiramisu.md, "Retrieval").
 type tier int
 
 const (
 	fromRelay tier = iota
-	fromWhole      // a whole payload from an operator: a member of the committee, or the proposer
+	fromWhole      // a whole payload from a DA committee member or the proposer
 	fromShares
 	toRelay     // an upload
 	tiers   int = iota
 )
 
-// latency remembers how long the last answers of a layer took.
+// latency holds the most recent response times of one tier.
 type latency struct {
 	ring [64]time.Duration
-	n    int // samples ever
+	n    int // total number of samples
 }
 
-// Bounds of the hedge, once it is measured.
+// The hedge delay is measured once there are minSamples samples, and is clamped to [minHedge, maxHedge].
 const (
 	minSamples = 16
 	minHedge   = 20 * time.Millisecond
 	maxHedge   = 2 * time.Second
 )
 
-// sample adds the time that a good answer took.
+// sample records the latency of a successful response.
 func (l *Layer) sample(from tier, d time.Duration) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -38,8 +38,8 @@ func (l *Layer) sample(from tier, d time.Duration) {
 	recent.n++
 }
 
-// hedge is how long to wait for a layer before the next one is asked too: its recent p95 (docs/tiramisu.md,
-// "Retrieval").
+// hedge returns how long to wait for a tier before also trying the next one. It is the tier's recent p95 latency
+// (docs/tiramisu.md, "Retrieval").
 func (l *Layer) hedge(from tier) time.Duration {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -13,85 +13,87 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Store is where shares and payloads live, by epoch and payload commitment. What was put is durable (fsync) before
-// anything is signed about it: when the call returns, or with the fsync that the signature waits for (store.Unsynced);
-// writes reach the disk in their order. An absent value is nil without an error. Returned bytes belong to the caller.
+// Store stores shares and payloads by epoch and payload commitment. Writes must reach the disk in order, and must be
+// durable before the node signs for them. They are synced either before the call returns, or by the fsync that precedes
+// the signature (store.Unsynced). A missing value is returned as nil without an error. The caller owns returned slices.
 type Store interface {
 	PutShare(epoch types.Epoch, commitment types.Hash, share []byte) error
 	Share(epoch types.Epoch, commitment types.Hash) ([]byte, error)
-	PutPayload(epoch types.Epoch, commitment types.Hash, record ...[]byte) error // the parts, one behind the other
+	PutPayload(epoch types.Epoch, commitment types.Hash, record ...[]byte) error // concatenates the parts
 	Payload(epoch types.Epoch, commitment types.Hash) ([]byte, error)
 	PutBadEncoding(epoch types.Epoch, commitment types.Hash, proof []byte) error
 	BadEncoding(epoch types.Epoch, commitment types.Hash) ([]byte, error)
 }
 
-// Fetcher sends a request to an operator of an epoch, whose Serve answers it, and refuses answers of more than limit
-// bytes.
+// Fetcher sends a request to an operator of an epoch, and returns the response of that operator's Layer.Serve. It
+// rejects responses of more than limit bytes.
 type Fetcher interface {
 	Fetch(ctx context.Context, epoch types.Epoch, to types.OperatorIndex, request []byte, limit int) ([]byte, error)
 }
 
-// Report is told of bad data that a peer, or TheRelay, sent in answer to a request. It must not block.
+// Report is called when a peer responds with invalid data. For the relay, from is RelayIndex. It must not block.
 type Report func(epoch types.Epoch, from types.OperatorIndex, refusal *Refusal)
 
-// Config bounds a Layer. Zero fields get the defaults.
+// Config holds the limits and optional dependencies of a Layer. Zero fields get their defaults.
 type Config struct {
-	MaxPayload uint64 // bytes of one payload; at most savoiardi.MaxPayload, which is the default
-	Cores      int    // for one encoding or verification; default: all
-	// payloads checked at once, each with about 5 times its size of memory, beside one that is dispersed; default 2
+	MaxPayload uint64 // maximum payload size, at most savoiardi.MaxPayload (the default)
+	Cores      int    // cores for one encoding or verification (default: all)
+	// Encodings is the number of payloads that are verified concurrently, in addition to one being dispersed (default
+	// 2). Each needs about 5 times its size in memory.
 	Encodings  int
-	Requests   int           // share requests in flight per payload at first, doubled at every hedge; default 8
-	Hedge      time.Duration // before the next source is asked too, while no p95 is known; default 250 ms
-	Patience   time.Duration // for one request; default 10 s
-	Dispersals int           // own dispersals kept in memory to send again; default 3
-	Recent     int           // retrieved payloads kept in memory for namespace proofs and peers; default 4
-	PerPeer    int           // requests in flight to one operator; default 8
-	Relay      Relay         // the fast layer; may be nil
+	Requests   int           // initial concurrent share requests per payload, doubled at each hedge (default 8)
+	Hedge      time.Duration // delay before also trying the next source, until a p95 is known (default 250 ms)
+	Patience   time.Duration // timeout for one request (default 10 s)
+	Dispersals int           // this node's dispersals that are cached for resending (default 3)
+	Recent     int           // payloads that are cached for namespace proofs and peers (default 4)
+	PerPeer    int           // concurrent requests to one operator (default 8)
+	Relay      Relay         // the Cocoa relay, or nil
 	Report     Report        // may be nil
-	// Reopen opens an epoch again that is long over, when somebody asks for a share of it; may be nil.
+	// Reopen is called to open a past epoch again when a peer requests one of its shares. It may be nil.
 	Reopen func(types.Epoch) bool
 }
 
 func (c Config) withDefaults() Config {
-	set(&c.MaxPayload, savoiardi.MaxPayload)
-	set(&c.Cores, runtime.GOMAXPROCS(0))
-	set(&c.Encodings, 2)
-	set(&c.Requests, 8)
-	set(&c.Hedge, 250*time.Millisecond)
-	set(&c.Patience, 10*time.Second)
-	set(&c.Dispersals, 3)
-	set(&c.Recent, 4)
-	set(&c.PerPeer, 8)
+	setDefault(&c.MaxPayload, savoiardi.MaxPayload)
+	setDefault(&c.Cores, runtime.GOMAXPROCS(0))
+	setDefault(&c.Encodings, 2)
+	setDefault(&c.Requests, 8)
+	setDefault(&c.Hedge, 250*time.Millisecond)
+	setDefault(&c.Patience, 10*time.Second)
+	setDefault(&c.Dispersals, 3)
+	setDefault(&c.Recent, 4)
+	setDefault(&c.PerPeer, 8)
 	if c.Report == nil {
 		c.Report = func(types.Epoch, types.OperatorIndex, *Refusal) {}
 	}
 	return c
 }
 
-func set[T comparable](field *T, value T) {
+func setDefault[T comparable](field *T, value T) {
 	var zero T
 	if *field == zero {
 		*field = value
 	}
 }
 
-// key names a payload's data on disk and on the wire: the same commitment means other shares under another committee.
+// key identifies a payload on disk and in requests. It includes the epoch, because the shares of a commitment depend on
+// the committee.
 type key struct {
 	Epoch      types.Epoch
 	Commitment types.Hash
 }
 
-// Membership is this node's place in a committee.
+// Membership is this node's position in a committee.
 type Membership struct {
 	Index  types.OperatorIndex
-	Member bool // false: an observer, which retrieves but holds no share
+	Member bool // false for an observer, which retrieves payloads but holds no share
 }
 
-// epoch is an open committee.
+// epoch is the state of an open epoch.
 type epoch struct {
 	params   *savoiardi.Params
 	self     Membership
-	encoders chan *savoiardi.Encoder // at most Config.Encodings, made when first needed
+	encoders chan *savoiardi.Encoder // idle encoders, created on demand, at most Config.Encodings
 }
 
 // cachedData is a payload in memory.
@@ -100,18 +102,18 @@ type cachedData struct {
 	data *Data
 }
 
-// Layer is an operator's data availability.
+// Layer is an operator's data availability layer. It disperses, stores, serves and retrieves payloads.
 type Layer struct {
 	cfg      Config
 	store    Store
 	fetcher  Fetcher
-	leading  chan struct{} // one token: an own payload being dispersed never waits for the checks of others'
-	checking chan struct{} // one token per payload being decoded or encoded again
-	small    chan struct{} // one token per small payload being encoded for a vote, which waits for no large one
+	leading  chan struct{} // one token, so that dispersal never waits for verification
+	checking chan struct{} // one token per payload being decoded or re-encoded
+	small    chan struct{} // one token per small payload, so that votes do not wait for large ones
 	cores    chan struct{} // one token per share being hashed
-	cutting  chan struct{} // one token: a share that somebody asked for is cut out of its payload
+	cutting  chan struct{} // one token, for computing a requested share from a stored payload
 
-	mu         sync.Mutex // guards what follows
+	mu         sync.Mutex // guards the fields below
 	epochs     map[types.Epoch]*epoch
 	retrievals map[retrievalKey]*retrievalCall
 	dispersals []*Dispersal // newest last
@@ -119,17 +121,17 @@ type Layer struct {
 	latency    [tiers]latency
 
 	unproposed unproposedShares
-	arriving   map[key]chan struct{} // closed when a payload that came ahead is stored, or refused
+	arriving   map[key]chan struct{} // closed when a pushed payload has been stored or rejected
 
 	reputations *reputations
 }
 
-// New builds a layer over a store and a way to reach peers.
+// New returns a Layer that uses store for its data and fetcher to reach peers. It fails if cfg is invalid.
 func New(cfg Config, store Store, fetcher Fetcher) (*Layer, error) {
 	cfg = cfg.withDefaults()
 	if cfg.MaxPayload > savoiardi.MaxPayload || cfg.Cores < 1 || cfg.Encodings < 1 || cfg.Requests < 1 ||
 		cfg.Dispersals < 1 || cfg.Recent < 1 || cfg.PerPeer < 1 || cfg.Hedge < 0 || cfg.Patience < 0 {
-		return nil, errors.New("availability: a bound is negative, or max_payload above the format's")
+		return nil, errors.New("availability: a limit is negative, or max_payload exceeds the largest supported size")
 	}
 	return &Layer{
 		cfg: cfg, store: store, fetcher: fetcher,
@@ -143,14 +145,16 @@ func New(cfg Config, store Store, fetcher Fetcher) (*Layer, error) {
 	}, nil
 }
 
-// Open makes an epoch's committee known: its weights in committee order, and this node's membership. Idempotent.
+// Open registers an epoch's committee, given its weights in committee order and this node's membership. It is
+// idempotent.
 func (l *Layer) Open(e types.Epoch, weights []types.Weight, self Membership) error {
 	params, err := savoiardi.NewParams(weights)
 	if err != nil {
 		return fmt.Errorf("open epoch %d: %w", e, err)
 	}
 	if self.Member && int(self.Index) >= params.Operators() {
-		return fmt.Errorf("open epoch %d: operator %d of %d", e, self.Index, params.Operators())
+		return fmt.Errorf("open epoch %d: operator index %d is out of range for %d operators", e, self.Index,
+			params.Operators())
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -160,7 +164,7 @@ func (l *Layer) Open(e types.Epoch, weights []types.Weight, self Membership) err
 	return nil
 }
 
-// Close forgets an epoch, when its data is no longer retrieved. What is on disk is still served.
+// Close releases an epoch whose payloads no longer need to be retrieved. Its stored data is still served.
 func (l *Layer) Close(e types.Epoch) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -178,18 +182,19 @@ func (l *Layer) epoch(e types.Epoch) (*epoch, error) {
 	return nil, fmt.Errorf("%w: %d", ErrUnknownEpoch, e)
 }
 
-// Check is what may be said of a block's payload without its data. A refusal is a *Refusal.
+// Check validates a block's payload size, commitment and namespace table, without the payload itself. Invalid input
+// results in a *Refusal.
 func (l *Layer) Check(b *types.Block) error {
 	if b.Header.PayloadSize > l.cfg.MaxPayload {
-		return refuse(fmt.Errorf("%w: %d bytes, this chain allows %d", savoiardi.ErrOversize, b.Header.PayloadSize,
+		return reject(fmt.Errorf("%w: %d bytes, this chain allows %d", savoiardi.ErrOversize, b.Header.PayloadSize,
 			l.cfg.MaxPayload))
 	}
-	return refuse(payload.Check(&b.Header, b.Namespaces))
+	return reject(payload.Check(&b.Header, b.Namespaces))
 }
 
-// Accept verifies this node's own share of a proposed block and has it on disk when it returns nil: then the block may
-// be voted for (Rule R3). A proposal without a share stands for the one that came ahead of it (Early) or is on disk.
-// The empty payload needs none. Bad input is a *Refusal.
+// Accept verifies and stores this node's share of a proposed block. If it returns nil, the node may vote for the block
+// (R3). If share is nil, Accept uses a share that arrived earlier (AcceptUnproposed) or is on disk. The empty payload
+// needs no share. Invalid input results in a *Refusal.
 func (l *Layer) Accept(ctx context.Context, b *types.Block, share []byte) error {
 	e, err := l.admit(b)
 	if err != nil || b.Header.PayloadSize == 0 {
@@ -200,11 +205,11 @@ func (l *Layer) Accept(ctx context.Context, b *types.Block, share []byte) error 
 	}
 	claim := payload.ClaimOf(&b.Header, b.Namespaces)
 	if ahead := l.unproposedShare(key{b.Slot.Epoch, b.Header.Payload}, claim); ahead != nil {
-		share = ahead // verified when it came
+		share = ahead // verified on arrival
 	} else if holds, err := l.Holds(b); share == nil && (err != nil || holds) {
 		return err
 	} else if _, err := l.verifyShare(ctx, e, claim, e.self.Index, share); err != nil {
-		return refuse(err)
+		return reject(err)
 	}
 	if err := l.store.PutShare(b.Slot.Epoch, b.Header.Payload, share); err != nil {
 		return fmt.Errorf("store own share of %s: %w", b.Header.Payload.Short(), err)
@@ -213,8 +218,8 @@ func (l *Layer) Accept(ctx context.Context, b *types.Block, share []byte) error 
 	return nil
 }
 
-// Holds reports whether this node has what it needs to vote for a block: its own share on disk, the payload that it is
-// cut from, or nothing to have.
+// Holds reports whether this node has the data that it needs to vote for a block. That is the case if the payload is
+// empty, or if its share or the whole payload is stored.
 func (l *Layer) Holds(b *types.Block) (bool, error) {
 	if b.Header.PayloadSize == 0 {
 		return true, nil
@@ -237,24 +242,24 @@ func (l *Layer) admit(b *types.Block) (*epoch, error) {
 	return l.epoch(b.Slot.Epoch)
 }
 
-// Serve answers a peer's request from what is on disk or was dispersed lately. It encodes a payload twice at most, to
-// cut shares out of it: every other request costs no more than its answer.
+// Serve responds to a peer's request with stored or recently dispersed data. It encodes a payload at most twice to
+// compute shares, so all further requests are cheap.
 func (l *Layer) Serve(ctx context.Context, raw []byte) ([]byte, error) {
 	q, err := decodeRequest(raw)
 	if err != nil {
-		return nil, refuse(err)
+		return nil, reject(err)
 	}
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	if q.Kind == askPayload {
+	if q.Kind == kindPayload {
 		d, err := l.stored(q.key)
 		if err != nil || d == nil || !d.Sound {
 			return notFound(), err
 		}
-		return payloadAnswer(d), nil
+		return payloadResponse(d), nil
 	}
-	if q.Kind == askBadEncoding {
+	if q.Kind == kindBadEncoding {
 		proof, err := l.store.BadEncoding(q.Epoch, q.Commitment)
 		if err != nil || proof == nil {
 			return notFound(), err
@@ -262,8 +267,8 @@ func (l *Layer) Serve(ctx context.Context, raw []byte) ([]byte, error) {
 		return found(proof), nil
 	}
 	if d := l.dispersal(q.key); d != nil {
-		if answer := d.appendShare([]byte{1}, q.Of); len(answer) > 1 {
-			return answer, nil
+		if response := d.appendShare([]byte{1}, q.Of); len(response) > 1 {
+			return response, nil
 		}
 	}
 	share, err := l.ownShare(ctx, q.key, q.Of)
@@ -284,8 +289,8 @@ func (l *Layer) storedShare(k key) ([]byte, error) {
 	return share, nil
 }
 
-// ownShare is this node's share, if somebody asks for that. Where the payload stands instead of it, it is cut out now
-// and kept. One at a time, for votes come first.
+// ownShare returns this node's share. If only the payload is stored and of is this node's index, it computes and stores
+// the share. It does so for one payload at a time, to leave capacity for voting.
 func (l *Layer) ownShare(ctx context.Context, k key, of types.OperatorIndex) (share []byte, err error) {
 	if share, err = l.storedShare(k); err != nil || share != nil {
 		return share, err
@@ -299,10 +304,10 @@ func (l *Layer) ownShare(ctx context.Context, k key, of types.OperatorIndex) (sh
 		e, err = l.epoch(k.Epoch)
 	}
 	if err != nil || !e.self.Member || e.self.Index != of {
-		return nil, nil //nolint:nilerr // of an epoch that is not known any more: others have it
+		return nil, nil //nolint:nilerr // the epoch is closed, and other operators have the data
 	}
 	err = withEncoder(ctx, l.cutting, e, func(enc *savoiardi.Encoder) (err error) {
-		if share, err = l.storedShare(k); err != nil || share != nil { // somebody else asked, too
+		if share, err = l.storedShare(k); err != nil || share != nil { // a concurrent request computed it
 			return err
 		}
 		again := &Data{Payload: d.Payload, Namespaces: d.Namespaces} // d is shared
@@ -312,18 +317,18 @@ func (l *Layer) ownShare(ctx context.Context, k key, of types.OperatorIndex) (sh
 		return l.store.PutShare(k.Epoch, k.Commitment, share)
 	})
 	if err != nil {
-		return nil, fmt.Errorf("cut own share of %s: %w", k.Commitment.Short(), err)
+		return nil, fmt.Errorf("compute own share of %s: %w", k.Commitment.Short(), err)
 	}
 	return share, nil
 }
 
-// isShareOf reads the index that a stored share, verified when it was put, carries.
+// isShareOf reports whether a stored, and therefore verified, share belongs to operator i.
 func isShareOf(share []byte, i types.OperatorIndex) bool {
 	of, err := savoiardi.ShareOperator(share)
 	return err == nil && of == i
 }
 
-// stored gives retrieved data from memory or from disk; nil: not there.
+// stored returns a payload from the cache or from disk, or nil if this node does not have it.
 func (l *Layer) stored(k key) (*Data, error) {
 	if d := l.fromCache(k); d != nil {
 		return d, nil
@@ -354,7 +359,7 @@ func (l *Layer) fromCache(k key) *Data {
 	return nil
 }
 
-// addToCache keeps data that is on disk in memory for a while.
+// addToCache adds a stored payload to the cache, and evicts the oldest entries.
 func (l *Layer) addToCache(k key, d *Data) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -13,7 +13,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-func TestShareIsOnDiskBeforeTheVote(t *testing.T) {
+func TestAcceptStoresShareBeforeVote(t *testing.T) {
 	w := newCluster(t, 1, 2, 3, 4)
 	b, d, _ := w.propose(0, 20_000)
 	if holds, err := w.layers[2].Holds(b); err != nil || holds {
@@ -36,7 +36,7 @@ func TestShareIsOnDiskBeforeTheVote(t *testing.T) {
 	}
 }
 
-func TestBadShareIsRefusedWithItsReason(t *testing.T) {
+func TestAcceptRejectsInvalidShares(t *testing.T) {
 	w := newCluster(t, 1, 1, 1, 1)
 	b, d, _ := w.propose(0, 20_000)
 	good := d.Share(1)
@@ -107,8 +107,8 @@ func TestEmptyPayloadNeedsNoShare(t *testing.T) {
 	wantReason(t, "a table without bytes", w.layers[1].Accept(t.Context(), b, nil), BadTable)
 }
 
-// The same proposal may be sent again after a restart (section 7), and its shares with it.
-func TestProposerSendsTheSameSharesAfterARestart(t *testing.T) {
+// A proposal can be resent after a restart (docs/protocol.md, section 7), so its shares must be the same.
+func TestDispersedReturnsSameSharesAfterRestart(t *testing.T) {
 	w := newCluster(t, 1, 2, 3, 4)
 	b, d, _ := w.propose(3, 30_000)
 	w.restart(3)
@@ -126,27 +126,28 @@ func TestProposerSendsTheSameSharesAfterARestart(t *testing.T) {
 	}
 }
 
-// An operator gives out its own share, and a proposer those that it dispersed lately; nobody answers with another's.
-func TestOnlyTheShareAskedForIsServed(t *testing.T) {
+// An operator serves its own share, and a proposer also serves those that it recently dispersed.
+func TestServeReturnsOnlyRequestedShare(t *testing.T) {
 	w := newCluster(t, 1, 1, 1, 1)
 	b, d, _ := w.propose(0, 5_000)
 	w.accept(b, d)
 	for of := range types.OperatorIndex(5) {
-		q := encodeRequest(request{askShare, key{testEpoch, b.Header.Payload}, of})
+		q := encodeRequest(request{kindShare, key{testEpoch, b.Header.Payload}, of})
 		for i, l := range w.layers {
-			answer, err := l.Serve(t.Context(), q)
+			response, err := l.Serve(t.Context(), q)
 			want := notFound()
 			if d.Share(of) != nil && (i == 0 || i == int(of)) {
 				want = found(d.Share(of))
 			}
-			if err != nil || !bytes.Equal(answer, want) {
-				t.Errorf("operator %d, asked for share %d: %d bytes, want %d (%v)", i, of, len(answer), len(want), err)
+			if err != nil || !bytes.Equal(response, want) {
+				t.Errorf("operator %d, asked for share %d: %d bytes, want %d (%v)", i, of, len(response), len(want),
+					err)
 			}
 		}
 	}
 }
 
-func TestTooLargeOrBadlyTabledPayloadIsNotDispersed(t *testing.T) {
+func TestDisperseRejectsInvalidPayloads(t *testing.T) {
 	w := newCluster(t, 1, 1, 1, 1)
 	_, err := w.layers[0].Disperse(t.Context(), testEpoch, make([]byte, 4<<20+1), nil)
 	wantReason(t, "oversize", err, Oversize)
@@ -186,9 +187,9 @@ func TestReasonsAreExplainedOnce(t *testing.T) {
 	}
 }
 
-// The share of a payload that was retrieved before it was this node's to hold is made from it when somebody asks, while
-// others read the payload.
-func TestOwnShareIsMadeFromAStoredPayload(t *testing.T) {
+// If a node has stored a payload but not its share, it computes the share on request, while other goroutines read the
+// payload.
+func TestServeComputesOwnShareFromPayload(t *testing.T) {
 	w := newCluster(t, 1, 1, 1, 1)
 	b, d, _ := w.propose(0, 5_000)
 	if _, err := w.layers[2].Retrieve(t.Context(), b); err != nil {
@@ -212,20 +213,20 @@ func TestOwnShareIsMadeFromAStoredPayload(t *testing.T) {
 	}
 }
 
-// asksForShare is a peer that asks an operator for its own share and for another one's.
-func (w *cluster) asksForShare(i types.OperatorIndex, b *types.Block, d *Dispersal) {
-	w.t.Helper()
+// asksForShare requests an operator's own share, and another operator's share, from it.
+func (c *cluster) asksForShare(i types.OperatorIndex, b *types.Block, d *Dispersal) {
+	c.t.Helper()
 	for of, want := range map[types.OperatorIndex][]byte{i: found(d.Share(i)), i + 1: notFound()} {
-		q := encodeRequest(request{askShare, key{testEpoch, b.Header.Payload}, of})
-		if got, err := w.layers[i].Serve(w.t.Context(), q); err != nil || !bytes.Equal(got, want) {
-			w.t.Errorf("share %d of operator %d: %d bytes, want %d (%v)", of, i, len(got), len(want), err)
+		q := encodeRequest(request{kindShare, key{testEpoch, b.Header.Payload}, of})
+		if got, err := c.layers[i].Serve(c.t.Context(), q); err != nil || !bytes.Equal(got, want) {
+			c.t.Errorf("share %d of operator %d: %d bytes, want %d (%v)", of, i, len(got), len(want), err)
 		}
 	}
 }
 
-// Who has all batches of a payload on disk writes nothing of it again, votes, and has its share for whoever asks, also
-// when the epoch is long over.
-func TestAPayloadThatIsOnDiskIsNotWrittenAgain(t *testing.T) {
+// An operator that has all of a payload's batches on disk can vote without writing them again. It still serves its
+// share, even after the epoch has ended.
+func TestAdoptLinkedDoesNotRewritePayload(t *testing.T) {
 	w := newCluster(t, 1, 1, 1, 1)
 	b, d, data := w.propose(0, 50_000)
 	l, disk, k := w.layers[2], w.stores[2], key{testEpoch, b.Header.Payload}
@@ -255,8 +256,8 @@ func TestAPayloadThatIsOnDiskIsNotWrittenAgain(t *testing.T) {
 	}
 }
 
-// A leader does the same, and has everybody's share for those who lack a batch; after a restart, too.
-func TestALeaderOfBatchesCutsSharesWhenAsked(t *testing.T) {
+// A leader also avoids the second write, and serves shares to operators that lack a batch, even after a restart.
+func TestDisperseLinkedComputesSharesOnRequest(t *testing.T) {
 	w := newCluster(t, 1, 1, 1, 1)
 	b, want, data := w.propose(0, 50_000)
 	disk, k := w.stores[2], key{testEpoch, b.Header.Payload}
@@ -270,7 +271,7 @@ func TestALeaderOfBatchesCutsSharesWhenAsked(t *testing.T) {
 			t.Fatal(err)
 		}
 		for i := range types.OperatorIndex(4) {
-			got, err := w.layers[2].Serve(t.Context(), encodeRequest(request{askShare, k, i}))
+			got, err := w.layers[2].Serve(t.Context(), encodeRequest(request{kindShare, k, i}))
 			if err != nil || !bytes.Equal(got, found(want.Share(i))) {
 				t.Errorf("share %d: %d bytes, %v", i, len(got), err)
 			}
@@ -280,8 +281,8 @@ func TestALeaderOfBatchesCutsSharesWhenAsked(t *testing.T) {
 	w.asksForShare(2, b, want)
 }
 
-// Memory is bounded: of many payloads only the newest few are kept there, and all are on disk.
-func TestOldPayloadsLeaveMemory(t *testing.T) {
+// Only the most recent payloads stay in memory, and all of them are on disk.
+func TestLayerEvictsOldPayloadsFromCache(t *testing.T) {
 	w := newCluster(t, 1, 1, 1, 1)
 	for i := range 10 {
 		b, _, data := w.propose(0, 1000+i)
@@ -296,9 +297,9 @@ func TestOldPayloadsLeaveMemory(t *testing.T) {
 	}
 }
 
-// Who put the payload together itself votes with the same share and holds the same payload as others; a wrong byte or
-// table is refused, and nothing is kept.
-func TestAPayloadOfOnesOwnMakesTheSameShare(t *testing.T) {
+// An operator that assembled the payload itself stores the same share and payload as the others. A wrong byte or table
+// is rejected, and nothing is stored.
+func TestAdoptProducesSameShare(t *testing.T) {
 	w := newCluster(t, 1, 1, 1, 1)
 	b, d, data := w.propose(0, 5_000)
 	l, k := w.layers[2], key{testEpoch, b.Header.Payload}
@@ -327,8 +328,8 @@ func TestAPayloadOfOnesOwnMakesTheSameShare(t *testing.T) {
 	}
 }
 
-// A small payload goes whole with its proposal: who votes has its share and everything else, and asks nobody.
-func TestASmallPayloadComesWhole(t *testing.T) {
+// A small payload is sent in full with the proposal, so a voter needs no further request.
+func TestEncodeProposalIncludesSmallPayload(t *testing.T) {
 	w := newCluster(t, 1, 1, 1, 1)
 	b, d, data := w.propose(0, 5_000)
 	p, err := DecodeProposal(d.EncodeProposal([]byte("proposal"), 2), 1<<20)
@@ -357,9 +358,9 @@ func TestASmallPayloadComesWhole(t *testing.T) {
 	}
 }
 
-// Hashes that somebody worked out belong to exactly the bytes that were checked; those of other bytes under the same
-// commitment are not taken.
-func TestHashesBelongToTheirBytes(t *testing.T) {
+// Transaction hashes are only accepted for the very bytes that were verified, not for other bytes with the same
+// commitment.
+func TestSetTransactionsIgnoresUnverifiedBytes(t *testing.T) {
 	w := newCluster(t, 1, 1, 1, 1)
 	b, _, data := w.propose(0, 5_000)
 	l, want := w.layers[2], payload.HashAll(data, b.Namespaces)

@@ -14,7 +14,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// memoryRelay is a relay in memory; act replaces its answers.
+// memoryRelay is an in-memory relay. If act is set, it replaces the responses.
 type memoryRelay struct {
 	mu    sync.Mutex
 	docs  map[types.Hash][]byte
@@ -45,32 +45,32 @@ func (r *memoryRelay) Get(ctx context.Context, c types.Hash, _ int) ([]byte, err
 	return document, nil
 }
 
-func (r *memoryRelay) set(act func(context.Context, []byte) ([]byte, error)) {
+func (r *memoryRelay) setDefault(act func(context.Context, []byte) ([]byte, error)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.act = act
 }
 
 // withRelay gives operator i a relay.
-func (w *cluster) withRelay(i int, r Relay) {
-	w.relays[i] = r
-	w.restart(i)
+func (c *cluster) withRelay(i int, r Relay) {
+	c.relays[i] = r
+	c.restart(i)
 }
 
-// fetch retrieves at operator i and says how long it took.
-func (w *cluster) fetch(i int, b *types.Block, want []byte) time.Duration {
-	w.t.Helper()
+// fetch retrieves a payload at operator i and returns how long that took.
+func (c *cluster) fetch(i int, b *types.Block, want []byte) time.Duration {
+	c.t.Helper()
 	began := time.Now()
-	got, err := w.layers[i].Retrieve(w.t.Context(), b)
+	got, err := c.layers[i].Retrieve(c.t.Context(), b)
 	if err != nil || !got.Sound || !bytes.Equal(got.Payload, want) {
-		w.t.Fatalf("operator %d: %v", i, err)
+		c.t.Fatalf("operator %d: %v", i, err)
 	}
 	return time.Since(began)
 }
 
-// The layers in order: the relay alone when it answers; the operators at once when it fails or lies; after a hedge when
-// it hangs; and it comes back.
-func TestRelayIsAskedFirstAndNeverNeeded(t *testing.T) {
+// Only the relay is used while it responds. Operators are tried immediately if it fails or lies, and after the hedge
+// delay if it hangs. The relay is used again later.
+func TestRetrievePrefersRelayAndFallsBack(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newCluster(t, 1, 1, 1, 1)
 		r := newMemoryRelay()
@@ -98,12 +98,12 @@ func TestRelayIsAskedFirstAndNeverNeeded(t *testing.T) {
 			"table":   func(_ context.Context, d []byte) ([]byte, error) { d[12] ^= 1; return d, nil },
 			"nothing": func(context.Context, []byte) ([]byte, error) { return nil, nil },
 		} {
-			r.set(act)
+			r.setDefault(act)
 			b, data = next()
 			if took := w.fetch(3, b, data); took != 0 || len(w.asked) == 0 {
 				t.Errorf("a relay %s: %v, operators %v asked", name, took, w.asked)
 			}
-			time.Sleep(time.Hour) // its penalty passes
+			time.Sleep(time.Hour) // let its penalty expire
 		}
 		for r := range w.reasons() {
 			if r.from != RelayIndex {
@@ -113,7 +113,7 @@ func TestRelayIsAskedFirstAndNeverNeeded(t *testing.T) {
 		if !w.reasons()[report{RelayIndex, WrongData}] || !w.reasons()[report{RelayIndex, Malformed}] {
 			t.Errorf("the relay's lies have no reasons: %v", w.reasons())
 		}
-		r.set(func(ctx context.Context, _ []byte) ([]byte, error) { return hanging(ctx, nil) })
+		r.setDefault(func(ctx context.Context, _ []byte) ([]byte, error) { return hanging(ctx, nil) })
 		b, data = next()
 		if took := w.fetch(3, b, data); took != 250*time.Millisecond {
 			t.Errorf("a hanging relay costs %v, want one hedge", took)
@@ -122,7 +122,7 @@ func TestRelayIsAskedFirstAndNeverNeeded(t *testing.T) {
 		if took := w.fetch(3, b, data); took != 0 {
 			t.Errorf("a relay that hung just now costs %v", took)
 		}
-		r.set(nil)
+		r.setDefault(nil)
 		time.Sleep(time.Hour)
 		b, data = next()
 		if took := w.fetch(3, b, data); took != 0 || len(w.asked) != 0 {
@@ -131,9 +131,8 @@ func TestRelayIsAskedFirstAndNeverNeeded(t *testing.T) {
 	})
 }
 
-// Without the relay, whoever signed that it holds the payload is asked, a different one first by everybody; without
-// them shares do.
-func TestCommitteeIsAskedBeforeShares(t *testing.T) {
+// Without a relay, each operator starts with a different signer of the DA certificate. If those fail, it uses shares.
+func TestRetrievePrefersCommitteeOverShares(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		weights := make([]types.Weight, 16)
 		for i := range weights {
@@ -147,7 +146,7 @@ func TestCommitteeIsAskedBeforeShares(t *testing.T) {
 			w.fetch(int(i), b, data)
 		}
 		certified := *b
-		// an index outside is a liar's
+		// A forged certificate can contain an index that is out of range.
 		certified.DA = &types.AvailabilityCert{Signers: types.NewBitmap(members...).With(200)}
 		served := map[types.OperatorIndex]int{}
 		for i := 6; i < 16; i++ {
@@ -172,8 +171,8 @@ func TestCommitteeIsAskedBeforeShares(t *testing.T) {
 	})
 }
 
-// The wait before the next source is the layer's recent p95, not a constant.
-func TestHedgeFollowsTheRecentAnswers(t *testing.T) {
+// The hedge delay is the tier's recent p95 latency, not a constant.
+func TestHedgeFollowsRecentLatency(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newCluster(t, 1, 1, 1, 1)
 		slow := func(d time.Duration) behaviour {
@@ -199,9 +198,8 @@ func TestHedgeFollowsTheRecentAnswers(t *testing.T) {
 	})
 }
 
-// Every hedge asks more: with the first three sources hanging, answers come after as many waits, not after a request's
-// patience.
-func TestEveryHedgeAsksMore(t *testing.T) {
+// Each hedge adds requests. If the first three sources hang, retrieval takes a few hedge delays, not a request timeout.
+func TestHedgeIncreasesConcurrency(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		weights := make([]types.Weight, 31)
 		for i := range weights {
@@ -210,7 +208,7 @@ func TestEveryHedgeAsksMore(t *testing.T) {
 		w := newCluster(t, weights...)
 		b, d, data := w.propose(30, 400_000)
 		w.accept(b, d)
-		for i := range types.OperatorIndex(10) { // those whose shares are asked for first: 8 at once, 16 after a hedge
+		for i := range types.OperatorIndex(10) { // these are tried first: 8 at once, and 16 after a hedge
 			w.act(hanging, i+1)
 		}
 		w.act(crashed, 30)
@@ -220,8 +218,8 @@ func TestEveryHedgeAsksMore(t *testing.T) {
 	})
 }
 
-// Whoever lied or hung is asked last, until it has answered well.
-func TestBadSourcesAreAskedLast(t *testing.T) {
+// A peer that lied or hung is tried last, until its penalty ends.
+func TestRetrieveTriesFaultySourcesLast(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newCluster(t, 1, 1, 1, 1, 1, 1, 1)
 		w.act(w.lying(0), 0)
@@ -229,7 +227,7 @@ func TestBadSourcesAreAskedLast(t *testing.T) {
 			b, d, data := w.propose(0, 10_000+i)
 			w.accept(b, d)
 			w.forget(1, b)
-			w.fetch(1, b, data) // somebody else has it now
+			w.fetch(1, b, data) // now a second operator has the payload
 			w.asked = nil
 			w.fetch(3, b, data)
 			if first := w.asked[0]; (first == 0) != (i == 0) {
@@ -250,7 +248,6 @@ func TestBadSourcesAreAskedLast(t *testing.T) {
 	})
 }
 
-// No operator gets more than its share of requests from one node.
 func TestRequestsToOneOperatorAreBounded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newCluster(t, 1, 1, 1, 1)
@@ -280,7 +277,7 @@ func TestRequestsToOneOperatorAreBounded(t *testing.T) {
 	})
 }
 
-// The proof that a commitment is no codeword is kept, survives a restart, is served, and holds.
+// A bad-encoding proof is stored, survives a restart, is served to peers, and verifies.
 func TestBadEncodingProofIsKeptAndServed(t *testing.T) {
 	w := newCluster(t, 1, 1, 1, 1, 1, 1, 1)
 	_, d, _ := w.propose(0, 10_000)
@@ -295,10 +292,10 @@ func TestBadEncodingProofIsKeptAndServed(t *testing.T) {
 	if err != nil || proof == nil {
 		t.Fatalf("no proof: %v", err)
 	}
-	answer, err := w.layers[5].Serve(t.Context(), encodeRequest(request{Kind: askBadEncoding,
+	response, err := w.layers[5].Serve(t.Context(), encodeRequest(request{Kind: kindBadEncoding,
 		key: key{testEpoch, b.Header.Payload}}))
-	if err != nil || !bytes.Equal(answer, found(proof)) {
-		t.Errorf("served %d bytes, %v", len(answer), err)
+	if err != nil || !bytes.Equal(response, found(proof)) {
+		t.Errorf("served %d bytes, %v", len(response), err)
 	}
 	params, err := savoiardi.NewParams(w.weights)
 	if err != nil {
@@ -313,13 +310,13 @@ func TestBadEncodingProofIsKeptAndServed(t *testing.T) {
 	}
 }
 
-// countingRelay is a relay that counts what is uploaded to it.
+// countingRelay is a relay that counts uploaded bytes.
 type countingRelay struct {
 	*memoryRelay
 	up int
 }
 
-func (m *countingRelay) Put(ctx context.Context, e types.Epoch, c types.Hash, b []byte) error {
-	m.up += len(b)
-	return m.memoryRelay.Put(ctx, e, c, b)
+func (r *countingRelay) Put(ctx context.Context, e types.Epoch, c types.Hash, b []byte) error {
+	r.up += len(b)
+	return r.memoryRelay.Put(ctx, e, c, b)
 }

@@ -10,13 +10,13 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// linker is a Store that keeps a payload where others wrote its bytes.
+// linker is a Store that can store a payload as a reference to bytes in other files.
 type linker interface {
 	PutLinkedPayload(epoch types.Epoch, commitment types.Hash, head, data []byte, parts []store.Part) error
 }
 
-// DisperseLinked is Disperse of a payload that is on disk already, in the given parts of batches. Voters make it of
-// their own batches, so no share is kept until one of them asks.
+// DisperseLinked is like Disperse, for a payload whose bytes are already on disk in the given parts of batch files.
+// Voters rebuild it from their own batches, so shares are only computed if one is requested.
 func (l *Layer) DisperseLinked(ctx context.Context, ep types.Epoch, data []byte, table []types.Namespace,
 	parts []store.Part) (*Dispersal, error) {
 	disk, ok := l.store.(linker)
@@ -51,7 +51,7 @@ func (l *Layer) storeLinked(disk linker, k key, d *Data, parts []store.Part) err
 	return nil
 }
 
-// lazyShards encodes a payload once more, when the first share is asked for.
+// lazyShards encodes a payload again when its first share is requested.
 type lazyShards func() (*savoiardi.Shards, error)
 
 func newLazyShards(p *savoiardi.Params, data []byte, table types.Hash) lazyShards {

@@ -8,9 +8,9 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// peak bounds from above what phases of work hold at any time, in bytes, beside what was there before: everything that
-// a phase takes from the heap, garbage included, on top of what the phases before left alive. It does not depend on
-// when the collector runs.
+// peak returns an upper bound on the additional heap memory that the phases use at any time. It counts all allocations
+// of a phase, including garbage, plus the live memory from earlier phases. The result does not depend on when the
+// garbage collector runs.
 func peak(phases ...func()) (most uint64) {
 	defer debug.SetGCPercent(debug.SetGCPercent(-1))
 	var start, before, after runtime.MemStats
@@ -27,9 +27,9 @@ func peak(phases ...func()) (most uint64) {
 	return most
 }
 
-// A block of 16 MB costs its leader at most 8 payloads of memory, the payload itself and everybody's share among them,
-// and a voter at most 2. The store below keeps one copy in memory, as the real one does until it is sorted to disk
-// (package store, putData); the buffers of Pebble's log come on top.
+// A 16 MB block needs at most 8 times its size in memory on the leader, including the payload and all shares, and 2
+// times on a voter. The test's store holds one copy, as the real store does until it flushes. Pebble's log buffers are
+// not counted.
 func TestMemoryOfALargeBlockIsBounded(t *testing.T) {
 	const size = 16 << 20
 	data := make([]byte, size)
@@ -68,7 +68,7 @@ func TestMemoryOfALargeBlockIsBounded(t *testing.T) {
 	}
 }
 
-// warm lets the codes build their tables, which all blocks share.
+// warm builds the erasure code's lookup tables, which all blocks share.
 func warm(t *testing.T, w *cluster) {
 	t.Helper()
 	b, d, _ := w.propose(0, 1000)

@@ -8,33 +8,33 @@ import (
 // pushHead is the length of a push without its body.
 const pushHead = 1 + 1 + 8 + 8 + 8 + 32 + 8 + 32
 
-// MaxPushAnswer bounds the answer to a push.
+// MaxPushAnswer is the maximum size of the response to a push.
 const MaxPushAnswer = 1 + 64
 
-// MaxPush bounds a push on a chain whose payloads have at most so many bytes: a whole payload with its table, or a
-// share, whichever is longer.
+// MaxPush returns the maximum size of a push if payloads have at most maxPayload bytes. A push contains either a whole
+// payload with its table, or a share.
 func MaxPush(maxPayload uint64) int {
-	return pushHead + max(payloadAnswerLimit(maxPayload), 4*int(maxPayload))
+	return pushHead + max(payloadResponseLimit(maxPayload), 4*int(maxPayload))
 }
 
-// pushKind says what a push carries.
+// pushKind identifies the content of a push.
 type pushKind uint8
 
 const (
-	pushShare     pushKind = 1 // the receiver's own share
-	pushWhole     pushKind = 2 // a document, to a member of the committee
-	pushReference pushKind = 3 // nothing: a member of the committee fetches the document from the relay
+	pushShare     pushKind = 1 // the receiver's share
+	pushWhole     pushKind = 2 // the encoded payload, for a DA committee member
+	pushReference pushKind = 3 // no body: the member fetches the payload from the relay
 )
 
-// push is what a coming leader sends ahead of its block. The slot is the one that it leads.
+// push is the message that the leader of Slot sends before it proposes its block.
 type push struct {
 	Kind  pushKind
-	Slot  types.Slot // of a steady era: lane 0
+	Slot  types.Slot // always in a steady era, so the lane is 0
 	Claim savoiardi.Claim
 	Body  []byte
 }
 
-// head is version u8 ‖ kind u8 ‖ epoch u64 ‖ era u64 ‖ view u64 ‖ commitment ‖ size u64 ‖ table hash; the body follows.
+// encode returns version u8 ‖ kind u8 ‖ epoch u64 ‖ era u64 ‖ view u64 ‖ commitment ‖ size u64 ‖ table hash ‖ body.
 func (p *push) encode() []byte {
 	w := types.Writer{}
 	w.U8(wireVersion)
@@ -49,7 +49,7 @@ func (p *push) encode() []byte {
 	return append(append(out, w.Bytes()...), p.Body...)
 }
 
-// decodePush reads what encode wrote; the body aliases b.
+// decodePush parses the output of push.encode. The body aliases b.
 func decodePush(b []byte) (push, error) {
 	r := types.NewReader(b)
 	if v := r.U8(); v != wireVersion {
@@ -68,10 +68,10 @@ func decodePush(b []byte) (push, error) {
 	return p, nil
 }
 
-// An answer to a push is one byte, 0 for "not taken" or 1 for "here and verified", or 2 and a member's signature under
-// Availability.
+// The response to a push starts with one byte: 0 means not accepted, 1 means verified and accepted, and 2 means
+// accepted and followed by a DA committee member's Availability signature.
 
-func answerPush(taken bool, sig *types.Signature) []byte {
+func encodePushResponse(taken bool, sig *types.Signature) []byte {
 	switch {
 	case sig != nil:
 		return append([]byte{2}, sig[:]...)
@@ -82,7 +82,7 @@ func answerPush(taken bool, sig *types.Signature) []byte {
 	}
 }
 
-func openPush(b []byte) (taken bool, sig *types.Signature, err error) {
+func decodePushResponse(b []byte) (taken bool, sig *types.Signature, err error) {
 	r := types.NewReader(b)
 	switch kind := r.U8(); kind {
 	case 0:
@@ -92,7 +92,7 @@ func openPush(b []byte) (taken bool, sig *types.Signature, err error) {
 		taken, sig = true, new(types.Signature)
 		r.Raw(sig[:])
 	default:
-		r.Fail("answer of kind %d", kind)
+		r.Fail("response of kind %d", kind)
 	}
 	return taken, sig, r.Finish()
 }

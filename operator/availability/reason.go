@@ -8,10 +8,11 @@ import (
 	"github.com/espresso-avs/espresso/core/tiramisu/savoiardi"
 )
 
-// Reason says in one word why data was refused. It is a log field, a metric label and a row of docs/reasons.md.
+// Reason is a code for why data was rejected. It is used as a log field and a metric label, and is listed in
+// docs/reasons.md.
 type Reason string
 
-// The reasons.
+// These are the reason codes. Reasons returns their descriptions.
 const (
 	Malformed   Reason = "data_malformed"
 	Oversize    Reason = "data_oversize"
@@ -27,56 +28,60 @@ const (
 	BadSignature Reason = "data_signature"
 )
 
-// Explained is a reason with its sentence for people.
+// Explained is a reason code with its description.
 type Explained struct {
 	Reason   Reason
 	Sentence string
 }
 
-// Reasons is every reason with its sentence, in a fixed order; docs/reasons.md is generated from it.
+// Reasons returns all reason codes with their descriptions, in a fixed order. docs/reasons.md is generated from it.
 func Reasons() []Explained {
 	return []Explained{
-		{Malformed, "The bytes are no share, request or answer of this version."},
-		{Oversize, "The payload is larger than the format or this chain allows."},
-		{BadClaim, "Commitment and size contradict each other: only an empty payload has the empty commitment."},
+		{Malformed, "The data is not a valid share, request or response in this wire format version."},
+		{Oversize, "The payload exceeds the maximum size of the format or of this chain."},
+		{BadClaim,
+			"The commitment and the size are inconsistent. Only an empty payload may have the empty commitment."},
 		{BadTable,
-			"The namespace table is not ascending or contiguous, counts too much, or does not end with the payload."},
-		{WrongLength, "A share or proof does not have the length that the stake table and the payload size give it."},
-		{WrongIndex, "A share is not that of the operator it was asked from or sent to."},
-		{BadProof, "A share or namespace does not stand under the payload commitment."},
+			"The namespace table is unsorted, has gaps, lists more transactions than fit, or does not end at the " +
+				"payload size."},
+		{WrongLength, "A share or proof has the wrong length for the stake table and the payload size."},
+		{WrongIndex, "A share belongs to a different operator than the one that was expected."},
+		{BadProof, "The Merkle proof of a share or namespace does not match the payload commitment."},
 		{BadEncoding,
-			"The commitment is no codeword: the disperser encoded wrongly, and the payload is empty by rule."},
-		{WrongData, "A peer sent a whole payload that is not the one asked for."},
+			"The proposer encoded the payload incorrectly, so the protocol treats it as empty."},
+		{WrongData, "A peer sent a whole payload that does not match the requested commitment."},
 		{WrongSigner,
-			"An availability signature came over another operator's link, or its signer is not in the stake table."},
+			"An availability signature was sent by an operator other than its signer, or the signer is not in the " +
+				"stake table."},
 		{BadSignature,
-			"An availability signature or certificate does not verify, or its signers hold too little stake."},
+			"An availability signature or certificate is invalid, or its signers have too little stake."},
 	}
 }
 
-// Refusal is the error of bad input: drop it, and hold it against who sent it.
+// Refusal is the error for invalid input. The caller should drop the input and penalize its sender.
 type Refusal struct {
 	Reason Reason
 	Err    error
 }
 
-func (r *Refusal) Error() string { return fmt.Sprintf("refused (%s): %v", r.Reason, r.Err) }
+// Error returns the reason code and the cause.
+func (r *Refusal) Error() string { return fmt.Sprintf("rejected (%s): %v", r.Reason, r.Err) }
 
-// Unwrap gives the core's error.
+// Unwrap returns the underlying error.
 func (r *Refusal) Unwrap() error { return r.Err }
 
-// Errors that say nothing about a peer.
+// These errors are not a peer's fault.
 var (
-	// ErrUnknownEpoch: Open was not called for the epoch.
+	// ErrUnknownEpoch means that Open was not called for the epoch.
 	ErrUnknownEpoch = errors.New("no stake table for this epoch")
-	// ErrUnavailable: too few peers had the data just now. Temporary: ask again.
-	ErrUnavailable = errors.New("data not available now")
-	// ErrNotMember: this node is not in the committee, so no share is its own.
+	// ErrUnavailable means that too few peers provided the data. The caller can retry later.
+	ErrUnavailable = errors.New("data temporarily unavailable")
+	// ErrNotMember means that this node is not in the epoch's committee, and therefore has no share.
 	ErrNotMember = errors.New("this node holds no share in this epoch")
 )
 
-// refuse gives core's refusals their reasons and lets every other error pass.
-func refuse(err error) error {
+// reject wraps a validation error from core in a *Refusal with the matching reason. It returns other errors unchanged.
+func reject(err error) error {
 	for _, row := range []struct {
 		is     error
 		reason Reason

@@ -10,51 +10,52 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Receive answers a push that came over an operator's own link. Bad input is a *Refusal; other errors are this node's
-// own, the disk's above all.
+// Receive handles a push from an authenticated operator and returns the response. Invalid input results in a *Refusal.
+// Other errors are local, usually from the disk.
 func (d *Dispatcher) Receive(ctx context.Context, from types.Address, raw []byte) ([]byte, error) {
 	m, err := decodePush(raw)
 	if err != nil {
-		return nil, refuse(err)
+		return nil, reject(err)
 	}
 	com, ok := d.cfg.Committees.Committee(m.Slot.Epoch)
 	if !ok {
-		return answerPush(false, nil), nil
+		return encodePushResponse(false, nil), nil
 	}
 	index, ok := com.Index(from)
 	if !ok {
-		return nil, &Refusal{WrongSigner, fmt.Errorf("push of %s, who is not in the table of epoch %d", from,
+		return nil, &Refusal{WrongSigner, fmt.Errorf("push from %s, which is not in the stake table of epoch %d", from,
 			m.Slot.Epoch)}
 	}
 	if m.Kind == pushShare {
 		defer d.layer.arrive(key{m.Slot.Epoch, m.Claim.Commitment})()
 		err := d.layer.AcceptUnproposed(ctx, m.Slot.Epoch, index, m.Claim, m.Body)
 		if errors.Is(err, ErrNotMember) || errors.Is(err, ErrUnknownEpoch) {
-			return answerPush(false, nil), nil
+			return encodePushResponse(false, nil), nil
 		}
-		return answerPush(err == nil, nil), err
+		return encodePushResponse(err == nil, nil), err
 	}
 	return d.storePayload(ctx, index, &m)
 }
 
-// storePayload is a member's part: the whole payload is encoded again, compared, on disk, and then signed for.
+// storePayload handles a whole payload as a member of the DA committee. It re-encodes, compares and stores the payload,
+// and then signs for it.
 func (d *Dispatcher) storePayload(ctx context.Context, from types.OperatorIndex, m *push) ([]byte, error) {
 	e, err := d.layer.epoch(m.Slot.Epoch)
 	if err != nil || !e.self.Member {
-		return answerPush(false, nil), nil //nolint:nilerr // an epoch that is not open yet: the leader goes on without this member
+		return encodePushResponse(false, nil), nil //nolint:nilerr // the leader continues without this member
 	}
 	if com, ok := d.cfg.Mascarpone(m.Slot.Epoch); !ok || !com.Has(e.self.Index) || m.Claim.Empty() {
-		return answerPush(false, nil), nil
+		return encodePushResponse(false, nil), nil
 	}
 	if m.Claim.Size > d.layer.cfg.MaxPayload {
-		return nil, refuse(fmt.Errorf("%w: %d bytes, this chain allows %d", savoiardi.ErrOversize, m.Claim.Size,
+		return nil, reject(fmt.Errorf("%w: %d bytes, this chain allows %d", savoiardi.ErrOversize, m.Claim.Size,
 			d.layer.cfg.MaxPayload))
 	}
 	if err := m.Claim.Check(); err != nil {
-		return nil, refuse(err)
+		return nil, reject(err)
 	}
 	if !d.cfg.LeadsSoon(m.Slot, from) || !d.reserve(m.Slot, m.Claim.Commitment) {
-		return answerPush(false, nil), nil
+		return encodePushResponse(false, nil), nil
 	}
 	k := key{m.Slot.Epoch, m.Claim.Commitment}
 	defer d.layer.arrive(k)()
@@ -65,21 +66,22 @@ func (d *Dispatcher) storePayload(ctx context.Context, from types.OperatorIndex,
 	if held == nil {
 		if err := d.storeDocument(ctx, e, k, m); err != nil {
 			if errors.Is(err, ErrUnavailable) {
-				return answerPush(false, nil), nil
+				return encodePushResponse(false, nil), nil
 			}
 			return nil, err
 		}
 	} else if !held.Sound {
-		return answerPush(false, nil), nil
+		return encodePushResponse(false, nil), nil
 	}
 	sig, err := d.attest(types.Availability{Epoch: k.Epoch, Payload: k.Commitment})
 	if err != nil {
 		return nil, err
 	}
-	return answerPush(true, &sig), nil
+	return encodePushResponse(true, &sig), nil
 }
 
-// storeDocument checks and stores the document of a push.
+// storeDocument verifies and stores the payload of a push. If the push has no body, it fetches the payload from the
+// relay.
 func (d *Dispatcher) storeDocument(ctx context.Context, e *epoch, k key, m *push) error {
 	document := m.Body
 	if m.Kind == pushReference {
@@ -87,7 +89,7 @@ func (d *Dispatcher) storeDocument(ctx context.Context, e *epoch, k key, m *push
 			return ErrUnavailable
 		}
 		var err error
-		if document, err = d.layer.cfg.Relay.Get(ctx, k.Commitment, payloadAnswerLimit(m.Claim.Size)); err != nil {
+		if document, err = d.layer.cfg.Relay.Get(ctx, k.Commitment, payloadResponseLimit(m.Claim.Size)); err != nil {
 			return fmt.Errorf("%w: %w", ErrUnavailable, err)
 		}
 	}
@@ -96,7 +98,7 @@ func (d *Dispatcher) storeDocument(ctx context.Context, e *epoch, k key, m *push
 		err = d.checkDocument(m.Claim, data)
 	}
 	if err != nil {
-		return refuse(err)
+		return reject(err)
 	}
 	var share []byte
 	err = withEncoder(ctx, d.layer.checking, e, func(enc *savoiardi.Encoder) (err error) {
@@ -112,7 +114,7 @@ func (d *Dispatcher) storeDocument(ctx context.Context, e *epoch, k key, m *push
 	return d.layer.storeData(k, data, share, true)
 }
 
-// checkDocument checks a document against its claim, before it is encoded.
+// checkDocument checks a payload's size and table before the more expensive encoding.
 func (d *Dispatcher) checkDocument(c savoiardi.Claim, data *Data) error {
 	if uint64(len(data.Payload)) != c.Size {
 		return fmt.Errorf("%w: payload of %d bytes, want %d", savoiardi.ErrLength, len(data.Payload), c.Size)
@@ -120,7 +122,7 @@ func (d *Dispatcher) checkDocument(c savoiardi.Claim, data *Data) error {
 	return payload.CheckTable(data.Namespaces, c.Size)
 }
 
-// reserve allows one payload for each slot.
+// reserve records the payload for a slot. It returns false if the slot already has a different one.
 func (d *Dispatcher) reserve(s types.Slot, commitment types.Hash) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()

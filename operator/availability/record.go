@@ -6,11 +6,11 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// recordVersion is of what stands in the store, whatever operators say to each other.
+// recordVersion is the version of the storage format. It is independent of wireVersion.
 const recordVersion = 1
 
-// recordHead is the stored form of retrieved data before its payload: version u8 ‖ sound u8 ‖ count u32 ‖ shard roots ‖
-// table.
+// recordHead returns the part of a stored record that precedes the payload: version u8 ‖ sound u8 ‖ count u32 ‖ shard
+// roots ‖ table.
 func recordHead(d *Data) []byte {
 	w := types.Writer{}
 	w.Grow(16 + len(d.Roots)*len(types.Hash{}) + 16*len(d.Namespaces))
@@ -24,7 +24,7 @@ func recordHead(d *Data) []byte {
 	return w.Bytes()
 }
 
-// decodeRecord reads recordHead ‖ payload; the payload aliases b.
+// decodeRecord parses recordHead ‖ payload. The payload aliases b.
 func decodeRecord(b []byte) (*Data, error) {
 	r := types.NewReader(b)
 	if v := r.U8(); v != recordVersion {

@@ -6,16 +6,16 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Relay is the fast layer in front of the operators (docs/tiramisu.md, "Cocoa"). Nobody trusts it: what it gives is
-// encoded again and compared with the commitment, so a lying relay is a slow one. It may be used by many goroutines at
-// once.
+// Relay is a fast, untrusted source of payloads that is tried before the operators (docs/tiramisu.md, "Cocoa"). Its
+// data is re-encoded and compared with the commitment, so a dishonest relay can only cause delays. Implementations must
+// be safe for concurrent use.
 //
-// A document is a payload with its namespace table, version u8 ‖ rows u32 ‖ (id u64 ‖ end u32 ‖ count u32) ‖ payload:
-// the bytes by which operators send each other whole payloads too.
+// A document is an encoded payload with its namespace table: version u8 ‖ rows u32 ‖ (id u64 ‖ end u32 ‖ count u32) ‖
+// payload. Operators use the same format to send each other whole payloads.
 type Relay interface {
-	// Get gives the document of a commitment, of at most limit bytes. ErrUnavailable, wrapped or not, says that the
-	// relay does not have it now.
+	// Get returns the document for a commitment, which may have at most limit bytes. The error wraps ErrUnavailable if
+	// the relay does not have it.
 	Get(ctx context.Context, commitment types.Hash, limit int) ([]byte, error)
-	// Put hands a document over, which the relay encodes for the epoch's operators and sends each its share of.
+	// Put uploads a document. The relay encodes it for the epoch's committee and sends each operator its share.
 	Put(ctx context.Context, epoch types.Epoch, commitment types.Hash, document []byte) error
 }

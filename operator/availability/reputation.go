@@ -8,35 +8,35 @@ import (
 	"time"
 
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/backoff"
 )
 
-// RelayIndex stands for the relay where an operator's index is asked for.
+// RelayIndex represents the relay wherever an operator index is expected.
 const RelayIndex types.OperatorIndex = math.MaxUint32
 
-// source is whom data is asked from.
+// source identifies an operator of an epoch, or the relay.
 type source struct {
 	epoch types.Epoch // 0 for the relay
 	index types.OperatorIndex
 }
 
-// Penalties: a source that gave bad data is asked last for a second, doubled each time; one that did not answer in time
-// for a quarter of one. A good answer ends both. Whoever is asked last is still asked: with f of the stake gone
-// everybody else is needed.
+// A source is tried last for badPenalty after it sends invalid data, and for slowPenalty after it is too slow. The
+// penalty doubles on each consecutive failure, and a valid response ends it. Penalized operators are still used,
+// because all of them may be needed if f of the stake is offline.
 const (
 	badPenalty  = time.Second
 	slowPenalty = 250 * time.Millisecond
 	maxDoubling = 8
 )
 
-// reputation is what this node remembers of a source.
+// reputation is the penalty and the request limit of one source.
 type reputation struct {
-	until  time.Time // asked last until then
-	faults int       // in a row
-	tokens chan struct{}
+	until    time.Time // end of the penalty
+	failures int       // consecutive failures
+	tokens   chan struct{}
 }
 
-// reputations is the reputation of all sources, and the requests that each may have in flight. mu guards the map and
-// its values, except for the tokens.
+// reputations tracks all sources. The mutex guards the map and its values, except for the token channels.
 type reputations struct {
 	perPeer int
 	mu      sync.Mutex
@@ -47,57 +47,57 @@ func newReputations(perPeer int) *reputations {
 	return &reputations{perPeer: perPeer, of: map[source]*reputation{}}
 }
 
-func (s *reputations) get(from source) *reputation {
-	found := s.of[from]
+func (r *reputations) get(from source) *reputation {
+	found := r.of[from]
 	if found == nil {
-		found = &reputation{tokens: make(chan struct{}, s.perPeer)}
-		s.of[from] = found
+		found = &reputation{tokens: make(chan struct{}, r.perPeer)}
+		r.of[from] = found
 	}
 	return found
 }
 
-// acquire waits until the source may be asked once more; leave gives the place back.
-func (s *reputations) acquire(ctx context.Context, from source) (leave func(), err error) {
-	s.mu.Lock()
-	tokens := s.get(from).tokens
-	s.mu.Unlock()
+// acquire waits until the source has capacity for another request. On success, call leave when the request ends.
+func (r *reputations) acquire(ctx context.Context, from source) (leave func(), err error) {
+	r.mu.Lock()
+	tokens := r.get(from).tokens
+	r.mu.Unlock()
 	return func() { <-tokens }, acquire(ctx, tokens)
 }
 
-// blame puts a source last for a while.
-func (s *reputations) blame(from source, penalty time.Duration) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	found := s.get(from)
-	if until := time.Now().Add(penalty << min(found.faults, maxDoubling)); until.After(found.until) {
+// penalize moves a source to the end of the order for a while.
+func (r *reputations) penalize(from source, penalty time.Duration) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	found := r.get(from)
+	if until := time.Now().Add(backoff.Delay(penalty, penalty<<maxDoubling, found.failures)); until.After(found.until) {
 		found.until = until
 	}
-	found.faults++
+	found.failures++
 }
 
-// forgive forgives.
-func (s *reputations) forgive(from source) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	found := s.get(from)
-	found.until, found.faults = time.Time{}, 0
+// clearPenalty ends a source's penalty and resets its failure count.
+func (r *reputations) clearPenalty(from source) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	found := r.get(from)
+	found.until, found.failures = time.Time{}, 0
 }
 
-// isTrusted reports whether a source is not being punished.
-func (s *reputations) isTrusted(from source) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	found := s.of[from]
+// isTrusted reports whether a source has no current penalty.
+func (r *reputations) isTrusted(from source) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	found := r.of[from]
 	return found == nil || !found.until.After(time.Now())
 }
 
-// sort puts the operators that are being punished behind the others and keeps the order otherwise.
-func (s *reputations) sort(e types.Epoch, list []types.OperatorIndex) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
+// sort moves penalized operators to the end of list, and otherwise preserves the order.
+func (r *reputations) sort(e types.Epoch, list []types.OperatorIndex) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	now := time.Now()
 	late := func(i types.OperatorIndex) int {
-		if found := s.of[source{e, i}]; found != nil && found.until.After(now) {
+		if found := r.of[source{e, i}]; found != nil && found.until.After(now) {
 			return 1
 		}
 		return 0
@@ -105,13 +105,13 @@ func (s *reputations) sort(e types.Epoch, list []types.OperatorIndex) {
 	slices.SortStableFunc(list, func(a, b types.OperatorIndex) int { return late(a) - late(b) })
 }
 
-// forget drops what is remembered of an epoch's operators.
-func (s *reputations) forget(e types.Epoch) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for from := range s.of {
+// forget deletes the state of an epoch's operators.
+func (r *reputations) forget(e types.Epoch) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for from := range r.of {
 		if from.epoch == e && from.index != RelayIndex {
-			delete(s.of, from)
+			delete(r.of, from)
 		}
 	}
 }

@@ -11,83 +11,83 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// fetchFromRelay asks the relay.
-func (h *retrieval) fetchFromRelay(ctx context.Context) (*retrievalResult, error) {
+// fetchFromRelay fetches the payload from the relay and verifies it.
+func (r *retrieval) fetchFromRelay(ctx context.Context) (*retrievalResult, error) {
 	began := time.Now()
-	asking, cancel := context.WithTimeout(ctx, h.l.cfg.Patience)
+	reqCtx, cancel := context.WithTimeout(ctx, r.l.cfg.Patience)
 	defer cancel()
-	limit := payloadAnswerLimit(h.claim.Size)
-	raw, err := h.l.cfg.Relay.Get(asking, h.key.Commitment, limit)
+	limit := payloadResponseLimit(r.claim.Size)
+	raw, err := r.l.cfg.Relay.Get(reqCtx, r.key.Commitment, limit)
 	if err != nil {
-		return nil, fmt.Errorf("ask the relay: %w", err)
+		return nil, fmt.Errorf("request to relay: %w", err)
 	}
 	if len(raw) > limit {
-		return nil, refuse(fmt.Errorf("%w: document of %d bytes, limit %d", savoiardi.ErrLength, len(raw), limit))
+		return nil, reject(fmt.Errorf("%w: document of %d bytes, limit %d", savoiardi.ErrLength, len(raw), limit))
 	}
-	return h.checkPayload(ctx, raw, fromRelay, began)
+	return r.checkPayload(ctx, raw, fromRelay, began)
 }
 
-// fetchPayload fetches a payload from an operator.
-func (h *retrieval) fetchPayload(ctx context.Context, from types.OperatorIndex) (*retrievalResult, error) {
+// fetchPayload fetches the payload from an operator and verifies it.
+func (r *retrieval) fetchPayload(ctx context.Context, from types.OperatorIndex) (*retrievalResult, error) {
 	began := time.Now()
-	raw, err := h.l.ask(ctx, from, request{Kind: askPayload, key: h.key}, payloadAnswerLimit(h.claim.Size))
+	raw, err := r.l.send(ctx, from, request{Kind: kindPayload, key: r.key}, payloadResponseLimit(r.claim.Size))
 	if err != nil {
 		return nil, err
 	}
-	return h.checkPayload(ctx, raw, fromWhole, began)
+	return r.checkPayload(ctx, raw, fromWhole, began)
 }
 
-// checkPayload encodes a payload again and compares.
-func (h *retrieval) checkPayload(ctx context.Context, raw []byte, at tier, began time.Time) (*retrievalResult, error) {
+// checkPayload verifies a downloaded payload by re-encoding it.
+func (r *retrieval) checkPayload(ctx context.Context, raw []byte, at tier, began time.Time) (*retrievalResult, error) {
 	d, err := decodePayload(raw)
 	if err != nil {
-		return nil, refuse(err)
+		return nil, reject(err)
 	}
-	if uint64(len(d.Payload)) != h.claim.Size {
-		return nil, refuse(fmt.Errorf("%w: payload of %d bytes, want %d", savoiardi.ErrLength, len(d.Payload),
-			h.claim.Size))
+	if uint64(len(d.Payload)) != r.claim.Size {
+		return nil, reject(fmt.Errorf("%w: payload of %d bytes, want %d", savoiardi.ErrLength, len(d.Payload),
+			r.claim.Size))
 	}
-	if err := payload.CheckTable(d.Namespaces, h.claim.Size); err != nil {
-		return nil, refuse(err)
+	if err := payload.CheckTable(d.Namespaces, r.claim.Size); err != nil {
+		return nil, reject(err)
 	}
-	h.l.sample(at, time.Since(began))
+	r.l.sample(at, time.Since(began))
 	got := &retrievalResult{data: d}
-	err = withEncoder(ctx, h.l.checking, h.e, func(enc *savoiardi.Encoder) (err error) {
-		got.share, err = h.l.reencode(ctx, h.e, enc, d, h.key.Commitment, nil)
+	err = withEncoder(ctx, r.l.checking, r.e, func(enc *savoiardi.Encoder) (err error) {
+		got.share, err = r.l.reencode(ctx, r.e, enc, d, r.key.Commitment, nil)
 		return err
 	})
 	if errors.Is(err, savoiardi.ErrBadEncoding) {
-		return nil, &Refusal{WrongData, err} // says nothing about the commitment
+		return nil, &Refusal{WrongData, err} // the commitment itself may still be valid
 	}
 	return got, err
 }
 
 // fetchShare fetches and verifies an operator's share.
-func (h *retrieval) fetchShare(ctx context.Context, from types.OperatorIndex) (savoiardi.Piece, []byte, error) {
+func (r *retrieval) fetchShare(ctx context.Context, from types.OperatorIndex) (savoiardi.Piece, []byte, error) {
 	began := time.Now()
-	raw, err := h.l.ask(ctx, from, request{askShare, h.key, from}, h.e.params.ShareLen(from, h.claim.Size))
+	raw, err := r.l.send(ctx, from, request{kindShare, r.key, from}, r.e.params.ShareLen(from, r.claim.Size))
 	if err != nil {
 		return savoiardi.Piece{}, nil, err
 	}
-	h.l.sample(fromShares, time.Since(began))
-	piece, err := h.l.verifyShare(ctx, h.e, h.claim, from, raw)
-	return piece, raw, refuse(err)
+	r.l.sample(fromShares, time.Since(began))
+	piece, err := r.l.verifyShare(ctx, r.e, r.claim, from, raw)
+	return piece, raw, reject(err)
 }
 
-// decode decodes the collected shards, encodes the result again and compares. This verdict is final: a mismatch means
-// the empty payload.
-func (h *retrieval) decode(ctx context.Context) (*retrievalResult, error) {
-	got := &retrievalResult{data: &Data{Namespaces: h.table}}
-	err := withEncoder(ctx, h.l.checking, h.e, func(enc *savoiardi.Encoder) (err error) {
-		if got.data.Payload, err = h.l.decode(ctx, enc, h.recovery); err != nil {
+// decode decodes the collected shards, re-encodes the result and compares the commitment. The shards are verified, so a
+// mismatch proves that the payload was encoded incorrectly and counts as empty.
+func (r *retrieval) decode(ctx context.Context) (*retrievalResult, error) {
+	got := &retrievalResult{data: &Data{Namespaces: r.table}}
+	err := withEncoder(ctx, r.l.checking, r.e, func(enc *savoiardi.Encoder) (err error) {
+		if got.data.Payload, err = r.l.decode(ctx, enc, r.recovery); err != nil {
 			return err
 		}
-		got.share, err = h.l.reencode(ctx, h.e, enc, got.data, h.key.Commitment, h.recovery)
+		got.share, err = r.l.reencode(ctx, r.e, enc, got.data, r.key.Commitment, r.recovery)
 		return err
 	})
 	if errors.Is(err, savoiardi.ErrBadEncoding) {
-		proof, err := h.proveBadEncoding(ctx)
-		return &retrievalResult{data: &Data{Namespaces: h.table}, proof: proof}, err
+		proof, err := r.proveBadEncoding(ctx)
+		return &retrievalResult{data: &Data{Namespaces: r.table}, proof: proof}, err
 	}
 	if err != nil {
 		return nil, err
@@ -95,18 +95,19 @@ func (h *retrieval) decode(ctx context.Context) (*retrievalResult, error) {
 	return got, nil
 }
 
-// proveBadEncoding proves to everybody that the commitment is no codeword. Agreement does not need the proof: everybody
-// finds the same alone.
-func (h *retrieval) proveBadEncoding(ctx context.Context) (proof []byte, err error) {
-	err = withEncoder(ctx, h.l.checking, h.e, func(enc *savoiardi.Encoder) error {
-		proof, err = h.e.params.ProveBadEncoding(enc, h.claim, h.evidence)
+// proveBadEncoding builds a proof that the payload was encoded incorrectly. Consensus does not need it, because every
+// operator reaches the same result independently.
+func (r *retrieval) proveBadEncoding(ctx context.Context) (proof []byte, err error) {
+	err = withEncoder(ctx, r.l.checking, r.e, func(enc *savoiardi.Encoder) error {
+		proof, err = r.e.params.ProveBadEncoding(enc, r.claim, r.evidence)
 		return err
 	})
 	return proof, err
 }
 
-// ask sends one request and opens the answer; ErrUnavailable when the operator does not have it.
-func (l *Layer) ask(ctx context.Context, from types.OperatorIndex, q request, limit int) ([]byte, error) {
+// send sends one request and returns the data in the response. The error wraps ErrUnavailable if the operator does not
+// have the data.
+func (l *Layer) send(ctx context.Context, from types.OperatorIndex, q request, limit int) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, l.cfg.Patience)
 	defer cancel()
 	leave, err := l.reputations.acquire(ctx, source{q.Epoch, from})
@@ -116,17 +117,17 @@ func (l *Layer) ask(ctx context.Context, from types.OperatorIndex, q request, li
 	defer leave()
 	raw, err := l.fetcher.Fetch(ctx, q.Epoch, from, encodeRequest(q), 1+limit)
 	if err != nil {
-		return nil, fmt.Errorf("ask operator %d: %w", from, err)
+		return nil, fmt.Errorf("request to operator %d: %w", from, err)
 	}
 	if len(raw) > 1+limit {
-		return nil, refuse(fmt.Errorf("%w: answer of %d bytes, limit %d", savoiardi.ErrLength, len(raw), 1+limit))
+		return nil, reject(fmt.Errorf("%w: response of %d bytes, limit %d", savoiardi.ErrLength, len(raw), 1+limit))
 	}
-	data, err := openAnswer(raw)
+	data, err := parseResponse(raw)
 	if err != nil {
-		return nil, refuse(err)
+		return nil, reject(err)
 	}
 	if data == nil {
-		return nil, fmt.Errorf("%w: operator %d does not have it", ErrUnavailable, from)
+		return nil, fmt.Errorf("%w: operator %d does not have the data", ErrUnavailable, from)
 	}
 	return data, nil
 }

@@ -14,19 +14,23 @@ import (
 )
 
 const (
-	// maxPayloadRequests is how many operators are asked for a whole payload before all shares were asked for in vain.
+	// maxPayloadRequests is the number of operators from which the whole payload is requested, until all share requests
+	// have failed.
 	maxPayloadRequests = 3
-	// wholeBudget is what a proposer may have to upload when everybody asks it for the whole payload. Larger ones come
-	// from the relay, from the committee or from shares, so that the proposer's upload does not grow with the operators
-	// (docs/tiramisu.md, claim 2) and each of them serves about one payload.
+	// wholeBudget is the most that a proposer should upload if all operators request the whole payload from it. Larger
+	// payloads come from the relay, the DA committee or shares. The proposer's upload therefore does not grow with the
+	// number of operators (docs/tiramisu.md, claim 2), and each operator serves about one payload.
 	wholeBudget = 8 << 20
 )
 
-// retrieval looks for one payload, layer by layer: the relay; then whole payloads, from the committee's signers, or for
-// small ones from the proposer; then the missing shards from the operators behind this one, with whole payloads as the
-// hedge; at last everybody else is asked for the whole, since an archive may be anybody. The next layer begins when the
-// one before has not answered within its recent p95, or has failed, and the first valid answer wins. One goroutine owns
-// a retrieval; each request runs on its own and verifies its answer.
+// retrieval fetches one payload by trying these tiers in order:
+//   - the relay
+//   - whole payloads from the signers of the DA certificate, or from the proposer if the payload is small
+//   - the missing shards from the operators that follow this one, hedged with requests for the whole payload
+//   - whole payloads from all other operators, because any of them may be an archive node
+//
+// The next tier starts when the previous one fails or exceeds its recent p95 latency, and the first valid result wins.
+// One goroutine owns the retrieval. Each request runs in its own goroutine, which also verifies the response.
 type retrieval struct {
 	l        *Layer
 	e        *epoch
@@ -35,35 +39,36 @@ type retrieval struct {
 	table    []types.Namespace
 	recovery *savoiardi.Recovery
 
-	tier           tier                  // the last one that was opened
-	relay          bool                  // still to ask
-	wholeFirst     bool                  // whole payloads come before shares
-	wholes, shares []types.OperatorIndex // still to ask
-	rest           []types.OperatorIndex // for the whole payload, when nothing else is left
+	tier           tier                  // the last tier that was started
+	relay          bool                  // the relay has not been tried yet
+	wholeFirst     bool                  // request whole payloads before shares
+	wholes, shares []types.OperatorIndex // operators that have not been tried yet
+	rest           []types.OperatorIndex // last resort for the whole payload
 	pending        map[source]tier
 	sharesInFlight int
 	shardsInFlight int
 	sharesOpen     bool
-	limit          int // share requests in flight
-	surplus        int // shards asked for beyond what is missing
-	// a share verified, so the block's table is the committed one, and a bad proof is its sender's fault
+	limit          int // maximum concurrent share requests
+	surplus        int // extra shards to request beyond the missing ones
+	// tableProven is set once a share has verified. The block's namespace table is then known to be correct, so an
+	// invalid proof is the sender's fault.
 	tableProven bool
 	evidence    [][]byte
-	answers     chan answer
+	responses   chan response
 	group       errgroup.Group
 }
 
-// answer is a verified answer, or why there is none.
-type answer struct {
+// response is the verified result of one request, or its error.
+type response struct {
 	from   source
 	tier   tier
 	result *retrievalResult
 	piece  savoiardi.Piece
-	raw    []byte // of the piece
+	raw    []byte // the encoded share
 	err    error
 }
 
-// retrievalResult is what was looked for: the data, the own share of a member, and the proof when there is no data.
+// retrievalResult holds the payload and this node's share, or the bad-encoding proof if there is no valid payload.
 type retrievalResult struct {
 	data  *Data
 	share []byte
@@ -74,7 +79,7 @@ func (l *Layer) newRetrieval(ctx context.Context, e *epoch, k key, claim savoiar
 	b *types.Block) (*retrieval, error) {
 	r, err := savoiardi.NewRecovery(e.params, claim)
 	if err != nil {
-		return nil, refuse(err)
+		return nil, reject(err)
 	}
 	h := &retrieval{l: l, e: e, key: k, claim: claim, table: b.Namespaces, recovery: r, limit: l.cfg.Requests,
 		pending: map[source]tier{}}
@@ -85,238 +90,241 @@ func (l *Layer) newRetrieval(ctx context.Context, e *epoch, k key, claim savoiar
 	}
 	h.chooseWholes(b, n)
 	l.reputations.sort(k.Epoch, h.shares)
-	// no request ever waits to hand its answer over
-	h.answers = make(chan answer, 1+len(h.wholes)+len(h.shares)+len(h.rest))
+	// The buffer fits all responses, so no request goroutine blocks on it.
+	h.responses = make(chan response, 1+len(h.wholes)+len(h.shares)+len(h.rest))
 	return h, h.addOwn(ctx)
 }
 
-// chooseWholes picks whom to ask for the whole payload: who signed that it has it, a different one first for every
-// operator; without a certificate the proposer and those behind it.
-func (h *retrieval) chooseWholes(b *types.Block, n int) {
-	h.wholeFirst = uint64(n-1)*h.claim.Size <= wholeBudget
+// chooseWholes selects the operators from which to request the whole payload. These are the signers of the DA
+// certificate, rotated so that each operator starts with a different one. Without a certificate, they are the proposer
+// and the operators that follow it.
+func (r *retrieval) chooseWholes(b *types.Block, n int) {
+	r.wholeFirst = uint64(n-1)*r.claim.Size <= wholeBudget
 	if b.DA != nil {
 		for i := range b.DA.Signers.All() {
 			if int(i) < n {
-				h.wholes = h.appendOther(h.wholes, int(i))
+				r.wholes = r.appendOther(r.wholes, int(i))
 			}
 		}
 	}
-	if members := len(h.wholes); members > 0 {
-		h.wholeFirst = true
-		at := int(h.e.self.Index) % members
-		h.wholes = append(append([]types.OperatorIndex(nil), h.wholes[at:]...), h.wholes[:at]...)
-		h.l.reputations.sort(h.key.Epoch, h.wholes)
+	if members := len(r.wholes); members > 0 {
+		r.wholeFirst = true
+		at := int(r.e.self.Index) % members
+		r.wholes = append(append([]types.OperatorIndex(nil), r.wholes[at:]...), r.wholes[:at]...)
+		r.l.reputations.sort(r.key.Epoch, r.wholes)
 	}
 	var all []types.OperatorIndex
 	for j := range n {
-		all = h.appendOther(all, (int(b.Header.Proposer)%n+j)%n)
+		all = r.appendOther(all, (int(b.Header.Proposer)%n+j)%n)
 	}
-	h.l.reputations.sort(h.key.Epoch, all)
-	if len(h.wholes) == 0 {
-		h.wholes = all
+	r.l.reputations.sort(r.key.Epoch, all)
+	if len(r.wholes) == 0 {
+		r.wholes = all
 	}
-	h.wholes = h.wholes[:min(len(h.wholes), maxPayloadRequests)]
-	h.rest = slices.DeleteFunc(slices.Clone(all), func(i types.OperatorIndex) bool {
-		return slices.Contains(h.wholes, i)
+	r.wholes = r.wholes[:min(len(r.wholes), maxPayloadRequests)]
+	r.rest = slices.DeleteFunc(slices.Clone(all), func(i types.OperatorIndex) bool {
+		return slices.Contains(r.wholes, i)
 	})
 }
 
-func (h *retrieval) appendOther(list []types.OperatorIndex, i int) []types.OperatorIndex {
-	if op := types.OperatorIndex(i); !h.e.self.Member || op != h.e.self.Index {
+func (r *retrieval) appendOther(list []types.OperatorIndex, i int) []types.OperatorIndex {
+	if op := types.OperatorIndex(i); !r.e.self.Member || op != r.e.self.Index {
 		return append(list, op)
 	}
 	return list
 }
 
-// addOwn starts with the share on disk.
-func (h *retrieval) addOwn(ctx context.Context) error {
-	raw, err := h.l.store.Share(h.key.Epoch, h.key.Commitment)
-	if err != nil || raw == nil || !h.e.self.Member {
+// addOwn adds this node's stored share to the recovery.
+func (r *retrieval) addOwn(ctx context.Context) error {
+	raw, err := r.l.store.Share(r.key.Epoch, r.key.Commitment)
+	if err != nil || raw == nil || !r.e.self.Member {
 		return err
 	}
-	piece, err := h.l.verifyShare(ctx, h.e, h.claim, h.e.self.Index, raw)
+	piece, err := r.l.verifyShare(ctx, r.e, r.claim, r.e.self.Index, raw)
 	if err != nil {
-		return ctx.Err() // the block's table is not the committed one, or the disk rotted: go without
+		return ctx.Err() // the table is wrong or the share is damaged, so continue without it
 	}
-	h.tableProven = true
-	h.evidence = append(h.evidence, raw)
-	return h.recovery.Add(piece)
+	r.tableProven = true
+	r.evidence = append(r.evidence, raw)
+	return r.recovery.Add(piece)
 }
 
-// run goes on until there is a result or nobody is left to ask.
-func (h *retrieval) run(ctx context.Context) (*retrievalResult, error) {
+// run sends requests until there is a result or all sources have been tried.
+func (r *retrieval) run(ctx context.Context) (*retrievalResult, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer func() {
 		cancel()
-		_ = h.group.Wait() // requests report through answers, never through the group
+		_ = r.group.Wait() // requests report their errors on the channel
 	}()
-	if h.recovery.Ready() {
-		return h.decode(ctx)
+	if r.recovery.Ready() {
+		return r.decode(ctx)
 	}
-	h.openTier(ctx)
-	timer := time.NewTimer(h.l.hedge(h.tier))
+	r.openTier(ctx)
+	timer := time.NewTimer(r.l.hedge(r.tier))
 	defer timer.Stop()
 	for {
-		h.askShares(ctx)
-		h.askRest(ctx)
-		if len(h.pending) == 0 {
-			return nil, fmt.Errorf("%w: everybody was asked", ErrUnavailable)
+		r.requestShares(ctx)
+		r.requestRest(ctx)
+		if len(r.pending) == 0 {
+			return nil, fmt.Errorf("%w: all peers were tried", ErrUnavailable)
 		}
 		select {
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		case <-timer.C:
-			h.blameSlow()
-			h.openTier(ctx)
-			timer.Reset(h.l.hedge(h.tier))
-		case a := <-h.answers:
-			if got, err := h.handleAnswer(ctx, a); got != nil || err != nil {
+			r.penalizeSlow()
+			r.openTier(ctx)
+			timer.Reset(r.l.hedge(r.tier))
+		case a := <-r.responses:
+			if got, err := r.handleResponse(ctx, a); got != nil || err != nil {
 				return got, err
 			}
-			for len(h.pending) == 0 && h.openTier(ctx) {
-				h.askShares(ctx)
+			for len(r.pending) == 0 && r.openTier(ctx) {
+				r.requestShares(ctx)
 			}
 		}
 	}
 }
 
-// openTier opens the next layer; in the last one more is asked for at once. It reports whether anybody is left to ask.
-func (h *retrieval) openTier(ctx context.Context) bool {
+// openTier starts the next tier, or increases the concurrency of the last one. It reports whether any source is left to
+// try.
+func (r *retrieval) openTier(ctx context.Context) bool {
 	switch {
-	case h.relay:
-		h.relay, h.tier = false, fromRelay
-		h.request(source{0, RelayIndex}, fromRelay, func() (*retrievalResult, error) { return h.fetchFromRelay(ctx) })
+	case r.relay:
+		r.relay, r.tier = false, fromRelay
+		r.request(source{0, RelayIndex}, fromRelay, func() (*retrievalResult, error) { return r.fetchFromRelay(ctx) })
 		return true
-	case h.wholeFirst && h.tier < fromWhole || h.wholeFirst && !h.sharesOpen && len(h.pending) == 0 &&
-		len(h.wholes) > 0:
-		h.tier = fromWhole
-		h.askWhole(ctx)
+	case r.wholeFirst && r.tier < fromWhole || r.wholeFirst && !r.sharesOpen && len(r.pending) == 0 &&
+		len(r.wholes) > 0:
+		r.tier = fromWhole
+		r.requestWhole(ctx)
 		return true
-	case !h.sharesOpen:
-		h.sharesOpen = true
-		if h.tier == fromWhole {
-			h.askWhole(ctx)
+	case !r.sharesOpen:
+		r.sharesOpen = true
+		if r.tier == fromWhole {
+			r.requestWhole(ctx)
 		}
-		h.tier = fromShares
+		r.tier = fromShares
 	default:
-		h.limit = min(2*h.limit, h.e.params.N) // there may be hundreds of hedges
-		h.surplus = min(h.surplus+h.e.params.K, h.e.params.N)
-		h.askWhole(ctx)
+		r.limit = min(2*r.limit, r.e.params.N) // capped, because there can be hundreds of hedges
+		r.surplus = min(r.surplus+r.e.params.K, r.e.params.N)
+		r.requestWhole(ctx)
 	}
-	return len(h.shares) > 0 || len(h.wholes) > 0
+	return len(r.shares) > 0 || len(r.wholes) > 0
 }
 
-// request runs one request for the whole payload.
-func (h *retrieval) request(from source, at tier, request func() (*retrievalResult, error)) {
-	h.pending[from] = at
-	h.group.Go(func() error {
+// request starts one request for the whole payload.
+func (r *retrieval) request(from source, at tier, request func() (*retrievalResult, error)) {
+	r.pending[from] = at
+	r.group.Go(func() error {
 		got, err := request()
-		h.answers <- answer{from: from, tier: at, result: got, err: err}
+		r.responses <- response{from: from, tier: at, result: got, err: err}
 		return nil
 	})
 }
 
-// askWhole asks the next operator for the payload; shares are due as soon as nobody is left.
-func (h *retrieval) askWhole(ctx context.Context) {
-	for len(h.wholes) > 0 {
-		from := h.wholes[0]
-		h.wholes = h.wholes[1:]
-		at := source{h.key.Epoch, from}
-		if _, busy := h.pending[at]; busy {
-			continue // with its share
+// requestWhole requests the payload from the next operator. If none is left, it enables share requests.
+func (r *retrieval) requestWhole(ctx context.Context) {
+	for len(r.wholes) > 0 {
+		from := r.wholes[0]
+		r.wholes = r.wholes[1:]
+		at := source{r.key.Epoch, from}
+		if _, busy := r.pending[at]; busy {
+			continue // a request for its share is in flight
 		}
-		h.request(at, fromWhole, func() (*retrievalResult, error) { return h.fetchPayload(ctx, from) })
+		r.request(at, fromWhole, func() (*retrievalResult, error) { return r.fetchPayload(ctx, from) })
 		return
 	}
-	h.sharesOpen = true
+	r.sharesOpen = true
 }
 
-// askRest turns to everybody who was not asked for the whole payload yet, a few at a time, once nothing else is under
-// way.
-func (h *retrieval) askRest(ctx context.Context) {
-	if len(h.pending) > 0 {
+// requestRest requests the whole payload from the remaining operators, a few at a time, once no other request is in
+// flight.
+func (r *retrieval) requestRest(ctx context.Context) {
+	if len(r.pending) > 0 {
 		return
 	}
-	h.wholes, h.rest = append(h.wholes, h.rest...), nil
+	r.wholes, r.rest = append(r.wholes, r.rest...), nil
 	for range maxPayloadRequests {
-		h.askWhole(ctx)
+		r.requestWhole(ctx)
 	}
 }
 
-// askShares keeps enough shards in flight to reach k and the surplus, in no more requests than allowed.
-func (h *retrieval) askShares(ctx context.Context) {
-	for i := 0; h.sharesOpen && i < len(h.shares) && h.sharesInFlight < h.limit &&
-		h.shardsInFlight < h.recovery.Missing()+h.surplus; {
-		from := h.shares[i]
-		at := source{h.key.Epoch, from}
-		if _, busy := h.pending[at]; busy {
-			i++ // with the whole payload; its share is asked for if that fails
+// requestShares starts share requests until they cover the missing shards plus the surplus, or reach the concurrency
+// limit.
+func (r *retrieval) requestShares(ctx context.Context) {
+	for i := 0; r.sharesOpen && i < len(r.shares) && r.sharesInFlight < r.limit &&
+		r.shardsInFlight < r.recovery.Missing()+r.surplus; {
+		from := r.shares[i]
+		at := source{r.key.Epoch, from}
+		if _, busy := r.pending[at]; busy {
+			i++ // a request for its payload is in flight, so try its share later
 			continue
 		}
-		h.shares = append(h.shares[:i:i], h.shares[i+1:]...)
-		_, count := h.e.params.Range(from)
-		h.sharesInFlight++
-		h.shardsInFlight += count
-		h.pending[at] = fromShares
-		h.group.Go(func() error {
-			piece, raw, err := h.fetchShare(ctx, from)
-			h.answers <- answer{from: at, tier: fromShares, piece: piece, raw: raw, err: err}
+		r.shares = append(r.shares[:i:i], r.shares[i+1:]...)
+		_, count := r.e.params.Range(from)
+		r.sharesInFlight++
+		r.shardsInFlight += count
+		r.pending[at] = fromShares
+		r.group.Go(func() error {
+			piece, raw, err := r.fetchShare(ctx, from)
+			r.responses <- response{from: at, tier: fromShares, piece: piece, raw: raw, err: err}
 			return nil
 		})
 	}
 }
 
-// handleAnswer weighs one answer.
-func (h *retrieval) handleAnswer(ctx context.Context, a answer) (*retrievalResult, error) {
-	delete(h.pending, a.from)
+// handleResponse processes one response. It returns a result once the payload is complete.
+func (r *retrieval) handleResponse(ctx context.Context, a response) (*retrievalResult, error) {
+	delete(r.pending, a.from)
 	if a.tier == fromShares {
-		_, count := h.e.params.Range(a.from.index)
-		h.sharesInFlight--
-		h.shardsInFlight -= count
+		_, count := r.e.params.Range(a.from.index)
+		r.sharesInFlight--
+		r.shardsInFlight -= count
 	}
 	switch {
 	case a.err != nil:
-		h.blame(ctx, a)
+		r.penalize(ctx, a)
 		if a.tier == fromWhole {
-			h.askWhole(ctx)
-		} else if a.tier == fromRelay && h.tier == fromRelay {
-			h.openTier(ctx)
+			r.requestWhole(ctx)
+		} else if a.tier == fromRelay && r.tier == fromRelay {
+			r.openTier(ctx)
 		}
 		return nil, nil
 	case a.tier != fromShares:
-		h.l.reputations.forgive(a.from)
+		r.l.reputations.clearPenalty(a.from)
 		return a.result, nil
 	}
-	h.l.reputations.forgive(a.from)
-	h.tableProven = true
-	h.evidence = append(h.evidence, a.raw)
-	if err := h.recovery.Add(a.piece); err != nil || !h.recovery.Ready() {
+	r.l.reputations.clearPenalty(a.from)
+	r.tableProven = true
+	r.evidence = append(r.evidence, a.raw)
+	if err := r.recovery.Add(a.piece); err != nil || !r.recovery.Ready() {
 		return nil, err
 	}
-	return h.decode(ctx)
+	return r.decode(ctx)
 }
 
-// blame holds a bad answer against its source, and reports it. A share that fails its proof before the block's table is
-// proven may be good: tables travel beside the hashed words. Not to have the data is no fault, nor is to be cut short
-// by a better answer.
-func (h *retrieval) blame(ctx context.Context, a answer) {
+// penalize lowers the priority of a source whose request failed, and reports invalid data. A share with an invalid
+// proof is not held against its sender before the namespace table is proven, because the block hash does not cover the
+// table. Missing data and canceled requests are not penalized either.
+func (r *retrieval) penalize(ctx context.Context, a response) {
 	var refusal *Refusal
 	switch {
 	case errors.As(a.err, &refusal):
-		if h.tableProven || refusal.Reason != BadProof {
-			h.l.reputations.blame(a.from, badPenalty)
-			h.l.cfg.Report(h.key.Epoch, a.from.index, refusal)
+		if r.tableProven || refusal.Reason != BadProof {
+			r.l.reputations.penalize(a.from, badPenalty)
+			r.l.cfg.Report(r.key.Epoch, a.from.index, refusal)
 		}
 	case ctx.Err() == nil && !errors.Is(a.err, ErrUnavailable):
-		h.l.reputations.blame(a.from, slowPenalty)
+		r.l.reputations.penalize(a.from, slowPenalty)
 	}
 }
 
-// blameSlow marks whom the hedge did not wait for.
-func (h *retrieval) blameSlow() {
-	for from, at := range h.pending {
-		if at == h.tier {
-			h.l.reputations.blame(from, slowPenalty)
+// penalizeSlow penalizes the sources of the current tier that did not respond within the hedge delay.
+func (r *retrieval) penalizeSlow() {
+	for from, at := range r.pending {
+		if at == r.tier {
+			r.l.reputations.penalize(from, slowPenalty)
 		}
 	}
 }

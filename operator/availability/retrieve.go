@@ -11,20 +11,20 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Data is a retrieved payload: encoded again and equal to its commitment, or known to be none. Shared between callers:
-// immutable.
+// Data is a verified payload, or the record that its commitment has no valid payload. It is shared between callers and
+// must not be modified.
 type Data struct {
 	Payload    []byte
 	Namespaces []types.Namespace // the table that the commitment binds
-	Roots      []types.Hash      // of all shards, for namespace proofs
-	// Sound: the commitment is a codeword, so this node may sign Availability. Otherwise no shards give a payload that
-	// matches it, and the payload is empty by rule, for everybody (docs/tiramisu.md, "Recover").
+	Roots      []types.Hash      // the roots of all shards, for namespace proofs
+	// Sound is true if the payload was encoded correctly, so that this node may sign Availability. Otherwise no payload
+	// matches the commitment, and all operators treat it as empty (docs/tiramisu.md, "Recover").
 	Sound bool
 
-	hashes atomic.Pointer[[]types.Hash] // of its transactions, once somebody has worked them out
+	hashes atomic.Pointer[[]types.Hash] // cached transaction hashes
 }
 
-// Transactions are the hashes of the payload's transactions, in order. Shared: do not change them.
+// Transactions returns the hashes of the payload's transactions, in order. The caller must not modify the result.
 func (d *Data) Transactions() []types.Hash {
 	if known := d.hashes.Load(); known != nil {
 		return *known
@@ -34,16 +34,16 @@ func (d *Data) Transactions() []types.Hash {
 	return out
 }
 
-// setTransactions keeps hashes that take less memory than the payload itself: transactions may be empty.
+// setTransactions caches the hashes, unless they take more memory than the payload, as with many empty transactions.
 func (d *Data) setTransactions(txs []types.Hash) {
 	if len(txs)*len(types.Hash{}) <= len(d.Payload) {
 		d.hashes.Store(&txs)
 	}
 }
 
-// SetTransactions tells the hashes of the transactions, in order, of a payload that the caller put together and gave to
-// Disperse or Adopt: hashing is a large part of a node's work. When the layer had the payload already, the caller's
-// bytes are not what was checked, and nothing is learned.
+// SetTransactions caches the transaction hashes of a payload that the caller passed to Disperse or Adopt, because
+// hashing is a large part of a node's work. It does nothing if the layer already had a different copy of the payload,
+// because the caller's bytes were then not verified.
 func (l *Layer) SetTransactions(e types.Epoch, commitment types.Hash, data []byte, txs []types.Hash) {
 	if d := l.fromCache(key{e, commitment}); d != nil && len(data) > 0 && len(d.Payload) == len(data) &&
 		&d.Payload[0] == &data[0] {
@@ -51,26 +51,27 @@ func (l *Layer) SetTransactions(e types.Epoch, commitment types.Hash, data []byt
 	}
 }
 
-// retrievalKey is what a retrieval is for. Under a changed namespace table no share fits, and who has the right one
-// must not wait for that.
+// retrievalKey identifies a retrieval. It includes the namespace table's hash, so that a retrieval with a forged table,
+// for which no share verifies, does not block one with the correct table.
 type retrievalKey struct {
 	epoch types.Epoch
 	claim savoiardi.Claim
 }
 
-// retrievalCall is a retrieval under way; data and err may be read once done is closed.
+// retrievalCall is a retrieval in progress. Its data and err may be read once done is closed.
 type retrievalCall struct {
 	done chan struct{}
 	data *Data
 	err  error
 }
 
-// Retrieve gives the payload of a certified block from disk, or fetches, checks and stores it, and repairs the own
-// share on the way. One retrieval per payload runs at a time, and the others wait for it. ErrUnavailable is temporary.
+// Retrieve returns the payload of a certified block. If it is not stored, Retrieve fetches, verifies and stores it,
+// together with this node's share. Concurrent calls for one payload share a single retrieval. If the error wraps
+// ErrUnavailable, the caller can retry later.
 func (l *Layer) Retrieve(ctx context.Context, b *types.Block) (*Data, error) {
 	claim := payload.ClaimOf(&b.Header, b.Namespaces)
 	if err := claim.Check(); err != nil {
-		return nil, refuse(err)
+		return nil, reject(err)
 	}
 	e, err := l.epoch(b.Slot.Epoch)
 	if err != nil {
@@ -98,7 +99,7 @@ func (l *Layer) Retrieve(ctx context.Context, b *types.Block) (*Data, error) {
 		}
 		if !errors.Is(f.err, context.Canceled) && !errors.Is(f.err, context.DeadlineExceeded) {
 			return f.data, f.err
-		} // whoever fetched gave up: it is this caller's turn
+		} // the other caller's context ended, so this caller takes over
 	}
 }
 
@@ -120,7 +121,7 @@ func (l *Layer) endRetrieval(k retrievalKey, f *retrievalCall) {
 	close(f.done)
 }
 
-// retrieve fetches and stores.
+// retrieve fetches a payload from peers and stores it.
 func (l *Layer) retrieve(ctx context.Context, e *epoch, k key, claim savoiardi.Claim, b *types.Block) (*Data, error) {
 	h, err := l.newRetrieval(ctx, e, k, claim, b)
 	if err != nil {
@@ -138,14 +139,14 @@ func (l *Layer) retrieve(ctx context.Context, e *epoch, k key, claim savoiardi.C
 	return got.data, l.storeData(k, got.data, got.share, e.self.Member)
 }
 
-// BadEncoding is the proof that a commitment is no codeword (savoiardi.Params.VerifyBadEncoding checks it), for whoever
-// wonders why a block's payload is empty; nil when this node has none.
+// BadEncoding returns the proof that a payload was encoded incorrectly, or nil if this node has none. It can be checked
+// with savoiardi.Params.VerifyBadEncoding.
 func (l *Layer) BadEncoding(e types.Epoch, commitment types.Hash) ([]byte, error) {
 	return l.store.BadEncoding(e, commitment)
 }
 
-// Obtain gets this node's own share of a proposed block when the one that came with it was missing or bad: from the
-// proposer, else by retrieving the whole payload. nil means what it means for Accept.
+// Obtain fetches this node's share of a proposed block if the proposal had no valid one. It requests the share from the
+// proposer, and falls back to retrieving the whole payload. If it returns nil, the node may vote for the block.
 func (l *Layer) Obtain(ctx context.Context, b *types.Block) error {
 	e, err := l.admit(b)
 	if err != nil {
@@ -162,8 +163,9 @@ func (l *Layer) Obtain(ctx context.Context, b *types.Block) error {
 		return nil
 	}
 	if b.Header.Proposer != e.self.Index && int(b.Header.Proposer) < e.params.Operators() {
-		share, err := l.ask(ctx, b.Header.Proposer, request{askShare, k, e.self.Index}, e.params.ShareLen(e.self.Index,
-			b.Header.PayloadSize))
+		share, err := l.send(ctx, b.Header.Proposer, request{kindShare, k, e.self.Index},
+			e.params.ShareLen(e.self.Index,
+				b.Header.PayloadSize))
 		if err == nil {
 			err = l.Accept(ctx, b, share)
 		}
@@ -179,13 +181,13 @@ func (l *Layer) Obtain(ctx context.Context, b *types.Block) error {
 		return err
 	}
 	if !d.Sound {
-		return refuse(fmt.Errorf("%w: %s", savoiardi.ErrBadEncoding, k.Commitment))
+		return reject(fmt.Errorf("%w: %s", savoiardi.ErrBadEncoding, k.Commitment))
 	}
-	return nil // the share is in it
+	return nil // the share can be computed from the payload
 }
 
-// reencode encodes a payload again, compares, and fills in the shard roots of d, which nobody else has yet. It gives
-// the own share of a member.
+// reencode encodes a payload, compares the commitment, and sets d's shard roots. It returns this node's share if the
+// node is a member. The caller must not have shared d yet.
 func (l *Layer) reencode(ctx context.Context, e *epoch, enc *savoiardi.Encoder, d *Data, commitment types.Hash,
 	from *savoiardi.Recovery) ([]byte, error) {
 	if !e.self.Member {
@@ -198,7 +200,7 @@ func (l *Layer) reencode(ctx context.Context, e *epoch, enc *savoiardi.Encoder, 
 	return enc.AppendShare(make([]byte, 0, size), e.self.Index)
 }
 
-// compare does it without a share.
+// compare is like reencode, but does not return a share.
 func (l *Layer) compare(ctx context.Context, enc *savoiardi.Encoder, d *Data, commitment types.Hash,
 	keep savoiardi.Keep, from *savoiardi.Recovery) error {
 	claim := savoiardi.Claim{Commitment: commitment, Size: uint64(len(d.Payload)),
@@ -214,9 +216,9 @@ func (l *Layer) compare(ctx context.Context, enc *savoiardi.Encoder, d *Data, co
 	return nil
 }
 
-// Namespace proves one rollup's part of a certified block, or that it has none, and gives the table that the proof is
-// against. The payload is retrieved first when it is not on disk. For a commitment that is no codeword there is nothing
-// to prove: ErrBadEncoding in a *Refusal.
+// Namespace returns the proof for one namespace of a certified block, or for its absence, and the namespace table that
+// the proof refers to. It retrieves the payload if necessary. If the payload was encoded incorrectly, the error is a
+// *Refusal that wraps savoiardi.ErrBadEncoding.
 func (l *Layer) Namespace(ctx context.Context, b *types.Block,
 	id types.NamespaceID) (*payload.Proof, []types.Namespace, error) {
 	d, err := l.Retrieve(ctx, b)
@@ -224,7 +226,7 @@ func (l *Layer) Namespace(ctx context.Context, b *types.Block,
 		return nil, nil, err
 	}
 	if !d.Sound {
-		return nil, nil, refuse(fmt.Errorf("%w: %s", savoiardi.ErrBadEncoding, b.Header.Payload))
+		return nil, nil, reject(fmt.Errorf("%w: %s", savoiardi.ErrBadEncoding, b.Header.Payload))
 	}
 	e, err := l.epoch(b.Slot.Epoch)
 	if err != nil {

@@ -14,15 +14,15 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Claim 1 in docs/tiramisu.md: with any f gone, crashed and hanging, and the proposer among them, everybody else
-// recovers the payload from shares.
-func TestPayloadIsRetrievedWithAnyThirdGone(t *testing.T) {
-	weights := []types.Weight{3, 3, 2, 2, 2, 1, 1} // 14 in all, so at most 4 may be gone
-	for set := 1; set < 1<<len(weights); set++ {
+// This checks claim 1 in docs/tiramisu.md. If any f of the stake crashes or hangs, including the proposer, all other
+// operators recover the payload from shares.
+func TestRetrieveToleratesAnyThirdOffline(t *testing.T) {
+	weights := []types.Weight{3, 3, 2, 2, 2, 1, 1} // the total is 14, so at most 4 may be offline
+	for setDefault := 1; setDefault < 1<<len(weights); setDefault++ {
 		var gone []types.OperatorIndex
 		stake := types.Weight(0)
 		for i, w := range weights {
-			if set>>i&1 == 1 {
+			if setDefault>>i&1 == 1 {
 				gone, stake = append(gone, types.OperatorIndex(i)), stake+w
 			}
 		}
@@ -34,23 +34,23 @@ func TestPayloadIsRetrievedWithAnyThirdGone(t *testing.T) {
 			b, d, data := w.propose(gone[0], 10_000)
 			w.accept(b, d)
 			for j, i := range gone {
-				w.act([]behaviour{hanging, crashed}[(set+j)%2], i)
+				w.act([]behaviour{hanging, crashed}[(setDefault+j)%2], i)
 			}
 			for i, l := range w.layers {
-				if set>>i&1 == 1 {
+				if setDefault>>i&1 == 1 {
 					continue
 				}
 				got, err := l.Retrieve(t.Context(), b)
 				if err != nil || !bytes.Equal(got.Payload, data) || !got.Sound {
 					t.Fatalf("gone %v, operator %d: %v", gone, i, err)
 				}
-				w.forget(i, b) // the next one must rely on shares again
+				w.forget(i, b) // force the next operator to use shares too
 			}
 		})
 	}
 }
 
-// Repair: who had no share of a certified block has one after retrieving it, so that f more may go.
+// An operator that had no share has one after retrieval, so the payload survives the loss of another f.
 func TestRetrievalRepairsTheOwnShare(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newCluster(t, 1, 1, 1, 1)
@@ -76,8 +76,8 @@ func TestRetrievalRepairsTheOwnShare(t *testing.T) {
 	})
 }
 
-// Claim 3: lying peers cost time, and are named.
-func TestLyingPeersAreOverruledAndNamed(t *testing.T) {
+// This checks claim 3. Dishonest peers can only cause delays, and are reported.
+func TestRetrieveReportsLyingPeers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newCluster(t, 1, 1, 1, 1, 1, 1, 1)
 		b, d, data := w.propose(0, 10_000)
@@ -102,18 +102,18 @@ func TestLyingPeersAreOverruledAndNamed(t *testing.T) {
 	})
 }
 
-// Claim 3: garbage parity. Whoever retrieves, from whichever shards, finds the payload empty, and nobody proves a
-// namespace of it.
-func TestNonCodewordIsEmptyForEveryNode(t *testing.T) {
+// This checks claim 3 with invalid parity shards. Every operator finds the payload empty, whichever shards it uses, and
+// none builds a namespace proof.
+func TestRetrieveTreatsBadEncodingAsEmpty(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newCluster(t, 1, 1, 1, 1, 1, 1, 1)
 		_, d, data := w.propose(0, 10_000)
 		bad := garbled(t, w, d)
 		b := blockOf(0, bad)
-		w.accept(b, bad) // every share verifies: a vote says no more than that
+		w.accept(b, bad) // every share verifies, which is all that a vote attests
 		lie := found(encodePayload(&Data{Payload: data, Namespaces: d.Namespaces}))
-		w.act(func(ctx context.Context, raw []byte) ([]byte, error) { // the disperser shows its good data to everybody
-			if q, err := decodeRequest(raw); err == nil && q.Kind == askPayload {
+		w.act(func(ctx context.Context, raw []byte) ([]byte, error) { // the proposer serves the original data
+			if q, err := decodeRequest(raw); err == nil && q.Kind == kindPayload {
 				return lie, nil
 			}
 			return w.layers[0].Serve(ctx, raw)
@@ -137,10 +137,10 @@ func TestNonCodewordIsEmptyForEveryNode(t *testing.T) {
 	})
 }
 
-// A block's table travels beside the words that its hash covers. A wrong one costs neither the payload nor an honest
-// peer's name, though every share fails its proof under it.
-func TestWrongTableBesideGoodWordsIsOverruled(t *testing.T) {
-	for _, size := range []int{10_000, 3_000_000} { // whole first, shares first
+// The block hash does not cover the namespace table. A forged table makes every share fail its proof, but must neither
+// prevent retrieval nor get an honest peer reported.
+func TestRetrieveSurvivesForgedTable(t *testing.T) {
+	for _, size := range []int{10_000, 3_000_000} { // whole payloads first, then shares first
 		synctest.Test(t, func(t *testing.T) {
 			w := newCluster(t, 1, 1, 1, 1)
 			b, d, data := w.propose(0, size)
@@ -158,14 +158,13 @@ func TestWrongTableBesideGoodWordsIsOverruled(t *testing.T) {
 	}
 }
 
-// Under a wrong table no share fits. Who asks with the right one does not wait for who asks with that.
-func TestAWrongTableHoldsUpNobodyElse(t *testing.T) {
+func TestRetrieveIsNotBlockedByForgedTable(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newCluster(t, 1, 1, 1, 1)
 		b, d, data := w.propose(0, 3_000_000)
 		w.accept(b, d)
 		w.act(func(ctx context.Context, raw []byte) ([]byte, error) {
-			if q, err := decodeRequest(raw); err != nil || q.Kind == askPayload {
+			if q, err := decodeRequest(raw); err != nil || q.Kind == kindPayload {
 				return nil, errors.Join(ErrUnavailable, err)
 			}
 			return hanging(ctx, raw)
@@ -187,8 +186,8 @@ func TestAWrongTableHoldsUpNobodyElse(t *testing.T) {
 	})
 }
 
-// An operator that cannot send a large payload in time still has its share, however many hedges that took.
-func TestASlowWholeIsFollowedByItsShare(t *testing.T) {
+// An operator that is too slow to send a large payload can still provide its share, after any number of hedges.
+func TestRetrieveRequestsShareFromSlowPeer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newCluster(t, 1, 1, 1, 1)
 		b, d, data := w.propose(2, 3_000_000)
@@ -199,7 +198,7 @@ func TestASlowWholeIsFollowedByItsShare(t *testing.T) {
 		w.act(hanging, 1)
 		for _, i := range []types.OperatorIndex{0, 2} {
 			w.act(func(ctx context.Context, raw []byte) ([]byte, error) {
-				if q, err := decodeRequest(raw); err != nil || q.Kind == askPayload {
+				if q, err := decodeRequest(raw); err != nil || q.Kind == kindPayload {
 					return hanging(ctx, raw)
 				}
 				return w.layers[i].Serve(ctx, raw)
@@ -211,7 +210,7 @@ func TestASlowWholeIsFollowedByItsShare(t *testing.T) {
 	})
 }
 
-func TestNextSourceIsAskedAfterTheHedge(t *testing.T) {
+func TestRetrieveTriesNextSourceAfterHedge(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newCluster(t, 1, 1, 1, 1)
 		b, d, data := w.propose(0, 10_000)
@@ -228,7 +227,7 @@ func TestNextSourceIsAskedAfterTheHedge(t *testing.T) {
 	})
 }
 
-func TestNobodyHasItIsTemporary(t *testing.T) {
+func TestRetrieveReturnsUnavailableIfNoPeerHasData(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newCluster(t, 1, 1, 1, 1)
 		b, d, _ := w.propose(0, 10_000)
@@ -243,8 +242,9 @@ func TestNobodyHasItIsTemporary(t *testing.T) {
 	})
 }
 
-// When all shares are pruned, an archive may be anybody: everybody is asked for the whole payload in the end.
-func TestAnArchiveIsFoundWhoeverItIs(t *testing.T) {
+// If all shares are pruned, the whole payload is eventually requested from every operator, because any may be an
+// archive node.
+func TestRetrieveFindsAnyArchiveNode(t *testing.T) {
 	for archive := 1; archive < 9; archive++ {
 		synctest.Test(t, func(t *testing.T) {
 			w := newCluster(t, equal(10)...)
@@ -261,8 +261,8 @@ func TestAnArchiveIsFoundWhoeverItIs(t *testing.T) {
 	}
 }
 
-// One retrieval per payload: the others wait for it, and take over when whoever began gives up.
-func TestRetrievalsOfOnePayloadAreOne(t *testing.T) {
+// Concurrent callers wait for the first one, and take over if it is canceled.
+func TestRetrieveDeduplicatesConcurrentCalls(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newCluster(t, 1, 1, 1, 1)
 		b, d, data := w.propose(0, 10_000)
@@ -305,8 +305,7 @@ func TestRetrievalsOfOnePayloadAreOne(t *testing.T) {
 	})
 }
 
-// A proposal whose share was lost on the way can still be voted for.
-func TestLostShareIsObtained(t *testing.T) {
+func TestObtainFetchesLostShare(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newCluster(t, 1, 1, 1, 1)
 		b, d, _ := w.propose(0, 10_000)

@@ -9,28 +9,27 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// How many shares of payloads that no block names yet wait in memory for each source. A source displaces only its own:
-// nobody fills the disk or another's places with what is never proposed.
+// These limit the shares per source that wait in memory for their proposal. A source can only evict its own shares, so
+// payloads that are never proposed can neither fill the disk nor displace those of other sources.
 const (
 	unproposedPerOperator = 2
 	unproposedFromRelay   = 16
 )
 
-// unproposedShare is a verified share that came before its block.
+// unproposedShare is a verified share that arrived before its block.
 type unproposedShare struct {
 	claim savoiardi.Claim
 	bytes []byte
 }
 
-// unproposedShares holds shares that came before their blocks; the layer's mutex guards it.
+// unproposedShares holds the shares that arrived before their blocks. The layer's mutex guards it.
 type unproposedShares struct {
 	shares map[key]unproposedShare
 	by     map[source][]key // oldest first
 }
 
-// AcceptUnproposed takes this node's own share of a payload that a coming leader, or TheRelay for it, dispersed before
-// its view. It is verified now, so that the proposal finds it: Accept without a share then takes this one. Bad input is
-// a *Refusal.
+// AcceptUnproposed verifies and caches this node's share of a payload that an upcoming leader or the relay sent before
+// the proposal. A later call to Accept uses the cached share. Invalid input results in a *Refusal.
 func (l *Layer) AcceptUnproposed(ctx context.Context, ep types.Epoch, from types.OperatorIndex, claim savoiardi.Claim,
 	share []byte) error {
 	e, err := l.epoch(ep)
@@ -41,11 +40,11 @@ func (l *Layer) AcceptUnproposed(ctx context.Context, ep types.Epoch, from types
 		return ErrNotMember
 	}
 	if claim.Size > l.cfg.MaxPayload {
-		return refuse(fmt.Errorf("%w: %d bytes, this chain allows %d", savoiardi.ErrOversize, claim.Size,
+		return reject(fmt.Errorf("%w: %d bytes, this chain allows %d", savoiardi.ErrOversize, claim.Size,
 			l.cfg.MaxPayload))
 	}
 	if _, err := l.verifyShare(ctx, e, claim, e.self.Index, share); err != nil {
-		return refuse(err)
+		return reject(err)
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -65,8 +64,8 @@ func (l *Layer) AcceptUnproposed(ctx context.Context, ep types.Epoch, from types
 	return nil
 }
 
-// HasMatchingShare reports that this node's own share of a proposed block is here, and stands under the very claim that
-// the block makes: so nobody has changed its namespace table on the way.
+// HasMatchingShare reports whether this node has a share or payload that matches the block's commitment, size and
+// namespace table. If so, the table was not modified in transit.
 func (l *Layer) HasMatchingShare(ctx context.Context, b *types.Block) bool {
 	k, claim := key{b.Slot.Epoch, b.Header.Payload}, payload.ClaimOf(&b.Header, b.Namespaces)
 	if claim.Empty() || l.unproposedShare(k, claim) != nil {
@@ -89,7 +88,7 @@ func (l *Layer) HasMatchingShare(ctx context.Context, b *types.Block) bool {
 	return err == nil
 }
 
-// unproposedShare gives the share that came before its block, if it is under this very claim.
+// unproposedShare returns the cached share for a payload, or nil if there is none with exactly this claim.
 func (l *Layer) unproposedShare(k key, claim savoiardi.Claim) []byte {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -99,7 +98,7 @@ func (l *Layer) unproposedShare(k key, claim savoiardi.Claim) []byte {
 	return nil
 }
 
-// arrive notes that this node's share of a payload is being made out of what came ahead of its block; done ends that.
+// arrive records that a push for the payload is being processed. Call done when that is finished.
 func (l *Layer) arrive(k key) (done func()) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -115,7 +114,8 @@ func (l *Layer) arrive(k key) (done func()) {
 	}
 }
 
-// awaitArrival waits for what arrive noted, if anything; it reports whether there was something.
+// awaitArrival waits until a push for the payload has been processed. It returns false if none is in progress, or if
+// ctx ends.
 func (l *Layer) awaitArrival(ctx context.Context, k key) bool {
 	l.mu.Lock()
 	ch := l.arriving[k]
@@ -131,7 +131,7 @@ func (l *Layer) awaitArrival(ctx context.Context, k key) bool {
 	}
 }
 
-// dropUnproposed lets go of a share that is stored now.
+// dropUnproposed removes a share from the cache after it has been stored.
 func (l *Layer) dropUnproposed(k key) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

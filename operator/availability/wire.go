@@ -12,22 +12,23 @@ const wireVersion = 1
 
 var errMalformed = types.ErrMalformed
 
-// MaxAnswer bounds an answer to a request, whatever it asks: a whole payload, or the largest share.
+// MaxAnswer is the maximum size of any response, which can be a whole payload or the largest share.
 const MaxAnswer = 4*savoiardi.MaxPayload + 1
 
-// MaxRequest bounds a request.
+// MaxRequest is the maximum size of a request.
 const MaxRequest = 2 + 8 + 32 + 4
 
-// ProposalWithShare is a proposal on its way to one operator: the encoded types.ProposalMsg, what its leader says of
-// the payload (batch.Note), and that operator's share, which is nil for the empty payload or when it is there already.
+// ProposalWithShare is the proposal that is sent to one operator. It holds the encoded types.ProposalMsg, the leader's
+// note about the payload (batch.Note), and the operator's share. Share is nil if the payload is empty or the share was
+// already sent.
 type ProposalWithShare struct {
 	Message []byte
 	Note    []byte
-	Whole   bool // in the place of the share stands the whole payload, which is small (AcceptWhole)
+	Whole   bool // Share holds the whole payload, because it is small (see AcceptWhole)
 	Share   []byte
 }
 
-// EncodeProposal is version u8 ‖ message length u32 ‖ message ‖ note length u32 ‖ note ‖ whole u8 ‖ share.
+// EncodeProposal returns version u8 ‖ message length u32 ‖ message ‖ note length u32 ‖ note ‖ whole u8 ‖ share.
 func EncodeProposal(p ProposalWithShare) []byte {
 	w := types.Writer{}
 	w.U8(wireVersion)
@@ -38,7 +39,8 @@ func EncodeProposal(p ProposalWithShare) []byte {
 	return w.Bytes()
 }
 
-// DecodeProposal reads what EncodeProposal wrote; limit bounds the share, whose exact length Accept checks.
+// DecodeProposal parses the output of EncodeProposal. It returns a *Refusal if b is malformed, or if the share exceeds
+// limit bytes. Accept checks the share's exact length.
 func DecodeProposal(b []byte, limit int) (ProposalWithShare, error) {
 	r := types.NewReader(b)
 	if v := r.U8(); v != wireVersion {
@@ -49,7 +51,7 @@ func DecodeProposal(b []byte, limit int) (ProposalWithShare, error) {
 		r.Fail("share of %d bytes, limit %d", r.Len(), limit)
 	}
 	if err := r.Err(); err != nil {
-		return ProposalWithShare{}, refuse(err)
+		return ProposalWithShare{}, reject(err)
 	}
 	if n := r.Len(); n > 0 {
 		p.Share = b[len(b)-n:]
@@ -57,17 +59,17 @@ func DecodeProposal(b []byte, limit int) (ProposalWithShare, error) {
 	return p, nil
 }
 
-// requestKind says what is asked for.
+// requestKind identifies the data that is requested.
 type requestKind uint8
 
 const (
-	askShare   requestKind = 1 // the share of operator Of: the asked one's own, or one that it dispersed
-	askPayload requestKind = 2 // the whole payload
+	kindShare   requestKind = 1 // operator Of's share, from that operator or from the proposer
+	kindPayload requestKind = 2 // the whole payload
 
-	askBadEncoding requestKind = 3 // the proof that the commitment is no codeword
+	kindBadEncoding requestKind = 3 // the bad-encoding proof
 )
 
-// request asks a peer for data under a commitment. Shares depend on the epoch's committee, so every request names it.
+// request is a request for the data of one payload. It includes the epoch, because shares depend on the committee.
 type request struct {
 	Kind requestKind
 	key
@@ -90,16 +92,16 @@ func decodeRequest(b []byte) (request, error) {
 		r.Fail("request version %d", v)
 	}
 	q := request{Kind: requestKind(r.U8()), key: key{types.Epoch(r.U64()), r.Hash()}, Of: types.OperatorIndex(r.U32())}
-	if q.Kind < askShare || q.Kind > askBadEncoding {
+	if q.Kind < kindShare || q.Kind > kindBadEncoding {
 		r.Fail("request kind %d", q.Kind)
 	}
-	if q.Kind != askShare && q.Of != 0 {
+	if q.Kind != kindShare && q.Of != 0 {
 		r.Fail("request of kind %d names operator %d", q.Kind, q.Of)
 	}
 	return q, r.Finish()
 }
 
-// An answer is one byte, 1 and the data, or 0 alone: not here.
+// A response is the byte 1 followed by the data, or the single byte 0 if the peer does not have the data.
 
 func found(data []byte) []byte {
 	return append(append(make([]byte, 0, 1+len(data)), 1), data...)
@@ -107,15 +109,15 @@ func found(data []byte) []byte {
 
 func notFound() []byte { return []byte{0} }
 
-// openAnswer gives nil for "not here".
-func openAnswer(b []byte) ([]byte, error) {
+// parseResponse returns the data in a response, or nil if the peer does not have it.
+func parseResponse(b []byte) ([]byte, error) {
 	switch {
 	case len(b) == 1 && b[0] == 0:
 		return nil, nil
 	case len(b) > 1 && b[0] == 1:
 		return b[1:], nil
 	default:
-		return nil, fmt.Errorf("%w: answer of %d bytes", errMalformed, len(b))
+		return nil, fmt.Errorf("%w: response of %d bytes", errMalformed, len(b))
 	}
 }
 
@@ -138,15 +140,15 @@ func readTable(r *types.Reader) (rows []types.Namespace) {
 	return rows
 }
 
-// payloadAnswerLimit bounds an encoded payload of so many bytes.
-func payloadAnswerLimit(size uint64) int { return 1 + 4 + rowBytes*types.MaxNamespaces + int(size) }
+// payloadResponseLimit returns the maximum encoded size of a payload of size bytes.
+func payloadResponseLimit(size uint64) int { return 1 + 4 + rowBytes*types.MaxNamespaces + int(size) }
 
-// encodePayload is what answers a request for a payload: version u8 ‖ table ‖ payload. It carries the table, because
-// the one beside a block's hashed words is only as good as who sent it; the commitment binds both.
+// encodePayload returns version u8 ‖ table ‖ payload. It includes the namespace table, because the one in the block is
+// not covered by the block hash. The payload commitment covers both.
 func encodePayload(d *Data) []byte { return appendPayload(nil, d) }
 
-// payloadAnswer is found(encodePayload(d)) with one copy of the payload.
-func payloadAnswer(d *Data) []byte { return appendPayload([]byte{1}, d) }
+// payloadResponse is equivalent to found(encodePayload(d)), but copies the payload only once.
+func payloadResponse(d *Data) []byte { return appendPayload([]byte{1}, d) }
 
 func appendPayload(before []byte, d *Data) []byte {
 	w := types.Writer{}
@@ -157,7 +159,7 @@ func appendPayload(before []byte, d *Data) []byte {
 	return append(append(append(out, before...), head...), d.Payload...)
 }
 
-// decodePayload reads what encodePayload wrote; the payload aliases b.
+// decodePayload parses the output of encodePayload. The payload aliases b.
 func decodePayload(b []byte) (*Data, error) {
 	r := types.NewReader(b)
 	if v := r.U8(); v != wireVersion {

@@ -7,7 +7,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-func TestAnOversizeShareIsRefused(t *testing.T) {
+func TestDecodeProposalRejectsOversizeShare(t *testing.T) {
 	b := EncodeProposal(ProposalWithShare{Message: []byte("proposal"), Share: make([]byte, 100)})
 	if p, err := DecodeProposal(b, 100); err != nil || len(p.Share) != 100 || string(p.Message) != "proposal" {
 		t.Errorf("%+v, %v", p, err)
@@ -16,16 +16,16 @@ func TestAnOversizeShareIsRefused(t *testing.T) {
 	wantReason(t, "share above the limit", err, Malformed)
 }
 
-func TestBadRequestIsRefused(t *testing.T) {
+func TestServeRejectsMalformedRequests(t *testing.T) {
 	w := newCluster(t, 1)
-	good := encodeRequest(request{Kind: askPayload, key: key{testEpoch, types.Hash{1}}})
+	good := encodeRequest(request{Kind: kindPayload, key: key{testEpoch, types.Hash{1}}})
 	for name, bad := range map[string][]byte{"nothing": nil, "cut": good[:len(good)-1],
 		"longer": append(bytes.Clone(good), 0), "kind": append([]byte{1, 4}, good[2:]...)} {
 		_, err := w.layers[0].Serve(t.Context(), bad)
 		wantReason(t, name, err, Malformed)
 	}
-	if answer, err := w.layers[0].Serve(t.Context(), good); err != nil || !bytes.Equal(answer, notFound()) {
-		t.Errorf("unknown payload: %v, %v", answer, err)
+	if response, err := w.layers[0].Serve(t.Context(), good); err != nil || !bytes.Equal(response, notFound()) {
+		t.Errorf("unknown payload: %v, %v", response, err)
 	}
 }
 
@@ -39,7 +39,7 @@ func FuzzProposal(f *testing.F) {
 }
 
 func FuzzRequest(f *testing.F) {
-	f.Add(encodeRequest(request{askShare, key{3, types.Hash{5}}, 9}))
+	f.Add(encodeRequest(request{kindShare, key{3, types.Hash{5}}, 9}))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		if q, err := decodeRequest(b); err == nil && !bytes.Equal(encodeRequest(q), b) {
 			t.Fatal("encode(decode(b)) is not b")

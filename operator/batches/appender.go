@@ -8,22 +8,22 @@ import (
 )
 
 const (
-	sector      = 4096      // what is written past the system's cache begins and ends at one, on disk and in memory
-	leastDirect = 256 << 10 // fewer bytes do not pay for a second wait for the disk
-	appendBytes = 2 << 20   // a huge page
+	sector         = 4096      // alignment of direct I/O, on disk and in memory
+	minDirectBytes = 256 << 10 // for smaller writes, direct I/O is not worth the extra disk wait
+	appendBytes    = 2 << 20   // a huge page
 )
 
-// appender gathers what goes to the end of a file. Large runs go past the system's cache: filling and emptying that
-// is half of what a write costs the processor. Nothing is durable before the file is synced.
+// appender buffers writes to the end of a file. It uses direct I/O for large runs, because filling and evicting the
+// page cache is half of a write's CPU cost. Data is not durable until the file is synced.
 type appender struct {
 	file     vfs.File
-	buffer   []byte       // a copy, for a vfs.File may change what it writes
-	free     func() error // of buffer; nil: the collector does it
-	from, to int          // what waits in it; from is as far into a sector as the file's end
+	buffer   []byte       // holds a copy, because a vfs.File may modify what it writes
+	free     func() error // frees buffer, or nil if it is garbage collected
+	from, to int          // the unwritten range, where from is the file size modulo sector
 	err      error
 }
 
-// begin takes a file of that size.
+// begin starts appending to a file of the given size.
 func (a *appender) begin(file vfs.File, size int64) {
 	if a.buffer == nil {
 		a.buffer, a.free = newAppendBuffer()
@@ -31,7 +31,7 @@ func (a *appender) begin(file vfs.File, size int64) {
 	a.file, a.from, a.to, a.err = file, int(size%sector), int(size%sector), nil
 }
 
-// close gives the memory back until the next begin.
+// close frees the buffer. The next call to begin allocates a new one.
 func (a *appender) close() (err error) {
 	if a.free != nil {
 		err = a.free()
@@ -40,7 +40,7 @@ func (a *appender) close() (err error) {
 	return err
 }
 
-// add leaves errors to flush.
+// add appends b to the buffer. Any write error is returned by flush.
 func (a *appender) add(b []byte) {
 	for len(b) > 0 {
 		if a.to == len(a.buffer) && a.flush() != nil {
@@ -51,9 +51,9 @@ func (a *appender) add(b []byte) {
 	}
 }
 
-// flush writes what waits, and gives the first error since begin.
+// flush writes the buffered data, and returns the first error since begin.
 func (a *appender) flush() error {
-	if first, last := (a.from+sector-1)/sector*sector, a.to/sector*sector; last-first >= leastDirect {
+	if first, last := (a.from+sector-1)/sector*sector, a.to/sector*sector; last-first >= minDirectBytes {
 		a.writeUpTo(first)
 		a.writeDirectUpTo(last)
 	}
@@ -70,12 +70,12 @@ func (a *appender) writeUpTo(end int) {
 	}
 }
 
-// writeDirectUpTo leaves waiting what the file system cannot write that way.
+// writeDirectUpTo writes with direct I/O. If the file system does not support that, the data stays in the buffer.
 func (a *appender) writeDirectUpTo(end int) {
 	if a.err != nil || setDirect(a.file, true) != nil {
 		return
 	}
-	if a.writeUpTo(end); errors.Is(a.err, syscall.EINVAL) { // its sectors are larger
+	if a.writeUpTo(end); errors.Is(a.err, syscall.EINVAL) { // the file system needs a larger alignment
 		a.err = nil
 	}
 	a.err = errors.Join(a.err, setDirect(a.file, false))

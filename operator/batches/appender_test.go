@@ -11,14 +11,14 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// pickyFile refuses every write of whole sectors that is large enough to go past the cache.
+// pickyFile fails every sector-aligned write that is large enough for direct I/O.
 type pickyFile struct {
 	vfs.File
 	refusal error
 }
 
 func (f pickyFile) Write(b []byte) (int, error) {
-	if len(b) >= leastDirect && len(b)%sector == 0 {
+	if len(b) >= minDirectBytes && len(b)%sector == 0 {
 		return 0, f.refusal
 	}
 	return f.File.Write(b)
@@ -33,13 +33,13 @@ func createFile(t *testing.T) (file vfs.File, path string) {
 	return file, path
 }
 
-func TestAppendedBytesAreReadBackWhereverTheyBeginAndEnd(t *testing.T) {
+func TestAppenderWritesAtAnyAlignment(t *testing.T) {
 	file, path := createFile(t)
 	random := rand.NewChaCha8([32]byte{1})
 	var a appender
 	var want []byte
-	for _, sizes := range [][]int{{leastDirect}, {appendBytes}, {1}, {45, 1_000_000}, {sector - 1}, {45, 100},
-		{leastDirect + sector}, {1 << 20, 45, 1 << 20, 45, 3 << 20}, {7}} {
+	for _, sizes := range [][]int{{minDirectBytes}, {appendBytes}, {1}, {45, 1_000_000}, {sector - 1}, {45, 100},
+		{minDirectBytes + sector}, {1 << 20, 45, 1 << 20, 45, 3 << 20}, {7}} {
 		a.begin(file, int64(len(want)))
 		for _, size := range sizes {
 			b := make([]byte, size)
@@ -48,14 +48,14 @@ func TestAppendedBytesAreReadBackWhereverTheyBeginAndEnd(t *testing.T) {
 			want = append(want, b...)
 		}
 		must(t, a.flush())
-		if !bytes.Equal(read(t, vfs.Default, path), want) { // which also puts the file's end into the cache
+		if !bytes.Equal(read(t, vfs.Default, path), want) { // this also loads the file's end into the page cache
 			t.Fatalf("other bytes after %v", sizes)
 		}
 	}
 	must(t, a.close())
 }
 
-func TestARefusedDirectWriteGoesThroughTheCacheAndAFailedOneIsTold(t *testing.T) {
+func TestAppenderFallsBackFromDirectIOAndReportsErrors(t *testing.T) {
 	for refusal, want := range map[error]error{syscall.EINVAL: nil, syscall.ENOSPC: syscall.ENOSPC} {
 		file, path := createFile(t)
 		if setDirect(file, true) != nil {

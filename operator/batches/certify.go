@@ -9,29 +9,29 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// storeCertificate keeps the certificate of a batch that is here. Nobody needs to have verified it.
-func (x *Exchange) storeCertificate(cert *types.AvailabilityCert) error {
-	x.mu.Lock()
-	fresh := x.pool.AddUnverified(cert)
-	x.mu.Unlock()
+// storeCertificate stores the certificate of a batch that this node has. The certificate may be unverified.
+func (ex *Exchange) storeCertificate(cert *types.AvailabilityCert) error {
+	ex.mu.Lock()
+	fresh := ex.pool.AddUnverified(cert)
+	ex.mu.Unlock()
 	if !fresh {
 		return nil
 	}
-	x.notifyWatchers()
-	return x.disk.putCert(cert)
+	ex.notifyWatchers()
+	return ex.disk.putCert(cert)
 }
 
-// storeVerified keeps a certificate that this node has made, and so has verified.
-func (x *Exchange) storeVerified(cert *types.AvailabilityCert) error {
-	err := x.storeCertificate(cert)
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	x.pool.Certify(cert)
+// storeVerified stores a certificate that this node has formed, and has therefore verified.
+func (ex *Exchange) storeVerified(cert *types.AvailabilityCert) error {
+	err := ex.storeCertificate(cert)
+	ex.mu.Lock()
+	defer ex.mu.Unlock()
+	ex.pool.Certify(cert)
 	return err
 }
 
-// claim checks a certificate's weight, and gives what is left to verify.
-func (x *Exchange) claim(com verify.Committee, cert *types.AvailabilityCert) (verify.Claim, error) {
+// claim checks a certificate's weight, and returns the signature check that remains to be done.
+func (ex *Exchange) claim(com verify.Committee, cert *types.AvailabilityCert) (verify.Claim, error) {
 	weight, err := com.Weight(cert.Signers)
 	if err != nil {
 		return verify.Claim{}, fmt.Errorf("%w: %w", ErrOffence, err)
@@ -39,69 +39,69 @@ func (x *Exchange) claim(com verify.Committee, cert *types.AvailabilityCert) (ve
 	if weight < com.Quorum() {
 		return verify.Claim{}, fmt.Errorf("%w: certificate of weight %d, want %d", ErrOffence, weight, com.Quorum())
 	}
-	return x.certifier.Claim(com, cert), nil
+	return ex.certifier.Claim(com, cert), nil
 }
 
-// verifyCertificates finds out which of the certificates that were only heard are good, all of them together, and holds
-// the others against the authors that announced them. It reports whether all are.
-func (x *Exchange) verifyCertificates(heard []*types.AvailabilityCert) (all bool) {
+// verifyCertificates verifies announced certificates in one batch, and reports the authors of invalid ones. It returns
+// true if all are valid.
+func (ex *Exchange) verifyCertificates(unverified []*types.AvailabilityCert) (all bool) {
 	var claims []verify.Claim
 	var claimed []*types.AvailabilityCert
-	for _, cert := range heard {
-		com, ok := x.cfg.Committees.Committee(cert.Epoch)
+	for _, cert := range unverified {
+		com, ok := ex.cfg.Committees.Committee(cert.Epoch)
 		var claim verify.Claim
 		if ok {
 			var err error
-			claim, err = x.claim(com, cert)
+			claim, err = ex.claim(com, cert)
 			ok = err == nil
 		}
-		if !ok { // its epoch is over, and so is the batch; the weight was right when it came
-			x.setCertificate(cert, false)
+		if !ok { // the weight was checked on arrival, so its epoch must have ended
+			ex.setCertificate(cert, false)
 			continue
 		}
 		claims, claimed = append(claims, claim), append(claimed, cert)
 	}
 	good := make([]bool, len(claims))
-	x.verifyClaims(claims, good)
+	ex.verifyClaims(claims, good)
 	for i, cert := range claimed {
-		if b := x.setCertificate(cert, good[i]); b != nil && !good[i] {
-			x.cfg.Blame(b.Author, fmt.Errorf("%w: certificate of batch %s does not verify", ErrOffence,
+		if b := ex.setCertificate(cert, good[i]); b != nil && !good[i] {
+			ex.cfg.Blame(b.Author, fmt.Errorf("%w: invalid certificate for batch %s", ErrOffence,
 				cert.Payload.Short()))
 		}
 	}
-	return len(good) == len(heard) && !slices.Contains(good, false)
+	return len(good) == len(unverified) && !slices.Contains(good, false)
 }
 
-// verifyClaims verifies claims with one product of pairings, and by halves when that fails.
-func (x *Exchange) verifyClaims(claims []verify.Claim, good []bool) {
+// verifyClaims sets good[i] for each valid claim. It uses one multi-pairing, and bisects if that fails.
+func (ex *Exchange) verifyClaims(claims []verify.Claim, good []bool) {
 	if len(claims) == 0 {
 		return
 	}
-	if x.cfg.Crypto.Verify(claims...) == nil {
+	if ex.cfg.Crypto.Verify(claims...) == nil {
 		for i := range good {
 			good[i] = true
 		}
 		return
 	}
 	if mid := len(claims) / 2; mid > 0 {
-		x.verifyClaims(claims[:mid], good[:mid])
-		x.verifyClaims(claims[mid:], good[mid:])
+		ex.verifyClaims(claims[:mid], good[:mid])
+		ex.verifyClaims(claims[mid:], good[mid:])
 	}
 }
 
-// setCertificate tells the pool what a certificate is, and gives its batch if that waits. What a good one has needs
-// no batch of this node.
-func (x *Exchange) setCertificate(cert *types.AvailabilityCert, good bool) *batch.Batch {
-	x.mu.Lock()
-	b, _ := x.pool.Get(cert.Payload)
+// setCertificate records in the pool whether a certificate is valid, and returns its batch if that is pending. The
+// transactions of a certified batch are marked, so that this node does not batch them again.
+func (ex *Exchange) setCertificate(cert *types.AvailabilityCert, good bool) *batch.Batch {
+	ex.mu.Lock()
+	b, _ := ex.pool.Get(cert.Payload)
 	if good {
-		good = x.pool.Certify(cert)
+		good = ex.pool.Certify(cert)
 	} else {
-		x.pool.RejectCertificate(cert)
+		ex.pool.RejectCertificate(cert)
 	}
-	x.mu.Unlock()
+	ex.mu.Unlock()
 	if good {
-		x.cfg.Pool.MarkBatched(b.Hashes())
+		ex.cfg.Pool.MarkBatched(b.Hashes())
 	}
 	return b
 }

@@ -10,25 +10,25 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// receivedBatch is a batch that an author gave to a node, and what some operators signed under it.
-func (w *cluster) receivedBatch(to *replica, author types.OperatorIndex, txs []payload.Transaction,
+// receivedBatch delivers a batch from author to a node, and returns a certificate by the given signers.
+func (cl *cluster) receivedBatch(to *replica, author types.OperatorIndex, txs []payload.Transaction,
 	signers ...types.OperatorIndex) (hashes []types.Hash, cert []byte) {
-	w.t.Helper()
+	cl.t.Helper()
 	b, err := batch.Make(batch.Author{Operator: author}, 1, txs)
-	must(w.t, err)
-	_, err = to.x.Serve(w.t.Context(), Disperse, address(author), b.Encode())
-	must(w.t, err)
+	must(cl.t, err)
+	_, err = to.x.Serve(cl.t.Context(), Disperse, address(author), b.Encode())
+	must(cl.t, err)
 	c := &types.AvailabilityCert{Payload: b.Digest(), Signers: types.NewBitmap(0, 1, 2)}
 	var sigs []types.Signature
 	for _, i := range signers {
-		sigs = append(sigs, w.nodes[i].key.Sign(domain.Digest(batch.Statement(0, c.Payload))))
+		sigs = append(sigs, cl.nodes[i].key.Sign(domain.Digest(batch.Statement(0, c.Payload))))
 	}
 	c.Sig, err = to.Aggregate(sigs)
-	must(w.t, err)
+	must(cl.t, err)
 	return b.Hashes(), batch.EncodeCertificate(c)
 }
 
-// numbered are different transactions.
+// numbered returns n distinct transactions.
 func numbered(from, n int) (txs []payload.Transaction) {
 	for i := range n {
 		txs = append(txs, tx(1, fmt.Sprint(from+i)))
@@ -36,8 +36,9 @@ func numbered(from, n int) (txs []payload.Transaction) {
 	return txs
 }
 
-// What is ordered before this node leads costs it no pairing, and what it orders itself one product for all.
-func TestCertificatesAreVerifiedWhenTheyMatter(t *testing.T) {
+// A batch that is ordered before this node leads needs no pairing. The batches that it orders itself need one
+// multi-pairing in total.
+func TestCertificatesAreVerifiedLazily(t *testing.T) {
 	w := newCluster(t, 4)
 	a := w.nodes[3]
 	var txs []types.Hash
@@ -61,9 +62,9 @@ func TestCertificatesAreVerifiedWhenTheyMatter(t *testing.T) {
 	}
 }
 
-// An author's bad certificate shows when this node wants to rely on it. It takes no other one along, costs its author
-// the connection, and a good one still counts.
-func TestABadCertificateCostsItsAuthor(t *testing.T) {
+// An invalid certificate is detected when this node needs it. Its author is reported, other certificates are
+// unaffected, and a valid one for the same batch is still accepted.
+func TestInvalidCertificateReportsAuthor(t *testing.T) {
 	w := newCluster(t, 4)
 	a := w.nodes[3]
 	good, cert := w.receivedBatch(a, 0, numbered(0, 1), 0, 1, 2)
@@ -89,8 +90,8 @@ func TestABadCertificateCostsItsAuthor(t *testing.T) {
 	}
 }
 
-// A batch may have a transaction that was decided so long ago that only the index knows.
-func TestWhatTheIndexKnowsIsNotOrderedAgain(t *testing.T) {
+// A batch can contain a transaction that was finalized so long ago that only the index has it.
+func TestProposeSkipsIndexedTransactions(t *testing.T) {
 	w := newCluster(t, 4)
 	a := w.nodes[3]
 	txs := numbered(0, 3)

@@ -23,12 +23,12 @@ import (
 
 const (
 	patience = 60 * time.Second
-	backlog  = 200_000 // bytes of batches after which an author pauses
+	backlog  = 200_000 // pending bytes at which an author stops batching
 )
 
 var domain = types.Domain{ChainID: 31337, AVS: types.Address{1}}
 
-// cluster is a committee in epochs 0 to 2, its operators' exchanges, and a network in memory.
+// cluster is a committee for epochs 0 to 2, with one Exchange per operator on a simulated network.
 type cluster struct {
 	t          *testing.T
 	tables     verify.FixedCommittees
@@ -37,10 +37,10 @@ type cluster struct {
 	gather     time.Duration
 
 	mu    sync.Mutex // guards fault
-	fault func(k Kind, from, to types.OperatorIndex, answer []byte) ([]byte, error)
+	fault func(k Kind, from, to types.OperatorIndex, response []byte) ([]byte, error)
 }
 
-// replica is one operator. mu guards all that a test changes.
+// replica is one operator. The mutex guards all fields that a test changes.
 type replica struct {
 	w    *cluster
 	i    types.OperatorIndex
@@ -55,9 +55,9 @@ type replica struct {
 	filled  chan struct{}
 	decided map[types.Hash]bool
 	signed  int
-	refuse  bool // to sign
+	refuse  bool // makes Sign fail
 	blamed  []types.OperatorIndex
-	checks  int // products of pairings
+	checks  int // calls to Verify
 }
 
 func address(i types.OperatorIndex) types.Address { return types.Address{0xAA, byte(i)} }
@@ -81,7 +81,7 @@ func newClusterWith(t *testing.T, n, batchBytes int) *cluster {
 	}
 	first, err := committee.New(0, types.Hash{7}, members)
 	must(t, err)
-	for e := range types.Epoch(3) { // the rules change with the first hand-over
+	for e := range types.Epoch(3) { // the protocol version changes after epoch 0
 		w.tables = append(w.tables, first.WithEpoch(e, types.Hash{8}))
 		first = first.WithTerms(committee.Terms{Protocol: types.ProtocolLatest})
 	}
@@ -91,152 +91,152 @@ func newClusterWith(t *testing.T, n, batchBytes int) *cluster {
 	return w
 }
 
-// start makes a node's exchange out of its directory, with an empty pool, and runs it.
-func (a *replica) start(e types.Epoch) {
-	t := a.w.t
+// start creates and runs the node's Exchange on its existing directory, with an empty mempool.
+func (r *replica) start(e types.Epoch) {
+	t := r.w.t
 	t.Helper()
-	a.pool, a.filled = mempool.New(mempool.DefaultLimits()), make(chan struct{}, 1)
-	x, err := New(Config{Self: address(a.i), Domain: domain, Committees: a.w.tables, Crypto: a, Signer: a, Network: a,
-		Pool: a, Filled: a.filled,
-		Chain: a, Dir: a.dir, Blame: a.blame, Log: zerolog.Nop(), Payload: 1 << 16, Linger: time.Millisecond,
-		Pause: time.Millisecond, Backlog: backlog, Bytes: a.w.batchBytes, Gather: a.w.gather}, len(a.w.nodes))
+	r.pool, r.filled = mempool.New(mempool.DefaultLimits()), make(chan struct{}, 1)
+	x, err := New(Config{Self: address(r.i), Domain: domain, Committees: r.w.tables, Crypto: r, Signer: r, Network: r,
+		Pool: r, Filled: r.filled,
+		Chain: r, Dir: r.dir, Blame: r.blame, Log: zerolog.Nop(), Payload: 1 << 16, Linger: time.Millisecond,
+		Pause: time.Millisecond, Backlog: backlog, Bytes: r.w.batchBytes, Gather: r.w.gather}, len(r.w.nodes))
 	must(t, err)
 	must(t, x.EnterEpoch(e))
-	a.w.mu.Lock()
-	a.x = x
-	a.w.mu.Unlock()
+	r.w.mu.Lock()
+	r.x = x
+	r.w.mu.Unlock()
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error, 1)
 	go func() { done <- x.Run(ctx) }()
-	a.stop = sync.OnceFunc(func() {
+	r.stop = sync.OnceFunc(func() {
 		cancel()
 		if err := <-done; !errors.Is(err, context.Canceled) {
-			t.Errorf("operator %d: %v", a.i, err)
+			t.Errorf("operator %d: %v", r.i, err)
 		}
-		a.w.mu.Lock()
-		a.x = nil
-		a.w.mu.Unlock()
+		r.w.mu.Lock()
+		r.x = nil
+		r.w.mu.Unlock()
 	})
-	t.Cleanup(func() { a.stop() })
+	t.Cleanup(func() { r.stop() })
 }
 
-// Ask implements Network: the other's Serve, with the faults of the day.
-func (a *replica) Ask(ctx context.Context, k Kind, _ types.Epoch, to types.OperatorIndex,
+// Ask implements Network by calling the peer's Serve, and applies the injected faults.
+func (r *replica) Ask(ctx context.Context, k Kind, _ types.Epoch, to types.OperatorIndex,
 	request []byte) ([]byte, error) {
-	a.w.mu.Lock()
-	other, hurt := a.w.nodes[to].x, a.w.fault
-	a.w.mu.Unlock()
+	r.w.mu.Lock()
+	other, hurt := r.w.nodes[to].x, r.w.fault
+	r.w.mu.Unlock()
 	if most, _ := k.Limits(); len(request) > most {
-		a.w.t.Errorf("a request of %d bytes, the protocol allows %d", len(request), most)
+		r.w.t.Errorf("a request of %d bytes, the protocol allows %d", len(request), most)
 	}
 	if other == nil {
 		return nil, errors.New("down")
 	}
-	answer, err := other.Serve(ctx, k, address(a.i), request)
+	response, err := other.Serve(ctx, k, address(r.i), request)
 	if errors.Is(err, ErrOffence) && hurt == nil {
-		a.w.t.Errorf("operator %d takes %v from %d: %v", to, k, a.i, err)
+		r.w.t.Errorf("operator %d takes %v from %d: %v", to, k, r.i, err)
 	}
 	if err == nil && hurt != nil {
-		return hurt(k, a.i, to, answer)
+		return hurt(k, r.i, to, response)
 	}
-	return answer, err
+	return response, err
 }
 
-// faults sets what the network does to answers; a request that it answers with an error may have arrived.
-func (w *cluster) faults(f func(k Kind, from, to types.OperatorIndex, answer []byte) ([]byte, error)) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.fault = f
+// faults installs a function that modifies responses. A request that it fails may still have been delivered.
+func (cl *cluster) faults(f func(k Kind, from, to types.OperatorIndex, response []byte) ([]byte, error)) {
+	cl.mu.Lock()
+	defer cl.mu.Unlock()
+	cl.fault = f
 }
 
 // Sign implements Signer.
-func (a *replica) Sign(s types.Statement) (types.Signature, error) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	if a.refuse {
+func (r *replica) Sign(s types.Statement) (types.Signature, error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.refuse {
 		return types.Signature{}, errors.New("the signer is away")
 	}
-	a.signed++
-	return a.key.Sign(domain.Digest(s)), nil
+	r.signed++
+	return r.key.Sign(domain.Digest(s)), nil
 }
 
-// Verify implements verify.Crypto, and counts.
-func (a *replica) Verify(claims ...verify.Claim) error {
-	a.mu.Lock()
-	a.checks++
-	a.mu.Unlock()
-	return a.BLS.Verify(claims...)
+// Verify implements verify.Crypto, and counts its calls.
+func (r *replica) Verify(claims ...verify.Claim) error {
+	r.mu.Lock()
+	r.checks++
+	r.mu.Unlock()
+	return r.BLS.Verify(claims...)
 }
 
-func (a *replica) blame(by batch.Author, _ error) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	a.blamed = append(a.blamed, by.Operator)
+func (r *replica) blame(by batch.Author, _ error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.blamed = append(r.blamed, by.Operator)
 }
 
 // Lend implements Pool.
-func (a *replica) Lend(limit, count int) ([]payload.Transaction, []types.Hash) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	return a.pool.Lend(limit, count, a.pool.Arrived())
+func (r *replica) Lend(limit, count int) ([]payload.Transaction, []types.Hash) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.pool.Lend(limit, count, r.pool.Arrived())
 }
 
 // Fills implements Pool.
-func (a *replica) Fills(limit, count int) bool {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	return a.pool.ReadySize() >= limit || a.pool.Ready() >= count
+func (r *replica) Fills(limit, count int) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.pool.ReadySize() >= limit || r.pool.Ready() >= count
 }
 
 // MarkBatched implements Pool.
-func (a *replica) MarkBatched(txs []types.Hash) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	a.pool.MarkBatched(txs)
+func (r *replica) MarkBatched(txs []types.Hash) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.pool.MarkBatched(txs)
 }
 
 // Reclaim implements Pool.
-func (a *replica) Reclaim(txs []types.Hash) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	a.pool.Reclaim(txs)
-	notify(a.filled)
+func (r *replica) Reclaim(txs []types.Hash) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.pool.Reclaim(txs)
+	notify(r.filled)
 }
 
 // Restore implements Pool.
-func (a *replica) Restore(tx payload.Transaction) { _ = a.submit(tx) }
+func (r *replica) Restore(tx payload.Transaction) { _ = r.submit(tx) }
 
 // Decided implements Chain.
-func (a *replica) Decided(txs []types.Hash) (out []types.Hash, _ error) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
+func (r *replica) Decided(txs []types.Hash) (out []types.Hash, _ error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	for _, tx := range txs {
-		if a.decided[tx] {
+		if r.decided[tx] {
 			out = append(out, tx)
 		}
 	}
 	return out, nil
 }
 
-func (a *replica) submit(tx payload.Transaction) error {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	_, err := a.pool.Add(tx)
-	notify(a.filled)
+func (r *replica) submit(tx payload.Transaction) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	_, err := r.pool.Add(tx)
+	notify(r.filled)
 	return err
 }
 
-// waitingInPool is how many transactions are in no batch.
-func (a *replica) waitingInPool() int {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	return a.pool.Ready()
+// waitingInPool returns the number of transactions that are not in a batch.
+func (r *replica) waitingInPool() int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.pool.Ready()
 }
 
-// decide tells every running node that a block is final.
-func (w *cluster) decide(block types.Hash, txs []types.Hash) {
-	w.t.Helper()
-	for _, a := range w.nodes {
+// decide notifies every running node that a block is final.
+func (cl *cluster) decide(block types.Hash, txs []types.Hash) {
+	cl.t.Helper()
+	for _, a := range cl.nodes {
 		a.mu.Lock()
 		for _, h := range txs {
 			a.decided[h] = true
@@ -244,29 +244,29 @@ func (w *cluster) decide(block types.Hash, txs []types.Hash) {
 		a.pool.Drop(txs)
 		a.mu.Unlock()
 		if a.x != nil {
-			must(w.t, a.x.NoteDecided(block, txs))
+			must(cl.t, a.x.NoteDecided(block, txs))
 		}
 	}
 }
 
-// certified waits until so many transactions are certified at a node.
-func (a *replica) certified(n int) []types.Hash {
-	a.w.t.Helper()
+// certified waits until the node has n certified transactions.
+func (r *replica) certified(n int) []types.Hash {
+	r.w.t.Helper()
 	var got []types.Hash
-	until(a.w.t, fmt.Sprintf("operator %d knows certificates for %d transactions", a.i, n), func() bool {
+	until(r.w.t, fmt.Sprintf("operator %d knows certificates for %d transactions", r.i, n), func() bool {
 		var err error
-		got, err = a.x.Waiting(1000)
-		must(a.w.t, err)
+		got, err = r.x.Waiting(1000)
+		must(r.w.t, err)
 		return len(got) == n
 	})
 	return got
 }
 
-// certificate is that of the one batch that waits at a node.
-func (a *replica) certificate() *types.AvailabilityCert {
-	a.x.mu.Lock()
-	defer a.x.mu.Unlock()
-	_, cert := a.x.pool.Get(a.x.pool.Digests()[0])
+// certificate returns the certificate of the node's only pending batch.
+func (r *replica) certificate() *types.AvailabilityCert {
+	r.x.mu.Lock()
+	defer r.x.mu.Unlock()
+	_, cert := r.x.pool.Get(r.x.pool.Digests()[0])
 	return cert
 }
 

@@ -19,68 +19,68 @@ import (
 
 const (
 	fileSuffix = ".batches"
-	fullFile   = 16 << 20 // bytes from which a file takes nothing more
-	spareFiles = 4        // of dead bytes that may lie about whatever lives
+	fullFile   = 16 << 20 // size at which a new file is started
+	spareFiles = 4        // this many files' worth of dead bytes never triggers compaction
 )
 
-// disk keeps waiting batches and their certificates in files that many of them share, one record behind the other. What
-// comes while others are on their way to the platter goes together with the next fsync. Only the newest file is
-// written, never after a failure nor by a later process, so what is cut off is its end. A file goes when no batch in it
-// waits any longer; the few that keep many files from going are moved together.
+// disk stores pending batches and their certificates as records in shared append-only files. Records that arrive during
+// an fsync are written together, with the next one (group commit). Only the newest file is written, and never after a
+// write error or a restart, so a torn write can only be at the end of a file. A file is deleted when it has no pending
+// batch, and mostly dead files are compacted.
 type disk struct {
 	fs   vfs.FS
 	dir  string
-	full int64 // fullFile, less in tests
+	full int64 // fullFile, or less in tests
 
-	writing sync.Mutex // held by who writes for all that wait; guards out, and changes of newest
-	file    vfs.File   // nil: the next record begins one
+	writing sync.Mutex // held by the group's writer, and guards out and changes to newest
+	file    vfs.File   // nil if the next record starts a new file
 	out     appender
 
-	mu        sync.Mutex // guards what follows
+	mu        sync.Mutex // guards the fields below
 	queue     []*pendingWrite
 	newest    uint64
 	files     map[uint64]*fileUse
 	positions map[types.Hash]*positions
 }
 
-// pendingWrite is a record that waits to be written. Who holds disk.writing may look at done and err.
+// pendingWrite is a queued record. Hold disk.writing to access done and err.
 type pendingWrite struct {
 	record
 	durable bool
-	known   bool // of a batch that has its place already, or is over by now
+	known   bool // index the record only if its batch is still indexed
 	done    bool
 	err     error
 }
 
-// fileUse is a file's size, and how much of that is of batches that wait.
+// fileUse is a file's size, and the number of its bytes that belong to pending batches.
 type fileUse struct{ size, live int64 }
 
-// position is where a record stands; size 0: nowhere.
+// position is the location of a record. A size of 0 means that there is no record.
 type position struct {
 	file     uint64
 	at, size int64
 }
 
-// positions are those of a batch and its certificate.
+// positions holds the locations of a batch and its certificate, indexed by content.
 type positions [certificateRecord + 1]position
 
-// storedBatch is a batch found at start.
+// storedBatch is a batch that was loaded at startup.
 type storedBatch struct {
 	digest types.Hash
 	batch  *batch.Batch
 	cert   *types.AvailabilityCert
 }
 
-// openDisk reads what a former process left. What that one had written and not synced is durable afterwards: this node
-// will sign for it without writing it again.
+// openDisk loads the batches of the previous run. It syncs their files, because this node will sign for those batches
+// without writing them again.
 func openDisk(f vfs.FS, dir string) (*disk, []storedBatch, error) {
 	d := &disk{fs: f, dir: dir, full: fullFile, files: map[uint64]*fileUse{}, positions: map[types.Hash]*positions{}}
 	if err := errors.Join(f.MkdirAll(dir, 0o700), d.sync(f.PathDir(dir))); err != nil {
-		return nil, nil, fmt.Errorf("create directory of batches: %w", err)
+		return nil, nil, fmt.Errorf("create the batch directory: %w", err)
 	}
 	names, err := f.List(dir)
 	if err != nil {
-		return nil, nil, fmt.Errorf("read directory of batches: %w", err)
+		return nil, nil, fmt.Errorf("read the batch directory: %w", err)
 	}
 	slices.Sort(names)
 	found, order := map[types.Hash]*storedBatch{}, []types.Hash(nil)
@@ -95,9 +95,9 @@ func openDisk(f vfs.FS, dir string) (*disk, []storedBatch, error) {
 			if found[r.digest] == nil {
 				found[r.digest], order = &storedBatch{digest: r.digest}, append(order, r.digest)
 			}
-			return found[r.digest].take(r)
+			return found[r.digest].decode(r)
 		}); err != nil {
-			return nil, nil, fmt.Errorf("read waiting batches %s: %w", d.path(number), err)
+			return nil, nil, fmt.Errorf("read pending batches from %s: %w", d.path(number), err)
 		}
 	}
 	var out []storedBatch
@@ -111,14 +111,14 @@ func openDisk(f vfs.FS, dir string) (*disk, []storedBatch, error) {
 	return d, out, d.sweep()
 }
 
-// take decodes a record whose checksums are right: what cannot be read was written by another release.
-func (k *storedBatch) take(r record) (err error) {
+// decode parses a record whose checksums are valid. If that fails, the record must be from a newer release.
+func (s *storedBatch) decode(r record) (err error) {
 	switch r.content {
 	case batchRecord:
-		k.batch, err = batch.Decode(r.bytes)
+		s.batch, err = batch.Decode(r.bytes)
 	case certificateRecord:
-		if k.cert, err = batch.DecodeCertificate(r.bytes); err == nil && k.cert.Payload != k.digest {
-			k.cert = nil
+		if s.cert, err = batch.DecodeCertificate(r.bytes); err == nil && s.cert.Payload != s.digest {
+			s.cert = nil
 		}
 	}
 	if err != nil {
@@ -127,7 +127,7 @@ func (k *storedBatch) take(r record) (err error) {
 	return nil
 }
 
-// read makes a file durable, and then gives what is in it.
+// read syncs a file, and then calls found for each of its records.
 func (d *disk) read(number uint64, found func(record) error) error {
 	if err := d.sync(d.path(number)); err != nil {
 		return err
@@ -160,7 +160,7 @@ func (d *disk) sync(path string) error {
 	return errors.Join(f.Sync(), f.Close())
 }
 
-// put makes a batch durable.
+// put writes a batch and syncs it.
 func (d *disk) put(digest types.Hash, encoded []byte) error {
 	if err := d.write(&pendingWrite{record: record{batchRecord, digest, encoded}, durable: true}); err != nil {
 		return fmt.Errorf("store batch %s: %w", digest.Short(), err)
@@ -168,7 +168,7 @@ func (d *disk) put(digest types.Hash, encoded []byte) error {
 	return nil
 }
 
-// putCert keeps a certificate. It need not be durable: it can be made again.
+// putCert writes a certificate without syncing it, because a lost certificate can be formed again.
 func (d *disk) putCert(c *types.AvailabilityCert) error {
 	r := record{certificateRecord, c.Payload, batch.EncodeCertificate(c)}
 	if err := d.write(&pendingWrite{record: r, known: true}); err != nil {
@@ -177,7 +177,7 @@ func (d *disk) putCert(c *types.AvailabilityCert) error {
 	return nil
 }
 
-// write returns when the record is written: by this caller together with all that wait, or by the one before.
+// write queues a record and returns once it is written. The first caller to get the lock writes all queued records.
 func (d *disk) write(e *pendingWrite) error {
 	d.mu.Lock()
 	d.queue = append(d.queue, e)
@@ -201,7 +201,8 @@ func (d *disk) write(e *pendingWrite) error {
 	return err
 }
 
-// begin sees to it that there is a file to write to.
+// begin makes sure that there is an open file with space. When it starts a new file, it also deletes and compacts old
+// ones.
 func (d *disk) begin() error {
 	d.mu.Lock()
 	newest, full := d.newest, d.file != nil && d.files[d.newest].size >= d.full
@@ -216,7 +217,7 @@ func (d *disk) begin() error {
 	}
 	f, err := d.fs.Create(d.path(newest+1), vfs.WriteCategoryUnspecified)
 	if err != nil {
-		return fmt.Errorf("begin a file: %w", err)
+		return fmt.Errorf("create a batch file: %w", err)
 	}
 	d.mu.Lock()
 	d.newest++
@@ -238,7 +239,7 @@ func (d *disk) end() error {
 	return f.Close()
 }
 
-// close ends the newest file. What is written later begins another one.
+// close closes the newest file. A later write starts a new one.
 func (d *disk) close() error {
 	d.writing.Lock()
 	defer d.writing.Unlock()
@@ -248,8 +249,8 @@ func (d *disk) close() error {
 	return errors.Join(d.end(), d.out.close())
 }
 
-// append writes records behind each other, with one fsync if any of them asks for it. After a failure nobody knows what
-// the file's end holds: it is written no more.
+// append writes records, with one fsync if any of them must be durable. After an error, it closes the file, because the
+// content of its end is unknown.
 func (d *disk) append(list []*pendingWrite) error {
 	d.mu.Lock()
 	number, at := d.newest, d.files[d.newest].size
@@ -264,7 +265,7 @@ func (d *disk) append(list []*pendingWrite) error {
 	err := d.out.flush()
 	if err == nil && durable {
 		if err = d.file.SyncData(); err == nil {
-			letGo(d.file, at, end)
+			dropPageCache(d.file, at, end)
 		}
 	}
 	d.mu.Lock()
@@ -282,7 +283,7 @@ func (d *disk) append(list []*pendingWrite) error {
 	return nil
 }
 
-// setPosition notes where a record stands, and no longer elsewhere. The caller holds mu.
+// setPosition records the new location of a record, and releases its previous one. The caller holds mu.
 func (d *disk) setPosition(r *record, at position) {
 	p := d.positions[r.digest]
 	if p == nil {
@@ -300,8 +301,8 @@ func (d *disk) release(p position) {
 	}
 }
 
-// transactions is where a batch's transactions stand, which take so many bytes: they end its record. Files that others
-// name stay for them when this node removes them.
+// transactions returns the location of a batch's transactions, which are the last size bytes of its record. If the
+// store links to a file, the data outlives this package's deletion of it.
 func (d *disk) transactions(digest types.Hash, size int) (store.Part, bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -313,7 +314,7 @@ func (d *disk) transactions(digest types.Hash, size int) (store.Part, bool) {
 	return store.Part{File: d.path(at.file), At: at.at + at.size - int64(size), Size: size}, true
 }
 
-// drop forgets a batch that nobody waits for. After a restart it may be there again, until its file goes.
+// drop forgets a batch that is no longer pending. It can reappear after a restart, until its file is deleted.
 func (d *disk) drop(digest types.Hash) error {
 	d.mu.Lock()
 	p := d.positions[digest]
@@ -332,7 +333,7 @@ func (d *disk) drop(digest types.Hash) error {
 	return d.sweep()
 }
 
-// sweep removes the files in which nothing waits, but for the newest.
+// sweep deletes all files without pending batches, except for the newest.
 func (d *disk) sweep() error {
 	var gone []uint64
 	d.mu.Lock()
@@ -345,7 +346,7 @@ func (d *disk) sweep() error {
 	d.mu.Unlock()
 	for _, number := range gone {
 		if err := d.fs.Remove(d.path(number)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return fmt.Errorf("remove batches that are over: %w", err)
+			return fmt.Errorf("remove a finished batch file: %w", err)
 		}
 	}
 	return nil

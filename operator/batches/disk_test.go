@@ -42,9 +42,9 @@ func reopen(t testing.TB, f vfs.FS) (*disk, map[types.Hash]storedBatch) {
 	return d, found
 }
 
-// This node's signature says that a batch is on disk. Whatever the power takes, everything that put returned for is
-// there afterwards, also when many wrote at once.
-func TestWhatIsSignedForSurvivesPowerLoss(t *testing.T) {
+// This node's signature promises that a batch is on disk. Every batch for which put returned must therefore survive a
+// power failure, even with concurrent writers.
+func TestDiskSurvivesPowerLoss(t *testing.T) {
 	for seed := range uint64(20) {
 		rng := rand.New(rand.NewPCG(seed, 1))
 		f := vfs.NewCrashableMem()
@@ -78,7 +78,7 @@ func TestWhatIsSignedForSurvivesPowerLoss(t *testing.T) {
 				}
 			}
 			digest, encoded := sample(t, 9999, 10)
-			must(t, again.put(digest, encoded)) // behind whatever the crash left
+			must(t, again.put(digest, encoded)) // writing works, whatever the crash left behind
 			if _, found := reopen(t, after); found[digest].batch == nil {
 				t.Fatalf("seed %d: what was written after the crash is lost", seed)
 			}
@@ -94,9 +94,9 @@ func joinHashes(list []types.Hash) (out []byte) {
 	return out
 }
 
-// A cut costs what is behind it, a wrong bit in a batch that batch alone, and nothing makes the node read what it did
-// not write.
-func TestADamagedFileCostsLittle(t *testing.T) {
+// Truncation loses only the records after it, and a flipped bit in a batch loses only that batch. Corrupted data is
+// never returned.
+func TestDiskLimitsLossFromDamagedFile(t *testing.T) {
 	f := vfs.NewMem()
 	d, _ := reopen(t, f)
 	var digests []types.Hash
@@ -142,7 +142,7 @@ func read(t testing.TB, f vfs.FS, path string) []byte {
 	return out
 }
 
-// readBack opens a disk whose only file holds these bytes.
+// readBack opens a disk whose only file has this content.
 func readBack(t testing.TB, content []byte) map[types.Hash]storedBatch {
 	t.Helper()
 	f := vfs.NewMem()
@@ -155,9 +155,9 @@ func readBack(t testing.TB, content []byte) map[types.Hash]storedBatch {
 	return found
 }
 
-// A full disk, or one that fails to sync, gets no signature; when there is room again, the node goes on, and has
-// everything that it signed for.
-func TestAFailingDiskLosesNothingSigned(t *testing.T) {
+// A put fails if the disk is full or cannot sync. Once the disk works again, the node continues and still has every
+// batch that it signed for.
+func TestDiskLosesNoSignedBatchOnWriteErrors(t *testing.T) {
 	for name, kind := range map[string]errorfs.OpKind{"full": errorfs.OpFileWrite,
 		"does not sync": errorfs.OpFileSyncData, "no new file": errorfs.OpCreate} {
 		t.Run(name, func(t *testing.T) {
@@ -193,8 +193,8 @@ func TestAFailingDiskLosesNothingSigned(t *testing.T) {
 	}
 }
 
-// What comes while others are being synced goes together with the next fsync.
-func TestManyBatchesShareAnFsync(t *testing.T) {
+// Batches that arrive during an fsync share the next one.
+func TestDiskGroupsFsyncs(t *testing.T) {
 	syncs, hold := 0, make(chan struct{})
 	d, _ := reopen(t, errorfs.Wrap(vfs.NewMem(), errorfs.InjectorFunc(func(op errorfs.Op) error {
 		if op.Kind == errorfs.OpFileSyncData {
@@ -232,9 +232,9 @@ func TestManyBatchesShareAnFsync(t *testing.T) {
 	}
 }
 
-// Files go with their batches, and a batch that never goes does not keep a whole file for ever: an author could fill
-// the disk with one in each.
-func TestTheDiskIsBounded(t *testing.T) {
+// Files are deleted with their batches. A batch that stays pending must not pin a whole file, or an author could fill
+// the disk with one such batch per file.
+func TestDiskCompactsFiles(t *testing.T) {
 	f := vfs.NewMem()
 	d, _ := reopen(t, f)
 	d.full = 2000
@@ -292,7 +292,7 @@ func FuzzRecords(f *testing.F) {
 	})
 }
 
-// BenchmarkPut is a batch on its way to the disk beside a few others.
+// BenchmarkPut measures storing a batch with several concurrent writers.
 func BenchmarkPut(b *testing.B) {
 	for _, size := range []int{400, 20_000, 200_000, 1_000_000} {
 		b.Run(fmt.Sprint(size), func(b *testing.B) {

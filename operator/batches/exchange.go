@@ -18,19 +18,19 @@ import (
 	"github.com/espresso-avs/espresso/operator/availability"
 )
 
-// Kind is what one operator asks another.
+// Kind is the type of a request between operators.
 type Kind uint8
 
-// The kinds, with their bounds: an encoded batch in, a signature out; an encoded certificate in, nothing out; a digest
-// in, an encoded batch out.
+// Disperse sends a batch and returns a signature. Announce sends a certificate and returns nothing. Fetch sends a
+// digest and returns the batch.
 const (
 	Disperse Kind = iota
 	Announce
 	Fetch
 )
 
-// Limits of a kind's request and answer, in bytes.
-func (k Kind) Limits() (request, answer int) {
+// Limits returns the maximum sizes of this kind's request and response, in bytes.
+func (k Kind) Limits() (request, response int) {
 	switch k {
 	case Disperse:
 		return batch.MaxEncoded, len(types.Signature{})
@@ -41,33 +41,34 @@ func (k Kind) Limits() (request, answer int) {
 	}
 }
 
-// Network reaches an operator of an epoch, whose Serve answers. It bounds the answer and the time.
+// Network sends a request to an operator of an epoch, and returns the response of that operator's Exchange.Serve. It
+// must limit the response size and apply a timeout.
 type Network interface {
 	Ask(ctx context.Context, k Kind, e types.Epoch, to types.OperatorIndex, request []byte) ([]byte, error)
 }
 
-// Signer is the one authority to sign.
+// Signer signs statements with the operator's BLS key.
 type Signer interface {
 	Sign(types.Statement) (types.Signature, error)
 }
 
-// Pool is where accepted transactions wait (core/mempool behind its lock). It accepts nothing that Chain has.
+// Pool is the node's mempool (core/mempool with a lock). It rejects transactions that are already in the chain.
 type Pool interface {
 	Lend(limit, count int) ([]payload.Transaction, []types.Hash)
-	Fills(limit, count int) bool // at least so many bytes, or transactions, are free to be lent
+	Fills(limit, count int) bool // reports whether limit bytes or count transactions can be lent
 	MarkBatched(txs []types.Hash)
 	Reclaim(txs []types.Hash)
-	// Restore accepts a transaction again that another operator accepted once. What waits already, or has no room, is
-	// passed over.
+	// Restore adds a transaction that another operator accepted earlier. It does nothing if the transaction is already
+	// pending or the pool is full.
 	Restore(tx payload.Transaction)
 }
 
-// Chain knows what is decided, however long ago.
+// Chain looks up finalized transactions of any age.
 type Chain interface {
-	Decided(txs []types.Hash) ([]types.Hash, error) // those of them that are
+	Decided(txs []types.Hash) ([]types.Hash, error) // returns those that are final
 }
 
-// Config is what an Exchange is made of. Zero bounds get the defaults.
+// Config holds the settings and dependencies of an Exchange. Zero limits get their defaults.
 type Config struct {
 	Self       types.Address
 	Domain     types.Domain
@@ -76,42 +77,43 @@ type Config struct {
 	Signer     Signer
 	Network    Network
 	Pool       Pool
-	Filled     <-chan struct{} // holds a token when the pool may have something to lend
+	Filled     <-chan struct{} // signals that the pool may have new transactions
 	Chain      Chain
-	Dir        string // this node's batches; nobody else's
+	Dir        string // directory for batch files, not shared with other nodes
 	Log        zerolog.Logger
-	// Blame hears of an author that announced a bad certificate, which shows only after its request was answered.
+	// Blame is called for an author whose certificate is invalid. Because verification is lazy, this happens after the
+	// announcement was acknowledged.
 	Blame func(batch.Author, error)
 
-	// bytes of a payload that every leader of the chain makes room for: a transaction above it is refused; default
-	// batch.MaxBytes
+	// Payload is the payload size that every leader of the chain supports (default batch.MaxBytes). Larger transactions
+	// are rejected.
 	Payload int
-	Bytes   int           // of one batch; at most batch.MaxBytes, the default: a larger transaction would wait for ever
-	Linger  time.Duration // between two batches of this node, to gather transactions; default 20 ms
-	Gather  time.Duration // how long a batch that is not full is held behind a waiting one of this node; default 0
-	Making  int           // batches of this node without a certificate; default 4
-	Backlog int           // bytes of this node's waiting batches at which it makes no more; default 3 MiB
-	Room    int           // bytes of waiting batches of all authors together; default 512 MiB
-	Asking  int           // requests at once for one batch; default 16
-	Pause   time.Duration // before an operator that did not answer is asked again; doubles; default 100 ms
-	Decided int           // hashes of decided transactions in memory; default batch.MaxTxs
+	Bytes   int           // maximum batch size, at most batch.MaxBytes (the default)
+	Linger  time.Duration // minimum interval between this node's batches (default 20 ms)
+	Gather  time.Duration // how long to hold a partial batch while an earlier one is pending (default 0)
+	Making  int           // maximum number of this node's uncertified batches (default 4)
+	Backlog int           // pending bytes at which this node stops batching (default 3 MiB)
+	Room    int           // pending bytes of all authors together (default 512 MiB)
+	Asking  int           // concurrent requests for one batch (default 16)
+	Pause   time.Duration // initial backoff after a failed request (default 100 ms)
+	Decided int           // finalized transaction hashes to cache (default batch.MaxTxs)
 }
 
 func (c Config) withDefaults() Config {
-	set(&c.Payload, batch.MaxBytes)
-	set(&c.Bytes, batch.MaxBytes)
-	set(&c.Linger, 20*time.Millisecond)
-	set(&c.Making, 4)
-	set(&c.Backlog, 3*batch.MaxBytes)
-	set(&c.Room, 512<<20)
-	set(&c.Asking, 16)
-	set(&c.Pause, 100*time.Millisecond)
-	set(&c.Decided, batch.MaxTxs)
+	setDefault(&c.Payload, batch.MaxBytes)
+	setDefault(&c.Bytes, batch.MaxBytes)
+	setDefault(&c.Linger, 20*time.Millisecond)
+	setDefault(&c.Making, 4)
+	setDefault(&c.Backlog, 3*batch.MaxBytes)
+	setDefault(&c.Room, 512<<20)
+	setDefault(&c.Asking, 16)
+	setDefault(&c.Pause, 100*time.Millisecond)
+	setDefault(&c.Decided, batch.MaxTxs)
 	c.Bytes = min(c.Bytes, batch.MaxBytes)
 	return c
 }
 
-func set[T comparable](field *T, value T) {
+func setDefault[T comparable](field *T, value T) {
 	var zero T
 	if *field == zero {
 		*field = value
@@ -119,49 +121,51 @@ func set[T comparable](field *T, value T) {
 }
 
 const (
-	authorCount = 256     // batches of one author that wait
-	leastRoom   = 4 << 20 // of one author, however many there are
-	blocks      = 512     // undecided blocks whose transactions are remembered
-	wanted      = 1024    // certified batches that this node has yet to fetch
-	announcing  = 3       // tries to tell an operator of a certificate
+	authorCount      = 256     // maximum pending batches per author
+	minAuthorBytes   = 4 << 20 // minimum byte quota per author
+	blocks           = 512     // unfinalized blocks whose transactions are tracked
+	wanted           = 1024    // queue size for certified batches that must be fetched
+	announceAttempts = 3       // attempts to announce a certificate to an operator
 )
 
-// Exchange is an operator's part of the reliable mempool. New reads the disk; Run works until its context ends.
+// Exchange is one operator's part of the reliable mempool. Create it with New, and start it with Run.
 type Exchange struct {
 	cfg       Config
 	disk      *disk
 	certifier *availability.Certifier
-	making    chan struct{} // one token per own batch without a certificate
+	making    chan struct{} // one token per uncertified batch of this node
 	missing   chan *types.AvailabilityCert
 	watchers  []chan struct{}
-	freed     chan struct{} // holds a token when batches were decided or the epoch changed
+	freed     chan struct{} // signals that batches were finalized or the epoch changed
 
-	mu          sync.Mutex // guards what follows
+	mu          sync.Mutex // guards the fields below
 	pool        *batch.Pool
 	epoch       types.Epoch
 	open        bool
 	seq         uint64
-	composed    time.Time     // when this node made its last batch
-	uncertified []storedBatch // own batches of a former process without a certificate
+	composed    time.Time     // when this node created its last batch
+	uncertified []storedBatch // batches from the previous run that have no certificate
 }
 
-// Errors that callers and peers branch on.
+// Callers can test for these errors with errors.Is.
 var (
-	// ErrNotHere: this node does not have the batch.
-	ErrNotHere = errors.New("batch not here")
-	// ErrEpoch: no stake table, or one that this node does not take batches for now.
-	ErrEpoch = errors.New("not an epoch for batches now")
-	// ErrOffence: a peer sent what no honest operator sends.
-	ErrOffence = errors.New("bad batch or certificate")
+	// ErrNotHere means that the batch was not found.
+	ErrNotHere = errors.New("batch not found")
+	// ErrEpoch means that the epoch's stake table is unknown, or that this node does not currently accept batches for
+	// it.
+	ErrEpoch = errors.New("batches are not accepted for this epoch")
+	// ErrOffence means that a peer sent data that an honest operator would never send.
+	ErrOffence = errors.New("invalid batch or certificate")
 )
 
-// New opens the disk and takes up what waits there. Call Enter before Run.
+// New loads the pending batches from cfg.Dir. The number of operators determines each author's quota. Call EnterEpoch
+// before Run.
 func New(cfg Config, operators int) (*Exchange, error) {
 	cfg = cfg.withDefaults()
 	x := &Exchange{cfg: cfg, certifier: availability.NewCertifier(cfg.Domain, cfg.Crypto), making: make(chan struct{},
 		cfg.Making),
 		missing: make(chan *types.AvailabilityCert, wanted), freed: make(chan struct{}, 1)}
-	x.pool = batch.NewPool(batch.Limits{AuthorBytes: max(cfg.Room/max(operators, 1), leastRoom),
+	x.pool = batch.NewPool(batch.Limits{AuthorBytes: max(cfg.Room/max(operators, 1), minAuthorBytes),
 		AuthorCount: authorCount, Decided: cfg.Decided, Blocks: blocks})
 	d, found, err := openDisk(vfs.Default, cfg.Dir)
 	if err != nil {
@@ -176,100 +180,100 @@ func New(cfg Config, operators int) (*Exchange, error) {
 	return x, nil
 }
 
-// restoreBatch puts a batch of the disk into the pool, with what was decided of it meanwhile.
-func (x *Exchange) restoreBatch(k storedBatch) error {
-	if _, err := x.noteDecided(k.batch.Hashes()); err != nil {
+// restoreBatch adds a stored batch to the pool, and marks those of its transactions that have been finalized since.
+func (ex *Exchange) restoreBatch(k storedBatch) error {
+	if _, err := ex.noteDecided(k.batch.Hashes()); err != nil {
 		return err
 	}
-	if x.pool.Add(k.digest, k.batch) != nil {
-		return x.disk.drop(k.digest)
+	if ex.pool.Add(k.digest, k.batch) != nil {
+		return ex.disk.drop(k.digest)
 	}
-	x.seq = max(x.seq, k.batch.Seq)
+	ex.seq = max(ex.seq, k.batch.Seq)
 	if k.cert != nil {
-		x.pool.AddUnverified(k.cert)
+		ex.pool.AddUnverified(k.cert)
 	} else {
-		x.uncertified = append(x.uncertified, k)
+		ex.uncertified = append(ex.uncertified, k)
 	}
 	return nil
 }
 
-// noteDecided tells the pool which of some transactions were decided, however long ago. False: none.
-func (x *Exchange) noteDecided(txs []types.Hash) (any bool, err error) {
-	decided, err := x.cfg.Chain.Decided(txs)
+// noteDecided looks up transactions in the chain, and marks the finalized ones in the pool. It reports whether there
+// were any.
+func (ex *Exchange) noteDecided(txs []types.Hash) (any bool, err error) {
+	decided, err := ex.cfg.Chain.Decided(txs)
 	if err != nil {
-		return false, fmt.Errorf("look for a batch's transactions: %w", err)
+		return false, fmt.Errorf("look up a batch's transactions: %w", err)
 	}
 	if len(decided) == 0 {
 		return false, nil
 	}
-	x.mu.Lock()
-	done := x.pool.MarkDecided(decided)
-	x.mu.Unlock()
-	return true, x.dropBatches(done)
+	ex.mu.Lock()
+	done := ex.pool.MarkDecided(decided)
+	ex.mu.Unlock()
+	return true, ex.dropBatches(done)
 }
 
-// dropBatches removes batches of which nothing waits any longer.
-func (x *Exchange) dropBatches(done []types.Hash) error {
+// dropBatches deletes batches that have no pending transactions left.
+func (ex *Exchange) dropBatches(done []types.Hash) error {
 	var errs []error
 	for _, digest := range done {
-		errs = append(errs, x.disk.drop(digest))
+		errs = append(errs, ex.disk.drop(digest))
 	}
 	if len(done) > 0 {
-		notify(x.freed)
+		notify(ex.freed)
 	}
 	return errors.Join(errs...)
 }
 
-// EnterEpoch makes an epoch the current one: batches of it and of the epoch before are taken. What older committees
-// certified and nobody ordered goes back to the pool, and into new batches. Epochs only grow.
-func (x *Exchange) EnterEpoch(e types.Epoch) error {
-	x.mu.Lock()
-	e = max(e, x.epoch)
-	x.epoch, x.open = e, true
-	gone, orphans := x.pool.Expire(e - min(e, 1))
-	x.mu.Unlock()
+// EnterEpoch sets the current epoch, which never decreases. Batches are accepted for this epoch and the previous one.
+// Unordered transactions from older batches return to the mempool, to be batched again.
+func (ex *Exchange) EnterEpoch(e types.Epoch) error {
+	ex.mu.Lock()
+	e = max(e, ex.epoch)
+	ex.epoch, ex.open = e, true
+	gone, orphans := ex.pool.Expire(e - min(e, 1))
+	ex.mu.Unlock()
 	var errs []error
 	for _, g := range gone {
-		x.cfg.Pool.Reclaim(g.Batch.Hashes())
-		errs = append(errs, x.disk.drop(g.Digest))
+		ex.cfg.Pool.Reclaim(g.Batch.Hashes())
+		errs = append(errs, ex.disk.drop(g.Digest))
 	}
 	for _, tx := range orphans {
-		x.cfg.Pool.Restore(tx)
+		ex.cfg.Pool.Restore(tx)
 	}
-	notify(x.freed)
+	notify(ex.freed)
 	return errors.Join(errs...)
 }
 
-// current is the epoch that new batches are for.
-func (x *Exchange) current() (types.Epoch, bool) {
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	return x.epoch, x.open
+// current returns the epoch for new batches, or false if EnterEpoch has not been called.
+func (ex *Exchange) current() (types.Epoch, bool) {
+	ex.mu.Lock()
+	defer ex.mu.Unlock()
+	return ex.epoch, ex.open
 }
 
-// acceptingCommittee finds the committee of an epoch whose batches are taken now.
-func (x *Exchange) acceptingCommittee(e types.Epoch) (verify.Committee, error) {
-	now, ok := x.current()
+// acceptingCommittee returns the committee of epoch e. The error wraps ErrEpoch if batches are not accepted for it.
+func (ex *Exchange) acceptingCommittee(e types.Epoch) (verify.Committee, error) {
+	now, ok := ex.current()
 	if !ok || e > now || e+1 < now {
 		return nil, fmt.Errorf("%w: %d", ErrEpoch, e)
 	}
-	com, ok := x.cfg.Committees.Committee(e)
+	com, ok := ex.cfg.Committees.Committee(e)
 	if !ok {
 		return nil, fmt.Errorf("%w: %d", ErrEpoch, e)
 	}
 	return com, nil
 }
 
-// Watch gives a channel that holds a token when there may be something new to propose or to wait for. It is called
-// before Run.
-func (x *Exchange) Watch() <-chan struct{} {
+// Watch returns a channel that is signaled when the set of certified transactions may have changed. Call it before Run.
+func (ex *Exchange) Watch() <-chan struct{} {
 	c := make(chan struct{}, 1)
-	x.watchers = append(x.watchers, c)
+	ex.watchers = append(ex.watchers, c)
 	return c
 }
 
-func (x *Exchange) notifyWatchers() {
-	for _, c := range x.watchers {
+func (ex *Exchange) notifyWatchers() {
+	for _, c := range ex.watchers {
 		notify(c)
 	}
 }
@@ -281,35 +285,35 @@ func notify(c chan struct{}) {
 	}
 }
 
-// fetchers is how many batches are fetched at once.
+// fetchers is the number of missing batches that are fetched concurrently.
 const fetchers = 4
 
-// Run makes, certifies and fetches batches until ctx ends. Errors are of the disk.
-func (x *Exchange) Run(ctx context.Context) error {
+// Run creates, certifies and fetches batches until ctx ends. It returns early if the disk fails.
+func (ex *Exchange) Run(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
-	group.Go(func() error { return x.produce(ctx, group) })
+	group.Go(func() error { return ex.produce(ctx, group) })
 	for range fetchers {
-		group.Go(func() error { return x.fetchMissing(ctx) })
+		group.Go(func() error { return ex.fetchMissing(ctx) })
 	}
-	return errors.Join(group.Wait(), x.disk.close())
+	return errors.Join(group.Wait(), ex.disk.close())
 }
 
-// Size is how many batches wait, how many of them are certified, and their bytes.
-func (x *Exchange) Size() (batches, certified, bytes int) {
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	return x.pool.Size()
+// Size returns the number of pending batches, how many of them are certified, and their total size in bytes.
+func (ex *Exchange) Size() (batches, certified, bytes int) {
+	ex.mu.Lock()
+	defer ex.mu.Unlock()
+	return ex.pool.Size()
 }
 
-// Bytes of the batches that wait.
-func (x *Exchange) Bytes() int {
-	_, _, bytes := x.Size()
+// Bytes returns the total size of the pending batches.
+func (ex *Exchange) Bytes() int {
+	_, _, bytes := ex.Size()
 	return bytes
 }
 
-// CertifiedBytes are those of the batches that the next leaders can order.
-func (x *Exchange) CertifiedBytes() int {
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	return x.pool.CertifiedBytes()
+// CertifiedBytes returns the total size of the certified batches, which leaders can order.
+func (ex *Exchange) CertifiedBytes() int {
+	ex.mu.Lock()
+	defer ex.mu.Unlock()
+	return ex.pool.CertifiedBytes()
 }

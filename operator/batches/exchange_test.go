@@ -18,9 +18,9 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// A transaction that one operator accepted is certified, survives that operator, is proposed by another one, and a
-// third rebuilds the payload from what it holds, without any upload.
-func TestAnAcceptedTransactionSurvivesItsOperator(t *testing.T) {
+// A transaction is certified, its operator goes offline, and another operator proposes it. A third one rebuilds the
+// payload from its own batches, without any download.
+func TestCertifiedTransactionSurvivesItsOperator(t *testing.T) {
 	w := newCluster(t, 4)
 	want := []payload.Transaction{tx(5, "five"), tx(1, "one")}
 	for _, x := range want {
@@ -29,7 +29,7 @@ func TestAnAcceptedTransactionSurvivesItsOperator(t *testing.T) {
 	for _, a := range w.nodes {
 		a.certified(2)
 	}
-	w.nodes[0].stop() // for ever
+	w.nodes[0].stop() // permanently
 	r, unseen, err := w.nodes[1].x.Propose(nil, 1<<20)
 	if err != nil || len(unseen) != 0 || r == nil {
 		t.Fatalf("%+v, %v, %v", r, unseen, err)
@@ -52,7 +52,7 @@ func TestAnAcceptedTransactionSurvivesItsOperator(t *testing.T) {
 	}
 	w.faults(nil)
 
-	// And the others' restart.
+	// It also survives a restart of the other operators.
 	for _, a := range w.nodes[1:] {
 		a.stop()
 		a.start(0)
@@ -72,16 +72,16 @@ func TestAnAcceptedTransactionSurvivesItsOperator(t *testing.T) {
 	}
 }
 
-// The same transaction given to two operators at once is ordered once: in one payload, in two payloads of one chain,
-// and after the restart of everybody.
-func TestATransactionGivenToTwoOperatorsIsOrderedOnce(t *testing.T) {
+// A transaction that is submitted to two operators appears once within a payload, across payloads, and after all nodes
+// restart.
+func TestDuplicateSubmissionIsOrderedOnce(t *testing.T) {
 	w := newCluster(t, 4)
 	both := tx(1, "both")
-	w.faults(func(k Kind, _, _ types.OperatorIndex, answer []byte) ([]byte, error) {
+	w.faults(func(k Kind, _, _ types.OperatorIndex, response []byte) ([]byte, error) {
 		if k == Announce {
-			return nil, errors.New("lost") // so that neither hears of the other's certificate in time
+			return nil, errors.New("lost") // so that neither receives the other's certificate
 		}
-		return answer, nil
+		return response, nil
 	})
 	must(t, w.nodes[0].submit(both))
 	must(t, w.nodes[1].submit(both))
@@ -112,7 +112,7 @@ func TestATransactionGivenToTwoOperatorsIsOrderedOnce(t *testing.T) {
 	w.decide(block, first.Txs)
 	for _, a := range w.nodes {
 		a.stop()
-		a.start(0) // what was decided of a batch that still waits stands in the index
+		a.start(0) // the index has the finalized transactions of pending batches
 	}
 	for _, a := range w.nodes {
 		if r, _, err := a.x.Propose(nil, 1<<20); err != nil || r == nil || !slices.Equal(r.Txs, next.Txs) {
@@ -121,9 +121,9 @@ func TestATransactionGivenToTwoOperatorsIsOrderedOnce(t *testing.T) {
 	}
 }
 
-// An author whose batches nobody orders stops making more; its transactions wait where leaders find them. Others go
-// on.
-func TestAnAuthorPausesWhenMuchWaits(t *testing.T) {
+// An author stops batching while its batches are not ordered, and its transactions stay in the mempool. Other authors
+// continue.
+func TestAuthorStopsAtBacklogLimit(t *testing.T) {
 	w := newCluster(t, 4)
 	const size = 40_000
 	for k := range 10 {
@@ -142,8 +142,8 @@ func TestAnAuthorPausesWhenMuchWaits(t *testing.T) {
 	w.nodes[0].certified(10 - backlog/size)
 }
 
-// While the others have much waiting, an author pauses earlier, but never with nothing of its own in the line.
-func TestAnAuthorAmongManyPausesEarlier(t *testing.T) {
+// If other authors have a large backlog, an author stops earlier, but never while it has no pending batch.
+func TestAuthorStopsEarlierUnderSharedBacklog(t *testing.T) {
 	const size = backlog / 5
 	w := newClusterWith(t, 4, size)
 	for k, author := range []int{1, 1, 1, 1, 1, 2, 2, 2, 2, 2, 0, 0} {
@@ -155,12 +155,12 @@ func TestAnAuthorAmongManyPausesEarlier(t *testing.T) {
 	}
 }
 
-// sizedTx takes so many bytes of a payload.
+// sizedTx returns a transaction that takes size bytes of a payload.
 func sizedTx(k, size int) payload.Transaction {
 	return tx(1, fmt.Sprintf("%*d", size-payload.PrefixSize, k))
 }
 
-func TestBehindALongLineABatchGoesWhenItIsFullOrItsAuthorsOnlyOne(t *testing.T) {
+func TestAuthorSendsOnlyFullBatchesUnderBacklog(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const size = backlog / 5
 		w := newClusterWith(t, 4, size)
@@ -169,11 +169,11 @@ func TestBehindALongLineABatchGoesWhenItIsFullOrItsAuthorsOnlyOne(t *testing.T) 
 		}
 		w.nodes[0].certified(5)
 		var own []types.Hash
-		for k, want := range []int{0, 1, 0, 1} { // the only one; a half; full; a half
+		for k, want := range []int{0, 1, 0, 1} { // its first batch, half full, full, half full
 			half := sizedTx(k, size/2)
 			own = append(own, half.Hash())
 			must(t, w.nodes[0].submit(half))
-			time.Sleep(time.Second) // a bubble's clock
+			time.Sleep(time.Second) // takes no real time
 			if got := w.nodes[0].waitingInPool(); got != want {
 				t.Fatalf("after transaction %d, %d are in no batch", k, got)
 			}
@@ -183,8 +183,8 @@ func TestBehindALongLineABatchGoesWhenItIsFullOrItsAuthorsOnlyOne(t *testing.T) 
 	})
 }
 
-// The wait is bounded: on a chain that orders nothing, what was accepted must still reach the others' disks.
-func TestBehindItsOwnBatchAnAuthorGathersForAWhile(t *testing.T) {
+// The delay is bounded, because accepted transactions must reach other disks even if the chain orders nothing.
+func TestAuthorDelaysPartialBatchForGatherTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const size, gather = 10_000, time.Minute
 		w := newClusterWith(t, 4, size)
@@ -211,7 +211,7 @@ func TestBehindItsOwnBatchAnAuthorGathersForAWhile(t *testing.T) {
 			{"until those before it are decided", func() { w.decide(types.Hash{1}, own[:3]) }, 0},
 		} {
 			step.do()
-			time.Sleep(time.Second) // a bubble's clock
+			time.Sleep(time.Second) // takes no real time
 			if got := a.waitingInPool(); got != step.left {
 				t.Fatalf("%s: %d transactions are in no batch, want %d", step.name, got, step.left)
 			}
@@ -219,8 +219,8 @@ func TestBehindItsOwnBatchAnAuthorGathersForAWhile(t *testing.T) {
 	})
 }
 
-// A quorum must have the batch on disk: with too few answers there is no certificate, and it comes when they are back.
-func TestACertificateNeedsAQuorum(t *testing.T) {
+// There is no certificate while too few operators respond. It is formed once they are back.
+func TestCertifyRequiresQuorum(t *testing.T) {
 	w := newCluster(t, 4)
 	w.nodes[2].stop()
 	w.nodes[3].stop()
@@ -235,7 +235,7 @@ func TestACertificateNeedsAQuorum(t *testing.T) {
 	if cert == nil || cert.Signers.Count() != 3 {
 		t.Errorf("certificate %+v", cert)
 	}
-	// Restarted before its certificate: the author goes on.
+	// An author that restarts before it has the certificate resumes collecting.
 	w = newCluster(t, 4)
 	w.nodes[2].stop()
 	w.nodes[3].stop()
@@ -247,15 +247,14 @@ func TestACertificateNeedsAQuorum(t *testing.T) {
 	w.nodes[0].certified(1)
 }
 
-// One operator's bad signature costs a bisection, not the certificate.
-func TestABadSignatureIsLeftOut(t *testing.T) {
+func TestCertifyExcludesInvalidSignature(t *testing.T) {
 	w := newCluster(t, 4)
-	w.faults(func(k Kind, _, to types.OperatorIndex, answer []byte) ([]byte, error) {
+	w.faults(func(k Kind, _, to types.OperatorIndex, response []byte) ([]byte, error) {
 		if k == Disperse && to == 2 {
 			sig := w.nodes[3].key.Sign(types.Hash{9})
 			return sig[:], nil
 		}
-		return answer, nil
+		return response, nil
 	})
 	must(t, w.nodes[0].submit(tx(1, "x")))
 	for _, a := range w.nodes {
@@ -270,33 +269,33 @@ func TestABadSignatureIsLeftOut(t *testing.T) {
 	must(t, verify.BLS{}.Verify(claim))
 }
 
-// The signature says "on disk": where the disk fails there is none.
-func TestNoSignatureWithoutTheDisk(t *testing.T) {
+// A signature promises that the batch is on disk, so there is none if the write fails.
+func TestServeDoesNotSignAfterDiskFailure(t *testing.T) {
 	w := newCluster(t, 4)
 	a := w.nodes[1]
 	must(t, os.RemoveAll(a.dir))
 	b, err := batch.Make(batch.Author{Operator: 0}, 1, []payload.Transaction{tx(1, "x")})
 	must(t, err)
-	answer, err := a.x.Serve(t.Context(), Disperse, address(0), b.Encode())
-	if err == nil || errors.Is(err, ErrOffence) || answer != nil || a.signed != 0 {
-		t.Errorf("%x, %v, %d signatures", answer, err, a.signed)
+	response, err := a.x.Serve(t.Context(), Disperse, address(0), b.Encode())
+	if err == nil || errors.Is(err, ErrOffence) || response != nil || a.signed != 0 {
+		t.Errorf("%x, %v, %d signatures", response, err, a.signed)
 	}
 	must(t, os.MkdirAll(a.dir, 0o700))
-	answer, err = a.x.Serve(t.Context(), Disperse, address(0), b.Encode())
-	if err != nil || len(answer) != 64 || a.signed != 1 {
-		t.Errorf("%x, %v", answer, err)
+	response, err = a.x.Serve(t.Context(), Disperse, address(0), b.Encode())
+	if err != nil || len(response) != 64 || a.signed != 1 {
+		t.Errorf("%x, %v", response, err)
 	}
 	files, err := os.ReadDir(a.dir)
 	if err != nil || len(files) != 1 {
 		t.Errorf("%d files, %v", len(files), err)
 	}
 	if again, err := a.x.Serve(t.Context(), Disperse, address(0), b.Encode()); err != nil ||
-		!bytes.Equal(again, answer) {
+		!bytes.Equal(again, response) {
 		t.Errorf("the same batch again: %x, %v", again, err)
 	}
 }
 
-func TestPeersAreBelievedNothing(t *testing.T) {
+func TestServeRejectsInvalidRequests(t *testing.T) {
 	w := newCluster(t, 4)
 	x := w.nodes[1].x
 	b, err := batch.Make(batch.Author{Operator: 0}, 1, []payload.Transaction{tx(1, "x")})
@@ -340,15 +339,15 @@ func TestPeersAreBelievedNothing(t *testing.T) {
 		"a batch that is not there": {Fetch, 0, digest[:], ErrNotHere},
 		"an unknown request":        {Kind(7), 0, nil, ErrOffence},
 	} {
-		if answer, err := x.Serve(t.Context(), c.kind, address(c.from), c.request); !errors.Is(err, c.want) ||
-			answer != nil {
-			t.Errorf("%s: %x, %v", name, answer, err)
+		if response, err := x.Serve(t.Context(), c.kind, address(c.from), c.request); !errors.Is(err, c.want) ||
+			response != nil {
+			t.Errorf("%s: %x, %v", name, response, err)
 		}
 	}
 	if n, _, _ := x.Size(); n != 0 || w.nodes[1].signed != 0 {
 		t.Errorf("%d batches, %d signatures", n, w.nodes[1].signed)
 	}
-	// What was decided long ago is not taken again.
+	// A transaction that was finalized long ago is not accepted again.
 	w.nodes[1].decided[tx(1, "x").Hash()] = true
 	var refusal *batch.Refusal
 	if _, err := x.Serve(t.Context(), Disperse, address(0), b.Encode()); !errors.As(err, &refusal) ||
@@ -357,20 +356,20 @@ func TestPeersAreBelievedNothing(t *testing.T) {
 	}
 }
 
-// Who was not reached by a batch hears of its certificate and fetches it, past operators that lie about it; and so does
-// a voter.
-func TestMissingBatchesAreFetchedPastLiars(t *testing.T) {
+// An operator that missed a batch fetches it after the announcement, even if some peers send wrong data. So does a
+// voter.
+func TestFetchSkipsLyingPeers(t *testing.T) {
 	w := newCluster(t, 4)
 	w.nodes[3].stop()
 	must(t, w.nodes[0].submit(tx(1, "x")))
 	w.nodes[1].certified(1)
 	r, _, err := w.nodes[1].x.Propose(nil, 1<<20)
 	must(t, err)
-	w.faults(func(k Kind, _, to types.OperatorIndex, answer []byte) ([]byte, error) {
+	w.faults(func(k Kind, _, to types.OperatorIndex, response []byte) ([]byte, error) {
 		if k == Fetch && to != 2 {
-			answer = append(bytes.Clone(answer), 0) // a wrong byte
+			response = append(bytes.Clone(response), 0) // corrupt the batch
 		}
-		return answer, nil
+		return response, nil
 	})
 	w.nodes[3].start(0)
 	got, err := w.nodes[3].x.Resolve(t.Context(), 0, 1, r.Refs, 1<<20)
@@ -395,14 +394,14 @@ func TestMissingBatchesAreFetchedPastLiars(t *testing.T) {
 	}
 }
 
-// What an epoch certified and did not order is certified again by a later committee, and is ordered once.
+// Transactions that were certified but not ordered are certified again by a later committee, and ordered once.
 func TestCertifiedTransactionsOutliveTheirEpoch(t *testing.T) {
 	w := newCluster(t, 4)
 	must(t, w.nodes[0].submit(tx(1, "x")))
 	for _, a := range w.nodes {
 		a.certified(1)
 	}
-	w.nodes[0].stop() // its operator is gone
+	w.nodes[0].stop() // the author goes offline
 	for _, a := range w.nodes[1:] {
 		must(t, a.x.EnterEpoch(1))
 		if n, _, _ := a.x.Size(); n != 1 {
@@ -430,7 +429,7 @@ func TestCertifiedTransactionsOutliveTheirEpoch(t *testing.T) {
 	})
 }
 
-// FuzzServe: whatever a peer sends, it is answered, refused, or held against it.
+// FuzzServe checks that any request gets a response of bounded size or an error.
 func FuzzServe(f *testing.F) {
 	b, err := batch.Make(batch.Author{Operator: 0}, 1, []payload.Transaction{tx(1, "x")})
 	must(f, err)
@@ -441,9 +440,9 @@ func FuzzServe(f *testing.F) {
 	f.Add(uint8(Fetch), digest[:])
 	f.Fuzz(func(t *testing.T, k uint8, request []byte) {
 		w := newCluster(t, 1)
-		answer, err := w.nodes[0].x.Serve(t.Context(), Kind(k), address(0), request)
-		if _, most := Kind(k).Limits(); err == nil && len(answer) > most {
-			t.Errorf("an answer of %d bytes, limit %d", len(answer), most)
+		response, err := w.nodes[0].x.Serve(t.Context(), Kind(k), address(0), request)
+		if _, most := Kind(k).Limits(); err == nil && len(response) > most {
+			t.Errorf("an answer of %d bytes, limit %d", len(response), most)
 		}
 	})
 }

@@ -10,11 +10,11 @@ import (
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
-// Protocol is a kind of request between operators, with what one peer can make another one do: a batch costs a
-// decoding, a hash and a write to disk, a certificate a pairing, a fetch a copy.
+// Protocol returns the p2p protocol for a kind of request, with its per-peer limits. A batch costs the receiver a
+// decode, a hash and a disk write. A certificate costs up to one pairing, and a fetch costs a copy.
 func Protocol(k Kind) p2p.Protocol {
-	request, answer := k.Limits()
-	p := p2p.Protocol{MaxRequest: request, MaxResponse: answer, Timeout: 5 * time.Second, Concurrent: 16, PerPeer: 4,
+	request, response := k.Limits()
+	p := p2p.Protocol{MaxRequest: request, MaxResponse: response, Timeout: 5 * time.Second, Concurrent: 16, PerPeer: 4,
 		Rate: 100}
 	switch k {
 	case Disperse:
@@ -27,10 +27,10 @@ func Protocol(k Kind) p2p.Protocol {
 	return p
 }
 
-// Link is the Network over operators' links.
+// Link implements Network on top of the operators' p2p connections.
 type Link struct {
 	Network  p2p.Requester
-	Operator func(types.Epoch, types.OperatorIndex) (types.Address, bool) // of an epoch's committee
+	Operator func(types.Epoch, types.OperatorIndex) (types.Address, bool) // looks up a committee member
 }
 
 // Ask implements Network.
@@ -42,15 +42,15 @@ func (l Link) Ask(ctx context.Context, k Kind, e types.Epoch, to types.OperatorI
 	return l.Network.Request(ctx, operator, Protocol(k), request)
 }
 
-// Handle serves all kinds. It is called before the network runs.
-func (x *Exchange) Handle(h p2p.Registrar) {
+// Handle registers the handlers for all kinds of request. Call it before the network starts.
+func (ex *Exchange) Handle(h p2p.Registrar) {
 	for _, k := range []Kind{Disperse, Announce, Fetch} {
 		h.Handle(Protocol(k), func(ctx context.Context, from p2p.Caller, request []byte) ([]byte, error) {
-			answer, err := x.Serve(ctx, k, from.Operator, request)
+			response, err := ex.Serve(ctx, k, from.Operator, request)
 			if errors.Is(err, ErrNotHere) {
 				return nil, p2p.ErrNotFound
 			}
-			return answer, err
+			return response, err
 		})
 	}
 }

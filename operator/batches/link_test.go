@@ -9,7 +9,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
-// switchboard joins Link and Handle without sockets.
+// switchboard connects Link to Handle without sockets.
 type switchboard map[string]p2p.Serve
 
 func (s switchboard) Handle(p p2p.Protocol, serve p2p.Serve) { s[p.Name] = serve }
@@ -18,11 +18,11 @@ func (s switchboard) Request(ctx context.Context, to types.Address, p p2p.Protoc
 	if len(body) > p.MaxRequest || p.MaxRequest > 2<<20 || s[p.Name] == nil {
 		return nil, errors.New("no such request")
 	}
-	// the test looks at the answer, so the caller's name may be its own
+	// The test only checks the response, so the caller's address does not matter.
 	return s[p.Name](ctx, p2p.Caller{Operator: to}, body)
 }
 
-func TestLinksCarryEveryKind(t *testing.T) {
+func TestLinkSupportsEveryKind(t *testing.T) {
 	w := newCluster(t, 1)
 	board := switchboard{}
 	w.nodes[0].x.Handle(board)

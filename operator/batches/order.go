@@ -11,7 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// Resolved is what references stand for: a payload, its table, and the hashes of its transactions.
+// Resolved is the payload that a list of batch references describes, with its namespace table and transaction hashes.
 type Resolved struct {
 	Refs  []batch.Ref
 	Data  []byte
@@ -21,45 +21,47 @@ type Resolved struct {
 	batches []*batch.Batch
 }
 
-// Propose picks what a leader orders next: certified batches, of at most limit bytes, with nothing that is ordered
-// already. above are the blocks of the parent's chain that this node has not told Decide of, the undecided ones as well
-// as those that are decided and not yet read: their transactions must have been told with Saw. unseen are those of them
-// that were not; as long as there are any, nothing is picked. nil: nothing to order.
-func (x *Exchange) Propose(above []types.Hash, limit int) (r *Resolved, unseen []types.Hash, err error) {
+// Propose builds a leader's next payload from certified batches. The payload has at most limit bytes, and no
+// transaction that is already ordered. The result is nil if there is nothing to order.
+//
+// The argument above lists the ancestors of the new block that have not been passed to NoteDecided yet. Their
+// transactions must have been passed to NoteBlock. Otherwise Propose builds nothing, and returns those blocks in
+// unseen.
+func (ex *Exchange) Propose(above []types.Hash, limit int) (r *Resolved, unseen []types.Hash, err error) {
 	for {
-		x.mu.Lock()
-		unseen = x.pool.UnknownBlocks(above)
-		refs, batches := x.pool.Propose(above, limit)
-		heard := x.pool.Unverified(refs)
-		x.mu.Unlock()
+		ex.mu.Lock()
+		unseen = ex.pool.UnknownBlocks(above)
+		refs, batches := ex.pool.Propose(above, limit)
+		unverified := ex.pool.Unverified(refs)
+		ex.mu.Unlock()
 		if len(refs) == 0 {
 			return nil, unseen, nil
 		}
-		if !x.verifyCertificates(heard) {
+		if !ex.verifyCertificates(unverified) {
 			continue
 		}
 		r = &Resolved{Refs: refs, batches: batches}
 		if r.Data, r.Table, r.Txs, err = batch.Merge(refs, batches, limit); err != nil {
 			return nil, nil, fmt.Errorf("resolve own references: %w", err)
 		}
-		if again, err := x.noteDecided(r.Txs); !again || err != nil {
+		if again, err := ex.noteDecided(r.Txs); !again || err != nil {
 			return r, nil, err
 		}
 	}
 }
 
-// Ordered reports for each transaction whether it is decided or stands in one of the blocks above: for what a leader
-// orders beside batches.
-func (x *Exchange) Ordered(above, txs []types.Hash) ([]bool, error) {
+// Ordered reports for each transaction whether it is final or is in one of the blocks above. A leader uses it for
+// transactions that it orders outside of batches.
+func (ex *Exchange) Ordered(above, txs []types.Hash) ([]bool, error) {
 	out := make([]bool, len(txs))
-	x.mu.Lock() // the pool first: it forgets a block once the chain has it
+	ex.mu.Lock() // check the pool first, because it forgets a block once the chain has it
 	for i := range txs {
-		out[i] = x.pool.Ordered(above, txs[i])
+		out[i] = ex.pool.Ordered(above, txs[i])
 	}
-	x.mu.Unlock()
-	found, err := x.cfg.Chain.Decided(txs)
+	ex.mu.Unlock()
+	found, err := ex.cfg.Chain.Decided(txs)
 	if err != nil {
-		return nil, fmt.Errorf("look for a payload's transactions: %w", err)
+		return nil, fmt.Errorf("look up a payload's transactions: %w", err)
 	}
 	decided := make(map[types.Hash]bool, len(found))
 	for _, tx := range found {
@@ -71,22 +73,22 @@ func (x *Exchange) Ordered(above, txs []types.Hash) ([]bool, error) {
 	return out, nil
 }
 
-// UnknownBlocks are those of the blocks above that nobody told of with Saw.
-func (x *Exchange) UnknownBlocks(above []types.Hash) []types.Hash {
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	return x.pool.UnknownBlocks(above)
+// UnknownBlocks returns those of the blocks above that have not been passed to NoteBlock.
+func (ex *Exchange) UnknownBlocks(above []types.Hash) []types.Hash {
+	ex.mu.Lock()
+	defer ex.mu.Unlock()
+	return ex.pool.UnknownBlocks(above)
 }
 
-// fetching is how many batches of one proposal are fetched at once.
-const fetching = 8
+// fetchesPerProposal is the number of batches that Resolve fetches concurrently.
+const fetchesPerProposal = 8
 
-// Resolve gives a voter the payload behind a proposal's references: from its own batches, and the missing ones from the
-// proposer or anybody else. The caller compares the payload's commitment with the block's; nothing else makes
-// references true. Errors: batch.ErrRefs, ErrNotHere, ctx's.
-func (x *Exchange) Resolve(ctx context.Context, e types.Epoch, proposer types.OperatorIndex, refs []batch.Ref,
+// Resolve rebuilds the payload from a proposal's batch references. It fetches missing batches from the proposer or
+// other operators. The references are untrusted, so the caller must compare the payload's commitment with the block's.
+// The error can wrap batch.ErrRefs, ErrNotHere, ErrEpoch or the error of ctx.
+func (ex *Exchange) Resolve(ctx context.Context, e types.Epoch, proposer types.OperatorIndex, refs []batch.Ref,
 	limit int) (*Resolved, error) {
-	com, ok := x.cfg.Committees.Committee(e)
+	com, ok := ex.cfg.Committees.Committee(e)
 	if !ok {
 		return nil, fmt.Errorf("%w: %d", ErrEpoch, e)
 	}
@@ -98,11 +100,11 @@ func (x *Exchange) Resolve(ctx context.Context, e types.Epoch, proposer types.Op
 	}
 	batches := make([]*batch.Batch, len(refs))
 	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(fetching)
+	group.SetLimit(fetchesPerProposal)
 	for i, ref := range refs {
-		if batches[i], _ = x.get(ref.Digest); batches[i] == nil {
+		if batches[i], _ = ex.get(ref.Digest); batches[i] == nil {
 			group.Go(func() (err error) {
-				batches[i], _, err = x.fetch(ctx, e, ref.Digest, order)
+				batches[i], _, err = ex.fetch(ctx, e, ref.Digest, order)
 				return err
 			})
 		}
@@ -118,12 +120,12 @@ func (x *Exchange) Resolve(ctx context.Context, e types.Epoch, proposer types.Op
 	return r, nil
 }
 
-// Parts are where the bytes of a payload stand in this node's files, durable and in order. nil: not all of them do, as
-// some batches came with the proposal or are over.
-func (x *Exchange) Parts(r *Resolved) []store.Part {
+// Parts returns the locations of a payload's bytes in this node's synced batch files, in order. It returns nil if a
+// batch is not on disk, because it was only fetched for the proposal or has been dropped.
+func (ex *Exchange) Parts(r *Resolved) []store.Part {
 	places := make([]store.Part, len(r.Refs))
 	for i, ref := range r.Refs {
-		at, ok := x.disk.transactions(ref.Digest, r.batches[i].Size())
+		at, ok := ex.disk.transactions(ref.Digest, r.batches[i].Size())
 		if !ok {
 			return nil
 		}
@@ -137,52 +139,53 @@ func (x *Exchange) Parts(r *Resolved) []store.Part {
 	return out
 }
 
-// NoteBlock tells the transactions of a block that is not decided yet: one that this node proposed, resolved or
-// retrieved, or whose leader told it; none for an empty block. Without it nothing is proposed on top of the block.
-func (x *Exchange) NoteBlock(block types.Hash, txs []batch.Tag) {
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	x.pool.NoteBlock(block, txs)
+// NoteBlock records the transactions of a block that is not final yet, which are none for an empty block. Propose
+// cannot build on a block until this is called. The list can come from this node's own proposal, from the payload, or
+// from the leader's note.
+func (ex *Exchange) NoteBlock(block types.Hash, txs []batch.Tag) {
+	ex.mu.Lock()
+	defer ex.mu.Unlock()
+	ex.pool.NoteBlock(block, txs)
 }
 
-// NoteDecided tells that a block is final, once its transactions stand in the index that Chain reads. Blocks are told
-// in order.
-func (x *Exchange) NoteDecided(block types.Hash, txs []types.Hash) error {
-	x.mu.Lock()
-	done := x.pool.NoteDecided(block, txs)
-	x.mu.Unlock()
+// NoteDecided records that a block is final. Call it in chain order, after the block's transactions are in the index
+// that Chain reads.
+func (ex *Exchange) NoteDecided(block types.Hash, txs []types.Hash) error {
+	ex.mu.Lock()
+	done := ex.pool.NoteDecided(block, txs)
+	ex.mu.Unlock()
 	if len(txs) > 0 {
-		x.notifyWatchers()
+		ex.notifyWatchers()
 	}
-	return x.dropBatches(done)
+	return ex.dropBatches(done)
 }
 
-// Waiting is what the machine counts views for (Rule R7(c)): certified transactions that no decided block has, the
-// longest certified first.
-func (x *Exchange) Waiting(limit int) ([]types.Hash, error) {
+// Waiting returns up to limit certified transactions that are not final, oldest first. Consensus counts the views for
+// which leaders omit them (R7(c)).
+func (ex *Exchange) Waiting(limit int) ([]types.Hash, error) {
 	for {
-		x.mu.Lock()
-		txs, heard := x.pool.Waiting(limit)
-		x.mu.Unlock()
-		if !x.verifyCertificates(heard) {
+		ex.mu.Lock()
+		txs, unverified := ex.pool.Waiting(limit)
+		ex.mu.Unlock()
+		if !ex.verifyCertificates(unverified) {
 			continue
 		}
-		if again, err := x.noteDecided(txs); !again || err != nil {
+		if again, err := ex.noteDecided(txs); !again || err != nil {
 			return txs, err
 		}
 	}
 }
 
-// HasCertified reports whether a certified batch that waits has a transaction: one that is submitted again is a
+// HasCertified reports whether a pending certified batch contains the transaction. If so, submitting it again is a
 // duplicate.
-func (x *Exchange) HasCertified(tx types.Hash) bool {
+func (ex *Exchange) HasCertified(tx types.Hash) bool {
 	for {
-		x.mu.Lock()
-		held, heard := x.pool.HasCertified(tx)
-		x.mu.Unlock()
-		if held || len(heard) == 0 {
+		ex.mu.Lock()
+		held, unverified := ex.pool.HasCertified(tx)
+		ex.mu.Unlock()
+		if held || len(unverified) == 0 {
 			return held
 		}
-		x.verifyCertificates(heard)
+		ex.verifyCertificates(unverified)
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// lateChain knows of nothing, and lets something happen while it says so.
+// lateChain is a Chain that finds no transactions, and runs a function during each lookup.
 type lateChain func()
 
 func (meanwhile lateChain) Decided([]types.Hash) ([]types.Hash, error) {
@@ -15,8 +15,8 @@ func (meanwhile lateChain) Decided([]types.Hash) ([]types.Hash, error) {
 	return nil, nil
 }
 
-func TestABlockThatIsDecidedWhileALeaderAsksStaysOrdered(t *testing.T) {
-	block, txs := types.Hash{1}, []types.Hash{{2}, {3}} // more than the pool remembers
+func TestOrderedHandlesConcurrentFinalization(t *testing.T) {
+	block, txs := types.Hash{1}, []types.Hash{{2}, {3}} // more than the pool caches
 	x, err := New(Config{Dir: t.TempDir(), Decided: 1}, 1)
 	must(t, err)
 	x.cfg.Chain = lateChain(func() { must(t, x.NoteDecided(block, txs)) })

@@ -9,9 +9,9 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// A block of references is a block like any other: the voter that resolves them encodes to the leader's commitment and
-// makes its own share of it, and a rollup verifies its namespace against the header as ever.
-func TestReferencesKeepWhatACommitmentAndAProofMean(t *testing.T) {
+// A voter that resolves the references gets the leader's commitment and computes its own share. A rollup verifies its
+// namespace against the header, as for any other block.
+func TestResolvedPayloadMatchesCommitmentAndProofs(t *testing.T) {
 	w := newCluster(t, 4)
 	must(t, w.nodes[0].submit(tx(7, "seven from 0")))
 	must(t, w.nodes[1].submit(tx(7, "seven from 1")))

@@ -12,7 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// content is what a record holds.
+// content is the type of a record.
 type content uint8
 
 const (
@@ -20,7 +20,7 @@ const (
 	certificateRecord
 )
 
-// limit of a record's bytes, checked before memory is taken.
+// limit returns the maximum size of a record of this type, or -1 for an unknown type. It is checked before allocating.
 func (c content) limit() int {
 	switch c {
 	case batchRecord:
@@ -32,18 +32,20 @@ func (c content) limit() int {
 	}
 }
 
-// record is a batch or its certificate on disk: content u8 ‖ bytes u32 ‖ digest of the batch ‖ CRC-32C of the bytes ‖
-// CRC-32C of all that ‖ the bytes. With two sums a damaged batch costs itself, and only a damaged head those behind it.
+// record is a stored batch or certificate. Its layout is content u8 ‖ length u32 ‖ batch digest ‖ CRC-32C of the body ‖
+// CRC-32C of the preceding fields ‖ body. With two checksums, a damaged body loses only its own record. Only a damaged
+// header also loses the records after it.
 type record struct {
 	content content
 	digest  types.Hash
 	bytes   []byte
 }
 
-// errNewer: a whole record that this release does not know. Whatever stands there was signed for, so nobody writes
-// behind it.
-var errNewer = errors.New("a newer release of this program wrote it: start that release again. If there is no other " +
-	"way, remove the directory batches and nothing else, on one operator at a time: this one signed that it keeps them")
+// errNewer means that a record is intact but has an unknown format. The node has signed for its content, so it must not
+// start and discard it.
+var errNewer = errors.New("a newer release of this program wrote it: start that release again. As a last resort, " +
+	"remove the directory batches and nothing else. Do that on one operator at a time, because this operator has " +
+	"signed that it stores these batches")
 
 const recordHead = 1 + 4 + 32 + 4 + 4
 
@@ -61,14 +63,14 @@ func (r *record) head() []byte {
 	return w.Bytes()
 }
 
-// readRecords gives the records of a file, each with where it begins, up to the first that the power or a full disk cut
-// off. Damaged ones are left out. An error is the file's, errNewer, or what found returns.
+// readRecords calls found with each record of a file and its offset. It skips records with a damaged body, and stops at
+// a truncated record or a damaged header. It returns read errors, errNewer, or the error of found.
 func readRecords(file io.Reader, found func(at int64, r record) error) error {
 	in, at := bufio.NewReaderSize(file, 1<<16), int64(0)
 	for {
 		var head [recordHead]byte
 		if _, err := io.ReadFull(in, head[:]); err != nil {
-			return cutOff(err)
+			return ignoreEOF(err)
 		}
 		sums := head[recordHead-8:]
 		r, size := record{content: content(head[0]), digest: types.Hash(head[5:37])},
@@ -81,7 +83,7 @@ func readRecords(file io.Reader, found func(at int64, r record) error) error {
 		}
 		r.bytes = make([]byte, size)
 		if _, err := io.ReadFull(in, r.bytes); err != nil {
-			return cutOff(err)
+			return ignoreEOF(err)
 		}
 		if crc32.Checksum(r.bytes, castagnoli) == binary.BigEndian.Uint32(sums) {
 			if err := found(at, r); err != nil {
@@ -92,7 +94,7 @@ func readRecords(file io.Reader, found func(at int64, r record) error) error {
 	}
 }
 
-func cutOff(err error) error {
+func ignoreEOF(err error) error {
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
 		return nil
 	}

@@ -14,8 +14,8 @@ import (
 	"github.com/espresso-avs/espresso/internal/released"
 )
 
-// What each release had signed for is there, and this release writes it in the same bytes.
-func TestBatchesOfEveryReleaseAreRead(t *testing.T) {
+// This release reads every batch that earlier releases signed for, and encodes it to the same bytes.
+func TestDiskReadsBatchesOfEveryRelease(t *testing.T) {
 	for _, r := range released.All {
 		dir := filepath.Join(r.Unpack(t, "operator-0/data"), "batches")
 		d, list, err := openDisk(vfs.Default, dir)
@@ -44,8 +44,8 @@ func TestBatchesOfEveryReleaseAreRead(t *testing.T) {
 	}
 }
 
-// A record that a newer release wrote is no end of the file: what stands behind it was signed for, too.
-func TestANewerRecordIsRefusedAndLeftAlone(t *testing.T) {
+// A record from a newer release must not be treated as the end of the file, because later records were signed for too.
+func TestDiskRejectsNewerRecordWithoutChanges(t *testing.T) {
 	digest, encoded := sample(t, 1, 100)
 	other := bytes.Clone(encoded)
 	other[0] = 99

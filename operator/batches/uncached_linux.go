@@ -8,15 +8,16 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// letGo says that nobody reads these bytes soon, which are durable: what waits is in this node's memory. Else every
-// batch costs the system another piece of memory, and whatever that held before.
-func letGo(f vfs.File, from, to int64) {
+// dropPageCache advises the kernel to evict a synced range from the page cache. Pending batches are served from memory,
+// so caching them again would only evict more useful data.
+func dropPageCache(f vfs.File, from, to int64) {
 	if fd := f.Fd(); fd != vfs.InvalidFd {
-		_ = unix.Fadvise(int(fd), from, to-from, unix.FADV_DONTNEED) // a hint, and some disks know none
+		// only a hint, which some file systems do not support
+		_ = unix.Fadvise(int(fd), from, to-from, unix.FADV_DONTNEED)
 	}
 }
 
-// setDirect says whether writes go past the system's cache.
+// setDirect enables or disables direct I/O for a file.
 func setDirect(f vfs.File, on bool) error {
 	fd := f.Fd()
 	if fd == vfs.InvalidFd {
@@ -33,14 +34,14 @@ func setDirect(f vfs.File, on bool) error {
 	return err
 }
 
-// newAppendBuffer is one huge page, where the system has one. Small ones reach the disk as hundreds of pieces, which
-// takes half as long again.
+// newAppendBuffer allocates one huge page if the system supports that. Normal pages reach the disk as hundreds of
+// segments, which takes 50% longer.
 func newAppendBuffer() (buffer []byte, free func() error) {
 	memory, err := unix.Mmap(-1, 0, 2*appendBytes, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_ANON|unix.MAP_PRIVATE)
 	if err != nil {
 		return make([]byte, appendBytes), nil
 	}
 	buffer = memory[-uintptr(unsafe.Pointer(&memory[0]))%appendBytes:][:appendBytes]
-	_ = unix.Madvise(buffer, unix.MADV_HUGEPAGE) // a hint
+	_ = unix.Madvise(buffer, unix.MADV_HUGEPAGE) // only a hint
 	return buffer, func() error { return unix.Munmap(memory) }
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-func letGo(vfs.File, int64, int64) {}
+func dropPageCache(vfs.File, int64, int64) {}
 
 func setDirect(vfs.File, bool) error { return errors.ErrUnsupported }
 

@@ -19,35 +19,37 @@ import (
 	"github.com/espresso-avs/espresso/operator/cocoa/wire"
 )
 
-// Admission: GET /v1/challenge, sign wire.Auth over it with the stake-table key, POST /v1/sessions, and show the token
-// from then on. A challenge carries its own time under a secret of this process, so strangers who ask for challenges
-// cost no memory; one that admitted somebody is remembered until it is over, so a proof admits once. One pairing buys a
-// session, not a request.
+// To log in, an operator requests GET /v1/challenge, signs wire.Auth over the challenge with its BLS key, and posts the
+// signature to /v1/sessions. It then sends the returned token with each request, so the relay needs only one pairing
+// per session.
+//
+// A challenge contains its creation time and an HMAC under a per-process secret, so issuing one needs no memory. A used
+// challenge is remembered until it expires, so that a login cannot be replayed.
 const (
-	sessionLife = 10 * time.Minute
-	maxSessions = 8 // of one operator; the oldest goes
-	maxUsed     = 1 << 16
-	maxPairings = 4 // at once
+	sessionLifetime = 10 * time.Minute
+	maxSessions     = 8 // per operator, above which the oldest is closed
+	maxUsed         = 1 << 16
+	maxPairings     = 4 // concurrent signature checks
 )
 
-// account is one operator's budget.
+// account holds one operator's rate limits and sessions.
 type account struct {
 	operator types.Address
 	bytes    *rate.Limiter
 	requests *rate.Limiter
 	uploads  chan struct{}
 
-	tokens []tokenHash // guarded by the gate's mutex; newest last
+	tokens []tokenHash // guarded by admission.mu, newest last
 }
 
 type tokenHash [32]byte
 
 type session struct {
-	who  *account
+	acct *account
 	ends time.Time
 }
 
-// admission admits writers and subscribers.
+// admission authenticates the operators that upload or subscribe.
 type admission struct {
 	relay    string
 	domain   types.Domain
@@ -57,7 +59,7 @@ type admission struct {
 	cfg      *Config
 	pairings chan struct{}
 
-	mu       sync.Mutex // guards what follows
+	mu       sync.Mutex // guards the fields below
 	used     map[types.Hash]time.Time
 	sessions map[tokenHash]session
 	accounts map[types.Address]*account
@@ -68,55 +70,55 @@ func newAdmission(relay string, domain types.Domain, t Tables, now func() time.T
 		maxPairings),
 		used: map[types.Hash]time.Time{}, sessions: map[tokenHash]session{}, accounts: map[types.Address]*account{}}
 	if _, err := rand.Read(g.secret[:]); err != nil {
-		return nil, fmt.Errorf("draw the relay's secret: %w", err)
+		return nil, fmt.Errorf("generate the relay's secret: %w", err)
 	}
 	return g, nil
 }
 
-// newChallenge is a challenge: unix seconds u64 ‖ 8 random bytes ‖ half an HMAC of both.
-func (g *admission) newChallenge() (c types.Hash, err error) {
-	binary.BigEndian.PutUint64(c[:8], uint64(g.now().Unix()))
+// newChallenge returns Unix seconds u64 ‖ 8 random bytes ‖ the first half of an HMAC of both.
+func (ad *admission) newChallenge() (c types.Hash, err error) {
+	binary.BigEndian.PutUint64(c[:8], uint64(ad.now().Unix()))
 	if _, err := rand.Read(c[8:16]); err != nil {
-		return c, fmt.Errorf("draw a challenge: %w", err)
+		return c, fmt.Errorf("generate a challenge: %w", err)
 	}
-	copy(c[16:], g.mac(c[:16]))
+	copy(c[16:], ad.mac(c[:16]))
 	return c, nil
 }
 
-func (g *admission) mac(b []byte) []byte {
-	m := hmac.New(sha256.New, g.secret[:])
+func (ad *admission) mac(b []byte) []byte {
+	m := hmac.New(sha256.New, ad.secret[:])
 	m.Write(b)
 	return m.Sum(nil)[:16]
 }
 
-// isOwnChallenge reports whether this process made the challenge lately.
-func (g *admission) isOwnChallenge(c types.Hash) bool {
-	if !hmac.Equal(c[16:], g.mac(c[:16])) {
+// isOwnChallenge reports whether this process issued the challenge, and it has not expired.
+func (ad *admission) isOwnChallenge(c types.Hash) bool {
+	if !hmac.Equal(c[16:], ad.mac(c[:16])) {
 		return false
 	}
-	age := g.now().Sub(time.Unix(int64(binary.BigEndian.Uint64(c[:8])), 0))
+	age := ad.now().Sub(time.Unix(int64(binary.BigEndian.Uint64(c[:8])), 0))
 	return age >= -time.Second && age <= wire.ChallengeLife
 }
 
 var (
-	errEpoch         = errors.New("stake table not known")
+	errEpoch         = errors.New("unknown stake table")
 	errMember        = errors.New("not in the stake table")
-	errReplay        = errors.New("this proof was used before")
-	errStale         = errors.New("the challenge is not this relay's, or out of date")
-	errExpiry        = errors.New("the proof is expired, or valid for too long")
-	errTooManyLogins = errors.New("too many log in at once")
+	errReplay        = errors.New("this challenge was already used")
+	errStale         = errors.New("the challenge has expired, or was not issued by this relay")
+	errExpiry        = errors.New("the signature has expired, or its expiry is too far in the future")
+	errTooManyLogins = errors.New("too many concurrent logins")
 )
 
-// openSession opens a session for who signed the challenge.
-func (g *admission) openSession(l *wire.Login) (token string, ends time.Time, err error) {
-	now := g.now()
-	if !g.isOwnChallenge(l.Challenge) {
+// openSession verifies a login, and returns the new session's token and expiry.
+func (ad *admission) openSession(l *wire.Login) (token string, ends time.Time, err error) {
+	now := ad.now()
+	if !ad.isOwnChallenge(l.Challenge) {
 		return "", ends, errStale
 	}
 	if l.Expiry > uint64(now.Add(wire.MaxProofLife).Unix()) || l.Expiry < uint64(now.Add(-wire.Skew).Unix()) {
 		return "", ends, errExpiry
 	}
-	com, ok := g.tables.Committee(l.Epoch)
+	com, ok := ad.tables.Committee(l.Epoch)
 	if !ok {
 		return "", ends, fmt.Errorf("%w: epoch %d", errEpoch, l.Epoch)
 	}
@@ -124,67 +126,67 @@ func (g *admission) openSession(l *wire.Login) (token string, ends time.Time, er
 	if !ok {
 		return "", ends, fmt.Errorf("%w of epoch %d: operator %s", errMember, l.Epoch, l.Operator)
 	}
-	if g.isUsed(l.Challenge) {
+	if ad.isUsed(l.Challenge) {
 		return "", ends, errReplay
 	}
 	select {
-	case g.pairings <- struct{}{}:
-		err = bls.Verify(com.Member(i).Key, g.domain.Digest(wire.Auth(g.relay, l.Epoch, l.Expiry, l.Challenge)),
+	case ad.pairings <- struct{}{}:
+		err = bls.Verify(com.Member(i).Key, ad.domain.Digest(wire.Auth(ad.relay, l.Epoch, l.Expiry, l.Challenge)),
 			l.Signature)
-		<-g.pairings
+		<-ad.pairings
 	default:
 		return "", ends, errTooManyLogins
 	}
 	if err != nil {
-		return "", ends, fmt.Errorf("signature for relay %s: %w", g.relay, err)
+		return "", ends, fmt.Errorf("signature for relay %s: %w", ad.relay, err)
 	}
-	return g.open(l, now.Add(sessionLife))
+	return ad.open(l, now.Add(sessionLifetime))
 }
 
-func (g *admission) isUsed(c types.Hash) bool {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	_, ok := g.used[c]
+func (ad *admission) isUsed(c types.Hash) bool {
+	ad.mu.Lock()
+	defer ad.mu.Unlock()
+	_, ok := ad.used[c]
 	return ok
 }
 
-func (g *admission) open(l *wire.Login, ends time.Time) (string, time.Time, error) {
+func (ad *admission) open(l *wire.Login, ends time.Time) (string, time.Time, error) {
 	var raw [32]byte
 	if _, err := rand.Read(raw[:]); err != nil {
-		return "", ends, fmt.Errorf("draw a token: %w", err)
+		return "", ends, fmt.Errorf("generate a token: %w", err)
 	}
 	token := hex.EncodeToString(raw[:])
 	key := tokenHash(sha256.Sum256([]byte(token)))
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	g.sweep()
-	if _, again := g.used[l.Challenge]; again {
+	ad.mu.Lock()
+	defer ad.mu.Unlock()
+	ad.sweep()
+	if _, again := ad.used[l.Challenge]; again {
 		return "", ends, errReplay
 	}
-	if len(g.used) >= maxUsed {
+	if len(ad.used) >= maxUsed {
 		return "", ends, errTooManyLogins
 	}
-	g.used[l.Challenge] = g.now().Add(wire.ChallengeLife + time.Second)
-	a := g.accounts[l.Operator]
+	ad.used[l.Challenge] = ad.now().Add(wire.ChallengeLife + time.Second)
+	a := ad.accounts[l.Operator]
 	if a == nil {
-		a = newAccount(l.Operator, g.cfg)
-		g.accounts[l.Operator] = a
+		a = newAccount(l.Operator, ad.cfg)
+		ad.accounts[l.Operator] = a
 	}
 	if len(a.tokens) >= maxSessions {
-		delete(g.sessions, a.tokens[0])
+		delete(ad.sessions, a.tokens[0])
 		a.tokens = a.tokens[1:]
 	}
 	a.tokens = append(a.tokens, key)
-	g.sessions[key] = session{a, ends}
+	ad.sessions[key] = session{a, ends}
 	return token, ends, nil
 }
 
-// sweep forgets challenges that are too old to come again; mu is held.
-func (g *admission) sweep() {
-	now := g.now()
-	for c, until := range g.used {
+// sweep forgets used challenges that have expired. The caller must hold mu.
+func (ad *admission) sweep() {
+	now := ad.now()
+	for c, until := range ad.used {
 		if now.After(until) {
-			delete(g.used, c)
+			delete(ad.used, c)
 		}
 	}
 }
@@ -196,22 +198,22 @@ func newAccount(operator types.Address, cfg *Config) *account {
 		uploads:  make(chan struct{}, cfg.Writers.Uploads)}
 }
 
-// session finds the account of a token; nil when it is not valid.
-func (g *admission) session(token string) *account {
+// session returns the account for a token, or nil if the token is unknown or has expired.
+func (ad *admission) session(token string) *account {
 	key := tokenHash(sha256.Sum256([]byte(token)))
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	found, ok := g.sessions[key]
-	if !ok || g.now().After(found.ends) {
+	ad.mu.Lock()
+	defer ad.mu.Unlock()
+	found, ok := ad.sessions[key]
+	if !ok || ad.now().After(found.ends) {
 		return nil
 	}
-	return found.who
+	return found.acct
 }
 
 func (s *Server) challenge(w http.ResponseWriter, _ *http.Request) {
 	c, err := s.admission.newChallenge()
 	if err != nil {
-		s.answer(w, broken(err))
+		s.writeError(w, internalError(err))
 		return
 	}
 	writeJSON(w, http.StatusOK, wire.Challenge{Relay: s.url, Challenge: c})
@@ -220,7 +222,7 @@ func (s *Server) challenge(w http.ResponseWriter, _ *http.Request) {
 func (s *Server) login(w http.ResponseWriter, r *http.Request) {
 	var l wire.Login
 	if err := wire.ReadJSON(r.Body, &l); err != nil {
-		s.answer(w, refuse(http.StatusBadRequest, BadRequest, "read login: %w", err))
+		s.writeError(w, newError(http.StatusBadRequest, BadRequest, "read login: %w", err))
 		return
 	}
 	token, ends, err := s.admission.openSession(&l)
@@ -229,12 +231,12 @@ func (s *Server) login(w http.ResponseWriter, r *http.Request) {
 		s.metrics.logins.Inc()
 		writeJSON(w, http.StatusOK, wire.Session{Token: token, Expires: uint64(ends.Unix())})
 	case errors.Is(err, errTooManyLogins):
-		s.answer(w, later(http.StatusServiceUnavailable, Busy, time.Second, "%w", err))
+		s.writeError(w, retryAfter(http.StatusServiceUnavailable, Busy, time.Second, "%w", err))
 	case errors.Is(err, errEpoch):
-		s.answer(w, refuse(http.StatusForbidden, UnknownEpoch, "%w", err))
+		s.writeError(w, newError(http.StatusForbidden, UnknownEpoch, "%w", err))
 	case errors.Is(err, errMember):
-		s.answer(w, refuse(http.StatusForbidden, NotMember, "%w", err))
+		s.writeError(w, newError(http.StatusForbidden, NotMember, "%w", err))
 	default:
-		s.answer(w, refuse(http.StatusUnauthorized, BadProof, "%w", err))
+		s.writeError(w, newError(http.StatusUnauthorized, BadProof, "%w", err))
 	}
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/cocoa/wire"
 )
 
-func TestOnlyAFreshProofOfAStakedKeyAdmits(t *testing.T) {
+func TestLoginRequiresFreshSignatureOfStakedKey(t *testing.T) {
 	w := newFixture(t, 1, 1, 1, 1)
 	s, _ := w.relay(config(t.TempDir()))
 	other, _ := w.relay(config(t.TempDir()))
@@ -62,8 +62,7 @@ func TestOnlyAFreshProofOfAStakedKeyAdmits(t *testing.T) {
 	}
 }
 
-// The same proof sent many times at once admits once.
-func TestAProofAdmitsOnceAlsoInARace(t *testing.T) {
+func TestLoginAcceptsConcurrentReplaysOnce(t *testing.T) {
 	w := newFixture(t, 1, 1, 1, 1)
 	s, _ := w.relay(config(t.TempDir()))
 	l := wire.Login{Operator: address(0), Expiry: uint64(w.clock.now().Add(time.Minute).Unix()),
@@ -99,7 +98,7 @@ func TestAProofAdmitsOnceAlsoInARace(t *testing.T) {
 	}
 }
 
-func TestWhoMayWrite(t *testing.T) {
+func TestUploadRequiresMembershipInEpoch(t *testing.T) {
 	w := newFixture(t, 1, 1, 1, 1)
 	s, _ := w.relay(config(t.TempDir()))
 	p := w.payload(0, 10_000)
@@ -111,7 +110,7 @@ func TestWhoMayWrite(t *testing.T) {
 			{http.MethodGet, wire.PathStream},
 		} {
 			if want == cocoa.NotMember && c.path == wire.PathStream {
-				continue // it hears of later epochs; of this one there is no share for it
+				continue // it may subscribe for later epochs, but gets no share in this one
 			}
 			answer, body := do(t, c.method, s.URL()+c.path, bytes.NewReader(raw), session)
 			if answer.StatusCode != status || reason(t, body) != want {
@@ -131,14 +130,15 @@ func TestWhoMayWrite(t *testing.T) {
 	if answer.StatusCode != 403 || reason(t, body) != cocoa.UnknownEpoch {
 		t.Errorf("an epoch that the relay does not know: status %d, %s", answer.StatusCode, body)
 	}
-	// Who left the committee writes no more, whatever its session says.
+	// An operator that left the committee cannot upload, even with a valid session.
 	session = w.token(s, 3)
 	w.set(0, newFixture(t, 1, 1, 1).tables[0])
 	try("an operator that left", session, 403, cocoa.NotMember)
 }
 
-// A writer has its own budget of bytes, requests and uploads, and strangers at its address have none of it.
-func TestBudgets(t *testing.T) {
+// Each operator has its own limits on bytes, requests and uploads. Anonymous clients at the same address do not use
+// them up.
+func TestRateLimitsArePerOperator(t *testing.T) {
 	w := newFixture(t, 1, 1, 1, 1)
 	cfg := config(t.TempDir())
 	cfg.MaxPayload = 20_000

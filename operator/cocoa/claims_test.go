@@ -9,7 +9,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// countingProxy stands in front of a relay and counts the bytes that clients send; serve names the relay and starts it.
+// countingProxy returns a proxy that counts the bytes that clients send. Call serve with the relay's address to start
+// it.
 func countingProxy(t *testing.T) (addr string, sent *atomic.Int64, serve func(target string)) {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -42,9 +43,9 @@ func (c countingWriter) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// The second claim in docs/tiramisu.md with Cocoa: the leader's upload is the payload, its table and a few headers,
-// whatever the number of operators; admission is in the count. The relay sends the shares.
-func TestTheLeaderUploadsThePayloadOnceWhateverN(t *testing.T) {
+// This checks claim 2 in docs/tiramisu.md with a relay. The leader uploads the payload, its table, its login and a few
+// headers, regardless of the number of operators. The relay sends the shares.
+func TestUploadSizeIsIndependentOfN(t *testing.T) {
 	for _, n := range []int{4, 16, 64} {
 		weights := make([]types.Weight, n)
 		for i := range weights {

@@ -14,17 +14,17 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// maxCodes is how many epochs' codes are kept; the oldest goes.
+// maxCodes is the number of epochs whose erasure codes are cached. The oldest epoch is evicted first.
 const maxCodes = 4
 
-// code is how payloads of one epoch are encoded.
+// code holds an epoch's erasure code and a pool of idle encoders.
 type code struct {
 	params   *savoiardi.Params
 	table    *committee.Committee
 	encoders chan *savoiardi.Encoder
 }
 
-// codes makes and keeps codes; slots bounds the encodings at once.
+// codes caches the erasure codes of recent epochs. Its slots channel limits the number of concurrent encodings.
 type codes struct {
 	slots chan struct{}
 
@@ -36,7 +36,7 @@ func newCodes(encodings int) *codes {
 	return &codes{slots: make(chan struct{}, encodings), open: map[types.Epoch]*code{}}
 }
 
-// of gives the code of a committee.
+// of returns the erasure code for a committee.
 func (c *codes) of(t *committee.Committee) (*code, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -55,13 +55,13 @@ func (c *codes) of(t *committee.Committee) (*code, error) {
 		delete(c.open, oldest)
 	}
 	made := &code{params: params, table: t, encoders: make(chan *savoiardi.Encoder, cap(c.slots))}
-	if len(c.open) < maxCodes { // else this epoch is the oldest of all, and not worth a place
+	if len(c.open) < maxCodes { // otherwise this epoch is older than all cached ones
 		c.open[t.Epoch()] = made
 	}
 	return made, nil
 }
 
-// encode encodes a payload and lets f use the encoder, whose shares are all there. The slot is free again when it
+// encode waits for a free slot, encodes a payload, and calls f with the encoder, which holds all shares until f
 // returns.
 func (c *codes) encode(ctx context.Context, of *code, payload []byte, table types.Hash,
 	f func(savoiardi.Claim, *savoiardi.Encoder) error) error {
@@ -77,7 +77,7 @@ func (c *codes) encode(ctx context.Context, of *code, payload []byte, table type
 	default:
 		var err error
 		if enc, err = savoiardi.NewEncoder(of.params); err != nil {
-			return fmt.Errorf("make an encoder: %w", err)
+			return fmt.Errorf("create an encoder: %w", err)
 		}
 	}
 	defer func() {
@@ -93,7 +93,7 @@ func (c *codes) encode(ctx context.Context, of *code, payload []byte, table type
 	return f(claim, enc)
 }
 
-// parallel is savoiardi's Encode on all cores.
+// parallel is a version of savoiardi's Encode that uses all cores.
 func parallel(ctx context.Context, enc *savoiardi.Encoder, payload []byte, table types.Hash) (savoiardi.Claim, error) {
 	if err := enc.Start(payload, table, enc.Params().KeepAll()); err != nil {
 		return savoiardi.Claim{}, err

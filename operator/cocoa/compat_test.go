@@ -8,7 +8,7 @@ import (
 	"github.com/espresso-avs/espresso/compat"
 )
 
-// Dashboards and alarms of earlier releases go on working.
+// Dashboards and alerts for earlier releases must keep working.
 func TestTheMetricsAreWhatWasOffered(t *testing.T) {
 	registry := prometheus.NewRegistry()
 	size := func() (int, int64) { return 0, 0 }

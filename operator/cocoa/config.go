@@ -9,16 +9,17 @@ import (
 	"github.com/espresso-avs/espresso/operator/cocoa/wire"
 )
 
-// Config is config-files/cocoa.yaml.
+// Config is the configuration of a relay. The sample config-files/cocoa.yaml describes every key.
 type Config struct {
-	// what operators call this relay, and sign; empty: http:// and the listening address
+	// URL is the relay's public URL, which operators sign when they log in. It defaults to http:// and the listening
+	// address.
 	URL        string   `yaml:"url"`
 	Listen     string   `yaml:"listen"` // host:port
 	DataDir    string   `yaml:"data_dir"`
 	Deployment string   `yaml:"deployment"`
 	L1RPC      []string `yaml:"l1_rpc"`
-	Operators  []string `yaml:"operators"`   // APIs that show the stake tables of later epochs, checked against L1
-	MaxPayload uint64   `yaml:"max_payload"` // bytes of one payload
+	Operators  []string `yaml:"operators"`   // API URLs for stake tables, which are checked against L1
+	MaxPayload uint64   `yaml:"max_payload"` // maximum payload size in bytes
 	Storage    Storage  `yaml:"storage"`
 	Writers    Writers  `yaml:"writers"`
 	Readers    Readers  `yaml:"readers"`
@@ -26,39 +27,39 @@ type Config struct {
 	LogLevel   string   `yaml:"log_level"`
 }
 
-// Storage bounds disk and memory.
+// Storage limits the relay's disk and memory use.
 type Storage struct {
-	DiskBytes  int64 `yaml:"disk_bytes"`  // of documents on disk, shared by stake (package cache)
-	HotBytes   int64 `yaml:"hot_bytes"`   // of documents in memory
-	QueueBytes int64 `yaml:"queue_bytes"` // of shares and proposals that wait for subscribers, all together
-	Encodings  int   `yaml:"encodings"`   // payloads encoded at once, each with about 5 times its size of memory
-	Uploads    int   `yaml:"uploads"`     // payloads received at once
+	DiskBytes  int64 `yaml:"disk_bytes"`  // payloads on disk, shared in proportion to stake
+	HotBytes   int64 `yaml:"hot_bytes"`   // payloads in memory
+	QueueBytes int64 `yaml:"queue_bytes"` // shares and proposals queued for all subscribers
+	Encodings  int   `yaml:"encodings"`   // concurrent encodings, each using about 5 times the payload size
+	Uploads    int   `yaml:"uploads"`     // concurrent uploads
 }
 
-// Writers bounds one operator.
+// Writers holds the limits for each logged-in operator.
 type Writers struct {
-	// uploaded; the burst is one second's worth, and at least two payloads
+	// BytesPerSecond is the upload rate. The burst is one second's worth, and at least two of the largest payloads.
 	BytesPerSecond int64 `yaml:"bytes_per_second"`
-	Requests       int   `yaml:"requests"` // per second, of any kind; the burst is two seconds' worth
-	Uploads        int   `yaml:"uploads"`  // at once
+	Requests       int   `yaml:"requests"` // per second, with a burst of two seconds' worth
+	Uploads        int   `yaml:"uploads"`  // concurrent uploads
 }
 
-// Readers bounds one client address (an IPv4 address or an IPv6 /64) without a session.
+// Readers holds the limits for each client address (an IPv4 address or an IPv6 /64) without a session.
 type Readers struct {
-	Requests    int `yaml:"requests"`    // per second; the burst is two seconds' worth
-	Connections int `yaml:"connections"` // of one address
-	All         int `yaml:"all"`         // connections in all
+	Requests    int `yaml:"requests"`    // per second, with a burst of two seconds' worth
+	Connections int `yaml:"connections"` // per address
+	All         int `yaml:"all"`         // connections in total
 }
 
-// Time bounds waiting.
+// Time holds the relay's timeouts.
 type Time struct {
-	Header   time.Duration `yaml:"header"`    // for a request's header
-	Request  time.Duration `yaml:"request"`   // for small requests and answers
-	MinSpeed int64         `yaml:"min_speed"` // bytes per second that a transfer must have, beside request
-	Beat     time.Duration `yaml:"beat"`      // between two signs of life on the push channel
+	Header   time.Duration `yaml:"header"`    // timeout for reading a request header
+	Request  time.Duration `yaml:"request"`   // timeout for small requests and responses
+	MinSpeed int64         `yaml:"min_speed"` // minimum bytes per second, which extends Request
+	Beat     time.Duration `yaml:"beat"`      // heartbeat interval of the push stream
 }
 
-// DefaultConfig is what a file that sets only names and paths gets.
+// DefaultConfig returns the default values. The deployment file and the URLs have no default.
 func DefaultConfig() Config {
 	return Config{
 		Listen: "127.0.0.1:8790", DataDir: "data/cocoa", MaxPayload: 16 << 20,
@@ -70,15 +71,15 @@ func DefaultConfig() Config {
 	}
 }
 
-// LoadConfig reads a file over the defaults. A relay that New makes has its stake tables; one that is started from a
-// file reads them on L1.
+// LoadConfig reads and validates a configuration file. Missing keys get their default values. Unlike Validate, it also
+// requires deployment and l1_rpc, because a standalone relay reads its stake tables from L1.
 func LoadConfig(path string) (Config, error) {
 	c := DefaultConfig()
 	validate := func() error {
-		var faults configfile.Faults
-		faults.Deployment(c.Deployment)
-		faults.L1(c.L1RPC)
-		return errors.Join(c.Validate(), faults.Err())
+		var errs configfile.Faults
+		errs.Deployment(c.Deployment)
+		errs.L1(c.L1RPC)
+		return errors.Join(c.Validate(), errs.Err())
 	}
 	if err := configfile.Load(path, "config-files/cocoa.yaml", &c, validate, &c.DataDir, &c.Deployment); err != nil {
 		return Config{}, err
@@ -86,34 +87,36 @@ func LoadConfig(path string) (Config, error) {
 	return c, nil
 }
 
-// Validate lists every fault of what New needs, one a line.
+// Validate returns an error that lists every invalid setting that New uses, one per line.
 func (c *Config) Validate() error {
-	var faults configfile.Faults
-	check := faults.Check
-	faults.Listen("listen", c.Listen, "127.0.0.1:8790")
+	var errs configfile.Faults
+	check := errs.Check
+	errs.Listen("listen", c.Listen, "127.0.0.1:8790")
 	if c.URL != "" {
 		_, err := wire.Canonical(c.URL)
-		check(err == nil, "url: %v; write what operators call this relay, for example https://cocoa.example.org", err)
+		check(err == nil,
+			"url: %v; use the URL at which operators reach this relay, for example https://cocoa.example.org", err)
 	}
-	faults.Operators(c.Operators)
-	check(c.DataDir != "", "data_dir: name a directory that this relay alone uses")
-	check(c.MaxPayload > 0 && c.MaxPayload <= savoiardi.MaxPayload, "max_payload: 1 to %d bytes", savoiardi.MaxPayload)
+	errs.Operators(c.Operators)
+	check(c.DataDir != "", "data_dir: set a directory that only this relay uses")
+	check(c.MaxPayload > 0 && c.MaxPayload <= savoiardi.MaxPayload, "max_payload: must be between 1 and %d bytes",
+		savoiardi.MaxPayload)
 	check(c.Storage.DiskBytes > 2*wire.MaxDocument(c.MaxPayload),
 		"storage.disk_bytes: must hold more than two of the largest payloads")
 	check(c.Storage.HotBytes >= 0 && c.Storage.QueueBytes > 0,
-		"storage: queue_bytes must be positive, hot_bytes not negative")
+		"storage: queue_bytes must be positive, and hot_bytes must not be negative")
 	check(c.Storage.Encodings > 0 && c.Storage.Uploads > 0, "storage: encodings and uploads must be positive")
 	check(c.Writers.BytesPerSecond > 0 && c.Writers.Requests > 0 && c.Writers.Uploads > 0,
-		"writers: every bound must be positive")
+		"writers: all limits must be positive")
 	check(c.Readers.Requests > 0 && c.Readers.Connections > 0 && c.Readers.All > 0,
-		"readers: every bound must be positive")
+		"readers: all limits must be positive")
 	check(c.Time.Header > 0 && c.Time.Request > 0 && c.Time.MinSpeed > 0 && c.Time.Beat > 0,
-		"time: every bound must be positive, durations such as 5s")
-	faults.LogLevel(c.LogLevel)
-	return faults.Err()
+		"time: all values must be positive, with durations written like 5s")
+	errs.LogLevel(c.LogLevel)
+	return errs.Err()
 }
 
-// patience is how long a transfer of n bytes may take.
-func (t *Time) patience(n int64) time.Duration {
+// timeout returns the time that is allowed for a transfer of n bytes.
+func (t *Time) timeout(n int64) time.Duration {
 	return t.Request + time.Duration(float64(n)/float64(t.MinSpeed)*float64(time.Second))
 }

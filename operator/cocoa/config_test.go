@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-func TestTheCommentedConfigurationLoads(t *testing.T) {
+func TestLoadConfigAcceptsSample(t *testing.T) {
 	cfg, err := LoadConfig(filepath.Join("..", "..", "config-files", "cocoa.yaml"))
 	if err != nil {
 		t.Fatal(err)
@@ -23,7 +23,7 @@ func TestTheCommentedConfigurationLoads(t *testing.T) {
 	}
 }
 
-func TestBadConfigurationsGetAllTheirFaultsAtOnce(t *testing.T) {
+func TestLoadConfigReportsAllErrors(t *testing.T) {
 	for name, c := range map[string]struct {
 		yaml string
 		want []string

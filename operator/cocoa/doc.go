@@ -1,15 +1,13 @@
-// Package cocoa is the relay server of Tiramisu (docs/tiramisu.md, "Cocoa"): content-addressed HTTP that anyone can run
-// and nobody has to trust.
+// Package cocoa implements the relay of the Tiramisu data availability layer (docs/tiramisu.md, "Cocoa"). A relay is an
+// untrusted, content-addressed HTTP server that anyone can run.
 //
-// A leader uploads a payload once; the relay encodes it (which is deterministic), refuses it when the commitment is
-// another one, and pushes every subscribed operator its own share, so that the leader's upload does not grow with the
-// committee. It keeps documents on a bounded disk and serves them, and proofs of single namespaces, to anybody, with
-// range requests, ETags and immutable caching headers.
+// A leader uploads its payload once. The relay encodes it, rejects it if the commitment differs, and pushes each
+// subscribed operator its share. The leader's upload therefore does not grow with the committee. The relay also caches
+// documents, which are encoded payloads with their namespace tables, and serves them and namespace proofs to anyone. It
+// supports range requests, ETags and immutable caching.
 //
-// Writers and subscribers prove their stake-table key (auth.go). What is read needs no trust: package client checks
-// everything against its commitment. The relay holds no key, signs nothing, and its loss costs speed alone.
+// Operators log in with their BLS keys to upload or subscribe (admission.go). Readers verify all data against its
+// commitment. The relay has no key and signs nothing, and losing it only increases latency.
 //
-// Every request has a bound before it costs anything: size, time, memory, rate by client address or by operator
-// (limits.go). New opens the cache and listens; Run serves until its context ends. The handlers run side by side; each
-// mutex below names what it guards.
+// Every request is limited in size, time and memory, and is rate limited by client address or by operator (limits.go).
 package cocoa

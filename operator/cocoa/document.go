@@ -12,26 +12,26 @@ import (
 	"github.com/espresso-avs/espresso/operator/cocoa/wire"
 )
 
-// cachedDocument is a document in memory with what proves its namespaces. Immutable.
+// cachedDocument is an in-memory document with the data that namespace proofs need. It is immutable.
 type cachedDocument struct {
 	doc   *wire.Document
 	raw   []byte // the encoded document, which doc aliases
 	code  savoiardi.Code
-	roots []types.Hash // of all shards
+	roots []types.Hash // the roots of all shards
 }
 
-// head is what stands before a document in the cache: k u32 ‖ N u32 ‖ shard roots.
-func (k *cachedDocument) head() []byte {
+// head returns the header that precedes a document in the disk cache: k u32 ‖ N u32 ‖ shard roots.
+func (c *cachedDocument) head() []byte {
 	w := types.Writer{}
-	w.U32(uint32(k.code.K))
-	w.U32(uint32(k.code.N))
-	for i := range k.roots {
-		w.Raw(k.roots[i][:])
+	w.U32(uint32(c.code.K))
+	w.U32(uint32(c.code.N))
+	for i := range c.roots {
+		w.Raw(c.roots[i][:])
 	}
 	return w.Bytes()
 }
 
-// headOf reads the head's code and how long the head is.
+// headOf returns the erasure code in an item's header, and the header's length.
 func headOf(item *cache.Item) (savoiardi.Code, int64, error) {
 	b := make([]byte, 8)
 	if _, err := item.ReadAt(b, 0); err != nil {
@@ -49,7 +49,7 @@ func headOf(item *cache.Item) (savoiardi.Code, int64, error) {
 	return c, n, nil
 }
 
-// body is the part of a cached item that is the document.
+// body returns a reader for the document in a cached item.
 func body(item *cache.Item) (*io.SectionReader, error) {
 	_, n, err := headOf(item)
 	if err != nil {
@@ -82,13 +82,14 @@ func loadDocument(item *cache.Item, limit uint64) (*cachedDocument, error) {
 	return k, r.Finish()
 }
 
-// documentCache keeps the documents used last in memory, at most so many bytes. mu guards what follows it.
+// documentCache is an in-memory LRU cache of documents, with a limit in bytes.
 type documentCache struct {
 	limit int64
 
+	// guards the fields below
 	mu    sync.Mutex
 	items map[types.Hash]*list.Element
-	order *list.List // of hotItem, used last in front
+	order *list.List // of cacheItem, most recently used first
 	bytes int64
 }
 
@@ -101,28 +102,28 @@ func newDocumentCache(limit int64) *documentCache {
 	return &documentCache{limit: limit, items: map[types.Hash]*list.Element{}, order: list.New()}
 }
 
-func (h *documentCache) get(key types.Hash) *cachedDocument {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	at := h.items[key]
+func (d *documentCache) get(key types.Hash) *cachedDocument {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	at := d.items[key]
 	if at == nil {
 		return nil
 	}
-	h.order.MoveToFront(at)
+	d.order.MoveToFront(at)
 	return at.Value.(cacheItem).document
 }
 
-func (h *documentCache) put(key types.Hash, k *cachedDocument) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	if h.items[key] != nil || cost(k) > h.limit {
+func (d *documentCache) put(key types.Hash, k *cachedDocument) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.items[key] != nil || cost(k) > d.limit {
 		return
 	}
-	h.items[key] = h.order.PushFront(cacheItem{key, k})
-	for h.bytes += cost(k); h.bytes > h.limit; {
-		last := h.order.Remove(h.order.Back()).(cacheItem)
-		delete(h.items, last.key)
-		h.bytes -= cost(last.document)
+	d.items[key] = d.order.PushFront(cacheItem{key, k})
+	for d.bytes += cost(k); d.bytes > d.limit; {
+		last := d.order.Remove(d.order.Back()).(cacheItem)
+		delete(d.items, last.key)
+		d.bytes -= cost(last.document)
 	}
 }
 

@@ -2,5 +2,5 @@ package cocoa
 
 import "net/http"
 
-// Handler is the whole relay, for tests that need no socket.
+// Handler returns the relay's HTTP handler, for tests that do not need a socket.
 func (s *Server) Handler() http.Handler { return s.handler }

@@ -25,12 +25,12 @@ import (
 	"github.com/espresso-avs/espresso/operator/cocoa/wire"
 )
 
-// patience bounds every wait of these tests.
-const patience = 60 * time.Second
+// timeout limits every wait in these tests.
+const timeout = 60 * time.Second
 
 var domain = types.Domain{ChainID: 31337, AVS: types.Address{1}}
 
-// clock is a clock that tests move.
+// clock is a clock that tests advance manually.
 type clock struct {
 	mu sync.Mutex
 	at time.Time
@@ -50,7 +50,7 @@ func (c *clock) add(d time.Duration) {
 	c.at = c.at.Add(d)
 }
 
-// fixture is a committee in epochs 0 and 1, and relays that know it.
+// fixture is a committee for epochs 0 and 1, which its relays use as their stake tables.
 type fixture struct {
 	t     *testing.T
 	clock *clock
@@ -76,18 +76,18 @@ func newFixture(t *testing.T, weights ...types.Weight) *fixture {
 	return w
 }
 
-func (w *fixture) Committee(e types.Epoch) (*committee.Committee, bool) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	c := w.tables[e]
+func (f *fixture) Committee(e types.Epoch) (*committee.Committee, bool) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	c := f.tables[e]
 	return c, c != nil
 }
 
-// set changes a table under a running relay; nil forgets it.
-func (w *fixture) set(e types.Epoch, c *committee.Committee) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.tables[e] = c
+// set replaces an epoch's stake table while the relay runs. A nil table removes it.
+func (f *fixture) set(e types.Epoch, c *committee.Committee) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.tables[e] = c
 }
 
 func address(i int) types.Address { return types.Address{0xAA, byte(i)} }
@@ -96,29 +96,29 @@ func config(dir string) cocoa.Config {
 	cfg := cocoa.DefaultConfig()
 	cfg.Listen, cfg.DataDir, cfg.MaxPayload = "127.0.0.1:0", dir, 1<<20
 	cfg.Readers = cocoa.Readers{Requests: 100_000, Connections: 10_000, All: 10_000}
-	cfg.Time.Request = patience
+	cfg.Time.Request = timeout
 	return cfg
 }
 
 // relay starts a relay, which stops with the test or with the returned function.
-func (w *fixture) relay(cfg cocoa.Config) (*cocoa.Server, func()) {
-	w.t.Helper()
-	s, err := cocoa.New(cfg, cocoa.Deps{Domain: domain, Tables: w, Now: w.clock.now, Log: zerolog.Nop()})
-	must(w.t, err)
-	ctx, cancel := context.WithCancel(w.t.Context())
+func (f *fixture) relay(cfg cocoa.Config) (*cocoa.Server, func()) {
+	f.t.Helper()
+	s, err := cocoa.New(cfg, cocoa.Deps{Domain: domain, Tables: f, Now: f.clock.now, Log: zerolog.Nop()})
+	must(f.t, err)
+	ctx, cancel := context.WithCancel(f.t.Context())
 	done := make(chan error, 1)
 	go func() { done <- s.Run(ctx) }()
 	stop := sync.OnceFunc(func() {
 		cancel()
 		if err := <-done; err != nil {
-			w.t.Errorf("relay: %v", err)
+			f.t.Errorf("relay: %v", err)
 		}
 	})
-	w.t.Cleanup(stop)
+	f.t.Cleanup(stop)
 	return s, stop
 }
 
-// signer is an operator's vault.
+// signer signs with an operator's key.
 type signer struct {
 	key *bls.SecretKey
 }
@@ -127,112 +127,112 @@ func (s signer) Sign(st types.Statement) (types.Signature, error) {
 	return s.key.Sign(domain.Digest(st)), nil
 }
 
-// client of operator i.
-func (w *fixture) client(i int, relays ...string) *client.Client {
-	w.t.Helper()
-	c, err := client.New(client.Config{Relays: relays, Domain: domain, Signer: signer{w.keys[i]}, MaxPayload: 1 << 20,
-		Now: w.clock.now, Log: zerolog.Nop(),
+// client returns a relay client for operator i.
+func (f *fixture) client(i int, relays ...string) *client.Client {
+	f.t.Helper()
+	c, err := client.New(client.Config{Relays: relays, Domain: domain, Signer: signer{f.keys[i]}, MaxPayload: 1 << 20,
+		Now: f.clock.now, Log: zerolog.Nop(),
 		Self:     func() (types.Epoch, types.Address, bool) { return 0, address(i), true },
-		Patience: patience, Hedge: 20 * time.Millisecond, Rest: time.Millisecond})
-	must(w.t, err)
-	for e, table := range w.tables {
-		must(w.t, c.Open(e, table.Weights(), types.OperatorIndex(i), true))
+		Patience: timeout, Hedge: 20 * time.Millisecond, Rest: time.Millisecond})
+	must(f.t, err)
+	for e, table := range f.tables {
+		must(f.t, c.Open(e, table.Weights(), types.OperatorIndex(i), true))
 	}
 	return c
 }
 
-// testPayload is a payload and what it is in an epoch.
+// testPayload is a payload with its encoding for one epoch.
 type testPayload struct {
 	epoch types.Epoch
 	claim savoiardi.Claim
 	doc   *wire.Document
 }
 
-// payload makes a payload of about size bytes in three namespaces.
-func (w *fixture) payload(e types.Epoch, size int) *testPayload {
-	w.t.Helper()
+// payload returns a payload of about size bytes with three namespaces.
+func (f *fixture) payload(e types.Epoch, size int) *testPayload {
+	f.t.Helper()
 	var txs []payload.Transaction
 	for _, id := range []types.NamespaceID{1, 5, 9} {
 		data := make([]byte, size/3)
 		_, err := rand.Read(data)
-		must(w.t, err)
+		must(f.t, err)
 		txs = append(txs, payload.Transaction{Namespace: id, Data: data})
 	}
 	data, table, err := payload.Build(txs, 1<<20)
-	must(w.t, err)
-	params, err := savoiardi.NewParams(w.tables[e].Weights())
-	must(w.t, err)
+	must(f.t, err)
+	params, err := savoiardi.NewParams(f.tables[e].Weights())
+	must(f.t, err)
 	enc, err := savoiardi.NewEncoder(params)
-	must(w.t, err)
+	must(f.t, err)
 	claim, err := enc.Encode(data, payload.HashTable(table), params.KeepNone())
-	must(w.t, err)
+	must(f.t, err)
 	return &testPayload{e, claim, &wire.Document{Namespaces: table, Payload: data}}
 }
 
 func (p *testPayload) path() string { return wire.PathPayloads + p.claim.Commitment.String() }
 
-// pushReceiver collects what relays push, after the check that an operator's data layer makes.
+// pushReceiver verifies and collects pushed data, as an operator's data availability layer does.
 type pushReceiver struct {
 	layer     *availability.Layer
 	shares    chan wire.Share
 	proposals chan []byte
 }
 
-func (s *pushReceiver) Share(ctx context.Context, share wire.Share) error {
-	if err := s.layer.AcceptUnproposed(ctx, share.Epoch, availability.RelayIndex, share.Claim,
+func (p *pushReceiver) Share(ctx context.Context, share wire.Share) error {
+	if err := p.layer.AcceptUnproposed(ctx, share.Epoch, availability.RelayIndex, share.Claim,
 		share.Bytes); err != nil {
 		return err
 	}
 	select {
-	case s.shares <- share:
+	case p.shares <- share:
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()
 	}
 }
 
-func (s *pushReceiver) Proposal(ctx context.Context, message []byte) error {
+func (p *pushReceiver) Proposal(ctx context.Context, message []byte) error {
 	select {
-	case s.proposals <- message:
+	case p.proposals <- message:
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()
 	}
 }
 
-// memory is a store and a network for a layer that only takes early shares.
+// memory is a stub store and network for a layer that only accepts early shares.
 type memory struct{ availability.Store }
 
 func (memory) Fetch(context.Context, types.Epoch, types.OperatorIndex, []byte, int) ([]byte, error) {
 	return nil, availability.ErrUnavailable
 }
 
-// subscribe runs operator i's push channels until the test ends.
-func (w *fixture) subscribe(i int, relays ...string) *pushReceiver {
-	w.t.Helper()
+// subscribe runs operator i's push streams until the test ends.
+func (f *fixture) subscribe(i int, relays ...string) *pushReceiver {
+	f.t.Helper()
 	layer, err := availability.New(availability.Config{MaxPayload: 1 << 20}, memory{}, memory{})
-	must(w.t, err)
-	for e, table := range w.tables {
-		must(w.t, layer.Open(e, table.Weights(), availability.Membership{Index: types.OperatorIndex(i), Member: true}))
+	must(f.t, err)
+	for e, table := range f.tables {
+		must(f.t, layer.Open(e, table.Weights(), availability.Membership{Index: types.OperatorIndex(i), Member: true}))
 	}
-	c := w.client(i, relays...)
+	c := f.client(i, relays...)
 	s := &pushReceiver{layer: layer, shares: make(chan wire.Share, 1024), proposals: make(chan []byte, 1024)}
-	ctx, cancel := context.WithCancel(w.t.Context())
+	ctx, cancel := context.WithCancel(f.t.Context())
 	done := make(chan error, 1)
 	go func() { done <- c.Run(ctx, s) }()
-	w.t.Cleanup(func() {
+	f.t.Cleanup(func() {
 		cancel()
 		if err := <-done; !errors.Is(err, context.Canceled) {
-			w.t.Errorf("subscription: %v", err)
+			f.t.Errorf("subscription: %v", err)
 		}
 	})
 	return s
 }
 
-// wait gives the next value, or fails.
+// wait returns the next value from c, or fails the test after a timeout.
 func wait[T any](t *testing.T, c <-chan T) T {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), timeout)
 	defer cancel()
 	select {
 	case v := <-c:
@@ -243,10 +243,10 @@ func wait[T any](t *testing.T, c <-chan T) T {
 	}
 }
 
-// until asks again and again until cond holds.
+// until polls until cond is true.
 func until(t *testing.T, what string, cond func() bool) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), timeout)
 	defer cancel()
 	tick := time.NewTicker(2 * time.Millisecond)
 	defer tick.Stop()
@@ -272,7 +272,7 @@ func gauge(t *testing.T, s *cocoa.Server, name string) string {
 	return ""
 }
 
-// do is one HTTP exchange.
+// do performs one HTTP request.
 func do(t *testing.T, method, url string, body io.Reader, header map[string]string) (*http.Response, []byte) {
 	t.Helper()
 	r, err := http.NewRequestWithContext(t.Context(), method, url, body)
@@ -288,7 +288,7 @@ func do(t *testing.T, method, url string, body io.Reader, header map[string]stri
 	return answer, b
 }
 
-// reason is why a request was refused.
+// reason returns the reason code of an error response.
 func reason(t *testing.T, body []byte) cocoa.Reason {
 	t.Helper()
 	var r wire.Refusal
@@ -298,7 +298,7 @@ func reason(t *testing.T, body []byte) cocoa.Reason {
 	return cocoa.Reason(r.Reason)
 }
 
-// challenge asks a relay for one.
+// challenge requests a login challenge from a relay.
 func challenge(t *testing.T, s *cocoa.Server) types.Hash {
 	t.Helper()
 	_, body := do(t, http.MethodGet, "http://"+s.Addr()+wire.PathChallenge, nil, nil)
@@ -307,28 +307,28 @@ func challenge(t *testing.T, s *cocoa.Server) types.Hash {
 	return c.Challenge
 }
 
-// login signs and posts; change may spoil it.
-func (w *fixture) login(s *cocoa.Server, i int, change func(l *wire.Login)) (int, []byte) {
-	w.t.Helper()
-	l := wire.Login{Operator: address(i), Expiry: uint64(w.clock.now().Add(time.Minute).Unix()),
-		Challenge: challenge(w.t, s)}
-	l.Signature = w.keys[i].Sign(domain.Digest(wire.Auth(s.URL(), l.Epoch, l.Expiry, l.Challenge)))
+// login signs and posts a login for operator i. If change is set, it modifies the login.
+func (f *fixture) login(s *cocoa.Server, i int, change func(l *wire.Login)) (int, []byte) {
+	f.t.Helper()
+	l := wire.Login{Operator: address(i), Expiry: uint64(f.clock.now().Add(time.Minute).Unix()),
+		Challenge: challenge(f.t, s)}
+	l.Signature = f.keys[i].Sign(domain.Digest(wire.Auth(s.URL(), l.Epoch, l.Expiry, l.Challenge)))
 	if change != nil {
 		change(&l)
 	}
 	b, err := json.Marshal(l)
-	must(w.t, err)
-	answer, body := do(w.t, http.MethodPost, "http://"+s.Addr()+wire.PathSessions, bytes.NewReader(b), nil)
+	must(f.t, err)
+	answer, body := do(f.t, http.MethodPost, "http://"+s.Addr()+wire.PathSessions, bytes.NewReader(b), nil)
 	return answer.StatusCode, body
 }
 
-// token is a session of operator i.
-func (w *fixture) token(s *cocoa.Server, i int) map[string]string {
-	w.t.Helper()
-	status, body := w.login(s, i, nil)
+// token logs in as operator i and returns the request headers for its session.
+func (f *fixture) token(s *cocoa.Server, i int) map[string]string {
+	f.t.Helper()
+	status, body := f.login(s, i, nil)
 	var session wire.Session
 	if err := json.Unmarshal(body, &session); err != nil || status != http.StatusOK {
-		w.t.Fatalf("login: status %d, %s, %v", status, body, err)
+		f.t.Fatalf("login: status %d, %s, %v", status, body, err)
 	}
 	return map[string]string{"Authorization": "Bearer " + session.Token}
 }

@@ -18,12 +18,12 @@ import (
 	"github.com/espresso-avs/espresso/operator/cocoa/wire"
 )
 
-// noTables knows no stake table.
+// noTables is a Tables without any stake table.
 type noTables struct{}
 
 func (noTables) Committee(types.Epoch) (*committee.Committee, bool) { return nil, false }
 
-// FuzzRequest: whatever stands in a request, a relay answers it, with a reason when it refuses, and is never at fault.
+// FuzzRequest checks that no request causes an internal error, and that every rejection has a reason code.
 func FuzzRequest(f *testing.F) {
 	cfg := config(f.TempDir())
 	now := time.Unix(1_700_000_000, 0)

@@ -8,18 +8,19 @@ import (
 )
 
 const (
-	maxStreams = 2  // of one operator: an old connection may not know yet that it is dead; the oldest goes
-	maxFrames  = 64 // that wait for one subscriber
-	maxPushed  = 64 // payloads that are remembered as pushed
+	maxStreams = 2  // per operator, because an old connection may be dead without being closed
+	maxFrames  = 64 // queued frames per subscriber
+	maxPushed  = 64 // payloads that are remembered as already pushed
 )
 
-// hub knows the subscribers and what waits for them. A subscriber that does not read loses its oldest frames: they are
-// the most likely to be out of date, and it has other ways to them. All of them together hold at most limit bytes.
+// hub tracks the subscribers and their queued frames, which together use at most limit bytes. If a subscriber does not
+// keep up, its oldest frames are dropped. Those are the most likely to be stale, and the operator can get them from its
+// peers.
 type hub struct {
 	limit   int64
 	waiting atomic.Int64 // bytes
 
-	mu    sync.Mutex // guards what follows
+	mu    sync.Mutex // guards the fields below
 	subs  map[types.Address][]*subscriber
 	count int
 	done  map[pushKey]struct{}
@@ -31,11 +32,11 @@ type pushKey struct {
 	commitment types.Hash
 }
 
-// subscriber is one stream; mu guards frames.
+// subscriber is one push stream. Its mutex guards frames and left.
 type subscriber struct {
 	hub  *hub
-	wake chan struct{} // holds a token when there is a frame
-	gone chan struct{} // closed when a newer stream of the operator took its place
+	wake chan struct{} // signals that a frame is queued
+	gone chan struct{} // closed when a newer stream of the operator replaces this one
 
 	mu     sync.Mutex
 	frames [][]byte
@@ -46,7 +47,7 @@ func newHub(limit int64) *hub {
 	return &hub{limit: limit, subs: map[types.Address][]*subscriber{}, done: map[pushKey]struct{}{}}
 }
 
-// subscribe opens a stream of an operator.
+// subscribe opens a stream for an operator, and closes its oldest one if it has too many.
 func (h *hub) subscribe(operator types.Address) *subscriber {
 	s := &subscriber{hub: h, wake: make(chan struct{}, 1), gone: make(chan struct{})}
 	h.mu.Lock()
@@ -62,7 +63,7 @@ func (h *hub) subscribe(operator types.Address) *subscriber {
 	return s
 }
 
-// unsubscribe ends a stream and forgets what waits for it.
+// unsubscribe removes a stream and drops its queued frames.
 func (h *hub) unsubscribe(operator types.Address, s *subscriber) {
 	h.mu.Lock()
 	for i, other := range h.subs[operator] {
@@ -84,7 +85,7 @@ func (h *hub) unsubscribe(operator types.Address, s *subscriber) {
 	}
 }
 
-// operators lists who is subscribed.
+// operators returns the subscribed operators.
 func (h *hub) operators() []types.Address {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -101,7 +102,7 @@ func (h *hub) size() (subscribers int, bytes int64) {
 	return h.count, h.waiting.Load()
 }
 
-// send queues a frame for an operator's streams; nobody may change it afterwards. It never waits.
+// send queues a frame for an operator's streams without blocking. The caller must not modify the frame afterward.
 func (h *hub) send(operator types.Address, frame []byte) (sent, dropped int) {
 	h.mu.Lock()
 	list := h.subs[operator]
@@ -124,7 +125,7 @@ func (s *subscriber) add(frame []byte) (dropped int) {
 		s.pop()
 		dropped++
 	}
-	if s.hub.waiting.Add(n) > s.hub.limit { // others hold the rest
+	if s.hub.waiting.Add(n) > s.hub.limit { // other subscribers use the remaining space
 		s.hub.waiting.Add(-n)
 		return dropped + 1
 	}
@@ -136,7 +137,7 @@ func (s *subscriber) add(frame []byte) (dropped int) {
 	return dropped
 }
 
-// pop takes the oldest frame; mu is held.
+// pop removes and returns the oldest frame. The caller must hold mu.
 func (s *subscriber) pop() []byte {
 	f := s.frames[0]
 	s.frames[0] = nil
@@ -145,7 +146,7 @@ func (s *subscriber) pop() []byte {
 	return f
 }
 
-// next is the oldest frame, nil when none waits.
+// next removes and returns the oldest frame, or returns nil if the queue is empty.
 func (s *subscriber) next() []byte {
 	s.mu.Lock()
 	defer s.mu.Unlock()

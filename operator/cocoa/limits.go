@@ -9,41 +9,41 @@ import (
 	"github.com/espresso-avs/espresso/operator/httplimit"
 )
 
-// maxClients bounds the client addresses that are remembered.
+// maxClients is the number of client addresses that the rate limiter tracks.
 const maxClients = 16_384
 
 type sessionKey struct{}
 
-// withLimits counts every request against whoever sends it: an operator with a session has a budget of its own, so that
-// strangers at the same address, or behind the same proxy, take nothing from it.
+// withLimits applies the rate limits. An operator with a session has its own limit, so other clients at the same
+// address or behind the same proxy cannot use it up.
 func (s *Server) withLimits(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		now := s.now()
 		if token, ok := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer "); ok {
-			if who := s.admission.session(token); who != nil {
-				if !who.requests.AllowN(now, 1) {
-					s.answer(w, later(http.StatusTooManyRequests, TooMany, time.Second,
-						"more than %d requests per second of one operator", s.cfg.Writers.Requests))
+			if acct := s.admission.session(token); acct != nil {
+				if !acct.requests.AllowN(now, 1) {
+					s.writeError(w, retryAfter(http.StatusTooManyRequests, TooMany, time.Second,
+						"rate limit exceeded: %d requests per second per operator", s.cfg.Writers.Requests))
 					return
 				}
-				next.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), sessionKey{}, who)))
+				next.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), sessionKey{}, acct)))
 				return
 			}
 		}
 		if !s.rates.Allow(httplimit.ClientOf(r.RemoteAddr), now) {
-			s.answer(w, later(http.StatusTooManyRequests, TooMany, time.Second,
-				"more than %d requests per second of one address", s.cfg.Readers.Requests))
+			s.writeError(w, retryAfter(http.StatusTooManyRequests, TooMany, time.Second,
+				"rate limit exceeded: %d requests per second per address", s.cfg.Readers.Requests))
 			return
 		}
 		next.ServeHTTP(w, r)
 	})
 }
 
-// writer is the operator behind a request.
-func writer(r *http.Request) (*account, *refusal) {
-	if who, ok := r.Context().Value(sessionKey{}).(*account); ok {
-		return who, nil
+// writer returns the account of the request's session, or an error if there is none.
+func writer(r *http.Request) (*account, *httpError) {
+	if acct, ok := r.Context().Value(sessionKey{}).(*account); ok {
+		return acct, nil
 	}
-	return nil, refuse(http.StatusUnauthorized, NoSession,
+	return nil, newError(http.StatusUnauthorized, NoSession,
 		"no session: sign the challenge at GET /v1/challenge and post it to /v1/sessions")
 }

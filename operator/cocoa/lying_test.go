@@ -24,7 +24,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/cocoa/wire"
 )
 
-// lyingProxy stands in front of an honest relay and changes every answer about payloads.
+// lyingProxy returns a proxy for an honest relay that modifies every payload response.
 func lyingProxy(t *testing.T, honest *cocoa.Server, change func(b []byte) []byte) string {
 	t.Helper()
 	target, err := url.Parse("http://" + honest.Addr())
@@ -48,9 +48,9 @@ func lyingProxy(t *testing.T, honest *cocoa.Server, change func(b []byte) []byte
 	return s.URL
 }
 
-// The third claim in docs/tiramisu.md for Cocoa: whatever a relay answers, no wrong byte is returned; and with one
-// honest relay the right ones are.
-func TestALyingRelayNeverYieldsAWrongByte(t *testing.T) {
+// This checks claim 3 in docs/tiramisu.md for relays. The client never returns wrong data, and returns the right data
+// if one relay is honest.
+func TestClientNeverReturnsDataFromLyingRelay(t *testing.T) {
 	w := newFixture(t, 10, 20, 30, 40)
 	honest, _ := w.relay(config(t.TempDir()))
 	p, other := w.payload(0, 9_000), w.payload(0, 9_000)
@@ -68,11 +68,11 @@ func TestALyingRelayNeverYieldsAWrongByte(t *testing.T) {
 		"other proof":   func([]byte) []byte { return proofOfOther },
 		"empty payload": func([]byte) []byte { return wire.EncodeDocument(&wire.Document{}) },
 		"huge table":    func(b []byte) []byte { binary.BigEndian.PutUint32(b[1:], 1<<31); return b },
-		// of the first row: bound by the commitment through the table's hash
+		// The first row's count is covered by the commitment through the table's hash.
 		"another count": func(b []byte) []byte { b[20]++; return b },
 	}
 	size := len(wire.EncodeDocument(p.doc))
-	for at := 0; at < size; at += 1 + size/61 { // a flipped bit in every part: version, table, payload, proof
+	for at := 0; at < size; at += 1 + size/61 { // flip a bit in the version, table, payload and proof
 		lies["flip at "+strconv.Itoa(at)] = func(b []byte) []byte { b[min(at, len(b)-1)] ^= 1 << (at % 8); return b }
 	}
 	for name, lie := range lies {
@@ -99,9 +99,8 @@ func TestALyingRelayNeverYieldsAWrongByte(t *testing.T) {
 	}
 }
 
-// The client as the data layer's relay: what was put is got again, byte by byte; what is not there is unavailable; and
-// a liar in front is passed over.
-func TestTheDataLayersRelay(t *testing.T) {
+// Get returns exactly what Put uploaded, reports missing data as unavailable, and skips a dishonest relay.
+func TestClientImplementsAvailabilityRelay(t *testing.T) {
 	w := newFixture(t, 10, 20, 30, 40)
 	honest, _ := w.relay(config(t.TempDir()))
 	p := w.payload(1, 9_000)
@@ -124,7 +123,7 @@ func TestTheDataLayersRelay(t *testing.T) {
 	}
 }
 
-// frameServer is a relay that pushes the frames it is given, one to a connection.
+// frameServer is a relay that pushes the given frames, one per connection.
 type frameServer struct {
 	*httptest.Server
 	frames  chan []byte
@@ -146,7 +145,7 @@ func newFrameServer(t *testing.T) *frameServer {
 			case b := <-s.frames:
 				_, _ = rw.Write(append([]byte{wire.Version}, b...))
 				_ = http.NewResponseController(rw).Flush()
-				<-r.Context().Done() // the client must cut, or this frame was taken for good
+				<-r.Context().Done() // the client must disconnect, or it has accepted the frame
 			case <-r.Context().Done():
 			}
 		}
@@ -155,8 +154,8 @@ func newFrameServer(t *testing.T) *frameServer {
 	return s
 }
 
-// spoiledFrames are a share's frame with wrong lengths, kinds and sizes, and with a bit flipped in each of its parts:
-// commitment, size, table, share's head, shards, proof.
+// spoiledFrames returns variants of a share frame with wrong lengths, kinds and sizes. Others have a bit flipped in the
+// commitment, size, table hash, share header, shards or proof.
 func spoiledFrames(frame []byte, shareSize int) [][]byte {
 	spoil := func(f func(b []byte)) []byte {
 		b := bytes.Clone(frame)
@@ -178,8 +177,8 @@ func spoiledFrames(frame []byte, shareSize int) [][]byte {
 	return lies
 }
 
-// A relay that changes what it pushes: no unverified share reaches the sink, and the channel is closed on it.
-func TestALyingPushYieldsNoShare(t *testing.T) {
+// If a relay modifies a pushed share, the share is not accepted and the stream is closed.
+func TestSubscribeRejectsCorruptedShares(t *testing.T) {
 	w := newFixture(t, 10, 20, 30, 40)
 	honest, _ := w.relay(config(t.TempDir()))
 	p := w.payload(0, 9_000)
@@ -208,9 +207,9 @@ func TestALyingPushYieldsNoShare(t *testing.T) {
 	}
 }
 
-// A relay that takes connections and never answers costs the hedge, and no more: patience is a minute here, and the
-// read returns all the same.
-func TestADeadRelayCostsTheHedge(t *testing.T) {
+// A relay that accepts connections and never responds only delays a read by the hedge delay, not by the one-minute
+// timeout.
+func TestClientHedgesAroundHangingRelay(t *testing.T) {
 	w := newFixture(t, 10, 20, 30, 40)
 	honest, _ := w.relay(config(t.TempDir()))
 	dead, err := net.Listen("tcp", "127.0.0.1:0")
@@ -223,7 +222,7 @@ func TestADeadRelayCostsTheHedge(t *testing.T) {
 	p := w.payload(0, 9_000)
 	c := w.client(1, "http://"+gone.Addr().String(), "http://"+dead.Addr().String(), honest.URL())
 	must(t, w.client(0, honest.URL()).Upload(t.Context(), 0, p.claim.Commitment, p.doc))
-	ctx, cancel := context.WithTimeout(t.Context(), patience/2)
+	ctx, cancel := context.WithTimeout(t.Context(), timeout/2)
 	defer cancel()
 	if _, err := c.Document(ctx, 0, p.claim, nil); err != nil {
 		t.Fatal(err)
@@ -231,7 +230,7 @@ func TestADeadRelayCostsTheHedge(t *testing.T) {
 	if up, _ := c.Up(); up != 1 {
 		t.Errorf("%d relays are asked next, want the one that answered", up)
 	}
-	w.clock.add(patience)
+	w.clock.add(timeout)
 	if up, _ := c.Up(); up != 3 {
 		t.Errorf("%d relays after their rest: they must come back on their own", up)
 	}
@@ -243,6 +242,6 @@ func TestADeadRelayCostsTheHedge(t *testing.T) {
 	if _, err := none.Document(ctx, 0, p.claim, nil); !errors.Is(err, client.ErrNoRelay) {
 		t.Errorf("while it rests: %v, want ErrNoRelay at once", err)
 	}
-	// the next one takes it
+	// The second relay accepts the upload.
 	must(t, w.client(0, "http://"+gone.Addr().String(), honest.URL()).Upload(ctx, 0, p.claim.Commitment, p.doc))
 }

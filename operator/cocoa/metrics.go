@@ -8,7 +8,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/build"
 )
 
-// metrics count what the relay does.
+// metrics holds the relay's Prometheus counters.
 type metrics struct {
 	refused     *prometheus.CounterVec
 	logins      prometheus.Counter
@@ -34,27 +34,27 @@ func newMetrics(reg prometheus.Registerer,
 	m := &metrics{
 		refused: prometheus.NewCounterVec(prometheus.CounterOpts{Namespace: "espresso", Subsystem: "cocoa",
 			Name: "refused_total",
-			Help: "Requests refused, by reason (docs/reasons.md)."}, []string{"reason"}),
+			Help: "Rejected requests, by reason (docs/reasons.md)."}, []string{"reason"}),
 		logins:      counter("logins_total", "Sessions opened."),
-		uploads:     counter("uploads_total", "Payloads taken, encoded and pushed."),
-		uploadBytes: counter("upload_bytes_total", "Bytes of the documents taken."),
-		downloads:   counter("downloads_total", "Documents and namespaces served, whole or in part."),
+		uploads:     counter("uploads_total", "Payloads accepted, encoded and pushed."),
+		uploadBytes: counter("upload_bytes_total", "Total size of accepted uploads, in bytes."),
+		downloads:   counter("downloads_total", "Payload and namespace downloads, including partial ones."),
 		proposals:   counter("proposals_total", "Proposals relayed."),
 		pushed:      counter("frames_total", "Frames queued for subscribers."),
-		dropped:     counter("frames_dropped_total", "Frames that a subscriber was too slow for."),
+		dropped:     counter("frames_dropped_total", "Frames dropped because a subscriber was too slow."),
 		pushedBytes: counter("pushed_bytes_total", "Bytes written to subscribers."),
 	}
 	for _, c := range []prometheus.Collector{
 		m.refused, m.logins, m.uploads, m.uploadBytes, m.downloads, m.proposals, m.pushed, m.dropped, m.pushedBytes,
 		build.Metric(),
-		gauge("stored_payloads", "Documents on disk.", func() float64 { n, _ := stored(); return float64(n) }),
-		gauge("stored_bytes", "Bytes of the documents on disk.", func() float64 {
+		gauge("stored_payloads", "Payloads in the disk cache.", func() float64 { n, _ := stored(); return float64(n) }),
+		gauge("stored_bytes", "Size of the disk cache, in bytes.", func() float64 {
 			_, b := stored()
 			return float64(b)
 		}),
-		gauge("receiving", "Uploads on their way.", func() float64 { return float64(receiving()) }),
-		gauge("subscribers", "Open streams.", func() float64 { n, _ := subscribed(); return float64(n) }),
-		gauge("queued_bytes", "Bytes that wait for subscribers.", func() float64 {
+		gauge("receiving", "Uploads in progress.", func() float64 { return float64(receiving()) }),
+		gauge("subscribers", "Open push streams.", func() float64 { n, _ := subscribed(); return float64(n) }),
+		gauge("queued_bytes", "Bytes queued for subscribers.", func() float64 {
 			_, b := subscribed()
 			return float64(b)
 		}),

@@ -9,64 +9,64 @@ import (
 	"github.com/espresso-avs/espresso/operator/cocoa/wire"
 )
 
-// Reason says in one word why a request was refused. It stands in the answer and is a metric label.
+// Reason is a code for why a request was rejected. It appears in the response and is a metric label.
 type Reason string
 
-// The reasons.
+// These are the relay's reason codes.
 const (
-	BadRequest Reason = "cocoa_request"    // the path, a parameter or the body cannot be read
-	NotFound   Reason = "cocoa_not_found"  // the relay does not have it, or no longer
-	Oversize   Reason = "cocoa_oversize"   // longer than this relay takes
-	NoLength   Reason = "cocoa_no_length"  // an upload must say its length
-	WrongData  Reason = "cocoa_commitment" // the uploaded payload has another commitment in this epoch
-	// the namespace table is not ascending, not contiguous, or does not end at the payload's length
+	BadRequest Reason = "cocoa_request"    // The path, a parameter or the body is invalid.
+	NotFound   Reason = "cocoa_not_found"  // The relay does not have the payload, or has evicted it.
+	Oversize   Reason = "cocoa_oversize"   // The upload exceeds the relay's size limit.
+	NoLength   Reason = "cocoa_no_length"  // The upload has no Content-Length header.
+	WrongData  Reason = "cocoa_commitment" // The payload has a different commitment in this epoch.
+	// The namespace table is unsorted, has gaps, or does not end at the payload size.
 	BadTable  Reason = "cocoa_table"
-	NoSession Reason = "cocoa_session" // no token, or one that is over: log in again
-	// the proof of the stake-table key does not verify, is out of date or was used before
-	BadProof        Reason = "cocoa_proof"
-	NotMember       Reason = "cocoa_not_member" // the operator is not in the epoch's stake table
-	UnknownEpoch    Reason = "cocoa_epoch"      // the relay does not know the epoch's stake table (yet)
-	BadProposal     Reason = "cocoa_proposal"   // no proposal of this epoch that its writer signed
-	TooMany         Reason = "cocoa_rate"       // above this client's or writer's budget: come again later
-	Busy            Reason = "cocoa_busy"       // the relay has too much to do: come again later, or ask another one
-	TooSlow         Reason = "cocoa_slow"       // the upload did not arrive in time
-	internalTrouble Reason = "cocoa_broken"     // a fault of the relay or its disk
+	NoSession Reason = "cocoa_session" // The session token is missing or has expired. Log in again.
+	// The login signature is invalid, has expired or was already used.
+	BadProof       Reason = "cocoa_proof"
+	NotMember      Reason = "cocoa_not_member" // The operator is not in the epoch's stake table.
+	UnknownEpoch   Reason = "cocoa_epoch"      // The relay does not have the epoch's stake table yet.
+	BadProposal    Reason = "cocoa_proposal"   // The body is not a proposal that the sender signed for this epoch.
+	TooMany        Reason = "cocoa_rate"       // The client or operator exceeded its rate limit. Retry later.
+	Busy           Reason = "cocoa_busy"       // The relay is overloaded. Retry later, or use another relay.
+	TooSlow        Reason = "cocoa_slow"       // The upload timed out.
+	reasonInternal Reason = "cocoa_broken"     // The relay or its disk had an internal error.
 )
 
-// refusal is an answer that is not what was asked for.
-type refusal struct {
-	status int
-	reason Reason
-	detail error
-	after  time.Duration // when to come again
-	fault  bool          // someone must look
+// httpError is an error with the HTTP response that reports it.
+type httpError struct {
+	status   int
+	reason   Reason
+	detail   error
+	after    time.Duration // value of the Retry-After header
+	internal bool          // an internal error, which is logged and not shown to the client
 }
 
-func (r *refusal) Error() string { return fmt.Sprintf("%s: %v", r.reason, r.detail) }
+func (h *httpError) Error() string { return fmt.Sprintf("%s: %v", h.reason, h.detail) }
 
-// Unwrap gives the cause.
-func (r *refusal) Unwrap() error { return r.detail }
+// Unwrap returns the underlying error.
+func (h *httpError) Unwrap() error { return h.detail }
 
-func refuse(status int, reason Reason, format string, args ...any) *refusal {
-	return &refusal{status: status, reason: reason, detail: fmt.Errorf(format, args...)}
+func newError(status int, reason Reason, format string, args ...any) *httpError {
+	return &httpError{status: status, reason: reason, detail: fmt.Errorf(format, args...)}
 }
 
-func later(status int, reason Reason, after time.Duration, format string, args ...any) *refusal {
-	r := refuse(status, reason, format, args...)
+func retryAfter(status int, reason Reason, after time.Duration, format string, args ...any) *httpError {
+	r := newError(status, reason, format, args...)
 	r.after = max(after, time.Second)
 	return r
 }
 
-func broken(err error) *refusal {
-	return &refusal{status: http.StatusInternalServerError, reason: internalTrouble, detail: err, fault: true}
+func internalError(err error) *httpError {
+	return &httpError{status: http.StatusInternalServerError, reason: reasonInternal, detail: err, internal: true}
 }
 
-// answer tells a client why not.
-func (s *Server) answer(w http.ResponseWriter, ref *refusal) {
+// writeError sends an error response and counts it in the metrics.
+func (s *Server) writeError(w http.ResponseWriter, ref *httpError) {
 	s.metrics.refused.WithLabelValues(string(ref.reason)).Inc()
 	text := ref.detail.Error()
-	if ref.fault {
-		s.log.Error().Err(ref.detail).Str("reason", string(ref.reason)).Msg("request")
+	if ref.internal {
+		s.log.Error().Err(ref.detail).Str("reason", string(ref.reason)).Msg("relay request failed")
 		text = "see the relay's log"
 	}
 	if ref.after > 0 {

@@ -13,9 +13,9 @@ import (
 	"github.com/espresso-avs/espresso/operator/cocoa/wire"
 )
 
-// One upload, and every subscribed operator of the epoch has its own share, in epoch 1 as in epoch 0; everybody reads
-// the document and its namespaces.
-func TestOneUploadReachesEveryOperator(t *testing.T) {
+// After one upload, every subscribed operator has its share, in both epochs. Any client can read the payload and its
+// namespaces.
+func TestUploadReachesEveryOperator(t *testing.T) {
 	w := newFixture(t, 10, 20, 30, 40)
 	s, _ := w.relay(config(t.TempDir()))
 	var sinks []*pushReceiver
@@ -44,7 +44,7 @@ func TestOneUploadReachesEveryOperator(t *testing.T) {
 				t.Errorf("namespace %d: %v", id, err)
 			}
 		}
-		must(t, leader.Upload(t.Context(), e, p.claim.Commitment, p.doc)) // again: known, and not pushed twice
+		must(t, leader.Upload(t.Context(), e, p.claim.Commitment, p.doc)) // a repeated upload is not pushed again
 	}
 	for _, sink := range sinks {
 		if len(sink.shares) != 0 {
@@ -102,8 +102,8 @@ func TestRangesAndCaching(t *testing.T) {
 	}
 }
 
-// Everything that is not what it says is refused before it is kept or pushed.
-func TestUploadsAreCheckedWhole(t *testing.T) {
+// An invalid upload is rejected before it is stored or pushed.
+func TestUploadRejectsInvalidPayloads(t *testing.T) {
 	w := newFixture(t, 1, 1, 1, 1)
 	s, _ := w.relay(config(t.TempDir()))
 	p, other := w.payload(0, 30_000), w.payload(0, 30_000)
@@ -136,7 +136,7 @@ func TestUploadsAreCheckedWhole(t *testing.T) {
 			t.Errorf("%s: status %d, %s, want %d, %s", name, answer.StatusCode, got, c.status, c.reason)
 		}
 	}
-	// chunked: no length
+	// A chunked upload has no Content-Length.
 	answer, body := do(t, http.MethodPut, s.URL()+p.path()+"?epoch=0", struct{ *bytes.Reader }{bytes.NewReader(raw)},
 		session)
 	if answer.StatusCode != http.StatusLengthRequired || reason(t, body) != cocoa.NoLength {
@@ -154,13 +154,13 @@ func TestUploadsAreCheckedWhole(t *testing.T) {
 	}
 }
 
-// What was used the longest ago goes first; what is in the cache is there after a restart, and a relay that lost its
-// disk is just empty.
-func TestTheShelfIsBoundedAndSurvivesARestart(t *testing.T) {
+// The least recently used payloads are evicted first, and the rest survive a restart. A relay that lost its disk starts
+// empty.
+func TestDiskCacheIsBoundedAndSurvivesRestart(t *testing.T) {
 	w := newFixture(t, 1, 1, 1, 1)
 	cfg := config(t.TempDir())
 	cfg.MaxPayload = 40_000
-	cfg.Storage.DiskBytes = 2*wire.MaxDocument(cfg.MaxPayload) + 1 // a bit above 600,000: room for 15 of these
+	cfg.Storage.DiskBytes = 2*wire.MaxDocument(cfg.MaxPayload) + 1 // just over 600,000 bytes, which fits 15 payloads
 	cfg.Storage.HotBytes = 0
 	s, stop := w.relay(cfg)
 	leader := w.client(0, s.URL())

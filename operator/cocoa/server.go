@@ -23,29 +23,30 @@ import (
 	"github.com/espresso-avs/espresso/operator/httplimit"
 )
 
-// Tables knows the stake tables: who may write, and whose shares are whose. It must not wait for the network.
+// Tables provides the stake tables, which determine the operators that may upload and their shares. Committee must not
+// block on the network.
 type Tables interface {
 	Committee(types.Epoch) (*committee.Committee, bool)
 }
 
-// Deps is what a relay is given.
+// Deps holds the dependencies of a relay.
 type Deps struct {
 	Domain  types.Domain
 	Tables  Tables
 	Now     func() time.Time
 	Log     zerolog.Logger
-	Metrics *prometheus.Registry // shown at /metrics; nil: one of its own
+	Metrics *prometheus.Registry // served at /metrics, or nil to create a new registry
 	// Health returns the problems of Tables. If there are any, /healthz returns 503. It may be nil.
 	Health func() []schema.CheckReason
 }
 
-// shutdownGrace is for answers under way when the relay stops.
+// shutdownGrace is how long requests in progress may continue when the relay stops.
 const shutdownGrace = 2 * time.Second
 
-// maxProofs is how many namespace proofs are made at once, each with its document in memory.
+// maxProofs is the number of namespace proofs that are built concurrently. Each needs its document in memory.
 const maxProofs = 4
 
-// Server is a relay. Make it with New.
+// Server is a Cocoa relay. Create one with New.
 type Server struct {
 	cfg       Config
 	url       string
@@ -59,16 +60,17 @@ type Server struct {
 	codes     *codes
 	admission *admission
 	hub       *hub
-	rates     *httplimit.Rates // of client addresses without a session
+	rates     *httplimit.Rates // for clients without a session
 	metrics   *metrics
 	handler   http.Handler
 
 	uploads *uploadSlots
-	proving chan struct{}     // one token per namespace proof in the making
-	unread  *httplimit.Unread // namespace proofs on their way
+	proving chan struct{}     // one token per namespace proof being built
+	unread  *httplimit.Unread // limits the memory of proofs being sent
 }
 
-// New opens the cache and listens.
+// New validates cfg, opens the disk cache and starts listening. Call Run to serve requests, or Close to release the
+// port.
 func New(cfg Config, deps Deps) (*Server, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, fmt.Errorf("cocoa:\n%w", err)
@@ -111,10 +113,10 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	return s, nil
 }
 
-// URL is what operators call this relay.
+// URL returns the relay's public URL in canonical form.
 func (s *Server) URL() string { return s.url }
 
-// Addr is where it listens.
+// Addr returns the address that the relay listens on.
 func (s *Server) Addr() string { return s.listener.Addr().String() }
 
 func (s *Server) mux(reg *prometheus.Registry, check health.Check) http.Handler {
@@ -122,16 +124,17 @@ func (s *Server) mux(reg *prometheus.Registry, check health.Check) http.Handler 
 	mux.HandleFunc("GET "+wire.PathChallenge, s.challenge)
 	mux.HandleFunc("POST "+wire.PathSessions, s.login)
 	mux.HandleFunc("PUT "+wire.PathPayloads+"{commitment}", s.upload)
-	silence := s.cfg.Time.patience(httplimit.ProgressPart)
-	mux.Handle("GET "+wire.PathPayloads+"{commitment}", httplimit.BoundSilence(http.HandlerFunc(s.download), silence))
+	progressTimeout := s.cfg.Time.timeout(httplimit.ProgressPart)
+	mux.Handle("GET "+wire.PathPayloads+"{commitment}", httplimit.BoundSilence(http.HandlerFunc(s.download),
+		progressTimeout))
 	mux.Handle("GET "+wire.PathPayloads+"{commitment}/namespaces/{id}",
-		httplimit.BoundSilence(http.HandlerFunc(s.namespace), silence))
+		httplimit.BoundSilence(http.HandlerFunc(s.namespace), progressTimeout))
 	mux.HandleFunc("POST "+wire.PathProposals, s.proposal)
 	mux.HandleFunc("GET "+wire.PathStream, s.stream)
 	mux.Handle("GET "+wire.PathHealth, check)
 	mux.Handle("GET "+wire.PathMetrics, promhttp.HandlerFor(reg, promhttp.HandlerOpts{}))
 	mux.HandleFunc("/", func(w http.ResponseWriter, _ *http.Request) {
-		s.answer(w, refuse(http.StatusNotFound, NotFound, "no such path; docs/cocoa.md lists them"))
+		s.writeError(w, newError(http.StatusNotFound, NotFound, "no such path; see docs/cocoa.md for the routes"))
 	})
 	return mux
 }
@@ -153,7 +156,7 @@ func (s *Server) Run(ctx context.Context) error {
 	return nil
 }
 
-// Close lets the listener go, for a server that never ran.
+// Close closes the listener of a server whose Run method was never called.
 func (s *Server) Close() error {
 	if err := s.listener.Close(); !errors.Is(err, net.ErrClosed) {
 		return err
@@ -161,8 +164,8 @@ func (s *Server) Close() error {
 	return nil
 }
 
-// writeJSON answers with what no cache may keep.
+// writeJSON sends a JSON response that must not be cached.
 func writeJSON(w http.ResponseWriter, status int, v any) {
 	w.Header().Set("Cache-Control", "no-store")
-	_ = httpjson.Write(w, status, v) // plain structs, which encode
+	_ = httpjson.Write(w, status, v) // encoding these types cannot fail
 }

@@ -9,9 +9,9 @@ import (
 	"github.com/espresso-avs/espresso/operator/cocoa/wire"
 )
 
-// Two copies of one proof may pass the pairing side by side; the second to arrive at the sessions gets none. Old
-// sessions of an operator make room.
-func TestAChallengeIsSpentOnce(t *testing.T) {
+// Two copies of a login can pass the signature check concurrently, but only the first gets a session. An operator's old
+// sessions are evicted.
+func TestAdmissionUsesChallengeOnce(t *testing.T) {
 	cfg, now := DefaultConfig(), time.Unix(1_700_000_000, 0)
 	g, err := newAdmission("http://relay", types.Domain{}, nil, func() time.Time { return now }, &cfg)
 	if err != nil {
@@ -20,11 +20,11 @@ func TestAChallengeIsSpentOnce(t *testing.T) {
 	var first string
 	for i := range maxSessions + 1 {
 		l := &wire.Login{Operator: types.Address{1}, Challenge: types.Hash{byte(i)}}
-		token, _, err := g.open(l, now.Add(sessionLife))
+		token, _, err := g.open(l, now.Add(sessionLifetime))
 		if err != nil || g.session(token) == nil {
 			t.Fatalf("session %d: %v", i, err)
 		}
-		if _, _, err := g.open(l, now.Add(sessionLife)); !errors.Is(err, errReplay) {
+		if _, _, err := g.open(l, now.Add(sessionLifetime)); !errors.Is(err, errReplay) {
 			t.Fatalf("the same challenge again: %v", err)
 		}
 		if i == 0 {

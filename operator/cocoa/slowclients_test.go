@@ -21,13 +21,13 @@ import (
 	"github.com/espresso-avs/espresso/operator/cocoa/wire"
 )
 
-// dial opens a bare connection to a relay.
+// dial opens a raw TCP connection to a relay.
 func dial(t *testing.T, s *cocoa.Server) net.Conn {
 	t.Helper()
 	c, err := new(net.Dialer).DialContext(t.Context(), "tcp", s.Addr())
 	must(t, err)
 	t.Cleanup(func() { _ = c.Close() })
-	must(t, c.SetDeadline(time.Now().Add(patience)))
+	must(t, c.SetDeadline(time.Now().Add(timeout)))
 	return c
 }
 
@@ -39,8 +39,8 @@ func cut(t *testing.T, c net.Conn) {
 	}
 }
 
-// Slow loris: a header, an upload and a reader that do not come forward are cut, and take no upload's place for longer.
-func TestSlowClientsAreCut(t *testing.T) {
+// Clients that stall while sending a header or an upload, or while reading, are disconnected and release their slots.
+func TestRelayDisconnectsSlowClients(t *testing.T) {
 	w := newFixture(t, 1, 1, 1, 1)
 	cfg := config(t.TempDir())
 	cfg.Time = cocoa.Time{Header: 100 * time.Millisecond, Request: 100 * time.Millisecond, MinSpeed: 1 << 30,
@@ -55,7 +55,7 @@ func TestSlowClientsAreCut(t *testing.T) {
 
 	p, token := w.payload(0, 30_000), w.token(s, 0)["Authorization"]
 	raw := wire.EncodeDocument(p.doc)
-	for range 3 { // each finds the place free again
+	for range 3 { // each upload finds the slot free again
 		upload := dial(t, s)
 		_, err = fmt.Fprintf(upload,
 			"PUT %s?epoch=0 HTTP/1.1\r\nHost: x\r\nAuthorization: %s\r\nContent-Length: %d\r\n\r\n%s", p.path(), token,
@@ -75,7 +75,7 @@ func TestSlowClientsAreCut(t *testing.T) {
 	must(t, err)
 	until(t, "a subscriber", func() bool { return gauge(t, s, "espresso_cocoa_subscribers") == "1" })
 	leader := w.client(0, s.URL())
-	until(t, "the subscriber that does not read is cut", func() bool { // once the sockets' buffers are full
+	until(t, "the subscriber that does not read is cut", func() bool { // once the socket buffers are full
 		w.clock.add(time.Second)
 		p := w.payload(0, 1_000_000)
 		if err := leader.Upload(t.Context(), 0, p.claim.Commitment, p.doc); err != nil {
@@ -88,8 +88,8 @@ func TestSlowClientsAreCut(t *testing.T) {
 	}
 }
 
-// Connections above the bound are cut at once, and those that close make room.
-func TestConnectionsAreCounted(t *testing.T) {
+// Connections above the limit are closed immediately, and closed ones free up capacity.
+func TestRelayLimitsConnections(t *testing.T) {
 	w := newFixture(t, 1, 1, 1, 1)
 	cfg := config(t.TempDir())
 	cfg.Readers.Connections = 3
@@ -115,9 +115,8 @@ func TestConnectionsAreCounted(t *testing.T) {
 	})
 }
 
-// A relay stops and starts again, on another disk and with other sessions: its clients subscribe and upload again by
-// themselves.
-func TestClientsComeBackOnTheirOwn(t *testing.T) {
+// After a relay restarts with an empty disk and no sessions, its clients subscribe and upload again automatically.
+func TestClientReconnectsAfterRelayRestart(t *testing.T) {
 	w := newFixture(t, 1, 1, 1, 1)
 	cfg := config(t.TempDir())
 	s, stop := w.relay(cfg)
@@ -130,7 +129,7 @@ func TestClientsComeBackOnTheirOwn(t *testing.T) {
 		})
 		p := w.payload(1, 5_000)
 		until(t, "an upload", func() bool {
-			w.clock.add(time.Minute) // over its rest
+			w.clock.add(time.Minute) // end the backoff
 			return leader.Upload(t.Context(), 1, p.claim.Commitment, p.doc) == nil
 		})
 		if got := wait(t, sink.shares); got.Claim != p.claim {
@@ -142,8 +141,8 @@ func TestClientsComeBackOnTheirOwn(t *testing.T) {
 	}
 }
 
-// A node in no stake table reads, and its attempts to subscribe and to write are not held against the relay.
-func TestAnObserverReads(t *testing.T) {
+// A node without stake can read. Its failures to subscribe or upload are not held against the relay.
+func TestClientReadsWithoutStake(t *testing.T) {
 	w := newFixture(t, 1, 1, 1, 1)
 	s, _ := w.relay(config(t.TempDir()))
 	p := w.payload(0, 5_000)
@@ -170,8 +169,8 @@ func TestAnObserverReads(t *testing.T) {
 	}
 }
 
-// A relay that forgot its sessions gets a new login and then the upload, in one call.
-func TestALostSessionIsRenewedAtOnce(t *testing.T) {
+// If the relay has lost the session, one call logs in again and repeats the upload.
+func TestClientRenewsLostSession(t *testing.T) {
 	w := newFixture(t, 1, 1, 1, 1)
 	cfg := config(t.TempDir())
 	s, stop := w.relay(cfg)
@@ -182,15 +181,15 @@ func TestALostSessionIsRenewedAtOnce(t *testing.T) {
 	cfg.Listen = s.Addr()
 	_, _ = w.relay(cfg)
 	until(t, "the relay is back", func() bool {
-		w.clock.add(time.Second) // over a rest, if it was asked too early; far from the session's end
+		w.clock.add(time.Second) // ends any backoff, but not the session
 		_, err := leader.Document(t.Context(), 0, p.claim, nil)
 		return err == nil
 	})
 	must(t, leader.Upload(t.Context(), 0, next.claim.Commitment, next.doc))
 }
 
-// A leader's proposal goes to every subscriber of its epoch; what its leader did not sign goes nowhere.
-func TestProposalsAreRelayedWhenTheirLeaderSigned(t *testing.T) {
+// A proposal is pushed to every subscriber of its epoch, but only if its proposer signed it.
+func TestRelayForwardsOnlySignedProposals(t *testing.T) {
 	w := newFixture(t, 1, 1, 1, 1)
 	s, _ := w.relay(config(t.TempDir()))
 	var sinks []*pushReceiver
@@ -232,7 +231,7 @@ func TestProposalsAreRelayedWhenTheirLeaderSigned(t *testing.T) {
 	}
 }
 
-// stalledClient is a client that reads nothing until it is let go.
+// stalledClient is a client that reads nothing until it is released.
 type stalledClient struct {
 	*httptest.ResponseRecorder
 	asked chan<- struct{}
@@ -242,14 +241,13 @@ type stalledClient struct {
 func (s stalledClient) Write(b []byte) (int, error) {
 	select {
 	case s.asked <- struct{}{}:
-	default: // more than the test waits for
+	default: // the test is not waiting for any more
 	}
 	<-s.free
 	return len(b), nil
 }
 
-// Who asks for proofs and does not read them keeps nobody else from theirs.
-func TestSlowReadersHoldUpNoProof(t *testing.T) {
+func TestSlowReadersDoNotBlockProofs(t *testing.T) {
 	w := newFixture(t, 1, 1, 1, 1)
 	s, _ := w.relay(config(t.TempDir()))
 	p := w.payload(0, 30_000)
@@ -269,7 +267,7 @@ func TestSlowReadersHoldUpNoProof(t *testing.T) {
 	for range 4 {
 		wait(t, asked)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), patience/4)
+	ctx, cancel := context.WithTimeout(t.Context(), timeout/4)
 	defer cancel()
 	out := httptest.NewRecorder()
 	if ask(ctx, "192.0.2.2:1000", out); out.Body.Len() < 1000 {
@@ -279,9 +277,9 @@ func TestSlowReadersHoldUpNoProof(t *testing.T) {
 	group.Wait()
 }
 
-// Operators that hold every place with uploads that hardly move give one up to whoever has none, and are not taken
-// again for a while.
-func TestSlowUploadersKeepNobodyOut(t *testing.T) {
+// If slow uploads occupy all slots, one is displaced in favor of an operator that has none, and its sender is banned
+// for a while.
+func TestSlowUploadsAreDisplaced(t *testing.T) {
 	w := newFixture(t, 1, 1, 1, 1)
 	cfg := config(t.TempDir())
 	cfg.Storage.Uploads, cfg.Writers.Uploads = 4, 2

@@ -8,25 +8,26 @@ import (
 	"github.com/espresso-avs/espresso/operator/cocoa/wire"
 )
 
-// stream is the push channel: GET /v1/stream with a session, one chunked answer that lasts. Frames go out as soon as
-// they are there; a beat shows that both sides live. A subscriber that does not read at the least speed is cut.
+// stream handles GET /v1/stream, the push stream, which is one long chunked response and requires a session. Frames are
+// sent immediately, and heartbeats show that the connection is alive. A subscriber that reads below the minimum speed
+// is disconnected.
 func (s *Server) stream(w http.ResponseWriter, r *http.Request) {
-	who, ref := writer(r)
+	acct, ref := writer(r)
 	if ref != nil {
-		s.answer(w, ref)
+		s.writeError(w, ref)
 		return
 	}
 	out := &deadlineWriter{w: w, control: http.NewResponseController(w), time: &s.cfg.Time}
 	if err := out.control.SetReadDeadline(time.Time{}); err != nil && !errors.Is(err, http.ErrNotSupported) {
-		s.answer(w, broken(err))
+		s.writeError(w, internalError(err))
 		return
 	}
-	sub := s.hub.subscribe(who.operator)
-	defer s.hub.unsubscribe(who.operator, sub)
+	sub := s.hub.subscribe(acct.operator)
+	defer s.hub.unsubscribe(acct.operator, sub)
 	h := w.Header()
 	h.Set("Content-Type", wire.MediaType)
 	h.Set("Cache-Control", "no-store")
-	h.Set("X-Accel-Buffering", "no") // nginx passes frames on at once
+	h.Set("X-Accel-Buffering", "no") // disables buffering in nginx
 	if out.write([]byte{wire.Version}) != nil || out.flush() != nil {
 		return
 	}
@@ -57,32 +58,32 @@ func (s *Server) stream(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// deadlineWriter writes under deadlines.
+// deadlineWriter sets a write deadline that depends on the size of each write.
 type deadlineWriter struct {
 	w       http.ResponseWriter
 	control *http.ResponseController
 	time    *Time
 }
 
-func (p *deadlineWriter) deadline(n int) error {
-	err := p.control.SetWriteDeadline(time.Now().Add(p.time.patience(int64(n)))) // the socket's clock
+func (d *deadlineWriter) deadline(n int) error {
+	err := d.control.SetWriteDeadline(time.Now().Add(d.time.timeout(int64(n)))) // socket deadlines use the real clock
 	if errors.Is(err, http.ErrNotSupported) {
 		return nil
 	}
 	return err
 }
 
-func (p *deadlineWriter) write(b []byte) error {
-	if err := p.deadline(len(b)); err != nil {
+func (d *deadlineWriter) write(b []byte) error {
+	if err := d.deadline(len(b)); err != nil {
 		return err
 	}
-	_, err := p.w.Write(b)
+	_, err := d.w.Write(b)
 	return err
 }
 
-func (p *deadlineWriter) flush() error {
-	if err := p.deadline(0); err != nil {
+func (d *deadlineWriter) flush() error {
+	if err := d.deadline(0); err != nil {
 		return err
 	}
-	return p.control.Flush()
+	return d.control.Flush()
 }

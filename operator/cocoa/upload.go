@@ -18,65 +18,65 @@ import (
 	"github.com/espresso-avs/espresso/operator/cocoa/wire"
 )
 
-// upload takes a document from an operator of the epoch, whose committee gives the code: PUT
-// /v1/payloads/{commitment}?epoch=7. It answers when the payload was encoded again, has this commitment, and its shares
-// wait for the subscribers.
+// upload handles PUT /v1/payloads/{commitment}?epoch=7 from an operator of that epoch. It responds after it has encoded
+// the payload for the epoch's committee, checked the commitment and queued the shares for the subscribers.
 func (s *Server) upload(w http.ResponseWriter, r *http.Request) {
-	commitment, com, who, ref := s.uploadRequest(r)
+	commitment, com, acct, ref := s.uploadRequest(r)
 	if ref == nil {
-		ref = s.receiveUpload(w, r, commitment, com, who)
+		ref = s.receiveUpload(w, r, commitment, com, acct)
 	}
 	if ref != nil {
-		s.answer(w, ref)
+		s.writeError(w, ref)
 	}
 }
 
-// uploadRequest reads an upload's path and finds its writer and committee.
-func (s *Server) uploadRequest(r *http.Request) (types.Hash, *committee.Committee, *account, *refusal) {
-	who, ref := writer(r)
+// uploadRequest parses an upload's URL, and looks up its sender and committee.
+func (s *Server) uploadRequest(r *http.Request) (types.Hash, *committee.Committee, *account, *httpError) {
+	acct, ref := writer(r)
 	if ref != nil {
 		return types.Hash{}, nil, nil, ref
 	}
 	var commitment types.Hash
 	if err := commitment.UnmarshalText([]byte(r.PathValue("commitment"))); err != nil {
-		return types.Hash{}, nil, nil, refuse(http.StatusBadRequest, BadRequest, "read commitment: %w", err)
+		return types.Hash{}, nil, nil, newError(http.StatusBadRequest, BadRequest, "read commitment: %w", err)
 	}
-	com, ref := s.member(r, who)
-	return commitment, com, who, ref
+	com, ref := s.member(r, acct)
+	return commitment, com, acct, ref
 }
 
-// member finds the committee of the epoch in the query, which must have the writer.
-func (s *Server) member(r *http.Request, who *account) (*committee.Committee, *refusal) {
+// member returns the committee of the epoch in the query, or an error if the operator is not in it.
+func (s *Server) member(r *http.Request, acct *account) (*committee.Committee, *httpError) {
 	e, err := strconv.ParseUint(r.URL.Query().Get(wire.ParamEpoch), 10, 64)
 	if err != nil {
-		return nil, refuse(http.StatusBadRequest, BadRequest, "read epoch: %w", err)
+		return nil, newError(http.StatusBadRequest, BadRequest, "read epoch: %w", err)
 	}
 	com, ok := s.tables.Committee(types.Epoch(e))
 	if !ok {
-		return nil, refuse(http.StatusForbidden, UnknownEpoch, "stake table of epoch %d not known", e)
+		return nil, newError(http.StatusForbidden, UnknownEpoch, "the stake table of epoch %d is unknown", e)
 	}
-	if _, ok := com.Index(who.operator); !ok {
-		return nil, refuse(http.StatusForbidden, NotMember, "operator %s is not in the stake table of epoch %d",
-			who.operator, e)
+	if _, ok := com.Index(acct.operator); !ok {
+		return nil, newError(http.StatusForbidden, NotMember, "operator %s is not in the stake table of epoch %d",
+			acct.operator, e)
 	}
 	return com, nil
 }
 
-// receiveUpload receives, checks, pushes and keeps.
+// receiveUpload reads and verifies a payload, pushes its shares and caches it.
 func (s *Server) receiveUpload(w http.ResponseWriter, r *http.Request, commitment types.Hash, com *committee.Committee,
-	who *account) *refusal {
+	acct *account) *httpError {
 	size := r.ContentLength
 	switch limit := wire.MaxDocument(s.cfg.MaxPayload); {
 	case size < 0:
-		return refuse(http.StatusLengthRequired, NoLength, "an upload says its length")
+		return newError(http.StatusLengthRequired, NoLength, "an upload requires a Content-Length header")
 	case size > limit:
-		return refuse(http.StatusRequestEntityTooLarge, Oversize, "document of %d bytes, this relay takes %d", size,
+		return newError(http.StatusRequestEntityTooLarge, Oversize,
+			"upload of %d bytes exceeds this relay's limit of %d", size,
 			limit)
 	case s.hub.pushed(com.Epoch(), commitment):
 		writeJSON(w, http.StatusOK, map[string]string{"status": "known"})
 		return nil
 	}
-	at, leave, ref := s.startUpload(w, who, size)
+	at, leave, ref := s.startUpload(w, acct, size)
 	if ref != nil {
 		return ref
 	}
@@ -85,22 +85,22 @@ func (s *Server) receiveUpload(w http.ResponseWriter, r *http.Request, commitmen
 	if ref != nil {
 		return ref
 	}
-	k, ref := s.encodeAndPush(r.Context(), raw, commitment, com, who)
+	k, ref := s.encodeAndPush(r.Context(), raw, commitment, com, acct)
 	if ref != nil {
 		return ref
 	}
 	s.metrics.uploads.Inc()
 	s.metrics.uploadBytes.Add(float64(size))
 	s.documents.put(commitment, k)
-	if err := s.files.Put(commitment, who.operator, weightsOf(com), k.head(), k.raw); err != nil {
+	if err := s.files.Put(commitment, acct.operator, weightsOf(com), k.head(), k.raw); err != nil {
 		s.log.Error().Err(err).Stringer("commitment", commitment).
-			Msg("payload not kept on disk; it was pushed and is served from memory")
+			Msg("failed to store payload on disk; it was pushed and is served from memory")
 	}
 	writeJSON(w, http.StatusCreated, map[string]string{"status": "pushed"})
 	return nil
 }
 
-// weightsOf shares the cache out by stake; who has none any more loses its documents first.
+// weightsOf divides the disk cache in proportion to stake. Payloads of operators without stake are evicted first.
 func weightsOf(com *committee.Committee) cache.Weigher {
 	return func(operator types.Address) uint64 {
 		if i, ok := com.Index(operator); ok {
@@ -110,96 +110,96 @@ func weightsOf(com *committee.Committee) cache.Weigher {
 	}
 }
 
-// startUpload counts an upload against its writer's budget and the relay's, and gives it a place, which the caller
-// leaves.
-func (s *Server) startUpload(w http.ResponseWriter, who *account,
-	size int64) (at *activeUpload, leave func(), ref *refusal) {
+// startUpload charges an upload to the operator's rate limit and reserves a slot for it. The caller must call leave
+// when the upload ends.
+func (s *Server) startUpload(w http.ResponseWriter, acct *account,
+	size int64) (at *activeUpload, leave func(), ref *httpError) {
 	select {
-	case who.uploads <- struct{}{}:
+	case acct.uploads <- struct{}{}:
 	default:
-		return nil, nil, later(http.StatusTooManyRequests, TooMany, time.Second,
-			"more than %d uploads of one operator at once", cap(who.uploads))
+		return nil, nil, retryAfter(http.StatusTooManyRequests, TooMany, time.Second,
+			"limit exceeded: %d concurrent uploads per operator", cap(acct.uploads))
 	}
 	now := s.now()
-	spend := who.bytes.ReserveN(now, int(size))
+	spend := acct.bytes.ReserveN(now, int(size))
 	if wait := spend.DelayFrom(now); !spend.OK() || wait > 0 {
-		ref = later(http.StatusTooManyRequests, TooMany, wait, "more than %d bytes per second of one operator",
+		ref = retryAfter(http.StatusTooManyRequests, TooMany, wait,
+			"rate limit exceeded: %d bytes per second per operator",
 			s.cfg.Writers.BytesPerSecond)
 	} else {
-		at, ref = s.uploads.start(who, now, http.NewResponseController(w))
+		at, ref = s.uploads.start(acct, now, http.NewResponseController(w))
 	}
 	if ref != nil {
 		spend.CancelAt(now)
-		<-who.uploads
+		<-acct.uploads
 		return nil, nil, ref
 	}
 	return at, func() {
 		s.uploads.end(at)
-		<-who.uploads
+		<-acct.uploads
 	}, nil
 }
 
-// readBody reads a body of a known length, which was checked and counted. Its sender has a least speed in every part;
-// how long the whole takes is its own affair, as long as nobody else waits for the place.
-func (s *Server) readBody(r *http.Request, at *activeUpload, size int64) ([]byte, *refusal) {
+// readBody reads a body whose size has already been checked. Each part must arrive at the minimum speed. The total time
+// is unlimited, unless another operator needs the slot.
+func (s *Server) readBody(r *http.Request, at *activeUpload, size int64) ([]byte, *httpError) {
 	raw, got := make([]byte, size), 0
 	for got < len(raw) {
 		part := raw[got:min(len(raw), got+uploadPart)]
-		err := s.uploads.await(at, time.Now().Add(s.cfg.Time.patience(int64(len(part))))) // the socket's clock
+		err := s.uploads.await(at, time.Now().Add(s.cfg.Time.timeout(int64(len(part))))) // uses the real clock
 		if err == nil {
 			var n int
 			n, err = io.ReadFull(r.Body, part)
 			got += n
 		}
 		if err != nil {
-			return nil, refuse(http.StatusRequestTimeout, TooSlow, "%d of %d bytes came: %w", got, size, err)
+			return nil, newError(http.StatusRequestTimeout, TooSlow, "received only %d of %d bytes: %w", got, size, err)
 		}
 	}
 	if err := s.uploads.markReceived(at); err != nil {
-		return nil, refuse(http.StatusRequestTimeout, TooSlow, "%w", err)
+		return nil, newError(http.StatusRequestTimeout, TooSlow, "%w", err)
 	}
 	return raw, nil
 }
 
-// encodeAndPush decodes and encodes again, and pushes the shares when the commitment is right. The relay believes its
-// writers nothing.
+// encodeAndPush parses and encodes an uploaded payload, and pushes the shares if the commitment matches.
 func (s *Server) encodeAndPush(ctx context.Context, raw []byte, commitment types.Hash, com *committee.Committee,
-	who *account) (*cachedDocument, *refusal) {
+	acct *account) (*cachedDocument, *httpError) {
 	doc, err := wire.DecodeDocument(raw, s.cfg.MaxPayload)
 	switch {
 	case errors.Is(err, payload.ErrTable):
-		return nil, refuse(http.StatusUnprocessableEntity, BadTable, "%w", err)
+		return nil, newError(http.StatusUnprocessableEntity, BadTable, "%w", err)
 	case err != nil:
-		return nil, refuse(http.StatusBadRequest, BadRequest, "read document: %w", err)
+		return nil, newError(http.StatusBadRequest, BadRequest, "read document: %w", err)
 	case len(doc.Payload) == 0:
-		return nil, refuse(http.StatusUnprocessableEntity, WrongData, "the empty payload needs no relay")
+		return nil, newError(http.StatusUnprocessableEntity, WrongData, "an empty payload cannot be uploaded")
 	}
 	c, err := s.codes.of(com)
 	if err != nil {
-		return nil, broken(err)
+		return nil, internalError(err)
 	}
 	k := &cachedDocument{doc: doc, raw: raw, code: c.params.Code}
 	err = s.codes.encode(ctx, c, doc.Payload, payload.HashTable(doc.Namespaces),
 		func(claim savoiardi.Claim, enc *savoiardi.Encoder) error {
 			if claim.Commitment != commitment {
-				return fmt.Errorf("%w: the document has %s in epoch %d", savoiardi.ErrClaim, claim.Commitment,
+				return fmt.Errorf("%w: the payload has commitment %s in epoch %d", savoiardi.ErrClaim, claim.Commitment,
 					com.Epoch())
 			}
 			k.roots = enc.ShardRoots()
-			return s.push(c, claim, enc, who.operator)
+			return s.push(c, claim, enc, acct.operator)
 		})
 	switch {
 	case errors.Is(err, savoiardi.ErrClaim):
-		return nil, refuse(http.StatusUnprocessableEntity, WrongData, "%w", err)
+		return nil, newError(http.StatusUnprocessableEntity, WrongData, "%w", err)
 	case ctx.Err() != nil:
-		return nil, refuse(http.StatusRequestTimeout, TooSlow, "%w", ctx.Err())
+		return nil, newError(http.StatusRequestTimeout, TooSlow, "%w", ctx.Err())
 	case err != nil:
-		return nil, broken(fmt.Errorf("encode: %w", err))
+		return nil, internalError(fmt.Errorf("encode: %w", err))
 	}
 	return k, nil
 }
 
-// push gives every subscriber of the epoch its own share, except the writer, who has it.
+// push queues each subscriber's share, except for the uploader, which already has it.
 func (s *Server) push(c *code, claim savoiardi.Claim, enc *savoiardi.Encoder, from types.Address) error {
 	for _, operator := range s.hub.operators() {
 		i, ok := c.table.Index(operator)
@@ -217,31 +217,31 @@ func (s *Server) push(c *code, claim savoiardi.Claim, enc *savoiardi.Encoder, fr
 	return nil
 }
 
-// proposal relays a leader's proposal to all subscribers of its epoch: POST /v1/proposals?epoch=7. Its signature is
-// checked, so that nobody floods operators through the relay with what is not even signed.
+// proposal handles POST /v1/proposals?epoch=7, and forwards a proposal to all subscribers of that epoch. It verifies
+// the signature, so that the relay cannot be used to flood operators with forged proposals.
 func (s *Server) proposal(w http.ResponseWriter, r *http.Request) {
-	who, ref := writer(r)
+	acct, ref := writer(r)
 	if ref == nil {
-		ref = s.relayProposal(w, r, who)
+		ref = s.relayProposal(w, r, acct)
 	}
 	if ref != nil {
-		s.answer(w, ref)
+		s.writeError(w, ref)
 		return
 	}
 	w.WriteHeader(http.StatusNoContent)
 }
 
-func (s *Server) relayProposal(w http.ResponseWriter, r *http.Request, who *account) *refusal {
-	com, ref := s.member(r, who)
+func (s *Server) relayProposal(w http.ResponseWriter, r *http.Request, acct *account) *httpError {
+	com, ref := s.member(r, acct)
 	if ref != nil {
 		return ref
 	}
 	size := r.ContentLength
 	if size < 0 || size > types.MaxMessage {
-		return refuse(http.StatusRequestEntityTooLarge, Oversize, "proposal of %d bytes, limit %d", size,
+		return newError(http.StatusRequestEntityTooLarge, Oversize, "proposal of %d bytes, limit %d", size,
 			types.MaxMessage)
 	}
-	at, leave, ref := s.startUpload(w, who, size)
+	at, leave, ref := s.startUpload(w, acct, size)
 	if ref != nil {
 		return ref
 	}
@@ -252,20 +252,20 @@ func (s *Server) relayProposal(w http.ResponseWriter, r *http.Request, who *acco
 	}
 	m, err := types.DecodeMessage(raw)
 	if err != nil {
-		return refuse(http.StatusUnprocessableEntity, BadProposal, "%w", err)
+		return newError(http.StatusUnprocessableEntity, BadProposal, "%w", err)
 	}
 	p, ok := m.(*types.ProposalMsg)
 	if !ok || p.Epoch() != com.Epoch() || !com.Has(p.Block.Header.Proposer) || com.Member(p.Block.Header.Proposer).
-		Operator != who.operator {
-		return refuse(http.StatusUnprocessableEntity, BadProposal, "no proposal of operator %s in epoch %d",
-			who.operator, com.Epoch())
+		Operator != acct.operator {
+		return newError(http.StatusUnprocessableEntity, BadProposal, "not a proposal by operator %s in epoch %d",
+			acct.operator, com.Epoch())
 	}
 	if err := bls.Verify(com.Member(p.Block.Header.Proposer).Key, s.domain.Digest(p.Statement()), p.Sig); err != nil {
-		return refuse(http.StatusUnprocessableEntity, BadProposal, "%w", err)
+		return newError(http.StatusUnprocessableEntity, BadProposal, "%w", err)
 	}
 	frame := wire.AppendFrame(make([]byte, 0, wire.FrameHead+len(raw)), wire.KindProposal, raw)
 	for _, operator := range s.hub.operators() {
-		if _, ok := com.Index(operator); ok && operator != who.operator {
+		if _, ok := com.Index(operator); ok && operator != acct.operator {
 			s.metrics.count(s.hub.send(operator, frame))
 		}
 	}

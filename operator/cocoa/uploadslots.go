@@ -10,32 +10,32 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Uploads are few, because each has the memory of its payload. So that slow writers, alone or together, do not keep the
-// others out, whoever has fewer uploads than another operator may push the longest one of that operator out, and who
-// was pushed out rests.
+// There are few upload slots, because each upload holds its payload in memory. To keep slow uploaders from occupying
+// all of them, an operator can displace the oldest upload of an operator that has more uploads in progress. The
+// displaced operator is then banned for uploadBan.
 const (
-	uploadGrace = time.Second // that every upload has for itself
+	uploadGrace = time.Second // a younger upload cannot be displaced
 	uploadBan   = time.Minute
-	uploadPart  = 256 << 10 // bytes after which the pace is looked at
+	uploadPart  = 256 << 10 // the speed is checked after each part of this size
 )
 
-var errDisplaced = errors.New("others wait, and this upload took the longest")
+var errDisplaced = errors.New("the upload was displaced because it was slow and other operators were waiting")
 
-// uploadSlots are those of uploads. mu guards what follows it and all of every place.
+// uploadSlots limits the concurrent uploads. Its mutex guards the fields below it and all activeUpload values.
 type uploadSlots struct {
 	limit int
 
 	mu     sync.Mutex
-	active []*activeUpload // the longest first
+	active []*activeUpload // oldest first
 	banned map[types.Address]time.Time
 }
 
-// activeUpload is one upload on its way.
+// activeUpload is an upload in progress.
 type activeUpload struct {
-	who       *account
+	acct      *account
 	since     time.Time
 	control   *http.ResponseController
-	received  bool // all of it was received: it keeps its place
+	received  bool // the body is complete, so it cannot be displaced
 	displaced bool
 }
 
@@ -43,68 +43,72 @@ func newUploadSlots(limit int) *uploadSlots {
 	return &uploadSlots{limit: limit, banned: map[types.Address]time.Time{}}
 }
 
-// start finds a place for one more upload.
-func (p *uploadSlots) start(who *account, now time.Time, control *http.ResponseController) (*activeUpload, *refusal) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if wait := p.banned[who.operator].Sub(now); wait > 0 {
-		return nil, later(http.StatusTooManyRequests, TooMany, wait,
-			"an upload of this operator was too slow while others waited")
+// start reserves a slot for an upload, displacing another upload if necessary.
+func (u *uploadSlots) start(acct *account, now time.Time, control *http.ResponseController) (*activeUpload,
+	*httpError) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if wait := u.banned[acct.operator].Sub(now); wait > 0 {
+		return nil, retryAfter(http.StatusTooManyRequests, TooMany, wait,
+			"this operator is temporarily banned because a slow upload blocked other operators")
 	}
-	delete(p.banned, who.operator)
-	if len(p.active) >= p.limit && !p.displace(who, now) {
-		return nil, later(http.StatusServiceUnavailable, Busy, time.Second, "more than %d uploads at once", p.limit)
+	delete(u.banned, acct.operator)
+	if len(u.active) >= u.limit && !u.displace(acct, now) {
+		return nil, retryAfter(http.StatusServiceUnavailable, Busy, time.Second,
+			"limit exceeded: %d concurrent uploads",
+			u.limit)
 	}
-	one := &activeUpload{who: who, since: now, control: control}
-	p.active = append(p.active, one)
+	one := &activeUpload{acct: acct, since: now, control: control}
+	u.active = append(u.active, one)
 	return one, nil
 }
 
-// displace ends the longest upload of the operator that has the most, when that is more than this one has; mu is held.
-func (p *uploadSlots) displace(who *account, now time.Time) bool {
+// displace aborts the oldest upload of the operator that has the most, if that is more than the requester has. The
+// caller must hold mu.
+func (u *uploadSlots) displace(acct *account, now time.Time) bool {
 	var victim *activeUpload
-	most := p.countOf(who)
-	for _, one := range p.active {
-		if n := p.countOf(one.who); n > most && !one.received && now.Sub(one.since) >= uploadGrace {
+	most := u.countOf(acct)
+	for _, one := range u.active {
+		if n := u.countOf(one.acct); n > most && !one.received && now.Sub(one.since) >= uploadGrace {
 			victim, most = one, n
 		}
 	}
 	if victim == nil {
 		return false
 	}
-	p.banned[victim.who.operator] = now.Add(uploadBan)
-	p.drop(victim)
-	// wakes its reader; one without a deadline looks at the next part
+	u.banned[victim.acct.operator] = now.Add(uploadBan)
+	u.drop(victim)
+	// This interrupts the victim's read. If deadlines are unsupported, it notices before the next part.
 	_ = victim.control.SetReadDeadline(time.Unix(1, 0))
 	return true
 }
 
-// countOf is how many uploads an operator has; mu is held.
-func (p *uploadSlots) countOf(who *account) (n int) {
-	for _, one := range p.active {
-		if one.who == who {
+// countOf returns the number of an operator's uploads in progress. The caller must hold mu.
+func (u *uploadSlots) countOf(acct *account) (n int) {
+	for _, one := range u.active {
+		if one.acct == acct {
 			n++
 		}
 	}
 	return n
 }
 
-func (p *uploadSlots) drop(one *activeUpload) {
+func (u *uploadSlots) drop(one *activeUpload) {
 	one.displaced = true
-	p.active = slices.DeleteFunc(p.active, func(o *activeUpload) bool { return o == one })
+	u.active = slices.DeleteFunc(u.active, func(o *activeUpload) bool { return o == one })
 }
 
-// end gives a place back.
-func (p *uploadSlots) end(one *activeUpload) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.drop(one)
+// end releases an upload's slot.
+func (u *uploadSlots) end(one *activeUpload) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	u.drop(one)
 }
 
-// await lets an upload's next part come until then; errDisplaced when it has lost its place.
-func (p *uploadSlots) await(one *activeUpload, until time.Time) error {
-	p.mu.Lock()
-	defer p.mu.Unlock()
+// await sets the deadline for an upload's next part. It returns errDisplaced if the upload has lost its slot.
+func (u *uploadSlots) await(one *activeUpload, until time.Time) error {
+	u.mu.Lock()
+	defer u.mu.Unlock()
 	if one.displaced {
 		return errDisplaced
 	}
@@ -114,10 +118,10 @@ func (p *uploadSlots) await(one *activeUpload, until time.Time) error {
 	return nil
 }
 
-// markReceived keeps a place for what is whole; errDisplaced when that is too late.
-func (p *uploadSlots) markReceived(one *activeUpload) error {
-	p.mu.Lock()
-	defer p.mu.Unlock()
+// markReceived protects a complete upload from being displaced. It returns errDisplaced if that has already happened.
+func (u *uploadSlots) markReceived(one *activeUpload) error {
+	u.mu.Lock()
+	defer u.mu.Unlock()
 	if one.displaced {
 		return errDisplaced
 	}
@@ -125,9 +129,9 @@ func (p *uploadSlots) markReceived(one *activeUpload) error {
 	return nil
 }
 
-// size is how many uploads are on their way.
-func (p *uploadSlots) size() int {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return len(p.active)
+// size returns the number of uploads in progress.
+func (u *uploadSlots) size() int {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	return len(u.active)
 }

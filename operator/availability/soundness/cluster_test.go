@@ -20,7 +20,7 @@ import (
 
 const testEpoch types.Epoch = 7
 
-// memoryStore is a Store without a disk.
+// memoryStore is an in-memory Store.
 type memoryStore struct {
 	mu     sync.Mutex
 	wanted map[types.Availability]bool
@@ -79,8 +79,8 @@ type keySigner struct {
 	domain types.Domain
 }
 
-func (v keySigner) Sign(s types.Statement) (types.Signature, error) {
-	return v.key.Sign(v.domain.Digest(s)), nil
+func (k keySigner) Sign(s types.Statement) (types.Signature, error) {
+	return k.key.Sign(k.domain.Digest(s)), nil
 }
 
 // report is one call of Config.Report.
@@ -89,14 +89,14 @@ type report struct {
 	reason availability.Reason
 }
 
-// behaviour replaces an operator's answers; nil: it is honest.
+// behaviour replaces an operator's request handler. It is nil for an honest operator.
 type behaviour func(ctx context.Context, raw []byte) ([]byte, error)
 
 var errGone = errors.New("connection refused")
 
 func crashed(context.Context, []byte) ([]byte, error) { return nil, errGone }
 
-// cluster is a committee of collectors over one network.
+// cluster is a committee with one Collector per operator, on a simulated network.
 type cluster struct {
 	t      testing.TB
 	domain types.Domain
@@ -114,7 +114,7 @@ type cluster struct {
 	reports map[report]bool
 }
 
-// link is the network as one node sees it.
+// link implements Network for one node.
 type link struct {
 	w    *cluster
 	self types.OperatorIndex
@@ -179,41 +179,43 @@ func newClusterOf(t testing.TB, p types.Protocol, weights []types.Weight) *clust
 	return w
 }
 
-// make builds operator i's collector anew over its old store; run starts it.
-func (w *cluster) make(i int, cfg Config) {
-	w.t.Helper()
-	cfg.Self, cfg.Domain, cfg.Committees, cfg.Crypto = w.com.Member(types.OperatorIndex(i)).Operator, w.domain, w.table,
+// make creates a new Collector for operator i on its existing store. Call run to start it.
+func (cl *cluster) make(i int, cfg Config) {
+	cl.t.Helper()
+	cfg.Self, cfg.Domain, cfg.Committees, cfg.Crypto = cl.com.Member(types.OperatorIndex(i)).Operator, cl.domain,
+		cl.table,
 		verify.BLS{}
-	cfg.Signer, cfg.Store, cfg.Network = keySigner{w.keys[i], w.domain}, w.stores[i], link{w, types.OperatorIndex(i)}
+	cfg.Signer, cfg.Store, cfg.Network = keySigner{cl.keys[i], cl.domain}, cl.stores[i], link{cl,
+		types.OperatorIndex(i)}
 	cfg.Report = func(_ types.Epoch, from types.OperatorIndex, r *availability.Refusal) {
-		w.mu.Lock()
-		defer w.mu.Unlock()
-		w.reports[report{from, r.Reason}] = true
+		cl.mu.Lock()
+		defer cl.mu.Unlock()
+		cl.reports[report{from, r.Reason}] = true
 	}
 	c, err := New(cfg)
 	if err != nil {
-		w.t.Fatal(err)
+		cl.t.Fatal(err)
 	}
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.nodes[i] = c
+	cl.mu.Lock()
+	defer cl.mu.Unlock()
+	cl.nodes[i] = c
 }
 
-func (w *cluster) run(nodes ...int) {
+func (cl *cluster) run(nodes ...int) {
 	for _, i := range nodes {
-		ctx, stop := context.WithCancel(w.t.Context())
-		w.stops[i] = stop
+		ctx, stop := context.WithCancel(cl.t.Context())
+		cl.stops[i] = stop
 		go func() {
-			if err := w.nodes[i].Run(ctx); !errors.Is(err, context.Canceled) {
-				w.t.Errorf("collector %d: %v", i, err)
+			if err := cl.nodes[i].Run(ctx); !errors.Is(err, context.Canceled) {
+				cl.t.Errorf("collector %d: %v", i, err)
 			}
 		}()
 	}
 }
 
-// close stops everything, at the end of a test in a bubble.
-func (w *cluster) close() {
-	for _, stop := range w.stops {
+// close stops all collectors, which must happen before a synctest bubble ends.
+func (cl *cluster) close() {
+	for _, stop := range cl.stops {
 		if stop != nil {
 			stop()
 		}
@@ -221,35 +223,35 @@ func (w *cluster) close() {
 	synctest.Wait()
 }
 
-// advanceTime lets virtual time go by.
+// advanceTime advances the clock of the synctest bubble.
 func advanceTime(d time.Duration) {
-	time.Sleep(d) // a bubble's clock: nobody waits
+	time.Sleep(d) // takes no real time
 	synctest.Wait()
 }
 
-func (w *cluster) own(a types.Availability, nodes ...int) {
-	w.t.Helper()
+func (cl *cluster) own(a types.Availability, nodes ...int) {
+	cl.t.Helper()
 	for _, i := range nodes {
-		if err := w.nodes[i].MarkSound(a); err != nil {
-			w.t.Fatal(err)
+		if err := cl.nodes[i].MarkSound(a); err != nil {
+			cl.t.Fatal(err)
 		}
 	}
 }
 
-// wantCertificate checks a node's certificate with nothing of this package.
-func (w *cluster) wantCertificate(i int, a types.Availability) {
-	w.t.Helper()
-	cert, err := w.nodes[i].Certificate(a.Epoch, a.Payload)
+// wantCertificate verifies a node's certificate without using this package.
+func (cl *cluster) wantCertificate(i int, a types.Availability) {
+	cl.t.Helper()
+	cert, err := cl.nodes[i].Certificate(a.Epoch, a.Payload)
 	if err != nil || cert == nil {
-		w.t.Errorf("operator %d has no certificate of %s: %v", i, a.Payload.Short(), err)
+		cl.t.Errorf("operator %d has no certificate of %s: %v", i, a.Payload.Short(), err)
 		return
 	}
-	weight, err := w.com.Weight(cert.Signers)
-	if err != nil || weight < w.com.Blocking() || cert.Epoch != a.Epoch || cert.Payload != a.Payload {
-		w.t.Errorf("operator %d: weight %d, %v", i, weight, err)
+	weight, err := cl.com.Weight(cert.Signers)
+	if err != nil || weight < cl.com.Blocking() || cert.Epoch != a.Epoch || cert.Payload != a.Payload {
+		cl.t.Errorf("operator %d: weight %d, %v", i, weight, err)
 	}
-	if err := w.com.VerifyAggregate(cert.Signers, w.domain.Digest(a), cert.Sig); err != nil {
-		w.t.Errorf("operator %d: %v", i, err)
+	if err := cl.com.VerifyAggregate(cert.Signers, cl.domain.Digest(a), cert.Sig); err != nil {
+		cl.t.Errorf("operator %d: %v", i, err)
 	}
 }
 

@@ -17,13 +17,13 @@ import (
 	"github.com/espresso-avs/espresso/operator/availability"
 )
 
-// Signer is the one authority to sign. The same statement gives the same signature.
+// Signer signs statements with the operator's BLS key. Signing a statement again gives the same signature.
 type Signer interface {
 	Sign(types.Statement) (types.Signature, error)
 }
 
-// Store keeps certificates and what is wanted. WantSoundness is ordered before every later durable write; an absent
-// certificate is nil without an error.
+// Store stores certificates, and the list of payloads that still need one. A WantSoundness write must reach the disk
+// before any later durable write. A missing certificate is returned as nil without an error.
 type Store interface {
 	WantSoundness(types.Availability) error
 	WantedSoundness(last types.Availability, limit int) ([]types.Availability, error)
@@ -31,84 +31,86 @@ type Store interface {
 	Soundness(types.Epoch, types.Hash) (*types.AvailabilityCert, error)
 }
 
-// Network reaches the operators of an epoch.
+// Network sends messages to the operators of an epoch.
 type Network interface {
-	// Send hands a signature over; it may be lost. It must not block.
+	// Send sends a signature without guaranteeing delivery. It must not block.
 	Send(to types.OperatorIndex, m *types.AvailabilityMsg)
-	// Fetch sends a request, which the other's Serve answers, and refuses answers of more than limit bytes.
+	// Fetch sends a request and returns the response of the peer's Collector.Serve. It rejects responses of more than
+	// limit bytes.
 	Fetch(ctx context.Context, e types.Epoch, to types.OperatorIndex, request []byte, limit int) ([]byte, error)
 }
 
-// Config is what a Collector is made of. Zero bounds get the defaults.
+// Config holds the settings and dependencies of a Collector. Zero limits get their defaults.
 type Config struct {
-	Self       types.Address // this operator; who is in no table only collects
+	Self       types.Address // this operator, which only signs if it is in the stake table
 	Domain     types.Domain
 	Committees verify.Committees
 	Crypto     verify.Crypto
 	Signer     Signer
 	Store      Store
 	Network    Network
-	Report     availability.Report // of bad signatures and certificates; may be nil
+	Report     availability.Report // called for invalid signatures and certificates, may be nil
 	Log        zerolog.Logger
 
-	Open       int // wanted payloads in memory, the others wait on disk; default 1024
-	Unwanted   int // signatures kept per operator for payloads that are not wanted here; default 32
-	Collectors int // operators that each signature is sent to; default 3
-	// between two rounds of signing and adding up: more comes meanwhile, and shares packets and pairings;
-	// default 100 ms
+	Open       int // wanted payloads held in memory, the rest stay on disk (default 1024)
+	Unwanted   int // signatures retained per operator for payloads not yet wanted (default 32)
+	Collectors int // number of operators that each signature is sent to (default 3)
+	// Gather is the interval between rounds of signing and aggregation (default 100 ms). Work that accumulates
+	// meanwhile shares packets and pairings.
 	Gather time.Duration
-	// before a pulled certificate that nobody needs yet is verified, with all others that came meanwhile; default 8 s
+	// Hold is how long a fetched certificate may stay unverified if it is not needed (default 8 s). It is then verified
+	// in a batch with the others.
 	Hold  time.Duration
-	Pause time.Duration // before a certificate is pulled, doubled when everybody was asked in vain; default 500 ms
+	Pause time.Duration // delay before fetching a certificate, doubled after all peers failed (default 500 ms)
 }
 
 func (c Config) withDefaults() Config {
-	set(&c.Open, 1024)
-	set(&c.Unwanted, 32)
-	set(&c.Collectors, 3)
-	set(&c.Gather, 100*time.Millisecond)
-	set(&c.Hold, 8*time.Second)
-	set(&c.Pause, 500*time.Millisecond)
+	setDefault(&c.Open, 1024)
+	setDefault(&c.Unwanted, 32)
+	setDefault(&c.Collectors, 3)
+	setDefault(&c.Gather, 100*time.Millisecond)
+	setDefault(&c.Hold, 8*time.Second)
+	setDefault(&c.Pause, 500*time.Millisecond)
 	if c.Report == nil {
 		c.Report = func(types.Epoch, types.OperatorIndex, *availability.Refusal) {}
 	}
 	return c
 }
 
-func set[T comparable](field *T, value T) {
+func setDefault[T comparable](field *T, value T) {
 	var zero T
 	if *field == zero {
 		*field = value
 	}
 }
 
-// maxClosed is how many finished payloads are remembered, so that late signatures open nothing again.
+// maxClosed is the number of certified payloads that are remembered, so that late signatures do not reopen them.
 const maxClosed = 4096
 
-// Collector collects the signatures under payloads.
+// Collector collects Availability signatures and forms soundness certificates.
 type Collector struct {
 	cfg       Config
 	certifier *availability.Certifier
 	woken     chan struct{} // holds a token when ready is not empty
-	adding    sync.Mutex    // held while signatures are added up, so that nobody does it again beside
+	adding    sync.Mutex    // held during aggregation, so that it is not done twice
 
-	mu       sync.Mutex // guards what follows
+	mu       sync.Mutex // guards the fields below
 	open     map[types.Availability]*tally
-	ready    []types.Availability // to be signed or added up; each stands here once
+	ready    []types.Availability // queue for signing or aggregation, without duplicates
 	wanted   int                  // open tallies that this node wants
 	unwanted map[types.Address][]types.Availability
 	closed   map[types.Availability]bool
-	order    []types.Availability // of closed, oldest first
-	failed   map[target]time.Time // when, within passOver
-	loaded   types.Availability   // the disk's list was read up to here
-	more     bool                 // the disk wants more than memory has
+	order    []types.Availability // the keys of closed, oldest first
+	failed   map[target]time.Time // time of each peer's last failure, within skipFailedFor
+	loaded   types.Availability   // the last entry that was loaded from the disk's list
+	more     bool                 // the disk lists wanted payloads that are not in memory
 }
 
-// New makes a collector.
+// New returns a Collector, or an error if a limit in cfg is negative.
 func New(cfg Config) (*Collector, error) {
 	cfg = cfg.withDefaults()
 	if cfg.Open < 1 || cfg.Unwanted < 1 || cfg.Collectors < 1 || cfg.Gather < 0 || cfg.Hold < 0 || cfg.Pause < 0 {
-		return nil, errors.New("soundness: a bound is negative")
+		return nil, errors.New("soundness: a limit is negative")
 	}
 	return &Collector{
 		cfg: cfg, certifier: availability.NewCertifier(cfg.Domain, cfg.Crypto), woken: make(chan struct{}, 1),
@@ -118,8 +120,8 @@ func New(cfg Config) (*Collector, error) {
 	}, nil
 }
 
-// MarkSound says that this node has encoded the payload again and found it sound. It returns once that is noted on
-// disk; signing and collecting happen in Run.
+// MarkSound records that this node has re-encoded a payload and found it correct. It returns once that is written to
+// the store. Run then signs the statement and obtains the certificate.
 func (c *Collector) MarkSound(a types.Availability) error {
 	known, err := c.cfg.Store.Soundness(a.Epoch, a.Payload)
 	if err != nil || known != nil {
@@ -134,11 +136,11 @@ func (c *Collector) MarkSound(a types.Availability) error {
 	return nil
 }
 
-// Certificate is the soundness certificate of a payload dispersed in an epoch; nil: not yet known. One that waits to be
-// added up or verified is so now.
+// Certificate returns the soundness certificate of a payload, or nil if there is none yet. If the certificate is only
+// waiting to be aggregated or verified, Certificate does that immediately.
 func (c *Collector) Certificate(e types.Epoch, payload types.Hash) (*types.AvailabilityCert, error) {
 	a := types.Availability{Epoch: e, Payload: payload}
-	if err := c.closeAskedFor(a); err != nil {
+	if err := c.aggregateRequested(a); err != nil {
 		return nil, err
 	}
 	cert, err := c.cfg.Store.Soundness(e, payload)
@@ -160,12 +162,12 @@ func (c *Collector) Certificate(e types.Epoch, payload types.Hash) (*types.Avail
 	return c.cfg.Store.Soundness(e, payload)
 }
 
-// Add takes an operator's signature that came over that operator's own link. It costs no pairing: a sum of blocking
-// weight is verified in Run. An error is a *availability.Refusal.
+// Add accepts a signature that the authenticated operator from sent for itself. It does not verify the signature. Run
+// verifies the aggregate once more than one third of the stake has signed. Any error is a *availability.Refusal.
 func (c *Collector) Add(from types.Address, m *types.AvailabilityMsg) error {
 	com, ok := c.cfg.Committees.Committee(m.Body.Epoch)
 	if !ok {
-		return nil // of an epoch that this node does not know yet: it is pulled later
+		return nil // the epoch is not known yet, so the certificate is fetched later
 	}
 	if i, ok := com.Index(from); !ok || i != m.Signer {
 		return &availability.Refusal{Reason: availability.WrongSigner,
@@ -181,7 +183,7 @@ func (c *Collector) Add(from types.Address, m *types.AvailabilityMsg) error {
 		if t != nil && t.has(m.Signer) {
 			return nil
 		}
-		c.makeRoom(from)
+		c.evictUnwanted(from)
 		if t = c.open[m.Body]; t == nil {
 			t = newTally()
 			c.open[m.Body] = t
@@ -192,9 +194,9 @@ func (c *Collector) Add(from types.Address, m *types.AvailabilityMsg) error {
 	return c.put(com, m.Body, t, m.Signer, m.Sig)
 }
 
-// makeRoom forgets the operator's oldest signature for a payload that is not wanted here, when it has too many. The
-// caller holds mu.
-func (c *Collector) makeRoom(from types.Address) {
+// evictUnwanted drops the operator's oldest signatures for payloads that this node does not want, until the operator is
+// below its limit. The caller holds mu.
+func (c *Collector) evictUnwanted(from types.Address) {
 	list := c.unwanted[from]
 	for len(list) >= c.cfg.Unwanted {
 		oldest := list[0]
@@ -215,20 +217,21 @@ func (c *Collector) makeRoom(from types.Address) {
 	c.unwanted[from] = list
 }
 
-// put adds a signature and has the tally added up once it is heavy enough. The caller holds mu.
+// put adds a signature, and queues the tally for aggregation once it has enough weight. The caller holds mu.
 func (c *Collector) put(com verify.Committee, a types.Availability, t *tally, i types.OperatorIndex,
 	sig types.Signature) error {
 	weight, err := com.Weight(types.NewBitmap(i))
 	if err != nil {
 		return &availability.Refusal{Reason: availability.WrongSigner, Err: err}
 	}
-	if t.add(i, sig, weight); c.addsUp(com, a, t) {
+	if t.add(i, sig, weight); c.shouldAggregate(com, a, t) {
 		c.queue(a, t)
 	}
 	return nil
 }
 
-// want opens a wanted tally, or leaves it on disk when memory is full of better ones. The caller holds mu.
+// want opens a tally for a wanted payload. If memory is full and nothing can be evicted, the payload stays on disk for
+// later. The caller holds mu.
 func (c *Collector) want(a types.Availability) {
 	t := c.open[a]
 	if c.closed[a] || t != nil && t.wanted {
@@ -247,8 +250,8 @@ func (c *Collector) want(a types.Availability) {
 	c.queue(a, t)
 }
 
-// evict sends the wanted tally that was pulled in vain most often back to the disk: those nobody was asked for yet come
-// first. The caller holds mu.
+// evict removes the wanted tally with the most failed fetches from memory, to make space for payloads that have not
+// been tried. It returns false if no tally has failed often enough. The caller holds mu.
 func (c *Collector) evict() bool {
 	var worst types.Availability
 	most := 0
@@ -278,7 +281,7 @@ func (c *Collector) queue(a types.Availability, t *tally) {
 	}
 }
 
-// Run works until ctx ends. Any other error is the disk's.
+// Run signs, aggregates and fetches certificates until ctx ends. It returns early only if the store fails.
 func (c *Collector) Run(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return c.work(ctx) })
@@ -286,8 +289,8 @@ func (c *Collector) Run(ctx context.Context) error {
 	return group.Wait()
 }
 
-// work goes in rounds, at most one in a Gather: it signs what is ready, and adds up what had blocking weight in the
-// round before.
+// work runs at most one round per Gather interval. A round signs the ready payloads, and aggregates those that had
+// enough weight in the previous round.
 func (c *Collector) work(ctx context.Context) error {
 	var heavy []types.Availability
 	for {
@@ -299,7 +302,7 @@ func (c *Collector) work(ctx context.Context) error {
 			}
 		}
 		for some := range slices.Chunk(heavy, maxBatch) {
-			if err := c.closeHeavy(some); err != nil {
+			if err := c.aggregate(some); err != nil {
 				return err
 			}
 		}
@@ -310,7 +313,8 @@ func (c *Collector) work(ctx context.Context) error {
 	}
 }
 
-// signReady gives the payloads that are to be added up. Signatures are sent together, so that they share packets.
+// signReady signs the queued payloads, and returns those that are ready for aggregation. It sends the signatures
+// together, so that they share packets.
 func (c *Collector) signReady(ctx context.Context) (heavy []types.Availability) {
 	for some := range slices.Chunk(c.takeReady(), maxBatch) {
 		var signed []*types.AvailabilityMsg

@@ -1,19 +1,18 @@
-// Package soundness makes soundness certificates: Availability signatures of blocking weight of an epoch's whole stake
-// table for one payload commitment (docs/tiramisu.md, "Soundness certificate"). Without one a namespace proof is "not
-// yet known", since voters see their own shares only.
+// Package soundness creates soundness certificates (docs/tiramisu.md, "Soundness certificate"). In such a certificate,
+// operators with more than one third of an epoch's stake confirm that a payload was encoded correctly. A namespace
+// proof is inconclusive without one, because voters only check their own shares.
 //
-// Operators of quorum weight who have encoded a payload again and found it right sign, and send the signature to the
-// few collectors of that payload; the others only when no certificate comes of it. The first collector adds blocking
-// weight up and verifies the sum once, the others when they are asked for it. A bad signature is found by bisection,
-// and held against its sender, whose own link it came over.
+// A quorum of operators signs right after re-encoding the payload, and sends the signatures to that payload's few
+// collectors. The other operators only sign if no certificate appears. The first collector aggregates the signatures
+// and verifies the result once. The other collectors do so on request. An invalid signature is found by bisection, and
+// its sender is reported.
 //
-// Everybody else pulls: certificates from the collectors, which are verified many at a time or when somebody needs one,
-// and where those are silent, signatures from one operator after the other. So a payload costs a few messages per
-// operator, no collector is trusted, and whoever was away catches up in the same way.
+// All other nodes fetch the certificate from the collectors, and verify it in a batch or when it is needed. If the
+// collectors do not respond, they fetch signatures from one operator after another. A payload therefore costs a few
+// messages per operator, no collector is trusted, and a node that was offline catches up in the same way.
 //
-// What is wanted stands on disk before the caller goes on, so a restart loses nothing. Memory is bounded: so many open
-// payloads, so many signatures per operator for payloads that this node has not found sound itself. The package does
-// not encode anything and does not decide who may vote.
+// The list of payloads that need a certificate is stored on disk, so it survives a restart. Memory is bounded by limits
+// on open payloads, and on each operator's signatures for payloads that this node has not verified.
 //
-// A Collector is safe for concurrent use; its mutex guards the open tallies. Run signs, adds up and pulls.
+// A Collector is safe for concurrent use.
 package soundness

@@ -11,16 +11,17 @@ import (
 
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/core/verify"
+	"github.com/espresso-avs/espresso/internal/backoff"
 	"github.com/espresso-avs/espresso/operator/availability"
 )
 
 const (
-	pulls    = 4                // requests at once
-	patience = 10 * time.Second // for one of them
-	doubling = 7                // a pull in vain waits at most 2^doubling pauses
+	pulls          = 4                // concurrent requests
+	requestTimeout = 10 * time.Second // timeout for one request
+	maxDoubling    = 7                // the backoff is at most 2^maxDoubling times Config.Pause
 )
 
-var errSignature = errors.New("the signature does not verify")
+var errSignature = errors.New("invalid signature")
 
 // target is one operator of one epoch.
 type target struct {
@@ -28,7 +29,7 @@ type target struct {
 	index types.OperatorIndex
 }
 
-// pull asks for what is wanted and not here, round by round.
+// pull periodically fetches the certificates that are wanted and missing.
 func (c *Collector) pull(ctx context.Context) error {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
@@ -51,7 +52,7 @@ func (c *Collector) pull(ctx context.Context) error {
 	}
 }
 
-// refill takes wanted payloads from disk, when memory has room for them: all of them after a restart.
+// refill loads wanted payloads from disk if there is space in memory. After a restart, it eventually loads all of them.
 func (c *Collector) refill() error {
 	c.mu.Lock()
 	last, room := c.loaded, c.cfg.Open/2-c.wanted
@@ -60,7 +61,7 @@ func (c *Collector) refill() error {
 		return nil
 	}
 	if last == (types.Availability{}) {
-		c.more = false // whatever is put back from now on is found by the next walk
+		c.more = false // anything evicted from now on sets it again
 	}
 	c.mu.Unlock()
 	list, err := c.cfg.Store.WantedSoundness(last, room)
@@ -81,18 +82,18 @@ func (c *Collector) refill() error {
 	return nil
 }
 
-// due chooses whom to ask for what.
+// due returns the payloads that are due for a fetch, grouped by the operator to contact.
 func (c *Collector) due() map[target][]types.Availability {
 	out, now := map[target][]types.Availability{}, time.Now()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	maps.DeleteFunc(c.failed, func(_ target, at time.Time) bool { return now.Sub(at) > passOver })
+	maps.DeleteFunc(c.failed, func(_ target, at time.Time) bool { return now.Sub(at) > skipFailedFor })
 	for a, t := range c.open {
 		if !t.wanted {
 			continue
 		}
 		com, ok := c.cfg.Committees.Committee(a.Epoch)
-		if !ok { // long over: what is left of it stands on disk and takes no place here
+		if !ok { // the epoch is closed, so free the memory and leave the entry on disk
 			delete(c.open, a)
 			c.wanted--
 			continue
@@ -106,7 +107,7 @@ func (c *Collector) due() map[target][]types.Availability {
 		}
 		to, ok := c.next(com, a, t, self, member)
 		all := min(c.cfg.Collectors, com.N()) + com.N()
-		t.next = now.Add(c.cfg.Pause << min(t.tries/all, doubling))
+		t.next = now.Add(backoff.Delay(c.cfg.Pause, c.cfg.Pause<<maxDoubling, t.tries/all))
 		if at := (target{a.Epoch, to}); ok && len(out[at]) < maxBatch {
 			out[at] = append(out[at], a)
 		}
@@ -114,8 +115,9 @@ func (c *Collector) due() map[target][]types.Availability {
 	return out
 }
 
-// next is whom to ask for a payload: its collectors first, then everybody in turn, beginning behind this node. Those
-// whose signature is here are asked as collectors only. The caller holds mu.
+// next returns the next operator to contact for a payload. It tries the collectors first, and then all operators in
+// turn, starting after this node. In the second phase, it skips operators whose signature it already has. The caller
+// holds mu.
 func (c *Collector) next(com verify.Committee, a types.Availability, t *tally, self types.OperatorIndex,
 	member bool) (types.OperatorIndex, bool) {
 	n, collectors := com.N(), min(c.cfg.Collectors, com.N())
@@ -135,11 +137,11 @@ func (c *Collector) next(com verify.Committee, a types.Availability, t *tally, s
 	return 0, false
 }
 
-// round asks all targets and takes their answers.
-func (c *Collector) round(ctx context.Context, ask map[target][]types.Availability) error {
+// round sends one request to each target and processes the responses.
+func (c *Collector) round(ctx context.Context, requests map[target][]types.Availability) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(pulls)
-	for at, list := range ask {
+	for at, list := range requests {
 		group.Go(func() error {
 			com, ok := c.cfg.Committees.Committee(at.epoch)
 			if !ok {
@@ -158,20 +160,21 @@ func (c *Collector) round(ctx context.Context, ask map[target][]types.Availabili
 	return group.Wait()
 }
 
-// fetch asks one operator. A *availability.Refusal is its fault; an operator that cannot be reached is nobody's.
+// fetch requests certificates from one operator. It returns a *availability.Refusal for an invalid response, and nil if
+// the operator is unreachable.
 func (c *Collector) fetch(ctx context.Context, com verify.Committee, at target, list []types.Availability) error {
-	asking, cancel := context.WithTimeout(ctx, patience)
+	reqCtx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	raw, err := c.cfg.Network.Fetch(asking, at.epoch, at.index, encodeRequest(list), answerLimit(len(list)))
+	raw, err := c.cfg.Network.Fetch(reqCtx, at.epoch, at.index, encodeRequest(list), responseLimit(len(list)))
 	if err != nil {
 		c.noteFailure(at)
-		return nil //nolint:nilerr // the next round asks somebody else
+		return nil //nolint:nilerr // the next round tries another operator
 	}
-	answers, err := decodeAnswer(raw, list)
+	responses, err := decodeResponse(raw, list)
 	if err != nil {
 		return &availability.Refusal{Reason: availability.Malformed, Err: err}
 	}
-	for i, a := range answers {
+	for i, a := range responses {
 		switch {
 		case a.cert != nil:
 			weight, err := com.Weight(a.cert.Signers)
@@ -187,12 +190,12 @@ func (c *Collector) fetch(ctx context.Context, com verify.Committee, at target, 
 	return nil
 }
 
-// addSignature adds a signature that its signer gave.
+// addSignature adds a signature that was fetched from its signer.
 func (c *Collector) addSignature(com verify.Committee, a types.Availability, from types.OperatorIndex,
 	sig types.Signature) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if t := c.open[a]; t != nil && t.wanted {
-		_ = c.put(com, a, t, from, sig) // from is in the table: it was asked by its index
+		_ = c.put(com, a, t, from, sig) // cannot fail, because from is an index in the stake table
 	}
 }

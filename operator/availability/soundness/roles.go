@@ -9,17 +9,19 @@ import (
 )
 
 const (
-	// steady collectors are the same for a whole epoch, among steadyUpTo operators. More would be too many for them to
-	// answer, and make too few blocks for a request to name several.
+	// steady is the number of collectors that stay the same for a whole epoch, in committees of up to steadyUpTo
+	// operators. In a larger committee, they would get too many requests, and blocks are too infrequent for batching to
+	// help.
 	steady     = 2
 	steadyUpTo = 64
-	// passOver is for how long one of them that failed is not asked first.
-	passOver = 30 * time.Second
+	// skipFailedFor is how long a steady collector is skipped after a failure.
+	skipFailedFor = 30 * time.Second
 )
 
-// collector is the k-th operator that gets a payload's signatures, k being below their number. With steady ones a
-// packet carries many signatures, a request fetches many certificates, and these have the same signers and one pairing.
-// The others change with every payload, so that no few operators can hold an epoch up.
+// collector returns the k-th operator that collects a payload's signatures. The steady collectors make batching
+// effective: one packet carries many signatures, one request fetches many certificates, and certificates with the same
+// signers share a pairing. The remaining collectors change with every payload, so that a few operators cannot stall a
+// whole epoch.
 func collector(com verify.Committee, a types.Availability, k int) types.OperatorIndex {
 	n, draw := uint64(com.N()), binary.BigEndian.Uint64(a.Payload[:])
 	if com.Protocol() < types.ProtocolSuspension || n > steadyUpTo {
@@ -32,9 +34,9 @@ func collector(com verify.Committee, a types.Availability, k int) types.Operator
 	return types.OperatorIndex((first + steady + (draw%(n-steady)+uint64(k))%(n-steady)) % n)
 }
 
-// signsFirst reports whether an operator is of those who sign at once: the first ones of quorum weight, counted from
-// the first collector on. Blocking weight of them is honest, so the others' signatures are needed only when collectors
-// are silent or many operators are away.
+// signsFirst reports whether an operator signs immediately. Those that do are the first operators that form a quorum,
+// counting from the first collector. The honest ones among them have more than one third of the stake, so the others
+// are only needed if the collectors fail or many operators are offline.
 func signsFirst(com verify.Committee, a types.Availability, self types.OperatorIndex) bool {
 	weights, before := com.Weights(), types.Weight(0)
 	for i := collector(com, a, 0); i != self; i = (i + 1) % types.OperatorIndex(com.N()) {
@@ -45,13 +47,14 @@ func signsFirst(com verify.Committee, a types.Availability, self types.OperatorI
 	return true
 }
 
-// addsUp reports whether this node makes a certificate that nobody has asked it for: as the first collector, or when
-// that one gave none. The caller holds mu.
-func (c *Collector) addsUp(com verify.Committee, a types.Availability, t *tally) bool {
+// shouldAggregate reports whether this node should form the certificate without a request. It does so if it is the
+// first collector, or if the first collector did not provide one. The caller holds mu.
+func (c *Collector) shouldAggregate(com verify.Committee, a types.Availability, t *tally) bool {
 	return t.weight >= com.Blocking() && (t.tries > 1 || com.Operator(collector(com, a, 0)) == c.cfg.Self)
 }
 
-// noteFailure passes over an operator as a steady collector: it could not be reached, or lied.
+// noteFailure records that an operator was unreachable or sent invalid data, so that it is skipped as a steady
+// collector.
 func (c *Collector) noteFailure(at target) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -13,7 +13,7 @@ func nthPayload(i int) types.Availability {
 	return types.Availability{Epoch: testEpoch, Payload: types.Hash{7: byte(i)}}
 }
 
-func TestCollectorsOfProtocolOneAreThoseOfItsRelease(t *testing.T) {
+func TestCollectorSelectionIsUnchangedForProtocolOne(t *testing.T) {
 	w := newClusterOf(t, types.ProtocolBase, ones(7))
 	for k, want := range []types.OperatorIndex{5, 6, 0} {
 		if got := collector(w.com, nthPayload(12), k); got != want {
@@ -22,7 +22,7 @@ func TestCollectorsOfProtocolOneAreThoseOfItsRelease(t *testing.T) {
 	}
 }
 
-func TestCollectorsOfAPayloadDiffer(t *testing.T) {
+func TestCollectorSelectionVariesByPayload(t *testing.T) {
 	for _, n := range []int{1, 2, 3, 7, steadyUpTo + 1} {
 		w := newCluster(t, ones(n)...)
 		var all types.Bitmap
@@ -42,7 +42,7 @@ func TestCollectorsOfAPayloadDiffer(t *testing.T) {
 	}
 }
 
-func TestOneRequestFetchesManyCertificatesOfTheSameSigners(t *testing.T) {
+func TestPullBatchesCertificatesWithSameSigners(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newCluster(t, ones(7)...)
 		defer w.close()
@@ -63,7 +63,7 @@ func TestOneRequestFetchesManyCertificatesOfTheSameSigners(t *testing.T) {
 	})
 }
 
-func TestAFirstCollectorThatFailedDelaysNothingMore(t *testing.T) {
+func TestPullSkipsFailedFirstCollector(t *testing.T) {
 	for name, act := range map[string]behaviour{
 		"dead": crashed,
 		"hanging": func(ctx context.Context, _ []byte) ([]byte, error) {
@@ -71,7 +71,7 @@ func TestAFirstCollectorThatFailedDelaysNothingMore(t *testing.T) {
 			return nil, ctx.Err()
 		},
 		"lying": func(context.Context, []byte) ([]byte, error) {
-			return encodeAnswer([]answer{{cert: &types.AvailabilityCert{Signers: types.NewBitmap(0, 1, 2)}}}), nil
+			return encodeResponse([]response{{cert: &types.AvailabilityCert{Signers: types.NewBitmap(0, 1, 2)}}}), nil
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -82,7 +82,7 @@ func TestAFirstCollectorThatFailedDelaysNothingMore(t *testing.T) {
 				others := upTo(7)[1:]
 				w.run(others...)
 				w.own(nthPayload(0), others...)
-				advanceTime(2 * patience)
+				advanceTime(2 * requestTimeout)
 				w.own(nthPayload(1), others...)
 				advanceTime(800 * time.Millisecond) // one pull
 				for _, i := range others {

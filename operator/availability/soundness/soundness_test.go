@@ -18,7 +18,7 @@ import (
 
 var statement = types.Availability{Epoch: testEpoch, Payload: types.Hash{0xAB, 2, 3}}
 
-func TestEverybodyGetsTheCertificateInAFewMessages(t *testing.T) {
+func TestCollectorCertifiesWithFewMessages(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newCluster(t, ones(16)...)
 		defer w.close()
@@ -28,13 +28,13 @@ func TestEverybodyGetsTheCertificateInAFewMessages(t *testing.T) {
 		for i := range 16 {
 			w.wantCertificate(i, statement)
 		}
-		if w.sent > 11*3 { // a quorum's; the others would sign if the collectors were silent
+		if w.sent > 11*3 { // only a quorum signs, because the collectors respond
 			t.Errorf("%d signatures were sent for 16 operators", w.sent)
 		}
 		if len(w.reports) != 0 {
 			t.Errorf("somebody was blamed: %v", w.reports)
 		}
-		// Of eleven signatures the first six count, so that many certificates have the same signers.
+		// Only the first six of the eleven signatures are used, so that many certificates have the same signers.
 		var first types.Bitmap
 		for k := range 6 {
 			first = first.With((collector(w.com, statement, 0) + types.OperatorIndex(k)) % 16)
@@ -46,13 +46,13 @@ func TestEverybodyGetsTheCertificateInAFewMessages(t *testing.T) {
 	})
 }
 
-// Less than blocking weight certifies nothing: a byzantine third cannot make an unsound payload look sound.
-func TestLessThanBlockingWeightIsNoCertificate(t *testing.T) {
+// A Byzantine third of the stake must not be able to certify an incorrectly encoded payload.
+func TestCollectorRequiresMoreThanOneThird(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newCluster(t, 5, 5, 5, 10, 10)
 		defer w.close()
 		w.run(upTo(5)...)
-		w.own(statement, 0, 1) // 10 of 35; blocking is 12
+		w.own(statement, 0, 1) // weight 10 of 35, and the threshold is 12
 		advanceTime(time.Hour)
 		for i := range 5 {
 			if cert, err := w.nodes[i].Certificate(testEpoch, statement.Payload); cert != nil || err != nil {
@@ -67,7 +67,7 @@ func TestLessThanBlockingWeightIsNoCertificate(t *testing.T) {
 	})
 }
 
-// With all collectors gone, signatures are pulled from one operator after the other.
+// If all collectors are offline, signatures are fetched from one operator after another.
 func TestCertificateWithoutCollectors(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newCluster(t, ones(10)...)
@@ -90,8 +90,9 @@ func TestCertificateWithoutCollectors(t *testing.T) {
 	})
 }
 
-// Who does not sign at once signs when no certificate came: here blocking weight is not there without it.
-func TestTheLastOperatorSignsWhenItIsNeeded(t *testing.T) {
+// An operator that does not sign immediately signs when no certificate appears. Here the threshold requires its
+// signature.
+func TestCollectorSignsLateIfNeeded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newCluster(t, ones(4)...)
 		defer w.close()
@@ -110,7 +111,7 @@ func TestTheLastOperatorSignsWhenItIsNeeded(t *testing.T) {
 	})
 }
 
-func TestBadSignaturesAreFoundAndNamed(t *testing.T) {
+func TestCollectorReportsInvalidSignatures(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newCluster(t, ones(7)...)
 		defer w.close()
@@ -123,7 +124,7 @@ func TestBadSignaturesAreFoundAndNamed(t *testing.T) {
 			}
 			honest = append(honest, i)
 		}
-		for _, i := range liars { // one signs something else, one sends no point of the curve
+		for _, i := range liars { // one signs a different statement, and one sends an invalid point
 			sig := w.keys[i].Sign(w.domain.Digest(types.Availability{Epoch: testEpoch + 1, Payload: statement.Payload}))
 			if i == liars[1] {
 				sig = types.Signature{1}
@@ -136,7 +137,7 @@ func TestBadSignaturesAreFoundAndNamed(t *testing.T) {
 			w.acts[types.OperatorIndex(i)] = crashed
 		}
 		w.run(honest...)
-		w.own(statement, int(first)) // its own and two bad ones have blocking weight, and do not add up
+		w.own(statement, int(first)) // with the two invalid signatures, it reaches the threshold
 		advanceTime(200 * time.Millisecond)
 		if cert, _ := w.nodes[first].Certificate(testEpoch, statement.Payload); cert != nil {
 			t.Fatal("a certificate of one good signature")
@@ -157,7 +158,7 @@ func TestBadSignaturesAreFoundAndNamed(t *testing.T) {
 	})
 }
 
-func TestLyingCollectorsAreRefused(t *testing.T) {
+func TestPullRejectsInvalidCertificates(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newCluster(t, ones(7)...)
 		defer w.close()
@@ -166,12 +167,12 @@ func TestLyingCollectorsAreRefused(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		light := &types.AvailabilityCert{Signers: types.NewBitmap(1, 2), Sig: sum} // good, and too light
+		light := &types.AvailabilityCert{Signers: types.NewBitmap(1, 2), Sig: sum} // valid, but below the threshold
 		forged := &types.AvailabilityCert{Signers: types.NewBitmap(0, 1, 2, 3),
 			Sig: w.keys[1].Sign(w.domain.Digest(statement))}
 		outside := &types.AvailabilityCert{Signers: types.NewBitmap(0, 1, 2, 300)}
-		lies := [][]byte{encodeAnswer([]answer{{cert: light}}), encodeAnswer([]answer{{cert: forged}}),
-			encodeAnswer([]answer{{cert: outside}})}
+		lies := [][]byte{encodeResponse([]response{{cert: light}}), encodeResponse([]response{{cert: forged}}),
+			encodeResponse([]response{{cert: outside}})}
 		var alive []int
 		for k, lie := range lies {
 			w.acts[collector(w.com, statement, k)] = func(context.Context, []byte) ([]byte, error) { return lie, nil }
@@ -195,9 +196,9 @@ func TestLyingCollectorsAreRefused(t *testing.T) {
 	})
 }
 
-// What is wanted survives a restart, and whoever was away catches up from the others; an operator outside of the table
-// too.
-func TestMissedCertificatesAreCaughtUp(t *testing.T) {
+// The list of wanted payloads survives a restart, and a node that was offline fetches the certificates from others. So
+// does a node outside the stake table.
+func TestPullCatchesUpMissedCertificates(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newCluster(t, ones(4)...)
 		defer w.close()
@@ -207,7 +208,7 @@ func TestMissedCertificatesAreCaughtUp(t *testing.T) {
 				1}})
 		}
 		for _, a := range many {
-			w.own(a, 3) // it notes and stops before it signs
+			w.own(a, 3) // it stops before it can sign
 		}
 		w.run(0, 1)
 		for _, a := range many {
@@ -247,9 +248,9 @@ func TestMissedCertificatesAreCaughtUp(t *testing.T) {
 	})
 }
 
-// A newcomer goes through epochs faster than it gets their certificates. What is left over of those that are closed
-// again must not take the place of what is new.
-func TestWhatIsLeftOfClosedEpochsTakesNoPlace(t *testing.T) {
+// A syncing node passes through epochs faster than it gets their certificates. Tallies of closed epochs must not crowd
+// out new ones.
+func TestPullEvictsTalliesOfClosedEpochs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newCluster(t, ones(4)...)
 		defer w.close()
@@ -261,11 +262,11 @@ func TestWhatIsLeftOfClosedEpochsTakesNoPlace(t *testing.T) {
 		fresh := types.Availability{Epoch: testEpoch, Payload: types.Hash{1}}
 		w.own(fresh, upTo(4)...)
 		advanceTime(time.Minute)
-		w.wantCertificate(3, fresh) // it is none of the collectors
+		w.wantCertificate(3, fresh) // it is not a collector
 	})
 }
 
-func TestSignaturesCountOverTheirSignersLinkOnly(t *testing.T) {
+func TestAddRejectsSignatureFromOtherSender(t *testing.T) {
 	w := newCluster(t, ones(4)...)
 	m := &types.AvailabilityMsg{Signed: types.Signed[types.Availability]{Body: statement, Signer: 1}}
 	for name, from := range map[string]types.Address{"another operator": w.com.Member(2).Operator,
@@ -281,8 +282,8 @@ func TestSignaturesCountOverTheirSignersLinkOnly(t *testing.T) {
 	}
 }
 
-// An operator that signs everything fills its own few places and no others'.
-func TestStrangeSignaturesAreBounded(t *testing.T) {
+// An operator that signs arbitrary payloads only uses up its own quota.
+func TestAddBoundsUnwantedSignatures(t *testing.T) {
 	w := newCluster(t, ones(4)...)
 	node, from := w.nodes[0], w.com.Member(1).Operator
 	for i := range 1000 {
@@ -302,7 +303,7 @@ func TestStrangeSignaturesAreBounded(t *testing.T) {
 	}
 }
 
-func TestDiskFailureStops(t *testing.T) {
+func TestCollectorStopsOnDiskFailure(t *testing.T) {
 	w := newCluster(t, ones(4)...)
 	broken := errors.New("no space left")
 	w.stores[0].broken = broken
@@ -330,16 +331,16 @@ func FuzzSoundnessRequest(f *testing.F) {
 
 func FuzzSoundnessAnswer(f *testing.F) {
 	list := []types.Availability{statement, {Epoch: 1}, {Epoch: 2}}
-	f.Add(encodeAnswer([]answer{{sig: &types.Signature{4}}, {},
+	f.Add(encodeResponse([]response{{sig: &types.Signature{4}}, {},
 		{cert: &types.AvailabilityCert{Signers: types.NewBitmap(3, 70), Sig: types.Signature{2}}}}))
 	f.Fuzz(func(t *testing.T, b []byte) {
-		if got, err := decodeAnswer(b, list); err == nil && !bytes.Equal(encodeAnswer(got), b) {
+		if got, err := decodeResponse(b, list); err == nil && !bytes.Equal(encodeResponse(got), b) {
 			t.Fatal("encode(decode(b)) is not b")
 		}
 	})
 }
 
-// countingCrypto counts products of pairings.
+// countingCrypto counts calls to Verify, each of which is one multi-pairing.
 type countingCrypto struct {
 	verify.BLS
 	mu sync.Mutex
@@ -353,9 +354,8 @@ func (c *countingCrypto) Verify(claims ...verify.Claim) error {
 	return c.BLS.Verify(claims...)
 }
 
-// Many payloads at once cost few products of pairings, those that this node adds up and those whose certificates it
-// pulls.
-func TestSumsAreVerifiedTogether(t *testing.T) {
+// Many concurrent payloads need few multi-pairings, both for aggregated and for fetched certificates.
+func TestCollectorVerifiesInBatches(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newCluster(t, ones(7)...)
 		defer w.close()

@@ -10,20 +10,20 @@ import (
 	"github.com/espresso-avs/espresso/operator/availability"
 )
 
-// tally is what is known of one payload without a certificate.
+// tally is the state of a payload that has no certificate yet.
 type tally struct {
-	sigs    map[types.OperatorIndex]types.Signature // unverified, but for this node's own
+	sigs    map[types.OperatorIndex]types.Signature // unverified, except for this node's
 	weights map[types.OperatorIndex]types.Weight
-	from    map[types.OperatorIndex]types.Address // of signatures that came before this node wanted the payload
-	bad     types.Bitmap                          // whose signature was found bad: not taken again
+	from    map[types.OperatorIndex]types.Address // senders of signatures that arrived before it was wanted
+	bad     types.Bitmap                          // signers of invalid signatures, now ignored
 	weight  types.Weight
 
-	wanted     bool // this node found the payload sound
+	wanted     bool // this node has verified the payload
 	signed     bool
 	queued     bool
-	unverified *unverifiedCert // a certificate that was pulled
-	tries      int             // pulls
-	next       time.Time       // of the next pull
+	unverified *unverifiedCert // a fetched certificate that awaits verification
+	tries      int             // number of fetch attempts
+	next       time.Time       // time of the next fetch
 }
 
 func newTally() *tally {
@@ -51,41 +51,42 @@ func (t *tally) drop(i types.OperatorIndex) {
 	delete(t.from, i)
 }
 
-// sign signs a wanted payload once, when it is this node's turn. heavy: its signatures are to be added up.
+// sign signs a wanted payload once, when it is this node's turn. The result heavy reports whether the signatures are
+// ready for aggregation.
 func (c *Collector) sign(a types.Availability) (own *types.AvailabilityMsg, heavy bool) {
 	com, ok := c.cfg.Committees.Committee(a.Epoch)
 	if !ok {
-		return nil, false // pull comes back to it
+		return nil, false // pull retries it
 	}
 	self, member := com.Index(c.cfg.Self)
 	c.mu.Lock()
 	t := c.open[a]
 	due := member && t != nil && t.wanted && !t.signed && (t.tries > c.cfg.Collectors || signsFirst(com, a, self))
-	heavy = t != nil && c.addsUp(com, a, t)
+	heavy = t != nil && c.shouldAggregate(com, a, t)
 	c.mu.Unlock()
 	if !due {
 		return nil, heavy
 	}
 	sig, err := c.cfg.Signer.Sign(a)
-	if err != nil { // a remote signer may be away: pull comes back to it
-		c.cfg.Log.Debug().Err(err).Stringer("payload", a.Payload).Msg("availability not signed yet")
+	if err != nil { // a remote signer may be offline, and pull retries it
+		c.cfg.Log.Debug().Err(err).Stringer("payload", a.Payload).Msg("failed to sign availability; will retry")
 		return nil, heavy
 	}
 	weight, err := com.Weight(types.NewBitmap(self))
 	if err != nil {
-		return nil, heavy // com.Index gave it
+		return nil, heavy // cannot happen, because self came from com.Index
 	}
 	c.mu.Lock()
 	if t = c.open[a]; t != nil {
 		t.signed = true
 		t.add(self, sig, weight)
-		heavy = c.addsUp(com, a, t)
+		heavy = c.shouldAggregate(com, a, t)
 	}
 	c.mu.Unlock()
 	return &types.AvailabilityMsg{Signed: types.Signed[types.Availability]{Body: a, Signer: self, Sig: sig}}, heavy
 }
 
-// send hands this node's signature to the payload's collectors.
+// send sends this node's signature to the payload's collectors.
 func (c *Collector) send(m *types.AvailabilityMsg) {
 	com, ok := c.cfg.Committees.Committee(m.Body.Epoch)
 	if !ok {
@@ -98,16 +99,16 @@ func (c *Collector) send(m *types.AvailabilityMsg) {
 	}
 }
 
-// sum is a payload whose signatures were added up and not verified yet.
+// sum is an aggregate that has not been verified yet.
 type sum struct {
 	com    verify.Committee
 	shares []types.Signed[types.Availability]
-	cert   *types.AvailabilityCert // nil: a signature is no point
+	cert   *types.AvailabilityCert // nil if a signature is not a curve point
 }
 
-// closeAskedFor makes those certificates of which this node keeps the signatures in case somebody asks. That happens
-// once for a payload, however many do.
-func (c *Collector) closeAskedFor(list ...types.Availability) error {
+// aggregateRequested forms the certificates for those requested payloads that have enough signatures. Each is formed
+// only once, regardless of the number of requests.
+func (c *Collector) aggregateRequested(list ...types.Availability) error {
 	var heavy []types.Availability
 	c.mu.Lock()
 	for _, a := range list {
@@ -123,12 +124,12 @@ func (c *Collector) closeAskedFor(list ...types.Availability) error {
 	if len(heavy) == 0 {
 		return nil
 	}
-	return c.closeHeavy(heavy)
+	return c.aggregate(heavy)
 }
 
-// closeHeavy adds up payloads with blocking weight, verifies all sums together, one by one only when that fails, and
-// keeps the good ones. Errors are the disk's.
-func (c *Collector) closeHeavy(heavy []types.Availability) error {
+// aggregate forms and stores the certificates of payloads that have enough signatures. It verifies all aggregates in
+// one batch, and individually only if that fails. It returns only errors of the store.
+func (c *Collector) aggregate(heavy []types.Availability) error {
 	c.adding.Lock()
 	defer c.adding.Unlock()
 	var sums []sum
@@ -167,9 +168,9 @@ func (c *Collector) closeHeavy(heavy []types.Availability) error {
 	return nil
 }
 
-// shares are signatures under an open payload that have blocking weight together: those of the operators that come
-// first after its first collector, so that most certificates have one of a few sets of signers. What is verified
-// together shares a pairing then, and everybody knows the sum of the keys.
+// shares returns just enough signatures to reach the threshold, or nil if there are too few. It takes them in index
+// order, starting at the first collector, so that most certificates have one of a few signer sets. Those share a
+// pairing in batch verification, and their aggregate key is cached.
 func (c *Collector) shares(com verify.Committee, a types.Availability) (out []types.Signed[types.Availability]) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -185,13 +186,13 @@ func (c *Collector) shares(com verify.Committee, a types.Availability) (out []ty
 				weight+t.weights[i]
 		}
 	}
-	if weight < com.Blocking() { // some were forgotten since
+	if weight < com.Blocking() { // some signatures were evicted in the meantime
 		return nil
 	}
 	return out
 }
 
-// drop takes bad signatures out; what is left may still have blocking weight.
+// drop removes and reports invalid signatures. It queues the tally again if the rest still reach the threshold.
 func (c *Collector) drop(com verify.Committee, a types.Availability, bad []types.Signed[types.Availability]) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

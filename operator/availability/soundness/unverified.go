@@ -9,19 +9,18 @@ import (
 	"github.com/espresso-avs/espresso/operator/availability"
 )
 
-// unverifiedCert is a certificate that an operator gave and that nobody has verified yet. One stands for each wanted
-// payload at most.
+// unverifiedCert is a fetched certificate that has not been verified yet. There is at most one per wanted payload.
 type unverifiedCert struct {
 	cert *types.AvailabilityCert
 	by   target
 	at   time.Time
 }
 
-func (o *unverifiedCert) statement() types.Availability {
-	return types.Availability{Epoch: o.cert.Epoch, Payload: o.cert.Payload}
+func (u *unverifiedCert) statement() types.Availability {
+	return types.Availability{Epoch: u.cert.Epoch, Payload: u.cert.Payload}
 }
 
-// holdCertificate keeps a certificate until many can be verified together, or until somebody needs it (Certificate).
+// holdCertificate retains a certificate until it is verified in a batch, or until Certificate is called for it.
 func (c *Collector) holdCertificate(o *unverifiedCert) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -30,7 +29,7 @@ func (c *Collector) holdCertificate(o *unverifiedCert) {
 	}
 }
 
-// dueCertificates are all certificates that are held, once one of them has waited long enough, or there are many.
+// dueCertificates returns all unverified certificates if one has waited for Config.Hold, or if there are many.
 func (c *Collector) dueCertificates() (all []*unverifiedCert) {
 	due := time.Now().Add(-c.cfg.Hold)
 	c.mu.Lock()
@@ -42,14 +41,15 @@ func (c *Collector) dueCertificates() (all []*unverifiedCert) {
 			old = old || !t.unverified.at.After(due)
 		}
 	}
-	if !old && len(all) < min(maxBatch, c.cfg.Open/2) { // they take places of those that are still to be pulled
+	if !old && len(all) < min(maxBatch, c.cfg.Open/2) { // too many would leave no space for new payloads
 		return nil
 	}
 	return all
 }
 
-// prove verifies certificates together, one by one only when that fails, and keeps the good ones. A bad one is held
-// against who gave it, and another operator is asked. Errors are the disk's.
+// prove verifies certificates in one batch, and individually only if that fails. It stores the valid ones. The sender
+// of an invalid one is reported, and the certificate is fetched from another operator. It returns only errors of the
+// store.
 func (c *Collector) prove(list []*unverifiedCert) error {
 	var claims []verify.Claim
 	var known []*unverifiedCert
@@ -68,7 +68,7 @@ func (c *Collector) prove(list []*unverifiedCert) error {
 		}
 		c.mu.Lock()
 		t := c.open[o.statement()]
-		blame := t != nil && t.unverified == o // once
+		blame := t != nil && t.unverified == o // report it only once
 		if blame {
 			t.unverified = nil
 		}

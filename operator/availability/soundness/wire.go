@@ -10,32 +10,32 @@ import (
 const (
 	wireVersion = 1
 	maxBatch    = 64 // payloads in one request
-	// answerBytes bounds the answer for one payload: kind, signers, signature.
-	answerBytes = 1 + 2 + types.MaxOperators/8 + 1 + 64
+	// responseBytes is the maximum size of the response for one payload: kind, signers and signature.
+	responseBytes = 1 + 2 + types.MaxOperators/8 + 1 + 64
 )
 
-// Bounds of the protocol.
+// These are the maximum sizes of a request and a response, in bytes.
 const (
 	MaxRequest = 1 + 4 + maxBatch*(8+32)
-	MaxAnswer  = 1 + maxBatch*answerBytes
+	MaxAnswer  = 1 + maxBatch*responseBytes
 )
 
-func answerLimit(n int) int { return 1 + n*answerBytes }
+func responseLimit(n int) int { return 1 + n*responseBytes }
 
-// The kinds of an answer for one payload.
+// These are the kinds of response for one payload.
 const (
-	answerNothing     = 0
-	answerSignature   = 1 // the asked operator's own
-	answerCertificate = 2
+	kindNothing     = 0
+	kindSignature   = 1 // the responder's own signature
+	kindCertificate = 2
 )
 
-// answer is what an operator has for one payload; at most one is set.
-type answer struct {
+// response is an operator's signature or certificate for one payload. At most one field is set.
+type response struct {
 	sig  *types.Signature
 	cert *types.AvailabilityCert
 }
 
-// encodeRequest is version u8 ‖ count u32 ‖ (epoch u64 ‖ payload).
+// encodeRequest returns version u8 ‖ count u32 ‖ (epoch u64 ‖ payload).
 func encodeRequest(list []types.Availability) []byte {
 	w := types.Writer{}
 	w.U8(wireVersion)
@@ -58,60 +58,60 @@ func decodeRequest(b []byte) (list []types.Availability, err error) {
 	return list, r.Finish()
 }
 
-// encodeAnswer is version u8 ‖ for each payload of the request: kind u8 ‖ what the kind says.
-func encodeAnswer(list []answer) []byte {
+// encodeResponse returns version u8, followed by kind u8 ‖ data for each requested payload.
+func encodeResponse(list []response) []byte {
 	w := types.Writer{}
 	w.U8(wireVersion)
 	for _, a := range list {
 		switch {
 		case a.cert != nil:
-			w.U8(answerCertificate)
+			w.U8(kindCertificate)
 			w.Bitmap(a.cert.Signers)
 			w.Raw(a.cert.Sig[:])
 		case a.sig != nil:
-			w.U8(answerSignature)
+			w.U8(kindSignature)
 			w.Raw(a.sig[:])
 		default:
-			w.U8(answerNothing)
+			w.U8(kindNothing)
 		}
 	}
 	return w.Bytes()
 }
 
-// decodeAnswer reads the answer to a request for these payloads.
-func decodeAnswer(b []byte, list []types.Availability) ([]answer, error) {
+// decodeResponse parses the response to a request for the payloads in list.
+func decodeResponse(b []byte, list []types.Availability) ([]response, error) {
 	r := types.NewReader(b)
 	if v := r.U8(); v != wireVersion {
-		r.Fail("answer version %d", v)
+		r.Fail("response version %d", v)
 	}
-	out := make([]answer, len(list))
+	out := make([]response, len(list))
 	for i, a := range list {
 		switch kind := r.U8(); kind {
-		case answerNothing:
-		case answerSignature:
+		case kindNothing:
+		case kindSignature:
 			out[i].sig = new(types.Signature)
 			r.Raw(out[i].sig[:])
-		case answerCertificate:
+		case kindCertificate:
 			out[i].cert = &types.AvailabilityCert{Epoch: a.Epoch, Payload: a.Payload, Signers: r.Bitmap()}
 			r.Raw(out[i].cert.Sig[:])
 		default:
-			r.Fail("answer kind %d", kind)
+			r.Fail("response kind %d", kind)
 		}
 	}
 	return out, r.Finish()
 }
 
-// Serve answers a peer: for every payload the certificate, else this node's own signature, else nothing. It signs
-// nothing.
+// Serve responds to a peer's request. For each payload, it returns the certificate if there is one, and otherwise this
+// node's signature if that exists. It never creates a signature.
 func (c *Collector) Serve(ctx context.Context, raw []byte) ([]byte, error) {
 	list, err := decodeRequest(raw)
 	if err != nil {
 		return nil, &availability.Refusal{Reason: availability.Malformed, Err: err}
 	}
-	if err := c.closeAskedFor(list...); err != nil {
+	if err := c.aggregateRequested(list...); err != nil {
 		return nil, err
 	}
-	out := make([]answer, len(list))
+	out := make([]response, len(list))
 	for i, a := range list {
 		if err := ctx.Err(); err != nil {
 			return nil, err
@@ -123,10 +123,10 @@ func (c *Collector) Serve(ctx context.Context, raw []byte) ([]byte, error) {
 			out[i].sig = c.ownSignature(a)
 		}
 	}
-	return encodeAnswer(out), nil
+	return encodeResponse(out), nil
 }
 
-// ownSignature is this node's signature under an open payload.
+// ownSignature returns this node's signature for an open payload, or nil.
 func (c *Collector) ownSignature(a types.Availability) *types.Signature {
 	com, ok := c.cfg.Committees.Committee(a.Epoch)
 	if !ok {

@@ -1,14 +1,15 @@
-// Package cache is a bounded, content-addressed store of files: what a relay keeps (docs/tiramisu.md, "Cocoa").
+// Package cache is the size-limited, content-addressed file store of a Cocoa relay (docs/tiramisu.md, "Cocoa").
 //
-// It holds at most so many bytes. Every item has an owner; when there is no room, whoever has the most for its weight
-// loses what was read the longest ago, so nobody pushes out what others keep here. It survives restarts: the owner
-// stands in a file's name, the order is that of the files' times. It survives crashes without a single fsync: a file
-// appears under its name only when it was written whole, carries a checksum, and one found at start is checked before
-// it is served for the first time. A torn one is gone, which costs its readers a detour and nothing else; nobody signs
-// for what stands here.
+// Every item has an owner. When the cache is full, it picks the owner that uses the most space relative to its weight,
+// and evicts that owner's least recently used item. One owner therefore cannot push out the others' data. This state
+// survives a restart, because the owner is in the file name and the last use is the file's modification time.
 //
-// A Cache is safe for concurrent use. Its mutex guards the index; files are read and written outside of it. It starts
-// no goroutine.
+// The cache never calls fsync, because no signature depends on its content. A file is renamed into place once it is
+// complete, and has a checksum that is verified on its first use after a restart. A damaged file is deleted, and
+// readers get the data elsewhere.
+//
+// A Cache is safe for concurrent use and starts no goroutines. Its mutex guards the index, and is not held during file
+// I/O.
 package cache
 
 import (
@@ -31,65 +32,65 @@ import (
 const (
 	suffix     = ".cocoa"
 	tempSuffix = ".tmp"
-	// maxItems bounds the index, whatever the size of the files.
+	// maxItems limits the size of the index, regardless of the file sizes.
 	maxItems = 1 << 18
-	// overhead is what a file costs beside its bytes.
+	// overhead is the disk space that is charged for each file in addition to its size.
 	overhead = 4096
-	// touchEvery is how stale a file's time may be against its last reading.
+	// touchEvery is the minimum interval between updates of a file's modification time.
 	touchEvery = time.Minute
 )
 
-// ErrNotFound: it is not here, or no longer.
+// ErrNotFound means that the item was never stored, or has been evicted.
 var ErrNotFound = errors.New("not in the cache")
 
-// ErrTooLarge: it would not fit the cache even alone.
+// ErrTooLarge means that the item would not fit even into an empty cache.
 var ErrTooLarge = errors.New("larger than the cache")
 
-// entry is one file. The cache's mutex guards it.
+// entry is the index entry of one file. The cache's mutex guards it.
 type entry struct {
 	key     types.Hash
 	owner   types.Address
 	cost    int64
 	used    time.Time
-	touched time.Time // the file's time
-	checked bool      // its checksum was right, or this process wrote it
+	touched time.Time // the file's modification time
+	checked bool      // the checksum was verified, or this process wrote the file
 }
 
-// Cache is the store. Make it with Open.
+// Cache is a directory of items with a size limit. Create one with Open.
 type Cache struct {
 	dir   string
 	limit int64
 	now   func() time.Time
 
-	failure atomic.Pointer[writeFailure] // the last one
+	failure atomic.Pointer[writeFailure] // the most recent one
 
-	mu     sync.Mutex                    // guards what follows
+	mu     sync.Mutex                    // guards the fields below
 	items  map[types.Hash]*list.Element  // of *entry
-	owners map[types.Address]*ownerItems // none is empty
+	owners map[types.Address]*ownerItems // only owners that have items
 	bytes  int64
 }
 
-// ownerItems is what one owner has.
+// ownerItems lists the items of one owner.
 type ownerItems struct {
-	order *list.List // of *entry, used last in front
+	order *list.List // of *entry, most recently used first
 	bytes int64
 }
 
-// Weigher says how much of a cache an owner may have beside others; 0: what has no room first.
+// Weigher returns an owner's relative share of the cache. Items of owners with weight 0 are evicted first.
 type Weigher func(owner types.Address) uint64
 
 func equalWeights(types.Address) uint64 { return 1 }
 
-// Open reads the index of a directory, which is made if need be and belongs to this cache alone, and evicts what is
-// above limit bytes.
+// Open indexes the directory dir, creating it if necessary, and evicts items until they fit into limit bytes. No other
+// program may use the directory.
 func Open(dir string, limit int64, now func() time.Time) (*Cache, error) {
 	if limit <= overhead {
-		return nil, fmt.Errorf("cache of %d bytes: give it more", limit)
+		return nil, fmt.Errorf("cache size of %d bytes is too small", limit)
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, fmt.Errorf("create cache: %w", err)
 	}
-	if err := refuseNewer(dir); err != nil {
+	if err := checkVersion(dir); err != nil {
 		return nil, err
 	}
 	s := &Cache{dir: dir, limit: limit, now: now, items: map[types.Hash]*list.Element{},
@@ -106,17 +107,17 @@ func Open(dir string, limit int64, now func() time.Time) (*Cache, error) {
 	return s, errors.Join(err, s.evict(0, equalWeights))
 }
 
-// scan lists what a former process left, the longest unused first, and removes what it did not finish.
-func (s *Cache) scan() ([]*entry, error) {
-	files, err := os.ReadDir(s.dir)
+// scan lists the existing items, least recently used first, and deletes incomplete files.
+func (ca *Cache) scan() ([]*entry, error) {
+	files, err := os.ReadDir(ca.dir)
 	if err != nil {
 		return nil, err
 	}
 	var found []*entry
 	for _, f := range files {
 		key, owner, ok := parse(f.Name())
-		if !ok && (strings.HasSuffix(f.Name(), tempSuffix) || strings.HasSuffix(f.Name(), suffix)) { // not finished
-			if err := os.Remove(filepath.Join(s.dir, f.Name())); err != nil {
+		if !ok && (strings.HasSuffix(f.Name(), tempSuffix) || strings.HasSuffix(f.Name(), suffix)) { // incomplete
+			if err := os.Remove(filepath.Join(ca.dir, f.Name())); err != nil {
 				return nil, err
 			}
 		}
@@ -139,7 +140,7 @@ func (s *Cache) scan() ([]*entry, error) {
 	return found, nil
 }
 
-// parse reads what nameOf wrote.
+// parse is the inverse of nameOf.
 func parse(name string) (key types.Hash, owner types.Address, ok bool) {
 	first, second, both := strings.Cut(strings.TrimSuffix(name, suffix), "-")
 	k, kerr := hex.DecodeString(first)
@@ -153,80 +154,81 @@ func nameOf(key types.Hash, owner types.Address) string {
 	return hex.EncodeToString(key[:]) + "-" + hex.EncodeToString(owner[:]) + suffix
 }
 
-func (s *Cache) path(key types.Hash, owner types.Address) string {
-	return filepath.Join(s.dir, nameOf(key, owner))
+func (ca *Cache) path(key types.Hash, owner types.Address) string {
+	return filepath.Join(ca.dir, nameOf(key, owner))
 }
 
-// Put stores the parts as one item of an owner and evicts what has no room beside it. Storing it again does nothing:
-// the key names the content.
-func (s *Cache) Put(key types.Hash, owner types.Address, weigh Weigher, parts ...[]byte) error {
+// Put stores the concatenated parts as one item of owner, and evicts other items to make space. It does nothing if the
+// key exists, because the key identifies the content. The error wraps ErrTooLarge if the item can never fit.
+func (ca *Cache) Put(key types.Hash, owner types.Address, weigh Weigher, parts ...[]byte) error {
 	size := int64(headBytes)
 	for _, p := range parts {
 		size += int64(len(p))
 	}
-	if size+overhead > s.limit {
+	if size+overhead > ca.limit {
 		return fmt.Errorf("%w: %d bytes", ErrTooLarge, size)
 	}
-	if s.Has(key) {
+	if ca.Has(key) {
 		return nil
 	}
-	if err := s.evict(size+overhead, weigh); err != nil {
+	if err := ca.evict(size+overhead, weigh); err != nil {
 		return err
 	}
-	if err := s.write(s.path(key, owner), parts); err != nil {
-		s.failure.Store(&writeFailure{err, s.now()})
-		return fmt.Errorf("shelve %s: %w", key.Short(), err)
+	if err := ca.write(ca.path(key, owner), parts); err != nil {
+		ca.failure.Store(&writeFailure{err, ca.now()})
+		return fmt.Errorf("store %s: %w", key.Short(), err)
 	}
-	now := s.now()
+	now := ca.now()
 	e := &entry{key: key, owner: owner, cost: size + overhead, used: now, touched: now, checked: true}
-	s.mu.Lock()
-	fresh := s.add(e)
-	twice := !fresh && s.items[key].Value.(*entry).owner != owner // two owners put it at once
-	s.mu.Unlock()
+	ca.mu.Lock()
+	fresh := ca.add(e)
+	twice := !fresh && ca.items[key].Value.(*entry).owner != owner // two owners stored it concurrently
+	ca.mu.Unlock()
 	if twice {
-		return s.remove(e)
+		return ca.remove(e)
 	}
-	return s.evict(0, weigh) // several may have made the same room theirs
+	return ca.evict(0, weigh) // concurrent calls may have counted on the same free space
 }
 
-// add takes an entry into the index, unless there is one of this key; mu is held.
-func (s *Cache) add(e *entry) bool {
-	if s.items[e.key] != nil {
+// add inserts an entry into the index, and returns false if its key exists. The caller must hold mu.
+func (ca *Cache) add(e *entry) bool {
+	if ca.items[e.key] != nil {
 		return false
 	}
-	p := s.owners[e.owner]
+	p := ca.owners[e.owner]
 	if p == nil {
 		p = &ownerItems{order: list.New()}
-		s.owners[e.owner] = p
+		ca.owners[e.owner] = p
 	}
-	s.items[e.key] = p.order.PushFront(e)
+	ca.items[e.key] = p.order.PushFront(e)
 	p.bytes += e.cost
-	s.bytes += e.cost
+	ca.bytes += e.cost
 	return true
 }
 
 // Has reports whether an item is in the index.
-func (s *Cache) Has(key types.Hash) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.items[key] != nil
+func (ca *Cache) Has(key types.Hash) bool {
+	ca.mu.Lock()
+	defer ca.mu.Unlock()
+	return ca.items[key] != nil
 }
 
-// Get opens an item and counts it as used. The caller closes it. ErrNotFound when it is not here or was damaged.
-func (s *Cache) Get(key types.Hash) (*Item, error) {
-	e, touch := s.touch(key)
+// Get opens an item and marks it as recently used. The caller must close it. The error is ErrNotFound if the item is
+// missing or damaged.
+func (ca *Cache) Get(key types.Hash) (*Item, error) {
+	e, touch := ca.touch(key)
 	if e == nil {
 		return nil, ErrNotFound
 	}
-	path := s.path(key, e.owner)
+	path := ca.path(key, e.owner)
 	item, err := open(path, e.checked)
 	switch {
 	case errors.Is(err, fs.ErrNotExist), errors.Is(err, errDamaged):
-		return nil, errors.Join(ErrNotFound, s.Drop(key))
+		return nil, errors.Join(ErrNotFound, ca.Drop(key))
 	case err != nil:
 		return nil, fmt.Errorf("open %s: %w", key.Short(), err)
 	}
-	s.markChecked(key)
+	ca.markChecked(key)
 	if touch {
 		if err := os.Chtimes(path, e.used, e.used); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return nil, errors.Join(fmt.Errorf("touch %s: %w", key.Short(), err), item.Close())
@@ -235,80 +237,81 @@ func (s *Cache) Get(key types.Hash) (*Item, error) {
 	return item, nil
 }
 
-// touch moves an item to the front of its owner's and gives a copy of its entry; nil: it is not here. touch: its file's
-// time is too old.
-func (s *Cache) touch(key types.Hash) (_ *entry, touch bool) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	at := s.items[key]
+// touch marks an item as recently used, and returns a copy of its entry, or nil if it is missing. The second result
+// reports whether the file's modification time should be updated.
+func (ca *Cache) touch(key types.Hash) (_ *entry, touch bool) {
+	ca.mu.Lock()
+	defer ca.mu.Unlock()
+	at := ca.items[key]
 	if at == nil {
 		return nil, false
 	}
 	e := at.Value.(*entry)
-	e.used = s.now()
+	e.used = ca.now()
 	if touch = e.used.Sub(e.touched) >= touchEvery; touch {
 		e.touched = e.used
 	}
-	s.owners[e.owner].order.MoveToFront(at)
+	ca.owners[e.owner].order.MoveToFront(at)
 	found := *e
 	return &found, touch
 }
 
-func (s *Cache) markChecked(key types.Hash) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if at := s.items[key]; at != nil {
+func (ca *Cache) markChecked(key types.Hash) {
+	ca.mu.Lock()
+	defer ca.mu.Unlock()
+	if at := ca.items[key]; at != nil {
 		at.Value.(*entry).checked = true
 	}
 }
 
-// Drop forgets an item.
-func (s *Cache) Drop(key types.Hash) error {
-	s.mu.Lock()
-	at := s.items[key]
+// Drop deletes an item if it exists.
+func (ca *Cache) Drop(key types.Hash) error {
+	ca.mu.Lock()
+	at := ca.items[key]
 	if at == nil {
-		s.mu.Unlock()
+		ca.mu.Unlock()
 		return nil
 	}
-	e := s.removeEntry(at)
-	s.mu.Unlock()
-	return s.remove(e)
+	e := ca.removeEntry(at)
+	ca.mu.Unlock()
+	return ca.remove(e)
 }
 
-// removeEntry takes an entry out of the index; mu is held.
-func (s *Cache) removeEntry(at *list.Element) *entry {
+// removeEntry removes an entry from the index. The caller must hold mu.
+func (ca *Cache) removeEntry(at *list.Element) *entry {
 	e := at.Value.(*entry)
-	p := s.owners[e.owner]
+	p := ca.owners[e.owner]
 	p.order.Remove(at)
 	p.bytes -= e.cost
 	if p.order.Len() == 0 {
-		delete(s.owners, e.owner)
+		delete(ca.owners, e.owner)
 	}
-	delete(s.items, e.key)
-	s.bytes -= e.cost
+	delete(ca.items, e.key)
+	ca.bytes -= e.cost
 	return e
 }
 
-// evict makes room for so many more bytes.
-func (s *Cache) evict(room int64, weigh Weigher) error {
-	s.mu.Lock()
+// evict deletes items until room more bytes fit into the cache.
+func (ca *Cache) evict(room int64, weigh Weigher) error {
+	ca.mu.Lock()
 	var gone []*entry
-	for len(s.items) > 0 && (s.bytes+room > s.limit || len(s.items) > maxItems) {
-		gone = append(gone, s.removeEntry(s.overweightOwner(weigh).order.Back()))
+	for len(ca.items) > 0 && (ca.bytes+room > ca.limit || len(ca.items) > maxItems) {
+		gone = append(gone, ca.removeEntry(ca.overweightOwner(weigh).order.Back()))
 	}
-	s.mu.Unlock()
+	ca.mu.Unlock()
 	var errs []error
 	for _, e := range gone {
-		errs = append(errs, s.remove(e))
+		errs = append(errs, ca.remove(e))
 	}
 	return errors.Join(errs...)
 }
 
-// overweightOwner is who has the most for its weight, not counting what it used last: everybody may have one item. Of
-// several alike it is whose oldest item was used the longest ago. mu is held.
-func (s *Cache) overweightOwner(weigh Weigher) (worst *ownerItems) {
+// overweightOwner returns the owner that uses the most space relative to its weight. Each owner's most recently used
+// item is not counted, so that every owner can have one. In a tie, the owner with the least recently used item is
+// chosen. The caller must hold mu.
+func (ca *Cache) overweightOwner(weigh Weigher) (worst *ownerItems) {
 	most := 0.0
-	for owner, p := range s.owners {
+	for owner, p := range ca.owners {
 		load := float64(p.bytes-p.order.Front().Value.(*entry).cost) / max(float64(weigh(owner)), 1e-9)
 		if worst == nil || load > most || load == most && p.oldest().Before(worst.oldest()) {
 			worst, most = p, load
@@ -317,18 +320,18 @@ func (s *Cache) overweightOwner(weigh Weigher) (worst *ownerItems) {
 	return worst
 }
 
-func (p *ownerItems) oldest() time.Time { return p.order.Back().Value.(*entry).used }
+func (o *ownerItems) oldest() time.Time { return o.order.Back().Value.(*entry).used }
 
-func (s *Cache) remove(e *entry) error {
-	if err := os.Remove(s.path(e.key, e.owner)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+func (ca *Cache) remove(e *entry) error {
+	if err := os.Remove(ca.path(e.key, e.owner)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("evict %s: %w", e.key.Short(), err)
 	}
 	return nil
 }
 
-// Size is how many items there are and what they cost on disk.
-func (s *Cache) Size() (items int, bytes int64) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return len(s.items), s.bytes
+// Size returns the number of items and the disk space that is charged for them.
+func (ca *Cache) Size() (items int, bytes int64) {
+	ca.mu.Lock()
+	defer ca.mu.Unlock()
+	return len(ca.items), ca.bytes
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// clock moves a second at each look.
+// clock returns a clock that advances by one second on each call.
 func clock() func() time.Time {
 	at := time.Unix(1_700_000_000, 0)
 	var mu sync.Mutex
@@ -27,7 +27,7 @@ func clock() func() time.Time {
 
 func item(i byte) []byte { return bytes.Repeat([]byte{i}, 1000) }
 
-// room is a limit for n items.
+// room returns a size limit that fits n items.
 func room(n int) int64 { return int64(n) * int64(headBytes+1000+overhead) }
 
 func open3(t *testing.T, dir string, n int, now func() time.Time) *Cache {
@@ -70,7 +70,7 @@ func holds(t *testing.T, s *Cache, i byte) bool {
 	return true
 }
 
-func TestTheLongestUnusedIsEvictedAlsoAfterARestart(t *testing.T) {
+func TestCacheEvictsLeastRecentlyUsedAcrossRestarts(t *testing.T) {
 	dir, now := t.TempDir(), clock()
 	s := open3(t, dir, 3, now)
 	for i := byte(1); i <= 3; i++ {
@@ -79,7 +79,7 @@ func TestTheLongestUnusedIsEvictedAlsoAfterARestart(t *testing.T) {
 	if !holds(t, s, 1) {
 		t.Fatal("item 1 went too early")
 	}
-	s = open3(t, dir, 3, now) // the order stands in the files
+	s = open3(t, dir, 3, now) // the order is restored from the file times
 	put(t, s, 4)
 	if holds(t, s, 2) || !holds(t, s, 1) || !holds(t, s, 3) || !holds(t, s, 4) {
 		t.Error("item 2 was used the longest ago, and only it may go")
@@ -96,7 +96,7 @@ func TestTheLongestUnusedIsEvictedAlsoAfterARestart(t *testing.T) {
 	}
 }
 
-func TestATornOrRottenFileIsNeverServed(t *testing.T) {
+func TestCacheNeverServesDamagedFiles(t *testing.T) {
 	dir, now := t.TempDir(), clock()
 	s := open3(t, dir, 9, now)
 	damage := map[byte]func(b []byte) []byte{
@@ -105,7 +105,7 @@ func TestATornOrRottenFileIsNeverServed(t *testing.T) {
 		3: func(b []byte) []byte { b[500] ^= 1; return b },
 		4: func(b []byte) []byte { return append(b, 0) },
 		5: func(b []byte) []byte { b[4] = 9; return b },
-		6: func(b []byte) []byte { clear(b); return b }, // what a power loss leaves of a file that was never synced
+		6: func(b []byte) []byte { clear(b); return b }, // an unsynced file after a power failure
 	}
 	for i := byte(1); i <= 7; i++ {
 		put(t, s, i)
@@ -134,7 +134,7 @@ func TestATornOrRottenFileIsNeverServed(t *testing.T) {
 	if n, b := s.Size(); n != 1 || b != room(1) {
 		t.Errorf("%d items, %d bytes after the damaged ones are gone", n, b)
 	}
-	put(t, s, 3) // it may come again
+	put(t, s, 3) // it can be stored again
 	if !holds(t, s, 3) {
 		t.Error("a damaged item cannot be stored again")
 	}
@@ -143,7 +143,7 @@ func TestATornOrRottenFileIsNeverServed(t *testing.T) {
 	}
 }
 
-func TestAnEvictedItemIsReadToItsEnd(t *testing.T) {
+func TestCacheKeepsOpenItemReadableAfterEviction(t *testing.T) {
 	s := open3(t, t.TempDir(), 1, clock())
 	put(t, s, 1)
 	it, err := s.Get(types.Hash{1})
@@ -163,7 +163,7 @@ func TestAnEvictedItemIsReadToItsEnd(t *testing.T) {
 	}
 }
 
-func TestManyWritersStayInTheBound(t *testing.T) {
+func TestCacheRespectsLimitWithConcurrentWriters(t *testing.T) {
 	dir := t.TempDir()
 	s := open3(t, dir, 4, clock())
 	var wg sync.WaitGroup
@@ -185,8 +185,8 @@ func TestManyWritersStayInTheBound(t *testing.T) {
 	}
 }
 
-// Who fills the cache pushes out its own, also after a restart; the others keep theirs.
-func TestAnOwnerPushesOutItsOwn(t *testing.T) {
+// An owner that fills the cache only evicts its own items, even after a restart.
+func TestCacheEvictsItemsOfOverweightOwner(t *testing.T) {
 	dir, now := t.TempDir(), clock()
 	s := open3(t, dir, 5, now)
 	putOf(t, s, 1, 1)

@@ -13,12 +13,12 @@ import (
 	"strings"
 )
 
-// versionFile names the version of the directory's files. The first version has no such file; a later one begins with
-// it.
+// versionFile contains the directory's format version. Version 1 does not create this file, and later versions must
+// write it first.
 const versionFile = "version"
 
-// refuseNewer leaves a directory alone that a later version of this package works with.
-func refuseNewer(dir string) error {
+// checkVersion returns an error if the directory was written in a different format version.
+func checkVersion(dir string) error {
 	b, err := os.ReadFile(filepath.Join(dir, versionFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -29,12 +29,13 @@ func refuseNewer(dir string) error {
 	if v := strings.TrimSpace(string(b)); v != strconv.Itoa(version) {
 		return fmt.Errorf(
 			"a newer release of this program wrote the cache %s (version %.8q, this one reads %d): start that "+
-				"release again, or remove the directory: operators have everything that is in it", dir, v, version)
+				"release again, or remove the directory, which is safe because operators have all of its data",
+			dir, v, version)
 	}
 	return nil
 }
 
-// A file is magic ‖ version u8 ‖ body length u64 ‖ crc32c of the body u32 ‖ body.
+// A file consists of magic ‖ version u8 ‖ body length u64 ‖ CRC-32C of the body u32 ‖ body.
 const (
 	magic     = "COCO"
 	version   = 1
@@ -45,18 +46,19 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 var errDamaged = errors.New("damaged file")
 
-// Item is an open file. Reading it is safe for concurrent use, and goes on when the item is evicted meanwhile.
+// Item is an open cache entry. It is safe for concurrent ReadAt calls, and stays readable if it is evicted.
 type Item struct {
 	*io.SectionReader // the body
 
 	file *os.File
 }
 
-// Close lets the file go.
+// Close closes the item's file.
 func (i *Item) Close() error { return i.file.Close() }
 
-// write makes a file under another name and renames it when it is whole.
-func (s *Cache) write(path string, parts [][]byte) (err error) {
+// write writes a temporary file and renames it to path. It does not use internal/atomicfile, because the cache must not
+// wait for an fsync on every upload.
+func (ca *Cache) write(path string, parts [][]byte) (err error) {
 	head := []byte(magic)
 	sum, size := uint32(0), uint64(0)
 	for _, p := range parts {
@@ -66,7 +68,7 @@ func (s *Cache) write(path string, parts [][]byte) (err error) {
 	head = binary.BigEndian.AppendUint64(head, size)
 	head = binary.BigEndian.AppendUint32(head, sum)
 
-	f, err := os.CreateTemp(s.dir, "*"+tempSuffix)
+	f, err := os.CreateTemp(ca.dir, "*"+tempSuffix)
 	if err != nil {
 		return err
 	}
@@ -83,15 +85,15 @@ func (s *Cache) write(path string, parts [][]byte) (err error) {
 	if err := f.Close(); err != nil {
 		return err
 	}
-	now := s.now()
-	if err := os.Chtimes(f.Name(), now, now); err != nil { // the order after a restart
+	now := ca.now()
+	if err := os.Chtimes(f.Name(), now, now); err != nil { // restores the eviction order after a restart
 		return err
 	}
 	return os.Rename(f.Name(), path)
 }
 
-// open opens a file and checks its head, and its body's checksum unless that was done before. errDamaged: it is not
-// what was written.
+// open opens a file and validates its header. It also verifies the body's checksum, unless checked is true. The error
+// wraps errDamaged if the file is corrupt.
 func open(path string, checked bool) (item *Item, err error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -113,7 +115,7 @@ func open(path string, checked bool) (item *Item, err error) {
 	size, sum := binary.BigEndian.Uint64(head[len(magic)+1:]), binary.BigEndian.Uint32(head[headBytes-4:])
 	if string(head[:len(magic)]) != magic || head[len(magic)] != version ||
 		uint64(info.Size()-int64(headBytes)) != size {
-		return nil, fmt.Errorf("%w: head %x of %d bytes", errDamaged, head, info.Size())
+		return nil, fmt.Errorf("%w: header %x in a file of %d bytes", errDamaged, head, info.Size())
 	}
 	item = &Item{io.NewSectionReader(f, int64(headBytes), int64(size)), f}
 	if checked {
@@ -124,7 +126,7 @@ func open(path string, checked bool) (item *Item, err error) {
 		return nil, err
 	}
 	if check.Sum32() != sum {
-		return nil, fmt.Errorf("%w: checksum", errDamaged)
+		return nil, fmt.Errorf("%w: checksum mismatch", errDamaged)
 	}
 	return item, nil
 }

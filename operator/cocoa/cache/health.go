@@ -18,11 +18,11 @@ type writeFailure struct {
 
 // CheckWritable returns an error if a Put has recently failed to write its file, or if a small file cannot be written
 // now.
-func (s *Cache) CheckWritable() error {
-	if f := s.failure.Load(); f != nil && s.now().Sub(f.at) < failureMemory {
+func (ca *Cache) CheckWritable() error {
+	if f := ca.failure.Load(); f != nil && ca.now().Sub(f.at) < failureMemory {
 		return f.err
 	}
-	f, err := os.CreateTemp(s.dir, "*"+tempSuffix)
+	f, err := os.CreateTemp(ca.dir, "*"+tempSuffix)
 	if err != nil {
 		return err
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/released"
 )
 
-func TestShelvesOfEveryReleaseAreServed(t *testing.T) {
+func TestCacheOpensDataOfEveryRelease(t *testing.T) {
 	for _, r := range released.All {
 		dir := filepath.Join(r.Unpack(t, "cocoa/data"), "shelf")
 		s, err := Open(dir, 1<<30, time.Now)
@@ -39,7 +39,7 @@ func TestShelvesOfEveryReleaseAreServed(t *testing.T) {
 	}
 }
 
-func TestAShelfOfANewerReleaseIsRefusedAndLeftAlone(t *testing.T) {
+func TestOpenRejectsNewerVersionWithoutChanges(t *testing.T) {
 	dir := t.TempDir()
 	for name, content := range map[string]string{versionFile: "2\n", "another-name.cocoa": "of version 2"} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(content), 0o600); err != nil {

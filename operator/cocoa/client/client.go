@@ -15,26 +15,27 @@ import (
 	"github.com/espresso-avs/espresso/operator/cocoa/wire"
 )
 
-// Signer signs the proof of admission; operator/vault is one.
+// Signer signs login challenges with the operator's BLS key. Package operator/vault provides one.
 type Signer interface {
 	Sign(types.Statement) (types.Signature, error)
 }
 
-// Config of a Client. Zero bounds get the defaults.
+// Config holds the settings and dependencies of a Client. Zero limits get their defaults.
 type Config struct {
-	Relays []string // URLs, the preferred one first
+	Relays []string // relay URLs, in order of preference
 	Domain types.Domain
 	Signer Signer
-	// Self is an epoch whose stake table has this node, and its address; ok is false for a node that only reads.
+	// Self returns this operator's address and an epoch whose stake table contains it. For a read-only node, ok is
+	// false.
 	Self func() (epoch types.Epoch, operator types.Address, ok bool)
 
-	MaxPayload uint64        // bytes; default savoiardi.MaxPayload
-	Hedge      time.Duration // before the next relay is asked, too; default 100 ms
-	Patience   time.Duration // for a small request, and beside MinSpeed for a large one; default 2 s
-	MinSpeed   int64         // bytes per second that a transfer must have; default 1 MiB
-	Rest       time.Duration // after a failure; doubles; default 250 ms
-	RestTo     time.Duration // longest rest; default 15 s
-	Silence    time.Duration // after which a push channel without a beat is dead; default 15 s
+	MaxPayload uint64        // maximum payload size (default savoiardi.MaxPayload)
+	Hedge      time.Duration // delay before also trying the next relay (default 100 ms)
+	Patience   time.Duration // request timeout, extended by the transfer time at MinSpeed (default 2 s)
+	MinSpeed   int64         // minimum transfer rate in bytes per second (default 1 MiB)
+	Rest       time.Duration // initial backoff after a failure (default 250 ms)
+	RestTo     time.Duration // maximum backoff (default 15 s)
+	Silence    time.Duration // a push stream without frames for this long is closed (default 15 s)
 
 	Now func() time.Time
 	Log zerolog.Logger
@@ -61,33 +62,33 @@ func (c *Config) defaults() {
 	}
 }
 
-// patience is how long a transfer of n bytes may take.
-func (c *Config) patience(n int64) time.Duration {
+// timeout returns the time that is allowed for a transfer of n bytes.
+func (c *Config) timeout(n int64) time.Duration {
 	return c.Patience + time.Duration(float64(n)/float64(c.MinSpeed)*float64(time.Second))
 }
 
-// Errors that callers branch on.
+// Callers can test for these errors with errors.Is.
 var (
-	// ErrNotFound: the relays that answered do not have it.
-	ErrNotFound = errors.New("no relay has it")
-	// ErrNoRelay: every relay rests after a failure. Temporary.
-	ErrNoRelay = errors.New("no relay to ask now")
-	// ErrMismatch: the answer is not what its commitment says.
-	ErrMismatch = errors.New("the relay's answer is not under its commitment")
-	// ErrRefused: the relay said why not.
-	ErrRefused = errors.New("the relay refused")
-	// ErrUnknownEpoch: Open was not called for the epoch.
+	// ErrNotFound means that the relays that responded do not have the data.
+	ErrNotFound = errors.New("not found on any relay")
+	// ErrNoRelay means that all relays are in backoff after a failure. The caller can retry later.
+	ErrNoRelay = errors.New("no relay is available")
+	// ErrMismatch means that a relay's response is malformed or does not match its commitment.
+	ErrMismatch = errors.New("invalid response from relay")
+	// ErrRefused means that a relay returned an error response.
+	ErrRefused = errors.New("the relay rejected the request")
+	// ErrUnknownEpoch means that Open was not called for the epoch.
 	ErrUnknownEpoch = errors.New("no stake table for this epoch")
 )
 
-// epoch is an open committee.
+// epoch is the state of an open epoch.
 type epoch struct {
 	params *savoiardi.Params
 	index  types.OperatorIndex
 	member bool
 }
 
-// Client talks to relays. Make it with New.
+// Client uploads to and reads from Cocoa relays. Create one with New.
 type Client struct {
 	cfg    Config
 	relays []*relay
@@ -96,7 +97,7 @@ type Client struct {
 	epochs map[types.Epoch]*epoch
 }
 
-// New makes a client; it asks nobody yet.
+// New returns a client, or an error if a relay URL is invalid or repeated. It does not contact the relays.
 func New(cfg Config) (*Client, error) {
 	cfg.defaults()
 	c := &Client{cfg: cfg, epochs: map[types.Epoch]*epoch{}}
@@ -104,8 +105,8 @@ func New(cfg Config) (*Client, error) {
 		Proxy:               http.ProxyFromEnvironment,
 		DialContext:         (&net.Dialer{Timeout: cfg.Patience, KeepAlive: 15 * time.Second}).DialContext,
 		TLSHandshakeTimeout: cfg.Patience,
-		// an upload's answer comes after its encoding; contexts bound the rest
-		ResponseHeaderTimeout: cfg.patience(wire.MaxDocument(cfg.MaxPayload)),
+		// The relay responds to an upload only after encoding it. Contexts limit the other requests.
+		ResponseHeaderTimeout: cfg.timeout(wire.MaxDocument(cfg.MaxPayload)),
 		MaxIdleConnsPerHost:   8,
 		IdleConnTimeout:       time.Minute,
 		ForceAttemptHTTP2:     true,
@@ -123,7 +124,7 @@ func New(cfg Config) (*Client, error) {
 			return nil, fmt.Errorf("cocoa relay: %w", err)
 		}
 		if seen[u] {
-			return nil, fmt.Errorf("cocoa relay %s stands twice", u)
+			return nil, fmt.Errorf("cocoa relay %s is listed twice", u)
 		}
 		seen[u] = true
 		c.relays = append(c.relays, &relay{url: u, cfg: &c.cfg, http: agent, login: make(chan struct{}, 1)})
@@ -131,15 +132,16 @@ func New(cfg Config) (*Client, error) {
 	return c, nil
 }
 
-// Open makes an epoch's committee known: its weights in committee order and this node's membership; member is false for
-// an observer. Idempotent.
+// Open registers an epoch's committee, given its weights in committee order and this node's index. For an observer,
+// member is false. Open is idempotent.
 func (c *Client) Open(e types.Epoch, weights []types.Weight, self types.OperatorIndex, member bool) error {
 	params, err := savoiardi.NewParams(weights)
 	if err != nil {
 		return fmt.Errorf("open epoch %d: %w", e, err)
 	}
 	if member && int(self) >= params.Operators() {
-		return fmt.Errorf("open epoch %d: operator %d of %d", e, self, params.Operators())
+		return fmt.Errorf("open epoch %d: operator index %d is out of range for %d operators", e, self,
+			params.Operators())
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -149,7 +151,7 @@ func (c *Client) Open(e types.Epoch, weights []types.Weight, self types.Operator
 	return nil
 }
 
-// Close forgets an epoch.
+// Close releases an epoch that was registered with Open.
 func (c *Client) Close(e types.Epoch) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -165,7 +167,7 @@ func (c *Client) epoch(e types.Epoch) (*epoch, error) {
 	return nil, fmt.Errorf("%w: %d", ErrUnknownEpoch, e)
 }
 
-// maxShare is the longest own share that an open epoch has room for.
+// maxShare returns the size of the largest share that this node can receive in any open epoch.
 func (c *Client) maxShare() int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -178,16 +180,16 @@ func (c *Client) maxShare() int {
 	return longest
 }
 
-// availableRelays lists the relays that may be asked now, the preferred one first.
+// availableRelays returns the relays that are not in backoff, in order of preference.
 func (c *Client) availableRelays() (out []*relay) {
 	now := c.cfg.Now()
 	for _, r := range c.relays {
-		if !r.resting(now) {
+		if !r.inBackoff(now) {
 			out = append(out, r)
 		}
 	}
 	return out
 }
 
-// Up is how many relays are not resting, for health and metrics.
+// Up returns the number of relays that are not in backoff, and the total number of relays.
 func (c *Client) Up() (up, all int) { return len(c.availableRelays()), len(c.relays) }

@@ -1,15 +1,14 @@
-// Package client is an operator's side of Cocoa (docs/tiramisu.md, "Cocoa"): it uploads payloads and proposals to
-// relays, fetches documents and namespaces from them, and subscribes to what they push.
+// Package client is an operator's client for Cocoa relays (docs/tiramisu.md, "Cocoa"). It uploads payloads and
+// proposals, fetches payloads and namespaces, and subscribes to the shares and proposals that relays push. A document
+// is an encoded payload with its namespace table (package wire).
 //
-// Relays are trusted with nothing. A document counts when encoding it again gives its commitment, a namespace when its
-// proof verifies, a share when its multiproof does; all of that happens here, before anybody sees a byte. So a relay
-// that lies is a relay that is slow, and is asked less.
+// Relays are not trusted. A payload is verified by re-encoding it, and a namespace or share by its proof, either here
+// or in the data availability layer. A dishonest relay can therefore only cause delays, and is then used less.
 //
-// Reads are hedged: the next relay is asked when the one before has not answered within the hedge, or answered badly,
-// and the first good answer wins. A relay that failed rests for a while, which doubles up to a bound; then it is tried
-// again, so everything comes back on its own. With no relay left to ask, calls return ErrNoRelay at once: the caller
-// has other ways.
+// Reads are hedged. If a relay fails or does not respond within the hedge delay, the next one is tried too, and the
+// first valid response wins. After a failure, the client backs off from that relay exponentially and then tries it
+// again. If all relays are in backoff, calls return ErrNoRelay immediately, so that the caller can use its peers
+// instead.
 //
-// A Client is safe for concurrent use; mu guards the open epochs, each relay's own mutex its session and rest.
-// Goroutines live in Run and inside calls.
+// A Client is safe for concurrent use. Its goroutines end with Run, or with the call that started them.
 package client

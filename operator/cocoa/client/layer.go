@@ -16,8 +16,8 @@ import (
 
 var _ availability.Relay = (*Client)(nil)
 
-// Get implements availability.Relay. The layer encodes what it gets again and compares; only where several relays
-// answer the client does so first, so that one that lies does not stand in front of one that does not.
+// Get implements availability.Relay. The layer verifies the result. If there are several relays, the client verifies it
+// too, so that a dishonest relay's response cannot win over an honest one's.
 func (c *Client) Get(ctx context.Context, commitment types.Hash, limit int) ([]byte, error) {
 	document, err := hedged(ctx, c, func(ctx context.Context, r *relay) ([]byte, error) {
 		raw, err := r.fetch(ctx, wire.PathPayloads+commitment.String(), int64(limit))
@@ -32,7 +32,7 @@ func (c *Client) Get(ctx context.Context, commitment types.Hash, limit int) ([]b
 	return document, err
 }
 
-// check encodes a document again under every open committee: a commitment does not say its epoch.
+// check verifies a document by re-encoding it for each open epoch, because a commitment does not identify its epoch.
 func (c *Client) check(ctx context.Context, commitment types.Hash, raw []byte) error {
 	d, err := wire.DecodeDocument(raw, c.cfg.MaxPayload)
 	if err != nil {
@@ -45,7 +45,7 @@ func (c *Client) check(ctx context.Context, commitment types.Hash, raw []byte) e
 	}
 	c.mu.Unlock()
 	table := payload.HashTable(d.Namespaces)
-	tried := map[savoiardi.Code]bool{} // the commitment binds the code, not who holds what
+	tried := map[savoiardi.Code]bool{} // the commitment depends on the code, not on the weights
 	for _, e := range open {
 		if tried[e.params.Code] {
 			continue
@@ -58,7 +58,7 @@ func (c *Client) check(ctx context.Context, commitment types.Hash, raw []byte) e
 			return err
 		}
 	}
-	return fmt.Errorf("%w: no open epoch encodes it to %s", ErrMismatch, commitment)
+	return fmt.Errorf("%w: it does not encode to %s in any open epoch", ErrMismatch, commitment)
 }
 
 // Put implements availability.Relay.

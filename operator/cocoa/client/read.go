@@ -16,12 +16,13 @@ import (
 	"github.com/espresso-avs/espresso/operator/cocoa/wire"
 )
 
-// Accept judges a document that a relay sent: nil when encoding it again in the epoch gives the commitment. An error
-// that wraps context's says nothing about the relay. It may be called for several documents side by side.
+// Accept is a function that verifies a document from a relay. It returns nil if re-encoding the payload gives the
+// commitment. A context error is not held against the relay. It may be called concurrently.
 type Accept func(ctx context.Context, d *wire.Document) error
 
-// Document fetches what stands behind a claim in an epoch. accept is the caller's own check, for one who encodes the
-// payload again anyway; nil lets the client do it. Errors: ErrNotFound, ErrNoRelay, or why the last relay failed.
+// Document fetches and verifies the payload for a claim. A caller that re-encodes the payload anyway can pass its own
+// check as accept. If accept is nil, the client re-encodes it. The error is ErrNotFound, ErrNoRelay, or the last
+// relay's failure.
 func (c *Client) Document(ctx context.Context, e types.Epoch, claim savoiardi.Claim,
 	accept Accept) (*wire.Document, error) {
 	if err := claim.Check(); err != nil {
@@ -59,13 +60,13 @@ func (c *Client) Document(ctx context.Context, e types.Epoch, claim savoiardi.Cl
 	})
 }
 
-// encodesTo encodes again and compares. The table is the document's own: the commitment binds it, whatever a block
-// said.
+// encodesTo returns an Accept that re-encodes a document and compares the commitment. It uses the document's own
+// namespace table, because the commitment covers that.
 func (e *epoch) encodesTo(claim savoiardi.Claim) Accept {
 	return func(_ context.Context, d *wire.Document) error {
 		got, err := e.encode(d.Payload, payload.HashTable(d.Namespaces))
 		if err == nil && got != claim.Commitment {
-			err = fmt.Errorf("%w: encoding again gives %s", savoiardi.ErrClaim, got)
+			err = fmt.Errorf("%w: re-encoding gives %s", savoiardi.ErrClaim, got)
 		}
 		return err
 	}
@@ -80,15 +81,15 @@ func (e *epoch) encode(data []byte, table types.Hash) (types.Hash, error) {
 	return got.Commitment, err
 }
 
-// Namespace is one rollup's part of a payload, proven against the claim.
+// Namespace holds one namespace's bytes, verified against a payload commitment.
 type Namespace struct {
-	Data  []byte // nil: the payload has none
+	Data  []byte // nil if the payload does not contain the namespace
 	Table []types.Namespace
 	Proof *payload.Proof
 }
 
-// Namespace fetches one rollup's part with its proof. That the commitment is a codeword is for the soundness
-// certificate to say.
+// Namespace fetches one namespace and verifies its proof. The caller still needs a soundness certificate to know that
+// the payload was encoded correctly.
 func (c *Client) Namespace(ctx context.Context, e types.Epoch, claim savoiardi.Claim,
 	id types.NamespaceID) (*Namespace, error) {
 	open, err := c.epoch(e)
@@ -98,7 +99,7 @@ func (c *Client) Namespace(ctx context.Context, e types.Epoch, claim savoiardi.C
 	if err := claim.Check(); err != nil {
 		return nil, err
 	}
-	const paths = 64 << 10 // a proof beside its data
+	const paths = 64 << 10 // allowance for the proof's Merkle paths
 	path := wire.PathPayloads + claim.Commitment.String() + "/namespaces/" + strconv.FormatUint(uint64(id), 10)
 	return hedged(ctx, c, func(ctx context.Context, r *relay) (*Namespace, error) {
 		raw, err := r.fetch(ctx, path, wire.MaxDocument(claim.Size)+paths)
@@ -118,12 +119,12 @@ func (c *Client) Namespace(ctx context.Context, e types.Epoch, claim savoiardi.C
 	})
 }
 
-var errSlowerRelay = errors.New("overtaken by a relay that was asked later")
+var errSlowerRelay = errors.New("a less preferred relay responded first")
 
-// hedged asks relay after relay: the next one when the hedge is over or one failed. The first good answer wins; the
-// others are called off and waited for.
-func hedged[T any](ctx context.Context, c *Client, ask func(context.Context, *relay) (T, error)) (T, error) {
-	type answer struct {
+// hedged calls request for one relay after another. It starts the next call when one fails or the hedge delay passes.
+// On the first success, it cancels the other calls and waits for them.
+func hedged[T any](ctx context.Context, c *Client, request func(context.Context, *relay) (T, error)) (T, error) {
+	type response struct {
 		from  int
 		value T
 		err   error
@@ -134,23 +135,23 @@ func hedged[T any](ctx context.Context, c *Client, ask func(context.Context, *re
 		return zero, ErrNoRelay
 	}
 	ctx, cancel := context.WithCancel(ctx)
-	answers := make(chan answer, len(relays))
+	responses := make(chan response, len(relays))
 	var group errgroup.Group
 	defer func() {
 		cancel()
-		_ = group.Wait() // they report through answers
+		_ = group.Wait() // the calls report their errors on the channel
 	}()
-	asked, flying := 0, make([]bool, len(relays))
+	started, inFlight := 0, make([]bool, len(relays))
 	next := func() {
-		if asked == len(relays) {
+		if started == len(relays) {
 			return
 		}
-		i, r := asked, relays[asked]
-		asked, flying[i] = asked+1, true
+		i, r := started, relays[started]
+		started, inFlight[i] = started+1, true
 		group.Go(func() error {
-			value, err := ask(ctx, r)
-			r.restIfAtFault(ctx, err)
-			answers <- answer{i, value, err}
+			value, err := request(ctx, r)
+			r.backOffIfAtFault(ctx, err)
+			responses <- response{i, value, err}
 			return nil
 		})
 	}
@@ -158,18 +159,18 @@ func hedged[T any](ctx context.Context, c *Client, ask func(context.Context, *re
 	hedge := time.NewTicker(c.cfg.Hedge)
 	defer hedge.Stop()
 	var last error
-	for slices.Contains(flying, true) {
+	for slices.Contains(inFlight, true) {
 		select {
 		case <-ctx.Done():
 			return zero, ctx.Err()
 		case <-hedge.C:
 			next()
-		case a := <-answers:
-			flying[a.from] = false
+		case a := <-responses:
+			inFlight[a.from] = false
 			if a.err == nil {
 				for i, r := range relays[:a.from] {
-					if flying[i] {
-						r.startRest(errSlowerRelay) // it would cost the next read its hedge again
+					if inFlight[i] {
+						r.startBackoff(errSlowerRelay) // otherwise it would delay the next read too
 					}
 				}
 				return a.value, nil

@@ -12,86 +12,87 @@ import (
 	"sync"
 	"time"
 
+	"github.com/espresso-avs/espresso/internal/backoff"
 	"github.com/espresso-avs/espresso/operator/cocoa/wire"
 )
 
-// relay is one relay: a session, and a rest after failures.
+// relay holds the session and the backoff state for one relay.
 type relay struct {
 	url   string
 	cfg   *Config
 	http  *http.Client
-	login chan struct{} // one token: who logs in
+	login chan struct{} // one token, held while logging in
 
-	mu         sync.Mutex // guards what follows
-	token      string
-	ends       time.Time
-	restsUntil time.Time // it rests until then
-	rest       time.Duration
-	failedAt   time.Time // when it failed last
+	mu       sync.Mutex // guards the fields below
+	token    string
+	ends     time.Time
+	retryAt  time.Time // end of the current backoff
+	failures int       // recent failures, which determine the backoff
+	failedAt time.Time // time of the last failure
 }
 
-func (r *relay) resting(now time.Time) bool {
+func (r *relay) inBackoff(now time.Time) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return now.Before(r.restsUntil)
+	return now.Before(r.retryAt)
 }
 
-// startRest lets a relay rest, twice as long as the last time if that was not long ago: an answer in between makes no
-// liar honest.
-func (r *relay) startRest(err error) {
+// startBackoff starts a relay's backoff, which doubles if the previous failure was recent. A success does not reset it,
+// because a dishonest relay could alternate valid and invalid responses.
+func (r *relay) startBackoff(err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	now := r.cfg.Now()
-	if now.Before(r.restsUntil) { // calls that failed together count once
+	if now.Before(r.retryAt) { // concurrent failures count once
 		return
 	}
 	if now.Sub(r.failedAt) > 2*r.cfg.RestTo {
-		r.rest = 0
+		r.failures = 0
 	}
-	r.rest = min(max(2*r.rest, r.cfg.Rest), r.cfg.RestTo)
-	r.restsUntil, r.failedAt = now.Add(r.rest), now
-	r.cfg.Log.Debug().Err(err).Str("relay", r.url).Dur("rest", r.rest).Msg("relay rests")
+	delay := backoff.Delay(r.cfg.Rest, r.cfg.RestTo, r.failures)
+	r.failures++
+	r.retryAt, r.failedAt = now.Add(delay), now
+	r.cfg.Log.Debug().Err(err).Str("relay", r.url).Dur("rest", delay).Msg("relay failed; backing off")
 }
 
-// restIfAtFault lets a relay rest when an error is its fault. A caller that gave up, and data that is not there, are
-// nobody's.
-func (r *relay) restIfAtFault(ctx context.Context, err error) {
-	var ref *refused
+// backOffIfAtFault starts the backoff if err is the relay's fault. Canceled requests and missing data are not.
+func (r *relay) backOffIfAtFault(ctx context.Context, err error) {
+	var ref *responseError
 	switch {
 	case err == nil:
 	case errors.Is(err, ErrMismatch):
-		r.startRest(err)
+		r.startBackoff(err)
 	case errors.Is(err, ErrNotFound), errors.Is(err, errObserver), errors.Is(ctx.Err(), context.Canceled):
 	case errors.As(err, &ref) && ref.status < 500 && ref.status != http.StatusTooManyRequests:
-		// It answers; what it refuses now it will refuse again.
+		// The relay is working, and a retry would be rejected too.
 	default:
-		r.startRest(err)
+		r.startBackoff(err)
 	}
 }
 
-// refused is a relay's answer that is not what was asked for.
-type refused struct {
+// responseError is an error response from a relay.
+type responseError struct {
 	status int
 	wire.Refusal
 }
 
-func (r *refused) Error() string {
-	return fmt.Sprintf("the relay refused: status %d, %.40q: %.200q", r.status, r.Reason, r.Detail)
+func (r *responseError) Error() string {
+	return fmt.Sprintf("the relay rejected the request: status %d, %.40q: %.200q", r.status, r.Reason, r.Detail)
 }
 
-// Is makes every refusal ErrRefused.
-func (r *refused) Is(target error) bool { return target == ErrRefused }
+// Is makes every responseError match ErrRefused.
+func (r *responseError) Is(target error) bool { return target == ErrRefused }
 
-// request is one exchange.
+// request describes one HTTP request to a relay.
 type request struct {
 	method, path string
-	body         func() io.Reader // nil: none
-	size         int64            // of the body
-	session      bool             // needs one
+	body         func() io.Reader // nil for no body
+	size         int64            // length of the body
+	session      bool             // the request requires a session
 }
 
-// send does a request; the caller closes the body of an answer with one of the wanted statuses. A session that is over
-// is renewed once.
+// send performs a request, and returns the response if its status is in want. The caller must close the body. If the
+// session has expired, send logs in again once.
 func (r *relay) send(ctx context.Context, q request, want ...int) (*http.Response, error) {
 	for try := 0; ; try++ {
 		token, err := r.session(ctx, q.session)
@@ -104,49 +105,50 @@ func (r *relay) send(ctx context.Context, q request, want ...int) (*http.Respons
 		}
 		hr, err := http.NewRequestWithContext(ctx, q.method, r.url+q.path, body)
 		if err != nil {
-			return nil, fmt.Errorf("ask relay: %w", err)
+			return nil, fmt.Errorf("request to relay: %w", err)
 		}
 		hr.ContentLength = q.size
 		if q.body != nil {
-			// for a connection that was closed while it was idle
+			// This lets net/http retry if an idle connection was closed.
 			hr.GetBody = func() (io.ReadCloser, error) { return io.NopCloser(q.body()), nil }
 		}
 		if token != "" {
 			hr.Header.Set("Authorization", "Bearer "+token)
 		}
-		answer, err := r.http.Do(hr)
+		response, err := r.http.Do(hr)
 		if err != nil {
-			return nil, fmt.Errorf("ask relay: %w", err)
+			return nil, fmt.Errorf("request to relay: %w", err)
 		}
 		for _, status := range want {
-			if answer.StatusCode == status {
-				return answer, nil
+			if response.StatusCode == status {
+				return response, nil
 			}
 		}
-		err = explain(answer)
-		if answer.StatusCode != http.StatusUnauthorized || !q.session || try > 0 {
+		err = readError(response)
+		if response.StatusCode != http.StatusUnauthorized || !q.session || try > 0 {
 			return nil, err
 		}
 		r.dropToken(token)
 	}
 }
 
-// explain reads why an answer is none.
-func explain(answer *http.Response) error {
-	ref := &refused{status: answer.StatusCode}
-	if err := wire.ReadJSON(answer.Body, &ref.Refusal); err != nil {
-		ref.Detail = "no reason that can be read"
+// readError converts an error response into an error, and closes its body.
+func readError(response *http.Response) error {
+	ref := &responseError{status: response.StatusCode}
+	if err := wire.ReadJSON(response.Body, &ref.Refusal); err != nil {
+		ref.Detail = "the error response is unreadable"
 	}
-	if err := answer.Body.Close(); err != nil {
-		return fmt.Errorf("close answer: %w", err)
+	if err := response.Body.Close(); err != nil {
+		return fmt.Errorf("close response: %w", err)
 	}
-	if answer.StatusCode == http.StatusNotFound {
+	if response.StatusCode == http.StatusNotFound {
 		return fmt.Errorf("%w: %s", ErrNotFound, ref.Detail)
 	}
 	return ref
 }
 
-// session gives the token, after a login if need be. Requests that need none take one that is there, and its budget.
+// session returns the session token, and logs in if there is none and need is true. Other requests also send an
+// existing token, so that the operator's higher rate limit applies.
 func (r *relay) session(ctx context.Context, need bool) (string, error) {
 	if token := r.current(); token != "" || !need {
 		return token, nil
@@ -188,10 +190,10 @@ func (r *relay) dropToken(token string) {
 	}
 }
 
-var errObserver = errors.New("this node is in no stake table")
+var errObserver = errors.New("this node is not in any stake table")
 
-// logIn signs the relay's challenge. The relay's name is this node's own word, not the relay's: a proof never serves
-// another relay.
+// logIn signs the relay's challenge and opens a session. The signature covers the configured URL, not one that the
+// relay supplies, so the relay cannot use it to log in elsewhere.
 func (r *relay) logIn(ctx context.Context) (*wire.Session, error) {
 	if r.cfg.Self == nil || r.cfg.Signer == nil {
 		return nil, errObserver
@@ -207,8 +209,8 @@ func (r *relay) logIn(ctx context.Context) (*wire.Session, error) {
 		return nil, err
 	}
 	if c.Relay != r.url {
-		return nil, fmt.Errorf("%w: it calls itself %.200q; write that URL into the configuration, or the relay's "+
-			"url into its own", ErrMismatch, c.Relay)
+		return nil, fmt.Errorf("%w: the relay reports its URL as %.200q; use that URL in this node's configuration, "+
+			"or correct url in the relay's configuration", ErrMismatch, c.Relay)
 	}
 	auth := wire.Auth(r.url, e, uint64(r.cfg.Now().Add(wire.ProofLife).Unix()), c.Challenge)
 	sig, err := r.cfg.Signer.Sign(auth)
@@ -233,39 +235,39 @@ func (r *relay) logIn(ctx context.Context) (*wire.Session, error) {
 	return s, nil
 }
 
-// requestJSON does a request whose answer is a small JSON value. It needs no session: it is how one comes to be.
+// requestJSON performs a login request, whose response is a small JSON value.
 func (r *relay) requestJSON(ctx context.Context, q request, v any) error {
-	answer, err := r.send(ctx, q, http.StatusOK)
+	response, err := r.send(ctx, q, http.StatusOK)
 	if err != nil {
 		return err
 	}
-	return errors.Join(wire.ReadJSON(answer.Body, v), answer.Body.Close())
+	return errors.Join(wire.ReadJSON(response.Body, v), response.Body.Close())
 }
 
-// fetch reads a whole answer of at most limit bytes.
+// fetch downloads a response of at most limit bytes.
 func (r *relay) fetch(ctx context.Context, path string, limit int64) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, r.cfg.patience(limit))
+	ctx, cancel := context.WithTimeout(ctx, r.cfg.timeout(limit))
 	defer cancel()
-	answer, err := r.send(ctx, request{method: http.MethodGet, path: path}, http.StatusOK)
+	response, err := r.send(ctx, request{method: http.MethodGet, path: path}, http.StatusOK)
 	if err != nil {
 		return nil, err
 	}
-	b, err := readAll(answer, limit)
-	if cerr := answer.Body.Close(); err == nil && cerr != nil {
-		err = fmt.Errorf("close answer: %w", cerr)
+	b, err := readAll(response, limit)
+	if cerr := response.Body.Close(); err == nil && cerr != nil {
+		err = fmt.Errorf("close response: %w", cerr)
 	}
 	return b, err
 }
 
-// readAll takes memory for what the answer says, within the limit.
-func readAll(answer *http.Response, limit int64) ([]byte, error) {
-	n := answer.ContentLength
+// readAll reads a response body. It checks the declared length against limit before it allocates.
+func readAll(response *http.Response, limit int64) ([]byte, error) {
+	n := response.ContentLength
 	if n < 0 || n > limit {
-		return nil, fmt.Errorf("%w: answer of %d bytes, limit %d", ErrMismatch, n, limit)
+		return nil, fmt.Errorf("%w: response of %d bytes, limit %d", ErrMismatch, n, limit)
 	}
 	b := make([]byte, n)
-	if _, err := io.ReadFull(answer.Body, b); err != nil {
-		return nil, fmt.Errorf("read answer: %w", err)
+	if _, err := io.ReadFull(response.Body, b); err != nil {
+		return nil, fmt.Errorf("read response: %w", err)
 	}
 	return b, nil
 }

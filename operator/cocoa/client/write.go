@@ -12,9 +12,9 @@ import (
 	"github.com/espresso-avs/espresso/operator/cocoa/wire"
 )
 
-// Upload gives a payload to one relay, which pushes every subscribed operator its share: the next relay only when one
-// failed, so the upload is one payload's bytes however many operators there are (docs/tiramisu.md, claim 2). It returns
-// when a relay has taken it.
+// Upload sends a payload to one relay, which pushes each subscribed operator its share. It tries the next relay only if
+// one fails, so it uploads the payload once regardless of the number of operators (docs/tiramisu.md, claim 2). It
+// returns when a relay has accepted the payload.
 func (c *Client) Upload(ctx context.Context, e types.Epoch, commitment types.Hash, d *wire.Document) error {
 	head := wire.Head(d.Namespaces)
 	return c.upload(ctx, e, commitment, d.Len(), func() io.Reader {
@@ -32,8 +32,8 @@ func (c *Client) upload(ctx context.Context, e types.Epoch, commitment types.Has
 	return nil
 }
 
-// Propose gives an encoded types.ProposalMsg, which this node signed, to one relay, which pushes it to every subscribed
-// operator of the epoch.
+// Propose sends an encoded types.ProposalMsg that this node signed to one relay, which pushes it to all subscribed
+// operators of the epoch.
 func (c *Client) Propose(ctx context.Context, e types.Epoch, message []byte) error {
 	q := request{method: http.MethodPost, path: wire.PathProposals + epochQuery(uint64(e)), session: true,
 		size: int64(len(message)),
@@ -44,7 +44,7 @@ func (c *Client) Propose(ctx context.Context, e types.Epoch, message []byte) err
 	return nil
 }
 
-// sendToAny tries one relay after the other.
+// sendToAny tries one relay after another until one accepts the request.
 func (c *Client) sendToAny(ctx context.Context, q request, want ...int) error {
 	last := ErrNoRelay
 	for _, r := range c.availableRelays() {
@@ -57,13 +57,14 @@ func (c *Client) sendToAny(ctx context.Context, q request, want ...int) error {
 }
 
 func (c *Client) sendTo(ctx context.Context, r *relay, q request, want ...int) error {
-	limited, cancel := context.WithTimeout(ctx, c.cfg.patience(q.size))
+	limited, cancel := context.WithTimeout(ctx, c.cfg.timeout(q.size))
 	defer cancel()
-	answer, err := r.send(limited, q, want...)
+	response, err := r.send(limited, q, want...)
 	if err == nil {
-		_, err = io.Copy(io.Discard, io.LimitReader(answer.Body, wire.MaxJSON)) // so that the connection is used again
-		err = errors.Join(err, answer.Body.Close())
+		// drain the body to reuse the connection
+		_, err = io.Copy(io.Discard, io.LimitReader(response.Body, wire.MaxJSON))
+		err = errors.Join(err, response.Body.Close())
 	}
-	r.restIfAtFault(ctx, err)
+	r.backOffIfAtFault(ctx, err)
 	return err
 }

@@ -10,13 +10,13 @@ import (
 // Version is the first byte of every document, proof and stream.
 const Version = 1
 
-// MediaType of documents, proofs and streams.
+// MediaType is the content type of documents, proofs and streams.
 const MediaType = "application/octet-stream"
 
-// rowBytes is one row of a namespace table: id u64 ‖ end u32 ‖ count u32.
+// rowBytes is the size of one namespace table row: id u64 ‖ end u32 ‖ count u32.
 const rowBytes = 16
 
-// tableHead is the version and the number of rows.
+// tableHead is the size of the version and the row count.
 const tableHead = 1 + 4
 
 // Document is a payload with its namespace table.
@@ -25,31 +25,31 @@ type Document struct {
 	Payload    []byte
 }
 
-// Len is the length of the encoded document.
+// Len returns the length of the encoded document.
 func (d *Document) Len() int64 {
 	return tableHead + rowBytes*int64(len(d.Namespaces)) + int64(len(d.Payload))
 }
 
-// MaxDocument is the length of the longest document of a payload of so many bytes.
+// MaxDocument returns the maximum length of an encoded document whose payload has the given size.
 func MaxDocument(payload uint64) int64 {
 	return tableHead + rowBytes*types.MaxNamespaces + int64(payload)
 }
 
-// Head is the part of an encoded document before its payload: version u8 ‖ rows u32 ‖ rows.
+// Head returns the part of an encoded document that precedes the payload: version u8 ‖ row count u32 ‖ rows.
 func Head(table []types.Namespace) []byte {
 	w := types.Writer{}
 	writeTable(&w, table)
 	return w.Bytes()
 }
 
-// EncodeDocument is head ‖ payload.
+// EncodeDocument returns the document's Head followed by its payload.
 func EncodeDocument(d *Document) []byte {
 	out := make([]byte, 0, d.Len())
 	return append(append(out, Head(d.Namespaces)...), d.Payload...)
 }
 
-// DecodeDocument reads what EncodeDocument wrote and nothing else; limit bounds the payload. The table has passed
-// payload.CheckTable, and the payload aliases b.
+// DecodeDocument parses the output of EncodeDocument. It returns an error if b is malformed, the payload exceeds limit
+// bytes, or the table fails payload.CheckTable. The payload aliases b.
 func DecodeDocument(b []byte, limit uint64) (*Document, error) {
 	if int64(len(b)) > MaxDocument(limit) {
 		return nil, fmt.Errorf("%w: document of %d bytes, limit %d", types.ErrMalformed, len(b), MaxDocument(limit))
@@ -69,12 +69,12 @@ func DecodeDocument(b []byte, limit uint64) (*Document, error) {
 	return d, nil
 }
 
-// EncodeNamespace answers for one namespace: version u8 ‖ table ‖ proof.
+// EncodeNamespace returns the response for one namespace: version u8 ‖ table ‖ proof.
 func EncodeNamespace(table []types.Namespace, p *payload.Proof) []byte {
 	return append(Head(table), payload.EncodeProof(p)...)
 }
 
-// DecodeNamespace reads what EncodeNamespace wrote; payload.Verify judges it.
+// DecodeNamespace parses the output of EncodeNamespace. Verify the result with payload.Verify.
 func DecodeNamespace(b []byte) ([]types.Namespace, *payload.Proof, error) {
 	r := types.NewReader(b)
 	table := readTable(r)

@@ -9,41 +9,41 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Kind is the first byte of a frame on the push channel.
+// Kind is the type of a frame in the push stream.
 type Kind uint8
 
-// The kinds. A stream is one byte, Version, and then frames: kind u8 ‖ length u32 ‖ body.
+// These are the frame kinds. A stream is the Version byte, followed by frames of the form kind u8 ‖ length u32 ‖ body.
 const (
-	KindHeartbeat Kind = 0 // empty: both sides live
+	KindHeartbeat Kind = 0 // empty, and shows that the connection is alive
 	KindProposal  Kind = 1 // an encoded types.ProposalMsg
 	KindShare     Kind = 2 // epoch u64 ‖ commitment ‖ size u64 ‖ table hash ‖ the subscriber's own share
 )
 
-// FrameHead is the length of a frame's kind and length.
+// FrameHead is the size of a frame's kind and length fields.
 const FrameHead = 1 + 4
 
-// shareHead stands before the share in a frame.
+// shareHead is the size of the fields that precede the share in a frame's body.
 const shareHead = 8 + 32 + 8 + 32
 
-// MaxFrame is the length of the longest body of a frame, given the longest share.
+// MaxFrame returns the maximum size of a frame's body, given the maximum size of a share.
 func MaxFrame(share int) int { return max(shareHead+share, types.MaxMessage) }
 
-// Share is one operator's share on its way: with it comes what it takes to verify it, before the block that names it is
-// there.
+// Share is an operator's share, with the data that is needed to verify it before its block arrives.
 type Share struct {
 	Epoch types.Epoch
 	Claim savoiardi.Claim
 	Bytes []byte
 }
 
-// AppendFrame appends a whole frame.
+// AppendFrame appends a complete frame to dst.
 func AppendFrame(dst []byte, k Kind, body []byte) []byte {
 	dst = append(dst, byte(k))
 	dst = binary.BigEndian.AppendUint32(dst, uint32(len(body)))
 	return append(dst, body...)
 }
 
-// ShareFrame starts the frame of a share of n bytes, which the caller appends: so the share is written in place.
+// ShareFrame returns the start of a frame for a share of n bytes. It has capacity for the share, so the caller can
+// append that without copying.
 func ShareFrame(epoch types.Epoch, c savoiardi.Claim, n int) []byte {
 	dst := make([]byte, 0, FrameHead+shareHead+n)
 	dst = append(dst, byte(KindShare))
@@ -74,7 +74,7 @@ func ReadFrame(r io.Reader, limit int) (Kind, []byte, error) {
 	return k, body, nil
 }
 
-// DecodeShare reads the body of a share's frame. The share aliases b; savoiardi's Verify judges it.
+// DecodeShare parses the body of a share frame, without verifying the share. The share aliases b.
 func DecodeShare(b []byte) (Share, error) {
 	r := types.NewReader(b)
 	s := Share{Epoch: types.Epoch(r.U64())}

@@ -13,7 +13,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Paths of a relay. A payload's path ends in its commitment, 0x and 64 hex digits.
+// These are the routes of a relay. A payload's path ends with its commitment, as 0x and 64 hex digits.
 const (
 	PathChallenge = "/v1/challenge"
 	PathSessions  = "/v1/sessions"
@@ -24,67 +24,67 @@ const (
 	PathMetrics   = "/metrics"
 )
 
-// ParamEpoch names the epoch whose committee a document was encoded for, in the query of an upload, a proposal or a
-// namespace.
+// ParamEpoch is the query parameter for the epoch of an upload or a proposal.
 const ParamEpoch = "epoch"
 
-// Bounds of admission. The relay's clock and the writer's may differ by Skew.
+// These are the limits for logins. The clocks of relay and operator may differ by Skew.
 const (
 	ChallengeLife = 60 * time.Second
-	ProofLife     = 60 * time.Second // what a writer signs for
-	MaxProofLife  = time.Hour        // what a relay accepts
+	ProofLife     = 60 * time.Second // the validity that a client signs for
+	MaxProofLife  = time.Hour        // the longest validity that a relay accepts
 	Skew          = 30 * time.Second
-	MaxJSON       = 4096 // bytes of a request or answer about sessions
+	MaxJSON       = 4096 // maximum size of a JSON request or response
 )
 
-// Challenge is the answer to GET /v1/challenge: what to sign, and who asks.
+// Challenge is the response to GET /v1/challenge. It has the relay's URL and the value to sign.
 type Challenge struct {
 	Relay     string     `json:"relay"`
 	Challenge types.Hash `json:"challenge"`
 }
 
-// Login is the body of POST /v1/sessions: a PeerAuth without what the relay knows.
+// Login is the body of POST /v1/sessions. It holds the signature and the signed fields, except for the relay's URL.
 type Login struct {
 	Operator  types.Address   `json:"operator"`
-	Epoch     types.Epoch     `json:"epoch"` // whose stake table has the operator's key
+	Epoch     types.Epoch     `json:"epoch"` // an epoch whose stake table has the operator's key
 	Expiry    uint64          `json:"expiry"`
 	Challenge types.Hash      `json:"challenge"`
 	Signature types.Signature `json:"signature"`
 }
 
-// Session is the answer to it: a bearer token and when it ends, unix seconds.
+// Session is the response to a Login. It has a bearer token and its expiry in Unix seconds.
 type Session struct {
 	Token   string `json:"token"`
 	Expires uint64 `json:"expires"`
 }
 
-// Refusal is the body of every error.
+// Refusal is the body of every error response.
 type Refusal struct {
 	Reason string `json:"reason"`
 	Detail string `json:"detail"`
 }
 
-// Auth is what a writer signs. It binds relay, epoch, expiry and challenge; the prefix keeps a relay's name apart from
-// every libp2p identity, so that a proof for a relay admits nobody at an operator, and the other way round.
+// Auth returns the statement that an operator signs to log in. It covers the relay's URL, the epoch, the expiry and the
+// challenge. The prefix separates relay URLs from libp2p peer IDs, so that a signature for a relay is never valid for
+// an operator, and vice versa.
 func Auth(relay string, epoch types.Epoch, expiry uint64, challenge types.Hash) types.PeerAuth {
 	return types.PeerAuth{PeerIDHash: types.Keccak([]byte("espresso cocoa relay\n"), []byte(relay)), Epoch: epoch,
 		Expiry: expiry, Challenge: challenge}
 }
 
-// Canonical is the one form of a relay's URL, which both sides sign and check: scheme and host in lower case, no slash
-// at the end.
+// Canonical returns the form of a relay URL that is signed and verified, with a lowercase scheme and host and no
+// trailing slash. It fails unless raw is an HTTP or HTTPS URL without credentials, query or fragment.
 func Canonical(raw string) (string, error) {
 	u, err := url.Parse(raw)
 	if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
-		return "", fmt.Errorf("%q is no http(s) URL", raw)
+		return "", fmt.Errorf("%q is not an http(s) URL", raw)
 	}
 	if u.User != nil || u.RawQuery != "" || u.Fragment != "" {
-		return "", errors.New("a relay's URL has no user, query or fragment")
+		return "", errors.New("the URL must not have a user name, query or fragment")
 	}
 	return u.Scheme + "://" + strings.ToLower(u.Host) + strings.TrimRight(u.EscapedPath(), "/"), nil
 }
 
-// ReadJSON reads one small value: no unknown field, nothing behind it.
+// ReadJSON decodes one JSON value of at most MaxJSON bytes. It rejects unknown fields and trailing data.
 func ReadJSON(r io.Reader, v any) error {
 	b, err := io.ReadAll(io.LimitReader(r, MaxJSON+1))
 	if err != nil {

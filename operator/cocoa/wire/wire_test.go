@@ -21,7 +21,7 @@ func document(t testing.TB) *Document {
 	return &Document{table, data}
 }
 
-func TestADocumentIsReadAsItWasWritten(t *testing.T) {
+func TestDocumentRoundTrip(t *testing.T) {
 	d := document(t)
 	b := EncodeDocument(d)
 	if int64(len(b)) != d.Len() {
@@ -39,14 +39,14 @@ func TestADocumentIsReadAsItWasWritten(t *testing.T) {
 	}
 }
 
-func TestAFrameAboveTheLimitTakesNoMemory(t *testing.T) {
+func TestReadFrameChecksLimitBeforeAllocating(t *testing.T) {
 	frame := AppendFrame(nil, KindProposal, []byte("proposal"))
 	if k, body, err := ReadFrame(bytes.NewReader(frame), 8); err != nil || k != KindProposal ||
 		string(body) != "proposal" {
 		t.Fatalf("%d %q %v", k, body, err)
 	}
 	huge := []byte{byte(KindShare), 0xFF, 0xFF, 0xFF, 0xFF}
-	// Nothing stands behind the head, so only a check before the read refuses it as malformed.
+	// The frame has no body, so it is only reported as malformed if the length is checked before the read.
 	if _, _, err := ReadFrame(bytes.NewReader(huge), 1<<20); !errors.Is(err, types.ErrMalformed) {
 		t.Errorf("4 GiB frame: %v", err)
 	}
@@ -60,7 +60,7 @@ func TestAFrameAboveTheLimitTakesNoMemory(t *testing.T) {
 	}
 }
 
-func TestTheCanonicalURLIsOne(t *testing.T) {
+func TestCanonicalNormalizesURL(t *testing.T) {
 	for raw, want := range map[string]string{
 		"https://Cocoa.Example.org/":  "https://cocoa.example.org",
 		"HTTP://127.0.0.1:8790":       "http://127.0.0.1:8790",
@@ -78,7 +78,7 @@ func TestTheCanonicalURLIsOne(t *testing.T) {
 	}
 }
 
-// A proof for a relay is none for a libp2p identity and none for another relay.
+// A signature for one relay is not valid for another relay or for a libp2p peer.
 func TestAuthBindsTheRelay(t *testing.T) {
 	a, b := Auth("https://a", 3, 9, types.Hash{1}), Auth("https://b", 3, 9, types.Hash{1})
 	if a.StructHash() == b.StructHash() || a.PeerIDHash == types.Keccak([]byte("https://a")) {

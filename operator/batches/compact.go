@@ -7,9 +7,9 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// compact moves what waits out of the emptiest files, as long as more than half of all bytes, and a few files, are of
-// batches that are over. An operator that has one small batch wait in every file would fill this disk otherwise. The
-// caller holds writing, and has begun a file.
+// compact moves live records out of the emptiest files, while the dead bytes exceed the live bytes by more than
+// spareFiles full files. Otherwise an operator could fill the disk by keeping one small batch pending in every file.
+// The caller holds d.writing, and has an open file.
 func (d *disk) compact() error {
 	for {
 		number, ok := d.emptiest()
@@ -25,7 +25,7 @@ func (d *disk) compact() error {
 	}
 }
 
-// emptiest is the file with the least to move; false when not enough is dead.
+// emptiest returns the file with the fewest live bytes, or false if compaction is not needed.
 func (d *disk) emptiest() (number uint64, ok bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -39,14 +39,14 @@ func (d *disk) emptiest() (number uint64, ok bool) {
 	return number, ok && dead > live+spareFiles*d.full
 }
 
-// move writes a file's living records to the newest one. Those that are over by then are dead there.
+// move copies a file's live records to the newest file. Batches that are dropped meanwhile stay dropped.
 func (d *disk) move(number uint64) error {
 	d.mu.Lock()
-	living := map[int64]types.Hash{}
+	live := map[int64]types.Hash{}
 	for digest, p := range d.positions {
 		for _, at := range p {
 			if at.size > 0 && at.file == number {
-				living[at.at] = digest
+				live[at.at] = digest
 			}
 		}
 	}
@@ -57,7 +57,7 @@ func (d *disk) move(number uint64) error {
 	}
 	var list []*pendingWrite
 	err = readRecords(f, func(at int64, r record) error {
-		if digest, lives := living[at]; lives && digest == r.digest {
+		if digest, lives := live[at]; lives && digest == r.digest {
 			list = append(list, &pendingWrite{record: r, durable: true, known: true})
 		}
 		return nil
@@ -65,8 +65,8 @@ func (d *disk) move(number uint64) error {
 	if err = errors.Join(err, f.Close()); err != nil {
 		return err
 	}
-	if len(list) < len(living) {
-		return fmt.Errorf("%w: %d records of %d are left", types.ErrMalformed, len(list), len(living))
+	if len(list) < len(live) {
+		return fmt.Errorf("%w: found only %d of %d records", types.ErrMalformed, len(list), len(live))
 	}
 	return d.append(list)
 }
