@@ -8,9 +8,8 @@ import (
 	"time"
 )
 
-// TestSlowClientsAreCut: connections that send a header byte by byte, or never finish it, are closed, and others are
-// served meanwhile.
-func TestSlowClientsAreCut(t *testing.T) {
+// Connections that send a header byte by byte, or never finish it, are closed. Other clients are served meanwhile.
+func TestServerDisconnectsSlowHeaders(t *testing.T) {
 	l := limits()
 	l.Header, l.Request = 100*time.Millisecond, 100*time.Millisecond
 	w := start(t, l)
@@ -38,8 +37,7 @@ func TestSlowClientsAreCut(t *testing.T) {
 	}
 }
 
-// TestASlowBodyIsCut: a body that never comes does not hold a handler for ever.
-func TestASlowBodyIsCut(t *testing.T) {
+func TestServerDisconnectsStalledBody(t *testing.T) {
 	l := limits()
 	l.Header, l.Request = 100*time.Millisecond, 100*time.Millisecond
 	w := start(t, l)
@@ -58,8 +56,7 @@ func TestASlowBodyIsCut(t *testing.T) {
 	}
 }
 
-// TestGarbageOnTheWireDoesNotHurt: what is no HTTP is refused by the server, and the next client is served.
-func TestGarbageOnTheWireDoesNotHurt(t *testing.T) {
+func TestServerSurvivesMalformedHTTP(t *testing.T) {
 	w := start(t, limits())
 	for _, garbage := range []string{"\x00\x01\x02\xff\r\n\r\n", "GET\r\n\r\n", "GET /v0/status HTTP/9.9\r\n\r\n",
 		"GET / HTTP/1.1\r\nHost: x\r\nX: " + strings.Repeat("a", 40<<10) + "\r\n\r\n",

@@ -7,16 +7,16 @@ import (
 	"github.com/espresso-avs/espresso/client/schema"
 )
 
-// AccountReader is a Node that has an operator.
+// AccountReader is implemented by a Node that belongs to an operator.
 type AccountReader interface {
-	// Account answers at once with what is known, and has the rest read.
+	// Account returns the cached account data without blocking, and triggers a refresh.
 	Account() schema.Account
 }
 
 func (s *Server) account(*http.Request) (any, error) {
 	reader, ok := s.node.(AccountReader)
 	if !ok {
-		return nil, fmt.Errorf("%w: a node without stake has no account", ErrNotFound)
+		return nil, fmt.Errorf("%w: a full node has no operator account", ErrNotFound)
 	}
 	return reader.Account(), nil
 }

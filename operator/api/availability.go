@@ -8,7 +8,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// decidedBlock is the block at a height below or at the tip.
+// decidedBlock returns the block at height h, or a 404 error if h is above the tip.
 func (s *Server) decidedBlock(ctx context.Context, h types.Height) (*types.Block, error) {
 	if h > s.node.Tip() {
 		return nil, s.notDecided(h)
@@ -202,7 +202,7 @@ func (s *Server) leafOf(ctx context.Context, b *types.Block, verifyTable bool) (
 	return out, nil
 }
 
-func (s *Server) answerLimits(*http.Request) (any, error) {
+func (s *Server) limitsResponse(*http.Request) (any, error) {
 	l := s.limits
 	return schema.Limits{Headers: l.Headers, Blocks: l.Blocks, RangeBytes: l.RangeBytes, SubmitBytes: l.BodyBytes,
 		TxBytes: l.TxBytes, Streams: l.Streams, Rate: l.Rate, Burst: l.Burst,

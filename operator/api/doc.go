@@ -1,15 +1,14 @@
-// Package api is the node's HTTP face: the rollup API under /v0 with the paths, names and encodings of Espresso's
-// public API wherever they mean the same, streams, proofs of finality, the Eigen node API, health and metrics.
-// docs/openapi.yaml describes every route; a test holds the two together.
+// Package api implements a node's HTTP API. It serves the rollup API under /v0, streams, finality proofs, the
+// EigenLayer Node API, health checks and metrics. Paths, names and encodings match Espresso's public API wherever the
+// meaning is the same. docs/openapi.yaml describes every route, and a test keeps it in sync with the code.
 //
-// It answers from decided blocks only, through the small interface Node, which the wiring implements over the store and
-// availability. It keeps no state but rate buckets and counters, decides nothing, and trusts no client: bodies, pages,
-// rates, connections, streams and times are bounded, every refusal is {error, reason, hint} with a reason of a closed
-// list, and no fault of the node reaches a client as anything but "internal".
+// The server only serves finalized blocks, which it reads through the Node interface. It does not trust clients, and
+// limits body sizes, page sizes, request rates, connections, streams and durations. Every error response is {error,
+// reason, hint}, with a reason from a fixed list. Internal errors are logged, and clients only see the reason
+// "internal".
 //
-// Streams are newline-delimited JSON over plain HTTP: one line per height, no height is ever skipped, and a client
-// resumes at the next height.
+// Streams are newline-delimited JSON over HTTP, or WebSockets. They never skip a height, so a client can resume at the
+// next height after a disconnect.
 //
-// The server's goroutines belong to net/http; Serve ends them with its context. Everything here may be called
-// concurrently.
+// A Server is safe for concurrent use. Serve stops it when its context ends.
 package api

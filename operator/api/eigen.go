@@ -6,14 +6,15 @@ import (
 	"github.com/espresso-avs/espresso/client/schema"
 )
 
-// The Eigen node API, AVS node specification v0.0.1: what eigenlayer-cli's dashboards read.
+// This file implements the EigenLayer Node API (AVS node specification v0.0.1), which operator tools use for
+// monitoring.
 
 func (s *Server) eigenNode(*http.Request) (any, error) {
 	n := s.node.Status()
 	return schema.EigenNode{Name: n.Name, SpecVersion: "v0.0.1", Version: n.Version}, nil
 }
 
-// eigenHealth answers with a status and no body: 200 healthy, 206 partially, 503 not.
+// eigenHealth responds without a body, with status 200 if healthy, 206 if partially healthy, and 503 if unhealthy.
 func (s *Server) eigenHealth(w http.ResponseWriter, _ *http.Request) {
 	switch s.node.Status().Health {
 	case Healthy:
@@ -38,7 +39,8 @@ func servicesOf(n Status) []schema.EigenService {
 	return out
 }
 
-// eigenServiceHealth answers with a status and no body: 200 up, 206 initializing, 503 down.
+// eigenServiceHealth responds without a body, with status 200 if the service is up, 206 if it is initializing, and 503
+// if it is down.
 func (s *Server) eigenServiceHealth(w http.ResponseWriter, r *http.Request) {
 	for _, v := range s.node.Status().Services {
 		if v.ID != r.PathValue("id") {
@@ -56,5 +58,6 @@ func (s *Server) eigenServiceHealth(w http.ResponseWriter, r *http.Request) {
 		}
 		return
 	}
-	s.writeError(w, r, notFound("GET /eigen/node/services lists them.", "no service %q", clip(r.PathValue("id"))))
+	s.writeError(w, r, notFound("GET /eigen/node/services lists all services.",
+		"no service %q", clip(r.PathValue("id"))))
 }

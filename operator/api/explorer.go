@@ -16,16 +16,16 @@ import (
 	"github.com/espresso-avs/espresso/operator/page"
 )
 
-// What the lists for the page hold at most.
+// These are the maximum lengths of the explorer's lists.
 const (
-	listedNamespaces   = 100 // of a block
-	listedTransactions = 100 // of a block
-	latestTransactions = 20  // of a namespace
+	listedNamespaces   = 100 // per block
+	listedTransactions = 100 // per block
+	latestTransactions = 20  // per namespace
 	listedEvidence     = 100
-	startBytes         = 96 // of a transaction in a list
+	startBytes         = 96 // leading bytes of each listed transaction
 )
 
-// page is for people; everything else is for programs.
+// page serves the explorer's web page.
 func (s *Server) page(w http.ResponseWriter, r *http.Request) {
 	p, err := page.Load()
 	if err != nil {
@@ -35,7 +35,7 @@ func (s *Server) page(w http.ResponseWriter, r *http.Request) {
 	p.ServeHTTP(w, r)
 }
 
-// moment is what every viewer of the page sees of the node itself.
+// moment returns the node's current status, as shown on the web page.
 func (s *Server) moment() schema.Moment {
 	n := s.node.Status()
 	out := schema.Moment{Now: uint64(max(0, s.now().UnixMilli())), Status: s.statusOf(n), Services: servicesOf(n),
@@ -44,13 +44,14 @@ func (s *Server) moment() schema.Moment {
 	return out
 }
 
-// live answers ?after=H with what came after that block.
+// live returns the node's status and the blocks after the height in the query parameter after.
 func (s *Server) live(r *http.Request) (any, error) {
 	from := uint64(0)
 	if text := r.URL.Query().Get("after"); text != "" {
 		n, err := strconv.ParseUint(text, 10, 63)
 		if err != nil {
-			return nil, badRequest("Write after=42, your latest height.", "after %q is no height", clip(text))
+			return nil, badRequest("Use the latest height that you have, for example after=42.",
+				"after %q is not a height", clip(text))
 		}
 		from = n + 1
 	}
@@ -69,25 +70,26 @@ func (s *Server) totals(r *http.Request) (any, error) {
 	return encoded(snapshot.Totals()), nil
 }
 
-// spans are what an attendance can cover: the same few for everybody, so that the node reads each once a minute.
+// spans are the periods that attendance supports. There are only a few, so that the node can cache each result for a
+// minute.
 var spans = map[string]time.Duration{"1h": time.Hour, "24h": 24 * time.Hour, "168h": 7 * 24 * time.Hour}
 
-// attendance answers ?last=24h with how often an operator signed and led.
+// attendance returns how often an operator signed and proposed blocks during the period in the query parameter last.
 func (s *Server) attendance(r *http.Request) (any, error) {
 	var operator types.Address
 	if err := operator.UnmarshalText([]byte(r.PathValue("operator"))); err != nil {
-		return nil, badRequest("Write an address, 0x and 40 hex digits.",
-			"%q is no address", clip(r.PathValue("operator")))
+		return nil, badRequest("Use an address: 0x and 40 hex digits.",
+			"%q is not a valid address", clip(r.PathValue("operator")))
 	}
 	text := cmp.Or(r.URL.Query().Get("last"), "24h")
 	last, ok := spans[text]
 	if !ok {
-		return nil, badRequest("Write last=1h, 24h or 168h.", "last %q is none of the spans", clip(text))
+		return nil, badRequest("Use last=1h, 24h or 168h.", "last %q is not a supported period", clip(text))
 	}
 	return s.recent.Attendance(r.Context(), operator, last)
 }
 
-// summaries are those of a range of blocks.
+// summaries returns the summaries of a range of blocks.
 func (s *Server) summaries(r *http.Request) (any, error) {
 	from, until, err := s.span(r, s.limits.Headers)
 	if err != nil {
@@ -112,7 +114,7 @@ func (s *Server) summaries(r *http.Request) (any, error) {
 	return out, err
 }
 
-// contents are the first namespaces and transactions of a block.
+// contents returns the first namespaces and transactions of a block.
 func (s *Server) contents(r *http.Request) (any, error) {
 	b, err := s.blockAtHeight(r)
 	if err != nil {
@@ -133,13 +135,13 @@ func (s *Server) contents(r *http.Request) (any, error) {
 	return out, err
 }
 
-// list are the first transactions of a block, all or those of one namespace.
+// list returns up to limit transactions of a block. If of is not nil, it only includes that namespace.
 func (s *Server) list(
 	ctx context.Context, b *types.Block, limit int, of *types.NamespaceID,
 ) ([]schema.TransactionSummary, error) {
 	out := []schema.TransactionSummary{}
 	raw, err := s.node.Payload(ctx, b.Height)
-	if err != nil || uint64(len(raw)) != b.Header.PayloadSize { // a commitment that is no codeword: empty by rule
+	if err != nil || uint64(len(raw)) != b.Header.PayloadSize { // an incorrectly encoded payload counts as empty
 		return out, err
 	}
 	if b, err = WithTable(ctx, s.node, b); err != nil {
@@ -160,7 +162,8 @@ func (s *Server) list(
 	return out, nil
 }
 
-// activity is what a rollup did lately. A payload that is not at hand is left out: only people look.
+// activity returns a namespace's recent totals and transactions. It skips unavailable payloads, because the result is
+// only for display.
 func (s *Server) activity(r *http.Request) (any, error) {
 	ns, err := namespaceOf(r)
 	if err != nil {
@@ -189,8 +192,9 @@ func (s *Server) activity(r *http.Request) (any, error) {
 	return out, nil
 }
 
-// transactionState tells "waiting" from "unknown". One that is decided meanwhile leaves the mempool after it entered
-// the index, so it is never missed in this order.
+// transactionState reports whether a transaction is final, pending or unknown. It checks the mempool before the index,
+// because a finalized transaction enters the index before it leaves the mempool. In this order, it cannot be missed in
+// both.
 func (s *Server) transactionState(r *http.Request) (any, error) {
 	hash, err := txHashOf(r)
 	if err != nil {
@@ -211,7 +215,7 @@ func (s *Server) transactionState(r *http.Request) (any, error) {
 	return out, nil
 }
 
-// evidenceSummaries lists the latest cases, the newest first.
+// evidenceSummaries lists the latest evidence, newest first.
 func (s *Server) evidenceSummaries(r *http.Request) (any, error) {
 	cases, err := s.node.Evidence(r.Context())
 	if err != nil {

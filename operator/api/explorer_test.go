@@ -17,10 +17,10 @@ import (
 	"github.com/espresso-avs/espresso/operator/page"
 )
 
-// hostile is what somebody would write who wants to run a script on an operator's screen.
+// hostile is a cross-site scripting payload.
 const hostile = `</script><img src=x onerror=alert(1)>&"'`
 
-func TestThePageIsServedWithItsPolicy(t *testing.T) {
+func TestPageHasContentSecurityPolicy(t *testing.T) {
 	w := start(t, limits())
 	status, header, body := w.call(http.MethodGet, "/", "", "")
 	p, err := page.Load()
@@ -36,8 +36,8 @@ func TestThePageIsServedWithItsPolicy(t *testing.T) {
 	}
 }
 
-// A route that the page asks for and nobody serves would show as a blank view.
-func TestThePageAsksOnlyWhatThereIs(t *testing.T) {
+// If the page requested a route that does not exist, it would show a blank view.
+func TestPageUsesOnlyServedRoutes(t *testing.T) {
 	p, err := page.Load()
 	if err != nil {
 		t.Fatal(err)
@@ -54,7 +54,7 @@ func TestThePageAsksOnlyWhatThereIs(t *testing.T) {
 	}
 	for _, m := range asked {
 		path := "/" + regexp.MustCompile(`\$\{[^}]*\}`).ReplaceAllString(m[1], "1")
-		if strings.HasSuffix(path, "/") { // the rest is added
+		if strings.HasSuffix(path, "/") { // the page appends a parameter
 			path += "1"
 		}
 		if !slices.ContainsFunc(served, func(r *regexp.Regexp) bool { return r.MatchString(path) }) {
@@ -63,7 +63,7 @@ func TestThePageAsksOnlyWhatThereIs(t *testing.T) {
 	}
 }
 
-func TestWordsOfOthersAreEncoded(t *testing.T) {
+func TestExplorerEscapesUntrustedText(t *testing.T) {
 	w := start(t, limits())
 	w.node.Do(func(c *apitest.Chain) {
 		c.Append(tx(1<<64-1, hostile))
@@ -93,7 +93,7 @@ func TestWordsOfOthersAreEncoded(t *testing.T) {
 	}
 }
 
-func TestATransactionWaitsOrIsUnknown(t *testing.T) {
+func TestTransactionStateFollowsLifecycle(t *testing.T) {
 	w := start(t, limits())
 	hash := schema.TxHash(tx(9, "new").Hash())
 	state := func() (s schema.TransactionState) {
@@ -122,7 +122,7 @@ func TestATransactionWaitsOrIsUnknown(t *testing.T) {
 	}
 }
 
-func TestBlocksAreSummedUp(t *testing.T) {
+func TestExplorerSummarizesBlocks(t *testing.T) {
 	w := start(t, limits())
 	var blocks []schema.BlockSummary
 	w.get("/v0/explorer/blocks/1/4", &blocks)

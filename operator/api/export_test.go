@@ -10,7 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 )
 
-// ServedRoutes are "METHOD path" of all routes.
+// ServedRoutes returns all routes, in the form "METHOD path".
 func ServedRoutes() map[string]bool {
 	out := map[string]bool{}
 	for _, r := range (&Server{}).routes(prometheus.NewRegistry()) {
@@ -19,7 +19,7 @@ func ServedRoutes() map[string]bool {
 	return out
 }
 
-// DocumentedRoutes are those of an OpenAPI document.
+// DocumentedRoutes returns the routes in an OpenAPI document.
 func DocumentedRoutes(doc []byte) (map[string]bool, error) {
 	var d struct {
 		Paths map[string]map[string]any `yaml:"paths"`
@@ -38,10 +38,10 @@ func DocumentedRoutes(doc []byte) (map[string]bool, error) {
 	return out, nil
 }
 
-// ParseTransaction is the decoder of submitted bodies.
+// ParseTransaction parses the body of a submission.
 func ParseTransaction(body []byte) (payload.Transaction, error) { return parseTransaction(body) }
 
-// DocumentedFields are the properties of every schema of an OpenAPI document, and Enum the listed reasons of an error.
+// DocumentedFields returns the properties of every schema in an OpenAPI document, and the documented error reasons.
 func DocumentedFields(doc []byte) (fields map[string]map[string]bool, reasons []string, err error) {
 	var d struct {
 		Components struct {

@@ -9,46 +9,48 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// ErrNoIndex says that a node does not keep what a search needs.
-var ErrNoIndex = errors.New("no such index here")
+// ErrNoIndex means that the node does not have the index that a search needs.
+var ErrNoIndex = errors.New("this node has no index for the query")
 
-// Finder is a Node that finds by more than height and hash. Node itself stays as it was released: others implement it.
+// Finder is an optional interface for a Node that supports lookups other than by height and hash. It is separate from
+// Node, because adding methods to Node would break its other implementations.
 type Finder interface {
-	// HeightOfPayload is the first block whose payload has this commitment. ErrNotFound also when it is pruned.
+	// HeightOfPayload returns the height of the first block with this payload commitment. It returns ErrNotFound if
+	// there is none, or if it has been pruned.
 	HeightOfPayload(ctx context.Context, commitment types.Hash) (types.Height, error)
-	// KeepsFrom is the first height whose payload is kept.
+	// KeepsFrom returns the first height whose payload is retained.
 	KeepsFrom(ctx context.Context) (types.Height, error)
-	// Search lists transactions in the order of the chain; ErrNoIndex where none is kept of them.
+	// Search lists transactions in chain order. It returns ErrNoIndex if the node has no such index.
 	Search(ctx context.Context, q Query) ([]Found, error)
 }
 
-// Query asks for transactions of a namespace.
+// Query selects transactions of one namespace.
 type Query struct {
 	Namespace types.NamespaceID
-	Sender    []byte       // how they begin, at most SenderBytes; empty: any
-	From      types.Height // the first block
-	Index     int          // in the namespace, of the first transaction in that block
-	Until     types.Height // behind the last block
+	Sender    []byte       // required prefix of up to SenderBytes bytes, or empty for any
+	From      types.Height // first height, inclusive
+	Index     int          // first index within the namespace at height From
+	Until     types.Height // last height, exclusive
 	Limit     int
 }
 
-// SenderBytes of a transaction are indexed: where a rollup may put who sent it.
+// SenderBytes is the number of leading bytes of a transaction that are indexed. A rollup can put the sender there.
 const SenderBytes = 32
 
-// Found is a transaction and where it stands.
+// Found is one result of a search.
 type Found struct {
 	Height      types.Height
-	Index       int // in its namespace
+	Index       int // within its namespace
 	TimestampMs uint64
 	Hash        types.Hash
 	Size        int
 	Start       []byte // its first bytes, at most StartBytes
 }
 
-// StartBytes of a transaction are shown in lists.
+// StartBytes is the number of leading bytes of a transaction that lists include.
 const StartBytes = startBytes
 
-// FinderOf is how a node finds things. One that is no Finder keeps everything and has no index.
+// FinderOf returns n as a Finder. If n does not implement it, the result retains all payloads and has no index.
 func FinderOf(n Node) Finder {
 	if f, ok := n.(Finder); ok {
 		return f
@@ -64,8 +66,8 @@ func (plainNode) HeightOfPayload(context.Context, types.Hash) (types.Height, err
 func (plainNode) KeepsFrom(context.Context) (types.Height, error) { return 0, nil }
 func (plainNode) Search(context.Context, Query) ([]Found, error)  { return nil, ErrNoIndex }
 
-// FirstSince is the first height whose block was made at a time or later, in unix milliseconds; the one behind the tip
-// if none was. Timestamps never decrease along the chain.
+// FirstSince returns the first height whose timestamp is at least ms, in Unix milliseconds, or the tip plus one if
+// there is none. It uses binary search, because timestamps never decrease.
 func FirstSince(ctx context.Context, node Node, ms uint64) (types.Height, error) {
 	count := int(node.Tip()) + 1
 	if ms == math.MaxUint64 {
@@ -76,7 +78,7 @@ func FirstSince(ctx context.Context, node Node, ms uint64) (types.Height, error)
 		b, err := node.Block(ctx, types.Height(h))
 		switch {
 		case errors.Is(err, ErrNotFound):
-			return false // before the first block that is here
+			return false // the node's blocks start at a later height
 		case err != nil:
 			failed = err
 			return true

@@ -22,7 +22,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/api/apitest"
 )
 
-// FuzzSubmitBody: a body is refused, or it is one transaction that reads back as itself.
+// FuzzSubmitBody checks that a body is either rejected, or parsed into a transaction that round-trips.
 func FuzzSubmitBody(f *testing.F) {
 	for _, body := range []string{`{"namespace":9,"payload":"aGVsbG8="}`,
 		`{"payload":"","namespace":18446744073709551615}`, `{"namespace":1}`, `null`, `[]`, "\x00",
@@ -45,7 +45,7 @@ func FuzzSubmitBody(f *testing.F) {
 	})
 }
 
-// idleNode is a node whose chain does not grow: streams end at the tip.
+// idleNode is a node whose chain does not grow, and whose streams end at the tip.
 type idleNode struct{ api.Node }
 
 func (n idleNode) Await(ctx context.Context, h types.Height) error {
@@ -55,7 +55,7 @@ func (n idleNode) Await(ctx context.Context, h types.Height) error {
 	return ctx.Err()
 }
 
-// FuzzRequests: whatever is asked, the answer is JSON, or lines of JSON, and never the node's own fault.
+// FuzzRequests checks that every response is JSON or lines of JSON, and never an internal error.
 func FuzzRequests(f *testing.F) {
 	const av = "/v0/availability"
 	for _, p := range []string{"/v0/status", av + "/block/1", av + "/block/1/namespace/42", av + "/header/0/3",
@@ -116,7 +116,7 @@ func check(t *testing.T, response *http.Response) {
 			!known(e.Reason) {
 			t.Fatalf("%d with %q", response.StatusCode, b)
 		}
-	case response.StatusCode >= 300 && response.StatusCode < 400: // the mux cleans paths
+	case response.StatusCode >= 300 && response.StatusCode < 400: // the mux redirects unclean paths
 	case len(b) > 0 && !strings.HasPrefix(response.Header.Get("Content-Type"), "text/plain"): // metrics
 		t.Fatalf("%d with %q", response.StatusCode, b)
 	}

@@ -7,17 +7,18 @@ import (
 	"github.com/espresso-avs/espresso/client/schema"
 )
 
-// needed by rollups: a node that does not sign serves them as well as one that does.
-var needed = []string{"network", "protocol", "ethereum", "database"}
+// readinessServices are the services that rollups depend on. Signing is not among them, because a node that does not
+// sign can still serve rollups.
+var readinessServices = []string{"network", "protocol", "ethereum", "database"}
 
-// healthz says whether every service is up, and why not.
+// healthz reports whether all services are up, with the reasons if they are not.
 func (s *Server) healthz(w http.ResponseWriter, r *http.Request) {
 	s.checks(w, r, func(Service) bool { return true })
 }
 
-// readyz says whether the node can serve rollups, and why not.
+// readyz reports whether the node can serve rollups, with the reasons if it cannot.
 func (s *Server) readyz(w http.ResponseWriter, r *http.Request) {
-	s.checks(w, r, func(v Service) bool { return slices.Contains(needed, v.ID) && !v.Advisory })
+	s.checks(w, r, func(v Service) bool { return slices.Contains(readinessServices, v.ID) && !v.Advisory })
 }
 
 func (s *Server) checks(w http.ResponseWriter, r *http.Request, counts func(Service) bool) {
@@ -31,7 +32,7 @@ func (s *Server) checks(w http.ResponseWriter, r *http.Request, counts func(Serv
 	}
 }
 
-// reasonsOf are those for which a service that counts is not up.
+// reasonsOf returns the reason for each service that is not up and for which counts returns true.
 func reasonsOf(n Status, counts func(Service) bool) []schema.CheckReason {
 	out := []schema.CheckReason{}
 	for _, v := range n.Services {

@@ -9,7 +9,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/api/apitest"
 )
 
-// TestHealthChecksNameTheirReasons: alerts hear of everything, balancers of what rollups need.
+// /healthz, for alerts, reports every service. /readyz, for load balancers, only reports those that rollups need.
 func TestHealthChecksNameTheirReasons(t *testing.T) {
 	w := start(t, limits())
 	for _, c := range []struct {

@@ -9,20 +9,20 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Route is a row that another package adds to the API, under the same limits, metrics and errors as the API's own.
-// Exactly one of Answer, Stream and Same is set.
+// Route is a route that another package adds to the API. It gets the same limits, metrics and error handling as the
+// built-in routes. Exactly one of Answer, Stream and Same must be set.
 type Route struct {
 	Method, Path string
-	Short        string                                   // a second path to the same; empty: none
-	Word         string                                   // a segment of Path where another route has a parameter
-	Heavy        bool                                     // the answer holds payloads or proofs
-	Answer       func(*http.Request) (any, error)         // 200 with JSON
-	Stream       func(*http.Request) (LineBuilder, error) // from the {height} in the path on
-	Same         string                                   // the path of the API's own that answers alike
-	Refusal      func(status int, e schema.Error) any     // the body of other answers; nil: the Error
+	Short        string                                   // an alternative path, or empty
+	Word         string                                   // a literal segment of Path that conflicts with a parameter
+	Heavy        bool                                     // the response contains payloads or proofs
+	Answer       func(*http.Request) (any, error)         // returns the JSON value for a 200 response
+	Stream       func(*http.Request) (LineBuilder, error) // streams from the path's {height}
+	Same         string                                   // the path of a built-in route to reuse
+	Refusal      func(status int, e schema.Error) any     // formats errors, or nil for schema.Error
 }
 
-// Mount adds routes. Call it before the server serves.
+// Mount adds routes to the server. Call it before Serve.
 func (s *Server) Mount(routes []Route) {
 	for _, r := range routes {
 		own := route{method: r.Method, path: r.Path, heavy: r.Heavy, answer: r.Answer, stream: r.Stream,
@@ -40,7 +40,8 @@ func (s *Server) Mount(routes []Route) {
 	}
 }
 
-// onlyFor answers when the segment that the mux took for a parameter is the word that belongs there.
+// onlyFor wraps a handler so that it returns 404 unless the path segment that the mux matched as a parameter equals
+// word.
 func onlyFor(word string, answer func(*http.Request) (any, error)) func(*http.Request) (any, error) {
 	return func(r *http.Request) (any, error) {
 		if r.PathValue(wordSegment) != word {
@@ -50,34 +51,35 @@ func onlyFor(word string, answer func(*http.Request) (any, error)) func(*http.Re
 	}
 }
 
-// BadRequest is the error that a Route answers with 400.
+// BadRequest returns an error that results in status 400, with the given hint and formatted message.
 func BadRequest(hint, format string, args ...any) error { return badRequest(hint, format, args...) }
 
-// TooLong is the error for a range with too much in it.
+// TooLong returns the error for a range that exceeds its limit.
 func TooLong(what string) error { return tooLong(what) }
 
-// Number reads a decimal parameter of the path.
+// Number parses a decimal path parameter. It returns a BadRequest error if the parameter is invalid.
 func Number(r *http.Request, name string) (uint64, error) { return number(r, name) }
 
-// BlockHash reads the parameter {hash} as a block's.
+// BlockHash parses the path parameter {hash} as a block hash.
 func BlockHash(r *http.Request) (types.Hash, error) { return blockHashOf(r) }
 
-// PayloadHash reads a parameter as a payload's commitment.
+// PayloadHash parses a path parameter as a payload commitment.
 func PayloadHash(r *http.Request, name string) (types.Hash, error) {
 	var h schema.PayloadHash
 	if err := h.UnmarshalText([]byte(r.PathValue(name))); err != nil {
-		return types.Hash{}, badRequest("Write HASH~… or 0x and 64 hex digits.", "bad payload hash: %v", err)
+		return types.Hash{}, badRequest("Use HASH~… or 0x and 64 hex digits.", "bad payload hash: %v", err)
 	}
 	return types.Hash(h), nil
 }
 
-// NotHere is the error for what this chain does not have, and says where to look instead.
+// NotHere returns a 404 error for a feature that this chain does not have. The hint should name an alternative.
 func NotHere(hint, what string) error { return notFound(hint, "%s", what) }
 
-// TxHash reads the parameter {hash} as a transaction's.
+// TxHash parses the path parameter {hash} as a transaction hash.
 func TxHash(r *http.Request) (types.Hash, error) { return txHashOf(r) }
 
-// Decided is the block at a height, or the error that says how far the chain is.
+// Decided returns the finalized block at height h. If h is above the tip, it returns a 404 error with the latest
+// height.
 func Decided(ctx context.Context, node Node, h types.Height) (*types.Block, error) {
 	if tip := node.Tip(); h > tip {
 		return nil, notDecided(h, tip)

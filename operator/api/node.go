@@ -12,155 +12,155 @@ import (
 	"github.com/espresso-avs/espresso/operator/explorer"
 )
 
-// Errors that a Node answers with. Anything else is taken for a fault of the node and shown to nobody.
+// A Node returns these errors for expected failures. Any other error is treated as internal, and is not shown to
+// clients.
 var (
-	// ErrNotFound says that there is no such thing, or not yet.
+	// ErrNotFound means that the object does not exist, or does not exist yet.
 	ErrNotFound = errors.New("not found")
-	// ErrUnavailable says that the thing exists but is not at hand now, for instance while a payload is being
-	// recovered. Ask again.
-	ErrUnavailable = errors.New("not available now")
-	// ErrPruned says that the data is older than what this node keeps.
+	// ErrUnavailable means that the object exists but cannot be served now, for example while a payload is being
+	// retrieved. The client can retry.
+	ErrUnavailable = errors.New("temporarily unavailable")
+	// ErrPruned means that the node no longer stores the data.
 	ErrPruned = errors.New("pruned")
-	// ErrBadEncoding says that a payload commitment is no codeword.
-	ErrBadEncoding = errors.New("payload commitment is no codeword")
+	// ErrBadEncoding means that the payload was encoded incorrectly, and therefore counts as empty.
+	ErrBadEncoding = errors.New("payload was encoded incorrectly")
 )
 
-// Node is what the API asks of the operator's node. Every method may be called from many goroutines; what it returns is
-// shared and not changed by anybody. Heights are those of decided blocks only: nothing undecided ever leaves through
-// here. Genesis is decided.
+// Node is the data source of the API. All methods must be safe for concurrent use. Returned values are shared and must
+// not be modified. A Node only exposes finalized (decided) blocks, starting with the genesis block.
 type Node interface {
-	// Submit queues a transaction and returns its hash. A refusal is a *mempool.Refusal; the hash is right then, too.
+	// Submit queues a transaction and returns its hash. If the mempool rejects it, the error is a *mempool.Refusal and
+	// the hash is still valid.
 	Submit(ctx context.Context, tx payload.Transaction) (types.Hash, error)
 
-	// Tip is the height of the latest decided block.
+	// Tip returns the height of the latest finalized block.
 	Tip() types.Height
-	// Await returns when the block at this height is decided, or with ctx's error.
+	// Await waits until the block at this height is final, or returns the error of ctx.
 	Await(ctx context.Context, height types.Height) error
 
-	// Block is the decided block at a height; ErrNotFound above the tip.
+	// Block returns the finalized block at a height, or ErrNotFound if the height is above the tip.
 	Block(ctx context.Context, height types.Height) (*types.Block, error)
-	// HeightOf is the height of the decided block with this hash.
+	// HeightOf returns the height of the finalized block with this hash.
 	HeightOf(ctx context.Context, block types.Hash) (types.Height, error)
-	// Checkpoint is the proof by one certificate that the block at height is final (R6, the outsider's rule): Parent is
-	// that block, Child its child one view later, Cert certifies Child. ErrNotFound when the child came later than one
-	// view, or the height is above the tip. For the tip the child is not decided yet: it is kept from the Decide
-	// effect.
+	// Checkpoint returns the single-certificate finality proof for the block at height (R6). Parent is that block,
+	// Child is its child in the next view, and Cert certifies Child. It returns ErrNotFound if the child is from a
+	// later view, or if the height is above the tip. The tip's child is not final yet, so its checkpoint comes from the
+	// Decide effect.
 	Checkpoint(ctx context.Context, height types.Height) (*types.Checkpoint, error)
-	// Path proves the block at height in the tree that the header at anchor commits to. ErrNotFound when anchor is not
-	// above it, or above the tip.
+	// Path returns the Merkle path of the block at height in the tree that the header at anchor commits to. It returns
+	// ErrNotFound unless anchor is above height and at most the tip.
 	Path(ctx context.Context, height, anchor types.Height) ([]types.Hash, error)
 
-	// Payload is the whole payload of a decided block; empty for an empty block and for a commitment that is no
-	// codeword. ErrPruned, like for Prove, when the block is too old.
+	// Payload returns the complete payload of a finalized block. It is empty if the block is empty or was encoded
+	// incorrectly. The error is ErrPruned if the node no longer stores it.
 	Payload(ctx context.Context, height types.Height) ([]byte, error)
-	// Prove proves one rollup's part of a decided block, or its absence, against the block's payload commitment.
-	// ErrBadEncoding when the commitment is no codeword and the payload therefore empty by rule.
+	// Prove returns the proof for one namespace of a finalized block, or for its absence. The error is ErrBadEncoding
+	// if the payload was encoded incorrectly, and ErrPruned if the node no longer stores it.
 	Prove(ctx context.Context, height types.Height, namespace types.NamespaceID) (*payload.Proof, error)
-	// Soundness is the Availability certificate of blocking weight for a payload of an epoch's block (docs/tiramisu.md,
-	// "Soundness certificate"); nil while it is not known.
+	// Soundness returns a payload's soundness certificate (docs/tiramisu.md, "Soundness certificate"), or nil if the
+	// node does not have it yet.
 	Soundness(ctx context.Context, epoch types.Epoch, commitment types.Hash) (*types.AvailabilityCert, error)
-	// BadEncoding is the proof that the payload commitment of an epoch's block is no codeword
-	// (savoiardi.VerifyBadEncoding); nil when there is none.
+	// BadEncoding returns the proof that a payload was encoded incorrectly, or nil if there is none.
 	BadEncoding(ctx context.Context, epoch types.Epoch, commitment types.Hash) ([]byte, error)
-	// Transaction is where a decided transaction stands.
+	// Transaction returns the position of a finalized transaction.
 	Transaction(ctx context.Context, tx types.Hash) (*Location, error)
 
-	// Committee is the stake table of an epoch that has begun or is known.
+	// Committee returns the stake table of a past, current or already determined epoch.
 	Committee(ctx context.Context, epoch types.Epoch) (*committee.Committee, error)
-	// Resumption is what the operators in reach sign to take the light client up again, after every table on L1 has
-	// expired; ErrNotFound before the first block.
+	// Resumption collects the signatures of reachable operators for restarting the light client, after all of its stake
+	// tables have expired. It returns ErrNotFound before the first block.
 	Resumption(ctx context.Context) (*Resumption, error)
-	// Evidence lists the cases this node knows, oldest first.
+	// Evidence returns the slashing evidence that this node has, oldest first.
 	Evidence(ctx context.Context) ([]Evidence, error)
-	// NewEvidence waits until there is more than the first n pieces of news, and gives what is behind them: a case is
-	// news when it becomes known, and once more when better evidence makes it provable on L1.
+	// NewEvidence waits until there are more than n evidence updates, and returns those after the first n. An offense
+	// produces an update when it is detected, and another if better evidence later makes it provable on L1.
 	NewEvidence(ctx context.Context, n int) ([]Evidence, error)
-	// Status is the node's view of itself, cheap and without waiting.
+	// Status returns the node's current state. It must be cheap and must not block.
 	Status() Status
 
-	// Waits says that a transaction is here and in no decided block yet.
+	// Waits reports whether the transaction is pending on this node.
 	Waits(tx types.Hash) bool
-	// Peers are the operators that this node knows something of, itself among them, from memory.
+	// Peers returns cached information about the known operators, including this one.
 	Peers() map[types.Address]explorer.Peer
-	// News is what this node has read of the AVS on finalized L1. Asking makes it read on.
+	// News returns the AVS events that this node has read from finalized L1 blocks. Calling it triggers a refresh.
 	News() explorer.News
 }
 
-// Location is where a transaction was decided.
+// Location is a finalized transaction's position in the chain.
 type Location struct {
 	Height    types.Height
 	Namespace types.NamespaceID
 	Index     int // among the transactions of its namespace in the block
 }
 
-// Resumption is a statement with the signatures that came together for it, unverified.
+// Resumption is a resume statement with the signatures that were collected for it, which are unverified.
 type Resumption struct {
 	Statement  types.Resume
 	Signatures map[types.Address]types.Signature
 }
 
-// Evidence is one case of the evidence store.
+// Evidence is the proof of one slashable offense.
 type Evidence struct {
-	ID       types.Hash // (kind, operator, slot), docs/protocol.md, section 8
+	ID       types.Hash // derived from kind, operator and slot (docs/protocol.md, section 8)
 	Kind     string     // "E1", "E2", "E3"
 	Operator types.Address
 	Slot     types.Slot
-	Bytes    []byte // canonical form of slashing/evidence
+	Bytes    []byte // encoded by package slashing/evidence
 }
 
-// Status is a snapshot of a node.
+// Status is a node's state at one point in time.
 type Status struct {
-	Name         string // of the node, for people
+	Name         string // display name
 	Version      string
 	Operator     types.Address
 	Index        types.OperatorIndex
-	Member       bool // of the current committee: Index and Weight mean something
+	Member       bool // in the current committee, so that Index and Weight are valid
 	Weight       types.Weight
 	Domain       types.Domain
-	Params       types.Params // of the chain
-	Rank         types.Rank   // where the machine stands
+	Params       types.Params // the chain's parameters
+	Rank         types.Rank   // the current epoch, era and view
 	Height       types.Height
-	Transactions uint64 // decided since genesis
-	Bytes        uint64 // of their payloads
+	Transactions uint64 // finalized since genesis
+	Bytes        uint64 // total size of the finalized payloads
 	Pending      int    // transactions waiting in the mempool
 	PendingBytes int
-	LastDecide   time.Time     // zero: never
-	LatencyP50   time.Duration // from proposal to decision, recent blocks
+	LastDecide   time.Time     // zero if no block has been finalized
+	LatencyP50   time.Duration // from proposal to finality, over recent blocks
 	LatencyP99   time.Duration
 	Views        uint64 // entered since the node started
-	Blocks       uint64 // decided since the node started, for the success rate
+	Blocks       uint64 // finalized since the node started, for the success rate
 	Peers        int
-	L1Block      uint64        // latest finalized one that was read
-	L1Lag        time.Duration // since then
-	DiskFree     uint64        // bytes, where the node keeps its data
+	L1Block      uint64        // the latest finalized L1 block that was read
+	L1Lag        time.Duration // time elapsed since L1Block
+	DiskFree     uint64        // free bytes on the data directory's disk
 	ClockOffset  time.Duration // how far this node's clock is ahead of the other operators'
-	Faults       []Fault       // the last things that went wrong, newest first
+	Faults       []Fault       // the most recent errors, newest first
 	Health       Health
 	Services     []Service
 	Upgrade      schema.Upgrade
 }
 
-// Fault is something that went wrong, by reason code (docs/reasons.md).
+// Fault is a recent error on the node, with its reason code (docs/reasons.md).
 type Fault struct {
 	At     time.Time
 	Reason string
 	Detail string
 }
 
-// Health is the Eigen node API's word for how a node does.
+// Health is a node's overall health in the EigenLayer Node API.
 type Health string
 
-// The three states of the Eigen node API: HTTP 200, 206 and 503.
+// These health states correspond to the HTTP statuses 200, 206 and 503.
 const (
 	Healthy          Health = "healthy"
 	PartiallyHealthy Health = "partially"
 	Unhealthy        Health = "unhealthy"
 )
 
-// ServiceStatus is the Eigen node API's word for one service.
+// ServiceStatus is the status of one service in the EigenLayer Node API.
 type ServiceStatus string
 
-// States of a service in the Eigen node API.
+// These are the states of a service.
 const (
 	Up           ServiceStatus = "Up"
 	Down         ServiceStatus = "Down"
@@ -173,7 +173,7 @@ type Service struct {
 	Name        string
 	Description string
 	Status      ServiceStatus
-	Reason      string // why it is not up, and what to do; empty when it is
+	Reason      string // why it is not up and how to fix that, or empty
 	// Advisory is set if the service is down because of a problem that lies in the future, such as an announced
 	// protocol version. It then fails /healthz, which is for alerts, but not /readyz.
 	Advisory bool

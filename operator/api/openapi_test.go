@@ -13,7 +13,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/espressoapi"
 )
 
-// TestOpenAPIHasEveryRoute holds the document and the server together, both ways.
+// Every served route must be documented, and every documented route must be served.
 func TestOpenAPIHasEveryRoute(t *testing.T) {
 	doc, err := os.ReadFile("../../docs/openapi.yaml")
 	if err != nil {
@@ -42,7 +42,7 @@ func TestOpenAPIHasEveryRoute(t *testing.T) {
 	}
 }
 
-// TestOpenAPIHasEveryField does the same for the objects, by reflection over the Go types, and for the reasons.
+// The documented schemas and error reasons must match the Go types and constants.
 func TestOpenAPIHasEveryField(t *testing.T) {
 	doc, err := os.ReadFile("../../docs/openapi.yaml")
 	if err != nil {

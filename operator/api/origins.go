@@ -9,34 +9,34 @@ import (
 	"strings"
 )
 
-// Origins are the web sites whose pages may read this API in a browser (CORS), written as browsers write them; "*"
-// alone is every site. Nothing here is secret or bound to who asks, so no site is ever sent credentials.
+// Origins lists the web origins that may read the API from a browser (CORS), spelled as browsers send them. A single
+// "*" allows all origins. Credentials are never allowed, because no response is private or depends on the caller.
 type Origins []string
 
-// Check refuses what no browser ever sends.
+// Check returns an error if an entry could never match a browser's Origin header, or if "*" is not the only entry.
 func (o Origins) Check() error {
 	for _, origin := range o {
 		u, err := url.Parse(origin)
 		switch {
 		case origin == "*" && len(o) == 1:
 		case origin == "*":
-			return errors.New(`"*" is every site: leave the others out`)
+			return errors.New("`\"*\" allows all origins: remove the other entries`")
 		case err != nil || u.Scheme != "https" && u.Scheme != "http" || u.Hostname() == "" ||
 			u.Scheme+"://"+u.Host != origin || strings.ToLower(origin) != origin || strings.Contains(origin, "*"):
 			return fmt.Errorf(
-				"%q: write https://example.org, with the port if it has one, in small letters and without a path",
+				"%q: use the form https://example.org or https://example.org:8443, in lowercase and without a path",
 				origin)
 		case u.Scheme == "https" && u.Port() == "443", u.Scheme == "http" && u.Port() == "80",
 			strings.HasSuffix(origin, ":"):
-			return fmt.Errorf("%q: leave the port out, as browsers do", origin)
+			return fmt.Errorf("%q: omit the default port, as browsers do", origin)
 		}
 	}
 	return nil
 }
 
-// admit lets the page that asks read the answer, also a refusal. It answers a browser's question before the request
-// itself (preflight), and reports whether it did.
-func (o Origins) admit(w http.ResponseWriter, r *http.Request) (answered bool) {
+// applyCORS sets the CORS headers for an allowed origin, which also apply to error responses. It responds to a
+// preflight request, and reports whether it did.
+func (o Origins) applyCORS(w http.ResponseWriter, r *http.Request) (responded bool) {
 	if len(o) == 0 {
 		return false
 	}
@@ -44,7 +44,7 @@ func (o Origins) admit(w http.ResponseWriter, r *http.Request) (answered bool) {
 	if o[0] == "*" {
 		origin = "*"
 	} else {
-		h.Add("Vary", "Origin") // or a cache gives one site's answer to another
+		h.Add("Vary", "Origin") // otherwise a cache could serve one origin's response to another
 	}
 	if !slices.Contains(o, origin) {
 		return false

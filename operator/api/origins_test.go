@@ -7,12 +7,12 @@ import (
 	"github.com/espresso-avs/espresso/operator/api"
 )
 
-// ask is a browser's request for a page of the origin; preflight asks whether it may submit.
-func (w *fixture) ask(origin, path string, preflight bool) (int, http.Header) {
-	w.t.Helper()
-	r, err := http.NewRequestWithContext(w.t.Context(), http.MethodGet, w.base+path, http.NoBody)
+// ask sends a request as a browser would for the given origin, or the preflight request for a submission.
+func (f *fixture) ask(origin, path string, preflight bool) (int, http.Header) {
+	f.t.Helper()
+	r, err := http.NewRequestWithContext(f.t.Context(), http.MethodGet, f.base+path, http.NoBody)
 	if err != nil {
-		w.t.Fatal(err)
+		f.t.Fatal(err)
 	}
 	r.Header.Set("Origin", origin)
 	if preflight {
@@ -22,20 +22,20 @@ func (w *fixture) ask(origin, path string, preflight bool) (int, http.Header) {
 	}
 	response, err := http.DefaultClient.Do(r)
 	if err != nil {
-		w.t.Fatal(err)
+		f.t.Fatal(err)
 	}
 	if err := response.Body.Close(); err != nil {
-		w.t.Fatal(err)
+		f.t.Fatal(err)
 	}
 	return response.StatusCode, response.Header
 }
 
-func TestOnlyPagesOfNamedSitesReadTheAnswers(t *testing.T) {
+func TestCORSAllowsOnlyListedOrigins(t *testing.T) {
 	const page, other = "https://explorer.example.org", "https://example.org"
 	for _, c := range []struct {
 		origins api.Origins
 		origin  string
-		allowed string // the header; "": the browser keeps the answer from the page
+		allowed string // the Access-Control-Allow-Origin header, or empty
 	}{
 		{nil, page, ""}, {api.Origins{page}, page, page}, {api.Origins{page}, other, ""}, {api.Origins{other, page},
 			page, page}, {api.Origins{"*"}, other, "*"}, {api.Origins{page}, "*", ""},
@@ -43,7 +43,7 @@ func TestOnlyPagesOfNamedSitesReadTheAnswers(t *testing.T) {
 		l := limits()
 		l.Origins = c.origins
 		w := start(t, l)
-		// a page may read why it was refused, too
+		// An allowed origin can also read error responses.
 		for path, want := range map[string]int{"/v0/status": 200, "/nowhere": 404} {
 			if status, h := w.ask(c.origin, path, false); status != want ||
 				h.Get("Access-Control-Allow-Origin") != c.allowed || len(c.origins) > 0 && c.allowed != "*" &&
@@ -62,7 +62,7 @@ func TestOnlyPagesOfNamedSitesReadTheAnswers(t *testing.T) {
 	}
 }
 
-func TestOriginsAreWrittenAsBrowsersDo(t *testing.T) {
+func TestOriginsCheckRequiresBrowserSpelling(t *testing.T) {
 	for origin, good := range map[string]bool{
 		"*": true, "https://example.org": true, "http://localhost:5173": true, "http://[::1]:8080": true,
 		"": false, "null": false, "example.org": false, "https://example.org/": false, "https://Example.org": false,

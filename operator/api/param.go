@@ -9,13 +9,13 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// number reads a decimal path parameter; signs, spaces and leading zeros are refused, so that one thing has one
-// address.
+// number parses a decimal path parameter. It rejects signs, spaces and leading zeros, so that each resource has exactly
+// one URL.
 func number(r *http.Request, name string) (uint64, error) {
 	text := r.PathValue(name)
 	n, err := strconv.ParseUint(text, 10, 64)
 	if err != nil || strconv.FormatUint(n, 10) != text {
-		return 0, badRequest("Write it as a decimal number, for example 42.", "%s %q is not a number from 0 to 2^64-1",
+		return 0, badRequest("Use a decimal number, for example 42.", "%s %q is not a number from 0 to 2^64-1",
 			name, clip(text))
 	}
 	return n, nil
@@ -34,7 +34,7 @@ func namespaceOf(r *http.Request) (types.NamespaceID, error) {
 func blockHashOf(r *http.Request) (types.Hash, error) {
 	var h schema.BlockHash
 	if err := h.UnmarshalText([]byte(r.PathValue("hash"))); err != nil {
-		return types.Hash{}, badRequest("Write BLOCK~… or 0x and 64 hex digits.", "bad block hash: %v", err)
+		return types.Hash{}, badRequest("Use BLOCK~… or 0x and 64 hex digits.", "bad block hash: %v", err)
 	}
 	return types.Hash(h), nil
 }
@@ -42,17 +42,18 @@ func blockHashOf(r *http.Request) (types.Hash, error) {
 func txHashOf(r *http.Request) (types.Hash, error) {
 	var h schema.TxHash
 	if err := h.UnmarshalText([]byte(r.PathValue("hash"))); err != nil {
-		return types.Hash{}, badRequest("Write TX~… or 0x and 64 hex digits.", "bad transaction hash: %v", err)
+		return types.Hash{}, badRequest("Use TX~… or 0x and 64 hex digits.", "bad transaction hash: %v", err)
 	}
 	return types.Hash(h), nil
 }
 
-// span reads a range [from, until) of at most limit heights, all decided.
+// span calls Span with the server's node.
 func (s *Server) span(r *http.Request, limit int) (from, until types.Height, err error) {
 	return Span(r, s.node, limit)
 }
 
-// Span is the range [from, until) of a path, of at most limit heights, all decided.
+// Span parses the path's range [from, until). It returns an error if the range is reversed, has more than limit
+// heights, or includes a block that is not final.
 func Span(r *http.Request, node Node, limit int) (from, until types.Height, err error) {
 	a, err := number(r, "from")
 	if err != nil {
@@ -76,17 +77,17 @@ func Span(r *http.Request, node Node, limit int) (from, until types.Height, err 
 
 func tooLong(what string) error {
 	return refuse(http.StatusBadRequest, schema.ReasonRange,
-		"Ask for less at once, or use a stream; see /v0/availability/limits.", "range has %s", what)
+		"Request a smaller range, or use a stream. See /v0/availability/limits.", "range has %s", what)
 }
 
-// notDecided is the answer for a height that is not decided yet.
+// notDecided returns the error for a height that is not final yet.
 func (s *Server) notDecided(h types.Height) error { return notDecided(h, s.node.Tip()) }
 
 func notDecided(h, tip types.Height) error {
-	return notFound("Ask again later, or follow a stream.", "height %d is not decided yet, the latest is %d", h, tip)
+	return notFound("Retry later, or use a stream.", "height %d is not decided yet, the latest is %d", h, tip)
 }
 
-// clip keeps what is repeated to a client short.
+// clip truncates client input that is echoed in an error message.
 func clip(text string) string {
 	if len(text) > 40 {
 		return text[:40] + "…"

@@ -12,12 +12,13 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// rowBytes is the most that a row of a namespace table takes in JSON.
+// rowBytes is the maximum size of a namespace table row in JSON.
 const rowBytes = 80
 
-// parts are the namespaces of many blocks, each with its proof, for who has verified these blocks (package node). An
-// answer ends early, and never empty, where it has enough bytes or took long: the next one begins behind it. So neither
-// side holds more than one answer, and a slow reader slows nobody but itself.
+// parts returns selected namespaces of a range of blocks with their proofs, for clients that have already verified
+// those blocks (package node). The response ends early if it gets too large or takes too long, but always has the first
+// block. The client then continues at the next height. This bounds memory on both sides, and a slow reader does not
+// delay others.
 func (s *Server) parts(r *http.Request) (any, error) {
 	from, until, err := s.span(r, s.limits.Headers)
 	if err != nil {
@@ -84,9 +85,9 @@ func (s *Server) partsOf(ctx context.Context, b *types.Block, ids []types.Namesp
 	return out, nil
 }
 
-// namespacesOf reads a list of namespaces, each once.
+// namespacesOf parses the path's comma-separated list of namespaces, which must be strictly ascending.
 func namespacesOf(r *http.Request) (out []types.NamespaceID, err error) {
-	const hint = "Write them in ascending order with commas between, for example 7,42."
+	const hint = "List them in ascending order, separated by commas, for example 7,42."
 	list := strings.Split(r.PathValue("namespaces"), ",")
 	if len(list) > schema.MaxParts {
 		return nil, badRequest(hint, "%d namespaces, limit %d", len(list), schema.MaxParts)
@@ -97,7 +98,7 @@ func namespacesOf(r *http.Request) (out []types.NamespaceID, err error) {
 			return nil, badRequest(hint, "%q is not a number from 0 to 2^64-1", clip(text))
 		}
 		if id := types.NamespaceID(n); len(out) > 0 && id <= out[len(out)-1] {
-			return nil, badRequest(hint, "namespace %d stands behind %d", id, out[len(out)-1])
+			return nil, badRequest(hint, "namespace %d must be greater than the preceding %d", id, out[len(out)-1])
 		} else {
 			out = append(out, id)
 		}

@@ -12,7 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/api"
 )
 
-// notYet has no payload of height 3 at hand, and none of height 1 any more.
+// notYet is a node whose payload at height 3 is unavailable, and whose payload at height 1 is pruned.
 type notYet struct{ api.Node }
 
 func (n notYet) Prove(ctx context.Context, h types.Height, ns types.NamespaceID) (*payload.Proof, error) {
@@ -26,13 +26,13 @@ func (n notYet) Prove(ctx context.Context, h types.Height, ns types.NamespaceID)
 	}
 }
 
-func TestNamespacesOfManyBlocksComeAsFarAsTheyGo(t *testing.T) {
+func TestPartsReturnsAvailablePrefix(t *testing.T) {
 	small := limits()
 	small.RangeBytes = 100
 	for name, c := range map[string]struct {
 		limits api.Limits
 		wrap   func(api.Node) api.Node
-		want   []int // proofs of each block; -1: pruned
+		want   []int // number of proofs per block, or -1 if pruned
 	}{
 		"all":               {limits(), func(n api.Node) api.Node { return n }, []int{0, 2, 0, 2}},
 		"up to the limit":   {small, func(n api.Node) api.Node { return n }, []int{0, 2}},
@@ -52,7 +52,7 @@ func TestNamespacesOfManyBlocksComeAsFarAsTheyGo(t *testing.T) {
 	}
 }
 
-func TestBadListsOfNamespacesAreRefused(t *testing.T) {
+func TestPartsRejectsInvalidNamespaceLists(t *testing.T) {
 	w := start(t, limits())
 	for _, list := range []string{"", "x", "42,7", "7,7", "7,", "07", "-1", "18446744073709551616"} {
 		if status, _, body := w.call(http.MethodGet, "/v0/availability/block/0/4/namespaces/"+list, "",

@@ -10,7 +10,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// finality proves a block final: the first checkpoint at or above it, and the headers in between (schema.Finality).
+// finality returns a block's finality proof, which consists of the first checkpoint at or above it and the headers in
+// between.
 func (s *Server) finality(ctx context.Context, b *types.Block) (*schema.Finality, error) {
 	out := &schema.Finality{Height: uint64(b.Height), Hash: schema.BlockHash(b.Hash()),
 		Header: schema.NewHeader(&b.Words), Path: []schema.Header{}}
@@ -33,8 +34,8 @@ func (s *Server) finality(ctx context.Context, b *types.Block) (*schema.Finality
 		}
 	}
 	return nil, later(http.StatusServiceUnavailable, schema.ReasonUnavailable,
-		"Ask again once two more blocks were decided in consecutive views.", 1,
-		"height %d is decided, but no single certificate proves it to others yet", b.Height)
+		"Retry after two more blocks have been finalized in consecutive views.", 1,
+		"height %d is decided, but has no finality proof yet", b.Height)
 }
 
 func (s *Server) checkpoint(r *http.Request) (any, error) {
@@ -45,8 +46,8 @@ func (s *Server) checkpoint(r *http.Request) (any, error) {
 	return s.finality(r.Context(), b)
 }
 
-// ancestry proves a block by a later one: what LightClient.verifyBlock on L1 takes for a block that is no checkpoint
-// itself.
+// ancestry proves that a block is an ancestor of a later one. LightClient.verifyBlock on L1 needs this for a block that
+// is not itself a checkpoint.
 func (s *Server) ancestry(r *http.Request) (any, error) {
 	b, err := s.blockAtHeight(r)
 	if err != nil {
@@ -57,8 +58,8 @@ func (s *Server) ancestry(r *http.Request) (any, error) {
 		return nil, err
 	}
 	if types.Height(above) <= b.Height {
-		return nil, badRequest("Give a later block as anchor, for example the newest one.", "height %d is not below %d",
-			b.Height, above)
+		return nil, badRequest("Use a later block as the anchor, for example the latest one.",
+			"height %d is not below %d", b.Height, above)
 	}
 	anchor, err := s.decidedBlock(r.Context(), types.Height(above))
 	if err != nil {
@@ -72,7 +73,7 @@ func (s *Server) ancestry(r *http.Request) (any, error) {
 		Anchor: schema.NewHeader(&anchor.Words), Path: append([]types.Hash{}, path...)}, nil
 }
 
-// checkpointLatest is the newest checkpoint, with which the aggregator feeds the L1 light client.
+// checkpointLatest returns the newest finality proof, which the aggregator posts to the L1 light client.
 func (s *Server) checkpointLatest(r *http.Request) (any, error) {
 	ctx := r.Context()
 	for h, n := s.node.Tip(), 0; n <= schema.MaxPath; h, n = h-1, n+1 {
@@ -92,7 +93,7 @@ func (s *Server) checkpointLatest(r *http.Request) (any, error) {
 	return nil, ErrNotFound
 }
 
-// resumption is what a quorum of today's stake must sign before L1 believes certificates again.
+// resumption returns the statement that a quorum of the current stake must sign to restart an expired light client.
 func (s *Server) resumption(r *http.Request) (any, error) {
 	got, err := s.node.Resumption(r.Context())
 	if err != nil {
@@ -113,7 +114,8 @@ func (s *Server) namespace(r *http.Request) (any, error) {
 	return s.namespaceData(r.Context(), b, ns, true)
 }
 
-// namespaceData is a rollup's transactions in a block, with everything needed to verify them.
+// namespaceData returns a namespace's transactions in a block. If prove is true, it includes everything that is needed
+// to verify them.
 func (s *Server) namespaceData(ctx context.Context, b *types.Block, ns types.NamespaceID,
 	prove bool) (*schema.NamespaceData, error) {
 	b, err := WithTable(ctx, s.node, b)
@@ -127,7 +129,7 @@ func (s *Server) namespaceData(ctx context.Context, b *types.Block, ns types.Nam
 		out.Proof, err = s.badEncodingProof(ctx, b, ns)
 		return out, err
 	case errors.Is(err, ErrBadEncoding):
-		return out, nil // empty by rule
+		return out, nil // an incorrectly encoded payload counts as empty
 	case err != nil:
 		return nil, err
 	}
@@ -153,8 +155,8 @@ func (s *Server) namespaceData(ctx context.Context, b *types.Block, ns types.Nam
 	return out, nil
 }
 
-// badEncodingProof proves that a block is empty because its payload commitment is no codeword. nil: this node has no
-// proof, another one may.
+// badEncodingProof proves that a block counts as empty because its payload was encoded incorrectly. It returns nil if
+// this node has no such proof.
 func (s *Server) badEncodingProof(ctx context.Context, b *types.Block,
 	ns types.NamespaceID) (*schema.NamespaceProof, error) {
 	bad, err := s.node.BadEncoding(ctx, b.Slot.Epoch, b.Header.Payload)
@@ -180,8 +182,8 @@ func (s *Server) transactionData(r *http.Request, prove bool) (any, error) {
 	}
 	place, err := s.node.Transaction(r.Context(), hash)
 	if errors.Is(err, ErrNotFound) {
-		return nil, notFound("It may still wait for a block, or was never submitted: ask again, or submit it again, "+
-			"which is safe.",
+		return nil, notFound("It may still be pending, or may never have been submitted. Retry later, or submit it "+
+			"again, which is safe.",
 			"no decided transaction %s", schema.TxHash(hash))
 	}
 	if err != nil {

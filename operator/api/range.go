@@ -65,8 +65,8 @@ func (s *Server) writeRange(w http.ResponseWriter, r *http.Request, list *Range)
 }
 
 // write sends a chunk and releases its share of the budget for unread responses.
-func (o *rangeWriter) write(w http.ResponseWriter, chunk [][]byte) error {
-	defer o.server.unread.Release(o.client, sizeOf(chunk))
+func (r *rangeWriter) write(w http.ResponseWriter, chunk [][]byte) error {
+	defer r.server.unread.Release(r.client, sizeOf(chunk))
 	for _, piece := range chunk {
 		if _, err := w.Write(piece); err != nil {
 			return err
@@ -76,11 +76,11 @@ func (o *rangeWriter) write(w http.ResponseWriter, chunk [][]byte) error {
 }
 
 // awaitChunk builds a later chunk. It retries temporary errors for a while, because they can no longer be reported.
-func (o *rangeWriter) awaitChunk(ctx context.Context) ([][]byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, o.server.limits.Request)
+func (r *rangeWriter) awaitChunk(ctx context.Context) ([][]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, r.server.limits.Request)
 	defer cancel()
 	for {
-		chunk, err := o.nextChunk(ctx, min(chunkBytes, o.server.limits.RangeBytes/2))
+		chunk, err := r.nextChunk(ctx, min(chunkBytes, r.server.limits.RangeBytes/2))
 		if !errors.Is(err, ErrUnavailable) || clock.Sleep(ctx, chunkRetry) != nil {
 			return chunk, err
 		}
@@ -88,8 +88,8 @@ func (o *rangeWriter) awaitChunk(ctx context.Context) ([][]byte, error) {
 }
 
 // nextChunk builds the next chunk as a heavy request, and charges it to the budget for unread responses.
-func (o *rangeWriter) nextChunk(ctx context.Context, limit int64) ([][]byte, error) {
-	s := o.server
+func (r *rangeWriter) nextChunk(ctx context.Context, limit int64) ([][]byte, error) {
+	s := r.server
 	ctx, cancel := context.WithTimeout(ctx, s.limits.Request)
 	defer cancel()
 	began := s.now()
@@ -100,43 +100,43 @@ func (o *rangeWriter) nextChunk(ctx context.Context, limit int64) ([][]byte, err
 		return nil, ctx.Err()
 	}
 	var chunk [][]byte
-	if o.next == o.From {
-		chunk = append(chunk, []byte(o.Prefix+"["))
+	if r.next == r.From {
+		chunk = append(chunk, []byte(r.Prefix+"["))
 	}
-	h := o.next
-	for size := int64(0); h < o.Until; h++ {
-		if h > o.next && (size >= limit || s.now().Sub(began) > s.limits.Request/2) {
+	h := r.next
+	for size := int64(0); h < r.Until; h++ {
+		if h > r.next && (size >= limit || s.now().Sub(began) > s.limits.Request/2) {
 			break
 		}
-		element, err := o.element(ctx, h)
+		element, err := r.element(ctx, h)
 		if err != nil {
 			return nil, err
 		}
-		if h > o.From {
+		if h > r.From {
 			chunk = append(chunk, []byte{','})
 		}
 		chunk, size = append(chunk, element), size+int64(len(element))
 	}
-	if h == o.Until {
-		end, err := o.end(ctx)
+	if h == r.Until {
+		end, err := r.end(ctx)
 		if err != nil {
 			return nil, err
 		}
 		chunk = append(chunk, end)
 	}
-	if err := s.unread.Acquire(ctx, o.client, sizeOf(chunk)); err != nil {
+	if err := s.unread.Acquire(ctx, r.client, sizeOf(chunk)); err != nil {
 		return nil, err
 	}
-	o.next = h
+	r.next = h
 	return chunk, nil
 }
 
-func (o *rangeWriter) element(ctx context.Context, h types.Height) ([]byte, error) {
-	b, err := o.server.node.Block(ctx, h)
+func (r *rangeWriter) element(ctx context.Context, h types.Height) ([]byte, error) {
+	b, err := r.server.node.Block(ctx, h)
 	if err != nil {
 		return nil, err
 	}
-	v, err := o.Element(ctx, b)
+	v, err := r.Element(ctx, b)
 	if err != nil {
 		return nil, err
 	}
@@ -144,10 +144,10 @@ func (o *rangeWriter) element(ctx context.Context, h types.Height) ([]byte, erro
 }
 
 // end returns everything that follows the last element.
-func (o *rangeWriter) end(ctx context.Context) ([]byte, error) {
-	if o.Suffix == nil {
+func (r *rangeWriter) end(ctx context.Context) ([]byte, error) {
+	if r.Suffix == nil {
 		return []byte{']'}, nil
 	}
-	suffix, err := o.Suffix(ctx)
+	suffix, err := r.Suffix(ctx)
 	return append([]byte{']'}, suffix...), err
 }

@@ -17,23 +17,23 @@ import (
 	"github.com/espresso-avs/espresso/operator/httplimit"
 )
 
-// route is one row of the API. Exactly one of answer, stream and raw is set.
+// route describes one route of the API. Exactly one of answer, stream and raw is set.
 type route struct {
 	method, path string
-	heavy        bool                                     // the answer holds payloads or proofs
-	answer       func(*http.Request) (any, error)         // 200 with JSON
-	stream       func(*http.Request) (LineBuilder, error) // newline-delimited JSON from a height on
+	heavy        bool                                     // the response contains payloads or proofs
+	answer       func(*http.Request) (any, error)         // returns the JSON value for a 200 response
+	stream       func(*http.Request) (LineBuilder, error) // streams from the path's {height}
 	raw          http.HandlerFunc
-	word         string                               // of path, a parameter for the mux: see Route
-	refusal      func(status int, e schema.Error) any // nil: the Error itself
+	word         string                               // see Route.Word
+	refusal      func(status int, e schema.Error) any // formats errors, or nil for schema.Error
 }
 
 func (r route) String() string { return r.method + " " + r.path }
 
-// wordSegment is the parameter in the place of a route's word.
+// wordSegment is the name of the path parameter that replaces a route's word in its pattern.
 const wordSegment = "word"
 
-// pattern is for a ServeMux, which takes a lone slash for every path.
+// pattern returns the route's ServeMux pattern. The root path needs {$}, because a lone slash matches every path.
 func (r route) pattern() string {
 	switch {
 	case r.path == "/":
@@ -45,7 +45,7 @@ func (r route) pattern() string {
 	}
 }
 
-// routes is the whole API. docs/openapi.yaml has the same rows.
+// routes returns all built-in routes. They are documented in docs/openapi.yaml.
 func (s *Server) routes(reg *prometheus.Registry) []route {
 	const get, av = http.MethodGet, "/v0/availability"
 	return append(slices.Concat(s.explorerRoutes(), s.scanRoutes(), s.searchRoutes()), []route{
@@ -66,7 +66,7 @@ func (s *Server) routes(reg *prometheus.Registry) []route {
 		{method: get, path: av + "/payload/block-hash/{hash}", answer: s.payloadByHash, heavy: true},
 		{method: get, path: av + "/transaction/hash/{hash}", answer: s.transaction, heavy: true},
 		{method: get, path: av + "/transaction/hash/{hash}/noproof", answer: s.transactionNoProof, heavy: true},
-		{method: get, path: av + "/limits", answer: s.answerLimits},
+		{method: get, path: av + "/limits", answer: s.limitsResponse},
 		{method: get, path: av + "/stream/headers/{height}", stream: s.streamHeaders},
 		{method: get, path: av + "/stream/blocks/{height}", stream: s.streamBlocks},
 		{method: get, path: av + "/stream/blocks/{height}/namespace/{namespace}", stream: s.streamNamespace},
@@ -102,7 +102,7 @@ func (s *Server) routes(reg *prometheus.Registry) []route {
 	}...)
 }
 
-// explorerRoutes are the web page and what it asks for.
+// explorerRoutes returns the routes for the web page and its data.
 func (s *Server) explorerRoutes() []route {
 	const get, explorer = http.MethodGet, "/v0/explorer"
 	return []route{
@@ -127,7 +127,7 @@ func (s *Server) searchRoutes() []route {
 	}
 }
 
-// handle serves one more route.
+// handle registers a route.
 func (s *Server) handle(r route) {
 	handler := r.raw
 	switch {
@@ -196,7 +196,7 @@ func (s *Server) prepare(req *http.Request, r route) (v any, release func(), err
 	return body, func() { s.unread.Release(client, size) }, nil
 }
 
-// withMetrics measures a route under its pattern, so that labels stay few.
+// withMetrics records request metrics. It labels them with the route's pattern, to keep the cardinality low.
 func (s *Server) withMetrics(path string, next http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		start, rec := s.now(), &recorder{ResponseWriter: w, status: http.StatusOK}
@@ -208,8 +208,8 @@ func (s *Server) withMetrics(path string, next http.HandlerFunc) http.HandlerFun
 	}
 }
 
-// withLimits stands before every route: it catches panics, limits the rate, and answers in JSON what the mux would
-// answer in text.
+// withLimits wraps all routes. It recovers from panics, applies CORS and the rate limit, and replaces the mux's
+// plain-text errors with JSON.
 func (s *Server) withLimits(mux *http.ServeMux) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		defer func() {
@@ -219,18 +219,18 @@ func (s *Server) withLimits(mux *http.ServeMux) http.Handler {
 			}
 			if v != nil {
 				s.log.Error().Interface("panic", v).Bytes("stack", debug.Stack()).Str("path", r.URL.Path).
-					Msg("api request")
+					Msg("api request failed")
 				s.writeError(w, r, fmt.Errorf("panic: %v", v))
 			}
 		}()
 		w.Header().Set("X-Content-Type-Options", "nosniff")
-		if s.limits.Origins.admit(w, r) {
-			return // it costs less than refusing it would
+		if s.limits.Origins.applyCORS(w, r) {
+			return // a preflight response is cheaper than a rate limit error
 		}
 		if !s.rates.Allow(httplimit.ClientOf(r.RemoteAddr), s.now()) {
 			s.metrics.limited.Inc()
 			s.writeError(w, r, later(http.StatusTooManyRequests, schema.ReasonRate,
-				"Slow down; streams need one request for many blocks.", 1,
+				"Reduce the request rate. A stream delivers many blocks with one request.", 1,
 				"more than %g requests a second", s.limits.Rate))
 			return
 		}
@@ -242,7 +242,7 @@ func (s *Server) withLimits(mux *http.ServeMux) http.Handler {
 	})
 }
 
-// unrouted answers 404 and 405, with the mux's word on which it is.
+// unrouted responds to a request that matches no route, with 404 or 405 as the mux decides.
 func (s *Server) unrouted(w http.ResponseWriter, r *http.Request, mux *http.ServeMux) {
 	rec := &statusRecorder{header: http.Header{}}
 	mux.ServeHTTP(rec, r)
@@ -255,9 +255,10 @@ func (s *Server) unrouted(w http.ResponseWriter, r *http.Request, mux *http.Serv
 	s.writeError(w, r, noSuchPath())
 }
 
+// noSuchPath returns the error for an unknown route. Clients match on its text to detect older nodes.
 func noSuchPath() error { return notFound("docs/openapi.yaml lists every path.", "no such path") }
 
-// recorder notes the status of an answer.
+// recorder records the status of a response.
 type recorder struct {
 	http.ResponseWriter
 	status int
@@ -272,20 +273,20 @@ func (r *recorder) WriteHeader(status int) {
 // Unwrap lets http.ResponseController reach deadlines and flushing.
 func (r *recorder) Unwrap() http.ResponseWriter { return r.ResponseWriter }
 
-// statusRecorder keeps only the status and header of an answer.
+// statusRecorder records a response's status and header, and discards its body.
 type statusRecorder struct {
 	header http.Header
 	status int
 }
 
 // Header implements http.ResponseWriter.
-func (d *statusRecorder) Header() http.Header { return d.header }
+func (s *statusRecorder) Header() http.Header { return s.header }
 
 // Write implements http.ResponseWriter.
-func (d *statusRecorder) Write(b []byte) (int, error) { return len(b), nil }
+func (s *statusRecorder) Write(b []byte) (int, error) { return len(b), nil }
 
 // WriteHeader implements http.ResponseWriter.
-func (d *statusRecorder) WriteHeader(status int) { d.status = status }
+func (s *statusRecorder) WriteHeader(status int) { s.status = status }
 
 type metrics struct {
 	requests *prometheus.CounterVec
@@ -299,9 +300,10 @@ func newMetrics(reg *prometheus.Registry) (*metrics, error) {
 		requests: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "espresso_api_requests_total",
 			Help: "HTTP requests by route and status."}, []string{"route", "code"}),
 		seconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{Name: "espresso_api_request_seconds",
-			Help: "Time to answer by route.", Buckets: prometheus.ExponentialBuckets(0.0005, 4, 9)}, []string{"route"}),
+			Help: "Response time in seconds, by route.", Buckets: prometheus.ExponentialBuckets(0.0005, 4, 9)},
+			[]string{"route"}),
 		limited: prometheus.NewCounter(prometheus.CounterOpts{Name: "espresso_api_rate_limited_total",
-			Help: "Requests refused because a client was too fast."}),
+			Help: "Requests rejected by the rate limit."}),
 		streams: prometheus.NewGauge(prometheus.GaugeOpts{Name: "espresso_api_streams", Help: "Open streams."}),
 	}
 	for _, c := range []prometheus.Collector{m.requests, m.seconds, m.limited, m.streams} {
@@ -312,5 +314,5 @@ func newMetrics(reg *prometheus.Registry) (*metrics, error) {
 	return m, nil
 }
 
-// since is a duration in seconds, never below 0: clocks jump.
+// since returns the seconds from then to now. It is never negative, even if the clock was set back.
 func since(now, then time.Time) float64 { return max(0, now.Sub(then).Seconds()) }

@@ -12,14 +12,15 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// searchPage is the part of a search that one answer has.
+// searchPage is the range and size of one page of search results.
 type searchPage struct {
 	from, until types.Height
-	index       int // of the first transaction at from
+	index       int // first transaction index at height from
 	limit       int
 }
 
-// pageOf reads since, before, after and limit. A time is looked up in the headers, which every node has.
+// pageOf parses the query parameters since, before, after and limit. It converts times to heights using the headers,
+// which every node has.
 func (s *Server) pageOf(r *http.Request) (p searchPage, err error) {
 	since, err := query(r, "since", 0)
 	if err != nil {
@@ -34,8 +35,8 @@ func (s *Server) pageOf(r *http.Request) (p searchPage, err error) {
 		return p, err
 	}
 	if limit == 0 || limit > uint64(s.limits.Headers) {
-		return p, badRequest("Ask in pages: give `next` as after.", "limit %d is not in 1 to %d", limit,
-			s.limits.Headers)
+		return p, badRequest("Request several pages, passing each response's `next` as after.",
+			"limit %d is not between 1 and %d", limit, s.limits.Headers)
 	}
 	p.limit = int(limit)
 	if p.from, err = FirstSince(r.Context(), s.node, since); err != nil {
@@ -44,10 +45,10 @@ func (s *Server) pageOf(r *http.Request) (p searchPage, err error) {
 	if p.until, err = FirstSince(r.Context(), s.node, before); err != nil {
 		return p, err
 	}
-	return p, p.goOn(r.URL.Query().Get("after"))
+	return p, p.resumeAfter(r.URL.Query().Get("after"))
 }
 
-// query reads a number behind the question mark.
+// query parses a numeric query parameter, and returns otherwise if it is missing.
 func query(r *http.Request, name string, otherwise uint64) (uint64, error) {
 	text := r.URL.Query().Get(name)
 	if text == "" {
@@ -55,14 +56,14 @@ func query(r *http.Request, name string, otherwise uint64) (uint64, error) {
 	}
 	n, err := strconv.ParseUint(text, 10, 64)
 	if err != nil {
-		return 0, badRequest("Write it as a decimal number, times in unix milliseconds.", "%s %q is no number", name,
+		return 0, badRequest("Use a decimal number. Times are in Unix milliseconds.", "%s %q is not a number", name,
 			clip(text))
 	}
 	return n, nil
 }
 
-// goOn begins behind the place that an earlier page named.
-func (p *searchPage) goOn(after string) error {
+// resumeAfter moves the start of the page past the cursor from the previous page.
+func (p *searchPage) resumeAfter(after string) error {
 	if after == "" {
 		return nil
 	}
@@ -73,7 +74,7 @@ func (p *searchPage) goOn(after string) error {
 		i, err = strconv.ParseUint(index, 10, 31)
 	}
 	if err != nil {
-		return badRequest("Give the `next` of the page before.", "after %q is no place", clip(after))
+		return badRequest("Use the `next` field of the previous page.", "after %q is not a valid cursor", clip(after))
 	}
 	switch at := types.Height(h); {
 	case at < p.from:
@@ -85,7 +86,7 @@ func (p *searchPage) goOn(after string) error {
 	return nil
 }
 
-// searchHeaders lists the headers of a span of time.
+// searchHeaders lists the headers in a time range.
 func (s *Server) searchHeaders(r *http.Request) (any, error) {
 	p, err := s.pageOf(r)
 	if err != nil {
@@ -106,7 +107,7 @@ func (s *Server) searchHeaders(r *http.Request) (any, error) {
 	return out, nil
 }
 
-// searchTransactions lists those of a namespace, by how they begin and when they were decided.
+// searchTransactions lists a namespace's transactions, filtered by prefix and time range.
 func (s *Server) searchTransactions(r *http.Request) (any, error) {
 	ns, err := namespaceOf(r)
 	if err != nil {
@@ -143,8 +144,8 @@ func senderOf(r *http.Request) ([]byte, error) {
 	text := r.URL.Query().Get("sender")
 	b, err := hex.DecodeString(strings.TrimPrefix(text, "0x"))
 	if err != nil || len(b) > SenderBytes {
-		return nil, badRequest("Write 0x and the first bytes of the transactions in hex.",
-			"sender %q is not up to %d bytes", clip(text), SenderBytes)
+		return nil, badRequest("Use 0x and the transactions' leading bytes in hex.",
+			"sender %q is not hex of at most %d bytes", clip(text), SenderBytes)
 	}
 	return b, nil
 }

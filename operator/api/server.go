@@ -17,30 +17,30 @@ import (
 	"github.com/espresso-avs/espresso/operator/httplimit"
 )
 
-// Limits bound what clients may ask. Zero values are refused by New: start from DefaultLimits.
+// Limits holds the server's resource limits. Start from DefaultLimits, because New rejects zero values.
 type Limits struct {
-	BodyBytes     int64         // of a POST body; base64 takes a third more than the transaction
-	TxBytes       int           // the largest transaction that the node takes, to be told; 0: not known
-	Headers       int           // headers in one range
-	Blocks        int           // blocks in one range
+	BodyBytes     int64         // maximum POST body, which base64 makes a third larger than the transaction
+	TxBytes       int           // the node's maximum transaction size, only reported, or 0 if unknown
+	Headers       int           // maximum headers per range
+	Blocks        int           // maximum blocks per range
 	RangeBytes    int64         // bytes of one range that are held in memory at a time
-	Rate          float64       // requests a second per client (an IPv4 address or an IPv6 /64)
-	Burst         int           // requests at once per client
-	Clients       int           // rate buckets kept
+	Rate          float64       // requests per second per client (an IPv4 address or an IPv6 /64)
+	Burst         int           // burst size per client
+	Clients       int           // number of clients that the rate limiter tracks
 	Streams       int           // open streams per client
-	AllStreams    int           // open streams in all
-	Conns         int           // connections in all
+	AllStreams    int           // open streams in total
+	Conns         int           // connections in total
 	ClientConns   int           // connections per client
-	Heavy         int           // answers with payloads or proofs in the making at once
-	Request       time.Duration // for making an answer, and for each MiB that a client sends or reads
-	Header        time.Duration // for reading a request's header
-	Idle          time.Duration // of a kept connection
-	Heartbeat     time.Duration // of a stream on which nothing was written for so long: an empty line
-	ShutdownGrace time.Duration // for answers under way when the node stops
-	Origins       Origins       // of web pages that may read the answers; none by default
+	Heavy         int           // responses with payloads or proofs that are built concurrently
+	Request       time.Duration // timeout for building a response, and for each MiB transferred
+	Header        time.Duration // timeout for reading a request header
+	Idle          time.Duration // timeout for idle keep-alive connections
+	Heartbeat     time.Duration // an idle stream sends an empty line at this interval
+	ShutdownGrace time.Duration // time for requests in progress when the node stops
+	Origins       Origins       // web origins that may read responses (default: none)
 }
 
-// DefaultLimits suit a public node.
+// DefaultLimits returns limits that are suitable for a public node.
 func DefaultLimits() Limits {
 	return Limits{
 		BodyBytes: 2 << 20, Headers: 500, Blocks: 100, RangeBytes: 32 << 20, Rate: 100, Burst: 200, Clients: 16_384,
@@ -50,7 +50,7 @@ func DefaultLimits() Limits {
 	}
 }
 
-// unreadBytes is what answers with payloads may take in memory while their clients read them.
+// unreadBytes returns the memory budget for responses that clients have not finished reading.
 func (l Limits) unreadBytes() int64 { return int64(l.Heavy) * l.RangeBytes }
 
 func (l Limits) check() error {
@@ -76,7 +76,7 @@ func (l Limits) check() error {
 	return nil
 }
 
-// Server answers HTTP. Make it with New.
+// Server serves the API. Create one with New.
 type Server struct {
 	node    Node
 	limits  Limits
@@ -86,20 +86,21 @@ type Server struct {
 	rates   *httplimit.Rates
 	streams *httplimit.Counter
 	heavy   chan struct{}
-	unread  *httplimit.Unread // heavy answers on their way
+	unread  *httplimit.Unread // limits the memory of responses being sent
 	recent  *explorer.Explorer
 	scanner *explorer.Scanner
 	names   []schema.NamespaceName
 	mux     *http.ServeMux
-	own     []route // beside those that are mounted
-	// refusals are the forms of bodies other than schema.Error, by pattern
+	own     []route // the built-in routes
+	// refusals holds the error formatters of mounted routes, by pattern.
 	refusals map[string]func(status int, e schema.Error) any
 	handler  http.Handler
 	sockets  sync.WaitGroup // WebSockets, which net/http does not wait for
 }
 
-// New builds a server. Its metrics are registered with reg, and everything that reg has is shown at status/metrics. now
-// is the clock of the rate buckets and of time-since-last-decide. New opens nothing.
+// New returns a server, or an error if limits is invalid. It registers its metrics with reg, and serves all of reg at
+// /v0/status/metrics. The function now is the clock for rate limits and for the time since the last block. New does not
+// open a listener.
 func New(node Node, reg *prometheus.Registry, log zerolog.Logger,
 	now func() time.Time, limits Limits) (*Server, error) {
 	if err := limits.check(); err != nil {
@@ -130,13 +131,13 @@ func New(node Node, reg *prometheus.Registry, log zerolog.Logger,
 	return s, nil
 }
 
-// Handler is the whole API, for callers that serve it themselves.
+// Handler returns the API's handler, for callers that run their own HTTP server.
 func (s *Server) Handler() http.Handler { return s.handler }
 
-// Wrap puts another handler before the API. Call it before Serve.
+// Wrap wraps the API's handler in middleware. Call it before Serve.
 func (s *Server) Wrap(by func(http.Handler) http.Handler) { s.handler = by(s.handler) }
 
-// Serve answers on a listener until ctx ends, then lets answers under way finish. It closes the listener.
+// Serve serves requests until ctx ends, and then gives those in progress time to finish. It closes the listener.
 func (s *Server) Serve(ctx context.Context, listener net.Listener) error {
 	server := &http.Server{
 		Handler:           s.handler,

@@ -24,7 +24,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/api/apitest"
 )
 
-// clock is the test's own time.
+// clock is a clock that tests advance manually.
 type clock struct {
 	mu sync.Mutex
 	t  time.Time
@@ -42,7 +42,7 @@ func (c *clock) add(d time.Duration) {
 	c.t = c.t.Add(d)
 }
 
-// fixture is a node with its API on loopback.
+// fixture is a node whose API is served on a loopback port.
 type fixture struct {
 	t    *testing.T
 	node *apitest.Node
@@ -57,7 +57,8 @@ func limits() api.Limits {
 	return l
 }
 
-// start serves a chain of three blocks: two rollups, then an empty one, then one that only the next certificate proves.
+// start serves a chain of three blocks. The first has two namespaces, the second is empty, and the third needs a later
+// certificate as its proof.
 func start(t *testing.T, l api.Limits, wrap ...func(api.Node) api.Node) *fixture {
 	t.Helper()
 	chain := apitest.NewChain(t, 1, 5, 5, 5, 5)
@@ -71,7 +72,7 @@ func start(t *testing.T, l api.Limits, wrap ...func(api.Node) api.Node) *fixture
 		served = f(served)
 	}
 	c := &clock{t: time.UnixMilli(int64(chain.Blocks[0].Header.TimestampMs)).Add(10 * time.Second)}
-	// Deadlines of connections are real time; the clock only moves the limits.
+	// Connection deadlines use real time. The test's clock only affects rate limits.
 	server, err := api.New(served, prometheus.NewRegistry(), zerolog.Nop(), time.Now, l)
 	if err != nil {
 		t.Fatal(err)
@@ -96,49 +97,49 @@ func tx(ns types.NamespaceID, text string) payload.Transaction {
 	return payload.Transaction{Namespace: ns, Data: []byte(text)}
 }
 
-// call makes a request and gives status and body.
-func (w *fixture) call(method, path, kind, body string) (int, http.Header, []byte) {
-	w.t.Helper()
-	r, err := http.NewRequestWithContext(w.t.Context(), method, w.base+path, strings.NewReader(body))
+// call sends a request and returns the status, header and body.
+func (f *fixture) call(method, path, kind, body string) (int, http.Header, []byte) {
+	f.t.Helper()
+	r, err := http.NewRequestWithContext(f.t.Context(), method, f.base+path, strings.NewReader(body))
 	if err != nil {
-		w.t.Fatal(err)
+		f.t.Fatal(err)
 	}
 	if kind != "" {
 		r.Header.Set("Content-Type", kind)
 	}
 	response, err := http.DefaultClient.Do(r)
 	if err != nil {
-		w.t.Fatal(err)
+		f.t.Fatal(err)
 	}
 	defer response.Body.Close()
 	b, err := io.ReadAll(response.Body)
 	if err != nil {
-		w.t.Fatal(err)
+		f.t.Fatal(err)
 	}
 	return response.StatusCode, response.Header, b
 }
 
-func (w *fixture) get(path string, out any) {
-	w.t.Helper()
-	status, header, b := w.call(http.MethodGet, path, "", "")
+func (f *fixture) get(path string, out any) {
+	f.t.Helper()
+	status, header, b := f.call(http.MethodGet, path, "", "")
 	if status != http.StatusOK || header.Get("Content-Type") != "application/json" {
-		w.t.Fatalf("GET %s: %d %s", path, status, b)
+		f.t.Fatalf("GET %s: %d %s", path, status, b)
 	}
 	if err := json.Unmarshal(b, out); err != nil {
-		w.t.Fatalf("GET %s: %v", path, err)
+		f.t.Fatalf("GET %s: %v", path, err)
 	}
 }
 
-// refused checks an error answer: its status and reason, and that it says what to do.
-func (w *fixture) refused(method, path, kind, body string, status int, reason string) http.Header {
-	w.t.Helper()
-	got, header, b := w.call(method, path, kind, body)
+// refused checks that a response is an error with the given status and reason, and that it has a hint.
+func (f *fixture) refused(method, path, kind, body string, status int, reason string) http.Header {
+	f.t.Helper()
+	got, header, b := f.call(method, path, kind, body)
 	var e schema.Error
 	if err := json.Unmarshal(b, &e); err != nil {
-		w.t.Fatalf("%s %s: %d, not an error in JSON: %q", method, path, got, b)
+		f.t.Fatalf("%s %s: %d, not an error in JSON: %q", method, path, got, b)
 	}
 	if got != status || e.Reason != reason || e.Error == "" || e.Hint == "" {
-		w.t.Fatalf("%s %s: %d %+v, want %d %s", method, path, got, e, status, reason)
+		f.t.Fatalf("%s %s: %d %+v, want %d %s", method, path, got, e, status, reason)
 	}
 	return header
 }
@@ -231,7 +232,8 @@ const (
 
 func letters(n int) string { return strings.Repeat("A", n) }
 
-// badRequests are to a node of 4 blocks that serves 3 headers or 2 blocks at once, and bodies of up to 3,000 bytes.
+// badRequests are invalid for a node with 4 blocks that allows ranges of 3 headers or 2 blocks, and bodies of up to
+// 3,000 bytes.
 var badRequests = []struct {
 	name, method, path, kind, body string
 	status                         int
@@ -296,7 +298,7 @@ var badRequests = []struct {
 	{"unknown service", "GET", "/eigen/node/services/x/health", "", "", 404, schema.ReasonNotFound},
 }
 
-func TestBadInputIsRefusedWithAReason(t *testing.T) {
+func TestServerRejectsBadInputWithReason(t *testing.T) {
 	l := limits()
 	l.Headers, l.Blocks, l.BodyBytes = 3, 2, 3000
 	w := start(t, l)
@@ -312,7 +314,7 @@ func TestBadInputIsRefusedWithAReason(t *testing.T) {
 	}
 }
 
-func TestAFullMempoolSaysSo(t *testing.T) {
+func TestSubmitReportsFullMempool(t *testing.T) {
 	w := start(t, limits())
 	body := func(ns, i int) string {
 		b, _ := json.Marshal(schema.Transaction{Namespace: uint64(ns), Payload: apitest.Bytes(fmt.Sprint(ns, i), 800)})
@@ -334,8 +336,7 @@ func TestAFullMempoolSaysSo(t *testing.T) {
 	accept(2, 0)
 }
 
-// TestRate: a client that is too fast is told so and served again later; the test's clock moves the bucket.
-func TestRate(t *testing.T) {
+func TestRateLimitRejectsAndRecovers(t *testing.T) {
 	c := &clock{t: time.Unix(1_700_000_000, 0)}
 	l := limits()
 	l.Rate, l.Burst = 2, 3
@@ -364,7 +365,7 @@ func TestRate(t *testing.T) {
 		}
 	}
 	want("192.0.2.1:1", 200, 200, 200, 429, 429)
-	want("192.0.2.2:1", 200)               // somebody else
+	want("192.0.2.2:1", 200)               // a different client
 	want("192.0.2.1:9", 429)               // another port is the same client
 	want("[::ffff:192.0.2.1]:9", 429)      // and so is its mapped address
 	want("[2001:db8::1]:1", 200, 200, 200) // one IPv6 /64 is one client
@@ -380,10 +381,10 @@ type responseRecorder struct {
 	body   []byte
 }
 
-func (a *responseRecorder) Header() http.Header { return a.header }
-func (a *responseRecorder) WriteHeader(s int)   { a.status = s }
-func (a *responseRecorder) Write(b []byte) (int, error) {
-	a.body = append(a.body, b...)
+func (r *responseRecorder) Header() http.Header { return r.header }
+func (r *responseRecorder) WriteHeader(s int)   { r.status = s }
+func (r *responseRecorder) Write(b []byte) (int, error) {
+	r.body = append(r.body, b...)
 	return len(b), nil
 }
 
@@ -393,9 +394,9 @@ type failingNode struct {
 	fail func() error
 }
 
-func (b failingNode) Block(context.Context, types.Height) (*types.Block, error) { return nil, b.fail() }
+func (f failingNode) Block(context.Context, types.Height) (*types.Block, error) { return nil, f.fail() }
 
-func TestFaultsOfTheNodeStayInside(t *testing.T) {
+func TestServerHidesInternalErrors(t *testing.T) {
 	for name, c := range map[string]struct {
 		with   func() error
 		status int
@@ -464,8 +465,7 @@ func TestStatusTableAndMetrics(t *testing.T) {
 	}
 }
 
-// TestTheEigenNodeAPI: EigenLayer's contract for monitoring, with our health in its status codes.
-func TestTheEigenNodeAPI(t *testing.T) {
+func TestEigenNodeAPIReportsHealth(t *testing.T) {
 	w := start(t, limits())
 	var e schema.EigenNode
 	w.get("/eigen/node", &e)

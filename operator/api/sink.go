@@ -17,16 +17,17 @@ import (
 	"github.com/espresso-avs/espresso/operator/httplimit"
 )
 
-// sink is where a stream goes. One goroutine at a time uses it.
+// sink is the transport of a stream. Only one goroutine may use it at a time.
 type sink interface {
-	send(line []byte) error // ends with a line end
+	send(line []byte) error // line must end with a newline
 	flush() error
-	beat() error            // a sign of life: proxies close a quiet connection
-	end(why *refusal) error // the last word
+	beat() error            // sends a heartbeat, so that proxies keep the connection open
+	end(why *refusal) error // sends the error that ends the stream
 	close()
 }
 
-// openSink answers a WebSocket's handshake, or begins a body of lines. On an error the client has its answer.
+// openSink completes a WebSocket handshake, or starts a newline-delimited JSON response. If it fails, it has already
+// sent the error response.
 func (s *Server) openSink(ctx context.Context, cancel context.CancelFunc, w http.ResponseWriter,
 	r *http.Request) (sink, error) {
 	if websocket.IsWebSocketUpgrade(r) {
@@ -37,7 +38,7 @@ func (s *Server) openSink(ctx context.Context, cancel context.CancelFunc, w http
 	return lines{w, http.NewResponseController(w)}, nil
 }
 
-// lines is a body of newline-delimited JSON. httplimit.BoundSilence cuts a client that does not read.
+// lines is a sink for newline-delimited JSON. httplimit.BoundSilence disconnects clients that do not read.
 type lines struct {
 	w       http.ResponseWriter
 	control *http.ResponseController
@@ -70,33 +71,34 @@ func (l lines) end(why *refusal) error {
 
 func (l lines) close() {}
 
-// socket is a WebSocket with one text message a line.
+// socket is a sink that sends each line as a WebSocket text message.
 type socket struct {
-	conn    *websocket.Conn
-	silence time.Duration // as BoundSilence has it
-	done    func()
+	conn            *websocket.Conn
+	progressTimeout time.Duration // write timeout per MiB, as in httplimit.BoundSilence
+	done            func()
 }
 
-// maxHeard bounds what a client may say: nobody listens, except for its farewell.
-const maxHeard = 4 << 10
+// maxClientMessage limits incoming WebSocket messages. They are only read to detect a close.
+const maxClientMessage = 4 << 10
 
 func (s *Server) openSocket(ctx context.Context, cancel context.CancelFunc, w http.ResponseWriter,
 	r *http.Request) (sink, error) {
 	up := websocket.Upgrader{
 		HandshakeTimeout: s.limits.Header,
-		CheckOrigin:      s.limits.Origins.mayListen,
+		CheckOrigin:      s.limits.Origins.allowsWebSocket,
 		Error: func(w http.ResponseWriter, r *http.Request, status int, reason error) {
-			s.writeError(w, r, refuse(status, schema.ReasonBadRequest, "Ask without Upgrade for lines of JSON.",
-				"no WebSocket: %v", reason))
+			s.writeError(w, r, refuse(status, schema.ReasonBadRequest,
+				"Omit the Upgrade header to get newline-delimited JSON.",
+				"WebSocket handshake failed: %v", reason))
 		},
 	}
 	conn, err := up.Upgrade(hijacker{w}, r, nil)
 	if err != nil {
 		return nil, err
 	}
-	conn.SetReadLimit(maxHeard)
+	conn.SetReadLimit(maxClientMessage)
 	s.sockets.Add(2)
-	stop := context.AfterFunc(ctx, func() { _ = conn.Close() }) // also a writer that waits for the client
+	stop := context.AfterFunc(ctx, func() { _ = conn.Close() }) // this also unblocks a pending write
 	go func() {
 		defer s.sockets.Done()
 		defer cancel()
@@ -106,7 +108,7 @@ func (s *Server) openSocket(ctx context.Context, cancel context.CancelFunc, w ht
 			}
 		}
 	}()
-	return &socket{conn: conn, silence: s.limits.Request, done: func() {
+	return &socket{conn: conn, progressTimeout: s.limits.Request, done: func() {
 		defer s.sockets.Done()
 		stop()
 		_ = conn.Close()
@@ -115,7 +117,7 @@ func (s *Server) openSocket(ctx context.Context, cancel context.CancelFunc, w ht
 
 func (s *socket) send(line []byte) error {
 	parts := 1 + len(line)/httplimit.ProgressPart
-	if err := s.conn.SetWriteDeadline(time.Now().Add(time.Duration(parts) * s.silence)); err != nil {
+	if err := s.conn.SetWriteDeadline(time.Now().Add(time.Duration(parts) * s.progressTimeout)); err != nil {
 		return err
 	}
 	return s.conn.WriteMessage(websocket.TextMessage, bytes.TrimSuffix(line, []byte{'\n'}))
@@ -124,24 +126,24 @@ func (s *socket) send(line []byte) error {
 func (s *socket) flush() error { return nil }
 
 func (s *socket) beat() error {
-	return s.conn.WriteControl(websocket.PingMessage, nil, time.Now().Add(s.silence))
+	return s.conn.WriteControl(websocket.PingMessage, nil, time.Now().Add(s.progressTimeout))
 }
 
-// maxFarewell is what RFC 6455 leaves for the reason in a closing frame.
-const maxFarewell = 123
+// maxCloseReason is the maximum length of the reason in a close frame (RFC 6455).
+const maxCloseReason = 123
 
 func (s *socket) end(why *refusal) error {
 	text := why.body.Error
-	if len(text) > maxFarewell {
-		text = strings.ToValidUTF8(text[:maxFarewell], "")
+	if len(text) > maxCloseReason {
+		text = strings.ToValidUTF8(text[:maxCloseReason], "")
 	}
 	return s.conn.WriteControl(websocket.CloseMessage, websocket.FormatCloseMessage(websocket.CloseInternalServerErr,
-		text), time.Now().Add(s.silence))
+		text), time.Now().Add(s.progressTimeout))
 }
 
 func (s *socket) close() { s.done() }
 
-// hijacker finds the connection under the writers that wrap it.
+// hijacker implements http.Hijacker for a wrapped ResponseWriter.
 type hijacker struct{ http.ResponseWriter }
 
 // Hijack implements http.Hijacker.
@@ -149,9 +151,9 @@ func (h hijacker) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	return http.NewResponseController(h.ResponseWriter).Hijack()
 }
 
-// mayListen says whether a page may open a WebSocket, which browsers do not ask for: programs, the node's own page, and
-// the sites that may read the rest.
-func (o Origins) mayListen(r *http.Request) bool {
+// allowsWebSocket reports whether a request may open a WebSocket, to which browsers do not apply CORS. It allows
+// clients without an Origin header, the node's own page, and the configured origins.
+func (o Origins) allowsWebSocket(r *http.Request) bool {
 	origin := r.Header.Get("Origin")
 	if origin == "" || slices.Contains(o, "*") || slices.Contains(o, origin) {
 		return true

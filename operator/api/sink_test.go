@@ -13,27 +13,27 @@ import (
 	"github.com/espresso-avs/espresso/operator/api"
 )
 
-// dial opens a stream as a WebSocket, from a page of this origin if there is one.
-func (w *fixture) dial(path, origin string) (*websocket.Conn, int) {
-	w.t.Helper()
+// dial opens a stream as a WebSocket. It sends an Origin header unless origin is empty.
+func (f *fixture) dial(path, origin string) (*websocket.Conn, int) {
+	f.t.Helper()
 	header := http.Header{}
 	if origin != "" {
 		header.Set("Origin", origin)
 	}
-	conn, answer, err := websocket.DefaultDialer.DialContext(w.t.Context(),
-		strings.Replace(w.base, "http", "ws", 1)+path, header)
+	conn, answer, err := websocket.DefaultDialer.DialContext(f.t.Context(),
+		strings.Replace(f.base, "http", "ws", 1)+path, header)
 	if err != nil && !errors.Is(err, websocket.ErrBadHandshake) {
-		w.t.Fatal(err)
+		f.t.Fatal(err)
 	}
 	defer answer.Body.Close()
 	if conn != nil {
-		w.t.Cleanup(func() { _ = conn.Close() })
+		f.t.Cleanup(func() { _ = conn.Close() })
 	}
 	return conn, answer.StatusCode
 }
 
 // The server stops while this socket is open.
-func TestAStreamMayBeAWebSocket(t *testing.T) {
+func TestStreamSupportsWebSocket(t *testing.T) {
 	w := start(t, limits())
 	conn, _ := w.dial("/v0/availability/stream/headers/2", "")
 	beats := make(chan struct{}, 1)
@@ -50,7 +50,7 @@ func TestAStreamMayBeAWebSocket(t *testing.T) {
 			t.Fatalf("height %d, %v", h.Fields.Height, err)
 		}
 	}
-	go func() { _, _, _ = conn.NextReader() }() // pings are read with messages
+	go func() { _, _, _ = conn.NextReader() }() // pings are only handled while reading
 	select {
 	case <-beats:
 	case <-time.After(10 * time.Second):
@@ -58,7 +58,7 @@ func TestAStreamMayBeAWebSocket(t *testing.T) {
 	}
 }
 
-func TestAWebSocketEndsWithTheReason(t *testing.T) {
+func TestWebSocketCloseFrameHasReason(t *testing.T) {
 	w := start(t, limits())
 	w.node.Fail = func(method string) error {
 		if method == "Payload" {
@@ -74,7 +74,7 @@ func TestAWebSocketEndsWithTheReason(t *testing.T) {
 	}
 }
 
-func TestPagesOfOtherSitesOpenNoWebSocket(t *testing.T) {
+func TestWebSocketRejectsUnlistedOrigins(t *testing.T) {
 	l := limits()
 	l.Origins = api.Origins{"https://friend.example"}
 	w := start(t, l)

@@ -17,9 +17,9 @@ import (
 	"github.com/espresso-avs/espresso/operator/httplimit/pipetest"
 )
 
-// TestASlowLineReadsABlock: 4 MB of a block at 150 kB/s take half a minute, as an answer and as a line of a stream, and
-// all this time others get theirs.
-func TestASlowLineReadsABlock(t *testing.T) {
+// Reading a 4 MB block at 150 kB/s takes half a minute, both as a response and as a stream line. Other clients are
+// served meanwhile.
+func TestServerServesLargeBlockToSlowClient(t *testing.T) {
 	chain := apitest.NewChain(t, 1, 5, 5, 5, 5)
 	chain.Append(tx(7, string(apitest.Bytes("block", 3<<20))))
 	chain.Append()

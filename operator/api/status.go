@@ -30,7 +30,7 @@ func (s *Server) statusOf(n Status) schema.Status {
 
 func millis(d time.Duration) float64 { return float64(d) / float64(time.Millisecond) }
 
-// seconds since t; 0 for never.
+// seconds returns the seconds since t, or 0 if t is zero.
 func (s *Server) seconds(t time.Time) float64 {
 	if t.IsZero() {
 		return 0
@@ -40,7 +40,7 @@ func (s *Server) seconds(t time.Time) float64 {
 
 func (s *Server) height(*http.Request) (any, error) { return uint64(s.node.Tip()), nil }
 
-// blockCount is Espresso's node/block-height: how many blocks there are, one more than the latest height.
+// blockCount returns the number of blocks, which is the latest height plus one, as Espresso's node/block-height does.
 func (s *Server) blockCount(*http.Request) (any, error) { return uint64(s.node.Tip()) + 1, nil }
 
 func (s *Server) transactionCount(*http.Request) (any, error) {
@@ -97,7 +97,7 @@ func (e *Evidence) schema() schema.Evidence {
 	return schema.Evidence{ID: e.ID, Kind: e.Kind, Operator: e.Operator, Slot: schema.Slot(e.Slot), Bytes: e.Bytes}
 }
 
-// healthcheck answers in Espresso's words, with the status that a load balancer reads.
+// healthcheck responds in Espresso's format. The status is 503 if the node is unhealthy, for load balancers.
 func (s *Server) healthcheck(w http.ResponseWriter, r *http.Request) {
 	status, body := http.StatusOK, schema.Health{Status: "Available"}
 	if s.node.Status().Health == Unhealthy {

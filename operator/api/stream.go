@@ -13,10 +13,12 @@ import (
 
 	"github.com/espresso-avs/espresso/client/schema"
 	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/internal/backoff"
 	"github.com/espresso-avs/espresso/operator/httplimit"
 )
 
-// LineBuilder makes the lines of a stream for one decided block: usually one, none when nothing of it was asked for.
+// LineBuilder returns the lines of a stream for one finalized block. There is usually one, and none if the block has no
+// matching data.
 type LineBuilder func(ctx context.Context, b *types.Block) ([]any, error)
 
 // LazyLines are the lines of a block with many transactions. If a LineBuilder returns a *LazyLines as its only value,
@@ -26,8 +28,8 @@ type LazyLines struct {
 	Values iter.Seq[any]
 }
 
-// streamHandler runs a stream from a height on, until the client or the node goes. It never skips a height: what cannot
-// be had now is waited for. When it must end early, the last line is an error.
+// streamHandler returns a handler that streams from the path's height until the client disconnects or the node stops.
+// It never skips a height, and waits for data that is temporarily unavailable. If it fails, the last line is an error.
 func (s *Server) streamHandler(open func(*http.Request) (LineBuilder, error)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		from, err := heightOf(r)
@@ -46,12 +48,12 @@ func (s *Server) streamHandler(open func(*http.Request) (LineBuilder, error)) ht
 	}
 }
 
-// stream counts an answer of many lines and lets run write it.
+// stream opens a stream within the limits, starts its heartbeat, and calls run to write it.
 func (s *Server) stream(w http.ResponseWriter, r *http.Request, run func(context.Context, *lineWriter)) {
 	client := httplimit.ClientOf(r.RemoteAddr)
 	if !s.streams.Acquire(client) {
 		s.writeError(w, r, later(http.StatusTooManyRequests, schema.ReasonStreams,
-			"Close a stream first, or ask another node.", 1,
+			"Close another stream first, or use another node.", 1,
 			"more than %d open streams", s.limits.Streams))
 		return
 	}
@@ -60,21 +62,21 @@ func (s *Server) stream(w http.ResponseWriter, r *http.Request, run func(context
 	defer s.metrics.streams.Dec()
 	ctx, cancel := context.WithCancel(r.Context())
 	var beats sync.WaitGroup
-	defer beats.Wait() // nobody may write once the handler has returned
+	defer beats.Wait() // no write may happen after the handler returns
 	defer cancel()
 	to, err := s.openSink(ctx, cancel, w, r)
 	if err != nil {
-		return // the client has been told
+		return // openSink has sent the error response
 	}
 	defer to.close()
 	out := &lineWriter{to: to, cancel: cancel}
-	if out.write() == nil { // shows the client that the stream began
+	if out.write() == nil { // flushes the header, so the client knows that the stream is open
 		beats.Go(func() { out.keepAlive(ctx, s.limits.Heartbeat) })
 		run(ctx, out)
 	}
 }
 
-// streamEvidence gives every case that the node knows, then each new one at once.
+// streamEvidence streams all known evidence, and then new evidence as it arrives.
 func (s *Server) streamEvidence(w http.ResponseWriter, r *http.Request) {
 	s.stream(w, r, func(ctx context.Context, out *lineWriter) {
 		for n := 0; ; {
@@ -99,7 +101,7 @@ func (s *Server) streamEvidence(w http.ResponseWriter, r *http.Request) {
 	})
 }
 
-// follow writes block after block.
+// follow writes the lines of each block, starting at height from.
 func (s *Server) follow(ctx context.Context, out *lineWriter, client netip.Prefix, from types.Height,
 	build LineBuilder) {
 	for h := from; ; h++ {
@@ -114,10 +116,10 @@ func (s *Server) follow(ctx context.Context, out *lineWriter, client netip.Prefi
 	}
 }
 
-// writeHeight writes the lines of a height, and waits as long as what it needs is not at hand.
+// writeHeight writes the lines for one height. It retries for as long as the data is temporarily unavailable.
 func (s *Server) writeHeight(ctx context.Context, out *lineWriter, client netip.Prefix, h types.Height,
 	build LineBuilder) error {
-	wait := 50 * time.Millisecond
+	retry := backoff.New(50*time.Millisecond, s.limits.Request)
 	for {
 		lines, err := s.linesOf(ctx, client, h, build)
 		if err == nil {
@@ -127,12 +129,9 @@ func (s *Server) writeHeight(ctx context.Context, out *lineWriter, client netip.
 		if ref, _ := refusalOf(err); ctx.Err() != nil || ref.body.Reason != schema.ReasonUnavailable {
 			return err
 		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(wait):
+		if err := retry.Wait(ctx); err != nil {
+			return err
 		}
-		wait = min(2*wait, s.limits.Request)
 	}
 }
 
@@ -180,18 +179,18 @@ func lazyLinesOf(values []any) (*LazyLines, error) {
 	return &LazyLines{Bytes: size, Values: slices.Values(ready)}, nil
 }
 
-// lastLine says why a stream ends, unless the client or the node is gone.
+// lastLine sends the error that ends a stream, unless the client has disconnected or the node is stopping.
 func (s *Server) lastLine(ctx context.Context, out *lineWriter, err error) {
 	if ctx.Err() != nil {
 		return
 	}
 	ref, fault := refusalOf(err)
 	if fault != nil {
-		s.log.Error().Err(fault).Msg("api stream")
+		s.log.Error().Err(fault).Msg("api stream failed")
 	}
 	out.mu.Lock()
 	defer out.mu.Unlock()
-	_ = out.to.end(ref) // the client may be gone already
+	_ = out.to.end(ref) // the client may have disconnected
 }
 
 func encodeLines(values []any) ([][]byte, error) {
@@ -213,16 +212,16 @@ func sizeOf(lines [][]byte) (n int64) {
 	return n
 }
 
-// lineWriter writes lines, one writer at a time. A client that does not read is cut.
+// lineWriter serializes writes to a stream, and cancels the stream if a write fails.
 type lineWriter struct {
 	to     sink
-	cancel context.CancelFunc // ends the stream when the client is gone
+	cancel context.CancelFunc // ends the stream
 
-	mu      sync.Mutex // guards writing, and the rest
+	mu      sync.Mutex // guards the sink and written
 	written time.Time
 }
 
-// write writes whole lines.
+// write sends complete lines and flushes them.
 func (l *lineWriter) write(lines ...[]byte) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -257,13 +256,13 @@ func (l *lineWriter) writeLocked(lines ...[]byte) (err error) {
 		if err := l.to.send(line); err != nil {
 			return err
 		}
-		l.written = time.Now() // proxies measure real time, as sockets do
+		l.written = time.Now() // real time, because that is what proxies measure
 	}
 	return l.to.flush()
 }
 
-// keepAlive gives a sign of life whenever nothing was written for so long: proxies close a quiet connection, although
-// blocks pass in which the client's rollup has nothing.
+// keepAlive sends a heartbeat whenever nothing was written for the interval every. Proxies close idle connections, and
+// a stream can be idle for long if its namespace has no transactions.
 func (l *lineWriter) keepAlive(ctx context.Context, every time.Duration) {
 	for wait := every; ; {
 		select {
@@ -275,10 +274,10 @@ func (l *lineWriter) keepAlive(ctx context.Context, every time.Duration) {
 	}
 }
 
-// beat returns when the next one may be due.
+// beat sends a heartbeat if one is due, and returns the time until the next check.
 func (l *lineWriter) beat(every time.Duration) time.Duration {
 	if !l.mu.TryLock() {
-		return every // lines are on their way
+		return every // a write is in progress
 	}
 	defer l.mu.Unlock()
 	if quiet := time.Since(l.written); quiet < every {
@@ -302,7 +301,7 @@ func (s *Server) streamBlocks(*http.Request) (LineBuilder, error) {
 	}, nil
 }
 
-// streamNamespace gives one line per height, empty or not, so that a rollup knows where it stands.
+// streamNamespace sends one line per height, even without transactions, so that a rollup can track its position.
 func (s *Server) streamNamespace(r *http.Request) (LineBuilder, error) {
 	ns, err := namespaceOf(r)
 	if err != nil {
@@ -317,7 +316,7 @@ func (s *Server) streamNamespace(r *http.Request) (LineBuilder, error) {
 	}, nil
 }
 
-// streamTransactions gives one line per transaction, without proofs.
+// streamTransactions sends one line per transaction, without proofs.
 func (s *Server) streamTransactions(r *http.Request) (LineBuilder, error) {
 	ns, err := namespaceOf(r)
 	if err != nil {

@@ -17,21 +17,21 @@ import (
 	"github.com/espresso-avs/espresso/operator/api/apitest"
 )
 
-// open starts a stream and gives its lines until the test ends.
-func (w *fixture) open(path string) <-chan string {
-	w.t.Helper()
-	ctx, cancel := context.WithTimeout(w.t.Context(), 20*time.Second)
-	w.t.Cleanup(cancel)
-	r, err := http.NewRequestWithContext(ctx, "GET", w.base+path, nil)
+// open starts a stream and returns a channel of its lines.
+func (f *fixture) open(path string) <-chan string {
+	f.t.Helper()
+	ctx, cancel := context.WithTimeout(f.t.Context(), 20*time.Second)
+	f.t.Cleanup(cancel)
+	r, err := http.NewRequestWithContext(ctx, "GET", f.base+path, nil)
 	if err != nil {
-		w.t.Fatal(err)
+		f.t.Fatal(err)
 	}
 	response, err := http.DefaultClient.Do(r)
 	if err != nil {
-		w.t.Fatal(err)
+		f.t.Fatal(err)
 	}
 	if response.StatusCode != 200 || response.Header.Get("Content-Type") != "application/x-ndjson" {
-		w.t.Fatalf("%s: %s", path, response.Status)
+		f.t.Fatalf("%s: %s", path, response.Status)
 	}
 	out := make(chan string)
 	go func() {
@@ -50,7 +50,7 @@ func (w *fixture) open(path string) <-chan string {
 	return out
 }
 
-// next is the next line that is no heartbeat.
+// next decodes the next line that is not a heartbeat.
 func next(t *testing.T, lines <-chan string, into any) {
 	t.Helper()
 	for text := range lines {
@@ -121,8 +121,8 @@ func TestEvidenceIsStreamedAtOnce(t *testing.T) {
 	}
 }
 
-// TestAStreamOutlivesTheRequestTimeout: heartbeats go on although one answer may only take so long.
-func TestAStreamOutlivesTheRequestTimeout(t *testing.T) {
+// The request timeout must not end a stream that only sends heartbeats.
+func TestStreamOutlivesRequestTimeout(t *testing.T) {
 	l := limits()
 	l.Request, l.Header = 300*time.Millisecond, 300*time.Millisecond
 	w := start(t, l)
@@ -148,7 +148,7 @@ func TestStreamsAreCounted(t *testing.T) {
 	w.refused("GET", "/v0/availability/stream/headers/4", "", "", 429, schema.ReasonStreams)
 }
 
-// TestConnectionsAreCounted: connections above the limit are cut at once, and room is made when one closes.
+// Connections above the limit are closed immediately, and closed ones free up capacity.
 func TestConnectionsAreCounted(t *testing.T) {
 	l := limits()
 	l.ClientConns = 2
@@ -185,9 +185,8 @@ func TestConnectionsAreCounted(t *testing.T) {
 	}
 }
 
-// TestAQuietNamespaceKeepsItsStreamAlive: blocks pass that have nothing for the client, faster than heartbeats are due,
-// and the connection is never silent for longer than that.
-func TestAQuietNamespaceKeepsItsStreamAlive(t *testing.T) {
+// Blocks without matching transactions arrive faster than heartbeats are due. They must not delay the heartbeats.
+func TestStreamSendsHeartbeatsForIdleNamespace(t *testing.T) {
 	l := limits()
 	l.Heartbeat = 50 * time.Millisecond
 	w := start(t, l)

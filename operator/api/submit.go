@@ -12,7 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// submit queues a transaction and answers with its hash: accepted, not yet decided.
+// submit queues a transaction and responds with its hash. The transaction is not final yet.
 func (s *Server) submit(w http.ResponseWriter, r *http.Request) {
 	tx, err := ReadTransaction(w, r, s.limits.BodyBytes)
 	if err == nil {
@@ -26,7 +26,7 @@ func (s *Server) submit(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// ReadTransaction reads the body of a submission, at most limit bytes of it. w may be nil.
+// ReadTransaction parses a submission's JSON body, which may have at most limit bytes. The writer w may be nil.
 func ReadTransaction(w http.ResponseWriter, r *http.Request, limit int64) (payload.Transaction, error) {
 	if kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type")); err != nil || kind != "application/json" {
 		return payload.Transaction{}, refuse(http.StatusUnsupportedMediaType, schema.ReasonContentType,
@@ -39,31 +39,31 @@ func ReadTransaction(w http.ResponseWriter, r *http.Request, limit int64) (paylo
 		if errors.As(err, &large) {
 			return payload.Transaction{}, err
 		}
-		return payload.Transaction{}, badRequest("Send the whole body.", "the body broke off")
+		return payload.Transaction{}, badRequest("Send the complete body.", "the body is truncated")
 	}
 	return parseTransaction(body)
 }
 
-// parseTransaction reads {"namespace": n, "payload": "base64"}, both present, nothing else.
+// parseTransaction parses {"namespace": n, "payload": "base64"}. Both fields are required, and no others are allowed.
 func parseTransaction(body []byte) (payload.Transaction, error) {
 	const hint = `Send {"namespace": 42, "payload": "aGVsbG8="}, the payload in standard base64.`
 	var fields map[string]json.RawMessage
 	if err := json.Unmarshal(body, &fields); err != nil {
-		return payload.Transaction{}, badRequest(hint, "the body is no JSON object: %v", err)
+		return payload.Transaction{}, badRequest(hint, "the body is not a JSON object: %v", err)
 	}
 	if len(fields) != 2 || fields["namespace"] == nil || fields["payload"] == nil {
 		return payload.Transaction{}, badRequest(hint, "the body must have namespace and payload, and nothing else")
 	}
 	var ns *uint64
 	if err := json.Unmarshal(fields["namespace"], &ns); err != nil || ns == nil {
-		return payload.Transaction{}, badRequest(hint, "namespace is no number from 0 to 2^64-1")
+		return payload.Transaction{}, badRequest(hint, "namespace is not a number from 0 to 2^64-1")
 	}
 	var data []byte
 	if fields["payload"][0] != '"' {
-		return payload.Transaction{}, badRequest(hint, "payload is no string")
+		return payload.Transaction{}, badRequest(hint, "payload is not a string")
 	}
 	if err := json.Unmarshal(fields["payload"], &data); err != nil {
-		return payload.Transaction{}, badRequest(hint, "payload is no standard base64")
+		return payload.Transaction{}, badRequest(hint, "payload is not standard base64")
 	}
 	return payload.Transaction{Namespace: types.NamespaceID(*ns), Data: data}, nil
 }

@@ -10,10 +10,12 @@ import (
 	"github.com/espresso-avs/espresso/operator/api"
 )
 
-// Espresso's batchers may send to builders instead of nodes. Here leaders build, so every operator answers as a builder
-// for whoever submits. What consensus asks of builders there has no counterpart.
+// Espresso's batchers can submit to builders instead of nodes. On this chain, leaders can build their own payloads, so
+// every operator serves the submission routes of a builder. The builder routes that Espresso's consensus uses have no
+// equivalent.
 
-// submitBatch queues a list in its order. When one is refused, those before it are queued: send the list again.
+// submitBatch submits a list of transactions in order. If one is rejected, the earlier ones remain queued. It is safe
+// to send the whole list again.
 func (s *server) submitBatch(r *http.Request) (any, error) {
 	body, err := io.ReadAll(http.MaxBytesReader(nil, r.Body, s.limits.BodyBytes))
 	if err != nil {
@@ -21,7 +23,8 @@ func (s *server) submitBatch(r *http.Request) (any, error) {
 	}
 	var list []json.RawMessage
 	if err := json.Unmarshal(body, &list); err != nil {
-		return nil, api.BadRequest(`Send [{"namespace": 42, "payload": "aGVsbG8="}, …].`, "the body is no JSON list")
+		return nil, api.BadRequest(`Send [{"namespace": 42, "payload": "aGVsbG8="}, …].`,
+			"the body is not a JSON array")
 	}
 	hashes := []any{}
 	for _, one := range list {
@@ -36,7 +39,7 @@ func (s *server) submitBatch(r *http.Request) (any, error) {
 	return hashes, nil
 }
 
-// Words for a transaction's state, as their builders answer.
+// These are transaction states, spelled as in Espresso's builder API.
 const (
 	statePending = "Pending"
 	stateUnknown = "Unknown"
@@ -49,19 +52,19 @@ type sequenced struct {
 	} `json:"Sequenced"`
 }
 
-// submitted tells what became of a transaction. One that is decided meanwhile leaves the mempool after it entered the
-// index, so it is never missed in this order.
+// submitted returns a transaction's state. It checks the mempool before the index, because a finalized transaction
+// enters the index before it leaves the mempool. In this order, it cannot be missed in both.
 func (s *server) submitted(r *http.Request) (any, error) {
 	hash, err := api.TxHash(r)
 	if err != nil {
 		return nil, err
 	}
 	waits := s.node.Waits(hash)
-	place, err := s.node.Transaction(r.Context(), hash)
+	txPosition, err := s.node.Transaction(r.Context(), hash)
 	switch {
 	case err == nil:
 		var out sequenced
-		out.Sequenced.Leaf = uint64(place.Height)
+		out.Sequenced.Leaf = uint64(txPosition.Height)
 		return out, nil
 	case !errors.Is(err, api.ErrNotFound):
 		return nil, err

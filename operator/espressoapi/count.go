@@ -8,7 +8,8 @@ import (
 	"github.com/espresso-avs/espresso/operator/api"
 )
 
-// sum adds up something of the blocks {from} to {to}, both included. Without {from} it begins at block 0.
+// sum returns a handler that adds up a value over the blocks {from} to {to}, inclusive. The range defaults to the whole
+// chain.
 func (s *server) sum(of func(*types.Block, func(types.NamespaceID) bool) uint64) func(*http.Request) (any, error) {
 	return func(r *http.Request) (any, error) {
 		to, err := s.tipOr(r, "to")
@@ -39,7 +40,7 @@ func (s *server) sum(of func(*types.Block, func(types.NamespaceID) bool) uint64)
 	}
 }
 
-// tipOr is a number of the path, or the latest height without it.
+// tipOr returns the numeric path parameter name, or the latest height if the route has no such parameter.
 func (s *server) tipOr(r *http.Request, name string) (uint64, error) {
 	if r.PathValue(name) == "" {
 		return uint64(s.node.Tip()), nil

@@ -13,13 +13,13 @@ import (
 	"github.com/espresso-avs/espresso/operator/api"
 )
 
-// summaries are blocks for a list, the newest first.
+// summaries is a list of blocks, newest first.
 type summaries struct {
 	Blocks []summary `json:"block_summaries"`
 }
 
-// summary is a block in short. One that is asked for by itself or in a range of heights has its header, too, and what
-// each rollup has in it.
+// summary is a block summary. Header and Namespaces are only set by the availability routes, not by the explorer
+// routes.
 type summary struct {
 	Hash         schema.BlockHash `json:"hash"`
 	Height       uint64           `json:"height"`
@@ -31,13 +31,13 @@ type summary struct {
 	Namespaces   map[uint64]part  `json:"namespaces,omitzero"`
 }
 
-// part is what a rollup has in a block.
+// part gives the transaction count and size of one namespace in a block.
 type part struct {
 	Transactions uint64 `json:"num_transactions"`
 	Size         uint64 `json:"size"`
 }
 
-// digest is a block with all but its payload.
+// digest returns a block's summary, including its header and namespaces.
 func (s *server) digest(ctx context.Context, b *types.Block) (summary, error) {
 	out, err := s.summaryOf(ctx, b)
 	if err != nil {
@@ -47,7 +47,7 @@ func (s *server) digest(ctx context.Context, b *types.Block) (summary, error) {
 	out.Header, out.Namespaces = &h, map[uint64]part{}
 	bad, err := s.node.BadEncoding(ctx, b.Slot.Epoch, b.Header.Payload)
 	if err != nil || bad != nil {
-		out.Transactions, out.Size = 0, 0 // empty by rule
+		out.Transactions, out.Size = 0, 0 // an incorrectly encoded payload counts as empty
 		return out, err
 	}
 	start := uint32(0)
@@ -67,10 +67,10 @@ func (s *server) summaryOf(ctx context.Context, b *types.Block) (summary, error)
 	}
 	return summary{Hash: schema.BlockHash(b.Hash()), Height: uint64(b.Height),
 		Proposer:     committee.Member(b.Header.Proposer).Operator,
-		Transactions: before(b.Namespaces, math.MaxUint64), Size: b.Header.PayloadSize, Time: timeOf(b)}, nil
+		Transactions: countBefore(b.Namespaces, math.MaxUint64), Size: b.Header.PayloadSize, Time: timeOf(b)}, nil
 }
 
-// blockSummaries go down from {from}, or from the latest block.
+// blockSummaries lists blocks in descending order, starting at {from} or at the latest block.
 func (s *server) blockSummaries(r *http.Request) (any, error) {
 	limit, err := listLimit(r, s.limits.Headers)
 	if err != nil {
@@ -84,7 +84,7 @@ func (s *server) blockSummaries(r *http.Request) (any, error) {
 	return summaries{list}, err
 }
 
-// listLimit is how long a list may get.
+// listLimit returns the path parameter {limit}, or an error if it exceeds most.
 func listLimit(r *http.Request, most int) (uint64, error) {
 	limit, err := api.Number(r, "limit")
 	if err == nil && limit > uint64(most) {
@@ -93,7 +93,7 @@ func listLimit(r *http.Request, most int) (uint64, error) {
 	return limit, err
 }
 
-// newest are up to limit blocks in short, from a height down.
+// newest returns up to limit block summaries in descending order, starting at height from.
 func (s *server) newest(ctx context.Context, from, limit uint64) ([]summary, error) {
 	out := []summary{}
 	for n := range min(limit, from+1) {
@@ -113,23 +113,23 @@ func (s *server) newest(ctx context.Context, from, limit uint64) ([]summary, err
 	return out, nil
 }
 
-// detailAnswer is what their explorer shows of a block.
-type detailAnswer struct {
+// detailResponse is the block detail response of Espresso's explorer API.
+type detailResponse struct {
 	Detail blockDetail `json:"block_detail"`
 }
 
 type blockDetail struct {
 	summary
 	FeeRecipient types.Address `json:"fee_recipient"`
-	Reward       []string      `json:"block_reward"` // none: EigenLayer pays operators
+	Reward       []string      `json:"block_reward"` // always empty, because EigenLayer pays operators
 }
 
-func (s *server) detailOf(ctx context.Context, b *types.Block) (detailAnswer, error) {
+func (s *server) detailOf(ctx context.Context, b *types.Block) (detailResponse, error) {
 	short, err := s.summaryOf(ctx, b)
-	return detailAnswer{blockDetail{short, short.Proposer, []string{}}}, err
+	return detailResponse{blockDetail{short, short.Proposer, []string{}}}, err
 }
 
-// overview is the first page of their explorer.
+// overview is the data for the home page of Espresso's explorer.
 type overview struct {
 	Summary struct {
 		Latest       blockDetail          `json:"latest_block"`
@@ -141,12 +141,12 @@ type overview struct {
 }
 
 type genesisOverview struct {
-	Rollups      uint64 `json:"rollups"` // zero there, too
+	Rollups      uint64 `json:"rollups"` // always zero, as in Espresso's API
 	Transactions uint64 `json:"transactions"`
 	Blocks       uint64 `json:"blocks"`
 }
 
-// histograms have a column for each of the last blocks, oldest first. A time is in seconds since the block before.
+// histograms has one column for each recent block, oldest first. Times are in seconds since the previous block.
 type histograms struct {
 	Times        []uint64 `json:"block_time"`
 	Sizes        []uint64 `json:"block_size"`
@@ -154,7 +154,7 @@ type histograms struct {
 	Heights      []uint64 `json:"block_heights"`
 }
 
-// How much the first page shows.
+// These are the sizes of the overview's lists and histograms.
 const (
 	overviewRows    = 10
 	overviewColumns = 50
@@ -176,7 +176,7 @@ func (s *server) overview(r *http.Request) (any, error) {
 	if out.Summary.Blocks, err = s.newest(ctx, uint64(tip), overviewRows); err != nil {
 		return nil, err
 	}
-	if out.Summary.Transactions, err = s.transactionsDown(ctx, place{tip, math.MaxUint64}, overviewRows,
+	if out.Summary.Transactions, err = s.transactionsDown(ctx, txPosition{tip, math.MaxUint64}, overviewRows,
 		everything); err != nil {
 		return nil, err
 	}
@@ -200,7 +200,7 @@ func (s *server) histograms(ctx context.Context, tip types.Height) (histograms, 
 		if last != 0 {
 			out.Times = append(out.Times, (now-last)/1000)
 			out.Sizes = append(out.Sizes, b.Header.PayloadSize)
-			out.Transactions = append(out.Transactions, before(b.Namespaces, math.MaxUint64))
+			out.Transactions = append(out.Transactions, countBefore(b.Namespaces, math.MaxUint64))
 			out.Heights = append(out.Heights, uint64(h))
 		}
 		last = now
@@ -208,10 +208,10 @@ func (s *server) histograms(ctx context.Context, tip types.Height) (histograms, 
 	return out, nil
 }
 
-// searchAnswer has what a hash names: one block, one transaction, or nothing.
-type searchAnswer struct {
+// searchResponse holds the block or the transaction that has the requested hash, if there is one.
+type searchResponse struct {
 	Results *searchResult `json:"search_results"`
-	Earlier *searchResult `json:"search_result"` // the same, under the name that this API had for it first
+	Earlier *searchResult `json:"search_result"` // a copy of Results, under the key that earlier releases used
 }
 
 type searchResult struct {
@@ -222,10 +222,10 @@ type searchResult struct {
 func (s *server) search(r *http.Request) (any, error) {
 	tag, _, err := schema.ParseTagged(r.PathValue("hash"))
 	if err != nil {
-		return nil, api.BadRequest("Give a whole hash, BLOCK~… or TX~….", "%v", err)
+		return nil, api.BadRequest("Use a complete hash, BLOCK~… or TX~….", "%v", err)
 	}
 	found := &searchResult{[]summary{}, []transactionSummary{}}
-	out := searchAnswer{found, found}
+	out := searchResponse{found, found}
 	if tag == schema.TagBlock {
 		b, err := s.blockAt(r)
 		if err == nil {
@@ -247,7 +247,7 @@ func ignoreAbsent(err error) error {
 	return err
 }
 
-// timeOf is a block's time as their explorer writes it.
+// timeOf formats a block's timestamp as Espresso's explorer API does.
 func timeOf(b *types.Block) string {
 	return time.UnixMilli(int64(b.Header.TimestampMs)).UTC().Format(time.RFC3339Nano)
 }

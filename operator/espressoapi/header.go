@@ -14,7 +14,8 @@ import (
 	"github.com/espresso-avs/espresso/operator/api"
 )
 
-// header has the form of Espresso's version 0.4, the oldest with milliseconds. Their older clients read it as 0.3.
+// header is an Espresso header of version 0.4, the oldest version with millisecond timestamps. Older Espresso clients
+// read it as version 0.3.
 type header struct {
 	Version schema.HeaderVersion `json:"version"`
 	Fields  fields               `json:"fields"`
@@ -39,7 +40,8 @@ type fields struct {
 	NextTable         *string            `json:"next_stake_table_hash"`
 }
 
-// resolvable is a chain's configuration, whole; theirs may be a hash of it instead.
+// resolvable holds the complete chain configuration. Espresso's format also allows a hash instead, which is not used
+// here.
 type resolvable struct {
 	ChainConfig struct {
 		Left chainConfig `json:"Left"`
@@ -66,13 +68,13 @@ type feeInfo struct {
 	Amount  string        `json:"amount"` // wei
 }
 
-// Depths of Espresso's trees of accounts, which are empty here.
+// These are the depths of Espresso's account trees, which are empty on this chain.
 const (
 	feeTreeDepth    = 20
 	rewardTreeDepth = 160
 )
 
-// headerOf is a block's header in their form.
+// headerOf returns a block's header in Espresso's format.
 func (s *server) headerOf(b *types.Block) header {
 	h := &b.Header
 	out := header{Fields: fields{
@@ -81,7 +83,7 @@ func (s *server) headerOf(b *types.Block) header {
 		Timestamp:         h.TimestampMs / 1000,
 		TimestampMillis:   h.TimestampMs,
 		L1Head:            h.L1.Number,
-		L1Finalized:       l1Block{h.L1.Number, "0x0", h.L1.Hash}, // our header does not tell the time of an L1 block
+		L1Finalized:       l1Block{h.L1.Number, "0x0", h.L1.Hash}, // the L1 timestamp is not in this chain's header
 		Payload:           schema.PayloadHash(h.Payload),
 		BuilderCommitment: schema.Tagged("BUILDER_COMMITMENT", make([]byte, len(types.Hash{}))),
 		Table:             tableOf(b.Namespaces),
@@ -111,13 +113,13 @@ func (s *server) chainConfig() (out resolvable) {
 
 const tagTree = "MERKLE_COMM"
 
-// treeRoot is a Merkle tree's commitment: its root, its depth and how many leaves it has.
+// treeRoot encodes the commitment to a Merkle tree, which consists of its root, its depth and its number of leaves.
 func treeRoot(root types.Hash, depth, leaves uint64) string {
 	value := binary.LittleEndian.AppendUint64(root[:], depth)
 	return schema.Tagged(tagTree, binary.LittleEndian.AppendUint64(value, leaves))
 }
 
-// depth is that of a tree as types.Tree builds it.
+// depth returns the depth of a types.Tree with this many leaves.
 func depth(leaves uint64) uint64 { return uint64(bits.Len64(max(leaves, 1) - 1)) }
 
 func wei(gwei uint64) string {
@@ -145,7 +147,7 @@ func (s *server) heightAt(r *http.Request) (types.Height, error) {
 	case r.PathValue("payload") != "":
 		hash, err := api.PayloadHash(r, "payload")
 		if err != nil || hash == savoiardi.EmptyCommitment {
-			return 0, err // genesis has the first empty one
+			return 0, err // the genesis block has the first empty payload
 		}
 		return api.FinderOf(s.node).HeightOfPayload(r.Context(), hash)
 	default:
@@ -154,11 +156,11 @@ func (s *server) heightAt(r *http.Request) (types.Height, error) {
 	}
 }
 
-func (s *server) headerAnswer(_ context.Context, b *types.Block) (header, error) {
+func (s *server) headerResponse(_ context.Context, b *types.Block) (header, error) {
 	return s.headerOf(b), nil
 }
 
-// blockProof leads from a block to the block_merkle_tree_root of a later one.
+// blockProof returns the Merkle path from a block to the block_merkle_tree_root of a later block.
 func (s *server) blockProof(r *http.Request) (any, error) {
 	root, err := s.treeAt(r)
 	if err != nil {
@@ -173,8 +175,8 @@ func (s *server) blockProof(r *http.Request) (any, error) {
 		return nil, err
 	}
 	if root <= b.Height {
-		return nil, api.BadRequest("Give a later block first, for example the newest one.",
-			"the tree of height %d does not have height %d", root, b.Height)
+		return nil, api.BadRequest("Put the height of a later block first, for example the latest one.",
+			"the block tree at height %d does not contain height %d", root, b.Height)
 	}
 	path, err := s.node.Path(r.Context(), b.Height, root)
 	if err != nil {
@@ -186,8 +188,8 @@ func (s *server) blockProof(r *http.Request) (any, error) {
 	}{strconv.FormatUint(uint64(b.Height), 10), append([]types.Hash{}, path...)}, nil
 }
 
-// treeAt is the height of the block that commits to a tree: {root}, or that with the block_merkle_tree_root {commit},
-// which has as many leaves.
+// treeAt returns the height of the block whose tree the request refers to. That is either {root}, or the number of
+// leaves in the block_merkle_tree_root {commit}.
 func (s *server) treeAt(r *http.Request) (types.Height, error) {
 	text := r.PathValue("commit")
 	if text == "" {
@@ -196,7 +198,7 @@ func (s *server) treeAt(r *http.Request) (types.Height, error) {
 	}
 	tag, value, err := schema.ParseTagged(text)
 	if err != nil || tag != tagTree || len(value) != len(types.Hash{})+16 {
-		return 0, api.BadRequest("Give a header's block_merkle_tree_root.", "the commitment is not %s~…", tagTree)
+		return 0, api.BadRequest("Use the block_merkle_tree_root of a header.", "the commitment is not %s~…", tagTree)
 	}
 	h := types.Height(binary.LittleEndian.Uint64(value[len(value)-8:]))
 	b, err := api.Decided(r.Context(), s.node, h)

@@ -7,8 +7,9 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// leafAnswer is a block as consensus has it, and the certificate for it: null until its child is decided.
-type leafAnswer struct {
+// leafResponse is a consensus block and its quorum certificate. The certificate is null until the block's child is
+// final.
+type leafResponse struct {
 	Leaf leaf  `json:"leaf"`
 	QC   *cert `json:"qc"`
 }
@@ -21,13 +22,13 @@ type leaf struct {
 	Proposer types.Address    `json:"proposer_id"`
 }
 
-// cert is a quorum's certificate. Operators sign another statement with other keys here, so the signature stands under
-// a name of its own.
+// cert is a quorum certificate. The signature has its own JSON key, because the signed statement and the keys differ
+// from Espresso's.
 type cert struct {
 	Leaf    schema.BlockHash    `json:"leaf_commitment"`
 	View    types.View          `json:"view_number"`
 	Genesis bool                `json:"genesis"`
-	BN254   *schema.Certificate `json:"BN254"` // null: of block 0
+	BN254   *schema.Certificate `json:"BN254"` // null if it has no signers, as for the genesis block
 }
 
 func certOf(q *types.QC) cert {
@@ -39,12 +40,12 @@ func certOf(q *types.QC) cert {
 	return out
 }
 
-func (s *server) leafAnswer(ctx context.Context, b *types.Block) (any, error) {
+func (s *server) leafResponse(ctx context.Context, b *types.Block) (any, error) {
 	committee, err := s.node.Committee(ctx, b.Slot.Epoch)
 	if err != nil {
 		return nil, err
 	}
-	out := leafAnswer{Leaf: leaf{View: b.Slot.View, Justify: certOf(&b.Cert), Parent: schema.BlockHash(b.Parent),
+	out := leafResponse{Leaf: leaf{View: b.Slot.View, Justify: certOf(&b.Cert), Parent: schema.BlockHash(b.Parent),
 		Header: s.headerOf(b), Proposer: committee.Member(b.Header.Proposer).Operator}}
 	if b.Height < s.node.Tip() {
 		child, err := s.node.Block(ctx, b.Height+1)

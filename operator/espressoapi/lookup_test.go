@@ -14,13 +14,13 @@ import (
 	"github.com/espresso-avs/espresso/operator/api/apitest"
 )
 
-// TestBlocksByTheirPayload: every form in which their API has them, and the first block of many with the same one.
-func TestBlocksByTheirPayload(t *testing.T) {
+// This covers every such route. If several blocks have the same payload, the first one is returned.
+func TestLookupByPayloadHash(t *testing.T) {
 	node, url := server(t)
 	var first *types.Block
 	node.Do(func(c *apitest.Chain) {
 		first = c.Blocks[1]
-		c.Append(tx(7, "seven"), tx(42, "hello"), tx(42, "world"), tx(1<<40, "far")) // once more
+		c.Append(tx(7, "seven"), tx(42, "hello"), tx(42, "world"), tx(1<<40, "far")) // the same payload again
 		c.Append()
 	})
 	hash := schema.PayloadHash(first.Header.Payload).String()
@@ -46,15 +46,15 @@ func TestBlocksByTheirPayload(t *testing.T) {
 
 var emptyPayload = schema.PayloadHash(savoiardi.EmptyCommitment)
 
-// refused expects the form in which their servers say no.
+// refused expects an error response in Espresso's format.
 func refused(t *testing.T, url string, status int) {
 	t.Helper()
-	answer, err := http.Get(url)
+	respond, err := http.Get(url)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer answer.Body.Close()
-	raw, err := io.ReadAll(answer.Body)
+	defer respond.Body.Close()
+	raw, err := io.ReadAll(respond.Body)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -64,13 +64,13 @@ func refused(t *testing.T, url string, status int) {
 			Status  int
 		}
 	}
-	if err := json.Unmarshal(raw, &body); err != nil || answer.StatusCode != status || body.Custom == nil ||
+	if err := json.Unmarshal(raw, &body); err != nil || respond.StatusCode != status || body.Custom == nil ||
 		body.Custom.Status != status || body.Custom.Message == "" {
-		t.Errorf("%s answers %s %s, want %d", url, answer.Status, raw, status)
+		t.Errorf("%s answers %s %s, want %d", url, respond.Status, raw, status)
 	}
 }
 
-func TestABlockWithoutItsPayload(t *testing.T) {
+func TestBlockSummaryOmitsPayload(t *testing.T) {
 	node, url := server(t)
 	node.Do(func(c *apitest.Chain) { c.AppendGarbled(tx(42, "garbled")); c.Append() })
 	type digest struct {
@@ -102,7 +102,7 @@ func TestABlockWithoutItsPayload(t *testing.T) {
 	refused(t, url+"/v1/availability/block/others/0/5", http.StatusNotFound)
 }
 
-func TestANodeSaysWhatItKeeps(t *testing.T) {
+func TestSyncStatusReportsRetainedRange(t *testing.T) {
 	node, url := server(t)
 	type resource struct {
 		Missing int
@@ -140,8 +140,7 @@ func TestANodeSaysWhatItKeeps(t *testing.T) {
 	}
 }
 
-// TestABlockProofByTheRootOfItsTree: the root as a header has it.
-func TestABlockProofByTheRootOfItsTree(t *testing.T) {
+func TestBlockProofByTreeRoot(t *testing.T) {
 	_, url := server(t)
 	var h struct {
 		Fields struct {
@@ -159,7 +158,7 @@ func TestABlockProofByTheRootOfItsTree(t *testing.T) {
 	refused(t, url+"/v1/block-state/commit/"+schema.TxHash{}.String()+"/1", http.StatusBadRequest)
 }
 
-func TestStakeTablesInTheirForm(t *testing.T) {
+func TestStakeTableUsesEspressoFormat(t *testing.T) {
 	_, url := server(t)
 	type peers []struct {
 		Entry struct {
@@ -186,8 +185,7 @@ func TestStakeTablesInTheirForm(t *testing.T) {
 	refused(t, url+"/v1/node/stake-table/99", http.StatusNotFound)
 }
 
-// TestWhatThisChainDoesNotHave answers as a node of theirs does that has not got it, and says what to do.
-func TestWhatThisChainDoesNotHave(t *testing.T) {
+func TestUnsupportedRoutesReturnNotFoundWithHint(t *testing.T) {
 	_, url := server(t)
 	for _, path := range []string{"/catchup/2/2/blocks", "/catchup/2/2/account/0x00", "/catchup/2/leafchain",
 		"/catchup/chain-config/CHAINCONFIG~AA", "/state-signature/block/2", "/light-client/leaf/2",

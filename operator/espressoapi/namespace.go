@@ -11,14 +11,15 @@ import (
 	"github.com/espresso-avs/espresso/operator/api"
 )
 
-// namespaceData is a rollup's part of a block. Without transactions there is no proof: the header's table says so.
+// namespaceData holds one namespace's transactions in a block. If there are none, the proof is null, because the
+// header's namespace table already shows that.
 type namespaceData struct {
 	Proof        *proof               `json:"proof"`
 	Transactions []schema.Transaction `json:"transactions"`
 }
 
-// proof leads from a namespace's bytes to the payload commitment (payload.DecodeProof). It stands under a name of its
-// own, so that a verifier for Espresso's own commitments refuses it rather than misreads it.
+// proof links a namespace's bytes to the payload commitment (payload.DecodeProof). It has its own JSON key, so that a
+// verifier for Espresso's commitments rejects it instead of misreading it.
 type proof struct {
 	Savoiardi []byte `json:"Savoiardi"`
 }
@@ -30,7 +31,7 @@ func (s *server) namespaceData(ctx context.Context, b *types.Block, ns types.Nam
 	}
 	p, err := s.node.Prove(ctx, b.Height, ns)
 	if errors.Is(err, api.ErrBadEncoding) {
-		return out, nil // empty by rule
+		return out, nil // an incorrectly encoded payload counts as empty
 	}
 	if err != nil {
 		return out, err

@@ -11,7 +11,7 @@ import (
 	"gopkg.in/yaml.v3"
 )
 
-// TestOpenAPIHasEveryField holds the document and the forms together.
+// The schemas in docs/openapi.yaml must have the same fields as the Go types.
 func TestOpenAPIHasEveryField(t *testing.T) {
 	raw, err := os.ReadFile("../../docs/openapi.yaml")
 	if err != nil {
@@ -29,13 +29,14 @@ func TestOpenAPIHasEveryField(t *testing.T) {
 	}
 	for name, v := range map[string]any{
 		"V1Header": header{}, "V1Fields": fields{}, "V1NsTable": nsTable{}, "V1Window": window{},
-		"V1Summaries": summaries{}, "V1Summary": summary{}, "V1Refused": refused{},
+		"V1Summaries": summaries{}, "V1Summary": summary{}, "V1Refused": errorResponse{},
 		"V1SyncStatus": syncStatus{}, "V1Resource": resource{}, "V1Peer": peer{}, "V1EpochTable": epochTable{},
-		"V1Payload": payloadData{}, "V1PayloadData": payloadAnswer{}, "V1Block": blockAnswer{},
-		"V1VidCommon": commonAnswer{}, "V1Proof": proof{}, "V1Namespace": namespaceData{},
-		"V1Transaction": transaction{}, "V1ExplorerTransaction": explorerAnswer{},
-		"V1LeafData": leafAnswer{}, "V1Leaf": leaf{}, "V1Certificate": cert{}, "V1PlainTransaction": plainTransaction{},
-		"V1BlockDetail": detailAnswer{}, "V1Overview": overview{}, "V1Search": searchAnswer{},
+		"V1Payload": payloadData{}, "V1PayloadData": payloadResponse{}, "V1Block": blockResponse{},
+		"V1VidCommon": commonResponse{}, "V1Proof": proof{}, "V1Namespace": namespaceData{},
+		"V1Transaction": transaction{}, "V1ExplorerTransaction": explorerResponse{},
+		"V1LeafData": leafResponse{}, "V1Leaf": leaf{}, "V1Certificate": cert{},
+		"V1PlainTransaction": plainTransaction{},
+		"V1BlockDetail":      detailResponse{}, "V1Overview": overview{}, "V1Search": searchResponse{},
 		"V1TransactionSummaries": transactionSummaries{}, "V1TransactionSummary": transactionSummary{},
 	} {
 		var has []string

@@ -11,19 +11,20 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// nsTable is their namespace table: the number of rows, then each namespace's id and the end of its part of the
-// payload, all little-endian u32. A namespace above 2^32-1 has no place in it, nor in the payload beside it.
+// nsTable is Espresso's namespace table. It holds the number of entries, followed by each namespace's ID and end
+// offset, all as little-endian uint32. Namespaces above 2^32-1 are omitted from both the table and the payload.
 type nsTable struct {
 	Bytes []byte `json:"bytes"`
 }
 
-// payloadData is a payload in their layout.
+// payloadData is a payload in Espresso's layout.
 type payloadData struct {
 	Raw   []byte  `json:"raw_payload"`
 	Table nsTable `json:"ns_table"`
 }
 
-// countSize is what a namespace takes in their layout beyond ours. Both spend four bytes on each transaction's length.
+// countSize is the size of a namespace's transaction count, which only Espresso's layout stores in the payload. Both
+// layouts use four more bytes per transaction.
 const countSize = 4
 
 func tableOf(rows []types.Namespace) nsTable {
@@ -43,11 +44,11 @@ func tableOf(rows []types.Namespace) nsTable {
 	return nsTable{out}
 }
 
-// payloadOf lays a payload out as they do: for each namespace the number of its transactions, where each ends, and then
-// the transactions.
+// payloadOf converts a payload to Espresso's layout. Each namespace consists of its transaction count, the end offset
+// of each transaction, and the transactions.
 func payloadOf(raw []byte, rows []types.Namespace) payloadData {
 	if len(raw) == 0 {
-		rows = nil // also when the commitment was no codeword, which leaves the payload empty
+		rows = nil // this includes an incorrectly encoded payload
 	}
 	out, start := make([]byte, 0, len(raw)+countSize*len(rows)), uint32(0)
 	for _, n := range rows {
@@ -69,7 +70,7 @@ func payloadOf(raw []byte, rows []types.Namespace) payloadData {
 	return payloadData{out, tableOf(rows)}
 }
 
-type payloadAnswer struct {
+type payloadResponse struct {
 	Height    uint64             `json:"height"`
 	BlockHash schema.BlockHash   `json:"block_hash"`
 	Hash      schema.PayloadHash `json:"hash"`
@@ -77,17 +78,17 @@ type payloadAnswer struct {
 	Data      payloadData        `json:"data"`
 }
 
-func (s *server) payloadAnswer(ctx context.Context, b *types.Block) (any, error) {
+func (s *server) payloadResponse(ctx context.Context, b *types.Block) (any, error) {
 	raw, err := s.node.Payload(ctx, b.Height)
 	if err != nil {
 		return nil, err
 	}
 	data := payloadOf(raw, b.Namespaces)
-	return payloadAnswer{uint64(b.Height), schema.BlockHash(b.Hash()), schema.PayloadHash(b.Header.Payload),
+	return payloadResponse{uint64(b.Height), schema.BlockHash(b.Hash()), schema.PayloadHash(b.Header.Payload),
 		uint64(len(data.Raw)), data}, nil
 }
 
-type blockAnswer struct {
+type blockResponse struct {
 	Header       header           `json:"header"`
 	Payload      payloadData      `json:"payload"`
 	Hash         schema.BlockHash `json:"hash"`
@@ -95,12 +96,12 @@ type blockAnswer struct {
 	Transactions uint64           `json:"num_transactions"`
 }
 
-func (s *server) blockAnswer(ctx context.Context, b *types.Block) (any, error) {
+func (s *server) blockResponse(ctx context.Context, b *types.Block) (any, error) {
 	raw, err := s.node.Payload(ctx, b.Height)
 	if err != nil {
 		return nil, err
 	}
-	out := blockAnswer{Header: s.headerOf(b), Payload: payloadOf(raw, b.Namespaces), Hash: schema.BlockHash(b.Hash())}
+	out := blockResponse{Header: s.headerOf(b), Payload: payloadOf(raw, b.Namespaces), Hash: schema.BlockHash(b.Hash())}
 	out.Size = uint64(len(out.Payload.Raw))
 	for _, n := range b.Namespaces {
 		out.Transactions += uint64(n.Count)
@@ -108,7 +109,7 @@ func (s *server) blockAnswer(ctx context.Context, b *types.Block) (any, error) {
 	return out, nil
 }
 
-// common is what all proofs of a payload share, beside the header's commitment.
+// common holds the parameters that all proofs for a payload share, apart from the commitment in the header.
 type common struct {
 	Code struct {
 		K int `json:"k"`
@@ -118,7 +119,7 @@ type common struct {
 	Namespaces  []schema.Namespace `json:"namespaces"`
 }
 
-type commonAnswer struct {
+type commonResponse struct {
 	Height    uint64             `json:"height"`
 	BlockHash schema.BlockHash   `json:"block_hash"`
 	Hash      schema.PayloadHash `json:"payload_hash"`
@@ -136,7 +137,7 @@ func (s *server) vidCommon(ctx context.Context, b *types.Block) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	out := commonAnswer{Height: uint64(b.Height), BlockHash: schema.BlockHash(b.Hash()),
+	out := commonResponse{Height: uint64(b.Height), BlockHash: schema.BlockHash(b.Hash()),
 		Hash: schema.PayloadHash(b.Header.Payload)}
 	c := &out.Common.Savoiardi
 	c.Code.K, c.Code.N = params.Code.K, params.Code.N

@@ -7,21 +7,21 @@ import (
 	"github.com/espresso-avs/espresso/operator/api"
 )
 
-// server answers from a node.
+// server holds the state that the handlers share.
 type server struct {
 	node   api.Node
 	limits api.Limits
 }
 
-// Routes are what api.Server.Mount takes: each under /v1 and, as a WebSocket follows no redirect, without a version.
-// docs/openapi.yaml has the same rows.
+// Routes returns the routes to pass to api.Server.Mount. Each is served under /v1 and also without a version prefix,
+// because WebSocket clients do not follow redirects. They are documented in docs/openapi.yaml.
 func Routes(node api.Node, limits api.Limits) []api.Route {
 	s := &server{node, limits}
 	rows := slices.Concat(s.statusRoutes(), s.nodeRoutes(), s.blockRoutes(), s.payloadRoutes(), s.transactionRoutes(),
 		s.explorerRoutes(), s.streamRoutes(), s.emptyStateRoutes(), absentRoutes())
 	for i := range rows {
 		r := &rows[i]
-		r.Path, r.Short, r.Refusal = "/v1"+r.Path, r.Path, refusal
+		r.Path, r.Short, r.Refusal = "/v1"+r.Path, r.Path, formatError
 		if r.Method == "" {
 			r.Method = http.MethodGet
 		}
@@ -78,20 +78,20 @@ func (s *server) nodeRoutes() []api.Route {
 func (s *server) blockRoutes() []api.Route {
 	small, large := s.limits.Headers, s.limits.Blocks
 	return []api.Route{
-		{Path: av + "/header/{height}", Answer: one(s, s.headerAnswer)},
-		{Path: av + "/header/hash/{hash}", Answer: one(s, s.headerAnswer)},
-		{Path: av + "/header/{from}/{until}", Answer: many(s, small, s.headerAnswer)},
-		{Path: av + "/leaf/{height}", Answer: one(s, s.leafAnswer)},
-		{Path: av + "/leaf/hash/{hash}", Answer: one(s, s.leafAnswer)},
-		{Path: av + "/leaf/{from}/{until}", Answer: many(s, small, s.leafAnswer)},
-		{Path: av + "/block/{height}", Answer: one(s, s.blockAnswer), Heavy: true},
-		{Path: av + "/block/hash/{hash}", Answer: one(s, s.blockAnswer), Heavy: true},
-		{Path: av + "/block/{from}/{until}", Answer: many(s, large, s.blockAnswer)},
+		{Path: av + "/header/{height}", Answer: one(s, s.headerResponse)},
+		{Path: av + "/header/hash/{hash}", Answer: one(s, s.headerResponse)},
+		{Path: av + "/header/{from}/{until}", Answer: many(s, small, s.headerResponse)},
+		{Path: av + "/leaf/{height}", Answer: one(s, s.leafResponse)},
+		{Path: av + "/leaf/hash/{hash}", Answer: one(s, s.leafResponse)},
+		{Path: av + "/leaf/{from}/{until}", Answer: many(s, small, s.leafResponse)},
+		{Path: av + "/block/{height}", Answer: one(s, s.blockResponse), Heavy: true},
+		{Path: av + "/block/hash/{hash}", Answer: one(s, s.blockResponse), Heavy: true},
+		{Path: av + "/block/{from}/{until}", Answer: many(s, large, s.blockResponse)},
 		{Path: av + "/block/summary/{height}", Answer: one(s, s.digest)},
 		{Path: av + "/block/summaries/{from}/{until}", Word: "summaries", Answer: many(s, small, s.digest)},
-		{Path: av + "/payload/{height}", Answer: one(s, s.payloadAnswer), Heavy: true},
-		{Path: av + "/payload/block-hash/{hash}", Answer: one(s, s.payloadAnswer), Heavy: true},
-		{Path: av + "/payload/{from}/{until}", Answer: many(s, large, s.payloadAnswer)},
+		{Path: av + "/payload/{height}", Answer: one(s, s.payloadResponse), Heavy: true},
+		{Path: av + "/payload/block-hash/{hash}", Answer: one(s, s.payloadResponse), Heavy: true},
+		{Path: av + "/payload/{from}/{until}", Answer: many(s, large, s.payloadResponse)},
 		{Path: av + "/vid/common/{height}", Answer: one(s, s.vidCommon)},
 		{Path: av + "/vid/common/hash/{hash}", Answer: one(s, s.vidCommon)},
 		{Path: av + "/vid/common/{from}/{until}", Answer: many(s, small, s.vidCommon)},
@@ -104,14 +104,14 @@ func (s *server) blockRoutes() []api.Route {
 	}
 }
 
-// payloadRoutes find the first block with a payload.
+// payloadRoutes returns the routes that look up the first block with a given payload commitment.
 func (s *server) payloadRoutes() []api.Route {
 	const by = "/payload-hash/{payload}"
 	return []api.Route{
-		{Path: av + "/header" + by, Answer: one(s, s.headerAnswer), Heavy: true},
-		{Path: av + "/block" + by, Answer: one(s, s.blockAnswer), Heavy: true},
+		{Path: av + "/header" + by, Answer: one(s, s.headerResponse), Heavy: true},
+		{Path: av + "/block" + by, Answer: one(s, s.blockResponse), Heavy: true},
 		{Path: av + "/block" + by + "/namespace/{namespace}", Answer: s.namespace, Heavy: true},
-		{Path: av + "/payload/hash/{payload}", Answer: one(s, s.payloadAnswer), Heavy: true},
+		{Path: av + "/payload/hash/{payload}", Answer: one(s, s.payloadResponse), Heavy: true},
 		{Path: av + "/vid/common" + by, Answer: one(s, s.vidCommon), Heavy: true},
 	}
 }

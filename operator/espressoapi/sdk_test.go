@@ -11,63 +11,63 @@ import (
 	"github.com/espresso-avs/espresso/client/schema"
 )
 
-// The forms below are those that Espresso's Go SDK decodes, in its state of 2026: header versions 0.1 to 0.8, and types
-// that refuse what is absent. Their own decoders are stricter than encoding/json in what they ask of texts.
+// The shapes below are those that Espresso's Go SDK decodes as of 2026, which supports header versions 0.1 to 0.8. Its
+// decoders reject missing fields, and are stricter about strings than encoding/json.
 
-// shape is what a value must be: a check of the value itself, an object with these fields or more, or a list.
+// shape describes a valid JSON value: a scalar that passes a check, an object with at least certain fields, or a list.
 type shape interface{ fault(v any) string }
 
 type (
 	value  func(v any) bool
 	record map[string]shape
 	list   struct{ of shape }
-	// absent may be null or left out.
+	// absent is a value that may be null or missing.
 	absent struct{ or shape }
 )
 
-func (s value) fault(v any) string {
-	if s(v) {
+func (va value) fault(v any) string {
+	if va(v) {
 		return ""
 	}
 	return fmt.Sprintf(" is %v", v)
 }
 
-func (s record) fault(v any) string {
+func (r record) fault(v any) string {
 	fields, ok := v.(object)
 	if !ok {
 		return fmt.Sprintf(" is no object but %v", v)
 	}
-	for _, name := range slices.Sorted(maps.Keys(s)) {
-		if fault := s[name].fault(fields[name]); fault != "" {
+	for _, name := range slices.Sorted(maps.Keys(r)) {
+		if fault := r[name].fault(fields[name]); fault != "" {
 			return "." + name + fault
 		}
 	}
 	return ""
 }
 
-func (s list) fault(v any) string {
+func (l list) fault(v any) string {
 	all, ok := v.([]any)
 	if !ok || len(all) == 0 {
 		return fmt.Sprintf(" is no list with something in it but %v", v)
 	}
 	for i, one := range all {
-		if fault := s.of.fault(one); fault != "" {
+		if fault := l.of.fault(one); fault != "" {
 			return fmt.Sprintf("[%d]%s", i, fault)
 		}
 	}
 	return ""
 }
 
-func (s absent) fault(v any) string {
+func (a absent) fault(v any) string {
 	if v == nil {
 		return ""
 	}
-	return s.or.fault(v)
+	return a.or.fault(v)
 }
 
 var (
 	number = value(func(v any) bool { n, ok := v.(float64); return ok && n >= 0 && n == float64(uint64(n)) })
-	raw    = value(func(v any) bool { return v != nil }) // json.RawMessage: the SDK hands it on
+	raw    = value(func(v any) bool { return v != nil }) // the SDK passes it on as json.RawMessage
 	bytes  = value(func(v any) bool {
 		text, ok := v.(string)
 		_, err := base64.StdEncoding.DecodeString(text)
@@ -84,7 +84,7 @@ func matches(pattern string) value {
 	return func(v any) bool { text, ok := v.(string); return ok && form.MatchString(text) }
 }
 
-// tagged is a TaggedBase64 whose value has this many bytes, which commitments take as they are.
+// tagged matches a TaggedBase64 string whose value has size bytes.
 func tagged(tag string, size int) value {
 	return func(v any) bool {
 		text, _ := v.(string)
@@ -116,8 +116,8 @@ var (
 		"num_transactions": number, "size": number, "time": matches(`^20\d\d-\d\d-\d\dT[0-9:.]+Z$`)}
 )
 
-// TestTheSDKDecodesEveryAnswer: what each of its methods asks for, and the type that it decodes into.
-func TestTheSDKDecodesEveryAnswer(t *testing.T) {
+// Each entry has the path that an SDK method requests, and the shape that it decodes.
+func TestResponsesDecodeInEspressoSDK(t *testing.T) {
 	_, url := server(t)
 	hello := schema.TxHash(tx(42, "hello").Hash()).String()
 	for path, want := range map[string]shape{

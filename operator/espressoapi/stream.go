@@ -10,10 +10,10 @@ import (
 	"github.com/espresso-avs/espresso/operator/api"
 )
 
-// each gives one message for every block.
-func (s *server) each(answer func(context.Context, *types.Block) (any, error)) (api.LineBuilder, error) {
+// each returns a LineBuilder that sends one message per block.
+func (s *server) each(respond func(context.Context, *types.Block) (any, error)) (api.LineBuilder, error) {
 	return func(ctx context.Context, b *types.Block) ([]any, error) {
-		v, err := withTable(s, answer)(ctx, b)
+		v, err := withTable(s, respond)(ctx, b)
 		return []any{v}, err
 	}, nil
 }
@@ -23,22 +23,22 @@ func (s *server) streamHeaders(*http.Request) (api.LineBuilder, error) {
 }
 
 func (s *server) streamBlocks(*http.Request) (api.LineBuilder, error) {
-	return s.each(s.blockAnswer)
+	return s.each(s.blockResponse)
 }
 
 func (s *server) streamPayloads(*http.Request) (api.LineBuilder, error) {
-	return s.each(s.payloadAnswer)
+	return s.each(s.payloadResponse)
 }
 
 func (s *server) streamLeaves(*http.Request) (api.LineBuilder, error) {
-	return s.each(s.leafAnswer)
+	return s.each(s.leafResponse)
 }
 
 func (s *server) streamVidCommon(*http.Request) (api.LineBuilder, error) {
 	return s.each(s.vidCommon)
 }
 
-// streamNamespaceData gives a rollup's part of every block, also when it is empty.
+// streamNamespaceData sends one namespace's data for every block, even if it is empty.
 func (s *server) streamNamespaceData(r *http.Request) (api.LineBuilder, error) {
 	ns, err := api.Number(r, "namespace")
 	if err != nil {
@@ -49,7 +49,7 @@ func (s *server) streamNamespaceData(r *http.Request) (api.LineBuilder, error) {
 	})
 }
 
-// streamTransactions gives one message for every transaction.
+// streamTransactions sends one message per transaction.
 func (s *server) streamTransactions(*http.Request) (api.LineBuilder, error) {
 	return func(ctx context.Context, b *types.Block) ([]any, error) {
 		b, err := api.WithTable(ctx, s.node, b)
@@ -61,7 +61,7 @@ func (s *server) streamTransactions(*http.Request) (api.LineBuilder, error) {
 			return nil, err
 		}
 		return []any{&api.LazyLines{Bytes: int64(len(raw)), Values: func(yield func(any) bool) {
-			block, index, first, last := placeIn(b), uint64(0), uint64(0), types.NamespaceID(0)
+			block, index, first, last := templateFor(b), uint64(0), uint64(0), types.NamespaceID(0)
 			for tx := range payload.All(raw, b.Namespaces) {
 				if tx.Namespace != last {
 					first, last = index, tx.Namespace
@@ -90,7 +90,7 @@ func (s *server) streamNamespace(r *http.Request) (api.LineBuilder, error) {
 		if err != nil {
 			return nil, err
 		}
-		block, first, txs := placeIn(b), before(b.Namespaces, ns), data.Transactions
+		block, first, txs := templateFor(b), countBefore(b.Namespaces, ns), data.Transactions
 		return []any{&api.LazyLines{Bytes: api.MemoryOf(txs), Values: func(yield func(any) bool) {
 			for i, tx := range txs {
 				if !yield(block.with(tx, first, uint64(i))) {

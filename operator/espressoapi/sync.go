@@ -7,8 +7,8 @@ import (
 	"github.com/espresso-avs/espresso/operator/api"
 )
 
-// syncStatus is what this very node has of the chain, in the form of their newest release and beside it in the earlier
-// one. Nothing is ever missing: a node shows a block when it has all of it, and forgets only what it was told to.
+// syncStatus describes which data this node stores, in both the current and the earlier format of Espresso's API.
+// Nothing is ever reported as missing, because a node only serves complete blocks, and only deletes data by pruning.
 type syncStatus struct {
 	Blocks    resource `json:"blocks"`
 	Leaves    resource `json:"leaves"`
@@ -20,7 +20,7 @@ type syncStatus struct {
 	MissingVidCommon uint64 `json:"missing_vid_common"`
 	MissingVidShares uint64 `json:"missing_vid_shares"`
 
-	Pruned *uint64 `json:"pruned_height"` // the last height without its payload; null: all are kept
+	Pruned *uint64 `json:"pruned_height"` // the last pruned height, or null if none is pruned
 }
 
 type resource struct {
@@ -28,14 +28,14 @@ type resource struct {
 	Ranges  []extent `json:"ranges"`
 }
 
-// extent is heights from start to before end.
+// extent is the range of heights [Start, End).
 type extent struct {
 	Start  uint64 `json:"start"`
 	End    uint64 `json:"end"`
 	Status string `json:"status"`
 }
 
-// Their words for what is there and what is not meant to be.
+// These are Espresso's names for the status of an extent.
 const (
 	present = "Present"
 	pruned  = "Pruned"
@@ -65,10 +65,10 @@ func (s *server) oldestLeaf(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return s.leafAnswer(r.Context(), b)
+	return s.leafResponse(r.Context(), b)
 }
 
-// oldestBlock is null when no payload is kept.
+// oldestBlock returns the oldest block whose payload is retained, or null if there is none.
 func (s *server) oldestBlock(r *http.Request) (any, error) {
 	from, err := api.FinderOf(s.node).KeepsFrom(r.Context())
 	if err != nil || from > s.node.Tip() {
@@ -78,11 +78,11 @@ func (s *server) oldestBlock(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return s.blockAnswer(r.Context(), b)
+	return s.blockResponse(r.Context(), b)
 }
 
-// emptyStateRoutes are about trees of accounts, in which nobody has anything: fees are settled on Ethereum, and
-// EigenLayer pays operators.
+// emptyStateRoutes returns the routes for Espresso's fee and reward trees. Both are empty, because fees are settled on
+// Ethereum and EigenLayer pays operators.
 func (s *server) emptyStateRoutes() []api.Route {
 	nothing := func(*http.Request) (any, error) { return nil, nil }
 	rows := []api.Route{

@@ -12,7 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/api"
 )
 
-// peer is an operator as their stake table has it.
+// peer is an entry of Espresso's stake table.
 type peer struct {
 	Entry struct {
 		Key   string `json:"stake_key"`
@@ -27,7 +27,8 @@ type epochTable struct {
 	Table []peer      `json:"stake_table"`
 }
 
-// noStateKey stands for the key of a second signature, which operators have not: the neutral point.
+// noStateKey is the identity point. It is a placeholder for Espresso's Schnorr state key, which operators on this chain
+// do not have.
 var noStateKey = schema.Tagged("SCHNORR_VER_KEY", append([]byte{1}, make([]byte, 31)...))
 
 func (s *server) tableOf(ctx context.Context, e types.Epoch) ([]peer, error) {
@@ -46,7 +47,8 @@ func (s *server) tableOf(ctx context.Context, e types.Epoch) ([]peer, error) {
 	return out, nil
 }
 
-// compress writes a BN254 key as arkworks does: x little-endian, and above it whether y is the larger root.
+// compress encodes a BN254 G2 key as arkworks does. The x coordinate is little-endian, and its top bit is set if y is
+// the larger root.
 func compress(key *bls.PublicKey) []byte {
 	const coordinate = 32
 	point, larger := key.G2(), key.Point()

@@ -9,8 +9,8 @@ import (
 	"github.com/espresso-avs/espresso/core/bls"
 )
 
-// TestKeysAreCompressedAsArkworksDoes, of which the generator's form is known: x alone, and a bit for the other y.
-func TestKeysAreCompressedAsArkworksDoes(t *testing.T) {
+// The arkworks encoding of the generator is known. Its negation differs only in the bit for y.
+func TestCompressMatchesArkworks(t *testing.T) {
 	const generator = "edf692d95cbdde46ddda5ef7d422436779445c5e66006a42761e1f12efde0018" +
 		"c212f3aeb785e49712e7a9353349aaf1255dfb31b7bf60723a480d9293938e"
 	_, _, g1, g2 := bn254.Generators()

@@ -12,15 +12,15 @@ import (
 	"github.com/espresso-avs/espresso/operator/api"
 )
 
-// submit queues a transaction. One that waits or is decided already is no error: their batchers send again until they
-// see it.
+// submit queues a transaction. A pending or finalized duplicate is not an error, because Espresso's batchers resend a
+// transaction until they see it in a block.
 func (s *server) submit(r *http.Request) (any, error) {
 	tx, err := api.ReadTransaction(nil, r, s.limits.BodyBytes)
 	if err != nil {
 		return nil, err
 	}
 	if tx.Namespace > math.MaxUint32 {
-		return nil, api.BadRequest("Take a smaller one, or submit under /v0.", "namespace %d is above 2^32-1",
+		return nil, api.BadRequest("Use a smaller namespace, or submit under /v0.", "namespace %d is above 2^32-1",
 			tx.Namespace)
 	}
 	hash, err := s.node.Submit(r.Context(), tx)
@@ -34,31 +34,32 @@ func (s *server) submit(r *http.Request) (any, error) {
 	return schema.TxHash(hash), nil
 }
 
-// transaction is a decided one and where it stands.
+// transaction is a finalized transaction and its position in the chain.
 type transaction struct {
 	Transaction schema.Transaction `json:"transaction"`
 	Hash        schema.TxHash      `json:"hash"`
 	Index       uint64             `json:"index"` // in the block
-	Proof       *proof             `json:"proof"` // of the whole namespace; streams have none
+	Proof       *proof             `json:"proof"` // covers the whole namespace, and is null in streams
 	BlockHash   schema.BlockHash   `json:"block_hash"`
 	BlockHeight uint64             `json:"block_height"`
 	Namespace   uint64             `json:"namespace"`
 	Position    uint64             `json:"pos_in_namespace"`
 }
 
-// placeIn is where all transactions of a block stand.
-func placeIn(b *types.Block) transaction {
+// templateFor returns a transaction value that has only the block's fields set.
+func templateFor(b *types.Block) transaction {
 	return transaction{BlockHash: schema.BlockHash(b.Hash()), BlockHeight: uint64(b.Height)}
 }
 
-// with puts a transaction there, at a position of its namespace, whose first one has an index in the block.
+// with returns a copy of t for tx, which is at position within its namespace. The namespace starts at index first in
+// the block.
 func (t transaction) with(tx schema.Transaction, first, position uint64) transaction {
 	t.Transaction, t.Hash, t.Namespace = tx, schema.TxHash(tx.Core().Hash()), tx.Namespace
 	t.Index, t.Position = first+position, position
 	return t
 }
 
-// transactionIn is one of a namespace's in a block.
+// transactionIn returns the transaction at an index within a namespace of a block.
 func (s *server) transactionIn(ctx context.Context, b *types.Block, ns types.NamespaceID, index uint64) (*transaction,
 	error) {
 	data, err := s.namespaceData(ctx, b, ns)
@@ -68,12 +69,12 @@ func (s *server) transactionIn(ctx context.Context, b *types.Block, ns types.Nam
 	if index >= uint64(len(data.Transactions)) {
 		return nil, api.ErrNotFound
 	}
-	out := placeIn(b).with(data.Transactions[index], before(b.Namespaces, ns), index)
+	out := templateFor(b).with(data.Transactions[index], countBefore(b.Namespaces, ns), index)
 	out.Proof = data.Proof
 	return &out, nil
 }
 
-// proven and plain are the two forms of a transaction's answer.
+// proven and plain wrap a transaction lookup in a handler that responds with or without the proof.
 func proven(find func(*http.Request) (*transaction, error)) func(*http.Request) (any, error) {
 	return func(r *http.Request) (any, error) { return find(r) }
 }
@@ -99,8 +100,8 @@ type plainTransaction struct {
 	Position    uint64             `json:"pos_in_namespace"`
 }
 
-// before counts the transactions in front of a namespace's.
-func before(rows []types.Namespace, ns types.NamespaceID) (n uint64) {
+// countBefore returns the number of transactions in the namespaces below ns.
+func countBefore(rows []types.Namespace, ns types.NamespaceID) (n uint64) {
 	for _, row := range rows {
 		if row.ID >= ns {
 			break
@@ -133,15 +134,15 @@ func (s *server) find(r *http.Request) (*types.Block, *transaction, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	place, err := s.node.Transaction(r.Context(), hash)
+	txPosition, err := s.node.Transaction(r.Context(), hash)
 	if err != nil {
 		return nil, nil, err
 	}
-	b, err := s.block(r.Context(), place.Height)
+	b, err := s.block(r.Context(), txPosition.Height)
 	if err != nil {
 		return nil, nil, err
 	}
-	tx, err := s.transactionIn(r.Context(), b, place.Namespace, uint64(place.Index))
+	tx, err := s.transactionIn(r.Context(), b, txPosition.Namespace, uint64(txPosition.Index))
 	return b, tx, err
 }
 
@@ -150,8 +151,8 @@ func (s *server) transactionByHash(r *http.Request) (*transaction, error) {
 	return tx, err
 }
 
-// explorerAnswer is what their explorer shows of a transaction.
-type explorerAnswer struct {
+// explorerResponse is the transaction detail response of Espresso's explorer API.
+type explorerResponse struct {
 	Detail struct {
 		Details details              `json:"details"`
 		Data    []schema.Transaction `json:"data"`
@@ -175,7 +176,7 @@ func (s *server) explorerTransaction(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return explorerAnswerOf(b, tx), nil
+	return explorerResponseOf(b, tx), nil
 }
 
 func (s *server) explorerTransactionAt(r *http.Request) (any, error) {
@@ -187,14 +188,14 @@ func (s *server) explorerTransactionAt(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return explorerAnswerOf(b, v), nil
+	return explorerResponseOf(b, v), nil
 }
 
-func explorerAnswerOf(b *types.Block, tx *transaction) explorerAnswer {
-	var out explorerAnswer
+func explorerResponseOf(b *types.Block, tx *transaction) explorerResponse {
+	var out explorerResponse
 	out.Detail.Data = []schema.Transaction{tx.Transaction}
 	out.Detail.Details = details{Hash: tx.Hash, Height: tx.BlockHeight, Confirmed: true, Offset: tx.Index,
-		Transactions: before(b.Namespaces, math.MaxUint64), Size: uint64(len(tx.Transaction.Payload)),
+		Transactions: countBefore(b.Namespaces, math.MaxUint64), Size: uint64(len(tx.Transaction.Payload)),
 		Time: timeOf(b), Fees: []struct{}{}, FeeDetails: []struct{}{}}
 	return out
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/api"
 )
 
-// transactionSummaries are transactions for a list, the newest first.
+// transactionSummaries is a list of transactions, newest first.
 type transactionSummaries struct {
 	Transactions []transactionSummary `json:"transaction_summaries"`
 }
@@ -29,19 +29,19 @@ type transactionSummary struct {
 
 func transactionSummaryOf(b *types.Block, tx schema.Transaction, index uint64) transactionSummary {
 	return transactionSummary{schema.TxHash(tx.Core().Hash()), []uint64{tx.Namespace}, uint64(b.Height), index,
-		before(b.Namespaces, math.MaxUint64), timeOf(b)}
+		countBefore(b.Namespaces, math.MaxUint64), timeOf(b)}
 }
 
-// place is a transaction's: its block, and its index in it.
-type place struct {
+// txPosition is the height of a transaction's block, and its index in that block.
+type txPosition struct {
 	height types.Height
 	index  uint64
 }
 
-// everything is what a list without a filter has.
+// everything is the namespace filter that accepts all namespaces.
 func everything(types.NamespaceID) bool { return true }
 
-// wantedNamespaces are the one that the path names, or all.
+// wantedNamespaces returns a filter for the path's {namespace}, or for all namespaces if the route has none.
 func wantedNamespaces(r *http.Request) (func(types.NamespaceID) bool, error) {
 	if r.PathValue("namespace") == "" {
 		return everything, nil
@@ -50,7 +50,7 @@ func wantedNamespaces(r *http.Request) (func(types.NamespaceID) bool, error) {
 	return func(id types.NamespaceID) bool { return uint64(id) == ns }, err
 }
 
-// transactionList goes down from the latest transaction, or from the one that the path names.
+// transactionList lists transactions in descending order, starting at the one in the path or at the latest one.
 func (s *server) transactionList(r *http.Request) (any, error) {
 	limit, err := listLimit(r, s.limits.Blocks)
 	if err != nil {
@@ -90,31 +90,31 @@ func (s *server) transactionList(r *http.Request) (any, error) {
 	return transactionSummaries{list}, nil
 }
 
-func (s *server) listStart(r *http.Request) (place, error) {
+func (s *server) listStart(r *http.Request) (txPosition, error) {
 	if r.PathValue("hash") != "" {
 		b, tx, err := s.find(r)
 		if err != nil {
-			return place{}, err
+			return txPosition{}, err
 		}
-		return place{b.Height, tx.Index}, nil
+		return txPosition{b.Height, tx.Index}, nil
 	}
 	if r.PathValue("height") == "" {
-		return place{s.node.Tip(), math.MaxUint64}, nil
+		return txPosition{s.node.Tip(), math.MaxUint64}, nil
 	}
 	index, err := api.Number(r, "offset")
 	if err != nil {
-		return place{}, err
+		return txPosition{}, err
 	}
 	b, err := s.blockAt(r)
 	if err != nil {
-		return place{}, err
+		return txPosition{}, err
 	}
-	return place{b.Height, index}, nil
+	return txPosition{b.Height, index}, nil
 }
 
-// transactionsDown looks at no more blocks and payloads than a range may have: the list may be shorter than it could
-// be.
-func (s *server) transactionsDown(ctx context.Context, from place, limit uint64,
+// transactionsDown lists transactions in descending order. It reads no more blocks and payload bytes than a range
+// request may, so it can return fewer than limit even if more exist.
+func (s *server) transactionsDown(ctx context.Context, from txPosition, limit uint64,
 	wanted func(types.NamespaceID) bool) ([]transactionSummary, error) {
 	out, bytes := []transactionSummary{}, uint64(0)
 	for n := range min(uint64(s.limits.Headers), uint64(from.height)+1) {
@@ -140,7 +140,7 @@ func (s *server) transactionsDown(ctx context.Context, from place, limit uint64,
 	return out, nil
 }
 
-// transactionsIn are those of a block, from an index down.
+// transactionsIn lists a block's transactions in descending order, starting at index from.
 func (s *server) transactionsIn(ctx context.Context, b *types.Block, from, limit uint64,
 	wanted func(types.NamespaceID) bool) ([]transactionSummary, error) {
 	if countOf(b, wanted) == 0 {
@@ -154,7 +154,7 @@ func (s *server) transactionsIn(ctx context.Context, b *types.Block, from, limit
 		tx    payload.Transaction
 		index uint64
 	}
-	var last []indexed // at most limit: a block can have far more transactions than a list
+	var last []indexed // holds at most limit entries, because a block can have many more
 	index := uint64(0)
 	for tx := range payload.All(raw, b.Namespaces) {
 		if index > from {

@@ -49,7 +49,7 @@ func (s *server) window(r *http.Request) (any, error) {
 		next, err := s.encodeHeader(ctx, until, complete)
 		return fmt.Appendf(nil, `,"prev":%s,"next":%s}`, prev, next), err
 	}
-	return &api.Range{From: first, Until: until, Element: withTable(s, s.headerAnswer), Prefix: `{"window":`,
+	return &api.Range{From: first, Until: until, Element: withTable(s, s.headerResponse), Prefix: `{"window":`,
 		Suffix: suffix}, nil
 }
 

@@ -30,7 +30,7 @@ func tx(ns types.NamespaceID, text string) payload.Transaction {
 	return payload.Transaction{Namespace: ns, Data: []byte(text)}
 }
 
-// object is JSON as a program without our types sees it.
+// object is a JSON object, decoded without this package's types.
 type object = map[string]any
 
 // server serves a chain whose block 1 has transactions of three rollups, one of them above 2^32-1, and whose block 2 is
@@ -61,21 +61,21 @@ func ask(t *testing.T, method, url, body string, into any) int {
 		t.Fatal(err)
 	}
 	r.Header.Set("Content-Type", "application/json")
-	answer, err := http.DefaultClient.Do(r)
+	respond, err := http.DefaultClient.Do(r)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer answer.Body.Close()
-	raw, err := io.ReadAll(answer.Body)
+	defer respond.Body.Close()
+	raw, err := io.ReadAll(respond.Body)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if answer.StatusCode == http.StatusOK {
+	if respond.StatusCode == http.StatusOK {
 		if err := json.Unmarshal(raw, into); err != nil {
 			t.Fatalf("%s: %v", raw, err)
 		}
 	}
-	return answer.StatusCode
+	return respond.StatusCode
 }
 
 func get(t *testing.T, url string, into any) {
@@ -85,8 +85,8 @@ func get(t *testing.T, url string, into any) {
 	}
 }
 
-// Their decoders refuse a header in which one of these is absent or null.
-func TestAHeaderHasWhatTheirClientsNeed(t *testing.T) {
+// Espresso's decoders reject a header in which one of these fields is missing or null.
+func TestHeaderHasRequiredFields(t *testing.T) {
 	_, url := server(t)
 	var h struct {
 		Version object
@@ -122,8 +122,8 @@ func TestAHeaderHasWhatTheirClientsNeed(t *testing.T) {
 	}
 }
 
-// Read as their payload.rs does: a table of namespaces, and in each a table of transactions.
-func TestAPayloadReadsByItsTable(t *testing.T) {
+// The payload is parsed as Espresso's payload.rs does, with a namespace table and one transaction table per namespace.
+func TestPayloadUsesEspressoLayout(t *testing.T) {
 	_, url := server(t)
 	var p struct {
 		Size int
@@ -165,7 +165,7 @@ func (n namespace) texts() (out []string) {
 	return out
 }
 
-func TestANamespaceInABlockAndInARange(t *testing.T) {
+func TestNamespaceByHeightAndRange(t *testing.T) {
 	_, url := server(t)
 	var one namespace
 	get(t, url+"/v1/availability/block/1/namespace/42", &one)
@@ -187,8 +187,8 @@ func TestANamespaceInABlockAndInARange(t *testing.T) {
 	}
 }
 
-// Their batchers send again until they see the transaction in a block.
-func TestATransactionSentAgainAnswersWithItsHash(t *testing.T) {
+// Espresso's batchers resend a transaction until they see it in a block.
+func TestSubmitReturnsHashForDuplicate(t *testing.T) {
 	node, url := server(t)
 	const body = `{"namespace": 9, "payload": "bmluZQ=="}`
 	want, got := schema.TxHash(tx(9, "nine").Hash()), schema.TxHash{}
@@ -219,12 +219,12 @@ func TestATransactionSentAgainAnswersWithItsHash(t *testing.T) {
 
 func TestStreamsAreWebSockets(t *testing.T) {
 	node, url := server(t)
-	conn, answer, err := websocket.DefaultDialer.DialContext(t.Context(),
+	conn, respond, err := websocket.DefaultDialer.DialContext(t.Context(),
 		strings.Replace(url, "http", "ws", 1)+"/availability/stream/transactions/0/namespace/42", nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer answer.Body.Close()
+	defer respond.Body.Close()
 	defer conn.Close()
 	next := func() (v struct {
 		Transaction schema.Transaction
@@ -253,7 +253,7 @@ func TestStreamsAreWebSockets(t *testing.T) {
 	}
 }
 
-func TestHeadersOfATimeWindow(t *testing.T) {
+func TestHeaderWindowSelectsByTime(t *testing.T) {
 	node, url := server(t)
 	node.Do(func(c *apitest.Chain) {
 		c.Wait(2 * time.Second)
@@ -281,15 +281,15 @@ func TestHeadersOfATimeWindow(t *testing.T) {
 	}
 }
 
-func TestBlocksInShort(t *testing.T) {
+func TestBlockSummaries(t *testing.T) {
 	_, url := server(t)
-	type answer struct {
+	type respond struct {
 		Blocks []struct {
 			Height, Size int
 			Transactions int `json:"num_transactions"`
 		} `json:"block_summaries"`
 	}
-	var latest, all answer
+	var latest, all respond
 	get(t, url+"/v1/explorer/blocks/latest/1", &latest)
 	if len(latest.Blocks) != 1 || latest.Blocks[0].Height != 2 {
 		t.Errorf("%+v", latest)
@@ -300,8 +300,8 @@ func TestBlocksInShort(t *testing.T) {
 	}
 }
 
-// Their batchers may send to builders; every operator answers as one.
-func TestAnOperatorAnswersAsABuilder(t *testing.T) {
+// Espresso's batchers can submit to builders, so every operator serves those routes.
+func TestBuilderRoutesAcceptTransactions(t *testing.T) {
 	node, url := server(t)
 	var hashes []schema.TxHash
 	list := `[{"namespace": 9, "payload": "b25l"}, {"namespace": 9, "payload": "dHdv"}]`
@@ -335,7 +335,7 @@ func TestAnOperatorAnswersAsABuilder(t *testing.T) {
 	}
 }
 
-func TestALeafByHeightHashAndRange(t *testing.T) {
+func TestLeafByHeightHashAndRange(t *testing.T) {
 	_, url := server(t)
 	type leaf struct {
 		Leaf struct {
@@ -372,7 +372,7 @@ func TestALeafByHeightHashAndRange(t *testing.T) {
 	}
 }
 
-func TestTransactionsInShort(t *testing.T) {
+func TestTransactionSummaries(t *testing.T) {
 	node, url := server(t)
 	node.Do(func(c *apitest.Chain) {
 		c.Append(tx(42, "later"))
@@ -428,7 +428,7 @@ func TestTransactionsInShort(t *testing.T) {
 	}
 }
 
-func TestCountsOfARange(t *testing.T) {
+func TestCountAndSizeOfRange(t *testing.T) {
 	_, url := server(t)
 	for path, want := range map[string]int{
 		"transactions/count": 4, "transactions/count/1": 4, "transactions/count/2/2": 0,

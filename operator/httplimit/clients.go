@@ -9,8 +9,9 @@ import (
 	"golang.org/x/time/rate"
 )
 
-// ClientOf is whom limits count: an IPv4 address, or an IPv6 /64, which one customer owns whole. Headers like
-// X-Forwarded-For are anybody's word and not read; a proxy in front counts as one client and limits its own.
+// ClientOf returns the key under which a remote address is limited: its IPv4 address, or its IPv6 /64, because one
+// customer usually has a whole /64. Headers such as X-Forwarded-For are ignored, because anyone can set them. A reverse
+// proxy therefore counts as one client, and must limit its own clients.
 func ClientOf(remote string) netip.Prefix {
 	ap, err := netip.ParseAddrPort(remote)
 	if err != nil {
@@ -28,8 +29,8 @@ func ClientOf(remote string) netip.Prefix {
 	return p
 }
 
-// Rates are token buckets, one per client. When there are too many, those that are full again are forgotten, since a
-// new one is the same; if none is, newcomers share one bucket until some are.
+// Rates is a rate limiter with one token bucket per client. If it tracks too many clients, it evicts the full buckets,
+// which are the same as new ones. If none is full, new clients share a single bucket until there is space.
 type Rates struct {
 	rate  rate.Limit
 	burst int
@@ -41,42 +42,43 @@ type Rates struct {
 	swept   time.Time
 }
 
-// NewRates allows each client so many requests per second, and remembers so many clients.
+// NewRates returns a limiter that allows each client perSecond requests per second, with bursts of burst. It tracks at
+// most clients clients.
 func NewRates(perSecond float64, burst, clients int) *Rates {
 	return &Rates{rate: rate.Limit(perSecond), burst: burst, max: clients, clients: map[netip.Prefix]*rate.Limiter{},
 		shared: rate.NewLimiter(rate.Limit(perSecond), burst)}
 }
 
-// Allow counts a request.
-func (b *Rates) Allow(c netip.Prefix, now time.Time) bool {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	l := b.clients[c]
+// Allow reports whether the client may make a request now, and counts the request if so.
+func (r *Rates) Allow(c netip.Prefix, now time.Time) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	l := r.clients[c]
 	if l == nil {
-		b.sweep(now)
-		if len(b.clients) >= b.max {
-			return b.shared.AllowN(now, 1)
+		r.sweep(now)
+		if len(r.clients) >= r.max {
+			return r.shared.AllowN(now, 1)
 		}
-		l = rate.NewLimiter(b.rate, b.burst)
-		b.clients[c] = l
+		l = rate.NewLimiter(r.rate, r.burst)
+		r.clients[c] = l
 	}
 	return l.AllowN(now, 1)
 }
 
-// sweep forgets full buckets, at most once a second.
-func (b *Rates) sweep(now time.Time) {
-	if len(b.clients) < b.max || now.Sub(b.swept) < time.Second {
+// sweep evicts full buckets if the table is full, at most once per second.
+func (r *Rates) sweep(now time.Time) {
+	if len(r.clients) < r.max || now.Sub(r.swept) < time.Second {
 		return
 	}
-	b.swept = now
-	for c, l := range b.clients {
-		if l.TokensAt(now) >= float64(b.burst) {
-			delete(b.clients, c)
+	r.swept = now
+	for c, l := range r.clients {
+		if l.TokensAt(now) >= float64(r.burst) {
+			delete(r.clients, c)
 		}
 	}
 }
 
-// Counter counts what clients hold open: connections, or streams.
+// Counter limits the number of connections or streams that clients have open.
 type Counter struct {
 	each, all int
 
@@ -85,12 +87,13 @@ type Counter struct {
 	total int
 }
 
-// NewCounter lets each client hold so many, and all together so many.
+// NewCounter returns a Counter with the limit each per client, and the limit all in total.
 func NewCounter(each, all int) *Counter {
 	return &Counter{each: each, all: all, open: map[netip.Prefix]int{}}
 }
 
-// Acquire says whether a client may hold one more. Who enters must Leave.
+// Acquire counts one more connection or stream for the client, and returns false if that would exceed a limit. Call
+// Release after each successful call.
 func (c *Counter) Acquire(client netip.Prefix) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -102,7 +105,7 @@ func (c *Counter) Acquire(client netip.Prefix) bool {
 	return true
 }
 
-// Release lets one go.
+// Release undoes one successful Acquire.
 func (c *Counter) Release(client netip.Prefix) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -112,7 +115,7 @@ func (c *Counter) Release(client netip.Prefix) {
 	}
 }
 
-// Listen cuts connections above the limits at once, so that waiting ones do not pile up.
+// Listen returns a listener that immediately closes connections above the limits, so that they do not queue up.
 func Listen(inner net.Listener, open *Counter) net.Listener { return &limitedListener{inner, open} }
 
 type limitedListener struct {
@@ -132,7 +135,7 @@ func (l *limitedListener) Accept() (net.Conn, error) {
 			return &countedConn{Conn: c, release: sync.OnceFunc(func() { l.open.Release(client) })}, nil
 		}
 		if err := c.Close(); err != nil {
-			continue // it is gone either way
+			continue // the connection is dropped either way
 		}
 	}
 }

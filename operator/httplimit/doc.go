@@ -1,6 +1,5 @@
-// Package httplimit is what every HTTP server here has at its entrance: rates and counts for each client
-// address, and an end that lets answers under way finish.
+// Package httplimit provides the protections that all of the project's HTTP servers share: per-client limits on request
+// rates, connections and buffered responses, timeouts for stalled transfers, and graceful shutdown.
 //
-// It knows no request and refuses nothing by itself; the servers say how. Rates and Counter may be shared by
-// goroutines.
+// Each server decides how to respond when a limit is exceeded. Rates, Counter and Unread are safe for concurrent use.
 package httplimit

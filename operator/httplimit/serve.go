@@ -10,7 +10,7 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// Serve answers until ctx ends, then gives answers under way so long to finish. It closes the listener.
+// Serve runs the server until ctx ends, and then waits up to grace for requests in progress. It closes the listener.
 func Serve(ctx context.Context, server *http.Server, listener net.Listener, grace time.Duration) error {
 	server.BaseContext = func(net.Listener) context.Context { return ctx }
 	group, ctx := errgroup.WithContext(ctx)
@@ -25,7 +25,7 @@ func Serve(ctx context.Context, server *http.Server, listener net.Listener, grac
 		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), grace)
 		defer cancel()
 		if err := server.Shutdown(last); err != nil {
-			return server.Close() // clients that do not let go are cut
+			return server.Close() // disconnect the remaining clients
 		}
 		return nil
 	})

@@ -7,28 +7,29 @@ import (
 	"time"
 )
 
-// ProgressPart is what must pass within the time that BoundSilence gives. Sockets report progress in steps of that
-// size, and a client that trickles single bytes holds nothing for long.
+// ProgressPart is the number of bytes that a client must transfer within the timeout of BoundSilence. It is large
+// because socket buffers report progress in steps of about this size, and so that a client cannot hold a connection by
+// trickling bytes.
 const ProgressPart = 1 << 20
 
-// BoundSilence gives a client so long for every MiB of its request's body and of the answer, however large the whole
-// is: a slow line is served to the end, one that stands still is cut. The server's own ReadTimeout and WriteTimeout
-// hold until the first byte.
+// BoundSilence disconnects clients whose transfer stalls. A client gets the duration silence for each MiB of the
+// request body and of the response, so a slow client can complete a transfer of any size. The server's ReadTimeout and
+// WriteTimeout apply until the first byte.
 func BoundSilence(next http.Handler, silence time.Duration) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		control := http.NewResponseController(w)
 		if r.Body != nil && r.Body != http.NoBody {
 			r.Body = &progressBody{ReadCloser: r.Body, control: control, silence: silence}
 		} else if setDeadline(control.SetReadDeadline, time.Time{}) != nil {
-			return // the connection is gone
+			return // the connection is closed
 		}
 		out := &progressWriter{w, control, silence}
 		next.ServeHTTP(out, r)
-		_ = out.renew() // the server sends the rest, to a client that may be gone
+		_ = out.renew() // covers the server's final flush, and fails if the client has left
 	})
 }
 
-// setDeadline takes no offence at a writer without a connection, as tests have.
+// setDeadline calls set, and ignores the error of a writer that does not support deadlines, such as a test recorder.
 func setDeadline(set func(time.Time) error, t time.Time) error {
 	if err := set(t); err != nil && !errors.Is(err, http.ErrNotSupported) {
 		return err
@@ -36,13 +37,13 @@ func setDeadline(set func(time.Time) error, t time.Time) error {
 	return nil
 }
 
-// progressBody renews the deadline for each part of a body. Behind its end there is none: the server goes on reading to
-// notice when the client leaves, and would take a deadline for that.
+// progressBody renews the read deadline for each ProgressPart of a request body. It clears the deadline at the end,
+// because the server keeps reading to detect a disconnect, and would mistake a timeout for one.
 type progressBody struct {
 	io.ReadCloser
 	control *http.ResponseController
 	silence time.Duration
-	left    int // of the part
+	left    int // bytes until the next renewal
 }
 
 // Read implements io.Reader.
@@ -63,7 +64,7 @@ func (b *progressBody) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// progressWriter renews the deadline for each part of an answer.
+// progressWriter renews the write deadline for each ProgressPart of a response.
 type progressWriter struct {
 	http.ResponseWriter
 	control *http.ResponseController
@@ -89,7 +90,7 @@ func (w *progressWriter) Write(p []byte) (int, error) {
 	}
 }
 
-// FlushError is what http.ResponseController calls.
+// FlushError renews the deadline and flushes. It is called by http.ResponseController.
 func (w *progressWriter) FlushError() error {
 	if err := w.renew(); err != nil {
 		return err

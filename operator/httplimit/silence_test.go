@@ -15,7 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/httplimit/pipetest"
 )
 
-// serve gives a client of a server with a bound of ten seconds.
+// serve starts a server with a progress timeout of ten seconds, and returns a client for it.
 func serve(t *testing.T, h http.HandlerFunc) *http.Client {
 	t.Helper()
 	l := pipetest.New()
@@ -40,8 +40,8 @@ const (
 	tenMbit   = 10_000_000 / 8
 )
 
-// TestASlowLineReadsAWholeBlock: 15 MiB at 10 Mbit/s take 12.6 seconds, and the server allows ten without progress.
-func TestASlowLineReadsAWholeBlock(t *testing.T) {
+// Downloading 15 MiB at 10 Mbit/s takes 12.6 seconds, which is longer than the progress timeout.
+func TestBoundSilenceAllowsSlowDownload(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		client := serve(t, func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(make([]byte, blockSize)) })
 		response := get(t, client)
@@ -53,8 +53,7 @@ func TestASlowLineReadsAWholeBlock(t *testing.T) {
 	})
 }
 
-// TestASlowLineSendsAWholeBlock: the same for uploads.
-func TestASlowLineSendsAWholeBlock(t *testing.T) {
+func TestBoundSilenceAllowsSlowUpload(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		got := make(chan int64, 1)
 		client := serve(t, func(w http.ResponseWriter, r *http.Request) {
@@ -76,8 +75,8 @@ func TestASlowLineSendsAWholeBlock(t *testing.T) {
 	})
 }
 
-// TestWhoStandsStillIsCut: a reader that takes nothing, and one that takes next to nothing.
-func TestWhoStandsStillIsCut(t *testing.T) {
+// One client reads almost nothing, and the other reads too slowly.
+func TestBoundSilenceDisconnectsStalledClient(t *testing.T) {
 	for _, perSecond := range []int{1, 50_000} {
 		synctest.Test(t, func(t *testing.T) {
 			ended := make(chan error, 1)

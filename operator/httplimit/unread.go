@@ -6,23 +6,24 @@ import (
 	"sync"
 )
 
-// Unread bounds the bytes of answers that were made for somebody and wait until he reads them: for each client, and all
-// together. Who has none gets his first one, however large, if there is room at all.
+// Unread limits the memory of responses that have been built but not yet read, per client and in total. A client's
+// first response may exceed the per-client limit, and a response may exceed the total limit if it is the only one.
 type Unread struct {
 	each, all int64
 
-	mu    sync.Mutex // guards what follows
+	mu    sync.Mutex // guards the fields below
 	total int64
 	of    map[netip.Prefix]int64
-	freed chan struct{} // closed when bytes were read
+	freed chan struct{} // closed and replaced by Release
 }
 
-// NewUnread lets each client have so many bytes on their way, and all together so many.
+// NewUnread returns a budget of each bytes per client, and all bytes in total.
 func NewUnread(each, all int64) *Unread {
 	return &Unread{each: each, all: all, of: map[netip.Prefix]int64{}, freed: make(chan struct{})}
 }
 
-// Acquire waits for room. Who gets it must Release it.
+// Acquire waits until n bytes can be charged to the client, or returns the error of ctx. Call Release after each
+// successful call.
 func (u *Unread) Acquire(ctx context.Context, client netip.Prefix, n int64) error {
 	for {
 		freed, ok := u.acquire(client, n)
@@ -37,7 +38,7 @@ func (u *Unread) Acquire(ctx context.Context, client netip.Prefix, n int64) erro
 	}
 }
 
-// TryAcquire says whether there is room, without waiting.
+// TryAcquire is like Acquire, but returns false instead of waiting.
 func (u *Unread) TryAcquire(client netip.Prefix, n int64) bool {
 	_, ok := u.acquire(client, n)
 	return ok
@@ -55,7 +56,7 @@ func (u *Unread) acquire(client netip.Prefix, n int64) (freed <-chan struct{}, o
 	return nil, true
 }
 
-// Release gives room back.
+// Release returns n bytes to the budget.
 func (u *Unread) Release(client netip.Prefix, n int64) {
 	u.mu.Lock()
 	defer u.mu.Unlock()

@@ -1,5 +1,5 @@
-// Package apitest is a chain in memory for the tests of the API and of its clients: real blocks, committees, BLS
-// signatures, encodings and proofs, and a Node over them. Nothing in it is faked except that nobody had to agree.
+// Package apitest provides an in-memory chain, and a Node that serves it, for tests of the API and its clients. Blocks,
+// committees, BLS signatures, encodings and proofs are real, but no consensus protocol runs.
 package apitest
 
 import (
@@ -18,20 +18,20 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Chain is blocks with their payloads and certificates. The last block is certified but not decided: it finishes the
-// one before.
+// Chain is a list of blocks with their payloads and certificates. The last block is certified but not final. Its
+// certificate finalizes the previous block.
 type Chain struct {
 	Domain    types.Domain
-	Committee *committee.Committee // of the last block's epoch
-	Params    *savoiardi.Params    // of Committee
-	Epochs    types.Params         // EpochBlocks 0: epoch 0 never ends
+	Committee *committee.Committee // the committee of the last block's epoch
+	Params    *savoiardi.Params    // the erasure code for Committee
+	Epochs    types.Params         // if EpochBlocks is 0, epoch 0 never ends
 	Tables    map[types.Epoch]*committee.Committee
 	Blocks    []*types.Block
 	Payloads  [][]byte
-	Roots     [][]types.Hash                         // of all shards, by height
+	Roots     [][]types.Hash                         // the shard roots, by height
 	Certs     []types.QC                             // Certs[h] certifies Blocks[h]
-	Sound     map[types.Hash]*types.AvailabilityCert // of every payload, right or wrong, by everybody
-	Bad       map[types.Hash][]byte                  // commitments that are no codeword, with the proof of it
+	Sound     map[types.Hash]*types.AvailabilityCert // signed by all operators, valid or not
+	Bad       map[types.Hash][]byte                  // bad-encoding proofs, by commitment
 	Keys      []*bls.SecretKey
 	Amend     func(*types.Block) // when set, changes each block before it is certified
 
@@ -40,7 +40,7 @@ type Chain struct {
 	encoder    *savoiardi.Encoder
 	tree       types.Tree
 	view       types.View
-	extraDelay uint64 // milliseconds before the next block, beside the usual
+	extraDelay uint64 // additional milliseconds before the next block
 }
 
 // NewChain starts a chain with operators of these weights. The same seed gives the same keys.
@@ -66,7 +66,7 @@ func NewChain(t testing.TB, seed uint64, weights ...types.Weight) *Chain {
 	return Start(t, types.Domain{ChainID: 31337, AVS: types.Address{0xe5}}, table, keys)
 }
 
-// Start starts a chain with a table, which may be one on L1, and its members' keys.
+// Start starts a chain with the given genesis table and its members' keys. The table can be one from L1.
 func Start(t testing.TB, domain types.Domain, table *committee.Committee, keys []*bls.SecretKey) *Chain {
 	t.Helper()
 	c := &Chain{Domain: domain, Keys: keys, Sound: map[types.Hash]*types.AvailabilityCert{},
@@ -82,7 +82,7 @@ func Start(t testing.TB, domain types.Domain, table *committee.Committee, keys [
 	return c
 }
 
-// Table is the table of an epoch: the genesis table where Tables says nothing else.
+// Table returns the stake table of an epoch, which is the genesis table unless Tables has an entry for it.
 func (c *Chain) Table(e types.Epoch) *committee.Committee {
 	if t := c.Tables[e]; t != nil {
 		return t.WithEpoch(e, t.Seed())
@@ -119,10 +119,10 @@ func (c *Chain) must(err error) {
 	}
 }
 
-// Wait lets time pass before the next block.
+// Wait adds d to the timestamp of the next block.
 func (c *Chain) Wait(d time.Duration) { c.extraDelay += uint64(d.Milliseconds()) }
 
-// SkipView lets a view pass without a block: no single certificate will prove the block before the gap.
+// SkipView skips a view, so that no single certificate proves the block before the gap.
 func (c *Chain) SkipView() { c.view++ }
 
 // Append adds a block with these transactions and its certificate.
@@ -147,7 +147,7 @@ func (c *Chain) AppendRaw(raw []byte, table []types.Namespace) *types.Block {
 	return c.AppendCommitment(claim.Commitment, raw, roots, table)
 }
 
-// AppendCommitment adds a block with this commitment, right or wrong: a quorum signs it all the same.
+// AppendCommitment adds a certified block with the given commitment, which does not have to match the payload.
 func (c *Chain) AppendCommitment(commitment types.Hash, raw []byte, roots []types.Hash,
 	table []types.Namespace) *types.Block {
 	c.t.Helper()
@@ -167,7 +167,7 @@ func (c *Chain) AppendCommitment(commitment types.Hash, raw []byte, roots []type
 	if c.Epochs.EpochBlocks > 0 && w.Height == c.Epochs.Root(epoch) {
 		w.Header.NextTable = c.Table(epoch + 2).Commitment()
 		if w.Header.NextTable == c.Table(epoch+1).Commitment() {
-			w.Header.NextTable = types.Hash{} // kept
+			w.Header.NextTable = types.Hash{} // zero means that the table is unchanged
 		}
 	}
 	c.extraDelay = 0
@@ -185,8 +185,8 @@ func (c *Chain) AppendCommitment(commitment types.Hash, raw []byte, roots []type
 	return b
 }
 
-// AppendGarbled adds a block whose payload commitment is no codeword, with the shares to prove it: its padding is not
-// zero. Its payload is empty by rule.
+// AppendGarbled adds a block whose payload is encoded incorrectly, with nonzero padding, and records the bad-encoding
+// proof. The payload counts as empty.
 func (c *Chain) AppendGarbled(txs ...payload.Transaction) *types.Block {
 	c.t.Helper()
 	c.nextEpoch()
@@ -213,7 +213,7 @@ func (c *Chain) AppendGarbled(txs ...payload.Transaction) *types.Block {
 	return b
 }
 
-// Everybody is the whole committee.
+// Everybody returns a bitmap of all committee members.
 func (c *Chain) Everybody() types.Bitmap {
 	var b types.Bitmap
 	for i := range c.Committee.N() {
@@ -222,20 +222,20 @@ func (c *Chain) Everybody() types.Bitmap {
 	return b
 }
 
-// Certify is the certificate of these signers for a block.
+// Certify returns a quorum certificate for a block by the given signers.
 func (c *Chain) Certify(w *types.Words, signers types.Bitmap) types.QC {
 	c.t.Helper()
 	v := types.Vote{Slot: w.Slot, Block: w.Hash(), Justify: w.Justify.Rank()}
 	return types.QC{Slot: v.Slot, Block: v.Block, Justify: v.Justify, Signers: signers, Sig: c.Sign(v, signers)}
 }
 
-// Sign is the signers' aggregate over a statement.
+// Sign returns the signers' aggregate signature for a statement.
 func (c *Chain) Sign(s types.Statement, signers types.Bitmap) types.Signature {
 	c.t.Helper()
 	var sigs []types.Signature
 	for i := range signers.All() {
 		member := c.Committee.Member(i)
-		key, _ := c.genesis.Index(member.Operator) // keys do not change here
+		key, _ := c.genesis.Index(member.Operator) // operators never rotate keys in these tests
 		sigs = append(sigs, c.Keys[key].Sign(c.Domain.Digest(s)))
 	}
 	sig, err := bls.Aggregate(sigs)
@@ -243,14 +243,14 @@ func (c *Chain) Sign(s types.Statement, signers types.Bitmap) types.Signature {
 	return sig
 }
 
-// Soundness is the Availability certificate of these signers.
+// Soundness returns a soundness certificate by the given signers.
 func (c *Chain) Soundness(commitment types.Hash, signers types.Bitmap) *types.AvailabilityCert {
 	c.t.Helper()
 	a := types.Availability{Epoch: c.Committee.Epoch(), Payload: commitment}
 	return &types.AvailabilityCert{Epoch: a.Epoch, Payload: commitment, Signers: signers, Sig: c.Sign(a, signers)}
 }
 
-// transactions are a block's; one whose commitment is no codeword has none.
+// transactions returns a block's transactions. An incorrectly encoded payload has none.
 func (c *Chain) transactions(h types.Height) iter.Seq[payload.Transaction] {
 	if len(c.Payloads[h]) == 0 {
 		return payload.All(nil, nil)
@@ -258,7 +258,7 @@ func (c *Chain) transactions(h types.Height) iter.Seq[payload.Transaction] {
 	return payload.All(c.Payloads[h], c.Blocks[h].Namespaces)
 }
 
-// Tip is the height of the last block that Rule R6 makes final.
+// Tip returns the height of the last block that is final under rule R6.
 func (c *Chain) Tip() types.Height {
 	for h := len(c.Blocks) - 2; h >= 0; h-- {
 		if c.consecutive(h) {
@@ -276,7 +276,7 @@ func (c *Chain) consecutive(h int) bool {
 	return a.Epoch == b.Epoch && b.View == a.View+1
 }
 
-// Checkpoint proves the block at h final, if one certificate can.
+// Checkpoint returns the finality proof for the block at h, or false if no single certificate proves it.
 func (c *Chain) Checkpoint(h types.Height) (*types.Checkpoint, bool) {
 	if !c.consecutive(int(h)) {
 		return nil, false
@@ -284,7 +284,7 @@ func (c *Chain) Checkpoint(h types.Height) (*types.Checkpoint, bool) {
 	return &types.Checkpoint{Child: c.Blocks[h+1].Words, Parent: c.Blocks[h].Words, Cert: c.Certs[h+1]}, true
 }
 
-// Bytes are pseudo-random, the same for the same seed.
+// Bytes returns n pseudo-random bytes that depend only on seed.
 func Bytes(seed string, n int) []byte {
 	r := rand.NewChaCha8(sha256.Sum256([]byte(seed)))
 	b := make([]byte, n)

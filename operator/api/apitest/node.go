@@ -16,29 +16,29 @@ import (
 	"github.com/espresso-avs/espresso/operator/explorer"
 )
 
-// Node is an api.Node over a Chain. Tests reach into it through Do.
+// Node is an api.Node that serves a Chain. Use Do to modify it while it is serving.
 type Node struct {
 	mu      sync.Mutex // guards all below
 	chain   *Chain
 	pool    *mempool.Pool
 	changed chan struct{} // closed and replaced when the chain grows
 
-	// Sound says which payloads have a soundness certificate; nil: all.
+	// Sound reports whether a payload has a soundness certificate. If it is nil, all payloads do.
 	Sound func(types.Hash) bool
-	// Fail, when set, is asked before every read and may answer in its place.
+	// Fail, if set, is called with the method's name before a read, and can make it return an error.
 	Fail func(method string) error
 	// Keeps is the first height whose payload is kept.
 	Keeps types.Height
-	// Cases is the evidence store.
+	// Cases is the evidence that the node serves.
 	Cases []api.Evidence
-	// Known are the other operators, and OnL1 what happened there.
+	// Known is the result of Peers, and OnL1 is the result of News.
 	Known map[types.Address]explorer.Peer
 	OnL1  explorer.News
-	// State is what Status starts from.
+	// State holds the fields of Status that are not derived from the chain.
 	State api.Status
 }
 
-// NewNode serves a chain.
+// NewNode returns a healthy node that serves c.
 func NewNode(c *Chain, limits mempool.Limits) *Node {
 	return &Node{chain: c, pool: mempool.New(limits), changed: make(chan struct{}), State: api.Status{
 		Name: "alice", Version: "test", Domain: c.Domain, Member: true, Health: api.Healthy,
@@ -46,7 +46,7 @@ func NewNode(c *Chain, limits mempool.Limits) *Node {
 	}}
 }
 
-// Do changes the chain or the node's knobs.
+// Do calls f with the lock held, so that f can modify the chain or the node's fields. It then wakes all waiters.
 func (n *Node) Do(f func(*Chain)) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -55,7 +55,7 @@ func (n *Node) Do(f func(*Chain)) {
 	n.changed = make(chan struct{})
 }
 
-// Propose orders what waits in the mempool.
+// Propose appends a block with the transactions in the mempool.
 func (n *Node) Propose() {
 	n.Do(func(c *Chain) {
 		txs := n.pool.Take(types.Slot{View: c.view + 1}, 1<<20)
@@ -110,7 +110,7 @@ func (n *Node) Await(ctx context.Context, h types.Height) error {
 	}
 }
 
-// at locks and finds a decided block.
+// at returns the finalized block at height h. The caller must hold mu.
 func (n *Node) at(method string, h types.Height) (*types.Block, error) {
 	if err := n.fail(method); err != nil {
 		return nil, err
@@ -257,7 +257,7 @@ func (n *Node) Evidence(context.Context) ([]api.Evidence, error) {
 	return slices.Clone(n.Cases), n.fail("Evidence")
 }
 
-// NewEvidence implements api.Node. Cases are changed through Do.
+// NewEvidence implements api.Node. Modify Cases through Do to wake it.
 func (n *Node) NewEvidence(ctx context.Context, known int) ([]api.Evidence, error) {
 	for {
 		n.mu.Lock()

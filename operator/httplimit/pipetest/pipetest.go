@@ -1,5 +1,5 @@
-// Package pipetest connects HTTP clients and servers of a test in memory, with lines of a given speed: in a synctest
-// bubble minutes of a slow transfer take no time.
+// Package pipetest connects HTTP clients and servers in memory, and simulates slow links. In a synctest bubble, a
+// transfer of several minutes takes no real time.
 package pipetest
 
 import (
@@ -10,13 +10,13 @@ import (
 	"time"
 )
 
-// Listener hands out the connections that its Client opens.
+// Listener is a net.Listener that accepts the in-memory connections that its Client opens.
 type Listener struct {
 	conns chan net.Conn
 	done  chan struct{}
 }
 
-// New makes a listener for one server.
+// New returns a listener for one server.
 func New() *Listener { return &Listener{make(chan net.Conn), make(chan struct{})} }
 
 // Accept implements net.Listener.
@@ -38,7 +38,7 @@ func (l *Listener) Close() error {
 // Addr implements net.Listener.
 func (l *Listener) Addr() net.Addr { return &net.TCPAddr{} }
 
-// Client reaches the server under every address.
+// Client returns an HTTP client that connects to this listener, regardless of the address.
 func (l *Listener) Client() *http.Client {
 	return &http.Client{Transport: &http.Transport{DialContext: l.dial}}
 }
@@ -53,7 +53,7 @@ func (l *Listener) dial(ctx context.Context, _, _ string) (net.Conn, error) {
 	}
 }
 
-// Line is a reader that gives so many bytes a second.
+// Line is a reader that is throttled to PerSecond bytes per second.
 type Line struct {
 	io.Reader
 	PerSecond int
