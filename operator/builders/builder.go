@@ -17,18 +17,19 @@ import (
 	"github.com/espresso-avs/espresso/operator/cocoa/wire"
 )
 
-// Tables knows the stake tables: who leads a slot, and how its epoch encodes. It must not wait for the network.
+// Tables provides the stake tables, which determine each slot's leader and each epoch's erasure code. Committee must
+// not block on the network.
 type Tables interface {
 	Committee(types.Epoch) (*committee.Committee, bool)
 }
 
-// Account signs offers: a builder's Ethereum key, whose escrow pays.
+// Account is the builder's Ethereum account. It signs offers, and its escrow pays the fees.
 type Account interface {
 	Address() types.Address
 	Sign(digest types.Hash) (types.AccountSignature, error)
 }
 
-// Price is what a builder pays for a payload: so much, and so much for each KiB begun.
+// Price is the fee that a builder offers for a payload: a base amount, plus an amount per KiB, rounded up.
 type Price struct {
 	BaseGwei   uint64 `yaml:"base_gwei"`
 	PerKiBGwei uint64 `yaml:"per_kib_gwei"`
@@ -36,28 +37,29 @@ type Price struct {
 
 func (p Price) of(size int) uint64 { return p.BaseGwei + p.PerKiBGwei*uint64((size+1023)/1024) }
 
-// BuilderConfig is what a Builder is made of.
+// BuilderConfig holds the settings and dependencies of a Builder.
 type BuilderConfig struct {
-	URL      string // what operators call this builder, and sign
+	URL      string // the builder's public URL, which operators include in their signatures
 	Domain   types.Domain
 	Tables   Tables
 	Account  Account
 	Price    Price
-	MaxBytes int // of a payload
+	MaxBytes int // maximum payload size
 	Pool     mempool.Limits
-	Bundles  int // that may wait
+	Bundles  int // maximum number of pending bundles
 	Now      func() time.Time
 }
 
-// Errors of Offer and Claim, beside ErrNoOffer.
+// These errors mean that the leader's signature is invalid, that a claim matches no offer, and that the bundle pool is
+// full.
 var (
-	ErrProof   = errors.New("no proof of the slot's leader")
-	ErrUnknown = errors.New("nothing was offered under this name")
-	ErrFull    = errors.New("no room for more")
+	ErrProof   = errors.New("not authenticated as the slot's leader")
+	ErrUnknown = errors.New("no such offer")
+	ErrFull    = errors.New("bundle pool is full")
 )
 
-// offeredPayload is the payload that was offered for a slot. Its transactions are taken until the chain has passed the
-// slot.
+// offeredPayload is the payload that was offered for a slot. Its transactions are reserved until the chain has passed
+// the slot.
 type offeredPayload struct {
 	slot    types.Slot
 	parent  types.Hash
@@ -66,43 +68,46 @@ type offeredPayload struct {
 	hashes  []types.Hash // of its transactions
 	bundles []*market.Bundle
 	claimed bool
-	parents int // that payloads were made on for this slot
+	parents int // number of parents for which a payload was built in this slot
 }
 
-// maxParents bounds them: a leader learns its parent late and asks again, but one payload is made at a time, and others
-// wait.
+// maxParents limits the payloads that are built for one slot. A leader may request again if its parent changes, but
+// payloads are built one at a time, so unlimited requests would block other leaders.
 const maxParents = 4
 
-// Builder makes payloads of what it was given, and sells them. It is safe for concurrent use.
+// Builder builds payloads from submitted transactions and bundles, and offers them to leaders. It is safe for
+// concurrent use.
 type Builder struct {
 	cfg      BuilderConfig
-	making   sync.Mutex // one payload is made at a time; guards codes
+	buildMu  sync.Mutex // held while building a payload, and guards encoders
 	encoders map[types.Epoch]*savoiardi.Encoder
 
-	mu       sync.Mutex // guards what follows
+	mu       sync.Mutex // guards the fields below
 	pool     *mempool.Pool
-	bundles  []*market.Bundle // free ones, oldest first
-	head     types.Slot       // of the last decided block that was told
+	bundles  []*market.Bundle // those not reserved by an offer, oldest first
+	head     types.Slot       // slot of the last finalized block
+	height   types.Height     // height of the last finalized block, or 0 if unknown
 	leaders  committee.Observed
 	offered  map[types.Slot]*offeredPayload
-	unsold   int                  // payloads in a row that a leader took and did not propose
-	toReview chan *offeredPayload // see Review
+	unsold   int                  // consecutive payloads that were claimed but not finalized
+	toReview chan *offeredPayload // read by ReviewUnsold
 }
 
-// NewBuilder makes a Builder with nothing to sell.
+// NewBuilder returns a Builder with an empty pool.
 func NewBuilder(cfg BuilderConfig) *Builder {
 	return &Builder{cfg: cfg, encoders: map[types.Epoch]*savoiardi.Encoder{}, pool: mempool.New(cfg.Pool),
 		offered: map[types.Slot]*offeredPayload{}, toReview: make(chan *offeredPayload, maxReviews)}
 }
 
-// Add takes a transaction. It may refuse with a *mempool.Refusal.
+// Add adds a transaction to the pool and returns its hash. If the pool rejects it, the error is a *mempool.Refusal.
 func (b *Builder) Add(tx payload.Transaction) (types.Hash, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.pool.Add(tx)
 }
 
-// AddBundle takes a bundle.
+// AddBundle adds a bundle to the pool and returns its ID. The error wraps market.ErrBundle if the bundle is invalid,
+// has expired or contains a finalized transaction. It wraps ErrFull if the pool is full.
 func (b *Builder) AddBundle(bundle *market.Bundle) (types.Hash, error) {
 	id := bundle.ID()
 	if err := bundle.Check(b.cfg.MaxBytes); err != nil {
@@ -110,33 +115,43 @@ func (b *Builder) AddBundle(bundle *market.Bundle) (types.Hash, error) {
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	if b.expired(bundle) {
+		return id, fmt.Errorf("%w: it has expired: until is %d, but block %d is already final", market.ErrBundle,
+			bundle.Until, b.height)
+	}
 	if slices.ContainsFunc(b.bundles, func(o *market.Bundle) bool { return o.ID() == id }) {
 		return id, nil
 	}
 	if b.decided(bundle) {
-		return id, fmt.Errorf("%w: one of its transactions was decided already", market.ErrBundle)
+		return id, fmt.Errorf("%w: one of its transactions is already final", market.ErrBundle)
 	}
 	size := bundle.Size()
 	for _, o := range b.bundles {
 		size += o.Size()
 	}
 	if len(b.bundles) >= b.cfg.Bundles || size > b.cfg.Pool.Bytes {
-		return id, fmt.Errorf("%w: %d bundles wait", ErrFull, len(b.bundles))
+		return id, fmt.Errorf("%w: %d bundles are pending", ErrFull, len(b.bundles))
 	}
 	b.bundles = append(b.bundles, bundle)
 	return id, nil
 }
 
-// decided reports whether a block has a part of the bundle, so that no other block may have the whole; mu is held.
+// expired reports whether the last block that may include the bundle is already final. The caller must hold mu.
+func (b *Builder) expired(bundle *market.Bundle) bool {
+	return bundle.Until != 0 && bundle.Until <= b.height
+}
+
+// decided reports whether a finalized block contains one of the bundle's transactions, so that the bundle can no longer
+// be included. The caller must hold mu.
 func (b *Builder) decided(bundle *market.Bundle) bool {
 	return slices.ContainsFunc(bundle.Hashes(), b.pool.Decided)
 }
 
-// maxViewsAhead is how many views beyond the last decided block a leader may ask for.
+// maxViewsAhead is how many views after the last finalized block a leader may request a payload for.
 const maxViewsAhead = 32
 
-// isUpcoming reports whether a slot's leader may be about to propose. An operator leads slots in any far future: it
-// would see everything that waits, and keep it from being sold until then.
+// isUpcoming reports whether slot s is about to be proposed. Every operator leads some slot in the far future. Without
+// this check, it could use that slot to see all pending transactions and keep them reserved.
 func (b *Builder) isUpcoming(s types.Slot) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -150,28 +165,31 @@ func (b *Builder) isUpcoming(s types.Slot) bool {
 	}
 }
 
-// leads is who leads a slot, as far as decided headers tell: who was suspended or returned since sells once without
-// this builder.
-func (b *Builder) leads(com *committee.Committee, slot types.Slot) types.OperatorIndex {
+// leaderIndex returns the leader of a slot according to the finalized headers. If an operator was suspended or
+// reinstated more recently, the real leader can differ, and then proposes that slot without this builder.
+func (b *Builder) leaderIndex(com *committee.Committee, slot types.Slot) types.OperatorIndex {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.leaders.Leader(com, slot)
 }
 
-// leader checks that the leader of a steady slot signed for it now.
-func (b *Builder) leader(slot types.Slot, p Proof, challenge types.Hash) (*committee.Committee, types.Address, error) {
+// authenticate checks that p is a current signature by the leader of an upcoming slot in a steady era. It returns the
+// committee and the leader's address.
+func (b *Builder) authenticate(slot types.Slot, p Proof, challenge types.Hash) (*committee.Committee,
+	types.Address, error) {
 	now := uint64(b.cfg.Now().Unix())
 	com, ok := b.cfg.Tables.Committee(slot.Epoch)
 	if !ok || !slot.Era.Steady() || slot.Lane != 0 {
-		return nil, types.Address{}, fmt.Errorf("%w: slot %s has none that is known here", ErrProof, slot)
+		return nil, types.Address{}, fmt.Errorf("%w: no leader is known for slot %s", ErrProof, slot)
 	}
 	if !b.isUpcoming(slot) {
-		return nil, types.Address{}, fmt.Errorf("%w: slot %s is over, or far away", ErrProof, slot)
+		return nil, types.Address{}, fmt.Errorf("%w: slot %s is in the past or too far in the future", ErrProof, slot)
 	}
-	if p.Expiry+uint64(skew.Seconds()) < now || p.Expiry > now+uint64((proofLife+skew).Seconds()) {
-		return nil, types.Address{}, fmt.Errorf("%w: expired, or valid for too long", ErrProof)
+	if p.Expiry+uint64(maxClockSkew.Seconds()) < now || p.Expiry > now+uint64((proofLifetime+maxClockSkew).Seconds()) {
+		return nil, types.Address{}, fmt.Errorf(
+			"%w: the signature has expired, or its expiry is too far in the future", ErrProof)
 	}
-	m := com.Member(b.leads(com, slot))
+	m := com.Member(b.leaderIndex(com, slot))
 	if err := bls.Verify(m.Key, b.cfg.Domain.Digest(auth(b.cfg.URL, slot.Epoch, p.Expiry, challenge)),
 		p.Signature); err != nil {
 		return nil, types.Address{}, fmt.Errorf("%w: %w", ErrProof, err)
@@ -179,15 +197,15 @@ func (b *Builder) leader(slot types.Slot, p Proof, challenge types.Hash) (*commi
 	return com, m.Operator, nil
 }
 
-// Offer makes a payload for the leader of a slot and prices it. The same ask has the same answer. It wraps ErrNoOffer
-// when nothing waits.
+// Offer builds a payload for the leader of a slot, and returns the signed offer. Repeating a request returns the same
+// offer. The error is ErrNoOffer if nothing is pending, and wraps ErrProof if the caller is not the leader.
 func (b *Builder) Offer(a *Ask) (Offer, error) {
-	com, proposer, err := b.leader(a.Slot.slot(), a.Proof, a.challenge())
+	com, proposer, err := b.authenticate(a.Slot.slot(), a.Proof, a.challenge())
 	if err != nil {
 		return Offer{}, err
 	}
-	b.making.Lock()
-	defer b.making.Unlock()
+	b.buildMu.Lock()
+	defer b.buildMu.Unlock()
 	slot := a.Slot.slot()
 	before := b.find(slot)
 	switch {
@@ -209,8 +227,8 @@ func (b *Builder) Offer(a *Ask) (Offer, error) {
 		p.offer.Signature, err = b.cfg.Account.Sign(offer.Digest(b.cfg.Domain))
 	}
 	if err != nil {
-		b.giveBack(slot, txs, bundles)
-		return Offer{}, fmt.Errorf("make an offer for %s: %w", slot, err)
+		b.returnToPool(slot, txs, bundles)
+		return Offer{}, fmt.Errorf("build an offer for %s: %w", slot, err)
 	}
 	p.bundles, p.parents = bundles, before.parents+1
 	b.mu.Lock()
@@ -225,8 +243,8 @@ func (b *Builder) find(s types.Slot) *offeredPayload {
 	return b.offered[s]
 }
 
-// choose takes bundles first, then single transactions. What was offered for this slot or an earlier one and not
-// claimed is free again.
+// choose selects bundles first, and then single transactions. It first releases the previous offer for this slot, and
+// the unclaimed offers for earlier slots.
 func (b *Builder) choose(a *Ask) ([]payload.Transaction, []*market.Bundle) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -241,12 +259,12 @@ func (b *Builder) choose(a *Ask) ([]payload.Transaction, []*market.Bundle) {
 	var txs []payload.Transaction
 	for _, o := range taken {
 		txs = append(txs, o.Transactions...)
-		b.pool.MarkProposed(slot, o.Hashes()) // who submitted one alone, too, wants it once
+		b.pool.MarkProposed(slot, o.Hashes()) // in case they were also submitted individually
 	}
 	return b.fill(slot, txs, left), taken
 }
 
-// fill adds single transactions, as long as the namespace table has rows for them; mu is held.
+// fill appends single transactions, up to left bytes and the maximum number of namespaces. The caller must hold mu.
 func (b *Builder) fill(slot types.Slot, txs []payload.Transaction, left int) []payload.Transaction {
 	rows := map[types.NamespaceID]bool{}
 	for i := range txs {
@@ -266,7 +284,7 @@ func (b *Builder) fill(slot types.Slot, txs []payload.Transaction, left int) []p
 	return txs
 }
 
-// makePayload lays a payload out and computes its commitment.
+// makePayload builds a payload and computes its commitment.
 func (b *Builder) makePayload(com *committee.Committee, a *Ask, txs []payload.Transaction) (*offeredPayload, error) {
 	data, table, err := payload.Build(txs, min(a.Room, b.cfg.MaxBytes))
 	if err != nil {
@@ -281,7 +299,7 @@ func (b *Builder) makePayload(com *committee.Committee, a *Ask, txs []payload.Tr
 		if enc, err = savoiardi.NewEncoder(params); err != nil {
 			return nil, err
 		}
-		clear(b.encoders) // the epochs before are over
+		clear(b.encoders) // earlier epochs are no longer needed
 		b.encoders[com.Epoch()] = enc
 	}
 	claim, err := enc.Encode(data, payload.HashTable(table), enc.Params().KeepNone())
@@ -295,24 +313,25 @@ func (b *Builder) makePayload(com *committee.Committee, a *Ask, txs []payload.Tr
 	return p, nil
 }
 
-func (b *Builder) giveBack(slot types.Slot, txs []payload.Transaction, bundles []*market.Bundle) {
+func (b *Builder) returnToPool(slot types.Slot, txs []payload.Transaction, bundles []*market.Bundle) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.pool.Release(slot, payload.Hashes(txs))
 	b.bundles = append(bundles, b.bundles...)
 }
 
-// release makes a product's transactions wait again; mu is held.
+// release returns an offer's transactions and bundles to the pool. The caller must hold mu.
 func (b *Builder) release(p *offeredPayload) {
 	delete(b.offered, p.slot)
 	b.pool.Release(p.slot, p.hashes)
 	b.bundles = append(p.bundles, b.bundles...)
 }
 
-// Claim gives the payload to the leader that signed for it.
+// Claim returns the offered payload to the slot's leader. The error wraps ErrProof if the caller is not the leader, and
+// ErrUnknown if there is no such offer.
 func (b *Builder) Claim(c *Claim) (*wire.Document, error) {
 	slot := c.Slot.slot()
-	if _, _, err := b.leader(slot, c.Proof, c.challenge()); err != nil {
+	if _, _, err := b.authenticate(slot, c.Proof, c.challenge()); err != nil {
 		return nil, err
 	}
 	b.mu.Lock()
@@ -325,8 +344,8 @@ func (b *Builder) Claim(c *Claim) (*wire.Document, error) {
 	return &p.doc, nil
 }
 
-// DropOrdered tells of transactions that a decided block holds, whoever made its payload. Users may have given them to
-// others, too, and leaders refuse a payload that has them again.
+// DropOrdered removes the transactions of a finalized block from the pool, no matter who built its payload. Users can
+// submit a transaction in several places, and leaders reject a payload that repeats a finalized one.
 func (b *Builder) DropOrdered(txs []types.Hash) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -334,12 +353,13 @@ func (b *Builder) DropOrdered(txs []types.Hash) {
 	b.bundles = slices.DeleteFunc(b.bundles, b.decided)
 }
 
-// NoteDecided tells a decided block's header, in the order of the chain: a payload that stands there is sold, and one
-// whose slot the chain has passed is not.
+// NoteDecided processes the header of a finalized block. Call it in chain order. If the block contains the offered
+// payload, its transactions are removed. Other offers up to the block's slot return to the pool, and expired bundles
+// are dropped.
 func (b *Builder) NoteDecided(w *types.Words) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.head = w.Slot
+	b.head, b.height = w.Slot, w.Height
 	if com, ok := b.cfg.Tables.Committee(w.Slot.Epoch); ok {
 		b.leaders.Saw(com, w)
 	}
@@ -349,7 +369,7 @@ func (b *Builder) NoteDecided(w *types.Words) {
 			passed = append(passed, p)
 		}
 	}
-	// the oldest bundles end up first
+	// Release the newest offer first, so that the oldest bundles end up at the front.
 	slices.SortFunc(passed, func(x, y *offeredPayload) int { return y.slot.Rank().Compare(x.slot.Rank()) })
 	for _, p := range passed {
 		if p.slot == w.Slot && p.offer.Payload == w.Header.Payload {
@@ -366,13 +386,10 @@ func (b *Builder) NoteDecided(w *types.Words) {
 		}
 	}
 	b.pool.ReturnUndecided(w.Slot.Rank())
-	b.bundles = slices.DeleteFunc(b.bundles, func(o *market.Bundle) bool {
-		return o.Until != 0 && o.Until <= w.Height ||
-			b.decided(o)
-	})
+	b.bundles = slices.DeleteFunc(b.bundles, func(o *market.Bundle) bool { return b.expired(o) || b.decided(o) })
 }
 
-// Waiting is how many single transactions and bundles are free.
+// Waiting returns the numbers of pending transactions and bundles that are not reserved by an offer.
 func (b *Builder) Waiting() (transactions, bundles int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -31,13 +31,13 @@ func add(t *testing.T, b *builders.Builder, txs ...payload.Transaction) {
 	}
 }
 
-// words is the header that a leader makes of a purchase.
+// words returns the hashed fields of the block that a leader builds from a purchase.
 func words(slot types.Slot, parent types.Hash, p *builders.Purchase) *types.Words {
 	return &types.Words{Slot: slot, Parent: parent, Header: types.Header{Payload: p.Offer.Payload,
 		PayloadSize: p.Offer.Size, FeeAccount: p.Offer.Account, FeeGwei: p.Offer.FeeGwei}}
 }
 
-func TestTheLeaderTakesTheBestCoveredOffer(t *testing.T) {
+func TestBuyerTakesHighestFundedOffer(t *testing.T) {
 	w := newFixture(t)
 	cheap, a := w.builder(1, builders.Price{BaseGwei: 10}, 1000)
 	expensive, b := w.builder(2, builders.Price{BaseGwei: 20, PerKiBGwei: 5}, 1000)
@@ -53,7 +53,7 @@ func TestTheLeaderTakesTheBestCoveredOffer(t *testing.T) {
 	if p.Offer.Account != account(2).Address() || p.Offer.FeeGwei != 25 {
 		t.Fatalf("took %d gwei of %s", p.Offer.FeeGwei, p.Offer.Account)
 	}
-	// It is what a voter accepts, and the payload is under its commitment.
+	// Voters must accept the fee, and the payload must match its commitment.
 	block := &types.Block{Words: *words(slot, parent, p), Builder: &p.Offer.Signature}
 	if err := market.CheckFee(domain, block, w.table.Operator(w.table.Leader(slot))); err != nil {
 		t.Fatal(err)
@@ -72,13 +72,12 @@ func TestTheLeaderTakesTheBestCoveredOffer(t *testing.T) {
 	}
 }
 
-// passed is a slot that its leader filled with something else.
-func (w *fixture) passed(slot types.Slot) *types.Words {
-	return &types.Words{Slot: slot, Header: types.Header{Proposer: w.table.Leader(slot)}}
+// passed returns a block whose leader used a different payload for the slot.
+func (f *fixture) passed(slot types.Slot) *types.Words {
+	return &types.Words{Slot: slot, Header: types.Header{Proposer: f.table.Leader(slot)}}
 }
 
-// Where the chain has suspended a slot's first leader, the one in its place buys.
-func TestWhoLeadsInASuspendedOnesPlaceBuys(t *testing.T) {
+func TestBuilderServesReplacementOfSuspendedLeader(t *testing.T) {
 	w := newFixture(t)
 	url, b := w.builder(1, builders.Price{BaseGwei: 10}, 1000)
 	add(t, b, tx(7, "a"))
@@ -99,7 +98,7 @@ func TestWhoLeadsInASuspendedOnesPlaceBuys(t *testing.T) {
 	}
 }
 
-func TestOnlyTheLeaderSeesAPayload(t *testing.T) {
+func TestBuilderServesOnlyTheLeader(t *testing.T) {
 	w := newFixture(t)
 	url, b := w.builder(1, builders.Price{BaseGwei: 10}, 1000)
 	add(t, b, tx(7, "secret order"))
@@ -113,8 +112,8 @@ func TestOnlyTheLeaderSeesAPayload(t *testing.T) {
 	}
 }
 
-// What was sold leaves the builder when it is decided; what the chain passed by waits again.
-func TestEveryTransactionIsSoldOnce(t *testing.T) {
+// Finalized transactions leave the pool. Those of a slot that the chain skipped become pending again.
+func TestBuilderSellsEachTransactionOnce(t *testing.T) {
 	w := newFixture(t)
 	url, b := w.builder(1, builders.Price{BaseGwei: 10}, 1000)
 	add(t, b, tx(7, "a"), tx(7, "b"))
@@ -131,7 +130,7 @@ func TestEveryTransactionIsSoldOnce(t *testing.T) {
 	if first == nil || buy(6) != nil {
 		t.Fatal("sold nothing, or the same twice")
 	}
-	b.NoteDecided(w.passed(types.Slot{View: 6})) // the leader of 5 was lost
+	b.NoteDecided(w.passed(types.Slot{View: 6})) // the leader of view 5 failed
 	again := buy(7)
 	if again == nil || again.Offer.Payload != first.Offer.Payload {
 		t.Fatal("what was not decided is not for sale again")
@@ -145,7 +144,7 @@ func TestEveryTransactionIsSoldOnce(t *testing.T) {
 	}
 }
 
-func TestABundleIsInOnePayloadOrNone(t *testing.T) {
+func TestBuilderIncludesBundlesAtomically(t *testing.T) {
 	w := newFixture(t)
 	url, b := w.builder(1, builders.Price{BaseGwei: 10}, 1000)
 	swap := &market.Bundle{Transactions: []payload.Transaction{tx(1, "sell on one rollup"), tx(2, "buy on the other")}}
@@ -175,8 +174,7 @@ func TestABundleIsInOnePayloadOrNone(t *testing.T) {
 	}
 }
 
-// A builder that owes an operator more than its escrow holds sells it nothing more.
-func TestDebtsCountAgainstTheCover(t *testing.T) {
+func TestBuyerCountsUnsettledFeesAgainstEscrow(t *testing.T) {
 	w := newFixture(t)
 	url, b := w.builder(1, builders.Price{BaseGwei: 10}, 15)
 	slot := types.Slot{View: 5}
@@ -194,9 +192,8 @@ func TestDebtsCountAgainstTheCover(t *testing.T) {
 	}
 }
 
-// Who offers the most and delivers nothing is not asked again for a while; and no offer is so high that the sum with
-// older debts looks covered.
-func TestEmptyPromisesWinOnce(t *testing.T) {
+// A builder that wins and does not deliver is banned for a while.
+func TestBuyerBansBuilderThatDoesNotDeliver(t *testing.T) {
 	w := newFixture(t)
 	honest, b := w.builder(1, builders.Price{BaseGwei: 10}, 1000)
 	add(t, b, tx(7, "a"))
@@ -232,8 +229,8 @@ func TestEmptyPromisesWinOnce(t *testing.T) {
 	}
 }
 
-// One deposit does not pay every leader: what other blocks name is spent, until L1 says that it was settled.
-func TestADepositIsSpentOnce(t *testing.T) {
+// Fees in other leaders' blocks count against the escrow until L1 shows that they were settled.
+func TestBuyerCountsFeesOwedToOtherLeaders(t *testing.T) {
 	w := newFixture(t)
 	url, b := w.builder(1, builders.Price{BaseGwei: 10}, 15)
 	add(t, b, tx(7, "a"))
@@ -252,7 +249,7 @@ func TestADepositIsSpentOnce(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	w.paid[block.Hash()] = true // and the builder has paid in again
+	w.paid[block.Hash()] = true // and the builder has deposited again
 	w.now = w.now.Add(time.Hour)
 	if err := buyer.Audit(t.Context()); err != nil {
 		t.Fatal(err)
@@ -262,8 +259,7 @@ func TestADepositIsSpentOnce(t *testing.T) {
 	}
 }
 
-// What was promised for a block that was never decided is owed to nobody.
-func TestALostProposalCostsNothing(t *testing.T) {
+func TestBuyerForgetsFeeOfUnfinalizedProposal(t *testing.T) {
 	w := newFixture(t)
 	url, b := w.builder(1, builders.Price{BaseGwei: 10}, 15)
 	add(t, b, tx(7, "a"))
@@ -276,7 +272,7 @@ func TestALostProposalCostsNothing(t *testing.T) {
 	}
 }
 
-func TestNoOfferIsTooHighToCount(t *testing.T) {
+func TestBuyerEscrowCheckDoesNotOverflow(t *testing.T) {
 	w := newFixture(t)
 	small, a := w.builder(1, builders.Price{BaseGwei: 10}, 100)
 	huge, b := w.builder(1, builders.Price{BaseGwei: math.MaxUint64 - 5}, 100)
@@ -284,16 +280,16 @@ func TestNoOfferIsTooHighToCount(t *testing.T) {
 	add(t, b, tx(7, "b"))
 	slot := types.Slot{View: 5}
 	buyer := w.leader(slot, small, huge)
-	for range 2 { // the second time the builder owes 10 already
+	for range 2 { // the second time, the builder already owes 10 gwei
 		if p, err := buyer.Buy(t.Context(), slot, types.Hash{}, 3, 1000); err != nil || p.Offer.FeeGwei != 10 {
 			t.Fatalf("took %+v, %v", p, err)
 		}
 	}
 }
 
-// A leader refuses a payload with something that the chain has already. So what users, or who means ill, gave to an
-// operator too must not stand in any offer.
-func TestWhatOthersOrderedIsNotForSale(t *testing.T) {
+// A leader rejects a payload that repeats a finalized transaction, so one that was also submitted to an operator must
+// not be offered.
+func TestBuilderDropsTransactionsFinalizedElsewhere(t *testing.T) {
 	w := newFixture(t)
 	url, b := w.builder(1, builders.Price{BaseGwei: 10}, 1000)
 	both, alone := tx(1, "given to both"), tx(1, "given to the builder")
@@ -316,8 +312,8 @@ func TestWhatOthersOrderedIsNotForSale(t *testing.T) {
 	}
 }
 
-// Every operator leads some slot in the far future. It must not see and lock up by it what waits.
-func TestOnlyTheNextLeadersAreServed(t *testing.T) {
+// Every operator leads some slot in the far future, and must not use it to see or reserve pending transactions.
+func TestBuilderRejectsDistantSlots(t *testing.T) {
 	w := newFixture(t)
 	url, b := w.builder(1, builders.Price{BaseGwei: 10}, 1000)
 	add(t, b, tx(7, "secret order"))
@@ -330,8 +326,8 @@ func TestOnlyTheNextLeadersAreServed(t *testing.T) {
 	}
 }
 
-// A leader names the height; its word ends no bundle.
-func TestALeaderEndsNoBundle(t *testing.T) {
+// The height in a leader's request is unverified, so it must not remove a bundle from the pool.
+func TestBuilderKeepsBundleDespiteRequestedHeight(t *testing.T) {
 	w := newFixture(t)
 	url, b := w.builder(1, builders.Price{BaseGwei: 10}, 1000)
 	if _, err := b.AddBundle(&market.Bundle{Transactions: []payload.Transaction{tx(1, "until 9")},
@@ -347,8 +343,7 @@ func TestALeaderEndsNoBundle(t *testing.T) {
 	}
 }
 
-// Tiny transactions of more rollups than a payload has room for do not stop the sale.
-func TestMoreRollupsThanAPayloadNames(t *testing.T) {
+func TestBuilderRespectsNamespaceLimit(t *testing.T) {
 	w := newFixture(t)
 	url, b := w.builder(1, builders.Price{BaseGwei: 10}, 1000)
 	for ns := range types.NamespaceID(types.MaxNamespaces + 1) {
@@ -364,8 +359,8 @@ func TestMoreRollupsThanAPayloadNames(t *testing.T) {
 	}
 }
 
-// A leader learns its parent late and asks again; one that asks for ever would keep the builder from all others.
-func TestALeaderAsksAFewTimes(t *testing.T) {
+// A leader may retry with a new parent, but unlimited retries would block the builder.
+func TestBuilderLimitsPayloadsPerSlot(t *testing.T) {
 	w := newFixture(t)
 	url, b := w.builder(1, builders.Price{BaseGwei: 10}, 1e6)
 	add(t, b, tx(7, "a"))
@@ -381,9 +376,9 @@ func TestALeaderAsksAFewTimes(t *testing.T) {
 	}
 }
 
-// Leaders refuse a payload with a transaction that the chain has, however long ago. Anybody can give such a one to a
-// builder that does not know it.
-func TestAnOldTransactionDoesNotStopTheSale(t *testing.T) {
+// Leaders reject a payload that repeats any finalized transaction. Anyone can submit an old one that the builder does
+// not remember.
+func TestReviewUnsoldDropsOldTransactions(t *testing.T) {
 	w := newFixture(t)
 	url, b := w.builder(1, builders.Price{BaseGwei: 10}, 1000)
 	old, fresh := tx(1, "decided a year ago"), tx(2, "fresh")
@@ -399,7 +394,7 @@ func TestAnOldTransactionDoesNotStopTheSale(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		b.NoteDecided(w.passed(slot)) // with a payload of the leader's own
+		b.NoteDecided(w.passed(slot)) // the leader used its own payload
 		return payload.HashAll(p.Payload, p.Namespaces)
 	}
 	for v := range types.View(2) {

@@ -21,65 +21,65 @@ import (
 	"github.com/espresso-avs/espresso/operator/cocoa/wire"
 )
 
-// Signer signs the proofs; the vault is one.
+// Signer signs requests to builders with the operator's BLS key. Package operator/vault provides one.
 type Signer interface {
 	Sign(types.Statement) (types.Signature, error)
 }
 
-// Escrow is what finalized L1 says.
+// Escrow reads the builder escrow contract at a finalized L1 block.
 type Escrow interface {
-	// Available is what a builder's account covers, in gwei.
+	// Available returns the builder's usable escrow balance, in gwei.
 	Available(ctx context.Context, builder types.Address) (uint64, error)
-	// Settled reports whether the fee of a block was taken from it.
+	// Settled reports whether a block's fee has been paid from the escrow.
 	Settled(ctx context.Context, block types.Hash) (bool, error)
 }
 
-// BuyerConfig is what a Buyer is made of.
+// BuyerConfig holds the settings and dependencies of a Buyer.
 type BuyerConfig struct {
 	Builders []string // URLs
 	Domain   types.Domain
-	Self     types.Address // this operator: who is paid
+	Self     types.Address // this operator, which receives the fees
 	Signer   Signer
 	Escrow   Escrow
-	Patience time.Duration // for the offers, and then again for the payload
+	Patience time.Duration // timeout for collecting offers, and again for fetching the payload
 	Now      func() time.Time
 	Log      zerolog.Logger
 }
 
-// Buyer asks builders. It is safe for concurrent use.
+// Buyer requests offers from builders on behalf of a leader. It is safe for concurrent use.
 type Buyer struct {
 	cfg  BuyerConfig
 	http *http.Client
 
-	mu     sync.Mutex // guards taken and shunned
+	mu     sync.Mutex // guards owed and banned
 	owed   map[feeKey]owedFee
-	banned map[string]time.Time // builders that are not asked until then
+	banned map[string]time.Time // when each banned builder may be used again
 }
 
-// feeKey names a fee, in the offer and in the block.
+// feeKey identifies a fee by fields that both the offer and the block header contain.
 type feeKey struct {
 	builder types.Address
 	payload types.Hash
 }
 
-// owedFee is a fee that was promised to an operator, this one or another, and that L1 may not have seen yet.
+// owedFee is a fee that a builder owes to any operator, and that may not be settled on L1 yet.
 type owedFee struct {
 	gwei  uint64
-	block types.Hash // decided, so that it is owed until L1 says otherwise; zero: only promised
-	until time.Time  // when L1 is asked, or a promise forgotten
+	block types.Hash // the finalized block with the fee, or zero if only offered or proposed
+	until time.Time  // when to check L1, or to forget a fee without a block
 }
 
-// settlementTime is how long it takes to settle a fee, as a rule.
+// settlementTime is how long it usually takes to settle a fee.
 const settlementTime = 30 * time.Minute
 
-// auditEvery is how often Run looks for debts that are due.
+// auditEvery is the interval at which Run checks for settled fees.
 const auditEvery = time.Minute
 
-// banTime is how long a builder is not asked that did not give what it had offered: else it could outbid the others at
-// no cost, for ever.
+// banTime is how long a builder is ignored after it fails to deliver an offered payload. Without a ban, it could outbid
+// all other builders forever at no cost.
 const banTime = 10 * time.Minute
 
-// NewBuyer makes a Buyer; it asks nobody yet.
+// NewBuyer returns a Buyer, or an error if a builder URL is invalid. It does not contact the builders.
 func NewBuyer(cfg BuyerConfig) (*Buyer, error) {
 	for i, raw := range cfg.Builders {
 		u, err := wire.Canonical(raw)
@@ -94,29 +94,29 @@ func NewBuyer(cfg BuyerConfig) (*Buyer, error) {
 		}}}, nil
 }
 
-// Purchase is a payload with what is paid for it. The caller encodes it and compares the commitment: only then it is
-// what was offered.
+// Purchase is a payload and the offer that it was claimed under. The payload is unverified. The caller must encode it
+// and compare the commitment with the offer's.
 type Purchase struct {
 	wire.Document
 	Offer Offer
 	from  string
 }
 
-// receivedOffer is an offer and where it came from.
+// receivedOffer is an offer with the URL of its builder.
 type receivedOffer struct {
 	Offer
 	from       string
-	escrowGwei uint64 // gwei in its escrow
+	escrowGwei uint64 // the builder's escrow balance
 }
 
-// Buy gets the payload of the best offer for a slot that this operator leads. It wraps ErrNoOffer when there is none to
-// take.
+// Buy fetches the payload of the highest funded offer for a slot that this operator leads. The payload has at most room
+// bytes. The error wraps ErrNoOffer if there is no usable offer, or if its payload cannot be fetched.
 func (b *Buyer) Buy(ctx context.Context, slot types.Slot, parent types.Hash, height types.Height,
 	room int) (*Purchase, error) {
 	ask := Ask{Slot: slotOf(slot), Parent: parent, Height: height, Room: room}
 	for _, best := range b.bids(ctx, ask) {
 		if err := b.checkEscrow(&best); err != nil {
-			b.cfg.Log.Warn().Err(err).Str("builder", best.from).Msg("offer not taken")
+			b.cfg.Log.Warn().Err(err).Str("builder", best.from).Msg("rejected builder offer")
 			continue
 		}
 		p, err := b.claim(ctx, ask.Slot, best)
@@ -128,22 +128,23 @@ func (b *Buyer) Buy(ctx context.Context, slot types.Slot, parent types.Hash, hei
 		if ctx.Err() == nil {
 			b.ban(best.from, err)
 		}
-		return nil, fmt.Errorf("%w: %w", ErrNoOffer, err) // a second wait would cost the view
+		return nil, fmt.Errorf("%w: %w", ErrNoOffer, err) // trying another builder could time out the view
 	}
 	return nil, ErrNoOffer
 }
 
-// ReportMismatch says that a purchase is not under the commitment that was offered.
+// ReportMismatch bans the builder of a purchase whose payload does not match the offered commitment.
 func (b *Buyer) ReportMismatch(p *Purchase) { b.ban(p.from, ErrMismatch) }
 
 func (b *Buyer) ban(builder string, err error) {
-	b.cfg.Log.Warn().Err(err).Str("builder", builder).Dur("not_asked_for", banTime).Msg("builder did not deliver")
+	b.cfg.Log.Warn().Err(err).Str("builder", builder).Dur("not_asked_for", banTime).Msg(
+		"builder did not deliver its payload; banning it temporarily")
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.banned[builder] = b.cfg.Now().Add(banTime)
 }
 
-// available are the builders that may be asked.
+// available returns the builders that are not banned.
 func (b *Buyer) available() []string {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -151,7 +152,7 @@ func (b *Buyer) available() []string {
 	return slices.DeleteFunc(slices.Clone(b.cfg.Builders), func(url string) bool { return now.Before(b.banned[url]) })
 }
 
-// bids are the offers that are true so far, the best first.
+// bids requests offers from all builders in parallel, and returns the valid ones, highest fee first.
 func (b *Buyer) bids(ctx context.Context, ask Ask) []receivedOffer {
 	ctx, cancel := context.WithTimeout(ctx, b.cfg.Patience)
 	defer cancel()
@@ -159,7 +160,7 @@ func (b *Buyer) bids(ctx context.Context, ask Ask) []receivedOffer {
 	answers := make(chan *receivedOffer, len(asked))
 	for _, url := range asked {
 		go func() { // ends with ctx
-			found, err := b.ask(ctx, url, ask)
+			found, err := b.requestOffer(ctx, url, ask)
 			if err != nil {
 				b.cfg.Log.Debug().Err(err).Str("builder", url).Msg("no offer")
 			}
@@ -176,8 +177,8 @@ func (b *Buyer) bids(ctx context.Context, ask Ask) []receivedOffer {
 	return out
 }
 
-// ask gets one builder's offer; nil: it has none.
-func (b *Buyer) ask(ctx context.Context, url string, ask Ask) (*receivedOffer, error) {
+// requestOffer requests one builder's offer and verifies its signature. It returns nil if the builder has no offer.
+func (b *Buyer) requestOffer(ctx context.Context, url string, ask Ask) (*receivedOffer, error) {
 	var err error
 	if ask.Proof, err = b.prove(url, ask.Slot.Epoch, ask.challenge()); err != nil {
 		return nil, err
@@ -191,7 +192,8 @@ func (b *Buyer) ask(ctx context.Context, url string, ask Ask) (*receivedOffer, e
 		return nil, err
 	}
 	if found.FeeGwei == 0 || found.Size == 0 || found.Size > uint64(ask.Room) {
-		return nil, fmt.Errorf("%w: %d bytes for %d gwei, room is %d", ErrNoOffer, found.Size, found.FeeGwei, ask.Room)
+		return nil, fmt.Errorf("%w: invalid offer of %d bytes for %d gwei, the size limit is %d", ErrNoOffer,
+			found.Size, found.FeeGwei, ask.Room)
 	}
 	offer := types.Offer{Slot: ask.Slot.slot(), Parent: ask.Parent, Payload: found.Payload, FeeGwei: found.FeeGwei,
 		Proposer: b.cfg.Self}
@@ -199,7 +201,7 @@ func (b *Buyer) ask(ctx context.Context, url string, ask Ask) (*receivedOffer, e
 		signer != found.Account {
 		return nil, fmt.Errorf("%w: signed by %s, %w", ErrNoOffer, signer, err)
 	}
-	// here, where the others' offers are awaited anyway
+	// Read the escrow here, in parallel with the requests to the other builders.
 	if found.escrowGwei, err = b.cfg.Escrow.Available(ctx, found.Account); err != nil {
 		return nil, fmt.Errorf("read the escrow of %s: %w", found.Account, err)
 	}
@@ -207,7 +209,7 @@ func (b *Buyer) ask(ctx context.Context, url string, ask Ask) (*receivedOffer, e
 }
 
 func (b *Buyer) prove(url string, e types.Epoch, challenge types.Hash) (Proof, error) {
-	expiry := uint64(b.cfg.Now().Add(proofLife).Unix())
+	expiry := uint64(b.cfg.Now().Add(proofLifetime).Unix())
 	sig, err := b.cfg.Signer.Sign(auth(url, e, expiry, challenge))
 	if err != nil {
 		return Proof{}, fmt.Errorf("sign for builder %s: %w", url, err)
@@ -215,7 +217,7 @@ func (b *Buyer) prove(url string, e types.Epoch, challenge types.Hash) (Proof, e
 	return Proof{expiry, sig}, nil
 }
 
-// checkEscrow refuses an offer whose account cannot pay it beside what it owes already.
+// checkEscrow rejects an offer if the builder's escrow cannot pay for it in addition to its unsettled fees.
 func (b *Buyer) checkEscrow(o *receivedOffer) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -226,14 +228,15 @@ func (b *Buyer) checkEscrow(o *receivedOffer) error {
 		}
 	}
 	if o.FeeGwei > left {
-		return fmt.Errorf("%w: of %d gwei in the escrow of %s, what it owes leaves %d, it offers %d", ErrNoOffer,
+		return fmt.Errorf("%w: insufficient escrow: %d gwei for %s, %d after unsettled fees, but the offer is %d",
+			ErrNoOffer,
 			o.escrowGwei, o.Account, left, o.FeeGwei)
 	}
 	return nil
 }
 
-// isExpired reports a promise that came into no block.
-func (d *owedFee) isExpired(now time.Time) bool { return d.block == types.Hash{} && now.After(d.until) }
+// isExpired reports whether the fee can be forgotten, because no finalized block included it in time.
+func (o *owedFee) isExpired(now time.Time) bool { return o.block == types.Hash{} && now.After(o.until) }
 
 func (b *Buyer) addFee(p feeKey, d owedFee) {
 	b.mu.Lock()
@@ -243,26 +246,26 @@ func (b *Buyer) addFee(p feeKey, d owedFee) {
 	b.owed[p] = d
 }
 
-// NoteProposed tells of a proposal that names a fee, whoever made it: one deposit covers all that its builder offers to
-// all operators.
+// NoteProposed records the fee in any leader's proposal, because a builder's single escrow backs its offers to all
+// operators.
 func (b *Buyer) NoteProposed(h *types.Header) {
 	b.addFee(feeKey{h.FeeAccount, h.Payload}, owedFee{gwei: h.FeeGwei, until: b.cfg.Now().Add(settlementTime)})
 }
 
-// NoteDecided tells of a decided block that names a fee.
+// NoteDecided records the fee in a finalized block. It counts against the escrow until it is settled on L1.
 func (b *Buyer) NoteDecided(w *types.Words) {
 	h := &w.Header
 	b.addFee(feeKey{h.FeeAccount, h.Payload}, owedFee{gwei: h.FeeGwei, block: w.Hash(),
 		until: time.UnixMilli(int64(h.TimestampMs)).Add(settlementTime)})
 }
 
-// Run strikes out debts that were settled, until ctx ends.
+// Run calls Audit periodically until ctx ends.
 func (b *Buyer) Run(ctx context.Context) error {
 	tick := time.NewTicker(auditEvery)
 	defer tick.Stop()
 	for {
 		if err := b.Audit(ctx); err != nil && ctx.Err() == nil {
-			b.cfg.Log.Warn().Err(err).Msg("not known which fees of builders were settled")
+			b.cfg.Log.Warn().Err(err).Msg("failed to check which builder fees are settled")
 		}
 		select {
 		case <-ctx.Done():
@@ -272,7 +275,7 @@ func (b *Buyer) Run(ctx context.Context) error {
 	}
 }
 
-// Audit asks L1 about every fee that should have been settled by now.
+// Audit checks on L1 every fee that should have been settled by now, and forgets the settled ones.
 func (b *Buyer) Audit(ctx context.Context) error {
 	b.mu.Lock()
 	due := maps.Clone(b.owed)
@@ -295,7 +298,7 @@ func (b *Buyer) Audit(ctx context.Context) error {
 	return nil
 }
 
-// claim signs for a payload and gets it.
+// claim signs a claim for the offered payload and downloads it.
 func (b *Buyer) claim(ctx context.Context, slot Slot, from receivedOffer) (*Purchase, error) {
 	ctx, cancel := context.WithTimeout(ctx, b.cfg.Patience)
 	defer cancel()
@@ -318,38 +321,39 @@ func (b *Buyer) claim(ctx context.Context, slot Slot, from receivedOffer) (*Purc
 	return &Purchase{*doc, from.Offer, from.from}, nil
 }
 
-// post gives the answer's body of at most limit bytes; nil when there is none (204).
-func (b *Buyer) post(ctx context.Context, url string, question any, limit int64) ([]byte, error) {
-	body, err := json.Marshal(question)
+// post sends a JSON request and returns the response body, which may have at most limit bytes. It returns nil for
+// status 204.
+func (b *Buyer) post(ctx context.Context, url string, request any, limit int64) ([]byte, error) {
+	body, err := json.Marshal(request)
 	if err != nil {
-		return nil, fmt.Errorf("write question: %w", err)
+		return nil, fmt.Errorf("encode request: %w", err)
 	}
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, url, bytes.NewReader(body))
 	if err != nil {
-		return nil, fmt.Errorf("ask builder: %w", err)
+		return nil, fmt.Errorf("request to builder: %w", err)
 	}
 	r.Header.Set("Content-Type", "application/json")
-	answer, err := b.http.Do(r)
+	response, err := b.http.Do(r)
 	if err != nil {
-		return nil, fmt.Errorf("ask builder: %w", err)
+		return nil, fmt.Errorf("request to builder: %w", err)
 	}
-	defer answer.Body.Close() //nolint:errcheck // read-only
-	if answer.StatusCode == http.StatusNoContent {
+	defer response.Body.Close() //nolint:errcheck // read-only
+	if response.StatusCode == http.StatusNoContent {
 		return nil, nil
 	}
-	got, err := io.ReadAll(io.LimitReader(answer.Body, limit+1))
+	got, err := io.ReadAll(io.LimitReader(response.Body, limit+1))
 	switch {
 	case err != nil:
-		return nil, fmt.Errorf("read the builder's answer: %w", err)
+		return nil, fmt.Errorf("read the builder's response: %w", err)
 	case int64(len(got)) > limit:
 		return nil, fmt.Errorf("%w: more than %d bytes", ErrMismatch, limit)
-	case answer.StatusCode != http.StatusOK:
-		return nil, errors.New("builder refused: " + refusal(got, answer.Status))
+	case response.StatusCode != http.StatusOK:
+		return nil, errors.New("builder rejected the request: " + describeError(got, response.Status))
 	}
 	return got, nil
 }
 
-func refusal(body []byte, status string) string {
+func describeError(body []byte, status string) string {
 	var r Refusal
 	if err := json.Unmarshal(body, &r); err != nil || r.Reason == "" {
 		return status

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-func TestTheCommentedConfigurationLoads(t *testing.T) {
+func TestLoadConfigAcceptsSample(t *testing.T) {
 	cfg, err := LoadConfig(filepath.Join("..", "..", "config-files", "builder.yaml"))
 	if err != nil {
 		t.Fatal(err)
@@ -20,7 +20,7 @@ func TestTheCommentedConfigurationLoads(t *testing.T) {
 	}
 }
 
-func TestBadConfigurationsGetAllTheirFaultsAtOnce(t *testing.T) {
+func TestLoadConfigReportsAllErrors(t *testing.T) {
 	for yaml, want := range map[string][]string{
 		"keystore: x\n": {"keystore"},
 		"":              {"deployment:", "l1_rpc:", "operators:", "account:"},

@@ -1,13 +1,14 @@
-// Package builders separates who fills a block from who proposes it. A leader asks the builders that its operator chose
-// what they offer for its slot, takes the best covered offer, and proposes that payload; when none answers in time, or
-// none pays, it proposes its own. So a builder can earn or be useless, but it can neither stop the chain nor enter
-// anything into it that a leader could not.
+// Package builders implements proposer-builder separation. A leader requests offers for its slot from the builders in
+// its configuration, and proposes the payload of the highest offer that the builder's escrow covers. If no such offer
+// arrives in time, the leader builds its own payload. A builder therefore cannot halt the chain, or include anything
+// that a leader could not.
 //
-// Buyer is the leader's side. Builder and Server are the other one: a program that anyone may run, which takes
-// transactions and bundles (transactions of several rollups that stand in one block or in none) and sells payloads.
-// What is paid stands in the block's header, with the builder's signature beside it; Ethereum pays it out of the
-// builder's escrow (core/market, contracts/src/market).
+// Buyer is the leader's side. Builder and Server form the builder service, which anyone can run. It accepts
+// transactions and bundles, and builds payloads from them. A bundle is a set of transactions, possibly for several
+// rollups, that is included in one block completely or not at all. The block header records the fee, and the block
+// carries the builder's signature. The fee is paid on Ethereum from the builder's escrow (core/market,
+// contracts/src/market).
 //
-// A payload is shown only to the leader of its slot, who signed for it: asks and claims carry a proof of the operator's
-// stake-table key, which binds the builder's URL. Each mutex names what it guards; goroutines live in Run.
+// A builder reveals a payload only to the leader of its slot. The leader signs each request, including the builder's
+// URL, with its BLS key from the stake table.
 package builders

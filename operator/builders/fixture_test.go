@@ -21,8 +21,8 @@ var domain = types.Domain{ChainID: 31337, AVS: types.Address{1}}
 // operatorKey signs as one operator.
 type operatorKey struct{ key *bls.SecretKey }
 
-func (s operatorKey) Sign(st types.Statement) (types.Signature, error) {
-	return s.key.Sign(domain.Digest(st)), nil
+func (o operatorKey) Sign(st types.Statement) (types.Signature, error) {
+	return o.key.Sign(domain.Digest(st)), nil
 }
 
 // account is a builder's Ethereum key.
@@ -49,7 +49,7 @@ func (a account) Sign(digest types.Hash) (s types.AccountSignature, err error) {
 	return s, err
 }
 
-// fixture is a committee of four and builders on loopback.
+// fixture is a committee of four operators, with builders on loopback ports.
 type fixture struct {
 	t     *testing.T
 	table *committee.Committee
@@ -79,54 +79,54 @@ func newFixture(t *testing.T) *fixture {
 	return w
 }
 
-func (w *fixture) Committee(e types.Epoch) (*committee.Committee, bool) { return w.table, e == 0 }
+func (f *fixture) Committee(e types.Epoch) (*committee.Committee, bool) { return f.table, e == 0 }
 
-func (w *fixture) Available(_ context.Context, b types.Address) (uint64, error) {
-	return w.funds[b], nil
+func (f *fixture) Available(_ context.Context, b types.Address) (uint64, error) {
+	return f.funds[b], nil
 }
 
-func (w *fixture) Settled(_ context.Context, block types.Hash) (bool, error) {
-	return w.paid[block], nil
+func (f *fixture) Settled(_ context.Context, block types.Hash) (bool, error) {
+	return f.paid[block], nil
 }
 
-func (w *fixture) clock() time.Time { return w.now }
+func (f *fixture) clock() time.Time { return f.now }
 
-// builder starts one whose account has so much in escrow.
-func (w *fixture) builder(a account, price builders.Price, gwei uint64) (string, *builders.Builder) {
-	w.t.Helper()
+// builder starts a builder whose account has gwei in escrow.
+func (f *fixture) builder(a account, price builders.Price, gwei uint64) (string, *builders.Builder) {
+	f.t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
-		w.t.Fatal(err)
+		f.t.Fatal(err)
 	}
-	w.funds[a.Address()] = gwei
+	f.funds[a.Address()] = gwei
 	url := "http://" + l.Addr().String()
-	b := builders.NewBuilder(builders.BuilderConfig{URL: url, Domain: domain, Tables: w, Account: a, Price: price,
+	b := builders.NewBuilder(builders.BuilderConfig{URL: url, Domain: domain, Tables: f, Account: a, Price: price,
 		MaxBytes: 1 << 20,
-		Pool:     mempool.DefaultLimits(), Bundles: 16, Now: w.clock})
-	ctx, cancel := context.WithCancel(w.t.Context())
+		Pool:     mempool.DefaultLimits(), Bundles: 16, Now: f.clock})
+	ctx, cancel := context.WithCancel(f.t.Context())
 	ended := make(chan error, 1)
 	go func() { ended <- builders.NewServer(b, l, zerolog.Nop()).Run(ctx) }()
-	w.t.Cleanup(func() {
+	f.t.Cleanup(func() {
 		cancel()
 		if err := <-ended; err != nil {
-			w.t.Error(err)
+			f.t.Error(err)
 		}
 	})
 	return url, b
 }
 
-// leader is the buyer of the operator who leads a slot.
-func (w *fixture) leader(slot types.Slot, urls ...string) *builders.Buyer {
-	return w.buyer(w.table.Operator(w.table.Leader(slot)), urls...)
+// leader returns the Buyer of the operator that leads a slot.
+func (f *fixture) leader(slot types.Slot, urls ...string) *builders.Buyer {
+	return f.buyer(f.table.Operator(f.table.Leader(slot)), urls...)
 }
 
-func (w *fixture) buyer(self types.Address, urls ...string) *builders.Buyer {
-	w.t.Helper()
+func (f *fixture) buyer(self types.Address, urls ...string) *builders.Buyer {
+	f.t.Helper()
 	b, err := builders.NewBuyer(builders.BuyerConfig{Builders: urls, Domain: domain, Self: self,
-		Signer: operatorKey{w.keys[self]}, Escrow: w, Patience: 20 * time.Second,
-		Now: w.clock, Log: zerolog.Nop()})
+		Signer: operatorKey{f.keys[self]}, Escrow: f, Patience: 20 * time.Second,
+		Now: f.clock, Log: zerolog.Nop()})
 	if err != nil {
-		w.t.Fatal(err)
+		f.t.Fatal(err)
 	}
 	return b
 }

@@ -17,5 +17,5 @@ func (s *Server) healthz(w http.ResponseWriter, _ *http.Request) {
 	if status != http.StatusOK { // a healthy response has only numbers, which existing clients rely on
 		body["status"], body["reasons"] = checks.Status, checks.Reasons
 	}
-	s.answer(w, status, body)
+	s.writeJSON(w, status, body)
 }

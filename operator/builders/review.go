@@ -6,12 +6,14 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// maxReviews bounds the payloads that wait for Review.
+// maxReviews limits the number of payloads that are queued for ReviewUnsold.
 const maxReviews = 16
 
-// queueReview keeps a payload's transactions from being sold until Review has looked at them; false when too many wait.
-// One leader that takes a payload and proposes another has lost its view, as a rule; two in a row may have found a
-// transaction that the chain has already. mu is held.
+// queueReview withholds a payload's transactions from offers until ReviewUnsold has checked them. It returns false if
+// the queue is full. The caller must hold mu.
+//
+// One claimed but unused payload usually means that the leader's view timed out. Two in a row suggest that the payload
+// contains a transaction that is already in the chain.
 func (b *Builder) queueReview(p *offeredPayload) bool {
 	select {
 	case b.toReview <- p:
@@ -25,9 +27,10 @@ func (b *Builder) queueReview(p *offeredPayload) bool {
 	return true
 }
 
-// ReviewUnsold waits for a payload that is in doubt, asks of each of its transactions whether the chain has it, however
-// long ago, and sells the others again. Without it a single old transaction would make every payload one that leaders
-// refuse. Without an answer all are sold again; it is asked once more when that fails.
+// ReviewUnsold waits for a payload that leaders claimed but did not use. It calls decided for each transaction, drops
+// those that are already in the chain, and returns the others to the pool. Without this, one old transaction would make
+// leaders reject every payload. If decided fails, the unchecked transactions return to the pool, and are reviewed again
+// if they remain unsold.
 func (b *Builder) ReviewUnsold(ctx context.Context, decided func(context.Context, types.Hash) (bool, error)) error {
 	var p *offeredPayload
 	select {

@@ -21,24 +21,24 @@ import (
 	"github.com/espresso-avs/espresso/operator/httplimit"
 )
 
-// Reasons of refusals, in answers and logs.
+// These reason codes appear in error responses and logs.
 const (
 	ReasonRequest   = "bad_request"
 	ReasonProof     = "not_the_leader"
 	ReasonUnknown   = "not_offered"
 	ReasonFull      = "full"
-	ReasonDuplicate = "not_taken" // the pool says why
+	ReasonDuplicate = "not_taken" // the detail has the mempool's reason
 	ReasonBroken    = "broken"
 )
 
-// Bounds of the server.
+// These are the server's limits.
 const (
-	maxBusy       = 64 // requests at once; more are told to come back
-	shutdownGrace = 2 * time.Second
-	silence       = 10 * time.Second // of a client that sends or reads
+	maxBusy         = 64 // concurrent requests, above which clients get 503
+	shutdownGrace   = 2 * time.Second
+	progressTimeout = 10 * time.Second // allowed for each MiB that a client sends or reads
 )
 
-// Server shows a Builder to operators and users over HTTP.
+// Server serves a Builder to operators and users over HTTP.
 type Server struct {
 	builder  *Builder
 	listener net.Listener
@@ -47,7 +47,7 @@ type Server struct {
 	check    health.Check
 }
 
-// NewServer serves a builder on a listener; Run closes it.
+// NewServer returns a server for b. Run closes the listener when it returns.
 func NewServer(b *Builder, l net.Listener, log zerolog.Logger) *Server {
 	return &Server{builder: b, listener: l, log: log, busy: make(chan struct{}, maxBusy)}
 }
@@ -61,8 +61,10 @@ func (s *Server) Run(ctx context.Context) error {
 	mux.HandleFunc("POST "+PathBundles, s.bundle)
 	mux.HandleFunc("GET "+PathHealth, s.healthz)
 	mux.Handle("GET /metrics", s.check.Metrics())
-	server := &http.Server{Handler: httplimit.BoundSilence(s.bounded(mux), silence), ReadHeaderTimeout: 5 * time.Second,
-		ReadTimeout: silence, WriteTimeout: silence, IdleTimeout: time.Minute, MaxHeaderBytes: 16 << 10}
+	server := &http.Server{Handler: httplimit.BoundSilence(s.bounded(mux), progressTimeout),
+		ReadHeaderTimeout: 5 * time.Second,
+		ReadTimeout:       progressTimeout, WriteTimeout: progressTimeout, IdleTimeout: time.Minute,
+		MaxHeaderBytes: 16 << 10}
 	if err := httplimit.Serve(ctx, server, s.listener, shutdownGrace); err != nil {
 		return fmt.Errorf("serve builder: %w", err)
 	}
@@ -77,7 +79,7 @@ func (s *Server) bounded(next http.Handler) http.Handler {
 			next.ServeHTTP(w, r)
 		default:
 			w.Header().Set("Retry-After", "1")
-			s.refuse(w, http.StatusServiceUnavailable, ReasonFull, "too many requests at once")
+			s.writeError(w, http.StatusServiceUnavailable, ReasonFull, "too many concurrent requests")
 		}
 	})
 }
@@ -85,7 +87,7 @@ func (s *Server) bounded(next http.Handler) http.Handler {
 func (s *Server) offer(w http.ResponseWriter, r *http.Request) {
 	var a Ask
 	if err := wire.ReadJSON(r.Body, &a); err != nil {
-		s.refuse(w, http.StatusBadRequest, ReasonRequest, err.Error())
+		s.writeError(w, http.StatusBadRequest, ReasonRequest, err.Error())
 		return
 	}
 	found, err := s.builder.Offer(&a)
@@ -99,7 +101,7 @@ func (s *Server) offer(w http.ResponseWriter, r *http.Request) {
 func (s *Server) claim(w http.ResponseWriter, r *http.Request) {
 	var c Claim
 	if err := wire.ReadJSON(r.Body, &c); err != nil {
-		s.refuse(w, http.StatusBadRequest, ReasonRequest, err.Error())
+		s.writeError(w, http.StatusBadRequest, ReasonRequest, err.Error())
 		return
 	}
 	doc, err := s.builder.Claim(&c)
@@ -108,7 +110,7 @@ func (s *Server) claim(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	w.Header().Set("Content-Type", wire.MediaType)
-	_, _ = w.Write(wire.EncodeDocument(doc)) // the leader may be gone
+	_, _ = w.Write(wire.EncodeDocument(doc)) // the leader may have disconnected
 }
 
 func (s *Server) transaction(w http.ResponseWriter, r *http.Request) {
@@ -133,51 +135,52 @@ func (s *Server) bundle(w http.ResponseWriter, r *http.Request) {
 	s.result(w, Submitted{id}, err)
 }
 
-// read takes a submission: JSON with base64, so a third longer than its bytes.
+// read decodes the JSON body of a submission into v, and sends an error response if that fails. The size limit allows
+// for base64, which adds a third.
 func (s *Server) read(w http.ResponseWriter, r *http.Request, v any) bool {
 	d := json.NewDecoder(http.MaxBytesReader(w, r.Body, int64(s.builder.cfg.MaxBytes)*4/3+64<<10))
 	d.DisallowUnknownFields()
 	err := d.Decode(v)
 	if err == nil {
 		if _, more := d.Token(); !errors.Is(more, io.EOF) {
-			err = errors.New("more than one value")
+			err = errors.New("the body contains more than one JSON value")
 		}
 	}
 	if err != nil {
-		s.refuse(w, http.StatusBadRequest, ReasonRequest, err.Error())
+		s.writeError(w, http.StatusBadRequest, ReasonRequest, err.Error())
 	}
 	return err == nil
 }
 
-// result answers with a value, or says why not.
+// result responds with v, or with the status and reason that correspond to err.
 func (s *Server) result(w http.ResponseWriter, v any, err error) {
 	var pool *mempool.Refusal
 	switch {
 	case err == nil:
-		s.answer(w, http.StatusOK, v)
+		s.writeJSON(w, http.StatusOK, v)
 	case errors.Is(err, ErrProof):
-		s.refuse(w, http.StatusForbidden, ReasonProof, err.Error())
+		s.writeError(w, http.StatusForbidden, ReasonProof, err.Error())
 	case errors.Is(err, ErrUnknown):
-		s.refuse(w, http.StatusNotFound, ReasonUnknown, err.Error())
+		s.writeError(w, http.StatusNotFound, ReasonUnknown, err.Error())
 	case errors.Is(err, ErrFull):
-		s.refuse(w, http.StatusServiceUnavailable, ReasonFull, err.Error())
+		s.writeError(w, http.StatusServiceUnavailable, ReasonFull, err.Error())
 	case errors.Is(err, market.ErrBundle):
-		s.refuse(w, http.StatusBadRequest, ReasonRequest, err.Error())
+		s.writeError(w, http.StatusBadRequest, ReasonRequest, err.Error())
 	case errors.As(err, &pool):
-		s.refuse(w, http.StatusConflict, ReasonDuplicate, err.Error())
+		s.writeError(w, http.StatusConflict, ReasonDuplicate, err.Error())
 	default:
-		s.log.Error().Err(err).Msg("builder")
-		s.refuse(w, http.StatusInternalServerError, ReasonBroken, "see the builder's log")
+		s.log.Error().Err(err).Msg("builder request failed")
+		s.writeError(w, http.StatusInternalServerError, ReasonBroken, "see the builder's log")
 	}
 }
 
-func (s *Server) refuse(w http.ResponseWriter, status int, reason, detail string) {
-	s.answer(w, status, Refusal{reason, detail})
+func (s *Server) writeError(w http.ResponseWriter, status int, reason, detail string) {
+	s.writeJSON(w, status, Refusal{reason, detail})
 }
 
-func (s *Server) answer(w http.ResponseWriter, status int, v any) {
+func (s *Server) writeJSON(w http.ResponseWriter, status int, v any) {
 	w.Header().Set("Cache-Control", "no-store")
 	if err := httpjson.Write(w, status, v); err != nil {
-		s.log.Error().Err(err).Msg("builder")
+		s.log.Error().Err(err).Msg("failed to encode builder response")
 	}
 }

@@ -7,22 +7,22 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Paths of a builder.
+// These are the routes of a builder.
 const (
-	PathOffers       = "/v1/offers"       // POST Ask: Offer, or 204
-	PathClaims       = "/v1/claims"       // POST Claim: the payload as a document (operator/cocoa/wire)
-	PathTransactions = "/v1/transactions" // POST Transaction: its hash
-	PathBundles      = "/v1/bundles"      // POST Bundle: its name
+	PathOffers       = "/v1/offers"       // POST an Ask to get an Offer, or status 204.
+	PathClaims       = "/v1/claims"       // POST a Claim to get the encoded payload (operator/cocoa/wire).
+	PathTransactions = "/v1/transactions" // POST a Transaction to get its hash.
+	PathBundles      = "/v1/bundles"      // POST a Bundle to get its ID.
 	PathHealth       = "/healthz"
 )
 
-// proofLife is how long an operator's proof counts; clocks may differ by skew.
+// An operator's proof is valid for proofLifetime. The clocks of operator and builder may differ by maxClockSkew.
 const (
-	proofLife = 30 * time.Second
-	skew      = 10 * time.Second
+	proofLifetime = 30 * time.Second
+	maxClockSkew  = 10 * time.Second
 )
 
-// Slot is a slot in JSON, as Espresso's headers have it here.
+// Slot is the JSON form of a slot, as in the API's headers.
 type Slot struct {
 	Epoch types.Epoch `json:"epoch"`
 	Era   types.Era   `json:"era"`
@@ -30,57 +30,57 @@ type Slot struct {
 	Lane  types.Lane  `json:"lane"`
 }
 
-// Proof shows that an operator of the slot's epoch asks; it signs types.PeerAuth over the builder's URL and what is
-// asked.
+// Proof authenticates a request. It is the operator's signature of a types.PeerAuth that covers the builder's URL and
+// the request.
 type Proof struct {
 	Expiry    uint64          `json:"expiry"` // unix seconds
 	Signature types.Signature `json:"signature"`
 }
 
-// Ask is a leader's question: what do you offer for this slot on top of this block?
+// Ask is a leader's request for an offer, for a given slot and parent block.
 type Ask struct {
 	Slot   Slot         `json:"slot"`
 	Parent types.Hash   `json:"parent"`
-	Height types.Height `json:"height"` // of the block to fill
-	Room   int          `json:"room"`   // bytes of a payload
+	Height types.Height `json:"height"` // height of the block to propose
+	Room   int          `json:"room"`   // maximum payload size in bytes
 	Proof  Proof        `json:"proof"`
 }
 
-// Offer is a builder's answer.
+// Offer is a builder's response to an Ask.
 type Offer struct {
 	Payload   types.Hash             `json:"payload"` // commitment
 	Size      uint64                 `json:"size"`
 	FeeGwei   uint64                 `json:"fee_gwei"`
 	Account   types.Address          `json:"account"`
-	Signature types.AccountSignature `json:"signature"` // under types.Offer
+	Signature types.AccountSignature `json:"signature"` // signs the corresponding types.Offer
 }
 
-// Claim is the leader's signature for the payload of an offer. Who claims and then proposes something else has given
-// the builder a proof of it.
+// Claim is the leader's signed request for an offered payload. If the leader then proposes a different payload, the
+// builder can use the claim as proof of that.
 type Claim struct {
 	Slot    Slot       `json:"slot"`
 	Payload types.Hash `json:"payload"`
 	Proof   Proof      `json:"proof"`
 }
 
-// Transaction is one to be sold on; the hash names it as it does everywhere.
+// Transaction is a transaction that is submitted to a builder. It has the same hash as in the sequencer's API.
 type Transaction struct {
 	Namespace types.NamespaceID `json:"namespace"`
 	Payload   []byte            `json:"payload"` // base64
 }
 
-// Bundle is transactions that stand in one block, all or none.
+// Bundle is a set of transactions that are included in one block, either all or none.
 type Bundle struct {
 	Transactions []Transaction `json:"transactions"`
-	Until        types.Height  `json:"until"` // last block in which it is wanted; 0: any
+	Until        types.Height  `json:"until"` // last height that may include it, or 0 for no limit
 }
 
-// Submitted answers a submission.
+// Submitted is the response to a submitted transaction or bundle.
 type Submitted struct {
 	Hash types.Hash `json:"hash"`
 }
 
-// Refusal is the body of every error.
+// Refusal is the body of every error response.
 type Refusal struct {
 	Reason string `json:"reason"`
 	Detail string `json:"detail"`
@@ -92,7 +92,7 @@ func (s Slot) slot() types.Slot {
 	return types.Slot{Epoch: s.Epoch, Era: s.Era, View: s.View, Lane: s.Lane}
 }
 
-// challenge is what the proof of an ask binds.
+// challenge returns the hash of the request, which its proof signs.
 func (a *Ask) challenge() types.Hash {
 	w := types.Writer{}
 	w.U8('a')
@@ -111,16 +111,17 @@ func (c *Claim) challenge() types.Hash {
 	return types.Keccak(w.Bytes())
 }
 
-// auth is what an operator signs. The prefix keeps a builder's name apart from those of relays and network identities.
+// auth returns the statement that an operator signs. The prefix separates builder URLs from relay URLs and peer IDs, so
+// a signature cannot be reused for those.
 func auth(builder string, e types.Epoch, expiry uint64, challenge types.Hash) types.PeerAuth {
 	return types.PeerAuth{PeerIDHash: types.Keccak([]byte("espresso builder\n"), []byte(builder)), Epoch: e,
 		Expiry: expiry, Challenge: challenge}
 }
 
-// Errors that callers branch on.
+// Callers can test for these errors with errors.Is.
 var (
-	// ErrNoOffer: no builder offers anything that this leader may take.
+	// ErrNoOffer means that there is no offer that the leader can accept.
 	ErrNoOffer = errors.New("no offer")
-	// ErrMismatch: a builder's payload is not what it offered.
-	ErrMismatch = errors.New("the builder's payload is not what it offered")
+	// ErrMismatch means that a builder's payload does not match its offer.
+	ErrMismatch = errors.New("the builder's payload does not match its offer")
 )
