@@ -7,7 +7,6 @@ import (
 	"github.com/espresso-avs/espresso/core/market"
 	"github.com/espresso-avs/espresso/core/tiramisu/payload"
 	"github.com/espresso-avs/espresso/core/types"
-	"github.com/espresso-avs/espresso/internal/backoff"
 )
 
 // Holders is a function that returns the account that bought the right to order a namespace in an auction period

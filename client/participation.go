@@ -39,11 +39,11 @@ func (c *Client) Participation(ctx context.Context, v *Verifier, from, to time.T
 		return nil, err
 	}
 	if end > top { // more blocks could still fall into the interval
-		return nil, fmt.Errorf("no block was produced since %s yet: retry when the chain has advanced",
+		return nil, fmt.Errorf("no block was made since %s yet: retry when the chain has advanced",
 			to.UTC().Format(time.DateTime))
 	}
 	if first >= end {
-		return nil, fmt.Errorf("no block was produced from %s to %s", from.UTC().Format(time.DateTime),
+		return nil, fmt.Errorf("no block was made from %s to %s", from.UTC().Format(time.DateTime),
 			to.UTC().Format(time.DateTime))
 	}
 	p := &Participation{Signed: map[types.Address]uint64{}}

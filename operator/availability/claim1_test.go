@@ -93,7 +93,7 @@ func (c *cluster) claim1(rng *rand.Rand, block int) {
 		c.act(c.fault(rng, c.layers[i].Serve), types.OperatorIndex(i))
 	}
 	document := encodePayload(&Data{Payload: data, Namespaces: b.Namespaces})
-	c.relay.setDefault(c.fault(rng, func(context.Context, []byte) ([]byte, error) { return document, nil }))
+	c.relay.set(c.fault(rng, func(context.Context, []byte) ([]byte, error) { return document, nil }))
 	if rng.IntN(2) == 0 { // the signers of the DA certificate may not have the payload
 		b.DA = &types.AvailabilityCert{Signers: types.NewBitmap(types.OperatorIndex(rng.IntN(len(c.layers))),
 			types.OperatorIndex(rng.IntN(len(c.layers))))}

@@ -45,7 +45,7 @@ func (r *memoryRelay) Get(ctx context.Context, c types.Hash, _ int) ([]byte, err
 	return document, nil
 }
 
-func (r *memoryRelay) setDefault(act func(context.Context, []byte) ([]byte, error)) {
+func (r *memoryRelay) set(act func(context.Context, []byte) ([]byte, error)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.act = act
@@ -98,7 +98,7 @@ func TestRetrievePrefersRelayAndFallsBack(t *testing.T) {
 			"table":   func(_ context.Context, d []byte) ([]byte, error) { d[12] ^= 1; return d, nil },
 			"nothing": func(context.Context, []byte) ([]byte, error) { return nil, nil },
 		} {
-			r.setDefault(act)
+			r.set(act)
 			b, data = next()
 			if took := w.fetch(3, b, data); took != 0 || len(w.asked) == 0 {
 				t.Errorf("a relay %s: %v, operators %v asked", name, took, w.asked)
@@ -113,7 +113,7 @@ func TestRetrievePrefersRelayAndFallsBack(t *testing.T) {
 		if !w.reasons()[report{RelayIndex, WrongData}] || !w.reasons()[report{RelayIndex, Malformed}] {
 			t.Errorf("the relay's lies have no reasons: %v", w.reasons())
 		}
-		r.setDefault(func(ctx context.Context, _ []byte) ([]byte, error) { return hanging(ctx, nil) })
+		r.set(func(ctx context.Context, _ []byte) ([]byte, error) { return hanging(ctx, nil) })
 		b, data = next()
 		if took := w.fetch(3, b, data); took != 250*time.Millisecond {
 			t.Errorf("a hanging relay costs %v, want one hedge", took)
@@ -122,7 +122,7 @@ func TestRetrievePrefersRelayAndFallsBack(t *testing.T) {
 		if took := w.fetch(3, b, data); took != 0 {
 			t.Errorf("a relay that hung just now costs %v", took)
 		}
-		r.setDefault(nil)
+		r.set(nil)
 		time.Sleep(time.Hour)
 		b, data = next()
 		if took := w.fetch(3, b, data); took != 0 || len(w.asked) != 0 {

@@ -18,11 +18,11 @@ import (
 // operators recover the payload from shares.
 func TestRetrieveToleratesAnyThirdOffline(t *testing.T) {
 	weights := []types.Weight{3, 3, 2, 2, 2, 1, 1} // the total is 14, so at most 4 may be offline
-	for setDefault := 1; setDefault < 1<<len(weights); setDefault++ {
+	for subset := 1; subset < 1<<len(weights); subset++ {
 		var gone []types.OperatorIndex
 		stake := types.Weight(0)
 		for i, w := range weights {
-			if setDefault>>i&1 == 1 {
+			if subset>>i&1 == 1 {
 				gone, stake = append(gone, types.OperatorIndex(i)), stake+w
 			}
 		}
@@ -34,10 +34,10 @@ func TestRetrieveToleratesAnyThirdOffline(t *testing.T) {
 			b, d, data := w.propose(gone[0], 10_000)
 			w.accept(b, d)
 			for j, i := range gone {
-				w.act([]behaviour{hanging, crashed}[(setDefault+j)%2], i)
+				w.act([]behaviour{hanging, crashed}[(subset+j)%2], i)
 			}
 			for i, l := range w.layers {
-				if setDefault>>i&1 == 1 {
+				if subset>>i&1 == 1 {
 					continue
 				}
 				got, err := l.Retrieve(t.Context(), b)
