@@ -4,43 +4,47 @@ info:
   version: v0
   license: {name: Apache-2.0, identifier: Apache-2.0}
   description: |
-    The rollup and node API of every operator. Paths, names and encodings are those of Espresso's public API wherever they mean the same.
+    The HTTP API that every operator and full node serves. Paths, names and encodings match Espresso's public API
+    wherever the meaning is the same.
 
-    Hashes are TaggedBase64 (`BLOCK~`, `TX~`, `HASH~` for payload commitments) and may be given as 0x-prefixed hex too; bytes that Espresso writes as base64 are
-    base64, everything of ours alone is 0x-prefixed hex. Numbers are JSON integers up to 2^64-1.
+    Hashes are TaggedBase64 (`BLOCK~`, `TX~`, and `HASH~` for payload commitments), and requests may also use
+    0x-prefixed hex. Bytes are base64 where Espresso's API uses base64, and otherwise usually 0x-prefixed hex. Numbers
+    are JSON integers up to 2^64-1.
 
-    Only decided blocks are served. Nothing needs to be believed: `/v0/checkpoint/{height}` proves a block final with one certificate, and
-    `/v0/availability/block/{height}/namespace/{namespace}` proves a rollup's transactions; `espresso client verify` and the Go package `client` check both against
-    nothing but the stake table.
+    Only finalized (decided) blocks are served, and clients do not need to trust the node. `/v0/checkpoint/{height}`
+    proves that a block is final, and `/v0/availability/block/{height}/namespace/{namespace}` proves a rollup's
+    transactions. `espresso client verify` and the Go package `client` check both proofs against the stake table.
 
-    Streams are newline-delimited JSON (`application/x-ndjson`), or a WebSocket with one message a line when a client asks for one. A height is never skipped; an empty line is a heartbeat; a line with `error` is the last one. To
-    resume, ask again from the height behind the last line.
+    Streams are newline-delimited JSON (`application/x-ndjson`). If the client requests a WebSocket, each line is one
+    message. A stream never skips a height. An empty line is a heartbeat, and a line with `error` ends the stream. To
+    resume, open a new stream at the next height.
 
-    Every request counts against a rate per client (an IPv4 address or an IPv6 /64). Every answer that is not 2xx is an `Error`, except the 503 of
-    the health checks: `/healthcheck` says `Unavailable`, `/healthz` and `/readyz` give reasons, `/eigen/node/health` and its services have no body.
+    Requests are rate limited per client (an IPv4 address or an IPv6 /64). Every response that is not 2xx is an
+    `Error`, or a `V1Error` for the /v1 routes. The health checks are an exception. With status 503, `/healthcheck`
+    returns `Unavailable`, `/healthz` and `/readyz` list reasons, and the `/eigen` health routes have no body.
 servers:
   - url: http://127.0.0.1:8770
-    description: default of `espresso operator` and `espresso devnet`
+    description: The default address of `espresso operator` and `espresso devnet`
 tags:
-  - {name: submit, description: Hand transactions over}
-  - {name: availability, description: Decided blocks}
-  - {name: streams, description: Decided blocks as they come}
-  - {name: finality, description: What can be proven to others}
+  - {name: submit, description: Submit transactions}
+  - {name: availability, description: Read finalized blocks}
+  - {name: streams, description: Stream blocks as they are finalized}
+  - {name: finality, description: Finality proofs and slashing evidence}
   - {name: node, description: Counters and stake tables}
-  - {name: search, description: 'By time, and by how transactions begin'}
-  - {name: status, description: How the node does}
-  - {name: explorer, description: 'What the page at / shows: sums over the latest blocks, for people'}
-  - {name: eigen, description: AVS node specification v0.0.1}
-  - {name: v1, description: 'What clients of Espresso''s own network read; without /v1 the paths are the same'}
+  - {name: search, description: Search by time or by transaction prefix}
+  - {name: status, description: Node status and health checks}
+  - {name: explorer, description: Data for the block explorer at /}
+  - {name: eigen, description: The EigenLayer Node API (AVS node specification v0.0.1)}
+  - {name: v1, description: Routes that are compatible with Espresso's SDKs. They are also served without the /v1 prefix.}
 paths:
   /v0/submit/submit:
     post:
       tags: [submit]
-      summary: Queue a transaction; the answer is its hash, TX~…, not yet its decision
+      summary: 'Submit a transaction and get its hash (TX~…). The transaction is queued, but not final yet.'
       operationId: submit
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/Transaction'}}}}
       responses:
-        '200': {description: queued, content: {application/json: {schema: {$ref: '#/components/schemas/TxHash'}}}}
+        '200': {description: The transaction is queued, content: {application/json: {schema: {$ref: '#/components/schemas/TxHash'}}}}
         '400': {$ref: '#/components/responses/Error'}
         '409': {$ref: '#/components/responses/Error'}
         '413': {$ref: '#/components/responses/Error'}
@@ -50,49 +54,49 @@ paths:
   /v0/availability/header/{height}:
     get:
       tags: [availability]
-      summary: Header of a block
+      summary: Get a header by height
       operationId: availability_header_height
       parameters:
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: of a decided block}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Header'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Header'}}}}
         '400': {$ref: '#/components/responses/Error'}
         '404': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
   /v0/availability/header/hash/{hash}:
     get:
       tags: [availability]
-      summary: Header of the block with this hash
+      summary: Get a header by block hash
       operationId: availability_header_hash_hash
       parameters:
         - {name: hash, in: path, required: true, schema: {$ref: '#/components/schemas/BlockHash'}, description: BLOCK~… or 0x-prefixed hex}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Header'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Header'}}}}
         '400': {$ref: '#/components/responses/Error'}
         '404': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
   /v0/availability/header/{from}/{until}:
     get:
       tags: [availability]
-      summary: Headers of a range, at most small_object_range_limit
+      summary: Get a range of at most small_object_range_limit headers
       operationId: availability_header_from_until
       parameters:
-        - {name: from, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: first height}
-        - {name: until, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: height behind the last}
+        - {name: from, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The first height (inclusive)}
+        - {name: until, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The end of the range (exclusive)}
       responses:
-        '200': {description: found, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Header'}}}}}
+        '200': {description: Success, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Header'}}}}}
         '400': {$ref: '#/components/responses/Error'}
         '404': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
   /v0/availability/block/{height}:
     get:
       tags: [availability]
-      summary: Block with its payload
+      summary: Get a block and its payload by height
       operationId: availability_block_height
       parameters:
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: of a decided block}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Block'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Block'}}}}
         '400': {$ref: '#/components/responses/Error'}
         '404': {$ref: '#/components/responses/Error'}
         '410': {$ref: '#/components/responses/Error'}
@@ -101,12 +105,12 @@ paths:
   /v0/availability/block/hash/{hash}:
     get:
       tags: [availability]
-      summary: Block with this hash
+      summary: Get a block and its payload by block hash
       operationId: availability_block_hash_hash
       parameters:
         - {name: hash, in: path, required: true, schema: {$ref: '#/components/schemas/BlockHash'}, description: BLOCK~… or 0x-prefixed hex}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Block'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Block'}}}}
         '400': {$ref: '#/components/responses/Error'}
         '404': {$ref: '#/components/responses/Error'}
         '410': {$ref: '#/components/responses/Error'}
@@ -115,13 +119,13 @@ paths:
   /v0/availability/block/{from}/{until}:
     get:
       tags: [availability]
-      summary: Blocks of a range, at most large_object_range_limit
+      summary: Get a range of at most large_object_range_limit blocks
       operationId: availability_block_from_until
       parameters:
-        - {name: from, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: first height}
-        - {name: until, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: height behind the last}
+        - {name: from, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The first height (inclusive)}
+        - {name: until, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The end of the range (exclusive)}
       responses:
-        '200': {description: found, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Block'}}}}}
+        '200': {description: Success, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Block'}}}}}
         '400': {$ref: '#/components/responses/Error'}
         '404': {$ref: '#/components/responses/Error'}
         '410': {$ref: '#/components/responses/Error'}
@@ -130,13 +134,13 @@ paths:
   /v0/availability/block/{height}/namespace/{namespace}:
     get:
       tags: [availability]
-      summary: 'A rollup''s transactions in a block, with a proof that stands alone'
+      summary: 'Get a namespace''s transactions in a block, with a self-contained proof'
       operationId: availability_block_height_namespace_namespace
       parameters:
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: of a decided block}
-        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: the rollup's id}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
+        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The rollup's namespace ID}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/NamespaceData'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/NamespaceData'}}}}
         '400': {$ref: '#/components/responses/Error'}
         '404': {$ref: '#/components/responses/Error'}
         '410': {$ref: '#/components/responses/Error'}
@@ -145,14 +149,14 @@ paths:
   /v0/availability/block/{from}/{until}/namespaces/{namespaces}:
     get:
       tags: [availability]
-      summary: 'Namespaces of many blocks with their proofs, for who has verified the blocks. The answer may end early: ask on from behind it'
+      summary: 'Get namespaces of many already verified blocks, with proofs. If the response ends early, continue at the next height.'
       operationId: availability_block_from_until_namespaces_namespaces
       parameters:
-        - {name: from, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: first height}
-        - {name: until, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: 'height behind the last, at most small_object_range_limit further'}
-        - {name: namespaces, in: path, required: true, schema: {type: string}, description: 'at most 256 ids in ascending order, with commas between'}
+        - {name: from, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The first height (inclusive)}
+        - {name: until, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: 'The end of the range (exclusive), at most small_object_range_limit after from'}
+        - {name: namespaces, in: path, required: true, schema: {type: string}, description: 'Up to 256 namespace IDs in ascending order, separated by commas'}
       responses:
-        '200': {description: found, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/BlockParts'}}}}}
+        '200': {description: Success, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/BlockParts'}}}}}
         '400': {$ref: '#/components/responses/Error'}
         '404': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
@@ -160,49 +164,49 @@ paths:
   /v0/availability/leaf/{height}:
     get:
       tags: [availability]
-      summary: Block as consensus has it, in canonical bytes
+      summary: Get a consensus block (leaf) in its canonical encoding
       operationId: availability_leaf_height
       parameters:
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: of a decided block}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Leaf'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Leaf'}}}}
         '400': {$ref: '#/components/responses/Error'}
         '404': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
   /v0/availability/leaf/{from}/{until}:
     get:
       tags: [availability]
-      summary: Blocks of a range as consensus has them, at most small_object_range_limit
+      summary: Get a range of at most small_object_range_limit consensus blocks
       operationId: availability_leaf_from_until
       parameters:
-        - {name: from, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: first height}
-        - {name: until, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: height behind the last}
+        - {name: from, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The first height (inclusive)}
+        - {name: until, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The end of the range (exclusive)}
       responses:
-        '200': {description: found, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Leaf'}}}}}
+        '200': {description: Success, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Leaf'}}}}}
         '400': {$ref: '#/components/responses/Error'}
         '404': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
   /v0/availability/leaf/hash/{hash}:
     get:
       tags: [availability]
-      summary: The same by hash
+      summary: Get a consensus block (leaf) by block hash
       operationId: availability_leaf_hash_hash
       parameters:
         - {name: hash, in: path, required: true, schema: {$ref: '#/components/schemas/BlockHash'}, description: BLOCK~… or 0x-prefixed hex}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Leaf'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Leaf'}}}}
         '400': {$ref: '#/components/responses/Error'}
         '404': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
   /v0/availability/payload/{height}:
     get:
       tags: [availability]
-      summary: Payload of a block
+      summary: Get a payload by height
       operationId: availability_payload_height
       parameters:
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: of a decided block}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/PayloadData'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/PayloadData'}}}}
         '400': {$ref: '#/components/responses/Error'}
         '404': {$ref: '#/components/responses/Error'}
         '410': {$ref: '#/components/responses/Error'}
@@ -211,12 +215,12 @@ paths:
   /v0/availability/payload/block-hash/{hash}:
     get:
       tags: [availability]
-      summary: Payload of the block with this hash
+      summary: Get a payload by block hash
       operationId: availability_payload_block_hash_hash
       parameters:
         - {name: hash, in: path, required: true, schema: {$ref: '#/components/schemas/BlockHash'}, description: BLOCK~… or 0x-prefixed hex}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/PayloadData'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/PayloadData'}}}}
         '400': {$ref: '#/components/responses/Error'}
         '404': {$ref: '#/components/responses/Error'}
         '410': {$ref: '#/components/responses/Error'}
@@ -225,12 +229,12 @@ paths:
   /v0/availability/transaction/hash/{hash}:
     get:
       tags: [availability]
-      summary: Decided transaction, with the proof of its namespace
+      summary: Get a finalized transaction and the proof for its namespace
       operationId: availability_transaction_hash_hash
       parameters:
         - {name: hash, in: path, required: true, schema: {$ref: '#/components/schemas/TxHash'}, description: TX~… or 0x-prefixed hex}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/TransactionData'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/TransactionData'}}}}
         '400': {$ref: '#/components/responses/Error'}
         '404': {$ref: '#/components/responses/Error'}
         '410': {$ref: '#/components/responses/Error'}
@@ -239,12 +243,12 @@ paths:
   /v0/availability/transaction/hash/{hash}/noproof:
     get:
       tags: [availability]
-      summary: Decided transaction
+      summary: Get a finalized transaction without a proof
       operationId: availability_transaction_hash_hash_noproof
       parameters:
         - {name: hash, in: path, required: true, schema: {$ref: '#/components/schemas/TxHash'}, description: TX~… or 0x-prefixed hex}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/TransactionData'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/TransactionData'}}}}
         '400': {$ref: '#/components/responses/Error'}
         '404': {$ref: '#/components/responses/Error'}
         '410': {$ref: '#/components/responses/Error'}
@@ -253,84 +257,84 @@ paths:
   /v0/availability/limits:
     get:
       tags: [availability]
-      summary: What this node allows
+      summary: Get this node's limits
       operationId: availability_limits
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Limits'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Limits'}}}}
         '429': {$ref: '#/components/responses/Error'}
   /v0/availability/stream/headers/{height}:
     get:
       tags: [streams]
-      summary: Headers from a height on, one line each
+      summary: 'Stream headers starting at a height, one per line'
       operationId: availability_stream_headers_height
       parameters:
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: of a decided block}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
       responses:
-        '200': {description: one per line, content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/Header'}}}}
+        '200': {description: One object per line, content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/Header'}}}}
         '400': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
   /v0/availability/stream/blocks/{height}:
     get:
       tags: [streams]
-      summary: Blocks from a height on, one line each
+      summary: 'Stream blocks starting at a height, one per line'
       operationId: availability_stream_blocks_height
       parameters:
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: of a decided block}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
       responses:
-        '200': {description: one per line, content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/Block'}}}}
+        '200': {description: One object per line, content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/Block'}}}}
         '400': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
   /v0/availability/stream/blocks/{height}/namespace/{namespace}:
     get:
       tags: [streams]
-      summary: 'A rollup''s part of every block with its proof, one line per height, empty or not'
+      summary: 'Stream a namespace with proofs, one line per height, even if it has no transactions'
       operationId: availability_stream_blocks_height_namespace_namespace
       parameters:
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: of a decided block}
-        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: the rollup's id}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
+        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The rollup's namespace ID}
       responses:
-        '200': {description: one per line, content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/StreamedNamespace'}}}}
+        '200': {description: One object per line, content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/StreamedNamespace'}}}}
         '400': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
   /v0/availability/stream/transactions/{height}/namespace/{namespace}:
     get:
       tags: [streams]
-      summary: 'A rollup''s transactions, one line each, without proofs'
+      summary: 'Stream a namespace''s transactions without proofs, one per line'
       operationId: availability_stream_transactions_height_namespace_namespace
       parameters:
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: of a decided block}
-        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: the rollup's id}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
+        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The rollup's namespace ID}
       responses:
-        '200': {description: one per line, content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/TransactionData'}}}}
+        '200': {description: One object per line, content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/TransactionData'}}}}
         '400': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
   /v0/checkpoint/latest:
     get:
       tags: [finality]
-      summary: 'Newest block that one certificate proves final: what the aggregator posts to L1'
+      summary: 'Get the latest finality proof, which the aggregator posts to L1'
       operationId: checkpoint_latest
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Finality'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Finality'}}}}
         '404': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
   /v0/checkpoint/resume:
     get:
       tags: [finality]
-      summary: 'What the operators in reach sign so that the light client goes on after every table on L1 has expired: `espresso aggregator resume` posts it'
+      summary: Get the operators' signatures for restarting a light client whose stake tables have all expired. `espresso aggregator resume` posts them.
       operationId: checkpoint_resume
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Resumption'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Resumption'}}}}
         '404': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
   /v0/checkpoint/{height}:
     get:
       tags: [finality]
-      summary: Proof that a block is final
+      summary: Get the finality proof for a block
       operationId: checkpoint_height
       parameters:
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: of a decided block}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Finality'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Finality'}}}}
         '400': {$ref: '#/components/responses/Error'}
         '404': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
@@ -338,143 +342,143 @@ paths:
   /v0/checkpoint/{height}/below/{anchor}:
     get:
       tags: [finality]
-      summary: 'Proof of a block by a later one: what LightClient.verifyBlock on L1 takes'
+      summary: 'Get the proof that a block is an ancestor of a later one, for LightClient.verifyBlock on L1'
       operationId: checkpoint_ancestry
       parameters:
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: of a decided block}
-        - {name: anchor, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: 'of a decided block above it, whose header commits to it'}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
+        - {name: anchor, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a later finalized block}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Ancestry'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Ancestry'}}}}
         '400': {$ref: '#/components/responses/Error'}
         '404': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
   /v0/evidence:
     get:
       tags: [finality]
-      summary: Cases of equivocation that this node knows
+      summary: List the slashing evidence that this node has
       operationId: evidence
       responses:
-        '200': {description: found, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Evidence'}}}}}
+        '200': {description: Success, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Evidence'}}}}}
         '429': {$ref: '#/components/responses/Error'}
   /v0/evidence/stream:
     get:
       tags: [streams]
-      summary: 'Every case that this node knows, then each new one at once; a case comes again when better evidence makes it provable on L1'
+      summary: 'Stream all known slashing evidence, and then new evidence. An offense is sent again if better evidence makes it provable on L1.'
       operationId: evidence_stream
       responses:
-        '200': {description: one per line, content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/Evidence'}}}}
+        '200': {description: One object per line, content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/Evidence'}}}}
         '429': {$ref: '#/components/responses/Error'}
   /v0/node/block-height:
     get:
       tags: [node]
-      summary: 'Number of decided blocks: one more than the latest height'
+      summary: 'Get the number of finalized blocks, which is the latest height plus one'
       operationId: node_block_height
       responses:
-        '200': {description: found, content: {application/json: {schema: {type: integer}}}}
+        '200': {description: Success, content: {application/json: {schema: {type: integer}}}}
         '429': {$ref: '#/components/responses/Error'}
   /v0/node/transactions/count:
     get:
       tags: [node]
-      summary: Decided transactions
+      summary: Get the number of finalized transactions
       operationId: node_transactions_count
       responses:
-        '200': {description: found, content: {application/json: {schema: {type: integer}}}}
+        '200': {description: Success, content: {application/json: {schema: {type: integer}}}}
         '429': {$ref: '#/components/responses/Error'}
   /v0/node/payloads/size:
     get:
       tags: [node]
-      summary: Bytes of all decided payloads
+      summary: 'Get the total size of all finalized payloads, in bytes'
       operationId: node_payloads_size
       responses:
-        '200': {description: found, content: {application/json: {schema: {type: integer}}}}
+        '200': {description: Success, content: {application/json: {schema: {type: integer}}}}
         '429': {$ref: '#/components/responses/Error'}
   /v0/node/stake-table/current:
     get:
       tags: [node]
-      summary: Stake table of the current epoch
+      summary: Get the stake table of the current epoch
       operationId: node_stake_table_current
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/StakeTable'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/StakeTable'}}}}
         '404': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
   /v0/node/stake-table/{epoch}:
     get:
       tags: [node]
-      summary: Stake table of an epoch
+      summary: Get the stake table of an epoch
       operationId: node_stake_table_epoch
       parameters:
-        - {name: epoch, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: a known epoch}
+        - {name: epoch, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: An epoch whose stake table the node has}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/StakeTable'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/StakeTable'}}}}
         '400': {$ref: '#/components/responses/Error'}
         '404': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
   /:
     get:
       tags: [explorer]
-      summary: 'A web page for people; it asks what is below'
+      summary: Get the block explorer's web page
       operationId: page
       responses:
-        '200': {description: found, content: {text/html: {schema: {type: string}}}}
+        '200': {description: Success, content: {text/html: {schema: {type: string}}}}
         '429': {$ref: '#/components/responses/Error'}
   /v0/explorer/live:
     get:
       tags: [explorer]
-      summary: 'The node and its latest blocks, made at most once a second for everybody'
+      summary: Get the node's status and its latest blocks. The result is cached for one second.
       operationId: explorer_live
       parameters:
         - {name: after, in: query, required: false, schema: {$ref: '#/components/schemas/Number'},
-           description: 'latest height that the client has; at most 256 blocks come at once'}
+           description: The latest height that the client has. At most 256 blocks are returned.}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Live'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Live'}}}}
         '400': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
         '503': {$ref: '#/components/responses/Error'}
   /v0/explorer/totals:
     get:
       tags: [explorer]
-      summary: 'Sums over the latest blocks: operators, namespaces, checkpoints on L1'
+      summary: 'Get statistics on operators, namespaces and L1 checkpoints for recent blocks'
       operationId: explorer_totals
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Totals'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Totals'}}}}
         '429': {$ref: '#/components/responses/Error'}
         '503': {$ref: '#/components/responses/Error'}
   /v0/explorer/account:
     get:
       tags: [explorer]
-      summary: 'Delays and rewards of this node''s operator; read from finalized L1 while somebody asks'
+      summary: Get the pending changes and rewards of this node's operator. Requests trigger a refresh from finalized L1.
       operationId: explorer_account
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Account'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Account'}}}}
         '404': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
   /v0/explorer/operator/{operator}:
     get:
       tags: [explorer]
-      summary: 'How often an operator signed and led, by epoch; made at most once a minute for everybody'
+      summary: 'Get how often an operator signed and proposed blocks, by epoch. The result is cached for one minute.'
       operationId: explorer_operator
       parameters:
         - {name: operator, in: path, required: true, schema: {$ref: '#/components/schemas/Address'},
-           description: 'of an operator'}
+           description: The operator's address}
         - {name: last, in: query, required: false, schema: {type: string, enum: [1h, 24h, 168h], default: 24h},
-           description: 'the span; of a long one the node reads stretches of blocks that are evenly spread'}
+           description: 'The period. For a long one, the node samples evenly spaced runs of blocks.'}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Attendance'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Attendance'}}}}
         '400': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
         '503': {$ref: '#/components/responses/Error'}
   /v0/explorer/blocks/{from}/{until}:
     get:
       tags: [explorer]
-      summary: 'Leader, signers and size of the blocks of a range, at most small_object_range_limit'
+      summary: 'Get the proposer, signers and size of at most small_object_range_limit blocks'
       operationId: explorer_blocks
       parameters:
         - {name: from, in: path, required: true, schema: {$ref: '#/components/schemas/Number'},
-           description: 'first height'}
+           description: The first height (inclusive)}
         - {name: until, in: path, required: true, schema: {$ref: '#/components/schemas/Number'},
-           description: 'height behind the last'}
+           description: The end of the range (exclusive)}
       responses:
-        '200': {description: found, content: {application/json: {schema:
+        '200': {description: Success, content: {application/json: {schema:
           {type: array, items: {$ref: '#/components/schemas/BlockSummary'}}}}}
         '400': {$ref: '#/components/responses/Error'}
         '404': {$ref: '#/components/responses/Error'}
@@ -482,13 +486,13 @@ paths:
   /v0/explorer/contents/{height}:
     get:
       tags: [explorer]
-      summary: 'The first namespaces and transactions of a block'
+      summary: List the first namespaces and transactions of a block
       operationId: explorer_contents
       parameters:
         - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'},
-           description: 'of a decided block'}
+           description: The height of a finalized block}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/BlockContents'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/BlockContents'}}}}
         '400': {$ref: '#/components/responses/Error'}
         '404': {$ref: '#/components/responses/Error'}
         '410': {$ref: '#/components/responses/Error'}
@@ -497,13 +501,13 @@ paths:
   /v0/explorer/namespace/{namespace}:
     get:
       tags: [explorer]
-      summary: 'What a rollup did in the latest blocks, with its newest transactions'
+      summary: Get a namespace's recent activity and latest transactions
       operationId: explorer_namespace
       parameters:
         - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'},
-           description: 'of a rollup'}
+           description: The rollup's namespace ID}
       responses:
-        '200': {description: found, content: {application/json: {schema:
+        '200': {description: Success, content: {application/json: {schema:
           {$ref: '#/components/schemas/NamespaceActivity'}}}}
         '400': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
@@ -511,13 +515,13 @@ paths:
   /v0/explorer/transaction/{hash}:
     get:
       tags: [explorer]
-      summary: 'Whether a transaction is decided, waits at this node, or is unknown to it'
+      summary: 'Check whether a transaction is final, pending on this node, or unknown to it'
       operationId: explorer_transaction
       parameters:
         - {name: hash, in: path, required: true, schema: {$ref: '#/components/schemas/TxHash'},
            description: 'TX~… or 0x-prefixed hex'}
       responses:
-        '200': {description: found, content: {application/json: {schema:
+        '200': {description: Success, content: {application/json: {schema:
           {$ref: '#/components/schemas/TransactionState'}}}}
         '400': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
@@ -528,15 +532,15 @@ paths:
       operationId: explorer_transactions
       parameters:
         - {name: before, in: query, required: false, schema: {$ref: '#/components/schemas/Word'},
-           description: 'a height (exclusive), or the next field of the previous response'}
+           description: 'A height (exclusive), or the next field of the previous response'}
         - {name: lowest, in: query, required: false, schema: {$ref: '#/components/schemas/Number'},
-           description: 'the oldest height to read'}
+           description: The oldest height to read}
         - {name: namespace, in: query, required: false, schema: {$ref: '#/components/schemas/Number'},
-           description: 'only read this namespace'}
+           description: Only read this namespace}
         - {name: limit, in: query, required: false, schema: {$ref: '#/components/schemas/Number'},
            description: '1 to 100; the default is 25'}
       responses:
-        '200': {description: found, content: {application/json: {schema:
+        '200': {description: Success, content: {application/json: {schema:
           {$ref: '#/components/schemas/TransactionPage'}}}}
         '400': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
@@ -548,15 +552,15 @@ paths:
       operationId: explorer_rollup_transaction
       parameters:
         - {name: hash, in: path, required: true, schema: {$ref: '#/components/schemas/TxHash'},
-           description: 'the Ethereum hash, as 0x-prefixed hex'}
+           description: 'The Ethereum hash, as 0x-prefixed hex'}
         - {name: before, in: query, required: false, schema: {$ref: '#/components/schemas/Word'},
-           description: 'a height (exclusive), or the next field of the previous response'}
+           description: 'A height (exclusive), or the next field of the previous response'}
         - {name: lowest, in: query, required: false, schema: {$ref: '#/components/schemas/Number'},
-           description: 'the oldest height to read'}
+           description: The oldest height to read}
         - {name: namespace, in: query, required: false, schema: {$ref: '#/components/schemas/Number'},
-           description: 'only read this namespace'}
+           description: Only read this namespace}
       responses:
-        '200': {description: found, content: {application/json: {schema:
+        '200': {description: Success, content: {application/json: {schema:
           {$ref: '#/components/schemas/RollupSearch'}}}}
         '400': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
@@ -568,11 +572,11 @@ paths:
       operationId: explorer_batch
       parameters:
         - {name: hash, in: path, required: true, schema: {$ref: '#/components/schemas/TxHash'},
-           description: 'the hash of the sequencer transaction'}
+           description: The hash of the sequencer transaction}
         - {name: from, in: query, required: false, schema: {$ref: '#/components/schemas/Number'},
-           description: 'the index of the first entry to decode'}
+           description: The index of the first entry to decode}
       responses:
-        '200': {description: found, content: {application/json: {schema:
+        '200': {description: Success, content: {application/json: {schema:
           {$ref: '#/components/schemas/RollupBatch'}}}}
         '400': {$ref: '#/components/responses/Error'}
         '404': {$ref: '#/components/responses/Error'}
@@ -588,7 +592,7 @@ paths:
         - {name: last, in: query, required: false, schema: {$ref: '#/components/schemas/Word'},
            description: '1h, 24h (the default) or 168h'}
       responses:
-        '200': {description: found, content: {application/json: {schema:
+        '200': {description: Success, content: {application/json: {schema:
           {type: array, items: {$ref: '#/components/schemas/HistoryInterval'}}}}}
         '400': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
@@ -596,41 +600,41 @@ paths:
   /v0/explorer/evidence:
     get:
       tags: [explorer]
-      summary: 'The latest 100 cases of equivocation with their time, newest first'
+      summary: 'List the latest 100 slashable offenses with their times, newest first'
       operationId: explorer_evidence
       responses:
-        '200': {description: found, content: {application/json: {schema:
+        '200': {description: Success, content: {application/json: {schema:
           {type: array, items: {$ref: '#/components/schemas/EvidenceSummary'}}}}}
         '429': {$ref: '#/components/responses/Error'}
   /v0/search/headers:
     get:
       tags: [search]
-      summary: 'Headers of a span of time, in pages'
+      summary: 'List the headers in a time range, in pages'
       operationId: search_headers
       parameters:
-        - {name: since, in: query, required: false, schema: {$ref: '#/components/schemas/Number'}, description: 'unix milliseconds; from the first block on without it'}
-        - {name: before, in: query, required: false, schema: {$ref: '#/components/schemas/Number'}, description: 'unix milliseconds; up to the latest block without it'}
-        - {name: after, in: query, required: false, schema: {$ref: '#/components/schemas/Word'}, description: 'next of the page before'}
-        - {name: limit, in: query, required: false, schema: {$ref: '#/components/schemas/Number'}, description: 'of a page, at most small_object_range_limit, which it is without'}
+        - {name: since, in: query, required: false, schema: {$ref: '#/components/schemas/Number'}, description: Start time in Unix milliseconds. The default is the first block.}
+        - {name: before, in: query, required: false, schema: {$ref: '#/components/schemas/Number'}, description: End time in Unix milliseconds. The default includes the latest block.}
+        - {name: after, in: query, required: false, schema: {$ref: '#/components/schemas/Word'}, description: The next field of the previous page}
+        - {name: limit, in: query, required: false, schema: {$ref: '#/components/schemas/Number'}, description: The page size. The default and the maximum is small_object_range_limit.}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/FoundHeaders'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/FoundHeaders'}}}}
         '400': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
   /v0/search/transactions/{namespace}:
     get:
       tags: [search]
-      summary: 'A rollup''s transactions by how they begin and when they were decided, in pages'
-      description: 'Answered by nodes over PostgreSQL (docs/rollups.md); others say 501. A rollup that puts senders first finds them.'
+      summary: 'Search a namespace''s transactions by prefix and time, in pages'
+      description: 'Only full nodes that use PostgreSQL support this (docs/clients.md). Other nodes return 501. If a rollup starts each transaction with its sender, this searches by sender.'
       operationId: search_transactions
       parameters:
-        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: the rollup's id}
-        - {name: sender, in: query, required: false, schema: {$ref: '#/components/schemas/Hex'}, description: 'their first bytes, at most 32'}
-        - {name: since, in: query, required: false, schema: {$ref: '#/components/schemas/Number'}, description: 'unix milliseconds'}
-        - {name: before, in: query, required: false, schema: {$ref: '#/components/schemas/Number'}, description: 'unix milliseconds'}
-        - {name: after, in: query, required: false, schema: {$ref: '#/components/schemas/Word'}, description: 'next of the page before'}
-        - {name: limit, in: query, required: false, schema: {$ref: '#/components/schemas/Number'}, description: 'of a page, at most small_object_range_limit, which it is without'}
+        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The rollup's namespace ID}
+        - {name: sender, in: query, required: false, schema: {$ref: '#/components/schemas/Hex'}, description: 'The leading bytes of the transactions, at most 32'}
+        - {name: since, in: query, required: false, schema: {$ref: '#/components/schemas/Number'}, description: Unix milliseconds}
+        - {name: before, in: query, required: false, schema: {$ref: '#/components/schemas/Number'}, description: Unix milliseconds}
+        - {name: after, in: query, required: false, schema: {$ref: '#/components/schemas/Word'}, description: The next field of the previous page}
+        - {name: limit, in: query, required: false, schema: {$ref: '#/components/schemas/Number'}, description: The page size. The default and the maximum is small_object_range_limit.}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/FoundTransactions'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/FoundTransactions'}}}}
         '400': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
         '501': {$ref: '#/components/responses/Error'}
@@ -638,138 +642,138 @@ paths:
   /v0/status:
     get:
       tags: [status]
-      summary: 'The node''s view of itself'
+      summary: Get the node's status
       operationId: status
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Status'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Status'}}}}
         '429': {$ref: '#/components/responses/Error'}
   /v0/status/block-height:
     get:
       tags: [status]
-      summary: Height of the latest decided block
+      summary: Get the height of the latest finalized block
       operationId: status_block_height
       responses:
-        '200': {description: found, content: {application/json: {schema: {type: integer}}}}
+        '200': {description: Success, content: {application/json: {schema: {type: integer}}}}
         '429': {$ref: '#/components/responses/Error'}
   /v0/status/success-rate:
     get:
       tags: [status]
-      summary: Decided blocks per view since the node started
+      summary: Get the ratio of finalized blocks to views since the node started
       operationId: status_success_rate
       responses:
-        '200': {description: found, content: {application/json: {schema: {type: number}}}}
+        '200': {description: Success, content: {application/json: {schema: {type: number}}}}
         '429': {$ref: '#/components/responses/Error'}
   /v0/status/time-since-last-decide:
     get:
       tags: [status]
-      summary: Whole seconds since the latest decision
+      summary: Get the number of whole seconds since the last block was finalized
       operationId: status_time_since_last_decide
       responses:
-        '200': {description: found, content: {application/json: {schema: {type: integer}}}}
+        '200': {description: Success, content: {application/json: {schema: {type: integer}}}}
         '429': {$ref: '#/components/responses/Error'}
   /v0/status/metrics:
     get:
       tags: [status]
-      summary: Prometheus metrics
+      summary: Get Prometheus metrics
       operationId: status_metrics
       responses:
-        '200': {description: in the text exposition format, content: {text/plain: {schema: {type: string}}}}
+        '200': {description: Metrics in the text exposition format, content: {text/plain: {schema: {type: string}}}}
         '429': {$ref: '#/components/responses/Error'}
   /healthcheck:
     get:
       tags: [status]
-      summary: Whether the node serves
+      summary: 'Check the node''s health, in Espresso''s format'
       operationId: healthcheck
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Health'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Health'}}}}
         '429': {$ref: '#/components/responses/Error'}
-        '503': {description: unhealthy, content: {application/json: {schema: {$ref: '#/components/schemas/Health'}}}}
+        '503': {description: The node is unhealthy, content: {application/json: {schema: {$ref: '#/components/schemas/Health'}}}}
   /v0/healthcheck:
     get:
       tags: [status]
-      summary: Whether the node serves
+      summary: 'Check the node''s health, in Espresso''s format'
       operationId: healthcheck_v0
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Health'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Health'}}}}
         '429': {$ref: '#/components/responses/Error'}
-        '503': {description: unhealthy, content: {application/json: {schema: {$ref: '#/components/schemas/Health'}}}}
+        '503': {description: The node is unhealthy, content: {application/json: {schema: {$ref: '#/components/schemas/Health'}}}}
   /healthz:
     get:
       tags: [status]
-      summary: Whether the node does all that an operator should
-      description: 'For alerts. A restart mends none of the reasons, so it is no liveness probe.'
+      summary: Check that all of the node's services are up
+      description: 'Use this for alerts. Do not use it as a liveness probe, because a restart does not fix any of the reported problems.'
       operationId: healthz
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Checks'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Checks'}}}}
         '429': {$ref: '#/components/responses/Error'}
-        '503': {description: not so, content: {application/json: {schema: {$ref: '#/components/schemas/Checks'}}}}
+        '503': {description: 'The check failed, and the body lists the reasons', content: {application/json: {schema: {$ref: '#/components/schemas/Checks'}}}}
   /readyz:
     get:
       tags: [status]
-      summary: Whether the node can serve rollups
-      description: 'For load balancers: whether it is connected, reads Ethereum and supports the protocol that the chain currently runs.'
+      summary: Check that the node can serve rollups
+      description: 'Use this for load balancers. It checks that the node is connected, can read Ethereum, and supports the chain''s current protocol version.'
       operationId: readyz
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Checks'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Checks'}}}}
         '429': {$ref: '#/components/responses/Error'}
-        '503': {description: not so, content: {application/json: {schema: {$ref: '#/components/schemas/Checks'}}}}
+        '503': {description: 'The check failed, and the body lists the reasons', content: {application/json: {schema: {$ref: '#/components/schemas/Checks'}}}}
   /eigen/node:
     get:
       tags: [eigen]
-      summary: 'Eigen node API: who answers'
+      summary: Get the node's name and version
       operationId: eigen_node
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/EigenNode'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/EigenNode'}}}}
         '429': {$ref: '#/components/responses/Error'}
   /eigen/node/health:
     get:
       tags: [eigen]
-      summary: 'Eigen node API: health by status alone'
+      summary: Get the node's health as an HTTP status
       operationId: eigen_node_health
       responses:
-        '200': {description: healthy or up}
-        '206': {description: partially healthy or initializing}
-        '503': {description: unhealthy or down}
+        '200': {description: Healthy or up}
+        '206': {description: Partially healthy or initializing}
+        '503': {description: Unhealthy or down}
         '429': {$ref: '#/components/responses/Error'}
   /eigen/node/services:
     get:
       tags: [eigen]
-      summary: 'Eigen node API: services'
+      summary: List the node's services
       operationId: eigen_node_services
       responses:
-        '200': {description: found, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/EigenService'}}}}}
+        '200': {description: Success, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/EigenService'}}}}}
         '429': {$ref: '#/components/responses/Error'}
   /eigen/node/services/{id}/health:
     get:
       tags: [eigen]
-      summary: 'Eigen node API: health of a service by status alone'
+      summary: Get a service's health as an HTTP status
       operationId: eigen_node_services_id_health
       parameters:
-        - {name: id, in: path, required: true, schema: {$ref: '#/components/schemas/Word'}, description: of /eigen/node/services}
+        - {name: id, in: path, required: true, schema: {$ref: '#/components/schemas/Word'}, description: A service ID from /eigen/node/services}
       responses:
-        '200': {description: healthy or up}
-        '206': {description: partially healthy or initializing}
-        '503': {description: unhealthy or down}
+        '200': {description: Healthy or up}
+        '206': {description: Partially healthy or initializing}
+        '503': {description: Unhealthy or down}
         '400': {$ref: '#/components/responses/Error'}
         '404': {$ref: '#/components/responses/Error'}
         '429': {$ref: '#/components/responses/Error'}
   /v1/healthcheck:
     get:
       tags: [status]
-      summary: Whether the node serves
+      summary: 'Check the node''s health, in Espresso''s format'
       operationId: healthcheck_v1
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Health'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Health'}}}}
         '429': {$ref: '#/components/responses/Error'}
-        '503': {description: unhealthy, content: {application/json: {schema: {$ref: '#/components/schemas/Health'}}}}
+        '503': {description: The node is unhealthy, content: {application/json: {schema: {$ref: '#/components/schemas/Health'}}}}
   /v1/submit/submit:
     post:
       tags: [v1]
-      summary: Queue a transaction; one that is here already answers the same
+      summary: Submit a transaction. A duplicate is not an error.
       operationId: v1_submit
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/Transaction'}}}}
       responses:
-        '200': {description: 'queued, waiting or decided', content: {application/json: {schema: {$ref: '#/components/schemas/TxHash'}}}}
+        '200': {description: 'The transaction is queued, or was already pending or final', content: {application/json: {schema: {$ref: '#/components/schemas/TxHash'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '413': {$ref: '#/components/responses/V1Error'}
         '415': {$ref: '#/components/responses/V1Error'}
@@ -778,81 +782,81 @@ paths:
   /v1/status/block-height:
     get:
       tags: [v1]
-      summary: 'Number of blocks, as on Espresso: one more than the height of the latest'
+      summary: 'Get the number of blocks, which is the latest height plus one, as in Espresso''s API'
       operationId: v1_status_block_height
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/node/block-height:
     get:
       tags: [v1]
-      summary: How many blocks there are
+      summary: Get the number of blocks
       operationId: v1_node_block_height
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/node/transactions/count:
     get:
       tags: [v1]
-      summary: Transactions since genesis
+      summary: Get the number of transactions since genesis
       operationId: v1_node_transactions_count
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/availability/limits:
     get:
       tags: [v1]
-      summary: Longest ranges
+      summary: Get the maximum lengths of ranges
       operationId: v1_availability_limits
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1Limits'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1Limits'}}}}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/availability/header/{height}:
     get:
       tags: [v1]
-      summary: Header of a block
+      summary: Get a header by height
       operationId: v1_availability_header_height
       parameters:
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: of a decided block}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1Header'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1Header'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/availability/header/hash/{hash}:
     get:
       tags: [v1]
-      summary: Header of the block with this hash
+      summary: Get a header by block hash
       operationId: v1_availability_header_hash_hash
       parameters:
         - {name: hash, in: path, required: true, schema: {$ref: '#/components/schemas/BlockHash'}, description: BLOCK~… or 0x-prefixed hex}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1Header'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1Header'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/availability/header/{from}/{until}:
     get:
       tags: [v1]
-      summary: Headers of a range, at most small_object_range_limit
+      summary: Get a range of at most small_object_range_limit headers
       operationId: v1_availability_header_from_until
       parameters:
-        - {name: from, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: first height}
-        - {name: until, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: height behind the last}
+        - {name: from, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The first height (inclusive)}
+        - {name: until, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The end of the range (exclusive)}
       responses:
-        '200': {description: found, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/V1Header'}}}}}
+        '200': {description: Success, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/V1Header'}}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/availability/block/{height}:
     get:
       tags: [v1]
-      summary: Block with its payload
+      summary: Get a block and its payload by height
       operationId: v1_availability_block_height
       parameters:
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: of a decided block}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1Block'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1Block'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
@@ -861,12 +865,12 @@ paths:
   /v1/availability/payload/{height}:
     get:
       tags: [v1]
-      summary: Payload of a block
+      summary: Get a payload by height
       operationId: v1_availability_payload_height
       parameters:
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: of a decided block}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1PayloadData'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1PayloadData'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
@@ -875,38 +879,38 @@ paths:
   /v1/availability/vid/common/{height}:
     get:
       tags: [v1]
-      summary: What all proofs of a payload share
+      summary: 'Get the VID common data, which all proofs for a payload share'
       operationId: v1_availability_vid_common_height
       parameters:
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: of a decided block}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1VidCommon'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1VidCommon'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/block-state/{root}/{height}:
     get:
       tags: [v1]
-      summary: Path from a block to the block_merkle_tree_root of a later one
+      summary: Get the Merkle path from a block to the block_merkle_tree_root of a later block
       operationId: v1_block_state_root_height
       parameters:
-        - {name: root, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: height of the later block}
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: of a decided block}
+        - {name: root, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of the later block}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1BlockProof'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1BlockProof'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/availability/block/{height}/namespace/{namespace}:
     get:
       tags: [v1]
-      summary: Transactions of a rollup in a block
+      summary: Get a namespace's transactions in a block
       operationId: v1_availability_block_height_namespace_namespace
       parameters:
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: of a decided block}
-        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: of the rollup}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
+        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The rollup's namespace ID}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1Namespace'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1Namespace'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
@@ -915,14 +919,14 @@ paths:
   /v1/availability/block/{from}/{until}/namespace/{namespace}:
     get:
       tags: [v1]
-      summary: The same for every height of a range, at most large_object_range_limit
+      summary: Get a namespace's transactions for a range of at most large_object_range_limit blocks
       operationId: v1_availability_block_from_until_namespace_namespace
       parameters:
-        - {name: from, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: first height}
-        - {name: until, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: height behind the last}
-        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: of the rollup}
+        - {name: from, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The first height (inclusive)}
+        - {name: until, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The end of the range (exclusive)}
+        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The rollup's namespace ID}
       responses:
-        '200': {description: found, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/V1Namespace'}}}}}
+        '200': {description: Success, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/V1Namespace'}}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
@@ -931,13 +935,13 @@ paths:
   /v1/availability/transaction/{height}/{index}:
     get:
       tags: [v1]
-      summary: Transaction at an index of a block
+      summary: Get a transaction by height and index
       operationId: v1_availability_transaction_height_index
       parameters:
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: of a decided block}
-        - {name: index, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: in the block}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
+        - {name: index, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The transaction's index in the block}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1Transaction'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1Transaction'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
@@ -946,12 +950,12 @@ paths:
   /v1/availability/transaction/hash/{hash}:
     get:
       tags: [v1]
-      summary: Transaction with this hash
+      summary: Get a transaction by hash
       operationId: v1_availability_transaction_hash_hash
       parameters:
         - {name: hash, in: path, required: true, schema: {$ref: '#/components/schemas/TxHash'}, description: TX~… or 0x-prefixed hex}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1Transaction'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1Transaction'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
@@ -960,12 +964,12 @@ paths:
   /v1/explorer/transaction/hash/{hash}:
     get:
       tags: [v1]
-      summary: The same for people
+      summary: Get a transaction's explorer details by hash
       operationId: v1_explorer_transaction_hash_hash
       parameters:
         - {name: hash, in: path, required: true, schema: {$ref: '#/components/schemas/TxHash'}, description: TX~… or 0x-prefixed hex}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1ExplorerTransaction'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1ExplorerTransaction'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
@@ -974,115 +978,115 @@ paths:
   /v1/availability/stream/headers/{height}:
     get:
       tags: [v1]
-      summary: Headers from a height on
+      summary: Stream headers starting at a height
       operationId: v1_availability_stream_headers_height
       parameters:
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: where to begin}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The first height to send}
       responses:
-        '200': {description: one per message or line, content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/V1Header'}}}}
+        '200': {description: One object per message or line, content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/V1Header'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/availability/stream/blocks/{height}:
     get:
       tags: [v1]
-      summary: Blocks from a height on
+      summary: Stream blocks starting at a height
       operationId: v1_availability_stream_blocks_height
       parameters:
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: where to begin}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The first height to send}
       responses:
-        '200': {description: one per message or line, content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/V1Block'}}}}
+        '200': {description: One object per message or line, content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/V1Block'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/availability/stream/payloads/{height}:
     get:
       tags: [v1]
-      summary: Payloads from a height on
+      summary: Stream payloads starting at a height
       operationId: v1_availability_stream_payloads_height
       parameters:
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: where to begin}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The first height to send}
       responses:
-        '200': {description: one per message or line, content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/V1PayloadData'}}}}
+        '200': {description: One object per message or line, content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/V1PayloadData'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/availability/stream/transactions/{height}:
     get:
       tags: [v1]
-      summary: Transactions from a height on
+      summary: Stream transactions starting at a height
       operationId: v1_availability_stream_transactions_height
       parameters:
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: where to begin}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The first height to send}
       responses:
-        '200': {description: one per message or line, content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/V1Transaction'}}}}
+        '200': {description: One object per message or line, content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/V1Transaction'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/availability/stream/transactions/{height}/namespace/{namespace}:
     get:
       tags: [v1]
-      summary: Transactions of a rollup from a height on
+      summary: Stream a namespace's transactions starting at a height
       operationId: v1_availability_stream_transactions_height_namespace_namespace
       parameters:
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: where to begin}
-        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: of the rollup}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The first height to send}
+        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The rollup's namespace ID}
       responses:
-        '200': {description: one per message or line, content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/V1Transaction'}}}}
+        '200': {description: One object per message or line, content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/V1Transaction'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/node/limits:
     get:
       tags: [v1]
-      summary: Longest window
+      summary: Get the maximum number of headers in a window
       operationId: v1_node_limits
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1WindowLimit'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1WindowLimit'}}}}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/node/header/window/{start}/{end}:
     get:
       tags: [v1]
-      summary: Headers with a timestamp from start to before end
+      summary: Get the headers with a timestamp from start (inclusive) to end (exclusive)
       operationId: v1_node_header_window_start_end
       parameters:
-        - {name: start, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: unix seconds}
-        - {name: end, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: unix seconds}
+        - {name: start, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: Unix seconds}
+        - {name: end, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: Unix seconds}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1Window'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1Window'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/node/header/window/from/{height}/{end}:
     get:
       tags: [v1]
-      summary: The same from a block on
+      summary: Get the headers from a height until a time
       operationId: v1_node_header_window_from_height_end
       parameters:
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: of a decided block}
-        - {name: end, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: unix seconds}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
+        - {name: end, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: Unix seconds}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1Window'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1Window'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/node/header/window/from/hash/{hash}/{end}:
     get:
       tags: [v1]
-      summary: The same from the block with this hash on
+      summary: Get the headers from the block with this hash until a time
       operationId: v1_node_header_window_from_hash_hash_end
       parameters:
         - {name: hash, in: path, required: true, schema: {$ref: '#/components/schemas/BlockHash'}, description: BLOCK~… or 0x-prefixed hex}
-        - {name: end, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: unix seconds}
+        - {name: end, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: Unix seconds}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1Window'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1Window'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/availability/block/hash/{hash}:
     get:
       tags: [v1]
-      summary: Block with this hash
+      summary: Get a block and its payload by block hash
       operationId: v1_availability_block_hash_hash
       parameters:
         - {name: hash, in: path, required: true, schema: {$ref: '#/components/schemas/BlockHash'}, description: BLOCK~… or 0x-prefixed hex}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1Block'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1Block'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
@@ -1091,12 +1095,12 @@ paths:
   /v1/availability/payload/block-hash/{hash}:
     get:
       tags: [v1]
-      summary: Payload of the block with this hash
+      summary: Get a payload by block hash
       operationId: v1_availability_payload_block_hash_hash
       parameters:
         - {name: hash, in: path, required: true, schema: {$ref: '#/components/schemas/BlockHash'}, description: BLOCK~… or 0x-prefixed hex}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1PayloadData'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1PayloadData'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
@@ -1105,87 +1109,87 @@ paths:
   /v1/availability/vid/common/hash/{hash}:
     get:
       tags: [v1]
-      summary: The same by the hash of the block
+      summary: Get the VID common data by block hash
       operationId: v1_availability_vid_common_hash_hash
       parameters:
         - {name: hash, in: path, required: true, schema: {$ref: '#/components/schemas/BlockHash'}, description: BLOCK~… or 0x-prefixed hex}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1VidCommon'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1VidCommon'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/explorer/blocks/latest/{limit}:
     get:
       tags: [v1]
-      summary: The latest blocks in short, newest first
+      summary: 'List summaries of the latest blocks, newest first'
       operationId: v1_explorer_blocks_latest_limit
       parameters:
-        - {name: limit, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: 'blocks, at most small_object_range_limit'}
+        - {name: limit, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: 'The number of blocks, at most small_object_range_limit'}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1Summaries'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1Summaries'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/explorer/blocks/{from}/{limit}:
     get:
       tags: [v1]
-      summary: Blocks in short from a height down
+      summary: 'List block summaries in descending order, starting at a height'
       operationId: v1_explorer_blocks_from_limit
       parameters:
-        - {name: from, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: height of the first}
-        - {name: limit, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: 'blocks, at most small_object_range_limit'}
+        - {name: from, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of the first block to return}
+        - {name: limit, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: 'The number of blocks, at most small_object_range_limit'}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1Summaries'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1Summaries'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/availability/leaf/{height}:
     get:
       tags: [v1]
-      summary: Block as consensus has it
+      summary: Get a consensus block (leaf) by height
       operationId: v1_availability_leaf_height
       parameters:
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: of a decided block}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1LeafData'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1LeafData'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/availability/leaf/hash/{hash}:
     get:
       tags: [v1]
-      summary: The same by hash
+      summary: Get a consensus block (leaf) by block hash
       operationId: v1_availability_leaf_hash_hash
       parameters:
         - {name: hash, in: path, required: true, schema: {$ref: '#/components/schemas/BlockHash'}, description: BLOCK~… or 0x-prefixed hex}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1LeafData'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1LeafData'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/availability/leaf/{from}/{until}:
     get:
       tags: [v1]
-      summary: Those of a range
+      summary: Get a range of consensus blocks
       operationId: v1_availability_leaf_from_until
       parameters:
-        - {name: from, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: first height}
-        - {name: until, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: height behind the last}
+        - {name: from, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The first height (inclusive)}
+        - {name: until, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The end of the range (exclusive)}
       responses:
-        '200': {description: found, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/V1LeafData'}}}}}
+        '200': {description: Success, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/V1LeafData'}}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/availability/block/{from}/{until}:
     get:
       tags: [v1]
-      summary: Blocks of a range
+      summary: Get a range of blocks
       operationId: v1_availability_block_from_until
       parameters:
-        - {name: from, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: first height}
-        - {name: until, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: height behind the last}
+        - {name: from, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The first height (inclusive)}
+        - {name: until, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The end of the range (exclusive)}
       responses:
-        '200': {description: found, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/V1Block'}}}}}
+        '200': {description: Success, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/V1Block'}}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
@@ -1194,25 +1198,25 @@ paths:
   /v1/availability/block/summary/{height}:
     get:
       tags: [v1]
-      summary: 'A block without its payload, with what each rollup has in it'
+      summary: Get a block summary with its header and per-namespace totals
       operationId: v1_availability_block_summary_height
       parameters:
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: of a decided block}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1Summary'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1Summary'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/availability/payload/{from}/{until}:
     get:
       tags: [v1]
-      summary: Payloads of a range
+      summary: Get a range of payloads
       operationId: v1_availability_payload_from_until
       parameters:
-        - {name: from, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: first height}
-        - {name: until, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: height behind the last}
+        - {name: from, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The first height (inclusive)}
+        - {name: until, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The end of the range (exclusive)}
       responses:
-        '200': {description: found, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/V1PayloadData'}}}}}
+        '200': {description: Success, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/V1PayloadData'}}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
@@ -1221,26 +1225,26 @@ paths:
   /v1/availability/vid/common/{from}/{until}:
     get:
       tags: [v1]
-      summary: What all proofs of a payload share, in a range
+      summary: Get the VID common data for a range of blocks
       operationId: v1_availability_vid_common_from_until
       parameters:
-        - {name: from, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: first height}
-        - {name: until, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: height behind the last}
+        - {name: from, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The first height (inclusive)}
+        - {name: until, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The end of the range (exclusive)}
       responses:
-        '200': {description: found, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/V1VidCommon'}}}}}
+        '200': {description: Success, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/V1VidCommon'}}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/availability/block/hash/{hash}/namespace/{namespace}:
     get:
       tags: [v1]
-      summary: A rollup's part of the block with this hash
+      summary: Get a namespace's transactions by block hash
       operationId: v1_availability_block_hash_hash_namespace_namespace
       parameters:
         - {name: hash, in: path, required: true, schema: {$ref: '#/components/schemas/BlockHash'}, description: BLOCK~… or 0x-prefixed hex}
-        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: "the rollup's id"}
+        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The rollup's namespace ID}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1Namespace'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1Namespace'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
@@ -1249,13 +1253,13 @@ paths:
   /v1/availability/transaction/{height}/{index}/proof:
     get:
       tags: [v1]
-      summary: The same as without /proof
+      summary: 'Get a transaction with its proof, as without the /proof suffix'
       operationId: v1_availability_transaction_height_index_proof
       parameters:
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: of a decided block}
-        - {name: index, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: in the block}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
+        - {name: index, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The transaction's index in the block}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1Transaction'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1Transaction'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
@@ -1264,13 +1268,13 @@ paths:
   /v1/availability/transaction/{height}/{index}/noproof:
     get:
       tags: [v1]
-      summary: A transaction without its proof
+      summary: Get a transaction without its proof
       operationId: v1_availability_transaction_height_index_noproof
       parameters:
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: of a decided block}
-        - {name: index, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: in the block}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
+        - {name: index, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The transaction's index in the block}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1PlainTransaction'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1PlainTransaction'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
@@ -1279,12 +1283,12 @@ paths:
   /v1/availability/transaction/hash/{hash}/proof:
     get:
       tags: [v1]
-      summary: The same as without /proof
+      summary: 'Get a transaction with its proof, as without the /proof suffix'
       operationId: v1_availability_transaction_hash_hash_proof
       parameters:
         - {name: hash, in: path, required: true, schema: {$ref: '#/components/schemas/TxHash'}, description: TX~… or 0x-prefixed hex}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1Transaction'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1Transaction'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
@@ -1293,12 +1297,12 @@ paths:
   /v1/availability/transaction/hash/{hash}/noproof:
     get:
       tags: [v1]
-      summary: A transaction without its proof
+      summary: Get a transaction without its proof
       operationId: v1_availability_transaction_hash_hash_noproof
       parameters:
         - {name: hash, in: path, required: true, schema: {$ref: '#/components/schemas/TxHash'}, description: TX~… or 0x-prefixed hex}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1PlainTransaction'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1PlainTransaction'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
@@ -1307,45 +1311,45 @@ paths:
   /v1/availability/stream/leaves/{height}:
     get:
       tags: [v1]
-      summary: Blocks as consensus has them, from a height on
+      summary: Stream consensus blocks starting at a height
       operationId: v1_availability_stream_leaves_height
       parameters:
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: where to begin}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The first height to send}
       responses:
-        '200': {description: one per message or line, content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/V1LeafData'}}}}
+        '200': {description: One object per message or line, content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/V1LeafData'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/availability/stream/vid/common/{height}:
     get:
       tags: [v1]
-      summary: What all proofs of a payload share, from a height on
+      summary: Stream VID common data starting at a height
       operationId: v1_availability_stream_vid_common_height
       parameters:
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: where to begin}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The first height to send}
       responses:
-        '200': {description: one per message or line, content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/V1VidCommon'}}}}
+        '200': {description: One object per message or line, content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/V1VidCommon'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/availability/stream/blocks/{height}/namespace/{namespace}:
     get:
       tags: [v1]
-      summary: A rollup's part of every block from a height on
+      summary: 'Stream a namespace''s data for every block, starting at a height'
       operationId: v1_availability_stream_blocks_height_namespace_namespace
       parameters:
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: where to begin}
-        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: "the rollup's id"}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The first height to send}
+        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The rollup's namespace ID}
       responses:
-        '200': {description: one per message or line, content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/V1Namespace'}}}}
+        '200': {description: One object per message or line, content: {application/x-ndjson: {schema: {$ref: '#/components/schemas/V1Namespace'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/txn_submit/submit:
     post:
       tags: [v1]
-      summary: Queue a transaction, as with a builder
+      summary: 'Submit a transaction, as to an Espresso builder'
       operationId: v1_txn_submit_submit
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/Transaction'}}}}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/TxHash'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/TxHash'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '413': {$ref: '#/components/responses/V1Error'}
         '415': {$ref: '#/components/responses/V1Error'}
@@ -1354,11 +1358,11 @@ paths:
   /v1/txn_submit/batch:
     post:
       tags: [v1]
-      summary: Queue a list in its order
+      summary: Submit a list of transactions in order
       operationId: v1_txn_submit_batch
       requestBody: {required: true, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Transaction'}}}}}
       responses:
-        '200': {description: found, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/TxHash'}}}}}
+        '200': {description: Success, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/TxHash'}}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '413': {$ref: '#/components/responses/V1Error'}
         '415': {$ref: '#/components/responses/V1Error'}
@@ -1367,161 +1371,161 @@ paths:
   /v1/txn_submit/status/{hash}:
     get:
       tags: [v1]
-      summary: What became of a transaction
+      summary: Get the state of a submitted transaction
       operationId: v1_txn_submit_status_hash
       parameters:
         - {name: hash, in: path, required: true, schema: {$ref: '#/components/schemas/TxHash'}, description: TX~… or 0x-prefixed hex}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1Submitted'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1Submitted'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/block-state/block-height:
     get:
       tags: [v1]
-      summary: Height of the latest block
+      summary: Get the height of the latest block
       operationId: v1_block_state_block_height
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/node/transactions/count/{to}:
     get:
       tags: [v1]
-      summary: Transactions of a range, of at most small_object_range_limit blocks
+      summary: Count the transactions in a range of at most small_object_range_limit blocks
       operationId: v1_node_transactions_count_to
       parameters:
-        - {name: to, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: "last height, included"}
+        - {name: to, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The last height (inclusive)}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/node/transactions/count/{from}/{to}:
     get:
       tags: [v1]
-      summary: Transactions of a range, of at most small_object_range_limit blocks
+      summary: Count the transactions in a range of at most small_object_range_limit blocks
       operationId: v1_node_transactions_count_from_to
       parameters:
-        - {name: from, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: first height}
-        - {name: to, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: "last height, included"}
+        - {name: from, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The first height (inclusive)}
+        - {name: to, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The last height (inclusive)}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/node/transactions/count/namespace/{namespace}:
     get:
       tags: [v1]
-      summary: Transactions of a range, of at most small_object_range_limit blocks
+      summary: Count the transactions in a range of at most small_object_range_limit blocks
       operationId: v1_node_transactions_count_namespace_namespace
       parameters:
-        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: "the rollup's id"}
+        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The rollup's namespace ID}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/node/transactions/count/namespace/{namespace}/{to}:
     get:
       tags: [v1]
-      summary: Transactions of a range, of at most small_object_range_limit blocks
+      summary: Count the transactions in a range of at most small_object_range_limit blocks
       operationId: v1_node_transactions_count_namespace_namespace_to
       parameters:
-        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: "the rollup's id"}
-        - {name: to, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: "last height, included"}
+        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The rollup's namespace ID}
+        - {name: to, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The last height (inclusive)}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/node/transactions/count/namespace/{namespace}/{from}/{to}:
     get:
       tags: [v1]
-      summary: Transactions of a range, of at most small_object_range_limit blocks
+      summary: Count the transactions in a range of at most small_object_range_limit blocks
       operationId: v1_node_transactions_count_namespace_namespace_from_to
       parameters:
-        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: "the rollup's id"}
-        - {name: from, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: first height}
-        - {name: to, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: "last height, included"}
+        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The rollup's namespace ID}
+        - {name: from, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The first height (inclusive)}
+        - {name: to, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The last height (inclusive)}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/node/payloads/size:
     get:
       tags: [v1]
-      summary: Bytes of payloads as under /v0
+      summary: 'Get the total payload size in bytes, in the /v0 layout'
       operationId: v1_node_payloads_size
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/node/payloads/size/{to}:
     get:
       tags: [v1]
-      summary: Bytes of payloads as under /v0, in a range of at most small_object_range_limit blocks
+      summary: 'Get the payload size of a range of at most small_object_range_limit blocks, in the /v0 layout'
       operationId: v1_node_payloads_size_to
       parameters:
-        - {name: to, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: "last height, included"}
+        - {name: to, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The last height (inclusive)}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/node/payloads/size/{from}/{to}:
     get:
       tags: [v1]
-      summary: Bytes of payloads as under /v0, in a range of at most small_object_range_limit blocks
+      summary: 'Get the payload size of a range of at most small_object_range_limit blocks, in the /v0 layout'
       operationId: v1_node_payloads_size_from_to
       parameters:
-        - {name: from, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: first height}
-        - {name: to, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: "last height, included"}
+        - {name: from, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The first height (inclusive)}
+        - {name: to, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The last height (inclusive)}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/node/payloads/size/{namespace}/{from}/{to}:
     get:
       tags: [v1]
-      summary: Bytes of payloads as under /v0, in a range of at most small_object_range_limit blocks
+      summary: 'Get the payload size of a range of at most small_object_range_limit blocks, in the /v0 layout'
       operationId: v1_node_payloads_size_namespace_from_to
       parameters:
-        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: "the rollup's id"}
-        - {name: from, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: first height}
-        - {name: to, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: "last height, included"}
+        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The rollup's namespace ID}
+        - {name: from, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The first height (inclusive)}
+        - {name: to, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The last height (inclusive)}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/node/payloads/total-size:
     get:
       tags: [v1]
-      summary: Bytes of all payloads
+      summary: 'Get the total size of all payloads, in bytes'
       operationId: v1_node_payloads_total_size
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/explorer/explorer-summary:
     get:
       tags: [v1]
-      summary: The latest blocks and transactions, and totals
+      summary: 'Get the latest blocks and transactions, and the chain''s totals'
       operationId: v1_explorer_explorer_summary
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1Overview'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1Overview'}}}}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
         '503': {$ref: '#/components/responses/V1Error'}
   /v1/explorer/search/{hash}:
     get:
       tags: [v1]
-      summary: What a whole hash names
+      summary: Find the block or transaction with this complete hash
       operationId: v1_explorer_search_hash
       parameters:
         - {name: hash, in: path, required: true, schema: {$ref: '#/components/schemas/BlockHash'}, description: BLOCK~… or 0x-prefixed hex}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1Search'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1Search'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
@@ -1530,37 +1534,37 @@ paths:
   /v1/explorer/block/{height}:
     get:
       tags: [v1]
-      summary: A block in short, with its fee
+      summary: 'Get a block''s explorer details, including its fee recipient'
       operationId: v1_explorer_block_height
       parameters:
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: of a decided block}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1BlockDetail'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1BlockDetail'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/explorer/block/hash/{hash}:
     get:
       tags: [v1]
-      summary: The same by hash
+      summary: Get a consensus block (leaf) by block hash
       operationId: v1_explorer_block_hash_hash
       parameters:
         - {name: hash, in: path, required: true, schema: {$ref: '#/components/schemas/BlockHash'}, description: BLOCK~… or 0x-prefixed hex}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1BlockDetail'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1BlockDetail'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/explorer/transaction/{height}/{index}:
     get:
       tags: [v1]
-      summary: A transaction by its place
+      summary: Get a transaction's explorer details by height and index
       operationId: v1_explorer_transaction_height_index
       parameters:
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: of a decided block}
-        - {name: index, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: in the block}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
+        - {name: index, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The transaction's index in the block}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1ExplorerTransaction'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1ExplorerTransaction'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
@@ -1569,12 +1573,12 @@ paths:
   /v1/explorer/transactions/latest/{limit}:
     get:
       tags: [v1]
-      summary: Transactions in short, newest first
+      summary: 'List transaction summaries, newest first'
       operationId: v1_explorer_transactions_latest_limit
       parameters:
-        - {name: limit, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: entries}
+        - {name: limit, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The maximum number of entries}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1TransactionSummaries'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1TransactionSummaries'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
@@ -1583,13 +1587,13 @@ paths:
   /v1/explorer/transactions/latest/{limit}/block/{block}:
     get:
       tags: [v1]
-      summary: Transactions in short, newest first
+      summary: 'List transaction summaries, newest first'
       operationId: v1_explorer_transactions_latest_limit_block_block
       parameters:
-        - {name: limit, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: entries}
-        - {name: block, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: the only one to look at}
+        - {name: limit, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The maximum number of entries}
+        - {name: block, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: Only list transactions in the block at this height}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1TransactionSummaries'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1TransactionSummaries'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
@@ -1598,13 +1602,13 @@ paths:
   /v1/explorer/transactions/latest/{limit}/namespace/{namespace}:
     get:
       tags: [v1]
-      summary: Transactions in short, newest first
+      summary: 'List transaction summaries, newest first'
       operationId: v1_explorer_transactions_latest_limit_namespace_namespace
       parameters:
-        - {name: limit, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: entries}
-        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: "the rollup's id"}
+        - {name: limit, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The maximum number of entries}
+        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The rollup's namespace ID}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1TransactionSummaries'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1TransactionSummaries'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
@@ -1613,14 +1617,14 @@ paths:
   /v1/explorer/transactions/from/{height}/{offset}/{limit}:
     get:
       tags: [v1]
-      summary: Transactions in short, newest first
+      summary: 'List transaction summaries, newest first'
       operationId: v1_explorer_transactions_from_height_offset_limit
       parameters:
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: of a decided block}
-        - {name: offset, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: in the block}
-        - {name: limit, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: entries}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
+        - {name: offset, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The transaction's index in the block}
+        - {name: limit, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The maximum number of entries}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1TransactionSummaries'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1TransactionSummaries'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
@@ -1629,15 +1633,15 @@ paths:
   /v1/explorer/transactions/from/{height}/{offset}/{limit}/block/{block}:
     get:
       tags: [v1]
-      summary: Transactions in short, newest first
+      summary: 'List transaction summaries, newest first'
       operationId: v1_explorer_transactions_from_height_offset_limit_block_block
       parameters:
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: of a decided block}
-        - {name: offset, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: in the block}
-        - {name: limit, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: entries}
-        - {name: block, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: the only one to look at}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
+        - {name: offset, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The transaction's index in the block}
+        - {name: limit, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The maximum number of entries}
+        - {name: block, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: Only list transactions in the block at this height}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1TransactionSummaries'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1TransactionSummaries'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
@@ -1646,15 +1650,15 @@ paths:
   /v1/explorer/transactions/from/{height}/{offset}/{limit}/namespace/{namespace}:
     get:
       tags: [v1]
-      summary: Transactions in short, newest first
+      summary: 'List transaction summaries, newest first'
       operationId: v1_explorer_transactions_from_height_offset_limit_namespace_namespace
       parameters:
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: of a decided block}
-        - {name: offset, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: in the block}
-        - {name: limit, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: entries}
-        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: "the rollup's id"}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
+        - {name: offset, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The transaction's index in the block}
+        - {name: limit, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The maximum number of entries}
+        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The rollup's namespace ID}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1TransactionSummaries'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1TransactionSummaries'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
@@ -1663,13 +1667,13 @@ paths:
   /v1/explorer/transactions/hash/{hash}/{limit}:
     get:
       tags: [v1]
-      summary: Transactions in short, newest first
+      summary: 'List transaction summaries, newest first'
       operationId: v1_explorer_transactions_hash_hash_limit
       parameters:
         - {name: hash, in: path, required: true, schema: {$ref: '#/components/schemas/TxHash'}, description: TX~… or 0x-prefixed hex}
-        - {name: limit, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: entries}
+        - {name: limit, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The maximum number of entries}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1TransactionSummaries'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1TransactionSummaries'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
@@ -1678,14 +1682,14 @@ paths:
   /v1/explorer/transactions/hash/{hash}/{limit}/block/{block}:
     get:
       tags: [v1]
-      summary: Transactions in short, newest first
+      summary: 'List transaction summaries, newest first'
       operationId: v1_explorer_transactions_hash_hash_limit_block_block
       parameters:
         - {name: hash, in: path, required: true, schema: {$ref: '#/components/schemas/TxHash'}, description: TX~… or 0x-prefixed hex}
-        - {name: limit, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: entries}
-        - {name: block, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: the only one to look at}
+        - {name: limit, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The maximum number of entries}
+        - {name: block, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: Only list transactions in the block at this height}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1TransactionSummaries'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1TransactionSummaries'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
@@ -1694,14 +1698,14 @@ paths:
   /v1/explorer/transactions/hash/{hash}/{limit}/namespace/{namespace}:
     get:
       tags: [v1]
-      summary: Transactions in short, newest first
+      summary: 'List transaction summaries, newest first'
       operationId: v1_explorer_transactions_hash_hash_limit_namespace_namespace
       parameters:
         - {name: hash, in: path, required: true, schema: {$ref: '#/components/schemas/TxHash'}, description: TX~… or 0x-prefixed hex}
-        - {name: limit, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: entries}
-        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: "the rollup's id"}
+        - {name: limit, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The maximum number of entries}
+        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The rollup's namespace ID}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1TransactionSummaries'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1TransactionSummaries'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
@@ -1710,25 +1714,25 @@ paths:
   /v1/availability/block/summaries/{from}/{until}:
     get:
       tags: [v1]
-      summary: The same of a range, at most small_object_range_limit
+      summary: Get a range of at most small_object_range_limit block summaries
       operationId: v1_availability_block_summaries_from_until
       parameters:
-        - {name: from, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: first height}
-        - {name: until, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: height behind the last}
+        - {name: from, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The first height (inclusive)}
+        - {name: until, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The end of the range (exclusive)}
       responses:
-        '200': {description: found, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/V1Summary'}}}}}
+        '200': {description: Success, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/V1Summary'}}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/availability/header/payload-hash/{payload}:
     get:
       tags: [v1]
-      summary: Header of the first block with this payload, as far back as the node keeps payloads
+      summary: Get the header of the first retained block with this payload commitment
       operationId: v1_availability_header_payload_hash_payload
       parameters:
         - {name: payload, in: path, required: true, schema: {$ref: '#/components/schemas/PayloadHash'}, description: HASH~… or 0x-prefixed hex}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1Header'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1Header'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
@@ -1736,12 +1740,12 @@ paths:
   /v1/availability/block/payload-hash/{payload}:
     get:
       tags: [v1]
-      summary: That block
+      summary: Get the first retained block with this payload commitment
       operationId: v1_availability_block_payload_hash_payload
       parameters:
         - {name: payload, in: path, required: true, schema: {$ref: '#/components/schemas/PayloadHash'}, description: HASH~… or 0x-prefixed hex}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1Block'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1Block'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
@@ -1750,13 +1754,13 @@ paths:
   /v1/availability/block/payload-hash/{payload}/namespace/{namespace}:
     get:
       tags: [v1]
-      summary: A rollup's transactions in that block
+      summary: Get a namespace's transactions by payload commitment
       operationId: v1_availability_block_payload_hash_payload_namespace_namespace
       parameters:
         - {name: payload, in: path, required: true, schema: {$ref: '#/components/schemas/PayloadHash'}, description: HASH~… or 0x-prefixed hex}
-        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: the rollup's id}
+        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The rollup's namespace ID}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1Namespace'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1Namespace'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
@@ -1765,12 +1769,12 @@ paths:
   /v1/availability/payload/hash/{payload}:
     get:
       tags: [v1]
-      summary: The payload with this commitment
+      summary: Get a payload by its commitment
       operationId: v1_availability_payload_hash_payload
       parameters:
         - {name: payload, in: path, required: true, schema: {$ref: '#/components/schemas/PayloadHash'}, description: HASH~… or 0x-prefixed hex}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1PayloadData'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1PayloadData'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '410': {$ref: '#/components/responses/V1Error'}
@@ -1779,12 +1783,12 @@ paths:
   /v1/availability/vid/common/payload-hash/{payload}:
     get:
       tags: [v1]
-      summary: What all proofs of that payload share
+      summary: Get the VID common data by payload commitment
       operationId: v1_availability_vid_common_payload_hash_payload
       parameters:
         - {name: payload, in: path, required: true, schema: {$ref: '#/components/schemas/PayloadHash'}, description: HASH~… or 0x-prefixed hex}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1VidCommon'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1VidCommon'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
@@ -1792,448 +1796,448 @@ paths:
   /v1/block-state/commit/{commit}/{height}:
     get:
       tags: [v1]
-      summary: The same for the tree with this root
+      summary: Get the Merkle path from a block to this block tree root
       operationId: v1_block_state_commit_commit_height
       parameters:
-        - {name: commit, in: path, required: true, schema: {$ref: '#/components/schemas/Word'}, description: a header's block_merkle_tree_root}
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: of a decided block}
+        - {name: commit, in: path, required: true, schema: {$ref: '#/components/schemas/Word'}, description: The block_merkle_tree_root of a header}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1BlockProof'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1BlockProof'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/status/success-rate:
     get:
       tags: [v1]
-      summary: Decided blocks per view since the node started
+      summary: Get the ratio of finalized blocks to views since the node started
       operationId: v1_status_success_rate
       responses:
-        '200': {description: found, content: {application/json: {schema: {type: number}}}}
+        '200': {description: Success, content: {application/json: {schema: {type: number}}}}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/status/time-since-last-decide:
     get:
       tags: [v1]
-      summary: Whole seconds since the latest decision
+      summary: Get the number of whole seconds since the last block was finalized
       operationId: v1_status_time_since_last_decide
       responses:
-        '200': {description: found, content: {application/json: {schema: {type: integer}}}}
+        '200': {description: Success, content: {application/json: {schema: {type: integer}}}}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/status/metrics:
     get:
       tags: [v1]
-      summary: Prometheus metrics
+      summary: Get Prometheus metrics
       operationId: v1_status_metrics
       responses:
-        '200': {description: in the text exposition format, content: {text/plain: {schema: {type: string}}}}
+        '200': {description: Metrics in the text exposition format, content: {text/plain: {schema: {type: string}}}}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/node/payloads/size/namespace/{namespace}:
     get:
       tags: [v1]
-      summary: Bytes of a rollup's payloads in all blocks, if they are no more than a range
+      summary: Get a namespace's total size in bytes. This fails if the chain is longer than small_object_range_limit.
       operationId: v1_node_payloads_size_namespace_namespace
       parameters:
-        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: the rollup's id}
+        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The rollup's namespace ID}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/node/payloads/size/namespace/{namespace}/{to}:
     get:
       tags: [v1]
-      summary: The same up to a height
+      summary: 'Get a namespace''s size in bytes, up to a height'
       operationId: v1_node_payloads_size_namespace_namespace_to
       parameters:
-        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: the rollup's id}
-        - {name: to, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: last height}
+        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The rollup's namespace ID}
+        - {name: to, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The last height (inclusive)}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/node/payloads/size/namespace/{namespace}/{from}/{to}:
     get:
       tags: [v1]
-      summary: The same of a range
+      summary: Get a namespace's size in bytes for a range of blocks
       operationId: v1_node_payloads_size_namespace_namespace_from_to
       parameters:
-        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: the rollup's id}
-        - {name: from, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: first height}
-        - {name: to, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: last height}
+        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The rollup's namespace ID}
+        - {name: from, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The first height (inclusive)}
+        - {name: to, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The last height (inclusive)}
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/node/sync-status:
     get:
       tags: [v1]
-      summary: What this node has of the chain
+      summary: Get the ranges of blocks that this node stores
       operationId: v1_node_sync_status
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1SyncStatus'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1SyncStatus'}}}}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/node/oldest-block:
     get:
       tags: [v1]
-      summary: The first block whose payload this node keeps; null without any
+      summary: 'Get the oldest block whose payload is retained, or null if there is none'
       operationId: v1_node_oldest_block
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1Block'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1Block'}}}}
         '410': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
         '503': {$ref: '#/components/responses/V1Error'}
   /v1/node/oldest-leaf:
     get:
       tags: [v1]
-      summary: The first block as consensus has it
+      summary: Get the first consensus block
       operationId: v1_node_oldest_leaf
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1LeafData'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1LeafData'}}}}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/node/stake-table/current:
     get:
       tags: [v1]
-      summary: Stake table of the current epoch
+      summary: Get the stake table of the current epoch
       operationId: v1_node_stake_table_current
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1EpochTable'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1EpochTable'}}}}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/node/stake-table/{epoch}:
     get:
       tags: [v1]
-      summary: Stake table of an epoch
+      summary: Get the stake table of an epoch
       operationId: v1_node_stake_table_epoch
       parameters:
-        - {name: epoch, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: a known epoch}
+        - {name: epoch, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: An epoch whose stake table the node has}
       responses:
-        '200': {description: found, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/V1Peer'}}}}}
+        '200': {description: Success, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/V1Peer'}}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/node/da-stake-table/current:
     get:
       tags: [v1]
-      summary: Stake table of the current epoch
+      summary: Get the stake table of the current epoch
       operationId: v1_node_da_stake_table_current
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/V1EpochTable'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/V1EpochTable'}}}}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/node/da-stake-table/{epoch}:
     get:
       tags: [v1]
-      summary: Stake table of an epoch
+      summary: Get the stake table of an epoch
       operationId: v1_node_da_stake_table_epoch
       parameters:
-        - {name: epoch, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: a known epoch}
+        - {name: epoch, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: An epoch whose stake table the node has}
       responses:
-        '200': {description: found, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/V1Peer'}}}}}
+        '200': {description: Success, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/V1Peer'}}}}}
         '400': {$ref: '#/components/responses/V1Error'}
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/node/block-reward:
     get:
       tags: [v1]
-      summary: 'null: EigenLayer pays operators'
+      summary: 'Always returns null, because EigenLayer pays operators'
       operationId: v1_node_block_reward
       responses:
-        '200': {description: found, content: {application/json: {schema: {type: 'null'}}}}
+        '200': {description: Success, content: {application/json: {schema: {type: 'null'}}}}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/node/block-reward/epoch/{epoch}:
     get:
       tags: [v1]
-      summary: 'null: EigenLayer pays operators'
+      summary: 'Always returns null, because EigenLayer pays operators'
       operationId: v1_node_block_reward_epoch_epoch
       parameters:
-        - {name: epoch, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: a known epoch}
+        - {name: epoch, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: An epoch whose stake table the node has}
       responses:
-        '200': {description: found, content: {application/json: {schema: {type: 'null'}}}}
+        '200': {description: Success, content: {application/json: {schema: {type: 'null'}}}}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/fee-state/block-height:
     get:
       tags: [v1]
-      summary: Height of the latest block
+      summary: Get the height of the latest block
       operationId: v1_fee_state_block_height
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/fee-state/fee-balance/latest/{address}:
     get:
       tags: [v1]
-      summary: 'null: fees are settled on Ethereum'
+      summary: 'Always returns null, because fees are settled on Ethereum'
       operationId: v1_fee_state_fee_balance_latest_address
       parameters:
-        - {name: address, in: path, required: true, schema: {$ref: '#/components/schemas/Address'}, description: of an account}
+        - {name: address, in: path, required: true, schema: {$ref: '#/components/schemas/Address'}, description: An account's address}
       responses:
-        '200': {description: found, content: {application/json: {schema: {type: 'null'}}}}
+        '200': {description: Success, content: {application/json: {schema: {type: 'null'}}}}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/reward-state/block-height:
     get:
       tags: [v1]
-      summary: Height of the latest block
+      summary: Get the height of the latest block
       operationId: v1_reward_state_block_height
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/reward-state/reward-balance/latest/{address}:
     get:
       tags: [v1]
-      summary: 'null: EigenLayer pays operators'
+      summary: 'Always returns null, because EigenLayer pays operators'
       operationId: v1_reward_state_reward_balance_latest_address
       parameters:
-        - {name: address, in: path, required: true, schema: {$ref: '#/components/schemas/Address'}, description: of an account}
+        - {name: address, in: path, required: true, schema: {$ref: '#/components/schemas/Address'}, description: An account's address}
       responses:
-        '200': {description: found, content: {application/json: {schema: {type: 'null'}}}}
+        '200': {description: Success, content: {application/json: {schema: {type: 'null'}}}}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/reward-state/reward-balance/{height}/{address}:
     get:
       tags: [v1]
-      summary: 'null: EigenLayer pays operators'
+      summary: 'Always returns null, because EigenLayer pays operators'
       operationId: v1_reward_state_reward_balance_height_address
       parameters:
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: of a decided block}
-        - {name: address, in: path, required: true, schema: {$ref: '#/components/schemas/Address'}, description: of an account}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
+        - {name: address, in: path, required: true, schema: {$ref: '#/components/schemas/Address'}, description: An account's address}
       responses:
-        '200': {description: found, content: {application/json: {schema: {type: 'null'}}}}
+        '200': {description: Success, content: {application/json: {schema: {type: 'null'}}}}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/reward-state/reward-amounts/{height}/{offset}/{limit}:
     get:
       tags: [v1]
-      summary: An empty list
+      summary: Always returns an empty list
       operationId: v1_reward_state_reward_amounts_height_offset_limit
       parameters:
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: of a decided block}
-        - {name: offset, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: first entry}
-        - {name: limit, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: entries}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
+        - {name: offset, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The index of the first entry}
+        - {name: limit, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The maximum number of entries}
       responses:
-        '200': {description: found, content: {application/json: {schema: {type: array}}}}
+        '200': {description: Success, content: {application/json: {schema: {type: array}}}}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/reward-state-v2/block-height:
     get:
       tags: [v1]
-      summary: Height of the latest block
+      summary: Get the height of the latest block
       operationId: v1_reward_state_v2_block_height
       responses:
-        '200': {description: found, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
+        '200': {description: Success, content: {application/json: {schema: {$ref: '#/components/schemas/Number'}}}}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/reward-state-v2/reward-balance/latest/{address}:
     get:
       tags: [v1]
-      summary: 'null: EigenLayer pays operators'
+      summary: 'Always returns null, because EigenLayer pays operators'
       operationId: v1_reward_state_v2_reward_balance_latest_address
       parameters:
-        - {name: address, in: path, required: true, schema: {$ref: '#/components/schemas/Address'}, description: of an account}
+        - {name: address, in: path, required: true, schema: {$ref: '#/components/schemas/Address'}, description: An account's address}
       responses:
-        '200': {description: found, content: {application/json: {schema: {type: 'null'}}}}
+        '200': {description: Success, content: {application/json: {schema: {type: 'null'}}}}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/reward-state-v2/reward-balance/{height}/{address}:
     get:
       tags: [v1]
-      summary: 'null: EigenLayer pays operators'
+      summary: 'Always returns null, because EigenLayer pays operators'
       operationId: v1_reward_state_v2_reward_balance_height_address
       parameters:
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: of a decided block}
-        - {name: address, in: path, required: true, schema: {$ref: '#/components/schemas/Address'}, description: of an account}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
+        - {name: address, in: path, required: true, schema: {$ref: '#/components/schemas/Address'}, description: An account's address}
       responses:
-        '200': {description: found, content: {application/json: {schema: {type: 'null'}}}}
+        '200': {description: Success, content: {application/json: {schema: {type: 'null'}}}}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/reward-state-v2/reward-amounts/{height}/{offset}/{limit}:
     get:
       tags: [v1]
-      summary: An empty list
+      summary: Always returns an empty list
       operationId: v1_reward_state_v2_reward_amounts_height_offset_limit
       parameters:
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: of a decided block}
-        - {name: offset, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: first entry}
-        - {name: limit, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: entries}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
+        - {name: offset, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The index of the first entry}
+        - {name: limit, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The maximum number of entries}
       responses:
-        '200': {description: found, content: {application/json: {schema: {type: array}}}}
+        '200': {description: Success, content: {application/json: {schema: {type: array}}}}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/catchup/{rest...}:
     get:
       tags: [v1]
-      summary: 'Not here: operators catch up over their own network, and there are no trees of accounts'
+      summary: 'Not supported, because operators catch up over the peer-to-peer network and this chain has no account trees'
       operationId: v1_catchup_rest
       parameters:
-        - {name: rest..., in: path, required: true, schema: {$ref: '#/components/schemas/Word'}, description: anything}
+        - {name: rest..., in: path, required: true, schema: {$ref: '#/components/schemas/Word'}, description: Any path}
       responses:
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
     post:
       tags: [v1]
-      summary: 'Not here: the same'
+      summary: 'Not supported, because operators catch up over the peer-to-peer network'
       operationId: post_v1_catchup_rest
       parameters:
-        - {name: rest..., in: path, required: true, schema: {$ref: '#/components/schemas/Word'}, description: anything}
+        - {name: rest..., in: path, required: true, schema: {$ref: '#/components/schemas/Word'}, description: Any path}
       responses:
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/state-signature/{rest...}:
     get:
       tags: [v1]
-      summary: 'Not here: operators sign blocks for Ethereum, not a state of the light client'
+      summary: 'Not supported, because operators sign blocks, not light client states'
       operationId: v1_state_signature_rest
       parameters:
-        - {name: rest..., in: path, required: true, schema: {$ref: '#/components/schemas/Word'}, description: anything}
+        - {name: rest..., in: path, required: true, schema: {$ref: '#/components/schemas/Word'}, description: Any path}
       responses:
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/light-client/{rest...}:
     get:
       tags: [v1]
-      summary: 'Not here: another light client reads this chain'
+      summary: 'Not supported, because this chain uses a different light client'
       operationId: v1_light_client_rest
       parameters:
-        - {name: rest..., in: path, required: true, schema: {$ref: '#/components/schemas/Word'}, description: anything}
+        - {name: rest..., in: path, required: true, schema: {$ref: '#/components/schemas/Word'}, description: Any path}
       responses:
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/availability/state-cert/{epoch}:
     get:
       tags: [v1]
-      summary: 'Not here: epochs end without a certificate of the light client''s state'
+      summary: 'Not supported, because epochs do not end with a light client state certificate'
       operationId: v1_availability_state_cert_epoch
       parameters:
-        - {name: epoch, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: a known epoch}
+        - {name: epoch, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: An epoch whose stake table the node has}
       responses:
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/availability/state-cert-v2/{epoch}:
     get:
       tags: [v1]
-      summary: 'Not here: epochs end without a certificate of the light client''s state'
+      summary: 'Not supported, because epochs do not end with a light client state certificate'
       operationId: v1_availability_state_cert_v2_epoch
       parameters:
-        - {name: epoch, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: a known epoch}
+        - {name: epoch, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: An epoch whose stake table the node has}
       responses:
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/availability/cert2/{height}:
     get:
       tags: [v1]
-      summary: 'Not here: two blocks in a row decide here, not a second certificate'
+      summary: 'Not supported, because blocks are finalized by a certified child, not by a second certificate'
       operationId: v1_availability_cert2_height
       parameters:
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: of a decided block}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
       responses:
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/availability/incorrect-encoding-proof/{height}/{namespace}:
     get:
       tags: [v1]
-      summary: 'Not here: a namespace cannot be encoded wrongly by itself'
+      summary: 'Not supported, because incorrect encoding is proven for a whole payload, not for one namespace'
       operationId: v1_availability_incorrect_encoding_proof_height_namespace
       parameters:
-        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: of a decided block}
-        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: the rollup's id}
+        - {name: height, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The height of a finalized block}
+        - {name: namespace, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The rollup's namespace ID}
       responses:
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/node/vid/share/{rest...}:
     get:
       tags: [v1]
-      summary: 'Not here: shares are given to operators only'
+      summary: 'Not supported, because shares are only sent to operators'
       operationId: v1_node_vid_share_rest
       parameters:
-        - {name: rest..., in: path, required: true, schema: {$ref: '#/components/schemas/Word'}, description: anything}
+        - {name: rest..., in: path, required: true, schema: {$ref: '#/components/schemas/Word'}, description: Any path}
       responses:
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/node/validators/{epoch}:
     get:
       tags: [v1]
-      summary: 'Not here: operators and who delegates to them stand in EigenLayer'
+      summary: 'Not supported, because operators and their delegators are registered in EigenLayer'
       operationId: v1_node_validators_epoch
       parameters:
-        - {name: epoch, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: a known epoch}
+        - {name: epoch, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: An epoch whose stake table the node has}
       responses:
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/node/all-validators/{epoch}/{offset}/{limit}:
     get:
       tags: [v1]
-      summary: 'Not here: operators and who delegates to them stand in EigenLayer'
+      summary: 'Not supported, because operators and their delegators are registered in EigenLayer'
       operationId: v1_node_all_validators_epoch_offset_limit
       parameters:
-        - {name: epoch, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: a known epoch}
-        - {name: offset, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: first entry}
-        - {name: limit, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: entries}
+        - {name: epoch, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: An epoch whose stake table the node has}
+        - {name: offset, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The index of the first entry}
+        - {name: limit, in: path, required: true, schema: {$ref: '#/components/schemas/Number'}, description: The maximum number of entries}
       responses:
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/node/participation/{rest...}:
     get:
       tags: [v1]
-      summary: 'Not here: participation is counted by operator, not by key'
+      summary: 'Not supported, because participation is counted by operator, not by key'
       operationId: v1_node_participation_rest
       parameters:
-        - {name: rest..., in: path, required: true, schema: {$ref: '#/components/schemas/Word'}, description: anything}
+        - {name: rest..., in: path, required: true, schema: {$ref: '#/components/schemas/Word'}, description: Any path}
       responses:
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/fee-state/{rest...}:
     get:
       tags: [v1]
-      summary: 'Not here: the tree of fees is empty'
+      summary: 'Not supported, because the fee tree is empty'
       operationId: v1_fee_state_rest
       parameters:
-        - {name: rest..., in: path, required: true, schema: {$ref: '#/components/schemas/Word'}, description: anything}
+        - {name: rest..., in: path, required: true, schema: {$ref: '#/components/schemas/Word'}, description: Any path}
       responses:
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/reward-state/{rest...}:
     get:
       tags: [v1]
-      summary: 'Not here: the tree of rewards is empty'
+      summary: 'Not supported, because the reward tree is empty'
       operationId: v1_reward_state_rest
       parameters:
-        - {name: rest..., in: path, required: true, schema: {$ref: '#/components/schemas/Word'}, description: anything}
+        - {name: rest..., in: path, required: true, schema: {$ref: '#/components/schemas/Word'}, description: Any path}
       responses:
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/reward-state-v2/{rest...}:
     get:
       tags: [v1]
-      summary: 'Not here: the tree of rewards is empty'
+      summary: 'Not supported, because the reward tree is empty'
       operationId: v1_reward_state_v2_rest
       parameters:
-        - {name: rest..., in: path, required: true, schema: {$ref: '#/components/schemas/Word'}, description: anything}
+        - {name: rest..., in: path, required: true, schema: {$ref: '#/components/schemas/Word'}, description: Any path}
       responses:
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/token/{rest...}:
     get:
       tags: [v1]
-      summary: 'Not here: this chain has no token'
+      summary: 'Not supported, because this chain has no token'
       operationId: v1_token_rest
       parameters:
-        - {name: rest..., in: path, required: true, schema: {$ref: '#/components/schemas/Word'}, description: anything}
+        - {name: rest..., in: path, required: true, schema: {$ref: '#/components/schemas/Word'}, description: Any path}
       responses:
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
   /v1/config/{rest...}:
     get:
       tags: [v1]
-      summary: 'Not here: a node''s configuration is its operator''s'
+      summary: 'Not supported, because a node''s configuration is private'
       operationId: v1_config_rest
       parameters:
-        - {name: rest..., in: path, required: true, schema: {$ref: '#/components/schemas/Word'}, description: anything}
+        - {name: rest..., in: path, required: true, schema: {$ref: '#/components/schemas/Word'}, description: Any path}
       responses:
         '404': {$ref: '#/components/responses/V1Error'}
         '429': {$ref: '#/components/responses/V1Error'}
 components:
   responses:
     Error:
-      description: refused, with a reason and what to do
+      description: 'An error, with a reason code and a suggested remedy'
       headers:
-        Retry-After: {schema: {type: integer}, description: 'seconds; with 429 and 503'}
+        Retry-After: {schema: {type: integer}, description: 'Seconds to wait before retrying, sent with 429 and 503'}
       content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
     V1Error:
-      description: refused, in the form of Espresso's servers
+      description: An error in the format of Espresso's servers
       headers:
-        Retry-After: {schema: {type: integer}, description: 'seconds; with 429 and 503'}
+        Retry-After: {schema: {type: integer}, description: 'Seconds to wait before retrying, sent with 429 and 503'}
       content: {application/json: {schema: {$ref: '#/components/schemas/V1Refused'}}}
   schemas:
     Number: {type: integer, minimum: 0, maximum: 18446744073709551615}
@@ -2241,30 +2245,30 @@ components:
     Hex: {type: string, pattern: '^0x([0-9a-f]{2})*$'}
     Hash: {type: string, pattern: '^0x[0-9a-f]{64}$'}
     Address: {type: string, pattern: '^0x[0-9a-f]{40}$'}
-    Signature: {type: string, pattern: '^0x[0-9a-f]{128}$', description: 'BN254 G1 point, x then y'}
+    Signature: {type: string, pattern: '^0x[0-9a-f]{128}$', description: 'A BN254 G1 point, x followed by y'}
     Base64: {type: string, contentEncoding: base64}
     BlockHash: {type: string, examples: [BLOCK~dh1KpdvvxSvnnPpOi2yI3DOg8h6ltr2Kv13iRzbQvtN2]}
     TxHash: {type: string, examples: [TX~EikfLslj3g6sIWRZYpN6ZuU1gadN77AHXmRA56yNnPrQ]}
-    PayloadHash: {type: string, description: payload commitment (SHA-256) as HASH~…}
+    PayloadHash: {type: string, description: 'A payload commitment (SHA-256), as HASH~…'}
     Error:
       type: object
       required: [error, reason, hint]
       properties:
-        error: {type: string, description: what is wrong}
+        error: {type: string, description: A description of the error}
         reason: {type: string, enum: [bad_request, not_found, method_not_allowed, unsupported_content_type, body_too_large, range_too_large, rate_exceeded, too_many_streams, unavailable, pruned, no_index, internal, tx_too_large, tx_duplicate, tx_decided, mempool_full, mempool_namespace_full, mempool_busy]}
-        hint: {type: string, description: what to do}
+        hint: {type: string, description: A suggested remedy}
     FoundHeaders:
       type: object
       required: [headers, next]
       properties:
         headers: {type: array, items: {$ref: '#/components/schemas/Header'}}
-        next: {type: string, description: 'what to give as after for the next page; empty: there is no more now'}
+        next: {type: string, description: 'The after parameter for the next page, or empty at the end'}
     FoundTransactions:
       type: object
       required: [transactions, next]
       properties:
-        transactions: {type: array, items: {$ref: '#/components/schemas/TransactionSummary'}, description: 'in the order of the chain'}
-        next: {type: string, description: 'like that of FoundHeaders'}
+        transactions: {type: array, items: {$ref: '#/components/schemas/TransactionSummary'}, description: 'The results, in chain order'}
+        next: {type: string, description: 'The after parameter for the next page, or empty at the end'}
     HeaderVersion:
       type: object
       required: [Version]
@@ -2278,7 +2282,7 @@ components:
         minor: {type: integer}
     Header:
       type: object
-      description: A block's words, all that its hash covers
+      description: All fields that the block hash covers
       required: [version, fields]
       properties:
         version: {$ref: '#/components/schemas/HeaderVersion'}
@@ -2288,24 +2292,24 @@ components:
       required: [height, timestamp, timestamp_millis, l1_finalized, payload_commitment, payload_size, block_merkle_tree_root, fee_info, next_stake_table_hash, slot, parent, justify, flags, da_certificate, proposer, coin_seed, beacon_input, beacon_output, beacon_proof]
       properties:
         height: {type: integer}
-        timestamp: {type: integer, description: 'unix seconds'}
-        timestamp_millis: {type: integer, description: 'unix milliseconds'}
+        timestamp: {type: integer, description: Unix seconds}
+        timestamp_millis: {type: integer, description: Unix milliseconds}
         l1_finalized: {$ref: '#/components/schemas/L1Ref'}
         payload_commitment: {$ref: '#/components/schemas/PayloadHash'}
-        payload_size: {type: integer, description: 'bytes'}
-        block_merkle_tree_root: {$ref: '#/components/schemas/Hash', description: 'of all blocks before this one'}
+        payload_size: {type: integer, description: The payload size in bytes}
+        block_merkle_tree_root: {$ref: '#/components/schemas/Hash', description: The Merkle root of all earlier blocks}
         fee_info: {$ref: '#/components/schemas/FeeInfo'}
-        next_stake_table_hash: {$ref: '#/components/schemas/Hash', description: 'in the epoch root only, of the table of epoch+2; in genesis, of the first table'}
+        next_stake_table_hash: {$ref: '#/components/schemas/Hash', description: 'In an epoch root, the commitment to the stake table two epochs later. In the genesis block, the commitment to the first table.'}
         slot: {$ref: '#/components/schemas/Slot'}
         parent: {$ref: '#/components/schemas/BlockHash'}
-        justify: {$ref: '#/components/schemas/Slot', description: 'of the certificate that the block carries'}
-        flags: {type: integer, description: '1: a closing block'}
-        da_certificate: {$ref: '#/components/schemas/Hash', description: 'zero: none'}
-        proposer: {type: integer, description: 'index in the stake table'}
-        coin_seed: {$ref: '#/components/schemas/Hash', description: 'names the coin that the next epoch''s operators dealt for its fallback eras, in at most one header of an epoch; in genesis, the seed; else zero'}
-        beacon_input: {$ref: '#/components/schemas/Hash', description: 'in the child of the epoch root only: from it comes the seed that draws the leaders of epoch+2'}
-        beacon_output: {$ref: '#/components/schemas/Hash', description: 'hash of what the delay function made of beacon_input, in one later header; else zero'}
-        beacon_proof: {$ref: '#/components/schemas/Hash', description: 'hash of its proof, in the same header'}
+        justify: {$ref: '#/components/schemas/Slot', description: The slot of the quorum certificate that the block carries}
+        flags: {type: integer, description: Bit flags. The lowest bit marks a closing block.}
+        da_certificate: {$ref: '#/components/schemas/Hash', description: 'The hash of the DA certificate, or zero if there is none'}
+        proposer: {type: integer, description: The proposer's index in the stake table}
+        coin_seed: {$ref: '#/components/schemas/Hash', description: 'In at most one header per epoch, identifies the common coin for the next epoch''s fallback eras. In the genesis block, the seed. Otherwise zero.'}
+        beacon_input: {$ref: '#/components/schemas/Hash', description: 'The input of the randomness beacon, whose output selects the leaders two epochs later. Only set in the child of the epoch root.'}
+        beacon_output: {$ref: '#/components/schemas/Hash', description: 'The hash of the VDF output for beacon_input, set in one later header. Otherwise zero.'}
+        beacon_proof: {$ref: '#/components/schemas/Hash', description: 'The hash of the VDF proof, set together with beacon_output'}
     L1Ref:
       type: object
       description: An Ethereum block
@@ -2321,7 +2325,7 @@ components:
         amount_gwei: {type: integer}
     Slot:
       type: object
-      description: What a key may sign once per kind of message
+      description: A position in the consensus protocol. A key may sign only one message of each kind per slot.
       required: [epoch, era, view, lane]
       properties:
         epoch: {type: integer}
@@ -2337,63 +2341,63 @@ components:
         view: {type: integer}
     Finality:
       type: object
-      description: Proof by one certificate that a block is final (Rule R6)
+      description: 'A proof that a block is final, based on a single certificate (rule R6)'
       required: [height, hash, header, path, checkpoint]
       properties:
         height: {type: integer}
         hash: {$ref: '#/components/schemas/BlockHash'}
         header: {$ref: '#/components/schemas/Header'}
-        path: {type: array, items: {$ref: '#/components/schemas/Header'}, description: 'from the block''s child up to checkpoint.parent; empty when the block is checkpoint.parent'}
+        path: {type: array, items: {$ref: '#/components/schemas/Header'}, description: The headers from the block's child up to checkpoint.parent. Empty if the block is checkpoint.parent.}
         checkpoint: {$ref: '#/components/schemas/Checkpoint'}
     Checkpoint:
       type: object
-      description: Bytes is what to verify; the other fields repeat it
+      description: A finality proof that can be posted to Ethereum. The other fields repeat the content of bytes for display.
       required: [bytes, child, parent, certificate]
       properties:
-        bytes: {$ref: '#/components/schemas/Hex', description: 'canonical form'}
+        bytes: {$ref: '#/components/schemas/Hex', description: The canonical encoding}
         child: {$ref: '#/components/schemas/Header'}
         parent: {$ref: '#/components/schemas/Header'}
         certificate: {$ref: '#/components/schemas/Certificate'}
     Certificate:
       type: object
-      description: Votes of quorum weight
+      description: A quorum certificate (QC)
       required: [slot, block, justify, signers, signature]
       properties:
         slot: {$ref: '#/components/schemas/Slot'}
         block: {$ref: '#/components/schemas/BlockHash'}
         justify: {$ref: '#/components/schemas/Rank'}
-        signers: {type: array, items: {type: integer}, description: 'indexes in the stake table'}
+        signers: {type: array, items: {type: integer}, description: The signers' indexes in the stake table}
         signature: {$ref: '#/components/schemas/Signature'}
     Ancestry:
       type: object
-      description: Proof of a block by a later one
+      description: A proof that a block is an ancestor of the anchor block
       required: [height, hash, anchor, path]
       properties:
         height: {$ref: '#/components/schemas/Number'}
         hash: {$ref: '#/components/schemas/BlockHash'}
         anchor: {$ref: '#/components/schemas/Header'}
-        path: {type: array, items: {$ref: '#/components/schemas/Hash'}, description: 'from the hash to the anchor''s block_merkle_tree_root, bottom up (RFC 9162)'}
+        path: {type: array, items: {$ref: '#/components/schemas/Hash'}, description: 'The Merkle path from the block hash to the anchor''s block_merkle_tree_root, leaf first (RFC 9162)'}
     NamespaceProof:
       type: object
-      description: Proof of a rollup's part of a block; it stands alone
+      description: A self-contained proof of a namespace's content in a finalized block
       required: [height, namespace, finality, ns_table, namespace_proof]
       properties:
         height: {type: integer}
         namespace: {type: integer}
         finality: {$ref: '#/components/schemas/Finality'}
         ns_table: {type: array, items: {$ref: '#/components/schemas/Namespace'}}
-        namespace_proof: {$ref: '#/components/schemas/Base64', description: 'canonical form'}
+        namespace_proof: {$ref: '#/components/schemas/Base64', description: The canonical encoding}
         soundness: {$ref: '#/components/schemas/Soundness'}
-        raw_payload: {$ref: '#/components/schemas/Base64', description: 'the whole payload, kept by clients in the place of soundness; nodes do not send it'}
-        bad_encoding: {$ref: '#/components/schemas/Base64', description: 'shows that the payload commitment is no codeword, so that the block is empty by rule; namespace_proof is empty then'}
+        raw_payload: {$ref: '#/components/schemas/Base64', description: 'The complete payload, which a client can store instead of soundness. Nodes do not send it.'}
+        bad_encoding: {$ref: '#/components/schemas/Base64', description: 'A proof that the payload was encoded incorrectly, so that the block counts as empty. If it is set, namespace_proof is empty.'}
     Soundness:
       type: object
-      description: Availability certificate of blocking weight; absent while it is not known
+      description: A certificate in which more than one third of the stake confirms that a payload was encoded correctly. It is absent until the node has it.
       required: [epoch, payload_commitment, signers, signature]
       properties:
         epoch: {type: integer}
         payload_commitment: {$ref: '#/components/schemas/PayloadHash'}
-        signers: {$ref: '#/components/schemas/Hex', description: 'bitmap, least significant bit first'}
+        signers: {$ref: '#/components/schemas/Hex', description: 'A bitmap, least significant bit first'}
         signature: {$ref: '#/components/schemas/Signature'}
     StakeTable:
       type: object
@@ -2402,12 +2406,12 @@ components:
         chain_id: {type: integer}
         avs: {$ref: '#/components/schemas/Address'}
         epoch: {type: integer}
-        epoch_blocks: {type: integer, description: 'blocks of every epoch of the chain'}
+        epoch_blocks: {type: integer, description: The number of blocks per epoch}
         seed: {$ref: '#/components/schemas/Hash'}
         root: {$ref: '#/components/schemas/Hash'}
-        commitment: {$ref: '#/components/schemas/Hash', description: 'what the L1 light client stores'}
-        total: {type: integer, description: 'gwei'}
-        quorum: {type: integer, description: 'gwei'}
+        commitment: {$ref: '#/components/schemas/Hash', description: The commitment that the L1 light client stores}
+        total: {type: integer, description: 'An amount of stake, in gwei'}
+        quorum: {type: integer, description: 'An amount of stake, in gwei'}
         stake_table: {type: array, items: {$ref: '#/components/schemas/Member'}}
     Member:
       type: object
@@ -2416,7 +2420,7 @@ components:
         operator: {$ref: '#/components/schemas/Address'}
         stake_gwei: {type: integer}
         key_g1: {$ref: '#/components/schemas/Hex', description: '64 bytes'}
-        key_g2: {$ref: '#/components/schemas/Hex', description: '128 bytes, as the EVM precompile takes it'}
+        key_g2: {$ref: '#/components/schemas/Hex', description: '128 bytes, in the format of the EVM precompile'}
     Transaction:
       type: object
       required: [namespace, payload]
@@ -2429,7 +2433,7 @@ components:
       properties:
         header: {$ref: '#/components/schemas/Header'}
         hash: {$ref: '#/components/schemas/BlockHash'}
-        size: {type: integer, description: 'bytes of the payload'}
+        size: {type: integer, description: The payload size in bytes}
         num_transactions: {type: integer}
         payload: {$ref: '#/components/schemas/Payload'}
     Payload:
@@ -2443,7 +2447,7 @@ components:
       required: [id, end, num_transactions]
       properties:
         id: {type: integer}
-        end: {type: integer, description: 'exclusive byte offset in the payload'}
+        end: {type: integer, description: The namespace's end offset in the payload (exclusive)}
         num_transactions: {type: integer}
     PayloadData:
       type: object
@@ -2460,24 +2464,24 @@ components:
       properties:
         header: {$ref: '#/components/schemas/Header'}
         hash: {$ref: '#/components/schemas/BlockHash'}
-        bytes: {$ref: '#/components/schemas/Hex', description: 'canonical form of the block with its certificates'}
-        qc: {$ref: '#/components/schemas/Certificate', description: 'of this block, once its child is decided'}
-        soundness: {$ref: '#/components/schemas/Soundness', description: 'once enough operators encoded the payload again'}
+        bytes: {$ref: '#/components/schemas/Hex', description: The canonical encoding of the block and its certificates}
+        qc: {$ref: '#/components/schemas/Certificate', description: 'The certificate for this block, present once its child is final'}
+        soundness: {$ref: '#/components/schemas/Soundness', description: Present once enough operators have re-encoded the payload}
     NamespaceData:
       type: object
       required: [proof, transactions]
       properties:
-        proof: {$ref: '#/components/schemas/NamespaceProof', description: 'null when the payload commitment is no codeword and this node has no proof of that; ask another one'}
+        proof: {$ref: '#/components/schemas/NamespaceProof', description: Null if the payload was encoded incorrectly and this node has no proof of that. Try another node in that case.}
         transactions: {type: array, items: {$ref: '#/components/schemas/Transaction'}}
-        hashes: {type: array, items: {$ref: '#/components/schemas/TxHash'}, description: 'of the transactions, in order'}
+        hashes: {type: array, items: {$ref: '#/components/schemas/TxHash'}, description: 'The transactions'' hashes, in order'}
     BlockParts:
       type: object
       required: [height, ns_table, namespace_proofs]
       properties:
         height: {type: integer}
-        ns_table: {type: array, items: {$ref: '#/components/schemas/Namespace'}, description: 'bound by the payload commitment'}
-        namespace_proofs: {type: array, items: {type: string, format: byte}, description: 'one for each namespace, in order; none when the payload is empty, no codeword, or pruned'}
-        pruned: {type: boolean, description: 'this node does not keep what was asked for'}
+        ns_table: {type: array, items: {$ref: '#/components/schemas/Namespace'}, description: 'The namespace table, which the payload commitment covers'}
+        namespace_proofs: {type: array, items: {type: string, format: byte}, description: 'One proof per requested namespace, in order. Empty if the payload is empty, incorrectly encoded or pruned.'}
+        pruned: {type: boolean, description: True if this node does not store the requested data}
     StreamedNamespace:
       type: object
       required: [height, proof, transactions]
@@ -2485,33 +2489,33 @@ components:
         height: {type: integer}
         proof: {$ref: '#/components/schemas/NamespaceProof'}
         transactions: {type: array, items: {$ref: '#/components/schemas/Transaction'}}
-        hashes: {type: array, items: {$ref: '#/components/schemas/TxHash'}, description: 'of the transactions, in order'}
+        hashes: {type: array, items: {$ref: '#/components/schemas/TxHash'}, description: 'The transactions'' hashes, in order'}
     TransactionData:
       type: object
       required: [transaction, hash, index, block_hash, block_height]
       properties:
         transaction: {$ref: '#/components/schemas/Transaction'}
         hash: {$ref: '#/components/schemas/TxHash'}
-        index: {type: integer, description: 'among the transactions of its namespace in the block'}
+        index: {type: integer, description: The index among the namespace's transactions in the block}
         block_hash: {$ref: '#/components/schemas/BlockHash'}
         block_height: {type: integer}
-        proof: {$ref: '#/components/schemas/NamespaceProof', description: 'of the whole namespace'}
+        proof: {$ref: '#/components/schemas/NamespaceProof', description: The proof for the whole namespace}
     Limits:
       type: object
       required: [small_object_range_limit, large_object_range_limit, range_bytes_limit, submit_body_bytes, streams_per_client, requests_per_second, requests_burst]
       properties:
-        small_object_range_limit: {type: integer, description: 'headers in a range'}
-        large_object_range_limit: {type: integer, description: 'blocks in a range'}
-        range_bytes_limit: {type: integer, description: 'bytes of a range that the node holds in memory; larger ranges are streamed'}
+        small_object_range_limit: {type: integer, description: The maximum number of headers in a range}
+        large_object_range_limit: {type: integer, description: The maximum number of blocks in a range}
+        range_bytes_limit: {type: integer, description: The bytes of a range that the node holds in memory. Larger ranges are streamed.}
         submit_body_bytes: {type: integer}
-        max_transaction_bytes: {type: integer, description: '0 or absent: not known'}
+        max_transaction_bytes: {type: integer, description: 'The maximum transaction size, or 0 or absent if unknown'}
         streams_per_client: {type: integer}
         requests_per_second: {type: number}
         requests_burst: {type: integer}
-        beacon_steps: {type: integer, description: 'squarings between input and output of the beacon'}
+        beacon_steps: {type: integer, description: The number of VDF squarings of the randomness beacon}
     Resumption:
       type: object
-      description: The first block of an epoch, the tables of that epoch and of the next one, and the L1 block at which the older of them was read
+      description: 'The statement for restarting the light client. It has the first block of an epoch, the stake tables of that epoch and the next, and the L1 block at which the older table was read.'
       required: [epoch, height, block, tree_root, table, next_table, l1, signatures]
       properties:
         epoch: {type: integer}
@@ -2533,10 +2537,10 @@ components:
       required: [id, kind, operator, slot, bytes]
       properties:
         id: {$ref: '#/components/schemas/Hash'}
-        kind: {type: string, description: 'E1, E2 or E3, and in words'}
+        kind: {type: string, description: 'The offense type (E1, E2 or E3) and its description'}
         operator: {$ref: '#/components/schemas/Address'}
         slot: {$ref: '#/components/schemas/Slot'}
-        bytes: {$ref: '#/components/schemas/Hex', description: 'canonical form'}
+        bytes: {$ref: '#/components/schemas/Hex', description: The canonical encoding}
     Checks:
       type: object
       required: [status, reasons]
@@ -2547,22 +2551,22 @@ components:
       type: object
       required: [reason, detail]
       properties:
-        reason: {type: string, description: 'the id of a service, as in /eigen/node/services'}
-        detail: {type: string, description: 'why it is not up, and what to do'}
+        reason: {type: string, description: A service ID from /eigen/node/services}
+        detail: {type: string, description: 'Why the service is not up, and how to fix that'}
     Live:
       type: object
-      description: 'A node at a moment. Its status.upgrade.programs is empty: Totals name each operator''s program.'
+      description: 'A snapshot of the node. Its status.upgrade.programs is empty, because Totals has the operators'' versions.'
       required: [now_millis, status, services, reasons, blocks, seconds]
       properties:
-        now_millis: {type: integer, description: 'by the node''s clock'}
+        now_millis: {type: integer, description: 'The node''s clock, in Unix milliseconds'}
         status: {$ref: '#/components/schemas/Status'}
         services: {type: array, items: {$ref: '#/components/schemas/EigenService'},
-          description: 'as /eigen/node/services'}
-        reasons: {type: array, items: {$ref: '#/components/schemas/CheckReason'}, description: 'as healthz'}
+          description: The same as /eigen/node/services}
+        reasons: {type: array, items: {$ref: '#/components/schemas/CheckReason'}, description: The same reasons as in /healthz}
         blocks: {type: array, items: {$ref: '#/components/schemas/BlockSummary'},
-          description: 'above the height that was asked for, oldest first; all certified'}
+          description: 'The certified blocks above the requested height, oldest first'}
         seconds: {type: array, items: {$ref: '#/components/schemas/Second'},
-          description: 'from that block on, oldest first'}
+          description: 'Totals per second, starting with the second of that block'}
     BlockSummary:
       type: object
       required: [height, epoch, era, view, timestamp_millis, proposer, signers, num_transactions, size]
@@ -2572,19 +2576,19 @@ components:
         era: {type: integer}
         view: {type: integer}
         timestamp_millis: {type: integer}
-        proposer: {type: integer, description: 'in the epoch''s stake table, like the signers'}
+        proposer: {type: integer, description: The proposer's index in the epoch's stake table}
         signers: {type: array, items: {type: integer},
-          description: 'of its certificate; none for the latest block, whose child has it'}
+          description: 'The indexes of the certificate''s signers. Empty for the latest block, because its certificate is in its child.'}
         num_transactions: {type: integer}
-        size: {type: integer, description: 'of the payload'}
+        size: {type: integer, description: The payload size in bytes}
         pruned: {type: boolean,
-          description: 'true if the node lacks the data to verify num_transactions, which is then 0'}
+          description: 'True if the node lacks the data to verify num_transactions, which is then 0'}
     Second:
       type: object
-      description: 'What was decided in a second, by the timestamps of the blocks.'
+      description: The totals of the blocks whose timestamps fall in one second
       required: [timestamp, blocks, num_transactions, size]
       properties:
-        timestamp: {type: integer, description: 'unix seconds'}
+        timestamp: {type: integer, description: Unix seconds}
         blocks: {type: integer}
         num_transactions: {type: integer}
         size: {type: integer}
@@ -2592,20 +2596,20 @@ components:
       type: object
       required: [from, blocks, operators, namespaces, num_namespaces, checkpoints, ejection]
       properties:
-        from: {type: integer, description: 'the first of the blocks that are summed up'}
-        blocks: {type: integer, description: 'how many they are, at most 10,000'}
+        from: {type: integer, description: The height of the first counted block}
+        blocks: {type: integer, description: 'The number of counted blocks, at most 10,000'}
         operators: {type: array, items: {$ref: '#/components/schemas/OperatorTotals'},
-          description: 'of the current stake table, in its order'}
+          description: 'The operators of the current stake table, in index order'}
         namespaces: {type: array, items: {$ref: '#/components/schemas/NamespaceTotals'},
-          description: 'with the most transactions, at most 100'}
-        num_namespaces: {type: integer, description: 'that have any transaction'}
+          description: The 100 namespaces with the most transactions}
+        num_namespaces: {type: integer, description: The number of namespaces with transactions}
         checkpoints: {type: array, items: {$ref: '#/components/schemas/L1Checkpoint'},
-          description: 'on finalized L1, the latest 16, oldest first; read while somebody looks'}
+          description: 'The latest 16 checkpoints on finalized L1, oldest first. They are only refreshed while clients request them.'}
         ejection: {oneOf: [{$ref: '#/components/schemas/Ejection'}, {type: 'null'}],
-          description: 'of this node''s operator; null: nobody wants it out'}
+          description: 'The pending ejection of this node''s operator, or null'}
         namespace_names: {type: array, items: {$ref: '#/components/schemas/NamespaceName'},
-          description: 'the display names from api.namespace_names'}
-        no_l1: {type: boolean, description: 'the node has no Ethereum endpoint, so checkpoints is always empty'}
+          description: The display names from api.namespace_names}
+        no_l1: {type: boolean, description: 'The node has no Ethereum endpoint, so checkpoints is always empty'}
     NamespaceName:
       type: object
       required: [id, name]
@@ -2617,8 +2621,8 @@ components:
       required: [transactions, next, skipped]
       properties:
         transactions: {type: array, items: {$ref: '#/components/schemas/ListedTransaction'}}
-        next: {type: string, description: 'the before parameter for the next request; empty at the end'}
-        skipped: {type: integer, description: 'blocks whose payload the node could not read'}
+        next: {type: string, description: The before parameter for the next request; empty at the end}
+        skipped: {type: integer, description: Blocks whose payload the node could not read}
     ListedTransaction:
       type: object
       required: [hash, block_height, timestamp_millis, namespace, size, start, format, entries]
@@ -2628,27 +2632,27 @@ components:
         timestamp_millis: {type: integer}
         namespace: {type: integer}
         size: {type: integer}
-        start: {type: string, contentEncoding: base64, description: 'the first 96 bytes'}
+        start: {type: string, contentEncoding: base64, description: The first 96 bytes}
         format: {type: string, enum: [other, ethereum, batch, signed_batch]}
-        entries: {type: integer, description: 'in the whole batch, including invalid ones'}
+        entries: {type: integer, description: 'In the whole batch, including invalid ones'}
     RollupBatch:
       type: object
       required: [format, entries, transactions]
       properties:
         format: {type: string, enum: [other, ethereum, batch, signed_batch]}
-        entries: {type: integer, description: 'in the whole batch, including invalid ones'}
+        entries: {type: integer, description: 'In the whole batch, including invalid ones'}
         transactions: {type: array, items: {$ref: '#/components/schemas/RollupTransaction'}}
     RollupTransaction:
       type: object
       required: [hash, index, chain_id, from, to, nonce, value, gas, data_size]
       properties:
         hash: {$ref: '#/components/schemas/Hash'}
-        index: {type: integer, description: 'in the batch'}
-        chain_id: {type: string, description: 'decimal'}
+        index: {type: integer, description: In the batch}
+        chain_id: {type: string, description: Decimal}
         from: {oneOf: [{$ref: '#/components/schemas/Address'}, {type: 'null'}],
-          description: 'null if the signature is invalid'}
+          description: Null if the signature is invalid}
         to: {oneOf: [{$ref: '#/components/schemas/Address'}, {type: 'null'}],
-          description: 'null if the transaction creates a contract'}
+          description: Null if the transaction creates a contract}
         nonce: {type: integer}
         value: {type: string, description: 'decimal, in wei'}
         gas: {type: integer}
@@ -2658,11 +2662,11 @@ components:
       required: [transaction, container, next, skipped]
       properties:
         transaction: {oneOf: [{$ref: '#/components/schemas/RollupTransaction'}, {type: 'null'}],
-          description: 'null if this step did not find it'}
+          description: Null if this step did not find it}
         container: {oneOf: [{$ref: '#/components/schemas/TransactionSummary'}, {type: 'null'}],
-          description: 'the sequencer transaction that contains it'}
-        next: {type: string, description: 'the before parameter for the next request; empty at the end'}
-        skipped: {type: integer, description: 'blocks whose payload the node could not read'}
+          description: The sequencer transaction that contains it}
+        next: {type: string, description: The before parameter for the next request; empty at the end}
+        skipped: {type: integer, description: Blocks whose payload the node could not read}
     HistoryInterval:
       type: object
       required: [start_millis, duration_millis, blocks, num_transactions, size, estimated]
@@ -2672,83 +2676,83 @@ components:
         blocks: {type: integer}
         num_transactions: {type: integer}
         size: {type: integer}
-        estimated: {type: boolean, description: 'transactions and size are extrapolated from a sample of the blocks'}
+        estimated: {type: boolean, description: Transactions and size are extrapolated from a sample of the blocks}
     Account:
       type: object
       required: [l1_block, from_l1_block, complete, delays, changes, rewards]
       properties:
-        l1_block: {type: integer, description: 'that it was read at; 0: not yet, ask again'}
-        from_l1_block: {type: integer, description: 'logs were read from here on'}
-        complete: {type: boolean, description: 'that is 30 days back, or since the deployment'}
-        delays: {type: array, items: {$ref: '#/components/schemas/Delay'}, description: 'the nearest end first'}
+        l1_block: {type: integer, description: 'The L1 block of this data, or 0 if it has not been read yet'}
+        from_l1_block: {type: integer, description: The first L1 block whose logs were read}
+        complete: {type: boolean, description: 'True if the logs cover 30 days, or all time since deployment'}
+        delays: {type: array, items: {$ref: '#/components/schemas/Delay'}, description: 'Sorted by end, earliest first'}
         changes: {type: array, items: {$ref: '#/components/schemas/TableChange'}}
-        rewards: {type: array, items: {$ref: '#/components/schemas/Reward'}, description: 'the latest 64, newest first'}
+        rewards: {type: array, items: {$ref: '#/components/schemas/Reward'}, description: 'The latest 64 rewards, newest first'}
     Delay:
       type: object
-      description: 'Withdrawals and ejections stay until somebody completes them.'
+      description: A waiting period. Withdrawals and ejections stay listed until they are completed.
       required: [kind, ends_l1_block, ends_millis]
       properties:
         kind: {type: string, enum: [allocation, deallocation, withdrawal, allocation_delay, leaving, ejection]}
         ends_l1_block: {type: integer}
-        ends_millis: {type: integer, description: 'estimated'}
+        ends_millis: {type: integer, description: 'The estimated end, in Unix milliseconds'}
     TableChange:
       type: object
-      description: 'It is on Ethereum, and not yet in the stake table.'
+      description: 'A change that was made on Ethereum, but is not in the stake table yet'
       required: [kind, epochs]
       properties:
         kind: {type: string, enum: [joins, leaves, key, stake]}
-        epochs: {type: integer, description: 'until it is, at least'}
+        epochs: {type: integer, description: The minimum number of epochs until it takes effect}
     Reward:
       type: object
-      description: 'What the AVS handed to EigenLayer for an operator and those who delegate to it.'
+      description: A payment that the AVS submitted to EigenLayer for an operator and its delegators
       required: [token, symbol, decimals, amount, start, duration_seconds, l1_block]
       properties:
         token: {$ref: '#/components/schemas/Address'}
-        symbol: {type: string, description: 'the token''s own word; may be empty'}
+        symbol: {type: string, description: 'The symbol that the token contract reports, which may be empty'}
         decimals: {type: integer}
-        amount: {type: string, description: 'in its smallest unit'}
-        start: {type: integer, description: 'of the time that is paid, unix seconds'}
+        amount: {type: string, description: The amount in the token's smallest unit}
+        start: {type: integer, description: 'The start of the rewarded period, in Unix seconds'}
         duration_seconds: {type: integer}
         l1_block: {type: integer}
     Ejection:
       type: object
-      description: 'It is on its way until the operator contests it.'
+      description: 'A pending ejection, which the operator can contest'
       required: [after_l1_block, l1_block, for_stake]
       properties:
-        after_l1_block: {type: integer, description: 'anybody may complete it then'}
-        l1_block: {type: integer, description: 'finalized'}
-        for_stake: {type: boolean, description: 'only more stake helps'}
+        after_l1_block: {type: integer, description: Anyone can complete the ejection after this L1 block}
+        l1_block: {type: integer, description: The latest finalized L1 block}
+        for_stake: {type: boolean, description: 'True if the stake is below the minimum, so that only adding stake helps'}
     OperatorTotals:
       type: object
-      description: 'A certificate closes at two thirds of the stake, so standing in fewer than all is no fault.'
+      description: 'An operator''s recent activity. A certificate is complete at two thirds of the stake, so a healthy operator can be missing from some.'
       required: [operator, name, version, connected, blocks, signed, led, last_signed_millis]
       properties:
         operator: {$ref: '#/components/schemas/Address'}
-        name: {type: string, description: 'its own word, for people; empty: unknown here'}
-        version: {type: string, description: 'of its program; empty: unknown here'}
+        name: {type: string, description: 'The self-reported display name, or empty if unknown'}
+        version: {type: string, description: 'The software version, or empty if unknown'}
         connected: {type: boolean}
-        blocks: {type: integer, description: 'while it was in the stake table'}
-        signed: {type: integer, description: 'certificates that have it'}
+        blocks: {type: integer, description: The number of blocks during which it was in the stake table}
+        signed: {type: integer, description: The number of certificates with its signature}
         led: {type: integer}
         last_signed_millis: {type: integer,
-          description: 'timestamp of the latest block whose certificate has it; 0: none'}
+          description: 'The timestamp of the latest block that it signed, or 0'}
     Attendance:
       type: object
       required: [operator, epochs]
       properties:
         operator: {$ref: '#/components/schemas/Address'}
-        epochs: {type: array, items: {$ref: '#/components/schemas/AttendedEpoch'}, description: 'oldest first'}
+        epochs: {type: array, items: {$ref: '#/components/schemas/AttendedEpoch'}, description: 'The epochs, oldest first'}
     AttendedEpoch:
       type: object
       required: [epoch, since_millis, member, blocks, signed, led, silent]
       properties:
         epoch: {type: integer}
-        since_millis: {type: integer, description: 'timestamp of the first of these blocks'}
-        member: {type: boolean, description: 'of the epoch''s stake table'}
-        blocks: {type: integer, description: 'that were looked at'}
-        signed: {type: integer, description: 'whose certificate has the operator; one closes at two thirds of the stake'}
+        since_millis: {type: integer, description: The timestamp of the first counted block}
+        member: {type: boolean, description: True if the operator was in the epoch's stake table}
+        blocks: {type: integer, description: The number of sampled blocks}
+        signed: {type: integer, description: The number of certificates with its signature. A certificate is complete at two thirds of the stake.}
         led: {type: integer}
-        silent: {type: integer, description: 'in stretches of which it neither signed nor led any'}
+        silent: {type: integer, description: The number of blocks in runs during which it neither signed nor proposed any block}
     NamespaceTotals:
       type: object
       required: [id, num_transactions, size, blocks, last_height, last_timestamp_millis]
@@ -2763,17 +2767,17 @@ components:
       type: object
       required: [height, l1_block, tx, timestamp]
       properties:
-        height: {type: integer, description: 'the checkpoint proves this block and all before it'}
+        height: {type: integer, description: The checkpoint proves this block and all of its ancestors}
         l1_block: {type: integer}
         tx: {$ref: '#/components/schemas/Hash'}
-        timestamp: {type: integer, description: 'of the L1 block, unix seconds'}
+        timestamp: {type: integer, description: 'The L1 block''s timestamp, in Unix seconds'}
     BlockContents:
       type: object
       required: [namespaces, transactions]
       properties:
-        namespaces: {type: array, items: {$ref: '#/components/schemas/NamespacePart'}, description: 'the first 100'}
+        namespaces: {type: array, items: {$ref: '#/components/schemas/NamespacePart'}, description: The first 100 entries}
         transactions: {type: array, items: {$ref: '#/components/schemas/TransactionSummary'},
-          description: 'the first 100'}
+          description: The first 100 entries}
     NamespacePart:
       type: object
       required: [id, num_transactions, size]
@@ -2792,46 +2796,46 @@ components:
         last_height: {type: integer}
         last_timestamp_millis: {type: integer}
         transactions: {type: array, items: {$ref: '#/components/schemas/TransactionSummary'},
-          description: 'the latest 20, those of the newest block first'}
+          description: 'The latest 20 transactions, starting with the newest block'}
     TransactionSummary:
       type: object
       required: [hash, block_height, timestamp_millis, namespace, size, start]
       properties:
         hash: {$ref: '#/components/schemas/TxHash'}
         block_height: {type: integer}
-        timestamp_millis: {type: integer, description: 'of the block'}
+        timestamp_millis: {type: integer, description: 'The block''s timestamp, in Unix milliseconds'}
         namespace: {type: integer}
         size: {type: integer}
-        start: {type: string, contentEncoding: base64, description: 'its first bytes, at most 96'}
+        start: {type: string, contentEncoding: base64, description: 'The transaction''s leading bytes, at most 96'}
     TransactionState:
       type: object
       required: [hash, state, block_height]
       properties:
         hash: {$ref: '#/components/schemas/TxHash'}
         state: {type: string, enum: [decided, waiting, unknown],
-          description: 'waiting: at this node; it may wait at another one'}
-        block_height: {type: integer, nullable: true, description: 'null: no block has it'}
+          description: The state waiting means pending on this node. An unknown transaction may be pending on another node.}
+        block_height: {type: integer, nullable: true, description: 'The height of the block that contains it, or null'}
     EvidenceSummary:
       type: object
       required: [id, kind, operator, slot, timestamp_millis, slash]
       properties:
         id: {$ref: '#/components/schemas/Hash'}
-        kind: {type: string, description: 'E1, E2 or E3, and in words'}
+        kind: {type: string, description: 'The offense type (E1, E2 or E3) and its description'}
         operator: {$ref: '#/components/schemas/Address'}
         slot: {$ref: '#/components/schemas/Slot'}
         timestamp_millis: {type: integer,
-          description: 'of the first block decided at that slot or after it; 0: none yet'}
+          description: 'The timestamp of the first finalized block at or after the slot, or 0 if there is none yet'}
         slash: {oneOf: [{$ref: '#/components/schemas/Slash'}, {type: 'null'}],
-          description: 'null: none on finalized L1 lately, as far as this node has read'}
+          description: Null if the node has seen no recent slash on finalized L1}
     Slash:
       type: object
-      description: 'What a case cost.'
+      description: The penalty that was applied on L1 for an offense
       required: [part, l1_block, tx, timestamp]
       properties:
-        part: {type: number, description: 'of the allocation to the AVS, from 0 to 1'}
+        part: {type: number, description: 'The fraction of the allocation to the AVS, from 0 to 1'}
         l1_block: {type: integer}
         tx: {$ref: '#/components/schemas/Hash'}
-        timestamp: {type: integer, description: 'of the L1 block, unix seconds'}
+        timestamp: {type: integer, description: 'The L1 block''s timestamp, in Unix seconds'}
     Status:
       type: object
       required: [name, version, chain_id, avs, operator, index, member, epoch, era, view, height, transactions, bytes, pending_transactions, pending_bytes, seconds_since_last_decide, commit_latency_p50_ms, commit_latency_p99_ms, peers, clock_offset_seconds, health, faults, upgrade]
@@ -2841,45 +2845,45 @@ components:
         chain_id: {type: integer}
         avs: {$ref: '#/components/schemas/Address'}
         operator: {$ref: '#/components/schemas/Address'}
-        index: {type: integer, description: 'in the stake table, when member'}
-        member: {type: boolean, description: 'of the current stake table'}
+        index: {type: integer, description: 'The index in the stake table, if member is true'}
+        member: {type: boolean, description: True if the operator is in the current stake table}
         epoch: {type: integer}
         era: {type: integer}
         view: {type: integer}
         height: {type: integer}
-        transactions: {type: integer, description: 'decided'}
-        bytes: {type: integer, description: 'decided'}
+        transactions: {type: integer, description: The number of finalized transactions}
+        bytes: {type: integer, description: The number of finalized transactions}
         pending_transactions: {type: integer}
         pending_bytes: {type: integer}
         seconds_since_last_decide: {type: number}
         commit_latency_p50_ms: {type: number}
         commit_latency_p99_ms: {type: number}
         peers: {type: integer}
-        clock_offset_seconds: {type: number, description: 'how far the clock is ahead of the other operators'', negative: behind'}
+        clock_offset_seconds: {type: number, description: 'How far this node''s clock is ahead of the other operators'' clocks, or negative if it is behind'}
         health: {type: string, description: 'healthy, partially or unhealthy'}
-        faults: {type: array, items: {$ref: '#/components/schemas/Fault'}, description: 'newest first'}
+        faults: {type: array, items: {$ref: '#/components/schemas/Fault'}, description: 'Recent errors, newest first'}
         upgrade: {$ref: '#/components/schemas/Upgrade'}
     Upgrade:
       type: object
-      description: What the node knows of the protocols and programs of its network (docs/upgrading.md).
+      description: 'The software and protocol versions of the network, as seen by this node (docs/upgrading.md)'
       required: [protocol, speaks, next, from_epoch, outdated, release, programs]
       properties:
-        protocol: {type: integer, description: of the current epoch}
-        speaks: {type: integer, description: the newest that this node's program knows}
-        next: {type: integer, description: 'fixed by the chain, from the epoch on; the same as protocol: no change'}
+        protocol: {type: integer, description: The protocol version of the current epoch}
+        speaks: {type: integer, description: The newest protocol version that this node supports}
+        next: {type: integer, description: The protocol version that activates at from_epoch. It equals protocol if no change is scheduled.}
         from_epoch: {type: integer}
-        outdated: {type: boolean, description: the program cannot follow what the network changes to or has announced}
+        outdated: {type: boolean, description: True if this node does not support a scheduled or announced protocol version}
         release:
           type: object
           nullable: true
-          description: the newest that the AVS announced on L1
+          description: The newest release that the AVS announced on L1
           required: [version, digest, deadline, uri, protocol]
           properties:
             version: {type: string}
-            digest: {type: string, description: SHA-256 of its file}
+            digest: {type: string, description: The SHA-256 hash of the release file}
             deadline: {type: string, format: date-time}
             uri: {type: string}
-            protocol: {type: integer, description: 'that it lets the network change to after the deadline; 0: none'}
+            protocol: {type: integer, description: 'The protocol version that may activate after the deadline, or 0 for no change'}
         programs:
           type: array
           items:
@@ -2894,7 +2898,7 @@ components:
       required: [at, reason, detail]
       properties:
         at: {type: string, description: 'RFC 3339'}
-        reason: {type: string, description: 'docs/reasons.md'}
+        reason: {type: string, description: A reason code from docs/reasons.md}
         detail: {type: string}
     Health:
       type: object
@@ -2920,32 +2924,32 @@ components:
       type: object
       required: [Custom]
       properties:
-        Custom: {type: object, description: 'message, a sentence with what to do, and status'}
+        Custom: {type: object, description: 'Contains message, which includes a suggested remedy, and status'}
     V1SyncStatus:
       type: object
       required: [blocks, leaves, vid_common, vid_shares, missing_blocks, missing_leaves, missing_vid_common, missing_vid_shares, pruned_height]
       properties:
-        blocks: {$ref: '#/components/schemas/V1Resource', description: 'with their payloads'}
+        blocks: {$ref: '#/components/schemas/V1Resource', description: The blocks whose payloads are stored}
         leaves: {$ref: '#/components/schemas/V1Resource'}
         vid_common: {$ref: '#/components/schemas/V1Resource'}
         vid_shares: {$ref: '#/components/schemas/V1Resource'}
-        missing_blocks: {type: integer, description: 'this and what follows: as their earlier releases say it'}
+        missing_blocks: {type: integer, description: This field and the following ones are the format of Espresso's earlier releases}
         missing_leaves: {type: integer}
         missing_vid_common: {type: integer}
         missing_vid_shares: {type: integer}
-        pruned_height: {type: integer, description: 'the last height without its payload, or null'}
+        pruned_height: {type: integer, description: 'The last pruned height, or null'}
     V1Resource:
       type: object
       required: [missing, ranges]
       properties:
-        missing: {type: integer, description: 'always 0'}
-        ranges: {type: array, description: 'start, end (exclusive) and status, Present or Pruned'}
+        missing: {type: integer, description: Always 0}
+        ranges: {type: array, description: 'Each range has start, end (exclusive) and a status of Present or Pruned'}
     V1Peer:
       type: object
       required: [stake_table_entry, state_ver_key]
       properties:
-        stake_table_entry: {type: object, description: 'stake_key, BLS_VER_KEY~… on BN254, and stake_amount, the weight in hex'}
-        state_ver_key: {type: string, description: 'always the neutral point: operators have one key'}
+        stake_table_entry: {type: object, description: 'Contains stake_key, a BN254 key as BLS_VER_KEY~…, and stake_amount, the weight in hex'}
+        state_ver_key: {type: string, description: 'Always the identity point, because operators have no state key'}
     V1EpochTable:
       type: object
       required: [epoch, stake_table]
@@ -2956,8 +2960,8 @@ components:
       type: object
       required: [small_object_range_limit, large_object_range_limit]
       properties:
-        small_object_range_limit: {type: integer, description: 'headers in a range'}
-        large_object_range_limit: {type: integer, description: 'blocks in a range'}
+        small_object_range_limit: {type: integer, description: The maximum number of headers in a range}
+        large_object_range_limit: {type: integer, description: The maximum number of blocks in a range}
     V1Summaries:
       type: object
       required: [block_summaries]
@@ -2969,27 +2973,27 @@ components:
       properties:
         hash: {$ref: '#/components/schemas/BlockHash'}
         height: {type: integer}
-        proposer_id: {$ref: '#/components/schemas/Address', description: 'of the operator'}
+        proposer_id: {$ref: '#/components/schemas/Address', description: The proposer's operator address}
         num_transactions: {type: integer}
-        size: {type: integer, description: 'bytes of the payload as under /v0'}
+        size: {type: integer, description: 'The payload size in bytes, in the /v0 layout'}
         time: {type: string, description: 'RFC 3339'}
-        header: {$ref: '#/components/schemas/V1Header', description: 'under block/summary and block/summaries'}
-        namespaces: {type: object, description: 'there, too: num_transactions and size by id'}
+        header: {$ref: '#/components/schemas/V1Header', description: Only set by block/summary and block/summaries}
+        namespaces: {type: object, description: The num_transactions and size of each namespace. Only set by block/summary and block/summaries.}
     V1WindowLimit:
       type: object
       required: [window_limit]
       properties:
-        window_limit: {type: integer, description: 'headers in a window'}
+        window_limit: {type: integer, description: The maximum number of headers in a window}
     V1Window:
       type: object
       required: [window, prev, next]
       properties:
-        window: {type: array, items: {$ref: '#/components/schemas/V1Header'}, description: 'at most window_limit; without next ask again from behind the last'}
-        prev: {$ref: '#/components/schemas/V1Header', description: 'the one before, or null'}
-        next: {$ref: '#/components/schemas/V1Header', description: 'the first behind the window, or null'}
+        window: {type: array, items: {$ref: '#/components/schemas/V1Header'}, description: 'At most window_limit headers. If next is null, continue after the last one.'}
+        prev: {$ref: '#/components/schemas/V1Header', description: 'The header before the window, or null'}
+        next: {$ref: '#/components/schemas/V1Header', description: 'The first header after the window, or null'}
     V1Header:
       type: object
-      description: A header in the form of Espresso's version 0.4
+      description: A header in the format of Espresso's version 0.4
       required: [version, fields]
       properties:
         version: {$ref: '#/components/schemas/HeaderVersion'}
@@ -2998,32 +3002,32 @@ components:
       type: object
       required: [chain_config, height, timestamp, timestamp_millis, l1_head, l1_finalized, payload_commitment, builder_commitment, ns_table, block_merkle_tree_root, fee_merkle_tree_root, fee_info, builder_signature, reward_merkle_tree_root, total_reward_distributed, next_stake_table_hash]
       properties:
-        chain_config: {type: object, description: 'chain_id and max_block_size of this chain, under chain_config.Left'}
+        chain_config: {type: object, description: 'Contains this chain''s chain_id and max_block_size, under chain_config.Left'}
         height: {type: integer}
-        timestamp: {type: integer, description: 'unix seconds'}
-        timestamp_millis: {type: integer, description: 'unix milliseconds'}
-        l1_head: {type: integer, description: 'l1_finalized.number'}
-        l1_finalized: {type: object, description: 'number and hash; timestamp is always 0x0'}
+        timestamp: {type: integer, description: Unix seconds}
+        timestamp_millis: {type: integer, description: Unix milliseconds}
+        l1_head: {type: integer, description: The same as l1_finalized.number}
+        l1_finalized: {type: object, description: Contains number and hash. The timestamp is always 0x0.}
         payload_commitment: {$ref: '#/components/schemas/PayloadHash'}
-        builder_commitment: {type: string, description: 'always zero'}
+        builder_commitment: {type: string, description: Always zero}
         ns_table: {$ref: '#/components/schemas/V1NsTable'}
-        block_merkle_tree_root: {type: string, description: 'MERKLE_COMM~… of all blocks before this one'}
-        fee_merkle_tree_root: {type: string, description: 'of an empty tree'}
-        fee_info: {type: object, description: 'account, and amount in wei: what a builder paid'}
+        block_merkle_tree_root: {type: string, description: 'The commitment to all earlier blocks, as MERKLE_COMM~…'}
+        fee_merkle_tree_root: {type: string, description: The commitment to an empty tree}
+        fee_info: {type: object, description: 'The builder''s account, and the amount that it paid in wei'}
         builder_signature: {type: 'null'}
-        reward_merkle_tree_root: {type: string, description: 'of an empty tree'}
-        total_reward_distributed: {type: string, description: 'always 0'}
-        next_stake_table_hash: {type: string, description: 'STAKE_TABLE~… in the epoch root, else null'}
+        reward_merkle_tree_root: {type: string, description: The commitment to an empty tree}
+        total_reward_distributed: {type: string, description: Always 0}
+        next_stake_table_hash: {type: string, description: 'STAKE_TABLE~… in an epoch root, and otherwise null'}
     V1NsTable:
       type: object
       required: [bytes]
       properties:
-        bytes: {$ref: '#/components/schemas/Base64', description: 'little-endian u32: the number of rows, then id and end of each namespace'}
+        bytes: {$ref: '#/components/schemas/Base64', description: 'The number of entries, followed by each namespace''s ID and end offset, all as little-endian uint32'}
     V1Payload:
       type: object
       required: [raw_payload, ns_table]
       properties:
-        raw_payload: {$ref: '#/components/schemas/Base64', description: 'per namespace, in little-endian u32: the number of transactions and the end of each; then their bytes'}
+        raw_payload: {$ref: '#/components/schemas/Base64', description: 'Each namespace has its transaction count and each transaction''s end offset as little-endian uint32, followed by the transactions'}
         ns_table: {$ref: '#/components/schemas/V1NsTable'}
     V1PayloadData:
       type: object
@@ -3032,7 +3036,7 @@ components:
         height: {type: integer}
         block_hash: {$ref: '#/components/schemas/BlockHash'}
         hash: {$ref: '#/components/schemas/PayloadHash'}
-        size: {type: integer, description: 'bytes of raw_payload'}
+        size: {type: integer, description: The size of raw_payload in bytes}
         data: {$ref: '#/components/schemas/V1Payload'}
     V1Block:
       type: object
@@ -3041,7 +3045,7 @@ components:
         header: {$ref: '#/components/schemas/V1Header'}
         payload: {$ref: '#/components/schemas/V1Payload'}
         hash: {$ref: '#/components/schemas/BlockHash'}
-        size: {type: integer, description: 'bytes of raw_payload'}
+        size: {type: integer, description: The size of raw_payload in bytes}
         num_transactions: {type: integer}
     V1VidCommon:
       type: object
@@ -3050,23 +3054,23 @@ components:
         height: {type: integer}
         block_hash: {$ref: '#/components/schemas/BlockHash'}
         payload_hash: {$ref: '#/components/schemas/PayloadHash'}
-        common: {type: object, description: 'under Savoiardi: the code (k of n shards), payload_size and namespaces as under /v0'}
+        common: {type: object, description: 'The key Savoiardi holds the erasure code (k of n shards), and payload_size and namespaces in the /v0 layout'}
     V1BlockProof:
       type: object
       required: [pos, proof]
       properties:
-        pos: {type: string, description: 'height, the index of the leaf'}
+        pos: {type: string, description: 'The block''s height, which is its leaf index'}
         proof: {type: array, items: {$ref: '#/components/schemas/Hash'}}
     V1Proof:
       type: object
       required: [Savoiardi]
       properties:
-        Savoiardi: {$ref: '#/components/schemas/Base64', description: 'payload.DecodeProof reads it'}
+        Savoiardi: {$ref: '#/components/schemas/Base64', description: 'An encoded proof, which payload.DecodeProof parses'}
     V1Namespace:
       type: object
       required: [proof, transactions]
       properties:
-        proof: {$ref: '#/components/schemas/V1Proof', description: 'null without transactions'}
+        proof: {$ref: '#/components/schemas/V1Proof', description: Null if there are no transactions}
         transactions: {type: array, items: {$ref: '#/components/schemas/Transaction'}}
     V1Transaction:
       type: object
@@ -3074,23 +3078,23 @@ components:
       properties:
         transaction: {$ref: '#/components/schemas/Transaction'}
         hash: {$ref: '#/components/schemas/TxHash'}
-        index: {type: integer, description: 'in the block'}
-        proof: {$ref: '#/components/schemas/V1Proof', description: 'of the whole namespace; null in streams'}
+        index: {type: integer, description: The transaction's index in the block}
+        proof: {$ref: '#/components/schemas/V1Proof', description: 'The proof for the whole namespace, or null in streams'}
         block_hash: {$ref: '#/components/schemas/BlockHash'}
         block_height: {type: integer}
         namespace: {type: integer}
-        pos_in_namespace: {type: integer, description: 'among its namespace''s in this block'}
+        pos_in_namespace: {type: integer, description: The index among the namespace's transactions in the block}
     V1LeafData:
       type: object
       required: [leaf, qc]
       properties:
         leaf: {$ref: '#/components/schemas/V1Leaf'}
-        qc: {$ref: '#/components/schemas/V1Certificate', description: 'of this block; null until its child is decided'}
+        qc: {$ref: '#/components/schemas/V1Certificate', description: 'The certificate for this block, or null until its child is final'}
     V1Leaf:
       type: object
       required: [view_number, justify_qc, parent_commitment, block_header, proposer_id]
       properties:
-        view_number: {type: integer, description: 'in its epoch'}
+        view_number: {type: integer, description: The view number within the epoch}
         justify_qc: {$ref: '#/components/schemas/V1Certificate'}
         parent_commitment: {$ref: '#/components/schemas/BlockHash'}
         block_header: {$ref: '#/components/schemas/V1Header'}
@@ -3102,24 +3106,24 @@ components:
         leaf_commitment: {$ref: '#/components/schemas/BlockHash'}
         view_number: {type: integer}
         genesis: {type: boolean}
-        BN254: {$ref: '#/components/schemas/Certificate', description: 'as under /v0; null for block 0'}
+        BN254: {$ref: '#/components/schemas/Certificate', description: 'The certificate in the /v0 format, or null for block 0'}
     V1PlainTransaction:
       type: object
       required: [transaction, hash, index, block_hash, block_height, namespace, pos_in_namespace]
       properties:
         transaction: {$ref: '#/components/schemas/Transaction'}
         hash: {$ref: '#/components/schemas/TxHash'}
-        index: {type: integer, description: 'in the block'}
+        index: {type: integer, description: The transaction's index in the block}
         block_hash: {$ref: '#/components/schemas/BlockHash'}
         block_height: {type: integer}
         namespace: {type: integer}
-        pos_in_namespace: {type: integer, description: 'among its namespace''s in this block'}
+        pos_in_namespace: {type: integer, description: The index among the namespace's transactions in the block}
     V1Submitted: {description: '"Pending", "Unknown" or {"Sequenced": {"leaf": height}}'}
     V1BlockDetail:
       type: object
       required: [block_detail]
       properties:
-        block_detail: {type: object, description: 'as V1Summary, with fee_recipient (the proposer) and an empty block_reward'}
+        block_detail: {type: object, description: 'The fields of V1Summary, plus fee_recipient (the proposer) and an empty block_reward'}
     V1TransactionSummaries:
       type: object
       required: [transaction_summaries]
@@ -3130,24 +3134,24 @@ components:
       required: [hash, rollups, height, offset, num_transactions, time]
       properties:
         hash: {$ref: '#/components/schemas/TxHash'}
-        rollups: {type: array, items: {type: integer}, description: 'its namespace'}
+        rollups: {type: array, items: {type: integer}, description: The transaction's namespace}
         height: {type: integer}
-        offset: {type: integer, description: 'in the block'}
-        num_transactions: {type: integer, description: 'of the block'}
+        offset: {type: integer, description: The transaction's index in the block}
+        num_transactions: {type: integer, description: 'The block''s timestamp, in Unix milliseconds'}
         time: {type: string, description: 'RFC 3339'}
     V1Overview:
       type: object
       required: [explorer_summary]
       properties:
-        explorer_summary: {type: object, description: 'latest_block, genesis_overview, latest_blocks, latest_transactions, and histograms of 50 blocks'}
+        explorer_summary: {type: object, description: 'Contains latest_block, genesis_overview, latest_blocks, latest_transactions, and histograms of the last 50 blocks'}
     V1Search:
       type: object
       required: [search_results, search_result]
       properties:
-        search_results: {type: object, description: 'blocks and transactions, each with one entry or none'}
-        search_result: {type: object, description: 'the same'}
+        search_results: {type: object, description: 'Contains the lists blocks and transactions, each with at most one entry'}
+        search_result: {type: object, description: 'A copy of search_results, under its earlier name'}
     V1ExplorerTransaction:
       type: object
       required: [transaction_detail]
       properties:
-        transaction_detail: {type: object, description: 'details (hash, height, offset, size, time …) and data, the transaction'}
+        transaction_detail: {type: object, description: 'Contains details (hash, height, offset, size, time and others) and data, which is the transaction'}

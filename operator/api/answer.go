@@ -12,11 +12,11 @@ import (
 	"github.com/espresso-avs/espresso/internal/httpjson"
 )
 
-// refusal is an answer that is not 2xx.
+// refusal is an error with the HTTP response that reports it.
 type refusal struct {
 	status int
 	body   schema.Error
-	retry  int // seconds, for Retry-After; 0: none
+	retry  int // value of Retry-After in seconds, or 0 for no header
 }
 
 func (r *refusal) Error() string { return r.body.Error }
@@ -37,8 +37,8 @@ func later(status int, reason, hint string, seconds int, format string, args ...
 	return &refusal{status, schema.Error{Error: fmt.Sprintf(format, args...), Reason: reason, Hint: hint}, seconds}
 }
 
-// refusalOf turns every error into what a client may see. Faults of the node stay here: the second result is what the
-// operator should read.
+// refusalOf converts any error into a response that is safe to show to a client. If the error is internal, it is also
+// returned as the second result, for the caller to log.
 func refusalOf(err error) (*refusal, error) {
 	var r *refusal
 	var full *mempool.Refusal
@@ -53,23 +53,23 @@ func refusalOf(err error) (*refusal, error) {
 			"Send one transaction per request; see /v0/availability/limits.",
 			"body is larger than %d bytes", large.Limit)), nil
 	case errors.Is(err, ErrNotFound):
-		return asRefusal(notFound("It may not be decided yet: ask again, or another node.", "not found")), nil
+		return asRefusal(notFound("It may not be final yet. Retry, or use another node.", "not found")), nil
 	case errors.Is(err, ErrPruned):
-		return asRefusal(refuse(http.StatusGone, schema.ReasonPruned, "Ask an archive node; the header is still here.",
+		return asRefusal(refuse(http.StatusGone, schema.ReasonPruned, "Use an archive node. This node has the header.",
 			"older than what this node keeps")), nil
 	case errors.Is(err, ErrNoIndex):
 		return asRefusal(refuse(http.StatusNotImplemented, schema.ReasonNoIndex,
-			"Ask an `espresso node` with PostgreSQL (docs/rollups.md).", "this node has no index for that")), nil
+			"Use an `espresso node` with PostgreSQL (docs/rollups.md).", "no index for this query")), nil
 	case errors.Is(err, ErrUnavailable), errors.Is(err, context.DeadlineExceeded):
 		return asRefusal(later(http.StatusServiceUnavailable, schema.ReasonUnavailable,
-			"Ask again in a moment, or another node.", 1,
-			"not available here now")), nil
+			"Retry shortly, or use another node.", 1,
+			"temporarily unavailable")), nil
 	case errors.Is(err, context.Canceled):
 		return asRefusal(later(http.StatusServiceUnavailable, schema.ReasonUnavailable,
-			"The node is stopping; ask another.", 1, "stopping")), nil
+			"The node is stopping. Use another node.", 1, "stopping")), nil
 	default:
 		return asRefusal(refuse(http.StatusInternalServerError, schema.ReasonInternal,
-			"This is the node's fault; its operator finds it in the log.",
+			"The node's operator can find the cause in its log.",
 			"internal error")), err
 	}
 }
@@ -89,23 +89,23 @@ func mempoolRefusal(r *mempool.Refusal) *refusal {
 	case mempool.TooLarge:
 		out.status, out.body.Hint = http.StatusRequestEntityTooLarge, "Split the transaction."
 	case mempool.Duplicate:
-		out.status, out.body.Hint = http.StatusConflict, "Nothing to do: it waits for a block."
+		out.status, out.body.Hint = http.StatusConflict, "No action is needed: it is pending."
 	case mempool.Decided:
-		out.status, out.body.Hint = http.StatusConflict, "Nothing to do: look it up by its hash."
+		out.status, out.body.Hint = http.StatusConflict, "It is already final. Look it up by its hash."
 	case mempool.NamespaceFull:
 		out.status, out.retry, out.body.Hint = http.StatusTooManyRequests, 1,
-			"Other rollups need the room: slow down and send again."
+			"This namespace has used its share of the mempool. Slow down and retry."
 	case mempool.Busy:
 		out.status, out.retry, out.body.Hint = http.StatusServiceUnavailable, 2,
-			"The chain has more than it can order: slow down and send again."
+			"The chain is overloaded. Slow down and retry."
 	case mempool.Full:
 		out.status, out.retry, out.body.Hint = http.StatusServiceUnavailable, 1,
-			"Send it again in a moment, or to another node."
+			"Retry shortly, or use another node."
 	}
 	return out
 }
 
-// encoded is JSON already: many clients get the same.
+// encoded is a response that is already JSON, so that it can be shared between clients.
 type encoded []byte
 
 func encode(v any) (encoded, error) {
@@ -114,7 +114,7 @@ func encode(v any) (encoded, error) {
 	}
 	b, err := json.Marshal(v)
 	if err != nil {
-		return nil, fmt.Errorf("encode answer: %w", err)
+		return nil, fmt.Errorf("encode response: %w", err)
 	}
 	return b, nil
 }
@@ -128,11 +128,11 @@ func writeJSON(w http.ResponseWriter, status int, v any) error {
 	return nil
 }
 
-// writeError answers with a refusal, and logs what is the node's own fault.
+// writeError sends the response for err, and logs err if it is internal.
 func (s *Server) writeError(w http.ResponseWriter, r *http.Request, err error) {
 	ref, fault := refusalOf(err)
 	if fault != nil {
-		s.log.Error().Err(fault).Str("path", r.URL.Path).Msg("api request")
+		s.log.Error().Err(fault).Str("path", r.URL.Path).Msg("api request failed")
 	}
 	if ref.retry > 0 {
 		w.Header().Set("Retry-After", fmt.Sprint(ref.retry))
@@ -142,6 +142,6 @@ func (s *Server) writeError(w http.ResponseWriter, r *http.Request, err error) {
 		body = s.refusals[pattern](ref.status, ref.body)
 	}
 	if err := writeJSON(w, ref.status, body); err != nil {
-		s.log.Error().Err(err).Msg("api error answer")
+		s.log.Error().Err(err).Msg("failed to encode api error response")
 	}
 }
