@@ -19,7 +19,7 @@ import (
 
 func clientFinalCommand() *cli.Command {
 	var ways strings.Builder
-	for _, g := range client.Grounds() {
+	for _, g := range client.FinalityLevels() {
 		fmt.Fprintf(&ways, "\n  %-10s Latency: %s\n  %-10s You trust %s", g.Name, g.Latency, "", g.Trust)
 	}
 	return &cli.Command{
@@ -47,7 +47,7 @@ type finalTransaction struct {
 	Hash   schema.TxHash    `json:"hash"`
 	Height uint64           `json:"height"`
 	Block  schema.BlockHash `json:"block"`
-	client.Ground
+	client.FinalityLevel
 	Waited float64 `json:"waited_seconds"`
 }
 

@@ -56,7 +56,7 @@ func finalInFourWays(t *testing.T, dir, api, rpc string) {
 		return
 	}
 	blocks := map[any]bool{}
-	for _, g := range client.Grounds() {
+	for _, g := range client.FinalityLevels() {
 		found := say("final", "--url", api, "--json", "--tx", sent["hash"].(string), "--by", g.Name, "--wait", "2m",
 			"--namespace", "42", "--from", "0", "--deployment", filepath.Join(dir, "deployment.json"), "--rpc", rpc)
 		if found["by"] != g.Name {
