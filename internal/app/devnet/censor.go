@@ -14,7 +14,7 @@ import (
 const (
 	censoredTxs = 3 // number of transactions, which are submitted one at a time
 	// maxCensoredEras limits the fallback eras that one transaction may need. Under an adversary, 95% need at most
-	// three (G8 in docs/verification.md), and the devnet delays no message.
+	// three (see docs/verification.md), and the devnet delays no message.
 	maxCensoredEras = 5
 )
 
