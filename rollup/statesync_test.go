@@ -1,6 +1,7 @@
 package rollup
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -8,6 +9,8 @@ import (
 	"math/big"
 	"net/http"
 	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"regexp"
 	"strconv"
 	"strings"
@@ -240,14 +243,20 @@ func (w *world) interruptSync(dir string, source running) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	own := source.chain.BlockChain().Genesis().Hash().Hex()
+	target, err := url.Parse(source.url)
+	ok(t, err)
+	forward := httputil.NewSingleHostReverseProxy(target)
 	proxy := httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, r *http.Request) {
-		if body, err := io.ReadAll(r.Body); err != nil || strings.Contains(string(body), own) {
+		body, err := io.ReadAll(r.Body)
+		if err != nil || strings.Contains(string(body), own) {
 			cancel()
+			return
 		}
-		http.Redirect(out, r, source.url, http.StatusTemporaryRedirect)
+		r.Body = io.NopCloser(bytes.NewReader(body))
+		forward.ServeHTTP(out, r)
 	}))
 	defer proxy.Close()
-	err := SyncState(ctx, syncConfig(dir, proxy.URL), w.genesis, w.syncSources())
+	err = SyncState(ctx, syncConfig(dir, proxy.URL), w.genesis, w.syncSources())
 	if !errors.Is(err, context.Canceled) {
 		t.Fatalf("the interrupted state sync returned %v", err)
 	}

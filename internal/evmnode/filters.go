@@ -21,7 +21,7 @@ const (
 	// filterTimeout is how long a filter exists without being polled.
 	filterTimeout = 5 * time.Minute
 	// logStep is the number of blocks that a log query reads before it checks the size of its result.
-	logStep = 64
+	logStep = 8
 	// logBytes and topicBytes are lower bounds for the JSON encoding of a log without data, and of a topic.
 	logBytes, topicBytes = 300, 68
 )

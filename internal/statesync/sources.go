@@ -96,7 +96,9 @@ func post[T any](ctx context.Context, address, method string, params []any) ([]T
 		return nil, withoutURL(err)
 	}
 	request.Header.Set("Content-Type", "application/json")
-	response, err := http.DefaultClient.Do(request)
+	// A source is not trusted, so it must not redirect requests to other servers.
+	client := http.Client{CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
+	response, err := client.Do(request)
 	if err != nil {
 		return nil, withoutURL(err)
 	}
