@@ -22,8 +22,8 @@ rpc:
   hosts: []
   # IP addresses or networks of your reverse proxies. For their requests, the client is read from X-Forwarded-For.
   proxies: []
-  # Enabled namespaces. If the list is empty, they are eth, net, web3, espresso and sync. debug and txpool are then also
-  # enabled if `listen` is a loopback address, and `hosts` and `proxies` are empty.
+  # Enabled namespaces. If the list is empty, they are eth, net, web3, espresso and sync. If `hosts` and `proxies` are
+  # empty too, txpool is also enabled, and so is debug if `listen` is a loopback address.
   namespaces: []
   # Calls per second for each client. Each call in a batch counts.
   rate_per_second: 1000

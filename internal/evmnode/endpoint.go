@@ -56,14 +56,17 @@ func (e Endpoint) withDefaults() Endpoint {
 	return e
 }
 
-// enabledNamespaces returns the configured namespaces. By default, only a server that nothing suggests is reachable
-// from other machines has the unsafe ones.
+// enabledNamespaces returns the configured namespaces. By default, a published server has only the safe ones. A server
+// on a public address also has txpool, as in earlier releases. It does not have debug, because one trace can exhaust
+// the node's memory.
 func (e *Endpoint) enabledNamespaces(anyHost bool) []string {
 	switch {
 	case len(e.Namespaces) > 0:
 		return e.Namespaces
-	case anyHost || len(e.Hosts) > 0 || len(e.Proxies) > 0:
+	case len(e.Hosts) > 0 || len(e.Proxies) > 0:
 		return safeNamespaces
+	case anyHost:
+		return append(slices.Clone(safeNamespaces), "txpool")
 	}
 	return allNamespaces
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/ethereum/go-ethereum/common/hexutil"
 	"github.com/ethereum/go-ethereum/crypto"
 	"github.com/ethereum/go-ethereum/eth"
-	"github.com/ethereum/go-ethereum/eth/downloader"
 	"github.com/ethereum/go-ethereum/eth/ethconfig"
 	"github.com/ethereum/go-ethereum/eth/filters"
 	"github.com/ethereum/go-ethereum/eth/tracers"
@@ -73,18 +72,18 @@ func newServer(backend *eth.Ethereum, s Settings) (*Server, error) {
 func (s *Server) apis(backend *eth.Ethereum, version string) []rpc.API {
 	geth := filters.NewFilterAPI(filters.NewFilterSystem(backend.APIBackend,
 		filters.Config{LogQueryLimit: ethconfig.Defaults.LogQueryLimit, Timeout: filterTimeout}))
-	var logs any = geth
+	subscriptions := []rpc.API{{Namespace: "eth", Service: geth}}
 	if s.gate != nil {
-		logs = newLimitedFilters(geth, backend.APIBackend, s.gate.limits, s.metrics)
+		limited := newLimitedFilters(geth, backend.APIBackend, s.gate.limits, s.metrics)
+		subscriptions = []rpc.API{
+			{Namespace: "eth", Service: limited},
+			{Namespace: "eth", Service: syncingSubscription{server: s, limits: limited}},
+		}
 	}
 	apis := append(tracers.APIs(backend.APIBackend),
 		rpc.API{Namespace: "debug", Service: noFiles{}},
-		rpc.API{Namespace: "eth", Service: logs},
 		rpc.API{Namespace: "web3", Service: web3{version}})
 	for _, api := range backend.APIs() {
-		if _, ok := api.Service.(*downloader.DownloaderAPI); ok {
-			continue // its subscription reports on downloads from peers, and there are none
-		}
 		if api.Namespace == "eth" || api.Namespace == "net" || api.Namespace == "txpool" {
 			apis = append(apis, api)
 		}
@@ -92,7 +91,7 @@ func (s *Server) apis(backend *eth.Ethereum, version string) []rpc.API {
 			apis = append(apis, rpc.API{Namespace: "eth", Service: &atHead{geth, backend.BlockChain()}})
 		}
 	}
-	return apis
+	return append(apis, subscriptions...)
 }
 
 func (s *Server) handler() http.Handler {

@@ -6,6 +6,7 @@ import (
 	"io"
 	"net/http"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -37,11 +38,11 @@ func (g *gate) serveWebSocket(w http.ResponseWriter, r *http.Request) {
 	defer g.metrics.sockets.Dec()
 	conn.SetReadLimit(int64(g.limits.RequestBytes))
 	subscriptions, forward := io.Pipe()
-	s := &socket{conn: conn, remote: r.RemoteAddr, subscriptions: subscriptions}
+	s := &socket{conn: conn, remote: r.RemoteAddr, subscriptions: subscriptions, answered: make(chan struct{}, 1)}
 	ctx, cancel := context.WithCancel(r.Context())
 	var tasks sync.WaitGroup
 	tasks.Go(func() {
-		g.rpc.ServeCodec(rpc.NewCodec(s), 0) // returns when the socket or the server is closed
+		g.rpc.ServeCodec(rpc.NewCodec(codecConn{s}), 0) // returns when the socket or the server is closed
 	})
 	tasks.Go(func() { s.ping(ctx) })
 	g.readSocket(ctx, s, forward, &tasks)
@@ -51,7 +52,8 @@ func (g *gate) serveWebSocket(w http.ResponseWriter, r *http.Request) {
 }
 
 // readSocket handles messages until the connection fails. Subscriptions need a persistent connection to go-ethereum,
-// so they are written to forward. All other calls are executed like HTTP requests, with the same limits.
+// so a message that contains one is written to forward. All other messages are executed like HTTP requests, with the
+// same limits.
 func (g *gate) readSocket(ctx context.Context, s *socket, forward io.Writer, tasks *sync.WaitGroup) {
 	extend := func(string) error { return s.conn.SetReadDeadline(time.Now().Add(pingInterval + stallTimeout)) }
 	s.conn.SetPongHandler(extend)
@@ -69,12 +71,13 @@ func (g *gate) readSocket(ctx context.Context, s *socket, forward io.Writer, tas
 		switch {
 		case rejected != nil:
 			reject(rejected)
-		case !slices.ContainsFunc(m.calls, isPlainCall):
-			if _, err := forward.Write(m.encode()); err != nil {
-				return
-			}
 		case !g.running.Acquire(client):
 			reject(g.tooManyRequests())
+		case slices.ContainsFunc(m.calls, isSubscription):
+			ok := g.forward(s, forward, m)
+			if g.running.Release(client); !ok {
+				return
+			}
 		default:
 			slots <- struct{}{}
 			tasks.Go(func() {
@@ -88,14 +91,50 @@ func (g *gate) readSocket(ctx context.Context, s *socket, forward io.Writer, tas
 	}
 }
 
-func isPlainCall(c call) bool { return c.Method != "eth_subscribe" && c.Method != "eth_unsubscribe" }
+// isSubscription reports whether a call starts or ends a subscription, and expects a response.
+func isSubscription(c call) bool {
+	return c.ID != nil && (strings.HasSuffix(c.Method, "_subscribe") || strings.HasSuffix(c.Method, "_unsubscribe"))
+}
+
+// forward passes a message to the connection's codec. A batch may also contain other calls, so forward waits for its
+// response. It returns false on a failure or timeout. The caller then closes the connection, which cancels the calls.
+func (g *gate) forward(s *socket, codec io.Writer, m message) bool {
+	if _, err := codec.Write(m.encode()); err != nil || !m.batch {
+		return err == nil
+	}
+	timeout := time.NewTimer(g.limits.Timeout)
+	defer timeout.Stop()
+	select {
+	case <-s.answered:
+		return true
+	case <-timeout.C:
+		g.metrics.count(exceeded("timeout", "request timed out"))
+		return false
+	}
+}
+
+// codecConn is the socket as go-ethereum's codec uses it.
+type codecConn struct{ *socket }
+
+// Write sends one message, and signals if it is the response to a batch.
+func (c codecConn) Write(p []byte) (int, error) {
+	n, err := c.socket.Write(p)
+	if len(p) > 0 && p[0] == '[' {
+		select {
+		case c.answered <- struct{}{}:
+		default:
+		}
+	}
+	return n, err
+}
 
 // socket is a WebSocket connection, in the form of an rpc.Conn.
 type socket struct {
 	conn          *websocket.Conn
 	remote        string
 	subscriptions *io.PipeReader
-	writing       sync.Mutex // guards writes of messages to conn
+	answered      chan struct{} // receives a value when the codec has responded to a batch
+	writing       sync.Mutex    // guards writes of messages to conn
 }
 
 // Read returns the client's subscription requests.
