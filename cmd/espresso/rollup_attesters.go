@@ -215,8 +215,8 @@ func describeAttesters(s *bridge.Status) string {
 			kind = "recovery"
 		}
 		row("proposal", "%d, a %s, can be activated from L1 block %d", p.ID, kind, p.ReadyAt)
-		for _, address := range p.Attesters {
-			row("", "attester %s", address)
+		for i, address := range p.Attesters {
+			row("", "attester %s with %.1f%% of the weight", address, 100*p.Share(i))
 		}
 		row("", "guardian %s", p.Guardian)
 	}

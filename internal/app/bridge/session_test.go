@@ -39,6 +39,7 @@ func TestSession(t *testing.T) {
 			t.Error(err)
 		}
 	})
+	t.Run("Status shows the weights of a proposal", func(t *testing.T) { showProposal(t, current) })
 	t.Run("deposits and withdrawals need a quorum", func(t *testing.T) {
 		current.unstake(1)
 		current.unstake(2)
@@ -122,6 +123,22 @@ func chooseRoot(t *testing.T, w *world) {
 		if got, _, err := b.Accepted(t.Context(), block); err != nil || got != want {
 			t.Errorf("a withdrawal in block %d uses block %d, want %d (%v)", block, got, want, err)
 		}
+	}
+}
+
+// The voters choose only the addresses, so they must be able to check the caps before the veto period ends.
+func showProposal(t *testing.T, w *world) {
+	attesters, err := w.contract.shared.Attesters(at(t.Context()))
+	ok(t, err)
+	for account := 1; account <= 4; account++ {
+		s := w.session(account)
+		ok(t, s.Vote(t.Context(), s.Signer.Address, Set{Attesters: attesters}))
+	}
+	status, err := w.contract.Status(t.Context())
+	ok(t, err)
+	if p := status.Proposal; p == nil || len(p.Caps) != 4 || p.Caps[3] != status.Attesters[0].Cap ||
+		p.Share(3) != 0.25 {
+		t.Errorf("the proposal is %+v, want four equal caps", p)
 	}
 }
 

@@ -46,7 +46,17 @@ type Proposal struct {
 	Recovery  bool             `json:"recovery"`
 	ReadyAt   uint64           `json:"ready_at"` // L1 block
 	Attesters []common.Address `json:"attesters"`
+	Caps      []uint64         `json:"caps"` // in gwei, in the order of Attesters
 	Guardian  common.Address   `json:"guardian"`
+}
+
+// Share returns the fraction of the new set's weight that the attester with an index would have.
+func (p *Proposal) Share(index int) float64 {
+	total := 0.0
+	for _, limit := range p.Caps {
+		total += float64(limit)
+	}
+	return float64(p.Caps[index]) / total
 }
 
 // Stalled reports whether no root has settled for the stall delay.
@@ -121,6 +131,7 @@ func (c *Contract) proposal(ctx context.Context) (*Proposal, error) {
 		Recovery:  p.Recovery,
 		ReadyAt:   p.ReadyAt,
 		Attesters: p.Attesters,
+		Caps:      p.Caps,
 		Guardian:  p.Guardian,
 	}, nil
 }
