@@ -2,6 +2,7 @@ package bridge
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math/big"
 	"time"
@@ -71,7 +72,21 @@ type transaction struct {
 
 // send simulates a call. Unless this is a dry run, it then sends the call and waits for its block. The receipt is nil
 // in a dry run.
+//
+// If the account sends another transaction between the simulation and this one, send simulates again. That is normal
+// for an attester, whose service keeps running while it votes.
 func (s *Session) send(ctx context.Context, on payer.Account, t transaction) (receipt *gethtypes.Receipt, err error) {
+	const attempts = 10
+	for range attempts {
+		if receipt, err = s.sendOnce(ctx, on, t); !errors.Is(err, poster.ErrNonceUsed) {
+			break
+		}
+	}
+	return receipt, err
+}
+
+func (s *Session) sendOnce(ctx context.Context, on payer.Account,
+	t transaction) (receipt *gethtypes.Receipt, err error) {
 	if t.name == "" {
 		t.name = t.what
 	}
