@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/urfave/cli/v2"
 )
@@ -32,8 +33,8 @@ func showSubcommands(c *cli.Context) error {
 	if !c.Args().Present() {
 		return cli.ShowSubcommandHelp(c)
 	}
-	return cli.Exit(fmt.Sprintf("%s has no command %q. %s; see --help", c.Command.HelpName, c.Args().First(),
-		cli.SuggestCommand(c.Command.Subcommands, c.Args().First())), exitRefused)
+	return cli.Exit(fmt.Sprintf("%s has no command %q. %s", c.Command.HelpName, c.Args().First(),
+		strings.TrimSpace(cli.SuggestCommand(c.Command.Subcommands, c.Args().First())+" See --help.")), exitRefused)
 }
 
 // rejectStrayArgs wraps action so that it rejects all arguments unless takesArgs is set. It also rejects flags after an
