@@ -110,6 +110,9 @@ func timingFlags(d devnet.Config) []cli.Flag {
 		&cli.Uint64Flag{Name: "epoch-blocks",
 			Usage: "Blocks per epoch, 16 to 16384; 0 uses 128, or 600 with --load, or about ten seconds of blocks " +
 				"with --churn"},
+		&cli.Uint64Flag{Name: "retention-l1-blocks",
+			Usage: "Let all operators but the archive prune payloads older than `N` L1 blocks; 0 uses the slashable " +
+				"window"},
 		&cli.BoolFlag{Name: "json", Usage: "Print one JSON object per line instead of text"},
 		&cli.StringFlag{Name: "log-level", Value: d.LogLevel,
 			Usage: "Log level of the services: trace, debug, info, warn or error"},
@@ -171,6 +174,7 @@ func devnetFrom(c *cli.Context) (devnet.Config, error) {
 	set("bribed-leaders", func() { cfg.Bribed = c.Bool("bribed-leaders") })
 	set("upgrade-from", func() { cfg.UpgradeFrom = c.Path("upgrade-from") })
 	set("epoch-blocks", func() { cfg.Epoch = c.Uint64("epoch-blocks") })
+	set("retention-l1-blocks", func() { cfg.Retention = c.Uint64("retention-l1-blocks") })
 	set("json", func() { cfg.JSON = c.Bool("json") })
 	set("log-level", func() { cfg.LogLevel = c.String("log-level") })
 	set("view-timeout", func() { cfg.Timeout = c.Duration("view-timeout") })

@@ -96,7 +96,7 @@ func nodeCommand() *cli.Command {
 		Name:  "node",
 		Usage: "Run a full node, which stores the chain and serves the query API",
 		Description: "Anyone can run a full node. It needs no key or stake, and verifies all data from operators, " +
-			"starting from the genesis stake table. See docs/rollups.md for its storage options and API.\n\n  " +
+			"starting from the genesis stake table. See docs/clients.md for its storage options and API.\n\n  " +
 			"espresso node --config config-files/node.yaml",
 		Flags: []cli.Flag{&cli.PathFlag{Name: "config", Value: "config-files/node.yaml",
 			Usage: "Configuration `FILE` of the full node"}},

@@ -17,48 +17,57 @@ import (
 	"github.com/espresso-avs/espresso/rollup"
 )
 
+const rollupRunHelp = `Anyone can run a rollup node, and it trusts no operator. It only needs an
+Ethereum account to post checkpoints or to submit batches as one of the rollup's submitters.
+
+Wallets, Foundry, Hardhat and ethers can use its JSON-RPC address. 'espresso rollup new' writes a genesis
+and a configuration file. See docs/rollup-node.md.`
+
 func rollupCommand() *cli.Command {
+	run := &cli.Command{
+		Name:        "run",
+		Usage:       "Run a rollup node, which derives the chain and serves Ethereum's JSON-RPC",
+		Description: rollupRunHelp,
+		Flags: []cli.Flag{
+			&cli.PathFlag{Name: "config", Value: "config-files/rollup.yaml", Usage: "Configuration `FILE`"},
+		},
+		Action: refusing(untilStopped(func(c *cli.Context) error {
+			return daemon.Rollup(c.Context, c.Path("config"))
+		})),
+	}
+	send := &cli.Command{
+		Name:        "send",
+		Usage:       "Send ETH to an address on the rollup",
+		Description: "Without --broadcast, the command only prints the maximum cost of the transfer.",
+		Flags: append([]cli.Flag{
+			&cli.StringFlag{Name: "rpc", Value: "http://127.0.0.1:8645", Usage: "JSON-RPC `URL` of a rollup node"},
+			&cli.PathFlag{Name: "ecdsa-keystore", Usage: "Keystore `FILE` of the sending account"},
+			&cli.PathFlag{Name: "ecdsa-password-file", Usage: "`FILE` with the keystore's password (default: prompt)"},
+			&cli.StringFlag{Name: "to", Required: true, Usage: "`ADDRESS` of the recipient"},
+			&cli.StringFlag{Name: "amount", Required: true, Usage: "Amount in `ETH`, such as 0.5"},
+			jsonFlag(), dryRunFlag(), broadcastFlag(),
+		}, signerFlags()...),
+		Action: refusing(sendOnRollup),
+	}
 	return &cli.Command{
-		Name:  "rollup",
-		Usage: "run a node of an EVM rollup on the sequencer, and move ether on it, in and out",
-		Subcommands: append([]*cli.Command{{
-			Name: "run", Usage: "derive the rollup's chain and answer Ethereum's JSON-RPC, until interrupted",
-			Description: "Anybody may run one; it holds no key and trusts no operator. `espresso devnet --rollup` " +
-				"runs one and writes a genesis file.\nWallets, Foundry, Hardhat and ethers work on its address. " +
-				"docs/rollups.md has the rules.",
-			Flags: []cli.Flag{&cli.PathFlag{Name: "config", Value: "config-files/rollup.yaml",
-				Usage: "configuration `FILE`"}},
-			Action: refusing(untilStopped(func(c *cli.Context) error {
-				return daemon.Rollup(c.Context, c.Path("config"))
-			})),
-		}, {
-			Name: "send", Usage: "send ether to an address on the rollup",
-			Description: "A dry run unless --broadcast is given: it shows what the transfer costs at most.",
-			Flags: append([]cli.Flag{
-				&cli.StringFlag{Name: "rpc", Value: "http://127.0.0.1:8645", Usage: "JSON-RPC of a rollup node"},
-				&cli.PathFlag{Name: "ecdsa-keystore", Usage: "the account that pays"},
-				&cli.PathFlag{Name: "ecdsa-password-file", Usage: "its password (default: ask)"},
-				&cli.StringFlag{Name: "to", Required: true, Usage: "address"},
-				&cli.StringFlag{Name: "amount", Required: true, Usage: "ETH, e.g. 0.5"},
-				jsonFlag(), dryRunFlag(), broadcastFlag(),
-			}, signerFlags()...),
-			Action: refusing(sendOnRollup),
-		}}, bridgeCommands()...),
+		Name:        "rollup",
+		Usage:       "Create an EVM rollup, run its node, and use its bridge",
+		Subcommands: append([]*cli.Command{rollupNewCommand(), run, send}, bridgeCommands()...),
 	}
 }
 
-// rollupTransfer is what `rollup send` prints.
+// rollupTransfer is the JSON output of `rollup send`.
 type rollupTransfer struct {
 	Sent    bool           `json:"sent"`
 	From    common.Address `json:"from"`
 	To      common.Address `json:"to"`
 	Value   *hexutil.Big   `json:"value"`
-	MaxCost *hexutil.Big   `json:"max_cost"` // value and fee
+	MaxCost *hexutil.Big   `json:"max_cost"` // the value plus the maximum fee
 	Tx      *common.Hash   `json:"tx,omitempty"`
 	Block   uint64         `json:"block,omitempty"`
 }
 
-// openOnRollup is the account that sends, and a node of the rollup.
+// openOnRollup opens the sending account and connects to the rollup node. The caller closes the client.
 func openOnRollup(c *cli.Context) (wallet enroll.Wallet, node *ethclient.Client, err error) {
 	if wallet, err = openWallet(c, broadcast(c)); err != nil {
 		return wallet, nil, err
@@ -71,7 +80,7 @@ func openOnRollup(c *cli.Context) (wallet enroll.Wallet, node *ethclient.Client,
 
 func sendOnRollup(c *cli.Context) error {
 	if !common.IsHexAddress(c.String("to")) {
-		return fmt.Errorf("--to: %q is no address: write 0x and 40 hex digits", c.String("to"))
+		return fmt.Errorf("--to: %q is not a valid address: expected 0x and 40 hex digits", c.String("to"))
 	}
 	amount, err := ethers(c, "amount")
 	if err != nil {
@@ -102,8 +111,8 @@ func sendOnRollup(c *cli.Context) error {
 		return err
 	}
 	if !broadcast(c) {
-		return showClient(c, out, "dry run: %s would pay at most %s wei in all; send it with --broadcast", out.From,
-			out.MaxCost.ToInt())
+		return showClient(c, out, "dry run: %s would pay at most %s ETH including fees; add --broadcast to send it",
+			out.From, enroll.FormatUnits(out.MaxCost.ToInt(), 18))
 	}
 	receipt, err := transfer(c.Context, sender, poster.Call{ID: "transfer", To: &to, Value: amount,
 		OnSend: func(tx *gethtypes.Transaction) { out.MaxCost = (*hexutil.Big)(tx.Cost()) }})

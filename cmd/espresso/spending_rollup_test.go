@@ -4,13 +4,22 @@ import (
 	"context"
 	"math/big"
 	"net/http"
+	"path/filepath"
+	"strings"
+	"sync"
 	"time"
 
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/params"
+	"github.com/rs/zerolog"
 
 	"github.com/espresso-avs/espresso/avs/devl1"
+	"github.com/espresso-avs/espresso/avs/enroll"
+	"github.com/espresso-avs/espresso/avs/poster"
+	"github.com/espresso-avs/espresso/contracts/bindings"
+	"github.com/espresso-avs/espresso/internal/app/bridge"
 	"github.com/espresso-avs/espresso/internal/app/devnet"
+	"github.com/espresso-avs/espresso/rollup"
 )
 
 // The devnet's accounts that these rows use: a spare one that has ETH on both chains, and the first operator.
@@ -37,12 +46,59 @@ func rollupSpending() spendingGroup {
 		{command: "rollup send", args: on + "--amount 1" + to, onRollup: true, after: received(1)},
 		{command: "rollup deposit", args: both + "--amount 2" + to, after: received(3)},
 		{command: "rollup force", args: both + "--amount 1" + to, forces: true, after: received(4)},
-		// The devnet attests from the same account whenever ETH has left the rollup. That was long ago by now.
+		// The devnet's attester used the same account, but has stopped.
 		{command: "rollup attest", args: both, before: using(devnetOperatorAccount)},
 		{command: "rollup move", args: on + "--amount 1 --to-chain 4243", onRollup: true,
 			before: using(devnetSpareAccount)},
-		{command: "rollup withdraw", args: both + "--amount 1", onRollup: true, transactions: 2},
+		{command: "rollup withdraw", args: both + "--amount 1", onRollup: true, transactions: 2,
+			before: startAttester},
+		{command: "rollup new", args: newRollupArgs, transactions: 2, after: checkNewRollup},
 	}}
+}
+
+const newRollupArgs = "$KEY --l1-rpc $RPC --url $API --deployment $DEPLOYMENT --dir @new --chain-id 9001 " +
+	"--partner 9002:77 --attester $OPERATOR --fund $OPERATOR=2"
+
+// checkNewRollup checks that the files match the contracts, and that the finished command does not deploy again.
+func checkNewRollup(w *spendingWorld) {
+	genesis, err := rollup.LoadGenesis(w.path("new/genesis.json"))
+	w.check(err)
+	if len(genesis.Partners) != 1 || genesis.Partners[0].Terms.Namespace != 77 {
+		w.t.Fatalf("the genesis has the terms %+v", genesis.Terms)
+	}
+	for _, g := range []*rollup.Genesis{genesis, genesis.Partners[0]} {
+		contract, err := bindings.NewRollupBridgeCaller(g.Terms.Contract, w.l1Link.direct)
+		w.check(err)
+		id, err := contract.CHAINID(nil)
+		w.check(err)
+		backing, err := w.l1Link.direct.BalanceAt(w.t.Context(), g.Terms.Contract, nil)
+		w.check(err)
+		funded := g.Ethereum.Alloc[common.HexToAddress(w.vars["OPERATOR"])].Balance
+		if id != g.Ethereum.Config.ChainID.Uint64() || backing.Cmp(big.NewInt(2e18)) != 0 || funded.Cmp(backing) != 0 {
+			w.t.Errorf("the contract of chain %d has the id %d, and %d wei for a balance of %d",
+				g.Ethereum.Config.ChainID, id, backing, funded)
+		}
+	}
+	for flags, want := range map[string]string{
+		"":                                 "already exists",
+		"--dir @other --attester $ACCOUNT": "has no stake",
+		"--dir @other --outage 1s":         "--outage 1s is too short",
+	} {
+		out, err := w.runContext(w.t.Context(), "rollup new --broadcast "+newRollupArgs+" "+flags)
+		if err == nil || !strings.Contains(err.Error(), want) {
+			w.t.Errorf("with %q, want an error with %q: %v\n%s", flags, want, err, out)
+		}
+	}
+}
+
+// startAttester runs the operator's attester service until the end of the row.
+func startAttester(w *spendingWorld) {
+	wallet := enroll.FromKey(devl1.NewAccount("", devnetOperatorAccount).Key)
+	attester := bridge.NewAttester(bridge.AttesterConfig{Node: w.rollupLink.direct, L1: w.l1Link.direct,
+		Signer: poster.Signer{Address: wallet.Address, Sign: wallet.Sign}, Every: 2 * time.Second, Log: zerolog.Nop()})
+	ctx, running := w.t.Context(), new(sync.WaitGroup)
+	running.Go(func() { attester.Run(ctx) })
+	w.t.Cleanup(running.Wait)
 }
 
 // startRollupDevnet runs a devnet with a rollup and its partner, and waits until it has ended its own demonstration.
@@ -51,7 +107,7 @@ func startRollupDevnet(w *spendingWorld) *devl1.L1 {
 	out, ended := &events{}, make(chan error, 1)
 	cfg := testDevnet(func(c *devnet.Config) {
 		c.Operators, c.Rollup, c.Partner, c.DataDir = 1, true, true, w.t.TempDir()
-		c.BlockTime, c.Finality, c.Interval = time.Second, 1, 200*time.Millisecond
+		c.BlockTime, c.Finality, c.Interval, c.DemoAttesters = time.Second, 1, 200*time.Millisecond, true
 	})
 	go func() { ended <- devnet.Run(ctx, cfg, thisProgram(out)) }()
 	w.t.Cleanup(func() { stop(); <-ended })
@@ -66,6 +122,9 @@ func startRollupDevnet(w *spendingWorld) *devl1.L1 {
 	w.rollupLink.ignoresTips = true
 	w.vars["RPC"], w.vars["ROLLUP"] = w.l1Link.url, w.rollupLink.url
 	w.vars["BROKEN"] = w.serve(http.NotFoundHandler()) // the commands must fail over to the next endpoint
+	w.vars["DEPLOYMENT"] = filepath.Join(cfg.DataDir, "deployment.json")
+	w.vars["API"] = out.values("endpoint", "api")[0]
+	w.vars["OPERATOR"] = devl1.NewAccount("", devnetOperatorAccount).Address.Hex()
 	using(devnetSpareAccount)(w)
 	return nil
 }

@@ -15,40 +15,8 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/espresso-avs/espresso/avs/revert"
-	"github.com/espresso-avs/espresso/contracts/bindings"
-	"github.com/espresso-avs/espresso/internal/clock"
 	"github.com/espresso-avs/espresso/rollup"
 )
-
-// Parameters of the devnet's rollup, in L1 blocks.
-const (
-	haltOutageBlocks = 20 // with --halt: blocks without a checkpoint before a sequencer outage begins
-	exitDelay        = 2
-)
-
-// deployRollup puts the rollup's contract on Ethereum. All operators attest to its state. The second value is the L1
-// block before it.
-func (d *Network) deployRollup(ctx context.Context) (common.Address, uint64, error) {
-	signer, err := d.l1.Signer(accountDeployer)
-	if err != nil {
-		return common.Address{}, 0, err
-	}
-	signer.Context = ctx
-	var operators []common.Address
-	for i := range d.cfg.Operators {
-		operators = append(operators, d.l1.Account(accountOperators+i).Address)
-	}
-	at, tx, _, err := bindings.DeployRollup(signer, d.l1.Client(), d.deployment.EspressoAVS,
-		d.deployment.PermissionController, operators, big.NewInt(exitDelay), common.Address{})
-	if err != nil {
-		return at, 0, fmt.Errorf("deploy the rollup's contract: %w", err)
-	}
-	receipt, err := rollup.Mined(ctx, d.l1.Client(), tx)
-	if err != nil {
-		return at, 0, fmt.Errorf("deploy the rollup's contract: %w", err)
-	}
-	return at, receipt.BlockNumber.Uint64() - 1, nil
-}
 
 // openBridge connects to a rollup node, and waits until the node has a block.
 func (d *Network) openBridge(ctx context.Context, name string) (*rollup.Bridge, error) {
@@ -61,56 +29,6 @@ func (d *Network) openBridge(ctx context.Context, name string) (*rollup.Bridge, 
 		node.Close()
 	}
 	return b, err
-}
-
-// attestWhenDue is what operators do who run a rollup: they attest to its state when ether has left it.
-func (d *Network) attestWhenDue(ctx context.Context, name string) error {
-	known := new(big.Int)
-	for clock.Sleep(ctx, pollEvery) == nil {
-		b, err := d.openBridge(ctx, name)
-		if err != nil {
-			continue // the rollup's node was killed, and comes back
-		}
-		for err == nil {
-			known, err = d.attestBehind(ctx, b, known)
-		}
-		b.Node.Close()
-	}
-	return nil
-}
-
-// attestBehind waits until more ether has left a rollup than is known, and has the operators attest to the state behind
-// it until it counts.
-func (d *Network) attestBehind(ctx context.Context, b *rollup.Bridge, known *big.Int) (*big.Int, error) {
-	count, err := b.Outbox.Count(&bind.CallOpts{Context: ctx})
-	if err != nil || count.Cmp(known) <= 0 {
-		return known, errors.Join(err, clock.Sleep(ctx, 10*pollEvery))
-	}
-	head, err := b.Node.BlockNumber(ctx)
-	if err != nil {
-		return known, err
-	}
-	final, err := b.Final(ctx, head)
-	if err != nil {
-		return known, err
-	}
-	for i := range d.cfg.Operators {
-		signer, err := d.l1.Signer(accountOperators + i)
-		if err != nil {
-			return known, err
-		}
-		signer.Context = ctx
-		if err := d.sendAndWait(ctx, "attest to the rollup's state", func() (*gethtypes.Transaction, error) {
-			return b.Rollup.Attest(signer, signer.From, final.Number.Uint64(), final.Root)
-		}); err != nil {
-			return known, err
-		}
-		root, err := b.Rollup.Roots(&bind.CallOpts{Context: ctx}, final.Number.Uint64())
-		if err != nil || root.StateRoot == final.Root {
-			return count, err
-		}
-	}
-	return known, nil
 }
 
 // runBridge deposits 1 ETH into the rollup and withdraws 1 ETH from it.
@@ -202,6 +120,9 @@ func (d *Network) withdrawFromRollup(ctx context.Context, b *rollup.Bridge, to c
 	return nil
 }
 
+// outageTime returns the time without a checkpoint after which the rollup continues from its inbox.
+func (d *Network) outageTime() time.Duration { return time.Duration(d.outageBlocks) * d.cfg.BlockTime }
+
 // runHalt kills all operators, executes a rollup transaction through the inbox on Ethereum, and restarts the operators.
 func (d *Network) runHalt(ctx context.Context, group *errgroup.Group) error {
 	b, err := d.openBridge(ctx, "rollup")
@@ -214,7 +135,7 @@ func (d *Network) runHalt(ctx context.Context, group *errgroup.Group) error {
 	}
 	began := time.Now()
 	d.events.emit("halted", nil, "all operators are offline; after %d L1 blocks without a checkpoint, the rollup "+
-		"continues from its inbox on Ethereum", haltOutageBlocks)
+		"continues from its inbox on Ethereum", d.outageBlocks)
 	block, err := d.forceTransfer(ctx, b, accountSpare+1)
 	if err != nil {
 		return fmt.Errorf("force a transaction during the sequencer outage: %w", err)
@@ -245,7 +166,7 @@ func (d *Network) runAggregatorOutage(ctx context.Context, group *errgroup.Group
 	aggregator := d.running["aggregator"]
 	d.end(aggregator)
 	began, before := time.Now(), b.Status.Checkpoint
-	if err := waitUntil(ctx, d.waitTimeout()+haltOutageBlocks*d.cfg.BlockTime, func() (bool, error) {
+	if err := waitUntil(ctx, d.waitTimeout()+d.outageTime(), func() (bool, error) {
 		now, err := rollup.OpenBridge(ctx, b.Node, nil)
 		if err != nil {
 			return false, err
@@ -253,7 +174,7 @@ func (d *Network) runAggregatorOutage(ctx context.Context, group *errgroup.Group
 		if now.Status.Silent {
 			return false, errors.New("the rollup node detected a sequencer outage")
 		}
-		return time.Since(began) > haltOutageBlocks*d.cfg.BlockTime && now.Status.Checkpoint > before, nil
+		return time.Since(began) > d.outageTime() && now.Status.Checkpoint > before, nil
 	}); err != nil {
 		return fmt.Errorf("the rollup node did not post checkpoints while the aggregator was offline: %w", err)
 	}
@@ -266,7 +187,7 @@ func (d *Network) runAggregatorOutage(ctx context.Context, group *errgroup.Group
 // forceTransfer sends a rollup transfer of 1 ETH to the inbox on Ethereum only. It returns the number of the rollup
 // block that executed it.
 func (d *Network) forceTransfer(ctx context.Context, b *rollup.Bridge, account int) (*big.Int, error) {
-	ctx, cancel := context.WithTimeout(ctx, d.waitTimeout()+2*haltOutageBlocks*d.cfg.BlockTime)
+	ctx, cancel := context.WithTimeout(ctx, d.waitTimeout()+2*d.outageTime())
 	defer cancel()
 	tx, err := d.signTransfer(ctx, b.Node, account, rollup.NewForcedTransfer)
 	if err != nil {

@@ -41,6 +41,7 @@ type Config struct {
 	Fork       bool          `yaml:"fork"`
 	Bribed     bool          `yaml:"bribed_leaders"`
 	Epoch      uint64        `yaml:"epoch_blocks"`
+	Retention  uint64        `yaml:"retention_l1_blocks"` // of the operators that prune; 0 is the slashable window
 	JSON       bool          `yaml:"json"`
 	// UpgradeFrom is the path of an older release's binary.
 	UpgradeFrom string        `yaml:"upgrade_from"`
@@ -51,6 +52,8 @@ type Config struct {
 	EveryT      time.Duration `yaml:"checkpoint_time"`
 	// End stops the devnet as For does. It lets a test choose the moment.
 	End <-chan time.Time `yaml:"-"`
+	// DemoAttesters stops the attesters after the devnet's own withdrawal, so that a test can use their accounts.
+	DemoAttesters bool `yaml:"-"`
 }
 
 // DefaultConfig returns the settings that apply unless a file or a flag changes them.

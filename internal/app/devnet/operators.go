@@ -37,7 +37,7 @@ type Operator struct {
 	key    *bls.SecretKey
 }
 
-// loadOperators creates or loads the key, the socket and the configuration of every operator.
+// loadOperators creates or loads the keys, the socket and the configuration of every operator.
 func (d *Network) loadOperators() error {
 	sockets, err := d.sockets()
 	if err != nil {
@@ -60,6 +60,9 @@ func (d *Network) loadOperators() error {
 			return fmt.Errorf("operator directory: %w", err)
 		}
 		if err := s.loadKey(d.deployment); err != nil {
+			return err
+		}
+		if _, _, err := d.keyFiles(s.dir, "account", accountOperators+i); err != nil {
 			return err
 		}
 		api, err := d.apiAddress(i)
@@ -162,7 +165,9 @@ func (o *Operator) configure(d *Network, api string) error {
 		L1Delay: 2 * d.cfg.BlockTime}
 	c.Payload.MaxBytes, c.Payload.MaxTransaction = d.cfg.Payload, min(c.Payload.MaxTransaction, d.cfg.Payload)
 	c.Storage.CacheMB, c.LogLevel = 8, d.cfg.LogLevel
-	c.Storage.Archive = o.name == archiveOperator
+	if c.Storage.Archive = o.name == archiveOperator; !c.Storage.Archive {
+		c.Storage.Retention = d.cfg.Retention
+	}
 	file := filepath.Join(o.dir, "operator.yaml")
 	if was, err := operator.LoadConfig(file); err == nil {
 		c.Payload.RememberDecided = was.Payload.RememberDecided // releases have different defaults

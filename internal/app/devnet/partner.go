@@ -10,6 +10,7 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 	gethtypes "github.com/ethereum/go-ethereum/core/types"
 	"github.com/ethereum/go-ethereum/params"
+	"golang.org/x/sync/errgroup"
 
 	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/rollup"
@@ -20,17 +21,20 @@ func (d *Network) rollupPrograms(ctx context.Context) (out []program, err error)
 	if !d.cfg.Rollup {
 		return nil, nil
 	}
-	node, err := d.rollupProgram(ctx, "rollup", rollupChain, defaultRollupPort)
+	if err := d.createRollups(ctx); err != nil {
+		return nil, err
+	}
+	node, err := d.rollupProgram("rollup", rollupChain, defaultRollupPort)
 	if err != nil || !d.cfg.Partner {
 		return []program{node}, err
 	}
-	partner, err := d.rollupProgram(ctx, "partner", partnerChain, 0)
+	partner, err := d.rollupProgram("partner", partnerChain, 0)
 	return []program{node, partner}, err
 }
 
 // runPartner moves 1 ETH from the rollup to its partner. It first submits a similar transaction to the partner's
 // namespace only, which must have no effect.
-func (d *Network) runPartner(ctx context.Context) error {
+func (d *Network) runPartner(ctx context.Context, group *errgroup.Group) error {
 	here, err := d.openBridge(ctx, "rollup")
 	if err != nil {
 		return err
@@ -41,6 +45,11 @@ func (d *Network) runPartner(ctx context.Context) error {
 		return err
 	}
 	defer there.Node.Close()
+	if !d.cfg.DemoAttesters {
+		if _, err := d.startAttesters(ctx, group, "partner"); err != nil {
+			return err
+		}
+	}
 	recipient := common.BigToAddress(big.NewInt(time.Now().UnixNano()))
 	alone, err := d.submitToPartnerOnly(ctx, here, recipient)
 	if err != nil {

@@ -2,14 +2,10 @@ package devnet
 
 import (
 	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"io/fs"
 	"math/big"
 	"net"
 	"os"
-	"slices"
 	"strconv"
 	"time"
 
@@ -18,12 +14,9 @@ import (
 	"github.com/ethereum/go-ethereum/ethclient"
 	"golang.org/x/sync/errgroup"
 
-	"github.com/espresso-avs/espresso/avs/devl1"
-	"github.com/espresso-avs/espresso/core/types"
 	"github.com/espresso-avs/espresso/internal/app/daemon"
 	"github.com/espresso-avs/espresso/operator/p2p"
 	"github.com/espresso-avs/espresso/rollup"
-	"github.com/espresso-avs/espresso/rollup/derive"
 )
 
 // The chain ids of the devnet's rollup and its partner, which are also their namespaces, and the rollup's default
@@ -62,13 +55,14 @@ var testAccounts = [...]struct {
 		"0x59c6995e998f97a5a0044966f0945389dc9e86dae88c7a8412f4603b6b78690d"},
 }
 
-// rollupProgram is a node of the rollup in a directory of its own.
-func (d *Network) rollupProgram(ctx context.Context, name string, chain uint64, port int) (program, error) {
+// rollupProgram writes the configuration of a rollup node to the directory name, and returns the node. It listens
+// where it did before, or else on port, or else on any free port. Its first operator is the archive.
+func (d *Network) rollupProgram(name string, chain uint64, port int) (program, error) {
 	c := rollup.DefaultConfig()
 	c.Genesis, c.DataDir, c.Deployment = d.path("rollup", rollupGenesis(chain)), d.path(name, "data"),
 		d.path("deployment.json")
 	c.L1RPC, c.Operators, c.LogLevel = []string{d.l1.HTTP()}, d.urls(), d.cfg.LogLevel
-	if err := errors.Join(os.MkdirAll(d.path(name), 0o700), d.writeRollupGenesis(ctx)); err != nil {
+	if err := os.MkdirAll(d.path(name), 0o700); err != nil {
 		return program{}, err
 	}
 	if name == "rollup" {
@@ -91,60 +85,6 @@ func (d *Network) rollupProgram(ctx context.Context, name string, chain uint64, 
 		func(ctx context.Context) error { return daemon.Rollup(ctx, file) }}, writeYAML(file, c)
 }
 
-// writeRollupGenesis begins the rollups with the chain's first block, and their contracts on Ethereum, once.
-func (d *Network) writeRollupGenesis(ctx context.Context) error {
-	if _, err := os.Stat(d.path("rollup", rollupGenesis(rollupChain))); !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	if err := os.MkdirAll(d.path("rollup"), 0o700); err != nil {
-		return fmt.Errorf("the rollup's directory: %w", err)
-	}
-	var all []rollup.Partner
-	var begin uint64 // L1 block
-	for i, chain := range d.rollupChains() {
-		contract, before, err := d.deployRollup(ctx)
-		if err != nil {
-			return err
-		}
-		if i == 0 {
-			begin = before
-		}
-		all = append(all, rollup.Partner{ChainID: chain, Contract: contract, Genesis: rollupGenesis(chain)})
-	}
-	for i := range all {
-		genesis, err := d.newRollupGenesis(all, i, begin)
-		if err != nil {
-			return err
-		}
-		raw, err := json.MarshalIndent(genesis, "", "  ")
-		if err == nil {
-			err = os.WriteFile(d.path("rollup", all[i].Genesis), append(raw, '\n'), 0o600)
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// newRollupGenesis is one of several partners.
-func (d *Network) newRollupGenesis(all []rollup.Partner, i int, begin uint64) (*rollup.Genesis, error) {
-	balances := map[common.Address]*big.Int{}
-	for k := accountSpare; k < accountOperators; k++ {
-		balances[d.l1.Account(k).Address] = devl1.Balance
-	}
-	for _, a := range testAccounts {
-		balances[a.Address] = devl1.Balance
-	}
-	own := all[i]
-	terms := rollup.Terms{Namespace: types.NamespaceID(own.ChainID), Contract: own.Contract, L1Chain: d.l1.ChainID(),
-		Partners: slices.Concat(all[:i], all[i+1:]), Rules: derive.Rules{Deadline: 15, Silence: 300}}
-	if d.cfg.Halt {
-		terms.Silence = haltOutageBlocks
-	}
-	return rollup.NewGenesis(own.ChainID, terms, derive.Cursor{L1: begin}, 0, balances)
-}
-
 // rollupClient connects to a rollup node, and waits until the node has a block.
 func (d *Network) rollupClient(ctx context.Context, name string) (*ethclient.Client, error) {
 	cfg, err := rollup.LoadConfig(d.path(name, "rollup.yaml"))
@@ -165,7 +105,7 @@ func (d *Network) rollupClient(ctx context.Context, name string) (*ethclient.Cli
 	return node, nil
 }
 
-// runRollup makes a first transfer on the rollup, prints the rollup's address, and then tests the bridge.
+// runRollup makes a first transfer on the rollup, prints its address, starts the attesters and tests the bridge.
 func (d *Network) runRollup(ctx context.Context, group *errgroup.Group) error {
 	bridge, err := d.openBridge(ctx, "rollup")
 	if err != nil {
@@ -188,8 +128,17 @@ func (d *Network) runRollup(ctx context.Context, group *errgroup.Group) error {
 		d.events.emit("test_account", map[string]any{"address": a.Address, "private_key": a.Key},
 			"funded test account on the rollup: %s, publicly known key %s", a.Address, a.Key)
 	}
-	group.Go(func() error { return d.attestWhenDue(ctx, "rollup") })
-	return d.runBridge(ctx, bridge)
+	attesters, err := d.startAttesters(ctx, group, "rollup")
+	if err != nil {
+		return err
+	}
+	if err := d.runBridge(ctx, bridge); err != nil || !d.cfg.DemoAttesters {
+		return err
+	}
+	for _, a := range attesters {
+		a.stop()
+	}
+	return nil
 }
 
 // transferOnRollup sends 1 ETH from the spare account, and returns how long it took to be executed.
@@ -214,7 +163,7 @@ func (d *Network) verifyRollup(ctx context.Context, group *errgroup.Group) error
 	first := d.running["rollup"]
 	d.end(first)
 	d.running["rollup"] = d.launch(ctx, group, first.program)
-	other, err := d.rollupProgram(ctx, "rollup-again", rollupChain, 0)
+	other, err := d.rollupProgram("rollup-again", rollupChain, 0)
 	if err != nil {
 		return err
 	}

@@ -65,7 +65,7 @@ func (d *Network) runLoad(ctx context.Context, group *errgroup.Group, from chain
 		scenarioStep{d.cfg.UpgradeFrom != "", func(ctx context.Context) error { return d.upgrade(ctx, group) }},
 		scenarioStep{d.cfg.Market, d.runMarket},
 		scenarioStep{d.cfg.Rollup, func(ctx context.Context) error { return d.runRollup(ctx, group) }},
-		scenarioStep{d.cfg.Partner, d.runPartner},
+		scenarioStep{d.cfg.Partner, func(ctx context.Context) error { return d.runPartner(ctx, group) }},
 		scenarioStep{d.cfg.Censor, d.runCensor},
 		scenarioStep{d.cfg.Halt, func(ctx context.Context) error { return d.runHalt(ctx, group) }},
 		scenarioStep{d.cfg.Halt, func(ctx context.Context) error { return d.runAggregatorOutage(ctx, group) }},

@@ -14,6 +14,8 @@ import (
 	"github.com/espresso-avs/espresso/avs/chain"
 	"github.com/espresso-avs/espresso/avs/deploy"
 	"github.com/espresso-avs/espresso/avs/devl1"
+	"github.com/espresso-avs/espresso/avs/enroll"
+	"github.com/espresso-avs/espresso/avs/poster"
 	"github.com/espresso-avs/espresso/client"
 	"github.com/espresso-avs/espresso/core/types"
 )
@@ -91,6 +93,7 @@ type Network struct {
 	doubleSignSpan timeSpan                   // when the compromised key held that operator's connection
 	partition      *partition                 // only set in the fork scenario
 	done           bool                       // whether the scenario finished successfully
+	outageBlocks   uint64                     // L1 blocks without a checkpoint until the rollup detects an outage
 	resumed        time.Time                  // when this process started or resumed the network
 	drained        atomic.Int32               // 1 + the index of the operator that gets no load, or 0
 	downtimes      []downtime                 // when each operator was stopped for its upgrade
@@ -188,6 +191,12 @@ func (d *Network) deploy(ctx context.Context) error {
 }
 
 func (d *Network) account(i int) *ecdsa.PrivateKey { return d.l1.Account(i).Key }
+
+// signer returns an L1 account for the transaction manager.
+func (d *Network) signer(i int) poster.Signer {
+	wallet := enroll.FromKey(d.account(i))
+	return poster.Signer{Address: wallet.Address, Sign: wallet.Sign}
+}
 
 // genesis seals the genesis stake table on L1, and mines blocks until it is final.
 func (d *Network) genesis(ctx context.Context) error {

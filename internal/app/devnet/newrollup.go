@@ -1,0 +1,107 @@
+package devnet
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"math/big"
+	"os"
+	"time"
+
+	"github.com/ethereum/go-ethereum/common"
+
+	"github.com/espresso-avs/espresso/avs/devl1"
+	"github.com/espresso-avs/espresso/avs/poster"
+	"github.com/espresso-avs/espresso/internal/app/newrollup"
+	"github.com/espresso-avs/espresso/rollup"
+)
+
+// Delays of the devnet's rollup, in L1 blocks. They are raised if the devnet's timing requires more.
+const (
+	deadlineBlocks   = 15
+	outageBlocks     = 300
+	haltOutageBlocks = 20 // with --halt, so that the scenario finishes quickly
+	exitBlocks       = 2
+	stallBlocks      = 3600
+)
+
+// maxAttesters limits the number of attester services, and the gas of each attestation, on a large devnet.
+const maxAttesters = 8
+
+// createRollups creates the rollup and its partner with the code of `espresso rollup new`, unless the data directory
+// already has a rollup. An existing rollup keeps its contract and its derivation rules.
+func (d *Network) createRollups(ctx context.Context) error {
+	file := d.path("rollup", rollupGenesis(rollupChain))
+	if _, err := os.Stat(file); errors.Is(err, fs.ErrNotExist) {
+		if err := d.deployRollups(ctx); err != nil {
+			return fmt.Errorf("create the rollup: %w", err)
+		}
+	}
+	genesis, err := rollup.LoadGenesis(file)
+	if err != nil {
+		return err
+	}
+	if d.cfg.Partner && len(genesis.Partners) == 0 {
+		return fmt.Errorf("the rollup in %s was created without a partner; use a new --data-dir for --partner", d.dir)
+	}
+	d.outageBlocks = genesis.Terms.Silence
+	return nil
+}
+
+func (d *Network) deployRollups(ctx context.Context) error {
+	network, err := newrollup.Measure(ctx, d.chain, d.deployment)
+	if err != nil {
+		return err
+	}
+	// The aggregator has not started, and L1 has only mined blocks in advance, so use the configured timing.
+	slot := max(d.cfg.BlockTime, time.Second)
+	network.SlotSeconds, network.Finality = uint64(slot/time.Second), d.cfg.Finality
+	network.CheckpointInterval, network.CheckpointAge = uint64((d.cfg.EveryT+slot-1)/slot), 0
+	plan, err := newrollup.NewPlan(d.rollupParams(&network), network)
+	if err != nil {
+		return err
+	}
+	signer := d.signer(accountDeployer)
+	if err := errors.Join(os.MkdirAll(d.path("rollup"), 0o700),
+		plan.Simulate(ctx, d.l1.Client(), signer.Address)); err != nil {
+		return err
+	}
+	created, err := plan.Deploy(ctx, poster.NewSender(d.l1.Client(), signer, poster.SenderConfig{}))
+	if err != nil {
+		return err
+	}
+	return newrollup.WriteGenesis(d.path("rollup"), created)
+}
+
+func (d *Network) rollupParams(n *newrollup.Network) newrollup.Params {
+	admin := d.l1.Account(accountDeployer).Address
+	p := newrollup.Params{Guardian: admin, FeeRecipient: admin, TestBalances: map[common.Address]*big.Int{}}
+	for _, id := range d.rollupChains() {
+		p.Chains = append(p.Chains, newrollup.Chain{ID: id, Namespace: id, GenesisFile: rollupGenesis(id)})
+	}
+	for i := range d.attesterCount() {
+		p.Attesters = append(p.Attesters, d.l1.Account(accountOperators+i).Address)
+	}
+	for i := accountSpare; i < accountOperators; i++ {
+		p.TestBalances[d.l1.Account(i).Address] = devl1.Balance
+	}
+	for _, a := range testAccounts {
+		p.TestBalances[a.Address] = devl1.Balance
+	}
+	outage := min(outageBlocks, n.SlashableWindow)
+	if d.cfg.Halt {
+		outage = haltOutageBlocks
+	}
+	p.Delays = newrollup.Delays{
+		Deadline:   n.Duration(deadlineBlocks),
+		Outage:     n.Duration(outage),
+		Exit:       n.Duration(exitBlocks),
+		Stall:      n.Duration(stallBlocks),
+		RaiseToMin: true,
+	}
+	return p
+}
+
+// attesterCount returns the number of operators that attest. They are the first ones.
+func (d *Network) attesterCount() int { return min(d.cfg.Operators, maxAttesters) }
