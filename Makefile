@@ -4,7 +4,7 @@ FUZZTIME ?= 10s
 BENCH ?= .
 ROUNDS ?= 3
 
-.PHONY: help build release release-check test race lint hunt fuzz bench bench-rivals bench-consensus contracts devnet launch-test reasons offered
+.PHONY: help build release release-check test race lint hunt fuzz bench bench-rivals bench-consensus contracts devnet launch-test rollup-test reasons offered
 
 help: ## this list
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed 's/:.*## /\t/' | expand -t 16
@@ -76,6 +76,9 @@ devnet: ## four restaked operators on a private L1
 launch-test: ## run docs/launch.md on anvil and under the Amsterdam rules (needs npm for anvil)
 	ls contracts/node_modules/@foundry-rs/anvil-*/bin/anvil >/dev/null 2>&1 || ! command -v npm || npm ci --prefix contracts
 	LAUNCH_TEST=1 go test -v -count 1 -timeout 40m -run TestLaunchGuide ./internal/launchtest
+
+rollup-test: ## run docs/rollups.md on a devnet, with every service in its own process
+	ROLLUP_TEST=1 go test -v -count 1 -timeout 20m -run TestRollupGuide ./internal/launchtest
 
 reasons: ## docs/reasons.md from the code
 	go test ./cmd/espresso -run TestReasonsDocument -update

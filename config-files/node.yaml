@@ -1,5 +1,5 @@
 # Configuration of a full node, which follows the chain without stake and serves the same API as an operator
-# (docs/rollups.md). Start it with:
+# (docs/clients.md). Start it with:
 #   espresso node --config node.yaml
 # Relative paths are resolved from this file's directory. The file contains no secrets. An unknown key is an error.
 

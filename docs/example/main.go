@@ -1,6 +1,6 @@
 // Command example is what a rollup needs of the sequencer: it submits a transaction, waits until it is final, and reads
 // its namespace from there on. Everything that it reads is verified against the stake table in table.json.
-// docs/rollups.md tells how to run it.
+// docs/clients.md explains how to run it.
 package main
 
 import (

@@ -17,9 +17,9 @@ type step struct {
 
 var guidePart = regexp.MustCompile("(?ms)^## ([^\n]+)$|^<!-- test: ([^\n]+) -->$|^```(sh|text)\n(.*?)^```$")
 
-func readGuide(t *testing.T) (steps []step) {
+func readGuide(t *testing.T, name string) (steps []step) {
 	t.Helper()
-	raw, err := os.ReadFile("../../docs/launch.md")
+	raw, err := os.ReadFile("../../docs/" + name)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -73,7 +73,7 @@ func TestMissingLineComparesLinesInOrder(t *testing.T) {
 }
 
 func TestGuideDoesNotUseTheDevnet(t *testing.T) {
-	steps := readGuide(t)
+	steps := readGuide(t, "launch.md")
 	if len(steps) == 0 {
 		t.Fatal("the guide has no commands")
 	}

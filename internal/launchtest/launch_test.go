@@ -28,13 +28,20 @@ func TestLaunchGuide(t *testing.T) {
 	if os.Getenv("LAUNCH_TEST") == "" {
 		t.Skip("takes several minutes: run `make launch-test`")
 	}
+	bin := buildBinary(t)
+	t.Run("anvil", func(t *testing.T) { followGuide(t, bin, startAnvil(t)) })
+	t.Run("amsterdam", func(t *testing.T) { followGuide(t, bin, startAmsterdam(t)) })
+}
+
+// buildBinary builds espresso, and returns the directory that contains it.
+func buildBinary(t *testing.T) string {
+	t.Helper()
 	bin := t.TempDir()
 	build := exec.CommandContext(t.Context(), "go", "build", "-o", filepath.Join(bin, "espresso"), "../../cmd/espresso")
 	if output, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("build the binary: %v\n%s", err, output)
 	}
-	t.Run("anvil", func(t *testing.T) { followGuide(t, bin, startAnvil(t)) })
-	t.Run("amsterdam", func(t *testing.T) { followGuide(t, bin, startAmsterdam(t)) })
+	return bin
 }
 
 // launch is one run of the guide.
@@ -46,7 +53,7 @@ type launch struct {
 
 func followGuide(t *testing.T, bin string, l1 *ethereum) {
 	l := &launch{t: t, dir: t.TempDir(), l1: l1}
-	defer l.showLogs()
+	defer showLogs(t, l.dir)
 	repository, err := filepath.Abs("../..")
 	must(t, err)
 	port := freePorts(t, 10)
@@ -54,12 +61,19 @@ func followGuide(t *testing.T, bin string, l1 *ethereum) {
 		"HOME=" + t.TempDir(), "XDG_STATE_HOME=", "REPO=" + repository, "RPC=" + l1.url,
 		fmt.Sprint("P2P_PORT=", port), fmt.Sprint("API_PORT=", port+5)})
 	must(t, l1.mine(window)) // EigenLayer cannot slash on a chain that is shorter than its window
-	for _, s := range readGuide(t) {
+	runSteps(t, sh, readGuide(t, "launch.md"), l.prepare)
+	l.checkContracts()
+}
+
+// runSteps runs a guide's commands and compares their output. It calls prepare for each test comment in the guide.
+func runSteps(t *testing.T, sh *shell, steps []step, prepare func(note string)) {
+	t.Helper()
+	for _, s := range steps {
 		if slices.Contains(s.notes, "not run") {
 			continue
 		}
 		for _, note := range s.notes {
-			l.prepare(note)
+			prepare(note)
 		}
 		began := time.Now()
 		output, err := sh.run(t, s.commands, slices.Contains(s.notes, "exits with code 1"))
@@ -71,7 +85,6 @@ func followGuide(t *testing.T, bin string, l1 *ethereum) {
 			t.Errorf("%s: the guide shows a line that the commands did not print: %s", s.heading, line)
 		}
 	}
-	l.checkContracts()
 }
 
 // prepare does what a <!-- test: ... --> comment in the guide asks for.
@@ -144,14 +157,14 @@ func (l *launch) address(name string) common.Address {
 }
 
 // showLogs prints the end of each program's log if the test failed.
-func (l *launch) showLogs() {
-	if !l.t.Failed() {
+func showLogs(t *testing.T, dir string) {
+	if !t.Failed() {
 		return
 	}
-	files, _ := filepath.Glob(filepath.Join(l.dir, "*.log"))
+	files, _ := filepath.Glob(filepath.Join(dir, "*.log"))
 	for _, file := range files {
 		text, _ := os.ReadFile(file)
-		l.t.Logf("%s:\n%s", filepath.Base(file), text[max(0, len(text)-6000):])
+		t.Logf("%s:\n%s", filepath.Base(file), text[max(0, len(text)-6000):])
 	}
 }
 

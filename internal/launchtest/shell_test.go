@@ -15,8 +15,11 @@ import (
 	"time"
 )
 
-// stepLimit only ends a step that hangs. The slowest step takes less than a minute on an idle machine.
+// stepLimit only ends a step that hangs. The slowest step takes about a minute on an idle machine.
 const stepLimit = 10 * time.Minute
+
+// stopLimit is how long the programs may take to stop before they are killed.
+const stopLimit = 15 * time.Second
 
 // shell is one bash session, like the terminal of a reader who follows the guide.
 type shell struct {
@@ -38,8 +41,13 @@ func startShell(t *testing.T, dir string, env []string) *shell {
 	s := &shell{scratch: t.TempDir(), input: input, codes: make(chan string, 1)}
 	must(t, bash.Start())
 	t.Cleanup(func() {
-		_ = syscall.Kill(-bash.Process.Pid, syscall.SIGKILL)
+		// A devnet needs SIGTERM and a moment to stop its services, which have their own process groups.
+		_ = syscall.Kill(-bash.Process.Pid, syscall.SIGTERM)
 		_ = bash.Wait() // it was killed
+		for end := time.Now().Add(stopLimit); syscall.Kill(-bash.Process.Pid, 0) == nil && time.Now().Before(end); {
+			time.Sleep(100 * time.Millisecond)
+		}
+		_ = syscall.Kill(-bash.Process.Pid, syscall.SIGKILL)
 	})
 	go func() {
 		defer close(s.codes)
@@ -49,7 +57,8 @@ func startShell(t *testing.T, dir string, env []string) *shell {
 	}()
 	// A watchdog ends the process group if the test process is killed.
 	_, err = io.WriteString(input, `set -o pipefail
-		(while kill -0 $PPID; do sleep 1; done; kill -KILL 0) >/dev/null 2>&1 & disown
+		(while kill -0 $PPID; do sleep 1; done; trap '' TERM; kill 0; sleep 15; kill -KILL 0) \
+			>/dev/null 2>&1 & disown
 	`)
 	must(t, err)
 	return s

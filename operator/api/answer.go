@@ -59,7 +59,7 @@ func refusalOf(err error) (*refusal, error) {
 			"older than what this node keeps")), nil
 	case errors.Is(err, ErrNoIndex):
 		return asRefusal(refuse(http.StatusNotImplemented, schema.ReasonNoIndex,
-			"Use an `espresso node` with PostgreSQL (docs/rollups.md).", "no index for this query")), nil
+			"Use an `espresso node` with PostgreSQL (docs/clients.md).", "no index for this query")), nil
 	case errors.Is(err, ErrUnavailable), errors.Is(err, context.DeadlineExceeded):
 		return asRefusal(later(http.StatusServiceUnavailable, schema.ReasonUnavailable,
 			"Retry shortly, or use another node.", 1,
