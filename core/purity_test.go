@@ -14,19 +14,19 @@ import (
 
 const module = "github.com/espresso-avs/espresso/"
 
-// impure are the parts of the standard library that touch the world outside, or a clock, or chance.
+// impure lists the standard library packages that do I/O, read the clock or generate randomness.
 var impure = []string{
 	"os", "net", "syscall", "log", "time", "testing", "unsafe", "plugin", "database", "embed", "runtime/", "expvar",
 	"math/rand", "crypto/rand", "io/ioutil", "context",
 }
 
-// mathematics is what core may use from outside.
+// mathematics lists the third-party packages that core may import.
 var mathematics = []string{"github.com/consensys/gnark-crypto/", "github.com/klauspost/reedsolomon",
 	"golang.org/x/crypto/"}
 
-// TestCoreIsPure holds the arrow of docs/architecture.md: core has no goroutine, clock, socket, disk, logger, chain or
-// global chance, and imports only lower core and mathematics. The same inputs must give the same outputs on every
-// machine.
+// TestCoreIsPure enforces the layering in docs/architecture.md. Packages in core do not use goroutines, clocks,
+// sockets, disks, loggers, L1 or global randomness, and only import other core packages and mathematical libraries. The
+// same inputs must give the same outputs on every machine.
 func TestCoreIsPure(t *testing.T) {
 	files := 0
 	err := filepath.WalkDir(".", func(path string, d fs.DirEntry, err error) error {
@@ -34,7 +34,7 @@ func TestCoreIsPure(t *testing.T) {
 			return err
 		}
 		files++
-		for _, fault := range faults(t, path, nil) {
+		for _, fault := range violations(t, path, nil) {
 			t.Error(fault)
 		}
 		return nil
@@ -47,8 +47,8 @@ func TestCoreIsPure(t *testing.T) {
 	}
 }
 
-// TestThePurityTestSees breaks each habit once.
-func TestThePurityTestSees(t *testing.T) {
+// The test violates each purity rule once.
+func TestPurityCheckDetectsViolations(t *testing.T) {
 	for name, src := range map[string]string{
 		"clock":     `package p; import "time"; var x = time.Now()`,
 		"disk":      `package p; import "os"; var x = os.Args`,
@@ -58,20 +58,20 @@ func TestThePurityTestSees(t *testing.T) {
 		"shell":     `package p; import "github.com/espresso-avs/espresso/operator"; var x = operator.X`,
 		"module":    `package p; import "github.com/rs/zerolog"; var x = zerolog.X`,
 	} {
-		if len(faults(t, name+".go", src)) == 0 {
+		if len(violations(t, name+".go", src)) == 0 {
 			t.Errorf("%s was not seen", name)
 		}
 	}
 }
 
-func faults(t *testing.T, path string, src any) (out []string) {
+func violations(t *testing.T, path string, src any) (out []string) {
 	t.Helper()
 	fset := token.NewFileSet()
 	f, err := parser.ParseFile(fset, path, src, parser.SkipObjectResolution)
 	if err != nil {
 		t.Fatal(err)
 	}
-	seeded := strings.HasPrefix(filepath.ToSlash(path), "sim/") // the simulator draws from a seeded source
+	seeded := strings.HasPrefix(filepath.ToSlash(path), "sim/") // The simulator may use a seeded random source.
 	for _, i := range f.Imports {
 		p, err := strconv.Unquote(i.Path.Value)
 		if err != nil {

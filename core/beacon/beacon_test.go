@@ -54,7 +54,7 @@ func vectors(t testing.TB) (n hexBytes, out []vector) {
 	return file.Modulus, file.Vectors
 }
 
-// run drives an evaluation to its end in slices.
+// run advances an evaluation in steps of slice squarings until it is finished.
 func run(e Evaluation, slice Squarings) Evaluation {
 	for !e.Finished() {
 		e = e.Advance(slice)
@@ -80,14 +80,14 @@ func evaluate(t testing.TB, input types.Hash, delay Squarings) Result {
 	return r
 }
 
-// power is the slow oracle: the group's exponentiation with the whole exponent.
+// power is a slow reference implementation that exponentiates with the full exponent.
 func power(x Element, exponent *big.Int) Element {
 	z := new(big.Int).SetBytes(x[:])
 	return canonical(z.Exp(z, exponent, modulus))
 }
 
-// TestModulusIsRSA2048 checks the number against what RSA Laboratories published about it (digits, digit sum, bits) and
-// against a digest of its hex form, which several implementations carry.
+// The modulus is checked against the digit count, digit sum and bit length that RSA Laboratories published, and against
+// a hash of the value that other implementations use.
 func TestModulusIsRSA2048(t *testing.T) {
 	sum := 0
 	for _, c := range modulus.String() {
@@ -109,7 +109,7 @@ func TestModulusIsRSA2048(t *testing.T) {
 
 func digest(b []byte) []byte { d := sha256.Sum256(b); return d[:] }
 
-// TestVectors compares every step with what a second implementation (testdata/vectors.py) made of the description.
+// TestVectors compares every step with the output of an independent implementation, testdata/vectors.py.
 func TestVectors(t *testing.T) {
 	_, all := vectors(t)
 	for _, v := range all {
@@ -131,9 +131,9 @@ func TestVectors(t *testing.T) {
 	}
 }
 
-// TestEvaluationEqualsTheSlowOracle: output and proof are plain powers of x, for delays around every boundary: a digit,
-// the challenge's size, a mark, more marks than are kept.
-func TestEvaluationEqualsTheSlowOracle(t *testing.T) {
+// The delays surround every boundary: the digit size, the challenge size, the distance between marks and the maximum
+// number of marks.
+func TestEvaluationMatchesDirectExponentiation(t *testing.T) {
 	input := types.Keccak([]byte("oracle"))
 	x := hashToElement(input)
 	for _, delay := range []Squarings{1, 7, 8, 9, 255, 256, 257, 263, 264, 265, 1024, 32768, 32769} {
@@ -148,7 +148,7 @@ func TestEvaluationEqualsTheSlowOracle(t *testing.T) {
 	}
 }
 
-// TestMarksAreBounded: the memory of an evaluation does not grow with its delay, and the marks reach to its end.
+// An evaluation's memory must not grow with its delay, and the marks must cover all squarings.
 func TestMarksAreBounded(t *testing.T) {
 	for _, d := range []Squarings{1, 8, 9, digit * maxMarks, digit*maxMarks + 1, 1 << 30, MaxDelay - 1, MaxDelay} {
 		n, stride := d.marksAt(d), d.stride()
@@ -158,8 +158,8 @@ func TestMarksAreBounded(t *testing.T) {
 	}
 }
 
-// transplant is a proof that fits an output of the forger's choice, for the challenge of another output: the transcript
-// must bind the output.
+// transplant forges a result by choosing an output that fits the challenge of a different output. It only fails to
+// verify because the challenge depends on the output.
 func transplant(x Element, delay Squarings, other Element) Result {
 	l := challenge(x, delay, other)
 	rest := new(big.Int).Exp(big.NewInt(2), big.NewInt(int64(delay)), l)
@@ -180,8 +180,8 @@ func element(z *big.Int) (out Element) {
 	return out
 }
 
-// TestForgeriesAreRefused: nothing but the one result of this input and this delay passes.
-func TestForgeriesAreRefused(t *testing.T) {
+// Only the correct result for this input and delay may pass.
+func TestVerifyRejectsForgeries(t *testing.T) {
 	input, delay := types.Keccak([]byte("input")), Squarings(5000)
 	good := evaluate(t, input, delay)
 	x := hashToElement(input)
@@ -229,9 +229,9 @@ func TestForgeriesAreRefused(t *testing.T) {
 	}
 }
 
-// TestSignIsNoChoice shows what the quotient is for: l is odd, so in Z_N* whoever negates a proof has a proof of the
-// negated output, a second result for the same input; modulo sign both are one element, with one encoding.
-func TestSignIsNoChoice(t *testing.T) {
+// Because l is odd, negating a proof in Z_N* gives a valid proof for the negated output, and thus a second result for
+// the same input. Modulo sign, both are the same element and have one encoding.
+func TestElementIgnoresSign(t *testing.T) {
 	x := hashToElement(types.Hash{1})
 	z := new(big.Int).SetBytes(x[:])
 	minus := new(big.Int).Sub(modulus, z)
@@ -245,7 +245,7 @@ func TestSignIsNoChoice(t *testing.T) {
 	}
 }
 
-// TestChallengeBindsTheStatement: x, delay and y each change the prime, which is one of 256 bits.
+// Changing x, the delay or y must change the challenge, which is a 256-bit prime.
 func TestChallengeBindsTheStatement(t *testing.T) {
 	x, y := hashToElement(types.Hash{1}), hashToElement(types.Hash{2})
 	seen := map[string]bool{}
@@ -258,9 +258,8 @@ func TestChallengeBindsTheStatement(t *testing.T) {
 	}
 }
 
-// TestElementsAreSpread: the top bits of hashed elements are as even as those of a uniform number below N/2 (2^2047 is
-// above it: N/2 is 0.78·2^2047).
-func TestElementsAreSpread(t *testing.T) {
+// The top bits of hashed elements must be distributed like those of a uniform number below N/2, which is 0.78·2^2047.
+func TestHashToElementIsUniform(t *testing.T) {
 	const draws, bins = 4096, 16
 	var counts [bins]int
 	for i := range draws {
@@ -277,12 +276,12 @@ func TestElementsAreSpread(t *testing.T) {
 	for _, c := range counts {
 		chi += (float64(c) - want) * (float64(c) - want) / want
 	}
-	if chi > 37.7 { // 15 degrees of freedom, one in a thousand; the draws are fixed
+	if chi > 37.7 { // Critical value for 15 degrees of freedom at the 0.1% level. The inputs are fixed.
 		t.Errorf("chi-square %.1f over %v", chi, counts)
 	}
 }
 
-// TestSeedsDiffer: by epoch, by output, and the two ways to a seed never meet.
+// Seeds must differ by epoch and by output, and Seed must never equal FallbackSeed.
 func TestSeedsDiffer(t *testing.T) {
 	a, b := types.Keccak([]byte("a")), types.Keccak([]byte("b"))
 	seen := map[types.Hash]bool{a: true, b: true}
@@ -299,9 +298,8 @@ func TestSeedsDiffer(t *testing.T) {
 	}
 }
 
-// TestInputIsTheCertificate: certificates of one block by other signers are other inputs, and the same certificate is
-// the same.
-func TestInputIsTheCertificate(t *testing.T) {
+// Certificates for the same block with different signers must give different inputs.
+func TestInputDependsOnWholeCertificate(t *testing.T) {
 	f := rand.New(rand.NewPCG(1, 2))
 	qc := &types.QC{Slot: types.Slot{Epoch: 1, View: 7}, Block: types.Hash{9},
 		Sig: types.Signature{byte(f.Uint32() | 1)}}

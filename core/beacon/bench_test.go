@@ -6,7 +6,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// BenchmarkSquaring is the unit of delay on this machine.
+// BenchmarkSquaring measures one squaring, the unit of delay.
 func BenchmarkSquaring(b *testing.B) {
 	e := start(b, types.Hash{1}, MaxDelay)
 	b.ResetTimer()
@@ -15,7 +15,7 @@ func BenchmarkSquaring(b *testing.B) {
 	}
 }
 
-// BenchmarkProof tells what the proof of 2^17 squarings costs, and per squaring of the evaluation.
+// BenchmarkProof measures the proof for 2^17 squarings, in total and per squaring.
 func BenchmarkProof(b *testing.B) {
 	const delay = 1 << 17
 	e := start(b, types.Hash{1}, delay).Advance(delay)
@@ -27,7 +27,7 @@ func BenchmarkProof(b *testing.B) {
 	b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N)/delay, "ns/squaring")
 }
 
-// BenchmarkVerify draws another statement each time, because the search for the challenge takes more or less time.
+// BenchmarkVerify uses a different statement each time, because the time to find the challenge varies.
 func BenchmarkVerify(b *testing.B) {
 	const statements = 32
 	var inputs [statements]types.Hash

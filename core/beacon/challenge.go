@@ -6,16 +6,17 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// challengeBits is twice the security level: the prover knows the hash function and can search for outputs whose
-// challenge suits him, which an interactive prover, for whom 128 bits are enough, cannot.
+// challengeBits is twice the security level. 128 bits would suffice for an interactive proof, but with Fiat-Shamir the
+// prover can search for an output that gives a convenient challenge.
 const challengeBits = 256
 
-// rounds of Miller and Rabin beside the Baillie-PSW test. A composite challenge would have to be found among digests;
-// none that passes either test is known.
+// rounds is the number of Miller-Rabin rounds in addition to the Baillie-PSW test. An attacker would have to find a
+// hash that is composite and passes both, and no composite that passes Baillie-PSW is known.
 const rounds = 20
 
-// challenge is the Fiat-Shamir prime of the statement y = x^(2^delay): the first prime among keccak256(statement, 0),
-// keccak256(statement, 1), ..., each with its highest and lowest bit set. About 90 candidates.
+// challenge returns the Fiat-Shamir prime for the statement y = x^(2^delay). It is the first prime among
+// keccak256(statement, 0), keccak256(statement, 1), and so on, each with its highest and lowest bit set. The search
+// takes about 90 candidates.
 func challenge(x Element, delay Squarings, y Element) *big.Int {
 	statement := types.Keccak(tagChallenge[:], word(uint64(delay)), x[:], y[:])
 	l := new(big.Int)

@@ -6,14 +6,15 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// checkpointVersion is the first byte of a checkpoint. Another digit size or number of marks is another version.
+// checkpointVersion is the first byte of a saved evaluation. It must change if digit or maxMarks changes.
 const checkpointVersion = 1
 
-// MaxCheckpoint is the longest checkpoint in bytes.
+// MaxCheckpoint is the maximum size of a saved evaluation in bytes.
 const MaxCheckpoint = 1 + 32 + 8 + 8 + ElementSize + 4 + maxMarks*ElementSize + 8 + ElementSize + 32
 
-// Encode is the evaluation as a checkpoint for the disk, ending with the keccak256 of the rest. It is no secret, and
-// nobody else's is to be trusted: the sum finds torn and rotten bytes, not lies (a lie ends as ErrProof in Result).
+// Encode serializes the evaluation for storage, followed by a keccak256 checksum. The data is not secret. The checksum
+// detects corruption but not tampering, so do not load another node's evaluation. If it has been tampered with, Result
+// returns ErrProof.
 func (e Evaluation) Encode() []byte {
 	var w types.Writer
 	w.U8(checkpointVersion)
@@ -32,8 +33,8 @@ func (e Evaluation) Encode() []byte {
 	return w.Bytes()
 }
 
-// Decode reads a checkpoint; the evaluation goes on as if it had never stopped. Error: types.ErrMalformed, after which
-// the caller starts anew.
+// Decode restores an evaluation that Encode saved. If the data is invalid, it returns types.ErrMalformed, and the
+// caller should start a new evaluation.
 func Decode(b []byte) (Evaluation, error) {
 	if len(b) < 32 || len(b) > MaxCheckpoint {
 		return Evaluation{}, fmt.Errorf("decode beacon checkpoint: %w: %d bytes", types.ErrMalformed, len(b))
@@ -41,10 +42,10 @@ func Decode(b []byte) (Evaluation, error) {
 	body, sum := b[:len(b)-32], b[len(b)-32:]
 	r := types.NewReader(body)
 	if types.Keccak(body) != types.Hash(sum) {
-		r.Fail("checksum differs")
+		r.Fail("checksum mismatch")
 	}
 	if v := r.U8(); v != checkpointVersion {
-		r.Fail("beacon checkpoint version %d", v)
+		r.Fail("unsupported beacon checkpoint version %d", v)
 	}
 	e := Evaluation{input: r.Hash(), delay: Squarings(r.U64()), done: Squarings(r.U64()), power: readElement(r)}
 	e.marks = make([]Element, r.Count(maxMarks, ElementSize))
@@ -53,8 +54,8 @@ func Decode(b []byte) (Evaluation, error) {
 	}
 	e.rows, e.proof = r.U64(), readElement(r)
 	if r.Err() == nil {
-		if fault := e.inconsistent(); fault != "" {
-			r.Fail("%s", fault)
+		if problem := e.inconsistent(); problem != "" {
+			r.Fail("%s", problem)
 		}
 	}
 	if err := r.Finish(); err != nil {
@@ -63,7 +64,7 @@ func Decode(b []byte) (Evaluation, error) {
 	return e, nil
 }
 
-// inconsistent names what no evaluation can have come to.
+// inconsistent describes why e is not a state that an evaluation can reach. It returns "" if the state is consistent.
 func (e Evaluation) inconsistent() string {
 	if e.delay.check() != nil || e.done > e.delay {
 		return fmt.Sprintf("%d of %d squarings", e.done, e.delay)
@@ -74,13 +75,13 @@ func (e Evaluation) inconsistent() string {
 	case len(e.marks) != want:
 		return fmt.Sprintf("%d marks after %d squarings, want %d", len(e.marks), e.done, want)
 	case e.marks[0] != hashToElement(e.input):
-		return "the first mark is not the input's element"
+		return "the first stored power does not match the input"
 	case e.done == last && e.marks[want-1] != e.power:
-		return "the last mark is not the power"
+		return "the last stored power does not match the current power"
 	case e.rows > e.delay.rows() || e.rows > 0 && e.done < e.delay:
 		return fmt.Sprintf("%d rows of the proof after %d of %d squarings", e.rows, e.done, e.delay)
 	case e.rows == 0 && e.proof != one:
-		return "a proof without rows"
+		return "the proof is set, but no rows have been computed"
 	}
 	return ""
 }

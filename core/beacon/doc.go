@@ -1,69 +1,73 @@
-// Package beacon turns the certificate of an epoch's root into the seed of the epoch after next: a verifiable delay
-// function, so that whoever chooses among certificates must choose before anybody can know what the choice leads to
-// (docs/protocol.md, section 5; docs/adr/0003-beacon.md for other ways).
+// Package beacon implements the randomness beacon, which derives the leader seed of epoch e+2 from the QC of epoch e's
+// root. It uses a verifiable delay function (VDF), so a proposer that can choose among several QCs must do so before it
+// can learn the resulting seed. See docs/protocol.md, and docs/adr/0003-beacon.md for the alternatives.
 //
-//	input --hash--> x ==== T squarings, one after the other ====> y = x^(2^T) --keccak--> header, seed
-//	                                 proof π = x^(2^T div l), l = prime(x, T, y);  π^l · x^(2^T mod l) = y
+//	input --hash--> x ==== T sequential squarings ====> y = x^(2^T) --keccak--> header, seed
+//	                       proof π = x^(2^T div l), l = prime(x, T, y);  π^l · x^(2^T mod l) = y
 //
-// The function is Wesolowski's (eprint 2018/623) in the multiplicative group of the RSA-2048 challenge modulus modulo
-// sign. An Evaluation is a value that its caller advances in slices and may keep as a checkpoint; a voter only calls
-// Verify, which takes milliseconds. The package starts no goroutine, knows no clock and no committee; values may be
-// shared between goroutines.
+// The VDF is Wesolowski's (eprint 2018/623), in the multiplicative group of the RSA-2048 challenge modulus, modulo
+// sign. The caller advances an Evaluation in steps and can save it between steps. A voter only calls Verify, which
+// takes milliseconds. The package starts no goroutines and does not depend on the clock or the committee. Its values
+// are safe for concurrent use.
 //
 // # The function
 //
-// x is nine digests (2304 bits) of (tag, input, counter) modulo N. An element is min(z, N-z), 256 bytes; no other form
-// decodes. l is the first prime among keccak256(statement, i), i = 0, 1, …, with highest and lowest bit set; statement
-// is keccak256(tag, T, x, y). It has 256 and not 128 bits, because without an interactive verifier the prover may
-// search for an output whose challenge suits him. The header carries keccak256(tag, y) and keccak256(tag, π); the seed
-// of epoch e is keccak256(tag, output hash, e), and without an output keccak256(seed(e-1), e). testdata has vectors of
-// a second implementation in another language.
+// x is nine hashes (2304 bits) of (tag, input, counter), reduced modulo N. A group element z is encoded as min(z, N-z)
+// in 256 bytes, and any other encoding is rejected. l is the first prime among keccak256(statement, i) for i = 0, 1, …,
+// with the highest and lowest bit set, where statement is keccak256(tag, T, x, y). It has 256 bits rather than 128,
+// because a non-interactive prover can search for an output that gives a convenient challenge.
 //
-// # Who may know the factors
+// The header contains keccak256(tag, y) and keccak256(tag, π). The seed of epoch e is keccak256(tag, output hash, e),
+// or keccak256(seed(e-1), e) if there is no output. The testdata directory has test vectors from an independent
+// implementation in Python.
 //
-// RSA-2048 is the largest number of the RSA Factoring Challenge (RSA Laboratories, 2001 to 2007), 617 decimal digits
-// with digit sum 2738. The record of factoring in public is RSA-250, 829 bits, in 2020. Wrong copies of the number are
-// about, with a right beginning and invented digits behind it: TestModulusIsRSA2048 holds ours to digits, digit sum and
-// a digest.
+// # Trust in the modulus
 //
-// Whoever knows the factors computes any output at once and has a proof for any output he likes. He then chooses, in an
-// epoch in which he proposes one header between the root's child and the end of e+1 (and nobody honest was first), the
-// seed of e+2: the order of leaders, and the draw of the data committee. That buys ordering and censorship for a time,
-// and speed lost to a committee of his choice. It does not buy a fork, a false certificate, money from a contract or a
-// slash: quorums are by stake, and no seed enters them. Rule R7(c) still takes the word from leaders who leave
-// transactions out.
+// RSA-2048 is the largest number of the RSA Factoring Challenge (RSA Laboratories, 2001 to 2007). It has 617 decimal
+// digits with a digit sum of 2738. The public factoring record is RSA-250 (829 bits), set in 2020. Incorrect copies of
+// the number are in circulation, so TestModulusIsRSA2048 checks its length, digit sum and hash.
 //
-// # How long the delay must be
+// An attacker that knows the factors can compute any output instantly and forge a proof for any output. If it proposes
+// a header between the root's child and the end of epoch e+1, before an honest leader has included the output, it can
+// choose the seed of epoch e+2. The seed determines the leader schedule and the DA committee, so the attacker could
+// temporarily control ordering, censor transactions and slow the chain down. It could not cause a fork, forge a
+// certificate, take funds from a contract or get an operator slashed, because quorums depend only on stake. Rule R7(c)
+// would still end an era whose leaders censor transactions.
 //
-// Let s be the seconds of a squaring on an honest operator's core, s' those of the fastest attacker, tau the view
-// timer.
+// # Choosing the delay
 //
-//   - Grinding. Honest votes for the root exist only after its proposal, and only the first certified child counts. An
-//     attacker who holds the following views can keep the root without a child for 20 tau after the last
-//     commit (Rule R7(b)). T · s' > 20 tau makes outputs come too late for any number of parallel cores. Below that
-//     line each of m machines buys one draw. In a fallback era on an asynchronous network there is no such clock; the
-//     lane must still be elected.
-//   - In time. 1.25 · T · s < half an epoch, on the slowest machine that one wants to count on, with room for a
-//     restart. One honest evaluator suffices.
-//   - Late. Then the seed is known an epoch ahead, and not choosable. Choosing between output and fallback takes every
-//     leader from the output's appearance to the end of e+1.
-//   - Early. An attacker with faster hardware knows the leaders of e+2 up to an epoch before the others. Knowing is not
-//     choosing.
+// Let s be the time per squaring on an honest operator's core, s' the time on the fastest attacker's hardware, and tau
+// the view timeout.
 //
-// A squaring takes 1.4 to 2.4 µs of an Intel Xeon at 2.5 GHz, a proof 15 to 22 % of the squarings, verification 4 ms
-// (make bench BENCH='Squaring|Proof|Verify'). The winning FPGA of the VDF Alliance's contest took 25 ns for 1024 bits.
-// We reckon with s' = 10 ns, six times better than any published machine for 2048: a guess with a margin, not a bound.
+//   - Grinding: honest votes for the root only exist after it is proposed, and only the first certified child counts.
+//     An attacker that leads the following views can delay that child for up to 20 tau after the last commit (Rule
+//     R7(b)). If T · s' > 20 tau, outputs arrive too late for grinding, regardless of the number of cores. With a
+//     smaller T, each of the attacker's machines gives it one attempt. A fallback era on an asynchronous network has no
+//     such time limit, but the attacker's lane must still be elected.
+//   - Finishing in time: 1.25 · T · s should be less than half an epoch on the slowest machine that you rely on, with a
+//     margin for a restart. One honest evaluator is enough.
+//   - Late output: the fallback seed is then known an epoch in advance, but cannot be chosen. To choose between the
+//     output and the fallback seed, an attacker must control every leader from the time the output appears until the
+//     end of epoch e+1.
+//   - Early output: an attacker with faster hardware learns the leaders of epoch e+2 up to an epoch before the others,
+//     but cannot influence them.
+//
+// On an Intel Xeon at 2.5 GHz, a squaring takes 1.4 to 2.4 µs, the proof takes 15% to 22% of the time of the squarings,
+// and verification takes 4 ms (make bench BENCH='Squaring|Proof|Verify'). The FPGA that won the VDF Alliance contest
+// took 25 ns for a 1024-bit modulus. The table assumes s' = 10 ns, six times faster than any published hardware for
+// 2048 bits. This is a conservative estimate, not a proven bound.
 //
 //	tau     T for T · s' = 20 tau   at 1.4 µs   at 2.4 µs   shortest epoch (2.5 · T · s)
 //	0.5 s   1.0 · 10^9                 23 min      40 min   1.0 to 1.7 h
 //	1 s     2.0 · 10^9                 47 min      80 min   1.9 to 3.3 h
 //	4 s     8.0 · 10^9                  3.1 h       5.3 h   7.8 to 13 h
 //
-// T is a parameter of the deployment, equal on every node. Devnets take 2^16 to 2^18 (under a second): everything runs,
-// and nothing is protected against grinding.
+// T is a deployment parameter and is the same on every node. Devnets use 2^16 to 2^18, which takes less than a second.
+// That exercises all the code, but does not protect against grinding.
 //
-// One core of at least one honest operator works all the time; the others follow by turns as long as there is no output
-// (operator/epochs). A restart loses one slice of an Evaluation, whose checkpoint has at most 1.1 MB. A faulty machine
-// learns it from its own verification before its peers do. Somebody who looks for a statement with a long search for
-// its prime can make a verification take perhaps 20 ms. math/big is not constant-time: nothing here is secret.
+// At least one honest operator must dedicate a core to the evaluation. The other operators join one after another while
+// no output has appeared (see operator/epochs). A restart loses one step of an Evaluation, whose saved state takes at
+// most 1.1 MB. Each node verifies its own result before publishing it, which detects faulty hardware. An attacker that
+// searches for a statement with a long prime search could make verification take about 20 ms. math/big is not
+// constant-time, which is safe because no value here is secret.
 package beacon

@@ -12,34 +12,34 @@ import (
 // Squarings counts squarings in the group, the unit of delay and of work.
 type Squarings uint64
 
-// MaxDelay bounds the delay: about a month on one core.
+// MaxDelay is the maximum delay, which takes about a month on one core.
 const MaxDelay Squarings = 1 << 40
 
 const (
-	maxMarks = 4096 // powers of x kept for the proof: 1 MiB
-	digit    = 8    // bits of the exponent that one product takes in, a divisor of the distance between marks
-	chunk    = 4096 // squarings per exponentiation of math/big, whose set-up they share
+	maxMarks = 4096 // Maximum number of powers of x that are stored for the proof (1 MiB).
+	digit    = 8    // Exponent bits per multiplication. It divides the distance between marks.
+	chunk    = 4096 // Squarings per math/big exponentiation, to amortize its setup cost.
 )
 
-// Errors to branch on.
+// Errors for an invalid delay and for an incomplete evaluation.
 var (
 	ErrDelay      = errors.New("delay out of range")
 	ErrUnfinished = errors.New("the evaluation is not finished")
 )
 
-// Evaluation is the delay function at work: first delay squarings, then the proof row by row (proof.go). It is a value:
-// Advance returns the next one and leaves the receiver as it is. At most 1.1 MB.
+// Evaluation is a VDF computation in progress. It first performs delay squarings, and then computes the proof row by
+// row (see proof.go). It is immutable, and Advance returns the next state. It takes at most 1.1 MB.
 type Evaluation struct {
 	input types.Hash
 	delay Squarings
 	done  Squarings
 	power Element   // x^(2^done)
-	marks []Element // x^(2^(i·stride)), shared between evaluations, never written again
-	rows  uint64    // of the proof
-	proof Element   // what these rows make of it
+	marks []Element // Stored powers x^(2^(i·stride)). Shared between evaluations and never modified.
+	rows  uint64    // Number of proof rows computed so far.
+	proof Element   // The partial proof after those rows.
 }
 
-// New starts at the input, which a header names. Error: ErrDelay unless 1 <= delay <= MaxDelay.
+// New starts an evaluation for the beacon input from a header. It returns ErrDelay unless 1 <= delay <= MaxDelay.
 func New(input types.Hash, delay Squarings) (Evaluation, error) {
 	if err := delay.check(); err != nil {
 		return Evaluation{}, err
@@ -55,21 +55,21 @@ func (s Squarings) check() error {
 	return nil
 }
 
-// Input is what it started from.
+// Input returns the input of the evaluation.
 func (e Evaluation) Input() types.Hash { return e.input }
 
-// Delay is the number of squarings that it was started for.
+// Delay returns the total number of squarings to perform.
 func (e Evaluation) Delay() Squarings { return e.delay }
 
-// Done is the number of squarings made.
+// Done returns the number of squarings performed so far.
 func (e Evaluation) Done() Squarings { return e.done }
 
-// Finished means that output and proof are there.
+// Finished reports whether the output and the proof are complete.
 func (e Evaluation) Finished() bool { return e.done == e.delay && e.rows == e.delay.rows() }
 
-// Advance does up to budget squarings, or, when they are all done, as many rows of the proof as cost that much, at
-// least one (a row costs at most 4,616 products of about 1.4 squarings each). A finished evaluation stays as it is. The
-// slices never change the result.
+// Advance performs up to budget squarings and returns the new state. Once all squarings are done, it instead computes
+// as many proof rows as the budget covers, and at least one. A row costs at most 4,616 multiplications of about 1.4
+// squarings each. A finished evaluation is returned unchanged. The final result does not depend on the budgets.
 func (e Evaluation) Advance(budget Squarings) Evaluation {
 	switch {
 	case e.Finished() || budget == 0:
@@ -81,8 +81,8 @@ func (e Evaluation) Advance(budget Squarings) Evaluation {
 	}
 }
 
-// Result is the output with its proof, verified: a machine that miscalculates learns it here and not from its peers.
-// Error: ErrUnfinished, ErrProof.
+// Result returns the output and its proof. It verifies them first, so that a hardware error is detected before the
+// result is sent to peers. Errors wrap ErrUnfinished or ErrProof.
 func (e Evaluation) Result() (Result, error) {
 	if !e.Finished() {
 		return Result{}, fmt.Errorf("%w: %d of %d squarings, %d of %d rows", ErrUnfinished, e.done, e.delay, e.rows,
@@ -90,16 +90,16 @@ func (e Evaluation) Result() (Result, error) {
 	}
 	r := Result{Output: e.power, Proof: e.proof}
 	if err := Verify(e.input, e.delay, r); err != nil {
-		return Result{}, fmt.Errorf("verify the own evaluation: %w", err)
+		return Result{}, fmt.Errorf("verify the locally computed result: %w", err)
 	}
 	return r, nil
 }
 
-// square takes n more steps. Signs are dropped only where a power is kept: (-z)^2 = z^2.
+// square performs n more squarings. It only normalizes the sign of the powers that it stores, because (-z)^2 = z^2.
 func (e Evaluation) square(n Squarings) Evaluation {
 	z := new(big.Int).SetBytes(e.power[:])
 	exponent := new(big.Int)
-	e.marks = slices.Clip(e.marks) // the first mark takes a copy, the others have room in it
+	e.marks = slices.Clip(e.marks) // Makes the first append copy the shared slice.
 	for stride := e.delay.stride(); n > 0; {
 		k := min(n, chunk, stride-e.done%stride)
 		z.Exp(z, exponent.Lsh(bigOne, uint(k)), modulus)
@@ -115,13 +115,13 @@ func (e Evaluation) square(n Squarings) Evaluation {
 
 var bigOne = big.NewInt(1) // read only
 
-// stride is the distance between marks: the smallest multiple of a digit that needs at most maxMarks of them.
+// stride returns the distance between marks: the smallest multiple of digit that needs at most maxMarks marks.
 func (s Squarings) stride() Squarings { return digit * max(1, ceil(s, digit*maxMarks)) }
 
-// rows of the proof: digits between two marks.
+// rows returns the number of proof rows, which is the number of digits between two marks.
 func (s Squarings) rows() uint64 { return uint64(s.stride() / digit) }
 
-// marksAt is how many marks an evaluation has after done squarings.
+// marksAt returns the number of marks that an evaluation has after done squarings.
 func (s Squarings) marksAt(done Squarings) int {
 	return int(min(done/s.stride()+1, ceil(s, s.stride())))
 }

@@ -12,7 +12,7 @@ import (
 
 func same(a, b Evaluation) bool { return bytes.Equal(a.Encode(), b.Encode()) }
 
-// reload is a restart: only the checkpoint's bytes survive.
+// reload simulates a restart by encoding and decoding the evaluation.
 func reload(t *testing.T, e Evaluation) Evaluation {
 	t.Helper()
 	b := e.Encode()
@@ -29,10 +29,9 @@ func reload(t *testing.T, e Evaluation) Evaluation {
 	return back
 }
 
-// TestResumeAtEverySquaring stops after each single squaring and before the proof, restarts from the checkpoint and
-// comes to the same result.
-func TestResumeAtEverySquaring(t *testing.T) {
-	input, delay := types.Keccak([]byte("resume")), Squarings(17*digit) // a mark would fall on the end
+// The test saves and restores the evaluation after each number of squarings, and expects the same result every time.
+func TestEvaluationResumesAtEverySquaring(t *testing.T) {
+	input, delay := types.Keccak([]byte("resume")), Squarings(17*digit) // The last squaring coincides with a mark.
 	want := evaluate(t, input, delay)
 	for stop := Squarings(0); stop <= delay; stop++ {
 		e := start(t, input, delay).Advance(stop)
@@ -46,8 +45,8 @@ func TestResumeAtEverySquaring(t *testing.T) {
 	}
 }
 
-// TestResumeAtAnySlice cuts a longer evaluation, with several rows of proof, at random and restarts at every cut.
-func TestResumeAtAnySlice(t *testing.T) {
+// The test interrupts a longer evaluation, with several proof rows, at random points and restores it each time.
+func TestEvaluationResumesAtRandomPoints(t *testing.T) {
 	input, delay := types.Keccak([]byte("slices")), Squarings(digit*maxMarks+77)
 	if delay.rows() != 2 {
 		t.Fatalf("%d rows", delay.rows())
@@ -73,9 +72,8 @@ func TestResumeAtAnySlice(t *testing.T) {
 	}
 }
 
-// TestEvaluationIsAValue: advancing leaves the receiver as it was, and two branches from one value do not disturb each
-// other.
-func TestEvaluationIsAValue(t *testing.T) {
+// Advance must not modify its receiver, and two evaluations that continue from the same state must be independent.
+func TestEvaluationIsImmutable(t *testing.T) {
 	base := start(t, types.Hash{3}, 200).Advance(20)
 	before := base.Encode()
 	left, right := base, base
@@ -93,9 +91,9 @@ func TestEvaluationIsAValue(t *testing.T) {
 	}
 }
 
-// TestBudgetIsKept: squarings never exceed the budget and never run into the proof; the proof does one row at least,
-// and a finished evaluation stays.
-func TestBudgetIsKept(t *testing.T) {
+// Advance never exceeds its budget of squarings and does not start the proof in the same call. It computes at least one
+// proof row per call, and leaves a finished evaluation unchanged.
+func TestAdvanceRespectsBudget(t *testing.T) {
 	e := start(t, types.Hash{4}, digit*maxMarks+1)
 	if got := e.Advance(1000); got.Done() != 1000 {
 		t.Errorf("%d squarings on a budget of 1000", got.Done())
@@ -126,8 +124,7 @@ func TestDelayIsBounded(t *testing.T) {
 	}
 }
 
-// TestZeroEvaluationIsHarmless: a caller that never started gets an error, not a result.
-func TestZeroEvaluationIsHarmless(t *testing.T) {
+func TestResultFailsForZeroEvaluation(t *testing.T) {
 	var e Evaluation
 	if _, err := e.Result(); err == nil {
 		t.Error("a result from nothing")
@@ -137,8 +134,8 @@ func TestZeroEvaluationIsHarmless(t *testing.T) {
 	}
 }
 
-// TestAFaultyMachineLearnsIt: one wrong bit in the squarings or in a mark, and the evaluation gives no result.
-func TestAFaultyMachineLearnsIt(t *testing.T) {
+// If one bit of the current power or of a mark is flipped, the evaluation must not return a result.
+func TestResultDetectsBitFlips(t *testing.T) {
 	e := start(t, types.Hash{5}, 2000).Advance(1001)
 	wrongPower, wrongMark := e, e
 	wrongPower.power[200] ^= 4
@@ -154,8 +151,8 @@ func TestAFaultyMachineLearnsIt(t *testing.T) {
 	}
 }
 
-// TestDamagedCheckpointIsRefused: no single bit may change, no byte may be missing.
-func TestDamagedCheckpointIsRefused(t *testing.T) {
+// Every flipped bit and every missing byte must be detected.
+func TestDecodeRejectsCorruptCheckpoint(t *testing.T) {
 	b := start(t, types.Hash{6}, 100).Advance(50).Encode()
 	for i := range b {
 		bad := bytes.Clone(b)
@@ -169,8 +166,8 @@ func TestDamagedCheckpointIsRefused(t *testing.T) {
 	}
 }
 
-// TestImpossibleCheckpointIsRefused: with a right checksum, too, a state that no evaluation comes to is none.
-func TestImpossibleCheckpointIsRefused(t *testing.T) {
+// A state that no evaluation can reach must be rejected even if its checksum is correct.
+func TestDecodeRejectsInconsistentCheckpoint(t *testing.T) {
 	squaring := start(t, types.Hash{7}, 100).Advance(52)
 	proving := squaring.Advance(48)
 	finished := run(proving, 1)

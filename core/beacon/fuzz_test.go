@@ -9,8 +9,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// FuzzDecodeResult: what decodes is canonical and encodes to the same bytes; nothing that decodes from mutated bytes
-// verifies but the result itself.
+// FuzzDecodeResult checks that any input that decodes is canonical, and that only the correct result verifies.
 func FuzzDecodeResult(f *testing.F) {
 	input, delay := types.Keccak([]byte("fuzz")), Squarings(20)
 	good := evaluate(f, input, delay)
@@ -36,8 +35,8 @@ func FuzzDecodeResult(f *testing.F) {
 	})
 }
 
-// FuzzDecodeCheckpoint: whatever decodes encodes to the same bytes and can be advanced; the checksum is mended, so that
-// the fuzzer gets behind it.
+// FuzzDecodeCheckpoint checks that any input that decodes is canonical and can be advanced. It recomputes the checksum
+// so that the fuzzer reaches the code after that check.
 func FuzzDecodeCheckpoint(f *testing.F) {
 	e := start(f, types.Keccak([]byte("fuzz")), 40)
 	for range 5 {
@@ -68,7 +67,7 @@ func FuzzDecodeCheckpoint(f *testing.F) {
 	})
 }
 
-// FuzzEvaluation compares whole evaluations with the slow oracle.
+// FuzzEvaluation compares complete evaluations with the slow reference implementation.
 func FuzzEvaluation(f *testing.F) {
 	f.Add([]byte("input"), uint16(1), uint16(1))
 	f.Add([]byte{}, uint16(511), uint16(64))

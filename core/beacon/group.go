@@ -9,8 +9,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// rsa2048 is the number RSA-2048 of the RSA Factoring Challenge (RSA Laboratories, 2001): 617 decimal digits with digit
-// sum 2738, never factored in public.
+// rsa2048 is the modulus RSA-2048 from the RSA Factoring Challenge (RSA Laboratories, 2001). It has 617 decimal digits
+// with a digit sum of 2738, and has never been publicly factored.
 const rsa2048 = "" +
 	"2519590847565789349402718324004839857142928212620403202777713783604366202070" +
 	"7595556264018525880784406918290641249515082189298559149176184502808489120072" +
@@ -25,21 +25,22 @@ const rsa2048 = "" +
 // ElementSize is the length of a group element in bytes.
 const ElementSize = 256
 
-// Read only.
+// These values must not be modified.
 var (
 	modulus, _ = new(big.Int).SetString(rsa2048, 10)
 	half       = new(big.Int).Rsh(modulus, 1) // (N-1)/2
 )
 
-// Element is x of Z_N*/{±1}, written as min(x, N-x), big-endian: from 1 to (N-1)/2. Modulo sign, because -1 is the one
-// element of known order in Z_N*: with it both y and -y would have a proof, and a leader a choice. A number that shares
-// a factor with N passes too; whoever can name one has factored N.
+// Element is an element x of the group Z_N*/{±1}, encoded as the big-endian number min(x, N-x), from 1 to (N-1)/2. The
+// sign is factored out because -1 has a known order in Z_N*. Otherwise, both y and -y would have a proof, and a leader
+// could choose between them. Numbers that share a factor with N are also accepted, because finding one amounts to
+// factoring N.
 type Element [ElementSize]byte
 
-// ErrElement means bytes that are not the one representative of a group element.
+// ErrElement means that the bytes are not the canonical encoding of a group element.
 var ErrElement = errors.New("not a canonical group element")
 
-// number refuses 0 and everything above (N-1)/2.
+// number converts e to an integer. It rejects 0 and values above (N-1)/2.
 func (e Element) number() (*big.Int, error) {
 	z := new(big.Int).SetBytes(e[:])
 	if z.Sign() == 0 || z.Cmp(half) > 0 {
@@ -48,7 +49,7 @@ func (e Element) number() (*big.Int, error) {
 	return z, nil
 }
 
-// canonical is the element of z, 0 < z < N.
+// canonical returns the canonical element for z, where 0 < z < N.
 func canonical(z *big.Int) (e Element) {
 	if z.Cmp(half) > 0 {
 		z = new(big.Int).Sub(modulus, z)
@@ -60,12 +61,12 @@ func canonical(z *big.Int) (e Element) {
 // one is the group's identity.
 var one = canonical(big.NewInt(1))
 
-// wide is how many keccak digests make the number that is reduced to a group element: 256 bits more than N, so the bias
-// is below 2^-255.
+// wide is the number of keccak hashes that are concatenated and reduced to a group element. They have 256 bits more
+// than N, so the bias is below 2^-255.
 const wide = 9
 
-// hashToElement maps the input to an element whose roots and powers nobody knows: nine digests of (tag, input,
-// counter), reduced modulo N, sign dropped.
+// hashToElement maps the input to an element with no known roots or powers. It concatenates nine hashes of (tag, input,
+// counter), reduces them modulo N and normalizes the sign.
 func hashToElement(input types.Hash) Element {
 	var b [wide * 32]byte
 	for i := range wide {
@@ -76,7 +77,7 @@ func hashToElement(input types.Hash) Element {
 	return canonical(z.Mod(z, modulus))
 }
 
-// multiplier keeps the scratch of modular products.
+// multiplier holds scratch space for modular multiplication.
 type multiplier struct{ product, quotient big.Int }
 
 // mul sets z to z·x modulo N.
@@ -85,7 +86,7 @@ func (m *multiplier) mul(z, x *big.Int) {
 	m.quotient.QuoRem(&m.product, modulus, z)
 }
 
-// word is v as a static word of the contract ABI.
+// word encodes v as a 32-byte ABI word.
 func word(v uint64) []byte {
 	return binary.BigEndian.AppendUint64(make([]byte, 24, 32), v)
 }

@@ -6,8 +6,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Output is what a block carries behind the two hashes of its header: the result, and the input that it belongs to, so
-// that it verifies by itself.
+// Output is the randomness beacon data that a block carries alongside the two hashes in its header. It includes the
+// input, so that it can be verified on its own.
 type Output struct {
 	Input  types.Hash // Header.BeaconInput of the root's child
 	Result Result
@@ -16,11 +16,11 @@ type Output struct {
 // OutputSize is the length of an encoded output.
 const OutputSize = 32 + ResultSize
 
-// Encode is input ‖ encoded result, Block.Beacon.
+// Encode returns input ‖ encoded result, which is the value of Block.Beacon.
 func (o Output) Encode() []byte { return append(o.Input[:], o.Result.Encode()...) }
 
-// DecodeOutput reads what Encode wrote and nothing else. Whether the proof verifies is Verify's matter. Error:
-// types.ErrMalformed.
+// DecodeOutput decodes the result of Output.Encode, and returns types.ErrMalformed for any other input. It does not
+// verify the proof.
 func DecodeOutput(b []byte) (Output, error) {
 	if len(b) != OutputSize {
 		return Output{}, fmt.Errorf("%w: beacon output of %d bytes, want %d", types.ErrMalformed, len(b), OutputSize)

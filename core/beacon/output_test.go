@@ -8,7 +8,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-func TestAnOutputVerifiesByItself(t *testing.T) {
+func TestOutputVerifiesOnItsOwn(t *testing.T) {
 	input := types.Keccak([]byte("output"))
 	o := Output{input, evaluate(t, input, 64)}
 	got, err := DecodeOutput(o.Encode())

@@ -2,23 +2,24 @@ package beacon
 
 import "math/big"
 
-// The proof is x^q with q = 2^T div l, and q has T bits: too many to hold. Its digits b_k in base 2^digit come from
-// long division on the fly,
+// The proof is x^q with q = 2^T div l. Since q has T bits, it is too large to store. Its digits b_k in base 2^digit are
+// instead computed on the fly by long division:
 //
-//	b_k = 2^digit · (2^(T - digit·(k+1)) mod l) div l,
+//	b_k = 2^digit · (2^(T - digit·(k+1)) mod l) div l
 //
-// and the marks C_i = x^(2^(i·stride)) let one product serve a whole digit (Wesolowski, section 4.1): with k = i·rows +
-// j
+// With the stored powers (marks) C_i = x^(2^(i·stride)), one multiplication handles a whole digit (Wesolowski, section
+// 4.1). For k = i·rows + j:
 //
 //	x^q = Π_j (Π_i C_i^b_(i·rows+j))^(2^(digit·j))
 //
-// is Horner's rule over rows j, the highest first; within a row the marks of one digit value are multiplied into one
-// bucket. T/digit products and a little more, so that the proof costs about a fifth of the squarings.
+// This is evaluated by Horner's rule over the rows j, highest first. Within a row, marks with the same digit value are
+// multiplied into one bucket. The total is slightly more than T/digit multiplications, so the proof costs about a fifth
+// as much as the squarings.
 
-// buckets hold, per digit value, the product of the marks with that digit; nil stands for one.
+// buckets holds, for each digit value, the product of the marks with that digit. A nil entry means one.
 type buckets [1 << digit]*big.Int
 
-// prove does as many rows as the budget allows, at least one.
+// prove computes as many proof rows as the budget allows, and at least one.
 func (e Evaluation) prove(budget Squarings) Evaluation {
 	cost := Squarings(len(e.marks)) + 2*(1<<digit) + digit
 	n := min(max(1, uint64(budget/cost)), e.delay.rows()-e.rows)
@@ -33,11 +34,11 @@ func (e Evaluation) prove(budget Squarings) Evaluation {
 	return e
 }
 
-// prover is what the rows of one slice share.
+// prover holds the values that are shared by all rows in one call to prove.
 type prover struct {
 	multiplier
 	delay, stride Squarings
-	l, step       *big.Int // the challenge, and 2^stride modulo it: from one mark's remainder to the next
+	l, step       *big.Int // The challenge, and 2^stride mod l, which advances a remainder by one mark.
 	shift         *big.Int // 2^digit
 	marks         []*big.Int
 }
@@ -52,13 +53,13 @@ func newProver(e Evaluation) *prover {
 	return p
 }
 
-// remainder is 2^n mod l.
+// remainder returns 2^n mod l.
 func (p *prover) remainder(n Squarings) *big.Int {
 	return new(big.Int).Exp(big.NewInt(2), new(big.Int).SetUint64(uint64(n)), p.l)
 }
 
-// row multiplies acc by Π_i C_i^b_(i·rows+j), from the last mark whose digit can be other than zero (q has no digit
-// where the exponent of 2 would be negative) down to the first: one multiplication modulo l per mark.
+// row multiplies acc by Π_i C_i^b_(i·rows+j). It iterates from the last mark whose digit can be nonzero down to the
+// first, with one multiplication modulo l per mark. For later marks, the exponent of 2 would be negative.
 func (p *prover) row(acc *big.Int, j Squarings) {
 	low := digit * (j + 1)
 	if low > p.delay || len(p.marks) == 0 {
@@ -68,7 +69,7 @@ func (p *prover) row(acc *big.Int, j Squarings) {
 	i := (p.delay - low) / p.stride
 	w := p.remainder(p.delay - low - i*p.stride)
 	for t, q := new(big.Int), new(big.Int); ; i-- {
-		t.QuoRem(t.Lsh(w, digit), p.l, q) // q is rubbish here: the digit is t
+		t.QuoRem(t.Lsh(w, digit), p.l, q) // t is the digit, and q is only scratch space.
 		p.put(&b, t.Uint64(), p.marks[i])
 		if i == 0 {
 			break
@@ -89,7 +90,7 @@ func (p *prover) put(b *buckets, value uint64, mark *big.Int) {
 	}
 }
 
-// fold multiplies acc by Π_v bucket_v^v: a bucket takes part in v running products.
+// fold multiplies acc by Π_v bucket_v^v. It uses running products, of which bucket v is part of v.
 func (p *prover) fold(acc *big.Int, b *buckets) {
 	run := big.NewInt(1)
 	for v := len(b) - 1; v > 0; v-- {

@@ -8,17 +8,18 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Result is what the epoch's one header commits to: the output and Wesolowski's proof.
+// Result is the VDF output and its Wesolowski proof. One header per epoch commits to it.
 type Result struct {
 	Output Element
 	Proof  Element
 }
 
-// ErrProof means that the output does not follow from the input, or that the proof does not show it.
+// ErrProof means that the output or the proof is incorrect for the input.
 var ErrProof = errors.New("beacon proof does not verify")
 
-// Verify checks output = x^(2^delay) in milliseconds, whatever the delay: π^l · x^(2^delay mod l) must be the output.
-// For one input and delay exactly one result passes, unless somebody factors N. Errors: ErrDelay, ErrElement, ErrProof.
+// Verify checks that output = x^(2^delay), by testing whether π^l · x^(2^delay mod l) equals the output. It takes
+// milliseconds regardless of the delay. Unless N is factored, only one result can pass for a given input and delay.
+// Errors wrap ErrDelay, ErrElement or ErrProof.
 func Verify(input types.Hash, delay Squarings, r Result) error {
 	if err := delay.check(); err != nil {
 		return err
@@ -48,7 +49,7 @@ const ResultSize = 1 + 2*ElementSize
 // resultVersion is the first byte of an encoded result.
 const resultVersion = 1
 
-// Encode is version ‖ output ‖ proof, the form in which a result travels beside the header that has its hashes.
+// Encode returns version ‖ output ‖ proof.
 func (r Result) Encode() []byte {
 	var w types.Writer
 	w.U8(resultVersion)
@@ -57,12 +58,12 @@ func (r Result) Encode() []byte {
 	return w.Bytes()
 }
 
-// DecodeResult reads both elements and refuses every representative but the canonical one. Whether the proof verifies
-// is Verify's matter. Error: types.ErrMalformed.
+// DecodeResult decodes the output of Result.Encode without verifying the proof. It returns types.ErrMalformed for any
+// other input, including elements that are not canonical.
 func DecodeResult(b []byte) (Result, error) {
 	r := types.NewReader(b)
 	if v := r.U8(); v != resultVersion {
-		r.Fail("beacon result version %d", v)
+		r.Fail("unsupported beacon result version %d", v)
 	}
 	out := Result{Output: readElement(r), Proof: readElement(r)}
 	if err := r.Finish(); err != nil {

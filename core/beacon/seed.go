@@ -2,8 +2,8 @@ package beacon
 
 import "github.com/espresso-avs/espresso/core/types"
 
-// One tag per use, so that no digest of one kind is ever one of another. They name the group: a different one would be
-// a different beacon.
+// Domain separation tags, one for each use of the hash function. They include the name of the group, because a
+// different group would be a different VDF.
 var (
 	tagElement   = types.Keccak([]byte("espresso/beacon/rsa-2048/element/v1"))
 	tagChallenge = types.Keccak([]byte("espresso/beacon/rsa-2048/challenge/v1"))
@@ -12,24 +12,24 @@ var (
 	tagSeed      = types.Keccak([]byte("espresso/beacon/seed/v1"))
 )
 
-// Input is what stands in Header.BeaconInput of the root's child: keccak256 of the canonical bytes of the certificate
-// that this block names.
+// Input returns the value of Header.BeaconInput in the epoch root's child, which is the keccak256 hash of that block's
+// encoded justify QC.
 func Input(qc *types.QC) types.Hash { return types.Keccak(types.EncodeQC(qc)) }
 
-// OutputHash is what stands in Header.BeaconOutput: keccak256(tag ‖ output), nine words.
+// OutputHash returns the value of Header.BeaconOutput, keccak256(tag ‖ output). The preimage is nine ABI words.
 func (r Result) OutputHash() types.Hash { return types.Keccak(tagOutput[:], r.Output[:]) }
 
-// ProofHash is what stands in Header.BeaconProof: keccak256(tag ‖ proof), nine words.
+// ProofHash returns the value of Header.BeaconProof, keccak256(tag ‖ proof). The preimage is nine ABI words.
 func (r Result) ProofHash() types.Hash { return types.Keccak(tagProof[:], r.Proof[:]) }
 
-// Seed of an epoch from the Header.BeaconOutput that its beacon left: keccak256(abi.encode(tag, output hash, epoch)).
-// The header is enough, so a contract or a light client can compute it without the output itself.
+// Seed returns an epoch's leader seed, keccak256(abi.encode(tag, output hash, epoch)). It only needs
+// Header.BeaconOutput, so a contract or a light client can compute it without the output itself.
 func Seed(epoch types.Epoch, outputHash types.Hash) types.Hash {
 	return types.Keccak(tagSeed[:], outputHash[:], word(uint64(epoch)))
 }
 
-// FallbackSeed of an epoch whose beacon no header carried in time: keccak256(abi.encode(seed of the epoch before,
-// epoch)) (docs/protocol.md, section 5).
+// FallbackSeed returns the leader seed of an epoch whose VDF output was not included in time. It is
+// keccak256(abi.encode(previous epoch's seed, epoch)).
 func FallbackSeed(epoch types.Epoch, before types.Hash) types.Hash {
 	return types.Keccak(before[:], word(uint64(epoch)))
 }

@@ -9,16 +9,16 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// lines are the precomputed line evaluations of a G2 point: a pairing with a known G2 side costs a third less.
+// lines holds the precomputed line evaluations of a G2 point, which make pairings with it about one third cheaper.
 type lines = [2][len(bn254.LoopCounter)]bn254.LineEvaluationAff
 
-// AggregateKey is a sum of public keys. It is a value: copies are independent.
+// AggregateKey is a sum of public keys. Copies of it are independent of each other.
 type AggregateKey struct {
 	g1 bn254.G1Jac
 	g2 bn254.G2Jac
 }
 
-// AggregateKeys adds keys up; none gives the identity, with which nothing verifies.
+// AggregateKeys returns the sum of keys. The sum of no keys is the identity, for which no signature verifies.
 func AggregateKeys(keys ...*PublicKey) AggregateKey {
 	var a AggregateKey
 	a.g1.FromAffine(new(bn254.G1Affine))
@@ -29,13 +29,13 @@ func AggregateKeys(keys ...*PublicKey) AggregateKey {
 	return a
 }
 
-// Add adds one key.
+// Add adds k to the sum.
 func (a *AggregateKey) Add(k *PublicKey) {
 	a.g1.AddMixed(&k.g1)
 	a.g2.AddMixed(&k.g2)
 }
 
-// Sub takes one key away.
+// Sub subtracts k from the sum.
 func (a *AggregateKey) Sub(k *PublicKey) {
 	var n1 bn254.G1Affine
 	var n2 bn254.G2Affine
@@ -43,32 +43,32 @@ func (a *AggregateKey) Sub(k *PublicKey) {
 	a.g2.AddMixed(n2.Neg(&k.g2))
 }
 
-// G1 is x ‖ y of the sum; zero for the identity.
+// G1 returns the G1 sum encoded as x ‖ y. The identity is encoded as zeros.
 func (a *AggregateKey) G1() [64]byte {
 	var p bn254.G1Affine
 	p.FromJacobian(&a.g1)
 	return EncodeG1(&p)
 }
 
-// G2 is the sum in the precompile's order; zero for the identity.
+// G2 returns the G2 sum in the EVM precompile's encoding. The identity is encoded as zeros.
 func (a *AggregateKey) G2() [128]byte {
 	var p bn254.G2Affine
 	p.FromJacobian(&a.g2)
 	return EncodeG2(&p)
 }
 
-// Prepare fixes the G2 side, for a key that verifies many times.
+// Prepare returns a key that is optimized for verifying many signatures.
 func (a *AggregateKey) Prepare() *PreparedKey {
 	var p bn254.G2Affine
 	p.FromJacobian(&a.g2)
 	return prepare(p)
 }
 
-// PreparedKey verifies signatures of one key or sum of keys. From its first use by itself on it holds about 17 KiB. It
-// may be shared.
+// PreparedKey verifies signatures for a single or aggregate key. It caches about 17 KiB of precomputed data the first
+// time it is used in a pairing. It is safe for concurrent use.
 type PreparedKey struct {
 	point    bn254.G2Affine
-	id       types.Hash // of the point
+	id       types.Hash // Hash of point.
 	identity bool
 	once     sync.Once // guards fixed
 	fixed    *lines
@@ -78,7 +78,7 @@ func prepare(p bn254.G2Affine) *PreparedKey {
 	return &PreparedKey{point: p, id: keyID(&p), identity: p.IsInfinity()}
 }
 
-// lines are worked out when they are needed: a key that only ever signs together with others (mergeClaims) needs none.
+// lines computes the line evaluations on first use. Keys that are only ever combined by mergeChecks never need them.
 func (k *PreparedKey) lines() *lines {
 	k.once.Do(func() {
 		l := bn254.PrecomputeLines(k.point)
@@ -92,10 +92,10 @@ func keyID(p *bn254.G2Affine) types.Hash {
 	return types.Keccak(b[:])
 }
 
-// Prepare fixes the key for repeated verification.
+// Prepare returns a key that is optimized for verifying many signatures.
 func (p *PublicKey) Prepare() *PreparedKey { return prepare(p.g2) }
 
-// Verify checks e(sig, g2) = e(H(digest), key). Errors: ErrPoint, ErrSignature.
+// Verify checks that e(sig, g2) = e(H(digest), key). Errors wrap ErrPoint or ErrSignature.
 func (k *PreparedKey) Verify(digest types.Hash, s types.Signature) error {
 	p, err := ParseG1(s)
 	if err != nil {
@@ -109,11 +109,11 @@ func (k *PreparedKey) Verify(digest types.Hash, s types.Signature) error {
 	return pairingIsOne([]bn254.G1Affine{p, h}, []*lines{&g2GenLines, k.lines()})
 }
 
-// scratch keeps copies of lines: the pairing overwrites them, and 17 KiB a key and signature would keep the collector
-// busy.
+// scratch pools buffers for copies of lines. The pairing overwrites its input, and allocating 17 KiB per key for every
+// signature would put pressure on the garbage collector.
 var scratch = sync.Pool{New: func() any { return new([]lines) }}
 
-// pairingIsOne is nil when the product of the pairings is one.
+// pairingIsOne returns nil if the product of the pairings is one, and ErrSignature otherwise.
 func pairingIsOne(points []bn254.G1Affine, keys []*lines) error {
 	buf := scratch.Get().(*[]lines)
 	defer scratch.Put(buf)
@@ -127,12 +127,12 @@ func pairingIsOne(points []bn254.G1Affine, keys []*lines) error {
 	return nil
 }
 
-// Verify checks one signature of one key. Errors: ErrPoint, ErrSignature.
+// Verify checks a signature by a single key. Errors wrap ErrPoint or ErrSignature.
 func Verify(key *PublicKey, digest types.Hash, s types.Signature) error {
 	return verify(key.g2, digest, s)
 }
 
-// VerifyAggregate checks one signature of a sum of keys. Errors: ErrPoint, ErrSignature.
+// VerifyAggregate checks an aggregate signature against an aggregate key. Errors wrap ErrPoint or ErrSignature.
 func VerifyAggregate(a *AggregateKey, digest types.Hash, s types.Signature) error {
 	var q bn254.G2Affine
 	q.FromJacobian(&a.g2)
@@ -156,7 +156,7 @@ func verify(q bn254.G2Affine, digest types.Hash, s types.Signature) error {
 	return nil
 }
 
-// Aggregate adds signatures up. It refuses no signature at all and any that is no point; it does not verify.
+// Aggregate returns the sum of sigs without verifying them. It fails if sigs is empty or contains an invalid point.
 func Aggregate(sigs []types.Signature) (types.Signature, error) {
 	if len(sigs) == 0 {
 		return types.Signature{}, fmt.Errorf("%w: nothing to aggregate", ErrPoint)

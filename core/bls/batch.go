@@ -9,18 +9,20 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Claim is one signature, of one key or sum of keys, over one digest.
+// Claim is one signature check: a signature on a digest, and the single or aggregate key to verify it with.
 type Claim struct {
 	Key    *PreparedKey
 	Digest types.Hash
 	Sig    types.Signature
 }
 
-// VerifyAll checks several claims with one final exponentiation: e(Σ rᵢσᵢ, g2) = Π e(rᵢH(mᵢ), keyᵢ), where r₀ = 1 and
-// the others come from 128 bits of a hash over all claims, so that nobody can choose signatures whose errors cancel
-// (Bellare, Garay and Rabin 1998, small exponents; the hash makes it deterministic). Claims of one key share its
-// pairing, and many over one digest become one claim (mergeSameDigest). It is as strict as checking each claim. Errors:
-// ErrPoint, ErrSignature.
+// VerifyAll verifies a batch of signatures with one final exponentiation, and is as strict as verifying each one.
+// Errors wrap ErrPoint or ErrSignature.
+//
+// It checks e(Σ rᵢσᵢ, g2) = Π e(rᵢH(mᵢ), keyᵢ), where r₀ = 1 and the other weights are 128-bit values derived from a
+// hash of the whole batch. An attacker therefore cannot choose invalid signatures that cancel out. This is the small
+// exponents test of Bellare, Garay and Rabin (1998), made deterministic by the hash. Signatures by the same key share
+// one pairing, and mergeSameDigest combines many signatures on the same digest.
 func VerifyAll(claims ...Claim) error {
 	claims, err := mergeSameDigest(claims)
 	if err != nil {
@@ -39,11 +41,11 @@ func VerifyAll(claims ...Claim) error {
 	return pairingIsOne(points, keys)
 }
 
-// combine pairs Σ rᵢσᵢ with g2, and each key with −Σ rᵢH(mᵢ) over its claims.
+// combine returns the pairing inputs: Σ rᵢσᵢ paired with g2, and each key paired with −Σ rᵢH(mᵢ) over its signatures.
 func combine(claims []Claim) (points []bn254.G1Affine, keys []*lines, err error) {
 	seed := transcript(claims)
 	sums, keys := [][]term{nil}, []*lines{&g2GenLines}
-	at := make(map[types.Hash]int, len(claims)) // of a key in keys
+	at := make(map[types.Hash]int, len(claims)) // Position of each key in keys.
 	for i, c := range claims {
 		s, err := ParseG1(c.Sig)
 		if err != nil {
@@ -71,7 +73,7 @@ func combine(claims []Claim) (points []bn254.G1Affine, keys []*lines, err error)
 	return points, keys, nil
 }
 
-// transcript is a hash over all claims.
+// transcript returns a hash of all keys, digests and signatures in the batch.
 func transcript(claims []Claim) types.Hash {
 	b := make([]byte, 0, len(claims)*(32+32+64))
 	for i := range claims {
@@ -82,7 +84,7 @@ func transcript(claims []Claim) types.Hash {
 	return types.Keccak(b)
 }
 
-// draw is the i-th 128 bits after a seed.
+// draw derives the i-th 128-bit value from seed.
 func draw(seed types.Hash, i int) [16]byte {
 	var n [8]byte
 	binary.BigEndian.PutUint64(n[:], uint64(i))

@@ -27,8 +27,8 @@ func newKey(t testing.TB, seed byte) *bls.SecretKey {
 
 func digest(n uint64) types.Hash { return types.Keccak(big.NewInt(int64(n)).Bytes()) }
 
-// The oracle is EigenLayer's own Go library, whose map-to-curve its Solidity shares.
-func TestSignaturesEqualEigenLayers(t *testing.T) {
+// The reference is EigenLayer's Go library, which maps to the curve in the same way as its Solidity code.
+func TestSignMatchesEigenLayerSDK(t *testing.T) {
 	for i := range uint64(50) {
 		k := newKey(t, byte(i))
 		var scalar fr.Element
@@ -46,7 +46,7 @@ func TestSignaturesEqualEigenLayers(t *testing.T) {
 	}
 }
 
-func TestOnlyTheSignedDigestVerifies(t *testing.T) {
+func TestVerifyAcceptsOnlyTheSignedDigest(t *testing.T) {
 	k, other := newKey(t, 1), newKey(t, 2)
 	s := k.Sign(digest(1))
 	for name, err := range map[string]error{
@@ -63,11 +63,11 @@ func TestOnlyTheSignedDigestVerifies(t *testing.T) {
 	}
 }
 
-func TestBadPointsAreRefused(t *testing.T) {
+func TestParseRejectsInvalidPoints(t *testing.T) {
 	k := newKey(t, 1)
 	good := k.Sign(digest(1))
 	overflow := good
-	// x+p: the same point, not canonical
+	// x+p encodes the same point, but is not canonical.
 	new(big.Int).Add(new(big.Int).SetBytes(good[:32]), fp.Modulus()).FillBytes(overflow[:32])
 	off := good
 	off[63] ^= 1
@@ -105,8 +105,8 @@ func parse(g1 [64]byte, g2 [128]byte) error {
 	return err
 }
 
-// outsideSubgroup is a point of the twist that is not in the subgroup of prime order: the cofactor is huge, so the
-// first point found is one.
+// outsideSubgroup returns a point on the twist that is not in the prime-order subgroup. The cofactor is so large that
+// the first point found qualifies.
 func outsideSubgroup() (out [128]byte) {
 	var p bn254.G2Affine
 	var b bn254.E2
@@ -160,9 +160,8 @@ func TestAggregateVerifiesForExactlyItsSigners(t *testing.T) {
 	}
 }
 
-// A batch holds exactly when every claim holds, also when two signatures are bad in ways that cancel in their plain
-// sum.
-func TestABatchIsAsStrictAsItsClaims(t *testing.T) {
+// A batch must pass only if every signature is valid, even if two invalid signatures cancel out in a plain sum.
+func TestVerifyAllRejectsAnyInvalidSignature(t *testing.T) {
 	a, b, c := newKey(t, 1), newKey(t, 2), newKey(t, 3)
 	claim := func(k *bls.SecretKey, n uint64) bls.Claim {
 		return bls.Claim{Key: k.Public().Prepare(), Digest: digest(n), Sig: k.Sign(digest(n))}
@@ -192,9 +191,9 @@ func TestABatchIsAsStrictAsItsClaims(t *testing.T) {
 	}
 }
 
-// The same for claims of one key, which share a pairing, also when their errors cancel, or a signature stands under
-// another claim's digest.
-func TestABatchOfOneKeyIsAsStrictAsItsClaims(t *testing.T) {
+// Signatures by one key share a pairing. The batch must still fail if their errors cancel out, or if a signature is
+// paired with the digest of another.
+func TestVerifyAllRejectsInvalidSignaturesOfOneKey(t *testing.T) {
 	a, b := newKey(t, 1), newKey(t, 2)
 	prepared := map[*bls.SecretKey]*bls.PreparedKey{a: a.Public().Prepare(), b: b.Public().Prepare()}
 	claim := func(k *bls.SecretKey, n uint64) bls.Claim {
@@ -252,13 +251,13 @@ func TestSecretKeyBounds(t *testing.T) {
 	}
 }
 
-// The same for many over one digest, which become one claim, beside others that do not.
-func TestMergedClaimsAreAsStrictAsEach(t *testing.T) {
+// Many signatures on one digest are merged into a single check, which must be as strict as checking each one.
+func TestVerifyAllRejectsInvalidMergedSignatures(t *testing.T) {
 	var good []bls.Claim
-	for i := range 24 { // 20 over one digest, two over each of two others
+	for i := range 24 { // 20 signatures on one digest, and two on each of two other digests.
 		k, d := newKey(t, byte(i+1)), digest(1)
 		if i >= 20 {
-			d = digest(uint64(i / 2)) // two and two
+			d = digest(uint64(i / 2))
 		}
 		good = append(good, bls.Claim{Key: k.Public().Prepare(), Digest: d, Sig: k.Sign(d)})
 	}
@@ -307,7 +306,7 @@ func BenchmarkVerify(b *testing.B) {
 			_ = bls.Verify(k.Public(), digest(1), s)
 		}
 	})
-	b.Run("first", func(b *testing.B) { // as for a set of signers that is new
+	b.Run("first", func(b *testing.B) { // The cost for a set of signers that is not cached.
 		for b.Loop() {
 			_ = k.Public().Prepare().Verify(digest(1), s)
 		}
@@ -320,7 +319,7 @@ func BenchmarkVerify(b *testing.B) {
 	})
 }
 
-// BenchmarkAggregate adds up the votes of a thousand operators.
+// BenchmarkAggregate aggregates the votes of 1,000 operators.
 func BenchmarkAggregate(b *testing.B) {
 	d := digest(1)
 	sigs := make([]types.Signature, 1000)
@@ -351,7 +350,7 @@ func BenchmarkVerifyTwo(b *testing.B) {
 	})
 }
 
-// BenchmarkSameDigest checks what so many operators sign over one digest, as they do when they give a view up.
+// BenchmarkSameDigest verifies the signatures of many operators on one digest, as happens when a view times out.
 func BenchmarkSameDigest(b *testing.B) {
 	for _, n := range []int{2, 4, 8, 16, 100, 1000} {
 		claims := make([]bls.Claim, n)

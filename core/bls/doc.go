@@ -1,11 +1,11 @@
-// Package bls is the way to BN254 signatures for everybody here: keys in both groups, signatures in G1 over 32-byte
-// digests, aggregation and pairing checks.
+// Package bls implements BLS signatures on BN254: public keys in both groups, signatures in G1 over 32-byte digests,
+// aggregation and pairing checks.
 //
-// A digest is mapped to the curve by try-and-increment exactly as EigenLayer's BN254.MapToG1 does, so the same
-// signature serves consensus, the L1 light client and the slasher. Every point that comes from outside is checked:
-// canonical coordinates, on the curve, in the subgroup, not the identity. Aggregation is sound only for keys with a
-// proof of possession; KeyRegistrar demands one at registration (docs/eigenlayer.md, "The core").
+// Digests are mapped to the curve by try-and-increment, exactly as in EigenLayer's BN254 library, so the same signature
+// works in consensus, in the L1 light client and in the slashing contract. Every parsed point must have canonical
+// coordinates, lie on the curve and in the subgroup, and not be the identity. Aggregation is only secure for keys with
+// a proof of possession, which KeyRegistrar requires at registration (see docs/eigenlayer.md).
 //
-// The package does not know what a digest means, keeps no state and starts no goroutine. Values are immutable and may
-// be shared, except AggregateKey.
+// The package does not interpret digests, has no state and starts no goroutines. All values except AggregateKey are
+// immutable and safe for concurrent use.
 package bls

@@ -11,23 +11,24 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// SecretKey signs. It is never printed.
+// SecretKey is a BLS private key. Formatting it never reveals the secret.
 type SecretKey struct {
 	scalar big.Int
 	public *PublicKey
 }
 
-// PublicKey is a validated pair of points of one secret: G1 for adding up on chain, G2 for pairings.
+// PublicKey is a validated pair of points with the same secret. The G1 point is used for aggregation on chain, and the
+// G2 point is used for pairings.
 type PublicKey struct {
 	g1 bn254.G1Affine
 	g2 bn254.G2Affine
 }
 
-// NewSecretKey draws a key from r, which must be a cryptographic source.
+// NewSecretKey generates a key from r, which must be a cryptographically secure source.
 func NewSecretKey(r io.Reader) (*SecretKey, error) {
 	var wide [48]byte // 128 bits more than the order, so the bias is negligible
 	if _, err := io.ReadFull(r, wide[:]); err != nil {
-		return nil, fmt.Errorf("draw secret key: %w", err)
+		return nil, fmt.Errorf("generate secret key: %w", err)
 	}
 	order := fr.Modulus()
 	k := new(big.Int).Mod(new(big.Int).SetBytes(wide[:]), new(big.Int).Sub(order, big.NewInt(1)))
@@ -38,7 +39,7 @@ func NewSecretKey(r io.Reader) (*SecretKey, error) {
 func SecretKeyFromBytes(b []byte) (*SecretKey, error) {
 	k := new(big.Int).SetBytes(b)
 	if len(b) != 32 || k.Sign() == 0 || k.Cmp(fr.Modulus()) >= 0 {
-		return nil, fmt.Errorf("a secret key is 32 bytes, not zero and below the group order")
+		return nil, fmt.Errorf("a secret key must be 32 bytes, nonzero and below the group order")
 	}
 	return newSecretKey(k), nil
 }
@@ -51,10 +52,10 @@ func newSecretKey(k *big.Int) *SecretKey {
 	return s
 }
 
-// Bytes is the secret, 32 bytes big-endian: for keystores only.
+// Bytes returns the secret as 32 big-endian bytes. Only keystores should call it.
 func (k *SecretKey) Bytes() []byte { return k.scalar.FillBytes(make([]byte, 32)) }
 
-// Public is the key's public half.
+// Public returns the corresponding public key.
 func (k *SecretKey) Public() *PublicKey { return k.public }
 
 // String hides the secret from format verbs.
@@ -70,15 +71,16 @@ func (k *SecretKey) Sign(digest types.Hash) types.Signature {
 	return types.Signature(EncodeG1(&h))
 }
 
-// Toss maps the digest to the curve and divides by the secret: e(toss, key) = e(H(digest), g2). It is no signature:
-// packages that toss coins (core/coin) need it. There is one for each digest and key.
+// Toss returns the key's share of a common coin (see package coin). It maps the digest to the curve and divides by the
+// secret, so that e(toss, key) = e(H(digest), g2). A toss is unique for each digest and key, and is not a signature.
 func (k *SecretKey) Toss(digest types.Hash) types.Signature {
 	h := MapToG1(digest)
 	h.ScalarMultiplication(&h, new(big.Int).ModInverse(&k.scalar, fr.Modulus()))
 	return types.Signature(EncodeG1(&h))
 }
 
-// ParsePublicKey validates both points and that they have the same secret. G2 is in the precompile's order.
+// ParsePublicKey validates both points and checks that they have the same secret. g2 uses the EVM precompile's
+// encoding.
 func ParsePublicKey(g1 [64]byte, g2 [128]byte) (*PublicKey, error) {
 	p := new(PublicKey)
 	var err error
@@ -97,24 +99,25 @@ func ParsePublicKey(g1 [64]byte, g2 [128]byte) (*PublicKey, error) {
 	return p, nil
 }
 
-// G1 is x ‖ y, big-endian.
+// G1 returns the G1 point as big-endian x ‖ y.
 func (p *PublicKey) G1() [64]byte { return EncodeG1(&p.g1) }
 
-// G2 is x.imaginary ‖ x.real ‖ y.imaginary ‖ y.real, big-endian, the precompile's order.
+// G2 returns the G2 point in the EVM precompile's encoding: big-endian x.imaginary ‖ x.real ‖ y.imaginary ‖ y.real.
 func (p *PublicKey) G2() [128]byte { return EncodeG2(&p.g2) }
 
-// Point is the G2 half.
+// Point returns the G2 point.
 func (p *PublicKey) Point() bn254.G2Affine { return p.g2 }
 
-// Equal compares both points.
+// Equal reports whether p and o are the same key.
 func (p *PublicKey) Equal(o *PublicKey) bool { return p.g1.Equal(&o.g1) && p.g2.Equal(&o.g2) }
 
-// Hash is keccak256(G1 ‖ G2), what EspressoAVS keeps as an operator's current key.
+// Hash returns keccak256(G1 ‖ G2), which the EspressoAVS contract stores to identify an operator's current key.
 func (p *PublicKey) Hash() types.Hash {
 	g1, g2 := p.G1(), p.G2()
 	return types.Keccak(g1[:], g2[:])
 }
 
+// String returns the G1 point as 0x-prefixed hex.
 func (p *PublicKey) String() string {
 	g1 := p.G1()
 	return fmt.Sprintf("0x%x", g1[:])

@@ -10,13 +10,14 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// mergeFrom is how many claims over one digest are cheaper as one: below, a pairing for each costs less than adding
-// their keys up.
-const mergeFrom = 8
+// mergeThreshold is the number of signatures on one digest at which merging pays off. For fewer signatures, one pairing
+// each is cheaper than summing their keys.
+const mergeThreshold = 8
 
-// mergeSameDigest puts one claim in the place of many that sign the same digest, as the timeouts of a view do.
+// mergeSameDigest replaces each large group of signatures on the same digest, such as the timeouts of a view, with a
+// single equivalent check.
 func mergeSameDigest(claims []Claim) ([]Claim, error) {
-	if len(claims) < mergeFrom {
+	if len(claims) < mergeThreshold {
 		return claims, nil
 	}
 	by := make(map[types.Hash][]Claim, len(claims))
@@ -30,11 +31,11 @@ func mergeSameDigest(claims []Claim) ([]Claim, error) {
 	out := make([]Claim, 0, len(order))
 	for _, digest := range order {
 		same := by[digest]
-		if len(same) < mergeFrom {
+		if len(same) < mergeThreshold {
 			out = append(out, same...)
 			continue
 		}
-		one, err := mergeClaims(same)
+		one, err := mergeChecks(same)
 		if err != nil {
 			return nil, err
 		}
@@ -43,10 +44,11 @@ func mergeSameDigest(claims []Claim) ([]Claim, error) {
 	return out, nil
 }
 
-// mergeClaims is Σ rᵢσᵢ under Σ rᵢkeyᵢ, which holds iff every claim over this digest does: the weights are of 128 bits
-// of a hash over all claims, so errors cannot be chosen to cancel. A plain sum would let two liars pass together, and
-// whoever adds one of them up later would stand there with a bad certificate.
-func mergeClaims(same []Claim) (Claim, error) {
+// mergeChecks combines signatures on the same digest into one check of Σ rᵢσᵢ against Σ rᵢkeyᵢ, which passes only if
+// every signature is valid. The 128-bit weights come from a hash of all inputs, so invalid signatures cannot be chosen
+// to cancel out. With a plain sum, two invalid signatures could pass together, and a certificate that later included
+// only one of them would be invalid.
+func mergeChecks(same []Claim) (Claim, error) {
 	sigs, keys := make([]bn254.G1Affine, len(same)), make([]bn254.G2Affine, len(same))
 	weights := make([]fr.Element, len(same))
 	seed := transcript(same)
@@ -64,12 +66,12 @@ func mergeClaims(same []Claim) (Claim, error) {
 	}
 	var sig bn254.G1Affine
 	var key bn254.G2Affine
-	one := ecc.MultiExpConfig{NbTasks: 1} // whoever calls has goroutines of its own
+	one := ecc.MultiExpConfig{NbTasks: 1} // Callers run their own goroutines.
 	if _, err := sig.MultiExp(sigs, weights, one); err != nil {
-		return Claim{}, fmt.Errorf("add %d signatures up: %w", len(same), err)
+		return Claim{}, fmt.Errorf("sum %d signatures: %w", len(same), err)
 	}
 	if _, err := key.MultiExp(keys, weights, one); err != nil {
-		return Claim{}, fmt.Errorf("add %d keys up: %w", len(same), err)
+		return Claim{}, fmt.Errorf("sum %d keys: %w", len(same), err)
 	}
 	return Claim{Key: prepare(key), Digest: same[0].Digest, Sig: types.Signature(EncodeG1(&sig))}, nil
 }

@@ -11,12 +11,12 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// The two ways in which a signature or key is refused.
+// Errors for invalid signatures and keys.
 var (
-	// ErrPoint: bytes that are no valid point (coordinate not below the field size, off the curve, outside the
-	// subgroup, or the identity).
+	// ErrPoint means that the bytes do not encode a valid point: a coordinate is not below the field size, or the point
+	// is off the curve, outside the subgroup or the identity.
 	ErrPoint = errors.New("not a valid curve point")
-	// ErrSignature: a valid point that does not verify.
+	// ErrSignature means that the signature is a valid point but does not verify.
 	ErrSignature = errors.New("signature does not verify")
 )
 
@@ -26,14 +26,14 @@ var (
 	curveB             = fp.NewElement(3)
 )
 
-// HashToG1 maps a digest to the curve: x = digest mod p, then the first x, x+1, ... for which x^3+3 is a square; y is
-// that square's (p+1)/4-th power. Source: EigenLayer's BN254.MapToG1.
+// HashToG1 maps a digest to the curve in the same way as EigenLayer's BN254 library. Starting at x = digest mod p, it
+// increments x until x^3+3 is a square. y is that square raised to the power (p+1)/4.
 func HashToG1(digest types.Hash) [64]byte {
 	p := MapToG1(digest)
 	return EncodeG1(&p)
 }
 
-// MapToG1 is HashToG1 as a point.
+// MapToG1 is like HashToG1, but returns the point instead of its encoding.
 func MapToG1(digest types.Hash) bn254.G1Affine {
 	var x, y, rhs fp.Element
 	x.SetBigInt(new(big.Int).SetBytes(digest[:]))
@@ -47,7 +47,7 @@ func MapToG1(digest types.Hash) bn254.G1Affine {
 	}
 }
 
-// EncodeG1 is x ‖ y, big-endian; zero for the identity.
+// EncodeG1 encodes p as big-endian x ‖ y. The identity is encoded as zeros.
 func EncodeG1(p *bn254.G1Affine) (out [64]byte) {
 	x, y := p.X.Bytes(), p.Y.Bytes()
 	copy(out[:32], x[:])
@@ -55,7 +55,8 @@ func EncodeG1(p *bn254.G1Affine) (out [64]byte) {
 	return out
 }
 
-// EncodeG2 is the EVM precompile's order: x imaginary, x real, y imaginary, y real; zero for the identity.
+// EncodeG2 encodes p in the EVM precompile's order: x imaginary, x real, y imaginary, y real. The identity is encoded
+// as zeros.
 func EncodeG2(p *bn254.G2Affine) (out [128]byte) {
 	for i, e := range []*fp.Element{&p.X.A1, &p.X.A0, &p.Y.A1, &p.Y.A0} {
 		b := e.Bytes()
@@ -64,7 +65,7 @@ func EncodeG2(p *bn254.G2Affine) (out [128]byte) {
 	return out
 }
 
-// ParseG1 reads what EncodeG1 wrote, but for the identity. Errors: ErrPoint.
+// ParseG1 decodes the output of EncodeG1. It returns ErrPoint for an invalid point or the identity.
 func ParseG1(b [64]byte) (p bn254.G1Affine, err error) {
 	if p.X, err = parseField(b[:32]); err != nil {
 		return p, err
@@ -78,7 +79,8 @@ func ParseG1(b [64]byte) (p bn254.G1Affine, err error) {
 	return p, nil
 }
 
-// ParseG2 reads what EncodeG2 wrote, but for the identity; the point is in the subgroup. Errors: ErrPoint.
+// ParseG2 decodes the output of EncodeG2. It returns ErrPoint for an invalid point, a point outside the subgroup or the
+// identity.
 func ParseG2(b [128]byte) (bn254.G2Affine, error) {
 	p, err := ParseTwist(b)
 	if err == nil && !p.IsInSubGroup() {
@@ -87,8 +89,8 @@ func ParseG2(b [128]byte) (bn254.G2Affine, error) {
 	return p, err
 }
 
-// ParseTwist is ParseG2 without the check for the subgroup, which costs most: for points that are added up before they
-// are used. Errors: ErrPoint.
+// ParseTwist is like ParseG2, but skips the expensive subgroup check. Use it for points that are summed first, and
+// check the sum. Errors wrap ErrPoint.
 func ParseTwist(b [128]byte) (p bn254.G2Affine, err error) {
 	for i, e := range []*fp.Element{&p.X.A1, &p.X.A0, &p.Y.A1, &p.Y.A0} {
 		if *e, err = parseField(b[32*i : 32*i+32]); err != nil {

@@ -9,14 +9,14 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// eigenvalue is of the curve's cheap endomorphism: (x, y) times it is (cubeRoot·x, y).
+// eigenvalue is the eigenvalue of the curve's efficient endomorphism. Multiplying (x, y) by it gives (cubeRoot·x, y).
 var eigenvalue, _ = new(big.Int).SetString("4407920970296243842393367215006156084916469457145843978461", 10)
 
-// cubeRoot of one; the generator's x is 1.
+// cubeRoot is a cube root of one in the base field. It can be read off directly because the generator's x is 1.
 var cubeRoot = new(bn254.G1Affine).ScalarMultiplicationBase(eigenvalue).X
 
-// weight is a + b·eigenvalue: 2^128 different numbers, since no combination of the two that is this short is zero, at
-// half of the doublings that a number of 128 bits would take.
+// weight is the scalar a + b·eigenvalue. It takes 2^128 distinct values, because no nontrivial combination with such
+// small coefficients is zero. Multiplying by it needs half as many doublings as multiplying by a 128-bit scalar.
 type weight struct{ a, b uint64 }
 
 func drawWeight(seed types.Hash, i int) weight {
@@ -27,7 +27,7 @@ func drawWeight(seed types.Hash, i int) weight {
 // term is a point with its weight.
 type term struct {
 	weight
-	times [3]bn254.G1Affine // 1, eigenvalue, and their sum, which is −eigenvalue²
+	times [3]bn254.G1Affine // The point times 1, eigenvalue, and 1+eigenvalue = −eigenvalue².
 }
 
 func (w weight) of(p bn254.G1Affine) term {
@@ -38,7 +38,8 @@ func (w weight) of(p bn254.G1Affine) term {
 	return t
 }
 
-// weightedSum shares the doublings among all terms (Straus 1964). Its time depends on the weights, which are public.
+// weightedSum returns the sum of the terms and shares the doublings among them (Straus 1964). It is not constant-time,
+// which is safe because the weights are public.
 func weightedSum(terms []term) (out bn254.G1Affine) {
 	var sum bn254.G1Jac
 	sum.FromAffine(&out)

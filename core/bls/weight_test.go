@@ -12,7 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// A weight is cheap because the endomorphism takes half of it: the eigenvalue has to be a cube root of one.
+// Weights rely on the endomorphism, which requires the eigenvalue to be a cube root of one.
 func TestWeightsSplitIntoShortHalves(t *testing.T) {
 	cube := new(big.Int).Exp(eigenvalue, big.NewInt(3), fr.Modulus())
 	if cube.Cmp(big.NewInt(1)) != 0 {
@@ -29,8 +29,8 @@ func TestWeightsSplitIntoShortHalves(t *testing.T) {
 	}
 }
 
-// Signers choose their points: the same one twice, or one and its negative.
-func TestWeightedSumsEqualTheLibrarys(t *testing.T) {
+// Signers control their points, so the inputs include a repeated point and a point together with its negation.
+func TestWeightedSumMatchesLibrary(t *testing.T) {
 	p := MapToG1(types.Hash{1})
 	points := []bn254.G1Affine{p, *new(bn254.G1Affine).Neg(&p), *new(bn254.G1Affine).Double(&p), MapToG1(types.Hash{2})}
 	random := rand.New(rand.NewPCG(1, 2))

@@ -17,7 +17,7 @@ import (
 
 var separator = types.Domain{ChainID: 1, AVS: types.Address{1}}.Separator()
 
-// dealtTable is a table with its keys.
+// dealtTable is a Table together with the operators' secret keys.
 type dealtTable struct {
 	*coin.Table
 	keys []*bls.SecretKey
@@ -45,15 +45,15 @@ func equal(n int) []types.Weight {
 	return w
 }
 
-func (c *dealtTable) sign(i types.OperatorIndex) func(types.Statement) (types.Signature, error) {
+func (dt *dealtTable) sign(i types.OperatorIndex) func(types.Statement) (types.Signature, error) {
 	return func(s types.Statement) (types.Signature, error) {
-		return c.keys[i].Sign(types.Digest(separator, s)), nil
+		return dt.keys[i].Sign(types.Digest(separator, s)), nil
 	}
 }
 
-func (c *dealtTable) deal(t testing.TB, i types.OperatorIndex, seed byte) *coin.Dealing {
+func (dt *dealtTable) deal(t testing.TB, i types.OperatorIndex, seed byte) *coin.Dealing {
 	t.Helper()
-	d, err := c.Deal(rand.NewChaCha8([32]byte{byte(i), seed, 2}), i, c.sign(i))
+	d, err := dt.Deal(rand.NewChaCha8([32]byte{byte(i), seed, 2}), i, dt.sign(i))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -69,15 +69,15 @@ func sum(t testing.TB, parts ...*coin.Dealing) *coin.Dealing {
 	return d
 }
 
-func (c *dealtTable) toss(d types.Hash, signers types.Bitmap) (out []types.Signature) {
+func (dt *dealtTable) toss(d types.Hash, signers types.Bitmap) (out []types.Signature) {
 	for i := range signers.All() {
-		out = append(out, c.keys[i].Toss(d))
+		out = append(out, dt.keys[i].Toss(d))
 	}
 	return out
 }
 
-// TestWhoeverTossesTheCoinIsTheSame, for unequal stake, over every set of operators; and too few find nothing.
-func TestWhoeverTossesTheCoinIsTheSame(t *testing.T) {
+// The test tries every subset of operators with unequal stake. Subsets that are too small must fail.
+func TestCoinValueIsIndependentOfSigners(t *testing.T) {
 	c := newDealtTable(t, 30, 25, 9, 20, 5, 11)
 	d := sum(t, c.deal(t, 0, 1), c.deal(t, 2, 1), c.deal(t, 5, 1))
 	if err := c.Verify(d); err != nil {
@@ -111,13 +111,12 @@ func TestWhoeverTossesTheCoinIsTheSame(t *testing.T) {
 	}
 }
 
-// TestTheCoinIsTheSecretOfTheDealers compares with the definition, worked out by somebody who knows every secret: the
-// dealers' random bytes.
-func TestTheCoinIsTheSecretOfTheDealers(t *testing.T) {
+// The test computes the expected value from its definition, using the dealers' random bytes.
+func TestCoinValueMatchesDealersSecrets(t *testing.T) {
 	c := newDealtTable(t, equal(4)...)
 	d := sum(t, c.deal(t, 1, 7), c.deal(t, 3, 7))
 	var secret fr.Element
-	for _, i := range []byte{1, 3} { // the polynomial's first coefficient is what a dealer draws first
+	for _, i := range []byte{1, 3} { // A dealer generates the constant coefficient first.
 		var wide [48]byte
 		if _, err := rand.NewChaCha8([32]byte{i, 7, 2}).Read(wide[:]); err != nil {
 			t.Fatal(err)
@@ -139,7 +138,7 @@ func TestTheCoinIsTheSecretOfTheDealers(t *testing.T) {
 	}
 }
 
-func TestFalseTossesAreRefused(t *testing.T) {
+func TestCheckRejectsInvalidTosses(t *testing.T) {
 	c := newDealtTable(t, equal(4)...)
 	k, digest, signers := c.Coin(c.deal(t, 0, 1)), types.Hash{1}, types.NewBitmap(1, 2)
 	good := c.toss(digest, signers)
@@ -160,7 +159,7 @@ func TestFalseTossesAreRefused(t *testing.T) {
 	}
 }
 
-// outside is a point of the twist that is not in the subgroup of prime order, as nearly all are.
+// outside returns a point on the twist that is not in the prime-order subgroup, which is true of nearly all points.
 func outside() (p bn254.G2Affine) {
 	_, _, _, g2 := bn254.Generators()
 	var b, y2 bn254.E2
@@ -174,9 +173,9 @@ func outside() (p bn254.G2Affine) {
 	return p
 }
 
-// TestFalseDealingsAreRefused changes each part of a good dealing, and makes those that a dishonest dealer or collector
-// would.
-func TestFalseDealingsAreRefused(t *testing.T) {
+// The test corrupts each part of a valid dealing, and also builds the dealings that a dishonest dealer or aggregator
+// could send.
+func TestVerifyRejectsInvalidDealings(t *testing.T) {
 	c := newDealtTable(t, 30, 25, 9, 20, 5, 11)
 	d := sum(t, c.deal(t, 0, 1), c.deal(t, 2, 1))
 	raw := d.Encode()
@@ -185,14 +184,15 @@ func TestFalseDealingsAreRefused(t *testing.T) {
 			d, err := c.Deal(rand.NewChaCha8([32]byte{9}), 0, c.sign(1))
 			return d.Encode(), err
 		},
-		"a replayed secret": func() ([]byte, error) { // dealer 2's part stands under dealer 0's polynomial
+		"a replayed secret": func() ([]byte, error) { // Dealer 2's proof is attached to dealer 0's polynomial.
 			out := bytes.Clone(raw)
 			copy(out[5+4:5+228], raw[5+228+4:5+2*228])
 			return out, nil
 		},
 		"a secret taken out again": func() ([]byte, error) {
 			one := c.deal(t, 0, 1).Encode()
-			return append(bytes.Clone(raw[:5+2*228]), one[5+228:]...), nil // both answer for what one dealt
+			// Two dealers are listed for one dealer's polynomial.
+			return append(bytes.Clone(raw[:5+2*228]), one[5+228:]...), nil
 		},
 		"a public point of another polynomial": func() ([]byte, error) {
 			out, other := bytes.Clone(raw), c.deal(t, 0, 3).Encode()
@@ -230,9 +230,8 @@ func TestFalseDealingsAreRefused(t *testing.T) {
 	}
 }
 
-// TestSharesAreInTheGroup: who adds dealings up reads them without that check, so it stands before all others that
-// concern shares.
-func TestSharesAreInTheGroup(t *testing.T) {
+// Dealings are decoded and summed without a subgroup check, so Verify must do it before any other check of the shares.
+func TestVerifyRejectsShareOutsideSubgroup(t *testing.T) {
 	c := newDealtTable(t, equal(4)...)
 	raw, p := c.deal(t, 0, 1).Encode(), outside()
 	b := bls.EncodeG2(&p)
@@ -245,8 +244,8 @@ func TestSharesAreInTheGroup(t *testing.T) {
 	}
 }
 
-// TestADealingListsItsDealersOnce: what does not is refused before anybody counts them, since they come from a peer.
-func TestADealingListsItsDealersOnce(t *testing.T) {
+// Dealings come from peers, so a duplicate dealer must be rejected before the dealers' stake is counted.
+func TestDecodeRejectsDuplicateDealers(t *testing.T) {
 	c := newDealtTable(t, equal(4)...)
 	raw := c.deal(t, 1, 1).Encode()
 	one := raw[5 : 5+228]
@@ -262,14 +261,14 @@ func TestADealingListsItsDealersOnce(t *testing.T) {
 	}
 }
 
-func TestDealersNeedMoreThanAThird(t *testing.T) {
+func TestTableEnoughRequiresMoreThanOneThird(t *testing.T) {
 	c := newDealtTable(t, equal(6)...)
 	if c.Enough(types.NewBitmap(0, 1)) || !c.Enough(types.NewBitmap(0, 1, 5)) || c.Enough(types.NewBitmap(0, 1, 9)) {
 		t.Fatal("three of six are more than a third, two are not")
 	}
 }
 
-// FuzzDealing: decode(encode(x)) = x, and what decodes is canonical.
+// FuzzDealing checks that dealings round-trip and that any input that decodes is canonical.
 func FuzzDealing(f *testing.F) {
 	c := newDealtTable(f, equal(4)...)
 	f.Add(c.deal(f, 0, 1).Encode())

@@ -14,32 +14,33 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Dealing is a hidden polynomial, or the sum of several: with N shares, public[x] is p(x) in the exponent of g1 for x =
-// 0…N, and shares[x-1] is p(x) in the exponent of the key of the owner of share x.
+// Dealing is a publicly verifiable sharing of a secret polynomial p, or the sum of several such sharings. With N
+// shares, public[x] is g1^p(x) for x = 0…N, and shares[x-1] is key^p(x), where key belongs to the owner of share x.
 type Dealing struct {
-	dealers []dealer // ascending by index
+	dealers []dealer // In ascending order of index.
 	public  []bn254.G1Affine
 	shares  []bn254.G2Affine
 }
 
-// dealer answers for its part of p(0). It must know it: else the last one to speak could take the others' secrets out
-// again. And it must be who it says.
+// dealer is one operator's contribution to p(0). The dealer proves that it knows its secret, because otherwise the last
+// dealer could cancel the secrets of the others. Its signature authenticates the contribution.
 type dealer struct {
-	index  types.OperatorIndex
-	secret bn254.G1Affine // its own p(0) in the exponent of g1
-	nonce  bn254.G1Affine // Schnorr's proof that it knows p(0)
-	answer fr.Element
-	sig    types.Signature // of statement()
+	index    types.OperatorIndex
+	secret   bn254.G1Affine // g1 raised to the dealer's own p(0).
+	nonce    bn254.G1Affine // Together with response, a Schnorr proof of knowledge of p(0).
+	response fr.Element
+	sig      types.Signature // Signature on the result of Table.statement.
 }
 
-// Deal makes an operator's dealing. random must be a cryptographic source; sign gives the operator's signature.
+// Deal creates the dealing of one operator. random must be a cryptographically secure source, and sign must sign with
+// that operator's key.
 func (t *Table) Deal(random io.Reader, index types.OperatorIndex,
 	sign func(types.Statement) (types.Signature, error)) (*Dealing, error) {
-	drawn := make([]fr.Element, t.split.Need+1) // the last one is the proof's nonce
+	drawn := make([]fr.Element, t.split.Need+1) // The last element is the nonce of the proof.
 	for i := range drawn {
 		var wide [48]byte // 128 bits more than the order, so the bias is negligible
 		if _, err := io.ReadFull(random, wide[:]); err != nil {
-			return nil, fmt.Errorf("draw a polynomial: %w", err)
+			return nil, fmt.Errorf("generate a polynomial: %w", err)
 		}
 		drawn[i].SetBytes(wide[:])
 	}
@@ -56,7 +57,7 @@ func (t *Table) Deal(random io.Reader, index types.OperatorIndex,
 	own := dealer{index: index, secret: d.public[0]}
 	own.nonce.ScalarMultiplication(&g1, nonce.BigInt(new(big.Int)))
 	c := t.challenge(&own)
-	own.answer.Mul(&c, &poly[0]).Add(&own.answer, &nonce)
+	own.response.Mul(&c, &poly[0]).Add(&own.response, &nonce)
 	var err error
 	if own.sig, err = sign(t.statement(&own)); err != nil {
 		return nil, fmt.Errorf("sign a dealing: %w", err)
@@ -65,7 +66,7 @@ func (t *Table) Deal(random io.Reader, index types.OperatorIndex,
 	return d, nil
 }
 
-// challenge is Schnorr's, made from a hash (Fiat and Shamir).
+// challenge returns the Fiat-Shamir challenge for a dealer's Schnorr proof.
 func (t *Table) challenge(d *dealer) (c fr.Element) {
 	secret, nonce, key := bls.EncodeG1(&d.secret), bls.EncodeG1(&d.nonce), t.keys[d.index].Hash()
 	w := types.Writer{}
@@ -73,13 +74,13 @@ func (t *Table) challenge(d *dealer) (c fr.Element) {
 	return scalars(types.Keccak(t.separator[:], w.Bytes(), key[:], secret[:], nonce[:]), 1)[0]
 }
 
-// statement is what the dealer signs.
+// statement returns the message that the dealer signs.
 func (t *Table) statement(d *dealer) types.Dealing {
-	secret, nonce, answer := bls.EncodeG1(&d.secret), bls.EncodeG1(&d.nonce), d.answer.Bytes()
-	return types.Dealing{Epoch: t.epoch, Secret: types.Keccak(secret[:], nonce[:], answer[:])}
+	secret, nonce, response := bls.EncodeG1(&d.secret), bls.EncodeG1(&d.nonce), d.response.Bytes()
+	return types.Dealing{Epoch: t.epoch, Secret: types.Keccak(secret[:], nonce[:], response[:])}
 }
 
-// Dealers is whose secrets are in the sum.
+// Dealers returns the operators whose secrets the dealing contains.
 func (d *Dealing) Dealers() (b types.Bitmap) {
 	for i := range d.dealers {
 		b = b.With(d.dealers[i].index)
@@ -87,10 +88,10 @@ func (d *Dealing) Dealers() (b types.Bitmap) {
 	return b
 }
 
-// Sum adds dealings up, which must be of one table and share no dealer.
+// Sum aggregates dealings. They must belong to the same table and have no dealer in common.
 func Sum(parts ...*Dealing) (*Dealing, error) {
 	if len(parts) == 0 {
-		return nil, fmt.Errorf("%w: nothing to add up", ErrDealing)
+		return nil, fmt.Errorf("%w: no dealings to aggregate", ErrDealing)
 	}
 	public, shares := make([]bn254.G1Jac, len(parts[0].public)), make([]bn254.G2Jac, len(parts[0].shares))
 	out := &Dealing{}
@@ -109,7 +110,7 @@ func Sum(parts ...*Dealing) (*Dealing, error) {
 	slices.SortFunc(out.dealers, func(a, b dealer) int { return int(a.index) - int(b.index) })
 	for i := 1; i < len(out.dealers); i++ {
 		if out.dealers[i].index == out.dealers[i-1].index {
-			return nil, fmt.Errorf("%w: operator %d deals twice", ErrDealing, out.dealers[i].index)
+			return nil, fmt.Errorf("%w: duplicate dealer %d", ErrDealing, out.dealers[i].index)
 		}
 	}
 	out.public = bn254.BatchJacobianToAffineG1(public)
@@ -120,8 +121,9 @@ func Sum(parts ...*Dealing) (*Dealing, error) {
 	return out, nil
 }
 
-// Verify is nil iff the dealing hides one polynomial of the right degree, gives every share to its owner, and each
-// dealer knows its part and signed. Errors wrap ErrDealing. It costs a pairing for each operator and dealer.
+// Verify checks that the dealing shares one polynomial of the right degree, that every share is encrypted to its owner,
+// and that each dealer knows and has signed its secret. It costs one pairing per operator and one per dealer. Errors
+// wrap ErrDealing.
 func (t *Table) Verify(d *Dealing) error {
 	if len(d.dealers) == 0 || len(d.public) != t.split.Total+1 || len(d.shares) != t.split.Total {
 		return fmt.Errorf("%w: %d dealers, %d and %d points", ErrDealing, len(d.dealers), len(d.public), len(d.shares))
@@ -135,23 +137,23 @@ func (t *Table) Verify(d *Dealing) error {
 	return nil
 }
 
-// checkSecrets: the dealers' secrets add up to p(0), each knows its own, and signed.
+// checkSecrets checks that the dealers' secrets sum to p(0), and verifies each dealer's proof and signature.
 func (t *Table) checkSecrets(d *Dealing, _ types.Hash) error {
 	var sum bn254.G1Jac
 	claims := make([]bls.Claim, len(d.dealers))
 	for i := range d.dealers {
 		o := &d.dealers[i]
 		if int(o.index) >= len(t.keys) || i > 0 && o.index <= d.dealers[i-1].index {
-			return fmt.Errorf("%w: dealer %d is out of place", ErrDealing, o.index)
+			return fmt.Errorf("%w: dealer %d is unknown or out of order", ErrDealing, o.index)
 		}
-		var left, right bn254.G1Jac // answer·g1 = nonce + challenge·secret
+		var left, right bn254.G1Jac // response·g1 = nonce + challenge·secret
 		c := t.challenge(o)
 		left.FromAffine(&g1)
-		left.ScalarMultiplication(&left, o.answer.BigInt(new(big.Int)))
+		left.ScalarMultiplication(&left, o.response.BigInt(new(big.Int)))
 		right.FromAffine(&o.secret)
 		right.ScalarMultiplication(&right, c.BigInt(new(big.Int)))
 		if right.AddMixed(&o.nonce); !left.Equal(&right) {
-			return fmt.Errorf("%w: dealer %d does not know its secret", ErrDealing, o.index)
+			return fmt.Errorf("%w: invalid proof of knowledge from dealer %d", ErrDealing, o.index)
 		}
 		sum.AddMixed(&o.secret)
 		claims[i] = bls.Claim{Key: t.keys[o.index].Prepare(), Digest: types.Digest(t.separator, t.statement(o)),
@@ -166,9 +168,9 @@ func (t *Table) checkSecrets(d *Dealing, _ types.Hash) error {
 	return nil
 }
 
-// checkDegree: the points 0…N lie on a polynomial of degree below Need. They do iff Σ q(x)·p(x)/Π_{y≠x}(x-y) = 0 for
-// every q of degree N-Need, and a q that nobody could choose misses a fault with a chance of one in the group's order
-// (SCRAPE).
+// checkDegree checks that the points 0…N lie on a polynomial of degree below Need. That holds exactly if Σ
+// q(x)·p(x)/Π_{y≠x}(x-y) = 0 for every q of degree N-Need. The check uses one q derived from a hash, which misses an
+// invalid dealing with a probability of one over the group order (SCRAPE).
 func (t *Table) checkDegree(d *Dealing, seed types.Hash) error {
 	n := t.split.Total
 	q := scalars(types.Keccak(seed[:], []byte("low")), n-t.split.Need+1)
@@ -187,7 +189,7 @@ func (t *Table) checkDegree(d *Dealing, seed types.Hash) error {
 	return nil
 }
 
-// pointWeights is 1/Π_{y≠x}(x-y) for x and y from 0 to n: (-1)^(n-x)/(x!·(n-x)!).
+// pointWeights returns 1/Π_{y≠x}(x-y) = (-1)^(n-x)/(x!·(n-x)!) for each x, where x and y range from 0 to n.
 func pointWeights(n int) []fr.Element {
 	factorial := make([]fr.Element, n+1)
 	factorial[0].SetOne()
@@ -204,11 +206,11 @@ func pointWeights(n int) []fr.Element {
 	return out
 }
 
-// checkShares: e(public[x], key of x's owner) = e(g1, shares[x]) for all shares at once, under weights that nobody
-// could choose; the shares of one owner cost one pairing.
+// checkShares checks e(public[x], key of x's owner) = e(g1, shares[x]) for all shares in one batch, with weights
+// derived from a hash. It costs one pairing per owner.
 func (t *Table) checkShares(d *Dealing, seed types.Hash) error {
 	for x := range d.shares {
-		if !d.shares[x].IsInSubGroup() { // its cofactor has small factors, one of which a weight may have, too
+		if !d.shares[x].IsInSubGroup() { // The cofactor has small factors, which a weight could cancel.
 			return fmt.Errorf("%w: share %d: %w", ErrDealing, x+1, bls.ErrPoint)
 		}
 	}
@@ -229,7 +231,7 @@ func (t *Table) checkShares(d *Dealing, seed types.Hash) error {
 		left, keys, x = append(left, *new(bn254.G1Affine).FromJacobian(&sum)), append(keys, t.keys[owner].Point()), x+n
 	}
 	if ok, err := bn254.PairingCheck(left, keys); err != nil || !ok {
-		return fmt.Errorf("%w: a share is not its owner's", ErrDealing)
+		return fmt.Errorf("%w: a share does not match its owner's key", ErrDealing)
 	}
 	return nil
 }

@@ -1,47 +1,53 @@
-// Package coin is the common coin of the fallback eras (Rule R10): one value an era, the same whoever helps to find it,
-// and known to nobody before operators that hold more than a third of the stake tossed.
+// Package coin implements the common coin that elects a lane in each fallback era (Rule R10). The coin has one value
+// per era, which does not depend on the operators that compute it. The value is unpredictable until operators with more
+// than one third of the stake have revealed their shares, called tosses.
 //
-// The operators of an epoch deal it beforehand. Each dealer hides a polynomial: it publishes p(0), …, p(N) in the
-// exponent of G1, and for each of the N shares p(x) in the exponent of the key of the operator that owns it. Everybody
-// can check that without a secret (SCRAPE, Cascudo and David 2017), dealings add up (Gurkan et al., Aggregatable
-// Distributed Key Generation, 2021), and the sum of dealers with more than a third of the stake has an honest one's
-// secret in it.
+// The operators of an epoch set up (deal) the coin in advance. Each dealer picks a secret polynomial p. It publishes
+// p(0), …, p(N) in the exponent of G1, and each of the N shares p(x) in the exponent of its owner's public key. A
+// dealing is publicly verifiable (SCRAPE, Cascudo and David 2017), and dealings can be summed (Gurkan et al.,
+// Aggregatable Distributed Key Generation, 2021). If the dealers in a sum hold more than one third of the stake, it
+// includes the secret of an honest dealer.
 //
-// For an era with digest d operator i tosses H(d)^(1/kᵢ), a single point that its stake-table key kᵢ alone can make.
-// Paired with its shares g2^(kᵢ·p(x)) that is e(H(d), g2)^p(x), and enough of these give the coin, e(H(d), g2)^p(0). It
-// is the weighted unpredictable function of Das et al., Distributed Randomness using Weighted VUFs (2024), with the
-// operator's own key in the place of a fresh one; below is why that is sound.
+// For an era with digest d, the toss of operator i is H(d)^(1/kᵢ), a single point that only its BLS key kᵢ can produce.
+// Pairing the toss with the operator's shares g2^(kᵢ·p(x)) gives e(H(d), g2)^p(x). Enough of these values interpolate
+// to the coin, e(H(d), g2)^p(0). This is the weighted verifiable unpredictable function of Das et al., Distributed
+// Randomness using Weighted VUFs (2024), except that it reuses the operator's key instead of generating a new one.
 //
-// Nothing here draws randomness or sends anything: the shell does (operator/dealer). Values may be shared by goroutines
-// once they are made.
+// The package has no source of randomness and does no I/O. Package operator/dealer provides both. Values are safe for
+// concurrent use once they have been created.
 //
-// # What a dealing must have
+// # Requirements for a dealing
 //
-// Stake is rounded to few shares such that less than a third of it never holds enough, and more than two thirds always
-// do: n for n equal operators, 1,048 for ten thousand very unequal ones. Each dealer proves that it knows its part
-// (Schnorr) and signs it; else the last one to speak could take the others' secrets out of the sum. The certificate of
-// a coin is the tosses: its lane follows from them by mathematics, so even more than a third of dishonest stake cannot
-// make two.
+// Stake is rounded to a small number of shares, such that less than one third of the stake never has enough shares and
+// more than two thirds always does. That takes n shares for n equal operators, and 1,048 for 10,000 very unequal ones.
+// Each dealer signs its contribution and proves that it knows the secret (Schnorr), because otherwise the last dealer
+// could cancel the other secrets. A coin certificate consists of the tosses, which determine the lane uniquely. Even an
+// adversary with more than one third of the stake cannot certify two different lanes.
 //
-// # Why the stake table's key may toss
+// # Why reusing the operator's key is secure
 //
-// An operator gives away H(m)^k for what it signs and H(d)^(1/k) for eras, with digests of different EIP-712 types. In
-// the generic model of groups with a pairing, and H a random oracle, neither helps with the other: a forged signature
-// is a multiple of a fresh H(m*) by k, and all that an adversary has in G1 is sums of what it was given; a coin that
-// too few tossed is H(d*) times p(0), and products of H(d*) with what stands in G2 all carry a factor k of somebody who
-// did not toss. That is an argument, not a reduction to a named assumption, and it holds for operators that are
-// corrupted from the start. Safety does not lean on it: whoever could tell the coin beforehand could stall a chain, not
-// fork it. A key of its own would need a registration and a message in which everybody turns its shares around.
+// An operator reveals H(m)^k for the messages that it signs and H(d)^(1/k) for eras, and the digests have different
+// EIP-712 types. In the generic bilinear group model with H as a random oracle, neither helps to compute the other. A
+// forged signature would be k times a fresh H(m*), but the adversary can only form sums of the G1 points that it has
+// seen. An unrevealed coin is H(d*) times p(0), but every product of H(d*) with a G2 point that would be needed for it
+// has a factor k from an operator that has not tossed.
+//
+// This is an informal argument, not a reduction to a standard assumption, and it assumes static corruption. Safety does
+// not depend on it: an attacker that could predict the coin could stall the chain, but not fork it. A separate key
+// would require another registration, and another message in which every operator converts its shares.
 //
 // # What an adversary can still do
 //
-// Hold up every dealing for a whole epoch, or have every header after the dealing proposed by its own operators: then
-// the next epoch draws its lanes. Name a dealing that few have: voters hold their vote and fetch it, at the price of a
-// view. Deal rubbish: it is found when dealings do not add up, and its sender is cut. Leave its own dealing out or in:
-// it cannot see what that changes. Make many good dealings out of one and give everybody another: the first header that
-// is certified decides. A fallback era that begins earlier makes voters fetch and check a dealing for each lane, 0.6 s
-// each at a thousand operators.
+//   - It can delay every dealing for a whole epoch, or propose every header after the dealing is ready. The next epoch
+//     then derives its lanes from its seed.
+//   - It can propose a dealing that few operators have. Voters then fetch the dealing before they vote, which can cost
+//     a view.
+//   - It can send an invalid dealing. This is detected when the sum fails to verify, and the sender is disconnected.
+//   - It can include or omit its own dealing, but cannot see how that changes the coin.
+//   - It can send different valid dealings to different operators. The first certified header decides which one is
+//     used. If a fallback era starts before that, voters must fetch and verify one dealing per lane, which takes 0.6 s
+//     each with 1,000 operators.
 //
-// A certificate has a toss of 64 bytes for each operator that it takes, a third of them when all are equal; a dealing
-// has 1,065 bytes for 4 operators, 19,497 for 100 and 192,297 for 1,000.
+// A certificate contains a 64-byte toss for each signer, and needs one third of the operators if their stake is equal.
+// A dealing takes 1,065 bytes for 4 operators, 19,497 for 100 and 192,297 for 1,000.
 package coin

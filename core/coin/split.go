@@ -7,16 +7,16 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Split says how many shares of a coin each operator holds, and how many make it.
+// Split is the distribution of a coin's shares among the operators. Computing the coin takes Need out of Total shares.
 type Split struct {
-	Shares []int // by operator; those with little stake may have none
+	Shares []int // Number of shares per operator. An operator with little stake may have none.
 	Total  int
 	Need   int
 }
 
-// NewSplit rounds stake to few shares, such that operators with less than a third of the stake never hold Need of them,
-// and the others always do. The more equal the stake, the fewer shares it takes: n for n equal operators. Without any
-// stake there is no share and nobody makes the coin.
+// NewSplit rounds the weights to a small number of shares, such that operators with less than one third of the stake
+// never hold Need shares, and the remaining operators always do. More equal weights need fewer shares, down to n for n
+// equal operators. If the total weight is zero, there are no shares and the coin cannot be computed.
 func NewSplit(weights []types.Weight) Split {
 	var total types.Weight
 	for _, w := range weights {
@@ -29,8 +29,8 @@ func NewSplit(weights []types.Weight) Split {
 	for i := range order {
 		order[i] = i
 	}
-	// With 3n shares rounding can do no harm: it adds half a share an operator at most, and the two sides are a third
-	// of all shares apart.
+	// The loop ends by 3n shares at the latest. Rounding adds at most half a share per operator, and the two sides
+	// differ by one third of all shares.
 	for aim := uint64(1); ; aim += 1 + aim/16 {
 		s := Split{Shares: make([]int, len(weights))}
 		for i, w := range weights {
@@ -44,7 +44,7 @@ func NewSplit(weights []types.Weight) Split {
 	}
 }
 
-// rounded is w·aim/total to the nearest whole number. w is at most total.
+// rounded returns w·aim/total, rounded to the nearest integer. w must not exceed total.
 func rounded(w, aim, total uint64) uint64 {
 	hi, lo := bits.Mul64(w, aim)
 	lo, carry := bits.Add64(lo, total/2, 0)
@@ -52,10 +52,10 @@ func rounded(w, aim, total uint64) uint64 {
 	return q
 }
 
-// maxShares is a bound on the shares of operators whose stake together is at most limit: the best of them first, the
-// last one in part.
+// maxShares returns an upper bound on the shares of any set of operators with a total stake of at most limit. It solves
+// the fractional knapsack problem, taking the operators with the most shares per stake first.
 func (s *Split) maxShares(order []int, weights []types.Weight, limit types.Weight) int {
-	slices.SortFunc(order, func(a, b int) int { // shares for stake: s[a]/w[a] against s[b]/w[b]
+	slices.SortFunc(order, func(a, b int) int { // Sort by shares per stake, in descending order.
 		ahi, alo := bits.Mul64(uint64(s.Shares[a]), uint64(weights[b]))
 		bhi, blo := bits.Mul64(uint64(s.Shares[b]), uint64(weights[a]))
 		switch {
@@ -85,7 +85,7 @@ func sign(first bool) int {
 	return 1
 }
 
-// Enough reports whether the signers hold shares for the coin. Signers outside the table hold none.
+// Enough reports whether the signers hold enough shares to compute the coin. It ignores signers outside the table.
 func (s *Split) Enough(signers types.Bitmap) bool {
 	held := 0
 	for i := range signers.All() {

@@ -8,10 +8,10 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// TestNoThirdTossesAndTwoThirdsAlwaysDo is the law that the coin's secrecy and its liveness rest on, over every set of
-// small committees.
-func TestNoThirdTossesAndTwoThirdsAlwaysDo(t *testing.T) {
-	rng := rand.New(rand.NewPCG(1, 1)) // a seed that anyone can replay
+// One third of the stake must never suffice for the coin (secrecy), and more than two thirds must always suffice
+// (liveness). The test checks every subset of small committees.
+func TestSplitPreservesStakeThresholds(t *testing.T) {
+	rng := rand.New(rand.NewPCG(1, 1)) // A fixed seed makes failures reproducible.
 	most := 0.0
 	for range 400 {
 		weights := make([]types.Weight, 1+rng.IntN(12))
@@ -41,7 +41,7 @@ func TestNoThirdTossesAndTwoThirdsAlwaysDo(t *testing.T) {
 	t.Logf("at most %.1f shares an operator", most)
 }
 
-func TestEqualOperatorsHoldOneShare(t *testing.T) {
+func TestSplitGivesEqualOperatorsOneShare(t *testing.T) {
 	for _, n := range []int{1, 2, 3, 4, 7, 16, 100, types.MaxOperators} {
 		weights := make([]types.Weight, n)
 		for i := range weights {
@@ -53,9 +53,9 @@ func TestEqualOperatorsHoldOneShare(t *testing.T) {
 	}
 }
 
-// TestSplitsOfLargeTablesAreSmall, however unequal the stake is.
+// The number of shares must stay small even if the stake is very unequal.
 func TestSplitsOfLargeTablesAreSmall(t *testing.T) {
-	rng := rand.New(rand.NewPCG(2, 2)) // a seed that anyone can replay
+	rng := rand.New(rand.NewPCG(2, 2)) // A fixed seed makes failures reproducible.
 	weights := make([]types.Weight, types.MaxOperators)
 	for i := range weights {
 		weights[i] = types.Weight(1 + rng.Uint64N(1<<(20+rng.IntN(30))))

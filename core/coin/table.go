@@ -10,24 +10,25 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// ErrDealing is wrapped by every refusal of a dealing, ErrToss by every refusal of tosses.
+// ErrDealing is wrapped by every error for an invalid dealing, and ErrToss by every error for invalid tosses.
 var (
-	ErrDealing = errors.New("bad dealing")
-	ErrToss    = errors.New("bad toss")
+	ErrDealing = errors.New("invalid dealing")
+	ErrToss    = errors.New("invalid coin toss")
 )
 
-// Table is who holds which shares of an epoch's coin.
+// Table assigns the shares of an epoch's coin to its operators.
 type Table struct {
-	separator types.Hash // of the domain
+	separator types.Hash // EIP-712 domain separator.
 	epoch     types.Epoch
 	keys      []*bls.PublicKey
 	weights   []types.Weight
 	split     Split
-	owner     []types.OperatorIndex // of share x, at x-1
+	owner     []types.OperatorIndex // owner[x-1] is the owner of share x.
 	blocking  types.Weight
 }
 
-// NewTable is for the members of an epoch's stake table, in its order, under the separator of its domain.
+// NewTable returns the share assignment for an epoch. keys and weights must be in stake table order, and separator is
+// the EIP-712 domain separator.
 func NewTable(separator types.Hash, epoch types.Epoch, keys []*bls.PublicKey, weights []types.Weight) *Table {
 	t := &Table{separator: separator, epoch: epoch, keys: keys, weights: weights, split: NewSplit(weights)}
 	var total types.Weight
@@ -41,7 +42,7 @@ func NewTable(separator types.Hash, epoch types.Epoch, keys []*bls.PublicKey, we
 	return t
 }
 
-// Epoch is the one that the coin serves.
+// Epoch returns the epoch in which the coin is used.
 func (t *Table) Epoch() types.Epoch { return t.epoch }
 
 // Enough reports whether dealers have more than a third of the stake, so that one of them is honest.
@@ -55,7 +56,7 @@ func (t *Table) Enough(dealers types.Bitmap) bool {
 	return w >= t.blocking
 }
 
-// basis is the Lagrange basis at 0 for the points xs.
+// basis returns the Lagrange coefficients at 0 for the points xs.
 func basis(xs []uint64) []fr.Element {
 	out := make([]fr.Element, len(xs))
 	above, below := fr.One(), make([]fr.Element, len(xs))
@@ -79,7 +80,7 @@ func basis(xs []uint64) []fr.Element {
 	return out
 }
 
-// eval is a polynomial's value, lowest coefficient first.
+// eval evaluates a polynomial at x. The lowest coefficient comes first.
 func eval(poly []fr.Element, x uint64) (y fr.Element) {
 	var at fr.Element
 	at.SetUint64(x)
@@ -89,7 +90,7 @@ func eval(poly []fr.Element, x uint64) (y fr.Element) {
 	return y
 }
 
-// scalars are numbers below the group order, drawn from a hash: nobody who made what was hashed could choose them.
+// scalars derives n scalars from seed. If seed is a hash of some data, the author of that data cannot choose them.
 func scalars(seed types.Hash, n int) []fr.Element {
 	out := make([]fr.Element, n)
 	for i := range out {

@@ -12,19 +12,19 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Coin is what a verified dealing lets an epoch's operators find.
+// Coin verifies tosses and computes coin values for one verified dealing.
 type Coin struct {
 	table  *Table
 	shares []bn254.G2Affine
 }
 
-// Coin is the coin of a dealing that Verify found good and whose dealers are Enough.
+// Coin returns the coin for d. The caller must have checked d with Verify, and its dealers with Enough.
 func (t *Table) Coin(d *Dealing) *Coin { return &Coin{t, d.shares} }
 
-// Enough reports whether the signers' tosses make the coin.
+// Enough reports whether the signers' tosses suffice to compute the coin.
 func (c *Coin) Enough(signers types.Bitmap) bool { return c.table.split.Enough(signers) }
 
-// Check is nil iff each toss is its signer's, for the digest; tosses stand in the signers' order. Errors wrap ErrToss.
+// Check verifies each signer's toss for the digest. The tosses must be in signer order. Errors wrap ErrToss.
 func (c *Coin) Check(digest types.Hash, signers types.Bitmap, tosses []types.Signature) error {
 	points, err := c.parse(signers, tosses)
 	if err != nil {
@@ -46,14 +46,14 @@ func (c *Coin) Check(digest types.Hash, signers types.Bitmap, tosses []types.Sig
 	h := bls.MapToG1(digest)
 	h.ScalarMultiplication(&h, &sum)
 	if ok, err := bn254.PairingCheck(append(left, *h.Neg(&h)), append(keys, g2)); err != nil || !ok {
-		return fmt.Errorf("%w: of %d operators one is another's", ErrToss, len(points))
+		return fmt.Errorf("%w: at least one of %d tosses does not match its signer", ErrToss, len(points))
 	}
 	return nil
 }
 
 func (c *Coin) parse(signers types.Bitmap, tosses []types.Signature) ([]bn254.G1Affine, error) {
 	if n := signers.Count(); n == 0 || n != len(tosses) || int(signers.Max()) > len(c.table.keys) {
-		return nil, fmt.Errorf("%w: %d of %d operators", ErrToss, len(tosses), n)
+		return nil, fmt.Errorf("%w: %d tosses for %d signers, or a signer is unknown", ErrToss, len(tosses), n)
 	}
 	points := make([]bn254.G1Affine, len(tosses))
 	for i := range tosses {
@@ -65,20 +65,20 @@ func (c *Coin) parse(signers types.Bitmap, tosses []types.Signature) ([]bn254.G1
 	return points, nil
 }
 
-// Value is the coin that checked tosses give: the same whoever tossed. Errors wrap ErrToss, when they are too few above
-// all.
+// Value computes the coin from tosses that passed Check. Every sufficient set of signers gives the same value. It
+// returns ErrToss if the tosses are malformed or too few.
 func (c *Coin) Value(signers types.Bitmap, tosses []types.Signature) (types.Hash, error) {
 	points, err := c.parse(signers, tosses)
 	if err != nil {
 		return types.Hash{}, err
 	}
 	if !c.Enough(signers) {
-		return types.Hash{}, fmt.Errorf("%w: they make no coin", ErrToss)
+		return types.Hash{}, fmt.Errorf("%w: not enough tosses to compute the coin", ErrToss)
 	}
 	xs, list := c.chosenShares(signers), slices.Collect(signers.All())
 	lambda := basis(xs)
 	left, right := make([]bn254.G1Affine, 0, len(points)), make([]bn254.G2Affine, 0, len(points))
-	for at := 0; at < len(xs); { // of one owner at a time
+	for at := 0; at < len(xs); { // Each iteration handles all shares of one owner.
 		owner, from := c.table.owner[xs[at]-1], at
 		var own []bn254.G2Affine
 		for ; at < len(xs) && c.table.owner[xs[at]-1] == owner; at++ {
@@ -99,7 +99,7 @@ func (c *Coin) Value(signers types.Bitmap, tosses []types.Signature) (types.Hash
 	return types.Keccak(raw[:]), nil
 }
 
-// chosenShares are as many shares of the signers as the coin needs, ascending.
+// chosenShares returns the lowest-numbered shares of the signers, as many as the coin needs, in ascending order.
 func (c *Coin) chosenShares(signers types.Bitmap) (xs []uint64) {
 	for i, owner := range c.table.owner {
 		if len(xs) < c.table.split.Need && signers.Has(owner) {

@@ -14,19 +14,19 @@ const (
 	dealerBytes = 4 + 64 + 64 + 32 + 64
 )
 
-// MaxBytes bounds a dealing of any table: with 3n shares rounding does no harm (NewSplit), so there are never more.
+// MaxBytes is the maximum size of an encoded dealing. It relies on NewSplit using at most 3n shares.
 const MaxBytes = 5 + types.MaxOperators*dealerBytes + 64 + 3*types.MaxOperators*192
 
-// Encode is the canonical form: some 230 bytes a dealer and 192 a share.
+// Encode returns the canonical encoding, which takes about 230 bytes per dealer and 192 bytes per share.
 func (d *Dealing) Encode() []byte {
 	w := types.Writer{}
 	w.U8(version)
 	w.U32(uint32(len(d.dealers)))
 	for i := range d.dealers {
 		o := &d.dealers[i]
-		secret, nonce, answer := bls.EncodeG1(&o.secret), bls.EncodeG1(&o.nonce), o.answer.Bytes()
+		secret, nonce, response := bls.EncodeG1(&o.secret), bls.EncodeG1(&o.nonce), o.response.Bytes()
 		w.U32(uint32(o.index))
-		for _, b := range [][]byte{secret[:], nonce[:], answer[:], o.sig[:]} {
+		for _, b := range [][]byte{secret[:], nonce[:], response[:], o.sig[:]} {
 			w.Raw(b)
 		}
 	}
@@ -41,22 +41,23 @@ func (d *Dealing) Encode() []byte {
 	return w.Bytes()
 }
 
-// SoleDealer is the dealer of an encoded dealing that says it has one only. Nothing else of it is read.
+// SoleDealer returns the dealer of an encoded dealing, and reports whether the dealing declares exactly one. It does
+// not read or validate the rest.
 func SoleDealer(raw []byte) (types.OperatorIndex, bool) {
 	r := types.NewReader(raw)
 	v, n, i := r.U8(), r.U32(), types.OperatorIndex(r.U32())
 	return i, r.Err() == nil && v == version && n == 1
 }
 
-// Hash is what a header names the dealing by.
+// Hash returns the hash by which a header refers to the dealing.
 func (d *Dealing) Hash() types.Hash { return types.Keccak(d.Encode()) }
 
-// Decode reads a dealing of this table, whose dealers are then distinct members and whose points are points, and
-// nothing more: Verify says whether it is good. Errors wrap ErrDealing.
+// Decode decodes a dealing for this table. It only checks that the dealers are distinct members and that the points are
+// on the curve, so the caller must still call Verify. Errors wrap ErrDealing.
 func (t *Table) Decode(raw []byte) (*Dealing, error) {
 	r := types.NewReader(raw)
 	if v := r.U8(); v != version {
-		r.Fail("version %d, want %d", v, version)
+		r.Fail("unsupported version %d, want %d", v, version)
 	}
 	d := &Dealing{dealers: make([]dealer, r.Count(len(t.keys), dealerBytes))}
 	if want := t.split.Total*192 + 64; r.Len() != len(d.dealers)*dealerBytes+want {
@@ -69,11 +70,11 @@ func (t *Table) Decode(raw []byte) (*Dealing, error) {
 		o := &d.dealers[i]
 		o.index, o.secret, o.nonce = types.OperatorIndex(r.U32()), readG1(r), readG1(r)
 		if int(o.index) >= len(t.keys) || i > 0 && o.index <= d.dealers[i-1].index {
-			r.Fail("dealer %d is out of place", o.index)
+			r.Fail("dealer %d is unknown or out of order", o.index)
 		}
-		answer := r.Hash()
-		if err := o.answer.SetBytesCanonical(answer[:]); err != nil {
-			r.Fail("answer: %v", err)
+		response := r.Hash()
+		if err := o.response.SetBytesCanonical(response[:]); err != nil {
+			r.Fail("proof response: %v", err)
 		}
 		r.Raw(o.sig[:])
 	}

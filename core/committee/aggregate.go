@@ -7,15 +7,15 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Bounds of the two generations of prepared keys, of 17 KiB each. Single keys stand apart: leaders and timeouts use up
-// to all of them in turn, and would otherwise push out the few sets that a chain's certificates have.
+// Capacity of each generation of the prepared key caches. Each key takes 17 KiB. Single keys have their own cache,
+// because proposals and timeouts cycle through all operators and would evict the few signer sets that certificates use.
 const (
 	maxSets    = 64
 	maxSingles = 256
 )
 
-// keyCache keeps the keys that were used lately: what is asked for again moves to the young generation, and the old one
-// goes when the young one is full.
+// keyCache is a two-generation cache of recently used keys. A hit moves the key to the recent generation. When that
+// generation is full, it replaces the older one.
 type keyCache struct {
 	recent, older map[string]*bls.PreparedKey
 	capacity      int
@@ -25,29 +25,29 @@ func newKeyCache(capacity int) *keyCache {
 	return &keyCache{recent: map[string]*bls.PreparedKey{}, capacity: capacity}
 }
 
-func (p *keyCache) get(signers types.Bitmap) *bls.PreparedKey {
-	if key := p.recent[string(signers)]; key != nil {
+func (k *keyCache) get(signers types.Bitmap) *bls.PreparedKey {
+	if key := k.recent[string(signers)]; key != nil {
 		return key
 	}
-	key := p.older[string(signers)]
+	key := k.older[string(signers)]
 	if key != nil {
-		p.put(signers, key)
+		k.put(signers, key)
 	}
 	return key
 }
 
-func (p *keyCache) put(signers types.Bitmap, key *bls.PreparedKey) {
-	if len(p.recent) >= p.capacity {
-		p.older, p.recent = p.recent, make(map[string]*bls.PreparedKey, p.capacity)
+func (k *keyCache) put(signers types.Bitmap, key *bls.PreparedKey) {
+	if len(k.recent) >= k.capacity {
+		k.older, k.recent = k.recent, make(map[string]*bls.PreparedKey, k.capacity)
 	}
-	p.recent[string(signers)] = key
+	k.recent[string(signers)] = key
 }
 
-// TotalKey is the sum of all keys.
+// TotalKey returns the sum of all keys.
 func (c *Committee) TotalKey() bls.AggregateKey { return c.key }
 
-// AggregateKey is the sum of the signers' keys: added up, or the others subtracted from the total, whichever is
-// shorter. It wraps ErrSigners.
+// AggregateKey returns the sum of the signers' keys. If most operators signed, it subtracts the others from the total.
+// It returns ErrSigners if a signer is not in the committee.
 func (c *Committee) AggregateKey(signers types.Bitmap) (bls.AggregateKey, error) {
 	if int(signers.Max()) > len(c.members) {
 		return bls.AggregateKey{}, fmt.Errorf("%w: index %d of %d", ErrSigners, signers.Max()-1, len(c.members))
@@ -68,8 +68,8 @@ func (c *Committee) AggregateKey(signers types.Bitmap) (bls.AggregateKey, error)
 	return sum, nil
 }
 
-// VerifyAggregate checks one aggregate of exactly these signers with one pairing. Errors: ErrSigners, bls.ErrPoint,
-// bls.ErrSignature.
+// VerifyAggregate verifies an aggregate signature by exactly these signers, with one pairing check. Errors wrap
+// ErrSigners, bls.ErrPoint or bls.ErrSignature.
 func (c *Committee) VerifyAggregate(signers types.Bitmap, digest types.Hash, sig types.Signature) error {
 	key, err := c.Prepared(signers)
 	if err != nil {
@@ -78,13 +78,13 @@ func (c *Committee) VerifyAggregate(signers types.Bitmap, digest types.Hash, sig
 	return key.Verify(digest, sig)
 }
 
-// Verify checks one operator's signature. Errors: ErrSigners, bls.ErrPoint, bls.ErrSignature.
+// Verify verifies one operator's signature. Errors wrap ErrSigners, bls.ErrPoint or bls.ErrSignature.
 func (c *Committee) Verify(i types.OperatorIndex, digest types.Hash, sig types.Signature) error {
 	return c.VerifyAggregate(types.NewBitmap(i), digest, sig)
 }
 
-// Prepared is the signers' aggregate key, ready to verify; the sets of a steady chain come from a cache. It wraps
-// ErrSigners.
+// Prepared returns the signers' aggregate key, prepared for verification. Recently used keys are cached. It returns
+// ErrSigners if a signer is not in the committee.
 func (c *Committee) Prepared(signers types.Bitmap) (*bls.PreparedKey, error) {
 	known := c.sets
 	if signers.Count() == 1 {

@@ -38,7 +38,7 @@ func table(t testing.TB, weights ...types.Weight) (*committee.Committee, []*bls.
 	return c, keys
 }
 
-func TestBadTablesAreRefused(t *testing.T) {
+func TestNewRejectsInvalidTables(t *testing.T) {
 	rows, _ := members(t, 5, 6, 7)
 	change := func(f func([]committee.Member)) []committee.Member {
 		c := append([]committee.Member(nil), rows...)
@@ -59,7 +59,7 @@ func TestBadTablesAreRefused(t *testing.T) {
 	}
 }
 
-// Two quorums share more than a third of the stake, and what is left of a quorum's complement never blocks alone.
+// Any two quorums overlap in more than one third of the stake, and the stake outside a quorum is never blocking.
 func TestThresholdsIntersect(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 1))
 	rows, _ := members(t, 1, 1, 1, 1)
@@ -80,7 +80,7 @@ func TestThresholdsIntersect(t *testing.T) {
 	}
 }
 
-func TestASignerCountsOnce(t *testing.T) {
+func TestWeightCountsEachSignerOnce(t *testing.T) {
 	c, _ := table(t, 5, 6, 7)
 	b := types.NewBitmap(2, 2, 0)
 	if w, err := c.Weight(b); err != nil || w != 12 {
@@ -116,7 +116,7 @@ func TestAggregatesVerifyForEverySetOfSigners(t *testing.T) {
 	}
 }
 
-// Chi-square with 3 degrees of freedom; 16.27 is the 0.1 % point.
+// This is a chi-square test with 3 degrees of freedom. 16.27 is the critical value at the 0.1% level.
 func TestLeadersAreDrawnByStake(t *testing.T) {
 	c, _ := table(t, 1, 2, 3, 4)
 	const draws, epochs = 1_000_000, 10
@@ -140,8 +140,8 @@ func TestLeadersAreDrawnByStake(t *testing.T) {
 	}
 }
 
-// The oracle walks one path per row; the multiproof must lead to the same root.
-func TestMultiProofsLeadToTheRoot(t *testing.T) {
+// The multiproof must give the same root as a separate path for each row.
+func TestMultiProofReconstructsRoot(t *testing.T) {
 	r := rand.New(rand.NewPCG(5, 5))
 	for _, n := range []int{1, 2, 3, 5, 8, 13} {
 		w := make([]types.Weight, n)
@@ -201,8 +201,8 @@ func climb(c *committee.Committee, rows []types.OperatorIndex, proof []types.Has
 	return known[0]
 }
 
-// The sets of a steady chain and its leaders' keys stay prepared, however many other sets pass by.
-func TestKeysInUseStayPrepared(t *testing.T) {
+// Frequently used signer sets and leader keys must stay cached, no matter how many other sets are requested.
+func TestPreparedKeepsFrequentlyUsedKeys(t *testing.T) {
 	weights := make([]types.Weight, 12)
 	for i := range weights {
 		weights[i] = 1

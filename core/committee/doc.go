@@ -1,9 +1,10 @@
-// Package committee is an epoch's immutable stake table: who its operators are, what they weigh, which weights decide,
-// who leads.
+// Package committee implements an epoch's immutable stake table: its operators, their weights, the voting thresholds
+// and leader election.
 //
-// Thresholds are by stake, never by head count (docs/protocol.md, section 1). The table has a Merkle root that Solidity
-// rebuilds, and a commitment that block headers carry (section 5). Leaders are drawn by stake from the epoch's seed.
+// Thresholds are measured in stake, never in numbers of operators (see docs/protocol.md). The table has a Merkle root
+// that the contracts recompute, and a commitment that block headers contain. Leaders are sampled by stake from the
+// epoch's seed.
 //
-// The package reads no chain: package registry builds tables from finalized L1 state, tests build their own. A
-// Committee may be shared between goroutines; a mutex guards only a bounded cache of prepared aggregate keys.
+// The package does not access L1. Package registry builds tables from finalized L1 state, and tests build their own. A
+// Committee is safe for concurrent use. Its only mutable state is a bounded cache of prepared aggregate keys.
 package committee

@@ -6,35 +6,36 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Terms are what an epoch adds to its table, beside the leaders' seed.
+// Terms holds the parameters of an epoch other than its members and leader seed.
 type Terms struct {
-	ReadAt   types.L1Ref    // the finalized L1 block that the table was read at
-	Expires  uint64         // last L1 block at which the table counts: ReadAt plus half the slashable window
-	CoinSeed types.Hash     // the lanes of the epoch's fallback eras are drawn from it, unless there is a
-	Coin     Coin           // that the epoch's operators dealt; nil: none
-	Protocol types.Protocol // zero: types.ProtocolBase
+	ReadAt   types.L1Ref    // Finalized L1 block at which the table was read.
+	Expires  uint64         // Last L1 block at which the table is valid: ReadAt plus half the slashable window.
+	CoinSeed types.Hash     // Determines the elected lanes of fallback eras if Coin is nil.
+	Coin     Coin           // The coin that the epoch's operators dealt, or nil.
+	Protocol types.Protocol // Zero means types.ProtocolBase.
 }
 
-// Coin is a dealt coin (package coin): one value an era, which nobody knows before operators that are Enough tossed.
+// Coin is a dealt common coin (see package coin). It has one value per era, which is unpredictable until enough
+// operators have revealed their tosses.
 type Coin interface {
-	// Enough reports whether the signers' tosses make the coin.
+	// Enough reports whether the signers' tosses suffice to compute the coin.
 	Enough(signers types.Bitmap) bool
-	// Check is nil iff each toss is its signer's for the digest; they stand in the signers' order.
+	// Check verifies each signer's toss for the digest. The tosses must be in signer order.
 	Check(digest types.Hash, signers types.Bitmap, tosses []types.Signature) error
-	// Value is what checked tosses of Enough signers make, the same for all of them.
+	// Value computes the coin from verified tosses. Every sufficient set of signers gives the same value.
 	Value(signers types.Bitmap, tosses []types.Signature) (types.Hash, error)
 }
 
-// WithTerms is the same table on these terms. A table that New made expires never.
+// WithTerms returns the same table with different terms. A table returned by New never expires.
 func (c *Committee) WithTerms(t Terms) *Committee {
 	out := c.WithEpoch(c.epoch, c.seed)
 	out.terms = t
 	return out
 }
 
-// Successor is the table of the epoch after previous, without a seed: the members that were read, or, when there are
-// none, when they weigh less than minWeight, or when they are no table, previous' own members once more (kept).
-// Everybody who read the same members decides the same (docs/protocol.md, section 5).
+// Successor returns the stake table of the epoch after previous, without a seed. If members is not a valid table or
+// weighs less than minWeight, it reuses the members of previous and reports kept. The result is deterministic, so all
+// operators that read the same members agree on it.
 func Successor(previous *Committee, members []Member, minWeight types.Weight) (next *Committee, kept bool) {
 	next, err := New(previous.epoch+1, types.Hash{}, members)
 	if err == nil && next.total >= minWeight {
@@ -43,24 +44,25 @@ func Successor(previous *Committee, members []Member, minWeight types.Weight) (n
 	return previous.WithEpoch(previous.epoch+1, types.Hash{}), true
 }
 
-// ReadAt is the finalized L1 block that the table was read at; zero when nobody said so.
+// ReadAt returns the finalized L1 block at which the table was read, or zero if it was not set.
 func (c *Committee) ReadAt() types.L1Ref { return c.terms.ReadAt }
 
-// Expires is the last L1 block at which the table counts. After it operators vote only for blocks without payload.
+// Expires returns the last L1 block at which the table is valid. After that, operators only vote for empty blocks.
 func (c *Committee) Expires() uint64 { return c.terms.Expires }
 
-// Protocol numbers the rules that the epoch's operators follow.
+// Protocol returns the epoch's protocol version.
 func (c *Committee) Protocol() types.Protocol { return max(c.terms.Protocol, types.ProtocolBase) }
 
-// Dealt is the epoch's dealt coin; nil: lanes are Drawn.
+// Dealt returns the epoch's dealt coin. If it is nil, lanes are elected by Drawn.
 func (c *Committee) Dealt() Coin { return c.terms.Coin }
 
-// Found is the lane that the value of a dealt coin elects, an honest operator's with more than two thirds.
+// Found returns the lane that the value of a dealt coin elects. The lane is sampled by stake, so it is honest with a
+// probability above two thirds.
 func (c *Committee) Found(value types.Hash) types.Lane { return types.LaneOf(c.Sample(value)) }
 
-// Drawn is the lane that a fallback era elects without a dealt coin: a stake-weighted sample from keccak256(coin seed ‖
-// epoch ‖ era) (Rule R10). It is known before the era, so asynchronous liveness is not claimed for such an epoch
-// (docs/adr/0010-coin.md).
+// Drawn returns the lane that a fallback era elects if there is no dealt coin. It is sampled by stake from
+// keccak256(coin seed ‖ epoch ‖ era) (Rule R10). The result is known in advance, so such an epoch does not guarantee
+// liveness on an asynchronous network (see docs/adr/0010-coin.md).
 func (c *Committee) Drawn(era types.Era) types.Lane {
 	var b [16]byte
 	binary.BigEndian.PutUint64(b[:], uint64(c.epoch))

@@ -8,8 +8,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// TestATableWithTooLittleStakeKeepsTheOneBefore, and everything that is no table does.
-func TestATableWithTooLittleStakeKeepsTheOneBefore(t *testing.T) {
+// The previous table is also kept if the new members do not form a valid table.
+func TestSuccessorKeepsPreviousTableOnLowStake(t *testing.T) {
 	before, _ := table(t, 5, 6)
 	rows, _ := members(t, 1, 2, 3)
 	for name, c := range map[string]struct {
@@ -32,7 +32,7 @@ func TestATableWithTooLittleStakeKeepsTheOneBefore(t *testing.T) {
 	}
 }
 
-func TestTermsTravelWithTheTable(t *testing.T) {
+func TestTermsAreRetainedAcrossEpochs(t *testing.T) {
 	c, _ := table(t, 1, 1)
 	if c.Expires() != math.MaxUint64 || c.ReadAt() != (types.L1Ref{}) {
 		t.Fatalf("expires %d, read at %v", c.Expires(), c.ReadAt())
@@ -46,7 +46,7 @@ func TestTermsTravelWithTheTable(t *testing.T) {
 	}
 }
 
-// TestElectedLanesFollowStake over 30,000 eras, and depend on coin seed, epoch and era.
+// The test samples 30,000 eras. It also checks that the lane depends on the coin seed, the epoch and the era.
 func TestElectedLanesFollowStake(t *testing.T) {
 	c, _ := table(t, 1, 2, 3)
 	d := c.WithTerms(committee.Terms{CoinSeed: types.Hash{3}})

@@ -8,8 +8,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Leader of a slot, if nobody is suspended (Leaders): a stake-weighted sample from keccak256(seed ‖ epoch ‖ era ‖ view)
-// (docs/protocol.md, section 5). In fallback eras the lane's operator leads it.
+// Leader returns the leader of a slot, ignoring suspensions (see Leaders). In a steady era, it is sampled by stake from
+// keccak256(seed ‖ epoch ‖ era ‖ view). In a fallback era, each operator leads its own lane.
 func (c *Committee) Leader(s types.Slot) types.OperatorIndex {
 	if s.Lane != 0 {
 		return types.OperatorIndex(s.Lane - 1)
@@ -18,8 +18,8 @@ func (c *Committee) Leader(s types.Slot) types.OperatorIndex {
 	return c.Sample(types.Keccak(c.seed[:], b[:]))
 }
 
-// Redraw is who leads a steady slot when the draws before, from 0 on, fell on suspended operators: the same sample from
-// the same bytes and the number of the draw.
+// Redraw returns the replacement leader of a steady slot if all earlier draws selected suspended operators. It samples
+// like Leader, but also hashes the draw number. Leader is draw 0.
 func (c *Committee) Redraw(s types.Slot, draw uint64) types.OperatorIndex {
 	b := slotBytes(s)
 	return c.Sample(types.Keccak(c.seed[:], b[:], binary.BigEndian.AppendUint64(nil, draw)))
@@ -32,8 +32,8 @@ func slotBytes(s types.Slot) (b [24]byte) {
 	return b
 }
 
-// Sample draws an operator with probability weight/total from 256 uniform bits: floor(draw * W / 2^128) over the first
-// 128 bits, so the bias is below W/2^128.
+// Sample selects an operator with probability weight/total from a uniformly random hash. It computes floor(draw * W /
+// 2^128) from the first 128 bits, so the bias is below W/2^128.
 func (c *Committee) Sample(draw types.Hash) types.OperatorIndex {
 	hi, lo := binary.BigEndian.Uint64(draw[:8]), binary.BigEndian.Uint64(draw[8:16])
 	carry, _ := bits.Mul64(lo, uint64(c.total))

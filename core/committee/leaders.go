@@ -7,49 +7,53 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Who leads a steady view (docs/protocol.md, section 5). A chain suspends the leaders of the views that it skipped, and
-// the draws go past them until a header shows a later vote of theirs. All that decides is hashed in the blocks: slots,
-// times, and whom a header reinstates. So everybody who can vote for a block, or propose on top of one, finds the same
-// leader.
+// This file implements leader suspension (see docs/protocol.md). If the chain skips a view, that view's leader is
+// suspended, and leader election passes to the next draw until a header includes a later vote from the suspended
+// operator. The inputs (slots, timestamps and reinstatements) are all hashed fields, so every operator that can vote
+// for a block or extend it computes the same leader.
 //
-// Safety does not need leaders at all: R3 allows one vote a view, whoever proposes, and `core/model` lets anybody
-// propose anything in every view. A slot may have two leaders, on top of two blocks, when some know
-// a higher certificate than others. Each signs one proposal for the slot (R2), so neither commits E2.
+// Safety does not depend on leader election. Rule R3 allows one vote per view regardless of the proposer, and
+// core/model lets any operator propose any block in any view. A slot can have two leaders on top of two different
+// blocks if some operators know a higher QC than others. Each of them signs only one proposal for the slot (Rule R2),
+// so neither commits offense E2.
 //
-// Liveness. After GST an honest leader that enters its view with the others loses it only if its certificate stays
-// hidden, which R3 prevents: leader v has the votes, too, and broadcasts QC(v). So only operators that are dead, slow
-// beyond tau or Byzantine are charged. At least quorum weight may lead, of which at most f is Byzantine: two views in a
-// row have honest leaders with a chance of a quarter at least, and R7 ends an era in which they do not come. A
-// Byzantine operator can cost one view a term, so all f together, in the long run, one view in 192 seconds.
+// Liveness: after GST, an honest leader that enters its view together with the others only loses the view if its QC is
+// withheld. Rule R3 prevents this, because the leader of view v also receives the votes and broadcasts QC(v). So only
+// operators that are offline, slower than the view timeout or Byzantine are suspended. Operators with at least a quorum
+// of the stake remain eligible, and at most f of that stake is Byzantine. Two consecutive views therefore have honest
+// leaders with a probability of at least 25%, and Rule R7 ends an era in which that does not happen. A Byzantine
+// operator can waste one view per suspension term, so in the long run all of them together waste one view every 192
+// seconds.
 //
-// Chain quality. In synchrony nobody honest is suspended and blocks are shared by stake, or better. In a partition,
-// honest operators may lose views that Byzantine ones with a majority of the moment's votes can save for their friends;
-// then the Byzantine lead at most f of a quorum, which is half, until the honest ones have returned. An operator that
-// is slow but alive has its votes shown and keeps its turns. A proposer may set the chain's time 12 s ahead, once: it
-// then stands still until the true time is there.
+// Chain quality: on a synchronous network, honest operators are never suspended and propose at least their share of the
+// blocks. During a partition, honest leaders may lose views, while Byzantine operators can use their votes to save the
+// views of other Byzantine leaders. Byzantine operators then hold at most f out of a quorum of eligible stake, which is
+// half, until the honest operators are reinstated. The votes of a slow but live operator are included in blocks, so it
+// keeps its turns. A proposer can advance the chain's time by 12 s, but only once, because the chain's time then stops
+// until real time catches up.
 //
-// What it costs. The leader of a view is certain only on top of its parent. Who prepares ahead (transactions offered to
-// the next leader, payloads on their way before their view, builders) goes by the chain as it is, and is wrong about
-// the slots of an operator that is charged or returns in between. A proposer can keep a suspended operator out for as
-// long as it leads itself, and chooses thereby between two known leaders for that operator's slots; it cannot choose
-// among more.
+// Costs: the leader of a view is only certain once the parent block is known. Components that work ahead (forwarding
+// transactions to the next leader, dispersing payloads early, builders) use the current chain, and mispredict the slots
+// of an operator that is suspended or reinstated in the meantime. A proposer can also decline to reinstate an operator
+// while it leads. That lets it choose between two known leaders for that operator's slots, but not among more.
 
 const (
-	maxDraws   = 64 // of a slot; then the first one leads, suspended or not
-	maxSkipped = 64 // views before a block that are charged to their leaders
+	maxDraws   = 64 // Draws per slot. If all of them are suspended, the first draw leads.
+	maxSkipped = 64 // Maximum number of skipped views before a block that cause suspensions.
 
-	// MaxSuspensions bounds what is remembered; the oldest go first.
+	// MaxSuspensions is the maximum number of suspensions that are tracked. The oldest are dropped first.
 	MaxSuspensions = 1000
 
-	// termMs for each operator of the committee is how long a first suspension takes at least; each further one takes
-	// growth times as long as the last, up to longestTerm times the first. Who failed is forgiven after memory terms.
-	termMs      = 1_000
-	growth      = 4
-	longestTerm = 64
-	memory      = 64
+	// A first suspension lasts at least termMs multiplied by the committee size. Each further suspension is termGrowth
+	// times as long as the previous one, up to longestTerm times the first. A suspension is forgotten after
+	// historyTerms times its length.
+	termMs       = 1_000
+	termGrowth   = 4
+	longestTerm  = 64
+	historyTerms = 64
 )
 
-// Table is what the leader rule needs of an epoch's stake table; *Committee is one.
+// Table is the part of an epoch's stake table that leader election needs. *Committee implements it.
 type Table interface {
 	Protocol() types.Protocol
 	N() int
@@ -61,37 +65,38 @@ type Table interface {
 	Operator(types.OperatorIndex) types.Address
 }
 
-// Leaders is what a chain up to a block says about who leads next. The zero value suspends nobody: that of genesis, and
-// of epochs whose protocol has no suspensions.
+// Leaders is the leader suspension state of the chain up to a block. The zero value has no suspensions. It is the state
+// at genesis and under protocol versions before types.ProtocolSuspension.
 type Leaders struct {
-	ClockMs   uint64       // time of the block before, so that who leads after a block is known before its words
-	Suspended []Suspension // the latest last; never changed in place
+	ClockMs   uint64       // The parent's timestamp, so that the next leader does not depend on the header.
+	Suspended []Suspension // Oldest first. The slice is never modified in place.
 }
 
-// Suspension is of an operator that led a view which the chain skipped.
+// Suspension records that an operator led a view that the chain skipped.
 type Suspension struct {
 	Operator types.Address
-	Failed   types.Rank // the view
-	SinceMs  uint64     // of the chain's time
-	TermMs   uint64     // before it may return
-	Over     bool       // it leads again, and is remembered for a while
+	Failed   types.Rank // The skipped view.
+	SinceMs  uint64     // Chain time at which the suspension began.
+	TermMs   uint64     // Minimum duration before the operator can be reinstated.
+	Over     bool       // The operator is eligible again, but the record is retained for a while.
 }
 
 func (s *Suspension) endMs() uint64 { return s.SinceMs + s.TermMs }
 
-// Suspends reports whether an operator leads nothing.
+// Suspends reports whether op is currently suspended.
 func (l Leaders) Suspends(op types.Address) bool {
 	return slices.ContainsFunc(l.Suspended, func(s Suspension) bool { return s.Operator == op && !s.Over })
 }
 
-// MayReturn reports whether a header may reinstate an operator that voted at a rank.
+// MayReturn reports whether a header may reinstate op on the basis of its vote at the given rank.
 func (l Leaders) MayReturn(op types.Address, voted types.Rank) bool {
 	return slices.ContainsFunc(l.Suspended, func(s Suspension) bool {
 		return s.Operator == op && !s.Over && l.ClockMs >= s.endMs() && s.Failed.Less(voted)
 	})
 }
 
-// Of is who leads a slot: in a steady era the first of its draws that falls on nobody suspended.
+// Of returns the leader of a slot. In a steady era, it is the first draw that selects an operator that is not
+// suspended.
 func (l Leaders) Of(t Table, s types.Slot) types.OperatorIndex {
 	first := t.Leader(s)
 	if s.Lane != 0 || len(l.Suspended) == 0 || !l.Suspends(t.Operator(first)) {
@@ -105,13 +110,13 @@ func (l Leaders) Of(t Table, s types.Slot) types.OperatorIndex {
 	return first
 }
 
-// At is what the chain says at a slot that follows a block's: each view between was skipped.
+// At returns the state at slot s if the last block is at slot last. It suspends the leaders of the views in between.
 func (l Leaders) At(t Table, last, s types.Slot) Leaders {
 	if t.Protocol() < types.ProtocolSuspension || s.Lane != 0 {
 		return l
 	}
 	if last.Epoch != s.Epoch {
-		l = l.seated(t)
+		l = l.forNewEpoch(t)
 	}
 	view := types.View(1)
 	if last.Epoch == s.Epoch && last.Era == s.Era {
@@ -126,7 +131,7 @@ func (l Leaders) At(t Table, last, s types.Slot) Leaders {
 	return l
 }
 
-// Next is what the chain says with a block at a slot on top of a parent.
+// Next returns the state after a block at slot s that extends parent.
 func (l Leaders) Next(t Table, parent *types.Words, s types.Slot) Leaders {
 	if t.Protocol() < types.ProtocolSuspension {
 		return Leaders{}
@@ -134,15 +139,16 @@ func (l Leaders) Next(t Table, parent *types.Words, s types.Slot) Leaders {
 	l = l.At(t, parent.Slot, s)
 	l.ClockMs = max(l.ClockMs, parent.Header.TimestampMs)
 	if i, named := parent.Header.Reinstated(); named && parent.Slot.Epoch == s.Epoch {
-		l = l.without(func(s *Suspension) bool { return s.Operator == t.Operator(i) })
+		l = l.endSuspensions(func(s *Suspension) bool { return s.Operator == t.Operator(i) })
 	}
-	old := func(s Suspension) bool { return s.Over && l.ClockMs >= s.SinceMs+memory*s.TermMs }
+	old := func(s Suspension) bool { return s.Over && l.ClockMs >= s.SinceMs+historyTerms*s.TermMs }
 	return l.forget(old)
 }
 
-// seated forgets whom a new epoch's table does not have. Its stake is another, so there may be too many suspended.
-func (l Leaders) seated(t Table) Leaders {
-	return l.forget(func(s Suspension) bool { _, member := t.Index(s.Operator); return !member }).withRoom(t)
+// forNewEpoch drops the suspensions of operators that are not in a new epoch's table. The weights may have changed, so
+// it also ensures that a quorum is still eligible.
+func (l Leaders) forNewEpoch(t Table) Leaders {
+	return l.forget(func(s Suspension) bool { _, member := t.Index(s.Operator); return !member }).withQuorumEligible(t)
 }
 
 func (l Leaders) forget(which func(Suspension) bool) Leaders {
@@ -155,8 +161,8 @@ func (l Leaders) forget(which func(Suspension) bool) Leaders {
 	return l
 }
 
-// without ends suspensions.
-func (l Leaders) without(which func(*Suspension) bool) Leaders {
+// endSuspensions marks the suspensions that match which as over.
+func (l Leaders) endSuspensions(which func(*Suspension) bool) Leaders {
 	l.Suspended = slices.Clone(l.Suspended)
 	for i := range l.Suspended {
 		if s := &l.Suspended[i]; which(s) {
@@ -173,26 +179,27 @@ func (l Leaders) charge(t Table, s types.Slot) Leaders {
 	kept := make([]Suspension, 0, len(l.Suspended)+1)
 	for _, old := range l.Suspended {
 		if old.Operator == op {
-			failed.TermMs = min(growth*old.TermMs, longestTerm*first)
+			failed.TermMs = min(termGrowth*old.TermMs, longestTerm*first)
 		} else {
 			kept = append(kept, old)
 		}
 	}
 	l.Suspended = append(kept[max(0, len(kept)+1-MaxSuspensions):], failed)
-	return l.withRoom(t)
+	return l.withQuorumEligible(t)
 }
 
-// silent is 1 for who could have returned and did not.
-func (l Leaders) silent(s *Suspension) int {
+// overdue returns 1 if the suspension's term has ended without a reinstatement, and 0 otherwise.
+func (l Leaders) overdue(s *Suspension) int {
 	if l.ClockMs >= s.endMs() {
 		return 1
 	}
 	return 0
 }
 
-// withRoom leaves operators of quorum weight to lead. Those whose term ends next return at once; last come those whose
-// term is over, since nobody has seen a vote of them.
-func (l Leaders) withRoom(t Table) Leaders {
+// withQuorumEligible ends suspensions until the eligible operators hold a quorum of the stake. It first reinstates the
+// operators whose terms end soonest. Operators whose terms have already ended come last, because they have not been
+// seen voting and are probably offline.
+func (l Leaders) withQuorumEligible(t Table) Leaders {
 	weights, spare := t.Weights(), -int64(t.Quorum())
 	for _, w := range weights {
 		spare += int64(w)
@@ -204,12 +211,12 @@ func (l Leaders) withRoom(t Table) Leaders {
 		}
 	}
 	slices.SortStableFunc(out, func(a, b Suspension) int {
-		return cmp.Or(cmp.Compare(l.silent(&a), l.silent(&b)), cmp.Compare(a.endMs(), b.endMs()))
+		return cmp.Or(cmp.Compare(l.overdue(&a), l.overdue(&b)), cmp.Compare(a.endMs(), b.endMs()))
 	})
 	for ; spare < 0; out = out[1:] {
 		index, _ := t.Index(out[0].Operator)
 		spare += int64(weights[index])
-		l = l.without(func(s *Suspension) bool { return s.Operator == out[0].Operator })
+		l = l.endSuspensions(func(s *Suspension) bool { return s.Operator == out[0].Operator })
 	}
 	return l
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// chain follows the leader rule: what a node does with each block.
+// chain applies the leader suspension rule to each block, as a node does.
 type chain struct {
 	table   *committee.Committee
 	leaders committee.Leaders
@@ -20,13 +20,13 @@ func newChain(t *testing.T, weights ...types.Weight) *chain {
 	return &chain{table: c.WithTerms(committee.Terms{Protocol: types.ProtocolSuspension})}
 }
 
-// leader of a view after the last block.
+// leader returns the leader of view v on top of the last block.
 func (c *chain) leader(v types.View) types.OperatorIndex {
 	l := c.leaders.At(c.table, c.last.Slot, types.Slot{View: v})
 	return l.Of(c.table, types.Slot{View: v})
 }
 
-// block adds one at a view and a time; change may set its header.
+// block appends a block at view v and time ms. If change is not nil, it modifies the header.
 func (c *chain) block(v types.View, ms uint64, change func(*types.Header)) {
 	b := types.Words{Slot: types.Slot{View: v}, Header: types.Header{TimestampMs: ms, Proposer: c.leader(v)}}
 	if change != nil {
@@ -38,7 +38,7 @@ func (c *chain) block(v types.View, ms uint64, change func(*types.Header)) {
 
 func (c *chain) next(ms uint64) { c.block(c.last.Slot.View+1, c.last.Header.TimestampMs+ms, nil) }
 
-// lose skips the next view, and says whose it was.
+// lose skips the next view and returns its leader.
 func (c *chain) lose() types.OperatorIndex {
 	at := c.last.Slot.View + 1
 	who := c.leader(at)
@@ -55,8 +55,8 @@ func (c *chain) led() []int {
 	return out
 }
 
-// TestWhoLostAViewLeadsNothing, and everybody else keeps the slots that were drawn for them.
-func TestWhoLostAViewLeadsNothing(t *testing.T) {
+// The other operators must keep the slots that were originally drawn for them.
+func TestLeadersSuspendLeaderOfSkippedView(t *testing.T) {
 	c := newChain(t, 1, 1, 1, 1, 1, 1, 1)
 	c.next(0)
 	who := c.lose()
@@ -69,9 +69,9 @@ func TestWhoLostAViewLeadsNothing(t *testing.T) {
 	}
 }
 
-// TestAVoteBringsBack: after its term, and with a vote that is later than its failure; each further failure takes four
-// times as long.
-func TestAVoteBringsBack(t *testing.T) {
+// Reinstatement requires that the term has ended and that the vote is later than the skipped view. Each further
+// suspension lasts four times as long.
+func TestLeadersReinstateOperatorAfterVote(t *testing.T) {
 	c := newChain(t, 1, 1, 1, 1)
 	c.next(0)
 	who := c.lose()
@@ -105,8 +105,8 @@ func TestAVoteBringsBack(t *testing.T) {
 	}
 }
 
-// TestWhoFailsNoMoreIsForgiven: 64 terms later nothing is remembered.
-func TestWhoFailsNoMoreIsForgiven(t *testing.T) {
+// A suspension is forgotten after 64 terms.
+func TestLeaderSuspensionHistoryExpires(t *testing.T) {
 	c := newChain(t, 1, 1, 1, 1)
 	who := c.lose()
 	c.next(5000)
@@ -123,8 +123,8 @@ func TestWhoFailsNoMoreIsForgiven(t *testing.T) {
 	}
 }
 
-// TestAQuorumIsLeftToLead, however many views are lost and whatever the stakes are.
-func TestAQuorumIsLeftToLead(t *testing.T) {
+// This must hold for any number of skipped views and any distribution of stake.
+func TestLeadersKeepQuorumEligible(t *testing.T) {
 	for _, weights := range [][]types.Weight{{1, 1, 1, 1}, {30, 25, 25, 20}, {5, 1, 9, 3, 4, 7, 2}, {70, 10, 10, 10},
 		{1}} {
 		c := newChain(t, weights...)
@@ -143,8 +143,8 @@ func TestAQuorumIsLeftToLead(t *testing.T) {
 	}
 }
 
-// TestTheFirstProtocolSuspendsNobody: its epochs have the leaders that they always had.
-func TestTheFirstProtocolSuspendsNobody(t *testing.T) {
+// Epochs under protocol 1 must keep their original leaders.
+func TestLeadersAreNotSuspendedInBaseProtocol(t *testing.T) {
 	c := newChain(t, 1, 1, 1, 1)
 	c.table = c.table.WithTerms(committee.Terms{})
 	for range 20 {
@@ -155,8 +155,8 @@ func TestTheFirstProtocolSuspendsNobody(t *testing.T) {
 	}
 }
 
-// TestHeadersShowWhoIsSuspended: an outsider that begins to listen at any height soon names the leaders as nodes do.
-func TestHeadersShowWhoIsSuspended(t *testing.T) {
+// An observer that starts at any height must soon predict the same leaders as the nodes.
+func TestObservedInfersSuspensionsFromHeaders(t *testing.T) {
 	c := newChain(t, 1, 1, 1, 1, 1, 1, 1)
 	c.lose()
 	var o committee.Observed

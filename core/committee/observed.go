@@ -2,12 +2,12 @@ package committee
 
 import "github.com/espresso-avs/espresso/core/types"
 
-// Observed is what decided headers alone tell an outsider of suspensions (Leaders), from whatever height on: the draws
-// before a proposer's fell on operators that lead nothing. It is wrong once about each that was suspended or has
-// returned since. The zero value has seen nothing; it is not safe for concurrent use.
-type Observed struct{ passed map[types.Address]bool }
+// Observed infers leader suspensions (see Leaders) from finalized headers alone, starting at any height. If a block's
+// proposer was not the first draw, the earlier draws must be suspended. It mispredicts once for each operator that is
+// suspended or reinstated. The zero value is ready to use. It is not safe for concurrent use.
+type Observed struct{ suspended map[types.Address]bool }
 
-// Saw takes a decided header in.
+// Saw updates the inferred suspensions from a finalized header.
 func (o *Observed) Saw(c *Committee, w *types.Words) {
 	if w.Slot.Lane != 0 {
 		return
@@ -17,22 +17,22 @@ func (o *Observed) Saw(c *Committee, w *types.Words) {
 		o.Pass(c.Operator(leader))
 		leader = c.Redraw(w.Slot, draw)
 	}
-	delete(o.passed, c.Operator(leader))
+	delete(o.suspended, c.Operator(leader))
 }
 
-// Pass notes that an operator leads nothing.
+// Pass records that op is suspended.
 func (o *Observed) Pass(op types.Address) {
-	if o.passed == nil {
-		o.passed = map[types.Address]bool{}
+	if o.suspended == nil {
+		o.suspended = map[types.Address]bool{}
 	}
-	o.passed[op] = true
+	o.suspended[op] = true
 }
 
-// Leader is who leads a slot, as far as can be told.
+// Leader returns the predicted leader of a slot.
 func (o *Observed) Leader(c *Committee, s types.Slot) types.OperatorIndex {
 	first := c.Leader(s)
 	leader := first
-	for draw := uint64(1); s.Lane == 0 && o.passed[c.Operator(leader)]; draw++ {
+	for draw := uint64(1); s.Lane == 0 && o.suspended[c.Operator(leader)]; draw++ {
 		if draw == maxDraws {
 			return first
 		}

@@ -6,7 +6,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Leaf is the packed row that the table's Merkle tree hashes: index (4 bytes), operator (20), weight (8), G1 key (64).
+// Leaf returns the packed Merkle leaf of a member: index (4 bytes), operator (20), weight (8) and G1 key (64).
 func Leaf(i types.OperatorIndex, m *Member) []byte {
 	b := make([]byte, 0, 4+20+8+64)
 	b = binary.BigEndian.AppendUint32(b, uint32(i))
@@ -16,7 +16,7 @@ func Leaf(i types.OperatorIndex, m *Member) []byte {
 	return append(b, g1[:]...)
 }
 
-// merkle is the tree, leaves first, padded with zero hashes to a power of two.
+// merkle returns all levels of the Merkle tree, leaves first. The leaves are padded with zero hashes to a power of two.
 func merkle(members []Member) [][]types.Hash {
 	width := 1
 	for width < len(members) {
@@ -37,10 +37,10 @@ func merkle(members []Member) [][]types.Hash {
 	return tree
 }
 
-// Root is the Merkle root over the packed rows.
+// Root returns the Merkle root over the members' leaves.
 func (c *Committee) Root() types.Hash { return c.tree[len(c.tree)-1][0] }
 
-// Commitment is what a header carries: keccak256(abi.encode(root, n, total, aggregate G1 x, y)).
+// Commitment returns the hash that headers contain: keccak256(abi.encode(root, n, total, aggregate G1 x, y)).
 func (c *Committee) Commitment() types.Hash {
 	var words [5 * 32]byte
 	root, g1 := c.Root(), c.key.G1()
@@ -51,9 +51,9 @@ func (c *Committee) Commitment() types.Hash {
 	return types.Keccak(words[:])
 }
 
-// MultiProof proves several rows at once. Indexes must be strictly ascending and below N. Level by level from the
-// leaves, and in ascending order within a level, every known node whose sibling is not known takes the next hash of the
-// proof.
+// MultiProof returns a Merkle proof for several members at once. The indexes must be strictly ascending and less than
+// N. The proof lists the siblings that the verifier cannot compute, level by level starting at the leaves, and in
+// ascending order within a level.
 func (c *Committee) MultiProof(indexes []types.OperatorIndex) []types.Hash {
 	known := make([]int, len(indexes))
 	for i, x := range indexes {

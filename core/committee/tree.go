@@ -6,26 +6,28 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// TreeFrom is the smallest committee whose votes go up a tree: from there on they are more than a quarter of what a
-// leader's core can do in a view, which is worth the message delay that the tree adds to each (docs/performance.md).
+// TreeFrom is the smallest committee size at which votes use an aggregation tree. At this size, processing every vote
+// would take more than a quarter of a leader's core, which justifies the tree's extra message delay (see
+// docs/performance.md).
 const TreeFrom = 1000
 
-// ExchangeUpTo is the largest committee whose votes go to everybody over long lines: up to there a vote to each
-// operator takes less than a twentieth of a core (docs/performance.md).
+// ExchangeUpTo is the largest committee size at which votes are broadcast to all operators on high-latency links. Up to
+// this size, doing so takes less than 5% of a core (see docs/performance.md).
 const ExchangeUpTo = 100
 
-// Tree says who gathers whose votes at one slot (Rule R3): about √n operators, drawn by stake, gather those of as many
-// others each, and send the sum to the root, who leads the next view. The draw is the slot's, so who wants to keep a
-// voter silent does not know long before whom to own, and owns no more of it than of the stake.
+// Tree is the vote aggregation tree for one slot (Rule R3). About √n inner nodes each aggregate the votes of about √n
+// operators and send the result to the root, which is the next leader. The inner nodes are sampled by stake for every
+// slot. An attacker that wants to suppress a voter therefore has no fixed target to corrupt, and controls inner nodes
+// only in proportion to its stake.
 type Tree struct {
 	root  types.OperatorIndex
-	inner []types.OperatorIndex // in the order of the draw
-	set   types.Bitmap          // of inner
+	inner []types.OperatorIndex // In the order in which they were sampled.
+	set   types.Bitmap          // The members of inner.
 	n     int
 }
 
-// Tree draws the tree of a slot under its root. Where few operators hold nearly all the stake there are fewer inner
-// nodes, down to none: then all send to the root.
+// Tree returns the aggregation tree for a slot and root. If a few operators hold nearly all the stake, the tree has
+// fewer inner nodes. If it has none, all operators send their votes to the root.
 func (c *Committee) Tree(s types.Slot, root types.OperatorIndex) *Tree {
 	t := &Tree{root: root, n: len(c.members)}
 	want := 1
@@ -45,7 +47,7 @@ func (c *Committee) Tree(s types.Slot, root types.OperatorIndex) *Tree {
 	return t
 }
 
-// Up is who gets an operator's vote; the root keeps its own.
+// Up returns the operator to which i sends its vote. For the root, it returns the root.
 func (t *Tree) Up(i types.OperatorIndex) types.OperatorIndex {
 	if i == t.root || len(t.inner) == 0 || t.set.Has(i) {
 		return t.root
@@ -56,7 +58,7 @@ func (t *Tree) Up(i types.OperatorIndex) types.OperatorIndex {
 // Gathers reports whether an operator is an inner node.
 func (t *Tree) Gathers(i types.OperatorIndex) bool { return t.set.Has(i) }
 
-// Below is an inner node with everybody whose vote it gathers; nil for others.
+// Below returns the inner node i and all operators whose votes it aggregates. It returns nil if i is not an inner node.
 func (t *Tree) Below(i types.OperatorIndex) types.Bitmap {
 	for at, inner := range t.inner {
 		if inner != i {

@@ -6,8 +6,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// TestATreeGathersEverybodyOnce: subtrees are disjoint and hold everybody but the root, whoever has the stake.
-func TestATreeGathersEverybodyOnce(t *testing.T) {
+// For any distribution of stake, the subtrees are disjoint and contain every operator except the root.
+func TestTreeContainsEveryOperatorOnce(t *testing.T) {
 	whale := make([]types.Weight, 40)
 	for i := range whale {
 		whale[i] = 1

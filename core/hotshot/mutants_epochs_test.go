@@ -51,11 +51,11 @@ func TestSimulatorKillsMutantsOfEpochs(t *testing.T) {
 		"signer counted twice": {func(s *sim.Config) {
 			s.Committee = func(c verify.Committee) verify.Committee { return doubleCounting{c} }
 		}, "", true, 190},
-		"lost record": {func(s *sim.Config) { s.EffectBug = sim.BugLosesRecord }, "framed itself",
+		"lost record": {func(s *sim.Config) { s.EffectBug = sim.BugLosesRecord }, "slashable offense",
 			false, 0},
 		"lost record, back at once": {func(s *sim.Config) {
 			s.Honest, s.Faults.Torn = hotshot.Broken(hotshot.ReturnAtOnce), 1
-		}, "framed itself", false, 10},
+		}, "slashable offense", false, 10},
 		"hand-over ranked by its pair": {honest(hotshot.RankedByPair), "", false, 0},
 		"closing block in the chain":   {honest(hotshot.ClosingInChain), "", true, 20},
 		"proposal not recorded":        {honest(hotshot.ProposalUnrecorded), "", false, 0},
@@ -108,8 +108,8 @@ func TestSimulatorKillsMutantsOfLeaders(t *testing.T) {
 		change    func(*hotshot.Rules, hotshot.Config)
 		invariant string
 	}{
-		"suspensions forgotten":   {hotshot.SuspensionForgotten, "was led by operator"},
-		"an old vote brings back": {hotshot.AnySignOfLife, "which may not return"},
+		"suspensions forgotten":   {hotshot.SuspensionForgotten, "was proposed by committee member"},
+		"an old vote brings back": {hotshot.AnySignOfLife, "which is not eligible"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

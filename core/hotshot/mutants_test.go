@@ -58,7 +58,7 @@ func TestSimulatorKillsMutants(t *testing.T) {
 		}, "", true},
 		"vote after timeout":  {honest(hotshot.VoteAfterTimeout), "E3", true},
 		"two votes in a view": {honest(hotshot.VoteTwice), "E1", false},
-		"commit across a gap": {honest(hotshot.GapCommit), "convinces no outsider", false},
+		"commit across a gap": {honest(hotshot.GapCommit), "invalid finality proof", false},
 		"low timeout":         {honest(hotshot.LowTimeout), "has voted on top of", false},
 		"quorum of two thirds": {func(s *sim.Config) {
 			s.Committee = func(c verify.Committee) verify.Committee {

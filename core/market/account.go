@@ -11,24 +11,24 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// ErrSignature: no account signed this.
-var ErrSignature = errors.New("no signature of an Ethereum account")
+// ErrSignature means that no Ethereum account can be recovered from the signature.
+var ErrSignature = errors.New("invalid Ethereum account signature")
 
-// halfOrder bounds s: the other half holds every signature a second time (EIP-2).
+// halfOrder is the maximum value of s. Larger values are malleated copies of other signatures (EIP-2).
 var halfOrder = new(big.Int).Rsh(fr.Modulus(), 1)
 
-// Recover is the account that signed a digest, as the precompile 0x01 and OpenZeppelin's ECDSA see it.
+// Recover returns the account that signed digest. It accepts the same signatures as OpenZeppelin's ECDSA library.
 func Recover(digest types.Hash, sig types.AccountSignature) (a types.Address, err error) {
 	r, s := new(big.Int).SetBytes(sig[:32]), new(big.Int).SetBytes(sig[32:64])
 	if v := sig[64]; v != 27 && v != 28 || s.Cmp(halfOrder) > 0 {
-		return a, fmt.Errorf("%w: v %d, or s in the upper half", ErrSignature, v)
+		return a, fmt.Errorf("%w: v is not 27 or 28 (got %d), or s is too high", ErrSignature, v)
 	}
 	var key ecdsa.PublicKey
 	if err := key.RecoverFrom(digest[:], uint(sig[64]-27), r, s); err != nil {
 		return a, fmt.Errorf("%w: %w", ErrSignature, err)
 	}
 	if key.A.IsInfinity() {
-		return a, fmt.Errorf("%w: the key at infinity", ErrSignature)
+		return a, fmt.Errorf("%w: the recovered key is the point at infinity", ErrSignature)
 	}
 	x, y := key.A.X.Bytes(), key.A.Y.Bytes()
 	hash := types.Keccak(x[:], y[:])

@@ -8,22 +8,23 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// MaxBundle bounds the transactions of one bundle.
+// MaxBundle is the maximum number of transactions in a bundle.
 const MaxBundle = 256
 
-// ErrBundle: not what a bundle may be.
-var ErrBundle = errors.New("bad bundle")
+// ErrBundle is wrapped by every error for an invalid bundle.
+var ErrBundle = errors.New("invalid bundle")
 
-// Bundle is transactions, of several rollups as a rule, that stand in one block or in none, each rollup's in this order
-// and next to each other. A builder promises it; namespace proofs of one height show that it kept its word.
+// Bundle is a list of transactions, usually for several rollups, that must be included in the same block or not at all.
+// Each rollup's transactions stay adjacent and in order. A builder promises this, and namespace proofs for the block
+// show whether it kept the promise.
 type Bundle struct {
 	Transactions []payload.Transaction
-	Until        types.Height // last block in which it is wanted; 0: any
+	Until        types.Height // Last height at which the bundle may be included, or 0 for no limit.
 
 	hashes []types.Hash
 }
 
-// Hashes names the transactions, which do not change any more. They are worked out once.
+// Hashes returns the transaction hashes. It caches them, so the transactions must not be modified afterward.
 func (b *Bundle) Hashes() []types.Hash {
 	if b.hashes == nil {
 		b.hashes = payload.Hashes(b.Transactions)
@@ -31,7 +32,7 @@ func (b *Bundle) Hashes() []types.Hash {
 	return b.hashes
 }
 
-// ID is keccak256 over the hashes of the transactions and the last height.
+// ID returns the keccak256 hash of Until and the transaction hashes.
 func (b *Bundle) ID() types.Hash {
 	w := types.Writer{}
 	w.U64(uint64(b.Until))
@@ -41,7 +42,7 @@ func (b *Bundle) ID() types.Hash {
 	return types.Keccak(w.Bytes())
 }
 
-// Size is what the bundle takes in a payload.
+// Size returns the number of bytes that the bundle takes in a payload.
 func (b *Bundle) Size() (size int) {
 	for i := range b.Transactions {
 		size += b.Transactions[i].Size()
@@ -49,26 +50,27 @@ func (b *Bundle) Size() (size int) {
 	return size
 }
 
-// Check refuses bundles that are empty, too many transactions, too large for one payload, or name a transaction twice.
+// Check returns ErrBundle if the bundle is empty, has too many transactions, is larger than limit bytes, or contains a
+// duplicate transaction.
 func (b *Bundle) Check(limit int) error {
 	if n := len(b.Transactions); n == 0 || n > MaxBundle {
-		return fmt.Errorf("%w: %d transactions, from 1 to %d may be", ErrBundle, n, MaxBundle)
+		return fmt.Errorf("%w: %d transactions, want 1 to %d", ErrBundle, n, MaxBundle)
 	}
 	if size := b.Size(); size > limit {
-		return fmt.Errorf("%w: %d bytes, a payload has %d", ErrBundle, size, limit)
+		return fmt.Errorf("%w: size of %d bytes exceeds the payload limit of %d", ErrBundle, size, limit)
 	}
 	seen := make(map[types.Hash]bool, len(b.Transactions))
 	for _, h := range b.Hashes() {
 		if seen[h] {
-			return fmt.Errorf("%w: transaction %s stands twice", ErrBundle, h)
+			return fmt.Errorf("%w: duplicate transaction %s", ErrBundle, h)
 		}
 		seen[h] = true
 	}
 	return nil
 }
 
-// Pack chooses the bundles of a payload for the block at a height: in the order given, each whole or not at all. left
-// is the room after them.
+// Pack selects bundles for the block at height, in the given order, up to limit bytes. It never splits a bundle. left
+// is the remaining capacity in bytes.
 func Pack(bundles []*Bundle, height types.Height, limit int) (taken []*Bundle, left int) {
 	rows, used := map[types.NamespaceID]bool{}, map[types.Hash]bool{}
 	for _, b := range bundles {
@@ -81,8 +83,8 @@ func Pack(bundles []*Bundle, height types.Height, limit int) (taken []*Bundle, l
 	return taken, limit
 }
 
-// addBundle adds a bundle's rows and transactions to those of a payload, unless there are too many rows or a
-// transaction is there already.
+// addBundle records a bundle's namespaces in rows and its transactions in used. It returns false and changes nothing if
+// there would be too many namespaces, or if a transaction is already used.
 func addBundle(b *Bundle, rows map[types.NamespaceID]bool, used map[types.Hash]bool) bool {
 	fresh := map[types.NamespaceID]bool{}
 	for i, h := range b.Hashes() {

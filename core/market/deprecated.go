@@ -1,26 +1,26 @@
 package market
 
-// Lineup is SignedOrdering.
+// Lineup is the former name of SignedOrdering.
 //
 // Deprecated: use SignedOrdering.
 type Lineup = SignedOrdering
 
-// Order is OrderReader.
+// Order is the former name of OrderReader.
 //
 // Deprecated: use OrderReader.
 type Order = OrderReader
 
-// DecodeLineup is DecodeOrdering.
+// DecodeLineup is the former name of DecodeOrdering.
 //
 // Deprecated: use DecodeOrdering.
 var DecodeLineup = DecodeOrdering
 
-// IsLineup is IsOrdering.
+// IsLineup is the former name of IsOrdering.
 //
 // Deprecated: use IsOrdering.
 var IsLineup = IsOrdering
 
-// NewOrder is NewOrderReader.
+// NewOrder is the former name of NewOrderReader.
 //
 // Deprecated: use NewOrderReader.
 var NewOrder = NewOrderReader

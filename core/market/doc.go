@@ -1,12 +1,13 @@
-// Package market is what buying and selling around the sequencer comes down to, as pure values: what builders offer
-// leaders for payloads (offer.go), transactions that stand in one block, all or none (bundle.go), and how a rollup
-// reads its namespace when the right to order it was sold (order.go).
+// Package market implements the data types of the sequencer's markets: fees that builders offer to leaders (offer.go),
+// atomic bundles of transactions (bundle.go), and the ordering of a namespace whose sequencing right has been sold
+// (ordering.go and reader.go).
 //
-// None of it is a rule of consensus. A leader takes a builder's payload or makes its own; voters only check that a fee
-// in a header was really offered, since Ethereum pays it out (contracts/src/market/BuilderEscrow.sol). A sequencing
-// right (SequencingMarket.sol) is what the rollup's own nodes make of it: all of them run Order over the same decided
-// blocks and get the same transactions in the same order.
+// The markets are optional and are not part of consensus. A leader can use a builder's payload or build its own. Voters
+// only check that the builder signed the fee in a header, because Ethereum pays that fee out
+// (contracts/src/market/BuilderEscrow.sol). A sequencing right (SequencingMarket.sol) is enforced by the rollup's own
+// nodes. They all run an OrderReader over the same finalized blocks, and so derive the same transactions in the same
+// order.
 //
-// The package refuses signatures that Ethereum's libraries refuse (high s, other v). Nothing here is safe for
+// Like Ethereum's libraries, the package rejects signatures with a high s or an invalid v. Its types are not safe for
 // concurrent use.
 package market

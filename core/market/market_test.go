@@ -15,7 +15,7 @@ import (
 
 var domain = types.Domain{ChainID: 31337, AVS: types.Address{1}}
 
-// account is an Ethereum key; go-ethereum signs, so that it is the oracle of Recover.
+// account is an Ethereum key. It signs with go-ethereum, which serves as the reference for Recover.
 type account struct {
 	t   testing.TB
 	key []byte
@@ -60,8 +60,9 @@ func TestRecoverAgreesWithEthereum(t *testing.T) {
 	}
 }
 
-// Every signature has a twin with n - s; Ethereum's libraries refuse it, and so must we, or one offer had two forms.
-func TestMalleatedSignaturesAreRefused(t *testing.T) {
+// Replacing s with n - s gives a second valid signature. Recover must reject it as Ethereum's libraries do, or one
+// offer would have two encodings.
+func TestRecoverRejectsMalleatedSignatures(t *testing.T) {
 	a, digest := newAccount(t, 9), types.Keccak([]byte("offer"))
 	sig := a.sign(digest)
 	high := sig
@@ -79,7 +80,7 @@ func TestMalleatedSignaturesAreRefused(t *testing.T) {
 	}
 }
 
-func TestAFeeIsWhatWasOffered(t *testing.T) {
+func TestCheckFeeRequiresMatchingOffer(t *testing.T) {
 	builder, proposer := newAccount(t, 1), types.Address{7}
 	block := func() *types.Block {
 		b := &types.Block{Words: types.Words{Slot: types.Slot{View: 5}, Parent: types.Hash{1}, Header: types.Header{
@@ -118,7 +119,7 @@ func tx(ns types.NamespaceID, text string) payload.Transaction {
 	return payload.Transaction{Namespace: ns, Data: []byte(text)}
 }
 
-func TestBundlesStandWholeOrNotAtAll(t *testing.T) {
+func TestPackNeverSplitsBundles(t *testing.T) {
 	swap := &market.Bundle{Transactions: []payload.Transaction{tx(1, "sell"), tx(2, "buy")}}
 	large := &market.Bundle{Transactions: []payload.Transaction{tx(1, "sell more"), tx(3, string(make([]byte, 100)))}}
 	late := &market.Bundle{Transactions: []payload.Transaction{tx(4, "late")}, Until: 9}
@@ -144,7 +145,7 @@ func TestBundlesStandWholeOrNotAtAll(t *testing.T) {
 	}
 }
 
-// chain is a random stretch of one namespace: raw transactions, the holder's orderings, replays, forgeries.
+// chain is a random sequence of blocks in one namespace, with plain transactions, orderings, replays and forgeries.
 type chain struct {
 	holders []types.Address
 	blocks  [][][]byte
@@ -158,7 +159,7 @@ func randomChain(t *testing.T, terms market.Terms, seed uint64, blocks int) chai
 	for h := range blocks {
 		right := holder.address()
 		if h/20%3 == 2 {
-			right = types.Address{} // nobody bought this tenure
+			right = types.Address{} // This auction period has no holder.
 		}
 		var txs [][]byte
 		for range r.IntN(4) {
@@ -176,7 +177,7 @@ func randomChain(t *testing.T, terms market.Terms, seed uint64, blocks int) chai
 				txs = append(txs, l.Encode())
 			default:
 				if len(sent) > 0 {
-					txs = append(txs, sent[r.IntN(len(sent))]) // anybody may submit anything again
+					txs = append(txs, sent[r.IntN(len(sent))]) // Any transaction can be replayed.
 				}
 			}
 		}
@@ -186,8 +187,8 @@ func randomChain(t *testing.T, terms market.Terms, seed uint64, blocks int) chai
 	return c
 }
 
-// A reader needs no more than the last Patience + Window blocks to agree with everybody else.
-func TestReadersAgreeWhereverTheyBegin(t *testing.T) {
+// A reader only needs the last Patience + Window blocks to agree with all other readers.
+func TestOrderReadersAgreeFromAnyStartHeight(t *testing.T) {
 	terms := market.Terms{Domain: domain, Seller: types.Address{5}, Namespace: 7, Patience: 4, Window: 5}
 	for seed := range uint64(40) {
 		c := randomChain(t, terms, seed, 100)
@@ -219,7 +220,7 @@ func same(a, b [][]byte) bool {
 	return true
 }
 
-func TestTheHolderOrdersAndNobodyIsKeptOut(t *testing.T) {
+func TestOrderReaderFollowsHolderAndLimitsDelay(t *testing.T) {
 	terms := market.Terms{Domain: domain, Seller: types.Address{5}, Namespace: 7, Patience: 2, Window: 8}
 	holder := newAccount(t, 3)
 	o := market.NewOrderReader(terms)
@@ -250,9 +251,9 @@ func TestTheHolderOrdersAndNobodyIsKeptOut(t *testing.T) {
 		want   string
 	}{
 		{10, holder.address(), []string{"a", "x"}, ""},
-		// a was taken up, x waits
+		// The ordering includes a, and x is still waiting.
 		{11, holder.address(), []string{ordered, signed(newAccount(t, 4), 12, "forged")}, "b a "},
-		// a replay is noise; x waited long enough
+		// The replay is ignored, and x has waited long enough.
 		{12, holder.address(), []string{ordered, "y"}, "x "},
 		{13, holder.address(), []string{signed(holder, 12, "too late"), signed(holder, 21, "too early")}, ""},
 		{14, holder.address(), nil, "y "},

@@ -7,22 +7,22 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// ErrFee: a header names a fee that nobody offered.
+// ErrFee means that the builder fee in a header does not have a valid signed offer.
 var ErrFee = errors.New("the fee was not offered")
 
-// OfferOf is the offer that a block claims to have taken.
+// OfferOf returns the offer that the builder must have signed for a block.
 func OfferOf(w *types.Words, proposer types.Address) types.Offer {
 	return types.Offer{Slot: w.Slot, Parent: w.Parent, Payload: w.Header.Payload, FeeGwei: w.Header.FeeGwei,
 		Proposer: proposer}
 }
 
-// CheckFee is what voters ask of a header's fee: there is none, and then no account and no signature; or its account
-// signed just this offer.
+// CheckFee validates a block's builder fee. If the fee is zero, the block must have no fee account and no signature.
+// Otherwise, the fee account must have signed exactly this offer. Errors wrap ErrFee.
 func CheckFee(d types.Domain, b *types.Block, proposer types.Address) error {
 	h := &b.Header
 	if h.FeeGwei == 0 {
 		if h.FeeAccount != (types.Address{}) || b.Builder != nil {
-			return fmt.Errorf("%w: an account or a signature without a fee", ErrFee)
+			return fmt.Errorf("%w: the block has a fee account or signature, but no fee", ErrFee)
 		}
 		return nil
 	}
@@ -34,7 +34,7 @@ func CheckFee(d types.Domain, b *types.Block, proposer types.Address) error {
 		return fmt.Errorf("%w: %w", ErrFee, err)
 	}
 	if signer != h.FeeAccount {
-		return fmt.Errorf("%w: %s signed, the header names %s", ErrFee, signer, h.FeeAccount)
+		return fmt.Errorf("%w: the offer is signed by %s, but the fee account is %s", ErrFee, signer, h.FeeAccount)
 	}
 	return nil
 }

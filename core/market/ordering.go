@@ -8,52 +8,52 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// orderingTag begins a transaction that is a signed ordering; the last byte is the version.
+// orderingTag is the prefix of a transaction that contains a signed ordering. Its last byte is the version.
 var orderingTag = []byte("espresso/lineup\x01")
 
-// maxOrdering bounds the transactions of one signed ordering; its bytes are bound by what the sequencer takes as one
-// transaction.
+// maxOrdering is the maximum number of transactions in a signed ordering. The size in bytes is limited by the
+// sequencer's maximum transaction size.
 const maxOrdering = 16_384
 
-// SignedOrdering is transactions of a namespace in the order that the holder of its sequencing right gives them. It
-// travels as one transaction of that namespace: tag ‖ until u64 ‖ count u32 ‖ (length u32 ‖ bytes)… ‖ signature.
+// SignedOrdering is a list of a namespace's transactions, ordered and signed by the holder of its sequencing right. It
+// is submitted as one transaction in that namespace: tag ‖ until u64 ‖ count u32 ‖ (length u32 ‖ bytes)… ‖ signature.
 type SignedOrdering struct {
-	Until        types.Height // last block in which it counts
+	Until        types.Height // Last height at which the ordering is valid.
 	Transactions [][]byte
 	Signature    types.AccountSignature
 }
 
-func (l *SignedOrdering) body() []byte {
+func (s *SignedOrdering) body() []byte {
 	w := types.Writer{}
-	w.U32(uint32(len(l.Transactions)))
-	for _, tx := range l.Transactions {
+	w.U32(uint32(len(s.Transactions)))
+	for _, tx := range s.Transactions {
 		w.Var(tx)
 	}
 	return w.Bytes()
 }
 
-// Digest is what the holder signs for a seller's namespace.
-func (l *SignedOrdering) Digest(d types.Domain, seller types.Address, ns types.NamespaceID) types.Hash {
-	return types.Ordering{Seller: seller, Namespace: ns, Until: l.Until, Transactions: types.Keccak(l.body())}.Digest(d)
+// Digest returns the digest that the holder signs for a seller's namespace.
+func (s *SignedOrdering) Digest(d types.Domain, seller types.Address, ns types.NamespaceID) types.Hash {
+	return types.Ordering{Seller: seller, Namespace: ns, Until: s.Until, Transactions: types.Keccak(s.body())}.Digest(d)
 }
 
-// Encode is the transaction's data.
-func (l *SignedOrdering) Encode() []byte {
+// Encode returns the data of the transaction that carries the ordering.
+func (s *SignedOrdering) Encode() []byte {
 	w := types.Writer{}
 	w.Raw(orderingTag)
-	w.U64(uint64(l.Until))
-	w.Raw(l.body())
-	w.Raw(l.Signature[:])
+	w.U64(uint64(s.Until))
+	w.Raw(s.body())
+	w.Raw(s.Signature[:])
 	return w.Bytes()
 }
 
-// IsOrdering reports whether a transaction means to be one.
+// IsOrdering reports whether tx starts with the tag of a signed ordering. It does not validate the rest.
 func IsOrdering(tx []byte) bool { return bytes.HasPrefix(tx, orderingTag) }
 
-// DecodeOrdering reads what Encode wrote and nothing else. The transactions are copies.
+// DecodeOrdering decodes the output of SignedOrdering.Encode and rejects any other input. It copies the transactions.
 func DecodeOrdering(tx []byte) (*SignedOrdering, error) {
 	if !IsOrdering(tx) {
-		return nil, fmt.Errorf("%w: no signed ordering", types.ErrMalformed)
+		return nil, fmt.Errorf("%w: not a signed ordering", types.ErrMalformed)
 	}
 	r := types.NewReader(tx[len(orderingTag):])
 	l := &SignedOrdering{Until: types.Height(r.U64())}

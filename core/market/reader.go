@@ -4,45 +4,46 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Terms are what a rollup's nodes agree on from its genesis: whose sale of the right they follow, and how long others
-// wait.
+// Terms holds the settings that a rollup fixes at genesis: which seller's sequencing right it follows, and how long
+// transactions wait for the holder.
 type Terms struct {
 	Domain    types.Domain
 	Seller    types.Address
 	Namespace types.NamespaceID
-	Patience  types.Height // blocks after which a transaction counts that no signed ordering took up; at least 1
-	Window    types.Height // a signed ordering counts in the last so many blocks before its Until; at least 1
+	Patience  types.Height // Blocks after which a transaction is included without the holder. At least 1.
+	Window    types.Height // An ordering is valid for this many blocks, ending at its Until. At least 1.
 }
 
-// OrderReader reads a namespace under a sequencing right. Give it every block of the chain, in order; it gives the
-// rollup's transactions in theirs.
+// OrderReader derives a rollup's transaction order from a namespace that has a sequencing right. Call Next with every
+// block of the chain, in order.
 //
-// With a holder: first the orderings that the holder signed, each once, then what waited for Patience blocks and stands
-// in none of them: so a holder decides the order, and nobody is kept out for longer. Without one, everything counts in
-// the order of the chain.
+// If the right has a holder, each block first yields the orderings that the holder signed, each at most once. It then
+// yields the transactions that have waited for Patience blocks without appearing in an ordering. The holder therefore
+// controls the order, but cannot delay a transaction for longer than that. Without a holder, transactions are yielded
+// in chain order.
 //
-// What it gives depends on the last Patience + Window blocks alone: a reader that begins anywhere agrees with all
-// others after so many.
+// The output depends only on the last Patience + Window blocks, so a reader that starts at any height agrees with all
+// others after that many blocks.
 type OrderReader struct {
 	terms   Terms
 	waiting []unorderedTx
-	used    map[types.Hash]types.Height // orderings that counted, with their Until
+	used    map[types.Hash]types.Height // Orderings that have been applied, with their Until.
 }
 
-// unorderedTx is a transaction outside of signed orderings.
+// unorderedTx is a transaction that has not appeared in a signed ordering.
 type unorderedTx struct {
 	tx    []byte
 	hash  types.Hash
 	since types.Height
 }
 
-// NewOrderReader begins to read.
+// NewOrderReader returns a reader for the given terms.
 func NewOrderReader(t Terms) *OrderReader {
 	return &OrderReader{terms: t, used: map[types.Hash]types.Height{}}
 }
 
-// Next takes a block's transactions of the namespace, and the holder of the right in the tenure of the block; zero:
-// none. The result aliases what it was given.
+// Next processes the namespace's transactions in the block at height h, and returns the transactions to execute. holder
+// is the holder of the right in that block's auction period, or zero if there is none. The result may alias txs.
 func (o *OrderReader) Next(h types.Height, holder types.Address, txs [][]byte) (out [][]byte) {
 	taken := map[types.Hash]bool{}
 	for _, tx := range txs {
@@ -75,8 +76,8 @@ func (o *OrderReader) Next(h types.Height, holder types.Address, txs [][]byte) (
 	return out
 }
 
-// applyOrdering gives the transactions of a signed ordering that counts: the holder's, for this height, and not seen
-// before. Others are noise.
+// applyOrdering returns the transactions of a signed ordering. It returns nil unless the ordering is signed by the
+// holder, is valid at height h and has not been applied before.
 func (o *OrderReader) applyOrdering(h types.Height, holder types.Address, tx []byte) [][]byte {
 	l, err := DecodeOrdering(tx)
 	if err != nil || holder == (types.Address{}) || h > l.Until || l.Until-h >= o.terms.Window {

@@ -6,8 +6,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// BenchmarkThroughPool is one transaction's whole way: in, taken with a block of 1 MiB, decided, forgotten. 512-byte
-// transactions of 16 rollups.
+// BenchmarkThroughPool measures the lifecycle of one transaction: it is added, taken for a 1 MiB block, finalized and
+// forgotten. It uses 512-byte transactions from 16 rollups.
 func BenchmarkThroughPool(b *testing.B) {
 	p := New(DefaultLimits())
 	view := 0

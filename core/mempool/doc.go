@@ -1,15 +1,16 @@
-// Package mempool is the queue of transactions that wait for a block: a bounded value, fair between namespaces.
+// Package mempool implements a bounded pool of pending transactions that is fair between namespaces.
 //
-// Fair twice over. On entry, a namespace may hold at most as much as is still free, so k greedy rollups leave a
-// share of 1/(k+1) to the next one and nothing that was accepted is ever thrown out. At the exit, Take serves the
-// namespace that was served the fewest bytes (start-time fair queueing), so two rollups that both wait differ by at
-// most one transaction each, however much one of them submits. Inside a namespace the order is that of arrival.
+// Admission is fair because a namespace may hold at most as many bytes as are still free. So k greedy rollups leave
+// 1/(k+1) of the pool for the next one, and an accepted transaction is never evicted. Selection is fair because Take
+// serves the namespace that has been served the fewest bytes (start-time fair queueing). Two rollups with pending
+// transactions therefore differ by at most one transaction each, no matter how much either submits. Within a namespace,
+// transactions are taken in order of arrival.
 //
-// A taken transaction stays until its fate is known: Drop when a decided block holds it, Return when a later slot was
-// decided without it. A failed view alone is no fate, its block may still be decided as an ancestor; returning too
-// early would order a transaction twice. One that is lent to a batch stays until Drop, or Reclaim when the batch is
-// given up.
+// A taken transaction stays in the pool until its outcome is known. Call Drop when a finalized block contains it, and
+// ReturnUndecided when a later slot is finalized without it. A view timeout is not enough, because that view's block
+// can still be finalized as an ancestor, and the transaction would then be ordered twice. A transaction that is lent to
+// a batch stays until Drop is called, or until Reclaim is called because the batch was abandoned.
 //
-// The package refuses what is empty, too large, a duplicate, or decided a short while ago. It knows no clock, no peer
-// and no fee. One goroutine owns a Pool.
+// The pool rejects transactions that are too large, already pending or recently finalized. It does not depend on
+// clocks, peers or fees. A Pool is not safe for concurrent use.
 package mempool

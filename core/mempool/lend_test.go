@@ -15,9 +15,9 @@ func datas(txs []payload.Transaction, _ ...[]types.Hash) (out []string) {
 	return out
 }
 
-// A transaction in a batch is in no proposal of this node, is refused as a duplicate, and waits again in its old place
-// when the batch is given up.
-func TestWhatIsLentIsTakenByNobodyElse(t *testing.T) {
+// A lent transaction is not taken for proposals and is rejected as a duplicate. It returns to its original position if
+// the batch is abandoned.
+func TestLendExcludesTransactionsFromProposals(t *testing.T) {
 	p := New(DefaultLimits())
 	hash := map[string]types.Hash{}
 	for _, d := range []string{"a", "b", "c", "d"} {
@@ -33,11 +33,11 @@ func TestWhatIsLentIsTakenByNobodyElse(t *testing.T) {
 	if _, err := p.Add(payload.Transaction{Namespace: 1, Data: []byte("a")}); err == nil {
 		t.Error("a lent transaction is accepted again")
 	}
-	p.MarkBatched([]types.Hash{hash["c"], hash["a"], {9}}) // somebody else has c in a batch, too
+	p.MarkBatched([]types.Hash{hash["c"], hash["a"], {9}}) // Another operator has also batched c.
 	if p.Ready() != 1 || p.Len() != 4 {
 		t.Errorf("%d ready of %d", p.Ready(), p.Len())
 	}
-	p.ReturnUndecided(types.Rank{Epoch: 9}) // no slot's fate is theirs
+	p.ReturnUndecided(types.Rank{Epoch: 9}) // Lent transactions are not tied to a slot.
 	slot := types.Slot{View: 1}
 	if got := datas(p.Take(slot, 1<<20)); !slices.Equal(got, []string{"d"}) {
 		t.Errorf("taken %v", got)
@@ -53,9 +53,8 @@ func TestWhatIsLentIsTakenByNobodyElse(t *testing.T) {
 	}
 }
 
-// What waits for long goes into batches and not to leaders, what came just now the other way round; a namespace keeps
-// its order.
-func TestTheOldAreLentAndTheYoungAreOffered(t *testing.T) {
+// Old transactions go into batches, and new ones are forwarded to leaders. Each namespace keeps its order.
+func TestPoolLendsOldAndForwardsNewTransactions(t *testing.T) {
 	p := New(DefaultLimits())
 	add := func(ns types.NamespaceID, d string) {
 		if _, err := p.Add(payload.Transaction{Namespace: ns, Data: []byte(d)}); err != nil {

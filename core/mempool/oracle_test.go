@@ -7,7 +7,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// oracle is the pool again, without a heap, a line or a tombstone: one list, searched from the start for everything.
+// oracle is a simple reference implementation of the pool. It uses one list and linear search for everything.
 type oracle struct {
 	limits  Limits
 	items   []*item // by arrival

@@ -9,39 +9,40 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Overhead is what a transaction counts beside its bytes: the memory of its entry. So empty and tiny ones fill the pool
-// like others.
+// Overhead is the number of bytes that each transaction is charged for its bookkeeping, in addition to its data. It
+// ensures that empty and tiny transactions also fill the pool.
 const Overhead = 128
 
-// Limits bound a pool. All sizes count Overhead.
+// Limits holds the capacity limits of a pool. Bytes and NamespaceBytes include Overhead.
 type Limits struct {
-	Bytes          int // of all transactions
-	NamespaceBytes int // of one namespace
-	// of one payload, without Overhead: at most what one Take can carry, or its namespace stands still
+	Bytes          int // Total size of all transactions.
+	NamespaceBytes int // Total size of one namespace's transactions.
+	// TxBytes is the maximum data size of one transaction. It must fit in one call to Take, or the namespace would
+	// stall.
 	TxBytes int
-	Decided int // hashes of decided transactions that are remembered
+	Decided int // Number of finalized transaction hashes to remember.
 }
 
-// DefaultLimits suit a node: 256 MiB, transactions of 256 KiB.
+// DefaultLimits returns the limits for a node: 256 MiB in total, and 256 KiB per transaction.
 func DefaultLimits() Limits {
 	return Limits{Bytes: 256 << 20, NamespaceBytes: 128 << 20, TxBytes: 256 << 10, Decided: 1 << 20}
 }
 
-// Pool is the queue. Make it with New.
+// Pool holds pending transactions. Create it with New.
 type Pool struct {
 	limits    Limits
 	entries   Records[entry]
 	queues    map[types.NamespaceID]*queue
-	waiting   fairQueue               // queues with something to take
-	inFlight  map[types.Slot][]*entry // by the proposal that took them
+	waiting   fairQueue               // Queues that have transactions to take.
+	inFlight  map[types.Slot][]*entry // Taken transactions, by the slot of their proposal.
 	bytes     int
-	readySize int // of the queued ones, in a payload
+	readySize int // Payload size of all queued transactions.
 	settled   uint64
 	arrived   uint64
-	maxServed uint64 // the most service that a queue had when its turn came
+	maxServed uint64 // Highest served value that any queue had when it was selected.
 }
 
-// entry is one transaction. It is in its queue's line, in flight, or gone.
+// entry is one transaction in the pool.
 type entry struct {
 	tx    payload.Transaction
 	hash  types.Hash
@@ -54,13 +55,13 @@ type state uint8
 const (
 	queued state = iota
 	inFlight
-	lent    // in a batch, until it is dropped or reclaimed
-	dropped // dropped; a line may still hold it
+	lent    // In a batch, until it is dropped or reclaimed.
+	dropped // Removed from the pool, but possibly still listed in its queue.
 )
 
 func (e *entry) cost() int { return len(e.tx.Data) + Overhead }
 
-// New is an empty pool.
+// New returns an empty pool.
 func New(l Limits) *Pool {
 	return &Pool{
 		limits:   l,
@@ -70,25 +71,25 @@ func New(l Limits) *Pool {
 	}
 }
 
-// Add queues a transaction, or refuses it with a *Refusal. The pool keeps tx.Data, nobody may change it. The hash is
-// right either way.
+// Add queues a transaction, or rejects it with a *Refusal. It returns the transaction's hash in both cases. The pool
+// retains tx.Data, which must not be modified afterward.
 func (p *Pool) Add(tx payload.Transaction) (types.Hash, error) {
 	hash := tx.Hash()
 	return hash, p.AddHashed(tx, hash)
 }
 
-// AddHashed is Add for callers that hashed the transaction before they took the pool's lock.
+// AddHashed is like Add, for callers that compute the hash before they lock the pool.
 func (p *Pool) AddHashed(tx payload.Transaction, hash types.Hash) error {
 	if len(tx.Data) > p.limits.TxBytes {
-		return refuse(TooLarge, len(tx.Data), p.limits.TxBytes)
+		return reject(TooLarge, len(tx.Data), p.limits.TxBytes)
 	}
 	if waits, decided := p.entries.Get(hash); waits != nil {
-		return refuse(Duplicate, 0, 0)
+		return reject(Duplicate, 0, 0)
 	} else if decided {
-		return refuse(Decided, 0, 0)
+		return reject(Decided, 0, 0)
 	}
 	e := &entry{tx: tx, hash: hash, seq: p.arrived}
-	if err := p.checkRoom(tx.Namespace, e.cost()); err != nil {
+	if err := p.checkCapacity(tx.Namespace, e.cost()); err != nil {
 		return err
 	}
 	p.arrived++
@@ -102,47 +103,49 @@ func (p *Pool) AddHashed(tx payload.Transaction, hash types.Hash) error {
 	return nil
 }
 
-// checkRoom says whether a namespace may take so many more bytes.
-func (p *Pool) checkRoom(ns types.NamespaceID, cost int) error {
+// checkCapacity returns a *Refusal if namespace ns cannot add cost more bytes.
+func (p *Pool) checkCapacity(ns types.NamespaceID, cost int) error {
 	free := p.limits.Bytes - p.bytes
 	if cost > free {
-		return refuse(Full, p.bytes, p.limits.Bytes)
+		return reject(Full, p.bytes, p.limits.Bytes)
 	}
 	held := cost
 	if q := p.queues[ns]; q != nil {
 		held += q.bytes
 	}
 	if limit := min(p.limits.NamespaceBytes, free); held > limit {
-		return refuse(NamespaceFull, held-cost, limit)
+		return reject(NamespaceFull, held-cost, limit)
 	}
 	return nil
 }
 
-// Take marks transactions for the proposal at slot and returns them in fair order, as long as the sum of their sizes in
-// a payload stays within limit. A namespace whose next transaction does not fit is passed over, its order is kept.
+// Take assigns transactions to the proposal at slot and returns them in fair order, up to a payload size of limit
+// bytes. If a namespace's next transaction does not fit, the namespace is skipped, which preserves its order.
 func (p *Pool) Take(slot types.Slot, limit int) []payload.Transaction {
 	txs, _ := p.TakeHashed(slot, limit)
 	return txs
 }
 
-// TakeHashed is Take with the transactions' hashes, which were worked out when they came.
+// TakeHashed is like Take, but also returns the transactions' hashes.
 func (p *Pool) TakeHashed(slot types.Slot, limit int) ([]payload.Transaction, []types.Hash) {
 	return p.pick(takeRequest{limit: limit, count: payload.MaxTransactions, before: math.MaxUint64},
 		p.markInFlight(slot))
 }
 
-// TakeToForward is TakeHashed of what arrived as the from-th or later (Arrived), for another one's proposal.
+// TakeToForward is like TakeHashed, but selects transactions to forward to another leader. It takes at most count
+// transactions, and only those with a sequence number (see Arrived) of at least from.
 func (p *Pool) TakeToForward(slot types.Slot, limit, count int, from uint64) ([]payload.Transaction, []types.Hash) {
 	return p.pick(takeRequest{limit, count, from, math.MaxUint64}, p.markInFlight(slot))
 }
 
-// Lend is TakeHashed for a batch (core/mempool/batch) of at most count transactions that arrived before the before-th
-// (Arrived): no slot's fate is theirs. They are gone with Drop, or wait again with Reclaim.
+// Lend is like TakeHashed, but selects transactions for a batch (see core/mempool/batch). It takes at most count
+// transactions, and only those with a sequence number (see Arrived) below before. They are not tied to a slot, and stay
+// lent until Drop removes them or Reclaim requeues them.
 func (p *Pool) Lend(limit, count int, before uint64) ([]payload.Transaction, []types.Hash) {
 	return p.pick(takeRequest{limit: limit, count: count, before: before}, func(e *entry) { e.state = lent })
 }
 
-// Arrived is how many transactions have arrived: the place of the next one.
+// Arrived returns the number of transactions accepted so far, which is the sequence number of the next one.
 func (p *Pool) Arrived() uint64 { return p.arrived }
 
 func (p *Pool) markInFlight(slot types.Slot) func(*entry) {
@@ -152,22 +155,22 @@ func (p *Pool) markInFlight(slot types.Slot) func(*entry) {
 	}
 }
 
-// takeRequest is what pick may take: bytes in a payload, transactions, and the places of arrival.
+// takeRequest limits what pick takes: the payload size, the number of transactions and the range of sequence numbers.
 type takeRequest struct {
 	limit, count int
 	from, before uint64
 }
 
-// pick takes transactions out of their lines in fair order.
+// pick removes transactions from their queues in fair order and calls mark for each one.
 func (p *Pool) pick(a takeRequest, mark func(*entry)) (txs []payload.Transaction, hashes []types.Hash) {
-	var passed []*queue
+	var skipped []*queue
 	for len(p.waiting) > 0 && a.limit > 0 && len(txs) < a.count {
 		q := p.waiting[0]
 		e := q.entries[0]
 		need := e.tx.Size()
 		if need > a.limit || e.seq < a.from || e.seq >= a.before {
 			heap.Pop(&p.waiting)
-			passed = append(passed, q)
+			skipped = append(skipped, q)
 			continue
 		}
 		a.limit -= need
@@ -178,24 +181,25 @@ func (p *Pool) pick(a takeRequest, mark func(*entry)) (txs []payload.Transaction
 		q.served += uint64(e.cost())
 		p.updateQueue(q)
 	}
-	for _, q := range passed {
+	for _, q := range skipped {
 		p.updateQueue(q)
 	}
 	return txs, hashes
 }
 
-// MarkProposed takes what waits here of somebody else's proposal, so that no proposal on top of it orders it again. Its
-// fate is told by Drop or Return.
+// MarkProposed marks the pending transactions that are in another leader's proposal as in flight, so that a proposal on
+// top of it does not repeat them. Drop or ReturnUndecided resolves them later.
 func (p *Pool) MarkProposed(slot types.Slot, txs []types.Hash) {
 	p.setAside(txs, p.markInFlight(slot))
 }
 
-// MarkBatched lends what waits here of somebody else's batch, so that no batch of this node has it again.
+// MarkBatched marks the pending transactions that are in another operator's batch as lent, so that this node does not
+// batch them again.
 func (p *Pool) MarkBatched(txs []types.Hash) {
 	p.setAside(txs, func(e *entry) { e.state = lent })
 }
 
-// setAside takes certain transactions out of their lines.
+// setAside removes the given transactions from their queues and calls mark for each one.
 func (p *Pool) setAside(txs []types.Hash, mark func(*entry)) {
 	charge := map[*queue]int{}
 	for _, h := range p.entries.Prefetched(txs) {
@@ -207,14 +211,14 @@ func (p *Pool) setAside(txs []types.Hash, mark func(*entry)) {
 		p.readySize -= e.tx.Size()
 		mark(e)
 	}
-	for q, cost := range charge { // in any order, but one after the other: the heap bears one changed queue at a time
+	for q, cost := range charge { // Update one queue at a time, because heap.Fix handles only one change.
 		q.served += uint64(cost)
 		q.sweep()
 		p.updateQueue(q)
 	}
 }
 
-// Reclaim gives lent transactions back whose batch will not be ordered. They stand again where they stood.
+// Reclaim requeues lent transactions whose batch will not be ordered. They return to their original positions.
 func (p *Pool) Reclaim(txs []types.Hash) {
 	back := map[types.NamespaceID][]*entry{}
 	for _, h := range txs {
@@ -226,7 +230,7 @@ func (p *Pool) Reclaim(txs []types.Hash) {
 	p.returnEntries(back)
 }
 
-// Drop removes transactions that a decided block holds and remembers them, whether they were here or not.
+// Drop removes the transactions of a finalized block. It remembers them as finalized even if they were not in the pool.
 func (p *Pool) Drop(decided []types.Hash) {
 	for _, h := range p.entries.Prefetched(decided) {
 		if e := p.entries.Decide(h); e != nil {
@@ -235,7 +239,7 @@ func (p *Pool) Drop(decided []types.Hash) {
 	}
 }
 
-// remove lets go of a transaction that has no record any more.
+// remove releases the capacity of a transaction whose record has already been removed.
 func (p *Pool) remove(e *entry) {
 	q := p.queues[e.tx.Namespace]
 	p.settled += uint64(e.cost())
@@ -249,9 +253,9 @@ func (p *Pool) remove(e *entry) {
 	p.updateQueue(q)
 }
 
-// ReturnUndecided gives back what proposals up to and including rank took and no decided block holds: call it after the
-// Drops of everything decided up to that rank. What is returned stands again where it stood, and its namespace is not
-// charged for it.
+// ReturnUndecided requeues the transactions that were taken for proposals up to and including rank through, but were
+// not finalized. Call it after calling Drop for all finalized blocks up to that rank. The transactions return to their
+// original positions, and no longer count as served for their namespace.
 func (p *Pool) ReturnUndecided(through types.Rank) {
 	var slots []types.Slot
 	for s := range p.inFlight {
@@ -270,8 +274,8 @@ func (p *Pool) ReturnUndecided(through types.Rank) {
 	p.returnEntries(back)
 }
 
-// Release gives back some of what was taken for a slot: transactions that surely never went into a proposal. The slot's
-// others stay in flight.
+// Release requeues some of the transactions that were taken for a slot. The caller must be certain that they were never
+// proposed. The slot's other transactions stay in flight.
 func (p *Pool) Release(slot types.Slot, txs []types.Hash) {
 	named := make(map[*entry]bool, len(txs))
 	for _, h := range txs {
@@ -292,7 +296,7 @@ func (p *Pool) Release(slot types.Slot, txs []types.Hash) {
 	p.returnEntries(back)
 }
 
-// collectReturned collects what is in flight by namespace; entries that were dropped meanwhile are forgotten.
+// collectReturned marks an in-flight entry as queued and adds it to back. It ignores entries that have been dropped.
 func collectReturned(back map[types.NamespaceID][]*entry, e *entry) {
 	if e.state == inFlight {
 		e.state = queued
@@ -301,7 +305,7 @@ func collectReturned(back map[types.NamespaceID][]*entry, e *entry) {
 }
 
 func (p *Pool) returnEntries(back map[types.NamespaceID][]*entry) {
-	for ns, entries := range back { // the order does not matter: one queue each
+	for ns, entries := range back { // The order does not matter, because each namespace has its own queue.
 		q := p.queues[ns]
 		for _, e := range entries {
 			p.readySize += e.tx.Size()
@@ -311,16 +315,16 @@ func (p *Pool) returnEntries(back map[types.NamespaceID][]*entry) {
 	}
 }
 
-// Len is the number of transactions, in flight or not; Bytes is what they count.
+// Len returns the number of transactions in the pool, including those in flight.
 func (p *Pool) Len() int { return p.entries.Len() }
 
-// Bytes is the sum of payloads and overheads.
+// Bytes returns the total size of all transactions in the pool, including Overhead.
 func (p *Pool) Bytes() int { return p.bytes }
 
-// Settled is what Bytes has counted of transactions that were decided since.
+// Settled returns the cumulative size, including Overhead, of the transactions that left the pool by being finalized.
 func (p *Pool) Settled() uint64 { return p.settled }
 
-// Ready is the number of transactions that Take could give.
+// Ready returns the number of transactions that are available to Take.
 func (p *Pool) Ready() int {
 	n := 0
 	for _, q := range p.waiting {
@@ -329,16 +333,16 @@ func (p *Pool) Ready() int {
 	return n
 }
 
-// ReadySize is what they take in a payload.
+// ReadySize returns the payload size of the transactions that are available to Take.
 func (p *Pool) ReadySize() int { return p.readySize }
 
-// Decided reports whether the transaction was dropped a short while ago.
+// Decided reports whether the transaction was finalized recently.
 func (p *Pool) Decided(tx types.Hash) bool {
 	_, decided := p.entries.Get(tx)
 	return decided
 }
 
-// Has reports whether the transaction waits or is in flight.
+// Has reports whether the transaction is in the pool, either queued or taken.
 func (p *Pool) Has(tx types.Hash) bool {
 	e, _ := p.entries.Get(tx)
 	return e != nil

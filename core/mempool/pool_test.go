@@ -44,8 +44,8 @@ func mustAdd(t *testing.T, p *Pool, txs ...payload.Transaction) {
 	}
 }
 
-// TestPoolEqualsOracle drives the pool and its slow twin through the same random stories.
-func TestPoolEqualsOracle(t *testing.T) {
+// The test applies the same random operations to the pool and to the reference implementation.
+func TestPoolMatchesReferenceImplementation(t *testing.T) {
 	for seed := range uint64(60) {
 		rng := rand.New(rand.NewPCG(seed, 1))
 		limits := Limits{Bytes: 4000 + rng.IntN(8000), NamespaceBytes: 3000, TxBytes: 400, Decided: rng.IntN(20)}
@@ -102,8 +102,8 @@ func TestPoolEqualsOracle(t *testing.T) {
 	}
 }
 
-// TestNobodyStarvesAtTheExit: a rollup that floods the pool costs another one at most one transaction's wait.
-func TestNobodyStarvesAtTheExit(t *testing.T) {
+// A rollup that floods the pool delays another rollup by at most one transaction.
+func TestTakeDoesNotStarveNamespaces(t *testing.T) {
 	p := New(DefaultLimits())
 	for i := range 5000 {
 		mustAdd(t, p, tx(1, i, 1000))
@@ -121,9 +121,8 @@ func TestNobodyStarvesAtTheExit(t *testing.T) {
 	t.Fatal("the small rollup was not served")
 }
 
-// TestSharesAreEqualInBytes: rollups that always wait are served the same bytes, whatever the size of their
-// transactions.
-func TestSharesAreEqualInBytes(t *testing.T) {
+// Rollups that always have pending transactions are served the same number of bytes, regardless of transaction size.
+func TestTakeServesNamespacesEqualBytes(t *testing.T) {
 	p := New(DefaultLimits())
 	sizes := map[types.NamespaceID]int{1: 200, 2: 5000, 3: 40_000}
 	for ns, size := range sizes {
@@ -152,8 +151,8 @@ func TestSharesAreEqualInBytes(t *testing.T) {
 	}
 }
 
-// TestNobodyIsLockedOutOfAFullPool: however many rollups fill the pool, the next one finds room.
-func TestNobodyIsLockedOutOfAFullPool(t *testing.T) {
+// No matter how many rollups fill the pool, the next one can still add a transaction.
+func TestAddReservesCapacityForNewNamespaces(t *testing.T) {
 	p := New(Limits{Bytes: 1 << 20, NamespaceBytes: 1 << 20, TxBytes: 1 << 10, Decided: 10})
 	for ns := types.NamespaceID(1); ns <= 8; ns++ {
 		accepted := 0
@@ -173,9 +172,9 @@ func TestNobodyIsLockedOutOfAFullPool(t *testing.T) {
 	}
 }
 
-// TestDecidedExactlyOnce: proposals that fail, fork off or are decided by somebody else neither lose nor repeat a
-// transaction, and a namespace's order holds among those that never failed.
-func TestDecidedExactlyOnce(t *testing.T) {
+// Proposals that fail, are orphaned or come from other leaders must not lose or repeat a transaction. A namespace's
+// order must hold among the transactions whose proposals never failed.
+func TestPoolFinalizesEachTransactionOnce(t *testing.T) {
 	for seed := range uint64(40) {
 		rng := rand.New(rand.NewPCG(seed, 2))
 		p := New(DefaultLimits())
@@ -193,7 +192,7 @@ func TestDecidedExactlyOnce(t *testing.T) {
 			if rng.IntN(3) > 0 {
 				continue
 			}
-			for _, o := range open { // the chain passes some of the open proposals by
+			for _, o := range open { // The chain skips some of the open proposals.
 				if rng.IntN(3) > 0 {
 					for _, h := range hashes(o.txs) {
 						count[h]++
@@ -215,8 +214,7 @@ func TestDecidedExactlyOnce(t *testing.T) {
 	}
 }
 
-// TestEmptiedPoolHoldsNothing: namespaces come and go without a trace.
-func TestEmptiedPoolHoldsNothing(t *testing.T) {
+func TestPoolFreesStateOfEmptyNamespaces(t *testing.T) {
 	p := New(Limits{Bytes: 1 << 20, NamespaceBytes: 1 << 20, TxBytes: 1 << 10, Decided: 4})
 	for i := range 1000 {
 		mustAdd(t, p, tx(types.NamespaceID(i), i, 100))
@@ -230,8 +228,7 @@ func TestEmptiedPoolHoldsNothing(t *testing.T) {
 	}
 }
 
-// TestRefusals names each reason once.
-func TestRefusals(t *testing.T) {
+func TestAddReportsEachRejectionReason(t *testing.T) {
 	limits := Limits{Bytes: 2000, NamespaceBytes: 900, TxBytes: 700, Decided: 10}
 	decided := tx(9, 1, 10)
 	for name, c := range map[string]struct {
@@ -262,9 +259,8 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
-// TestDroppedTransactionsAreForgotten: those that others' blocks decide out of the middle of a long line do not pile up
-// in it.
-func TestDroppedTransactionsAreForgotten(t *testing.T) {
+// Entries that other leaders finalize from the middle of a long queue must not accumulate in it.
+func TestDropRemovesEntriesFromQueue(t *testing.T) {
 	p := New(DefaultLimits())
 	for i := range 1000 {
 		mustAdd(t, p, tx(1, i, 100))

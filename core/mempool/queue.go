@@ -11,15 +11,15 @@ import (
 // queue is one namespace's transactions.
 type queue struct {
 	ns        types.NamespaceID
-	entries   []*entry // by arrival; dropped ones stay until they come first or outnumber the others
-	dropped   int      // dropped ones in line
-	bytes     int      // cost of the living ones, in flight or not
-	served    uint64   // cost of what was taken and not given back, counted from where it started
-	heapIndex int      // place in the heap, -1: not in it
+	entries   []*entry // In order of arrival. Dropped entries are removed lazily by trim.
+	dropped   int      // Number of dropped entries that are still in entries.
+	bytes     int      // Cost of all entries that are not dropped, including those in flight.
+	served    uint64   // Virtual time: the start value plus the cost of entries taken and not requeued.
+	heapIndex int      // Index in the heap, or -1 if the queue is not in the heap.
 }
 
-// queueOf finds or makes the queue that a new transaction enters. One that was not waiting starts no better than the
-// least served of those that are: there is no credit for the time when it asked for nothing.
+// queueOf returns the queue for a namespace, creating it if necessary. An empty queue starts no lower than the least
+// served active queue, so a namespace earns no credit while it is idle.
 func (p *Pool) queueOf(ns types.NamespaceID) *queue {
 	q := p.queues[ns]
 	if q == nil {
@@ -36,16 +36,16 @@ func (p *Pool) queueOf(ns types.NamespaceID) *queue {
 	return q
 }
 
-// popEntry takes the first entry out of the line.
+// popEntry removes and returns the first entry.
 func (q *queue) popEntry() *entry {
 	e := q.entries[0]
-	q.entries[0] = nil // the array behind the line must not keep it alive
+	q.entries[0] = nil // Let the garbage collector free the entry.
 	q.entries = q.entries[1:]
 	return e
 }
 
-// updateQueue puts a queue where it belongs after a change: among the waiting, out of them, or forgotten when nothing
-// of it is left.
+// updateQueue restores the pool's invariants after q has changed. It adds q to the heap, moves it or removes it, and
+// deletes q if it has no transactions left.
 func (p *Pool) updateQueue(q *queue) {
 	q.trim()
 	switch {
@@ -72,13 +72,13 @@ func (q *queue) trim() {
 	}
 }
 
-// sweep leaves in the line only what waits.
+// sweep removes all entries that are not in the queued state.
 func (q *queue) sweep() {
 	q.entries = slices.DeleteFunc(q.entries, func(e *entry) bool { return e.state != queued })
 	q.dropped = 0
 }
 
-// returnEntries merges entries into the line by arrival.
+// returnEntries merges entries back into the queue in order of arrival.
 func (q *queue) returnEntries(entries []*entry) {
 	for _, e := range entries {
 		q.served -= min(q.served, uint64(e.cost()))
@@ -87,7 +87,7 @@ func (q *queue) returnEntries(entries []*entry) {
 	slices.SortStableFunc(q.entries, func(a, b *entry) int { return cmp.Compare(a.seq, b.seq) })
 }
 
-// fairQueue is a heap of queues: the least served first, then the lower namespace.
+// fairQueue is a heap of queues, ordered by bytes served and then by namespace ID.
 type fairQueue []*queue
 
 func (f fairQueue) Len() int { return len(f) }

@@ -8,9 +8,9 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Two takes for one slot, the second one refused by the leader: only the second may be taken again, or a transaction is
-// ordered twice.
-func TestReleaseGivesBackOnlyWhatItNames(t *testing.T) {
+// Transactions are taken twice for one slot, and the leader rejects the second set. Only that set may be requeued, or a
+// transaction would be ordered twice.
+func TestReleaseRequeuesOnlyGivenTransactions(t *testing.T) {
 	p := mempool.New(mempool.DefaultLimits())
 	slot := types.Slot{View: 7}
 	first, second := payload.Transaction{Namespace: 1, Data: []byte("first")}, payload.Transaction{Namespace: 1,

@@ -6,31 +6,31 @@ import (
 	"math/bits"
 )
 
-// table maps halves of hashes to records, as a Go map does, with one look at memory where that takes three: a busy node
-// asks for every transaction several times, and none of the answers is in a cache. It is cut into parts, so that none
-// takes long to grow.
+// table is a hash map from half hashes to records. A lookup takes one memory access, compared with three for a Go map.
+// This matters because a busy node looks up every transaction several times, and nearly every access is a cache miss.
+// The table is split into parts, so that growing it never causes a long pause.
 type table[V any] struct {
-	seed  [2]uint64 // nobody can choose transactions that get in each other's way
+	seed  [2]uint64 // Random, so that an attacker cannot craft colliding keys.
 	parts [tableParts]tablePart[V]
-	read  byte // what prefetch read, so that the compiler keeps the reading
+	read  byte // Written by prefetch, so that the compiler does not remove its loads.
 }
 
 const (
-	tableParts = 64
-	leastSlots = 16
-	prefetched = 64 // keys at a time
+	tableParts    = 64
+	minSlots      = 16
+	prefetchBatch = 64 // Number of keys to prefetch at a time.
 )
 
-// tablePart is open addressing: a key stands in the first free slot from its own on. Their number is a power of two,
-// and at most three in four are taken.
+// tablePart is an open-addressing table with linear probing. The number of slots is a power of two, and at most 75% of
+// them are used.
 type tablePart[V any] struct {
 	slots []cell[V]
 	taken int
 }
 
 type cell[V any] struct {
-	key   half
-	value *V // nil: free
+	key   halfHash
+	value *V // Nil if the slot is free.
 }
 
 func newTable[V any]() table[V] {
@@ -38,14 +38,16 @@ func newTable[V any]() table[V] {
 	return table[V]{seed: [2]uint64{maphash.Comparable(seed, 0), maphash.Comparable(seed, 1)}}
 }
 
-// hash needs only to hide where a key goes: keys are Keccak's output, whose bits nobody can choose but a few.
-func (t *table[V]) hash(key *half) uint64 {
+// hash returns the seeded hash of a key. It only has to make positions unpredictable, because keys are Keccak outputs,
+// of which an attacker can only choose a few bits.
+func (t *table[V]) hash(key *halfHash) uint64 {
 	hi, lo := bits.Mul64(binary.LittleEndian.Uint64(key[:])^t.seed[0], binary.LittleEndian.Uint64(key[8:])^t.seed[1])
 	return hi ^ lo
 }
 
-// find gives a key's part, and its slot there or the free one that it would take. A part that has none yet gives nil.
-func (t *table[V]) find(key half) (*tablePart[V], *cell[V]) {
+// find returns the key's part, and either the slot that holds the key or the free slot where it would be inserted. The
+// slot is nil if the part has no slots yet.
+func (t *table[V]) find(key halfHash) (*tablePart[V], *cell[V]) {
 	h := t.hash(&key)
 	p := &t.parts[h%tableParts]
 	if len(p.slots) == 0 {
@@ -59,15 +61,15 @@ func (t *table[V]) find(key half) (*tablePart[V], *cell[V]) {
 	}
 }
 
-// prefetch brings the slots of some keys into the cache. None of these loads depends on another, so the processor waits
-// for all of them at once, where find waits for each.
-func (t *table[V]) prefetch(keys []half) {
-	slots := make([]*cell[V], 0, 2*prefetched)
+// prefetch loads the slots of several keys into the CPU cache. The loads are independent, so the processor overlaps
+// their latencies, unlike in consecutive calls to find.
+func (t *table[V]) prefetch(keys []halfHash) {
+	slots := make([]*cell[V], 0, 2*prefetchBatch)
 	for i := range keys {
 		h := t.hash(&keys[i])
 		if p := t.parts[h%tableParts].slots; len(p) > 0 {
 			own, mask := h/tableParts, uint64(len(p)-1)
-			slots = append(slots, &p[own&mask], &p[(own+3)&mask]) // a search often goes on in the next cache line
+			slots = append(slots, &p[own&mask], &p[(own+3)&mask]) // Probing often continues into the next cache line.
 		}
 	}
 	var read byte
@@ -77,15 +79,15 @@ func (t *table[V]) prefetch(keys []half) {
 	t.read = read
 }
 
-func (t *table[V]) get(key half) *V {
+func (t *table[V]) get(key halfHash) *V {
 	if _, s := t.find(key); s != nil {
 		return s.value
 	}
 	return nil
 }
 
-// set puts a value, which is not nil, in the place of the one before.
-func (t *table[V]) set(key half, value *V) {
+// set adds or replaces the value for key. The value must not be nil.
+func (t *table[V]) set(key halfHash, value *V) {
 	p, s := t.find(key)
 	if s == nil || s.value == nil && 4*(p.taken+1) > 3*len(p.slots) {
 		t.grow(p)
@@ -99,7 +101,7 @@ func (t *table[V]) set(key half, value *V) {
 
 func (t *table[V]) grow(p *tablePart[V]) {
 	old := p.slots
-	p.slots = make([]cell[V], max(leastSlots, 2*len(old)))
+	p.slots = make([]cell[V], max(minSlots, 2*len(old)))
 	for i := range old {
 		if old[i].value != nil {
 			_, s := t.find(old[i].key)
@@ -108,8 +110,8 @@ func (t *table[V]) grow(p *tablePart[V]) {
 	}
 }
 
-// delete moves the keys behind the free slot up that would not be found any more.
-func (t *table[V]) delete(key half) {
+// delete removes a key. It shifts later keys back into the freed slot if probing would otherwise no longer reach them.
+func (t *table[V]) delete(key halfHash) {
 	p, s := t.find(key)
 	if s == nil || s.value == nil {
 		return
@@ -122,7 +124,7 @@ func (t *table[V]) delete(key half) {
 	}
 	for i := (free + 1) & mask; p.slots[i].value != nil; i = (i + 1) & mask {
 		own := t.hash(&p.slots[i].key) / tableParts & mask
-		if (i-own)&mask >= (i-free)&mask { // its own slot is not behind the free one
+		if (i-own)&mask >= (i-free)&mask { // The key's home slot is at or before the free slot.
 			p.slots[free], free = p.slots[i], i
 		}
 	}

@@ -8,14 +8,14 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Whatever comes and goes, a table says what a map says.
-func TestATableIsAMap(t *testing.T) {
+// The test applies the same random operations to a table and a Go map.
+func TestTableMatchesGoMap(t *testing.T) {
 	for seed := range uint64(20) {
 		rng := rand.New(rand.NewPCG(seed, 1))
-		got, want := newTable[int](), map[half]*int{}
+		got, want := newTable[int](), map[halfHash]*int{}
 		keys := uint64(1 + rng.IntN(20_000))
 		for step := range 30_000 {
-			var key half
+			var key halfHash
 			binary.BigEndian.PutUint64(key[8:], rng.Uint64N(keys))
 			if rng.IntN(3) == 0 {
 				got.delete(key)
@@ -36,8 +36,8 @@ func TestATableIsAMap(t *testing.T) {
 	}
 }
 
-// BenchmarkRecords is what a pool does with each transaction of a busy chain: it comes, is decided, and the oldest one
-// is forgotten.
+// BenchmarkRecords measures the work per transaction on a busy chain: adding it, finalizing it and forgetting the
+// oldest one.
 func BenchmarkRecords(b *testing.B) {
 	r, record := NewRecords[int](1<<20), new(int)
 	var h types.Hash

@@ -1,38 +1,44 @@
-// Package model explores the rules of docs/protocol.md exhaustively on small instances: every order of messages, every
-// choice of every leader, and a Byzantine third that signs whatever helps. It shares no line with core/hotshot: it is a
-// second reading of the rules, small enough to be complete. It judges rules; the simulator (core/sim) judges the code.
+// Package model is an exhaustive model checker for the rules in docs/protocol.md. On small instances, it explores every
+// message order, every choice of every leader, and a Byzantine third that signs anything. It shares no code with
+// core/hotshot, and is an independent implementation that is small enough to explore completely. It checks the rules,
+// while the simulator (core/sim) checks the production code.
 //
-// Only tests use the package. TestRules visits every state and must find nothing, TestMutants breaks one rule at a time
-// and must find the law that it stands for broken, TestLayersLoseNothing checks the first reduction below against an
-// explorer that has none. docs/verification.md says how to run the larger instances.
+// Only tests use this package. TestRules visits every state and expects no violation. TestMutants breaks one rule at a
+// time and expects the corresponding invariant to fail. TestLayeredExplorationIsComplete checks the first reduction
+// below against an explorer without reductions. See docs/verification.md for how to run the larger instances.
 //
-// # What a state is
+// # States
 //
-// What the honest replicas have signed, and what follows from it. A Byzantine replica (one of four, two of seven) signs
-// whatever helps, at any time, so a block is certified as soon as two honest replicas of three voted for it (n = 4),
-// and a timeout certificate names any rank that its honest half allows. Leaders do not appear: in every view anybody
-// proposes every block that can be justified, twice, which is more than a Byzantine leader can do. Nor do messages:
-// whatever exists may be known or unknown to anybody, which is every order and every loss.
+// A state consists of the statements that the honest replicas have signed, and the certificates that follow from them.
+// Byzantine replicas (one of four, or two of seven) sign anything at any time. With n = 4, a block is therefore
+// certified as soon as two of the three honest replicas vote for it, and a timeout certificate can have any high rank
+// that its honest signers allow. There are no leaders: in every view, two variants of every justifiable block are
+// proposed, which is more than a Byzantine leader can do. There are no messages either: any replica may or may not know
+// any existing certificate, which covers all reordering and loss.
 //
-// An instance is: the views of era 0, then optionally the fallback era 1 (the lane that the coin elects and one more,
-// which stands for all others; both heights) and the views of era 2, then optionally the end of the epoch at a given
-// height with closing blocks, the hand-over, and the views of the next epoch.
+// An instance starts with the views of era 0. It can continue with fallback era 1 and the views of era 2. The fallback
+// era has both heights of two lanes: the elected lane, and one that represents all others. It can also include the end
+// of the epoch at a given height, with closing blocks, the handover and the views of the next epoch.
 //
-// Laws, in every state: of two final blocks one extends the other; each endorsed certificate above a final block
-// extends it; one endorsed certificate a rank; no honest replica commits E1 or E3; what a timeout of the new epoch
-// names, its next leader can justify with.
+// These invariants are checked in every state:
 //
-// # Three reductions, each exact
+//   - Of any two final blocks, one extends the other.
+//   - Every endorsed certificate that ranks above a final block extends that block.
+//   - There is at most one endorsed certificate per rank.
+//   - No honest replica commits offense E1 or E3.
+//   - The next leader can justify a block with any rank that a timeout in the new epoch reports.
 //
-//   - Order. All that a statement depends on stands in a lower slot, and every replica signs upwards. So any order of
-//     events reaches the same sets of statements as the order of the slots, and that one is explored. Held against free
-//     order: three views, 134,671 sets of statements, the same in both; era timeout, lanes and coin, 31,880, the same.
-//   - Forgetting. A vote is forgotten when its slot is over and its certificate stands, a timeout when the view after
-//     it is over: nothing looks at them again.
-//   - Symmetry. Replicas with the same past are interchangeable, and so are the two blocks of one slot and parent.
-//     States are compared by two independent 64-bit hashes of their canonical form.
+// # Three exact reductions
 //
-// # How large it gets
+//   - Order: a statement only depends on lower slots, and every replica signs in ascending order. Every order of events
+//     therefore reaches the same sets of statements as slot order, which is the only one explored. An unordered search
+//     finds the same 134,671 sets for three views, and the same 31,880 sets for an era timeout with lanes and a coin.
+//   - Forgetting: a vote is dropped once its slot is over and its certificate has been recorded. A timeout is dropped
+//     once the following view is over. No rule reads them after that.
+//   - Symmetry: replicas with the same history are interchangeable, and so are the two blocks with the same slot and
+//     parent. States are compared by two independent 64-bit hashes of their canonical form.
+//
+// # State space
 //
 //	                                                            states  widest layer  one core
 //	n = 4, seven views                                         116,993        58,561       8 s
@@ -43,21 +49,22 @@
 //	n = 4, two views, fallback, one view, epoch, three views   102,468        26,759     0.8 s
 //	n = 7, six views                                           123,344        79,375      61 s
 //
-// Thirteen mutants die by two conflicting final blocks. An unendorsed lane dies by the lock, and by a fork in an
-// instance of two views more; E3 that counts every lane vote by framing; a hand-over ranked by its pair by progress: it
-// forks nothing, but a replica whose certificate of a closing block ranks higher names what nobody can justify with.
+// Thirteen mutants are caught by two conflicting final blocks. UnendorsedLane violates Lock, and causes a fork in an
+// instance with two more views. LaneTwoCounts violates Framing. HandOverByPair causes no fork but violates Progress,
+// because a replica with a higher QC for a closing block reports a rank that no leader can justify a block with.
 //
-// # Who leads
+// # Leader election
 //
-// The safety rules need no leaders, so the exploration has none. leaders.go reads the rule that suspends some of them
-// (protocol 2) by itself: every history of four blocks, with up to three views lost before each. A quorum may always
-// lead, each lost view is charged, nobody returns before its term, and who leads on top of a block is known before its
-// words. Each mutant breaks its law, and core/committee names the same leaders.
+// The safety rules do not depend on leaders, so the exploration has none. leaders.go separately models leader
+// suspension (protocol 2) for every history of four blocks, with up to three skipped views before each block. The tests
+// check that a quorum is always eligible, that every skipped view causes a suspension, that no operator is reinstated
+// before its term ends, and that the next leader does not depend on a block's header. They also check that each mutant
+// violates its invariant, and that core/committee elects the same leaders.
 //
-// # What it leaves out
+// # What is not modeled
 //
-// Data, clocks, timers and liveness; stake (replicas weigh the same); signatures and their checks; restarts (the record
-// is what was signed); more than one fallback era in a row; committees that change at the hand-over; header validity.
-// The coin is one of two lanes that differ in nothing, and may come at any time. The current view is left out: a
-// replica may vote or give up in any view above its last one, which allows more than R1 does.
+// The model omits payloads, clocks, timers, liveness, unequal stake, signatures, restarts, consecutive fallback eras,
+// committee changes at a handover, and header validity. The coin elects one of two otherwise identical lanes, and can
+// be revealed at any time. Replicas have no current view. They may vote or time out in any view above their last one,
+// which is more permissive than Rule R1.
 package model

@@ -5,16 +5,16 @@ import (
 	"hash/maphash"
 )
 
-// Result is what an exploration found.
+// Result is the outcome of an exploration.
 type Result struct {
-	States  int         // distinct, after each layer
-	Widest  int         // layer
-	Broken  map[Law]int // states that break a law
+	States  int         // Sum of the distinct states after each layer.
+	Widest  int         // Number of states in the largest layer.
+	Broken  map[Law]int // Number of states that violate each invariant.
 	Example map[Law]string
 }
 
 func (res *Result) note(bits uint8, why string) {
-	for l := range laws {
+	for l := range lawCount {
 		if bits&(1<<l) != 0 {
 			if res.Broken[l]++; res.Example[l] == "" {
 				res.Example[l] = why
@@ -23,18 +23,21 @@ func (res *Result) note(bits uint8, why string) {
 	}
 }
 
-// Explore visits every state of an instance, layer by layer. All that a statement depends on stands in lower layers,
-// and each replica signs in the order of the layers, so every set of statements that any order of events leads to is
-// also reached in this one. TestLayersLoseNothing holds that against the explorer that takes no order for granted. Stop
-// ends it at the first state that breaks the law.
+// Explore visits every state of an instance, layer by layer. It stops after the first layer in which the invariant stop
+// is violated, and returns an error if the instance is too large.
+//
+// A statement only depends on lower layers, and each replica signs in layer order, so this order reaches every set of
+// statements that any order of events can reach. TestLayeredExplorationIsComplete checks this against an unordered
+// search.
 func Explore(in Instance, stop Law) (Result, error) {
 	r := compile(in)
 	if len(r.slots) > maxSlots || r.timeoutSets > maxTimeoutSets || in.Honest > maxHonest {
-		return Result{}, fmt.Errorf("an instance of %d slots, %d gates and %d replicas is too large", len(r.slots),
+		return Result{}, fmt.Errorf("an instance of %d slots, %d timeout sets and %d replicas is too large",
+			len(r.slots),
 			r.timeoutSets, in.Honest)
 	}
 	res := Result{Broken: map[Law]int{}, Example: map[Law]string{}}
-	x := explorer{rules: r, res: &res, seed: maphash.MakeSeed(), judged: map[[2 * maxSlots]uint8]uint8{}}
+	x := explorer{rules: r, res: &res, seed: maphash.MakeSeed(), verdicts: map[[2 * maxSlots]uint8]uint8{}}
 	level := []state{start()}
 	for _, l := range r.layers {
 		level = x.next(level, l)
@@ -47,40 +50,40 @@ func Explore(in Instance, stop Law) (Result, error) {
 	return res, nil
 }
 
-// explorer walks from one layer to the next.
+// explorer computes the states of each layer from those of the previous one.
 type explorer struct {
 	*rules
-	res    *Result
-	seed   maphash.Seed
-	seen   map[[2]uint64]struct{} // two independent hashes of each canonical state of the layer
-	judged map[[2 * maxSlots]uint8]uint8
-	out    []state
+	res      *Result
+	seed     maphash.Seed
+	seen     map[[2]uint64]struct{} // Canonical states in this layer, each keyed by two independent hashes.
+	verdicts map[[2 * maxSlots]uint8]uint8
+	out      []state
 }
 
-// next is the layer after: each replica in turn does nothing or makes one of its choices; then certificates form, and
-// what is over is forgotten.
-func (x *explorer) next(level []state, l layer) []state {
-	x.seen, x.out = make(map[[2]uint64]struct{}, 2*len(level)), nil
+// next returns the states after layer l. Each replica in turn either does nothing or makes one of its choices.
+// Certificates then form, and obsolete statements are dropped.
+func (e *explorer) next(level []state, l layer) []state {
+	e.seen, e.out = make(map[[2]uint64]struct{}, 2*len(level)), nil
 	for i := range level {
 		s := level[i]
 		if l.kind == handOver {
-			x.handOvers(&s, l.slot)
-			x.add(s, l)
+			e.handOvers(&s, l.slot)
+			e.add(s, l)
 			continue
 		}
-		x.chooseInTurn(&level[i], s, 0, 0, l)
+		e.chooseInTurn(&level[i], s, 0, 0, l)
 	}
-	return x.out
+	return e.out
 }
 
-// chooseInTurn lets one replica after the other choose. Of two that are alike the second one's choice is not below the
-// first one's: the other way round is the same.
-func (x *explorer) chooseInTurn(before *state, s state, i int, last uint8, l layer) {
-	if i == x.Honest {
+// chooseInTurn enumerates the choices of replica i and all later replicas. If two replicas have the same state, the
+// second one's choice must not be lower than the first one's, because the swapped case is symmetric.
+func (e *explorer) chooseInTurn(before *state, s state, i int, last uint8, l layer) {
+	if i == e.Honest {
 		if l.kind == votes || l.kind == lateVotes {
-			x.certify(&s, l.slot)
+			e.certify(&s, l.slot)
 		}
-		x.add(s, l)
+		e.add(s, l)
 		return
 	}
 	low := uint8(0)
@@ -88,60 +91,60 @@ func (x *explorer) chooseInTurn(before *state, s state, i int, last uint8, l lay
 		low = last
 	}
 	if low == 0 {
-		x.chooseInTurn(before, s, i+1, 0, l)
+		e.chooseInTurn(before, s, i+1, 0, l)
 	}
 	var room [32]uint8
-	choices := x.options(&s, i, l, room[:0])
+	choices := e.options(&s, i, l, room[:0])
 	for _, c := range choices {
 		if c < low {
 			continue
 		}
 		t := s
-		if why := x.act(&t, i, l, c); why != "" {
-			x.res.note(1<<Framing, why)
+		if why := e.act(&t, i, l, c); why != "" {
+			e.res.note(1<<Framing, why)
 		}
-		if l.kind == timeouts && x.epochs[l.timeoutSet] > 0 && x.isStuck(&t, c-1) {
-			x.res.note(1<<Progress, "a timeout names what nobody can justify with")
+		if l.kind == timeouts && e.epochs[l.timeoutSet] > 0 && e.isStuck(&t, c-1) {
+			e.res.note(1<<Progress, "a timeout reports a rank that no leader can justify a block with")
 		}
-		x.chooseInTurn(before, t, i+1, c, l)
-		if x.Mutant == LaneTwice && l.kind == votes && x.slots[l.slot].lane != steady {
-			x.voteTwice(before, t, i, l, choices, c)
+		e.chooseInTurn(before, t, i+1, c, l)
+		if e.Mutant == LaneTwice && l.kind == votes && e.slots[l.slot].lane != steady {
+			e.voteTwice(before, t, i, l, choices, c)
 		}
 	}
 }
 
-// voteTwice is a second vote in one lane slot: E1.
-func (x *explorer) voteTwice(before *state, s state, i int, l layer, choices []uint8, first uint8) {
+// voteTwice adds a second vote in the same lane slot, which is offense E1.
+func (e *explorer) voteTwice(before *state, s state, i int, l layer, choices []uint8, first uint8) {
 	for _, c := range choices {
 		if c == first {
 			continue
 		}
 		t := s
 		t.replicas[i].secondVote = block(c)
-		x.voteFor(&t.replicas[i], l.slot, block(c))
-		x.res.note(1<<Framing, "E1: two votes for one slot")
-		x.chooseInTurn(before, t, i+1, first, l)
+		e.voteFor(&t.replicas[i], l.slot, block(c))
+		e.res.note(1<<Framing, "E1: two votes for one slot")
+		e.chooseInTurn(before, t, i+1, first, l)
 	}
 }
 
-// add keeps a state that is new in its layer, and judges it.
-func (x *explorer) add(s state, l layer) {
-	x.forget(&s, l)
-	x.canonical(&s)
-	h := maphash.Comparable(x.seed, s)
+// add records a state if it is new in its layer, and checks the invariants.
+func (e *explorer) add(s state, l layer) {
+	e.forget(&s, l)
+	e.canonical(&s)
+	h := maphash.Comparable(e.seed, s)
 	key := [2]uint64{h, s.mix()}
-	if _, old := x.seen[key]; old {
+	if _, old := e.seen[key]; old {
 		return
 	}
-	x.seen[key] = struct{}{}
-	x.out = append(x.out, s)
-	bits, known := x.judged[s.certs]
+	e.seen[key] = struct{}{}
+	e.out = append(e.out, s)
+	bits, known := e.verdicts[s.certs]
 	if !known {
-		bits = x.broken(&s)
-		x.judged[s.certs] = bits
+		bits = e.violations(&s)
+		e.verdicts[s.certs] = bits
 	}
 	if bits != 0 {
-		x.res.note(bits, fmt.Sprintf("%s: %s", l.name(x.rules), x.describe(&s)))
+		e.res.note(bits, fmt.Sprintf("%s: %s", l.name(e.rules), e.describe(&s)))
 	}
 }
 

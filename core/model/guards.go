@@ -1,6 +1,7 @@
 package model
 
-// endorsed reports whether a certificate may be a high QC, justify across eras, commit or hand over.
+// endorsed reports whether a certificate is endorsed. Only an endorsed certificate can be a high QC, justify a block in
+// a later era, commit a block or prove a handover.
 func (r *rules) endorsed(c cert) bool {
 	lane := r.slots[c.slot()].lane
 	return lane != other || r.Mutant == AnyLane || r.Mutant == TwoCoins
@@ -8,7 +9,7 @@ func (r *rules) endorsed(c cert) bool {
 
 func (r *rules) rank(c cert) uint8 { return r.slots[c.slot()].rank }
 
-// justifies: Rules R3 and R9. A block of a slot may name this certificate.
+// justifies reports whether a block in slot at may use c as its justify (Rules R3 and R9).
 func (r *rules) justifies(s *state, at int, c cert) bool {
 	to, from := &r.slots[at], &r.slots[c.slot()]
 	if !s.has(c) || from.rank >= to.rank || from.epoch != to.epoch {
@@ -26,21 +27,21 @@ func (r *rules) justifies(s *state, at int, c cert) bool {
 	if r.Mutant == NoEntryTC && to.era == 2 && to.view == 1 {
 		return true
 	}
-	return r.gaveUp(s, to.timeoutSet, from.rank) >= r.Need
+	return r.countTimeouts(s, to.timeoutSet, from.rank) >= r.Need
 }
 
-// gaveUp counts the replicas whose timeouts a certificate can hold when its highest rank must not be above one. The
-// Byzantine ones name whatever fits.
-func (r *rules) gaveUp(s *state, gate int, rank uint8) (n int) {
+// countTimeouts returns the number of honest replicas whose timeouts can be part of a TC with a high rank of at most
+// rank. Byzantine replicas report whichever rank is needed.
+func (r *rules) countTimeouts(s *state, set int, rank uint8) (n int) {
 	for i := range s.replicas[:r.Honest] {
-		if named := s.replicas[i].timeouts[gate]; named != 0 && (named-1 <= rank || r.Mutant == NoTCMax) {
+		if named := s.replicas[i].timeouts[set]; named != 0 && (named-1 <= rank || r.Mutant == NoTCMax) {
 			n++
 		}
 	}
 	return n
 }
 
-// voteFor is what a vote changes besides itself. Rules R3 and R9.
+// voteFor updates a replica's high QC and locks when it votes (Rules R3 and R9).
 func (r *rules) voteFor(p *replica, at int, b block) {
 	to, c := &r.slots[at], b.parent()
 	rank := r.rank(c)
@@ -59,14 +60,15 @@ func (r *rules) voteFor(p *replica, at int, b block) {
 	}
 }
 
-// options are a replica's choices in a layer, besides doing nothing: blocks to vote for, or ranks to name.
+// options returns a replica's choices in a layer, other than doing nothing. They are blocks to vote for, or ranks to
+// report in a timeout.
 func (r *rules) options(s *state, i int, l layer, out []uint8) []uint8 {
 	switch l.kind {
 	case votes, lateVotes:
 		return r.blocks(s, i, l, out)
 	case timeouts:
 		if r.epochs[l.timeoutSet] > 0 && !s.has(cert(2*r.opening)) {
-			return out // Rule R12: nobody is in the epoch
+			return out // Rule R12: no replica has entered the epoch.
 		}
 		return r.highs(s, s.replicas[i].high, r.ranks[l.timeoutSet], out)
 	case entry:
@@ -80,7 +82,7 @@ func (r *rules) options(s *state, i int, l layer, out []uint8) []uint8 {
 	return out
 }
 
-// merged is a replica's high rank once it holds the coin that elects a lane. Rule R11.
+// merged returns a replica's high rank after it learns that the coin elects lane (Rule R11).
 func (r *rules) merged(p *replica, lane int) uint8 {
 	if p.lockedLanes&(1<<lane) == 0 || r.Mutant == LaneQCNotMerged {
 		return p.high
@@ -98,14 +100,15 @@ func (r *rules) blocks(s *state, i int, l layer, out []uint8) []uint8 {
 			continue
 		}
 		out = append(out, uint8(blockOf(c, 0)))
-		if r.count(s, l.slot, blockOf(c, 0)) > 0 { // the first block is called the first
+		if r.count(s, l.slot, blockOf(c, 0)) > 0 { // By symmetry, variant 1 is only needed once variant 0 has a vote.
 			out = append(out, uint8(blockOf(c, 1)))
 		}
 	}
 	return out
 }
 
-// highs are the ranks that a timeout may name: of certificates that exist, from the replica's own high QC on. Rule R4.
+// highs returns the ranks that a timeout may report: those of existing certificates, starting with the replica's own
+// high QC (Rule R4).
 func (r *rules) highs(s *state, low uint8, below int, out []uint8) []uint8 {
 	if r.Mutant == LowTimeout {
 		low = 0
@@ -121,7 +124,7 @@ func (r *rules) highs(s *state, low uint8, below int, out []uint8) []uint8 {
 	return out
 }
 
-// act lets a replica make its choice and names the offence that an honest replica committed by it: framing.
+// act applies a replica's choice. If that makes an honest replica commit an offense, it returns a description of it.
 func (r *rules) act(s *state, i int, l layer, choice uint8) (framed string) {
 	p := &s.replicas[i]
 	if l.kind == votes || l.kind == lateVotes {
@@ -129,7 +132,7 @@ func (r *rules) act(s *state, i int, l layer, choice uint8) (framed string) {
 		p.votes[l.slot] = b
 		r.voteFor(p, l.slot, b)
 		if l.kind == lateVotes && r.rank(b.parent())+1 > p.timeouts[l.timeoutSet] {
-			return "E3: a vote after a timeout that names less"
+			return "E3: a vote after a timeout that reported a lower high QC"
 		}
 		return ""
 	}
@@ -142,7 +145,7 @@ func (r *rules) act(s *state, i int, l layer, choice uint8) (framed string) {
 	p.timeouts[l.timeoutSet] = choice
 	p.high = max(p.high, named)
 	if named < p.minTimeout {
-		return "E3: a timeout names less than a vote followed"
+		return "E3: a timeout reports a lower high QC than an earlier vote's justify"
 	}
 	return ""
 }

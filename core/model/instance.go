@@ -1,44 +1,44 @@
 package model
 
-// Mutant breaks one rule.
+// Mutant selects one rule to break, in order to check that the model detects the resulting violation.
 type Mutant uint8
 
-// The mutants.
+// The mutants, each with the rule that it breaks.
 const (
 	None                Mutant = iota
-	NoTCMax                    // R3: a timeout certificate justifies whatever its ranks are
-	VoteAfterTimeout           // R4: a view that was given up is voted for
-	NoLaneLock                 // R9: the vote for F(i,2) records no lane certificate
-	LaneQCNotMerged            // R11: the exit forgets the elected lane's certificate
-	LaneTwice                  // R9: two votes for one lane and height
-	AnyLane                    // section 1: every lane is endorsed
-	TwoCoins                   // R10: some hold a coin for the one lane, some for the other
-	GapCommit                  // R6: certificates of views that are not consecutive
-	EraIgnored                 // R6: a light client takes consecutive views of two eras
-	LowTimeout                 // R4: a timeout names any rank
-	HighNotRaised              // R3: a vote raises no high QC
-	QuorumTwoF                 // section 1: a quorum of 2f
-	NoEntryTC                  // R11: view 1 of an era needs no certificate of its entry
-	UnendorsedLane             // section 1: a justify of a lane that the coin did not elect
-	LaneTwoCounts              // E3 counts every vote of lane height 2
-	HandOverUncommitted        // R12: one certificate hands over
-	HandOverByPair             // R12: the hand-over has the rank of the pair that proves it
+	NoTCMax                    // R3: a TC justifies a block regardless of its high ranks.
+	VoteAfterTimeout           // R4: a replica votes in a view that it has timed out.
+	NoLaneLock                 // R9: the vote for F(i,2) does not record the lane's QC.
+	LaneQCNotMerged            // R11: leaving the fallback era ignores the elected lane's QC.
+	LaneTwice                  // R9: a replica votes twice for one lane and height.
+	AnyLane                    // Every lane is endorsed.
+	TwoCoins                   // R10: replicas disagree about the elected lane.
+	GapCommit                  // R6: QCs from nonconsecutive views commit a block.
+	EraIgnored                 // R6: a light client accepts consecutive views from different eras.
+	LowTimeout                 // R4: a timeout reports any rank.
+	HighNotRaised              // R3: a vote does not raise the high QC.
+	QuorumTwoF                 // A quorum is 2f instead of 2f+1.
+	NoEntryTC                  // R11: view 1 of an era needs no TC for view 0.
+	UnendorsedLane             // A QC from a lane that was not elected can justify a block.
+	LaneTwoCounts              // E3 counts every vote at lane height 2.
+	HandOverUncommitted        // R12: a single QC proves a handover.
+	HandOverByPair             // R12: the handover has the rank of the QCs that prove it.
 )
 
-// Instance is a size of the model.
+// Instance holds the size of a model to explore.
 type Instance struct {
-	Honest int // replicas that follow the rules, 5 at most
-	Need   int // of them make a quorum together with the Byzantine ones
+	Honest int // Number of honest replicas, at most 5.
+	Need   int // Number of honest replicas that form a quorum with the Byzantine ones.
 
-	Views    int // of era 0
-	Fallback int // views of era 2, after the fallback era 1; 0: no fallback
-	Last     int // height of the epoch's last block; 0: the epoch does not end
-	Next     int // views of the next epoch
+	Views    int // Number of views in era 0.
+	Fallback int // Number of views in era 2, or 0 for no fallback era.
+	Last     int // Height of the epoch's last block, or 0 if the epoch does not end.
+	Next     int // Number of views in the next epoch.
 
 	Mutant Mutant
 }
 
-// Four is n = 4 with f = 1: a quorum of 3 needs two of the three honest replicas.
+// Four returns an instance with n = 4 and f = 1, in which a quorum needs two of the three honest replicas.
 func Four(m Mutant) Instance {
 	in := Instance{Honest: 3, Need: 2, Mutant: m}
 	if m == QuorumTwoF {
@@ -47,28 +47,28 @@ func Four(m Mutant) Instance {
 	return in
 }
 
-// Seven is n = 7 with f = 2.
+// Seven returns an instance with n = 7 and f = 2.
 func Seven() Instance { return Instance{Honest: 5, Need: 3} }
 
-// Lanes. The coin is unknown to the proposers, and lanes differ in nothing else: one stands for the elected lane, one
-// for all others.
+// The lanes of the model. Proposers do not know the coin, and lanes are otherwise identical, so one lane represents the
+// elected lane and one represents all others.
 const (
 	steady  = 0
 	elected = 1
 	other   = 2
 )
 
-// slot is where blocks stand; a certificate of the slot has its rank.
+// slot is a position at which blocks can be proposed and certified.
 type slot struct {
 	epoch, era, view int
 	lane             int
-	rank             uint8 // order of (epoch, era, view)
-	timeoutSet       int   // of the view before, whose timeouts may justify; -1: none
-	before           int   // slot of the view before; -1: none
+	rank             uint8 // Position in the order of (epoch, era, view).
+	timeoutSet       int   // Timeouts of the previous view, which can justify a block, or -1.
+	before           int   // Slot of the previous view, or -1.
 	handOver         bool
 }
 
-// kind of a layer.
+// kind is the type of statement that is signed in a layer.
 type kind uint8
 
 const (
@@ -79,26 +79,26 @@ const (
 	handOver
 )
 
-// layer is one statement of each replica. What a layer's guards look at stands in the layers before it.
+// layer is a step in which each replica signs at most one statement. Its conditions only depend on earlier layers.
 type layer struct {
 	kind       kind
-	slot       int // of votes
-	timeoutSet int // of timeouts
+	slot       int // Set for layers of votes.
+	timeoutSet int // Set for layers of timeouts.
 }
 
-// rules is an instance worked out: its slots and layers.
+// rules is an Instance compiled into slots and layers.
 type rules struct {
 	Instance
 	slots       []slot
 	layers      []layer
 	timeoutSets int
-	epochs      []int // of gates
-	ranks       []int // of gates: certificates below this rank can be known
-	laneRank    uint8 // of lane height 1
-	opening     int   // slot of the hand-over; 0: none
+	epochs      []int // Epoch of each timeout set.
+	ranks       []int // For each timeout set, the rank below which certificates can be known.
+	laneRank    uint8 // Rank of lane height 1.
+	opening     int   // Slot of the handover, or 0 if there is none.
 }
 
-// maxSlots and maxGates bound an instance.
+// maxSlots and maxTimeoutSets limit the size of an instance.
 const (
 	maxSlots       = 12
 	maxTimeoutSets = 9
@@ -128,20 +128,21 @@ func compile(in Instance) *rules {
 	return r
 }
 
-// steadyEra adds views, each with its votes and its timeouts; the last view needs no timeouts.
-func (r *rules) steadyEra(epoch, era, views, gate, after int) int {
+// steadyEra adds the views of a steady era, each with a layer of votes and a layer of timeouts. The last view only
+// needs timeouts if a fallback era follows.
+func (r *rules) steadyEra(epoch, era, views, set, after int) int {
 	before := -1
 	if r.slots[after].handOver {
 		before = after
 	}
 	for v := 1; v <= views; v++ {
-		s := r.add(slot{epoch: epoch, era: era, view: v, rank: r.slots[after].rank + 1, timeoutSet: gate,
+		s := r.add(slot{epoch: epoch, era: era, view: v, rank: r.slots[after].rank + 1, timeoutSet: set,
 			before: before})
 		before, after = s, s
 		if v < views || epoch == 0 && era == 0 && r.Fallback > 0 {
-			gate = r.addTimeoutSet(timeouts, epoch, int(r.slots[s].rank))
+			set = r.addTimeoutSet(timeouts, epoch, int(r.slots[s].rank))
 			if r.Mutant == VoteAfterTimeout {
-				r.layers = append(r.layers, layer{kind: lateVotes, slot: s, timeoutSet: gate})
+				r.layers = append(r.layers, layer{kind: lateVotes, slot: s, timeoutSet: set})
 			}
 		}
 	}

@@ -6,8 +6,8 @@ import (
 	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
-// exploreUnordered explores without the layers' order and without forgetting: any replica acts at any time, in any
-// layer after its own last one.
+// exploreUnordered explores without the order and forgetting reductions. Any replica can act at any time, in any layer
+// after its own last one.
 func exploreUnordered(r *rules) map[state]struct{} {
 	seen := map[state]struct{}{statements(r, start()): {}}
 	for todo := []state{start()}; len(todo) > 0; {
@@ -44,7 +44,7 @@ func plainAct(r *rules, s state, i, k int, choice uint8) state {
 	return s
 }
 
-// arrive applies the coin to a replica that acts in the era after it, Rule R11.
+// arrive applies the coin to a replica that acts in the era after the fallback era (Rule R11).
 func arrive(r *rules, p *replica, k int) {
 	for j := int(p.at); j < k; j++ {
 		if r.layers[j].kind == entry {
@@ -53,7 +53,7 @@ func arrive(r *rules, p *replica, k int) {
 	}
 }
 
-// inOrder explores layer by layer, and forgets nothing either.
+// inOrder explores layer by layer, without the forgetting reduction.
 func inOrder(r *rules) map[state]struct{} {
 	level := map[state]struct{}{start(): {}}
 	for _, l := range r.layers {
@@ -90,7 +90,7 @@ func inOrder(r *rules) map[state]struct{} {
 	return all
 }
 
-// statements is what was signed and nothing else, the least of all ways to number the replicas and the blocks.
+// statements reduces a state to its signed statements, under the smallest of all numberings of replicas and blocks.
 func statements(r *rules, s state) state {
 	least := state{}
 	for n, order := range [][3]int{{0, 1, 2}, {0, 2, 1}, {1, 0, 2}, {1, 2, 0}, {2, 0, 1}, {2, 1, 0}} {
@@ -108,7 +108,7 @@ func statements(r *rules, s state) state {
 	return least
 }
 
-// rename calls the block that the first replica voted for the first of its slot and parent.
+// rename swaps the variants in a slot so that the first replica's vote is for variant 0.
 func rename(s *state, at int) {
 	first := map[cert]int{}
 	for i := range s.replicas[:3] {
@@ -137,9 +137,8 @@ func has(of map[state]struct{}, s state) bool {
 	return ok
 }
 
-// TestLayersLoseNothing: every set of statements that any order of events leads to is reached layer by layer, and no
-// other.
-func TestLayersLoseNothing(t *testing.T) {
+// The layered search must reach exactly the same sets of statements as the unordered search.
+func TestLayeredExplorationIsComplete(t *testing.T) {
 	small := map[string]Instance{"two views": {Honest: 3, Need: 2, Views: 2}}
 	if testsize.Full() {
 		small["three views"] = Instance{Honest: 3, Need: 2, Views: 3}

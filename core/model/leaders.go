@@ -2,58 +2,58 @@ package model
 
 import "slices"
 
-// Who leads (docs/protocol.md, section 5), read a second time. The safety rules need no leaders: in Explore anybody
-// proposes anything. This is about whose turn it is, so that everybody finds the same leader and nobody waits for the
-// dead.
+// This file is an independent model of leader suspension (see docs/protocol.md). The safety rules do not depend on
+// leaders, so Explore lets any replica propose any block. Leader election only affects liveness: all replicas must
+// agree on the leader, and must not keep waiting for offline operators.
 
 // Turn is one block of a history.
 type Turn struct {
-	Lost int // views between it and its parent
-	AtMs int // after its parent's time
-	Back int // the operator that its header reinstates; Nobody
+	Lost int // Number of skipped views between the block and its parent.
+	AtMs int // Milliseconds since the parent's timestamp.
+	Back int // The operator that the header reinstates, or Nobody.
 }
 
-// Nobody is reinstated.
+// Nobody is the value of Turn.Back if no operator is reinstated.
 const Nobody = -1
 
-// LeaderMutant breaks one part of the rule.
+// LeaderMutant selects one part of the suspension rule to break.
 type LeaderMutant uint8
 
 // The mutants.
 const (
 	RightLeaders  LeaderMutant = iota
-	NoRoom                     // everybody may be suspended
-	WordsAtOnce                // a header counts for the slot after it, whose leader nobody could know before
-	LastLossOnly               // of several lost views one is charged
-	BackAtOnce                 // a suspension has no least time
-	LossesForgive              // a further failure takes no longer than the first
+	NoRoom                     // Suspensions can leave less than a quorum eligible.
+	WordsAtOnce                // A header affects the next slot, whose leader is then not known in advance.
+	LastLossOnly               // Only the last of several skipped views causes a suspension.
+	BackAtOnce                 // A suspension has no minimum duration.
+	LossesForgive              // Repeated suspensions do not get longer.
 )
 
-// Leading is an instance: operators of equal stake, each view's draws, and a broken part.
+// Leading is an instance of the model: the number of operators with equal stake, the draws for each view, and a mutant.
 type Leading struct {
 	Operators int
 	Draw      func(view, draw int) int
 	Mutant    LeaderMutant
 }
 
-// failure is what is remembered of an operator.
+// failure is the suspension record of one operator.
 type failure struct {
 	who, since, term int
 	out              bool
 }
 
-// standing is what a history says: its last view, its time, and who failed, the latest last.
-type standing struct {
-	view, clock, head int // clock is the time of the block before the last, head that of the last
-	back              int // whom the last header reinstates
+// leaderState is the state after a history: the last view, the chain time, and the suspensions, oldest first.
+type leaderState struct {
+	view, clock, head int // head is the time of the last block, and clock is that of its parent.
+	back              int // The operator that the last header reinstates.
 	failed            []failure
 }
 
-// After reads a whole history.
-func (l Leading) After(history []Turn) standing {
-	s := standing{back: Nobody}
+// After returns the state after a complete history.
+func (l Leading) After(history []Turn) leaderState {
+	s := leaderState{back: Nobody}
 	for _, t := range history {
-		s = l.lose(s, t.Lost)
+		s = l.skipViews(s, t.Lost)
 		s.clock = s.head
 		if l.Mutant == WordsAtOnce {
 			s.clock, s.back = s.head+t.AtMs, t.Back
@@ -64,14 +64,14 @@ func (l Leading) After(history []Turn) standing {
 	return s
 }
 
-// Leader of the view that follows a history and so many lost views.
-func (l Leading) Leader(s standing, lost int) int {
-	s = l.lose(s, lost)
+// Leader returns the leader of the next view after state s, if lost views are skipped first.
+func (l Leading) Leader(s leaderState, lost int) int {
+	s = l.skipViews(s, lost)
 	return l.of(s, s.view+lost+1)
 }
 
-// Out are the operators that lead nothing.
-func (s standing) Out() (out []int) {
+// Out returns the operators that are currently suspended.
+func (s leaderState) Out() (out []int) {
 	for _, f := range s.failed {
 		if f.out {
 			out = append(out, f.who)
@@ -80,14 +80,14 @@ func (s standing) Out() (out []int) {
 	return out
 }
 
-// MayReturn reports whether a header after this history may reinstate an operator that voted since it failed.
-func (l Leading) MayReturn(s standing, who int) bool {
+// MayReturn reports whether the next header may reinstate an operator that has voted since it was suspended.
+func (l Leading) MayReturn(s leaderState, who int) bool {
 	return slices.ContainsFunc(s.failed, func(f failure) bool {
 		return f.who == who && f.out && (s.clock >= f.since+f.term || l.Mutant == BackAtOnce)
 	})
 }
 
-func (l Leading) of(s standing, view int) int {
+func (l Leading) of(s leaderState, view int) int {
 	for draw := range 64 {
 		if who := l.Draw(view, draw); !slices.Contains(s.Out(), who) {
 			return who
@@ -96,8 +96,8 @@ func (l Leading) of(s standing, view int) int {
 	return l.Draw(view, 0)
 }
 
-// lose charges views to their leaders, one after the other.
-func (l Leading) lose(s standing, views int) standing {
+// skipViews suspends the leaders of the next views, one after another.
+func (l Leading) skipViews(s leaderState, views int) leaderState {
 	s.failed = slices.Clone(s.failed)
 	from := 1
 	if l.Mutant == LastLossOnly {
@@ -113,7 +113,7 @@ func (l Leading) lose(s standing, views int) standing {
 			s.failed = slices.Delete(s.failed, i, i+1)
 		}
 		s.failed = append(s.failed, f)
-		for 3*len(s.Out()) >= l.Operators && l.Mutant != NoRoom { // two thirds and one more may lead
+		for 3*len(s.Out()) >= l.Operators && l.Mutant != NoRoom { // More than two thirds must stay eligible.
 			first := -1
 			for i, f := range s.failed {
 				if f.out && (first < 0 || s.before(f, s.failed[first])) {
@@ -126,8 +126,9 @@ func (l Leading) lose(s standing, views int) standing {
 	return s
 }
 
-// before orders who returns to make room: whose term ends next, and last who could have returned and did not.
-func (s standing) before(a, b failure) bool {
+// before reports whether a is reinstated before b to keep a quorum eligible. The term that ends soonest comes first,
+// and terms that have already ended come last.
+func (s leaderState) before(a, b failure) bool {
 	endA, endB := a.since+a.term, b.since+b.term
 	if over := s.clock >= endA; over != (s.clock >= endB) {
 		return !over
@@ -135,8 +136,8 @@ func (s standing) before(a, b failure) bool {
 	return endA < endB
 }
 
-// settle lets the last header's operator lead again and forgives what is long ago.
-func (l Leading) settle(s standing) (left []failure) {
+// settle reinstates the operator named in the last header, and drops expired suspension records.
+func (l Leading) settle(s leaderState) (left []failure) {
 	for _, f := range s.failed {
 		f.out = f.out && f.who != s.back
 		if f.out || s.clock < f.since+64*f.term {

@@ -10,8 +10,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// everyHistory calls do with each history of so many blocks: up to three views lost before a block, times around a
-// first term, and whoever may be reinstated or nobody.
+// everyHistory calls do with every history of the given length. Each block has up to three skipped views before it, a
+// time close to the first suspension term, and any valid reinstatement or none.
 func everyHistory(l Leading, blocks int, do func([]Turn)) {
 	var walk func([]Turn)
 	walk = func(h []Turn) {
@@ -21,7 +21,7 @@ func everyHistory(l Leading, blocks int, do func([]Turn)) {
 		}
 		s := l.After(h)
 		for lost := range 4 {
-			at := l.lose(s, lost)
+			at := l.skipViews(s, lost)
 			for _, ms := range []int{0, 1000 * l.Operators} {
 				walk(append(slices.Clip(h), Turn{lost, ms, Nobody}))
 				for who := range l.Operators {
@@ -35,12 +35,12 @@ func everyHistory(l Leading, blocks int, do func([]Turn)) {
 	walk(nil)
 }
 
-// draws are any: different operators for the first draws of a view.
+// draws returns an arbitrary draw function that selects different operators in the first draws of a view.
 func draws(n int) func(view, draw int) int {
 	return func(view, draw int) int { return (view*view/3 + view + draw) % n }
 }
 
-// leaderLaw names a law that a history breaks; "" when it breaks none.
+// leaderLaw returns the name of an invariant that the history violates, or "" if there is none.
 func leaderLaw(l Leading, h []Turn) string {
 	s := l.After(h)
 	if 3*len(s.Out()) >= l.Operators {
@@ -52,11 +52,11 @@ func leaderLaw(l Leading, h []Turn) string {
 	last, before := h[len(h)-1], l.After(h[:len(h)-1])
 	for lost := range last.Lost {
 		who := l.Leader(before, lost)
-		if !slices.ContainsFunc(l.lose(before, last.Lost).failed, func(f failure) bool { return f.who == who }) {
+		if !slices.ContainsFunc(l.skipViews(before, last.Lost).failed, func(f failure) bool { return f.who == who }) {
 			return "charge"
 		}
 	}
-	for _, ms := range []int{last.AtMs, 5000 * l.Operators} { // its words do not choose who follows it
+	for _, ms := range []int{last.AtMs, 5000 * l.Operators} { // The header must not affect the next leader.
 		for back := Nobody; back < l.Operators; back++ {
 			other := append(slices.Clone(h[:len(h)-1]), Turn{last.Lost, ms, back})
 			if l.Leader(l.After(other), 0) != l.Leader(s, 0) {
@@ -72,8 +72,8 @@ func leaderLaw(l Leading, h []Turn) string {
 	return ""
 }
 
-// TestLeaders visits every short history: a quorum may always lead, each lost view is charged, nobody returns before
-// its term, and who leads on top of a block is known before its words.
+// TestLeaders checks every short history. A quorum is always eligible, every skipped view causes a suspension, no
+// operator is reinstated early, and the next leader does not depend on a block's header.
 func TestLeaders(t *testing.T) {
 	histories := 0
 	l := Leading{Operators: 4, Draw: draws(4)}
@@ -86,7 +86,7 @@ func TestLeaders(t *testing.T) {
 	t.Logf("%d histories", histories)
 }
 
-// TestLeaderMutants: each broken part breaks its law.
+// TestLeaderMutants checks that each mutant violates the expected invariant.
 func TestLeaderMutants(t *testing.T) {
 	for name, c := range map[string]struct {
 		mutant LeaderMutant
@@ -107,8 +107,8 @@ func TestLeaderMutants(t *testing.T) {
 	}
 }
 
-// TestTheCodeLeadsAsTheModelDoes: package committee and this reading name the same leaders after every short history.
-func TestTheCodeLeadsAsTheModelDoes(t *testing.T) {
+// Package committee and the model must elect the same leaders after every short history.
+func TestCommitteeLeadersMatchModel(t *testing.T) {
 	for _, mutant := range []LeaderMutant{RightLeaders, LossesForgive} {
 		table := equals(t, 4)
 		l := Leading{Operators: 4, Mutant: mutant, Draw: func(view, draw int) int {
@@ -130,7 +130,7 @@ func TestTheCodeLeadsAsTheModelDoes(t *testing.T) {
 	}
 }
 
-// compareLeaders plays a history with the code, and says where it names another leader.
+// compareLeaders runs a history through package committee, and describes the first leader that differs from the model.
 func compareLeaders(table *committee.Committee, l Leading, h []Turn) string {
 	var last types.Words
 	var leaders committee.Leaders

@@ -8,15 +8,15 @@ import (
 	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
-// instance is n = 4 with one Byzantine replica, sized.
+// instance returns an instance of the given size with n = 4 and one Byzantine replica.
 func instance(m Mutant, size Instance) Instance {
 	in := Four(m)
 	size.Honest, size.Need, size.Mutant = in.Honest, in.Need, m
 	return size
 }
 
-// TestRules visits every state of the CI instances and finds nothing broken. MODEL_FULL=1 adds the larger ones
-// (doc.go).
+// TestRules visits every state of the default instances and expects no violation. MODEL_FULL=1 adds the larger
+// instances listed in doc.go.
 func TestRules(t *testing.T) {
 	for name, in := range sizes(t) {
 		t.Run(name, func(t *testing.T) {
@@ -65,7 +65,8 @@ func sizes(t *testing.T) map[string]Instance {
 	return all
 }
 
-// TestMutants: each broken rule breaks the law that it stands for, by a real fork wherever it can fork.
+// TestMutants checks that each mutant violates the expected invariant. If the mutant can cause a fork, the test expects
+// one.
 func TestMutants(t *testing.T) {
 	for name, c := range map[string]struct {
 		mutant Mutant
@@ -106,7 +107,7 @@ func TestMutants(t *testing.T) {
 			}
 			t.Logf("%s: %s", c.law, res.Example[c.law])
 			if c.size.Fallback > 2 && os.Getenv("MODEL_FULL") == "" {
-				return // TestRules plays it then
+				return // TestRules covers this instance in that case.
 			}
 			in.Mutant = None
 			in.Need = Four(None).Need

@@ -2,38 +2,39 @@ package model
 
 import "slices"
 
-// maxHonest bounds the honest replicas.
+// maxHonest is the maximum number of honest replicas.
 const maxHonest = 5
 
-// cert is a certified block: slot*2, plus one for a second one in the same slot, which only mutants have. Genesis is 0.
+// cert identifies a certified block as slot*2, or slot*2+1 for a second block in the same slot, which only mutants
+// produce. Genesis is 0.
 type cert uint8
 
 func (c cert) slot() int { return int(c / 2) }
 
-// block is what a vote names: its parent's certificate and one of two variants, plus one; 0 is no vote.
+// block identifies the block in a vote by its parent's certificate and one of two variants. Zero means no vote.
 type block uint8
 
 func blockOf(parent cert, variant int) block { return block(parent)*2 + block(variant) + 1 }
 func (b block) parent() cert                 { return cert((b - 1) / 2) }
 func (b block) variant() int                 { return int(b-1) % 2 }
 
-// replica is what one honest replica signed, and what follows from it.
+// replica holds the statements that one honest replica has signed, and the state that follows from them.
 type replica struct {
-	votes      [maxSlots]block // its vote in each slot
-	secondVote block           // LaneTwice: a second vote in the slot of this layer
-	// the rank that it named when it gave up a view, an era, or entered one; plus one
+	votes      [maxSlots]block // Its vote in each slot.
+	secondVote block           // Its second vote in the current slot, under the LaneTwice mutant.
+	// timeouts holds the rank that it reported in each timeout, plus one. Zero means no timeout.
 	timeouts        [maxTimeoutSets]uint8
-	high            uint8 // its high QC is at least of this rank
-	minTimeout      uint8 // rank that its timeouts must not be below (E3)
-	minLaterTimeout uint8 // the same, in eras after the lane vote's
-	lockedLanes     uint8 // lanes, as bits, whose certificate of height 1 it recorded
-	at              uint8 // its last layer plus one; only when layers are not explored in order
+	high            uint8 // Lower bound on the rank of its high QC.
+	minTimeout      uint8 // Lowest rank that its timeouts may report without committing E3.
+	minLaterTimeout uint8 // Like minTimeout, but only for eras after that of the lane vote.
+	lockedLanes     uint8 // Bit mask of the lanes whose QC at height 1 it has recorded.
+	at              uint8 // Its last layer plus one. Only the unordered search uses this.
 }
 
-// state is one state of the model. Certified blocks follow from the votes; they are kept when the votes are forgotten.
+// state is one state of the model. Certificates are derived from votes, and are retained after the votes are dropped.
 type state struct {
 	replicas [maxHonest]replica
-	certs    [2 * maxSlots]uint8 // parent's certificate plus one
+	certs    [2 * maxSlots]uint8 // Each certificate's parent plus one, or zero if it does not exist.
 }
 
 func start() state {
@@ -45,8 +46,8 @@ func start() state {
 func (s *state) has(c cert) bool    { return s.certs[c] != 0 }
 func (s *state) parent(c cert) cert { return cert(s.certs[c] - 1) }
 
-// certify notes the blocks that the votes of a slot certify: one, or with some mutants more, of which two are kept,
-// enough for every law.
+// certify records the blocks that the votes in a slot certify. Some mutants certify more than one. It records at most
+// two, which suffices to detect any violation.
 func (r *rules) certify(s *state, at int) {
 	var seen [2 * maxHonest]block
 	blocks, certs := seen[:0], 0
@@ -73,33 +74,33 @@ func (r *rules) count(s *state, at int, b block) (n int) {
 	return n
 }
 
-// forget drops what no later layer looks at, so that states which differ in nothing else become one.
+// forget clears data that no later layer reads, so that states that differ only in that data are merged.
 func (r *rules) forget(s *state, l layer) {
 	at := r.slots[l.slot]
 	for i := range s.replicas[:r.Honest] {
 		p := &s.replicas[i]
 		switch {
 		case l.kind == entry:
-			p.high = r.merged(p, elected) // Rule R11: on entry, whether it signs or not
+			p.high = r.merged(p, elected) // Rule R11 applies on entry, even if the replica does not sign.
 			p.lockedLanes, p.minLaterTimeout = 0, 0
 		case l.kind == votes && r.Mutant == VoteAfterTimeout && r.hasLate(l.slot):
-			continue // the late votes are still to come
+			continue // The layer of late votes still needs them.
 		case l.kind == votes || l.kind == lateVotes:
 			p.votes[l.slot], p.secondVote = 0, 0
-			if gate := at.timeoutSet; gate >= 0 && (at.era != 1 || at.lane == other) {
-				p.timeouts[gate] = 0
+			if set := at.timeoutSet; set >= 0 && (at.era != 1 || at.lane == other) {
+				p.timeouts[set] = 0
 			}
 			if r.Mutant != TwoCoins {
-				p.lockedLanes &^= 1 << other // no coin elects it
+				p.lockedLanes &^= 1 << other // The coin does not elect this lane.
 			}
 		}
 		if p.minTimeout <= p.high && r.Mutant != LowTimeout {
-			p.minTimeout = 0 // a timeout names no less than the high QC
+			p.minTimeout = 0 // A timeout never reports less than the high QC anyway.
 		}
 	}
 	if l.kind == votes && at.lane == other && at.view == 2 && !r.endorsed(cert(2*l.slot)) &&
 		r.Mutant != UnendorsedLane {
-		clear(s.certs[2*l.slot-4 : 2*l.slot-2]) // the lane's first height
+		clear(s.certs[2*l.slot-4 : 2*l.slot-2]) // The certificates at the lane's first height.
 		clear(s.certs[2*l.slot : 2*l.slot+2])
 	}
 }
@@ -113,7 +114,7 @@ func (r *rules) hasLate(at int) bool {
 	return false
 }
 
-// canonical sorts the replicas: they differ in nothing but what they signed.
+// canonical sorts the replicas, which are interchangeable apart from what they have signed.
 func (r *rules) canonical(s *state) {
 	of := s.replicas[:r.Honest]
 	for i := 1; i < len(of); i++ {
@@ -123,28 +124,28 @@ func (r *rules) canonical(s *state) {
 	}
 }
 
-func (p *replica) compare(o *replica) int {
-	for i := range p.votes {
-		if d := int(p.votes[i]) - int(o.votes[i]); d != 0 {
+func (r *replica) compare(o *replica) int {
+	for i := range r.votes {
+		if d := int(r.votes[i]) - int(o.votes[i]); d != 0 {
 			return d
 		}
 	}
-	for i := range p.timeouts {
-		if d := int(p.timeouts[i]) - int(o.timeouts[i]); d != 0 {
+	for i := range r.timeouts {
+		if d := int(r.timeouts[i]) - int(o.timeouts[i]); d != 0 {
 			return d
 		}
 	}
-	for _, d := range [...]int{int(p.high) - int(o.high), int(p.minTimeout) - int(o.minTimeout),
-		int(p.minLaterTimeout) - int(o.minLaterTimeout), int(p.lockedLanes) - int(o.lockedLanes),
-		int(p.secondVote) - int(o.secondVote)} {
+	for _, d := range [...]int{int(r.high) - int(o.high), int(r.minTimeout) - int(o.minTimeout),
+		int(r.minLaterTimeout) - int(o.minLaterTimeout), int(r.lockedLanes) - int(o.lockedLanes),
+		int(r.secondVote) - int(o.secondVote)} {
 		if d != 0 {
 			return d
 		}
 	}
-	return int(p.at) - int(o.at)
+	return int(r.at) - int(o.at)
 }
 
-// mix is a second hash (FNV-1a), so that no two states are taken for one.
+// mix returns a second, independent hash (FNV-1a) of the state, which makes collisions negligible.
 func (s *state) mix() uint64 {
 	h := uint64(14695981039346656037)
 	word := func(b uint8) { h = (h ^ uint64(b)) * 1099511628211 }

@@ -8,10 +8,10 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// What the parts of a node beside the machine answer: builder, shares, certificates, beacon, L1, and the peers of a
-// node whose record is lost.
+// This file simulates the components around the state machine that respond to its effects: the payload builder, share
+// retrieval, vote aggregation, the randomness beacon, and the peers that help to recover a lost safety record.
 
-// beaconSteps is a delay that costs nothing; the beacon is the real one.
+// beaconSteps is the VDF delay. The simulator runs the real VDF, so it uses the smallest possible delay.
 const beaconSteps = 1
 
 func (r *replica) answerBuildPayload(e hotshot.BuildPayload) {
@@ -27,7 +27,7 @@ func (r *replica) answerBuildPayload(e hotshot.BuildPayload) {
 	}
 }
 
-// answerObtainShares gets the node's own shares: at once, or from others after some asking.
+// answerObtainShares delivers the replica's shares after a delay. Each simulated loss adds one view timeout.
 func (r *replica) answerObtainShares(e hotshot.ObtainShares) {
 	w := r.w
 	wait := w.delay() / 2
@@ -60,7 +60,7 @@ func (r *replica) answerCertify(e hotshot.Certify) {
 	r.answerAfter(w.rng.Uint64N(2), out)
 }
 
-// answerEvaluateBeacon is the beacon's worker: the real function, in no time.
+// answerEvaluateBeacon computes the real VDF output, and delivers it after a random delay.
 func (r *replica) answerEvaluateBeacon(e hotshot.EvaluateBeacon) {
 	w := r.w
 	out := w.beacons[e.Input]
@@ -94,7 +94,7 @@ func (r *replica) onDecide(e hotshot.Decide) {
 	}
 }
 
-// sendWaiting tells a node of a transaction that bribed leaders leave out, until it is in.
+// sendWaiting reports a censored transaction to the machine once per view timeout, until a payload is finalized.
 func (r *replica) sendWaiting() {
 	if !r.w.cfg.Censoring || r.machine == nil {
 		return
@@ -109,12 +109,12 @@ func (r *replica) sendWaiting() {
 	}
 }
 
-// askForRecordRecovery is what a node does whose record is lost: it asks its peers, until a quorum answered, for the
-// highest rank that they signed (section 7).
+// askForRecordRecovery simulates the recovery of a lost safety record. The replica queries its peers for the highest
+// rank that they have signed, and retries until a quorum has responded.
 func (r *replica) askForRecordRecovery() {
-	w, life := r.w, r.boots
+	w, incarnation := r.w, r.boots
 	w.after(w.cfg.TauMs, func() {
-		if r.boots != life || r.machine == nil {
+		if r.boots != incarnation || r.machine == nil {
 			return
 		}
 		var highest types.Rank
@@ -134,12 +134,12 @@ func (r *replica) askForRecordRecovery() {
 			r.askForRecordRecovery()
 			return
 		}
-		w.addLineOf(r, "asks what was signed", "%s", highest)
+		w.addLineOf(r, "recovers its record", "%s", highest)
 		r.step("", hotshot.RecordRecovery{Max: highest})
 	})
 }
 
-// lastSigned is the highest rank of a record.
+// lastSigned returns the highest rank at which a safety record shows a signature.
 func lastSigned(rec *hotshot.Record) types.Rank {
 	at := types.Rank{Epoch: rec.Epoch, Era: rec.Era, View: max(rec.Voted, rec.TimedOut)}
 	if rec.EraTimedOut {
@@ -151,9 +151,9 @@ func lastSigned(rec *hotshot.Record) types.Rank {
 	return at
 }
 
-// isQuorum: the operators are a quorum of an epoch's committee.
-func (w *Simulation) isQuorum(e types.Epoch, ops []types.OperatorIndex) bool {
-	at := w.epochs[e]
+// isQuorum reports whether ops form a quorum in epoch e.
+func (si *Simulation) isQuorum(e types.Epoch, ops []types.OperatorIndex) bool {
+	at := si.epochs[e]
 	var signers types.Bitmap
 	for _, op := range ops {
 		if at.isMember[op] {

@@ -15,14 +15,13 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// node is a machine with its loop, for the benchmark: every node verifies for itself, nothing is shared but the
-// process.
+// node is a state machine with an event loop, for the benchmark. Nodes share no state, so each verifies every message.
 type node struct {
 	index    types.OperatorIndex
 	key      *bls.SecretKey
 	machine  *hotshot.Machine
 	verifier *verify.Verifier
-	record   *os.File // nil: memory only
+	record   *os.File // Nil if the record is only kept in memory.
 	inbox    chan frame
 	cluster  *cluster
 	name     hotshot.Peer
@@ -176,8 +175,8 @@ func (nd *node) post(to *node, bytes []byte) {
 	}
 }
 
-// BenchmarkViews decides b.N blocks with real signatures, all nodes in this process, an in-memory network
-// (docs/performance.md, "Consensus").
+// BenchmarkViews finalizes b.N blocks with real signatures, with all nodes in one process on an in-memory network (see
+// docs/performance.md).
 func BenchmarkViews(b *testing.B) {
 	for _, n := range []int{4, 7, 16} {
 		for _, disk := range []bool{false, true} {
@@ -196,7 +195,7 @@ func BenchmarkViews(b *testing.B) {
 	}
 }
 
-// frame is what came off the network, to be decoded and verified by the receiver.
+// frame is a received message that has not been decoded or verified yet.
 type frame struct {
 	from  hotshot.Peer
 	bytes []byte

@@ -4,20 +4,20 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// ByzantineReplica is a Byzantine replica in the hands of a test (Config.Lie): it signs and sends anything, in its own
-// name only.
+// ByzantineReplica lets a test control a Byzantine replica (see Config.ByzantineStep). It can sign and send anything,
+// but only with its own key.
 type ByzantineReplica struct {
-	Index types.OperatorIndex // in the committee of the message's epoch
+	Index types.OperatorIndex // Index in the committee of the message's epoch.
 	r     *replica
 }
 
-// Sign signs what no vault would.
-func (l *ByzantineReplica) Sign(s types.Statement) types.Signature { return l.r.signUnguarded(s) }
+// Sign signs any statement, without slashing protection.
+func (b *ByzantineReplica) Sign(s types.Statement) types.Signature { return b.r.signUnguarded(s) }
 
-// Broadcast sends to everybody.
-func (l *ByzantineReplica) Broadcast(m types.Message) { l.r.w.broadcast(l.r, m) }
+// Broadcast sends m to all operators.
+func (b *ByzantineReplica) Broadcast(m types.Message) { b.r.w.broadcast(b.r, m) }
 
-// misbehave is what a Byzantine replica adds to what its machine does when a message comes.
+// misbehave performs a Byzantine replica's additional actions when it receives a message.
 func (r *replica) misbehave(m types.Message) {
 	e := r.w.epochs[m.Epoch()]
 	if e == nil || !e.isMember[r.op] || !r.knowsEpoch(m.Epoch()) {
@@ -31,8 +31,8 @@ func (r *replica) misbehave(m types.Message) {
 	}
 }
 
-// signAll (Config.SignAll) votes for whatever is proposed, at any time and in any lane, gives up every view that
-// anybody gives up while it names the lowest rank there is, and releases its coin share at once.
+// signAll implements Config.SignAll. The replica votes for every proposal in any view or lane, joins timeouts while
+// reporting the lowest possible high QC, and reveals its coin share immediately.
 func (r *replica) signAll(e *epoch, m types.Message) {
 	if r.signedFalsely == nil {
 		r.signedFalsely = map[types.Statement]bool{}
@@ -54,7 +54,7 @@ func (r *replica) voteForAnything(e *epoch, b *types.Block) {
 		return
 	}
 	to := []types.OperatorIndex{b.Header.Proposer}
-	if s.Lane == 0 { // whoever may lead the next view
+	if s.Lane == 0 { // Any operator might lead the next view.
 		to = to[:0]
 		for i := range e.com.N() {
 			to = append(to, types.OperatorIndex(i))
@@ -96,7 +96,8 @@ func (r *replica) releaseCoinEarly(e *epoch, s types.Slot) {
 		Sig: r.signUnguarded(release)}})
 }
 
-// alreadySigned: one lie about each thing is enough, or liars would answer one another for ever.
+// alreadySigned records s and reports whether the replica has signed it before. Without this check, Byzantine replicas
+// would respond to each other forever.
 func (r *replica) alreadySigned(s types.Statement) bool {
 	if t, ok := s.(types.Timeout); ok {
 		t.High = types.Rank{}
@@ -109,7 +110,7 @@ func (r *replica) alreadySigned(s types.Statement) bool {
 	return false
 }
 
-// signUnguarded is the replica's signature, which nobody watches over.
+// signUnguarded signs s without any slashing protection checks.
 func (r *replica) signUnguarded(s types.Statement) types.Signature {
 	if _, ok := s.(types.Toss); ok {
 		return r.w.scheme.toss(r.op, r.w.digest(s))

@@ -10,7 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
-// calmNetwork is a network of delays up to 10 ms and nothing worse.
+// calmNetwork returns a configuration with delays of up to 10 ms and no faults.
 func calmNetwork(t testing.TB, n int) sim.Config {
 	weights := make([]types.Weight, n)
 	for i := range weights {
@@ -19,7 +19,7 @@ func calmNetwork(t testing.TB, n int) sim.Config {
 	return sim.Config{Operators: newOperators(t, weights...)}
 }
 
-func sound(t testing.TB, cfg sim.Config, seed uint64) sim.Result {
+func runWithoutViolation(t testing.TB, cfg sim.Config, seed uint64) sim.Result {
 	t.Helper()
 	res := run(t, cfg, seed)
 	if res.Violation != "" {
@@ -36,8 +36,8 @@ func mean(of []uint64) float64 {
 	return sum / float64(len(of))
 }
 
-// TestLatencyIsSixDelays is G9 in docs/verification.md: every message takes exactly 20 ms, and no block more than six
-// of them from its proposal to its leader's decision. With a timer that is ten times longer nothing changes.
+// If every message takes exactly 20 ms, a leader finalizes its block at most six delays after proposing it. A view
+// timeout that is ten times longer must not change that.
 func TestLatencyIsSixDelays(t *testing.T) {
 	seed := uint64(1)
 	for ; testsize.More(t, seed == 1); seed++ {
@@ -54,8 +54,8 @@ func latency(t *testing.T, n int, seed uint64) {
 	for _, tau := range []uint64{1000, 10_000} {
 		cfg := calmNetwork(t, n)
 		cfg.Blocks, cfg.Busy, cfg.DelayMs, cfg.TauMs = 60, true, 20, tau
-		res := sound(t, cfg, seed)
-		steady := res.LatencyMs[2:] // the first may find a replica that is still booting
+		res := runWithoutViolation(t, cfg, seed)
+		steady := res.LatencyMs[2:] // The first blocks may find a replica that is still starting.
 		if slow := slices.Max(steady); slow > 6*20 {
 			t.Errorf("n=%d, tau %d: a block took %d ms: %v", n, tau, slow, res.LatencyMs)
 		}
@@ -69,7 +69,7 @@ func latency(t *testing.T, n int, seed uint64) {
 	}
 }
 
-// withoutExchange makes machines of which the first so many never send their votes to everybody.
+// withoutExchange returns a machine constructor. The first machines that it creates never broadcast their votes.
 func withoutExchange(first int) func(hotshot.Config, hotshot.DiskState) (*hotshot.Machine, error) {
 	return func(c hotshot.Config, found hotshot.DiskState) (*hotshot.Machine, error) {
 		if com, _ := c.Committees.Committee(0); com != nil {
@@ -81,16 +81,16 @@ func withoutExchange(first int) func(hotshot.Config, hotshot.DiskState) (*hotsho
 	}
 }
 
-// TestLongLinesCostFourDelays is G9 where operators are far apart: votes go to everybody, so a block is final after
-// four delays, and with operators that only know the rule of before, among them or alone, after five.
-func TestLongLinesCostFourDelays(t *testing.T) {
+// On high-latency links, operators broadcast their votes, so a block is final after four delays. If some or all
+// operators do not broadcast them, it takes five.
+func TestHighLatencyFinalityTakesFourDelays(t *testing.T) {
 	const delay = 50
 	for _, n := range []int{4, 16} {
 		for old, limit := range map[int]float64{0: 4, n / 3: 5, n: 5} {
 			cfg := calmNetwork(t, n)
 			cfg.Blocks, cfg.Busy, cfg.DelayMs, cfg.Exchange = 40, true, delay, n
 			cfg.Honest = withoutExchange(old)
-			res := sound(t, cfg, 1)
+			res := runWithoutViolation(t, cfg, 1)
 			if took := mean(res.LatencyMs[8:]); took > (limit+0.2)*delay {
 				t.Errorf("n=%d, %d of them old: a block took %.0f ms, want %.0f", n, old, took, limit*delay)
 			}
@@ -101,48 +101,47 @@ func TestLongLinesCostFourDelays(t *testing.T) {
 	}
 }
 
-// TestSlowProcessorsMakeNoSecondCertificate: where views are as long because the processor is slow, votes to everybody
-// and a certificate more would make them longer still.
-func TestSlowProcessorsMakeNoSecondCertificate(t *testing.T) {
+// If views are slow because of the CPU, votes must not be broadcast, because the extra certificates would slow them
+// further.
+func TestVotesAreNotBroadcastOnSlowProcessors(t *testing.T) {
 	const n = 7
 	cfg := calmNetwork(t, n)
 	cfg.Busy, cfg.DelayMs, cfg.Exchange = true, 5, n
 	cfg.Costs = &sim.Costs{Sign: 5_000_000, Check: 30_000_000, More: 25_000_000}
 	cfg.Blocks = 20
-	warm := sound(t, cfg, 1)
+	warm := runWithoutViolation(t, cfg, 1)
 	cfg.Blocks = 60
-	res := sound(t, cfg, 1)
+	res := runWithoutViolation(t, cfg, 1)
 	if perBlock := (res.Messages - warm.Messages) / int(res.Decided-warm.Decided); perBlock > 3*n+4 {
 		t.Errorf("%d messages a block in views of %.0f ms", perBlock, mean(res.LatencyMs)/3)
 	}
 }
 
-// TestDecisionsFollowTheNetworkNotTheTimer: the same with delays that vary, and with the nodes' own work.
-func TestDecisionsFollowTheNetworkNotTheTimer(t *testing.T) {
+// The test uses variable delays and includes the nodes' own work.
+func TestFinalityDependsOnNetworkDelayNotTimeout(t *testing.T) {
 	for seed := range seeds {
 		cfg := calmNetwork(t, 4)
 		cfg.Blocks, cfg.Busy = 50, true
-		if slow := slices.Max(sound(t, cfg, seed).LatencyMs[1:]); slow > 80 {
+		if slow := slices.Max(runWithoutViolation(t, cfg, seed).LatencyMs[1:]); slow > 80 {
 			t.Fatalf("seed %d: a block took %d ms", seed, slow)
 		}
 	}
 }
 
-// TestAnIdleChainIdles: with nothing to order, a block takes more than a third of tau.
-func TestAnIdleChainIdles(t *testing.T) {
+// Without transactions, a block takes more than one third of the view timeout.
+func TestIdleChainSlowsDown(t *testing.T) {
 	cfg := calmNetwork(t, 4)
 	cfg.Blocks, cfg.Quiet = 50, true
-	if perBlock := sound(t, cfg, 1).VirtualMs / 50; perBlock < 350 || perBlock > 600 {
+	if perBlock := runWithoutViolation(t, cfg, 1).VirtualMs / 50; perBlock < 350 || perBlock > 600 {
 		t.Fatalf("%d ms a block", perBlock)
 	}
 }
 
-// noTree is a committee that is too large to exist: votes go straight to the leaders.
+// noTree is a value for Config.TreeFrom that disables the aggregation tree.
 const noTree = types.MaxOperators + 1
 
-// TestMessagesPerBlockAreLinear is G10 in docs/verification.md: at most 3n + 4 on the happy path, 2n + 4 with the tree,
-// counted as the shell would send them. And the bytes of an operator do not grow with the committee, but for the
-// bitmaps of signers.
+// A block takes at most 3n + 4 messages without faults, and 2n + 4 with the aggregation tree. The bytes per operator do
+// not grow with the committee, except for signer bitmaps.
 func TestMessagesPerBlockAreLinear(t *testing.T) {
 	seed := uint64(3)
 	for ; testsize.More(t, seed == 3); seed++ {
@@ -153,7 +152,7 @@ func TestMessagesPerBlockAreLinear(t *testing.T) {
 
 func messages(t *testing.T, seed uint64) {
 	t.Helper()
-	bytes := map[int]float64{} // a block and operator, by Config.TreeFrom, in the smallest committee
+	bytes := map[int]float64{} // Bytes per block and operator in the smallest committee, by Config.TreeFrom.
 	for _, n := range []int{4, 16, 64, 100} {
 		if !testsize.Full() && n > 16 {
 			break
@@ -161,10 +160,10 @@ func messages(t *testing.T, seed uint64) {
 		for from, limit := range map[int]int{noTree: 3*n + 4, 1: 2*n + 4} {
 			cfg := calmNetwork(t, n)
 			cfg.Blocks, cfg.Busy, cfg.TreeFrom = 20, true, from
-			warm := sound(t, cfg, seed)
+			warm := runWithoutViolation(t, cfg, seed)
 			cfg.Blocks = 60
-			// the same schedule, 40 blocks longer: without the blocks at both ends that are only half there
-			res := sound(t, cfg, seed)
+			// Subtracting a run that is 40 blocks shorter cancels the partial blocks at both ends.
+			res := runWithoutViolation(t, cfg, seed)
 			perBlock := float64(res.Messages-warm.Messages) / float64(res.Decided-warm.Decided)
 			if perBlock > float64(limit) {
 				t.Errorf("n=%d: %.1f messages a block, limit %d", n, perBlock, limit)
@@ -183,16 +182,16 @@ func messages(t *testing.T, seed uint64) {
 	}
 }
 
-// TestNobodyStalls is G7 in docs/verification.md: f of the stake is dead, one message in twenty is lost for ever, and
-// everybody decides 50 blocks. SIM_LIVENESS is the number of seeds, SIM_LOSS the loss in percent; one of 2,000 plays n
-// = 31. The longest wait for a block among CI's seeds of n <= 10 is 32 tau; with more loss it is as long as it takes.
-func TestNobodyStalls(t *testing.T) {
+// With f of the stake offline and 5% message loss, every operator must finalize 50 blocks. SIM_LIVENESS sets the number
+// of seeds, and SIM_LOSS the loss in percent. One in 2,000 seeds uses n = 31. For n <= 10, the longest wait for a block
+// among CI's seeds is 32 view timeouts. With higher loss, the wait is not limited.
+func TestChainStaysLiveWithOfflineStakeAndLoss(t *testing.T) {
 	all := testsize.Of(t, "SIM_LIVENESS", 500, 10)
 	loss := float64(testsize.Of(t, "SIM_LOSS", 5, 5)) / 100
 	for name, c := range map[string]struct {
 		n     int
 		down  []types.OperatorIndex
-		share uint64 // of 2,000 seeds
+		share uint64 // Number of seeds out of 2,000.
 	}{
 		"n=4":  {4, []types.OperatorIndex{2}, 1700},
 		"n=7":  {7, []types.OperatorIndex{0, 5}, 200},
@@ -201,27 +200,27 @@ func TestNobodyStalls(t *testing.T) {
 	} {
 		cfg := calmNetwork(t, c.n)
 		cfg.Down, cfg.Blocks, cfg.Loss, cfg.GapTau = c.down, 50, loss, 40
-		if loss > 0.05 || c.n > 10 { // a quorum then needs both messages of each of 21 operators
+		if loss > 0.05 || c.n > 10 { // A quorum then needs both messages from each of 21 operators.
 			cfg.GapTau = 300
 		}
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			var gap, seed uint64
 			for ; testsize.More(t, seed < all*c.share/2000); seed++ {
-				gap = max(gap, sound(t, cfg, seed).GapMs)
+				gap = max(gap, runWithoutViolation(t, cfg, seed).GapMs)
 			}
 			t.Logf("%d seeds, longest gap %.1f s with a timer of 1 s", seed, float64(gap)/1000)
 		})
 	}
 }
 
-// TestDeadOperatorsCostTimeNotLife: f of the stake is dead from the start, and the network is at its worst until GST.
-func TestDeadOperatorsCostTimeNotLife(t *testing.T) {
+// f of the stake is offline from the start, and the network has all faults until GST.
+func TestChainRecoversAfterGSTWithOfflineStake(t *testing.T) {
 	for n, down := range map[int][]types.OperatorIndex{4: {2}, 7: {0, 5}, 10: {1, 2, 3}} {
 		cfg := calmNetwork(t, n)
 		cfg.Down, cfg.Blocks, cfg.ChaosMs = down, 20, 3000
 		for seed := range seeds {
-			sound(t, cfg, seed)
+			runWithoutViolation(t, cfg, seed)
 		}
 	}
 }

@@ -6,58 +6,58 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// maxSkewMs is how far a clock may be off before GST. The chain may follow a quorum of such clocks, and honest voters
-// take it from there (section 5: 12 s).
+// maxSkewMs is the maximum clock error before GST. It is below the 12 s that voters tolerate, so honest voters still
+// accept a chain whose time has followed the skewed clocks.
 const maxSkewMs = 10_000
 
-// chaos is what the network and the clocks do until GST, beside loss, delay and crashes.
+// chaos holds the state of the partitions and clock jumps that occur before GST.
 type chaos struct {
-	views  bool       // new parts with every view, not only with time
-	top    types.Rank // highest view that an honest replica entered
-	clocks *rand.Rand // a stream of its own
+	views  bool       // Also repartition the network in every view.
+	top    types.Rank // Highest view that an honest replica has entered.
+	clocks *rand.Rand // Separate random stream for clock jumps.
 }
 
-// keepPartitioning cuts the replicas into parts for about one view, again and again until GST.
-func (w *Simulation) keepPartitioning() {
-	if w.nowMs >= w.gstMs {
+// keepPartitioning repartitions the network at random intervals of a few view timeouts at most, until GST.
+func (si *Simulation) keepPartitioning() {
+	if si.nowMs >= si.gstMs {
 		return
 	}
-	w.drawPartition()
-	w.after(w.cfg.TauMs/2+w.rng.Uint64N(3*w.cfg.TauMs), w.keepPartitioning)
+	si.drawPartition()
+	si.after(si.cfg.TauMs/2+si.rng.Uint64N(3*si.cfg.TauMs), si.keepPartitioning)
 }
 
-func (w *Simulation) drawPartition() {
-	parts := pick(w.rng, 1, 2, 2, 3)
-	for _, r := range w.replicas {
-		r.part = w.rng.IntN(parts)
-		if w.chaos.clocks.IntN(4) == 0 {
+func (si *Simulation) drawPartition() {
+	parts := pick(si.rng, 1, 2, 2, 3)
+	for _, r := range si.replicas {
+		r.part = si.rng.IntN(parts)
+		if si.chaos.clocks.IntN(4) == 0 {
 			r.skew(maxSkewMs)
 		}
 	}
 }
 
-// onViewEntered draws new parts when the first honest replica is in a new view, as Twins does.
-func (w *Simulation) onViewEntered(at types.Rank) {
-	if w.chaos.views && w.nowMs < w.gstMs && w.chaos.top.Less(at) {
-		w.chaos.top = at
-		w.drawPartition()
+// onViewEntered repartitions the network when the first honest replica enters a new view, as in the Twins paper.
+func (si *Simulation) onViewEntered(at types.Rank) {
+	if si.chaos.views && si.nowMs < si.gstMs && si.chaos.top.Less(at) {
+		si.chaos.top = at
+		si.drawPartition()
 	}
 }
 
-// stabilise is GST: everybody is up and connected, clocks are half a second off at most, nothing more is lost than the
-// configuration says.
-func (w *Simulation) stabilise() {
-	w.loss, w.double, w.crash, w.slowMs = w.cfg.Loss, 0, w.cfg.Restarts, max(1, w.cfg.TauMs/40)
-	for _, r := range w.replicas {
+// stabilize marks GST. It heals partitions and full disks, limits clock errors to 500 ms, and reduces message loss and
+// crashes to the configured rates.
+func (si *Simulation) stabilize() {
+	si.loss, si.double, si.crash, si.slowMs = si.cfg.Loss, 0, si.cfg.Restarts, max(1, si.cfg.TauMs/40)
+	for _, r := range si.replicas {
 		r.part, r.disk.full = 0, false
 		r.skew(500)
 	}
-	w.oracle.noteGST()
-	w.addLine("", "the network stabilises", "height %d", w.oracle.highest())
+	si.oracle.noteGST()
+	si.addLine("", "network stabilizes", "height %d", si.oracle.highest())
 }
 
-// skew makes the replica's clock jump to somewhere within so many milliseconds of the true time.
+// skew sets the replica's clock to a random value within maxMs of the true time.
 func (r *replica) skew(maxMs uint64) { r.aheadMs = r.w.chaos.clocks.Uint64N(2*maxMs+1) - maxMs }
 
-// clock is what the replica takes for the time.
+// clock returns the replica's local time.
 func (r *replica) clock() uint64 { return r.w.nowMs + r.aheadMs }

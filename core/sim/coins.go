@@ -12,7 +12,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// token coins stand for dealt ones as tokens stand for signatures: nobody finds the value but through Check and Value.
+// tokenCoin is a cheap replacement for a dealt coin, just as tokens replace signatures. Replicas can only learn its
+// value through Check and Value.
 type tokenCoin struct {
 	w      *Simulation
 	table  *committee.Committee
@@ -20,7 +21,7 @@ type tokenCoin struct {
 	secret types.Hash
 }
 
-var errTossed = errors.New("the tosses make no coin")
+var errTossed = errors.New("invalid or insufficient coin tosses")
 
 // Enough implements committee.Coin.
 func (c *tokenCoin) Enough(signers types.Bitmap) bool { return c.split.Enough(signers) }
@@ -40,7 +41,7 @@ func (c *tokenCoin) Check(digest types.Hash, signers types.Bitmap, tosses []type
 	return nil
 }
 
-// Value implements committee.Coin: a toss begins with what was tossed for.
+// Value implements committee.Coin. It relies on every toss starting with the era's digest.
 func (c *tokenCoin) Value(signers types.Bitmap, tosses []types.Signature) (types.Hash, error) {
 	if !c.Enough(signers) {
 		return types.Hash{}, errTossed
@@ -48,7 +49,7 @@ func (c *tokenCoin) Value(signers types.Bitmap, tosses []types.Signature) (types
 	return types.Keccak(c.secret[:], tosses[0][:32]), nil
 }
 
-// toss of a token is the digest, and a token that is no signature under it.
+// toss returns the digest, followed by a token that differs from the operator's signature on that digest.
 func (tokens) toss(op types.OperatorIndex, digest types.Hash) (s types.Signature) {
 	t := token(op, types.Keccak(digest[:]))
 	t.write(&s)
@@ -60,28 +61,28 @@ func (r realKeys) toss(op types.OperatorIndex, digest types.Hash) types.Signatur
 	return r.keys[op].Toss(digest)
 }
 
-// newCoin is dealt by the epoch's operators, whoever of them it takes.
-func (w *Simulation) newCoin(table *committee.Committee, epoch types.Epoch,
+// newCoin deals a coin for an epoch, with as many dealers as necessary. Different values of which give different coins.
+func (si *Simulation) newCoin(table *committee.Committee, epoch types.Epoch,
 	which uint64) (types.Hash, committee.Coin, error) {
-	if !w.cfg.RealKeys {
+	if !si.cfg.RealKeys {
 		var b [16]byte
 		binary.BigEndian.PutUint64(b[:], uint64(epoch))
 		binary.BigEndian.PutUint64(b[8:], which)
-		secret := types.Keccak(w.genesis.Header.CoinSeed[:], b[:])
-		return types.Keccak(secret[:]), &tokenCoin{w, table, coin.NewSplit(table.Weights()), secret}, nil
+		secret := types.Keccak(si.genesis.Header.CoinSeed[:], b[:])
+		return types.Keccak(secret[:]), &tokenCoin{si, table, coin.NewSplit(table.Weights()), secret}, nil
 	}
 	var keys []*bls.PublicKey
 	for _, m := range table.Members() {
 		keys = append(keys, m.Key)
 	}
-	t := coin.NewTable(w.separator, epoch, keys, table.Weights())
+	t := coin.NewTable(si.separator, epoch, keys, table.Weights())
 	var parts []*coin.Dealing
 	var dealers types.Bitmap
 	for i := types.OperatorIndex(0); !t.Enough(dealers); i++ {
-		op := w.cfg.Operators.index[table.Operator(i)]
+		op := si.cfg.Operators.index[table.Operator(i)]
 		d, err := t.Deal(rand.NewChaCha8([32]byte{byte(epoch), byte(which), byte(i)}), i,
 			func(s types.Statement) (types.Signature, error) {
-				return w.scheme.sign(op, types.Digest(w.separator, s)), nil
+				return si.scheme.sign(op, types.Digest(si.separator, s)), nil
 			})
 		if err != nil {
 			return types.Hash{}, nil, err
@@ -98,14 +99,15 @@ func (w *Simulation) newCoin(table *committee.Committee, epoch types.Epoch,
 	return d.Hash(), t.Coin(d), nil
 }
 
-// epochDealings is what the operators of an epoch dealt: no coin, one, or, when several of them gathered different
-// dealings or one gives everybody another, several.
+// epochDealings holds the coins that were dealt for an epoch. There can be several, if operators aggregate different
+// dealings or a dealer equivocates.
 type epochDealings struct {
 	coins   []types.Hash
-	unasked int // how many reach those who did not ask
+	unasked int // Number of coins that can reach a replica without being fetched.
 }
 
-// answerDealCoin answers Deal: sooner or later a coin reaches the replica, or the root comes first.
+// answerDealCoin handles hotshot.DealCoin. A coin may reach the replica after a random delay, which can be too late for
+// the epoch.
 func (r *replica) answerDealCoin(e hotshot.DealCoin) {
 	w := r.w
 	if w.cfg.UndealtCoins {
@@ -124,7 +126,7 @@ func (r *replica) answerDealCoin(e hotshot.DealCoin) {
 		}
 		w.dealt[e.Epoch] = d
 	}
-	if r.twin && w.rng.IntN(2) == 0 { // it names what nobody has
+	if r.twin && w.rng.IntN(2) == 0 { // A twin may propose a coin that does not exist.
 		r.answerAfter(w.rng.Uint64N(8*w.cfg.TauMs), hotshot.CoinDealt{Epoch: e.Epoch,
 			Coin: types.Keccak([]byte(r.name))})
 		return
@@ -135,16 +137,16 @@ func (r *replica) answerDealCoin(e hotshot.DealCoin) {
 	}
 }
 
-// answerFetchDealing answers FetchDealing. A hash that nobody dealt is never found.
+// answerFetchDealing handles hotshot.FetchDealing. It never responds if the hash does not belong to a dealt coin.
 func (r *replica) answerFetchDealing(e hotshot.FetchDealing) {
 	if r.w.coins[e.Coin] != nil {
 		r.answerAfter(1+r.w.rng.Uint64N(r.w.cfg.TauMs/4), hotshot.CoinDealt{Epoch: e.Epoch, Coin: e.Coin})
 	}
 }
 
-// elected is the lane of a fallback era, found by somebody who has every key.
-func (w *Simulation) elected(e types.Epoch, era types.Era) types.Lane {
-	at := w.epochs[e]
+// elected returns the lane that a fallback era elects. It computes the coin with all operators' keys.
+func (si *Simulation) elected(e types.Epoch, era types.Era) types.Lane {
+	at := si.epochs[e]
 	dealt := at.com.Dealt()
 	if dealt == nil {
 		return at.com.Drawn(era)
@@ -153,11 +155,11 @@ func (w *Simulation) elected(e types.Epoch, era types.Era) types.Lane {
 	var tosses []types.Signature
 	for index, op := range at.operatorOf {
 		all, tosses = all.With(types.OperatorIndex(index)),
-			append(tosses, w.scheme.toss(op, types.Digest(w.separator, types.Toss{Epoch: e, Era: era})))
+			append(tosses, si.scheme.toss(op, types.Digest(si.separator, types.Toss{Epoch: e, Era: era})))
 	}
 	value, err := dealt.Value(all, tosses)
 	if err != nil {
-		w.violate("find the coin of era %d/%d: %v", e, era, err)
+		si.violate("compute the coin of era %d/%d: %v", e, era, err)
 	}
 	return at.com.Found(value)
 }

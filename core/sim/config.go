@@ -8,42 +8,42 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// tauMs is the view timer in virtual time, unless a configuration says otherwise.
+// tauMs is the default view timeout in virtual time.
 const tauMs = 1000
 
-// Config is a family of schedules; the seed draws one of it.
+// Config describes a family of simulation runs. The seed selects one of them.
 type Config struct {
 	Operators *Operators
-	// Domain separates the cast's signatures; zero: one that is made up.
+	// Domain is the signature domain. If it is zero, a test domain is used.
 	Domain types.Domain
-	Twins  []types.OperatorIndex // operators of the cast that two replicas run each
+	Twins  []types.OperatorIndex // Operators that run two replicas with the same key.
 
-	ChaosMs  uint64 // until GST; 0: a calm network from the start
-	Blocks   int    // to decide after GST, by every honest operator of the committee
-	PlayMs   uint64 // after GST, at least
-	Quiet    bool   // nothing to order
-	Busy     bool   // always something to order
-	RealKeys bool   // BLS instead of tokens
+	ChaosMs  uint64 // Time until GST. If it is 0, the network is stable from the start.
+	Blocks   int    // Blocks that every honest committee member must finalize after GST.
+	PlayMs   uint64 // Minimum time to run after GST.
+	Quiet    bool   // There are never any transactions.
+	Busy     bool   // There are always transactions.
+	RealKeys bool   // Use real BLS signatures instead of tokens.
 	Down     []types.OperatorIndex
-	TauMs    uint64  // 0: a second
-	Loss     float64 // of messages after GST too
-	GapTau   uint64  // how many tau may pass after GST without a new block; 0: 60
-	TreeFrom int     // the smallest committee whose votes go up a tree; 0: the product's
-	Exchange int     // the largest committee whose votes go to everybody; 0: the product's; negative: none
-	DelayMs  uint64  // of every message, exactly, and the nodes' own work takes no time; 0: drawn
+	TauMs    uint64  // View timeout. The default is one second.
+	Loss     float64 // Message loss rate after GST.
+	GapTau   uint64  // Maximum view timeouts between blocks after GST. The default is 60.
+	TreeFrom int     // Overrides committee.TreeFrom if it is not 0.
+	Exchange int     // Overrides committee.ExchangeUpTo if it is not 0. Negative disables it.
+	DelayMs  uint64  // Fixed message delay, with instant local work. If it is 0, delays are random.
 
-	Costs *Costs // of the nodes' own work; nil: it takes no time
+	Costs *Costs // Processing costs of the nodes. If it is nil, processing takes no time.
 
 	// Protocol is the protocol of epoch 0. If it is zero, half of the seeds begin with the first protocol and half with
 	// the latest. With epochs, the former then upgrade to the latest.
 	Protocol types.Protocol
 
-	// Epochs.
-	EpochBlocks  uint64 // 0: one epoch for ever
-	Churn        bool   // operators join, leave, gain and lose stake on the L1
-	Away         bool   // an operator is away for three epochs
-	UndealtCoins bool   // no epoch's coin is dealt: everybody can tell which lane an era will elect
-	WindowL1     uint64 // half the slashable window in L1 blocks, after which a table expires; 0: never
+	// Settings for epochs.
+	EpochBlocks  uint64 // Blocks per epoch. If it is 0, the run stays in one epoch.
+	Churn        bool   // Operators join, leave and change their stake on L1.
+	Away         bool   // One operator goes offline for three epochs.
+	UndealtCoins bool   // No coins are dealt, so the elected lanes are predictable.
+	WindowL1     uint64 // L1 blocks until a stake table expires, or 0 for never.
 
 	// Providers gives operators a faulty Ethereum endpoint. If DrawProviders is set, the seed draws one for every
 	// operator instead. Both require EpochBlocks.
@@ -51,94 +51,95 @@ type Config struct {
 	DrawProviders bool
 
 	Faults   Faults
-	Restarts float64 // share of effects before which a node crashes, after GST too
+	Restarts float64 // Probability of a crash before each effect, after GST.
 
-	// What a test puts in the product's place, nil for the product itself.
+	// These fields let a test replace production components. Nil selects the production code.
 	Honest    func(hotshot.Config, hotshot.DiskState) (*hotshot.Machine, error)
-	Byzantine func(hotshot.Config, hotshot.DiskState) (*hotshot.Machine, error) // in the twins
+	Byzantine func(hotshot.Config, hotshot.DiskState) (*hotshot.Machine, error) // Creates the machines of the twins.
 	Verifier  func(verify.Config) *verify.Verifier
 	Committee func(verify.Committee) verify.Committee
 	EffectBug EffectBug
 
-	// Direction, for schedules that a test writes by hand.
-	Drop func(Delivery) bool // loses messages
-	// what twins put on the wire instead of a message; nil: the message
+	// These fields let a test script a run by hand.
+	Drop func(Delivery) bool // Returns true for messages to drop.
+	// Forge returns the bytes that a twin sends instead of a message, or nil to send it unchanged.
 	Forge         func(*rand.Rand, types.Message) []byte
-	Script        func(*Control)                         // runs once, at the start
-	SignAll       bool                                   // twins also sign whatever comes along
-	ByzantineStep func(*ByzantineReplica, types.Message) // what twins do besides when a message comes
-	// every steady leader orders nothing while transactions wait; lanes order
+	Script        func(*Control)                         // Runs once, at the start.
+	SignAll       bool                                   // Twins also sign everything that they receive.
+	ByzantineStep func(*ByzantineReplica, types.Message) // Called for each message that a twin receives.
+	// Censoring makes all leaders of steady eras propose empty blocks. Fallback lanes still include transactions.
 	Censoring bool
-	// twins answer fetches with other blocks and hand-overs than asked for
+	// FalseAnswers makes twins respond to fetch requests with the wrong blocks and handovers.
 	FalseAnswers bool
-	TauOf        func(types.OperatorIndex) uint64 // a timer of each operator's own
-	SlowOf       func(types.OperatorIndex) uint64 // what an operator's line adds to each delay
+	TauOf        func(types.OperatorIndex) uint64 // Returns an operator's own view timeout.
+	SlowOf       func(types.OperatorIndex) uint64 // Returns the latency that an operator's link adds.
 
-	// Persisted gets every record that an honest replica wrote, with what it signs under it: what its vault would be
-	// told.
+	// Persisted is called with every safety record that an honest replica writes, and with the statements that it signs
+	// under that record. This is what a node passes to its signer.
 	Persisted func(types.OperatorIndex, *hotshot.Record, []types.Statement)
-	// Grown gets every block that the decided chain grows by, and when, since the start.
+	// Grown is called with every newly finalized block and the time since the start.
 	Grown func(atMs uint64, d *hotshot.Decided)
 
-	// Heard gets every message that an honest replica takes in, Final every proof of finality that one makes: what a
-	// slasher would be told.
+	// Heard is called with every message that an honest replica accepts, and Final with every finality proof that it
+	// creates. This is what a slasher would receive.
 	Heard func(types.Message)
 	Final func(*types.Checkpoint)
 
-	// Story gets a line for everything that a reader of the schedule needs to see; nil: nobody reads.
+	// Story, if it is not nil, is called with each line of the human-readable trace.
 	Story func(StoryLine)
 }
 
-// Faults are what may happen to a node besides messages. Chaos draws some of them by itself.
+// Faults configures crash and disk faults. Before GST, the simulator also injects random crashes.
 type Faults struct {
-	Torn     float64 // share of crashes that tear the safety record: the node observes
-	FullDisk float64 // share of crashes after which the disk is full for a while: every write fails
+	Torn     float64 // Fraction of crashes that corrupt the safety record.
+	FullDisk float64 // Fraction of crashes after which all writes fail for a while.
 
-	// A single crash, of the operator, before or after its nth Persist, Sign, Send or Broadcast; 0: none.
+	// These fields schedule one crash of operator CrashOf, before or after its CrashAt-th Persist, Sign, Send or
+	// Broadcast effect. If CrashAt is 0, there is no such crash. CrashTears also corrupts the safety record.
 	CrashOf    types.OperatorIndex
 	CrashAt    int
 	CrashAfter bool
 	CrashTears bool
 }
 
-// EffectBug is how replicas carry out effects: right, or with a fault that the suite must notice.
+// EffectBug selects a bug to inject into the execution of effects, so that tests can check that it is detected.
 type EffectBug uint8
 
-// The shells.
+// The bugs that can be injected.
 const (
 	BugNone         EffectBug = iota
-	BugSkipsPersist           // Persist does nothing
-	BugSignsFirst             // Sign and Send run before Persist
-	BugLosesRecord            // after a crash the record is that of a new key, and nobody notices
+	BugSkipsPersist           // Persist does not write the record.
+	BugSignsFirst             // Sign and Send run before Persist.
+	BugLosesRecord            // A crash silently resets the record to that of a new key.
 )
 
-// Result is what came of one schedule.
+// Result is the outcome of one simulation run.
 type Result struct {
 	Seed      uint64       `json:"seed"`
-	Trace     uint64       `json:"trace"` // of everything that happened, in order
+	Trace     uint64       `json:"trace"` // Hash of all events, in order.
 	Steps     int          `json:"steps"`
-	VirtualMs uint64       `json:"virtual_ms"` // how long it took
-	Decided   types.Height `json:"decided"`    // highest by an honest replica
-	Epoch     types.Epoch  `json:"epoch"`      // highest that an honest replica opened
-	Era       types.Era    `json:"era"`        // highest in which an honest replica was
+	VirtualMs uint64       `json:"virtual_ms"` // Duration in virtual time.
+	Decided   types.Height `json:"decided"`    // Highest height that an honest replica finalized.
+	Epoch     types.Epoch  `json:"epoch"`      // Highest epoch that an honest replica opened.
+	Era       types.Era    `json:"era"`        // Highest era that an honest replica entered.
 	Crashes   int          `json:"crashes"`
 	Messages  int          `json:"messages"`
-	Bytes     int          `json:"bytes"`               // of messages that arrived, without the shares of payloads
-	Work      [roles]Work  `json:"-"`                   // by role, with Config.Costs
-	Violation string       `json:"violation,omitempty"` // the first broken law; "" for none
+	Bytes     int          `json:"bytes"`               // Size of delivered messages, excluding payload shares.
+	Work      [roles]Work  `json:"-"`                   // Work by role, if Config.Costs is set.
+	Violation string       `json:"violation,omitempty"` // The first violated invariant, if any.
 	Fork      bool         `json:"fork"`
-	Accused   int          `json:"accused"` // accusations by honest machines, each of them true
-	// operators of the cast, by evidence in the honest replicas' merged transcripts
+	Accused   int          `json:"accused"` // Number of valid accusations by honest replicas.
+	// Convicted holds the operators that can be slashed with the messages that honest replicas received.
 	Convicted types.Bitmap `json:"convicted,omitempty"`
-	LatencyMs []uint64     `json:"-"`      // proposal to decision at its proposer, after GST
-	GapMs     uint64       `json:"gap_ms"` // longest between two decisions of new heights, after GST
-	// Persist, Sign, Send and Broadcast of each operator of the cast
+	LatencyMs []uint64     `json:"-"`      // Time from proposal to finality at the proposer, after GST.
+	GapMs     uint64       `json:"gap_ms"` // Longest time between two finalized heights, after GST.
+	// Effects counts the Persist, Sign, Send and Broadcast effects of each operator.
 	Effects []int `json:"-"`
-	// for every commit after GST that needed fallback eras: how many
+	// Fallbacks lists the number of fallback eras for each commit after GST that needed any.
 	Fallbacks []int `json:"fallbacks,omitempty"`
-	Paid      bool  `json:"-"`        // a block with a payload was decided
-	PaidEras  int   `json:"-"`        // after so many fallback eras
-	Expired   int   `json:"-"`        // blocks that name an L1 block after the end of their table
-	Observed  int   `json:"observed"` // nodes that had lost their record
-	Returned  int   `json:"returned"` // and signed again
+	Paid      bool  `json:"-"`        // Whether a block with a payload was finalized.
+	PaidEras  int   `json:"-"`        // Number of fallback eras before that block.
+	Expired   int   `json:"-"`        // Blocks whose L1 block is after their table's expiry.
+	Observed  int   `json:"observed"` // Number of times that a node started without its record.
+	Returned  int   `json:"returned"` // Number of times that such a node resumed signing.
 }

@@ -8,58 +8,58 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// Costs are what a node's own work takes, in nanoseconds of one core. With them a busy replica answers late, and a
-// schedule tells who does how much for a block (Result.Work). The network's delays come on top.
+// Costs holds the processing times of a node, in nanoseconds on one core. If they are set, a busy replica responds
+// later, and Result.Work reports the work per role. Network delays are added on top.
 type Costs struct {
-	Sign    uint64 // a signature
-	Check   uint64 // a message's first certificate or signature: two pairings
-	More    uint64 // each further one of the message, in the same product of pairings
-	Key     uint64 // a public key added to the signers' sum, or taken from the total
-	Point   uint64 // a signature added to a sum
-	Record  uint64 // the safety record on disk: the node waits, its core does not work
-	Message uint64 // a frame sent or received: encryption, system calls, the machine's step
-	KB      uint64 // a thousand bytes of it
+	Sign    uint64 // Creating a signature.
+	Check   uint64 // Verifying a message's first signature or certificate (two pairings).
+	More    uint64 // Verifying each further signature in the same batch.
+	Key     uint64 // Adding a public key to an aggregate, or subtracting it.
+	Point   uint64 // Adding a signature to an aggregate.
+	Record  uint64 // Writing the safety record. This is waiting time, not CPU time.
+	Message uint64 // Sending or receiving a frame: encryption, system calls and the machine's step.
+	KB      uint64 // Additional cost per 1,000 bytes of a frame.
 }
 
-// Measured are the costs on one core of an AMD EPYC that other work shares: what time says of a benchmark's processor
-// time, divided by its operations (go test -run '^$' -bench …).
+// Measured holds the costs on one core of a shared AMD EPYC. Each value is a benchmark's CPU time divided by its number
+// of operations (go test -run '^$' -bench …).
 //
-//	Sign                  'Sign$' ./core/bls
-//	Check, More           Verify ./core/bls: prepared 691 us, two together 1,234; and 150 to prepare the key
-//	Key, Point            Certificate ./core/committee; Aggregate ./core/bls
-//	Message, KB           'FanOut/(200B|32768B)-9' ./operator/p2p, half for each end
-//	Record                assumed; an Intel Xeon says 48 us by Persist ./operator/vault
+//	Sign           'Sign$' ./core/bls
+//	Check, More    Verify ./core/bls: 691 us with a prepared key, 1,234 us for two, and 150 us to prepare a key
+//	Key, Point     Certificate ./core/committee and Aggregate ./core/bls
+//	Message, KB    'FanOut/(200B|32768B)-9' ./operator/p2p, half for each end
+//	Record         an estimate (Persist ./operator/vault takes 48 us on an Intel Xeon)
 var Measured = Costs{
 	Sign: 150_000, Check: 840_000, More: 690_000, Key: 1_500, Point: 970, Record: 100_000, Message: 19_000, KB: 2_900,
 }
 
-// Role is what an operator has to do with a block.
+// Role is the part that an operator plays in producing a block.
 type Role uint8
 
-// The roles. Who leads or gathers votes besides.
+// The roles. Leaders and inner nodes also vote.
 const (
-	Voting    Role = iota // gets the proposal, checks it, signs
-	Gathering             // the votes of a subtree (Rule R3)
-	// makes the certificate of the block before, proposes, and without a tree gets the votes of its own view too
+	Voting    Role = iota // Receives and checks the proposal, and signs a vote.
+	Gathering             // Aggregates the votes of a subtree (Rule R3).
+	// Leading forms the previous block's QC and proposes. Without a tree, it also receives the votes of its own view.
 	Leading
 	roles
 )
 
-// Work is what everybody in a role did together.
+// Work is the total work of all operators in one role.
 type Work struct {
-	Times             int // that somebody had the role
-	Sent, Received    int // messages
+	Times             int // Number of times that an operator had the role.
+	Sent, Received    int // Number of messages.
 	BytesOut, BytesIn uint64
-	CPU               uint64 // ns
+	CPU               uint64 // CPU time in nanoseconds.
 }
 
-// costMeter keeps the books of a schedule with costs.
+// costMeter tracks the simulated cost of cryptography.
 type costMeter struct {
 	costs Costs
-	spent uint64 // of all cryptography so far
+	spent uint64 // Total so far, in nanoseconds.
 }
 
-// meteredScheme is a scheme that writes down what real signatures would have cost.
+// meteredScheme wraps a scheme and records what real signatures would have cost.
 type meteredScheme struct {
 	scheme
 	l *costMeter
@@ -85,27 +85,27 @@ func (m meteredScheme) Verify(claims ...verify.Claim) error {
 	return m.scheme.Verify(claims...)
 }
 
-// measure does a deed and says what its cryptography costs.
-func (w *Simulation) measure(do func()) uint64 {
-	if w.costs == nil {
+// measure calls do and returns the simulated cost of the cryptography that it performs.
+func (si *Simulation) measure(do func()) uint64 {
+	if si.costs == nil {
 		do()
 		return 0
 	}
-	before := w.costs.spent
+	before := si.costs.spent
 	do()
-	return w.costs.spent - before
+	return si.costs.spent - before
 }
 
-// receiver is the verifier of whoever gets a message. With costs it is a new one: who checked a certificate first is no
-// help to others.
-func (w *Simulation) receiver() *verify.Verifier {
-	if w.costs == nil {
-		return w.verifier
+// receiver returns the verifier for a message's recipient. If costs are enabled, it is a new verifier, because nodes do
+// not share their verification caches.
+func (si *Simulation) receiver() *verify.Verifier {
+	if si.costs == nil {
+		return si.verifier
 	}
-	return verify.New(w.checks)
+	return verify.New(si.checks)
 }
 
-// addWork keeps a replica busy and says for how many milliseconds from now on.
+// addWork charges CPU time to a replica, and returns the number of milliseconds until the replica is idle.
 func (r *replica) addWork(as Role, ns uint64) uint64 {
 	if r.w.costs == nil {
 		return 0
@@ -114,19 +114,19 @@ func (r *replica) addWork(as Role, ns uint64) uint64 {
 	return r.addWait(ns)
 }
 
-// addWait keeps a replica busy while its core rests.
+// addWait is like addWork, but for time in which the replica is blocked without using its CPU.
 func (r *replica) addWait(ns uint64) uint64 {
 	now := r.w.nowMs * 1_000_000
 	r.busy = max(r.busy, now) + ns
 	return (r.busy - now) / 1_000_000
 }
 
-// treeFrom is the smallest committee whose votes go up a tree.
-func (w *Simulation) treeFrom() int { return cmp.Or(w.cfg.TreeFrom, committee.TreeFrom) }
+// treeFrom returns the smallest committee size that uses an aggregation tree.
+func (si *Simulation) treeFrom() int { return cmp.Or(si.cfg.TreeFrom, committee.TreeFrom) }
 
 func (c *Costs) frame(size int) uint64 { return c.Message + c.KB*uint64(size)/1000 }
 
-// chargeSend books a message on its way out, and says when it leaves.
+// chargeSend charges for sending a message, and returns the delay until it leaves.
 func (r *replica) chargeSend(l *wireMessage) uint64 {
 	if r.w.costs == nil {
 		return 0
@@ -145,7 +145,7 @@ func (r *replica) chargeSend(l *wireMessage) uint64 {
 	return r.addWork(as, r.w.costs.costs.frame(l.size))
 }
 
-// chargeReceive books a message that came, and says when the replica has read and checked it.
+// chargeReceive charges for receiving a message, and returns the delay until it has been decoded and verified.
 func (r *replica) chargeReceive(l *wireMessage) uint64 {
 	if r.w.costs == nil {
 		return 0
@@ -168,14 +168,14 @@ func (r *replica) chargeReceive(l *wireMessage) uint64 {
 	return r.addWork(as, r.w.costs.costs.frame(l.size)+l.check)
 }
 
-// leads reports whether the replica leads a view or the next.
+// leads reports whether the replica leads the view of s or the next view.
 func (r *replica) leads(s types.Slot) bool {
 	e, next := r.w.epochs[s.Epoch], s
 	next.View++
 	return e.indexOf[r.op] == e.com.Leader(s) || e.indexOf[r.op] == e.com.Leader(next)
 }
 
-// chargeSignature books a signature.
+// chargeSignature charges for creating a signature.
 func (r *replica) chargeSignature(s types.Statement) {
 	if r.w.costs == nil {
 		return

@@ -7,9 +7,9 @@ import (
 	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
-// TestTheTreeUnburdensTheLeader: with the tree a leader gets a part of each inner node instead of a vote of everybody,
-// twice, and works less for a block; an inner node gets about √n votes.
-func TestTheTreeUnburdensTheLeader(t *testing.T) {
+// With the tree, a leader receives one aggregate per inner node instead of two votes per operator, and does less work
+// per block. An inner node receives about √n votes.
+func TestTreeReducesLeaderWork(t *testing.T) {
 	const n = 64
 	work := func(from int) [3]sim.Work {
 		cfg := calmNetwork(t, n)
@@ -17,7 +17,7 @@ func TestTheTreeUnburdensTheLeader(t *testing.T) {
 		if !testsize.Full() {
 			cfg.Blocks = 3
 		}
-		return sound(t, cfg, 1).Work
+		return runWithoutViolation(t, cfg, 1).Work
 	}
 	straight, tree := work(noTree), work(1)
 	leader := func(w [3]sim.Work) (received, cpu float64) {
@@ -35,15 +35,15 @@ func TestTheTreeUnburdensTheLeader(t *testing.T) {
 	}
 }
 
-// TestABusyNodeAnswersLate: work that takes ten times as long makes blocks slower.
-func TestABusyNodeAnswersLate(t *testing.T) {
+// Multiplying the processing costs by ten must make blocks slower.
+func TestCostsSlowDownBlocks(t *testing.T) {
 	var took []float64
 	for _, slower := range []uint64{1, 10} {
 		costs := sim.Measured
 		costs.Check, costs.Sign = slower*costs.Check, slower*costs.Sign
 		cfg := calmNetwork(t, 4)
 		cfg.Blocks, cfg.Busy, cfg.DelayMs, cfg.Costs = 20, true, 5, &costs
-		took = append(took, mean(sound(t, cfg, 1).LatencyMs[2:]))
+		took = append(took, mean(runWithoutViolation(t, cfg, 1).LatencyMs[2:]))
 	}
 	if took[1] < took[0]+10 {
 		t.Fatalf("%.0f ms, %.0f ms with slower nodes", took[0], took[1])

@@ -8,9 +8,9 @@ import (
 	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
-// TestCrashAtEveryEffect is G6 in docs/verification.md: a node crashes right before or right after a Persist, Sign,
-// Send or Broadcast, one after the other, with its unsynced writes lost and in every third case with a torn record. It
-// never signs two things for one slot, and the others go on. SIM_CRASHES is the number of crash points.
+// TestCrashAtEveryEffect crashes a node immediately before and after each Persist, Sign, Send and Broadcast in turn.
+// The node loses its unsynced writes, and in every third case its safety record. It must never sign twice for one slot,
+// and the other nodes must continue. SIM_CRASHES sets the number of crash points.
 func TestCrashAtEveryEffect(t *testing.T) {
 	left := testsize.Of(t, "SIM_CRASHES", 5000, 60)
 	cfg := calmNetwork(t, 4)
@@ -18,7 +18,7 @@ func TestCrashAtEveryEffect(t *testing.T) {
 	points, observed, mode := uint64(0), 0, 0
 	for seed := uint64(0); testsize.More(t, points < left); seed++ {
 		cfg.Faults = sim.Faults{}
-		plain := sound(t, cfg, seed)
+		plain := runWithoutViolation(t, cfg, seed)
 		op := types.OperatorIndex(seed % 4)
 		for at := 1; at <= plain.Effects[op] && testsize.More(t, points < left); at++ {
 			mode++

@@ -7,15 +7,15 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// disk is what outlives a crash, and what does not yet.
+// disk is a replica's simulated storage. A crash loses the pending writes and keeps everything else.
 type disk struct {
-	record    *hotshot.Record // as it was persisted; nil: torn
+	record    *hotshot.Record // The last persisted record, or nil if it is corrupt.
 	blocks    map[types.Hash]*types.Block
-	recent    []stored // of blocks, those from the tip's height on
+	recent    []stored // The blocks at or above the tip's height.
 	tip       *hotshot.Decided
-	epochs    map[types.Epoch]bool // whose tables are there
+	epochs    map[types.Epoch]bool // Epochs whose stake tables are stored.
 	handOvers map[types.Epoch]*types.HandOverMsg
-	pending   []any // stored, *hotshot.Decided: written, not synced
+	pending   []any // Unsynced writes, of type stored or *hotshot.Decided.
 	full      bool
 }
 
@@ -31,7 +31,7 @@ func newDisk(genesis types.Hash) disk {
 	}
 }
 
-// persist writes the record and syncs all that was written before it.
+// persist writes the safety record and syncs all earlier writes.
 func (d *disk) persist(rec *hotshot.Record) {
 	d.record = rec
 	if rec.HandOver != nil {
@@ -68,11 +68,11 @@ func (d *disk) block(hash types.Hash) *types.Block {
 	return nil
 }
 
-// recovered is what a machine finds when it starts.
+// recovered returns the state that a machine loads when it starts.
 func (d *disk) recovered() (hotshot.DiskState, error) {
 	found := hotshot.DiskState{Tip: d.tip}
 	if d.record != nil {
-		rec, err := hotshot.DecodeRecord(hotshot.EncodeRecord(d.record)) // what comes back is what the bytes say
+		rec, err := hotshot.DecodeRecord(hotshot.EncodeRecord(d.record)) // Round trip through the encoding.
 		if err != nil {
 			return found, err
 		}

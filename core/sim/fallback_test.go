@@ -10,14 +10,13 @@ import (
 	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
-// delayed is an adversary that delays every steady leader for ever: no proposal of a steady era arrives, and everything
-// else takes up to a second.
+// delayed is a Config.Drop function that drops every proposal in a steady era.
 func delayed(l sim.Delivery) bool {
 	p, ok := l.Message.(*types.ProposalMsg)
 	return ok && p.Block.Slot.Era.Steady()
 }
 
-// eras is how many fallback eras commits needed.
+// eras lists the number of fallback eras that each commit needed.
 type eras []int
 
 func (e eras) mean() float64 {
@@ -28,7 +27,7 @@ func (e eras) mean() float64 {
 	return float64(sum) / float64(max(1, len(e)))
 }
 
-// within is the share that needed n at most.
+// within returns the fraction of commits that needed at most n fallback eras.
 func (e eras) within(n int) float64 {
 	few := 0
 	for _, k := range e {
@@ -39,9 +38,8 @@ func (e eras) within(n int) float64 {
 	return float64(few) / float64(max(1, len(e)))
 }
 
-// TestFallbackErasCommitWithoutLeaders is G8 in docs/verification.md: every steady leader is delayed for ever, f are
-// dead, and the lanes commit: on average within 1.6 fallback eras, 95 of 100 times within three. SIM_FALLBACK is the
-// number of seeds.
+// No steady proposal arrives, and f operators are offline. The lanes must commit within 1.6 fallback eras on average,
+// and within three in 95% of all cases. SIM_FALLBACK sets the number of seeds.
 func TestFallbackErasCommitWithoutLeaders(t *testing.T) {
 	each := testsize.Of(t, "SIM_FALLBACK", 60, 2)
 	for name, cfg := range map[string]sim.Config{
@@ -63,7 +61,7 @@ func TestFallbackErasCommitWithoutLeaders(t *testing.T) {
 			t.Parallel()
 			var needed eras
 			for seed := uint64(0); testsize.More(t, seed < each); seed++ {
-				needed = append(needed, sound(t, cfg, seed).Fallbacks...)
+				needed = append(needed, runWithoutViolation(t, cfg, seed).Fallbacks...)
 			}
 			if mean := needed.mean(); mean > 1.6 || mean == 0 || needed.within(3) < 0.95 {
 				t.Errorf("%d commits: %.2f fallback eras on average, %.1f %% within three", len(needed), mean,
@@ -75,12 +73,12 @@ func TestFallbackErasCommitWithoutLeaders(t *testing.T) {
 	}
 }
 
-// TestASchedulerThatKnowsTheLane is why operators deal a coin. It delays every steady leader, and of the lanes only the
-// one that would be drawn: that stops a chain without a dealt coin for ever. With one the scheduler only guesses.
-func TestASchedulerThatKnowsTheLane(t *testing.T) {
+// The adversary delays every steady leader, and the one lane that the seed would elect. That stalls a chain without a
+// dealt coin forever. With a dealt coin, the adversary can only guess the lane.
+func TestDealtCoinDefeatsAdaptiveScheduler(t *testing.T) {
 	c := newOperators(t, 1, 1, 1, 1)
 	var needed eras
-	for seed := uint64(1); seed < 2*seeds; seed += 2 { // odd ones have a coin in epoch 0
+	for seed := uint64(1); seed < 2*seeds; seed += 2 { // Odd seeds have a dealt coin in epoch 0.
 		guess, err := sim.Drawn(c, seed)
 		if err != nil {
 			t.Fatal(err)
@@ -89,7 +87,7 @@ func TestASchedulerThatKnowsTheLane(t *testing.T) {
 			p, ok := l.Message.(*types.ProposalMsg)
 			return ok && (p.Block.Slot.Era.Steady() || p.Block.Slot.Lane == guess(p.Block.Slot.Era))
 		}}
-		needed = append(needed, sound(t, cfg, seed).Fallbacks...)
+		needed = append(needed, runWithoutViolation(t, cfg, seed).Fallbacks...)
 		if cfg.UndealtCoins = true; seed > 4 {
 			continue
 		}
@@ -104,14 +102,13 @@ func TestASchedulerThatKnowsTheLane(t *testing.T) {
 	t.Logf("%d commits with a dealt coin: %.2f fallback eras on average; none without", len(needed), needed.mean())
 }
 
-// TestWaitingTransactionGetsPastBribedLeaders: every steady leader proposes empty blocks, on time. The transaction is
-// in within a few fallback eras.
-func TestWaitingTransactionGetsPastBribedLeaders(t *testing.T) {
+// Every steady leader proposes empty blocks on time. The transaction must be included within a few fallback eras.
+func TestFallbackIncludesCensoredTransaction(t *testing.T) {
 	var needed eras
 	for seed := range seeds {
 		cfg := calmNetwork(t, 4)
 		cfg.Blocks, cfg.Censoring, cfg.Busy = 60, true, true
-		res := sound(t, cfg, seed)
+		res := runWithoutViolation(t, cfg, seed)
 		if !res.Paid {
 			t.Fatalf("seed %d: the transaction is not in after %d blocks", seed, res.Decided)
 		}
@@ -123,8 +120,8 @@ func TestWaitingTransactionGetsPastBribedLeaders(t *testing.T) {
 	t.Logf("%.2f fallback eras on average", needed.mean())
 }
 
-// TestErasUnderChaos is G2 in docs/verification.md with long partitions: views fail in a row, fallback eras come and
-// go, replicas skip some of them, twins sign anything.
+// TestErasUnderChaos uses long partitions, so that consecutive views fail and replicas enter or skip several fallback
+// eras. The twins sign anything.
 func TestErasUnderChaos(t *testing.T) {
 	each := testsize.Of(t, "SIM_ERAS", 200, 6) / 4
 	for name, cfg := range families(t) {
@@ -133,7 +130,7 @@ func TestErasUnderChaos(t *testing.T) {
 			t.Parallel()
 			fallbacks, seed := 0, uint64(0)
 			for ; testsize.More(t, seed < each); seed++ {
-				if res := sound(t, cfg, 5_000_000+seed); res.Era > 0 {
+				if res := runWithoutViolation(t, cfg, 5_000_000+seed); res.Era > 0 {
 					fallbacks++
 				}
 			}
@@ -145,8 +142,8 @@ func TestErasUnderChaos(t *testing.T) {
 	}
 }
 
-// TestErasAndEpochsUnderChaos: the same with epochs that end in the middle of it.
-// In seed 15 lanes stall when a replica does not count its own vote for its own lane after a restart.
+// TestErasAndEpochsUnderChaos is like TestErasUnderChaos, but epochs end during the partitions. In seed 15, the lanes
+// stall if a restarted replica does not count its own vote for its lane.
 func TestErasAndEpochsUnderChaos(t *testing.T) {
 	all := testsize.Of(t, "SIM_ERAS", 200, 6) / 10
 	cfg := changingCommittee(t)
@@ -154,7 +151,7 @@ func TestErasAndEpochsUnderChaos(t *testing.T) {
 	cfg.Faults = sim.Faults{Torn: 0.1, FullDisk: 0.2}
 	fallbacks, seed := 0, uint64(0)
 	for ; testsize.More(t, seed < all); seed++ {
-		if res := sound(t, cfg, seed); res.Era > 0 {
+		if res := runWithoutViolation(t, cfg, seed); res.Era > 0 {
 			fallbacks++
 		}
 	}

@@ -8,11 +8,11 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// The faults that this family of protocols really had, B1 to B16 of docs/verification.md, each as a schedule that
-// brings it out. B16 is a story in core/hotshot; those of the transport and of contracts stand beside their code:
-// docs/verification.md has the list.
+// These tests reproduce bugs that have occurred in other implementations of this protocol family. They are numbered B1
+// to B15. B16 is tested in core/hotshot, and bugs in the transport and contracts are tested next to that code. See
+// docs/verification.md.
 
-// dropFirstCopies lets a message of each sender, receiver and statement through from the second time on.
+// dropFirstCopies drops the first message for each combination of sender, receiver and statement.
 func dropFirstCopies(of func(types.Message) (types.Statement, bool)) func(sim.Delivery) bool {
 	type copy struct {
 		from, to types.OperatorIndex
@@ -30,18 +30,18 @@ func dropFirstCopies(of func(types.Message) (types.Statement, bool)) func(sim.De
 	}
 }
 
-func play(t *testing.T, cfg sim.Config) {
+func runSeeds(t *testing.T, cfg sim.Config) {
 	t.Helper()
 	for seed := range seeds {
-		sound(t, cfg, seed)
+		runWithoutViolation(t, cfg, seed)
 	}
 }
 
-// hiddenLock directs a schedule in which one leader alone knows a certificate, the others end its view without it, and
-// then one of the others is cut off for five seconds: every quorum needs the vote of the one that knows more.
+// hiddenLock scripts a run in which only one leader knows a QC, and the others time out its view. Another operator is
+// then disconnected for five seconds, so every quorum needs the vote of the operator with the higher QC.
 type hiddenLock struct {
-	view   types.View          // whose proposal, with the certificate in it, nobody gets
-	knows  types.OperatorIndex // its leader
+	view   types.View          // The view whose proposal, which contains the QC, is never delivered.
+	knows  types.OperatorIndex // The leader of that view.
 	cut    bool
 	off    types.OperatorIndex
 	untilM uint64
@@ -72,15 +72,15 @@ func (h *hiddenLock) drop(l sim.Delivery) bool {
 	return false
 }
 
-// TestB01HiddenLockNeedsNoWait: the leader that does not know the highest certificate proposes at once, with a timeout
-// certificate, and the one that does votes for it: nobody waits for a network delay, nobody is locked out.
+// A leader that does not know the highest QC proposes immediately with a TC, and the operator that knows the QC votes
+// for the block. No operator has to wait or is locked out.
 func TestB01HiddenLockNeedsNoWait(t *testing.T) {
 	locked := 0
 	for seed := range seeds {
 		h := hiddenLock{}
 		cfg := calmNetwork(t, 4)
 		cfg.Blocks, cfg.Busy, cfg.GapTau, cfg.Drop = 20, true, 12, h.drop
-		sound(t, cfg, seed)
+		runWithoutViolation(t, cfg, seed)
 		if h.cut {
 			locked++
 		}
@@ -91,15 +91,15 @@ func TestB01HiddenLockNeedsNoWait(t *testing.T) {
 	t.Logf("%d hidden locks in %d schedules", locked, seeds)
 }
 
-// TestB02OldLockIsNoReason: the same with delays around the timer, where a wait would be too short.
-func TestB02OldLockIsNoReason(t *testing.T) {
+// This is the previous case with delays close to the view timeout, for which any fixed wait would be too short.
+func TestB02OldLockDoesNotBlockVotes(t *testing.T) {
 	cfg := calmNetwork(t, 4)
 	cfg.Blocks, cfg.ChaosMs, cfg.GapTau = 10, 8000, 20
 	cfg.Down = []types.OperatorIndex{1}
-	play(t, cfg)
+	runSeeds(t, cfg)
 }
 
-// forging twins send what a change makes of a message.
+// forging returns a configuration in which twins modify their messages with change before sending them.
 func forging(t *testing.T, change func(*rand.Rand, types.Message) bool) sim.Config {
 	cfg := calmNetwork(t, 4)
 	cfg.Twins, cfg.Blocks, cfg.ChaosMs = []types.OperatorIndex{2}, 10, 6000
@@ -113,9 +113,9 @@ func forging(t *testing.T, change func(*rand.Rand, types.Message) bool) sim.Conf
 	return cfg
 }
 
-// TestB03InflatedViewOfACertificate: certificates name a view that their votes do not.
+// Certificates claim a higher view than their votes were signed for.
 func TestB03InflatedViewOfACertificate(t *testing.T) {
-	play(t, forging(t, func(rng *rand.Rand, m types.Message) bool {
+	runSeeds(t, forging(t, func(rng *rand.Rand, m types.Message) bool {
 		q := certOf(m)
 		if q == nil || q.Slot.IsHandOver() {
 			return false
@@ -142,10 +142,10 @@ func certOf(m types.Message) *types.QC {
 	return nil
 }
 
-// TestB04UnverifiedHighCertificates: timeouts name ranks for which there is no certificate, or attach another one.
-// Nobody is stalled by them.
+// Timeouts report ranks for which no certificate exists, or attach the wrong certificate. They must not stall any
+// replica.
 func TestB04UnverifiedHighCertificates(t *testing.T) {
-	play(t, forging(t, func(rng *rand.Rand, m types.Message) bool {
+	runSeeds(t, forging(t, func(rng *rand.Rand, m types.Message) bool {
 		t, ok := m.(*types.TimeoutMsg)
 		if !ok {
 			return false
@@ -159,7 +159,7 @@ func TestB04UnverifiedHighCertificates(t *testing.T) {
 	}))
 }
 
-// TestB05TimeoutsAreSentAgain: the first copy of every timeout is lost.
+// The first copy of every timeout is lost.
 func TestB05TimeoutsAreSentAgain(t *testing.T) {
 	cfg := calmNetwork(t, 4)
 	cfg.Blocks, cfg.Down = 20, []types.OperatorIndex{0}
@@ -171,12 +171,11 @@ func TestB05TimeoutsAreSentAgain(t *testing.T) {
 			}
 			return t.Body, true
 		})
-		sound(t, cfg, seed)
+		runWithoutViolation(t, cfg, seed)
 	}
 }
 
-// TestB06RestartAfterATimeoutCertificate: everybody restarts when views have ended by timeouts; nobody is locked out of
-// signing the next one.
+// All replicas restart after views have timed out. They must still be able to sign the next timeout.
 func TestB06RestartAfterATimeoutCertificate(t *testing.T) {
 	cfg := calmNetwork(t, 4)
 	cfg.Blocks, cfg.Down = 20, []types.OperatorIndex{1}
@@ -192,32 +191,30 @@ func TestB06RestartAfterATimeoutCertificate(t *testing.T) {
 		}
 		s.After(1700, again)
 	}
-	play(t, cfg)
+	runSeeds(t, cfg)
 }
 
-// TestB07GoodLeaderAfterTwoBadOnes: two of seven are dead, also in a row.
+// Two of seven operators are offline, and sometimes lead consecutive views.
 func TestB07GoodLeaderAfterTwoBadOnes(t *testing.T) {
 	cfg := calmNetwork(t, 7)
 	cfg.Blocks, cfg.Busy, cfg.Down = 30, true, []types.OperatorIndex{3, 4}
-	play(t, cfg)
+	runSeeds(t, cfg)
 }
 
-// TestB08CertificateBeforeItsBlock: one replica never gets a proposal, only what comes with timeouts and certificates,
-// and fetches the blocks.
+// One replica misses most proposals. It learns of blocks from timeouts and certificates, and must fetch them.
 func TestB08CertificateBeforeItsBlock(t *testing.T) {
 	cfg := calmNetwork(t, 4)
 	cfg.Blocks = 20
 	cfg.Drop = func(l sim.Delivery) bool {
 		_, ok := l.Message.(*types.ProposalMsg)
-		return ok && l.To == 2 && l.AtMs%4 != 0 // a few come
+		return ok && l.To == 2 && l.AtMs%4 != 0 // A few proposals still arrive.
 	}
-	play(t, cfg)
+	runSeeds(t, cfg)
 }
 
-// TestB09SignerCountedTwice: certificates whose signatures are added twice, and timeout certificates whose groups
-// overlap.
+// Certificates include a signature twice, and TCs have overlapping groups.
 func TestB09SignerCountedTwice(t *testing.T) {
-	play(t, forging(t, func(_ *rand.Rand, m types.Message) bool {
+	runSeeds(t, forging(t, func(_ *rand.Rand, m types.Message) bool {
 		tc, ok := m.(*types.TCMsg)
 		if !ok || len(tc.Groups) == 0 {
 			return false
@@ -230,26 +227,26 @@ func TestB09SignerCountedTwice(t *testing.T) {
 	}))
 }
 
-// TestB10WhoFormsATimeoutCertificateRelaysIt: timeouts reach one replica only.
-func TestB10WhoFormsATimeoutCertificateRelaysIt(t *testing.T) {
+// Timeouts only reach one replica.
+func TestB10TimeoutCertificateIsRelayed(t *testing.T) {
 	cfg := calmNetwork(t, 4)
 	cfg.Blocks, cfg.Down = 20, []types.OperatorIndex{3}
 	cfg.Drop = func(l sim.Delivery) bool {
 		_, ok := l.Message.(*types.TimeoutMsg)
 		return ok && l.To != 1
 	}
-	play(t, cfg)
+	runSeeds(t, cfg)
 }
 
-// TestB11LeaderCountsItsOwnVote: with f dead every quorum needs the leader itself.
+// With f operators offline, every quorum needs the leader's own vote.
 func TestB11LeaderCountsItsOwnVote(t *testing.T) {
 	cfg := calmNetwork(t, 4)
 	cfg.Blocks, cfg.Busy, cfg.Down = 20, true, []types.OperatorIndex{0}
-	play(t, cfg)
+	runSeeds(t, cfg)
 }
 
-// TestB12OldCommitteeStaysUntilTheHandOverIsKnown: an operator is cut off over the end of an epoch; the old operators
-// answer it, and it follows.
+// An operator is disconnected during an epoch change. The old committee must still respond to it, so that it can catch
+// up.
 func TestB12OldCommitteeStaysUntilTheHandOverIsKnown(t *testing.T) {
 	cfg := changingCommittee(t)
 	cfg.Blocks = 60
@@ -265,18 +262,18 @@ func TestB12OldCommitteeStaysUntilTheHandOverIsKnown(t *testing.T) {
 		}
 		s.After(100, back)
 	}
-	play(t, cfg)
+	runSeeds(t, cfg)
 }
 
-// TestB13ViewsMeetWithUnequalTimers: one timer is eight times as long as another.
+// The longest view timeout is eight times the shortest.
 func TestB13ViewsMeetWithUnequalTimers(t *testing.T) {
 	cfg := calmNetwork(t, 4)
 	cfg.Blocks, cfg.Down = 20, []types.OperatorIndex{2}
 	cfg.TauOf = func(op types.OperatorIndex) uint64 { return 500 << op }
-	play(t, cfg)
+	runSeeds(t, cfg)
 }
 
-// TestB14MalformedMessages: bits flipped, bytes cut off and added.
+// Messages have flipped bits, and are truncated or extended.
 func TestB14MalformedMessages(t *testing.T) {
 	cfg := calmNetwork(t, 4)
 	cfg.Twins, cfg.Blocks, cfg.ChaosMs = []types.OperatorIndex{1}, 10, 6000
@@ -292,12 +289,12 @@ func TestB14MalformedMessages(t *testing.T) {
 		}
 		return b
 	}
-	play(t, cfg)
+	runSeeds(t, cfg)
 }
 
-// TestB15StateOfALiar: a node that was away catches up where some of those that it asks answer with what they like.
-func TestB15StateOfALiar(t *testing.T) {
+// A node catches up after being offline, while some peers send wrong responses.
+func TestB15CatchUpFromByzantinePeers(t *testing.T) {
 	cfg := changingCommittee(t)
 	cfg.Away, cfg.Blocks, cfg.Twins, cfg.FalseAnswers = true, 110, []types.OperatorIndex{1}, true
-	play(t, cfg)
+	runSeeds(t, cfg)
 }

@@ -7,24 +7,24 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// The L1 in virtual time: every block is final at once, in everybody's view a little later.
+// The simulated L1 finalizes every block immediately, and replicas see it at their next poll.
 const (
 	l1Start = 1_000
 	l1Ms    = 250
-	l1Tick  = 500 // how often a node looks
+	l1Tick  = 500 // Polling interval in milliseconds.
 )
 
-// stakeChange is a new weight of an operator of the cast from an L1 block on; 0: it left.
+// stakeChange sets an operator's weight, starting at an L1 block. A weight of 0 means that the operator left.
 type stakeChange struct {
 	from   uint64
 	op     types.OperatorIndex
 	weight types.Weight
 }
 
-// l1Chain is the finalized chain and who has which stake on it.
+// l1Chain is the history of the operators' stake on L1.
 type l1Chain struct {
 	operators *Operators
-	changes   []stakeChange // ascending
+	changes   []stakeChange // In ascending order of L1 block.
 }
 
 func l1Ref(number uint64) types.L1Ref {
@@ -33,10 +33,10 @@ func l1Ref(number uint64) types.L1Ref {
 	return types.L1Ref{Number: number, Hash: types.Keccak([]byte("l1"), b[:])}
 }
 
-// l1Head is the newest finalized block at a time.
+// l1Head returns the newest finalized L1 block at the given time.
 func l1Head(nowMs uint64) uint64 { return l1Start + (nowMs-startMs)/l1Ms }
 
-// weights at an L1 block, by operator of the cast.
+// weights returns each operator's weight at an L1 block.
 func (l *l1Chain) weights(number uint64) []types.Weight {
 	w := append([]types.Weight(nil), l.operators.weights...)
 	for _, c := range l.changes {
@@ -48,8 +48,8 @@ func (l *l1Chain) weights(number uint64) []types.Weight {
 	return w
 }
 
-// planChanges draws joins, leaves and changes of stake. At any time the Byzantine operators and those that are down
-// hold less than a third, and the honest ones are three at least.
+// planChanges generates random joins, exits and stake changes. At all times, Byzantine and offline operators hold less
+// than one third of the stake, and there are at least three honest operators.
 func (l *l1Chain) planChanges(rng *rand.Rand, bad map[types.OperatorIndex]bool, blocks uint64) {
 	at := uint64(l1Start)
 	for at < l1Start+blocks {
@@ -60,13 +60,13 @@ func (l *l1Chain) planChanges(rng *rand.Rand, bad map[types.OperatorIndex]bool, 
 		}
 		w := l.weights(at)
 		w[c.op] = c.weight
-		if sound(w, bad) {
+		if isTolerable(w, bad) {
 			l.changes = append(l.changes, c)
 		}
 	}
 }
 
-func sound(weights []types.Weight, bad map[types.OperatorIndex]bool) bool {
+func isTolerable(weights []types.Weight, bad map[types.OperatorIndex]bool) bool {
 	var total, faulty types.Weight
 	honest := 0
 	for i, w := range weights {

@@ -10,17 +10,17 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// watched is what a schedule shows of leaders: who led the decided blocks, and which views were lost.
+// watched records the proposers of finalized blocks and the skipped views in a run.
 type watched struct {
-	fromMs uint64 // blocks count from then on
-	blocks int
-	led    map[types.OperatorIndex]int // of the cast, which sits in this order
-	lost   map[types.Rank]bool
-	failed types.Bitmap // who was suspended
+	fromMs   uint64 // Blocks before this time are not counted.
+	blocks   int
+	proposed map[types.OperatorIndex]int // Blocks per operator.
+	lost     map[types.Rank]bool
+	failed   types.Bitmap // Operators that were suspended at any time.
 }
 
 func watch(cfg *sim.Config) *watched {
-	w := &watched{led: map[types.OperatorIndex]int{}, lost: map[types.Rank]bool{}}
+	w := &watched{proposed: map[types.OperatorIndex]int{}, lost: map[types.Rank]bool{}}
 	drop := cfg.Drop
 	cfg.Drop = func(l sim.Delivery) bool {
 		if m, ok := l.Message.(*types.TCMsg); ok && m.TC.View != types.ViewEra && m.TC.View > 0 {
@@ -31,10 +31,10 @@ func watch(cfg *sim.Config) *watched {
 	cfg.Grown = func(atMs uint64, d *hotshot.Decided) {
 		if atMs >= w.fromMs {
 			w.blocks++
-			w.led[d.Block.Header.Proposer]++
+			w.proposed[d.Block.Header.Proposer]++
 		}
 		if l := d.Agenda.Leaders; l != nil {
-			for _, s := range l.Suspended { // the cast's addresses are numbers from one on
+			for _, s := range l.Suspended { // Simulated addresses are numbered starting at 1.
 				w.failed = w.failed.With(types.OperatorIndex(binary.BigEndian.Uint32(s.Operator[:])) - 1)
 			}
 		}
@@ -42,19 +42,20 @@ func watch(cfg *sim.Config) *watched {
 	return w
 }
 
-// share of the blocks that some operators led.
+// share returns the fraction of blocks that the given operators proposed.
 func (w *watched) share(who ...types.OperatorIndex) float64 {
 	n := 0
 	for _, op := range who {
-		n += w.led[op]
+		n += w.proposed[op]
 	}
 	return float64(n) / float64(max(1, w.blocks))
 }
 
-// thirds are operators that hold less than a third of the stake.
+// thirds lists, for each committee size, a set of operators with just under one third of the stake.
 var thirds = map[int][]types.OperatorIndex{4: {2}, 7: {0, 5}, 16: {1, 4, 7, 8, 13}}
 
-// leading plays so many virtual seconds on a busy chain whose messages take 20 ms and whose view timer is two seconds.
+// leading returns a configuration that runs for the given virtual time with full blocks, 20 ms delays and a 2 s view
+// timeout.
 func leading(t *testing.T, n int, seconds uint64) sim.Config {
 	cfg := calmNetwork(t, n)
 	cfg.Protocol, cfg.Blocks, cfg.Busy = types.ProtocolSuspension, 1, true
@@ -62,23 +63,23 @@ func leading(t *testing.T, n int, seconds uint64) sim.Config {
 	return cfg
 }
 
-// TestEachDeadOperatorCostsOneView, and then the chain is as fast as with everybody: 25 blocks a second.
-func TestEachDeadOperatorCostsOneView(t *testing.T) {
+// After that, the chain must be as fast as with all operators online, at 25 blocks per second.
+func TestOfflineOperatorCostsOneView(t *testing.T) {
 	for n, dead := range thirds {
 		cfg := leading(t, n, 40)
 		cfg.Down = dead
 		w := watch(&cfg)
 		w.fromMs = 30_000
-		sound(t, cfg, 1)
+		runWithoutViolation(t, cfg, 1)
 		if len(w.lost) > len(dead) || w.blocks < 245 {
 			t.Errorf("n=%d: %d views lost, then %d blocks in ten seconds", n, len(w.lost), w.blocks)
 		}
 	}
 }
 
-// TestTheViewBeforeADeadLeaderIsNotLost, whoever sends its votes to everybody and whoever does not: its leader would be
-// suspended for it.
-func TestTheViewBeforeADeadLeaderIsNotLost(t *testing.T) {
+// This must hold whether or not operators broadcast their votes, because the honest leader of that view would be
+// suspended.
+func TestViewBeforeOfflineLeaderSucceeds(t *testing.T) {
 	for _, n := range []int{4, 7, 16} {
 		for _, old := range []int{0, n / 2, n - 2, n - 1, n} {
 			for seed := range uint64(4) {
@@ -86,7 +87,7 @@ func TestTheViewBeforeADeadLeaderIsNotLost(t *testing.T) {
 				cfg.DelayMs, cfg.Honest = 50, withoutExchange(old)
 				cfg.Script = func(s *sim.Control) { s.After(2_000+100*seed, func() { s.Cut(0, 1) }) }
 				w := watch(&cfg)
-				sound(t, cfg, seed)
+				runWithoutViolation(t, cfg, seed)
 				if len(w.lost) > 1 || w.failed.Count() != 1 || !w.failed.Has(0) {
 					t.Errorf("n=%d, %d without, seed %d: one dead operator lost %d views, and %v were suspended", n,
 						old, seed, len(w.lost), slices.Collect(w.failed.All()))
@@ -96,9 +97,9 @@ func TestTheViewBeforeADeadLeaderIsNotLost(t *testing.T) {
 	}
 }
 
-// TestLateVotesBeforeADeadLeaderAreNotLost: the quorum needs an operator whose vote comes when more than half of the
-// view is over, so its leader cannot wait another half for the dead one.
-func TestLateVotesBeforeADeadLeaderAreNotLost(t *testing.T) {
+// The quorum needs a vote that arrives after half of the view timeout, so the leader cannot wait another half for its
+// offline successor.
+func TestViewBeforeOfflineLeaderSucceedsWithLateVotes(t *testing.T) {
 	for _, slowMs := range []uint64{550, 700} {
 		for seed := range uint64(8) {
 			cfg := leading(t, 4, 40)
@@ -106,7 +107,7 @@ func TestLateVotesBeforeADeadLeaderAreNotLost(t *testing.T) {
 			cfg.SlowOf = func(op types.OperatorIndex) uint64 { return []uint64{0, 0, 0, slowMs}[op] }
 			cfg.Script = func(s *sim.Control) { s.After(2_000+500*seed, func() { s.Cut(0, 1) }) }
 			w := watch(&cfg)
-			sound(t, cfg, seed)
+			runWithoutViolation(t, cfg, seed)
 			if len(w.lost) > 1 || w.failed.Count() != 1 || !w.failed.Has(0) {
 				t.Errorf("slower by %d ms, seed %d: one dead operator lost %d views, and %v were suspended", slowMs,
 					seed, len(w.lost), slices.Collect(w.failed.All()))
@@ -115,8 +116,8 @@ func TestLateVotesBeforeADeadLeaderAreNotLost(t *testing.T) {
 	}
 }
 
-// TestADeathCostsOneViewWhereverVotesGo, on an idle chain too, whose leaders hold their proposals.
-func TestADeathCostsOneViewWhereverVotesGo(t *testing.T) {
+// This also holds on an idle chain, whose leaders delay their proposals.
+func TestCrashCostsOneViewInEveryVoteRoute(t *testing.T) {
 	for name, route := range map[string]func(*sim.Config){
 		"to two leaders": func(c *sim.Config) { c.Exchange = -1 },
 		"to everybody":   func(c *sim.Config) { c.Exchange = 7 },
@@ -129,7 +130,7 @@ func TestADeathCostsOneViewWhereverVotesGo(t *testing.T) {
 				cfg.Script = func(s *sim.Control) { s.After(6_000, func() { s.Cut(0, 1) }) }
 				route(&cfg)
 				w := watch(&cfg)
-				sound(t, cfg, uint64(seed))
+				runWithoutViolation(t, cfg, uint64(seed))
 				if len(w.lost) != 1 || w.failed.Count() != 1 || !w.failed.Has(0) {
 					t.Errorf("%s, idle %t, %d ms: one dead operator lost %d views, and %v were suspended", name, idle,
 						delayMs, len(w.lost), slices.Collect(w.failed.All()))
@@ -139,13 +140,13 @@ func TestADeathCostsOneViewWhereverVotesGo(t *testing.T) {
 	}
 }
 
-// TestABlinkBesideTheDeadCostsNoDeadTurns: with as many dead as there may be, a living operator loses a view. To make
-// room it returns itself, and not one of the dead.
-func TestABlinkBesideTheDeadCostsNoDeadTurns(t *testing.T) {
+// The maximum number of operators is offline, and a live operator misses one view. To keep a quorum eligible, the live
+// operator must be reinstated, not an offline one.
+func TestSuspensionPrefersToReinstateLiveOperator(t *testing.T) {
 	cfg := leading(t, 7, 60)
 	cfg.Down = thirds[7]
 	blink, lost := types.View(0), types.OperatorIndex(3)
-	cfg.Drop = func(l sim.Delivery) bool { // one proposal of its own is lost
+	cfg.Drop = func(l sim.Delivery) bool { // Drop one of the live operator's proposals.
 		p, ok := l.Message.(*types.ProposalMsg)
 		if !ok || l.From != lost || l.AtMs < 30_000 || blink > 0 && blink != p.Block.Slot.View {
 			return false
@@ -154,14 +155,14 @@ func TestABlinkBesideTheDeadCostsNoDeadTurns(t *testing.T) {
 		return true
 	}
 	w := watch(&cfg)
-	sound(t, cfg, 1)
+	runWithoutViolation(t, cfg, 1)
 	if blink == 0 || len(w.lost) != len(thirds[7])+1 {
 		t.Errorf("%d views lost by two dead operators and one blink", len(w.lost))
 	}
 }
 
-// TestWhoReturnsLeadsAgainAtOnce, however long it was away: when the chain has shown its vote.
-func TestWhoReturnsLeadsAgainAtOnce(t *testing.T) {
+// An operator leads again as soon as a block includes its vote, no matter how long it was offline.
+func TestReturningOperatorIsReinstatedQuickly(t *testing.T) {
 	for n := range thirds {
 		for _, away := range []uint64{20, 100} {
 			cfg := leading(t, n, away+15)
@@ -171,16 +172,16 @@ func TestWhoReturnsLeadsAgainAtOnce(t *testing.T) {
 			}
 			w := watch(&cfg)
 			w.fromMs = 5_500 + 1000*away
-			sound(t, cfg, 1)
-			if w.led[3] == 0 {
+			runWithoutViolation(t, cfg, 1)
+			if w.proposed[3] == 0 {
 				t.Errorf("n=%d: away for %d s, and does not lead within ten", n, away)
 			}
 		}
 	}
 }
 
-// TestSlowLinesKeepTheirTurns: an operator whose votes come too late for every certificate returns all the same.
-func TestSlowLinesKeepTheirTurns(t *testing.T) {
+// An operator whose votes are too late for every QC must still be reinstated.
+func TestSlowOperatorKeepsItsTurns(t *testing.T) {
 	cfg := leading(t, 7, 60)
 	cfg.SlowOf = func(op types.OperatorIndex) uint64 { return map[types.OperatorIndex]uint64{3: 200}[op] }
 	cfg.Script = func(s *sim.Control) {
@@ -189,13 +190,13 @@ func TestSlowLinesKeepTheirTurns(t *testing.T) {
 	}
 	w := watch(&cfg)
 	w.fromMs = 20_000
-	sound(t, cfg, 1)
+	runWithoutViolation(t, cfg, 1)
 	if got := w.share(3); got < 0.1 {
 		t.Errorf("an operator of seven led %.2f of the blocks", got)
 	}
 }
 
-// attacks are what operators do with their own messages to lose others' time or turns.
+// attacks returns ways in which Byzantine operators can drop their own messages to waste time or other leaders' views.
 func attacks(bad types.Bitmap) map[string]func(sim.Delivery) bool {
 	half := func(l sim.Delivery, v types.View) bool { return (uint64(v)*2654435761+uint64(l.To)*40503)>>7&1 == 1 }
 	return map[string]func(sim.Delivery) bool{
@@ -212,14 +213,14 @@ func attacks(bad types.Bitmap) map[string]func(sim.Delivery) bool {
 	}
 }
 
-// TestWhoWastesViewsLosesThem: the more often, the longer, and nobody honest does.
-func TestWhoWastesViewsLosesThem(t *testing.T) {
+// Suspensions get longer with each wasted view, and honest operators are never suspended.
+func TestOperatorsThatWasteViewsAreSuspended(t *testing.T) {
 	for _, n := range []int{4, 7} {
 		for name, drop := range attacks(types.NewBitmap(thirds[n]...)) {
 			cfg := leading(t, n, 120)
 			cfg.Drop = drop
 			w := watch(&cfg)
-			sound(t, cfg, 1)
+			runWithoutViolation(t, cfg, 1)
 			if !w.failed.Within(types.NewBitmap(thirds[n]...)) {
 				t.Errorf("n=%d, %s: suspended %v", n, name, w.failed)
 			}
@@ -235,9 +236,8 @@ func TestWhoWastesViewsLosesThem(t *testing.T) {
 	}
 }
 
-// TestClocksAheadBringNobodyBackForGood: times 12 s ahead end suspensions sooner, once; then the chain's time waits for
-// the true one.
-func TestClocksAheadBringNobodyBackForGood(t *testing.T) {
+// Timestamps that are 12 s ahead shorten suspensions only once, because the chain's time then waits for real time.
+func TestFutureTimestampsShortenSuspensionsOnlyOnce(t *testing.T) {
 	lost := map[uint64]int{}
 	for _, ahead := range []uint64{0, 11_900} {
 		cfg := leading(t, 7, 120)
@@ -246,10 +246,10 @@ func TestClocksAheadBringNobodyBackForGood(t *testing.T) {
 			for _, op := range thirds[7] {
 				s.Skew(op, ahead)
 			}
-			s.Skew(3, ahead) // and one whose blocks come through
+			s.Skew(3, ahead) // Also skew an operator whose blocks are delivered.
 		}
 		w := watch(&cfg)
-		sound(t, cfg, 1)
+		runWithoutViolation(t, cfg, 1)
 		lost[ahead] = len(w.lost)
 	}
 	if lost[11_900] > lost[0]+len(thirds[7]) {

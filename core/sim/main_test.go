@@ -8,10 +8,10 @@ import (
 	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
-// seeds is how many schedules a test plays that needs no long run: one is about 10 ms.
+// seeds is the number of runs in a short test. Each run takes about 10 ms.
 var seeds = testsize.Choose[uint64](20, 2)
 
-// TestMain lets the heap grow: the worlds are small and short-lived.
+// TestMain makes garbage collection less frequent, because simulations are small and short-lived.
 func TestMain(m *testing.M) {
 	debug.SetGCPercent(800)
 	os.Exit(m.Run())

@@ -8,106 +8,105 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// send puts a message on its way to some members of its epoch.
-func (w *Simulation) send(from *replica, m types.Message, members []types.OperatorIndex) {
-	e := w.epochs[m.Epoch()]
-	w.enqueue(from, m, func(op types.OperatorIndex) bool {
+// send sends a message to the given members of its epoch's committee.
+func (si *Simulation) send(from *replica, m types.Message, members []types.OperatorIndex) {
+	e := si.epochs[m.Epoch()]
+	si.enqueue(from, m, func(op types.OperatorIndex) bool {
 		return e.isMember[op] &&
 			slices.Contains(members, e.indexOf[op])
 	})
 }
 
-// broadcast puts a message on its way to everybody in its epoch's committee, a hand-over also to the committee that it
-// opens (Rule R12).
-func (w *Simulation) broadcast(from *replica, m types.Message) {
-	e := w.epochs[m.Epoch()]
+// broadcast sends a message to its epoch's whole committee. A handover also goes to the next committee (Rule R12).
+func (si *Simulation) broadcast(from *replica, m types.Message) {
+	e := si.epochs[m.Epoch()]
 	var next []types.OperatorIndex
 	if h, ok := m.(*types.HandOverMsg); ok {
-		if table := w.planned[h.Into]; table != nil {
+		if table := si.planned[h.Into]; table != nil {
 			for i := range table.N() {
-				next = append(next, w.cfg.Operators.index[table.Member(types.OperatorIndex(i)).Operator])
+				next = append(next, si.cfg.Operators.index[table.Member(types.OperatorIndex(i)).Operator])
 			}
 		}
 	}
-	w.enqueue(from, m, func(op types.OperatorIndex) bool { return e.isMember[op] || slices.Contains(next, op) })
+	si.enqueue(from, m, func(op types.OperatorIndex) bool { return e.isMember[op] || slices.Contains(next, op) })
 }
 
-func (w *Simulation) enqueue(from *replica, m types.Message, to func(types.OperatorIndex) bool) {
-	// verified once for all: the verdict does not depend on the receiver, but for the epochs that it knows
+func (si *Simulation) enqueue(from *replica, m types.Message, to func(types.OperatorIndex) bool) {
+	// The message is verified once for all receivers. The result is the same for every receiver that knows the epoch.
 	var l *wireMessage
-	for _, r := range w.replicas {
+	for _, r := range si.replicas {
 		if r == from || r.op == from.op || !to(r.op) {
 			continue
 		}
-		w.res.Messages++
-		if r.part != from.part || w.loss > 0 && w.rng.Float64() < w.loss {
+		si.res.Messages++
+		if r.part != from.part || si.loss > 0 && si.rng.Float64() < si.loss {
 			continue
 		}
-		if w.cfg.Drop != nil && w.cfg.Drop(Delivery{from.op, r.op, m, w.nowMs - startMs}) {
+		if si.cfg.Drop != nil && si.cfg.Drop(Delivery{from.op, r.op, m, si.nowMs - startMs}) {
 			continue
 		}
 		if l == nil {
-			if l = w.decode(from, m); l == nil {
+			if l = si.decode(from, m); l == nil {
 				return
 			}
 		}
-		w.res.Bytes += l.size
-		w.deliver(from, r, l)
-		if w.double > 0 && w.rng.Float64() < w.double {
-			w.deliver(from, r, l)
+		si.res.Bytes += l.size
+		si.deliver(from, r, l)
+		if si.double > 0 && si.rng.Float64() < si.double {
+			si.deliver(from, r, l)
 		}
 	}
 }
 
-// wireMessage is a message on the wire, and what its receivers make of it.
+// wireMessage is a message in transit, together with the event that it decodes to.
 type wireMessage struct {
 	msg   types.Message
 	event hotshot.Event
 	size  int
-	check uint64 // what checking it costs each of them, with Config.Costs
+	check uint64 // Verification cost per receiver, if Config.Costs is set.
 }
 
-// decode is what a node does with bytes: decode, verify.
-func (w *Simulation) decode(from *replica, m types.Message) *wireMessage {
+// decode encodes a message, and then decodes and verifies it as a receiver would. It returns nil if it is rejected.
+func (si *Simulation) decode(from *replica, m types.Message) *wireMessage {
 	frame := []byte(nil)
-	if from.twin && w.cfg.Forge != nil {
-		frame = w.cfg.Forge(w.rng, m)
+	if from.twin && si.cfg.Forge != nil {
+		frame = si.cfg.Forge(si.rng, m)
 	}
 	if frame == nil {
-		w.frame = types.AppendMessage(w.frame[:0], m) // decoding copies
-		frame = w.frame
+		si.frame = types.AppendMessage(si.frame[:0], m) // The buffer can be reused, because decoding copies.
+		frame = si.frame
 	}
 	l := &wireMessage{msg: m, size: len(frame)}
 	var err error
-	l.check = w.measure(func() { l.event, err = hotshot.Decode(w.receiver(), frame) })
+	l.check = si.measure(func() { l.event, err = hotshot.Decode(si.receiver(), frame) })
 	if err != nil {
 		if !from.twin {
-			w.violate("honest replica %s sent what is refused: %v", from.name, err)
+			si.violate("honest replica %s sent an invalid message: %v", from.name, err)
 		}
 		return nil
 	}
 	if tc, ok := m.(*types.TCMsg); ok && !from.twin {
-		w.oracle.onRelayed(from, &tc.TC)
+		si.oracle.onRelayed(from, &tc.TC)
 	}
 	return l
 }
 
-func (w *Simulation) deliver(from, to *replica, l *wireMessage) {
-	w.after(w.delay()+w.lines(from, to)+from.chargeSend(l), func() {
+func (si *Simulation) deliver(from, to *replica, l *wireMessage) {
+	si.after(si.delay()+si.linkDelay(from, to)+from.chargeSend(l), func() {
 		if busy := to.chargeReceive(l); busy > 0 {
-			w.after(busy, func() { to.receive(from, l) })
+			si.after(busy, func() { to.receive(from, l) })
 			return
 		}
 		to.receive(from, l)
 	})
 }
 
-// lines is what the two operators' lines add to a message's delay.
-func (w *Simulation) lines(from, to *replica) uint64 {
-	if w.cfg.SlowOf == nil {
+// linkDelay returns the latency that the two operators' links add to a message.
+func (si *Simulation) linkDelay(from, to *replica) uint64 {
+	if si.cfg.SlowOf == nil {
 		return 0
 	}
-	return w.cfg.SlowOf(from.op) + w.cfg.SlowOf(to.op)
+	return si.cfg.SlowOf(from.op) + si.cfg.SlowOf(to.op)
 }
 
 func (r *replica) receive(from *replica, l *wireMessage) {
@@ -126,102 +125,103 @@ func (r *replica) receive(from *replica, l *wireMessage) {
 	r.step(from.name, l.event)
 }
 
-// addToTranscript is what an honest replica could show to others after a fork.
-func (w *Simulation) addToTranscript(m types.Message) {
-	if w.oracle.broken {
-		w.oracle.received.addMessage(m)
+// addToTranscript records a message that an honest replica could present as evidence after a fork.
+func (si *Simulation) addToTranscript(m types.Message) {
+	if si.oracle.tooManyTwins {
+		si.oracle.received.addMessage(m)
 	}
-	if w.cfg.Heard != nil {
-		w.cfg.Heard(m)
+	if si.cfg.Heard != nil {
+		si.cfg.Heard(m)
 	}
 }
 
-func (w *Simulation) delay() uint64 {
-	if w.cfg.DelayMs > 0 {
-		return w.cfg.DelayMs
+func (si *Simulation) delay() uint64 {
+	if si.cfg.DelayMs > 0 {
+		return si.cfg.DelayMs
 	}
-	if w.slowMs == 0 {
-		return 1 + w.rng.Uint64N(10)
+	if si.slowMs == 0 {
+		return 1 + si.rng.Uint64N(10)
 	}
-	return 1 + w.rng.Uint64N(w.slowMs)
+	return 1 + si.rng.Uint64N(si.slowMs)
 }
 
-// peers are the replicas that could answer now.
-func (w *Simulation) peers(asker *replica, from hotshot.Peer, has func(*replica) bool) *replica {
+// pickPeer returns a random reachable replica for which has returns true. It returns nil if there is none, or if the
+// request is lost.
+func (si *Simulation) pickPeer(asker *replica, from hotshot.Peer, has func(*replica) bool) *replica {
 	var out []*replica
-	for _, r := range w.replicas {
+	for _, r := range si.replicas {
 		if r != asker && r.machine != nil && r.part == asker.part && (from == "" || from == r.name) && has(r) {
 			out = append(out, r)
 		}
 	}
-	if len(out) == 0 || w.loss > 0 && w.rng.Float64() < w.loss {
+	if len(out) == 0 || si.loss > 0 && si.rng.Float64() < si.loss {
 		return nil
 	}
-	return out[w.rng.IntN(len(out))]
+	return out[si.rng.IntN(len(out))]
 }
 
-// fetch asks one replica, or any that is connected and has the block.
-func (w *Simulation) fetch(asker *replica, f hotshot.FetchBlock) {
-	server := w.peers(asker, f.From, func(r *replica) bool { return r.disk.block(f.Block) != nil })
+// fetch requests a block from the given peer, or from any reachable peer that has it.
+func (si *Simulation) fetch(asker *replica, f hotshot.FetchBlock) {
+	server := si.pickPeer(asker, f.From, func(r *replica) bool { return r.disk.block(f.Block) != nil })
 	if server == nil {
 		return
 	}
 	var chain []verify.Verified[*types.Block]
 	asked := f.Block
-	if server.twin && w.cfg.FalseAnswers {
-		asked = w.anyBlock(server)
+	if server.twin && si.cfg.FalseAnswers {
+		asked = si.anyBlock(server)
 	}
 	for hash := asked; len(chain) <= f.Ancestors; {
 		b := server.disk.block(hash)
 		if b == nil || !asker.knowsEpoch(b.Slot.Epoch) {
 			break
 		}
-		v, known := w.verified[hash]
+		v, known := si.verified[hash]
 		if !known {
 			var err error
-			if v, err = w.verifier.Block(b); err != nil {
+			if v, err = si.verifier.Block(b); err != nil {
 				break
 			}
-			w.verified[hash] = v
+			si.verified[hash] = v
 		}
 		chain = append(chain, v)
 		hash = b.Parent
 	}
-	w.after(2*w.delay(), func() {
+	si.after(2*si.delay(), func() {
 		if asker.machine != nil {
 			asker.step(server.name, hotshot.BlocksFetched{Blocks: chain})
 		}
 	})
 }
 
-// anyBlock is one that nobody asked for.
-func (w *Simulation) anyBlock(server *replica) types.Hash {
+// anyBlock returns a random block from the server's disk, for use as a wrong response.
+func (si *Simulation) anyBlock(server *replica) types.Hash {
 	if n := len(server.disk.recent); n > 0 {
-		return server.disk.recent[w.rng.IntN(n)].hash
+		return server.disk.recent[si.rng.IntN(n)].hash
 	}
 	return types.Hash{}
 }
 
-// fetchHandOver asks for the hand-over into an epoch, which every node keeps.
-func (w *Simulation) fetchHandOver(asker *replica, f hotshot.FetchHandOver) {
-	server := w.peers(asker, f.From, func(r *replica) bool { return r.disk.handOvers[f.Into] != nil })
+// fetchHandOver requests the handover into an epoch from a peer. Nodes store all handovers.
+func (si *Simulation) fetchHandOver(asker *replica, f hotshot.FetchHandOver) {
+	server := si.pickPeer(asker, f.From, func(r *replica) bool { return r.disk.handOvers[f.Into] != nil })
 	if server == nil {
 		return
 	}
 	m := server.disk.handOvers[f.Into]
-	if server.twin && w.cfg.FalseAnswers {
+	if server.twin && si.cfg.FalseAnswers {
 		forged := *m
 		forged.HandOver.Last.Header.TimestampMs++
 		m = &forged
-		if other := server.disk.handOvers[f.Into-1]; other != nil && w.rng.IntN(2) == 0 {
+		if other := server.disk.handOvers[f.Into-1]; other != nil && si.rng.IntN(2) == 0 {
 			m = other
 		}
 	}
-	in := w.decode(server, m)
+	in := si.decode(server, m)
 	if in == nil || !asker.knowsEpoch(m.Epoch()) {
 		return
 	}
-	w.after(2*w.delay(), func() {
+	si.after(2*si.delay(), func() {
 		if asker.machine != nil {
 			asker.step(server.name, in.event)
 		}

@@ -11,36 +11,36 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// oracle knows everything that happened and says when a law is broken.
+// oracle observes the whole simulation and reports violated invariants.
 type oracle struct {
 	w            *Simulation
-	chain        []types.Hash              // by height, the first decision of an honest replica
-	top          map[int]types.Height      // of each honest replica
-	lastEra      []types.Rank              // the last era that each operator signed in
-	proven       map[types.Hash]types.Slot // decisions whose certificate was checked
-	fallbackEras map[types.Rank]bool       // fallback eras that an honest replica entered since the chain grew
-	lastMs       uint64                    // when the chain grew
-	goal         types.Height              // at GST
+	chain        []types.Hash              // The first block that an honest replica finalized at each height.
+	top          map[int]types.Height      // Finalized height of each honest replica.
+	lastEra      []types.Rank              // The last era in which each operator signed.
+	proven       map[types.Hash]types.Slot // Blocks whose finality proof has been checked.
+	fallbackEras map[types.Rank]bool       // Fallback eras entered since the chain last grew.
+	lastMs       uint64                    // Time at which the chain last grew.
+	goal         types.Height              // Finalized height at GST.
 	marked       bool
-	l1BackMs     uint64       // when the last outage of a provider ends
-	received     statementLog // what honest replicas received
-	signedLog    statementLog // what honest operators signed
-	judged       map[types.Message]error
+	l1BackMs     uint64       // Time at which the last provider outage ends.
+	received     statementLog // Statements that honest replicas received.
+	signedLog    statementLog // Statements that honest operators signed.
+	verdicts     map[types.Message]error
 	fork         bool
-	broken       bool // more than f of the stake is twins
+	tooManyTwins bool // Twins hold more than one third of the stake.
 	last         *types.Words
-	lead         committee.Leaders // after last
+	lead         committee.Leaders // Suspension state after the block in last.
 }
 
 func newOracle(w *Simulation) oracle {
 	o := oracle{w: w, chain: []types.Hash{w.genesis.Hash()}, top: map[int]types.Height{},
-		proven: map[types.Hash]types.Slot{}, fallbackEras: map[types.Rank]bool{}, judged: map[types.Message]error{},
+		proven: map[types.Hash]types.Slot{}, fallbackEras: map[types.Rank]bool{}, verdicts: map[types.Message]error{},
 		lastMs: w.gstMs}
 	o.last = &w.genesis.Words
 	o.lastEra = make([]types.Rank, len(w.cfg.Operators.members))
 	o.received, o.signedLog = newStatementLog(w), newStatementLog(w)
 	bad, err := w.epochs[0].com.Weight(types.NewBitmap(w.cfg.Twins...))
-	o.broken = err == nil && bad >= w.epochs[0].com.Blocking()
+	o.tooManyTwins = err == nil && bad >= w.epochs[0].com.Blocking()
 	return o
 }
 
@@ -54,17 +54,17 @@ func (o *oracle) deadline() uint64 {
 	return since + o.w.cfg.GapTau*o.w.cfg.TauMs
 }
 
-// noteOutage records that a provider is offline until the given time. The schedule does not end before then.
+// noteOutage records that a provider is offline until the given time. The run does not end before then.
 func (o *oracle) noteOutage(untilMs uint64) { o.l1BackMs = max(o.l1BackMs, untilMs) }
 
-// noteOutageOver makes the blocks that the schedule must decide count from the end of an outage.
+// noteOutageOver restarts the count of blocks that the run must finalize, because an outage has ended.
 func (o *oracle) noteOutageOver() { o.goal = o.highest() }
 
-// onSigned checks what an honest key signs against all that it signed before, in all its lives.
+// onSigned checks an honest key's statement against everything that it has signed before, including before restarts.
 func (o *oracle) onSigned(r *replica, s types.Statement) {
 	o.signedLog.add(r.op, s)
-	if why := o.signedLog.offenceOf(r.op); why != "" {
-		o.w.violate("honest operator %d framed itself: %s", r.op, why)
+	if why := o.signedLog.offenseOf(r.op); why != "" {
+		o.w.violate("honest operator %d committed a slashable offense: %s", r.op, why)
 	}
 	at := eraOf(s)
 	if at.Less(o.lastEra[r.op]) {
@@ -74,8 +74,7 @@ func (o *oracle) onSigned(r *replica, s types.Statement) {
 	o.lastEra[r.op] = at
 }
 
-// eraOf is where a statement stands: after anything of a later era nothing of an earlier one is signed
-// (docs/protocol.md section 4).
+// eraOf returns the epoch and era of a statement. A key must never sign in an earlier era after a later one.
 func eraOf(s types.Statement) types.Rank {
 	switch s := s.(type) {
 	case types.Vote:
@@ -110,21 +109,23 @@ func (o *oracle) onDecided(r *replica, e hotshot.Decide) {
 		w.cfg.Final(&proof)
 	}
 	if err := verify.FinalityWith(w.scheme, w.domain, w.epochs[last.Block.Slot.Epoch].com, &proof); err != nil {
-		w.violate("replica %s: decision of height %d convinces no outsider: %v", r.name, last.Block.Height, err)
+		w.violate("replica %s: invalid finality proof for height %d: %v", r.name, last.Block.Height, err)
 	}
 }
 
-// checkDecided is one decision: at the next height of the replica, or again what it decided before a crash.
+// checkDecided checks one finalized block. It must be at the replica's next height, or repeat a block that the replica
+// finalized before a crash.
 func (o *oracle) checkDecided(r *replica, d *hotshot.Decided) {
 	w, h := o.w, d.Block.Height
 	if h > o.top[r.id]+1 {
-		w.violate("replica %s decided height %d after %d", r.name, h, o.top[r.id])
+		w.violate("replica %s finalized height %d after %d", r.name, h, o.top[r.id])
 	}
 	o.top[r.id] = max(o.top[r.id], h)
 	switch {
 	case int(h) < len(o.chain):
 		if first := o.chain[h]; first != d.Hash {
-			o.onFork(fmt.Sprintf("agreement: replica %s decided %s at height %d, another %s", r.name, d.Hash.Short(), h,
+			o.onFork(fmt.Sprintf("agreement: replica %s finalized %s at height %d, but another replica finalized %s",
+				r.name, d.Hash.Short(), h,
 				first.Short()))
 		}
 	default:
@@ -137,7 +138,7 @@ func (o *oracle) checkDecided(r *replica, d *hotshot.Decided) {
 	}
 }
 
-// extendChain is a height's first decision, where everything about the block itself is checked.
+// extendChain records the first finalization of a height, and validates the block.
 func (o *oracle) extendChain(d *hotshot.Decided) {
 	w, b := o.w, d.Block
 	o.chain = append(o.chain, d.Hash)
@@ -149,7 +150,7 @@ func (o *oracle) extendChain(d *hotshot.Decided) {
 	}
 	o.lastMs = w.nowMs
 	w.startOutages(b.Height)
-	o.led(b)
+	o.checkLeader(b)
 	if len(o.fallbackEras) > 0 && w.nowMs > w.gstMs {
 		w.res.Fallbacks = append(w.res.Fallbacks, len(o.fallbackEras))
 	}
@@ -163,35 +164,36 @@ func (o *oracle) extendChain(d *hotshot.Decided) {
 	w.res.Paid = w.res.Paid || b.Header.PayloadSize > 0
 	switch {
 	case b.Closing():
-		w.violate("a closing block was decided at height %d", b.Height)
+		w.violate("a closing block was finalized at height %d", b.Height)
 	case w.params.EpochOf(b.Height) != b.Slot.Epoch:
-		w.violate("height %d was decided in epoch %d", b.Height, b.Slot.Epoch)
+		w.violate("height %d was finalized in the wrong epoch %d", b.Height, b.Slot.Epoch)
 	case b.Header.L1 != l1Ref(b.Header.L1.Number) || b.Header.L1.Number > l1Head(w.nowMs):
-		w.violate("height %d names the L1 block %d, which nobody saw", b.Height, b.Header.L1.Number)
+		w.violate("height %d refers to L1 block %d, which is not finalized", b.Height, b.Header.L1.Number)
 	case b.Header.PayloadSize > 0 && b.Header.L1.Number > w.epochs[b.Slot.Epoch].com.Expires():
-		w.violate("height %d orders a payload after its table expired", b.Height)
+		w.violate("height %d has a payload after its stake table expired", b.Height)
 	case b.Height == w.params.Root(b.Slot.Epoch):
 		w.decidedRoot(b)
 	case !b.Header.NextTable.IsZero():
-		w.violate("height %d fixes a table and is no root", b.Height)
+		w.violate("height %d commits to a stake table, but is not an epoch root", b.Height)
 	}
 }
 
-// led: who the rule names led each decided block, and a header reinstated nobody that may not return.
-func (o *oracle) led(b *types.Block) {
+// checkLeader checks that a finalized block has the right proposer, and that any reinstatement in it is allowed.
+func (o *oracle) checkLeader(b *types.Block) {
 	com := o.w.epochs[b.Slot.Epoch].com
 	l := o.lead.At(com, o.last.Slot, b.Slot)
 	if want := l.Of(com, b.Slot); b.Header.Proposer != want {
-		o.w.violate("height %d was led by operator %d of its table, and %d leads %s", b.Height, b.Header.Proposer, want,
+		o.w.violate("height %d was proposed by committee member %d, but member %d leads slot %s", b.Height,
+			b.Header.Proposer, want,
 			b.Slot)
 	}
 	if v := b.Alive; v != nil && !l.MayReturn(com.Operator(v.Signer), v.Body.Slot.Rank()) {
-		o.w.violate("height %d reinstates operator %d of its table, which may not return", b.Height, v.Signer)
+		o.w.violate("height %d reinstates committee member %d, which is not eligible", b.Height, v.Signer)
 	}
 	o.lead, o.last = o.lead.Next(com, o.last, b.Slot), &b.Words
 }
 
-// onEraEntered notes the fallback eras between two commits.
+// onEraEntered records the fallback eras between two commits.
 func (o *oracle) onEraEntered(at types.Rank) {
 	if !at.Era.Steady() {
 		o.fallbackEras[types.Rank{Epoch: at.Epoch, Era: at.Era}] = true
@@ -203,19 +205,19 @@ func (o *oracle) onFork(why string) {
 	o.w.violate("%s", why)
 }
 
-// onHalted: a replica found that its chain is not the only one.
+// onHalted reports a fork, because an honest replica only halts if it has found conflicting chains.
 func (o *oracle) onHalted(r *replica, err error) {
 	o.onFork(fmt.Sprintf("replica %s stopped: %v", r.name, err))
 }
 
-// onAccused: what a machine hands over must be two true signatures of somebody who is not honest. Votes are handed over
-// unchecked, so forged ones come to nothing where the shell judges them, here.
+// onAccused checks that an accusation consists of two valid signatures by a dishonest operator. The machine reports
+// votes without verifying them, so forged votes are discarded here, as a node would discard them.
 func (o *oracle) onAccused(r *replica, a hotshot.Accuse) {
 	w := o.w
 	for _, m := range []types.Message{a.A, a.B} {
-		if err := o.judge(m); err != nil {
+		if err := o.verifyOnce(m); err != nil {
 			if _, vote := m.(*types.VoteMsg); !vote || w.cfg.Forge == nil {
-				w.violate("replica %s accuses with a message that does not verify: %v", r.name, err)
+				w.violate("replica %s made an accusation with an invalid message: %v", r.name, err)
 			}
 			return
 		}
@@ -228,7 +230,7 @@ func (o *oracle) onAccused(r *replica, a hotshot.Accuse) {
 	}
 }
 
-// onRelayed: what an honest replica passes on as the end of a view was signed by a quorum, each signer counted once.
+// onRelayed checks that a TC relayed by an honest replica has a quorum of distinct signers.
 func (o *oracle) onRelayed(r *replica, t *types.TC) {
 	var signers types.Bitmap
 	for i := range t.Groups {
@@ -238,27 +240,29 @@ func (o *oracle) onRelayed(r *replica, t *types.TC) {
 	}
 	com := o.w.epochs[t.Epoch].com
 	if weight, err := com.Weight(signers); err != nil || weight < com.Quorum() {
-		o.w.violate("replica %s relays a timeout certificate for %s by operators of weight %d", r.name, t.Rank(),
+		o.w.violate("replica %s relays a timeout certificate for %s without a quorum: the signers' weight is %d",
+			r.name, t.Rank(),
 			weight)
 	}
 }
 
-// judge verifies a message once for all who hand it over.
-func (o *oracle) judge(m types.Message) error {
-	err, known := o.judged[m]
+// verifyOnce verifies a message and caches the result.
+func (o *oracle) verifyOnce(m types.Message) error {
+	err, known := o.verdicts[m]
 	if !known {
 		_, err = o.w.verifier.Message(m)
-		o.judged[m] = err
+		o.verdicts[m] = err
 	}
 	return err
 }
 
-// noteGST notes the height at GST.
+// noteGST records the finalized height at GST.
 func (o *oracle) noteGST() { o.goal, o.marked, o.lastMs = o.highest(), true, o.w.nowMs }
 
 func (o *oracle) highest() types.Height { return types.Height(len(o.chain) - 1) }
 
-// satisfied: every honest replica of the newest committee decided so many blocks above the highest of GST.
+// satisfied reports whether every honest member of the newest committee has finalized the given number of blocks beyond
+// the height at GST.
 func (o *oracle) satisfied(blocks int) bool {
 	goal := o.goal + types.Height(blocks)
 	if !o.marked || o.highest() < goal || o.w.nowMs < o.w.gstMs+o.w.cfg.PlayMs || o.w.nowMs <= o.l1BackMs {

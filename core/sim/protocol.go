@@ -30,7 +30,7 @@ func (r *replica) showReady() {
 	}
 	sum, err := w.scheme.Aggregate(sigs)
 	if err != nil {
-		w.violate("add up who is ready: %v", err)
+		w.violate("aggregate readiness signatures: %v", err)
 		return
 	}
 	r.step("", hotshot.ProtocolReady{Epoch: said.Epoch, Protocol: said.Protocol, Cert: types.ReadyCert{Signers: signers,

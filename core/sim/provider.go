@@ -40,8 +40,8 @@ type provider struct {
 	sawNotice bool   // the operator has read the release notice, which is in the first L1 block
 }
 
-// drawProviders draws a provider for each operator. In half of the schedules, all outages begin at the same height,
-// because operators often share a provider.
+// drawProviders generates a random provider for each operator. In half of the runs, all outages begin at the same
+// height, because operators often share a provider.
 func drawProviders(seed uint64, operators int, epochBlocks uint64) map[types.OperatorIndex]Provider {
 	rng := rand.New(rand.NewPCG(seed, 0x70726f7669646572))
 	drawOutage := func() (types.Height, uint64) {
@@ -69,18 +69,18 @@ func drawProviders(seed uint64, operators int, epochBlocks uint64) map[types.Ope
 }
 
 // startOutages takes the providers offline whose outage begins at the given height.
-func (w *Simulation) startOutages(height types.Height) {
-	for _, r := range w.replicas {
+func (si *Simulation) startOutages(height types.Height) {
+	for _, r := range si.replicas {
 		p := &r.provider
 		if p.OfflineMs == 0 || p.OfflineAt != height {
 			continue
 		}
-		p.backAtMs = w.nowMs + p.OfflineMs
-		w.addLineOf(r, "loses Ethereum", "for %d ms", p.OfflineMs)
-		w.oracle.noteOutage(p.backAtMs)
-		w.after(p.OfflineMs, func() {
-			w.addLineOf(r, "reaches Ethereum again", "")
-			w.oracle.noteOutageOver()
+		p.backAtMs = si.nowMs + p.OfflineMs
+		si.addLineOf(r, "loses Ethereum", "for %d ms", p.OfflineMs)
+		si.oracle.noteOutage(p.backAtMs)
+		si.after(p.OfflineMs, func() {
+			si.addLineOf(r, "reaches Ethereum again", "")
+			si.oracle.noteOutageOver()
 			if p.Restart && r.machine != nil {
 				r.crash()
 			}
@@ -99,13 +99,13 @@ func (p *provider) serves(nowMs, number, retained uint64) bool {
 	return online && number <= head && (retained == 0 || head <= number+retained)
 }
 
-// lookAtL1 polls the replica's provider at a fixed interval.
-func (r *replica) lookAtL1() {
+// pollL1 polls the replica's provider at a fixed interval.
+func (r *replica) pollL1() {
 	if r.w.cfg.EpochBlocks == 0 {
-		return // nothing reads the L1
+		return // Without epochs, nothing reads L1.
 	}
 	r.sendFinalizedL1()
-	r.w.after(l1Tick, r.lookAtL1)
+	r.w.after(l1Tick, r.pollL1)
 }
 
 // sendFinalizedL1 passes the newly finalized blocks to the machine.
@@ -125,8 +125,8 @@ func (r *replica) sendFinalizedL1() {
 }
 
 // hasSeenNotice reports whether an operator knows that the newest protocol was announced.
-func (w *Simulation) hasSeenNotice(op types.OperatorIndex) bool {
-	for _, r := range w.replicas {
+func (si *Simulation) hasSeenNotice(op types.OperatorIndex) bool {
+	for _, r := range si.replicas {
 		if r.op == op {
 			return r.provider.LogBlocks == 0 || r.provider.sawNotice
 		}

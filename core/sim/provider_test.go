@@ -30,7 +30,7 @@ func TestProviderFaultsNeverHaltTheChain(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			for seed := uint64(0); testsize.More(t, seed < testsize.Of(t, "SIM_PROVIDERS", 20, 2)); seed++ {
-				sound(t, cfg, seed)
+				runWithoutViolation(t, cfg, seed)
 			}
 		})
 	}
@@ -56,7 +56,7 @@ func TestOutageAtAnyHeightIsFollowedByAFreshTable(t *testing.T) {
 						}
 					},
 				}
-				sound(t, cfg, uint64(height))
+				runWithoutViolation(t, cfg, uint64(height))
 				if lastRoot.Header.NextTable.IsZero() {
 					t.Fatalf("the root at height %d still keeps the old table", lastRoot.Height)
 				}
@@ -69,7 +69,7 @@ func TestOutageAtAnyHeightIsFollowedByAFreshTable(t *testing.T) {
 func TestPrunedLogsPreventOnlyTheUpgrade(t *testing.T) {
 	for logBlocks, want := range map[uint64]types.Protocol{0: types.ProtocolLatest, 1: types.ProtocolBase} {
 		var got types.Protocol
-		sound(t, sim.Config{
+		runWithoutViolation(t, sim.Config{
 			Operators:   newOperators(t, 1, 1, 1, 1),
 			EpochBlocks: 16,
 			Blocks:      64,

@@ -1,6 +1,6 @@
 package sim
 
-// event is a deed at a time; events of one time run in the order in which they were made.
+// event is an action that is scheduled for a virtual time. Events with the same time run in order of creation.
 type event struct {
 	at, seq uint64
 	do      func()

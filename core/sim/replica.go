@@ -7,26 +7,26 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// replica is one machine with its disk and timers: the node's loop in small.
+// replica is a simplified node: one state machine with its disk, timers and event loop.
 type replica struct {
 	w             *Simulation
-	op            types.OperatorIndex // in the cast
+	op            types.OperatorIndex // Index in Config.Operators.
 	twin          bool
 	name          hotshot.Peer
 	id            int
 	part          int
-	aheadMs       uint64           // of the true time; wraps around below zero
-	away          bool             // until it says otherwise
-	machine       *hotshot.Machine // nil while down
-	boots         uint64           // counts boots: what belongs to an earlier life is void
+	aheadMs       uint64           // Clock offset from the true time. Negative offsets wrap around.
+	away          bool             // The replica stays offline until this is cleared.
+	machine       *hotshot.Machine // Nil while the replica is down.
+	boots         uint64           // Incremented on each start and stop, which cancels earlier callbacks.
 	timers        map[hotshot.TimerKind]uint64
 	disk          disk
-	inbox         []hotshot.Input // of this replica's own answers, before anything from outside
+	inbox         []hotshot.Input // Inputs from the replica's own components, which are processed first.
 	seenL1        uint64
 	provider      provider
 	signedFalsely map[types.Statement]bool
-	count         int    // effects that a crash can be planned at
-	busy          uint64 // until then, in ns, with Config.Costs
+	count         int    // Number of effects so far at which a crash can be scheduled.
+	busy          uint64 // Time in nanoseconds until which it is busy, if Config.Costs is set.
 }
 
 // boot starts the machine from its disk.
@@ -61,7 +61,7 @@ func (r *replica) boot() {
 	}
 	r.boots++
 	if r.boots > 1 || found.Record == nil {
-		w.addLineOf(r, "starts", "record: %t", found.Record != nil)
+		w.addLineOf(r, "starts", "has safety record: %t", found.Record != nil)
 	}
 	r.seenL1 = l1Start - 1
 	if found.Tip != nil {
@@ -77,7 +77,7 @@ func (r *replica) boot() {
 	}
 }
 
-// crash is a crash: what was not synced is lost.
+// crash stops the replica, discards its unsynced writes and schedules a restart.
 func (r *replica) crash() {
 	w := r.w
 	w.res.Crashes++
@@ -98,42 +98,42 @@ func (r *replica) crash() {
 		r.disk.record = hotshot.NewRecord(w.genesis.Hash())
 	case BugNone, BugSkipsPersist, BugSignsFirst:
 	}
-	if f.Torn > 0 && w.rng.Float64() < f.Torn && w.canSpare(r) {
+	if f.Torn > 0 && w.rng.Float64() < f.Torn && w.hasQuorumWithout(r) {
 		r.tearRecord()
 	}
 	if f.FullDisk > 0 && w.nowMs < w.gstMs && w.rng.Float64() < f.FullDisk {
 		r.disk.full = true
-		w.addLineOf(r, "its disk is full", "")
+		w.addLineOf(r, "disk is full", "")
 		w.after(w.rng.Uint64N(4*w.cfg.TauMs), func() { r.disk.full = false })
 	}
 	w.after(1+w.rng.Uint64N(2*w.cfg.TauMs), r.boot)
 }
 
-// tearRecord loses the safety record: half of it was written.
+// tearRecord simulates a partial write that destroys the safety record.
 func (r *replica) tearRecord() {
 	if r.disk.record == nil {
 		return
 	}
 	whole := hotshot.EncodeRecord(r.disk.record)
 	if _, err := hotshot.DecodeRecord(whole[:r.w.rng.IntN(len(whole))]); err == nil {
-		r.w.violate("a part of a record is read as a whole one")
+		r.w.violate("a truncated safety record was decoded without an error")
 	}
 	r.disk.record = nil
-	r.w.addLineOf(r, "its record is torn", "")
+	r.w.addLineOf(r, "loses its record", "")
 }
 
-// canSpare: with this one observing, too, less than a third of the stake of the present epochs is Byzantine, down, away
-// or observes; nil: as it is.
-func (w *Simulation) canSpare(r *replica) bool {
-	for e := w.res.Epoch; w.epochs[e] != nil; e++ {
-		at := w.epochs[e]
+// hasQuorumWithout reports whether a quorum remains in all current epochs without r, and without the operators that are
+// Byzantine, offline or missing their safety record. r may be nil.
+func (si *Simulation) hasQuorumWithout(r *replica) bool {
+	for e := si.res.Epoch; si.epochs[e] != nil; e++ {
+		at := si.epochs[e]
 		var lost types.Bitmap
-		for _, op := range w.cfg.Down {
+		for _, op := range si.cfg.Down {
 			if at.isMember[op] {
 				lost = lost.With(at.indexOf[op])
 			}
 		}
-		for _, p := range w.replicas {
+		for _, p := range si.replicas {
 			if at.isMember[p.op] && (p == r || p.twin || p.away || p.disk.record == nil) {
 				lost = lost.With(at.indexOf[p.op])
 			}
@@ -145,11 +145,11 @@ func (w *Simulation) canSpare(r *replica) bool {
 	return true
 }
 
-// step feeds one input and then whatever the effects themselves answered.
+// step passes one input to the machine, followed by any inputs that its effects produce.
 func (r *replica) step(from hotshot.Peer, e hotshot.Event) {
 	r.inbox = append(r.inbox, hotshot.Input{NowMs: r.clock(), From: from, Event: e})
 	if len(r.inbox) > 1 {
-		return // an outer call works it off
+		return // An outer call to step processes the input.
 	}
 	for len(r.inbox) > 0 && r.machine != nil && r.w.res.Violation == "" {
 		effects, err := r.machine.Step(r.inbox[0])
@@ -157,14 +157,15 @@ func (r *replica) step(from hotshot.Peer, e hotshot.Event) {
 			r.halt(err)
 			return
 		}
-		r.carryOut(effects)
+		r.execute(effects)
 		if r.machine != nil {
 			r.inbox = r.inbox[1:]
 		}
 	}
 }
 
-// halt: a machine that cannot trust its own state stops. With at most f Byzantine operators that must not happen.
+// halt stops a replica whose machine returned a fatal error. This must not happen to an honest replica if at most f
+// operators are Byzantine.
 func (r *replica) halt(err error) {
 	r.machine, r.inbox = nil, nil
 	r.boots++
@@ -173,14 +174,14 @@ func (r *replica) halt(err error) {
 	}
 }
 
-func (r *replica) carryOut(effects []hotshot.Effect) {
+func (r *replica) execute(effects []hotshot.Effect) {
 	w := r.w
 	if w.cfg.EffectBug == BugSignsFirst {
 		effects = signsFirst(effects)
 	}
 	effects = slices.DeleteFunc(effects, func(e hotshot.Effect) bool {
 		_, hint := e.(hotshot.PreparePayload)
-		return hint // which this shell does not take
+		return hint // The simulator ignores this hint.
 	})
 	for i, e := range effects {
 		if w.crash > 0 && !r.twin && w.rng.Float64() < w.crash || r.planned(e, false) {
@@ -189,9 +190,9 @@ func (r *replica) carryOut(effects []hotshot.Effect) {
 			return
 		}
 		w.addToTrace(w.nowMs, uint64(r.id), uint64(i))
-		r.narrate(e)
+		r.traceEffect(e)
 		r.do(e)
-		r.tellVault(e, effects[i+1:])
+		r.reportPersisted(e, effects[i+1:])
 		if r.machine != nil && r.planned(e, true) {
 			r.crash()
 		}
@@ -201,8 +202,8 @@ func (r *replica) carryOut(effects []hotshot.Effect) {
 	}
 }
 
-// tellVault passes a record that was written on, with the statements that this step signs before the next one.
-func (r *replica) tellVault(e hotshot.Effect, rest []hotshot.Effect) {
+// reportPersisted calls Config.Persisted with a written record and the statements that this step signs under it.
+func (r *replica) reportPersisted(e hotshot.Effect, rest []hotshot.Effect) {
 	p, ok := e.(hotshot.Persist)
 	if !ok || r.twin || r.machine == nil || r.w.cfg.Persisted == nil {
 		return
@@ -219,7 +220,7 @@ func (r *replica) tellVault(e hotshot.Effect, rest []hotshot.Effect) {
 	r.w.cfg.Persisted(r.op, p.Record, about)
 }
 
-// planned counts the effects at which a crash matters, and says when the planned one is due.
+// planned counts the effects at which a crash can be scheduled, and reports whether the scheduled crash is due.
 func (r *replica) planned(e hotshot.Effect, after bool) bool {
 	switch e.(type) {
 	case hotshot.Persist, hotshot.Sign, hotshot.Send, hotshot.Broadcast:
@@ -289,7 +290,7 @@ func (r *replica) do(e hotshot.Effect) {
 	}
 }
 
-// persist is the fsync that everything waits for. On a full disk the node stops.
+// persist writes and syncs the safety record. If the disk is full, the replica crashes.
 func (r *replica) persist(rec *hotshot.Record) {
 	if r.disk.full {
 		r.crash()
@@ -301,7 +302,7 @@ func (r *replica) persist(rec *hotshot.Record) {
 	}
 	if r.disk.record == nil {
 		r.w.res.Returned++
-		r.w.addLineOf(r, "signs again", "epoch %d, era %d", rec.Epoch, rec.Era)
+		r.w.addLineOf(r, "resumes signing", "epoch %d, era %d", rec.Epoch, rec.Era)
 	}
 	r.disk.persist(rec)
 	if r.w.costs != nil {
@@ -309,13 +310,13 @@ func (r *replica) persist(rec *hotshot.Record) {
 	}
 }
 
-// sign is the vault: it refuses what the durable record does not cover.
+// sign simulates the node's signer. It reports a violation if the persisted record does not cover the statement.
 func (r *replica) sign(s types.Statement) {
 	w := r.w
 	if !r.twin {
 		if w.cfg.EffectBug == BugNone {
 			if err := r.disk.record.Covers(s); err != nil {
-				w.violate("replica %s: vault: %v", r.name, err)
+				w.violate("replica %s: slashing protection: %v", r.name, err)
 				return
 			}
 		}
@@ -331,19 +332,19 @@ func (r *replica) sign(s types.Statement) {
 		Sig: r.signUnguarded(s)}})
 }
 
-// afterMs runs a deed of the node's own, unless it died meanwhile.
+// afterMs calls do after a delay, unless the replica has crashed in the meantime.
 func (r *replica) afterMs(ms uint64, do func()) {
-	life := r.boots
+	incarnation := r.boots
 	r.w.after(ms, func() {
-		if r.boots == life && r.machine != nil {
+		if r.boots == incarnation && r.machine != nil {
 			do()
 		}
 	})
 }
 
-// answerAfter runs an answer from the replica's own parts, unless it died meanwhile.
+// answerAfter passes an event to the machine after a delay, unless the replica has crashed in the meantime.
 func (r *replica) answerAfter(ms uint64, e hotshot.Event) {
-	life := r.boots
+	incarnation := r.boots
 	if r.w.cfg.DelayMs > 0 {
 		ms = 0
 	}
@@ -351,7 +352,7 @@ func (r *replica) answerAfter(ms uint64, e hotshot.Event) {
 		ms += r.addWait(0)
 	}
 	r.w.after(ms, func() {
-		if r.boots == life && r.machine != nil {
+		if r.boots == incarnation && r.machine != nil {
 			r.step("", e)
 		}
 	})
@@ -360,16 +361,16 @@ func (r *replica) answerAfter(ms uint64, e hotshot.Event) {
 func (r *replica) setTimer(e hotshot.SetTimer) {
 	w := r.w
 	w.seq++
-	mark, life := w.seq, r.boots
+	mark, incarnation := w.seq, r.boots
 	r.timers[e.Timer.Kind] = mark
 	w.after(e.AfterMs, func() {
-		if r.boots == life && r.machine != nil && r.timers[e.Timer.Kind] == mark {
+		if r.boots == incarnation && r.machine != nil && r.timers[e.Timer.Kind] == mark {
 			r.step("", hotshot.TimerFired{Timer: e.Timer})
 		}
 	})
 }
 
-// signsFirst is the fault that section 7 forbids: signatures leave before the record is on disk.
+// signsFirst implements BugSignsFirst. It reorders effects so that signatures are sent before the record is persisted.
 func signsFirst(effects []hotshot.Effect) []hotshot.Effect {
 	var first, last []hotshot.Effect
 	for _, e := range effects {

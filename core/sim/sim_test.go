@@ -27,7 +27,7 @@ func run(t testing.TB, cfg sim.Config, seed uint64) sim.Result {
 	return res
 }
 
-// families are the committees that f twins sit in: unit and unequal stake.
+// families returns configurations in which twins hold f of the stake, with equal and unequal weights.
 func families(t *testing.T) map[string]sim.Config {
 	return map[string]sim.Config{
 		"n=4":         {Operators: newOperators(t, 1, 1, 1, 1), Twins: []types.OperatorIndex{1}},
@@ -39,17 +39,17 @@ func families(t *testing.T) map[string]sim.Config {
 	}
 }
 
-// TestNoForkAndNoFramingWithTwins is the law of the whole: with f of the stake Byzantine nothing that the oracle knows
-// is ever broken, and everybody goes on after the network stabilises. A failing seed is printed; SIM_SCHEDULES plays
-// more. Seed 174 without timeout certificates has a step that gives up a view and then the era: the record has the
-// second alone, so no more than that may be signed.
+// This is the main safety test. If f of the stake is Byzantine, no invariant may be violated, and all operators must
+// make progress after GST. A failing seed is printed, and SIM_SCHEDULES sets the number of runs. In seed 174 without
+// timeout certificates, one step times out a view and then the era. The record only contains the era timeout, so only
+// that may be signed.
 func TestNoForkAndNoFramingWithTwins(t *testing.T) {
 	all := testsize.Of(t, "SIM_SCHEDULES", 3000, 60)
 	for name, cfg := range families(t) {
 		cfg.ChaosMs, cfg.Blocks = 12_000, 3
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			each := all / 20 // the large ones cost three times as much
+			each := all / 20 // Large committees are three times as expensive.
 			if strings.HasPrefix(name, "n=4") {
 				each = all * 8 / 20
 			}
@@ -57,7 +57,7 @@ func TestNoForkAndNoFramingWithTwins(t *testing.T) {
 			seed := uint64(0)
 			for ; testsize.More(t, seed < each); seed++ {
 				cfg.TreeFrom, cfg.SignAll = noTree, seed%8 == 7
-				if seed%4 == 3 { // votes go up a tree, and half of the time the twins sign anything
+				if seed%4 == 3 { // Use the aggregation tree. In half of these runs, the twins sign anything.
 					cfg.TreeFrom = 1
 				}
 				res := run(t, cfg, seed)
@@ -74,15 +74,15 @@ func TestNoForkAndNoFramingWithTwins(t *testing.T) {
 	}
 }
 
-// TestTooManyTwinsForkAndAreConvicted must break: more than a third of the stake forks the chain, and the transcripts
-// of the honest name the guilty. SIM_FORKS is how many forks it looks for.
-func TestTooManyTwinsForkAndAreConvicted(t *testing.T) {
+// With more than one third of the stake, twins must be able to fork the chain, and the messages that honest replicas
+// received must identify them. SIM_FORKS sets the number of forks to find.
+func TestTooManyTwinsForkAndAreSlashable(t *testing.T) {
 	for name, cfg := range map[string]sim.Config{
 		"n=4": {Operators: newOperators(t, 1, 1, 1, 1), Twins: []types.OperatorIndex{0, 1}},
 		"n=7": {Operators: newOperators(t, 1, 1, 1, 1, 1, 1, 1), Twins: []types.OperatorIndex{0, 3, 6}},
 	} {
 		if !testsize.Full() && len(cfg.Twins) > 2 {
-			continue // hundreds of schedules
+			continue // This takes hundreds of runs.
 		}
 		cfg.ChaosMs, cfg.Blocks = 30_000, 3
 		t.Run(name, func(t *testing.T) {
@@ -90,7 +90,7 @@ func TestTooManyTwinsForkAndAreConvicted(t *testing.T) {
 			forks, seed := uint64(0), uint64(0)
 			want := testsize.Of(t, "SIM_FORKS", 10, 1)
 			if len(cfg.Twins) > 2 {
-				want = max(1, want/3) // rarer, and as good
+				want = max(1, want/3) // Forks are rarer in this configuration.
 			}
 			twins := types.NewBitmap(cfg.Twins...)
 			for ; testsize.More(t, forks < want && seed < 200*want); seed++ {
@@ -114,8 +114,8 @@ func TestTooManyTwinsForkAndAreConvicted(t *testing.T) {
 	}
 }
 
-// TestSameSeedSameTrace is G21 in docs/verification.md: everything that happens follows from the seed, through fallback
-// eras, epochs, crashes and lost records too. SIM_TRACES is the number of seeds of each family.
+// TestSameSeedSameTrace checks that a run depends only on its seed, including fallback eras, epochs, crashes and lost
+// records. SIM_TRACES sets the number of seeds per configuration.
 func TestSameSeedSameTrace(t *testing.T) {
 	each := testsize.Of(t, "SIM_TRACES", 10, 1)
 	all := families(t)
@@ -142,7 +142,7 @@ func TestSameSeedSameTrace(t *testing.T) {
 	t.Logf("%d seeds of each of %d families, twice", seed, len(all))
 }
 
-// TestRealSignatures plays a few seeds with BLS, so that the tokens hide nothing.
+// TestRealSignatures runs a few seeds with BLS, to check that tokens do not hide any bugs.
 func TestRealSignatures(t *testing.T) {
 	for name, cfg := range families(t) {
 		cfg.ChaosMs, cfg.Blocks, cfg.RealKeys = 4_000, 2, true

@@ -11,65 +11,66 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// startMs is the virtual clock's first reading, and the genesis block's time.
+// startMs is the initial value of the virtual clock, and the timestamp of the genesis block.
 const startMs = 1_700_000_000_000
 
-// Simulation is one schedule.
+// Simulation is the state of one run.
 type Simulation struct {
 	cfg       Config
 	rng       *rand.Rand
 	nowMs     uint64
-	frame     []byte // the last on the wire
+	frame     []byte // Reusable buffer for the last encoded message.
 	gstMs     uint64
 	queue     queue
 	seq       uint64
 	scheme    scheme
 	params    types.Params
-	protocol  types.Protocol // of epoch 0
+	protocol  types.Protocol // Protocol version of epoch 0.
 	l1        l1Chain
 	epochs    map[types.Epoch]*epoch
-	planned   map[types.Epoch]*committee.Committee // tables that a decided root fixed
-	tables    map[types.Hash]*committee.Committee  // by commitment
-	read      map[[2]uint64]*committee.Committee   // by epoch and L1 block
-	kept      map[[2]uint64]bool                   // whose reading keeps the table before
+	planned   map[types.Epoch]*committee.Committee // Stake tables that a finalized epoch root has determined.
+	tables    map[types.Hash]*committee.Committee  // Stake tables by commitment.
+	read      map[[2]uint64]*committee.Committee   // Stake tables by epoch and L1 block.
+	kept      map[[2]uint64]bool                   // Whether the entry in read reuses the previous table.
 	beacons   map[types.Hash][]byte
 	dealt     map[types.Epoch]*epochDealings
-	coins     map[types.Hash]committee.Coin // by the hash that a header names
+	coins     map[types.Hash]committee.Coin // Dealt coins by their hash in headers.
 	verifier  *verify.Verifier
-	checks    verify.Config                                // of verifier
-	costs     *costMeter                                   // nil: work takes no time
-	verified  map[types.Hash]verify.Verified[*types.Block] // that somebody fetched
+	checks    verify.Config                                // Configuration of verifier.
+	costs     *costMeter                                   // Nil if processing takes no time.
+	verified  map[types.Hash]verify.Verified[*types.Block] // Cache of verified fetched blocks.
 	domain    types.Domain
 	separator types.Hash
-	digests   map[types.Statement]types.Hash // of what was signed last: most sign the same
+	digests   map[types.Statement]types.Hash // Cache of recent digests.
 	genesis   *types.Block
 	replicas  []*replica
-	offline   types.OperatorIndex // Config.Away: who goes
+	offline   types.OperatorIndex // The operator that goes offline if Config.Away is set.
 	loss      float64
 	double    float64
 	crash     float64
 	slowMs    uint64
 	chaos     chaos
-	load      float64 // share of payload requests that find something to order
+	load      float64 // Fraction of payload requests that find transactions.
 	oracle    oracle
 	trace     trace
 	res       Result
-	proposed  map[types.Hash]uint64 // when
+	proposed  map[types.Hash]uint64 // Time at which each block was proposed.
 }
 
-// Run plays the schedule that a seed draws from a configuration.
+// Run runs the simulation for a configuration and seed. A violated invariant is reported in the result, not as an
+// error.
 func Run(cfg Config, seed uint64) (Result, error) {
 	w, err := newSimulation(cfg, seed)
 	if err != nil {
 		return Result{}, err
 	}
-	w.play()
+	w.runEvents()
 	w.res.VirtualMs = w.nowMs - startMs
 	w.res.Trace = uint64(w.trace)
 	w.res.Fork = w.oracle.fork
 	w.res.Decided = w.oracle.highest()
 	if len(cfg.Twins) > 0 && w.res.Fork {
-		w.res.Convicted = w.oracle.received.convict()
+		w.res.Convicted = w.oracle.received.offenders()
 	}
 	return w.res, nil
 }
@@ -128,205 +129,206 @@ func newSimulation(cfg Config, seed uint64) (*Simulation, error) {
 	return w, nil
 }
 
-// makeGenesis makes genesis, the tables of epochs 0 and 1, and what happens to stake on the L1.
-func (w *Simulation) makeGenesis(seed uint64) error {
-	cfg := &w.cfg
-	w.params = types.DefaultParams()
-	w.params.EpochBlocks, w.params.BeaconSteps = types.MaxEpochBlocks, beaconSteps
+// makeGenesis creates the genesis block, the stake tables of epochs 0 and 1, and the stake changes on L1.
+func (si *Simulation) makeGenesis(seed uint64) error {
+	cfg := &si.cfg
+	si.params = types.DefaultParams()
+	si.params.EpochBlocks, si.params.BeaconSteps = types.MaxEpochBlocks, beaconSteps
 	if cfg.EpochBlocks > 0 {
-		w.params.EpochBlocks = cfg.EpochBlocks
+		si.params.EpochBlocks = cfg.EpochBlocks
 	}
 	table, err := cfg.Operators.tableOf(cfg.Operators.weights)
 	if err != nil {
 		return err
 	}
 	at, leaders := l1Ref(l1Start), types.Keccak([]byte(fmt.Sprint("leaders ", seed)))
-	w.genesis = types.Genesis(types.GenesisParams{L1: at, TimestampMs: startMs, Table: table.Commitment(),
+	si.genesis = types.Genesis(types.GenesisParams{L1: at, TimestampMs: startMs, Table: table.Commitment(),
 		Seed: leaders, EmptyPayload: types.Keccak([]byte("empty"))})
 	expires := ^uint64(0)
 	if cfg.WindowL1 > 0 {
 		expires = l1Start + cfg.WindowL1
 	}
-	if w.protocol = cfg.Protocol; w.protocol == 0 {
-		w.protocol = []types.Protocol{types.ProtocolBase, types.ProtocolLatest}[seed/2%2] // the coin goes with seed%2
+	if si.protocol = cfg.Protocol; si.protocol == 0 {
+		si.protocol = []types.Protocol{types.ProtocolBase, types.ProtocolLatest}[seed/2%2] // seed%2 selects the coin.
 	}
-	terms := committee.Terms{ReadAt: at, Expires: expires, CoinSeed: leaders, Protocol: w.protocol}
-	if seed%2 == 1 && !cfg.UndealtCoins { // at genesis nobody had dealt; but most schedules end in epoch 0
-		if _, terms.Coin, err = w.newCoin(table, 0, 0); err != nil {
+	terms := committee.Terms{ReadAt: at, Expires: expires, CoinSeed: leaders, Protocol: si.protocol}
+	if seed%2 == 1 && !cfg.UndealtCoins { // Production has no dealt coin in epoch 0, but most runs end there.
+		if _, terms.Coin, err = si.newCoin(table, 0, 0); err != nil {
 			return fmt.Errorf("deal the first coin: %w", err)
 		}
 	}
-	w.epochs[0] = w.newEpoch(table.WithEpoch(0, leaders).WithTerms(terms))
-	w.planned[0], w.planned[1] = table, table.WithEpoch(1, leaders)
-	w.tables[table.Commitment()] = table
-	w.l1 = l1Chain{operators: cfg.Operators}
+	si.epochs[0] = si.newEpoch(table.WithEpoch(0, leaders).WithTerms(terms))
+	si.planned[0], si.planned[1] = table, table.WithEpoch(1, leaders)
+	si.tables[table.Commitment()] = table
+	si.l1 = l1Chain{operators: cfg.Operators}
 	bad := map[types.OperatorIndex]bool{}
 	for _, op := range slices.Concat(cfg.Twins, cfg.Down) {
 		bad[op] = true
 	}
 	if cfg.Away {
-		w.offline = w.pickOffline(bad)
-		bad[w.offline] = true
+		si.offline = si.pickOffline(bad)
+		bad[si.offline] = true
 	}
 	if cfg.Churn {
-		w.l1.planChanges(w.rng, bad, 4*3600)
+		si.l1.planChanges(si.rng, bad, 4*3600)
 	}
 	return nil
 }
 
-// pickOffline is an honest operator that the others can do without.
-func (w *Simulation) pickOffline(bad map[types.OperatorIndex]bool) types.OperatorIndex {
-	weights, from := w.cfg.Operators.weights, w.rng.IntN(len(w.cfg.Operators.weights))
+// pickOffline returns an honest operator without which the others still have a quorum.
+func (si *Simulation) pickOffline(bad map[types.OperatorIndex]bool) types.OperatorIndex {
+	weights, from := si.cfg.Operators.weights, si.rng.IntN(len(si.cfg.Operators.weights))
 	for i := range weights {
 		op := types.OperatorIndex((from + i) % len(weights))
 		if bad[op] || weights[op] == 0 {
 			continue
 		}
 		bad[op] = true
-		ok := sound(weights, bad)
+		ok := isTolerable(weights, bad)
 		delete(bad, op)
 		if ok {
 			return op
 		}
 	}
-	return types.OperatorIndex(len(weights)) // nobody
+	return types.OperatorIndex(len(weights)) // No operator qualifies.
 }
 
-// startReplicas starts a replica for every operator that is up, two for a twin.
-func (w *Simulation) startReplicas() {
-	for i := range w.cfg.Operators.members {
+// startReplicas creates one replica for each online operator, and two for a twin.
+func (si *Simulation) startReplicas() {
+	for i := range si.cfg.Operators.members {
 		op := types.OperatorIndex(i)
-		if slices.Contains(w.cfg.Down, op) {
+		if slices.Contains(si.cfg.Down, op) {
 			continue
 		}
-		twin := slices.Contains(w.cfg.Twins, op)
-		w.addReplica(op, twin, fmt.Sprintf("%d", i))
+		twin := slices.Contains(si.cfg.Twins, op)
+		si.addReplica(op, twin, fmt.Sprintf("%d", i))
 		if twin {
-			w.addReplica(op, twin, fmt.Sprintf("%d'", i))
+			si.addReplica(op, twin, fmt.Sprintf("%d'", i))
 		}
 	}
 }
 
-func (w *Simulation) addReplica(op types.OperatorIndex, twin bool, name string) {
-	r := &replica{w: w, op: op, twin: twin, name: hotshot.Peer(name), id: len(w.replicas),
+func (si *Simulation) addReplica(op types.OperatorIndex, twin bool, name string) {
+	r := &replica{w: si, op: op, twin: twin, name: hotshot.Peer(name), id: len(si.replicas),
 		timers: map[hotshot.TimerKind]uint64{}}
-	r.disk, r.provider = newDisk(w.genesis.Hash()), provider{Provider: w.cfg.Providers[op]}
-	w.replicas = append(w.replicas, r)
+	r.disk, r.provider = newDisk(si.genesis.Hash()), provider{Provider: si.cfg.Providers[op]}
+	si.replicas = append(si.replicas, r)
 }
 
-// maxEvents ends a schedule that runs away.
-func (w *Simulation) maxEvents() int {
-	return 2_000_000 + 2_000*w.cfg.Blocks*len(w.replicas) + int(w.cfg.PlayMs)
+// maxEvents returns the number of events after which a run is aborted.
+func (si *Simulation) maxEvents() int {
+	return 2_000_000 + 2_000*si.cfg.Blocks*len(si.replicas) + int(si.cfg.PlayMs)
 }
 
-func (w *Simulation) play() {
-	if w.cfg.ChaosMs > 0 {
-		w.loss = pick(w.rng, 0, 0.02, 0.1, 0.3)
-		w.double = pick(w.rng, 0, 0.05)
-		w.crash = pick(w.rng, 0, 0, 0.002, 0.01)
-		w.slowMs = pick(w.rng, uint64(20), w.cfg.TauMs/4, w.cfg.TauMs)
-		w.chaos.views = w.rng.IntN(2) == 0
-		w.keepPartitioning()
-		w.after(w.cfg.ChaosMs, w.stabilise)
+func (si *Simulation) runEvents() {
+	if si.cfg.ChaosMs > 0 {
+		si.loss = pick(si.rng, 0, 0.02, 0.1, 0.3)
+		si.double = pick(si.rng, 0, 0.05)
+		si.crash = pick(si.rng, 0, 0, 0.002, 0.01)
+		si.slowMs = pick(si.rng, uint64(20), si.cfg.TauMs/4, si.cfg.TauMs)
+		si.chaos.views = si.rng.IntN(2) == 0
+		si.keepPartitioning()
+		si.after(si.cfg.ChaosMs, si.stabilize)
 	} else {
-		w.loss, w.crash = w.cfg.Loss, w.cfg.Restarts
+		si.loss, si.crash = si.cfg.Loss, si.cfg.Restarts
 	}
-	for _, r := range w.replicas {
-		w.after(w.rng.Uint64N(10), r.boot)
-		w.after(w.rng.Uint64N(l1Tick), r.lookAtL1)
+	for _, r := range si.replicas {
+		si.after(si.rng.Uint64N(10), r.boot)
+		si.after(si.rng.Uint64N(l1Tick), r.pollL1)
 	}
-	w.startOutages(0)
-	if w.cfg.Away {
-		w.takeOneOffline()
+	si.startOutages(0)
+	if si.cfg.Away {
+		si.takeOneOffline()
 	}
-	if w.cfg.Script != nil {
-		w.cfg.Script(&Control{w})
+	if si.cfg.Script != nil {
+		si.cfg.Script(&Control{si})
 	}
-	for w.res.Violation == "" && w.res.Steps < w.maxEvents() {
-		e, ok := w.queue.pop()
-		if !ok || e.at > w.oracle.deadline() {
-			if !w.canSpare(nil) {
-				return // L1 gave nodes that are out more stake than the protocol can do without
+	for si.res.Violation == "" && si.res.Steps < si.maxEvents() {
+		e, ok := si.queue.pop()
+		if !ok || e.at > si.oracle.deadline() {
+			if !si.hasQuorumWithout(nil) {
+				return // Stake changes have left the online operators without a quorum.
 			}
-			w.violate("liveness: no new block within %d tau after GST: %s", w.cfg.GapTau, w.oracle.heights())
+			si.violate("liveness: no new block within %d view timeouts after GST: %s", si.cfg.GapTau,
+				si.oracle.heights())
 			return
 		}
-		w.nowMs = e.at
-		w.res.Steps++
+		si.nowMs = e.at
+		si.res.Steps++
 		e.do()
-		if w.nowMs >= w.gstMs && w.oracle.satisfied(w.cfg.Blocks) {
+		if si.nowMs >= si.gstMs && si.oracle.satisfied(si.cfg.Blocks) {
 			return
 		}
 	}
-	if w.res.Violation == "" {
-		w.violate("liveness: %d events and no end", w.res.Steps)
+	if si.res.Violation == "" {
+		si.violate("liveness: the run did not finish within %d events", si.res.Steps)
 	}
 }
 
-// takeOneOffline takes one honest operator off for three epochs.
-func (w *Simulation) takeOneOffline() {
-	i := slices.IndexFunc(w.replicas, func(r *replica) bool { return r.op == w.offline })
+// takeOneOffline takes one honest operator offline for three epochs.
+func (si *Simulation) takeOneOffline() {
+	i := slices.IndexFunc(si.replicas, func(r *replica) bool { return r.op == si.offline })
 	if i < 0 {
 		return
 	}
-	r := w.replicas[i]
-	w.after(w.rng.Uint64N(5*w.cfg.TauMs), func() {
-		since := w.res.Epoch
-		w.addLineOf(r, "goes away", "")
+	r := si.replicas[i]
+	si.after(si.rng.Uint64N(5*si.cfg.TauMs), func() {
+		since := si.res.Epoch
+		si.addLineOf(r, "goes offline", "")
 		r.away = true
 		r.crash()
 		var back func()
 		back = func() {
-			if w.res.Epoch < since+3 {
-				w.after(w.cfg.TauMs, back)
+			if si.res.Epoch < since+3 {
+				si.after(si.cfg.TauMs, back)
 				return
 			}
 			r.away = false
-			w.addLineOf(r, "comes back", "after %d epochs", w.res.Epoch-since)
+			si.addLineOf(r, "comes back online", "after %d epochs", si.res.Epoch-since)
 			r.boot()
 		}
-		w.after(w.cfg.TauMs, back)
+		si.after(si.cfg.TauMs, back)
 	})
 }
 
-func (w *Simulation) violate(format string, args ...any) {
-	if w.res.Violation == "" {
-		w.res.Violation = fmt.Sprintf(format, args...)
-		w.addLine("", "VIOLATION", "%s", w.res.Violation)
+func (si *Simulation) violate(format string, args ...any) {
+	if si.res.Violation == "" {
+		si.res.Violation = fmt.Sprintf(format, args...)
+		si.addLine("", "VIOLATION", "%s", si.res.Violation)
 	}
 }
 
-// trace is FNV-1a over everything that happened, in order.
+// trace is an FNV-1a hash of all events, in order.
 type trace uint64
 
 const traceStart trace = 0xcbf29ce484222325
 
-func (w *Simulation) addToTrace(parts ...uint64) {
+func (si *Simulation) addToTrace(parts ...uint64) {
 	for _, p := range parts {
 		for range 8 {
-			w.trace = (w.trace ^ trace(p&0xff)) * 0x100000001b3
+			si.trace = (si.trace ^ trace(p&0xff)) * 0x100000001b3
 			p >>= 8
 		}
 	}
 }
 
-// digest is what a key signs of a statement.
-func (w *Simulation) digest(s types.Statement) types.Hash {
-	d, known := w.digests[s]
+// digest returns the signing digest of a statement, using a cache.
+func (si *Simulation) digest(s types.Statement) types.Hash {
+	d, known := si.digests[s]
 	if !known {
-		if len(w.digests) > 256 {
-			clear(w.digests)
+		if len(si.digests) > 256 {
+			clear(si.digests)
 		}
-		d = types.Digest(w.separator, s)
-		w.digests[s] = d
+		d = types.Digest(si.separator, s)
+		si.digests[s] = d
 	}
 	return d
 }
 
 func pick[T any](rng *rand.Rand, of ...T) T { return of[rng.IntN(len(of))] }
 
-// after runs a deed in virtual time.
-func (w *Simulation) after(ms uint64, do func()) {
-	w.seq++
-	w.queue.push(event{w.nowMs + ms, w.seq, do})
+// after calls do after ms milliseconds of virtual time.
+func (si *Simulation) after(ms uint64, do func()) {
+	si.seq++
+	si.queue.push(event{si.nowMs + ms, si.seq, do})
 }

@@ -6,156 +6,157 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// statementLog is a set of signed statements by operator of the cast: a transcript, reduced to what counts as evidence
-// (docs/protocol.md, section 8).
+// statementLog records the statements that each operator has signed, and detects slashable offenses among them.
 type statementLog struct {
 	w        *Simulation
 	epochs   []map[types.Epoch]*epochStatements
-	offences []string // first offence found, by operator
+	offenses []string // An offense of each operator, or "" if none was found.
 }
 
-// epochStatements is what one key signed in one epoch; nothing in section 8 looks across epochs.
+// epochStatements holds the statements that one key signed in one epoch. No offense spans epochs.
 type epochStatements struct {
 	votes     map[types.Slot]types.Vote
-	more      map[types.Vote]struct{} // beyond the first of a slot
+	more      map[types.Vote]struct{} // Votes other than the first in their slot.
 	timeouts  map[types.Timeout]struct{}
 	proposals map[types.Slot]types.Hash
 }
 
 func newStatementLog(w *Simulation) statementLog {
 	n := len(w.cfg.Operators.members)
-	b := statementLog{w: w, offences: make([]string, n)}
+	b := statementLog{w: w, offenses: make([]string, n)}
 	for range n {
 		b.epochs = append(b.epochs, map[types.Epoch]*epochStatements{})
 	}
 	return b
 }
 
-func (b *statementLog) statementsOf(op types.OperatorIndex, e types.Epoch) *epochStatements {
-	p := b.epochs[op][e]
+func (l *statementLog) statementsOf(op types.OperatorIndex, e types.Epoch) *epochStatements {
+	p := l.epochs[op][e]
 	if p == nil {
 		p = &epochStatements{map[types.Slot]types.Vote{}, map[types.Vote]struct{}{}, map[types.Timeout]struct{}{},
 			map[types.Slot]types.Hash{}}
-		b.epochs[op][e] = p
-		delete(b.epochs[op], e-4) // long past
+		l.epochs[op][e] = p
+		delete(l.epochs[op], e-4) // Old epochs are no longer needed.
 	}
 	return p
 }
 
-// add adds one statement and compares it with what the operator said before.
-func (b *statementLog) add(op types.OperatorIndex, s types.Statement) {
+// add records a statement and checks it against the operator's earlier statements.
+func (l *statementLog) add(op types.OperatorIndex, s types.Statement) {
 	switch s := s.(type) {
 	case types.Vote:
-		p := b.statementsOf(op, s.Slot.Epoch)
+		p := l.statementsOf(op, s.Slot.Epoch)
 		first, known := p.votes[s.Slot]
 		if _, again := p.more[s]; again || known && first == s {
 			return
 		}
 		if known {
-			b.offences[op] = fmt.Sprintf("E1: two votes for %s", s.Slot)
+			l.offenses[op] = fmt.Sprintf("E1: two votes for %s", s.Slot)
 			p.more[s] = struct{}{}
 		} else {
 			p.votes[s.Slot] = s
 		}
 		for t := range p.timeouts {
-			b.checkLie(op, s, t)
+			l.checkUnderReporting(op, s, t)
 		}
 	case types.Timeout:
-		p := b.statementsOf(op, s.Epoch)
+		p := l.statementsOf(op, s.Epoch)
 		if _, again := p.timeouts[s]; again {
 			return
 		}
 		p.timeouts[s] = struct{}{}
 		for _, v := range p.votes {
-			b.checkLie(op, v, s)
+			l.checkUnderReporting(op, v, s)
 		}
 		for v := range p.more {
-			b.checkLie(op, v, s)
+			l.checkUnderReporting(op, v, s)
 		}
 	case types.Proposal:
-		p := b.statementsOf(op, s.Slot.Epoch)
+		p := l.statementsOf(op, s.Slot.Epoch)
 		if first, known := p.proposals[s.Slot]; known && first != s.Block {
-			b.offences[op] = fmt.Sprintf("E2: two proposals for %s", s.Slot)
+			l.offenses[op] = fmt.Sprintf("E2: two proposals for %s", s.Slot)
 		}
 		p.proposals[s.Slot] = s.Block
 	}
 }
 
-// checkLie is E3: within one epoch a timeout names a rank below the justify of a vote that stands at or before it. A
-// lane vote of height 2 counts only when the coin elects its lane, and in later eras.
-func (b *statementLog) checkLie(op types.OperatorIndex, v types.Vote, t types.Timeout) {
+// checkUnderReporting detects offense E3: a timeout that reports a lower rank than the justify of a vote at the same or
+// an earlier slot in the epoch. A vote at lane height 2 only counts if its lane is elected and the timeout is in a
+// later era.
+func (l *statementLog) checkUnderReporting(op types.OperatorIndex, v types.Vote, t types.Timeout) {
 	at := types.Rank{Epoch: t.Epoch, Era: t.Era, View: t.View}
 	if v.Slot.Rank().Compare(at) > 0 || !t.High.Less(v.Justify) {
 		return
 	}
 	counts := v.Slot.Lane == 0 || v.Slot.View == 1 || t.Era > v.Slot.Era &&
-		b.w.elected(t.Epoch, v.Slot.Era) == v.Slot.Lane
+		l.w.elected(t.Epoch, v.Slot.Era) == v.Slot.Lane
 	if counts {
-		b.offences[op] = fmt.Sprintf("E3: timeout for %s names %s, vote for %s followed %s", at, t.High, v.Slot,
+		l.offenses[op] = fmt.Sprintf("E3: the timeout for %s reports high QC %s, but the vote for %s has justify %s",
+			at, t.High, v.Slot,
 			v.Justify)
 	}
 }
 
-func (b *statementLog) offenceOf(op types.OperatorIndex) string { return b.offences[op] }
+func (l *statementLog) offenseOf(op types.OperatorIndex) string { return l.offenses[op] }
 
-// convict is everybody whom the book proves guilty.
-func (b *statementLog) convict() (guilty types.Bitmap) {
-	for i, why := range b.offences {
+// offenders returns the operators for which the log proves an offense.
+func (l *statementLog) offenders() (slashable types.Bitmap) {
+	for i, why := range l.offenses {
 		if why != "" {
-			guilty = guilty.With(types.OperatorIndex(i))
+			slashable = slashable.With(types.OperatorIndex(i))
 		}
 	}
-	return guilty
+	return slashable
 }
 
-// addMessage adds every signature in a message that an honest replica accepted.
-func (b *statementLog) addMessage(m types.Message) {
+// addMessage records every signature in a message that an honest replica accepted.
+func (l *statementLog) addMessage(m types.Message) {
 	switch m := m.(type) {
 	case *types.ProposalMsg:
-		b.addSigned(m.Block.Slot.Epoch, m.Block.Header.Proposer, m.Statement())
-		b.addQC(&m.Block.Cert)
-		b.addTC(m.Block.TC)
+		l.addSigned(m.Block.Slot.Epoch, m.Block.Header.Proposer, m.Statement())
+		l.addQC(&m.Block.Cert)
+		l.addTC(m.Block.TC)
 	case *types.VoteMsg:
-		b.addSigned(m.Body.Slot.Epoch, m.Signer, m.Body)
+		l.addSigned(m.Body.Slot.Epoch, m.Signer, m.Body)
 	case *types.TimeoutMsg:
-		b.addSigned(m.Body.Epoch, m.Signer, m.Body)
-		b.addQC(&m.Cert)
-		b.addTC(m.LastTC)
+		l.addSigned(m.Body.Epoch, m.Signer, m.Body)
+		l.addQC(&m.Cert)
+		l.addTC(m.LastTC)
 	case *types.TCMsg:
-		b.addTC(&m.TC)
+		l.addTC(&m.TC)
 	case *types.QCMsg:
-		b.addQC(&m.QC)
+		l.addQC(&m.QC)
 	case *types.LaneDoneMsg:
-		b.addQC(&m.Cert)
+		l.addQC(&m.Cert)
 	case *types.CoinMsg:
 		if m.Best != nil {
-			b.addQC(m.Best)
+			l.addQC(m.Best)
 		}
 	case *types.HandOverMsg:
-		b.addQC(&m.HandOver.First)
-		b.addQC(&m.HandOver.Second)
+		l.addQC(&m.HandOver.First)
+		l.addQC(&m.HandOver.Second)
 	}
 }
 
-// addSigned writes what the member of a committee said.
-func (b *statementLog) addSigned(e types.Epoch, i types.OperatorIndex, s types.Statement) {
-	b.add(b.w.epochs[e].operatorOf[i], s)
+// addSigned records a statement by member i of epoch e's committee.
+func (l *statementLog) addSigned(e types.Epoch, i types.OperatorIndex, s types.Statement) {
+	l.add(l.w.epochs[e].operatorOf[i], s)
 }
 
-func (b *statementLog) addQC(q *types.QC) {
+func (l *statementLog) addQC(q *types.QC) {
 	for i := range q.Signers.All() {
-		b.addSigned(q.Slot.Epoch, i, q.Vote())
+		l.addSigned(q.Slot.Epoch, i, q.Vote())
 	}
 }
 
-func (b *statementLog) addTC(t *types.TC) {
+func (l *statementLog) addTC(t *types.TC) {
 	if t == nil {
 		return
 	}
 	for g := range t.Groups {
 		for i := range t.Groups[g].Signers.All() {
-			b.addSigned(t.Epoch, i, t.Timeout(&t.Groups[g]))
+			l.addSigned(t.Epoch, i, t.Timeout(&t.Groups[g]))
 		}
 	}
-	b.addQC(&t.Highest)
+	l.addQC(&t.Highest)
 }

@@ -9,60 +9,60 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// epoch is one epoch's committee, with who of the cast sits where.
+// epoch holds an epoch's committee, and maps between committee indexes and indexes in Config.Operators.
 type epoch struct {
 	com        verify.Committee
 	table      *committee.Committee
-	indexOf    []types.OperatorIndex // of each operator of the cast
+	indexOf    []types.OperatorIndex // Committee index of each operator.
 	isMember   []bool
-	operatorOf []types.OperatorIndex // of each member
+	operatorOf []types.OperatorIndex // Operator index of each committee member.
 }
 
-func (w *Simulation) newEpoch(table *committee.Committee) *epoch {
-	e := &epoch{com: table, table: table, indexOf: make([]types.OperatorIndex, len(w.cfg.Operators.members)),
-		isMember: make([]bool, len(w.cfg.Operators.members))}
-	if w.cfg.Committee != nil {
-		e.com = w.cfg.Committee(table)
+func (si *Simulation) newEpoch(table *committee.Committee) *epoch {
+	e := &epoch{com: table, table: table, indexOf: make([]types.OperatorIndex, len(si.cfg.Operators.members)),
+		isMember: make([]bool, len(si.cfg.Operators.members))}
+	if si.cfg.Committee != nil {
+		e.com = si.cfg.Committee(table)
 	}
-	for i := range w.cfg.Operators.members {
-		if index, ok := table.Index(w.cfg.Operators.members[i].Operator); ok {
+	for i := range si.cfg.Operators.members {
+		if index, ok := table.Index(si.cfg.Operators.members[i].Operator); ok {
 			e.indexOf[i], e.isMember[i] = index, true
 		}
 	}
 	for i := range table.N() {
-		e.operatorOf = append(e.operatorOf, w.cfg.Operators.index[table.Member(types.OperatorIndex(i)).Operator])
+		e.operatorOf = append(e.operatorOf, si.cfg.Operators.index[table.Member(types.OperatorIndex(i)).Operator])
 	}
 	return e
 }
 
-// openedCommittees knows every committee that anybody opened: verification happens once for all receivers, who then
-// only need to know the epoch.
+// openedCommittees provides every committee that any replica has opened. Messages are verified once against these, and
+// each receiver then only checks that it knows the epoch.
 type openedCommittees struct{ w *Simulation }
 
 // Committee implements verify.Committees.
-func (a openedCommittees) Committee(e types.Epoch) (verify.Committee, bool) {
-	known := a.w.epochs[e]
+func (o openedCommittees) Committee(e types.Epoch) (verify.Committee, bool) {
+	known := o.w.epochs[e]
 	if known == nil {
 		return nil, false
 	}
 	return known.com, true
 }
 
-// replicaCommittees are the committees that one replica opened.
+// replicaCommittees provides the committees that one replica has opened.
 type replicaCommittees struct{ r *replica }
 
 // Committee implements verify.Committees.
-func (k replicaCommittees) Committee(e types.Epoch) (verify.Committee, bool) {
-	if !k.r.knowsEpoch(e) {
+func (r replicaCommittees) Committee(e types.Epoch) (verify.Committee, bool) {
+	if !r.r.knowsEpoch(e) {
 		return nil, false
 	}
-	return openedCommittees{k.r.w}.Committee(e)
+	return openedCommittees{r.r.w}.Committee(e)
 }
 
 func (r *replica) knowsEpoch(e types.Epoch) bool { return r.disk.epochs[e] }
 
-// answerReadTable answers ReadTable: the table of an epoch as it stands at an L1 block, or the one before when there is
-// too little stake. If the provider does not serve that block's state, it retries until the root is decided.
+// answerReadTable handles hotshot.ReadTable. It returns the stake table at an L1 block, or keeps the previous table if
+// there is too little stake. If the provider does not serve that block's state, it retries until the root is finalized.
 func (r *replica) answerReadTable(e hotshot.ReadTable) {
 	if p := &r.provider; !p.serves(r.w.nowMs, e.L1.Number, p.StateBlocks) {
 		if r.w.oracle.top[r.id] < r.w.params.Root(e.Epoch-2) {
@@ -79,58 +79,60 @@ func (r *replica) answerReadTable(e hotshot.ReadTable) {
 		e.L1, table)})
 }
 
-// successor is the table of an epoch read at an L1 block. The epoch before has its table already: its root was decided
-// an epoch ago.
-func (w *Simulation) successor(e types.Epoch, at types.L1Ref) (*committee.Committee, error) {
+// successor returns the stake table of epoch e as read at an L1 block. The previous epoch's table must be known,
+// because its root was finalized an epoch earlier.
+func (si *Simulation) successor(e types.Epoch, at types.L1Ref) (*committee.Committee, error) {
 	key := [2]uint64{uint64(e), at.Number}
-	if t := w.read[key]; t != nil {
+	if t := si.read[key]; t != nil {
 		return t, nil
 	}
-	before := w.planned[e-1]
+	before := si.planned[e-1]
 	if before == nil {
 		return nil, fmt.Errorf("epoch %d has no table yet", e-1)
 	}
-	read, err := w.cfg.Operators.tableOf(w.l1.weights(at.Number))
+	read, err := si.cfg.Operators.tableOf(si.l1.weights(at.Number))
 	if err != nil {
 		return nil, err
 	}
-	next, kept := committee.Successor(before, read.Members(), w.params.MinWeight)
-	w.tables[next.Commitment()], w.read[key], w.kept[key] = next, next, kept
+	next, kept := committee.Successor(before, read.Members(), si.params.MinWeight)
+	si.tables[next.Commitment()], si.read[key], si.kept[key] = next, next, kept
 	return next, nil
 }
 
-// tableFieldOf is what a root must say of a table that successor gave: zero when it is the one before.
-func (w *Simulation) tableFieldOf(e types.Epoch, at types.L1Ref, table *committee.Committee) types.Hash {
-	if w.kept[[2]uint64{uint64(e), at.Number}] {
+// tableFieldOf returns the expected Header.NextTable for a result of successor. It is zero if the previous table is
+// kept.
+func (si *Simulation) tableFieldOf(e types.Epoch, at types.L1Ref, table *committee.Committee) types.Hash {
+	if si.kept[[2]uint64{uint64(e), at.Number}] {
 		return types.Hash{}
 	}
 	return table.Commitment()
 }
 
-// decidedRoot checks the table that a decided root fixes and plans the epoch with it.
-func (w *Simulation) decidedRoot(b *types.Block) {
+// decidedRoot checks the stake table in a finalized epoch root, and records it for epoch e+2.
+func (si *Simulation) decidedRoot(b *types.Block) {
 	e := b.Slot.Epoch + 2
 	if b.Slot.Lane != 0 && b.Header.NextTable.IsZero() { // Rule R13: a lane may keep the table
-		w.planned[e] = w.planned[e-1].WithEpoch(e, types.Hash{})
+		si.planned[e] = si.planned[e-1].WithEpoch(e, types.Hash{})
 		return
 	}
-	want, err := w.successor(e, b.Header.L1)
+	want, err := si.successor(e, b.Header.L1)
 	switch {
 	case err != nil:
-		w.violate("root at height %d: %v", b.Height, err)
-	case w.tableFieldOf(e, b.Header.L1, want) != b.Header.NextTable:
-		w.violate("root at height %d fixes table %s, the L1 has %s", b.Height, b.Header.NextTable.Short(),
+		si.violate("root at height %d: %v", b.Height, err)
+	case si.tableFieldOf(e, b.Header.L1, want) != b.Header.NextTable:
+		si.violate("the epoch root at height %d commits to stake table %s, but L1 has %s", b.Height,
+			b.Header.NextTable.Short(),
 			want.Commitment().Short())
 	}
-	w.planned[e] = want
+	si.planned[e] = want
 }
 
-// answerOpenEpoch answers Open: the committee of an epoch becomes known to the replica.
+// answerOpenEpoch handles hotshot.OpenEpoch by making the epoch's committee known to the replica.
 func (r *replica) answerOpenEpoch(o hotshot.OpenEpoch) {
 	w, e := r.w, o.Plan.Epoch
 	table := w.tables[o.Plan.Table]
 	if table == nil {
-		w.violate("replica %s opens epoch %d with a table that nobody read", r.name, e)
+		w.violate("replica %s opens epoch %d with a stake table that was never read from L1", r.name, e)
 		return
 	}
 	expires := ^uint64(0)
@@ -139,7 +141,7 @@ func (r *replica) answerOpenEpoch(o hotshot.OpenEpoch) {
 	}
 	coin := w.coins[o.Plan.Coin]
 	if coin == nil && !o.Plan.Coin.IsZero() {
-		w.violate("replica %s opens epoch %d with a coin that nobody dealt", r.name, e)
+		w.violate("replica %s opens epoch %d with a coin that was never dealt", r.name, e)
 		return
 	}
 	next := table.WithEpoch(e, o.Seed).WithTerms(committee.Terms{ReadAt: o.Plan.L1, Expires: expires,
@@ -150,16 +152,16 @@ func (r *replica) answerOpenEpoch(o hotshot.OpenEpoch) {
 		w.epochs[e] = w.newEpoch(next)
 	case first.table.Commitment() != next.Commitment() || first.table.Seed() != next.Seed() ||
 		first.table.ReadAt() != next.ReadAt():
-		w.oracle.onFork(fmt.Sprintf("agreement: replica %s opens another epoch %d", r.name, e))
+		w.oracle.onFork(fmt.Sprintf("agreement: replica %s opens epoch %d with different parameters", r.name, e))
 		return
 	}
-	life := r.boots
+	incarnation := r.boots
 	w.after(1+w.rng.Uint64N(100), func() {
-		if r.boots != life || r.machine == nil {
+		if r.boots != incarnation || r.machine == nil {
 			return
 		}
 		r.disk.epochs[e] = true
-		w.addLineOf(r, "opened", "epoch %d, %d operators", e, next.N())
+		w.addLineOf(r, "opens", "epoch %d, %d operators", e, next.N())
 		if !r.twin {
 			w.res.Epoch = max(w.res.Epoch, e)
 		}

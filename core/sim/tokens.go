@@ -13,18 +13,18 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// errToken says that a token does not verify.
+// errToken is the error for an invalid token.
 var errToken = errors.New("token does not verify")
 
-// scheme is a signature scheme with the cast's keys.
+// scheme is a signature scheme that holds the keys of all simulated operators.
 type scheme interface {
 	verify.Crypto
 	sign(op types.OperatorIndex, digest types.Hash) types.Signature
-	toss(op types.OperatorIndex, digest types.Hash) types.Signature // for a dealt coin
+	toss(op types.OperatorIndex, digest types.Hash) types.Signature // Creates a share of a dealt coin.
 }
 
-// tokens stand for signatures: four words mixed from signer and digest, added up word by word. Nobody in the model
-// makes a token for another.
+// tokens is a cheap replacement for BLS. A token is four words derived from the signer and the digest, and tokens are
+// aggregated by adding the words. They are forgeable, but no simulated party forges them.
 type tokens struct{ w *Simulation }
 
 func (tokens) sign(op types.OperatorIndex, digest types.Hash) (s types.Signature) {
@@ -47,15 +47,15 @@ func token(op types.OperatorIndex, digest types.Hash) (t words) {
 	return t
 }
 
-func (t *words) write(s *types.Signature) {
-	for i, v := range t {
+func (w *words) write(s *types.Signature) {
+	for i, v := range w {
 		binary.BigEndian.PutUint64(s[32+8*i:], v)
 	}
 }
 
-func (t *words) read(s *types.Signature) {
-	for i := range t {
-		t[i] = binary.BigEndian.Uint64(s[32+8*i:])
+func (w *words) read(s *types.Signature) {
+	for i := range w {
+		w[i] = binary.BigEndian.Uint64(s[32+8*i:])
 	}
 }
 
@@ -73,10 +73,10 @@ func (tokens) Aggregate(sigs []types.Signature) (out types.Signature, err error)
 }
 
 // Verify implements verify.Crypto.
-func (s tokens) Verify(claims ...verify.Claim) error {
+func (to tokens) Verify(claims ...verify.Claim) error {
 	for i := range claims {
 		c := &claims[i]
-		e := s.w.epochs[c.Committee.Epoch()]
+		e := to.w.epochs[c.Committee.Epoch()]
 		var sum, got words
 		n := 0
 		for index := range c.Signers.All() {
@@ -93,7 +93,7 @@ func (s tokens) Verify(claims ...verify.Claim) error {
 	return nil
 }
 
-// realKeys is BLS with the cast's secret keys.
+// realKeys is a scheme that uses real BLS signatures.
 type realKeys struct {
 	verify.BLS
 	keys []*bls.SecretKey
@@ -103,8 +103,8 @@ func (r realKeys) sign(op types.OperatorIndex, digest types.Hash) types.Signatur
 	return r.keys[op].Sign(digest)
 }
 
-// Operators is a set of operators with keys and their stake at the start. Making one is slow, so many worlds share it,
-// on many goroutines.
+// Operators is a set of operators with their keys and initial stake. It is slow to create, so simulations share it. It
+// is safe for concurrent use.
 type Operators struct {
 	keys    []*bls.SecretKey
 	members []committee.Member
@@ -112,10 +112,10 @@ type Operators struct {
 	index   map[types.Address]types.OperatorIndex
 
 	mu     sync.Mutex
-	tables map[string]*committee.Committee // guarded by mu: by weights
+	tables map[string]*committee.Committee // Cache of stake tables by weights, guarded by mu.
 }
 
-// NewOperators makes operators with these weights; their keys are always the same. Those of weight 0 may join later.
+// NewOperators creates operators with the given weights and deterministic keys. Operators with weight 0 may join later.
 func NewOperators(weights ...types.Weight) (*Operators, error) {
 	keys, members := make([]*bls.SecretKey, len(weights)), make([]committee.Member, len(weights))
 	for i, w := range weights {
@@ -123,7 +123,7 @@ func NewOperators(weights ...types.Weight) (*Operators, error) {
 		seed[0] = 0 // below the group order
 		key, err := bls.SecretKeyFromBytes(seed[:])
 		if err != nil {
-			return nil, fmt.Errorf("make key %d: %w", i, err)
+			return nil, fmt.Errorf("generate key %d: %w", i, err)
 		}
 		keys[i], members[i] = key, committee.Member{Key: key.Public(), Weight: w}
 		binary.BigEndian.PutUint32(members[i].Operator[:], uint32(i)+1)
@@ -131,7 +131,7 @@ func NewOperators(weights ...types.Weight) (*Operators, error) {
 	return OperatorsFrom(members, keys)
 }
 
-// OperatorsFrom are operators that exist elsewhere, with their keys.
+// OperatorsFrom creates an operator set from existing members and their secret keys.
 func OperatorsFrom(members []committee.Member, keys []*bls.SecretKey) (*Operators, error) {
 	c := &Operators{keys: keys, members: members, index: map[types.Address]types.OperatorIndex{},
 		tables: map[string]*committee.Committee{}}
@@ -145,26 +145,26 @@ func OperatorsFrom(members []committee.Member, keys []*bls.SecretKey) (*Operator
 	return c, nil
 }
 
-// tableOf is the stake table of some weights, of no epoch yet.
-func (c *Operators) tableOf(weights []types.Weight) (*committee.Committee, error) {
+// tableOf returns the stake table for the given weights, without an epoch or seed.
+func (o *Operators) tableOf(weights []types.Weight) (*committee.Committee, error) {
 	key := fmt.Sprint(weights)
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if t := c.tables[key]; t != nil {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if t := o.tables[key]; t != nil {
 		return t, nil
 	}
 	var members []committee.Member
 	for i, w := range weights {
 		if w > 0 {
-			m := c.members[i]
+			m := o.members[i]
 			m.Weight = w
 			members = append(members, m)
 		}
 	}
 	table, err := committee.New(0, types.Hash{}, members)
 	if err != nil {
-		return nil, fmt.Errorf("make table: %w", err)
+		return nil, fmt.Errorf("build stake table: %w", err)
 	}
-	c.tables[key] = table
+	o.tables[key] = table
 	return table, nil
 }

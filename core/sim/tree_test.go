@@ -9,16 +9,16 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// treeNetwork is calm with the aggregation tree on, in a committee where it has inner nodes with leaves of their own.
+// treeNetwork returns a configuration without faults that uses an aggregation tree with inner nodes and leaves.
 func treeNetwork(t testing.TB, n, blocks int) sim.Config {
 	cfg := calmNetwork(t, n)
 	cfg.TreeFrom, cfg.Busy, cfg.Blocks, cfg.GapTau = 1, true, blocks, 20
 	return cfg
 }
 
-// TestBadInnerNodesCostTimeNotVotes: just less than a third of the operators pass nothing on, or leave out every other
-// leaf. No view fails by that, and a block takes longer by a few delays, not by a timer.
-func TestBadInnerNodesCostTimeNotVotes(t *testing.T) {
+// Just under one third of the operators forward no votes, or omit every second leaf. No view may fail, and a block may
+// only take a few more message delays, not a timeout.
+func TestTreeToleratesInnerNodesThatDropVotes(t *testing.T) {
 	bad := types.NewBitmap(1, 4, 7, 8, 12)
 	means := map[string]float64{}
 	for name, drop := range map[string]func(sim.Delivery) bool{
@@ -33,7 +33,7 @@ func TestBadInnerNodesCostTimeNotVotes(t *testing.T) {
 		cfg.Drop = drop
 		var all []uint64
 		for seed := range 1 + seeds/4 {
-			all = append(all, sound(t, cfg, seed).LatencyMs[1:]...)
+			all = append(all, runWithoutViolation(t, cfg, seed).LatencyMs[1:]...)
 		}
 		if slow := slices.Max(all); slow > tau {
 			t.Errorf("%s: a block took %d ms", name, slow)
@@ -46,12 +46,11 @@ func TestBadInnerNodesCostTimeNotVotes(t *testing.T) {
 	t.Logf("mean latency in ms: %v", means)
 }
 
-// tau is the view timer of a configuration that names none.
+// tau is the default view timeout in milliseconds.
 const tau = 1000
 
-// TestLyingInnerNodesBreakNothing: twins put other signers, signatures and blocks into what they gathered. The oracle
-// sees that nobody honest is accused for it.
-func TestLyingInnerNodesBreakNothing(t *testing.T) {
+// Twins send aggregates with wrong signers, signatures and blocks. No honest operator may be accused as a result.
+func TestTreeToleratesForgedAggregates(t *testing.T) {
 	cfg := treeNetwork(t, 16, 20)
 	cfg.Twins = []types.OperatorIndex{1, 4, 7, 8, 12}
 	lies := 0
@@ -73,7 +72,7 @@ func TestLyingInnerNodesBreakNothing(t *testing.T) {
 		return types.EncodeMessage(&lie)
 	}
 	for seed := range 1 + seeds/4 {
-		sound(t, cfg, seed)
+		runWithoutViolation(t, cfg, seed)
 	}
 	if lies == 0 {
 		t.Fatal("nobody lied")

@@ -5,14 +5,14 @@ import (
 	"math/bits"
 )
 
-// MaxOperators bounds a committee; it bounds bitmaps and tables before memory is taken.
+// MaxOperators is the maximum committee size. Decoders check bitmaps and tables against it before they allocate.
 const MaxOperators = 10_000
 
 // Bitmap is a set of operator indexes, least significant bit first. The canonical form has no trailing zero byte, so
 // equal sets are equal bytes.
 type Bitmap []byte
 
-// NewBitmap is the set of the given members.
+// NewBitmap returns a bitmap that contains the given members.
 func NewBitmap(members ...OperatorIndex) Bitmap {
 	var b Bitmap
 	for _, i := range members {
@@ -35,7 +35,7 @@ func (b Bitmap) With(i OperatorIndex) Bitmap {
 	return b
 }
 
-// Count is the number of members.
+// Count returns the number of members.
 func (b Bitmap) Count() int {
 	n := 0
 	for _, x := range b {
@@ -57,7 +57,7 @@ func (b Bitmap) All() iter.Seq[OperatorIndex] {
 	}
 }
 
-// And is the set of common members, canonical.
+// And returns the intersection of b and o in canonical form.
 func (b Bitmap) And(o Bitmap) Bitmap {
 	out := make(Bitmap, 0, min(len(b), len(o)))
 	for i := range min(len(b), len(o)) {
@@ -76,7 +76,7 @@ func (b Bitmap) Intersects(o Bitmap) bool {
 	return false
 }
 
-// Within reports whether every member is one of the other set.
+// Within reports whether b is a subset of o.
 func (b Bitmap) Within(o Bitmap) bool {
 	for i, x := range b {
 		if i < len(o) {
@@ -103,7 +103,7 @@ func (b Bitmap) Or(o Bitmap) Bitmap {
 // Clone copies the set.
 func (b Bitmap) Clone() Bitmap { return append(Bitmap(nil), b...) }
 
-// Max is one above the highest member: 0 for the empty set.
+// Max returns the highest member plus one, or 0 if the set is empty.
 func (b Bitmap) Max() OperatorIndex {
 	c := b.trim()
 	if len(c) == 0 {

@@ -1,48 +1,51 @@
 package types
 
-// L1Ref names an Ethereum block; the hash decides, the number orders.
+// L1Ref identifies an Ethereum block. The hash identifies the block, and the number is used for ordering.
 type L1Ref struct {
 	Number uint64
 	Hash   Hash
 }
 
-// FlagClosing marks a closing block (R12): empty, at the height of the epoch's last block, no part of the chain.
+// FlagClosing marks a closing block (Rule R12). A closing block is empty, has the same height as the epoch's last
+// block, and is not part of the chain.
 const FlagClosing uint64 = 1
 
-// Header is what a block says beside its place in the chain. Fields that are not due are zero.
+// Header holds the fields of a block other than its position in the chain. Fields that do not apply are zero.
 type Header struct {
 	Flags       uint64
-	Payload     Hash   // commitment; docs/tiramisu.md, "Payload and commitment"
-	PayloadSize uint64 // bytes
-	DACert      Hash   // hash of the DA certificate, zero: none
-	L1          L1Ref  // finalized in the proposer's view
-	TimestampMs uint64 // unix milliseconds
-	TreeRoot    Hash   // of all chain blocks before this one, see Tree
+	Payload     Hash   // Payload commitment (see docs/tiramisu.md).
+	PayloadSize uint64 // Payload size in bytes.
+	DACert      Hash   // Hash of the DA certificate, or zero if there is none.
+	L1          L1Ref  // An L1 block that the proposer has seen finalized.
+	TimestampMs uint64 // Unix time in milliseconds.
+	TreeRoot    Hash   // Root of the Tree of all earlier blocks.
 	Proposer    OperatorIndex
-	FeeAccount  Address // builder's account
+	FeeAccount  Address // Account of the builder that pays the fee.
 	FeeGwei     uint64
-	// epoch root only: commitment of the table of epoch+2; zero: that of epoch+1 is kept, as old as it is
+	// NextTable is only set in an epoch root. It is the commitment to the stake table of epoch+2. If it is zero, that
+	// epoch reuses the table of epoch+1, which retains its original expiry.
 	NextTable Hash
-	// in at most one header of an epoch: the dealt coin of the next (Rule R10). In genesis: the seed of epochs 0 and 1
+	// CoinSeed is the hash of the dealing for the next epoch's common coin (Rule R10). At most one header per epoch
+	// sets it. In the genesis block, it is the leader seed of epochs 0 and 1.
 	CoinSeed     Hash
-	BeaconInput  Hash // child of the root only: hash of the root's certificate in it
-	BeaconOutput Hash // once per epoch: hash of the beacon's output
-	BeaconProof  Hash // and of its proof
+	BeaconInput  Hash // Hash of the epoch root's QC. Only set in the root's child.
+	BeaconOutput Hash // Hash of the randomness beacon's output. Set once per epoch.
+	BeaconProof  Hash // Hash of the proof for that output.
 }
 
-// Words are the part of a block that its hash covers, and all that a contract or a light client needs to see of it.
+// Words holds the hashed fields of a block. They are all that a contract or a light client needs to see.
 type Words struct {
 	Slot    Slot
 	Height  Height
 	Parent  Hash
-	Justify Slot // of the justify certificate
+	Justify Slot // Slot of the justify certificate.
 	Header  Header
 }
 
 // WordCount is the number of 32-byte words that a block hash covers.
 const WordCount = 26
 
-// List is abi.encode order; the contract's struct has the same fields in the same order.
+// List returns the fields in abi.encode order. The Solidity struct has the same fields in the same order.
 func (w *Words) List() [WordCount]Hash {
 	h := &w.Header
 	return [WordCount]Hash{
@@ -58,7 +61,7 @@ func (w *Words) List() [WordCount]Hash {
 	}
 }
 
-// Hash is the block hash: keccak256(abi.encode(words)).
+// Hash returns the block hash, keccak256(abi.encode(fields)).
 func (w *Words) Hash() Hash {
 	list := w.List()
 	return hashWords(list[:]...)
@@ -67,47 +70,49 @@ func (w *Words) Hash() Hash {
 // Closing reports whether this is a closing block (R12).
 func (w *Words) Closing() bool { return w.Header.Flags&FlagClosing != 0 }
 
-// Namespace is one row of the namespace table: a rollup's bytes are payload[previous End : End].
+// Namespace is one row of the namespace table. The namespace's bytes run from the previous row's End to this row's End.
 type Namespace struct {
 	ID    NamespaceID
-	End   uint32 // exclusive byte offset in the payload
-	Count uint32 // transactions
+	End   uint32 // Exclusive byte offset in the payload.
+	Count uint32 // Number of transactions.
 }
 
-// MaxNamespaces bounds a namespace table.
+// MaxNamespaces is the maximum number of rows in a namespace table.
 const MaxNamespaces = 16_384
 
-// Block is what a leader proposes: the hashed words, and the certificates and the table that justify them.
+// Block is a block as proposed by a leader: the hashed fields, the supporting certificates and the namespace table.
 type Block struct {
 	Words
-	Cert       QC                // the justify; its slot is Words.Justify and its block is Words.Parent
-	TC         *TC               // when the justify is not of the view before (R2)
-	Coin       *CoinCert         // when the justify's lane is not 0
-	DA         *AvailabilityCert // behind Header.DACert
-	Namespaces []Namespace       // bound by the payload commitment
-	Builder    *AccountSignature // of the fee account under its offer, when there is a fee (package market)
-	// behind Header.BeaconOutput and BeaconProof: package beacon's Output, encoded; empty when they are zero
+	Cert       QC                // The justify QC, for slot Words.Justify and block Words.Parent.
+	TC         *TC               // Set if the justify is not from the previous view (Rule R2).
+	Coin       *CoinCert         // Set if the justify is from a fallback lane.
+	DA         *AvailabilityCert // The certificate that hashes to Header.DACert.
+	Namespaces []Namespace       // Covered by the payload commitment.
+	Builder    *AccountSignature // The fee account's signature on its Offer, if there is a fee.
+	// Beacon is the encoded beacon.Output that matches Header.BeaconOutput and Header.BeaconProof. It is empty if those
+	// are zero.
 	Beacon []byte
-	Ready  *ReadyCert    // of the protocol that the header proposes
-	Alive  *Signed[Vote] // of the operator that the header reinstates
+	Ready  *ReadyCert    // Set if the header proposes a new protocol version.
+	Alive  *Signed[Vote] // A recent vote from the operator that the header reinstates.
 }
 
-// MaxBeacon bounds Block.Beacon.
+// MaxBeacon is the maximum length of Block.Beacon in bytes.
 const MaxBeacon = 1024
 
-// GenesisParams fix block 0; L1's light client starts from the same values (docs/deploying.md, "Start and recovery").
+// GenesisParams determines block 0. The light client on L1 starts from the same values (see docs/deploying.md).
 type GenesisParams struct {
-	L1           L1Ref // block before the one that sealed the snapshot
+	L1           L1Ref // Parent of the L1 block that sealed the stake snapshot.
 	TimestampMs  uint64
-	Table        Hash // commitment of the genesis table, which serves epochs 0 and 1
-	Seed         Hash // leaders' seed of epochs 0 and 1
-	EmptyPayload Hash // tiramisu's constant
+	Table        Hash // Commitment to the stake table of epochs 0 and 1.
+	Seed         Hash // Leader seed of epochs 0 and 1.
+	EmptyPayload Hash // Commitment to an empty payload.
 }
 
-// GenesisSeed derives the seed of epochs 0 and 1 from what nobody chose: keccak256(abi.encode(l1 hash, table)).
+// GenesisSeed returns the leader seed of epochs 0 and 1, keccak256(abi.encode(l1 hash, table)). It is derived from L1
+// data so that the deployer does not pick it.
 func GenesisSeed(l1 Hash, table Hash) Hash { return hashWords(l1, table) }
 
-// Genesis is block 0. The hand-over into epoch 0 certifies it without a signature (R12).
+// Genesis returns block 0. The handover into epoch 0 certifies it without any signature (Rule R12).
 func Genesis(p GenesisParams) *Block {
 	w := Words{Header: Header{Payload: p.EmptyPayload, L1: p.L1, TimestampMs: p.TimestampMs,
 		TreeRoot: EmptyTree().Root(), NextTable: p.Table, CoinSeed: p.Seed}}

@@ -1,17 +1,17 @@
 package types
 
-// CanonicalVersion is the first byte of blocks, certificates, checkpoints and hand-overs where they outlive a
-// connection: nodes keep them on disk, hash them and hand them to clients. It has nothing to do with WireVersion, so
-// that nodes may learn to speak otherwise and still read what they stored.
+// CanonicalVersion is the first byte of a block, certificate, checkpoint or handover that is stored, hashed or served
+// to clients. It is independent of WireVersion, so that the wire format can change without making stored data
+// unreadable.
 const CanonicalVersion = 1
 
 func (r *Reader) canonical() {
 	if v := r.U8(); r.err == nil && v != CanonicalVersion {
-		r.Fail("encoding of version %d, want %d", v, CanonicalVersion)
+		r.Fail("unsupported encoding version %d, want %d", v, CanonicalVersion)
 	}
 }
 
-// EncodeHandOver is the canonical form of a hand-over.
+// EncodeHandOver returns the canonical encoding of a handover.
 func EncodeHandOver(m *HandOverMsg) []byte {
 	w := Writer{b: make([]byte, 0, 1024)}
 	w.U8(CanonicalVersion)
@@ -20,11 +20,11 @@ func EncodeHandOver(m *HandOverMsg) []byte {
 	return w.Bytes()
 }
 
-// DecodeHandOver reads what EncodeHandOver wrote and nothing else.
+// DecodeHandOver decodes the output of EncodeHandOver. Any other input returns an error that wraps ErrMalformed.
 func DecodeHandOver(b []byte) (*HandOverMsg, error) {
 	return decode(b, func(r *Reader) *HandOverMsg {
 		if k := MessageKind(r.U8()); k != KindHandOver {
-			r.Fail("kind %d is no hand-over", k)
+			r.Fail("message kind %d is not a handover", k)
 			return nil
 		}
 		return &HandOverMsg{Epoch(r.U64()), *r.handOver()}

@@ -9,7 +9,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-func TestHandOversSurviveTheDisk(t *testing.T) {
+func TestHandOverEncodingRoundTrips(t *testing.T) {
 	f := filler{rand.New(rand.NewPCG(11, 12))}
 	for range 50 {
 		m := &types.HandOverMsg{Into: 7, HandOver: *f.handOver()}
@@ -18,7 +18,7 @@ func TestHandOversSurviveTheDisk(t *testing.T) {
 		if err != nil || !bytes.Equal(types.EncodeHandOver(got), b) {
 			t.Fatalf("%+v came back as %+v, %v", m, got, err)
 		}
-		for at := range 2 { // another version, another kind
+		for at := range 2 { // Corrupt the version byte, then the kind byte.
 			bad := bytes.Clone(b)
 			bad[at]++
 			if _, err := types.DecodeHandOver(bad); !errors.Is(err, types.ErrMalformed) {

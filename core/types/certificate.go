@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// QC certifies a block: votes of quorum weight for one slot, block and justify rank. A QC whose slot is a HandOverSlot
-// carries no signature: it stands for the hand-over, whatever pair proves it (R12).
+// QC is a quorum certificate: the aggregated votes of a quorum for one slot, block and justify rank. A QC for a
+// HandOverSlot has no signature. It represents the handover, regardless of which pair of QCs proves it (Rule R12).
 type QC struct {
 	Slot    Slot
 	Block   Hash
@@ -15,46 +15,47 @@ type QC struct {
 	Sig     Signature
 }
 
-// Rank orders certificates.
+// Rank returns the rank of the certified slot, by which certificates are ordered.
 func (q *QC) Rank() Rank { return q.Slot.Rank() }
 
-// Vote is the statement that every signer signed.
+// Vote returns the statement that every signer signed.
 func (q *QC) Vote() Vote { return Vote{q.Slot, q.Block, q.Justify} }
 
-// Equal reports whether both are the same bytes.
+// Equal reports whether q and o are identical, including their signers and signatures.
 func (q *QC) Equal(o *QC) bool {
 	return q.Slot == o.Slot && q.Block == o.Block && q.Justify == o.Justify && q.Sig == o.Sig &&
 		bytes.Equal(q.Signers, o.Signers)
 }
 
-// HandOverQC is the certificate of the block that opens epoch e.
+// HandOverQC returns the certificate that opens epoch e, given the last block of the previous epoch.
 func HandOverQC(e Epoch, last Hash) QC { return QC{Slot: HandOverSlot(e), Block: last} }
 
-// TCGroup is the part of a TC's signers that named the same high rank.
+// TCGroup holds the signers of a TC that reported the same high QC rank, and their aggregate signature.
 type TCGroup struct {
 	High    Rank
 	Signers Bitmap
 	Sig     Signature
 }
 
-// TC proves that timeouts of quorum weight gave a view up. Groups are in ascending order of rank; Highest has the last
-// group's rank. With View = ViewEra it is an FTC, which opens the next fallback era (R8).
+// TC is a timeout certificate, which proves that a quorum timed out a view. Groups are in ascending order of rank, and
+// Highest has the last group's rank. If View is ViewEra, it is a fallback timeout certificate (FTC), which starts the
+// next fallback era (Rule R8).
 type TC struct {
 	Epoch   Epoch
 	Era     Era
 	View    View
 	Groups  []TCGroup
 	Highest QC
-	Coin    *CoinCert // when Highest's lane is not 0
+	Coin    *CoinCert // Set if Highest is from a fallback lane.
 }
 
-// Rank is the rank that the TC gives up.
+// Rank returns the rank of the view that timed out.
 func (t *TC) Rank() Rank { return Rank{t.Epoch, t.Era, t.View} }
 
-// Timeout is the statement of one group's signers.
+// Timeout returns the statement that the signers in g signed.
 func (t *TC) Timeout(g *TCGroup) Timeout { return Timeout{t.Epoch, t.Era, t.View, g.High} }
 
-// High is the highest rank that a signer named.
+// High returns the highest QC rank that any signer reported.
 func (t *TC) High() Rank {
 	if len(t.Groups) == 0 {
 		return Rank{}
@@ -62,7 +63,7 @@ func (t *TC) High() Rank {
 	return t.Groups[len(t.Groups)-1].High
 }
 
-// Equal reports whether both are the same bytes.
+// Equal reports whether t and o are identical, including their signers and signatures.
 func (t *TC) Equal(o *TC) bool {
 	return t == o || t.Rank() == o.Rank() && t.Highest.Equal(&o.Highest) && t.Coin.Equal(o.Coin) &&
 		slices.EqualFunc(t.Groups, o.Groups, func(a, b TCGroup) bool {
@@ -70,17 +71,17 @@ func (t *TC) Equal(o *TC) bool {
 		})
 }
 
-// CoinCert proves that the coin of a fallback era is out, and which lane it elects (R10). The lane never depends on who
-// signed.
+// CoinCert proves that the common coin of a fallback era has been revealed, and which lane it elects (Rule R10). The
+// lane does not depend on the set of signers.
 type CoinCert struct {
 	Epoch   Epoch
 	Era     Era
 	Lane    Lane
 	Signers Bitmap
-	Sigs    []Signature // of a dealt coin each signer's toss, in their order; else the one sum of their signatures
+	Sigs    []Signature // For a dealt coin, each signer's toss in order. Otherwise, one aggregate signature.
 }
 
-// Equal reports whether both are the same bytes; nil equals nil.
+// Equal reports whether c and o are identical. Two nil certificates are equal.
 func (c *CoinCert) Equal(o *CoinCert) bool {
 	if c == nil || o == nil {
 		return c == o
@@ -89,8 +90,8 @@ func (c *CoinCert) Equal(o *CoinCert) bool {
 		bytes.Equal(c.Signers, o.Signers)
 }
 
-// AvailabilityCert aggregates Availability signatures: the DA committee's certificate, or with blocking weight of the
-// whole table the soundness certificate.
+// AvailabilityCert aggregates Availability signatures. It is either the DA committee's certificate or, if more than one
+// third of all stake signed, the soundness certificate.
 type AvailabilityCert struct {
 	Epoch   Epoch
 	Payload Hash
@@ -98,25 +99,25 @@ type AvailabilityCert struct {
 	Sig     Signature
 }
 
-// Hash is what a header commits to.
+// Hash returns the hash that a header stores in its DACert field.
 func (c *AvailabilityCert) Hash() Hash {
 	w := Writer{}
 	w.AvailabilityCert(c)
 	return Keccak(w.Bytes())
 }
 
-// HandOver proves that Last closed its epoch: two consecutive certificates on Last or its closing chain (R12). The
-// hand-over into epoch 0 is genesis alone, without certificates.
+// HandOver proves that Last is final and ends its epoch. It holds two QCs from consecutive views on Last or its closing
+// blocks (Rule R12). The handover into epoch 0 consists of the genesis block and has no certificates.
 type HandOver struct {
 	Last    Words
-	Closing []Words // children of Last, in order
-	First   QC      // certifies Last or one of Closing
-	Second  QC      // certifies its child, one view later, same era
+	Closing []Words // The chain of closing blocks on top of Last, in order.
+	First   QC      // Certifies Last or one of the closing blocks.
+	Second  QC      // Certifies that block's child, in the next view of the same era.
 	Coin    *CoinCert
 }
 
-// Checkpoint is what the aggregator posts: Cert certifies Child, whose parent and justify are Parent's, one view
-// earlier. So Parent is final (R6).
+// Checkpoint is the finality proof that an aggregator posts to L1. Cert certifies Child, which directly extends Parent
+// and was proposed in the next view. This proves that Parent is final (Rule R6).
 type Checkpoint struct {
 	Child  Words
 	Parent Words

@@ -1,16 +1,16 @@
 package types
 
-// Lineup is Ordering.
+// Lineup is the former name of Ordering.
 //
 // Deprecated: use Ordering.
 type Lineup = Ordering
 
-// CallMsg is VoteRequestMsg.
+// CallMsg is the former name of VoteRequestMsg.
 //
 // Deprecated: use VoteRequestMsg.
 type CallMsg = VoteRequestMsg
 
-// KindCall is KindVoteRequest.
+// KindCall is the former name of KindVoteRequest.
 //
 // Deprecated: use KindVoteRequest.
 const KindCall = KindVoteRequest

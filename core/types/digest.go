@@ -6,7 +6,7 @@ import (
 	"golang.org/x/crypto/sha3"
 )
 
-// Keccak is keccak256 over the concatenation of its parts.
+// Keccak returns the keccak256 hash of the concatenated parts.
 func Keccak(parts ...[]byte) Hash {
 	h := sha3.NewLegacyKeccak256()
 	for _, p := range parts {
@@ -17,8 +17,8 @@ func Keccak(parts ...[]byte) Hash {
 	return out
 }
 
-// The EIP-712 types (docs/protocol.md, section 2). A nested struct's type stands behind the type that uses it, in
-// alphabetical order.
+// The EIP-712 types (see docs/protocol.md). As EIP-712 requires, nested struct types are appended in alphabetical order
+// to the type that uses them.
 const (
 	rankType = "Rank(uint64 epoch,uint64 era,uint64 view)"
 	slotType = "Slot(uint64 epoch,uint64 era,uint64 view,uint32 lane)"
@@ -51,80 +51,81 @@ type Domain struct {
 	AVS     Address
 }
 
-// Separator is the EIP-712 domain separator.
+// Separator returns the EIP-712 domain separator.
 func (d Domain) Separator() Hash {
 	return hashWords(domainTypeHash, domainName, domainVersion, uintWord(d.ChainID), addressWord(d.AVS))
 }
 
-// Statement is something that a BLS key may sign. Every kind has a type hash of its own, so no kind verifies as
-// another.
+// Statement is a message that a BLS key can sign. Each kind has its own type hash, so a signature on one kind never
+// verifies as another.
 type Statement interface {
-	// StructHash is EIP-712's hashStruct.
+	// StructHash returns the EIP-712 hashStruct of the statement.
 	StructHash() Hash
 }
 
-// Digest is what is mapped to the curve and signed: keccak256(0x1901 ‖ separator ‖ struct hash).
+// Digest returns the hash that is mapped to the curve and signed: keccak256(0x1901 ‖ separator ‖ struct hash).
 func (d Domain) Digest(s Statement) Hash { return Digest(d.Separator(), s) }
 
-// Digest is Domain.Digest for callers that keep the separator.
+// Digest is like Domain.Digest, but takes a precomputed separator.
 func Digest(separator Hash, s Statement) Hash { return typed(separator, s.StructHash()) }
 
 func typed(separator, body Hash) Hash { return Keccak([]byte{0x19, 0x01}, separator[:], body[:]) }
 
-// Vote says: my shares of this block's payload are verified and on disk, and I follow its justify (R3).
+// Vote states that the signer accepts the block and its justify, and has verified and stored its shares of the block's
+// payload (Rule R3).
 type Vote struct {
 	Slot    Slot
 	Block   Hash
-	Justify Rank // of the certificate that the block carries
+	Justify Rank // Rank of the block's justify certificate.
 }
 
-// Proposal is the leader's signature under its block. It is not a vote.
+// Proposal is the statement that a leader signs for its block. It does not count as a vote.
 type Proposal struct {
 	Slot  Slot
 	Block Hash
 }
 
-// Timeout gives a view up (R4); View = ViewEra gives the era up (R7).
+// Timeout states that the signer has timed out a view (Rule R4), or the whole era if View is ViewEra (Rule R7).
 type Timeout struct {
 	Epoch Epoch
 	Era   Era
 	View  View
-	High  Rank // of the signer's highest endorsed certificate
+	High  Rank // Rank of the signer's highest endorsed certificate.
 }
 
-// Availability says: I re-encoded the whole payload and found the commitment sound.
+// Availability states that the signer has re-encoded the whole payload and that it matches the commitment.
 type Availability struct {
 	Epoch   Epoch
 	Payload Hash
 }
 
-// Coin releases the coin of a fallback era that is drawn from the epoch's seed (R10).
+// Coin is the statement that is signed to reveal a fallback era's coin if the epoch has no dealt coin. The coin is then
+// derived from the epoch's seed (Rule R10).
 type Coin struct {
 	Epoch Epoch
 	Era   Era
 }
 
-// Toss releases the coin of a fallback era in an epoch whose coin was dealt (R10). What stands under it is no signature
-// but bls.SecretKey.Toss.
+// Toss is the statement that reveals a fallback era's coin if the epoch has a dealt coin (Rule R10). Its digest is
+// passed to bls.SecretKey.Toss instead of being signed.
 type Toss struct {
 	Epoch Epoch
 	Era   Era
 }
 
-// Dealing says: the secret that hashes to this is my part of an epoch's coin (package coin).
+// Dealing states that the secret with this hash is the signer's contribution to an epoch's coin (see package coin).
 type Dealing struct {
 	Epoch  Epoch
 	Secret Hash
 }
 
-// Resume lets the L1 light client start again from a snapshot of the operator set (docs/deploying.md, "Start and
-// recovery").
+// Resume authorizes the L1 light client to restart from a snapshot of the operator set (see docs/deploying.md).
 type Resume struct {
 	Epoch     Epoch
 	Height    Height
 	Block     Hash
 	TreeRoot  Hash
-	Table     Hash // commitment of the epoch's table
+	Table     Hash // Commitment to the epoch's stake table.
 	NextTable Hash
 	L1        L1Ref
 }
@@ -133,7 +134,7 @@ type Resume struct {
 type PeerAuth struct {
 	PeerIDHash Hash
 	Epoch      Epoch
-	Expiry     uint64 // unix seconds
+	Expiry     uint64 // Unix time in seconds.
 	Challenge  Hash
 }
 
@@ -194,7 +195,7 @@ func (p PeerAuth) StructHash() Hash {
 	return hashWords(peerAuthTypeHash, p.PeerIDHash, uintWord(uint64(p.Epoch)), uintWord(p.Expiry), p.Challenge)
 }
 
-// hashWords is keccak256(abi.encode(words...)) for static words.
+// hashWords returns keccak256(abi.encode(words...)) for static 32-byte ABI words.
 func hashWords(words ...Hash) Hash {
 	h := sha3.NewLegacyKeccak256()
 	for i := range words {

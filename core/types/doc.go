@@ -1,11 +1,13 @@
-// Package types holds the words of the protocol (docs/protocol.md, sections 1 and 2): ranks, slots, blocks, votes,
-// certificates, and the one encoder that turns them into canonical bytes and EIP-712 digests.
+// Package types defines the data types of the protocol (see docs/protocol.md), such as ranks, slots, blocks, votes and
+// certificates, together with their encodings.
 //
-// Two encodings live here and nowhere else. Digests (digest.go, words.go) are keccak256 over abi.encode of static
-// words, so that a contract can rebuild every one of them; contracts/testdata/vectors.json pins them for Go and
-// Solidity. Wire bytes (codec.go, wire.go) are a compact big-endian form with a version byte; decode(encode(x)) = x and
-// encode(decode(b)) = b, sizes are checked before memory is taken.
+// The package is the only implementation of two encodings. Digests (digest.go, block.go) are keccak256 hashes over
+// abi.encode of static fields, so that a contract can recompute them. The test vectors in
+// contracts/testdata/vectors.json keep Go and Solidity in agreement. The wire format (codec.go, wire.go) is a compact
+// big-endian encoding with a version byte. It is canonical: decode(encode(x)) = x and encode(decode(b)) = b. Decoders
+// check sizes before they allocate memory.
 //
-// The package verifies nothing: a decoded value is well-formed, not true. Package verify is the only way from bytes to
-// trust. Everybody may import it; it imports only the hash function. Values are immutable after they were shared.
+// The package does not verify anything. A decoded value is well-formed, but must not be trusted until package verify
+// has checked it. The only dependency is the hash function, so any package can import this one. Values must not be
+// modified after they have been shared.
 package types

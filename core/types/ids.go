@@ -7,58 +7,63 @@ import (
 	"math"
 )
 
-// Epoch numbers the committees; Era numbers the steady (even) and fallback (odd) periods inside an epoch; View numbers
-// the leaders inside a steady era (from 1) and the lane heights (1, 2) inside a fallback era.
+// The basic identifiers and units of the protocol.
 type (
-	Epoch  uint64
-	Era    uint64
-	View   uint64
+	// Epoch numbers the periods in which the committee is fixed.
+	Epoch uint64
+	// Era numbers the steady (even) and fallback (odd) periods within an epoch.
+	Era uint64
+	// View numbers the rounds of a steady era, starting at 1. In a fallback era, it is the lane height (1 or 2).
+	View uint64
+	// Height is the position of a block in the chain.
 	Height uint64
 	// Lane is 0 in steady eras and operator index + 1 in fallback eras.
 	Lane uint32
 	// OperatorIndex is a position in an epoch's committee.
 	OperatorIndex uint32
-	// NamespaceID names a rollup inside a payload.
+	// NamespaceID identifies a rollup within a payload.
 	NamespaceID uint64
 	// Weight is stake in gwei of the committee's common unit.
 	Weight uint64
 )
 
-// ViewEra stands for "the whole era" in a timeout (R7) and never enters R1.
+// ViewEra is the view number in a timeout that applies to the whole era (Rule R7). Rule R1 never advances to it.
 const ViewEra View = math.MaxUint64
 
-// Steady reports whether the era is one with leaders; the odd eras are fallback eras.
+// Steady reports whether e is a steady (even) era, which has leaders. Odd eras are fallback eras.
 func (e Era) Steady() bool { return e%2 == 0 }
 
-// LaneOf is the lane of an operator in a fallback era.
+// LaneOf returns the lane of operator i in a fallback era.
 func LaneOf(i OperatorIndex) Lane { return Lane(i) + 1 }
 
-// Hash is a 32-byte keccak256 or SHA-256 digest; the zero value means "none".
+// Hash is a 32-byte keccak256 or SHA-256 digest. The zero value means "none".
 type Hash [32]byte
 
 // Address is a 20-byte Ethereum address.
 type Address [20]byte
 
-// Signature is a BN254 G1 point, x then y, big-endian and uncompressed; package bls checks that it is one.
+// Signature is an uncompressed BN254 G1 point, encoded as big-endian x and y. Package bls validates it.
 type Signature [64]byte
 
-// IsZero reports whether h is the zero hash, which stands for "none".
+// IsZero reports whether h is the zero hash, which means "none".
 func (h Hash) IsZero() bool { return h == Hash{} }
 
 // Compare orders hashes as big-endian numbers.
 func (h Hash) Compare(o Hash) int { return bytes.Compare(h[:], o[:]) }
 
+// String returns the hash as 0x-prefixed hex.
 func (h Hash) String() string { return "0x" + hex.EncodeToString(h[:]) }
 
-// Short is the first four bytes in hex, for logs and transcripts.
+// Short returns the first four bytes in hex, for logs and traces.
 func (h Hash) Short() string { return hex.EncodeToString(h[:4]) }
 
+// String returns the address as 0x-prefixed lowercase hex.
 func (a Address) String() string { return "0x" + hex.EncodeToString(a[:]) }
 
-// MarshalText writes 0x-prefixed hex, so that JSON and YAML show it the Ethereum way.
+// MarshalText writes 0x-prefixed hex, as is usual in Ethereum.
 func (h Hash) MarshalText() ([]byte, error) { return []byte(h.String()), nil }
 
-// UnmarshalText reads what MarshalText wrote.
+// UnmarshalText parses 0x-prefixed hex.
 func (h *Hash) UnmarshalText(b []byte) error { return unhex(h[:], b) }
 
 // MarshalText writes 0x-prefixed lower-case hex.
@@ -70,7 +75,7 @@ func (a *Address) UnmarshalText(b []byte) error { return unhex(a[:], b) }
 // MarshalText writes 0x-prefixed hex of the 64 bytes.
 func (s Signature) MarshalText() ([]byte, error) { return []byte("0x" + hex.EncodeToString(s[:])), nil }
 
-// UnmarshalText reads what MarshalText wrote.
+// UnmarshalText parses 0x-prefixed hex.
 func (s *Signature) UnmarshalText(b []byte) error { return unhex(s[:], b) }
 
 func unhex(dst, text []byte) error {
@@ -81,14 +86,14 @@ func unhex(dst, text []byte) error {
 	return err
 }
 
-// Rank orders certificates: (epoch, era, view), lexicographic.
+// Rank is the position of a certificate. Ranks are ordered by epoch, then era, then view.
 type Rank struct {
 	Epoch Epoch
 	Era   Era
 	View  View
 }
 
-// Compare is -1, 0 or +1.
+// Compare returns -1, 0 or +1 if r is lower than, equal to or higher than o.
 func (r Rank) Compare(o Rank) int {
 	switch {
 	case r.Epoch != o.Epoch:
@@ -100,12 +105,13 @@ func (r Rank) Compare(o Rank) int {
 	}
 }
 
-// Less reports r < o.
+// Less reports whether r is lower than o.
 func (r Rank) Less(o Rank) bool { return r.Compare(o) < 0 }
 
+// String formats the rank as epoch/era/view.
 func (r Rank) String() string { return fmt.Sprintf("%d/%d/%d", r.Epoch, r.Era, r.View) }
 
-// Slot is what a key may sign once per kind: a rank and a lane.
+// Slot is a rank and a lane. A key may sign at most one vote and one proposal per slot.
 type Slot struct {
 	Epoch Epoch
 	Era   Era
@@ -113,7 +119,7 @@ type Slot struct {
 	Lane  Lane
 }
 
-// Rank drops the lane.
+// Rank returns the slot without its lane.
 func (s Slot) Rank() Rank { return Rank{s.Epoch, s.Era, s.View} }
 
 // Compare orders slots by rank, then lane.
@@ -124,6 +130,7 @@ func (s Slot) Compare(o Slot) int {
 	return order(s.Lane, o.Lane)
 }
 
+// String formats the slot as epoch/era/view, followed by :lane in a fallback era.
 func (s Slot) String() string {
 	if s.Lane == 0 {
 		return s.Rank().String()
@@ -131,10 +138,10 @@ func (s Slot) String() string {
 	return fmt.Sprintf("%s:%d", s.Rank(), s.Lane)
 }
 
-// IsHandOver reports whether a certificate for this slot is the hand-over into its epoch (R12).
+// IsHandOver reports whether s is the slot of the handover into its epoch (Rule R12).
 func (s Slot) IsHandOver() bool { return s.Era == 0 && s.View == 0 && s.Lane == 0 }
 
-// HandOverSlot is the slot of the one certificate that opens epoch e, whatever pair proves it (R12).
+// HandOverSlot returns the slot of the certificate that opens epoch e (Rule R12).
 func HandOverSlot(e Epoch) Slot { return Slot{Epoch: e} }
 
 func order[T ~uint64 | ~uint32](a, b T) int {

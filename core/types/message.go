@@ -26,89 +26,90 @@ const (
 	KindVoteRequest  MessageKind = 12
 )
 
-// Message is one of the pointer types below: what operators send each other.
+// Message is a consensus message between operators. It is implemented by pointers to the message types in this file.
 type Message interface {
 	Kind() MessageKind
-	// Epoch is the committee that must verify it.
+	// Epoch returns the epoch whose committee the message is verified against.
 	Epoch() Epoch
 	encode(*Writer)
 }
 
-// ProposalMsg is a block with its leader's signature. In the first views of an epoch it carries the hand-over.
+// ProposalMsg is a block with its leader's signature. In the first views of an epoch, it also includes the handover.
 type ProposalMsg struct {
 	Block    *Block
-	Sig      Signature // of Block.Header.Proposer over Proposal
+	Sig      Signature // The proposer's signature on the Proposal statement.
 	HandOver *HandOver
 }
 
-// Statement is what the leader signed.
+// Statement returns the statement that the leader signed.
 func (m *ProposalMsg) Statement() Proposal { return Proposal{m.Block.Slot, m.Block.Hash()} }
 
-// VoteMsg is one operator's vote, for the leaders of its view and of the next, or for who gathers it on the way (R3).
+// VoteMsg is one operator's vote. It is sent to the leaders of the current and next view, or to an inner node of the
+// aggregation tree (Rule R3).
 type VoteMsg struct{ Signed[Vote] }
 
-// Part is the sum of the signatures of some operators under one vote; of a single one, its signature.
+// Part is a partial aggregate of the signatures of one or more operators on the same vote.
 type Part struct {
 	Signers Bitmap
 	Sig     Signature
 }
 
-// PartMsg is what an inner node of the aggregation tree gathered (R3), for the leader of the next view.
+// PartMsg carries the votes that an inner node of the aggregation tree has collected to the next leader (Rule R3).
 type PartMsg struct {
 	Body Vote
 	From OperatorIndex
 	Part
 }
 
-// VoteRequestMsg asks an operator for its vote at a slot: the leader of the next view did not get it through the tree
-// (R3). It says nothing that needs a signature.
+// VoteRequestMsg asks an operator to send its vote for a slot directly, because the next leader did not receive it
+// through the aggregation tree (Rule R3). The request is not signed.
 type VoteRequestMsg struct {
 	Slot Slot
 	From OperatorIndex
 }
 
-// TimeoutMsg carries the certificate of its high rank: a rank without one counts nothing (section 2). LastTC lets a
-// receiver that is behind catch up.
+// TimeoutMsg is a signed timeout together with the signer's high QC. The timeout is only counted if Cert has the rank
+// that it reports. LastTC lets a lagging receiver catch up.
 type TimeoutMsg struct {
 	Signed[Timeout]
 	Cert     QC
 	LastTC   *TC
-	Coin     *CoinCert // of the previous fallback era, in eras >= 2 until this era has a QC (R4)
-	HandOver *HandOver // until the epoch has a QC (R12)
+	Coin     *CoinCert // Coin of the previous fallback era, until this era has a QC (Rule R4).
+	HandOver *HandOver // Included until the epoch has a QC (Rule R12).
 }
 
 // TCMsg relays a timeout certificate (R1, R5).
 type TCMsg struct{ TC }
 
-// QCMsg broadcasts a certificate that a dead successor would lose (R3), and the certificates of lanes (R10).
+// QCMsg broadcasts a QC that would be lost if the next leader is offline (Rule R3), or the QC of a lane (Rule R10).
 type QCMsg struct {
 	QC
-	Coin *CoinCert // when the lane is not 0 and the coin is known
+	Coin *CoinCert // Set if the QC is from a fallback lane and the coin is known.
 }
 
-// HandOverMsg relays the hand-over into an epoch (R12).
+// HandOverMsg relays the handover into an epoch (Rule R12).
 type HandOverMsg struct {
 	Into     Epoch
 	HandOver HandOver
 }
 
-// Cert is the one certificate that the hand-over is, whatever pair proves it.
+// Cert returns the certificate that represents the handover. It does not depend on which pair of QCs proves it.
 func (m *HandOverMsg) Cert() QC { return HandOverQC(m.Into, m.HandOver.Last.Hash()) }
 
-// LaneDoneMsg says: my lane has both its certificates (R9). Cert is that of height 2.
+// LaneDoneMsg announces that both blocks of the sender's lane are certified (Rule R9). Cert is the QC at height 2.
 type LaneDoneMsg struct{ Cert QC }
 
-// CoinShareMsg is one operator's share of the coin (R10): its signature under Coin, or, where the epoch's coin was
-// dealt, its Toss.
+// CoinShareMsg is one operator's share of the coin (Rule R10). It holds a toss if the epoch has a dealt coin, and a
+// signature on the Coin statement otherwise.
 type CoinShareMsg struct{ Signed[Coin] }
 
-// CoinMsg broadcasts the coin with the sender's best certificate of the elected lane (R10).
+// CoinMsg broadcasts the coin, together with the sender's highest QC from the elected lane (Rule R10).
 type CoinMsg struct {
 	Coin CoinCert
 	Best *QC
 }
 
-// AvailabilityMsg is one operator's Availability signature (docs/tiramisu.md, "Soundness certificate").
+// AvailabilityMsg is one operator's Availability signature (see docs/tiramisu.md).
 type AvailabilityMsg struct{ Signed[Availability] }
 
 // Kind implements Message.
@@ -144,7 +145,7 @@ func (m *QCMsg) Epoch() Epoch { return m.Slot.Epoch }
 // Kind implements Message.
 func (*HandOverMsg) Kind() MessageKind { return KindHandOver }
 
-// Epoch implements Message: the old committee's certificates prove it.
+// Epoch implements Message. It returns the epoch that is ending, because that committee signed the certificates.
 func (m *HandOverMsg) Epoch() Epoch { return m.HandOver.Last.Slot.Epoch }
 
 // Kind implements Message.

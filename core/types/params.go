@@ -5,21 +5,22 @@ import (
 	"fmt"
 )
 
-// Params are fixed at the start of a chain and stand on L1 as immutables of the light client. Every operator, contract
-// and outsider uses the same.
+// Params holds the chain parameters. They are fixed at genesis and stored as immutables in the L1 light client, so all
+// operators, contracts and clients use the same values.
 type Params struct {
-	EpochBlocks uint64 // chain blocks of an epoch, 16 to 16,384
-	// L1 blocks that the root's may be behind the voter's finalized one (X in docs/protocol.md, section 5)
+	EpochBlocks uint64 // Blocks per epoch, from 16 to 16,384.
+	// RootLag is the maximum number of blocks by which an epoch root's L1 block may trail the voter's finalized L1
+	// block.
 	RootLag     uint64
-	BeaconSteps uint64 // squarings of the delay function
-	MinWeight   Weight // a table with less keeps the one before
-	MaxPayload  uint64 // bytes of a block's payload
-	DADraws     uint32 // draws of the committee for data availability, 1 to 1,024
-	DAPercent   uint32 // of its draws that sign a certificate, 51 to 100
+	BeaconSteps uint64 // Number of squarings in the verifiable delay function.
+	MinWeight   Weight // Minimum total weight. Below it, the previous stake table is reused.
+	MaxPayload  uint64 // Maximum payload size in bytes.
+	DADraws     uint32 // Number of draws for the DA committee, from 1 to 1,024.
+	DAPercent   uint32 // Percentage of the draws that must sign a DA certificate, from 51 to 100.
 }
 
-// Bounds of the parameters. An epoch's blocks must fit into a node that catches up; the beacon's bound is that of
-// package beacon.
+// Limits on the parameters. The epoch length is limited because a node that catches up must hold an epoch's blocks.
+// maxBeaconSteps equals beacon.MaxDelay.
 const (
 	MinEpochBlocks = 16
 	MaxEpochBlocks = 16_384
@@ -28,21 +29,21 @@ const (
 	maxDADraws     = 1024
 )
 
-// rootDistance is how many blocks before its end an epoch's root stands (docs/protocol.md, section 5).
+// rootDistance is the number of blocks between an epoch's root and its last block.
 const rootDistance = 5
 
-// DefaultParams are those of a devnet.
+// DefaultParams returns the parameters for a devnet.
 func DefaultParams() Params {
 	return Params{EpochBlocks: 600, RootLag: 64, BeaconSteps: 200_000, MinWeight: 1, MaxPayload: 16 << 20, DADraws: 20,
 		DAPercent: 80}
 }
 
-// Validate lists all faults at once.
+// Validate returns an error that lists every parameter that is out of range.
 func (p *Params) Validate() error {
-	var faults []error
+	var errs []error
 	within := func(name string, v, low, high uint64) {
 		if v < low || v > high {
-			faults = append(faults, fmt.Errorf("%s is %d, want %d to %d", name, v, low, high))
+			errs = append(errs, fmt.Errorf("%s is %d, want %d to %d", name, v, low, high))
 		}
 	}
 	within("epoch blocks", p.EpochBlocks, MinEpochBlocks, MaxEpochBlocks)
@@ -52,19 +53,19 @@ func (p *Params) Validate() error {
 	within("maximum payload", p.MaxPayload, 1, maxPayload)
 	within("DA draws", uint64(p.DADraws), 1, maxDADraws)
 	within("DA percent", uint64(p.DAPercent), 51, 100)
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
 
-// Last is the height of an epoch's last block; genesis, at height 0, closes what came before epoch 0.
+// Last returns the height of the last block of epoch e. The genesis block, at height 0, precedes epoch 0.
 func (p *Params) Last(e Epoch) Height { return Height((uint64(e) + 1) * p.EpochBlocks) }
 
-// First is the height of an epoch's first block.
+// First returns the height of the first block of epoch e.
 func (p *Params) First(e Epoch) Height { return Height(uint64(e)*p.EpochBlocks + 1) }
 
-// Root is the height of the block that fixes the stake table of epoch e+2.
+// Root returns the height of epoch e's root, the block that determines the stake table of epoch e+2.
 func (p *Params) Root(e Epoch) Height { return p.Last(e) - rootDistance }
 
-// EpochOf is the epoch of the chain block at a height of 1 or more; genesis counts as epoch 0.
+// EpochOf returns the epoch of the block at height h. The genesis block counts as epoch 0.
 func (p *Params) EpochOf(h Height) Epoch {
 	if h == 0 {
 		return 0
@@ -72,6 +73,6 @@ func (p *Params) EpochOf(h Height) Epoch {
 	return Epoch((uint64(h) - 1) / p.EpochBlocks)
 }
 
-// CoinSeed of an epoch: keccak256(abi.encode(leaders' seed of the epoch before, epoch)). Lanes are drawn from it when
-// no header names a dealt coin (Rule R10).
+// CoinSeed returns keccak256(abi.encode(seed, epoch)), where seed is the previous epoch's leader seed. The result
+// determines the elected lanes if the epoch has no dealt coin (Rule R10).
 func CoinSeed(seed Hash, epoch Epoch) Hash { return hashWords(seed, uintWord(uint64(epoch))) }

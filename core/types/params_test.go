@@ -7,7 +7,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-func TestParamsPlaceEveryHeightInOneEpoch(t *testing.T) {
+func TestParamsAssignEveryHeightToOneEpoch(t *testing.T) {
 	p := types.DefaultParams()
 	p.EpochBlocks = 16
 	if err := p.Validate(); err != nil {
@@ -24,7 +24,7 @@ func TestParamsPlaceEveryHeightInOneEpoch(t *testing.T) {
 	}
 }
 
-func TestBadParamsAreRefusedAllAtOnce(t *testing.T) {
+func TestParamsValidateReportsAllErrors(t *testing.T) {
 	bad := types.Params{EpochBlocks: 15, DAPercent: 50, DADraws: 1025, MaxPayload: 1 << 31, BeaconSteps: 1 << 41}
 	err := bad.Validate()
 	if err == nil {
@@ -43,8 +43,8 @@ func TestBadParamsAreRefusedAllAtOnce(t *testing.T) {
 	}
 }
 
-// TestCoinSeedIsAnABIWord pins keccak256(abi.encode(bytes32, uint256)).
-func TestCoinSeedIsAnABIWord(t *testing.T) {
+// The expected value is keccak256(abi.encode(bytes32, uint256)).
+func TestCoinSeedMatchesABIEncoding(t *testing.T) {
 	var words [64]byte
 	words[0], words[63] = 7, 9
 	if got, want := types.CoinSeed(types.Hash{7}, 9), types.Keccak(words[:]); got != want {

@@ -1,19 +1,19 @@
 package types
 
-// Protocol numbers the rules by which an epoch's operators agree. Certified headers fix it two epochs ahead, as they
-// fix the stake table, so all operators change their rules between the same two blocks (docs/protocol.md, section 5).
+// Protocol is the version of the consensus rules in an epoch. Like the stake table, it is set by certified headers two
+// epochs in advance, so all operators switch at the same block.
 type Protocol uint16
 
-// The protocols that this program speaks.
+// The protocol versions that this release supports.
 const (
-	// ProtocolBase is spoken in every epoch for which no header fixed another one.
+	// ProtocolBase applies until a header selects a later version.
 	ProtocolBase Protocol = 1
-	// ProtocolSuspension passes over leaders whose views the chain skipped.
+	// ProtocolSuspension suspends leaders whose views did not produce a block in the chain.
 	ProtocolSuspension Protocol = 2
 	// ProtocolKeptTable makes an epoch root in a fallback era keep the current stake table, so that the era can end
 	// without Ethereum.
 	ProtocolKeptTable Protocol = 3
-	// ProtocolLatest is the newest that this program speaks.
+	// ProtocolLatest is the newest version that this release supports.
 	ProtocolLatest = ProtocolKeptTable
 )
 
@@ -24,28 +24,27 @@ const (
 	flagsKnown     = FlagClosing | 0xffff<<protocolShift | 0xffff<<reinstateShift
 )
 
-// Protocol is what the header proposes for the epoch after the next one; zero: no change.
+// Protocol returns the version that the header proposes for the epoch after next, or zero if it proposes no change.
 func (h *Header) Protocol() Protocol { return Protocol(h.Flags >> protocolShift) }
 
-// Propose names the protocol of the epoch after the next one.
+// Propose sets the protocol version that the header proposes for the epoch after next.
 func (h *Header) Propose(p Protocol) { h.Flags |= uint64(p) << protocolShift }
 
-// Reinstated is the operator whose suspension the header ends (docs/protocol.md, section 5); named is false when it
-// ends none.
+// Reinstated returns the operator whose suspension the header ends. The second result is false if there is none.
 func (h *Header) Reinstated() (i OperatorIndex, named bool) {
 	n := uint16(h.Flags >> reinstateShift)
 	return OperatorIndex(n) - 1, n > 0
 }
 
-// Reinstate names the operator whose suspension the header ends.
+// Reinstate makes the header end the suspension of operator i.
 func (h *Header) Reinstate(i OperatorIndex) { h.Flags |= uint64(i+1) << reinstateShift }
 
 // FlagsKnown reports whether every flag that is set has a meaning.
 func (h *Header) FlagsKnown() bool { return h.Flags&^flagsKnown == 0 }
 
-// Ready says: from the epoch after the next one on, the signer can follow this protocol.
+// Ready states that the signer can run a protocol version, starting with the epoch after next.
 type Ready struct {
-	Epoch    Epoch // in which it is said
+	Epoch    Epoch // Epoch in which the statement is signed.
 	Protocol Protocol
 }
 
@@ -56,14 +55,15 @@ func (r Ready) StructHash() Hash {
 	return hashWords(readyTypeHash, uintWord(uint64(r.Epoch)), uintWord(uint64(r.Protocol)))
 }
 
-// ReadyCert stands behind a header that proposes a protocol: Ready signatures of ReadyWeight.
+// ReadyCert accompanies a header that proposes a protocol version. It aggregates Ready signatures from operators that
+// together hold at least ReadyWeight.
 type ReadyCert struct {
 	Signers Bitmap
 	Sig     Signature
 }
 
-// ReadyWeight is the stake that must be ready before a protocol changes: nine tenths, rounded up. Who is not ready
-// stops at the change, so a quorum must be far away from depending on it.
+// ReadyWeight returns the stake that must be ready before the protocol version changes: 90% of total, rounded up.
+// Operators that are not ready stop at the upgrade, so the threshold is well above a quorum.
 func ReadyWeight(total Weight) Weight { return total - total/10 }
 
 func (w *Writer) readyCert(c *ReadyCert) {

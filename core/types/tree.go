@@ -5,29 +5,29 @@ import (
 	"slices"
 )
 
-// Tree is the frontier of the block tree: an append-only Merkle tree over the hashes of all chain blocks, in the shape
-// of RFC 9162 (section 2.1), with keccak256 and the prefixes 0x00 (leaf) and 0x01 (node). The leaf of height h is at
-// index h. A frontier is a value: Append returns a new one.
+// Tree is the frontier of the block tree, an append-only Merkle tree over the hashes of all blocks. It follows RFC
+// 9162, section 2.1, with keccak256 and the prefixes 0x00 (leaf) and 0x01 (node). The block at height h is leaf h. A
+// Tree is immutable, and Append returns a new one.
 type Tree struct {
 	size  uint64
-	peaks []Hash // roots of the perfect subtrees, widest first
+	peaks []Hash // Roots of the perfect subtrees, largest first.
 }
 
-// EmptyTree has no leaf. Its root is keccak256 of nothing.
+// EmptyTree returns a tree without leaves. Its root is the keccak256 hash of the empty string.
 func EmptyTree() Tree { return Tree{} }
 
-// Size is the number of leaves.
+// Size returns the number of leaves.
 func (t Tree) Size() uint64 { return t.size }
 
-// Append adds the next block's hash.
+// Append returns the tree with the next block's hash added.
 func (t Tree) Append(block Hash) Tree {
 	done := t.Completes(block)
 	left := len(t.peaks) - len(done) + 1
 	return Tree{t.size + 1, append(append(make([]Hash, 0, left+1), t.peaks[:left]...), done[len(done)-1])}
 }
 
-// Completes is what appending a block completes: its leaf, and above it every perfect subtree that ends there. Kept by
-// level and place, they make TreePath quick.
+// Completes returns the nodes that appending block would complete: its leaf, followed by the root of each perfect
+// subtree that ends at that leaf. Callers store them by level and position for use by TreePath.
 func (t Tree) Completes(block Hash) []Hash {
 	out := []Hash{LeafHash(block[:])}
 	for s, i := t.size, len(t.peaks)-1; s&1 == 1; s, i = s>>1, i-1 {
@@ -36,7 +36,7 @@ func (t Tree) Completes(block Hash) []Hash {
 	return out
 }
 
-// Root is the Merkle tree hash of RFC 9162.
+// Root returns the Merkle tree hash as defined in RFC 9162.
 func (t Tree) Root() Hash {
 	if len(t.peaks) == 0 {
 		return Keccak()
@@ -48,7 +48,7 @@ func (t Tree) Root() Hash {
 	return root
 }
 
-// EncodeTree is the canonical form of a frontier.
+// EncodeTree returns the canonical encoding of a frontier.
 func EncodeTree(t Tree) []byte {
 	w := Writer{}
 	w.Tree(t)
@@ -72,13 +72,13 @@ func (r *Reader) Tree() Tree {
 	return t
 }
 
-// LeafHash is keccak256(0x00 ‖ data).
+// LeafHash returns keccak256(0x00 ‖ data).
 func LeafHash(data []byte) Hash { return Keccak([]byte{0}, data) }
 
-// NodeHash is keccak256(0x01 ‖ left ‖ right).
+// NodeHash returns keccak256(0x01 ‖ left ‖ right).
 func NodeHash(left, right Hash) Hash { return Keccak([]byte{1}, left[:], right[:]) }
 
-// TreeProof is the audit path of leaf index in the tree over leaves (RFC 9162, 2.1.3.1), bottom up.
+// TreeProof returns the inclusion proof for leaves[index], from the bottom up (RFC 9162, section 2.1.3.1).
 func TreeProof(leaves []Hash, index uint64) []Hash {
 	if len(leaves) <= 1 {
 		return nil
@@ -90,8 +90,8 @@ func TreeProof(leaves []Hash, index uint64) []Hash {
 	return append(TreeProof(leaves[k:], index-k), subtree(leaves[:k]))
 }
 
-// TreePath is TreeProof for a tree of size leaves whose perfect subtrees are kept: node gives the one at a level (0:
-// leaves) and place.
+// TreePath is like TreeProof, but reads stored subtree roots instead of hashing all size leaves. The node function
+// returns the root of the perfect subtree at a level (0 for leaves) and position.
 func TreePath(size, index uint64, node func(level int, place uint64) (Hash, error)) ([]Hash, error) {
 	var path []Hash
 	for first := uint64(0); size > 1; {
@@ -115,8 +115,8 @@ func TreePath(size, index uint64, node func(level int, place uint64) (Hash, erro
 	return path, nil
 }
 
-// treeRange is the root over the leaves [first, first+size), where first is a multiple of the smallest power of two
-// that is not below size.
+// treeRange returns the root over the leaves [first, first+size). first must be a multiple of size rounded up to a
+// power of two.
 func treeRange(first, size uint64, node func(int, uint64) (Hash, error)) (Hash, error) {
 	if level := bits.Len64(size) - 1; size == 1<<level {
 		return node(level, first>>level)
@@ -138,10 +138,11 @@ func subtree(leaves []Hash) Hash {
 	return t.Root()
 }
 
-// split is the largest power of two below n.
+// split returns the largest power of two below n.
 func split(n uint64) uint64 { return 1 << (bits.Len64(n-1) - 1) }
 
-// VerifyTree checks that block is leaf index of the tree of size leaves with this root (RFC 9162, 2.1.3.2).
+// VerifyTree reports whether proof shows that block is the leaf at index in a tree with the given root and size (RFC
+// 9162, section 2.1.3.2).
 func VerifyTree(root Hash, size, index uint64, block Hash, proof []Hash) bool {
 	if index >= size {
 		return false

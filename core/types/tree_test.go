@@ -24,7 +24,7 @@ func oracle(leaves []types.Hash) types.Hash {
 	}
 }
 
-func TestTreeEqualsItsDefinition(t *testing.T) {
+func TestTreeMatchesRFC9162(t *testing.T) {
 	type key struct {
 		level int
 		place uint64

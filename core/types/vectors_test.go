@@ -19,8 +19,8 @@ var update = flag.Bool("update", false, "write contracts/testdata/vectors.json i
 
 const vectorsFile = "../../contracts/testdata/vectors.json"
 
-// vectors are what Go and Solidity must agree on, byte for byte. Numbers are 32-byte words, so that both sides read
-// them the same way.
+// vectors holds the values that Go and Solidity must compute identically. Numbers are encoded as 32-byte words, so that
+// both sides parse them the same way.
 type vectors struct {
 	Domain      domainVector      `json:"domain"`
 	Statements  []statementVector `json:"statements"`
@@ -73,7 +73,7 @@ type tableVector struct {
 	Commitment types.Hash      `json:"commitment"`
 }
 
-// multiVector proves rows of the last table.
+// multiVector is a Merkle multiproof for rows of the last stake table.
 type multiVector struct {
 	Indexes []types.Hash `json:"indexes"`
 	Proof   []types.Hash `json:"proof"`
@@ -101,7 +101,7 @@ type signedVector struct {
 	G2     []types.Hash `json:"g2"`
 }
 
-// TestVectors pins every digest and hash that a contract rebuilds. The forge tests read the same file.
+// TestVectors pins every digest and hash that a contract recomputes. The Foundry tests read the same file.
 func TestVectors(t *testing.T) {
 	made, err := json.MarshalIndent(makeVectors(t), "", " ")
 	if err != nil {
@@ -290,7 +290,7 @@ func table(t *testing.T, n int) *committee.Committee {
 	return c
 }
 
-// secret is a scalar that everybody knows.
+// secret returns a fixed, publicly known test key.
 func secret(t *testing.T, i int) *bls.SecretKey {
 	t.Helper()
 	scalar := types.Keccak([]byte("espresso vectors"), []byte{byte(i)})

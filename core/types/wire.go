@@ -1,11 +1,12 @@
 package types
 
-// WireVersion is the first byte of every message between nodes. What outlives a connection has CanonicalVersion.
+// WireVersion is the first byte of every message between nodes. Stored data uses CanonicalVersion instead.
 const WireVersion = 1
 
-// Limits of the wire format, checked before memory is taken.
+// Limits of the wire format. Decoders check them before they allocate memory.
 const (
-	// MaxMessage bounds an encoded message: a namespace table and the certificates of 10,000 operators.
+	// MaxMessage is the maximum size of an encoded message. It fits a namespace table and certificates for 10,000
+	// operators.
 	MaxMessage  = 4 << 20
 	maxGroups   = 256 // distinct high ranks in a TC
 	maxClosing  = 4096
@@ -13,10 +14,10 @@ const (
 	rankBytes   = 24
 )
 
-// EncodeMessage is the canonical form of a message.
+// EncodeMessage returns the wire encoding of a message.
 func EncodeMessage(m Message) []byte { return AppendMessage(make([]byte, 0, 1024), m) }
 
-// AppendMessage is EncodeMessage behind what b holds already.
+// AppendMessage appends the wire encoding of m to b.
 func AppendMessage(b []byte, m Message) []byte {
 	w := Writer{b: b}
 	w.U8(WireVersion)
@@ -25,11 +26,11 @@ func AppendMessage(b []byte, m Message) []byte {
 	return w.Bytes()
 }
 
-// DecodeMessage reads what EncodeMessage wrote and nothing else.
+// DecodeMessage decodes the output of EncodeMessage. Any other input returns an error that wraps ErrMalformed.
 func DecodeMessage(b []byte) (Message, error) {
 	r := NewReader(b)
 	if len(b) > MaxMessage {
-		r.Fail("message of %d bytes, limit %d", len(b), MaxMessage)
+		r.Fail("message of %d bytes exceeds the limit of %d", len(b), MaxMessage)
 		return nil, r.Err()
 	}
 	r.Version()
@@ -43,7 +44,7 @@ func DecodeMessage(b []byte) (Message, error) {
 // Version reads and checks the version byte.
 func (r *Reader) Version() {
 	if v := r.U8(); r.err == nil && v != WireVersion {
-		r.Fail("version %d, want %d", v, WireVersion)
+		r.Fail("unsupported version %d, want %d", v, WireVersion)
 	}
 }
 
@@ -144,7 +145,7 @@ func (m *VoteRequestMsg) encode(w *Writer) {
 	w.U32(uint32(m.From))
 }
 
-// EncodeBlock is the canonical form of a block with its certificates.
+// EncodeBlock returns the canonical encoding of a block and its certificates.
 func EncodeBlock(b *Block) []byte {
 	w := Writer{b: make([]byte, 0, 1280)}
 	w.U8(CanonicalVersion)
@@ -152,12 +153,12 @@ func EncodeBlock(b *Block) []byte {
 	return w.Bytes()
 }
 
-// DecodeBlock reads what EncodeBlock wrote and nothing else.
+// DecodeBlock decodes the output of EncodeBlock. Any other input returns an error that wraps ErrMalformed.
 func DecodeBlock(b []byte) (*Block, error) {
 	return decode(b, (*Reader).Block)
 }
 
-// EncodeQC is the canonical form of a certificate.
+// EncodeQC returns the canonical encoding of a quorum certificate.
 func EncodeQC(q *QC) []byte {
 	w := Writer{b: make([]byte, 0, 256)}
 	w.U8(CanonicalVersion)
@@ -165,10 +166,10 @@ func EncodeQC(q *QC) []byte {
 	return w.Bytes()
 }
 
-// DecodeQC reads what EncodeQC wrote and nothing else.
+// DecodeQC decodes the output of EncodeQC. Any other input returns an error that wraps ErrMalformed.
 func DecodeQC(b []byte) (*QC, error) { return decode(b, (*Reader).qc) }
 
-// EncodeCheckpoint is the canonical form of a checkpoint.
+// EncodeCheckpoint returns the canonical encoding of a checkpoint.
 func EncodeCheckpoint(c *Checkpoint) []byte {
 	w := Writer{}
 	w.U8(CanonicalVersion)
@@ -178,7 +179,7 @@ func EncodeCheckpoint(c *Checkpoint) []byte {
 	return w.Bytes()
 }
 
-// DecodeCheckpoint reads what EncodeCheckpoint wrote and nothing else.
+// DecodeCheckpoint decodes the output of EncodeCheckpoint. Any other input returns an error that wraps ErrMalformed.
 func DecodeCheckpoint(b []byte) (*Checkpoint, error) {
 	return decode(b, func(r *Reader) *Checkpoint { return &Checkpoint{r.Words(), r.Words(), r.QC()} })
 }
@@ -186,7 +187,7 @@ func DecodeCheckpoint(b []byte) (*Checkpoint, error) {
 func decode[T any](b []byte, read func(*Reader) *T) (*T, error) {
 	r := NewReader(b)
 	if len(b) > MaxMessage {
-		r.Fail("record of %d bytes, limit %d", len(b), MaxMessage)
+		r.Fail("record of %d bytes exceeds the limit of %d", len(b), MaxMessage)
 		return nil, r.Err()
 	}
 	r.canonical()
@@ -218,23 +219,23 @@ func (r *Reader) sig() (s Signature) {
 	return s
 }
 
-// Rank appends 24 bytes.
+// Rank appends a rank (24 bytes).
 func (w *Writer) Rank(k Rank) {
 	w.U64(uint64(k.Epoch))
 	w.U64(uint64(k.Era))
 	w.U64(uint64(k.View))
 }
 
-// Rank reads 24 bytes.
+// Rank reads a rank (24 bytes).
 func (r *Reader) Rank() Rank { return Rank{Epoch(r.U64()), Era(r.U64()), View(r.U64())} }
 
-// Slot appends 28 bytes.
+// Slot appends a slot (28 bytes).
 func (w *Writer) Slot(s Slot) {
 	w.Rank(s.Rank())
 	w.U32(uint32(s.Lane))
 }
 
-// Slot reads 28 bytes.
+// Slot reads a slot (28 bytes).
 func (r *Reader) Slot() Slot {
 	k := r.Rank()
 	return Slot{k.Epoch, k.Era, k.View, Lane(r.U32())}
@@ -262,18 +263,18 @@ func (r *Reader) coin() Coin { return Coin{Epoch(r.U64()), Era(r.U64())} }
 
 func (r *Reader) availability() Availability { return Availability{Epoch(r.U64()), r.Hash()} }
 
-// Bitmap appends a length and the canonical bytes.
+// Bitmap appends a bitmap in canonical form, prefixed with its length.
 func (w *Writer) Bitmap(b Bitmap) {
 	b = b.trim()
 	w.U16(uint16(len(b)))
 	w.Raw(b)
 }
 
-// Bitmap reads a canonical bitmap: no trailing zero byte.
+// Bitmap reads a bitmap. It rejects a trailing zero byte, because that is not canonical.
 func (r *Reader) Bitmap() Bitmap {
 	n := int(r.U16())
 	if n > bitmapBytes {
-		r.Fail("bitmap of %d bytes, limit %d", n, bitmapBytes)
+		r.Fail("bitmap of %d bytes exceeds the limit of %d", n, bitmapBytes)
 		return nil
 	}
 	b := r.take(n)
@@ -287,14 +288,14 @@ func (r *Reader) Bitmap() Bitmap {
 	return append(Bitmap(nil), b...)
 }
 
-// QC appends a certificate.
+// QC appends a quorum certificate.
 func (w *Writer) QC(q *QC) {
 	w.vote(q.Vote())
 	w.Bitmap(q.Signers)
 	w.Raw(q.Sig[:])
 }
 
-// QC reads a certificate.
+// QC reads a quorum certificate.
 func (r *Reader) QC() QC {
 	v := r.vote()
 	return QC{v.Slot, v.Block, v.Justify, r.Bitmap(), r.sig()}
@@ -337,7 +338,7 @@ func (w *Writer) optTC(t *TC) {
 	}
 }
 
-// CoinCert appends a coin.
+// CoinCert appends a coin certificate.
 func (w *Writer) CoinCert(c *CoinCert) {
 	w.U64(uint64(c.Epoch))
 	w.U64(uint64(c.Era))
@@ -349,7 +350,7 @@ func (w *Writer) CoinCert(c *CoinCert) {
 	}
 }
 
-// CoinCert reads a coin.
+// CoinCert reads a coin certificate.
 func (r *Reader) CoinCert() CoinCert {
 	c := CoinCert{Epoch: Epoch(r.U64()), Era: Era(r.U64()), Lane: Lane(r.U32()), Signers: r.Bitmap()}
 	for range r.Count(MaxOperators, len(Signature{})) {
@@ -369,7 +370,7 @@ func (w *Writer) optCoin(c *CoinCert) {
 	}
 }
 
-// AvailabilityCert appends a certificate.
+// AvailabilityCert appends an availability certificate.
 func (w *Writer) AvailabilityCert(c *AvailabilityCert) {
 	w.U64(uint64(c.Epoch))
 	w.Raw(c.Payload[:])
@@ -377,7 +378,7 @@ func (w *Writer) AvailabilityCert(c *AvailabilityCert) {
 	w.Raw(c.Sig[:])
 }
 
-// AvailabilityCert reads a certificate.
+// AvailabilityCert reads an availability certificate.
 func (r *Reader) AvailabilityCert() *AvailabilityCert {
 	return &AvailabilityCert{Epoch(r.U64()), r.Hash(), r.Bitmap(), r.sig()}
 }

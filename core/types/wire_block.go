@@ -1,6 +1,6 @@
 package types
 
-// Words appends the hashed words of a block.
+// Words appends the hashed fields of a block.
 func (w *Writer) Words(b *Words) {
 	h := &b.Header
 	w.Slot(b.Slot)
@@ -23,7 +23,7 @@ func (w *Writer) Words(b *Words) {
 	}
 }
 
-// Words reads the hashed words of a block.
+// Words reads the hashed fields of a block.
 func (r *Reader) Words() (b Words) {
 	h := &b.Header
 	b.Slot = r.Slot()
@@ -48,7 +48,7 @@ func (r *Reader) Words() (b Words) {
 
 const wordsBytes = 28 + 8 + 32 + 28 + 8 + 32 + 8 + 32 + 8 + 32 + 8 + 32 + 4 + 20 + 8 + 5*32
 
-// Block appends a block. The justify certificate's slot and block stand once, in the words.
+// Block appends a block. The slot and block hash of the justify QC are omitted, because the hashed fields contain them.
 func (w *Writer) Block(b *Block) {
 	w.Words(&b.Words)
 	w.Rank(b.Cert.Justify)
@@ -69,7 +69,7 @@ func (w *Writer) Block(b *Block) {
 		w.Raw(b.Builder[:])
 	}
 	w.Var(b.Beacon)
-	if b.Header.Protocol() != 0 && b.Ready != nil { // a block that proposes none is the same bytes under every protocol
+	if b.Header.Protocol() != 0 && b.Ready != nil { // Other blocks encode the same in every protocol version.
 		w.readyCert(b.Ready)
 	}
 	if _, named := b.Header.Reinstated(); named && b.Alive != nil {

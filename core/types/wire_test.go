@@ -13,7 +13,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
-// filler draws well-formed values of every message kind.
+// filler generates random well-formed values of every message kind.
 type filler struct{ *rand.Rand }
 
 func (f filler) hash() (h types.Hash) {
@@ -165,7 +165,7 @@ func (f filler) message(k types.MessageKind) types.Message {
 	}
 }
 
-func TestMessagesSurviveTheWire(t *testing.T) {
+func TestMessageEncodingRoundTrips(t *testing.T) {
 	f := filler{rand.New(rand.NewPCG(1, 2))}
 	for k := types.KindProposal; k <= types.KindVoteRequest; k++ {
 		for range testsize.Choose(50, 5) {
@@ -190,9 +190,9 @@ func TestMessagesSurviveTheWire(t *testing.T) {
 	}
 }
 
-// TestWhatGathersVotesKeepsItsBytes: operators of different versions must understand each other, so these bytes may not
-// change without WireVersion.
-func TestWhatGathersVotesKeepsItsBytes(t *testing.T) {
+// Operators that run different releases must understand each other, so these bytes must not change unless WireVersion
+// does.
+func TestVoteAggregationMessagesHaveStableEncoding(t *testing.T) {
 	slot := types.Slot{Epoch: 1, Era: 2, View: 3}
 	part := &types.PartMsg{Body: types.Vote{Slot: slot, Block: types.Hash{4}, Justify: types.Rank{Epoch: 1, Era: 2,
 		View: 2}}, From: 5,
@@ -211,8 +211,8 @@ func TestWhatGathersVotesKeepsItsBytes(t *testing.T) {
 	}
 }
 
-// TestAnOversizedBeaconIsRefused before memory is taken for it.
-func TestAnOversizedBeaconIsRefused(t *testing.T) {
+// The decoder must reject the length before it allocates memory.
+func TestDecodeBlockRejectsOversizedBeacon(t *testing.T) {
 	b := &types.Block{Beacon: make([]byte, types.MaxBeacon)}
 	if _, err := types.DecodeBlock(types.EncodeBlock(b)); err != nil {
 		t.Fatal(err)
@@ -267,7 +267,7 @@ func FuzzDecodeQC(f *testing.F) {
 	})
 }
 
-// A signature of one kind, chain or AVS must never verify as another: all digests of equal-looking statements differ.
+// A signature for one statement kind, chain or AVS must never verify for another, even if the fields are equal.
 func TestDigestsOfDifferentKindsAndDomainsDiffer(t *testing.T) {
 	h := types.Hash{1}
 	s := types.Slot{Epoch: 1, Era: 2, View: 3}

@@ -51,7 +51,7 @@ func TestSimulatorKillsMutants(t *testing.T) {
 		law    string
 	}{
 		"groups that overlap": {verify.OverlappingGroups, countItselfTwice, "relays a timeout certificate"},
-		"an invented rank":    {verify.InventedRank, inventRank, "sent what is refused: bad_high"},
+		"an invented rank":    {verify.InventedRank, inventRank, "sent an invalid message: bad_high"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -26,7 +26,7 @@ func newBatch(t testing.TB, a Author, seq uint64, txs ...payload.Transaction) *B
 	return b
 }
 
-func TestABatchIsReadAsItWasMade(t *testing.T) {
+func TestBatchEncodingRoundTrips(t *testing.T) {
 	b := newBatch(t, Author{3, 2}, 9, tx(7, "x"), tx(1, "a"), tx(7, ""), tx(1, "b"))
 	got, err := Decode(b.Encode())
 	if err != nil || got.Author != b.Author || got.Seq != 9 || !bytes.Equal(got.Encode(), b.Encode()) ||
@@ -39,14 +39,14 @@ func TestABatchIsReadAsItWasMade(t *testing.T) {
 			t.Errorf("transaction %d: %+v", i, have)
 		}
 	}
-	// A digest is no payload commitment: savoiardi's begin with 0x02.
+	// A digest must differ from every payload commitment, whose preimage starts with 0x02.
 	if b.Digest() == newBatch(t, Author{3, 2}, 10, tx(7, "x")).Digest() || digestPrefix[0] <= 0x03 {
 		t.Error("digests collide")
 	}
 }
 
-// What a payload forgives, a batch does not: its transactions must be known to their last byte.
-func TestABatchParsesToItsLastByte(t *testing.T) {
+// Unlike a payload, a batch must not contain bytes that do not parse as transactions.
+func TestDecodeRejectsUnparsedBytes(t *testing.T) {
 	good := newBatch(t, Author{}, 0, tx(1, "aa"), tx(1, "bb"), tx(2, "cc")).Encode()
 	row := func(i int) int { return head + i*rowBytes }
 	for name, spoil := range map[string]func(b []byte) []byte{
@@ -79,12 +79,12 @@ func TestABatchParsesToItsLastByte(t *testing.T) {
 	}
 }
 
-// References resolve into exactly the payload that a leader would have built of the same transactions, so namespace
-// proofs keep their meaning.
-func TestReferencesResolveIntoAPayload(t *testing.T) {
+// References must resolve to exactly the payload that a leader would build from the same transactions, so that
+// namespace proofs work unchanged.
+func TestMergeMatchesBuiltPayload(t *testing.T) {
 	a := newBatch(t, Author{0, 1}, 0, tx(5, "a5"), tx(1, "a1"), tx(9, "a9"))
 	b := newBatch(t, Author{0, 2}, 0, tx(1, "b1"), tx(5, "a5"), tx(5, "b5"))
-	// a5 stands in both
+	// a5 is in both batches.
 	refs := []Ref{{Digest: a.Digest()}, {Digest: b.Digest(), Skip: types.NewBitmap(1)}}
 	data, table, txs, err := Merge(refs, []*Batch{a, b}, 1<<20)
 	if err != nil {
@@ -115,8 +115,8 @@ func TestReferencesResolveIntoAPayload(t *testing.T) {
 	}
 }
 
-// Whatever batches have in common, and whatever is left out, the pieces are the payload.
-func TestPiecesAreThePayload(t *testing.T) {
+// The pieces must reassemble into the payload, for any overlap between batches and any skipped transactions.
+func TestPiecesReassemblePayload(t *testing.T) {
 	rng := rand.New(rand.NewPCG(4, 2))
 	for range 300 {
 		refs, batches := make([]Ref, 1+rng.IntN(6)), []*Batch(nil)
@@ -141,7 +141,7 @@ func TestPiecesAreThePayload(t *testing.T) {
 	}
 }
 
-// mergedAsBuilt is what Merge gives, which must be what a leader builds of the same transactions.
+// mergedAsBuilt returns the result of Merge, and checks that it equals a payload built from the same transactions.
 func mergedAsBuilt(t *testing.T, refs []Ref, batches []*Batch) []byte {
 	t.Helper()
 	var taken []payload.Transaction
@@ -167,8 +167,8 @@ func mergedAsBuilt(t *testing.T, refs []Ref, batches []*Batch) []byte {
 	return data
 }
 
-func TestTransactionsThatShareATagAreDistinct(t *testing.T) {
-	for _, first := range []byte{0, 1} { // the tag 0 is kept apart
+func TestBatchAllowsTransactionsWithSameTag(t *testing.T) {
+	for _, first := range []byte{0, 1} { // The tag 0 is a special case.
 		a, b := types.Hash{0: first, 31: 1}, types.Hash{0: first, 31: 2}
 		if err := (&Batch{hashes: []types.Hash{a, {9}, b}}).distinct(); err != nil {
 			t.Error(err)

@@ -9,8 +9,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Nodes of every release exchange certificates: their bytes are fixed.
-func TestTheBytesOfACertificateAreFixed(t *testing.T) {
+// Nodes that run different releases exchange certificates, so the encoding must not change.
+func TestCertificateEncodingIsStable(t *testing.T) {
 	c := &types.AvailabilityCert{Epoch: 7, Payload: types.Hash{1}, Signers: types.NewBitmap(0, 2),
 		Sig: types.Signature{9}}
 	const signers = "0001" + "05" // length and bits

@@ -7,34 +7,36 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Most batches are ordered and forgotten before this node needs to know anything about their certificates. So a
-// certificate is only heard at first, and is verified when this node wants to propose the batch, to call its
-// transactions waiting, or to refuse one that is submitted again: then the caller says Certify or Doubt.
+// Certificates are verified lazily, because most batches are ordered and removed before this node depends on their
+// certificates. A certificate is stored unverified at first. The caller verifies it when the node wants to propose the
+// batch, report its transactions as waiting, or reject a resubmitted transaction. It then calls Certify or
+// RejectCertificate.
 
-// AddUnverified keeps a certificate that nobody has verified. False: the batch does not wait here, or has one.
-func (l *Pool) AddUnverified(c *types.AvailabilityCert) bool {
-	e := l.entries[c.Payload]
+// AddUnverified stores a certificate without verifying it. It returns false if the batch is not in the pool, belongs to
+// a different epoch or already has a certificate.
+func (po *Pool) AddUnverified(c *types.AvailabilityCert) bool {
+	e := po.entries[c.Payload]
 	if e == nil || e.cert != nil || e.batch.Author.Epoch != c.Epoch {
 		return false
 	}
-	l.setCertificate(e, c)
-	e.certifiedOrder = l.nextCertified
-	l.nextCertified++
+	po.setCertificate(e, c)
+	e.certifiedOrder = po.nextCertified
+	po.nextCertified++
 	return true
 }
 
-func (l *Pool) setCertificate(e *entry, c *types.AvailabilityCert) {
+func (po *Pool) setCertificate(e *entry, c *types.AvailabilityCert) {
 	if e.cert != nil {
-		l.certified -= len(e.batch.data)
+		po.certified -= len(e.batch.data)
 	}
 	if e.cert = c; c != nil {
-		l.certified += len(e.batch.data)
+		po.certified += len(e.batch.data)
 	}
 }
 
-// Certify says that a certificate that was heard is good. False: it is not needed any more.
-func (l *Pool) Certify(c *types.AvailabilityCert) bool {
-	e := l.entries[c.Payload]
+// Certify marks a stored certificate as verified. It returns false if the pool no longer holds that certificate.
+func (po *Pool) Certify(c *types.AvailabilityCert) bool {
+	e := po.entries[c.Payload]
 	if e == nil || e.cert != c {
 		return false
 	}
@@ -42,28 +44,29 @@ func (l *Pool) Certify(c *types.AvailabilityCert) bool {
 	return true
 }
 
-// RejectCertificate forgets a certificate that was heard and is none.
-func (l *Pool) RejectCertificate(c *types.AvailabilityCert) {
-	if e := l.entries[c.Payload]; e != nil && e.cert == c {
-		l.setCertificate(e, nil)
+// RejectCertificate removes a stored certificate that failed verification.
+func (po *Pool) RejectCertificate(c *types.AvailabilityCert) {
+	if e := po.entries[c.Payload]; e != nil && e.cert == c {
+		po.setCertificate(e, nil)
 	}
 }
 
-// Unverified are the certificates behind references that nobody has verified.
-func (l *Pool) Unverified(refs []Ref) (heard []*types.AvailabilityCert) {
+// Unverified returns the certificates of the referenced batches that have not been verified yet.
+func (po *Pool) Unverified(refs []Ref) (heard []*types.AvailabilityCert) {
 	for _, r := range refs {
-		if e := l.entries[r.Digest]; e != nil && e.cert != nil && !e.verified {
+		if e := po.entries[r.Digest]; e != nil && e.cert != nil && !e.verified {
 			heard = append(heard, e.cert)
 		}
 	}
 	return heard
 }
 
-// Waiting are the certified transactions that no decided block has, the longest certified first, at most so many: what
-// Rule R7(c) counts views for. It is right when nothing of it was only heard, and the index has none of it.
-func (l *Pool) Waiting(limit int) (txs []types.Hash, heard []*types.AvailabilityCert) {
+// Waiting returns up to limit certified transactions that are not finalized, oldest certificate first. Rule R7(c) uses
+// them to detect censorship. The second result lists the unverified certificates that the first one depends on. The
+// caller must verify those, and check the transactions against the index of finalized transactions.
+func (po *Pool) Waiting(limit int) (txs []types.Hash, heard []*types.AvailabilityCert) {
 	var certified []*entry
-	for _, e := range l.entries {
+	for _, e := range po.entries {
 		if e.cert != nil {
 			certified = append(certified, e)
 		}
@@ -77,11 +80,11 @@ func (l *Pool) Waiting(limit int) (txs []types.Hash, heard []*types.Availability
 		if !e.verified {
 			heard = append(heard, e.cert)
 		}
-		for _, h := range l.holders.first.Prefetched(e.batch.hashes) {
+		for _, h := range po.holders.first.Prefetched(e.batch.hashes) {
 			if len(txs) == limit {
 				break
 			}
-			if waits, _ := l.holders.waits(h); waits && !seen[h] {
+			if waits, _ := po.holders.waits(h); waits && !seen[h] {
 				seen[h] = true
 				txs = append(txs, h)
 			}
@@ -90,10 +93,10 @@ func (l *Pool) Waiting(limit int) (txs []types.Hash, heard []*types.Availability
 	return txs, heard
 }
 
-// HasCertified reports whether a certified batch that waits has the transaction: it needs nobody to submit it again.
-// Where such certificates were only heard, it gives them.
-func (l *Pool) HasCertified(tx types.Hash) (held bool, heard []*types.AvailabilityCert) {
-	for e := range l.holders.of(tx) {
+// HasCertified reports whether tx is in a pending batch with a verified certificate, in which case it need not be
+// submitted again. Otherwise, it returns the unverified certificates of the batches that contain tx.
+func (po *Pool) HasCertified(tx types.Hash) (held bool, heard []*types.AvailabilityCert) {
+	for e := range po.holders.of(tx) {
 		switch {
 		case e.verified:
 			return true, nil

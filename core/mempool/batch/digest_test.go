@@ -24,7 +24,7 @@ func batchUnder(t *testing.T, p types.Protocol) *Batch {
 	return b
 }
 
-func TestDigestsAreWhatTheirProtocolSays(t *testing.T) {
+func TestDigestFollowsProtocolVersion(t *testing.T) {
 	prefix := []byte("espresso/batch/v1")
 	first := batchUnder(t, types.ProtocolBase)
 	if raw := first.Encode(); raw[0] != 1 || first.Digest() != sha256.Sum256(slices.Concat(prefix, raw)) {
@@ -50,7 +50,7 @@ func TestDigestsAreWhatTheirProtocolSays(t *testing.T) {
 	}
 }
 
-func TestADigestBindsEveryBit(t *testing.T) {
+func TestDigestDependsOnEveryBit(t *testing.T) {
 	b := batchUnder(t, types.ProtocolLatest)
 	raw, digest := b.Encode(), b.Digest()
 	if read, err := Decode(raw); err != nil || read.Digest() != digest || !bytes.Equal(read.Encode(), raw) {
@@ -65,7 +65,7 @@ func TestADigestBindsEveryBit(t *testing.T) {
 	}
 }
 
-// BenchmarkDigest is of a full batch of transactions of 512 bytes.
+// BenchmarkDigest hashes a full batch of 512-byte transactions.
 func BenchmarkDigest(b *testing.B) {
 	var txs []payload.Transaction
 	for i := range 2000 {

@@ -1,32 +1,33 @@
-// Package batch is the reliable mempool as values (docs/adr/0005-reliable-mempool.md): transactions that an operator
-// accepted are spread in batches before any leader proposes them, certified by operators of quorum weight that have
-// them on disk, and ordered by reference.
+// Package batch implements the data structures of the reliable mempool (see docs/adr/0005-reliable-mempool.md). An
+// operator broadcasts the transactions that it accepts in batches, before any leader proposes them. A quorum of
+// operators stores and certifies each batch, and leaders then order batches by reference.
 //
-// A batch is an ordered list of transactions of one author. Its certificate is an aggregate of Availability signatures
-// over its digest. A reference names a batch and the transactions of it to leave out; a list of references resolves
-// into the bytes of one payload and its namespace table, so commitment and namespace proofs mean what they always mean,
-// and whoever holds the batches needs no upload. The Pool knows which batches wait, what a leader may propose without
-// ordering a transaction twice, and which certified transactions have waited the longest (Rule R7(c)).
+// A batch is an ordered list of transactions from one author. Its certificate aggregates Availability signatures on its
+// digest. A reference names a batch and the transactions to skip in it. A list of references resolves to an ordinary
+// payload and namespace table, so commitments and namespace proofs work unchanged, and an operator that has the batches
+// does not need to download the payload. The Pool tracks the pending batches, selects transactions that a leader can
+// propose without ordering any twice, and reports the certified transactions that have waited longest (Rule R7(c)).
 //
-// It refuses batches that do not parse to their last byte, hold a transaction twice, or exceed their author's share of
-// the room. It verifies no signature, knows no clock, disk or peer: operator/batches is its shell. Everything but the
-// Pool is a pure function; one goroutine owns a Pool.
+// The package rejects batches that do not parse completely, contain a duplicate transaction or exceed their author's
+// quota. It does not verify signatures or use clocks, disks or peers. Package operator/batches does that. A Pool is not
+// safe for concurrent use, and everything else is a pure function.
 //
-// # Bounds, and what counts
+// # Limits and rules
 //
-//   - A batch is laid out as a payload, at most 1 MiB and 8,192 transactions, with epoch, author and an ascending
-//     number. Its digest is SHA-256 under a prefix that no commitment has: over its encoding, in which from protocol 2
-//     on the transactions are replaced by SHA-256(0x04 ‖ run) of each run of 32 of their hashes, filled up with zeros.
-//   - A certificate counts in its epoch and the next one. With any third of the stake lost or lying an honest operator
-//     is left that serves the batch.
-//   - References travel beside a proposal, unhashed, as the namespace table does: a voter resolves them, encodes, and
-//     compares the commitment. What a leader invents there costs it its proposal.
-//   - A leader leaves out what is decided, what stands in a block between the last one it has read and its parent, and
-//     what an earlier reference has. It must know those blocks' transactions: it proposed, resolved or retrieved them,
-//     or their leader said beside the proposal what it orders (eight bytes of each hash). On top of a block that it
-//     does not know it proposes no transactions.
-//   - A leader takes author after author, each author's batches in their order, and of a batch that does not fit the
-//     part that does. Nobody signs for a transaction that no payload has room for: it would wait for ever, and Rule
-//     R7(c) would give up era after era.
-//   - Each author has its share of the room (512 MiB over n, at least 4 MiB; 256 batches).
+//   - A batch has the layout of a payload, and holds at most 1 MiB and 8,192 transactions. It also has an epoch, an
+//     author and a sequence number. Its digest is the SHA-256 hash of its encoding, with a prefix that no payload
+//     commitment uses. Starting with protocol 2, the digest replaces the transactions with SHA-256(0x04 ‖ run) for each
+//     run of 32 transaction hashes, padded with zeros.
+//   - A certificate is valid in its own epoch and the next one. If any third of the stake is offline or Byzantine, an
+//     honest operator can still serve the batch.
+//   - References are sent alongside a proposal and are not hashed, like the namespace table. A voter resolves them,
+//     encodes the payload and compares the commitment. If the references are wrong, the proposal gets no votes.
+//   - A leader skips transactions that are finalized, that are in an ancestor block that it has not processed as
+//     finalized yet, or that an earlier reference includes. It knows an ancestor's transactions if it proposed,
+//     resolved or retrieved that block, or if that block's leader sent the first eight bytes of each transaction hash.
+//     If it does not know an ancestor's transactions, it proposes none.
+//   - A leader takes batches from the authors in turn, and each author's batches in sequence. If a batch does not fit,
+//     it takes the part that does. Operators do not sign a batch with a transaction that is too large for any payload,
+//     because that transaction would wait forever and Rule R7(c) would end every era.
+//   - Each author has a quota of 256 batches and 512 MiB divided by the committee size, but at least 4 MiB.
 package batch

@@ -8,11 +8,11 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// holders knows which waiting batches have a transaction, and which transactions were decided lately. Nearly all stand
-// in one batch alone.
+// holders maps each transaction to the pending batches that contain it, and remembers recently finalized transactions.
+// It is optimized for the common case of one batch per transaction.
 type holders struct {
 	first  mempool.Records[entry]
-	others map[types.Hash][]*entry // beside the first
+	others map[types.Hash][]*entry // Any batches other than the first.
 }
 
 func newHolders(decided int) holders {
@@ -24,13 +24,13 @@ func (h *holders) decided(tx types.Hash) bool {
 	return decided
 }
 
-// waits reports whether any batch has a transaction, and whether several do.
+// waits reports whether any pending batch contains tx, and whether more than one does.
 func (h *holders) waits(tx types.Hash) (any, several bool) {
 	first, _ := h.first.Get(tx)
 	return first != nil, first != nil && len(h.others) > 0 && len(h.others[tx]) > 0
 }
 
-// add is false for a transaction that was decided.
+// add records that batch e contains tx. It returns false if tx is already finalized.
 func (h *holders) add(tx types.Hash, e *entry) bool {
 	first, decided := h.first.Get(tx)
 	switch {
@@ -44,7 +44,7 @@ func (h *holders) add(tx types.Hash, e *entry) bool {
 	return true
 }
 
-// of are the batches that have a transaction.
+// of iterates over the batches that contain tx.
 func (h *holders) of(tx types.Hash) iter.Seq[*entry] {
 	first, _ := h.first.Get(tx)
 	return all(first, h.others[tx])
@@ -63,7 +63,7 @@ func all(first *entry, others []*entry) iter.Seq[*entry] {
 	}
 }
 
-// decide gives the batches that had the transaction; first is nil when none had.
+// decide marks tx as finalized and returns the batches that contained it. first is nil if there were none.
 func (h *holders) decide(tx types.Hash) (first *entry, others []*entry) {
 	if first = h.first.Decide(tx); first != nil && len(h.others) > 0 {
 		others = h.others[tx]
@@ -72,7 +72,7 @@ func (h *holders) decide(tx types.Hash) (first *entry, others []*entry) {
 	return first, others
 }
 
-// drop takes a batch off a transaction; false when that was decided.
+// drop removes batch e from the holders of tx. It returns false if tx is no longer pending.
 func (h *holders) drop(tx types.Hash, e *entry) bool {
 	first, _ := h.first.Get(tx)
 	if first == nil {

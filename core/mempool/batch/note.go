@@ -7,14 +7,14 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Tag is the beginning of a transaction's hash: enough to tell the transactions of a few blocks apart. Whoever finds
-// another one with the same tag keeps that out of a block or two.
+// Tag is the first eight bytes of a transaction hash, which suffice to distinguish the transactions in a few blocks. An
+// attacker that finds a colliding tag can only delay a transaction by a block or two.
 type Tag uint64
 
-// TagOf a transaction's hash.
+// TagOf returns the tag of a transaction hash.
 func TagOf(tx types.Hash) Tag { return Tag(binary.BigEndian.Uint64(tx[:])) }
 
-// Tags of transactions.
+// Tags returns the tags of the given transaction hashes.
 func Tags(txs []types.Hash) []Tag {
 	out := make([]Tag, len(txs))
 	for i := range txs {
@@ -23,24 +23,24 @@ func Tags(txs []types.Hash) []Tag {
 	return out
 }
 
-// MaxTags bounds a note: 1 MiB. A payload of more transactions goes without, and who wants to order something on top of
-// it reads it first.
+// MaxTags is the maximum number of tags in a note (1 MiB). A payload with more transactions has no note, so the next
+// leader must retrieve the payload before it proposes transactions.
 const MaxTags = 1 << 17
 
-// MaxNote bounds an encoded note.
+// MaxNote is the maximum size of an encoded note.
 const MaxNote = 1 + 4 + 8*MaxTags
 
-// Note is what a leader says beside its proposal about the payload: either the references that it resolves from, or
-// else the tags of its transactions, so that the next leader orders none of them again. Nobody hashes it. Wrong
-// references cost the leader its proposal; wrong tags let something be ordered twice or a few views later, which a
-// dishonest leader can always do.
+// Note describes a payload and is sent alongside the proposal. It holds either the references that the payload resolves
+// from, or the tags of its transactions, so that the next leader does not order them again. It is not hashed or signed.
+// If the references are wrong, the proposal fails. Wrong tags can cause a transaction to be ordered twice or a few
+// views later, which a dishonest leader can do anyway.
 type Note struct {
 	Refs []Ref
 	Tags []Tag
 }
 
-// Encode is version u8 ‖ number of tags u32 ‖ tags u64 ‖ references (EncodeRefs), if there are any. A note without
-// either is nothing at all.
+// Encode returns version u8 ‖ number of tags u32 ‖ tags u64, followed by the references (see EncodeRefs) if there are
+// any. It returns nil for an empty note.
 func (n Note) Encode() []byte {
 	if len(n.Refs) == 0 && len(n.Tags) == 0 {
 		return nil
@@ -57,18 +57,18 @@ func (n Note) Encode() []byte {
 	return w.Bytes()
 }
 
-// DecodeNote reads what Encode wrote and nothing else.
+// DecodeNote decodes the output of Note.Encode and returns ErrRefs for any other input.
 func DecodeNote(b []byte) (n Note, err error) {
 	if len(b) == 0 {
 		return n, nil
 	}
 	r := types.NewReader(b)
 	if v := r.U8(); v != version {
-		r.Fail("note version %d", v)
+		r.Fail("unsupported note version %d", v)
 	}
 	count := r.Count(MaxTags, 8)
 	if rest := r.Len() - 8*count; (count > 0) == (rest > 0) {
-		r.Fail("note of %d tags and %d bytes of references", count, rest)
+		r.Fail("a note must have either tags or references, but has %d tags and %d bytes of references", count, rest)
 	}
 	if err := r.Err(); err != nil {
 		return n, fmt.Errorf("%w: %w", ErrRefs, err)
@@ -76,7 +76,7 @@ func DecodeNote(b []byte) (n Note, err error) {
 	if count == 0 {
 		n.Refs, err = DecodeRefs(b[len(b)-r.Len():])
 		if err == nil && len(n.Refs) == 0 {
-			err = fmt.Errorf("%w: a note that says nothing", ErrRefs)
+			err = fmt.Errorf("%w: the note is empty", ErrRefs)
 		}
 		return n, err
 	}

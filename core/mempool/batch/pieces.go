@@ -7,14 +7,15 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Piece is a run of bytes that a payload has of one batch: of what its transactions take, each with its prefix.
+// Piece is a contiguous range of one batch's transaction data that is part of a payload. It includes the length
+// prefixes.
 type Piece struct {
-	Batch    int // place among the references
+	Batch    int // Index of the batch in the list of references.
 	At, Size int
 }
 
-// Pieces says where everything stands that Merge gives, in its order: a node that keeps the batches need not keep the
-// payload as well. The references have passed Merge.
+// Pieces returns the byte ranges that make up the payload of Merge, in order. A node that stores the batches therefore
+// does not need to store the payload too. The references must have been accepted by Merge.
 func Pieces(refs []Ref, batches []*Batch) (out []Piece) {
 	for _, s := range spans(refs, batches) {
 		if n := len(out); n > 0 && out[n-1].Batch == s.Batch && out[n-1].At+out[n-1].Size == s.At {
@@ -30,10 +31,10 @@ func Pieces(refs []Ref, batches []*Batch) (out []Piece) {
 type span struct {
 	Piece
 	namespace   types.NamespaceID
-	from, until int // its transactions, by their places in the batch
+	from, until int // Index range of the span's transactions in the batch.
 }
 
-// spans are what references take of their batches, in the order of a payload.
+// spans returns the parts of the batches that the references select, in payload order.
 func spans(refs []Ref, batches []*Batch) (out []span) {
 	for i, b := range batches {
 		at, open := 0, false

@@ -9,88 +9,87 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Limits bound a pool.
+// Limits holds the capacity limits of a Pool.
 type Limits struct {
-	AuthorBytes int // of the batches of one author that wait
-	AuthorCount int // of them
-	Decided     int // hashes of decided transactions that are remembered
-	Blocks      int // undecided blocks whose transactions are remembered
+	AuthorBytes int // Total size of one author's pending batches.
+	AuthorCount int // Number of one author's pending batches.
+	Decided     int // Number of finalized transaction hashes to remember.
+	Blocks      int // Number of unfinalized blocks whose transactions to remember.
 }
 
-// entry is a batch that waits: not all of its transactions are decided.
+// entry is a pending batch, which has at least one transaction that is not finalized.
 type entry struct {
 	batch          *Batch
 	digest         types.Hash
 	cert           *types.AvailabilityCert
-	verified       bool   // somebody verified it
-	certifiedOrder uint64 // order in which certificates came
-	undecided      int    // transactions that are not decided
+	verified       bool   // Whether cert has been verified.
+	certifiedOrder uint64 // Position in the order in which certificates arrived.
+	undecided      int    // Number of transactions that are not finalized.
 }
 
-// Pool knows the batches that wait. Make it with NewPool.
+// Pool tracks the pending batches. Create it with NewPool.
 type Pool struct {
 	limits        Limits
 	entries       map[types.Hash]*entry
 	holders       holders
 	authors       map[Author]*authorQueue
-	certified     int                       // bytes of the batches that have a certificate
-	blocks        map[types.Hash]*blockTags // of undecided blocks
-	order         []types.Hash              // of blocks, oldest first
+	certified     int                       // Total size of the batches that have a certificate.
+	blocks        map[types.Hash]*blockTags // Transactions of unfinalized blocks.
+	order         []types.Hash              // Keys of blocks, oldest first.
 	nextCertified uint64
-	lastAuthor    Author // whose batch was proposed last
+	lastAuthor    Author // Author of the most recently proposed batch.
 }
 
-// authorQueue is what one author has waiting.
+// authorQueue holds one author's pending batches.
 type authorQueue struct {
 	bytes   int
-	waiting []*entry // by seq, then digest
+	waiting []*entry // Sorted by sequence number, then by digest.
 }
 
-// NewPool is an empty pool.
+// NewPool returns an empty pool.
 func NewPool(l Limits) *Pool {
 	return &Pool{limits: l, entries: map[types.Hash]*entry{}, holders: newHolders(l.Decided),
 		authors: map[Author]*authorQueue{}, blocks: map[types.Hash]*blockTags{}}
 }
 
-// CheckRoom is nil when a batch may be added, else a *Refusal. It costs nothing, so it is asked before the batch is put
-// on disk.
-func (l *Pool) CheckRoom(digest types.Hash, b *Batch) error {
-	if l.entries[digest] != nil {
-		return refuse(Known)
+// CheckRoom returns a *Refusal if Add would reject the batch. It is cheap, so call it before writing the batch to disk.
+func (po *Pool) CheckRoom(digest types.Hash, b *Batch) error {
+	if po.entries[digest] != nil {
+		return reject(Known)
 	}
-	if !slices.ContainsFunc(b.hashes, func(h types.Hash) bool { return !l.holders.decided(h) }) {
-		return refuse(Ordered)
+	if !slices.ContainsFunc(b.hashes, func(h types.Hash) bool { return !po.holders.decided(h) }) {
+		return reject(Ordered)
 	}
-	a := l.authors[b.Author]
+	a := po.authors[b.Author]
 	if a == nil {
 		a = &authorQueue{}
 	}
-	if a.bytes+len(b.data) > l.limits.AuthorBytes || len(a.waiting) >= l.limits.AuthorCount {
-		return refuse(AuthorFull)
+	if a.bytes+len(b.data) > po.limits.AuthorBytes || len(a.waiting) >= po.limits.AuthorCount {
+		return reject(AuthorFull)
 	}
 	return nil
 }
 
-// Add takes a batch that is on disk, or refuses it with a *Refusal.
-func (l *Pool) Add(digest types.Hash, b *Batch) error {
-	if err := l.CheckRoom(digest, b); err != nil {
+// Add adds a batch that has been written to disk, or rejects it with a *Refusal.
+func (po *Pool) Add(digest types.Hash, b *Batch) error {
+	if err := po.CheckRoom(digest, b); err != nil {
 		return err
 	}
 	e := &entry{batch: b, digest: digest}
-	for _, h := range l.holders.first.Prefetched(b.hashes) {
-		if l.holders.add(h, e) {
+	for _, h := range po.holders.first.Prefetched(b.hashes) {
+		if po.holders.add(h, e) {
 			e.undecided++
 		}
 	}
-	a := l.authors[b.Author]
+	a := po.authors[b.Author]
 	if a == nil {
 		a = &authorQueue{}
-		l.authors[b.Author] = a
+		po.authors[b.Author] = a
 	}
 	a.bytes += len(b.data)
 	at, _ := slices.BinarySearchFunc(a.waiting, e, bySeq)
 	a.waiting = slices.Insert(a.waiting, at, e)
-	l.entries[digest] = e
+	po.entries[digest] = e
 	return nil
 }
 
@@ -101,21 +100,22 @@ func bySeq(a, b *entry) int {
 	return a.digest.Compare(b.digest)
 }
 
-// Get gives a batch that waits, and its certificate if it has one.
-func (l *Pool) Get(digest types.Hash) (*Batch, *types.AvailabilityCert) {
-	if e := l.entries[digest]; e != nil {
+// Get returns a pending batch and its certificate. Either is nil if the pool does not have it.
+func (po *Pool) Get(digest types.Hash) (*Batch, *types.AvailabilityCert) {
+	if e := po.entries[digest]; e != nil {
 		return e.batch, e.cert
 	}
 	return nil, nil
 }
 
-// MarkDecided takes transactions for decided, whatever block has them: also what was decided before this pool was
-// made, or too long ago for its memory. It returns the batches of which nothing waits any longer.
-func (l *Pool) MarkDecided(txs []types.Hash) (done []types.Hash) {
-	for _, h := range l.holders.first.Prefetched(txs) {
-		for e := range all(l.holders.decide(h)) {
+// MarkDecided marks transactions as finalized without reference to a block. Use it for transactions that were finalized
+// before the pool was created, or that it no longer remembers. It returns the digests of the batches that are now
+// completely finalized.
+func (po *Pool) MarkDecided(txs []types.Hash) (done []types.Hash) {
+	for _, h := range po.holders.first.Prefetched(txs) {
+		for e := range all(po.holders.decide(h)) {
 			if e.undecided--; e.undecided == 0 {
-				l.remove(e)
+				po.remove(e)
 				done = append(done, e.digest)
 			}
 		}
@@ -123,8 +123,8 @@ func (l *Pool) MarkDecided(txs []types.Hash) (done []types.Hash) {
 	return done
 }
 
-// blockTags are a block's transactions. Most blocks are decided before this node proposes on top of them, so the set is
-// made when somebody asks.
+// blockTags holds the tags of a block's transactions. The set is built on first use, because most blocks are finalized
+// before this node proposes on top of them.
 type blockTags struct {
 	list []Tag
 	set  *tagSet
@@ -141,68 +141,71 @@ func (b *blockTags) has(t Tag) bool {
 	return b.set.has(t)
 }
 
-// NoteBlock says which transactions an undecided block has: one that this node proposed, rebuilt or retrieved, or whose
-// leader told it. The list is the pool's from then on.
-func (l *Pool) NoteBlock(block types.Hash, txs []Tag) {
-	if _, twice := l.blocks[block]; twice {
+// NoteBlock records the transactions of an unfinalized block that this node proposed, resolved or retrieved, or whose
+// leader sent their tags. The pool takes ownership of txs.
+func (po *Pool) NoteBlock(block types.Hash, txs []Tag) {
+	if _, twice := po.blocks[block]; twice {
 		return
 	}
-	l.blocks[block] = &blockTags{list: txs}
-	if l.order = append(l.order, block); len(l.order) > l.limits.Blocks {
-		delete(l.blocks, l.order[0])
-		l.order = l.order[1:]
+	po.blocks[block] = &blockTags{list: txs}
+	if po.order = append(po.order, block); len(po.order) > po.limits.Blocks {
+		delete(po.blocks, po.order[0])
+		po.order = po.order[1:]
 	}
 }
 
-// UnknownBlocks are the undecided ancestors whose transactions are not known here: a proposal on top of them might
-// order one twice.
-func (l *Pool) UnknownBlocks(undecided []types.Hash) (out []types.Hash) {
+// UnknownBlocks returns the blocks in undecided whose transactions the pool does not know. A proposal on top of them
+// could order a transaction twice.
+func (po *Pool) UnknownBlocks(undecided []types.Hash) (out []types.Hash) {
 	for _, b := range undecided {
-		if _, ok := l.blocks[b]; !ok {
+		if _, ok := po.blocks[b]; !ok {
 			out = append(out, b)
 		}
 	}
 	return out
 }
 
-// Ordered reports whether a transaction is decided or stands in one of these undecided blocks.
-func (l *Pool) Ordered(undecided []types.Hash, tx types.Hash) bool {
-	return l.holders.decided(tx) || l.isInBlocks(undecided, tx)
+// Ordered reports whether tx is finalized or is in one of the given unfinalized blocks.
+func (po *Pool) Ordered(undecided []types.Hash, tx types.Hash) bool {
+	return po.holders.decided(tx) || po.isInBlocks(undecided, tx)
 }
 
-func (l *Pool) isInBlocks(undecided []types.Hash, tx types.Hash) bool {
+func (po *Pool) isInBlocks(undecided []types.Hash, tx types.Hash) bool {
 	tag := TagOf(tx)
 	for _, b := range undecided {
-		if known := l.blocks[b]; known != nil && known.has(tag) {
+		if known := po.blocks[b]; known != nil && known.has(tag) {
 			return true
 		}
 	}
 	return false
 }
 
-// Propose picks certified batches for a payload of at most limit bytes on top of undecided blocks, author after author,
-// each in its own order; of one that does not fit the part that does, and then nothing more of its author. No
-// transaction is in it that is decided, stands in one of those blocks, or stands twice; Unseen(undecided) must be
-// empty, or it gives nothing. Their certificates are good when Heard gives none.
-func (l *Pool) Propose(undecided []types.Hash, limit int) (refs []Ref, batches []*Batch) {
-	if len(l.UnknownBlocks(undecided)) > 0 {
+// Propose selects certified batches for a payload of at most limit bytes on top of the unfinalized blocks in undecided.
+// It takes the authors in turn, and each author's batches in sequence. If a batch does not fit, it takes the part that
+// does and then nothing more from that author. It skips transactions that are finalized, are in one of those blocks or
+// have already been selected.
+//
+// It returns nothing unless UnknownBlocks(undecided) is empty. The caller must verify the certificates that Unverified
+// returns for the result.
+func (po *Pool) Propose(undecided []types.Hash, limit int) (refs []Ref, batches []*Batch) {
+	if len(po.UnknownBlocks(undecided)) > 0 {
 		return nil, nil
 	}
-	p := payloadBuild{room: limit, rows: map[types.NamespaceID]bool{}, shared: map[types.Hash]bool{}}
+	p := payloadBuild{capacity: limit, rows: map[types.NamespaceID]bool{}, shared: map[types.Hash]bool{}}
 	for _, b := range undecided {
-		p.below = append(p.below, l.blocks[b])
+		p.below = append(p.below, po.blocks[b])
 	}
-	for queues := l.queues(); len(queues) > 0; {
+	for queues := po.queues(); len(queues) > 0; {
 		next := queues[:0]
 		for _, q := range queues {
 			if len(refs) == MaxRefs {
 				return refs, batches
 			}
 			e := q[0]
-			skip, some, all := p.pick(l, e)
+			skip, some, all := p.pick(po, e)
 			if some {
 				refs, batches = append(refs, Ref{e.digest, skip}), append(batches, e.batch)
-				l.lastAuthor = e.batch.Author
+				po.lastAuthor = e.batch.Author
 			}
 			if q = q[1:]; all && len(q) > 0 {
 				next = append(next, q)
@@ -213,10 +216,10 @@ func (l *Pool) Propose(undecided []types.Hash, limit int) (refs []Ref, batches [
 	return refs, batches
 }
 
-// queues are every author's certified batches, beginning behind the author whose turn was last.
-func (l *Pool) queues() [][]*entry {
-	authors := slices.SortedFunc(maps.Keys(l.authors), func(a, b Author) int {
-		if behind := cmp.Compare(behindLast(a, l.lastAuthor), behindLast(b, l.lastAuthor)); behind != 0 {
+// queues returns each author's certified batches, starting with the author after lastAuthor.
+func (po *Pool) queues() [][]*entry {
+	authors := slices.SortedFunc(maps.Keys(po.authors), func(a, b Author) int {
+		if behind := cmp.Compare(afterLast(a, po.lastAuthor), afterLast(b, po.lastAuthor)); behind != 0 {
 			return behind
 		}
 		return compare(a, b)
@@ -224,7 +227,7 @@ func (l *Pool) queues() [][]*entry {
 	out := make([][]*entry, 0, len(authors))
 	for _, a := range authors {
 		var q []*entry
-		for _, e := range l.authors[a].waiting {
+		for _, e := range po.authors[a].waiting {
 			if e.cert != nil {
 				q = append(q, e)
 			}
@@ -236,8 +239,8 @@ func (l *Pool) queues() [][]*entry {
 	return out
 }
 
-// behindLast is 0 for authors behind the last one, 1 for the others.
-func behindLast(a, last Author) int {
+// afterLast returns 0 if a sorts after last, and 1 otherwise.
+func afterLast(a, last Author) int {
 	if compare(a, last) > 0 {
 		return 0
 	}
@@ -251,34 +254,35 @@ func compare(a, b Author) int {
 	return cmp.Compare(a.Operator, b.Operator)
 }
 
-// payloadBuild is a payload that is being put together.
+// payloadBuild is the state of a payload under construction.
 type payloadBuild struct {
-	below  []*blockTags // of the undecided blocks
-	room   int
-	count  int
-	rows   map[types.NamespaceID]bool
-	shared map[types.Hash]bool // taken, of those that stand in several batches
+	below    []*blockTags // Transactions of the unfinalized ancestors.
+	capacity int
+	count    int
+	rows     map[types.NamespaceID]bool
+	shared   map[types.Hash]bool // Selected transactions that are in more than one batch.
 }
 
-// pick takes of a batch what is not ordered already, up to the first transaction that has no room. some: anything; all:
-// nothing is left for another payload.
+// pick selects the transactions of a batch that are not ordered yet, up to the first one that does not fit. some
+// reports whether it selected any, and all reports whether none are left for a later payload.
 func (p *payloadBuild) pick(l *Pool, e *entry) (skip types.Bitmap, some, all bool) {
 	b := e.batch
 	hashes := l.holders.first.Prefetched(b.hashes)
-	untouched := e.undecided == len(b.hashes) && len(l.holders.others) == 0 // the holders have nothing to tell
+	// Nothing is finalized or shared, so skip the lookups.
+	untouched := e.undecided == len(b.hashes) && len(l.holders.others) == 0
 	if untouched {
 		hashes = slices.All(b.hashes)
 	}
 	for j, h := range hashes {
 		tx, waits, shared := &b.txs[j], true, false
-		if !untouched { // without a holder it is decided, however long ago
+		if !untouched { // A transaction without a holder has been finalized.
 			waits, shared = l.holders.waits(h)
 		}
 		if !waits || shared && p.shared[h] || p.isBelow(TagOf(h)) {
 			skip = skip.With(types.OperatorIndex(j))
 			continue
 		}
-		if tx.Size() > p.room || p.count == payload.MaxTransactions ||
+		if tx.Size() > p.capacity || p.count == payload.MaxTransactions ||
 			len(p.rows) == types.MaxNamespaces && !p.rows[tx.Namespace] {
 			for rest := j; rest < len(b.txs); rest++ {
 				skip = skip.With(types.OperatorIndex(rest))
@@ -286,7 +290,7 @@ func (p *payloadBuild) pick(l *Pool, e *entry) (skip types.Bitmap, some, all boo
 			return skip, some, false
 		}
 		some = true
-		p.room, p.count = p.room-tx.Size(), p.count+1
+		p.capacity, p.count = p.capacity-tx.Size(), p.count+1
 		p.rows[tx.Namespace] = true
 		if shared {
 			p.shared[h] = true
@@ -299,41 +303,42 @@ func (p *payloadBuild) isBelow(t Tag) bool {
 	return slices.ContainsFunc(p.below, func(b *blockTags) bool { return b.has(t) })
 }
 
-// NoteDecided tells that a block and its transactions are final. It returns the batches of which nothing waits any
-// longer. The block stays seen: who asks what is above the last decided one may not have heard yet.
-func (l *Pool) NoteDecided(block types.Hash, txs []types.Hash) (done []types.Hash) {
-	l.NoteBlock(block, nil)
-	if b := l.blocks[block]; b != nil {
+// NoteDecided records that a block and its transactions are final. It returns the digests of the batches that are now
+// completely finalized. The block remains known, because a caller may still list it as unfinalized.
+func (po *Pool) NoteDecided(block types.Hash, txs []types.Hash) (done []types.Hash) {
+	po.NoteBlock(block, nil)
+	if b := po.blocks[block]; b != nil {
 		*b = blockTags{}
 	}
-	return l.MarkDecided(txs)
+	return po.MarkDecided(txs)
 }
 
-// remove forgets a batch, but not the holders that still name it.
-func (l *Pool) remove(e *entry) {
-	delete(l.entries, e.digest)
-	a := l.authors[e.batch.Author]
+// remove removes a batch from the pool, but does not update holders.
+func (po *Pool) remove(e *entry) {
+	delete(po.entries, e.digest)
+	a := po.authors[e.batch.Author]
 	a.bytes -= len(e.batch.data)
 	if e.cert != nil {
-		l.certified -= len(e.batch.data)
+		po.certified -= len(e.batch.data)
 	}
 	a.waiting = slices.DeleteFunc(a.waiting, func(o *entry) bool { return o == e })
 	if len(a.waiting) == 0 {
-		delete(l.authors, e.batch.Author)
+		delete(po.authors, e.batch.Author)
 	}
 }
 
-// Expired is a batch whose committee no longer vouches for it.
+// Expired is a batch whose certificate is no longer valid, because its epoch is too old.
 type Expired struct {
 	Digest types.Hash
 	Batch  *Batch
 }
 
-// Expire forgets the batches of epochs before first, whose committees no longer vouch for them. What was certified and
-// is not decided comes back as orphans: an operator accepted it, so the next committee must have it again.
-func (l *Pool) Expire(first types.Epoch) (gone []Expired, orphans []payload.Transaction) {
+// Expire removes the batches from epochs before first. It returns them, together with their transactions that were
+// certified but not finalized. An operator has accepted those orphans, so the caller must resubmit them to the current
+// committee.
+func (po *Pool) Expire(first types.Epoch) (gone []Expired, orphans []payload.Transaction) {
 	var old []*entry
-	for _, e := range l.entries {
+	for _, e := range po.entries {
 		if e.batch.Author.Epoch < first {
 			old = append(old, e)
 		}
@@ -346,10 +351,10 @@ func (l *Pool) Expire(first types.Epoch) (gone []Expired, orphans []payload.Tran
 	})
 	given := map[types.Hash]bool{}
 	for _, e := range old {
-		l.remove(e)
+		po.remove(e)
 		gone = append(gone, Expired{e.digest, e.batch})
 		for j, h := range e.batch.hashes {
-			if l.holders.drop(h, e) && e.cert != nil && !given[h] {
+			if po.holders.drop(h, e) && e.cert != nil && !given[h] {
 				given[h] = true
 				orphans = append(orphans, e.batch.txs[j])
 			}
@@ -358,22 +363,22 @@ func (l *Pool) Expire(first types.Epoch) (gone []Expired, orphans []payload.Tran
 	return gone, orphans
 }
 
-// Digests are the batches that wait.
-func (l *Pool) Digests() []types.Hash {
-	return slices.SortedFunc(maps.Keys(l.entries), types.Hash.Compare)
+// Digests returns the sorted digests of the pending batches.
+func (po *Pool) Digests() []types.Hash {
+	return slices.SortedFunc(maps.Keys(po.entries), types.Hash.Compare)
 }
 
-// Backlog is the bytes of an author's batches that wait.
-func (l *Pool) Backlog(a Author) int {
-	if q := l.authors[a]; q != nil {
+// Backlog returns the total size of an author's pending batches in bytes.
+func (po *Pool) Backlog(a Author) int {
+	if q := po.authors[a]; q != nil {
 		return q.bytes
 	}
 	return 0
 }
 
-// Size is how many batches wait, how many of them are certified, and their bytes.
-func (l *Pool) Size() (batches, certified, bytes int) {
-	for _, e := range l.entries {
+// Size returns the number of pending batches, the number of those that are certified, and their total size.
+func (po *Pool) Size() (batches, certified, bytes int) {
+	for _, e := range po.entries {
 		batches, bytes = batches+1, bytes+len(e.batch.data)
 		if e.cert != nil {
 			certified++
@@ -382,5 +387,5 @@ func (l *Pool) Size() (batches, certified, bytes int) {
 	return batches, certified, bytes
 }
 
-// CertifiedBytes are those of the batches that have a certificate.
-func (l *Pool) CertifiedBytes() int { return l.certified }
+// CertifiedBytes returns the total size of the batches that have a certificate.
+func (po *Pool) CertifiedBytes() int { return po.certified }

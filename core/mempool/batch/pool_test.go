@@ -28,7 +28,7 @@ func addCertified(t *testing.T, l *Pool, b *Batch) types.Hash {
 	return d
 }
 
-// proposal is what a leader orders on top of undecided blocks.
+// proposal returns the transactions that a leader would propose on top of the given unfinalized blocks.
 func proposal(t *testing.T, l *Pool, undecided []types.Hash, limit int) (texts []string, txs []types.Hash) {
 	t.Helper()
 	refs, batches := l.Propose(undecided, limit)
@@ -45,9 +45,9 @@ func proposal(t *testing.T, l *Pool, undecided []types.Hash, limit int) (texts [
 	return texts, txs
 }
 
-// The same transaction in the batches of two operators is ordered once: within a payload, on top of an undecided block,
-// and after a decision. On a fork without that block it is free.
-func TestATransactionOfTwoOperatorsIsOrderedOnce(t *testing.T) {
+// A transaction in two operators' batches is ordered only once: within a payload, on top of an unfinalized block, and
+// after finalization. On a fork without that block, it can be proposed again.
+func TestProposeOrdersSharedTransactionOnce(t *testing.T) {
 	l := newTestPool()
 	addCertified(t, l, newBatch(t, Author{0, 0}, 0, tx(1, "both"), tx(1, "only a")))
 	second := addCertified(t, l, newBatch(t, Author{0, 1}, 0, tx(1, "both"), tx(1, "only b")))
@@ -71,7 +71,7 @@ func TestATransactionOfTwoOperatorsIsOrderedOnce(t *testing.T) {
 	if done := l.NoteDecided(x, []types.Hash{tx(1, "both").Hash()}); len(done) != 0 {
 		t.Errorf("%v done too early", done)
 	}
-	for _, above := range [][]types.Hash{nil, {x}} { // who proposes may not know yet that it is decided
+	for _, above := range [][]types.Hash{nil, {x}} { // The proposer may not know yet that x is finalized.
 		if got, _ := proposal(t, l, above, 1<<20); len(got) != 2 || slices.Contains(got, "both") {
 			t.Errorf("after its decision: %q", got)
 		}
@@ -91,7 +91,7 @@ func TestATransactionOfTwoOperatorsIsOrderedOnce(t *testing.T) {
 	}
 }
 
-func TestOnlyCertifiedBatchesAreProposedAndTheLongestCertifiedWaits(t *testing.T) {
+func TestPoolProposesOnlyCertifiedBatchesAndReportsOldestFirst(t *testing.T) {
 	l := newTestPool()
 	late := newBatch(t, Author{0, 0}, 0, tx(1, "late"))
 	if err := l.Add(late.Digest(), late); err != nil {
@@ -121,8 +121,8 @@ func TestOnlyCertifiedBatchesAreProposedAndTheLongestCertifiedWaits(t *testing.T
 	}
 }
 
-// One author's flood is bounded by its room, and a payload takes from author after author.
-func TestAuthorsAreBoundedAndTakeTurns(t *testing.T) {
+// An author cannot exceed its quota, and a payload takes batches from the authors in turn.
+func TestPoolLimitsAuthorsAndAlternatesBetweenThem(t *testing.T) {
 	l := NewPool(Limits{AuthorBytes: 100, AuthorCount: 5, Decided: 8, Blocks: 4})
 	var ref *Refusal
 	for i := range uint64(6) {
@@ -149,15 +149,15 @@ func TestAuthorsAreBoundedAndTakeTurns(t *testing.T) {
 	}
 }
 
-// A batch larger than the payload is ordered in parts, in its order, and nothing of its author overtakes it: else it
-// would wait for ever, and R7(c) with it.
-func TestALargeBatchIsOrderedInParts(t *testing.T) {
+// A batch that is larger than a payload is ordered in parts, and the author's later batches do not overtake it.
+// Otherwise, it would wait forever and keep triggering Rule R7(c).
+func TestProposeSplitsLargeBatch(t *testing.T) {
 	l := newTestPool()
 	addCertified(t, l, newBatch(t, Author{0, 0}, 0, tx(1, "a"), tx(1, "long one"), tx(1, "b")))
 	addCertified(t, l, newBatch(t, Author{0, 0}, 1, tx(1, "c")))
 	var all []string
 	for block := byte(1); block <= 9; block++ {
-		got, txs := proposal(t, l, nil, 12) // room for the long one, or for two short ones
+		got, txs := proposal(t, l, nil, 12) // The payload fits the long transaction or two short ones.
 		all = append(all, got...)
 		l.NoteDecided(types.Hash{block}, txs)
 	}
@@ -166,9 +166,8 @@ func TestALargeBatchIsOrderedInParts(t *testing.T) {
 	}
 }
 
-// What was certified under an old committee and not decided comes back once, to be accepted again; the rest is
-// forgotten.
-func TestExpiredBatchesGiveTheirTransactionsBack(t *testing.T) {
+// Certified transactions that are not finalized are returned once for resubmission. All others are dropped.
+func TestExpireReturnsCertifiedTransactions(t *testing.T) {
 	l := newTestPool()
 	addCertified(t, l, newBatch(t, Author{0, 0}, 0, tx(1, "both"), tx(1, "decided"), tx(1, "a")))
 	addCertified(t, l, newBatch(t, Author{0, 1}, 0, tx(1, "both")))
@@ -191,18 +190,18 @@ func TestExpiredBatchesGiveTheirTransactionsBack(t *testing.T) {
 	}
 }
 
-// A chain of leaders with one pool each: batches reach them in any order, the same transactions are given to several
-// operators, views fail, and blocks are decided a few views later. Nothing is ordered twice, and everything certified
-// is ordered in the end. A pool that forgets the undecided ancestors must be caught.
-func TestNothingIsOrderedTwiceAndNothingIsLost(t *testing.T) {
+// The test simulates a chain of leaders with one pool each. Batches arrive in any order, the same transactions are
+// submitted to several operators, views fail, and blocks are finalized a few views later. Every certified transaction
+// must be ordered exactly once. The test must also detect a leader that ignores the unfinalized ancestors.
+func TestPoolOrdersEveryTransactionExactlyOnce(t *testing.T) {
 	for seed := range uint64(40) {
-		if twice, lost := playStory(t, seed, false); twice != 0 || lost != 0 {
+		if twice, lost := simulatePools(t, seed, false); twice != 0 || lost != 0 {
 			t.Fatalf("seed %d: %d transactions ordered twice, %d lost", seed, twice, lost)
 		}
 	}
 	caught := 0
 	for seed := range uint64(20) {
-		if twice, _ := playStory(t, seed, true); twice != 0 {
+		if twice, _ := simulatePools(t, seed, true); twice != 0 {
 			caught++
 		}
 	}
@@ -211,24 +210,24 @@ func TestNothingIsOrderedTwiceAndNothingIsLost(t *testing.T) {
 	}
 }
 
-type storyBlock struct {
+type simulatedBlock struct {
 	hash types.Hash
 	txs  []types.Hash
 }
 
-// poolStory is a chain of leaders with a pool each.
-type poolStory struct {
+// poolSimulation simulates a chain of leaders with one pool each.
+type poolSimulation struct {
 	t         *testing.T
 	r         *rand.Rand
 	pools     []*Pool
-	chain     []storyBlock // undecided, oldest first
+	chain     []simulatedBlock // Unfinalized blocks, oldest first.
 	certified map[types.Hash]bool
 	ordered   map[types.Hash]int
 }
 
-func playStory(t *testing.T, seed uint64, forgetful bool) (twice, lost int) {
+func simulatePools(t *testing.T, seed uint64, forgetful bool) (twice, lost int) {
 	t.Helper()
-	s := &poolStory{t: t, r: rand.New(rand.NewPCG(seed, 1)), pools: make([]*Pool, 4),
+	s := &poolSimulation{t: t, r: rand.New(rand.NewPCG(seed, 1)), pools: make([]*Pool, 4),
 		certified: map[types.Hash]bool{}, ordered: map[types.Hash]int{}}
 	for i := range s.pools {
 		s.pools[i] = NewPool(Limits{AuthorBytes: 1 << 20, AuthorCount: 1000, Decided: 1 << 12, Blocks: 64})
@@ -238,7 +237,7 @@ func playStory(t *testing.T, seed uint64, forgetful bool) (twice, lost int) {
 			s.certify(view)
 		}
 		if s.r.IntN(5) == 0 && len(s.chain) > 0 {
-			s.chain = s.chain[:len(s.chain)-1] // the next leader never saw the last block: it is on no chain
+			s.chain = s.chain[:len(s.chain)-1] // The next leader missed the last block, which is orphaned.
 		}
 		s.propose(view, forgetful)
 		for len(s.chain) > 1+s.r.IntN(3) {
@@ -254,13 +253,13 @@ func playStory(t *testing.T, seed uint64, forgetful bool) (twice, lost int) {
 		}
 	}
 	for _, b := range s.chain {
-		lost -= len(b.txs) // still on their way
+		lost -= len(b.txs) // These transactions are not finalized yet.
 	}
 	return twice, max(lost, 0)
 }
 
-// certify gives every pool a batch. Clients submit the same here and there.
-func (s *poolStory) certify(view int) {
+// certify adds a certified batch to every pool. Clients submit some transactions to more than one operator.
+func (s *poolSimulation) certify(view int) {
 	s.t.Helper()
 	var txs []payload.Transaction
 	for range 1 + s.r.IntN(4) {
@@ -281,16 +280,15 @@ func (s *poolStory) certify(view int) {
 	}
 }
 
-// propose lets the leader of a view put a block on the chain; a forgetful one leaves the undecided ancestors out of
-// account.
-func (s *poolStory) propose(view int, forgetful bool) {
+// propose lets the leader of a view append a block. If forgetful is set, the leader ignores the unfinalized ancestors.
+func (s *poolSimulation) propose(view int, forgetful bool) {
 	s.t.Helper()
 	var undecided []types.Hash
 	for i := len(s.chain) - 1; i >= 0 && !forgetful; i-- {
 		undecided = append(undecided, s.chain[i].hash)
 	}
 	refs, batches := s.pools[view%len(s.pools)].Propose(undecided, 40)
-	block := storyBlock{hash: types.Hash{byte(view), byte(view >> 8), 1}}
+	block := simulatedBlock{hash: types.Hash{byte(view), byte(view >> 8), 1}}
 	if len(refs) > 0 {
 		var err error
 		if _, _, block.txs, err = Merge(refs, batches, 40); err != nil {
@@ -303,8 +301,8 @@ func (s *poolStory) propose(view int, forgetful bool) {
 	s.chain = append(s.chain, block)
 }
 
-// decide orders the oldest block.
-func (s *poolStory) decide() {
+// decide finalizes the oldest block.
+func (s *poolSimulation) decide() {
 	for _, h := range s.chain[0].txs {
 		s.ordered[h]++
 	}

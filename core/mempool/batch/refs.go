@@ -10,26 +10,26 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// MaxRefs bounds the references of one payload.
+// MaxRefs is the maximum number of references in one payload.
 const MaxRefs = 256
 
-// MaxEncodedRefs bounds encoded references.
+// MaxEncodedRefs is the maximum size of an encoded list of references.
 const MaxEncodedRefs = 1 + 4 + MaxRefs*(32+4+MaxTxs/8)
 
-// Ref is a batch in a payload, without some of its transactions: those that another batch, or an earlier block, has
-// already ordered. References travel beside a proposal, like the namespace table. They need no hash of their own: what
-// they resolve to must have the block's payload commitment.
+// Ref includes a batch in a payload, except for the transactions that another batch or an earlier block has already
+// ordered. References are sent alongside a proposal, like the namespace table. They are not hashed, because the payload
+// that they resolve to must match the block's commitment.
 type Ref struct {
 	Digest types.Hash
-	Skip   types.Bitmap // places in the batch's Transactions
+	Skip   types.Bitmap // Indexes of the transactions to skip.
 }
 
-// ErrRefs is wrapped by every refusal of references.
-var ErrRefs = errors.New("bad references")
+// ErrRefs is wrapped by every error for invalid references.
+var ErrRefs = errors.New("invalid batch references")
 
-// Merge resolves references, given their batches in the same order, into a payload of at most limit bytes and its
-// table: the transactions in order of the references, grouped by namespace. Everybody gets the same bytes. txs are the
-// hashes of what is in it, in its order. data may be a batch's own: do not change it.
+// Merge resolves references to a payload of at most limit bytes and its namespace table. batches[i] must be the batch
+// of refs[i]. The transactions are grouped by namespace and otherwise keep the order of the references, so the result
+// is deterministic. txs lists their hashes in payload order. data may alias a batch and must not be modified.
 func Merge(refs []Ref, batches []*Batch,
 	limit int) (data []byte, table []types.Namespace, txs []types.Hash, err error) {
 	count, err := countTransactions(refs, batches, min(limit, savoiardi.MaxPayload))
@@ -53,10 +53,11 @@ func Merge(refs []Ref, batches []*Batch,
 	if len(refs) == 1 && end == len(batches[0].data) {
 		return batches[0].data[:end:end], table, txs, nil
 	}
-	return bytes.Join(parts, nil), table, txs, nil // Join does not clear the memory first
+	return bytes.Join(parts, nil), table, txs, nil // Join avoids zeroing the memory first.
 }
 
-// countTransactions refuses references that name too much, before memory is taken for it.
+// countTransactions returns the number of transactions that refs select. It rejects references that exceed a limit
+// before any memory is allocated for them.
 func countTransactions(refs []Ref, batches []*Batch, limit int) (count int, err error) {
 	if len(refs) == 0 || len(refs) > MaxRefs || len(refs) != len(batches) {
 		return 0, fmt.Errorf("%w: %d references, %d batches", ErrRefs, len(refs), len(batches))
@@ -81,8 +82,8 @@ func countTransactions(refs []Ref, batches []*Batch, limit int) (count int, err 
 	return count, nil
 }
 
-// EncodeRefs is version u8 ‖ count u32 ‖ (digest ‖ skip length u32 ‖ skip bits, least significant first, without zero
-// bytes at the end).
+// EncodeRefs returns version u8 ‖ count u32 ‖ (digest ‖ skip length u32 ‖ skip bits). The skip bits start with the
+// least significant bit and have no trailing zero bytes.
 func EncodeRefs(refs []Ref) []byte {
 	w := types.Writer{}
 	w.U8(version)
@@ -94,21 +95,21 @@ func EncodeRefs(refs []Ref) []byte {
 	return w.Bytes()
 }
 
-// DecodeRefs reads what EncodeRefs wrote and nothing else; a batch stands once.
+// DecodeRefs decodes the output of EncodeRefs. It returns ErrRefs for any other input, or if a batch appears twice.
 func DecodeRefs(b []byte) ([]Ref, error) {
 	r := types.NewReader(b)
 	if v := r.U8(); v != version {
-		r.Fail("references of version %d", v)
+		r.Fail("unsupported references version %d", v)
 	}
 	n := r.Count(MaxRefs, 32+4)
 	refs, seen := make([]Ref, 0, n), make(map[types.Hash]bool, n)
 	for range n {
 		ref := Ref{Digest: r.Hash(), Skip: r.Var(MaxTxs / 8)}
 		if k := len(ref.Skip); k > 0 && ref.Skip[k-1] == 0 {
-			r.Fail("skip bits end in zeros")
+			r.Fail("skip bitmap ends with a zero byte")
 		}
 		if seen[ref.Digest] {
-			r.Fail("batch %s stands twice", ref.Digest.Short())
+			r.Fail("duplicate batch %s", ref.Digest.Short())
 		}
 		seen[ref.Digest] = true
 		refs = append(refs, ref)

@@ -5,18 +5,19 @@ import (
 	"math/bits"
 )
 
-// tagSet is a set of a known size, by open addressing. Every node makes one of every batch, and a map costs more.
+// tagSet is a fixed-capacity hash set with open addressing. Every node builds one for every batch, and a Go map would
+// be slower.
 type tagSet struct {
-	seed  maphash.Seed // nobody can choose tags that get in each other's way
-	slots []Tag        // a power of two, and more than a third of them free: 0
-	zero  bool         // the tag 0 is in the set
+	seed  maphash.Seed // Random, so that an attacker cannot craft colliding tags.
+	slots []Tag        // Zero marks a free slot. The length is a power of two, and over a third stays free.
+	zero  bool         // Whether the set contains the tag 0.
 }
 
 func newTagSet(size int) *tagSet {
 	return &tagSet{seed: maphash.MakeSeed(), slots: make([]Tag, 1<<bits.Len(uint(size+size/2)))}
 }
 
-// slot is the one that has a tag, or would take it.
+// slot returns the slot that holds t, or the free slot where t would be inserted.
 func (s *tagSet) slot(t Tag) *Tag {
 	for i := maphash.Comparable(s.seed, t); ; i++ {
 		if slot := &s.slots[i&uint64(len(s.slots)-1)]; *slot == t || *slot == 0 {
@@ -25,7 +26,7 @@ func (s *tagSet) slot(t Tag) *Tag {
 	}
 }
 
-// add reports whether the tag is new.
+// add inserts t and reports whether it was new.
 func (s *tagSet) add(t Tag) (added bool) {
 	if t == 0 {
 		added, s.zero = !s.zero, true

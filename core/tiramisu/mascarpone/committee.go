@@ -8,22 +8,22 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Reasons to refuse a committee or a certificate.
+// Errors for invalid DA committee parameters and certificates.
 var (
-	ErrParams      = errors.New("no committee with these parameters")
-	ErrStatement   = errors.New("certificate of another payload or epoch")
-	ErrSigners     = errors.New("signers outside of the committee")
-	ErrTooFewDraws = errors.New("too few draws behind the certificate")
+	ErrParams      = errors.New("invalid DA committee parameters")
+	ErrStatement   = errors.New("certificate is for a different payload or epoch")
+	ErrSigners     = errors.New("signer is not in the DA committee")
+	ErrTooFewDraws = errors.New("certificate does not reach the DA committee's threshold")
 )
 
-// Table is what a committee is drawn from; *committee.Committee is one.
+// Table is the stake table from which a DA committee is drawn. *committee.Committee implements it.
 type Table interface {
 	Epoch() types.Epoch
-	Seed() types.Hash // of the beacon of the epoch
+	Seed() types.Hash // The epoch's seed from the randomness beacon.
 	Sample(types.Hash) types.OperatorIndex
 }
 
-// Committee is who holds the payloads of an epoch.
+// Committee is the DA committee of an epoch, whose members store complete payloads.
 type Committee struct {
 	epoch     types.Epoch
 	draws     map[types.OperatorIndex]uint32
@@ -32,12 +32,12 @@ type Committee struct {
 	threshold uint32
 }
 
-// maxDraws bounds the work of a draw; a chain's parameters are far below.
+// maxDraws limits the work in Draw. A chain's parameters allow far fewer draws.
 const maxDraws = 1 << 16
 
-// Draw draws a committee: draw j is the operator that the table samples from keccak256("espresso/mascarpone" ‖ seed ‖
-// epoch u64 ‖ j u32). An operator may be drawn more than once and counts as often. The threshold is percent of the
-// draws, rounded up.
+// Draw selects a DA committee. Draw j is the operator that the table samples from keccak256("espresso/mascarpone" ‖
+// seed ‖ epoch u64 ‖ j u32). An operator can be drawn several times, and each draw counts. The threshold is percent of
+// the draws, rounded up.
 func Draw(t Table, draws, percent uint32) (*Committee, error) {
 	if draws == 0 || draws > maxDraws || percent == 0 || percent > 100 {
 		return nil, fmt.Errorf("%w: %d draws, %d percent", ErrParams, draws, percent)
@@ -58,22 +58,22 @@ func Draw(t Table, draws, percent uint32) (*Committee, error) {
 	return c, nil
 }
 
-// Epoch is the epoch that the committee serves.
+// Epoch returns the committee's epoch.
 func (c *Committee) Epoch() types.Epoch { return c.epoch }
 
-// Members are its operators in ascending order, each once. Shared: do not change it.
+// Members returns the distinct members in ascending order. The caller must not modify the slice.
 func (c *Committee) Members() []types.OperatorIndex { return c.members }
 
 // Has reports whether an operator is a member.
 func (c *Committee) Has(i types.OperatorIndex) bool { return c.set.Has(i) }
 
-// Draws is how often an operator was drawn.
+// Draws returns the number of times that operator i was drawn.
 func (c *Committee) Draws(i types.OperatorIndex) uint32 { return c.draws[i] }
 
-// Threshold is the number of draws that a certificate needs.
+// Threshold returns the number of draws that a certificate needs.
 func (c *Committee) Threshold() uint32 { return c.threshold }
 
-// Weight counts the draws behind signers. It wraps ErrSigners when one of them is no member.
+// Weight returns the signers' total number of draws. It returns ErrSigners if a signer is not a member.
 func (c *Committee) Weight(signers types.Bitmap) (uint32, error) {
 	sum := uint32(0)
 	for i := range signers.All() {
@@ -85,9 +85,8 @@ func (c *Committee) Weight(signers types.Bitmap) (uint32, error) {
 	return sum, nil
 }
 
-// Check is everything about a block's certificate but its signature, which the caller verifies under the aggregate key
-// of the same signers in the epoch's table, over types.Availability{epoch, payload}. The empty payload has no
-// certificate.
+// Check validates a block's DA certificate, except for its signature. The caller must verify the signature on
+// types.Availability{epoch, payload} with the signers' aggregate key. An empty payload must not have a certificate.
 func (c *Committee) Check(h *types.Header, epoch types.Epoch, cert *types.AvailabilityCert) error {
 	if epoch != c.epoch || cert.Epoch != epoch || cert.Payload != h.Payload || cert.Hash() != h.DACert ||
 		h.PayloadSize == 0 {

@@ -1,11 +1,12 @@
-// Package mascarpone is the small committee that holds whole payloads (docs/tiramisu.md, "Mascarpone"): drawn by stake
-// from an epoch's beacon, counted in draws, and heard when members of the threshold's draws signed Availability.
+// Package mascarpone implements the data availability (DA) committee, a small group of operators that store complete
+// payloads (see docs/tiramisu.md). Its members are drawn by stake from the epoch's seed. A certificate needs
+// Availability signatures from members that account for a threshold number of the draws.
 //
-// It is an accelerator and nothing else. Its certificate says that payloads can be had quickly from these members; a
-// proposal stands without it, and it never replaces a soundness certificate, whose weight is counted over the whole
-// table: a small committee can be bribed or silenced.
+// The DA committee only improves performance. Its certificate shows that a payload can be retrieved quickly from these
+// members. A proposal is valid without one. It never replaces a soundness certificate, which is measured against all
+// stake, because a small committee can be bribed or taken offline.
 //
-// Callers are core/verify (certificates in blocks) and operator/availability (the leader and the members). Everything
-// here is a pure function of its arguments; a Committee is immutable and may be shared. Signatures are checked by the
-// callers, who hold the keys.
+// The callers are core/verify, which checks certificates in blocks, and operator/availability, which implements the
+// leader and the members. They are responsible for verifying signatures. A Committee is immutable and safe for
+// concurrent use.
 package mascarpone

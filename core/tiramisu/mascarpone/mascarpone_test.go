@@ -9,7 +9,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// table samples by stake in the plainest way.
+// table is a minimal implementation of sampling by stake.
 type table struct {
 	epoch   types.Epoch
 	seed    types.Hash
@@ -60,7 +60,7 @@ func TestCommitteeIsDrawnByStakeAndBeacon(t *testing.T) {
 			t.Fatalf("epoch %d: %d draws, threshold %d", e, sum, c.Threshold())
 		}
 	}
-	for i, w := range weights { // 8,000 draws: the deviation is below 6 sigma
+	for i, w := range weights { // With 8,000 draws, the deviation must be below 6 sigma.
 		p := float64(w) / 100
 		if want, sigma := p*epochs*draws, math.Sqrt(epochs*draws*p*(1-p)); math.Abs(count[i]-want) > 6*sigma {
 			t.Errorf("operator %d: %f draws, want %f", i, count[i], want)
@@ -97,7 +97,7 @@ func TestThresholdIsRoundedUp(t *testing.T) {
 	}
 }
 
-// signers gives a set of members with the fewest draws that reach the threshold.
+// signers returns a set of members that just reaches the threshold, and one that falls just short of it.
 func signers(c *Committee, rng *rand.Rand) (enough, short types.Bitmap) {
 	sum := uint32(0)
 	for _, k := range rng.Perm(len(c.members)) {

@@ -7,7 +7,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Tally collects members' signatures under one payload. Not for concurrent use.
+// Tally collects the members' signatures for one payload. It is not safe for concurrent use.
 type Tally struct {
 	committee *Committee
 	payload   types.Hash
@@ -16,13 +16,13 @@ type Tally struct {
 	draws     uint32
 }
 
-// NewTally begins without signatures.
+// NewTally returns an empty tally.
 func NewTally(c *Committee, payload types.Hash) *Tally {
 	return &Tally{committee: c, payload: payload, sigs: map[types.OperatorIndex]types.Signature{}}
 }
 
-// Add takes a member's signature, which nobody has verified yet; those of others, second ones and those after Drop
-// count nothing.
+// Add records a member's signature without verifying it. It ignores nonmembers, duplicates and members that have been
+// dropped.
 func (t *Tally) Add(i types.OperatorIndex, sig types.Signature) {
 	if _, twice := t.sigs[i]; twice || t.bad.Has(i) || !t.committee.Has(i) {
 		return
@@ -31,7 +31,7 @@ func (t *Tally) Add(i types.OperatorIndex, sig types.Signature) {
 	t.draws += t.committee.draws[i]
 }
 
-// Drop takes a member's signature out, since it is bad.
+// Drop removes a member's invalid signature, and ignores that member from then on.
 func (t *Tally) Drop(i types.OperatorIndex) {
 	if _, ok := t.sigs[i]; !ok {
 		return
@@ -41,15 +41,15 @@ func (t *Tally) Drop(i types.OperatorIndex) {
 	t.draws -= t.committee.draws[i]
 }
 
-// Ready reports whether the threshold's draws are there.
+// Ready reports whether the signatures reach the committee's threshold.
 func (t *Tally) Ready() bool { return t.draws >= t.committee.threshold }
 
-// Statement is what every member signs.
+// Statement returns the statement that every member signs.
 func (t *Tally) Statement() types.Availability {
 	return types.Availability{Epoch: t.committee.epoch, Payload: t.payload}
 }
 
-// Shares are the signatures collected so far, by signer.
+// Shares returns the signatures collected so far, sorted by signer.
 func (t *Tally) Shares() []types.Signed[types.Availability] {
 	out := make([]types.Signed[types.Availability], 0, len(t.sigs))
 	for _, i := range slices.Sorted(maps.Keys(t.sigs)) {

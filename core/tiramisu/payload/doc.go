@@ -1,15 +1,16 @@
-// Package payload is what a block orders: transactions of many rollups, grouped in namespaces (docs/tiramisu.md,
-// "Payload and commitment").
+// Package payload implements the contents of a block: the transactions of many rollups, grouped into namespaces (see
+// docs/tiramisu.md).
 //
-// A payload is the concatenation of its namespaces, ascending by id; a namespace is a list of transactions, each behind
-// a 32-bit big-endian length. The namespace table (id, end, count) stands in the block, not in the payload; the payload
-// commitment binds it. Parsing a namespace stops after as many transactions as its row counts, or at the first bad
-// prefix, and ignores the rest, so that everybody reads the same transactions out of the same bytes, whoever wrote
-// them. The table check bounds what all rows count together, and so what a payload can cost its readers.
+// A payload is the concatenation of its namespaces in ascending order of ID. A namespace is a list of transactions,
+// each with a 32-bit big-endian length prefix. The namespace table (id, end, count) is part of the block rather than
+// the payload, and the payload commitment covers it. Parsing a namespace stops after the number of transactions in its
+// row or at the first invalid prefix, and ignores the remaining bytes. All readers therefore get the same transactions,
+// even from a malicious proposer. CheckTable limits the total transaction count, and with it the cost of reading a
+// payload.
 //
-// A namespace proof shows a rollup its whole namespace, or that it has none, against the header alone. It is final only
-// together with a soundness certificate (Availability signatures of blocking weight) or after encoding the payload
-// again: see package savoiardi.
+// A namespace proof shows a rollup its complete namespace, or that the namespace is absent, using only the header and
+// the table. It is only conclusive together with a soundness certificate (Availability signatures from more than one
+// third of the stake), or after re-encoding the payload. See package savoiardi.
 //
-// Everything here is a pure function of its arguments and safe for concurrent use.
+// All functions are pure and safe for concurrent use.
 package payload

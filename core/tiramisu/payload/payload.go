@@ -14,41 +14,42 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// PrefixSize is the length prefix of a transaction in a payload.
+// PrefixSize is the size of a transaction's length prefix in a payload.
 const PrefixSize = 4
 
-// MaxTransactions bounds a payload's: an empty one takes four bytes, and every operator indexes each.
+// MaxTransactions is the maximum number of transactions in a payload. A size limit alone is not enough, because an
+// empty transaction takes only four bytes and every operator must index it.
 const MaxTransactions = 1 << 18
 
-// Reasons to refuse a namespace table or a list of transactions.
+// Errors for an invalid namespace table, and for transactions that exceed a limit.
 var (
-	ErrTable    = errors.New("bad namespace table")
+	ErrTable    = errors.New("invalid namespace table")
 	ErrOversize = savoiardi.ErrOversize
 )
 
-// Transaction is a rollup's opaque bytes.
+// Transaction is a rollup transaction. The sequencer does not interpret its data.
 type Transaction struct {
 	Namespace types.NamespaceID
 	Data      []byte
 }
 
-// Size is what the transaction takes in a payload.
+// Size returns the number of bytes that the transaction takes in a payload.
 func (t Transaction) Size() int { return PrefixSize + len(t.Data) }
 
-// Hash names a transaction the way Espresso's API does ("TX~..."): the streaming Keccak commitment with tag
-// "Transaction", the namespace as little-endian u64, and the bytes behind their little-endian length (crate
-// committable).
+// Hash returns the transaction hash that Espresso's API uses ("TX~..."). It is the Keccak commitment of the Rust crate
+// committable, over the tag "Transaction", the namespace as a little-endian u64, and the data with a little-endian
+// length prefix.
 func (t Transaction) Hash() types.Hash { return types.Keccak(t.appendHead(nil), t.Data) }
 
-// appendHead is what the hash covers before the data. Constant strings end in a pair of bytes that no UTF-8 text
-// contains.
+// appendHead appends the part of the hash preimage that precedes the data. Constant strings are terminated by two bytes
+// that cannot occur in UTF-8.
 func (t Transaction) appendHead(head []byte) []byte {
 	head = append(head, "Transaction\xC0\x7Fnamespace\xC0\x7F"...)
 	head = binary.LittleEndian.AppendUint64(head, uint64(t.Namespace))
 	return binary.LittleEndian.AppendUint64(head, uint64(len(t.Data)))
 }
 
-// Hashes is the Hash of each transaction, several at once where the processor can.
+// Hashes returns the hash of each transaction. It uses SIMD instructions if they are available.
 func Hashes(txs []Transaction) []types.Hash {
 	head := make([]byte, 0, 64)
 	return simdhash.Keccak(len(txs), func(i int) ([]byte, []byte) {
@@ -57,19 +58,19 @@ func Hashes(txs []Transaction) []types.Hash {
 	})
 }
 
-// HashAll is the Hash of every transaction of a payload under a checked table, in order.
+// HashAll returns the hashes of all transactions in a payload, in order. The table must have passed CheckTable.
 func HashAll(payload []byte, table []types.Namespace) []types.Hash {
 	return Hashes(slices.Collect(All(payload, table)))
 }
 
-// Build lays out transactions, which keep their order inside each namespace. It refuses what does not fit limit bytes
-// or the namespace table.
+// Build builds a payload and its namespace table. Transactions keep their order within each namespace. It returns
+// ErrOversize if they exceed limit bytes, or if there are too many transactions or namespaces.
 func Build(txs []Transaction, limit int) ([]byte, []types.Namespace, error) {
 	data, table, _, err := layOut(txs, limit)
 	return data, table, err
 }
 
-// BuildHashed is Build for callers that know the transactions' hashes, and gives these in the payload's order.
+// BuildHashed is like Build, but also takes the transactions' hashes and returns them in payload order.
 func BuildHashed(txs []Transaction, hashes []types.Hash, limit int) ([]byte, []types.Namespace, []types.Hash, error) {
 	data, table, order, err := layOut(txs, limit)
 	if err != nil {
@@ -82,7 +83,7 @@ func BuildHashed(txs []Transaction, hashes []types.Hash, limit int) ([]byte, []t
 	return data, table, sorted, nil
 }
 
-// layOut also says which of txs stands at each place.
+// layOut implements Build. It also returns the index in txs of the transaction at each position in the payload.
 func layOut(txs []Transaction, limit int) (out []byte, table []types.Namespace, order []int, err error) {
 	if len(txs) > MaxTransactions {
 		return nil, nil, nil, fmt.Errorf("%w: %d transactions, limit %d", ErrOversize, len(txs), MaxTransactions)
@@ -91,7 +92,8 @@ func layOut(txs []Transaction, limit int) (out []byte, table []types.Namespace, 
 	for i := range txs {
 		size += txs[i].Size()
 		if size > min(limit, savoiardi.MaxPayload) {
-			return nil, nil, nil, fmt.Errorf("%w: transaction %d does not fit %d bytes", ErrOversize, i, limit)
+			return nil, nil, nil, fmt.Errorf("%w: transaction %d exceeds the payload limit of %d bytes", ErrOversize,
+				i, limit)
 		}
 	}
 	order = make([]int, len(txs))
@@ -116,9 +118,9 @@ func layOut(txs []Transaction, limit int) (out []byte, table []types.Namespace, 
 	return out, table, order, nil
 }
 
-// CheckTable is what every voter checks of a table: ids and ends ascend, the ranges follow each other without a gap and
-// end at the payload's length, no row counts more transactions than its bytes have room for, and all together no more
-// than a payload may have.
+// CheckTable validates a namespace table for a payload of size bytes, as every voter does. IDs and end offsets must be
+// strictly ascending, and the last namespace must end at size. Each row's transaction count must be nonzero and fit in
+// its bytes, and the total must not exceed MaxTransactions. Errors wrap ErrTable.
 func CheckTable(table []types.Namespace, size uint64) error {
 	if len(table) > types.MaxNamespaces {
 		return fmt.Errorf("%w: %d namespaces, limit %d", ErrTable, len(table), types.MaxNamespaces)
@@ -145,16 +147,16 @@ func CheckTable(table []types.Namespace, size uint64) error {
 	return nil
 }
 
-// HashTable is the hash of the table that the payload commitment binds.
+// HashTable returns the hash of the namespace table, which the payload commitment covers.
 func HashTable(table []types.Namespace) types.Hash { return savoiardi.HashTable(table) }
 
-// ClaimOf is what a block says of its payload, in savoiardi's words.
+// ClaimOf returns the descriptor of a block's payload: its commitment, size and table hash.
 func ClaimOf(h *types.Header, table []types.Namespace) savoiardi.Claim {
 	return savoiardi.Claim{Commitment: h.Payload, Size: h.PayloadSize, Table: HashTable(table)}
 }
 
-// Check is all that can be said of a block's payload fields without its data: bounds, the empty payload's one form, the
-// table.
+// Check validates a block's payload fields as far as possible without the data. It checks the size limit, the
+// commitment of an empty payload, and the namespace table.
 func Check(h *types.Header, table []types.Namespace) error {
 	claim := savoiardi.Claim{Commitment: h.Payload, Size: h.PayloadSize}
 	if err := claim.Check(); err != nil {
@@ -163,8 +165,8 @@ func Check(h *types.Header, table []types.Namespace) error {
 	return CheckTable(table, h.PayloadSize)
 }
 
-// Find is the byte range of a namespace in the payload; ok is false when the table has none. The table has passed
-// CheckTable.
+// Find returns the byte range of a namespace in the payload, and reports whether the namespace is present. The table
+// must have passed CheckTable.
 func Find(table []types.Namespace, id types.NamespaceID) (start, end uint32, ok bool) {
 	i, ok := row(table, id)
 	if !ok {
@@ -182,7 +184,7 @@ func row(table []types.Namespace, id types.NamespaceID) (int, bool) {
 	})
 }
 
-// Of yields the transactions of one namespace, given the bytes that a proof of it holds.
+// Of iterates over the transactions of one namespace, given that namespace's bytes from a proof.
 func Of(table []types.Namespace, id types.NamespaceID, namespace []byte) iter.Seq[[]byte] {
 	count := uint32(0)
 	if i, ok := row(table, id); ok {
@@ -191,8 +193,8 @@ func Of(table []types.Namespace, id types.NamespaceID, namespace []byte) iter.Se
 	return Transactions(namespace, count)
 }
 
-// Transactions yields the transactions in a namespace's bytes, in order: as many as its row counts, and none behind a
-// bad prefix. They alias the bytes.
+// Transactions iterates over up to count transactions in a namespace's bytes, and stops at the first invalid length
+// prefix. The transactions alias namespace.
 func Transactions(namespace []byte, count uint32) iter.Seq[[]byte] {
 	return func(yield func([]byte) bool) {
 		for ; count > 0 && len(namespace) >= PrefixSize; count-- {
@@ -206,7 +208,8 @@ func Transactions(namespace []byte, count uint32) iter.Seq[[]byte] {
 	}
 }
 
-// All yields every transaction of a payload under a checked table, in order. The bytes alias the payload.
+// All iterates over all transactions in a payload, in order. The table must have passed CheckTable. The transactions
+// alias payload.
 func All(payload []byte, table []types.Namespace) iter.Seq[Transaction] {
 	return func(yield func(Transaction) bool) {
 		start := uint32(0)

@@ -14,10 +14,10 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Espresso's reference vector for transaction hashes (data/v1/transaction.json of espresso-network): 256 bytes of its
-// test generator, ChaCha12 under the seed 1,0,0,0,23,0,0,0,200,1,0,0,210,30 and zeros, in namespace 12648430;
-// TX~EikfLslj3g6sIWRZYpN6ZuU1gadN77AHXmRA56yNnPrQ.
-func TestTransactionHashIsEspressos(t *testing.T) {
+// The test uses Espresso's reference vector (data/v1/transaction.json in espresso-network), whose hash is
+// TX~EikfLslj3g6sIWRZYpN6ZuU1gadN77AHXmRA56yNnPrQ. The transaction is in namespace 12648430. Its 256 bytes come from
+// ChaCha12 with the seed 1,0,0,0,23,0,0,0,200,1,0,0,210,30 followed by zeros.
+func TestTransactionHashMatchesEspresso(t *testing.T) {
 	text, err := os.ReadFile("testdata/transaction.hex")
 	if err != nil {
 		t.Fatal(err)
@@ -44,7 +44,7 @@ func randomTransactions(rng *rand.Rand, n, namespaces int) []Transaction {
 	return txs
 }
 
-func TestBuiltPayloadGivesItsTransactionsBack(t *testing.T) {
+func TestBuildRoundTripsTransactions(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 1))
 	for _, n := range []int{0, 1, 2, 50, 1000} {
 		txs := randomTransactions(rng, n, 1+n/3)
@@ -76,7 +76,7 @@ func TestBuiltPayloadGivesItsTransactionsBack(t *testing.T) {
 	}
 }
 
-func TestPayloadAboveTheLimitIsNotBuilt(t *testing.T) {
+func TestBuildRejectsOversizedPayload(t *testing.T) {
 	txs := []Transaction{{1, make([]byte, 60)}, {2, make([]byte, 60)}}
 	if _, _, err := Build(txs, 128); err != nil {
 		t.Errorf("exactly the limit: %v", err)
@@ -116,7 +116,7 @@ func TestParsingStopsAtTheFirstBadPrefix(t *testing.T) {
 	}
 }
 
-func TestBadTableIsRefused(t *testing.T) {
+func TestCheckTableRejectsInvalidTables(t *testing.T) {
 	row := func(id types.NamespaceID, end, count uint32) types.Namespace {
 		return types.Namespace{ID: id, End: end, Count: count}
 	}
@@ -167,7 +167,7 @@ func FuzzTransactions(f *testing.F) {
 	})
 }
 
-// Whatever table passes the check, reading a payload by it stays inside the payload.
+// FuzzTable checks that reading a payload with any table that passes CheckTable stays within the payload.
 func FuzzTable(f *testing.F) {
 	f.Add([]byte("\x00\x08\x01\x01\x10\x01"), uint16(16))
 	f.Fuzz(func(t *testing.T, raw []byte, size uint16) {
@@ -195,12 +195,11 @@ func FuzzTable(f *testing.F) {
 	})
 }
 
-// Every operator indexes each transaction of a block, and an empty one takes four bytes: four million of them in 16 MiB
-// took 20 s and 2 GB. What a payload can cost is bounded by its table, which voters check; what the table does not
-// count is not there.
-func TestATableBoundsTheTransactions(t *testing.T) {
+// Every operator indexes every transaction, and 16 MiB could hold four million empty ones, which would take 20 s and 2
+// GB. The table must limit that cost, and transactions beyond its counts must be ignored.
+func TestTableLimitsTransactionCount(t *testing.T) {
 	const size = 4 * (MaxTransactions + 1)
-	raw := make([]byte, size) // nothing but empty transactions
+	raw := make([]byte, size) // The payload consists of empty transactions.
 	count := func(said uint32) (n int) {
 		for range All(raw, []types.Namespace{{ID: 1, End: size, Count: said}}) {
 			n++

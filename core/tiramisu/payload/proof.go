@@ -7,21 +7,21 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Proof shows one namespace of a payload, whole, or that it is absent.
+// Proof proves the complete contents of one namespace in a payload, or that the namespace is absent.
 type Proof struct {
 	Present bool
-	Data    []byte               // the namespace's bytes, when present
-	Range   savoiardi.RangeProof // of Data, when present
-	Root    types.Hash           // root of the shard tree, when absent: it binds the table to the commitment
+	Data    []byte               // The namespace's bytes, if it is present.
+	Range   savoiardi.RangeProof // Proof for Data, if the namespace is present.
+	Root    types.Hash           // If the namespace is absent, the shard tree root that opens the commitment.
 }
 
-// Bounds of a proof on the wire. A path has at most two hashes for every level of three trees.
+// Constants of the proof encoding. A path has at most two hashes for each level of three trees.
 const (
 	maxPath      = 2 * 3 * 32
 	proofVersion = 1
 )
 
-// Prove proves namespace id of a payload, given the roots of all its shards (savoiardi.Encoder.ShardRoots).
+// Prove returns the proof for namespace id in a payload. roots must be the result of savoiardi.Encoder.ShardRoots.
 func Prove(payload []byte, table []types.Namespace, code savoiardi.Code, roots []types.Hash,
 	id types.NamespaceID) (*Proof, error) {
 	if len(payload) == 0 {
@@ -39,9 +39,9 @@ func Prove(payload []byte, table []types.Namespace, code savoiardi.Code, roots [
 	return &Proof{Present: true, Data: payload[start:end], Range: *r}, nil
 }
 
-// Verify checks a proof of namespace id against the payload words of a header, its table and the code of its epoch
-// (Code of savoiardi.NewParams over the committee's weights), and gives the namespace's bytes: nil when it is absent.
-// Transactions reads them.
+// Verify checks a proof for namespace id against a header and its namespace table. code must be the Code that
+// savoiardi.NewParams returns for the epoch's weights. It returns the namespace's bytes, or nil if the namespace is
+// absent. Use Of to split them into transactions.
 func Verify(h *types.Header, table []types.Namespace, code savoiardi.Code, id types.NamespaceID,
 	p *Proof) ([]byte, error) {
 	if err := Check(h, table); err != nil {
@@ -50,15 +50,17 @@ func Verify(h *types.Header, table []types.Namespace, code savoiardi.Code, id ty
 	claim := ClaimOf(h, table)
 	start, end, ok := Find(table, id)
 	if ok != p.Present {
-		return nil, fmt.Errorf("%w: namespace %d present %t, the table says %t", savoiardi.ErrProof, id, p.Present, ok)
+		return nil, fmt.Errorf("%w: namespace %d has present=%t in the proof, but present=%t in the table",
+			savoiardi.ErrProof, id, p.Present, ok)
 	}
 	switch {
 	case claim.Empty():
-		return nil, nil // the empty payload's commitment binds its empty table
+		return nil, nil // The empty commitment implies an empty table.
 	case !ok:
 		return nil, verifyAbsent(claim, code, id, p)
 	case uint64(len(p.Data)) != uint64(end-start):
-		return nil, fmt.Errorf("%w: namespace %d has %d bytes, the table says %d", savoiardi.ErrLength, id, len(p.Data),
+		return nil, fmt.Errorf("%w: namespace %d has %d bytes, but the table lists %d", savoiardi.ErrLength, id,
+			len(p.Data),
 			end-start)
 	}
 	if err := code.VerifyRange(claim, start, p.Data, &p.Range); err != nil {
@@ -72,13 +74,14 @@ func verifyAbsent(claim savoiardi.Claim, code savoiardi.Code, id types.Namespace
 		return err
 	}
 	if savoiardi.Commit(code, claim.Size, claim.Table, p.Root) != claim.Commitment {
-		return fmt.Errorf("%w: the table without namespace %d is not under commitment %s", savoiardi.ErrProof, id,
+		return fmt.Errorf("%w: the table without namespace %d does not match commitment %s", savoiardi.ErrProof, id,
 			claim.Commitment)
 	}
 	return nil
 }
 
-// EncodeProof is the canonical form: version u8 ‖ present u8 ‖ (data, head, tail, path) or root.
+// EncodeProof returns the canonical encoding: version u8 ‖ present u8, followed by either (data, head, tail, path) or
+// the root.
 func EncodeProof(p *Proof) []byte {
 	w := types.Writer{}
 	w.U8(proofVersion)
@@ -96,11 +99,11 @@ func EncodeProof(p *Proof) []byte {
 	return w.Bytes()
 }
 
-// DecodeProof reads what EncodeProof wrote and nothing else.
+// DecodeProof decodes the output of EncodeProof and rejects any other input.
 func DecodeProof(b []byte) (*Proof, error) {
 	r, p := types.NewReader(b), &Proof{}
 	if v := r.U8(); v != proofVersion {
-		r.Fail("proof version %d", v)
+		r.Fail("unsupported proof version %d", v)
 	}
 	if p.Present = r.Option(); p.Present {
 		p.Data = r.Var(savoiardi.MaxPayload)

@@ -10,7 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// namespaceFixture is a payload under a header, as a rollup meets it.
+// namespaceFixture is a payload together with the header and table that a rollup sees.
 type namespaceFixture struct {
 	header  types.Header
 	table   []types.Namespace
@@ -50,16 +50,16 @@ func newNamespaceFixture(t testing.TB, operators int, txs []Transaction) *namesp
 	return w
 }
 
-func (w *namespaceFixture) prove(t testing.TB, id types.NamespaceID) *Proof {
+func (n *namespaceFixture) prove(t testing.TB, id types.NamespaceID) *Proof {
 	t.Helper()
-	p, err := Prove(w.payload, w.table, w.code, w.roots, id)
+	p, err := Prove(n.payload, n.table, n.code, n.roots, id)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return p
 }
 
-func TestEveryNamespaceProvesWholeOrAbsent(t *testing.T) {
+func TestProveCoversPresentAndAbsentNamespaces(t *testing.T) {
 	rng := rand.New(rand.NewPCG(2, 2))
 	for _, operators := range []int{1, 4, 50} {
 		for _, n := range []int{1, 30, 2000} {
@@ -96,8 +96,8 @@ func TestEmptyPayloadHasNoNamespace(t *testing.T) {
 	}
 }
 
-// Claim 3: a proof hides nothing, invents nothing, and is about one namespace of one block.
-func TestNoLieAboutANamespaceIsAccepted(t *testing.T) {
+// A proof must not omit or add data, and is only valid for one namespace in one block.
+func TestVerifyRejectsForgedNamespaceProofs(t *testing.T) {
 	txs := []Transaction{{10, []byte("ten")}, {10, []byte("ten again")}, {20, bytes.Repeat([]byte("x"), 3000)},
 		{30, []byte("thirty")}}
 	w := newNamespaceFixture(t, 4, txs)

@@ -10,17 +10,18 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// The forms of a bad-encoding proof (docs/tiramisu.md, "Recover"). Both show, under the commitment, shards that no
-// codeword has.
+// The forms of a bad-encoding proof (see docs/tiramisu.md). Both prove that the commitment covers shards that are not
+// part of any valid encoding.
 const (
-	formColumn = 1 // k+1 chunks of one column of which k contradict the last one
-	// k shards that encode to another commitment, when no column of what is at hand contradicts itself: wrong padding,
-	// or exactly k shards
+	formColumn = 1 // k+1 chunks from one column, of which the first k contradict the last.
+	// formShares consists of k shards that re-encode to a different commitment. It is used if no available column is
+	// inconsistent, because only the padding is wrong or there are exactly k shards.
 	formShares = 2
 )
 
-// ProveBadEncoding proves that a claim is no codeword, from verified shares with at least k shards whose recovery ended
-// in ErrBadEncoding. The encoder is of the same committee; it is only read.
+// ProveBadEncoding returns a proof that a commitment is not a valid encoding. The shares must be verified and contain
+// at least k shards, and their recovery must have failed with ErrBadEncoding. The encoder must be for the same
+// committee, and is not modified.
 func (p *Params) ProveBadEncoding(e *Encoder, c Claim, shares [][]byte) ([]byte, error) {
 	held, err := p.sortShares(c, shares)
 	if err != nil {
@@ -45,7 +46,7 @@ func (p *Params) ProveBadEncoding(e *Encoder, c Claim, shares [][]byte) ([]byte,
 	return w.Bytes(), nil
 }
 
-// sortShares decodes shares and puts them in order of operator, each once.
+// sortShares decodes the shares, sorts them by operator and removes duplicates.
 func (p *Params) sortShares(c Claim, shares [][]byte) ([]*Share, error) {
 	held := make([]*Share, len(shares))
 	for k, raw := range shares {
@@ -61,19 +62,19 @@ func (p *Params) sortShares(c Claim, shares [][]byte) ([]*Share, error) {
 	return slices.CompactFunc(held, func(a, b *Share) bool { return a.Operator == b.Operator }), nil
 }
 
-// column is one chunk of every shard that is used.
+// column identifies the chunk at the same position in several shards.
 type column struct {
 	chunk int
-	used  []bool // by shard; k+1 of them
+	used  []bool // Marks the k+1 shards that the proof uses.
 }
 
-// bounds are the bytes of a column in a shard.
+// bounds returns the column's byte range within a shard.
 func (col *column) bounds(shard int) (lo, hi int) {
 	return col.chunk * ChunkSize, min((col.chunk+1)*ChunkSize, shard)
 }
 
-// contradiction finds a column in which k of the shards at hand give another value for one more of them; nil: there is
-// none.
+// contradiction returns a column in which k of the available shards decode to a different value than another available
+// shard has. It returns nil if there is none.
 func (p *Params) contradiction(e *Encoder, c Claim, held []*Share) (*column, error) {
 	size := p.ShardSize(c.Size)
 	shards, have := make([][]byte, p.N), 0
@@ -112,8 +113,8 @@ func (p *Params) contradiction(e *Encoder, c Claim, held []*Share) (*column, err
 	return nil, nil
 }
 
-// writeColumn is chunk u32 ‖ operators u32 ‖ for each its index u32 ‖ for each of its shards 1 ‖ chunk ‖ path, or 0 ‖
-// root ‖ its multiproof.
+// writeColumn appends chunk u32 ‖ operator count u32, followed by each operator's index u32, its shards and its
+// multiproof. A shard is encoded as 1 ‖ chunk ‖ path if the proof uses it, and as 0 ‖ root otherwise.
 func (p *Params) writeColumn(w *types.Writer, c Claim, held []*Share, col *column) {
 	var h hasher
 	size := p.ShardSize(c.Size)
@@ -152,9 +153,9 @@ func (p *Params) writeColumn(w *types.Writer, c Claim, held []*Share, col *colum
 	}
 }
 
-// VerifyBadEncoding is nil when the proof shows that the claim is no codeword: then the payload is empty, by rule and
-// for everybody. Whatever does not show it is ErrProof, or what DecodeShare and Verify refuse. The encoder is of the
-// claim's committee.
+// VerifyBadEncoding returns nil if proof shows that the commitment is not a valid encoding. All nodes then treat the
+// payload as empty. Otherwise, it returns ErrProof or an error from DecodeShare or Verify. The encoder must be for the
+// payload's committee.
 func (p *Params) VerifyBadEncoding(e *Encoder, c Claim, proof []byte) error {
 	if err := c.Check(); err != nil {
 		return err
@@ -208,13 +209,13 @@ func (p *Params) verifyShares(e *Encoder, c Claim, b []byte) error {
 		rest = rest[size:]
 	}
 	if len(rest) != 0 || !recovery.Ready() {
-		return fmt.Errorf("%w: %d shards short, %d bytes too many", ErrProof, recovery.Missing(), len(rest))
+		return fmt.Errorf("%w: %d missing shards and %d trailing bytes", ErrProof, recovery.Missing(), len(rest))
 	}
 	if _, err = recovery.Recover(e, p.KeepNone()); errors.Is(err, ErrBadEncoding) {
 		return nil
 	}
 	if err == nil {
-		err = fmt.Errorf("%w: the shares are of a codeword", ErrProof)
+		err = fmt.Errorf("%w: the shares belong to a valid encoding", ErrProof)
 	}
 	return err
 }
@@ -239,7 +240,7 @@ func (p *Params) verifyColumn(e *Encoder, c Claim, b []byte) error {
 		last = int(i)
 		if root := p.readColumn(r, i, col, size, windows); r.Err() == nil && Commit(p.Code, c.Size, c.Table,
 			root) != c.Commitment {
-			return fmt.Errorf("%w: chunks of operator %d are not under commitment %s", ErrProof, i, c.Commitment)
+			return fmt.Errorf("%w: the chunks of operator %d do not match commitment %s", ErrProof, i, c.Commitment)
 		}
 	}
 	if err := r.Finish(); err != nil {
@@ -248,7 +249,7 @@ func (p *Params) verifyColumn(e *Encoder, c Claim, b []byte) error {
 	return p.contradicts(e, windows)
 }
 
-// readColumn reads one operator's part into windows and gives the root of the shard tree that it leads to.
+// readColumn reads one operator's part of a column proof into windows, and returns the shard tree root that it implies.
 func (p *Params) readColumn(r *types.Reader, i types.OperatorIndex, col *column, size int,
 	windows [][]byte) types.Hash {
 	var h hasher
@@ -281,8 +282,8 @@ func (p *Params) readColumn(r *types.Reader, i types.OperatorIndex, col *column,
 	return root
 }
 
-// contradicts decodes the column from all but the last of exactly k+1 chunks, which must then differ from what was
-// decoded.
+// contradicts requires exactly k+1 chunks. It decodes the column from the first k, and returns nil if the result
+// differs from the last chunk.
 func (p *Params) contradicts(e *Encoder, windows [][]byte) error {
 	have, last := 0, 0
 	for s := range windows {
@@ -299,7 +300,7 @@ func (p *Params) contradicts(e *Encoder, windows [][]byte) error {
 		return fmt.Errorf("decode a column: %w", err)
 	}
 	if bytes.Equal(windows[last], given) {
-		return fmt.Errorf("%w: the chunks are of a codeword", ErrProof)
+		return fmt.Errorf("%w: the chunks belong to a valid encoding", ErrProof)
 	}
 	return nil
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// prove makes the proof from the shares of some operators, whatever the order.
+// prove builds a bad-encoding proof from the shares of the given operators, which can be in any order.
 func (d *dispersed) prove(t testing.TB, operators []int) []byte {
 	t.Helper()
 	var shares [][]byte
@@ -48,14 +48,14 @@ func TestBadEncodingIsProven(t *testing.T) {
 			if c.form == formColumn && len(proof) > (k+1)*(2*ChunkSize)+d.p.N*64 {
 				t.Errorf("n = %d, %s: %d bytes", n, name, len(proof))
 			}
-			// hardly more than k shards
+			// Use only slightly more than k shards.
 			few := d.prove(t, []int{n - 1, n - 2, n - 3, n - 4, n - 5, n - 6, n - 7}[:min(7, n/3+1)])
 			if n < 20 {
 				if err := d.p.VerifyBadEncoding(d.e, d.claim, few); err != nil {
 					t.Errorf("n = %d, %s, from few: %v", n, name, err)
 				}
 			}
-			for range 20 { // every byte of a proof counts
+			for range 20 { // Changing any byte must invalidate the proof.
 				bad := bytes.Clone(proof)
 				bad[rng.IntN(len(bad))] ^= 1 << rng.IntN(8)
 				if err := d.p.VerifyBadEncoding(d.e, d.claim, bad); err == nil {
@@ -66,7 +66,7 @@ func TestBadEncodingIsProven(t *testing.T) {
 	}
 }
 
-// overlong disperses a codeword of one byte more than its claim says: only the padding is wrong.
+// overlong disperses a valid encoding of one byte more than the declared size, so that only the padding is wrong.
 func overlong(t *testing.T, weights []types.Weight, size int) *dispersed {
 	t.Helper()
 	d := disperse(t, weights, append(counting(size), 9))
@@ -82,7 +82,7 @@ func overlong(t *testing.T, weights []types.Weight, size int) *dispersed {
 	return d
 }
 
-// A wrong last chunk of consistent padding: only the whole shares show it, and they do.
+// If only the padding is wrong, every column is consistent, so the proof must consist of complete shares.
 func TestWrongPaddingIsProvenByShares(t *testing.T) {
 	d, bad := disperse(t, ones(7), counting(4001)), overlong(t, ones(7), 4001)
 	proof := bad.prove(t, []int{0, 1, 2, 3, 4, 5, 6})
@@ -97,8 +97,7 @@ func TestWrongPaddingIsProvenByShares(t *testing.T) {
 	}
 }
 
-// Nobody proves a codeword bad.
-func TestCodewordsAreNotProvenBad(t *testing.T) {
+func TestVerifyBadEncodingRejectsValidEncodings(t *testing.T) {
 	d := disperse(t, ones(7), counting(40_000))
 	proof := d.prove(t, []int{1, 2, 3, 4, 5})
 	if err := d.p.VerifyBadEncoding(d.e, d.claim, proof); !errors.Is(err, ErrProof) {

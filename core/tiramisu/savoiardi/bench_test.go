@@ -11,11 +11,11 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// The committees in docs/performance.md, "Data", as numbers of equal operators: N of 128, 512, 1000 and 2048.
+// benchCommittees lists the committee sizes in docs/performance.md. With equal stake, N is 128, 512, 1000 and 2048.
 var benchCommittees = []int{16, 64, 125, 256}
 
-// benchSizes gives every benchmark its loop. Beside payload bytes per second it reports those per second of one core's
-// time in the best round: what a core can do, also on a machine that others use.
+// benchSizes runs a benchmark for each committee and payload size. It also reports the throughput per CPU second in the
+// best round, which is less affected by other load on the machine.
 func benchSizes(b *testing.B, prepare func(b *testing.B, n, size int) (once func() error)) {
 	for _, n := range benchCommittees {
 		for _, mb := range []int{1, 5, 16, 64} {
@@ -36,7 +36,7 @@ func benchSizes(b *testing.B, prepare func(b *testing.B, n, size int) (once func
 	}
 }
 
-// processorTime is what this process has used, in seconds.
+// processorTime returns the CPU time that this process has used, in seconds.
 func processorTime(b *testing.B) float64 {
 	b.Helper()
 	var r syscall.Rusage
@@ -46,7 +46,7 @@ func processorTime(b *testing.B) float64 {
 	return float64(r.Utime.Nano()+r.Stime.Nano()) / 1e9
 }
 
-// benchEncoder is as operators have it.
+// benchEncoder returns an encoder with the options that operators use.
 func benchEncoder(b *testing.B, n int) *Encoder {
 	b.Helper()
 	e, err := NewEncoder(mustParams(b, ones(n)), WithGoroutines(2))
@@ -56,7 +56,7 @@ func benchEncoder(b *testing.B, n int) *Encoder {
 	return e
 }
 
-// BenchmarkEncode is encode, hash and commit, everything kept.
+// BenchmarkEncode measures encoding, hashing and committing while keeping all shards.
 func BenchmarkEncode(b *testing.B) {
 	benchSizes(b, func(b *testing.B, n, size int) func() error {
 		e, payload := benchEncoder(b, n), counting(size)
@@ -67,7 +67,7 @@ func BenchmarkEncode(b *testing.B) {
 	})
 }
 
-// BenchmarkCheck is what nodes do with a payload that came whole: encode again and compare, nothing kept.
+// BenchmarkCheck measures how a node checks a complete payload: it re-encodes the payload without keeping any shards.
 func BenchmarkCheck(b *testing.B) {
 	benchSizes(b, func(b *testing.B, n, size int) func() error {
 		e, payload := benchEncoder(b, n), counting(size)
@@ -78,8 +78,8 @@ func BenchmarkCheck(b *testing.B) {
 	})
 }
 
-// BenchmarkVerifyShare is a voter's part. The speed is over the whole payload, of which it checks its own share: there
-// are n of them.
+// BenchmarkVerifyShare measures how a voter verifies its share. The throughput refers to the whole payload, of which
+// the voter checks one of n shares.
 func BenchmarkVerifyShare(b *testing.B) {
 	benchSizes(b, func(b *testing.B, n, size int) func() error {
 		d := disperse(b, ones(n), counting(size))
@@ -90,7 +90,7 @@ func BenchmarkVerifyShare(b *testing.B) {
 	})
 }
 
-// BenchmarkRecover decodes from parity alone and checks, shares already verified.
+// BenchmarkRecover measures decoding from verified parity shards alone, including the check against the commitment.
 func BenchmarkRecover(b *testing.B) {
 	benchSizes(b, func(b *testing.B, n, size int) func() error {
 		d := disperse(b, ones(n), counting(size))

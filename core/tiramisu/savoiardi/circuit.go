@@ -2,8 +2,8 @@ package savoiardi
 
 import "slices"
 
-// circuit records arithmetic on rows without doing it. Rows are numbered as in a schedule, but every step writes a new
-// one.
+// circuit records operations on rows without executing them. Rows are numbered as in a schedule, except that every step
+// writes a new row.
 type circuit struct {
 	Code
 	steps []step
@@ -11,7 +11,7 @@ type circuit struct {
 
 func (c *circuit) zero() row { return row(c.N) }
 
-// mulAdd is a + by·b.
+// mulAdd returns the row that holds a + by·b. It only records a step if the result is not trivial.
 func (c *circuit) mulAdd(a row, by byte, b row) row {
 	switch {
 	case by == 0 || b == c.zero():
@@ -28,15 +28,16 @@ func (c *circuit) record(a row, by byte, b row) row {
 	return to
 }
 
-// compile leaves out what no parity shard needs, and uses scratch again as soon as it has been read for the last time.
-// It goes backwards: a row gets its place at that last reading, and frees it where it is written.
+// compile turns the circuit into a schedule. It removes steps that no parity shard depends on, and reuses each scratch
+// row after its last read. It walks the steps backward, so it allocates a row at its last read and frees it at its
+// write.
 func (c *circuit) compile(parity []row) *schedule {
 	places := map[row]row{}
 	for r := range c.zero() + 1 {
 		places[r] = r
 	}
 	for i, r := range parity {
-		if _, taken := places[r]; taken { // it equals another shard
+		if _, taken := places[r]; taken { // The row equals another shard, so copy it.
 			r = c.record(r, 1, c.zero())
 		}
 		places[r] = row(c.K + i)
@@ -67,10 +68,10 @@ func (c *circuit) compile(parity []row) *schedule {
 	return out
 }
 
-// butterflies joins each step with the next one, where the two are one.
+// butterflies merges pairs of consecutive steps that form a butterfly into single steps.
 func butterflies(steps []step) (out []step) {
 	for _, next := range steps {
-		if len(out) > 0 && out[len(out)-1].goesOnWith(next) {
+		if len(out) > 0 && out[len(out)-1].formsButterflyWith(next) {
 			out[len(out)-1].then, out[len(out)-1].d = next.to, next.c
 		} else {
 			out = append(out, next)
@@ -79,6 +80,6 @@ func butterflies(steps []step) (out []step) {
 	return out
 }
 
-func (s step) goesOnWith(next step) bool {
+func (s step) formsButterflyWith(next step) bool {
 	return s.d == 0 && s.to != s.b && next.a == s.b && next.b == s.to && (s.c == 1 || next.c == 1)
 }

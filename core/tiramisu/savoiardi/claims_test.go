@@ -10,20 +10,20 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// The long run of G11 in docs/verification.md is `go test ./core/tiramisu/savoiardi -run TestClaimsHoldForManyBlocks
-// -blocks 1000000`.
+// For a long run, use `go test ./core/tiramisu/savoiardi -run TestClaimsHoldForManyBlocks -blocks 1000000`.
 var (
 	blocks = flag.Int("blocks", 1000, "blocks of TestClaimsHoldForManyBlocks")
 	seed   = flag.Uint64("seed", 1, "seed of TestClaimsHoldForManyBlocks")
 )
 
-// The three claims in docs/tiramisu.md over random committees, payloads and faults: any f of the stake gone, at most
-// 3.9 payloads sent, no corrupted share accepted.
+// The test checks the three guarantees in docs/tiramisu.md for random committees, payloads and faults. A payload is
+// recoverable without any f of the stake, dispersal sends at most 3.9 times its size, and corrupted shares are
+// rejected.
 func TestClaimsHoldForManyBlocks(t *testing.T) {
 	rng := rand.New(rand.NewPCG(*seed, 11))
 	var d *dispersed
 	for block := range *blocks {
-		if block%10 == 0 { // an epoch
+		if block%10 == 0 { // Start a new epoch.
 			weights := make([]types.Weight, 1+rng.IntN(20))
 			for i := range weights {
 				weights[i] = 1 + types.Weight(rng.Uint64N(1<<(1+rng.Uint64N(16))))
@@ -33,7 +33,7 @@ func TestClaimsHoldForManyBlocks(t *testing.T) {
 		d.disperse(t, randomPayload(rng, 1+rng.IntN(3000)))
 		order, sum := rng.Perm(d.p.Operators()), total(d.weights)
 		var rest []int
-		gone := uint64(0) // less than a third of the stake
+		gone := uint64(0) // The missing stake stays below one third.
 		for _, i := range order {
 			if w := uint64(d.weights[i]); 3*(gone+w) < sum {
 				gone += w

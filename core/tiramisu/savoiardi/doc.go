@@ -1,16 +1,18 @@
-// Package savoiardi is verifiable information dispersal (docs/tiramisu.md, "Savoiardi"): it encodes a payload once into
-// N shards of which any k give it back, commits to them with one Merkle tree, and hands every operator consecutive
-// shards in proportion to its stake, so that any set with more than a third of the stake holds at least k.
+// Package savoiardi implements verifiable information dispersal (see docs/tiramisu.md). It erasure-codes a payload into
+// N shards, any k of which recover it, and commits to them with a Merkle tree. Each operator receives a share of
+// consecutive shards in proportion to its stake, so any set with more than one third of the stake holds at least k
+// shards.
 //
-// A share proves that its bytes stand under the commitment. It does not prove that the commitment is a codeword:
-// whoever recovers encodes again and compares (Recovery), and a commitment that is no codeword means the empty payload,
-// for everybody alike (ErrBadEncoding).
+// A share proves that the commitment covers its bytes, but not that the commitment is a valid encoding (a codeword).
+// Recovery therefore re-encodes the payload and compares the commitments. If they differ, all nodes treat the payload
+// as empty (ErrBadEncoding).
 //
-// Shards are hashed in chunks of 1 KiB with SHA-256 (leaf 0x00, node 0x01, commitment 0x02, table 0x03), so that the L1
-// can check a namespace by precompile. Trees promote an odd last node unchanged (the shape of RFC 9162); a range of
-// leaves is proven by at most two hashes per level.
+// Shards are hashed in 1 KiB chunks with SHA-256, so that L1 can verify a namespace with a precompile. The prefixes are
+// 0x00 for leaves, 0x01 for nodes, 0x02 for the commitment and 0x03 for the namespace table. As in RFC 9162, an odd
+// last node moves up a level unchanged. A proof for a range of leaves has at most two hashes per level.
 //
-// Callers are operator/availability (parallel, with disk and network) and core/tiramisu/payload (namespace proofs).
-// Everything here runs on the caller's goroutine: work that is worth splitting is cut in stripes of columns and ranges
-// of shards. A Params value is immutable and may be shared.
+// The callers are operator/availability, which adds parallelism, storage and networking, and core/tiramisu/payload,
+// which builds namespace proofs. All work runs on the caller's goroutine. Expensive work is split into stripes of
+// columns and ranges of shards, which the caller can run in parallel. A Params value is immutable and safe for
+// concurrent use.
 package savoiardi

@@ -8,44 +8,44 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// stripeBudget is the memory of one stripe over all shards: small enough to stay in the caches between encoding and
-// hashing, large enough that a call of the code costs little (measured, 1 to 4 MiB are alike), and the memory of
-// several workers counts (TestMemoryOfALargeBlockIsBounded).
+// stripeBudget is the size of one stripe across all shards. It is small enough to stay in the CPU cache between
+// encoding and hashing, and large enough to amortize each call to the encoder. Sizes from 1 to 4 MiB are equally fast,
+// and the smallest saves memory when several workers run.
 const stripeBudget = 1 << 20
 
-// Option changes an Encoder.
+// Option configures an Encoder.
 type Option func(*options)
 
 type options struct{ goroutines int }
 
-// WithGoroutines lets the code split one call over n goroutines of its own. The default is 1: core starts none. The
-// library keeps its widest instructions for calls that it may split, so with 2 the matrix code is 1.2 to 1.7 times as
-// fast (measured with GFNI), the goroutines' time counted.
+// WithGoroutines lets the Reed-Solomon library split a call across n goroutines. The default is 1, so that core starts
+// no goroutines. The library only uses its widest instructions in calls that it may split. With GFNI, n = 2 therefore
+// makes the matrix code 1.2 to 1.7 times as fast in total CPU time.
 func WithGoroutines(n int) Option { return func(o *options) { o.goroutines = n } }
 
-// Encoder encodes and decodes the payloads of one committee, one at a time, and keeps its memory for the next one. One
-// goroutine owns it; the Workers of the encoding under way may run side by side.
+// Encoder encodes and decodes one committee's payloads, one at a time, and reuses its buffers. It is not safe for
+// concurrent use, except that the Workers for the current payload may run in parallel.
 type Encoder struct {
 	Shards
 	rs     reedsolomon.Encoder
-	points *schedule // the same code, faster; nil: rs is
+	points *schedule // A faster implementation of the same code, or nil to use rs.
 
-	claim   Claim // the payload under way; its commitment is known after Finish
-	width   int   // columns of a stripe, a multiple of ChunkSize
+	claim   Claim // The current payload. Finish sets its commitment.
+	width   int   // Stripe width in bytes, a multiple of ChunkSize.
 	leaves  []types.Hash
 	roots   []types.Hash
-	proven  []types.Hash // roots of shards that are not hashed again, by shard; zero: hash it
+	proven  []types.Hash // Verified root of each shard that need not be hashed again, or zero.
 	workers []*Worker
 }
 
-// NewEncoder builds the code of a committee.
+// NewEncoder returns an encoder for a committee's erasure code.
 func NewEncoder(p *Params, opts ...Option) (*Encoder, error) {
 	o := options{goroutines: 1}
 	for _, f := range opts {
 		f(&o)
 	}
-	// WithLeopardGF16 stays off up to 256 shards, where New takes the matrix code; the inversion cache would grow
-	// without bound.
+	// Up to 256 shards, the library uses the matrix code. Its inversion cache is disabled because it would grow without
+	// limit.
 	rs, err := reedsolomon.New(p.K, p.N-p.K, reedsolomon.WithMaxGoroutines(o.goroutines),
 		reedsolomon.WithInversionCache(false),
 		reedsolomon.WithLeopardGF16(p.ID() == CodeGF16))
@@ -55,10 +55,10 @@ func NewEncoder(p *Params, opts ...Option) (*Encoder, error) {
 	return &Encoder{Shards: Shards{params: p}, rs: rs, points: fasterSchedule(p.Code)}, nil
 }
 
-// Params is the committee's code.
+// Params returns the committee's erasure code parameters.
 func (e *Encoder) Params() *Params { return e.params }
 
-// Keep says whose shards Share will be asked for: parity that nobody keeps lives only as long as its stripe.
+// Keep selects the shards that an Encoder retains for AppendShare. Other parity shards are discarded after each stripe.
 type Keep struct{ first, count int }
 
 // KeepAll keeps every operator's shards.
@@ -70,10 +70,10 @@ func (p *Params) KeepOf(i types.OperatorIndex) Keep {
 	return Keep{first, count}
 }
 
-// KeepNone keeps nothing: enough to compute a commitment.
+// KeepNone keeps no shards, which suffices to compute a commitment.
 func (p *Params) KeepNone() Keep { return Keep{} }
 
-// Encode encodes, hashes and commits in one call, on one core.
+// Encode encodes a payload and returns its commitment, using one core.
 func (e *Encoder) Encode(payload []byte, table types.Hash, keep Keep) (Claim, error) {
 	if err := e.Start(payload, table, keep); err != nil {
 		return Claim{}, err
@@ -81,7 +81,7 @@ func (e *Encoder) Encode(payload []byte, table types.Hash, keep Keep) (Claim, er
 	return e.finishAlone()
 }
 
-// finishAlone does everything after Start.
+// finishAlone performs all steps after Start on the calling goroutine.
 func (e *Encoder) finishAlone() (Claim, error) {
 	w := e.Worker(0)
 	for j := range e.Stripes() {
@@ -93,9 +93,9 @@ func (e *Encoder) finishAlone() (Claim, error) {
 	return e.Finish(), nil
 }
 
-// Start begins a new payload, which stays the caller's and must not change until the encoder starts the next one. What
-// the encoder gave out before is void. Then: Stripe for every stripe, in any order, on as many Workers as wanted; Roots
-// for all shards; Finish.
+// Start begins encoding a payload, and invalidates all earlier results. The payload is not copied, and must not change
+// until the next call to Start. Next, call Worker.Stripe for every stripe, in any order and on any number of Workers.
+// Then call Worker.Roots for all shards, and finally Finish.
 func (e *Encoder) Start(payload []byte, table types.Hash, keep Keep) error {
 	if len(payload) == 0 || len(payload) > MaxPayload {
 		return fmt.Errorf("%w: encode %d bytes, want 1 to %d", ErrOversize, len(payload), MaxPayload)
@@ -120,25 +120,25 @@ func grow[T any](b []T, n int) []T {
 	return b[:n]
 }
 
-// Stripes is the number of stripes of the payload under way.
+// Stripes returns the number of stripes in the current payload.
 func (e *Encoder) Stripes() int { return (e.shard + e.width - 1) / e.width }
 
-// Finish is the claim of the payload, once all stripes and roots are done.
+// Finish returns the payload's commitment, size and table hash. All stripes and roots must have been computed.
 func (e *Encoder) Finish() Claim {
 	e.tree = e.Worker(0).h.tree(e.roots)
 	e.claim.Commitment = Commit(e.params.Code, e.claim.Size, e.claim.Table, e.tree.root())
 	return e.claim
 }
 
-// Detach hands over the shards of the payload that was finished last, which then stand on their own: the encoder takes
-// new memory for the next one.
+// Detach transfers ownership of the last finished payload's shards to the caller. The encoder allocates new buffers for
+// the next payload.
 func (e *Encoder) Detach() *Shards {
 	out := e.Shards
 	e.Shards, e.roots = Shards{params: e.params}, nil
 	return &out
 }
 
-// Release lets go of the last payload and keeps the encoder's own memory for the next one.
+// Release drops the encoder's references to the last payload, but keeps its own buffers for reuse.
 func (e *Encoder) Release() {
 	e.payload, e.tree, e.proven = nil, nil, nil
 	for _, w := range e.workers {
@@ -147,19 +147,20 @@ func (e *Encoder) Release() {
 	}
 }
 
-// ShardRoots are the roots of all shards, in order: what a namespace proof needs beside the payload. A copy.
+// ShardRoots returns a copy of the roots of all shards, in order. A namespace proof needs them in addition to the
+// payload.
 func (e *Encoder) ShardRoots() []types.Hash { return append([]types.Hash(nil), e.roots...) }
 
-// Worker is the scratch memory of one goroutine.
+// Worker holds the scratch memory of one encoding goroutine.
 type Worker struct {
 	e       *Encoder
 	h       hasher
 	windows [][]byte
-	scratch []byte   // parity that is not kept, and one window of zeros
-	rows    [][]byte // of the schedule
+	scratch []byte   // One window of zeros, and the parity shards that are not kept.
+	rows    [][]byte // Working memory for the schedule.
 }
 
-// Worker is the i-th worker. Workers are made by the encoder's owner, before they run side by side.
+// Worker returns the i-th worker. The encoder's owner must obtain all workers before it runs them in parallel.
 func (e *Encoder) Worker(i int) *Worker {
 	for len(e.workers) <= i {
 		e.workers = append(e.workers, &Worker{e: e})
@@ -173,8 +174,8 @@ func (e *Encoder) Worker(i int) *Worker {
 	return w
 }
 
-// passWidth is how many columns of a stripe are encoded at a time. A schedule costs nothing to begin, so it takes few
-// enough for a core's own cache.
+// passWidth returns the number of columns to encode at a time. A schedule has no setup cost, so it uses a width that
+// fits in a core's private cache.
 func (e *Encoder) passWidth() int {
 	if e.points != nil {
 		return ChunkSize
@@ -212,7 +213,7 @@ func (w *Worker) pass(a, b int) error {
 		return err
 	}
 	count := chunks(e.shard)
-	for at := a; at < b; at += ChunkSize { // equally long chunks stand side by side
+	for at := a; at < b; at += ChunkSize { // The hasher processes chunks of equal length in parallel.
 		for s, window := range w.windows {
 			if e.isProven(s) {
 				continue

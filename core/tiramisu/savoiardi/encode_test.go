@@ -12,7 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// counting is a payload that anybody can write down: 32-bit big-endian numbers from 0.
+// counting returns a deterministic payload of consecutive 32-bit big-endian numbers, starting at 0.
 func counting(size int) []byte {
 	b := make([]byte, 0, size+4)
 	for i := uint32(0); len(b) < size; i++ {
@@ -21,9 +21,9 @@ func counting(size int) []byte {
 	return b[:size]
 }
 
-// Golden commitments: a new version of the code's library, or of this package, that moves one of them splits the
-// network.
-func TestCommitmentsNeverMove(t *testing.T) {
+// These commitments must never change. If an update to this package or the Reed-Solomon library changed one, the
+// network would split.
+func TestCommitmentsAreStable(t *testing.T) {
 	for _, c := range []struct {
 		operators, size int
 		want            string
@@ -49,8 +49,8 @@ func TestCommitmentsNeverMove(t *testing.T) {
 	}
 }
 
-// What is kept, in which order stripes run, and on how many workers, changes nothing.
-func TestEncodingIsTheSameHoweverItIsSplit(t *testing.T) {
+// The result must not depend on the shards that are kept, the order of the stripes or the number of workers.
+func TestEncodingIsIndependentOfScheduling(t *testing.T) {
 	rng := rand.New(rand.NewPCG(5, 5))
 	for _, n := range []int{1, 4, 16, 60} {
 		p := mustParams(t, ones(n))
@@ -90,8 +90,8 @@ func TestEncodingIsTheSameHoweverItIsSplit(t *testing.T) {
 	}
 }
 
-// An encoder's memory is used again: nothing of an earlier payload shows in a later one.
-func TestEncoderForgetsThePayloadBefore(t *testing.T) {
+// An encoder reuses its buffers, so data from an earlier payload must not leak into a later one.
+func TestEncoderReuseDoesNotLeakData(t *testing.T) {
 	rng := rand.New(rand.NewPCG(6, 6))
 	p := mustParams(t, ones(7))
 	reused := mustEncoder(t, p)
@@ -105,7 +105,7 @@ func TestEncoderForgetsThePayloadBefore(t *testing.T) {
 	}
 }
 
-func TestShareThatWasNotKeptIsRefused(t *testing.T) {
+func TestAppendShareRejectsShardsThatWereNotKept(t *testing.T) {
 	p := mustParams(t, ones(4))
 	e := mustEncoder(t, p)
 	if _, err := e.Encode(counting(5000), types.Hash{}, p.KeepOf(3)); err != nil {
@@ -121,7 +121,7 @@ func TestShareThatWasNotKeptIsRefused(t *testing.T) {
 	}
 }
 
-func TestPayloadOutOfBoundsIsRefused(t *testing.T) {
+func TestEncodeRejectsInvalidPayloadSize(t *testing.T) {
 	p := mustParams(t, ones(4))
 	e := mustEncoder(t, p)
 	for _, payload := range [][]byte{nil, make([]byte, MaxPayload+1)} {
@@ -143,8 +143,8 @@ func TestPayloadOutOfBoundsIsRefused(t *testing.T) {
 	}
 }
 
-// Encoders wait for the next payload in a pool: they must not keep the last one alive.
-func TestAReleasedEncoderLetsGoOfItsPayload(t *testing.T) {
+// Idle encoders are pooled, so they must not keep their last payload alive.
+func TestEncoderReleaseFreesPayload(t *testing.T) {
 	p := mustParams(t, ones(7))
 	e := mustEncoder(t, p)
 	encode := func() weak.Pointer[byte] {

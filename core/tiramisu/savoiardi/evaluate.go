@@ -9,19 +9,19 @@ import (
 	"github.com/espresso-avs/espresso/core/tiramisu/simdhash"
 )
 
-// evaluator computes the parity of the matrix code without the matrix. For every column of bytes, shard s is the value
-// at the point s of the polynomial of degree below k that the data shards are values of. Points that differ only in
-// their lowest bits are a subspace, over which polynomials are evaluated in n log n steps, where the matrix takes n k
-// (Lin, Chung and Han, "Novel Polynomial Basis and Its Application to Reed-Solomon Erasure Codes").
+// evaluator computes the parity of the matrix code with a fast Fourier transform. For each column of bytes, shard s is
+// the value at point s of the polynomial of degree below k that interpolates the data shards. Points that differ only
+// in their lowest bits form a subspace, over which evaluation takes n log n steps instead of the matrix's n·k (Lin,
+// Chung and Han, "Novel Polynomial Basis and Its Application to Reed-Solomon Erasure Codes").
 type evaluator struct {
 	circuit
-	// vanishing[j] is the polynomial that is 0 on the first 2^j points and 1 on the point 2^j, at every point. It is
-	// linear, so it says the same of all points that differ in their lowest j bits.
+	// vanishing[j] holds the values at all points of the polynomial that is 0 on the first 2^j points and 1 at point
+	// 2^j. The polynomial is linear, so it is equal at points that differ only in their lowest j bits.
 	vanishing [][256]byte
 }
 
-// fasterSchedule is nil where the matrix is as fast: on processors with instructions for GF(2^8), and on those without
-// AVX2.
+// fasterSchedule returns a schedule for the code, or nil if the library is at least as fast. That is the case for the
+// GF(2^16) code, and on processors with GFNI or without AVX2.
 func fasterSchedule(c Code) *schedule {
 	if c.ID() != CodeGF8 || !simdhash.LacksGFNI() {
 		return nil
@@ -61,15 +61,15 @@ func vanishing(levels int) [][256]byte {
 	return out
 }
 
-// halves splits a polynomial low + v * high, v being the vanishing polynomial of half of its points. v is t on the
-// first half of the points from base on, and t + 1 on the second.
+// halves splits a polynomial into low + v * high, where v is the vanishing polynomial of half of its points. Starting
+// at base, v equals t on the first half of the points and t + 1 on the second half.
 func (e *evaluator) halves(rows []row, base int) (low, high []row, t byte) {
 	half := len(rows) / 2
 	return rows[:half], rows[half:], e.vanishing[bits.Len(uint(half))-1][base]
 }
 
-// interpolate replaces the values at the first k points from base on by the polynomial's coefficients. The rows behind
-// them have their coefficients already.
+// interpolate replaces the values at the k points starting at base with the polynomial's coefficients. The remaining
+// rows must already hold their coefficients.
 func (e *evaluator) interpolate(rows []row, base, k int) {
 	if k == 0 || len(rows) == 1 {
 		return
@@ -95,7 +95,7 @@ func (e *evaluator) interpolate(rows []row, base, k int) {
 	}
 }
 
-// evaluate replaces a polynomial's coefficients by its values at the points from base on.
+// evaluate replaces a polynomial's coefficients with its values at the points starting at base.
 func (e *evaluator) evaluate(rows []row, base int) {
 	if len(rows) == 1 {
 		return

@@ -21,8 +21,8 @@ func rowsOf(n, size int) [][]byte {
 	return out
 }
 
-// Every number of data shards, and every number of parity shards of some: the points give what the matrix gives.
-func TestPointsGiveTheMatrixCode(t *testing.T) {
+// The schedule must compute the same parity as the matrix, for many numbers of data and parity shards.
+func TestScheduleMatchesMatrixCode(t *testing.T) {
 	random := rand.NewChaCha8([32]byte{3})
 	for k := 1; k < maxMatrix; k += testsize.Choose(1, 42) {
 		for _, n := range []int{k + 1, 2 * k, 3*k - 1, 3*k + 5, maxMatrix} {
@@ -52,7 +52,7 @@ func TestPointsGiveTheMatrixCode(t *testing.T) {
 	}
 }
 
-// BenchmarkParity compares the two ways to compute parity, in processor time for a MB of payload.
+// BenchmarkParity compares the two ways to compute parity, in CPU time per MB of payload.
 func BenchmarkParity(b *testing.B) {
 	for _, n := range []int{4, 10, 16, 28, 48} {
 		c := mustParams(b, ones(n)).Code
@@ -88,7 +88,7 @@ func BenchmarkParity(b *testing.B) {
 	}
 }
 
-// Rows of other lengths go the way of processors without AVX2.
+// Rows whose length is not a multiple of 64 exercise the generic code for processors without AVX2.
 func TestStepsAreTheFieldsArithmetic(t *testing.T) {
 	random := rand.NewChaCha8([32]byte{4})
 	mulAdd := func(a []byte, c byte, b []byte) []byte {

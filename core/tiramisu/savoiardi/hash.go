@@ -13,8 +13,7 @@ import (
 // Version is the version of the commitment.
 const Version = 1
 
-// Prefixes of everything that is hashed: nothing hashed for one purpose stands for another. core/mempool/batch has
-// taken 0x04.
+// Domain separation prefixes for all hashes. core/mempool/batch uses 0x04.
 const (
 	prefixLeaf       = 0x00
 	prefixNode       = 0x01
@@ -25,30 +24,29 @@ const (
 // EmptyCommitment is the commitment of the empty payload, which has no shards.
 var EmptyCommitment = types.Hash(sha256.Sum256([]byte("espresso/tiramisu/empty/v1")))
 
-// Reasons to refuse what a peer sent; every other error is this node's own.
+// Errors for invalid data from a peer. Any other error from this package is a local failure.
 var (
 	ErrOversize    = errors.New("payload too large")
-	ErrClaim       = errors.New("commitment, size and table do not fit each other")
+	ErrClaim       = errors.New("commitment, size and table are inconsistent")
 	ErrLength      = errors.New("wrong length")
 	ErrIndex       = errors.New("wrong operator index")
-	ErrProof       = errors.New("bad proof")
-	ErrBadEncoding = errors.New("commitment is no codeword") // the payload is empty, by rule
+	ErrProof       = errors.New("invalid proof")
+	ErrBadEncoding = errors.New("commitment is not a valid encoding") // The payload is treated as empty.
 	ErrTooFew      = errors.New("too few shards")
 )
 
-// Claim is what a block says of its payload: the header's commitment and size, and the hash of the namespace table that
-// travels with it.
+// Claim describes a block's payload: the commitment and size from the header, and the hash of the namespace table.
 type Claim struct {
 	Commitment types.Hash
 	Size       uint64
 	Table      types.Hash
 }
 
-// Empty reports whether the claim names the empty payload.
+// Empty reports whether c describes the empty payload.
 func (c Claim) Empty() bool { return c.Size == 0 }
 
-// Check refuses a claim that no payload can meet, before any work. The empty payload has one commitment, and nothing
-// else has it.
+// Check rejects a descriptor that no payload can match. The size must not exceed MaxPayload, and the commitment must be
+// EmptyCommitment exactly if the size is zero.
 func (c Claim) Check() error {
 	if c.Size > MaxPayload {
 		return fmt.Errorf("%w: %d bytes, limit %d", ErrOversize, c.Size, MaxPayload)
@@ -59,7 +57,8 @@ func (c Claim) Check() error {
 	return nil
 }
 
-// Commit is sha256(0x02 ‖ version u8 ‖ code u8 ‖ k u32 ‖ N u32 ‖ size u64 ‖ table hash ‖ shard tree root), big-endian.
+// Commit returns sha256(0x02 ‖ version u8 ‖ code u8 ‖ k u32 ‖ N u32 ‖ size u64 ‖ table hash ‖ shard tree root), with
+// big-endian integers.
 func Commit(c Code, size uint64, table, root types.Hash) types.Hash {
 	var b [83]byte
 	b[0], b[1], b[2] = prefixCommitment, Version, byte(c.ID())
@@ -71,7 +70,7 @@ func Commit(c Code, size uint64, table, root types.Hash) types.Hash {
 	return sha256.Sum256(b[:])
 }
 
-// HashTable is sha256(0x03 ‖ rows), a row being id u64 ‖ end u32 ‖ count u32, big-endian.
+// HashTable returns sha256(0x03 ‖ rows), where each row is big-endian id u64 ‖ end u32 ‖ count u32.
 func HashTable(table []types.Namespace) types.Hash {
 	b := make([]byte, 1, 1+16*len(table))
 	b[0] = prefixTable
@@ -83,22 +82,22 @@ func HashTable(table []types.Namespace) types.Hash {
 	return sha256.Sum256(b)
 }
 
-// hasher hashes leaves and nodes, many side by side. What it was asked for stands in its destination after flush.
+// hasher hashes leaves and nodes in SIMD batches. The results are only guaranteed to be written after flush.
 type hasher struct{ queue simdhash.Queue }
 
-// leaf asks for the hash of a chunk, which must not change before flush.
+// leaf queues the hash of a chunk, which must not change before flush.
 func (h *hasher) leaf(dst *types.Hash, chunk []byte) {
 	h.queue.Add((*[32]byte)(dst), prefixLeaf, chunk)
 }
 
-// node asks for the hash over two nodes.
+// node queues the hash of two child nodes.
 func (h *hasher) node(dst, left, right *types.Hash) {
 	h.queue.AddPair((*[32]byte)(dst), prefixNode, (*[32]byte)(left), (*[32]byte)(right))
 }
 
 func (h *hasher) flush() { h.queue.Flush() }
 
-// leaves are the leaf hashes of data, which is a multiple of 64 bytes, cut in chunks.
+// leaves splits data into chunks and returns their leaf hashes. The length of data must be a multiple of 64.
 func (h *hasher) leaves(data []byte) []types.Hash {
 	out := make([]types.Hash, chunks(len(data)))
 	for i := range out {

@@ -9,8 +9,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// The slow oracle: docs/tiramisu.md, "Savoiardi", and RFC 9162 written down once more, recursive, copying, without any
-// of the fast code.
+// This file is a slow, recursive reference implementation of docs/tiramisu.md and RFC 9162. It shares no code with the
+// package.
 
 func slowNode(level []types.Hash) types.Hash {
 	if len(level) == 1 {
@@ -72,7 +72,8 @@ func gfInverse(a byte) byte {
 	return 0
 }
 
-// slowMatrix is the generator of the systematic Vandermonde code: V(r, c) = r^c, times the inverse of its first k rows.
+// slowMatrix returns the generator of the systematic Vandermonde code: V(r, c) = r^c, times the inverse of its first k
+// rows.
 func slowMatrix(k, n int) [][]byte {
 	v := make([][]byte, n)
 	for r := range v {
@@ -156,8 +157,8 @@ func ones(n int) []types.Weight {
 	return w
 }
 
-// The matrix code, the trees and the commitment are those of the specification, not merely self-consistent.
-func TestCommitmentIsTheSpecifications(t *testing.T) {
+// The matrix code, the trees and the commitment must match the reference implementation, not just each other.
+func TestCommitmentMatchesSpecification(t *testing.T) {
 	rng := rand.New(rand.NewPCG(3, 3))
 	for _, weights := range [][]types.Weight{ones(1), ones(3), {5, 1, 1}, ones(4)} {
 		p := mustParams(t, weights)
@@ -181,8 +182,9 @@ func TestCommitmentIsTheSpecifications(t *testing.T) {
 	}
 }
 
-// Ranges of every tree up to 40 leaves join to the recursive root, and proofs have exactly the announced length.
-func TestEveryRangeJoinsToTheRoot(t *testing.T) {
+// For all trees of up to 40 leaves, every range proof must give the reference root and have the length that proofLen
+// predicts.
+func TestRangeProofsReconstructRoot(t *testing.T) {
 	rng := rand.New(rand.NewPCG(4, 4))
 	var h hasher
 	for n := 1; n <= 40; n++ {

@@ -8,21 +8,21 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Bounds of the format, checked before memory is taken.
+// Limits of the format. Decoders check them before they allocate memory.
 const (
-	// MaxPayload bounds a payload in bytes; an epoch's parameters may bound it further.
+	// MaxPayload is the maximum payload size in bytes. A chain's parameters can set a lower limit.
 	MaxPayload = 128 << 20
-	// ChunkSize is the number of bytes under one leaf.
+	// ChunkSize is the number of bytes in one Merkle leaf.
 	ChunkSize = 1024
-	// align divides every shard's length: Leopard works on 64-byte columns.
+	// align divides the length of every shard, because Leopard works on 64-byte columns.
 	align = 64
 	// maxMatrix is the largest N of the GF(2^8) matrix code.
 	maxMatrix = 256
-	// maxParity is what Leopard in GF(2^16) can encode.
+	// maxParity is the maximum number of parity shards that Leopard supports in GF(2^16).
 	maxParity = 32_768
 )
 
-// CodeID names the code that the commitment binds.
+// CodeID identifies an erasure code in the commitment.
 type CodeID uint8
 
 // The codes. The numbers are part of the commitment.
@@ -31,13 +31,14 @@ const (
 	CodeGF16 CodeID = 2 // Leopard over GF(2^16)
 )
 
-// ErrParams wraps refusals of weights or code parameters.
-var ErrParams = errors.New("no code for these weights")
+// ErrParams is wrapped by every error for invalid weights or code parameters.
+var ErrParams = errors.New("invalid erasure code parameters")
 
-// Code is the shape of an epoch's code: any K of N shards give the payload back, the first K are its bytes.
+// Code holds the dimensions of an epoch's erasure code. Any K of the N shards recover the payload, and the first K
+// contain the payload itself.
 type Code struct{ K, N int }
 
-// ID is the code that serves N shards.
+// ID returns the erasure code that is used for N shards.
 func (c Code) ID() CodeID {
 	if c.N <= maxMatrix {
 		return CodeGF8
@@ -45,7 +46,7 @@ func (c Code) ID() CodeID {
 	return CodeGF16
 }
 
-// Check refuses shapes that no committee can have.
+// Check returns ErrParams if no committee can have these dimensions.
 func (c Code) Check() error {
 	if c.K < 1 || c.N <= c.K || c.N-c.K > maxParity || c.N > 1<<16 {
 		return fmt.Errorf("%w: %d of %d shards", ErrParams, c.K, c.N)
@@ -53,16 +54,16 @@ func (c Code) Check() error {
 	return nil
 }
 
-// ShardSize is the length of every shard of a payload of size bytes: 64 * ceil(ceil(size/k)/64).
+// ShardSize returns the length of each shard for a payload of size bytes, which is 64 * ceil(ceil(size/k)/64).
 func (c Code) ShardSize(size uint64) int {
 	k := uint64(c.K)
 	return int(((size+k-1)/k + align - 1) / align * align)
 }
 
-// chunks is the number of leaves under a shard.
+// chunks returns the number of Merkle leaves in a shard of the given length.
 func chunks(shard int) int { return (shard + ChunkSize - 1) / ChunkSize }
 
-// Params are the code of a committee and who holds which shards. Immutable.
+// Params holds a committee's erasure code and the assignment of shards to operators. It is immutable.
 type Params struct {
 	Code
 	first []int // first[i] is the first shard of operator i; first[n] = N
@@ -93,7 +94,7 @@ func NewParams(weights []types.Weight) (*Params, error) {
 	return p, p.Check()
 }
 
-// granularity is M in docs/tiramisu.md, "Savoiardi": how finely n operators' stake is cut into shards.
+// granularity returns M in docs/tiramisu.md, the number of units into which the stake of n operators is divided.
 func granularity(n int) int {
 	switch {
 	case n <= 28:
@@ -105,7 +106,7 @@ func granularity(n int) int {
 	}
 }
 
-// ceilMulDiv is ceil(a*b/c) for b <= c.
+// ceilMulDiv returns ceil(a*b/c). b must not exceed c.
 func ceilMulDiv(a, b, c uint64) uint64 {
 	hi, lo := bits.Mul64(a, b)
 	q, r := bits.Div64(hi, lo, c)
@@ -115,10 +116,10 @@ func ceilMulDiv(a, b, c uint64) uint64 {
 	return q
 }
 
-// Operators is the size of the committee.
+// Operators returns the size of the committee.
 func (p *Params) Operators() int { return len(p.first) - 1 }
 
-// Range is the first shard of operator i and how many it holds; none for an index outside of the committee.
+// Range returns the first shard of operator i and its number of shards. Both are 0 if i is not in the committee.
 func (p *Params) Range(i types.OperatorIndex) (first, count int) {
 	if int(i) >= p.Operators() {
 		return 0, 0

@@ -11,7 +11,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// committees are weights that random ones do not reach: equal, dust beside whales, powers, one above a third.
+// committees returns edge cases that random weights rarely hit: equal weights, tiny weights next to huge ones, powers,
+// and one weight above a third.
 func committees(rng *rand.Rand) [][]types.Weight {
 	out := [][]types.Weight{{1}, {math.MaxUint64}, {1, 1, 1, 1}, {1, math.MaxUint64 - 1}, {3, 3, 3, 1},
 		{1, 1, 1, 1, 1, 1, math.MaxUint32}}
@@ -44,14 +45,14 @@ func total(weights []types.Weight) (sum uint64) {
 	return sum
 }
 
-// aboveThird is 3*stake > total, without overflow.
+// aboveThird reports whether 3*stake > total, without overflow.
 func aboveThird(stake, total uint64) bool {
 	hi, lo := bits.Mul64(3, stake)
 	return hi > 0 || lo > total
 }
 
-// fewest is the smallest number of shards that any set with more than a third of the stake holds: exhaustive up to 16
-// operators, above it greedy by shards per stake, which is where the rounding hurts most.
+// fewest returns the smallest number of shards that a set with more than one third of the stake holds. It is exhaustive
+// for up to 16 operators. For more, it greedily picks the operators with the fewest shards per stake.
 func fewest(weights []types.Weight, shards func(i int) int) int {
 	n, sum, best := len(weights), total(weights), math.MaxInt
 	if n <= 16 {
@@ -75,7 +76,7 @@ func fewest(weights []types.Weight, shards func(i int) int) int {
 		x, y := order[a], order[b]
 		return float64(shards(x))/float64(weights[x]) < float64(shards(y))/float64(weights[y])
 	})
-	for skip := range min(n, 8) { // leave some of the best out, so that the set ends just above a third
+	for skip := range min(n, 8) { // Skip some candidates, so that the set ends just above one third.
 		stake, count := uint64(0), 0
 		for _, i := range order[skip:] {
 			stake, count = stake+uint64(weights[i]), count+shards(i)
@@ -106,8 +107,8 @@ func TestAnyThirdOfTheStakeHoldsEnoughShards(t *testing.T) {
 	}
 }
 
-// The oracle is alive: shares rounded down, as the reference implementation does in spirit, leave thirds of the stake
-// without enough shards.
+// This checks that the previous test can fail. If shard counts were rounded down, some sets with one third of the stake
+// would not have enough shards.
 func TestRoundingDownWouldBreakRecovery(t *testing.T) {
 	broken := 0
 	for _, weights := range committees(rand.New(rand.NewPCG(1, 1))) {
@@ -146,8 +147,7 @@ func TestShardsAreConsecutiveAndCoverAll(t *testing.T) {
 	}
 }
 
-// Claim 2 in docs/tiramisu.md, and the bounds of both codes, for every committee size: N is at most M + n - 1 whatever
-// the weights.
+// For every committee size and any weights, N is at most M + n - 1, which limits the expansion and fits both codes.
 func TestExpansionIsBoundedForEveryCommitteeSize(t *testing.T) {
 	for n := 1; n <= types.MaxOperators; n++ {
 		m := granularity(n)
@@ -167,7 +167,7 @@ func TestExpansionIsBoundedForEveryCommitteeSize(t *testing.T) {
 	}
 }
 
-func TestImpossibleWeightsAreRefused(t *testing.T) {
+func TestNewParamsRejectsInvalidWeights(t *testing.T) {
 	for name, weights := range map[string][]types.Weight{
 		"none": nil, "zero": {1, 0}, "overflow": {math.MaxUint64, 1}, "too many": make([]types.Weight,
 			types.MaxOperators+1),
@@ -178,7 +178,7 @@ func TestImpossibleWeightsAreRefused(t *testing.T) {
 	}
 }
 
-func TestShardSizeIsTheFormula(t *testing.T) {
+func TestShardSizeMatchesFormula(t *testing.T) {
 	for _, c := range []Code{{1, 2}, {3, 8}, {11, 32}, {267, 800}} {
 		for size := uint64(0); size < 5000; size++ {
 			want := 64 * int(math.Ceil(math.Ceil(float64(size)/float64(c.K))/64))

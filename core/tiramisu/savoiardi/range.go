@@ -6,16 +6,16 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// RangeProof proves bytes of a payload: what completes their first and last chunk, and one multiproof through the chunk
-// trees of the first and the last shard and through the shard tree. The code is systematic, so a payload's bytes stand
-// in the first k shards in order.
+// RangeProof proves a range of bytes in a payload. It contains the rest of the range's first and last chunk, and a
+// multiproof through the chunk trees of its first and last shard and through the shard tree. This works because the
+// code is systematic, so the first k shards contain the payload in order.
 type RangeProof struct {
-	Head []byte       // the payload's bytes before the range, down to the chunk's start
-	Tail []byte       // the bytes behind it, up to the chunk's or the payload's end
-	Path []types.Hash // first shard's chunks, last shard's chunks (when it is another), shards
+	Head []byte       // The bytes from the start of the first chunk to the range.
+	Tail []byte       // The bytes from the range to the end of its last chunk or the payload.
+	Path []types.Hash // Paths in the first shard, the last shard if it differs, and the shard tree.
 }
 
-// span is where a range of bytes lies in the shards.
+// span is the position of a byte range within the shards.
 type span struct {
 	code        Code
 	shard       int // length of a shard
@@ -40,7 +40,7 @@ func (c Code) span(size uint64, start, end uint32) (span, error) {
 	return s, nil
 }
 
-// parts are the ranges of chunks in the first and in the last shard; ok is false when they are one shard.
+// parts returns the ranges of chunks in the first and the last shard. two is false if they are the same shard.
 func (s span) parts() (first, last [2]int, two bool) {
 	if s.first == s.last {
 		return [2]int{s.lo, s.hi}, [2]int{}, false
@@ -58,7 +58,7 @@ func (s span) pathLen() int {
 	return count
 }
 
-// padded is shard i of a payload.
+// padded returns data shard i of a payload, padded with zeros.
 func padded(payload []byte, i, shard int) []byte {
 	b := payload[min(i*shard, len(payload)):min((i+1)*shard, len(payload))]
 	if len(b) < shard {
@@ -86,8 +86,8 @@ func (c Code) ProveRange(payload []byte, roots []types.Hash, start, end uint32) 
 	return &RangeProof{Head: payload[s.from:s.start], Tail: payload[s.end:s.to], Path: path}, nil
 }
 
-// VerifyRange checks that data is bytes start to start+len(data) of the payload of the claim. It does not say that the
-// claim is a codeword.
+// VerifyRange checks that data is the range of the payload that begins at start. It does not check that the commitment
+// is a valid encoding.
 func (c Code) VerifyRange(claim Claim, start uint32, data []byte, p *RangeProof) error {
 	if err := claim.Check(); err != nil {
 		return err
@@ -103,7 +103,7 @@ func (c Code) VerifyRange(claim Claim, start uint32, data []byte, p *RangeProof)
 		return fmt.Errorf("%w: head %d, tail %d, path %d", ErrLength, len(p.Head), len(p.Tail), len(p.Path))
 	}
 	if Commit(c, claim.Size, claim.Table, s.root(data, p)) != claim.Commitment {
-		return fmt.Errorf("%w: bytes %d to %d are not under commitment %s", ErrProof, s.start, s.end, claim.Commitment)
+		return fmt.Errorf("%w: bytes %d to %d do not match commitment %s", ErrProof, s.start, s.end, claim.Commitment)
 	}
 	return nil
 }
@@ -112,7 +112,7 @@ func (c Code) VerifyRange(claim Claim, start uint32, data []byte, p *RangeProof)
 func (s span) root(data []byte, p *RangeProof) types.Hash {
 	covered := make([]byte, 0, (s.last+1)*s.shard-s.from)
 	covered = append(append(append(covered, p.Head...), data...), p.Tail...)
-	// padding: make's zeros
+	// Extend the slice into the zeros from make, which are the padding.
 	covered = covered[:min(s.last*s.shard+min(s.hi*ChunkSize, s.shard), (s.last+1)*s.shard)-s.from]
 	var h hasher
 	first, last, two := s.parts()

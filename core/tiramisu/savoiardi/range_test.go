@@ -9,7 +9,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-func TestEveryRangeOfAPayloadProves(t *testing.T) {
+func TestProveRangeWorksForEveryRange(t *testing.T) {
 	rng := rand.New(rand.NewPCG(12, 12))
 	for _, n := range []int{1, 4, 49} {
 		for _, size := range []int{1, 100, 1024, 3 * 1024, 10_000, 150_000} {
@@ -32,7 +32,7 @@ func TestEveryRangeOfAPayloadProves(t *testing.T) {
 	}
 }
 
-func TestNoWrongByteOfARangeIsAccepted(t *testing.T) {
+func TestVerifyRangeRejectsAnyWrongByte(t *testing.T) {
 	rng := rand.New(rand.NewPCG(13, 13))
 	d := disperse(t, ones(4), randomPayload(rng, 20_000))
 	const start, end = 1500, 9000
@@ -81,7 +81,7 @@ func TestNoWrongByteOfARangeIsAccepted(t *testing.T) {
 	}
 }
 
-// FuzzRange: whatever the multiproof, only the payload's own bytes are accepted.
+// FuzzRange checks that VerifyRange only accepts the payload's actual bytes, for any proof.
 func FuzzRange(f *testing.F) {
 	d := disperse(f, ones(4), counting(40_000))
 	for _, r := range [][2]uint32{{0, 1}, {100, 9000}, {39_000, 40_000}, {0, 40_000}} {

@@ -6,28 +6,27 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// The memory of one stripe of decoding. Every stripe costs something of its own, so they are wider than in encoding:
-// Leopard evaluates its error locator (measured, 2 MiB are best from 512 shards to 2,048), the matrix code inverts a
-// matrix.
+// The size of one decoding stripe. Stripes are wider than for encoding because each has a fixed cost: Leopard evaluates
+// its error locator, and the matrix code inverts a matrix. For Leopard, 2 MiB was fastest with 512 to 2,048 shards.
 const (
 	leopardBudget = 2 << 20
 	matrixBudget  = 8 << 20
 )
 
-// Recovery collects verified pieces of one payload until there are enough to decode it. Duplicates count once. Not for
-// concurrent use, except Stripe.
+// Recovery collects verified pieces of one payload until there are enough to decode it. It ignores duplicates. Only
+// Stripe is safe for concurrent use.
 type Recovery struct {
 	params *Params
 	claim  Claim
 	shard  int
 	width  int
-	shards [][]byte     // by index; nil: missing
-	roots  []types.Hash // of the shards that are there
+	shards [][]byte     // Indexed by shard. Missing shards are nil.
+	roots  []types.Hash // Roots of the collected shards.
 	have   int
-	out    []byte // the data shards
+	out    []byte // The decoded data shards.
 }
 
-// NewRecovery starts collecting for a claim that is not the empty one.
+// NewRecovery starts the recovery of a payload. It returns ErrClaim for the empty payload.
 func NewRecovery(p *Params, c Claim) (*Recovery, error) {
 	if err := c.Check(); err != nil {
 		return nil, err
@@ -44,12 +43,12 @@ func NewRecovery(p *Params, c Claim) (*Recovery, error) {
 		roots: make([]types.Hash, p.N)}, nil
 }
 
-// Add takes a piece that was verified under this claim's commitment and committee. Once there are k shards no more are
-// used: Decoded builds on that.
+// Add adds a piece that was verified for the same commitment and committee. It uses at most k shards in total, which
+// Encoder.SkipHashing relies on.
 func (r *Recovery) Add(piece Piece) error {
 	if piece.commitment != r.claim.Commitment || piece.shard != r.shard ||
 		piece.first+len(piece.data)/r.shard > r.params.N {
-		return fmt.Errorf("%w: piece of another payload", ErrClaim)
+		return fmt.Errorf("%w: the piece belongs to a different payload", ErrClaim)
 	}
 	for i := 0; i < len(piece.roots) && !r.Ready(); i++ {
 		s, at := piece.first+i, i*r.shard
@@ -61,14 +60,14 @@ func (r *Recovery) Add(piece Piece) error {
 	return nil
 }
 
-// Ready reports whether k shards are there.
+// Ready reports whether k shards have been collected.
 func (r *Recovery) Ready() bool { return r.have >= r.params.K }
 
-// Missing is how many shards are still missing.
+// Missing returns the number of shards that are still needed.
 func (r *Recovery) Missing() int { return max(r.params.K-r.have, 0) }
 
-// Recover decodes and checks in one call, on one core. With ErrBadEncoding the payload is empty by rule: no other
-// shards would give one either.
+// Recover decodes the payload and checks it against the commitment, using one core. If it returns ErrBadEncoding, the
+// payload must be treated as empty, because no other set of shards would succeed.
 func (r *Recovery) Recover(e *Encoder, keep Keep) ([]byte, error) {
 	if err := r.Start(); err != nil {
 		return nil, err
@@ -92,35 +91,34 @@ func (r *Recovery) Recover(e *Encoder, keep Keep) ([]byte, error) {
 	return payload, r.claim.Matches(got)
 }
 
-// SkipHashing tells the encoder, between Start and the first Stripe, that the payload under way is what r decoded. Its
-// k shards are then those that encoding gives in their places, since k shards are one codeword's, and their roots were
-// verified: they are not hashed again. ErrBadEncoding when the bytes behind the payload are not zero: no payload
-// encodes to that.
+// SkipHashing declares that the encoder's current payload is the one that r decoded. Call it between Start and the
+// first Stripe. Any k shards determine the encoding, so the encoder will reproduce r's shards, and can reuse their
+// verified roots instead of hashing them again. It returns ErrBadEncoding if the padding after the payload is not zero.
 func (e *Encoder) SkipHashing(r *Recovery) error {
 	if r.params != e.params || r.claim.Size != e.claim.Size || r.claim.Table != e.claim.Table {
-		return fmt.Errorf("%w: the payload under way is not the decoded one", ErrClaim)
+		return fmt.Errorf("%w: the encoder's payload is not the decoded payload", ErrClaim)
 	}
 	for _, b := range r.out[r.claim.Size:] {
 		if b != 0 {
-			return fmt.Errorf("%w: %s, padding that is not zero", ErrBadEncoding, r.claim.Commitment)
+			return fmt.Errorf("%w: %s has nonzero padding", ErrBadEncoding, r.claim.Commitment)
 		}
 	}
 	e.proven = r.roots
 	return nil
 }
 
-// Matches is nil when encoding the payload again gave this very claim, ErrBadEncoding when it did not. A verified shard
-// set that fails here proves that the disperser committed to no codeword; a payload that a peer sent whole proves
-// nothing, it may just be wrong.
+// Matches returns ErrBadEncoding unless again, the result of re-encoding the payload, equals c. If the payload was
+// decoded from verified shards, a mismatch proves that the commitment is not a valid encoding. If a peer sent the whole
+// payload, a mismatch proves nothing, because the peer may have sent wrong data.
 func (c Claim) Matches(again Claim) error {
 	if again != c {
-		return fmt.Errorf("%w: %s, encoding again gives %s", ErrBadEncoding, c.Commitment, again.Commitment)
+		return fmt.Errorf("%w: %s re-encodes to %s", ErrBadEncoding, c.Commitment, again.Commitment)
 	}
 	return nil
 }
 
-// Start begins decoding with the shards collected so far. Then: Stripe for every stripe, in any order, side by side if
-// wanted; Payload.
+// Start begins decoding, or returns ErrTooFew if shards are missing. Next, call Stripe for every stripe, in any order
+// or in parallel, and then Payload.
 func (r *Recovery) Start() error {
 	if !r.Ready() {
 		return fmt.Errorf("%w: %d of %d", ErrTooFew, r.have, r.params.K)
@@ -129,10 +127,10 @@ func (r *Recovery) Start() error {
 	return nil
 }
 
-// Stripes is the number of stripes to decode.
+// Stripes returns the number of stripes to decode.
 func (r *Recovery) Stripes() int { return (r.shard + r.width - 1) / r.width }
 
-// Stripe decodes stripe j. The encoder must be of the same committee; it is only read.
+// Stripe decodes stripe j. The encoder must be for the same committee, and is not modified.
 func (r *Recovery) Stripe(e *Encoder, j int) error {
 	a, b := j*r.width, min((j+1)*r.width, r.shard)
 	windows, missing := make([][]byte, r.params.N), false
@@ -159,8 +157,8 @@ func (r *Recovery) Stripe(e *Encoder, j int) error {
 	return nil
 }
 
-// Payload is what was decoded: not yet the payload, until encoding it again has matched the claim.
+// Payload returns the decoded bytes. They must not be trusted until re-encoding them has reproduced the commitment.
 func (r *Recovery) Payload() []byte { return r.out[:r.claim.Size:r.claim.Size] }
 
-// Claim is what is being recovered.
+// Claim returns the descriptor of the payload that is being recovered.
 func (r *Recovery) Claim() Claim { return r.claim }

@@ -29,8 +29,8 @@ func (d *dispersed) recoverFrom(t testing.TB, operators []int) ([]byte, error) {
 	return r.Recover(d.e, d.p.KeepNone())
 }
 
-// Claim 1, exhaustive: every set with more than a third of the stake gives the payload back, bit for bit.
-func TestAnyThirdOfTheStakeRecoversEverySubset(t *testing.T) {
+// The test tries every set with more than one third of the stake, and expects the exact payload.
+func TestRecoverySucceedsForEveryThirdOfStake(t *testing.T) {
 	rng := rand.New(rand.NewPCG(9, 9))
 	for _, weights := range [][]types.Weight{ones(4), {5, 1, 1, 1}, {1, 2, 3, 4, 5}, {100, 100, 100, 1, 1, 1, 1}, {7}} {
 		d := disperse(t, weights, randomPayload(rng, 1+rng.IntN(6000)))
@@ -55,7 +55,8 @@ func TestAnyThirdOfTheStakeRecoversEverySubset(t *testing.T) {
 	}
 }
 
-// Claim 1, larger committees and both codes: a random f of the stake is gone, and exactly enough of the rest answers.
+// The test uses larger committees and both codes. A random f of the stake is offline, and just enough of the rest
+// responds.
 func TestRecoveryWithAnyThirdGone(t *testing.T) {
 	rng := rand.New(rand.NewPCG(10, 10))
 	for _, n := range []int{16, 28, 48, 49, 100, 200} {
@@ -89,7 +90,7 @@ func TestTooFewShardsDoNotRecover(t *testing.T) {
 	}
 }
 
-func TestPieceOfAnotherPayloadIsRefused(t *testing.T) {
+func TestRecoveryRejectsPieceOfOtherPayload(t *testing.T) {
 	a, b := disperse(t, ones(4), counting(5000)), disperse(t, ones(4), counting(5001))
 	piece, err := b.verify(0, b.shares[0])
 	if err != nil {
@@ -109,7 +110,7 @@ func TestPieceOfAnotherPayloadIsRefused(t *testing.T) {
 	}
 }
 
-// garble disperses shards that are no codeword, under a commitment that is honest about them.
+// garble disperses shards that are not a valid encoding, with a commitment that matches them.
 func garble(t testing.TB, weights []types.Weight, payload []byte, change func(shards [][]byte)) *dispersed {
 	t.Helper()
 	d := disperse(t, weights, payload)
@@ -138,9 +139,9 @@ func garble(t testing.TB, weights []types.Weight, payload []byte, change func(sh
 	return d
 }
 
-// Claim 3, the heart of it: under a commitment that is no codeword every share verifies, and no set of shares gives any
-// bytes: everybody finds ErrBadEncoding, whichever shards it happened to collect.
-func TestNonCodewordIsEmptyForEverybody(t *testing.T) {
+// If a commitment is not a valid encoding, every share still verifies. Every set of shares must then fail with
+// ErrBadEncoding, so that all nodes agree.
+func TestRecoveryFailsForAllSubsetsOfBadEncoding(t *testing.T) {
 	rng := rand.New(rand.NewPCG(11, 11))
 	for _, n := range []int{4, 7, 49} {
 		k := mustParams(t, ones(n)).K
@@ -168,7 +169,7 @@ func TestNonCodewordIsEmptyForEverybody(t *testing.T) {
 	}
 }
 
-// The same oracle with nothing garbled finds the payload: the test above can fail.
+// This is the control for the previous test. If no shard is changed, the payload is recovered.
 func TestUngarbledCodewordRecovers(t *testing.T) {
 	d := garble(t, ones(7), counting(4001), func([][]byte) {})
 	if got, err := d.recoverFrom(t, []int{6, 5, 4}); err != nil || !bytes.Equal(got, d.payload) {

@@ -6,7 +6,7 @@ import (
 	"github.com/klauspost/reedsolomon"
 )
 
-// factor is an element of GF(2^8) as its products with every low and every high half of a byte.
+// factor is the multiplication table of an element of GF(2^8), for every low nibble and every high nibble.
 type factor [2][16]byte
 
 var factors = func() (all [256]factor) {
@@ -24,35 +24,36 @@ var factors = func() (all [256]factor) {
 
 func (f *factor) times(b byte) byte { return f[0][b&15] ^ f[1][b>>4] }
 
-// row is a row of bytes, by number.
+// row is the index of a row of bytes.
 type row uint16
 
-// step is to = a + c·b, for every column. A butterfly goes on with then = b + d·to, while both are in registers.
+// step computes to = a + c·b in every column. A butterfly also computes then = b + d·to, while both are in registers.
 type step struct {
 	to, a, b, then row
-	c, d           byte // d is 0 in a step that is no butterfly; in one that is, c or d is 1
+	c, d           byte // d is 0 unless the step is a butterfly, in which case c or d is 1.
 }
 
-// schedule computes parity shards from data shards. Its rows are the shards, one of zeros, and scratch. Immutable.
+// schedule is an immutable program that computes parity shards from data shards. Its rows are the shards, one row of
+// zeros, and scratch rows.
 type schedule struct {
 	steps []step
 	rows  int
 }
 
-// newRows is the memory of one goroutine. It leaves the first n rows to the shards.
+// newRows allocates the working memory for one goroutine. The first n rows are left nil, to be replaced by the shards.
 func (s *schedule) newRows(n int) [][]byte {
 	return slices.AppendSeq(make([][]byte, n, s.rows), slices.Chunk(make([]byte, (s.rows-n)*ChunkSize), ChunkSize))
 }
 
-// run writes the parity of shards that are equally long, at most a chunk.
+// run computes the parity shards. All shards must have the same length of at most ChunkSize.
 func (s *schedule) run(shards, rows [][]byte) {
 	width := len(shards[0])
 	copy(rows, shards)
 	for i := range s.rows {
-		_ = rows[i][width-1] // the assembly checks no bounds
+		_ = rows[i][width-1] // The assembly does not check bounds.
 	}
 	runSteps(s.steps, rows, width)
-	clear(rows[:len(shards)]) // lets go of the payload
+	clear(rows[:len(shards)]) // Do not retain the payload.
 }
 
 func runStepsGeneric(steps []step, rows [][]byte, width int) {

@@ -8,7 +8,7 @@ func runStepsAVX2(table *[256]factor, steps []step, rows [][]byte, width int)
 //go:noescape
 func runStepsAVX512(table *[256]factor, steps []step, rows [][]byte, width int)
 
-// wide is a variable so that tests run the narrower registers too.
+// wide selects AVX-512. It is a variable so that tests can also run the AVX2 code.
 var wide = simdhash.HasAVX512()
 
 func runSteps(steps []step, rows [][]byte, width int) {

@@ -1,5 +1,6 @@
-// The steps of a schedule, for registers of any width. Who includes this defines MOVE, XOR, the registers V0, V2, V3,
-// FACTOR(r) to choose one, PRODUCT(x, plus) as V0 = plus + factor·x, and LINE(op) to do an operation to 64 bytes.
+// This file executes the steps of a schedule with registers of any width. The including file must define MOVE, XOR, the
+// registers V0, V2 and V3, FACTOR(r) to select a factor, PRODUCT(x, plus) to compute V0 = plus + factor·x, and
+// LINE(op) to apply an operation to 64 bytes.
 //   R8 factors      R9 step      R10 steps left      R11 rows      CX width
 //   DI to      SI a      DX b      R12 then      AX column
 
@@ -18,7 +19,7 @@
 	XOR  off(SI)(AX*1), V2, V3 \
 	MOVE V3, off(DI)(AX*1)
 
-// FORWARD is a butterfly of evaluation, INVERSE one of interpolation.
+// FORWARD is the butterfly for evaluation, and INVERSE is the butterfly for interpolation.
 #define FORWARD(off) \
 	MULADD(off)     \
 	XOR  V2, V0, V0 \

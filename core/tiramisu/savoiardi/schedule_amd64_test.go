@@ -2,7 +2,7 @@ package savoiardi
 
 import "testing"
 
-// Processors with AVX-512 also run what those without it do.
+// The test forces the AVX2 code, so that it is also covered on processors with AVX-512.
 func TestStepsInNarrowerRegisters(t *testing.T) {
 	defer func(was bool) { wide = was }(wide)
 	wide = false

@@ -17,7 +17,7 @@
 	VBROADCASTI32X4 (R8)(r*1), Z13 \
 	VBROADCASTI32X4 16(R8)(r*1), Z14
 
-// 0x96 is xor of three.
+// The ternary logic code 0x96 is a three-way xor.
 #define PRODUCT(x, plus) \
 	VPSRLQ     $4, x, Z1   \
 	VPANDQ     Z15, x, Z0  \

@@ -6,9 +6,9 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Shards are an encoded payload: the payload itself, the parity that was kept, and the tree over all shards. Shares are
-// cut out of them when they are wanted, so a leader needs no second copy of them. Immutable once finished; an Encoder's
-// own are those of its last payload.
+// Shards is an encoded payload: the payload itself, the retained parity shards and the Merkle tree over all shards.
+// Shares are assembled on demand, so a leader does not hold a second copy of the data. It is immutable after
+// Encoder.Finish, but an Encoder reuses its embedded Shards for the next payload.
 type Shards struct {
 	params  *Params
 	payload []byte
@@ -16,43 +16,43 @@ type Shards struct {
 	keepLo  int // parity shards [keepLo, keepHi) are kept
 	keepHi  int
 	kept    []byte
-	tail    []byte // the shard that the payload ends in, padded with zeros
+	tail    []byte // The shard that contains the end of the payload, padded with zeros.
 	tree    tree
 }
 
-// AppendShare appends the encoded share of operator i, whose shards were kept.
-func (x *Shards) AppendShare(dst []byte, i types.OperatorIndex) ([]byte, error) {
-	first, count := x.params.Range(i)
-	if count == 0 || x.tree == nil || (first+count > x.params.K && (max(first, x.params.K) < x.keepLo ||
-		first+count > x.keepHi)) {
+// AppendShare appends the encoded share of operator i. It returns ErrIndex if that operator's shards were not kept.
+func (sh *Shards) AppendShare(dst []byte, i types.OperatorIndex) ([]byte, error) {
+	first, count := sh.params.Range(i)
+	if count == 0 || sh.tree == nil || (first+count > sh.params.K && (max(first, sh.params.K) < sh.keepLo ||
+		first+count > sh.keepHi)) {
 		return dst, fmt.Errorf("%w: shards of operator %d were not kept", ErrIndex, i)
 	}
 	head := Share{Operator: i}
 	dst = head.Append(dst)
 	for s := first; s < first+count; s++ {
-		dst = append(dst, x.window(s, 0, x.shard)...)
-		if short := x.shard - len(x.window(s, 0, x.shard)); short > 0 {
+		dst = append(dst, sh.window(s, 0, sh.shard)...)
+		if short := sh.shard - len(sh.window(s, 0, sh.shard)); short > 0 {
 			dst = append(dst, make([]byte, short)...)
 		}
 	}
-	proof := Share{Proof: x.tree.prove(nil, first, first+count)}
+	proof := Share{Proof: sh.tree.prove(nil, first, first+count)}
 	for k := range proof.Proof {
 		dst = append(dst, proof.Proof[k][:]...)
 	}
 	return dst, nil
 }
 
-// window is the columns [a, b) of a data shard or of a kept parity shard; nil for a data shard behind the payload's end
-// and for parity not kept.
-func (x *Shards) window(s, a, b int) []byte {
-	end := len(x.payload) / x.shard // the shard that the tail stands for
+// window returns the columns [a, b) of shard s. It returns nil for a data shard after the end of the payload, and for a
+// parity shard that was not kept.
+func (sh *Shards) window(s, a, b int) []byte {
+	end := len(sh.payload) / sh.shard // Index of the shard in x.tail.
 	switch {
-	case s < x.params.K && s < end:
-		return x.payload[s*x.shard+a : s*x.shard+b]
-	case s < x.params.K && s == end:
-		return x.tail[a:b]
-	case s >= x.keepLo && s < x.keepHi:
-		return x.kept[(s-x.keepLo)*x.shard+a : (s-x.keepLo)*x.shard+b]
+	case s < sh.params.K && s < end:
+		return sh.payload[s*sh.shard+a : s*sh.shard+b]
+	case s < sh.params.K && s == end:
+		return sh.tail[a:b]
+	case s >= sh.keepLo && s < sh.keepHi:
+		return sh.kept[(s-sh.keepLo)*sh.shard+a : (s-sh.keepLo)*sh.shard+b]
 	default:
 		return nil
 	}

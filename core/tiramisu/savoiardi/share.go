@@ -10,23 +10,23 @@ import (
 // shareHead is the length of a share's version and index.
 const shareHead = 1 + 4
 
-// Share is what one operator holds: its consecutive shards and the multiproof of their roots.
+// Share is one operator's part of a payload: its consecutive shards and a multiproof for their roots.
 type Share struct {
 	Operator types.OperatorIndex
-	Data     []byte       // count * shard size
-	Proof    []types.Hash // joins the shards' roots to the root of the shard tree
+	Data     []byte       // The concatenated shards.
+	Proof    []types.Hash // Connects the shards' roots to the root of the shard tree.
 }
 
-// Piece is a share that was verified against its claim; only Verify makes one.
+// Piece is a share that has been verified against its commitment. Only Verify and VerifyHashed create one.
 type Piece struct {
 	commitment types.Hash
 	first      int
 	shard      int
 	data       []byte
-	roots      []types.Hash // of its shards
+	roots      []types.Hash // Roots of its shards.
 }
 
-// ShareLen is the exact length of the encoded share of operator i; 0 when it holds none.
+// ShareLen returns the exact length of operator i's encoded share, or 0 if it has none.
 func (p *Params) ShareLen(i types.OperatorIndex, size uint64) int {
 	first, count := p.Range(i)
 	if count == 0 || size == 0 || size > MaxPayload {
@@ -35,8 +35,8 @@ func (p *Params) ShareLen(i types.OperatorIndex, size uint64) int {
 	return shareHead + count*p.ShardSize(size) + len(types.Hash{})*proofLen(p.N, first, first+count)
 }
 
-// Append is the canonical form of a share: version u8 ‖ operator u32 ‖ shards ‖ proof. All lengths follow from the
-// epoch's parameters.
+// Append appends the canonical encoding of the share: version u8 ‖ operator u32 ‖ shards ‖ proof. It has no length
+// fields, because the lengths follow from the epoch's parameters and the payload size.
 func (s *Share) Append(dst []byte) []byte {
 	w := types.Writer{}
 	w.U8(Version)
@@ -48,15 +48,15 @@ func (s *Share) Append(dst []byte) []byte {
 	return dst
 }
 
-// DecodeShare reads the share of operator i of a payload of size bytes. Its length must be exactly ShareLen, so nothing
-// is allocated but the proof; Data aliases b.
+// DecodeShare decodes operator i's share of a payload of size bytes. The length of b must equal ShareLen. The share's
+// Data aliases b, so only the proof is allocated.
 func (p *Params) DecodeShare(i types.OperatorIndex, size uint64, b []byte) (*Share, error) {
 	if len(b) < shareHead {
 		return nil, fmt.Errorf("%w: share of %d bytes", ErrLength, len(b))
 	}
 	r := types.NewReader(b[:shareHead])
 	if v := r.U8(); v != Version {
-		return nil, fmt.Errorf("%w: share version %d", types.ErrMalformed, v)
+		return nil, fmt.Errorf("%w: unsupported share version %d", types.ErrMalformed, v)
 	}
 	s := &Share{Operator: types.OperatorIndex(r.U32())}
 	if s.Operator != i {
@@ -75,13 +75,13 @@ func (p *Params) DecodeShare(i types.OperatorIndex, size uint64, b []byte) (*Sha
 	return s, r.Finish()
 }
 
-// HashShards puts the root of every shard in data into dst, which has one place per shard. Parts of a share may be
-// hashed side by side.
+// HashShards writes the root of each shard in data to dst, which must have one element per shard. Different parts of a
+// share can be hashed in parallel.
 func HashShards(dst []types.Hash, data []byte, shard int) {
 	var h hasher
 	count := chunks(shard)
 	leaves := make([]types.Hash, len(dst)*count)
-	for at := 0; at < shard; at += ChunkSize { // equally long chunks stand side by side
+	for at := 0; at < shard; at += ChunkSize { // The hasher processes chunks of equal length in parallel.
 		for i := range dst {
 			h.leaf(&leaves[i*count+at/ChunkSize], data[i*shard+at:i*shard+min(at+ChunkSize, shard)])
 		}
@@ -90,7 +90,8 @@ func HashShards(dst []types.Hash, data []byte, shard int) {
 	h.forest(dst, leaves)
 }
 
-// Verify checks operator i's share against the claim: its length, its own index, and the proof of its shards.
+// Verify checks that s is operator i's share of the payload that c describes. It checks the length, the operator index
+// and the Merkle proof.
 func (p *Params) Verify(c Claim, i types.OperatorIndex, s *Share) (Piece, error) {
 	_, count := p.Range(i)
 	if err := p.checkShape(c, i, s); err != nil {
@@ -101,7 +102,7 @@ func (p *Params) Verify(c Claim, i types.OperatorIndex, s *Share) (Piece, error)
 	return p.VerifyHashed(c, i, s, roots)
 }
 
-// VerifyHashed is Verify for a caller that ran HashShards over s.Data itself, on several cores. It consumes roots.
+// VerifyHashed is like Verify, for callers that have already run HashShards on s.Data. It overwrites roots.
 func (p *Params) VerifyHashed(c Claim, i types.OperatorIndex, s *Share, roots []types.Hash) (Piece, error) {
 	if err := p.checkShape(c, i, s); err != nil {
 		return Piece{}, err
@@ -114,12 +115,13 @@ func (p *Params) VerifyHashed(c Claim, i types.OperatorIndex, s *Share, roots []
 	proven := slices.Clone(roots)
 	root, _ := h.join(p.N, first, roots, s.Proof)
 	if Commit(p.Code, c.Size, c.Table, root) != c.Commitment {
-		return Piece{}, fmt.Errorf("%w: share of operator %d is not under commitment %s", ErrProof, i, c.Commitment)
+		return Piece{}, fmt.Errorf("%w: the share of operator %d does not match commitment %s", ErrProof, i,
+			c.Commitment)
 	}
 	return Piece{c.Commitment, first, p.ShardSize(c.Size), s.Data, proven}, nil
 }
 
-// checkShape checks everything about a share that needs no hashing.
+// checkShape performs all checks on a share that do not require hashing.
 func (p *Params) checkShape(c Claim, i types.OperatorIndex, s *Share) error {
 	if err := c.Check(); err != nil {
 		return err
@@ -135,11 +137,11 @@ func (p *Params) checkShape(c Claim, i types.OperatorIndex, s *Share) error {
 	return nil
 }
 
-// ShareOperator reads whose share encoded bytes say they are.
+// ShareOperator returns the operator index in an encoded share, without validating the rest.
 func ShareOperator(b []byte) (types.OperatorIndex, error) {
 	r := types.NewReader(b)
 	if v := r.U8(); v != Version {
-		r.Fail("share version %d", v)
+		r.Fail("unsupported share version %d", v)
 	}
 	i := types.OperatorIndex(r.U32())
 	return i, r.Err()

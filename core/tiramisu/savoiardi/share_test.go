@@ -9,7 +9,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// dispersed is a payload with everybody's encoded shares.
+// dispersed is a payload together with the encoded shares of all operators.
 type dispersed struct {
 	weights []types.Weight
 	p       *Params
@@ -76,8 +76,8 @@ func TestEveryShareVerifiesAndRoundTrips(t *testing.T) {
 	}
 }
 
-// Claim 3: one wrong bit anywhere in a share is refused, and so is every other length.
-func TestNoCorruptedShareIsAccepted(t *testing.T) {
+// A share with any flipped bit or a different length must be rejected.
+func TestVerifyRejectsCorruptedShares(t *testing.T) {
 	rng := rand.New(rand.NewPCG(8, 8))
 	d := disperse(t, []types.Weight{1, 2, 1, 3}, randomPayload(rng, 700))
 	for i, b := range d.shares {
@@ -104,8 +104,8 @@ func TestNoCorruptedShareIsAccepted(t *testing.T) {
 	}
 }
 
-// An operator accepts exactly its own indices, whatever the share says of itself.
-func TestShareOfAnotherIsRefused(t *testing.T) {
+// An operator must only accept its own shards, regardless of the index in the share.
+func TestVerifyRejectsShareOfOtherOperator(t *testing.T) {
 	d := disperse(t, ones(4), counting(3000)) // all shares are equally long
 	for i := range d.shares {
 		for j := range d.shares {
@@ -129,7 +129,7 @@ func TestShareOfAnotherIsRefused(t *testing.T) {
 	}
 }
 
-// Everything that the commitment binds is bound: another size, table, code or commitment refuses a good share.
+// A valid share must be rejected for a different size, table, code or commitment.
 func TestShareIsBoundToItsClaim(t *testing.T) {
 	d := disperse(t, ones(4), counting(3001))
 	s, err := d.p.DecodeShare(1, d.claim.Size, d.shares[1])

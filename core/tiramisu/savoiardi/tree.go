@@ -7,11 +7,11 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// up replaces a level of a tree by the one above it, in place, once the hasher is flushed. An odd last node is promoted
-// unchanged.
+// up computes the next level of a tree in place. The result is valid after the hasher is flushed. An odd last node
+// moves up unchanged.
 func (h *hasher) up(level []types.Hash) []types.Hash { return h.upTo(level, level) }
 
-// upTo is up into other memory.
+// upTo is like up, but writes the result to above.
 func (h *hasher) upTo(above, level []types.Hash) []types.Hash {
 	pairs := len(level) / 2
 	for i := range pairs {
@@ -24,7 +24,7 @@ func (h *hasher) upTo(above, level []types.Hash) []types.Hash {
 	return above[:pairs]
 }
 
-// root is the root over leaves, which it consumes. There is at least one.
+// root returns the Merkle root of one or more leaves. It overwrites leaves.
 func (h *hasher) root(leaves []types.Hash) types.Hash {
 	for len(leaves) > 1 {
 		leaves = h.up(leaves)
@@ -33,8 +33,8 @@ func (h *hasher) root(leaves []types.Hash) types.Hash {
 	return leaves[0]
 }
 
-// forest puts the roots of equal trees, whose leaves stand one tree after the other, into dst, level by level over all
-// of them. It consumes leaves.
+// forest writes the roots of len(dst) trees of equal size to dst. leaves holds the leaves of each tree in turn, and is
+// overwritten. The trees are hashed together, level by level.
 func (h *hasher) forest(dst, leaves []types.Hash) {
 	count := len(leaves) / max(len(dst), 1)
 	for n := count; n > 1; n = (n + 1) / 2 {
@@ -48,7 +48,7 @@ func (h *hasher) forest(dst, leaves []types.Hash) {
 	}
 }
 
-// tree keeps all levels, the leaves first, so that many ranges can be proven without hashing again.
+// tree holds all levels of a Merkle tree, leaves first, so that proofs need no further hashing.
 type tree [][]types.Hash
 
 func (h *hasher) tree(leaves []types.Hash) tree {
@@ -63,8 +63,8 @@ func (h *hasher) tree(leaves []types.Hash) tree {
 
 func (t tree) root() types.Hash { return t[len(t)-1][0] }
 
-// prove appends the nodes that join the leaves [lo, hi) to the root: bottom up, at every level the left one before the
-// right one.
+// prove appends the nodes that connect the leaves [lo, hi) to the root. They are ordered from the bottom up, and left
+// before right within a level.
 func (t tree) prove(dst []types.Hash, lo, hi int) []types.Hash {
 	for _, level := range t[:len(t)-1] {
 		if lo&1 == 1 {
@@ -78,7 +78,7 @@ func (t tree) prove(dst []types.Hash, lo, hi int) []types.Hash {
 	return dst
 }
 
-// proofLen is the exact number of nodes that prove gives for the leaves [lo, hi) of n.
+// proofLen returns the number of nodes that prove appends for the leaves [lo, hi) in a tree with n leaves.
 func proofLen(n, lo, hi int) int {
 	count := 0
 	for ; n > 1; n = (n + 1) / 2 {
@@ -93,9 +93,9 @@ func proofLen(n, lo, hi int) int {
 	return count
 }
 
-// join is the root over n leaves of which nodes stand at lo and the proof holds the rest. It consumes nodes and takes
-// exactly proofLen(n, lo, lo+len(nodes)) hashes from the proof, whose length the caller has checked; it returns what is
-// left of it.
+// join computes the root of a tree with n leaves from the leaves in nodes, which start at index lo, and a proof. It
+// overwrites nodes, and returns the root and the unused part of the proof. The caller must check that the proof has at
+// least proofLen(n, lo, lo+len(nodes)) hashes.
 func (h *hasher) join(n, lo int, nodes, proof []types.Hash) (types.Hash, []types.Hash) {
 	for ; n > 1; n = (n + 1) / 2 {
 		out, i := 0, 0
@@ -121,7 +121,7 @@ func (h *hasher) join(n, lo int, nodes, proof []types.Hash) (types.Hash, []types
 	return nodes[0], proof
 }
 
-// ShardTreeRoot is the root over the roots of all shards.
+// ShardTreeRoot returns the Merkle root over the roots of all shards.
 func ShardTreeRoot(c Code, roots []types.Hash) (types.Hash, error) {
 	if c.N < 1 || len(roots) != c.N {
 		return types.Hash{}, fmt.Errorf("%w: %d shard roots, want %d", ErrLength, len(roots), c.N)

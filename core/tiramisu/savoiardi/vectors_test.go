@@ -15,19 +15,20 @@ var update = flag.Bool("update", false, "write client/typescript/testdata/payloa
 
 const vectorsFile = "../../../client/typescript/testdata/payloads.json"
 
-// vector is a commitment that Go and TypeScript must judge alike.
+// vector is a commitment for which Go and TypeScript must reach the same result.
 type vector struct {
 	Weights    []types.Weight `json:"weights"`
-	Size       uint64         `json:"size"` // one namespace, number 7, with one transaction
+	Size       uint64         `json:"size"` // The payload has one transaction in namespace 7.
 	Commitment types.Hash     `json:"commitment"`
-	Proof      []byte         `json:"proof,omitempty"` // that it is no codeword; otherwise it is of counting(Size)
+	// A bad-encoding proof. If it is empty, the payload is counting(Size).
+	Proof []byte `json:"proof,omitempty"`
 }
 
 func (d *dispersed) vector() vector {
 	return vector{Weights: d.weights, Size: d.claim.Size, Commitment: d.claim.Commitment}
 }
 
-// bad is the vector with a proof from all shares.
+// bad returns the vector with a bad-encoding proof built from all shares.
 func (d *dispersed) bad(t *testing.T) vector {
 	t.Helper()
 	out := d.vector()
@@ -38,7 +39,7 @@ func (d *dispersed) bad(t *testing.T) vector {
 	return out
 }
 
-func TestTypeScriptHasTheseVectors(t *testing.T) {
+func TestTypeScriptVectorsAreUpToDate(t *testing.T) {
 	var all []vector
 	stakes := []types.Weight{5, 1, 2, 1}
 	for _, c := range []struct {
@@ -50,14 +51,14 @@ func TestTypeScriptHasTheseVectors(t *testing.T) {
 	}
 	for _, weights := range [][]types.Weight{stakes, ones(49)} {
 		all = append(all, overlong(t, weights, 8_001).bad(t), garble(t, weights, counting(20_000), func(s [][]byte) {
-			s[len(s)-1][len(s[0])-1] ^= 1 // parity, in the last column
+			s[len(s)-1][len(s[0])-1] ^= 1 // Corrupt the last column of a parity shard.
 		}).bad(t))
 	}
 	raw, err := json.Marshal(all)
 	if err != nil {
 		t.Fatal(err)
 	}
-	raw = append(bytes.ReplaceAll(raw, []byte("},{"), []byte("},\n{")), '\n') // a line each
+	raw = append(bytes.ReplaceAll(raw, []byte("},{"), []byte("},\n{")), '\n') // Write one vector per line.
 	if *update {
 		if err := os.WriteFile(vectorsFile, raw, 0o644); err != nil {
 			t.Fatal(err)

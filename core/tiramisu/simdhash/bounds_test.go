@@ -11,8 +11,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// The assembly checks no bounds, and its blocks begin a byte before their place in a message.
-func TestNothingBesideAMessageIsRead(t *testing.T) {
+// The assembly does not check bounds, and the prefix shifts its blocks to start one byte before the message.
+func TestQueueDoesNotReadOutsideMessage(t *testing.T) {
 	size := os.Getpagesize()
 	memory, err := unix.Mmap(-1, 0, 3*size, unix.PROT_NONE, unix.MAP_ANON|unix.MAP_PRIVATE)
 	if err != nil {

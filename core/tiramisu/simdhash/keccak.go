@@ -8,16 +8,16 @@ import (
 )
 
 const (
-	streams = 8   // Keccak messages side by side
-	rate    = 136 // bytes of a message that Keccak-256 takes at a time
+	streams = 8   // Number of messages that are hashed in parallel.
+	rate    = 136 // Block size of Keccak-256 in bytes.
 
-	// A message below this size is copied and padded in one piece. That costs less than coming back twice for the
-	// states, after its first block and before its last one.
+	// short is the size below which a message is copied and padded in one piece. That is cheaper than returning from
+	// the assembly after its first block and again before its last one.
 	short = 8 * rate
 )
 
-// Keccak is the Keccak-256 hash (types.Keccak) of each of n messages, which are of any length. message gives the two
-// parts of the i-th; the first is shorter than 136 bytes, and may change with the next call.
+// Keccak returns the Keccak-256 hashes (see types.Keccak) of n messages of any length. message returns the i-th message
+// in two parts. head must be shorter than 136 bytes, and its buffer may be reused by the next call.
 func Keccak(n int, message func(i int) (head, body []byte)) []types.Hash {
 	out := make([]types.Hash, n)
 	if !wide && !halfWide || n <= 1 {
@@ -28,14 +28,14 @@ func Keccak(n int, message func(i int) (head, body []byte)) []types.Hash {
 	}
 	s := sponges.Get().(*sponge)
 	defer func() {
-		for l := range s.inputs { // lets go of the messages
+		for l := range s.inputs { // Do not retain the messages.
 			line := &s.inputs[l]
 			line.nextBlocks, line.wholeBlocks, line.rest = nil, nil, nil
 		}
 		sponges.Put(s)
 	}()
 	for next, open := 0, 0; next < n || open > 0; {
-		inStep := open == 0 // as messages of one length are
+		inStep := open == 0 // All streams start together if the messages have equal lengths.
 		if inStep {
 			clear(s.state[:])
 		}
@@ -62,59 +62,60 @@ func Keccak(n int, message func(i int) (head, body []byte)) []types.Hash {
 
 var sponges = sync.Pool{New: func() any { return new(sponge) }}
 
-// sponge is eight states. A message takes the place of one that is done, so that long and short ones mix.
+// sponge holds eight Keccak states. When a message is finished, the next one takes over its state, so long and short
+// messages can be mixed.
 type sponge struct {
 	state  [25][streams]uint64
 	inputs [streams]stream
 }
 
-// stream is a message on its way into a state. Of a long one the first block is put together, the whole ones after it
-// are read where they are, the last one is padded.
+// stream feeds one message into a state. For a long message, it assembles the first block in buffer, reads the complete
+// blocks after it in place, and pads the last block in buffer.
 type stream struct {
 	message     int
-	nextBlocks  []byte // whole blocks that are next, nil: the line is free
-	wholeBlocks []byte // after them
-	rest        []byte // after these
-	last        bool   // nextBlocks end the message
+	nextBlocks  []byte // The complete blocks to absorb next, or nil if the stream is idle.
+	wholeBlocks []byte // The complete blocks after nextBlocks.
+	rest        []byte // The final partial block.
+	last        bool   // Whether nextBlocks ends the message.
 	buffer      [short]byte
 }
 
-func (l *stream) begin(head, body []byte) {
-	l.last, l.wholeBlocks, l.rest = false, nil, nil
+func (s *stream) begin(head, body []byte) {
+	s.last, s.wholeBlocks, s.rest = false, nil, nil
 	if len(head)+len(body) < short {
-		l.end(head, body)
+		s.end(head, body)
 		return
 	}
-	first := l.buffer[:rate]
+	first := s.buffer[:rate]
 	body = body[copy(first[copy(first, head):], body):]
 	whole := len(body) / rate * rate
-	l.nextBlocks, l.wholeBlocks, l.rest = first, body[:whole], body[whole:]
+	s.nextBlocks, s.wholeBlocks, s.rest = first, body[:whole], body[whole:]
 }
 
-func (l *stream) end(head, body []byte) {
-	n := copy(l.buffer[:], head)
-	n += copy(l.buffer[n:], body)
-	padded := l.buffer[:n/rate*rate+rate]
+func (s *stream) end(head, body []byte) {
+	n := copy(s.buffer[:], head)
+	n += copy(s.buffer[n:], body)
+	padded := s.buffer[:n/rate*rate+rate]
 	clear(padded[n:])
 	padded[n] = 0x01
 	padded[len(padded)-1] |= 0x80
-	l.nextBlocks, l.last = padded, true
+	s.nextBlocks, s.last = padded, true
 }
 
-// advance goes on when all of nextBlocks was taken; false: that was all.
-func (l *stream) advance() bool {
+// advance moves to the next part of the message after nextBlocks has been absorbed. It returns false at the end.
+func (s *stream) advance() bool {
 	switch {
-	case l.last:
+	case s.last:
 		return false
-	case len(l.wholeBlocks) > 0:
-		l.nextBlocks, l.wholeBlocks = l.wholeBlocks, nil
+	case len(s.wholeBlocks) > 0:
+		s.nextBlocks, s.wholeBlocks = s.wholeBlocks, nil
 	default:
-		l.end(nil, l.rest)
+		s.end(nil, s.rest)
 	}
 	return true
 }
 
-// absorb takes as many blocks as every busy line has. Free ones repeat a busy one.
+// absorb absorbs as many blocks as all busy streams have available. Idle streams duplicate a busy one.
 func (s *sponge) absorb() {
 	var at [streams]*byte
 	var busy *byte

@@ -1,7 +1,8 @@
 #include "funcdata.h"
 #include "textflag.h"
 
-// Eight Keccak-f[1600] permutations side by side (FIPS 202, section 3): register Zi holds word i of all eight states, that is A[x, y] with i = x + 5y.
+// Eight Keccak-f[1600] permutations in parallel (FIPS 202, section 3). Register Zi holds word i of all eight states,
+// which is A[x, y] with i = x + 5y.
 //   Z0-Z24   the states      Z25-Z31 scratch
 
 DATA rc<>+0(SB)/8, $0x0000000000000001
@@ -30,7 +31,8 @@ DATA rc<>+176(SB)/8, $0x0000000080000001
 DATA rc<>+184(SB)/8, $0x8000000080008008
 GLOBL rc<>(SB), RODATA|NOPTR, $192
 
-// LOAD8 reads eight words of every stream, at an offset into its block; TRANSPOSE puts the first words of all into a, the second ones into b and so on.
+// LOAD8 reads eight words at an offset into each stream's block. TRANSPOSE then moves the first word of every stream
+// into a, the second word into b, and so on.
 #define LOAD8(off, a, b, c, d, e, f, g, h) \
 	MOVQ      0(SI), AX            \
 	VMOVDQU64 off(AX)(DX*1), a     \
@@ -76,13 +78,13 @@ GLOBL rc<>(SB), RODATA|NOPTR, $192
 
 #define ABSORB(i, z) VPXORQ (i*64)(DI), z, z
 
-// COLUMN is the parity of a column; 0x96 is xor of three.
+// COLUMN computes the parity of a column. The ternary logic code 0x96 is a three-way xor.
 #define COLUMN(a, b, c, d, e, p) \
 	VMOVDQA64  a, p           \
 	VPTERNLOGQ $0x96, b, c, p \
 	VPTERNLOGQ $0x96, d, e, p
 
-// MIX adds to a column the parity of the column before and, turned by one, that of the column behind.
+// MIX xors a column with the previous column's parity, and with the next column's parity rotated by one bit (theta).
 #define MIX(before, behind, v, w, x, y, z) \
 	VPROLQ     $1, behind, Z30       \
 	VPTERNLOGQ $0x96, before, Z30, v \
@@ -91,7 +93,7 @@ GLOBL rc<>(SB), RODATA|NOPTR, $192
 	VPTERNLOGQ $0x96, before, Z30, y \
 	VPTERNLOGQ $0x96, before, Z30, z
 
-// CHI is a row; 0xd2 is a xor (not b and c).
+// CHI applies chi to one row. The ternary logic code 0xd2 is a xor (not b and c).
 #define CHI(a, b, c, d, e) \
 	VMOVDQA64  a, Z25           \
 	VMOVDQA64  b, Z26           \
@@ -157,7 +159,7 @@ round:
 	MIX(Z27, Z29, Z3, Z8, Z13, Z18, Z23)
 	MIX(Z28, Z25, Z4, Z9, Z14, Z19, Z24)
 
-	VMOVDQA64 Z1, Z28 // rho and pi: every word turned, in the place that it goes to
+	VMOVDQA64 Z1, Z28 // rho and pi: rotate every word and move it to its new position
 	VPROLQ $44, Z6, Z1
 	VPROLQ $20, Z9, Z6
 	VPROLQ $61, Z22, Z9
@@ -224,9 +226,9 @@ round:
 	VZEROUPPER
 	RET
 
-// Four permutations side by side, for processors without AVX-512: sixteen registers do not hold the states, so a round
-// reads them from one place and writes them to another.
-//   Y0-Y4 parities of the columns     Y5-Y9 what a column is mixed with      Y10-Y14 a row      Y15 scratch
+// Four permutations in parallel, for processors without AVX-512. The states do not fit in 16 registers, so each round
+// reads them from one buffer and writes them to another.
+//   Y0-Y4 parities of the columns     Y5-Y9 theta values of the columns      Y10-Y14 a row      Y15 scratch
 
 DATA by8<>+0(SB)/8, $0x0605040302010007
 DATA by8<>+8(SB)/8, $0x0e0d0c0b0a09080f
@@ -240,13 +242,13 @@ DATA by56<>+16(SB)/8, $0x0007060504030201
 DATA by56<>+24(SB)/8, $0x080f0e0d0c0b0a09
 GLOBL by56<>(SB), RODATA|NOPTR, $32
 
-// AHEAD fetches what a stream takes next while this block is permuted.
+// AHEAD prefetches a stream's next block while the current one is permuted.
 #define AHEAD(at) \
 	PREFETCHT0 192(at)(DX*1) \
 	PREFETCHT0 256(at)(DX*1) \
 	PREFETCHT0 320(at)(DX*1)
 
-// TAKE4 puts four words of every stream, at an offset into its block, into the states from a word on.
+// TAKE4 absorbs four words at an offset into each stream's block, starting at the given word of the states.
 #define TAKE4(off, word) \
 	VMOVDQU     off(R10)(DX*1), Y0  \
 	VMOVDQU     off(R11)(DX*1), Y1  \
@@ -282,14 +284,14 @@ GLOBL by56<>(SB), RODATA|NOPTR, $32
 	VPXOR  Y15, d, d              \
 	VPXOR  before, d, d
 
-// TURN4 is theta, rho and pi of a word.
+// TURN4 applies theta, rho and pi to one word.
 #define TURN4(from, i, d, r, b) \
 	VPXOR  (i*32)(from), d, b  \
 	VPSLLQ $r, b, Y15          \
 	VPSRLQ $(64-r), b, b       \
 	VPOR   Y15, b, b
 
-// BYTES4 is TURN4 by whole bytes.
+// BYTES4 is like TURN4, for rotations by whole bytes.
 #define BYTES4(from, i, d, order, b) \
 	VPXOR   (i*32)(from), d, b \
 	VPSHUFB order, b, b
@@ -298,8 +300,8 @@ GLOBL by56<>(SB), RODATA|NOPTR, $32
 	VPANDN c, b, t \
 	VPXOR  a, t, t
 
-// FIRST4 writes the first row of the next states, with iota. It begins their parities: read back from memory, these
-// would hold the next round up.
+// FIRST4 writes the first row of the next states, including iota. It also starts accumulating their parities,
+// because reading the rows back from memory would stall the next round.
 #define FIRST4(to) \
 	VPBROADCASTQ (BX), Y15    \
 	ADDQ    $8, BX            \
@@ -320,7 +322,7 @@ GLOBL by56<>(SB), RODATA|NOPTR, $32
 	VMOVDQU Y15, at    \
 	VPXOR   Y15, parity, parity
 
-// ROW4 writes another row.
+// ROW4 writes one of the remaining rows.
 #define ROW4(to, i) \
 	WORD4(Y10, Y11, Y12, (i*32)(to), Y0)    \
 	WORD4(Y11, Y12, Y13, (i*32+32)(to), Y1) \
@@ -365,7 +367,7 @@ GLOBL by56<>(SB), RODATA|NOPTR, $32
 	TURN4(from, 21, Y6, 2, Y14)    \
 	ROW4(to, 20)
 
-// FIVE moves rows between the caller's states and the aligned ones.
+// FIVE copies rows between the caller's states and the aligned buffers.
 #define FIVE(move, i) \
 	move(i)   \
 	move(i+1) \
@@ -387,7 +389,7 @@ TEXT ·absorb4(SB), 0, $1632-24
 	MOVQ state+0(FP), DI
 	MOVQ at+8(FP), AX
 	MOVQ n+16(FP), CX
-	LEAQ area-1632(SP), SI // two times 25 rows, none of them across two lines of the cache
+	LEAQ area-1632(SP), SI // two buffers of 25 rows, aligned so that no row crosses a cache line
 	ADDQ $31, SI
 	ANDQ $~31, SI
 	LEAQ 800(SI), R9

@@ -2,10 +2,10 @@ package simdhash
 
 import "testing"
 
-// A processor that has eight streams also has the four of others.
+// The test forces the AVX2 code, so that it is also covered on processors with AVX-512.
 func TestFourStreamsAreKeccak(t *testing.T) {
 	defer func(was bool) { wide = was }(wide)
 	wide = false
 	TestStreamsAreKeccak(t)
-	TestStreamsTakeEveryLength(t)
+	TestKeccakHandlesEveryLength(t)
 }

@@ -7,8 +7,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Messages of every length around a block's, and long ones among short ones, have the hashes that one after the other
-// gives.
+// The hashes must match the scalar implementation for all lengths near a block boundary, and for mixed long and short
+// messages.
 func TestStreamsAreKeccak(t *testing.T) {
 	rng := rand.New(rand.NewPCG(6, 6))
 	sizes := make([]int, 0, 1500)
@@ -36,7 +36,7 @@ func TestStreamsAreKeccak(t *testing.T) {
 	}
 }
 
-func TestStreamsTakeEveryLength(t *testing.T) {
+func TestKeccakHandlesEveryLength(t *testing.T) {
 	data := random(rand.New(rand.NewPCG(7, 7)), short+3*rate)
 	got := Keccak(len(data), func(i int) ([]byte, []byte) { return data[:i%rate], data[:i] })
 	for i := range got {
@@ -48,7 +48,7 @@ func TestStreamsTakeEveryLength(t *testing.T) {
 
 func BenchmarkKeccak(b *testing.B) {
 	data := random(rand.New(rand.NewPCG(8, 8)), 1<<20)
-	for _, size := range []int{552, 1 << 17} { // a transaction of 512 bytes with its head, and a large one
+	for _, size := range []int{552, 1 << 17} { // A 512-byte transaction with its prefix, and a large one.
 		n := len(data) / size
 		part := func(i int) ([]byte, []byte) { return nil, data[size*i : size*(i+1)] }
 		b.Run("together", func(b *testing.B) {

@@ -1,16 +1,15 @@
-// Package simdhash hashes many messages at once: sixteen side by side with SHA-256 and eight with Keccak-256, in
-// AVX-512 registers where the processor has them. Where it has only AVX2, Keccak-256 takes four; with SHA extensions
-// SHA-256 takes two. Everywhere else one goes after the other with the usual libraries. The digests are the same on
-// every machine.
+// Package simdhash hashes many messages in parallel with SIMD instructions. With AVX-512, it hashes 16 messages at a
+// time with SHA-256 and 8 with Keccak-256. With AVX2 only, it hashes 4 with Keccak-256, and with SHA extensions it
+// hashes 2 with SHA-256. On other processors, it uses the standard libraries. The digests are the same everywhere.
 //
-// Hashing is the larger half of dispersing a payload (docs/tiramisu.md, "Savoiardi"): every shard's chunks are hashed,
-// three times the payload. They are many, independent and equally long, which is what lanes are for; one lane of
-// crypto/sha256 is about ten times slower without SHA extensions, and half as fast with them. So a few waiting messages
-// go without lanes: how few depends on the processor.
+// Hashing accounts for more than half of the time to disperse a payload (see docs/tiramisu.md), because the chunks of
+// all shards add up to three times the payload. The chunks are numerous, independent and equally long, which suits
+// SIMD. By comparison, crypto/sha256 is about ten times slower without SHA extensions, and half as fast with them.
+// Small batches are still faster without AVX-512, and the threshold depends on the processor.
 //
-// A Queue hashes prefix ‖ message for messages of a multiple of 64 bytes and nothing else: chunks and pairs of hashes
-// of core/tiramisu/savoiardi, runs of hashes of core/mempool/batch. It belongs to one goroutine. Keccak takes
-// messages of any length: the transactions of core/tiramisu/payload.
+// A Queue hashes prefix ‖ message, and only supports messages whose length is a multiple of 64 bytes. It is used for
+// the chunks and tree nodes in core/tiramisu/savoiardi, and for runs of hashes in core/mempool/batch. It is not safe
+// for concurrent use. Keccak supports messages of any length, and is used for transactions in core/tiramisu/payload.
 package simdhash
 
 import (
@@ -19,17 +18,18 @@ import (
 	"hash"
 )
 
-// MaxMessage is the longest message that Add takes.
+// MaxMessage is the maximum length of a message for Queue.Add.
 const MaxMessage = 1024
 
 const (
-	width = 16 // messages side by side
+	width = 16 // Number of messages that are hashed in parallel.
 	block = 64
 )
 
-// worthwhile is the number of waiting messages of a size from which the wide path is the fastest. Measured, with SHA
-// extensions the sixteen lanes take as long as 6 messages of 64 or 128 bytes one after the other, or 7 to 8 longer
-// ones, and two at a time are 1.7 times as fast as that; without them the lanes take as long as 2 messages of any size.
+// worthwhile returns the number of queued messages of a size at which the AVX-512 path becomes the fastest. With SHA
+// extensions, 16 SIMD lanes take as long as 6 sequential messages of 64 or 128 bytes, or 7 to 8 longer ones, and
+// hashing two at a time is 1.7 times as fast as sequential. Without them, the 16 SIMD lanes take as long as 2 messages
+// of any size.
 func worthwhile(size int) int {
 	switch {
 	case !extended:
@@ -41,28 +41,28 @@ func worthwhile(size int) int {
 	}
 }
 
-// LacksGFNI says that the processor has AVX2 and no instruction for multiplications in GF(2^8): then a code with few of
-// them is faster.
+// LacksGFNI reports whether the processor has AVX2 but no GFNI instructions for GF(2^8). On such processors, an erasure
+// coding algorithm with fewer multiplications is faster.
 func LacksGFNI() bool { return halfWide && !galois }
 
-// HasAVX512 says that the processor has AVX-512 F and BW, and that the system lets programs use them.
+// HasAVX512 reports whether the processor and the operating system support AVX-512 F and BW.
 func HasAVX512() bool { return wide }
 
 // initial is SHA-256's initial state.
 var initial = [8]uint32{0x6a09e667, 0xbb67ae85, 0x3c6ef372, 0xa54ff53a, 0x510e527f, 0x9b05688c, 0x1f83d9ab, 0x5be0cd19}
 
-// lanes is what sixteen works on.
+// lanes holds the inputs and outputs of sixteen, one per SIMD lane.
 type lanes struct {
-	first   [width]uint32 // the prefix, in its place in the first word
-	last    [width]uint32 // the last block's first word
+	first   [width]uint32 // The prefix byte, shifted to its position in the first word.
+	last    [width]uint32 // The first word of the last block.
 	message [width]*byte
 	sum     [width]*[32]byte
 }
 
-// Queue collects messages of one length and hashes them together. The zero value is ready.
+// Queue collects messages of equal length and hashes them in parallel. The zero value is ready to use.
 type Queue struct {
 	n       int
-	size    int // of the waiting messages
+	size    int // Length of the queued messages.
 	prefix  [width]byte
 	message [width][]byte
 	dst     [width]*[32]byte
@@ -74,8 +74,9 @@ type Queue struct {
 	sums       [width][32]byte
 }
 
-// Add asks for dst = SHA-256(prefix ‖ message). The message, whose length is a multiple of 64 from 64 to MaxMessage,
-// must not change and dst is not written before Flush, except that a full queue flushes itself.
+// Add queues the computation of dst = SHA-256(prefix ‖ message). The message length must be a multiple of 64, from 64
+// to MaxMessage, and the message must not change before Flush. The queue flushes itself if it is full or the length
+// changes.
 func (q *Queue) Add(dst *[32]byte, prefix byte, message []byte) {
 	if q.n > 0 && q.size != len(message) {
 		q.Flush()
@@ -86,7 +87,7 @@ func (q *Queue) Add(dst *[32]byte, prefix byte, message []byte) {
 	}
 }
 
-// AddPair is Add for the message left ‖ right, which it copies: both may change before Flush.
+// AddPair is like Add for the message left ‖ right. It copies both, so they may change before Flush.
 func (q *Queue) AddPair(dst *[32]byte, prefix byte, left, right *[32]byte) {
 	if q.n > 0 && q.size != block {
 		q.Flush()
@@ -96,8 +97,8 @@ func (q *Queue) AddPair(dst *[32]byte, prefix byte, left, right *[32]byte) {
 	q.Add(dst, prefix, pair)
 }
 
-// Flush hashes what waits. Destinations are written after all messages of a batch were read, so a destination may lie
-// in a message that was added before it.
+// Flush hashes all queued messages. It reads all of them before it writes any result, so a destination may overlap a
+// message that was added earlier.
 func (q *Queue) Flush() {
 	switch {
 	case q.n == 0:
@@ -126,7 +127,7 @@ func (q *Queue) flushScalar() {
 	}
 }
 
-// pairWords says where the words a to h of a state stand for pair.
+// pairWords gives the positions of the state words a to h in the layout that pair uses.
 var pairWords = [8]int{3, 2, 7, 6, 1, 0, 5, 4}
 
 var initialPair = func() (s [2][8]uint32) {
@@ -136,9 +137,9 @@ var initialPair = func() (s [2][8]uint32) {
 	return s
 }()
 
-// flushPairs runs two messages at a time, an odd last one twice.
+// flushPairs hashes two messages at a time. If their number is odd, it hashes the last one twice.
 func (q *Queue) flushPairs() {
-	for l := range q.n { // beforehand: a block that was just written byte by byte is slow to read
+	for l := range q.n { // Do this first, because reading a block right after writing it bytewise is slow.
 		q.frame(l)
 	}
 	for a := 0; a < q.n; a += 2 {
@@ -159,7 +160,7 @@ func (q *Queue) flushPairs() {
 	}
 }
 
-// frame makes a lane's first and last block of a message: the one that the prefix stands in, and the one with the last
+// frame builds the first and last block of a message. The first contains the prefix, and the last contains the final
 // byte and the padding.
 func (q *Queue) frame(lane int) {
 	m := q.message[lane]
@@ -170,7 +171,7 @@ func (q *Queue) frame(lane int) {
 	binary.BigEndian.PutUint64(q.tail[lane][block-8:], uint64(1+len(m))*8)
 }
 
-// flushWide runs the lanes. Those without a message repeat the last one.
+// flushWide hashes the queue with AVX-512. Unused SIMD lanes repeat the last message.
 func (q *Queue) flushWide() {
 	l := &q.lanes
 	for lane := range width {

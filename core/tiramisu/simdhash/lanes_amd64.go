@@ -1,17 +1,18 @@
 package simdhash
 
-// sixteen hashes messages of one size, a multiple of 64. It writes the sums after it has read them all.
+// sixteen hashes 16 messages of the same size, which must be a multiple of 64. It reads all of them before it writes
+// any digest.
 //
 //go:noescape
 func sixteen(l *lanes, size int)
 
-// pair runs SHA-256's compression over n consecutive blocks at each of two addresses, with the instructions that
-// extended stands for. A state is in the order of pairWords.
+// pair runs the SHA-256 compression function over n consecutive blocks at each of two addresses. It requires the SHA
+// extensions. The words of each state are in the order given by pairWords.
 //
 //go:noescape
 func pair(state *[2][8]uint32, first, second *byte, n int)
 
-// cpuid and xgetbv ask the processor what it has and the operating system what it saves.
+// cpuid and xgetbv return the processor's features and the registers that the operating system preserves.
 //
 //go:noescape
 func cpuid(leaf, sub uint32) (eax, ebx, ecx, edx uint32)
@@ -19,9 +20,8 @@ func cpuid(leaf, sub uint32) (eax, ebx, ecx, edx uint32)
 //go:noescape
 func xgetbv() (eax uint32)
 
-// wide says that AVX-512 F and BW are there and that their registers survive a task switch, halfWide that
-// AVX2 is and its do, extended that crypto/sha256 has instructions of its own, galois that bytes are multiplied in
-// GF(2^8) by one.
+// The processor's features. wide is AVX-512 F and BW, and halfWide is AVX2. Both also require operating system support.
+// extended is the SHA extensions, and galois is GFNI.
 var wide, halfWide, extended, galois = func() (bool, bool, bool, bool) {
 	const (
 		osxsave  = 1 << 27
@@ -46,12 +46,12 @@ var wide, halfWide, extended, galois = func() (bool, bool, bool, bool) {
 		saved&savedYMM == savedYMM && more&avx2 != 0, more&sha != 0, others&gfni != 0
 }()
 
-// absorb takes n consecutive blocks at each of the eight addresses into the states of Keccak-256.
+// absorb absorbs n consecutive blocks at each of eight addresses into the Keccak-256 states. It requires AVX-512.
 //
 //go:noescape
 func absorb(state *[25][streams]uint64, at *[streams]*byte, n int)
 
-// absorb4 does it for four addresses, one half of the states.
+// absorb4 is like absorb, but handles four addresses and half of the states. It requires AVX2.
 //
 //go:noescape
 func absorb4(state *uint64, at *[streams / 2]*byte, n int)

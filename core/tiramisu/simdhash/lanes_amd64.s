@@ -1,7 +1,7 @@
 #include "go_asm.h"
 #include "textflag.h"
 
-// Sixteen SHA-256 hashes side by side (FIPS 180-4, section 6.2.2): register Zi holds one word of all sixteen states or
+// Sixteen SHA-256 hashes in parallel (FIPS 180-4, section 6.2.2). Register Zi holds one word of all sixteen states or
 // messages.
 //   Z0-Z7    a to h          Z8-Z13  scratch          Z14  the prefixes, until the first block has them
 //   Z15      byte order      Z16-Z31 the message schedule, a ring of sixteen words
@@ -44,8 +44,8 @@ DATA k<>+240(SB)/8, $0xa4506ceb90befffa
 DATA k<>+248(SB)/8, $0xc67178f2bef9a3f7
 GLOBL k<>(SB), RODATA|NOPTR, $256
 
-// LOAD reads lane i's block, big-endian words. The prefix moves every block by a byte; K1 leaves out the one before the
-// message, which is not read.
+// LOAD reads the block of SIMD lane i as big-endian words. The prefix shifts every block by one byte. The mask K1
+// excludes the byte before the message, so that it is never read.
 #define LOAD(i, z) \
 	MOVQ       (i*8)(SI), AX       \
 	VMOVDQU8.Z -1(AX)(DX*1), K1, z \
@@ -73,7 +73,7 @@ GLOBL k<>(SB), RODATA|NOPTR, $256
 	VSHUFI32X4 $0x88, Z11, Z9, c  \
 	VSHUFI32X4 $0xdd, Z11, Z9, d
 
-// ROUND is one round; 0x96 is xor, 0xca is choice, 0xe8 is majority of three.
+// ROUND performs one round. The ternary logic codes are 0x96 for xor, 0xca for choice and 0xe8 for majority.
 #define ROUND(t, a, b, c, d, e, f, g, h, w) \
 	VPADDD.BCST (t*4)(BX), w, Z8   \
 	VPRORD      $6, e, Z9          \
@@ -109,7 +109,7 @@ GLOBL k<>(SB), RODATA|NOPTR, $256
 	VPADDD     Z8, w0, w0          \
 	VPADDD     Z11, w0, w0
 
-// TRANSPOSE turns sixteen blocks into sixteen words of each, and back.
+// TRANSPOSE converts between one block per register and one word of all 16 blocks per register.
 #define TRANSPOSE \
 	ROWS(Z16, Z17, Z18, Z19)    \
 	ROWS(Z20, Z21, Z22, Z23)    \
@@ -134,7 +134,7 @@ GLOBL k<>(SB), RODATA|NOPTR, $256
 
 // func sixteen(l *lanes, size int)
 TEXT ·sixteen(SB), 0, $576-16
-	LEAQ            63(SP), R9 // the state before a block, in cache lines of its own
+	LEAQ            63(SP), R9 // cache-aligned space for the state before each block
 	ANDQ            $~63, R9
 	MOVQ            l+0(FP), DI
 	MOVQ            size+8(FP), CX
@@ -314,8 +314,8 @@ TEXT ·xgetbv(SB), NOSPLIT, $0-4
 	MOVL AX, eax+0(FP)
 	RET
 
-// Two SHA-256 compressions side by side with the processor's own instructions, each of which waits for the one before:
-// the second message takes the time in between. A state is F E B A H G D C, as these instructions have it.
+// Two SHA-256 compressions interleaved with the SHA extensions. Each instruction depends on the previous one, so
+// the second message fills the idle cycles. These instructions order a state as F E B A H G D C.
 //   X1, X2   state of the first message      X3-X6  its schedule, a ring of four times four words
 //   X7, X8   state of the second             X9-X12 its schedule
 //   X0       words of a round                X13    scratch      X14    byte order

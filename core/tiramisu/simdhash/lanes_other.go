@@ -4,13 +4,13 @@ package simdhash
 
 const wide, halfWide, extended, galois = false, false, false, false
 
-// sixteen is never called without wide.
+// sixteen is a stub that is never called, because wide is false.
 func sixteen(*lanes, int) {}
 
-// pair is never called without extended.
+// pair is a stub that is never called, because extended is false.
 func pair(*[2][8]uint32, *byte, *byte, int) {}
 
-// absorb and absorb4 neither.
+// absorb and absorb4 are stubs that are never called, because wide and halfWide are false.
 func absorb(*[25][streams]uint64, *[streams]*byte, int) {}
 
 func absorb4(*uint64, *[streams / 2]*byte, int) {}

@@ -14,8 +14,8 @@ func random(rng *rand.Rand, n int) []byte {
 	return b
 }
 
-// Every number of messages of every length gives crypto/sha256's digests, on the wide and on the plain path.
-func TestLanesAreSHA256(t *testing.T) {
+// The digests must match crypto/sha256 for every number and length of messages, on both the SIMD and the scalar path.
+func TestQueueMatchesSHA256(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 1))
 	var q Queue
 	for size := 64; size <= MaxMessage; size += 64 {
@@ -35,8 +35,8 @@ func TestLanesAreSHA256(t *testing.T) {
 	}
 }
 
-// The plain path serves processors without such instructions. Every path that this machine has gives the same.
-func TestAllPathsAgree(t *testing.T) {
+// Every implementation that this processor supports must give the same results as the scalar one.
+func TestQueueImplementationsAgree(t *testing.T) {
 	paths := map[string]func(*Queue){}
 	if wide {
 		paths["sixteen"] = (*Queue).flushWide
@@ -68,7 +68,7 @@ func TestAllPathsAgree(t *testing.T) {
 	}
 }
 
-func TestLengthsMixInOneQueue(t *testing.T) {
+func TestQueueHandlesMixedLengths(t *testing.T) {
 	rng := rand.New(rand.NewPCG(3, 3))
 	var q Queue
 	messages, got := make([][]byte, 200), make([][32]byte, 200)
@@ -85,7 +85,7 @@ func TestLengthsMixInOneQueue(t *testing.T) {
 	}
 }
 
-// A level of a tree is hashed in place: destinations lie in pairs that were added before.
+// A tree level is hashed in place, so destinations overlap pairs that were added earlier.
 func TestDestinationsMayOverlapEarlierMessages(t *testing.T) {
 	rng := rand.New(rand.NewPCG(4, 4))
 	for n := 2; n <= 80; n += 2 {
@@ -121,7 +121,7 @@ func BenchmarkLeaves(b *testing.B) {
 	}
 }
 
-// BenchmarkOneLane is the standard library on the same leaves.
+// BenchmarkOneLane hashes the same leaves with the standard library, for comparison.
 func BenchmarkOneLane(b *testing.B) {
 	data := random(rand.New(rand.NewPCG(5, 5)), 256*1024)
 	b.SetBytes(int64(len(data)))
@@ -135,7 +135,7 @@ func BenchmarkOneLane(b *testing.B) {
 	}
 }
 
-// BenchmarkNodes is a level of a tree.
+// BenchmarkNodes hashes one level of a tree.
 func BenchmarkNodes(b *testing.B) {
 	level, above := make([][32]byte, 512), make([][32]byte, 256)
 	b.SetBytes(int64(32 * len(level)))

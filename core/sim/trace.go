@@ -7,37 +7,38 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// StoryLine is one thing that happened, for people: at a virtual time, to a replica, what, and the details.
+// StoryLine is one line of the human-readable trace: the virtual time, the replica, the event and its details.
 type StoryLine struct {
-	AtMs    uint64 `json:"at_ms"` // since the start
+	AtMs    uint64 `json:"at_ms"` // Time since the start of the run.
 	Who     string `json:"who,omitempty"`
 	What    string `json:"what"`
 	Details string `json:"details,omitempty"`
 }
 
+// String formats the line in aligned columns, with the time in seconds.
 func (l StoryLine) String() string {
 	return fmt.Sprintf("%9.3f  %-3s %-22s %s", float64(l.AtMs)/1000, l.Who, l.What, l.Details)
 }
 
-func (w *Simulation) addLine(who hotshot.Peer, what, format string, args ...any) {
-	if w.cfg.Story != nil {
-		w.cfg.Story(StoryLine{w.nowMs - startMs, string(who), what, fmt.Sprintf(format, args...)})
+func (si *Simulation) addLine(who hotshot.Peer, what, format string, args ...any) {
+	if si.cfg.Story != nil {
+		si.cfg.Story(StoryLine{si.nowMs - startMs, string(who), what, fmt.Sprintf(format, args...)})
 	}
 }
 
-func (w *Simulation) addLineOf(r *replica, what, format string, args ...any) {
-	w.addLine(r.name, what, format, args...)
+func (si *Simulation) addLineOf(r *replica, what, format string, args ...any) {
+	si.addLine(r.name, what, format, args...)
 }
 
-// narrate says what an effect means for a reader.
-func (r *replica) narrate(e hotshot.Effect) {
+// traceEffect adds a line that describes an effect to the human-readable trace.
+func (r *replica) traceEffect(e hotshot.Effect) {
 	w := r.w
 	if w.cfg.Story == nil {
 		return
 	}
 	switch e := e.(type) {
 	case hotshot.Sign:
-		r.narrateSign(e.Statement)
+		r.traceSignature(e.Statement)
 	case hotshot.Broadcast:
 		switch m := e.Message.(type) {
 		case *types.TCMsg:
@@ -47,26 +48,26 @@ func (r *replica) narrate(e hotshot.Effect) {
 		case *types.HandOverMsg:
 			w.addLineOf(r, "hands over", "into epoch %d, last block %d", m.Into, m.HandOver.Last.Height)
 		case *types.CoinMsg:
-			w.addLineOf(r, "shows the coin", "of era %d/%d", m.Coin.Epoch, m.Coin.Era)
+			w.addLineOf(r, "reveals the coin", "of era %d/%d", m.Coin.Epoch, m.Coin.Era)
 		case *types.LaneDoneMsg:
 			w.addLineOf(r, "lane done", "%s", m.Cert.Slot)
 		}
 	case hotshot.Decide:
 		for _, d := range e.Blocks {
-			w.addLineOf(r, "decides", "height %d, %s of %s", d.Block.Height, d.Hash.Short(), d.Block.Slot)
+			w.addLineOf(r, "finalizes", "height %d, %s of %s", d.Block.Height, d.Hash.Short(), d.Block.Slot)
 		}
 	case hotshot.Accuse:
 		w.addLineOf(r, "accuses", "E%d, epoch %d, members %v", e.Offence, e.Epoch, indexesOf(e.Signers))
 	case hotshot.EnteredView:
 		w.addLineOf(r, "enters", "%s", e.Rank)
 	case hotshot.Reject:
-		w.addLineOf(r, "refuses", "%s from %s", e.Reason, e.From)
+		w.addLineOf(r, "rejects", "%s from %s", e.Reason, e.From)
 	case hotshot.FetchHandOver:
-		w.addLineOf(r, "asks for the hand-over", "into epoch %d", e.Into)
+		w.addLineOf(r, "fetches the handover", "into epoch %d", e.Into)
 	}
 }
 
-func (r *replica) narrateSign(s types.Statement) {
+func (r *replica) traceSignature(s types.Statement) {
 	w := r.w
 	switch s := s.(type) {
 	case types.Vote:
@@ -74,11 +75,11 @@ func (r *replica) narrateSign(s types.Statement) {
 	case types.Proposal:
 		w.addLineOf(r, "proposes", "%s %s", s.Slot, s.Block.Short())
 	case types.Timeout:
-		w.addLineOf(r, "gives up", "(%d,%d,%s), high %s", s.Epoch, s.Era, viewName(s.View), s.High)
+		w.addLineOf(r, "times out", "(%d,%d,%s), high %s", s.Epoch, s.Era, viewName(s.View), s.High)
 	case types.Coin:
-		w.addLineOf(r, "releases its coin share", "of era %d/%d", s.Epoch, s.Era)
+		w.addLineOf(r, "signs its coin share", "of era %d/%d", s.Epoch, s.Era)
 	case types.Toss:
-		w.addLineOf(r, "tosses", "for era %d/%d", s.Epoch, s.Era)
+		w.addLineOf(r, "tosses the coin", "for era %d/%d", s.Epoch, s.Era)
 	}
 }
 

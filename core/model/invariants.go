@@ -1,25 +1,25 @@
 package model
 
-// Law is what must hold in every state.
+// Law is an invariant that must hold in every state.
 type Law uint8
 
-// The laws.
+// The invariants.
 const (
-	Agreement  Law = iota // of two final blocks one extends the other
-	Lock                  // an endorsed certificate above a final block extends it
-	Uniqueness            // one endorsed certificate a rank
-	Framing               // no honest replica commits an offence (E1, E3)
-	Progress              // what a timeout names, the next leader can justify with
-	laws
+	Agreement  Law = iota // Of any two final blocks, one extends the other.
+	Lock                  // An endorsed certificate that ranks above a final block extends it.
+	Uniqueness            // There is at most one endorsed certificate per rank.
+	Framing               // No honest replica commits a slashable offense (E1 or E3).
+	Progress              // The next leader can justify a block with any rank that a timeout reports.
+	lawCount
 )
 
-// String names the law.
+// String returns the name of the invariant.
 func (l Law) String() string {
 	return [...]string{"agreement", "lock", "uniqueness", "no framing", "progress"}[l]
 }
 
-// broken are the laws that a state breaks, as bits: those that can be read off its certificates.
-func (r *rules) broken(s *state) (bits uint8) {
+// violations returns a bit mask of the invariants that the certificates in a state violate.
+func (r *rules) violations(s *state) (bits uint8) {
 	var of [2 * maxSlots]cert
 	certs := of[:0]
 	for c := cert(0); int(c) < 2*len(r.slots); c++ {
@@ -51,7 +51,8 @@ func (r *rules) broken(s *state) (bits uint8) {
 	return bits
 }
 
-// final. Rule R6: an endorsed certificate whose child is certified at the next view of the era and lane.
+// final reports whether b is final, which requires a certified child in the next view of the same era and lane (Rule
+// R6).
 func (r *rules) final(s *state, certs []cert, b cert) bool {
 	if b == 0 || r.slots[b.slot()].handOver {
 		return false
@@ -77,7 +78,7 @@ func (s *state) extends(c, b cert) bool {
 	return c == b
 }
 
-// height counts chain blocks: a closing block has the height of the epoch's last block (Rule R12).
+// height returns the number of blocks from genesis to c. It counts closing blocks, but not handovers.
 func (r *rules) height(s *state, c cert) (h int) {
 	for ; c != 0; c = s.parent(c) {
 		if !r.slots[c.slot()].handOver {
@@ -87,7 +88,7 @@ func (r *rules) height(s *state, c cert) (h int) {
 	return h
 }
 
-// chain is the block itself, or for a closing block the epoch's last one before it.
+// chain returns b, or the epoch's last block if b is a closing block (Rule R12).
 func (r *rules) chain(s *state, b cert) cert {
 	if r.Last == 0 || r.slots[b.slot()].epoch > 0 {
 		return b
@@ -98,7 +99,8 @@ func (r *rules) chain(s *state, b cert) cert {
 	return b
 }
 
-// handOvers. Rule R12: whatever pair proves the epoch's last block, it is one certificate.
+// handOvers adds the handover certificates. All pairs of QCs that prove the same last block give one certificate (Rule
+// R12).
 func (r *rules) handOvers(s *state, at int) {
 	var certs []cert
 	for c := cert(1); int(c) < 2*at; c++ {
@@ -126,8 +128,8 @@ func (r *rules) handOvers(s *state, at int) {
 	}
 }
 
-// isStuck: a replica in the next epoch names a rank that no certificate of the epoch has and no pair that hands over
-// reaches.
+// isStuck reports whether a timeout in the next epoch reports a rank that neither a certificate of that epoch nor a
+// valid handover can match.
 func (r *rules) isStuck(s *state, named uint8) bool {
 	at := r.opening
 	if named >= r.slots[at].rank {
