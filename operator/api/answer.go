@@ -55,7 +55,7 @@ func refusalOf(err error) (*refusal, error) {
 	case errors.Is(err, ErrNotFound):
 		return asRefusal(notFound("It may not be final yet. Retry, or use another node.", "not found")), nil
 	case errors.Is(err, ErrPruned):
-		return asRefusal(refuse(http.StatusGone, schema.ReasonPruned, "Use an archive node. This node has the header.",
+		return asRefusal(refuse(http.StatusGone, schema.ReasonPruned, "Use an archive node. The header is under /v0.",
 			"older than what this node keeps")), nil
 	case errors.Is(err, ErrNoIndex):
 		return asRefusal(refuse(http.StatusNotImplemented, schema.ReasonNoIndex,

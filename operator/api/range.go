@@ -39,6 +39,7 @@ type rangeWriter struct {
 	server *Server
 	client netip.Prefix
 	next   types.Height // the first height that has not been written
+	unread int64        // the bytes that are charged for the current chunk
 }
 
 // writeRange writes a Range as the response. It returns an error only if it has not written anything.
@@ -66,7 +67,7 @@ func (s *Server) writeRange(w http.ResponseWriter, r *http.Request, list *Range)
 
 // write sends a chunk and releases its share of the budget for unread responses.
 func (r *rangeWriter) write(w http.ResponseWriter, chunk [][]byte) error {
-	defer r.server.unread.Release(r.client, sizeOf(chunk))
+	defer r.server.unread.Release(r.client, r.unread)
 	for _, piece := range chunk {
 		if _, err := w.Write(piece); err != nil {
 			return err
@@ -89,28 +90,35 @@ func (r *rangeWriter) awaitChunk(ctx context.Context) ([][]byte, error) {
 
 // nextChunk builds the next chunk as a heavy request, and charges it to the budget for unread responses.
 func (r *rangeWriter) nextChunk(ctx context.Context, limit int64) ([][]byte, error) {
-	s := r.server
-	ctx, cancel := context.WithTimeout(ctx, s.limits.Request)
+	ctx, cancel := context.WithTimeout(ctx, r.server.limits.Request)
 	defer cancel()
-	began := s.now()
-	select {
-	case s.heavy <- struct{}{}:
-		defer func() { <-s.heavy }()
-	case <-ctx.Done():
-		return nil, ctx.Err()
+	began, until := r.server.now(), r.Until // a second build must not go further than the first
+	chunk, charged, err := buildHeavy(ctx, r.server, r.client, func() (chunk [][]byte, size int64, err error) {
+		chunk, until, err = r.buildChunk(ctx, until, limit, began)
+		return chunk, sizeOf(chunk), err
+	})
+	if err != nil {
+		return nil, err
 	}
-	var chunk [][]byte
+	r.next, r.unread = until, charged
+	return chunk, nil
+}
+
+// buildChunk encodes elements until it reaches the height until, the size limit or half of the request timeout. It
+// also returns the first height that the chunk does not contain.
+func (r *rangeWriter) buildChunk(ctx context.Context, until types.Height, limit int64, began time.Time) (
+	chunk [][]byte, h types.Height, err error) {
 	if r.next == r.From {
 		chunk = append(chunk, []byte(r.Prefix+"["))
 	}
-	h := r.next
-	for size := int64(0); h < r.Until; h++ {
-		if h > r.next && (size >= limit || s.now().Sub(began) > s.limits.Request/2) {
+	h = r.next
+	for size := int64(0); h < until; h++ {
+		if h > r.next && (size >= limit || r.server.now().Sub(began) > r.server.limits.Request/2) {
 			break
 		}
 		element, err := r.element(ctx, h)
 		if err != nil {
-			return nil, err
+			return nil, 0, err
 		}
 		if h > r.From {
 			chunk = append(chunk, []byte{','})
@@ -120,15 +128,11 @@ func (r *rangeWriter) nextChunk(ctx context.Context, limit int64) ([][]byte, err
 	if h == r.Until {
 		end, err := r.end(ctx)
 		if err != nil {
-			return nil, err
+			return nil, 0, err
 		}
 		chunk = append(chunk, end)
 	}
-	if err := s.unread.Acquire(ctx, r.client, sizeOf(chunk)); err != nil {
-		return nil, err
-	}
-	r.next = h
-	return chunk, nil
+	return chunk, h, nil
 }
 
 func (r *rangeWriter) element(ctx context.Context, h types.Height) ([]byte, error) {

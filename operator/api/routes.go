@@ -167,33 +167,30 @@ const smallResponse = 64 << 10
 func (s *Server) prepare(req *http.Request, r route) (v any, release func(), err error) {
 	ctx, cancel := context.WithTimeout(req.Context(), s.limits.Request)
 	defer cancel()
-	release = func() {}
-	if r.heavy {
-		select {
-		case s.heavy <- struct{}{}:
-			defer func() { <-s.heavy }()
-		case <-ctx.Done():
-			return nil, release, ctx.Err()
+	client, calls := httplimit.ClientOf(req.RemoteAddr), 0
+	build := func() (any, int64, error) {
+		if calls++; calls > 1 && r.method != http.MethodGet { // the request's body has been consumed
+			return nil, 0, ErrUnavailable
 		}
+		v, err := r.answer(req.WithContext(ctx))
+		if _, streamed := v.(*Range); streamed || err != nil {
+			return v, 0, err
+		}
+		body, err := encode(v)
+		return body, int64(len(body)), err
 	}
-	v, err = r.answer(req.WithContext(ctx))
-	if _, streamed := v.(*Range); streamed || err != nil {
-		return v, release, err
-	}
-	body, err := encode(v)
-	if err != nil || !r.heavy && len(body) <= smallResponse {
-		return body, release, err
-	}
-	client, size := httplimit.ClientOf(req.RemoteAddr), int64(len(body))
+	var size int64
 	if r.heavy {
-		err = s.unread.Acquire(ctx, client, size)
+		v, size, err = buildHeavy(ctx, s, client, build)
+	} else if v, size, err = build(); size <= smallResponse {
+		return v, func() {}, err
 	} else if !s.unread.TryAcquire(client, size) { // waiting would hold the memory without a heavy slot
 		err = ErrUnavailable
 	}
 	if err != nil {
-		return nil, release, err
+		return nil, func() {}, err
 	}
-	return body, func() { s.unread.Release(client, size) }, nil
+	return v, func() { s.unread.Release(client, size) }, nil
 }
 
 // withMetrics records request metrics. It labels them with the route's pattern, to keep the cardinality low.

@@ -140,25 +140,25 @@ func (s *Server) linesOf(ctx context.Context, client netip.Prefix, h types.Heigh
 	error) {
 	ctx, cancel := context.WithTimeout(ctx, s.limits.Request)
 	defer cancel()
-	select {
-	case s.heavy <- struct{}{}:
-		defer func() { <-s.heavy }()
-	case <-ctx.Done():
-		return nil, ctx.Err()
-	}
-	b, err := s.node.Block(ctx, h)
+	lines, charged, err := buildHeavy(ctx, s, client, func() (*LazyLines, int64, error) {
+		b, err := s.node.Block(ctx, h)
+		if err != nil {
+			return nil, 0, err
+		}
+		values, err := build(ctx, b)
+		if err != nil {
+			return nil, 0, err
+		}
+		lines, err := lazyLinesOf(values)
+		if err != nil {
+			return nil, 0, err
+		}
+		return lines, lines.Bytes, nil
+	})
 	if err != nil {
 		return nil, err
 	}
-	values, err := build(ctx, b)
-	if err != nil {
-		return nil, err
-	}
-	lines, err := lazyLinesOf(values)
-	if err != nil {
-		return nil, err
-	}
-	return lines, s.unread.Acquire(ctx, client, lines.Bytes)
+	return &LazyLines{Bytes: charged, Values: lines.Values}, nil
 }
 
 // lazyLinesOf encodes the values of a LineBuilder, unless they are lazy.
