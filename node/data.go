@@ -159,14 +159,12 @@ func (f *follower) skipPruned(missing []archive.Entry) error {
 	tip, _, _ := f.view.state()
 	if begun := tip != nil && tip.Transactions > 0; begun && !f.keep.Gaps {
 		return &prunedError{first, what +
-			": add an operator that keeps everything, or set keep.gaps to continue without them" +
-			"without them"}
+			": add an operator that keeps everything, or set keep.gaps to continue without them"}
 	}
 	if !f.gap {
 		f.gap = true
 		f.log.Warn().Msg(what + " and are skipped: to get them, add an operator that keeps everything and restart " +
-			"with an empty data_dir or database" +
-			"empty data_dir or database")
+			"with an empty data_dir or database")
 	}
 	return nil
 }

@@ -18,15 +18,18 @@ func (v *view) HeightOfPayload(ctx context.Context, commitment types.Hash) (type
 
 // KeepsFrom implements api.Finder. A node that retains only selected namespaces has no complete payloads.
 func (v *view) KeepsFrom(context.Context) (types.Height, error) {
-	end := v.Tip() + 1
-	switch {
-	case len(v.keep.Namespaces) > 0:
-		return end, nil
-	case v.keep.Blocks > 0:
-		return max(v.keep.From, end-min(end, types.Height(v.keep.Blocks))), nil
-	default:
-		return v.keep.From, nil
+	if len(v.keep.Namespaces) > 0 {
+		return v.Tip() + 1, nil
 	}
+	return v.TablesFrom(), nil
+}
+
+// TablesFrom returns the first height whose data is retained, so that its namespace table can be verified.
+func (v *view) TablesFrom() types.Height {
+	if end := v.Tip() + 1; v.keep.Blocks > 0 {
+		return max(v.keep.From, end-min(end, types.Height(v.keep.Blocks)))
+	}
+	return v.keep.From
 }
 
 // Search implements api.Finder.

@@ -28,6 +28,9 @@ const (
 	cachedProofs = 1 << 16
 	// cachedRows is the largest namespace table that the block cache holds. A table can have 16,384 rows.
 	cachedRows = 128
+	// tableVerifiers is the number of tables that are verified at a time. Each verification reads and encodes a whole
+	// payload, even for a small response that the API's limit on heavy requests does not cover.
+	tableVerifiers = 4
 )
 
 var _ api.LazyVerifier = (*view)(nil)
@@ -36,10 +39,12 @@ var _ api.LazyVerifier = (*view)(nil)
 type verifiedSet struct {
 	keys        *lru.Cache[types.Hash, struct{}] // of tables (tableKey) and of encoded beacon outputs
 	beaconSteps atomic.Uint64                    // a delay with which a beacon output was verified; 0: none yet
+	verifying   chan struct{}                    // has one element for each table that is being verified
 }
 
 func newVerifiedSet() *verifiedSet {
-	return &verifiedSet{keys: lru.NewCache[types.Hash, struct{}](cachedProofs)}
+	return &verifiedSet{keys: lru.NewCache[types.Hash, struct{}](cachedProofs),
+		verifying: make(chan struct{}, tableVerifiers)}
 }
 
 func tableKey(b *types.Block) types.Hash {
@@ -83,21 +88,39 @@ func (v *view) WithTable(ctx context.Context, b *types.Block) (*types.Block, err
 	if err != nil {
 		return nil, apiError(err)
 	}
-	if key := tableKey(stored); !v.verified.keys.Contains(key) {
-		data, err := v.archive.Data(ctx, stored)
-		if err != nil {
-			return nil, apiError(err)
-		}
-		// Having data is not enough. An archive finds it by commitment, so it may belong to another block.
-		if err := v.verifyTable(stored, data); err != nil {
-			return nil, fmt.Errorf("%w: the namespace table at height %d: %w", api.ErrPruned, b.Height, err)
-		}
-		v.verified.keys.Add(key, struct{}{})
+	if err := v.verifyTableOnce(ctx, stored); err != nil {
+		return nil, err
 	}
 	v.blocks.Add(b.Height, v.verified.strip(stored))
 	full := *b
 	full.Namespaces = stored.Namespaces
 	return &full, nil
+}
+
+// verifyTableOnce verifies a stored block's table with the stored data, unless the result is remembered.
+func (v *view) verifyTableOnce(ctx context.Context, b *types.Block) error {
+	key := tableKey(b)
+	if v.verified.keys.Contains(key) {
+		return nil
+	}
+	select {
+	case v.verified.verifying <- struct{}{}:
+		defer func() { <-v.verified.verifying }()
+	case <-ctx.Done():
+	}
+	if ctx.Err() != nil || v.verified.keys.Contains(key) { // another request may have verified it meanwhile
+		return ctx.Err()
+	}
+	data, err := v.archive.Data(ctx, b)
+	if err != nil {
+		return apiError(err)
+	}
+	// Having data is not enough. An archive finds it by commitment, so it may belong to another block.
+	if err := v.verifyTable(b, data); err != nil {
+		return fmt.Errorf("%w: the namespace table at height %d: %w", api.ErrPruned, b.Height, err)
+	}
+	v.verified.keys.Add(key, struct{}{})
+	return nil
 }
 
 // verifyTable checks a block's table against its payload commitment. Every namespace proof and every proof of a bad

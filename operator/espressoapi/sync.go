@@ -47,17 +47,34 @@ func (s *server) syncStatus(r *http.Request) (any, error) {
 		return nil, err
 	}
 	from, end := uint64(kept), uint64(s.node.Tip())+1
-	chain, data := resource{Ranges: []extent{{0, end, present}}}, resource{Ranges: []extent{}}
-	out := syncStatus{Leaves: chain, VidCommon: chain}
+	chain, data := retained(0, end), retained(from, end)
+	if full, ok := s.node.(tablePruner); ok {
+		chain = retained(uint64(full.TablesFrom()), end)
+	}
+	out := syncStatus{Leaves: chain, VidCommon: chain, Blocks: data, VidShares: data}
 	if from > 0 {
 		last := from - 1
-		data.Ranges, out.Pruned = append(data.Ranges, extent{0, min(from, end), pruned}), &last
+		out.Pruned = &last
+	}
+	return out, nil
+}
+
+// tablePruner is a full node, which only serves the namespace tables of the blocks whose data it retains. Espresso's
+// leaves and VID common data contain the table.
+type tablePruner interface {
+	TablesFrom() types.Height
+}
+
+// retained describes a resource that is pruned below the height from, and present from there to end.
+func retained(from, end uint64) resource {
+	out := resource{Ranges: []extent{}}
+	if from > 0 {
+		out.Ranges = append(out.Ranges, extent{0, min(from, end), pruned})
 	}
 	if from < end {
-		data.Ranges = append(data.Ranges, extent{from, end, present})
+		out.Ranges = append(out.Ranges, extent{from, end, present})
 	}
-	out.Blocks, out.VidShares = data, data
-	return out, nil
+	return out
 }
 
 func (s *server) oldestLeaf(r *http.Request) (any, error) {
