@@ -296,3 +296,14 @@ groups:
           summary: "More than 10% of the JSON-RPC requests to {{ $labels.instance }} take over a second"
           description: >-
             Lower `rpc.log_blocks`, `rpc.call_gas` or `rpc.rate_per_second`, or add more nodes.
+  - name: espresso-altda
+    rules:
+      - alert: EspressoAltDAReadsFail
+        expr: rate(espresso_altda_requests_total{operation="get", code=~"400|404|503"}[5m]) > 0
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: "The alt-DA server {{ $labels.instance }} keeps answering reads with status {{ $labels.code }}"
+          description: >-
+            op-node cannot continue past an input that it cannot read. The server's log has the cause. If the block is
+            pruned, add a full node that keeps your namespace to `operators` (docs/op-stack.md).

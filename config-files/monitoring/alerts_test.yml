@@ -386,3 +386,17 @@ tests:
       - expr: count(ALERTS{alertname="EspressoBridgeProposalPending", alertstate="firing"})
         eval_time: 25m
         exp_samples: [{value: 1}]
+  - name: an alt-DA server cannot return an input
+    interval: 1m
+    input_series:
+      - series: espresso_altda_requests_total{operation="get", code="503"}
+        values: 0x10 1+1x30
+      - series: espresso_altda_requests_total{operation="get", code="200"}
+        values: 0+1x40
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="EspressoAltDAReadsFail", alertstate="firing"})
+        eval_time: 15m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="EspressoAltDAReadsFail", alertstate="firing"})
+        eval_time: 30m
+        exp_samples: [{value: 1}]

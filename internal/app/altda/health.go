@@ -58,7 +58,7 @@ func (s *Server) watchChain(ctx context.Context) {
 	for {
 		block, err := s.network.recentBlock(ctx, s.cfg.Timeout, s.now().Add(-health.ChainTimeout))
 		if err == nil {
-			s.status.recordBlock(time.UnixMilli(int64(block.TimestampMs)))
+			s.status.recordBlock(time.UnixMilli(int64(block.Header.TimestampMs)))
 			s.metrics.height.Set(float64(block.Height))
 		} else if ctx.Err() == nil {
 			s.log.Warn().Err(err).Msg("failed to verify a recent block")

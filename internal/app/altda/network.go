@@ -103,19 +103,22 @@ func (n *network) get(ctx context.Context, timeout time.Duration, c commitment) 
 	return nil, errAbsent
 }
 
-// recentBlock returns a verified block that was created after a given time.
-func (n *network) recentBlock(ctx context.Context, timeout time.Duration, after time.Time) (*client.Namespace, error) {
-	var block *client.Namespace
+// recentBlock returns a verified block that was created after a given time. It requests no namespace, because a full
+// node only has proofs for the namespaces that it keeps.
+func (n *network) recentBlock(ctx context.Context, timeout time.Duration, after time.Time) (*types.Block, error) {
+	var block *types.Block
 	errs := n.tryEach(ctx, timeout, func(ctx context.Context, node *client.Client) error {
 		latest, err := node.Latest(ctx)
 		if err != nil {
 			return err
 		}
-		// Namespace 0 is usually empty, so its proof is small.
-		if block, err = node.Verified(ctx, n.verifier, types.Height(latest.Height), 0); err != nil {
+		height := types.Height(latest.Height)
+		verified, err := node.Blocks(ctx, n.verifier, height, height+1)
+		if err != nil {
 			return err
 		}
-		if created := time.UnixMilli(int64(block.TimestampMs)); !created.After(after) {
+		block = verified.Blocks[0]
+		if created := time.UnixMilli(int64(block.Header.TimestampMs)); !created.After(after) {
 			return fmt.Errorf("the latest block, %d, is from %s", block.Height, created.UTC().Format(time.RFC3339))
 		}
 		return nil

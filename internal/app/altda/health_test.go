@@ -1,0 +1,35 @@
+package altda_test
+
+import (
+	"context"
+	"net/http"
+	"testing"
+	"time"
+
+	"github.com/espresso-avs/espresso/core/tiramisu/payload"
+	"github.com/espresso-avs/espresso/core/types"
+	"github.com/espresso-avs/espresso/operator/api"
+)
+
+// partialNode is a full node with keep.namespaces, which has no proofs for the other namespaces.
+type partialNode struct{ api.Node }
+
+func (n partialNode) Prove(ctx context.Context, h types.Height, ns types.NamespaceID) (*payload.Proof, error) {
+	if ns != 42 {
+		return nil, api.ErrPruned
+	}
+	return n.Node.Prove(ctx, h, ns)
+}
+
+func TestHealthAcceptsANodeThatKeepsOneNamespace(t *testing.T) {
+	f := newFixture(t)
+	cfg := config(f.operator(partialNode{f.node}))
+	cfg.Namespace, cfg.ReadOnly = 0, true
+	url := f.start(cfg)
+	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
+		if status, _ := request(url+"/healthz", nil); status == http.StatusOK {
+			break
+		}
+	}
+	f.expect(url+"/metrics", nil, http.StatusOK, "espresso_healthy 1")
+}
