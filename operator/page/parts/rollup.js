@@ -44,7 +44,7 @@ function batchSection (hash, height) {
 
 // rollupSearch looks for an Ethereum hash in the blocks up to a height, from new to old, and later in new blocks.
 function rollupSearch (hash, height) {
-  const s = { next: String(height + 1), top: height, skipped: 0, steps: maxScanSteps }
+  const s = { next: String(height + 1), top: height, skipped: 0, retries: 0, steps: maxScanSteps }
   const step = query => request(`v0/explorer/rollup-transaction/${hash}?${query}`)
   s.older = async () => {
     const result = await step('before=' + s.next)
@@ -55,8 +55,13 @@ function rollupSearch (hash, height) {
     const top = node.status.height
     if (top <= s.top) return {}
     let result = { next: String(top + 1) }
-    while (result.next && !result.transaction) result = await step(`before=${result.next}&lowest=${s.top + 1}`)
-    s.top = top
+    let skipped = 0
+    while (result.next && !result.transaction) {
+      result = await step(`before=${result.next}&lowest=${s.top + 1}`)
+      skipped += result.skipped
+    }
+    // An operator may still be fetching the payload of a new block, so the next calls read these blocks again.
+    if (!skipped || ++s.retries > 5) Object.assign(s, { top, retries: 0, skipped: s.skipped + skipped })
     return result
   }
   s.active = () => Boolean(s.next) && s.steps > 0

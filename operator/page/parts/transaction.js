@@ -18,9 +18,10 @@ const sequencerFacts = ({ hash, transaction: { namespace, payload } }, at) => {
 
 const searchProgress = (search, resume) => {
   const range = search.next ? `Searched blocks ${num(parseInt(search.next))} to ${num(search.top)}.`
-    : 'Searched all the transactions that this node stores.'
+    : 'Searched back to the oldest data that this node stores. If it has pruned older data, use a full node.'
+  const title = search.next || search.skipped ? 'Search incomplete' : 'Transaction not found'
   return search.active() ? empty('Searching the rollup transactions…', range)
-    : empty('Transaction not found', range, skippedNote(search.skipped),
+    : empty(title, range, skippedNote(search.skipped),
       ' If the transaction is pending, it will appear here once it is in a block. One that was forced through ' +
       'the inbox on Ethereum is not in any sequencer block.',
       search.next && el('div.pager', button('Search older blocks', resume)))
