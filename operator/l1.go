@@ -59,11 +59,13 @@ func (n *Node) followL1(ctx context.Context) error {
 		n.operatorMetrics.noteFinalized(ref)
 		n.progress.Health.NoteFinalizedL1(ref.Number)
 		e := n.progress.Epoch()
+		end := n.deps.Start.Params.First(e + 1)
+		n.progress.Health.NoteEpochProgress(e, uint64(end-min(end, n.progress.IndexedHeight())))
 		if com, ok := n.tables.Table(e); ok && e > warned && !n.progress.Health.TableLasts(com) {
 			warned = e
 			n.deps.Log.Warn().Uint64("epoch", uint64(e)).Uint64("l1_block", ref.Number).
 				Uint64("expires", com.Expires()).
-				Msg("the stake table will expire before the epoch ends; no transactions will be ordered from then " +
+				Msg("the stake table may expire before the epoch ends; if it does, no transactions are ordered " +
 					"until the next epoch")
 		}
 	}

@@ -22,6 +22,34 @@ type Health struct {
 	l1SeenAt     time.Time // When a finalized block was last read, or the start time until l1Read is set.
 	l1Read       bool
 	l1Head       uint64
+	pace         epochPace
+}
+
+// epochPace measures how fast the current epoch advances, compared with Ethereum.
+type epochPace struct {
+	epoch           types.Epoch
+	firstL1         uint64 // The finalized L1 block when the measurement began.
+	firstLeft, left uint64 // The epoch's remaining blocks at that time, and now.
+}
+
+// NoteEpochProgress records how many blocks of an epoch remain. Call it after NoteFinalizedL1.
+func (h *Health) NoteEpochProgress(e types.Epoch, blocksLeft uint64) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if h.pace.epoch != e || h.pace.firstLeft == 0 {
+		h.pace = epochPace{epoch: e, firstL1: h.l1Head, firstLeft: blocksLeft}
+	}
+	h.pace.left = blocksLeft
+}
+
+// endsBeforeExpiry reports whether c's epoch ends before c expires, even at half the pace measured so far. The caller
+// must hold mu.
+func (h *Health) endsBeforeExpiry(c *committee.Committee) bool {
+	p := &h.pace
+	if p.epoch != c.Epoch() || p.left >= p.firstLeft || h.l1Head <= p.firstL1 {
+		return false
+	}
+	return h.l1Head+2*p.left*(h.l1Head-p.firstL1)/(p.firstLeft-p.left) < c.Expires()
 }
 
 // NoteFinalizedL1 records that a new finalized L1 block was read.
@@ -41,13 +69,14 @@ func (h *Health) l1() (number uint64, ago time.Duration) {
 // tableReserve defines when a stake table counts as expiring soon, which is in the last 1/tableReserve of its lifetime.
 const tableReserve = 8
 
-// TableLasts reports whether a stake table has at least an eighth of its lifetime left. If it expires before its epoch
-// ends, no transactions are ordered until the next epoch. A false result suggests that the chain's epochs are too long.
+// TableLasts reports whether a stake table has at least an eighth of its lifetime left, or its epoch is about to end in
+// time. If it expires before its epoch ends, no transactions are ordered until the next epoch. A false result suggests
+// that the chain's epochs are too long.
 func (h *Health) TableLasts(c *committee.Committee) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	life := c.Expires() - min(c.ReadAt().Number, c.Expires())
-	return h.l1Head+life/tableReserve <= c.Expires()
+	return h.l1Head+life/tableReserve <= c.Expires() || h.endsBeforeExpiry(c)
 }
 
 // NoteGaveUp records that this node has signed an era timeout. The condition is cleared when the node enters another

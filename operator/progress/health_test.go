@@ -96,4 +96,16 @@ func TestTableLastsIsFalseNearExpiry(t *testing.T) {
 	if h.NoteFinalizedL1(1701); h.TableLasts(c) {
 		t.Fatal("less than an eighth is left, and nobody hears of it")
 	}
+	for left, want := range map[uint64]bool{10: true, 200: false, 1000: false} {
+		h := &Health{now: time.Now}
+		h.NoteFinalizedL1(1000)
+		h.NoteEpochProgress(2, 1000)
+		h.NoteFinalizedL1(1750)
+		if h.NoteEpochProgress(2, left); h.TableLasts(c) != want {
+			t.Errorf("TableLasts is %v with %d of 1000 blocks left and 50 L1 blocks to go", !want, left)
+		}
+		if h.NoteFinalizedL1(1801); h.TableLasts(c) {
+			t.Errorf("TableLasts is true for an expired table, with %d blocks left", left)
+		}
+	}
 }

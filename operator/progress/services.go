@@ -59,7 +59,7 @@ func (h *Health) Services(c Conditions) []api.Service {
 		service(Membership, "Membership", "in the stake table of the current epoch", c.Member, api.Initializing,
 			c.joining()),
 		service(StakeTable, "Stake table", "the stake table stays valid until the epoch ends", c.TableLasts, api.Down,
-			"the stake table expires before the epoch ends: ordering then stops until the next epoch"),
+			"the stake table may expire before the epoch ends; if it does, ordering stops until the next epoch"),
 		h.ethereum(),
 		service(Era, "Era", "this node has not timed out the current consensus era", h.eraTimeoutAt == nil,
 			api.Down, "this node timed out the current era, and votes again in the next one"),
