@@ -48,7 +48,8 @@ func rollupNewCommand() *cli.Command {
 			&cli.StringSliceFlag{Name: "attester", Required: true,
 				Usage: "`ADDRESS` of an operator that attests to state roots; repeat it for at least 4"},
 			&cli.StringFlag{Name: "guardian",
-				Usage: "`ADDRESS` that can propose attesters if the bridge stalls (default: the deploying account)"},
+				Usage: "`ADDRESS` that can propose attesters if the bridge stalls; required on mainnet " +
+					"(default: the deploying account)"},
 			&cli.StringFlag{Name: "fee-recipient",
 				Usage: "`ADDRESS` that receives the transaction fees (default: the deploying account)"},
 			&cli.StringSliceFlag{Name: "submitter",
@@ -100,7 +101,7 @@ func createRollup(c *cli.Context) error {
 		return err
 	}
 	if c.String("guardian") == "" {
-		params.Guardian = wallet.Address
+		params.Guardian, params.DefaultGuardian = wallet.Address, true
 	}
 	if c.String("fee-recipient") == "" {
 		params.FeeRecipient = wallet.Address

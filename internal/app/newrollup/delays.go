@@ -136,8 +136,9 @@ func stallRule(n *Network, c *ChosenDelays) delayRule {
 
 func replacementRule(n *Network, c *ChosenDelays) delayRule {
 	return delayRule{
-		flag:        "replacement-delay",
-		meaning:     "New attesters take over this long after they are proposed. Users can withdraw meanwhile.",
+		flag: "replacement-delay",
+		meaning: "New attesters take over this long after they are proposed. Users can withdraw meanwhile, unless " +
+			"the bridge is stalled.",
 		preferred:   n.SlashableWindow,
 		explanation: "the slashable window",
 		minimum:     max(2*c.Exit.Blocks, c.Deadline.Blocks+c.Outage.Blocks+2*n.latency()+c.Exit.Blocks),

@@ -41,15 +41,40 @@ func (c Chain) suffix() string {
 // that one exists.
 func WriteGenesis(dir string, rollups []Created) error {
 	for _, r := range slices.Backward(rollups) {
-		raw, err := json.MarshalIndent(r.Genesis, "", "  ")
+		raw, err := r.encodeGenesis()
 		if err != nil {
-			return fmt.Errorf("encode the genesis of chain %d: %w", r.ID, err)
+			return err
 		}
-		if err := atomicfile.Write(filepath.Join(dir, r.GenesisFile), append(raw, '\n'), 0o644); err != nil {
+		if err := atomicfile.Write(filepath.Join(dir, r.GenesisFile), raw, 0o644); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+func (r *Created) encodeGenesis() ([]byte, error) {
+	raw, err := json.MarshalIndent(r.Genesis, "", "  ")
+	if err != nil {
+		return nil, fmt.Errorf("encode the genesis of chain %d: %w", r.ID, err)
+	}
+	return append(raw, '\n'), nil
+}
+
+// checkGenesisFile returns an error if dir has a different genesis under the rollup's file name.
+func (r *Created) checkGenesisFile(dir string) error {
+	path := filepath.Join(dir, r.GenesisFile)
+	existing, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	raw, err := r.encodeGenesis()
+	if err == nil && !bytes.Equal(existing, raw) {
+		err = fmt.Errorf("%s is the genesis of a different rollup; move that rollup's directory first", path)
+	}
+	return err
 }
 
 // Output describes the directory that `espresso rollup new` writes. It holds everything that a node needs.
@@ -110,8 +135,14 @@ func (o *Output) Prepare() error {
 	return atomicfile.Write(registry.RecordFile(target), record, 0o644)
 }
 
-// Write writes the configuration and the genesis of each rollup.
+// Write writes the configuration and the genesis of each rollup. It never replaces a different genesis, which can be
+// there if an interrupted run is resumed after another one has used the directory.
 func (o *Output) Write(rollups []Created) error {
+	for _, r := range rollups {
+		if err := r.checkGenesisFile(o.Dir); err != nil {
+			return err
+		}
+	}
 	for i, r := range rollups {
 		listen, err := o.listenAddress(i)
 		if err != nil {

@@ -50,6 +50,8 @@ type Params struct {
 	// so they are only for a devnet.
 	TestBalances map[common.Address]*big.Int `json:"-"`
 	Delays       Delays                      `json:"-"`
+	// DefaultGuardian is true if the user named no guardian, so that Guardian is the deploying account.
+	DefaultGuardian bool `json:"-"`
 }
 
 // Plan is a validated set of parameters. It is stored in the transaction journal, so that an interrupted run continues
@@ -131,6 +133,12 @@ func (p *Plan) checkAccounts(errs *configfile.Faults) {
 		errs.Check(p.Network.L1Chain != mainnet, "--attester: mainnet requires at least %d, because otherwise %s",
 			safeAttesters, risk)
 		p.Warnings = append(p.Warnings, fmt.Sprintf("With fewer than %d attesters, %s.", safeAttesters, risk))
+	}
+	if p.DefaultGuardian {
+		const risk = "can take all funds if the bridge stalls and no attesters veto"
+		errs.Check(p.Network.L1Chain != mainnet, "--guardian is required on mainnet, because that account %s; use a "+
+			"multisig", risk)
+		p.Warnings = append(p.Warnings, "The guardian is the deploying account. It "+risk+".")
 	}
 	errs.Check(p.Guardian != common.Address{}, "--guardian must not be the zero address")
 	errs.Check(p.FeeRecipient != common.Address{}, "--fee-recipient must not be the zero address")
