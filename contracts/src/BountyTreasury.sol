@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: MIT
+// SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
 import {IERC20} from "@openzeppelin/contracts/token/ERC20/IERC20.sol";
@@ -10,10 +10,11 @@ import {IBountyTreasury} from "./interfaces/IBountyTreasury.sol";
 import {IEspressoAVS} from "./interfaces/IEspressoAVS.sol";
 
 /// @title BountyTreasury
-/// @notice Pays who reported an offence. It holds ether that anybody may give and tokens, among them what operator set
-/// 1 redistributes. The slasher of record owes reporters amounts of the common unit (one wei of ether); they pull them
-/// in ether or in a token of a strategy at the AVS's own multiplier. No owner, no upgrade, no other way out. Being
-/// empty blocks nothing but the pulling.
+/// @notice Pays rewards to the reporters of slashable offenses. It holds donated ETH and tokens, including the slashed
+/// stake that operator set 1 redistributes. The slasher credits rewards in wei of the common unit (ETH). A reporter
+/// withdraws them in ETH, or in a strategy's token at the AVS's multiplier.
+/// @dev The contract has no owner, is not upgradeable and has no other way to release funds. If it is empty,
+/// withdrawals revert, but slashing and crediting still work.
 contract BountyTreasury is IBountyTreasury, ReentrancyGuardTransient {
     using SafeERC20 for IERC20;
 
@@ -29,7 +30,7 @@ contract BountyTreasury is IBountyTreasury, ReentrancyGuardTransient {
     IAllocationManager public immutable ALLOCATION_MANAGER;
     address public immutable SLASHER;
 
-    /// @notice What each reporter may still pull, and the sum of it.
+    /// @notice The reward that each reporter can still withdraw, in wei. `totalOwed` is the sum over all reporters.
     mapping(address reporter => uint256) public owed;
     uint256 public totalOwed;
 
@@ -44,7 +45,7 @@ contract BountyTreasury is IBountyTreasury, ReentrancyGuardTransient {
     }
 
     /// @inheritdoc IBountyTreasury
-    /// @dev By the first slasher, and by the one of record when EigenLayer's delay has let another take its place.
+    /// @dev The caller must be the original slasher or the current slasher of operator set 0 in AllocationManager.
     function credit(address reporter, uint256 amount) external {
         require(
             msg.sender == SLASHER || msg.sender == ALLOCATION_MANAGER.getSlasher(OperatorSet(AVS, 0)),
@@ -55,14 +56,15 @@ contract BountyTreasury is IBountyTreasury, ReentrancyGuardTransient {
         emit Credited(reporter, amount);
     }
 
-    /// @notice Pulls ether.
+    /// @notice Withdraws `value` wei of the caller's reward in ETH.
     function withdraw(address payable to, uint256 value) external nonReentrant {
         take(value);
         emit Withdrawn(msg.sender, to, address(0), value, value);
         Address.sendValue(to, value);
     }
 
-    /// @notice Pulls the token behind a strategy of the AVS, worth `value` by its multiplier; returns how much of it.
+    /// @notice Withdraws `value` wei of the caller's reward in the token of one of the AVS's strategies, converted at
+    /// the strategy's multiplier. Returns the amount of tokens sent.
     function withdrawToken(address strategy, address to, uint256 value) external nonReentrant returns (uint256 amount) {
         uint256 multiplier = IEspressoAVS(AVS).multiplier(strategy);
         require(multiplier != 0, UnknownStrategy(strategy));

@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: MIT
+// SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
 import {IAllocationManager, IDelegationManager, G1Point} from "./interfaces/EigenLayer.sol";
@@ -14,19 +14,20 @@ import {Offences} from "./slashing/Offences.sol";
 import {Punishment} from "./slashing/Punishment.sol";
 
 /// @title EquivocationSlasher
-/// @notice The slasher of record (docs/protocol.md, section 8). Anyone who shows two signatures of one operator that no
-/// honest operator makes takes a fixed share of that operator's allocation: E1 two votes for one slot, E2 two proposals
-/// for one slot, E3 a timeout that hides a certificate. Offences proven by certificates, and forks, which cost
-/// everything, are `Cases`; who is paid for finding them, `Bounties`. No owner, no veto, no pause, no upgrade. It
-/// convicts on signatures alone and trusts nothing from the caller: the key must be the one that EspressoAVS recorded,
-/// the strategies are read from AllocationManager. A slash that would take nothing reverts, so that no mark is burned.
+/// @notice The AVS's slasher in EigenLayer (docs/protocol.md, section 8). Anyone can submit two conflicting signatures
+/// of an operator, which slashes a fixed share of its allocation. The offenses are two votes for one slot (E1), two
+/// proposals for one slot (E2), and a timeout that under-reports the high QC (E3). `Cases` handles offenses that are
+/// proven by certificates, and forks, which cost the entire allocation. `Bounties` handles the reporter's reward.
+/// @dev The contract has no owner, veto, pause or upgrade. It relies only on signatures and does not trust the caller:
+/// the key must be the one that EspressoAVS recorded, and the strategies are read from AllocationManager. A slash that
+/// would take nothing reverts, so that the offense is not recorded as punished and can be submitted again.
 contract EquivocationSlasher is Cases {
     error AlreadyPunished(bytes32 evidenceId);
     error EpochCapReached(bytes32 punishedId);
     error InvalidSignatures();
 
-    /// @dev Signatures in the order of the digests (E3: vote, timeout), each with its hint (BN254.hashToG1; may be
-    /// empty).
+    /// @dev The operator's key and its two signatures, in the order of the digests (for E3, the vote comes first). Each
+    /// signature has an optional hash-to-curve hint, see BN254.hashToG1.
     struct Proof {
         Key key;
         G1Point sigA;
@@ -44,9 +45,9 @@ contract EquivocationSlasher is Cases {
         uint256 share
     ) Punishment(avs, allocationManager, delegationManager, lightClient, share) Bounties(treasury) {}
 
-    // ---- Single offences ----
+    // ---- Evidence against a single operator ----
 
-    /// @notice E1: two votes for one slot. The digest of `a` must be below that of `b`.
+    /// @notice Slashes an operator for two votes in one slot (E1). The digest of `a` must be less than that of `b`.
     function proveVotes(
         address operator,
         Slot calldata slot,
@@ -58,7 +59,8 @@ contract EquivocationSlasher is Cases {
         punish(Offences.TWO_VOTES, operator, slot, digestA, digestB, proof);
     }
 
-    /// @notice E2: two proposals for one slot. The digest of the proposal of `a` must be below that of `b`.
+    /// @notice Slashes an operator for two proposals in one slot (E2). `a` and `b` are the block hashes. The digest of
+    /// the proposal for `a` must be less than that of the proposal for `b`.
     function proveProposals(address operator, Slot calldata slot, bytes32 a, bytes32 b, Proof calldata proof)
         external
         nonReentrant
@@ -67,7 +69,8 @@ contract EquivocationSlasher is Cases {
         punish(Offences.TWO_PROPOSALS, operator, slot, digestA, digestB, proof);
     }
 
-    /// @notice E3: a vote, and a timeout not before it whose high rank is below what the vote was justified with.
+    /// @notice Slashes an operator for a timeout that under-reports its high QC (E3). The timeout must be for the
+    /// vote's view or a later one, and must report a rank below the vote's justify.
     function proveLie(
         address operator,
         Slot calldata slot,
@@ -79,10 +82,10 @@ contract EquivocationSlasher is Cases {
         punish(Offences.LYING_TIMEOUT, operator, slotOf(timeout), digestA, digestB, proof);
     }
 
-    // ---- Claims ----
+    // ---- Reward claims ----
 
-    /// @notice Claims the reward for an E1 that was slashed, with evidence for the same slot and the salt of a
-    /// commitment made before.
+    /// @notice Claims the reward for an E1 offense that has been slashed. It takes any evidence for the same slot, and
+    /// the salt of a commitment to that evidence that was made before the slash.
     function claimVotes(
         address operator,
         Slot calldata slot,
@@ -96,7 +99,7 @@ contract EquivocationSlasher is Cases {
         claim(idOf(Offences.TWO_VOTES, operator, slot), operator, digestA, digestB, proof, reporter, salt);
     }
 
-    /// @notice Claims the reward for an E2.
+    /// @notice Claims the reward for an E2 offense, in the same way as `claimVotes`.
     function claimProposals(
         address operator,
         Slot calldata slot,
@@ -110,7 +113,7 @@ contract EquivocationSlasher is Cases {
         claim(idOf(Offences.TWO_PROPOSALS, operator, slot), operator, digestA, digestB, proof, reporter, salt);
     }
 
-    /// @notice Claims the reward for an E3.
+    /// @notice Claims the reward for an E3 offense, in the same way as `claimVotes`.
     function claimLie(
         address operator,
         Slot calldata slot,
@@ -126,8 +129,9 @@ contract EquivocationSlasher is Cases {
         );
     }
 
-    /// @notice Names a case whatever the order and encoding of its messages: keccak256(abi.encode(kind, operator,
-    /// slot)). The slot of E3 is that of the timeout. The pot of a case of many has operator zero.
+    /// @notice Returns the ID of an offense, keccak256(abi.encode(kind, operator, slot)), which does not depend on the
+    /// order or encoding of the messages. For E3, `slot` is the timeout's. The reward pot of a multi-operator case uses
+    /// the zero address as the operator.
     function evidenceId(uint8 kind, address operator, Slot calldata slot) external pure returns (bytes32) {
         return idOf(kind, operator, slot);
     }
@@ -162,7 +166,7 @@ contract EquivocationSlasher is Cases {
         return (Offences.voteDigest(DOMAIN, slot, vote), Offences.timeoutDigest(DOMAIN, timeout));
     }
 
-    // ---- Verdict ----
+    // ---- Slashing ----
 
     function punish(
         uint8 kind,
@@ -200,8 +204,8 @@ contract EquivocationSlasher is Cases {
         award(id, Offences.signatures(proof.sigA, proof.sigB), reporter, salt);
     }
 
-    /// @dev Both signatures in one pairing: one key, two digests, so the sum verifies only if both parts exist. G2 is
-    /// trusted.
+    /// @dev Verifies both signatures with one pairing check. They use the same key and different digests, so their sum
+    /// is only valid if the operator signed both digests. The caller must have checked the G2 key.
     function signedBoth(bytes32 digestA, bytes32 digestB, Proof calldata proof) private view returns (bool) {
         (G1Point memory a, G1Point memory b) = (proof.sigA, proof.sigB);
         require(BN254.isOnCurve(a) && BN254.isOnCurve(b), BN254.InvalidPoint());

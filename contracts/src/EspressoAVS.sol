@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: MIT
+// SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
 import {Ownable2StepUpgradeable} from "@openzeppelin/contracts-upgradeable/access/Ownable2StepUpgradeable.sol";
@@ -19,11 +19,12 @@ import {ILightClient} from "./interfaces/ILightClient.sol";
 import {BN254} from "./lib/BN254.sol";
 
 /// @title EspressoAVS
-/// @notice The AVS as EigenLayer knows it: its address is the AVS, it is its own registrar. It admits operators,
-/// remembers the key each one signs with and when it joined, and says what stake weighs. It cannot slash, and it grants
-/// no rights over itself: no admins, no appointees, no generic calls. Behind a TransparentUpgradeableProxy; the owner
-/// is a timelock longer than the window. A steward does the daily work: it starts ejections, which a living operator
-/// contests, hands out rewards that it pays itself, and announces releases.
+/// @notice The AVS's main contract. Its address identifies the AVS in EigenLayer, and it is its own registrar. It
+/// admits operators, records each operator's consensus key and when it joined, and computes stake weights.
+/// @dev The contract cannot slash. It also cannot delegate its EigenLayer permissions, because it has no functions that
+/// add admins or appointees or make arbitrary calls. It runs behind a TransparentUpgradeableProxy, and its owner is a
+/// timelock whose delay exceeds the slashable window. The AVS admin (`steward`) handles routine tasks: it starts
+/// ejections, which operators can contest, submits rewards from its own funds, and announces releases.
 contract EspressoAVS is IEspressoAVS, IAVSRegistrar, Ownable2StepUpgradeable {
     using SafeERC20 for IERC20;
 
@@ -67,29 +68,29 @@ contract EspressoAVS is IEspressoAVS, IAVSRegistrar, Ownable2StepUpgradeable {
     event EjectionContested(address indexed operator);
     event Ejected(address indexed operator);
     event RewardsSubmitted(address indexed token, uint256 amount, uint32 startTimestamp, uint32 duration);
-    /// @notice Operators should run this release from the deadline (unix seconds) on. `digest` is that of the released
-    /// files.
+    /// @notice Announces a release that operators should run by `deadline` (Unix seconds). `digest` is the hash of the
+    /// released files.
     event ReleaseNotice(string version, bytes32 indexed digest, uint64 deadline, string uri);
 
     struct Settings {
         address owner;
         address slasher;
-        address[] strategies; // of operator set 0, native ETH among them
-        uint96[] multipliers; // 1e18: one share weighs one wei
-        address[] redistributing; // strategies of operator set 1, whose slashed stake goes to the treasury; may be none
+        address[] strategies; // The strategies of operator set 0, including native ETH.
+        uint96[] multipliers; // At 1e18, one share has a weight of 1 wei.
+        address[] redistributing; // The strategies of operator set 1, if any. Slashed stake goes to the treasury.
         uint96[] redistributingMultipliers;
-        address treasury; // recipient of operator set 1, for good
-        address steward;
-        uint64 minimumStake; // gwei of weight
-        uint32 capacity; // members of operator set 0
-        uint32 ejectionDelay; // L1 blocks in which an operator may contest
+        address treasury; // The permanent redistribution recipient of operator set 1.
+        address steward; // The AVS admin.
+        uint64 minimumStake; // The minimum weight of an operator, in gwei.
+        uint32 capacity; // The maximum number of members of operator set 0.
+        uint32 ejectionDelay; // The number of L1 blocks in which an operator can contest its ejection.
         string metadataURI;
     }
 
-    /// @dev Multiplier that makes one share weigh one wei of the common unit.
+    /// @dev The multiplier at which one share has a weight of 1 wei of the common unit (ETH).
     uint96 public constant ONE = 1e18;
     uint256 public constant MAX_SOCKET = 255;
-    /// @dev A committee's bound (core/types MaxOperators).
+    /// @dev The maximum committee size, which equals MaxOperators in core/types.
     uint32 public constant MAX_CAPACITY = 10_000;
 
     IAllocationManager public immutable ALLOCATION_MANAGER;
@@ -104,9 +105,9 @@ contract EspressoAVS is IEspressoAVS, IAVSRegistrar, Ownable2StepUpgradeable {
     }
 
     struct Ejection {
-        uint64 executableAt; // L1 block; zero: none
-        uint64 quietUntil; // L1 block before which the steward may not start another
-        bool belowMinimum; // started by anybody because the stake is too low
+        uint64 executableAt; // The L1 block after which the ejection can be completed, or zero if none is pending.
+        uint64 quietUntil; // The L1 block before which the AVS admin cannot start another ejection.
+        bool belowMinimum; // Whether the ejection was started because the stake is below the minimum.
     }
 
     /// @custom:storage-location erc7201:espresso.avs
@@ -145,10 +146,11 @@ contract EspressoAVS is IEspressoAVS, IAVSRegistrar, Ownable2StepUpgradeable {
         _disableInitializers();
     }
 
-    /// @notice Announces the AVS to EigenLayer: metadata (which must come before the sets), operator set 0 with its
-    /// slasher and BN254 keys, operator set 1 with the same slasher and the treasury as recipient. Meant to be the
-    /// proxy's init data. The registrar is set by `connect` right after: AllocationManager calls back, which a proxy
-    /// cannot answer before its constructor returned.
+    /// @notice Registers the AVS with EigenLayer. It sets the metadata URI, which EigenLayer requires first. It then
+    /// creates operator set 0 with BN254 keys, and operator set 1 with the treasury as its redistribution recipient.
+    /// Both sets use the same slasher.
+    /// @dev Pass this call as the proxy's initialization data, and call `connect` afterward. The registrar cannot be
+    /// set here, because AllocationManager calls it back, and the proxy has no code until its constructor returns.
     function initialize(Settings calldata s) external initializer {
         require(s.strategies.length == s.multipliers.length, LengthMismatch());
         require(s.redistributing.length == s.redistributingMultipliers.length, LengthMismatch());
@@ -180,8 +182,8 @@ contract EspressoAVS is IEspressoAVS, IAVSRegistrar, Ownable2StepUpgradeable {
         sets[0] = IAllocationManager.CreateSetParamsV2({operatorSetId: id, strategies: strategies, slasher: slasher});
     }
 
-    /// @notice Names this contract as the registrar of the AVS. Anyone may call, any number of times: there is only one
-    /// thing it can say.
+    /// @notice Sets this contract as the AVS's registrar. Anyone can call it repeatedly, because the effect is always
+    /// the same.
     function connect() external {
         ALLOCATION_MANAGER.setAVSRegistrar(address(this), address(this));
     }
@@ -199,7 +201,7 @@ contract EspressoAVS is IEspressoAVS, IAVSRegistrar, Ownable2StepUpgradeable {
     }
 
     /// @inheritdoc IAVSRegistrar
-    /// @param data abi.encode(string socket) when operator set 0 is among the sets.
+    /// @param data abi.encode(string socket), if `ids` includes operator set 0.
     function registerOperator(address operator, address avs, uint32[] calldata ids, bytes calldata data)
         external
         onlyAllocationManager
@@ -208,14 +210,15 @@ contract EspressoAVS is IEspressoAVS, IAVSRegistrar, Ownable2StepUpgradeable {
         for (uint256 i = 0; i < ids.length; ++i) {
             if (ids[i] == 0) join(operator, decodeSocket(data));
         }
-        // AllocationManager has made the operator a member of all ids already, so joining 0 together with another
-        // passes.
+        // AllocationManager has already added the operator to all sets in `ids`, so this check also passes if the
+        // operator joins both sets at once.
         require(ALLOCATION_MANAGER.isMemberOfOperatorSet(operator, setOf(0)), MustJoinSetZero(operator));
     }
 
     /// @inheritdoc IAVSRegistrar
-    /// @dev Never reverts when AllocationManager calls: a revert would lock the operator in. The key stays, it is
-    /// slashable for a while. There are two sets, so ids has one or two entries, each once.
+    /// @dev This never reverts for AllocationManager, because a revert would prevent the operator from leaving. The key
+    /// is retained, because the operator remains slashable for some time. There are only two operator sets, so `ids`
+    /// has one or two distinct entries.
     function deregisterOperator(address operator, address, uint32[] calldata ids) external onlyAllocationManager {
         State storage s = state();
         if ((ids.length > 0 && ids[0] == 0) || (ids.length > 1 && ids[1] == 0)) {
@@ -252,7 +255,8 @@ contract EspressoAVS is IEspressoAVS, IAVSRegistrar, Ownable2StepUpgradeable {
         emit OperatorJoined(operator, keyHash, g1, g2, socket, joining.l1Block, joining.epoch);
     }
 
-    /// @notice Where peers find the operator. Anyone may call whom the operator allowed to in the PermissionController.
+    /// @notice Sets the network address at which peers reach the operator. The caller must be the operator or its
+    /// appointee in PermissionController.
     function updateSocket(address operator, string calldata socket) external {
         onlyOperator(operator, this.updateSocket.selector);
         require(state().keys[operator] != 0, NotJoined(operator));
@@ -280,9 +284,9 @@ contract EspressoAVS is IEspressoAVS, IAVSRegistrar, Ownable2StepUpgradeable {
         _;
     }
 
-    /// @notice Starts the removal of an operator: by anybody when its stake is below the minimum, by the steward for a
-    /// reason that it gives (it is not heard of, say). Nothing happens before `ejectionDelay` blocks, in which the
-    /// operator may contest.
+    /// @notice Starts the ejection of an operator. Anyone can call it if the operator's stake is below the minimum. The
+    /// AVS admin can also call it for any stated reason, such as an unresponsive node. The operator then has
+    /// `ejectionDelay` L1 blocks to contest.
     function startEjection(address operator, string calldata reason) external {
         State storage s = state();
         Ejection storage e = s.ejections[operator];
@@ -294,8 +298,9 @@ contract EspressoAVS is IEspressoAVS, IAVSRegistrar, Ownable2StepUpgradeable {
         emit EjectionStarted(operator, msg.sender, e.executableAt, reason);
     }
 
-    /// @notice The operator, or whom it allowed to, says that it is there: the ejection ends, and the steward may not
-    /// start another for ten delays. One for too little stake ends only with the stake.
+    /// @notice Cancels a pending ejection, and prevents the AVS admin from starting another one for 10 times
+    /// `ejectionDelay`. The caller must be the operator or its appointee. An ejection for insufficient stake can only
+    /// be canceled once the stake has reached the minimum again.
     function contestEjection(address operator) external {
         onlyOperator(operator, this.contestEjection.selector);
         State storage s = state();
@@ -309,8 +314,8 @@ contract EspressoAVS is IEspressoAVS, IAVSRegistrar, Ownable2StepUpgradeable {
         emit EjectionContested(operator);
     }
 
-    /// @notice Removes an operator that did not contest in time. Anyone may call. It stays slashable for EigenLayer's
-    /// window.
+    /// @notice Ejects an operator that did not contest in time. Anyone can call it. The operator remains slashable for
+    /// EigenLayer's slashable window.
     function completeEjection(address operator) external {
         Ejection storage e = state().ejections[operator];
         require(e.executableAt != 0, NoEjection(operator));
@@ -324,6 +329,7 @@ contract EspressoAVS is IEspressoAVS, IAVSRegistrar, Ownable2StepUpgradeable {
         );
     }
 
+    /// @notice Returns the state of an operator's ejection. `executableAt` is zero if none is pending.
     function ejectionOf(address operator)
         external
         view
@@ -333,11 +339,11 @@ contract EspressoAVS is IEspressoAVS, IAVSRegistrar, Ownable2StepUpgradeable {
         return (e.executableAt, e.quietUntil, e.belowMinimum);
     }
 
-    // ---- Steward ----
+    // ---- AVS admin ----
 
-    /// @notice Pays operators by their participation: amounts per operator for a time that is over. The steward brings
-    /// the tokens. A time is paid once in each token, the earlier first: EigenLayer would pay it again, and a steward
-    /// whose connection broke does not know what it has sent.
+    /// @notice Submits per-operator rewards for past periods to EigenLayer. The tokens are taken from the AVS admin.
+    /// @dev For each operator set and token, periods must be in ascending order and must not overlap. EigenLayer itself
+    /// would pay a period twice, and an admin that lost its connection may not know what it has already submitted.
     function submitRewards(uint32 id, IRewardsCoordinator.OperatorDirectedRewardsSubmission[] calldata submissions)
         external
         onlySteward
@@ -358,7 +364,7 @@ contract EspressoAVS is IEspressoAVS, IAVSRegistrar, Ownable2StepUpgradeable {
         REWARDS_COORDINATOR.createOperatorDirectedOperatorSetRewardsSubmission(setOf(id), submissions);
     }
 
-    /// @notice Tells operators about a release.
+    /// @notice Announces a release to the operators by emitting ReleaseNotice.
     function announceRelease(string calldata version, bytes32 digest, uint64 deadline, string calldata uri)
         external
         onlySteward
@@ -368,19 +374,22 @@ contract EspressoAVS is IEspressoAVS, IAVSRegistrar, Ownable2StepUpgradeable {
 
     // ---- Owner ----
 
+    /// @notice Sets the AVS's metadata URI in EigenLayer.
     function setMetadataURI(string calldata uri) external onlyOwner {
         ALLOCATION_MANAGER.updateAVSMetadataURI(address(this), uri);
     }
 
+    /// @notice Sets the weight, in gwei, that an operator needs to join and to be safe from ejection for low stake.
     function setMinimumStake(uint64 gweiWeight) external onlyOwner {
         _setMinimumStake(gweiWeight);
     }
 
+    /// @notice Sets the maximum number of members of operator set 0. It does not remove existing members.
     function setCapacity(uint32 capacity_) external onlyOwner {
         _setCapacity(capacity_);
     }
 
-    /// @notice Adds strategies to a set. Their multipliers count in the weights from now on.
+    /// @notice Adds strategies to an operator set. They count toward stake weights immediately.
     function addStrategies(uint32 id, address[] calldata strategies, uint96[] calldata multipliers_)
         external
         onlyOwner
@@ -390,27 +399,29 @@ contract EspressoAVS is IEspressoAVS, IAVSRegistrar, Ownable2StepUpgradeable {
         setMultipliers(strategies, multipliers_);
     }
 
-    /// @notice Removes strategies from a set. What is allocated to them is no longer slashable at once: the owner must
-    /// be a timelock longer than the window.
+    /// @notice Removes strategies from an operator set. Stake in them stops being slashable immediately, which is why
+    /// the owner must be a timelock whose delay exceeds the slashable window.
     function removeStrategies(uint32 id, address[] calldata strategies) external onlyOwner {
         ALLOCATION_MANAGER.removeStrategiesFromOperatorSet(address(this), id, strategies);
     }
 
+    /// @notice Sets a strategy's multiplier, which must not be zero.
     function setMultiplier(address strategy, uint96 multiplier_) external onlyOwner {
         _setMultiplier(strategy, multiplier_);
     }
 
-    /// @notice Proposes another slasher. AllocationManager lets it act 126,000 blocks later.
+    /// @notice Proposes a new slasher for an operator set. On mainnet, it takes effect 126,000 blocks later.
     function updateSlasher(uint32 id, address slasher) external onlyOwner {
         ALLOCATION_MANAGER.updateSlasher(OperatorSet(address(this), id), slasher);
     }
 
+    /// @notice Sets the AVS admin.
     function setSteward(address steward_) external onlyOwner {
         _setSteward(steward_);
     }
 
-    /// @dev What EigenLayer does not pay out (an operator had left the set on a day that it signed in) goes back to the
-    /// AVS, and nobody could fetch it there: so whoever brings the rewards may.
+    /// @dev Also allows the AVS admin to claim the AVS's own rewards. EigenLayer refunds undistributed rewards to the
+    /// AVS, for example if an operator had already left the set. Without a claimer, those refunds would be stuck.
     function _setSteward(address steward_) private {
         state().steward = steward_;
         REWARDS_COORDINATOR.setClaimerFor(steward_);
@@ -463,6 +474,7 @@ contract EspressoAVS is IEspressoAVS, IAVSRegistrar, Ownable2StepUpgradeable {
         return state().setIds;
     }
 
+    /// @notice Returns the network address at which peers reach the operator.
     function socketOf(address operator) external view returns (string memory) {
         return state().sockets[operator];
     }
@@ -498,7 +510,7 @@ contract EspressoAVS is IEspressoAVS, IAVSRegistrar, Ownable2StepUpgradeable {
         return state().ejectionDelay;
     }
 
-    /// @notice Unix seconds up to which the operators of a set have been paid in a token.
+    /// @notice Returns the Unix time up to which rewards have been submitted for an operator set in a token.
     function paidUntil(uint32 id, address token) external view returns (uint64) {
         return state().paidUntil[id][token];
     }
@@ -555,8 +567,9 @@ contract EspressoAVS is IEspressoAVS, IAVSRegistrar, Ownable2StepUpgradeable {
         return weigh(one)[0];
     }
 
-    /// @dev Sum over both sets and their strategies of slashable stake times multiplier, in gwei, rounded down once.
-    /// Stake in set 1 counts only while the operator is slashable in set 0, which has its key.
+    /// @dev Returns each operator's weight in gwei. It is the sum of slashable stake times multiplier over all
+    /// strategies of both sets, rounded down at the end. The weight is zero unless the operator is slashable in set 0,
+    /// because that is the set in which its key is registered.
     function weigh(address[] memory operators) private view returns (uint64[] memory out) {
         uint256[] memory sum = new uint256[](operators.length);
         addWeights(setOf(0), operators, sum);

@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: MIT
+// SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
 import {Ownable} from "@openzeppelin/contracts/access/Ownable.sol";
@@ -22,9 +22,10 @@ import {Statements} from "./lib/Statements.sol";
 import {BlockWords, Words} from "./lib/Words.sol";
 
 /// @title LightClient
-/// @notice Which blocks of the sequencer are final, for anybody on L1. It believes one thing: a quorum of an epoch's
-/// table by stake. Anyone may post a checkpoint. It is not upgradeable; its owner does nothing but start it once, from
-/// a snapshot of the operator set that anyone can rebuild from the events. Bad input: a named error, nothing changed.
+/// @notice Records on L1 which sequencer blocks are final. Anyone can post a checkpoint, which is accepted if a quorum
+/// of the epoch's stake table has signed it.
+/// @dev The contract is not upgradeable. The owner's only power is to start it once, from a snapshot of the operator
+/// set that anyone can reconstruct from the events. Invalid input reverts with a custom error.
 contract LightClient is ILightClient, Ownable {
     using StakeTable for StakeTable.Frontier;
     using Words for BlockWords;
@@ -50,7 +51,7 @@ contract LightClient is ILightClient, Ownable {
     error InvalidParameters();
     error NotExpired(uint64 epoch, uint64 expires);
 
-    /// @notice One member of a snapshot; the events of a sealed one are the table.
+    /// @notice Emitted for each row of a snapshot. The events of a sealed snapshot make up its stake table.
     event MemberRead(
         uint256 indexed snapshotId,
         uint32 indexed index,
@@ -70,25 +71,26 @@ contract LightClient is ILightClient, Ownable {
         bytes32 l1Hash,
         uint64 timestampMs
     );
-    /// @notice A block became final; `entry` is its position in the history.
+    /// @notice Emitted when a block becomes final on L1. `entry` is its index in the history.
     event Checkpoint(uint64 indexed height, bytes32 indexed blockHash, uint256 entry);
-    /// @notice The table of an epoch is known: by the epoch root of two epochs before, or by a Resume.
+    /// @notice Emitted when an epoch's stake table becomes known: at the start, through the epoch root of two epochs
+    /// earlier, or through a Resume.
     event EpochKnown(uint64 indexed epoch, bytes32 table, uint64 l1Block, uint64 expires);
-    /// @notice A quorum of the snapshot took the light client up again at a block.
+    /// @notice Emitted when a quorum of a snapshot has restarted the light client at a block.
     event Resumed(
         uint64 indexed epoch, uint64 indexed height, bytes32 indexed blockHash, uint256 snapshotId, uint256 entry
     );
 
-    /// @dev An epoch root below a final block: in the tree that the final block commits to, or down the parent hashes
-    /// when `path` is empty.
+    /// @dev An epoch root with the proof that it is an ancestor of a final block. The proof is a path in the final
+    /// block's block tree or, if `path` is empty, the chain of blocks between the two.
     struct Ancestor {
         BlockWords words;
-        bytes32[] path; // bottom up
-        BlockWords[] between; // highest first, without either end
+        bytes32[] path; // The Merkle path, starting at the leaf.
+        BlockWords[] between; // The blocks strictly between the two, highest first.
     }
 
-    /// @dev One checkpoint of several: `parent` becomes final, `roots` are the epoch roots below it that L1 does not
-    /// know yet, oldest first.
+    /// @dev One checkpoint in a batch. It finalizes `parent`. `roots` lists the epoch roots before `parent` that have
+    /// not been posted yet, oldest first.
     struct Commit {
         BlockWords child;
         BlockWords parent;
@@ -96,7 +98,7 @@ contract LightClient is ILightClient, Ownable {
         Ancestor[] roots;
     }
 
-    /// @dev docs/protocol.md, section 2, Resume, in the order of its type.
+    /// @dev The fields of a Resume statement, in the order of its EIP-712 type (docs/protocol.md, section 2).
     struct Resumption {
         uint64 epoch;
         uint64 height;
@@ -109,30 +111,31 @@ contract LightClient is ILightClient, Ownable {
     }
 
     struct Epoch {
-        bytes32 table; // commitment, zero: unknown
-        uint64 l1Block; // where the table was read
-        uint64 expires; // last L1 block at which it counts
+        bytes32 table; // The commitment to the stake table, or zero if it is unknown.
+        uint64 l1Block; // The L1 block at which the stake was read.
+        uint64 expires; // The last L1 block in which the table is valid.
     }
 
     struct Snapshot {
-        uint64 openedAt; // L1 block; zero: none
+        uint64 openedAt; // The L1 block in which the snapshot was opened, or zero if none is open.
         uint64 total;
-        uint32 marked; // members seen, with or without weight
-        uint32 members; // of the set when it was opened
-        uint64 joins; // EspressoAVS.memberships then
+        uint32 marked; // The number of members processed so far, including those without weight.
+        uint32 members; // The size of the operator set when the snapshot was opened.
+        uint64 joins; // With `leaves`, the result of EspressoAVS.memberships when the snapshot was opened.
         uint64 leaves;
-        G1Point key; // sum of the keys so far
+        G1Point key; // The sum of the G1 keys of all rows so far.
         StakeTable.Frontier rows;
     }
 
-    /// @notice Blocks kept by hash, the oldest is overwritten. All entries are written at the start, so no checkpoint
-    /// pays for a fresh one.
+    /// @notice The number of final block hashes that the ring buffer retains. `start` fills all entries, so that no
+    /// checkpoint pays for a new storage slot.
     uint256 public constant HISTORY = 64;
 
     /// @notice A snapshot must be sealed and used within this number of L1 blocks.
     uint256 public constant SNAPSHOT_BLOCKS = 256;
 
-    /// @notice The consensus protocol of epochs 0 and 1 (core/types/protocol.go). Headers of the chain change it later.
+    /// @notice The consensus protocol version of epochs 0 and 1 (core/types/protocol.go). Block headers determine the
+    /// version of later epochs.
     uint16 public constant PROTOCOL = 3;
 
     address public immutable AVS;
@@ -141,7 +144,7 @@ contract LightClient is ILightClient, Ownable {
     IKeyRegistrar public immutable KEY_REGISTRAR;
     bytes32 public immutable DOMAIN;
 
-    // ChainParameters, see parameters().
+    // The fields of ChainParameters, which parameters() returns.
     uint64 private immutable EPOCH_BLOCKS;
     uint64 private immutable ROOT_LAG;
     uint64 private immutable BEACON_STEPS;
@@ -150,14 +153,13 @@ contract LightClient is ILightClient, Ownable {
     uint32 private immutable DA_DRAWS;
     uint32 private immutable DA_PERCENT;
 
-    /// @dev Where the chain is, in one word.
+    /// @dev The light client's current position, packed into one storage slot.
     struct Head {
-        uint64 height; // of the last final block
-        uint64 due; // the epoch whose root L1 waits for
-        uint64 expires; // of the table of the last final block's epoch: a copy, so that a checkpoint reads one word
-        // less
-        uint48 l1Block; // of the last checkpoint; zero: not started
-        uint16 entry; // the last final block's place in the history
+        uint64 height; // The height of the latest final block.
+        uint64 due; // The epoch whose root must be posted next.
+        uint64 expires; // The expiry of that block's stake table, copied here to save a storage read.
+        uint48 l1Block; // The L1 block of the latest checkpoint, or zero before the start.
+        uint16 entry; // The index of the latest final block in the history.
     }
 
     Head private head;
@@ -167,10 +169,10 @@ contract LightClient is ILightClient, Ownable {
     uint256 private snapshotId;
     Snapshot private open;
     mapping(address operator => uint256) private markedIn;
-    StakeTable.Table private candidate; // the last sealed snapshot
+    StakeTable.Table private candidate; // The most recently sealed snapshot.
     uint256 private candidateId;
-    uint64 private candidateBlock; // where it was opened
-    uint64 private minimumTotal; // of a snapshot that may start or resume
+    uint64 private candidateBlock; // The L1 block in which that snapshot was opened.
+    uint64 private minimumTotal; // The minimum total weight of a snapshot for a start or a Resume.
 
     constructor(
         address avs,
@@ -180,7 +182,7 @@ contract LightClient is ILightClient, Ownable {
         ChainParameters memory p,
         address owner
     ) Ownable(owner) {
-        // The bounds of core/types Params.
+        // These are the same bounds as for Params in core/types.
         require(
             p.epochBlocks >= 16 && p.epochBlocks <= 16_384 && p.rootLag != 0 && p.rootLag <= 1 << 32,
             InvalidParameters()
@@ -202,12 +204,13 @@ contract LightClient is ILightClient, Ownable {
 
     // ---- Snapshot of operator set 0 ----
 
-    /// @notice Reads a chunk of the members of operator set 0: key and slashable stake now. The first chunk opens a
-    /// snapshot; the last, which makes every member marked once, seals it. Anyone may call; members with no weight are
-    /// marked but get no row. @dev Who was a member at the opening or joined since must be marked, also when it left
-    /// meanwhile: its stake stays slashable for longer than a table counts. Who is marked already is passed over. So
-    /// nobody can stall a snapshot by leaving, or by marking one member before each chunk, and none is sealed without a
-    /// member.
+    /// @notice Adds a batch of members of operator set 0 to the snapshot, with their current key and slashable stake.
+    /// The first batch opens the snapshot, and it is sealed once every member has been processed. Members without
+    /// weight are counted, but get no row in the stake table. Anyone can call it.
+    /// @dev Every operator that was a member at the opening or has joined since must be processed. This includes
+    /// operators that have left in the meantime, whose stake remains slashable for longer than a table is valid.
+    /// Operators that were already processed are skipped. An attacker therefore cannot stall a snapshot by leaving or
+    /// by front-running a batch with one of its members, and cannot seal a snapshot that omits a member.
     function snapshot(address[] calldata operators) external {
         require(operators.length != 0, NoOperators());
         OperatorSet memory set = OperatorSet(AVS, 0);
@@ -232,7 +235,7 @@ contract LightClient is ILightClient, Ownable {
 
     function openSnapshot(OperatorSet memory set, uint64 joins, uint64 leaves) private {
         ++snapshotId;
-        // Peaks above the row count are never read, so they may stay.
+        // The old peaks need not be cleared, because peaks beyond the row count are never read.
         (open.openedAt, open.total, open.marked, open.rows.count) = (uint64(block.number), 0, 0, 0);
         (open.members, open.joins, open.leaves) = (uint32(ALLOCATION_MANAGER.getMemberCount(set)), joins, leaves);
         open.key = G1Point(0, 0);
@@ -268,8 +271,9 @@ contract LightClient is ILightClient, Ownable {
 
     // ---- Start ----
 
-    /// @notice Makes the sealed snapshot the table of epochs 0 and 1, fixes block 0 and makes it final. Once, by the
-    /// owner. @param minTotal Refuses a table with less stake, in gwei.
+    /// @notice Starts the light client. The sealed snapshot becomes the stake table of epochs 0 and 1, and the genesis
+    /// block is created and finalized. Only the owner can call it, and only once.
+    /// @param minTotal The minimum total weight of the snapshot, in gwei.
     function start(uint64 minTotal) external onlyOwner {
         require(history[0] == 0, AlreadyStarted());
         StakeTable.Table memory table = candidate;
@@ -298,9 +302,9 @@ contract LightClient is ILightClient, Ownable {
 
     // ---- Checkpoints ----
 
-    /// @notice Makes `parent` final: a quorum of its epoch's table voted, one view later and in the same steady era,
-    /// for `child`, which is justified by `parent` (Rule R6, the one-certificate form for outsiders). An epoch root may
-    /// not be skipped: see `checkpoints`.
+    /// @notice Finalizes `parent`. The certificate must show that a quorum of the epoch's stake table voted for
+    /// `child`, which is justified by `parent` and follows it in the next view of the same steady era (the
+    /// one-certificate form of Rule R6). It reverts if this would skip an epoch root. Use `checkpoints` in that case.
     function checkpoint(BlockWords calldata child, BlockWords calldata parent, Quorum.Certificate calldata certificate)
         external
     {
@@ -312,8 +316,8 @@ contract LightClient is ILightClient, Ownable {
         advance(child, parent, certificate, none);
     }
 
-    /// @notice Several checkpoints in ascending order, each with the epoch roots below it that L1 does not know yet. A
-    /// root whose child skipped a view is final through a later block.
+    /// @notice Posts several checkpoints in ascending order, each with the epoch roots before it that have not been
+    /// posted yet. If the child of an epoch root skipped a view, this finalizes the root through a later block.
     function checkpoints(Commit[] calldata list) external {
         require(list.length != 0, NothingToPost());
         for (uint256 i = 0; i < list.length; ++i) {
@@ -337,7 +341,7 @@ contract LightClient is ILightClient, Ownable {
         require(table != 0, UnknownEpoch(epoch));
         if (epochOf(h.height) != epoch) h.expires = epochs[epoch].expires;
         require(block.number <= h.expires, TableExpired(epoch, h.expires));
-        // The justify rank is the parent's, which the words have shown to be the one that the child carries.
+        // The vote's justify is the parent's rank, because checkCommit has verified that the child carries it.
         bytes32 digest =
             Statements.vote(DOMAIN, Statements.hash(child.slot), child.hash(), Statements.rankOf(parent.slot));
         Quorum.verify(certificate, table, Quorum.threshold(certificate.table.total), digest);
@@ -348,7 +352,7 @@ contract LightClient is ILightClient, Ownable {
         emit Checkpoint(height, parentHash, h.entry);
     }
 
-    /// @dev Makes a block of height h.height the last one.
+    /// @dev Records a block of height `h.height` as the latest final block.
     function append(Head memory h, bytes32 blockHash) private {
         h.l1Block = uint48(block.number);
         h.entry = uint16((h.entry + 1) % HISTORY);
@@ -358,8 +362,8 @@ contract LightClient is ILightClient, Ownable {
 
     // ---- Epochs ----
 
-    /// @dev Takes the tables from the roots at or below a block that has just become final; no root below it may be
-    /// left out.
+    /// @dev Stores the stake tables named by the epoch roots up to and including the newly finalized block `top`. It
+    /// reverts if a root is missing, and returns the epoch whose root is due next.
     function learn(BlockWords calldata top, uint64 due, Ancestor[] calldata roots) private returns (uint64) {
         for (uint256 i = 0; i < roots.length; ++i) {
             BlockWords calldata words = roots[i].words;
@@ -377,8 +381,8 @@ contract LightClient is ILightClient, Ownable {
         return due;
     }
 
-    /// @dev The root of e fixes the table of e+2. A root without a table (nobody had the minimum weight) keeps that of
-    /// e+1, with its age.
+    /// @dev Stores the stake table of epoch e+2 from the root of epoch e. A root names no table if the minimum weight
+    /// was not reached. In that case, the table of epoch e+1 is reused and keeps its expiry.
     function learnFrom(BlockWords calldata root, uint64 epoch) private {
         if (root.nextTable == 0) {
             Epoch memory kept = epochs[epoch + 1];
@@ -413,8 +417,9 @@ contract LightClient is ILightClient, Ownable {
 
     // ---- Recovery ----
 
-    /// @notice When every table has expired: a quorum of the sealed snapshot names the block to go on from and the
-    /// tables of its epoch and of the next one, as of an L1 block that L1 remembers. Anyone may call.
+    /// @notice Restarts the light client after all stake tables have expired. A quorum of the sealed snapshot must sign
+    /// the block to continue from, and the stake tables of its epoch and the next. Those tables must have been read at
+    /// an L1 block whose hash is still available on L1. Anyone can call it.
     function resume(Resumption calldata r, Quorum.Certificate calldata certificate) external {
         Head memory h = head;
         require(h.l1Block != 0, NotStarted());
@@ -497,8 +502,8 @@ contract LightClient is ILightClient, Ownable {
         });
     }
 
-    /// @notice The epoch whose root L1 waits for, and the root's height. Nothing above it becomes final on L1 without
-    /// it.
+    /// @notice Returns the epoch whose root must be posted next, and the root's height. No later block can be finalized
+    /// on L1 without that root.
     function nextRoot() external view returns (uint64 epoch, uint64 height) {
         return (head.due, rootOf(head.due));
     }
@@ -508,18 +513,18 @@ contract LightClient is ILightClient, Ownable {
         return epochs[epoch].table;
     }
 
-    /// @notice The snapshot that was sealed last, waiting for the start or used by it: its number, its table and where
-    /// it was read.
+    /// @notice Returns the most recently sealed snapshot: its ID, the L1 block in which it was opened, and its table.
     function sealedSnapshot() external view returns (uint256 id, uint64 l1Block, StakeTable.Table memory table) {
         return (candidateId, candidateBlock, candidate);
     }
 
-    /// @notice The hash at a position of the history. Position of the newest: see the events, or the head.
+    /// @notice Returns the block hash at an index of the history. The Checkpoint and Resumed events give the index.
     function historyEntry(uint256 entry) external view returns (bytes32) {
         return history[entry];
     }
 
-    /// @notice Progress of the open snapshot; id and members marked so far, zero when none is open.
+    /// @notice Returns the latest snapshot's ID, the L1 block in which it was opened, and the number of members
+    /// processed so far. `openedAt` is zero if no snapshot is open.
     function openSnapshotState() external view returns (uint256 id, uint64 openedAt, uint32 marked) {
         return (snapshotId, open.openedAt, open.marked);
     }

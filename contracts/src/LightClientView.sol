@@ -1,14 +1,15 @@
-// SPDX-License-Identifier: MIT
+// SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
 import {ILightClient} from "./interfaces/ILightClient.sol";
 import {BlockWords, Words} from "./lib/Words.sol";
 
 /// @title LightClientView
-/// @notice Answers from LightClient what integrations of Espresso's own network ask their light client. It has no owner
-/// and decides nothing. @dev LightClient keeps hashes. The newest height is therefore always right, and so is the lag;
-/// the view and the tree root of a final block are known once somebody has shown its words to `record`, and zero until
-/// then, so that a proof against them fails rather than passes.
+/// @notice An adapter that gives LightClient the read interface of the Espresso network's light client, for existing
+/// integrations. It has no owner and has no effect on finality.
+/// @dev LightClient stores only block hashes. The latest height and the lag are therefore always available, but a
+/// block's view and tree root are only known after its hashed fields have been passed to `record`. Until then they are
+/// zero, so that proofs against them fail.
 contract LightClientView {
     using Words for BlockWords;
 
@@ -17,26 +18,26 @@ contract LightClientView {
     error NotTheLastFinalBlock(bytes32 given, bytes32 last);
     error OutdatedState();
 
-    /// @notice The words of a final block were shown.
+    /// @notice Emitted when a final block is recorded.
     event NewState(uint64 indexed viewNum, uint64 indexed blockHeight, uint256 blockCommRoot);
 
     struct State {
-        uint64 l1Block; // of the checkpoint
-        uint64 recordedAt; // time of the L1 block that brought the words
+        uint64 l1Block; // The L1 block of the checkpoint.
+        uint64 recordedAt; // The timestamp of the L1 block in which `record` was called.
         uint64 height;
         uint64 view_;
-        uint256 treeRoot; // of all blocks below
+        uint256 treeRoot; // The root of the tree of all earlier blocks.
     }
 
     ILightClient public immutable LIGHT_CLIENT;
 
-    State[] private states; // ascending in height and in l1Block
+    State[] private states; // In ascending order of both height and l1Block.
 
     constructor(ILightClient lightClient) {
         LIGHT_CLIENT = lightClient;
     }
 
-    /// @notice Keeps view and tree root of the last final block. Anybody may call.
+    /// @notice Stores the view and the tree root of the latest final block. Anyone can call it.
     function record(BlockWords calldata words) external {
         (uint64 height, bytes32 last,, uint64 l1Block) = LIGHT_CLIENT.finalized();
         bytes32 given = words.hash();
@@ -47,9 +48,9 @@ contract LightClientView {
         emit NewState(words.slot.view_, height, root);
     }
 
-    // ---- What Espresso's light client has ----
+    // ---- The interface of the Espresso network's light client ----
 
-    /// @notice The last final block. `viewNum` and `blockCommRoot` are zero until its words were recorded.
+    /// @notice Returns the latest final block. `viewNum` and `blockCommRoot` are zero until it has been recorded.
     function finalizedState() external view returns (uint64 viewNum, uint64 blockHeight, uint256 blockCommRoot) {
         (blockHeight,,,) = LIGHT_CLIENT.finalized();
         uint256 n = states.length;
@@ -57,13 +58,13 @@ contract LightClientView {
         return (states[n - 1].view_, blockHeight, states[n - 1].treeRoot);
     }
 
-    /// @notice Block 0: view 0, and the root of a tree without blocks.
+    /// @notice Returns the genesis state: view 0, height 0 and the root of the empty tree.
     function genesisState() external pure returns (uint64 viewNum, uint64 blockHeight, uint256 blockCommRoot) {
         return (0, 0, uint256(keccak256("")));
     }
 
-    /// @notice A recorded block: the L1 block of its checkpoint, when it was recorded, its height and the root of all
-    /// blocks below it.
+    /// @notice Returns a recorded block: the L1 block of its checkpoint, the time at which it was recorded, its height,
+    /// and the root of the tree of all earlier blocks.
     function stateHistoryCommitments(uint256 index)
         external
         view
@@ -77,12 +78,13 @@ contract LightClientView {
         return states.length;
     }
 
-    /// @notice Nothing is ever forgotten.
+    /// @notice Always returns zero, because the history is never pruned.
     function stateHistoryFirstIndex() external pure returns (uint64) {
         return 0;
     }
 
-    /// @notice The first recorded root of a tree that has the block at this height.
+    /// @notice Returns the first recorded tree root that includes the block at this height. It reverts if there is
+    /// none.
     function getHotShotCommitment(uint256 hotShotBlockHeight)
         external
         view
@@ -98,10 +100,12 @@ contract LightClientView {
         return (states[low].treeRoot, states[low].height);
     }
 
-    /// @notice Whether, at an L1 block, the last checkpoint was older than so many L1 blocks.
-    /// @dev Exact from the last checkpoint on. Before, a recorded one can show that there was no such lag; that there
-    /// was one cannot be known from the state, since a checkpoint may have come that nobody recorded: then it reverts,
-    /// and nobody escapes by mistake.
+    /// @notice Returns whether, at L1 block `blockNumber`, the latest checkpoint was more than `blockThreshold` L1
+    /// blocks old.
+    /// @dev The result is exact starting with the L1 block of the latest checkpoint. For earlier L1 blocks, a recorded
+    /// checkpoint can prove that there was no lag. The opposite cannot be proven, because there may have been
+    /// checkpoints that were not recorded. The function then reverts, so that no rollup opens its escape hatch by
+    /// mistake.
     function lagOverEscapeHatchThreshold(uint256 blockNumber, uint256 blockThreshold) external view returns (bool) {
         require(blockNumber <= block.number, InsufficientSnapshotHistory());
         (,,, uint64 l1Block) = LIGHT_CLIENT.finalized();
@@ -115,7 +119,7 @@ contract LightClientView {
         revert InsufficientSnapshotHistory();
     }
 
-    /// @notice Anybody may post a checkpoint.
+    /// @notice Always returns false, because anyone can post a checkpoint.
     function isPermissionedProverEnabled() external pure returns (bool) {
         return false;
     }
@@ -132,7 +136,7 @@ contract LightClientView {
         return LIGHT_CLIENT.parameters().epochBlocks;
     }
 
-    /// @notice The epoch of the last final block as Espresso counts them, from 1.
+    /// @notice Returns the epoch of the latest final block, counted from 1 as in the Espresso network.
     function currentEpoch() external view returns (uint64) {
         return LIGHT_CLIENT.currentEpoch() + 1;
     }

@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: MIT
+// SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
 import {Check} from "./Vm.sol";
@@ -16,7 +16,7 @@ contract BN254Test is Check {
         return BN254.add(a, b);
     }
 
-    /// @dev A hint changes the price of the point, never the point.
+    /// @dev A hint changes only the gas cost, and never the resulting point.
     function testFuzzHintGivesTheSamePoint(bytes32 digest) public view {
         G1Point memory slow = this.hashToG1(digest, new uint256[](0));
         G1Point memory quick = this.hashToG1(digest, hintFor(digest));
@@ -25,7 +25,7 @@ contract BN254Test is Check {
         yes(BN254.isOnCurve(slow), "on the curve");
     }
 
-    /// @dev Nor does the other sign of any root in it.
+    /// @dev Negating the roots in a hint does not change the point.
     function testFuzzSignsInTheHintDoNotMatter(bytes32 digest) public view {
         uint256[] memory hint = hintFor(digest);
         G1Point memory want = this.hashToG1(digest, hint);
@@ -41,14 +41,14 @@ contract BN254Test is Check {
         uint256[] memory hint = hintFor(digest);
         which %= hint.length;
         uint256 z = value % BN254.P;
-        // The last one is a fourth root, which has at most two forms here; the others are square roots.
+        // Exclude the valid values. Each root, including the fourth root at the end, is valid with either sign.
         vm.assume(z != hint[which] && z != BN254.P - hint[which]);
         hint[which] = z;
         vm.expectRevert(BN254.InvalidHint.selector);
         this.hashToG1(digest, hint);
     }
 
-    /// @dev The point cannot be moved to a later x by calling a square a non-square.
+    /// @dev A hint cannot select a later x by presenting a square as a failed attempt.
     function testFuzzHintCannotSkipASquare(bytes32 digest) public {
         uint256[] memory hint = hintFor(digest);
         uint256[] memory moved = new uint256[](hint.length + 1);

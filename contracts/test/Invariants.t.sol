@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: MIT
+// SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
 import {IERC20} from "@openzeppelin/contracts/token/ERC20/IERC20.sol";
@@ -6,10 +6,10 @@ import {World} from "./World.sol";
 import {Living} from "./invariant/Living.sol";
 import {OperatorSet} from "../src/interfaces/EigenLayer.sol";
 
-/// @notice Everybody at once, in any order: see the parts.
+/// @notice Combines the actions of all handlers in test/invariant, which the fuzzer calls in random order.
 contract Handler is Living {}
 
-/// @notice The invariants C1 to C12 (docs/verification.md), on the real EigenLayer core.
+/// @notice Checks the invariants C1 to C12 (docs/verification.md) against the real EigenLayer core.
 contract InvariantsTest is World {
     Handler private handler;
 
@@ -23,30 +23,30 @@ contract InvariantsTest is World {
         out[0] = address(handler);
     }
 
-    /// @dev One walk for all of them.
+    /// @dev Checks all invariants in one function, so that they share a single fuzzing campaign.
     function invariantTheLawsHold() public view {
         require(bytes(handler.broken()).length == 0, handler.broken());
         finalIsWhatWasAccepted();
         rewardsConserve();
     }
 
-    /// @dev C1: what L1 says is final is what was accepted last.
+    /// @dev C1: the light client reports the most recently accepted block as final.
     function finalIsWhatWasAccepted() private view {
         (uint64 height, bytes32 hash,,) = light.finalized();
         eq(height, handler.height(), "height");
         if (height != 0) eq(hash, handler.finalHash(), "hash");
     }
 
-    /// @dev C12: what was credited is owed or pulled, and at most a twentieth of what was taken.
+    /// @dev C12: every credited reward is either still owed or withdrawn, and rewards are at most 5% of slashed value.
     function rewardsConserve() private view {
         eq(treasury.totalOwed() + handler.pulled(), handler.owed(), "credited, owed and pulled");
         yes(handler.owed() * 20 <= handler.taken() + 1e6, "more than 5 % of what was taken");
     }
 
-    /// @dev The walk is no idle one: each action reaches what it is for.
+    /// @dev Checks that each action of the handler can succeed, so that the invariants do not hold vacuously.
     function testTheHandlerReachesTheContracts() public {
-        handler.checkpoint(1); // everybody, the next height, no flaw
-        handler.checkpoint(3); // the root of epoch 0 names a table
+        handler.checkpoint(1); // A valid checkpoint for the next height, signed by all operators.
+        handler.checkpoint(3); // The root of epoch 0, which names a stake table.
         eq(handler.checkpoints(), 2, "checkpoints");
         handler.pause(0);
         handler.accuse(0);
@@ -57,7 +57,7 @@ contract InvariantsTest is World {
         eq(handler.convictions(), 3, "convictions");
         handler.eject(32 + 1);
         eq(handler.ejections(), 1, "ejections");
-        vm.roll(block.number + 250); // every table expires, and who was ejected is free
+        vm.roll(block.number + 250); // All stake tables expire, and the ejected operator is no longer slashable.
         handler.comeBack(3);
         eq(handler.returns_(), 1, "returns");
         handler.recover(64);
@@ -68,8 +68,8 @@ contract InvariantsTest is World {
         require(bytes(handler.broken()).length == 0, handler.broken());
     }
 
-    /// @dev What an offence costs in operator set 1 pays who reported it: EigenLayer gives it to the treasury when its
-    /// delay is over.
+    /// @dev Stake that is slashed in operator set 1 funds the reporter's reward. EigenLayer transfers it to the
+    /// treasury after the redistribution delay.
     function testRedistributedStakePaysTheReporter() public {
         handler.accuse(0);
         eq(handler.convictions(), 1, "convictions");

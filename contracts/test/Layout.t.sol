@@ -1,10 +1,10 @@
-// SPDX-License-Identifier: MIT
+// SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
 import {EspressoAVS} from "../src/EspressoAVS.sol";
 
-/// @dev Shows the compiler the namespaced state of EspressoAVS, so that its layout can be printed and compared: an
-/// upgrade may only append.
+/// @dev Declares the namespaced state of EspressoAVS as a variable, so that the compiler reports its storage layout.
+/// The build compares that layout with the committed one, because an upgrade may only append fields.
 contract Layout {
     EspressoAVS.State private state;
 }

@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: MIT
+// SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
 import {Check} from "./Vm.sol";
@@ -9,7 +9,7 @@ contract StakeTableTest is Check {
 
     StakeTable.Frontier private frontier;
 
-    /// @dev The slow oracle: all levels in memory, padded with zero leaves.
+    /// @dev The reference implementation. It builds all levels of the tree in memory, padded with zero leaves.
     function levelsOf(bytes32[] memory rows) private pure returns (bytes32[][] memory levels) {
         uint256 depth = StakeTable.depth(rows.length);
         levels = new bytes32[][](depth + 1);
@@ -35,7 +35,7 @@ contract StakeTableTest is Check {
     function testFuzzFrontierIsTheTree(uint256 n, bytes32 seed) public {
         n = 1 + n % 70;
         bytes32[] memory rows = rowsOf(n, seed);
-        // Peaks of an earlier table are still there: they must not matter.
+        // Stale peaks from an earlier table must not affect the root.
         for (uint256 i = 0; i < StakeTable.LEVELS; ++i) {
             frontier.peaks[i] = keccak256(abi.encode(i));
         }
@@ -56,7 +56,7 @@ contract StakeTableTest is Check {
         bytes32[] memory proof = prove(levels, subset);
         bytes32 root = levels[levels.length - 1][0];
         eq(this.rootOf(copy(indexes), copy(chosen), levels.length - 1, proof), root, "root");
-        // Any other leaf leads elsewhere.
+        // A modified leaf gives a different root.
         chosen[subset % chosen.length] ^= bytes32(uint256(1));
         yes(this.rootOf(indexes, chosen, levels.length - 1, proof) != root, "false leaf accepted");
     }
@@ -98,7 +98,7 @@ contract StakeTableTest is Check {
         }
     }
 
-    /// @dev Siblings that are not known, level by level.
+    /// @dev Returns the multiproof for the leaves in the bitmap `known`: their missing siblings, level by level.
     function prove(bytes32[][] memory levels, uint256 known) private pure returns (bytes32[] memory proof) {
         bytes32[] memory all = new bytes32[](64);
         uint256 n = 0;

@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: MIT
+// SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
 import {Check} from "./Vm.sol";
@@ -9,7 +9,7 @@ import {StakeTable} from "../src/lib/StakeTable.sol";
 import {Statements} from "../src/lib/Statements.sol";
 import {BlockWords, Rank, Slot, Words} from "../src/lib/Words.sol";
 
-/// @notice What Go computed (core/types TestVectors), computed again by the code that the contracts use.
+/// @notice Checks the contracts' libraries against the test vectors that core/types generates in Go.
 contract VectorsTest is Check {
     using StakeTable for StakeTable.Frontier;
 
@@ -54,7 +54,7 @@ contract VectorsTest is Check {
             else if (kind == keccak256("proposal")) got = this.proposal(abi.decode(fields, (ProposalWords)));
             else if (kind == keccak256("timeout")) got = this.timeout(abi.decode(fields, (TimeoutWords)));
             else if (kind == keccak256("resume")) got = Statements.resume(domain, abi.decode(fields, (bytes32[8])));
-            else continue; // kinds that no contract reads
+            else continue; // No contract verifies the other kinds.
             eq(got, word(entry("statements", i, "digest")), "digest");
             ++rebuilt;
         }
@@ -234,7 +234,7 @@ contract VectorsTest is Check {
             uint256[] memory g2 = numbers(words(entry("signatures", i, "g2")));
             G2Point memory key = G2Point([g2[0], g2[1]], [g2[2], g2[3]]);
             G1Point memory own = G1Point(g1[0], g1[1]);
-            // The public key is the secret times the generator; the signature the secret times the digest's point.
+            // The public key is the secret times the generator. The signature is the secret times the hashed digest.
             eq(BN254.mul(G1Point(1, 2), uint256(word(entry("signatures", i, "secret")))).X, own.X, "public key");
             yes(this.verify(digest, G1Point(sigma[0], sigma[1]), own, key), "signature");
             yes(!this.verify(~digest, G1Point(sigma[0], sigma[1]), own, key), "signature of another digest");

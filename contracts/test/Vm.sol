@@ -1,7 +1,7 @@
-// SPDX-License-Identifier: MIT
+// SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
-/// @dev The part of forge's cheat codes that these tests use.
+/// @dev The Foundry cheatcodes that these tests use.
 interface Vm {
     function readFile(string calldata path) external view returns (string memory);
     function parseJsonBytes32(string calldata json, string calldata key) external pure returns (bytes32);
@@ -25,7 +25,7 @@ interface Vm {
     function deal(address who, uint256 balance) external;
 }
 
-/// @dev What every test contract needs; forge finds tests by name.
+/// @dev The base of all test contracts, with the cheatcodes and assertion helpers.
 abstract contract Check {
     Vm internal constant vm = Vm(address(uint160(uint256(keccak256("hevm cheat code")))));
 

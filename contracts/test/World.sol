@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: MIT
+// SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
 import {Check} from "./Vm.sol";
@@ -15,7 +15,7 @@ import {BlockWords, Rank, Slot, Words} from "../src/lib/Words.sol";
 import {Offences} from "../src/slashing/Offences.sol";
 import {Punishment} from "../src/slashing/Punishment.sol";
 
-/// @dev What operators and EigenLayer's pauser call, which our contracts do not.
+/// @dev The AllocationManager functions that only operators and EigenLayer's pauser call.
 interface ICore {
     struct RegisterParams {
         address avs;
@@ -35,8 +35,8 @@ interface IStrategyManager {
         returns (uint256[] memory);
 }
 
-/// @dev The chain that contracts/build.sh takes from Go: the real EigenLayer core, our contracts, five members of both
-/// operator sets, each with ten times its own stake delegated to it.
+/// @dev Loads the chain state that contracts/build.sh generates with TestForgeWorld. It has the real EigenLayer core,
+/// our contracts, and five operators in both operator sets. Each operator has 10 times its own stake delegated to it.
 abstract contract World is Check {
     uint256 internal constant N = 5;
 
@@ -48,17 +48,17 @@ abstract contract World is Check {
     IAllocationManager internal core;
     IDelegationManager internal delegation;
     IStrategyManager internal manager;
-    address internal owner; // of everything, EigenLayer's pauser among it
-    address[] internal strategies; // one for each operator set
+    address internal owner; // The owner of all contracts, which is also EigenLayer's pauser.
+    address[] internal strategies; // One strategy for each operator set.
     bytes32 internal domain;
     address[] internal members;
     uint256[] internal secrets;
     uint256[] internal g1;
     uint256[] internal g2;
     uint256[] internal subsets;
-    uint64 internal weight; // of each member in the table of epochs 0 and 1
+    uint64 internal weight; // The weight of each member in the stake table of epochs 0 and 1.
 
-    /// @dev Rows of a table: numbers of members, and their weights.
+    /// @dev A stake table with n rows. `who` holds each row's index in `members`.
     struct Book {
         uint256 n;
         uint256[N] who;
@@ -108,7 +108,7 @@ abstract contract World is Check {
         return BN254.mul(this.point(digest), secrets[i]);
     }
 
-    /// @dev Everybody in the bitmap, added up.
+    /// @dev Returns the aggregate signature of the members in the bitmap.
     function signAll(uint256 bitmap, bytes32 digest) internal view returns (G1Point memory sum) {
         G1Point memory p = this.point(digest);
         for (uint256 i = 0; i < N; ++i) {
@@ -118,7 +118,7 @@ abstract contract World is Check {
 
     // ---- Tables ----
 
-    /// @dev The table that the light client started with.
+    /// @dev Returns the stake table that the light client started with.
     function genesisBook() internal view returns (Book memory b) {
         b.n = N;
         for (uint256 i = 0; i < N; ++i) {
@@ -126,7 +126,7 @@ abstract contract World is Check {
         }
     }
 
-    /// @dev Who has weight now.
+    /// @dev Returns the stake table of the current members that have weight.
     function bookNow() internal view returns (Book memory b) {
         uint64[] memory weights = avs.weights(members);
         for (uint256 i = 0; i < N; ++i) {
@@ -145,7 +145,7 @@ abstract contract World is Check {
         }
     }
 
-    /// @dev Whether the rows in the bitmap weigh more than two thirds.
+    /// @dev Returns whether the rows in the bitmap have more than two thirds of the weight.
     function isQuorum(Book memory b, uint256 signers) internal pure returns (bool) {
         (uint256 signed, uint256 total) = (0, 0);
         for (uint256 i = 0; i < b.n; ++i) {
@@ -155,7 +155,7 @@ abstract contract World is Check {
         return signed * 3 > total * 2;
     }
 
-    /// @dev A certificate by exactly these rows; what the contract makes of it is the test's business.
+    /// @dev Returns a certificate signed by exactly these rows, even if they are not a quorum.
     function certificate(Book memory b, uint256 signers, bytes32 digest)
         internal
         view
@@ -187,7 +187,7 @@ abstract contract World is Check {
         }
     }
 
-    /// @dev The hashes beside the paths of the rows in the bitmap, level by level, and the root.
+    /// @dev Returns the multiproof for the rows in the bitmap, and the table's root.
     function prove(Book memory b, uint256 known) internal view returns (bytes32[] memory proof, bytes32 root) {
         bytes32[] memory level = new bytes32[](1 << StakeTable.depth(b.n));
         for (uint256 i = 0; i < b.n; ++i) {
@@ -215,7 +215,8 @@ abstract contract World is Check {
 
     // ---- Blocks and statements ----
 
-    /// @dev A block and its child in the next view, out of nowhere: contracts look at no more than the two.
+    /// @dev Returns a block and its child in the next view. They need no ancestors, because the contracts only check
+    /// these two blocks.
     function pair(uint64 epoch, uint64 height, uint256 seed)
         internal
         pure

@@ -1,11 +1,10 @@
-// SPDX-License-Identifier: MIT
+// SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
 import {ERC20} from "@openzeppelin/contracts/token/ERC20/ERC20.sol";
 
 /// @title DevToken
-/// @notice Stake for devnets and tests only: anyone mints any amount. Worth nothing by construction; never deploy it
-/// where stake matters.
+/// @notice A worthless staking token for devnets and tests. Anyone can mint any amount, so never use it as real stake.
 contract DevToken is ERC20 {
     constructor(string memory name, string memory symbol) ERC20(name, symbol) {}
 

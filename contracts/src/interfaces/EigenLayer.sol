@@ -1,9 +1,9 @@
-// SPDX-License-Identifier: MIT
+// SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
-// What we call of EigenLayer's core and what the core calls of us, written from its ABI and nothing more. A Go test
-// compares every selector with the ABI of the pinned core module. slashOperator declares no return values, so that it
-// fits older cores too.
+// This file declares the EigenLayer core functions that our contracts call, and the callbacks that the core makes. It
+// was written from the core's ABI, and a Go test compares the selectors with the pinned core module. slashOperator
+// declares no return values, so that it also works with older versions of the core.
 
 struct OperatorSet {
     address avs;
@@ -15,7 +15,7 @@ struct G1Point {
     uint256 Y;
 }
 
-/// @dev X and Y are elements of Fp2, imaginary part first: the order of the precompile.
+/// @dev X and Y are elements of Fp2 with the imaginary part first, as the pairing precompile expects.
 struct G2Point {
     uint256[2] X;
     uint256[2] Y;
@@ -141,7 +141,7 @@ interface IRewardsCoordinator {
     function setClaimerFor(address claimer) external;
 }
 
-/// @dev Called by AllocationManager.
+/// @dev The callbacks that AllocationManager makes when an operator registers or deregisters.
 interface IAVSRegistrar {
     function registerOperator(address operator, address avs, uint32[] calldata operatorSetIds, bytes calldata data)
         external;

@@ -1,8 +1,8 @@
-// SPDX-License-Identifier: MIT
+// SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
-/// @notice What the slasher tells the treasury.
+/// @notice The part of BountyTreasury that the slasher calls.
 interface IBountyTreasury {
-    /// @notice Owes a reporter this much of the common unit. Never fails for want of money.
+    /// @notice Credits a reporter with a reward, in wei. It succeeds even if the treasury lacks the funds to pay it.
     function credit(address reporter, uint256 amount) external;
 }

@@ -1,28 +1,29 @@
-// SPDX-License-Identifier: MIT
+// SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
-/// @notice What the light client and the slasher read from EspressoAVS.
+/// @notice The part of EspressoAVS that the other contracts read.
 interface IEspressoAVS {
-    /// @notice keccak256(abi.encode(G1, G2)) of the operator's consensus key, kept after the operator left; zero if it
-    /// never joined.
+    /// @notice Returns keccak256(abi.encode(G1, G2)) of the operator's consensus key, or zero if it never joined. The
+    /// value is retained after the operator leaves.
     function currentKey(address operator) external view returns (bytes32);
 
-    /// @notice L1 block of the operator's last joining, and the epoch that L1 knew then.
+    /// @notice Returns the L1 block in which the operator last joined, and the light client's epoch at that time.
     function joinedAt(address operator) external view returns (uint64 l1Block, uint64 epoch);
 
-    /// @notice Stake slashable now in both operator sets, with the strategies' multipliers, in gwei of the common unit,
-    /// rounded down.
+    /// @notice Returns each operator's weight in gwei, rounded down. The weight is the currently slashable stake in
+    /// both operator sets, scaled by the strategies' multipliers.
     function weights(address[] calldata operators) external view returns (uint64[] memory);
 
-    /// @notice Joinings of operator set 0 and leavings of it, ever.
+    /// @notice Returns the total number of times that operators have joined and left operator set 0.
     function memberships() external view returns (uint64 joins, uint64 leaves);
 
-    /// @notice The number of the operator's last leaving among all of them, counted from 1; zero if it never left.
+    /// @notice Returns the sequence number of the operator's latest departure from operator set 0, or zero if it never
+    /// left. Departures of all operators are numbered together, starting with 1.
     function leaving(address operator) external view returns (uint64);
 
-    /// @notice Weight of one share of a strategy, 1e18: one wei of the common unit.
+    /// @notice Returns the weight of one share of a strategy. At 1e18, one share has a weight of 1 wei.
     function multiplier(address strategy) external view returns (uint96);
 
-    /// @notice The operator sets in which an offence is slashed.
+    /// @notice Returns the IDs of the operator sets in which offenses are slashed.
     function operatorSetIds() external view returns (uint32[] memory);
 }

@@ -1,25 +1,25 @@
-// SPDX-License-Identifier: MIT
+// SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
 import {G1Point, G2Point} from "../interfaces/EigenLayer.sol";
 
 /// @title BN254
-/// @notice Points, hash to curve and the pairing check over the precompiles. Signatures live in G1, keys in G2. Every
-/// input comes from outside: points off the curve are refused by name, the identity is refused where it would verify
-/// anything.
+/// @notice Point arithmetic, hash-to-curve and BLS signature verification on the BN254 precompiles. Signatures are in
+/// G1, and keys are in G2. All input is untrusted. Points that are not on the curve revert with InvalidPoint, and so
+/// does the identity wherever it would make any signature valid.
 library BN254 {
-    /// @dev A coordinate is not below the field size, a point is not on the curve or not in its subgroup.
+    /// @dev A coordinate is out of range, or a point is not on the curve or not in its subgroup.
     error InvalidPoint();
-    /// @dev The hint does not hold the square roots that hash-to-curve needs, or too many.
+    /// @dev The hash-to-curve hint contains wrong roots, or the wrong number of them.
     error InvalidHint();
 
-    /// @dev Field and group order.
+    /// @dev P is the order of the base field, and R is the order of the group.
     uint256 internal constant P =
         21_888_242_871_839_275_222_246_405_745_257_275_088_696_311_157_297_823_662_689_037_894_645_226_208_583;
     uint256 internal constant R =
         21_888_242_871_839_275_222_246_405_745_257_275_088_548_364_400_416_034_343_698_204_186_575_808_495_617;
 
-    /// @dev (P + 1) / 4: P = 3 mod 4, so x to this power is the square root that is itself a square.
+    /// @dev (P + 1) / 4. Because P = 3 mod 4, raising a square to this power gives its root that is itself a square.
     uint256 private constant ROOT = 0x0c19139cb84c680a6e14116da060561765e05aa45a1c72a34f082305b61f3f52;
 
     // The negated generator of G2, imaginary part first.
@@ -52,7 +52,7 @@ library BN254 {
         require(ok, InvalidPoint());
     }
 
-    /// @notice sum := sum + b, without new memory.
+    /// @notice Adds `b` to `sum` in place, without allocating memory.
     function accumulate(G1Point memory sum, G1Point calldata b) internal view {
         bool ok;
         assembly ("memory-safe") {
@@ -75,10 +75,12 @@ library BN254 {
         require(ok, InvalidPoint());
     }
 
-    /// @notice The point of a digest: x counts up from digest mod P until x^3 + 3 is a square; y is the root that is
-    /// itself a square, exactly as EigenLayer's hashToG1. @param hint Either empty (one modexp for each try), or for
-    /// each try that fails a root of -(x^3 + 3), then a fourth root of x^3 + 3. -1 is no square, so the hint proves
-    /// every failed try, and the fourth root fixes the sign: the point does not depend on who hints.
+    /// @notice Maps a digest to a point in G1, with the same result as EigenLayer's hashToG1. It increments x, starting
+    /// at digest mod P, until x^3 + 3 is a square. y is the square root that is itself a square.
+    /// @dev A hint only saves gas and cannot change the result. Because -1 is not a square, a root of -(x^3 + 3) proves
+    /// that an attempt failed. The fourth root determines the sign of y.
+    /// @param hint A square root of -(x^3 + 3) for each failed attempt, followed by a fourth root of x^3 + 3 for the
+    /// successful one. If it is empty, each attempt costs one modexp.
     function hashToG1(bytes32 digest, uint256[] calldata hint) internal view returns (G1Point memory) {
         uint256 x = uint256(digest) % P;
         if (hint.length == 0) return search(x);
@@ -121,8 +123,8 @@ library BN254 {
         }
     }
 
-    /// @notice Whether `signature` is the signature under `point` of a key whose G2 part is trusted: e(signature, -g2)
-    /// e(point, key) = 1.
+    /// @notice Returns whether `signature` is a valid signature of the hashed message `point`, for a trusted G2 key. It
+    /// checks that e(signature, -g2) e(point, key) = 1.
     function verify(G1Point memory point, G1Point memory signature, G2Point calldata key)
         internal
         view
@@ -144,9 +146,9 @@ library BN254 {
         require(ok, InvalidPoint());
     }
 
-    /// @notice As verify, with a G2 part that the caller merely claims to belong to the trusted `g1`: both equations in
-    /// one pairing, the second weighted by gamma = H(everything), e(signature + gamma g1, -g2) e(point + gamma G1, key)
-    /// = 1.
+    /// @notice Like `verify`, but only `g1` is trusted, so it also checks that `g2` belongs to the same secret key.
+    /// @dev Both equations are combined into one pairing check, with a factor gamma that is the hash of all inputs:
+    /// e(signature + gamma g1, -G2) e(point + gamma G1, g2) = 1, where G1 and G2 are the generators.
     function verifyClaimed(
         bytes32 digest,
         G1Point memory point,
@@ -167,7 +169,7 @@ library BN254 {
         return verify(add(point, mul(G1Point(1, 2), gamma)), add(signature, mul(g1, gamma)), g2);
     }
 
-    /// @notice keccak256 over both parts of a key: EspressoAVS.currentKey.
+    /// @notice Returns the hash of both parts of a key, as EspressoAVS.currentKey stores it.
     function hashKey(G1Point memory g1, G2Point memory g2) internal pure returns (bytes32) {
         return keccak256(abi.encode(g1, g2));
     }

@@ -1,11 +1,11 @@
-// SPDX-License-Identifier: MIT
+// SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
 import {StakeTable} from "./StakeTable.sol";
 
 /// @title BlockTree
-/// @notice Inclusion in the append-only tree over all chain blocks (RFC 9162, 2.1.3.2, with keccak256): core/types
-/// VerifyTree.
+/// @notice Verifies inclusion proofs for the append-only Merkle tree of all blocks (RFC 9162, section 2.1.3.2, with
+/// keccak256). It matches VerifyTree in core/types.
 library BlockTree {
     function verify(bytes32 root, uint256 size, uint256 index, bytes32 blockHash, bytes32[] calldata path)
         internal

@@ -1,12 +1,12 @@
-// SPDX-License-Identifier: MIT
+// SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
 import {BlockTree} from "./BlockTree.sol";
 import {BlockWords, Slot, Words} from "./Words.sol";
 
 /// @title Finality
-/// @notice What the words of two blocks must say for one certificate to make a block final (Rules R6 and R12), and what
-/// is below a final block.
+/// @notice Checks the conditions under which a single certificate finalizes a block (Rules R6 and R12), and proofs that
+/// a block is an ancestor of a final block.
 library Finality {
     using Words for BlockWords;
     using Words for Slot;
@@ -18,8 +18,9 @@ library Finality {
     error ParentMismatch();
     error ClosingParent();
 
-    /// @notice Reverts unless a certificate of `child` commits `parent`: same epoch, same even era, lane 0, consecutive
-    /// views, and the child names the parent as its parent and as its justify.
+    /// @notice Reverts unless a certificate for `child` commits `parent`. The blocks must be in consecutive views of
+    /// the same epoch and the same steady (even) era, in lane 0. The child must name `parent` as both its parent and
+    /// its justify, and `parent` must not be a closing block.
     function checkCommit(BlockWords calldata child, BlockWords calldata parent, bytes32 parentHash) internal pure {
         require(child.parent == parentHash, ParentMismatch());
         require(parent.slot.equals(child.justify), JustifyMismatch());
@@ -30,7 +31,7 @@ library Finality {
         require(!parent.closing(), ClosingParent());
     }
 
-    /// @notice Whether a block is in the tree of all chain blocks before `top` (RFC 9162).
+    /// @notice Returns whether a block is in the tree of all blocks before `top` (RFC 9162).
     function inTree(BlockWords calldata top, uint64 height, bytes32 blockHash, bytes32[] calldata path)
         internal
         pure
@@ -39,7 +40,7 @@ library Finality {
         return BlockTree.verify(top.treeRoot, top.height, height, blockHash, path);
     }
 
-    /// @notice Whether the parent hashes lead from `top` down through `between` (highest first) to the block.
+    /// @notice Returns whether the parent hashes lead from `top` through `between` (highest first) to `blockHash`.
     function descends(BlockWords calldata top, BlockWords[] calldata between, bytes32 blockHash)
         internal
         pure

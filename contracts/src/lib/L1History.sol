@@ -1,23 +1,23 @@
-// SPDX-License-Identifier: MIT
+// SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
 /// @title L1History
-/// @notice Hashes of L1 blocks as L1 itself remembers them: the BLOCKHASH opcode for 256 blocks, EIP-2935's contract
-/// for 8,191.
+/// @notice Checks L1 block hashes. It uses the BLOCKHASH opcode for the last 256 blocks, and the EIP-2935 history
+/// contract for the last 8,191.
 library L1History {
     error WrongL1Block(uint64 number, bytes32 given);
 
     address internal constant CONTRACT = 0x0000F90827F1C53a10cb7A02335B175320002935;
     uint256 internal constant REACH = 8191;
 
-    /// @notice Reverts when L1 remembers another hash for this block, or the block is still to come. Older blocks are
-    /// taken as given.
+    /// @notice Reverts if the block is not in the past, or if its hash differs from `given`. A block that is too old to
+    /// look up is accepted without a check.
     function check(uint64 number, bytes32 given) internal view {
         require(number < block.number, WrongL1Block(number, given));
         if (block.number - number <= REACH) recent(number, given);
     }
 
-    /// @notice Reverts unless L1 remembers exactly this hash for this block.
+    /// @notice Reverts unless the block is recent enough to look up and its hash is `given`.
     function recent(uint64 number, bytes32 given) internal view {
         require(given != 0 && hashOf(number) == given, WrongL1Block(number, given));
     }

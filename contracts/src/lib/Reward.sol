@@ -1,19 +1,20 @@
-// SPDX-License-Identifier: MIT
+// SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
 /// @title Reward
-/// @notice What a reporter earns by a slash. Most of an operator's stake is usually others', so a part of everything
-/// taken would pay an operator for losing its delegators' stake: it signs twice and reports itself from a second
-/// account. Hence the bound by its own loss (docs/adr/0008).
+/// @notice Computes the reporter's reward for a slash. Most of an operator's stake is usually delegated. If the reward
+/// were only a share of the slashed amount, an operator could profit by signing twice and reporting itself from another
+/// account. The reward is therefore also capped by the operator's own loss (docs/adr/0008).
 library Reward {
-    /// @dev The reporter's part of what was taken.
+    /// @dev The reporter's share of the slashed value, in basis points.
     uint256 internal constant BIPS = 500;
 
-    /// @dev The reporter's part, at most, of what the operator's own stake lost.
+    /// @dev The cap on the reward, in basis points of the operator's own loss.
     uint256 internal constant OWN_BIPS = 5000;
 
-    /// @param taken Value slashed, delegators' included.
-    /// @param own The part of it that was the operator's own.
+    /// @notice Returns the reward for a slash.
+    /// @param taken The total value slashed, including delegated stake.
+    /// @param own The part of `taken` that was the operator's own stake.
     function due(uint256 taken, uint256 own) internal pure returns (uint256) {
         (uint256 part, uint256 bound) = (taken * BIPS / 10_000, own * OWN_BIPS / 10_000);
         return part < bound ? part : bound;

@@ -1,34 +1,34 @@
-// SPDX-License-Identifier: MIT
+// SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
 import {G1Point} from "../interfaces/EigenLayer.sol";
 
 /// @title StakeTable
-/// @notice The Merkle tree over an epoch's committee, as core/committee builds it: leaf = H(0x00 ‖ packed row), node
-/// = H(0x01 ‖ l ‖ r), padded to a power of two with zero leaves.
+/// @notice The Merkle tree over an epoch's committee, as core/committee builds it. A leaf is H(0x00 || packed row), and
+/// an inner node is H(0x01 || left || right). The leaves are padded with zeros to a power of two.
 library StakeTable {
-    /// @dev Indexes are not strictly ascending below n, or the proof has too few or too many hashes.
+    /// @dev The indexes are out of range or not strictly ascending, or the proof has the wrong number of hashes.
     error InvalidMultiproof();
 
-    /// @dev A committee has at most 10,000 members: 14 levels.
+    /// @dev A committee has at most 10,000 members, so its tree has at most 14 levels.
     uint256 internal constant MAX_MEMBERS = 10_000;
     uint256 internal constant LEVELS = 14;
 
-    /// @dev A row exactly as its leaf hashes it.
+    /// @dev A row of the table, packed exactly as it is hashed in its leaf.
     struct Row {
-        bytes32 member; // index (4 bytes), operator (20), weight in gwei (8)
+        bytes32 member; // The index (4 bytes), the operator (20 bytes) and the weight in gwei (8 bytes).
         G1Point key;
     }
 
-    /// @dev What an epoch's header commits to, and a certificate opens again.
+    /// @dev The preimage of a stake table commitment. Headers contain the commitment, and certificates the preimage.
     struct Table {
         bytes32 root;
         uint32 n;
-        uint64 total; // weight
-        G1Point key; // sum of all keys
+        uint64 total; // The sum of all weights.
+        G1Point key; // The sum of all G1 keys.
     }
 
-    /// @dev Roots of the perfect subtrees of the rows so far, one for each set bit of `count`.
+    /// @dev A tree under construction. `peaks` has the root of one perfect subtree for each set bit of `count`.
     struct Frontier {
         uint32 count;
         bytes32[LEVELS] peaks;
@@ -38,7 +38,7 @@ library StakeTable {
         return keccak256(abi.encodePacked(uint8(0), index, operator, weight, key.X, key.Y));
     }
 
-    /// @notice As leaf. The words of a row are its packed form.
+    /// @notice Like `leaf`, for a row in calldata, which is already in packed form.
     function leafOf(Row calldata row) internal pure returns (bytes32 h) {
         assembly ("memory-safe") {
             let p := mload(0x40)
@@ -70,12 +70,13 @@ library StakeTable {
         }
     }
 
-    /// @notice keccak256(abi.encode(root, n, total, key x, key y)).
+    /// @notice Returns keccak256(abi.encode(root, n, total, key.X, key.Y)).
     function commitment(Table memory t) internal pure returns (bytes32) {
         return keccak256(abi.encode(t));
     }
 
-    /// @notice As commitment. All words are static, so their calldata is their encoding.
+    /// @notice Like `commitment`, for a table in calldata. All fields are static, so the calldata is their ABI
+    /// encoding.
     function commitmentOf(Table calldata t) internal pure returns (bytes32 h) {
         assembly ("memory-safe") {
             let p := mload(0x40)
@@ -84,7 +85,7 @@ library StakeTable {
         }
     }
 
-    /// @notice Appends a leaf; touches one storage slot and the count.
+    /// @notice Appends a leaf. It writes only one peak and the count.
     function append(Frontier storage f, bytes32 row) internal {
         uint256 count = f.count;
         uint256 level = 0;
@@ -96,7 +97,7 @@ library StakeTable {
         f.count = uint32(count + 1);
     }
 
-    /// @notice The root over the rows so far, padded.
+    /// @notice Returns the root of the rows appended so far, padded with zero leaves.
     function root(Frontier storage f) internal view returns (bytes32 r) {
         uint256 count = f.count;
         uint256 levels = depth(count);
@@ -108,13 +109,14 @@ library StakeTable {
         }
     }
 
-    /// @notice Levels above the leaves of a tree of n rows, n > 0.
+    /// @notice Returns the number of levels above the leaves in a tree of n > 0 rows.
     function depth(uint256 n) internal pure returns (uint256 d) {
         while (1 << d < n) ++d;
     }
 
-    /// @notice The root that follows from some leaves and the hashes beside their paths, level by level from the
-    /// bottom, left to right. Indexes must be strictly ascending; `indexes` and `hashes` are overwritten.
+    /// @notice Computes the root from some leaves and their multiproof. The proof lists the missing siblings level by
+    /// level from the bottom, and from left to right. The indexes must be strictly ascending. Both `indexes` and
+    /// `hashes` are overwritten.
     function rootOf(uint256[] memory indexes, bytes32[] memory hashes, uint256 levels, bytes32[] calldata proof)
         internal
         pure
@@ -122,9 +124,9 @@ library StakeTable {
     {
         bool valid;
         bytes32 result;
-        // A level at a time: `have` known nodes, each taken together with its right neighbour if that is known too,
-        // else with the next hash of the proof. What comes out is written over what has been read. The node is 0x01 ‖
-        // left ‖ right, behind the free memory pointer.
+        // Each iteration processes one level with `have` known nodes. A node is hashed with its sibling if that is also
+        // known, and otherwise with the next hash of the proof. The parents overwrite the entries that were already
+        // read. The hash input 0x01 || left || right is built at the free memory pointer.
         assembly ("memory-safe") {
             let have := mload(indexes)
             let free := mload(0x40)
@@ -135,7 +137,7 @@ library StakeTable {
             for {} levels { levels := sub(levels, 1) } {
                 let from := add(indexes, 0x20)
                 let to := from
-                let gap := sub(hashes, indexes) // of a hash from its index
+                let gap := sub(hashes, indexes) // The memory offset from an index to its hash.
                 for { let last := add(from, shl(5, have)) } lt(from, last) {} {
                     let index := mload(from)
                     let hash := mload(add(from, gap))

@@ -1,11 +1,11 @@
-// SPDX-License-Identifier: MIT
+// SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
 import {Slot, Rank} from "./Words.sol";
 
 /// @title Statements
-/// @notice The EIP-712 digests that operators sign (docs/protocol.md, section 2), as core/types builds them:
-/// testdata/vectors.json pins both.
+/// @notice Computes the EIP-712 digests that operators sign (docs/protocol.md, section 2). They must match those of
+/// core/types, and both implementations are tested against testdata/vectors.json.
 library Statements {
     bytes private constant RANK = "Rank(uint64 epoch,uint64 era,uint64 view)";
     bytes private constant SLOT = "Slot(uint64 epoch,uint64 era,uint64 view,uint32 lane)";
@@ -27,7 +27,7 @@ library Statements {
         bytes.concat("Offer(Slot slot,bytes32 parent,bytes32 payload,uint64 feeGwei,address proposer)", SLOT)
     );
 
-    /// @notice The domain of a chain and an AVS.
+    /// @notice Returns the EIP-712 domain separator for an L1 chain and an AVS.
     function separator(uint256 chainId, address avs) internal pure returns (bytes32) {
         return keccak256(abi.encode(DOMAIN_TYPE, keccak256("Espresso AVS"), keccak256("1"), chainId, avs));
     }
@@ -48,13 +48,12 @@ library Statements {
         return digest(domain, keccak256(abi.encode(TIMEOUT_TYPE, epoch, era, view_, high)));
     }
 
-    /// @dev Of Resume's fields only the first two are numbers of ours; the caller hashes the statement's words after
-    /// the type.
+    /// @dev Returns the digest of a Resume. `words` holds its eight ABI-encoded fields, in the order of the type.
     function resume(bytes32 domain, bytes32[8] memory words) internal pure returns (bytes32) {
         return digest(domain, keccak256(abi.encode(RESUME_TYPE, words)));
     }
 
-    /// @notice What a builder signs with its Ethereum account.
+    /// @notice Returns the digest of an offer, which a builder signs with its Ethereum account.
     function offer(bytes32 domain, bytes32 slot, bytes32 parent, bytes32 payload, uint64 feeGwei, address proposer)
         internal
         pure
@@ -63,8 +62,8 @@ library Statements {
         return digest(domain, keccak256(abi.encode(OFFER_TYPE, slot, parent, payload, feeGwei, proposer)));
     }
 
-    /// @notice hashStruct of a slot. Its calldata is its encoding; bits beyond a field's width give a hash that no
-    /// encoder makes.
+    /// @notice Returns the EIP-712 hashStruct of a slot, directly from calldata. If a field has bits set beyond its
+    /// width, the result matches no valid slot.
     function hash(Slot calldata s) internal pure returns (bytes32 h) {
         bytes32 slotType = SLOT_TYPE;
         assembly ("memory-safe") {
@@ -75,7 +74,7 @@ library Statements {
         }
     }
 
-    /// @notice hashStruct of a rank.
+    /// @notice Returns the EIP-712 hashStruct of a rank.
     function hash(Rank calldata r) internal pure returns (bytes32 h) {
         bytes32 rankType = RANK_TYPE;
         assembly ("memory-safe") {
@@ -86,7 +85,7 @@ library Statements {
         }
     }
 
-    /// @notice hashStruct of a slot's rank: its first three words.
+    /// @notice Returns the EIP-712 hashStruct of a slot's rank, which consists of the slot's first three fields.
     function rankOf(Slot calldata s) internal pure returns (bytes32) {
         Rank calldata r;
         assembly ("memory-safe") {

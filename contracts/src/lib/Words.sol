@@ -1,7 +1,7 @@
-// SPDX-License-Identifier: MIT
+// SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
-/// @dev The place of a signature: a rank and a lane (docs/protocol.md, section 1).
+/// @dev The position for which an operator signs: a rank and a lane (docs/protocol.md, section 1).
 struct Slot {
     uint64 epoch;
     uint64 era;
@@ -9,14 +9,14 @@ struct Slot {
     uint32 lane;
 }
 
-/// @dev The order of certificates.
+/// @dev The position of a certificate. Ranks are ordered by epoch, then era, then view.
 struct Rank {
     uint64 epoch;
     uint64 era;
     uint64 view_;
 }
 
-/// @dev The 26 words that a block hash covers, in the order of core/types Words.List.
+/// @dev The hashed fields of a block. They make up 26 EVM words, in the order of Words.List in core/types.
 struct BlockWords {
     Slot slot;
     uint64 height;
@@ -41,17 +41,18 @@ struct BlockWords {
 }
 
 /// @title Words
-/// @notice The block hash, and block 0.
+/// @notice Computes block hashes, including that of the genesis block.
 library Words {
-    /// @dev Bit of `flags`: a closing block is no part of the chain (Rule R12).
+    /// @dev The bit of `flags` that marks a closing block, which is not part of the chain (Rule R12).
     uint64 internal constant CLOSING = 1;
 
-    /// @dev sha256("espresso/tiramisu/empty/v1"): the commitment of the empty payload.
+    /// @dev The commitment to the empty payload.
     bytes32 internal constant EMPTY_PAYLOAD = sha256("espresso/tiramisu/empty/v1");
 
     uint256 private constant SIZE = 26 * 32;
 
-    /// @notice keccak256(abi.encode(words)). All words are static, so their calldata is their encoding.
+    /// @notice Returns the block hash, keccak256(abi.encode(w)). All fields are static, so the calldata is their ABI
+    /// encoding.
     function hash(BlockWords calldata w) internal pure returns (bytes32 h) {
         assembly ("memory-safe") {
             let p := mload(0x40)
@@ -80,7 +81,8 @@ library Words {
         return w.flags & CLOSING != 0;
     }
 
-    /// @notice Block 0 (core/types Genesis): certified by nothing but the start of the light client.
+    /// @notice Returns the hash of the genesis block (Genesis in core/types). That block has no certificate, and
+    /// becomes final when the light client starts.
     function genesis(uint64 l1Number, bytes32 l1Hash, uint64 timestampMs, bytes32 table)
         internal
         pure

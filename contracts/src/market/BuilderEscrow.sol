@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: MIT
+// SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
 import {Address} from "@openzeppelin/contracts/utils/Address.sol";
@@ -9,9 +9,10 @@ import {Statements} from "../lib/Statements.sol";
 import {BlockWords, Words} from "../lib/Words.sol";
 
 /// @title BuilderEscrow
-/// @notice Where builders keep what they offer for payloads. A final block whose header names a fee, and the builder's
-/// signature under that offer, move the fee to the operator who proposed it. Anyone may settle. Leaving takes notice,
-/// so that a fee in flight is still covered. No owner, no upgrade. Bad input: a named error, nothing changed.
+/// @notice Holds the deposits from which builders pay proposers. Anyone can settle a fee by submitting a final block
+/// whose header names the fee, along with the builder's signed offer. The fee is credited to the block's proposer.
+/// Withdrawals require a notice period, so that unsettled fees remain covered.
+/// @dev The contract has no owner and is not upgradeable. Invalid input reverts with a custom error.
 contract BuilderEscrow {
     using Words for BlockWords;
 
@@ -30,15 +31,15 @@ contract BuilderEscrow {
     event Settled(bytes32 indexed blockHash, address indexed builder, address indexed proposer, uint256 fee);
 
     struct Account {
-        uint128 balance; // covers offers, also the part that leaves
-        uint128 leaving;
-        uint64 leavesAt; // L1 block from which `leaving` may be withdrawn
+        uint128 balance; // The total deposit in wei. All of it covers fees, including `leaving`.
+        uint128 leaving; // The amount of the announced withdrawal.
+        uint64 leavesAt; // The first L1 block in which `leaving` can be withdrawn.
     }
 
-    /// @dev The row of the operator who proposed a block, in the stake table of its epoch. The builder's signature
-    /// alone does not tell who is owed: a builder can sign the same offer to an account of its own.
+    /// @dev Proves the proposer's entry in the stake table of the block's epoch. The builder's signature alone does not
+    /// identify the payee, because a builder could sign the same offer for an account of its own.
     struct Seat {
-        StakeTable.Table table; // opens the commitment that the light client keeps
+        StakeTable.Table table; // The preimage of the commitment that the light client stores.
         StakeTable.Row row;
         bytes32[] path;
     }
@@ -46,8 +47,8 @@ contract BuilderEscrow {
     ILightClient public immutable LIGHT_CLIENT;
     bytes32 public immutable DOMAIN;
 
-    /// @notice L1 blocks between the announcement of a withdrawal and its execution. Longer than a final block takes to
-    /// reach L1.
+    /// @notice The number of L1 blocks between announcing a withdrawal and executing it. It must exceed the time that a
+    /// final block takes to reach L1.
     uint64 public immutable NOTICE;
 
     mapping(address builder => Account) public accounts;
@@ -60,26 +61,26 @@ contract BuilderEscrow {
         NOTICE = notice;
     }
 
-    /// @notice Adds to a builder's balance; anyone may.
+    /// @notice Adds ETH to a builder's balance. Anyone can call it.
     function deposit(address builder) external payable {
         accounts[builder].balance += uint128(msg.value);
         emit Deposited(builder, msg.sender, msg.value);
     }
 
-    /// @notice What operators may count on for new offers: the balance without what is leaving.
+    /// @notice Returns the amount that can back new offers, which is the balance minus the announced withdrawal.
     function available(address builder) external view returns (uint256) {
         Account storage a = accounts[builder];
         return a.balance > a.leaving ? a.balance - a.leaving : 0;
     }
 
-    /// @notice Announces a withdrawal. A new announcement replaces the one before and its notice begins anew.
+    /// @notice Announces a withdrawal. It replaces any earlier announcement and restarts the notice period.
     function leave(uint128 amount) external {
         Account storage a = accounts[msg.sender];
         (a.leaving, a.leavesAt) = (amount, uint64(block.number) + NOTICE);
         emit Leaving(msg.sender, amount, a.leavesAt);
     }
 
-    /// @notice Pays what was announced, or what settled fees have left of it.
+    /// @notice Withdraws the announced amount after the notice period, or the remaining balance if that is less.
     function withdraw(address payable to) external {
         Account storage a = accounts[msg.sender];
         require(a.leaving != 0 && a.balance != 0, NothingToWithdraw());
@@ -90,8 +91,8 @@ contract BuilderEscrow {
         Address.sendValue(to, amount);
     }
 
-    /// @notice Moves the fee of a final block to its proposer's earnings. A fee that the balance does not cover can be
-    /// settled later.
+    /// @notice Credits the fee of a final block to its proposer. It reverts if the builder's balance is too low, in
+    /// which case it can be called again later.
     function settle(
         BlockWords calldata w,
         Seat calldata seat,
@@ -116,7 +117,7 @@ contract BuilderEscrow {
         emit Settled(h, signer, proposer, fee);
     }
 
-    /// @dev Whether the row is the one that the block names, and in its epoch's table.
+    /// @dev Returns whether the row is in the stake table of the block's epoch, at the index of the block's proposer.
     function proposed(BlockWords calldata w, Seat calldata seat) private view returns (bool) {
         if (StakeTable.commitmentOf(seat.table) != LIGHT_CLIENT.tableOf(w.slot.epoch)) return false;
         if (StakeTable.indexOf(seat.row) != w.proposer || w.proposer >= seat.table.n) return false;
@@ -125,7 +126,7 @@ contract BuilderEscrow {
         return StakeTable.rootOf(index, leaf, StakeTable.depth(seat.table.n), seat.path) == seat.table.root;
     }
 
-    /// @notice Pulls what a proposer earned.
+    /// @notice Withdraws all fees that the caller has earned as a proposer.
     function collect(address payable to) external {
         uint256 amount = earned[msg.sender];
         require(amount != 0, NothingToWithdraw());

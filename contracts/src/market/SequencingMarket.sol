@@ -1,15 +1,16 @@
-// SPDX-License-Identifier: MIT
+// SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
 import {Address} from "@openzeppelin/contracts/utils/Address.sol";
 import {LowLevelCall} from "@openzeppelin/contracts/utils/LowLevelCall.sol";
 
 /// @title SequencingMarket
-/// @notice Rollups sell the right to order their namespace, tenure by tenure. A tenure is a stretch of L1 blocks: every
-/// header of the sequencer names a final L1 block, and so its tenure, and all who read the chain find the same holder
-/// here. The right is what a rollup's own nodes make of it (docs/market.md): they follow the seller that their genesis
-/// names, so nobody can sell what is not theirs, and a name needs no registry. An ascending auction closes when the
-/// tenure begins. No owner, no upgrade. Bad input: a named error, nothing changed.
+/// @notice Lets rollups auction the right to order their namespace for an auction period (`tenure`), which is a range
+/// of L1 blocks. Each ascending auction closes when its period begins. Every sequencer header names a finalized L1
+/// block, so all readers of the chain find the same period and the same winner.
+/// @dev The rollup's own nodes enforce the right (docs/market.md). They only follow the seller named in their genesis,
+/// so an offer by another account has no effect, and namespaces need no registry. The contract has no owner and is not
+/// upgradeable. Invalid input reverts with a custom error.
 contract SequencingMarket {
     error NotForSale(address seller, uint64 namespace);
     error Closed(uint64 tenure, uint64 current);
@@ -25,47 +26,47 @@ contract SequencingMarket {
     event Withdrawn(address indexed account, address indexed to, uint256 amount);
 
     struct Terms {
-        address payee; // zero: not for sale
-        uint96 reserve; // wei, the least bid
+        address payee; // The recipient of the proceeds, or zero if the namespace is not for sale.
+        uint96 reserve; // The minimum bid, in wei.
     }
 
-    /// @dev One tenure's auction. Its first bid fixes who is paid.
+    /// @dev The auction for one period. The payee is fixed by the first bid.
     struct Lot {
-        address holder; // highest bidder so far
-        uint96 amount; // wei; zero once collected
+        address holder; // The highest bidder so far.
+        uint96 amount; // The highest bid in wei, or zero once it has been collected.
         address payee;
     }
 
-    /// @notice L1 blocks of a tenure: tenure t is [t * TENURE, (t + 1) * TENURE).
+    /// @notice The length of an auction period in L1 blocks. Period t covers [t * TENURE, (t + 1) * TENURE).
     uint64 public immutable TENURE;
 
-    /// @notice Tenures that may be bid for ahead of the current one.
+    /// @notice The number of future periods that are open for bids.
     uint64 public constant AHEAD = 8;
 
-    /// @dev A bid beats the one before by a twentieth at least.
+    /// @dev A new bid must exceed the previous one by more than 1/STEP, which is 5%.
     uint256 private constant STEP = 20;
 
     mapping(address seller => mapping(uint64 namespace => Terms)) public terms;
     mapping(address seller => mapping(uint64 namespace => mapping(uint64 tenure => Lot))) public lots;
-    mapping(address account => uint256) public refunds; // what was outbid, and prices that a payee did not take
+    mapping(address account => uint256) public refunds; // Outbid amounts, and proceeds that a payee rejected.
 
     constructor(uint64 tenure) {
         TENURE = tenure;
     }
 
-    /// @notice The tenure of the current L1 block.
+    /// @notice Returns the auction period of the current L1 block.
     function current() public view returns (uint64) {
         return uint64(block.number) / TENURE;
     }
 
-    /// @notice Offers the right over a namespace, as the caller's rollup understands it, or changes the terms; payee
-    /// zero ends the sale. Tenures that have a bid keep their payee.
+    /// @notice Offers the right to order a namespace of the caller's rollup, or changes the terms. A zero payee ends
+    /// the sale. Periods that already have a bid keep their payee.
     function offer(uint64 namespace, address payee, uint96 reserve) external {
         terms[msg.sender][namespace] = Terms(payee, reserve);
         emit Offered(msg.sender, namespace, payee, reserve);
     }
 
-    /// @notice The least amount in wei that the next bid for a tenure must have.
+    /// @notice Returns the minimum next bid for a period, in wei. It reverts if the period is not for sale.
     function least(address seller, uint64 namespace, uint64 tenure) public view returns (uint256) {
         uint256 top = lots[seller][namespace][tenure].amount;
         if (top != 0) return top + top / STEP + 1;
@@ -74,7 +75,7 @@ contract SequencingMarket {
         return t.reserve == 0 ? 1 : t.reserve;
     }
 
-    /// @notice Bids for a tenure that has not begun. Who is outbid may withdraw at once.
+    /// @notice Bids for a future period. The previous highest bidder can then withdraw its bid immediately.
     function bid(address seller, uint64 namespace, uint64 tenure) external payable {
         uint64 now_ = current();
         require(tenure > now_, Closed(tenure, now_));
@@ -88,15 +89,16 @@ contract SequencingMarket {
         emit Bid(seller, namespace, tenure, msg.sender, msg.value);
     }
 
-    /// @notice Who may order the namespace in a tenure; zero: nobody bought it, or it has not begun. Once it has, the
-    /// answer never changes.
+    /// @notice Returns the account that may order the namespace in a period, or zero if the period was not sold or has
+    /// not begun. The result never changes after the period has begun.
     function holder(address seller, uint64 namespace, uint64 tenure) external view returns (address) {
         return tenure > current() ? address(0) : lots[seller][namespace][tenure].holder;
     }
 
-    /// @notice Pays the price of a tenure that has begun to its payee. Anyone may call. When the payee takes no ether,
-    /// the seller, who chose it, may withdraw the price. Nobody makes it fail by giving too little gas: what is left
-    /// then would not pay for the rest.
+    /// @notice Pays the winning bid of a period that has begun to its payee. Anyone can call it. If the payee rejects
+    /// the ETH, the seller can withdraw it instead.
+    /// @dev A caller cannot force that outcome by supplying too little gas, because the gas left after the failed
+    /// transfer would not be enough to finish the call.
     function collect(address seller, uint64 namespace, uint64 tenure) external {
         uint64 now_ = current();
         require(tenure <= now_, TooEarly(tenure, now_));
@@ -110,7 +112,7 @@ contract SequencingMarket {
         emit Collected(seller, namespace, tenure, payee, amount);
     }
 
-    /// @notice Pulls what was outbid, and prices that a payee did not take.
+    /// @notice Withdraws the caller's outbid amounts, and any proceeds that its payee rejected.
     function withdraw(address payable to) external {
         uint256 amount = refunds[msg.sender];
         require(amount != 0, NothingToWithdraw());

@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: MIT
+// SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
 import {ILightClient} from "../interfaces/ILightClient.sol";
@@ -25,12 +25,12 @@ library Namespaces {
 
     /// @dev Proves a namespace's bytes against a payload commitment.
     struct Opening {
-        uint8 code; // with k and n: how the payload was encoded
+        uint8 code; // With k and n, the parameters of the erasure code.
         uint32 k;
         uint32 n;
-        bytes table; // the complete namespace table, in rows of id u64, end u32, transactions u32
+        bytes table; // The complete namespace table, in rows of (id u64, end u32, transactions u32).
         uint256 row;
-        bytes covered; // the namespace's bytes and the rest of their first and last chunk
+        bytes covered; // The namespace's bytes, extended to whole chunks at both ends.
         bytes32[] path;
     }
 

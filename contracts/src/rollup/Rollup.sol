@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: MIT
+// SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
 import {Address} from "@openzeppelin/contracts/utils/Address.sol";
@@ -11,11 +11,13 @@ import {Inbox} from "./Inbox.sol";
 import {IRootProof} from "./IRootProof.sol";
 
 /// @title Rollup
-/// @notice A rollup on Ethereum: its inbox, its state roots, and the ether that went in and comes out. A root counts
-/// when restaked operators who run the rollup, with more than two thirds of the stake of all who are named here, say
-/// so. They are TRUSTED, AND NOT SLASHABLE FOR A WRONG ROOT; for the exit delay they may take their word back. A
-/// validity proof stands above them and needs no delay. No owner, no upgrade. Ether that the rollup's genesis gives to
-/// accounts is covered by what comes with the deployment, or by nothing.
+/// @notice A rollup's contract on Ethereum, with its inbox, its state roots and its bridged ETH. RollupBridge is its
+/// successor. A state root is accepted once attesters with more than two thirds of all attesters' stake have attested
+/// to it. The attesters are restaked operators that run the rollup. They are TRUSTED, AND ARE NOT SLASHABLE FOR A WRONG
+/// ROOT. They can retract an attestation during the exit delay. A validity proof overrides attestations and has no
+/// delay.
+/// @dev The contract has no owner and is not upgradeable. Balances in the rollup's genesis are only backed to the
+/// extent that ETH is sent with the deployment.
 contract Rollup is Inbox {
     error NamedTwice(address operator);
     error WithoutStake(address operator);
@@ -34,24 +36,24 @@ contract Rollup is Inbox {
 
     struct Root {
         bytes32 stateRoot;
-        uint256 exitsFrom; // L1 block
+        uint256 exitsFrom; // The first L1 block in which withdrawals can use this root.
     }
 
-    /// @notice Where every rollup of this kind has its Outbox.
+    /// @notice The address of the Outbox contract on the rollup.
     address public constant OUTBOX = 0x4500000000000000000000000000000000000001;
 
     IEspressoAVS public immutable AVS;
     IPermissionController public immutable PERMISSION_CONTROLLER;
 
-    /// @notice What checks validity proofs; zero: there are none.
+    /// @notice The verifier of validity proofs, or zero if the rollup has none.
     IRootProof public immutable PROOFS;
 
-    /// @notice L1 blocks between the acceptance of an attested root and the first exit.
+    /// @notice The number of L1 blocks between the acceptance of an attested root and the first withdrawal from it.
     uint256 public immutable EXIT_DELAY;
 
-    /// @notice The attesters' stake at deployment, in the AVS's unit. Who leaves makes no smaller number suffice: when
-    /// more than a third of it is gone, no root is accepted until those who stayed have more at stake, or there is a
-    /// proof.
+    /// @notice The attesters' total weight at deployment, in gwei. The threshold is never computed from less than this,
+    /// even if attesters leave. If one third or more of it is gone, roots are only accepted with a validity proof, or
+    /// after the remaining attesters have added stake.
     uint256 public immutable STAKE;
 
     address[] private operators;
@@ -80,22 +82,22 @@ contract Rollup is Inbox {
         STAKE = total;
     }
 
-    /// @notice Takes what other rollups owe to this one for ether that moved here (Outbox). Nobody is credited:
-    /// `deposit` does that.
+    /// @notice Accepts payments from partner rollups' contracts for ETH that moved to this rollup (see Outbox). It
+    /// credits no account. Use `deposit` for that.
     receive() external payable {
         require(msg.sender.code.length != 0, NotADeposit());
     }
 
-    /// @notice Who attests to state roots.
+    /// @notice Returns the operators that attest to state roots.
     function attesters() external view returns (address[] memory) {
         return operators;
     }
 
     // ---- State roots ----
 
-    /// @notice An operator's word on the state root behind a block of the rollup; zero takes it back. Until exits begin
-    /// it may be changed. By the operator, or by whom it appointed for this function in EigenLayer's
-    /// PermissionController.
+    /// @notice Records an operator's attestation to the state root after a rollup block. A zero root retracts it. An
+    /// attestation can be changed until withdrawals from that block open. The caller must be the operator, or its
+    /// appointee for this function in EigenLayer's PermissionController.
     function attest(address operator, uint64 number, bytes32 stateRoot) external {
         bool allowed =
             msg.sender == operator || PERMISSION_CONTROLLER.canCall(operator, msg.sender, address(this), msg.sig);
@@ -114,8 +116,8 @@ contract Rollup is Inbox {
         }
     }
 
-    /// @notice Whether operators with more than two thirds of the attesters' stake stand behind a root: of what is
-    /// slashable now, and of what was at deployment.
+    /// @notice Returns whether the attesters of a root have more than two thirds of the attesters' total weight. The
+    /// total is the current weight or the weight at deployment, whichever is greater.
     function supported(uint64 number, bytes32 stateRoot) public view returns (bool) {
         address[] memory all = operators;
         uint64[] memory weight = AVS.weights(all);
@@ -127,7 +129,8 @@ contract Rollup is Inbox {
         return behind * 3 > (total < STAKE ? STAKE : total) * 2;
     }
 
-    /// @notice A proven root replaces an attested one, and exits from it begin at once.
+    /// @notice Accepts a state root with a validity proof. It replaces any attested root, and withdrawals from it open
+    /// immediately.
     function prove(uint64 number, bytes32 stateRoot, bytes calldata proof) external {
         require(address(PROOFS) != address(0) && PROOFS.holds(number, stateRoot, proof), NotProven(number));
         accept(number, stateRoot, block.number);
@@ -140,10 +143,11 @@ contract Rollup is Inbox {
 
     // ---- Exits ----
 
-    /// @notice Pays what was sent to this chain through the rollup's Outbox. Anyone may call, again when the receiver
-    /// refused the ether. @param number A block with a root at or after the one in which it was sent.
-    /// @param account eth_getProof of the Outbox at that block: accountProof.
-    /// @param slot The same: storageProof of `sent[id]`.
+    /// @notice Pays out ETH that was sent to this chain through the rollup's Outbox. Anyone can call it. If the
+    /// recipient rejects the ETH, it reverts and can be called again.
+    /// @param number A rollup block with an accepted root, at or after the block in which the ETH was sent.
+    /// @param account The accountProof that eth_getProof returns for the Outbox at that block.
+    /// @param slot The storageProof for `sent[id]` from the same response.
     function withdraw(
         uint256 id,
         address payable to,
@@ -162,8 +166,8 @@ contract Rollup is Inbox {
         Address.sendValue(to, uint256(amountGwei) * 1 gwei);
     }
 
-    /// @dev Whether the Outbox keeps this message under the id. Ethereum's tries have hashed keys, and numbers without
-    /// leading zeros.
+    /// @dev Returns whether the proofs show that the Outbox stores this message under `id`. Ethereum's tries hash their
+    /// keys, and store numbers without leading zeros.
     function proven(bytes32 stateRoot, uint256 id, bytes32 message, bytes[] calldata account, bytes[] calldata slot)
         private
         pure

@@ -97,6 +97,8 @@ contract RollupBridge is Inbox, AttesterSet {
 
     /// @notice Rejects plain transfers, because they credit no account. The exception is a partner that uses the
     /// Rollup contract, which has no other way to pay its debts.
+    /// @dev This needs more than the 2,300 gas stipend, which is safe because Rollup forwards all gas when it pays.
+    // solhint-disable-next-line no-complex-fallback
     receive() external payable {
         require(probe(msg.sender, this.OUTBOX.selector) == bytes32(uint256(uint160(OUTBOX))), NotADeposit());
         emit PartnerPaid(msg.sender, msg.value);

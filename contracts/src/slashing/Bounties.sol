@@ -1,14 +1,14 @@
-// SPDX-License-Identifier: MIT
+// SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
 import {ReentrancyGuardTransient} from "@openzeppelin/contracts/utils/ReentrancyGuardTransient.sol";
 import {IBountyTreasury} from "../interfaces/IBountyTreasury.sol";
 
 /// @title Bounties
-/// @notice Who found an offence first. A reporter commits to the signatures, which nobody can know before they exist
-/// and which are public once anybody shows them; the slash itself never waits for that. Claims are open for a while
-/// after the slash; each proves its evidence, and the oldest commitment that was made in an earlier block than the
-/// slash wins a part of what was really taken.
+/// @notice Rewards the first reporter of an offense, using commit and reveal to prevent front-running. A reporter
+/// commits to the conflicting signatures, which cannot be predicted and become public with the slash. Slashing never
+/// waits for a commitment. For CLAIM_BLOCKS after the slash, reporters can reveal their commitments along with the
+/// evidence. The oldest one from a block before the slash wins a share of the value that was actually slashed.
 abstract contract Bounties is ReentrancyGuardTransient {
     error AlreadyCommitted(bytes32 commitment);
     error NothingToClaim(bytes32 potId);
@@ -21,20 +21,20 @@ abstract contract Bounties is ReentrancyGuardTransient {
     event Claimed(bytes32 indexed potId, address indexed reporter, uint256 order);
     event Rewarded(bytes32 indexed potId, address indexed reporter, uint256 amount);
 
-    /// @dev Two words: a slash writes the first, a claim the second.
+    /// @dev The reward for one offense. A slash writes the first storage slot, and a claim writes the second.
     struct Pot {
-        uint64 slashedAt; // L1 block of the first slash; zero: none
-        uint128 reward; // not yet settled, in wei of the common unit
-        address reporter; // holder of the oldest commitment claimed so far
-        uint96 order; // of that commitment
+        uint64 slashedAt; // The L1 block of the first slash, or zero if there was none.
+        uint128 reward; // The reward that has not been settled yet, in wei.
+        address reporter; // The reporter with the oldest commitment revealed so far.
+        uint96 order; // That commitment's value in `orderOf`.
     }
 
-    /// @notice L1 blocks after the slash in which claims are taken.
+    /// @notice The number of L1 blocks after a slash in which reporters can claim the reward.
     uint256 public constant CLAIM_BLOCKS = 300;
 
     IBountyTreasury public immutable TREASURY;
 
-    /// @notice When a commitment was made: L1 block (above 64 bits) and place among all commitments; zero: never.
+    /// @notice The position of each commitment, as (L1 block << 64) | sequence number, or zero if it was never made.
     mapping(bytes32 commitment => uint256 order) public orderOf;
     mapping(bytes32 id => Pot) public pots;
     uint64 private sequence;
@@ -43,7 +43,7 @@ abstract contract Bounties is ReentrancyGuardTransient {
         TREASURY = treasury;
     }
 
-    /// @notice Stores a commitment made with `commitmentOf`. Worthless to anybody but the reporter in it.
+    /// @notice Stores a commitment computed with `commitmentOf`. Only the reporter named in it can benefit from it.
     function commit(bytes32 commitment) external {
         require(orderOf[commitment] == 0, AlreadyCommitted(commitment));
         uint256 order = block.number << 64 | ++sequence;
@@ -51,8 +51,8 @@ abstract contract Bounties is ReentrancyGuardTransient {
         emit Committed(commitment, order);
     }
 
-    /// @notice keccak256(abi.encode(chain id, slasher, evidence id, keccak256 of both signatures in canonical order,
-    /// reporter, salt)).
+    /// @notice Returns keccak256(abi.encode(chain ID, slasher, potId, signatures, reporter, salt)). `signatures` is the
+    /// keccak256 hash of both signatures in canonical order.
     function commitmentOf(bytes32 potId, bytes32 signatures, address reporter, bytes32 salt)
         public
         view
@@ -61,8 +61,8 @@ abstract contract Bounties is ReentrancyGuardTransient {
         return keccak256(abi.encode(block.chainid, address(this), potId, signatures, reporter, salt));
     }
 
-    /// @notice Credits the winner of a pot when its claims are closed. Anyone may call, again when a later slash of the
-    /// same case brought more.
+    /// @notice Credits the reward to the winning reporter after the claim period has ended. Anyone can call it, and can
+    /// call it again if a later slash in the same case has added to the reward.
     function settle(bytes32 potId) external nonReentrant {
         Pot storage pot = pots[potId];
         (address reporter, uint256 reward) = (pot.reporter, pot.reward);
@@ -74,15 +74,16 @@ abstract contract Bounties is ReentrancyGuardTransient {
         TREASURY.credit(reporter, reward);
     }
 
-    /// @dev `reward` is what `Reward` makes of the slash.
+    /// @dev Adds the result of Reward.due to a pot. The first call starts the claim period.
     function fill(bytes32 potId, uint256 reward) internal {
         Pot storage pot = pots[potId];
         if (pot.slashedAt == 0) pot.slashedAt = uint64(block.number);
         uint256 sum = pot.reward + reward;
-        pot.reward = sum < type(uint128).max ? uint128(sum) : type(uint128).max; // no sum may stop a slash
+        pot.reward = sum < type(uint128).max ? uint128(sum) : type(uint128).max; // An overflow must not revert.
     }
 
-    /// @dev The caller has proven the evidence that these signatures are of.
+    /// @dev Makes `reporter` the current winner of a pot, and reverts unless its commitment is the oldest eligible one
+    /// so far. The caller must have verified the evidence that contains these signatures.
     function award(bytes32 potId, bytes32 signatures, address reporter, bytes32 salt) internal {
         Pot storage pot = pots[potId];
         uint256 slashedAt = pot.slashedAt;
@@ -92,7 +93,7 @@ abstract contract Bounties is ReentrancyGuardTransient {
         uint256 order = orderOf[commitment];
         require(order != 0 && order >> 64 < slashedAt, NotCommittedInTime(commitment));
         require(pot.order == 0 || order < pot.order, OlderCommitment(pot.reporter));
-        (pot.reporter, pot.order) = (reporter, uint96(order)); // L1 has fewer than 2^32 blocks
+        (pot.reporter, pot.order) = (reporter, uint96(order)); // L1 has fewer than 2^32 blocks, so this fits.
         emit Claimed(potId, reporter, order);
     }
 }

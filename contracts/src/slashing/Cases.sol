@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: MIT
+// SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
 import {G2Point} from "../interfaces/EigenLayer.sol";
@@ -13,10 +13,11 @@ import {Offences} from "./Offences.sol";
 import {Punishment} from "./Punishment.sol";
 
 /// @title Cases
-/// @notice Offences proven by certificates. Both certificates are verified once and everybody who signed both is
-/// guilty; the case is stored by its hash and then executed in chunks. With two final blocks of one height it becomes a
-/// fork, a kind of its own, which takes everything and looks at no mark or cap of another kind: nobody shields himself
-/// by reporting his own small offence first.
+/// @notice Slashes all operators that signed both of two conflicting certificates. The certificates are verified once
+/// and the hash of the resulting case is stored. The offenders are then slashed in batches.
+/// @dev Two different final blocks at the same height escalate a case to a fork, which costs the entire allocation. A
+/// fork is a separate kind of offense with its own per-epoch cap, so an operator cannot avoid the penalty by first
+/// reporting a lesser offense of its own.
 abstract contract Cases is Punishment, Bounties {
     using Words for BlockWords;
 
@@ -27,7 +28,7 @@ abstract contract Cases is Punishment, Bounties {
     error TooManyOperators(uint256 count);
     error NotGuilty(uint32 index);
 
-    /// @notice An operator is convicted: what it signed.
+    /// @notice Emitted when an operator is slashed, with the digests of the two messages that it signed.
     event Convicted(
         bytes32 indexed evidenceId,
         address indexed operator,
@@ -38,51 +39,54 @@ abstract contract Cases is Punishment, Bounties {
         bytes32 digestB
     );
 
-    /// @notice A case stands and waits for its execution.
+    /// @notice Emitted when a case has been verified and can be passed to `execute`.
     event CaseProven(bytes32 indexed caseId, uint8 indexed kind, uint64 indexed epoch, address reporter, Case verdict);
 
-    /// @dev Everything that the execution needs; only its hash is stored.
+    /// @dev A verified offense by several operators, with everything that `execute` needs. Only its hash is stored.
     struct Case {
         uint8 kind;
-        Slot slot; // E1: of the votes; E3: of the timeout; fork: (epoch, 0, 0, 0)
+        Slot slot; // The votes' slot for E1, the timeout's slot for E3, or (epoch, 0, 0, 0) for a fork.
         bytes32 digestA;
         bytes32 digestB;
-        bytes32 table; // commitment of the epoch's table
-        bytes32 signatures; // keccak256 of both certificates' signatures
-        uint256[] guilty; // bit i of word i / 256: row i of the table
+        bytes32 table; // The commitment to the epoch's stake table.
+        bytes32 signatures; // The keccak256 hash of both certificates' signatures.
+        uint256[] guilty; // A bitmap of the offenders. Row i of the table is bit i % 256 of word i / 256.
     }
 
-    /// @dev A final block, and the block of one height in its chain: itself when `path` is empty, else one in its tree.
+    /// @dev Proves that a block is final. If `path` is empty, the block is `parent`. Otherwise, it is the block given
+    /// by `height` and `blockHash` in the block tree of `parent`.
     struct Final {
         BlockWords child;
         BlockWords parent;
         Quorum.Certificate certificate;
         uint64 height;
         bytes32 blockHash;
-        bytes32[] path; // bottom up
+        bytes32[] path; // The Merkle path, starting at the leaf.
     }
 
-    /// @notice Operators slashed in one transaction.
+    /// @notice The maximum number of operators in one call of `execute`.
     uint256 public constant CHUNK = 25;
 
-    /// @dev Gas that one more operator may need, so that nobody makes a slash fail by giving too little: per operator
-    /// and per strategy.
+    /// @dev The gas that must remain before `execute` starts on another operator: a fixed amount plus an amount per
+    /// strategy. This guards against a caller that makes a slash fail by supplying too little gas.
     uint256 private constant OPERATOR_GAS = 500_000;
     uint256 private constant STRATEGY_GAS = 300_000;
 
-    /// @notice The evidence that an operator was punished for, one per epoch and kind. It is mark and cap in one.
+    /// @notice The ID of the evidence for which an operator was slashed, by epoch and kind. It prevents a second slash
+    /// for the same evidence, and also caps slashing at one offense per epoch and kind.
     mapping(address operator => mapping(uint64 epoch => mapping(uint8 kind => bytes32 evidenceId))) public punished;
 
-    /// @notice Operator sets (bit i: set i) that refused a slash for this evidence when others took it: all that the
-    /// case may still cost.
+    /// @notice The operator sets (bit i for set i) in which the slash for this evidence reverted while it succeeded in
+    /// another set. Only these sets can still be slashed for it.
     mapping(bytes32 evidenceId => uint256 sets) public remaining;
 
-    /// @notice Cases that stand.
+    /// @notice Whether the case with this hash has been verified.
     mapping(bytes32 caseId => bool) public proven;
 
     // ---- Proof ----
 
-    /// @notice E1 by certificates: two quorum certificates for one slot. The digest of `a` must be below that of `b`.
+    /// @notice Proves an E1 case from two quorum certificates for one slot. The digest of `a` must be less than that of
+    /// `b`.
     function proveCertificates(
         Slot calldata slot,
         Offences.VoteBody calldata a,
@@ -98,8 +102,8 @@ abstract contract Cases is Punishment, Bounties {
         prove(Offences.TWO_VOTES, slot, digestA, digestB, certificateA, certificateB, quorum);
     }
 
-    /// @notice E3 by certificates: a quorum certificate, and a group of a timeout certificate that hides it. The group
-    /// needs no quorum.
+    /// @notice Proves an E3 case from a quorum certificate, and one signer group of a timeout certificate that
+    /// under-reports the high QC. The group does not need to be a quorum.
     function proveLyingCertificates(
         Slot calldata slot,
         Offences.VoteBody calldata vote,
@@ -139,7 +143,8 @@ abstract contract Cases is Punishment, Bounties {
         );
     }
 
-    /// @notice Makes a fork of a case: two different blocks of one height are final in its epoch.
+    /// @notice Escalates a proven case to a fork, by showing two different final blocks at the same height. Their
+    /// certificates must be from the case's epoch or the next one.
     function proveFork(Case calldata c, Final calldata a, Final calldata b) external nonReentrant {
         requireProven(c);
         checkAge(c.slot.epoch);
@@ -174,9 +179,10 @@ abstract contract Cases is Punishment, Bounties {
 
     // ---- Execution ----
 
-    /// @notice Slashes guilty operators of a case, at most CHUNK at a time: rows of the table with the second parts of
-    /// their keys. Who cannot be slashed now, or was already, is skipped and stays unmarked; when nobody is left, it
-    /// reverts. An operator set that refuses is slashed by a later call, no set twice.
+    /// @notice Slashes up to CHUNK offenders of a proven case, given their rows in the stake table and their G2 keys.
+    /// Operators that were already slashed or cannot be slashed now are skipped, and nothing is recorded for them. It
+    /// reverts if no operator was slashed. If the slash reverts in one operator set, a later call can retry that set.
+    /// No set is slashed twice.
     function execute(
         Case calldata c,
         StakeTable.Table calldata table,
@@ -245,10 +251,10 @@ abstract contract Cases is Punishment, Bounties {
         );
     }
 
-    // ---- Claims ----
+    // ---- Reward claims ----
 
-    /// @notice Claims the reward for a case that was executed, with any case of the same kind and slot (fork: epoch)
-    /// that stands.
+    /// @notice Claims the reward for an executed case. `c` can be any proven case of the same kind and slot, or of the
+    /// same epoch for a fork.
     function claimCase(Case calldata c, address reporter, bytes32 salt) external nonReentrant {
         requireProven(c);
         award(potOf(c), c.signatures, reporter, salt);
@@ -270,7 +276,7 @@ abstract contract Cases is Punishment, Bounties {
         return OPERATOR_GAS + STRATEGY_GAS * strategyCount();
     }
 
-    /// @dev All cases of one kind and slot share one pot.
+    /// @dev Returns the ID of a case's reward pot. All cases of the same kind and slot share one pot.
     function potOf(Case calldata c) private pure returns (bytes32) {
         return idOf(c.kind, address(0), c.slot);
     }

@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: MIT
+// SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
 import {G1Point} from "../interfaces/EigenLayer.sol";
@@ -8,8 +8,8 @@ import {Statements} from "../lib/Statements.sol";
 import {Rank, Slot} from "../lib/Words.sol";
 
 /// @title Offences
-/// @notice What two statements of one key must say to be an offence (docs/protocol.md, section 8), and who signed both
-/// of two certificates.
+/// @notice Checks whether two statements form a slashable offense (docs/protocol.md, section 8), and finds the
+/// operators that signed both of two certificates.
 library Offences {
     using Statements for Slot;
     using Statements for Rank;
@@ -19,19 +19,20 @@ library Offences {
     error NoLie();
     error NobodyGuilty();
 
-    /// @dev Numbers are part of the evidence id.
+    /// @dev The kinds of offense. These numbers are hashed into evidence IDs.
     uint8 internal constant TWO_VOTES = 1;
     uint8 internal constant TWO_PROPOSALS = 2;
     uint8 internal constant LYING_TIMEOUT = 3;
     uint8 internal constant FORK = 4;
 
-    /// @dev What a vote says besides its slot.
+    /// @dev The fields of a vote other than its slot.
     struct VoteBody {
         bytes32 blockHash;
         Rank justify;
     }
 
-    /// @dev What a timeout says: its view (type max: the era) and the rank of its signer's highest certificate.
+    /// @dev The fields of a timeout. `view_` is the maximum uint64 in an era timeout. `high` is the rank of the
+    /// signer's high QC.
     struct TimeoutBody {
         uint64 epoch;
         uint64 era;
@@ -47,14 +48,16 @@ library Offences {
         return Statements.timeout(domain, t.epoch, t.era, t.view_, t.high.hash());
     }
 
-    /// @notice E1, E2: two statements for one slot differ; their order is fixed, so that evidence has one form.
+    /// @notice Reverts unless two digests for one slot (E1 or E2) differ and are in ascending order. The fixed order
+    /// gives the evidence a single canonical form.
     function checkConflict(bytes32 digestA, bytes32 digestB) internal pure {
         require(digestA != digestB, NotConflicting());
         require(digestA < digestB, NotCanonical());
     }
 
-    /// @notice E3 as far as L1 judges it: one epoch, a steady vote justified in an even era, not after the timeout,
-    /// whose high rank is below what that vote was justified with.
+    /// @notice Reverts unless a vote and a timeout form an E3 offense that L1 can slash. Both must be in the same
+    /// epoch. The vote and its justify must be in steady (even) eras, and the vote must not come after the timeout. The
+    /// timeout must report a high QC below the vote's justify.
     function checkLie(Slot calldata slot, Rank calldata justify, TimeoutBody calldata t) internal pure {
         require(slot.epoch == t.epoch && justify.epoch == t.epoch && t.high.epoch == t.epoch, NoLie());
         require(slot.lane == 0 && slot.era & 1 == 0 && justify.era & 1 == 0, NoLie());
@@ -62,8 +65,8 @@ library Offences {
         require(t.high.era < justify.era || (t.high.era == justify.era && t.high.view_ < justify.view_), NoLie());
     }
 
-    /// @notice Members of a table of n without the non-signers of both certificates, as a bitmap: bit i of word i /
-    /// 256.
+    /// @notice Returns a bitmap of the operators that signed both certificates, in which row i is bit i % 256 of word i
+    /// / 256. It reverts if there are none.
     function common(Quorum.Certificate calldata a, Quorum.Certificate calldata b)
         internal
         pure
@@ -85,7 +88,7 @@ library Offences {
 
     function exclude(uint256[] memory bitmap, Quorum.Certificate calldata c) private pure {
         for (uint256 i = 0; i < c.nonSigners.length; ++i) {
-            uint256 index = StakeTable.indexOf(c.nonSigners[i]); // below n: the certificate was verified
+            uint256 index = StakeTable.indexOf(c.nonSigners[i]); // Less than n, as the certificate was verified.
             bitmap[index / 256] &= ~(uint256(1) << (index % 256));
         }
     }

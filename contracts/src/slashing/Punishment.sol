@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: MIT
+// SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
 import {IAllocationManager, IDelegationManager, OperatorSet, G1Point, G2Point} from "../interfaces/EigenLayer.sol";
@@ -8,8 +8,9 @@ import {StakeTable} from "../lib/StakeTable.sol";
 import {Statements} from "../lib/Statements.sol";
 
 /// @title Punishment
-/// @notice Who may be slashed, and the slash: in every operator set in which the operator is still slashable, of every
-/// strategy that AllocationManager lists, sorted here. Nothing of it comes from the caller.
+/// @notice Checks whether an operator can be slashed, and executes the slash in EigenLayer. It slashes all strategies
+/// in every operator set in which the operator is still slashable. The sets and strategies are read from the contracts,
+/// and never come from the caller.
 abstract contract Punishment {
     error InvalidShare(uint256 wad);
     error WrongKey(address operator);
@@ -18,8 +19,8 @@ abstract contract Punishment {
     error NotSlashable(address operator);
     error NothingSlashed(address operator);
 
-    /// @notice What a conviction cost in one operator set: magnitudes of the allocation before and after, in the order
-    /// of `strategies`.
+    /// @notice Emitted for each operator set that is slashed, with the allocated magnitudes before and after the slash
+    /// in the order of `strategies`.
     event Slashed(
         bytes32 indexed evidenceId,
         uint32 indexed operatorSetId,
@@ -27,8 +28,8 @@ abstract contract Punishment {
         uint64[] beforeSlash,
         uint64[] afterSlash
     );
-    /// @notice In a case of many, one operator set could not be slashed now (its slasher is being replaced, say): it
-    /// stays open there.
+    /// @notice Emitted if the slash reverts in one operator set during a multi-operator case, for example because the
+    /// set's slasher is being replaced. That set can be retried later.
     event SlashFailed(bytes32 indexed evidenceId, uint32 indexed operatorSetId, bytes reason);
 
     struct Key {
@@ -36,12 +37,12 @@ abstract contract Punishment {
         G2Point g2;
     }
 
-    /// @dev Outcome of the slash of one operator.
+    /// @dev The result of slashing one operator.
     struct Sentence {
-        bool taken; // anything
-        uint256 refused; // bit i: operator set i could not be slashed now
-        uint256 value; // taken, in wei of the common unit; after earlier slashes rather less than that
-        uint256 own; // the part of it that was the operator's own stake
+        bool taken; // Whether any stake was slashed.
+        uint256 refused; // Bit i is set if the slash reverted in operator set i.
+        uint256 value; // The value slashed, in wei. It is an underestimate if the operator was slashed before.
+        uint256 own; // The part of `value` that was the operator's own stake.
     }
 
     address public immutable AVS;
@@ -50,7 +51,7 @@ abstract contract Punishment {
     ILightClient public immutable LIGHT_CLIENT;
     bytes32 public immutable DOMAIN;
 
-    /// @notice Part of the current allocation that a single offence costs, 1e18 = everything.
+    /// @notice The share of the current allocation that a single offense costs, where 1e18 is 100%.
     uint256 public immutable SHARE;
 
     constructor(
@@ -69,15 +70,15 @@ abstract contract Punishment {
         SHARE = share;
     }
 
-    /// @notice L1 blocks for which a table's stake stays slashable after it was read.
+    /// @notice Returns the number of L1 blocks for which a stake table's stake remains slashable after it was read.
     function window() public view returns (uint256) {
         uint256 deallocation = ALLOCATION_MANAGER.DEALLOCATION_DELAY();
         uint256 withdrawal = DELEGATION_MANAGER.minWithdrawalDelayBlocks();
         return deallocation < withdrawal ? deallocation : withdrawal;
     }
 
-    /// @dev Epochs whose table L1 does not know are young when they come after the ones it knows, and old when a Resume
-    /// skipped them.
+    /// @dev Reverts if the slashable window of an epoch has passed. If the light client does not have the epoch's
+    /// table, a future epoch is accepted, and an epoch that a Resume skipped is rejected.
     function checkAge(uint64 epoch) internal view {
         (bool known, uint64 l1Block, uint64 expires) = LIGHT_CLIENT.epochAge(epoch);
         if (!known && expires != 0) return;
@@ -85,14 +86,14 @@ abstract contract Punishment {
         require(block.number <= deadline, EvidenceTooOld(block.number, deadline));
     }
 
-    /// @dev The key is the operator's own.
+    /// @dev Reverts unless `key` is the key that EspressoAVS recorded for the operator.
     function checkKey(address operator, Key calldata key) internal view {
         bytes32 known = IEspressoAVS(AVS).currentKey(operator);
         require(known != 0 && known == keccak256(abi.encode(key)), WrongKey(operator));
     }
 
-    /// @dev As checkKey for a row of a table, and the epoch is not before this membership: a key that was rotated
-    /// convicts nobody.
+    /// @dev Returns whether a stake table row has the operator's recorded key, and the operator last joined no later
+    /// than `epoch`. A key that has been replaced therefore cannot get the operator slashed.
     function isKeyOf(address operator, uint64 epoch, StakeTable.Row calldata row, G2Point calldata g2)
         internal
         view
@@ -103,8 +104,8 @@ abstract contract Punishment {
         return epoch >= joined && known != 0 && known == keccak256(abi.encode(row.key, g2));
     }
 
-    /// @dev The key is the operator's own, the offence happened in this membership, and there is somebody to slash: in
-    /// these sets.
+    /// @dev Returns the operator sets in which to slash. It reverts if the key is not the operator's, if the offense is
+    /// too old or predates the operator's latest registration, or if the operator is not slashable in any set.
     function checkAccused(address operator, uint64 epoch, Key calldata key)
         internal
         view
@@ -118,7 +119,7 @@ abstract contract Punishment {
         require(ids.length != 0, NotSlashable(operator));
     }
 
-    /// @dev In which of these sets (bit i: set i) the operator can be slashed now.
+    /// @dev Returns the operator sets, out of those in `among` (bit i for set i), in which the operator is slashable.
     function slashableSets(address operator, uint256 among) internal view returns (uint32[] memory ids) {
         ids = IEspressoAVS(AVS).operatorSetIds();
         uint256 n = 0;
@@ -131,7 +132,7 @@ abstract contract Punishment {
         }
     }
 
-    /// @dev Of all sets together: what one slash has to look at.
+    /// @dev Returns the total number of strategies in all operator sets, which determines the gas cost of a slash.
     function strategyCount() internal view returns (uint256 count) {
         uint32[] memory ids = IEspressoAVS(AVS).operatorSetIds();
         for (uint256 i = 0; i < ids.length; ++i) {
@@ -139,8 +140,8 @@ abstract contract Punishment {
         }
     }
 
-    /// @dev Takes `wad` of the operator's allocation to each of the sets. Tolerant: a set that refuses is skipped and
-    /// named, the others go on.
+    /// @dev Slashes the share `wad` of the operator's allocation in each of the sets. If `tolerant` is true, a set in
+    /// which the slash reverts is recorded in the result, and the other sets are still slashed.
     function slash(bytes32 id, address operator, uint32[] memory ids, uint256 wad, bool tolerant)
         internal
         returns (Sentence memory s)
@@ -171,16 +172,16 @@ abstract contract Punishment {
             uint256 part = beforeSlash[i] - afterSlash[i];
             if (part == 0) continue;
             s.taken = true;
-            // Of a maximum that is 1e18 until the first slash: all who delegate to the operator lose this part or more,
-            // itself included.
+            // `part` is relative to the maximum magnitude, which is 1e18 until the first slash and lower afterward.
+            // Each of the operator's stakers, including the operator, therefore loses at least part / 1e18.
             s.value += all[i] * part / 1e18;
             s.own += own[i] * part / 1e18;
         }
         emit Slashed(id, set.id, strategies, beforeSlash, afterSlash);
     }
 
-    /// @dev What is delegated to the operator in each strategy, and its own part of it, by the multipliers of the AVS,
-    /// in wei.
+    /// @dev Returns, for each strategy, the value of all stake delegated to the operator and the value of its own
+    /// stake. Both are in wei, converted with the AVS's multipliers.
     function worth(address operator, address[] memory strategies)
         private
         view
@@ -194,7 +195,7 @@ abstract contract Punishment {
         }
     }
 
-    /// @dev The order to AllocationManager; false when it was refused and that is tolerated.
+    /// @dev Calls AllocationManager.slashOperator. If that reverts and `tolerant` is true, it returns false.
     function order(
         bytes32 id,
         address operator,
@@ -238,7 +239,8 @@ abstract contract Punishment {
         }
     }
 
-    /// @dev AllocationManager wants strategies strictly ascending, and hands them out in no order. A set has few.
+    /// @dev Sorts the strategies, because AllocationManager requires ascending order but returns them unordered.
+    /// Insertion sort is sufficient, because a set has few strategies.
     function sorted(address[] memory list) private pure returns (address[] memory) {
         for (uint256 i = 1; i < list.length; ++i) {
             address x = list[i];

@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: MIT
+// SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
 import {Model} from "./Model.sol";
@@ -6,22 +6,22 @@ import {EquivocationSlasher} from "../../src/EquivocationSlasher.sol";
 import {Rank, Slot} from "../../src/lib/Words.sol";
 import {Offences} from "../../src/slashing/Offences.sol";
 
-/// @notice C4 to C10 and C12 for single offences of every kind: two signatures of a member, or what is none; and the
-/// money that follows.
+/// @notice Checks C4 to C10 and C12. It submits valid and invalid evidence of every kind against single operators, and
+/// follows the resulting rewards.
 abstract contract Accusing is Model {
     struct Charge {
         uint8 kind;
         uint256 who;
-        Slot slot; // of the evidence
-        Offences.VoteBody a; // E2: only the hash; E3: the vote
+        Slot slot; // The slot of the offense.
+        Offences.VoteBody a; // For E2, only the block hash is used. For E3, this is the vote.
         Offences.VoteBody b;
         Offences.TimeoutBody timeout;
         EquivocationSlasher.Proof proof;
     }
 
-    /// @dev What a slash may take and pay.
+    /// @dev An operator's stake, which bounds the slashed amount and the reward.
     struct Purse {
-        uint256 all; // delegated, in both strategies; a share weighs a wei
+        uint256 all; // All delegated shares in both strategies. One share has a weight of 1 wei.
         uint256 own;
     }
 
@@ -31,14 +31,14 @@ abstract contract Accusing is Model {
 
     bytes32[] private pots;
     address[] private winners;
-    uint256 public owed; // what reporters were credited
+    uint256 public owed; // The total rewards credited to reporters.
     uint256 public pulled;
-    uint256 public taken; // value slashed
+    uint256 public taken; // The total value slashed.
 
-    uint256 private waiting; // evidence that met a pause, plus one
+    uint256 private waiting; // The seed plus one of evidence that failed during a pause, or zero.
     uint64 private waitingEpoch;
 
-    // ---- Single offences ----
+    // ---- Evidence against a single operator ----
 
     function accuse(uint256 seed) external {
         uint64 epoch = light.currentEpoch() + uint64(seed / 2 ** 20 % 3);
@@ -70,7 +70,7 @@ abstract contract Accusing is Model {
         if (committed) claim(c, id);
     }
 
-    /// @dev C9: what met a pause has only waited.
+    /// @dev C9: resubmits the evidence that failed while slashing was paused, which must now be processed normally.
     function appeal() internal {
         if (waiting == 0) return;
         uint256 seed = waiting - 1;
@@ -90,7 +90,8 @@ abstract contract Accusing is Model {
         c.proof =
             EquivocationSlasher.Proof(keyOf(c.who), sign(c.who, x), sign(c.who, y), new uint256[](0), new uint256[](0));
         if (flaw == 2) c.proof.sigB = sign((c.who + 1) % N, y);
-        if (flaw == 3) c.proof.sigA = sign(c.who, keccak256(abi.encode(domain, x))); // another domain
+        // A signature in a different domain.
+        if (flaw == 3) c.proof.sigA = sign(c.who, keccak256(abi.encode(domain, x)));
         honest = flaw != 0 && flaw < 4;
     }
 
@@ -114,10 +115,10 @@ abstract contract Accusing is Model {
         return ok;
     }
 
-    // ---- What a slash does ----
+    // ---- Effects of a slash ----
 
-    /// @dev C6, C8: the guilty loses a tenth of each allocation that is still slashable, or all of it, and nobody else
-    /// anything.
+    /// @dev C6, C8: the offender loses 10% of each slashable allocation, or all of it if `tenth` is false. No other
+    /// operator loses anything.
     function costs(uint64[2][N] memory before, uint256 who, bool guilty, bool tenth) internal {
         for (uint256 i = 0; i < N; ++i) {
             for (uint256 set = 0; set < 2; ++set) {
@@ -137,8 +138,8 @@ abstract contract Accusing is Model {
         return Purse(all[0] + all[1], own[0] + own[1]);
     }
 
-    /// @dev C12: the reward is a small part of what was taken, and less than the operator itself lost. A little is lost
-    /// to rounding.
+    /// @dev C12: the reward is at most 5% of the slashed value and at most half of the operator's own loss, with a
+    /// small tolerance for rounding.
     function pays(bytes32 id, uint256 earlier, Purse memory before, Purse memory left) internal {
         (, uint256 reward,,) = slasher.pots(id);
         reward -= earlier;

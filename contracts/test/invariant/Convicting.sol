@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: MIT
+// SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
 import {Accusing} from "./Accusing.sol";
@@ -10,8 +10,8 @@ import {BlockWords, Rank, Slot, Words} from "../../src/lib/Words.sol";
 import {Cases} from "../../src/slashing/Cases.sol";
 import {Offences} from "../../src/slashing/Offences.sol";
 
-/// @notice C3 to C8 for offences proven by certificates: two quorums for one slot, now and then with two final blocks
-/// of one height, which is a fork and takes everything.
+/// @notice Checks C3 to C8 for multi-operator cases. It submits two certificates for one slot, and sometimes escalates
+/// the case to a fork, which costs the entire allocation.
 abstract contract Convicting is Accusing, Posting {
     uint256 public forks;
     uint64 private cases;
@@ -77,7 +77,7 @@ abstract contract Convicting is Accusing, Posting {
         claimed(pot, address(0xabcd));
     }
 
-    /// @dev Who of the chosen rows loses something, and is marked for it.
+    /// @dev Returns which operators in the chosen rows should be slashed, and records them as punished in the model.
     function victims(Cases.Case memory c, Book memory b, uint256 chosen)
         private
         returns (bool[N] memory hit, bool any)

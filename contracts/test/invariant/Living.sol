@@ -1,17 +1,17 @@
-// SPDX-License-Identifier: MIT
+// SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
 import {ICore} from "../World.sol";
 import {Convicting} from "./Convicting.sol";
 import {IAllocationManager} from "../../src/interfaces/EigenLayer.sol";
 
-/// @notice C7 to C9: members leave, come back and are ejected; EigenLayer is paused and goes on; time passes.
+/// @notice Checks C7 to C9 while operators leave, rejoin and are ejected, EigenLayer is paused, and time passes.
 abstract contract Living is Convicting {
-    uint256 private leaver; // who met a pause, plus one
+    uint256 private leaver; // The index plus one of a member whose exit failed during a pause, or zero.
     uint256 public returns_;
     uint256 public ejections;
 
-    /// @dev Of set 1 alone, or of both.
+    /// @dev Sometimes makes a member leave, either operator set 1 alone or both sets.
     function depart(uint256 seed) external {
         if (seed / 8 % 3 == 0) departFrom(seed % N, seed / 32 % 2 == 0 && seats[seed % N][1].taken);
     }
@@ -43,7 +43,8 @@ abstract contract Living is Convicting {
         ids[ids.length - 1] = second || ids.length == 2 ? 1 : 0;
     }
 
-    /// @dev Back into both sets, with the key of before. Who was slashed to less than the minimum stays out.
+    /// @dev Makes an operator rejoin both sets with the same key. This may only fail if slashing has left it with too
+    /// little stake.
     function comeBack(uint256 seed) external {
         uint256 i = seed % N;
         if (seats[i][0].taken || slashable(i, 0) || slashable(i, 1) || paused & MEMBERSHIP != 0) return;
@@ -62,7 +63,7 @@ abstract contract Living is Convicting {
         (seats[i][0].taken, seats[i][1].taken, joinedIn[i]) = (true, true, light.currentEpoch());
     }
 
-    /// @dev By the steward. Who contests stays.
+    /// @dev Starts an ejection as the AVS admin. It must complete if and only if the operator does not contest it.
     function eject(uint256 seed) external {
         uint256 i = seed % N;
         if (seed / 8 % 4 != 0 || paused & MEMBERSHIP != 0) return;
@@ -86,7 +87,7 @@ abstract contract Living is Convicting {
         if (seats[i][1].taken) left(i, 1);
     }
 
-    /// @dev C9: a pause of EigenLayer lets exits and evidence wait. When it ends they go through.
+    /// @dev C9: pauses or unpauses EigenLayer. Exits and evidence that fail during a pause must succeed after it.
     function pause(uint256 seed) external {
         uint256 status = paused != 0 ? 0 : seed % 2 == 0 ? SLASHING : MEMBERSHIP;
         vm.prank(owner);

@@ -1,24 +1,25 @@
-// SPDX-License-Identifier: MIT
+// SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
 import {World} from "../World.sol";
 import {OperatorSet} from "../../src/interfaces/EigenLayer.sol";
 
-/// @notice What the invariants compare the contracts with: an account of its own of who is where, and of what has gone
-/// wrong. Everybody who acts inherits it. No action may revert: forge would throw it away unseen.
+/// @notice The base of all handlers. It is an independent model of the operators' memberships, against which the
+/// contracts are compared. Handlers record violations in `broken` and must not revert, because a revert would undo the
+/// record.
 abstract contract Model is World {
-    string public broken; // the first law that did not hold
+    string public broken; // The first invariant that was violated, or empty.
 
-    /// @dev Of a member in one operator set.
+    /// @dev An operator's membership in one operator set.
     struct Seat {
         bool taken;
-        uint256 leftAt; // L1 block; zero: never
+        uint256 leftAt; // The L1 block in which it left, or zero if it never did.
     }
 
     Seat[2][N] internal seats;
-    uint64[N] internal joinedIn; // epoch that L1 knew at the last joining
+    uint64[N] internal joinedIn; // The light client's epoch when each operator last joined.
 
-    /// @dev EigenLayer's pauser stops slashing, or joining and leaving (bits of AllocationManager).
+    /// @dev AllocationManager's pause flags for slashing, and for joining and leaving.
     uint256 internal constant SLASHING = 1 << 1;
     uint256 internal constant MEMBERSHIP = 1 << 2;
     uint256 internal paused;
@@ -34,7 +35,7 @@ abstract contract Model is World {
         if (!held && bytes(broken).length == 0) broken = name;
     }
 
-    /// @dev C7: an operator that left is slashable as long as its stake is.
+    /// @dev C7: an operator that has left remains slashable for the deallocation delay.
     function slashable(uint256 i, uint256 set) internal view returns (bool) {
         Seat storage s = seats[i][set];
         return s.taken || (s.leftAt != 0 && block.number <= s.leftAt + core.DEALLOCATION_DELAY());
@@ -50,7 +51,7 @@ abstract contract Model is World {
         }
     }
 
-    /// @dev Something can be taken from it.
+    /// @dev Returns whether the operator has a slashable allocation in either set.
     function punishable(uint256 i) internal view returns (bool) {
         return (slashable(i, 0) && magnitude(i, 0) != 0) || (slashable(i, 1) && magnitude(i, 1) != 0);
     }

@@ -1,4 +1,4 @@
-// SPDX-License-Identifier: MIT
+// SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.30;
 
 import {Model} from "./Model.sol";
@@ -10,14 +10,14 @@ import {StakeTable} from "../../src/lib/StakeTable.sol";
 import {Statements} from "../../src/lib/Statements.sol";
 import {BlockWords, Words} from "../../src/lib/Words.sol";
 
-/// @notice C1 to C3 and C11: checkpoints through the epochs, by any part of the committee and with any flaw; snapshots,
-/// and a Resume when every table has expired.
+/// @notice Checks C1 to C3 and C11. It posts valid and invalid checkpoints from random subsets of the committee across
+/// epochs, takes snapshots, and submits a Resume when all stake tables have expired.
 abstract contract Posting is Model {
     uint64 internal constant EPOCH_BLOCKS = 16;
 
     uint64 public height;
     bytes32 public finalHash;
-    uint64 internal due; // the epoch whose root L1 waits for
+    uint64 internal due; // The epoch whose root must be posted next.
     uint256 public checkpoints;
     uint256 public resumptions;
 
@@ -29,7 +29,7 @@ abstract contract Posting is Model {
         books.push(genesisBook());
     }
 
-    /// @dev The contract must accept exactly what the rules accept.
+    /// @dev Posts a random checkpoint. The contract must accept it if and only if the protocol rules do.
     function checkpoint(uint256 seed) external {
         uint64 root = Epochs.rootOf(due, EPOCH_BLOCKS);
         uint64 h = seed % 4 == 3 ? root : height + uint64(seed % 4);
@@ -72,7 +72,7 @@ abstract contract Posting is Model {
         return uint64(block.number - 1);
     }
 
-    /// @dev Blocks that commit nothing, for some flaws.
+    /// @dev For some values of `flaw`, corrupts the blocks so that they commit nothing. Returns whether they are valid.
     function spoil(BlockWords memory child, BlockWords memory parent, uint256 flaw) private pure returns (bool sound) {
         if (flaw == 1) ++child.slot.view_;
         else if (flaw == 2) child.parent = bytes32(uint256(child.parent) ^ 1);
@@ -81,7 +81,7 @@ abstract contract Posting is Model {
         if (flaw == 3) child.parent = Words.hashMemory(parent);
     }
 
-    /// @dev Certificates that prove nothing, for some flaws.
+    /// @dev For some values of `flaw`, corrupts the certificate. Returns whether it is still valid.
     function forge(Quorum.Certificate memory c, uint256 flaw) private pure returns (bool sound) {
         if (flaw == 1) c.sigma = BN254.negate(c.sigma);
         else if (flaw == 2) ++c.table.total;
@@ -89,7 +89,7 @@ abstract contract Posting is Model {
         else return true;
     }
 
-    /// @dev The last non-signer is not mentioned.
+    /// @dev Removes the last non-signer from the certificate.
     function hide(Quorum.Certificate memory c) private pure {
         StakeTable.Row[] memory list = c.nonSigners;
         assembly ("memory-safe") {
@@ -99,8 +99,8 @@ abstract contract Posting is Model {
 
     // ---- Snapshots and recovery ----
 
-    /// @dev C11: whatever happened before, a snapshot's total is the sum of its members' weights. Then a Resume by a
-    /// part of it, which must work exactly when every table has expired.
+    /// @dev C11: a snapshot always matches its members' current weights. Some of the members then sign a Resume, which
+    /// must succeed if and only if they are a quorum and all stake tables have expired.
     function recover(uint256 seed) external {
         Book memory b = bookNow();
         if (b.n == 0) return;
