@@ -1,4 +1,4 @@
-# Who may import whom, and the code's habits, held by machine (docs/architecture.md).
+# Enforces the import rules of docs/architecture.md and the coding conventions.
 version: "2"
 run:
   timeout: 20m
@@ -7,16 +7,16 @@ linters:
   default: none
   enable:
     - bodyclose
-    - containedctx   # a context is an argument, never a field
+    - containedctx   # Pass a context as an argument, and do not store it in a struct.
     - depguard
     - errcheck
     - errorlint
     - exhaustive
     - forbidigo
-    - funlen         # 60 lines, tests included
+    - funlen         # At most 60 lines per function, including in tests.
     - govet
     - ineffassign
-    - lll            # 120 columns; a tab counts four
+    - lll            # At most 120 columns, with a tab counted as four.
     - misspell
     - nolintlint
     - revive
@@ -25,7 +25,7 @@ linters:
     - unused
   settings:
     staticcheck:
-      checks: ["all", "-QF*", "-ST1000", "-ST1003", "-ST1020", "-ST1021", "-ST1022"]
+      checks: ["all", "-QF*", "-ST1003"]
     exhaustive:
       default-signifies-exhaustive: true
     funlen:
@@ -46,7 +46,7 @@ linters:
         - name: context-as-argument
     depguard:
       rules:
-        # core imports only lower core, its mathematics and the hash functions.
+        # core may only import other core packages and libraries for cryptography and erasure coding.
         core:
           list-mode: strict
           files: ["**/core/**", "!$test"]
@@ -56,57 +56,59 @@ linters:
             - github.com/consensys/gnark-crypto
             - github.com/klauspost/reedsolomon
             - golang.org/x/crypto
-        # An operator's node holds no L1 writer and no Ethereum key.
+        # An operator node sends no L1 transactions and holds no Ethereum key.
         operator:
           files: ["**/operator/**", "!$test"]
           deny:
-            - {pkg: github.com/espresso-avs/espresso/avs/poster, desc: "a node never writes to L1"}
-            - {pkg: github.com/espresso-avs/espresso/avs/enroll, desc: "a node never writes to L1"}
-            - {pkg: github.com/espresso-avs/espresso/avs/devl1, desc: "devnet parts stay out of the product"}
-            - {pkg: github.com/espresso-avs/espresso/aggregator, desc: "programs never import one another"}
-            - {pkg: github.com/espresso-avs/espresso/slashing/slasher, desc: "programs never import one another"}
-            - {pkg: github.com/espresso-avs/espresso/cmd, desc: "only cmd imports everything"}
-            - {pkg: github.com/espresso-avs/espresso/internal/app/daemon, desc: "only cmd runs programs"}
-            - {pkg: github.com/espresso-avs/espresso/internal/app/devnet, desc: "only cmd runs programs"}
+            - {pkg: github.com/espresso-avs/espresso/avs/poster, desc: "an operator node must not send L1 transactions"}
+            - {pkg: github.com/espresso-avs/espresso/avs/enroll, desc: "an operator node must not send L1 transactions"}
+            - {pkg: github.com/espresso-avs/espresso/avs/devl1, desc: "production code must not import devnet packages"}
+            - {pkg: github.com/espresso-avs/espresso/aggregator, desc: "services must not import each other"}
+            - {pkg: github.com/espresso-avs/espresso/slashing/slasher, desc: "services must not import each other"}
+            - {pkg: github.com/espresso-avs/espresso/cmd, desc: "no package may import cmd"}
+            - {pkg: github.com/espresso-avs/espresso/internal/app/daemon, desc: "only cmd may start services"}
+            - {pkg: github.com/espresso-avs/espresso/internal/app/devnet, desc: "only cmd may start services"}
         avs:
           files: ["**/avs/**", "!$test"]
           deny:
-            - {pkg: github.com/espresso-avs/espresso/operator, desc: "avs is below the programs"}
-            - {pkg: github.com/espresso-avs/espresso/aggregator, desc: "avs is below the programs"}
-            - {pkg: github.com/espresso-avs/espresso/slashing, desc: "avs is below the programs"}
-            - {pkg: github.com/espresso-avs/espresso/core/hotshot, desc: "avs knows tables and certificates, not the machine"}
-            - {pkg: github.com/espresso-avs/espresso/internal/app/daemon, desc: "only cmd runs programs"}
-            - {pkg: github.com/espresso-avs/espresso/internal/app/devnet, desc: "only cmd runs programs"}
+            - {pkg: github.com/espresso-avs/espresso/operator, desc: "avs is a lower layer than the services"}
+            - {pkg: github.com/espresso-avs/espresso/aggregator, desc: "avs is a lower layer than the services"}
+            - {pkg: github.com/espresso-avs/espresso/slashing, desc: "avs is a lower layer than the services"}
+            - {pkg: github.com/espresso-avs/espresso/core/hotshot, desc: "avs must not depend on the consensus state machine"}
+            - {pkg: github.com/espresso-avs/espresso/internal/app/daemon, desc: "only cmd may start services"}
+            - {pkg: github.com/espresso-avs/espresso/internal/app/devnet, desc: "only cmd may start services"}
         posting:
           files: ["**/aggregator/**", "**/slashing/slasher/**", "!$test"]
           deny:
-            - {pkg: github.com/espresso-avs/espresso/avs/enroll, desc: "posting is no operator's life cycle"}
-            - {pkg: github.com/espresso-avs/espresso/operator, desc: "programs never import one another"}
-            - {pkg: github.com/espresso-avs/espresso/internal/app/daemon, desc: "only cmd runs programs"}
-            - {pkg: github.com/espresso-avs/espresso/internal/app/devnet, desc: "only cmd runs programs"}
+            - {pkg: github.com/espresso-avs/espresso/avs/enroll, desc: "the aggregator and slasher must not depend on operator registration"}
+            - {pkg: github.com/espresso-avs/espresso/operator, desc: "services must not import each other"}
+            - {pkg: github.com/espresso-avs/espresso/internal/app/daemon, desc: "only cmd may start services"}
+            - {pkg: github.com/espresso-avs/espresso/internal/app/devnet, desc: "only cmd may start services"}
         aggregator:
           files: ["**/aggregator/**", "!$test"]
           deny:
-            - {pkg: github.com/espresso-avs/espresso/slashing/slasher, desc: "programs never import one another"}
+            - {pkg: github.com/espresso-avs/espresso/slashing/slasher, desc: "services must not import each other"}
         slasher:
           files: ["**/slashing/slasher/**", "!$test"]
           deny:
-            - {pkg: github.com/espresso-avs/espresso/aggregator, desc: "programs never import one another"}
+            - {pkg: github.com/espresso-avs/espresso/aggregator, desc: "services must not import each other"}
         evidence:
           files: ["**/slashing/evidence/**", "!$test"]
           deny:
-            - {pkg: github.com/espresso-avs/espresso/avs, desc: "evidence is pure"}
-            - {pkg: github.com/espresso-avs/espresso/operator, desc: "evidence is pure"}
-        # Parts of eigensdk-go with reproduced faults. services/bls_aggregation: one late signature freezes it for good, one
-        # minority signer can replace the answer, equivocation goes unseen. services/operatorsinfo: its constructor can hang
-        # for ever, no backfill, ignores reorganisations. txmgr/simple: no nonce owner, reverted receipts count as success,
-        # a fixed poll of 2 s.
+            - {pkg: github.com/espresso-avs/espresso/avs, desc: "evidence must not depend on packages that do I/O"}
+            - {pkg: github.com/espresso-avs/espresso/operator, desc: "evidence must not depend on packages that do I/O"}
+        # These parts of eigensdk-go have bugs that we have reproduced:
+        #   - services/bls_aggregation hangs permanently after a late signature, lets one minority signer replace the
+        #     response, and does not detect equivocation.
+        #   - services/operatorsinfo can hang in its constructor, does not backfill, and ignores reorgs.
+        #   - The simple txmgr does not manage nonces, treats reverted transactions as successful, and always polls
+        #     every 2 seconds.
         eigensdk:
           files: ["$all"]
           deny:
-            - {pkg: github.com/Layr-Labs/eigensdk-go/services, desc: "freezes and hangs: see the comment here"}
-            - {pkg: github.com/Layr-Labs/eigensdk-go/chainio/txmgr, desc: "no nonce owner, reverted receipts count as success"}
-            - {pkg: "github.com/Layr-Labs/eigensdk-go/chainio/clients$", desc: "pulls test containers into the binary"}
+            - {pkg: github.com/Layr-Labs/eigensdk-go/services, desc: "it can hang; see the comment in .golangci.yml"}
+            - {pkg: github.com/Layr-Labs/eigensdk-go/chainio/txmgr, desc: "it does not manage nonces, and treats reverts as success"}
+            - {pkg: "github.com/Layr-Labs/eigensdk-go/chainio/clients$", desc: "it links testcontainers into the binary"}
     forbidigo:
       analyze-types: true
       forbid:
@@ -119,19 +121,17 @@ linters:
         - pattern: ^fmt\.Print.*$
           msg: log, or write to the command's output
         - pattern: ^http\.DefaultServeMux$
-          msg: use a mux of your own
+          msg: create a new ServeMux
   exclusions:
     generated: strict
     rules:
-      - linters: [lll] # a directive stands on its line
+      - linters: [lll] # A nolint directive must stay on the line that it applies to.
         source: //nolint
-      - linters: [revive] # every exported name has a comment; its first word is the author's
-        text: should be of the form
       - path: _test\.go
         linters: [forbidigo, errcheck, revive, bodyclose, exhaustive]
       - path: contracts/bindings/
         linters: [revive, staticcheck, unused]
-      # main may start a context, print and end the program.
+      # Main packages may create a root context and print to standard output.
       - path: (cmd|docs/example)/
         linters: [forbidigo]
         text: "context|fmt.Print"
