@@ -1,4 +1,5 @@
-// Reduces forge's output to what is committed: name, ABI, creation bytecode; and the input that abigen wants. Deterministic: no metadata, no paths.
+// Extracts the committed artifacts (name, ABI and creation bytecode) from forge's output, and writes the input for
+// abigen. The output is deterministic, because it contains no metadata and no local paths.
 const fs = require("fs");
 const path = require("path");
 
@@ -22,7 +23,7 @@ const contracts = {
   Multicall3: "Multicall3.sol",
   NamespaceReader: "NamespaceReader.sol",
 };
-// Interfaces to EigenLayer: only their ABI, for the comparison with the core module.
+// For the EigenLayer interfaces, only the ABI is written. A Go test compares it with the pinned core module.
 const interfaces = {
   IAllocationManager: "EigenLayer.sol",
   IDelegationManager: "EigenLayer.sol",

@@ -41,7 +41,7 @@ func parse(t *testing.T, raw []byte) abi.ABI {
 	return parsed
 }
 
-func TestBindingsAreTheArtifacts(t *testing.T) {
+func TestBindingsMatchArtifacts(t *testing.T) {
 	for name, meta := range map[string]*bind.MetaData{
 		"EspressoAVS": bindings.EspressoAVSMetaData, "LightClient": bindings.LightClientMetaData,
 		"EquivocationSlasher":         bindings.EquivocationSlasherMetaData,
@@ -55,23 +55,22 @@ func TestBindingsAreTheArtifacts(t *testing.T) {
 		if !bytes.Equal(common.FromHex(a.Bytecode), common.FromHex(meta.Bin)) {
 			t.Errorf("%s: the binding's bytecode is not the artifact's: run contracts/build.sh", name)
 		}
-		squeezed := bytes.ReplaceAll(a.ABI, []byte(" "), nil) // as abigen does, which orders the keys its own way, too
+		squeezed := bytes.ReplaceAll(a.ABI, []byte(" "), nil) // abigen also removes spaces.
 		if !reflect.DeepEqual(parse(t, squeezed), parse(t, []byte(meta.ABI))) {
 			t.Errorf("%s: the binding's ABI is not the artifact's: run contracts/build.sh", name)
 		}
 	}
 }
 
-// TestSourcesCompileToTheArtifacts needs the contracts' toolchain (npm ci in contracts/); without it the committed
-// files are all there is to test.
-func TestSourcesCompileToTheArtifacts(t *testing.T) {
+// This test needs the Solidity toolchain (npm ci in contracts/), and does nothing without it.
+func TestSourcesCompileToCommittedArtifacts(t *testing.T) {
 	if _, err := os.Stat("node_modules"); err != nil {
 		t.Log("npm modules are not installed: not recompiled")
 		return
 	}
 	dir := t.TempDir()
 	build := exec.CommandContext(t.Context(), "./build.sh", dir)
-	build.Env = append(os.Environ(), "GOFLAGS=") // no race detector in abigen
+	build.Env = append(os.Environ(), "GOFLAGS=") // Do not build abigen with the race detector.
 	out, err := build.CombinedOutput()
 	if err != nil {
 		t.Fatalf("build: %v\n%s", err, out)
@@ -94,8 +93,8 @@ func TestSourcesCompileToTheArtifacts(t *testing.T) {
 	}
 }
 
-// TestInterfacesFitTheCore compares our own interfaces with the ABI of the pinned EigenLayer module.
-func TestInterfacesFitTheCore(t *testing.T) {
+// The test compares our EigenLayer interfaces with the ABI of the pinned core module.
+func TestInterfacesMatchEigenLayerCore(t *testing.T) {
 	for name, meta := range map[string]*bind.MetaData{
 		"IAllocationManager":    AllocationManager.AllocationManagerMetaData,
 		"IDelegationManager":    DelegationManager.DelegationManagerMetaData,
@@ -106,7 +105,7 @@ func TestInterfacesFitTheCore(t *testing.T) {
 		ours := parse(t, readArtifact(t, name).ABI)
 		theirs, err := meta.GetAbi()
 		must(t, err)
-		// AllocationManager's view half answers through a fallback; its ABI carries both.
+		// AllocationManager serves its view functions through a fallback, but its ABI includes them.
 		for _, m := range ours.Methods {
 			core, err := theirs.MethodById(m.ID)
 			if err != nil {
@@ -114,7 +113,7 @@ func TestInterfacesFitTheCore(t *testing.T) {
 				continue
 			}
 			if m.Name == "slashOperator" && len(m.Outputs) == 0 {
-				continue // declares none, so that it fits older cores
+				continue // It declares no outputs, so that it also works with older cores.
 			}
 			if got, want := signature(m.Outputs), signature(core.Outputs); got != want {
 				t.Errorf("%s: %s returns %s, in the core %s", name, m.Sig, got, want)
@@ -124,7 +123,7 @@ func TestInterfacesFitTheCore(t *testing.T) {
 			}
 		}
 	}
-	// And we answer what the core asks of a registrar.
+	// EspressoAVS must implement every function that the core calls on a registrar.
 	registrar := parse(t, readArtifact(t, "IAVSRegistrar").ABI)
 	own := parse(t, readArtifact(t, "EspressoAVS").ABI)
 	for _, m := range registrar.Methods {
@@ -141,10 +140,10 @@ func signature(list abi.Arguments) (s string) {
 	return s
 }
 
-func TestNoRegistryURLInTheLockFile(t *testing.T) {
+func TestLockFileHasNoRegistryURL(t *testing.T) {
 	lock, err := os.ReadFile("package-lock.json")
 	must(t, err)
 	if bytes.Contains(lock, []byte(`"resolved"`)) {
-		t.Error("package-lock.json names a registry: omit-lockfile-registry-resolved in .npmrc was not heeded")
+		t.Error("package-lock.json contains registry URLs: npm ignored omit-lockfile-registry-resolved in .npmrc")
 	}
 }

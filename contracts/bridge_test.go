@@ -22,7 +22,7 @@ const bridgeExitDelay, bridgeStallDelay, bridgeReplacementDelay = 10, delay + 40
 type testBridge struct {
 	*bindings.RollupBridge
 	address common.Address
-	shared  *bindings.Rollup // the same contract through the binding of its predecessor
+	shared  *bindings.Rollup // The same contract, through the binding of the older Rollup contract.
 }
 
 func (w *fixture) bridgeSettings(attesters []operator) bindings.RollupBridgeSettings {
@@ -60,7 +60,7 @@ func (w *fixture) payOut(contract *bindings.Rollup, e exit, attesters ...operato
 	tx, err := contract.Withdraw(w.owner, new(big.Int), e.to, e.gwei, 7, account, slot)
 	w.sent("withdraw", tx, err)
 	tx, err = contract.Withdraw(w.owner, new(big.Int), e.to, e.gwei, 7, account, slot)
-	w.refused("AlreadyWithdrawn", tx, err)
+	w.wantRevert("AlreadyWithdrawn", tx, err)
 	after, err := w.client.BalanceAt(w.t.Context(), e.to, nil)
 	if must(w.t, err); after.Sub(after, before).Cmp(gwei(e.gwei)) != 0 {
 		w.t.Errorf("the recipient received %s wei, want %d gwei", after, e.gwei)
@@ -101,7 +101,7 @@ func deployInvalidBridges(w *fixture, all []operator) {
 		settings := w.bridgeSettings(all)
 		spoil(&settings)
 		_, tx, _, err := bindings.DeployRollupBridge(w.owner, w.client, w.avsAt, w.core.PermissionController, settings)
-		w.refused(want, tx, err)
+		w.wantRevert(want, tx, err)
 	}
 }
 
@@ -118,7 +118,7 @@ func transferFromSmartAccount(w *fixture, all []operator) {
 	w.sent("delegate", tx, w.client.SendTransaction(w.t.Context(), tx))
 	sender := paying(signer(w.t, w.l1, 52), gwei(1e9))
 	tx, err = bind.NewBoundContract(bridge.address, abi.ABI{}, w.client, w.client, w.client).RawTransact(sender, nil)
-	w.refused("NotADeposit", tx, err)
+	w.wantRevert("NotADeposit", tx, err)
 	tx, err = bridge.Deposit(sender, sender.From)
 	w.sent("deposit", tx, err)
 }
@@ -134,7 +134,7 @@ func payPartners(w *fixture, all []operator) {
 func attestAsAppointee(w *fixture, all []operator) {
 	bridge := w.deployBridge(all[0])
 	tx, err := bridge.Attest(w.owner, all[0].From, 1, common.Hash{1})
-	w.refused("NotAllowed", tx, err)
+	w.wantRevert("NotAllowed", tx, err)
 	permissions, err := PermissionController.NewPermissionController(w.core.PermissionController, w.client)
 	must(w.t, err)
 	parsed, err := bindings.RollupBridgeMetaData.GetAbi()
@@ -145,7 +145,7 @@ func attestAsAppointee(w *fixture, all []operator) {
 	tx, err = bridge.Attest(w.owner, all[0].From, 1, common.Hash{1})
 	w.sent("attest", tx, err)
 	tx, err = bridge.Vote(w.owner, all[0].From, []common.Address{all[1].From}, w.owner.From)
-	w.refused("NotAllowed", tx, err) // the appointment covers only attestations
+	w.wantRevert("NotAllowed", tx, err) // The appointment covers only attestations.
 }
 
 func addStakeToOneAttester(w *fixture, all []operator) {
@@ -167,7 +167,7 @@ func recoverFromDepartures(w *fixture, all []operator) {
 	w.leave(all[1])
 	must(w.t, w.l1.Mine(delay+1))
 	tx, err := bridge.Deposit(paying(w.owner, gwei(1e9)), w.owner.From)
-	w.refused("DepositsClosed", tx, err)
+	w.wantRevert("DepositsClosed", tx, err)
 	if w.attest(bridge.shared, 5, common.Hash{1}, all[2:]...) {
 		w.t.Fatal("half of the weight made the bridge accept a root")
 	}

@@ -13,13 +13,13 @@ import (
 	avs "github.com/espresso-avs/espresso/core/types"
 )
 
-// chain makes blocks that a correct leader could propose, and certificates by chosen signers.
+// chain builds valid sequencer blocks, and certificates with chosen signers.
 type chain struct {
 	w      *fixture
-	table  *committee.Committee               // of epochs 0 and 1
-	later  map[avs.Epoch]*committee.Committee // of the others
+	table  *committee.Committee               // The stake table of epochs 0 and 1.
+	later  map[avs.Epoch]*committee.Committee // The stake tables of later epochs.
 	signer map[avs.Address]*bls.SecretKey
-	blocks []avs.Words // by height
+	blocks []avs.Words // Indexed by height.
 	tree   avs.Tree
 	leaves []avs.Hash
 }
@@ -45,7 +45,7 @@ func newChain(w *fixture, table *committee.Committee, started *bindings.LightCli
 	return c
 }
 
-// fork is a second chain that shares everything so far.
+// fork returns an independent copy of the chain.
 func (c *chain) fork() *chain {
 	twin := *c
 	twin.blocks = append([]avs.Words{}, c.blocks...)
@@ -53,7 +53,7 @@ func (c *chain) fork() *chain {
 	return &twin
 }
 
-// of is the table that signs in an epoch.
+// of returns the stake table of an epoch.
 func (c *chain) of(epoch avs.Epoch) *committee.Committee {
 	if epoch <= 1 {
 		return c.table.WithEpoch(epoch, c.table.Seed())
@@ -68,18 +68,18 @@ func (c *chain) add(w avs.Words) *avs.Words {
 	return &c.blocks[len(c.blocks)-1]
 }
 
-// next is the block of the next view on top of the last one; it opens the next epoch where one ends, and a root names
-// the table of c.later.
+// next appends a block in the next view, starting a new epoch if necessary. An epoch root names its stake table from
+// c.later.
 func (c *chain) next() *avs.Words { return c.nextAt(1) }
 
-// nextAt is next, so many views later.
+// nextAt is like next, but advances by this many views.
 func (c *chain) nextAt(views avs.View) *avs.Words {
 	last := &c.blocks[len(c.blocks)-1]
 	height, slot, justify := last.Height+1, last.Slot, last.Slot
 	slot.View += views
 	epoch := params.EpochOf(height)
 	if epoch != slot.Epoch {
-		slot, justify = avs.Slot{Epoch: epoch, View: views}, avs.Slot{Epoch: epoch} // the hand-over
+		slot, justify = avs.Slot{Epoch: epoch, View: views}, avs.Slot{Epoch: epoch} // The epoch handover.
 	}
 	b := avs.Words{
 		Slot: slot, Height: height, Parent: last.Hash(), Justify: justify,
@@ -96,7 +96,7 @@ func (c *chain) nextAt(views avs.View) *avs.Words {
 	return c.add(b)
 }
 
-// to extends the chain up to a height.
+// to extends the chain up to a height, and returns the block at that height.
 func (c *chain) to(height avs.Height) *avs.Words {
 	for c.blocks[len(c.blocks)-1].Height < height {
 		c.next()
@@ -104,7 +104,7 @@ func (c *chain) to(height avs.Height) *avs.Words {
 	return &c.blocks[height]
 }
 
-// certify signs a block with everybody but the absent.
+// certify returns a QC for a block, signed by all operators except the absent ones.
 func (c *chain) certify(w *avs.Words, absent ...avs.OperatorIndex) avs.QC {
 	c.w.t.Helper()
 	vote := avs.Vote{Slot: w.Slot, Block: w.Hash(), Justify: w.Justify.Rank()}
@@ -135,7 +135,7 @@ func (c *chain) commit(absent ...avs.OperatorIndex) calldata.CheckpointCall {
 	return c.prepare(child, &c.blocks[len(c.blocks)-2], absent...)
 }
 
-// at prepares the checkpoint of the block of a height.
+// at prepares the checkpoint for the block at a height.
 func (c *chain) at(height avs.Height, absent ...avs.OperatorIndex) calldata.CheckpointCall {
 	c.w.t.Helper()
 	c.to(height + 1)
@@ -167,7 +167,7 @@ func startedChain(t testing.TB, stakes ...int64) (*fixture, *chain) {
 	return w, w.run(stakes...)
 }
 
-// run enrolls operators with these stakes and starts the light client.
+// run registers operators with these stakes and starts the light client.
 func (w *fixture) run(stakes ...int64) *chain {
 	w.t.Helper()
 	var operators []operator
@@ -178,7 +178,7 @@ func (w *fixture) run(stakes ...int64) *chain {
 	return newChain(w, table, started, operators)
 }
 
-// operator is the one behind a row of a table.
+// operator returns the operator in row i of the first stake table.
 func (c *chain) operator(i avs.OperatorIndex) operator {
 	m := c.table.Member(i)
 	for k := range 64 {

@@ -10,7 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
-func TestCheckpointsOfAQuorumAreAccepted(t *testing.T) {
+func TestLightClientAcceptsQuorumCheckpoints(t *testing.T) {
 	w, c := startedChain(t, 100, 100, 100, 100, 100)
 	if got, err := w.light.TableOf(w.call(), 0); err != nil || got != c.table.Commitment() {
 		t.Fatalf("table on chain %x, %v, want %s", got, err, c.table.Commitment())
@@ -21,7 +21,7 @@ func TestCheckpointsOfAQuorumAreAccepted(t *testing.T) {
 		tx, err := w.post(call)
 		r := w.sent("checkpoint", tx, err)
 		t.Logf("gas: checkpoint with %d non-signers %d (calldata %d bytes)", len(absent), r.GasUsed, len(tx.Data()))
-		// Two tries of the hash to curve are the mean; each further one costs a word of calldata.
+		// Hash-to-curve takes two attempts on average, and each further attempt adds one word of calldata.
 		tries := uint64(len(call.Certificate.Roots))
 		if limit := 192_000 + 20_000*uint64(len(absent)) + 800*max(tries, 2) - 1_600; r.GasUsed > limit {
 			t.Errorf("checkpoint with %d non-signers and %d tries costs %d, limit %d", len(absent), tries, r.GasUsed,
@@ -43,7 +43,7 @@ func TestCheckpointsOfAQuorumAreAccepted(t *testing.T) {
 	}
 }
 
-// checkHistory proves every final block against the last one, and fails to prove what is not there.
+// checkHistory checks that every final block verifies against the latest one, and that other blocks do not.
 func checkHistory(t testing.TB, w *fixture, c *chain) {
 	t.Helper()
 	anchor := c.blocks[len(c.blocks)-2]
@@ -82,18 +82,18 @@ func entryOf(t testing.TB, w *fixture, hash avs.Hash) *big.Int {
 	return nil
 }
 
-func TestStakeDecidesNotHeads(t *testing.T) {
+func TestLightClientCountsStakeNotSigners(t *testing.T) {
 	w, c := startedChain(t, 1000, 20, 20, 20)
 	c.next()
-	call := c.commit(1, 2, 3) // one signer of four, with 94 % of the stake
+	call := c.commit(1, 2, 3) // One signer of four, with 94% of the stake.
 	tx, err := w.post(call)
 	w.sent("checkpoint by one large operator", tx, err)
-	call = c.commit(0) // three of four, with 6 %
+	call = c.commit(0) // Three signers of four, with 6% of the stake.
 	tx, err = w.post(call)
-	w.refused("QuorumMissing", tx, err)
+	w.wantRevert("QuorumMissing", tx, err)
 }
 
-// checkpointForgeries change a checkpoint that leaves out one signer.
+// checkpointForgeries lists ways to corrupt a checkpoint that has one non-signer.
 var checkpointForgeries = map[string]struct {
 	change func(*calldata.CheckpointCall)
 	want   string
@@ -135,72 +135,72 @@ var checkpointForgeries = map[string]struct {
 		"InvalidMultiproof"},
 }
 
-func TestForgedCheckpointsAreRefused(t *testing.T) {
+func TestLightClientRejectsForgedCheckpoints(t *testing.T) {
 	w, c := startedChain(t, 100, 100, 100, 100, 100)
 	c.next()
 	c.next()
 	good := c.commit(1)
-	refused := func(name, want string, change func(*calldata.CheckpointCall)) {
+	wantRevert := func(name, want string, change func(*calldata.CheckpointCall)) {
 		t.Run(name, func(t *testing.T) {
 			w.t = t
 			call := copyOf(good)
 			change(&call)
 			tx, err := w.post(call)
-			w.refused(want, tx, err)
+			w.wantRevert(want, tx, err)
 		})
 	}
 	for name, forge := range checkpointForgeries {
-		refused(name, forge.want, forge.change)
+		wantRevert(name, forge.want, forge.change)
 	}
-	refused("wrong G2", "InvalidSignature", func(k *calldata.CheckpointCall) {
+	wantRevert("wrong G2", "InvalidSignature", func(k *calldata.CheckpointCall) {
 		k.Certificate.Key = calldata.G2(c.operator(0).key.Public().G2())
 	})
 	w.t = t
 	tx, err := w.post(good)
 	w.sent("the checkpoint they were forged from", tx, err)
 	tx, err = w.post(good)
-	w.refused("NotNewer", tx, err)
+	w.wantRevert("NotNewer", tx, err)
 }
 
 func lighter(rows []bindings.StakeTableRow) []bindings.StakeTableRow {
 	out := append([]bindings.StakeTableRow{}, rows...)
-	out[0].Member[31]-- // the weight's last byte
+	out[0].Member[31]-- // This is the last byte of the weight.
 	return out
 }
 
-// copyOf gives the pointers that forgeries change a copy of their own.
+// copyOf copies a checkpoint deeply enough that a forgery does not modify the original.
 func copyOf(k calldata.CheckpointCall) calldata.CheckpointCall {
 	k.Certificate.Key.X, k.Certificate.Key.Y = [2]*big.Int{k.Certificate.Key.X[0], k.Certificate.Key.X[1]},
 		[2]*big.Int{k.Certificate.Key.Y[0], k.Certificate.Key.Y[1]}
 	return k
 }
 
-func TestClosingBlocksAndOtherEpochsAreNoCheckpoints(t *testing.T) {
+func TestLightClientRejectsClosingBlocksAndWrongEpochs(t *testing.T) {
 	w, c := startedChain(t, 100, 100, 100, 100)
 	parent := c.next()
 	parent.Header.Flags = avs.FlagClosing
 	child := *c.next()
 	child.Parent = parent.Hash()
 	tx, err := w.post(c.prepare(&child, parent))
-	w.refused("ClosingParent", tx, err)
+	w.wantRevert("ClosingParent", tx, err)
 
-	// A block's height says its epoch.
+	// A block's epoch must match its height.
 	elsewhere := c.blocks[1]
 	elsewhere.Header.Flags, elsewhere.Slot.Epoch = 0, 1
 	child.Parent, child.Slot.Epoch, child.Justify = elsewhere.Hash(), 1, elsewhere.Slot
 	tx, err = w.post(c.prepare(&child, &elsewhere))
-	w.refused("HeightOutsideEpoch", tx, err)
+	w.wantRevert("HeightOutsideEpoch", tx, err)
 }
 
-func TestGenesisNeedsNoCheckpointAndGetsNone(t *testing.T) {
+func TestLightClientRejectsCheckpointOfGenesis(t *testing.T) {
 	w, c := startedChain(t, 100, 100, 100, 100)
 	child := c.next()
 	tx, err := w.post(c.prepare(child, &c.blocks[0]))
-	w.refused("NotNewer", tx, err)
+	w.wantRevert("NotNewer", tx, err)
 }
 
-// The price of absence in a larger committee: at most 9,000 gas for each non-signer from ten on.
-func TestGasGrowsSlowlyWithNonSigners(t *testing.T) {
+// With 10 or more non-signers, each one must add at most 9,000 gas.
+func TestCheckpointGasGrowsSlowlyWithNonSigners(t *testing.T) {
 	stakes := make([]int64, 40)
 	for i := range stakes {
 		stakes[i] = 100

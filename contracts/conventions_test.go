@@ -62,6 +62,6 @@ func TestAVSRejectsRegistrationDataThatIsNotAString(t *testing.T) {
 		tx, err := w.allocation.RegisterForOperatorSets(op.TransactOpts, op.From,
 			AllocationManager.IAllocationManagerTypesRegisterParams{Avs: w.avsAt, OperatorSetIds: []uint32{0},
 				Data: data})
-		w.refused("InvalidRegistrationData", tx, err)
+		w.wantRevert("InvalidRegistrationData", tx, err)
 	}
 }

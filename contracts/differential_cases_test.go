@@ -8,8 +8,8 @@ import (
 	avs "github.com/espresso-avs/espresso/core/types"
 )
 
-// openCase makes a fork in the open: two sides, and a case that waits to become one. It also finds an L1 block in which
-// every table has expired and the snapshot of the start has not.
+// openCase builds two conflicting chains, and proves a case that can be escalated to a fork. It also finds an L1 block
+// in which all stake tables have expired but the initial snapshot has not.
 func (d *differential) openCase() {
 	t := d.w.t
 	t.Helper()
@@ -22,7 +22,7 @@ func (d *differential) openCase() {
 	d.expired = age.Expires + 1
 }
 
-// qc is a certificate for a vote in a slot, perhaps a bad one.
+// qc returns a possibly invalid certificate for a vote in a slot, and whether it is a valid QC.
 func (d *differential) qc(slot avs.Slot) (qc avs.QC, quorum bool) {
 	v := avs.Vote{Slot: slot, Block: d.hash(), Justify: avs.Rank{Epoch: slot.Epoch, View: avs.View(d.r.IntN(3))}}
 	signers, sig, quorum := d.signed(d.c.of(slot.Epoch), v)
@@ -44,7 +44,7 @@ func (d *differential) twoCertificates() differentialCall {
 		valid: soundA && soundB && a.Vote() != b.Vote()}
 }
 
-// lyingCertificates: the group of a timeout certificate needs no quorum.
+// lyingCertificates returns a random E3 case. The timeout certificate's signer group does not need to be a quorum.
 func (d *differential) lyingCertificates() differentialCall {
 	v, to, lies := d.someLie()
 	table := d.c.of(v.Slot.Epoch)
@@ -61,9 +61,9 @@ func (d *differential) lyingCertificates() differentialCall {
 		valid: quorum && sound && lies}
 }
 
-// fork asks about blocks of both sides, mostly of one height.
+// fork returns a fork proof with one block from each chain, usually at the same height.
 func (d *differential) fork() differentialCall {
-	one := 2 + d.r.IntN(3) // of height 2 there is one block
+	one := 2 + d.r.IntN(3) // Both chains have the same block at height 2.
 	two := one
 	if d.r.IntN(6) == 0 {
 		two = 2 + d.r.IntN(3)
@@ -86,7 +86,7 @@ func (d *differential) final(side *chain, height int) (f bindings.CasesFinal, bl
 	return f, parent.Hash(), quorum
 }
 
-// resume is asked in a block in which every table has expired; the snapshot is the one of the start.
+// resume returns a random Resume signed by the initial snapshot, for an L1 block in which all tables have expired.
 func (d *differential) resume() differentialCall {
 	height := avs.Height(1 + d.r.IntN(100))
 	r := avs.Resume{Epoch: params.EpochOf(height), Height: height, Block: d.hash(), TreeRoot: d.hash(), Table: d.hash(),

@@ -20,18 +20,18 @@ import (
 	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
-// differentialCall is one call and what Go thinks of it.
+// differentialCall is a contract call together with the result that the Go implementation expects.
 type differentialCall struct {
 	name  string
 	to    common.Address
 	input []byte
 	valid bool
-	block uint64 // L1 block in which to ask; 0: now
+	block uint64 // The L1 block in which to make the call, or zero for the latest.
 }
 
-// TestGoAndSolidityAgree makes random evidence and certificates, sound ones and spoilt ones, and asks both languages:
-// 1,000 by default, CONTRACTS_VECTORS=10000 as contracts/build.sh --check does. Go judges with core/bls and
-// core/committee alone.
+// TestGoAndSolidityAgree checks that Go and Solidity accept the same random evidence and certificates, both valid and
+// corrupted. CONTRACTS_VECTORS sets the number of cases, and contracts/build.sh --check uses 10,000. The Go side uses
+// only core/bls and core/committee.
 func TestGoAndSolidityAgree(t *testing.T) {
 	count := 1000
 	if !testsize.Full() {
@@ -42,7 +42,7 @@ func TestGoAndSolidityAgree(t *testing.T) {
 	}
 	w, c := startedChain(t, 100, 70, 50, 200, 90, 110, 30)
 	c.tableFor(2, 4)
-	d := &differential{w: w, c: c, r: rand.New(rand.NewPCG(7, 11))} // reproducible, not secret
+	d := &differential{w: w, c: c, r: rand.New(rand.NewPCG(7, 11))} // The seed is fixed for reproducibility.
 	d.openCase()
 	var err error
 	d.slasher, err = bindings.EquivocationSlasherMetaData.GetAbi()
@@ -66,7 +66,7 @@ func TestGoAndSolidityAgree(t *testing.T) {
 		d.ask(trials)
 	}
 	if valid < count/5 || valid > count*4/5 {
-		t.Errorf("%d of %d are valid: the mixture tests one side only", valid, count)
+		t.Errorf("%d of %d cases are valid, want a mix of valid and invalid ones", valid, count)
 	}
 }
 
@@ -76,9 +76,9 @@ type differential struct {
 	r              *rand.Rand
 	operators      []operator
 	slasher, light *abi.ABI
-	sides          [2]*chain // of a fork
+	sides          [2]*chain // The two chains of a fork.
 	verdict        bindings.CasesCase
-	expired        uint64 // L1 block in which every table is
+	expired        uint64 // An L1 block in which all stake tables have expired.
 }
 
 func (d *differential) ask(trials []differentialCall) {
@@ -97,7 +97,7 @@ func (d *differential) ask(trials []differentialCall) {
 	must(t, d.w.client.Client().BatchCallContext(t.Context(), calls))
 	for i, tr := range trials {
 		if got := calls[i].Error == nil; got != tr.valid {
-			t.Errorf("%s: Go says %v, Solidity %v (%v)", tr.name, tr.valid, got, refusal(calls[i].Error))
+			t.Errorf("%s: Go says %v, Solidity %v (%v)", tr.name, tr.valid, got, revertName(calls[i].Error))
 		}
 	}
 }
@@ -114,7 +114,8 @@ func (d *differential) slot() avs.Slot {
 		Lane: avs.Lane(d.r.IntN(8) / 6 * d.r.IntN(5))}
 }
 
-// pair is two statements with signatures; the second may be of another key, domain, statement or the negative.
+// pair signs two statements, and reports whether both signatures are valid. The second one may be negated, or made with
+// a different key, domain or statement.
 func (d *differential) pair(op operator, a, b avs.Statement) (sigA, sigB avs.Signature, sound bool) {
 	sigA, sigB = sign(d.w, op, a), sign(d.w, op, b)
 	switch d.r.IntN(8) {
@@ -143,7 +144,7 @@ func (d *differential) votes() differentialCall {
 	a, b := vote(), vote()
 	if d.r.IntN(6) == 0 {
 		b = a
-		b.Justify.View += avs.View(d.r.IntN(2)) // the same block with another justify is another vote
+		b.Justify.View += avs.View(d.r.IntN(2)) // A different justify alone makes it a different vote.
 	}
 	sigA, sigB, sound := d.pair(op, a, b)
 	call := calldata.TwoVotes(d.w.domain, avs.Address(op.From), op.key.Public(), a, b, sigA, sigB)
@@ -178,7 +179,8 @@ func (d *differential) lie() differentialCall {
 		valid: sound && lies}
 }
 
-// someLie leans towards true lies: half of the random ones would be none for some reason or other.
+// someLie returns a vote and a timeout, and whether they form an E3 offense. It is biased toward offenses, because many
+// purely random pairs are not.
 func (d *differential) someLie() (v avs.Vote, to avs.Timeout, lies bool) {
 	rank := func(e avs.Epoch, top int) avs.Rank {
 		return avs.Rank{Epoch: e, Era: avs.Era(d.r.IntN(2) * 2), View: avs.View(d.r.IntN(top))}
@@ -209,7 +211,7 @@ func (d *differential) someLie() (v avs.Vote, to avs.Timeout, lies bool) {
 	return v, to, lies
 }
 
-// certificate is a checkpoint by a random part of the committee, with random harm.
+// certificate returns a checkpoint that is signed by a random subset of the committee and may be corrupted.
 func (d *differential) certificate() differentialCall {
 	t, table := d.w.t, d.c.table
 	parent := avs.Words{
@@ -248,14 +250,15 @@ func (d *differential) certificate() differentialCall {
 		input: input, valid: quorum && commits}
 }
 
-// signed is what a part of the committee signed, with random harm, and whether it is a quorum's certificate.
+// signed signs with a random subset of the committee, may corrupt the result, and reports whether it is a valid quorum
+// certificate.
 func (d *differential) signed(table *committee.Committee,
 	s avs.Statement) (claimed avs.Bitmap, sig avs.Signature, quorum bool) {
 	signers, absent := d.someSigners(table)
 	claimed, sig = d.c.sign(table, s, absent...)
 	switch d.r.IntN(8) {
 	case 0:
-		claimed = signers.With(avs.OperatorIndex(d.r.IntN(table.N()))) // one more than signed, perhaps
+		claimed = signers.With(avs.OperatorIndex(d.r.IntN(table.N()))) // This may claim an extra signer.
 	case 1:
 		_, sig = d.c.sign(table, avs.Vote{Block: d.hash()}, absent...)
 	}
@@ -264,7 +267,7 @@ func (d *differential) signed(table *committee.Committee,
 	return claimed, sig, weight >= table.Quorum() && table.VerifyAggregate(claimed, d.w.domain.Digest(s), sig) == nil
 }
 
-// someSigners leaves out up to three members, so about half of the sets are no quorum.
+// someSigners leaves out up to three members, so that about half of the results are not a quorum.
 func (d *differential) someSigners(table *committee.Committee) (signers avs.Bitmap, absent []avs.OperatorIndex) {
 	out := avs.Bitmap{}
 	for range d.r.IntN(4) {

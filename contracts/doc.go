@@ -1,5 +1,5 @@
-// Package contracts holds the Solidity sources (src), what is compiled from them (artifacts, bindings) and the tests
-// that run them against the real EigenLayer core on an embedded Ethereum. README.md describes each contract.
+// Package contracts contains the Solidity sources (src) and their compiled output (artifacts and bindings). Its tests
+// run them against the real EigenLayer core on an embedded Ethereum node. README.md describes each contract.
 //
-// It exports nothing. Calls are prepared by contracts/calldata and made through contracts/bindings.
+// The package exports nothing. Use contracts/calldata to prepare arguments, and contracts/bindings to make calls.
 package contracts

@@ -14,7 +14,8 @@ import (
 	avs "github.com/espresso-avs/espresso/core/types"
 )
 
-// tableFor is a table of made-up operators whose keys the chain knows: what an epoch root may name, whoever restakes.
+// tableFor creates an epoch's stake table from n fictitious operators whose keys the chain knows. They need no stake,
+// because the light client accepts any table that an epoch root names.
 func (c *chain) tableFor(epoch avs.Epoch, n int) *committee.Committee {
 	c.w.t.Helper()
 	members := make([]committee.Member, n)
@@ -39,8 +40,8 @@ func secretOf(t testing.TB, name string) *bls.SecretKey {
 	return key
 }
 
-// A chain of five epochs, followed through its roots; the tables of epochs 2 to 4 are known by nothing else.
-func TestTheLightClientFollowsEpochs(t *testing.T) {
+// The light client follows five epochs, and learns the stake tables of epochs 2 to 4 only from the epoch roots.
+func TestLightClientFollowsEpochs(t *testing.T) {
 	w, c := startedChain(t, 100, 100, 100, 100)
 	for e := avs.Epoch(2); e <= 4; e++ {
 		c.tableFor(e, int(3+e))
@@ -49,39 +50,39 @@ func TestTheLightClientFollowsEpochs(t *testing.T) {
 	tx, err := w.post(c.at(root - 1))
 	w.sent("checkpoint below the root", tx, err)
 	tx, err = w.post(c.at(root + 1))
-	w.refused("RootSkipped", tx, err)
+	w.wantRevert("RootSkipped", tx, err)
 	tx, err = w.post(c.at(root))
 	r := w.sent("root of epoch 0", tx, err)
 	t.Logf("gas: epoch root %d", r.GasUsed)
 	w.wantTable(2, c.later[2], c.blocks[root].Header.L1.Number)
 
-	// The hand-over: the last blocks of epoch 0, the first ones of epoch 1.
+	// Cross the boundary from epoch 0 to epoch 1.
 	tx, err = w.post(c.at(params.Last(0) + 1))
 	w.sent("first block of epoch 1", tx, err)
 	w.wantNextRoot(1)
 
-	// The child of the root of epoch 1 skipped a view: no pair makes the root final by itself.
+	// The child of epoch 1's root skips a view, so the root cannot be finalized directly.
 	c.to(params.Root(1))
 	c.nextAt(2)
 	skipped := c.prepare(&c.blocks[params.Root(1)+1], &c.blocks[params.Root(1)])
 	tx, err = w.post(skipped)
-	w.refused("ViewNotConsecutive", tx, err)
+	w.wantRevert("ViewNotConsecutive", tx, err)
 	above := c.at(params.Root(1) + 1)
 	tx, err = w.post(above)
-	w.refused("RootSkipped", tx, err)
+	w.wantRevert("RootSkipped", tx, err)
 	rootWords := &c.blocks[params.Root(1)]
 	tx, err = w.postAll(above.Commit(calldata.RootByHeaders(&c.blocks[params.Root(1)-1])))
-	w.refused("NotTheRoot", tx, err)
+	w.wantRevert("NotTheRoot", tx, err)
 	later := c.at(params.Root(1) + 3)
 	tx, err = w.postAll(later.Commit(calldata.RootByHeaders(rootWords)))
-	w.refused("NotAnAncestor", tx, err)
+	w.wantRevert("NotAnAncestor", tx, err)
 	tx, err = w.postAll(later.Commit(calldata.RootByHeaders(rootWords, &c.blocks[params.Root(1)+2],
 		&c.blocks[params.Root(1)+1])))
 	t.Logf("gas: epoch root below a final block, by headers %d", w.sent("root by headers", tx, err).GasUsed)
 	w.wantTable(3, c.later[3], rootWords.Header.L1.Number)
 
-	// Epoch 2 has a table that only its root has told of. Two checkpoints in one transaction, the second proves the
-	// root below by the tree.
+	// The table of epoch 2 is known only from an epoch root. Post two checkpoints in one transaction, of which the
+	// second proves the preceding root through the block tree.
 	first, second := c.at(params.Last(1)+2), c.at(params.Last(2)+1)
 	path := avs.TreeProof(c.leaves[:params.Last(2)+1], uint64(params.Root(2)))
 	tx, err = w.postAll(first.Commit(), second.Commit(calldata.RootByTree(&c.blocks[params.Root(2)], path)))
@@ -95,7 +96,7 @@ func TestTheLightClientFollowsEpochs(t *testing.T) {
 		t.Fatalf("current epoch %d, %v", got, err)
 	}
 	tx, err = w.postAll()
-	w.refused("NothingToPost", tx, err)
+	w.wantRevert("NothingToPost", tx, err)
 }
 
 func (w *fixture) wantTable(epoch avs.Epoch, table *committee.Committee, readAt uint64) {
@@ -118,8 +119,8 @@ func (w *fixture) wantNextRoot(epoch avs.Epoch) {
 	}
 }
 
-// Two roots may be due at once, for one block of the epoch after.
-func TestTwoRootsAtOnce(t *testing.T) {
+// A single checkpoint can include two pending epoch roots.
+func TestLightClientAcceptsTwoRootsInOneCheckpoint(t *testing.T) {
 	w, c := startedChain(t, 100, 100, 100, 100)
 	c.tableFor(2, 5)
 	c.tableFor(3, 6)
@@ -129,18 +130,18 @@ func TestTwoRootsAtOnce(t *testing.T) {
 	one, two := calldata.RootByTree(&c.blocks[params.Root(0)], proofs(0)),
 		calldata.RootByTree(&c.blocks[params.Root(1)], proofs(1))
 	tx, err := w.postAll(call.Commit(one))
-	w.refused("RootSkipped", tx, err)
+	w.wantRevert("RootSkipped", tx, err)
 	tx, err = w.postAll(call.Commit(two, one))
-	w.refused("NotTheRoot", tx, err)
+	w.wantRevert("NotTheRoot", tx, err)
 	tx, err = w.postAll(call.Commit(one, two))
 	w.sent("a block above two roots", tx, err)
 	w.wantTable(3, c.later[3], c.blocks[params.Root(1)].Header.L1.Number)
 	w.wantNextRoot(2)
 }
 
-// A root that names another L1 history than L1's own is refused, near and far; one without a table keeps the one
-// before, with its age.
-func TestRootsNameTheTruth(t *testing.T) {
+// A root with a wrong L1 block hash is rejected, whether that L1 block is recent or older. A root without a stake table
+// reuses the previous table and its expiry.
+func TestLightClientChecksL1HashOfRoots(t *testing.T) {
 	w := newFixtureWith(t, 1, 0, 1200)
 	c := w.run(100, 100, 100, 100)
 	c.tableFor(2, 5)
@@ -160,13 +161,13 @@ func TestRootsNameTheTruth(t *testing.T) {
 		"no hash":      {Number: honest.Number},
 		"to come":      {Number: honest.Number + 1000, Hash: honest.Hash},
 	} {
-		if _, err := try(l1); err == nil || refusal(err) != "WrongL1Block" {
+		if _, err := try(l1); err == nil || revertName(err) != "WrongL1Block" {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	must(t, w.l1.Mine(300)) // beyond BLOCKHASH, within EIP-2935
+	must(t, w.l1.Mine(300)) // This is too old for BLOCKHASH, but not for EIP-2935.
 	tx, err := try(avs.L1Ref{Number: honest.Number, Hash: avs.Hash{1}})
-	w.refused("WrongL1Block", tx, err)
+	w.wantRevert("WrongL1Block", tx, err)
 	tx, err = try(honest)
 	w.sent("root, 300 blocks later", tx, err)
 	if age, err := w.light.EpochAge(w.call(), 2); err != nil || age.L1Block != honest.Number ||
@@ -174,7 +175,7 @@ func TestRootsNameTheTruth(t *testing.T) {
 		t.Errorf("age %+v, %v", age, err)
 	}
 
-	// Nobody had the minimum weight: the root of epoch 1 names no table.
+	// The root of epoch 1 names no table, as if the minimum weight had not been reached.
 	tx, err = w.post(c.at(params.Root(1)))
 	w.sent("root without a table", tx, err)
 	kept, err := w.light.TableOf(w.call(), 3)
@@ -186,8 +187,8 @@ func TestRootsNameTheTruth(t *testing.T) {
 	}
 }
 
-// No vote outlives the stake behind it.
-func TestExpiredTablesAreRefused(t *testing.T) {
+// A vote must not be accepted after the stake behind it may have been withdrawn.
+func TestLightClientRejectsExpiredTables(t *testing.T) {
 	w, c := startedChain(t, 100, 100, 100, 100)
 	age, err := w.light.EpochAge(w.call(), 0)
 	must(t, err)
@@ -200,19 +201,19 @@ func TestExpiredTablesAreRefused(t *testing.T) {
 	call := c.at(1)
 	head, err := w.client.BlockNumber(t.Context())
 	must(t, err)
-	must(t, w.l1.Mine(int(age.Expires-head)-1)) // the next transaction is in the last block that counts
+	must(t, w.l1.Mine(int(age.Expires-head)-1)) // The next transaction is in the last valid block.
 	tx, err := w.post(call)
 	w.sent("checkpoint in the last block of the table", tx, err)
-	must(t, w.l1.Mine(1)) // an estimate runs in the head block
+	must(t, w.l1.Mine(1)) // Gas estimation runs in the head block.
 	tx, err = w.post(c.at(2))
-	w.refused("TableExpired", tx, err)
+	w.wantRevert("TableExpired", tx, err)
 	if tx, err := w.light.Finalized(w.call()); err != nil || tx.Height != 1 {
 		t.Fatalf("finalized %+v, %v", tx, err)
 	}
 }
 
-// Entries of the ring are overwritten in turn, and only what is in it anchors a proof.
-func TestTheHistoryIsARing(t *testing.T) {
+// History entries are overwritten in order, and only blocks that are still in the history can anchor a proof.
+func TestLightClientHistoryIsRingBuffer(t *testing.T) {
 	w, c := startedChain(t, 100, 100, 100, 100)
 	entries := map[int64]avs.Hash{0: c.leaves[0]}
 	first := bindings.ILightClientBlockProof{Entry: big.NewInt(1), Path: [][32]byte{}}
@@ -222,7 +223,7 @@ func TestTheHistoryIsARing(t *testing.T) {
 			c.tableFor(epoch+2, 4)
 		}
 		if h == params.Last(epoch) {
-			continue // final through the first block of the next epoch
+			continue // This block is finalized through the first block of the next epoch.
 		}
 		tx, err := w.post(c.at(h))
 		w.sent("checkpoint", tx, err)
@@ -239,7 +240,7 @@ func TestTheHistoryIsARing(t *testing.T) {
 			t.Errorf("entry %d is %x, %v, want %s", entry, got, err, want)
 		}
 	}
-	w.wantVerified(first, 1, c.leaves[1], false) // overwritten
+	w.wantVerified(first, 1, c.leaves[1], false) // This entry has been overwritten.
 }
 
 func (w *fixture) wantVerified(p bindings.ILightClientBlockProof, h avs.Height, block avs.Hash, want bool) {
@@ -249,8 +250,8 @@ func (w *fixture) wantVerified(p bindings.ILightClientBlockProof, h avs.Height, 
 	}
 }
 
-// The last block of an epoch may be finished by a closing child; a closing block itself is never final.
-func TestAClosingChildFinishesTheLastBlock(t *testing.T) {
+// A closing child can finalize the last block of an epoch, but a closing block itself is never final.
+func TestLightClientFinalizesLastBlockThroughClosingChild(t *testing.T) {
 	w, c := startedChain(t, 100, 100, 100, 100)
 	c.tableFor(2, 4)
 	tx, err := w.post(c.at(params.Root(0)))
@@ -263,7 +264,7 @@ func TestAClosingChildFinishesTheLastBlock(t *testing.T) {
 	second.Slot.View++
 	second.Parent, second.Justify = closing.Hash(), closing.Slot
 	tx, err = w.post(c.prepare(&second, &closing))
-	w.refused("ClosingParent", tx, err)
+	w.wantRevert("ClosingParent", tx, err)
 	tx, err = w.post(c.prepare(&closing, last))
 	w.sent("the last block by its closing child", tx, err)
 }

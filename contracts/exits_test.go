@@ -89,7 +89,7 @@ func TestRollupRejectsDuplicateAndUnstakedAttesters(t *testing.T) {
 	} {
 		_, tx, _, err := bindings.DeployRollup(w.owner, w.client, w.avsAt, w.core.PermissionController, named,
 			big.NewInt(1), common.Address{})
-		w.refused(want, tx, err)
+		w.wantRevert(want, tx, err)
 	}
 }
 
@@ -149,14 +149,14 @@ func TestRollupPaysAnExitOnceToItsRecipient(t *testing.T) {
 	}
 	for _, wrong := range []exit{{guest, 3e9}, {w.owner.From, 2e9}} {
 		tx, err := call(rollup, 0, wrong)
-		w.refused("NotSent", tx, err)
+		w.wantRevert("NotSent", tx, err)
 	}
 	tx, err := call(other, 0, exits[0])
-	w.refused("NoExit", tx, err) // its attesters never saw this rollup
+	w.wantRevert("NoExit", tx, err) // Its attesters have not attested to this root.
 	tx, err = call(rollup, 0, exits[0])
 	w.sent("withdraw", tx, err)
 	tx, err = call(rollup, 0, exits[0])
-	w.refused("AlreadyWithdrawn", tx, err)
+	w.wantRevert("AlreadyWithdrawn", tx, err)
 	if _, err = call(rollup, 1, exits[1]); err == nil {
 		t.Error("paid a contract that rejects ETH")
 	}
@@ -191,7 +191,7 @@ func TestRollupAcceptsPlainTransfersOnlyFromContracts(t *testing.T) {
 	_, rollup := w.deployRollup(1, 3, op)
 	bound := bind.NewBoundContract(partner, abi.ABI{}, w.client, w.client, w.client)
 	sent, err := bound.RawTransact(paying(w.owner, gwei(1)), nil)
-	w.refused("NotADeposit", sent, err)
+	w.wantRevert("NotADeposit", sent, err)
 	root, prove := w.outboxState(exit{partner, 2e9})
 	w.attest(rollup, 1, root, op)
 	must(t, w.l1.Mine(1))

@@ -29,16 +29,16 @@ import (
 	avs "github.com/espresso-avs/espresso/core/types"
 )
 
-// fixture is an embedded Ethereum with the real EigenLayer core, our contracts, and operators.
+// fixture is an embedded Ethereum node with the real EigenLayer core and our contracts.
 type fixture struct {
 	t          testing.TB
 	l1         *devl1.L1
 	client     *ethclient.Client
 	owner      *bind.TransactOpts
 	core       deploy.CoreAddresses
-	strategies []common.Address // of operator set 0
-	lsts       []common.Address // of operator set 1
-	native     []common.Address // in operator set 0, too: native ETH, or none
+	strategies []common.Address // The strategies of operator set 0.
+	lsts       []common.Address // The strategies of operator set 1.
+	native     []common.Address // The native ETH strategy in operator set 0, if the test uses it.
 	tokens     []*bindings.DevToken
 	tokensAt   []common.Address
 
@@ -57,13 +57,13 @@ type fixture struct {
 }
 
 const (
-	share        = 1e17 // 10 %
-	delay        = 200  // of deallocations and withdrawals: the window; tables count for half of it
+	share        = 1e17 // An offense costs 10%.
+	delay        = 200  // The deallocation and withdrawal delay in L1 blocks. Stake tables are valid for half of it.
 	claimBlocks  = 300
-	minimumStake = 10e9 // gwei: ten tokens
+	minimumStake = 10e9 // 10 tokens, in gwei.
 )
 
-// params are those of every test chain: short epochs.
+// params are the parameters of every test chain. The epochs are short.
 var params = avs.Params{EpochBlocks: 16, RootLag: 64, BeaconSteps: 1000, MinWeight: 1, MaxPayload: 1 << 20, DADraws: 20,
 	DAPercent: 80}
 
@@ -72,7 +72,8 @@ func newFixture(t testing.TB, strategies int) *fixture {
 	return newFixtureWith(t, strategies, 0, delay)
 }
 
-// newFixtureWith has some strategies in operator set 0, then some in operator set 1, and EigenLayer's delays.
+// newFixtureWith creates a fixture with these numbers of strategies in operator sets 0 and 1, and this EigenLayer
+// deallocation and withdrawal delay.
 func newFixtureWith(t testing.TB, strategies, redistributing int, delay uint32) *fixture {
 	t.Helper()
 	return newFixtureOn(t, *amsterdamRules, strategies, redistributing, delay)
@@ -101,7 +102,7 @@ func newFixtureOn(t testing.TB, amsterdam bool, strategies, redistributing int, 
 	w.strategies, w.lsts = w.strategies[:strategies], w.strategies[strategies:]
 	w.bindCore()
 	w.deployOwn(w.owner.From)
-	must(t, l1.Mine(int(delay)+1)) // slashing needs a block number above EigenLayer's withdrawal delay
+	must(t, l1.Mine(int(delay)+1)) // Slashing requires a block number above the withdrawal delay.
 	return w
 }
 
@@ -117,8 +118,8 @@ func (w *fixture) bindCore() {
 	must(w.t, err)
 }
 
-// deployOwn puts our contracts on top, with the code that every deployment uses. Without an owner they get a timelock,
-// as on a public chain.
+// deployOwn deploys our contracts with the production deployment code. If owner is zero, a timelock owns them, as on a
+// public chain.
 func (w *fixture) deployOwn(owner common.Address) {
 	d, err := deploy.AVS(w.t.Context(), w.client, w.owner, deploy.AVSConfig{
 		Owner: owner, Core: w.core, Strategies: append(w.strategies[:len(w.strategies):len(w.strategies)], w.native...),
@@ -142,14 +143,13 @@ func (w *fixture) deployOwn(owner common.Address) {
 	must(w.t, err)
 }
 
-// operator is one restaked operator with its two keys.
+// operator is a restaked operator with its Ethereum key and its BLS key.
 type operator struct {
 	*bind.TransactOpts
 	key *bls.SecretKey
 }
 
-// enroll takes an account from nothing to a member of operator set 0 with this many tokens of stake, half of them
-// allocated in each strategy.
+// enroll makes account i a member of operator set 0. It stakes this many tokens in each strategy, and allocates half.
 func (w *fixture) enroll(i int, tokens int64) operator {
 	w.t.Helper()
 	op := w.prepare(i, tokens)
@@ -159,7 +159,7 @@ func (w *fixture) enroll(i int, tokens int64) operator {
 	return op
 }
 
-// prepare is enroll without key and joining.
+// prepare is like enroll, but neither registers a key nor joins the operator set.
 func (w *fixture) prepare(i int, tokens int64) operator {
 	t := w.t
 	op := operator{signer(t, w.l1, i), secret(t, i)}
@@ -226,7 +226,7 @@ func (w *fixture) join(op operator, socket string) (*types.Transaction, error) {
 		})
 }
 
-// joinSetOne makes a member of operator set 0 one of set 1, too.
+// joinSetOne adds a member of operator set 0 to operator set 1.
 func (w *fixture) joinSetOne(op operator) (*types.Transaction, error) {
 	return w.allocation.RegisterForOperatorSets(op.TransactOpts, op.From,
 		AllocationManager.IAllocationManagerTypesRegisterParams{
@@ -243,8 +243,8 @@ func (w *fixture) leave(op operator) *types.Receipt {
 	return w.sent("deregister", tx, err)
 }
 
-// start snapshots all operators in chunks and starts the light client; it returns the table as an observer rebuilds it
-// from the events.
+// start takes a snapshot of the operators in batches and starts the light client. It returns the stake table as
+// reconstructed from the events.
 func (w *fixture) start(operators []operator) (*committee.Committee, *bindings.LightClientStarted) {
 	w.t.Helper()
 	const chunk = 3
@@ -300,7 +300,7 @@ func (w *fixture) setOne() AllocationManager.OperatorSet {
 	return AllocationManager.OperatorSet{Avs: w.avsAt, Id: 1}
 }
 
-// l1Ref is an L1 block this many behind the head.
+// l1Ref returns the L1 block that is this many blocks before the head.
 func (w *fixture) l1Ref(behind uint64) avs.L1Ref {
 	w.t.Helper()
 	head, err := w.client.BlockNumber(w.t.Context())
@@ -310,11 +310,11 @@ func (w *fixture) l1Ref(behind uint64) avs.L1Ref {
 	return avs.L1Ref{Number: head - behind, Hash: avs.Hash(h.Hash())}
 }
 
-// sent waits for the receipt and fails the test unless it says success.
+// sent waits for a transaction's receipt, and fails the test unless the transaction succeeded.
 func (w *fixture) sent(what string, tx *types.Transaction, err error) *types.Receipt {
 	w.t.Helper()
 	if err != nil {
-		w.t.Fatalf("%s: %v (%s)", what, err, refusal(err))
+		w.t.Fatalf("%s: %v (%s)", what, err, revertName(err))
 	}
 	receipt := devl1test.Mined(w.t, w.l1, tx)
 	if receipt.Status != types.ReceiptStatusSuccessful {
@@ -323,19 +323,19 @@ func (w *fixture) sent(what string, tx *types.Transaction, err error) *types.Rec
 	return receipt
 }
 
-// refused fails the test unless the call was refused with this custom error.
-func (w *fixture) refused(want string, _ *types.Transaction, err error) {
+// wantRevert fails the test unless the call reverted with this custom error.
+func (w *fixture) wantRevert(want string, _ *types.Transaction, err error) {
 	w.t.Helper()
 	if err == nil {
 		w.t.Fatalf("accepted, want %s", want)
 	}
-	if got := refusal(err); got != want {
-		w.t.Fatalf("refused with %s (%v), want %s", got, err, want)
+	if got := revertName(err); got != want {
+		w.t.Fatalf("reverted with %s (%v), want %s", got, err, want)
 	}
 }
 
-// refusal names the custom error in a call's error.
-func refusal(err error) string {
+// revertName returns the name of the custom error with which a call reverted.
+func revertName(err error) string {
 	var data rpc.DataError
 	if !errors.As(err, &data) {
 		return "no revert data"
@@ -414,8 +414,7 @@ func must(t testing.TB, err error) {
 	}
 }
 
-// executionGas runs a call that is refused with this error, and returns its gas without base and calldata, as EVM
-// execution alone.
+// executionGas runs a call that must revert with this error, and returns the gas used without the intrinsic cost.
 func (w *fixture) executionGas(to common.Address, input []byte, want string) uint64 {
 	w.t.Helper()
 	var out struct {
@@ -428,7 +427,7 @@ func (w *fixture) executionGas(to common.Address, input []byte, want string) uin
 		map[string]any{"tracer": "callTracer"})
 	must(w.t, err)
 	if got := errorName(out.Output); got != want {
-		w.t.Fatalf("refused with %s, want %s", got, want)
+		w.t.Fatalf("reverted with %s, want %s", got, want)
 	}
 	base := uint64(21_000)
 	for _, b := range input {
@@ -439,10 +438,10 @@ func (w *fixture) executionGas(to common.Address, input []byte, want string) uin
 	return uint64(out.GasUsed) - base
 }
 
-// deployRaw puts runtime code on the chain as it is.
+// deployRaw deploys a contract with exactly this runtime code.
 func (w *fixture) deployRaw(t testing.TB, runtime []byte) common.Address {
 	t.Helper()
-	// CODECOPY everything behind these eleven bytes and return it.
+	// The 11 bytes of creation code copy and return the code that follows them.
 	creation := append([]byte{0x60, byte(len(runtime)), 0x80, 0x60, 0x0b, 0x5f, 0x39, 0x5f, 0xf3, 0, 0}, runtime...)
 	at, tx, _, err := bind.DeployContract(w.owner, abi.ABI{}, creation, w.client)
 	w.sent("deploy raw code", tx, err)

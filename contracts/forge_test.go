@@ -15,8 +15,8 @@ import (
 	avs "github.com/espresso-avs/espresso/core/types"
 )
 
-// forgeFixture is what the invariant tests in Solidity start from: a chain with the real EigenLayer core, our contracts
-// and operators, as allocations of a genesis, and what is needed to sign.
+// forgeFixture describes the initial state of the Solidity invariant tests: the addresses of the contracts and
+// operators, and the keys to sign with. The state itself is written separately, as genesis allocations.
 type forgeFixture struct {
 	Block      uint64           `json:"block"`
 	Timestamp  uint64           `json:"timestamp"`
@@ -28,27 +28,27 @@ type forgeFixture struct {
 	Delegation common.Address   `json:"delegation_manager"`
 	Manager    common.Address   `json:"strategy_manager"`
 	Owner      common.Address   `json:"owner"`
-	Strategies []common.Address `json:"strategies"` // one for each operator set
-	Token      common.Address   `json:"token"`      // of the second
-	Members    []common.Address `json:"members"`    // in the order of the table of epochs 0 and 1
+	Strategies []common.Address `json:"strategies"` // One strategy for each operator set.
+	Token      common.Address   `json:"token"`      // The token of the second strategy.
+	Members    []common.Address `json:"members"`    // In the order of the first stake table.
 	Secrets    []hexutil.Bytes  `json:"secrets"`
-	G1         []*hexutil.Big   `json:"g1"` // two words each
-	G2         []*hexutil.Big   `json:"g2"` // four words each
-	// G2 of every subset of the members, by its bitmap; the empty one is zero
+	G1         []*hexutil.Big   `json:"g1"` // Two words per member.
+	G2         []*hexutil.Big   `json:"g2"` // Four words per member.
+	// Subsets has the aggregate G2 key of every subset of the members, indexed by bitmap. The empty subset has zero.
 	Subsets []*hexutil.Big `json:"subsets"`
-	Weight  uint64         `json:"weight"` // of each
+	Weight  uint64         `json:"weight"` // The weight of each member.
 }
 
 type allocation struct {
-	// forge takes a file without it for another format, and loads nothing
+	// Balance must be present, or forge assumes a different format and loads nothing.
 	Balance *hexutil.Big                `json:"balance"`
 	Nonce   hexutil.Uint64              `json:"nonce,omitempty"`
 	Code    hexutil.Bytes               `json:"code,omitempty"`
 	Storage map[common.Hash]common.Hash `json:"storage,omitempty"`
 }
 
-// TestForgeWorld writes what forge's invariant tests start from to FORGE_WORLD; contracts/build.sh --check does.
-// Without it, to a directory that is thrown away: the dump must hold what the chain has.
+// TestForgeWorld writes the initial state of the Solidity invariant tests to the directory FORGE_WORLD, which
+// contracts/build.sh --check sets, or otherwise to a temporary one. It checks that the dump matches the chain.
 func TestForgeWorld(t *testing.T) {
 	dir := os.Getenv("FORGE_WORLD")
 	if dir == "" {
@@ -128,7 +128,7 @@ func (w *fixture) forgeFixture(c *chain, block, timestamp uint64) forgeFixture {
 	return f
 }
 
-// dump is the state after every transaction so far, from their traces.
+// dump reconstructs the current state from the traces of all transactions so far.
 func (w *fixture) dump() map[common.Address]*allocation {
 	w.t.Helper()
 	type account struct {
@@ -153,7 +153,7 @@ func (w *fixture) dump() map[common.Address]*allocation {
 		for _, tr := range traces {
 			for at, before := range tr.Result.Pre {
 				if a := out[at]; a != nil {
-					for slot := range before.Storage { // set again below unless it is zero now
+					for slot := range before.Storage { // Slots that are still nonzero are set again below.
 						delete(a.Storage, slot)
 					}
 				}
@@ -182,8 +182,8 @@ func (w *fixture) dump() map[common.Address]*allocation {
 	return out
 }
 
-// The storage of what is not upgradeable matters to nobody; that of EspressoAVS must only grow at its end. The Go side
-// of the check that the layout in testdata is the compiler's: it is a file at all, and names the fields in their order.
+// EspressoAVS is upgradeable, so fields may only be appended to its storage. This test checks that the committed layout
+// lists the existing fields in order. contracts/build.sh --check compares that file with the compiler's layout.
 func TestStorageLayoutIsPinned(t *testing.T) {
 	raw, err := os.ReadFile("testdata/storage-layout.txt")
 	must(t, err)

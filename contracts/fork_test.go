@@ -12,7 +12,7 @@ import (
 	avs "github.com/espresso-avs/espresso/core/types"
 )
 
-// branch is the other side of a fork: from the last common block on, blocks of the same views with other payloads.
+// branch returns a conflicting chain. After the last common block, it has other payloads in the same views.
 func (c *chain) branch(blocks int) *chain {
 	twin := c.fork()
 	for range blocks {
@@ -65,7 +65,7 @@ func (w *fixture) execute(c *chain, verdict bindings.CasesCase,
 	})
 }
 
-// forked is a chain of five blocks and its twin from height 3 on; both sides are final at heights 3 and 4.
+// forked returns two chains of five blocks that diverge at height 3. Both are final at heights 3 and 4.
 func forked(c *chain) (a, b *chain) {
 	c.to(2)
 	b = c.branch(3)
@@ -73,9 +73,9 @@ func forked(c *chain) (a, b *chain) {
 	return c, b
 }
 
-// A fork takes everything from everybody who signed both sides, in chunks, whatever they have reported of themselves
-// before.
-func TestAForkTakesEverythingInChunks(t *testing.T) {
+// A fork costs every operator that signed both chains its entire allocation, even if it has already reported a lesser
+// offense of its own.
+func TestSlasherTakesEntireAllocationForFork(t *testing.T) {
 	stakes := make([]int64, 28)
 	for i := range stakes {
 		stakes[i] = 100
@@ -84,12 +84,12 @@ func TestAForkTakesEverythingInChunks(t *testing.T) {
 	a, b := forked(c)
 	qcA, qcB := a.certify(&a.blocks[4], 27), b.certify(&b.blocks[4])
 
-	// One of them shields itself with an offence of its own: a tenth is gone, and the marks of E1 and E2 are set.
+	// One operator tries to protect itself by reporting its own offenses, which uses up its E1 and E2 caps.
 	shield := c.operator(0)
 	tx, err := w.proveVotes(w.owner, w.twoVotes(shield, avs.Slot{View: 900}))
 	w.sent("own small offence", tx, err)
 	w.wantMagnitudes(shield, 4.5e17)
-	// Another one leaves.
+	// Another operator leaves.
 	gone := c.operator(1)
 	w.leave(gone)
 
@@ -98,14 +98,14 @@ func TestAForkTakesEverythingInChunks(t *testing.T) {
 	t.Logf("gas: case of two certificates, n = 28 %d", r.GasUsed)
 	verdict := w.proven(r)
 	if guilty := calldata.Guilty(verdict); len(guilty) != 27 || guilty[26] != 26 {
-		t.Fatalf("guilty %v", guilty)
+		t.Fatalf("offenders %v", guilty)
 	}
 	tx, err = w.proveCertificates(c, qcB, qcA)
-	w.refused("AlreadyProven", tx, err)
+	w.wantRevert("AlreadyProven", tx, err)
 
 	fa, fb := w.finals(c, a.final(&a.blocks[5], &a.blocks[4]), b.final(&b.blocks[5], &b.blocks[4]))
 	tx, err = w.slasher.ProveFork(w.owner, verdict, fa, fa)
-	w.refused("NoFork", tx, err)
+	w.wantRevert("NoFork", tx, err)
 	tx, err = w.slasher.ProveFork(w.owner, verdict, fa, fb)
 	r = w.sent("fork", tx, err)
 	t.Logf("gas: fork of a case %d", r.GasUsed)
@@ -113,25 +113,25 @@ func TestAForkTakesEverythingInChunks(t *testing.T) {
 
 	all := calldata.Guilty(fork)
 	tx, err = w.execute(c, fork, all...)
-	w.refused("TooManyOperators", tx, err)
+	w.wantRevert("TooManyOperators", tx, err)
 	tx, err = w.execute(c, fork, 26, 27)
-	w.refused("NotGuilty", tx, err)
+	w.wantRevert("NotGuilty", tx, err)
 	tx, err = w.execute(c, fork, all[:calldata.MaxSlashed]...)
 	r = w.sent("first chunk", tx, err)
 	t.Logf("gas: %d operators slashed %d", calldata.MaxSlashed, r.GasUsed)
-	tx, err = w.execute(c, fork, all[calldata.MaxSlashed-1:]...) // one of them is done already
+	tx, err = w.execute(c, fork, all[calldata.MaxSlashed-1:]...) // One of these has already been slashed.
 	w.sent("second chunk", tx, err)
 	for _, i := range all {
 		w.wantMagnitudes(c.operator(i), 0)
 	}
 	w.wantMagnitudes(c.operator(27), 5e17)
 	tx, err = w.execute(c, fork, 3, 4)
-	w.refused("NothingSlashed", tx, err)
+	w.wantRevert("NothingSlashed", tx, err)
 }
 
-// E3 by certificates: a quorum voted on a certificate that a group of a timeout certificate hides. Without a fork it
+// A quorum voted with a justify that a signer group of a timeout certificate under-reports (E3). Without a fork, this
 // costs the fixed share.
-func TestLyingCertificatesConvictTheCommonSigners(t *testing.T) {
+func TestSlasherSlashesCommonSignersOfTimeoutCase(t *testing.T) {
 	w, c := startedChain(t, 100, 100, 100, 100)
 	a, b := forked(c)
 	qc := a.certify(&a.blocks[4], 0)
@@ -143,7 +143,7 @@ func TestLyingCertificatesConvictTheCommonSigners(t *testing.T) {
 	must(t, err)
 	tx, err := w.slasher.ProveLyingCertificates(w.owner, call.Slot, call.Vote, call.Timeout, call.Certificate,
 		call.Group)
-	w.refused("NoLie", tx, err)
+	w.wantRevert("NoLie", tx, err)
 
 	call, err = calldata.LyingCertificates(w.domain, c.table, &qc, timeout, signers, sig)
 	must(t, err)
@@ -151,17 +151,18 @@ func TestLyingCertificatesConvictTheCommonSigners(t *testing.T) {
 		call.Group)
 	verdict := w.proven(w.sent("lying certificates", tx, err))
 	if guilty := calldata.Guilty(verdict); len(guilty) != 1 || guilty[0] != 3 {
-		t.Fatalf("guilty %v, want the one who signed both", guilty)
+		t.Fatalf("offenders %v, want the operator that signed both", guilty)
 	}
 	tx, err = w.execute(c, verdict, 3)
 	w.sent("execution", tx, err)
 	w.wantMagnitudes(c.operator(3), 4.5e17)
-	// By single messages it is the same offence, and punished.
+	// The individual messages prove the same offense, which has already been slashed.
 	v := qc.Vote()
 	tx, err = w.proveLie(w.owner, w.lie(c.operator(3), v, timeout))
-	w.refused("AlreadyPunished", tx, err)
+	w.wantRevert("AlreadyPunished", tx, err)
 
-	// With two final blocks of one height it is a fork. One side has gone on: its block of that height is in the tree.
+	// Two final blocks at the same height make it a fork. One chain has advanced, so its block is proven through the
+	// block tree.
 	b.to(7)
 	fa, _ := w.finals(c, a.final(&a.blocks[5], &a.blocks[4]), b.final(&b.blocks[5], &b.blocks[4]))
 	top := b.final(&b.blocks[7], &b.blocks[6])
@@ -170,7 +171,7 @@ func TestLyingCertificatesConvictTheCommonSigners(t *testing.T) {
 	wrong := fb
 	wrong.BlockHash = avs.Hash{1}
 	tx, err = w.slasher.ProveFork(w.owner, verdict, fa, wrong)
-	w.refused("NoFork", tx, err)
+	w.wantRevert("NoFork", tx, err)
 	tx, err = w.slasher.ProveFork(w.owner, verdict, fa, fb)
 	fork := w.proven(w.sent("fork", tx, err))
 	tx, err = w.execute(c, fork, 3)
@@ -178,59 +179,58 @@ func TestLyingCertificatesConvictTheCommonSigners(t *testing.T) {
 	w.wantMagnitudes(c.operator(3), 0)
 }
 
-// What does not verify never stands as a case.
-func TestForgedCasesAreRefused(t *testing.T) {
+func TestSlasherRejectsForgedCases(t *testing.T) {
 	w, c := startedChain(t, 100, 100, 100, 100)
 	a, b := forked(c)
 	qcA, qcB := a.certify(&a.blocks[4]), b.certify(&b.blocks[4])
 	minority := b.certify(&b.blocks[4], 0, 1)
 	tx, err := w.proveCertificates(c, qcA, minority)
-	w.refused("QuorumMissing", tx, err)
+	w.wantRevert("QuorumMissing", tx, err)
 	tx, err = w.proveCertificates(c, qcA, qcA)
-	w.refused("NotConflicting", tx, err)
+	w.wantRevert("NotConflicting", tx, err)
 	forged := qcB
 	forged.Sig = qcA.Sig
 	tx, err = w.proveCertificates(c, qcA, forged)
-	w.refused("InvalidSignature", tx, err)
+	w.wantRevert("InvalidSignature", tx, err)
 	unknown := c.tableFor(0, 4)
 	call, err := calldata.TwoCertificates(w.domain, unknown, &qcA, &qcB)
 	must(t, err)
 	tx, err = w.slasher.ProveCertificates(w.owner, call.Slot, call.A, call.B, call.CertificateA, call.CertificateB)
-	w.refused("WrongTable", tx, err)
+	w.wantRevert("WrongTable", tx, err)
 
 	tx, err = w.proveCertificates(c, qcA, qcB)
 	verdict := w.proven(w.sent("two certificates", tx, err))
 	twin := verdict
 	twin.Kind = calldata.KindFork
 	tx, err = w.execute(c, twin, 0)
-	w.refused("NotProven", tx, err)
+	w.wantRevert("NotProven", tx, err)
 	fa, fb := w.finals(c, a.final(&a.blocks[4], &a.blocks[3]), b.final(&b.blocks[5], &b.blocks[4]))
-	tx, err = w.slasher.ProveFork(w.owner, verdict, fa, fb) // of different heights
-	w.refused("NoFork", tx, err)
+	tx, err = w.slasher.ProveFork(w.owner, verdict, fa, fb) // The heights differ.
+	w.wantRevert("NoFork", tx, err)
 	fb.Certificate = fa.Certificate
 	tx, err = w.slasher.ProveFork(w.owner, verdict, fa, fb)
-	w.refused("InvalidHint", tx, err)
+	w.wantRevert("InvalidHint", tx, err)
 	must(t, w.l1.Mine(delay))
 	tx, err = w.execute(c, verdict, 0)
-	w.refused("EvidenceTooOld", tx, err)
+	w.wantRevert("EvidenceTooOld", tx, err)
 }
 
-// A key that was rotated convicts nobody, in a case neither.
-func TestARotatedKeyIsSkipped(t *testing.T) {
+// A multi-operator case skips an operator if the given key is not the one that EspressoAVS has recorded.
+func TestSlasherSkipsRotatedKey(t *testing.T) {
 	w, c := startedChain(t, 100, 100, 100, 100)
 	a, b := forked(c)
 	tx, err := w.proveCertificates(c, a.certify(&a.blocks[4]), b.certify(&b.blocks[4]))
 	verdict := w.proven(w.sent("two certificates", tx, err))
 	call := calldata.Execute(verdict, c.table, []avs.OperatorIndex{2})
-	call.Keys[0] = calldata.G2(c.operator(1).key.Public().G2()) // not the key that EspressoAVS has
+	call.Keys[0] = calldata.G2(c.operator(1).key.Public().G2()) // This is not the operator's key.
 	tx, err = w.slasher.Execute(w.owner, call.Case, call.Table, call.Rows, call.Proof, call.Keys)
-	w.refused("NothingSlashed", tx, err)
+	w.wantRevert("NothingSlashed", tx, err)
 	w.wantMagnitudes(c.operator(2), 5e17)
 }
 
-// One operator set may refuse a slash that the other takes (its slasher is being replaced, say). The case then costs
-// each set once, whenever that is.
-func TestASetThatRefusedIsSlashedLaterAndNoSetTwice(t *testing.T) {
+// A slash can succeed in one operator set and revert in the other, for example while its slasher is being replaced. A
+// later call slashes the remaining set, and no set is slashed twice.
+func TestSlasherRetriesFailedSetOnly(t *testing.T) {
 	w := newFixtureWith(t, 1, 1, delay)
 	c := w.run(100, 100, 100, 100)
 	op := c.operator(2)
@@ -258,14 +258,14 @@ func TestASetThatRefusedIsSlashedLaterAndNoSetTwice(t *testing.T) {
 	w.sent("execution in set 0", tx, err)
 	want(4.5e17, 5e17)
 	tx, err = w.execute(c, verdict, 2)
-	w.refused("NothingSlashed", tx, err)
+	w.wantRevert("NothingSlashed", tx, err)
 	tx, err = w.proveVotes(w.owner, w.twoVotes(op, a.blocks[4].Slot))
-	w.refused("AlreadyPunished", tx, err)
+	w.wantRevert("AlreadyPunished", tx, err)
 
 	slasher(w.slasherAt)
 	tx, err = w.execute(c, verdict, 2)
 	w.sent("execution in set 1", tx, err)
 	want(4.5e17, 4.5e17)
 	tx, err = w.execute(c, verdict, 2)
-	w.refused("NothingSlashed", tx, err)
+	w.wantRevert("NothingSlashed", tx, err)
 }

@@ -6,23 +6,22 @@ import (
 	avs "github.com/espresso-avs/espresso/core/types"
 )
 
-// BenchmarkGas prints what an operator, an aggregator and a slasher pay, by the receipts of a chain of four operators.
-// TestGasTable holds the larger committees against the goals; the steps of a registration outside of our contracts are
-// in avs/enroll.
+// BenchmarkGas reports the gas that operators, aggregators and slashers pay on a chain with four operators.
+// TestGasTable covers larger committees, and avs/enroll measures the registration steps in EigenLayer's contracts.
 func BenchmarkGas(b *testing.B) {
 	w, c := startedChain(b, 100, 100, 100, 100)
 	newcomer := w.prepare(5, 100)
 	report := func(name string, gas uint64) {
 		b.Run(name, func(b *testing.B) {
 			b.ReportMetric(float64(gas), "gas/op")
-			b.ReportMetric(0, "ns/op") // of the EVM, which is no measure
+			b.ReportMetric(0, "ns/op") // The EVM's running time is irrelevant.
 		})
 	}
 	report("registration/key", w.registerKey(newcomer).GasUsed)
 	tx, err := w.join(newcomer, "/ip4/127.0.0.1/tcp/4001")
 	report("registration/set", w.sent("join", tx, err).GasUsed)
 	c.next()
-	tx, err = w.post(c.commit()) // the first one of all fills storage that the others find
+	tx, err = w.post(c.commit()) // The first checkpoint is not typical, because it initializes storage.
 	w.sent("first checkpoint", tx, err)
 	report("checkpoint/all_sign", w.checkpointGas(c))
 	report("checkpoint/one_absent", w.checkpointGas(c, 1))
@@ -32,7 +31,7 @@ func BenchmarkGas(b *testing.B) {
 	report("slash/later", w.sent("slash", tx, err).GasUsed)
 }
 
-// checkpointGas is the mean of a few checkpoints: the mapping to the curve takes more tries for some digests.
+// checkpointGas returns the mean gas of several checkpoints, because the cost of hash-to-curve depends on the digest.
 func (w *fixture) checkpointGas(c *chain, absent ...avs.OperatorIndex) uint64 {
 	const digests = 4
 	return meanOf(0, len(absent), digests, func(int) uint64 {

@@ -19,10 +19,11 @@ import (
 	avs "github.com/espresso-avs/espresso/core/types"
 )
 
-var updateGas = flag.Bool("update-gas", false, "write testdata/gas*.json, means of GAS_DIGESTS digests each (100)")
+var updateGas = flag.Bool("update-gas", false,
+	"write testdata/gas*.json, averaging over GAS_DIGESTS digests (default 100)")
 
-// gasRow is what a checkpoint costs with some of a committee absent. The first digests are compared exactly, the mean
-// is what the goals are about.
+// gasRow is the cost of a checkpoint for one committee size and number of non-signers. The first few digests are
+// compared exactly, and the mean is compared with the limits.
 type gasRow struct {
 	Operators int      `json:"operators"`
 	Absent    int      `json:"absent"`
@@ -33,7 +34,7 @@ type gasRow struct {
 type gasTable struct {
 	Digests    int               `json:"digests"`
 	Checkpoint []gasRow          `json:"checkpoint"`
-	Signatures gasRow            `json:"two_signatures,omitzero"` // of one key: without base and calldata
+	Signatures gasRow            `json:"two_signatures,omitzero"` // For one key, without the intrinsic cost.
 	Calls      map[string]uint64 `json:"calls"`
 }
 
@@ -46,7 +47,7 @@ func TestGasTable(t *testing.T) {
 	t.Run("Amsterdam", func(t *testing.T) { compareGas(t, "testdata/gas-amsterdam.json", true) })
 }
 
-// compareGas measures one fork, and returns its committed table.
+// compareGas measures gas under one Ethereum fork, compares it with the committed table, and returns that table.
 func compareGas(t *testing.T, gasFile string, amsterdam bool) gasTable {
 	digests := comparedDigests
 	if *updateGas {
@@ -76,7 +77,7 @@ func compareGas(t *testing.T, gasFile string, amsterdam bool) gasTable {
 		}
 	}
 	for name, gas := range want.Calls {
-		// Hashes of L1 blocks stand in some of them, and bytes that are zero cost less: two per cent either way.
+		// Allow 2% either way, because some calls contain L1 block hashes, and zero bytes cost less gas.
 		if off := max(got.Calls[name], gas) - min(got.Calls[name], gas); off*50 > gas {
 			t.Errorf("%s: %d, in %s %d", name, got.Calls[name], gasFile, gas)
 		}
@@ -84,8 +85,8 @@ func compareGas(t *testing.T, gasFile string, amsterdam bool) gasTable {
 	return want
 }
 
-// checkGoals holds the committed means against the limits: verification as measured in a prototype, and 25,000 for
-// storage.
+// checkGoals compares the committed means with their limits, which are a fixed budget for verification plus 25,000 gas
+// for storage.
 func checkGoals(t *testing.T, table gasTable) {
 	t.Helper()
 	const storage = 25_000
@@ -124,13 +125,13 @@ func measureGas(t *testing.T, digests int, amsterdam bool) gasTable {
 	for e := avs.Epoch(0); int(e) < len(sizes)+2; e++ {
 		if e >= 2 {
 			n := sizes[e-2]
-			tx, err := w.post(g.pair(e, params.First(e)+1, 0, 0)) // most checkpoints follow one of their own epoch
+			tx, err := w.post(g.pair(e, params.First(e)+1, 0, 0)) // Most checkpoints follow one in the same epoch.
 			w.sent("first checkpoint of an epoch", tx, err)
 			for _, absent := range absences(n) {
 				out.Checkpoint = append(out.Checkpoint, g.measure(e, n, absent, digests))
 			}
 		}
-		// The root of e, signed by its table: a pair of its own, far from the block before.
+		// Post the root of epoch e, signed by that epoch's table.
 		call := g.pair(e, params.Root(e), 0, 0)
 		tx, err := w.post(call)
 		r := w.sent("root", tx, err)
@@ -138,14 +139,14 @@ func measureGas(t *testing.T, digests int, amsterdam bool) gasTable {
 			out.Calls["epoch root, 4 operators"] = r.GasUsed
 		}
 	}
-	if !amsterdam { // executionGas subtracts the intrinsic gas of Osaka
+	if !amsterdam { // executionGas subtracts Osaka's intrinsic gas.
 		out.Signatures = signatureGas(w, c, digests)
 	}
-	measureOffences(w, c, out.Calls)
+	measureOffenses(w, c, out.Calls)
 	return out
 }
 
-// absences are the numbers of non-signers to measure: some, a tenth and a third, as far as the others are a quorum.
+// absences returns the numbers of non-signers to measure: a few, 10% and one third, as long as a quorum remains.
 func absences(n int) (out []int) {
 	seen := map[int]bool{}
 	for _, k := range []int{0, 1, 10, 33, n / 10, 33 * n / 100} {
@@ -157,7 +158,7 @@ func absences(n int) (out []int) {
 	return out
 }
 
-// gasChain signs for large committees with one multiplication: the sum of the secrets signs as everybody together.
+// gasChain signs for large committees quickly, by signing once with the sum of the signers' secret keys.
 type gasChain struct {
 	*chain
 	scalars map[avs.Address]*big.Int
@@ -181,7 +182,7 @@ func (g *gasChain) tableOf(epoch avs.Epoch, n int) {
 	g.later[epoch] = table
 }
 
-// pair is a checkpoint out of nowhere: contracts look at no more than the two blocks.
+// pair returns a checkpoint for two blocks without ancestors, which is all that the contract checks.
 func (g *gasChain) pair(epoch avs.Epoch, height avs.Height, variant, absent int) calldata.CheckpointCall {
 	t, table := g.w.t, g.of(epoch)
 	t.Helper()
@@ -217,7 +218,7 @@ func (g *gasChain) quick(table *committee.Committee, vote avs.Vote, absent int) 
 	for k := range absent {
 		out[k*table.N()/absent] = true
 	}
-	if _, known := g.scalars[table.Member(0).Operator]; !known { // the genesis table
+	if _, known := g.scalars[table.Member(0).Operator]; !known { // This is the genesis table.
 		s, sig := g.sign(table, vote)
 		return avs.QC{Slot: vote.Slot, Block: vote.Block, Justify: vote.Justify, Signers: s, Sig: sig}
 	}
@@ -264,7 +265,7 @@ func meanOf(n, absent, digests int, gas func(int) uint64) gasRow {
 	return row
 }
 
-// transactionGas is what a transaction would use now, base and calldata included, without sending it.
+// transactionGas returns the gas that a transaction would use, including the intrinsic cost, without sending it.
 func (w *fixture) transactionGas(to common.Address, input []byte) uint64 {
 	w.t.Helper()
 	var out struct {
@@ -282,8 +283,8 @@ func (w *fixture) transactionGas(to common.Address, input []byte) uint64 {
 	return uint64(out.GasUsed)
 }
 
-// signatureGas is the check of two signatures of one key: a claim that is refused by nothing before and by its
-// signatures.
+// signatureGas measures the verification of two signatures by one key. It uses a reward claim that passes all earlier
+// checks.
 func signatureGas(w *fixture, c *chain, digests int) gasRow {
 	slasher, err := bindings.EquivocationSlasherMetaData.GetAbi()
 	must(w.t, err)
@@ -298,8 +299,8 @@ func signatureGas(w *fixture, c *chain, digests int) gasRow {
 	})
 }
 
-// measureOffences is what one offence of each kind costs, by the receipts; one strategy.
-func measureOffences(w *fixture, c *chain, calls map[string]uint64) {
+// measureOffenses records the gas used to slash one offense of each kind, with one strategy.
+func measureOffenses(w *fixture, c *chain, calls map[string]uint64) {
 	op, other := c.operator(0), c.operator(1)
 	votes := w.twoVotes(op, avs.Slot{View: 3})
 	id := calldata.EvidenceID(calldata.KindTwoVotes, avs.Address(op.From), avs.Slot{View: 3})

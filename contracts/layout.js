@@ -1,4 +1,5 @@
-// Prints the layout of EspressoAVS.State: slot, offset, name and type of each field, in order. An upgrade may only append.
+// Prints the storage layout of EspressoAVS.State: the slot, offset, name and type of each field. build.sh compares it
+// with the committed layout, because an upgrade may only append fields.
 const fs = require("fs");
 const solc = require("solc");
 

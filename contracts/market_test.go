@@ -15,7 +15,7 @@ import (
 	avs "github.com/espresso-avs/espresso/core/types"
 )
 
-// paying is a copy of a caller that sends ether along.
+// paying returns a copy of the transaction options that sends this amount of ETH.
 func paying(by *bind.TransactOpts, wei *big.Int) *bind.TransactOpts {
 	opts := *by
 	opts.Value = wei
@@ -41,7 +41,7 @@ func (c *chain) proposer(w *avs.Words) avs.Address {
 	return c.of(w.Slot.Epoch).Operator(w.Header.Proposer)
 }
 
-// feeEscrow is an escrow beside a chain. Account 50 is the builder, account 51 somebody else.
+// feeEscrow is a BuilderEscrow for a test chain. Account 50 is the builder, and account 51 is unrelated.
 type feeEscrow struct {
 	*bindings.BuilderEscrow
 	c                 *chain
@@ -57,7 +57,7 @@ func (c *chain) deployEscrow(notice int) *feeEscrow {
 	return &feeEscrow{escrow, c, at, signer(w.t, w.l1, 50), signer(w.t, w.l1, 51)}
 }
 
-// settle brings a block's fee to one operator, with the proof that the block is final.
+// settle submits a block's fee for payment to an operator, with the proof that the block is final.
 func (e *feeEscrow) settle(b *avs.Words, to avs.OperatorIndex, sig []byte) (*types.Transaction, error) {
 	return e.settleRow(b, calldata.ProposerRow(e.c.of(b.Slot.Epoch), to), sig)
 }
@@ -75,8 +75,8 @@ func (e *feeEscrow) settleRow(b *avs.Words, row bindings.BuilderEscrowSeat, sig 
 	return e.Settle(e.stranger, calldata.Words(b), row, sig, proof)
 }
 
-// A final block moves what its builder offered to the operator who proposed it, once; whoever brings it.
-func TestFeesOfFinalBlocksArePaidOnce(t *testing.T) {
+// The fee of a final block goes to its proposer exactly once, regardless of which account settles it.
+func TestEscrowPaysFeesOfFinalBlocksOnce(t *testing.T) {
 	w, c := startedChain(t, 100, 100, 100, 100)
 	const notice = 20
 	escrow := c.deployEscrow(notice)
@@ -88,19 +88,19 @@ func TestFeesOfFinalBlocksArePaidOnce(t *testing.T) {
 	c.next()
 	c.next()
 	tx, err = escrow.settle(block, block.Header.Proposer, sig)
-	w.refused("NotFinal", tx, err)
+	w.wantRevert("NotFinal", tx, err)
 	tx, err = w.post(c.commit())
 	w.sent("checkpoint", tx, err)
 
 	tx, err = escrow.settle(block, block.Header.Proposer, secondSig)
-	w.refused("NotOffered", tx, err)
+	w.wantRevert("NotOffered", tx, err)
 	escrow.paysOnlyTheProposer(block)
 	tx, err = escrow.settle(&c.blocks[0], 0, sig)
-	w.refused("NoFee", tx, err)
+	w.wantRevert("NoFee", tx, err)
 	tx, err = escrow.settle(block, block.Header.Proposer, sig)
 	t.Logf("gas: settle a fee %d", w.sent("settle", tx, err).GasUsed)
 	tx, err = escrow.settle(block, block.Header.Proposer, sig)
-	w.refused("AlreadySettled", tx, err)
+	w.wantRevert("AlreadySettled", tx, err)
 	if got, err := escrow.Earned(w.call(), common.Address(c.proposer(block))); err != nil || got.Cmp(gwei(70)) != 0 {
 		t.Fatalf("earned %v, %v", got, err)
 	}
@@ -110,12 +110,12 @@ func TestFeesOfFinalBlocksArePaidOnce(t *testing.T) {
 	})
 	left, err := w.client.BalanceAt(t.Context(), escrow.at, nil)
 	must(t, err)
-	if left.Cmp(gwei(140)) != 0 { // two fees, not collected yet
+	if left.Cmp(gwei(140)) != 0 { // Two fees have not been collected yet.
 		t.Fatalf("the escrow holds %v", left)
 	}
 }
 
-// paysOnlyTheProposer: a builder can sign the same offer to anybody, to an operator that is a friend, say.
+// paysOnlyTheProposer checks that a builder cannot redirect a fee by signing the same offer for another operator.
 func (e *feeEscrow) paysOnlyTheProposer(block *avs.Words) {
 	c, w := e.c, e.c.w
 	w.t.Helper()
@@ -125,19 +125,20 @@ func (e *feeEscrow) paysOnlyTheProposer(block *avs.Words) {
 	must(w.t, err)
 	sig[64] += 27
 	tx, err := e.settle(block, friend, sig)
-	w.refused("NotTheProposer", tx, err)
+	w.wantRevert("NotTheProposer", tx, err)
 	row := calldata.ProposerRow(c.of(block.Slot.Epoch), block.Header.Proposer)
 	copy(row.Row.Member[4:24], e.builder.From[:])
 	tx, err = e.settleRow(block, row, sig)
-	w.refused("NotTheProposer", tx, err)
+	w.wantRevert("NotTheProposer", tx, err)
 }
 
-// coversFeesUntilItIsEmpty: what is not covered waits for a deposit; what leaves still covers fees until it is gone.
+// coversFeesUntilItIsEmpty checks that an uncovered fee can be settled after a deposit, and that an announced
+// withdrawal still covers fees until it is executed.
 func (e *feeEscrow) coversFeesUntilItIsEmpty(notice int, settle func() (*types.Transaction, error)) {
 	w := e.c.w
 	w.t.Helper()
 	tx, err := settle()
-	w.refused("NotCovered", tx, err)
+	w.wantRevert("NotCovered", tx, err)
 	tx, err = e.Deposit(paying(e.builder, gwei(50)), e.builder.From)
 	w.sent("deposit again", tx, err)
 	tx, err = e.Leave(e.builder, gwei(80))
@@ -146,7 +147,7 @@ func (e *feeEscrow) coversFeesUntilItIsEmpty(notice int, settle func() (*types.T
 		w.t.Fatalf("available %v, %v, while everything leaves", got, err)
 	}
 	tx, err = e.Withdraw(e.builder, e.builder.From)
-	w.refused("NoticeRuns", tx, err)
+	w.wantRevert("NoticeRuns", tx, err)
 	tx, err = settle()
 	w.sent("settle the second", tx, err)
 	must(w.t, w.l1.Mine(notice))
@@ -162,7 +163,7 @@ type orderingSale struct {
 	rollup *bind.TransactOpts
 }
 
-// soldNamespace is the one whose order is for sale.
+// soldNamespace is the namespace whose ordering right is for sale.
 const soldNamespace = 7
 
 func (s *orderingSale) bid(by *bind.TransactOpts, period uint64, wei int64) (*types.Transaction, error) {
@@ -176,9 +177,9 @@ func (s *orderingSale) wantHolder(period uint64, want common.Address) {
 	}
 }
 
-// The highest bid before an auction period begins holds the right in it, for good; everybody else gets everything back,
-// and the rollup is paid.
-func TestTheHighestBidOrdersForAPeriod(t *testing.T) {
+// The highest bid before an auction period begins wins that period. The other bidders are refunded in full, and the
+// rollup is paid.
+func TestMarketAwardsPeriodToHighestBid(t *testing.T) {
 	w := newFixture(t, 1)
 	const periodBlocks = 50
 	at, tx, deployed, err := bindings.DeploySequencingMarket(w.owner, w.client, periodBlocks)
@@ -192,11 +193,11 @@ func TestTheHighestBidOrdersForAPeriod(t *testing.T) {
 
 	sale.wantHolder(next, common.Address{})
 	tx, err = sale.Collect(bob, sale.rollup.From, soldNamespace, next)
-	w.refused("TooEarly", tx, err)
+	w.wantRevert("TooEarly", tx, err)
 	must(t, w.l1.Mine(periodBlocks))
 	sale.wantHolder(next, alice.From)
 	tx, err = sale.bid(bob, next, 1e9)
-	w.refused("Closed", tx, err)
+	w.wantRevert("Closed", tx, err)
 	for _, by := range []*bind.TransactOpts{alice, bob} {
 		tx, err = sale.Withdraw(by, by.From)
 		w.sent("withdraw what was outbid", tx, err)
@@ -204,7 +205,7 @@ func TestTheHighestBidOrdersForAPeriod(t *testing.T) {
 	tx, err = sale.Collect(bob, sale.rollup.From, soldNamespace, next)
 	w.sent("collect", tx, err)
 	tx, err = sale.Collect(bob, sale.rollup.From, soldNamespace, next)
-	w.refused("NothingToWithdraw", tx, err)
+	w.wantRevert("NothingToWithdraw", tx, err)
 	paid, err := w.client.BalanceAt(t.Context(), payee, nil)
 	must(t, err)
 	left, err := w.client.BalanceAt(t.Context(), at, nil)
@@ -214,35 +215,35 @@ func TestTheHighestBidOrdersForAPeriod(t *testing.T) {
 	}
 }
 
-// auction offers the right and takes bids for the period after now. Alice's, of 2000 wei, is the highest.
+// auction offers the right and places bids for the period after now. Alice's bid of 2,000 wei is the highest.
 func (s *orderingSale) auction(now uint64, payee common.Address, alice, bob *bind.TransactOpts) {
 	s.w.t.Helper()
 	w, next := s.w, now+1
 	tx, err := s.bid(alice, next, 1000)
-	w.refused("NotForSale", tx, err)
+	w.wantRevert("NotForSale", tx, err)
 	tx, err = s.Offer(s.rollup, soldNamespace, payee, big.NewInt(1000))
 	w.sent("offer", tx, err)
 	tx, err = s.bid(alice, now, 1000)
-	w.refused("Closed", tx, err)
+	w.wantRevert("Closed", tx, err)
 	tx, err = s.bid(alice, now+9, 1000)
-	w.refused("TooEarly", tx, err)
+	w.wantRevert("TooEarly", tx, err)
 	tx, err = s.bid(alice, next, 999)
-	w.refused("BidTooLow", tx, err)
+	w.wantRevert("BidTooLow", tx, err)
 	tx, err = s.bid(alice, next, 1000)
 	w.sent("bid", tx, err)
 	tx, err = s.bid(bob, next, 1050)
-	w.refused("BidTooLow", tx, err)
+	w.wantRevert("BidTooLow", tx, err)
 	tx, err = s.bid(bob, next, 1051)
 	w.sent("higher bid", tx, err)
-	// the end of the sale changes nothing for periods with a bid
+	// Ending the sale does not affect periods that have a bid.
 	tx, err = s.Offer(s.rollup, soldNamespace, common.Address{}, big.NewInt(0))
 	w.sent("end of the sale", tx, err)
 	tx, err = s.bid(alice, next, 2000)
 	w.sent("highest bid", tx, err)
 }
 
-// A payee that takes no ether, a contract of the wrong kind, say, locks no price: the seller who chose it gets it.
-func TestAPriceThatItsPayeeRefusesGoesToTheSeller(t *testing.T) {
+// The proceeds must not be locked if the payee cannot receive ETH.
+func TestMarketPaysSellerIfPayeeRejectsETH(t *testing.T) {
 	w := newFixture(t, 1)
 	at, tx, sale, err := bindings.DeploySequencingMarket(w.owner, w.client, 50)
 	w.sent("deploy market", tx, err)

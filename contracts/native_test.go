@@ -13,11 +13,10 @@ import (
 	avs "github.com/espresso-avs/espresso/core/types"
 )
 
-// beacon is EigenLayer's name for native ETH.
+// beacon is the placeholder strategy address that EigenLayer uses for native ETH.
 var beacon = common.HexToAddress("0xbeaC0eeEeeeeEEeEeEEEEeeEEeEeeeEeeEEBEaC0")
 
-// restake gives an operator native stake as a validator's owner has it: ether in its EigenPod, counted by a checkpoint
-// of the pod.
+// restake gives an operator native stake, by putting ETH in its EigenPod and completing an EigenPod checkpoint.
 func (w *fixture) restake(op operator, ether *big.Int) {
 	w.t.Helper()
 	pods, err := EigenPodManager.NewEigenPodManager(w.core.EigenPodManager, w.client)
@@ -36,10 +35,8 @@ func (w *fixture) restake(op operator, ether *big.Int) {
 	w.sent("checkpoint of the pod", tx, err)
 }
 
-// Native ETH is staked through a pod, weighs, is slashed, and the reporter of its owner is paid, all on EigenLayer's
-// own code. What is slashed of it stays in the pod, where nobody can withdraw it: the reward comes from whoever has
-// funded the treasury.
-func TestNativeEtherIsStakedWeighedAndSlashed(t *testing.T) {
+// Slashed native ETH stays locked in the EigenPod, so the reporter's reward is paid from other funds in the treasury.
+func TestSlasherSlashesNativeETHAndPaysReporter(t *testing.T) {
 	w := newFixture(t, 1)
 	w.native = []common.Address{beacon}
 	w.deployOwn(w.owner.From)
@@ -69,5 +66,5 @@ func TestNativeEtherIsStakedWeighedAndSlashed(t *testing.T) {
 	must(t, w.l1.Mine(claimBlocks))
 	tx, err = w.slasher.Settle(finder, id)
 	w.sent("settle", tx, err)
-	w.wantOwed(finder.From, ether(80)) // 5 % of 1.6 ETH
+	w.wantOwed(finder.From, ether(80)) // 5% of 1.6 ETH.
 }

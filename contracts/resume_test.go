@@ -10,7 +10,7 @@ import (
 	avs "github.com/espresso-avs/espresso/core/types"
 )
 
-// resumption is what the operators agree to go on from: a block, and the tables of its epoch and of the next one.
+// resumption returns a Resume statement for the block at a height, with the stake tables of its epoch and the next.
 func (c *chain) resumption(height avs.Height, table, next *committee.Committee) avs.Resume {
 	b := c.to(height)
 	return avs.Resume{
@@ -38,7 +38,7 @@ func (w *fixture) snapshot(operators ...operator) *committee.Committee {
 	return w.tableFromEvents(sealed.Id, avs.Hash{})
 }
 
-// forgedResumes change one that a quorum signs; the last final height is 3.
+// forgedResumes lists ways to make a Resume invalid before a quorum signs it. The latest final height is 3.
 var forgedResumes = map[string]struct {
 	change func(*avs.Resume)
 	want   string
@@ -50,8 +50,8 @@ var forgedResumes = map[string]struct {
 	"another L1":                    {func(r *avs.Resume) { r.L1.Hash = avs.Hash{1} }, "WrongL1Block"},
 }
 
-// Every table expired: a quorum of the stake of today takes the light client up again; nothing less does.
-func TestResumeByAQuorumOfTheSnapshot(t *testing.T) {
+// After all stake tables have expired, only a quorum of the current stake can restart the light client.
+func TestResumeRequiresQuorumOfSnapshot(t *testing.T) {
 	w, c := startedChain(t, 100, 100, 100, 100)
 	c.tableFor(2, 4)
 	tx, err := w.post(c.at(3))
@@ -63,31 +63,31 @@ func TestResumeByAQuorumOfTheSnapshot(t *testing.T) {
 	snapshot := w.snapshot(operators...)
 	r := c.resumption(40, c.tableFor(2, 5), c.tableFor(3, 6))
 	tx, err = c.resume(snapshot, r)
-	w.refused("NotExpired", tx, err)
+	w.wantRevert("NotExpired", tx, err)
 
 	must(t, w.l1.Mine(delay/2+1))
 	tx, err = w.post(c.at(5))
-	w.refused("TableExpired", tx, err)
+	w.wantRevert("TableExpired", tx, err)
 	must(t, w.l1.Mine(260))
 	tx, err = c.resume(snapshot, r)
-	w.refused("SnapshotExpired", tx, err)
+	w.wantRevert("SnapshotExpired", tx, err)
 	snapshot = w.snapshot(operators...)
 	r.L1 = w.l1Ref(1)
 
 	for name, f := range forgedResumes {
 		forged := r
 		f.change(&forged)
-		if _, err := c.resume(snapshot, forged); err == nil || refusal(err) != f.want {
+		if _, err := c.resume(snapshot, forged); err == nil || revertName(err) != f.want {
 			t.Errorf("%s: %v, want %s", name, err, f.want)
 		}
 	}
-	tx, err = c.resume(snapshot, r, 0, 1) // half of the stake
-	w.refused("QuorumMissing", tx, err)
+	tx, err = c.resume(snapshot, r, 0, 1) // Only half of the stake signs.
+	w.wantRevert("QuorumMissing", tx, err)
 	_, sig := c.sign(snapshot, avs.Vote{Block: r.Block})
 	call, err := calldata.Resume(w.domain, snapshot, r, avs.NewBitmap(0, 1, 2, 3), sig)
 	must(t, err)
 	tx, err = w.light.Resume(w.owner, call.Resumption, call.Certificate)
-	w.refused("InvalidSignature", tx, err)
+	w.wantRevert("InvalidSignature", tx, err)
 
 	tx, err = c.resume(snapshot, r, 3)
 	t.Logf("gas: resume %d", w.sent("resume", tx, err).GasUsed)
@@ -99,9 +99,9 @@ func TestResumeByAQuorumOfTheSnapshot(t *testing.T) {
 		t.Fatalf("finalized %+v, %v", got, err)
 	}
 	tx, err = c.resume(snapshot, r)
-	w.refused("NotExpired", tx, err)
+	w.wantRevert("NotExpired", tx, err)
 
-	// Checkpoints go on, and evidence of the epoch that was skipped is old, that of epochs to come is young.
+	// Checkpoints are accepted again. A skipped epoch counts as expired, and a future epoch does not.
 	c.tableFor(4, 4)
 	tx, err = w.post(c.at(42))
 	w.sent("checkpoint after the resume", tx, err)
@@ -110,8 +110,8 @@ func TestResumeByAQuorumOfTheSnapshot(t *testing.T) {
 	}
 }
 
-// The epochs between the last one known and a Resume are old: nobody knows when their tables were read.
-func TestEpochsThatAResumeSkippedAreOld(t *testing.T) {
+// Epochs that a Resume skipped count as expired, because L1 does not know when their stake tables were read.
+func TestResumeExpiresSkippedEpochs(t *testing.T) {
 	w, c := startedChain(t, 100, 100, 100, 100)
 	for e := avs.Epoch(2); e <= 6; e++ {
 		c.tableFor(e, 4)
@@ -129,13 +129,13 @@ func TestEpochsThatAResumeSkippedAreOld(t *testing.T) {
 		}
 	}
 	tx, err = w.proveVotes(w.owner, w.twoVotes(c.operator(0), avs.Slot{Epoch: 3, View: 4}))
-	w.refused("EvidenceTooOld", tx, err)
+	w.wantRevert("EvidenceTooOld", tx, err)
 	tx, err = w.proveVotes(w.owner, w.twoVotes(c.operator(0), avs.Slot{Epoch: 6, View: 4}))
 	w.sent("E1 in an epoch to come", tx, err)
 }
 
-// A member that leaves, or joins, while a snapshot is taken neither stalls it nor slips through.
-func TestSnapshotsSurviveLeaversAndJoiners(t *testing.T) {
+// An operator that leaves or joins during a snapshot neither stalls it nor is omitted from it.
+func TestSnapshotHandlesMembershipChanges(t *testing.T) {
 	w := newFixture(t, 1)
 	var all []operator
 	for i := range 4 {
@@ -147,8 +147,8 @@ func TestSnapshotsSurviveLeaversAndJoiners(t *testing.T) {
 	}
 	sealed := func() bool { s, err := w.light.SealedSnapshot(w.call()); must(t, err); return s.L1Block != 0 }
 	mark(all[0])
-	w.leave(all[0]) // marked already
-	w.leave(all[1]) // not yet
+	w.leave(all[0]) // This member has been processed.
+	w.leave(all[1]) // This member has not.
 	late := w.enroll(5, 100)
 	mark(all[2])
 	mark(all[3])
@@ -163,10 +163,10 @@ func TestSnapshotsSurviveLeaversAndJoiners(t *testing.T) {
 	if !sealed() {
 		t.Fatal("not sealed with everybody marked")
 	}
-	// The next one is of those who are left.
+	// The next snapshot contains only the remaining members.
 	must(t, w.l1.Mine(1))
 	tx, err := w.light.Snapshot(w.owner, addresses([]operator{all[0]}))
-	w.refused("NotMember", tx, err)
+	w.wantRevert("NotMember", tx, err)
 	if table := w.snapshot(all[2], all[3], late); table.N() != 3 {
 		t.Fatalf("%d rows", table.N())
 	}

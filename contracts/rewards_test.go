@@ -36,9 +36,9 @@ func ether(milli int64) *big.Int {
 	return new(big.Int).Mul(big.NewInt(milli), big.NewInt(1e15))
 }
 
-// The oldest commitment made in a block before the slash wins 5 % of what was really taken. Who copies the commitment,
-// the slash or the claim earns nothing, and no slash waits for any of it.
-func TestTheFirstToKnowIsPaid(t *testing.T) {
+// The oldest commitment from a block before the slash wins 5% of the slashed value. Copying the commitment, the slash
+// or the claim earns nothing, and the slash does not wait for commitments.
+func TestBountyGoesToOldestCommitment(t *testing.T) {
 	w := newFixture(t, 1)
 	guilty := w.enroll(1, 100)
 	finder, second, copier := signer(t, w.l1, 40), signer(t, w.l1, 41), signer(t, w.l1, 42)
@@ -54,76 +54,77 @@ func TestTheFirstToKnowIsPaid(t *testing.T) {
 	}
 
 	w.commit(finder, id, sigs, finder.From, salt)
-	tx, err := w.slasher.Commit(copier, onChain) // sees it in the mempool and repeats it
-	w.refused("AlreadyCommitted", tx, err)
+	tx, err := w.slasher.Commit(copier, onChain) // The copier repeats the commitment from the mempool.
+	w.wantRevert("AlreadyCommitted", tx, err)
 	tx, err = w.claimVotes(finder, votes, finder.From, salt)
-	w.refused("NothingToClaim", tx, err)
+	w.wantRevert("NothingToClaim", tx, err)
 	w.commit(second, id, sigs, second.From, salt)
-	w.commit(copier, id, avs.Hash{}, copier.From, salt) // guessed the id, not the signatures
+	w.commit(copier, id, avs.Hash{}, copier.From, salt) // The copier can guess the ID, but not the signatures.
 
-	tx, err = w.proveVotes(copier, votes) // sees the slash in the mempool and is first to send it
+	tx, err = w.proveVotes(copier, votes) // The copier front-runs the slash.
 	slashed := w.sent("slash", tx, err)
-	w.commit(copier, id, sigs, copier.From, salt) // knows the signatures only now
+	w.commit(copier, id, sigs, copier.From, salt) // The copier learns the signatures too late.
 	pot, err := w.slasher.Pots(w.call(), id)
 	must(t, err)
-	// 100 tokens, half of them allocated, a tenth of that taken, five hundredths of that for the reporter.
+	// Of 100 tokens, half is allocated and 10% of that is slashed. The reporter gets 5% of the slashed amount.
 	if want := ether(250); pot.Reward.Cmp(want) != 0 || pot.SlashedAt != slashed.BlockNumber.Uint64() {
 		t.Fatalf("pot %+v, want %v", pot, want)
 	}
 	tx, err = w.claimVotes(copier, votes, copier.From, salt)
-	w.refused("NotCommittedInTime", tx, err)
+	w.wantRevert("NotCommittedInTime", tx, err)
 	tx, err = w.claimVotes(second, votes, second.From, salt)
 	w.sent("claim of the second", tx, err)
-	tx, err = w.claimVotes(copier, votes, finder.From, salt) // whoever sends it, it is the finder's
+	tx, err = w.claimVotes(copier, votes, finder.From, salt) // The reward is the finder's, regardless of the sender.
 	t.Logf("gas: claim %d", w.sent("claim of the first", tx, err).GasUsed)
 	tx, err = w.claimVotes(second, votes, second.From, salt)
-	w.refused("OlderCommitment", tx, err)
+	w.wantRevert("OlderCommitment", tx, err)
 	forged := votes
 	forged.Proof.SigA, forged.Proof.RootsA = calldata.G1(guilty.key.Sign(avs.Hash{1})), nil
 	tx, err = w.claimVotes(copier, forged, copier.From, salt)
-	w.refused("InvalidSignatures", tx, err)
+	w.wantRevert("InvalidSignatures", tx, err)
 
 	tx, err = w.slasher.Settle(copier, id)
-	w.refused("ClaimsOpen", tx, err)
+	w.wantRevert("ClaimsOpen", tx, err)
 	must(t, w.l1.Mine(claimBlocks))
 	tx, err = w.claimVotes(second, votes, second.From, salt)
-	w.refused("ClaimsClosed", tx, err)
+	w.wantRevert("ClaimsClosed", tx, err)
 	tx, err = w.slasher.Settle(copier, id)
 	w.sent("settle", tx, err)
 	tx, err = w.slasher.Settle(copier, id)
-	w.refused("NothingToClaim", tx, err)
+	w.wantRevert("NothingToClaim", tx, err)
 	w.wantOwed(finder.From, ether(250))
 	w.wantOwed(second.From, new(big.Int))
 	w.wantOwed(copier.From, new(big.Int))
 	w.checkPayouts(finder, copier)
 }
 
-// checkPayouts: an empty treasury owes on, a filled one pays, and nobody more than its due.
+// checkPayouts checks that a reward remains owed while the treasury is empty, is paid once it has funds, and cannot be
+// overdrawn.
 func (w *fixture) checkPayouts(finder, other *bind.TransactOpts) {
 	w.t.Helper()
 	purse := common.Address{0xee}
 	tx, err := w.treasury.Withdraw(finder, purse, ether(250))
-	w.refused("InsufficientBalance", tx, err)
+	w.wantRevert("InsufficientBalance", tx, err)
 	rich := *other
 	rich.Value = ether(1000)
 	tx, err = w.treasury.Receive(&rich)
 	w.sent("fund", tx, err)
 	tx, err = w.treasury.Withdraw(other, purse, big.NewInt(1))
-	w.refused("NotOwed", tx, err)
+	w.wantRevert("NotOwed", tx, err)
 	tx, err = w.treasury.Withdraw(finder, purse, ether(251))
-	w.refused("NotOwed", tx, err)
+	w.wantRevert("NotOwed", tx, err)
 	tx, err = w.treasury.Withdraw(finder, purse, ether(200))
 	w.sent("withdraw", tx, err)
 	tx, err = w.treasury.Credit(other, other.From, big.NewInt(1))
-	w.refused("NotSlasher", tx, err)
+	w.wantRevert("NotSlasher", tx, err)
 	if got, err := w.client.BalanceAt(w.t.Context(), purse, nil); err != nil || got.Cmp(ether(200)) != 0 {
 		w.t.Errorf("purse has %v, %v", got, err)
 	}
 	w.wantOwed(finder.From, ether(50))
 }
 
-// A third vote for the slot is another proof of the same offence: its finder may have been first.
-func TestAClaimMayProveTheOffenceWithOtherMessages(t *testing.T) {
+// A third vote for the slot proves the same offense, and its finder may have committed first.
+func TestBountyClaimAcceptsOtherEvidenceOfSameOffense(t *testing.T) {
 	w := newFixture(t, 1)
 	guilty := w.enroll(1, 100)
 	finder, other := signer(t, w.l1, 40), signer(t, w.l1, 41)
@@ -146,8 +147,8 @@ func TestAClaimMayProveTheOffenceWithOtherMessages(t *testing.T) {
 	w.wantOwed(finder.From, ether(250))
 }
 
-// A fork has one pot per epoch: whoever opens a case of its own cannot take it from who knew earlier.
-func TestAForkPaysWhoKnewFirst(t *testing.T) {
+// Forks have one pot per epoch, so a copier cannot take the reward by opening a separate case.
+func TestBountyForForkGoesToFirstReporter(t *testing.T) {
 	w, c := startedChain(t, 100, 100, 100, 100)
 	a, b := forked(c)
 	finder, copier := signer(t, w.l1, 40), signer(t, w.l1, 41)
@@ -168,7 +169,7 @@ func TestAForkPaysWhoKnewFirst(t *testing.T) {
 	w.commit(finder, pot, calldata.SignaturesHash(call.CertificateA.Sigma, call.CertificateB.Sigma), finder.From,
 		avs.Hash{1})
 
-	copied := forkOf(part)() // the copier's own case, without operator 3
+	copied := forkOf(part)() // The copier's own case omits operator 3.
 	w.commit(copier, pot, copied.Case.Signatures, copier.From, avs.Hash{2})
 	tx, err := w.execute(c, copied.Case, 0, 1, 2)
 	w.sent("execution by the copier", tx, err)
@@ -182,12 +183,12 @@ func TestAForkPaysWhoKnewFirst(t *testing.T) {
 	must(t, w.l1.Mine(claimBlocks))
 	tx, err = w.slasher.Settle(copier, pot)
 	w.sent("settle", tx, err)
-	w.wantOwed(finder.From, ether(4*2500)) // all of 50 tokens, from four operators
+	w.wantOwed(finder.From, ether(4*2500)) // 5% of 50 tokens from each of four operators.
 	w.wantOwed(copier.From, new(big.Int))
 }
 
-// Who sees the slash waiting and has a commitment mined in front of it, in the same block, was not first.
-func TestACommitmentInTheBlockOfTheSlashIsTooLate(t *testing.T) {
+// Front-running a pending slash with a commitment in the same block earns nothing.
+func TestBountyRejectsCommitmentInBlockOfSlash(t *testing.T) {
 	w := newFixture(t, 1)
 	guilty := w.enroll(1, 100)
 	copier := signer(t, w.l1, 42)
@@ -210,10 +211,10 @@ func TestACommitmentInTheBlockOfTheSlashIsTooLate(t *testing.T) {
 			second.BlockNumber, second.TransactionIndex)
 	}
 	tx, err := w.claimVotes(copier, votes, copier.From, avs.Hash{})
-	w.refused("NotCommittedInTime", tx, err)
+	w.wantRevert("NotCommittedInTime", tx, err)
 }
 
-// delegate gives an operator somebody else's stake: this many tokens in each strategy.
+// delegate deposits this many of a staker's tokens in each strategy, and delegates them to an operator.
 func (w *fixture) delegate(staker *bind.TransactOpts, to operator, tokens int64) {
 	w.t.Helper()
 	w.deposit(staker, tokens)
@@ -222,16 +223,15 @@ func (w *fixture) delegate(staker *bind.TransactOpts, to operator, tokens int64)
 	w.sent("delegate", tx, err)
 }
 
-// An operator that signs twice and reports itself from a second account must not be paid for losing its delegators'
-// stake: there is at most half of what its own stake lost to earn. Of 2,000 tokens half is allocated, and a tenth of
-// that taken.
-func TestNobodyEarnsByLosingDelegatedStake(t *testing.T) {
+// An operator must not profit from signing twice and reporting itself, so the reward is capped at half of its own loss.
+// Of 2,000 tokens, half is allocated, and 10% of that is slashed.
+func TestBountyIsCappedByOperatorsOwnLoss(t *testing.T) {
 	w := newFixture(t, 1)
 	second := signer(t, w.l1, 40)
 	for i, c := range []struct{ own, reward int64 }{
 		{0, 0},
-		{20, 500},     // loses one token of its own
-		{1000, 5_000}, // 5 % of everything is less than half of 50 tokens
+		{20, 500},     // The operator loses one token of its own.
+		{1000, 5_000}, // 5% of the total is less than half of 50 tokens.
 	} {
 		guilty := w.prepare(1+i, c.own)
 		w.delegate(signer(t, w.l1, 30+i), guilty, 2000-c.own)

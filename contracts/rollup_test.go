@@ -98,13 +98,13 @@ func TestNamespaceReaderReturnsExactlyTheNamespace(t *testing.T) {
 		o.Covered = bytes.Clone(o.Covered)
 		spoil(&o)
 		_, err := reader.Read(w.call(), calldata.Words(block), below, sound, o, 7)
-		if got := refusal(err); got != want {
+		if got := revertName(err); got != want {
 			t.Errorf("reverted with %s, want %s", got, want)
 		}
 	}
 	must(t, w.l1.Mine(delay))
 	_, err = reader.Read(w.call(), calldata.Words(block), below, sound, proofs.opening(7), 7)
-	w.refused("TableExpired", nil, err)
+	w.wantRevert("TableExpired", nil, err)
 }
 
 func TestNamespaceReaderProvesAbsence(t *testing.T) {
@@ -123,15 +123,16 @@ func TestNamespaceReaderProvesAbsence(t *testing.T) {
 		{Namespace: 3, Data: []byte{3}}, {Namespace: 7, Data: []byte{7}}})
 	requireAbsent, proof := finalize(block), proofs.absence(5)
 	must(t, requireAbsent(proof, 5))
-	w.refused("NamespacePresent", nil, requireAbsent(proof, 7))
-	proof.Table = proof.Table[:16] // without the row of namespace 7
-	w.refused("NotUnderCommitment", nil, requireAbsent(proof, 7))
+	w.wantRevert("NamespacePresent", nil, requireAbsent(proof, 7))
+	proof.Table = proof.Table[:16] // Remove the row of namespace 7.
+	w.wantRevert("NotUnderCommitment", nil, requireAbsent(proof, 7))
 	empty := *c.fork().next()
 	empty.Header.PayloadSize = 0
 	must(t, finalize(c.add(empty))(bindings.NamespacesAbsence{}, 7))
 }
 
-// A root needs two thirds of the attesters' stake, whatever their number. They can retract it until exits begin.
+// A root needs more than two thirds of the attesters' stake, regardless of their number. They can retract it until
+// withdrawals open.
 func TestRollupAcceptsRootsByStake(t *testing.T) {
 	w, c := startedChain(t, 500, 100, 100, 100)
 	var operators []operator
@@ -167,7 +168,7 @@ func TestRollupAcceptsRootsByStake(t *testing.T) {
 	}
 	largest, other := operators[large], operators[(large+1)%4]
 	tx, err = rollup.Attest(largest.TransactOpts, other.From, 5, right)
-	w.refused("NotAllowed", tx, err)
+	w.wantRevert("NotAllowed", tx, err)
 	tx, err = rollup.Attest(largest.TransactOpts, largest.From, 5, right)
 	w.sent("attest", tx, err)
 	tx, err = rollup.Attest(other.TransactOpts, other.From, 5, right)
@@ -176,7 +177,7 @@ func TestRollupAcceptsRootsByStake(t *testing.T) {
 		t.Error("six eighths of the stake did not decide")
 	}
 	tx, err = rollup.Withdraw(w.owner, new(big.Int), w.owner.From, 1, 5, nil, nil)
-	w.refused("NoExit", tx, err)
+	w.wantRevert("NoExit", tx, err)
 	tx, err = rollup.Attest(largest.TransactOpts, largest.From, 5, common.Hash{})
 	w.sent("retract", tx, err)
 	if root() != (common.Hash{}) {
@@ -186,7 +187,7 @@ func TestRollupAcceptsRootsByStake(t *testing.T) {
 	w.sent("attest again", tx, err)
 	must(t, w.l1.Mine(delay))
 	tx, err = rollup.Attest(largest.TransactOpts, largest.From, 5, common.Hash{})
-	w.refused("Settled", tx, err)
+	w.wantRevert("Settled", tx, err)
 	tx, err = rollup.Prove(w.owner, 5, wrong, nil)
-	w.refused("NotProven", tx, err)
+	w.wantRevert("NotProven", tx, err)
 }

@@ -17,9 +17,9 @@ import (
 	avs "github.com/espresso-avs/espresso/core/types"
 )
 
-// Two sets, one key: stake in operator set 1 counts and is slashed too, but only beside set 0, and what it loses goes
-// to the treasury.
-func TestTwoSetsOneKey(t *testing.T) {
+// Both operator sets use one key. Stake in set 1 only has weight while the operator is also slashable in set 0. If it
+// is slashed, it goes to the treasury.
+func TestAVSWeighsAndSlashesBothOperatorSets(t *testing.T) {
 	w := newFixtureWith(t, 1, 2, delay)
 	recipient, err := w.allocation.GetRedistributionRecipient(w.call(), w.setOne())
 	if err != nil || recipient != w.treasuryAt {
@@ -27,7 +27,7 @@ func TestTwoSetsOneKey(t *testing.T) {
 	}
 	op := w.prepare(1, 100)
 	tx, err := w.joinSetOne(op)
-	w.refused("MustJoinSetZero", tx, err)
+	w.wantRevert("MustJoinSetZero", tx, err)
 	w.registerKey(op)
 	tx, err = w.join(op, "here")
 	w.sent("join set 0", tx, err)
@@ -55,7 +55,7 @@ func TestTwoSetsOneKey(t *testing.T) {
 		t.Errorf("reward %v, %v, want %v", pot.Reward, err, want)
 	}
 
-	// Outside of set 0 the stake in set 1 counts nothing, and is slashable all the same.
+	// After the operator leaves set 0, its stake in set 1 has no weight but remains slashable.
 	w.leave(op)
 	must(t, w.l1.Mine(delay+1))
 	w.wantWeight(op, 0)
@@ -67,13 +67,13 @@ func TestTwoSetsOneKey(t *testing.T) {
 func (w *fixture) wantWeight(op operator, want uint64) {
 	w.t.Helper()
 	got, err := w.avs.Weights(w.call(), addresses([]operator{op}))
-	if err != nil || got[0] > want || got[0]+2 < want { // EigenLayer rounds shares down
+	if err != nil || got[0] > want || got[0]+2 < want { // EigenLayer rounds shares down.
 		w.t.Errorf("weight %v, %v, want %d", got, err, want)
 	}
 }
 
-// Rewards may be pulled in a token of the AVS's strategies, at its multiplier.
-func TestRewardsInTokens(t *testing.T) {
+// A reward can be withdrawn in a strategy's token, converted at its multiplier.
+func TestTreasuryPaysRewardsInTokens(t *testing.T) {
 	w := newFixtureWith(t, 1, 1, delay)
 	op := w.enroll(1, 100)
 	tx, err := w.joinSetOne(op)
@@ -91,18 +91,18 @@ func TestRewardsInTokens(t *testing.T) {
 	must(t, w.l1.Mine(claimBlocks))
 	tx, err = w.slasher.Settle(finder, id)
 	w.sent("settle", tx, err)
-	w.wantOwed(finder.From, ether(750)) // 5 % of 5 + 2 x 5
+	w.wantOwed(finder.From, ether(750)) // 5% of 5 + 2 x 5 tokens.
 
 	if got := w.redistributed(); got.Cmp(ether(5000)) != 0 {
 		t.Errorf("operator set 1 will give the treasury %v, want 5 tokens", got)
 	}
-	// the same amount: this chain will not live for EigenLayer's 50,400 blocks
+	// Mint the same amount, because this test cannot wait for EigenLayer's delay of 50,400 blocks.
 	tx, err = w.tokens[1].Mint(finder, w.treasuryAt, ether(5000))
 	w.sent("mint", tx, err)
 	tx, err = w.treasury.WithdrawToken(finder, common.Address{1}, finder.From, ether(1))
-	w.refused("UnknownStrategy", tx, err)
+	w.wantRevert("UnknownStrategy", tx, err)
 	tx, err = w.treasury.WithdrawToken(finder, w.lsts[0], finder.From, ether(751))
-	w.refused("NotOwed", tx, err)
+	w.wantRevert("NotOwed", tx, err)
 	tx, err = w.treasury.WithdrawToken(finder, w.lsts[0], finder.From, ether(750))
 	w.sent("withdraw tokens", tx, err)
 	if got, err := w.tokens[1].BalanceOf(w.call(), finder.From); err != nil || got.Cmp(ether(375)) != 0 {
@@ -111,8 +111,8 @@ func TestRewardsInTokens(t *testing.T) {
 	w.wantOwed(finder.From, new(big.Int))
 }
 
-// redistributed is what the slashes so far bring to the treasury, by the transactions of `espresso steward collect`,
-// asked in the block in which EigenLayer lets go of them. In forge, where blocks cost nothing, a test waits for it.
+// redistributed returns the amount that the slashes so far will send to the treasury. It simulates the transactions of
+// `espresso steward collect` in the block in which EigenLayer releases the funds. A Foundry test executes them.
 func (w *fixture) redistributed() *big.Int {
 	w.t.Helper()
 	d := &deploy.Deployment{CoreAddresses: w.core, EspressoAVS: w.avsAt}
@@ -142,32 +142,32 @@ func (w *fixture) redistributed() *big.Int {
 	return amounts[0].([]*big.Int)[0]
 }
 
-// An operator that is there contests its ejection; one that is not, or has too little stake, goes.
-func TestEjectionsMayBeContested(t *testing.T) {
+// An operator can cancel its ejection by contesting it, unless its stake is below the minimum.
+func TestEjectionCanBeContested(t *testing.T) {
 	w := newFixtureWith(t, 1, 1, delay)
 	op, poor := w.enroll(1, 100), w.enroll(2, 100)
 	tx, err := w.joinSetOne(op)
 	w.sent("join set 1", tx, err)
 	stranger := signer(t, w.l1, 40)
 	tx, err = w.avs.StartEjection(stranger, op.From, "I do not like it")
-	w.refused("NoGrounds", tx, err)
+	w.wantRevert("NoGrounds", tx, err)
 	tx, err = w.avs.StartEjection(w.owner, stranger.From, "nobody")
-	w.refused("NotJoined", tx, err)
+	w.wantRevert("NotJoined", tx, err)
 	tx, err = w.avs.CompleteEjection(stranger, op.From)
-	w.refused("NoEjection", tx, err)
+	w.wantRevert("NoEjection", tx, err)
 	tx, err = w.avs.StartEjection(w.owner, op.From, "not heard of for a day")
 	w.sent("start ejection", tx, err)
 	tx, err = w.avs.StartEjection(w.owner, op.From, "again")
-	w.refused("EjectionUnderWay", tx, err)
+	w.wantRevert("EjectionUnderWay", tx, err)
 	tx, err = w.avs.CompleteEjection(stranger, op.From)
-	w.refused("EjectionTooEarly", tx, err)
+	w.wantRevert("EjectionTooEarly", tx, err)
 	tx, err = w.avs.ContestEjection(stranger, op.From)
-	w.refused("NotOperator", tx, err)
+	w.wantRevert("NotOperator", tx, err)
 	tx, err = w.avs.ContestEjection(op.TransactOpts, op.From)
 	w.sent("contest", tx, err)
 	tx, err = w.avs.StartEjection(w.owner, op.From, "still")
-	w.refused("NoGrounds", tx, err)
-	must(t, w.l1.Mine(101)) // ten delays later the steward may ask again
+	w.wantRevert("NoGrounds", tx, err)
+	must(t, w.l1.Mine(101)) // After 10 ejection delays, the AVS admin can try again.
 	tx, err = w.avs.StartEjection(w.owner, op.From, "gone")
 	w.sent("start ejection", tx, err)
 	must(t, w.l1.Mine(11))
@@ -186,7 +186,7 @@ func TestEjectionsMayBeContested(t *testing.T) {
 	tx, err = w.avs.StartEjection(stranger, poor.From, "too little stake")
 	w.sent("start ejection by anybody", tx, err)
 	tx, err = w.avs.ContestEjection(poor.TransactOpts, poor.From)
-	w.refused("StillBelowMinimum", tx, err)
+	w.wantRevert("StillBelowMinimum", tx, err)
 	tx, err = w.allocation.ModifyAllocations(poor.TransactOpts, poor.From,
 		[]AllocationManager.IAllocationManagerTypesAllocateParams{
 			{OperatorSet: w.setZero(), Strategies: w.strategies, NewMagnitudes: []uint64{8e17}},
@@ -197,8 +197,8 @@ func TestEjectionsMayBeContested(t *testing.T) {
 	w.sent("contest with the stake", tx, err)
 }
 
-// The steward pays operators by participation through EigenLayer's rewards, and announces releases; nobody else does.
-func TestTheStewardsWork(t *testing.T) {
+// Only the AVS admin can submit rewards to EigenLayer and announce releases.
+func TestAVSAdminSubmitsRewardsAndAnnouncesReleases(t *testing.T) {
 	w := newFixture(t, 1)
 	op := w.enroll(1, 100)
 	stranger := signer(t, w.l1, 40)
@@ -213,9 +213,9 @@ func TestTheStewardsWork(t *testing.T) {
 		StartTimestamp: uint32(head.Time/day-2) * day, Duration: day, Description: "views voted in",
 	}}
 	tx, err := w.avs.SubmitRewards(stranger, 0, submission)
-	w.refused("NotSteward", tx, err)
+	w.wantRevert("NotSteward", tx, err)
 	tx, err = w.avs.AnnounceRelease(stranger, "v1", [32]byte{}, 0, "")
-	w.refused("NotSteward", tx, err)
+	w.wantRevert("NotSteward", tx, err)
 	tx, err = w.tokens[0].Mint(w.owner, w.owner.From, ether(7000))
 	w.sent("mint", tx, err)
 	tx, err = w.tokens[0].Approve(w.owner, w.avsAt, ether(7000))
@@ -225,12 +225,12 @@ func TestTheStewardsWork(t *testing.T) {
 	if got, err := w.tokens[0].BalanceOf(w.call(), w.core.RewardsCoordinator); err != nil || got.Cmp(ether(7000)) != 0 {
 		t.Errorf("the rewards coordinator has %v, %v", got, err)
 	}
-	tx, err = w.avs.SubmitRewards(w.owner, 0, submission) // a second time, or overlapping
-	w.refused("AlreadyPaid", tx, err)
+	tx, err = w.avs.SubmitRewards(w.owner, 0, submission) // The period has already been paid.
+	w.wantRevert("AlreadyPaid", tx, err)
 	rewards, err := RewardsCoordinator.NewRewardsCoordinatorCaller(w.core.RewardsCoordinator, w.client)
 	must(t, err)
 	if claimer, err := rewards.ClaimerFor(w.call(), w.avsAt); err != nil || claimer != w.owner.From {
-		t.Errorf("what nobody earned is fetched by %s, %v", claimer, err)
+		t.Errorf("claimer of refunded rewards is %s, %v", claimer, err)
 	}
 	tx, err = w.avs.AnnounceRelease(w.owner, "v1.2.3", avs.Keccak([]byte("binary")), head.Time+day,
 		"https://example.invalid/v1.2.3")
@@ -239,5 +239,5 @@ func TestTheStewardsWork(t *testing.T) {
 		t.Errorf("notice %+v, %v", e, err)
 	}
 	tx, err = w.avs.SetSteward(stranger, stranger.From)
-	w.refused("OwnableUnauthorizedAccount", tx, err)
+	w.wantRevert("OwnableUnauthorizedAccount", tx, err)
 }

@@ -17,16 +17,17 @@ import (
 	"github.com/espresso-avs/espresso/slashing/slasher"
 )
 
-// TestForksOfTheSimulatorAreSlashed is G3 in docs/verification.md to its end: more than f operators fork the real
-// consensus in the simulator, with the keys that they registered on L1. What the honest ones received is merged, and
-// the contract must convict every guilty one of every fork, and nobody else.
-func TestForksOfTheSimulatorAreSlashed(t *testing.T) {
+// This is the end-to-end test of G3 in docs/verification.md. More than f operators fork the real consensus protocol in
+// the simulator, using the keys that they registered on L1. From the merged messages that honest operators received,
+// the contract must slash all offenders and no other operator.
+func TestSlasherSlashesSimulatedForks(t *testing.T) {
 	w, c := startedChain(t, 100, 100, 100, 100)
-	cfg := sim.Config{Operators: c.cast(), Domain: w.domain, Twins: []avs.OperatorIndex{0, 1}, ChaosMs: 30_000,
+	cfg := sim.Config{Operators: c.simOperators(), Domain: w.domain, Twins: []avs.OperatorIndex{0, 1}, ChaosMs: 30_000,
 		Blocks: 3,
-		// a dealt coin follows from the keys, and schedules are found with tokens and played again with signatures
+		// A dealt coin depends on the keys. That would prevent finding a schedule with placeholder signatures and
+		// replaying it with real ones.
 		UndealtCoins: true}
-	guilty := avs.NewBitmap(cfg.Twins...) // of the table: the cast sits in its order
+	guilty := avs.NewBitmap(cfg.Twins...) // The simulator uses the stake table's indexes.
 	want := 10
 	if !testsize.Full() {
 		want = 2
@@ -41,15 +42,15 @@ func TestForksOfTheSimulatorAreSlashed(t *testing.T) {
 		}
 		forks++
 		merged := c.replay(cfg, found)
-		convicted := c.convictsEach(merged, guilty)
-		verdicts := c.convictsTogether(merged, guilty)
+		convicted := c.slashIndividually(merged, guilty)
+		verdicts := c.proveCases(merged, guilty)
 		for _, v := range verdicts {
 			for _, i := range calldata.Guilty(v) {
 				convicted = convicted.With(i)
 			}
 		}
 		if !slices.Equal(convicted, guilty) {
-			t.Fatalf("seed %d: convicted %v of %v", seed, convicted, guilty)
+			t.Fatalf("seed %d: slashed %v of %v", seed, convicted, guilty)
 		}
 		if len(verdicts) > 0 {
 			last = verdicts[0]
@@ -69,8 +70,8 @@ func TestForksOfTheSimulatorAreSlashed(t *testing.T) {
 	}
 }
 
-// cast are the chain's operators for the simulator, in the order of the table.
-func (c *chain) cast() *sim.Operators {
+// simOperators returns the chain's operators for the simulator, in the order of the stake table.
+func (c *chain) simOperators() *sim.Operators {
 	var members []committee.Member
 	var keys []*bls.SecretKey
 	for i := range avs.OperatorIndex(c.table.N()) {
@@ -82,8 +83,8 @@ func (c *chain) cast() *sim.Operators {
 	return out
 }
 
-// replay plays a schedule that was found with tokens again, with real signatures, and gives what its honest operators
-// heard.
+// replay reruns a schedule that was found with placeholder signatures, this time with real ones. It returns the
+// messages that the honest operators received.
 func (c *chain) replay(cfg sim.Config, found sim.Result) *evidence.Transcript {
 	t := c.w.t
 	t.Helper()
@@ -92,7 +93,7 @@ func (c *chain) replay(cfg sim.Config, found sim.Result) *evidence.Transcript {
 	})
 	cfg.RealKeys = true
 	cfg.Heard = func(m avs.Message) {
-		if m.Kind() != avs.KindCoinShare { // there is one statement an era: it proves nothing
+		if m.Kind() != avs.KindCoinShare { // Each era has only one coin statement, so it cannot conflict.
 			must(t, merged.Add(m))
 		}
 	}
@@ -106,9 +107,9 @@ func (c *chain) replay(cfg sim.Config, found sim.Result) *evidence.Transcript {
 	return merged
 }
 
-// convictsEach are those against whom two signatures of theirs stand, as the contract finds, too. Nobody honest is
-// accused.
-func (c *chain) convictsEach(merged *evidence.Transcript, guilty avs.Bitmap) (convicted avs.Bitmap) {
+// slashIndividually submits all evidence against single operators, and returns the offenders. It checks that the
+// contract agrees, and that no honest operator is accused.
+func (c *chain) slashIndividually(merged *evidence.Transcript, guilty avs.Bitmap) (convicted avs.Bitmap) {
 	t := c.w.t
 	t.Helper()
 	cases, err := merged.Cases(0)
@@ -131,16 +132,16 @@ func (c *chain) convictsEach(merged *evidence.Transcript, guilty avs.Bitmap) (co
 	return convicted
 }
 
-// convictsTogether are the cases by certificates, forks where both branches have a proof of finality. Each stands
-// before the contract and can be executed.
-func (c *chain) convictsTogether(merged *evidence.Transcript, guilty avs.Bitmap) (verdicts []bindings.CasesCase) {
+// proveCases submits and returns the multi-operator cases, escalating them to forks if both branches have a finality
+// proof. It checks that each one can be executed.
+func (c *chain) proveCases(merged *evidence.Transcript, guilty avs.Bitmap) (verdicts []bindings.CasesCase) {
 	t := c.w.t
 	t.Helper()
 	joints, err := merged.Joints(0)
 	must(t, err)
 	for _, j := range joints {
 		if !j.Provable() {
-			continue // of a lane: L1 does not judge it
+			continue // L1 does not slash this offense in a fallback lane.
 		}
 		tx, err := c.proveJoint(j)
 		verdict := c.w.proven(c.w.sent("certificates", tx, err))
@@ -156,9 +157,9 @@ func (c *chain) convictsTogether(merged *evidence.Transcript, guilty avs.Bitmap)
 		}
 		call := calldata.Execute(verdict, c.table, calldata.Guilty(verdict))
 		dry := *c.w.owner
-		dry.NoSend = true // estimating runs it
+		dry.NoSend = true // Gas estimation is enough to execute the call.
 		if _, err := c.w.slasher.Execute(&dry, call.Case, call.Table, call.Rows, call.Proof, call.Keys); err != nil {
-			t.Fatalf("execute %s: %s", j.Kind(), refusal(err))
+			t.Fatalf("execute %s: %s", j.Kind(), revertName(err))
 		}
 		verdicts = append(verdicts, verdict)
 	}

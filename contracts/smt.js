@@ -1,4 +1,5 @@
-// Runs the compiler's SMT checker over test/smt: every assertion must be proven for all inputs. No solver outside of npm's compiler is needed.
+// Runs the compiler's SMT checker on test/smt, and fails unless it proves every assertion for all inputs. It uses the
+// solver that is built into npm's solc.
 const fs = require("fs");
 const solc = require("solc");
 

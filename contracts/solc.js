@@ -1,5 +1,6 @@
 #!/usr/bin/env node
-// Lets forge use npm's solc (soljson) as if it were the native compiler: forge asks for the version, then sends standard JSON on stdin.
+// Lets forge use npm's solc (soljson) in place of the native compiler. forge first queries the version, and then sends
+// standard JSON on stdin.
 const solc = require("solc");
 if (process.argv.includes("--version")) {
   console.log("solc, the solidity compiler commandline interface\nVersion: " + solc.version());

@@ -13,7 +13,7 @@ import (
 	avs "github.com/espresso-avs/espresso/core/types"
 )
 
-// Places of EIP-1967 in a proxy.
+// The EIP-1967 storage slots of a proxy.
 var (
 	adminSlot          = common.HexToHash("0xb53127684a568b3173ae13b9f8a6016e243e63b6e8ee1178d6a717850b5d6103")
 	implementationSlot = common.HexToHash("0x360894a13ba1a3210667c828492db98dca3e2076cc3735a920a3ca505d382bbc")
@@ -26,7 +26,7 @@ func (w *fixture) slot(at common.Address, slot common.Hash) common.Address {
 	return common.BytesToAddress(raw)
 }
 
-// change is something that only the owner may do.
+// change is a call that only the owner can make.
 type change struct {
 	name string
 	to   common.Address
@@ -42,12 +42,12 @@ func (w *fixture) change(name string, to common.Address, meta *bind.MetaData, ar
 	return change{name, to, data}
 }
 
-// Upgrades, strategies and the slasher stand behind a timelock longer than the window: who proposes a change cannot
-// hurry it, nobody else can propose one, and evidence of today is executed long before.
-func TestDangerousChangesWaitForTheTimelock(t *testing.T) {
+// Upgrades and changes of strategies or the slasher go through a timelock that is longer than the slashable window.
+// Only the proposer can schedule them, and it cannot shorten the delay, so existing evidence can be executed first.
+func TestTimelockDelaysDangerousChanges(t *testing.T) {
 	const window = 40
 	w := newFixtureWith(t, 1, 0, window)
-	w.deployOwn(common.Address{}) // as on a public chain
+	w.deployOwn(common.Address{}) // Use a timelock, as on a public chain.
 	op, stranger := w.enroll(1, 100), signer(t, w.l1, 40)
 	lock, err := bindings.NewTimelockController(w.timelockAt, w.client)
 	must(t, err)
@@ -66,26 +66,26 @@ func TestDangerousChangesWaitForTheTimelock(t *testing.T) {
 	none, salt := [32]byte{}, avs.Keccak([]byte("salt"))
 	for _, c := range changes {
 		if _, err := w.client.CallContract(t.Context(), ethereum.CallMsg{From: w.owner.From, To: &c.to, Data: c.data},
-			nil); err == nil || refusal(err) != "OwnableUnauthorizedAccount" {
+			nil); err == nil || revertName(err) != "OwnableUnauthorizedAccount" {
 			t.Errorf("%s by the deployer: %v", c.name, err)
 		}
 		tx, err := lock.Schedule(stranger, c.to, new(big.Int), c.data, none, salt, delay)
-		w.refused("AccessControlUnauthorizedAccount", tx, err)
+		w.wantRevert("AccessControlUnauthorizedAccount", tx, err)
 		tx, err = lock.Schedule(w.owner, c.to, new(big.Int), c.data, none, salt, big.NewInt(window))
-		w.refused("TimelockInsufficientDelay", tx, err)
+		w.wantRevert("TimelockInsufficientDelay", tx, err)
 		tx, err = lock.Schedule(w.owner, c.to, new(big.Int), c.data, none, salt, delay)
 		w.sent("schedule", tx, err)
 		tx, err = lock.Execute(w.owner, c.to, new(big.Int), c.data, none, salt)
-		w.refused("TimelockUnexpectedOperationState", tx, err)
+		w.wantRevert("TimelockUnexpectedOperationState", tx, err)
 	}
-	must(t, w.l1.Mine(window)) // the window passes before the timelock
+	must(t, w.l1.Mine(window)) // The slashable window ends before the timelock does.
 	tx, err = lock.Execute(w.owner, changes[2].to, new(big.Int), changes[2].data, none, salt)
-	w.refused("TimelockUnexpectedOperationState", tx, err)
+	w.wantRevert("TimelockUnexpectedOperationState", tx, err)
 	tx, err = w.proveVotes(w.owner, w.twoVotes(op, avs.Slot{View: 3}))
 	w.sent("E1 while the changes wait", tx, err)
 	w.wantMagnitudes(op, 4.5e17)
 
-	must(t, w.l1.Mine(int(delay.Int64()))) // a block takes a second or more
+	must(t, w.l1.Mine(int(delay.Int64()))) // Each block takes at least one second.
 	for _, c := range changes {
 		tx, err = lock.Execute(stranger, c.to, new(big.Int), c.data, none, salt)
 		w.sent(c.name, tx, err)
@@ -93,7 +93,7 @@ func TestDangerousChangesWaitForTheTimelock(t *testing.T) {
 	if got := w.slot(w.avsAt, implementationSlot); got != next {
 		t.Errorf("the implementation is %s, want %s", got, next)
 	}
-	must(t, w.l1.Mine(3)) // EigenLayer's own delay, 126,000 blocks on mainnet
+	must(t, w.l1.Mine(3)) // EigenLayer has its own delay, which is 126,000 blocks on mainnet.
 	if s, err := w.allocation.GetSlasher(w.call(), w.setZero()); err != nil || s != stranger.From {
 		t.Errorf("the slasher is %s, %v", s, err)
 	}

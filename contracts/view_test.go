@@ -11,8 +11,8 @@ import (
 	avs "github.com/espresso-avs/espresso/core/types"
 )
 
-// Integrations of Espresso's own network read these from their light client.
-func TestTheViewAnswersAsEspressosLightClient(t *testing.T) {
+// Existing integrations read these functions from the Espresso network's light client.
+func TestLightClientViewMatchesEspressoInterface(t *testing.T) {
 	w, c := startedChain(t, 100, 100, 100, 100)
 	_, tx, view, err := bindings.DeployLightClientView(w.owner, w.client, w.lightClientAt)
 	w.sent("deploy view", tx, err)
@@ -32,10 +32,10 @@ func TestTheViewAnswersAsEspressosLightClient(t *testing.T) {
 		t.Errorf("unrecorded: view %d, height %d, root %s; height %d is final", v, h, root, final.Height)
 	}
 	_, err = view.GetHotShotCommitment(w.call(), big.NewInt(0))
-	w.refused("InvalidHotShotBlockForCommitmentCheck", nil, err)
+	w.wantRevert("InvalidHotShotBlockForCommitmentCheck", nil, err)
 
 	tx, err = view.Record(w.owner, calldata.Words(&c.blocks[0]))
-	w.refused("NotTheLastFinalBlock", tx, err)
+	w.wantRevert("NotTheLastFinalBlock", tx, err)
 	for range 3 {
 		final = checkpointed(w, c)
 		tx, err = view.Record(w.owner, calldata.Words(final))
@@ -45,7 +45,7 @@ func TestTheViewAnswersAsEspressosLightClient(t *testing.T) {
 		}
 	}
 	tx, err = view.Record(w.owner, calldata.Words(final))
-	w.refused("OutdatedState", tx, err)
+	w.wantRevert("OutdatedState", tx, err)
 	for h := range final.Height {
 		got, err := view.GetHotShotCommitment(w.call(), new(big.Int).SetUint64(uint64(h)))
 		must(t, err)
@@ -56,11 +56,11 @@ func TestTheViewAnswersAsEspressosLightClient(t *testing.T) {
 		}
 	}
 	_, err = view.GetHotShotCommitment(w.call(), new(big.Int).SetUint64(uint64(final.Height)))
-	w.refused("InvalidHotShotBlockForCommitmentCheck", nil, err)
+	w.wantRevert("InvalidHotShotBlockForCommitmentCheck", nil, err)
 }
 
-// A rollup escapes when this says so: it must not say so by mistake.
-func TestTheViewNeverInventsALag(t *testing.T) {
+// A reported lag opens a rollup's escape hatch, so it must never be a false positive.
+func TestLightClientViewNeverReportsFalseLag(t *testing.T) {
 	w, c := startedChain(t, 100, 100, 100, 100)
 	_, tx, view, err := bindings.DeployLightClientView(w.owner, w.client, w.lightClientAt)
 	w.sent("deploy view", tx, err)
@@ -70,7 +70,7 @@ func TestTheViewNeverInventsALag(t *testing.T) {
 	recorded, err := view.StateHistoryCommitments(w.call(), big.NewInt(0))
 	must(t, err)
 	must(t, w.l1.Mine(6))
-	checkpointed(w, c) // nobody records it
+	checkpointed(w, c) // This checkpoint is not recorded in the view.
 	now, err := view.CurrentBlockNumber(w.call())
 	must(t, err)
 	lag := func(at uint64, threshold int64) (bool, error) {
@@ -80,12 +80,12 @@ func TestTheViewNeverInventsALag(t *testing.T) {
 	if late, err := lag(past, 4); err != nil || late {
 		t.Errorf("four blocks after a checkpoint: %v, %v", late, err)
 	}
-	_, err = lag(past, 3) // there may have been one in between
-	w.refused("InsufficientSnapshotHistory", nil, err)
+	_, err = lag(past, 3) // There may have been an unrecorded checkpoint.
+	w.wantRevert("InsufficientSnapshotHistory", nil, err)
 	_, err = lag(recorded.L1BlockHeight-1, 1000)
-	w.refused("InsufficientSnapshotHistory", nil, err)
+	w.wantRevert("InsufficientSnapshotHistory", nil, err)
 	_, err = lag(now.Uint64()+100, 1000)
-	w.refused("InsufficientSnapshotHistory", nil, err)
+	w.wantRevert("InsufficientSnapshotHistory", nil, err)
 	must(t, w.l1.Mine(5))
 	now, err = view.CurrentBlockNumber(w.call())
 	must(t, err)

@@ -28,7 +28,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault/keystore"
 )
 
-// newStewardShell is a shell beside a chain, with the keys of an operator and of the steward.
+// newStewardShell returns a test shell and an L1 chain, with keystores for an operator and the AVS admin.
 func newStewardShell(t *testing.T) (*shell, *devl1.L1) {
 	t.Helper()
 	s := newShell(t)
@@ -40,8 +40,8 @@ func newStewardShell(t *testing.T) (*shell, *devl1.L1) {
 	return s, l1
 }
 
-// EigenLayer takes the rewards that a plan divides, once the tokens are there. The participation is made up.
-func TestRewardsNeedTheirTokens(t *testing.T) {
+// EigenLayer accepts a reward plan once the AVS admin has the tokens. The participation data is fictitious.
+func TestRewardsSubmissionRequiresTokens(t *testing.T) {
 	s, l1 := newStewardShell(t)
 	on := " --rpc " + l1.HTTP() +
 		" --deployment @deployment.json --ecdsa-password-file @password --ecdsa-keystore @eth.json"
@@ -83,9 +83,10 @@ func TestRewardsNeedTheirTokens(t *testing.T) {
 	}
 }
 
-// A day of a running chain is paid by one command: certificates that the table on L1 proves, divided, and handed to
-// EigenLayer. Once, however often and wherever it is run, and also when the run before ended in the middle.
-func TestADayIsPaidOnce(t *testing.T) {
+// One command verifies a day's certificates against the stake table on L1, divides the reward and submits it to
+// EigenLayer. The day is paid only once, even if the command is repeated, runs elsewhere, or follows an interrupted
+// run.
+func TestRewardsPaysEachDayOnce(t *testing.T) {
 	s, l1 := newStewardShell(t)
 	l1At := " --rpc " + l1.HTTP() + " --deployment @deployment.json"
 	by := l1At + " --ecdsa-password-file @password --ecdsa-keystore @steward.json"
@@ -116,7 +117,7 @@ func TestADayIsPaidOnce(t *testing.T) {
 	}
 	for _, act := range []func() (*gethtypes.Transaction, error){
 		func() (*gethtypes.Transaction, error) { return token.Mint(owner, owner.From, big.NewInt(9e18)) },
-		// a run with another amount ended here
+		// An interrupted run with a different amount left this approval.
 		func() (*gethtypes.Transaction, error) { return token.Approve(owner, d.EspressoAVS, big.NewInt(1)) },
 	} {
 		if _, err := act(); err != nil {
@@ -137,8 +138,8 @@ func TestADayIsPaidOnce(t *testing.T) {
 	}
 }
 
-// chainSince serves a chain of the operator in the shell's keystore, which L1 knows, with blocks in each of the days
-// from one on.
+// chainSince serves a sequencer chain with blocks on every day starting with day, and returns its URL. The only
+// operator is the one in the shell's keystore, which is in the stake table on L1.
 func (s *shell) chainSince(day time.Time, table string) (url string) {
 	s.t.Helper()
 	rows, com, err := schema.ParseStakeTable([]byte(table))

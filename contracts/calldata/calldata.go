@@ -11,17 +11,17 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Slot is the contracts' form of a slot.
+// Slot converts a slot to its contract type.
 func Slot(s types.Slot) bindings.Slot {
 	return bindings.Slot{Epoch: uint64(s.Epoch), Era: uint64(s.Era), View: uint64(s.View), Lane: uint32(s.Lane)}
 }
 
-// Rank is the contracts' form of a rank.
+// Rank converts a rank to its contract type.
 func Rank(r types.Rank) bindings.Rank {
 	return bindings.Rank{Epoch: uint64(r.Epoch), Era: uint64(r.Era), View: uint64(r.View)}
 }
 
-// Words is the contracts' form of a block's words.
+// Words converts a block's hashed fields to their contract type.
 func Words(w *types.Words) bindings.BlockWords {
 	h := &w.Header
 	return bindings.BlockWords{
@@ -35,35 +35,36 @@ func Words(w *types.Words) bindings.BlockWords {
 	}
 }
 
-// G1 reads x and y from 64 bytes: a signature or the first part of a key.
+// G1 converts a signature or the G1 part of a public key, encoded as x followed by y, to its contract type.
 func G1(b [64]byte) bindings.G1Point {
 	return bindings.G1Point{X: new(big.Int).SetBytes(b[:32]), Y: new(big.Int).SetBytes(b[32:])}
 }
 
-// G2 reads the precompile's order, imaginary parts first.
+// G2 converts a G2 point to its contract type. The encoding is the precompile's, with imaginary parts first.
 func G2(b [128]byte) bindings.G2Point {
 	word := func(i int) *big.Int { return new(big.Int).SetBytes(b[32*i : 32*i+32]) }
 	return bindings.G2Point{X: [2]*big.Int{word(0), word(1)}, Y: [2]*big.Int{word(2), word(3)}}
 }
 
-// Key is both parts of a public key.
+// Key converts both parts of a public key to their contract type.
 func Key(k *bls.PublicKey) bindings.PunishmentKey {
 	return bindings.PunishmentKey{G1: G1(k.G1()), G2: G2(k.G2())}
 }
 
-// Table opens the commitment of a committee.
+// Table returns the preimage of a committee's stake table commitment.
 func Table(c *committee.Committee) bindings.StakeTableTable {
 	key := c.TotalKey()
 	return bindings.StakeTableTable{Root: c.Root(), N: uint32(c.N()), Total: uint64(c.Total()), Key: G1(key.G1())}
 }
 
-// Row is the contracts' form of a row of a table: the packed row as its leaf hashes it.
+// Row returns row i of a stake table, packed as it is hashed in its Merkle leaf.
 func Row(i types.OperatorIndex, m *committee.Member) bindings.StakeTableRow {
 	packed := committee.Leaf(i, m)
 	return bindings.StakeTableRow{Member: [32]byte(packed[:32]), Key: G1([64]byte(packed[32:]))}
 }
 
-// ProposerRow shows BuilderEscrow who proposed a block: the row that its header names, in the table of its epoch.
+// ProposerRow returns the proof of a proposer's stake table entry for BuilderEscrow.settle. The table must be that of
+// the block's epoch.
 func ProposerRow(table *committee.Committee, proposer types.OperatorIndex) bindings.BuilderEscrowSeat {
 	m := table.Member(proposer)
 	return bindings.BuilderEscrowSeat{Table: Table(table), Row: Row(proposer, &m),

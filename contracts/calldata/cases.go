@@ -8,11 +8,11 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// MaxSlashed is how many operators one execute call takes (EquivocationSlasher.CHUNK).
+// MaxSlashed is the maximum number of operators in one call of execute (EquivocationSlasher.CHUNK).
 const MaxSlashed = 25
 
-// Certificate prepares what a set of signers of a table signed together: any aggregate over one statement with this
-// digest.
+// Certificate converts an aggregate signature of digest to a contract certificate, with the non-signers and their
+// multiproof. It returns an error if the signers' keys cannot be aggregated, for example if one is not in the table.
 func Certificate(table *committee.Committee, signers types.Bitmap, sig types.Signature,
 	digest types.Hash) (bindings.QuorumCertificate, error) {
 	key, err := table.AggregateKey(signers)
@@ -58,8 +58,8 @@ type LyingCertificatesCall struct {
 	Certificate, Group bindings.QuorumCertificate
 }
 
-// LyingCertificates prepares EquivocationSlasher.proveLyingCertificates (E3) from a quorum certificate and one group of
-// a timeout certificate: those who signed this timeout together.
+// LyingCertificates prepares EquivocationSlasher.proveLyingCertificates (E3) from a quorum certificate and one signer
+// group of a timeout certificate. The operators in group have signed t, and sig is their aggregate signature.
 func LyingCertificates(d types.Domain, table *committee.Committee, qc *types.QC, t types.Timeout, group types.Bitmap,
 	sig types.Signature) (LyingCertificatesCall, error) {
 	cert, err := Certificate(table, qc.Signers, qc.Sig, d.Digest(qc.Vote()))
@@ -73,7 +73,7 @@ func LyingCertificates(d types.Domain, table *committee.Committee, qc *types.QC,
 	return LyingCertificatesCall{Slot(qc.Slot), VoteBody(qc.Vote()), TimeoutBody(t), cert, lie}, nil
 }
 
-// Final prepares one side of EquivocationSlasher.proveFork: the checkpoint that proves a block final.
+// Final prepares one side of EquivocationSlasher.proveFork from the checkpoint that finalizes a block.
 func Final(d types.Domain, table *committee.Committee, c *types.Checkpoint) (bindings.CasesFinal, error) {
 	call, err := Checkpoint(d, table, c)
 	if err != nil {
@@ -83,8 +83,8 @@ func Final(d types.Domain, table *committee.Committee, c *types.Checkpoint) (bin
 		Path: [][32]byte{}}, nil
 }
 
-// FinalBelow is Final for a block below the checkpoint's: the one of this height and hash in its tree. The path is
-// types.TreeProof over the leaves of all chain blocks before the checkpoint's parent.
+// FinalBelow is like Final, but proves an ancestor of the finalized block, given by its height and hash. The path is a
+// types.TreeProof in the tree of all blocks before the checkpoint's parent.
 func FinalBelow(d types.Domain, table *committee.Committee, c *types.Checkpoint, height types.Height, block types.Hash,
 	path []types.Hash) (bindings.CasesFinal, error) {
 	f, err := Final(d, table, c)
@@ -102,7 +102,8 @@ type ExecuteCall struct {
 	Keys  []bindings.G2Point
 }
 
-// Execute prepares EquivocationSlasher.execute for some of the guilty, in ascending order, at most MaxConvicts.
+// Execute prepares EquivocationSlasher.execute for up to MaxSlashed of a case's offenders, which must be in ascending
+// order.
 func Execute(c bindings.CasesCase, table *committee.Committee, guilty []types.OperatorIndex) ExecuteCall {
 	call := ExecuteCall{Case: c, Table: Table(table), Proof: proof(table, guilty)}
 	for _, i := range guilty {
@@ -113,7 +114,7 @@ func Execute(c bindings.CasesCase, table *committee.Committee, guilty []types.Op
 	return call
 }
 
-// Guilty are the rows that a case names.
+// Guilty returns the stake table indexes of a case's offenders, in ascending order.
 func Guilty(c bindings.CasesCase) (out []types.OperatorIndex) {
 	for w, word := range c.Guilty {
 		for bit := range 256 {

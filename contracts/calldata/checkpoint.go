@@ -16,8 +16,8 @@ type CheckpointCall struct {
 	Certificate   bindings.QuorumCertificate
 }
 
-// Checkpoint prepares LightClient.checkpoint. The table is that of the child's epoch; an error means that the
-// certificate names signers outside of it.
+// Checkpoint prepares LightClient.checkpoint. The table must be that of the child's epoch. It returns an error if the
+// certificate names a signer that is not in the table.
 func Checkpoint(d types.Domain, table *committee.Committee, c *types.Checkpoint) (CheckpointCall, error) {
 	cert, err := Certificate(table, c.Cert.Signers, c.Cert.Sig, d.Digest(c.Cert.Vote()))
 	if err != nil {
@@ -26,8 +26,8 @@ func Checkpoint(d types.Domain, table *committee.Committee, c *types.Checkpoint)
 	return CheckpointCall{Child: Words(&c.Child), Parent: Words(&c.Parent), Certificate: cert}, nil
 }
 
-// Commit makes one entry of LightClient.checkpoints: a checkpoint with the epoch roots below it that L1 does not know
-// yet, oldest first.
+// Commit returns an entry for LightClient.checkpoints. The roots are the epoch roots before the checkpoint that have
+// not been posted to L1 yet, oldest first.
 func (c CheckpointCall) Commit(roots ...bindings.LightClientAncestor) bindings.LightClientCommit {
 	if roots == nil {
 		roots = []bindings.LightClientAncestor{}
@@ -35,21 +35,21 @@ func (c CheckpointCall) Commit(roots ...bindings.LightClientAncestor) bindings.L
 	return bindings.LightClientCommit{Child: c.Child, Parent: c.Parent, Certificate: c.Certificate, Roots: roots}
 }
 
-// RootByTree shows that an epoch root is below a final block by the tree that the final block commits to: path is
-// types.TreeProof over the leaves of all chain blocks before it.
+// RootByTree proves that an epoch root is an ancestor of a final block, using that block's block tree. The path is a
+// types.TreeProof in the tree of all blocks before the final block.
 func RootByTree(root *types.Words, path []types.Hash) bindings.LightClientAncestor {
 	return bindings.LightClientAncestor{Words: Words(root), Path: hashes(path), Between: []bindings.BlockWords{}}
 }
 
-// Below is the proof for LightClient.verifyBlock: path leads from a block to the tree of all blocks before the anchor,
-// whose hash stands in the history at entry. For the anchor itself the path is empty.
+// Below returns the proof for LightClient.verifyBlock. The anchor is the block at index entry of the light client's
+// history. The path proves a block in the tree of all blocks before the anchor, and is empty for the anchor itself.
 func Below(entry uint64, anchor *types.Words, path []types.Hash) bindings.ILightClientBlockProof {
 	return bindings.ILightClientBlockProof{Entry: new(big.Int).SetUint64(entry), Anchor: Words(anchor),
 		Path: hashes(path)}
 }
 
-// RootByHeaders shows the same by the words of the blocks between, highest first: none when the final block is the
-// root's child.
+// RootByHeaders proves that an epoch root is an ancestor of a final block, using the blocks between them, highest
+// first. There are none if the final block is the root's child.
 func RootByHeaders(root *types.Words, between ...*types.Words) bindings.LightClientAncestor {
 	a := bindings.LightClientAncestor{Words: Words(root), Path: [][32]byte{}, Between: []bindings.BlockWords{}}
 	for _, w := range between {
@@ -64,13 +64,13 @@ type ResumeCall struct {
 	Certificate bindings.QuorumCertificate
 }
 
-// Resume prepares LightClient.resume. The table is that of the sealed snapshot, in the snapshot's order; signers are
-// its rows.
+// Resume prepares LightClient.resume. The snapshot is the stake table of the sealed snapshot, in the contract's order,
+// and signers refers to its rows. It returns an error if a signer is not in that table.
 func Resume(d types.Domain, snapshot *committee.Committee, r types.Resume, signers types.Bitmap,
 	sig types.Signature) (ResumeCall, error) {
 	cert, err := Certificate(snapshot, signers, sig, d.Digest(r))
 	if err != nil {
-		return ResumeCall{}, fmt.Errorf("signatures under the resumption: %w", err)
+		return ResumeCall{}, fmt.Errorf("invalid signers of the resume statement: %w", err)
 	}
 	return ResumeCall{Certificate: cert, Resumption: bindings.LightClientResumption{
 		Epoch: uint64(r.Epoch), Height: uint64(r.Height), BlockHash: r.Block, TreeRoot: r.TreeRoot, Table: r.Table,

@@ -1,8 +1,7 @@
-// Package calldata turns the protocol's values into the arguments of our contracts: block words, certificates with
-// their multiproof, the two signed messages of an offence in canonical order, and the hints that spare a contract its
-// square roots.
+// Package calldata converts protocol values into arguments for our contracts. These include the hashed fields of
+// blocks, certificates with their multiproofs, slashing evidence in canonical order, and hash-to-curve hints that save
+// gas.
 //
-// It checks nothing and sends nothing: the contracts refuse what does not hold, and the callers (aggregator, slasher)
-// have verified before. A hint can only make a call cheaper, never another result. Pure functions, safe for concurrent
-// use.
+// The package neither verifies nor sends anything. Callers such as the aggregator and the slasher verify their input
+// first, and the contracts revert on invalid input. All functions are pure and safe for concurrent use.
 package calldata

@@ -7,15 +7,16 @@ import (
 )
 
 var (
-	// field is BN254's base field order, 3 mod 4.
+	// field is the order of BN254's base field, which is 3 mod 4.
 	field, _ = new(big.Int).SetString("21888242871839275222246405745257275088696311157297823662689037894645226208583",
 		10)
-	// root is (field + 1) / 4: a square to this power is the square root that is itself a square.
+	// root is (field + 1) / 4. Raising a square to this power gives its root that is itself a square.
 	root = new(big.Int).Rsh(new(big.Int).Add(field, big.NewInt(1)), 2)
 )
 
-// Hint is what the contracts' hash to curve takes instead of one modular power per try: for every x that fails, a root
-// of -(x^3+3), which exists because -1 is no square; for the x that succeeds, a fourth root of x^3+3.
+// Hint returns the hash-to-curve hint for a digest, which saves the contract one modular exponentiation per attempt and
+// cannot change the result. For each x that fails, it has a square root of -(x^3+3), which exists because -1 is not a
+// square. For the x that succeeds, it has a fourth root of x^3+3.
 func Hint(digest types.Hash) []*big.Int {
 	x := new(big.Int).SetBytes(digest[:])
 	x.Mod(x, field)
@@ -27,7 +28,7 @@ func Hint(digest types.Hash) []*big.Int {
 		if square(y).Cmp(beta) == 0 {
 			return append(hint, new(big.Int).Exp(y, root, field))
 		}
-		// The power of a non-square is a root of its negative.
+		// Because beta is not a square, y is a square root of -beta.
 		hint = append(hint, y)
 		x.Add(x, big.NewInt(1)).Mod(x, field)
 	}

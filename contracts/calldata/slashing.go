@@ -10,7 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Kinds of offence as EquivocationSlasher numbers them.
+// These are the kinds of offense, as EquivocationSlasher numbers them.
 const (
 	KindTwoVotes     uint8 = 1
 	KindTwoProposals uint8 = 2
@@ -65,19 +65,20 @@ type LieCall struct {
 	Proof    bindings.EquivocationSlasherProof
 }
 
-// Lie prepares EquivocationSlasher.proveLie (E3) from a vote and a timeout that hides what the vote knew.
+// Lie prepares EquivocationSlasher.proveLie (E3) from a vote and a timeout that reports a high QC below the vote's
+// justify.
 func Lie(d types.Domain, operator types.Address, key *bls.PublicKey, v types.Vote, t types.Timeout, sigV,
 	sigT types.Signature) LieCall {
 	return LieCall{common.Address(operator), Slot(v.Slot), VoteBody(v), TimeoutBody(t), signatures(key, d.Digest(v),
 		d.Digest(t), sigV, sigT)}
 }
 
-// VoteBody is the contracts' form of what a vote says besides its slot.
+// VoteBody converts the fields of a vote other than its slot to their contract type.
 func VoteBody(v types.Vote) bindings.OffencesVoteBody {
 	return bindings.OffencesVoteBody{BlockHash: v.Block, Justify: Rank(v.Justify)}
 }
 
-// TimeoutBody is the contracts' form of a timeout.
+// TimeoutBody converts a timeout to its contract type.
 func TimeoutBody(t types.Timeout) bindings.OffencesTimeoutBody {
 	return bindings.OffencesTimeoutBody{Epoch: uint64(t.Epoch), Era: uint64(t.Era), View: uint64(t.View),
 		High: Rank(t.High)}
@@ -90,8 +91,8 @@ func signatures(key *bls.PublicKey, digestA, digestB types.Hash, sigA,
 	}
 }
 
-// EvidenceID names a case: keccak256(abi.encode(kind, operator, slot)). The slot of E3 is that of the timeout; of a
-// fork, only the epoch counts.
+// EvidenceID returns the ID of an offense, which is keccak256(abi.encode(kind, operator, slot)). For E3, pass the
+// timeout's slot. For a fork, pass a slot in which only the epoch is set.
 func EvidenceID(kind uint8, operator types.Address, slot types.Slot) types.Hash {
 	var words [6 * 32]byte
 	words[31] = kind
@@ -102,7 +103,8 @@ func EvidenceID(kind uint8, operator types.Address, slot types.Slot) types.Hash 
 	return types.Keccak(words[:])
 }
 
-// PotID names the reward of a case of many: all cases of one kind and slot (fork: epoch) share it.
+// PotID returns the ID of the reward pot for a multi-operator case. All cases of the same kind and slot share a pot,
+// and so do all forks in an epoch.
 func PotID(kind uint8, slot types.Slot) types.Hash {
 	if kind == KindFork {
 		slot = types.Slot{Epoch: slot.Epoch}
@@ -110,8 +112,8 @@ func PotID(kind uint8, slot types.Slot) types.Hash {
 	return EvidenceID(kind, types.Address{}, slot)
 }
 
-// SignaturesHash is what a commitment binds: keccak256 of both signatures, in the order of the evidence (E1, E2:
-// ascending digests; E3: vote, timeout).
+// SignaturesHash returns the keccak256 hash of two signatures, for use in a Commitment. They must be in the order of
+// the evidence: by ascending digest for E1 and E2, and with the vote first for E3.
 func SignaturesHash(a, b bindings.G1Point) types.Hash {
 	var words [4 * 32]byte
 	a.X.FillBytes(words[:32])
@@ -121,8 +123,9 @@ func SignaturesHash(a, b bindings.G1Point) types.Hash {
 	return types.Keccak(words[:])
 }
 
-// Commitment is the argument of EquivocationSlasher.commit: keccak256(abi.encode(chain id, slasher, evidence or pot id,
-// signatures, reporter, salt)). The salt must be secret and random: who can guess it can tell what is being reported.
+// Commitment returns the argument of EquivocationSlasher.commit, which is keccak256(abi.encode(chain ID, slasher,
+// evidence or pot ID, signatures, reporter, salt)). The salt must be secret and random, because it hides what is being
+// reported.
 func Commitment(chainID uint64, slasher common.Address, id, signatures types.Hash, reporter common.Address,
 	salt types.Hash) types.Hash {
 	var words [6 * 32]byte

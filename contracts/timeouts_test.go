@@ -10,7 +10,7 @@ import (
 	avs "github.com/espresso-avs/espresso/core/types"
 )
 
-// lie is what an operator must never do: give a view up with a rank below what it has voted on.
+// lie signs a vote and a timeout as evidence for E3, in which the timeout under-reports the high QC.
 func (w *fixture) lie(op operator, v avs.Vote, t avs.Timeout) calldata.LieCall {
 	return calldata.Lie(w.domain, avs.Address(op.From), op.key.Public(), v, t, sign(w, op, v), sign(w, op, t))
 }
@@ -21,9 +21,9 @@ func (w *fixture) proveLie(by *bind.TransactOpts, c calldata.LieCall) (*types.Tr
 	})
 }
 
-// E3: only within one epoch, for steady votes justified in an even era, and only when the timeout came later and says
-// less.
-func TestALyingTimeoutConvicts(t *testing.T) {
+// E3 only applies within one epoch, to a vote and a justify in steady eras, and to a timeout that is not before the
+// vote and reports a lower rank.
+func TestSlasherSlashesUnderReportingTimeout(t *testing.T) {
 	w := newFixture(t, 1)
 	op := w.enroll(1, 100)
 	rank := func(era avs.Era, view avs.View) avs.Rank { return avs.Rank{Era: era, View: view} }
@@ -50,16 +50,16 @@ func TestALyingTimeoutConvicts(t *testing.T) {
 	} {
 		v, to := vote, timeout
 		change(&v, &to)
-		if _, err := w.proveLie(w.owner, w.lie(op, v, to)); err == nil || refusal(err) != "NoLie" {
+		if _, err := w.proveLie(w.owner, w.lie(op, v, to)); err == nil || revertName(err) != "NoLie" {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
 	bad := w.lie(op, vote, timeout)
 	bad.Proof.SigB = calldata.G1(sign(w, op, avs.Timeout{Era: 2, View: 9, High: rank(2, 8)}))
 	tx, err := w.proveLie(w.owner, bad)
-	w.refused("InvalidSignatures", tx, err)
+	w.wantRevert("InvalidSignatures", tx, err)
 
-	// The era given up is the highest view of it.
+	// An era timeout counts as the highest view of its era.
 	era := timeout
 	era.View = avs.ViewEra
 	tx, err = w.proveLie(w.owner, w.lie(op, vote, era))
@@ -67,9 +67,9 @@ func TestALyingTimeoutConvicts(t *testing.T) {
 	t.Logf("gas: E3 with one strategy %d", r.GasUsed)
 	w.wantMagnitudes(op, 4.5e17)
 	tx, err = w.proveLie(w.owner, w.lie(op, vote, era))
-	w.refused("AlreadyPunished", tx, err)
+	w.wantRevert("AlreadyPunished", tx, err)
 	tx, err = w.proveLie(w.owner, w.lie(op, vote, timeout))
-	w.refused("EpochCapReached", tx, err)
+	w.wantRevert("EpochCapReached", tx, err)
 	id, err := w.slasher.EvidenceId(w.call(), calldata.KindLyingTimeout, op.From,
 		calldata.Slot(avs.Slot{Era: 2, View: avs.ViewEra}))
 	if want := calldata.EvidenceID(calldata.KindLyingTimeout, avs.Address(op.From),

@@ -16,7 +16,7 @@ import (
 	avs "github.com/espresso-avs/espresso/core/types"
 )
 
-// twoVotes is what an operator must never do: two votes for one slot.
+// twoVotes returns evidence that an operator signed two votes for one slot.
 func (w *fixture) twoVotes(op operator, slot avs.Slot) calldata.VotesCall {
 	a := avs.Vote{Slot: slot, Block: avs.Keccak([]byte("one")), Justify: avs.Rank{Epoch: slot.Epoch, Era: slot.Era,
 		View: slot.View - 1}}
@@ -45,9 +45,9 @@ func (w *fixture) proveProposals(by *bind.TransactOpts, c calldata.ProposalsCall
 	})
 }
 
-// withMargin estimates first and sends with half as much again. eth_estimateGas runs in the head block: right after
-// another slash of the operator it overwrites EigenLayer's history entries of that block, where the next block has to
-// add new ones.
+// withMargin sends a transaction with 50% more gas than estimated. eth_estimateGas runs in the head block. If the
+// operator was slashed in that block, the estimate only overwrites EigenLayer's history entries, while the real
+// transaction has to add new ones.
 func withMargin(by *bind.TransactOpts,
 	call func(*bind.TransactOpts) (*types.Transaction, error)) (*types.Transaction, error) {
 	dry := *by
@@ -61,7 +61,7 @@ func withMargin(by *bind.TransactOpts,
 	return call(&real)
 }
 
-// magnitudes are the operator's current allocations to operator set 0, one per strategy.
+// magnitudes returns the operator's current allocation to operator set 0 in each strategy.
 func (w *fixture) magnitudes(op operator) (out []uint64) {
 	w.t.Helper()
 	for _, s := range w.strategies {
@@ -81,7 +81,7 @@ func (w *fixture) wantMagnitudes(op operator, want uint64) {
 	}
 }
 
-func TestEquivocationConvictsSigner(t *testing.T) {
+func TestSlasherSlashesEquivocation(t *testing.T) {
 	w := newFixture(t, 3)
 	guilty, bystander := w.enroll(1, 100), w.enroll(2, 100)
 	stranger := signer(t, w.l1, 40)
@@ -92,24 +92,24 @@ func TestEquivocationConvictsSigner(t *testing.T) {
 	tx, err := w.proveVotes(stranger, votes)
 	r := w.sent("E1", tx, err)
 	t.Logf("gas: E1 with three strategies %d", r.GasUsed)
-	w.wantMagnitudes(guilty, 4.5e17) // exactly 10 % of the allocation
+	w.wantMagnitudes(guilty, 4.5e17) // The operator loses exactly 10% of its allocation.
 	w.wantMagnitudes(bystander, 5e17)
 	checkEvents(t, w, guilty, stranger.From, r)
 
 	tx, err = w.proveVotes(stranger, votes)
-	w.refused("AlreadyPunished", tx, err)
+	w.wantRevert("AlreadyPunished", tx, err)
 	again := slot
 	again.View++
 	tx, err = w.proveVotes(stranger, w.twoVotes(guilty, again))
-	w.refused("EpochCapReached", tx, err)
+	w.wantRevert("EpochCapReached", tx, err)
 
-	// Another kind and another epoch have their own cap.
+	// Each kind of offense and each epoch has its own cap.
 	tx, err = w.proveProposals(stranger, w.twoProposals(guilty, slot))
 	w.sent("E2", tx, err)
 	w.wantMagnitudes(guilty, 4.05e17)
 	tx, err = w.proveProposals(stranger, w.twoProposals(guilty, slot))
-	w.refused("AlreadyPunished", tx, err)
-	again.Epoch = 5 // not known to L1 yet: young
+	w.wantRevert("AlreadyPunished", tx, err)
+	again.Epoch = 5 // Evidence for an epoch that L1 does not know yet is accepted.
 	tx, err = w.proveVotes(stranger, w.twoVotes(guilty, again))
 	w.sent("E1 in a later epoch", tx, err)
 	w.wantMagnitudes(guilty, 3.645e17)
@@ -144,7 +144,7 @@ func checkEvents(t *testing.T, w *fixture, guilty operator, reporter common.Addr
 	}
 }
 
-func TestInnocentsAreNotConvicted(t *testing.T) {
+func TestSlasherRejectsEvidenceAgainstHonestOperators(t *testing.T) {
 	w := newFixture(t, 1)
 	honest, other := w.enroll(1, 100), w.enroll(2, 100)
 	slot := avs.Slot{View: 9}
@@ -183,12 +183,12 @@ func TestInnocentsAreNotConvicted(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			w.t = t
 			tx, err := w.proveVotes(w.owner, c.call)
-			w.refused(c.want, tx, err)
+			w.wantRevert(c.want, tx, err)
 		})
 	}
 	w.t = t
 	w.wantMagnitudes(honest, 5e17)
-	// The same evidence without any hint still convicts: a hint changes only the price.
+	// The same evidence is accepted without hints, which only affect the gas cost.
 	good.Proof.RootsA, good.Proof.RootsB = nil, nil
 	tx, err := w.proveVotes(w.owner, good)
 	w.sent("E1 without hints", tx, err)
@@ -218,20 +218,20 @@ func badHint(c calldata.VotesCall) calldata.VotesCall {
 	return c
 }
 
-// Both signatures must exist, not just their sum: the difference of two made-up points cannot hide in it.
-func TestASumOfNothingIsNoProof(t *testing.T) {
+// The contract verifies the sum of the two signatures. That must not allow forged points to pass.
+func TestSlasherRejectsForgedSignatureSum(t *testing.T) {
 	w := newFixture(t, 1)
 	op, other := w.enroll(1, 100), w.enroll(2, 100)
 	vote := avs.Vote{Slot: avs.Slot{View: 3}, Block: avs.Keccak([]byte("one"))}
-	// The sum of one true signature with an unrelated one.
+	// Add an unrelated signature to a valid one.
 	sum, err := bls.Aggregate([]avs.Signature{sign(w, op, vote), sign(w, other, vote)})
 	must(t, err)
 	call := calldata.TwoVotes(w.domain, avs.Address(op.From), op.key.Public(), vote, twin(vote), sum, sign(w, op, vote))
 	tx, err := w.proveVotes(w.owner, call)
-	w.refused("InvalidSignatures", tx, err)
+	w.wantRevert("InvalidSignatures", tx, err)
 }
 
-func TestLeavingDoesNotSaveTheGuilty(t *testing.T) {
+func TestSlasherSlashesOperatorThatLeft(t *testing.T) {
 	w := newFixture(t, 1)
 	op, gone := w.enroll(1, 100), w.enroll(2, 100)
 	t.Logf("gas: deregister %d", w.leave(op).GasUsed)
@@ -240,12 +240,12 @@ func TestLeavingDoesNotSaveTheGuilty(t *testing.T) {
 	w.wantMagnitudes(op, 4.5e17)
 
 	w.leave(gone)
-	must(t, w.l1.Mine(delay+1)) // EigenLayer's window is over
+	must(t, w.l1.Mine(delay+1)) // The slashable window has passed.
 	tx, err = w.proveVotes(w.owner, w.twoVotes(gone, avs.Slot{View: 3}))
-	w.refused("NotSlashable", tx, err)
+	w.wantRevert("NotSlashable", tx, err)
 }
 
-func TestASlashThatTakesNothingBurnsNoMark(t *testing.T) {
+func TestSlasherDoesNotRecordEmptySlash(t *testing.T) {
 	w := newFixture(t, 1)
 	op := w.enroll(1, 100)
 	zero := []AllocationManager.IAllocationManagerTypesAllocateParams{{OperatorSet: w.setZero(),
@@ -255,14 +255,14 @@ func TestASlashThatTakesNothingBurnsNoMark(t *testing.T) {
 	must(t, w.l1.Mine(delay+1))
 	call := w.twoVotes(op, avs.Slot{View: 3})
 	tx, err = w.proveVotes(w.owner, call)
-	w.refused("NothingSlashed", tx, err)
+	w.wantRevert("NothingSlashed", tx, err)
 	if mark, err := w.slasher.Punished(w.call(), op.From, 0, 1); err != nil || mark != ([32]byte{}) {
 		t.Fatalf("mark %x, %v", mark, err)
 	}
 }
 
-// A table that expires ages: its offences count for the window, which is the shorter of EigenLayer's two delays.
-func TestOldEvidenceIsRefused(t *testing.T) {
+// Evidence is accepted for the slashable window after the epoch's stake table was read.
+func TestSlasherRejectsOldEvidence(t *testing.T) {
 	w := newFixture(t, 1)
 	op := w.enroll(1, 100)
 	head, err := w.client.BlockNumber(t.Context())
@@ -271,7 +271,7 @@ func TestOldEvidenceIsRefused(t *testing.T) {
 		readAt uint64
 		want   string
 	}{
-		// AllocationManager's refusal: only the slasher of record may slash
+		// The evidence passes the age check. AllocationManager then reverts, because this is not the AVS's slasher.
 		"inside the window":  {head, "InvalidCaller"},
 		"outside the window": {head - delay - 1, "EvidenceTooOld"},
 	} {
@@ -282,13 +282,13 @@ func TestOldEvidenceIsRefused(t *testing.T) {
 			w.sent("deploy another slasher", tx, err)
 			v := w.twoVotes(op, avs.Slot{View: 3})
 			tx, err = slasher.ProveVotes(w.owner, v.Operator, v.Slot, v.A, v.B, v.Proof)
-			w.refused(c.want, tx, err)
+			w.wantRevert(c.want, tx, err)
 		})
 	}
 }
 
-// epochThatExpires is a contract that answers every call with (true, readAt, 2^32): ILightClient.epochAge of an epoch
-// with an end.
+// epochThatExpires returns the code of a contract that responds to every call with (true, readAt, 2^32). It imitates
+// ILightClient.epochAge for a known epoch.
 func epochThatExpires(readAt uint64) []byte {
 	push := func(v uint64) []byte { return binary.BigEndian.AppendUint64([]byte{0x67}, v) } // PUSH8
 	var code []byte
@@ -299,9 +299,8 @@ func epochThatExpires(readAt uint64) []byte {
 	return append(code, 0x60, 96, 0x5f, 0xf3) // RETURN 96 bytes from 0
 }
 
-// The two signatures are checked by their sum, so their order says nothing. What that check costs stands in the gas
-// table (TestGasTable).
-func TestTheOrderOfTheSignaturesDoesNotMatter(t *testing.T) {
+// The order does not matter, because the contract verifies the sum of the signatures. TestGasTable measures that check.
+func TestSlasherAcceptsSignaturesInEitherOrder(t *testing.T) {
 	w := newFixture(t, 1)
 	op := w.enroll(1, 100)
 	call := w.twoVotes(op, avs.Slot{View: 3})

@@ -13,7 +13,7 @@ import (
 	avs "github.com/espresso-avs/espresso/core/types"
 )
 
-func TestAVSAnnouncesItselfToEigenLayer(t *testing.T) {
+func TestAVSRegistersWithEigenLayer(t *testing.T) {
 	w := newFixture(t, 2)
 	slasher, err := w.allocation.GetSlasher(w.call(), w.setZero())
 	if err != nil || slasher != w.slasherAt {
@@ -32,24 +32,24 @@ func TestAVSAnnouncesItselfToEigenLayer(t *testing.T) {
 		t.Errorf("slasher's domain %x, %v, want %s", separator, err, w.domain.Separator())
 	}
 	tx, err := w.avs.Initialize(w.owner, bindings.EspressoAVSSettings{})
-	w.refused("InvalidInitialization", tx, err)
+	w.wantRevert("InvalidInitialization", tx, err)
 }
 
-func TestOnlySoundOperatorsJoin(t *testing.T) {
+func TestAVSAdmitsOnlyEligibleOperators(t *testing.T) {
 	w := newFixture(t, 1)
-	poor := w.prepare(1, 1) // half a token allocated
+	poor := w.prepare(1, 1) // This allocates half a token.
 	w.registerKey(poor)
 	tx, err := w.join(poor, "here")
-	w.refused("StakeBelowMinimum", tx, err)
+	w.wantRevert("StakeBelowMinimum", tx, err)
 
 	op := w.prepare(2, 100)
 	tx, err = w.join(op, "here")
-	w.refused("KeyNotRegistered", tx, err)
+	w.wantRevert("KeyNotRegistered", tx, err)
 	w.registerKey(op)
 	tx, err = w.join(op, "")
-	w.refused("InvalidSocket", tx, err)
+	w.wantRevert("InvalidSocket", tx, err)
 	tx, err = w.join(op, strings.Repeat("x", 256))
-	w.refused("InvalidSocket", tx, err)
+	w.wantRevert("InvalidSocket", tx, err)
 	tx, err = w.join(op, "/ip4/10.0.0.1/tcp/1")
 	t.Logf("gas: join %d", w.sent("join", tx, err).GasUsed)
 
@@ -58,7 +58,7 @@ func TestOnlySoundOperatorsJoin(t *testing.T) {
 	late := w.prepare(3, 100)
 	w.registerKey(late)
 	tx, err = w.join(late, "here")
-	w.refused("CapacityReached", tx, err)
+	w.wantRevert("CapacityReached", tx, err)
 
 	if weight, err := w.avs.Weights(w.call(), addresses([]operator{op, poor})); err != nil || weight[0] != 50e9 ||
 		weight[1] != 0 {
@@ -69,18 +69,18 @@ func TestOnlySoundOperatorsJoin(t *testing.T) {
 	}
 }
 
-func TestNobodyElseSpeaksForAnOperator(t *testing.T) {
+func TestAVSRejectsUnauthorizedCallers(t *testing.T) {
 	w := newFixture(t, 1)
 	op := w.enroll(1, 100)
 	stranger := signer(t, w.l1, 40)
 	tx, err := w.avs.RegisterOperator(stranger, stranger.From, w.avsAt, []uint32{0}, nil)
-	w.refused("NotAllocationManager", tx, err)
+	w.wantRevert("NotAllocationManager", tx, err)
 	tx, err = w.avs.DeregisterOperator(stranger, op.From, w.avsAt, []uint32{0})
-	w.refused("NotAllocationManager", tx, err)
+	w.wantRevert("NotAllocationManager", tx, err)
 	tx, err = w.avs.UpdateSocket(stranger, op.From, "mine now")
-	w.refused("NotOperator", tx, err)
+	w.wantRevert("NotOperator", tx, err)
 	tx, err = w.avs.UpdateSocket(stranger, stranger.From, "not a member")
-	w.refused("NotJoined", tx, err)
+	w.wantRevert("NotJoined", tx, err)
 	for name, call := range map[string]func() error{
 		"minimum stake": func() error { _, err := w.avs.SetMinimumStake(stranger, 0); return err },
 		"capacity":      func() error { _, err := w.avs.SetCapacity(stranger, 0); return err },
@@ -93,7 +93,7 @@ func TestNobodyElseSpeaksForAnOperator(t *testing.T) {
 		"strategies": func() error { _, err := w.avs.RemoveStrategies(stranger, 0, w.strategies); return err },
 		"start":      func() error { _, err := w.light.Start(stranger, 0); return err },
 	} {
-		if got := refusal(call()); got != "OwnableUnauthorizedAccount" {
+		if got := revertName(call()); got != "OwnableUnauthorizedAccount" {
 			t.Errorf("%s: %s", name, got)
 		}
 	}
@@ -112,8 +112,8 @@ func TestNobodyElseSpeaksForAnOperator(t *testing.T) {
 	}
 }
 
-// Who comes back with another key answers for that key alone, and only for what came after.
-func TestRejoiningWithANewKey(t *testing.T) {
+// An operator that rejoins with a new key is only slashable for that key, and only for offenses after it rejoined.
+func TestAVSAllowsRejoiningWithNewKey(t *testing.T) {
 	w := newFixture(t, 1)
 	op := w.enroll(1, 100)
 	old := w.twoVotes(op, avs.Slot{View: 3})
@@ -127,7 +127,7 @@ func TestRejoiningWithANewKey(t *testing.T) {
 	w.sent("join again", tx, err)
 
 	tx, err = w.proveVotes(w.owner, old)
-	w.refused("WrongKey", tx, err)
+	w.wantRevert("WrongKey", tx, err)
 	tx, err = w.proveVotes(w.owner, w.twoVotes(op, avs.Slot{View: 3}))
 	w.sent("E1 with the new key", tx, err)
 }
@@ -142,13 +142,13 @@ func TestSnapshotMarksEveryMemberOnce(t *testing.T) {
 	light, owner := w.light, w.owner
 
 	tx, err := light.Start(owner, 1)
-	w.refused("SnapshotNotSealed", tx, err)
+	w.wantRevert("SnapshotNotSealed", tx, err)
 	tx, err = light.Snapshot(owner, nil)
-	w.refused("NoOperators", tx, err)
+	w.wantRevert("NoOperators", tx, err)
 	tx, err = light.Snapshot(owner, addresses([]operator{outsider}))
-	w.refused("NotMember", tx, err)
+	w.wantRevert("NotMember", tx, err)
 
-	// Whoever marks a member just before a chunk that has it, too, stops nothing.
+	// Front-running a batch with one of its members does not make the batch fail.
 	marked := func(want uint32) {
 		t.Helper()
 		if open, err := light.OpenSnapshotState(w.call()); err != nil || open.Marked != want {
@@ -161,21 +161,21 @@ func TestSnapshotMarksEveryMemberOnce(t *testing.T) {
 	w.sent("a chunk", tx, err)
 	marked(3)
 	tx, err = light.Snapshot(owner, addresses(all[:3]))
-	w.refused("AlreadyMarked", tx, err)
+	w.wantRevert("AlreadyMarked", tx, err)
 
-	// A snapshot that is not finished in time starts over.
+	// A snapshot that is not completed in time starts over.
 	must(t, w.l1.Mine(257))
-	tx, err = light.Snapshot(signer(t, w.l1, 40), addresses(all)) // anybody may
+	tx, err = light.Snapshot(signer(t, w.l1, 40), addresses(all)) // Anyone can call it.
 	w.sent("everybody", tx, err)
 
 	tx, err = light.Start(owner, 200e9+1)
-	w.refused("StakeTooLow", tx, err)
+	w.wantRevert("StakeTooLow", tx, err)
 	must(t, w.l1.Mine(257))
 	tx, err = light.Start(owner, 1)
-	w.refused("SnapshotExpired", tx, err)
+	w.wantRevert("SnapshotExpired", tx, err)
 
 	_, lagging := light.IsLagging(w.call(), big.NewInt(0))
-	if refusal(lagging) != "NotStarted" {
+	if revertName(lagging) != "NotStarted" {
 		t.Errorf("isLagging before the start: %v", lagging)
 	}
 	table, started := w.start(all)
@@ -184,11 +184,11 @@ func TestSnapshotMarksEveryMemberOnce(t *testing.T) {
 			table.Commitment())
 	}
 	tx, err = light.Start(owner, 1)
-	w.refused("AlreadyStarted", tx, err)
+	w.wantRevert("AlreadyStarted", tx, err)
 }
 
-// Members without stake are counted but get no row, so the table is what core/committee accepts.
-func TestMembersWithoutStakeGetNoRow(t *testing.T) {
+// Members without stake are counted but get no row, because core/committee rejects rows with zero weight.
+func TestSnapshotOmitsMembersWithoutStake(t *testing.T) {
 	w := newFixture(t, 1)
 	rich, empty := w.enroll(1, 100), w.enroll(2, 100)
 	tx, err := w.allocation.ModifyAllocations(empty.TransactOpts, empty.From,

@@ -7,22 +7,22 @@ import (
 	avs "github.com/espresso-avs/espresso/core/types"
 )
 
-// target is something that two signatures could prove; prove says why they do not.
+// target is a contract call that takes two signatures. prove returns the reason why the contract rejects them.
 type target struct {
 	name  string
 	prove func(a, b avs.Signature) error
 }
 
-// Signatures of one chain, AVS, epoch or kind prove nothing in another: the full product of what two signatures may be
-// of and what they may be shown as. The committee is one operator, so that its signature is a certificate, too.
-func TestSignaturesOfOneCellProveNothingInAnother(t *testing.T) {
+// Signatures for one L1 chain, AVS, epoch or statement kind must be invalid for every other. The test submits every
+// combination to every call. The committee has one operator, so that its signature is also a certificate.
+func TestContractsRejectSignaturesFromOtherDomains(t *testing.T) {
 	w, c := startedChain(t, 100)
 	op := c.operator(0)
 	targets := w.targets(c, op)
-	cells := w.showCells(op, targets)
+	cells := w.submitAllCombinations(op, targets)
 
 	c.tableFor(2, 4)
-	must(t, w.l1.Mine(delay/2+1)) // a Resume needs expired tables
+	must(t, w.l1.Mine(delay/2+1)) // A Resume requires expired stake tables.
 	snapshot := w.snapshot(op)
 	r := c.resumption(40, c.later[2], c.tableFor(3, 4))
 	resume := target{"a Resume", func(a, _ avs.Signature) error {
@@ -31,7 +31,7 @@ func TestSignaturesOfOneCellProveNothingInAnother(t *testing.T) {
 		_, err = w.light.Resume(w.owner, call.Resumption, call.Certificate)
 		return err
 	}}
-	cells += w.showCells(op, []target{resume})
+	cells += w.submitAllCombinations(op, []target{resume})
 	t.Logf("%d cells", cells)
 	if err := resume.prove(sign(w, op, r), avs.Signature{}); err != nil {
 		t.Errorf("the Resume itself: %v", err)
@@ -40,8 +40,9 @@ func TestSignaturesOfOneCellProveNothingInAnother(t *testing.T) {
 	w.sent("votes themselves", tx, err)
 }
 
-// showCells shows signatures of every kind, chain, AVS and epoch to each target.
-func (w *fixture) showCells(op operator, targets []target) (cells int) {
+// submitAllCombinations submits signatures for every kind, chain, AVS and epoch to each target, and returns the number
+// of combinations.
+func (w *fixture) submitAllCombinations(op operator, targets []target) (cells int) {
 	w.t.Helper()
 	otherChain, otherAVS := w.domain, w.domain
 	otherChain.ChainID++
@@ -52,7 +53,7 @@ func (w *fixture) showCells(op operator, targets []target) (cells int) {
 			for k := range a {
 				for _, to := range targets {
 					err := to.prove(op.key.Sign(d.Digest(a[k])), op.key.Sign(d.Digest(b[k])))
-					if got := refusal(err); err == nil || got != "InvalidSignatures" && got != "InvalidSignature" {
+					if got := revertName(err); err == nil || got != "InvalidSignatures" && got != "InvalidSignature" {
 						w.t.Errorf("two %T of chain %d, AVS %s, epoch %d as %s: %v", a[k], d.ChainID, d.AVS, epoch,
 							to.name, err)
 					}
@@ -74,7 +75,7 @@ func everyKind(epoch avs.Epoch, block avs.Hash) []avs.Statement {
 	}
 }
 
-// targets are all that the contracts take signatures for before the tables expire.
+// targets returns all calls that accept signatures while the stake tables are valid.
 func (w *fixture) targets(c *chain, op operator) []target {
 	votes, proposals := w.twoVotes(op, avs.Slot{View: 9}), w.twoProposals(op, avs.Slot{View: 9})
 	lie := w.lie(op, avs.Vote{Slot: avs.Slot{View: 9}, Justify: avs.Rank{View: 8}},
