@@ -1,4 +1,4 @@
-# Every target does its own set-up. `make help` lists them.
+# Each target performs its own setup. Run `make help` to list the targets.
 TOOL := go tool -modfile=tools/go.mod
 FUZZTIME ?= 10s
 BENCH ?= .
@@ -6,53 +6,55 @@ ROUNDS ?= 3
 
 .PHONY: help build release release-check test race lint hunt fuzz bench bench-rivals bench-consensus contracts devnet launch-test rollup-test reasons offered
 
-help: ## this list
+help: ## list the targets
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed 's/:.*## /\t/' | expand -t 16
 
-build: ## bin/espresso, static
+build: ## build the static binary bin/espresso
 	CGO_ENABLED=0 go build -trimpath -o bin/espresso ./cmd/espresso
 
-release: ## dist/: static binaries, Debian packages, list of components, checksums; PLATFORMS="amd64 arm64"
+release: ## build binaries, Debian packages, an SBOM and checksums in dist/ (PLATFORMS="amd64 arm64")
 	packaging/release.sh
 
-release-check: ## build a release twice, compare its bytes, install and remove its package
+release-check: ## check that a release is reproducible, and that its package can be installed and removed
 	packaging/check.sh
 
-test: ## every Go test
+test: ## run all Go tests
 	go test -timeout 30m ./...
 
-race: ## every Go test under the race detector (needs a C compiler)
+race: ## run all Go tests with the race detector (needs a C compiler)
 	go test -race -timeout 40m ./...
 
-lint: ## formatting, vet, who imports whom
+lint: ## check formatting, coding conventions and import rules
 	$(TOOL) golangci-lint run ./...
 
-# The laws of docs/verification.md that play seeds: a package, and its tests.
-LAWS ?= core/sim:NoForkAndNoFraming core/sim:ErasUnderChaos core/sim:ErasAndEpochs core/sim:EpochsUnderChaos core/sim:TooManyTwins core/sim:CrashAtEvery \
-  core/sim:NobodyStalls core/sim:FallbackErasCommit core/sim:LatencyIsSix core/sim:MessagesPerBlock core/sim:Soak core/sim:SameSeed \
-  core/sim:ProviderFaults core/hotshot:SimulatorKillsMutants operator/vault:NoCrash avs/registry:TablesUnderReorg avs/registry:FaultyProvider avs/poster:500Seeds
+# The randomized tests that `make hunt` runs (docs/verification.md). Each entry is PACKAGE:PATTERN, for `go test -run`.
+LAWS ?= core/sim:NoForkAndNoFraming core/sim:ErasUnderChaos core/sim:ErasAndEpochs core/sim:EpochsUnderChaos \
+  core/sim:TooManyTwins core/sim:CrashAtEvery core/sim:ChainStaysLive core/sim:FallbackErasCommit \
+  core/sim:LatencyIsSix core/sim:MessagesPerBlock core/sim:Soak core/sim:SameSeed core/sim:ProviderFaults \
+  core/hotshot:SimulatorKillsMutants operator/vault:NoCrash avs/registry:ReplayUnderReorgs \
+  avs/registry:FaultyProvider avs/poster:ExecutesJobsOnceInSimulation
 FOR ?= 30m
 
-hunt: ## every law that plays seeds, each for FOR (30m); LAWS=core/sim:Soak picks
+hunt: ## run each randomized test for the duration FOR (default 30m); select tests with LAWS=core/sim:Soak
 	@set -e; for law in $(LAWS); do echo "== $$law"; \
 	  HUNT_FOR=$(FOR) go test -v -count 1 -parallel 64 -timeout 0 -run "$${law#*:}" "./$${law%:*}"; \
 	done
 
-fuzz: ## every fuzz target for FUZZTIME (10s)
+fuzz: ## run each fuzz target for FUZZTIME (default 10s)
 	@set -e; for pkg in $$(go list ./...); do \
 	  for target in $$(go test -list '^Fuzz' $$pkg | grep '^Fuzz' || true); do \
 	    echo "$$pkg $$target"; go test -run '^$$' -fuzz "^$$target$$" -fuzztime $(FUZZTIME) -fuzzminimizetime 1x $$pkg; \
 	  done; \
 	done
 
-bench: ## every figure of docs/performance.md; BENCH=regexp picks
+bench: ## run the benchmarks for docs/performance.md; select them with BENCH=regexp
 	go test -run '^$$' -bench '$(BENCH)' -benchtime 2s ./core/... ./operator/... ./avs/enroll ./avs/deploy
 	go test -run '^$$' -bench Gas -benchtime 1x ./contracts
 
-bench-rivals: ## the data layer beside other Go modules that do the same
+bench-rivals: ## benchmark the data availability layer against comparable Go modules
 	cd bench/rivals && go test -run '^$$' -bench . -benchtime 1s -cpu 1 -timeout 20m
 
-bench-consensus: ## whole nodes beside CometBFT's, in turn, ROUNDS times (3)
+bench-consensus: ## benchmark operator nodes against CometBFT, alternating ROUNDS times (default 3)
 	go test -c -o bin/operator.test ./operator
 	cd bench/consensus && go test -c -o ../../bin/cometbft.test .
 	run() { \
@@ -66,11 +68,11 @@ bench-consensus: ## whole nodes beside CometBFT's, in turn, ROUNDS times (3)
 	  run operator FullBlocks 150x || exit 1; \
 	done
 
-contracts: ## compile and test Solidity, write artifacts and bindings (needs npm)
+contracts: ## compile and test the contracts, and regenerate artifacts and bindings (needs npm)
 	contracts/build.sh
 	contracts/build.sh --check
 
-devnet: ## four restaked operators on a private L1
+devnet: ## run four restaked operators on a private L1
 	go run ./cmd/espresso devnet
 
 launch-test: ## run docs/launch.md on anvil and under the Amsterdam rules (needs npm for anvil)
@@ -80,11 +82,11 @@ launch-test: ## run docs/launch.md on anvil and under the Amsterdam rules (needs
 rollup-test: ## run docs/rollups.md on a devnet, with every service in its own process
 	ROLLUP_TEST=1 go test -v -count 1 -timeout 20m -run TestRollupGuide ./internal/launchtest
 
-reasons: ## docs/reasons.md from the code
+reasons: ## regenerate docs/reasons.md from the code
 	go test ./cmd/espresso -run TestReasonsDocument -update
 
 reference: reasons ## regenerate docs/reference from the code and the sample configurations
 	go test ./cmd/espresso ./internal/doccheck -run ReferenceIsCurrent -update
 
-offered: ## compat/offered, with what a new release offers to others
+offered: ## record the public API of a new release in compat/offered
 	go test ./compat ./cmd/espresso ./aggregator ./operator ./operator/cocoa -run WasOffered -update
