@@ -17,7 +17,7 @@ import (
 	"github.com/espresso-avs/espresso/slashing/slasher"
 )
 
-// This is the end-to-end test of G3 in docs/verification.md. More than f operators fork the real consensus protocol in
+// This tests the slashing of forks from end to end. More than f operators fork the real consensus protocol in
 // the simulator, using the keys that they registered on L1. From the merged messages that honest operators received,
 // the contract must slash all offenders and no other operator.
 func TestSlasherSlashesSimulatedForks(t *testing.T) {
