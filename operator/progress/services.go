@@ -71,8 +71,8 @@ func (c *Conditions) joining() string {
 	if c.JoinsIn > 0 {
 		return fmt.Sprintf("this node votes starting with epoch %d, which begins in %d blocks", c.Joins, c.JoinsIn)
 	}
-	return "register with `espresso operator register`; if already registered, `espresso operator status` shows the " +
-		"epoch in which voting starts"
+	return "if you have registered, `espresso operator status` shows the epoch in which voting starts; otherwise " +
+		"register with `espresso operator register`"
 }
 
 // signing is down without a valid safety record, and initializing until the first view. A rolling restart can therefore
