@@ -156,7 +156,7 @@ func (a *Aggregator) Step(ctx context.Context) error {
 		if again {
 			level = zerolog.WarnLevel
 		}
-		a.d.Log.WithLevel(level).Err(failure).Msg("checkpoints are held up")
+		a.d.Log.WithLevel(level).Err(failure).Msg("cannot post checkpoints at the moment")
 	}
 	return nil
 }

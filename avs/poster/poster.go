@@ -255,7 +255,7 @@ func (p *Poster) Run(ctx context.Context) error {
 			if errors.Is(err, ErrJournal) {
 				return err
 			}
-			p.log.Warn().Err(err).Msg("transactions are held up; retrying")
+			p.log.Warn().Err(err).Msg("cannot send transactions at the moment; retrying")
 		}
 		if err := p.stuck(); err != nil && p.cfg.StopOnFailure {
 			return err

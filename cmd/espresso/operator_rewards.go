@@ -30,7 +30,8 @@ func rewardsCommand() *cli.Command {
 		Action: answering(setSplit),
 		Flags: append(append(chainFlags(),
 			&cli.StringFlag{Name: "percent", Required: true, Usage: "The operator's `PERCENTAGE`, from 0 to 100"},
-			&cli.UintFlag{Name: "set", Usage: "Change only this operator `SET`, 0 or 1", DefaultText: "both"}),
+			&cli.UintFlag{Name: "set", Usage: "Change only this operator `SET`: 0, which all operators join, or the " +
+				"optional set 1", DefaultText: "both"}),
 			sendFlags()...),
 	}
 	return &cli.Command{

@@ -26,7 +26,8 @@ func changeFlags() []cli.Flag {
 		text("add-strategy", "Add the strategy at `ADDRESS` to operator set --set, with --weight"),
 		text("remove-strategy", "Remove the strategy at `ADDRESS` from operator set --set"),
 		text("update-strategy", "Change the weight of the strategy at `ADDRESS` to --weight"),
-		&cli.Uint64Flag{Name: "set", Usage: "Operator `SET` of the strategy: 0 or 1"},
+		&cli.Uint64Flag{Name: "set", Usage: "Operator `SET` of the strategy: 0, which all operators join, or the " +
+			"optional set 1"},
 		text("weight", "Weight of one whole share of the strategy, in `ETH`"),
 		text("slasher", "Replace the slasher of both operator sets with the contract at `ADDRESS`"),
 		text("upgrade", "Upgrade EspressoAVS to the implementation at `ADDRESS`"),

@@ -162,7 +162,7 @@ func (b *Buyer) bids(ctx context.Context, ask Ask) []receivedOffer {
 		go func() { // ends with ctx
 			found, err := b.requestOffer(ctx, url, ask)
 			if err != nil {
-				b.cfg.Log.Debug().Err(err).Str("builder", url).Msg("no offer")
+				b.cfg.Log.Debug().Err(err).Str("builder", url).Msg("builder made no offer")
 			}
 			answers <- found
 		}()

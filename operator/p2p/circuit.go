@@ -144,7 +144,8 @@ func (n *Network) reserve(l *link) {
 		if err == nil {
 			return
 		}
-		n.cfg.Log.Debug().Err(err).Stringer("operator", l.operator).Msg("circuit reservation failed")
+		n.cfg.Log.Debug().Err(err).Stringer("operator", l.operator).Msg(
+			"failed to reserve a relayed connection through another operator")
 		unsupported := errors.Is(err, multistream.ErrNotSupported[protocol.ID]{})
 		if unsupported || clock.Sleep(l.ctx, jitter(retry.Next())) != nil {
 			return
@@ -210,7 +211,7 @@ func (n *Network) closeCircuit(l *link) {
 			return
 		}
 		if err := l.conn.Close(); err != nil {
-			n.cfg.Log.Debug().Err(err).Stringer("operator", l.operator).Msg("failed to close circuit")
+			n.cfg.Log.Debug().Err(err).Stringer("operator", l.operator).Msg("failed to close a relayed connection")
 		}
 	})
 }

@@ -191,7 +191,7 @@ func (n *Network) cut(l *link, reason Reason, detail string, ban bool) {
 	n.closePeer(l.id)
 	n.metrics.cut(reason)
 	n.cfg.Log.Warn().Stringer("operator", l.operator).Stringer("peer", l.id).Str("reason", string(reason)).Str("detail",
-		detail).Msg("disconnected operator")
+		detail).Msg("closed the connection to an operator that misbehaved")
 }
 
 // forget removes a link from the maps, unless a newer one has replaced it. The caller must hold mu.
@@ -282,7 +282,7 @@ func (n *Network) refused(conn network.Conn, err error) {
 		reason = ReasonHello
 	}
 	n.metrics.cut(reason)
-	n.cfg.Log.Debug().Err(err).Stringer("peer", conn.RemotePeer()).Msg("peer not admitted")
+	n.cfg.Log.Debug().Err(err).Stringer("peer", conn.RemotePeer()).Msg("rejected a peer during the handshake")
 }
 
 // open opens a stream on the given connection, and negotiates its protocol.

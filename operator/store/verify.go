@@ -42,7 +42,7 @@ func (s *Store) RunVerifier(ctx context.Context) error {
 			return ctx.Err()
 		} else if err != nil {
 			if wait = verifyRetry; !errors.Is(err, ErrCorrupt) { // damage has been logged
-				s.log.Warn().Err(err).Msg("failed to verify the store; retrying in an hour")
+				s.log.Warn().Err(err).Msg("could not finish checking the store; retrying in an hour")
 			}
 		}
 		if err := clock.Sleep(ctx, wait); err != nil {

@@ -190,7 +190,7 @@ func (s *Slasher) Offer(ctx context.Context, e *evidence.Evidence) (bool, error)
 	if fresh {
 		s.wake()
 		s.d.Log.Warn().Stringer("case", id).Stringer("operator", operator).Stringer("slot", e.Slot()).Str("offence",
-			e.Kind.String()).Msg("new case")
+			e.Kind.String()).Msg("new slashing case")
 		s.notify(id, nil)
 	}
 	if !e.Provable() && e.Kind != evidence.TwoProposals {
@@ -231,7 +231,7 @@ func (s *Slasher) OfferJoint(ctx context.Context, j *evidence.Joint) (bool, erro
 	}
 	s.wake()
 	s.d.Log.Warn().Stringer("case", id).Int("operators", j.Guilty().Count()).Stringer("slot", j.Slot()).Str("offence",
-		j.Kind().String()).Msg("new multi-operator case")
+		j.Kind().String()).Msg("new slashing case against several operators")
 	s.notify(id, nil)
 	return true, nil
 }
@@ -287,7 +287,7 @@ func (s *Slasher) checkRewards(ctx context.Context) error {
 	if err := s.claimRewards(ctx); isDiskError(err) {
 		return err
 	} else if err != nil && ctx.Err() == nil {
-		s.d.Log.Warn().Err(err).Msg("rewards are held up")
+		s.d.Log.Warn().Err(err).Msg("cannot claim slashing rewards at the moment")
 	}
 	return nil
 }
@@ -313,7 +313,7 @@ func (s *Slasher) mark(id types.Hash, m cases.Mark, slash *Slash) error {
 	}
 	s.d.Log.Warn().Stringer("case", id).Stringer("operator", before.Operator).Stringer("state", m.State).Stringer("tx",
 		m.Tx).
-		Uint64("l1_block", m.Block).Str("detail", m.Detail).Msg("case state changed")
+		Uint64("l1_block", m.Block).Str("detail", m.Detail).Msg("slashing case changed its state")
 	s.notify(id, slash)
 	return nil
 }
@@ -322,7 +322,7 @@ func (s *Slasher) mark(id types.Hash, m cases.Mark, slash *Slash) error {
 func (s *Slasher) logWaiting(id types.Hash, why error) {
 	if s.waitReasons[id] != why.Error() {
 		s.waitReasons[id] = why.Error()
-		s.d.Log.Warn().Stringer("case", id).Err(why).Msg("case is waiting")
+		s.d.Log.Warn().Stringer("case", id).Err(why).Msg("slashing case is waiting")
 	}
 }
 

@@ -145,7 +145,8 @@ func (s *Server) put(r *http.Request) ([]byte, int, error) {
 		return nil, http.StatusServiceUnavailable, err
 	}
 	s.metrics.bytes.WithLabelValues("put").Add(float64(len(input)))
-	s.log.Info().Uint64("height", uint64(c.height)).Int("bytes", len(input)).Msg("stored an input")
+	s.log.Info().Uint64("height", uint64(c.height)).Int("bytes", len(input)).Msg(
+		"stored an alt-DA input on the sequencer")
 	return c.encode(), http.StatusOK, nil
 }
 

@@ -94,7 +94,8 @@ func serveRollup(ctx context.Context, listener net.Listener, cfg *rollup.Config,
 	}
 	log := from.Log
 	log.Info().Str("rpc", "http://"+listener.Addr().String()).Uint64("namespace", uint64(genesis.Terms.Namespace)).
-		Stringer("chain_id", genesis.Ethereum.Config.ChainID).Msg("rollup node runs")
+		Stringer("chain_id", genesis.Ethereum.Config.ChainID).Msg(
+		"startup finished; the rollup node runs and serves JSON-RPC")
 	monitoring, stop := context.WithCancel(ctx)
 	defer stop()
 	account, metrics := watchStandby(monitoring, cfg, genesis, log)

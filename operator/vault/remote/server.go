@@ -148,13 +148,14 @@ func (s *Server) connection(ctx context.Context, raw net.Conn, handshakeDone fun
 		return nil
 	}
 	defer s.release(l)
-	s.cfg.Log.Info().Stringer("peer", raw.RemoteAddr()).Msg("node connected")
+	s.cfg.Log.Info().Stringer("peer", raw.RemoteAddr()).Msg("node connected to the signer")
 	err = s.serveRequests(l)
 	switch {
 	case errors.Is(err, vault.ErrBroken):
 		return err
 	case ctx.Err() == nil:
-		s.cfg.Log.Info().AnErr("reason", err).Stringer("peer", raw.RemoteAddr()).Msg("node disconnected")
+		s.cfg.Log.Info().AnErr("reason", err).Stringer("peer", raw.RemoteAddr()).Msg(
+			"node disconnected from the signer")
 	}
 	return nil
 }
