@@ -137,7 +137,7 @@ func TestClientWaitsForFinality(t *testing.T) {
 		return append([]string{"final", "--tx", hello, "--by", ground, "--wait", "300ms"}, more...)
 	}
 	w.want(0, "final at height 1", by("server")...)
-	w.want(0, `"by":"proof","latency":"one decision`, by("proof", "--table", w.table, "--json")...)
+	w.want(0, `"by":"proof","latency":"one consensus decision`, by("proof", "--table", w.table, "--json")...)
 	w.want(0, "height 0  0 transactions\nheight 1  1 transactions\nfinal at height 1", by("execution", "--table",
 		w.table, "--namespace", "42", "--from", "0")...)
 
@@ -245,5 +245,5 @@ func TestClientRejectsBadInput(t *testing.T) {
 	w.want(1, "Split", "submit", "--namespace", "1", "--text", strings.Repeat("x", 300<<10))
 	w.want(1, "--url", "get", "--url", "nowhere", "height")
 	w.url = "http://127.0.0.1:1"
-	w.want(2, "ask http://127.0.0.1:1", "get", "height")
+	w.want(2, "request to http://127.0.0.1:1 failed", "get", "height")
 }
