@@ -9,8 +9,7 @@ import (
 )
 
 // These tests reproduce bugs that have occurred in other implementations of this protocol family. They are numbered B1
-// to B15. B16 is tested in core/hotshot, and bugs in the transport and contracts are tested next to that code. See
-// docs/verification.md.
+// to B15. Bugs in the transport and the contracts are tested next to that code. See docs/verification.md.
 
 // dropFirstCopies drops the first message for each combination of sender, receiver and statement.
 func dropFirstCopies(of func(types.Message) (types.Statement, bool)) func(sim.Delivery) bool {
