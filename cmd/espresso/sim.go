@@ -188,7 +188,7 @@ func simStory(c *cli.Context) error {
 	who, all := c.StringSlice("who"), c.Bool("all")
 	var writeErr error
 	cfg.Story = func(l sim.StoryLine) {
-		quiet := !all && (l.What == "rejects" || l.What == "enters")
+		quiet := !all && (l.What == "refuses" || l.What == "enters")
 		if writeErr != nil || quiet || len(who) > 0 && l.Who != "" && !slices.Contains(who, l.Who) {
 			return
 		}

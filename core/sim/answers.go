@@ -134,7 +134,7 @@ func (r *replica) askForRecordRecovery() {
 			r.askForRecordRecovery()
 			return
 		}
-		w.addLineOf(r, "recovers its record", "%s", highest)
+		w.addLineOf(r, "asks what was signed", "%s", highest)
 		r.step("", hotshot.RecordRecovery{Max: highest})
 	})
 }

@@ -53,7 +53,7 @@ func (si *Simulation) stabilize() {
 		r.skew(500)
 	}
 	si.oracle.noteGST()
-	si.addLine("", "network stabilizes", "height %d", si.oracle.highest())
+	si.addLine("", "the network stabilises", "height %d", si.oracle.highest())
 }
 
 // skew sets the replica's clock to a random value within maxMs of the true time.

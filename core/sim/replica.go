@@ -103,7 +103,7 @@ func (r *replica) crash() {
 	}
 	if f.FullDisk > 0 && w.nowMs < w.gstMs && w.rng.Float64() < f.FullDisk {
 		r.disk.full = true
-		w.addLineOf(r, "disk is full", "")
+		w.addLineOf(r, "its disk is full", "")
 		w.after(w.rng.Uint64N(4*w.cfg.TauMs), func() { r.disk.full = false })
 	}
 	w.after(1+w.rng.Uint64N(2*w.cfg.TauMs), r.boot)
@@ -119,7 +119,7 @@ func (r *replica) tearRecord() {
 		r.w.violate("a truncated safety record was decoded without an error")
 	}
 	r.disk.record = nil
-	r.w.addLineOf(r, "loses its record", "")
+	r.w.addLineOf(r, "its record is torn", "")
 }
 
 // hasQuorumWithout reports whether a quorum remains in all current epochs without r, and without the operators that are
@@ -302,7 +302,7 @@ func (r *replica) persist(rec *hotshot.Record) {
 	}
 	if r.disk.record == nil {
 		r.w.res.Returned++
-		r.w.addLineOf(r, "resumes signing", "epoch %d, era %d", rec.Epoch, rec.Era)
+		r.w.addLineOf(r, "signs again", "epoch %d, era %d", rec.Epoch, rec.Era)
 	}
 	r.disk.persist(rec)
 	if r.w.costs != nil {

@@ -274,7 +274,7 @@ func (si *Simulation) takeOneOffline() {
 	r := si.replicas[i]
 	si.after(si.rng.Uint64N(5*si.cfg.TauMs), func() {
 		since := si.res.Epoch
-		si.addLineOf(r, "goes offline", "")
+		si.addLineOf(r, "goes away", "")
 		r.away = true
 		r.crash()
 		var back func()
@@ -284,7 +284,7 @@ func (si *Simulation) takeOneOffline() {
 				return
 			}
 			r.away = false
-			si.addLineOf(r, "comes back online", "after %d epochs", si.res.Epoch-since)
+			si.addLineOf(r, "comes back", "after %d epochs", si.res.Epoch-since)
 			r.boot()
 		}
 		si.after(si.cfg.TauMs, back)

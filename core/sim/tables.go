@@ -161,7 +161,7 @@ func (r *replica) answerOpenEpoch(o hotshot.OpenEpoch) {
 			return
 		}
 		r.disk.epochs[e] = true
-		w.addLineOf(r, "opens", "epoch %d, %d operators", e, next.N())
+		w.addLineOf(r, "opened", "epoch %d, %d operators", e, next.N())
 		if !r.twin {
 			w.res.Epoch = max(w.res.Epoch, e)
 		}

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/espresso-avs/espresso/core/hotshot"
@@ -11,13 +12,26 @@ import (
 type StoryLine struct {
 	AtMs    uint64 `json:"at_ms"` // Time since the start of the run.
 	Who     string `json:"who,omitempty"`
-	What    string `json:"what"`
+	What    string `json:"what"` // The kind of event. Programs match on it, so its values must not change.
 	Details string `json:"details,omitempty"`
+}
+
+// eventLabels holds clearer wording for some kinds of event, for use in text output.
+var eventLabels = map[string]string{
+	"asks what was signed":   "recovers its record",
+	"its record is torn":     "loses its record",
+	"signs again":            "resumes signing",
+	"goes away":              "goes offline",
+	"refuses":                "rejects",
+	"asks for the hand-over": "fetches the handover",
+	"gives up":               "times out",
+	"tosses":                 "tosses the coin",
 }
 
 // String formats the line in aligned columns, with the time in seconds.
 func (l StoryLine) String() string {
-	return fmt.Sprintf("%9.3f  %-3s %-22s %s", float64(l.AtMs)/1000, l.Who, l.What, l.Details)
+	return fmt.Sprintf("%9.3f  %-3s %-22s %s", float64(l.AtMs)/1000, l.Who, cmp.Or(eventLabels[l.What], l.What),
+		l.Details)
 }
 
 func (si *Simulation) addLine(who hotshot.Peer, what, format string, args ...any) {
@@ -48,22 +62,22 @@ func (r *replica) traceEffect(e hotshot.Effect) {
 		case *types.HandOverMsg:
 			w.addLineOf(r, "hands over", "into epoch %d, last block %d", m.Into, m.HandOver.Last.Height)
 		case *types.CoinMsg:
-			w.addLineOf(r, "reveals the coin", "of era %d/%d", m.Coin.Epoch, m.Coin.Era)
+			w.addLineOf(r, "shows the coin", "of era %d/%d", m.Coin.Epoch, m.Coin.Era)
 		case *types.LaneDoneMsg:
 			w.addLineOf(r, "lane done", "%s", m.Cert.Slot)
 		}
 	case hotshot.Decide:
 		for _, d := range e.Blocks {
-			w.addLineOf(r, "finalizes", "height %d, %s of %s", d.Block.Height, d.Hash.Short(), d.Block.Slot)
+			w.addLineOf(r, "decides", "height %d, %s of %s", d.Block.Height, d.Hash.Short(), d.Block.Slot)
 		}
 	case hotshot.Accuse:
 		w.addLineOf(r, "accuses", "E%d, epoch %d, members %v", e.Offence, e.Epoch, indexesOf(e.Signers))
 	case hotshot.EnteredView:
 		w.addLineOf(r, "enters", "%s", e.Rank)
 	case hotshot.Reject:
-		w.addLineOf(r, "rejects", "%s from %s", e.Reason, e.From)
+		w.addLineOf(r, "refuses", "%s from %s", e.Reason, e.From)
 	case hotshot.FetchHandOver:
-		w.addLineOf(r, "fetches the handover", "into epoch %d", e.Into)
+		w.addLineOf(r, "asks for the hand-over", "into epoch %d", e.Into)
 	}
 }
 
@@ -75,11 +89,11 @@ func (r *replica) traceSignature(s types.Statement) {
 	case types.Proposal:
 		w.addLineOf(r, "proposes", "%s %s", s.Slot, s.Block.Short())
 	case types.Timeout:
-		w.addLineOf(r, "times out", "(%d,%d,%s), high %s", s.Epoch, s.Era, viewName(s.View), s.High)
+		w.addLineOf(r, "gives up", "(%d,%d,%s), high %s", s.Epoch, s.Era, viewName(s.View), s.High)
 	case types.Coin:
-		w.addLineOf(r, "signs its coin share", "of era %d/%d", s.Epoch, s.Era)
+		w.addLineOf(r, "releases its coin share", "of era %d/%d", s.Epoch, s.Era)
 	case types.Toss:
-		w.addLineOf(r, "tosses the coin", "for era %d/%d", s.Epoch, s.Era)
+		w.addLineOf(r, "tosses", "for era %d/%d", s.Epoch, s.Era)
 	}
 }
 
