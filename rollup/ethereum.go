@@ -9,6 +9,7 @@ import (
 
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/ethdb"
+	"github.com/ethereum/go-ethereum/ethdb/memorydb"
 	"github.com/rs/zerolog"
 
 	"github.com/espresso-avs/espresso/avs/chain"
@@ -26,7 +27,7 @@ type Ethereum struct {
 	deployment *deploy.Deployment
 	genesis    *Genesis
 	log        zerolog.Logger
-	db         ethdb.KeyValueStore // where verified events are stored; nil: only in memory
+	db         ethdb.KeyValueStore // where events are stored; in memory until a node attaches its database
 	entry      *uint64             // see registry.CheckpointCursor; only Run uses it
 
 	mu         sync.Mutex    // guards the fields below
@@ -66,6 +67,7 @@ func NewEthereum(l1 *chain.Chain, d *deploy.Deployment, g *Genesis, log zerolog.
 		deployment: d,
 		genesis:    g,
 		log:        log,
+		db:         memorydb.New(),
 		updated:    make(chan struct{}),
 		final:      derive.L1Block{Number: start.L1},
 		inboxes:    inboxes,
@@ -109,6 +111,12 @@ func (e *Ethereum) read(ctx context.Context, to types.L1Ref) error {
 	if err != nil {
 		return err
 	}
+	// Read all state before any logs. Providers only keep a finalized block's state for a few minutes, and the logs of
+	// a first sync can take longer.
+	hashes, err := e.inboxHashes(ctx, to)
+	if err != nil {
+		return err
+	}
 	posted, cursor, err := e.source.checkpoints(ctx, registry.CheckpointCursor{Next: from, Entry: e.entry}, to)
 	if err != nil {
 		return err
@@ -122,14 +130,14 @@ func (e *Ethereum) read(ctx context.Context, to types.L1Ref) error {
 	for _, c := range posted {
 		record.Checkpoints = append(record.Checkpoints, storedCheckpoint{Height: c.Height, L1: c.L1.Number})
 	}
-	if record.Entries, err = e.readEntries(ctx, from, to); err != nil {
+	if record.Entries, err = e.readEntries(ctx, from, to.Number); err != nil {
 		return err
 	}
 	inboxes, err := e.extendedInboxes(record)
 	if err != nil {
 		return err
 	}
-	if err := e.verifyInboxes(ctx, inboxes, to); err != nil {
+	if err := verifyInboxes(inboxes, hashes, to.Number); err != nil {
 		return err
 	}
 	if err := e.save(record); err != nil {

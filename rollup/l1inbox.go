@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"sort"
 
 	"github.com/ethereum/go-ethereum/common"
@@ -18,22 +17,28 @@ var (
 	errInboxMismatch = errors.New("the provider returned missing or incorrect inbox entries")
 )
 
-// inbox holds the entries of a bridge contract, except those that finalized rollup blocks have consumed.
+// entryRange is the number of L1 blocks whose inbox entries are requested at once.
+const entryRange = 2_048
+
+// inbox holds the entries of a bridge contract, except those that finalized rollup blocks have consumed. Forced
+// transactions stay on disk until they are due.
 type inbox struct {
-	entries []derive.Entry
+	entries []storedEntry
 	hash    common.Hash // the contract's running hash after all entries
 }
 
 // due returns the entries that a block includes.
-func (i inbox) due(due derive.Due) []derive.Entry {
+func (i inbox) due(due derive.Due) []storedEntry {
 	rest := i.entries[sort.Search(len(i.entries), func(n int) bool { return i.entries[n].L1 > due.After }):]
-	return slices.Clip(rest[:sort.Search(len(rest), func(n int) bool { return !due.Has(&rest[n]) })])
+	return rest[:sort.Search(len(rest), func(n int) bool {
+		return !due.Has(&derive.Entry{L1: rest[n].L1, Seconds: rest[n].Seconds})
+	})]
 }
 
 // startingWith returns the inbox without the entries before a number.
 func (i inbox) startingWith(entry uint64) inbox {
 	if count := sort.Search(len(i.entries), func(n int) bool { return i.entries[n].Number >= entry }); count > 0 {
-		i.entries = append([]derive.Entry(nil), i.entries[count:]...) // a copy lets the earlier ones be collected
+		i.entries = append([]storedEntry(nil), i.entries[count:]...) // a copy lets the earlier ones be collected
 	}
 	return i
 }
@@ -44,7 +49,7 @@ func (e *Ethereum) Inbox(ctx context.Context, due derive.Due) ([]derive.Entry, e
 	for {
 		updated := e.Updated()
 		if entries, err := e.inboxOf(e.genesis)(ctx, due); !errors.Is(err, errInboxPending) {
-			return slices.Clone(entries), err
+			return entries, err
 		}
 		select {
 		case <-ctx.Done():
@@ -61,30 +66,42 @@ func (e *Ethereum) inboxOf(g *Genesis) derive.Inbox {
 	}
 	return func(_ context.Context, due derive.Due) ([]derive.Entry, error) {
 		e.mu.Lock()
-		defer e.mu.Unlock()
-		if e.final.Number < due.Last || e.final.Seconds < due.Seconds {
+		final, box := e.final, e.inboxes[g.Terms.Contract]
+		e.mu.Unlock()
+		if final.Number < due.Last || final.Seconds < due.Seconds {
 			return nil, errInboxPending
 		}
-		return e.inboxes[g.Terms.Contract].due(due), nil
+		var entries []derive.Entry
+		for _, stored := range box.due(due) {
+			entry, err := stored.entry(e.db)
+			if err != nil {
+				return nil, err
+			}
+			entries = append(entries, entry)
+		}
+		return entries, nil
 	}
 }
 
 // readEntries returns the new entries of each inbox that has any. They are not verified yet.
-func (e *Ethereum) readEntries(ctx context.Context, from uint64,
-	to types.L1Ref) (map[common.Address][]storedEntry, error) {
+func (e *Ethereum) readEntries(ctx context.Context, from, to uint64) (map[common.Address][]storedEntry, error) {
 	entries := map[common.Address][]storedEntry{}
 	for contract := range e.inboxes {
-		posted, err := e.source.entries(ctx, contract, from, to)
-		if err != nil {
-			return nil, err
-		}
-		for _, p := range posted {
-			seconds, err := e.source.seconds(ctx, p.L1)
+		for first := from; first <= to; first += entryRange {
+			posted, err := e.source.entries(ctx, contract, first, types.L1Ref{Number: min(first+entryRange-1, to)})
 			if err != nil {
 				return nil, err
 			}
-			entries[contract] = append(entries[contract], storedEntry{Number: p.Number, L1: p.L1.Number,
-				Seconds: seconds, To: p.To, AmountGwei: p.AmountGwei, Transaction: p.Transaction})
+			for _, p := range posted {
+				stored := storedEntry{Number: p.Number, L1: p.L1.Number, To: p.To, AmountGwei: p.AmountGwei}
+				if stored.Seconds, err = e.source.seconds(ctx, p.L1); err != nil {
+					return nil, err
+				}
+				if stored.Transaction, err = saveForced(e.db, p.Transaction); err != nil {
+					return nil, err
+				}
+				entries[contract] = append(entries[contract], stored)
+			}
 		}
 	}
 	return entries, nil
@@ -96,28 +113,37 @@ func (e *Ethereum) extendedInboxes(r *l1Record) (map[common.Address]inbox, error
 	inboxes := make(map[common.Address]inbox, len(e.inboxes))
 	for contract, box := range e.inboxes {
 		for _, stored := range r.Entries[contract] {
-			hash, err := stored.hashAfter(box.hash)
+			hash, err := stored.hashAfter(e.db, box.hash)
 			if err != nil {
 				return nil, err
 			}
-			box = inbox{entries: append(box.entries, stored.entry()), hash: hash}
+			box = inbox{entries: append(box.entries, stored), hash: hash}
 		}
 		inboxes[contract] = box
 	}
 	return inboxes, nil
 }
 
-// verifyInboxes compares the running hash of each inbox with its contract. This also covers the entries that were
-// loaded from disk.
-func (e *Ethereum) verifyInboxes(ctx context.Context, inboxes map[common.Address]inbox, at types.L1Ref) error {
-	for contract, box := range inboxes {
-		want, err := e.source.inboxHash(ctx, contract, at)
+// inboxHashes returns the running hash of each contract's inbox.
+func (e *Ethereum) inboxHashes(ctx context.Context, at types.L1Ref) (map[common.Address]common.Hash, error) {
+	hashes := make(map[common.Address]common.Hash, len(e.inboxes))
+	for contract := range e.inboxes {
+		hash, err := e.source.inboxHash(ctx, contract, at)
 		if err != nil {
-			return err
+			return nil, err
 		}
-		if box.hash != want {
+		hashes[contract] = hash
+	}
+	return hashes, nil
+}
+
+// verifyInboxes compares the running hash of each inbox with that of its contract. This also covers the entries that
+// were loaded from disk.
+func verifyInboxes(inboxes map[common.Address]inbox, hashes map[common.Address]common.Hash, block uint64) error {
+	for contract, box := range inboxes {
+		if want := hashes[contract]; box.hash != want {
 			return fmt.Errorf("%w: the contract's hash at L1 block %d is %s, but the events give %s",
-				errInboxMismatch, at.Number, want, box.hash)
+				errInboxMismatch, block, want, box.hash)
 		}
 	}
 	return nil

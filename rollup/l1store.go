@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/ethereum/go-ethereum/common"
+	"github.com/ethereum/go-ethereum/crypto"
 	"github.com/ethereum/go-ethereum/ethdb"
 
 	"github.com/espresso-avs/espresso/avs/registry"
@@ -20,9 +21,13 @@ import (
 //
 // Each range of L1 blocks that has events is one record, under l1Prefix and the number of its last block. The newest
 // range without events is stored under l1IdleKey, and replaces the previous one.
+//
+// Each forced transaction is stored separately, under l1ForcedPrefix and its hash. It is written as soon as it has been
+// read, and is only used once a verified record refers to it.
 var (
-	l1Prefix  = []byte("espresso/rollup/l1/events/")
-	l1IdleKey = []byte("espresso/rollup/l1/idle")
+	l1ForcedPrefix = []byte("espresso/rollup/l1/forced/")
+	l1Prefix       = []byte("espresso/rollup/l1/events/")
+	l1IdleKey      = []byte("espresso/rollup/l1/idle")
 )
 
 const l1RecordVersion = 1
@@ -54,29 +59,59 @@ type storedEntry struct {
 	Seconds     uint64         `json:"seconds"`
 	To          common.Address `json:"to"`
 	AmountGwei  uint64         `json:"amount_gwei"`
-	Transaction []byte         `json:"transaction,omitempty"`
+	Transaction common.Hash    `json:"transaction_hash,omitzero"` // of the forced bytes; zero for a deposit
+}
+
+// saveForced stores a forced transaction and returns its hash. It returns the zero hash if there is no transaction.
+func saveForced(db ethdb.KeyValueWriter, raw []byte) (common.Hash, error) {
+	if len(raw) == 0 {
+		return common.Hash{}, nil
+	}
+	hash := crypto.Keccak256Hash(raw)
+	if err := db.Put(slices.Concat(l1ForcedPrefix, hash[:]), raw); err != nil {
+		return common.Hash{}, fmt.Errorf("store the forced transaction %s: %w", hash, err)
+	}
+	return hash, nil
+}
+
+// forced returns the bytes of the entry's transaction, or nil if it has none.
+func (s *storedEntry) forced(db ethdb.KeyValueReader) ([]byte, error) {
+	if s.Transaction == (common.Hash{}) {
+		return nil, nil
+	}
+	raw, err := db.Get(slices.Concat(l1ForcedPrefix, s.Transaction[:]))
+	if err != nil {
+		return nil, fmt.Errorf("read the stored transaction of inbox entry %d: %w", s.Number, err)
+	}
+	return raw, nil
 }
 
 // hashAfter returns the contract's running hash after this entry.
-func (s *storedEntry) hashAfter(before common.Hash) (common.Hash, error) {
+func (s *storedEntry) hashAfter(db ethdb.KeyValueReader, before common.Hash) (common.Hash, error) {
+	raw, err := s.forced(db)
+	if err != nil {
+		return common.Hash{}, err
+	}
 	entry := registry.Entry{Number: s.Number, L1: types.L1Ref{Number: s.L1}, To: s.To, AmountGwei: s.AmountGwei,
-		Transaction: s.Transaction}
+		Transaction: raw}
 	return entry.HashAfter(before)
 }
 
-func (s *storedEntry) entry() derive.Entry {
+// entry returns the entry with its decoded transaction.
+func (s *storedEntry) entry(db ethdb.KeyValueReader) (derive.Entry, error) {
+	raw, err := s.forced(db)
+	if err != nil {
+		return derive.Entry{}, err
+	}
 	entry := derive.Entry{Number: s.Number, L1: s.L1, Seconds: s.Seconds, To: s.To, AmountGwei: s.AmountGwei}
-	if txs := derive.Decode(s.Transaction); len(txs) == 1 {
+	if txs := derive.Decode(raw); len(txs) == 1 {
 		entry.Transaction = txs[0]
 	}
-	return entry
+	return entry, nil
 }
 
-// save writes a record. It does nothing if no node has attached its database.
+// save writes a record.
 func (e *Ethereum) save(r *l1Record) error {
-	if e.db == nil {
-		return nil
-	}
 	key := l1IdleKey
 	if len(r.Checkpoints) > 0 || len(r.Entries) > 0 {
 		key = binary.BigEndian.AppendUint64(slices.Clone(l1Prefix), r.Final.Number)
@@ -93,17 +128,17 @@ func (e *Ethereum) save(r *l1Record) error {
 
 // attach loads the stored events, and stores all later ones in db. It must be called before Run.
 func (e *Ethereum) attach(db ethdb.KeyValueStore) error {
+	e.db = db
 	for _, prefix := range [][]byte{l1Prefix, l1IdleKey} {
-		if err := e.load(db, prefix); err != nil {
+		if err := e.load(prefix); err != nil {
 			return fmt.Errorf("load the stored L1 events: %w", err)
 		}
 	}
-	e.db = db
 	return nil
 }
 
-func (e *Ethereum) load(db ethdb.KeyValueStore, prefix []byte) error {
-	records := db.NewIterator(prefix, nil)
+func (e *Ethereum) load(prefix []byte) error {
+	records := e.db.NewIterator(prefix, nil)
 	defer records.Release()
 	for records.Next() {
 		var r l1Record

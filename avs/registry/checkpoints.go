@@ -50,6 +50,11 @@ func (c *contracts) checkpoints(ctx context.Context, cursor CheckpointCursor) ([
 	if from > to {
 		return nil, cursor, nil
 	}
+	// Read the state first, because providers can prune it while a long range of logs is being read.
+	newest, err := c.newestEvent(ctx)
+	if err != nil {
+		return nil, cursor, err
+	}
 	events, err := c.historyEvents(ctx, from, to)
 	if err != nil {
 		return nil, cursor, err
@@ -65,30 +70,38 @@ func (c *contracts) checkpoints(ctx context.Context, cursor CheckpointCursor) ([
 			found = append(found, e.Checkpoint)
 		}
 	}
-	if err := c.checkNewest(ctx, from, events); err != nil {
-		return nil, cursor, err
+	if err := checkNewest(newest, from, events); err != nil {
+		return nil, cursor, ethlogs.Unreadable(from, to, err)
 	}
 	return found, CheckpointCursor{Next: to + 1, Entry: entry}, nil
 }
 
-// checkNewest verifies that the events since a block end with what finalized() reports.
-func (c *contracts) checkNewest(ctx context.Context, from uint64, events []historyEvent) error {
+// newestEvent returns what finalized() reports. It returns zero values if the light client has not been started.
+func (c *contracts) newestEvent(ctx context.Context) (Checkpoint, error) {
 	final, err := c.light.Finalized(options(ctx))
 	if err != nil {
-		if age, failed := c.light.EpochAge(options(ctx), 0); failed == nil && !age.Known && len(events) == 0 {
-			return nil // finalized() reverts until the light client is started
+		if age, failed := c.light.EpochAge(options(ctx), 0); failed == nil && !age.Known {
+			return Checkpoint{}, nil // finalized() reverts until the light client is started
 		}
-		return fmt.Errorf("read the light client's last checkpoint: %w", err)
+		return Checkpoint{}, fmt.Errorf("read the light client's last checkpoint: %w", err)
 	}
-	complete := final.L1Block < from || final.Height == 0 // starting the light client is not a checkpoint
+	return Checkpoint{
+		Height: types.Height(final.Height),
+		Block:  final.BlockHash,
+		L1:     types.L1Ref{Number: final.L1Block},
+	}, nil
+}
+
+// checkNewest verifies that the events since a block end with the newest one that the contract reports.
+func checkNewest(newest Checkpoint, from uint64, events []historyEvent) error {
+	complete := newest.L1.Number < from || newest.Height == 0 // starting the light client is not a checkpoint
 	if len(events) > 0 {
 		last := events[len(events)-1]
-		complete = uint64(last.Height) == final.Height && last.Block == final.BlockHash &&
-			last.L1.Number == final.L1Block
+		complete = last.Height == newest.Height && last.Block == newest.Block && last.L1.Number == newest.L1.Number
 	}
 	if !complete {
-		return ethlogs.Unreadable(from, c.view.Ref().Number, fmt.Errorf("the provider's logs do not end with the "+
-			"checkpoint for height %d, which the contract accepted in block %d", final.Height, final.L1Block))
+		return fmt.Errorf("the provider's logs do not end with the checkpoint for height %d, which the contract "+
+			"accepted in block %d", newest.Height, newest.L1.Number)
 	}
 	return nil
 }
