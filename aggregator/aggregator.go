@@ -152,7 +152,8 @@ func (a *Aggregator) Step(ctx context.Context) error {
 		return failure
 	}
 	if failure != nil && ctx.Err() == nil {
-		level := zerolog.InfoLevel // A single failure is normal, for example while operators start.
+		// A single failed step is not worth a warning. It is normal, for example while the operators start.
+		level := zerolog.InfoLevel
 		if again {
 			level = zerolog.WarnLevel
 		}

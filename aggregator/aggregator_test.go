@@ -60,7 +60,7 @@ func checkpointsReachL1(t *testing.T, w *testChain) {
 	}
 	t.Logf("checkpoint with one non-signer: %d gas", s.LastGas)
 
-	w.growTo(t, 4) // neither enough blocks nor enough time
+	w.growTo(t, 4) // No checkpoint is due yet, because too few blocks and too little time have passed.
 	p.step()
 	p.steps(2)
 	w.wantFinal(t, 2)
@@ -107,7 +107,7 @@ func newerCheckpointSupersedesOneThatWaits(t *testing.T, w *testChain) {
 	p.wire.drop = true
 	w.growTo(t, 8)
 	p.step()
-	w.growTo(t, 19) // This crosses the root of epoch 0.
+	w.growTo(t, 19) // The chain grows past the root block of epoch 0.
 	p.wire.drop = false
 	p.step()
 	p.steps(2)
@@ -133,7 +133,7 @@ func liesOfOperatorsAreNotPosted(t *testing.T, w *testChain) {
 	lie := func(spoil func(c *types.Checkpoint)) aggregator.Source {
 		return &lyingOperator{&honestOperator{t: t, w: w}, func() (*types.Checkpoint, error) {
 			c, _ := w.checkpoint(t, w.height())
-			c.Parent.Height += 3 // Make it look like the latest checkpoint.
+			c.Parent.Height += 3 // Raise the height, so that this checkpoint looks like the latest one.
 			c.Child.Parent = c.Parent.Hash()
 			spoil(c)
 			return c, nil
@@ -188,7 +188,7 @@ func somebodyElsePostedIt(t *testing.T, w *testChain) {
 	one.step()
 	one.steps(2)
 	w.wantFinal(t, 23)
-	other.start() // It has no record of the first aggregator.
+	other.start() // The second aggregator has no record of what the first one has posted.
 	defer other.kill()
 	other.passInterval()
 	other.step()
@@ -222,7 +222,8 @@ func afterAnOutageRootsTravelTogether(t *testing.T, w *testChain) {
 	e := params.EpochOf(w.final(t))
 	w.growTo(t, params.Last(e+3)+4)
 	p := w.newProcess(t)
-	// The transaction proves four blocks, so it gets four budgets. With one, it would wait for cheaper gas.
+	// The transaction proves four blocks, so its fee budget is four times this amount. With a single budget, it would
+	// wait for cheaper gas.
 	p.budget = new(big.Int).Mul(w.price(t), big.NewInt(400_000))
 	p.start()
 	defer p.kill()
@@ -242,7 +243,7 @@ func afterAnOutageRootsTravelTogether(t *testing.T, w *testChain) {
 
 func aRootWhoseChildSkippedAViewIsAnAncestor(t *testing.T, w *testChain) {
 	root := params.Root(params.EpochOf(w.final(t)))
-	w.growTo(t, root-1) // The root exists, but is not final yet.
+	w.growTo(t, root-1) // The epoch root block exists, but has no finality proof yet.
 	w.skip()
 	w.skip()
 	w.grow(t, 2)

@@ -20,8 +20,8 @@ type Policy struct {
 	// only the transaction manager's budget limits the cost.
 	Value   *big.Int
 	Longest time.Duration // Maximum delay because of expensive gas. The default is 10 intervals.
-	// Turn is how long each aggregator that is earlier in the round's order has to post. The default is a fifth of the
-	// interval.
+	// Turn is how long each aggregator has to post a due checkpoint before the next one in the order may post it (see
+	// TurnPosition). The default is a fifth of the posting interval.
 	Turn time.Duration
 }
 
@@ -46,11 +46,11 @@ type Situation struct {
 	Roots    int          // Number of provable epoch roots that are not on L1. They are never skipped.
 	OnChain  types.Height // The height that the light client has finalized.
 	Last     time.Time    // When that height was posted, or zero if none has been.
-	Due      time.Time    // When a checkpoint became due in this round, or zero if none has yet.
+	Due      time.Time    // When the next checkpoint became due, or zero if it is not due yet.
 	InFlight types.Height // The highest height in a pending transaction, or 0.
 	Refused  types.Height // The highest height that reverted within the last interval, or 0.
 	Waiting  bool         // Whether another aggregator has a pending transaction that is not stuck.
-	Place    int          // This aggregator's position in the round's order, starting at 0.
+	Place    int          // This aggregator's TurnPosition. The one at position 0 posts first.
 	Cost     *big.Int     // The estimated cost of a checkpoint in wei, or nil if it is unknown.
 	Now      time.Time
 }
@@ -63,8 +63,8 @@ type Decision struct {
 }
 
 // Decide determines whether this aggregator should post now. Epoch roots are posted first, and then Best. A block is
-// never posted unless it is higher than everything sent before. A closing block is not posted either, because it is not
-// part of the chain (Rule R12).
+// never posted unless it is higher than everything sent before. A closing block, which only serves to finalize the last
+// block of an epoch, is not posted either, because it is not part of the chain (Rule R12).
 func Decide(p Policy, s Situation) Decision {
 	due, why := s.due(p)
 	switch {

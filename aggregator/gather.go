@@ -133,7 +133,7 @@ func (a *Aggregator) acceptCheckpoint(ctx context.Context, c *types.Checkpoint) 
 	}
 	err := a.verifyCheckpoint(ctx, c)
 	if errors.Is(err, operatorapi.ErrNoTable) && len(a.roots) > 0 {
-		return nil // Its stake table becomes available once the earlier epoch roots are posted.
+		return nil // The checkpoint's stake table becomes available once the earlier epoch roots are posted.
 	}
 	if err == nil {
 		a.best = c

@@ -168,7 +168,9 @@ func (a *Aggregator) tableCommitment(ctx context.Context, epoch types.Epoch) (ty
 	if epoch >= 2 {
 		if p := a.roots[epoch-2]; p != nil && !p.Block.Header.NextTable.IsZero() {
 			return p.Block.Header.NextTable, nil
-		} else if p != nil { // No operator had the minimum weight, so the previous table is reused.
+		} else if p != nil {
+			// The root commits to no new stake table, because no operator had the minimum weight. The previous epoch's
+			// table is reused.
 			return a.tableCommitment(ctx, epoch-1)
 		}
 	}

@@ -102,13 +102,15 @@ func (a *Aggregator) postDue(ctx context.Context, l1 *l1State, decision Decision
 	if err != nil {
 		return err
 	}
-	// If this job was confirmed but its effect is not on L1, a deep reorg removed it. It then needs a new ID, because
-	// the transaction manager ignores a job that it has already confirmed.
+	// If this job was confirmed but the light client does not have its checkpoint, a deep reorg removed the
+	// transaction. The job then needs a new ID, because the transaction manager ignores a job that it has already
+	// confirmed.
 	for o, known := a.d.Poster.Outcome(job.ID); known && o.State == poster.Confirmed && o.Block <= l1.head; o,
 		known = a.d.Poster.Outcome(job.ID) {
 		job.ID = common.Hash(types.Keccak(job.ID[:], o.Tx[:]))
 	}
-	// Save the state first. settlePosts can detect a job that was recorded but never submitted, but not the reverse.
+	// Record the job in the state file before submitting it. After a crash, settlePosts can detect a job that was
+	// recorded but never submitted, but not one that was submitted but never recorded.
 	a.state.InFlight = append(a.state.InFlight, pendingPost{Height: top.Height, Block: top.Hash(), Job: job.ID,
 		Sent: l1.now})
 	if err := a.saveState(); err != nil {
@@ -273,7 +275,7 @@ func (a *Aggregator) settlePost(p pendingPost, o poster.Outcome) (refused bool) 
 	case poster.Superseded:
 		log.Debug().Msg("checkpoint superseded by a later one")
 	case poster.Queued, poster.Sent, poster.Mined:
-	default: // The transaction manager has no record of it, so the next decision uses the state on L1.
+	default: // The transaction manager has no record of the job, so the next decision uses the state on L1.
 		log.Debug().Msg("checkpoint is unknown to the transaction manager")
 	}
 	return false

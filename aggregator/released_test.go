@@ -10,7 +10,8 @@ import (
 	"github.com/espresso-avs/espresso/internal/released"
 )
 
-// This release must also write the same bytes, so that a downgrade remains possible.
+// This release must read the state file of every earlier release. It must also write the same bytes, so that a
+// downgrade remains possible.
 func TestStateOfEveryReleaseIsReadable(t *testing.T) {
 	for _, r := range released.All {
 		path := filepath.Join(r.Unpack(t, "aggregator/data"), "checkpoints.json")

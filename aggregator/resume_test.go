@@ -145,7 +145,7 @@ func (w *testChain) tryRecover(t *testing.T, p *process, r *aggregator.Recovery)
 // aRootOutlivesItsTable lets only the older of the light client's two stake tables expire. The next epoch root must
 // then be posted as an ancestor of a block in the following epoch.
 func aRootOutlivesItsTable(t *testing.T, w *testChain, p *process, old types.Epoch) {
-	w.Mine(t, 40) // Make the next table expire later than this one.
+	w.Mine(t, 40) // Mine L1 blocks, so that the next stake table expires later than the current one.
 	w.growTo(t, params.Root(old-1)+1)
 	p.step()
 	p.steps(2)
@@ -153,7 +153,7 @@ func aRootOutlivesItsTable(t *testing.T, w *testChain, p *process, old types.Epo
 	paid := p.nonce()
 
 	w.Mine(t, int(w.tableExpiry(t, old)-w.head(t))+1)
-	w.growTo(t, params.Root(old)+1) // Its certificates arrive after the table has expired.
+	w.growTo(t, params.Root(old)+1) // The certificates for the epoch root arrive after its stake table has expired.
 	p.step()
 	p.steps(2)
 	if failure := p.aggregator.Stats().Error; p.nonce() != paid || !strings.Contains(failure, "has expired on L1") {

@@ -12,8 +12,9 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 )
 
-// Four aggregators run at once. In a third of the rounds, the first in the order is killed just before it would post.
-// They may send at most 1.1 transactions per checkpoint, and no checkpoint may take longer than two intervals.
+// Four aggregators run at once and take turns. For a third of the checkpoints, the one whose turn is first is killed
+// just before it would post. They may send at most 1.1 transactions per checkpoint, and no checkpoint may take longer
+// than two posting intervals.
 func TestAggregatorsTakeTurnsWithoutWastingGas(t *testing.T) {
 	const (
 		rounds   = 24

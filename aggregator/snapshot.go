@@ -36,7 +36,9 @@ func (r *Recovery) takeSnapshot(ctx context.Context) (*committee.Committee, erro
 	if err != nil {
 		return nil, fmt.Errorf("bind allocation manager: %w", err)
 	}
-	var seen []common.Address // Includes operators that have since left, because they must be marked too.
+	// seen collects the operators of all attempts. It includes those that have since left the operator set, because the
+	// snapshot must process them too.
+	var seen []common.Address
 	for range snapshotRounds {
 		if table, err := r.sealedSnapshot(ctx); table != nil || err != nil {
 			return table, err
@@ -63,7 +65,8 @@ func (r *Recovery) takeSnapshot(ctx context.Context) (*committee.Committee, erro
 		}
 		for _, chunk := range chunks {
 			if err := r.postCall(ctx, len(chunk), "snapshot", chunk); err != nil {
-				// Another transaction has marked one of these operators, or one of them has left.
+				// Another transaction has already added one of these operators to the snapshot, or one of them has left
+				// the operator set.
 				r.Log.Warn().Err(err).Msg("snapshot chunk failed; retrying")
 				break
 			}
@@ -95,7 +98,8 @@ func (r *Recovery) sealedSnapshot(ctx context.Context) (*committee.Committee, er
 	if err != nil {
 		return nil, err
 	}
-	if len(members) != int(s.Table.N) { // snapshotMembers has checked that they are consecutive
+	// Only the last members can be missing, because snapshotMembers has checked that there are no gaps.
+	if len(members) != int(s.Table.N) {
 		return nil, ethlogs.Unreadable(s.L1Block, head, fmt.Errorf("the provider returned %d of the snapshot's %d "+
 			"members: use an endpoint that has these logs", len(members), s.Table.N))
 	}

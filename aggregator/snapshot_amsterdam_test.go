@@ -14,8 +14,9 @@ import (
 	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
-// Under Amsterdam, the first snapshot of 50 members needs more than 2^24 gas. The fixture takes that one when it starts
-// the light client, and the recovery takes another. Only a run with TEST_SIZE=full has that many members.
+// Under Ethereum's Amsterdam fork, the first stake snapshot of 50 operators needs more than 2^24 gas. The fixture takes
+// that snapshot when it starts the light client, and the recovery takes another. Only a run with TEST_SIZE=full has
+// that many operators.
 func TestTakeSnapshotUnderAmsterdam(t *testing.T) {
 	const snapshotLife = 256
 	operators := testsize.Choose(50, 8)

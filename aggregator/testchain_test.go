@@ -57,7 +57,8 @@ func newTestChainWith(t *testing.T, window uint32) *testChain {
 // height returns the height of the latest block that has a finality proof.
 func (w *testChain) height() types.Height { return types.Height(max(0, len(w.blocks)-2)) }
 
-// grow appends n blocks, one per view. In contrast, skip leaves out a view, so its block does not finalize its parent.
+// grow appends n blocks in consecutive views, so that each block finalizes its parent. The method skip instead leaves
+// out a view, so its block does not.
 func (w *testChain) grow(t testing.TB, n int) {
 	t.Helper()
 	at, err := w.Chain.Finalized(t.Context())

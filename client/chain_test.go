@@ -37,7 +37,7 @@ func epochs(t *testing.T) *apitest.Chain {
 	table(3, genesis[0], heavier)
 	for h := 1; h <= 3*types.MinEpochBlocks+4; h++ {
 		if h == int(c.Epochs.Root(0)) {
-			c.SkipView() // the root of epoch 0 follows a gap
+			c.SkipView() // The root block of epoch 0 comes after a skipped view.
 		}
 		if h == int(c.Epochs.Root(1))+1 {
 			c.SkipView() // the child of the root of epoch 1 skips a view

@@ -52,7 +52,8 @@ func TestFinalityLevelsAgreeOnBlock(t *testing.T) {
 		t.Errorf("executed %v; Ethereum was asked up to height %d", executed, ethereum)
 	}
 	wait, err := d.FinalByEthereum(t.Context(), v, hello, func(context.Context) (types.Height, types.Hash, error) {
-		return 5, blockHash(t, n, 5), nil // a later block, which commits to this one
+		// Ethereum has a later block, whose header commits to the transaction's block.
+		return 5, blockHash(t, n, 5), nil
 	})
 	if err != nil || wait.Height != 1 {
 		t.Errorf("below a later checkpoint: %+v, %v", wait, err)

@@ -135,7 +135,8 @@ func (s *beaconSearch) inputOf(ctx context.Context, block *types.Words) (types.H
 		return types.Hash{}, unproven("the randomness beacon's output at height %d does not match the header",
 			block.Height)
 	}
-	// It is safe to take the delay from the node, because a certified output and proof are valid for only one delay.
+	// If the verifier does not know the number of VDF steps (the delay), it is safe to take it from the untrusted node.
+	// A certified output and proof are valid for only one number of steps.
 	delay := beacon.Squarings(cmp.Or(s.verifier.chain.params.BeaconSteps, s.limits.BeaconSteps))
 	if delay == 0 {
 		return types.Hash{}, errors.New(

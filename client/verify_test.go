@@ -110,7 +110,8 @@ func TestVerifierAcceptsValidProofs(t *testing.T) {
 		{1, 7, []string{"seven"}},
 		{1, 8, nil},
 		{2, 42, nil},
-		{3, 42, []string{string(apitest.Bytes("big", 3_000))}}, // proven by a later checkpoint
+		// A view is skipped after block 3, so only the checkpoint of a later block proves it.
+		{3, 42, []string{string(apitest.Bytes("big", 3_000))}},
 	} {
 		p := proofOf(t, c, x.h, x.ns)
 		n, err := verifier(c).Namespace(p)
@@ -267,7 +268,8 @@ func otherStrings(v string) []any {
 
 // A certificate that is one signer short of its threshold is invalid, and so are signatures for a different chain.
 func TestVerifierEnforcesCertificateThresholds(t *testing.T) {
-	c := apitest.NewChain(t, 3, 10, 1, 1, 1, 1, 1) // total 15: quorum 11, blocking 6
+	// The total weight is 15, so a quorum needs 11, and more than one third is 6.
+	c := apitest.NewChain(t, 3, 10, 1, 1, 1, 1, 1)
 	c.Append(tx(1, "x"))
 	c.Append()
 	p := proofOf(t, c, 1, 1)
@@ -396,7 +398,7 @@ func TestProveReencodesPayloadWithoutCertificate(t *testing.T) {
 	if err != nil || len(got.Transactions) != 2 {
 		t.Fatal(err)
 	}
-	alone, err := verifier(c).Namespace(kept) // offline
+	alone, err := verifier(c).Namespace(kept) // The saved proof can be verified without any node.
 	if err != nil || !reflect.DeepEqual(alone, got) {
 		t.Fatalf("the kept proof: %v", err)
 	}

@@ -85,7 +85,8 @@ func (a *api) fields(name string, s *types.Struct) {
 		switch {
 		case f.Embedded():
 			meaning = "embedded " + text(f.Type())
-		case nameless != nil: // An anonymous struct may gain fields too.
+		// Record the fields of an anonymous struct one by one, so that adding a field to it stays compatible.
+		case nameless != nil:
 			meaning = "field struct"
 			a.fields(name+"."+f.Name(), nameless)
 		}

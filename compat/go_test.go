@@ -31,7 +31,7 @@ func TestCheckReportsEveryRemovedName(t *testing.T) {
 		}
 		for _, old := range list.Recorded(t) {
 			if list.Now = now[old.Name]; len(list.Lost([]compat.Entry{old})) != 0 {
-				continue // The tests that call Check report this name.
+				continue // This name is already missing or changed, which the tests that call Check report.
 			}
 			list.Now = nil
 			if lost := list.Lost([]compat.Entry{old}); len(lost) != 1 || !strings.HasPrefix(lost[0], old.Name) {
@@ -86,7 +86,8 @@ func publicPackages(t *testing.T) (packages []string) {
 		if slices.Contains(strings.Split(path, "/"), "internal") {
 			return nil
 		}
-		// A directory without Go files is an error here. The compiler reports all other errors.
+		// The error is ignored. ImportDir returns one for a directory without Go files, and the compiler reports all
+		// other errors.
 		if p, _ := build.ImportDir(dir, 0); len(p.GoFiles) > 0 && !p.IsCommand() {
 			packages = append(packages, path)
 		}

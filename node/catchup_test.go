@@ -54,7 +54,7 @@ func TestANodeKilledTwiceCatchesUpAndServes(t *testing.T) {
 	for range count {
 		extend(c)
 	}
-	// keep garbage collection of the in-memory chain from slowing the node
+	// Collect garbage less often, so that scanning the in-memory chain does not slow down the node.
 	defer debug.SetGCPercent(debug.SetGCPercent(800))
 	op := apitest.NewNode(c, mempool.DefaultLimits())
 	config, url := processConfig(t, c, serve(t, op))

@@ -78,12 +78,13 @@ func TestFullNodeReportsAndSurvivesDatabaseOutages(t *testing.T) {
 	server.Restart(t)
 	r.awaitStatus(t, "/healthz", http.StatusOK, "")
 
-	server.Stop() // while the node has nothing to write
+	server.Stop() // The database stops while the node has nothing to write.
 	r.awaitStatus(t, "/healthz", http.StatusServiceUnavailable, `"database"`)
 	r.awaitStatus(t, "/readyz", http.StatusServiceUnavailable, `"database"`)
 	r.awaitStatus(t, "/v0/availability/payload/1", http.StatusServiceUnavailable, "")
 	growBy(op, 3)
-	server.Restart(t, "default_transaction_read_only=on") // as after a failover to a standby
+	// The database comes back read-only, as it does after a failover to a standby.
+	server.Restart(t, "default_transaction_read_only=on")
 	r.awaitStatus(t, "/healthz", http.StatusServiceUnavailable, "rejects writes")
 	r.awaitStatus(t, "/v0/availability/payload/1", http.StatusOK, "")
 

@@ -21,7 +21,7 @@ import (
 const (
 	batchBlocks = 500      // maximum blocks per request
 	batchBytes  = 64 << 20 // maximum payload bytes in memory
-	// base interval for polling and retries
+	// pollInterval is the base interval for polling the sources and for retries.
 	pollInterval = time.Second
 	pruneEvery   = 256
 )
@@ -40,7 +40,7 @@ type follower struct {
 	now      func() time.Time
 	updated  chan struct{}
 	tables   types.Epoch // the stake tables of all earlier epochs are stored
-	// stored blocks that have no soundness certificate yet
+	// late holds the stored blocks that have no soundness certificate yet.
 	late        []*types.Block
 	lateAt      time.Time
 	gap         bool                   // the node is currently skipping pruned payloads
@@ -62,7 +62,8 @@ func (f *follower) run(ctx context.Context) error {
 	if err := f.recover(ctx, archive.ErrMoved); err != nil {
 		return err
 	}
-	if err := f.noteKeep(ctx); err != nil && !errors.Is(err, archive.ErrUnavailable) { // it only logs a warning
+	// A database outage is ignored here, because the only purpose of noteKeep is to log a warning.
+	if err := f.noteKeep(ctx); err != nil && !errors.Is(err, archive.ErrUnavailable) {
 		return err
 	}
 	for ctx.Err() == nil {

@@ -65,8 +65,8 @@ func awaitHealth(t *testing.T, url, want string) {
 	t.Fatalf("health says %q, want %q", last, want)
 }
 
-// The node still stores all earlier blocks. It first waits for an offline operator that may have more, and reports
-// that.
+// If its source has pruned the oldest payloads, the node starts with the oldest available one, and still stores all
+// earlier blocks. It first waits for an offline operator that may have older payloads, and reports that it is waiting.
 func TestFullNodeStartsAtOldestAvailablePayload(t *testing.T) {
 	c, op := operators(t, 45)
 	offline := freeAddress(t)

@@ -14,7 +14,7 @@ import (
 // prover builds namespace proofs from complete payloads. A proof needs the roots of all shards. The prover recomputes
 // them, which is faster than reading them from disk for small payloads, and caches the most recent results.
 type prover struct {
-	roots *lru.Cache[types.Hash, []types.Hash] // by payload commitment
+	roots *lru.Cache[types.Hash, []types.Hash] // The shard roots of recent payloads, by payload commitment.
 
 	mu    sync.Mutex // guards codes
 	codes map[types.Epoch]*code

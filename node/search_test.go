@@ -39,7 +39,7 @@ func senders(t *testing.T, blocks int) *apitest.Chain {
 	c := apitest.NewChain(t, 1, 5, 5)
 	c.Epochs = types.Params{EpochBlocks: epochBlocks}
 	for i := 1; i <= blocks; i++ {
-		c.Wait(750 * time.Millisecond) // in addition to the default 250 ms
+		c.Wait(750 * time.Millisecond) // Together with the default 250 ms, this makes one second per block.
 		txs := []payload.Transaction{tx(7, "alice elsewhere"), tx(42, fmt.Sprintf("%-20s%03d", "alice", i))}
 		if i%2 == 0 {
 			txs = append(txs, tx(42, fmt.Sprintf("%-20s%03d", "bob", i)), tx(42, fmt.Sprintf("%-20s%03d", "bob", -i)))

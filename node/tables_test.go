@@ -57,7 +57,8 @@ func TestNodeLimitsConcurrentTableVerifications(t *testing.T) {
 		})
 	}
 	requests.Wait()
-	if most := kept.add(0); most > 5 { // the follower reads one payload when it starts
+	// Four verifications may run at once, and the follower reads one more payload when it starts.
+	if most := kept.add(0); most > 5 {
 		t.Errorf("%d payloads were read at the same time", most)
 	}
 }

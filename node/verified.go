@@ -37,9 +37,10 @@ var _ api.LazyVerifier = (*view)(nil)
 
 // verifiedSet remembers the results of expensive checks. It is safe for concurrent use.
 type verifiedSet struct {
-	keys        *lru.Cache[types.Hash, struct{}] // of tables (tableKey) and of encoded beacon outputs
-	beaconSteps atomic.Uint64                    // a delay with which a beacon output was verified; 0: none yet
-	verifying   chan struct{}                    // has one element for each table that is being verified
+	keys *lru.Cache[types.Hash, struct{}] // Hashes of verified namespace tables (tableKey) and beacon outputs.
+	// The number of VDF steps of a verified beacon output, or 0 if none yet.
+	beaconSteps atomic.Uint64
+	verifying   chan struct{} // has one element for each table that is being verified
 }
 
 func newVerifiedSet() *verifiedSet {
@@ -115,7 +116,8 @@ func (v *view) verifyTableOnce(ctx context.Context, b *types.Block) error {
 	if err != nil {
 		return apiError(err)
 	}
-	// Having data is not enough. An archive finds it by commitment, so it may belong to another block.
+	// The table must be verified even though the archive has data for the block. The archive finds data by payload
+	// commitment, so it may have been stored for another block.
 	if err := v.verifyTable(b, data); err != nil {
 		return fmt.Errorf("%w: the namespace table at height %d: %w", api.ErrPruned, b.Height, err)
 	}
@@ -167,8 +169,9 @@ func (v *view) anyProof(members *committee.Committee, b *types.Block, data *arch
 	return ns, proof, err
 }
 
-// WithCertificates implements api.LazyVerifier. The encoding of a block requires Ready and Alive if the header
-// announces them, so an invalid one is replaced by an empty one.
+// WithCertificates implements api.LazyVerifier. It adds the block's optional fields that pass verification. A block
+// cannot be encoded without Ready and Alive if its header announces them, so an invalid value of those two is replaced
+// by an empty one.
 func (v *view) WithCertificates(ctx context.Context, b *types.Block) (*types.Block, error) {
 	h := &b.Header
 	_, reinstates := h.Reinstated()
@@ -216,8 +219,8 @@ func (v *view) validBeacon(ctx context.Context, b *types.Block) bool {
 	}
 	steps := cmp.Or(v.identity.Params.BeaconSteps, v.verified.beaconSteps.Load())
 	if steps == 0 {
-		// A stake table file does not contain the delay. A source cannot abuse this, because a proof is valid for
-		// only one delay.
+		// A node that was started from a stake table file does not know the number of VDF steps, so it asks a source.
+		// The source cannot abuse this, because a VDF proof is valid for only one number of steps.
 		var limits schema.Limits
 		if v.nodes.Get(ctx, "/v0/availability/limits", &limits) != nil {
 			return false

@@ -101,7 +101,7 @@ func checkTables(t *testing.T, url, honest string, pruned, served []types.Height
 func TestNodeServesNoUnverifiedNamespaceTable(t *testing.T) {
 	c, op := operators(t, 20)
 	url, _ := start(t, c, disk(t), node.Keep{From: 9}, serve(t, forgingNode{op, func(b *types.Block) {
-		if b.Height == 3 || b.Height == 7 { // one is not kept, and the other is empty
+		if b.Height == 3 || b.Height == 7 { // The node does not retain the payload of block 3, and block 7 is empty.
 			forgeTable(b)
 		}
 	}}))
@@ -235,7 +235,8 @@ func TestNodeServesOnlyVerifiedCertificates(t *testing.T) {
 	stripped.Ready, stripped.Alive = &types.ReadyCert{}, &types.Signed[types.Vote]{}
 	writeArchive(t, old, c, func(e *archive.Entry) { forge(e.Block) })
 
-	// The nodes do not know the beacon's delay, as with a stake table file, and learn it from the source.
+	// The nodes do not know the number of VDF steps of the randomness beacon, as if they were started from a stake
+	// table file. They learn it from their source.
 	status := op.Status()
 	status.Params.BeaconSteps = testBeaconSteps
 	source := serve(t, fixedStatus{forgingNode{op, forge}, status})
@@ -246,7 +247,9 @@ func TestNodeServesOnlyVerifiedCertificates(t *testing.T) {
 		nodes := await(t, url, c.Tip())
 		for h, want := range []*types.Block{c.Blocks[0], c.Blocks[1], c.Blocks[2], &stripped} {
 			if name == "downstream" && h == 2 {
-				continue // its source does not report the delay
+				// This node cannot verify the beacon output, because its source does not report the number of VDF
+				// steps.
+				continue
 			}
 			got, err := nodes.Block(t.Context(), types.Height(h))
 			if err != nil || !bytes.Equal(types.EncodeBlock(got), types.EncodeBlock(want)) {

@@ -29,21 +29,22 @@ const recentBlocks = 16_384
 
 // view implements api.Node on top of the archive.
 type view struct {
-	archive     archive.Archive
-	keep        Keep
-	chain       *client.Chain
-	nodes       *client.Client // submitted transactions are forwarded to these nodes
-	proofs      *prover
-	verified    *verifiedSet
-	blocks      *lru.Cache[types.Height, *types.Block]
-	identity    api.Status                         // the constant fields of Status
-	network     func() (count uint64, errs string) // see follower.network
-	pruneStall  *atomic.Pointer[string]            // points to the follower's field of the same name
-	disk        *archive.Disk                      // nil if the archive is not on disk
-	progress    *health.Progress                   // tracks when the tip last advanced
-	events      func() explorer.News               // nil if the node has no L1 endpoint
-	unreachable atomic.Bool                        // the last poll of the database failed
-	unwritable  atomic.Bool                        // the follower's last use of the database failed
+	archive  archive.Archive
+	keep     Keep
+	chain    *client.Chain
+	nodes    *client.Client // submitted transactions are forwarded to these nodes
+	proofs   *prover
+	verified *verifiedSet
+	blocks   *lru.Cache[types.Height, *types.Block]
+	identity api.Status // the constant fields of Status
+	// network returns the highest block count that a source reports, and the sources' errors (see follower.network).
+	network     func() (count uint64, errs string)
+	pruneStall  *atomic.Pointer[string] // points to the follower's field of the same name
+	disk        *archive.Disk           // nil if the archive is not on disk
+	progress    *health.Progress        // tracks when the tip last advanced
+	events      func() explorer.News    // nil if the node has no L1 endpoint
+	unreachable atomic.Bool             // the last poll of the database failed
+	unwritable  atomic.Bool             // the follower's last use of the database failed
 
 	mu      sync.Mutex // guards all below
 	tip     *archive.Tip

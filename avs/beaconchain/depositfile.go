@@ -71,7 +71,7 @@ func (f *entryFile) parse(item configfile.JSONValue) (e DepositEntry, err error)
 		{"fork_version", f.Fork, e.Fork[:]}, {"deposit_message_root", f.MessageRoot, messageRoot[:]},
 	} {
 		if field.name == "deposit_message_root" && field.text == "" {
-			continue // some tools leave it out
+			continue // Some deposit tools omit this field.
 		}
 		if err := decodeHex(field.into, field.text); err != nil {
 			if value, ok := item.Member(field.name); ok {

@@ -11,7 +11,7 @@ const (
 	slotField            = 2
 	validatorsField      = 11
 	balancesField        = 12
-	participationField   = 15 // For the previous epoch. The next field is for the current epoch.
+	participationField   = 15 // Participation in the previous epoch. Field 16 is for the current one.
 	inactivityField      = 21
 	payloadHeaderField   = 24
 	pendingDepositsField = 34

@@ -19,9 +19,10 @@ const (
 	maxState    = 2 << 30
 	maxResponse = 256 << 20
 
-	requestTimeout    = 30 * time.Second // for every response except a state
-	stateStallTimeout = 3 * time.Minute  // without any byte of a state; a node may have to replay blocks first
-	stateTimeout      = time.Hour        // for a whole state, which is enough for 1 Mbit/s
+	requestTimeout = 30 * time.Second // The timeout for every response except a beacon state.
+	// stateStallTimeout is how long to wait for the next byte of a state. The node may have to replay blocks first.
+	stateStallTimeout = 3 * time.Minute
+	stateTimeout      = time.Hour // The timeout for a whole state, which is enough at 1 Mbit/s.
 )
 
 var (

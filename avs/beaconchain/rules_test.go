@@ -29,7 +29,8 @@ func TestSnapshotAppliesElectraRules(t *testing.T) {
 	pending := func(gwei uint64) func(*snapshot) {
 		return func(s *snapshot) { s.Withdrawals = []beaconchain.PartialWithdrawal{{Gwei: gwei}} }
 	}
-	// accepted lists the accepted requests for the first validator: exit, partial withdrawal, switch, consolidation.
+	// In each case, accepted lists the requests that the beacon chain would accept for the first validator. The
+	// candidates are an exit, a partial withdrawal, a switch to compounding credentials and a consolidation.
 	for name, c := range map[string]struct {
 		change   func(*snapshot)
 		accepted string

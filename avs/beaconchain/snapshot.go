@@ -9,8 +9,9 @@ import (
 
 // Spec contains the network parameters that decide whether the beacon chain accepts a request.
 type Spec struct {
-	SlotsPerEpoch           uint64 `json:"SLOTS_PER_EPOCH,string"`
-	MinActiveEpochs         uint64 `json:"SHARD_COMMITTEE_PERIOD,string"` // before a validator may exit
+	SlotsPerEpoch uint64 `json:"SLOTS_PER_EPOCH,string"`
+	// MinActiveEpochs is how long a validator must have been active before it may exit.
+	MinActiveEpochs         uint64 `json:"SHARD_COMMITTEE_PERIOD,string"`
 	WithdrawalQueueLimit    uint64 `json:"PENDING_PARTIAL_WITHDRAWALS_LIMIT,string"`
 	ConsolidationQueueLimit uint64 `json:"PENDING_CONSOLIDATIONS_LIMIT,string"`
 	GloasEpoch              uint64 `json:"GLOAS_FORK_EPOCH,string"` // Never if the fork is not scheduled

@@ -16,10 +16,11 @@ type Validator struct {
 	Credentials      Root
 	EffectiveBalance uint64
 	Slashed          bool
-	Eligible         uint64 // This field and the following ones are epochs.
-	Active           uint64
-	Exit             uint64
-	Withdrawable     uint64
+	// Eligible, Active, Exit and Withdrawable are the epochs in which the validator reaches each stage.
+	Eligible     uint64
+	Active       uint64
+	Exit         uint64
+	Withdrawable uint64
 }
 
 const validatorSize = 121

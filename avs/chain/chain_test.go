@@ -163,7 +163,7 @@ func TestFinalizedDropsAndRestoresLaggingEndpoint(t *testing.T) {
 
 	slow.behave(nil, nil)
 	finalized(t, c, at(t, l1, 8))
-	dropped(t, c, 2, "endpoint lags") // Its backoff has not ended yet.
+	dropped(t, c, 2, "endpoint lags") // Endpoint 2 is still dropped, because its backoff has not ended.
 	now.advance(time.Hour)
 	finalized(t, c, at(t, l1, 8))
 	for i, s := range c.Endpoints() {
@@ -202,7 +202,8 @@ func TestChainDoesNotWaitForHangingEndpoint(t *testing.T) {
 		Timeout: 3 * time.Second})
 	finalized(t, c, at(t, l1, 8))
 	dropped(t, c, 0, "request timed out")
-	// Reads return as soon as there is a quorum, even after the endpoint's backoff has ended.
+	// Once its backoff has ended, the hanging endpoint is queried again. A read must still return as soon as the others
+	// form a quorum.
 	now.advance(time.Hour)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
@@ -289,7 +290,7 @@ func TestLogsRejectsTruncatedResponse(t *testing.T) {
 		}
 		return out
 	}, nil)
-	// A quorum of three must fail because of the difference. A quorum of two must return all logs.
+	// One provider omits logs, so a quorum of three must fail. A quorum of two must return all logs.
 	query := geth.FilterQuery{Addresses: []common.Address{tokenAddress(l1)}, FromBlock: big(0), ToBlock: big(11)}
 	urls := []string{cut.URL, l1.HTTP(), newProvider(t, l1.HTTP()).URL}
 	strict, _, _ := newReader(t, chain.Config{URLs: urls, Quorum: 3})

@@ -34,7 +34,7 @@ func TestResumeRejectsDifferentFinalizedHistory(t *testing.T) {
 		t.Fatal(err)
 	}
 	finalized(t, unanimous, at(t, l1, 78))
-	mine(t, l1, 120) // This is more parents than fit in one request.
+	mine(t, l1, 120) // The headers of these blocks do not fit in one request, so the ancestry check needs several.
 	finalized(t, unanimous, at(t, l1, 198))
 
 	other, _ := ethereum(t, "b")

@@ -234,7 +234,7 @@ func isConnected(ctx context.Context, backend Backend, d *Deployment, since uint
 	return false
 }
 
-// plan returns every creation of the AVS.
+// plan returns the addresses of all of the AVS's contracts, and the steps that create them.
 func plan(ctx context.Context, backend Backend, from common.Address, nonce uint64,
 	cfg AVSConfig) (*Deployment, []Step, error) {
 	if err := cfg.validate(); err != nil {

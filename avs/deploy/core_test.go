@@ -49,7 +49,7 @@ func dial(tb testing.TB, l1 *devl1.L1) *ethclient.Client {
 
 func TestCoreLinksItsContracts(t *testing.T) {
 	l1, signer := chain(t)
-	client := dial(t, l1) // over HTTP, as on any chain
+	client := dial(t, l1) // Connect over HTTP, as a deployment to a real chain would.
 	begin := time.Now()
 	core, err := deploy.CoreWith(t.Context(), client, signer, deploy.Delays{Deallocation: 7, Configuration: 2,
 		Withdrawal: 9})
@@ -106,7 +106,7 @@ func TestCoreLinksItsContracts(t *testing.T) {
 
 func TestCoreWithoutFundsNamesTheContract(t *testing.T) {
 	l1, _ := chain(t)
-	poor, err := l1.Signer(1000) // not funded
+	poor, err := l1.Signer(1000) // This account has no ETH.
 	if err != nil {
 		t.Fatal(err)
 	}

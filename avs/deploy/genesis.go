@@ -54,7 +54,7 @@ func PlanStart(ctx context.Context, backend Backend, d *Deployment, minTotal uin
 	}
 	first, err := client.HistoryEntry(&bind.CallOpts{Context: ctx}, common.Big0)
 	if err != nil || first != (common.Hash{}) {
-		return nil, err // a started light client has a history
+		return nil, err // If the history has an entry, the light client has already started and no steps remain.
 	}
 	members, err := membersLeft(ctx, backend, client, d)
 	if err != nil {

@@ -151,7 +151,7 @@ func (s *Deployer) PrivateCore(ctx context.Context, cfg CoreConfig) (*Deployment
 type TestToken struct {
 	Address  common.Address `json:"address"`
 	Strategy common.Address `json:"strategy"`
-	Balance  *big.Int       `json:"-"` // of the recipient, before the steps
+	Balance  *big.Int       `json:"-"` // The recipient's balance before minting.
 }
 
 // PlanMint returns the test tokens of a private core, and the steps that raise an account's balance of each token to
@@ -182,7 +182,8 @@ func PlanMint(ctx context.Context, backend Backend, d *Deployment, to common.Add
 		if err != nil {
 			return nil, nil, fmt.Errorf("read the code of token %s: %w", token.Address, err)
 		}
-		if !bytes.Equal(code, testCode) { // a call of mint would revert, or succeed without an effect as in WETH
+		// Skip other tokens. Calling mint on one would revert, or would succeed without an effect, as it does in WETH.
+		if !bytes.Equal(code, testCode) {
 			continue
 		}
 		tokens = append(tokens, token)

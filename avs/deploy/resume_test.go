@@ -56,7 +56,8 @@ func TestResumeFailsIfANonceWasLost(t *testing.T) {
 		"a transfer": func([]byte) types.DynamicFeeTx {
 			return types.DynamicFeeTx{To: &common.Address{7}, Gas: 21_000}
 		},
-		"a different contract": func([]byte) types.DynamicFeeTx { // its code is a hash
+		// This creates a contract whose code is a Keccak hash, so it matches none of the planned contracts.
+		"a different contract": func([]byte) types.DynamicFeeTx {
 			return types.DynamicFeeTx{Data: common.FromHex("60205f205f5260205ff3"), Gas: 200_000}
 		},
 	} {

@@ -14,7 +14,8 @@ import (
 	"github.com/espresso-avs/espresso/avs/simulate"
 )
 
-// Under Amsterdam, both plans need several times the node's gas cap for one request.
+// Under Ethereum's Amsterdam fork, deploying the EigenLayer core or the AVS needs several times the gas that the node
+// allows for one simulation request.
 func TestSimulateMatchesTheGasThatAmsterdamCharges(t *testing.T) {
 	l1 := devl1test.Start(t, devl1.Config{BlockTime: -1, Fast: true, Accounts: 1, Amsterdam: true})
 	client := l1.Client()

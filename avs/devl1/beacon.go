@@ -51,7 +51,7 @@ type staking struct {
 	Validators []beaconchain.Validator `json:"validators"`
 	Balances   []uint64                `json:"balances"` // gwei
 	Due        []*types.Withdrawal     `json:"due"`      // The withdrawals that the next block pays.
-	Paid       uint64                  `json:"paid"`     // The number of withdrawals before those.
+	Paid       uint64                  `json:"paid"`     // The number of withdrawals paid before those in Due.
 
 	// Versions 0.1.0 and 0.2.0 had no queues, so their files are read as having empty ones.
 	Deposits       []pendingDeposit                `json:"pending_deposits,omitempty"`

@@ -13,9 +13,9 @@ import (
 // The devnet accepts and ignores the same requests as Electra's beacon chain, but its delays are shorter, and it has no
 // churn limits. The delays are in epochs of 32 blocks.
 const (
-	minActiveEpochs     = 2 // before a validator may exit; 256 on mainnet
-	exitDelay           = 1 // from a request to the exit; at least 5 on mainnet
-	withdrawableDelay   = 1 // from the exit to the payment; 256 on mainnet
+	minActiveEpochs     = 2 // Active time before a validator may exit. It is 256 on mainnet.
+	exitDelay           = 1 // Time from an exit request to the exit. It is at least 5 on mainnet.
+	withdrawableDelay   = 1 // Time from the exit to the payout. It is 256 on mainnet.
 	slashedExitDelay    = 5
 	slashedWithdrawable = 8192
 )

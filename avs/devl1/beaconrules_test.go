@@ -100,17 +100,17 @@ func TestBeaconChainQueuesDepositsAndActivatesAt32ETH(t *testing.T) {
 func TestBeaconChainIgnoresInvalidRequests(t *testing.T) {
 	s := staker{t, start(t, manual())}
 	plain, compounding := s.deposit(1, 1, 32e9), s.deposit(2, 2, 40e9)
-	s.withdraw(plain, 0) // too young
+	s.withdraw(plain, 0) // The exit is ignored, because the validator has not been active for long enough.
 	s.consolidate(plain, compounding)
 	s.want(plain, "active_ongoing", 32e9)
 	s.check(s.l1.Mine(64))
 
 	s.l1.RewardValidator(plain, 1e9)
-	s.withdraw(plain, 1)              // needs 0x02 credentials
-	s.withdraw(plain, 1)              // even with an excess balance
-	s.consolidate(compounding, plain) // so does the target
-	s.withdraw(compounding, 100e9)    // limited to the excess
-	s.withdraw(compounding, 0)        // blocked by the pending withdrawal
+	s.withdraw(plain, 1)              // A partial withdrawal is ignored without compounding (0x02) credentials.
+	s.withdraw(plain, 1)              // It is ignored even if the validator has more than 32 ETH.
+	s.consolidate(compounding, plain) // The target of a consolidation also needs compounding credentials.
+	s.withdraw(compounding, 100e9)    // Only the balance above 32 ETH is queued for withdrawal.
+	s.withdraw(compounding, 0)        // The exit is ignored, because a partial withdrawal is pending.
 	if now := s.snapshot(); len(now.Withdrawals) != 1 || now.Withdrawals[0].Gwei != 8e9 || len(now.Consolidations) > 0 {
 		t.Fatalf("queues: %+v", now)
 	}

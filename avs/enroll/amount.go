@@ -78,7 +78,8 @@ func (o *Operator) Unit(ctx context.Context) (Unit, error) {
 
 // TokenUnit returns the unit of an ERC-20 token.
 func TokenUnit(ctx context.Context, chain Chain, at common.Address) (Unit, error) {
-	token, err := bindings.NewDevTokenCaller(at, chain) // only its ERC-20 part is used
+	// The DevToken binding works for any token, because only its ERC-20 methods are used.
+	token, err := bindings.NewDevTokenCaller(at, chain)
 	if err != nil {
 		return Unit{}, err
 	}

@@ -69,7 +69,9 @@ func TestRunReportsRevertedTransaction(t *testing.T) {
 	var joining bool
 	cfg.Observe = func(e enroll.Event) { joining = e.Step.Kind == enroll.Join }
 	cfg.Wallet.Sign = func(ctx context.Context, id *big.Int, tx *types.Transaction) (*types.Transaction, error) {
-		if joining { // after the estimate
+		// The gas of the Join step has already been estimated. Raise the minimum stake now, so that the transaction
+		// reverts on chain.
+		if joining {
 			w.send(t, func(o *bind.TransactOpts) (*types.Transaction, error) {
 				return w.avs(t).SetMinimumStake(o, 200e9)
 			})

@@ -190,7 +190,8 @@ func planMembership(b *stepBuilder, v *chainState, c Config) {
 		}
 		return
 	}
-	if !replacesKey(v, c) { // Otherwise, planKey has already added this wait.
+	// If the key is being replaced, planKey has already added the wait until the operator can rejoin.
+	if !replacesKey(v, c) {
 		waitForRejoin(b, v)
 	}
 	socket, err := encodeString(c.Socket)

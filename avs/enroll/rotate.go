@@ -39,7 +39,7 @@ func planRotation(v *chainState, c Config) ([]Step, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Plan the return before leaving, so that the operator does not leave if it could not join again.
+	// Plan the steps to rejoin before leaving, so that the operator does not leave if it could not join again.
 	gone := *v
 	gone.member, gone.inOtherSet, gone.slashable = false, false, true
 	gone.members--

@@ -59,7 +59,8 @@ func TestRunJoinsSecondSet(t *testing.T) {
 		t.Fatalf("the second run did %s", kinds(done))
 	}
 	s, err := w.operator(t, second).Status(t.Context())
-	// The weight is half of 100 in set 0, plus a quarter of 200 in set 1.
+	// The operator allocates half of its 100 tokens to set 0 and a quarter of its 200 tokens to set 1, which gives a
+	// weight of 100 tokens.
 	if err != nil || !s.Member || !s.OtherSet || s.Magnitude != enroll.FullMagnitude/4 || s.WeightGwei != 100e9 {
 		t.Fatalf("status %+v, %v", s, err)
 	}

@@ -214,7 +214,8 @@ func (o *Operator) readStake(r *reader, c contracts, v *chainState) {
 	}
 	v.token = read(r, "the strategy's token (is --strategy or strategies in the deployment file right?)",
 		c.strategy.UnderlyingToken)
-	token, err := bindings.NewDevTokenCaller(v.token, o.chain) // only its ERC-20 part is used
+	// The DevToken binding works for any token, because only its ERC-20 methods are used.
+	token, err := bindings.NewDevTokenCaller(v.token, o.chain)
 	if err != nil {
 		r.err = err
 		return
@@ -348,7 +349,8 @@ func (o *Operator) readDelays(r *reader, c contracts, v *chainState) {
 		v.metadataURI = o.metadataURI
 	}
 	if v.slashable && !v.member {
-		// Many nodes prune this event before the delay ends. The plan then polls the contract instead.
+		// Many Ethereum nodes prune the log of the operator's departure before the deallocation delay ends. rejoinBlock
+		// then stays unknown, and the plan polls the contract instead.
 		if left, err := o.leftAt(r.opts.Context, c, v); err == nil {
 			v.rejoinBlock = left + uint64(v.deallocationDelay) + 1
 		}

@@ -28,7 +28,8 @@ func (r *rpcError) isRateLimit() bool {
 		return false
 	}
 	message := strings.ToLower(r.Message)
-	// This is the transaction pool's limit for an EIP-7702 account.
+	// This message is not a rate limit. It reports the transaction pool's limit on pending transactions from an
+	// EIP-7702 account.
 	if strings.Contains(message, "in-flight transaction limit") {
 		return false
 	}
@@ -81,7 +82,7 @@ func (a *answer) isFinal() bool {
 	return a.status == http.StatusUnauthorized || a.status == http.StatusForbidden || a.status == http.StatusNotFound
 }
 
-// describe returns the endpoint's error message for the request as a whole.
+// words returns the endpoint's error message for the request as a whole.
 func (a *answer) words() string {
 	if len(a.replies) > 0 && a.replies[0].Error != nil {
 		return http.StatusText(a.status) + ": " + a.replies[0].Error.Message

@@ -129,7 +129,9 @@ func (p *Pod) decideDeposit(d *Deposits, e *beaconchain.DepositEntry, h depositH
 // recognized if a multisig or another tool sent it, or if the journal was lost.
 func (f *funding) explainedBy(e *beaconchain.DepositEntry) bool {
 	funded := f.total() >= e.Gwei || f.Active != beaconchain.Never && f.total()+balanceTolerance > e.Gwei
-	exact := e.Credentials[0] == 1 || f.total() < e.Gwei+balanceTolerance // only 0x02 files are commonly top-ups
+	// A deposit with compounding (0x02) credentials is often a top-up of an existing validator, so it only explains a
+	// balance that is close to its amount. A deposit with 0x01 credentials also explains a larger one.
+	exact := e.Credentials[0] == 1 || f.total() < e.Gwei+balanceTolerance
 	return e.Gwei >= beaconchain.MinActivationBalance && !f.Exiting() && funded && exact
 }
 

@@ -124,8 +124,9 @@ func (r exitRequest) effect(view *beaconView, before requested) string {
 			return describeWithdrawal(w)
 		}
 	}
-	// If an interrupted command is only completed days later, the withdrawal has left the queue. Rewards have raised
-	// the balance since then, so half of the amount is accepted as evidence.
+	// If an interrupted command is only completed days later, the withdrawal has already been paid and has left the
+	// queue. Rewards have raised the balance since then, so a drop by half of the requested amount counts as evidence
+	// of the payment.
 	expected := v.Balance + r.gwei/2
 	for _, w := range before.Withdrawals {
 		expected += w.Gwei

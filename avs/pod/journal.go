@@ -29,7 +29,7 @@ import (
 type journal struct {
 	file    string
 	entries map[string]string
-	signed  []*types.Transaction // as read from the file
+	signed  []*types.Transaction // The signed transactions that the file contained when it was read.
 }
 
 const minedPrefix = "mined-"

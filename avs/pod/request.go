@@ -89,7 +89,9 @@ func (p *Pod) request(ctx context.Context, node *beaconchain.Node, kind requestT
 		return result, err
 	}
 	confirmed, err := confirmRequests(view, kind, plan.Requested)
-	if err != nil { // the outcome is final, so the next run must plan again
+	// A request had no effect, and that cannot change. Finish the action, so that the next run makes a new plan instead
+	// of resuming this one.
+	if err != nil {
 		err = errors.Join(err, sender.Finish(ctx))
 	}
 	result.Validators, result.Confirmed = append(result.Validators, confirmed...), err == nil

@@ -69,7 +69,7 @@ func TestRequestExitLimitsTheFee(t *testing.T) {
 	w.cfg.MaxRequestFee = big.NewInt(10)
 	w.rejects("raise --max-request-fee")(w.open().RequestExit(ctx, nil, keys, 0, true))
 
-	// The request then waits behind the others for several blocks.
+	// With a higher fee limit, the exit request is sent, and waits behind the other requests for several blocks.
 	w.cfg.MaxRequestFee = big.NewInt(1e18)
 	w.cfg.Notify = w.mineWhileQueued
 	before, err := w.l1.Client().BalanceAt(ctx, w.cfg.Wallet.Address, nil)
@@ -136,7 +136,8 @@ func TestCheckpointWarnsOfAnExcessInTheDepositQueue(t *testing.T) {
 	keys := w.restake(p, 1, 32e9, 1)
 	head, err := w.l1.Client().BlockNumber(ctx)
 	must(t, err)
-	must(t, w.l1.Mine(int(33-head%32))) // the next sweep is almost an epoch away
+	// Mine into a new epoch, so that the beacon chain does not pay out the excess balance for almost 32 blocks.
+	must(t, w.l1.Mine(int(33-head%32)))
 	w.l1.RewardValidator(keys[0], 0.25e9)
 	must(t, w.l1.Mine(1))
 	w.confirms("now has compounding")(p.SwitchToCompounding(ctx, w.node, keys, true))

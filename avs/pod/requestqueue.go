@@ -16,7 +16,7 @@ import (
 // at most 16 withdrawal requests and 2 consolidation requests, so a mined request may not have an effect yet.
 type requestQueue struct {
 	address   common.Address
-	entrySize uint64 // in storage slots, of which the first holds the sender
+	entrySize uint64 // The storage slots of one request. The first one holds its sender.
 	fee       func(*EigenPod.EigenPodCaller, *bind.CallOpts) (*big.Int, error)
 }
 

@@ -158,6 +158,7 @@ func (s *Step) call() poster.Call {
 func (p *Pod) AwaitNext(ctx context.Context) error {
 	return poll(ctx, func() (bool, error) {
 		head, err := p.chain.BlockNumber(ctx)
-		return err == nil && head > p.last, nil // the transaction succeeded, so a failed poll is only retried
+		// An RPC error is ignored and the poll repeats, because the pod's transaction has already succeeded.
+		return err == nil && head > p.last, nil
 	})
 }

@@ -38,7 +38,7 @@ type depositPlan struct {
 	due     []*beaconchain.DepositEntry
 	skipped []Standing
 	before  *beaconView // nil without a beacon node
-	nonce   uint64      // of the account when the plan was made
+	nonce   uint64      // The account's nonce when the plan was made.
 }
 
 // Stake is like Deposit, but only returns the steps.
@@ -221,7 +221,8 @@ func (p *Pod) sendDeposits(ctx context.Context, sender *poster.Sender, journal *
 		call := steps[i].call()
 		call.ID = fmt.Sprintf("deposit %x", e.Root())
 		call.OnSend = func(tx *types.Transaction) { recordErr = errors.Join(recordErr, journal.recordSent(tx)) }
-		if i == 0 { // a transaction that the plan did not see could be the same deposit
+		// Require the nonce that the plan saw. A transaction that was sent since then could be the same deposit.
+		if i == 0 {
 			call.Nonce = &plan.nonce
 		}
 		if err := p.send(ctx, sender, &steps[i], call); err != nil {

@@ -50,7 +50,7 @@ func (p *Poster) checkBalance(ctx context.Context, v *chainState, replaced *nonc
 		defer cancel()
 		balance, err := balanceAt(ctx, p.chain, p.signer.Address, v.head.Number)
 		if errors.Is(err, errors.ErrUnsupported) {
-			return nil // the pool still checks the balance
+			return nil // The chain client cannot read balances. The transaction pool still checks the balance.
 		}
 		if err != nil {
 			return err

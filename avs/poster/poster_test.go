@@ -35,7 +35,7 @@ func TestPosterReplacesDroppedTransactionWithHigherFees(t *testing.T) {
 	w.wire.drop = true
 	id := w.submit(1, "")
 	w.step()
-	w.mine(5) // BumpAfter is 2
+	w.mine(5) // The fees are raised after every 2 blocks (Config.BumpAfter).
 	s := w.p.j.Nonces[0]
 	if len(s.Attempts) != 3 {
 		t.Fatalf("%d attempts after 5 blocks, want 3", len(s.Attempts))
@@ -180,7 +180,7 @@ func TestPosterRecordsSupersededJobThatIsMined(t *testing.T) {
 	w.step() // The network receives the first transaction.
 	w.wire.drop = true
 	second := w.submit(2, "checkpoint", 2)
-	w.step() // the replacement is lost
+	w.step() // The replacement transaction never reaches the network.
 	w.wire.drop = false
 	w.mine(3)
 	w.want(first, Confirmed)
@@ -220,7 +220,7 @@ func TestPosterDoesNotSendJobThatRevertsInSimulation(t *testing.T) {
 func TestPosterReportsRevertOnChain(t *testing.T) {
 	w := newTestChain(t)
 	a, b := w.submit(1, "", 0xee), w.submit(2, "", 0xee)
-	w.step() // both pass the simulation
+	w.step() // Both calls pass the simulation, but only the first one can succeed on chain.
 	w.mine(4)
 	w.want(a, Confirmed)
 	w.want(b, Reverted)

@@ -13,7 +13,8 @@ import (
 	"github.com/espresso-avs/espresso/internal/released"
 )
 
-// This release must also write the same bytes, so that a downgrade remains possible.
+// This release must read the journal of every earlier release. It must also write the same bytes, so that a downgrade
+// remains possible.
 func TestJournalOfEveryReleaseIsReadable(t *testing.T) {
 	for _, r := range released.All {
 		for _, who := range []string{"aggregator", "slasher"} {

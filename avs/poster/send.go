@@ -20,7 +20,8 @@ var errOverBudget = errors.New("the fee is at the limit")
 func (p *Poster) sendAll(ctx context.Context, v *chainState) error {
 	var errs error
 	for _, s := range p.j.Nonces {
-		// A used nonce is skipped, because a pool that lags behind the head would reject it as a cheap replacement.
+		// Do not resend a transaction whose nonce is already used on chain. A pool that lags behind the head would
+		// reject it as an underpriced replacement.
 		if v.used > s.Nonce || s.Abandoned {
 			continue
 		}

@@ -86,7 +86,7 @@ type Sender struct {
 
 	chainID *big.Int
 	memory  journal // the whole journal if there is no directory; otherwise, only its settled transactions
-	plans   plans   // made by this run, and stored together with the first call that has an ID
+	plans   plans   // This run's results of Plan, saved with the first call that has an ID.
 	next    *uint64 // the nonce that follows the state on which the caller planned; nil until Settle has run
 }
 

@@ -117,7 +117,8 @@ func (se *session) settle(ctx context.Context) error {
 		if err != nil {
 			return fmt.Errorf("read the account's nonce: %w", err)
 		}
-		// This follows the read of the nonce, so that it sees an abandoned transaction that was mined after all.
+		// Wait for the journal's transactions only after reading the nonce, so that an abandoned transaction that was
+		// mined after all is noticed.
 		if err := se.drive(ctx, se.resolved); err != nil {
 			return err
 		}
@@ -125,7 +126,9 @@ func (se *session) settle(ctx context.Context) error {
 		if err != nil {
 			return fmt.Errorf("read the account's pending nonce: %w", err)
 		}
-		for _, s := range se.p.j.Settled { // behind a load balancer, a node may not have seen these yet
+		// Count the journal's mined transactions too. Behind a load balancer, the node that reported the pending nonce
+		// may not have seen them yet.
+		for _, s := range se.p.j.Settled {
 			pending = max(pending, s.Nonce+1)
 		}
 		if mined >= pending {

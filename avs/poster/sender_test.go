@@ -22,7 +22,7 @@ type commandChain struct {
 	*flakyClient
 	w      *testChain
 	before func()
-	tips   []*big.Int // the next suggestions
+	tips   []*big.Int // The priority fees that the chain will suggest next.
 	pause  int        // the number of reads of the head that mine no block
 }
 
@@ -192,7 +192,8 @@ func TestSenderDoesNotRepeatACallThatAWalletSpedUp(t *testing.T) {
 	if err := c.run("withdraw", 1); err == nil || !strings.Contains(err.Error(), "was replaced") || c.w.effects() != 1 {
 		t.Fatalf("%d calls were executed: %v", c.w.effects(), err)
 	}
-	c.mustRun("withdraw", 1, 2) // the user has been warned
+	// The previous run reported the replaced transaction, so running the command again sends a new one.
+	c.mustRun("withdraw", 1, 2)
 }
 
 func TestSenderPipelinesCallsWithAGasLimit(t *testing.T) {

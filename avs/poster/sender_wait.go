@@ -47,7 +47,8 @@ func (se *session) drive(ctx context.Context, done func() bool) error {
 	for poll := backoff.New(pollFirst, pollLast); ; {
 		signed := se.attempts()
 		err := se.p.Step(ctx)
-		if se.attempts() > signed && err == nil { // a replacement may be mined at once
+		// The step has signed a replacement transaction, which may be mined at once, so poll quickly again.
+		if se.attempts() > signed && err == nil {
 			poll.Reset()
 		}
 		if !errors.Is(err, ErrJournal) {
@@ -144,6 +145,7 @@ func (se *session) dropOvertaken(s *nonceEntry) {
 func (se *session) abandonRejected(ctx context.Context, s *nonceEntry) error {
 	w := se.watchOf(s)
 	var response rpc.Error // without a response, the pool may have the transaction
+	// Only an error response shows a rejection. If the request got no response, the pool may have the transaction.
 	if s.Abandoned || s.underpriced || !errors.As(s.rejection, &response) {
 		w.rejections = 0
 		return nil

@@ -135,7 +135,9 @@ func (p *Poster) settle(ctx context.Context, v *chainState, s *nonceEntry) error
 			return err
 		}
 		if m == nil && p.feeLimit != nil {
-			s.overtaken = true // see session.dropOvertaken
+			// The nonce is used, but no attempt has a receipt. For a Sender, session.dropOvertaken decides what happens
+			// to the job.
+			s.overtaken = true
 			return nil
 		}
 		if m == nil {
@@ -216,7 +218,8 @@ func (p *Poster) finishJob(s *nonceEntry) {
 	p.removeNonce(s)
 	p.keepSettled(s)
 	p.j.addOutcome(o)
-	// If a superseded job won the race, the later one still has to be posted. A Sender's caller plans again instead.
+	// If the mined transaction belongs to a job that was superseded, the job that replaced it still has to be sent, so
+	// it is queued again. A Sender does not do that, because its caller makes a new plan.
 	if m.Job != s.Job.ID && p.feeLimit == nil {
 		p.j.Queue = append([]Job{s.Job}, p.j.Queue...)
 	}

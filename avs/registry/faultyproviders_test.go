@@ -327,7 +327,9 @@ func TestReaderResumesAfterOutage(t *testing.T) {
 	rpc, clock := newSimRPC(t, d, l), new(manualClock)
 	one := newNode(t, d, chain.Config{URLs: []string{rpc.URL}, Now: clock.now})
 	var asked, budget atomic.Int64
-	const enough = 100 // Two chunks of 48 rows are read concurrently.
+	// The provider fails after this many rows, which is enough for the two chunks of 48 rows that are read
+	// concurrently.
+	const enough = 100
 	budget.Store(enough)
 	rpc.behave(&fault{answer: func(method string, out []any) ([]any, error) {
 		if method == "currentKey" {

@@ -18,10 +18,12 @@ import (
 
 // Limits of a Reader.
 const (
-	chunkMembers = 48 // Their weights fit in the gas limit of one call, even with eight strategies.
+	// chunkMembers is the number of operators that are read together. Reading their weights fits in the gas limit of
+	// one call, even with eight strategies.
+	chunkMembers = 48
 	chunksAtOnce = 2
-	// tablesKept covers the two tables that are needed to vote on an epoch root, and those of reorged or competing
-	// roots.
+	// tablesKept is the number of cached stake tables. It covers the two tables that are needed to vote on an epoch
+	// root, and those of reorged or competing roots.
 	tablesKept    = 6
 	maxKeysCached = 2 * types.MaxOperators
 )

@@ -43,7 +43,7 @@ func TestLoadStartUsesRecordIfLogsArePruned(t *testing.T) {
 	same([]string{own}, pruned)
 	same([]string{beside}, silent)
 	must(t, os.WriteFile(own, []byte("{"), 0o600))
-	same([]string{own, beside}, pruned) // This also repairs the file.
+	same([]string{own, beside}, pruned) // Loading the valid record also repairs the corrupt file.
 	same([]string{own}, pruned)
 }
 

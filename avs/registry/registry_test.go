@@ -117,7 +117,8 @@ func TestGenesisWaitsForTheStartToBeFinal(t *testing.T) {
 	if _, err := registry.LightClient(t.Context(), w.chain, w.d, at); !errors.Is(err, registry.ErrNotStarted) {
 		t.Fatalf("light client before the start: %v", err)
 	}
-	err = deploy.Genesis(t.Context(), w.Client(), w.owner, w.d, 51e9) // 50 tokens are allocated
+	// Require a total weight of 51 tokens, although only 50 are allocated.
+	err = deploy.Genesis(t.Context(), w.Client(), w.owner, w.d, 51e9)
 	if err == nil || !strings.Contains(err.Error(), "StakeTooLow") {
 		t.Fatalf("too little stake: %v", err)
 	}

@@ -15,7 +15,7 @@ import (
 // StateRoot is the state root of a rollup block that the rollup's contract has accepted.
 type StateRoot struct {
 	Block     uint64      `json:"block"`
-	Root      common.Hash `json:"root"`       // zero: none is accepted
+	Root      common.Hash `json:"root"`       // Zero if the contract has accepted no root.
 	ExitsFrom uint64      `json:"exits_from"` // the L1 block from which the attesters cannot retract it
 }
 

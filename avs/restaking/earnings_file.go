@@ -19,8 +19,8 @@ const maxEarningsFile = 1<<31 - 1
 type earningsEntry struct {
 	Earner *common.Address `json:"earner"`
 	Token  *common.Address `json:"token"`
-	Amount decimal         `json:"amount"`            // in the sidecar's format
-	Legacy decimal         `json:"cumulative_amount"` // in claim-amounts.json
+	Amount decimal         `json:"amount"`            // The amount's key in the sidecar's response.
+	Legacy decimal         `json:"cumulative_amount"` // The amount's key in claim-amounts.json.
 }
 
 // decimal is a uint256 that is written in decimal digits, with or without quotes. Its value is nil if it was absent.

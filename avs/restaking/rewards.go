@@ -134,7 +134,9 @@ func (a *Account) SetClaimer(claimer common.Address) ([]enroll.Step, error) {
 		return nil, err
 	}
 	method, args := "setClaimerFor0", []any{a.Operator, claimer}
-	if operator != a.Operator { // only operators can name the earner, so the earner must send this itself
+	// The variant of setClaimerFor that names the earner only works for operators. Any other earner must send the
+	// transaction itself.
+	if operator != a.Operator {
 		method, args = "setClaimerFor", []any{claimer}
 	}
 	return one(enroll.NewStep(SetClaimer, a.Deployment.RewardsCoordinator,

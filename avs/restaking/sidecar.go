@@ -56,7 +56,8 @@ func (s *Sidecar) summary(ctx context.Context, earner common.Address) ([]tokenSu
 		Rewards []tokenSummary `json:"rewards"`
 	}
 	err := s.request(ctx, "earners/"+strings.ToLower(earner.Hex())+"/summarized-rewards", nil, &response)
-	if err == nil && response.Rewards == nil { // the sidecar also sends an empty list
+	// A missing key is an error, because the sidecar sends an empty list if there are no rewards.
+	if err == nil && response.Rewards == nil {
 		err = errors.New(`invalid response from the sidecar: the key "rewards" is missing; check the URL`)
 	}
 	return response.Rewards, err

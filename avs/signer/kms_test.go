@@ -34,7 +34,8 @@ func TestKMSRejectsSignatureFromDifferentKey(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	kmstest.Start(t, &key.PublicKey, other) // This happens if an alias is moved to a different key.
+	// The server reports one key and signs with another, as happens if an alias is moved to a different key.
+	kmstest.Start(t, &key.PublicKey, other)
 	_, sign, err := KMS(t.Context(), kmstest.Alias)
 	if err != nil {
 		t.Fatal(err)

@@ -167,7 +167,7 @@ func (r Rewards) stakesOfPeriod(ctx context.Context, backend deploy.Backend, d *
 	if err != nil {
 		return nil, err
 	}
-	if len(blocks) == 0 { // a development chain that is younger than the period
+	if len(blocks) == 0 { // No day of the period ended after the deployment, which happens on a new development chain.
 		return r.CurrentStakes(ctx, backend, d)
 	}
 	stakes, historyErr := ReadStakes(ctx, backend, d, r.operators(), blocks)

@@ -128,7 +128,8 @@ func TestPayoutUsesTheStakeOfThePeriodAndResumes(t *testing.T) {
 		t.Fatalf("current stakes %+v, %v", current, err)
 	}
 
-	w.send(p.Steps[:len(p.Steps)-1]) // interrupted between the two sets
+	// Leave out the last step, as if the run were interrupted between the submissions for the two operator sets.
+	w.send(p.Steps[:len(p.Steps)-1])
 	if p = w.payout(r); len(p.Steps) != 1 || len(p.Warnings) != 1 {
 		t.Fatalf("the second run plans %+v", p)
 	}

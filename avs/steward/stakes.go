@@ -27,8 +27,10 @@ var ErrHistoryUnavailable = errors.New("cannot read the operators' stake during 
 
 // SetStake is the stake in one operator set, added up over one or more blocks.
 type SetStake struct {
-	Multipliers map[common.Address]*big.Int // by strategy, from the last block in which the strategy was in the set
-	Weights     map[common.Address]*big.Int // slashable shares times multiplier, by member; zero is left out
+	// Multipliers holds each strategy's multiplier, as of the last block in which the strategy was in the set.
+	Multipliers map[common.Address]*big.Int
+	// Weights holds each member's slashable shares times their multiplier. Members with a weight of zero are left out.
+	Weights map[common.Address]*big.Int
 }
 
 // Stakes holds the stake in operator sets 0 and 1.

@@ -128,7 +128,8 @@ func allow(ctx context.Context, backend deploy.Backend, avs *bindings.EspressoAV
 	if err != nil {
 		return nil, fmt.Errorf("read EspressoAVS.steward: %w", err)
 	}
-	erc20, err := bindings.NewDevTokenCaller(token, backend) // only its ERC-20 part is used
+	// The DevToken binding works for any token, because only its ERC-20 methods are used.
+	erc20, err := bindings.NewDevTokenCaller(token, backend)
 	if err != nil {
 		return nil, err
 	}

@@ -150,9 +150,10 @@ type NamespaceData struct {
 
 // TransactionData is a finalized transaction and its position in the chain.
 type TransactionData struct {
-	Transaction Transaction     `json:"transaction"`
-	Hash        TxHash          `json:"hash"`
-	Index       uint64          `json:"index"` // among its namespace's transactions in the block
+	Transaction Transaction `json:"transaction"`
+	Hash        TxHash      `json:"hash"`
+	// Index is the transaction's position among those of its namespace in the block.
+	Index       uint64          `json:"index"`
 	BlockHash   BlockHash       `json:"block_hash"`
 	BlockHeight uint64          `json:"block_height"`
 	Proof       *NamespaceProof `json:"proof,omitempty"` // covers the whole namespace
@@ -160,9 +161,10 @@ type TransactionData struct {
 
 // Limits describes a server's limits. Fields that Espresso's API also has use its JSON names.
 type Limits struct {
-	Headers     int     `json:"small_object_range_limit"` // maximum headers per range request
-	Blocks      int     `json:"large_object_range_limit"`
-	RangeBytes  int64   `json:"range_bytes_limit"` // held in memory for one range; larger ones are streamed
+	Headers int `json:"small_object_range_limit"` // maximum headers per range request
+	Blocks  int `json:"large_object_range_limit"`
+	// RangeBytes is the largest response to a range request that the server holds in memory. Larger ones are streamed.
+	RangeBytes  int64   `json:"range_bytes_limit"`
 	SubmitBytes int64   `json:"submit_body_bytes"`
 	TxBytes     int     `json:"max_transaction_bytes"`
 	Streams     int     `json:"streams_per_client"`

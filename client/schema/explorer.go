@@ -20,8 +20,10 @@ type BlockSummary struct {
 // Live is a snapshot of a node's state and recent blocks. All requests within one second share a snapshot.
 type Live struct {
 	Moment
-	Blocks  []BlockSummary `json:"blocks"`  // certified blocks above the requested height, oldest first
-	Seconds []Second       `json:"seconds"` // starting with the second of that block, oldest first
+	Blocks []BlockSummary `json:"blocks"` // certified blocks above the requested height, oldest first
+	// Seconds holds the totals for each second, oldest first. It starts with the second of the block at the requested
+	// height.
+	Seconds []Second `json:"seconds"`
 }
 
 // Moment is the part of Live that every response contains in full.
@@ -111,7 +113,7 @@ type L1Checkpoint struct {
 	Height    uint64     `json:"height"`
 	L1Block   uint64     `json:"l1_block"`
 	Tx        types.Hash `json:"tx"`
-	Timestamp uint64     `json:"timestamp"` // of the L1 block, unix seconds
+	Timestamp uint64     `json:"timestamp"` // The L1 block's timestamp, in Unix seconds.
 }
 
 // NamespaceActivity holds a namespace's recent totals and its latest transactions, newest first.
@@ -137,7 +139,7 @@ type NamespacePart struct {
 type TransactionSummary struct {
 	Hash      TxHash `json:"hash"`
 	Height    uint64 `json:"block_height"`
-	Timestamp uint64 `json:"timestamp_millis"` // of the block
+	Timestamp uint64 `json:"timestamp_millis"` // The timestamp of the transaction's block.
 	Namespace uint64 `json:"namespace"`
 	Size      uint64 `json:"size"`
 	Start     []byte `json:"start"` // its first bytes, at most 96
@@ -175,5 +177,5 @@ type Slash struct {
 	Part      float64    `json:"part"` // fraction of the allocation to the AVS, from 0 to 1
 	L1Block   uint64     `json:"l1_block"`
 	Tx        types.Hash `json:"tx"`
-	Timestamp uint64     `json:"timestamp"` // of the L1 block, unix seconds
+	Timestamp uint64     `json:"timestamp"` // The L1 block's timestamp, in Unix seconds.
 }

@@ -19,8 +19,8 @@ type TransactionPage struct {
 // ListedTransaction is a sequencer transaction in a TransactionPage.
 type ListedTransaction struct {
 	TransactionSummary
-	Format  string `json:"format"`  // see RollupBatch
-	Entries uint64 `json:"entries"` // see RollupBatch
+	Format  string `json:"format"`  // One of the Format constants, such as FormatBatch.
+	Entries uint64 `json:"entries"` // The number of entries in the batch (see RollupBatch).
 }
 
 // The formats of a sequencer transaction, as the EVM rollup reads it.
@@ -33,15 +33,16 @@ const (
 
 // RollupBatch is a sequencer transaction, decoded in the formats of the EVM rollup.
 type RollupBatch struct {
-	Format       string              `json:"format"`
-	Entries      uint64              `json:"entries"`      // in the whole batch, including invalid ones
+	Format string `json:"format"`
+	// Entries is the number of entries in the whole batch, including invalid ones.
+	Entries      uint64              `json:"entries"`
 	Transactions []RollupTransaction `json:"transactions"` // the valid ones among the requested entries
 }
 
 // RollupTransaction is an Ethereum transaction inside a sequencer transaction. The rollup may not have executed it.
 type RollupTransaction struct {
 	Hash     types.Hash     `json:"hash"`  // the Ethereum hash
-	Index    uint64         `json:"index"` // in the batch
+	Index    uint64         `json:"index"` // The transaction's position in the batch.
 	ChainID  string         `json:"chain_id"`
 	From     *types.Address `json:"from"` // nil if the signature is invalid
 	To       *types.Address `json:"to"`   // nil if the transaction creates a contract

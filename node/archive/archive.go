@@ -92,14 +92,14 @@ type Data struct {
 type Location struct {
 	Height    types.Height
 	Namespace types.NamespaceID
-	Index     int // within its namespace
+	Index     int // The position among the namespace's transactions in the block.
 }
 
 // Transaction is a transaction with the fields that the index needs.
 type Transaction struct {
 	Hash      types.Hash
 	Namespace types.NamespaceID
-	Index     uint32 // within its namespace
+	Index     uint32 // The position among the namespace's transactions in the block.
 	Start     int    // offset of Data in Raw or in the namespace proof
 	Data      []byte
 }
@@ -161,7 +161,9 @@ func Follow(tip *Tip, entries []Entry, final *types.Checkpoint, each func(*Entry
 		next.Height, next.Hash = b.Height, b.Hash()
 		next.Tree = before.Append(next.Hash)
 		next.Bytes += b.Header.PayloadSize
-		if e.Data != nil && e.Data.BadEncoding == nil { // the namespace table is verified only in this case
+		// Count transactions only if the payload was fetched and is encoded correctly, because the namespace table is
+		// unverified otherwise.
+		if e.Data != nil && e.Data.BadEncoding == nil {
 			for _, n := range b.Namespaces {
 				next.Transactions += uint64(n.Count)
 			}

@@ -15,7 +15,7 @@ type Query struct {
 // Found is one result of a search.
 type Found struct {
 	Height      types.Height
-	Index       int // within its namespace
+	Index       int // The position among the namespace's transactions in the block.
 	TimestampMs uint64
 	Hash        types.Hash
 	Size        int

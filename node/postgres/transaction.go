@@ -16,7 +16,8 @@ const (
 	writeTimeout   = 10 * time.Minute // a batch can have 64 MiB of payloads and a million transactions
 	pruneTimeout   = time.Hour
 
-	// writerName is the application_name of a write transaction. It distinguishes the nodes from a team's own sessions.
+	// writerName is the application_name of a write transaction. It distinguishes the nodes from other sessions that
+	// use the same database.
 	writerName = "espresso node (writing)"
 
 	lockNotAvailable = "55P03"

@@ -62,7 +62,8 @@ func (r *rows) entry(e *archive.Entry, before types.Tree, tip *archive.Tip) erro
 	r.blocks = append(r.blocks, []any{height, hash[:], at, int64(b.Slot.Epoch), int64(b.Header.L1.Number),
 		int64(b.Header.PayloadSize), types.EncodeBlock(b)})
 	for level, node := range before.Completes(hash) {
-		if level > 0 { // leaves are computed from the block hash instead
+		// The leaves of the block tree are not stored, because they can be computed from the block hashes.
+		if level > 0 {
 			r.tree = append(r.tree, []any{int16(level), height >> level, node[:]})
 		}
 	}

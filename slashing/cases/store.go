@@ -100,8 +100,9 @@ type Case struct {
 	ID       types.Hash    `json:"id"`
 	Operator types.Address `json:"operator"`
 	Epoch    types.Epoch   `json:"-"` // The epoch of the offense.
-	Salt     types.Hash    `json:"-"` // The salt of the reporter's commitment, or zero if there is none.
-	Evidence []byte        `json:"-"` // Canonical bytes, for evidence.Decode or evidence.DecodeJoint.
+	// Salt hides the evidence in the reporter's commitment to it. It is zero if there is no commitment.
+	Salt     types.Hash `json:"-"`
+	Evidence []byte     `json:"-"` // Canonical bytes, for evidence.Decode or evidence.DecodeJoint.
 	Mark
 }
 

@@ -194,7 +194,7 @@ func TestVerifyRejectsHonestPairs(t *testing.T) {
 				t.Fatal(err)
 			}
 			err = e.Verify(domain, c)
-			// It is not an offense with the other epoch's table either.
+			// Statements from two different epochs must be rejected with the stake table of either epoch.
 			if tc.want == evidence.OtherEpoch && e.Epoch() != c.Epoch() {
 				other := c.WithEpoch(e.Epoch(), types.Hash{})
 				wantReason(t, e.Verify(domain, other), evidence.OtherEpoch)

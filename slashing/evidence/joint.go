@@ -166,7 +166,9 @@ func (j *Joint) Verify(d types.Domain, tables func(types.Epoch) (*committee.Comm
 		return err
 	}
 	if j.Offence() == LyingTimeout {
-		least = 1 // A group of a timeout certificate does not have to be a quorum.
+		// The second certificate is one group of signers from a timeout certificate, so it does not have to be a
+		// quorum.
+		least = 1
 	}
 	if err := checkWeight(d, c, j.B, least); err != nil || j.Branches == nil {
 		return err

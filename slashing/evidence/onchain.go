@@ -43,7 +43,8 @@ func (e *Evidence) Lie() (v types.Vote, t types.Timeout, err error) {
 	return v, t, nil
 }
 
-// isSteadyVote reports whether a vote and its justify are both from steady eras, which the contract requires for E3.
+// isSteadyVote reports whether a vote and its justify are both from steady eras, as opposed to the asynchronous
+// fallback. The contract requires that to verify a false timeout (offense E3).
 func isSteadyVote(v types.Vote) bool {
 	return v.Slot.Lane == 0 && v.Slot.Era.Steady() && v.Justify.Era.Steady()
 }

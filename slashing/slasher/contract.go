@@ -232,7 +232,8 @@ func (c *slasherContract) isPunished(ctx context.Context, j *evidence.Joint, ope
 		return false, err
 	}
 	if calldata.EvidenceID(uint8(j.Kind()), operator, j.Slot()) != mark {
-		return true, nil // It was slashed for a different slot, and that case covers any remaining sets.
+		// The operator was slashed for a different slot, and that case covers any remaining operator sets.
+		return true, nil
 	}
 	sets, err := c.call.Remaining(opts, mark)
 	return err == nil && sets.Sign() == 0, err

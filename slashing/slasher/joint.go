@@ -287,7 +287,8 @@ func (s *Slasher) closeJoint(ctx context.Context, c cases.Case, t *jointCase) er
 			Detail: "every accused operator was punished already or has nothing to slash"}, nil)
 	}
 	detail := fmt.Sprintf("%d of %d accused are slashed", slashed, t.j.Guilty().Count())
-	convicted, _ := s.contract.convictions(ctx, ids, head) // the newest logs are sufficient
+	// The error is ignored, because only the newest log is needed.
+	convicted, _ := s.contract.convictions(ctx, ids, head)
 	if len(convicted) == 0 {
 		return s.mark(c.ID, cases.Mark{State: cases.Final, Tx: c.Tx, Block: c.Block, Detail: detail}, nil)
 	}

@@ -106,7 +106,8 @@ func TestSlasherProcessesNewestEpochFirst(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for range 3 { // The revert is not finalized yet.
+	// The L1 block in which the proofs revert is not finalized yet, so further passes must not repeat the requests.
+	for range 3 {
 		if err := s.advanceCases(t.Context()); err != nil {
 			t.Fatal(err)
 		}

@@ -206,7 +206,8 @@ func (s *Slasher) isNotWorthClaim(ctx context.Context, reward *big.Int) bool {
 	return reward.Cmp(gas.Mul(gas, h.BaseFee)) < 0
 }
 
-// rewardClaim holds the pot ID, the commitment and the calldata for claiming one reward.
+// rewardClaim holds what is needed to claim one reward: the ID under which the contract accumulates it, the reporter's
+// commitment and the calldata.
 type rewardClaim struct {
 	pot, commitment types.Hash
 	data            []byte

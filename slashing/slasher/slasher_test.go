@@ -105,7 +105,8 @@ func secondSubmissionIsRefused(t *testing.T, w *slasherFixture) {
 	if c := w.want(again, cases.Refused); !strings.Contains(c.Detail, "AlreadyPunished") {
 		t.Errorf("refused because of %s", c.Detail)
 	}
-	// A second offense of the same kind in the same epoch is capped, but a different kind is not.
+	// An operator is not slashed again for a second offense of the same kind in the same epoch, but it is for a
+	// different kind.
 	capped := w.offer(w.twoVotes(1, 6))
 	w.until(4, func() bool { return w.state(capped).Ended() })
 	if c := w.want(capped, cases.Refused); !strings.Contains(c.Detail, "EpochCapReached") {
@@ -170,7 +171,7 @@ func killedAtEveryStepSlashesOnce(t *testing.T, w *slasherFixture) {
 	w.step()
 	w.want(id, cases.Final)
 	defer w.kill()
-	// The commitment, the slash and the claim.
+	// At most three transactions may be sent: the commitment, the slash and the claim of the reward.
 	if n := w.Nonce(t, w.payer); n > 3 || w.magnitude(0) != before-before/10 {
 		t.Fatalf("%d transactions, allocation %d -> %d", n, before, w.magnitude(0))
 	}
