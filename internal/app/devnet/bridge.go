@@ -130,6 +130,9 @@ func (d *Network) runHalt(ctx context.Context, group *errgroup.Group) error {
 		return err
 	}
 	defer b.Node.Close()
+	if err := d.stopCheckpoints(ctx, b); err != nil {
+		return err
+	}
 	for _, o := range d.operators[:d.cfg.Operators] {
 		d.end(d.running[o.name])
 	}
@@ -144,6 +147,7 @@ func (d *Network) runHalt(ctx context.Context, group *errgroup.Group) error {
 	for _, o := range d.operators[:d.cfg.Operators] {
 		d.running[o.name] = d.launch(ctx, group, d.running[o.name].program)
 	}
+	d.running["aggregator"] = d.launch(ctx, group, d.running["aggregator"].program)
 	took, err := d.transferOnRollup(ctx, b.Node)
 	if err != nil {
 		return fmt.Errorf("transfer after the operators restarted: %w", err)
