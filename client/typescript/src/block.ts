@@ -10,8 +10,7 @@ const word = (v: Integer) => uint(v, 32);
 const slotWords = (s: Slot) => [s.epoch, s.era, s.view, s.lane].map(word);
 const addressWord = (a: string) => concat(new Uint8Array(12), fromHex(a, 20));
 
-// Returns a block's hash, which is keccak256 over its 26 hashed fields as 32-byte words.
-/** The hash of a block: keccak256 over its 26 words. */
+/** Returns a block's hash, which is keccak256 over its 26 hashed fields as 32-byte words. */
 export function hashHeader(h: Header): Uint8Array {
   const f = h.fields;
   const hash = (s: string) => fromHex(s, 32);
@@ -24,8 +23,7 @@ export function hashHeader(h: Header): Uint8Array {
   );
 }
 
-// The signature domain. A signature for one chain or AVS is not valid for another.
-/** Whose operators sign: a signature for one chain or AVS says nothing on another. */
+/** The signature domain. A signature for one chain or AVS is not valid for another. */
 export interface Domain {
   chainID: Integer;
   avs: string;
@@ -43,8 +41,7 @@ function digest(domain: Domain, statement: Uint8Array): Uint8Array {
   return keccak(Uint8Array.of(0x19, 0x01), separator, statement);
 }
 
-// Returns the digest that an operator signs to vote for a block.
-/** What an operator signs who votes for a block. */
+/** Returns the digest that an operator signs to vote for a block. */
 export function voteDigest(domain: Domain, slot: Slot, block: Uint8Array, justify: Rank): Uint8Array {
   const rank = keccak(typeHash(rankType), ...[justify.epoch, justify.era, justify.view].map(word));
   return digest(domain, keccak(
@@ -53,14 +50,12 @@ export function voteDigest(domain: Domain, slot: Slot, block: Uint8Array, justif
   ));
 }
 
-// Returns the digest that an operator signs to confirm that a payload was encoded correctly.
-/** What an operator signs who encoded a payload again and found its commitment right. */
+/** Returns the digest that an operator signs to confirm that a payload was encoded correctly. */
 export function availabilityDigest(domain: Domain, epoch: Integer, payload: Uint8Array): Uint8Array {
   return digest(domain, keccak(typeHash("Availability(uint64 epoch,bytes32 payload)"), word(epoch), payload));
 }
 
-// Returns a transaction's hash, which is the value in its TX~… identifier.
-/** The name of a transaction, as TX~… has it. */
+/** Returns a transaction's hash, which is the value in its TX~… identifier. */
 export function hashTransaction(namespace: Integer | bigint, data: Uint8Array): Uint8Array {
   const mark = Uint8Array.of(0xc0, 0x7f);
   const little = (v: Integer | bigint) => uint(v, 8).reverse();

@@ -1,15 +1,12 @@
 // Byte arrays, and their text encodings in the API's JSON.
 
-// An integer from the API. Values that a double would round are strings of digits.
-/** An integer of the API. What a double would round is a string of digits here. */
+/** An integer from the API. Values that a double would round are strings of digits. */
 export type Integer = number | string;
 
-// Thrown for a malformed string or value.
-/** Thrown for a text or value of a wrong form. */
+/** Thrown for a malformed string or value. */
 export class FormError extends Error {}
 
-// Parses JSON without rounding. Integers of 16 or more digits become strings, which BigInt accepts like numbers.
-/** Reads JSON without rounding: integers of 16 digits and more become strings, which BigInt takes as it takes numbers. */
+/** Parses JSON without rounding. Integers of 16 or more digits become strings, which BigInt accepts like numbers. */
 export function parseJSON<T>(text: string): T {
   const exact = text.replace(/"(?:[^"\\]|\\.)*"|-?\d{16,}(?![\d.eE])/g, (token) => (token[0] === '"' ? token : `"${token}"`));
   return JSON.parse(exact) as T;
@@ -33,8 +30,7 @@ export function toHex(b: Uint8Array): string {
   return "0x" + Array.from(b, (x) => x.toString(16).padStart(2, "0")).join("");
 }
 
-// Decodes 0x-prefixed hex. If `size` is given, the result must have that many bytes.
-/** Reads 0x-prefixed hex of so many bytes; of any number without `size`. */
+/** Decodes 0x-prefixed hex. If `size` is given, the result must have that many bytes. */
 export function fromHex(text: string, size?: number): Uint8Array {
   if (typeof text !== "string" || !/^0x([0-9a-fA-F]{2})*$/.test(text) || (size !== undefined && text.length !== 2 + 2 * size)) {
     throw new FormError(`want 0x and ${size === undefined ? "" : 2 * size + " "}hex digits`);
@@ -58,8 +54,7 @@ export function fromBase64(text: string): Uint8Array {
   return Uint8Array.from({ length: s.length }, (_, i) => s.charCodeAt(i));
 }
 
-// Encodes a big-endian unsigned integer in `size` bytes.
-/** A big-endian number of so many bytes. */
+/** Encodes a big-endian unsigned integer in `size` bytes. */
 export function uint(value: Integer | bigint, size: number): Uint8Array {
   let v = BigInt(value);
   if (v < 0n || v >> BigInt(8 * size) !== 0n) throw new FormError(`${value} does not fit ${size} bytes`);
@@ -78,8 +73,7 @@ export function tagged(tag: string, value: Uint8Array): string {
   return `${tag}~${text.replaceAll("+", "-").replaceAll("/", "_").replace(/=+$/, "")}`;
 }
 
-// Decodes a 32-byte hash from TAG~… or 0x-prefixed hex.
-/** Reads 32 bytes, written as TAG~… or as 0x-prefixed hex. */
+/** Decodes a 32-byte hash from TAG~… or 0x-prefixed hex. */
 export function fromTagged(tag: string, text: string): Uint8Array {
   if (typeof text === "string" && text.startsWith("0x")) return fromHex(text, 32);
   const [found, body] = String(text).split("~");
@@ -99,8 +93,7 @@ function checksum(tag: string, value: Uint8Array): number {
   return crc ^ (value.length & 0xff);
 }
 
-// Parses the canonical binary encoding (core/types/codec.go).
-/** Takes canonical bytes apart (core/types/codec.go). */
+/** Parses the canonical binary encoding (core/types/codec.go). */
 export class Reader {
   private at = 0;
   constructor(private readonly b: Uint8Array) {}

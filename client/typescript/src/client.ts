@@ -4,8 +4,7 @@ import { maxEncoded, TooLargeError } from "./encoding.js";
 import { NotYetKnownError, ProofError, transactionName, type Verifier, type VerifiedNamespace } from "./verifier.js";
 import type { Error as Refusal, Finality, NamespaceData, NamespaceProof, PayloadData, StakeTable, TransactionData } from "./types.js";
 
-// An error response from a node. `reason` is a machine-readable code, and `hint` suggests a remedy.
-/** A node's refusal: `reason` is one of a closed list, `hint` says what to do. */
+/** An error response from a node. `reason` is a machine-readable code, and `hint` suggests a remedy. */
 export class NodeError extends Error {
   constructor(readonly url: string, readonly status: number, readonly reason: string, readonly hint: string, message: string) {
     super(`${url}: ${message} (${reason}): ${hint}`);
@@ -33,16 +32,14 @@ export class Client {
   private readonly options: Required<Options>;
   private prefer = 0; // index of the last node that responded successfully
 
-  // Creates a client for the nodes at these base URLs, without /v0.
-  /** Takes base URLs of nodes, without /v0. */
+  /** Creates a client for the nodes at these base URLs, without /v0. */
   constructor(urls: string[], options: Options = {}) {
     if (urls.length === 0) throw new TypeError("no node URL was given");
     this.urls = urls.map((u) => new URL(u).href.replace(/\/(v0\/?)?$/, ""));
     this.options = { timeoutMs: 10_000, pauseMs: 250, whole: false, notice: () => {}, fetch: globalThis.fetch, ...options };
   }
 
-  // Submits a transaction and returns its hash (TX~…). It is safe to submit again.
-  /** Hands a transaction over and gives its name. It is safe to submit again. */
+  /** Submits a transaction and returns its hash (TX~…). It is safe to submit again. */
   async submit(namespace: Integer | bigint, data: Uint8Array): Promise<string> {
     const name = transactionName(namespace, data);
     const body = `{"namespace": ${BigInt(namespace)}, "payload": "${toBase64(data)}"}`;
@@ -56,20 +53,17 @@ export class Client {
     return name;
   }
 
-  // Fetches any route's JSON response without verifying it.
-  /** Reads any answer, unverified. */
+  /** Fetches any route's JSON response without verifying it. */
   get<T>(path: string): Promise<T> {
     return this.ask((url) => this.do<T>(url, path));
   }
 
-  // Returns the latest height, as reported by a node.
-  /** The latest height, unverified. */
+  /** Returns the latest height, as reported by a node. */
   height(): Promise<number> {
     return this.get<number>("/v0/status/block-height");
   }
 
-  // Looks up a finalized transaction without verifying it. Returns undefined if the nodes do not have it yet.
-  /** Where a transaction was decided, unverified; undefined when the nodes do not know it yet. */
+  /** Looks up a finalized transaction without verifying it. Returns undefined if the nodes do not have it yet. */
   async find(name: string): Promise<TransactionData | undefined> {
     try {
       return await this.get<TransactionData>(`/v0/availability/transaction/hash/${name}/noproof`);
@@ -79,8 +73,7 @@ export class Client {
     }
   }
 
-  // Fetches and verifies a namespace's transactions at a height.
-  /** A rollup's part of a block, verified. */
+  /** Fetches and verifies a namespace's transactions at a height. */
   verified(v: Verifier, height: number, namespace: Integer | bigint): Promise<VerifiedNamespace> {
     return this.ask(async (url) => {
       const { proof } = await this.do<NamespaceData>(url, `/v0/availability/block/${height}/namespace/${namespace}`);
@@ -106,18 +99,15 @@ export class Client {
     return v.namespace({ ...proof, raw_payload: data.raw_payload });
   }
 
-  // Yields the verified namespace for every height starting at `from`, once and in order. Throws the signal's reason if
-  // it is aborted, and a TooLargeError if a payload is too large to verify.
   /**
-   * Every height from `from` on, once and in order, each verified. Ends with the signal, whose reason it throws, and with
-   * a TooLargeError.
+   * Yields the verified namespace for every height starting at `from`, once and in order. Throws the signal's reason if
+   * it is aborted, and a TooLargeError if a payload is too large to verify.
    */
   async *follow(v: Verifier, from: number, namespace: Integer | bigint, signal?: AbortSignal): AsyncGenerator<VerifiedNamespace> {
     for (let height = from; ; height++) yield await this.wait(() => this.verified(v, height, namespace), signal);
   }
 
-  // Waits for a proof that the transaction with hash `name` is final, and returns its verified namespace.
-  /** Waits for a proof that a transaction is final, and gives its block. */
+  /** Waits for a proof that the transaction with hash `name` is final, and returns its verified namespace. */
   final(v: Verifier, name: string, signal?: AbortSignal): Promise<VerifiedNamespace> {
     return this.wait(async () => {
       const at = await this.get<TransactionData>(`/v0/availability/transaction/hash/${name}/noproof`);

@@ -2,16 +2,16 @@
 // codeword consists of the values of a polynomial. Up to 256 shards, the field is GF(2^8) and values are computed by
 // Lagrange interpolation. Above that, it is GF(2^16) and values are computed with FFTs.
 
-// An erasure code. Any k of the n shards recover a payload, and the first k contain its bytes.
-/** Any k of n shards give a payload back, and the first k are its bytes. */
+/** An erasure code. Any k of the n shards recover a payload, and the first k contain its bytes. */
 export interface Code {
   k: number;
   n: number;
 }
 
-// Returns all shards, computed from the first k that are present. Shards must have the same length, a multiple of 64
-// bytes.
-/** All shards, from the first k that are there. They are equally long, a multiple of 64 bytes. */
+/**
+ * Returns all shards, computed from the first k that are present. Shards must have the same length, a multiple of 64
+ * bytes.
+ */
 export function complete(code: Code, shards: readonly (Uint8Array | undefined)[]): Uint8Array[] {
   const known = [...shards.keys()].filter((s) => shards[s] && s < code.n).slice(0, code.k);
   if (known.length < code.k) throw new RangeError(`${known.length} shards, want ${code.k}`);
@@ -22,19 +22,20 @@ export function complete(code: Code, shards: readonly (Uint8Array | undefined)[]
   return out;
 }
 
-// A binary field. Each bit of an element selects one value in `basis`, which holds polynomials over GF(2) modulo
-// `polynomial`.
-/** Numbers are elements, whose bits stand for the values in `basis`: polynomials over GF(2), modulo one of them. */
+/**
+ * A binary field. Each bit of an element selects one value in `basis`, which holds polynomials over GF(2) modulo
+ * `polynomial`.
+ */
 class Field {
-  readonly order: number; // of the multiplicative group
-  readonly log: Uint16Array; // undefined for 0
+  readonly order: number; // the order of the multiplicative group
+  readonly log: Uint16Array; // each element's logarithm, which is undefined for 0
   readonly exp: Uint16Array;
 
   constructor(private readonly bits: number, polynomial: number, basis: number[]) {
     this.order = 2 ** bits - 1;
     this.log = new Uint16Array(this.order + 1);
     this.exp = new Uint16Array(this.order);
-    const powers = new Uint16Array(this.order + 1); // by value
+    const powers = new Uint16Array(this.order + 1); // the exponent of each polynomial value
     for (let i = 0, value = 1; i < this.order; i++) {
       powers[value] = i;
       value = value > this.order >> 1 ? (value << 1) ^ polynomial : value << 1;
@@ -46,8 +47,9 @@ class Field {
     }
   }
 
-  // Fills `out` with the products of exp[power] and each low byte, followed by those for each high byte in GF(2^16).
-  /** The products of exp[power] with the elements of 8 bits, and behind them with those of 16 bits by their upper byte. */
+  /**
+   * Fills `out` with the products of exp[power] and each low byte, followed by those for each high byte in GF(2^16).
+   */
   products(power: number, out: Uint16Array): void {
     for (let bit = 0; bit < this.bits; bit++) {
       const product = this.exp[(this.log[1 << bit]! + power) % this.order]!;

@@ -33,8 +33,7 @@ function parseG2(b: Uint8Array): Point2 {
   return p;
 }
 
-// Maps a digest to the curve as EigenLayer's BN254 library does, by incrementing x until it is on the curve.
-/** Maps a digest to the curve as EigenLayer's BN254 does: the first x from it on that has a y. */
+/** Maps a digest to the curve as EigenLayer's BN254 library does, by incrementing x until it is on the curve. */
 function mapToG1(digest: Uint8Array): Point1 {
   for (let x = Fp.create(toBigInt(digest)); ; x = Fp.add(x, 1n)) {
     const square = Fp.add(Fp.mul(Fp.sqr(x), x), 3n);
@@ -56,16 +55,14 @@ interface Member {
   g2: Point2;
 }
 
-// A stake table whose keys have all been validated.
-/** A stake table whose every key was checked. */
+/** A stake table whose keys have all been validated. */
 export class Committee {
   readonly total: bigint;
   private constructor(private readonly members: Member[]) {
     this.total = members.reduce((sum, m) => sum + m.weight, 0n);
   }
 
-  // Builds a committee from a table's entries. Throws if they are invalid or do not match the commitment.
-  /** Reads a table's rows, and refuses a commitment that does not follow from them. */
+  /** Builds a committee from a table's entries. Throws if they are invalid or do not match the commitment. */
   static from(table: StakeTable): Committee {
     const keys = new Set<string>();
     const members = table.stake_table.map((row, i) => {
@@ -85,20 +82,17 @@ export class Committee {
     return this.members.map((m) => m.weight);
   }
 
-  // The quorum weight. Any two quorums share more than a third of the stake.
-  /** Two sets of this weight share more than a third of the stake. */
+  /** The quorum weight. Any two quorums share more than a third of the stake. */
   get quorum(): bigint {
     return (2n * this.total) / 3n + 1n;
   }
 
-  // The smallest weight above one third of the stake, which must include an honest operator.
-  /** A set of this weight has an honest member. */
+  /** The smallest weight above one third of the stake, which must include an honest operator. */
   get blocking(): bigint {
     return this.total / 3n + 1n;
   }
 
-  // Returns the commitment that the LightClient contract and epoch roots store.
-  /** What LightClient and the header of an epoch root carry. */
+  /** Returns the commitment that the LightClient contract and epoch roots store. */
   commitment(): Uint8Array {
     const sum = this.members.reduce((p, m) => p.add(m.g1), G1.ZERO).toAffine();
     return keccak(this.root(), uint(this.members.length, 32), uint(this.total, 32), uint(sum.x, 32), uint(sum.y, 32));
@@ -114,8 +108,9 @@ export class Committee {
     return level[0]!;
   }
 
-  // Reports whether the signers have at least the weight `least`, and the aggregate signature is valid for the digest.
-  /** Reports whether these operators have the weight and signed the digest together. */
+  /**
+   * Reports whether the signers have at least the weight `least`, and the aggregate signature is valid for the digest.
+   */
   signed(signers: number[], least: bigint, digest: Uint8Array, signature: string): boolean {
     if (new Set(signers).size !== signers.length || signers.some((i) => !this.members[i])) return false;
     const members = signers.map((i) => this.members[i]!);

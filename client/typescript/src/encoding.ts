@@ -4,20 +4,19 @@ import { complete } from "./code.js";
 import type { Claim } from "./payload.js";
 import { chunkSize, join, leavesOf, rootOf } from "./tree.js";
 
-// The largest payload in bytes that this client encodes. That takes several seconds, and four times the size in memory.
-/** The largest payload in bytes that is encoded here, in seconds and in four times its memory. */
+/**
+ * The largest payload in bytes that this client encodes. That takes several seconds, and four times the size in memory.
+ */
 export const maxEncoded = 16 << 20;
 
-// Thrown if a payload is too large for this client to encode. Use `espresso client verify` for it.
-/** A payload is too large to be encoded here: `espresso client verify` takes it. */
+/** Thrown if a payload is too large for this client to encode. Use `espresso client verify` for it. */
 export class TooLargeError extends Error {
   constructor(size: number) {
     super(`a payload of ${size} bytes exceeds this client's limit of ${maxEncoded}: use espresso client verify`);
   }
 }
 
-// Throws unless the payload encodes to the claim's commitment.
-/** Refuses what does not encode to the commitment. */
+/** Throws unless the payload encodes to the claim's commitment. */
 export function checkPayload(claim: Claim, payload: Uint8Array): void {
   if (payload.length !== claim.size) throw new FormError(`payload has ${payload.length} bytes, but the header declares ${claim.size}`);
   const { shard, shares } = claim;
@@ -28,11 +27,9 @@ export function checkPayload(claim: Claim, payload: Uint8Array): void {
   }
 }
 
-// Throws unless the proof shows that the payload was encoded incorrectly. The proof contains either k + 1 chunks of one
-// column that do not belong to one codeword, or k shards whose codeword has a different commitment.
 /**
- * Refuses what does not show that the commitment is no codeword. The proof has k + 1 chunks of one column that no
- * codeword has together, or k shards whose codeword has another commitment.
+ * Throws unless the proof shows that the payload was encoded incorrectly. The proof contains either k + 1 chunks of one
+ * column that do not belong to one codeword, or k shards whose codeword has a different commitment.
  */
 export function checkBadEncoding(claim: Claim, proof: Uint8Array): void {
   const r = new Reader(proof);

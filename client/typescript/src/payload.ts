@@ -9,14 +9,12 @@ import type { Header, Namespace } from "./types.js";
 const maxPayload = 128 << 20;
 const empty = sha256(new TextEncoder().encode("espresso/tiramisu/empty/v1"));
 
-// An epoch's erasure code. Operator i holds the shards from first[i] up to, but not including, first[i + 1].
-/** An epoch's code; operator i holds the shards from first[i] to first[i + 1]. */
+/** An epoch's erasure code. Operator i holds the shards from first[i] up to, but not including, first[i + 1]. */
 export interface Shares extends Code {
   first: number[];
 }
 
-// Derives the erasure code and the shard assignment from a committee's weights.
-/** What follows from a committee's weights. */
+/** Derives the erasure code and the shard assignment from a committee's weights. */
 export function sharesOf(weights: bigint[]): Shares {
   const count = weights.length;
   const total = weights.reduce((a, b) => a + b, 0n);
@@ -47,8 +45,7 @@ function rowsOf(table: Namespace[], size: number): Row[] {
   return rows;
 }
 
-// A header's payload commitment and size, together with the namespace table that the commitment covers.
-/** What a header says of its payload, with the namespace table that it binds. */
+/** A header's payload commitment and size, together with the namespace table that the commitment covers. */
 export class Claim {
   readonly size: number;
   readonly shard: number; // size of each shard in bytes
@@ -63,16 +60,14 @@ export class Claim {
     this.rows = rowsOf(table, this.size);
   }
 
-  // Reports whether this Merkle root over all shards matches the commitment.
-  /** Whether this is the root over all shards. */
+  /** Reports whether this Merkle root over all shards matches the commitment. */
   has(root: Uint8Array): boolean {
     const { k, n } = this.shares;
     const table = hash(3, ...this.rows.map((r) => concat(uint(r.id, 8), uint(r.end, 4), uint(r.count, 4))));
     return equal(this.commitment, hash(2, Uint8Array.of(1, n <= 256 ? 1 : 2), uint(k, 4), uint(n, 4), uint(this.size, 8), table, root));
   }
 
-  // Returns the namespace's transactions. Throws unless the proof shows that they are correct and complete.
-  /** The namespace's transactions, when the proof shows that these are all of them. Otherwise it throws. */
+  /** Returns the namespace's transactions. Throws unless the proof shows that they are correct and complete. */
   open(namespace: Integer | bigint, proof: Uint8Array): { present: boolean; transactions: Uint8Array[] } {
     const row = this.rows.find((r) => r.id === BigInt(namespace));
     const p = decode(proof);

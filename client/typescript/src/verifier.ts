@@ -6,16 +6,13 @@ import { checkBadEncoding, checkPayload } from "./encoding.js";
 import { Claim, sharesOf } from "./payload.js";
 import type { Finality, Header, NamespaceProof, Slot, Soundness, StakeTable } from "./types.js";
 
-// Thrown for invalid data. The node that sent it is faulty, so try another one.
-/** Whoever gave this is wrong: ask another node. */
+/** Thrown for invalid data. The node that sent it is faulty, so try another one. */
 export class ProofError extends Error {}
 
-// Thrown if a proof is valid, but does not show that the payload was encoded correctly. Retry later.
-/** All that was given is right, and nothing shows yet that the payload can be recovered. Ask again later. */
+/** Thrown if a proof is valid, but does not show that the payload was encoded correctly. Retry later. */
 export class NotYetKnownError extends Error {}
 
-// One namespace's transactions in a finalized block.
-/** A rollup's part of a final block. */
+/** One namespace's transactions in a finalized block. */
 export interface VerifiedNamespace {
   height: number;
   block: string;
@@ -31,9 +28,10 @@ function must(ok: boolean, what: string): asserts ok {
   if (!ok) throw new ProofError(`not proven: ${what}`);
 }
 
-// Verifies proofs, starting from a trusted genesis stake table as printed by `espresso client table`. Later tables are
-// verified against the chain.
-/** Trusts a genesis stake table, as `espresso client table` prints it, and the tables that its chain certifies. */
+/**
+ * Verifies proofs, starting from a trusted genesis stake table as printed by `espresso client table`. Later tables are
+ * verified against the chain.
+ */
 export class Verifier {
   private readonly domain: Domain;
   private readonly epochBlocks: number;
@@ -48,9 +46,10 @@ export class Verifier {
     if (first === 0) this.tables.set(1, table);
   }
 
-  // Returns the first epoch up to `epoch` whose table is missing, and the height of the root that commits to it. Pass
-  // both to `learn`.
-  /** The first epoch at or below `epoch` whose table is missing, if any. Give its root and its rows to `learn`. */
+  /**
+   * Returns the first epoch up to `epoch` whose table is missing, and the height of the root that commits to it. Pass
+   * both to `learn`.
+   */
   missing(epoch: number): { epoch: number; root: number } | undefined {
     for (let e = Math.min(...this.tables.keys()); e <= epoch; e++) {
       if (!this.tables.has(e)) return { epoch: e, root: (e - 1) * this.epochBlocks - 5 };
@@ -58,15 +57,15 @@ export class Verifier {
     return undefined;
   }
 
-  // Returns the epoch that contains a height.
-  /** The epoch of a height. */
+  /** Returns the epoch that contains a height. */
   epochOf(height: number): number {
     return height === 0 || this.epochBlocks === 0 ? 0 : Math.floor((height - 1) / this.epochBlocks);
   }
 
-  // Verifies and stores an epoch's table, using the root block two epochs earlier. Does not call `rows` if the table is
-  // unchanged.
-  /** Takes the table of an epoch from the root two epochs before, which names it. `rows` is not needed when it names none. */
+  /**
+   * Verifies and stores an epoch's table, using the root block two epochs earlier. Does not call `rows` if the table is
+   * unchanged.
+   */
   learn(epoch: number, root: Finality, rows: () => Promise<StakeTable>): Promise<void> {
     return checked(async () => {
       const header = this.finality(root);
@@ -82,8 +81,7 @@ export class Verifier {
     });
   }
 
-  // Verifies a finality proof and returns the block's header. Throws a ProofError if it is invalid.
-  /** The header of a block that is final. */
+  /** Verifies a finality proof and returns the block's header. Throws a ProofError if it is invalid. */
   finality(proof: Finality): Header {
     return unchecked(() => {
       const { checkpoint: c, path } = proof;
@@ -113,8 +111,7 @@ export class Verifier {
     must(table.signed(certificate.signers.map(Number), table.quorum, digest, certificate.signature), "the quorum certificate is invalid");
   }
 
-  // Verifies a namespace proof and returns the transactions. Throws a ProofError or a NotYetKnownError.
-  /** All that a final block has for a rollup. */
+  /** Verifies a namespace proof and returns the transactions. Throws a ProofError or a NotYetKnownError. */
   namespace(proof: NamespaceProof): VerifiedNamespace {
     return unchecked(() => {
       const header = this.finality(proof.finality);
@@ -159,8 +156,7 @@ export class Verifier {
   }
 }
 
-// Returns a transaction's hash in the form TX~….
-/** The name of a transaction, TX~…. */
+/** Returns a transaction's hash in the form TX~…. */
 export function transactionName(namespace: Integer | bigint, data: Uint8Array): string {
   return tagged("TX", hashTransaction(namespace, data));
 }
