@@ -16,7 +16,8 @@ import (
 	"github.com/espresso-avs/espresso/operator/api"
 )
 
-// Any visitor of the web page can trigger these reads, and they share their RPC endpoints with consensus. If the
+// These are the timeout for reading the operator's account from L1, and the delay before older logs are requested
+// again. Any visitor of the web page can trigger these reads, and they share their RPC endpoints with consensus. If the
 // endpoints have pruned old logs, or only serve a few blocks per request, a read therefore times out quickly and is not
 // retried for a long time.
 const (
@@ -100,7 +101,8 @@ func (r *accountReader) read(ctx context.Context) error {
 	defer cancel()
 	head := r.head()
 	if err := r.history.Advance(ctx, head); err != nil {
-		// Start over, because the gap would only grow.
+		// The history could not reach the latest finalized block. Start a new one, because the range of unread blocks
+		// would only grow.
 		r.history = registry.NewHistory(r.l1.Chain, r.l1.deployment, r.self)
 		return err
 	}

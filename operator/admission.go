@@ -11,10 +11,12 @@ const (
 	// admitSeconds limits the pending transactions to this many seconds of the node's throughput. Further submissions
 	// are rejected as busy immediately, instead of waiting for minutes.
 	admitSeconds = 2
-	// slowSeconds replaces admitSeconds if the limit is less than one block. Always admitting a full block would let
-	// every node of a slow chain accept more than it can order in half a minute.
+	// slowSeconds replaces admitSeconds on a slow chain, where admitSeconds of throughput is less than one block.
+	// Always admitting a full block would let every node of a slow chain accept more than it can order in half a
+	// minute.
 	slowSeconds = 3
-	// minAdmittedBytes is the lowest limit, unless an eighth of a block is smaller.
+	// minAdmittedBytes is the lowest value of the limit on pending bytes. If an eighth of a block is smaller, that is
+	// used instead.
 	minAdmittedBytes = 128 << 10
 	// rateWindow is the period over which throughput is measured.
 	rateWindow = 5 * time.Second
@@ -31,8 +33,9 @@ type admission struct {
 	decided func() uint64 // Returns the bytes that this node has accepted and that were decided, since startup.
 	now     func() time.Time
 
-	mu      sync.Mutex
-	busy    bool               // Whether more than the lowest limit was pending at the previous call.
+	mu sync.Mutex
+	// Whether the pending bytes exceeded the lowest possible limit (see minAdmittedBytes) at the previous call.
+	busy    bool
 	last    throughputSample   // The time and the decided bytes at the previous call.
 	spent   throughputSample   // Totals over the busy periods only, because an idle chain does not show its capacity.
 	samples []throughputSample // Samples of spent, oldest first. They cover rateWindow plus one earlier sample.

@@ -49,7 +49,8 @@ func (n *Node) newBatches(p *proposer.Pool) (*batches.Exchange, error) {
 		},
 		Dir: filepath.Join(n.cfg.DataDir, "batches"), Payload: maxTransactionBytes(n.deps.Start.Params),
 		Decided: n.cfg.Payload.RememberDecided, Backlog: backlogBlocks * n.cfg.Payload.MaxBytes, Log: n.deps.Log,
-		Bytes:  n.cfg.Payload.MaxBytes, // If a batch spanned two blocks, two leaders would verify its certificate.
+		// A batch must fit into one block. If it spanned two, two leaders would have to verify its certificate.
+		Bytes:  n.cfg.Payload.MaxBytes,
 		Gather: n.cfg.Consensus.ViewTimeout / 2,
 	}, n.tables.Newest().N())
 	if err != nil {

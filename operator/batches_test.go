@@ -24,7 +24,9 @@ func (cl *cluster) runBribed(lanes bool) (honest *atomic.Bool) {
 	honest = new(atomic.Bool)
 	cl.empty = func(s types.Slot) bool { return (lanes || s.Era.Steady()) && !honest.Load() }
 	cl.runAll()
-	for i, node := range cl.nodes { // A node that connects late only learns of certificates from honest leaders.
+	// Wait for all connections, because a node that connects late only learns of batch certificates from honest
+	// leaders.
+	for i, node := range cl.nodes {
 		cl.eventually(fmt.Sprintf("node %d is connected with everybody", i), func() bool {
 			return len(node.connectedPeers()) == len(cl.nodes)-1
 		})

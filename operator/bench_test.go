@@ -18,7 +18,9 @@ import (
 func saturated(c *Config) {
 	c.Storage = DefaultConfig().Storage
 	c.Consensus.MinBlockInterval = 0
-	c.Consensus.L1Delay = 2 * time.Second // Two L1 polls (see passEpochs), or voters would wait for their next poll.
+	// The delay covers two L1 polls (see passEpochs). With less, voters would have to wait for their next poll to see
+	// the L1 block that a proposal references.
+	c.Consensus.L1Delay = 2 * time.Second
 	c.Payload.MaxBytes = 4 << 20
 }
 

@@ -20,7 +20,7 @@ func TestLoadConfigAcceptsSampleFile(t *testing.T) {
 	}
 }
 
-// Behind a reverse proxy, all rollups share one address.
+// The connection limits must fit all allowed streams, because behind a reverse proxy, all rollups share one address.
 func TestAPILimitsAllowConnectionsForAllStreams(t *testing.T) {
 	a := DefaultConfig().API
 	a.Streams = 4000

@@ -188,7 +188,8 @@ func (cl *cluster) comesBackAfterEpochs(i int, n types.Epoch) {
 	}
 }
 
-// The node queries its peers, observes until the chain is past anything that it may have signed, and then signs again.
+// A node that has lost its safety record queries its peers, observes until the chain is past anything that it may have
+// signed, and then signs again.
 func TestNodeRecoversFromLostSafetyRecord(t *testing.T) {
 	t.Parallel()
 	w := newCluster(t, 4, fastViews)

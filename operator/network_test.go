@@ -267,14 +267,16 @@ func linked(n *p2p.Network, to types.Address) bool {
 // and every node gets the payload.
 func TestLargePayloadCarriesDACertificate(t *testing.T) {
 	t.Parallel()
-	// No node is offline, so a long timeout is free. The DA committee gets an eighth of it.
+	// No node is offline, so a long view timeout does not slow the test. The leader waits an eighth of that timeout for
+	// the DA committee's certificate.
 	w := newCluster(t, 4, func(c *Config) { c.Consensus.ViewTimeout = 8 * time.Second })
 	w.runAll()
 	certified := func(h types.Height) bool {
 		b, err := w.nodes[1].disk.BlockAt(h)
 		return err == nil && b.DA != nil && b.DA.Hash() == b.Header.DACert
 	}
-	for k := range 20 { // If the committee misses its deadline, the proposal has no certificate.
+	// Try several times, because a proposal has no certificate if the DA committee misses its deadline.
+	for k := range 20 {
 		large := strings.Repeat(fmt.Sprintf("large transaction %d ", k), 20_000)
 		at := w.awaitTransaction(1, w.submit(k%4, 9, large))
 		b, err := w.nodes[2].disk.BlockAt(at)

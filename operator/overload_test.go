@@ -43,7 +43,8 @@ func BenchmarkOverload(b *testing.B) {
 			carried := c.clear() / int(trial/time.Second)
 			first := c.sent.Load()
 			b.ResetTimer()
-			c.send(time.Duration(b.N)*time.Second, 5*carried/2) // Throughput rises under load.
+			// Send 2.5 times the measured throughput, because the throughput rises under load.
+			c.send(time.Duration(b.N)*time.Second, 5*carried/2)
 			b.StopTimer()
 			close(sent)
 			if err := <-over; err != nil {

@@ -134,7 +134,7 @@ func (w *releaseWatcher) readReleases(ctx context.Context, notes *releaseNotes, 
 		notes.Unread, w.retryAt, w.retries = unread, 0, 0
 	}
 	if notes.Unread != nil && notes.Protocol != nil && notes.Protocol.L1Block > notes.Unread.To {
-		notes.Unread = nil // this notice supersedes all older ones
+		notes.Unread = nil // a newer protocol announcement supersedes any notice in the unread range
 	}
 	notes.Next = to + 1
 	raw, err := json.Marshal(notes)

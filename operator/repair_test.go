@@ -126,7 +126,7 @@ func TestOperatorRepairsOrReportsEveryDamagedFile(t *testing.T) {
 		}
 		sub.Logf("reported by the health check: %t; exit error: %v", reported, err)
 	})
-	if err := os.RemoveAll(dir); err != nil { // the remedy works
+	if err := os.RemoveAll(dir); err != nil { // removing the directory, as the error advises, must fix the node
 		t.Fatal(err)
 	}
 	w.run(victim)
@@ -143,7 +143,8 @@ func (cl *cluster) checkResponses(want []storedResponse, dir string, background 
 		cl.stops[victim]()
 		exit, cl.nodes[victim] = <-done, nil
 	}()
-	if n.disk.Tip().Height < want[len(want)-1].height { // it learns of lost blocks from a running chain
+	// Start the other nodes if the victim has lost blocks, because it only learns of them from a running chain.
+	if n.disk.Tip().Height < want[len(want)-1].height {
 		for _, i := range []int{1, 2} {
 			cl.run(i)
 			defer cl.stop(i)

@@ -10,7 +10,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// A client misses the response and submits again, just after the node has restarted.
+// A client misses the response and submits a transaction again, just after the node has restarted. The node must reject
+// it as already decided.
 func TestNodeRejectsDecidedTransactionAfterRestart(t *testing.T) {
 	w := newCluster(t, 4, nil)
 	w.runAll()

@@ -18,9 +18,9 @@ import (
 
 // These are the maximum lengths of the explorer's lists.
 const (
-	listedNamespaces   = 100 // per block
-	listedTransactions = 100 // per block
-	latestTransactions = 20  // per namespace
+	listedNamespaces   = 100 // namespaces listed per block
+	listedTransactions = 100 // transactions listed per block
+	latestTransactions = 20  // recent transactions listed per namespace
 	listedEvidence     = 100
 	startBytes         = 96 // leading bytes of each listed transaction
 )

@@ -5,8 +5,9 @@ import (
 	"net/netip"
 )
 
-// buildHeavy calls build in a heavy slot, and charges the size that it returns to the client's budget for unread
-// responses. If there is no error, the caller must release the charged bytes.
+// buildHeavy calls build with inHeavySlot, which limits how many responses with payloads or proofs are built at once.
+// It charges the size that build returns to the client's memory budget for unread responses. If there is no error, the
+// caller must release the charged bytes.
 //
 // If the budget is exhausted, buildHeavy discards the result, waits for the budget, and calls build again. Waiting with
 // the result would leave its memory unbounded, and waiting in the slot would let a client that does not read its
@@ -27,7 +28,7 @@ func buildHeavy[T any](ctx context.Context, s *Server, client netip.Prefix,
 	if err := s.unread.Acquire(ctx, client, charged); err != nil {
 		return result, 0, err
 	}
-	defer func() { // also if build panics
+	defer func() { // this cleanup is deferred so that it also runs if build panics
 		if !fits {
 			s.unread.Release(client, charged)
 		}

@@ -13,13 +13,17 @@ import (
 // built-in routes. Exactly one of Answer, Stream and Same must be set.
 type Route struct {
 	Method, Path string
-	Short        string                                   // an alternative path, or empty
-	Word         string                                   // a literal segment of Path that conflicts with a parameter
-	Heavy        bool                                     // the response contains payloads or proofs
-	Answer       func(*http.Request) (any, error)         // returns the JSON value for a 200 response
-	Stream       func(*http.Request) (LineBuilder, error) // streams from the path's {height}
-	Same         string                                   // the path of a built-in route to reuse
-	Refusal      func(status int, e schema.Error) any     // formats errors, or nil for schema.Error
+	Short        string // a second path that serves the same route, or empty
+	// Word is a literal segment of Path that would conflict with another route's parameter in the mux. It is registered
+	// as a parameter, and the handler compares it.
+	Word   string
+	Heavy  bool                             // the response contains payloads or proofs
+	Answer func(*http.Request) (any, error) // returns the JSON value for a 200 response
+	// returns the builder of a stream that starts at the path's {height}
+	Stream func(*http.Request) (LineBuilder, error)
+	// the path of a built-in route whose handler this route reuses
+	Same    string
+	Refusal func(status int, e schema.Error) any // formats errors, or nil for schema.Error
 }
 
 // Mount adds routes to the server. Call it before Serve.

@@ -127,8 +127,8 @@ type Status struct {
 	LastDecide   time.Time     // zero if no block has been finalized
 	LatencyP50   time.Duration // from proposal to finality, over recent blocks
 	LatencyP99   time.Duration
-	Views        uint64 // entered since the node started
-	Blocks       uint64 // finalized since the node started, for the success rate
+	Views        uint64 // views entered since the node started
+	Blocks       uint64 // blocks finalized since the node started, for the success rate
 	Peers        int
 	L1Block      uint64        // the latest finalized L1 block that was read
 	L1Lag        time.Duration // time elapsed since L1Block

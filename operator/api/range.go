@@ -39,13 +39,14 @@ type rangeWriter struct {
 	server *Server
 	client netip.Prefix
 	next   types.Height // the first height that has not been written
-	unread int64        // the bytes that are charged for the current chunk
+	unread int64        // the current chunk's share of the budget for unread responses, in bytes
 }
 
 // writeRange writes a Range as the response. It returns an error only if it has not written anything.
 func (s *Server) writeRange(w http.ResponseWriter, r *http.Request, list *Range) error {
 	out := &rangeWriter{Range: list, server: s, client: httplimit.ClientOf(r.RemoteAddr), next: list.From}
-	// The first chunk is large, so that most ranges with a pruned block get the status that clients act on.
+	// An error status can only be sent with the first chunk. That chunk is therefore large, so that most ranges with a
+	// pruned block get the error status that clients act on.
 	chunk, err := out.nextChunk(r.Context(), s.limits.RangeBytes/2)
 	if err != nil {
 		return err
@@ -88,11 +89,13 @@ func (r *rangeWriter) awaitChunk(ctx context.Context) ([][]byte, error) {
 	}
 }
 
-// nextChunk builds the next chunk as a heavy request, and charges it to the budget for unread responses.
+// nextChunk builds the next chunk with buildHeavy, which limits concurrency and charges the chunk to the memory budget
+// for unread responses.
 func (r *rangeWriter) nextChunk(ctx context.Context, limit int64) ([][]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, r.server.limits.Request)
 	defer cancel()
-	began, until := r.server.now(), r.Until // a second build must not go further than the first
+	// buildHeavy may build the chunk twice. The second build must not cover more heights than the first.
+	began, until := r.server.now(), r.Until
 	chunk, charged, err := buildHeavy(ctx, r.server, r.client, func() (chunk [][]byte, size int64, err error) {
 		chunk, until, err = r.buildChunk(ctx, until, limit, began)
 		return chunk, sizeOf(chunk), err

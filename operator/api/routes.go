@@ -20,12 +20,13 @@ import (
 // route describes one route of the API. Exactly one of answer, stream and raw is set.
 type route struct {
 	method, path string
-	heavy        bool                                     // the response contains payloads or proofs
-	answer       func(*http.Request) (any, error)         // returns the JSON value for a 200 response
-	stream       func(*http.Request) (LineBuilder, error) // streams from the path's {height}
-	raw          http.HandlerFunc
-	word         string                               // see Route.Word
-	refusal      func(status int, e schema.Error) any // formats errors, or nil for schema.Error
+	heavy        bool                             // the response contains payloads or proofs
+	answer       func(*http.Request) (any, error) // returns the JSON value for a 200 response
+	// returns the builder of a stream that starts at the path's {height}
+	stream  func(*http.Request) (LineBuilder, error)
+	raw     http.HandlerFunc
+	word    string                               // see Route.Word
+	refusal func(status int, e schema.Error) any // formats errors, or nil for schema.Error
 }
 
 func (r route) String() string { return r.method + " " + r.path }
@@ -158,8 +159,8 @@ func (s *Server) jsonHandler(r route) http.HandlerFunc {
 	}
 }
 
-// smallResponse is the size up to which the response of a route that is not heavy bypasses the budget for unread
-// responses. The limit on connections bounds those.
+// smallResponse is the size up to which a response without payloads or proofs is not charged to the memory budget for
+// unread responses. The limit on connections already bounds the memory of such responses.
 const smallResponse = 64 << 10
 
 // prepare runs a route and returns a *Range or the encoded response. The response counts against the budget for unread
@@ -169,7 +170,8 @@ func (s *Server) prepare(req *http.Request, r route) (v any, release func(), err
 	defer cancel()
 	client, calls := httplimit.ClientOf(req.RemoteAddr), 0
 	build := func() (any, int64, error) {
-		if calls++; calls > 1 && r.method != http.MethodGet { // the request's body has been consumed
+		// A request with a body cannot be run a second time, because the first run consumed the body.
+		if calls++; calls > 1 && r.method != http.MethodGet {
 			return nil, 0, ErrUnavailable
 		}
 		v, err := r.answer(req.WithContext(ctx))
@@ -184,7 +186,8 @@ func (s *Server) prepare(req *http.Request, r route) (v any, release func(), err
 		v, size, err = buildHeavy(ctx, s, client, build)
 	} else if v, size, err = build(); size <= smallResponse {
 		return v, func() {}, err
-	} else if !s.unread.TryAcquire(client, size) { // waiting would hold the memory without a heavy slot
+	} else if !s.unread.TryAcquire(client, size) {
+		// Fail instead of waiting for the budget, because nothing would limit the memory of the waiting responses.
 		err = ErrUnavailable
 	}
 	if err != nil {

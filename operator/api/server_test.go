@@ -367,7 +367,7 @@ func TestRateLimitRejectsAndRecovers(t *testing.T) {
 	want("192.0.2.1:1", 200, 200, 200, 429, 429)
 	want("192.0.2.2:1", 200)               // a different client
 	want("192.0.2.1:9", 429)               // another port is the same client
-	want("[::ffff:192.0.2.1]:9", 429)      // and so is its mapped address
+	want("[::ffff:192.0.2.1]:9", 429)      // the IPv4-mapped IPv6 address is also the same client
 	want("[2001:db8::1]:1", 200, 200, 200) // one IPv6 /64 is one client
 	want("[2001:db8::2]:1", 429)
 	want("[2001:db8:0:1::2]:1", 200)

@@ -127,7 +127,7 @@ func TestStreamOutlivesRequestTimeout(t *testing.T) {
 	l.Request, l.Header = 300*time.Millisecond, 300*time.Millisecond
 	w := start(t, l)
 	lines := w.open("/v0/availability/stream/headers/4")
-	for range 40 { // heartbeats of 20 ms
+	for range 40 { // 40 heartbeats, 20 ms apart, take longer than the request timeout
 		if text, ok := <-lines; !ok || text != "" {
 			t.Fatalf("%q, open %t", text, ok)
 		}

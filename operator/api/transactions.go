@@ -86,7 +86,8 @@ func (s *Server) scanRange(r *http.Request) (out explorer.Range, err error) {
 	}
 	out.Lowest = types.Height(lowest)
 	if partial, ok := s.node.(explorer.PartialArchive); ok && len(partial.KeptNamespaces()) > 0 {
-		return out, nil // KeepsFrom only describes complete payloads
+		// KeepsFrom covers complete payloads only, so it does not limit a node that stores selected namespaces.
+		return out, nil
 	}
 	retained, err := FinderOf(s.node).KeepsFrom(r.Context())
 	out.Lowest = max(out.Lowest, retained)

@@ -68,7 +68,7 @@ func pick(rng *rand.Rand, weights []types.Weight, spare map[int]bool) map[int]bo
 // No operator may return wrong data or report an honest operator.
 func TestClaim1EveryDecidedPayloadIsRetrieved(t *testing.T) {
 	for begin := 0; begin < *blocks; begin += 10 {
-		synctest.Test(t, func(t *testing.T) { // one epoch
+		synctest.Test(t, func(t *testing.T) { // each run simulates one epoch
 			rng := rand.New(rand.NewPCG(*seed, uint64(begin)))
 			weights := make([]types.Weight, 4+rng.IntN(12))
 			for i := range weights {
@@ -150,7 +150,7 @@ func (c *cluster) vote(rng *rand.Rand, b *types.Block, d *Dispersal, gone map[in
 			c.t.Fatal(err)
 		}
 	}
-	for i := range c.layers { // the proposer also retains only its share
+	for i := range c.layers { // delete the payload everywhere, so that even the proposer has only its share
 		k := key{testEpoch, b.Header.Payload}
 		delete(c.stores[i].payloads, k)
 		c.layers[i].recent, c.layers[i].dispersals = nil, nil
@@ -182,7 +182,8 @@ func TestClaim1NeedsItsBound(t *testing.T) {
 		b, d, _ := w.propose(0, 2000)
 		w.vote(rand.New(rand.NewPCG(1, 1)), b, d, map[int]bool{5: true})
 		held := 0
-		for i := range w.layers { // the remaining holder has less than a third of the stake
+		// Crash all share holders but one. The remaining one has less than a third of the stake.
+		for i := range w.layers {
 			if holds, err := w.layers[i].Holds(b); err == nil && holds {
 				if held++; held > 1 {
 					w.act(crashed, types.OperatorIndex(i))

@@ -130,7 +130,7 @@ func (d *Dispatcher) Send(ctx context.Context, p *Prepared) error {
 	upload, stop := context.WithCancel(ctx)
 	relayed, uploaded := d.relay(upload, p)
 	defer func() {
-		stop() // the upload is useless once all shares were sent directly
+		stop() // cancel the upload to the relay, which is useless once all shares were sent directly
 		<-uploaded
 		p.document = nil
 	}()

@@ -28,13 +28,14 @@ type Dispersal struct {
 	// guards the fields below
 	mu  sync.Mutex
 	has map[types.OperatorIndex]bool // operators whose share has been sent or is being sent
-	// no operator needs a share with the proposal
+	// every is set if no operator needs its share attached to the proposal.
 	every bool
-	note  []byte // the leader's note, which is sent with the proposal
+	// the leader's encoded batch.Note (batch references or transaction tags), which is sent with the proposal
+	note []byte
 }
 
-// Annotate sets the note that is sent with every proposal message. If alone is true, the message has no share, because
-// operators rebuild the payload from the note.
+// Annotate sets the encoded batch.Note that is sent with every proposal message. If alone is true, the message has no
+// share, because operators rebuild the payload from the batches that the note references.
 func (d *Dispersal) Annotate(note []byte, alone bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -172,8 +173,9 @@ func (l *Layer) Dispersed(ctx context.Context, b *types.Block) (*Dispersal, erro
 	return d, nil
 }
 
-// attachedPayloads is the total number of bytes up to which a proposer sends the whole payload to all operators instead
-// of shares. They would otherwise request it after the block is final.
+// attachedPayloads limits the payload size times the number of other operators. Up to this limit, a proposer sends
+// every operator the whole payload instead of a share. Operators would otherwise request the payload after the block is
+// final.
 const attachedPayloads = 128 << 10
 
 // encodeShares fills in a dispersal's claim and shares.

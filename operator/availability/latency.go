@@ -12,7 +12,7 @@ const (
 	fromRelay tier = iota
 	fromWhole      // a whole payload from a DA committee member or the proposer
 	fromShares
-	toRelay     // an upload
+	toRelay     // an upload to the relay
 	tiers   int = iota
 )
 
@@ -22,7 +22,8 @@ type latency struct {
 	n    int // total number of samples
 }
 
-// The hedge delay is measured once there are minSamples samples, and is clamped to [minHedge, maxHedge].
+// The hedge delay is how long retrieval waits for a source before it also tries the next one. It is derived from the
+// measured latency once there are minSamples samples, and is clamped to [minHedge, maxHedge].
 const (
 	minSamples = 16
 	minHedge   = 20 * time.Millisecond

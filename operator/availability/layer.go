@@ -40,9 +40,12 @@ type Config struct {
 	Cores      int    // cores for one encoding or verification (default: all)
 	// Encodings is the number of payloads that are verified concurrently, in addition to one being dispersed (default
 	// 2). Each needs about 5 times its size in memory.
-	Encodings  int
-	Requests   int           // initial concurrent share requests per payload, doubled at each hedge (default 8)
-	Hedge      time.Duration // delay before also trying the next source, until a p95 is known (default 250 ms)
+	Encodings int
+	// Requests is the initial number of concurrent share requests per payload (default 8). It doubles whenever the
+	// Hedge delay passes without a result.
+	Requests int
+	// delay before also trying the next source, used until its p95 latency is measured (default 250 ms)
+	Hedge      time.Duration
 	Patience   time.Duration // timeout for one request (default 10 s)
 	Dispersals int           // this node's dispersals that are cached for resending (default 3)
 	Recent     int           // payloads that are cached for namespace proofs and peers (default 4)
@@ -104,14 +107,18 @@ type cachedData struct {
 
 // Layer is an operator's data availability layer. It disperses, stores, serves and retrieves payloads.
 type Layer struct {
-	cfg      Config
-	store    Store
-	fetcher  Fetcher
-	leading  chan struct{} // one token, so that dispersal never waits for verification
-	checking chan struct{} // one token per payload being decoded or re-encoded
-	small    chan struct{} // one token per small payload, so that votes do not wait for large ones
-	cores    chan struct{} // one token per share being hashed
-	cutting  chan struct{} // one token, for computing a requested share from a stored payload
+	cfg     Config
+	store   Store
+	fetcher Fetcher
+	// leading is a semaphore with one slot for encoding this node's own payload, which therefore never waits for the
+	// verification of other payloads.
+	leading  chan struct{}
+	checking chan struct{} // a semaphore for the payloads being decoded or re-encoded
+	// small is a separate semaphore for verifying small payloads, so that votes do not wait for large ones.
+	small chan struct{}
+	cores chan struct{} // a semaphore for the shares being hashed
+	// cutting is a semaphore with one slot for computing a requested share from a stored payload.
+	cutting chan struct{}
 
 	mu         sync.Mutex // guards the fields below
 	epochs     map[types.Epoch]*epoch
@@ -205,7 +212,7 @@ func (l *Layer) Accept(ctx context.Context, b *types.Block, share []byte) error 
 	}
 	claim := payload.ClaimOf(&b.Header, b.Namespaces)
 	if ahead := l.unproposedShare(key{b.Slot.Epoch, b.Header.Payload}, claim); ahead != nil {
-		share = ahead // verified on arrival
+		share = ahead // this share came before the proposal, and was verified then
 	} else if holds, err := l.Holds(b); share == nil && (err != nil || holds) {
 		return err
 	} else if _, err := l.verifyShare(ctx, e, claim, e.self.Index, share); err != nil {
@@ -307,10 +314,12 @@ func (l *Layer) ownShare(ctx context.Context, k key, of types.OperatorIndex) (sh
 		return nil, nil //nolint:nilerr // the epoch is closed, and other operators have the data
 	}
 	err = withEncoder(ctx, l.cutting, e, func(enc *savoiardi.Encoder) (err error) {
-		if share, err = l.storedShare(k); err != nil || share != nil { // a concurrent request computed it
+		// A concurrent request may have computed the share in the meantime.
+		if share, err = l.storedShare(k); err != nil || share != nil {
 			return err
 		}
-		again := &Data{Payload: d.Payload, Namespaces: d.Namespaces} // d is shared
+		// a copy, because reencode modifies it and d is shared
+		again := &Data{Payload: d.Payload, Namespaces: d.Namespaces}
 		if share, err = l.reencode(ctx, e, enc, again, k.Commitment, nil); err != nil {
 			return err
 		}

@@ -171,7 +171,7 @@ func TestRetrievePrefersCommitteeOverShares(t *testing.T) {
 	})
 }
 
-// The hedge delay is the tier's recent p95 latency, not a constant.
+// The delay before the next source is also tried (the hedge delay) must be the recent p95 latency, not a constant.
 func TestHedgeFollowsRecentLatency(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newCluster(t, 1, 1, 1, 1)
@@ -198,7 +198,8 @@ func TestHedgeFollowsRecentLatency(t *testing.T) {
 	})
 }
 
-// Each hedge adds requests. If the first three sources hang, retrieval takes a few hedge delays, not a request timeout.
+// Whenever the hedge delay passes without a result, retrieval sends more requests. If the first sources hang, it
+// therefore takes a few hedge delays, not a request timeout.
 func TestHedgeIncreasesConcurrency(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		weights := make([]types.Weight, 31)
@@ -208,7 +209,8 @@ func TestHedgeIncreasesConcurrency(t *testing.T) {
 		w := newCluster(t, weights...)
 		b, d, data := w.propose(30, 400_000)
 		w.accept(b, d)
-		for i := range types.OperatorIndex(10) { // these are tried first: 8 at once, and 16 after a hedge
+		// Operators 1 to 10 hang. They are asked first: 8 requests go out at once, and 16 after the hedge delay.
+		for i := range types.OperatorIndex(10) {
 			w.act(hanging, i+1)
 		}
 		w.act(crashed, 30)

@@ -57,7 +57,9 @@ func (r *retrieval) checkPayload(ctx context.Context, raw []byte, at tier, began
 		return err
 	})
 	if errors.Is(err, savoiardi.ErrBadEncoding) {
-		return nil, &Refusal{WrongData, err} // the commitment itself may still be valid
+		// The source sent a payload that does not match. That does not prove that the proposer encoded the payload
+		// incorrectly.
+		return nil, &Refusal{WrongData, err}
 	}
 	return got, err
 }

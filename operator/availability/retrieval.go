@@ -39,11 +39,11 @@ type retrieval struct {
 	table    []types.Namespace
 	recovery *savoiardi.Recovery
 
-	tier           tier                  // the last tier that was started
+	tier           tier                  // the last kind of source (relay, whole payloads or shares) that was tried
 	relay          bool                  // the relay has not been tried yet
 	wholeFirst     bool                  // request whole payloads before shares
-	wholes, shares []types.OperatorIndex // operators that have not been tried yet
-	rest           []types.OperatorIndex // last resort for the whole payload
+	wholes, shares []types.OperatorIndex // the operators not yet asked for the whole payload, and for their share
+	rest           []types.OperatorIndex // the operators to ask for the whole payload if all else fails
 	pending        map[source]tier
 	sharesInFlight int
 	shardsInFlight int
@@ -186,8 +186,8 @@ func (r *retrieval) run(ctx context.Context) (*retrievalResult, error) {
 	}
 }
 
-// openTier starts the next tier, or increases the concurrency of the last one. It reports whether any source is left to
-// try.
+// openTier starts requests to the next kind of source, in the order relay, whole payloads, shares. After the last kind,
+// it increases the number of concurrent requests. It reports whether any source is left to try.
 func (r *retrieval) openTier(ctx context.Context) bool {
 	switch {
 	case r.relay:
@@ -206,7 +206,8 @@ func (r *retrieval) openTier(ctx context.Context) bool {
 		}
 		r.tier = fromShares
 	default:
-		r.limit = min(2*r.limit, r.e.params.N) // capped, because there can be hundreds of hedges
+		// The limit is capped, because a slow retrieval can double it hundreds of times.
+		r.limit = min(2*r.limit, r.e.params.N)
 		r.surplus = min(r.surplus+r.e.params.K, r.e.params.N)
 		r.requestWhole(ctx)
 	}

@@ -99,7 +99,7 @@ func (l *Layer) Retrieve(ctx context.Context, b *types.Block) (*Data, error) {
 		}
 		if !errors.Is(f.err, context.Canceled) && !errors.Is(f.err, context.DeadlineExceeded) {
 			return f.data, f.err
-		} // the other caller's context ended, so this caller takes over
+		} // Otherwise the caller that ran the retrieval was canceled, so this caller retries it.
 	}
 }
 

@@ -186,7 +186,8 @@ func TestRetrieveIsNotBlockedByForgedTable(t *testing.T) {
 	})
 }
 
-// An operator that is too slow to send a large payload can still provide its share, after any number of hedges.
+// An operator that is too slow to send a large payload can still provide its share, however long the retrieval has been
+// running.
 func TestRetrieveRequestsShareFromSlowPeer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newCluster(t, 1, 1, 1, 1)

@@ -10,7 +10,7 @@ import (
 const (
 	sector         = 4096      // alignment of direct I/O, on disk and in memory
 	minDirectBytes = 256 << 10 // for smaller writes, direct I/O is not worth the extra disk wait
-	appendBytes    = 2 << 20   // a huge page
+	appendBytes    = 2 << 20   // the size of the write buffer, which is one huge page
 )
 
 // appender buffers writes to the end of a file. It uses direct I/O for large runs, because filling and evicting the

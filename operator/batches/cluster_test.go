@@ -33,7 +33,7 @@ type cluster struct {
 	t          *testing.T
 	tables     verify.FixedCommittees
 	nodes      []*replica
-	batchBytes int // 0: the default
+	batchBytes int // the maximum batch size, or 0 for the default
 	gather     time.Duration
 
 	mu    sync.Mutex // guards fault

@@ -30,10 +30,11 @@ const (
 type disk struct {
 	fs   vfs.FS
 	dir  string
-	full int64 // fullFile, or less in tests
+	full int64 // the size at which a new file is started: fullFile, or less in tests
 
-	writing sync.Mutex // held by the group's writer, and guards out and changes to newest
-	file    vfs.File   // nil if the next record starts a new file
+	// writing is held by the caller that writes the queued records. It guards out and changes to newest.
+	writing sync.Mutex
+	file    vfs.File // nil if the next record starts a new file
 	out     appender
 
 	mu        sync.Mutex // guards the fields below
@@ -47,7 +48,7 @@ type disk struct {
 type pendingWrite struct {
 	record
 	durable bool
-	known   bool // index the record only if its batch is still indexed
+	known   bool // if set, the record is only indexed if its batch has not been dropped meanwhile
 	done    bool
 	err     error
 }

@@ -52,7 +52,7 @@ func TestCertifiedTransactionSurvivesItsOperator(t *testing.T) {
 	}
 	w.faults(nil)
 
-	// It also survives a restart of the other operators.
+	// The certified transaction also survives a restart of the other operators.
 	for _, a := range w.nodes[1:] {
 		a.stop()
 		a.start(0)
@@ -79,7 +79,7 @@ func TestDuplicateSubmissionIsOrderedOnce(t *testing.T) {
 	both := tx(1, "both")
 	w.faults(func(k Kind, _, _ types.OperatorIndex, response []byte) ([]byte, error) {
 		if k == Announce {
-			return nil, errors.New("lost") // so that neither receives the other's certificate
+			return nil, errors.New("lost") // drop announcements, so that no operator learns of another's certificate
 		}
 		return response, nil
 	})
@@ -112,7 +112,7 @@ func TestDuplicateSubmissionIsOrderedOnce(t *testing.T) {
 	w.decide(block, first.Txs)
 	for _, a := range w.nodes {
 		a.stop()
-		a.start(0) // the index has the finalized transactions of pending batches
+		a.start(0) // on restart, the node learns from the index which transactions of its batches are final
 	}
 	for _, a := range w.nodes {
 		if r, _, err := a.x.Propose(nil, 1<<20); err != nil || r == nil || !slices.Equal(r.Txs, next.Txs) {
@@ -169,7 +169,9 @@ func TestAuthorSendsOnlyFullBatchesUnderBacklog(t *testing.T) {
 		}
 		w.nodes[0].certified(5)
 		var own []types.Hash
-		for k, want := range []int{0, 1, 0, 1} { // its first batch, half full, full, half full
+		// The number of transactions left in the mempool. The first batch is sent at once, and later ones only when
+		// full.
+		for k, want := range []int{0, 1, 0, 1} {
 			half := sizedTx(k, size/2)
 			own = append(own, half.Hash())
 			must(t, w.nodes[0].submit(half))
@@ -183,7 +185,8 @@ func TestAuthorSendsOnlyFullBatchesUnderBacklog(t *testing.T) {
 	})
 }
 
-// The delay is bounded, because accepted transactions must reach other disks even if the chain orders nothing.
+// An author may hold back a partial batch for at most Config.Gather, because accepted transactions must reach other
+// disks even if the chain orders nothing.
 func TestAuthorDelaysPartialBatchForGatherTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const size, gather = 10_000, time.Minute

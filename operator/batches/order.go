@@ -50,11 +50,13 @@ func (ex *Exchange) Propose(above []types.Hash, limit int) (r *Resolved, unseen 
 	}
 }
 
-// Ordered reports for each transaction whether it is final or is in one of the blocks above. A leader uses it for
-// transactions that it orders outside of batches.
+// Ordered reports for each transaction whether it is final, or is in one of the undecided ancestor blocks listed in
+// above. A leader uses it for transactions that it orders outside of batches.
 func (ex *Exchange) Ordered(above, txs []types.Hash) ([]bool, error) {
 	out := make([]bool, len(txs))
-	ex.mu.Lock() // check the pool first, because it forgets a block once the chain has it
+	// Check the pool before the chain's index. The pool forgets a block once the index has it, so the other order could
+	// miss a transaction in both.
+	ex.mu.Lock()
 	for i := range txs {
 		out[i] = ex.pool.Ordered(above, txs[i])
 	}
@@ -73,7 +75,7 @@ func (ex *Exchange) Ordered(above, txs []types.Hash) ([]bool, error) {
 	return out, nil
 }
 
-// UnknownBlocks returns those of the blocks above that have not been passed to NoteBlock.
+// UnknownBlocks returns the block hashes in above that have not been passed to NoteBlock.
 func (ex *Exchange) UnknownBlocks(above []types.Hash) []types.Hash {
 	ex.mu.Lock()
 	defer ex.mu.Unlock()

@@ -16,7 +16,7 @@ func (meanwhile lateChain) Decided([]types.Hash) ([]types.Hash, error) {
 }
 
 func TestOrderedHandlesConcurrentFinalization(t *testing.T) {
-	block, txs := types.Hash{1}, []types.Hash{{2}, {3}} // more than the pool caches
+	block, txs := types.Hash{1}, []types.Hash{{2}, {3}} // two transactions, although the pool caches only one
 	x, err := New(Config{Dir: t.TempDir(), Decided: 1}, 1)
 	must(t, err)
 	x.cfg.Chain = lateChain(func() { must(t, x.NoteDecided(block, txs)) })

@@ -150,7 +150,7 @@ func (ex *Exchange) fetchMissing(ctx context.Context) error {
 			}
 			b, encoded, err := ex.fetch(ctx, cert.Epoch, cert.Payload, signers)
 			if err != nil {
-				continue // no honest signer still has it, so it must be final
+				continue // no honest signer still has the batch, so its transactions must be final
 			}
 			var refusal *batch.Refusal
 			if err := ex.admit(cert.Payload, b, encoded); err != nil && !errors.As(err, &refusal) {

@@ -65,7 +65,7 @@ type offeredPayload struct {
 	parent  types.Hash
 	offer   Offer
 	doc     wire.Document
-	hashes  []types.Hash // of its transactions
+	hashes  []types.Hash // the hashes of the payload's transactions
 	bundles []*market.Bundle
 	claimed bool
 	parents int // number of parents for which a payload was built in this slot

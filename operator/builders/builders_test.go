@@ -249,7 +249,7 @@ func TestBuyerCountsFeesOwedToOtherLeaders(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	w.paid[block.Hash()] = true // and the builder has deposited again
+	w.paid[block.Hash()] = true // the fee is settled, and the builder has refilled its escrow
 	w.now = w.now.Add(time.Hour)
 	if err := buyer.Audit(t.Context()); err != nil {
 		t.Fatal(err)

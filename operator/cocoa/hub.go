@@ -125,7 +125,7 @@ func (s *subscriber) add(frame []byte) (dropped int) {
 		s.pop()
 		dropped++
 	}
-	if s.hub.waiting.Add(n) > s.hub.limit { // other subscribers use the remaining space
+	if s.hub.waiting.Add(n) > s.hub.limit { // Drop the new frame if other subscribers' queues use up the limit.
 		s.hub.waiting.Add(-n)
 		return dropped + 1
 	}

@@ -145,7 +145,7 @@ func newFrameServer(t *testing.T) *frameServer {
 			case b := <-s.frames:
 				_, _ = rw.Write(append([]byte{wire.Version}, b...))
 				_ = http.NewResponseController(rw).Flush()
-				<-r.Context().Done() // the client must disconnect, or it has accepted the frame
+				<-r.Context().Done() // wait for the client to disconnect, which it must do after an invalid frame
 			case <-r.Context().Done():
 			}
 		}

@@ -55,7 +55,7 @@ func TestRelayDisconnectsSlowClients(t *testing.T) {
 
 	p, token := w.payload(0, 30_000), w.token(s, 0)["Authorization"]
 	raw := wire.EncodeDocument(p.doc)
-	for range 3 { // each upload finds the slot free again
+	for range 3 { // each stalled upload must release the upload slot for the next one
 		upload := dial(t, s)
 		_, err = fmt.Fprintf(upload,
 			"PUT %s?epoch=0 HTTP/1.1\r\nHost: x\r\nAuthorization: %s\r\nContent-Length: %d\r\n\r\n%s", p.path(), token,
@@ -241,7 +241,7 @@ type stalledClient struct {
 func (s stalledClient) Write(b []byte) (int, error) {
 	select {
 	case s.asked <- struct{}{}:
-	default: // the test is not waiting for any more
+	default: // the test no longer waits for this signal
 	}
 	<-s.free
 	return len(b), nil

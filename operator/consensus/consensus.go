@@ -74,7 +74,8 @@ type Consensus struct {
 	evidence    *evidencePool
 	relaySender *relaySender // Nil if no relay is configured.
 	loop        *loop
-	recovery    *hotshot.RecordRecovery // Set if the record was lost. Signing resumes beyond this rank.
+	// recovery is set if the safety record was lost. The node only signs again beyond the rank in it.
+	recovery *hotshot.RecordRecovery
 }
 
 // New restores the state machine from the store and the signer, and registers the handlers that serve blocks and the

@@ -78,7 +78,7 @@ func (ex *executor) broadcast(m types.Message) (job, error) {
 		ex.proposer.NoteProposal(m.Block.Slot)
 		if tags, known := ex.proposer.TagsOf(m.Block.Header.Payload); known {
 			ex.batches.NoteBlock(m.Block.Hash(), tags)
-		} // Otherwise it was built before a restart, and is read when needed.
+		} // Otherwise the payload was built before a restart, and its transactions are read when they are needed.
 		return func(ctx context.Context) (hotshot.Event, error) { return nil, ex.sendProposal(ctx, m) }, nil
 	case *types.HandOverMsg:
 		if err := ex.disk.PutHandOver(m); err != nil {

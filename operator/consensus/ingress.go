@@ -157,7 +157,8 @@ func (in *ingress) receiveProposal(ctx context.Context, from types.Address, body
 	if e, ok := event.(hotshot.Received); ok {
 		switch m := e.Message.Value().(type) {
 		case *types.ProposalMsg:
-			// Otherwise the state machine decides, because it knows the parent.
+			// Only note the proposal if it comes from the expected leader. For any other sender, the state machine
+			// decides who leads, because it knows the parent block.
 			if in.proposer.Leads(m.Block.Slot, from) {
 				in.proposer.NoteProposal(m.Block.Slot)
 			}

@@ -32,9 +32,9 @@ type loop struct {
 	now      func() time.Time
 
 	inbox
-	quick     jobQueue // Pairings and sends, which the next view waits for.
+	quick     jobQueue // Pairings and sends, which must finish before the next view can start.
 	slow      jobQueue // Requests to peers. They are separate so that withheld data cannot delay a certificate.
-	epochJobs jobQueue // Work that starts an epoch, which nothing else may block.
+	epochJobs jobQueue // Work that starts an epoch. It has its own queue so that other jobs cannot block it.
 	// reads holds the reads of stake tables from L1. They block during an L1 outage, and must not delay handovers.
 	reads         jobQueue
 	timers        timers

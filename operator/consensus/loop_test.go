@@ -23,7 +23,7 @@ func (p pairSigner) Sign(types.Statement) (types.Signature, error) {
 	return types.Signature{1}, nil
 }
 
-// The results must also be in the order of the requests.
+// The loop must request signatures concurrently, and return the results in the order of the requests.
 func TestLoopRequestsSignaturesConcurrently(t *testing.T) {
 	l := loop{signer: pairSigner{first: make(chan struct{})}}
 	proposal, vote := types.Proposal{Slot: types.Slot{View: 3}}, types.Vote{Slot: types.Slot{View: 3}}

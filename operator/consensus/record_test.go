@@ -13,7 +13,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault"
 )
 
-// The error must include instructions, and the record must stay in the vault.
+// A safety record of an unknown version must cause an error with instructions for the user, and must stay in the vault.
 func TestRecoverStateRejectsUnknownRecordVersion(t *testing.T) {
 	key, err := bls.SecretKeyFromBytes(append(make([]byte, 31), 7))
 	if err != nil {

@@ -61,7 +61,9 @@ func (s relaySink) Proposal(ctx context.Context, message []byte) error {
 	event, err := hotshot.Decode(s.verifier, message)
 	if err != nil {
 		if s.verifier.Signed(m) == nil {
-			return nil // Blame the proposer, because a relay only checks the signature.
+			// The proposal is invalid but correctly signed. That is the proposer's fault, because a relay only checks
+			// the signature.
+			return nil
 		}
 		return err
 	}

@@ -34,7 +34,9 @@ const (
 	relayFanout    = 8  // The number of peers to which a new coin is forwarded.
 	peersPerSearch = 3  // The number of random peers that a search asks after the proposer.
 	maxSearches    = 64 // The limit on concurrent searches. Byzantine proposers can name coins that do not exist.
-	maxUnverified  = 32 // Verify at this many at the latest, because one dealing for 1,000 operators is 200 kB.
+	// maxUnverified is the most dealings that are buffered before they are verified. It bounds memory, because one
+	// dealing for 1,000 operators is 200 kB.
+	maxUnverified = 32
 )
 
 // Config holds the settings and dependencies of a Dealer.
@@ -139,7 +141,8 @@ func (d *Dealer) runRound(ctx context.Context, order hotshot.DealCoin,
 // deal creates and sends this operator's dealing, gathers dealings when it is its turn, and publishes the coin.
 func (d *Dealer) deal(ctx context.Context, order hotshot.DealCoin,
 	deliver func(context.Context, hotshot.Event) error) error {
-	if err := clock.Sleep(ctx, d.cfg.Every/4); err != nil { // Skip epochs that a syncing node only passes.
+	// Wait briefly, so that a syncing node does not deal coins for epochs that it only passes through.
+	if err := clock.Sleep(ctx, d.cfg.Every/4); err != nil {
 		return err
 	}
 	r, err := d.begin(ctx, order)
@@ -195,8 +198,9 @@ func (d *Dealer) current() *round {
 	return d.round
 }
 
-// offer sends this operator's dealing to one more gatherer at each interval until a coin exists, so that an honest
-// gatherer eventually has it. Each send is retried separately, so a slow gatherer does not block the others.
+// offer sends this operator's dealing to the gatherers, which are the operators that add dealings up into a coin. It
+// adds one more gatherer at each interval until a coin exists, so that an honest gatherer eventually has the dealing.
+// Each send is retried separately, so a slow gatherer does not block the others.
 func (d *Dealer) offer(ctx context.Context, r *round, own []byte) {
 	var group sync.WaitGroup
 	defer group.Wait()

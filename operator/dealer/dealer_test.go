@@ -204,7 +204,7 @@ func TestDealerProducesCoinDespiteFaults(t *testing.T) {
 	})
 }
 
-// The unresponsive peer may be the first gatherer.
+// A coin must be dealt even if the unresponsive peer is the first to collect the dealings.
 func TestDealerToleratesUnresponsivePeer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for mute := range 4 {
@@ -278,7 +278,7 @@ func TestDealerOutlastsByzantineGatherers(t *testing.T) {
 	})
 }
 
-// The round for the next epoch must still start.
+// If too few operators deal, there is no coin, but the round for the next epoch must still start.
 func TestDealerProducesNoCoinWithTooFewDealers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newCluster(t, 4)

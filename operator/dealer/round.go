@@ -20,7 +20,7 @@ type round struct {
 	indices   map[types.Address]types.OperatorIndex
 	self      types.OperatorIndex
 	member    bool
-	gatherers []types.Address // All members, in the order of their turns.
+	gatherers []types.Address // All members, in the order in which they take turns to collect dealings.
 	// turn is this operator's position in gatherers, or -1 if it is not a member. Later gatherers wait for earlier
 	// ones.
 	turn int

@@ -19,9 +19,9 @@ type wantedCoin struct {
 	first types.Address
 }
 
-// Search starts looking for the coin that a header references, for as long as its round lasts. It asks first, and then
-// random peers. Each proposer has one search, which its next header replaces, so a proposer that names nonexistent
-// coins cannot displace other searches.
+// Search starts looking for the coin that a header references, for as long as its round lasts. It asks the peer named
+// by first, and then random peers. Each proposer has one search, which its next header replaces, so a proposer that
+// names nonexistent coins cannot displace other searches.
 func (d *Dealer) Search(f hotshot.FetchDealing, first types.Address) {
 	d.mu.Lock()
 	d.wants[f.By] = wantedCoin{f, first}
@@ -83,7 +83,8 @@ func (d *Dealer) searchOne(ctx context.Context, w wantedCoin, deliver func(conte
 				return err
 			}
 			if raw != nil {
-				return d.acceptFetched(ctx, r, w, raw, deliver) // A stored one may belong to another epoch.
+				// Verify even a stored dealing, because it may belong to another epoch.
+				return d.acceptFetched(ctx, r, w, raw, deliver)
 			}
 		}
 		if err := retry.Wait(ctx); err != nil {

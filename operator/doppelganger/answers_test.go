@@ -178,7 +178,8 @@ func TestTallyMaxBoundsWhatWasSigned(t *testing.T) {
 	}
 }
 
-// This is the negative control: a quorum of m's epoch alone does not give a safe bound.
+// This is the negative control for Tally.Max. If it only required a quorum in the epoch of the rank that it returns,
+// and not also in the next epoch, that rank would not be a safe bound.
 func TestTallyMaxNeedsNextCommittee(t *testing.T) {
 	broken := 0
 	for seed := range uint64(4000) {

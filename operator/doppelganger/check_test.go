@@ -128,7 +128,8 @@ func TestProveReturnsProofOfSignature(t *testing.T) {
 	}
 }
 
-// A sighting before Settle may be the node's own past signature. A sighting after it is a doppelganger.
+// A signature that the record lacks may be the node's own past signature if it is seen before Settle. If it is seen
+// after Settle, it comes from another instance.
 func TestDetectorIgnoresSightingsBeforeSettle(t *testing.T) {
 	known := protection(t)
 	g := newTestDetector(known, 0, true)
@@ -148,7 +149,8 @@ func TestDetectorIgnoresSightingsBeforeSettle(t *testing.T) {
 	if !g.Outdated() || g.Heard() {
 		t.Error("the sighting was not taken for the own past")
 	}
-	g.Observe(timeoutOf(10, me), nil, types.Address{8}) // The history is unknown until recovery has bounded it.
+	// With an outdated record, no signature counts as foreign until recovery has bounded what the key signed.
+	g.Observe(timeoutOf(10, me), nil, types.Address{8})
 	if g.Heard() {
 		t.Error("an outdated record knows better")
 	}

@@ -38,8 +38,9 @@ type Detector struct {
 
 	mu       sync.Mutex // Guards the fields below.
 	listener Listener
-	alarm    chan *Sighting // Holds the first sighting.
-	// True until Settle. Until then, a sighting may be this node's own signature that an old record lacks.
+	alarm    chan *Sighting // Holds the first proof that another instance signs with this key.
+	// checkingRecord is true until Settle is called. Until then, a signature that the record lacks may be this node's
+	// own, because the record may be an old copy.
 	checkingRecord bool
 	outdated       bool
 }
@@ -111,8 +112,9 @@ func (d *Detector) Heard() bool {
 	return v == Alarm
 }
 
-// Settle records the result of the startup check. It discards earlier sightings, which may have been this node's own
-// signatures from before a backup was restored. Any later sighting comes from another instance.
+// Settle records the result of the startup check of the safety record. It discards the unknown signatures by this key
+// that were seen so far, which may have been this node's own from before a backup was restored. Any later one comes
+// from another instance.
 func (d *Detector) Settle(outdated bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -169,8 +171,8 @@ func DecodeProven(b []byte) (answer, proof []byte, err error) {
 	return answer, proof, r.Finish()
 }
 
-// Cleared returns a channel that is closed when the listening period has ended without a sighting. The node may sign
-// from then on.
+// Cleared returns a channel that is closed when the node has listened for Config.Listen without detecting another
+// instance with its key. The node may sign from then on.
 func (d *Detector) Cleared() <-chan struct{} { return d.cleared }
 
 // Run runs the detector until ctx ends. It returns a *Sighting as soon as another instance signs with this node's key,

@@ -32,10 +32,12 @@ func (s *Sighting) Error() string {
 		s.Statement, s.Statement, s.From)
 }
 
-// maxTickMs is the most time that one tick can add, so that a clock jump does not count as listening.
+// maxTickMs is the most time that one call of Tick can add, so that a clock jump does not shorten the wait before
+// signing.
 const maxTickMs = 2000
 
-// Listener tracks the listening period and the first sighting. It is immutable, and its methods return an updated copy.
+// Listener tracks how much longer a starting node must watch for another instance with its key, and holds the first
+// proof of such an instance. It is immutable, and its methods return an updated copy.
 type Listener struct {
 	leftMs uint64
 	lastMs uint64
@@ -79,7 +81,8 @@ func (l Listener) observe(list []provenStatement, frame []byte, from types.Addre
 	return l
 }
 
-// Verdict returns the listener's state, and the first sighting if that state is Alarm. An alarm is permanent.
+// Verdict returns the listener's state. If that is Alarm, it also returns the first proof of another instance with this
+// key. An alarm is permanent.
 func (l Listener) Verdict() (Verdict, *Sighting) {
 	switch {
 	case l.alarm != nil:

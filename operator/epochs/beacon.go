@@ -83,7 +83,8 @@ func (b *beaconEvaluator) dropThrough(through types.Epoch) {
 }
 
 // noteDecided handles a decided block and its beacon output, if it has one. It drops the evaluation for that output. It
-// also wakes the evaluator, because it may now be this node's turn.
+// also wakes the evaluator, because members start at different heights (see isBeaconTurn) and this node's may have
+// come.
 func (b *beaconEvaluator) noteDecided(output []byte) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

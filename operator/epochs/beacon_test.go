@@ -45,7 +45,8 @@ func evaluateBeacon(ctx context.Context, t *testing.T, dir string,
 	return result
 }
 
-// The node is stopped during an evaluation, or killed after a checkpoint.
+// The evaluation must resume from its checkpoint if the node is stopped during the evaluation, or killed after a
+// checkpoint.
 func TestBeaconEvaluatorResumesFromCheckpoint(t *testing.T) {
 	dir, e := t.TempDir(), hotshot.EvaluateBeacon{Epoch: 2, Input: types.Hash{7}}
 	ctx, kill := context.WithCancel(t.Context())

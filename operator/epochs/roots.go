@@ -27,7 +27,8 @@ func (e *Epochs) ReadTable(r hotshot.ReadTable) func(context.Context) (hotshot.E
 				return nil, err
 			}
 			if e.disk.Tip().Height >= e.params.Root(r.Epoch-2) {
-				// The root was decided without this node, which will get the table from peers. Free the worker.
+				// The epoch root was decided without this node's vote. Stop retrying to free the worker. The node will
+				// get the stake table from peers.
 				return nil, nil
 			}
 		}
@@ -41,7 +42,7 @@ func (e *Epochs) deriveTable(ctx context.Context, r hotshot.ReadTable, found []c
 	sockets []string) (hotshot.Event, error) {
 	plan, err := e.plan(r.Epoch - 1)
 	if errors.Is(err, store.ErrNotFound) {
-		return nil, nil // The chain has passed this root, or this node has not reached it yet.
+		return nil, nil // The chain has passed this epoch root, or this node has not reached it yet.
 	}
 	if err != nil {
 		return nil, err

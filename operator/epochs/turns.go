@@ -29,9 +29,9 @@ func isBeaconTurn(p *types.Params, host *committee.Committee, operator types.Add
 	return uint64(next) >= uint64(p.First(host.Epoch()))+p.EpochBlocks*beaconShift(host, i)/beaconShifts
 }
 
-// beaconShift returns the part of the epoch in which an operator starts. The first eight are the leaders of the first
-// eight views, which are drawn by stake. All eight fall to a hostile third in only one of 6,561 epochs, and the other
-// members still finish in time.
+// beaconShift returns the sixteenth of the epoch in which an operator starts to evaluate the beacon. The leaders of the
+// first eight views, which are drawn by stake, get the first eight. An attacker with a third of the stake gets all
+// eight in only one of 6,561 epochs, and the other members still finish in time.
 func beaconShift(c *committee.Committee, i types.OperatorIndex) uint64 {
 	for shift := range uint64(beaconShifts / 2) {
 		if c.Leader(types.Slot{Epoch: c.Epoch(), View: types.View(shift + 1)}) == i {

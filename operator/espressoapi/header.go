@@ -147,7 +147,7 @@ func (s *server) heightAt(r *http.Request) (types.Height, error) {
 	case r.PathValue("payload") != "":
 		hash, err := api.PayloadHash(r, "payload")
 		if err != nil || hash == savoiardi.EmptyCommitment {
-			return 0, err // the genesis block has the first empty payload
+			return 0, err // the first block with the empty payload is the genesis block, at height 0
 		}
 		return api.FinderOf(s.node).HeightOfPayload(r.Context(), hash)
 	default:

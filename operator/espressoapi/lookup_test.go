@@ -14,7 +14,8 @@ import (
 	"github.com/espresso-avs/espresso/operator/api/apitest"
 )
 
-// This covers every such route. If several blocks have the same payload, the first one is returned.
+// The test covers every route that looks up a block by payload hash. If several blocks have the same payload, the first
+// one is returned.
 func TestLookupByPayloadHash(t *testing.T) {
 	node, url := server(t)
 	var first *types.Block

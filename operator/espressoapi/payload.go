@@ -48,7 +48,7 @@ func tableOf(rows []types.Namespace) nsTable {
 // of each transaction, and the transactions.
 func payloadOf(raw []byte, rows []types.Namespace) payloadData {
 	if len(raw) == 0 {
-		rows = nil // this includes an incorrectly encoded payload
+		rows = nil // the payload is empty, or was encoded incorrectly and counts as empty
 	}
 	out, start := make([]byte, 0, len(raw)+countSize*len(rows)), uint32(0)
 	for _, n := range rows {

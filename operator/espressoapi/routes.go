@@ -68,7 +68,8 @@ func (s *server) nodeRoutes() []api.Route {
 		{Path: "/node/oldest-block", Answer: s.oldestBlock, Heavy: true},
 		{Path: "/node/oldest-leaf", Answer: s.oldestLeaf},
 	}
-	for _, table := range []string{"/node/stake-table", "/node/da-stake-table"} { // every operator stores shares
+	// Both of Espresso's stake tables are the same here, because every operator stores shares.
+	for _, table := range []string{"/node/stake-table", "/node/da-stake-table"} {
 		rows = append(rows, api.Route{Path: table + "/current", Answer: s.currentTable},
 			api.Route{Path: table + "/{epoch}", Answer: s.table})
 	}

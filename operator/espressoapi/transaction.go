@@ -38,7 +38,7 @@ func (s *server) submit(r *http.Request) (any, error) {
 type transaction struct {
 	Transaction schema.Transaction `json:"transaction"`
 	Hash        schema.TxHash      `json:"hash"`
-	Index       uint64             `json:"index"` // in the block
+	Index       uint64             `json:"index"` // the transaction's index in the block
 	Proof       *proof             `json:"proof"` // covers the whole namespace, and is null in streams
 	BlockHash   schema.BlockHash   `json:"block_hash"`
 	BlockHeight uint64             `json:"block_height"`

@@ -23,7 +23,7 @@ type transactionSummary struct {
 	Rollups      []uint64      `json:"rollups"`
 	Height       uint64        `json:"height"`
 	Offset       uint64        `json:"offset"`
-	Transactions uint64        `json:"num_transactions"` // in the block
+	Transactions uint64        `json:"num_transactions"` // the number of transactions in the block
 	Time         string        `json:"time"`
 }
 

@@ -39,7 +39,9 @@ func (s *server) window(r *http.Request) (any, error) {
 		}
 	}
 	if _, err := s.encodeHeader(r.Context(), first-1, first > 0); err != nil {
-		return nil, err // this block is the first to be pruned, and the suffix may come too late for an error status
+		// Fail now if the header before the window cannot be read. It is the first to be pruned, and when the end of
+		// the response is written, it may be too late for an error status.
+		return nil, err
 	}
 	suffix := func(ctx context.Context) ([]byte, error) {
 		prev, err := s.encodeHeader(ctx, first-1, first > 0)

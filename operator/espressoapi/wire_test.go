@@ -187,7 +187,8 @@ func TestNamespaceByHeightAndRange(t *testing.T) {
 	}
 }
 
-// Espresso's batchers resend a transaction until they see it in a block.
+// Submitting a duplicate must return its hash, because Espresso's batchers resend a transaction until they see it in a
+// block.
 func TestSubmitReturnsHashForDuplicate(t *testing.T) {
 	node, url := server(t)
 	const body = `{"namespace": 9, "payload": "bmluZQ=="}`

@@ -12,7 +12,7 @@ import (
 
 // A day can have millions of blocks, so attendance is computed from evenly spaced samples of consecutive blocks.
 const (
-	sampleBlocks  = 64 // blocks
+	sampleBlocks  = 64 // consecutive blocks per sample
 	maxSamples    = 64
 	attendanceTTL = time.Minute
 	// minSilentBlocks is the number of blocks that an operator must miss in a row to count as silent. Missing a few is
@@ -30,7 +30,7 @@ type reports struct {
 // attendance is the activity of all operators in a period, by epoch. It is immutable.
 type attendance struct {
 	created time.Time
-	epochs  []*epochAttendance // ascending
+	epochs  []*epochAttendance // in ascending order of epoch
 }
 
 type epochAttendance struct {

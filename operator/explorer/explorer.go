@@ -40,7 +40,7 @@ type News struct {
 // Explorer builds snapshots and reports on demand. It is safe for concurrent use.
 type Explorer struct {
 	cfg    Config
-	token  chan struct{} // taken by the goroutine that builds a snapshot, which then owns window
+	token  chan struct{} // a lock for window, held by the goroutine that builds a snapshot
 	window window
 	latest atomic.Pointer[Snapshot]
 	times  timeCache
@@ -61,7 +61,7 @@ func New(cfg Config) *Explorer {
 // Snapshot is the encoded state of a node and its latest blocks. It is immutable.
 type Snapshot struct {
 	created time.Time
-	moment  []byte // without the closing brace
+	moment  []byte // the node's status as JSON, without the closing brace so that fields can be appended
 	blocks  *list
 	seconds *list
 	totals  []byte

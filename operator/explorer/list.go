@@ -10,7 +10,7 @@ import (
 type list struct {
 	text []byte // the elements with commas between them
 	keys []uint64
-	ends []int // of each element in text, before the comma
+	ends []int // the offset in text at which each element ends, before the comma
 }
 
 func encodeList[T any](elements []T, key func(*T) uint64) (*list, error) {

@@ -24,7 +24,7 @@ const (
 )
 
 const (
-	// idleFactor is how much longer than a scan took the next scan has to wait. All scans together therefore use at
+	// idleFactor sets the pause after a scan, as a multiple of the scan's duration. All scans together therefore use at
 	// most a quarter of one core, however many clients there are.
 	idleFactor = 3
 	// payloadTimeout limits the wait for a payload that an operator has to fetch from its peers.

@@ -26,9 +26,9 @@ type Peer struct {
 type record struct {
 	members     *committee.Committee // nil if the node does not have the stake table
 	blocks      uint64
-	first       uint64 // timestamp
+	first       uint64 // the timestamp of the first counted block
 	signed, led []uint64
-	last        []uint64 // timestamps
+	last        []uint64 // per operator, the timestamp of the last block it signed
 }
 
 // records counts the certified blocks by epoch. If an epoch's stake table is missing, its blocks are not attributed to

@@ -10,11 +10,11 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// The limits of a window.
+// These constants limit the window, which is the list of recent blocks that the explorer keeps in memory.
 const (
 	maxBlocks     = 10_000
 	maxNamespaces = 1 << 17 // rows of the blocks' namespace tables; one block may have 16,384
-	readAtOnce    = 512     // blocks; later snapshots read the older ones
+	readAtOnce    = 512     // blocks read for one snapshot; later snapshots read the older ones
 )
 
 // Chain provides decided blocks and stake tables.
@@ -64,18 +64,19 @@ func (e *entry) certified(signers types.Bitmap) schema.BlockSummary {
 // window holds the latest consecutive blocks, oldest first.
 type window struct {
 	entries    []entry
-	namespaces int // rows of all their tables
+	namespaces int // the total number of rows in the blocks' namespace tables
 }
 
 // update reads the blocks decided since the previous call. If the window has spare capacity, it also reads some older
 // blocks.
 func (w *window) update(ctx context.Context, chain Chain) error {
 	end := chain.Tip() + 1
-	next := types.Height(1) // the genesis block has no proposer
+	next := types.Height(1) // skip the genesis block, which has no proposer
 	if n := len(w.entries); n > 0 {
 		next = types.Height(w.entries[n-1].Height) + 1
 	}
-	if next > end || end-next > readAtOnce { // there was no request for a while
+	// start a new window if too many blocks were decided since the last request
+	if next > end || end-next > readAtOnce {
 		*w, next = window{}, max(1, end-min(end, readAtOnce))
 	}
 	for h := next; h < end; h++ {

@@ -11,7 +11,7 @@ import (
 // page.
 const (
 	agentPrefix = "espresso/"
-	maxName     = 32 // In characters.
+	maxName     = 32 // The maximum length of a display name, in characters.
 )
 
 // cleanName removes invisible and control characters from a name, and truncates it.

@@ -27,11 +27,11 @@ import (
 // connection, so the intermediary cannot read, alter or forge messages. Version 0.1.0 does not relay circuits, and is
 // not asked for a reservation twice.
 const (
-	maxCircuitAttempts  = 3                         // The intermediaries that are tried before backing off.
+	maxCircuitAttempts  = 3                         // How many intermediaries are tried before backing off.
 	maxCircuits         = 32                        // The circuits that one operator may have through this node.
-	circuitBuffer       = 32 << 10                  // In bytes. Each circuit has two buffers.
+	circuitBuffer       = 32 << 10                  // The size of each of a circuit's two buffers, in bytes.
 	circuitRate         = 8 << 20                   // The bytes per second that this node relays for one operator.
-	circuitBurst        = 1 << 20                   // In bytes.
+	circuitBurst        = 1 << 20                   // The burst for circuitRate, in bytes.
 	directRetryInterval = time.Minute               // How often to try replacing a circuit with a direct connection.
 	reservationLife     = 10 * 365 * 24 * time.Hour // A reservation lasts as long as its connection.
 )

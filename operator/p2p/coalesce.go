@@ -60,9 +60,9 @@ func (c *announcingConn) Write(b []byte) (int, error) {
 	return c.SecureConn.Write(b)
 }
 
-// coalescingSocket buffers TLS records while more bytes are announced. Records are longer than their plaintext, so the
-// buffer is always flushed before the outer write returns. Errors, deadlines and Close therefore behave as on a plain
-// socket. TLS never writes two records concurrently.
+// coalescingSocket buffers TLS records until the size that announcingConn reported for the current write has arrived.
+// Records are longer than their plaintext, so the buffer is always flushed before the outer write returns. Errors,
+// deadlines and Close therefore behave as on a plain socket. TLS never writes two records concurrently.
 type coalescingSocket struct {
 	net.Conn
 	announced atomic.Int64 // A lower bound on the bytes that are still to be written.

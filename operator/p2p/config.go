@@ -88,7 +88,7 @@ type Limits struct {
 
 	Handshake time.Duration // The timeout for the whole admission.
 	Stall     time.Duration // The timeout for a started frame, plus one second per MinSpeed bytes.
-	MinSpeed  int           // In bytes per second.
+	MinSpeed  int           // The slowest accepted transfer rate, in bytes per second.
 	Ban       time.Duration // How long a misbehaving peer is banned.
 	Backoff   time.Duration // The first delay between dials, which doubles after each failure.
 	BackoffTo time.Duration // The longest delay between dials.

@@ -13,7 +13,8 @@ import (
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
-// Anyone can connect, start an admission and then send nothing.
+// Anyone can connect, start the admission handshake and then send nothing. Such peers must not keep operators from
+// being admitted.
 func TestAdmissionIsNotBlockedBySilentPeers(t *testing.T) {
 	w := newCluster(t, 2)
 	b := w.start(t, 1, func(c *p2p.Config) { c.Limits.Handshake = time.Hour })

@@ -139,7 +139,7 @@ func (a *attacker) join(n *replica, w *cluster, i int) {
 func TestAdmissionRequiresFreshProofOfOwnIdentity(t *testing.T) {
 	w := newCluster(t, 3)
 	n := w.start(t, 0, nil)
-	victim := newAttacker(t) // The attacker can observe this peer's proofs.
+	victim := newAttacker(t) // A second peer, whose admission proofs the attacker can observe.
 	by := func(key int, id peer.ID, index int, expiry uint64, d types.Domain) func(types.Hash) []byte {
 		return func(challenge types.Hash) []byte {
 			b, err := p2p.Prove(signer{w.keys[key], d}, id, operatorAddress(index), expiry, challenge)

@@ -44,7 +44,8 @@ func (i *idleStreams) take(k idleKey) network.Stream {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	s := i.streams[k]
-	if s == nil || time.Since(s.since) >= idleTimeout || !s.expiry.Stop() { // Timers are late after a pause.
+	// Check the age as well as the timer, because timers fire late after the process was paused.
+	if s == nil || time.Since(s.since) >= idleTimeout || !s.expiry.Stop() {
 		return nil
 	}
 	delete(i.streams, k)
@@ -80,7 +81,7 @@ func readOffer(s io.Reader) bool {
 // servedStream is a stream on which this node serves requests.
 type servedStream struct {
 	network.Stream
-	offers  chan struct{} // The network's semaphore, with one token for each offered stream.
+	offers  chan struct{} // The network's semaphore, with one token for each stream that is offered for reuse.
 	offered bool
 	ahead   []byte // The start of the next request, which awaitRequest has already read.
 }

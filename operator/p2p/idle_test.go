@@ -41,7 +41,8 @@ func (cl *cluster) asking(t *testing.T, b *replica) *replica {
 
 func serveEcho(_ context.Context, _ p2p.Caller, request []byte) ([]byte, error) { return request, nil }
 
-// Version 0.1.0 closes the stream after its response.
+// A client may only reuse a stream if the server sent the extra byte that offers it. Version 0.1.0 does not send that
+// byte, and closes the stream after its response.
 func TestRequestReusesStreamOnlyIfOffered(t *testing.T) {
 	for offer, want := range map[string]int32{"": 3, "\x01": 1} {
 		w := newCluster(t, 2)

@@ -47,7 +47,7 @@ func newResources(l Limits) (network.ResourceManager, error) {
 		Conn: rcmgr.ResourceLimits{Conns: 1, ConnsInbound: 1, ConnsOutbound: 1, FD: 1, Memory: 32 << 20},
 	}
 	m, err := rcmgr.NewResourceManager(rcmgr.NewFixedLimiter(limits.Build(rcmgr.InfiniteLimits)),
-		rcmgr.WithMetricsDisabled(), // The node does not export them.
+		rcmgr.WithMetricsDisabled(), // The node does not export libp2p's resource metrics.
 		rcmgr.WithLimitPerSubnet([]rcmgr.ConnLimitPerSubnet{}, []rcmgr.ConnLimitPerSubnet{}),
 		rcmgr.WithConnRateLimiters(&rate.Limiter{}))
 	if err != nil {

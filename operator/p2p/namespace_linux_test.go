@@ -72,7 +72,7 @@ func TestNetworkConnectsOperatorsBehindOneAddress(t *testing.T) {
 	}
 }
 
-// By default, libp2p stops all IPv6 dials after 100 consecutive failures.
+// By default, libp2p stops all IPv6 dials after 100 consecutive failures. This network must keep dialing.
 func TestNetworkKeepsDialingIPv6AfterFailures(t *testing.T) {
 	inside, loopback := inNamespace(t, "2600:1::1/128")
 	if !inside {

@@ -70,7 +70,7 @@ func TestRequestReturnsResponseOrTypedError(t *testing.T) {
 	}
 }
 
-// Handlers read the node's store, which is closed as soon as Run returns.
+// Run must wait for the request handlers, because they read the node's store, which is closed as soon as Run returns.
 func TestRunWaitsForHandlers(t *testing.T) {
 	w := newCluster(t, 2)
 	slow := p2p.Protocol{Name: "slow", MaxRequest: 16, MaxResponse: 16, Timeout: 20 * time.Second, Concurrent: 8,

@@ -79,7 +79,7 @@ func (a *attacker) raw(n *replica, name string, b []byte) string {
 	if _, err := s.Write(b); err != nil {
 		a.t.Fatal(err)
 	}
-	_ = s.CloseWrite() // No further request follows.
+	_ = s.CloseWrite() // Tell the node that no further request follows.
 	out, err := io.ReadAll(s)
 	if err != nil && len(out) > 0 {
 		a.t.Errorf("half an answer: %q, %v", out, err)

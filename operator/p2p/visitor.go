@@ -153,7 +153,8 @@ func (v *Visitor) readClock(ctx context.Context, id peer.ID, operator types.Addr
 	if err := v.members.Verify(p.operator, auth, p.sig); err != nil || p.operator != operator {
 		return fmt.Errorf("the node at that socket is not operator %s", operator)
 	}
-	const cut = time.Second / 2 // Proofs are truncated to whole seconds.
+	// A proof's expiry is truncated to whole seconds, so add half a second to center the estimate.
+	const cut = time.Second / 2
 	out.Ahead = v.now().Sub(time.Unix(int64(p.expiry), 0).Add(cut - proofLife))
 	return nil
 }

@@ -75,8 +75,9 @@ func (c *Conditions) joining() string {
 		"register with `espresso operator register`"
 }
 
-// signing is down without a valid safety record, and initializing until the first view. A rolling restart can therefore
-// wait until this node votes before it stops the next one. The caller must hold mu.
+// signing returns the status of the signing service. It is down without a valid safety record, and initializing until
+// the first view. A rolling restart can therefore wait until this node votes before it stops the next one. The caller
+// must hold mu.
 func (h *Health) signing(hasRecord bool) api.Service {
 	otherwise, reason := api.Initializing,
 		"this node has just started: it votes after checking its safety record with "+
@@ -90,8 +91,8 @@ func (h *Health) signing(hasRecord bool) api.Service {
 		otherwise, reason)
 }
 
-// ethereum is initializing until the first finalized block is read, and down if none was read within l1Timeout. The
-// caller must hold mu.
+// ethereum returns the status of the connection to Ethereum. It is initializing until the first finalized block is
+// read, and down if none was read within l1Timeout. The caller must hold mu.
 func (h *Health) ethereum() api.Service {
 	elapsed, otherwise := h.now().Sub(h.l1SeenAt), api.Down
 	if !h.l1Read && elapsed < l1Timeout {

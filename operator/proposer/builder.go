@@ -129,7 +129,8 @@ func (b *payloadBuilder) reopenRequest(r *hotshot.BuildPayload) {
 	}
 }
 
-// tagsOf returns the transaction tags of the last built payload, and whether that payload has the given commitment.
+// tagsOf returns the transaction tags (shortened hashes) of the last built payload, and whether that payload has the
+// given commitment.
 func (b *payloadBuilder) tagsOf(commitment types.Hash) ([]batch.Tag, bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -144,7 +145,7 @@ func (b *payloadBuilder) run(ctx context.Context, deliver func(context.Context, 
 		wait := time.Hour
 		if r := b.openRequest(); r != nil {
 			due, own := b.lastBuiltAt.Add(b.minInterval).Sub(b.now()), b.batchesWaiting || b.pool.ready()
-			// Forwarded transactions skip the interval, because their senders have already applied it.
+			// Forwarded transactions do not wait for minInterval, because their senders have already waited for it.
 			full := own && due <= 0 || b.forwarded.has(r.Slot)
 			if full || r.Urgent || b.prepared.fits(r) {
 				if err := b.fulfillRequest(ctx, r, full, deliver); err != nil {
@@ -166,7 +167,8 @@ func (b *payloadBuilder) run(ctx context.Context, deliver func(context.Context, 
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-b.requestChanged:
-			// With a different parent, the batches of an abandoned block may be available again.
+			// The new request may have a different parent, so the batches of an abandoned block may need to be ordered
+			// again.
 			b.batchesWaiting = true
 		case <-b.batchesChanged:
 			b.batchesWaiting = true

@@ -24,13 +24,13 @@ type Payload struct {
 	bought      *builders.Purchase // The purchase from a builder, or nil if this node built the payload.
 }
 
-// note returns the batch references or transaction tags that the leader sends with its proposal.
+// note returns the batch references or transaction tags (shortened hashes) that the leader sends with its proposal.
 func (p *Payload) note() batch.Note {
 	switch {
 	case len(p.refs) > 0:
 		return batch.Note{Refs: p.refs}
 	case len(p.txs) > batch.MaxTags:
-		return batch.Note{} // The next leader has to read the payload instead.
+		return batch.Note{} // There are too many transactions to list, so the next leader has to read the payload.
 	default:
 		return batch.Note{Tags: batch.Tags(p.txs)}
 	}

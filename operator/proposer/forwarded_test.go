@@ -163,7 +163,7 @@ func TestBuilderPreparesLargePayloadInAdvance(t *testing.T) {
 	}
 }
 
-// This must hold for transactions of any size.
+// A forwarding request must stay within the protocol's size limit, whatever the size of its transactions.
 func TestForwardRequestFitsProtocolLimit(t *testing.T) {
 	for _, size := range []int{4, 60, 1000, 1 << 18} {
 		p := testPool()
@@ -266,7 +266,8 @@ func TestForwarderMovesToNextLeaderAfterRejection(t *testing.T) {
 	}
 }
 
-// Otherwise the transactions would stay reserved for a block that cannot include them.
+// A leader must reject forwarded transactions for a slot that it has already proposed. Otherwise they would stay
+// reserved for a block that cannot include them.
 func TestForwardedTransactionsRejectProposedSlot(t *testing.T) {
 	p, g, slot := testPool(), newForwardedTransactions(), types.Slot{View: 5}
 	b := newPayloadBuilder(p, nil, g, &payloadComposer{pool: p, forwarded: g}, &recordingDisperser{}, 0, time.Now)
@@ -310,7 +311,8 @@ func TestForwardedTransactionsLeaveRoomForTheLeadersOwn(t *testing.T) {
 	}
 }
 
-// The next leaders would leave the transactions out. Forwarding must resume when the batches no longer fill a payload.
+// While certified batches fill the payloads, the next leaders would leave forwarded transactions out, so forwarding
+// must pause. It must resume when the batches no longer fill a payload.
 func TestForwarderPausesWhileBatchesFillPayloads(t *testing.T) {
 	com, err := committee.New(0, types.Hash{7}, epochstest.Members(t, 4))
 	if err != nil {

@@ -146,7 +146,8 @@ func (f *forwarder) run(ctx context.Context) error {
 			timer.Reset(wait)
 			continue
 		}
-		// The leader would receive and hash the transactions, and then leave them out.
+		// Do not forward while certified batches fill the next payload. The leader would receive and hash the
+		// transactions, and then leave them out.
 		if f.isFull != nil && f.isFull() {
 			timer.Reset(max(f.interval, proposalTime))
 		} else if slot, leader, ok := f.nextLeader(); ok {
@@ -168,6 +169,6 @@ func (f *forwarder) forward(ctx context.Context, slot types.Slot, leader types.A
 		f.closeSlot(slot)
 	}
 	if refused || errors.Is(err, p2p.ErrNoPeer) || errors.Is(err, p2p.ErrBusy) {
-		f.pool.release(slot, hashes) // The leader certainly did not accept them.
+		f.pool.release(slot, hashes) // The leader certainly did not accept the transactions, so they are pending again.
 	}
 }

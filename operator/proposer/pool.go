@@ -35,9 +35,9 @@ type Pool struct {
 type poolTick struct{ arrived, views uint64 }
 
 const (
-	ticksPerTimeout = 32 // The number of ticks per view timeout.
+	ticksPerTimeout = 32 // How often per view timeout the pool checks the age of its transactions.
 	leaderChances   = 4  // A transaction goes into a batch after this many views.
-	maxTicks        = 4  // It also does after this many ticks, if that comes first.
+	maxTicks        = 4  // A transaction also goes into a batch after this many ticks.
 )
 
 var _ batches.Pool = (*Pool)(nil)
@@ -64,7 +64,9 @@ func (p *Pool) Add(tx payload.Transaction, h types.Hash) error {
 		return err
 	}
 	p.mu.Lock()
-	if p.settles.Load() != settles { // If it was decided in the meantime, nothing would ever remove it.
+	// Check again if blocks were decided since the first check. A transaction that is added after its block would never
+	// be removed from the pool.
+	if p.settles.Load() != settles {
 		err = p.rejectIfDecided(h)
 	}
 	if err == nil {
@@ -108,8 +110,8 @@ func notify(c chan struct{}) {
 // Aged returns a channel that holds a token if transactions may be ready for a batch.
 func (p *Pool) Aged() <-chan struct{} { return p.aged }
 
-// run periodically marks transactions that have been pending for too long, so that they are moved into a certified
-// batch. It marks nothing while batching is off.
+// run periodically makes transactions that have been pending for too long eligible for a certified batch. It does not
+// do so while batching is off.
 //
 // A batch costs every operator a signature, a write and several messages. Age is therefore counted mainly in views.
 // With a purely time-based limit, a slow chain would batch many transactions that the next leader would order anyway.
@@ -136,7 +138,7 @@ func (p *Pool) advance(views uint64, batching bool, limit int) bool {
 	defer p.mu.Unlock()
 	p.overfull = batching && p.value.Bytes() > limit
 	if !batching {
-		p.batchBefore, p.ticks = 0, nil // All transactions are forwarded to leaders.
+		p.batchBefore, p.ticks = 0, nil // Without batching, all transactions are forwarded to leaders.
 		return false
 	}
 	for len(p.ticks) > 0 && (views-p.ticks[0].views >= leaderChances || len(p.ticks) >= maxTicks) {

@@ -28,7 +28,7 @@ func (p *Proposer) reportWaiting(ctx context.Context, deliver func(context.Conte
 			return err
 		}
 		var list []types.Hash
-		// If the index is too far behind, the transactions may already be decided.
+		// Report no transactions if the indexer is too far behind, because they may already be decided.
 		if p.cfg.Disk.Tip().Height <= p.cfg.Progress.IndexedHeight()+maxUnindexed {
 			var err error
 			if list, err = p.cfg.Batches.Waiting(hotshot.MaxWaiting); err != nil {

@@ -44,7 +44,7 @@ func (g blobGuard) check(name string) error {
 	err := g.readFooter(name)
 	if pebble.IsCorruptionError(err) || isUnreadable(err) {
 		err = fmt.Errorf("%w: %s", errBadBlob, name)
-		_ = g.damage.report(err) // the read that failed returns it too
+		_ = g.damage.report(err) // the result is ignored, because the failed read returns the same error
 	}
 	return err
 }

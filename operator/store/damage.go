@@ -68,7 +68,8 @@ type damageLog struct {
 func newDamageLog(dir string, o Options) *damageLog {
 	d := &damageLog{fs: o.fs, dir: dir, log: o.Log}
 	if f, err := o.fs.Open(d.path()); err == nil {
-		text, _ := io.ReadAll(io.LimitReader(f, maxDamageBytes)) // the file's existence is what counts
+		// A read error is ignored, because the file's existence already shows that there is damage.
+		text, _ := io.ReadAll(io.LimitReader(f, maxDamageBytes))
 		_ = f.Close()
 		d.first = d.wrap(errors.New(string(text)))
 	}

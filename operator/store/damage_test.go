@@ -181,7 +181,8 @@ func TestDatabaseDamageIsReportedUntilAPassFindsNone(t *testing.T) {
 	if _, err := Check(t.Context(), dir); !errors.Is(err, ErrCorrupt) {
 		t.Errorf("Check while the store is open: %v", err)
 	}
-	must(t, s.Close(), damagetest.Corrupt(blob)) // this restores the bytes, as if the read error had been temporary
+	// Corrupting the file a second time restores its bytes, as if the read error had been temporary.
+	must(t, s.Close(), damagetest.Corrupt(blob))
 	s = openDir(t, dir)
 	defer closeStore(t, s)
 	if !strings.Contains(s.Problem(), dir) {

@@ -179,7 +179,7 @@ func (s *Store) repairBulk(files []uint64) error {
 			return err == nil, err
 		}
 		err = markDamaged(b, of)
-		if of[0] == kindShare { // the payload was written after its share
+		if of[0] == kindShare { // Drop the payload along with a damaged share, because it was written after the share.
 			err = errors.Join(err, b.Delete(append([]byte{kindPayload}, of[1:]...), nil))
 		}
 		return true, err

@@ -80,7 +80,7 @@ func TestEpochsReadBack(t *testing.T) {
 	}
 }
 
-// The epoch schedule must also survive a restart.
+// The epoch schedule that is stored with the tip must survive a restart.
 func TestTipKeepsEpochSchedule(t *testing.T) {
 	fs := vfs.NewMem()
 	s := openOn(t, fs)

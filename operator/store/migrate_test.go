@@ -65,7 +65,7 @@ func rows(t *testing.T, s *Store, prefix []byte, suffix string) (n int) {
 func TestMigrationSurvivesPowerLossAtEveryWrite(t *testing.T) {
 	disk := vfs.NewCrashableMem()
 	oldStore(t, disk)
-	rng := rand.New(rand.NewPCG(1, 2)) // The API requires it, but it has no effect here.
+	rng := rand.New(rand.NewPCG(1, 2)) // The crash simulation requires a random source, but it has no effect here.
 	var mu sync.Mutex                  // Pebble writes from several goroutines.
 	var after []*vfs.MemFS
 	s, err := openWith(errorfs.Wrap(disk, errorfs.InjectorFunc(func(op errorfs.Op) error {
@@ -117,7 +117,7 @@ func TestMigrationSurvivesPowerLossAtEveryWrite(t *testing.T) {
 	}
 }
 
-// The error must include instructions.
+// A failed migration must return an error with instructions, and must resume at the next start.
 func TestMigrationResumesAfterError(t *testing.T) {
 	disk := vfs.NewMem()
 	oldStore(t, disk)

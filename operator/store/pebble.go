@@ -67,7 +67,8 @@ func pebbleOptions(o Options, lock *pebble.Lock, cache *pebble.Cache, damage *da
 		MemTableSize:       uint64(o.MemTableMB) << 20, MemTableStopWritesThreshold: 3, Logger: log,
 		EventListener: &pebble.EventListener{ // By default, Pebble ends the process if a file is damaged.
 			DataCorruption: func(i pebble.DataCorruptionInfo) {
-				_ = damage.report(fmt.Errorf("%s: %w", i.Path, i.Details)) // the read that failed returns it too
+				// The result is ignored, because the failed read returns the same error.
+				_ = damage.report(fmt.Errorf("%s: %w", i.Path, i.Details))
 			},
 			BackgroundError: func(err error) {
 				if !pebble.IsCorruptionError(err) && !errors.Is(err, errBadBlob) { // damage is logged only once

@@ -13,7 +13,8 @@ import (
 	"github.com/espresso-avs/espresso/internal/released"
 )
 
-// This release must also encode every row exactly as that release did, so that a downgrade works.
+// This release must read the store of every earlier release. It must also encode every row exactly as that release did,
+// so that a downgrade works.
 func TestOpenReadsStoresOfEveryRelease(t *testing.T) {
 	for _, r := range released.All {
 		t.Run(r.Release, func(t *testing.T) {

@@ -30,7 +30,7 @@ func content(t *testing.T, dir string) map[string]string {
 	return out
 }
 
-// The error must include instructions, and no file may change.
+// Opening a store from another version must fail with instructions for the user, and must not change any file.
 func TestOpenRejectsOtherVersionWithoutChanges(t *testing.T) {
 	for name, c := range map[string]struct {
 		spoil func(s *Store, dir string) error

@@ -364,7 +364,8 @@ func TestOpenRejectsSecondProcessAndNewerSchema(t *testing.T) {
 	}
 }
 
-// This covers entries in memory and on disk. A transaction with several locations must be returned once.
+// Indexed must find index entries both in memory and on disk. A transaction with several locations must be returned
+// once.
 func TestIndexedReturnsOnlyIndexedTransactions(t *testing.T) {
 	s := testStore(t)
 	var asked, want []types.Hash
@@ -425,7 +426,7 @@ func TestDamagedFileIsAnError(t *testing.T) {
 	closeStore(t, s)
 }
 
-// This is the proof that LightClient.verifyBlock checks on L1.
+// Path must return valid Merkle proofs, because LightClient.verifyBlock checks them on L1.
 func TestPathProvesEveryBlockAtEveryLaterHeight(t *testing.T) {
 	s := testStore(t)
 	c := chain(40)

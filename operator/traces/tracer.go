@@ -132,7 +132,8 @@ func (t *Tracer) Indexed(b *types.Block, txs []types.Hash) {
 		delete(t.submitted, tx)
 		root := t.span(tx, "transaction", "", submitted, now, map[string]string{"espresso.transaction": tx.String(),
 			"espresso.height": height(b.Height), "espresso.view": b.Slot.Rank().String()})
-		taken := within(proposed(b), submitted, final) // The timestamp is from the proposer's clock.
+		// Clamp the proposal time to the local times, because it comes from the proposer's clock.
+		taken := within(proposed(b), submitted, final)
 		t.send(root, t.span(tx, "mempool", root.ID, submitted, taken, nil),
 			t.span(tx, "consensus", root.ID, taken, final, nil),
 			t.span(tx, "index", root.ID, final, now, nil))

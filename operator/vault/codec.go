@@ -63,7 +63,7 @@ func readJournal(r *types.Reader) (j journal) {
 	for i, list := range []*[]mark{&j.votes, &j.proposals, &j.timeouts} {
 		limit := maxMarks
 		if i == 2 || j.era.Steady() {
-			limit = 1 // Only the latest mark is stored.
+			limit = 1 // For timeouts, and in a steady era, only the latest statement is stored.
 		}
 		for range r.Count(limit, 8+4+32) {
 			s := types.Slot{Epoch: j.epoch, Era: j.era, View: types.View(r.U64()), Lane: types.Lane(r.U32())}

@@ -6,7 +6,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// mark records one slot-bound statement that the key may have signed.
+// mark records the slot and digest of one vote, proposal or timeout that the key may have signed.
 type mark struct {
 	slot   types.Slot
 	digest types.Hash
@@ -23,8 +23,10 @@ type journal struct {
 	votes     []mark      // The latest vote in a steady era, or all votes in a fallback era.
 	proposals []mark      // The latest proposal in a steady era, or all proposals in a fallback era.
 	timeouts  []mark      // The latest timeout in this era, if there is one.
-	justify   types.Rank  // The highest justify rank among this epoch's votes that always count for offense E3.
-	resumed   resumed     // The latest Resume statement.
+	// justify is the highest justify rank among this epoch's votes, apart from those at height 2 of a fallback lane. A
+	// timeout that reports a lower rank would be slashable (offense E3).
+	justify types.Rank
+	resumed resumed // The latest Resume statement.
 	// lostAt is set if the record was lost. The key may have signed up to approximately this rank (see canSignIn).
 	lostAt  *types.Rank
 	retired bool // Set if the key has moved to another machine. No slot-bound statement is signed here.
@@ -137,7 +139,8 @@ func (j journal) canSignIn(epoch types.Epoch, era types.Era) bool {
 	return true
 }
 
-// vote applies the voting rules. It prevents offense E1, and one of the two orders in which offense E3 can arise.
+// vote applies the voting rules. It prevents two votes for one slot (offense E1). It also prevents a vote that would
+// make an earlier timeout slashable for under-reporting the high QC (offense E3).
 func (j journal) vote(v types.Vote, digest types.Hash) (journal, bool, error) {
 	j, err := j.enterSlot(v.Slot)
 	if err != nil {
@@ -168,7 +171,7 @@ func (j journal) vote(v types.Vote, digest types.Hash) (journal, bool, error) {
 	return j, false, nil
 }
 
-// propose applies the proposal rules, which prevent offense E2.
+// propose applies the proposal rules, which prevent two proposals for one slot (offense E2).
 func (j journal) propose(p types.Proposal, digest types.Hash) (journal, bool, error) {
 	j, err := j.enterSlot(p.Slot)
 	if err != nil {
@@ -185,7 +188,8 @@ func (j journal) propose(p types.Proposal, digest types.Hash) (journal, bool, er
 	return j, false, nil
 }
 
-// timeout applies the timeout rules. It prevents offense E3 in the case where the vote was signed first.
+// timeout applies the timeout rules. It prevents a timeout that reports a lower rank than an earlier vote was justified
+// by (offense E3).
 func (j journal) timeout(t types.Timeout, digest types.Hash) (journal, bool, error) {
 	slot := types.Slot{Epoch: t.Epoch, Era: t.Era, View: t.View}
 	if !known(slot, true) {

@@ -29,8 +29,8 @@ func (k keyHistory) merge(o keyHistory) keyHistory {
 	return keyHistory{journal: j}
 }
 
-// covers reports whether p's journal can be relied on to account for everything that o has signed. If o is incomplete,
-// only its epoch and era can be trusted. In that case p must be in a later era, where it rejects everything from o's
+// covers reports whether k's journal can be relied on to account for everything that o has signed. If o is incomplete,
+// only its epoch and era can be trusted. In that case k must be in a later era, where it rejects everything from o's
 // era.
 func (k keyHistory) covers(o keyHistory) bool {
 	return k.intact && (o.intact || o.journal.at().Less(k.journal.at()))
@@ -88,7 +88,7 @@ func journalOf(separator types.Hash, r *hotshot.Record) journal {
 func (j journal) matchRecord(separator types.Hash, r *hotshot.Record) (_ journal, intact bool) {
 	shown := journalOf(separator, r)
 	if r.Vote == nil && r.Voted > 0 && len(j.votes) == 1 && j.votes[0].slot.View == r.Voted {
-		shown.votes = j.votes // A node that lost the block of its last vote only records the view.
+		shown.votes = j.votes // If a node lost the block of its last vote, its safety record only has that vote's view.
 	}
 	switch at := shown.at(); {
 	case j.at().Less(at): // The state machine has entered this era but not signed in it.

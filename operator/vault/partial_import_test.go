@@ -200,7 +200,9 @@ func TestImportOfPartialFileNeverAllowsConflict(t *testing.T) {
 					continue
 				}
 				if older.isCopiedBy(in) {
-					newest = older // the changes reproduced the older export, which only has to protect its own moment
+					// The random changes reproduced the older export, which only has to protect the statements signed
+					// up to then.
+					newest = older
 				}
 				target := Observer(newKey(t, 1), domain)
 				if random.IntN(2) == 0 {

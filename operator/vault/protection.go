@@ -94,8 +94,8 @@ func (j *journal) foreign(marks []mark, s types.Slot, digest types.Hash) bool {
 	return true
 }
 
-// isBeyondLoss reports whether s is a view that the lost record cannot have contained. A quorum had signed no further
-// than lostAt, and no node can be more than one view ahead of a quorum.
+// isBeyondLoss reports whether s is in a view that the key cannot have signed in before its record was lost. A quorum
+// had signed no further than lostAt, and no node can be more than one view ahead of a quorum.
 func (j *journal) isBeyondLoss(s types.Slot) bool {
 	m := *j.lostAt
 	return s.Epoch == m.Epoch && s.Era == m.Era && s.View != types.ViewEra && s.View > m.View && s.View-m.View > 1

@@ -52,8 +52,12 @@ type Config struct {
 	Report     availability.Report // called for invalid signatures and certificates, may be nil
 	Log        zerolog.Logger
 
-	Open       int // wanted payloads held in memory, the rest stay on disk (default 1024)
-	Unwanted   int // signatures retained per operator for payloads not yet wanted (default 32)
+	// Open is the number of wanted payloads that are tracked in memory (default 1024). A payload is wanted if this node
+	// has verified it and still needs its certificate. The others stay on disk.
+	Open int
+	// Unwanted is the number of signatures that are kept per operator for payloads that this node has not verified yet
+	// (default 32).
+	Unwanted   int
 	Collectors int // number of operators that each signature is sent to (default 3)
 	// Gather is the interval between rounds of signing and aggregation (default 100 ms). Work that accumulates
 	// meanwhile shares packets and pairings.
@@ -97,13 +101,13 @@ type Collector struct {
 	mu       sync.Mutex // guards the fields below
 	open     map[types.Availability]*tally
 	ready    []types.Availability // queue for signing or aggregation, without duplicates
-	wanted   int                  // open tallies that this node wants
+	wanted   int                  // the number of entries in open whose payload this node has verified
 	unwanted map[types.Address][]types.Availability
 	closed   map[types.Availability]bool
 	order    []types.Availability // the keys of closed, oldest first
 	failed   map[target]time.Time // time of each peer's last failure, within skipFailedFor
-	loaded   types.Availability   // the last entry that was loaded from the disk's list
-	more     bool                 // the disk lists wanted payloads that are not in memory
+	loaded   types.Availability   // the last entry read from the store's list of payloads that need a certificate
+	more     bool                 // whether that list has payloads that are not in memory
 }
 
 // New returns a Collector, or an error if a limit in cfg is negative.
@@ -194,8 +198,8 @@ func (c *Collector) Add(from types.Address, m *types.AvailabilityMsg) error {
 	return c.put(com, m.Body, t, m.Signer, m.Sig)
 }
 
-// evictUnwanted drops the operator's oldest signatures for payloads that this node does not want, until the operator is
-// below its limit. The caller holds mu.
+// evictUnwanted drops the operator's oldest signatures for payloads that this node has not verified, until the operator
+// is below its limit. The caller holds mu.
 func (c *Collector) evictUnwanted(from types.Address) {
 	list := c.unwanted[from]
 	for len(list) >= c.cfg.Unwanted {
@@ -230,8 +234,8 @@ func (c *Collector) put(com verify.Committee, a types.Availability, t *tally, i 
 	return nil
 }
 
-// want opens a tally for a wanted payload. If memory is full and nothing can be evicted, the payload stays on disk for
-// later. The caller holds mu.
+// want starts collecting signatures for a payload that this node has verified and needs a certificate for. If memory is
+// full and nothing can be evicted, the payload stays on disk for later. The caller holds mu.
 func (c *Collector) want(a types.Availability) {
 	t := c.open[a]
 	if c.closed[a] || t != nil && t.wanted {
@@ -250,8 +254,8 @@ func (c *Collector) want(a types.Availability) {
 	c.queue(a, t)
 }
 
-// evict removes the wanted tally with the most failed fetches from memory, to make space for payloads that have not
-// been tried. It returns false if no tally has failed often enough. The caller holds mu.
+// evict removes from memory the verified payload whose certificate fetches have failed most often, to make space for
+// payloads that have not been tried. It returns false if no payload has failed often enough. The caller holds mu.
 func (c *Collector) evict() bool {
 	var worst types.Availability
 	most := 0

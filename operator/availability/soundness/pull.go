@@ -29,7 +29,7 @@ type target struct {
 	index types.OperatorIndex
 }
 
-// pull periodically fetches the certificates that are wanted and missing.
+// pull periodically fetches the missing certificates of payloads that this node has verified.
 func (c *Collector) pull(ctx context.Context) error {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
@@ -52,7 +52,8 @@ func (c *Collector) pull(ctx context.Context) error {
 	}
 }
 
-// refill loads wanted payloads from disk if there is space in memory. After a restart, it eventually loads all of them.
+// refill loads payloads that still need a certificate from disk, if there is space in memory. After a restart, it
+// eventually loads all of them.
 func (c *Collector) refill() error {
 	c.mu.Lock()
 	last, room := c.loaded, c.cfg.Open/2-c.wanted
@@ -61,7 +62,7 @@ func (c *Collector) refill() error {
 		return nil
 	}
 	if last == (types.Availability{}) {
-		c.more = false // anything evicted from now on sets it again
+		c.more = false // A new pass over the store's list begins. Any later eviction sets more again.
 	}
 	c.mu.Unlock()
 	list, err := c.cfg.Store.WantedSoundness(last, room)

@@ -14,7 +14,7 @@ const (
 	// help.
 	steady     = 2
 	steadyUpTo = 64
-	// skipFailedFor is how long a steady collector is skipped after a failure.
+	// skipFailedFor is how long one of an epoch's fixed collectors (see steady) is skipped after it fails.
 	skipFailedFor = 30 * time.Second
 )
 

@@ -84,7 +84,7 @@ func TestPullSkipsFailedFirstCollector(t *testing.T) {
 				w.own(nthPayload(0), others...)
 				advanceTime(2 * requestTimeout)
 				w.own(nthPayload(1), others...)
-				advanceTime(800 * time.Millisecond) // one pull
+				advanceTime(800 * time.Millisecond) // enough time for one certificate fetch
 				for _, i := range others {
 					w.wantCertificate(i, nthPayload(0))
 					w.wantCertificate(i, nthPayload(1))

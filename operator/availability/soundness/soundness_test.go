@@ -28,7 +28,7 @@ func TestCollectorCertifiesWithFewMessages(t *testing.T) {
 		for i := range 16 {
 			w.wantCertificate(i, statement)
 		}
-		if w.sent > 11*3 { // only a quorum signs, because the collectors respond
+		if w.sent > 11*3 { // Only a quorum of 11 operators signs, and each sends its signature to 3 collectors.
 			t.Errorf("%d signatures were sent for 16 operators", w.sent)
 		}
 		if len(w.reports) != 0 {
@@ -52,14 +52,14 @@ func TestCollectorRequiresMoreThanOneThird(t *testing.T) {
 		w := newCluster(t, 5, 5, 5, 10, 10)
 		defer w.close()
 		w.run(upTo(5)...)
-		w.own(statement, 0, 1) // weight 10 of 35, and the threshold is 12
+		w.own(statement, 0, 1) // these two have weight 10 of 35, and the threshold is 12
 		advanceTime(time.Hour)
 		for i := range 5 {
 			if cert, err := w.nodes[i].Certificate(testEpoch, statement.Payload); cert != nil || err != nil {
 				t.Errorf("operator %d: %+v, %v", i, cert, err)
 			}
 		}
-		w.own(statement, 2) // 15
+		w.own(statement, 2) // a third signer raises the weight to 15
 		advanceTime(10 * time.Minute)
 		for i := range 3 {
 			w.wantCertificate(i, statement)
@@ -137,7 +137,7 @@ func TestCollectorReportsInvalidSignatures(t *testing.T) {
 			w.acts[types.OperatorIndex(i)] = crashed
 		}
 		w.run(honest...)
-		w.own(statement, int(first)) // with the two invalid signatures, it reaches the threshold
+		w.own(statement, int(first)) // its signature and the two invalid ones together reach the threshold
 		advanceTime(200 * time.Millisecond)
 		if cert, _ := w.nodes[first].Certificate(testEpoch, statement.Payload); cert != nil {
 			t.Fatal("a certificate of one good signature")
@@ -208,7 +208,7 @@ func TestPullCatchesUpMissedCertificates(t *testing.T) {
 				1}})
 		}
 		for _, a := range many {
-			w.own(a, 3) // it stops before it can sign
+			w.own(a, 3) // operator 3 verifies the payload, but is not running and so does not sign
 		}
 		w.run(0, 1)
 		for _, a := range many {
@@ -262,7 +262,7 @@ func TestPullEvictsTalliesOfClosedEpochs(t *testing.T) {
 		fresh := types.Availability{Epoch: testEpoch, Payload: types.Hash{1}}
 		w.own(fresh, upTo(4)...)
 		advanceTime(time.Minute)
-		w.wantCertificate(3, fresh) // it is not a collector
+		w.wantCertificate(3, fresh) // operator 3 is not a collector of this payload, so it must fetch the certificate
 	})
 }
 

@@ -14,9 +14,10 @@ import (
 type tally struct {
 	sigs    map[types.OperatorIndex]types.Signature // unverified, except for this node's
 	weights map[types.OperatorIndex]types.Weight
-	from    map[types.OperatorIndex]types.Address // senders of signatures that arrived before it was wanted
-	bad     types.Bitmap                          // signers of invalid signatures, now ignored
-	weight  types.Weight
+	// from holds the senders of the signatures that arrived before this node had verified the payload.
+	from   map[types.OperatorIndex]types.Address
+	bad    types.Bitmap // signers of invalid signatures, now ignored
+	weight types.Weight
 
 	wanted     bool // this node has verified the payload
 	signed     bool
@@ -51,12 +52,12 @@ func (t *tally) drop(i types.OperatorIndex) {
 	delete(t.from, i)
 }
 
-// sign signs a wanted payload once, when it is this node's turn. The result heavy reports whether the signatures are
-// ready for aggregation.
+// sign signs a payload that this node has verified. It signs once, and only when it is this node's turn. The result
+// heavy reports whether the signatures have enough weight to be aggregated.
 func (c *Collector) sign(a types.Availability) (own *types.AvailabilityMsg, heavy bool) {
 	com, ok := c.cfg.Committees.Committee(a.Epoch)
 	if !ok {
-		return nil, false // pull retries it
+		return nil, false // the epoch is not known yet, and the pull loop retries the payload
 	}
 	self, member := com.Index(c.cfg.Self)
 	c.mu.Lock()
@@ -68,7 +69,7 @@ func (c *Collector) sign(a types.Availability) (own *types.AvailabilityMsg, heav
 		return nil, heavy
 	}
 	sig, err := c.cfg.Signer.Sign(a)
-	if err != nil { // a remote signer may be offline, and pull retries it
+	if err != nil { // a remote signer may be offline, and the pull loop retries the payload
 		c.cfg.Log.Debug().Err(err).Stringer("payload", a.Payload).Msg("failed to sign availability; will retry")
 		return nil, heavy
 	}

@@ -187,7 +187,7 @@ func (ca *Cache) Put(key types.Hash, owner types.Address, weigh Weigher, parts .
 	if twice {
 		return ca.remove(e)
 	}
-	return ca.evict(0, weigh) // concurrent calls may have counted on the same free space
+	return ca.evict(0, weigh) // evict again, because concurrent calls may have counted on the same free space
 }
 
 // add inserts an entry into the index, and returns false if its key exists. The caller must hold mu.

@@ -170,7 +170,8 @@ func hedged[T any](ctx context.Context, c *Client, request func(context.Context,
 			if a.err == nil {
 				for i, r := range relays[:a.from] {
 					if inFlight[i] {
-						r.startBackoff(errSlowerRelay) // otherwise it would delay the next read too
+						// a later relay responded first, so skip this one instead of delaying the next read too
+						r.startBackoff(errSlowerRelay)
 					}
 				}
 				return a.value, nil

@@ -64,7 +64,7 @@ func (r *relay) backOffIfAtFault(ctx context.Context, err error) {
 		r.startBackoff(err)
 	case errors.Is(err, ErrNotFound), errors.Is(err, errObserver), errors.Is(ctx.Err(), context.Canceled):
 	case errors.As(err, &ref) && ref.status < 500 && ref.status != http.StatusTooManyRequests:
-		// The relay is working, and a retry would be rejected too.
+		// The relay works and has rejected the request itself, so a backoff would not help.
 	default:
 		r.startBackoff(err)
 	}

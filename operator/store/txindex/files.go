@@ -91,7 +91,8 @@ func (f *segmentFiles) write(limit int, fill func(add func(entry) error) error) 
 	}
 	out, sum := make([]byte, 0, bufferBytes), uint32(0)
 	flush := func() error {
-		sum = crc32.Update(sum, castagnoli, out) // Do this first, because a vfs.File may modify the buffer.
+		// Compute the checksum before the write, because a vfs.File may modify the buffer.
+		sum = crc32.Update(sum, castagnoli, out)
 		_, err := file.Write(out)
 		out = out[:0]
 		return err

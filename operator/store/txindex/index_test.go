@@ -61,7 +61,8 @@ func check(t *testing.T, x *Index, from, to types.Height) {
 	}
 }
 
-// This must hold after any number of merges. After a restart, it must hold for the blocks that the segments cover.
+// The index must find a transaction's blocks after any number of merges. After a restart, it must find the blocks that
+// its segment files cover.
 func TestIndexFindsEveryBlock(t *testing.T) {
 	fs := vfs.NewMem()
 	x := open(t, fs)
@@ -116,7 +117,8 @@ func TestOpenDiscardsDamagedSegments(t *testing.T) {
 	check(t, x, 1, 100)
 }
 
-// The merged segment's checksum would hide the damage, and a transaction would be lost permanently.
+// Merging a damaged segment must fail. Otherwise the merged segment's checksum would hide the damage, and a transaction
+// would be lost permanently.
 func TestMergeRejectsDamagedSegment(t *testing.T) {
 	fs := vfs.NewMem()
 	x := open(t, fs)

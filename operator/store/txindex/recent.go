@@ -15,7 +15,7 @@ type recent struct {
 	newest  []uint32     // For each bucket, the 1-based index of its newest entry, or 0 if it is empty.
 	entries []entry
 	earlier []uint32 // For each entry, the index of the previous entry in its bucket.
-	filter  filter   // Fits into the CPU cache, unlike the chains.
+	filter  filter   // A Bloom filter of the entries. Unlike the hash chains, it fits into the CPU cache.
 }
 
 func newRecent() recent {

@@ -129,7 +129,7 @@ func TestEigenKeystoreIsRead(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// SaveToFile does the same, but at the standard cost.
+	// Encrypt the key as eigensdk-go's SaveToFile does, but with cheaper scrypt parameters.
 	sealed, err := geth.EncryptDataV3(key.Bytes(), []byte(pw.text), Light.n, Light.p)
 	if err != nil {
 		t.Fatal(err)

@@ -332,7 +332,7 @@ func TestSignerRequiresAllowReturnForRecovery(t *testing.T) {
 	}
 }
 
-// The process must exit, so that it reads the state from disk again.
+// If the vault fails, the signer must exit, so that it reads the state from disk again when it restarts.
 func TestServeStopsWhenVaultFails(t *testing.T) {
 	w := newFixture(t)
 	r := w.start("127.0.0.1:0")

@@ -34,7 +34,8 @@ func NewPair(name string) (cert, key []byte, err error) {
 		return nil, nil, fmt.Errorf("generate serial number: %w", err)
 	}
 	template := &x509.Certificate{SerialNumber: serial, Subject: pkix.Name{CommonName: name},
-		NotBefore: time.Unix(0, 0), NotAfter: time.Date(9999, 12, 31, 23, 59, 59, 0, time.UTC)} // Pins never expire.
+		// Pinned certificates never expire.
+		NotBefore: time.Unix(0, 0), NotAfter: time.Date(9999, 12, 31, 23, 59, 59, 0, time.UTC)}
 	der, err := x509.CreateCertificate(rand.Reader, template, template, public, secret)
 	if err != nil {
 		return nil, nil, fmt.Errorf("create TLS certificate: %w", err)
