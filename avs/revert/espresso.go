@@ -60,7 +60,7 @@ var espressoMessages = map[string]string{
 		"for a later period",
 	"TooEarly(uint64,uint64)": "auction period (tenure) {0} is too far in the future or has not started yet: the " +
 		"latest period that can be used now is {1}",
-	"BidTooLow(uint256,uint256)": "the bid of {0} wei is too low: bid at least {1}",
+	"BidTooLow(uint256,uint256)": "the bid of {0:eth} is too low: bid at least {1:eth}",
 
 	// LightClient: snapshot and start
 	"NoOperators()":          "the list of operators is empty: provide the members of operator set 0",

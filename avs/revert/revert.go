@@ -133,10 +133,16 @@ func decodeBuiltin(data []byte) (*Error, bool) {
 	}
 }
 
-// fill replaces the placeholders {0}, {1}, … in a message with the corresponding arguments.
+// fill replaces the placeholders {0}, {1}, … in a message with the corresponding arguments. A placeholder such as
+// {0:eth} converts an amount from wei to ETH, which is the unit of the commands' flags.
 func fill(message string, args []any) string {
 	for i, a := range args {
 		message = strings.ReplaceAll(message, "{"+strconv.Itoa(i)+"}", formatArg(a))
+		if wei, ok := a.(*big.Int); ok {
+			eth := new(big.Rat).SetFrac(wei, big.NewInt(1e18)).FloatString(18)
+			eth = strings.TrimSuffix(strings.TrimRight(eth, "0"), ".")
+			message = strings.ReplaceAll(message, "{"+strconv.Itoa(i)+":eth}", eth+" ETH")
+		}
 	}
 	return message
 }

@@ -37,7 +37,7 @@ func marketCommand() *cli.Command {
 		Usage: "Number of the auction period; 'espresso market show' prints the current one"}
 	command := func(name, usage string, act func(*cli.Context, *marketCall) (*gethtypes.Transaction, error),
 		flags ...cli.Flag) *cli.Command {
-		return &cli.Command{Name: name, Usage: usage, Flags: append(append(chainFlags(), flags...), dryRunFlag(),
+		return &cli.Command{Name: name, Usage: usage, Flags: append(append(marketFlags(), flags...), dryRunFlag(),
 			broadcastFlag()),
 			Action: refusing(func(c *cli.Context) error { return runMarketCall(c, act) })}
 	}
@@ -47,7 +47,7 @@ func marketCommand() *cli.Command {
 		Subcommands: []*cli.Command{
 			{Name: "show", Usage: "Show an account's balances and the current auction period",
 				Action: refusing(showMarket),
-				Flags:  chainFlags()},
+				Flags:  marketFlags()},
 			command("deposit", "Deposit ETH to back a builder's offers", deposit, amount,
 				&cli.StringFlag{Name: "builder",
 					Usage: "`ADDRESS` of the builder (default: the sending account)"}),
@@ -303,4 +303,16 @@ func (m *marketCall) status(ctx context.Context, at common.Address) (*marketStat
 	}
 	s.PeriodBlocks, err = m.market.TENURE(opts)
 	return s, err
+}
+
+// marketFlags returns the flags of every market command. --strategy has no effect here, so the help omits it. It is
+// still accepted, because earlier releases accepted it.
+func marketFlags() []cli.Flag {
+	flags := chainFlags()
+	for _, flag := range flags {
+		if f, ok := flag.(*cli.StringFlag); ok && f.Name == "strategy" {
+			f.Hidden = true
+		}
+	}
+	return flags
 }
