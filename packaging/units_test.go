@@ -17,8 +17,9 @@ func readText(t *testing.T, path string) string {
 	return string(text)
 }
 
-// A unit must offer every key file that its configuration mentions, and require none, because each has an alternative
-// or is reported by the service itself. systemd would skip a unit with a failing condition silently.
+// A systemd unit must load every key file that its configuration mentions, but must not require any. Each file either
+// has an alternative, or the service itself reports that it is missing. A unit condition would be worse, because
+// systemd silently skips a unit whose condition fails.
 func TestUnitsOfferEveryKeyFileWithoutRequiringIt(t *testing.T) {
 	keyFile := regexp.MustCompile(`: (?:keys|certs)/(\S+)`)
 	for _, program := range []string{"operator", "signer", "aggregator", "slasher", "cocoa", "builder", "rollup",

@@ -167,7 +167,8 @@ func (b *Bridge) Accepted(ctx context.Context, block uint64) (number, exitsFrom 
 	from := b.Status.L1Start
 	if header, err := b.Node.HeaderByNumber(ctx, new(big.Int).SetUint64(block)); err == nil {
 		if at, err := derive.CursorOf(header); err == nil {
-			from = at.L1 // this L1 block existed before the rollup block did
+			// The root cannot have been accepted before this L1 block, which existed before the rollup block did.
+			from = at.L1
 		}
 	}
 	checked := false

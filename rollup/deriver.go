@@ -35,7 +35,7 @@ type deriver struct {
 	logged time.Time
 
 	// Other goroutines may read these.
-	passed   atomic.Uint64 // the chain has all blocks that the sequencer's blocks up to this height produce
+	passed   atomic.Uint64 // the sequencer height up to which all resulting rollup blocks are in the chain
 	inOutage atomic.Bool   // the chain has reached an outage that has not ended
 }
 
@@ -191,7 +191,8 @@ func (d *deriver) extend(ctx context.Context, next []*derive.Attributes) error {
 		d.log.Info().Uint64("block", number(head)).Uint64("height", uint64(next[0].Cursor.Height)).
 			Stringer("behind", time.Since(time.Unix(int64(head.Time), 0)).Truncate(time.Second)).Msg("derived a block")
 	}
-	if d.chains[0].genesis.Terms.Silence == 0 { // no outage can roll this block back
+	// If outages are disabled, nothing can roll this block back, so its inputs are no longer needed.
+	if d.chains[0].genesis.Terms.Silence == 0 {
 		return d.pruneSequencerBlocks(number(head))
 	}
 	return nil

@@ -14,8 +14,8 @@ import (
 // errFinalized stops a node that would otherwise change blocks that it has reported as finalized.
 var errFinalized = errors.New("cannot roll back a finalized block")
 
-// finalize marks the last block as finalized that only contains sequencer blocks up to a height. It then discards the
-// inputs that only a rollback of that block would need.
+// finalize marks as finalized the newest rollup block that was derived only from sequencer blocks up to height. It then
+// discards the inputs that only a rollback of that block would need.
 //
 // It syncs the partners' databases first. If a crash left a partner behind the finalized block, align would have to
 // roll that block back, and the node could not start again.

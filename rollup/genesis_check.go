@@ -17,9 +17,13 @@ import (
 
 // Limits of a version 2 genesis.
 const (
-	minGasLimit = 40_000_000 // a block that is too full for a transaction is above the gas target
+	// minGasLimit is high enough that a block without room for another transaction has always used more than the
+	// EIP-1559 gas target.
+	minGasLimit = 40_000_000
 	maxGasLimit = 1_000_000_000
-	maxDelay    = 1 << 32 // of deadline and silence, so that sums cannot overflow
+	// maxDelay limits the inbox deadline (Rules.Deadline) and the outage threshold (Rules.Silence), so that adding them
+	// to a timestamp or a block number cannot overflow.
+	maxDelay = 1 << 32
 )
 
 // Validate returns an error that lists everything that would stop a node from deriving the rollup safely. It does not

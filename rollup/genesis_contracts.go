@@ -15,7 +15,7 @@ func systemContracts(terms *Terms) (gethtypes.GenesisAlloc, error) {
 	if err != nil {
 		return nil, err
 	}
-	alloc := core.SystemContractAllocs() // every block since Prague calls them
+	alloc := core.SystemContractAllocs() // Ethereum's system contracts, which every block since Prague calls
 	alloc[OutboxAddress] = gethtypes.Account{Code: outbox, Balance: new(big.Int), Storage: terms.outboxStorage()}
 	if terms.Version >= derive.Version2 { // NewGenesis must keep returning the same version 1 genesis
 		if alloc[multicallAddress], err = multicallAccount(); err != nil {

@@ -16,8 +16,9 @@ import (
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
 
-// The key of the object that holds the Terms. Version 2 has its own key, because release 0.2.0 ignores unknown keys
-// and would derive a different chain. It does reject a file without termsKeyV1.
+// These are the keys of the JSON object that holds the Terms in a genesis file. Version 2 has its own key, because
+// release 0.2.0 ignores unknown keys and would derive a different chain. That release does reject a file without
+// termsKeyV1.
 const (
 	termsKeyV1 = "espresso"
 	termsKeyV2 = "espresso_rollup"
@@ -151,7 +152,7 @@ func ParseGenesis(raw []byte) (*Genesis, error) {
 
 func parseTermsV1(file, object configfile.JSONValue) (Terms, error) {
 	var terms Terms
-	// The first call rejects a second object with the same key.
+	// The first Decode only serves to reject a file in which the key of the terms occurs twice.
 	if err := errors.Join(file.Decode(new(struct {
 		Terms json.RawMessage `json:"espresso"`
 	})), object.DecodeStrict(&terms)); err != nil {

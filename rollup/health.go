@@ -37,7 +37,7 @@ type monitor struct {
 	finalized  *health.Progress // the last finalized L1 block that was read
 	lag        atomic.Uint64    // sequencer blocks that are not derived yet
 	tip        atomic.Uint64    // the sequencer's height
-	tipAt      atomic.Int64     // when an operator last reported it, in Unix seconds
+	tipAt      atomic.Int64     // when an operator last reported tip, in Unix seconds
 	outage     atomic.Bool      // a sequencer outage is in progress, and blocks are derived from the inbox
 	pruned     atomic.Uint64    // the sequencer block that derivation needs and that is pruned, or 0
 	startBlock atomic.Uint64    // the head when the node started

@@ -95,7 +95,7 @@ func TestNodeDoesNotFinalizeBlocksThatAnOutageRollsBack(t *testing.T) {
 
 func TestEthereumRejectsIncompleteCheckpointLogs(t *testing.T) {
 	w := newWorld(t)
-	var blocks []uint64 // of the checkpoints
+	var blocks []uint64 // the L1 block of each checkpoint
 	for range 5 {
 		w.tick(true)
 		blocks = append(blocks, w.head().Number.Uint64())
@@ -108,7 +108,8 @@ func TestEthereumRejectsIncompleteCheckpointLogs(t *testing.T) {
 		ok(t, err)
 		return e.read(t.Context(), ref)
 	}
-	for _, block := range blocks[1:] { // the first one of a range, two in the middle, and the last one
+	// Omit one checkpoint's log at a time: the first of the range that is read, two in the middle, and the last.
+	for _, block := range blocks[1:] {
 		e := w.ethereum(omitting)
 		omitted.Store(block)
 		ok(t, read(e, blocks[0]))
@@ -137,7 +138,8 @@ func TestBridgeReportsPrunedStateRootsInsteadOfWaiting(t *testing.T) {
 		w.mine(w.contract.Attest(attester, attester.From, block, common.Hash{1}))
 		w.signer = sender
 	}
-	// The node never reaches this block. If it built the block after the attestation, the search would start too late.
+	// Attest to a block that the node never reaches. If the node built that block after the attestation, Accepted would
+	// start searching the logs at an L1 block that is too late.
 	const first = 1_000_000
 	attest(first)
 	w.Mine(t, 20)

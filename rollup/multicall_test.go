@@ -61,7 +61,8 @@ func TestNewGenesisContainsAWorkingMulticall(t *testing.T) {
 			t.Errorf("%s returned %s, want %s", method, got, want)
 		}
 	}
-	at := multicallAddress // a call to it without data fails
+	// Multicall3 is also the target of the calls. A call to it without data fails, which gives the test a failing call.
+	at := multicallAddress
 	zero, five := fmt.Sprint(make([]byte, 32)), fmt.Sprint(common.Hash{31: 5}.Bytes())
 	good, bad := bindings.Multicall3Call{Target: at, CallData: balance}, bindings.Multicall3Call{Target: at}
 	expect("[0 ["+zero+"]]", 0, "aggregate", []bindings.Multicall3Call{good})

@@ -33,7 +33,7 @@ type Node struct {
 	*deriver
 	genesis *Genesis
 	from    Sources
-	chain   *evmnode.Node // the rollup's own
+	chain   *evmnode.Node // the chain of the node's own rollup
 	monitor *monitor
 	wanted  atomic.Uint64 // the sequencer block that is being downloaded; 0 before the first download
 	sides   []side        // the rollup itself, then its partners

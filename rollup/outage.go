@@ -38,7 +38,8 @@ func (d *deriver) firstUnfinished(outages []derive.Silence) (*unfinishedOutage, 
 	return nil, nil //nolint:nilnil // there is no unfinished outage
 }
 
-// deriveFromInbox adds the next block of an outage, after rolling back the blocks beyond its cutoff (rule 7).
+// deriveFromInbox adds the next block of a sequencer outage. It first rolls back the blocks that the last checkpoint
+// before the outage does not cover (rule 7 in derive/doc.go).
 func (d *deriver) deriveFromInbox(ctx context.Context, outage *unfinishedOutage) (progressed bool, err error) {
 	if outage.nextL1 == 0 {
 		return false, nil

@@ -17,7 +17,7 @@ import (
 func TestNodesAgreeAfterTwoOutages(t *testing.T) {
 	for _, version := range []uint64{1, derive.Version2} {
 		t.Run(fmt.Sprint("version ", version), func(t *testing.T) {
-			const lag = 12 // of finality
+			const lag = 12 // L1 blocks between the head and the finalized block
 			w, dir := newWorld(t), t.TempDir()
 			if version == derive.Version2 {
 				w.useVersion2()
@@ -68,7 +68,8 @@ func (w *world) useVersion2() {
 	w.genesis = g
 }
 
-// The sequencer halts and the rollup has no outages, so no further block is derived after the last checkpoint.
+// The sequencer halts on a rollup whose genesis disables outages, so no further block is derived after the last
+// checkpoint. The blocks that it covers must still be finalized.
 func TestDeriverFinalizesWithoutANewBlock(t *testing.T) {
 	s := newSimulation(t, 0)
 	s.rollups[0].Terms.Silence, s.rollups[0].Terms.Deadline = 0, 0

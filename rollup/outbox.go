@@ -70,7 +70,7 @@ func ProveExit(ctx context.Context, node *rpc.Client, id *big.Int, block uint64)
 	if err != nil {
 		return nil, fmt.Errorf("up to block %d: %w", block, err)
 	}
-	slot := crypto.Keccak256Hash(common.LeftPadBytes(id.Bytes(), 32), make([]byte, 32)) // sent[id]
+	slot := crypto.Keccak256Hash(common.LeftPadBytes(id.Bytes(), 32), make([]byte, 32)) // the storage slot of sent[id]
 	proof, err := gethclient.New(node).GetProof(ctx, OutboxAddress, []string{slot.Hex()}, new(big.Int).SetUint64(block))
 	if err != nil {
 		return nil, fmt.Errorf("prove exit %s at block %d: %w", id, block, err)

@@ -23,7 +23,7 @@ import (
 
 const (
 	simL1Chain = 1
-	simSlots   = 22 // L1 blocks with faults
+	simSlots   = 22 // number of L1 blocks during which faults are injected
 )
 
 // TestSimulatedNodesAgree runs rollup nodes through sequencer outages, late checkpoints, crashes, unreliable providers
@@ -49,10 +49,12 @@ type simulation struct {
 	user      *simAccount // has ETH from the genesis, and uses the sequencer
 	depositor *simAccount // has ETH from deposits, and uses the inbox
 
-	halted, unposted, unreachable int // the slots left without sequencer blocks, checkpoints and operators
+	// These count the remaining Ethereum slots in which the sequencer is halted, no checkpoints are posted, and the
+	// operators are unreachable.
+	halted, unposted, unreachable int
 
 	finalized map[uint64][]common.Hash // by chain id, starting with block 1
-	withdrawn *big.Int                 // by the finalized blocks to Ethereum, in wei
+	withdrawn *big.Int                 // wei that the finalized blocks have withdrawn to Ethereum
 }
 
 // simGenesisWei is the user's balance on each rollup. The simulation treats it as backed.

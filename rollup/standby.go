@@ -23,7 +23,7 @@ type checkpointWatcher interface {
 // standby posts checkpoints once half of the outage threshold has passed without one. Otherwise the rollup would roll
 // back blocks merely because the aggregators are offline.
 type standby struct {
-	threshold uint64 // derive.Rules.Silence, in L1 blocks
+	threshold uint64 // L1 blocks without a checkpoint until an outage begins
 	l1        checkpointWatcher
 	post      Poster
 	log       zerolog.Logger

@@ -21,7 +21,8 @@ import (
 var (
 	// syncingKey exists from the first write of a state sync until its last write.
 	syncingKey = []byte("espresso/rollup/sync/unfinished")
-	// anchorsKey holds the anchors that a finished state sync was verified against, until they are confirmed.
+	// anchorsKey holds the anchors, which are the state roots on Ethereum that a finished state sync was verified
+	// against. checkAnchors deletes the record once they are confirmed.
 	anchorsKey = []byte("espresso/rollup/sync/anchors")
 )
 
@@ -72,7 +73,8 @@ func chainName(i int, g *Genesis) string {
 	return fmt.Sprintf("partner-%d", g.chainID())
 }
 
-// findAnchors returns an accepted state root for each side, or nil if one of them has none.
+// findAnchors returns a state root that Ethereum has accepted for the rollup and for each partner, or nil if one of
+// them has none.
 func (n *Node) findAnchors(ctx context.Context) ([]registry.StateRoot, error) {
 	l1 := n.from.Ethereum.chain
 	final, err := l1.Finalized(ctx)
@@ -90,7 +92,8 @@ func (n *Node) findAnchors(ctx context.Context) ([]registry.StateRoot, error) {
 				return nil, err
 			}
 		}
-		if anchors[i].Block < 2 { // the download ends one block before the anchor
+		// The download ends one block before the accepted root, so a root below block 2 leaves nothing to download.
+		if anchors[i].Block < 2 {
 			n.from.Log.Warn().Uint64("chain_id", s.genesis.chainID()).Msg("skipping state sync, because no state " +
 				"root of this chain is final on Ethereum; deriving from the genesis instead")
 			return nil, nil
@@ -99,8 +102,8 @@ func (n *Node) findAnchors(ctx context.Context) ([]registry.StateRoot, error) {
 	return anchors, nil
 }
 
-// download copies all sides up to the same block, which is the parent of the lowest anchor. The node's own chain gets
-// its head last, in the same write that ends the state sync.
+// download copies the chains of the rollup and its partners up to the same block, which is the parent of the lowest
+// block in anchors. The node's own chain gets its head last, in the same write that ends the state sync.
 func (n *Node) download(ctx context.Context, sources *statesync.Sources, anchors []registry.StateRoot) error {
 	head := uint64(math.MaxUint64)
 	for _, anchor := range anchors {

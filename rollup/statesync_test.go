@@ -135,14 +135,16 @@ func TestSyncStateJoinsAfterOperatorsHavePruned(t *testing.T) {
 			setUp(w)
 			first := w.run(t.TempDir(), w.L1.HTTP())
 			w.finalizeBlocks(first, 16)
-			for i, s := range first.sides { // the partner's root is for an earlier block
+			// Attest to block 16 of the rollup, and to the earlier block 14 of its partner.
+			for i, s := range first.sides {
 				block := uint64(16 - 2*i)
 				w.attestRoot(s.genesis, block, s.chain.BlockChain().GetHeaderByNumber(block).Root)
 			}
 			dir := t.TempDir()
 			w.interruptSync(dir, first)
 			ok(t, SyncState(t.Context(), syncConfig(dir, first.url), w.genesis, w.syncSources()))
-			ok(t, SyncState(t.Context(), syncConfig(dir, w.server.URL), w.genesis, w.syncSources())) // needs no source
+			// Once the sync is complete, another call must succeed without a working source.
+			ok(t, SyncState(t.Context(), syncConfig(dir, w.server.URL), w.genesis, w.syncSources()))
 			late := w.prunedBelow(4).run(dir, w.L1.HTTP())
 			w.tick(true)
 			w.expectSameChains(first, late)
@@ -226,8 +228,8 @@ func TestMonitorEstimatesBlocksBehind(t *testing.T) {
 	expect(0, 10_000, 1) // no operator has responded yet
 	m.tip.Store(1000)
 	m.tipAt.Store(now.Unix())
-	expect(1000, 5000, 0) // an idle sequencer
-	expect(900, 9999, 0)  // a fast sequencer
+	expect(1000, 5000, 0) // an old head is not a lag if the sequencer is idle
+	expect(900, 9999, 0)  // a recent head is not a lag, even if the sequencer is far ahead
 	expect(900, 9970, 30)
 	expect(900, 5000, 100)
 	now = now.Add(2 * tipTimeout)

@@ -124,7 +124,8 @@ func (s *submitter) batches(now time.Time) (out [][]pendingTx) {
 				continue
 			}
 			if submitted && !alone {
-				alone, size = true, batchBytes // start a new batch
+				// Treat the current batch as full, so that this account's resubmitted transactions start a new one.
+				alone, size = true, batchBytes
 			}
 			tx := lazy.Resolve()
 			if tx == nil {

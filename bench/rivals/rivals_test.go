@@ -223,7 +223,9 @@ func BenchmarkRecoverRsmt2d(b *testing.B) {
 	all := whole.Flattened()
 	for m := measure(b, side*side*shareSize); m.loop(); {
 		b.StopTimer()
-		left := make([][]byte, len(all)) // One quadrant is enough, and parity is the most expensive.
+		// Keep only the bottom right quadrant of the square. One quadrant is enough to recover the rest, and this one
+		// is the most expensive because it holds only parity shares.
+		left := make([][]byte, len(all))
 		for i := range all {
 			if i/(2*side) >= side && i%(2*side) >= side {
 				left[i] = all[i]

@@ -136,7 +136,7 @@ func settledOnL1(c *cli.Context) (settled client.Settled, end func(), err error)
 		}
 		last, err := registry.LightClient(ctx, l1, d, at)
 		if errors.Is(err, registry.ErrNotStarted) {
-			err = nil // The light client's start is not in a finalized block yet.
+			err = nil // The light client was not started as of the finalized L1 block, so there is no checkpoint yet.
 		}
 		return last.Height, last.Block, err
 	}, l1.Close, nil

@@ -15,7 +15,8 @@ func delegatorCommand() *cli.Command {
 		})
 		command.Flags = append(command.Flags,
 			&cli.PathFlag{Name: "ecdsa-keystore", Usage: "Keystore `FILE` of the delegator or its claimer"},
-			// The shared code reads this value as "operator".
+			// The alias is needed because the code that is shared with the operator's commands reads this flag as
+			// "operator".
 			&cli.StringFlag{Name: "earner", Aliases: []string{"operator"},
 				Usage: "The delegator's own `ADDRESS` (default: the account that signs)"})
 	}

@@ -33,7 +33,8 @@ On a testnet or a local chain, run "espresso deploy core" first. When operators 
 "espresso deploy start".`
 
 func deployCommand() *cli.Command {
-	// No flag is marked Required, because the library would also require the parent's flags when a subcommand runs.
+	// No flag is marked Required, because the command line library would then also require the parent command's flags
+	// when a subcommand runs.
 	account := slices.Clip(append([]cli.Flag{
 		&cli.StringSliceFlag{Name: "rpc",
 			Usage: "Ethereum JSON-RPC `URL`; repeat the flag to compare independent providers"},

@@ -65,7 +65,8 @@ func deployMintCommand(account []cli.Flag) *cli.Command {
 	}
 }
 
-// notePrivateCore makes it visible that a deployment is not backed by EigenLayer's real contracts.
+// notePrivateCore prints a note if the deployment uses its own copy of EigenLayer's core contracts instead of the
+// official ones.
 func notePrivateCore(c *cli.Context, d *deploy.Deployment) {
 	if d.PrivateCore() {
 		note(c, "note: %s\n", deploy.PrivateCoreNotice)

@@ -114,7 +114,7 @@ func TestDeployOnAPublicChainWithoutSimulation(t *testing.T) {
 	account += " --rpc " + withoutSimulation(t, l1)
 	s.refused("deploy core --window 7200"+account, "could not be simulated")
 
-	// A record whose first nonce was used by something else.
+	// Begin a deployment, and then use its first nonce for an unrelated transaction, so that it cannot be resumed.
 	begun, err := deploy.Begin(t.Context(), l1.Client(), s.path("lost.json.core"), l1.ChainID(), l1.Account(0).Address,
 		[]byte("7200"))
 	if err != nil {

@@ -78,7 +78,8 @@ func simulateSteps(c *cli.Context, eth *ethclient.Client, from common.Address, s
 
 // deploymentJob is a resumable deployment that ends by writing the deployment file.
 type deploymentJob struct {
-	record  string // The path, without its suffix, of the record of an unfinished run.
+	// record is the path, without its suffix, of the file that lets an interrupted deployment be resumed.
+	record  string
 	chainID uint64
 	config  any // A resumed run must have the same configuration.
 	plan    func(begun *deploy.Unfinished) (*deploy.Deployment, []deploy.Step, error)
@@ -125,7 +126,7 @@ func (j *deploymentJob) run(c *cli.Context, eth *ethclient.Client,
 	return d, steps, begun.Done(j.record)
 }
 
-// withAdvice adds what to do after a failure.
+// withAdvice appends instructions to err: how to resume the deployment, or how to start over if it cannot be resumed.
 func (j *deploymentJob) withAdvice(err error) error {
 	if errors.Is(err, deploy.ErrCannotResume) {
 		return fmt.Errorf("%w\nTo start over, delete %s and run the same command again. The contracts that were "+

@@ -65,12 +65,14 @@ func validatorScript(t *testing.T, rpc, api string) []string {
 	t.Helper()
 	script := []string{`espresso() { "$PROGRAM" "$@"; }`, "set -e"}
 	for _, command := range commandsUnder(t, "### Try it first") {
-		if !strings.HasPrefix(command, "espresso operator register") { // That example uses the devnet's token.
+		// Skip the documented registration, because it stakes the devnet's token instead of a validator's ETH.
+		if !strings.HasPrefix(command, "espresso operator register") {
 			script = append(script, command)
 		}
 	}
 	run := script[len(script)-1]
-	script = script[:len(script)-1] // The node starts as soon as it is registered.
+	// Hold back the last command, which runs the node, until the operator has been registered.
+	script = script[:len(script)-1]
 	for _, command := range slices.Concat(commandsIn(t, "eigenpods.md", "## Before you start"),
 		commandsIn(t, "eigenpods.md", "## Restake a validator")) {
 		switch {

@@ -25,7 +25,8 @@ func TestDamagedStoreExitsWithCode2AndNamesTheDirectory(t *testing.T) {
 		}
 		return kept.Close()
 	})
-	if err := errors.Join(open(nil), open(nil)); err != nil { // the second start writes a table
+	// Open the store twice, because the database only writes an .sst file, which the test damages, on the second start.
+	if err := errors.Join(open(nil), open(nil)); err != nil {
 		t.Fatal(err)
 	}
 	tables, err := filepath.Glob(filepath.Join(dir, "*.sst"))

@@ -50,7 +50,8 @@ func podStake(c *cli.Context) error {
 		return err
 	}
 	defer s.client.Close()
-	if printsCalldata(c) && s.node == nil { // the calldata will be sent, so earlier deposits must be checked
+	// The user will send the printed calldata, so a beacon node is required to check for earlier deposits.
+	if printsCalldata(c) && s.node == nil {
 		return errNoBeacon
 	}
 	fork, err := s.genesisFork(c)

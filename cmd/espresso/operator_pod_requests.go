@@ -74,7 +74,9 @@ func podExit(c *cli.Context) error {
 		return err
 	}
 	gwei := new(big.Int)
-	if text := c.String("amount"); c.IsSet("amount") { // an empty shell variable must not turn into a full exit
+	// Use IsSet, so that an empty --amount, such as from an unset shell variable, is not taken as a request for a full
+	// exit.
+	if text := c.String("amount"); c.IsSet("amount") {
 		if gwei, err = enroll.ParseUnits(text, 9); err != nil || gwei.Sign() == 0 || !gwei.IsUint64() {
 			return fmt.Errorf("--amount %q: expected ETH, such as 1.5; leave the flag out for a full exit", text)
 		}

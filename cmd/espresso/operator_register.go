@@ -154,7 +154,8 @@ func openEnrolment(c *cli.Context) (*enrolment, error) {
 		return nil, err
 	}
 	notePrivateCore(c, d)
-	// Any set above 1 becomes 2, which enroll rejects.
+	// Only operator sets 0 and 1 exist. A larger --set becomes 2, which package enroll rejects, so that the conversion
+	// to uint32 cannot wrap around to a valid set.
 	e := &enrolment{cfg: enroll.Config{Deployment: d, Set: uint32(min(c.Uint("set"), 2))}}
 	if e.cfg.MaxFee, err = feeLimit(c); err != nil {
 		return nil, err

@@ -121,7 +121,7 @@ func readEarnings(path string) (*restaking.Distribution, error) {
 	return d, nil
 }
 
-// claimRequest holds the values of claimFlags.
+// claimRequest holds the parsed flags of a command that claims rewards.
 type claimRequest struct {
 	source    proofSource
 	recipient common.Address // The zero address selects the default.

@@ -26,8 +26,8 @@ import (
 // followers are the rollup node and the full node of a providerFixture.
 type followers struct {
 	rollupRPC, nodeAPI string
-	status             rollup.Status     // at the end of the previous run
-	head               *gethtypes.Header // the rollup's head at that time
+	status             rollup.Status     // the rollup node's status at the end of the previous run
+	head               *gethtypes.Header // the rollup's head at the end of the previous run
 }
 
 var depositor = common.Address{0xdd}

@@ -67,7 +67,7 @@ func newProviderFixture(t *testing.T) *providerFixture {
 		keystore.CreateECDSA(r.path("aggregator.json"), w.L1.Account(w.Payer()).Key, mustPassword(t), keystore.Light),
 		keystore.CreateECDSA(r.path("slasher.json"), w.L1.Account(w.Payer()).Key, mustPassword(t), keystore.Light),
 		r.createRollup(),
-		w.L1.Mine(150), // the start is old
+		w.L1.Mine(150), // Mine blocks, so that the light client's start lies well in the past.
 		w.L1.Fast(true),
 	} {
 		if err != nil {
@@ -138,7 +138,9 @@ func (r *providerFixture) programs(t *testing.T) {
 func TestEveryProgramWorksWithEveryProvider(t *testing.T) {
 	t.Parallel()
 	r := newProviderFixture(t)
-	if !testsize.Full() { // the first start needs old logs, which the remaining providers lack
+	// A quick run starts the programs once on a provider that has all logs, because their first start needs old logs
+	// and the providers that a quick run tests have pruned them.
+	if !testsize.Full() {
 		r.configure([]string{rpctest.New(t, r.world.L1.HTTP(), rpctest.Behaviour{Finality: finality}).URL})
 		r.programs(t)
 	}
@@ -164,7 +166,8 @@ func TestEveryProgramWorksWithEveryProvider(t *testing.T) {
 			r.configure(urls)
 			r.programs(t)
 			rpcs := " --rpc " + strings.Join(urls, " --rpc ")
-			if h.Silent { // each command waits for it once
+			// Every command would wait once for the provider that never responds, so run only one command.
+			if h.Silent {
 				r.must("operator status --deployment @deployment.json --ecdsa-keystore @eth.json" + rpcs)
 				return
 			}

@@ -102,7 +102,8 @@ func newSenderFor(c *cli.Context, chain poster.Client, wallet enroll.Wallet,
 	if cfg.MaxFee, err = feeLimit(c); err != nil || !broadcast(c) {
 		return nil, err
 	}
-	// A record that nothing marks as finished would make every later run of the command look like a repetition.
+	// Use a journal on disk only if journalTransactions has prepared the command, and will therefore mark its action as
+	// finished. An action that stayed unfinished would make every later run of the command look like a repetition.
 	senders, journaled := c.Context.Value(sendersKey{}).(*[]*poster.Sender)
 	if journaled {
 		if cfg.Dir, err = journalDir(c); err != nil {

@@ -61,7 +61,8 @@ func newSlasherFixture(t *testing.T) *slasherFixture {
 	c.check(err)
 	window, err := slasher.Window(&bind.CallOpts{Context: t.Context()})
 	c.check(err)
-	// EigenLayer cannot slash on a chain younger than the window. Evidence is valid for one window after the start.
+	// Mine past the slashable window first, because EigenLayer cannot slash on a chain that is shorter than that. Do it
+	// before the light client starts, because evidence is only valid for one window after that start.
 	c.check(l1.Mine(int(window.Int64()) + 1))
 	c.key, err = bls.NewSecretKey(rand.NewChaCha8([32]byte{1}))
 	c.check(err)

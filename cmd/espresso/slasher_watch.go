@@ -111,7 +111,8 @@ func accusations(
 	contracts := eth.Contracts()
 	contracts.Since = max(contracts.Since, *seen)
 	slashings, l1Err := slasher.Convictions(ctx, eth.Client, contracts, head.Number.Uint64(), accused)
-	if l1Err == nil || errors.Is(l1Err, ethlogs.ErrPruned) { // pruned logs do not return, so they are reported once
+	// Also advance past pruned logs. A retry cannot bring them back, so they are reported only once.
+	if l1Err == nil || errors.Is(l1Err, ethlogs.ErrPruned) {
 		*seen = head.Number.Uint64() - min(head.Number.Uint64(), reorgDepth)
 	}
 	for _, k := range slashings {

@@ -17,7 +17,8 @@ const attestersStallDelay, attestersReplacementDelay = 2, 5
 
 func init() { registerSpending(attestersSpending()) }
 
-// attestersSpending starts with the attesters 1 to 4 and the guardian 0. The bridge is stalled from the beginning.
+// attestersSpending returns the commands that replace a bridge's attesters. At first, accounts 1 to 4 are the
+// attesters, account 0 is the guardian, and the bridge is already stalled.
 func attestersSpending() spendingGroup {
 	const on = "--contract $BRIDGE --l1-rpc $RPC $KEY "
 	as := func(account int, others string, accounts ...int) func(*spendingWorld) {

@@ -34,11 +34,11 @@ type faultyLink struct {
 
 	mu          sync.Mutex // guards the fields below
 	faulty      bool
-	expected    int // transactions of the command
+	expected    int // number of transactions that the command should send
 	interrupt   func()
 	interrupted bool
-	accepted    []*types.Transaction // since startCounting
-	firstNonce  uint64               // of the account at startCounting
+	accepted    []*types.Transaction // transactions that the pool has accepted since startCounting
+	firstNonce  uint64               // the account's nonce when startCounting was called
 	lastMined   time.Time
 }
 
@@ -158,7 +158,7 @@ func (l *faultyLink) executed(w *spendingWorld) (mined []*types.Transaction) {
 			w.t.Errorf("the first transaction was not stuck: it has a tip of %v", tx.GasTipCap())
 		}
 		if err != nil {
-			continue // it was replaced
+			continue // a later transaction with the same nonce replaced this one
 		}
 		if mined = append(mined, tx); receipt.Status != types.ReceiptStatusSuccessful {
 			w.t.Errorf("transaction %s reverted", tx.Hash())

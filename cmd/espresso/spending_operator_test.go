@@ -81,7 +81,8 @@ func rightsRows(asOperator func(*spendingWorld)) []spendingRow {
 	}
 }
 
-// marketSpending has one account as builder, seller and bidder. Fees are settled in networkSpending.
+// marketSpending returns the market commands, in which one account acts as builder, seller and bidder. networkSpending
+// covers the settlement of fees.
 func marketSpending() spendingGroup {
 	const lot = "$ON --seller $ACCOUNT --namespace 7 --tenure $PERIOD"
 	return spendingGroup{name: "market", rows: []spendingRow{

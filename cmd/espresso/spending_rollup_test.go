@@ -46,7 +46,7 @@ func rollupSpending() spendingGroup {
 		{command: "rollup send", args: on + "--amount 1" + to, onRollup: true, after: received(1)},
 		{command: "rollup deposit", args: both + "--amount 2" + to, after: received(3)},
 		{command: "rollup force", args: both + "--amount 1" + to, forces: true, after: received(4)},
-		// The devnet's attester used the same account, but has stopped.
+		// This row can use the operator's account, because the devnet's attester, which sent from it, has stopped.
 		{command: "rollup attest", args: both, before: using(devnetOperatorAccount)},
 		{command: "rollup move", args: on + "--amount 1 --to-chain 4243", onRollup: true,
 			before: using(devnetSpareAccount)},

@@ -162,7 +162,8 @@ func (w *spendingWorld) completeDespiteInterruptions(row spendingRow) {
 		case !interrupted || run == maxRuns:
 			w.t.Fatalf("run %d (interrupted: %t) ended with: %v\n%s", run, interrupted, err, out)
 		}
-		// The first transaction is stuck. Each later one is mined before the next run begins.
+		// The first transaction is stuck in the pool because of its low tip. Wait until each later one is mined before
+		// the next run begins.
 		for _, link := range w.links() {
 			link.awaitLast(w)
 		}

@@ -12,7 +12,8 @@ func timelockSpending() spendingGroup {
 			w.mine(2 * spendingWindow)
 		}},
 		{command: "timelock deploy-implementation", args: "$ON", before: func(w *spendingWorld) {
-			// The proxy already runs this release's code. A different constructor argument makes it a new one.
+			// The proxy already runs this release's code, so there would be nothing to deploy. Change a constructor
+			// argument, which makes it a different implementation.
 			changed := *w.d
 			changed.RewardsCoordinator = changed.AVSDirectory
 			w.check(changed.Save(w.path("deployment.json")))

@@ -29,8 +29,8 @@ import (
 
 // Delays of the shared chain, in blocks. They are short because the test mines through them.
 const (
-	spendingWindow  = 400 // deallocation and withdrawal
-	spendingNotice  = 5   // of a builder's withdrawal
+	spendingWindow  = 400 // delay of deallocations and withdrawals in EigenLayer
+	spendingNotice  = 5   // delay of a builder's withdrawal from its escrow
 	spendingAuction = 50
 )
 
@@ -39,7 +39,7 @@ type sharedChain struct {
 	t        *testing.T
 	l1       *devl1.L1
 	d        *deploy.Deployment
-	accounts int // how many are in use
+	accounts int // number of accounts that are in use
 }
 
 // startSpendingChain starts a chain that mines a block for each transaction, and otherwise only on request.
@@ -50,7 +50,7 @@ func startSpendingChain(t *testing.T) *devl1.L1 {
 func (s *sharedChain) start(w *spendingWorld) {
 	s.l1 = startSpendingChain(s.t)
 	w.l1 = s.l1
-	w.mine(spendingWindow + 1) // EigenLayer cannot slash on a younger chain
+	w.mine(spendingWindow + 1) // EigenLayer cannot slash on a chain that is shorter than this window
 	owner, eth := signerOf(s.t, s.l1, 0), s.l1.Client()
 	d, err := deploy.DevWith(w.t.Context(), eth, owner, deploy.DevConfig{Native: true,
 		Delays: deploy.Delays{Deallocation: spendingWindow, Configuration: 1, Withdrawal: spendingWindow}})
@@ -66,12 +66,13 @@ func (s *sharedChain) start(w *spendingWorld) {
 // spendingWorld is the directory, the chain and the account of one group.
 type spendingWorld struct {
 	*shell
-	group *testing.T // outlives t, which is that of the current row
+	group *testing.T // the group's test, which outlives the current row's test t
 	l1    *devl1.L1
 	d     *deploy.Deployment // nil on a group's own chain, unless the group sets it
-	// vars has RPC, BEACON and ACCOUNT, KEY for the keystore flags, and ON for those with --rpc and --deployment.
+	// vars holds the values that replace $NAME in a command line. It has RPC, BEACON, ACCOUNT, KEY (the keystore flags)
+	// and ON (the keystore flags with --rpc and --deployment).
 	vars map[string]string
-	key  *ecdsa.PrivateKey // of the account that pays
+	key  *ecdsa.PrivateKey // key of the account that pays
 
 	shared             *sharedChain
 	l1Link, rollupLink *faultyLink
@@ -80,7 +81,7 @@ type spendingWorld struct {
 func newSpendingWorld(t *testing.T, shared *sharedChain, group spendingGroup) *spendingWorld {
 	w := &spendingWorld{shell: newShell(t), group: t, shared: shared, vars: map[string]string{}}
 	if group.ownChain != nil {
-		if w.l1 = group.ownChain(w); w.l1 == nil { // the group has connected the world itself
+		if w.l1 = group.ownChain(w); w.l1 == nil { // nil means that ownChain has already set up w completely
 			return w
 		}
 	} else {

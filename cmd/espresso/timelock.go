@@ -71,7 +71,7 @@ type timelockSession struct {
 	client     *ethclient.Client
 	lock       *timelock.Timelock
 	changes    timelock.Changes
-	wallet     enroll.Wallet    // zero for show
+	wallet     enroll.Wallet    // zero for `timelock show`, which needs no account
 	deployer   *deploy.Deployer // nil without --broadcast
 }
 
@@ -121,7 +121,8 @@ func (s *timelockSession) operation(c *cli.Context) (*timelock.Operation, error)
 	if err != nil {
 		return nil, err
 	}
-	if c.Command.Name == "cancel" { // needs only the id, so it must also work without logs
+	// Canceling needs only the operation's id, so skip the lookup in the logs, which the provider may have pruned.
+	if c.Command.Name == "cancel" {
 		op := &timelock.Operation{ID: id, Calls: []timelock.Call{}}
 		return op, s.lock.Refresh(c.Context, op)
 	}

@@ -13,7 +13,7 @@ func TestSlasherWatchIsUnhealthyWithoutEthereumOrAnyOperator(t *testing.T) {
 	for _, c := range []struct {
 		name      string
 		l1        error
-		failed    []error // of two operators
+		failed    []error // one error for each of the two operators that is down
 		unhealthy bool
 	}{
 		{"everything responds", nil, nil, false},

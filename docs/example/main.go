@@ -1,6 +1,6 @@
-// Command example is what a rollup needs of the sequencer: it submits a transaction, waits until it is final, and reads
-// its namespace from there on. Everything that it reads is verified against the stake table in table.json.
-// docs/clients.md explains how to run it.
+// Command example shows how a rollup uses the sequencer. It submits a transaction, waits until it is final, and then
+// reads its namespace starting with that block. Everything that it reads is verified against the stake table in
+// table.json. docs/clients.md explains how to run it.
 package main
 
 import (
@@ -37,7 +37,7 @@ func show(out io.Writer) func(*client.Namespace) error {
 }
 
 func rollup(ctx context.Context, url, table string, out io.Writer) error {
-	nodes, err := client.New([]string{url}) // more of them: one may be down, late or lie
+	nodes, err := client.New([]string{url}) // list several URLs in case a node is down, behind or dishonest
 	if err != nil {
 		return err
 	}
@@ -49,7 +49,7 @@ func rollup(ctx context.Context, url, table string, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	found, err := nodes.Decided(ctx, tx, 10*time.Second) // final; where, says the node, and Follow proves it
+	found, err := nodes.Decided(ctx, tx, 10*time.Second) // the node reports the block; Follow verifies it
 	if err != nil {
 		return err
 	}

@@ -19,7 +19,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/api/apitest"
 )
 
-// stoppingWriter ends the program with the first thing that it prints.
+// stoppingWriter records the program's output, and stops the program at its first write.
 type stoppingWriter struct {
 	strings.Builder
 	stop context.CancelFunc
@@ -50,7 +50,7 @@ func TestTheExampleReadsWhatItSubmitted(t *testing.T) {
 	}
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
-	go func() { // the chain goes on by itself
+	go func() { // keep producing blocks in the background
 		for ctx.Err() == nil {
 			node.Propose()
 			select {

@@ -30,7 +30,7 @@ func TestLinksLeadToExistingFilesAndHeadings(t *testing.T) {
 	for _, page := range filesWith(t, ".md") {
 		for _, match := range link.FindAllStringSubmatch(codeBlock.ReplaceAllString(read(t, page), ""), -1) {
 			if strings.Contains(match[1], ":") {
-				continue // another site
+				continue // links to other sites are not checked
 			}
 			checked++
 			file, anchor, _ := strings.Cut(match[1], "#")

@@ -183,7 +183,8 @@ func TestMetricsReferenceIsCurrent(t *testing.T) {
 	}
 	doccheck.Compare(t, "../../docs/reference/metrics.md", page)
 
-	// The record of released metrics comes from real registries, so it shows whether reading the source misses any.
+	// The list of released metrics was recorded from real Prometheus registries. Comparing the page with it shows
+	// whether parsing the source has missed a metric.
 	for line := range strings.Lines(read(t, "compat/offered/metrics.txt")) {
 		if entry, ok := strings.CutSuffix(line, ": metric\n"); ok {
 			if name := strings.Fields(entry)[1]; !strings.Contains(page, "`"+name+"`") {

@@ -79,7 +79,8 @@ func Check(ctx context.Context, src Source, from, to uint64, found []types.Log) 
 	return false, nil
 }
 
-// probe requests all logs of a range in which only the last block has any.
+// probe checks whether the provider has pruned logs. It requests all logs of a range in which only the last block has
+// any, and returns ErrPruned if the response is empty.
 func probe(ctx context.Context, src Source, from, block uint64) error {
 	q := ethereum.FilterQuery{FromBlock: new(big.Int).SetUint64(from), ToBlock: new(big.Int).SetUint64(block)}
 	logs, err := src.FilterLogs(ctx, q)

@@ -41,7 +41,9 @@ type gate struct {
 
 func newGate(server *rpc.Server, e Endpoint, anyHost bool, m *metrics) *gate {
 	server.SetBatchLimits(e.Batch, e.ResponseBytes)
-	server.SetHTTPBodyLimit(6 * e.RequestBytes) // the gate checks the size; escaping can make a message longer
+	// The gate enforces the request size itself. go-ethereum's limit is higher because the gate encodes each message
+	// again, and JSON escaping can make it up to six times as long.
+	server.SetHTTPBodyLimit(6 * e.RequestBytes)
 	unread := 2 * int64(e.ResponseBytes)
 	return &gate{
 		rpc:        server,
@@ -118,7 +120,8 @@ func (g *gate) admit(remote string, raw []byte) (message, *rejection) {
 	}
 	for i, c := range m.calls {
 		if namespace, _, _ := strings.Cut(c.Method, "_"); c.Method != "" && !slices.Contains(g.namespaces, namespace) {
-			// go-ethereum reports this name as an unknown method, and still executes the rest of a batch.
+			// Rename a method of a disabled namespace. go-ethereum then reports it as unknown, and still executes the
+			// rest of a batch.
 			m.calls[i].Method = "(disabled) " + c.Method
 		}
 	}

@@ -30,7 +30,8 @@ func TestThePendingNonceIsNotBehindTheHead(t *testing.T) {
 	client := ethclient.NewClient(n.Server.Client())
 	defer client.Close()
 
-	// The pool waits for all who listen. One of these two hears the transaction, the other holds the pool from then on.
+	// The pool blocks until every subscriber has received an event. The first channel signals that the transaction has
+	// arrived. The second is never read, which keeps the pool from processing the next block.
 	heard, deaf := make(chan core.NewTxsEvent, 1), make(chan core.NewTxsEvent)
 	defer n.TxPool().SubscribeTransactions(heard, false).Unsubscribe()
 	defer n.TxPool().SubscribeTransactions(deaf, false).Unsubscribe()

@@ -14,9 +14,9 @@ import (
 
 // Settings configure a chain.
 type Settings struct {
-	Name     string // of the chain's directory in DataDir
+	Name     string // name of the chain's directory in DataDir
 	Version  string // returned by web3_clientVersion
-	DataDir  string // empty: in memory
+	DataDir  string // if empty, the chain is kept in memory
 	Genesis  *core.Genesis
 	AnyHost  bool                    // accept requests for any host name, unless Endpoint lists hosts
 	Endpoint *Endpoint               // nil: no limits and no restrictions on namespaces, for a devnet's L1

@@ -9,7 +9,7 @@ import (
 	"github.com/ethereum/go-ethereum/params"
 )
 
-// Whatever its owner changes, a chain looks for no peer and opens no port.
+// A node must neither look for peers nor open a port, even if Settings.Change configures peer discovery.
 func TestAChainIsAlone(t *testing.T) {
 	config := *params.AllDevChainProtocolChanges
 	n, err := Open(Settings{Name: "test", Genesis: &core.Genesis{Config: &config, Difficulty: new(big.Int),

@@ -39,7 +39,7 @@ func TestWebSocketServesTheTraceChainSubscription(t *testing.T) {
 	serve(t, Endpoint{}, 1).subscribe(request("debug_subscribe", `"traceChain","0x0","0x1"`), `"traces":[`)
 }
 
-// behind is a replacement for eth_syncing.
+// behind is a mock eth_syncing service for a node that is still syncing.
 type behind struct{}
 
 func (behind) Syncing() map[string]string { return map[string]string{"highestBlock": "0x9"} }

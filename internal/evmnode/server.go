@@ -129,7 +129,8 @@ func (s *Server) forbid(w http.ResponseWriter, key, text string) {
 // Serve accepts connections on a listener in the background. Close closes the listener.
 func (s *Server) Serve(l net.Listener) {
 	if s.gate != nil {
-		// Each client may have its WebSocket connections and its requests. A proxy connects for all clients.
+		// Size each client's connection limit for both its WebSocket connections and its concurrent HTTP requests. A
+		// reverse proxy connects on behalf of all clients, so it may use the server's entire limit.
 		each := 2 * s.gate.limits.Concurrent
 		all := fullClients * each
 		if len(s.access.proxies) > 0 {

@@ -67,7 +67,8 @@ func (g *gate) readSocket(ctx context.Context, s *socket, forward io.Writer, tas
 			return
 		}
 		m, rejected := g.admit(s.remote, raw)
-		reject := func(r *rejection) { _, _ = s.Write(m.errorResponse(g.metrics.count(r))) } // a failure closes s
+		// The write error is ignored, because a failed write closes the socket.
+		reject := func(r *rejection) { _, _ = s.Write(m.errorResponse(g.metrics.count(r))) }
 		switch {
 		case rejected != nil:
 			reject(rejected)

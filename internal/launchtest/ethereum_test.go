@@ -26,7 +26,8 @@ import (
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
-// ethereum is an empty chain with one block per second. Its methods are all that the test does for the reader.
+// ethereum is an empty chain with one block per second. Its methods are the only actions that the test takes in
+// addition to the guide's commands.
 //
 // The chain starts an hour in the past. Until useWallClock is called, it also mines every transaction at once, which
 // saves minutes during the deployment and keeps the block timestamps one second apart.
@@ -89,7 +90,7 @@ type anvil struct {
 	client *ethclient.Client
 
 	mu        sync.Mutex // guards the fields below
-	time      int64      // of the head block
+	time      int64      // timestamp of the head block
 	wallClock bool
 }
 

@@ -122,7 +122,8 @@ func (d *Download) Blocks(ctx context.Context, head *types.Header) error {
 
 // nextBlocks adds one or more blocks to the canonical chain, starting at at. It returns the parent of the last one.
 func (d *Download) nextBlocks(ctx context.Context, batch ethdb.Batch, at Ref) (Ref, error) {
-	if header := rawdb.ReadHeader(d.db, at.Hash, at.Number); header != nil { // stored together with its body
+	// A stored header implies that the block's body is stored too, because they are written together.
+	if header := rawdb.ReadHeader(d.db, at.Hash, at.Number); header != nil {
 		if rawdb.ReadCanonicalHash(d.db, at.Number) != at.Hash {
 			rawdb.WriteCanonicalHash(batch, at.Hash, at.Number)
 			rawdb.WriteTxLookupEntriesByBlock(batch, rawdb.ReadBlock(d.db, at.Hash, at.Number))

@@ -227,7 +227,8 @@ func TestDownloadResumesWithAnotherRoot(t *testing.T) {
 			t.Fatalf("interrupted at request %d: %v", i, err)
 		}
 		cancel()
-		head := uint64(7 + i%5) // before, at or after the first attempt
+		// Resume with a target block that is lower than, equal to or higher than the interrupted attempt's block 9.
+		head := uint64(7 + i%5)
 		stopAt.Store(0)
 		requests.Store(0)
 		check(t, f.copyTo(t.Context(), db, length, head, url))

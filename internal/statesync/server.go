@@ -89,7 +89,8 @@ func (a *API) Preimages(genesis common.Hash, hashes []common.Hash) ([][]byte, er
 		if len(data) == 0 {
 			data = rawdb.ReadCode(db, hash)
 		}
-		if crypto.Keccak256Hash(data) != hash { // missing, or another record whose key has 32 bytes
+		// The key is missing, or it belongs to an unrelated database record whose key also has 32 bytes.
+		if crypto.Keccak256Hash(data) != hash {
 			break
 		}
 		out, size = append(out, data), size+len(data)

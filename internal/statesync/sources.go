@@ -19,11 +19,11 @@ import (
 
 const (
 	requestTimeout = 2 * time.Minute
-	// maxResponse has space for the largest block and its receipts.
+	// maxResponse is the size limit of a response. It is enough for the largest block and its receipts.
 	maxResponse = 32 << 20
 	// maxRounds is how often each source is tried for one request.
 	maxRounds = 8
-	// skipRequests is the number of requests for which a source that has failed is only the last resort.
+	// skipRequests is the number of requests for which a source is tried last after it has failed.
 	skipRequests = 256
 )
 

@@ -40,7 +40,7 @@ type signedBatch struct {
 	Signature []byte
 }
 
-// Sign returns the data to submit to the sequencer if the genesis lists submitters (rule 5).
+// Sign returns the data to submit to the sequencer if the genesis lists submitters (rule 5 in doc.go).
 func (b *Batch) Sign(namespace types.NamespaceID, key *ecdsa.PrivateKey) ([]byte, error) {
 	batch, err := b.Encode()
 	if err != nil {
@@ -80,7 +80,7 @@ func (r *Rules) authorized(namespace types.NamespaceID, data []byte) []byte {
 	return s.Batch
 }
 
-// Decode returns the Ethereum transactions in a sequencer transaction. It skips everything else (rule 5).
+// Decode returns the Ethereum transactions in a sequencer transaction. It skips everything else (rule 5 in doc.go).
 func Decode(data []byte) []*gethtypes.Transaction {
 	var out []*gethtypes.Transaction
 	for raw := range entriesOf(data) {

@@ -61,7 +61,7 @@ func execute(ctx context.Context, chain *core.BlockChain, a *Attributes) (*build
 	return b, nil
 }
 
-// newBuilder creates the header (rule 2).
+// newBuilder creates the header (rule 2 in doc.go).
 func newBuilder(chain *core.BlockChain, parent *gethtypes.Header, a *Attributes) (*builder, error) {
 	config, blobs := chain.Config(), eip4844.CalcExcessBlobGas(chain.Config(), parent, a.Time)
 	h := &gethtypes.Header{ParentHash: parent.Hash(), Number: new(big.Int).Add(parent.Number, common.Big1),

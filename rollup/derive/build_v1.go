@@ -26,14 +26,16 @@ func (b *builder) fillV1(ctx context.Context, a *Attributes) Cursor {
 	return at
 }
 
-// applyEntriesV1 executes the inbox entries that fit (rule 3), and returns the cursor after them.
+// applyEntriesV1 executes the inbox entries that fit (rule 3 in doc.go), and returns the cursor after them.
 func (b *builder) applyEntriesV1(ctx context.Context, a *Attributes) Cursor {
 	at := a.Cursor
 	for i := range a.Entries {
 		e := &a.Entries[i]
 		full := len(b.body.Withdrawals) == MaxDeposits
 		if e.Transaction != nil && errors.Is(b.apply(ctx, e.Transaction), core.ErrGasLimitReached) {
-			full = full || len(b.body.Transactions) > 0 // if it does not fit into an empty block, it never will
+			// Postpone the transaction only if the block has others. One that does not fit into an empty block never
+			// will.
+			full = full || len(b.body.Transactions) > 0
 		}
 		if full {
 			at.L1 = e.L1 - 1
@@ -47,16 +49,17 @@ func (b *builder) applyEntriesV1(ctx context.Context, a *Attributes) Cursor {
 	return at
 }
 
-// earlyV1 holds the transactions whose nonce was too high. Only the first one for each position waits for its
-// predecessor, even if it cannot pay for its gas.
+// earlyV1 holds the transactions whose nonce was too high, until their predecessors have been executed. For each sender
+// and nonce, it keeps only the first transaction, even if that one cannot pay for its gas.
 type earlyV1 struct {
 	txs map[position]*gethtypes.Transaction
-	// unpaid are transactions that cannot pay, by nonce. Their senders are only recovered if another transaction
-	// competes for their position.
+	// unpaid holds the transactions that cannot pay for their gas, by nonce. Their senders are only recovered if
+	// another transaction with the same nonce also has to wait.
 	unpaid map[uint64][]*gethtypes.Transaction
 }
 
-// applySequencedV1 tries a transaction, and returns the transaction that was waiting for it.
+// applySequencedV1 tries to execute a transaction. If that succeeds, it returns the sender's next transaction, if one
+// was waiting in early.
 func (b *builder) applySequencedV1(ctx context.Context, tx *gethtypes.Transaction,
 	early earlyV1) *gethtypes.Transaction {
 	if b.cannotPay(tx) {

@@ -15,7 +15,9 @@ import (
 func (b *builder) fillV2(ctx context.Context, a *Attributes) (Cursor, error) {
 	at := b.applyEntriesV2(ctx, a)
 	var reserved uint64
-	if a.replay { // withhold the gas above the target, so that the base fee does not price out the backlog (rule 7)
+	// While replaying the backlog of an outage, withhold the gas above the EIP-1559 target, so that the base fee does
+	// not rise and price out the backlog (rule 7 in doc.go).
+	if a.replay {
 		target := b.header.GasLimit / b.chain.Config().ElasticityMultiplier()
 		reserved = min(b.gas.Available(false), b.header.GasLimit-target)
 	}
@@ -68,8 +70,8 @@ func (b *builder) isFull(err error) bool {
 	return errors.Is(err, core.ErrGasLimitReached) && len(b.body.Transactions) > 0
 }
 
-// applyGroup tries the transactions of a group (rule 4). It returns false if the block became full. early holds the
-// transactions that wait for their predecessors.
+// applyGroup tries the transactions of a group (rule 4 in doc.go). It returns false if the block became full. early
+// holds the transactions that wait for their predecessors.
 func (b *builder) applyGroup(ctx context.Context, g *group, early map[position]*gethtypes.Transaction) bool {
 	var unchecked []*gethtypes.Transaction
 	for _, c := range g.candidates {
@@ -77,7 +79,7 @@ func (b *builder) applyGroup(ctx context.Context, g *group, early map[position]*
 			c.checked, unchecked = true, append(unchecked, c.tx)
 		}
 	}
-	core.SenderCacher().Recover(b.signer, unchecked) // in parallel
+	core.SenderCacher().Recover(b.signer, unchecked) // recover the senders in parallel
 	for _, c := range g.candidates {
 		if c.badSignature || b.cannotPay(c.tx) {
 			continue
@@ -111,8 +113,8 @@ func (b *builder) applyWithSuccessors(ctx context.Context, tx *gethtypes.Transac
 	return true
 }
 
-// creditBaseFees pays the base fees that go-ethereum has burned to the fee recipient (rule 2). It rounds down, so it
-// never credits more than was burned.
+// creditBaseFees pays the base fees that go-ethereum has burned to the fee recipient (rule 2 in doc.go). It rounds
+// down, so it never credits more than was burned.
 func (b *builder) creditBaseFees(a *Attributes) {
 	gwei := new(big.Int).SetUint64(b.gas.Used())
 	gwei.Mul(gwei, b.header.BaseFee).Div(gwei, big.NewInt(params.GWei))

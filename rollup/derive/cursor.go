@@ -16,14 +16,15 @@ const cursorSize = 32
 // Cursor is the position of a rollup block in the sequencer's chain, in Ethereum and in the inbox. Because it is part
 // of the block, a node's progress cannot disagree with its chain.
 type Cursor struct {
-	Height types.Height // the sequencer block that closed the last block
+	Height types.Height // the sequencer block that completed this rollup block
 	L1     uint64       // the last L1 block whose inbox entries are all done
 	Entry  uint64       // the first inbox entry that is not done
 	Silent uint64       // the L1 block that produced this block during a sequencer outage, or zero
 
 	// Version is Version2 if the fields below are in use. It is zero in version 1 and in every genesis block.
 	Version uint64
-	// Done is the end of the last group whose transactions have all been tried. It is below Height during a backlog.
+	// Done is the sequencer height up to which all transactions have been tried. It is always the end of a group, and
+	// is below Height while there is a backlog.
 	Done types.Height
 	// Replay is the number of further blocks that may replay the backlog of an outage.
 	Replay uint64
@@ -37,8 +38,8 @@ type cursorField struct {
 	bytes int
 }
 
-// layout returns the fields in the order of extraData. In version 1, the first byte is the top of the height and is
-// therefore zero.
+// layout returns the fields in the order of extraData. The first byte identifies the version: in version 1, it is the
+// most significant byte of the height and is therefore zero.
 func (c *Cursor) layout() []cursorField {
 	height := (*uint64)(&c.Height)
 	if c.Version != Version2 {

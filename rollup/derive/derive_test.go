@@ -273,11 +273,13 @@ func testRestarts(t *testing.T, newRollup constructor) {
 	}
 }
 
-// The sequencer keeps referring to an old L1 block.
+// Inbox entries must be included once their deadline has passed, even if the sequencer keeps referring to an old L1
+// block.
 func TestPipelineIncludesEntriesAfterTheDeadline(t *testing.T) {
 	r := newRollup(t, 30_000_000, entries(derive.Entry{To: *receiver(7), AmountGwei: 1},
 		derive.Entry{To: *receiver(7), AmountGwei: 1}))
-	for h, want := range []uint64{0, 1, 2, 2} { // seconds 160 to 163; the entries are from 101 and 102
+	// The blocks have the timestamps 160 to 163, and the two entries have the timestamps 101 and 102.
+	for h, want := range []uint64{0, 1, 2, 2} {
 		b := sequenced(uint64(h+1), 160_000+1_000*uint64(h))
 		b.L1.Number = 50
 		r.take(b)

@@ -11,10 +11,13 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// group is one second of the sequencer: the blocks after a boundary, up to and including the next one.
+// group holds about one second of sequencer blocks: those after a boundary (the first block of a new second), up to and
+// including the next boundary.
 type group struct {
 	first, last types.Height
-	blocks      []*client.Namespace // until the group is loaded, if the pipeline has no history
+	// blocks holds the group's blocks until load decodes them. It is unused if the pipeline can read them from its
+	// history.
+	blocks []*client.Namespace
 
 	loaded     bool
 	candidates []*candidate
@@ -52,7 +55,7 @@ func (g *group) load(rules *Rules, history History) error {
 	return nil
 }
 
-// add decodes one sequencer transaction within the limits of rule 5.
+// add decodes one sequencer transaction within the limits of rule 5 in doc.go.
 func (g *group) add(rules *Rules, namespace types.NamespaceID, data []byte) {
 	if len(data) < minTransactionBytes || g.signatures == MaxSignatures || g.bytes+len(data) > MaxGroupBytes {
 		return

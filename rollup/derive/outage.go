@@ -18,10 +18,10 @@ type Checkpoint struct {
 }
 
 // Silence is a sequencer outage: a range of L1 blocks in which a checkpoint was overdue. Each of them produces a rollup
-// block (rule 7).
+// block (rule 7 in doc.go).
 type Silence struct {
-	Cut         types.Height // the cutoff, which is the last checkpoint before the outage
-	First, Last uint64       // L1 blocks
+	Cut         types.Height // the cutoff: the sequencer height of the last checkpoint before the outage
+	First, Last uint64       // the first and last L1 block of the outage
 	Open        bool         // no checkpoint has ended the outage yet, so Last can still grow
 }
 

@@ -62,7 +62,9 @@ func TestVersion2ReplaysEveryTransactionAfterAnOutage(t *testing.T) {
 	var stream []*client.Namespace
 	for h := uint64(1); h <= height; h++ {
 		b := sequenced(h, (1_950+h)*1000)
-		if h <= sent { // nonce 3 is before the cutoff, and waits for nonce 2 after it
+		// The transfer with nonce 3 is sequenced before the outage's cutoff, but has to wait for nonce 2, which is
+		// sequenced after it.
+		if h <= sent {
 			nonce := cmp.Or(map[uint64]uint64{3: 3, 4: 4, 5: 2}[h], h-1)
 			b = sequenced(h, (1_950+h)*1000, transfer(t, account(1), nonce, 9))
 		}
@@ -74,7 +76,8 @@ func TestVersion2ReplaysEveryTransactionAfterAnOutage(t *testing.T) {
 		t.Fatalf("%d of %d transfers were executed before the outage", got, sent)
 	}
 	r.applyOutage(derive.Silence{Cut: cutoff, First: 100, Last: 100 + derive.RetryWindow})
-	for h := uint64(height + 1); h <= 2*height; h++ { // the outage ends at second 2096
+	// Continue the sequencer's chain beyond the last outage block, whose timestamp is 2096.
+	for h := uint64(height + 1); h <= 2*height; h++ {
 		stream = append(stream, sequenced(h, (1_950+h)*1000))
 	}
 	r.restart(stream, 2*height)

@@ -26,8 +26,8 @@ type Side struct {
 // ErrApart reports that the chains of partners are at different blocks, which indicates damaged data.
 var ErrApart = errors.New("partners have different blocks: derive them again in a new data directory")
 
-// BuildTogether executes the next blocks of partners, and credits the ETH that they send to each other (rule 8). The
-// credits come after all transactions, so no block's execution depends on another.
+// BuildTogether executes the next blocks of partners, and credits the ETH that they send to each other (rule 8 in
+// doc.go). The credits come after all transactions, so no block's execution depends on another.
 func BuildTogether(ctx context.Context, sides []Side) ([]*gethtypes.Block, error) {
 	builders := make([]*builder, len(sides))
 	var moved []move
@@ -42,7 +42,8 @@ func BuildTogether(ctx context.Context, sides []Side) ([]*gethtypes.Block, error
 			return nil, ErrApart
 		}
 	}
-	slices.SortStableFunc(moved, func(a, b move) int { return cmp.Compare(a.from, b.from) }) // the same on every node
+	// Sort by the sender's chain id, so that every node credits the transfers in the same order.
+	slices.SortStableFunc(moved, func(a, b move) int { return cmp.Compare(a.from, b.from) })
 	blocks := make([]*gethtypes.Block, len(sides))
 	for i, b := range builders {
 		for _, m := range moved {
@@ -60,9 +61,9 @@ func BuildTogether(ctx context.Context, sides []Side) ([]*gethtypes.Block, error
 
 // move is a transfer of ETH through the Outbox.
 type move struct {
-	from     uint64 // chain id
+	from     uint64 // the sending rollup's chain id
 	to       common.Hash
-	id       uint64 // the Outbox's number
+	id       uint64 // the number that the Outbox assigned to the transfer
 	receiver common.Address
 	gwei     uint64
 }

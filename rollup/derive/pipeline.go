@@ -23,7 +23,7 @@ type Attributes struct {
 	// version 2, they are for information only, because Build also needs to know their groups.
 	Transactions []*gethtypes.Transaction
 
-	// Version 2 only.
+	// Only version 2 of the rules uses the following fields.
 	feeRecipient common.Address
 	groups       []*group
 	replay       bool // the block replays the backlog of an outage
@@ -48,7 +48,7 @@ type Pipeline struct {
 	history History      // nil: groups hold their blocks in memory
 	read    types.Height // the last sequencer block that was passed to Next
 
-	recent []sequenced // version 1
+	recent []sequenced // the transactions that are still being tried; version 1 only
 	queue  *queue      // version 2; nil before the first block
 }
 
@@ -71,22 +71,25 @@ func (p *Pipeline) WithHistory(history History) *Pipeline {
 	return p
 }
 
-// First returns the height of the first sequencer block that the pipeline needs. It is usually before the newest rollup
-// block, because earlier transactions are still being tried.
+// First returns the height of the first sequencer block that the pipeline needs. That is usually lower than the height
+// of the newest rollup block's cursor, because earlier transactions are still being retried.
 func (p *Pipeline) First() (types.Height, error) {
 	start, err := p.windowStart()
 	if err != nil || p.rules.Version < Version2 {
 		return start + 1, err
 	}
 	genesis, err := CursorOf(p.chain.GetHeaderByNumber(0))
-	return max(start, genesis.Height+1), err // the boundary itself is needed for its timestamp
+	// Version 2 also needs the block at start itself, because its timestamp determines where the next group ends.
+	return max(start, genesis.Height+1), err
 }
 
 // windowStart returns the last sequencer height whose transactions the next block does not try.
 func (p *Pipeline) windowStart() (types.Height, error) {
 	head := p.chain.CurrentBlock().Number.Uint64()
 	start := ^types.Height(0)
-	for n := head - min(head, RetryWindow-1); n <= head; n++ { // an outage block can lower Done
+	// Take the minimum over the whole retry window, because an outage block can have a lower Cursor.Done than its
+	// parent.
+	for n := head - min(head, RetryWindow-1); n <= head; n++ {
 		at, err := CursorOf(p.chain.GetHeaderByNumber(n))
 		if err != nil {
 			return 0, fmt.Errorf("read rollup block %d: %w", n, err)
@@ -97,8 +100,8 @@ func (p *Pipeline) windowStart() (types.Height, error) {
 }
 
 // Next takes the next verified sequencer block. It returns the attributes of the rollup block that it closes, or nil if
-// it closes none (rule 1). If the caller has not added that block, or if the inbox returned an error, it can call Next
-// again with the same sequencer block.
+// it closes none (rule 1 in doc.go). If the caller has not added that block, or if the inbox returned an error, it can
+// call Next again with the same sequencer block.
 func (p *Pipeline) Next(ctx context.Context, b *client.Namespace) (*Attributes, error) {
 	if p.rules.Version >= Version2 {
 		return p.nextV2(ctx, b)
@@ -131,8 +134,8 @@ func (p *Pipeline) Next(ctx context.Context, b *client.Namespace) (*Attributes, 
 	return out, nil
 }
 
-// attributes returns the header fields and the inbox entries that a sequencer block determines (rules 2 and 3). The
-// cursor has the parent's position in the inbox.
+// attributes returns the header fields and the inbox entries that a sequencer block determines (rules 2 and 3 in
+// doc.go). The cursor has the parent's position in the inbox.
 func (p *Pipeline) attributes(ctx context.Context, source boundary, at Cursor) (*Attributes, error) {
 	out := &Attributes{
 		Time:         source.second,
@@ -148,7 +151,7 @@ func (p *Pipeline) attributes(ctx context.Context, source boundary, at Cursor) (
 	return out, p.addEntries(ctx, out, due)
 }
 
-// addEntries adds the inbox entries that are due and not done (rule 3).
+// addEntries adds the inbox entries that are due and not done (rule 3 in doc.go).
 func (p *Pipeline) addEntries(ctx context.Context, out *Attributes, due Due) error {
 	entries, err := p.inbox(ctx, due)
 	if err != nil {

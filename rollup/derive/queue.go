@@ -10,7 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// boundary is the first sequencer block of a second (rule 1).
+// boundary is the first sequencer block whose timestamp is in a new second (rule 1 in doc.go).
 type boundary struct {
 	height types.Height
 	second uint64
@@ -107,7 +107,8 @@ func (p *Pipeline) startQueue(b *client.Namespace) error {
 	return nil
 }
 
-// addGroups adds the groups that the block after last tries (rule 4), and decides whether it is a replay (rule 7).
+// addGroups adds to out the groups of transactions that the next rollup block tries (rule 4 in doc.go), and decides
+// whether that block replays the backlog of an outage (rule 7). last is the cursor of its parent.
 func (p *Pipeline) addGroups(out *Attributes, last Cursor) error {
 	start, err := p.windowStart()
 	if err != nil {

@@ -13,7 +13,8 @@ import (
 	"github.com/espresso-avs/espresso/rollup/derive"
 )
 
-// The expected hashes must never change, because running rollups would split. Release 0.2.0 computed this one.
+// The expected hashes must never change, because the nodes of running rollups would then derive different chains.
+// Release 0.2.0 computed the hash in this test.
 func TestVersion1DerivesTheBlocksOfTheRelease(t *testing.T) {
 	checkFixedInput(t, newRollup, "0x21c816e78ef97026219fe855e01b8ce6736970f754db4e1eae3c7a49b6182ed3")
 }

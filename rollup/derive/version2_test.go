@@ -81,7 +81,8 @@ func TestCursorSurvivesEncoding(t *testing.T) {
 	}
 }
 
-// The closing block's leader has seen the transactions, so nothing that it chooses may affect their execution.
+// The leader of the sequencer block that closes a rollup block has seen that block's transactions, so nothing that this
+// leader chooses may affect their execution.
 func TestVersion2FixesTheInputsOfABlockBeforeItsTransactions(t *testing.T) {
 	var roots []common.Hash
 	for _, closing := range []*client.Namespace{sequenced(3, 11_000), sequenced(3, 19_000)} {
@@ -122,7 +123,7 @@ func TestVersion2ForcedTransactionsSpendTheDepositsBeforeThem(t *testing.T) {
 			derive.Entry{Transaction: derive.Decode(transfer(t, account(i), 0, 8))[0]})
 	}
 	r := newRollupV2(t, 30_000_000, entries(list...))
-	r.takeEmpty(1, 3, 132) // two blocks
+	r.takeEmpty(1, 3, 132) // three sequencer blocks produce two rollup blocks
 	want := derive.Cursor{Version: 2, Height: 3, L1: 132, Entry: 20, Done: 3}
 	if got := r.balance(*receiver(8)); got != 10 || r.cursor() != want {
 		t.Errorf("%d of 10 forced transfers were executed, and the cursor is %+v", got, r.cursor())
@@ -186,7 +187,7 @@ func TestVersion2LimitsTheWorkForOneSecond(t *testing.T) {
 
 func TestVersion2LimitsTheWorkForABacklog(t *testing.T) {
 	r := newRollupV2(t, 60_000_000, derive.NoInbox)
-	r.applyOutage(derive.Silence{First: 100, Last: 100}) // second 2000
+	r.applyOutage(derive.Silence{First: 100, Last: 100}) // adds one outage block, with the timestamp 2000
 	full := batchOf(t, slices.Repeat([][]byte{junk(t, new(big.Int).Lsh(common.Big1, 250))}, derive.MaxSignatures)...)
 	for h := uint64(1); h <= 6; h++ {
 		r.take(sequenced(h, (1_996+h)*1000, full))

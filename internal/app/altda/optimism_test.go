@@ -26,7 +26,7 @@ func TestOptimismClientStoresAndRetrievesInputs(t *testing.T) {
 		}
 		return string(out)
 	}
-	for _, size := range []int{1, 130_672} { // the second is Optimism's MaxInputSize
+	for _, size := range []int{1, 130_672} { // 130,672 bytes is Optimism's MaxInputSize
 		input := string(apitest.Bytes("frame", size))
 		txData := call("put", input, 0)
 		if got := call("get", txData, 0); got != input {

@@ -123,7 +123,9 @@ func (s *Server) put(r *http.Request) ([]byte, int, error) {
 		return nil, http.StatusForbidden, errors.New("this server is configured with read_only")
 	}
 	if r.PathValue("commitment") != "" {
-		return nil, http.StatusBadRequest, errKeccak // only a keccak commitment can be computed in advance
+		// A put that already names its commitment must be using a keccak commitment, because a client cannot compute
+		// any other kind in advance. This server does not support those.
+		return nil, http.StatusBadRequest, errKeccak
 	}
 	input, err := io.ReadAll(r.Body)
 	var tooLarge *http.MaxBytesError

@@ -32,7 +32,7 @@ type sequencer struct{ *apitest.Node }
 func (s sequencer) Submit(ctx context.Context, tx payload.Transaction) (types.Hash, error) {
 	hash, err := s.Node.Submit(ctx, tx)
 	if err == nil {
-		for range 3 { // an epoch may end in between
+		for range 3 { // Propose three blocks, so that the transaction becomes final even if an epoch ends among them.
 			s.Propose()
 		}
 	}

@@ -18,7 +18,8 @@ import (
 	"github.com/espresso-avs/espresso/internal/app/payer"
 )
 
-// attestationSlots is how many storage slots the deciding attestation adds: the root and the end of its exit delay.
+// attestationSlots is the number of storage slots that the contract fills when an attestation completes the quorum: one
+// for the root and one for the end of its exit delay.
 const attestationSlots = 2
 
 var errConflict = errors.New("refusing to attest because the rollup node contradicts an earlier attestation")
@@ -164,8 +165,9 @@ func (s *Session) Retract(ctx context.Context, operator common.Address, number u
 		s.Note(fmt.Sprintf("the root of block %d has settled, so only the local history can change", number))
 		s.Result = Result{From: s.OnL1.Address, To: s.Contract.address, Value: new(hexutil.Big), Steps: []Step{}}
 	} else if _, err = s.send(ctx, s.OnL1, transaction{
-		what:     fmt.Sprintf("retract the attestation to block %d", number),
-		gasLimit: func(estimate uint64) uint64 { return 3*estimate + newSlotGas }, // the root may be accepted first
+		what: fmt.Sprintf("retract the attestation to block %d", number),
+		// Allow extra gas, because retracting costs more if the root is accepted before this transaction is mined.
+		gasLimit: func(estimate uint64) uint64 { return 3*estimate + newSlotGas },
 		encode: func(opts *bind.TransactOpts) (*gethtypes.Transaction, error) {
 			return s.Contract.shared.Attest(opts, operator, number, common.Hash{})
 		},

@@ -143,7 +143,8 @@ func (a *Attester) round(ctx context.Context) error {
 	if err := a.connect(ctx); err != nil {
 		return err
 	}
-	// Rules 1 and 2 do not need the events, so the round continues without them.
+	// If the contract's events cannot be read, the round continues, because only joining other attesters (rule 3 of
+	// Attester) needs them.
 	eventsErr := a.seen.update(ctx)
 	member, contractErr := a.watchContract(ctx)
 	final, err := a.finalized(ctx)
@@ -187,13 +188,13 @@ func (a *Attester) finalized(ctx context.Context) (*gethtypes.Header, error) {
 	return final, nil
 }
 
-// attestIfDue applies the three rules.
+// attestIfDue attests to the blocks that the three rules in the description of Attester select.
 func (a *Attester) attestIfDue(ctx context.Context, final *gethtypes.Header) error {
 	if err := a.account.Sender.Settle(ctx); err != nil {
 		return fmt.Errorf("complete earlier transactions: %w", err)
 	}
 	if err := a.attestor.checkHistory(ctx, final.Number.Uint64()); err != nil {
-		a.scheduled = nil // it may be from a chain that the node no longer follows
+		a.scheduled = nil // the cached block may be from a chain that the node no longer follows
 		return err
 	}
 	block, err := a.scheduledBlock(ctx, final)
@@ -220,7 +221,8 @@ func (a *Attester) attestIfDue(ctx context.Context, final *gethtypes.Header) err
 	return nil
 }
 
-// scheduledBlock returns the block that rules 1 and 2 select.
+// scheduledBlock returns the last block before the latest multiple of the interval, or final if the node has finalized
+// nothing for two intervals. These are rules 1 and 2 of Attester.
 func (a *Attester) scheduledBlock(ctx context.Context, final *gethtypes.Header) (*gethtypes.Header, error) {
 	if a.finality.Idle() >= 2*a.cfg.Every {
 		return final, nil

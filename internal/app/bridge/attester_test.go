@@ -53,7 +53,8 @@ func startAtDifferentTimes(w *world) {
 func useDifferentIntervals(w *world) {
 	w.node.finalize(100)
 	var all []*Attester
-	for i, seconds := range []time.Duration{130, 170, 190, 230} { // no two have a common boundary here
+	// No two of these intervals select the same block here, so the attesters have to join each other.
+	for i, seconds := range []time.Duration{130, 170, 190, 230} {
 		all = append(all, w.attester(i+1, seconds*time.Second, ""))
 	}
 	w.healthyRound(all...)
@@ -63,7 +64,8 @@ func useDifferentIntervals(w *world) {
 	}
 }
 
-// The gas is estimated while the block has one attestation, and the transaction is mined as the third.
+// An attestation must have enough gas even if it unexpectedly completes the quorum. Its gas is estimated while the
+// block has one attestation, and it is mined as the third.
 func decideUnexpectedly(w *world) {
 	w.node.finalize(5)
 	s := w.session(1)
@@ -111,9 +113,11 @@ func switchToAnotherChain(w *world) {
 	before := w.Nonce(w.t, 1)
 	w.node.change(func() { w.node.fork = 1 })
 	w.wantProblem(running, errConflict)
-	w.wantProblem(w.attester(1, time.Minute, w.t.TempDir()), errConflict) // only the contract has the attestation
+	// With an empty history, the attester must find its earlier attestation in the contract.
+	w.wantProblem(w.attester(1, time.Minute, w.t.TempDir()), errConflict)
 	w.node.finalize(6)
-	w.wantProblem(w.attester(1, time.Minute, dir), errConflict) // only the history shows that block 11 is suspect
+	// Block 11 has no attestation yet, so only the stored history shows that the node has switched chains.
+	w.wantProblem(w.attester(1, time.Minute, dir), errConflict)
 	if err := w.session(1).Attest(w.t.Context(), w.L1.Account(1).Address, dir); !errors.Is(err, errConflict) {
 		w.t.Errorf("a single attestation returns %v", err)
 	}
@@ -136,7 +140,8 @@ func (w *world) wantAttestation(account int, number uint64, want common.Hash) {
 
 func stopTheNode(w *world) {
 	a := w.attester(1, time.Minute, "")
-	for _, block := range []uint64{5, 11} { // once before the first round, and once after it
+	// The node goes down twice: before the attester's first round, and after it.
+	for _, block := range []uint64{5, 11} {
 		w.node.finalize(6)
 		w.node.change(func() { w.node.down = true })
 		if a.poll(w.t.Context()); a.Health() == nil {

@@ -34,7 +34,8 @@ func (a *attestor) lastBlockBefore(ctx context.Context, boundary uint64,
 }
 
 // isNeeded reports whether an attestation to a block would have an effect. A root that is accepted but not settled
-// still needs it. Otherwise, one of the root's attesters could retract it, and repeat that for every block.
+// still needs more attestations. Without them, one of its attesters could drop the root by retracting, and repeat that
+// for every block.
 func (a *attestor) isNeeded(ctx context.Context, seen *observer, block *gethtypes.Header) (bool, error) {
 	number := block.Number.Uint64()
 	if number <= seen.settled {
@@ -61,7 +62,8 @@ func (a *attestor) blockToJoin(ctx context.Context, seen *observer, finalized ui
 			}
 		}
 	}
-	newest := uint64(0) // an older block adds nothing to a newer one that has been accepted
+	// newest is the highest block with an accepted root. Attesting to an older block would add nothing.
+	newest := uint64(0)
 	for number := range seen.accepted {
 		newest = max(newest, number)
 	}

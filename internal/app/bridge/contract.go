@@ -28,11 +28,11 @@ var (
 type Contract struct {
 	address common.Address
 	l1      *ethclient.Client
-	shared  *bindings.Rollup       // the functions and events that both contracts have
+	shared  *bindings.Rollup       // bindings that work with both Rollup and RollupBridge
 	current *bindings.RollupBridge // nil for the Rollup contract
 }
 
-// OpenContract detects which of the two contracts is deployed at an address.
+// OpenContract detects whether the contract at an address is a Rollup or a RollupBridge, and opens it.
 func OpenContract(ctx context.Context, l1 *ethclient.Client, address common.Address) (*Contract, error) {
 	c := &Contract{address: address, l1: l1}
 	var err error
@@ -169,7 +169,7 @@ func (c *Contract) checkQuorum(ctx context.Context) error {
 	if isQuorum(sumWeights(attesters), total) {
 		return nil
 	}
-	if c.current == nil { // a validity proof does not need the attesters
+	if c.current == nil { // A Rollup contract with a proof verifier can accept roots without any attesters.
 		if verifier, err := c.shared.PROOFS(at(ctx)); err != nil || verifier != (common.Address{}) {
 			return err
 		}

@@ -30,10 +30,12 @@ type observer struct {
 	next     uint64 // the first L1 block that has not been read
 	started  bool
 
-	head     uint64                           // the newest L1 block
-	open     map[common.Address][]attestation // each attester's most recent attestations, oldest first
-	accepted map[uint64]uint64                // the exitsFrom of each accepted root that has not settled
-	settled  uint64                           // the highest rollup block whose root is known to have settled
+	head uint64                           // the newest L1 block
+	open map[common.Address][]attestation // each attester's most recent attestations, oldest first
+	// accepted maps each rollup block whose root is accepted but not settled to the L1 block in which its exit delay
+	// ends.
+	accepted map[uint64]uint64
+	settled  uint64 // the highest rollup block whose root is known to have settled
 	// unchecked has the rollup blocks whose accepted roots have not been compared with the node's.
 	unchecked map[uint64]bool
 }

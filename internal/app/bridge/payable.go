@@ -71,7 +71,7 @@ func (s *Session) afterQueuedWithdrawals(ctx context.Context, balance *big.Int) 
 		return sent, errors.Join(events.Error(), events.Close())
 	}
 	sent, first, err := ethlogs.Newest(ctx, 0, head, read)
-	if first > head { // the newest blocks are sufficient, so only a complete failure is an error
+	if first > head { // Only the newest withdrawals are needed, so fail only if no block's logs could be read.
 		return nil, fmt.Errorf("read earlier withdrawals: %w", err)
 	}
 	remaining := new(big.Int).Set(balance)

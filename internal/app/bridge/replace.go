@@ -91,7 +91,9 @@ func (s *Session) Veto(ctx context.Context, operator common.Address) error {
 	if _, err := s.send(ctx, s.OnL1, transaction{
 		what:     fmt.Sprint("veto proposal ", proposal.ID),
 		showData: true,
-		gasLimit: withNewSlots(3), // deleting the largest proposal costs less than this
+		// A deciding veto deletes the proposal. Even for the largest proposal, that costs less gas than three new
+		// slots.
+		gasLimit: withNewSlots(3),
 		encode: func(opts *bind.TransactOpts) (*gethtypes.Transaction, error) {
 			if opts.From == guardian && proposal.Recovery {
 				return s.Contract.current.VetoAsGuardian(opts, proposal.ID)

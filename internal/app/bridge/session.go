@@ -39,7 +39,7 @@ type Result struct {
 	From  common.Address `json:"from"`
 	To    common.Address `json:"to"` // the contract that is called
 	Value *hexutil.Big   `json:"value"`
-	Gas   uint64         `json:"gas"` // simulated unless sent
+	Gas   uint64         `json:"gas"` // an estimate, unless the transaction was sent
 	ID    *hexutil.Big   `json:"id,omitempty"`
 	Steps []Step         `json:"steps"`
 	// Data is the calldata of a change of attesters, for an account such as a multisig that this program cannot use.

@@ -57,8 +57,8 @@ func TestSession(t *testing.T) {
 	})
 }
 
-// withdrawalSession returns a dry run in which Ethereum also plays the rollup. Its Outbox has no genesis, and
-// therefore takes chain 0 for Ethereum.
+// withdrawalSession returns a dry-run session that uses the Ethereum test chain as the rollup too. No genesis has
+// initialized its Outbox contract, which therefore treats chain id 0 as Ethereum.
 func (w *world) withdrawalSession() *Session {
 	s := w.session(0)
 	_, tx, outbox, err := bindings.DeployOutbox(w.transactor(0), w.L1.Client())
@@ -82,7 +82,9 @@ func withdrawTooMuch(t *testing.T, w *world) {
 	check(user, 20, "")
 	check(user, 21, "holds 2 ETH")
 	check(w.Deployment.LightClient, 1, "rejects ETH")
-	for _, ether := range []int64{5, 1} { // the first of these can never be paid, so it reserves nothing
+	// Queue two withdrawals. The contract holds too little to pay 5 ETH, so only the second reduces the available
+	// balance.
+	for _, ether := range []int64{5, 1} {
 		opts := w.transactor(0)
 		opts.Value = big.NewInt(ether * params.Ether)
 		w.mined(s.Bridge.Outbox.Send(opts, new(big.Int), user))
@@ -119,14 +121,16 @@ func chooseRoot(t *testing.T, w *world) {
 		w.attestDirectly(number, common.Hash{1}, 1, 2, 3)
 	}
 	b := w.session(0).Bridge
-	for block, want := range map[uint64]uint64{5: 6, 7: 7} { // 7 and 8 have not settled, and 7 settles first
+	// The roots of blocks 5 and 6 have settled. Those of 7 and 8 have not, and that of 7 settles first.
+	for block, want := range map[uint64]uint64{5: 6, 7: 7} {
 		if got, _, err := b.Accepted(t.Context(), block); err != nil || got != want {
 			t.Errorf("a withdrawal in block %d uses block %d, want %d (%v)", block, got, want, err)
 		}
 	}
 }
 
-// The voters choose only the addresses, so they must be able to check the caps before the veto period ends.
+// Voters choose only the addresses of the new attesters, not their weight caps. The status must therefore show the
+// caps, so that voters can check them before the veto period ends.
 func showProposal(t *testing.T, w *world) {
 	attesters, err := w.contract.shared.Attesters(at(t.Context()))
 	ok(t, err)

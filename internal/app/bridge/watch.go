@@ -69,7 +69,7 @@ func (a *Attester) statusProblem(member bool) error {
 	status := a.watch.status
 	switch {
 	case !member && status.Proposal != nil && slices.Contains(status.Proposal.Attesters, a.cfg.Operator):
-		return nil // it has been started ahead of its activation
+		return nil // the operator is in the proposed set, which is not active yet
 	case !member:
 		return fmt.Errorf("%w: %s", errNotAttester, a.cfg.Operator)
 	case slices.ContainsFunc(status.Attesters, func(s AttesterStatus) bool {

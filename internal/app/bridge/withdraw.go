@@ -18,7 +18,8 @@ import (
 // Move sends ETH to an account on a partner rollup.
 func (s *Session) Move(ctx context.Context, chain uint64, to common.Address, wei *big.Int) error {
 	id, block, err := s.burn(ctx, chain, to, wei)
-	if err == nil && id != nil { // partners build their blocks together
+	// Partner rollups build their blocks together, so the ETH arrives in the block with the same number.
+	if err == nil && id != nil {
 		s.Result.Steps = append(s.Result.Steps, Step{What: fmt.Sprintf("arrives on chain %d", chain), Block: block})
 	}
 	return err
@@ -32,7 +33,7 @@ func (s *Session) Withdraw(ctx context.Context, to common.Address, wei *big.Int)
 	}
 	s.Note(fmt.Sprintf("if this is interrupted, run the same command again, or continue with --id %s", id))
 	err = s.claim(ctx, id, block)
-	// This happens, for example, if a run with --id has completed the withdrawal in the meantime.
+	// The claim can revert, for example if another run with --id has completed the withdrawal in the meantime.
 	if poster.Reverts(err) || errors.Is(err, poster.ErrReverted) {
 		return s.OnRollup.Fail(ctx, fmt.Errorf(
 			"%w\nTo retry this withdrawal, use --id %s. The same command would now start a new one", err, id))
@@ -56,7 +57,8 @@ func (s *Session) burn(ctx context.Context, chain uint64, to common.Address, wei
 		what:  "leaves the rollup",
 		value: wei,
 		encode: func(opts *bind.TransactOpts) (*gethtypes.Transaction, error) {
-			// This is part of the plan, so it is not repeated once an interrupted run has burned the ETH.
+			// The check is inside the encoder, so that it is skipped when an interrupted run that has already burned
+			// the ETH is resumed.
 			if chain == s.Bridge.Status.L1Chain {
 				if err := s.checkPayable(ctx, to, wei); err != nil {
 					return nil, err

@@ -52,7 +52,7 @@ type world struct {
 	t        *testing.T
 	contract *Contract
 	node     *testNode
-	client   *ethclient.Client // of node
+	client   *ethclient.Client // connected to the rollup node
 }
 
 // newWorld deploys RollupBridge, or Rollup if released is set, with 2 ETH.

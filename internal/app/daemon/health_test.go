@@ -59,7 +59,7 @@ func TestRelayAndBuilderReportMissingTablesAndBlocks(t *testing.T) {
 		expectHealth(t, builderCheck(tables, decided), "")
 		l1 = errors.New("connection refused")
 		time.Sleep(health.ChainTimeout)
-		refresh("") // a short outage does no harm
+		refresh("") // a short L1 outage must not be reported as a problem
 		expectHealth(t, builderCheck(tables, decided), "chain")
 		decided.Set(1)
 		expectHealth(t, builderCheck(tables, decided), "")

@@ -6,7 +6,8 @@ import (
 	"github.com/espresso-avs/espresso/avs/deploy"
 )
 
-// logPrivateCore makes it visible that a deployment is not backed by EigenLayer's real contracts.
+// logPrivateCore logs a message if the deployment uses its own copy of EigenLayer's core contracts instead of the
+// official ones.
 func logPrivateCore(log zerolog.Logger, d *deploy.Deployment) {
 	if d.PrivateCore() {
 		log.Info().Stringer("allocation_manager", d.AllocationManager).Msg(deploy.PrivateCoreNotice)

@@ -24,13 +24,13 @@ func watchStandby(ctx context.Context, cfg *rollup.Config, genesis *rollup.Genes
 	if err == nil {
 		err = eth.dial(cfg.L1RPC)
 	}
-	if err != nil { // the node can still derive the chain
+	if err != nil { // not fatal, because the node can derive the chain without the account
 		return func() []schema.CheckReason { return standbyProblems(err) }, nil
 	}
 	watch := poster.Watch(eth.posting, signer.Address)
 	go func() {
 		defer eth.Close()
-		_ = watch.Run(ctx) // it has no journal that could fail
+		_ = watch.Run(ctx) // Run could only fail on a journal, and watch has none
 	}()
 	check = func() []schema.CheckReason { return standbyProblems(watch.Health()) }
 	return check, []prometheus.Collector{watch.Metric()}

@@ -22,9 +22,9 @@ import (
 	"github.com/espresso-avs/espresso/internal/clock"
 )
 
-// A relay or builder polls for new stake tables at an eighth of the time that the current epoch has lasted, within
-// these bounds. Operators only serve a table once its epoch has started, so a request for a missing table shortens the
-// wait to tablesFirst.
+// These constants bound the interval at which a relay or builder polls for new stake tables. The interval is one eighth
+// of the time that the current epoch has lasted. Operators only serve a table once its epoch has started, so a request
+// for a missing table shortens the wait to tablesFirst.
 const (
 	tablesFirst = 5 * time.Second
 	tablesLast  = 5 * time.Minute

@@ -41,8 +41,10 @@ type Config struct {
 	Fork       bool          `yaml:"fork"`
 	Bribed     bool          `yaml:"bribed_leaders"`
 	Epoch      uint64        `yaml:"epoch_blocks"`
-	Retention  uint64        `yaml:"retention_l1_blocks"` // of the operators that prune; 0 is the slashable window
-	JSON       bool          `yaml:"json"`
+	// Retention is the number of L1 blocks for which the operators that prune keep their data. 0 selects the slashable
+	// window.
+	Retention uint64 `yaml:"retention_l1_blocks"`
+	JSON      bool   `yaml:"json"`
 	// UpgradeFrom is the path of an older release's binary.
 	UpgradeFrom string        `yaml:"upgrade_from"`
 	LogLevel    string        `yaml:"log_level"`
@@ -50,7 +52,8 @@ type Config struct {
 	Interval    time.Duration `yaml:"min_block_interval"`
 	EveryN      uint64        `yaml:"checkpoint_blocks"`
 	EveryT      time.Duration `yaml:"checkpoint_time"`
-	// End stops the devnet as For does. It lets a test choose the moment.
+	// End stops the devnet when it receives a value, just as the end of the For duration does. It lets a test choose
+	// the moment.
 	End <-chan time.Time `yaml:"-"`
 	// DemoAttesters stops the attesters after the devnet's own withdrawal, so that a test can use their accounts.
 	DemoAttesters bool `yaml:"-"`
@@ -176,7 +179,9 @@ func (c *Config) params() types.Params {
 func (c *Config) chain() deploy.DevConfig {
 	block := c.Timeout / 2
 	if c.Fork {
-		block = 4 * c.Timeout // the leaders on the other side of the partition time out
+		// Blocks are slower during the fork, because the views of the leaders on the other side of the partition time
+		// out.
+		block = 4 * c.Timeout
 	}
 	return deploy.DevConfig{Params: c.params(), Delays: deploy.DelaysFor(c.params(),
 		deploy.ChainTiming{Block: block, L1Block: c.BlockTime, Finality: c.Finality})}

@@ -170,7 +170,8 @@ func (o *Operator) configure(d *Network, api string) error {
 	}
 	file := filepath.Join(o.dir, "operator.yaml")
 	if was, err := operator.LoadConfig(file); err == nil {
-		c.Payload.RememberDecided = was.Payload.RememberDecided // releases have different defaults
+		// Keep the stored value, because the defaults differ between releases.
+		c.Payload.RememberDecided = was.Payload.RememberDecided
 		if d.cfg.UpgradeFrom != "" {
 			c.Storage.Archive = was.Storage.Archive // the older binary can only read the file if it is unchanged
 		}

@@ -19,7 +19,7 @@ import (
 const (
 	summaryEvery = time.Second
 	pollEvery    = 20 * time.Millisecond
-	waitTimeout  = 60 * time.Second // for events that are certain once the chain runs
+	waitTimeout  = 60 * time.Second // for events that must happen once the chain is running
 )
 
 // waitTimeout returns the timeout for events that also depend on the finality of an L1 block.

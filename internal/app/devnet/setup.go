@@ -105,7 +105,7 @@ func setUp(
 	ctx context.Context, cfg Config, dir string, host Host, events *eventWriter,
 ) (*Network, error) {
 	d := &Network{cfg: cfg, dir: dir, host: host, events: events, resumed: time.Now()}
-	if cfg.APIPort > 0 { // otherwise run prints the page once the port is known
+	if cfg.APIPort > 0 { // If the port is not known yet, run prints the address of the web page later.
 		events.page(fmt.Sprintf("http://127.0.0.1:%d/", cfg.APIPort))
 	}
 	var err error

@@ -50,8 +50,8 @@ func (d *Network) checkTranscripts(ctx context.Context, tip types.Height) error 
 	return nil
 }
 
-// chainStart is the position of both chains when the first block was decided. The final verification covers everything
-// after it.
+// chainStart records the sequencer's height and the L1 block number when the first block was decided. The final
+// verification covers everything after that.
 type chainStart struct {
 	at     time.Time
 	height types.Height
@@ -122,8 +122,9 @@ func (d *Network) checkAgreement(ctx context.Context, tip types.Height) error {
 	return nil
 }
 
-// A run must have one third of the checkpoints that there was time for, but never needs more than enoughCheckpoints.
-// Posting one takes up to checkpointLatency, however short the configured interval is.
+// These constants determine how many checkpoints a run must have posted. It needs one third of those that there was
+// time for, but never more than enoughCheckpoints. Posting one takes up to checkpointLatency, however short the
+// configured interval is.
 const (
 	enoughCheckpoints = 4
 	checkpointLatency = 5 * time.Second

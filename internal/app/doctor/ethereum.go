@@ -58,7 +58,8 @@ func (c *checker) checkEthereum(ctx context.Context) {
 			good, urls = append(good, p.Endpoint), append(urls, p.url)
 		}
 	}
-	// A single endpoint is trusted, two must both respond, and three or more need a majority.
+	// need is the number of working endpoints that the node requires: one of one, two of two, or a majority of three or
+	// more.
 	need := max(min(2, len(all)), len(all)/2+1)
 	for _, p := range all {
 		c.reportEndpoint(p, best, len(good) >= need)

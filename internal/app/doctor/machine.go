@@ -26,7 +26,7 @@ func ThisMachine() Machine {
 
 // These are the resource requirements of a node.
 const (
-	diskMinimum  = 1 << 30  // A busy chain can fill less than this within an hour.
+	diskMinimum  = 1 << 30  // With less free space, a busy chain can fill the disk within an hour.
 	diskGood     = 20 << 30 // This lasts several weeks under a light load.
 	memoryNode   = 256 << 20
 	filesMinimum = 1024

@@ -13,7 +13,8 @@ import (
 func TestDoctorNamesTheDirectoryOfADamagedStore(t *testing.T) {
 	p := newFixture(t)
 	dir := p.path("data/store")
-	for range 2 { // the second start writes a table
+	// Open the store twice, because the database only writes an .sst file, which the test damages, on the second start.
+	for range 2 {
 		s, err := store.Open(dir, store.SmallOptions())
 		if err != nil {
 			t.Fatal(err)

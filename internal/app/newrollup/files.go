@@ -124,7 +124,8 @@ func (o *Output) Prepare() error {
 	if err := o.Deployment.Save(target); err != nil {
 		return err
 	}
-	// The record lets a node start although its provider no longer has the logs of the network's genesis.
+	// Copy the network's genesis record, which lets a node start even if its provider has pruned the logs of the
+	// genesis.
 	record, err := os.ReadFile(registry.RecordFile(o.DeploymentPath))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil

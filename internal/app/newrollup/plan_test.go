@@ -36,7 +36,7 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// docs/rollups.md lists these values.
+// The default delays must match those that docs/rollups.md lists.
 func TestNewPlanDefaultsOnMainnet(t *testing.T) {
 	plan, err := NewPlan(validParams(), mainnetTiming())
 	must(t, err)
@@ -72,7 +72,8 @@ func TestNewPlanDefaultsAreValidOnEveryNetwork(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%+v: %v", n, err)
 		}
-		// The contract's constructor requires these.
+		// The bridge contract's constructor requires a positive exit delay, and stall and replacement delays that are
+		// at least twice as long.
 		if d := plan.Delays; d.Exit.Blocks == 0 || min(d.Stall.Blocks, d.Replacement.Blocks) < 2*d.Exit.Blocks {
 			t.Fatalf("%+v gives %+v", n, d)
 		}

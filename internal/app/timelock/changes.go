@@ -18,21 +18,21 @@ import (
 
 // Changes lists what one operation changes. A nil or zero field leaves its setting as it is.
 type Changes struct {
-	MinimumStake   *uint64 // gwei of weight
+	MinimumStake   *uint64 // minimum stake weight, in gwei
 	Capacity       *uint32
 	MetadataURI    string
 	Steward        common.Address
-	Slasher        common.Address // of both operator sets
-	Implementation common.Address // of EspressoAVS
-	Delay          time.Duration  // of the timelock
+	Slasher        common.Address // new slasher contract of both operator sets
+	Implementation common.Address // new implementation of the EspressoAVS proxy
+	Delay          time.Duration  // new delay of the timelock
 	AddProposer    common.Address
 	RemoveProposer common.Address
 
-	AddStrategy    common.Address // to Set, with Weight
-	RemoveStrategy common.Address // from Set
-	UpdateStrategy common.Address // to Weight
+	AddStrategy    common.Address // strategy to add to operator set Set, with weight Weight
+	RemoveStrategy common.Address // strategy to remove from operator set Set
+	UpdateStrategy common.Address // strategy whose weight changes to Weight
 	Set            uint32
-	Weight         *big.Int // of one share; 1e18 is one wei
+	Weight         *big.Int // stake weight of one share, where 1e18 means one wei
 
 	// Repeat allows a metadata URI that an earlier operation has set. No contract stores the URI, so that operation
 	// otherwise counts as still in effect.
@@ -52,7 +52,7 @@ type condition func(*bind.CallOpts) (bool, error)
 
 var none common.Address
 
-// equals is the condition that a view returns want.
+// equals returns a condition that holds if the contract's view function returns want.
 func equals[T comparable](view func(*bind.CallOpts) (T, error), want T) condition {
 	return func(opts *bind.CallOpts) (bool, error) {
 		got, err := view(opts)
@@ -60,7 +60,8 @@ func equals[T comparable](view func(*bind.CallOpts) (T, error), want T) conditio
 	}
 }
 
-// allInEffect reports whether no change is still needed. A change that cannot be read back counts as assumed.
+// allInEffect reports whether every change has already been applied. For a change whose value no contract stores, it
+// uses assumed as the answer.
 func allInEffect(ctx context.Context, list []change, assumed bool) (bool, error) {
 	for _, c := range list {
 		applied := assumed
@@ -257,7 +258,8 @@ func (t *Timelock) checkSlasher(ctx context.Context, address common.Address) err
 	opts := &bind.CallOpts{Context: ctx}
 	avs, err := slasher.AVS(opts)
 	if err == nil {
-		_, err = slasher.SHARE(opts) // other contracts of the deployment also have AVS()
+		// Also call SHARE(), because AVS() alone does not distinguish a slasher from the deployment's other contracts.
+		_, err = slasher.SHARE(opts)
 	}
 	if err != nil {
 		return fmt.Errorf("check that %s is a slasher contract: %w", address, err)

@@ -94,7 +94,9 @@ func (t *Timelock) proposals(logs []types.Log) (list []*Operation, err error) {
 				op = &Operation{ID: e.Id, predecessor: e.Predecessor}
 				byID[e.Id], list = op, append(list, op)
 			}
-			if e.Index.Sign() == 0 { // a canceled operation can be proposed again
+			// The first call starts a new proposal. Drop earlier calls, because a canceled operation can be proposed
+			// again.
+			if e.Index.Sign() == 0 {
 				op.Calls = nil
 			}
 			op.Calls = append(op.Calls, t.newCall(e.Target, e.Value, e.Data))

@@ -143,7 +143,8 @@ func (t *Timelock) Find(ctx context.Context, changes Changes) (*Operation, error
 	switch {
 	case applied && previous != nil:
 		return previous, nil
-	// A removal also looks applied if its address or operator set is mistyped. Propose reports that as an error.
+	// A removal is never reported as done here, because it also looks applied if its address or operator set is
+	// mistyped. Propose reports that case as an error.
 	case applied && changes.RemoveProposer == none && changes.RemoveStrategy == none:
 		op.State = Done
 	}

@@ -21,7 +21,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/avstest"
 )
 
-const window = 20 // blocks
+const window = 20 // the slashable window, in blocks
 
 // network is a started AVS with one operator. Account 0 is the proposer.
 type network struct {
@@ -155,17 +155,18 @@ func TestProposeRejectsHarmfulChanges(t *testing.T) {
 	n := newNetwork(t)
 	d, stranger := n.Deployment, n.L1.Account(2).Address
 	for want, c := range map[string]timelock.Changes{
-		"CapacityReached":             {Capacity: new(uint32(10_001))},
-		"longer than the slashable":   {Delay: window * time.Second},
-		"cannot remove itself":        {RemoveProposer: n.proposer.From},
-		"not this release's":          {Implementation: d.LightClient},
-		"is a slasher contract":       {Slasher: d.LightClient},
-		"no strategy contract":        {AddStrategy: stranger, Weight: big.NewInt(1)},
-		"not a strategy of this AVS":  {UpdateStrategy: stranger, Weight: big.NewInt(1)},
-		"StrategyNotInOperatorSet":    {RemoveStrategy: stranger},
-		"is not a proposer":           {RemoveProposer: stranger},
-		"is the last strategy":        {RemoveStrategy: d.Strategies[0]},
-		"simulate EspressoAVS.remove": {RemoveStrategy: d.Strategies[0], Set: 1}, // it is in set 0
+		"CapacityReached":            {Capacity: new(uint32(10_001))},
+		"longer than the slashable":  {Delay: window * time.Second},
+		"cannot remove itself":       {RemoveProposer: n.proposer.From},
+		"not this release's":         {Implementation: d.LightClient},
+		"is a slasher contract":      {Slasher: d.LightClient},
+		"no strategy contract":       {AddStrategy: stranger, Weight: big.NewInt(1)},
+		"not a strategy of this AVS": {UpdateStrategy: stranger, Weight: big.NewInt(1)},
+		"StrategyNotInOperatorSet":   {RemoveStrategy: stranger},
+		"is not a proposer":          {RemoveProposer: stranger},
+		"is the last strategy":       {RemoveStrategy: d.Strategies[0]},
+		// The strategy is in operator set 0, so removing it from set 1 reverts.
+		"simulate EspressoAVS.remove": {RemoveStrategy: d.Strategies[0], Set: 1},
 	} {
 		_, err := n.lock.Propose(t.Context(), n.proposer.From, c, n.find(c, timelock.NotProposed))
 		if err == nil || !strings.Contains(err.Error(), want) {
@@ -210,6 +211,6 @@ func TestPendingFailsIfLogsArePruned(t *testing.T) {
 		if _, err := n.lock.Pending(t.Context()); err == nil || !strings.Contains(err.Error(), "all logs") {
 			t.Errorf("got %v, want an error about missing logs", err)
 		}
-		n.find(changes, timelock.Ready) // needs no logs
+		n.find(changes, timelock.Ready) // Find must work without any logs
 	}
 }
