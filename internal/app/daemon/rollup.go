@@ -111,8 +111,7 @@ func rollupPoster(cfg *rollup.Config, log zerolog.Logger) rollup.Poster {
 	a := &aggregator.Config{Config: posting.Config{DataDir: filepath.Join(cfg.DataDir, "checkpoints"),
 		Deployment: cfg.Deployment, L1RPC: cfg.L1RPC, Operators: cfg.Operators, Account: cfg.Account, Poll: time.Second,
 		Timeout: 5 * time.Second, LogLevel: cfg.LogLevel}}
-	a.Every.Blocks = math.MaxUint64 // only the time interval applies
-	// post checkpoints by elapsed time only, never by block count
+	a.Every.Blocks = math.MaxUint64 // post checkpoints by elapsed time only, never by block count
 	return func(ctx context.Context, every time.Duration) error {
 		if err := os.MkdirAll(a.DataDir, 0o700); err != nil {
 			return fmt.Errorf("directory for checkpoints: %w", err)
