@@ -36,9 +36,9 @@ func TestAggregator(t *testing.T) {
 }
 
 // growTo extends the chain until the given height has a finality proof.
-func (w *testChain) growTo(t testing.TB, h types.Height) {
+func (tc *testChain) growTo(t testing.TB, h types.Height) {
 	t.Helper()
-	w.grow(t, max(0, int(h)+2-len(w.blocks)))
+	tc.grow(t, max(0, int(h)+2-len(tc.blocks)))
 }
 
 // passInterval advances L1 time by one posting interval.

@@ -21,17 +21,17 @@ import (
 const transferPrice = 5 * ethparams.GWei
 
 // transfer sends wei from an account, and mines the transaction.
-func (w *testChain) transfer(t *testing.T, from int, to common.Address, wei *big.Int) {
+func (tc *testChain) transfer(t *testing.T, from int, to common.Address, wei *big.Int) {
 	t.Helper()
-	nonce := w.Nonce(t, from)
-	tx := types.MustSignNewTx(w.L1.Account(from).Key, types.LatestSignerForChainID(big.NewInt(int64(w.L1.ChainID()))),
+	nonce := tc.Nonce(t, from)
+	tx := types.MustSignNewTx(tc.L1.Account(from).Key, types.LatestSignerForChainID(big.NewInt(int64(tc.L1.ChainID()))),
 		&types.LegacyTx{Nonce: nonce, GasPrice: big.NewInt(transferPrice), Gas: ethparams.TxGas, To: &to, Value: wei})
-	if err := w.L1.Client().SendTransaction(t.Context(), tx); err != nil {
+	if err := tc.L1.Client().SendTransaction(t.Context(), tx); err != nil {
 		t.Fatal(err)
 	}
 	avstest.Until(t, func() bool {
-		w.Mine(t, 1)
-		return w.Nonce(t, from) > nonce
+		tc.Mine(t, 1)
+		return tc.Nonce(t, from) > nonce
 	})
 }
 

@@ -96,17 +96,17 @@ func (l truncatedLogs) FilterLogs(ctx context.Context, q ethereum.FilterQuery) (
 	return logs[:max(len(logs), 1)-1], err
 }
 
-func (w *testChain) recoverWithoutTheLastLog(t *testing.T, p *process, r *aggregator.Recovery) {
+func (tc *testChain) recoverWithoutTheLastLog(t *testing.T, p *process, r *aggregator.Recovery) {
 	t.Helper()
 	r.L1 = truncatedLogs{r.L1}
-	if _, err := w.tryRecover(t, p, r); !errors.Is(err, ethlogs.ErrUnreadable) {
+	if _, err := tc.tryRecover(t, p, r); !errors.Is(err, ethlogs.ErrUnreadable) {
 		t.Fatalf("with a member missing from the snapshot's logs: %v", err)
 	}
 }
 
-func (w *testChain) recover(t *testing.T, p *process, r *aggregator.Recovery) *aggregator.Endorsed {
+func (tc *testChain) recover(t *testing.T, p *process, r *aggregator.Recovery) *aggregator.Endorsed {
 	t.Helper()
-	e, err := w.tryRecover(t, p, r)
+	e, err := tc.tryRecover(t, p, r)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -114,7 +114,7 @@ func (w *testChain) recover(t *testing.T, p *process, r *aggregator.Recovery) *a
 }
 
 // tryRecover runs a recovery and its transaction manager while L1 mines blocks.
-func (w *testChain) tryRecover(t *testing.T, p *process, r *aggregator.Recovery) (e *aggregator.Endorsed, err error) {
+func (tc *testChain) tryRecover(t *testing.T, p *process, r *aggregator.Recovery) (e *aggregator.Endorsed, err error) {
 	t.Helper()
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
@@ -127,7 +127,7 @@ func (w *testChain) tryRecover(t *testing.T, p *process, r *aggregator.Recovery)
 		done <- err
 	}()
 	avstest.Until(t, func() bool {
-		w.Mine(t, 1)
+		tc.Mine(t, 1)
 		select {
 		case err = <-done:
 			return true

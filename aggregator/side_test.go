@@ -65,10 +65,10 @@ func TestAggregatorsTakeTurnsWithoutWastingGas(t *testing.T) {
 }
 
 // sideBySide starts n aggregators that have each other configured as peers.
-func (w *testChain) sideBySide(t *testing.T, n int, interval time.Duration) (all []*process, at []common.Address) {
+func (tc *testChain) sideBySide(t *testing.T, n int, interval time.Duration) (all []*process, at []common.Address) {
 	t.Helper()
 	for range n {
-		p := w.newProcess(t)
+		p := tc.newProcess(t)
 		all, at = append(all, p), append(at, p.address())
 	}
 	for _, p := range all {
@@ -95,9 +95,9 @@ func postAtOnce(all []*process, order []int, dead *process) {
 }
 
 // firstInRound returns the aggregator that is first in the current round's order.
-func (w *testChain) firstInRound(t *testing.T, all []*process, accounts []common.Address) *process {
+func (tc *testChain) firstInRound(t *testing.T, all []*process, accounts []common.Address) *process {
 	t.Helper()
-	seed := w.blocks[w.final(t)].Hash()
+	seed := tc.blocks[tc.final(t)].Hash()
 	for i, p := range all {
 		if aggregator.TurnPosition(seed, accounts[i], accounts) == 0 {
 			return p
@@ -108,9 +108,9 @@ func (w *testChain) firstInRound(t *testing.T, all []*process, accounts []common
 }
 
 // checkpointTimes returns the L1 timestamps at which checkpoints were posted.
-func (w *testChain) checkpointTimes(t *testing.T) (out []time.Time) {
+func (tc *testChain) checkpointTimes(t *testing.T) (out []time.Time) {
 	t.Helper()
-	lc, err := bindings.NewLightClientFilterer(w.Deployment.LightClient, w.L1.Client())
+	lc, err := bindings.NewLightClientFilterer(tc.Deployment.LightClient, tc.L1.Client())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -129,7 +129,7 @@ func (w *testChain) checkpointTimes(t *testing.T) (out []time.Time) {
 			continue // Several checkpoints in one transaction count once.
 		}
 		seen[events.Event.Raw.TxHash] = true
-		h, err := w.L1.Client().HeaderByHash(t.Context(), events.Event.Raw.BlockHash)
+		h, err := tc.L1.Client().HeaderByHash(t.Context(), events.Event.Raw.BlockHash)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -55,35 +55,35 @@ func newTestChainWith(t *testing.T, window uint32) *testChain {
 }
 
 // height returns the height of the latest block that has a finality proof.
-func (w *testChain) height() types.Height { return types.Height(max(0, len(w.blocks)-2)) }
+func (tc *testChain) height() types.Height { return types.Height(max(0, len(tc.blocks)-2)) }
 
 // grow appends n blocks in consecutive views, so that each block finalizes its parent. The method skip instead leaves
 // out a view, so its block does not.
-func (w *testChain) grow(t testing.TB, n int) {
+func (tc *testChain) grow(t testing.TB, n int) {
 	t.Helper()
-	at, err := w.Chain.Finalized(t.Context())
+	at, err := tc.Chain.Finalized(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
-	w.l1 = at
+	tc.l1 = at
 	for range n {
-		w.blocks = append(w.blocks, w.child(1))
+		tc.blocks = append(tc.blocks, tc.child(1))
 	}
 }
 
-func (w *testChain) skip() { w.blocks = append(w.blocks, w.child(2)) }
+func (tc *testChain) skip() { tc.blocks = append(tc.blocks, tc.child(2)) }
 
-func (w *testChain) child(views types.View) types.Words {
-	last := &w.blocks[len(w.blocks)-1]
+func (tc *testChain) child(views types.View) types.Words {
+	last := &tc.blocks[len(tc.blocks)-1]
 	height := last.Height + 1
 	epoch := params.EpochOf(height)
 	b := types.Words{
 		Slot: types.Slot{Epoch: epoch, View: last.Slot.View + views}, Height: height, Parent: last.Hash(),
 		Justify: last.Slot,
-		Header:  types.Header{TimestampMs: last.Header.TimestampMs + 1, L1: w.l1, Payload: types.Hash{1}},
+		Header:  types.Header{TimestampMs: last.Header.TimestampMs + 1, L1: tc.l1, Payload: types.Hash{1}},
 	}
 	tree := types.EmptyTree()
-	for _, h := range w.hashes(height) {
+	for _, h := range tc.hashes(height) {
 		tree = tree.Append(h)
 	}
 	b.Header.TreeRoot = tree.Root()
@@ -91,34 +91,35 @@ func (w *testChain) child(views types.View) types.Words {
 		b.Slot.View, b.Justify = 1, types.HandOverSlot(epoch)
 	}
 	if height == params.Root(epoch) {
-		b.Header.NextTable, b.Header.CoinSeed = w.next, types.Hash{1}
+		b.Header.NextTable, b.Header.CoinSeed = tc.next, types.Hash{1}
 	}
 	return b
 }
 
 // hashes returns the hashes of the blocks below a height.
-func (w *testChain) hashes(below types.Height) (out []types.Hash) {
-	for i := range w.blocks[:below] {
-		out = append(out, w.blocks[i].Hash())
+func (tc *testChain) hashes(below types.Height) (out []types.Hash) {
+	for i := range tc.blocks[:below] {
+		out = append(out, tc.blocks[i].Hash())
 	}
 	return out
 }
 
 // checkpoint returns the finality proof of a height. It only exists if the child is from the next view of the same
 // epoch.
-func (w *testChain) checkpoint(t testing.TB, h types.Height, without ...types.OperatorIndex) (*types.Checkpoint, bool) {
+func (tc *testChain) checkpoint(t testing.TB, h types.Height, without ...types.OperatorIndex) (*types.Checkpoint,
+	bool) {
 	t.Helper()
-	c := &types.Checkpoint{Parent: w.blocks[h], Child: w.blocks[h+1]}
+	c := &types.Checkpoint{Parent: tc.blocks[h], Child: tc.blocks[h+1]}
 	if c.Child.Slot.Epoch != c.Parent.Slot.Epoch || c.Child.Slot.View != c.Parent.Slot.View+1 {
 		return nil, false
 	}
 	c.Cert = types.QC{Slot: c.Child.Slot, Block: c.Child.Hash(), Justify: c.Parent.Slot.Rank()}
 	absent := types.NewBitmap(without...)
 	var sigs []types.Signature
-	for i := range w.Start.Table {
+	for i := range tc.Start.Table {
 		if o := types.OperatorIndex(i); !absent.Has(o) {
 			c.Cert.Signers = c.Cert.Signers.With(o)
-			sigs = append(sigs, w.Key(o).Sign(w.Start.Domain.Digest(c.Cert.Vote())))
+			sigs = append(sigs, tc.Key(o).Sign(tc.Start.Domain.Digest(c.Cert.Vote())))
 		}
 	}
 	sum, err := bls.Aggregate(sigs)
@@ -177,19 +178,19 @@ type flakyClient struct {
 	sent    int
 }
 
-func (w *flakyClient) HeaderByNumber(ctx context.Context, n *big.Int) (*gethtypes.Header, error) {
-	if w.failure != nil {
-		return nil, w.failure
+func (f *flakyClient) HeaderByNumber(ctx context.Context, n *big.Int) (*gethtypes.Header, error) {
+	if f.failure != nil {
+		return nil, f.failure
 	}
-	return w.Client.HeaderByNumber(ctx, n)
+	return f.Client.HeaderByNumber(ctx, n)
 }
 
-func (w *flakyClient) SendTransaction(ctx context.Context, tx *gethtypes.Transaction) error {
-	if w.drop {
+func (f *flakyClient) SendTransaction(ctx context.Context, tx *gethtypes.Transaction) error {
+	if f.drop {
 		return nil
 	}
-	w.sent++
-	return w.Client.SendTransaction(ctx, tx)
+	f.sent++
+	return f.Client.SendTransaction(ctx, tx)
 }
 
 // process simulates the process of one aggregator.
@@ -207,15 +208,16 @@ type process struct {
 	aggregator *aggregator.Aggregator
 }
 
-func (w *testChain) newProcess(t testing.TB, sources ...aggregator.Source) *process {
+func (tc *testChain) newProcess(t testing.TB, sources ...aggregator.Source) *process {
 	t.Helper()
 	p := &process{
-		t: t, w: w, dir: t.TempDir(), account: w.Payer(), wire: &flakyClient{Client: w.L1.Client()}, sources: sources,
+		t: t, w: tc, dir: t.TempDir(), account: tc.Payer(), wire: &flakyClient{Client: tc.L1.Client()},
+		sources: sources,
 		set: aggregator.Settings{Policy: aggregator.Policy{Blocks: 10, Time: 12 * time.Second}, Poll: time.Millisecond,
 			Timeout: 10 * time.Second},
 	}
 	if len(sources) == 0 {
-		p.sources = []aggregator.Source{&honestOperator{t: t, w: w}}
+		p.sources = []aggregator.Source{&honestOperator{t: t, w: tc}}
 	}
 	return p
 }
@@ -295,9 +297,9 @@ func (p *process) steps(n int) {
 func (p *process) nonce() uint64 { return p.w.Nonce(p.t, p.account) }
 
 // price returns the current gas price, in wei.
-func (w *testChain) price(t testing.TB) *big.Int {
+func (tc *testChain) price(t testing.TB) *big.Int {
 	t.Helper()
-	price, err := w.L1.Client().SuggestGasPrice(t.Context())
+	price, err := tc.L1.Client().SuggestGasPrice(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -305,9 +307,9 @@ func (w *testChain) price(t testing.TB) *big.Int {
 }
 
 // final reads the finalized height directly from the light client.
-func (w *testChain) final(t testing.TB) types.Height {
+func (tc *testChain) final(t testing.TB) types.Height {
 	t.Helper()
-	lc, err := bindings.NewLightClientCaller(w.Deployment.LightClient, w.L1.Client())
+	lc, err := bindings.NewLightClientCaller(tc.Deployment.LightClient, tc.L1.Client())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -316,16 +318,16 @@ func (w *testChain) final(t testing.TB) types.Height {
 		t.Fatal(err)
 	}
 	h := types.Height(f.Height)
-	if h > 0 && types.Hash(f.BlockHash) != w.blocks[h].Hash() {
+	if h > 0 && types.Hash(f.BlockHash) != tc.blocks[h].Hash() {
 		t.Fatalf("L1 calls another block of height %d final", h)
 	}
 	return h
 }
 
 // table reads an epoch's stake table commitment from the light client.
-func (w *testChain) table(t testing.TB, e types.Epoch) types.Hash {
+func (tc *testChain) table(t testing.TB, e types.Epoch) types.Hash {
 	t.Helper()
-	lc, err := bindings.NewLightClientCaller(w.Deployment.LightClient, w.L1.Client())
+	lc, err := bindings.NewLightClientCaller(tc.Deployment.LightClient, tc.L1.Client())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -336,17 +338,17 @@ func (w *testChain) table(t testing.TB, e types.Epoch) types.Hash {
 	return h
 }
 
-func (w *testChain) wantFinal(t testing.TB, h types.Height) {
+func (tc *testChain) wantFinal(t testing.TB, h types.Height) {
 	t.Helper()
-	if got := w.final(t); got != h {
+	if got := tc.final(t); got != h {
 		t.Fatalf("L1 calls height %d final, want %d", got, h)
 	}
 }
 
 // tableExpiry returns the last L1 block in which an epoch's stake table is valid.
-func (w *testChain) tableExpiry(t testing.TB, e types.Epoch) uint64 {
+func (tc *testChain) tableExpiry(t testing.TB, e types.Epoch) uint64 {
 	t.Helper()
-	lc, err := bindings.NewLightClientCaller(w.Deployment.LightClient, w.L1.Client())
+	lc, err := bindings.NewLightClientCaller(tc.Deployment.LightClient, tc.L1.Client())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -357,9 +359,9 @@ func (w *testChain) tableExpiry(t testing.TB, e types.Epoch) uint64 {
 	return age.Expires
 }
 
-func (w *testChain) head(t testing.TB) uint64 {
+func (tc *testChain) head(t testing.TB) uint64 {
 	t.Helper()
-	n, err := w.L1.Client().BlockNumber(t.Context())
+	n, err := tc.L1.Client().BlockNumber(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}

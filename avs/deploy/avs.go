@@ -162,16 +162,16 @@ func AVS(ctx context.Context, backend Backend, signer *bind.TransactOpts, cfg AV
 // AVS deploys this project's contracts: the immutable light client and slasher, EspressoAVS behind a proxy, and the
 // timelock that owns it. While it is created, the proxy registers the AVS, its operator sets and its slasher with
 // EigenLayer. The account keeps one right, which is to start the light client once.
-func (s *Deployer) AVS(ctx context.Context, cfg AVSConfig) (*Deployment, error) {
+func (de *Deployer) AVS(ctx context.Context, cfg AVSConfig) (*Deployment, error) {
 	var err error
-	if cfg.Begun, err = s.resume(ctx, cfg.Begun); err != nil {
+	if cfg.Begun, err = de.resume(ctx, cfg.Begun); err != nil {
 		return nil, fmt.Errorf("deploy the AVS: %w", err)
 	}
-	d, steps, err := PlanAVS(ctx, s.backend, s.from, cfg)
+	d, steps, err := PlanAVS(ctx, de.backend, de.from, cfg)
 	if err != nil {
 		return nil, err
 	}
-	if d.DeployedAtBlock, err = s.run(ctx, steps); err != nil {
+	if d.DeployedAtBlock, err = de.run(ctx, steps); err != nil {
 		return nil, fmt.Errorf("deploy the AVS: %w", err)
 	}
 	// An earlier run started the deployment.

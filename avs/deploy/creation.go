@@ -60,14 +60,14 @@ func creations(from common.Address, nonce uint64, all []creation) ([]Step, error
 }
 
 // createAll creates the contracts in order, starting with the account's next nonce.
-func (s *Deployer) createAll(ctx context.Context, all []creation) error {
-	begun, err := s.resume(ctx, nil)
+func (de *Deployer) createAll(ctx context.Context, all []creation) error {
+	begun, err := de.resume(ctx, nil)
 	if err != nil {
 		return err
 	}
-	steps, err := creations(s.from, begun.Nonce, all)
+	steps, err := creations(de.from, begun.Nonce, all)
 	if err == nil {
-		_, err = s.run(ctx, steps)
+		_, err = de.run(ctx, steps)
 	}
 	return err
 }
@@ -79,13 +79,13 @@ func call(name string, to common.Address, meta *bind.MetaData, method string, ar
 }
 
 // sendCall calls a contract's method in a transaction.
-func (s *Deployer) sendCall(ctx context.Context, to common.Address, meta *bind.MetaData, method string,
+func (de *Deployer) sendCall(ctx context.Context, to common.Address, meta *bind.MetaData, method string,
 	arguments ...any) error {
 	step, err := call(method, to, meta, method, arguments...)
 	if err != nil {
 		return err
 	}
-	return s.Send(ctx, []Step{step})
+	return de.Send(ctx, []Step{step})
 }
 
 func (c *creation) code() ([]byte, error) {

@@ -119,8 +119,8 @@ var ErrWrongFile = errors.New("wrong deployment file")
 // wrongFile is an error that matches ErrWrongFile and has its own message.
 type wrongFile string
 
-func (m wrongFile) Error() string        { return string(m) }
-func (m wrongFile) Is(target error) bool { return target == ErrWrongFile }
+func (w wrongFile) Error() string        { return string(w) }
+func (w wrongFile) Is(target error) bool { return target == ErrWrongFile }
 
 func wrongFilef(text string, a ...any) error { return wrongFile(fmt.Sprintf(text, a...)) }
 

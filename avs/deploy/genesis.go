@@ -32,13 +32,13 @@ func Genesis(ctx context.Context, backend Backend, signer *bind.TransactOpts, d 
 // Start reads the registered operators into the light client, chunk by chunk, and starts it. It continues a snapshot
 // that an interrupted run or another account began, and does nothing if the light client has already started. The
 // contract reverts if the total weight is below minTotal, in gwei. The account must be the light client's owner.
-func (s *Deployer) Start(ctx context.Context, d *Deployment, minTotal uint64) error {
-	if err := s.Settle(ctx); err != nil {
+func (de *Deployer) Start(ctx context.Context, d *Deployment, minTotal uint64) error {
+	if err := de.Settle(ctx); err != nil {
 		return err
 	}
-	steps, err := PlanStart(ctx, s.backend, d, minTotal)
+	steps, err := PlanStart(ctx, de.backend, d, minTotal)
 	if err == nil {
-		_, err = s.run(ctx, steps)
+		_, err = de.run(ctx, steps)
 	}
 	if err != nil {
 		return fmt.Errorf("start the light client: %w", err)

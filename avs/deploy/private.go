@@ -128,19 +128,19 @@ func planStrategies(ctx context.Context, backend Backend, factory common.Address
 
 // PrivateCore deploys a private copy of the EigenLayer core, with a test token and a strategy for each operator set.
 // The account becomes the core's owner, pauser and rewards updater. It rejects mainnet.
-func (s *Deployer) PrivateCore(ctx context.Context, cfg CoreConfig) (*Deployment, error) {
+func (de *Deployer) PrivateCore(ctx context.Context, cfg CoreConfig) (*Deployment, error) {
 	var err error
-	if cfg.Begun, err = s.resume(ctx, cfg.Begun); err != nil {
+	if cfg.Begun, err = de.resume(ctx, cfg.Begun); err != nil {
 		return nil, err
 	}
-	_, steps, err := PlanPrivateCore(ctx, s.backend, s.from, cfg)
+	_, steps, err := PlanPrivateCore(ctx, de.backend, de.from, cfg)
 	if err != nil {
 		return nil, err
 	}
-	if _, err := s.run(ctx, steps); err != nil {
+	if _, err := de.run(ctx, steps); err != nil {
 		return nil, fmt.Errorf("deploy the EigenLayer core: %w", err)
 	}
-	d, steps, err := PlanPrivateCore(ctx, s.backend, s.from, cfg)
+	d, steps, err := PlanPrivateCore(ctx, de.backend, de.from, cfg)
 	if err == nil && len(steps) > 0 {
 		return nil, fmt.Errorf("the Ethereum node does not show the result of %q yet", steps[0].Name)
 	}

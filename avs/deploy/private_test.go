@@ -18,11 +18,11 @@ type oneTestToken struct {
 	token common.Address
 }
 
-func (b oneTestToken) CodeAt(ctx context.Context, at common.Address, block *big.Int) ([]byte, error) {
-	if at != b.token {
+func (o oneTestToken) CodeAt(ctx context.Context, at common.Address, block *big.Int) ([]byte, error) {
+	if at != o.token {
 		return []byte{0}, nil
 	}
-	return b.Backend.CodeAt(ctx, at, block)
+	return o.Backend.CodeAt(ctx, at, block)
 }
 
 func TestPlanMintCoversOnlyTestTokens(t *testing.T) {

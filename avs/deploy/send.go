@@ -64,46 +64,46 @@ func Send(ctx context.Context, backend Backend, signer *bind.TransactOpts, steps
 }
 
 // Send sends the steps in order and waits until all have succeeded. It estimates their gas and ignores Step.Gas.
-func (s *Deployer) Send(ctx context.Context, steps []Step) error {
-	if err := s.Settle(ctx); err != nil {
+func (de *Deployer) Send(ctx context.Context, steps []Step) error {
+	if err := de.Settle(ctx); err != nil {
 		return err
 	}
-	_, err := s.run(ctx, steps)
+	_, err := de.run(ctx, steps)
 	return err
 }
 
 // SendOnce is like Send, for a plan that poster.Plan returned. It skips the steps that an interrupted run of the same
 // command has executed.
-func (s *Deployer) SendOnce(ctx context.Context, steps []Step) error {
+func (de *Deployer) SendOnce(ctx context.Context, steps []Step) error {
 	steps = slices.Clone(steps)
 	for i := range steps {
 		steps[i].id = fmt.Sprint("step ", i)
 	}
-	_, err := s.run(ctx, steps)
+	_, err := de.run(ctx, steps)
 	return err
 }
 
 // Settle waits until the account has no pending transactions, so that a plan sees the effects of an interrupted run.
-func (s *Deployer) Settle(ctx context.Context) error {
-	return s.within(ctx, "wait for the earlier transactions of "+s.from.Hex(), s.sender.Settle)
+func (de *Deployer) Settle(ctx context.Context) error {
+	return de.within(ctx, "wait for the earlier transactions of "+de.from.Hex(), de.sender.Settle)
 }
 
 // resume settles the account and returns begun. If begun is nil, it returns a deployment that begins now.
-func (s *Deployer) resume(ctx context.Context, begun *Unfinished) (*Unfinished, error) {
-	if err := s.Settle(ctx); err != nil || begun != nil {
+func (de *Deployer) resume(ctx context.Context, begun *Unfinished) (*Unfinished, error) {
+	if err := de.Settle(ctx); err != nil || begun != nil {
 		return begun, err
 	}
-	return beginNow(ctx, s.backend, s.from)
+	return beginNow(ctx, de.backend, de.from)
 }
 
 // run sends the steps in order, and returns the block that includes the first one. The account must be settled.
-func (s *Deployer) run(ctx context.Context, steps []Step) (first uint64, err error) {
+func (de *Deployer) run(ctx context.Context, steps []Step) (first uint64, err error) {
 	for i, step := range steps {
-		if s.Progress != nil {
-			s.Progress(fmt.Sprintf("[%d/%d] %s", i+1, len(steps), step.Name))
+		if de.Progress != nil {
+			de.Progress(fmt.Sprintf("[%d/%d] %s", i+1, len(steps), step.Name))
 		}
-		err := s.within(ctx, step.Name, func(ctx context.Context) error {
-			receipt, err := s.transact(ctx, step)
+		err := de.within(ctx, step.Name, func(ctx context.Context) error {
+			receipt, err := de.transact(ctx, step)
 			if err == nil && i == 0 {
 				first = receipt.BlockNumber.Uint64()
 			}
@@ -117,8 +117,8 @@ func (s *Deployer) run(ctx context.Context, steps []Step) (first uint64, err err
 }
 
 // within runs work for at most WaitLimit, and adds the name of the action to its error.
-func (s *Deployer) within(ctx context.Context, action string, work func(context.Context) error) error {
-	limited, cancel := context.WithTimeout(ctx, s.WaitLimit)
+func (de *Deployer) within(ctx context.Context, action string, work func(context.Context) error) error {
+	limited, cancel := context.WithTimeout(ctx, de.WaitLimit)
 	defer cancel()
 	err := work(limited)
 	switch {
@@ -128,15 +128,15 @@ func (s *Deployer) within(ctx context.Context, action string, work func(context.
 		return fmt.Errorf("%s: %w", action, ctx.Err())
 	case ctx.Err() == nil && limited.Err() != nil:
 		return fmt.Errorf("%s: not mined within %v; check that the chain produces blocks and that the account has no "+
-			"stuck transaction: %w", action, s.WaitLimit, limited.Err())
+			"stuck transaction: %w", action, de.WaitLimit, limited.Err())
 	default:
 		return fmt.Errorf("%s: %w", action, err)
 	}
 }
 
 // transact estimates a step, sends it, and waits until the node's head block includes it.
-func (s *Deployer) transact(ctx context.Context, step Step) (*types.Receipt, error) {
-	receipts, err := s.sender.Send(ctx, poster.Call{ID: step.id, To: step.To, Data: step.Data, Nonce: step.nonce})
+func (de *Deployer) transact(ctx context.Context, step Step) (*types.Receipt, error) {
+	receipts, err := de.sender.Send(ctx, poster.Call{ID: step.id, To: step.To, Data: step.Data, Nonce: step.nonce})
 	if err != nil {
 		return nil, err
 	}
@@ -153,24 +153,24 @@ type nonceTracker struct {
 	sent []*types.Transaction // The transactions that were sent with the latest nonce.
 }
 
-func (b *nonceTracker) SendTransaction(ctx context.Context, tx *types.Transaction) error {
-	if len(b.sent) > 0 && b.sent[0].Nonce() != tx.Nonce() {
-		b.sent = nil
+func (n *nonceTracker) SendTransaction(ctx context.Context, tx *types.Transaction) error {
+	if len(n.sent) > 0 && n.sent[0].Nonce() != tx.Nonce() {
+		n.sent = nil
 	}
-	b.sent = append(b.sent, tx)
-	return b.Backend.SendTransaction(ctx, tx)
+	n.sent = append(n.sent, tx)
+	return n.Backend.SendTransaction(ctx, tx)
 }
 
 // NonceAt derives the mined nonce from the receipt of the last transaction. Before the first one, it returns the
 // pending nonce.
-func (b *nonceTracker) NonceAt(ctx context.Context, account common.Address, _ *big.Int) (uint64, error) {
-	if len(b.sent) == 0 {
-		return b.PendingNonceAt(ctx, account)
+func (n *nonceTracker) NonceAt(ctx context.Context, account common.Address, _ *big.Int) (uint64, error) {
+	if len(n.sent) == 0 {
+		return n.PendingNonceAt(ctx, account)
 	}
-	for _, tx := range b.sent {
-		if _, err := b.TransactionReceipt(ctx, tx.Hash()); err == nil {
+	for _, tx := range n.sent {
+		if _, err := n.TransactionReceipt(ctx, tx.Hash()); err == nil {
 			return tx.Nonce() + 1, nil
 		}
 	}
-	return b.sent[0].Nonce(), nil
+	return n.sent[0].Nonce(), nil
 }

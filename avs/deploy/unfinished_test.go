@@ -22,12 +22,12 @@ type killedBackend struct {
 	kill  context.CancelFunc
 }
 
-func (c *killedBackend) SendTransaction(ctx context.Context, tx *types.Transaction) error {
-	if tx.Nonce() == c.nonce {
-		c.kill()
+func (k *killedBackend) SendTransaction(ctx context.Context, tx *types.Transaction) error {
+	if tx.Nonce() == k.nonce {
+		k.kill()
 		return context.Canceled
 	}
-	return c.Backend.SendTransaction(ctx, tx)
+	return k.Backend.SendTransaction(ctx, tx)
 }
 
 // laggingBackend returns an outdated pending nonce on every other request.
@@ -36,10 +36,10 @@ type laggingBackend struct {
 	behind, asked uint64
 }
 
-func (c *laggingBackend) PendingNonceAt(ctx context.Context, account common.Address) (uint64, error) {
-	nonce, err := c.Client.PendingNonceAt(ctx, account)
-	c.asked++
-	return nonce - c.asked%2*c.behind, err
+func (l *laggingBackend) PendingNonceAt(ctx context.Context, account common.Address) (uint64, error) {
+	nonce, err := l.Client.PendingNonceAt(ctx, account)
+	l.asked++
+	return nonce - l.asked%2*l.behind, err
 }
 
 // After a kill at any transaction, the next run must send only the remaining ones.

@@ -59,24 +59,24 @@ func newTestChain(t testing.TB) *testChain {
 }
 
 // send executes a transaction from the owner's account.
-func (w *testChain) send(t testing.TB, call func(*bind.TransactOpts) (*types.Transaction, error)) {
+func (c *testChain) send(t testing.TB, call func(*bind.TransactOpts) (*types.Transaction, error)) {
 	t.Helper()
-	tx, err := call(w.owner)
+	tx, err := call(c.owner)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := w.l1.Mine(0); err != nil { // This returns once the pool is empty.
+	if err := c.l1.Mine(0); err != nil { // This returns once the pool is empty.
 		t.Fatal(err)
 	}
-	receipt, err := w.client.TransactionReceipt(t.Context(), tx.Hash())
+	receipt, err := c.client.TransactionReceipt(t.Context(), tx.Hash())
 	if err != nil || receipt.Status != types.ReceiptStatusSuccessful {
 		t.Fatalf("owner's transaction: %v, %v", receipt, err)
 	}
 }
 
-func (w *testChain) avs(t testing.TB) *bindings.EspressoAVS {
+func (c *testChain) avs(t testing.TB) *bindings.EspressoAVS {
 	t.Helper()
-	avs, err := bindings.NewEspressoAVS(w.deployment.EspressoAVS, w.client)
+	avs, err := bindings.NewEspressoAVS(c.deployment.EspressoAVS, c.client)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -84,18 +84,18 @@ func (w *testChain) avs(t testing.TB) *bindings.EspressoAVS {
 }
 
 // mint gives account i tokens to stake.
-func (w *testChain) mint(t testing.TB, i int, amount *big.Int) {
+func (c *testChain) mint(t testing.TB, i int, amount *big.Int) {
 	t.Helper()
-	w.mintTo(t, w.l1.Account(i).Address, amount)
+	c.mintTo(t, c.l1.Account(i).Address, amount)
 }
 
-func (w *testChain) mintTo(t testing.TB, to common.Address, amount *big.Int) {
+func (c *testChain) mintTo(t testing.TB, to common.Address, amount *big.Int) {
 	t.Helper()
-	token, err := bindings.NewDevToken(w.deployment.Token, w.client)
+	token, err := bindings.NewDevToken(c.deployment.Token, c.client)
 	if err != nil {
 		t.Fatal(err)
 	}
-	w.send(t, func(o *bind.TransactOpts) (*types.Transaction, error) {
+	c.send(t, func(o *bind.TransactOpts) (*types.Transaction, error) {
 		return token.Mint(o, to, amount)
 	})
 }
@@ -109,26 +109,26 @@ func blsKey(t testing.TB, i int) *bls.SecretKey {
 	return key
 }
 
-func (w *testChain) config(t testing.TB, i int) enroll.Config {
+func (c *testChain) config(t testing.TB, i int) enroll.Config {
 	t.Helper()
 	return enroll.Config{
-		Deployment: w.deployment, Wallet: enroll.FromKey(w.l1.Account(i).Key), BLS: blsKey(t, i),
+		Deployment: c.deployment, Wallet: enroll.FromKey(c.l1.Account(i).Key), BLS: blsKey(t, i),
 		Socket: fmt.Sprintf("/ip4/127.0.0.1/tcp/%d", 9000+i), Deposit: stake,
 	}
 }
 
-func (w *testChain) operator(t testing.TB, cfg enroll.Config) *enroll.Operator {
+func (c *testChain) operator(t testing.TB, cfg enroll.Config) *enroll.Operator {
 	t.Helper()
-	op, err := enroll.New(w.client, cfg)
+	op, err := enroll.New(c.client, cfg)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return op
 }
 
-func (w *testChain) run(t testing.TB, cfg enroll.Config) []enroll.Step {
+func (c *testChain) run(t testing.TB, cfg enroll.Config) []enroll.Step {
 	t.Helper()
-	op := w.operator(t, cfg)
+	op := c.operator(t, cfg)
 	var done []enroll.Step
 	if err := devl1test.Within(t.Context(), devl1test.Limit, func(ctx context.Context) (err error) {
 		done, err = op.Run(ctx, true)

@@ -38,9 +38,9 @@ type signCounter struct {
 	signed *int
 }
 
-func (w signCounter) Sign(d core.Hash) core.Signature {
-	*w.signed++
-	return w.SecretKey.Sign(d)
+func (s signCounter) Sign(d core.Hash) core.Signature {
+	*s.signed++
+	return s.SecretKey.Sign(d)
 }
 
 func TestRunDoesNotSignDigestFromRPC(t *testing.T) {

@@ -106,5 +106,5 @@ func TestNewReportsAllConfigurationErrors(t *testing.T) {
 // mismatchedKey reports one public key and signs with a different key.
 type mismatchedKey struct{ shown, used *bls.SecretKey }
 
-func (l mismatchedKey) Public() *bls.PublicKey          { return l.shown.Public() }
-func (l mismatchedKey) Sign(d core.Hash) core.Signature { return l.used.Sign(d) }
+func (m mismatchedKey) Public() *bls.PublicKey          { return m.shown.Public() }
+func (m mismatchedKey) Sign(d core.Hash) core.Signature { return m.used.Sign(d) }

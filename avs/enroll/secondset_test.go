@@ -14,10 +14,10 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 )
 
-func (w *testChain) mintForSecondSet(t *testing.T, account int, amount *big.Int) {
+func (c *testChain) mintForSecondSet(t *testing.T, account int, amount *big.Int) {
 	t.Helper()
-	w.send(t, func(o *bind.TransactOpts) (*types.Transaction, error) {
-		strategy, err := IStrategy.NewIStrategyCaller(w.deployment.Redistributing[0], w.client)
+	c.send(t, func(o *bind.TransactOpts) (*types.Transaction, error) {
+		strategy, err := IStrategy.NewIStrategyCaller(c.deployment.Redistributing[0], c.client)
 		if err != nil {
 			return nil, err
 		}
@@ -25,11 +25,11 @@ func (w *testChain) mintForSecondSet(t *testing.T, account int, amount *big.Int)
 		if err != nil {
 			return nil, err
 		}
-		token, err := bindings.NewDevToken(address, w.client)
+		token, err := bindings.NewDevToken(address, c.client)
 		if err != nil {
 			return nil, err
 		}
-		return token.Mint(o, w.l1.Account(account).Address, amount)
+		return token.Mint(o, c.l1.Account(account).Address, amount)
 	})
 }
 

@@ -15,7 +15,7 @@ import (
 
 func stakeTimes(n int64) *big.Int { return new(big.Int).Mul(stake, big.NewInt(n)) }
 
-func (w *testChain) weight(t *testing.T, op *enroll.Operator) uint64 {
+func (c *testChain) weight(t *testing.T, op *enroll.Operator) uint64 {
 	t.Helper()
 	s, err := op.Status(t.Context())
 	if err != nil {

@@ -60,8 +60,8 @@ type Provable struct {
 	Proof  hexutil.Bytes `json:"proof"`
 }
 
-func (v *Provable) hash() beaconchain.Root {
-	return beaconchain.PubkeyHash(beaconchain.Pubkey(v.Pubkey))
+func (p *Provable) hash() beaconchain.Root {
+	return beaconchain.PubkeyHash(beaconchain.Pubkey(p.Pubkey))
 }
 
 // readProofs reads a proofs file, and checks that it is for this pod and purpose. It returns nil if there is no file.

@@ -58,123 +58,123 @@ func newRewardsChain(t *testing.T) *rewardsChain {
 
 func tokens(n int64) *big.Int { return new(big.Int).Mul(big.NewInt(n), big.NewInt(1e18)) }
 
-func (w *rewardsChain) must(err error) {
-	w.Helper()
+func (c *rewardsChain) must(err error) {
+	c.Helper()
 	if err != nil {
-		w.Fatal(err)
+		c.Fatal(err)
 	}
 }
 
-func (w *rewardsChain) sent(tx *gethtypes.Transaction, err error) {
-	w.Helper()
-	w.must(err)
-	if receipt := devl1test.Mined(w.T, w.l1, tx); receipt.Status != gethtypes.ReceiptStatusSuccessful {
-		w.Fatalf("reverted: %v", receipt)
+func (c *rewardsChain) sent(tx *gethtypes.Transaction, err error) {
+	c.Helper()
+	c.must(err)
+	if receipt := devl1test.Mined(c.T, c.l1, tx); receipt.Status != gethtypes.ReceiptStatusSuccessful {
+		c.Fatalf("reverted: %v", receipt)
 	}
 }
 
-func (w *rewardsChain) address(account int) common.Address { return w.l1.Account(account).Address }
+func (c *rewardsChain) address(account int) common.Address { return c.l1.Account(account).Address }
 
-func (w *rewardsChain) signer(account int) *bind.TransactOpts {
-	w.Helper()
-	signer, err := w.l1.Signer(account)
-	w.must(err)
-	signer.Context = w.Context()
+func (c *rewardsChain) signer(account int) *bind.TransactOpts {
+	c.Helper()
+	signer, err := c.l1.Signer(account)
+	c.must(err)
+	signer.Context = c.Context()
 	return signer
 }
 
-func (w *rewardsChain) balance(owner common.Address) *big.Int {
-	w.Helper()
-	balance, err := w.reward.BalanceOf(nil, owner)
-	w.must(err)
+func (c *rewardsChain) balance(owner common.Address) *big.Int {
+	c.Helper()
+	balance, err := c.reward.BalanceOf(nil, owner)
+	c.must(err)
 	return balance
 }
 
-func (w *rewardsChain) strategy(set int) common.Address {
-	return [][]common.Address{w.d.Strategies, w.d.Redistributing}[set][0]
+func (c *rewardsChain) strategy(set int) common.Address {
+	return [][]common.Address{c.d.Strategies, c.d.Redistributing}[set][0]
 }
 
 // deposit stakes tokens in the strategy of an operator set.
-func (w *rewardsChain) deposit(account, set int, amount int64) {
-	w.Helper()
-	strategy, err := StrategyBase.NewStrategyBaseCaller(w.strategy(set), w.l1.Client())
-	w.must(err)
+func (c *rewardsChain) deposit(account, set int, amount int64) {
+	c.Helper()
+	strategy, err := StrategyBase.NewStrategyBaseCaller(c.strategy(set), c.l1.Client())
+	c.must(err)
 	underlying, err := strategy.UnderlyingToken(nil)
-	w.must(err)
-	token, err := bindings.NewDevToken(underlying, w.l1.Client())
-	w.must(err)
-	manager, err := StrategyManager.NewStrategyManager(w.d.StrategyManager, w.l1.Client())
-	w.must(err)
-	w.sent(token.Mint(w.signer(account), w.address(account), tokens(amount)))
-	w.sent(token.Approve(w.signer(account), w.d.StrategyManager, tokens(amount)))
-	w.sent(manager.DepositIntoStrategy(w.signer(account), w.strategy(set), underlying, tokens(amount)))
+	c.must(err)
+	token, err := bindings.NewDevToken(underlying, c.l1.Client())
+	c.must(err)
+	manager, err := StrategyManager.NewStrategyManager(c.d.StrategyManager, c.l1.Client())
+	c.must(err)
+	c.sent(token.Mint(c.signer(account), c.address(account), tokens(amount)))
+	c.sent(token.Approve(c.signer(account), c.d.StrategyManager, tokens(amount)))
+	c.sent(manager.DepositIntoStrategy(c.signer(account), c.strategy(set), underlying, tokens(amount)))
 }
 
-func (w *rewardsChain) operator(account, set int) *enroll.Operator {
-	w.Helper()
+func (c *rewardsChain) operator(account, set int) *enroll.Operator {
+	c.Helper()
 	key, err := bls.SecretKeyFromBytes(big.NewInt(int64(account + 1)).FillBytes(make([]byte, 32)))
-	w.must(err)
-	op, err := enroll.New(w.l1.Client(), enroll.Config{Deployment: w.d, Set: uint32(set), BLS: key,
-		Wallet: enroll.FromKey(w.l1.Account(account).Key), Socket: fmt.Sprintf("/ip4/127.0.0.1/tcp/%d", 9000+account)})
-	w.must(err)
+	c.must(err)
+	op, err := enroll.New(c.l1.Client(), enroll.Config{Deployment: c.d, Set: uint32(set), BLS: key,
+		Wallet: enroll.FromKey(c.l1.Account(account).Key), Socket: fmt.Sprintf("/ip4/127.0.0.1/tcp/%d", 9000+account)})
+	c.must(err)
 	return op
 }
 
 // join stakes the operator's own tokens and joins the set.
-func (w *rewardsChain) join(account, set int, amount int64) {
-	w.Helper()
-	w.deposit(account, set, amount)
-	_, err := w.operator(account, set).Run(w.Context(), true)
-	w.must(err)
+func (c *rewardsChain) join(account, set int, amount int64) {
+	c.Helper()
+	c.deposit(account, set, amount)
+	_, err := c.operator(account, set).Run(c.Context(), true)
+	c.must(err)
 }
 
-func (w *rewardsChain) delegate(account, operator, set int, amount int64) {
-	w.Helper()
-	w.deposit(account, set, amount)
-	w.sent(w.delegation.DelegateTo(w.signer(account), w.address(operator),
+func (c *rewardsChain) delegate(account, operator, set int, amount int64) {
+	c.Helper()
+	c.deposit(account, set, amount)
+	c.sent(c.delegation.DelegateTo(c.signer(account), c.address(operator),
 		DelegationManager.ISignatureUtilsMixinTypesSignatureWithExpiry{Expiry: new(big.Int)}, [32]byte{}))
 }
 
-func (w *rewardsChain) passMidnight() {
-	w.Helper()
-	head, err := w.l1.Client().HeaderByNumber(w.Context(), nil)
-	w.must(err)
-	if head.Time >= uint64(w.midnight) {
-		w.Fatal("the setup took until after midnight")
+func (c *rewardsChain) passMidnight() {
+	c.Helper()
+	head, err := c.l1.Client().HeaderByNumber(c.Context(), nil)
+	c.must(err)
+	if head.Time >= uint64(c.midnight) {
+		c.Fatal("the setup took until after midnight")
 	}
-	w.must(w.l1.Mine(int(uint64(w.midnight)-head.Time) + 1))
+	c.must(c.l1.Mine(int(uint64(c.midnight)-head.Time) + 1))
 }
 
 // calculateEarnings applies the sidecar's rules for operator-directed rewards to the submissions on the chain. An
 // operator gets its split. Its stakers share the rest by shares times multiplier in the submitted strategies, and that
 // part is lost if there are none. The AVS is refunded for an operator that is not in the set.
-func (w *rewardsChain) calculateEarnings(stakers []int) sidecartest.Earnings {
-	w.Helper()
-	manager, err := AllocationManager.NewAllocationManagerCaller(w.d.AllocationManager, w.l1.Client())
-	w.must(err)
-	events, err := w.coordinator.FilterOperatorDirectedOperatorSetRewardsSubmissionCreated(nil, nil, nil)
-	w.must(err)
+func (c *rewardsChain) calculateEarnings(stakers []int) sidecartest.Earnings {
+	c.Helper()
+	manager, err := AllocationManager.NewAllocationManagerCaller(c.d.AllocationManager, c.l1.Client())
+	c.must(err)
+	events, err := c.coordinator.FilterOperatorDirectedOperatorSetRewardsSubmissionCreated(nil, nil, nil)
+	c.must(err)
 	earnings := sidecartest.Earnings{}
 	for events.Next() {
 		set, s := events.Event.OperatorSet, events.Event.OperatorDirectedRewardsSubmission
 		for _, r := range s.OperatorRewards {
 			member, err := manager.IsMemberOfOperatorSet(nil, r.Operator, AllocationManager.OperatorSet(set))
-			w.must(err)
+			c.must(err)
 			if !member {
 				earnings.Add(set.Avs, s.Token, r.Amount)
 				continue
 			}
-			bips, err := w.coordinator.GetOperatorSetSplit(nil, r.Operator, set)
-			w.must(err)
+			bips, err := c.coordinator.GetOperatorSetSplit(nil, r.Operator, set)
+			c.must(err)
 			commission := fraction(r.Amount, big.NewInt(int64(bips)), big.NewInt(restaking.MaxSplit))
 			earnings.Add(r.Operator, s.Token, commission)
-			weights, total := w.stakerWeights(stakers, r.Operator, s.StrategiesAndMultipliers)
+			weights, total := c.stakerWeights(stakers, r.Operator, s.StrategiesAndMultipliers)
 			for staker, weight := range weights {
 				earnings.Add(staker, s.Token, fraction(new(big.Int).Sub(r.Amount, commission), weight, total))
 			}
 		}
 	}
-	w.must(events.Error())
+	c.must(events.Error())
 	return earnings
 }
 
@@ -183,22 +183,22 @@ func fraction(amount, numerator, denominator *big.Int) *big.Int {
 	return product.Div(product, denominator)
 }
 
-func (w *rewardsChain) stakerWeights(stakers []int, operator common.Address,
+func (c *rewardsChain) stakerWeights(stakers []int, operator common.Address,
 	strategies []RewardsCoordinator.IRewardsCoordinatorTypesStrategyAndMultiplier,
 ) (weights map[common.Address]*big.Int, total *big.Int) {
-	w.Helper()
+	c.Helper()
 	weights, total = map[common.Address]*big.Int{}, new(big.Int)
 	for _, account := range stakers {
-		delegatedTo, err := w.delegation.DelegatedTo(nil, w.address(account))
-		w.must(err)
+		delegatedTo, err := c.delegation.DelegatedTo(nil, c.address(account))
+		c.must(err)
 		weight := new(big.Int)
 		for _, s := range strategies {
-			shares, err := w.delegation.GetWithdrawableShares(nil, w.address(account), []common.Address{s.Strategy})
-			w.must(err)
+			shares, err := c.delegation.GetWithdrawableShares(nil, c.address(account), []common.Address{s.Strategy})
+			c.must(err)
 			weight.Add(weight, new(big.Int).Mul(shares.WithdrawableShares[0], s.Multiplier))
 		}
 		if delegatedTo == operator && weight.Sign() > 0 {
-			weights[w.address(account)] = weight
+			weights[c.address(account)] = weight
 			total.Add(total, weight)
 		}
 	}
@@ -206,15 +206,15 @@ func (w *rewardsChain) stakerWeights(stakers []int, operator common.Address,
 }
 
 // claim claims an account's rewards with a proof from the sidecar.
-func (w *rewardsChain) claim(account int, sidecar *restaking.Sidecar) {
-	w.Helper()
-	_, err := w.operator(account, 0).Do(w.Context(), true, func(at *bind.CallOpts) ([]enroll.Step, error) {
-		a := &restaking.Account{Deployment: w.d, Chain: w.l1.Client(), Operator: w.address(account), At: at}
+func (c *rewardsChain) claim(account int, sidecar *restaking.Sidecar) {
+	c.Helper()
+	_, err := c.operator(account, 0).Do(c.Context(), true, func(at *bind.CallOpts) ([]enroll.Step, error) {
+		a := &restaking.Account{Deployment: c.d, Chain: c.l1.Client(), Operator: c.address(account), At: at}
 		proof, err := a.ProofFromSidecar(sidecar)
 		if err != nil {
 			return nil, err
 		}
 		return a.ClaimProof(proof, restaking.ClaimOptions{Sender: a.Operator, Recipient: a.Operator})
 	})
-	w.must(err)
+	c.must(err)
 }

@@ -20,37 +20,37 @@ import (
 )
 
 // lastDay returns rewards for the day that ends at midnight, in which every operator signed once with its weight.
-func (w *rewardsChain) lastDay(amount *big.Int, operators ...common.Address) steward.Rewards {
-	w.Helper()
-	avs, err := bindings.NewEspressoAVSCaller(w.d.EspressoAVS, w.l1.Client())
-	w.must(err)
+func (c *rewardsChain) lastDay(amount *big.Int, operators ...common.Address) steward.Rewards {
+	c.Helper()
+	avs, err := bindings.NewEspressoAVSCaller(c.d.EspressoAVS, c.l1.Client())
+	c.must(err)
 	weights, err := avs.Weights(nil, operators)
-	w.must(err)
-	r := steward.Rewards{Token: w.d.Token, Amount: amount, Signed: map[types.Address]uint64{}, Start: w.midnight - day,
+	c.must(err)
+	r := steward.Rewards{Token: c.d.Token, Amount: amount, Signed: map[types.Address]uint64{}, Start: c.midnight - day,
 		Duration: day}
 	for i, operator := range operators {
 		r.Signed[types.Address(operator)] = weights[i]
 	}
-	w.sent(w.reward.Mint(w.signer(0), w.address(0), amount))
+	c.sent(c.reward.Mint(c.signer(0), c.address(0), amount))
 	return r
 }
 
-func (w *rewardsChain) payout(r steward.Rewards) *steward.Payout {
-	w.Helper()
-	p, err := r.Payout(w.Context(), w.l1.Client(), w.d)
-	w.must(err)
+func (c *rewardsChain) payout(r steward.Rewards) *steward.Payout {
+	c.Helper()
+	p, err := r.Payout(c.Context(), c.l1.Client(), c.d)
+	c.must(err)
 	return p
 }
 
-func (w *rewardsChain) send(steps []deploy.Step) {
-	w.Helper()
-	w.must(deploy.Send(w.Context(), w.l1.Client(), w.signer(0), steps))
+func (c *rewardsChain) send(steps []deploy.Step) {
+	c.Helper()
+	c.must(deploy.Send(c.Context(), c.l1.Client(), c.signer(0), steps))
 }
 
-func (w *rewardsChain) wantRejected(r steward.Rewards, want string) {
-	w.Helper()
-	if _, err := r.Payout(w.Context(), w.l1.Client(), w.d); err == nil || !strings.Contains(err.Error(), want) {
-		w.Fatalf("got %v, want %q", err, want)
+func (c *rewardsChain) wantRejected(r steward.Rewards, want string) {
+	c.Helper()
+	if _, err := r.Payout(c.Context(), c.l1.Client(), c.d); err == nil || !strings.Contains(err.Error(), want) {
+		c.Fatalf("got %v, want %q", err, want)
 	}
 }
 
@@ -142,11 +142,11 @@ func TestPayoutUsesTheStakeOfThePeriodAndResumes(t *testing.T) {
 
 // madeUp returns rewards for operators that are not registered, with equal stake in the given number of sets.
 // EspressoAVS and the RewardsCoordinator do not look operators up, so their gas is the same as for real ones.
-func (w *rewardsChain) madeUp(operators, sets, daysAgo int) steward.Rewards {
-	r := w.lastDay(tokens(int64(2 * operators)))
-	r.Start, r.Stakes = w.midnight-uint32(daysAgo)*day, new(steward.Stakes)
+func (c *rewardsChain) madeUp(operators, sets, daysAgo int) steward.Rewards {
+	r := c.lastDay(tokens(int64(2 * operators)))
+	r.Start, r.Stakes = c.midnight-uint32(daysAgo)*day, new(steward.Stakes)
 	for set := range sets {
-		r.Stakes[set] = steward.SetStake{Multipliers: map[common.Address]*big.Int{w.strategy(set): tokens(1)},
+		r.Stakes[set] = steward.SetStake{Multipliers: map[common.Address]*big.Int{c.strategy(set): tokens(1)},
 			Weights: map[common.Address]*big.Int{}}
 		for i := range operators {
 			operator := common.BytesToAddress(crypto.Keccak256(big.NewInt(int64(i)).Bytes()))

@@ -92,7 +92,7 @@ func openKeystore(c *cli.Context, path string, sign bool) (enroll.Wallet, error)
 
 // openOperator opens the sending account and determines the operator that it acts for. By default, the sender is the
 // operator.
-func (e *enrolment) openOperator(c *cli.Context) (err error) {
+func (e *operatorSession) openOperator(c *cli.Context) (err error) {
 	var operator common.Address
 	if c.String("operator") != "" {
 		if operator, err = address(c, "operator"); err != nil {

@@ -32,7 +32,7 @@ func resumeCommand() *cli.Command {
 			&cli.BoolFlag{Name: "broadcast", Usage: "Send the transactions; without this flag, the command is a dry " +
 				"run"},
 		},
-		Action: refusing(resumeLightClient),
+		Action: withExitCode(resumeLightClient),
 	}
 }
 

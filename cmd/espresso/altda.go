@@ -15,7 +15,7 @@ func altDACommand() *cli.Command {
 			"first. The server holds no key.\n/healthz and /metrics are on the same address. See docs/op-stack.md.",
 		Flags: []cli.Flag{&cli.PathFlag{Name: "config", Value: "config-files/altda.yaml",
 			Usage: "Configuration `FILE` of the server"}},
-		Action: refusing(untilStopped(func(c *cli.Context) error {
+		Action: withExitCode(untilStopped(func(c *cli.Context) error {
 			return daemon.AltDA(c.Context, c.Path("config"))
 		})),
 	}

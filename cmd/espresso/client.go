@@ -51,7 +51,7 @@ func nodeFlags(more ...cli.Flag) []cli.Flag {
 
 // clientRefused returns an error with exit code 1, for invalid input or an invalid response from a node.
 func clientRefused(format string, args ...any) error {
-	return cli.Exit(fmt.Errorf(format, args...), exitRefused)
+	return cli.Exit(fmt.Errorf(format, args...), exitRejected)
 }
 
 // clientExit assigns an exit code to a client error: 1 if a request was rejected or could not be proven, and 2 for any
@@ -65,9 +65,9 @@ func clientExit(err error) error {
 	case errors.Is(err, client.ErrProof), errors.Is(err, client.ErrNotYetKnown), errors.Is(err, client.ErrTable),
 		errors.Is(err, client.ErrNoBeacon), errors.Is(err, schema.ErrForm),
 		errors.As(err, &answer) && answer.Status < 500:
-		return cli.Exit(err, exitRefused)
+		return cli.Exit(err, exitRejected)
 	default:
-		return cli.Exit(err, exitBroken)
+		return cli.Exit(err, exitRuntimeError)
 	}
 }
 

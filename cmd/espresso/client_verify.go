@@ -76,11 +76,11 @@ func tableOnL1(c *cli.Context) (*trust, error) {
 	defer l1.Close()
 	begin, err := registry.LoadStart(c.Context, l1, d, registry.RecordFile(c.String("deployment")))
 	if err != nil {
-		return nil, cli.Exit(fmt.Errorf("read the stake table from L1: %w", err), exitBroken)
+		return nil, cli.Exit(fmt.Errorf("read the stake table from L1: %w", err), exitRuntimeError)
 	}
 	start, err := operator.FromRegistry(begin)
 	if err != nil {
-		return nil, cli.Exit(err, exitBroken)
+		return nil, cli.Exit(err, exitRuntimeError)
 	}
 	return &trust{start.Domain, start.Params, start.Tables[0], begin.Record()}, nil
 }

@@ -41,7 +41,7 @@ func TestTheCommandsAreWhatWasOffered(t *testing.T) {
 		"keys list": listedKey{}, "keys new": madeKey{}, "keys import": madeKey{},
 		"keys protect import": importedState{}, "keys protect show": vaultState{},
 		"market bid": marketResult{}, "market show": marketStatus{},
-		"operator register": enrolmentReport{}, "operator status": enroll.Status{}, "operator doctor": doctor.Report{},
+		"operator register": operatorReport{}, "operator status": enroll.Status{}, "operator doctor": doctor.Report{},
 		"operator report": attendance.Report{},
 		"sim run":         simSummary{}, "sim replay": sim.Result{}, "sim story": sim.StoryLine{},
 		"slasher list": cases.Case{}, "slasher verify": offense.Case{}, "slasher submit": offense.Case{},

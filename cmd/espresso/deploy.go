@@ -48,13 +48,13 @@ func deployCommand() *cli.Command {
 		Description: deployHelp,
 		Flags: append([]cli.Flag{&cli.PathFlag{Name: "config", Value: "config-files/deploy.yaml",
 			Usage: "Configuration `FILE` of the deployment"}}, account...),
-		Action: refusing(deployAVS),
+		Action: withExitCode(deployAVS),
 		Subcommands: []*cli.Command{deployCoreCommand(account), deployMintCommand(account), {
 			Name:  "start",
 			Usage: "Start the light client with the registered operators",
 			Flags: append([]cli.Flag{&cli.StringFlag{Name: "min-total", Required: true,
 				Usage: "Minimum total stake weight, in `ETH`"}}, account...),
-			Action: refusing(startChain),
+			Action: withExitCode(startChain),
 		}, deployViewCommand(account), deployRecordCommand(account)},
 	}
 }

@@ -47,7 +47,7 @@ func deployCoreCommand(account []cli.Flag) *cli.Command {
 		Description: deployCoreHelp,
 		Flags: append([]cli.Flag{&cli.Uint64Flag{Name: "window", Required: true,
 			Usage: "Slashable window, in L1 `BLOCKS`: at least 200; 7200 is one day; mainnet has 100800"}}, account...),
-		Action: refusing(deployCore),
+		Action: withExitCode(deployCore),
 	}
 }
 
@@ -61,7 +61,7 @@ func deployMintCommand(account []cli.Flag) *cli.Command {
 			&cli.StringFlag{Name: "amount", Required: true, Usage: "Balance to reach, in whole `TOKENS`"},
 			&cli.StringFlag{Name: "to", Usage: "`ADDRESS` that receives the tokens (default: the sending account)"},
 		}, account...),
-		Action: refusing(mintTestTokens),
+		Action: withExitCode(mintTestTokens),
 	}
 }
 

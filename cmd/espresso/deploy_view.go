@@ -22,7 +22,7 @@ func deployViewCommand(account []cli.Flag) *cli.Command {
 		Description: "LightClientView exposes the light client through the interface of Espresso's own light client, " +
 			"such as finalizedState(). This is a dry run unless --broadcast is given.",
 		Flags:  account,
-		Action: refusing(deployView),
+		Action: withExitCode(deployView),
 	}
 }
 
@@ -35,7 +35,7 @@ func deployRecordCommand(account []cli.Flag) *cli.Command {
 				Usage: "`ADDRESS` of the contract, as printed by 'espresso deploy view'"},
 			&cli.StringFlag{Name: "url", Usage: "`URL` of an operator's API", Value: "http://127.0.0.1:8770"},
 		}, account...),
-		Action: refusing(recordFinal),
+		Action: withExitCode(recordFinal),
 	}
 }
 

@@ -29,10 +29,10 @@ func devnetCommand() *cli.Command {
 		Action: func(c *cli.Context) error {
 			cfg, err := devnetFrom(c)
 			if err != nil {
-				return cli.Exit(err, exitRefused)
+				return cli.Exit(err, exitRejected)
 			}
 			if err := cfg.ChoosePorts(); err != nil {
-				return cli.Exit(err, exitRefused)
+				return cli.Exit(err, exitRejected)
 			}
 			return devnet.Run(c.Context, cfg, thisProgram(os.Stdout))
 		},

@@ -39,7 +39,7 @@ func signTwiceCommand() *cli.Command {
 			&cli.PathFlag{Name: "bls-password-file", Usage: "`FILE` with the keystore's password (default: prompt)"},
 			jsonFlag(),
 		},
-		Action: refusing(signTwice),
+		Action: withExitCode(signTwice),
 	}
 }
 

@@ -9,7 +9,7 @@ func TestDevnetRejectsInvalidFlags(t *testing.T) {
 		"--operators 0", "--double-sign --operators 3", "--bribed-leaders --processes", "--load -1",
 		"--view-timeout 1ms", "--config absent.yaml", "--no-such-flag",
 	} {
-		if out, code := runLine(t, "devnet "+args); code != exitRefused {
+		if out, code := runLine(t, "devnet "+args); code != exitRejected {
 			t.Errorf("devnet %s: exit code %d: %s", args, code, out)
 		}
 	}

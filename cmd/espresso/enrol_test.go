@@ -192,7 +192,7 @@ func TestOperatorCommandsRegisterAndDeregister(t *testing.T) {
 		" --bls-keystore @bls.json --bls-password-file @password --socket /ip4/127.0.0.1/tcp/9470 --deposit 32.5 " +
 		"--magnitude 0.5"
 	s.prints(join, "deposit 32.5 STAKE", "allocate 50.00 %", "(simulated)", "Nothing was sent")
-	dry := decode[enrolmentReport](t, s.must(join+" --broadcast --dry-run --json"))
+	dry := decode[operatorReport](t, s.must(join+" --broadcast --dry-run --json"))
 	if dry.Sent || len(dry.Steps) != 6 || len(dry.Steps[5].Data) == 0 {
 		t.Fatalf("dry run: %+v", dry)
 	}

@@ -25,10 +25,10 @@ import (
 
 // These are the exit codes of every command. See docs/exit-codes.md.
 const (
-	// exitRefused means that the input was invalid or the action was rejected. A restart does not help.
-	exitRefused = 1
-	// exitBroken means a runtime error in the binary, its disk or its environment. A supervisor may restart it.
-	exitBroken = 2
+	// exitRejected means that the input was invalid or the action was rejected. A restart does not help.
+	exitRejected = 1
+	// exitRuntimeError means a runtime error in the binary, its disk or its environment. A supervisor may restart it.
+	exitRuntimeError = 2
 )
 
 // runtimeErrors lists the errors that can go away without a change to the command line or the configuration.
@@ -48,14 +48,14 @@ func codeOf(err error, otherwise int) int {
 	is := func(target error) bool { return errors.Is(err, target) }
 	switch {
 	case errors.As(err, &sighting): // After a restart, the node could sign alongside the duplicate instance.
-		return exitRefused
-	case errors.As(err, &coded) && coded.ExitCode() <= exitBroken:
+		return exitRejected
+	case errors.As(err, &coded) && coded.ExitCode() <= exitRuntimeError:
 		return coded.ExitCode()
 	case slices.ContainsFunc(runtimeErrors, is):
-		return exitBroken
+		return exitRuntimeError
 	// Any other exit code comes from the command line library, and reports an unknown command or a missing flag.
 	case errors.As(err, &input), errors.As(err, &coded), strings.HasPrefix(err.Error(), "Required flag"):
-		return exitRefused
+		return exitRejected
 	default:
 		return otherwise
 	}
@@ -73,7 +73,7 @@ func finish(err error) int {
 	default:
 		fmt.Fprintln(os.Stderr, "espresso:", text+advice(err))
 	}
-	return codeOf(err, exitBroken)
+	return codeOf(err, exitRuntimeError)
 }
 
 // endProgram prints err and exits immediately. It is for errors after which no more data may be written.
@@ -98,14 +98,14 @@ func advice(err error) string {
 	}
 }
 
-// refusing wraps action so that its errors get exit code 1, unless codeOf recognizes them as runtime errors.
-func refusing(action cli.ActionFunc) cli.ActionFunc {
+// withExitCode wraps action so that its errors get exit code 1, unless codeOf recognizes them as runtime errors.
+func withExitCode(action cli.ActionFunc) cli.ActionFunc {
 	return func(c *cli.Context) error {
 		err := action(c)
-		if err == nil || codeOf(err, exitRefused) != exitRefused {
+		if err == nil || codeOf(err, exitRejected) != exitRejected {
 			return err
 		}
-		return cli.Exit(err, exitRefused)
+		return cli.Exit(err, exitRejected)
 	}
 }
 
@@ -117,15 +117,15 @@ type failure struct {
 	} `json:"error"`
 }
 
-// answering is like refusing. If --json is given, it also prints the error as JSON to standard output.
-func answering(action cli.ActionFunc) cli.ActionFunc {
-	return refusing(func(c *cli.Context) error {
+// withJSONError is like withExitCode. If --json is given, it also prints the error as JSON to standard output.
+func withJSONError(action cli.ActionFunc) cli.ActionFunc {
+	return withExitCode(func(c *cli.Context) error {
 		err := action(c)
 		if err == nil || !c.Bool("json") {
 			return err
 		}
 		var f failure
-		f.Error.Code, f.Error.Message = codeOf(err, exitRefused), err.Error()+advice(err)
+		f.Error.Code, f.Error.Message = codeOf(err, exitRejected), err.Error()+advice(err)
 		return errors.Join(err, printJSON(c.App.Writer, f))
 	})
 }
@@ -143,18 +143,18 @@ func untilStopped(run cli.ActionFunc) cli.ActionFunc {
 	}
 }
 
-// staying implements --stay: after an error with exit code 1, it prints the error and waits for a signal instead of
+// withStay implements --stay: after an error with exit code 1, it prints the error and waits for a signal instead of
 // exiting. This keeps a supervisor that ignores exit codes from restarting the node, which could then sign alongside a
 // duplicate instance.
-func staying(run cli.ActionFunc) cli.ActionFunc {
+func withStay(run cli.ActionFunc) cli.ActionFunc {
 	return func(c *cli.Context) error {
 		err := run(c)
-		if err == nil || !c.Bool("stay") || codeOf(err, exitBroken) != exitRefused {
+		if err == nil || !c.Bool("stay") || codeOf(err, exitRuntimeError) != exitRejected {
 			return err
 		}
 		finish(err)
 		fmt.Fprintln(os.Stderr, "espresso: a restart will not fix this error; waiting for SIGTERM because of --stay")
 		<-c.Context.Done()
-		return cli.Exit("", exitRefused)
+		return cli.Exit("", exitRejected)
 	}
 }

@@ -18,7 +18,7 @@ import (
 
 func TestDamagedStoreExitsWithCode2AndNamesTheDirectory(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "chain")
-	open := refusing(func(*cli.Context) error {
+	open := withExitCode(func(*cli.Context) error {
 		kept, err := archive.OpenDisk(dir, zerolog.Nop(), endProgram)
 		if err != nil {
 			return err
@@ -41,7 +41,7 @@ func TestDamagedStoreExitsWithCode2AndNamesTheDirectory(t *testing.T) {
 	}
 	message := err.Error() + advice(err)
 	last := message[strings.LastIndex(message, "\n")+1:]
-	if code := finish(err); code != exitBroken || !strings.Contains(last, "remove the directory "+dir) ||
+	if code := finish(err); code != exitRuntimeError || !strings.Contains(last, "remove the directory "+dir) ||
 		strings.Count(message, "remove the directory") != 1 {
 		t.Errorf("exit code %d, message:\n%s", code, message)
 	}
@@ -53,7 +53,7 @@ func TestDamagedL1PositionExitsWithCode2(t *testing.T) {
 		t.Fatal(err)
 	}
 	err := new(chain.Chain).Resume(path)
-	if err == nil || finish(daemon.InputError{Err: err}) != exitBroken {
+	if err == nil || finish(daemon.InputError{Err: err}) != exitRuntimeError {
 		t.Errorf("want exit code 2 for %v", err)
 	}
 }

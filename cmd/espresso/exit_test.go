@@ -31,26 +31,26 @@ func TestExitCodesDependOnlyOnTheError(t *testing.T) {
 		err  error
 		want int
 	}{
-		"full disk":               {&os.PathError{Op: "write", Path: "x", Err: syscall.ENOSPC}, exitBroken},
-		"broken vault":            {vault.ErrBroken, exitBroken},
-		"port taken":              {inUse, exitBroken},
-		"Ethereum away":           {chain.ErrUnavailable, exitBroken},
-		"RPC away":                {syscall.ECONNREFUSED, exitBroken},
-		"interrupted":             {context.Canceled, exitBroken},
-		"another machine signs":   {&doppelganger.Sighting{}, exitRefused},
-		"no such file":            {os.ErrNotExist, exitRefused},
-		"a bad configuration":     {errors.New("every.blocks: 0 is too few"), exitRefused},
-		"a missing flag":          {errors.New(`Required flag "rpc" not set`), exitRefused},
-		"what a command says":     {cli.Exit("no", exitRefused), exitRefused},
-		"the library's own codes": {cli.Exit("no help topic", 3), exitRefused},
+		"full disk":               {&os.PathError{Op: "write", Path: "x", Err: syscall.ENOSPC}, exitRuntimeError},
+		"broken vault":            {vault.ErrBroken, exitRuntimeError},
+		"port taken":              {inUse, exitRuntimeError},
+		"Ethereum away":           {chain.ErrUnavailable, exitRuntimeError},
+		"RPC away":                {syscall.ECONNREFUSED, exitRuntimeError},
+		"interrupted":             {context.Canceled, exitRuntimeError},
+		"another machine signs":   {&doppelganger.Sighting{}, exitRejected},
+		"no such file":            {os.ErrNotExist, exitRejected},
+		"a bad configuration":     {errors.New("every.blocks: 0 is too few"), exitRejected},
+		"a missing flag":          {errors.New(`Required flag "rpc" not set`), exitRejected},
+		"what a command says":     {cli.Exit("no", exitRejected), exitRejected},
+		"the library's own codes": {cli.Exit("no help topic", 3), exitRejected},
 	} {
 		fault := fmt.Errorf("start: %w", c.err)
 		if name == "a missing flag" {
 			fault = c.err
 		}
 		daemons := map[string]cli.ActionFunc{
-			"refusing": refusing(func(*cli.Context) error { return fault }),
-			"operator": func(*cli.Context) error { return daemon.InputError{Err: fault} },
+			"withExitCode": withExitCode(func(*cli.Context) error { return fault }),
+			"operator":     func(*cli.Context) error { return daemon.InputError{Err: fault} },
 		}
 		for kind, action := range daemons {
 			if got := finish(action(nil)); got != c.want {
@@ -58,7 +58,7 @@ func TestExitCodesDependOnlyOnTheError(t *testing.T) {
 			}
 		}
 	}
-	if got := finish(errors.New("a fault of this program")); got != exitBroken {
+	if got := finish(errors.New("a fault of this program")); got != exitRuntimeError {
 		t.Errorf("unknown fault: %d", got)
 	}
 }
@@ -72,7 +72,7 @@ func TestStayWaitsForASignalAfterARejection(t *testing.T) {
 		c := cli.NewContext(newApp(), flags, &cli.Context{Context: ctx})
 		ended := make(chan int)
 		go func() {
-			ended <- finish(staying(func(*cli.Context) error { return &doppelganger.Sighting{} })(c))
+			ended <- finish(withStay(func(*cli.Context) error { return &doppelganger.Sighting{} })(c))
 		}()
 		synctest.Wait()
 		select {
@@ -81,10 +81,10 @@ func TestStayWaitsForASignalAfterARejection(t *testing.T) {
 		default:
 		}
 		stop()
-		if code := <-ended; code != exitRefused {
+		if code := <-ended; code != exitRejected {
 			t.Fatalf("exit code %d", code)
 		}
-		if err := staying(func(*cli.Context) error { return vault.ErrBroken })(c); !errors.Is(err, vault.ErrBroken) {
+		if err := withStay(func(*cli.Context) error { return vault.ErrBroken })(c); !errors.Is(err, vault.ErrBroken) {
 			t.Fatalf("what a restart mends: %v", err)
 		}
 	})

@@ -20,7 +20,7 @@ func healthCommand() *cli.Command {
 			&cli.StringFlag{Name: "url", Value: "http://127.0.0.1:8770/healthz", Usage: "`URL` of the health endpoint"},
 			&cli.DurationFlag{Name: "timeout", Value: 5 * time.Second, Usage: "Timeout for the request"},
 		},
-		Action: refusing(checkHealth),
+		Action: withExitCode(checkHealth),
 	}
 }
 
@@ -36,12 +36,12 @@ func checkHealth(c *cli.Context) error {
 	agent := &http.Client{Timeout: c.Duration("timeout"), Transport: &http.Transport{DisableKeepAlives: true}}
 	response, err := agent.Do(request)
 	if err != nil {
-		return cli.Exit(err, exitBroken)
+		return cli.Exit(err, exitRuntimeError)
 	}
 	defer response.Body.Close() //nolint:errcheck // it was only read
 	text, err := io.ReadAll(io.LimitReader(response.Body, maxHealthBytes))
 	if err != nil {
-		return cli.Exit(err, exitBroken)
+		return cli.Exit(err, exitRuntimeError)
 	}
 	if response.StatusCode != http.StatusOK {
 		return fmt.Errorf("%s: %s", response.Status, bytes.TrimSpace(text))

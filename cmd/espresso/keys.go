@@ -62,7 +62,7 @@ func keysCommandAt(cost keystore.Cost) *cli.Command {
 					"  espresso keys new --kind bls --keystore keys/bls.json --vault vault --deployment " +
 					"deployment.json",
 				Flags:  append(keyFlags(), deploymentFlag(false), vaultFlag()),
-				Action: refusing(func(c *cli.Context) error { return makeKey(c, cost, newSecret) }),
+				Action: withExitCode(func(c *cli.Context) error { return makeKey(c, cost, newSecret) }),
 			},
 			{
 				Name:  "import",
@@ -80,7 +80,7 @@ func keysCommandAt(cost keystore.Cost) *cli.Command {
 							"as an eigensdk decimal number"},
 					&cli.BoolFlag{Name: "never-signed",
 						Usage: "Confirm that the BLS key has never signed for this deployment"}),
-				Action: refusing(func(c *cli.Context) error { return makeKey(c, cost, importedSecret) }),
+				Action: withExitCode(func(c *cli.Context) error { return makeKey(c, cost, importedSecret) }),
 			},
 			{
 				Name:  "list",
@@ -88,7 +88,7 @@ func keysCommandAt(cost keystore.Cost) *cli.Command {
 				Flags: []cli.Flag{&cli.PathFlag{Name: "dir", Value: "keys", Usage: "`DIR` with the keystores"},
 					&cli.PathFlag{Name: "vault", Usage: "Also show the state of the slashing protection database in " +
 						"this `DIR`"}, jsonFlag()},
-				Action: refusing(listKeys),
+				Action: withExitCode(listKeys),
 			},
 			protectCommand(),
 		},

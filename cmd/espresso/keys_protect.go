@@ -49,7 +49,7 @@ func protectCommand() *cli.Command {
 					Usage: "`FILE` to create; it must not exist yet"},
 					&cli.BoolFlag{Name: "retire", Usage: "Disable signing with this database, because the key is " +
 						"moving to another machine"}),
-				Action: refusing(exportProtection),
+				Action: withExitCode(exportProtection),
 			},
 			{
 				Name: "import", Usage: "Import slashing protection data into a new or existing database",
@@ -59,14 +59,14 @@ func protectCommand() *cli.Command {
 							"exported; required if the database has no intact record"},
 					&cli.BoolFlag{Name: "write",
 						Usage: "Apply the import; without this flag, the command is a dry run"}),
-				Action: refusing(importProtection),
+				Action: withExitCode(importProtection),
 			},
 			{
 				Name: "show", Usage: "Show the state of a slashing protection database, even while the node runs",
 				Flags: []cli.Flag{&cli.PathFlag{Name: "vault", Required: true, Usage: "`DIR` of the slashing " +
 					"protection database"},
 					jsonFlag()},
-				Action: refusing(showProtection),
+				Action: withExitCode(showProtection),
 			},
 		},
 	}

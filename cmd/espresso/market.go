@@ -39,14 +39,14 @@ func marketCommand() *cli.Command {
 		flags ...cli.Flag) *cli.Command {
 		return &cli.Command{Name: name, Usage: usage, Flags: append(append(marketFlags(), flags...), dryRunFlag(),
 			broadcastFlag()),
-			Action: refusing(func(c *cli.Context) error { return runMarketCall(c, act) })}
+			Action: withExitCode(func(c *cli.Context) error { return runMarketCall(c, act) })}
 	}
 	return &cli.Command{
 		Name: "market", Usage: "Manage builder deposits and fees, and ordering auctions",
 		Description: marketHelp,
 		Subcommands: []*cli.Command{
 			{Name: "show", Usage: "Show an account's balances and the current auction period",
-				Action: refusing(showMarket),
+				Action: withExitCode(showMarket),
 				Flags:  marketFlags()},
 			command("deposit", "Deposit ETH to back a builder's offers", deposit, amount,
 				&cli.StringFlag{Name: "builder",
@@ -71,7 +71,7 @@ func marketCommand() *cli.Command {
 
 // marketCall holds the contract bindings with which a market command encodes its transaction.
 type marketCall struct {
-	*enrolment
+	*operatorSession
 	opts   *bind.TransactOpts // These options only encode the call, and do not send it.
 	escrow *bindings.BuilderEscrow
 	market *bindings.SequencingMarket
@@ -122,7 +122,7 @@ func newMarketCall(c *cli.Context) (*marketCall, error) {
 	if err != nil {
 		return nil, err
 	}
-	t := &marketCall{enrolment: e}
+	t := &marketCall{operatorSession: e}
 	d := e.cfg.Deployment
 	if d.Escrow == (common.Address{}) || d.Market == (common.Address{}) {
 		e.client.Close()

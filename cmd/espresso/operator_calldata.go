@@ -58,7 +58,7 @@ type plainCall struct {
 	Gas uint64 `json:"-"`
 }
 
-func (e *enrolment) calldata(steps []enroll.Step) calldata {
+func (e *operatorSession) calldata(steps []enroll.Step) calldata {
 	out := calldata{ChainID: strconv.FormatUint(e.cfg.Deployment.ChainID, 10), From: e.cfg.Wallet.Address,
 		Transactions: []plainCall{}}
 	var blocks, seconds uint64

@@ -20,7 +20,7 @@ import (
 func changeCommands() []*cli.Command {
 	command := func(name, usage, description string, act cli.ActionFunc, flags ...cli.Flag) *cli.Command {
 		return &cli.Command{Name: name, Usage: usage, Description: description,
-			Flags: append(append(chainFlags(), flags...), sendFlags()...), Action: answering(act)}
+			Flags: append(append(chainFlags(), flags...), sendFlags()...), Action: withJSONError(act)}
 	}
 	share := func(usage string) cli.Flag { return &cli.StringFlag{Name: "magnitude", Value: "0", Usage: usage} }
 	socket := command("socket", "Set the address at which peers reach the node", "",
@@ -29,7 +29,7 @@ func changeCommands() []*cli.Command {
 	return []*cli.Command{
 		{
 			Name: "allocations", Usage: "List the stake allocated to the operator sets of all AVSs",
-			Flags: append(chainFlags(), operatorFlag()), Action: answering(allocations),
+			Flags: append(chainFlags(), operatorFlag()), Action: withJSONError(allocations),
 		},
 		command("allocate", "Increase the share of stake allocated to an operator set",
 			"The allocation takes effect after the operator's allocation delay, and is slashable from then on. A "+
@@ -98,7 +98,7 @@ func changeDelay(c *cli.Context) error {
 	}
 	return runOperatorAction(c, (*enroll.Operator).Update,
 		"nothing to do: this allocation delay is already set or pending",
-		func(e *enrolment) error {
+		func(e *operatorSession) error {
 			e.cfg.AllocationDelay, e.cfg.ChangeDelay = uint32(c.Uint("blocks")), true
 			return nil
 		})
@@ -110,7 +110,7 @@ func changeMetadata(c *cli.Context) error {
 		return fmt.Errorf("--uri %q is not a valid URL: expected the public https:// address of the JSON document", at)
 	}
 	return runOperatorAction(c, (*enroll.Operator).Update, "nothing to do: this metadata URI is already set",
-		func(e *enrolment) error {
+		func(e *operatorSession) error {
 			e.cfg.MetadataURI = at
 			return nil
 		})
@@ -121,7 +121,7 @@ func changeSocket(c *cli.Context) error {
 		return err
 	}
 	return runOperatorAction(c, (*enroll.Operator).Update, "nothing to do: this socket is already registered",
-		func(e *enrolment) error {
+		func(e *operatorSession) error {
 			e.cfg.Socket = strings.TrimSpace(c.String("socket"))
 			return nil
 		})
@@ -130,23 +130,23 @@ func changeSocket(c *cli.Context) error {
 func rotateKey(c *cli.Context) error {
 	return runOperatorAction(c, (*enroll.Operator).Rotate,
 		"nothing to do: the operator is already registered with this key",
-		func(e *enrolment) error { return e.identity(c) })
+		func(e *operatorSession) error { return e.identity(c) })
 }
 
 // withAccount runs the steps that plan returns for the operator's account. It is for one-off actions, which do not
 // describe a target state. If there are no steps, it prints the message nothing.
 func withAccount(c *cli.Context, nothing string,
-	plan func(*restaking.Account, *enrolment) ([]enroll.Step, error)) error {
-	var e *enrolment
+	plan func(*restaking.Account, *operatorSession) ([]enroll.Step, error)) error {
+	var e *operatorSession
 	return runOperatorAction(c, func(op *enroll.Operator, ctx context.Context, send bool) ([]enroll.Step, error) {
 		return op.Do(ctx, send, func(at *bind.CallOpts) ([]enroll.Step, error) { return plan(e.account(at), e) })
-	}, nothing, func(opened *enrolment) error {
+	}, nothing, func(opened *operatorSession) error {
 		e = opened
 		return nil
 	})
 }
 
-func (e *enrolment) account(at *bind.CallOpts) *restaking.Account {
+func (e *operatorSession) account(at *bind.CallOpts) *restaking.Account {
 	operator := e.cfg.Operator
 	if operator == (common.Address{}) {
 		operator = e.cfg.Wallet.Address
@@ -155,7 +155,8 @@ func (e *enrolment) account(at *bind.CallOpts) *restaking.Account {
 }
 
 // showAccount calls read for the operator's account at the latest block, and prints the result as text or JSON.
-func showAccount(c *cli.Context, read func(*restaking.Account, *enrolment) (value any, text string, err error)) error {
+func showAccount(c *cli.Context, read func(*restaking.Account, *operatorSession) (value any, text string,
+	err error)) error {
 	e, err := openEnrolment(c)
 	if err != nil {
 		return err
@@ -181,7 +182,7 @@ func showAccount(c *cli.Context, read func(*restaking.Account, *enrolment) (valu
 }
 
 func allocations(c *cli.Context) error {
-	return showAccount(c, func(a *restaking.Account, e *enrolment) (any, string, error) {
+	return showAccount(c, func(a *restaking.Account, e *operatorSession) (any, string, error) {
 		d := e.cfg.Deployment
 		strategies := append(append([]common.Address{}, d.Strategies...), d.Redistributing...)
 		if e.cfg.Strategy != (common.Address{}) {

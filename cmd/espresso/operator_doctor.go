@@ -43,7 +43,7 @@ func runDoctor(c *cli.Context) error {
 	case c.Context.Err() != nil:
 		return c.Context.Err()
 	case report.Grade == doctor.Fault:
-		return cli.Exit("", exitRefused)
+		return cli.Exit("", exitRejected)
 	}
 	return nil
 }

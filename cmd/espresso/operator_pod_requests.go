@@ -17,7 +17,7 @@ func podExitCommand() *cli.Command {
 		Description: podExitHelp,
 		Flags: requestFlags(validatorsFlag("validator", "a validator"),
 			&cli.StringFlag{Name: "amount", Usage: "`ETH` to withdraw from each validator instead of exiting"}),
-		Action: answering(podExit),
+		Action: withJSONError(podExit),
 	}
 }
 
@@ -27,7 +27,7 @@ func podCompoundCommand() *cli.Command {
 		Usage:       "Switch validators to compounding (0x02) credentials",
 		Description: podCompoundHelp,
 		Flags:       requestFlags(validatorsFlag("validator", "a validator")),
-		Action:      answering(podCompound),
+		Action:      withJSONError(podCompound),
 	}
 }
 
@@ -38,7 +38,7 @@ func podConsolidateCommand() *cli.Command {
 		Description: podConsolidateHelp,
 		Flags: requestFlags(validatorsFlag("source", "a validator that exits"), &cli.StringFlag{
 			Name: "target", Required: true, Usage: "Public `KEY` of the validator that receives the balances"}),
-		Action: answering(podConsolidate),
+		Action: withJSONError(podConsolidate),
 	}
 }
 

@@ -23,7 +23,7 @@ func podWatchCommand() *cli.Command {
 				Usage: "Smallest loss that is worth proving, in `ETH`"},
 			&cli.DurationFlag{Name: "every", Value: 384 * time.Second, Usage: "Polling interval"},
 			&cli.BoolFlag{Name: "once", Usage: "Check once, then exit"}, listenFlag()),
-		Action: untilStopped(answering(podWatch)),
+		Action: untilStopped(withJSONError(podWatch)),
 	}
 }
 

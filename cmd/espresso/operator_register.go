@@ -80,7 +80,7 @@ func membershipCommands() []*cli.Command {
 						"new operator)"},
 				&cli.StringFlag{Name: "metadata-uri",
 					Usage: "`URL` of the operator's metadata JSON (default: unchanged)"}), sendFlags()...),
-			Action: answering(register),
+			Action: withJSONError(register),
 		},
 		stakeCommand(), podCommand(),
 		{
@@ -91,12 +91,12 @@ func membershipCommands() []*cli.Command {
 				"pending ejection and its deadline.\n\nRun this command before the deadline to cancel the ejection. " +
 				"If the stake is below the minimum, increase it first.",
 			Flags:  append(chainFlags(), sendFlags()...),
-			Action: answering(contest),
+			Action: withJSONError(contest),
 		},
 		{
 			Name: "status", Usage: "Show an operator's registration and stake; needs no password",
 			Flags:  append(chainFlags(), setFlag(), operatorFlag()),
-			Action: answering(status),
+			Action: withJSONError(status),
 		},
 		{
 			Name: "deregister", Aliases: []string{"opt-out"},
@@ -106,7 +106,7 @@ func membershipCommands() []*cli.Command {
 				"slashing protection database until then.\n\nAfter the delay, the BLS key can only be used to rejoin " +
 				"this set. Use \"espresso operator withdrawal\" to withdraw the stake.",
 			Flags:  append(append(chainFlags(), setFlag()), sendFlags()...),
-			Action: answering(deregister),
+			Action: withJSONError(deregister),
 		},
 	}
 }
@@ -141,14 +141,15 @@ func broadcastFlag() cli.Flag {
 
 func broadcast(c *cli.Context) bool { return c.Bool("broadcast") && !c.Bool("dry-run") }
 
-// enrolment holds what the operator commands share: a connection to the verified deployment, and the configuration that
+// operatorSession holds what the operator commands share: a connection to the verified deployment, and the
+// configuration that
 // has been read from the flags so far.
-type enrolment struct {
+type operatorSession struct {
 	client *ethclient.Client
 	cfg    enroll.Config
 }
 
-func openEnrolment(c *cli.Context) (*enrolment, error) {
+func openEnrolment(c *cli.Context) (*operatorSession, error) {
 	d, err := deploy.Load(c.Path("deployment"))
 	if err != nil {
 		return nil, err
@@ -156,7 +157,7 @@ func openEnrolment(c *cli.Context) (*enrolment, error) {
 	notePrivateCore(c, d)
 	// Only operator sets 0 and 1 exist. A larger --set becomes 2, which package enroll rejects, so that the conversion
 	// to uint32 cannot wrap around to a valid set.
-	e := &enrolment{cfg: enroll.Config{Deployment: d, Set: uint32(min(c.Uint("set"), 2))}}
+	e := &operatorSession{cfg: enroll.Config{Deployment: d, Set: uint32(min(c.Uint("set"), 2))}}
 	if e.cfg.MaxFee, err = feeLimit(c); err != nil {
 		return nil, err
 	}
@@ -234,7 +235,7 @@ func printFirstVote(c *cli.Context, op *enroll.Operator) {
 }
 
 // identity loads the BLS key and the socket, which identify an operator in operator set 0.
-func (e *enrolment) identity(c *cli.Context) error {
+func (e *operatorSession) identity(c *cli.Context) error {
 	if c.Path("bls-keystore") == "" || c.String("socket") == "" {
 		return errors.New("--bls-keystore and --socket are required to join operator set 0")
 	}
@@ -269,7 +270,7 @@ func checkSocket(c *cli.Context) error {
 }
 
 // amounts parses --deposit in the unit of the strategy's token, --magnitude and --allocation-delay.
-func (e *enrolment) amounts(c *cli.Context) error {
+func (e *operatorSession) amounts(c *cli.Context) error {
 	op, err := enroll.New(e.client, e.cfg)
 	if err != nil {
 		return err
@@ -320,7 +321,7 @@ func contest(c *cli.Context) error {
 // are none, it prints the message nothing. The prepare functions complete the configuration first.
 func runOperatorAction(c *cli.Context,
 	action func(*enroll.Operator, context.Context, bool) ([]enroll.Step, error), nothing string,
-	prepare ...func(*enrolment) error) error {
+	prepare ...func(*operatorSession) error) error {
 	e, err := openEnrolment(c)
 	if err != nil {
 		return err
@@ -370,18 +371,18 @@ func observer(c *cli.Context) func(enroll.Event) {
 	}
 }
 
-// enrolmentReport is the JSON output of the operator commands that send transactions.
-type enrolmentReport struct {
+// operatorReport is the JSON output of the operator commands that send transactions.
+type operatorReport struct {
 	Sent  bool          `json:"sent"`
 	Steps []enroll.Step `json:"steps"`
 }
 
-func (e *enrolment) report(c *cli.Context, steps []enroll.Step, nothing string) error {
+func (e *operatorSession) report(c *cli.Context, steps []enroll.Step, nothing string) error {
 	if printsCalldata(c) {
 		return e.calldata(steps).report(c, nothing)
 	}
 	if c.Bool("json") {
-		return printJSON(c.App.Writer, enrolmentReport{Sent: broadcast(c), Steps: append([]enroll.Step{}, steps...)})
+		return printJSON(c.App.Writer, operatorReport{Sent: broadcast(c), Steps: append([]enroll.Step{}, steps...)})
 	}
 	text := nothing + "\n"
 	switch {
@@ -424,7 +425,7 @@ func planText(ctx context.Context, client *ethclient.Client, steps []enroll.Step
 }
 
 // unitOf returns the symbol and decimals of a strategy's token.
-func (e *enrolment) unitOf(c *cli.Context, strategy common.Address) (enroll.Unit, error) {
+func (e *operatorSession) unitOf(c *cli.Context, strategy common.Address) (enroll.Unit, error) {
 	cfg := e.cfg
 	cfg.Strategy = strategy
 	op, err := enroll.New(e.client, cfg)

@@ -27,7 +27,7 @@ func rewardsCommand() *cli.Command {
 		Name: "split", Usage: "Set the percentage of rewards that the operator keeps",
 		Description: "The operator's stakers receive the rest. The change takes effect after EigenLayer's\n" +
 			"activation delay, and cannot be changed again until then. This is a dry run unless --broadcast is given.",
-		Action: answering(setSplit),
+		Action: withJSONError(setSplit),
 		Flags: append(append(chainFlags(),
 			&cli.StringFlag{Name: "percent", Required: true, Usage: "The operator's `PERCENTAGE`, from 0 to 100"},
 			&cli.UintFlag{Name: "set", Usage: "Change only this operator `SET`: 0, which all operators join, or the " +
@@ -44,15 +44,15 @@ func rewardsCommand() *cli.Command {
 func earnerCommands() []*cli.Command {
 	return []*cli.Command{
 		{
-			Name: "show", Usage: "Show earned and unclaimed rewards", Action: answering(showRewards),
+			Name: "show", Usage: "Show earned and unclaimed rewards", Action: withJSONError(showRewards),
 			Flags: append(append(chainFlags(), operatorFlag()), earningsFlags()...),
 		},
 		{
-			Name: "claim", Usage: "Claim rewards", Description: claimHelp, Action: answering(claimRewards),
+			Name: "claim", Usage: "Claim rewards", Description: claimHelp, Action: withJSONError(claimRewards),
 			Flags: append(append(chainFlags(), claimFlags("the earner")...), sendFlags()...),
 		},
 		{
-			Name: "claimer", Usage: "Let a different account claim the rewards", Action: answering(setClaimer),
+			Name: "claimer", Usage: "Let a different account claim the rewards", Action: withJSONError(setClaimer),
 			Description: "The claimer can send the rewards to any address. This is a dry run unless --broadcast " +
 				"is given.",
 			Flags: append(append(chainFlags(),
@@ -98,7 +98,7 @@ func openProofSource(c *cli.Context) (proofSource, error) {
 		note(c, "Requesting the proof from the sidecar. This can take a few minutes.\n")
 		proof, err := a.ProofFromSidecar(sidecar)
 		if errors.Is(err, restaking.ErrSidecarUnavailable) {
-			return nil, cli.Exit(err, exitBroken)
+			return nil, cli.Exit(err, exitRuntimeError)
 		}
 		return proof, err
 	}, err
@@ -168,7 +168,8 @@ func claimRewards(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	return withAccount(c, "nothing is left to claim", func(a *restaking.Account, e *enrolment) ([]enroll.Step, error) {
+	return withAccount(c, "nothing is left to claim", func(a *restaking.Account, e *operatorSession) ([]enroll.Step,
+		error) {
 		return request.plan(c, e.client, a, e.cfg.Wallet.Address, a.Operator)
 	})
 }
@@ -182,7 +183,7 @@ func setClaimer(c *cli.Context) error {
 		return errors.New("--claimer is address zero; to claim with your own account again, pass its address")
 	}
 	return withAccount(c, "nothing to do: this account is already the claimer",
-		func(a *restaking.Account, e *enrolment) ([]enroll.Step, error) {
+		func(a *restaking.Account, e *operatorSession) ([]enroll.Step, error) {
 			operator, err := a.DelegatedTo()
 			if err != nil {
 				return nil, err
@@ -208,7 +209,7 @@ func setSplit(c *cli.Context) error {
 		sets = []uint32{uint32(c.Uint("set"))}
 	}
 	return withAccount(c, "nothing to do: this split is already set or pending",
-		func(a *restaking.Account, _ *enrolment) ([]enroll.Step, error) {
+		func(a *restaking.Account, _ *operatorSession) ([]enroll.Step, error) {
 			return a.SetSplit(sets, uint16(bips.Uint64()))
 		})
 }

@@ -33,7 +33,7 @@ unless you pass --hand-over.
 
 func rightsCommands() []*cli.Command {
 	sending := func(name, usage string, act cli.ActionFunc, flags ...cli.Flag) *cli.Command {
-		return &cli.Command{Name: name, Usage: usage, Action: answering(act),
+		return &cli.Command{Name: name, Usage: usage, Action: withJSONError(act),
 			Flags: append(append(chainFlags(), flags...), sendFlags()...)}
 	}
 	admin := &cli.StringFlag{Name: "admin", Required: true, Usage: "`ADDRESS` of the admin"}
@@ -45,7 +45,7 @@ func rightsCommands() []*cli.Command {
 	return []*cli.Command{
 		{Name: "admin", Usage: "Manage the accounts that have full control of the operator", Description: adminHelp,
 			Subcommands: []*cli.Command{
-				{Name: "list", Usage: "List the current and proposed admins", Action: answering(listAdmins),
+				{Name: "list", Usage: "List the current and proposed admins", Action: withJSONError(listAdmins),
 					Flags: append(chainFlags(), operatorFlag())},
 				sending("add", "Propose an admin", addAdmin, admin, &cli.BoolFlag{Name: "hand-over",
 					Usage: "Revoke the rights of the operator's own account once the first admin accepts"}),
@@ -55,7 +55,7 @@ func rightsCommands() []*cli.Command {
 		{Name: "appointee", Usage: "Manage the accounts that have specific rights for the operator",
 			Description: appointeeHelp,
 			Subcommands: []*cli.Command{
-				{Name: "list", Usage: "List the appointees and their rights", Action: answering(listAppointees),
+				{Name: "list", Usage: "List the appointees and their rights", Action: withJSONError(listAppointees),
 					Flags: append(chainFlags(), operatorFlag(), appointee(false))},
 				sending("add", "Grant rights to an appointee", func(c *cli.Context) error { return appoint(c, false) },
 					appointee(true), right),
@@ -69,7 +69,7 @@ func rightsCommands() []*cli.Command {
 }
 
 func listAdmins(c *cli.Context) error {
-	return showAccount(c, func(a *restaking.Account, _ *enrolment) (any, string, error) {
+	return showAccount(c, func(a *restaking.Account, _ *operatorSession) (any, string, error) {
 		all, err := a.Admins()
 		b := new(strings.Builder)
 		for _, who := range all.Admins {
@@ -88,7 +88,7 @@ func addAdmin(c *cli.Context) error {
 		return err
 	}
 	return withAccount(c, "nothing to do: the account is already an admin or a proposed admin",
-		func(a *restaking.Account, _ *enrolment) ([]enroll.Step, error) {
+		func(a *restaking.Account, _ *operatorSession) ([]enroll.Step, error) {
 			return a.ProposeAdmin(c.Context, who, c.Bool("hand-over"))
 		})
 }
@@ -98,7 +98,7 @@ func acceptAdmin(c *cli.Context) error {
 		return fmt.Errorf("--operator is missing: pass the operator that proposed this account as an admin")
 	}
 	return withAccount(c, "nothing to do: the account is an admin already",
-		func(a *restaking.Account, e *enrolment) ([]enroll.Step, error) {
+		func(a *restaking.Account, e *operatorSession) ([]enroll.Step, error) {
 			return a.AcceptAdmin(e.cfg.Wallet.Address)
 		})
 }
@@ -109,7 +109,7 @@ func removeAdmin(c *cli.Context) error {
 		return err
 	}
 	return withAccount(c, "nothing to do: the account is not an admin",
-		func(a *restaking.Account, _ *enrolment) ([]enroll.Step, error) { return a.RemoveAdmin(who) })
+		func(a *restaking.Account, _ *operatorSession) ([]enroll.Step, error) { return a.RemoveAdmin(who) })
 }
 
 func listAppointees(c *cli.Context) error {
@@ -117,7 +117,7 @@ func listAppointees(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	return showAccount(c, func(a *restaking.Account, _ *enrolment) (any, string, error) {
+	return showAccount(c, func(a *restaking.Account, _ *operatorSession) (any, string, error) {
 		b := new(strings.Builder)
 		if who != (common.Address{}) {
 			rights, err := a.Appointed(who)
@@ -149,7 +149,7 @@ func appoint(c *cli.Context, revoke bool) error {
 		return err
 	}
 	return withAccount(c, "nothing to do: the rights are already as requested",
-		func(a *restaking.Account, e *enrolment) ([]enroll.Step, error) {
+		func(a *restaking.Account, e *operatorSession) ([]enroll.Step, error) {
 			var rights []restaking.Right
 			for _, text := range c.StringSlice("right") {
 				r, err := restaking.ParseRight(e.cfg.Deployment, text)

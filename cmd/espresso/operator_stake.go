@@ -36,7 +36,7 @@ func stakeCommand() *cli.Command {
 			&cli.StringFlag{Name: "magnitude",
 				Usage: "`FRACTION` of the stake to allocate to this AVS, above 0 and at most 1 (default: unchanged)"},
 		), sendFlags()...),
-		Action: answering(restake),
+		Action: withJSONError(restake),
 	}
 }
 

@@ -26,15 +26,15 @@ func withdrawalCommand() *cli.Command {
 		Name: "withdrawal", Usage: "Withdraw the operator's own stake from EigenLayer", Description: withdrawalHelp,
 		Subcommands: []*cli.Command{
 			{Name: "status", Usage: "List the queued withdrawals and their remaining delay",
-				Action: answering(withdrawals),
+				Action: withJSONError(withdrawals),
 				Flags:  append(chainFlags(), operatorFlag())},
-			{Name: "queue", Usage: "Queue a withdrawal", Action: answering(withdraw),
+			{Name: "queue", Usage: "Queue a withdrawal", Action: withJSONError(withdraw),
 				Flags: append(append(chainFlags(),
 					&cli.StringFlag{Name: "amount", Usage: "Amount to withdraw, in whole `TOKENS`, such as 10 or 0.5"},
 					&cli.BoolFlag{Name: "all", Usage: "Withdraw the operator's entire deposit in the strategy"}),
 					sendFlags()...)},
 			{Name: "complete", Usage: "Complete all withdrawals whose delay has passed",
-				Action: answering(completeWithdrawals), Flags: append(append(chainFlags(),
+				Action: withJSONError(completeWithdrawals), Flags: append(append(chainFlags(),
 					&cli.BoolFlag{Name: "as-shares", Usage: "Return the stake to its strategies instead of receiving " +
 						"tokens"}),
 					sendFlags()...)},
@@ -43,7 +43,7 @@ func withdrawalCommand() *cli.Command {
 }
 
 func withdrawals(c *cli.Context) error {
-	return showAccount(c, func(a *restaking.Account, e *enrolment) (any, string, error) {
+	return showAccount(c, func(a *restaking.Account, e *operatorSession) (any, string, error) {
 		all, err := a.Withdrawals()
 		if err != nil {
 			return nil, "", err
@@ -77,7 +77,7 @@ func withdraw(c *cli.Context) error {
 		return errors.New("pass exactly one of --amount (in whole tokens) and --all")
 	}
 	return withAccount(c, "nothing to withdraw",
-		func(a *restaking.Account, e *enrolment) ([]enroll.Step, error) {
+		func(a *restaking.Account, e *operatorSession) ([]enroll.Step, error) {
 			strategy := e.cfg.Strategy
 			if strategy == ([20]byte{}) {
 				strategy = e.cfg.Deployment.Strategies[0]
@@ -101,7 +101,7 @@ func withdraw(c *cli.Context) error {
 
 func completeWithdrawals(c *cli.Context) error {
 	return withAccount(c, "no withdrawal is ready: `espresso operator withdrawal status` shows the remaining delay",
-		func(a *restaking.Account, e *enrolment) ([]enroll.Step, error) {
+		func(a *restaking.Account, e *operatorSession) ([]enroll.Step, error) {
 			return a.Complete(e.cfg.Wallet.Address, c.Bool("as-shares"))
 		})
 }

@@ -31,7 +31,7 @@ func operatorCommand() *cli.Command {
 				Usage: "Configuration `FILE` of the node"}, &cli.BoolFlag{Name: "stay",
 				Usage: "After an error with exit code 1, wait for SIGTERM instead of exiting, so that Docker or " +
 					"Kubernetes does not restart the node"}},
-			Action: staying(untilStopped(func(c *cli.Context) error {
+			Action: withStay(untilStopped(func(c *cli.Context) error {
 				return daemon.Operator(c.Context, c.String("config"), endProgram)
 			})),
 		}},
@@ -50,7 +50,7 @@ func aggregatorCommand() *cli.Command {
 				"restart.\n\n  espresso aggregator run --config config-files/aggregator.yaml",
 			Flags: []cli.Flag{&cli.PathFlag{Name: "config", Value: "config-files/aggregator.yaml",
 				Usage: "Configuration `FILE` of the aggregator"}},
-			Action: refusing(untilStopped(func(c *cli.Context) error {
+			Action: withExitCode(untilStopped(func(c *cli.Context) error {
 				return daemon.Aggregator(c.Context, c.Path("config"))
 			})),
 		}, resumeCommand()},
@@ -67,7 +67,7 @@ func cocoaCommand() *cli.Command {
 			"--config config-files/cocoa.yaml",
 		Flags: []cli.Flag{&cli.PathFlag{Name: "config", Value: "config-files/cocoa.yaml",
 			Usage: "Configuration `FILE` of the relay"}},
-		Action: refusing(untilStopped(func(c *cli.Context) error {
+		Action: withExitCode(untilStopped(func(c *cli.Context) error {
 			return daemon.Relay(c.Context, c.Path("config"))
 		})),
 	}
@@ -84,7 +84,7 @@ func builderCommand() *cli.Command {
 				"for the API.\n\n  espresso builder run --config config-files/builder.yaml",
 			Flags: []cli.Flag{&cli.PathFlag{Name: "config", Value: "config-files/builder.yaml",
 				Usage: "Configuration `FILE` of the builder"}},
-			Action: refusing(untilStopped(func(c *cli.Context) error {
+			Action: withExitCode(untilStopped(func(c *cli.Context) error {
 				return daemon.Builder(c.Context, c.Path("config"))
 			})),
 		}},
@@ -100,7 +100,7 @@ func nodeCommand() *cli.Command {
 			"espresso node --config config-files/node.yaml",
 		Flags: []cli.Flag{&cli.PathFlag{Name: "config", Value: "config-files/node.yaml",
 			Usage: "Configuration `FILE` of the full node"}},
-		Action: refusing(untilStopped(func(c *cli.Context) error {
+		Action: withExitCode(untilStopped(func(c *cli.Context) error {
 			return daemon.Node(c.Context, c.Path("config"), endProgram)
 		})),
 	}

@@ -216,7 +216,7 @@ func TestSignerRunsAndStops(t *testing.T) {
 	if err := <-s.signer(t.Context(), "signer certs --out @certs"); err != nil {
 		t.Fatal(err)
 	}
-	if err := <-s.signer(t.Context(), "signer certs --out @certs"); exitCode(err) != exitRefused {
+	if err := <-s.signer(t.Context(), "signer certs --out @certs"); exitCode(err) != exitRejected {
 		t.Errorf("certificates overwritten: %v", err)
 	}
 	address := freeAddress(t)
@@ -249,7 +249,7 @@ func TestSignerRunsAndStops(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := <-s.signer(t.Context(),
-		"signer run --listen 127.0.0.1:0 --config @signer.yaml"); exitCode(err) != exitRefused ||
+		"signer run --listen 127.0.0.1:0 --config @signer.yaml"); exitCode(err) != exitRejected ||
 		!errors.Is(err, vault.ErrLocked) {
 		t.Errorf("a second signer: %v", err)
 	}
@@ -259,7 +259,7 @@ func TestSignerRunsAndStops(t *testing.T) {
 	}
 	s.must("keys protect export --vault @vault --out @p.json --retire --keystore @bls.json --password-file @password " +
 		"--deployment @deployment.json")
-	if err := <-s.signer(t.Context(), "signer run --config @signer.yaml"); exitCode(err) != exitRefused ||
+	if err := <-s.signer(t.Context(), "signer run --config @signer.yaml"); exitCode(err) != exitRejected ||
 		!errors.Is(err, vault.ErrRetired) {
 		t.Errorf("a retired vault: %v", err)
 	}
@@ -280,7 +280,7 @@ func TestSignerConfiguration(t *testing.T) {
 	s.write("odd.yaml", "keystroke: bls.json\n")
 	for line, want := range map[string]string{"signer run": "tls.node_certificate",
 		"signer run --config @odd.yaml": "keystroke", "signer run --config @none.yaml": "no such file"} {
-		if err := <-s.signer(t.Context(), line); exitCode(err) != exitRefused || !strings.Contains(err.Error(), want) {
+		if err := <-s.signer(t.Context(), line); exitCode(err) != exitRejected || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", line, err)
 		}
 	}

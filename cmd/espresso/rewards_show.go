@@ -28,7 +28,7 @@ func showRewards(c *cli.Context) error {
 	if err != nil {
 		return err
 	}
-	return showAccount(c, func(a *restaking.Account, e *enrolment) (any, string, error) {
+	return showAccount(c, func(a *restaking.Account, e *operatorSession) (any, string, error) {
 		out, err := readRewardSettings(c, a)
 		if err != nil {
 			return nil, "", err

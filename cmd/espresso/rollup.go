@@ -31,7 +31,7 @@ func rollupCommand() *cli.Command {
 		Flags: []cli.Flag{
 			&cli.PathFlag{Name: "config", Value: "config-files/rollup.yaml", Usage: "Configuration `FILE`"},
 		},
-		Action: refusing(untilStopped(func(c *cli.Context) error {
+		Action: withExitCode(untilStopped(func(c *cli.Context) error {
 			return daemon.Rollup(c.Context, c.Path("config"))
 		})),
 	}
@@ -47,7 +47,7 @@ func rollupCommand() *cli.Command {
 			&cli.StringFlag{Name: "amount", Required: true, Usage: "Amount in `ETH`, such as 0.5"},
 			jsonFlag(), dryRunFlag(), broadcastFlag(),
 		}, signerFlags()...),
-		Action: refusing(sendOnRollup),
+		Action: withExitCode(sendOnRollup),
 	}
 	return &cli.Command{
 		Name:        "rollup",

@@ -28,7 +28,7 @@ func attestCommand() *cli.Command {
 			&cli.Uint64Flag{Name: "retract", Usage: "Retract your attestation for this rollup `BLOCK`"},
 			listenFlag(),
 		}, bridgeFlags()...),
-		Action: refusing(func(c *cli.Context) error {
+		Action: withExitCode(func(c *cli.Context) error {
 			switch {
 			case c.IsSet("every") && c.IsSet("retract"):
 				return errors.New("--retract cannot be combined with --every")

@@ -30,7 +30,7 @@ func attestersCommand() *cli.Command {
 			Usage:       usage,
 			Description: description + "\n" + bridgeDryRun,
 			Flags:       append(append([]cli.Flag{contract}, flags...), bridgeFlags()...),
-			Action:      refusing(func(c *cli.Context) error { return changeAttesters(c, act) }),
+			Action:      withExitCode(func(c *cli.Context) error { return changeAttesters(c, act) }),
 		}
 	}
 	return &cli.Command{
@@ -42,7 +42,7 @@ func attestersCommand() *cli.Command {
 				Name:   "show",
 				Usage:  "Show the attesters and any pending proposal",
 				Flags:  []cli.Flag{contract, rollupRPCFlag(), bridgeL1Flag(), jsonFlag()},
-				Action: refusing(showAttesters),
+				Action: withExitCode(showAttesters),
 			},
 			command("replace", "Vote for a new set of attesters",
 				"List the complete new set, in any order. It becomes the pending proposal once attesters with more "+

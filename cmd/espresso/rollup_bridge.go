@@ -38,7 +38,7 @@ func bridgeCommands() []*cli.Command {
 			Usage:       usage,
 			Description: description + "\n" + bridgeDryRun,
 			Flags:       append(flags, bridgeFlags()...),
-			Action:      refusing(func(c *cli.Context) error { return runBridgeCommand(c, act) }),
+			Action:      withExitCode(func(c *cli.Context) error { return runBridgeCommand(c, act) }),
 		}
 	}
 	return []*cli.Command{
@@ -62,7 +62,7 @@ func bridgeCommands() []*cli.Command {
 			Name:   "status",
 			Usage:  "Show a rollup's parameters and its node's progress",
 			Flags:  []cli.Flag{rollupRPCFlag(), jsonFlag()},
-			Action: refusing(showRollup),
+			Action: withExitCode(showRollup),
 		},
 	}
 }

@@ -73,7 +73,7 @@ func rollupNewCommand() *cli.Command {
 			&cli.PathFlag{Name: "ecdsa-password-file", Usage: "`FILE` with the keystore's password (default: prompt)"},
 			dryRunFlag(), broadcastFlag(),
 		}, nodeFlags(), signerFlags()),
-		Action: refusing(createRollup),
+		Action: withExitCode(createRollup),
 	}
 }
 

@@ -12,7 +12,7 @@ func TestRollupNewReportsEveryInvalidFlag(t *testing.T) {
 		"espresso rollup new --chain-id 9001 --deployment absent.json "+
 			"--attester 0x12 --guardian "+mistyped+" --outage 300 --partner nine --fund "+checksummed+
 			" --submitter "+checksummed+" --fee-recipient "+strings.ToLower(checksummed[2:])))
-	if err == nil || codeOf(err, exitBroken) != exitRefused {
+	if err == nil || codeOf(err, exitRuntimeError) != exitRejected {
 		t.Fatalf("got %v", err)
 	}
 	for flag, invalid := range map[string]bool{"--attester": true, "--guardian": true, "--outage": true,

@@ -48,7 +48,7 @@ func signerCommand() *cli.Command {
 						Usage: "Recover a lost safety record by trusting the node's report of a quorum of operators; " +
 							"remove the flag after the recovery"},
 				},
-				Action: refusing(untilStopped(func(c *cli.Context) error {
+				Action: withExitCode(untilStopped(func(c *cli.Context) error {
 					cfg, err := loadSigner(c)
 					if err != nil {
 						return err
@@ -62,7 +62,7 @@ func signerCommand() *cli.Command {
 					"node. Each side needs its own pair and the other side's .crt file.",
 				Flags: []cli.Flag{&cli.PathFlag{Name: "out", Required: true,
 					Usage: "Output `DIR`; existing files are never overwritten"}},
-				Action: refusing(makeCerts),
+				Action: withExitCode(makeCerts),
 			},
 		},
 	}

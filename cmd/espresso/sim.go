@@ -62,7 +62,7 @@ func simConfig(c *cli.Context) (sim.Config, error) {
 	s, ok := sim.Named(c.String("scenario"))
 	if !ok {
 		return sim.Config{}, cli.Exit(fmt.Sprintf("unknown scenario %q; see espresso sim list", c.String("scenario")),
-			exitRefused)
+			exitRejected)
 	}
 	return s.Config()
 }
@@ -146,7 +146,7 @@ func simRun(c *cli.Context) error {
 
 func violationError(scenario string, seed uint64, violation string) error {
 	return cli.Exit(fmt.Sprintf("%s; see: espresso sim story --scenario %s --seed %d", violation, scenario, seed),
-		exitRefused)
+		exitRejected)
 }
 
 func simReplay(c *cli.Context) error {
@@ -206,7 +206,7 @@ func simStory(c *cli.Context) error {
 		return fmt.Errorf("write the trace: %w", writeErr)
 	}
 	if r.Violation != "" {
-		return cli.Exit(r.Violation, exitRefused)
+		return cli.Exit(r.Violation, exitRejected)
 	}
 	return nil
 }

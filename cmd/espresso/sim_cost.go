@@ -32,7 +32,7 @@ func simCost(c *cli.Context) error {
 	n := c.Int("n")
 	if n < 4 || n > types.MaxOperators || c.Int("blocks") < 1 || c.Duration("delay").Milliseconds() < 1 {
 		return cli.Exit(fmt.Sprintf("--n must be from 4 to %d, --blocks at least 1, and --delay at least 1ms",
-			types.MaxOperators), exitRefused)
+			types.MaxOperators), exitRejected)
 	}
 	weights := make([]types.Weight, n)
 	for i := range weights {
@@ -57,7 +57,7 @@ func simCost(c *cli.Context) error {
 			return fmt.Errorf("simulate: %w", err)
 		}
 		if r.Violation != "" {
-			return cli.Exit(r.Violation, exitRefused)
+			return cli.Exit(r.Violation, exitRejected)
 		}
 		_, _ = fmt.Fprintf(w, "%s\t%d ms\t\t\t\t\t\t\n", votes.name, median(r.LatencyMs))
 		printWork(w, &r)

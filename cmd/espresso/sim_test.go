@@ -40,7 +40,7 @@ func TestSimRunSumsTheSchedules(t *testing.T) {
 func TestSimFindsReplaysAndTracesAFork(t *testing.T) {
 	_, err := simulate(t, "run", "--scenario", "fork", "--seeds", "2000", "--workers", "1")
 	var coded cli.ExitCoder
-	if !errors.As(err, &coded) || coded.ExitCode() != exitRefused {
+	if !errors.As(err, &coded) || coded.ExitCode() != exitRejected {
 		t.Fatalf("no violation: %v", err)
 	}
 	words := strings.Fields(err.Error())

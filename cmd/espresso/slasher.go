@@ -30,7 +30,7 @@ func slasherCommand() *cli.Command {
 		Subcommands: []*cli.Command{
 			{
 				Name: "run", Usage: "Collect and submit evidence until interrupted",
-				Flags: []cli.Flag{config, broadcast}, Action: refusing(untilStopped(func(c *cli.Context) error {
+				Flags: []cli.Flag{config, broadcast}, Action: withExitCode(untilStopped(func(c *cli.Context) error {
 					return daemon.Slasher(c.Context, c.Path("config"), c.Bool("broadcast"))
 				})),
 				Description: "Verifies, stores and simulates all evidence that the operators report. With " +
@@ -40,17 +40,18 @@ func slasherCommand() *cli.Command {
 			{
 				Name: "verify", Usage: "Verify an evidence file",
 				ArgsUsage: "FILE", Description: evidenceFileHelp,
-				Flags: []cli.Flag{config, asJSON}, Action: refusing(verifyEvidence),
+				Flags: []cli.Flag{config, asJSON}, Action: withExitCode(verifyEvidence),
 			},
 			{
 				Name: "submit", Usage: "Submit an evidence file to slash the offender",
 				ArgsUsage: "FILE", Description: evidenceFileHelp,
-				Flags: []cli.Flag{config, broadcast, asJSON}, Action: refusing(submitEvidence),
+				Flags: []cli.Flag{config, broadcast, asJSON}, Action: withExitCode(submitEvidence),
 			},
 			{Name: "list", Usage: "List the stored cases", Flags: []cli.Flag{config, asJSON},
-				Action: refusing(listCases)},
+				Action: withExitCode(listCases)},
 			{
-				Name: "watch", Usage: "Warn if there is evidence against an operator", Action: refusing(watchOperator),
+				Name: "watch", Usage: "Warn if there is evidence against an operator",
+				Action: withExitCode(watchOperator),
 				Description: "Polls the operators' nodes and Ethereum for evidence against one operator, and prints " +
 					"each case once. It runs until it is interrupted. With --once, it checks once and exits with " +
 					"code 1 if it finds a case.",

@@ -118,7 +118,7 @@ func (s *slasherFixture) run(command string, args ...string) (string, int) {
 	case errors.As(err, &coded):
 		return err.Error(), coded.ExitCode()
 	default:
-		return err.Error(), exitBroken
+		return err.Error(), exitRuntimeError
 	}
 }
 
@@ -151,31 +151,31 @@ func TestSlasherCommands(t *testing.T) {
 
 	c.want(0, "CASE", "list")
 	c.want(0, "The evidence is valid", "verify", good)
-	c.want(exitRefused, "evidence_signature", "verify", forged)
-	c.want(exitRefused, "evidence_malformed", "verify", c.path("garbage"))
-	c.want(exitRefused, "no such file", "verify", c.path("nothing"))
-	c.want(exitRefused, "expected one argument", "submit")
+	c.want(exitRejected, "evidence_signature", "verify", forged)
+	c.want(exitRejected, "evidence_malformed", "verify", c.path("garbage"))
+	c.want(exitRejected, "no such file", "verify", c.path("nothing"))
+	c.want(exitRejected, "expected one argument", "submit")
 	c.want(0, "Nothing was sent", "submit", good)
-	c.want(exitRefused, "evidence_signature", "submit", "--broadcast", forged)
+	c.want(exitRejected, "evidence_signature", "submit", "--broadcast", forged)
 	c.want(0, "[]", "list", "--json")
 
 	operator := c.operator.Hex()
-	c.want(exitRefused, "not a valid address", "watch", "--operator", "nobody")
+	c.want(exitRejected, "not a valid address", "watch", "--operator", "nobody")
 	c.want(0, "", "watch", "--once", "--operator", operator)
 	c.want(0, "-10.00%", "submit", "--broadcast", good)
-	c.want(exitRefused, "is accused of 1 offenses", "watch", "--once", "--operator", operator)
+	c.want(exitRejected, "is accused of 1 offenses", "watch", "--once", "--operator", operator)
 	c.want(0, "final", "list")
-	c.want(exitRefused, "AlreadyPunished", "submit", good)
+	c.want(exitRejected, "AlreadyPunished", "submit", good)
 
 	damaged, err := os.ReadFile(c.path("data/docket"))
 	c.check(err)
 	damaged[10] ^= 1
 	c.check(os.WriteFile(c.path("data/docket"), damaged, 0o600))
-	c.want(exitBroken, "damaged", "list")
+	c.want(exitRuntimeError, "damaged", "list")
 
 	c.check(os.Remove(c.path("key.json")))
-	c.want(exitRefused, "key.json", "run")
+	c.want(exitRejected, "key.json", "run")
 
 	c.write("slasher.yaml", "data_dir: data\nwatch: 3\n")
-	c.want(exitRefused, "watch", "list")
+	c.want(exitRejected, "watch", "list")
 }

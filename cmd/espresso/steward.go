@@ -50,7 +50,7 @@ func stewardCommand() *cli.Command {
 					&cli.StringFlag{Name: "deadline", Required: true, Usage: "Upgrade deadline as a `DATE` in UTC, " +
 						"such as 2027-01-15"},
 					&cli.StringFlag{Name: "uri", Usage: "`URL` of the release notes"}),
-				Action: refusing(release),
+				Action: withExitCode(release),
 			},
 			{
 				Name:  "eject",
@@ -58,13 +58,13 @@ func stewardCommand() *cli.Command {
 				Flags: flags(
 					&cli.StringFlag{Name: "operator", Required: true, Usage: "`ADDRESS` of the operator"},
 					&cli.StringFlag{Name: "reason", Required: true, Usage: "Public `TEXT` that explains the ejection"}),
-				Action: refusing(eject),
+				Action: withExitCode(eject),
 			},
 			{
 				Name: "collect", Usage: "Transfer the stake slashed in operator set 1 to the treasury; anyone can " +
 					"run this",
 				Flags:  flags(),
-				Action: refusing(collect),
+				Action: withExitCode(collect),
 			},
 		},
 	}

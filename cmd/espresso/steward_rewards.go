@@ -29,7 +29,7 @@ run prints the amounts.`
 func stewardRewardsCommand(account []cli.Flag) *cli.Command {
 	return &cli.Command{
 		Name: "rewards", Usage: "Submit rewards for operators and their stakers", Description: stewardRewardsHelp,
-		Action: refusing(rewards),
+		Action: withExitCode(rewards),
 		Flags: append([]cli.Flag{
 			&cli.StringSliceFlag{Name: "url", Required: true, Usage: "`URL` of an operator's API; repeat for more"},
 			&cli.StringFlag{Name: "token", Required: true, Usage: "`ADDRESS` of the reward token"},
@@ -47,7 +47,7 @@ func stewardRewardsCommand(account []cli.Flag) *cli.Command {
 func stewardRefundCommand(account []cli.Flag) *cli.Command {
 	return &cli.Command{
 		Name: "refund", Usage: "Claim rewards that EigenLayer refunded to the AVS", Description: stewardRefundHelp,
-		Action: refusing(refund), Flags: append(claimFlags("the AVS admin"), account...),
+		Action: withExitCode(refund), Flags: append(claimFlags("the AVS admin"), account...),
 	}
 }
 

@@ -46,7 +46,7 @@ func timelockCommand() *cli.Command {
 	id := []cli.Flag{&cli.StringFlag{Name: "id", Usage: "`ID` of the operation, instead of the flags of its changes"}}
 	command := func(name, usage string, flags []cli.Flag, act func(*cli.Context, *timelockSession) error) *cli.Command {
 		return &cli.Command{Name: name, Usage: usage, Flags: flags,
-			Action: answering(func(c *cli.Context) error { return withTimelock(c, act) })}
+			Action: withJSONError(func(c *cli.Context) error { return withTimelock(c, act) })}
 	}
 	return &cli.Command{
 		Name: "timelock", Usage: "Propose and execute changes to the AVS", Description: timelockHelp,

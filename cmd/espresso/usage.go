@@ -9,7 +9,7 @@ import (
 
 // usageError reports an invalid flag in one line, without the full help that the library would print.
 func usageError(_ *cli.Context, err error, _ bool) error {
-	return cli.Exit(err.Error()+"; see --help", exitRefused)
+	return cli.Exit(err.Error()+"; see --help", exitRejected)
 }
 
 // enforceUsage makes every command in the tree reject input that it would otherwise ignore. It also adds the
@@ -34,7 +34,7 @@ func showSubcommands(c *cli.Context) error {
 		return cli.ShowSubcommandHelp(c)
 	}
 	return cli.Exit(fmt.Sprintf("%s has no command %q. %s", c.Command.HelpName, c.Args().First(),
-		strings.TrimSpace(cli.SuggestCommand(c.Command.Subcommands, c.Args().First())+" See --help.")), exitRefused)
+		strings.TrimSpace(cli.SuggestCommand(c.Command.Subcommands, c.Args().First())+" See --help.")), exitRejected)
 }
 
 // rejectStrayArgs wraps action so that it rejects all arguments unless takesArgs is set. It also rejects flags after an
@@ -45,10 +45,10 @@ func rejectStrayArgs(action cli.ActionFunc, takesArgs bool) cli.ActionFunc {
 			switch {
 			case !takesArgs:
 				return cli.Exit(fmt.Sprintf("unexpected argument %q: this command only takes flags; see --help", a),
-					exitRefused)
+					exitRejected)
 			case i > 0 && len(a) > 1 && a[0] == '-':
 				return cli.Exit(fmt.Sprintf("flag %s must come before the argument %q", a, c.Args().First()),
-					exitRefused)
+					exitRejected)
 			}
 		}
 		return action(c)

@@ -28,15 +28,15 @@ func TestCommandLineRejectsUnusedArguments(t *testing.T) {
 	for _, line := range []string{"nosuch", "keys nosuch", "deploy", "deploy nosuch", "operator register",
 		"operator run --config absent.yaml", "keys list keys", "client get height --json",
 		"slasher submit case.hex --broadcast", "devnet --for 1s 5"} {
-		if _, code := runLine(t, line); code != exitRefused {
-			t.Errorf("espresso %s: exit code %d, want %d", line, code, exitRefused)
+		if _, code := runLine(t, line); code != exitRejected {
+			t.Errorf("espresso %s: exit code %d, want %d", line, code, exitRejected)
 		}
 	}
 }
 
 func TestAdviceNamesAFullDisk(t *testing.T) {
 	full := fmt.Errorf("write record: %w", syscall.ENOSPC)
-	if code := finish(full); code != exitBroken || !strings.Contains(advice(full), "Free up space") ||
+	if code := finish(full); code != exitRuntimeError || !strings.Contains(advice(full), "Free up space") ||
 		advice(errors.New("other")) != "" {
 		t.Fatalf("exit code %d, advice %q", code, advice(full))
 	}

@@ -37,11 +37,11 @@ func TestHealthExitCodeReflectsTheResponse(t *testing.T) {
 		t.Errorf("well: exit code %d, %s", code, out)
 	}
 	status = http.StatusServiceUnavailable
-	if _, code := runLine(t, ask); code != exitRefused {
+	if _, code := runLine(t, ask); code != exitRejected {
 		t.Errorf("not well: exit code %d", code)
 	}
 	server.Close()
-	if _, code := runLine(t, ask); code != exitBroken {
+	if _, code := runLine(t, ask); code != exitRuntimeError {
 		t.Errorf("away: exit code %d", code)
 	}
 }

@@ -12,35 +12,36 @@ import (
 	"github.com/espresso-avs/espresso/internal/httpjson"
 )
 
-// refusal is an error with the HTTP response that reports it.
-type refusal struct {
+// httpError is an error with the HTTP response that reports it.
+type httpError struct {
 	status int
 	body   schema.Error
 	retry  int // value of Retry-After in seconds, or 0 for no header
 }
 
-func (r *refusal) Error() string { return r.body.Error }
+func (r *httpError) Error() string { return r.body.Error }
 
-func refuse(status int, reason, hint, format string, args ...any) error {
-	return &refusal{status: status, body: schema.Error{Error: fmt.Sprintf(format, args...), Reason: reason, Hint: hint}}
+func httpErrorf(status int, reason, hint, format string, args ...any) error {
+	return &httpError{status: status, body: schema.Error{Error: fmt.Sprintf(format, args...), Reason: reason,
+		Hint: hint}}
 }
 
 func badRequest(hint, format string, args ...any) error {
-	return refuse(http.StatusBadRequest, schema.ReasonBadRequest, hint, format, args...)
+	return httpErrorf(http.StatusBadRequest, schema.ReasonBadRequest, hint, format, args...)
 }
 
 func notFound(hint, format string, args ...any) error {
-	return refuse(http.StatusNotFound, schema.ReasonNotFound, hint, format, args...)
+	return httpErrorf(http.StatusNotFound, schema.ReasonNotFound, hint, format, args...)
 }
 
 func later(status int, reason, hint string, seconds int, format string, args ...any) error {
-	return &refusal{status, schema.Error{Error: fmt.Sprintf(format, args...), Reason: reason, Hint: hint}, seconds}
+	return &httpError{status, schema.Error{Error: fmt.Sprintf(format, args...), Reason: reason, Hint: hint}, seconds}
 }
 
-// refusalOf converts any error into a response that is safe to show to a client. If the error is internal, it is also
+// httpErrorOf converts any error into a response that is safe to show to a client. If the error is internal, it is also
 // returned as the second result, for the caller to log.
-func refusalOf(err error) (*refusal, error) {
-	var r *refusal
+func httpErrorOf(err error) (*httpError, error) {
+	var r *httpError
 	var full *mempool.Refusal
 	var large *http.MaxBytesError
 	switch {
@@ -49,16 +50,17 @@ func refusalOf(err error) (*refusal, error) {
 	case errors.As(err, &full):
 		return mempoolRefusal(full), nil
 	case errors.As(err, &large):
-		return asRefusal(refuse(http.StatusRequestEntityTooLarge, schema.ReasonBodyLarge,
+		return asRefusal(httpErrorf(http.StatusRequestEntityTooLarge, schema.ReasonBodyLarge,
 			"Send one transaction per request; see /v0/availability/limits.",
 			"body is larger than %d bytes", large.Limit)), nil
 	case errors.Is(err, ErrNotFound):
 		return asRefusal(notFound("It may not be final yet. Retry, or use another node.", "not found")), nil
 	case errors.Is(err, ErrPruned):
-		return asRefusal(refuse(http.StatusGone, schema.ReasonPruned, "Use an archive node. The header is under /v0.",
+		return asRefusal(httpErrorf(http.StatusGone, schema.ReasonPruned,
+			"Use an archive node. The header is under /v0.",
 			"older than what this node keeps")), nil
 	case errors.Is(err, ErrNoIndex):
-		return asRefusal(refuse(http.StatusNotImplemented, schema.ReasonNoIndex,
+		return asRefusal(httpErrorf(http.StatusNotImplemented, schema.ReasonNoIndex,
 			"Use an `espresso node` with PostgreSQL (docs/clients.md).", "no index for this query")), nil
 	case errors.Is(err, ErrUnavailable), errors.Is(err, context.DeadlineExceeded):
 		return asRefusal(later(http.StatusServiceUnavailable, schema.ReasonUnavailable,
@@ -68,23 +70,23 @@ func refusalOf(err error) (*refusal, error) {
 		return asRefusal(later(http.StatusServiceUnavailable, schema.ReasonUnavailable,
 			"The node is stopping. Use another node.", 1, "stopping")), nil
 	default:
-		return asRefusal(refuse(http.StatusInternalServerError, schema.ReasonInternal,
+		return asRefusal(httpErrorf(http.StatusInternalServerError, schema.ReasonInternal,
 			"The node's operator can find the cause in its log.",
 			"internal error")), err
 	}
 }
 
-func asRefusal(err error) *refusal {
-	var r *refusal
+func asRefusal(err error) *httpError {
+	var r *httpError
 	if errors.As(err, &r) {
 		return r
 	}
-	return &refusal{status: http.StatusInternalServerError, body: schema.Error{Error: "internal error",
+	return &httpError{status: http.StatusInternalServerError, body: schema.Error{Error: "internal error",
 		Reason: schema.ReasonInternal}}
 }
 
-func mempoolRefusal(r *mempool.Refusal) *refusal {
-	out := &refusal{body: schema.Error{Error: r.Error(), Reason: string(r.Reason)}}
+func mempoolRefusal(r *mempool.Refusal) *httpError {
+	out := &httpError{body: schema.Error{Error: r.Error(), Reason: string(r.Reason)}}
 	switch r.Reason {
 	case mempool.TooLarge:
 		out.status, out.body.Hint = http.StatusRequestEntityTooLarge, "Split the transaction."
@@ -130,7 +132,7 @@ func writeJSON(w http.ResponseWriter, status int, v any) error {
 
 // writeError sends the response for err, and logs err if it is internal.
 func (s *Server) writeError(w http.ResponseWriter, r *http.Request, err error) {
-	ref, fault := refusalOf(err)
+	ref, fault := httpErrorOf(err)
 	if fault != nil {
 		s.log.Error().Err(fault).Str("path", r.URL.Path).Msg("api request failed")
 	}

@@ -30,7 +30,7 @@ type Route struct {
 func (s *Server) Mount(routes []Route) {
 	for _, r := range routes {
 		own := route{method: r.Method, path: r.Path, heavy: r.Heavy, answer: r.Answer, stream: r.Stream,
-			refusal: r.Refusal}
+			httpError: r.Refusal}
 		if r.Word != "" {
 			own.word, own.answer = r.Word, onlyFor(r.Word, r.Answer)
 		}

@@ -76,7 +76,7 @@ func Span(r *http.Request, node Node, limit int) (from, until types.Height, err 
 }
 
 func tooLong(what string) error {
-	return refuse(http.StatusBadRequest, schema.ReasonRange,
+	return httpErrorf(http.StatusBadRequest, schema.ReasonRange,
 		"Request a smaller range, or use a stream. See /v0/availability/limits.", "range has %s", what)
 }
 

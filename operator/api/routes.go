@@ -23,10 +23,10 @@ type route struct {
 	heavy        bool                             // the response contains payloads or proofs
 	answer       func(*http.Request) (any, error) // returns the JSON value for a 200 response
 	// returns the builder of a stream that starts at the path's {height}
-	stream  func(*http.Request) (LineBuilder, error)
-	raw     http.HandlerFunc
-	word    string                               // see Route.Word
-	refusal func(status int, e schema.Error) any // formats errors, or nil for schema.Error
+	stream    func(*http.Request) (LineBuilder, error)
+	raw       http.HandlerFunc
+	word      string                               // see Route.Word
+	httpError func(status int, e schema.Error) any // formats errors, or nil for schema.Error
 }
 
 func (r route) String() string { return r.method + " " + r.path }
@@ -138,8 +138,8 @@ func (s *Server) handle(r route) {
 		handler = s.streamHandler(r.stream)
 	}
 	s.mux.HandleFunc(r.pattern(), s.withMetrics(r.path, handler))
-	if r.refusal != nil {
-		s.refusals[r.pattern()] = r.refusal
+	if r.httpError != nil {
+		s.refusals[r.pattern()] = r.httpError
 	}
 }
 
@@ -248,7 +248,8 @@ func (s *Server) unrouted(w http.ResponseWriter, r *http.Request, mux *http.Serv
 	mux.ServeHTTP(rec, r)
 	if rec.status == http.StatusMethodNotAllowed {
 		w.Header().Set("Allow", rec.header.Get("Allow"))
-		s.writeError(w, r, refuse(http.StatusMethodNotAllowed, schema.ReasonMethod, "Use "+rec.header.Get("Allow")+".",
+		s.writeError(w, r, httpErrorf(http.StatusMethodNotAllowed, schema.ReasonMethod, "Use "+rec.header.Get("Allow")+
+			".",
 			"%s is not allowed here", r.Method))
 		return
 	}

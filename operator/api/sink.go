@@ -21,8 +21,8 @@ import (
 type sink interface {
 	send(line []byte) error // line must end with a newline
 	flush() error
-	beat() error            // sends a heartbeat, so that proxies keep the connection open
-	end(why *refusal) error // sends the error that ends the stream
+	beat() error              // sends a heartbeat, so that proxies keep the connection open
+	end(why *httpError) error // sends the error that ends the stream
 	close()
 }
 
@@ -58,7 +58,7 @@ func (l lines) beat() error {
 	return l.flush()
 }
 
-func (l lines) end(why *refusal) error {
+func (l lines) end(why *httpError) error {
 	last, err := encodeLines([]any{why.body})
 	if err != nil {
 		return err
@@ -87,7 +87,7 @@ func (s *Server) openSocket(ctx context.Context, cancel context.CancelFunc, w ht
 		HandshakeTimeout: s.limits.Header,
 		CheckOrigin:      s.limits.Origins.allowsWebSocket,
 		Error: func(w http.ResponseWriter, r *http.Request, status int, reason error) {
-			s.writeError(w, r, refuse(status, schema.ReasonBadRequest,
+			s.writeError(w, r, httpErrorf(status, schema.ReasonBadRequest,
 				"Omit the Upgrade header to get newline-delimited JSON.",
 				"WebSocket handshake failed: %v", reason))
 		},
@@ -132,7 +132,7 @@ func (s *socket) beat() error {
 // maxCloseReason is the maximum length of the reason in a close frame (RFC 6455).
 const maxCloseReason = 123
 
-func (s *socket) end(why *refusal) error {
+func (s *socket) end(why *httpError) error {
 	text := why.body.Error
 	if len(text) > maxCloseReason {
 		text = strings.ToValidUTF8(text[:maxCloseReason], "")

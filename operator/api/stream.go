@@ -126,7 +126,7 @@ func (s *Server) writeHeight(ctx context.Context, out *lineWriter, client netip.
 			defer s.unread.Release(client, lines.Bytes)
 			return out.writeLazy(lines)
 		}
-		if ref, _ := refusalOf(err); ctx.Err() != nil || ref.body.Reason != schema.ReasonUnavailable {
+		if ref, _ := httpErrorOf(err); ctx.Err() != nil || ref.body.Reason != schema.ReasonUnavailable {
 			return err
 		}
 		if err := retry.Wait(ctx); err != nil {
@@ -184,7 +184,7 @@ func (s *Server) lastLine(ctx context.Context, out *lineWriter, err error) {
 	if ctx.Err() != nil {
 		return
 	}
-	ref, fault := refusalOf(err)
+	ref, fault := httpErrorOf(err)
 	if fault != nil {
 		s.log.Error().Err(fault).Msg("api stream failed")
 	}

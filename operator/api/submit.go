@@ -29,7 +29,7 @@ func (s *Server) submit(w http.ResponseWriter, r *http.Request) {
 // ReadTransaction parses a submission's JSON body, which may have at most limit bytes. The writer w may be nil.
 func ReadTransaction(w http.ResponseWriter, r *http.Request, limit int64) (payload.Transaction, error) {
 	if kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type")); err != nil || kind != "application/json" {
-		return payload.Transaction{}, refuse(http.StatusUnsupportedMediaType, schema.ReasonContentType,
+		return payload.Transaction{}, httpErrorf(http.StatusUnsupportedMediaType, schema.ReasonContentType,
 			"Send Content-Type: application/json.",
 			"content type %q is not supported", clip(r.Header.Get("Content-Type")))
 	}

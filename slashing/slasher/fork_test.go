@@ -72,8 +72,8 @@ func (b *branchSource) hashes() (out []types.Hash) {
 }
 
 // extend appends a block for a view, certified by these signers.
-func (w *slasherFixture) extend(b *branchSource, view types.View, mark uint64, signers ...types.OperatorIndex) {
-	w.t.Helper()
+func (f *slasherFixture) extend(b *branchSource, view types.View, mark uint64, signers ...types.OperatorIndex) {
+	f.t.Helper()
 	parent := b.blocks[len(b.blocks)-1]
 	tree := types.EmptyTree()
 	for _, h := range b.hashes() {
@@ -85,7 +85,7 @@ func (w *slasherFixture) extend(b *branchSource, view types.View, mark uint64, s
 			L1: parent.Header.L1, TreeRoot: tree.Root()},
 	}, Cert: b.tip}
 	b.blocks = append(b.blocks, x)
-	b.tip = w.certificate(types.Vote{Slot: x.Slot, Block: x.Hash(), Justify: parent.Slot.Rank()}, signers...)
+	b.tip = f.certificate(types.Vote{Slot: x.Slot, Block: x.Hash(), Justify: parent.Slot.Rank()}, signers...)
 }
 
 // pruned is an Ethereum node that has pruned its logs and returns empty lists, so a case must be closed from the

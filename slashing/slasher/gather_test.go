@@ -21,8 +21,8 @@ type inventingSource struct {
 
 func (*inventingSource) String() string { return "babbler" }
 
-func (b *inventingSource) Evidence(context.Context) ([]*evidence.Evidence, error) {
-	return b.cases, nil
+func (i *inventingSource) Evidence(context.Context) ([]*evidence.Evidence, error) {
+	return i.cases, nil
 }
 
 func (*inventingSource) Latest(context.Context) (*types.Checkpoint, error) {

@@ -29,17 +29,17 @@ type jointCase struct {
 }
 
 // executedCase returns the case to slash for, which is the fork if the evidence has branches.
-func (t *jointCase) executedCase() bindings.CasesCase {
-	c := t.proof
-	if t.j.Branches != nil {
-		c.Kind, c.Slot = calldata.KindFork, calldata.Slot(types.Slot{Epoch: t.j.Epoch()})
+func (j *jointCase) executedCase() bindings.CasesCase {
+	c := j.proof
+	if j.j.Branches != nil {
+		c.Kind, c.Slot = calldata.KindFork, calldata.Slot(types.Slot{Epoch: j.j.Epoch()})
 	}
 	return c
 }
 
 // caseID returns the key under which the contract stores a case, which is keccak256(abi.encode(case)).
-func (t *jointCase) caseID(c bindings.CasesCase) (types.Hash, error) {
-	packed, err := t.abi.Methods["claimCase"].Inputs[:1].Pack(c)
+func (j *jointCase) caseID(c bindings.CasesCase) (types.Hash, error) {
+	packed, err := j.abi.Methods["claimCase"].Inputs[:1].Pack(c)
 	if err != nil {
 		return types.Hash{}, fmt.Errorf("encode case: %w", err)
 	}

@@ -37,17 +37,17 @@ func (tooOld) ErrorData() any {
 	return hexutil.Encode(append(crypto.Keccak256([]byte("EvidenceTooOld(uint256,uint256)"))[:4], make([]byte, 64)...))
 }
 
-func (s *expiredEthereum) CallContract(_ context.Context, call ethereum.CallMsg, _ *big.Int) ([]byte, error) {
+func (e *expiredEthereum) CallContract(_ context.Context, call ethereum.CallMsg, _ *big.Int) ([]byte, error) {
 	// The arguments are proveVotes(operator, slot, …).
-	s.asked = append(s.asked, new(big.Int).SetBytes(call.Data[36:68]).Uint64())
+	e.asked = append(e.asked, new(big.Int).SetBytes(call.Data[36:68]).Uint64())
 	return nil, tooOld{}
 }
 
-func (s *expiredEthereum) HeaderByNumber(_ context.Context, n *big.Int) (*gethtypes.Header, error) {
+func (e *expiredEthereum) HeaderByNumber(_ context.Context, n *big.Int) (*gethtypes.Header, error) {
 	if n != nil {
-		return &gethtypes.Header{Number: big.NewInt(s.final)}, nil
+		return &gethtypes.Header{Number: big.NewInt(e.final)}, nil
 	}
-	return &gethtypes.Header{Number: big.NewInt(s.head)}, nil
+	return &gethtypes.Header{Number: big.NewInt(e.head)}, nil
 }
 
 // idlePoster sends nothing.

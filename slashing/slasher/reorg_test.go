@@ -26,14 +26,14 @@ type reorgingEthereum struct {
 type contractError string
 
 func (contractError) Error() string    { return "execution reverted" }
-func (r contractError) ErrorData() any { return string(r) }
+func (c contractError) ErrorData() any { return string(c) }
 
-func (b *reorgingEthereum) CallContract(ctx context.Context, call ethereum.CallMsg, block *big.Int) ([]byte, error) {
-	if b.punished.Load() && block == nil {
+func (r *reorgingEthereum) CallContract(ctx context.Context, call ethereum.CallMsg, block *big.Int) ([]byte, error) {
+	if r.punished.Load() && block == nil {
 		return nil, contractError(hexutil.Encode(append(crypto.Keccak256([]byte("AlreadyPunished(bytes32)"))[:4],
 			make([]byte, 32)...)))
 	}
-	return b.Client.CallContract(ctx, call, block)
+	return r.Client.CallContract(ctx, call, block)
 }
 
 // An offender can report its own offense in a block that will be orphaned. The slasher must not close the case because

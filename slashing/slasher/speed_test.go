@@ -62,11 +62,11 @@ func TestSlasherSlashesManyCasesWithinThreeBlocks(t *testing.T) {
 	}
 }
 
-func (w *slasherFixture) head() uint64 {
-	w.t.Helper()
-	n, err := w.L1.Client().BlockNumber(w.t.Context())
+func (f *slasherFixture) head() uint64 {
+	f.t.Helper()
+	n, err := f.L1.Client().BlockNumber(f.t.Context())
 	if err != nil {
-		w.t.Fatal(err)
+		f.t.Fatal(err)
 	}
 	return n
 }
