@@ -113,7 +113,9 @@ func TestInterfacesMatchEigenLayerCore(t *testing.T) {
 				continue
 			}
 			if m.Name == "slashOperator" && len(m.Outputs) == 0 {
-				continue // It declares no outputs, so that it also works with older cores.
+				// Our interface declares no outputs for this function, so that it also works with older EigenLayer
+				// versions.
+				continue
 			}
 			if got, want := signature(m.Outputs), signature(core.Outputs); got != want {
 				t.Errorf("%s: %s returns %s, in the core %s", name, m.Sig, got, want)

@@ -105,7 +105,8 @@ func deployInvalidBridges(w *fixture, all []operator) {
 	}
 }
 
-// The account has code through EIP-7702. To the contract, it looks like a Safe.
+// transferFromSmartAccount uses an account that has code through EIP-7702. To the bridge, it looks like a contract
+// wallet such as a Safe.
 func transferFromSmartAccount(w *fixture, all []operator) {
 	bridge := w.deployBridge(all...)
 	user, id := w.l1.Account(52), uint256.NewInt(w.l1.ChainID())
@@ -145,7 +146,7 @@ func attestAsAppointee(w *fixture, all []operator) {
 	tx, err = bridge.Attest(w.owner, all[0].From, 1, common.Hash{1})
 	w.sent("attest", tx, err)
 	tx, err = bridge.Vote(w.owner, all[0].From, []common.Address{all[1].From}, w.owner.From)
-	w.wantRevert("NotAllowed", tx, err) // The appointment covers only attestations.
+	w.wantRevert("NotAllowed", tx, err) // The appointed account may attest for the operator, but may not vote for it.
 }
 
 func addStakeToOneAttester(w *fixture, all []operator) {

@@ -199,7 +199,7 @@ func TestLightClientRejectsCheckpointOfGenesis(t *testing.T) {
 	w.wantRevert("NotNewer", tx, err)
 }
 
-// With 10 or more non-signers, each one must add at most 9,000 gas.
+// With 10 or more non-signers, each one must add at most 9,000 gas to the cost of a checkpoint.
 func TestCheckpointGasGrowsSlowlyWithNonSigners(t *testing.T) {
 	stakes := make([]int64, 40)
 	for i := range stakes {

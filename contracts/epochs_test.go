@@ -175,7 +175,7 @@ func TestLightClientChecksL1HashOfRoots(t *testing.T) {
 		t.Errorf("age %+v, %v", age, err)
 	}
 
-	// The root of epoch 1 names no table, as if the minimum weight had not been reached.
+	// The root of epoch 1 names no stake table, as if the total stake were below the minimum.
 	tx, err = w.post(c.at(params.Root(1)))
 	w.sent("root without a table", tx, err)
 	kept, err := w.light.TableOf(w.call(), 3)

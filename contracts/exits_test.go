@@ -152,7 +152,7 @@ func TestRollupPaysAnExitOnceToItsRecipient(t *testing.T) {
 		w.wantRevert("NotSent", tx, err)
 	}
 	tx, err := call(other, 0, exits[0])
-	w.wantRevert("NoExit", tx, err) // Its attesters have not attested to this root.
+	w.wantRevert("NoExit", tx, err) // The attesters of the other rollup have not attested to this state root.
 	tx, err = call(rollup, 0, exits[0])
 	w.sent("withdraw", tx, err)
 	tx, err = call(rollup, 0, exits[0])

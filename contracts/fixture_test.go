@@ -288,8 +288,6 @@ func (w *fixture) tableFromEvents(snapshot *big.Int, seed avs.Hash) *committee.C
 	return table
 }
 
-// ---- helpers ----
-
 func (w *fixture) setZero() AllocationManager.OperatorSet {
 	return AllocationManager.OperatorSet{Avs: w.avsAt, Id: 0}
 }

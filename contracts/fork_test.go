@@ -84,7 +84,8 @@ func TestSlasherTakesEntireAllocationForFork(t *testing.T) {
 	a, b := forked(c)
 	qcA, qcB := a.certify(&a.blocks[4], 27), b.certify(&b.blocks[4])
 
-	// One operator tries to protect itself by reporting its own offenses, which uses up its E1 and E2 caps.
+	// One operator tries to protect itself by reporting its own double vote (E1) and double proposal (E2). That uses up
+	// the epoch's cap on penalties for these offenses.
 	shield := c.operator(0)
 	tx, err := w.proveVotes(w.owner, w.twoVotes(shield, avs.Slot{View: 900}))
 	w.sent("own small offence", tx, err)
@@ -161,8 +162,8 @@ func TestSlasherSlashesCommonSignersOfTimeoutCase(t *testing.T) {
 	tx, err = w.proveLie(w.owner, w.lie(c.operator(3), v, timeout))
 	w.wantRevert("AlreadyPunished", tx, err)
 
-	// Two final blocks at the same height make it a fork. One chain has advanced, so its block is proven through the
-	// block tree.
+	// Two final blocks at the same height turn the case into a fork. Chain b has grown past that height, so its block
+	// is proven with a Merkle proof in the block tree.
 	b.to(7)
 	fa, _ := w.finals(c, a.final(&a.blocks[5], &a.blocks[4]), b.final(&b.blocks[5], &b.blocks[4]))
 	top := b.final(&b.blocks[7], &b.blocks[6])

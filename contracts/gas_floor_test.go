@@ -21,7 +21,7 @@ func TestExecuteWithTooLittleGasUnderAmsterdamLosesNoSlash(t *testing.T) {
 	tx, err := w.proveCertificates(c, a.certify(&a.blocks[4]), b.certify(&b.blocks[4]))
 	verdict := w.proven(w.sent("two certificates", tx, err))
 
-	// Each attempt has enough gas for one operator, and passes the floor for a second one.
+	// Each call of execute has enough gas to slash one operator, and to pass the minimum gas check for a second one.
 	const floor = 500_000 + 3*300_000
 	stingy, postponed := *w.owner, 0
 	for i := range 2 {

@@ -32,9 +32,10 @@ type gasRow struct {
 }
 
 type gasTable struct {
-	Digests    int               `json:"digests"`
-	Checkpoint []gasRow          `json:"checkpoint"`
-	Signatures gasRow            `json:"two_signatures,omitzero"` // For one key, without the intrinsic cost.
+	Digests    int      `json:"digests"`
+	Checkpoint []gasRow `json:"checkpoint"`
+	// Signatures is the gas to verify two signatures by one key, without the transaction's intrinsic cost.
+	Signatures gasRow            `json:"two_signatures,omitzero"`
 	Calls      map[string]uint64 `json:"calls"`
 }
 
@@ -182,7 +183,8 @@ func (g *gasChain) tableOf(epoch avs.Epoch, n int) {
 	g.later[epoch] = table
 }
 
-// pair returns a checkpoint for two blocks without ancestors, which is all that the contract checks.
+// pair returns a checkpoint for a made-up parent and child block. They need no ancestors, because the contract only
+// checks these two.
 func (g *gasChain) pair(epoch avs.Epoch, height avs.Height, variant, absent int) calldata.CheckpointCall {
 	t, table := g.w.t, g.of(epoch)
 	t.Helper()

@@ -103,7 +103,7 @@ func TestSlasherSlashesEquivocation(t *testing.T) {
 	tx, err = w.proveVotes(stranger, w.twoVotes(guilty, again))
 	w.wantRevert("EpochCapReached", tx, err)
 
-	// Each kind of offense and each epoch has its own cap.
+	// The cap on penalties applies separately to each kind of offense and to each epoch.
 	tx, err = w.proveProposals(stranger, w.twoProposals(guilty, slot))
 	w.sent("E2", tx, err)
 	w.wantMagnitudes(guilty, 4.05e17)
@@ -299,7 +299,8 @@ func epochThatExpires(readAt uint64) []byte {
 	return append(code, 0x60, 96, 0x5f, 0xf3) // RETURN 96 bytes from 0
 }
 
-// The order does not matter, because the contract verifies the sum of the signatures. TestGasTable measures that check.
+// The order of the two signatures does not matter, because the contract verifies their sum. TestGasTable measures the
+// gas of that check.
 func TestSlasherAcceptsSignaturesInEitherOrder(t *testing.T) {
 	w := newFixture(t, 1)
 	op := w.enroll(1, 100)

@@ -148,7 +148,8 @@ func TestSnapshotMarksEveryMemberOnce(t *testing.T) {
 	tx, err = light.Snapshot(owner, addresses([]operator{outsider}))
 	w.wantRevert("NotMember", tx, err)
 
-	// Front-running a batch with one of its members does not make the batch fail.
+	// A snapshot transaction for a batch of operators must not fail if another transaction has already processed one of
+	// them.
 	marked := func(want uint32) {
 		t.Helper()
 		if open, err := light.OpenSnapshotState(w.call()); err != nil || open.Marked != want {

@@ -147,8 +147,8 @@ func TestSnapshotHandlesMembershipChanges(t *testing.T) {
 	}
 	sealed := func() bool { s, err := w.light.SealedSnapshot(w.call()); must(t, err); return s.L1Block != 0 }
 	mark(all[0])
-	w.leave(all[0]) // This member has been processed.
-	w.leave(all[1]) // This member has not.
+	w.leave(all[0]) // The snapshot has already processed this operator.
+	w.leave(all[1]) // The snapshot has not processed this operator yet.
 	late := w.enroll(5, 100)
 	mark(all[2])
 	mark(all[3])

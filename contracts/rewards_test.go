@@ -147,7 +147,8 @@ func TestBountyClaimAcceptsOtherEvidenceOfSameOffense(t *testing.T) {
 	w.wantOwed(finder.From, ether(250))
 }
 
-// Forks have one pot per epoch, so a copier cannot take the reward by opening a separate case.
+// All forks in an epoch share one reward pot, so an account that copies the evidence cannot take the reward by opening
+// a separate case.
 func TestBountyForForkGoesToFirstReporter(t *testing.T) {
 	w, c := startedChain(t, 100, 100, 100, 100)
 	a, b := forked(c)

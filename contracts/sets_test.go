@@ -51,7 +51,8 @@ func TestAVSWeighsAndSlashesBothOperatorSets(t *testing.T) {
 	}
 	id := calldata.EvidenceID(calldata.KindTwoVotes, avs.Address(op.From), avs.Slot{View: 3})
 	pot, err := w.slasher.Pots(w.call(), id)
-	if want := ether(20_000 * 5 / 100); err != nil || pot.Reward.Cmp(want) != 0 { // 5 + 5 + 2 x 5 tokens
+	// The reward is 5% of the slashed value, which is 5 + 5 + 2 x 5 tokens.
+	if want := ether(20_000 * 5 / 100); err != nil || pot.Reward.Cmp(want) != 0 {
 		t.Errorf("reward %v, %v, want %v", pot.Reward, err, want)
 	}
 
@@ -96,7 +97,8 @@ func TestTreasuryPaysRewardsInTokens(t *testing.T) {
 	if got := w.redistributed(); got.Cmp(ether(5000)) != 0 {
 		t.Errorf("operator set 1 will give the treasury %v, want 5 tokens", got)
 	}
-	// Mint the same amount, because this test cannot wait for EigenLayer's delay of 50,400 blocks.
+	// Mint the slashed amount to the treasury, because this test cannot wait the 50,400 blocks until EigenLayer
+	// releases it.
 	tx, err = w.tokens[1].Mint(finder, w.treasuryAt, ether(5000))
 	w.sent("mint", tx, err)
 	tx, err = w.treasury.WithdrawToken(finder, common.Address{1}, finder.From, ether(1))

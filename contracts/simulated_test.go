@@ -24,8 +24,8 @@ func TestSlasherSlashesSimulatedForks(t *testing.T) {
 	w, c := startedChain(t, 100, 100, 100, 100)
 	cfg := sim.Config{Operators: c.simOperators(), Domain: w.domain, Twins: []avs.OperatorIndex{0, 1}, ChaosMs: 30_000,
 		Blocks: 3,
-		// A dealt coin depends on the keys. That would prevent finding a schedule with placeholder signatures and
-		// replaying it with real ones.
+		// The lanes that a dealt common coin elects depend on the keys. The test runs without one, so that it can find
+		// a schedule with placeholder signatures and replay it with real ones.
 		UndealtCoins: true}
 	guilty := avs.NewBitmap(cfg.Twins...) // The simulator uses the stake table's indexes.
 	want := 10

@@ -21,8 +21,9 @@ func (w *fixture) proveLie(by *bind.TransactOpts, c calldata.LieCall) (*types.Tr
 	})
 }
 
-// E3 only applies within one epoch, to a vote and a justify in steady eras, and to a timeout that is not before the
-// vote and reports a lower rank.
+// A timeout under-reports (offense E3) if its high QC ranks below the justify of the signer's vote. The offense only
+// applies within one epoch, if the vote and its justify are from steady eras, and if the timeout is not before the
+// vote.
 func TestSlasherSlashesUnderReportingTimeout(t *testing.T) {
 	w := newFixture(t, 1)
 	op := w.enroll(1, 100)

@@ -80,7 +80,8 @@ func TestLightClientViewNeverReportsFalseLag(t *testing.T) {
 	if late, err := lag(past, 4); err != nil || late {
 		t.Errorf("four blocks after a checkpoint: %v, %v", late, err)
 	}
-	_, err = lag(past, 3) // There may have been an unrecorded checkpoint.
+	// The view cannot tell whether the light client lagged, because it may have missed a checkpoint.
+	_, err = lag(past, 3)
 	w.wantRevert("InsufficientSnapshotHistory", nil, err)
 	_, err = lag(recorded.L1BlockHeight-1, 1000)
 	w.wantRevert("InsufficientSnapshotHistory", nil, err)

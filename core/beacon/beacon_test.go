@@ -148,7 +148,7 @@ func TestEvaluationMatchesDirectExponentiation(t *testing.T) {
 	}
 }
 
-// An evaluation's memory must not grow with its delay, and the marks must cover all squarings.
+// An evaluation's memory must not grow with its delay, and its stored powers (marks) must cover all squarings.
 func TestMarksAreBounded(t *testing.T) {
 	for _, d := range []Squarings{1, 8, 9, digit * maxMarks, digit*maxMarks + 1, 1 << 30, MaxDelay - 1, MaxDelay} {
 		n, stride := d.marksAt(d), d.stride()
@@ -229,8 +229,8 @@ func TestVerifyRejectsForgeries(t *testing.T) {
 	}
 }
 
-// Because l is odd, negating a proof in Z_N* gives a valid proof for the negated output, and thus a second result for
-// the same input. Modulo sign, both are the same element and have one encoding.
+// Because the challenge prime is odd, negating a proof in Z_N* gives a valid proof for the negated output, and thus a
+// second result for the same input. Elements therefore ignore the sign, so that both results have the same encoding.
 func TestElementIgnoresSign(t *testing.T) {
 	x := hashToElement(types.Hash{1})
 	z := new(big.Int).SetBytes(x[:])

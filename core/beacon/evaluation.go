@@ -17,8 +17,10 @@ const MaxDelay Squarings = 1 << 40
 
 const (
 	maxMarks = 4096 // Maximum number of powers of x that are stored for the proof (1 MiB).
-	digit    = 8    // Exponent bits per multiplication. It divides the distance between marks.
-	chunk    = 4096 // Squarings per math/big exponentiation, to amortize its setup cost.
+	// digit is the number of exponent bits that the proof handles per multiplication. It divides the distance between
+	// the stored powers (marks).
+	digit = 8
+	chunk = 4096 // Squarings per math/big exponentiation, to amortize its setup cost.
 )
 
 // Errors for an invalid delay and for an incomplete evaluation.
@@ -115,13 +117,14 @@ func (e Evaluation) square(n Squarings) Evaluation {
 
 var bigOne = big.NewInt(1) // read only
 
-// stride returns the distance between marks: the smallest multiple of digit that needs at most maxMarks marks.
+// stride returns the number of squarings between two stored powers (marks): the smallest multiple of digit that needs
+// at most maxMarks marks.
 func (s Squarings) stride() Squarings { return digit * max(1, ceil(s, digit*maxMarks)) }
 
 // rows returns the number of proof rows, which is the number of digits between two marks.
 func (s Squarings) rows() uint64 { return uint64(s.stride() / digit) }
 
-// marksAt returns the number of marks that an evaluation has after done squarings.
+// marksAt returns the number of stored powers (marks) that an evaluation has after done squarings.
 func (s Squarings) marksAt(done Squarings) int {
 	return int(min(done/s.stride()+1, ceil(s, s.stride())))
 }

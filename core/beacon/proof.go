@@ -16,7 +16,8 @@ import "math/big"
 // multiplied into one bucket. The total is slightly more than T/digit multiplications, so the proof costs about a fifth
 // as much as the squarings.
 
-// buckets holds, for each digit value, the product of the marks with that digit. A nil entry means one.
+// buckets holds, for each value of an exponent digit, the product of the stored powers (marks) with that digit. A nil
+// entry means one.
 type buckets [1 << digit]*big.Int
 
 // prove computes as many proof rows as the budget allows, and at least one.
@@ -90,7 +91,8 @@ func (p *prover) put(b *buckets, value uint64, mark *big.Int) {
 	}
 }
 
-// fold multiplies acc by Π_v bucket_v^v. It uses running products, of which bucket v is part of v.
+// fold multiplies acc by Π_v bucket_v^v. Instead of exponentiating, it multiplies by running products of the buckets,
+// so that bucket v appears in v of them.
 func (p *prover) fold(acc *big.Int, b *buckets) {
 	run := big.NewInt(1)
 	for v := len(b) - 1; v > 0; v-- {

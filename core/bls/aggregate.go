@@ -70,7 +70,7 @@ type PreparedKey struct {
 	point    bn254.G2Affine
 	id       types.Hash // Hash of point.
 	identity bool
-	once     sync.Once // guards fixed
+	once     sync.Once // once guards the computation of the field fixed.
 	fixed    *lines
 }
 

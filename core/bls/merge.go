@@ -66,7 +66,7 @@ func mergeChecks(same []Claim) (Claim, error) {
 	}
 	var sig bn254.G1Affine
 	var key bn254.G2Affine
-	one := ecc.MultiExpConfig{NbTasks: 1} // Callers run their own goroutines.
+	one := ecc.MultiExpConfig{NbTasks: 1} // Use a single task, because callers run their own goroutines.
 	if _, err := sig.MultiExp(sigs, weights, one); err != nil {
 		return Claim{}, fmt.Errorf("sum %d signatures: %w", len(same), err)
 	}

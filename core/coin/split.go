@@ -29,8 +29,8 @@ func NewSplit(weights []types.Weight) Split {
 	for i := range order {
 		order[i] = i
 	}
-	// The loop ends by 3n shares at the latest. Rounding adds at most half a share per operator, and the two sides
-	// differ by one third of all shares.
+	// The loop tries ever larger share counts, and ends by 3n shares at the latest. Rounding adds at most half a share
+	// per operator, while one third and two thirds of the stake differ by one third of all shares.
 	for aim := uint64(1); ; aim += 1 + aim/16 {
 		s := Split{Shares: make([]int, len(weights))}
 		for i, w := range weights {

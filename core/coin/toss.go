@@ -12,7 +12,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Coin verifies tosses and computes coin values for one verified dealing.
+// Coin verifies tosses, which are the operators' shares of a coin value, and combines them into that value. It belongs
+// to one verified dealing.
 type Coin struct {
 	table  *Table
 	shares []bn254.G2Affine

@@ -83,7 +83,7 @@ func (c *Committee) add(i types.OperatorIndex, m *Member) error {
 	return nil
 }
 
-// WithEpoch returns the same table and terms for a different epoch and seed. For example, epochs 0 and 1 share the
+// WithEpoch returns the same members and Terms for a different epoch and seed. For example, epochs 0 and 1 share the
 // genesis table.
 func (c *Committee) WithEpoch(epoch types.Epoch, seed types.Hash) *Committee {
 	return &Committee{epoch: epoch, seed: seed, terms: c.terms, members: c.members, cumulative: c.cumulative,

@@ -59,7 +59,8 @@ func TestNewRejectsInvalidTables(t *testing.T) {
 	}
 }
 
-// Any two quorums overlap in more than one third of the stake, and the stake outside a quorum is never blocking.
+// Any two quorums overlap in more than one third of the stake, and the stake outside a quorum is always below
+// Committee.Blocking.
 func TestThresholdsIntersect(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 1))
 	rows, _ := members(t, 1, 1, 1, 1)

@@ -8,7 +8,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// The previous table is also kept if the new members do not form a valid table.
+// The previous stake table is kept if the new members have too little stake, or do not form a valid table.
 func TestSuccessorKeepsPreviousTableOnLowStake(t *testing.T) {
 	before, _ := table(t, 5, 6)
 	rows, _ := members(t, 1, 2, 3)
@@ -46,7 +46,8 @@ func TestTermsAreRetainedAcrossEpochs(t *testing.T) {
 	}
 }
 
-// The test samples 30,000 eras. It also checks that the lane depends on the coin seed, the epoch and the era.
+// Over 30,000 fallback eras, each operator's lane must be elected in proportion to its stake. The elected lane must
+// depend on the coin seed, the epoch and the era.
 func TestElectedLanesFollowStake(t *testing.T) {
 	c, _ := table(t, 1, 2, 3)
 	d := c.WithTerms(committee.Terms{CoinSeed: types.Hash{3}})

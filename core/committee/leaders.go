@@ -38,7 +38,9 @@ import (
 // while it leads. That lets it choose between two known leaders for that operator's slots, but not among more.
 
 const (
-	maxDraws   = 64 // Draws per slot. If all of them are suspended, the first draw leads.
+	// maxDraws limits how often a slot's leader is sampled. If every draw selects a suspended operator, the first one
+	// leads.
+	maxDraws   = 64
 	maxSkipped = 64 // Maximum number of skipped views before a block that cause suspensions.
 
 	// MaxSuspensions is the maximum number of suspensions that are tracked. The oldest are dropped first.
@@ -146,7 +148,7 @@ func (l Leaders) Next(t Table, parent *types.Words, s types.Slot) Leaders {
 }
 
 // forNewEpoch drops the suspensions of operators that are not in a new epoch's table. The weights may have changed, so
-// it also ensures that a quorum is still eligible.
+// it also ensures that the operators that are not suspended still form a quorum.
 func (l Leaders) forNewEpoch(t Table) Leaders {
 	return l.forget(func(s Suspension) bool { _, member := t.Index(s.Operator); return !member }).withQuorumEligible(t)
 }

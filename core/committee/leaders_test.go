@@ -55,7 +55,7 @@ func (c *chain) led() []int {
 	return out
 }
 
-// The other operators must keep the slots that were originally drawn for them.
+// When a leader is suspended, the other operators must keep the slots that were originally drawn for them.
 func TestLeadersSuspendLeaderOfSkippedView(t *testing.T) {
 	c := newChain(t, 1, 1, 1, 1, 1, 1, 1)
 	c.next(0)
@@ -105,7 +105,7 @@ func TestLeadersReinstateOperatorAfterVote(t *testing.T) {
 	}
 }
 
-// A suspension is forgotten after 64 terms.
+// A suspension is forgotten after 64 times its duration.
 func TestLeaderSuspensionHistoryExpires(t *testing.T) {
 	c := newChain(t, 1, 1, 1, 1)
 	who := c.lose()
@@ -123,7 +123,8 @@ func TestLeaderSuspensionHistoryExpires(t *testing.T) {
 	}
 }
 
-// This must hold for any number of skipped views and any distribution of stake.
+// The operators that are not suspended must form a quorum, for any number of skipped views and any distribution of
+// stake.
 func TestLeadersKeepQuorumEligible(t *testing.T) {
 	for _, weights := range [][]types.Weight{{1, 1, 1, 1}, {30, 25, 25, 20}, {5, 1, 9, 3, 4, 7, 2}, {70, 10, 10, 10},
 		{1}} {

@@ -98,8 +98,8 @@ func (a *Agenda) afterBlock(p *types.Params, b *types.Block) Agenda {
 	return out
 }
 
-// wantsCoin reports whether a header may still name a common coin for the next epoch. Epochs 0 and 1 have no dealt
-// coin, and use the genesis seed instead.
+// wantsCoin reports whether a header may still name a common coin for the next epoch. Epochs 0 and 1 have no such coin,
+// and elect their fallback lanes from the genesis seed instead.
 func (a *Agenda) wantsCoin() bool { return a.Next.Epoch > 1 && a.Next.Coin.IsZero() }
 
 // beaconDue returns the epoch whose VDF output the next header may carry, or nil. That is always the oldest epoch with

@@ -91,8 +91,8 @@ type replica struct {
 	dealingFetches  []hotshot.FetchDealing
 	handOverFetches []hotshot.FetchHandOver
 	beaconRequests  []hotshot.EvaluateBeacon
-	opensByHand     bool                 // the test responds to OpenEpoch
-	readsByHand     bool                 // the test responds to ReadTable
+	opensByHand     bool                 // If opensByHand is set, the test responds to OpenEpoch itself.
+	readsByHand     bool                 // If readsByHand is set, the test responds to ReadTable itself.
 	noBeacons       bool                 // ignores EvaluateBeacon
 	handOvers       []*types.HandOverMsg // stored handovers
 	record          *hotshot.Record
@@ -112,7 +112,7 @@ type replica struct {
 	hasTimedOut     []hotshot.GaveUpEra
 	entered         []hotshot.EnteredView
 	disconnected    bool
-	sharesByHand    bool // the test sends SharesAvailable
+	sharesByHand    bool // If sharesByHand is set, the test sends SharesAvailable itself.
 }
 
 type delivery struct {
@@ -170,7 +170,7 @@ func newClusterWith(t testing.TB, n int, epochBlocks uint64,
 	params := types.DefaultParams()
 	params.EpochBlocks, params.BeaconSteps = epochBlocks, 8
 	h.cfg = hotshot.Config{Genesis: h.genesis, Crypto: trustingCrypto{}, Params: params, TauMs: 1000, L1DelayMs: 30_000,
-		Protocol: h.protocol, ExchangeUpTo: -1} // core/sim tests the broadcast route
+		Protocol: h.protocol, ExchangeUpTo: -1} // Votes are never broadcast here. core/sim tests that route.
 	h.verifier = h.newVerifier(allTables{h})
 	for i := range n {
 		h.nodes = append(h.nodes, h.open(types.OperatorIndex(i),

@@ -210,8 +210,9 @@ func (m *Machine) exitFallback(k *types.CoinCert, best *types.QC) error {
 	return m.timeOutView()
 }
 
-// mergeLaneQC applies the certificate that this node recorded when it voted for the second block of the elected lane
-// (Rules R4 and R11). From now on, that vote locks the node in the same way as a vote in a steady era.
+// mergeLaneQC raises the high QC to the certificate that this node recorded when it voted for the second block of the
+// elected fallback lane (Rules R4 and R11). From now on, that vote locks the node in the same way as a vote in a steady
+// era.
 func mergeLaneQC(r *Record, era types.Era, lane types.Lane) {
 	for i := range r.LaneQCs {
 		q := &r.LaneQCs[i]

@@ -11,7 +11,8 @@ import "github.com/espresso-avs/espresso/core/types"
 // harm the chain.
 
 const (
-	complaintTaus = 4   // number of view timeouts for which a complaint counts
+	// complaintTaus is how long another operator's complaint stays valid, as a multiple of the view timeout.
+	complaintTaus = 4
 	votedViews    = 256 // number of views for which this node remembers that it voted
 )
 

@@ -46,11 +46,13 @@ type TimerKind uint8
 // The kinds of timer.
 const (
 	TimerView    TimerKind = iota + 1 // the view timeout, which repeats until the view ends (Rule R4)
-	TimerPropose                      // an idle leader proposes an empty block (Rule R2)
-	TimerCert                         // the leader has not seen the next view's proposal (Rule R3)
-	TimerFetch                        // missing blocks are requested again
-	TimerGather                       // a node in the aggregation tree stops waiting for votes (Rule R3)
-	TimerVote                         // a vote that was sent up the tree has not led to a certificate (Rule R3)
+	TimerPropose                      // When TimerPropose fires, an idle leader proposes an empty block (Rule R2).
+	// When TimerCert fires, a leader that has not seen the next view's proposal broadcasts its certificate (Rule R3).
+	TimerCert
+	TimerFetch  // missing blocks are requested again
+	TimerGather // a node in the aggregation tree stops waiting for votes (Rule R3)
+	// TimerVote fires if a vote that was sent up the aggregation tree has not led to a certificate (Rule R3).
+	TimerVote
 )
 
 // Timer is a timer's kind and the slot for which it was set. The machine ignores it if that slot has ended.
@@ -83,13 +85,14 @@ type ObtainShares struct {
 	From  Peer
 }
 
-// Certify asks the caller to verify and aggregate votes. Its parts have no signer in common. The caller computes the
-// response with Answer, which may run on another goroutine.
+// Certify asks the caller to verify and aggregate votes. Its parts, which are single votes or partial aggregates, have
+// no signer in common. The caller computes the response with Answer, which may run on another goroutine.
 type Certify struct {
 	Vote    types.Vote
 	Parts   []types.Part
-	Combine bool // aggregate the parts for the tree, without requiring a quorum (Rule R3)
-	Alive   bool // verify a single vote, which will end its signer's suspension
+	Combine bool // Combine requests a partial aggregate for the aggregation tree, which needs no quorum (Rule R3).
+	// Alive requests the verification of one vote by a suspended leader. A valid vote can end the suspension.
+	Alive bool
 }
 
 // Answer aggregates the parts and verifies the sum with one pairing. Only if that fails does it search for the invalid

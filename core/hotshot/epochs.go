@@ -102,7 +102,7 @@ func (m *Machine) onEpochOpened(e types.Epoch) error {
 		return fmt.Errorf("%w: epoch %d was opened without its stake table", ErrState, e)
 	}
 	m.forks.forgetOrphans()
-	m.forks.tip.finalHeight = m.forks.tip.block.Height // the handover proves it to all nodes
+	m.forks.tip.finalHeight = m.forks.tip.block.Height // The handover proves to all nodes that this block is final.
 	m.joinCommittee(com)
 	m.restartView()
 	m.dealCoin()
@@ -169,7 +169,8 @@ func (m *Machine) onOtherEpoch(from Peer, msg types.Message) error {
 	case e > m.rec.Epoch:
 		m.noteLaterEpoch(from, e)
 	case e == m.rec.Epoch:
-		// The epoch is not open here yet. The sender will resend anything important.
+		// This node has not opened the message's epoch yet, so it drops the message. The sender will resend anything
+		// important.
 	default:
 		m.reject(from, verify.OtherEra)
 	}

@@ -141,7 +141,9 @@ func TestNodeCatchesUpThreeEpochsAndVotes(t *testing.T) {
 	h.runWithDead(3*epochBlocks+5, 3)
 	r := h.nodes[3]
 	r.disconnected = false
-	h.fire(0, hotshot.TimerView) // node 3 does not know the stake table of this timeout's epoch
+	// Node 0 broadcasts a timeout. It reaches the reconnected node 3, which does not know the stake table of that epoch
+	// yet.
+	h.fire(0, hotshot.TimerView)
 	h.deliverAll()
 	h.answerFetches()
 	if got := r.Rank().Epoch; got != 3 {

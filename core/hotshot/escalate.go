@@ -7,12 +7,14 @@ import (
 
 // The thresholds for timing out a steady era (Rule R7).
 const (
-	maxFailedViews = 4 // (a) timeout certificates since the last commit
-	// (b) View timeouts without a commit. The node counts timer events instead of elapsed time, so a process that was
-	// suspended does not time out the era when it resumes.
+	// maxFailedViews is the number of timeout certificates since the last commit that triggers Rule R7(a).
+	maxFailedViews = 4
+	// maxIdleTaus is the number of view timeouts without a commit that triggers Rule R7(b). The node counts timer
+	// events instead of elapsed time, so a process that was suspended does not time out the era when it resumes.
 	maxIdleTaus = 20
-	// (c) View timeouts that must pass in addition to the 3n/2 views. A busy chain can pass that many views before this
-	// node has read the blocks.
+	// minWaitTaus is the minimum time, in view timeouts, before an omitted transaction counts as censored (Rule R7(c)).
+	// The rule's 3n/2 views alone are not enough, because a busy chain can pass that many before this node has read the
+	// blocks.
 	minWaitTaus = 2
 )
 
@@ -132,7 +134,8 @@ func (m *Machine) timeOutEra(why Cause) error {
 	}
 	m.rec.EraTimedOut = true
 	m.ownTimeout = nil
-	m.out.dropSigns(isTimeout) // the record holds one timeout, and this one replaces that of the view
+	// The safety record holds only one timeout, so the era timeout replaces a view timeout that is not signed yet.
+	m.out.dropSigns(isTimeout)
 	m.sign(body)
 	m.out.add(GaveUpEra{types.Rank{Epoch: m.rec.Epoch, Era: m.rec.Era, View: m.view}, why})
 	return nil

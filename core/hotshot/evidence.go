@@ -8,10 +8,10 @@ import (
 
 // Limits on the messages that are retained for comparison.
 const (
-	windowViews       = 256 // views of the current era
-	windowEras        = 4   // eras before the current one
-	timeoutsPerSigner = 512 // timeouts of one signer
-	proposalsPerSlot  = 4   // proposals for one slot
+	windowViews       = 256 // windowViews is the number of views of the current era whose messages are retained.
+	windowEras        = 4   // windowEras is the number of earlier eras whose messages are retained.
+	timeoutsPerSigner = 512 // timeoutsPerSigner is the number of timeouts that are retained for each signer.
+	proposalsPerSlot  = 4   // proposalsPerSlot is the number of proposals that are retained for each slot.
 	tcsPerRank        = 4
 )
 
@@ -135,7 +135,8 @@ func (w *evidenceWindow) addQC(m *Machine, q *types.QC) {
 
 // addTimeout compares a verified timeout with its signer's votes.
 func (w *evidenceWindow) addTimeout(m *Machine, t *types.TimeoutMsg) {
-	// Timeouts that are far ahead would displace the ones that can be compared.
+	// Ignore timeouts for views far in the future. They would displace the timeouts that can be compared with known
+	// votes.
 	if t.Body.View != types.ViewEra && t.Body.View > m.view+maxViewsAhead || t.Body.Era > m.rec.Era {
 		return
 	}

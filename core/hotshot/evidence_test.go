@@ -9,7 +9,7 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// Any node detects offense E1, whether it leads or not, and reports each pair once.
+// Any node detects two votes for one slot (offense E1), whether it leads or not, and reports each pair once.
 func TestEvidenceAccusesSignerOfTwoVotes(t *testing.T) {
 	h := newCluster(t, 4)
 	h.start()
@@ -75,7 +75,7 @@ func TestEvidenceComparesVoteWithCertificate(t *testing.T) {
 	}
 }
 
-// The node accepts both proposals as blocks, and rejects a third.
+// The node accepts a leader's two conflicting proposals as blocks and accuses the leader. It rejects a third proposal.
 func TestEvidenceAccusesLeaderOfTwoProposals(t *testing.T) {
 	h := newCluster(t, 4)
 	h.start()

@@ -30,10 +30,10 @@ func Broken(change func(*Rules, Config)) func(Config, DiskState) (*Machine, erro
 // Rules is the ruleset, for tests.
 type Rules = ruleset
 
-// LaneRootNeedsL1 makes a root in a lane read its stake table from Ethereum, as release 0.2.0 did.
+// LaneRootNeedsL1 makes an epoch root in a fallback lane read its stake table from Ethereum, as release 0.2.0 did.
 func LaneRootNeedsL1(r *Rules, _ Config) { r.laneRootNeedsL1 = true }
 
-// The mutations.
+// These mutations each break a consensus rule. Tests pass them to Broken.
 var (
 	NoTCMax = func(r *Rules, _ Config) {
 		r.justified = func(b *types.Block) bool {

@@ -20,7 +20,9 @@ func (cl *cluster) runToEpochEnd() {
 		cl.answerBuild(l.index, 3)
 		if b := l.record.Proposed; b.Height == epochBlocks && !b.Closing() {
 			for range 3 {
-				cl.deliver() // the block, its votes, and the first closing block with its certificate
+				// Deliver the epoch's last block, its votes, and the first closing block, which carries its
+				// certificate.
+				cl.deliver()
 			}
 			cl.deliveries = nil
 			return
@@ -152,7 +154,8 @@ func electedLaneIsMerged(h *cluster) {
 	h.answerLaneBuilds()
 	h.deliveries = nil
 	h.restartWith(func(r *hotshot.Record) {
-		r.LaneQCs = []types.QC{b.Cert} // it voted for the second block and then crashed
+		// The record shows that the node voted for the lane's second block before it crashed.
+		r.LaneQCs = []types.QC{b.Cert}
 		r.LaneVotes = append(r.LaneVotes, types.Vote{Slot: b.Slot, Block: b.Hash(), Justify: b.Words.Justify.Rank()})
 	})
 	h.receive(1, 0, h.coinOf(1))

@@ -72,7 +72,8 @@ func (cl *cluster) runLanes() {
 	}
 }
 
-// The payload arrives after the era timeout. The signer would reject such a proposal (Rule R7).
+// The leader's payload arrives after it has signed an era timeout. It must not propose, because the signer would reject
+// the proposal (Rule R7).
 func TestLeaderDoesNotProposeAfterEraTimeout(t *testing.T) {
 	h := newCluster(t, 7)
 	h.start()
@@ -250,7 +251,7 @@ func whenLeadersLeaveOut(t *testing.T, h *cluster) {
 }
 
 func failedViewsLeaveNothingOut(t *testing.T, h *cluster) {
-	const failed = 3   // one more would trigger Rule R7(a)
+	const failed = 3   // One more failed view would make the node time out the era (Rule R7(a)).
 	left := 1 + failed // the first round only distributes the last block's certificate
 	got := h.leaveOut(h.cfg.TauMs/2, func() {
 		for ; left > 0; left-- {
@@ -409,7 +410,7 @@ func TestLaggingPeerReceivesTheCoinOfItsEra(t *testing.T) {
 	if got := r.Rank().Era; got != 2 || len(r.record.Coins) != 1 {
 		t.Fatalf("in era %d with %d coins", got, len(r.record.Coins))
 	}
-	// Messages of old lanes also get a response, once per view timeout.
+	// A peer that sends messages of a past fallback era also gets a response, once per view timeout.
 	share := types.Coin{Era: 1}
 	h.deliveries, h.nowMs = nil, h.nowMs+5000
 	for range 3 {

@@ -86,7 +86,8 @@ func (cl *cluster) timeOutAll() {
 	cl.deliverAll()
 }
 
-// The same schedule must fork if the check for consecutive views is removed.
+// The schedule that broke Fast-HotStuff (see fastHotStuff) must not fork this chain. It must cause a fork if the commit
+// rule stops requiring consecutive views.
 func TestCommitRuleSurvivesFastHotStuffAttack(t *testing.T) {
 	if why := brokenBy(t, nil, fastHotStuff); why != "" {
 		t.Fatalf("under the rules: %s", why)

@@ -62,7 +62,8 @@ func (f *forks) attach(b *types.Block, hash types.Hash, parent *blockNode, l com
 		n.tree = parent.tree.Append(hash) // closing blocks are not part of the chain (Rule R12)
 	}
 	if g := parent.parent; g != nil && commits(g.block.Slot, parent.block.Slot) {
-		// This block contains the parent's certificate, and the parent contains the grandparent's.
+		// The grandparent is final, because this block carries the parent's certificate, the parent carries the
+		// grandparent's, and their views are consecutive.
 		n.finalHeight = max(n.finalHeight, g.block.Height)
 	}
 	if _, n.isProposed = f.proposed[hash]; n.isProposed {
@@ -149,7 +150,7 @@ func (m *Machine) decide(b, child *blockNode, q *types.QC) error {
 	}
 	m.out.add(d)
 	m.noteDecided(path)
-	closing := chainTo(last, b) // collect them before prune drops the blocks at this height
+	closing := chainTo(last, b) // Collect the closing blocks before prune drops all other blocks at this height.
 	f.prune(last)
 	for i := range path {
 		if !path[i].Block.Header.BeaconInput.IsZero() {

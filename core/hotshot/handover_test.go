@@ -27,7 +27,8 @@ func TestHandOverCertificateIsTheSameForAnyClosingPair(t *testing.T) {
 		len(b.Signers) != 0 {
 		t.Fatalf("two ranks: %v and %v", a, b)
 	}
-	// With the later pair, no single certificate proves the last block to clients. The next decision does.
+	// If a later pair of closing blocks commits the epoch's last block, no single certificate proves it to clients, so
+	// its Decide has no Child. The next Decide proves it instead.
 	for _, r := range h.nodes {
 		for _, d := range r.decides {
 			last := d.Blocks[len(d.Blocks)-1].Block
@@ -57,7 +58,7 @@ func TestHandOverBeforeItsBlocksFetchesThemFirst(t *testing.T) {
 	}
 	signed := len(r.signed)
 	h.fire(3, hotshot.TimerView)
-	h.step(3, "", hotshot.EpochOpened{Epoch: 1}) // not requested yet
+	h.step(3, "", hotshot.EpochOpened{Epoch: 1}) // The node has not requested this epoch's committee yet.
 	h.receive(0, 3, h.nodes[0].handOvers[0])     // a duplicate
 	// After a restart, the node finds the handover in its record.
 	h.restart(3)

@@ -47,9 +47,9 @@ func (v Voted) Sender() types.OperatorIndex {
 // Certified is the response to Certify. On success, QC or Part is set. Otherwise Bad lists the parts with invalid
 // signatures.
 type Certified struct {
-	Vote    types.Vote // as in Certify
-	Combine bool       // as in Certify
-	Alive   bool       // as in Certify
+	Vote    types.Vote // Vote is copied from the Certify request.
+	Combine bool       // Combine is copied from the Certify request.
+	Alive   bool       // Alive is copied from the Certify request.
 	QC      *verify.Verified[*types.QC]
 	Part    *types.Part
 	Bad     []types.Part
@@ -57,7 +57,7 @@ type Certified struct {
 
 // Signed is the response to Sign.
 type Signed struct {
-	Statement types.Statement // as in Sign
+	Statement types.Statement // Statement is copied from the Sign request.
 	Sig       types.Signature
 }
 
@@ -67,8 +67,8 @@ type SharesAvailable struct{ Block types.Hash }
 
 // Payload is the response to BuildPayload. This node's own shares must already be on disk.
 type Payload struct {
-	Slot       types.Slot // as in BuildPayload
-	Parent     types.Hash // as in BuildPayload
+	Slot       types.Slot // Slot is copied from the BuildPayload request.
+	Parent     types.Hash // Parent is copied from the BuildPayload request.
 	Commitment types.Hash
 	Size       uint64
 	Namespaces []types.Namespace
@@ -114,8 +114,8 @@ type ProtocolReady struct {
 // TableRead is the response to ReadTable. Table is the commitment to the stake table that the epoch would get. It is
 // zero if the epoch keeps the previous table, whose expiry then stays the same.
 type TableRead struct {
-	Epoch types.Epoch // as in ReadTable
-	L1    types.L1Ref // as in ReadTable
+	Epoch types.Epoch // Epoch is copied from the ReadTable request.
+	L1    types.L1Ref // L1 is copied from the ReadTable request.
 	Table types.Hash
 }
 
@@ -128,8 +128,8 @@ type Behind struct{ Epoch types.Epoch }
 
 // BeaconEvaluated is the response to EvaluateBeacon. Result is an encoded result of package beacon.
 type BeaconEvaluated struct {
-	Epoch  types.Epoch // as in EvaluateBeacon
-	Input  types.Hash  // as in EvaluateBeacon
+	Epoch  types.Epoch // Epoch is copied from the EvaluateBeacon request.
+	Input  types.Hash  // Input is copied from the EvaluateBeacon request.
 	Result []byte
 }
 

@@ -10,7 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// rootL1 is the L1 block that the chain of newRootFallback names.
+// rootL1 is the number of the L1 block that the headers refer to in a cluster from newRootFallback.
 const rootL1 = 120
 
 // newRootFallback returns four nodes that have just entered a fallback era whose lanes must contain the epoch root.
@@ -116,8 +116,9 @@ func TestFallbackEraAtRootEndsAfterEthereumOutage(t *testing.T) {
 	}
 }
 
-// newUpgradedHaltedNetwork halts release 0.2.0 after some lanes have already proposed the table, and upgrades it. The
-// proposals are recorded and cannot be replaced, and the providers have pruned the state that they refer to.
+// newUpgradedHaltedNetwork halts a network that runs release 0.2.0, after some lanes have already proposed an epoch
+// root with a stake table, and upgrades it. The proposals are recorded and cannot be replaced, and the providers have
+// pruned the L1 state that they refer to.
 func newUpgradedHaltedNetwork(t *testing.T, proposers int) *cluster {
 	t.Helper()
 	all := []types.OperatorIndex{0, 1, 2, 3}
@@ -164,7 +165,8 @@ func TestHaltedNetworkWithChangedStakeResumes(t *testing.T) {
 	}
 }
 
-// TestFallbackEraAtRootEndsDuringRollingUpgrade checks that upgraded and released nodes vote for each other's lanes.
+// TestFallbackEraAtRootEndsDuringRollingUpgrade checks that upgraded nodes and nodes that run release 0.2.0 vote for
+// each other's lanes.
 func TestFallbackEraAtRootEndsDuringRollingUpgrade(t *testing.T) {
 	h := newRootFallback(t, types.ProtocolSuspension, 0, 1)
 	if h.runUntilRoot() != nil {
@@ -194,8 +196,9 @@ func TestLaneRootWithUnreadTableGetsNoVote(t *testing.T) {
 	}
 }
 
-// TestSimulatorFindsHaltWhenLaneRootNeedsL1 removes the rule, and expects random provider faults to halt the chain.
-// It runs protocol 2, where a stall only counts as a violation if it lasts after all providers are back.
+// TestSimulatorFindsHaltWhenLaneRootNeedsL1 makes an epoch root in a fallback lane depend on Ethereum, and expects
+// random provider faults to halt the chain. It runs protocol 2, where a stall only counts as a violation if it lasts
+// after all providers are back.
 func TestSimulatorFindsHaltWhenLaneRootNeedsL1(t *testing.T) {
 	operators, err := sim.NewOperators(1, 1, 1, 1)
 	if err != nil {

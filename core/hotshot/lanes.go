@@ -16,8 +16,11 @@ type lanes struct {
 	shares       []types.Signed[types.Coin]
 	shareSigners types.Bitmap // signers of shares
 
-	recentL1     types.L1Ref // where this node reads the stake table if the state that a root names is pruned
-	readTimeouts int         // view timeouts for which this node's root has waited for pruned state
+	// recentL1 is the L1 block at which this node reads the stake table if the state of the L1 block in an epoch root
+	// is pruned.
+	recentL1 types.L1Ref
+	// readTimeouts counts the view timeouts for which this node's epoch root has waited for pruned L1 state.
+	readTimeouts int
 }
 
 func newLanes() lanes { return lanes{best: map[types.Lane]*types.QC{}} }

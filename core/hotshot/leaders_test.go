@@ -49,7 +49,7 @@ func (cl *cluster) turn() (lost bool) {
 	return lost
 }
 
-// The chain then skips the leader until a block includes one of its votes.
+// An offline leader costs one view. After that, the chain skips it until a block includes one of its votes.
 func TestOfflineLeaderCostsOneView(t *testing.T) {
 	h := newSuspendingCluster(t, 4)
 	h.run(5)

@@ -34,7 +34,7 @@ type Machine struct {
 	fatal error
 	rec   Record // working copy, of which each Persist gets a snapshot
 
-	// Pacemaker.
+	// The following fields belong to the pacemaker, which advances views.
 	view            types.View // current view
 	viewSinceMs     uint64     // when the view's timer started
 	pace            pace
@@ -220,7 +220,8 @@ func (m *Machine) onMessage(from Peer, in Received) error {
 // applyRules applies every rule whose conditions hold. It runs after each event, so the order of events does not
 // matter.
 func (m *Machine) applyRules() error {
-	if m.timeoutsChanged { // check this first, because a TC from the same timeouts would hide the cause
+	// Check for an era timeout first, because a TC formed from the same timeouts would hide the reason for it.
+	if m.timeoutsChanged {
 		if err := m.checkEscalation(); err != nil {
 			return err
 		}
@@ -259,7 +260,7 @@ func (m *Machine) start() error {
 		}
 	}
 	m.storedBlocks = nil
-	m.out.stores = m.out.stores[:0] // they are already on disk
+	m.out.stores = m.out.stores[:0] // The loaded blocks are already on disk, so do not store them again.
 	m.evaluateBeacons(&m.forks.tip.agenda)
 	if !m.epochOpen {
 		return m.decideLastBlock("")
@@ -305,7 +306,9 @@ func (m *Machine) resumeSigning() error {
 	case t != nil && m.isCurrent(t.Body.Epoch, t.Body.Era) && (t.Body.View == m.view || t.Body.View == types.ViewEra):
 		m.sign(t.Body)
 	case m.view == 0 && m.rec.Era > 0:
-		return m.timeOutView() // the previous run crashed between the coin and this timeout (Rule R11)
+		// The previous run crashed after it recorded the coin, but before it timed out view 0 of the new era (Rule
+		// R11).
+		return m.timeOutView()
 	}
 	return nil
 }

@@ -52,9 +52,9 @@ func TestNodeContinuesAfterReceivingCoinsOutOfOrder(t *testing.T) {
 	}
 }
 
-// This covers Rules R7 to R11, except for two mutants. An era that starts without its certificate causes harm too
-// rarely, so TestScriptsDetectFallbackMutants and core/model cover it. A machine that endorses any lane is stopped by
-// package verify before it can fork, so core/model covers it.
+// The simulator must detect mutants of Rules R7 to R11. Two mutants are omitted. An era that starts without its
+// certificate causes harm too rarely, so TestScriptsDetectFallbackMutants and core/model cover it. A machine that
+// treats every lane as elected is stopped by package verify before it can fork, so core/model covers it.
 func TestSimulatorKillsMutantsOfEras(t *testing.T) {
 	c, err := sim.NewOperators(1, 1, 1, 1)
 	if err != nil {

@@ -43,7 +43,7 @@ func (m *Machine) onQC(from Peer, q *types.QC) error {
 	}
 	n := m.forks.nodes[q.Block]
 	if n == nil {
-		// The certificate already counts, although its block is missing.
+		// The certificate has already taken effect, although its block is missing and must be fetched.
 		m.fetchBlock(from, missingBlock{q.Block, 1})
 		return nil
 	}
@@ -125,7 +125,7 @@ func (m *Machine) onTimer(t Timer) error {
 			m.proposeEmpty()
 		}
 	case !m.epochOpen || t.Slot != m.slotOf(m.view):
-		// The timer's view has ended.
+		// Ignore the timer, because the view for which it was set has ended.
 	case t.Kind == TimerView:
 		return m.onViewTimer()
 	}

@@ -122,7 +122,7 @@ func (m *Machine) proposeEmpty() {
 // stake table has been read.
 func (m *Machine) signProposal(p Payload) {
 	parent := m.pending.parent
-	if !m.beforeRoot(parent) { // a root keeps the L1 block at which its table is being read
+	if !m.beforeRoot(parent) { // An epoch root must keep the L1 block at which its stake table is being read.
 		m.pending.l1 = m.nextL1(m.pending.slot, parent.block)
 	}
 	b := &types.Block{
@@ -185,7 +185,7 @@ func (m *Machine) onProposal(from Peer, p *types.ProposalMsg, hash types.Hash) e
 		m.reject(from, verify.OtherEra)
 		return nil
 	case m.evidence.isTooOld(m, b.Slot):
-		m.reject(from, verify.StaleView) // if it was certified, it will be fetched as an ancestor
+		m.reject(from, verify.StaleView) // If the stale block was certified, it will be fetched later as an ancestor.
 		return nil
 	case !m.rules.justified(b):
 		m.reject(from, verify.NotJustified)

@@ -41,7 +41,8 @@ func TestProtocolActivatesTwoEpochsAfterItsProposal(t *testing.T) {
 	}
 }
 
-// The node votes until the new protocol activates. It signs nothing afterward, even after a restart.
+// A node that does not support a scheduled protocol votes until it activates. It signs nothing afterward, even after a
+// restart.
 func TestUnsupportedProtocolStopsSigning(t *testing.T) {
 	h := newEpochCluster(t, 4, nil)
 	h.run(2)
@@ -65,7 +66,7 @@ func TestUnsupportedProtocolStopsSigning(t *testing.T) {
 	}
 }
 
-// This lets an older release read them.
+// A schedule that only uses the base protocol keeps the old encoding, so that an older release can read it.
 func TestEncodeAgendaUsesOldVersionForBaseProtocol(t *testing.T) {
 	genesis := types.Genesis(types.GenesisParams{})
 	old, next := hotshot.EncodeAgenda(hotshot.GenesisAgenda(genesis)),

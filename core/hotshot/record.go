@@ -25,15 +25,16 @@ type Record struct {
 	EraTimedOut    bool       // the key signed an era timeout, and signs nothing more in this era (Rule R7)
 	HighQC         types.QC   // highest endorsed certificate
 	HighTC         *types.TC
-	HighestJustify types.Rank      // highest justify of any vote, which timeouts must not go below (Rule R4)
-	Vote           *types.Vote     // last vote in a steady era
-	Timeout        *SignedTimeout  // last timeout
-	Proposed       *types.Block    // last proposal in a steady era
-	Lanes          [2]*types.Block // this node's two proposals in the fallback era (Rule R9)
-	LaneVotes      []types.Vote    // at most one vote for each slot of each lane (Rule R9)
-	LaneQCs        []types.QC      // certificates from votes for the second block of a lane (Rule R9)
-	Coins          []types.CoinCert
-	HandOver       *types.HandOverMsg // handover into this epoch, or nil in epoch 0
+	HighestJustify types.Rank     // highest justify of any vote, which timeouts must not go below (Rule R4)
+	Vote           *types.Vote    // last vote in a steady era
+	Timeout        *SignedTimeout // last timeout
+	Proposed       *types.Block   // last proposal in a steady era
+	// Lanes holds the two blocks that this node proposed in its lane of the fallback era (Rule R9).
+	Lanes     [2]*types.Block
+	LaneVotes []types.Vote // at most one vote for each slot of each lane (Rule R9)
+	LaneQCs   []types.QC   // certificates from votes for the second block of a lane (Rule R9)
+	Coins     []types.CoinCert
+	HandOver  *types.HandOverMsg // handover into this epoch, or nil in epoch 0
 }
 
 // SignedTimeout is a timeout with the certificate that it reports, so that it can be resent unchanged after a restart.

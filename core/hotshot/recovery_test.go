@@ -160,7 +160,9 @@ func closeEpochAfterFailedView(h *cluster) {
 		h.answerBuild(l.index, 3)
 		if b := l.record.Proposed; b.Height == epochBlocks && !b.Closing() {
 			for range 3 {
-				h.deliver() // the last block, its votes, and the first closing block with its certificate
+				// Deliver the epoch's last block, its votes, and the first closing block, which carries its
+				// certificate.
+				h.deliver()
 			}
 			h.deliveries = nil // drop the votes for the first closing block
 			h.fireAll()
@@ -199,7 +201,7 @@ func TestRecoveryResumesSigningOnlyAtASafeRank(t *testing.T) {
 		t.Fatalf("in %s: signed %d", r.Rank(), len(r.signed))
 	}
 	h.wantAgreement()
-	// Without a response from its peers, the node never signs.
+	// A node that lost its safety record never signs unless its peers report how far consensus has advanced.
 	h.nodes[3] = h.open(3, hotshot.DiskState{Tip: r.tip, HandOver: r.handOvers[len(r.handOvers)-1]}, r.tables)
 	h.step(3, "", hotshot.Start{})
 	h.finalized(3, 100, 120)

@@ -26,8 +26,9 @@ type tableResult struct {
 
 // roots is the state for proposing and checking epoch roots and other epoch fields (docs/protocol.md, section 5).
 type roots struct {
-	tables      map[tableQuery]tableResult
-	heldPayload *Payload       // payload of this node's own root, while its table is being read
+	tables map[tableQuery]tableResult
+	// heldPayload is the payload of this node's epoch root, which waits until the stake table has been read.
+	heldPayload *Payload
 	coins       []types.Hash   // dealings of the next epoch's coin that this node has
 	ready       *ProtocolReady // set once enough operators support a newer protocol
 }
@@ -95,7 +96,7 @@ func (m *Machine) onTableRead(e TableRead) {
 	m.proposeHeldPayload()
 }
 
-// proposeHeldPayload tries again to propose this node's root, if it was waiting for its stake table.
+// proposeHeldPayload tries again to propose this node's epoch root, if it was waiting for its stake table.
 func (m *Machine) proposeHeldPayload() {
 	if p := m.roots.heldPayload; p != nil {
 		m.roots.heldPayload = nil

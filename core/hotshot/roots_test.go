@@ -39,7 +39,8 @@ func (cl *cluster) answerTableRead(i types.OperatorIndex, table types.Hash) {
 	r.tableReads = nil
 }
 
-// The leader requests the table when it starts to build, and its root names the L1 block of that request.
+// The leader requests the stake table when it starts to build an epoch root, and the root names the L1 block of that
+// request.
 func TestRootProposalWaitsForItsTable(t *testing.T) {
 	h, l := newRootCluster(t)
 	if want := []hotshot.ReadTable{{Epoch: 2, L1: types.L1Ref{Number: 120, Hash: types.Hash{120}}}}; !slices.Equal(
@@ -53,7 +54,7 @@ func TestRootProposalWaitsForItsTable(t *testing.T) {
 	}
 	h.finalized(l.index, 121, 130) // the root must keep the requested L1 block
 	h.nowMs += 60_000
-	// not requested
+	// The leader must ignore a stake table that it did not request.
 	h.step(l.index, "", hotshot.TableRead{Epoch: 3, L1: types.L1Ref{Number: 120}, Table: types.Hash{1}})
 	h.answerTableRead(l.index, types.Hash{9})
 	b := l.record.Proposed
@@ -65,8 +66,8 @@ func TestRootProposalWaitsForItsTable(t *testing.T) {
 	}
 }
 
-// The voter waits until it has read the table. It rejects a different table, and an L1 block that is too old or
-// unknown.
+// Before it votes for an epoch root, a node reads the stake table itself. It rejects a different table, and an L1 block
+// that is too old or unknown.
 func TestRootVoterReadsTheTableItself(t *testing.T) {
 	table := types.Hash{9}
 	for name, c := range map[string]struct {
@@ -98,7 +99,7 @@ func TestRootVoterReadsTheTableItself(t *testing.T) {
 				t.Fatal("voted before it read")
 			}
 			h.answerTableRead(voter, c.answer)
-			// a duplicate
+			// A duplicate response must have no effect.
 			h.step(voter, "", hotshot.TableRead{Epoch: 2, L1: l.record.Proposed.Header.L1, Table: c.answer})
 			r := h.nodes[voter]
 			if got := len(votes(r)) > n; got != c.voted {
@@ -134,11 +135,13 @@ func TestBeaconOutputWithoutInputIsRejected(t *testing.T) {
 	}
 }
 
-// The first leader that has a dealing names it. A voter without that dealing requests it before it votes (Rule R10).
+// The first leader that has a dealing of the next epoch's coin puts its hash in a header. A voter without that dealing
+// requests it before it votes (Rule R10).
 func TestCoinDealingIsNamedByOneHeader(t *testing.T) {
 	h := newEpochCluster(t, 4, nil)
 	h.run(epochBlocks + 2)
-	if deals := h.nodes[0].deals; !slices.Equal(deals, []types.Epoch{2}) { // epochs 0 and 1 use the genesis seed
+	// Only epoch 2 needs a dealt coin, because epochs 0 and 1 use the genesis seed.
+	if deals := h.nodes[0].deals; !slices.Equal(deals, []types.Epoch{2}) {
 		t.Fatalf("dealt for %v", deals)
 	}
 	h.deliverAll()
@@ -285,7 +288,7 @@ func TestExpiredTableAllowsOnlyEmptyBlocks(t *testing.T) {
 		h.step(types.OperatorIndex(i), "", hotshot.L1Finalized{L1: refs})
 	}
 	l = h.leader()
-	h.answerBuild(l.index, 3) // requested before the expiry
+	h.answerBuild(l.index, 3) // The leader requested this payload before the stake table expired.
 	h.deliver()
 	for i, r := range h.nodes {
 		if r != l && votes(r)[len(votes(r))-1].Slot == l.record.Proposed.Slot {

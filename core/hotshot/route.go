@@ -18,7 +18,8 @@ type voteRoute interface {
 	allCertify() bool
 	// tallied is called whenever a tally may have changed.
 	tallied(m *Machine, t *tally)
-	// overdue reports whether the votes in the tally show that the next leader has failed to use them.
+	// overdue reports whether the votes in the tally show that the next leader has failed to build a certificate from
+	// them.
 	overdue(m *Machine, t *tally) bool
 	// votesLost is called after forged votes were removed from a tally of the slot.
 	votesLost(m *Machine, s types.Slot)

@@ -80,7 +80,8 @@ func (treeRoute) send(m *Machine, v *types.VoteMsg) {
 	if n := m.forks.nodes[v.Body.Block]; n != nil && n.block.Header.Proposer == m.self {
 		to = append(to, m.self)
 	}
-	// Also send it directly if the next leader has already requested it, or needs it to end this node's suspension.
+	// Also send the vote directly if the next leader has already requested it, or needs it to end this node's
+	// suspension.
 	if m.calledSlot == s || m.isSuspended() {
 		to = append(to, m.nextLeader(s))
 	}

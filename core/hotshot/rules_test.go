@@ -397,7 +397,8 @@ func TestNewRejectsInvalidConfig(t *testing.T) {
 	}
 }
 
-// Two operators whose keys cancel out could report a rank of their own. Every node would reject a TC with their group.
+// Two operators whose BLS keys sum to zero could be the only ones to report some high QC rank in their timeouts. Their
+// aggregate signature never verifies, so every node would reject a TC that includes their group.
 func TestFormTCOmitsKeysThatSumToZero(t *testing.T) {
 	h := newCluster(t, 4)
 	h.start()

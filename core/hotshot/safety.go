@@ -52,15 +52,18 @@ type ruleset struct {
 	isEndorsed    func(m *Machine, q *types.QC) bool
 	bindsTimeouts func(m *Machine, s types.Slot, era types.Era) bool
 	mergeLaneQC   func(r *Record, era types.Era, lane types.Lane)
-	skipsCoin     bool // set by tests, to leave an era with recorded lane certificates without its coin
-	coin          eraCoin
-	openingQC     func(h *types.HandOverMsg) types.QC
-	persisted     func(r Record) Record
-	mayRecover    func(r *Record, m types.Rank) bool
-	leaders       func(l committee.Leaders, t committee.Table, parent *types.Words, s types.Slot) committee.Leaders
-	reinstate     func(l committee.Leaders, operator types.Address, voted types.Rank) bool
+	// skipsCoin is set by tests. It lets a node leave a fallback era without that era's coin, even if it has recorded
+	// lane certificates.
+	skipsCoin  bool
+	coin       eraCoin
+	openingQC  func(h *types.HandOverMsg) types.QC
+	persisted  func(r Record) Record
+	mayRecover func(r *Record, m types.Rank) bool
+	leaders    func(l committee.Leaders, t committee.Table, parent *types.Words, s types.Slot) committee.Leaders
+	reinstate  func(l committee.Leaders, operator types.Address, voted types.Rank) bool
 
-	// laneRootNeedsL1 switches off Rule R13 for lanes. It is set by tests, to behave like release 0.2.0.
+	// laneRootNeedsL1 makes an epoch root in a fallback lane always read its stake table from Ethereum, contrary to
+	// Rule R13. Tests set it to behave like release 0.2.0.
 	laneRootNeedsL1 bool
 }
 

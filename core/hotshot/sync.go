@@ -36,12 +36,13 @@ func (m *Machine) addBlock(from Peer, b *types.Block, hash types.Hash) (missing 
 	if parent := f.nodes[b.Parent]; parent != nil {
 		return missingBlock{}, m.attachBlock(from, b, hash, parent)
 	}
-	above := b.Height - f.tip.block.Height // the number of possible ancestors above the tip, plus one
+	// above is one more than the number of ancestors that b can have above the last decided block.
+	above := b.Height - f.tip.block.Height
 	if b.Closing() {
 		above = fetchChain + 1 // there can be any number of closing blocks
 	}
 	if b.Height <= f.tip.block.Height || above <= 1 {
-		f.dropWithDescendants(hash) // it is already final, or conflicts with a final block
+		f.dropWithDescendants(hash) // The block is already final, or conflicts with a final block.
 		return missingBlock{}, nil
 	}
 	f.addOrphan(from, b, hash)

@@ -186,7 +186,7 @@ func TestTimeoutLetsLaggingPeerCatchUp(t *testing.T) {
 	if got := timeouts(h.nodes[3]); len(got) != 0 {
 		t.Fatalf("one timeout carried it away: %v", got)
 	}
-	// A second timeout makes the node join (Rule R5).
+	// A second peer's timeout makes the node time out the view as well (Rule R5).
 	h.fire(1, hotshot.TimerView)
 	h.deliverAll()
 	if got := timeouts(h.nodes[3]); len(got) != 1 || got[0].View != 2 {
@@ -199,7 +199,7 @@ func TestTimeoutLetsLaggingPeerCatchUp(t *testing.T) {
 	}
 }
 
-// An empty payload is also ignored unless the proposal is urgent (Rule R2).
+// A payload for a different parent block is ignored. So is an empty payload, unless the proposal is urgent (Rule R2).
 func TestPayloadForDifferentParentIsIgnored(t *testing.T) {
 	h := newCluster(t, 4)
 	h.start()

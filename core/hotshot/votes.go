@@ -9,8 +9,10 @@ import (
 
 // Limits on retained votes.
 const (
-	maxViewsAhead  = 64 // votes and proposals that are further ahead are rejected
-	copiesPerVoter = 4  // signatures per sender and statement, of which at most one is valid
+	maxViewsAhead = 64 // votes and proposals that are further ahead are rejected
+	// copiesPerVoter limits the unverified signatures that are kept per sender and statement. At most one of them is
+	// valid.
+	copiesPerVoter = 4
 )
 
 // ballot counts the votes of one slot.
@@ -30,7 +32,7 @@ type tally struct {
 	certifying  bool         // a Certify effect is pending
 	askedMs     uint64       // when that effect was issued
 	timerSet    bool         // TimerCert is set
-	broadcast   bool         // broadcast the certificate once it is built (Rule R3)
+	broadcast   bool         // broadcast is set if the certificate must be broadcast once it is built (Rule R3).
 	subtree     subtreeProgress
 }
 

@@ -251,9 +251,9 @@ func TestOrderReaderFollowsHolderAndLimitsDelay(t *testing.T) {
 		want   string
 	}{
 		{10, holder.address(), []string{"a", "x"}, ""},
-		// The ordering includes a, and x is still waiting.
+		// The signed ordering includes transaction a but not x, so x keeps waiting.
 		{11, holder.address(), []string{ordered, signed(newAccount(t, 4), 12, "forged")}, "b a "},
-		// The replay is ignored, and x has waited long enough.
+		// The replayed ordering is ignored. Transaction x has waited long enough to be executed without an ordering.
 		{12, holder.address(), []string{ordered, "y"}, "x "},
 		{13, holder.address(), []string{signed(holder, 12, "too late"), signed(holder, 21, "too early")}, ""},
 		{14, holder.address(), nil, "y "},

@@ -4,14 +4,16 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Terms holds the settings that a rollup fixes at genesis: which seller's sequencing right it follows, and how long
-// transactions wait for the holder.
+// Terms holds the settings that a rollup fixes at genesis: which seller's sequencing right it follows, and how long a
+// transaction waits for the holder of that right to order it.
 type Terms struct {
 	Domain    types.Domain
 	Seller    types.Address
 	Namespace types.NamespaceID
-	Patience  types.Height // Blocks after which a transaction is included without the holder. At least 1.
-	Window    types.Height // An ordering is valid for this many blocks, ending at its Until. At least 1.
+	// Patience is the number of blocks after which a transaction is executed even if the holder of the right has not
+	// ordered it. It is at least 1.
+	Patience types.Height
+	Window   types.Height // An ordering is valid for this many blocks, ending at its Until. At least 1.
 }
 
 // OrderReader derives a rollup's transaction order from a namespace that has a sequencing right. Call Next with every

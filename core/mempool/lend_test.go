@@ -15,8 +15,8 @@ func datas(txs []payload.Transaction, _ ...[]types.Hash) (out []string) {
 	return out
 }
 
-// A lent transaction is not taken for proposals and is rejected as a duplicate. It returns to its original position if
-// the batch is abandoned.
+// A transaction that Lend has handed out for a batch is not taken for proposals, and is rejected as a duplicate. It
+// returns to its original position if the batch is abandoned.
 func TestLendExcludesTransactionsFromProposals(t *testing.T) {
 	p := New(DefaultLimits())
 	hash := map[string]types.Hash{}

@@ -39,7 +39,7 @@ type Pool struct {
 	readySize int // Payload size of all queued transactions.
 	settled   uint64
 	arrived   uint64
-	maxServed uint64 // Highest served value that any queue had when it was selected.
+	maxServed uint64 // maxServed is the highest value of queue.served that any queue had when it was selected.
 }
 
 // entry is one transaction in the pool.

@@ -10,12 +10,14 @@ import (
 
 // queue is one namespace's transactions.
 type queue struct {
-	ns        types.NamespaceID
-	entries   []*entry // In order of arrival. Dropped entries are removed lazily by trim.
-	dropped   int      // Number of dropped entries that are still in entries.
-	bytes     int      // Cost of all entries that are not dropped, including those in flight.
-	served    uint64   // Virtual time: the start value plus the cost of entries taken and not requeued.
-	heapIndex int      // Index in the heap, or -1 if the queue is not in the heap.
+	ns      types.NamespaceID
+	entries []*entry // In order of arrival. Dropped entries are removed lazily by trim.
+	dropped int      // Number of dropped entries that are still in entries.
+	bytes   int      // Cost of all entries that are not dropped, including those in flight.
+	// served is the queue's virtual time for fair queuing: its start value plus the cost of the entries that were taken
+	// and not requeued.
+	served    uint64
+	heapIndex int // Index in the heap, or -1 if the queue is not in the heap.
 }
 
 // queueOf returns the queue for a namespace, creating it if necessary. An empty queue starts no lower than the least

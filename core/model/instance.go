@@ -20,7 +20,7 @@ const (
 	QuorumTwoF                 // A quorum is 2f instead of 2f+1.
 	NoEntryTC                  // R11: view 1 of an era needs no TC for view 0.
 	UnendorsedLane             // A QC from a lane that was not elected can justify a block.
-	LaneTwoCounts              // E3 counts every vote at lane height 2.
+	LaneTwoCounts              // LaneTwoCounts makes offense E3 apply to every vote for a lane's second block.
 	HandOverUncommitted        // R12: a single QC proves a handover.
 	HandOverByPair             // R12: the handover has the rank of the QCs that prove it.
 )
@@ -63,9 +63,11 @@ type slot struct {
 	epoch, era, view int
 	lane             int
 	rank             uint8 // Position in the order of (epoch, era, view).
-	timeoutSet       int   // Timeouts of the previous view, which can justify a block, or -1.
-	before           int   // Slot of the previous view, or -1.
-	handOver         bool
+	// timeoutSet identifies the previous view's timeouts, which can justify a block in this slot. It is -1 if there are
+	// none.
+	timeoutSet int
+	before     int // Slot of the previous view, or -1.
+	handOver   bool
 }
 
 // kind is the type of statement that is signed in a layer.
@@ -93,7 +95,7 @@ type rules struct {
 	layers      []layer
 	timeoutSets int
 	epochs      []int // Epoch of each timeout set.
-	ranks       []int // For each timeout set, the rank below which certificates can be known.
+	ranks       []int // ranks holds, for each timeout set, the rank below which its signers can know certificates.
 	laneRank    uint8 // Rank of lane height 1.
 	opening     int   // Slot of the handover, or 0 if there is none.
 }

@@ -6,8 +6,8 @@ import (
 	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
-// exploreUnordered explores without the order and forgetting reductions. Any replica can act at any time, in any layer
-// after its own last one.
+// exploreUnordered explores all states without the two shortcuts of Explore, which fixes the order of layers and
+// forgets obsolete data. Any replica can act at any time, in any layer after its own last one.
 func exploreUnordered(r *rules) map[state]struct{} {
 	seen := map[state]struct{}{statements(r, start()): {}}
 	for todo := []state{start()}; len(todo) > 0; {
@@ -53,7 +53,7 @@ func arrive(r *rules, p *replica, k int) {
 	}
 }
 
-// inOrder explores layer by layer, without the forgetting reduction.
+// inOrder explores layer by layer like Explore, but does not forget obsolete data.
 func inOrder(r *rules) map[state]struct{} {
 	level := map[state]struct{}{start(): {}}
 	for _, l := range r.layers {

@@ -107,7 +107,7 @@ func TestMutants(t *testing.T) {
 			}
 			t.Logf("%s: %s", c.law, res.Example[c.law])
 			if c.size.Fallback > 2 && os.Getenv("MODEL_FULL") == "" {
-				return // TestRules covers this instance in that case.
+				return // Skip the slow run without the mutant. TestRules covers this instance if MODEL_FULL is set.
 			}
 			in.Mutant = None
 			in.Need = Four(None).Need

@@ -81,10 +81,11 @@ func (r *rules) forget(s *state, l layer) {
 		p := &s.replicas[i]
 		switch {
 		case l.kind == entry:
-			p.high = r.merged(p, elected) // Rule R11 applies on entry, even if the replica does not sign.
+			// A replica adopts the elected lane's QC when it enters the era (Rule R11), even if it signs nothing.
+			p.high = r.merged(p, elected)
 			p.lockedLanes, p.minLaterTimeout = 0, 0
 		case l.kind == votes && r.Mutant == VoteAfterTimeout && r.hasLate(l.slot):
-			continue // The layer of late votes still needs them.
+			continue // Keep the votes, because the layer of votes after a timeout still reads them.
 		case l.kind == votes || l.kind == lateVotes:
 			p.votes[l.slot], p.secondVote = 0, 0
 			if set := at.timeoutSet; set >= 0 && (at.era != 1 || at.lane == other) {
@@ -100,7 +101,7 @@ func (r *rules) forget(s *state, l layer) {
 	}
 	if l.kind == votes && at.lane == other && at.view == 2 && !r.endorsed(cert(2*l.slot)) &&
 		r.Mutant != UnendorsedLane {
-		clear(s.certs[2*l.slot-4 : 2*l.slot-2]) // The certificates at the lane's first height.
+		clear(s.certs[2*l.slot-4 : 2*l.slot-2]) // Forget the certificates of the lane's first block.
 		clear(s.certs[2*l.slot : 2*l.slot+2])
 	}
 }

@@ -117,7 +117,8 @@ func TestVotesAreNotBroadcastOnSlowProcessors(t *testing.T) {
 	}
 }
 
-// The test uses variable delays and includes the nodes' own work.
+// With delays of up to 10 ms, a block must be final within 80 ms, far below the view timeout. The delays vary, and the
+// time includes the nodes' own work.
 func TestFinalityDependsOnNetworkDelayNotTimeout(t *testing.T) {
 	for seed := range seeds {
 		cfg := calmNetwork(t, 4)
@@ -200,7 +201,9 @@ func TestChainStaysLiveWithOfflineStakeAndLoss(t *testing.T) {
 	} {
 		cfg := calmNetwork(t, c.n)
 		cfg.Down, cfg.Blocks, cfg.Loss, cfg.GapTau = c.down, 50, loss, 40
-		if loss > 0.05 || c.n > 10 { // A quorum then needs both messages from each of 21 operators.
+		// Allow longer gaps between blocks. With n = 31, a quorum needs both the proposal and the vote to arrive for
+		// all 21 online operators.
+		if loss > 0.05 || c.n > 10 {
 			cfg.GapTau = 300
 		}
 		t.Run(name, func(t *testing.T) {

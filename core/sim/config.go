@@ -29,8 +29,9 @@ type Config struct {
 	Loss     float64 // Message loss rate after GST.
 	GapTau   uint64  // Maximum view timeouts between blocks after GST. The default is 60.
 	TreeFrom int     // Overrides committee.TreeFrom if it is not 0.
-	Exchange int     // Overrides committee.ExchangeUpTo if it is not 0. Negative disables it.
-	DelayMs  uint64  // Fixed message delay, with instant local work. If it is 0, delays are random.
+	// Exchange overrides committee.ExchangeUpTo if it is not 0. A negative value disables the broadcasting of votes.
+	Exchange int
+	DelayMs  uint64 // Fixed message delay, with instant local work. If it is 0, delays are random.
 
 	Costs *Costs // Processing costs of the nodes. If it is nil, processing takes no time.
 
@@ -40,8 +41,8 @@ type Config struct {
 
 	// Settings for epochs.
 	EpochBlocks  uint64 // Blocks per epoch. If it is 0, the run stays in one epoch.
-	Churn        bool   // Operators join, leave and change their stake on L1.
-	Away         bool   // One operator goes offline for three epochs.
+	Churn        bool   // If Churn is set, operators join, leave and change their stake on L1.
+	Away         bool   // If Away is set, one operator goes offline for three epochs.
 	UndealtCoins bool   // No coins are dealt, so the elected lanes are predictable.
 	WindowL1     uint64 // L1 blocks until a stake table expires, or 0 for never.
 

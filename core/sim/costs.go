@@ -40,7 +40,8 @@ type Role uint8
 const (
 	Voting    Role = iota // Receives and checks the proposal, and signs a vote.
 	Gathering             // Aggregates the votes of a subtree (Rule R3).
-	// Leading forms the previous block's QC and proposes. Without a tree, it also receives the votes of its own view.
+	// Leading is the role that forms the previous block's QC and proposes. Without an aggregation tree, it also
+	// receives the votes of its own view.
 	Leading
 	roles
 )

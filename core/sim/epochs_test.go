@@ -48,7 +48,9 @@ func TestEpochsUnderChaos(t *testing.T) {
 				crashes, observed, returned = crashes+res.Crashes, observed+res.Observed, returned+res.Returned
 				epochs += res.Epoch
 			}
-			spare := name == "n=6 of 8" // With four operators and one twin, no other node may lose its record.
+			// Only the larger committee can lose a safety record and keep a quorum. With four operators, the twin is
+			// already the one tolerated fault.
+			spare := name == "n=6 of 8"
 			if seed > 50 && (crashes == 0 || spare && observed == 0) {
 				t.Errorf("%d crashes, %d torn records: the schedules are too tame", crashes, observed)
 			}

@@ -8,8 +8,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// These tests reproduce bugs that have occurred in other implementations of this protocol family. They are numbered B1
-// to B15. Bugs in the transport and the contracts are tested next to that code. See docs/verification.md.
+// These tests reproduce bugs that have occurred in other implementations of this protocol family. The test names number
+// them. Bugs in the transport and the contracts are tested next to that code. See docs/verification.md.
 
 // dropFirstCopies drops the first message for each combination of sender, receiver and statement.
 func dropFirstCopies(of func(types.Message) (types.Statement, bool)) func(sim.Delivery) bool {
@@ -90,7 +90,8 @@ func TestB01HiddenLockNeedsNoWait(t *testing.T) {
 	t.Logf("%d hidden locks in %d schedules", locked, seeds)
 }
 
-// This is the previous case with delays close to the view timeout, for which any fixed wait would be too short.
+// This is TestB01HiddenLockNeedsNoWait with message delays close to the view timeout, for which any fixed wait would be
+// too short.
 func TestB02OldLockDoesNotBlockVotes(t *testing.T) {
 	cfg := calmNetwork(t, 4)
 	cfg.Blocks, cfg.ChaosMs, cfg.GapTau = 10, 8000, 20

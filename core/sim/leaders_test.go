@@ -63,7 +63,8 @@ func leading(t *testing.T, n int, seconds uint64) sim.Config {
 	return cfg
 }
 
-// After that, the chain must be as fast as with all operators online, at 25 blocks per second.
+// Each offline operator may cost one view. After that, the chain must be as fast as with all operators online, at 25
+// blocks per second.
 func TestOfflineOperatorCostsOneView(t *testing.T) {
 	for n, dead := range thirds {
 		cfg := leading(t, n, 40)
@@ -77,8 +78,8 @@ func TestOfflineOperatorCostsOneView(t *testing.T) {
 	}
 }
 
-// This must hold whether or not operators broadcast their votes, because the honest leader of that view would be
-// suspended.
+// The view before an offline leader's view must succeed whether or not operators broadcast their votes. Otherwise its
+// honest leader would be suspended.
 func TestViewBeforeOfflineLeaderSucceeds(t *testing.T) {
 	for _, n := range []int{4, 7, 16} {
 		for _, old := range []int{0, n / 2, n - 2, n - 1, n} {
@@ -116,7 +117,8 @@ func TestViewBeforeOfflineLeaderSucceedsWithLateVotes(t *testing.T) {
 	}
 }
 
-// This also holds on an idle chain, whose leaders delay their proposals.
+// A crashed operator must cost only one view, however votes are routed. That also holds on an idle chain, whose leaders
+// delay their proposals.
 func TestCrashCostsOneViewInEveryVoteRoute(t *testing.T) {
 	for name, route := range map[string]func(*sim.Config){
 		"to two leaders": func(c *sim.Config) { c.Exchange = -1 },

@@ -49,7 +49,7 @@ func TestNoForkAndNoFramingWithTwins(t *testing.T) {
 		cfg.ChaosMs, cfg.Blocks = 12_000, 3
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			each := all / 20 // Large committees are three times as expensive.
+			each := all / 20 // Large committees get fewer runs, because each run is three times as expensive.
 			if strings.HasPrefix(name, "n=4") {
 				each = all * 8 / 20
 			}

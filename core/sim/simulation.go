@@ -149,10 +149,13 @@ func (si *Simulation) makeGenesis(seed uint64) error {
 		expires = l1Start + cfg.WindowL1
 	}
 	if si.protocol = cfg.Protocol; si.protocol == 0 {
-		si.protocol = []types.Protocol{types.ProtocolBase, types.ProtocolLatest}[seed/2%2] // seed%2 selects the coin.
+		// The second bit of the seed selects the protocol, because the lowest bit selects whether there is a dealt
+		// coin.
+		si.protocol = []types.Protocol{types.ProtocolBase, types.ProtocolLatest}[seed/2%2]
 	}
 	terms := committee.Terms{ReadAt: at, Expires: expires, CoinSeed: leaders, Protocol: si.protocol}
-	if seed%2 == 1 && !cfg.UndealtCoins { // Production has no dealt coin in epoch 0, but most runs end there.
+	// Production has no dealt coin in epoch 0. Odd seeds get one anyway, because most runs never leave that epoch.
+	if seed%2 == 1 && !cfg.UndealtCoins {
 		if _, terms.Coin, err = si.newCoin(table, 0, 0); err != nil {
 			return fmt.Errorf("deal the first coin: %w", err)
 		}

@@ -120,7 +120,7 @@ func NewOperators(weights ...types.Weight) (*Operators, error) {
 	keys, members := make([]*bls.SecretKey, len(weights)), make([]committee.Member, len(weights))
 	for i, w := range weights {
 		seed := sha256.Sum256([]byte(fmt.Sprintf("espresso/sim/key/%d", i)))
-		seed[0] = 0 // below the group order
+		seed[0] = 0 // Clearing the top byte keeps the secret key below the group order.
 		key, err := bls.SecretKeyFromBytes(seed[:])
 		if err != nil {
 			return nil, fmt.Errorf("generate key %d: %w", i, err)

@@ -28,7 +28,7 @@ type Header struct {
 	// CoinSeed is the hash of the dealing for the next epoch's common coin (Rule R10). At most one header per epoch
 	// sets it. In the genesis block, it is the leader seed of epochs 0 and 1.
 	CoinSeed     Hash
-	BeaconInput  Hash // Hash of the epoch root's QC. Only set in the root's child.
+	BeaconInput  Hash // BeaconInput is the hash of the epoch root's QC. Only the block after the epoch root sets it.
 	BeaconOutput Hash // Hash of the randomness beacon's output. Set once per epoch.
 	BeaconProof  Hash // Hash of the proof for that output.
 }

@@ -272,8 +272,6 @@ func signatureVector(t *testing.T, i int, digest types.Hash) signedVector {
 		split(func() []byte { g := key.Public().G1(); return g[:] }()), split(g2[:])}
 }
 
-// ---- helpers ----
-
 func table(t *testing.T, n int) *committee.Committee {
 	t.Helper()
 	var members []committee.Member
@@ -294,7 +292,7 @@ func table(t *testing.T, n int) *committee.Committee {
 func secret(t *testing.T, i int) *bls.SecretKey {
 	t.Helper()
 	scalar := types.Keccak([]byte("espresso vectors"), []byte{byte(i)})
-	scalar[0] = 0 // below the group order
+	scalar[0] = 0 // Clearing the top byte keeps the scalar below the group order.
 	key, err := bls.SecretKeyFromBytes(scalar[:])
 	if err != nil {
 		t.Fatal(err)

@@ -69,7 +69,9 @@ func (w *Writer) Block(b *Block) {
 		w.Raw(b.Builder[:])
 	}
 	w.Var(b.Beacon)
-	if b.Header.Protocol() != 0 && b.Ready != nil { // Other blocks encode the same in every protocol version.
+	// Only a block that proposes an upgrade encodes this field, so other blocks have the same bytes in every protocol
+	// version.
+	if b.Header.Protocol() != 0 && b.Ready != nil {
 		w.readyCert(b.Ready)
 	}
 	if _, named := b.Header.Reinstated(); named && b.Alive != nil {

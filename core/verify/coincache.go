@@ -62,7 +62,7 @@ func (c *coinCache) findCoin(com Committee, dealt committee.Coin, digest types.H
 // check returns an error unless every share is valid for its signer. It caches the valid ones.
 func (f *foundCoin) check(dealt committee.Coin, digest types.Hash, k *types.CoinCert) error {
 	if k.Signers.Count() != len(k.Sigs) {
-		return dealt.Check(digest, k.Signers, k.Sigs) // returns the error for the mismatch
+		return dealt.Check(digest, k.Signers, k.Sigs) // Let Check report that the numbers of signers and shares differ.
 	}
 	var signers types.Bitmap
 	var sigs []types.Signature

@@ -2,7 +2,7 @@ package verify
 
 import "github.com/espresso-avs/espresso/core/types"
 
-// The mutants.
+// These constructors create verifiers that each lack one check, for the mutation tests.
 var (
 	OverlappingGroups = broken(func(r *ruleset) { r.countsTwice = func(_, _ types.Bitmap) bool { return false } })
 	InventedRank      = broken(func(r *ruleset) { r.hasRank = func(*types.QC, types.Rank) bool { return true } })

@@ -47,7 +47,8 @@ func TestReinstatementNeedsAnEarlierVoteOfTheOperator(t *testing.T) {
 	}
 }
 
-// The block alone does not show which leaders are suspended.
+// If leaders can be suspended, the verifier accepts any member as the proposer, because a block alone does not show who
+// is suspended.
 func TestLeaderCheckAcceptsAnyMemberIfLeadersCanBeSuspended(t *testing.T) {
 	w := newTestCommittee(t)
 	w.com = w.com.WithTerms(committee.Terms{Protocol: types.ProtocolSuspension})

@@ -7,7 +7,7 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// Eighteen of twenty operators must have signed for this epoch and protocol.
+// A header that proposes a protocol upgrade needs signatures for this epoch and protocol from 18 of 20 operators.
 func TestProtocolProposalNeedsNinetyPercentOfStake(t *testing.T) {
 	w := newTestCommitteeOf(t, 20)
 	everybody := make([]types.OperatorIndex, 20)

@@ -43,8 +43,8 @@ func (v *Verifier) Message(m types.Message) (Verified[types.Message], error) {
 	return Verified[types.Message]{m}, nil
 }
 
-// Signed checks only that a proposal was signed by its proposer. A Cocoa relay checks no more than that before it
-// forwards one.
+// Signed checks only that a proposal was signed by its proposer. A relay server (Cocoa) checks no more than that before
+// it forwards a proposal.
 func (v *Verifier) Signed(m *types.ProposalMsg) error {
 	return v.run(func(c *check) error {
 		return c.signed(m.Statement(), m.Block.Slot.Epoch, m.Block.Header.Proposer, m.Sig)

@@ -168,7 +168,7 @@ func mergedAsBuilt(t *testing.T, refs []Ref, batches []*Batch) []byte {
 }
 
 func TestBatchAllowsTransactionsWithSameTag(t *testing.T) {
-	for _, first := range []byte{0, 1} { // The tag 0 is a special case.
+	for _, first := range []byte{0, 1} { // Include the tag 0, which tagSet stores separately.
 		a, b := types.Hash{0: first, 31: 1}, types.Hash{0: first, 31: 2}
 		if err := (&Batch{hashes: []types.Hash{a, {9}, b}}).distinct(); err != nil {
 			t.Error(err)

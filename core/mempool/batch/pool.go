@@ -268,14 +268,15 @@ type payloadBuild struct {
 func (p *payloadBuild) pick(l *Pool, e *entry) (skip types.Bitmap, some, all bool) {
 	b := e.batch
 	hashes := l.holders.first.Prefetched(b.hashes)
-	// Nothing is finalized or shared, so skip the lookups.
+	// If none of the batch's transactions is finalized, and no transaction is in several batches, the lookups can be
+	// skipped.
 	untouched := e.undecided == len(b.hashes) && len(l.holders.others) == 0
 	if untouched {
 		hashes = slices.All(b.hashes)
 	}
 	for j, h := range hashes {
 		tx, waits, shared := &b.txs[j], true, false
-		if !untouched { // A transaction without a holder has been finalized.
+		if !untouched { // A transaction that holders does not list as pending has been finalized.
 			waits, shared = l.holders.waits(h)
 		}
 		if !waits || shared && p.shared[h] || p.isBelow(TagOf(h)) {

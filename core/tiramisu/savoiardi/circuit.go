@@ -37,7 +37,8 @@ func (c *circuit) compile(parity []row) *schedule {
 		places[r] = r
 	}
 	for i, r := range parity {
-		if _, taken := places[r]; taken { // The row equals another shard, so copy it.
+		// This parity row is already placed as another shard, so add a step that copies it.
+		if _, taken := places[r]; taken {
 			r = c.record(r, 1, c.zero())
 		}
 		places[r] = row(c.K + i)

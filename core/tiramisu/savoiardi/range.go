@@ -112,7 +112,7 @@ func (c Code) VerifyRange(claim Claim, start uint32, data []byte, p *RangeProof)
 func (s span) root(data []byte, p *RangeProof) types.Hash {
 	covered := make([]byte, 0, (s.last+1)*s.shard-s.from)
 	covered = append(append(append(covered, p.Head...), data...), p.Tail...)
-	// Extend the slice into the zeros from make, which are the padding.
+	// Add the zero padding by extending the slice into its capacity, which make has zeroed.
 	covered = covered[:min(s.last*s.shard+min(s.hi*ChunkSize, s.shard), (s.last+1)*s.shard)-s.from]
 	var h hasher
 	first, last, two := s.parts()

@@ -45,7 +45,7 @@ func (sh *Shards) AppendShare(dst []byte, i types.OperatorIndex) ([]byte, error)
 // window returns the columns [a, b) of shard s. It returns nil for a data shard after the end of the payload, and for a
 // parity shard that was not kept.
 func (sh *Shards) window(s, a, b int) []byte {
-	end := len(sh.payload) / sh.shard // Index of the shard in x.tail.
+	end := len(sh.payload) / sh.shard // end is the index of the shard that sh.tail holds.
 	switch {
 	case s < sh.params.K && s < end:
 		return sh.payload[s*sh.shard+a : s*sh.shard+b]

@@ -51,7 +51,7 @@ func HasAVX512() bool { return wide }
 // initial is SHA-256's initial state.
 var initial = [8]uint32{0x6a09e667, 0xbb67ae85, 0x3c6ef372, 0xa54ff53a, 0x510e527f, 0x9b05688c, 0x1f83d9ab, 0x5be0cd19}
 
-// lanes holds the inputs and outputs of sixteen, one per SIMD lane.
+// lanes holds the inputs and outputs of the assembly function sixteen, with one element per SIMD lane.
 type lanes struct {
 	first   [width]uint32 // The prefix byte, shifted to its position in the first word.
 	last    [width]uint32 // The first word of the last block.
@@ -139,7 +139,9 @@ var initialPair = func() (s [2][8]uint32) {
 
 // flushPairs hashes two messages at a time. If their number is odd, it hashes the last one twice.
 func (q *Queue) flushPairs() {
-	for l := range q.n { // Do this first, because reading a block right after writing it bytewise is slow.
+	// Build the first and last block of all messages before hashing any, because reading a block right after writing it
+	// bytewise is slow.
+	for l := range q.n {
 		q.frame(l)
 	}
 	for a := 0; a < q.n; a += 2 {
