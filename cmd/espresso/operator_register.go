@@ -142,8 +142,7 @@ func broadcastFlag() cli.Flag {
 func broadcast(c *cli.Context) bool { return c.Bool("broadcast") && !c.Bool("dry-run") }
 
 // operatorSession holds what the operator commands share: a connection to the verified deployment, and the
-// configuration that
-// has been read from the flags so far.
+// configuration that has been read from the flags so far.
 type operatorSession struct {
 	client *ethclient.Client
 	cfg    enroll.Config

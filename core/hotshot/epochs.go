@@ -178,8 +178,7 @@ func (m *Machine) onOtherEpoch(from Peer, msg types.Message) error {
 }
 
 // sendHandOverToLaggingPeer sends the handover to a peer that is still in the previous epoch (Rule R12), at most once
-// per view
-// timeout.
+// per view timeout.
 func (m *Machine) sendHandOverToLaggingPeer(from Peer, msg types.Message) {
 	to, known := senderOf(msg)
 	if last, told := m.epochChange.answeredMs[to]; !known || m.rec.HandOver == nil || told && m.nowMs >= last &&

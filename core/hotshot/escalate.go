@@ -213,8 +213,7 @@ func senderOf(msg types.Message) (types.OperatorIndex, bool) {
 }
 
 // sendCoinToLaggingPeer sends a lagging operator the coin that ended its era, or the fallback era after it. It does so
-// at most
-// once per view timeout.
+// at most once per view timeout.
 func (m *Machine) sendCoinToLaggingPeer(from Peer, msg types.Message, era types.Era) {
 	to, known := senderOf(msg)
 	k := m.coinOf(era | 1)

@@ -96,8 +96,7 @@ func (m *Machine) namesStaleL1(b *types.Block) bool {
 }
 
 // noteFailedL1Block handles the failure of all views up to until. If this node proposed a new L1 block in one of them,
-// it does
-// not propose that block again. An Ethereum outage therefore costs each leader at most one view.
+// it does not propose that block again. An Ethereum outage therefore costs each leader at most one view.
 func (m *Machine) noteFailedL1Block(until types.View) {
 	b := m.rec.Proposed
 	if b == nil || !m.isCurrent(b.Slot.Epoch, b.Slot.Era) || b.Slot.View < m.view || b.Slot.View > until {

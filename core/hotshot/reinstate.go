@@ -12,8 +12,7 @@ type signOfLife struct {
 }
 
 // checkSuspendedVote requests the verification of a vote that could end its signer's suspension. It keeps one such vote
-// per
-// operator.
+// per operator.
 func (m *Machine) checkSuspendedVote(v *types.VoteMsg) {
 	l := m.head().leaders()
 	if len(l.Suspended) == 0 || !m.canSign {

@@ -35,8 +35,8 @@ import (
 // last block of this one (openingQC).
 //
 // A fork therefore requires more than one third of the stake to break one of two rules: vote twice in a slot (offense
-// E1), or under-report the high QC in a timeout (offense E3). Both can be proven to the slashing contract. core/model
-// checks the argument exhaustively for small committees.
+// E1), or under-report the high QC in a timeout (offense E3). Both can be proven to the slashing contract, except for
+// E3 with a vote or a justify from a fallback era. core/model checks the argument exhaustively for small committees.
 type ruleset struct {
 	justify       func(r *Record, s types.Slot) (cert types.QC, tc *types.TC, ok bool)
 	mayVote       func(r *Record, current types.View, s types.Slot) bool
@@ -141,8 +141,7 @@ func highQC(r *Record) types.QC { return r.HighQC }
 func joinsTimeout(weight, blocking types.Weight) bool { return weight >= blocking }
 
 // hasTimedOut reports whether this node has timed out view v of the current era. Only an era that follows a fallback
-// has a
-// view 0.
+// has a view 0.
 func (r *Record) hasTimedOut(v types.View) bool {
 	if v == 0 {
 		t := r.Timeout
