@@ -109,7 +109,7 @@ func TestParseGenesisRejectsInvalidFiles(t *testing.T) {
 			{`"version":2`, `"version":3,"new":1`, "newer release"},
 			{`"namespace":5`, `"namespace":6`, "mixHash"},
 			{`"submitters":[],`, ``, `"submitters" is missing`},
-			{`"timestamp"`, `"timestmap"`, "timestmap: unknown key"},
+			{`"timestamp"`, `"timestamq"`, "timestamq: unknown key"},
 			{`"chainId"`, `"bpo1Tiem":0,"chainId"`, "bpo1Tiem: unknown key"},
 			{`"alloc"`, `"espresso":{},"alloc"`, "older nodes"},
 		},

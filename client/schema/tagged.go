@@ -75,11 +75,13 @@ func checksum(tag string, value []byte) byte {
 	return crc ^ byte(len(value))
 }
 
-// BlockHash, TxHash and PayloadHash are encoded as TaggedBase64, with the tags BLOCK, TX and HASH. They also accept
-// 0x-prefixed hex as input.
+// These types are encoded as TaggedBase64. They also accept 0x-prefixed hex as input.
 type (
-	BlockHash   types.Hash
-	TxHash      types.Hash
+	// BlockHash is the hash of a block. Its tag is BLOCK.
+	BlockHash types.Hash
+	// TxHash is the hash of a transaction. Its tag is TX.
+	TxHash types.Hash
+	// PayloadHash is the commitment to a payload. Its tag is HASH.
 	PayloadHash types.Hash
 )
 

@@ -40,19 +40,19 @@ func (l *logBuffer) has(text string) bool {
 
 // newUnregisteredNode prepares a node whose key is not in the genesis table, on an Ethereum chain whose finalized block
 // is far behind the head.
-func (p *providerFixture) newUnregisteredNode(
+func (r *providerFixture) newUnregisteredNode(
 	t *testing.T, name string, log *logBuffer,
 ) (operator.Config, operator.Dependencies, operator.Ethereum) {
 	t.Helper()
-	w := p.world
-	key, err := keystore.LoadBLS(p.path(name), mustPassword(t))
+	w := r.world
+	key, err := keystore.LoadBLS(r.path(name), mustPassword(t))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := vault.Init(p.path(name+".vault"), key, w.Start.Domain); err != nil {
+	if err := vault.Init(r.path(name+".vault"), key, w.Start.Domain); err != nil {
 		t.Fatal(err)
 	}
-	signer, err := vault.Open(p.path(name+".vault"), key, w.Start.Domain)
+	signer, err := vault.Open(r.path(name+".vault"), key, w.Start.Domain)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -68,7 +68,7 @@ func (p *providerFixture) newUnregisteredNode(
 	}
 	t.Cleanup(l1.Close)
 	cfg := operator.DefaultConfig()
-	cfg.DataDir, cfg.P2P.Listen, cfg.API.Listen = p.path(name+".data"), []string{"127.0.0.1:0"}, "127.0.0.1:0"
+	cfg.DataDir, cfg.P2P.Listen, cfg.API.Listen = r.path(name+".data"), []string{"127.0.0.1:0"}, "127.0.0.1:0"
 	eth := operator.NewEthereum(l1, w.Deployment)
 	out := operator.Dependencies{Start: start, L1: eth, Keeper: signer, Version: "test", Now: time.Now,
 		Log: zerolog.New(log)}

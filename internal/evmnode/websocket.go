@@ -61,7 +61,7 @@ func (g *gate) readSocket(ctx context.Context, s *socket, forward io.Writer, tas
 	for extend("") == nil {
 		_, raw, err := s.conn.ReadMessage()
 		if errors.Is(err, websocket.ErrReadLimit) {
-			g.metrics.count(exceeded("request_bytes", "request too large"))
+			_ = g.metrics.count(exceeded("request_bytes", "request too large"))
 		}
 		if err != nil {
 			return
@@ -109,7 +109,7 @@ func (g *gate) forward(s *socket, codec io.Writer, m message) bool {
 	case <-s.answered:
 		return true
 	case <-timeout.C:
-		g.metrics.count(exceeded("timeout", "request timed out"))
+		_ = g.metrics.count(exceeded("timeout", "request timed out"))
 		return false
 	}
 }
