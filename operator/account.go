@@ -25,7 +25,8 @@ const (
 	historyRetryInterval = time.Hour
 )
 
-// accountReader reads the operator's pending delays and rewards from L1, but only while API clients request them.
+// accountReader reads the operator's rewards, and the waiting periods that are running for it, from L1. It only does so
+// while API clients request them.
 type accountReader struct {
 	self      types.Address
 	head      func() types.L1Ref // Returns the latest finalized L1 block.
@@ -95,14 +96,15 @@ func (r *accountReader) run(ctx context.Context) error {
 	return nil
 }
 
-// read updates the account. It only reads the delays again if L1 has finalized a new block or the history has grown.
+// read updates the operator's account from L1. It only reads the waiting periods again if L1 has finalized a new block
+// or the history of the operator's logs has grown.
 func (r *accountReader) read(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, accountTimeout)
 	defer cancel()
 	head := r.head()
 	if err := r.history.Advance(ctx, head); err != nil {
-		// The history could not reach the latest finalized block. Start a new one, because the range of unread blocks
-		// would only grow.
+		// The history of the operator's L1 logs could not reach the latest finalized block. Start a new one, because
+		// the range of unread blocks would only grow.
 		r.history = registry.NewHistory(r.l1.Chain, r.l1.deployment, r.self)
 		return err
 	}

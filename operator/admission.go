@@ -34,10 +34,12 @@ type admission struct {
 	now     func() time.Time
 
 	mu sync.Mutex
-	// Whether the pending bytes exceeded the lowest possible limit (see minAdmittedBytes) at the previous call.
-	busy    bool
-	last    throughputSample   // The time and the decided bytes at the previous call.
-	spent   throughputSample   // Totals over the busy periods only, because an idle chain does not show its capacity.
+	// busy is true if, at the previous call of bytesPerSecond, more bytes were pending than the lowest possible limit
+	// (see minAdmittedBytes).
+	busy bool
+	last throughputSample // The time and the decided bytes at the previous call of bytesPerSecond.
+	// The elapsed time and decided bytes while busy. An idle chain does not show its capacity.
+	spent   throughputSample
 	samples []throughputSample // Samples of spent, oldest first. They cover rateWindow plus one earlier sample.
 }
 

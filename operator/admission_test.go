@@ -38,7 +38,7 @@ func (a *admissionTest) run(length time.Duration, perSecond uint64) {
 	}
 }
 
-// The limit is one block until the throughput is known.
+// The limit on pending transactions is one block's worth until the throughput is known.
 func TestAdmissionLimitsBacklogToTwoSecondsOfThroughput(t *testing.T) {
 	a := newAdmissionTest(1000)
 	if a.refuses(1000) || !a.refuses(1001) {

@@ -54,7 +54,8 @@ type apiView struct {
 	socket          func() string // Describes any problem with the registered socket.
 	names           names
 	stallAfter      time.Duration // The health check fails after this long without a new block.
-	observing       func() bool   // Reports whether the node cannot sign because its safety record is lost or outdated.
+	// Reports whether the node cannot sign because its saved voting state is lost or outdated.
+	observing func() bool
 }
 
 var _ api.Node = (*apiView)(nil)
@@ -293,7 +294,7 @@ func apiError(err error) error {
 		return nil
 	case errors.Is(err, store.ErrNotFound):
 		return fmt.Errorf("%w: %w", api.ErrNotFound, err)
-	// ErrUnknownEpoch means that the epoch was evicted during the request.
+	// ErrUnknownEpoch means that the epoch's stake table was dropped from memory during the request.
 	case errors.Is(err, availability.ErrUnavailable), errors.Is(err, availability.ErrUnknownEpoch):
 		return fmt.Errorf("%w: %w", api.ErrUnavailable, err)
 	case errors.As(err, &refused) && refused.Reason == availability.BadEncoding:

@@ -15,8 +15,8 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// maxTransactionBytes returns the size of the largest encoded transaction that fits into a batch and into every
-// leader's payload. A larger transaction might never be ordered.
+// maxTransactionBytes returns the size of the largest encoded transaction that fits into every leader's payload, and
+// into a batch (a group of pending transactions that a quorum stores). A larger transaction might never be ordered.
 func maxTransactionBytes(p types.Params) int {
 	return min(batch.MaxBytes, int(p.MaxPayload/hotshot.FullPart))
 }
@@ -32,11 +32,11 @@ func (n *Node) payloadLimit() (int, error) {
 	return min(n.cfg.Payload.MaxBytes, largest), nil
 }
 
-// backlogBlocks is how many blocks' worth of its own batches a node may have pending. One block is being ordered, one
-// is next, and one is being distributed.
+// backlogBlocks is how many blocks' worth of its own transaction batches a node may have pending. One block is being
+// ordered, one is next, and one is being distributed.
 const backlogBlocks = 3
 
-// newBatches creates the batch exchange, which replicates pending transactions in certified batches.
+// newBatches creates the batch exchange, which has a quorum store pending transactions in groups called batches.
 func (n *Node) newBatches(p *proposer.Pool) (*batches.Exchange, error) {
 	x, err := batches.New(batches.Config{
 		Self: n.self, Domain: n.deps.Start.Domain, Committees: n.tables, Crypto: verify.BLS{}, Signer: n.signer,
@@ -49,7 +49,8 @@ func (n *Node) newBatches(p *proposer.Pool) (*batches.Exchange, error) {
 		},
 		Dir: filepath.Join(n.cfg.DataDir, "batches"), Payload: maxTransactionBytes(n.deps.Start.Params),
 		Decided: n.cfg.Payload.RememberDecided, Backlog: backlogBlocks * n.cfg.Payload.MaxBytes, Log: n.deps.Log,
-		// A batch must fit into one block. If it spanned two, two leaders would have to verify its certificate.
+		// A batch of transactions must fit into one block. If it spanned two, two leaders would have to verify the
+		// certificate that shows that a quorum stores it.
 		Bytes:  n.cfg.Payload.MaxBytes,
 		Gather: n.cfg.Consensus.ViewTimeout / 2,
 	}, n.tables.Newest().N())

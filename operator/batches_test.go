@@ -11,8 +11,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// bribed starts a network whose leaders propose empty blocks on time, until honest is set. If lanes is true, proposers
-// in fallback eras do the same.
+// bribed starts a network whose leaders propose empty blocks on time, until honest is set. If lanes is true, all
+// proposers do the same in fallback eras, the leaderless mode in which every operator proposes.
 func bribed(t *testing.T, n int, lanes bool, cfg func(*Config)) (w *cluster, honest *atomic.Bool) {
 	t.Helper()
 	w = newCluster(t, n, cfg)
@@ -24,8 +24,8 @@ func (cl *cluster) runBribed(lanes bool) (honest *atomic.Bool) {
 	honest = new(atomic.Bool)
 	cl.empty = func(s types.Slot) bool { return (lanes || s.Era.Steady()) && !honest.Load() }
 	cl.runAll()
-	// Wait for all connections, because a node that connects late only learns of batch certificates from honest
-	// leaders.
+	// Wait for all connections. A node that connects late misses the certificates of transaction batches, and would
+	// only learn of them from honest leaders.
 	for i, node := range cl.nodes {
 		cl.eventually(fmt.Sprintf("node %d is connected with everybody", i), func() bool {
 			return len(node.connectedPeers()) == len(cl.nodes)-1
@@ -34,7 +34,7 @@ func (cl *cluster) runBribed(lanes bool) (honest *atomic.Bool) {
 	return honest
 }
 
-// awaitCertified waits until operator i holds certificates for the transactions.
+// awaitCertified waits until operator i holds certificates which show that a quorum has stored the transactions.
 func (cl *cluster) awaitCertified(i int, txs ...types.Hash) {
 	cl.t.Helper()
 	cl.eventually(fmt.Sprintf("node %d has certificates for %d transactions", i, len(txs)), func() bool {
@@ -61,7 +61,7 @@ func (cl *cluster) block(i int, h types.Height) (b *types.Block, txs []types.Has
 }
 
 // An operator accepts a transaction and then stops permanently. The transaction must still be ordered if the others
-// hold its certificate.
+// hold the certificate which shows that a quorum has stored it.
 func TestBatchesOrderTransactionOfStoppedOperator(t *testing.T) {
 	w, honest := bribed(t, 4, true, fastViews)
 	tx := w.submit(3, 1, "accepted by one that stops")
@@ -99,7 +99,8 @@ func TestBatchesOrderDuplicateSubmissionOnce(t *testing.T) {
 	}
 }
 
-// Rule R7(c): if leaders propose on time but never include a transaction, the era ends and a fallback era orders it.
+// Rule R7(c): if leaders propose on time but never include a transaction, consensus switches to a fallback era, in
+// which every operator proposes, and orders it there.
 func TestFallbackOrdersCensoredTransaction(t *testing.T) {
 	w, _ := bribed(t, 4, false, fastViews)
 	b, _ := w.block(0, w.awaitTransaction(0, w.submit(0, 1, "left out")))
@@ -108,7 +109,8 @@ func TestFallbackOrdersCensoredTransaction(t *testing.T) {
 	}
 }
 
-// This is the same scenario with a dealt coin. The lane that the coin elects must order the pending transaction.
+// Leaders censor a transaction, so every operator proposes a short chain of its own (a lane). A random value that the
+// operators generate jointly (the dealt coin) elects one lane, which must order the transaction.
 func TestFallbackEndsWithDealtCoin(t *testing.T) {
 	t.Parallel()
 	w := newCluster(t, 4, fastViews)
@@ -126,10 +128,12 @@ func TestFallbackEndsWithDealtCoin(t *testing.T) {
 	}
 }
 
-// The leader does not need to upload data from certified batches, yet every voter has the full payload.
+// The leader only references transaction batches that a quorum already stores, instead of uploading them. Every voter
+// must still have the full payload.
 func TestBatchReferencesReduceLeaderUpload(t *testing.T) {
 	t.Parallel()
-	// Use slow views, because a series of failing eras leaves a busy machine no time for batches.
+	// Use slow views, because consensus that keeps timing out leaves a busy machine no time to certify transaction
+	// batches.
 	w, honest := bribed(t, 4, true, nil)
 	var txs []types.Hash
 	for k := range 40 {
@@ -153,14 +157,14 @@ func TestBatchReferencesReduceLeaderUpload(t *testing.T) {
 	}
 	t.Logf("%d transactions, payload %d bytes, uploaded beside the proposal %d", len(got), b.Header.PayloadSize,
 		uploaded)
-	// Allow one reference per transaction, in case each has its own batch.
+	// Allow the leader to upload one batch reference per transaction, in case each transaction is in its own batch.
 	if most := 50 * len(txs) * (len(w.nodes) - 1); len(got) != len(txs) || uploaded > most {
 		t.Errorf("%d transactions of %d; %d bytes uploaded", len(got), len(txs), uploaded)
 	}
 }
 
-// A voter stores such a payload as references to its batches. It must still be able to read the payload after a
-// restart, when the decided batches have been removed.
+// If a payload consists of transaction batches that a voter already has, the voter only stores references to them. It
+// must still be able to read the payload after a restart, when the decided batches have been removed.
 func TestBatchPayloadIsWrittenOnce(t *testing.T) {
 	t.Parallel()
 	w := newCluster(t, 4, nil)

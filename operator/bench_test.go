@@ -122,7 +122,7 @@ func (cl *cluster) submitLoad(depth, size int) (stop func()) {
 					binary.BigEndian.PutUint64(txs[i].Data, k)
 					k++
 				}
-				// Hash them together, so that the load generator stays cheap.
+				// Hash the transactions together, so that the load generator stays cheap.
 				for i, hash := range payload.Hashes(txs) {
 					if node.pool.Add(txs[i], hash) != nil {
 						break

@@ -79,8 +79,8 @@ func (p *blockProbe) encode() {
 	p.must(err)
 }
 
-// send measures only the TLS cipher and the socket. Each chunk fits into the socket buffer, so one thread can act as
-// both sides.
+// send measures the cost of transferring a block, counting only the TLS cipher and the socket. Each chunk fits into the
+// socket buffer, so one thread can act as both sides.
 func (p *blockProbe) send() {
 	const piece = 64 << 10
 	nonce, buffer := make([]byte, p.aead.NonceSize()), make([]byte, 0, piece+p.aead.Overhead())
@@ -95,7 +95,8 @@ func (p *blockProbe) send() {
 	}
 }
 
-// report reports each cost for all nodes together, in milliseconds per MB, and returns their sum.
+// report adds each measured cost of a block to the benchmark's output, for all nodes together and in milliseconds per
+// MB. It returns their sum.
 func (p *blockProbe) report() (least float64) {
 	n, mb := time.Duration(len(p.w.nodes)), float64(p.samples*len(p.data))/1e6
 	for name, took := range map[string]time.Duration{

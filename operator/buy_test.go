@@ -50,8 +50,9 @@ func (cl *cluster) Committee(e types.Epoch) (*committee.Committee, bool) {
 	return nil, false
 }
 
-// A builder sells a bundle that spans two rollups. The bundle must be in one block whose header has the fee, and every
-// voter checks the offer. Transactions submitted to operators are ordered independently.
+// A block builder sells a bundle of transactions for two rollups. The bundle must be in one block whose header has the
+// builder's fee, and every voter checks the builder's offer. Transactions submitted to operators are ordered
+// independently.
 func TestLeaderProposesBuilderPayload(t *testing.T) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

@@ -21,15 +21,16 @@ type Config struct {
 	L1RPC        []string `yaml:"l1_rpc"`
 	Key          KeyFiles `yaml:"key"`
 	// Signer configures a remote signer (`espresso signer run`) that holds the key instead of this node.
-	Signer    remote.Files `yaml:"signer"`
-	P2P       P2P          `yaml:"p2p"`
-	Relays    []string     `yaml:"relays"` // Untrusted Cocoa relays, in order of preference.
-	Builders  Builders     `yaml:"builders"`
-	API       API          `yaml:"api"`
-	Consensus Timing       `yaml:"consensus"`
-	Payload   Payload      `yaml:"payload"`
-	Storage   Storage      `yaml:"storage"`
-	LogLevel  string       `yaml:"log_level"`
+	Signer remote.Files `yaml:"signer"`
+	P2P    P2P          `yaml:"p2p"`
+	// The untrusted relays that speed up payload distribution, in order of preference.
+	Relays    []string `yaml:"relays"`
+	Builders  Builders `yaml:"builders"`
+	API       API      `yaml:"api"`
+	Consensus Timing   `yaml:"consensus"`
+	Payload   Payload  `yaml:"payload"`
+	Storage   Storage  `yaml:"storage"`
+	LogLevel  string   `yaml:"log_level"`
 	// Traces exports traces of transactions and views to an OpenTelemetry collector.
 	Traces traces.Settings `yaml:"traces"`
 }

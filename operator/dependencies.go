@@ -20,7 +20,7 @@ type Dependencies struct {
 	L1      finalizedChain
 	Members []committee.Member // The operators currently registered on L1, which include new ones.
 	Keeper  Signer
-	Escrow  builders.Escrow // The builder escrow on finalized L1, or nil if none is deployed.
+	Escrow  builders.Escrow // The contract with the block builders' deposits, or nil if none is deployed.
 	Version string
 	Now     func() time.Time
 	Log     zerolog.Logger
@@ -31,14 +31,14 @@ type Dependencies struct {
 	// Composer, if set, wraps the component that chooses this node's payloads. Tests and the devnet use it to simulate
 	// bribed leaders.
 	Composer func(proposer.Composer) proposer.Composer
-	// Empty, if set, selects the slots in which this node proposes an empty block despite pending transactions. It is
+	// Empty, if set, selects the views in which this node proposes an empty block despite pending transactions. It is
 	// ignored if Composer is set.
 	Empty func(types.Slot) bool
 	// LeavesOut, if set, selects submitted transactions that this node acknowledges but silently drops. Only the devnet
 	// sets it, to simulate censorship.
 	LeavesOut func(payload.Transaction) bool
-	// Unasked skips the startup check that asks peers whether the safety record is outdated. This is unsafe. Only the
-	// devnet sets it, to simulate a compromised key.
+	// Unasked skips the startup check that asks peers whether the saved voting state is outdated. This is unsafe. Only
+	// the devnet sets it, to simulate a compromised key.
 	Unasked bool
 	// TreeFrom is the smallest committee size at which votes are aggregated in a tree (Rule R3). It must be the same
 	// for all operators. Zero means committee.TreeFrom, and tests lower it.

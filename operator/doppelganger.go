@@ -15,7 +15,8 @@ import (
 	"github.com/espresso-avs/espresso/operator/progress"
 )
 
-// Both protocols ask a peer how far the requester's key may have signed (see doppelganger.Question).
+// Both protocols ask a peer for the latest view in which the requester's key may have signed (see
+// doppelganger.Question).
 var (
 	protoRecovery = p2p.Protocol{Name: "comeback",
 		MaxRequest: doppelganger.MaxQuestion, MaxResponse: doppelganger.MaxAnswer,
@@ -61,11 +62,11 @@ func (n *Node) reachesQuorum(t *epochs.Tables, e types.Epoch) bool {
 	return err == nil && weight >= com.Quorum()
 }
 
-// mustObserve reports whether the node cannot sign slot-bound statements, because its safety record is lost or
-// outdated.
+// mustObserve reports whether the node cannot sign votes, proposals or timeouts, because its saved voting state (the
+// safety record) is lost or outdated.
 func (n *Node) mustObserve() bool { return n.signer.Observing() || n.doppelganger.Outdated() }
 
-// newRecovery returns the component that queries peers about this node's own key.
+// newRecovery returns the component that asks peers how far this node's key may have signed.
 func (n *Node) newRecovery(t *epochs.Tables) doppelganger.Recovery {
 	return doppelganger.Recovery{
 		Self: n.self, Peers: n.connectedPeers, Log: n.deps.Log, Ask: n.queryKeyHistory,
@@ -112,8 +113,8 @@ func (n *Node) verifyProof(frame []byte, from types.Address) {
 	}
 }
 
-// checkRecord asks peers whether the safety record is current, before the node signs anything. If the record is
-// outdated, the node observes, and recovers as it would from a lost record.
+// checkRecord asks peers whether the saved voting state (the safety record) is current, before the node signs anything.
+// If it is outdated, the node follows the chain without voting, and recovers as if the record were lost.
 func (n *Node) checkRecord(ctx context.Context) (outdated bool, err error) {
 	t := n.tables
 	if n.signer.Observing() {
@@ -159,9 +160,9 @@ func (n *Node) meetsThreshold(t *epochs.Tables, operators []types.Address,
 	return err == nil && enough(com)
 }
 
-// recoverRecord recovers from a lost or outdated safety record (docs/protocol.md, section 7). It asks peers how far the
-// key may have signed, and passes the result to the signer and then to the state machine. The node observes until
-// enough peers have responded.
+// recoverRecord recovers from a lost or outdated safety record, which is the saved voting state (docs/protocol.md,
+// section 7). It asks peers how far the key may have signed, and passes the result to the signer and then to the state
+// machine. The node does not vote until enough peers have responded.
 func (n *Node) recoverRecord(ctx context.Context) error {
 	select {
 	case <-ctx.Done():
@@ -182,7 +183,7 @@ func (n *Node) recoverRecord(ctx context.Context) error {
 	}
 	n.doppelganger.Settle(false)
 	if m, back := n.signer.Protection().Comeback(); back {
-		highest = m // An outdated record may be ahead of the quorum's responses.
+		highest = m // Even an outdated safety record may show later signatures than the peers reported.
 	}
 	if err := n.consensus.Deliver(ctx, hotshot.RecordRecovery{Max: highest}); err != nil {
 		return err
@@ -203,7 +204,8 @@ func (n *Node) serveRecovery(_ context.Context, from p2p.Caller, body []byte) ([
 	return n.doppelganger.Respond(body, from.Operator)
 }
 
-// serveProven is like serveRecovery, but includes the proof.
+// serveProven is like serveRecovery, but includes the latest message that this node has seen signed by the peer's key,
+// as proof.
 func (n *Node) serveProven(_ context.Context, from p2p.Caller, body []byte) ([]byte, error) {
 	if from.Operator == (types.Address{}) {
 		return nil, errors.New("only operators may send this request")

@@ -129,7 +129,7 @@ func TestNodesJoinAndLeaveAcrossEpochs(t *testing.T) {
 	p.EpochBlocks, p.BeaconSteps, p.RootLag = types.MinEpochBlocks, 2_000, 1<<20
 	w.setGenesis(p, 4)
 	l1 := newChangingL1(w, w.members[:4])
-	l1.drifts = true // A node that missed a stake table must fetch it from peers before it can verify later roots.
+	l1.drifts = true // The stake table changes every epoch, so a node that missed one must fetch it from peers.
 	w.l1 = l1
 	for i := range 4 {
 		w.run(i)
@@ -188,8 +188,8 @@ func (cl *cluster) comesBackAfterEpochs(i int, n types.Epoch) {
 	}
 }
 
-// A node that has lost its safety record queries its peers, observes until the chain is past anything that it may have
-// signed, and then signs again.
+// A node that has lost its saved voting state queries its peers, follows the chain without voting until it is past
+// anything that it may have signed, and then signs again.
 func TestNodeRecoversFromLostSafetyRecord(t *testing.T) {
 	t.Parallel()
 	w := newCluster(t, 4, fastViews)
@@ -224,7 +224,8 @@ func TestNodeRecoversFromLostSafetyRecord(t *testing.T) {
 	}
 }
 
-// While L1 has too little stake, each epoch keeps the previous table. The table's expiry must not be extended.
+// While too little stake is registered on L1, each epoch keeps the previous stake table. The table's expiry must not be
+// extended.
 func TestNodeKeepsStakeTableIfStakeIsTooLow(t *testing.T) {
 	t.Parallel()
 	w := newCluster(t, 4, fastViews)

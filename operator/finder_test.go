@@ -9,7 +9,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// findByPayload queries a running operator for a block by its payload hash, and for its retention horizon.
+// findByPayload asks a running operator for a block by its payload hash, and for the oldest height that it has not
+// pruned.
 func findByPayload(t *testing.T, url string, h types.Height) {
 	t.Helper()
 	get := func(path string, into any) {

@@ -21,7 +21,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/store/storetest"
 )
 
-// layerFetcher fetches data directly from other availability layers.
+// layerFetcher fetches payload data directly from other operators' data availability layers, without a network.
 type layerFetcher []*availability.Layer
 
 func (l layerFetcher) Fetch(ctx context.Context, _ types.Epoch, to types.OperatorIndex, request []byte,
@@ -76,8 +76,9 @@ func noCodeword(t *testing.T, com *committee.Committee) (b *types.Block, disks [
 	return b, disks, peers
 }
 
-// The block hash does not cover the namespace table, so a peer can serve a decided block with a forged one. No share
-// matches that table, and no node has the full payload if it is badly encoded. Such a block must not stall the indexer.
+// The block hash does not cover the namespace table (the payload's index by rollup), so a peer can serve a decided
+// block with a forged one. No share of the payload matches that table, and no node has the full payload if it is badly
+// encoded. Such a block must not stall the indexer.
 func TestIndexerReplacesForgedNamespaceTable(t *testing.T) {
 	com, err := committee.New(0, types.Hash{}, epochstest.Members(t, 4))
 	if err != nil {

@@ -75,8 +75,8 @@ func (cl *cluster) warmUp() {
 	}
 }
 
-// measureCosts runs a warm chain for b.N heights of node 0, and returns the CPU time in milliseconds per MB. It calls
-// beside as measure does.
+// measureCosts runs a warm chain for b.N heights of node 0, and returns the CPU time in milliseconds per MB. Every few
+// heights it calls beside, which returns the CPU time that it used itself.
 func (cl *cluster) measureCosts(b *testing.B, beside func() time.Duration) float64 {
 	b.Helper()
 	cl.warmUp()

@@ -43,7 +43,7 @@ type indexer struct {
 	soundness *soundness.Collector
 	tables    *epochs.Tables
 	pool      *proposer.Pool
-	onIndexed func(block types.Hash, txs []types.Hash) error // Notifies the batch exchange.
+	onIndexed func(block types.Hash, txs []types.Hash) error // Reports a block's transactions as decided.
 	progress  *progress.Progress
 	log       zerolog.Logger
 	position  indexPosition
@@ -130,8 +130,8 @@ func (i *indexer) indexNext(ctx context.Context) error {
 		return err
 	}
 	i.pool.SettleSlots(hashes, b.Slot.Rank())
-	// The position does not need to be synced. Indexing a height again only affects the two totals, which are written
-	// together with the height.
+	// The indexer's position does not need to be synced to disk. Indexing a height again only affects the totals of
+	// transactions and bytes, which are written together with the height.
 	if len(hashes) > 0 || h%256 == 0 {
 		w := types.Writer{}
 		w.U64(uint64(h))
@@ -146,8 +146,8 @@ func (i *indexer) indexNext(ctx context.Context) error {
 	return i.prune(ctx, h)
 }
 
-// processPayload repairs the namespace table, records whether the encoding is sound, and indexes the transactions. It
-// returns their hashes.
+// processPayload corrects the block's namespace table if it was forged, records whether the payload was erasure-coded
+// correctly, and indexes the transactions. It returns their hashes.
 func (i *indexer) processPayload(b *types.Block, data *availability.Data) ([]types.Hash, error) {
 	if err := i.repairTable(b, data); err != nil {
 		return nil, err
@@ -168,7 +168,7 @@ func (i *indexer) retrievePayload(ctx context.Context, b *types.Block) (*availab
 		if expired, err := i.disk.Expired(b, i.retain); err != nil || expired {
 			return nil, err
 		}
-		_, open := i.tables.TableOrStored(b.Slot.Epoch) // Reload the epoch if the index is far behind.
+		_, open := i.tables.TableOrStored(b.Slot.Epoch) // Reload the stake table if indexing is far behind.
 		data, err := i.data.Retrieve(ctx, b)
 		if err == nil {
 			return data, nil
@@ -185,7 +185,8 @@ func (i *indexer) retrievePayload(ctx context.Context, b *types.Block) (*availab
 		i.progress.AddFault(progress.DataUnavailable, fmt.Sprintf("height %d: %v", b.Height, err))
 		i.log.Warn().Err(err).Uint64("height", uint64(b.Height)).Msg("failed to retrieve payload; retrying")
 		if other := i.refetchBlock(ctx, b.Hash()); other != nil {
-			// The stored block may have a forged namespace table, which the hash does not cover and no share matches.
+			// The stored block may have a forged namespace table (the payload's index by rollup), which the block hash
+			// does not cover and no share of the payload matches.
 			b = other
 		}
 		if err := clock.Sleep(ctx, retrieveRetryInterval); err != nil {
@@ -194,8 +195,8 @@ func (i *indexer) retrievePayload(ctx context.Context, b *types.Block) (*availab
 	}
 }
 
-// repairTable replaces a block's namespace table if it does not match the payload. A peer can send a wrong table,
-// because the block hash only covers the payload commitment.
+// repairTable replaces a block's namespace table (the payload's index by rollup) if it does not match the payload. A
+// peer can send a wrong table, because the block hash only covers the payload commitment.
 func (i *indexer) repairTable(b *types.Block, data *availability.Data) error {
 	if slices.Equal(b.Namespaces, data.Namespaces) {
 		return nil
@@ -218,8 +219,9 @@ func (i *indexer) indexTransactions(h types.Height, data *availability.Data) ([]
 	return hashes, nil
 }
 
-// locate returns the namespace and index of each transaction hash. If the number of hashes matches the namespace table,
-// no length prefix is invalid. It then avoids reading the payload again, which is no longer in the CPU cache.
+// locate returns the namespace and index of each transaction hash. If there are as many hashes as the namespace table
+// lists transactions, none was skipped for an invalid length prefix. It then avoids reading the payload again, which is
+// no longer in the CPU cache.
 func locate(data []byte, table []types.Namespace, hashes []types.Hash) []store.Tx {
 	counted := 0
 	for _, ns := range table {

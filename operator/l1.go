@@ -44,14 +44,14 @@ func (e Ethereum) Table(ctx context.Context, at types.L1Ref) ([]committee.Member
 	return t.Members, t.Sockets, nil
 }
 
-// Releases returns the release notices in the given range of L1 blocks.
+// Releases returns the software releases that the AVS admin announced in the given range of L1 blocks.
 func (e Ethereum) Releases(ctx context.Context, from, to uint64) ([]registry.Release, error) {
 	return registry.Releases(ctx, e.Chain, e.deployment, max(from, e.deployment.DeployedAtBlock), to)
 }
 
 // followL1 passes each newly finalized L1 block to the node's components, until ctx ends.
 func (n *Node) followL1(ctx context.Context) error {
-	var warned types.Epoch // The last epoch for which the expiry warning was logged.
+	var warned types.Epoch // The last epoch for which the stake table's coming expiry was logged.
 	noteFinalized := func(ref types.L1Ref) {
 		n.epochs.NoteFinalized(ref)
 		n.releases.noteFinalized(ref)

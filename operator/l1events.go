@@ -155,8 +155,8 @@ func (r *l1EventReader) readNewest(ctx context.Context, source l1EventSource, he
 	}
 }
 
-// checkpoints appends the found checkpoints to the known ones, with the timestamps of their L1 blocks. It keeps the
-// newest maxCheckpoints.
+// checkpoints appends newly found checkpoints (proofs on L1 that a sequencer block is final) to the known ones, with
+// the timestamps of their L1 blocks. It keeps the newest maxCheckpoints.
 func (r *l1EventReader) checkpoints(
 	ctx context.Context, known []schema.L1Checkpoint, found []registry.Checkpoint,
 ) ([]schema.L1Checkpoint, error) {

@@ -18,7 +18,7 @@ var protoData = p2p.Protocol{Name: "data", MaxRequest: availability.MaxRequest, 
 // links returns a requester that addresses operators by their stake table index.
 func (n *Node) links() epochs.Links { return epochs.Links{Network: n.network, Tables: n.tables} }
 
-// dataFetcher requests shares and payloads from operators.
+// dataFetcher requests payloads, and erasure-coded shares of them, from operators.
 type dataFetcher struct{ epochs.Links }
 
 // Fetch implements availability.Fetcher.
@@ -27,7 +27,8 @@ func (f dataFetcher) Fetch(ctx context.Context, e types.Epoch, to types.Operator
 	return f.Request(ctx, e, to, protoData, request, limit)
 }
 
-// newRelayClient returns a client for the configured Cocoa relays, or nil if there are none.
+// newRelayClient returns a client for the configured relays, which speed up payload distribution, or nil if there are
+// none.
 func (n *Node) newRelayClient(t *epochs.Tables) (*client.Client, error) {
 	if len(n.cfg.Relays) == 0 {
 		return nil, nil

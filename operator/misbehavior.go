@@ -23,7 +23,7 @@ func (d *Dependencies) wrapComposer() func(proposer.Composer) proposer.Composer 
 	return func(honest proposer.Composer) proposer.Composer { return emptyComposer{honest, d.Empty} }
 }
 
-// emptyComposer proposes empty blocks in the selected slots.
+// emptyComposer proposes empty blocks in the selected views, even if transactions are pending.
 type emptyComposer struct {
 	proposer.Composer
 	selected func(types.Slot) bool
@@ -60,10 +60,10 @@ func (v censoringView) Submit(ctx context.Context, tx payload.Transaction) (type
 	return v.apiView.Submit(ctx, tx)
 }
 
-// recordCheck reports whether the safety record is outdated.
+// recordCheck reports whether the node's saved voting state (the safety record) is outdated.
 type recordCheck = func(context.Context) (outdated bool, err error)
 
-// wrapRecordCheck returns the startup check of the safety record. If Unasked is set, the check declares the record
+// wrapRecordCheck returns the startup check of the saved voting state. If Unasked is set, the check declares the state
 // current without asking any peer.
 func (d *Dependencies) wrapRecordCheck(honest recordCheck, detector *doppelganger.Detector) recordCheck {
 	if !d.Unasked {

@@ -74,8 +74,8 @@ func TestNodesResumeAfterAllRestart(t *testing.T) {
 	}
 }
 
-// checkResumption collects Resume signatures through node i. All nodes must sign the same statement, which must match
-// the decided chain.
+// checkResumption collects Resume signatures, which authorize restarting the L1 light client, through node i. All nodes
+// must sign the same statement, which must match the decided chain.
 func (cl *cluster) checkResumption(i int) {
 	cl.t.Helper()
 	table := cl.start.Tables[0]
@@ -169,8 +169,8 @@ func (cl *cluster) eventually(what string, holds func() bool) {
 	}
 }
 
-// A compromised key signs two votes for one slot. Every honest node must serve valid evidence against that operator
-// only.
+// A compromised key signs two different votes in one view. Every honest node must serve valid evidence against that
+// operator only.
 func TestNodesServeEvidenceOfDoubleVote(t *testing.T) {
 	w := newCluster(t, 4, fastViews)
 	for i := range 3 {
@@ -263,8 +263,8 @@ func linked(n *p2p.Network, to types.Address) bool {
 	return false
 }
 
-// A large payload is sent ahead of its block. The DA committee signs for it, the header references that certificate,
-// and every node gets the payload.
+// A large payload is sent ahead of its block. The DA committee, which stores full payloads, signs a certificate for it.
+// The header must reference that certificate, and every node must get the payload.
 func TestLargePayloadCarriesDACertificate(t *testing.T) {
 	t.Parallel()
 	// No node is offline, so a long view timeout does not slow the test. The leader waits an eighth of that timeout for

@@ -111,7 +111,8 @@ func (o *operatorMetrics) read(ctx context.Context, at types.L1Ref) error {
 	return nil
 }
 
-// epochsLeft returns the pending changes from the last refresh. The caller must not modify the map.
+// epochsLeft returns, for each pending change to the operator's stake table entry, the epochs until it takes effect, as
+// of the last refresh. The caller must not modify the map.
 func (o *operatorMetrics) epochsLeft() map[epochs.Change]int {
 	o.mu.Lock()
 	defer o.mu.Unlock()

@@ -67,7 +67,7 @@ func (l *unreliableL1) Table(ctx context.Context, at types.L1Ref) ([]committee.M
 type outage struct {
 	protocol types.Protocol
 	from     types.Height  // the endpoints fail when the first vote for a block of this height is signed
-	length   time.Duration // on Ethereum's clock
+	length   time.Duration // the outage's duration on Ethereum's clock
 	restart  bool          // all nodes stop during the outage, and start again when it ends
 	archive  bool
 }
@@ -118,7 +118,8 @@ func runOutage(t *testing.T, o outage) {
 	params := &w.start.Params
 	w.eventually("the outage begins", l1.offline.Load)
 
-	// The outage lasts until it has affected an epoch root: the nodes wait in a fallback era, or have passed the root.
+	// The outage lasts until it has affected the block that needs a stake table from L1 (the epoch root). The nodes
+	// then either wait in the leaderless fallback mode, or have passed that block.
 	root := params.Root(0)
 	if o.from > root {
 		root = params.Root(1)
@@ -143,7 +144,7 @@ func runOutage(t *testing.T, o outage) {
 		}
 	}
 
-	// The chain must order a transaction, and a later root must read a stake table after the outage.
+	// After the outage, the chain must order a transaction, and must read a later epoch's stake table from L1.
 	w.awaitTransaction(0, w.submit(0, 1, "after the outage"))
 	for epoch := params.EpochOf(root); ; epoch++ {
 		w.await(0, params.Root(epoch))
@@ -171,7 +172,7 @@ func newOutageCluster(t *testing.T, o outage) (*cluster, *unreliableL1) {
 	l1.finalized.Store(100)
 	w.l1, w.quiet = l1, true
 
-	// Heights are counted along the votes' justify ranks, because views can be skipped.
+	// Views can be skipped, so a block's height is derived from the parent certificate that each vote names.
 	var began atomic.Bool
 	heights := newVotedHeights()
 	w.signed = func(_ int, s types.Statement) {

@@ -25,7 +25,7 @@ func (r recordingSigner) Sign(s types.Statement) (types.Signature, error) {
 	return sig, err
 }
 
-// signingHistory holds all slot-bound statements that one key has signed, across restarts.
+// signingHistory holds all slashable statements, such as votes, that one key has signed across restarts.
 type signingHistory struct {
 	t      *testing.T
 	mu     sync.Mutex // Guards signed.
@@ -54,7 +54,8 @@ func (h *signingHistory) count() int {
 	return len(h.signed)
 }
 
-// isOffense reports whether two statements form offense E1, E2 or E3.
+// isOffense reports whether two statements are slashable together: a double vote (E1), a double proposal (E2), or a
+// vote and a timeout that under-reports the high QC (E3).
 func isOffense(a, b types.Statement) bool {
 	switch a := a.(type) {
 	case types.Vote:
@@ -136,8 +137,8 @@ func TestNodeSignsNothingSlashableAfterRestore(t *testing.T) {
 	}
 }
 
-// All four nodes restart, and then two restart while another is offline. None may mistake its record for an outdated
-// copy.
+// All four nodes restart, and then two restart while another is offline. None may mistake its saved voting state for an
+// outdated copy.
 func TestNodesRestartTogetherWithoutRecovery(t *testing.T) {
 	t.Parallel()
 	w := newCluster(t, 4, fastViews)
@@ -163,7 +164,8 @@ func TestNodesRestartTogetherWithoutRecovery(t *testing.T) {
 	}
 }
 
-// A copy that starts while the original still signs must be reported as a duplicate instance, not as a restored backup.
+// A copy of a node that starts while the original still signs must be reported as a duplicate instance, not as a
+// restored backup.
 func TestNodeStopsIfDuplicateInstanceSigns(t *testing.T) {
 	t.Parallel()
 	w, _, restore := clusterWithBackup(t)

@@ -65,7 +65,7 @@ type userLoad struct {
 	latencies []time.Duration          // The latencies of the decided transactions.
 	last      time.Time                // When the last block arrived.
 	gap       time.Duration            // The longest time between two blocks.
-	eras      int                      // The number of fallback eras.
+	eras      int                      // How often consensus fell back to its leaderless mode.
 	era       types.Era
 }
 
@@ -98,7 +98,7 @@ func (u *userLoad) submit(to *apiView) bool {
 	binary.BigEndian.PutUint64(tx.Data, k)
 	hash := tx.Hash()
 	u.mu.Lock()
-	u.waiting[hash] = time.Now() // Record it before it can be decided.
+	u.waiting[hash] = time.Now() // Record the transaction before it can be decided.
 	u.mu.Unlock()
 	if _, err := to.Submit(u.w.t.Context(), tx); err == nil {
 		return true

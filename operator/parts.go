@@ -89,7 +89,7 @@ func (n *Node) receiveEvidence(ctx context.Context, from types.Address, body []b
 	return n.consensus.ReceiveEvidence(ctx, from, body)
 }
 
-// openBatches creates the local mempool and the exchange of certified batches.
+// openBatches creates the local mempool, and the exchange that has a quorum store pending transactions in batches.
 func (n *Node) openBatches() (err error) {
 	limits := &n.cfg.Payload
 	n.pool = proposer.NewPool(mempool.Limits{Bytes: limits.MempoolBytes, NamespaceBytes: limits.NamespaceBytes,

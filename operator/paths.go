@@ -18,8 +18,8 @@ func (c *Config) evidence() string {
 }
 
 // resolvePaths sets the default path of the slashing protection database. It returns an error if the configuration
-// names a new location while the safety record or the evidence is still at the default one. A node that starts without
-// its record cannot sign for up to two epochs.
+// names a new location while the saved voting state or the slashing evidence is still at the default one. A node that
+// starts without its voting state cannot sign for up to two epochs.
 func (c *Config) resolvePaths() error {
 	vault := filepath.Join(c.DataDir, "vault")
 	if c.Key.Vault == "" {

@@ -9,7 +9,7 @@ import (
 )
 
 // A configuration from the first release must find its slashing protection database. A configuration with a new path
-// must be rejected while the record is still at the old one.
+// must be rejected while the database is still at the old one.
 func TestLoadConfigFindsExistingSafetyRecord(t *testing.T) {
 	dir := t.TempDir()
 	write := func(name, text string) string {

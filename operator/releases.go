@@ -16,18 +16,19 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// releaseSource reads the release notices of the AVS admin. If a finalizedChain does not implement it, the node
-// receives no notices, but still follows the protocol changes that the chain decides.
+// releaseSource reads the notices in which the AVS admin announces software releases on L1. If a finalizedChain does
+// not implement it, the node receives no notices, but still follows the protocol changes that the chain decides.
 type releaseSource interface {
 	Releases(ctx context.Context, from, to uint64) ([]registry.Release, error)
 }
 
 const (
-	// releaseLookBack is how many L1 blocks before its first start a node searches for notices: one week.
+	// releaseLookBack is how many L1 blocks before its first start a node searches for release announcements: one week.
 	releaseLookBack = 50_400
-	// firstReleaseRetry is the first backoff before an unread range is tried again, in L1 blocks.
+	// firstReleaseRetry is how many L1 blocks pass before a failed read of release announcements is first retried.
 	firstReleaseRetry = 32
-	// maxReleaseRetry is the longest such backoff, in L1 blocks: one day.
+	// maxReleaseRetry is the longest backoff before a failed read of release announcements is retried, in L1 blocks:
+	// one day.
 	maxReleaseRetry = 7_200
 	// releasesKey is the key of releaseNotes in the store.
 	releasesKey = "releases"
@@ -39,7 +40,8 @@ type releaseNotes struct {
 	Newest   *registry.Release `json:"newest,omitempty"`
 	Protocol *registry.Release `json:"protocol,omitempty"` // the newest notice that names a protocol
 	Unread   *blockRange       `json:"unread,omitempty"`   // covers all blocks before Next that could not be read
-	// Checked is false in the notes of version 0.2.0, which trusted empty responses and did not store Protocol.
+	// Checked is false if version 0.2.0 stored this state. That version trusted empty responses from L1 providers, and
+	// did not store Protocol.
 	Checked bool `json:"checked"`
 }
 
@@ -49,7 +51,7 @@ type blockRange struct {
 	To   uint64 `json:"to"`
 }
 
-// releaseWatcher follows release notices on finalized L1.
+// releaseWatcher follows the announcements of software releases on finalized L1.
 type releaseWatcher struct {
 	source   releaseSource
 	disk     *store.Store
@@ -57,9 +59,9 @@ type releaseWatcher struct {
 	heads    chan types.L1Ref
 	log      zerolog.Logger
 
-	// retryAt is the L1 block at which releaseNotes.Unread is next retried.
+	// retryAt is the L1 block at which the blocks that could not be read (releaseNotes.Unread) are next retried.
 	retryAt uint64
-	// retries counts the failed attempts to read that range.
+	// retries counts the failed attempts to read the blocks in releaseNotes.Unread.
 	retries int
 }
 
@@ -108,8 +110,8 @@ func (w *releaseWatcher) run(ctx context.Context) error {
 	}
 }
 
-// readReleases reads the notices up to a finalized block. If the providers lack older logs, it still reads the newer
-// ones, logs a warning, and retries the rest with backoff. It only returns an error if the store fails.
+// readReleases reads the release announcements up to a finalized block. If the providers lack older logs, it still
+// reads the newer ones, logs a warning, and retries the rest with backoff. It only returns an error if the store fails.
 func (w *releaseWatcher) readReleases(ctx context.Context, notes *releaseNotes, to uint64) error {
 	if !notes.Checked {
 		start := cmp.Or(notes.Next, to)
@@ -144,7 +146,8 @@ func (w *releaseWatcher) readReleases(ctx context.Context, notes *releaseNotes, 
 	return w.disk.PutMetaUnsynced(releasesKey, raw) // after a crash, the range is read again
 }
 
-// readRange records and announces the notices in a range. It returns the part that could not be read, or nil.
+// readRange records and reports the release announcements in a range of L1 blocks. It returns the part that could not
+// be read, or nil.
 func (w *releaseWatcher) readRange(ctx context.Context, notes *releaseNotes, blocks blockRange) *blockRange {
 	found, first, err := ethlogs.Newest(ctx, blocks.From, blocks.To, func(from, to uint64) ([]registry.Release, error) {
 		return w.source.Releases(ctx, from, to)
@@ -165,7 +168,7 @@ func (w *releaseWatcher) readRange(ctx context.Context, notes *releaseNotes, blo
 	return &blockRange{blocks.From, first - 1}
 }
 
-// record keeps a notice, and returns true, unless it is already known or superseded.
+// record keeps a release announcement, and returns true, unless it is already known or superseded.
 func (n *releaseNotes) record(r registry.Release) (kept bool) {
 	replaces := func(known *registry.Release) bool { return known == nil || known.L1Block <= r.L1Block && *known != r }
 	if replaces(n.Newest) {

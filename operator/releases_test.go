@@ -19,7 +19,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/store/storetest"
 )
 
-// noticeReader is a releaseWatcher on a provider of its own.
+// noticeReader is a releaseWatcher with its own Ethereum RPC provider.
 type noticeReader struct {
 	*releaseWatcher
 	provider      *rpctest.Provider
@@ -42,7 +42,8 @@ func newNoticeReader(t *testing.T, w *avstest.Fixture, b rpctest.Behaviour) *not
 	return r
 }
 
-// read loads the notes from disk, as after a restart, and reads up to the finalized block.
+// read loads the watcher's state from disk, as after a restart, and reads the release announcements up to the finalized
+// block.
 func (r *noticeReader) read(t *testing.T) *releaseNotes {
 	t.Helper()
 	final, err := r.chain.Finalized(t.Context())
@@ -117,7 +118,8 @@ func TestReleaseWatcherReadsNewNoticesIfTheProviderLacksOldLogs(t *testing.T) {
 	}
 }
 
-// Version 0.2.0 stored only the newest notice, which could hide a protocol announcement.
+// Version 0.2.0 stored only the newest release announcement, which could hide an earlier one that announced a protocol
+// version.
 func TestReleaseWatcherRereadsTheLastWeekAfterAnUpgrade(t *testing.T) {
 	w := avstest.New(t, avstest.Options{Operators: 1})
 	announcement := registry.VersionWith("v2.0.0", types.ProtocolLatest+1)

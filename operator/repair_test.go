@@ -56,8 +56,8 @@ func (cl *cluster) responsesAbout(tx types.Hash) (out []storedResponse) {
 	return out
 }
 
-// writeSegment makes the victim's index write a segment. It indexes made-up transactions in an empty block, a few at a
-// time, so that the block's row stays small.
+// writeSegment makes the transaction index of the node to be damaged write a segment file. It indexes made-up
+// transactions in an empty block, a few at a time, so that the block's row stays small.
 func (cl *cluster) writeSegment() {
 	n := cl.nodes[victim]
 	h, txs, random := n.progress.IndexedHeight(), make([]store.Tx, 128), rand.NewChaCha8([32]byte{})
@@ -73,7 +73,7 @@ func (cl *cluster) writeSegment() {
 
 // fillStore gives the victim every kind of file, and stops it.
 func (cl *cluster) fillStore() (responses []storedResponse) {
-	honest := cl.runBribed(true) // so that the first payload is made of batches, and stored as linked files
+	honest := cl.runBribed(true) // censor at first, so that a payload is stored as links to transaction batch files
 	var txs []types.Hash
 	for k := range 8 {
 		txs = append(txs, cl.submit(k%4, 1, fmt.Sprintf("%20000d", k)))

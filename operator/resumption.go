@@ -16,7 +16,8 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// protoResume is the protocol for requesting a Resume signature. The request is an epoch.
+// protoResume is the protocol for requesting a Resume signature, which authorizes restarting the L1 light client. The
+// request is an epoch.
 var protoResume = p2p.Protocol{Name: "resume", MaxRequest: 8, MaxResponse: len(types.Signature{}),
 	Timeout: 3 * time.Second, Concurrent: 16, PerPeer: 1, Rate: 2}
 
@@ -40,7 +41,8 @@ type resumptionSigner struct {
 // errOtherEpoch is returned if a peer requests a different epoch than this node's current one.
 var errOtherEpoch = errors.New("this node is in another epoch")
 
-// statement returns the Resume statement for the epoch of the newest decided block.
+// statement returns the message that authorizes restarting the L1 light client, for the epoch of the newest decided
+// block.
 func (r *resumptionSigner) statement() (types.Resume, error) {
 	agenda, err := hotshot.DecodeAgenda(r.disk.Tip().Agenda)
 	if err != nil {
@@ -74,8 +76,9 @@ func (r *resumptionSigner) serve(body []byte) ([]byte, error) {
 	return sig[:], err
 }
 
-// collect signs the current statement, requests the same signature from every connected operator, and returns the
-// signatures that it received. It does not verify them. The submitter must verify them against the current stake.
+// collect signs the current statement for restarting the L1 light client, requests the same signature from every
+// connected operator, and returns the signatures that it received. It does not verify them. The submitter must verify
+// them against the current stake.
 func (r *resumptionSigner) collect(ctx context.Context) (*api.Resumption, error) {
 	s, err := r.statement()
 	if err != nil {
@@ -85,7 +88,7 @@ func (r *resumptionSigner) collect(ctx context.Context) (*api.Resumption, error)
 	own, err := r.signer.Sign(s)
 	if err == nil {
 		out.Signatures[r.self] = own
-	} else { // An observer can still collect the other operators' signatures.
+	} else { // A node that cannot sign can still collect the other operators' signatures.
 		r.log.Warn().Err(err).Uint64("epoch", uint64(s.Epoch)).
 			Msg("failed to sign the light client's Resume statement")
 	}

@@ -10,9 +10,9 @@ import (
 // *remote.Client for a remote signer. The node does not close it.
 type Signer interface {
 	Public() *bls.PublicKey
-	Record() []byte // The last persisted safety record, which is empty for a new key.
+	Record() []byte // The last persisted voting state, which is empty for a new key.
 	Protection() vault.Protection
-	Observing() bool // If true, slot-bound statements are rejected until Return is called.
+	Observing() bool // If true, votes, proposals and timeouts are rejected until Return is called.
 	Persist(record []byte, about ...types.Statement) error
 	Sign(types.Statement) (types.Signature, error)
 	Return(highest types.Rank) error

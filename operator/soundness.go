@@ -10,12 +10,13 @@ import (
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
-// protoSoundness is the protocol for requesting the soundness certificates of payloads, or the peer's own signatures
-// for them (see package soundness).
+// protoSoundness is the protocol for requesting soundness certificates, which show that payloads are correctly encoded,
+// or the peer's own signatures for them (see package soundness).
 var protoSoundness = p2p.Protocol{Name: "soundness", MaxRequest: soundness.MaxRequest,
 	MaxResponse: soundness.MaxAnswer, Timeout: 10 * time.Second, Concurrent: 16, PerPeer: 4, Rate: 100}
 
-// soundnessNetwork exchanges Availability signatures between the operators of an epoch.
+// soundnessNetwork exchanges the signatures which confirm that a payload is correctly encoded between the operators of
+// an epoch.
 type soundnessNetwork struct {
 	network *p2p.Network
 	links   epochs.Links

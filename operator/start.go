@@ -11,7 +11,8 @@ type Start struct {
 	Domain  types.Domain
 	Genesis *types.Block
 	Params  types.Params
-	Window  uint64                 // The slashable window in L1 blocks. A stake table expires after half of it.
+	// How many L1 blocks stake stays slashable for. A stake table expires after half of that.
+	Window  uint64
 	Tables  []*committee.Committee // The stake tables of epochs 0 and 1.
 	Sockets []string               // The sockets of the operators in those tables.
 	// Protocol is the protocol version of epochs 0 and 1. Zero means types.ProtocolBase.

@@ -37,8 +37,9 @@ func (n *Node) joinUpgrades() {
 	})
 }
 
-// markProtocolAdvisory keeps an outdated node ready until the chain runs a protocol that the node does not support.
-// Otherwise one announcement would remove all nodes that are not yet upgraded from their load balancers.
+// markProtocolAdvisory keeps an outdated node passing its readiness check until the chain runs a protocol that the node
+// does not support. Otherwise one announcement would remove all nodes that are not yet upgraded from their load
+// balancers.
 func markProtocolAdvisory(services []api.Service, s upgrade.Status) {
 	for i := range services {
 		if services[i].ID == string(progress.Protocol) {

@@ -7,14 +7,14 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// isAvailability reports whether a frame holds an Availability signature. These signatures are not verified
-// individually.
+// isAvailability reports whether a frame holds an Availability signature, which confirms that a payload is correctly
+// encoded. These signatures are not verified individually.
 func isAvailability(frame []byte) bool {
 	return len(frame) > 1 && types.MessageKind(frame[1]) == types.KindAvailability
 }
 
-// receiveAvailability passes an operator's Availability signature to the soundness collector, which verifies the
-// aggregate once it has enough signatures.
+// receiveAvailability handles an operator's signature that a payload is correctly encoded. It passes it to the
+// soundness collector, which verifies the aggregate once it has enough signatures.
 func (in *ingress) receiveAvailability(from types.Address, body []byte) error {
 	m, err := types.DecodeMessage(body)
 	if err != nil {

@@ -10,8 +10,8 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// batchDelay is how long the first message of a batch waits for more. It is about 1% of the time that a failed view
-// takes.
+// batchDelay is how long a message waits for others, so that their signatures can be verified together. It is about 1%
+// of the time that a failed view takes.
 const batchDelay = 10 * time.Millisecond
 
 // batchVerifier verifies the messages that all operators send at about the same time: timeouts and timeout certificates
@@ -54,7 +54,7 @@ func (b *batchVerifier) decode(ctx context.Context, frame []byte) (hotshot.Event
 	case err == nil:
 		return hotshot.Received{Message: verified}, nil
 	case verify.ReasonOf(err) == verify.UnknownEpoch:
-		return hotshot.Decode(b.verifier, frame) // The message may carry the handover into the unknown epoch.
+		return hotshot.Decode(b.verifier, frame) // It may carry the handover, the proof that starts the unknown epoch.
 	}
 	return nil, err
 }

@@ -26,7 +26,8 @@ func (c *countingCrypto) Verify(claims ...verify.Claim) error {
 	return c.BLS.Verify(claims...)
 }
 
-// failedView is a committee whose view 1 has timed out, with the batch verifier of one member.
+// failedView is a test fixture: a committee whose view 1 has timed out, and one member's verifier for the timeout
+// messages.
 type failedView struct {
 	verifier *batchVerifier
 	crypto   *countingCrypto
@@ -60,7 +61,8 @@ func newFailedView(t *testing.T, n int) *failedView {
 	return f
 }
 
-// Each timeout, including a forged one, must get its own result, for far fewer than one pairing check each.
+// Timeout messages are verified together, with far fewer than one pairing check each. Every message, including a forged
+// one, must still get its own result.
 func TestBatchVerifierVerifiesTimeoutsTogether(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const n, liar = 10, 6

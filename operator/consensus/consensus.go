@@ -27,7 +27,8 @@ import (
 	"github.com/espresso-avs/espresso/slashing/cases"
 )
 
-// Signer holds the key and the safety record. It is implemented by *vault.Vault.
+// Signer holds the key and the safety record, which is the consensus state that is saved before each signature. It is
+// implemented by *vault.Vault.
 type Signer interface {
 	persistingSigner
 	Record() []byte // The last persisted safety record, which is empty for a new key.
@@ -41,8 +42,9 @@ type Config struct {
 	Tip         *types.Block // The newest decided block.
 	ViewTimeout time.Duration
 	Signer      Signer
-	Silent      func() bool // Reports whether the node must not sign slot-bound statements.
-	// CheckRecord asks peers whether the safety record is outdated. It is called before anything is signed.
+	Silent      func() bool // Reports whether the node must not sign votes, proposals or timeouts.
+	// CheckRecord asks peers whether this node's saved voting state (the safety record) is outdated. It is called
+	// before anything is signed.
 	CheckRecord  func(context.Context) (outdated bool, err error)
 	Disk         *store.Store
 	Evidence     *cases.Store
@@ -74,7 +76,8 @@ type Consensus struct {
 	evidence    *evidencePool
 	relaySender *relaySender // Nil if no relay is configured.
 	loop        *loop
-	// recovery is set if the safety record was lost. The node only signs again beyond the rank in it.
+	// recovery is set if the saved voting state (the safety record) was lost. The node only signs again beyond the
+	// epoch, era and view in it.
 	recovery *hotshot.RecordRecovery
 }
 
@@ -125,8 +128,8 @@ func (c *Consensus) newMachine() (*hotshot.Machine, error) {
 	return hotshot.New(c.cfg.Machine, found)
 }
 
-// These are the worker counts. Slow workers mostly wait for peers. Epoch workers open epochs and fetch handovers, and
-// the same number of separate workers read stake tables.
+// These are the worker counts. Slow workers mostly wait for peers. Epoch workers load the committees of new epochs and
+// fetch the proofs that start them (handovers). The same number of separate workers read stake tables.
 const (
 	slowWorkers  = 16
 	epochWorkers = 4
@@ -157,8 +160,8 @@ func (c *Consensus) Run(ctx context.Context) error {
 	return group.Wait()
 }
 
-// runMachine starts the state machine once peers are connected, the safety record has been checked, and no doppelganger
-// has been detected.
+// runMachine starts the state machine once peers are connected, the saved voting state has been checked against them,
+// and no other process has been seen signing with this key.
 func (c *Consensus) runMachine(ctx context.Context) error {
 	table, ok := c.cfg.Tables.Table(c.cfg.Tip.Slot.Epoch)
 	if !ok {

@@ -19,8 +19,8 @@ import (
 // from any of them.
 const TopicEvidence = "evidence"
 
-// maxReannounced is the number of recent cases that a node publishes again after a restart. Older cases remain
-// available from GET /v0/evidence.
+// maxReannounced is how many recent pieces of slashing evidence a node publishes again after a restart. Older ones
+// remain available from GET /v0/evidence.
 const maxReannounced = 64
 
 // evidencePool verifies, stores and publishes slashing evidence.
@@ -62,7 +62,8 @@ func (p *evidencePool) addEvidence(e *evidence.Evidence) error {
 func (p *evidencePool) storeEvidence(e *evidence.Evidence, com *committee.Committee) (fresh bool, err error) {
 	operator := com.Member(e.Operator).Operator
 	fresh, err = p.store.Add(e.ID(operator), operator, e.Encode())
-	// A flood of offenses by one key must not stop this node. The contract only slashes once per epoch and kind.
+	// A flood of offenses by one key can fill the evidence store, which must not stop this node. The contract only
+	// slashes once per epoch and kind of offense.
 	if errors.Is(err, cases.ErrFull) {
 		p.log.Warn().Stringer("operator", operator).Msg("evidence store full, evidence dropped")
 		return false, nil
@@ -84,7 +85,7 @@ func (p *evidencePool) validateAnnouncement(_ context.Context, _ types.Address, 
 	if err != nil {
 		return err
 	}
-	com, ok := p.tables.TableOrStored(e.Epoch()) // A node that was offline can receive cases from closed epochs.
+	com, ok := p.tables.TableOrStored(e.Epoch()) // A node that was offline can receive evidence from old epochs.
 	if !ok {
 		return p2p.ErrIgnore
 	}
@@ -101,8 +102,8 @@ func (p *evidencePool) validateAnnouncement(_ context.Context, _ types.Address, 
 	return nil
 }
 
-// run publishes new evidence until ctx ends. It first republishes the stored cases, because peers may have been offline
-// when they were found.
+// run publishes new evidence until ctx ends. It first republishes the stored evidence, because peers may have been
+// offline when it was found.
 func (p *evidencePool) run(ctx context.Context, network *p2p.Network) error {
 	old := p.store.Cases()
 	for _, k := range old[max(0, len(old)-maxReannounced):] {

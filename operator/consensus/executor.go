@@ -22,8 +22,8 @@ import (
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
-// executor executes the effects that involve other components. Its methods are called on the loop's goroutine, and the
-// jobs that they return run on workers.
+// executor carries out the state machine's requests (effects) that involve other components. Its methods are called on
+// the loop's goroutine, and the jobs that they return run on workers.
 type executor struct {
 	self         types.Address
 	domain       types.Domain
@@ -43,7 +43,7 @@ type executor struct {
 	upgrade      *upgrade.Coordinator
 	ingress      *ingress
 	epoch        types.Epoch // The state machine's current epoch. Only the loop accesses it.
-	mustObserve  func() bool // Reports whether the node must not sign slot-bound statements.
+	mustObserve  func() bool // Reports whether the node must not sign votes, proposals or timeouts.
 	progress     *progress.Progress
 	metrics      *progress.Metrics
 	log          zerolog.Logger
@@ -70,8 +70,9 @@ func (ex *executor) send(to []types.OperatorIndex, m types.Message) {
 	}
 }
 
-// broadcast sends a message to the committee. For a proposal it returns a job, because the shares may have to be
-// encoded again after a restart. A handover is sent to both committees, and stored for nodes that catch up later.
+// broadcast sends a message to the committee. For a proposal it returns a job, because the payload may have to be
+// erasure-coded again after a restart. A handover, which proves that an epoch has ended, is sent to the old and the new
+// committee, and stored for nodes that catch up later.
 func (ex *executor) broadcast(m types.Message) (job, error) {
 	switch m := m.(type) {
 	case *types.ProposalMsg:
@@ -91,7 +92,7 @@ func (ex *executor) broadcast(m types.Message) (job, error) {
 	return nil, nil
 }
 
-// sendProposal sends each operator the proposal together with that operator's share.
+// sendProposal sends each operator the proposal together with that operator's share of the erasure-coded payload.
 func (ex *executor) sendProposal(ctx context.Context, m *types.ProposalMsg) error {
 	com, ok := ex.tables.Table(m.Epoch())
 	if !ok {
@@ -99,8 +100,8 @@ func (ex *executor) sendProposal(ctx context.Context, m *types.ProposalMsg) erro
 	}
 	shares, err := ex.data.Dispersed(ctx, m.Block)
 	if errors.Is(err, availability.ErrUnavailable) {
-		// The node crashed after syncing the record but before syncing the payload. The proposal was never sent, so the
-		// view passes without it.
+		// The node crashed after saving the proposal in its safety record but before syncing the payload. The proposal
+		// was never sent, so the view passes without it.
 		ex.log.Warn().Err(err).Stringer("slot", m.Block.Slot).Msg("cannot resend proposal because its payload was lost")
 		return nil
 	}
@@ -123,8 +124,8 @@ func (ex *executor) buildPayload(r hotshot.BuildPayload) { ex.proposer.RequestPa
 
 func (ex *executor) preparePayload(p hotshot.PreparePayload) { ex.proposer.ExpectSlot(p) }
 
-// obtainShare returns a job that verifies and stores this node's shares. It uses the ones that came with the proposal,
-// or else fetches them from the proposer or other peers.
+// obtainShare returns a job that verifies and stores this node's shares of a block's erasure-coded payload. It uses the
+// ones that came with the proposal, or else fetches them from the proposer or other peers.
 func (ex *executor) obtainShare(r hotshot.ObtainShares) job {
 	p := ex.shares.take(r.Hash)
 	return func(ctx context.Context) (hotshot.Event, error) {
@@ -160,8 +161,8 @@ func (ex *executor) obtainShare(r hotshot.ObtainShares) job {
 	}
 }
 
-// resolveBatches rebuilds a payload from certified batches, most of which are already stored locally. It returns an
-// *availability.Refusal if the result does not match the block.
+// resolveBatches rebuilds a payload from the transaction batches that its proposal references, most of which are
+// already stored locally. It returns an *availability.Refusal if the result does not match the block.
 func (ex *executor) resolveBatches(ctx context.Context, r hotshot.ObtainShares, refs []batch.Ref) error {
 	b := r.Block
 	got, err := ex.batches.Resolve(ctx, b.Slot.Epoch, b.Header.Proposer, refs, int(b.Header.PayloadSize))
@@ -245,7 +246,8 @@ func (ex *executor) accuse(a hotshot.Accuse) job {
 
 func (ex *executor) readTable(r hotshot.ReadTable) job { return ex.epochs.ReadTable(r) }
 
-// openEpoch returns a job that loads an epoch's stake table, and then moves the batch exchange to that epoch.
+// openEpoch returns a job that loads an epoch's stake table, and then switches the replication of pending transactions
+// (the batch exchange) to that epoch.
 func (ex *executor) openEpoch(r hotshot.OpenEpoch) job {
 	table := ex.epochs.OpenEpoch(r)
 	return func(ctx context.Context) (hotshot.Event, error) {
@@ -272,7 +274,8 @@ func (ex *executor) reject(r hotshot.Reject) {
 	}
 }
 
-// eraTimedOut records that this node has signed an era timeout, after which it signs nothing until the next era.
+// eraTimedOut records that this node has signed a timeout for the whole era (a run of views in one consensus mode),
+// after which it signs nothing until the next era.
 func (ex *executor) eraTimedOut(g hotshot.GaveUpEra) {
 	ex.progress.Health.NoteGaveUp(g.Rank)
 	ex.metrics.GiveUpEra(string(g.Cause))

@@ -9,7 +9,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
-// These are the per-peer limits for buffered frames of the next epoch.
+// These limit how many early messages for the next epoch are buffered from each peer.
 const (
 	maxFutureFrames = 8
 	maxFutureBytes  = 1 << 20

@@ -63,7 +63,7 @@ func (in *ingress) receive(ctx context.Context, from types.Address, class p2p.Cl
 	}
 }
 
-// receiveMessage handles all messages except proposals with shares.
+// receiveMessage handles all messages except proposals that come with a share of their payload.
 func (in *ingress) receiveMessage(ctx context.Context, from types.Address, body []byte) error {
 	event, err := in.decode(ctx, from, body)
 	if err != nil {
@@ -73,8 +73,9 @@ func (in *ingress) receiveMessage(ctx context.Context, from types.Address, body 
 	return in.deliver(ctx, from, event)
 }
 
-// epochOf returns the epoch of the message that an event was decoded from. If that epoch's table is unknown, the event
-// is a Behind event or the handover that the message carried.
+// epochOf returns the epoch of the message that an event was decoded from. If that epoch's stake table is unknown, the
+// event is not the message itself. It is a Behind event, or the proof of the epoch's start (the handover) that the
+// message carried.
 func epochOf(event hotshot.Event, message []byte) types.Epoch {
 	switch e := event.(type) {
 	case hotshot.Behind:
@@ -91,8 +92,8 @@ func epochOf(event hotshot.Event, message []byte) types.Epoch {
 	return 0
 }
 
-// deliver passes an event to the state machine. It drops the event during doppelganger detection, because the state
-// machine has not started yet.
+// deliver passes an event to the state machine. It drops the event while the starting node still listens for another
+// process with its key, because the state machine is not running yet.
 func (in *ingress) deliver(ctx context.Context, from types.Address, event hotshot.Event) error {
 	select {
 	case <-in.doppelganger.Cleared():
@@ -102,8 +103,8 @@ func (in *ingress) deliver(ctx context.Context, from types.Address, event hotsho
 	}
 }
 
-// decode verifies a frame and returns its event. For a message from an unknown epoch, the event is the handover into
-// that epoch, or a report that this node is behind.
+// decode verifies a frame and returns its event. For a message from an unknown epoch, the event is the proof that
+// starts that epoch (the handover), or a report that this node is behind.
 func (in *ingress) decode(ctx context.Context, from types.Address, frame []byte) (hotshot.Event, error) {
 	event, err := in.verifier.decode(ctx, frame)
 	if err != nil {
@@ -121,8 +122,9 @@ func (in *ingress) decode(ctx context.Context, from types.Address, frame []byte)
 			in.doppelganger.HearVote(m, frame)
 		}
 	case hotshot.Received:
-		// The leader's signature only covers the namespace table indirectly, through the payload. A peer that relayed a
-		// proposal could change the table, and then no share would match.
+		// The leader's signature only covers the block's namespace table (the payload's index by rollup) indirectly,
+		// through the payload. A peer that relayed a proposal could change the table, and then no share of the payload
+		// would match.
 		if p, ok := e.Message.Value().(*types.ProposalMsg); ok &&
 			in.operatorAt(p.Epoch(), p.Block.Header.Proposer) != from {
 			return nil, &verify.Error{Reason: verify.NotItsSigner, Detail: fmt.Errorf(
@@ -143,7 +145,8 @@ func (in *ingress) operatorAt(e types.Epoch, i types.OperatorIndex) types.Addres
 	return com.Member(i).Operator
 }
 
-// receiveProposal handles a proposal with this node's share. The share is buffered until the state machine requests it.
+// receiveProposal handles a proposal that comes with this node's share of the erasure-coded payload. The share is
+// buffered until the state machine requests it.
 func (in *ingress) receiveProposal(ctx context.Context, from types.Address, body []byte) error {
 	p, err := availability.DecodeProposal(body, 4*savoiardi.MaxPayload)
 	if err != nil {
@@ -174,7 +177,8 @@ func (in *ingress) receiveProposal(ctx context.Context, from types.Address, body
 	return in.deliver(ctx, from, event)
 }
 
-// keepShare buffers the share or the batch references that came with a proposal.
+// keepShare buffers the payload data that came with a proposal: this node's erasure-coded share, or references to
+// transaction batches.
 func (in *ingress) keepShare(b *types.Block, p availability.ProposalWithShare) error {
 	hash, own := b.Hash(), receivedShare{share: p.Share, whole: p.Whole}
 	if len(p.Note) > 0 {

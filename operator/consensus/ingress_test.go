@@ -18,7 +18,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault"
 )
 
-// newTestIngress returns the ingress of the first operator in epoch 0.
+// newTestIngress returns the first operator's handler for incoming consensus messages, in epoch 0.
 func newTestIngress(w *epochstest.Genesis) *ingress {
 	tables := epochs.NewTables(w.Members[0].Operator, w.Params, w.Tables...)
 	return &ingress{tables: tables, inbox: newInbox(), future: newFutureFrames(0),
@@ -33,8 +33,8 @@ func newTestIngress(w *epochstest.Genesis) *ingress {
 			Committees: tables, Crypto: verify.BLS{}, Params: w.Params}))}
 }
 
-// A peer that relayed a proposal could replace its namespace table. A node that accepted that copy would find no
-// matching share, and would not vote.
+// A peer that relayed a proposal could replace its namespace table (the payload's index by rollup). A node that
+// accepted that copy would find no matching share of the payload, and would not vote.
 func TestIngressAcceptsProposalOnlyFromLeader(t *testing.T) {
 	w := epochstest.NewGenesis(t, 4)
 	g := newTestIngress(w)
@@ -69,7 +69,7 @@ func proposal(w *epochstest.Genesis) (m *types.ProposalMsg, leader int) {
 		Block: b.Hash()}))}, leader
 }
 
-// singleLayerFetcher fetches everything from one operator's layer.
+// singleLayerFetcher fetches all payload data from one operator's data availability layer.
 type singleLayerFetcher struct{ *availability.Layer }
 
 func (s singleLayerFetcher) Fetch(ctx context.Context, _ types.Epoch, _ types.OperatorIndex, request []byte,
@@ -92,15 +92,15 @@ func layer(t *testing.T, w *epochstest.Genesis, i int, from availability.Fetcher
 	return l
 }
 
-// currentSlot tracks the state of the only slot in a test.
+// currentSlot tells whether the only view in a test is due for a vote, and whether its proposal has arrived.
 type currentSlot struct{ due, proposed bool }
 
 func (s *currentSlot) HasProposal(types.Slot) bool { return s.proposed }
 func (s *currentSlot) IsDue(types.Slot) bool       { return s.due }
 func (s *currentSlot) NoteProposal(types.Slot)     { s.proposed = true }
 
-// A relay's copy may have a forged namespace table. However late the leader's copy is, the relay's copy must only be
-// accepted with the correct table.
+// A relay's copy of a proposal may have a forged namespace table (the payload's index by rollup). However late the
+// leader's copy is, the relay's copy must only be accepted with the correct table.
 func TestRelaySinkRejectsForgedNamespaceTable(t *testing.T) {
 	w := epochstest.NewGenesis(t, 4)
 	tables := epochs.NewTables(w.Members[0].Operator, w.Params, w.Tables...)

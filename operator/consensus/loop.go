@@ -12,19 +12,22 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// persistingSigner is the part of the vault that the loop uses. Persist durably stores the safety record with the
-// statements that are about to be signed. Sign rejects any statement that slashing protection does not allow.
+// persistingSigner is the part of the signer that the loop uses. Persist durably stores the voting state (the safety
+// record) with the statements that are about to be signed. Sign rejects any statement that slashing protection does not
+// allow.
 type persistingSigner interface {
 	Persist(record []byte, statements ...types.Statement) error
 	Sign(types.Statement) (types.Signature, error)
 }
 
-// maxPendingBlocks is the maximum number of blocks that wait to be stored with the next safety record.
+// maxPendingBlocks is the maximum number of blocks that wait to be stored together with the next write of the voting
+// state.
 const maxPendingBlocks = 64
 
 // loop owns the state machine. One goroutine feeds it inputs and executes its effects in order: persist, then sign,
 // then send. Slow work runs as jobs, whose results come back as events. The state machine therefore needs no lock, and
-// never waits for a peer or for erasure coding. It only computes a pairing for the coin that ends a fallback era.
+// never waits for a peer or for erasure coding. It only computes a pairing for the common coin, the random value that
+// ends a leaderless fallback era.
 type loop struct {
 	machine  *hotshot.Machine
 	signer   persistingSigner
@@ -35,14 +38,15 @@ type loop struct {
 	quick     jobQueue // Pairings and sends, which must finish before the next view can start.
 	slow      jobQueue // Requests to peers. They are separate so that withheld data cannot delay a certificate.
 	epochJobs jobQueue // Work that starts an epoch. It has its own queue so that other jobs cannot block it.
-	// reads holds the reads of stake tables from L1. They block during an L1 outage, and must not delay handovers.
+	// reads holds the reads of stake tables from L1. They block during an L1 outage, and must not delay fetching the
+	// proofs that start new epochs (handovers).
 	reads         jobQueue
 	timers        timers
 	pendingBlocks []hotshot.Store // The blocks to store with the next Persist.
 }
 
-// effectHandler executes the effects that involve other components. None of its methods waits for the network or for
-// slow work.
+// effectHandler carries out the state machine's requests (effects) that involve other components. None of its methods
+// waits for the network or for slow work.
 type effectHandler interface {
 	storeBlocks([]hotshot.Store) error
 	send(to []types.OperatorIndex, m types.Message)
@@ -73,8 +77,8 @@ func newLoop(in inbox, m *hotshot.Machine, s persistingSigner, sh effectHandler,
 		epochJobs: jobQueue{jobs: make(chan job)}, reads: jobQueue{jobs: make(chan job)}, timers: timers{}}
 }
 
-// run drives the state machine until ctx ends. The recovery argument is set if the safety record was lost. Any error
-// other than the context's means that the node's state cannot be trusted.
+// run drives the state machine until ctx ends. The recovery argument is set if the node's saved voting state was lost.
+// Any error other than the context's means that the node's state cannot be trusted.
 func (l *loop) run(ctx context.Context, recovery *hotshot.RecordRecovery) error {
 	timer := time.NewTimer(time.Hour)
 	defer timer.Stop()
@@ -170,7 +174,7 @@ func (l *loop) step(in hotshot.Input) error {
 	return nil
 }
 
-// leadingStatements returns the statements of the consecutive Sign effects at the start of effects.
+// leadingStatements returns the messages to sign for the consecutive Sign effects at the start of effects.
 func leadingStatements(effects []hotshot.Effect) (statements []types.Statement) {
 	for _, e := range effects {
 		s, ok := e.(hotshot.Sign)
@@ -204,7 +208,8 @@ func (l *loop) sign(statements []types.Statement) ([]hotshot.Input, error) {
 func (l *loop) execute(effect hotshot.Effect, rest []hotshot.Effect) error {
 	switch e := effect.(type) {
 	case hotshot.Store:
-		// An observer never persists a safety record, but must still store its blocks.
+		// Blocks are normally stored along with the voting state. A node that does not sign never writes that state,
+		// but must still store its blocks.
 		if l.pendingBlocks = append(l.pendingBlocks, e); len(l.pendingBlocks) >= maxPendingBlocks {
 			err := l.executor.storeBlocks(l.pendingBlocks)
 			l.pendingBlocks = l.pendingBlocks[:0]

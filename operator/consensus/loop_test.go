@@ -51,7 +51,8 @@ func TestJobQueueHandsJobToIdleWorker(t *testing.T) {
 	}
 }
 
-// unreachableL1 is an effect handler whose stake table reads block forever, and whose handovers arrive immediately.
+// unreachableL1 is an effect handler whose stake table reads block forever. It immediately delivers handovers, the
+// proofs that start new epochs.
 type unreachableL1 struct{ effectHandler }
 
 func (unreachableL1) readTable(hotshot.ReadTable) job {
@@ -65,8 +66,8 @@ func (unreachableL1) fetchHandOver(f hotshot.FetchHandOver) job {
 	return func(context.Context) (hotshot.Event, error) { return hotshot.EpochOpened{Epoch: f.Into}, nil }
 }
 
-// A node that is several epochs behind requests stake tables that it cannot read. Those reads only end once it has
-// caught up, which requires the handovers.
+// A node that is several epochs behind requests stake tables that it cannot read from L1. Those reads only end once it
+// has caught up, so they must not block fetching the proofs that start each epoch (handovers).
 func TestLoopFetchesHandoversDuringL1Outage(t *testing.T) {
 	l := newLoop(newInbox(), nil, nil, unreachableL1{}, time.Now)
 	for e := range types.Epoch(2 * epochWorkers) {

@@ -13,7 +13,8 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault"
 )
 
-// A safety record of an unknown version must cause an error with instructions for the user, and must stay in the vault.
+// Saved voting state (a safety record) in an unknown format version must cause an error with instructions for the user,
+// and must stay on disk.
 func TestRecoverStateRejectsUnknownRecordVersion(t *testing.T) {
 	key, err := bls.SecretKeyFromBytes(append(make([]byte, 31), 7))
 	if err != nil {

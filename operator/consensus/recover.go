@@ -9,8 +9,9 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// recoverState loads the state from which consensus resumes. Its Record is nil if the safety record is lost. The second
-// result is the rank beyond which such a key may sign again, if that is known.
+// recoverState loads the state from which consensus resumes. Its Record is nil if the saved voting state (the safety
+// record) is lost. The second result is then the epoch, era and view beyond which the key may sign again, if that is
+// known.
 func (c *Consensus) recoverState() (found hotshot.DiskState, recovery *hotshot.RecordRecovery, err error) {
 	if !c.cfg.Silent() {
 		if rank, lost := c.cfg.Signer.Protection().Comeback(); lost {
@@ -47,7 +48,8 @@ func (c *Consensus) recoverState() (found hotshot.DiskState, recovery *hotshot.R
 		return found, nil, err
 	}
 	if found.Record != nil && found.Record.HandOver != nil && found.HandOver == nil {
-		// The node crashed after syncing the record but before storing the handover, which peers and clients need.
+		// The node crashed after syncing its safety record but before storing the handover in it. That is the proof
+		// that starts the epoch, which peers and clients need.
 		if err := c.cfg.Disk.PutHandOver(found.Record.HandOver); err != nil {
 			return found, nil, err
 		}
@@ -59,8 +61,8 @@ func (c *Consensus) recoverState() (found hotshot.DiskState, recovery *hotshot.R
 	return found, recovery, nil
 }
 
-// seedDetector passes the stored certificates to the doppelganger detector. If all nodes restart together, they can
-// then still tell each other which signatures they have seen.
+// seedDetector passes the stored certificates to the detector of duplicate signers. If all nodes restart together, they
+// can then still tell each other which signatures they have seen.
 func (c *Consensus) seedDetector(found *hotshot.DiskState) {
 	if r := found.Record; r != nil {
 		c.cfg.Doppelganger.Remember(&types.QCMsg{QC: r.HighQC})
@@ -84,10 +86,10 @@ func (c *Consensus) seedDetector(found *hotshot.DiskState) {
 // certificates.
 const seedBlocks = 64
 
-// dropVoteWithoutShares removes the last vote from the record if this node lacks the block or its shares. The record
-// and the shares are synced concurrently, so a crash can keep only the record. The vote was not sent in that case, and
-// must not be sent now, because it attests to stored shares (Rule R3). The voted view is kept, so no other vote is
-// signed for it.
+// dropVoteWithoutShares removes the last vote from the saved voting state r if this node lacks the block or its shares
+// of the payload. The record and the shares are synced concurrently, so a crash can keep only the record. The vote was
+// not sent in that case, and must not be sent now, because it attests to stored shares (Rule R3). The voted view is
+// kept, so no other vote is signed for it.
 func dropVoteWithoutShares(r *hotshot.Record, blocks blockSource,
 	holds func(*types.Block) (bool, error)) (*hotshot.Record, error) {
 	if r.Vote == nil {
@@ -109,9 +111,9 @@ func dropVoteWithoutShares(r *hotshot.Record, blocks blockSource,
 	return &without, nil
 }
 
-// isStoreBehindRecord reports whether the store was removed or replaced by an old copy, so that it lacks the stake
-// tables that lead to the record's epoch. The node then syncs from the end of its store, and recovers as it would from
-// a lost record. The first result is the highest rank in the record.
+// isStoreBehindRecord reports whether the block store was removed or replaced by an old copy, so that it lacks the
+// stake tables that lead to the epoch of the saved voting state r. The node then syncs from the end of its store, and
+// recovers as if r were lost. The first result is the latest epoch, era and view in r.
 func (c *Consensus) isStoreBehindRecord(r *hotshot.Record) (last types.Rank, yes bool) {
 	if r == nil || r.Epoch <= c.cfg.Tip.Slot.Epoch+1 {
 		return last, false

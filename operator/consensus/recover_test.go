@@ -24,8 +24,8 @@ func (o oneBlock) Block(h types.Hash) (*types.Block, error) {
 	return o.block, nil
 }
 
-// The record and the shares are synced concurrently. After a power failure, the record can therefore contain a vote
-// whose shares are missing.
+// The voting state and the payload shares that a vote attests to are synced concurrently. After a power failure, the
+// state can therefore contain a vote whose shares are missing.
 func TestDropVoteWithoutSharesAfterCrash(t *testing.T) {
 	b := &types.Block{Words: types.Words{Slot: types.Slot{View: 9}, Height: 9}}
 	vote := types.Vote{Slot: b.Slot, Block: b.Hash()}

@@ -21,10 +21,10 @@ type relaySink struct {
 	deliver      func(context.Context, hotshot.Input) error
 	cleared      <-chan struct{}             // Closed once the state machine may start.
 	awaitLeader  func(context.Context) error // Waits for the leader's direct copy of a proposal.
-	shareTimeout time.Duration               // How long to try to fetch this node's share if that copy does not arrive.
+	shareTimeout time.Duration               // The timeout for fetching a share if the leader's copy never comes.
 }
 
-// proposals tracks which slots have a proposal. It is implemented by *proposer.Proposer.
+// proposals tracks the views for which a proposal has arrived. It is implemented by *proposer.Proposer.
 type proposals interface {
 	HasProposal(types.Slot) bool
 	IsDue(types.Slot) bool
@@ -79,9 +79,9 @@ func (s relaySink) Proposal(ctx context.Context, message []byte) error {
 	}
 }
 
-// hasMatchingShare fetches this node's share, and reports whether it matches the block's namespace table. A relay can
-// alter that table, and the state machine accepts the first copy of a proposal. With a wrong table no share would
-// match, and this node would not vote.
+// hasMatchingShare fetches this node's share of the payload, and reports whether it matches the block's namespace table
+// (the payload's index by rollup). A relay can alter that table, and the state machine accepts the first copy of a
+// proposal. With a wrong table no share would match, and this node would not vote.
 func (s relaySink) hasMatchingShare(ctx context.Context, b *types.Block) bool {
 	ctx, cancel := context.WithTimeout(ctx, s.shareTimeout)
 	defer cancel()

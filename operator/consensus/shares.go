@@ -7,19 +7,20 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// maxReceivedShares is the number of buffered shares. It can be small, because the state machine requests a share
-// either immediately or never.
+// maxReceivedShares is the number of proposals whose payload shares are buffered. It can be small, because the state
+// machine requests a share either immediately or never.
 const maxReceivedShares = 16
 
-// receivedShare is the data that came with a proposal. It is this node's share, the whole payload, or references to the
-// batches that make up the payload.
+// receivedShare is the data that came with a proposal. It is this node's share of the erasure-coded payload, the whole
+// payload, or references to the transaction batches that make up the payload.
 type receivedShare struct {
 	share []byte
 	whole bool
 	refs  []batch.Ref
 }
 
-// receivedShares buffers the most recent shares by block hash. The mutex guards the other fields.
+// receivedShares buffers the payload data of the most recent proposals by block hash. The mutex guards the other
+// fields.
 type receivedShares struct {
 	mu      sync.Mutex
 	byBlock map[types.Hash]receivedShare

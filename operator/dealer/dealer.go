@@ -32,10 +32,10 @@ import (
 
 const (
 	relayFanout    = 8  // The number of peers to which a new coin is forwarded.
-	peersPerSearch = 3  // The number of random peers that a search asks after the proposer.
-	maxSearches    = 64 // The limit on concurrent searches. Byzantine proposers can name coins that do not exist.
-	// maxUnverified is the most dealings that are buffered before they are verified. It bounds memory, because one
-	// dealing for 1,000 operators is 200 kB.
+	peersPerSearch = 3  // How many random peers are asked for a missing coin, after its proposer.
+	maxSearches    = 64 // Limits concurrent searches for coins, since Byzantine proposers can name nonexistent ones.
+	// maxUnverified is the most dealings (contributions to the common coin) that are buffered before they are verified.
+	// It bounds memory, because one dealing for 1,000 operators is 200 kB.
 	maxUnverified = 32
 )
 
@@ -52,13 +52,13 @@ type Config struct {
 	Log     zerolog.Logger
 }
 
-// Store durably stores dealings by hash.
+// Store durably stores dealings, the secret sharings that define an epoch's common coin, by hash.
 type Store interface {
 	Put(coin types.Hash, dealing []byte) error
 	Get(coin types.Hash) ([]byte, error) // Returns nil if the dealing is not stored.
 }
 
-// Network exchanges dealings with other operators.
+// Network exchanges dealings, the secret sharings that make up a common coin, with other operators.
 type Network interface {
 	SendDealing(ctx context.Context, to types.Address, dealing []byte) error
 	FetchDealing(ctx context.Context, from types.Address, coin types.Hash) ([]byte, error) // Nil if the peer lacks it.
@@ -66,17 +66,18 @@ type Network interface {
 	Cut(who types.Address, why error) // Disconnects a peer that sent an invalid dealing.
 }
 
-// Dealer takes part in dealing the common coin of each epoch.
+// Dealer takes part in the joint setup of each epoch's common coin, the shared randomness that consensus needs if
+// leaders keep failing.
 type Dealer struct {
 	cfg          Config
-	rounds       chan hotshot.DealCoin // Holds the newest request.
+	rounds       chan hotshot.DealCoin // Holds the newest request to set up an epoch's coin.
 	checking     chan struct{}         // A semaphore that is held while a dealing is verified.
-	searching    chan struct{}         // Holds a token for each search that is querying peers.
+	searching    chan struct{}         // Holds a token for each search for a missing coin that is querying peers.
 	wantsChanged chan struct{}         // Holds a token if wants has new entries.
 
 	mu    sync.Mutex // Guards the fields below.
 	round *round
-	wants map[types.OperatorIndex]wantedCoin // The newest request for each proposer, until Run takes it.
+	wants map[types.OperatorIndex]wantedCoin // The newest coin to fetch for each proposer, until Run takes it.
 }
 
 // New returns a Dealer. Call Run to start it.
@@ -86,7 +87,8 @@ func New(cfg Config) *Dealer {
 		wantsChanged: make(chan struct{}, 1), wants: map[types.OperatorIndex]wantedCoin{}}
 }
 
-// Deal starts the round for the next epoch, and cancels the previous round. It must not be called concurrently.
+// Deal starts setting up the next epoch's common coin, and cancels the previous setup. It must not be called
+// concurrently.
 func (d *Dealer) Deal(order hotshot.DealCoin) {
 	select {
 	case <-d.rounds:
@@ -95,7 +97,7 @@ func (d *Dealer) Deal(order hotshot.DealCoin) {
 	d.rounds <- order
 }
 
-// Run runs rounds and searches until ctx ends, or until the store or the signer fails.
+// Run sets up common coins and fetches missing ones until ctx ends, or until the store or the signer fails.
 func (d *Dealer) Run(ctx context.Context, deliver func(context.Context, hotshot.Event) error) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return d.runRounds(ctx, deliver) })
@@ -119,7 +121,8 @@ func (d *Dealer) runRounds(ctx context.Context, deliver func(context.Context, ho
 	}
 }
 
-// runRound runs one round. If the next round is requested first, it cancels this one and returns that request.
+// runRound sets up one epoch's common coin. If the next coin is requested first, it cancels this setup and returns that
+// request.
 func (d *Dealer) runRound(ctx context.Context, order hotshot.DealCoin,
 	deliver func(context.Context, hotshot.Event) error) (next hotshot.DealCoin, again bool, err error) {
 	inner, cancel := context.WithCancel(ctx)
@@ -138,10 +141,11 @@ func (d *Dealer) runRound(ctx context.Context, order hotshot.DealCoin,
 	}
 }
 
-// deal creates and sends this operator's dealing, gathers dealings when it is its turn, and publishes the coin.
+// deal creates and sends this operator's contribution to the common coin (its dealing), collects the other
+// contributions when it is its turn, and publishes the coin.
 func (d *Dealer) deal(ctx context.Context, order hotshot.DealCoin,
 	deliver func(context.Context, hotshot.Event) error) error {
-	// Wait briefly, so that a syncing node does not deal coins for epochs that it only passes through.
+	// Wait briefly, so that a syncing node does not set up common coins for epochs that it only passes through.
 	if err := clock.Sleep(ctx, d.cfg.Every/4); err != nil {
 		return err
 	}
@@ -179,7 +183,7 @@ func (d *Dealer) deal(ctx context.Context, order hotshot.DealCoin,
 	}
 }
 
-// begin creates the round, and starts accepting dealings for it.
+// begin creates the state for setting up one epoch's coin, and starts accepting contributions to it.
 func (d *Dealer) begin(ctx context.Context, order hotshot.DealCoin) (*round, error) {
 	members, err := d.cfg.Table(ctx, order.Table)
 	if err != nil {
@@ -198,9 +202,9 @@ func (d *Dealer) current() *round {
 	return d.round
 }
 
-// offer sends this operator's dealing to the gatherers, which are the operators that add dealings up into a coin. It
-// adds one more gatherer at each interval until a coin exists, so that an honest gatherer eventually has the dealing.
-// Each send is retried separately, so a slow gatherer does not block the others.
+// offer sends this operator's contribution (its dealing) to the gatherers, which are the operators that add dealings up
+// into a common coin. It adds one more gatherer at each interval until a coin exists, so that an honest gatherer
+// eventually has the dealing. Each send is retried separately, so a slow gatherer does not block the others.
 func (d *Dealer) offer(ctx context.Context, r *round, own []byte) {
 	var group sync.WaitGroup
 	defer group.Wait()
@@ -218,7 +222,8 @@ func (d *Dealer) offer(ctx context.Context, r *round, own []byte) {
 	}
 }
 
-// add creates the coin if there are enough valid dealings and it is this gatherer's turn.
+// add sums the operators' contributions into the common coin, if there are enough valid ones and it is this node's turn
+// to do so.
 func (d *Dealer) add(ctx context.Context, r *round, turn int) error {
 	if err := d.addChecked(ctx, r, r.due(turn)); err != nil {
 		return err
@@ -229,8 +234,8 @@ func (d *Dealer) add(ctx context.Context, r *round, turn int) error {
 	return d.storeCoin(r, r.verified)
 }
 
-// addChecked verifies dealings and adds them to the round's sum. It verifies them together, and bisects on failure to
-// find and disconnect the sender of an invalid one.
+// addChecked verifies contributions to the common coin and adds them to the round's sum. It verifies them together, and
+// bisects on failure to find and disconnect the sender of an invalid one.
 func (d *Dealer) addChecked(ctx context.Context, r *round, unverified []part) error {
 	if len(unverified) == 0 {
 		return nil
@@ -258,7 +263,8 @@ func (d *Dealer) addChecked(ctx context.Context, r *round, unverified []part) er
 	return d.addChecked(ctx, r, unverified[half:])
 }
 
-// lockChecking waits until no other dealing is being verified. The caller must call free when it is done.
+// lockChecking waits until no other dealing (a contribution to the coin, or a sum of them) is being verified. The
+// caller must call free when it is done.
 func (d *Dealer) lockChecking(ctx context.Context) (free func(), err error) {
 	select {
 	case <-ctx.Done():
@@ -268,7 +274,8 @@ func (d *Dealer) lockChecking(ctx context.Context) (free func(), err error) {
 	}
 }
 
-// storeCoin stores a verified complete dealing, and ends the round if it is the first.
+// storeCoin stores a verified complete dealing, which sums enough contributions to form a common coin. The first one
+// ends the round.
 func (d *Dealer) storeCoin(r *round, complete *coin.Dealing) error {
 	hash := complete.Hash()
 	if err := d.cfg.Store.Put(hash, complete.Encode()); err != nil {
@@ -293,18 +300,18 @@ func (d *Dealer) publishCoin(ctx context.Context, r *round, deliver func(context
 	peers := shuffled(d.cfg.Network.Peers())
 	var group sync.WaitGroup
 	for _, to := range peers[:min(len(peers), relayFanout)] {
-		// A peer that misses it fetches it when a header references it.
+		// A peer that misses the coin fetches it when a block header references it.
 		group.Go(func() { _ = d.cfg.Network.SendDealing(ctx, to, raw) })
 	}
 	group.Wait()
 	return nil
 }
 
-// ErrNoRound means that this node is not currently dealing the coin of that epoch. The sender may retry.
+// ErrNoRound means that this node is not currently setting up the common coin of that epoch. The sender may retry.
 var ErrNoRound = errors.New("no dealing is in progress for that epoch")
 
-// Receive handles a dealing from a peer, which is either the peer's own or a complete one. It disconnects the peer if
-// the dealing is invalid.
+// Receive handles a dealing from a peer, which is either the peer's own contribution to the common coin or a complete
+// sum of contributions. It disconnects the peer if the dealing is invalid.
 func (d *Dealer) Receive(ctx context.Context, from types.Address, raw []byte) error {
 	r := d.current()
 	if r == nil || len(raw) < 8 || !r.hasEpoch(raw) {
@@ -329,11 +336,11 @@ func (d *Dealer) Receive(ctx context.Context, from types.Address, raw []byte) er
 	return d.storeCoin(r, complete)
 }
 
-// Serve returns the stored dealing with the given hash, or nil if there is none.
+// Serve returns the stored dealing (the data that defines a common coin) with the given hash, or nil if there is none.
 func (d *Dealer) Serve(hash types.Hash) ([]byte, error) { return d.cfg.Store.Get(hash) }
 
-// Coin returns an epoch's coin from its stored dealing. It does not verify the dealing again, because a quorum has
-// certified it.
+// Coin loads an epoch's common coin from the stored secret sharing (the dealing) that defines it. It does not verify
+// the dealing again, because a quorum has certified it.
 func (d *Dealer) Coin(epoch types.Epoch, members []committee.Member, hash types.Hash) (*coin.Coin, error) {
 	raw, err := d.cfg.Store.Get(hash)
 	if err == nil && raw == nil {

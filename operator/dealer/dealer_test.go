@@ -23,7 +23,7 @@ import (
 
 var separator = types.Domain{ChainID: 1, AVS: types.Address{1}}.Separator()
 
-// cluster is a network of dealers.
+// cluster is a test network of operators that set up a common coin together.
 type cluster struct {
 	t       *testing.T
 	members []committee.Member
@@ -45,7 +45,7 @@ type replica struct {
 	cut       map[types.Address]bool
 	down      bool
 	mute      bool                        // If set, it accepts requests but never responds.
-	corrupt   func(dealing []byte) []byte // If set, it modifies the dealings that the replica sends.
+	corrupt   func(dealing []byte) []byte // If set, it modifies the coin data that the replica sends.
 }
 
 func newCluster(t *testing.T, n int) *cluster {
@@ -73,7 +73,7 @@ func newCluster(t *testing.T, n int) *cluster {
 
 func (cl *cluster) replica(i int) *replica { return cl.replicas[types.Address{byte(i + 1)}] }
 
-// deal runs the dealing of an epoch's coin on all online replicas for the given time.
+// deal lets all online replicas set up an epoch's common coin for the given time.
 func (cl *cluster) deal(epoch types.Epoch, d time.Duration) {
 	ctx, cancel := context.WithTimeout(cl.t.Context(), d)
 	defer cancel()
@@ -143,13 +143,13 @@ func neverAnswer(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// sameShare corrupts a dealing by giving two operators the same share.
+// sameShare corrupts a contribution to the coin by giving two operators the same secret share.
 func sameShare(dealing []byte) []byte {
 	copy(dealing[len(dealing)-128:], dealing[len(dealing)-256:len(dealing)-128])
 	return dealing
 }
 
-// sameDealer corrupts a dealing by listing its dealer twice.
+// sameDealer corrupts a contribution to the coin by listing its author twice.
 func sameDealer(dealing []byte) []byte {
 	const head, dealer = 8 + 5, 228
 	out := slices.Concat(dealing[:head+dealer], dealing[head:])
@@ -174,8 +174,8 @@ func (r *replica) Cut(who types.Address, _ error) {
 	r.cut[who] = true
 }
 
-// Two operators are offline, and one sends invalid dealings. All honest operators must get the same coin within
-// seconds, and be able to toss it together.
+// Two operators are offline, and one sends invalid contributions. All honest operators must get the same common coin
+// within seconds, and be able to draw a value from it together.
 func TestDealerProducesCoinDespiteFaults(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newCluster(t, 10)
@@ -204,7 +204,7 @@ func TestDealerProducesCoinDespiteFaults(t *testing.T) {
 	})
 }
 
-// A coin must be dealt even if the unresponsive peer is the first to collect the dealings.
+// The common coin must be set up even if the unresponsive peer is the first to collect the contributions.
 func TestDealerToleratesUnresponsivePeer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for mute := range 4 {
@@ -220,7 +220,8 @@ func TestDealerToleratesUnresponsivePeer(t *testing.T) {
 	})
 }
 
-// An operator with more than one third of the stake deals a complete coin alone, which any peer may forward.
+// The contribution of an operator with more than one third of the stake forms a complete coin alone, which any peer may
+// forward.
 func TestDealerSpreadsCoinOfLargeOperator(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newCluster(t, 40)
@@ -244,7 +245,7 @@ func TestDealerSpreadsCoinOfLargeOperator(t *testing.T) {
 	})
 }
 
-// found makes the given operators toss the coin for one era.
+// found checks that the given operators can together draw a random value from the coin.
 func (cl *cluster) found(e hotshot.CoinDealt, who ...types.OperatorIndex) {
 	cl.t.Helper()
 	c, err := cl.replica(0).dealer.Coin(e.Epoch, cl.members, e.Coin)
@@ -264,7 +265,8 @@ func (cl *cluster) found(e hotshot.CoinDealt, who ...types.OperatorIndex) {
 	}
 }
 
-// The order of gatherers is predictable, so all Byzantine operators may come first.
+// Operators take turns to collect the contributions to a coin. The order is predictable, so all Byzantine operators may
+// come first.
 func TestDealerOutlastsByzantineGatherers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newCluster(t, 10)
@@ -278,7 +280,7 @@ func TestDealerOutlastsByzantineGatherers(t *testing.T) {
 	})
 }
 
-// If too few operators deal, there is no coin, but the round for the next epoch must still start.
+// If too few operators contribute, there is no common coin, but the setup for the next epoch must still start.
 func TestDealerProducesNoCoinWithTooFewDealers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newCluster(t, 4)
@@ -305,7 +307,7 @@ func TestSearchFetchesAndVerifiesCoin(t *testing.T) {
 		h.deal(4, 10*time.Second)
 		h.deal(5, 10*time.Second)
 		old, now := h.replica(0).delivered[0], h.replica(0).delivered[1]
-		for i := range 3 { // The others no longer send dealings to the late operator.
+		for i := range 3 { // The others no longer send coin data to the late operator.
 			h.replica(i).dealer = dealer.New(dealer.Config{Store: h.replica(i)})
 		}
 		late.down = false
@@ -314,7 +316,7 @@ func TestSearchFetchesAndVerifiesCoin(t *testing.T) {
 		}
 		seek(0, types.Hash{1})
 		seek(1, old.Coin)
-		// A proposer's new search replaces its previous one.
+		// The search for a coin that a proposer names replaces the search for the one that it named before.
 		time.AfterFunc(3*time.Second, func() { seek(0, now.Coin) })
 		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 		defer cancel()
@@ -339,7 +341,7 @@ func TestReceiveRejectsInvalidDealings(t *testing.T) {
 		for i := 2; i < 7; i++ {
 			h.replica(i).down = true
 		}
-		h.deal(4, 5*time.Second) // Two of seven are too few, so the round stays open.
+		h.deal(4, 5*time.Second) // Two of seven operators are too few for a coin, so the setup stays open.
 		table := coin.NewTable(separator, 4, keysOf(h.members), slices.Repeat([]types.Weight{10}, 7))
 		d, err := table.Deal(rand.NewChaCha8([32]byte{1}), 3, func(s types.Statement) (types.Signature, error) {
 			return h.keys[3].Sign(types.Digest(separator, s)), nil

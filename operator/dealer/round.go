@@ -13,31 +13,31 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// round holds the state for dealing one epoch's coin.
+// round holds the state for setting up one epoch's common coin.
 type round struct {
 	table     *coin.Table
 	members   []committee.Member
 	indices   map[types.Address]types.OperatorIndex
 	self      types.OperatorIndex
 	member    bool
-	gatherers []types.Address // All members, in the order in which they take turns to collect dealings.
-	// turn is this operator's position in gatherers, or -1 if it is not a member. Later gatherers wait for earlier
-	// ones.
+	gatherers []types.Address // All members, in the order of their turns to collect contributions.
+	// turn is this operator's position in the order of collecting contributions (gatherers), or -1 if it is not a
+	// member. Later gatherers wait for earlier ones.
 	turn int
 
-	verified *coin.Dealing // The sum of the verified dealings. Only the round's goroutine accesses it.
+	verified *coin.Dealing // The sum of the verified contributions. Only the round's goroutine accesses it.
 
 	found chan struct{} // Closed once a coin exists.
-	coin  types.Hash    // Set before found is closed.
-	more  chan struct{} // Holds a token if a dealing has arrived.
+	coin  types.Hash    // The hash of the finished coin. It is set before found is closed.
+	more  chan struct{} // Holds a token if a contribution has arrived.
 
 	mu         sync.Mutex // Guards the fields below, and the closing of found.
-	unverified []part     // The dealings that have not been verified yet.
+	unverified []part     // The contributions that have not been verified yet.
 	dealt      types.Bitmap
-	accepted   map[types.Hash]bool // The complete dealings that passed verification.
+	accepted   map[types.Hash]bool // The hashes of the complete coins that passed verification.
 }
 
-// part is the dealing of a single operator.
+// part is a single operator's contribution to the common coin.
 type part struct {
 	by      types.OperatorIndex
 	dealing *coin.Dealing
@@ -71,7 +71,7 @@ func newRound(separator types.Hash, epoch types.Epoch, members []committee.Membe
 	return r
 }
 
-// withEpoch prefixes a dealing with the round's epoch.
+// withEpoch prefixes encoded coin data (a dealing) with the round's epoch.
 func (r *round) withEpoch(dealing []byte) []byte {
 	return append(binary.BigEndian.AppendUint64(nil, uint64(r.table.Epoch())), dealing...)
 }
@@ -100,20 +100,22 @@ func (r *round) finish(hash types.Hash) {
 	}
 }
 
-// isVerified reports whether the complete dealing with this hash has passed verification.
+// isVerified reports whether the complete coin with this hash has passed verification.
 func (r *round) isVerified(hash types.Hash) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.accepted[hash]
 }
 
-// isPart reports whether a dealing comes from a single operator whose stake is not enough for a coin.
+// isPart reports whether a dealing is the contribution of a single operator whose stake is not enough to form a common
+// coin.
 func (r *round) isPart(dealing []byte) bool {
 	i, lone := coin.SoleDealer(dealing)
 	return lone && int(i) < len(r.members) && !r.table.Enough(types.NewBitmap(i))
 }
 
-// read handles a peer's dealing. It gathers the peer's own dealing, and verifies and returns a complete one.
+// read handles coin data (a dealing) from a peer. It keeps the peer's own contribution for later, and verifies and
+// returns a complete coin.
 func (r *round) read(from types.Address, raw []byte) (complete *coin.Dealing, err error) {
 	if !r.isPart(raw) {
 		return r.complete(raw)
@@ -130,7 +132,7 @@ func (r *round) read(from types.Address, raw []byte) (complete *coin.Dealing, er
 	return nil, nil
 }
 
-// complete decodes and verifies a dealing, which must have enough dealers to form a coin.
+// complete decodes and verifies a dealing, which must sum the contributions of enough operators to form a common coin.
 func (r *round) complete(raw []byte) (*coin.Dealing, error) {
 	d, err := r.table.Decode(raw)
 	if err != nil {
@@ -142,7 +144,7 @@ func (r *round) complete(raw []byte) (*coin.Dealing, error) {
 	return d, r.table.Verify(d)
 }
 
-// gather stores an operator's first dealing for later verification.
+// gather stores an operator's first contribution to the coin for later verification.
 func (r *round) gather(i types.OperatorIndex, d *coin.Dealing) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -156,8 +158,8 @@ func (r *round) gather(i types.OperatorIndex, d *coin.Dealing) {
 	}
 }
 
-// isUnwanted reports whether a partial dealing can be ignored without decoding it. That is the case if its sender has
-// already dealt, or if this node is not a gatherer.
+// isUnwanted reports whether a single contribution to the coin can be ignored without decoding it. That is the case if
+// its sender has already contributed, or if this node does not collect contributions.
 func (r *round) isUnwanted(from types.Address, dealing []byte) bool {
 	if !r.isPart(dealing) {
 		return false
@@ -167,8 +169,8 @@ func (r *round) isUnwanted(from types.Address, dealing []byte) bool {
 	return r.turn < 0 || r.dealt.Has(r.indices[from])
 }
 
-// due removes and returns the dealings to verify now. It returns them once they could complete the coin, or once there
-// are maxUnverified.
+// due removes and returns the contributions to verify now. It returns them once they could complete the coin, or once
+// there are maxUnverified.
 func (r *round) due(turn int) (parts []part) {
 	dealers := types.Bitmap(nil)
 	if r.verified != nil {
@@ -185,7 +187,7 @@ func (r *round) due(turn int) (parts []part) {
 	return parts
 }
 
-// addVerified adds a verified sum of dealings to the round's total.
+// addVerified adds a verified sum of contributions to the round's total, from which the coin is formed.
 func (r *round) addVerified(sum *coin.Dealing) (err error) {
 	if r.verified != nil {
 		sum, err = coin.Sum(r.verified, sum)

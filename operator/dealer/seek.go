@@ -13,15 +13,15 @@ import (
 	"github.com/espresso-avs/espresso/internal/clock"
 )
 
-// wantedCoin is a coin that a header references, with the peer to ask first.
+// wantedCoin is a common coin that a block header references and that must be fetched, with the peer to ask first.
 type wantedCoin struct {
 	hotshot.FetchDealing
 	first types.Address
 }
 
-// Search starts looking for the coin that a header references, for as long as its round lasts. It asks the peer named
-// by first, and then random peers. Each proposer has one search, which its next header replaces, so a proposer that
-// names nonexistent coins cannot displace other searches.
+// Search starts fetching the common coin that a block header references, for as long as that epoch's coin is being set
+// up. It asks the peer named by first, and then random peers. Each proposer has one search, which its next header
+// replaces, so a proposer that names nonexistent coins cannot displace other searches.
 func (d *Dealer) Search(f hotshot.FetchDealing, first types.Address) {
 	d.mu.Lock()
 	d.wants[f.By] = wantedCoin{f, first}
@@ -40,7 +40,8 @@ func (d *Dealer) wanted() map[types.OperatorIndex]wantedCoin {
 	return out
 }
 
-// runSearches runs each search in its own goroutine, so that a nonexistent coin does not block the others.
+// runSearches fetches each missing common coin in its own goroutine, so that a nonexistent coin does not block the
+// others.
 func (d *Dealer) runSearches(ctx context.Context, deliver func(context.Context, hotshot.Event) error) error {
 	group, ctx := errgroup.WithContext(ctx)
 	stops := map[types.OperatorIndex]context.CancelFunc{}
@@ -83,7 +84,7 @@ func (d *Dealer) searchOne(ctx context.Context, w wantedCoin, deliver func(conte
 				return err
 			}
 			if raw != nil {
-				// Verify even a stored dealing, because it may belong to another epoch.
+				// Verify the coin's data even if it is already stored, because it may belong to another epoch.
 				return d.acceptFetched(ctx, r, w, raw, deliver)
 			}
 		}
@@ -103,8 +104,8 @@ func (d *Dealer) ask(ctx context.Context, w wantedCoin) ([]byte, error) {
 	}
 }
 
-// acceptFetched verifies and stores a fetched dealing, and reports it to the state machine. An invalid one ends the
-// search, because it matches the requested hash and no peer can have a better copy.
+// acceptFetched verifies and stores the fetched data of a common coin (its dealing), and reports it to the state
+// machine. Invalid data ends the search, because it matches the requested hash and no peer can have a better copy.
 func (d *Dealer) acceptFetched(ctx context.Context, r *round, w wantedCoin, raw []byte,
 	deliver func(context.Context, hotshot.Event) error) error {
 	err := d.approve(ctx, r, w.Coin, raw)
@@ -126,7 +127,7 @@ func (d *Dealer) approve(ctx context.Context, r *round, hash types.Hash, raw []b
 	}
 	defer free()
 	if r.isVerified(hash) {
-		return nil // Another search has already verified it.
+		return nil // Another search has already verified this coin.
 	}
 	complete, err := r.complete(raw)
 	if err != nil {
@@ -135,7 +136,8 @@ func (d *Dealer) approve(ctx context.Context, r *round, hash types.Hash, raw []b
 	return d.storeCoin(r, complete)
 }
 
-// fetchDealing returns a dealing from the store, or else from one of a few peers. It returns nil if none has it.
+// fetchDealing returns the data of a common coin from the store, or else from one of a few peers. It returns nil if
+// none has it.
 func (d *Dealer) fetchDealing(ctx context.Context, hash types.Hash, first types.Address) ([]byte, error) {
 	if raw, err := d.cfg.Store.Get(hash); err != nil || raw != nil {
 		return raw, err
@@ -153,8 +155,9 @@ func (d *Dealer) fetchDealing(ctx context.Context, hash types.Hash, first types.
 	return nil, nil
 }
 
-// Obtain fetches and stores the dealing that a certified header references. It retries until it succeeds, because
-// honest operators have the dealing. The interval is short, because an epoch cannot start without it.
+// Obtain fetches and stores the data of the common coin (its dealing) that a certified header references. It retries
+// until it succeeds, because honest operators have the dealing. The interval is short, because an epoch cannot start
+// without it.
 func (d *Dealer) Obtain(ctx context.Context, hash types.Hash) error {
 	for {
 		raw, err := d.fetchDealing(ctx, hash, types.Address{})

@@ -16,9 +16,9 @@ type Question struct {
 	Challenge types.Hash
 }
 
-// Answer is a peer's response to a Question, which it repeats. Signed is the highest rank that the peer has signed
-// itself, or nil if it does not know. Seen is the highest rank at which the peer has seen a signature from the asker,
-// or nil.
+// Answer is a peer's response to a Question, which it repeats. Signed is the highest rank (epoch, era and view) at
+// which the peer has signed itself, or nil if it does not know. Seen is the highest rank at which the peer has seen a
+// signature from the asker, or nil.
 type Answer struct {
 	Question
 	Signed *types.Rank
@@ -93,8 +93,9 @@ func DecodeAnswer(b []byte) (a Answer, err error) {
 	return a, r.Finish()
 }
 
-// Respond returns the encoded answer to a peer's question, given this node's own slashing protection state. A node that
-// has lost or retired its record leaves Signed empty, because it does not know how far it has signed.
+// Respond returns the encoded answer to a peer that asks how far its key may have signed, given this node's own
+// slashing protection state. If this node has lost that state or moved its key away, it leaves Signed empty, because it
+// does not know how far it has signed.
 func Respond(question []byte, from types.Address, own vault.Protection, w *SeenRanks) ([]byte, error) {
 	q, err := DecodeQuestion(question)
 	if err != nil {
@@ -121,11 +122,11 @@ type Committee interface {
 	Quorum() types.Weight
 }
 
-// Tally collects answers. It is not safe for concurrent use.
+// Tally collects the peers' answers about how far this node's key may have signed. It is not safe for concurrent use.
 type Tally struct {
 	self    types.Address
-	answers map[types.Address]types.Rank  // The highest rank from each peer that knows how far it has signed.
-	seen    map[types.Address]*types.Rank // The highest rank of this key that each peer has seen, or nil.
+	answers map[types.Address]types.Rank  // The latest view that each peer has signed in, if the peer knows it.
+	seen    map[types.Address]*types.Rank // The latest view in which each peer has seen this key sign, or nil.
 }
 
 // NewTally returns an empty tally for the given operator, whose own answer never counts.
@@ -175,7 +176,7 @@ func (t *Tally) Max(table func(types.Epoch) (Committee, bool)) (types.Rank, bool
 	for i, a := range operators {
 		m := t.answers[a]
 		if i+1 < len(operators) && t.answers[operators[i+1]] == m {
-			continue // Evaluate this rank together with the other answers that have it.
+			continue // Count all answers that report the same view before evaluating it.
 		}
 		if m.Epoch+1 > m.Epoch && haveQuorum(table, m.Epoch, operators[:i+1]) && haveQuorum(table, m.Epoch+1,
 			operators[:i+1]) {

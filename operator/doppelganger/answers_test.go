@@ -50,15 +50,15 @@ func (s stakes) total() (w types.Weight) {
 
 func (s stakes) Quorum() types.Weight { return 2*s.total()/3 + 1 }
 
-// history is a random scenario: the committees, the Byzantine operators, the progress of the lost key, and the progress
-// that each peer reports. Peers have only made the minimum progress that the protocol requires for the key to get that
-// far.
+// history is a random scenario in which a key has lost its voting state: the committees, the Byzantine operators, how
+// far the key has signed, and how far each peer reports to have signed. Peers have only made the minimum progress that
+// the protocol requires for the key to get that far.
 type history struct {
 	*rand.Rand
 	tables    map[types.Epoch]stakes
 	byzantine map[types.Address]bool
 	lost      types.Address
-	at        types.Rank // The rank of the lost key's last signature.
+	at        types.Rank // The epoch, era and view of the key's last signature before its state was lost.
 	signed    map[types.Address]types.Rank
 }
 
@@ -95,7 +95,7 @@ func newHistory(seed uint64) *history {
 	}
 	p.at = types.Rank{Epoch: types.Epoch(p.IntN(4)), Era: types.Era(p.IntN(5))}
 	for e := types.Epoch(0); e < p.at.Epoch; e++ {
-		p.quorumSigns(types.Rank{Epoch: e}) // The handover out of this epoch.
+		p.quorumSigns(types.Rank{Epoch: e}) // The signatures that ended this epoch.
 	}
 	for era := types.Era(0); era < p.at.Era; era++ {
 		p.quorumSigns(types.Rank{Epoch: p.at.Epoch, Era: era}) // The certificate that ended this era.
@@ -103,7 +103,7 @@ func newHistory(seed uint64) *history {
 	return p
 }
 
-// quorumSigns makes a random quorum of the rank's epoch sign at that rank.
+// quorumSigns makes a random quorum of r's epoch sign in the view that r identifies.
 func (h *history) quorumSigns(r types.Rank) {
 	s := h.tables[r.Epoch]
 	var w types.Weight
@@ -145,7 +145,8 @@ func (h *history) table(e types.Epoch) (Committee, bool) {
 	return s, ok
 }
 
-// maySign implements the recovery rule from section 7 of docs/protocol.md.
+// maySign reports whether a key that lost its voting state may sign in the view at, if its peers have signed up to m
+// (docs/protocol.md, section 7).
 func maySign(m, at types.Rank) bool {
 	switch {
 	case at.Epoch < m.Epoch:
@@ -158,8 +159,8 @@ func maySign(m, at types.Rank) bool {
 	return true
 }
 
-// Whatever the Byzantine operators report, and whichever peers stay silent, the key must not resume in an era in which
-// it may have signed.
+// A key has lost its voting state. Whatever the Byzantine operators report, and whichever peers stay silent, it must
+// not resume in an era (a run of views within an epoch) in which it may have signed.
 func TestTallyMaxBoundsWhatWasSigned(t *testing.T) {
 	given := 0
 	for seed := range uint64(4000) {
@@ -178,8 +179,8 @@ func TestTallyMaxBoundsWhatWasSigned(t *testing.T) {
 	}
 }
 
-// This is the negative control for Tally.Max. If it only required a quorum in the epoch of the rank that it returns,
-// and not also in the next epoch, that rank would not be a safe bound.
+// This is the negative control for Tally.Max, which bounds how far a key may have signed. If Max only required answers
+// from a quorum of the epoch that it returns, and not also of the next epoch, the bound would not be safe.
 func TestTallyMaxNeedsNextCommittee(t *testing.T) {
 	broken := 0
 	for seed := range uint64(4000) {
@@ -199,7 +200,8 @@ func TestTallyMaxNeedsNextCommittee(t *testing.T) {
 	}
 }
 
-// Of ten equal operators, one asks and two report extreme ranks. The seven honest answers must be enough.
+// Of ten equal operators, one asks how far its key may have signed, and two report extreme views. The seven honest
+// answers must be enough.
 func TestTallyMaxIgnoresLyingPeers(t *testing.T) {
 	table := stakes{}
 	for i := range byte(10) {
@@ -262,7 +264,8 @@ func TestTallyRejectsAnswerToOtherQuestion(t *testing.T) {
 	}
 }
 
-// A node without a record queries four peers, one of which lies. Its vault must then resume signing at the right point.
+// A node that has lost its voting state queries four peers, one of which lies. Its signer must then resume signing at
+// the right point.
 func TestRecoveryRestoresSigning(t *testing.T) {
 	self := types.Address{0}
 	table := stakes{}

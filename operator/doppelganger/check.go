@@ -8,21 +8,22 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault"
 )
 
-// Check asks peers whether they have seen this key sign something that is missing from its safety record. It runs at
-// startup, before the first signature. If they have, the record is an old copy (such as a restored backup or a cloned
-// disk) or another machine uses the key. Signing from that record could be slashable.
+// Check asks peers whether they have seen this key sign something that is missing from its saved voting state (the
+// safety record). It runs at startup, before the first signature. If they have, the record is an old copy (such as a
+// restored backup or a cloned disk) or another machine uses the key. Signing from that record could be slashable.
 type Check struct {
 	Recovery
 	Own      vault.Protection
 	Quorum   func([]types.Address) bool // Reports whether these operators and this node hold a quorum of the stake.
 	Blocking func([]types.Address) bool // Reports whether these operators hold more than one third of the stake.
-	// Proven reports whether a verified message has shown a signature by this key that is missing from the record.
+	// Proven reports whether a verified message has shown a signature by this key that is missing from the saved voting
+	// state.
 	Proven   func() bool
 	Patience time.Duration // How long to wait for connected peers that do not respond. The default is 20 s.
 }
 
-// Run reports whether the record is outdated, as soon as a quorum has responded or one message proves it. After
-// Patience, it accepts the record if no peer has contradicted it. Time without any connected peer does not count.
+// Run reports whether the saved voting state is outdated, as soon as a quorum has responded or one message proves it.
+// After Patience, it accepts the state if no peer has contradicted it. Time without any connected peer does not count.
 func (c *Check) Run(ctx context.Context) (outdated bool, err error) {
 	every, timeout := c.Every, c.Patience
 	if every == 0 {
@@ -65,8 +66,9 @@ func (c *Check) queryRound(ctx context.Context, t *Tally, limit time.Duration) e
 	return ctx.Err()
 }
 
-// verdict evaluates the responses so far. One proof is enough to mark the record as outdated. Claims without proof need
-// more than one third of the stake, so that Byzantine peers cannot stop an operator from signing.
+// verdict decides from the responses so far whether the saved voting state is outdated. One signed message that the
+// state lacks is enough. Claims without such proof need more than one third of the stake, so that Byzantine peers
+// cannot stop an operator from signing.
 func (c *Check) verdict(t *Tally, late bool) (outdated, sure bool) {
 	var all, newer []types.Address
 	for a, saw := range t.seen {

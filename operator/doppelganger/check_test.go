@@ -13,8 +13,8 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault"
 )
 
-// others holds the responses of three peers with equal stake. Each value is the rank that the peer has seen from this
-// key, or nil for none. A peer without an entry does not respond.
+// others holds the responses of three peers with equal stake. Each value is the latest view in which the peer has seen
+// this key sign, or nil for none. A peer without an entry does not respond.
 type others map[types.Address]*types.Rank
 
 func (o others) check(t *testing.T, own vault.Protection) *Check {
@@ -39,7 +39,7 @@ func (o others) check(t *testing.T, own vault.Protection) *Check {
 	}
 }
 
-// In this test, the key's record reaches view 5.
+// In this test, the key's saved voting state shows signatures up to view 5.
 func TestCheckDecidesFromPeerResponses(t *testing.T) {
 	newer, known := &types.Rank{View: 6}, &types.Rank{View: 5}
 	for name, c := range map[string]struct {
@@ -82,7 +82,7 @@ func TestCheckWaitsAfterUnprovenClaim(t *testing.T) {
 	}
 }
 
-// An isolated node must not treat the lack of responses as confirmation.
+// An isolated node must not treat the lack of responses as confirmation that its saved voting state is current.
 func TestCheckWaitsWithoutPeers(t *testing.T) {
 	var rounds atomic.Int64
 	check := others{{1}: {View: 6}, {2}: {View: 6}}.check(t, protection(t))
@@ -98,7 +98,8 @@ func TestCheckWaitsWithoutPeers(t *testing.T) {
 	}
 }
 
-// The proof in a response must convince the detector of the operator that signed, and no other detector.
+// A peer's response includes a signed message as proof. It must make the operator that signed it notice the signature,
+// and no other operator.
 func TestProveReturnsProofOfSignature(t *testing.T) {
 	peer, own := newTestDetector(protection(t), 0, true), New(Config{Asks: true, Log: zerolog.Nop(), Index: index,
 		Member: newTestDetector(protection(t), 0, true).cfg.Member, Protection: func() vault.Protection {
@@ -128,8 +129,8 @@ func TestProveReturnsProofOfSignature(t *testing.T) {
 	}
 }
 
-// A signature that the record lacks may be the node's own past signature if it is seen before Settle. If it is seen
-// after Settle, it comes from another instance.
+// A signature that the saved voting state lacks may be the node's own past signature if it is seen before the startup
+// check ends (Settle). If it is seen afterward, it comes from another instance.
 func TestDetectorIgnoresSightingsBeforeSettle(t *testing.T) {
 	known := protection(t)
 	g := newTestDetector(known, 0, true)
@@ -149,7 +150,8 @@ func TestDetectorIgnoresSightingsBeforeSettle(t *testing.T) {
 	if !g.Outdated() || g.Heard() {
 		t.Error("the sighting was not taken for the own past")
 	}
-	// With an outdated record, no signature counts as foreign until recovery has bounded what the key signed.
+	// With outdated voting state, no signature is blamed on another instance until recovery has bounded what the key
+	// signed.
 	g.Observe(timeoutOf(10, me), nil, types.Address{8})
 	if g.Heard() {
 		t.Error("an outdated record knows better")

@@ -13,7 +13,7 @@ import (
 
 // Config holds the settings and dependencies of a Detector.
 type Config struct {
-	Listen time.Duration // How long to listen, while connected, before signing. Zero disables the wait.
+	Listen time.Duration // How long to watch for another instance before signing. Zero disables the wait.
 	Now    func() time.Time
 	// Reports whether a quorum of the stake is connected.
 	Connected func() bool
@@ -28,7 +28,7 @@ type Config struct {
 }
 
 // Detector watches verified messages for signatures that another instance made with this node's key. It also records
-// the highest rank seen from every operator, in order to answer their questions.
+// the latest view in which it saw each operator sign, which an operator asks for to check or recover its voting state.
 type Detector struct {
 	cfg     Config
 	seen    *SeenRanks
@@ -39,8 +39,8 @@ type Detector struct {
 	mu       sync.Mutex // Guards the fields below.
 	listener Listener
 	alarm    chan *Sighting // Holds the first proof that another instance signs with this key.
-	// checkingRecord is true until Settle is called. Until then, a signature that the record lacks may be this node's
-	// own, because the record may be an old copy.
+	// checkingRecord is true until Settle is called. Until then, a signature that the saved voting state lacks may be
+	// this node's own, because that state may be an old copy.
 	checkingRecord bool
 	outdated       bool
 }
@@ -70,7 +70,7 @@ func (d *Detector) Observe(m types.Message, frame []byte, from types.Address) {
 func (d *Detector) Remember(m types.Message) { d.seen.Observe(m, d.cfg.Member) }
 
 // HearVote records a vote that arrived directly from its signer. The signature has not been verified yet, but a false
-// vote only affects the answers that its own sender receives.
+// vote only affects what its own sender is later told about how far it has signed.
 func (d *Detector) HearVote(m *types.VoteMsg, frame []byte) {
 	d.seen.observe(voted(m), frame, d.cfg.Member)
 }
@@ -94,8 +94,8 @@ func (d *Detector) listen(list []provenStatement, frame []byte, from types.Addre
 	}
 }
 
-// known returns the slashing protection state. If the record is outdated, it returns an unknown state until recovery
-// has started. The caller must hold mu.
+// known returns the slashing protection state. If the saved state is outdated, it returns an unknown state until
+// recovery has started. The caller must hold mu.
 func (d *Detector) known() vault.Protection {
 	p := d.cfg.Protection()
 	if d.outdated {
@@ -104,7 +104,7 @@ func (d *Detector) known() vault.Protection {
 	return p
 }
 
-// Heard reports whether a message has shown a signature by this key that is missing from the record.
+// Heard reports whether a message has shown a signature by this key that is missing from the saved voting state.
 func (d *Detector) Heard() bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -112,9 +112,9 @@ func (d *Detector) Heard() bool {
 	return v == Alarm
 }
 
-// Settle records the result of the startup check of the safety record. It discards the unknown signatures by this key
-// that were seen so far, which may have been this node's own from before a backup was restored. Any later one comes
-// from another instance.
+// Settle records whether the startup check found the saved voting state outdated. It discards the unknown signatures by
+// this key that were seen so far, which may have been this node's own from before a backup was restored. Any later one
+// comes from another instance.
 func (d *Detector) Settle(outdated bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -130,17 +130,19 @@ func (d *Detector) Settle(outdated bool) {
 	}
 }
 
-// Settled returns a channel that the first call of Settle closes.
+// Settled returns a channel that is closed once Settle has reported the result of the startup check of the voting
+// state.
 func (d *Detector) Settled() <-chan struct{} { return d.settled }
 
-// Outdated reports whether the safety record is outdated, and so must not be used for signing.
+// Outdated reports whether the saved voting state lacks signatures that the key has made, and so must not be used for
+// signing.
 func (d *Detector) Outdated() bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.outdated
 }
 
-// Respond returns the encoded answer to a peer's question.
+// Respond returns the encoded answer to a peer that asks how far its key may have signed.
 func (d *Detector) Respond(question []byte, from types.Address) ([]byte, error) {
 	d.mu.Lock()
 	known := d.known()
@@ -164,7 +166,8 @@ func (d *Detector) Prove(question []byte, from types.Address) ([]byte, error) {
 // MaxProven is the maximum length of the result of Prove.
 const MaxProven = 4 + MaxAnswer + 4 + maxProof
 
-// DecodeProven splits the result of Prove into its two parts, without validating them.
+// DecodeProven splits the result of Prove into the answer and the signed message that backs it, without validating
+// them.
 func DecodeProven(b []byte) (answer, proof []byte, err error) {
 	r := types.NewReader(b)
 	answer, proof = r.Var(MaxAnswer), r.Var(maxProof)

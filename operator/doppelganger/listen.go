@@ -7,18 +7,19 @@ import (
 	"github.com/espresso-avs/espresso/operator/vault"
 )
 
-// Verdict is the state of a Listener.
+// Verdict says whether another instance has been seen signing with this node's key, or whether the node must keep
+// listening.
 type Verdict string
 
 // These are the states of a Listener.
 const (
-	Listening Verdict = "listening" // The listening period has not ended, so the node must not sign.
+	Listening Verdict = "listening" // It is too early to rule out another instance, so the node must not sign.
 	Clear     Verdict = "clear"     // No other instance was detected.
 	Alarm     Verdict = "alarm"     // Another instance signs with this key, so the node must stop.
 )
 
-// Sighting is proof that another instance holds this node's key. The key signed the statement, but this node's vault
-// did not.
+// Sighting is proof that another instance holds this node's key: a statement that the key signed, but that this node's
+// slashing protection database does not have.
 type Sighting struct {
 	Statement types.Statement
 	From      types.Address // The peer that sent the message.
@@ -45,8 +46,8 @@ type Listener struct {
 	alarm  *Sighting
 }
 
-// Listen returns a listener that needs forMs milliseconds of connected time. That should be at least two view timeouts.
-// Zero disables the wait.
+// Listen returns a listener that watches for another instance with this key during forMs milliseconds of connected
+// time. That should be at least two view timeouts. Zero disables the wait.
 func Listen(forMs uint64) Listener { return Listener{leftMs: forMs} }
 
 // Tick advances the listener to the current time. Only time with a connected quorum counts, because an isolated node
@@ -59,8 +60,9 @@ func (l Listener) Tick(nowMs uint64, connected bool) Listener {
 	return l
 }
 
-// Observe inspects a verified message. The index function returns this node's index in an epoch's committee. The caller
-// must read known from the vault after the message arrived, or the node's own latest signature could look foreign.
+// Observe checks a verified message for a signature by another instance with this key. The index function returns this
+// node's index in an epoch's committee. The caller must read known from the signer after the message arrived, or the
+// node's own latest signature could look foreign.
 func (l Listener) Observe(m types.Message, frame []byte, from types.Address,
 	index func(types.Epoch) (types.OperatorIndex, bool), known vault.Protection) Listener {
 	return l.observe(provenStatements(m), frame, from, index, known)

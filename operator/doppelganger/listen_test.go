@@ -25,7 +25,7 @@ func timeoutOf(view types.View, signer types.OperatorIndex) *types.TimeoutMsg {
 		High: types.Rank{View: 1}}, Signer: signer}}
 }
 
-// protection returns the state of a vault that timed out view 4 and voted in view 5.
+// protection returns the slashing protection state of a key that timed out view 4 and voted in view 5.
 func protection(t *testing.T) vault.Protection {
 	t.Helper()
 	dir := t.TempDir()
@@ -128,7 +128,7 @@ func TestListenerCountsOnlyConnectedTime(t *testing.T) {
 	step(1000, true, Listening)
 	step(9000, false, Listening)     // Disconnected time does not count.
 	step(-4000, true, Listening)     // The clock jumps backward.
-	step(1500, true, Listening)      // 2,500 ms remain.
+	step(1500, true, Listening)      // 2,500 ms of listening remain.
 	step(3600_000, false, Listening) // An hour passes while disconnected.
 	step(3600_000, true, Listening)  // A clock jump only counts as maxTickMs, so 500 ms remain.
 	step(499, true, Listening)

@@ -13,7 +13,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Recovery queries peers until their answers bound what a key with a lost record may have signed.
+// Recovery queries peers until their answers bound what a key may have signed before it lost its voting state.
 type Recovery struct {
 	Self  types.Address
 	Peers func() []types.Address // Returns the connected operators.
@@ -26,8 +26,8 @@ type Recovery struct {
 // maxQuestions is the maximum number of concurrent requests.
 const maxQuestions = 16
 
-// Run returns the rank to pass to Vault.Return and then to the state machine. It keeps querying until it has that rank
-// or ctx ends.
+// Run returns the epoch, era and view that bound what the key may have signed, to pass to Vault.Return and then to the
+// state machine. It keeps querying until it has that bound or ctx ends.
 func (r *Recovery) Run(ctx context.Context) (types.Rank, error) {
 	every := r.Every
 	if every == 0 {
@@ -57,7 +57,8 @@ func (r *Recovery) Run(ctx context.Context) (types.Rank, error) {
 }
 
 // Watch keeps querying peers while waits returns true. Each response carries proof of the latest signature that the
-// peer has seen from this key. If that signature is newer than the loss, the Detector reports a doppelganger.
+// peer has seen from this key. If that signature was made after the voting state was lost, the Detector reports another
+// instance with this key.
 func (r *Recovery) Watch(ctx context.Context, waits func() bool) error {
 	ticker := time.NewTicker(r.Every)
 	defer ticker.Stop()

@@ -9,16 +9,18 @@ import (
 // maxSeen is the number of operators that SeenRanks tracks, which is enough for two full committees.
 const maxSeen = 2 * types.MaxOperators
 
-// maxProof is the maximum size of a message that is kept as proof. For a larger message, only the rank is kept.
+// maxProof is the maximum size of a message that is kept as proof of an operator's latest signature. For a larger
+// message, only its epoch, era and view are kept.
 const maxProof = 64 << 10
 
-// seenRank is the highest rank at which an operator's signature was seen.
+// seenRank is the highest rank (epoch, era and view) at which an operator's signature was seen.
 type seenRank struct {
 	rank  types.Rank
 	proof []byte // The message with that signature, or nil if it was too large. It is shared and read-only.
 }
 
-// SeenRanks records the highest rank at which each operator's signature was seen, with a proof. It is not persisted.
+// SeenRanks records the highest rank (epoch, era and view) at which each operator's signature was seen, with the signed
+// message as proof. It is not persisted.
 type SeenRanks struct {
 	mu    sync.Mutex // Guards ranks.
 	ranks map[types.Address]seenRank
@@ -57,8 +59,8 @@ func (sr *SeenRanks) higher(a types.Address, r types.Rank) bool {
 	return !known || before.rank.Less(r)
 }
 
-// note stores an operator's rank. If the map is full, it evicts the operator with the lowest rank. The caller must hold
-// mu.
+// note stores the latest view in which an operator was seen signing. If the map is full, it evicts the operator that is
+// furthest behind. The caller must hold mu.
 func (sr *SeenRanks) note(a types.Address, s seenRank) {
 	if _, known := sr.ranks[a]; !known && len(sr.ranks) >= maxSeen {
 		var oldest types.Address
@@ -73,7 +75,7 @@ func (sr *SeenRanks) note(a types.Address, s seenRank) {
 	sr.ranks[a] = s
 }
 
-// Highest returns the highest rank at which an operator's signature was seen, or false if none was.
+// Highest returns the latest epoch, era and view in which an operator's signature was seen, or false if none was.
 func (sr *SeenRanks) Highest(a types.Address) (types.Rank, bool) {
 	r, _, ok := sr.proof(a)
 	return r, ok

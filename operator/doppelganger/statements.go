@@ -6,11 +6,12 @@ import "github.com/espresso-avs/espresso/core/types"
 type provenStatement struct {
 	statement types.Statement
 	rank      types.Rank
-	signers   types.Bitmap // Indexes into the committee of the rank's epoch.
+	signers   types.Bitmap // Indexes into the committee of the statement's epoch.
 }
 
-// provenStatements returns the slot-bound statements that a verified message proves, including those in its
-// certificates. It omits individual votes, because their signatures are only verified later, as part of a certificate.
+// provenStatements returns the slashable statements, such as votes and timeouts, that a verified message proves,
+// including those in its certificates. It omits individual votes, because their signatures are only verified later, as
+// part of a certificate.
 func provenStatements(m types.Message) (out []provenStatement) {
 	add := func(s types.Statement, r types.Rank, operators types.Bitmap) {
 		out = append(out, provenStatement{s, r, operators})

@@ -21,16 +21,17 @@ import (
 )
 
 const (
-	// squaringsPerStep is the amount of work between two checks of the context, which takes about 30 ms.
+	// squaringsPerStep is how much of the verifiable delay function is computed between two checks of the context. It
+	// takes about 30 ms.
 	squaringsPerStep beacon.Squarings = 20_000
-	// checkpointInterval is the most progress that a crash can lose. A checkpoint is up to 1.1 MB, and an evaluation on
-	// mainnet takes more than an hour.
+	// checkpointInterval is how often the progress of the verifiable delay function is saved, and so the most that a
+	// crash can lose. A checkpoint is up to 1.1 MB, and an evaluation on mainnet takes more than an hour.
 	checkpointInterval = 5 * time.Minute
 )
 
-// evaluationSlots limits the concurrent evaluations in this process. It leaves one core free for consensus, even if the
-// process runs several operators, as a devnet does. Go polls the network late when all cores are busy, which can make
-// views time out.
+// evaluationSlots limits the concurrent evaluations of the verifiable delay function in this process. It leaves one
+// core free for consensus, even if the process runs several operators, as a devnet does. Go polls the network late when
+// all cores are busy, which can make views time out.
 var evaluationSlots = make(chan struct{}, max(1, runtime.GOMAXPROCS(0)-1))
 
 // beaconEvaluator computes the randomness beacon by evaluating the verifiable delay function (VDF) in the background,
@@ -39,7 +40,7 @@ var evaluationSlots = make(chan struct{}, max(1, runtime.GOMAXPROCS(0)-1))
 type beaconEvaluator struct {
 	dir    string
 	delay  beacon.Squarings
-	isTurn func(types.Epoch) bool // Reports whether this node should have started on an epoch's beacon.
+	isTurn func(types.Epoch) bool // Reports whether this node should have started computing an epoch's seed.
 	now    func() time.Time
 	log    zerolog.Logger
 
@@ -54,10 +55,11 @@ func newBeaconEvaluator(dir string, delay beacon.Squarings, isTurn func(types.Ep
 		queueChanged: make(chan struct{}, 1)}
 }
 
-// maxEvaluations is the capacity of the queue. The beacons of two epochs can be due at the same time.
+// maxEvaluations is the capacity of the queue of VDF evaluations. The random seeds of two epochs can be due at the same
+// time.
 const maxEvaluations = 4
 
-// enqueue adds an evaluation. If the queue is full, it drops the oldest, which is obsolete by then.
+// enqueue adds a VDF evaluation. If the queue is full, it drops the oldest, which is obsolete by then.
 func (b *beaconEvaluator) enqueue(e hotshot.EvaluateBeacon) {
 	b.mu.Lock()
 	if !slices.Contains(b.queue, e) {
@@ -75,30 +77,30 @@ func (b *beaconEvaluator) wake() {
 	}
 }
 
-// dropThrough removes the evaluations for all epochs up to and including the given one, which has already begun.
+// dropThrough removes the VDF evaluations for all epochs up to and including the given one, which has already begun.
 func (b *beaconEvaluator) dropThrough(through types.Epoch) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.queue = slices.DeleteFunc(b.queue, func(e hotshot.EvaluateBeacon) bool { return e.Epoch <= through })
 }
 
-// noteDecided handles a decided block and its beacon output, if it has one. It drops the evaluation for that output. It
-// also wakes the evaluator, because members start at different heights (see isBeaconTurn) and this node's may have
-// come.
+// noteDecided handles a decided block and its VDF output, if it has one. It drops the evaluation for that output. It
+// also wakes the evaluator, because members start evaluating at different block heights (see isBeaconTurn) and this
+// node's may have come.
 func (b *beaconEvaluator) noteDecided(output []byte) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if len(b.queue) == 0 {
 		return
 	}
-	// Package verify ensures that any output in a block decodes.
+	// Package verify ensures that any VDF output in a block decodes.
 	if out, err := beacon.DecodeOutput(output); err == nil {
 		b.queue = slices.DeleteFunc(b.queue, func(e hotshot.EvaluateBeacon) bool { return e.Input == out.Input })
 	}
 	b.wake()
 }
 
-// next returns the oldest evaluation for which it is this node's turn.
+// next returns the oldest queued VDF evaluation that this node should have started. Operators start one after another.
 func (b *beaconEvaluator) next() (hotshot.EvaluateBeacon, bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -115,7 +117,8 @@ func (b *beaconEvaluator) remove(e hotshot.EvaluateBeacon) {
 	b.queue = slices.DeleteFunc(b.queue, func(o hotshot.EvaluateBeacon) bool { return o == e })
 }
 
-// isWanted reports whether e is still queued. It is removed once a block has its output or its epoch begins.
+// isWanted reports whether the VDF evaluation e is still queued. It is removed once a block has its output or its epoch
+// begins.
 func (b *beaconEvaluator) isWanted(e hotshot.EvaluateBeacon) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -179,7 +182,8 @@ func (b *beaconEvaluator) evaluate(ctx context.Context, e hotshot.EvaluateBeacon
 	}
 	r, err := at.Result()
 	if err != nil {
-		// The hardware or the checkpoint is faulty. Another operator can provide the result.
+		// The VDF result is wrong, so the hardware or the saved progress is faulty. Another operator can provide the
+		// result.
 		b.log.Error().Err(err).Uint64("epoch", uint64(e.Epoch)).Msg(
 			"discarding locally computed randomness beacon that failed verification")
 		return nil, b.removeCheckpoint()
@@ -189,7 +193,8 @@ func (b *beaconEvaluator) evaluate(ctx context.Context, e hotshot.EvaluateBeacon
 
 func (b *beaconEvaluator) checkpointPath() string { return filepath.Join(b.dir, "beacon") }
 
-// resumeEvaluation resumes from the checkpoint if it is for this input, and starts a new evaluation otherwise.
+// resumeEvaluation resumes the VDF from its saved progress if that is for this input, and starts a new evaluation
+// otherwise.
 func (b *beaconEvaluator) resumeEvaluation(input types.Hash) (beacon.Evaluation, error) {
 	raw, err := os.ReadFile(b.checkpointPath())
 	switch {
@@ -203,7 +208,7 @@ func (b *beaconEvaluator) resumeEvaluation(input types.Hash) (beacon.Evaluation,
 	return beacon.New(input, b.delay)
 }
 
-// saveCheckpoint atomically replaces the checkpoint.
+// saveCheckpoint atomically replaces the saved progress of the VDF evaluation.
 func (b *beaconEvaluator) saveCheckpoint(at beacon.Evaluation) error {
 	if err := atomicfile.Write(b.checkpointPath(), at.Encode(), 0o600); err != nil {
 		return fmt.Errorf("save VDF checkpoint: %w", err)

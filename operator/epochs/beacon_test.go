@@ -14,10 +14,10 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// testDelay takes two steps of work, plus the proof.
+// testDelay is a VDF length that takes two steps of work, plus the proof.
 const testDelay = 2 * squaringsPerStep
 
-// always reports that it is this node's turn.
+// always reports that this node should start the VDF evaluation, for any epoch.
 func always(types.Epoch) bool { return true }
 
 // evaluateBeacon runs an evaluator on one input until it delivers a result or ctx ends. The evaluator reads the clock
@@ -45,8 +45,8 @@ func evaluateBeacon(ctx context.Context, t *testing.T, dir string,
 	return result
 }
 
-// The evaluation must resume from its checkpoint if the node is stopped during the evaluation, or killed after a
-// checkpoint.
+// A VDF evaluation must resume from its saved progress if the node is stopped during the evaluation, or killed after
+// saving.
 func TestBeaconEvaluatorResumesFromCheckpoint(t *testing.T) {
 	dir, e := t.TempDir(), hotshot.EvaluateBeacon{Epoch: 2, Input: types.Hash{7}}
 	ctx, kill := context.WithCancel(t.Context())
@@ -90,7 +90,7 @@ func TestBeaconEvaluatorDropsDecidedInput(t *testing.T) {
 	}
 }
 
-// someResult returns the result of an arbitrary evaluation.
+// someResult returns the result of an arbitrary VDF evaluation.
 func someResult(t *testing.T) beacon.Result {
 	t.Helper()
 	at, err := beacon.New(types.Hash{1}, 1)
@@ -104,7 +104,7 @@ func someResult(t *testing.T) beacon.Result {
 	return r
 }
 
-// A torn checkpoint, or one for a different input, must only cost time.
+// Saved VDF progress that is half written, or for a different input, must only cost time.
 func TestBeaconEvaluatorIgnoresInvalidCheckpoint(t *testing.T) {
 	dir, e := t.TempDir(), hotshot.EvaluateBeacon{Epoch: 2, Input: types.Hash{7}}
 	other, err := beacon.New(types.Hash{8}, testDelay)

@@ -48,7 +48,7 @@ func (e *Epochs) Changes(now types.Epoch) (map[Change]int, error) {
 	for next := now + 1; ; next++ {
 		p, err := e.plan(next)
 		if errors.Is(err, store.ErrNotFound) {
-			break // No epoch root has fixed this table yet.
+			break // The chain has not fixed this epoch's stake table yet.
 		}
 		if err != nil {
 			return nil, err

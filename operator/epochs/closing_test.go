@@ -30,7 +30,8 @@ func (r recordedPeers) SetPeers(peers []p2p.Peer) error {
 	return nil
 }
 
-// closingTest holds a node's epochs, data layer and relay client. Member 4 replaces member 3 after epoch 1.
+// closingTest is a fixture for unloading old epochs. It holds a node's epochs, data layer and relay client. Member 4
+// replaces member 3 after epoch 1.
 type closingTest struct {
 	*Epochs
 	t       *testing.T
@@ -77,7 +78,8 @@ func newClosingTest(t *testing.T, last types.Epoch) *closingTest {
 	return &closingTest{e, t, members, peers, last}
 }
 
-// open returns the open epochs, which must be the same in the tables, the data layer and the relay client.
+// open returns the epochs that are loaded in memory, which must be the same in the tables, the data layer and the relay
+// client.
 func (c *closingTest) open() (out []types.Epoch) {
 	c.t.Helper()
 	for n := types.Epoch(0); n <= c.last; n++ {
@@ -96,8 +98,8 @@ func (c *closingTest) open() (out []types.Epoch) {
 	return out
 }
 
-// An old epoch must be closed in every component, and reopened when its data is requested. Its members must stay
-// connected, because they still serve that data.
+// An old epoch must be unloaded from every component, and loaded again when its data is requested. Its members must
+// stay connected, because they still serve that data.
 func TestEpochsClosesOldEpochsUntilRequested(t *testing.T) {
 	const last = 15
 	e := newClosingTest(t, last)

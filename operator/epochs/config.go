@@ -35,7 +35,7 @@ type Config struct {
 	Tip       types.Epoch            // The epoch of the newest decided block.
 	Separator types.Hash             // The chain's EIP-712 domain separator.
 	Params    types.Params
-	Window    uint64 // The slashable window in L1 blocks. A table expires after half of it.
+	Window    uint64 // How many L1 blocks stake stays slashable for. A stake table expires after half of that.
 	Keys      *KeyCache
 	L1        TableSource
 	Disk      *store.Store
@@ -47,14 +47,14 @@ type Config struct {
 	Verifier  *verify.Verifier
 	Sign      func(types.Statement) (types.Signature, error)
 	Dir       string        // The directory for the VDF checkpoint.
-	Retry     time.Duration // The retry interval for dealing a coin.
+	Retry     time.Duration // The retry interval for setting up an epoch's common coin.
 	Refresh   time.Duration // How often the operator set is read from L1.
 	Now       func() time.Time
 	Log       zerolog.Logger
 }
 
-// New opens the epochs that this node already knows, and sets the network's peers. It also registers the handlers that
-// serve stake tables, handovers and dealings.
+// New loads the epochs that this node already knows, and sets the network's peers. It also registers the handlers that
+// serve stake tables, the proofs that start epochs (handovers) and the data of common coins (dealings).
 func New(cfg Config) (*Epochs, error) {
 	e := &Epochs{
 		params: cfg.Params, window: cfg.Window, l1: cfg.L1, disk: cfg.Disk, tables: cfg.Tables, data: cfg.Data,
@@ -79,8 +79,8 @@ func New(cfg Config) (*Epochs, error) {
 	return e, nil
 }
 
-// Run follows the operator set on L1, evaluates randomness beacons and deals coins until ctx ends. It passes the
-// results to the state machine through deliver.
+// Run follows the operator set on L1, and computes the random seeds and common coins of future epochs, until ctx ends.
+// It passes the results to the state machine through deliver.
 func (e *Epochs) Run(ctx context.Context, deliver func(context.Context, hotshot.Event) error) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return e.peerManager.run(ctx) })
@@ -92,18 +92,18 @@ func (e *Epochs) Run(ctx context.Context, deliver func(context.Context, hotshot.
 // EvaluateBeacon queues an evaluation of the verifiable delay function, which runs in the background.
 func (e *Epochs) EvaluateBeacon(b hotshot.EvaluateBeacon) { e.beacon.enqueue(b) }
 
-// DealCoin starts the dealing of the next epoch's common coin.
+// DealCoin starts the operators' joint setup of the next epoch's common coin.
 func (e *Epochs) DealCoin(d hotshot.DealCoin) { e.coins.Deal(d) }
 
-// FetchDealing starts a search for a dealing that a header references. It looks up the header's proposer to ask it
-// first, because the proposal may have arrived through a relay.
+// FetchDealing starts fetching the data of a common coin (its dealing) that a header references. It looks up the
+// header's proposer to ask it first, because the proposal may have arrived through a relay.
 func (e *Epochs) FetchDealing(f hotshot.FetchDealing) {
 	leader, _ := e.tables.Operator(f.Epoch-1, f.By)
 	e.coins.Search(f, leader)
 }
 
-// NoteDecided handles a decided block, and cancels the evaluation for its beacon output. The output is nil if the block
-// has none.
+// NoteDecided handles a decided block, and stops computing the VDF output that the block carries. The output is nil if
+// the block has none.
 func (e *Epochs) NoteDecided(output []byte) { e.beacon.noteDecided(output) }
 
 // NoteFinalized records the latest finalized L1 block without blocking.

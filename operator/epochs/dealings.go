@@ -14,21 +14,22 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// These protocols allow many concurrent requests, so that a few slow peers cannot block the others. Without dealings,
-// an epoch gets no dealt coin, or cannot be opened.
+// These protocols carry dealings, the secret sharings from which an epoch's common coin is made. They allow many
+// concurrent requests, so that a few slow peers cannot block the others. Without dealings, an epoch gets no such coin,
+// or cannot be opened.
 var (
-	// protoDealing is the protocol for sending a dealing of an epoch's coin.
+	// protoDealing is the protocol for sending a contribution to an epoch's common coin, or a complete coin.
 	protoDealing = p2p.Protocol{Name: "dealing", MaxRequest: maxDealing, MaxResponse: 0, Timeout: 10 * time.Second,
 		Concurrent: 64, PerPeer: 1, Rate: 2}
-	// protoFetchDealing is the protocol for fetching a complete dealing by its hash.
+	// protoFetchDealing is the protocol for fetching the data of a complete common coin by its hash.
 	protoFetchDealing = p2p.Protocol{Name: "coin", MaxRequest: 32, MaxResponse: maxDealing, Timeout: 10 * time.Second,
 		Concurrent: 64, PerPeer: 1, Rate: 2}
 )
 
-// maxDealing is the maximum encoded size of a dealing, including its epoch.
+// maxDealing is the maximum encoded size of a common coin's data (a dealing), including its epoch.
 const maxDealing = 8 + coin.MaxBytes
 
-// newDealer returns the component that deals the coins of future epochs.
+// newDealer returns the component that sets up the common coins of future epochs together with the other operators.
 func (e *Epochs) newDealer(cfg *Config) *dealer.Dealer {
 	return dealer.New(dealer.Config{
 		Self: cfg.Tables.self, Separator: cfg.Separator, Sign: cfg.Sign, Store: dealingStore{cfg.Disk},
@@ -44,7 +45,7 @@ func (e *Epochs) newDealer(cfg *Config) *dealer.Dealer {
 	})
 }
 
-// dealingStore stores dealings in the node's store.
+// dealingStore keeps the data of common coins (dealings) in the node's store.
 type dealingStore struct{ disk *store.Store }
 
 func dealingKey(hash types.Hash) string { return "coin/" + hex.EncodeToString(hash[:]) }
@@ -59,7 +60,7 @@ func (s dealingStore) Get(hash types.Hash) ([]byte, error) {
 	return orEmpty(s.disk.Meta(dealingKey(hash)))
 }
 
-// dealingNetwork exchanges dealings between operators.
+// dealingNetwork exchanges the data of common coins (dealings) between operators.
 type dealingNetwork struct {
 	network   Network
 	connected func() []types.Address
@@ -88,7 +89,7 @@ func (d dealingNetwork) Cut(peer types.Address, cause error) {
 	d.network.Cut(peer, p2p.Reason(verify.BadCoin), cause.Error())
 }
 
-// serveDealings registers the handlers that receive and serve dealings.
+// serveDealings registers the handlers that receive and serve the data of common coins (dealings).
 func serveDealings(d *dealer.Dealer, network p2p.Registrar) {
 	network.Handle(protoDealing, func(ctx context.Context, from p2p.Caller, b []byte) ([]byte, error) {
 		return nil, d.Receive(ctx, from.Operator, b)

@@ -24,11 +24,12 @@ import (
 // requestInterval is the retry interval for data that the state machine needs from L1 or from peers.
 const requestInterval = 500 * time.Millisecond
 
-// Epochs provides the committees of upcoming epochs (docs/protocol.md, section 5). It reads and stores the stake tables
-// that epoch roots commit to, opens an epoch once its table and seed are fixed, and serves this data to peers.
+// Epochs provides the committees of upcoming epochs (docs/protocol.md, section 5). It reads and stores the stake table
+// that a block near the end of each epoch (the epoch root) commits to. It loads an epoch once its table and random seed
+// are fixed, and serves this data to peers.
 type Epochs struct {
 	params      types.Params
-	window      uint64 // The slashable window, in L1 blocks.
+	window      uint64 // How long stake stays slashable after an operator leaves, in L1 blocks.
 	l1          TableSource
 	disk        *store.Store
 	tables      *Tables
@@ -45,7 +46,7 @@ type Epochs struct {
 
 	genesis   []*committee.Committee // The stake tables of epochs 0 and 1.
 	addMu     sync.Mutex             // Held while an epoch is opened or closed, which updates several components.
-	searching atomic.Bool            // Set while a handover is being fetched.
+	searching atomic.Bool            // Set while the proof that starts an epoch (a handover) is being fetched.
 }
 
 // OpenEpoch returns the job that executes a hotshot.OpenEpoch effect. The job fetches the epoch's stake table and coin
@@ -99,7 +100,7 @@ func (e *Epochs) buildCommittee(epoch types.Epoch, o *epochRecord, r *tableRows)
 	return c.WithTerms(terms), nil
 }
 
-// addCommittee makes a committee available to all components. It also closes old epochs, so that memory use does not
+// addCommittee makes a committee available to all components. It also unloads old epochs, so that memory use does not
 // grow with the chain.
 func (e *Epochs) addCommittee(c *committee.Committee) error {
 	e.addMu.Lock()
@@ -114,7 +115,7 @@ func (e *Epochs) addCommittee(c *committee.Committee) error {
 			return err
 		}
 	}
-	e.tables.add(c) // This comes last, so that any epoch in the tables is fully open.
+	e.tables.add(c) // This comes last, so that every other component already knows any epoch in the tables.
 	for _, over := range e.tables.closeOld() {
 		e.data.Close(over.Epoch())
 		if e.relays != nil {
@@ -125,7 +126,7 @@ func (e *Epochs) addCommittee(c *committee.Committee) error {
 	return nil
 }
 
-// openKnown opens the genesis epochs, and the epochs that were open before a restart.
+// openKnown loads the genesis epochs, and the epochs that were in memory before a restart.
 func (e *Epochs) openKnown(genesis []*committee.Committee, sockets []string, tip types.Epoch) error {
 	e.genesis = genesis
 	for _, c := range genesis {
@@ -140,7 +141,8 @@ func (e *Epochs) openKnown(genesis []*committee.Committee, sockets []string, tip
 	return e.restoreEpochs(tip)
 }
 
-// reopenEpoch loads a closed epoch from the store, and connects to its members so that they can be asked for its data.
+// reopenEpoch loads an old epoch from the store again, and connects to its members so that they can be asked for its
+// data.
 func (e *Epochs) reopenEpoch(n types.Epoch) (*committee.Committee, error) {
 	c, err := e.storedCommittee(n)
 	if err != nil {

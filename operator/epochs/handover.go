@@ -11,9 +11,9 @@ import (
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
-// FetchHandOver returns a job that fetches the handover into an epoch (Rule R12). The job asks the peer that revealed
-// the epoch, and then the others in random order, until a response is valid. It does nothing if a search is already
-// running, because the state machine retries.
+// FetchHandOver returns a job that fetches the handover into an epoch, which proves that the previous epoch's last
+// block is final (Rule R12). The job asks the peer that revealed the epoch, and then the others in random order, until
+// a response is valid. It does nothing if a search is already running, because the state machine retries.
 func (e *Epochs) FetchHandOver(f hotshot.FetchHandOver) func(context.Context) (hotshot.Event, error) {
 	w := types.Writer{}
 	w.U64(uint64(f.Into))
@@ -52,7 +52,7 @@ func ShuffledPeers(first hotshot.Peer, peers []types.Address) []types.Address {
 	return out
 }
 
-// serveHandOver returns the handover into the requested epoch, or an empty response if this node has none.
+// serveHandOver returns the proof that starts the requested epoch, or an empty response if this node has none.
 func (e *Epochs) serveHandOver(body []byte) ([]byte, error) {
 	r := types.NewReader(body)
 	into := types.Epoch(r.U64())
@@ -66,6 +66,7 @@ func (e *Epochs) serveHandOver(body []byte) ([]byte, error) {
 	return types.EncodeMessage(m), nil
 }
 
-// protoHandOver is the protocol for fetching the handover into an epoch.
+// protoHandOver is the protocol for fetching a handover, which starts an epoch by proving that the previous epoch's
+// last block is final.
 var protoHandOver = p2p.Protocol{Name: "hand-over", MaxRequest: 8, MaxResponse: types.MaxMessage,
 	Timeout: 3 * time.Second, Concurrent: 64, PerPeer: 2, Rate: 20}

@@ -20,9 +20,9 @@ type peerSetter interface {
 	SetPeers([]p2p.Peer) error
 }
 
-// peerManager decides which operators the network dials and admits. These are the members of all open epochs, the
-// members of closed epochs that still serve their shares, and all operators registered on L1. The last group lets a new
-// operator catch up before its stake becomes active.
+// peerManager decides which operators the network dials and admits. These are the members of all epochs in memory, the
+// members of older epochs that still serve their payload shares, and all operators registered on L1. The last group
+// lets a new operator catch up before its stake becomes active.
 type peerManager struct {
 	tables   *Tables
 	admitted *p2p.Committees
@@ -40,7 +40,8 @@ type peerManager struct {
 	finalizedChanged chan struct{} // Holds a token if finalized has changed.
 }
 
-// formerMember is a member of a closed epoch. It remains a peer until the L1 block at which its shares are pruned.
+// formerMember is a member of an old epoch that is no longer in memory. It remains a peer until the L1 block at which
+// its payload shares are pruned.
 type formerMember struct {
 	member committee.Member
 	until  uint64
@@ -53,7 +54,8 @@ func newPeerManager(t *Tables, admitted *p2p.Committees, network peerSetter, l1 
 		former:  map[types.Address]formerMember{}, finalizedChanged: make(chan struct{}, 1)}
 }
 
-// learnSockets records the sockets from a stake table. It does not replace known sockets, which may be more recent.
+// learnSockets records the operators' network addresses from a stake table. It does not replace known addresses, which
+// may be more recent.
 func (p *peerManager) learnSockets(members []committee.Member, sockets []string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -64,8 +66,9 @@ func (p *peerManager) learnSockets(members []committee.Member, sockets []string)
 	}
 }
 
-// retireMembers keeps the members of a closed epoch as peers. The epoch's last payloads can reference the L1 block at
-// which its table expires, and they are retained for one window after that.
+// retireMembers keeps the members of an unloaded epoch as peers while they store its payloads. The epoch's last
+// payloads can reference the L1 block at which its table expires, and they are retained for one slashable window after
+// that.
 func (p *peerManager) retireMembers(c *committee.Committee, window uint64) {
 	until := c.Expires() + window
 	if until < window {
@@ -112,8 +115,8 @@ func (p *peerManager) applyPeers() {
 			all[m.Operator] = p.sockets[m.Operator]
 		}
 	}
-	// Collect the operators that are admitted without an open table. Registered ones come last, because an operator
-	// that registered again may have a new key.
+	// Collect the operators that may connect although no stake table in memory lists them. Registered ones come last,
+	// because an operator that registered again may have a new key.
 	var outside []committee.Member
 	for operator, f := range p.former {
 		if f.until < p.finalized.Number {

@@ -12,7 +12,7 @@ type epochRecord struct {
 	table    types.Hash
 	seed     types.Hash // The seed for leader selection.
 	coinSeed types.Hash
-	coin     types.Hash  // The hash of the dealt coin, or zero if there is none.
+	coin     types.Hash  // The hash of the epoch's jointly generated common coin, or zero if there is none.
 	l1       types.L1Ref // The L1 block at which the table was read.
 	protocol types.Protocol
 }
@@ -20,7 +20,7 @@ type epochRecord struct {
 // These are the format versions of an epochRecord. The older format is written whenever it is sufficient, so that
 // earlier releases can still read it.
 const (
-	epochRecordBase     = 2 // Implies types.ProtocolBase.
+	epochRecordBase     = 2 // This format has no protocol version field, and implies types.ProtocolBase.
 	epochRecordProtocol = 3
 )
 

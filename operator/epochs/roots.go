@@ -12,8 +12,8 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// ReadTable returns the job that executes a hotshot.ReadTable effect. If L1 is unreachable, the job retries until the
-// chain has passed the epoch root.
+// ReadTable returns the job that reads a future stake table from L1. If L1 is unreachable, the job retries until the
+// chain has passed the block that fixes that table (the epoch root).
 func (e *Epochs) ReadTable(r hotshot.ReadTable) func(context.Context) (hotshot.Event, error) {
 	return func(ctx context.Context) (hotshot.Event, error) {
 		for {
@@ -27,8 +27,8 @@ func (e *Epochs) ReadTable(r hotshot.ReadTable) func(context.Context) (hotshot.E
 				return nil, err
 			}
 			if e.disk.Tip().Height >= e.params.Root(r.Epoch-2) {
-				// The epoch root was decided without this node's vote. Stop retrying to free the worker. The node will
-				// get the stake table from peers.
+				// The block that fixes this stake table was decided without this node's vote. Stop retrying to free the
+				// worker. The node will get the table from peers.
 				return nil, nil
 			}
 		}
@@ -36,13 +36,13 @@ func (e *Epochs) ReadTable(r hotshot.ReadTable) func(context.Context) (hotshot.E
 }
 
 // deriveTable derives and stores the next stake table from the operator set that was read from L1. It needs the
-// previous epoch's table, which it fetches from peers if this node did not vote for the previous root. Otherwise too
-// many nodes could become unable to verify roots, and the chain would stall.
+// previous epoch's table, which it fetches from peers if this node did not vote for the block that fixed it (an epoch
+// root). Otherwise too many nodes could become unable to verify such blocks, and the chain would stall.
 func (e *Epochs) deriveTable(ctx context.Context, r hotshot.ReadTable, found []committee.Member,
 	sockets []string) (hotshot.Event, error) {
 	plan, err := e.plan(r.Epoch - 1)
 	if errors.Is(err, store.ErrNotFound) {
-		return nil, nil // The chain has passed this epoch root, or this node has not reached it yet.
+		return nil, nil // The chain has passed the block that fixes this table, or this node has not reached it yet.
 	}
 	if err != nil {
 		return nil, err

@@ -21,8 +21,8 @@ var protoTable = p2p.Protocol{Name: "table", MaxRequest: 32, MaxResponse: maxTab
 // tableKey returns the store key of the stake table with the given commitment.
 func tableKey(commitment types.Hash) string { return "roll/" + hex.EncodeToString(commitment[:]) }
 
-// storeTable stores a stake table under its commitment. The write is synced, because the root may be certified as soon
-// as this node has voted for it.
+// storeTable stores a stake table under its commitment. The write is synced, because the block that commits to the
+// table may be certified as soon as this node has voted for it.
 func (e *Epochs) storeTable(commitment types.Hash, r *tableRows) error {
 	_, err := e.disk.Meta(tableKey(commitment))
 	if errors.Is(err, store.ErrNotFound) {
@@ -41,7 +41,7 @@ func (e *Epochs) storedTable(commitment types.Hash) (*tableRows, error) {
 }
 
 // findTable returns the stake table with the given commitment from the store, or else from a peer. It retries until it
-// succeeds, which is possible because the root is certified and honest operators therefore have the table.
+// succeeds, which is possible because a certified block commits to the table, so honest operators have it.
 func (e *Epochs) findTable(ctx context.Context, commitment types.Hash) (*tableRows, error) {
 	for {
 		r, err := e.storedTable(commitment)

@@ -11,8 +11,8 @@ import (
 	"github.com/espresso-avs/espresso/operator/availability"
 )
 
-// Tables holds the stake tables of the epochs that are open on this node. A table never changes. New epochs are added
-// as the chain advances, and old ones are evicted.
+// Tables holds the stake tables of the open epochs, which are those that this node keeps in memory. A table never
+// changes. New epochs are added as the chain advances, and old ones are evicted.
 type Tables struct {
 	self       types.Address
 	loadStored func(types.Epoch) (*committee.Committee, error) // Loads an old epoch from the store. It may be nil.
@@ -21,25 +21,25 @@ type Tables struct {
 	mu           sync.RWMutex // Guards the fields below.
 	known        map[types.Epoch]*committee.Committee
 	others       map[types.Epoch][]types.Address       // The members of each epoch, except this node.
-	daCommittees map[types.Epoch]*mascarpone.Committee // The DA committee of each epoch.
+	daCommittees map[types.Epoch]*mascarpone.Committee // The operators that store full payloads in each epoch.
 	// The old epochs that were recently requested, with the latest last.
 	requested []types.Epoch
 }
 
-// These constants set how many epochs stay open: the recent ones, in addition to the two that can be known in advance,
-// and a few older ones whose data was recently requested.
+// These constants set how many epochs stay in memory: the recent ones, in addition to the two that can be known in
+// advance, and a few older ones whose data was recently requested.
 const (
 	recentEpochs    = 4
 	requestedEpochs = 3
 )
 
-// isOld reports whether epoch e is old enough to be closed unless it was recently requested.
+// isOld reports whether epoch e is old enough to be dropped from memory unless it was recently requested.
 func isOld(e, newest types.Epoch) bool { return e+recentEpochs+2 < newest }
 
 var _ verify.Committees = (*Tables)(nil)
 
-// NewTables returns a Tables that holds the given stake tables. It draws a DA committee for each, as configured by
-// p.DADraws and p.DAPercent.
+// NewTables returns a Tables that holds the given stake tables. For each, it draws the DA committee, the small group
+// that stores full payloads, as configured by p.DADraws and p.DAPercent.
 func NewTables(self types.Address, p types.Params, all ...*committee.Committee) *Tables {
 	t := &Tables{self: self, known: map[types.Epoch]*committee.Committee{}, others: map[types.Epoch][]types.Address{},
 		daCommittees: map[types.Epoch]*mascarpone.Committee{},
@@ -91,7 +91,7 @@ func (t *Tables) TableOrStored(e types.Epoch) (*committee.Committee, bool) {
 	return c, err == nil
 }
 
-// keepOpen keeps an old epoch open until more recent requests displace it.
+// keepOpen keeps an old epoch in memory until more recent requests displace it.
 func (t *Tables) keepOpen(e types.Epoch) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -140,7 +140,8 @@ func (t *Tables) OtherMembers(e types.Epoch) []types.Address {
 	return t.others[e]
 }
 
-// Mascarpone returns an epoch's DA committee, or false if there is none.
+// Mascarpone returns an epoch's DA committee, the small group of operators that stores full payloads, or false if there
+// is none.
 func (t *Tables) Mascarpone(e types.Epoch) (*mascarpone.Committee, bool) {
 	t.mu.RLock()
 	defer t.mu.RUnlock()

@@ -5,26 +5,26 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// beaconShifts is the number of parts into which an epoch is divided to stagger the beacon evaluations. Every member
-// starts by the middle of the epoch.
+// beaconShifts is the number of parts into which an epoch is divided, so that members start computing the next random
+// seed at different times. Every member starts by the middle of the epoch.
 const beaconShifts = 16
 
-// isBeaconTurn reports whether this node should have started on an epoch's randomness beacon. The output must be
-// included in a header of the previous epoch.
+// isBeaconTurn reports whether this node should have started the VDF that yields an epoch's random seed. The output
+// must be included in a header of the previous epoch.
 func (e *Epochs) isBeaconTurn(epoch types.Epoch) bool {
 	host, open := e.tables.Table(epoch - 1)
 	tip := e.disk.Tip()
 	return open && tip != nil && isBeaconTurn(&e.params, host, e.tables.self, tip.Height+1)
 }
 
-// isBeaconTurn reports whether an operator should have started evaluating by the given height. One output is enough, so
-// the members start one after another. While no block has the output, one more member starts at each sixteenth of the
-// epoch. All remaining members start at the halfway point, which is still early enough (see package beacon). A silent,
-// slow or dishonest operator therefore only causes a delay.
+// isBeaconTurn reports whether an operator should have started the VDF for the next random seed by the given height.
+// One output is enough, so the members start one after another. While no block has the output, one more member starts
+// at each sixteenth of the epoch. All remaining members start at the halfway point, which is still early enough (see
+// package beacon). A silent, slow or dishonest operator therefore only causes a delay.
 func isBeaconTurn(p *types.Params, host *committee.Committee, operator types.Address, next types.Height) bool {
 	i, member := host.Index(operator)
 	if !member {
-		return false // A non-member proposes no header that could carry the output.
+		return false // A non-member proposes no header that could carry the VDF output.
 	}
 	return uint64(next) >= uint64(p.First(host.Epoch()))+p.EpochBlocks*beaconShift(host, i)/beaconShifts
 }

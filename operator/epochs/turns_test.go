@@ -16,8 +16,8 @@ import (
 	"github.com/espresso-avs/espresso/operator/epochs/epochstest"
 )
 
-// One member starts at the beginning of the epoch, more follow, and all have started by the middle. A non-member never
-// starts.
+// One member starts computing the next random seed at the beginning of the epoch, more follow, and all have started by
+// the middle. A non-member never starts.
 func TestIsBeaconTurnStaggersMembers(t *testing.T) {
 	p := types.DefaultParams()
 	members := epochstest.Members(t, 40)
@@ -53,7 +53,7 @@ func TestIsBeaconTurnStaggersMembers(t *testing.T) {
 	}
 }
 
-// If the previous operator delivers no valid output, the next one must evaluate it.
+// If the previous operator delivers no valid VDF output, the next one must compute it.
 func TestBeaconEvaluatorStartsOnItsTurn(t *testing.T) {
 	var turn atomic.Bool
 	e := hotshot.EvaluateBeacon{Epoch: 5, Input: types.Hash{7}}

@@ -11,8 +11,9 @@ import (
 	"github.com/espresso-avs/espresso/internal/clock"
 )
 
-// budget rate-limits the frames of one class from one peer, across all of its streams. A peer above the limit is read
-// more slowly, so TCP applies backpressure. A peer that stays above it for too long is disconnected.
+// budget rate-limits one class of messages (consensus, bulk or gossip) from one peer, across all of its streams. A peer
+// above the limit is read more slowly, so TCP applies backpressure. A peer that stays above it for too long is
+// disconnected.
 type budget struct {
 	frames, bytes *rate.Limiter
 	timeLimit     time.Duration
@@ -58,8 +59,8 @@ func newBudget(frames, bytes, largest int, timeLimit time.Duration) *budget {
 	}
 }
 
-// spend charges a frame to the budget, and waits while the peer is above the limit. It returns an offense if the peer
-// has been throttled for longer than timeLimit.
+// spend counts a frame against the peer's rate limit, and waits while the peer is above it. It returns a protocol
+// violation if the peer has been throttled for longer than timeLimit.
 func (b *budget) spend(ctx context.Context, size int) error {
 	now := time.Now()
 	delay := max(b.frames.ReserveN(now, 1).DelayFrom(now), b.bytes.ReserveN(now, size).DelayFrom(now))

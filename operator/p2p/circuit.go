@@ -27,13 +27,14 @@ import (
 // connection, so the intermediary cannot read, alter or forge messages. Version 0.1.0 does not relay circuits, and is
 // not asked for a reservation twice.
 const (
-	maxCircuitAttempts  = 3                         // How many intermediaries are tried before backing off.
-	maxCircuits         = 32                        // The circuits that one operator may have through this node.
-	circuitBuffer       = 32 << 10                  // The size of each of a circuit's two buffers, in bytes.
-	circuitRate         = 8 << 20                   // The bytes per second that this node relays for one operator.
-	circuitBurst        = 1 << 20                   // The burst for circuitRate, in bytes.
-	directRetryInterval = time.Minute               // How often to try replacing a circuit with a direct connection.
-	reservationLife     = 10 * 365 * 24 * time.Hour // A reservation lasts as long as its connection.
+	maxCircuitAttempts = 3        // How many intermediaries are tried before backing off.
+	maxCircuits        = 32       // The connections that this node relays for one operator.
+	circuitBuffer      = 32 << 10 // The size of each of a relayed connection's two buffers, in bytes.
+	circuitRate        = 8 << 20  // The bytes per second that this node relays for one operator.
+	circuitBurst       = 1 << 20  // The burst for circuitRate, in bytes.
+	// How often to try replacing a relayed connection with a direct one.
+	directRetryInterval = time.Minute
+	reservationLife     = 10 * 365 * 24 * time.Hour // A relay reservation lasts as long as its connection.
 )
 
 // protoIdentity is the protocol for asking a peer for the libp2p identity of an operator that it is directly connected
@@ -69,7 +70,7 @@ func (n *Network) serveIdentity(_ context.Context, _ Caller, request []byte) ([]
 	return []byte(l.id), nil
 }
 
-// circuitRules only allows circuits whose two ends are admitted operators.
+// circuitRules only allows relaying a connection if both ends are authenticated operators.
 type circuitRules struct{ network *Network }
 
 // AllowReserve implements relay.ACLFilter.
@@ -129,8 +130,9 @@ func (s *meteredStream) Read(b []byte) (int, error) {
 
 func newRelayLimiter() *rate.Limiter { return rate.NewLimiter(circuitRate, circuitBurst) }
 
-// reserve lets others reach this node through the peer of a new link. It retries with backoff until it succeeds or
-// the link ends. The first attempt can fail because it arrives before the peer has finished admitting this node.
+// reserve asks a newly connected peer to relay connections from others to this node. It retries with backoff until it
+// succeeds or the link ends. The first attempt can fail because it arrives before the peer has finished authenticating
+// this node.
 func (n *Network) reserve(l *link) {
 	if isCircuit(l.conn) {
 		return
@@ -181,8 +183,8 @@ func (n *Network) connectThrough(ctx context.Context, t *target) error {
 	return fmt.Errorf("connect through other operators: %w", err)
 }
 
-// connectOver dials the identity that the intermediary reported. Admission then verifies that it belongs to the
-// operator.
+// connectOver dials an operator through a relaying peer, using the libp2p identity that the peer reported. The
+// handshake then verifies that the identity belongs to the operator.
 func (n *Network) connectOver(ctx context.Context, carrier *link, id peer.ID, t *target) error {
 	ctx, cancel := context.WithTimeout(ctx, n.cfg.Limits.Handshake)
 	defer cancel()
@@ -200,8 +202,8 @@ func (n *Network) connectOver(ctx context.Context, carrier *link, id peer.ID, t 
 	return n.admitAs(ctx, conn, t, addr)
 }
 
-// closeCircuit closes a circuit that another connection has replaced, because it uses the intermediary's bandwidth. It
-// waits first, so that data in flight can arrive.
+// closeCircuit closes a relayed connection that another connection has replaced, because it uses the intermediary's
+// bandwidth. It waits first, so that data in flight can arrive.
 func (n *Network) closeCircuit(l *link) {
 	if !isCircuit(l.conn) {
 		return

@@ -13,7 +13,7 @@ import (
 // proofLife plus clockSkew behind.
 const ClockTolerance = 10 * time.Second
 
-// clockReading is the time on an operator's clock when it signed its admission proof.
+// clockReading is the time on an operator's clock when it signed its proof of identity during the handshake.
 type clockReading struct {
 	theirs time.Time
 	at     time.Time // The local time of the reading. It is monotonic, so clock adjustments do not affect it.
@@ -24,8 +24,8 @@ func (r clockReading) ahead(now time.Time) time.Duration {
 	return now.Round(0).Sub(r.theirs.Add(time.Since(r.at)))
 }
 
-// noteClock derives an operator's clock from the expiry of its verified proof, which is proofLife after signing. It
-// returns how far this node's clock is ahead.
+// noteClock derives an operator's clock from the expiry of its verified handshake proof, which is proofLife after
+// signing. It returns how far this node's clock is ahead.
 func (n *Network) noteClock(operator types.Address, expiry uint64) time.Duration {
 	const farFuture = 1 << 40 // Caps the expiry, which the peer controls.
 	r := clockReading{time.Unix(int64(min(expiry, farFuture)), 0).Add(-proofLife), time.Now()}
@@ -59,7 +59,7 @@ func (n *Network) ClockOffset() time.Duration {
 	return low + (high-low)/2
 }
 
-// explainRejection adds the clock difference to the error of a failed admission, if that difference exceeds
+// explainRejection adds the clock difference to the error of a failed handshake, if that difference exceeds
 // ClockTolerance.
 func (n *Network) explainRejection(operator types.Address, err error) error {
 	n.mu.Lock()

@@ -71,7 +71,7 @@ type coalescingSocket struct {
 
 var recordBuffers = sync.Pool{New: func() any { return new(make([]byte, 0, coalesced+2*tlsRecord)) }}
 
-// wrap links the result of a TLS handshake on this socket back to the socket.
+// wrap wraps the TLS connection that runs on this socket, so that it tells the socket the size of each write.
 func (s *coalescingSocket) wrap(conn sec.SecureConn, err error) (sec.SecureConn, error) {
 	if err != nil {
 		return nil, err

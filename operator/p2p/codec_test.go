@@ -102,7 +102,7 @@ func FuzzSocket(f *testing.F) {
 	})
 }
 
-// A slow node lets a flooding peer accumulate a few tokens, which must not end the throttling.
+// A node that reads slowly lets a flooding peer regain a few rate limit tokens, which must not end the throttling.
 func TestBudgetDetectsFloodOnBusyNode(t *testing.T) {
 	b := newBudget(100, 1<<20, 1<<10, time.Second)
 	start := time.Now()

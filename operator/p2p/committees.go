@@ -9,9 +9,9 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Committees is the standard implementation of Members. It admits the members of all open epochs, and the additional
-// operators that are passed to Admit. Those are new operators that need to catch up, and former members that still
-// serve their shares.
+// Committees is the standard implementation of Members. It admits the members of the committees that are passed to Set,
+// and the additional operators that are passed to Admit. Those are new operators that need to catch up, and former
+// members that still serve stored payload data.
 type Committees struct {
 	domain types.Domain
 	self   types.Address

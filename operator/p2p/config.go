@@ -21,7 +21,7 @@ type Class uint8
 // These are the frame classes.
 const (
 	ClassConsensus Class = 0 // Proposals, votes, timeouts and certificates.
-	ClassBulk      Class = 1 // Proposals with shares.
+	ClassBulk      Class = 1 // Proposals with erasure-coded payload shares.
 	classGossip    Class = 2 // Messages sent with Publish.
 	classes              = 3
 )
@@ -36,7 +36,7 @@ func (c Class) String() string {
 	return fmt.Sprintf("class %d", uint8(c))
 }
 
-// Signer signs admission proofs. It is implemented by *vault.Vault.
+// Signer signs the proofs with which this node authenticates to its peers. It is implemented by *vault.Vault.
 type Signer interface {
 	Sign(types.Statement) (types.Signature, error)
 }
@@ -70,7 +70,7 @@ type Config struct {
 	Topics  []Topic
 
 	Limits  Limits
-	Now     func() time.Time      // The clock for proof expiry. The default is time.Now.
+	Now     func() time.Time      // The clock for the expiry of handshake proofs. The default is time.Now.
 	Log     zerolog.Logger        // Logs connections at debug level, and forced disconnects as warnings.
 	Metrics prometheus.Registerer // May be nil.
 }
@@ -86,7 +86,7 @@ type Limits struct {
 	ByteRate  [classes]int  // Bytes per second from one peer, with a burst of one second or one frame.
 	Throttle  time.Duration // How long a peer may stay at its rate limit before it is disconnected.
 
-	Handshake time.Duration // The timeout for the whole admission.
+	Handshake time.Duration // The timeout for the whole authentication handshake.
 	Stall     time.Duration // The timeout for a started frame, plus one second per MinSpeed bytes.
 	MinSpeed  int           // The slowest accepted transfer rate, in bytes per second.
 	Ban       time.Duration // How long a misbehaving peer is banned.

@@ -101,8 +101,8 @@ func (n *Network) keepConnected(ctx context.Context, t *target) {
 	}
 }
 
-// awaitLoss returns true when the operator should be dialed again, and false if ctx ends. For a circuit, it also
-// returns periodically, so that a direct connection can replace it.
+// awaitLoss returns true when the operator should be dialed again, and false if ctx ends. For a relayed connection, it
+// also returns periodically, so that a direct connection can replace it.
 func (t *target) awaitLoss(ctx context.Context, circuit bool) bool {
 	var again <-chan time.Time
 	if circuit {
@@ -142,8 +142,8 @@ func jitter(d time.Duration) time.Duration {
 	return d/2 + rand.N(d)
 }
 
-// connect dials the operator and runs admission. It returns nil if there is a direct connection, whichever side opened
-// it.
+// connect dials the operator and runs the authentication handshake. It returns nil if there is a direct connection,
+// whichever side opened it.
 func (n *Network) connect(ctx context.Context, t *target) error {
 	n.mu.Lock()
 	l, until := n.operators[t.operator], n.bans[t.operator]
@@ -173,7 +173,7 @@ func (n *Network) connect(ctx context.Context, t *target) error {
 	return n.admitAs(ctx, conn, t, t.socket)
 }
 
-// admitAs runs admission on a dialed connection, and checks that the peer is the intended operator.
+// admitAs runs the authentication handshake on a dialed connection, and checks that the peer is the intended operator.
 func (n *Network) admitAs(ctx context.Context, conn network.Conn, t *target, at fmt.Stringer) error {
 	operator, err := n.hello(ctx, conn)
 	if err != nil {
@@ -187,15 +187,15 @@ func (n *Network) admitAs(ctx context.Context, conn network.Conn, t *target, at 
 }
 
 func (n *Network) dial(ctx context.Context, id peer.ID, socket Socket) (network.Conn, error) {
-	n.host.Peerstore().ClearAddrs(id) // Drop stale addresses, such as an old circuit.
+	n.host.Peerstore().ClearAddrs(id) // Drop stale addresses, such as an old route through a relay.
 	n.host.Peerstore().AddAddr(id, socket.Addr, peerstore.TempAddrTTL)
 	if s, ok := n.host.Network().(*swarm.Swarm); ok {
-		s.Backoff().Clear(id) // keepConnected has its own backoff.
+		s.Backoff().Clear(id) // Disable libp2p's dial backoff, because keepConnected has its own.
 	}
 	return n.host.Network().DialPeer(ctx, id)
 }
 
-// hello runs the dialer's side of admission on a connection.
+// hello runs the dialer's side of the authentication handshake on a connection.
 func (n *Network) hello(ctx context.Context, conn network.Conn) (types.Address, error) {
 	s, err := n.open(ctx, conn, protocolID(n.separator, "hello"))
 	if err != nil {

@@ -31,8 +31,8 @@ func Prove(s Signer, id peer.ID, operator types.Address, expiry uint64, challeng
 // MaxIdle is the maximum number of streams that a node keeps for reuse.
 const MaxIdle = maxIdle
 
-// RejectFirstReservations makes a network that does not run yet reject the first three circuit
-// reservations of each peer. Peers that dial each other at the same time make more than one even without retries.
+// RejectFirstReservations makes a network that does not run yet reject each peer's first three requests to act as its
+// relay. Peers that dial each other at the same time make more than one request even without retries.
 func (n *Network) RejectFirstReservations() (err error) {
 	if err := n.carrier.Close(); err != nil {
 		return err

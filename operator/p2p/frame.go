@@ -11,8 +11,8 @@ import (
 
 const (
 	frameHeader = 4
-	// firstBuffer is the most memory that is allocated for a frame before its bytes arrive. It fits the largest batch,
-	// which avoids copying batches.
+	// firstBuffer is the most memory that is allocated for a frame before its bytes arrive. It fits the largest batch
+	// of transactions, which avoids copying batches.
 	firstBuffer = 1<<20 + 32<<10
 )
 
@@ -28,7 +28,7 @@ func offense(reason Reason, format string, args ...any) error {
 	return &offenseError{reason, fmt.Sprintf(format, args...)}
 }
 
-// reasonOf returns the reason of the offense in err, or "" if there is none.
+// reasonOf returns the reason code of the protocol violation in err, or "" if there is none.
 func reasonOf(err error) Reason {
 	var f *offenseError
 	if errors.As(err, &f) {

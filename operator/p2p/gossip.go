@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	// maxGossip is the maximum size of an announcement. Payloads are never gossiped.
+	// maxGossip is the maximum size of a gossiped message (an announcement). Block payloads are never gossiped.
 	maxGossip = 64 << 10
 	maxTopic  = 64
 	// The last maxSeen announcements are recognized as duplicates. The last maxRecent are sent to newly connected
@@ -117,7 +117,7 @@ func (n *Network) flood(frame []byte, from types.Address) {
 	}
 }
 
-// sendRecent sends the recent announcements to a new link.
+// sendRecent sends the recent gossip messages to a newly connected operator.
 func (n *Network) sendRecent(l *link) {
 	for _, frame := range n.gossip.latest() {
 		n.pushTo(l, classGossip, frame)

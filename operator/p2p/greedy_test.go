@@ -32,8 +32,8 @@ func TestAdmissionIsNotBlockedBySilentPeers(t *testing.T) {
 	eventually(t, "connected", func() bool { return a.Connected() == 1 })
 }
 
-// A partial frame uses memory, but only counts toward the rate limit once it is complete. An operator may therefore
-// only have two per class.
+// A partly received frame uses memory, but only counts toward the rate limit once it is complete. An operator may
+// therefore only have two of them in each traffic class.
 func TestBudgetLimitsPartialFrames(t *testing.T) {
 	w := newCluster(t, 2)
 	b := w.start(t, 0, func(c *p2p.Config) { c.Limits.Stall = time.Hour })

@@ -30,7 +30,8 @@ const (
 	clockSkew      = 30 * time.Second
 )
 
-// proof is the wire form of a signed PeerAuth. It omits the fields that the receiver already knows.
+// proof is the wire form of a signed PeerAuth, which binds a network identity to an operator's BLS key. It omits the
+// fields that the receiver already knows.
 type proof struct {
 	epoch    types.Epoch
 	operator types.Address
@@ -60,7 +61,7 @@ func decodeProof(b []byte) (p proof, err error) {
 	return p, r.Finish()
 }
 
-// prove returns this node's encoded proof for the other side's challenge.
+// prove returns this node's encoded proof of identity, which signs the other side's random challenge.
 func (n *Network) prove(challenge types.Hash) ([]byte, error) {
 	epoch, operator, ok := n.cfg.Members.Self()
 	if !ok {
@@ -78,7 +79,7 @@ func (n *Network) prove(challenge types.Hash) ([]byte, error) {
 	return p.encode(), nil
 }
 
-// check verifies a peer's proof, and returns its operator address.
+// check verifies a peer's proof of identity, and returns its operator address.
 func (n *Network) check(id peer.ID, challenge types.Hash, b []byte) (types.Address, error) {
 	p, err := decodeProof(b)
 	if err != nil {
@@ -100,7 +101,7 @@ func (n *Network) check(id peer.ID, challenge types.Hash, b []byte) (types.Addre
 	return p.operator, nil
 }
 
-// proveAsDialer runs the dialer's side of admission, and returns the peer's operator address.
+// proveAsDialer runs the dialer's side of the authentication handshake, and returns the peer's operator address.
 func (n *Network) proveAsDialer(s network.Stream) (types.Address, error) {
 	id := s.Conn().RemotePeer()
 	mine, err := newChallenge()
@@ -134,7 +135,7 @@ func (n *Network) proveAsDialer(s network.Stream) (types.Address, error) {
 	return operator, n.admit(l)
 }
 
-// finishHandshake sends the dialer's proof, and waits for the listener's verdict.
+// finishHandshake sends the dialer's proof of identity, and waits for the listener to accept or reject it.
 func finishHandshake(s network.Stream, own []byte) error {
 	if _, err := s.Write(own); err != nil {
 		return fmt.Errorf("send proof: %w", err)
@@ -149,7 +150,7 @@ func finishHandshake(s network.Stream, own []byte) error {
 	return nil
 }
 
-// proveAsListener runs the listener's side of admission.
+// proveAsListener runs the listener's side of the authentication handshake.
 func (n *Network) proveAsListener(s network.Stream) error {
 	id := s.Conn().RemotePeer()
 	var theirs types.Hash
@@ -188,8 +189,8 @@ func (n *Network) proveAsListener(s network.Stream) error {
 	return n.admit(l)
 }
 
-// withProofSlot runs a signing or verification step for an inbound peer, with limited concurrency. The slot is not held
-// while waiting for the peer, because an attacker could connect and then send nothing.
+// withProofSlot runs a signing or verification step of an inbound handshake under a semaphore. The semaphore is not
+// held while waiting for the peer, because an attacker could connect and then send nothing.
 func (n *Network) withProofSlot(step func() error) error {
 	select {
 	case n.proofSlots <- struct{}{}:

@@ -123,8 +123,8 @@ func multiaddrs(sockets []string) ([]ma.Multiaddr, error) {
 	return out, nil
 }
 
-// newMuxer returns yamux with windows that are large enough for shares on high-latency links. It turns off yamux's
-// write coalescing delay, because the link already batches small frames.
+// newMuxer returns yamux with windows that are large enough for payload data on high-latency links. It turns off
+// yamux's write coalescing delay, because the link already batches small frames.
 func newMuxer() *yamux.Transport {
 	c := yamuxconfig.Config(*yamux.DefaultTransport)
 	c.WriteCoalesceDelay = 0

@@ -80,7 +80,8 @@ func (a *attacker) open(n *replica, name string) (network.Stream, error) {
 	return s, s.SetDeadline(time.Now().Add(20 * time.Second))
 }
 
-// handshake runs admission with the proof that prove returns for the listener's challenge, and reports the verdict.
+// handshake authenticates with the proof that prove returns for the listener's challenge, and reports whether the node
+// accepted it.
 func (a *attacker) handshake(n *replica, prove func(challenge types.Hash) []byte) (admitted bool) {
 	a.t.Helper()
 	return a.handshakeOn(a.stream(n, "hello"), prove)
@@ -108,7 +109,8 @@ func (a *attacker) handshakeOn(s network.Stream, prove func(challenge types.Hash
 
 func soon() uint64 { return uint64(time.Now().Add(time.Minute).Unix()) }
 
-// honest returns a function that proves operator i's key for the attacker's own identity.
+// honest returns a function that signs a valid handshake proof with operator i's key, for the attacker's own network
+// identity.
 func (a *attacker) honest(w *cluster, i int) func(types.Hash) []byte {
 	return func(challenge types.Hash) []byte {
 		b, err := p2p.Prove(signer{w.keys[i], domain}, a.ID(), operatorAddress(i), soon(), challenge)
@@ -362,7 +364,7 @@ func (cl *cluster) startWithLowLimits(t *testing.T, i int) *replica {
 	return n
 }
 
-// again tries to join once more. A connection that is being closed counts as a failure.
+// again tries to connect and authenticate once more. A connection that is being closed counts as a failure.
 func (a *attacker) again(n *replica, w *cluster, i int) bool {
 	a.t.Helper()
 	info, err := peer.AddrInfoFromString(n.Socket())

@@ -108,7 +108,7 @@ func (s *servedStream) offer() []byte {
 	return []byte{offerStream}
 }
 
-// withdraw releases the stream's token.
+// withdraw stops counting the stream toward the limit on streams that are kept open for reuse.
 func (s *servedStream) withdraw() {
 	if s.offered {
 		<-s.offers

@@ -17,7 +17,7 @@ import (
 var echoProtocol = p2p.Protocol{Name: "echo", MaxRequest: 1 << 20, MaxResponse: 1 << 20, Timeout: 20 * time.Second,
 	Concurrent: 8, PerPeer: 8, Rate: 10_000}
 
-// serving starts operator 1 with one protocol.
+// serving starts operator 1 with a handler for one request protocol.
 func (cl *cluster) serving(t *testing.T, p p2p.Protocol, serve p2p.Serve) *replica {
 	t.Helper()
 	cfg, b := cl.config(t, 1, nil)
@@ -134,7 +134,7 @@ func TestRequestLargerThanWindowReturnsErrBusy(t *testing.T) {
 	w, p := newCluster(t, 2), echoProtocol
 	p.Rate, p.MaxRequest = 1, 4<<20
 	a := w.asking(t, w.serving(t, p, func(context.Context, p2p.Caller, []byte) ([]byte, error) { return nil, nil }))
-	// The first rejection closes the reused stream, so the second happens on a new one.
+	// Wait for two ErrBusy rejections in a row. The first closes the reused stream, so the second happens on a new one.
 	for size, invalidGossip := 1, 0; invalidGossip < 2; size = p.MaxRequest {
 		switch _, err := a.Request(t.Context(), operatorAddress(1), p, make([]byte, size)); {
 		case errors.Is(err, p2p.ErrBusy):

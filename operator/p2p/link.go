@@ -17,7 +17,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// link is the connection to an admitted operator, with a queue and an outbound stream for each class.
+// link is the connection to an authenticated operator, with a queue and an outbound stream for each traffic class.
 type link struct {
 	operator      types.Address
 	id            peer.ID
@@ -28,7 +28,8 @@ type link struct {
 	requests      *client
 	invalidGossip *rate.Limiter // Limits the invalid announcements from this operator.
 	relayLimiter  *rate.Limiter // Limits the bytes that this node relays for this operator.
-	// older is set if the operator is also connected under an earlier identity. All frames are then sent to both.
+	// older is set if the operator is also connected under an earlier libp2p identity. All frames are then sent to
+	// both.
 	older atomic.Pointer[link]
 	end   context.CancelFunc
 	ctx   context.Context //nolint:containedctx // It ends with the link. The libp2p goroutines that read it have none.
@@ -61,9 +62,9 @@ func (n *Network) expect(conn network.Conn, operator types.Address) (*link, erro
 	return l, nil
 }
 
-// admit makes l the active link to its operator. A second connection with the same identity replaces the first, and
-// inherits its queues. A different identity may be the operator's new machine, or an attacker with a stolen key. It is
-// therefore served in addition to the first identity, which loses no messages. A third identity replaces the second.
+// admit makes l the active link to its operator. A second connection with the same libp2p identity replaces the first,
+// and inherits its queues. A different identity may be the operator's new machine, or an attacker with a stolen key. It
+// is therefore served in addition to the first identity, which loses no messages. A third identity replaces the second.
 func (n *Network) admit(l *link) error {
 	n.mu.Lock()
 	if n.closing {
@@ -106,13 +107,14 @@ func (n *Network) admit(l *link) error {
 	return nil
 }
 
-// hasOlderIdentity reports whether id is the identity of this link's older connection.
+// hasOlderIdentity reports whether the same operator is also connected under the earlier libp2p identity id.
 func (l *link) hasOlderIdentity(id peer.ID) bool {
 	first := l.older.Load()
 	return first != nil && first.id == id
 }
 
-// place installs l in the position of old, and returns the link that must be closed, if any. The caller must hold mu.
+// place records l as the operator's connection instead of old, or next to old if l is its second libp2p identity. It
+// returns the link that must be closed, if any. The caller must hold mu.
 func (n *Network) place(old, l *link) (gone *link) {
 	newest := n.operators[l.operator]
 	if old != newest {
@@ -133,8 +135,8 @@ func (n *Network) place(old, l *link) (gone *link) {
 
 // keepsOld reports whether the existing connection wins against a new one. If both sides dialed at about the same time,
 // the connection that the lower address dialed wins, so that both sides agree. Otherwise the newer one wins, because
-// the older one may be dead. A direct connection always beats a circuit, or an intermediary could pull operators off
-// their direct connections.
+// the older one may be dead. A direct connection always beats a relayed one, or an intermediary could pull operators
+// off their direct connections.
 func (n *Network) keepsOld(old, l *link) bool {
 	if isCircuit(old.conn) != isCircuit(l.conn) {
 		return isCircuit(l.conn) && !old.conn.IsClosed()
@@ -148,7 +150,7 @@ func (n *Network) keepsOld(old, l *link) bool {
 		old.conn.Stat().Direction == dialed && l.conn.Stat().Direction != dialed
 }
 
-// cancelExpected undoes expect for a connection whose admission failed.
+// cancelExpected withdraws the permission to open streams that expect gave to a connection whose handshake then failed.
 func (n *Network) cancelExpected(l *link) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -221,7 +223,7 @@ func (n *Network) closePeer(id peer.ID) {
 	}
 }
 
-// connected starts the admission timer for a new inbound connection.
+// connected starts the timer within which a new inbound connection must authenticate.
 func (n *Network) connected(_ network.Network, conn network.Conn) {
 	if conn.Stat().Direction != network.DirInbound {
 		return
@@ -260,7 +262,7 @@ func (n *Network) disconnected(_ network.Network, conn network.Conn) {
 	}
 }
 
-// serveHello runs admission for an inbound peer.
+// serveHello runs the authentication handshake for an inbound peer.
 func (n *Network) serveHello(_ context.Context, s network.Stream) {
 	err := s.SetDeadline(time.Now().Add(n.cfg.Limits.Handshake))
 	if err == nil {
@@ -274,8 +276,8 @@ func (n *Network) serveHello(_ context.Context, s network.Stream) {
 	closeStream(s)
 }
 
-// refused records why a peer was not admitted. The connection stays open until the admission timer closes it, so that
-// the peer can read the verdict and send public requests.
+// refused records why a peer failed to authenticate. The connection stays open until the handshake timer closes it, so
+// that the peer can read the rejection and send the requests that are open to anyone.
 func (n *Network) refused(conn network.Conn, err error) {
 	reason := reasonOf(err)
 	if reason == "" {

@@ -343,8 +343,8 @@ func TestRunPenalizesNoPeerDuringShutdown(t *testing.T) {
 	}
 }
 
-// A second identity may be a stolen key or a new machine. The first identity must lose no frames, however many others
-// connect.
+// An operator that connects under a second libp2p identity may have a stolen key or a new machine. The first identity
+// must lose no frames, however many others connect.
 func TestAdmitKeepsFirstIdentityConnected(t *testing.T) {
 	w := newCluster(t, 2)
 	a := w.start(t, 1, nil)
@@ -355,7 +355,7 @@ func TestAdmitKeepsFirstIdentityConnected(t *testing.T) {
 		}
 		eventually(t, "the newest identity is shown", func() bool {
 			p := a.Peers()
-			return len(p) == 1 && p[0].ID == n.ID() && n.Connected() == 1 // The dialer finishes admission last.
+			return len(p) == 1 && p[0].ID == n.ID() && n.Connected() == 1 // The dialer finishes the handshake last.
 		})
 		return n
 	}

@@ -28,11 +28,11 @@ type Peer struct {
 // Network is a node's connection to the other operators. New starts listening, and Run serves until its context ends.
 type Network struct {
 	cfg        Config
-	separator  types.Hash // The separator of cfg.Domain.
+	separator  types.Hash // The EIP-712 separator of cfg.Domain.
 	host       host.Host
 	metrics    *metrics
 	gossip     *gossip
-	proofSlots chan struct{} // Limits the concurrent signing and verification for admissions.
+	proofSlots chan struct{} // Limits the concurrent signing and verification for handshakes.
 	idle       idleStreams
 	offers     chan struct{} // Limits the streams that this node keeps open for reuse.
 
@@ -41,7 +41,7 @@ type Network struct {
 	group   *errgroup.Group // The group that Run waits for.
 
 	mu        sync.Mutex // Guards the fields below.
-	closing   bool       // Once it is set, no goroutine may join the group.
+	closing   bool       // Once it is set, no new goroutine may start in group.
 	targets   map[types.Address]*target
 	links     map[peer.ID]*link
 	operators map[types.Address]*link

@@ -20,7 +20,7 @@ const (
 	reachLoad    = 1 << 20 // The bytes of test data in each direction.
 	reachTimeout = 8 * time.Second
 	reachDial    = 4 * time.Second
-	reachBurst   = 8 // The burst of checks. Limits.Visits is the rate per minute.
+	reachBurst   = 8 // How many reachability checks may come at once. Limits.Visits is the rate per minute.
 )
 
 // serveReach returns the handler for reachability checks. It echoes test data, so that the visitor can measure
@@ -77,8 +77,8 @@ func (n *Network) reach(ctx context.Context, s network.Stream, limiter *rate.Lim
 	return writeResponse(s, statusOK, []byte(id.String()))
 }
 
-// visitorSocket returns the socket to dial for a visitor. It only allows the visitor's own IP address, or a socket from
-// the stake table. Otherwise anyone could make this node dial third parties.
+// visitorSocket returns the address to dial for a peer that asks whether it is reachable. It only allows the peer's own
+// IP address, or an address from the stake table. Otherwise anyone could make this node dial third parties.
 func (n *Network) visitorSocket(text string, from ma.Multiaddr) (Socket, error) {
 	socket, err := ParseSocket(text)
 	if err != nil {

@@ -137,7 +137,8 @@ func (n *Network) answer(ctx context.Context, s *servedStream, p *Protocol, slot
 		return string(ReasonBusy), writeResponse(s, statusBusy, []byte(ReasonBusy))
 	}
 	defer slots.release(place)
-	stop := context.AfterFunc(ctx, func() { reset(s) }) // Abort any read or write if the request loses its slot.
+	// Abort any read or write if another request displaces this one.
+	stop := context.AfterFunc(ctx, func() { reset(s) })
 	defer stop()
 	request, err := readBody(s, p.MaxRequest)
 	if err != nil {
@@ -234,7 +235,7 @@ func (n *Network) roundTrip(ctx context.Context, l *link, p *Protocol, request [
 	}
 	offered := err == nil && readOffer(s)
 	if !stop() || !offered || !n.idle.keep(idleKey{l, p.Name}, s) {
-		reset(s) // This is safe, because the exchange is over.
+		reset(s) // This is safe, because the request and its response are complete.
 	}
 	return answer, err
 }

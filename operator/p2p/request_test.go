@@ -166,8 +166,8 @@ func TestRequestsAreBoundedInNumberAndRate(t *testing.T) {
 	}
 }
 
-// One operator holds all the slots that it can, by not sending its requests or not reading the responses. Other peers
-// must still be served.
+// One operator keeps as many requests open as it can, by not sending their bodies or not reading the responses. Other
+// peers must still be served.
 func TestRequestSlotsDisplaceSlowPeer(t *testing.T) {
 	w := newCluster(t, 3)
 	p := p2p.Protocol{Name: "data", MaxRequest: 16, MaxResponse: 16, Timeout: 20 * time.Second, Concurrent: 4,

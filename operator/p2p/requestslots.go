@@ -24,10 +24,10 @@ type requestSlot struct {
 	end     func() // Cancels the request without blocking.
 }
 
-// fairShare is the time for which a peer's only slot cannot be displaced.
+// fairShare is the time for which a peer's only open request cannot be canceled to make room for another peer.
 const fairShare = time.Second
 
-// acquire returns a slot, or nil if none is available.
+// acquire reserves capacity for one request, or returns nil if none is available.
 func (s *requestSlots) acquire(by *client, end func()) *requestSlot {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -39,8 +39,8 @@ func (s *requestSlots) acquire(by *client, end func()) *requestSlot {
 	return taken
 }
 
-// displace cancels the oldest request of a peer that holds at least two more slots than by. One more is enough if the
-// request is older than fairShare. The caller must hold mu.
+// displace makes room for the peer by. It cancels the oldest request of a peer that has at least two more open requests
+// than by. One more is enough if the request is older than fairShare. The caller must hold mu.
 func (s *requestSlots) displace(by *client) bool {
 	has := map[*client]int{}
 	for _, h := range s.held {

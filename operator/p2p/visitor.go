@@ -34,17 +34,17 @@ type Visitor struct {
 	now      func() time.Time
 }
 
-// Visit holds the measurements from one operator.
+// Visit holds the results of a connectivity check against one operator.
 type Visit struct {
 	RoundTrip time.Duration
 	Ahead     time.Duration // How far this machine's clock is ahead, accurate to half a second.
 	Up, Down  float64       // The bandwidth in bytes per second, or 0 if it was not measured.
-	Answers   string        // The peer ID that the operator found at the visitor's socket, if any.
-	Closed    bool          // Set if the operator could not reach the visitor's socket.
+	Answers   string        // The peer ID that the operator found when it dialed this machine back, if any.
+	Closed    bool          // Set if the operator could not dial this machine back.
 }
 
-// NewVisitor returns a Visitor that can visit the given members. It listens on the given sockets, if any, so that
-// operators can dial it back.
+// NewVisitor returns a Visitor that can test connectivity to the given members. It listens on the given sockets, if
+// any, so that operators can dial it back.
 func NewVisitor(listen []string, domain types.Domain, members []committee.Member,
 	now func() time.Time) (*Visitor, error) {
 	for _, text := range listen {
@@ -84,7 +84,7 @@ func (v *Visitor) ID() string { return v.host.ID().String() }
 // Listens returns the sockets that the visitor listens on.
 func (v *Visitor) Listens() (out []string) {
 	for _, a := range v.host.Network().ListenAddresses() {
-		if port(a) != "" { // Skip the circuit address.
+		if port(a) != "" { // Skip the address for relayed connections.
 			out = append(out, a.String())
 		}
 	}
@@ -124,7 +124,8 @@ func (v *Visitor) Visit(ctx context.Context, to Peer, own string) (Visit, error)
 	return out, v.checkReachability(ctx, id, own, &out)
 }
 
-// readClock starts an admission and abandons it after the operator's proof, which reveals the operator's time.
+// readClock starts an authentication handshake and abandons it after the operator's proof, whose expiry reveals the
+// operator's time.
 func (v *Visitor) readClock(ctx context.Context, id peer.ID, operator types.Address, out *Visit) error {
 	s, err := v.open(ctx, id, "hello")
 	if err != nil {

@@ -7,7 +7,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/api"
 )
 
-// ChainService returns the status of the chain service, which is down if the node has not added a block to its API for
+// ChainService returns the health check's "chain" entry, which is down if the node has not added a block to its API for
 // the given time. This happens if consensus decides nothing, or if the payload of a decided block cannot be retrieved.
 func (p *Progress) ChainService(timeout time.Duration) api.Service {
 	p.mu.Lock()
@@ -23,7 +23,7 @@ func (p *Progress) ChainService(timeout time.Duration) api.Service {
 	return service(Chain, "Chain", "new blocks are decided and served", idle < timeout, api.Down, reason)
 }
 
-// StorageService returns the status of the storage service, which is down if the store reports a problem.
+// StorageService returns the health check's "storage" entry, which is down if the store reports a problem.
 func StorageService(problem string) api.Service {
 	return service(Storage, "Storage", "no stored data is known to be damaged", problem == "", api.Down, problem)
 }

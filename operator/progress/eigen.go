@@ -29,7 +29,7 @@ func eigenMetrics(status func() api.Status) []prometheus.Collector {
 // weiPerWeight converts a stake weight, which is in gwei, to wei.
 const weiPerWeight = 1e9
 
-// score returns the percentage of services that are up, or 0 if the node is unhealthy.
+// score returns the percentage of the health check's services that are up, or 0 if the node is unhealthy.
 func score(s api.Status) float64 {
 	if s.Health == api.Unhealthy || len(s.Services) == 0 {
 		return 0

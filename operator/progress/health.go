@@ -29,7 +29,7 @@ type Health struct {
 type epochPace struct {
 	epoch           types.Epoch
 	firstL1         uint64 // The finalized L1 block when the measurement began.
-	firstLeft, left uint64 // The epoch's remaining blocks at that time, and now.
+	firstLeft, left uint64 // The epoch's remaining blocks when the measurement began, and now.
 }
 
 // NoteEpochProgress records how many blocks of an epoch remain. Call it after NoteFinalizedL1.
@@ -42,8 +42,8 @@ func (h *Health) NoteEpochProgress(e types.Epoch, blocksLeft uint64) {
 	h.pace.left = blocksLeft
 }
 
-// endsBeforeExpiry reports whether c's epoch ends before c expires, even at half the pace measured so far. The caller
-// must hold mu.
+// endsBeforeExpiry reports whether the epoch of stake table c ends before the table expires, even at half the block
+// rate measured so far. The caller must hold mu.
 func (h *Health) endsBeforeExpiry(c *committee.Committee) bool {
 	p := &h.pace
 	if p.epoch != c.Epoch() || p.left >= p.firstLeft || h.l1Head <= p.firstL1 {
@@ -79,8 +79,8 @@ func (h *Health) TableLasts(c *committee.Committee) bool {
 	return h.l1Head+life/tableReserve <= c.Expires() || h.endsBeforeExpiry(c)
 }
 
-// NoteGaveUp records that this node has signed an era timeout. The condition is cleared when the node enters another
-// era.
+// NoteGaveUp records that this node has signed a timeout for the whole era (a run of views in one consensus mode), and
+// so has stopped voting. The condition is cleared when the node enters another era.
 func (h *Health) NoteGaveUp(r types.Rank) {
 	h.mu.Lock()
 	defer h.mu.Unlock()

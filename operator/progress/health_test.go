@@ -35,7 +35,8 @@ func wantDown(t *testing.T, s *Progress, when string, now Conditions, want strin
 	}
 }
 
-// The health check must report an Ethereum outage, and an era that only this node timed out.
+// The health check must report an Ethereum outage. It must also report that this node alone has timed out the era (a
+// run of views), and so has stopped voting.
 func TestHealthReportsEachProblem(t *testing.T) {
 	clock := time.Unix(1_000_000, 0)
 	s := New(func() time.Time { return clock })
@@ -72,7 +73,7 @@ func TestHealthReportsEachProblem(t *testing.T) {
 	}
 }
 
-// The warning starts when an eighth of the table's lifetime is left.
+// The expiry warning starts when an eighth of the stake table's lifetime is left.
 func TestTableLastsIsFalseNearExpiry(t *testing.T) {
 	seed := types.Keccak([]byte{1})
 	seed[0] = 0

@@ -109,5 +109,5 @@ func register(reg prometheus.Registerer, all ...prometheus.Collector) error {
 // Refuse counts a rejected message or piece of data.
 func (m *Metrics) Refuse(reason string) { m.refused.WithLabelValues(reason).Inc() }
 
-// GiveUpEra counts an era timeout that this node has signed.
+// GiveUpEra counts a timeout that this node has signed for a whole era, which is a run of views in one consensus mode.
 func (m *Metrics) GiveUpEra(cause string) { m.erasGivenUp.WithLabelValues(cause).Inc() }

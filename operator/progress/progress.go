@@ -20,8 +20,8 @@ const latencySamples = 512
 // maxFaults is the number of recent problems that the status lists.
 const maxFaults = 16
 
-// Progress tracks the node's rank, heights and statistics. It is safe for concurrent use. The mutex guards the fields
-// below it.
+// Progress tracks the node's current view, heights and statistics. It is safe for concurrent use. The mutex guards the
+// fields below it.
 type Progress struct {
 	// Health tracks the conditions that keep the node from doing its job.
 	Health *Health
@@ -38,7 +38,7 @@ type Progress struct {
 	indexed       types.Height
 	indexedAt     time.Time // When the last block was indexed, or the start time.
 	lastDecided   time.Time
-	latencies     []time.Duration // A ring buffer.
+	latencies     []time.Duration // A ring buffer of recent times from proposal to decision.
 	decidedBlocks int             // The number of blocks that were both proposed and decided since startup.
 	transactions  uint64
 	bytes         uint64
@@ -54,8 +54,8 @@ func New(now func() time.Time) *Progress {
 		indexedChanged: make(chan struct{}), down: map[string]bool{}}
 }
 
-// EnterRank records the state machine's new rank. It reports whether this is the first view of an epoch, or the first
-// since startup.
+// EnterRank records the state machine's new epoch, era and view. It reports whether this is the first view of an epoch,
+// or the first since startup.
 func (p *Progress) EnterRank(r types.Rank) (begins bool) {
 	p.Health.enterRank(r)
 	p.Traces.Entered(r)
@@ -67,7 +67,8 @@ func (p *Progress) EnterRank(r types.Rank) (begins bool) {
 	return begins
 }
 
-// IsOver reports whether it is too late to vote in a slot. The lanes of a fallback era stay open until the era ends.
+// IsOver reports whether it is too late to vote for a proposal at the given position. In a fallback era, where all
+// operators propose at once, every proposal stays open until the era ends.
 func (p *Progress) IsOver(slot types.Slot) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -75,7 +75,7 @@ func (c *Conditions) joining() string {
 		"register with `espresso operator register`"
 }
 
-// signing returns the status of the signing service. It is down without a valid safety record, and initializing until
+// signing returns the health check's signing entry. It is down without valid saved voting state, and initializing until
 // the first view. A rolling restart can therefore wait until this node votes before it stops the next one. The caller
 // must hold mu.
 func (h *Health) signing(hasRecord bool) api.Service {

@@ -65,8 +65,8 @@ func (u *undecidedAncestors) list(ctx context.Context,
 	return ancestorHashes, true, nil
 }
 
-// readTransactions retrieves a block's payload and reports its transactions to the batch exchange. If b is nil, it
-// loads the block from the store.
+// readTransactions retrieves a block's payload and reports its transactions to the replicated mempool (the batch
+// exchange). If b is nil, it loads the block from the store.
 func (u *undecidedAncestors) readTransactions(ctx context.Context, hash types.Hash, b *types.Block) (err error) {
 	if b == nil {
 		if b, err = u.disk.Block(hash); err != nil {

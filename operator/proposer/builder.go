@@ -13,14 +13,15 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// disperser encodes a payload, and stores it with this node's shares. The other operators' shares are sent before or
-// with the proposal. No shares are sent if the payload consists of batch references.
+// disperser erasure-codes a payload, and stores it with this node's shares. The other operators' shares are sent before
+// or with the proposal. No shares are sent if the payload only references transaction batches that a quorum already
+// stores.
 type disperser interface {
 	Disperse(ctx context.Context, slot types.Slot, d *Payload) (types.Hash, certificateFunc, error)
 }
 
-// certificateFunc waits for the DA committee's certificate, and returns nil if it does not arrive before the leader's
-// deadline. The function itself is nil if no certificate was requested.
+// certificateFunc waits for the DA committee to certify that it stores the full payload, and returns nil if the
+// certificate does not arrive before the leader's deadline. The function itself is nil if no certificate was requested.
 type certificateFunc func(context.Context) *types.AvailabilityCert
 
 // payloadBuilder fulfills the state machine's requests for a payload (Rule R2). It responds to an urgent request
@@ -28,7 +29,7 @@ type certificateFunc func(context.Context) *types.AvailabilityCert
 type payloadBuilder struct {
 	pool           *Pool
 	poolChanged    <-chan struct{} // Holds a token if the pool may have new transactions.
-	batchesChanged <-chan struct{} // Holds a token if certified batches may have new transactions.
+	batchesChanged <-chan struct{} // Holds a token if batches stored by a quorum may have new transactions.
 	forwarded      *forwardedTransactions
 	composer       Composer
 	disperser      disperser
@@ -43,11 +44,12 @@ type payloadBuilder struct {
 
 	// Only the builder's goroutine accesses these fields.
 	lastBuiltAt    time.Time        // When the last non-empty payload was built.
-	batchesWaiting bool             // Set if certified batches may have transactions to order.
-	prepared       *preparedPayload // The payload for the next slot that this node leads.
+	batchesWaiting bool             // Set if batches stored by a quorum may have transactions to order.
+	prepared       *preparedPayload // The payload for the next view that this node leads.
 }
 
-// preparedPayload is a payload that has been dispersed for an actual or expected request.
+// preparedPayload is a payload that has been encoded and distributed for an actual or expected request of the state
+// machine.
 type preparedPayload struct {
 	request *hotshot.BuildPayload
 	payload hotshot.Payload
@@ -56,7 +58,8 @@ type preparedPayload struct {
 }
 
 // fits reports whether the payload can be used for request r. Every undecided ancestor must have been known when it was
-// built, or it could repeat a transaction. A builder's payload is only valid for the parent that it was bought for.
+// built, or it could repeat a transaction. A payload from an external builder is only valid for the parent that it was
+// bought for.
 func (p *preparedPayload) fits(r *hotshot.BuildPayload) bool {
 	if p == nil || p.request.Slot != r.Slot || p.payload.Fee.Signature != nil && p.request.Parent != r.Parent {
 		return false
@@ -78,7 +81,7 @@ func newPayloadBuilder(p *Pool, batched <-chan struct{}, g *forwardedTransaction
 		disperser: d, minInterval: interval, now: now, requestChanged: make(chan struct{}, 1)}
 }
 
-// requestPayload replaces the open request.
+// requestPayload records the state machine's request for a payload, replacing any unanswered one.
 func (b *payloadBuilder) requestPayload(r hotshot.BuildPayload) {
 	b.mu.Lock()
 	b.request = &r
@@ -86,7 +89,7 @@ func (b *payloadBuilder) requestPayload(r hotshot.BuildPayload) {
 	notify(b.requestChanged)
 }
 
-// expectSlot records the next slot that this node leads, replacing any earlier one.
+// expectSlot records the next view that this node leads, replacing any earlier one.
 func (b *payloadBuilder) expectSlot(p hotshot.PreparePayload) {
 	b.mu.Lock()
 	b.expected = &p
@@ -94,7 +97,7 @@ func (b *payloadBuilder) expectSlot(p hotshot.PreparePayload) {
 	notify(b.requestChanged)
 }
 
-// takeExpected returns and clears the slot that expectSlot recorded.
+// takeExpected returns and clears the next view that this node leads, as recorded by expectSlot.
 func (b *payloadBuilder) takeExpected() *hotshot.PreparePayload {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -109,7 +112,7 @@ func (b *payloadBuilder) openRequest() *hotshot.BuildPayload {
 	return b.request
 }
 
-// closeRequest closes r and returns true, unless a newer request has replaced it.
+// closeRequest marks the payload request r as answered and returns true, unless a newer request has replaced it.
 func (b *payloadBuilder) closeRequest(r *hotshot.BuildPayload) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -120,7 +123,7 @@ func (b *payloadBuilder) closeRequest(r *hotshot.BuildPayload) bool {
 	return true
 }
 
-// reopenRequest opens r again, unless there is a newer request.
+// reopenRequest marks the payload request r as unanswered again, unless there is a newer request.
 func (b *payloadBuilder) reopenRequest(r *hotshot.BuildPayload) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -137,7 +140,7 @@ func (b *payloadBuilder) tagsOf(commitment types.Hash) ([]batch.Tag, bool) {
 	return b.lastBuilt.tags, b.lastBuilt.commitment == commitment
 }
 
-// run fulfills requests until ctx ends.
+// run answers the state machine's requests for payloads until ctx ends.
 func (b *payloadBuilder) run(ctx context.Context, deliver func(context.Context, hotshot.Event) error) error {
 	timer := time.NewTimer(time.Hour)
 	defer timer.Stop()
@@ -145,7 +148,8 @@ func (b *payloadBuilder) run(ctx context.Context, deliver func(context.Context, 
 		wait := time.Hour
 		if r := b.openRequest(); r != nil {
 			due, own := b.lastBuiltAt.Add(b.minInterval).Sub(b.now()), b.batchesWaiting || b.pool.ready()
-			// Forwarded transactions do not wait for minInterval, because their senders have already waited for it.
+			// Transactions that other operators forwarded do not wait for minInterval, because their senders have
+			// already waited for it.
 			full := own && due <= 0 || b.forwarded.has(r.Slot)
 			if full || r.Urgent || b.prepared.fits(r) {
 				if err := b.fulfillRequest(ctx, r, full, deliver); err != nil {
@@ -167,8 +171,8 @@ func (b *payloadBuilder) run(ctx context.Context, deliver func(context.Context, 
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-b.requestChanged:
-			// The new request may have a different parent, so the batches of an abandoned block may need to be ordered
-			// again.
+			// The new request may have a different parent, so the transaction batches of an abandoned block may need to
+			// be ordered again.
 			b.batchesWaiting = true
 		case <-b.batchesChanged:
 			b.batchesWaiting = true
@@ -208,7 +212,8 @@ func (b *payloadBuilder) fulfillRequest(ctx context.Context, r *hotshot.BuildPay
 	return deliver(ctx, b.finishPayload(ctx, r, p))
 }
 
-// makePayload composes and disperses a payload. It returns nil if there is nothing to order.
+// makePayload selects the transactions of a payload, and encodes and distributes it. It returns nil if there is nothing
+// to order.
 func (b *payloadBuilder) makePayload(ctx context.Context,
 	r *hotshot.BuildPayload) (p *preparedPayload, settled bool, err error) {
 	d, settled, err := b.composer.Compose(ctx, r)
@@ -222,13 +227,14 @@ func (b *payloadBuilder) makePayload(ctx context.Context,
 		return nil, false, fmt.Errorf("disperse payload: %w", err)
 	}
 	if !b.composer.MatchesOffer(d, commitment) {
-		return b.makePayload(ctx, r) // The buyer now skips that builder.
+		return b.makePayload(ctx, r) // Try again. The buyer now skips the builder whose payload was wrong.
 	}
 	out := hotshot.Payload{Commitment: commitment, Size: uint64(len(d.data)), Namespaces: d.table, Fee: d.fee()}
 	return &preparedPayload{r, out, da, builtPayload{commitment, batch.Tags(d.txs)}}, true, nil
 }
 
-// finishPayload completes a prepared payload for request r, and waits for its DA certificate.
+// finishPayload completes a prepared payload for request r, and waits for the certificate that the DA committee stores
+// it.
 func (b *payloadBuilder) finishPayload(ctx context.Context, r *hotshot.BuildPayload,
 	p *preparedPayload) hotshot.Payload {
 	b.forwarded.closeSlot(r.Slot)
@@ -243,7 +249,7 @@ func (b *payloadBuilder) finishPayload(ctx context.Context, r *hotshot.BuildPayl
 	return out
 }
 
-// preparePayload builds a slot's payload before the state machine requests it, if it is large. A small payload is quick
+// preparePayload builds a view's payload before the state machine requests it, if it is large. A small payload is quick
 // to build, and building it later lets it include more transactions.
 func (b *payloadBuilder) preparePayload(ctx context.Context, next *hotshot.PreparePayload) error {
 	_, waiting := b.pool.Size()

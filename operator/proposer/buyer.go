@@ -27,9 +27,9 @@ type Buyer interface {
 	Run(ctx context.Context) error
 }
 
-// buyPayload buys the best offer. It returns nil if there is none, or if the payload repeats a transaction from an
-// ancestor. It is not called while certified transactions are pending, because a builder could leave them out (Rule
-// R7(c)).
+// buyPayload buys the best payload that external builders offer. It returns nil if there is none, or if the payload
+// repeats a transaction from an ancestor. It is not called while transactions that a quorum has stored are pending,
+// because a builder could leave them out, which counts as censorship (Rule R7(c)).
 func (c *payloadComposer) buyPayload(ctx context.Context, r *hotshot.BuildPayload,
 	ancestorHashes []types.Hash) *Payload {
 	if c.buyer == nil || !r.Slot.Era.Steady() {
@@ -61,7 +61,8 @@ func (c *payloadComposer) NoteDecided(w *types.Words) {
 // feeLookBack is how far back a starting node searches for builder fees that may be unsettled.
 const feeLookBack = time.Hour
 
-// runBuyer reports the fees of recently decided blocks to the buyer, and then runs it.
+// runBuyer tells the client for external block builders which fees recently decided blocks carry, and then runs that
+// client.
 func (c *payloadComposer) runBuyer(ctx context.Context, disk *store.Store, now time.Time) error {
 	for h := disk.Tip().Height; h > 0; h-- {
 		b, err := disk.BlockAt(h)
@@ -77,8 +78,8 @@ func (c *payloadComposer) runBuyer(ctx context.Context, disk *store.Store, now t
 	return c.buyer.Run(ctx)
 }
 
-// MatchesOffer implements Composer. The escrow only pays for the offered commitment, so a builder that delivers a
-// different payload would get its block for free.
+// MatchesOffer implements Composer. The escrow contract only charges a builder for the payload commitment that it
+// offered, so a builder that delivers a different payload would get its block for free.
 func (c *payloadComposer) MatchesOffer(d *Payload, commitment types.Hash) bool {
 	if d.bought == nil || d.bought.Offer.Payload == commitment {
 		return true

@@ -32,14 +32,14 @@ func (*lyingBuyer) Run(context.Context) error { return nil }
 
 func (l *lyingBuyer) ReportMismatch(*builders.Purchase) { l.reported = true }
 
-// The leader must propose its own payload instead.
+// If a builder delivers a different payload than it offered, the leader must propose its own payload instead.
 func TestBuilderRejectsPayloadThatDiffersFromOffer(t *testing.T) {
 	data, table, err := payload.Build([]payload.Transaction{{Namespace: 9, Data: []byte("for nothing")}}, 1000)
 	if err != nil {
 		t.Fatal(err)
 	}
 	l := &lyingBuyer{}
-	// The disperser computes a different commitment than this offer has.
+	// The offer names a different commitment than the leader computes from the payload.
 	l.sold.Payload, l.sold.Namespaces, l.sold.Offer.Payload, l.sold.Offer.FeeGwei = data, table, types.Hash{2}, 5
 	p, s, g := testPool(), &recordingDisperser{}, newForwardedTransactions()
 	own := payload.Transaction{Namespace: 7, Data: []byte("own")}

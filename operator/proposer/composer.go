@@ -13,14 +13,15 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// Payload is a composed payload that has not been dispersed yet.
+// Payload holds the transactions that were selected for a block, before they are encoded and distributed.
 type Payload struct {
-	data        []byte
-	table       []types.Namespace
-	txs         []types.Hash       // The transaction hashes, in order.
-	refs        []batch.Ref        // The batches that make up data. If there are none, operators receive shares.
-	parts       []store.Part       // The location of data in the batch files. If it is empty, data is stored again.
-	moreBatches bool               // Set if certified batches may have more transactions.
+	data  []byte
+	table []types.Namespace
+	txs   []types.Hash // The transaction hashes, in order.
+	// The transaction batches that make up data. If there are none, data is sent in shares.
+	refs        []batch.Ref
+	parts       []store.Part       // Where the stored batches hold data. If it is empty, data is stored again.
+	moreBatches bool               // Set if batches stored by a quorum may have more transactions.
 	bought      *builders.Purchase // The purchase from a builder, or nil if this node built the payload.
 }
 
@@ -36,17 +37,18 @@ func (p *Payload) note() batch.Note {
 	}
 }
 
-// reliableMempool is the part of the batch exchange that a leader needs. It is implemented by *batches.Exchange.
+// reliableMempool gives a leader the pending transactions that a quorum has stored in batches. It is implemented by
+// *batches.Exchange.
 type reliableMempool interface {
 	Propose(ancestorHashes []types.Hash, limit int) (*batches.Resolved, []types.Hash, error)
 	Ordered(ancestorHashes, txs []types.Hash) ([]bool, error)
 	Bytes() int
 }
 
-// payloadComposer selects the transactions of a payload from certified batches, from transactions forwarded for the
-// slot, and from the local pool. It skips those that are already in an ancestor block. If the batches alone make a
-// large payload, it proposes only references to them, so that the leader uploads no payload data. The other
-// transactions then wait for the next leader or go into batches.
+// payloadComposer selects the transactions of a payload from three sources: batches that a quorum has stored,
+// transactions that peers forwarded for this view, and the local pool. It skips those that are already in an ancestor
+// block. If the batches alone make a large payload, it proposes only references to them, so that the leader uploads no
+// payload data. The other transactions then wait for the next leader or go into batches.
 type payloadComposer struct {
 	limit     int // The maximum payload size in bytes.
 	pool      *Pool
@@ -85,8 +87,8 @@ func (c *payloadComposer) Compose(ctx context.Context,
 	return d, true, err
 }
 
-// composeMixed packs as many transactions as fit into one payload. A forwarded transaction that does not fit stays
-// reserved at its origin until the slot is over, and is then pending again. Peers control what they forward, so no
+// composeMixed packs as many transactions as fit into one payload. If one that a peer forwarded does not fit, that peer
+// holds it back until the view is over, and then treats it as pending again. Peers control what they forward, so no
 // input may make the build fail.
 func (c *payloadComposer) composeMixed(slot types.Slot, ancestorHashes []types.Hash,
 	certified *batches.Resolved) (*Payload, error) {
@@ -152,11 +154,11 @@ func (p *payloadPacker) add(tx payload.Transaction, hash types.Hash) {
 // Composer selects the contents of this node's payloads.
 type Composer interface {
 	// Compose returns the payload for a request, or nil if there is nothing to order. The result settled is false if
-	// that could change without any notification from the pool or the batches.
+	// there may be something to order later even without a notification of new transactions.
 	Compose(ctx context.Context, r *hotshot.BuildPayload) (d *Payload, settled bool, err error)
-	// MatchesOffer reports whether a dispersed payload may be proposed. It returns false if a builder delivered a
-	// different payload than it offered.
+	// MatchesOffer reports whether a payload with the given commitment may be proposed. It returns false if an external
+	// builder delivered a different payload than it offered.
 	MatchesOffer(d *Payload, commitment types.Hash) bool
 	NoteDecided(*types.Words) // Reports a decided block, which may carry a builder's fee.
-	CertifiedBytes() int      // Returns the size of the pending certified batches.
+	CertifiedBytes() int      // Returns the size of the pending batches that a quorum has stored.
 }

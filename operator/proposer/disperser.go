@@ -34,7 +34,7 @@ const (
 type payloadDisperser struct {
 	dispatcher         *availability.Dispatcher
 	layer              *availability.Layer
-	certificateTimeout time.Duration // How long to wait for the DA certificate.
+	certificateTimeout time.Duration // How long to wait for the DA committee to certify a payload.
 	sendTimeout        time.Duration // The time limit for sending one payload.
 	sends              chan *availability.Prepared
 }
@@ -65,7 +65,7 @@ func (pd *payloadDisperser) Disperse(ctx context.Context, slot types.Slot,
 	select {
 	case pd.sends <- p:
 	default:
-		return p.Claim.Commitment, nil, nil // The queue is full, so the shares are sent with the proposal.
+		return p.Claim.Commitment, nil, nil // The queue is full, so payload shares go out with the proposal.
 	}
 	until := time.Now().Add(pd.certificateTimeout)
 	return p.Claim.Commitment, func(ctx context.Context) *types.AvailabilityCert {
@@ -80,8 +80,8 @@ func (pd *payloadDisperser) Disperse(ctx context.Context, slot types.Slot,
 	}, nil
 }
 
-// disperseReferences stores a payload that consists of batches. It sends nothing, because the proposal carries the
-// references.
+// disperseReferences stores a payload that consists of transaction batches which a quorum already has. It sends
+// nothing, because the proposal carries references to them.
 func (pd *payloadDisperser) disperseReferences(ctx context.Context, e types.Epoch, d *Payload) (types.Hash, error) {
 	p, err := pd.layer.DisperseLinked(ctx, e, d.data, d.table, d.parts)
 	if err != nil {

@@ -9,38 +9,38 @@ import (
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
-// protoForward is the protocol for forwarding transactions to the leader of an upcoming slot.
+// protoForward is the protocol for forwarding transactions to the leader of an upcoming view.
 var protoForward = p2p.Protocol{Name: "offer",
 	MaxRequest:  forwardHeader + maxForwardBytes + (forwardTxHeader-payload.PrefixSize)*maxForwardTxs,
 	MaxResponse: 1, Timeout: time.Second, Concurrent: 64, PerPeer: 8, Rate: 500}
 
 // An operator forwards its new transactions to the next leader, so that they do not have to wait for its own turn or
-// for a batch certificate. Each forward is valid for one slot only, which prevents duplicates. The sender reserves the
-// transactions for that slot, as it does for its own proposal. They are either decided in that slot's block, or become
-// pending again once the chain has passed the slot.
+// for a quorum to store them in a batch. Each forward is valid for one slot (one view of one epoch and era) only, which
+// prevents duplicates. The sender reserves the transactions for that slot, as it does for its own proposal. They are
+// either decided in that slot's block, or become pending again once the chain has passed the slot.
 
 // These constants limit what peers can forward to this node, and define the wire format.
 const (
 	maxForwardBytes   = 1 << 20 // The payload bytes in one request.
-	maxForwardedBytes = 8 << 20 // The payload bytes of all requests for one slot.
+	maxForwardedBytes = 8 << 20 // The payload bytes of all requests for one view.
 	maxForwardTxs     = 16_384
-	maxForwardViews   = 8 // How many views ahead a request may be.
+	maxForwardViews   = 8 // How many views ahead of the current one transactions may be forwarded.
 	forwardHeader     = 1 + 8 + 8 + 8 + 4 + 4
 	forwardTxHeader   = 8 + 4 // The overhead per transaction, which is 8 bytes more than in a payload.
 	forwardVersion    = 1
 )
 
-// forwardedTransactions holds the transactions that other operators have forwarded, by slot. The mutex guards the maps
-// and closed. The changed channel holds a token if transactions have arrived.
+// forwardedTransactions holds the transactions that other operators have forwarded, by the view that they are meant
+// for. The mutex guards the maps and closed. The changed channel holds a token if transactions have arrived.
 type forwardedTransactions struct {
 	mu      sync.Mutex
 	bySlot  map[types.Slot]*slotTransactions
 	bytes   map[types.Slot]int
-	closed  types.Rank // Slots up to this rank have been proposed or are over.
+	closed  types.Rank // Views up to this one have been proposed or are over.
 	changed chan struct{}
 }
 
-// slotTransactions holds the transactions that were forwarded for one slot.
+// slotTransactions holds the transactions that peers forwarded for one view that this node leads.
 type slotTransactions struct {
 	txs    []payload.Transaction
 	hashes []types.Hash
@@ -51,8 +51,8 @@ func newForwardedTransactions() *forwardedTransactions {
 		changed: make(chan struct{}, 1)}
 }
 
-// add stores transactions for a slot that this node leads. It rejects all of them, and returns false, if the slot is
-// closed, too far ahead or full.
+// add stores forwarded transactions for a view that this node leads. It rejects all of them, and returns false, if the
+// view no longer accepts any, is too far ahead or is full.
 func (f *forwardedTransactions) add(slot types.Slot, txs []payload.Transaction) bool {
 	size, hashes := totalSize(txs), payload.Hashes(txs) // Hash here, so that the proposal does not have to wait for it.
 	f.mu.Lock()
@@ -79,14 +79,14 @@ func (f *forwardedTransactions) has(slot types.Slot) bool {
 	return f.bySlot[slot] != nil
 }
 
-// size returns the number of bytes that were forwarded for the slot.
+// size returns the bytes of transactions that peers forwarded for the given view.
 func (f *forwardedTransactions) size(slot types.Slot) int {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.bytes[slot]
 }
 
-// take removes and returns the slot's transactions, and closes the slot.
+// take removes and returns the transactions that were forwarded for a view, and stops accepting more for it.
 func (f *forwardedTransactions) take(slot types.Slot) ([]payload.Transaction, []types.Hash) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -98,7 +98,7 @@ func (f *forwardedTransactions) take(slot types.Slot) ([]payload.Transaction, []
 	return list.txs, list.hashes
 }
 
-// dropBelow discards the transactions for slots before the current view.
+// dropBelow discards the forwarded transactions for views before the current one.
 func (f *forwardedTransactions) dropBelow(current types.Rank) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -108,14 +108,14 @@ func (f *forwardedTransactions) dropBelow(current types.Rank) {
 	}
 }
 
-// closeSlot rejects further transactions for a slot that has been proposed.
+// closeSlot rejects further forwarded transactions for a view whose block has been proposed.
 func (f *forwardedTransactions) closeSlot(slot types.Slot) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.closeThrough(slot.Rank())
 }
 
-// reopenSlot accepts transactions again for a slot that had nothing to order.
+// reopenSlot accepts forwarded transactions again for a view that had nothing to order.
 func (f *forwardedTransactions) reopenSlot(slot types.Slot) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -20,7 +20,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/p2p"
 )
 
-// recordingDisperser records the payload instead of dispersing it.
+// recordingDisperser records the payload instead of encoding and distributing it.
 type recordingDisperser struct{ data []byte }
 
 func (r *recordingDisperser) Disperse(_ context.Context, _ types.Slot,
@@ -29,7 +29,7 @@ func (r *recordingDisperser) Disperse(_ context.Context, _ types.Slot,
 	return types.Hash{1}, nil, nil
 }
 
-// noBatches is an empty reliable mempool.
+// noBatches is a reliableMempool without any transactions.
 type noBatches struct{}
 
 func (noBatches) Propose([]types.Hash, int) (*batches.Resolved, []types.Hash, error) {
@@ -114,7 +114,7 @@ func TestBuilderAcceptsAnyForwardedTransactions(t *testing.T) {
 	}
 }
 
-// The prepared payload must only be used on top of the blocks that it was built for.
+// A payload that was built in advance must only be used on top of the blocks that it was built for.
 func TestBuilderPreparesLargePayloadInAdvance(t *testing.T) {
 	below, stranger := hotshot.Store{Hash: types.Hash{1}}, hotshot.Store{Hash: types.Hash{2}}
 	for name, c := range map[string]struct {
@@ -186,7 +186,7 @@ func TestForwardRequestFitsProtocolLimit(t *testing.T) {
 	}
 }
 
-// Transactions for distant views must not use up the capacity for the next view.
+// Transactions forwarded for distant views must not use up the capacity for the next view.
 func TestForwardedTransactionsRejectDistantViews(t *testing.T) {
 	g := newForwardedTransactions()
 	g.dropBelow(types.Rank{View: 100})
@@ -205,7 +205,7 @@ func TestForwardedTransactionsRejectDistantViews(t *testing.T) {
 	}
 }
 
-// entered returns the EnteredView effect for a view in which no leader is suspended.
+// entered returns the EnteredView effect for a view in which no operator is excluded from leading.
 func entered(com *committee.Committee, r types.Rank) hotshot.EnteredView {
 	e := hotshot.EnteredView{Rank: r}
 	for v := range types.View(9) {
@@ -214,7 +214,7 @@ func entered(com *committee.Committee, r types.Rank) hotshot.EnteredView {
 	return e
 }
 
-// leaderAnswers decides whether the leader of a slot accepts forwarded transactions.
+// leaderAnswers decides whether the leader of a view accepts forwarded transactions.
 type leaderAnswers func(slot types.Slot) (taken bool)
 
 func (a leaderAnswers) Request(_ context.Context, _ types.Address, _ p2p.Protocol, body []byte) ([]byte, error) {
@@ -266,7 +266,7 @@ func TestForwarderMovesToNextLeaderAfterRejection(t *testing.T) {
 	}
 }
 
-// A leader must reject forwarded transactions for a slot that it has already proposed. Otherwise they would stay
+// A leader must reject forwarded transactions for a view in which it has already proposed. Otherwise they would stay
 // reserved for a block that cannot include them.
 func TestForwardedTransactionsRejectProposedSlot(t *testing.T) {
 	p, g, slot := testPool(), newForwardedTransactions(), types.Slot{View: 5}
@@ -311,15 +311,15 @@ func TestForwardedTransactionsLeaveRoomForTheLeadersOwn(t *testing.T) {
 	}
 }
 
-// While certified batches fill the payloads, the next leaders would leave forwarded transactions out, so forwarding
-// must pause. It must resume when the batches no longer fill a payload.
+// While transaction batches that a quorum has stored fill the payloads, the next leaders would leave forwarded
+// transactions out, so forwarding must pause. It must resume when the batches no longer fill a payload.
 func TestForwarderPausesWhileBatchesFillPayloads(t *testing.T) {
 	com, err := committee.New(0, types.Hash{7}, epochstest.Members(t, 4))
 	if err != nil {
 		t.Fatal(err)
 	}
 	p, asked := testPool(), make(chan bool, 1)
-	var full atomic.Int32 // The number of checks until the batches are ordered.
+	var full atomic.Int32 // How many more calls report that batches fill the next payload.
 	full.Store(5)
 	o := newForwarder(types.Address{99}, epochs.NewTables(types.Address{99}, types.DefaultParams(), com), p,
 		requestFunc(func([]byte) { asked <- full.Load() < 0 }), maxForwardBytes, 0, time.Now)

@@ -23,18 +23,19 @@ type forwarder struct {
 	pool        *Pool
 	poolChanged <-chan struct{} // Holds a token if the pool may have new transactions.
 	requester   p2p.Requester
-	limit       int           // The maximum payload bytes in one request.
-	isFull      func() bool   // Reports whether certified batches alone fill the next payload. It may be nil.
-	interval    time.Duration // The minimum time between two requests.
-	now         func() time.Time
+	limit       int // The maximum payload bytes in one request.
+	// Reports whether batches stored by a quorum already fill the next payload. It may be nil.
+	isFull   func() bool
+	interval time.Duration // The minimum time between two requests.
+	now      func() time.Time
 
 	mu           sync.Mutex            // Guards the fields below.
-	view         types.Rank            // The current rank.
+	view         types.Rank            // The current epoch, era and view.
 	leaders      []types.OperatorIndex // The leaders of the current and the following views.
 	enteredAt    time.Time             // When the current view was entered.
 	leaderIsIdle bool                  // Set if the current leader waits for transactions before proposing.
 	proposedView types.View            // The highest view with a known proposal.
-	closedView   types.View            // The highest view whose leader has rejected a request.
+	closedView   types.View            // The highest view whose leader has rejected forwarded transactions.
 	viewChanged  chan struct{}
 }
 
@@ -50,7 +51,7 @@ func newForwarder(self types.Address, t *epochs.Tables, p *Pool, requester p2p.R
 func (f *forwarder) enterView(e hotshot.EnteredView) {
 	f.mu.Lock()
 	if r := e.Rank; r.Epoch != f.view.Epoch || r.Era != f.view.Era {
-		f.proposedView, f.closedView = 0, 0 // View numbers restart in each era.
+		f.proposedView, f.closedView = 0, 0 // View numbers restart in each era, which is a part of an epoch.
 	}
 	f.view, f.leaders, f.enteredAt, f.leaderIsIdle = e.Rank, e.Leaders, f.now(), e.Patient
 	f.mu.Unlock()
@@ -66,7 +67,7 @@ func (f *forwarder) noteProposal(s types.Slot) {
 	f.mu.Unlock()
 }
 
-// leads reports whether an operator is expected to lead the given current or upcoming slot.
+// leads reports whether an operator is expected to lead the given current or upcoming view.
 func (f *forwarder) leads(s types.Slot, op types.Address) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -74,8 +75,8 @@ func (f *forwarder) leads(s types.Slot, op types.Address) bool {
 	return known && leader == op
 }
 
-// leader returns the expected leader of a current or upcoming slot. It returns false in a fallback era, which has no
-// single leader. The caller must hold mu.
+// leader returns the expected leader of a current or upcoming view. It returns false in a fallback era, in which all
+// operators propose at once. The caller must hold mu.
 func (f *forwarder) leader(s types.Slot) (types.Address, bool) {
 	com, ok := f.tables.Table(s.Epoch)
 	near := s.Epoch == f.view.Epoch && s.Era == f.view.Era && s.View >= f.view.View &&
@@ -86,23 +87,23 @@ func (f *forwarder) leader(s types.Slot) (types.Address, bool) {
 	return com.Member(f.leaders[s.View-f.view.View]).Operator, true
 }
 
-// hasProposal reports whether this node knows a proposal for the slot, or for a later slot of the same era.
+// hasProposal reports whether this node knows a proposal for the view s, or for a later view of the same epoch and era.
 func (f *forwarder) hasProposal(s types.Slot) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return s.Epoch == f.view.Epoch && s.Era == f.view.Era && s.View <= f.proposedView
 }
 
-// isDue reports whether a slot is the current or the next one, so that this node may have to vote in it.
+// isDue reports whether s is the current or the next view, so that this node may have to vote in it.
 func (f *forwarder) isDue(s types.Slot) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return s.Epoch == f.view.Epoch && s.Era == f.view.Era && s.View >= f.view.View && s.View-f.view.View <= 1
 }
 
-// closeSlot records that a slot's leader has rejected transactions. That usually means that it has built its payload,
-// so the following leader is tried next. An idle leader is tried again instead, because it may simply not have entered
-// the view yet.
+// closeSlot records that a view's leader has rejected forwarded transactions. That usually means that it has built its
+// payload, so the following leader is tried next. A leader that waits for transactions is tried again instead, because
+// it may simply not have entered the view yet.
 func (f *forwarder) closeSlot(s types.Slot) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -111,8 +112,8 @@ func (f *forwarder) closeSlot(s types.Slot) {
 	}
 }
 
-// nextLeader returns the next slot whose leader can still accept transactions, and that leader. It returns false if the
-// leader is this node, or if the slot is too far ahead.
+// nextLeader returns the next view whose leader can still accept transactions, and that leader. It returns false if the
+// leader is this node, or if the view is too far ahead.
 func (f *forwarder) nextLeader() (types.Slot, types.Address, bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -126,7 +127,7 @@ func (f *forwarder) nextLeader() (types.Slot, types.Address, bool) {
 }
 
 // run forwards transactions until ctx ends. Failures need no handling, because transactions become pending again once
-// the chain passes their slot without them.
+// the chain passes the view that they were forwarded for without including them.
 func (f *forwarder) run(ctx context.Context) error {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
@@ -146,8 +147,8 @@ func (f *forwarder) run(ctx context.Context) error {
 			timer.Reset(wait)
 			continue
 		}
-		// Do not forward while certified batches fill the next payload. The leader would receive and hash the
-		// transactions, and then leave them out.
+		// Do not forward while transaction batches that a quorum has stored fill the next payload. The leader would
+		// receive and hash the transactions, and then leave them out.
 		if f.isFull != nil && f.isFull() {
 			timer.Reset(max(f.interval, proposalTime))
 		} else if slot, leader, ok := f.nextLeader(); ok {

@@ -20,24 +20,25 @@ import (
 // (docs/adr/0005-reliable-mempool.md). A transaction never takes both paths at the same time.
 type Pool struct {
 	watchers []chan struct{}
-	aged     chan struct{} // Holds a token if transactions may be ready for a batch.
+	aged     chan struct{} // Holds a token if transactions may have waited long enough to go into a batch.
 	chain    batches.Chain
 	settles  atomic.Uint64 // Counts the calls of SettleSlots. It is written under mu.
 
 	mu          sync.Mutex
 	value       *mempool.Pool
-	batchBefore uint64     // Transactions with a lower arrival number go into batches.
-	overfull    bool       // Set if more than one payload was pending at the last tick.
-	ticks       []poolTick // The most recent ticks, oldest first.
+	batchBefore uint64     // Transactions with a lower arrival number are batched instead of forwarded.
+	overfull    bool       // Set if more than one payload's worth was pending at the last age check.
+	ticks       []poolTick // The most recent checks of the transactions' age, oldest first.
 }
 
-// poolTick records the pool's arrival counter and the number of views at one tick.
+// poolTick records how many transactions had arrived and how many views had passed at one of the pool's periodic age
+// checks.
 type poolTick struct{ arrived, views uint64 }
 
 const (
 	ticksPerTimeout = 32 // How often per view timeout the pool checks the age of its transactions.
-	leaderChances   = 4  // A transaction goes into a batch after this many views.
-	maxTicks        = 4  // A transaction also goes into a batch after this many ticks.
+	leaderChances   = 4  // After this many views, a pending transaction is replicated in a batch.
+	maxTicks        = 4  // A pending transaction is also replicated in a batch after this many age checks.
 )
 
 var _ batches.Pool = (*Pool)(nil)
@@ -107,7 +108,8 @@ func notify(c chan struct{}) {
 	}
 }
 
-// Aged returns a channel that holds a token if transactions may be ready for a batch.
+// Aged returns a channel that holds a token if transactions may have been pending for long enough to be replicated in a
+// batch.
 func (p *Pool) Aged() <-chan struct{} { return p.aged }
 
 // run periodically makes transactions that have been pending for too long eligible for a certified batch. It does not
@@ -131,8 +133,8 @@ func (p *Pool) run(ctx context.Context, timeout time.Duration, limit int,
 	}
 }
 
-// advance performs one tick, and reports whether transactions are pending while batching is on. The limit is the
-// maximum payload size.
+// advance performs one periodic check of the transactions' age, and reports whether transactions are pending while
+// batching is on. The limit is the maximum payload size.
 func (p *Pool) advance(views uint64, batching bool, limit int) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -151,14 +153,14 @@ func (p *Pool) advance(views uint64, batching bool, limit int) bool {
 	return p.value.Ready() > 0
 }
 
-// take reserves transactions for this node's own proposal in a slot.
+// take reserves transactions for this node's own proposal in a view.
 func (p *Pool) take(slot types.Slot, limit int) ([]payload.Transaction, []types.Hash) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.value.TakeHashed(slot, limit)
 }
 
-// takeToForward reserves recent transactions for another leader's proposal in a slot.
+// takeToForward reserves recent transactions for another leader's proposal in a view.
 func (p *Pool) takeToForward(slot types.Slot, limit, count int) ([]payload.Transaction, []types.Hash) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -169,7 +171,7 @@ func (p *Pool) takeToForward(slot types.Slot, limit, count int) ([]payload.Trans
 func (p *Pool) Lend(limit, count int) ([]payload.Transaction, []types.Hash) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.overfull { // Include the arrivals since the last tick, so that the batch is full.
+	if p.overfull { // Include the transactions that arrived since the last age check, so that the batch is full.
 		p.batchBefore, p.ticks = p.value.Arrived(), nil
 	}
 	return p.value.Lend(limit, count, p.batchBefore)
@@ -201,8 +203,8 @@ func (p *Pool) Reclaim(txs []types.Hash) {
 // it.
 func (p *Pool) Restore(tx payload.Transaction) { _ = p.Add(tx, tx.Hash()) }
 
-// SettleSlots removes the decided transactions. All other transactions that were reserved for slots up to and including
-// through become pending again.
+// SettleSlots removes the decided transactions. All other transactions that were reserved for proposals up to and
+// including the view through become pending again.
 func (p *Pool) SettleSlots(decided []types.Hash, through types.Rank) {
 	p.mu.Lock()
 	p.settles.Add(1)
@@ -215,8 +217,8 @@ func (p *Pool) SettleSlots(decided []types.Hash, through types.Rank) {
 	}
 }
 
-// release makes transactions pending again after a leader did not accept them. It leaves the other reservations for
-// that slot in place.
+// release makes forwarded transactions pending again after a leader did not accept them. Other transactions that are
+// reserved for that view stay reserved.
 func (p *Pool) release(slot types.Slot, txs []types.Hash) {
 	p.mu.Lock()
 	p.value.Release(slot, txs)
@@ -230,14 +232,15 @@ func (p *Pool) ready() bool {
 	return p.value.Ready() > 0
 }
 
-// Settled returns the total accounted size of the transactions that this pool accepted and that were decided.
+// Settled returns the total size, as counted toward the pool's limits, of the transactions that this pool accepted and
+// that were decided.
 func (p *Pool) Settled() uint64 {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.value.Settled()
 }
 
-// Size returns the number of transactions in the pool, and their accounted size in bytes.
+// Size returns the number of transactions in the pool, and their size in bytes as counted toward the pool's limits.
 func (p *Pool) Size() (count, bytes int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -25,12 +25,12 @@ func TestPoolRejectsTransactionDecidedDuringAdd(t *testing.T) {
 	}
 }
 
-// A new transaction only goes to the next leader. It goes into a batch after leaders had a chance to order it, or if
-// the chain has stalled.
+// A new transaction only goes to the next leader. It is replicated to a quorum in a batch after leaders had a chance to
+// order it, or if the chain has stalled.
 func TestPoolBatchesTransactionsThatLeadersSkipped(t *testing.T) {
 	for name, c := range map[string]struct {
-		views uint64 // The views per tick.
-		ticks int    // The ticks until the transaction is ready for a batch.
+		views uint64 // The views between two of the pool's age checks.
+		ticks int    // The age checks until the transaction is ready for a batch.
 		limit int    // The maximum payload size.
 	}{
 		"many views a tick":               {10, 2, 1000},

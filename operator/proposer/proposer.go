@@ -38,16 +38,17 @@ type Config struct {
 	Batches     *batches.Exchange
 	Pool        *Pool
 	Buyer       Buyer                   // Nil if no builders are configured.
-	Wrap        func(Composer) Composer // If set, it wraps the default composer.
+	Wrap        func(Composer) Composer // If set, it wraps the component that selects a payload's transactions.
 	Network     Network
 	Signer      availability.Signer
-	Silent      func() bool // Reports whether the node must not sign slot-bound statements.
+	Silent      func() bool // Reports whether the node must not sign votes, proposals or timeouts.
 	Progress    *progress.Progress
 	Metrics     *progress.Metrics
 	Now         func() time.Time
 }
 
-// Proposer builds this node's payloads, and forwards its pending transactions to earlier leaders.
+// Proposer builds this node's payloads, and forwards its pending transactions to leaders whose turn comes before its
+// own.
 type Proposer struct {
 	cfg       Config
 	builder   *payloadBuilder
@@ -56,7 +57,7 @@ type Proposer struct {
 	forwarded *forwardedTransactions
 	forwarder *forwarder
 	disperser *payloadDisperser
-	waiting   <-chan struct{} // Holds a token if the set of pending certified transactions has changed.
+	waiting   <-chan struct{} // Holds a token if the pending transactions that a quorum stores have changed.
 }
 
 // New returns a Proposer, and registers the handlers for forwarded transactions and pushed payloads.
@@ -118,7 +119,7 @@ func (p *Proposer) Run(ctx context.Context, deliver func(context.Context, hotsho
 // RequestPayload queues the state machine's request for a payload, replacing any earlier request.
 func (p *Proposer) RequestPayload(r hotshot.BuildPayload) { p.builder.requestPayload(r) }
 
-// ExpectSlot announces the next slot that this node leads, so that its payload can be built in advance.
+// ExpectSlot announces the next view that this node leads, so that its payload can be built in advance.
 func (p *Proposer) ExpectSlot(s hotshot.PreparePayload) { p.builder.expectSlot(s) }
 
 // EnterView records that the state machine has entered a view, which determines where transactions are forwarded.
@@ -127,30 +128,31 @@ func (p *Proposer) EnterView(e hotshot.EnteredView) {
 	p.forwarder.enterView(e)
 }
 
-// NoteProposal records that this node has seen a proposal for a slot.
+// NoteProposal records that this node has seen a proposal for a view.
 func (p *Proposer) NoteProposal(s types.Slot) { p.forwarder.noteProposal(s) }
 
 // NoteDecided records a decided block, which may carry a builder's fee.
 func (p *Proposer) NoteDecided(w *types.Words) { p.composer.NoteDecided(w) }
 
-// TagsOf returns the transaction tags of the last built payload, and whether that payload has the given commitment.
+// TagsOf returns the shortened transaction hashes of the last built payload, and whether that payload has the given
+// commitment.
 func (p *Proposer) TagsOf(commitment types.Hash) ([]batch.Tag, bool) {
 	return p.builder.tagsOf(commitment)
 }
 
-// Leads reports whether an operator is expected to lead the given current or upcoming slot.
+// Leads reports whether an operator is expected to lead the given current or upcoming view.
 func (p *Proposer) Leads(s types.Slot, operator types.Address) bool {
 	return p.forwarder.leads(s, operator)
 }
 
-// HasProposal reports whether this node knows a proposal for the slot, or for a later slot of the same era.
+// HasProposal reports whether this node knows a proposal for the view s, or for a later view of the same epoch and era.
 func (p *Proposer) HasProposal(s types.Slot) bool { return p.forwarder.hasProposal(s) }
 
-// IsDue reports whether a slot is the current or the next one, so that this node may have to vote in it.
+// IsDue reports whether s is the current or the next view, so that this node may have to vote in it.
 func (p *Proposer) IsDue(s types.Slot) bool { return p.forwarder.isDue(s) }
 
-// Parts returns the locations of a payload's data in the batch files, or nil if the payload must be stored separately.
-// It returns nil under protocol 1, whose releases cannot read linked payloads.
+// Parts returns where the files of stored transaction batches already hold a payload's data, or nil if the payload must
+// be stored separately. It returns nil under protocol 1, whose releases cannot read a payload from those files.
 func (p *Proposer) Parts(e types.Epoch, r *batches.Resolved) []store.Part {
 	if com, ok := p.cfg.Tables.Table(e); !ok || com.Protocol() < types.ProtocolSuspension {
 		return nil

@@ -8,15 +8,17 @@ import (
 	"github.com/espresso-avs/espresso/internal/clock"
 )
 
-// batchState returns the number of views that this node has entered, and whether it may create batches. Only a signing
-// member of the current committee may. Any other node forwards all of its transactions to leaders.
+// batchState returns the number of views that this node has entered, and whether it may have a quorum store its pending
+// transactions in batches. Only a signing member of the current committee may. Any other node forwards all of its
+// transactions to leaders.
 func (p *Proposer) batchState() (views uint64, member bool) {
 	epoch, views := p.cfg.Progress.EpochAndViews()
 	return views, p.cfg.Tables.Membership(epoch).Member && !p.cfg.Silent()
 }
 
-// reportWaiting reports the pending certified transactions to the state machine (Rule R7(c)). It waits briefly after
-// each change, because most are ordered by then and their certificates never need to be checked.
+// reportWaiting tells the state machine which pending transactions a quorum has stored, so that it can detect
+// censorship (Rule R7(c)). It waits briefly after each change, because most are ordered by then and their certificates
+// never need to be checked.
 func (p *Proposer) reportWaiting(ctx context.Context, deliver func(context.Context, hotshot.Event) error) error {
 	for reported := 0; ; {
 		select {

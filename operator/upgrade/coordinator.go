@@ -14,10 +14,11 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// peerInfoTTL is how long a peer's version is cached. Missing signatures are requested more often.
+// peerInfoTTL is how long a peer's version is cached. A peer that has not yet signed its readiness for an upgrade is
+// asked more often.
 const peerInfoTTL = time.Minute
 
-// Signer signs Ready statements.
+// Signer signs the statement that this operator is ready for a new protocol version.
 type Signer interface {
 	Sign(types.Statement) (types.Signature, error)
 }
@@ -51,8 +52,8 @@ type Coordinator struct {
 	cfg Config
 
 	mu           sync.Mutex        // Guards the fields below.
-	release      *registry.Release // The newest notice.
-	announcement *registry.Release // The newest notice that names a protocol.
+	release      *registry.Release // The newest release announcement from L1.
+	announcement *registry.Release // The newest release announcement that names a protocol version.
 	peers        map[types.Address]Peer
 	asked        map[types.Address]time.Time
 	collecting   types.Ready // The statement that the collected signatures sign.
@@ -108,8 +109,8 @@ func (c *Coordinator) Serve(request []byte) ([]byte, error) {
 	return out.encode(), nil
 }
 
-// wanted returns the Ready statement that this node signs and collects signatures for. It only returns true if the
-// announced protocol is supported, its deadline has passed, and no header has proposed it yet.
+// wanted returns the statement of readiness for a protocol upgrade that this node signs and collects signatures for. It
+// only returns true if the announced protocol is supported, its deadline has passed, and no header has proposed it yet.
 func (c *Coordinator) wanted() (types.Ready, bool) {
 	c.mu.Lock()
 	r := c.announcement

@@ -13,7 +13,7 @@ const (
 	AnswerBytes  = 2 + 4 + maxVersion + 1 + len(types.Signature{})
 )
 
-// response holds an operator's version, and its signature of the requested Ready statement.
+// response holds an operator's version, and its signature that it is ready for the requested protocol upgrade.
 type response struct {
 	latest  types.Protocol // The highest protocol version that the operator supports.
 	version string

@@ -19,7 +19,8 @@ type Status struct {
 	// Outdated is set if the network has announced, scheduled or activated a protocol that this release does not
 	// support.
 	Outdated bool
-	// Unsupported is set once the chain actually runs such a protocol. It implies Outdated.
+	// Unsupported is set once the chain actually runs a protocol that this release does not support. It implies
+	// Outdated.
 	Unsupported bool
 }
 

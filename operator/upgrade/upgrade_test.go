@@ -85,7 +85,7 @@ func (cl *cluster) queryPeer(_ context.Context, to types.Address, request []byte
 	return cl.nodes[to[0]-1].Serve(request)
 }
 
-// round runs one round on node i, and returns the event that it would deliver.
+// round makes node i query its peers once, and returns the event that it would deliver.
 func (cl *cluster) round(t *testing.T, i int) (hotshot.ProtocolReady, bool) {
 	t.Helper()
 	cl.now = cl.now.Add(time.Second)
@@ -101,7 +101,7 @@ func (cl *cluster) announce(p types.Protocol, deadline time.Time) {
 	}
 }
 
-// One of ten operators may be missing, and every node must accept the certificate.
+// An upgrade needs the signatures of nine of ten equal operators, and every node must accept the resulting certificate.
 func TestCoordinatorCertifiesAtNinetyPercent(t *testing.T) {
 	n := newCluster(t, 2, 2, 2, 2, 2, 2, 2, 2, 2, 1)
 	if _, ok := n.round(t, 0); ok {

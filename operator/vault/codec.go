@@ -6,12 +6,13 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// journalVersion is the journal format that this release writes. A new format must be readable for one full release
-// before any release writes it, so that an operator can always downgrade by one release.
+// journalVersion is the format in which this release writes the key's signing history (the journal). A new format must
+// be readable for one full release before any release writes it, so that an operator can always downgrade by one
+// release.
 const journalVersion = 2
 
-// readers holds a decoder for every journal version that any release has written. Entries are never removed. Opening a
-// vault rewrites an older journal in the current version.
+// readers holds a decoder for every format of the signing history that any release has written. Entries are never
+// removed. Opening a vault rewrites an older format in the current one.
 var readers = map[uint8]func(*types.Reader) journal{journalVersion: readJournal}
 
 func (j journal) encode(w *types.Writer) {
@@ -43,8 +44,8 @@ func (r *resumed) encode(w *types.Writer) {
 	w.Raw(r.digest[:])
 }
 
-// decodeJournal reads a journal of any known version. It returns ErrVersion for an unknown version. Such a journal may
-// be intact, so the caller must not treat it as lost.
+// decodeJournal reads a key's signing history in any known format version. It returns ErrVersion for an unknown
+// version. Such a history may be intact, so the caller must not treat it as lost.
 func decodeJournal(r *types.Reader) (journal, error) {
 	v := r.U8()
 	if err := r.Err(); err != nil {
@@ -63,7 +64,7 @@ func readJournal(r *types.Reader) (j journal) {
 	for i, list := range []*[]mark{&j.votes, &j.proposals, &j.timeouts} {
 		limit := maxMarks
 		if i == 2 || j.era.Steady() {
-			limit = 1 // For timeouts, and in a steady era, only the latest statement is stored.
+			limit = 1 // For timeouts, and while one leader proposes per view, only the latest statement is stored.
 		}
 		for range r.Count(limit, 8+4+32) {
 			s := types.Slot{Epoch: j.epoch, Era: j.era, View: types.View(r.U64()), Lane: types.Lane(r.U32())}

@@ -15,14 +15,14 @@ import (
 // stride reduces the number of crash points and seeds by default. With TEST_SIZE=full, the tests cover all of them.
 var stride = testsize.Choose(1, 10)
 
-// signingLog holds the statements that a key has signed or announced, across restarts.
+// signingLog holds the statements that a key has signed or was about to sign, across restarts.
 type signingLog struct {
 	signed    oracle
 	announced map[types.Statement]bool // Passed to Persist or to a failed Sign, whether or not it reached the disk.
 }
 
-// signChecked signs s, and fails the test if s conflicts with any earlier signature. An announced statement may be
-// signed late, for example after a timeout, but it must still not form a slashable pair.
+// signChecked signs s, and fails the test if s conflicts with any earlier signature. A statement that was recorded in
+// advance may be signed late, for example after a timeout, but it must still not form a slashable pair.
 func (l *signingLog) signChecked(t *testing.T, v *Vault, s types.Statement) error {
 	t.Helper()
 	if err := v.ensureRecorded(s); err != nil {
@@ -41,7 +41,8 @@ func (l *signingLog) signChecked(t *testing.T, v *Vault, s types.Statement) erro
 	return nil
 }
 
-// underReportsHighQC reports whether two statements form offense E3, ignoring the cases that depend on the coin.
+// underReportsHighQC reports whether two statements are a vote and a timeout that reports an older QC than the vote
+// built on (offense E3). It ignores the cases that depend on the common coin.
 func underReportsHighQC(a, b types.Statement) bool {
 	vote, ok := a.(types.Vote)
 	timeout, ok2 := b.(types.Timeout)
@@ -206,7 +207,7 @@ func TestOpenRewritesRecordAfterFailedSync(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := again.Sign(vote(1, 1)); err != nil { // This vote is in the journal that was read back.
+	if _, err := again.Sign(vote(1, 1)); err != nil { // This vote is in the signing history that was read back.
 		t.Fatal(err)
 	}
 	last, err := open(d.restart(), key, domain)
@@ -219,7 +220,7 @@ func TestOpenRewritesRecordAfterFailedSync(t *testing.T) {
 	}
 }
 
-// A read error must not start recovery, because the record may be intact.
+// A read error must not be treated as a loss of the signing history, because the file may be intact.
 func TestOpenDoesNotTreatReadErrorAsLostRecord(t *testing.T) {
 	for _, what := range []string{"open", "read"} {
 		d := newCrashDisk()
@@ -239,8 +240,8 @@ func TestOpenDoesNotTreatReadErrorAsLostRecord(t *testing.T) {
 	}
 }
 
-// The power fails at each disk operation of Return. Afterward, the key must either still observe, or have a record that
-// rejects everything that it may have signed.
+// The power fails at each disk operation of Return, which starts recovery from a lost signing history. Afterward, the
+// key must either still refuse to vote, or have a history that rejects everything that it may have signed.
 func TestReturnSurvivesCrashAtEveryOperation(t *testing.T) {
 	key := newKey(t, 1)
 	lostAt := types.Rank{Epoch: 3, Era: 2, View: 9}

@@ -46,23 +46,23 @@ import (
 const (
 	interchangeFormat  = "espresso-protection"
 	interchangeVersion = "1"
-	// MaxInterchange is the maximum size of an interchange file, in bytes.
+	// MaxInterchange is the maximum size of a file with exported slashing protection data, in bytes.
 	MaxInterchange = 2*MaxRecord + 16<<20
 )
 
 // Portable is the slashing protection data of one key, as it is exported and imported.
 type Portable struct {
 	Protection Protection
-	Record     []byte // Record is the state machine's safety record. If it is empty, the node has to recover.
+	Record     []byte // Record is the saved voting state. If it is empty, the node must recover with its peers.
 	key        *bls.PublicKey
 	intact     bool
 }
 
 // Whole reports whether the data is complete, so that the key can resume exactly where the exporting vault stopped.
-// Importing incomplete data is treated like a lost record.
+// Importing incomplete data is treated like a lost signing history.
 func (p *Portable) Whole() bool { return p.intact }
 
-// ErrInterchange is wrapped by every error that rejects an interchange file.
+// ErrInterchange is wrapped by every error that rejects a file with exported slashing protection data.
 var ErrInterchange = errors.New("interchange file rejected")
 
 func interchangeError(format string, args ...any) error {
@@ -99,7 +99,8 @@ type interchangeMark struct {
 	Era   number `json:"era"`
 	View  number `json:"view"`
 	Lane  number `json:"lane,omitempty"`
-	// Digest is the EIP-712 digest of the statement. If it is missing, nothing can be signed for the slot.
+	// Digest is the EIP-712 digest of the statement. If it is missing, no statement of this type can be signed at this
+	// position.
 	Digest *types.Hash `json:"digest,omitempty"`
 }
 
@@ -221,8 +222,9 @@ func DecodeInterchange(b []byte, key *bls.PublicKey, domain types.Domain) (p Por
 	return Portable{protection, all.record, key, all.intact}, others, nil
 }
 
-// keyHistory validates an entry and returns its history. The history is intact if the safety record matches the
-// journal. It is also intact if the key was still recovering from a lost record, because it has signed nothing since.
+// keyHistory validates one key's entry in an export and returns its history. The history is intact if the saved
+// consensus state matches the list of signed statements. It is also intact if the key was still recovering from a lost
+// history, because it has signed nothing since.
 func (e *interchangeEntry) keyHistory(separator types.Hash) (keyHistory, error) {
 	j, record, err := e.journal()
 	if err != nil {
@@ -292,7 +294,8 @@ func strip0x(s string) string {
 	return ""
 }
 
-// journal converts an entry into a journal and a safety record. The order of the marks does not matter.
+// journal converts one key's entry in an export into its signing history and its saved consensus state. The order of
+// the signed statements does not matter.
 func (e *interchangeEntry) journal() (j journal, record []byte, err error) {
 	j.epoch, j.era = types.Epoch(e.Epoch), types.Era(e.Era)
 	lists := []*[]mark{&j.votes, &j.proposals, &j.timeouts}
@@ -336,7 +339,8 @@ func (e *interchangeEntry) journal() (j journal, record []byte, err error) {
 	return j, record, nil
 }
 
-// importMarks converts a list of marks. It returns an error if a slot is not valid under the protocol rules.
+// importMarks converts an exported list of signed votes, proposals or timeouts. It returns an error if the position of
+// one is not valid under the protocol rules.
 func importMarks(list []interchangeMark, timeouts bool) (out []mark, err error) {
 	for _, m := range list {
 		if m.Lane > types.MaxOperators {

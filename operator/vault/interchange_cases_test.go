@@ -11,7 +11,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// document builds an interchange file by hand, as another program would.
+// document builds a slashing protection export by hand, as another program would.
 func document(t testing.TB, entries ...string) string {
 	t.Helper()
 	const metadata = `"interchange_format":"espresso-protection","interchange_format_version":"1","chain_id":"31337"`
@@ -40,7 +40,7 @@ func marks(name string, list ...string) string {
 	return fmt.Sprintf(`%q:[%s]`, name, strings.Join(list, ","))
 }
 
-// markJSON returns the JSON mark for a statement, including its digest.
+// markJSON returns the JSON that lists a signed statement in an export, including its digest.
 func markJSON(s types.Statement) string {
 	slot := types.Slot{}
 	switch s := s.(type) {
@@ -59,8 +59,8 @@ func markWithoutDigest(epoch, era, view string) string {
 	return fmt.Sprintf(`{"epoch":%q,"era":%q,"view":%q}`, epoch, era, view)
 }
 
-// safetyRecord returns an encoded safety record whose latest statements are the given ones. The label distinguishes
-// records from each other.
+// safetyRecord returns encoded consensus state (a safety record) whose latest signed statements are the given ones. The
+// label distinguishes records from each other.
 func safetyRecord(label byte, at types.Rank, signed ...types.Statement) []byte {
 	r := hotshot.NewRecord(types.Hash{label})
 	r.Epoch, r.Era = at.Epoch, at.Era
@@ -82,14 +82,14 @@ func safetyRecord(label byte, at types.Rank, signed ...types.Statement) []byte {
 	return hotshot.EncodeRecord(r)
 }
 
-// blockAt returns the block that this key proposes in a slot.
+// blockAt returns the block that this key proposes at position s.
 func blockAt(s types.Slot) *types.Block { return &types.Block{Words: types.Words{Slot: s}} }
 
 func proposed(view types.View) types.Proposal {
 	return types.Proposal{Slot: steady(view), Block: blockAt(steady(view)).Hash()}
 }
 
-// These labels identify the safety records in interchange files.
+// These labels tell apart the copies of the consensus state (safety records) in the exported files.
 const (
 	ours   = 1
 	theirs = 2
@@ -123,8 +123,8 @@ type interchangeCase struct {
 	missing bool              // Set if no vault exists before the import.
 	file    string
 	refused string // A substring of the expected error.
-	record  byte   // The label of the safety record after the import, or 0 for none.
-	back    bool   // Set if the node has to recover after the import.
+	record  byte   // The label of the consensus state that is stored after the import, or 0 for none.
+	back    bool   // Set if the import is treated as a lost signing history.
 	signs   []types.Statement
 	never   []types.Statement
 }

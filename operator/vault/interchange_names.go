@@ -10,8 +10,8 @@ import (
 )
 
 // requiredFields lists the mandatory fields of each JSON object, keyed by the name of the field that contains the
-// object. A missing field would decode as zero. The key would then appear to have stopped at an earlier slot, and could
-// sign the later slots a second time.
+// object. A missing field would decode as zero. The key would then appear to have stopped at an earlier view, and could
+// sign in the later views a second time.
 var requiredFields = map[string][]string{
 	"data":             {"pubkey", "epoch", "era", "signed_votes", "signed_proposals", "signed_timeouts"},
 	"signed_votes":     {"epoch", "era", "view"},
@@ -44,8 +44,8 @@ func (o *object) close() error {
 }
 
 // add records the next field name. It rejects duplicates, because encoding/json would keep the last value and silently
-// drop the marks in the first. It also rejects names that are not in lower case, because encoding/json ignores case,
-// which would let a duplicate through.
+// drop the signed statements in the first. It also rejects names that are not in lower case, because encoding/json
+// ignores case, which would let a duplicate through.
 func (o *object) add(name string) error {
 	if o.names[name] {
 		return fmt.Errorf("duplicate field %.40q in one object", name)

@@ -12,7 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Each case imports a file, and then tries each statement on the state after the import.
+// Each case imports a slashing protection file, and then checks which statements the key may still sign.
 func TestInterchangeImportProtectsBothHistories(t *testing.T) {
 	cases := interchangeCases(t)
 	if len(cases) < 40 {
@@ -114,7 +114,8 @@ func (c *interchangeCase) check(t *testing.T, v *Vault) {
 	}
 }
 
-// move exports and retires the vault in one directory, and imports the file into another.
+// move exports the slashing protection data in one directory, disables signing there, and imports the file into
+// another.
 func move(t *testing.T, key *bls.SecretKey, from, to string) {
 	t.Helper()
 	v, err := OpenForMaintenance(from, key, domain)
@@ -146,7 +147,8 @@ func move(t *testing.T, key *bls.SecretKey, from, to string) {
 	}
 }
 
-// After an export with retirement, the first machine must not sign until it imports the data again.
+// After an export that also disables signing (retirement), the first machine must not sign until it imports the data
+// again.
 func TestRetireAndImportMoveKeyBetweenMachines(t *testing.T) {
 	key, here, there := newKey(t, 1), t.TempDir(), t.TempDir()
 	if err := Init(here, key, domain); err != nil {
@@ -189,7 +191,8 @@ func TestRetireAndImportMoveKeyBetweenMachines(t *testing.T) {
 	}
 }
 
-// The merged journal must reject everything that either journal rejects as conflicting or too old, in either order.
+// The merge of two signing histories must reject everything that either one rejects as conflicting or too old, in
+// either order.
 func TestMergeNeverWeakensProtection(t *testing.T) {
 	for seed := range uint64(400 / stride) {
 		w := &statementSource{Rand: rand.New(rand.NewPCG(seed, 5)), view: 1}

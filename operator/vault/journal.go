@@ -6,7 +6,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// mark records the slot and digest of one vote, proposal or timeout that the key may have signed.
+// mark records the slot (epoch, era, view and lane) and digest of one vote, proposal or timeout that the key may have
+// signed.
 type mark struct {
 	slot   types.Slot
 	digest types.Hash
@@ -18,21 +19,25 @@ type mark struct {
 // the journal were modified in place, a failed write would leave a mark in memory that is not on disk, and a retry
 // could sign the statement without any durable record of it.
 type journal struct {
-	epoch     types.Epoch // The epoch of the latest slot-bound statement. It never decreases.
-	era       types.Era   // The era of that statement. It never decreases within an epoch.
-	votes     []mark      // The latest vote in a steady era, or all votes in a fallback era.
-	proposals []mark      // The latest proposal in a steady era, or all proposals in a fallback era.
-	timeouts  []mark      // The latest timeout in this era, if there is one.
-	// justify is the highest justify rank among this epoch's votes, apart from those at height 2 of a fallback lane. A
-	// timeout that reports a lower rank would be slashable (offense E3).
+	epoch types.Epoch // The epoch of the latest statement that could conflict with another. It never decreases.
+	// That statement's era, a run of views in one consensus mode. It never decreases within an epoch.
+	era       types.Era
+	votes     []mark // The latest vote in an era with leaders, or all votes in a leaderless fallback era.
+	proposals []mark // The latest proposal in an era with leaders, or all proposals in a fallback era.
+	timeouts  []mark // The latest timeout in this era, if there is one.
+	// justify is the rank of the highest parent QC among the blocks that this key voted for in this epoch. It leaves
+	// out the second block of a lane, which is one operator's chain in a leaderless fallback era. A timeout that
+	// reports a lower rank would be slashable (offense E3).
 	justify types.Rank
-	resumed resumed // The latest Resume statement.
-	// lostAt is set if the record was lost. The key may have signed up to approximately this rank (see canSignIn).
+	resumed resumed // The latest signed authorization to restart the L1 light client.
+	// lostAt is set if the signing history was lost. The key may have signed up to approximately this epoch, era and
+	// view (see canSignIn).
 	lostAt  *types.Rank
-	retired bool // Set if the key has moved to another machine. No slot-bound statement is signed here.
+	retired bool // Set if the key has moved to another machine. Nothing that could conflict is signed here.
 }
 
-// resumed holds the contents of the latest Resume statement. The zero value means that none was signed.
+// resumed holds the contents of the latest Resume statement, which authorizes restarting the L1 light client. The zero
+// value means that none was signed.
 type resumed struct {
 	epoch    types.Epoch
 	height   types.Height
@@ -42,7 +47,8 @@ type resumed struct {
 	digest   types.Hash
 }
 
-// maxMarks is the maximum length of a list of marks. A fallback era has two heights in each lane.
+// maxMarks is the most votes or proposals that are remembered at once. In a leaderless fallback era, each operator
+// proposes two blocks.
 const maxMarks = 2 * types.MaxOperators
 
 // reserve checks that s is safe to sign, and returns a journal that covers it. It returns a *Refusal otherwise. The
@@ -76,8 +82,8 @@ func (j journal) reserve(s types.Statement, digest types.Hash) (next journal, kn
 	}
 }
 
-// bindsSlot reports whether a statement is bound to a slot, a height or an era, so that two statements of its type can
-// conflict.
+// bindsSlot reports whether a statement is tied to a position in the chain, such as a view or a height, so that two
+// statements of its type can conflict.
 func bindsSlot(s types.Statement) bool {
 	switch s.(type) {
 	case types.Availability, types.PeerAuth, types.Dealing, types.Ready:
@@ -107,8 +113,9 @@ func (j journal) enter(epoch types.Epoch, era types.Era) (journal, error) {
 	return j.advanceTo(epoch, era), nil
 }
 
-// advanceTo returns the journal for a later era, without the marks of the previous one. The highest justify rank is
-// only reset when the epoch changes, because offense E3 spans all eras of an epoch.
+// advanceTo returns the journal for a later era (a run of views within an epoch), without the statements of the
+// previous one. The highest QC that a vote built on is only reset when the epoch changes, because a timeout that
+// under-reports it is slashable anywhere in the epoch (offense E3).
 func (j journal) advanceTo(epoch types.Epoch, era types.Era) journal {
 	if epoch != j.epoch {
 		j.justify = types.Rank{}
@@ -139,8 +146,8 @@ func (j journal) canSignIn(epoch types.Epoch, era types.Era) bool {
 	return true
 }
 
-// vote applies the voting rules. It prevents two votes for one slot (offense E1). It also prevents a vote that would
-// make an earlier timeout slashable for under-reporting the high QC (offense E3).
+// vote applies the voting rules. It prevents two votes for one position in the chain (offense E1). It also prevents a
+// vote that would make an earlier timeout slashable for under-reporting the high QC (offense E3).
 func (j journal) vote(v types.Vote, digest types.Hash) (journal, bool, error) {
 	j, err := j.enterSlot(v.Slot)
 	if err != nil {
@@ -149,29 +156,31 @@ func (j journal) vote(v types.Vote, digest types.Hash) (journal, bool, error) {
 	if known, err := check(j.votes, v.Slot, digest); known || err != nil {
 		return j, known, err
 	}
-	// Rule R12: a vote must be justified by an earlier rank of its own epoch, which is at least the handover. The E3
-	// check in timeout compares ranks within one epoch, and relies on this.
+	// Rule R12: the parent QC of a vote (its justify) must be from an earlier point of the same epoch, so it is never
+	// below the epoch's start. The check for under-reported QCs in timeout compares ranks within one epoch, and relies
+	// on this.
 	if !v.Justify.Less(v.Slot.Rank()) || v.Justify.Epoch != v.Slot.Epoch {
 		return j, false, refuse(RefusedShape, "vote for slot %s has the invalid justify rank %s", v.Slot, v.Justify)
 	}
-	// Rule R3: never vote in or below a view that this key has timed out. An era timeout covers every view. The timeout
-	// reported the node's high rank at that time. A later vote with a higher justify rank would turn that timeout into
-	// evidence of offense E3. It could also help to commit a block that the timeout certificate lets the next leader
-	// abandon.
+	// Rule R3: never vote in or below a view that this key has timed out. A timeout for a whole era covers every view.
+	// The timeout reported the node's highest QC at that time. A later vote that builds on a higher QC would make that
+	// timeout slashable for under-reporting (offense E3). It could also help to commit a block that the timeout
+	// certificate lets the next leader abandon.
 	if len(j.timeouts) > 0 && v.Slot.View <= j.timeouts[0].slot.View {
 		return j, false, refuse(RefusedTimedOut, "vote for slot %s after the timeout of %s", v.Slot, j.timeouts[0].slot)
 	}
 	j.votes = add(j.votes, v.Slot, digest)
-	// Remember the justify rank, so that no later timeout reports a lower one. A vote at height 2 of a lane only counts
-	// for offense E3 if the coin elects that lane. The journal does not know the coin, so the state machine's safety
-	// record covers that case. Counting those votes here would block legitimate timeouts.
+	// Remember the QC that this vote builds on, so that no later timeout reports a lower one (offense E3). In a
+	// fallback era, each operator proposes a chain of two blocks (a lane). A vote for the second block only counts for
+	// the offense if the common coin elects that lane. The journal does not know the coin, so the state machine's
+	// safety record covers that case. Counting those votes here would block legitimate timeouts.
 	if (v.Slot.Lane == 0 || v.Slot.View == 1) && j.justify.Less(v.Justify) {
 		j.justify = v.Justify
 	}
 	return j, false, nil
 }
 
-// propose applies the proposal rules, which prevent two proposals for one slot (offense E2).
+// propose applies the proposal rules, which prevent two proposals for one position in the chain (offense E2).
 func (j journal) propose(p types.Proposal, digest types.Hash) (journal, bool, error) {
 	j, err := j.enterSlot(p.Slot)
 	if err != nil {
@@ -180,7 +189,8 @@ func (j journal) propose(p types.Proposal, digest types.Hash) (journal, bool, er
 	if known, err := check(j.proposals, p.Slot, digest); known || err != nil {
 		return j, known, err
 	}
-	// Rule R7: after an era timeout, the key signs nothing new in that era.
+	// Rule R7: after a timeout for a whole era (a run of views in one consensus mode), the key signs nothing new in
+	// that era.
 	if len(j.timeouts) > 0 && j.timeouts[0].slot.View == types.ViewEra {
 		return j, false, refuse(RefusedTimedOut, "proposal for slot %s after its era timed out", p.Slot)
 	}
@@ -188,14 +198,15 @@ func (j journal) propose(p types.Proposal, digest types.Hash) (journal, bool, er
 	return j, false, nil
 }
 
-// timeout applies the timeout rules. It prevents a timeout that reports a lower rank than an earlier vote was justified
-// by (offense E3).
+// timeout applies the timeout rules. It prevents a timeout that reports a lower QC than an earlier vote built on
+// (offense E3).
 func (j journal) timeout(t types.Timeout, digest types.Hash) (journal, bool, error) {
 	slot := types.Slot{Epoch: t.Epoch, Era: t.Era, View: t.View}
 	if !known(slot, true) {
 		return j, false, refuse(RefusedShape, "timeout in the fallback era %d", t.Era)
 	}
-	// Rule R12: the high rank must be in the timeout's own epoch, so it is never below the handover.
+	// Rule R12: the highest QC that a timeout reports must be in the timeout's own epoch, so it is never below the
+	// epoch's start.
 	if t.High.Epoch != t.Epoch {
 		return j, false, refuse(RefusedShape, "timeout of epoch %d with high rank %s", t.Epoch, t.High)
 	}
@@ -211,10 +222,10 @@ func (j journal) timeout(t types.Timeout, digest types.Hash) (journal, bool, err
 	if len(j.votes) > 0 && t.View < j.votes[0].slot.View {
 		return j, false, refuse(RefusedRegression, "timeout of %s after the vote for %s", slot, j.votes[0].slot)
 	}
-	// Rule R4: the timeout must report a rank at least as high as every justify rank that this key has voted for. A
-	// block is committed when a quorum votes for its child, and every timeout certificate includes an honest member of
-	// that quorum. That member's high rank forces the next leader to extend the committed block. Under-reporting it
-	// could cause a fork, which is why it is offense E3.
+	// Rule R4: the timeout must report a QC at least as high as the parent QC of every block that this key has voted
+	// for. A block is committed when a quorum votes for its child, and every timeout certificate includes an honest
+	// member of that quorum. That member's high QC forces the next leader to extend the committed block.
+	// Under-reporting it could cause a fork, which is why it is offense E3.
 	if t.High.Less(j.justify) {
 		return j, false, refuse(RefusedLowTimeout, "timeout of %s with high rank %s below the voted justify %s", slot,
 			t.High, j.justify)
@@ -223,8 +234,9 @@ func (j journal) timeout(t types.Timeout, digest types.Hash) (journal, bool, err
 	return j, false, nil
 }
 
-// coin applies Rule R10 to a Coin or Toss statement. An era has only one statement of each of these types, so two
-// cannot conflict. The only check is that the era does not go backward.
+// coin applies Rule R10 to a Coin or Toss statement, which helps to reveal the common coin that ends a leaderless
+// fallback era. An era has only one statement of each of these types, so two cannot conflict. The only check is that
+// the era does not go backward.
 func (j journal) coin(c types.Coin) (journal, bool, error) {
 	if c.Era.Steady() {
 		return j, false, refuse(RefusedShape, "coin share for the steady era %d", c.Era)
@@ -268,7 +280,7 @@ func (j journal) enterSlot(s types.Slot) (journal, error) {
 	return j.enter(s.Epoch, s.Era)
 }
 
-// known reports whether s is a valid slot for a timeout, or for a vote or proposal if timeout is false.
+// known reports whether the protocol allows a timeout at position s, or a vote or proposal if timeout is false.
 func known(s types.Slot, timeout bool) bool {
 	switch {
 	case timeout:
@@ -279,10 +291,10 @@ func known(s types.Slot, timeout bool) bool {
 	return s.Lane >= 1 && s.Lane <= types.MaxOperators && (s.View == 1 || s.View == 2)
 }
 
-// check compares a statement with the existing marks of its type. It reports an identical statement as known. It
-// rejects a different statement for a marked slot, which for votes and proposals would be offense E1 or E2. It also
-// rejects an earlier view of a steady era, because only the latest mark is stored, so a conflict there cannot be ruled
-// out.
+// check compares a statement with the recorded ones of its type (marks). It reports an identical statement as known. It
+// rejects a different statement for a recorded position, which would be a slashable double vote or proposal. While one
+// leader proposes per view, it also rejects an earlier view, because only the latest statement is recorded, so a
+// conflict there cannot be ruled out.
 func check(marks []mark, s types.Slot, digest types.Hash) (known bool, err error) {
 	for _, m := range marks {
 		switch {
@@ -298,7 +310,8 @@ func check(marks []mark, s types.Slot, digest types.Hash) (known bool, err error
 	return false, nil
 }
 
-// add returns a copy of marks with a new mark. In a steady era, the new mark replaces the previous one.
+// add returns a copy of marks that also records the statement with this position and digest. While one leader proposes
+// per view, it replaces the previous one.
 func add(marks []mark, s types.Slot, digest types.Hash) []mark {
 	if s.Era.Steady() {
 		return []mark{{s, digest}}

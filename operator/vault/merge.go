@@ -10,9 +10,9 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// merge combines two journals of the same key by taking the higher value of every field. The result does not depend on
-// their order. It rejects every statement that either journal rejects as conflicting or too old, so an import can never
-// weaken slashing protection.
+// merge combines two signing histories of the same key by taking the higher value of every field. The result does not
+// depend on their order. It rejects every statement that either history rejects as conflicting or too old, so an import
+// can never weaken slashing protection.
 func (j journal) merge(o journal) journal {
 	at, other := types.Rank{Epoch: j.epoch, Era: j.era}, types.Rank{Epoch: o.epoch, Era: o.era}
 	switch {
@@ -34,8 +34,9 @@ func (j journal) merge(o journal) journal {
 	return j
 }
 
-// union combines two lists of marks from the same era. The result has the latest mark in a steady era, and all marks in
-// a fallback era. If the lists disagree about a slot, its digest becomes zero, which matches no statement.
+// union combines two lists of signed statements from the same era (a run of views in one consensus mode). The result
+// has only the latest statement if the era has leaders, and all statements otherwise. If the lists disagree about a
+// position, its digest becomes zero, which matches no statement.
 func union(a, b []mark) []mark {
 	out := append([]mark(nil), a...)
 	for _, m := range b {
@@ -62,8 +63,8 @@ func (m mark) mergeInto(list []mark) []mark {
 	return append(list, m)
 }
 
-// later returns the later of two Resume statements, with the higher of their L1 blocks. If they name different blocks
-// at the same height, the result matches neither.
+// later returns the later of two signed authorizations to restart the L1 light client, with the higher of their L1
+// blocks. If they name different blocks at the same height, the result matches neither.
 func (r resumed) later(o resumed) resumed {
 	switch none := (resumed{}); {
 	case r == none:
@@ -87,8 +88,8 @@ func (r resumed) later(o resumed) resumed {
 	return r
 }
 
-// OpenForMaintenance opens the vault in dir for Export, Import and Retire. The returned vault never signs. The record
-// may be intact, corrupt, retired or missing.
+// OpenForMaintenance opens the vault in dir for Export, Import and Retire. The returned vault never signs. Its file may
+// be intact, corrupt, missing, or disabled by Retire.
 func OpenForMaintenance(dir string, key *bls.SecretKey, domain types.Domain) (*Vault, error) {
 	v, err := openForMaintenance(dir, key, domain)
 	if err == nil {
@@ -126,7 +127,7 @@ func (v *Vault) Import(in Portable, write bool) (before, after Protection, err e
 	return before, after, err
 }
 
-// merged returns the journal and the safety record that result from an import. The caller must hold mu.
+// merged returns the signing history and the consensus state that result from an import. The caller must hold mu.
 func (v *Vault) merged(in Portable) (journal, []byte) {
 	theirs := keyHistory{in.Protection.journal, in.Record, in.intact}
 	if v.recordFile == nil {
@@ -137,7 +138,7 @@ func (v *Vault) merged(in Portable) (journal, []byte) {
 	return own.merge(theirs).resolve()
 }
 
-// equalJournals reports whether two journals are equal, ignoring the order of their marks.
+// equalJournals reports whether two signing histories are equal, ignoring the order of their statements.
 func equalJournals(a, b journal) bool {
 	w, x := types.Writer{}, types.Writer{}
 	a.sorted().encode(&w)

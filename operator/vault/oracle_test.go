@@ -64,7 +64,7 @@ func (o oracle) allows(s types.Statement) bool {
 	return newest && o.newIn(at, s)
 }
 
-// contradicts reports whether a and b are different statements of the same type for the same slot.
+// contradicts reports whether a and b are different statements of the same type for the same position in the chain.
 func contradicts(a, b types.Statement) bool {
 	switch a := a.(type) {
 	case types.Vote:
@@ -80,7 +80,8 @@ func contradicts(a, b types.Statement) bool {
 	return false
 }
 
-// later reports whether a has the same type as b, and a later view in the same steady era.
+// later reports whether a has the same type as b, and a later view within the same run of leader-based views (a steady
+// era).
 func later(a, b types.Statement) bool {
 	switch a := a.(type) {
 	case types.Vote:
@@ -96,27 +97,27 @@ func later(a, b types.Statement) bool {
 	return false
 }
 
-// newIn applies the rules for a statement that has not been signed before.
+// newIn applies the slashing protection rules to a statement that has not been signed before.
 func (o oracle) newIn(at types.Rank, s types.Statement) bool {
 	for _, was := range o {
 		before, _ := eraOf(was)
 		timeout, isTimeout := was.(types.Timeout)
 		vote, isVote := was.(types.Vote)
 		switch s := s.(type) {
-		case types.Vote: // Rule R3
+		case types.Vote: // Rule R3: no vote in a view that was timed out.
 			if isTimeout && before == at && s.Slot.View <= timeout.View {
 				return false
 			}
-		case types.Proposal: // Rule R7
+		case types.Proposal: // Rule R7: no proposal after the whole era was timed out.
 			if isTimeout && before == at && timeout.View == types.ViewEra {
 				return false
 			}
 		case types.Timeout:
-			if isVote && before == at && s.View < vote.Slot.View { // Rule R4
+			if isVote && before == at && s.View < vote.Slot.View { // Rule R4: no timeout before the latest vote.
 				return false
 			}
 			if isVote && vote.Slot.Epoch == s.Epoch && (vote.Slot.Lane == 0 || vote.Slot.View == 1) &&
-				s.High.Less(vote.Justify) { // Offense E3.
+				s.High.Less(vote.Justify) { // The timeout under-reports the high QC (offense E3).
 				return false
 			}
 		}
@@ -143,7 +144,7 @@ func (o oracle) resumes(r types.Resume) bool {
 	return r.Epoch != last.Epoch || r.Height != last.Height || r.Block == last.Block && r.TreeRoot == last.TreeRoot
 }
 
-// statementSource generates random well-formed statements near a rank that slowly advances, so that every rule is
+// statementSource generates random well-formed statements near a view that slowly advances, so that every rule is
 // exercised often.
 type statementSource struct {
 	*rand.Rand

@@ -153,8 +153,8 @@ func weakenField(random *rand.Rand, object map[string]any) {
 	}
 }
 
-// conflictingStatements returns statements that are slashable together with s: a different statement for the same slot
-// and, for a vote, a timeout that forms offense E3.
+// conflictingStatements returns statements that are slashable together with s: a different statement for the same
+// position and, for a vote, a timeout that under-reports the high QC (offense E3).
 func conflictingStatements(s types.Statement) (out []types.Statement) {
 	switch s := s.(type) {
 	case types.Vote:
@@ -179,7 +179,8 @@ func conflictingStatements(s types.Statement) (out []types.Statement) {
 }
 
 // However an export is truncated or mixed with another, the importing vault must not contradict the exporting one. The
-// node may only resume with the matching safety record. Set VAULT_SHORTENED=1000000 for a long run.
+// node may only resume with the consensus state that matches the signing history. Set VAULT_SHORTENED=1000000 for a
+// long run.
 func TestImportOfPartialFileNeverAllowsConflict(t *testing.T) {
 	all := int(testsize.Of(t, "VAULT_SHORTENED", 10_000, 1000))
 	scenarios := []string{"epochs", "eras", "async", "twins"}

@@ -17,18 +17,20 @@ type Protection struct {
 	observing bool
 }
 
-// Observing reports whether the vault has no record, so that its signing history is unknown.
+// Observing reports whether the key's signing history is unknown, so that the node can only follow the chain without
+// voting.
 func (p Protection) Observing() bool { return p.observing }
 
 // Retired reports whether the vault was retired because the key moved to another machine.
 func (p Protection) Retired() bool { return p.journal.retired }
 
-// Top returns the highest rank that the key may have signed. The result signed is false if the journal is empty.
+// Top returns the latest epoch, era and view in which the key may have signed. The result signed is false if the
+// signing history is empty.
 func (p Protection) Top() (top types.Rank, signed bool) { return p.journal.top() }
 
-// Comeback reports whether the key is recovering from a lost record, and returns the rank at which the record was lost.
-// The state machine needs that rank to decide when it can sign again (docs/protocol.md, section 7). Recovery ends when
-// the key signs its next slot-bound statement.
+// Comeback reports whether the key is recovering from a lost signing history, and returns the epoch, era and view at
+// which it was lost. The state machine needs them to decide when it can sign again (docs/protocol.md, section 7).
+// Recovery ends when the key signs its next vote or other statement that could conflict.
 func (p Protection) Comeback() (types.Rank, bool) {
 	j := &p.journal
 	if j.lostAt == nil || j.epoch != j.lostAt.Epoch || j.era != j.lostAt.Era {
@@ -37,20 +39,21 @@ func (p Protection) Comeback() (types.Rank, bool) {
 	return *j.lostAt, true
 }
 
-// Unknown returns the state of the same key with its record lost.
+// Unknown returns the state that the same key would have if its signing history were lost.
 func (p Protection) Unknown() Protection { return Protection{separator: p.separator, observing: true} }
 
-// Reaches reports whether this state accounts for a signature at rank r, because it has advanced at least that far or
-// excludes r's era. If peers have seen a signature that the record does not reach, the record is an outdated copy.
+// Reaches reports whether this state accounts for a signature in the view r, because it has advanced at least that far
+// or refuses to sign anywhere in r's era. If peers have seen a signature that the state does not reach, the state is an
+// outdated copy.
 func (p Protection) Reaches(r types.Rank) bool {
 	top, _ := p.Top()
 	return !p.observing && (!top.Less(r) || !p.journal.canSignIn(r.Epoch, r.Era))
 }
 
 // Foreign reports whether this vault certainly did not sign s. The caller must have verified that s has a valid
-// signature from this key. A statement is foreign if the journal holds a different statement for its slot, or has not
-// reached that slot. The vault records every statement before signing it, so its own statements are never reported as
-// foreign.
+// signature from this key. A statement is foreign if the signing history holds a different statement for its position,
+// or has not reached that position. The vault records every statement before signing it, so its own statements are
+// never reported as foreign.
 func (p Protection) Foreign(s types.Statement) bool {
 	if p.observing || p.journal.retired {
 		return false // The signing history is unknown.
@@ -71,7 +74,8 @@ func (p Protection) Foreign(s types.Statement) bool {
 	return false
 }
 
-// isBeyond reports whether an era is later than the journal's era, and later than anything in a lost record.
+// isBeyond reports whether an era (a run of views within an epoch) is later than any in which the key has signed,
+// including in a history that was lost.
 func (j *journal) isBeyond(epoch types.Epoch, era types.Era) bool {
 	return types.Rank{Epoch: j.epoch, Era: j.era}.Less(types.Rank{Epoch: epoch, Era: era}) && j.canSignIn(epoch, era)
 }
@@ -94,8 +98,8 @@ func (j *journal) foreign(marks []mark, s types.Slot, digest types.Hash) bool {
 	return true
 }
 
-// isBeyondLoss reports whether s is in a view that the key cannot have signed in before its record was lost. A quorum
-// had signed no further than lostAt, and no node can be more than one view ahead of a quorum.
+// isBeyondLoss reports whether s is in a view that the key cannot have signed in before its signing history was lost. A
+// quorum had signed no further than lostAt, and no node can be more than one view ahead of a quorum.
 func (j *journal) isBeyondLoss(s types.Slot) bool {
 	m := *j.lostAt
 	return s.Epoch == m.Epoch && s.Era == m.Era && s.View != types.ViewEra && s.View > m.View && s.View-m.View > 1
@@ -124,7 +128,7 @@ func (p Protection) Encode() []byte {
 	return w.Bytes()
 }
 
-// MaxProtection is the maximum length of the result of Encode. Votes and proposals can each have two marks per lane.
+// MaxProtection is the maximum length of the result of Encode, which lists up to maxMarks votes and as many proposals.
 const MaxProtection = 1024 + 2*maxMarks*(8+4+32)
 
 // DecodeProtection decodes the result of Encode. It returns an error for any other input.

@@ -36,24 +36,25 @@ func refuse(reason Reason, format string, args ...any) error {
 }
 
 var (
-	// ErrNoRecord means that the record is missing or corrupt, although the key may have signed. The node must either
-	// observe and recover (docs/protocol.md, section 7), or import slashing protection data.
+	// ErrNoRecord means that the signing history is missing or corrupt, although the key may have signed. The node must
+	// either recover with the help of its peers before it votes (docs/protocol.md, section 7), or import slashing
+	// protection data.
 	ErrNoRecord = errors.New("the safety record is missing or corrupt")
-	// ErrVersion means that the record has a format that this release cannot read. The record may be intact, so the
-	// file is left unchanged.
+	// ErrVersion means that the slashing protection file has a format that this release cannot read. It may be intact,
+	// so it is left unchanged.
 	ErrVersion = errors.New("the safety record was written by another version of this program and was left " +
 		"unchanged: run that version again, or use its `espresso keys protect export` to migrate the record")
-	// ErrExists means that a record already exists. The existing record is left unchanged.
+	// ErrExists means that the directory already holds slashing protection data, which is left unchanged.
 	ErrExists = errors.New("a safety record already exists")
 	// ErrLocked means that another process, or another Vault in this process, has the directory open.
 	ErrLocked = errors.New("the slashing protection database is in use by another process")
-	// ErrOtherKey means that the record belongs to a different key or chain.
+	// ErrOtherKey means that the slashing protection data belongs to a different key or chain.
 	ErrOtherKey = errors.New("the safety record belongs to another key or chain")
 	// ErrBroken means that a write failed, so the state on disk is unknown. The vault signs nothing until it is
 	// reopened.
 	ErrBroken = errors.New("failed to write the slashing protection database")
-	// ErrRetired means that `keys protect export --retire` has retired this vault. Importing an export from the other
-	// machine reactivates it.
+	// ErrRetired means that `keys protect export --retire` has disabled this vault, because the key moved to another
+	// machine. Importing an export from that machine reactivates it.
 	ErrRetired = errors.New("the slashing protection database is retired: the key signs on another machine")
 	// ErrClosed means that the vault has been closed.
 	ErrClosed = errors.New("the slashing protection database is closed")

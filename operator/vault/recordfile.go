@@ -30,15 +30,16 @@ const (
 	headerBytes = 4096
 	copyHeader  = 8 + 4 + 4
 	minCapacity = 16 << 10
-	// MaxRecord is the maximum size of the safety record in bytes. The record holds a handover, the node's proposals
-	// for one era, and certificates.
+	// MaxRecord is the maximum size of the saved consensus state (the safety record) in bytes. It holds the proof that
+	// started the epoch, the node's proposals for one era, and certificates.
 	MaxRecord = 32 << 20
 	maxBody   = MaxRecord + 4<<20
 )
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// recordFile is an open record file.
+// recordFile is the open file that holds the signing history and the consensus state, in two copies that are written
+// alternately.
 type recordFile struct {
 	disk     disk
 	file     file
@@ -83,7 +84,8 @@ func openRecordFile(d disk, owner types.Hash) (*recordFile, []byte, error) {
 	return s, body, nil
 }
 
-// setAside renames a corrupt record file, so that the operator can inspect it. It does nothing if there is no file.
+// setAside renames a corrupt slashing protection file, so that the operator can inspect it. It does nothing if there is
+// no file.
 func setAside(d disk) error {
 	f, err := d.Open(fileName)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -139,8 +141,9 @@ func classifyShortRead(err error) error {
 	return err
 }
 
-// readCopy reads copy i, and returns a nil body if its write was interrupted. A truncated file is an error. Both copies
-// were allocated when the file was created, so a missing part is lost data and may have been the newer record.
+// readCopy reads one of the file's two copies of the record, and returns a nil body if its write was interrupted. A
+// truncated file is an error. Both copies were allocated when the file was created, so a missing part is lost data and
+// may have been the newer record.
 func (r *recordFile) readCopy(i int) (uint64, []byte, error) {
 	b := make([]byte, r.capacity)
 	if n, err := r.file.ReadAt(b, r.offset(i)); n < len(b) {

@@ -17,7 +17,7 @@ import (
 // released is the directory with files written by the first release. Its README explains how they were generated.
 var released = filepath.Join("testdata", "cafb310")
 
-// releasedRanks maps each fixture directory to the highest rank that the key has signed.
+// releasedRanks maps each fixture directory to the latest epoch, era and view in which the key has signed.
 var releasedRanks = map[string]types.Rank{
 	"steady":   {Era: 4, View: 22},
 	"given-up": {Era: 4, View: types.ViewEra},
@@ -62,7 +62,7 @@ func releasedKey(t *testing.T, moment string) (*bls.SecretKey, types.Domain) {
 	return key, types.Domain{ChainID: d.ChainID, AVS: d.AVS}
 }
 
-// A released vault must resume where it stopped, and its export must be byte-for-byte unchanged.
+// A vault written by an earlier release must resume where it stopped, and its export must be byte-for-byte unchanged.
 func TestReleasedVaultsOpen(t *testing.T) {
 	for _, moment := range []string{"given-up", "fallback"} {
 		key, domain := releasedKey(t, moment)
@@ -91,7 +91,7 @@ func TestReleasedVaultsOpen(t *testing.T) {
 	}
 }
 
-// A complete export from a release must resume without recovery.
+// After importing a complete export from an earlier release, the key must be able to sign immediately.
 func TestReleasedExportsImport(t *testing.T) {
 	for moment := range releasedRanks {
 		key, domain := releasedKey(t, moment)

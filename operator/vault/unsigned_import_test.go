@@ -8,8 +8,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// TestImportWithoutSignaturesIsTreatedAsLost imports a file whose lists were emptied, and whose safety record is from
-// before the first signature of the era. The key must not be able to vote a second time.
+// TestImportWithoutSignaturesIsTreatedAsLost imports a file whose lists of signed statements were emptied, and whose
+// consensus state is from before those signatures. The key must not be able to vote a second time.
 func TestImportWithoutSignaturesIsTreatedAsLost(t *testing.T) {
 	for name, vote := range map[string]types.Vote{
 		"first era":    {Slot: types.Slot{View: 5}, Block: types.Hash{1}, Justify: types.Rank{View: 4}},

@@ -16,13 +16,13 @@ import (
 type Vault struct {
 	key       *bls.SecretKey
 	separator types.Hash
-	disk      disk                       // Nil for an observer without a directory.
+	disk      disk                       // Nil for a vault from Observer, which has no directory.
 	published atomic.Pointer[Protection] // The durable state, for readers that must not wait for a write.
 
 	mu         sync.Mutex  // Guards the fields below.
-	recordFile *recordFile // Nil for an observer.
-	journal    journal     // The journal as it is on disk.
-	record     []byte      // The state machine's safety record as it is on disk.
+	recordFile *recordFile // Nil while the signing history is lost.
+	journal    journal     // The signing history as it is on disk.
+	record     []byte      // The consensus state (the safety record) as it is on disk.
 	stopped    error       // Why signing has stopped: ErrBroken, ErrClosed or errMaintenance.
 	lock       io.Closer
 }
@@ -91,16 +91,16 @@ func open(d disk, key *bls.SecretKey, domain types.Domain) (*Vault, error) {
 	return v, nil
 }
 
-// Observer returns a vault that has no record. It signs statements that cannot be slashed, such as peer authentication
-// and availability, and rejects all slot-bound statements.
+// Observer returns a vault that has no signing history. It signs statements that cannot be slashed, such as peer
+// authentication and availability, and rejects all that could conflict, such as votes.
 func Observer(key *bls.SecretKey, domain types.Domain) *Vault {
 	v := &Vault{key: key, separator: domain.Separator()}
 	v.publish()
 	return v
 }
 
-// Observe returns an observer that locks the directory of a lost record, and can later resume signing through Return.
-// It returns ErrExists if the record is intact, in which case the caller should use Open.
+// Observe locks a directory whose signing history is lost, and returns a vault that refuses to vote until Return is
+// called. It returns ErrExists if the history is intact, in which case the caller should use Open.
 func Observe(dir string, key *bls.SecretKey, domain types.Domain) (*Vault, error) {
 	v, err := openForMaintenance(dir, key, domain)
 	if err != nil {
@@ -112,7 +112,8 @@ func Observe(dir string, key *bls.SecretKey, domain types.Domain) (*Vault, error
 	return v, nil
 }
 
-// openForMaintenance opens the vault in dir. If the record is lost, it returns an observer for that directory.
+// openForMaintenance opens the vault in dir. If the signing history is lost, it returns a vault without one for that
+// directory.
 func openForMaintenance(dir string, key *bls.SecretKey, domain types.Domain) (*Vault, error) {
 	lock, err := lockDirectory(dir)
 	if err != nil {
@@ -130,8 +131,8 @@ func openForMaintenance(dir string, key *bls.SecretKey, domain types.Domain) (*V
 	return v, nil
 }
 
-// owner returns the hash that ties a record to a key and a domain. It prevents a key from being used with another key's
-// record, which would not cover its signatures.
+// owner returns the hash that ties a signing history to a key and a domain. It prevents a key from being used with
+// another key's history, which would not cover its signatures.
 func owner(key *bls.SecretKey, domain types.Domain) types.Hash {
 	return ownerOf(key.Public(), domain.Separator())
 }
@@ -147,10 +148,12 @@ func (v *Vault) Public() *bls.PublicKey { return v.key.Public() }
 // Separator returns the EIP-712 domain separator that this vault signs for.
 func (v *Vault) Separator() types.Hash { return v.separator }
 
-// Observing reports whether the vault has no record, and so rejects slot-bound statements until Return is called.
+// Observing reports whether the vault has no signing history, and so rejects votes, proposals and timeouts until Return
+// is called.
 func (v *Vault) Observing() bool { return v.Protection().observing }
 
-// Record returns a copy of the most recently persisted safety record. It is empty after Init and after Return.
+// Record returns a copy of the most recently persisted consensus state (the safety record). It is empty after Init and
+// after Return.
 func (v *Vault) Record() []byte {
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -194,7 +197,8 @@ func (v *Vault) Return(highest types.Rank) error {
 	return v.write(v.journal.merge(j), nil)
 }
 
-// writeFirstRecord creates the record file in an observer's directory. The caller must hold mu.
+// writeFirstRecord creates the slashing protection file of a vault whose signing history was lost. The caller must hold
+// mu.
 func (v *Vault) writeFirstRecord(j journal, record []byte) error {
 	if v.disk == nil {
 		return errors.New("this observer has no directory to write a record to")
@@ -235,9 +239,10 @@ func (v *Vault) Persist(record []byte, statements ...types.Statement) error {
 	return v.write(next, append([]byte(nil), record...))
 }
 
-// Sign returns the signature of a statement, or the coin toss for a types.Toss. It returns a *Refusal if slashing
-// protection does not allow the statement. A slot-bound statement that was not passed to Persist is made durable first,
-// which costs an extra write. The same statement always yields the same signature, even after a restart.
+// Sign returns the signature of a statement. For a types.Toss, it returns the key's share of the common coin instead.
+// It returns a *Refusal if slashing protection does not allow the statement. A statement that could conflict with
+// another and was not passed to Persist is made durable first, which costs an extra write. The same statement always
+// yields the same signature, even after a restart.
 func (v *Vault) Sign(s types.Statement) (types.Signature, error) {
 	digest := types.Digest(v.separator, s)
 	if err := v.ensureRecorded(s); err != nil {
@@ -249,8 +254,9 @@ func (v *Vault) Sign(s types.Statement) (types.Signature, error) {
 	return v.key.Sign(digest), nil
 }
 
-// ensureRecorded returns nil only if s is covered by the journal on disk, or is not bound to a slot. It holds mu from
-// the check until the sync has finished. Otherwise two concurrent requests for the same slot could both pass the check.
+// ensureRecorded returns nil only if s is in the signing history on disk, or cannot conflict with other statements. It
+// holds mu from the check until the sync has finished. Otherwise two concurrent requests for the same view could both
+// pass the check.
 func (v *Vault) ensureRecorded(s types.Statement) error {
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -261,8 +267,8 @@ func (v *Vault) ensureRecorded(s types.Statement) error {
 	return v.write(next, v.record)
 }
 
-// reserve checks the statements in order, and returns a journal that covers all of them. The result known is true if
-// the journal on disk already does. The caller must hold mu.
+// reserve checks that the statements are safe to sign in order, and returns a signing history that includes all of
+// them. The result known is true if the history on disk already does. The caller must hold mu.
 func (v *Vault) reserve(statements []types.Statement) (next journal, known bool, err error) {
 	if v.stopped != nil {
 		return v.journal, false, v.stopped
@@ -282,8 +288,8 @@ func (v *Vault) reserve(statements []types.Statement) (next journal, known bool,
 	return next, known, nil
 }
 
-// write makes the journal and the safety record durable, and only then adopts them in memory. A failure stops the vault
-// permanently, because the disk may hold either the old or the new state. The caller must hold mu.
+// write makes the signing history and the consensus state durable, and only then adopts them in memory. A failure stops
+// the vault permanently, because the disk may hold either the old or the new state. The caller must hold mu.
 func (v *Vault) write(j journal, record []byte) error {
 	if v.recordFile == nil {
 		return refuse(RefusedObserver, "there is no safety record to write to")
@@ -322,7 +328,7 @@ func encodeBody(j journal, record []byte) []byte {
 	return w.Bytes()
 }
 
-// decodeBody returns the journal and the safety record in b. It fails with ErrNoRecord or ErrVersion.
+// decodeBody returns the signing history and the consensus state in b. It fails with ErrNoRecord or ErrVersion.
 func decodeBody(b []byte) (journal, []byte, error) {
 	r := types.NewReader(b)
 	j, err := decodeJournal(r)

@@ -133,7 +133,7 @@ var signingScripts = map[string][]signingStep{
 	"what is no statement": {{&types.Vote{}, RefusedKind}, {types.Rank{}, RefusedKind}},
 }
 
-// Each step of each script must either be signed, or be rejected for the given reason.
+// Each script is a sequence of statements. Each statement must either be signed, or be rejected for the given reason.
 func TestVaultSignsEachSlotOnce(t *testing.T) {
 	for name, story := range signingScripts {
 		t.Run(name, func(t *testing.T) {
@@ -319,7 +319,7 @@ func TestObserverRejectsSlotBoundStatements(t *testing.T) {
 	}
 }
 
-// history holds what a key has signed across restarts, by slot and type.
+// history holds what a key has signed across restarts, by position in the chain and statement type.
 type history map[string]types.Hash
 
 // sign requests a statement, and fails the test if it conflicts with an earlier one. It calls ensureRecorded, which is
@@ -508,7 +508,7 @@ func (u unsyncedFile) Sync() error {
 	return u.file.Sync()
 }
 
-// This is the negative control: without fsync, the key signs the same slot twice.
+// This is the negative control: without fsync, the key votes twice in the same view.
 func TestCrashDiskDetectsMissingSync(t *testing.T) {
 	key := newKey(t, 1)
 	d := newCrashDisk()
@@ -596,7 +596,7 @@ func BenchmarkVote(b *testing.B) {
 	}
 }
 
-// BenchmarkPersist measures the disk work of a vote, for two sizes of the safety record.
+// BenchmarkPersist measures the disk work of a vote, for two sizes of the saved consensus state.
 func BenchmarkPersist(b *testing.B) {
 	for _, size := range []int{2 << 10, 16 << 10} {
 		b.Run(fmt.Sprint(size), func(b *testing.B) {

@@ -30,8 +30,8 @@ func modifiedRecord(t *testing.T, change func([]byte)) (dir string, content []by
 	return dir, content
 }
 
-// Every way of opening such a record must fail with instructions. None may start observing, or rename or rewrite the
-// file.
+// Every way of opening a vault with an unknown format version must fail with instructions. None may treat the signing
+// history as lost, or rename or rewrite the file.
 func TestOpenLeavesUnknownVersionUnchanged(t *testing.T) {
 	key := newKey(t, 1)
 	for name, change := range map[string]func([]byte){
@@ -66,7 +66,8 @@ func TestOpenLeavesUnknownVersionUnchanged(t *testing.T) {
 	}
 }
 
-// oldVersion imitates a format from an earlier release. It is the current journal with the justify rank in front.
+// oldVersion imitates a format from an earlier release. It is the current format with the journal's justify field in
+// front.
 const oldVersion = journalVersion - 1
 
 func oldBody(j journal, record []byte) []byte {

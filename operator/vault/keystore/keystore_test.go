@@ -218,7 +218,8 @@ func TestLoadBLSRejectsEthereumKeystore(t *testing.T) {
 	}
 }
 
-// A parameter in the wrong case matches our struct fields, but not go-ethereum's map, where it would cause a panic.
+// A JSON field name with the wrong capitalization matches our struct fields, but not go-ethereum's map, where it would
+// cause a panic.
 func TestLoadECDSAHandlesFieldNameCase(t *testing.T) {
 	path, pw := filepath.Join(t.TempDir(), "eth.json"), password(t, "correct horse")
 	key, err := crypto.ToECDSA(bytes.Repeat([]byte{9}, 32))

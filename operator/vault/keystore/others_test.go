@@ -28,7 +28,7 @@ func wide(text string) (out []byte) {
 	return out
 }
 
-// Other tools use the same layout, but name the curve and encode the public key differently.
+// Other tools also write EIP-2335 keystores, but name the curve and encode the public key differently.
 func TestLoadBLSOpensKeystoresOfOtherTools(t *testing.T) {
 	key, pw := testKey(t), password(t, "correct horse")
 	own, err := encodeBLS(key, pw, Light)
@@ -73,7 +73,7 @@ func TestLoadBLSOpensKeystoresOfOtherTools(t *testing.T) {
 	}
 }
 
-// Byte-order marks, UTF-16 and read-only mounts must not change the result.
+// Keystores and password files must still open with byte-order marks, in UTF-16 and on read-only mounts.
 func TestKeystoreAcceptsWindowsAndContainerFiles(t *testing.T) {
 	key, pw := testKey(t), password(t, "correct horse")
 	own, err := encodeBLS(key, pw, Light)

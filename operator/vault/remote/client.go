@@ -20,11 +20,11 @@ import (
 )
 
 var (
-	// ErrBusy means that another node holds the signer's lease. Two nodes must not share a key, so find and stop the
-	// other one.
+	// ErrBusy means that another node is connected to the signer, which serves only one. Two nodes must not share a
+	// key, so find and stop the other one.
 	ErrBusy = errors.New("another node uses this signer")
-	// ErrFenced means that another node has written the safety record since this node did. This node's state is
-	// outdated, so it must restart.
+	// ErrFenced means that another node has stored its consensus state on the signer since this node did. This node's
+	// state is outdated, so it must restart.
 	ErrFenced = errors.New("another node has used this signer in the meantime: restart this node")
 	// ErrUnreachable means that the signer did not respond within ClientConfig.Patience.
 	ErrUnreachable = errors.New("the signer is unreachable")
@@ -57,8 +57,8 @@ type Client struct {
 
 	exchange sync.Mutex // Serializes requests, and guards conn, base and pending.
 	conn     net.Conn   // Nil while disconnected.
-	base     types.Hash // The hash of the last record that the signer has confirmed.
-	pending  types.Hash // The hash of the last record that was sent, which the signer may have stored.
+	base     types.Hash // The hash of the last consensus state that the signer has confirmed storing.
+	pending  types.Hash // The hash of the last consensus state that was sent, which the signer may have stored.
 
 	mu         sync.Mutex // Guards the fields below.
 	public     *bls.PublicKey
@@ -66,8 +66,8 @@ type Client struct {
 	protection vault.Protection
 }
 
-// Dial connects to the signer and reads the safety record. It retries for up to cfg.Patience if the signer is
-// unreachable or another node still holds the lease.
+// Dial connects to the signer and reads the saved consensus state. It retries for up to cfg.Patience if the signer is
+// unreachable or still serves another node.
 func Dial(ctx context.Context, cfg ClientConfig) (*Client, error) {
 	if cfg.Timeout == 0 {
 		cfg.Timeout = 5 * time.Second
@@ -102,7 +102,7 @@ func (c *Client) Public() *bls.PublicKey {
 // Separator returns the EIP-712 domain separator that the signer signs for.
 func (c *Client) Separator() types.Hash { return c.cfg.Domain.Separator() }
 
-// Record returns a copy of the most recently persisted safety record.
+// Record returns a copy of the most recently persisted consensus state (the safety record).
 func (c *Client) Record() []byte {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -117,10 +117,11 @@ func (c *Client) Protection() vault.Protection {
 	return c.protection
 }
 
-// Observing reports whether the signer has no record, and so rejects slot-bound statements until Return is called.
+// Observing reports whether the signer has lost its signing history, and so rejects votes, proposals and timeouts until
+// Return is called.
 func (c *Client) Observing() bool { return c.Protection().Observing() }
 
-// Persist calls Vault.Persist on the signer, which stores the safety record.
+// Persist calls Vault.Persist on the signer, which durably stores the node's consensus state.
 func (c *Client) Persist(record []byte, statements ...types.Statement) error {
 	if len(record) > vault.MaxRecord {
 		return fmt.Errorf("persist: record of %d bytes, limit %d", len(record), vault.MaxRecord)
@@ -163,18 +164,19 @@ func (c *Client) Sign(s types.Statement) (types.Signature, error) {
 	return *p.sig, nil
 }
 
-// Return calls Vault.Return on the signer. The signer rejects the call unless ServerConfig.AllowReturn is set.
+// Return calls Vault.Return on the signer, which starts recovery from a lost signing history. The signer rejects the
+// call unless ServerConfig.AllowReturn is set.
 func (c *Client) Return(highest types.Rank) error {
 	c.exchange.Lock()
 	defer c.exchange.Unlock()
 	if _, err := c.roundTrip(&request{kind: requestReturn, returning: highest}); err != nil {
 		return fmt.Errorf("start recovery on remote signer: %w", err)
 	}
-	c.disconnect() // Reconnect, because the welcome message carries the new state.
+	c.disconnect() // Reconnect, because the signer sends its new state at the start of a connection.
 	return c.ensureConnected(false, time.Now().Add(c.cfg.Patience))
 }
 
-// Close closes the connection, which releases the lease.
+// Close closes the connection, which frees the signer for another node.
 func (c *Client) Close() error {
 	c.end()
 	c.exchange.Lock()
@@ -315,7 +317,8 @@ func (c *Client) hello(fresh bool) (*reply, error) {
 	return p, nil
 }
 
-// acceptWelcome checks that the signer's key and domain have not changed, and adopts its state.
+// acceptWelcome handles the signer's first response. It checks that the signer's key and domain have not changed, and
+// adopts its state.
 func (c *Client) acceptWelcome(w *welcome, fresh bool) error {
 	if w.separator != c.Separator() {
 		return fmt.Errorf("%w: the signer is configured for a different chain or AVS", vault.ErrOtherKey)

@@ -171,7 +171,7 @@ func (p *process) line(t *testing.T) string {
 	return p.out.Text()
 }
 
-// The signer gets SIGKILL while a node keeps signing. No state may be lost, and no slot may be signed twice.
+// The signer gets SIGKILL while a node keeps signing. No state may be lost, and no view may get two different votes.
 func TestSignerSurvivesRepeatedKills(t *testing.T) {
 	dir, address := files(t)
 	signer := spawn(t, "signer", dir, address)

@@ -140,7 +140,7 @@ func TestSignerServesOneNodeAtATime(t *testing.T) {
 	if err := first.Close(); err != nil {
 		t.Fatal(err)
 	}
-	w.dial(r.address) // Waits until the lease is free.
+	w.dial(r.address) // Waits until the signer no longer serves the previous node.
 }
 
 func TestSignerFencesOutdatedNode(t *testing.T) {
@@ -178,14 +178,14 @@ func TestSignerFencesOutdatedNode(t *testing.T) {
 }
 
 // The connection breaks at many offsets of the request and the response. Every statement must still be signed, and the
-// signer must end up with the latest record.
+// signer must end up with the latest consensus state.
 func TestClientRetriesAfterBrokenConnection(t *testing.T) {
 	w := newFixture(t)
 	r := w.start("127.0.0.1:0")
 	s := newCuttingProxy(t, r.address)
 	c := w.dial(s.Addr().String())
 	view := types.View(0)
-	for n := 0; n < 2600; n += 23 { // Covers the handshake, the welcome, the first response and part of the second.
+	for n := 0; n < 2600; n += 23 { // Covers the connection setup, the first response and part of the second.
 		for _, response := range []bool{false, true} {
 			view++
 			c.exchange.Lock()
@@ -213,7 +213,7 @@ func TestClientRetriesAfterBrokenConnection(t *testing.T) {
 	}
 }
 
-// A delayed request on a replaced connection must not restore an older record.
+// A delayed request on a replaced connection must not restore older consensus state.
 func TestSignerDropsRequestFromReplacedConnection(t *testing.T) {
 	w := newFixture(t)
 	r := w.start("127.0.0.1:0")

@@ -34,8 +34,9 @@ type ServerConfig struct {
 	Authority   Authority
 	Certificate tls.Certificate // The signer's certificate and key.
 	Client      []byte          // The node's certificate, in DER.
-	// AllowReturn lets the node start recovery from a lost record (docs/protocol.md, section 7). It is optional because
-	// the signer cannot verify the rank that the node reports, and a rank that is too low would allow double signing.
+	// AllowReturn lets the node start recovery from a lost signing history (docs/protocol.md, section 7). It is
+	// optional because the signer cannot verify the node's report of how far the key may have signed, and a report that
+	// is too low would allow double signing.
 	AllowReturn bool
 	Timeout     time.Duration // The timeout of a handshake, and of a frame after its first byte. The default is 5 s.
 	Log         zerolog.Logger
@@ -50,7 +51,7 @@ type Server struct {
 	tls *tls.Config
 
 	mu     sync.Mutex // Guards the fields below, and is held while a request is executed.
-	holder *lease     // The current lease, or nil if no node is connected.
+	holder *lease     // The connected node's exclusive right to sign, or nil if no node is connected.
 	status Status
 }
 
@@ -79,7 +80,8 @@ func NewServer(cfg ServerConfig) (*Server, error) {
 	return &Server{cfg: cfg, tls: pinned(cfg.Certificate, cfg.Client)}, nil
 }
 
-// These are the TCP keep-alive settings. An unreachable node loses its lease after deadPeerTimeout.
+// These are the TCP keep-alive settings. An unreachable node loses its exclusive use of the signer after
+// deadPeerTimeout.
 const (
 	aliveIdle       = 5 * time.Second
 	aliveProbe      = 2 * time.Second
@@ -160,7 +162,7 @@ func (s *Server) connection(ctx context.Context, raw net.Conn, handshakeDone fun
 	return nil
 }
 
-// admit performs the TLS handshake, reads the hello request and grants the lease.
+// admit performs the TLS handshake, reads the node's first request, and grants the node exclusive use of the signer.
 func (s *Server) admit(ctx context.Context, conn *tls.Conn) (*lease, error) {
 	if err := conn.SetDeadline(time.Now().Add(s.cfg.Timeout)); err != nil {
 		return nil, err
@@ -191,8 +193,8 @@ func (s *Server) admit(ctx context.Context, conn *tls.Conn) (*lease, error) {
 	return l, nil
 }
 
-// grantLease makes l the current lease. It rejects the request if another node holds the lease, or has written the
-// safety record since this node last did.
+// grantLease gives l exclusive use of the signer. It rejects the request if another node has that use, or has stored
+// its consensus state since this node last did.
 func (s *Server) grantLease(l *lease, h *hello) *reply {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -262,7 +264,7 @@ func (p *prefix) Read(b []byte) (int, error) {
 }
 
 // execute handles one request. It drops a delayed request from a connection that has since been replaced, because that
-// request could overwrite the safety record with an older one.
+// request could overwrite the stored consensus state with an older one.
 func (s *Server) execute(l *lease, b []byte) (*reply, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

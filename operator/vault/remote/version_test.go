@@ -36,7 +36,7 @@ func TestDialFailsImmediatelyOnVersionMismatch(t *testing.T) {
 	}
 }
 
-// The rejection is encoded in this protocol version, which every later release can read.
+// The signer rejects an unknown version with a reply in its own protocol version, which every later release can read.
 func TestSignerReportsVersionMismatch(t *testing.T) {
 	w := newFixture(t)
 	r := w.start("127.0.0.1:0")

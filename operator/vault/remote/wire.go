@@ -23,8 +23,8 @@ const (
 const (
 	replyOK      = 0
 	replyRefused = 1 // Slashing protection rejected the request. A reason and a detail follow.
-	replyBusy    = 2 // Another node holds the lease.
-	replyFenced  = 3 // Another node has written the safety record.
+	replyBusy    = 2 // Another node is using the signer.
+	replyFenced  = 3 // Another node has stored its consensus state since this node did.
 	replyBroken  = 4 // The vault has failed, and the signer is stopping.
 	replyBad     = 5 // The request is malformed or not allowed.
 )
@@ -63,8 +63,9 @@ func checkVersion(b []byte) error {
 	return nil
 }
 
-// hello is the first request on a connection. A newly started node sets fresh to receive the safety record. A
-// reconnecting node sends the hashes of the last confirmed record and of the record that it was writing.
+// hello is the first request on a connection. A newly started node sets fresh to receive its saved consensus state (the
+// safety record). A reconnecting node sends the hashes of the last confirmed record and of the record that it was
+// writing.
 type hello struct {
 	session types.Hash
 	fresh   bool
@@ -78,7 +79,7 @@ type welcome struct {
 	g2         [128]byte
 	separator  types.Hash
 	protection vault.Protection
-	record     []byte // Only sent to a newly started node.
+	record     []byte // The saved consensus state. It is only sent to a newly started node.
 }
 
 // request is a decoded request. Its kind determines which other fields are used.
