@@ -29,7 +29,8 @@ type Keep struct {
 	Namespaces []types.NamespaceID `yaml:"namespaces"` // empty for all namespaces
 	From       types.Height        `yaml:"from"`
 	Blocks     uint64              `yaml:"blocks"` // retain this many recent payloads, or all if 0
-	Gaps       bool                `yaml:"gaps"`   // skip payloads that all operators have pruned
+	// continue without payloads that all operators have pruned, instead of waiting
+	Gaps bool `yaml:"gaps"`
 }
 
 // Postgres configures a PostgreSQL archive, which replaces the one in DataDir.

@@ -18,11 +18,12 @@ func (k Keep) wants(b *types.Block, newest types.Height) bool {
 		(k.Blocks == 0 || uint64(b.Height)+k.Blocks > uint64(newest))
 }
 
-// errBackingOff means that no source provided the data, and that the follower must wait for a source's backoff to end.
+// errBackingOff means that no upstream node provided a payload, and that syncing must wait until one that recently
+// failed may be tried again.
 var errBackingOff = errors.New("all sources are in backoff")
 
-// fetchData fills in the payload data to retain for entries. It tries the source first, and then the other sources for
-// any data that is still missing.
+// fetchData downloads the payload data that the node retains for entries. It tries the upstream node first, and then
+// the other upstream nodes for any data that is still missing.
 func (f *follower) fetchData(ctx context.Context, first *source, entries []archive.Entry) error {
 	newest := types.Height(first.count.Load() - 1)
 	missing := f.keep.missing(entries, newest)
@@ -126,8 +127,8 @@ type prunedError struct {
 
 func (e *prunedError) Error() string { return e.text }
 
-// noteMissing handles payloads that all responding sources have pruned. The retained payloads may start at any height,
-// but a later gap requires keep.gaps.
+// noteMissing handles payloads that all responding upstream nodes have pruned. They may be skipped if the archive has
+// no transactions yet. After that, skipping them requires the setting keep.gaps.
 func (f *follower) noteMissing(missing, entries []archive.Entry) error {
 	if len(missing) > 0 {
 		if err := f.skipPruned(missing); err != nil {
@@ -169,8 +170,8 @@ func (f *follower) skipPruned(missing []archive.Entry) error {
 	return nil
 }
 
-// shouldWaitFor reports whether s may have a payload that the other sources have pruned. With keep.gaps, the node waits
-// for an offline source only until its backoff reaches the maximum.
+// shouldWaitFor reports whether the upstream node s may have a payload that the others have pruned. If the setting
+// keep.gaps allows skipping payloads, this node waits for an offline s only until its backoff reaches the maximum.
 func (f *follower) shouldWaitFor(s *source, h types.Height) bool {
 	if !s.reaches(h) {
 		return !f.keep.Gaps

@@ -62,8 +62,8 @@ func (f *follower) reload(ctx context.Context) error {
 	return nil
 }
 
-// recover handles an error of the archive. If the archive has moved or is unavailable, it reloads the archive's state,
-// retrying for as long as necessary. It returns all other errors.
+// recover handles an error of the archive. If another process has appended to the archive, or it is unavailable,
+// recover reloads its state, retrying for as long as necessary. It returns all other errors.
 func (f *follower) recover(ctx context.Context, err error) error {
 	for logged := ""; ctx.Err() == nil; {
 		if errors.Is(err, archive.ErrUnavailable) {

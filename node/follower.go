@@ -26,7 +26,8 @@ const (
 	pruneEvery   = 256
 )
 
-// follower fetches and verifies the chain from the sources, in order. It is the archive's only writer.
+// follower fetches and verifies the chain in order from its sources, the configured upstream nodes. It is the archive's
+// only writer.
 type follower struct {
 	archive  archive.Archive
 	chain    *client.Chain
@@ -40,11 +41,12 @@ type follower struct {
 	now      func() time.Time
 	updated  chan struct{}
 	tables   types.Epoch // the stake tables of all earlier epochs are stored
-	// late holds the stored blocks that have no soundness certificate yet.
+	// late holds the stored blocks that still lack a soundness certificate, which shows that the payload is correctly
+	// encoded.
 	late        []*types.Block
 	lateAt      time.Time
 	gap         bool                   // the node is currently skipping pruned payloads
-	pruneStall  atomic.Pointer[string] // the text of the current prunedError, or nil
+	pruneStall  atomic.Pointer[string] // why syncing is blocked by pruned payloads, or nil
 	prunedRetry *backoff.Backoff       // delays the next request for pruned payloads
 	moved       atomic.Bool            // the archive's tip differs from the one that the API shows
 	repairs     repairer
@@ -62,7 +64,7 @@ func (f *follower) run(ctx context.Context) error {
 	if err := f.recover(ctx, archive.ErrMoved); err != nil {
 		return err
 	}
-	// A database outage is ignored here, because the only purpose of noteKeep is to log a warning.
+	// noteKeep only warns about a changed retention setting, so it may be skipped if the database is unreachable.
 	if err := f.noteKeep(ctx); err != nil && !errors.Is(err, archive.ErrUnavailable) {
 		return err
 	}
@@ -216,8 +218,8 @@ func (f *follower) append(ctx context.Context, entries []archive.Entry, final *t
 	return nil
 }
 
-// addLate fetches soundness certificates that were completed after their blocks were stored, at most once per
-// pollInterval.
+// addLate fetches the missing soundness certificates (which show that a payload is correctly encoded) of blocks that
+// are already stored, at most once per pollInterval.
 func (f *follower) addLate(ctx context.Context, s *source) {
 	if len(f.late) == 0 || f.now().Before(f.lateAt.Add(pollInterval)) {
 		return

@@ -37,7 +37,8 @@ type Dependencies struct {
 	Version string
 	Now     func() time.Time
 	Log     zerolog.Logger
-	// Events returns the recent checkpoints for the web page, without blocking. It is nil if there is no L1 endpoint.
+	// Events returns, without blocking, the finality proofs that were recently posted to Ethereum, for the explorer
+	// page. It is nil if the node has no Ethereum endpoint.
 	Events func() explorer.News
 }
 
@@ -98,7 +99,7 @@ func New(cfg Config, deps Dependencies) (*Node, error) {
 func (n *Node) Run(ctx context.Context, listener net.Listener) error {
 	defer func() { _ = listener.Close() }() // the server may have closed it
 	if err := n.follower.reload(ctx); errors.Is(err, archive.ErrUnavailable) {
-		n.view.unwritable.Store(true) // the follower retries, and the health check reports it meanwhile
+		n.view.unwritable.Store(true) // syncing retries the database, and the health check fails meanwhile
 	} else if err != nil {
 		return err
 	}

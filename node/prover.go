@@ -11,8 +11,9 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// prover builds namespace proofs from complete payloads. A proof needs the roots of all shards. The prover recomputes
-// them, which is faster than reading them from disk for small payloads, and caches the most recent results.
+// prover builds proofs of a namespace's data from complete payloads. A proof needs the Merkle roots of all shards, the
+// erasure-coded pieces of the payload. The prover recomputes them, which is faster than reading them from disk for
+// small payloads, and caches the most recent results.
 type prover struct {
 	roots *lru.Cache[types.Hash, []types.Hash] // The shard roots of recent payloads, by payload commitment.
 

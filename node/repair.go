@@ -18,9 +18,9 @@ const repairTimeout = time.Minute
 // repairer is the follower's position in the list of damaged payloads.
 type repairer struct {
 	disk         *archive.Disk // nil if the archive is not on disk
-	previous     *store.Repair // the last one that was tried in this round
-	failure      error         // the last failure in this round
-	failedRounds int           // consecutive rounds with a failure
+	previous     *store.Repair // the last payload that was tried in this pass over the list
+	failure      error         // the last failure in this pass over the list
+	failedRounds int           // consecutive passes over the list that had a failure
 	retryAt      time.Time
 }
 

@@ -24,7 +24,8 @@ func (v *view) KeepsFrom(context.Context) (types.Height, error) {
 	return v.TablesFrom(), nil
 }
 
-// TablesFrom returns the first height whose data is retained, so that its namespace table can be verified.
+// TablesFrom returns the first height whose payload data is retained. That data is needed to verify a block's namespace
+// table, which lists the namespaces in the payload.
 func (v *view) TablesFrom() types.Height {
 	if end := v.Tip() + 1; v.keep.Blocks > 0 {
 		return max(v.keep.From, end-min(end, types.Height(v.keep.Blocks)))

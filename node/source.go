@@ -40,7 +40,8 @@ type source struct {
 	failures int
 }
 
-// reaches reports whether the source has the block at height h, or has not reported its height yet.
+// reaches reports whether this upstream node has the block at height h. It also returns true if the node has not
+// reported its height yet.
 func (s *source) reaches(h types.Height) bool {
 	count := s.count.Load()
 	return count == 0 || count > uint64(h)

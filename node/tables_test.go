@@ -36,7 +36,8 @@ func (a *slowArchive) Data(ctx context.Context, b *types.Block) (*archive.Data, 
 	return a.Archive.Data(ctx, b)
 }
 
-// A header is a small response, but the first request for an old one reads and encodes the block's whole payload.
+// The node must limit concurrent header requests for old blocks. The response is small, but the first such request
+// reads and erasure-codes the block's whole payload, to verify the list of its namespaces.
 func TestNodeLimitsConcurrentTableVerifications(t *testing.T) {
 	c, op := operators(t, 24)
 	kept := &slowArchive{Archive: disk(t)}

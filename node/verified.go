@@ -20,11 +20,13 @@ import (
 	"github.com/espresso-avs/espresso/operator/api"
 )
 
-// The follower verifies a block's hashed fields and its justify certificate. The archive stores the other fields as a
-// source sent them, so this file verifies them when they are read. That also covers what earlier releases stored.
+// While syncing, the node verifies only a block's hashed fields and the quorum certificate for its parent. The archive
+// stores the other fields as an upstream node sent them, so this file verifies them when they are read. That also
+// covers what earlier releases stored.
 
 const (
-	// cachedProofs is the number of verified namespace tables and beacon outputs that are remembered.
+	// cachedProofs is the number of successful verifications that are remembered, of blocks' namespace tables and of
+	// randomness beacon outputs.
 	cachedProofs = 1 << 16
 	// cachedRows is the largest namespace table that the block cache holds. A table can have 16,384 rows.
 	cachedRows = 128
@@ -38,7 +40,8 @@ var _ api.LazyVerifier = (*view)(nil)
 // verifiedSet remembers the results of expensive checks. It is safe for concurrent use.
 type verifiedSet struct {
 	keys *lru.Cache[types.Hash, struct{}] // Hashes of verified namespace tables (tableKey) and beacon outputs.
-	// The number of VDF steps of a verified beacon output, or 0 if none yet.
+	// The number of steps of the verifiable delay function (VDF) in a verified randomness beacon output, or 0 if none
+	// was verified yet.
 	beaconSteps atomic.Uint64
 	verifying   chan struct{} // has one element for each table that is being verified
 }
@@ -53,8 +56,8 @@ func tableKey(b *types.Block) types.Hash {
 	return types.Keccak(b.Header.Payload[:], table[:])
 }
 
-// admit prepares entries for the archive. It remembers the tables that were verified together with their data, and
-// removes fields that can never be served, so that a source cannot fill the disk with them.
+// admit prepares entries for the archive. It remembers the namespace tables that were verified together with their
+// payloads, and removes block fields that can never be served, so that an upstream node cannot fill the disk with them.
 func (s *verifiedSet) admit(entries []archive.Entry) {
 	for _, e := range entries {
 		b := e.Block
@@ -67,8 +70,9 @@ func (s *verifiedSet) admit(entries []archive.Entry) {
 	}
 }
 
-// strip returns the parts of a stored block that are known to be verified. The timeout certificate and the coin are
-// never served, because nothing in the chain commits to the ones that the leader proposed.
+// strip returns the parts of a stored block that are known to be verified. The timeout certificate and the common coin
+// (the random choice that ends a leaderless fallback) are never served, because nothing in the chain commits to the
+// ones that the leader proposed.
 func (s *verifiedSet) strip(stored *types.Block) *types.Block {
 	b := &types.Block{Words: stored.Words, Cert: stored.Cert}
 	if b.Height == 0 {
@@ -98,7 +102,8 @@ func (v *view) WithTable(ctx context.Context, b *types.Block) (*types.Block, err
 	return &full, nil
 }
 
-// verifyTableOnce verifies a stored block's table with the stored data, unless the result is remembered.
+// verifyTableOnce verifies a stored block's namespace table against the stored payload data, unless that was already
+// done.
 func (v *view) verifyTableOnce(ctx context.Context, b *types.Block) error {
 	key := tableKey(b)
 	if v.verified.keys.Contains(key) {
@@ -116,8 +121,8 @@ func (v *view) verifyTableOnce(ctx context.Context, b *types.Block) error {
 	if err != nil {
 		return apiError(err)
 	}
-	// The table must be verified even though the archive has data for the block. The archive finds data by payload
-	// commitment, so it may have been stored for another block.
+	// The namespace table must be verified even though the archive has payload data for the block. The archive finds
+	// data by payload commitment, so it may have been stored for another block.
 	if err := v.verifyTable(b, data); err != nil {
 		return fmt.Errorf("%w: the namespace table at height %d: %w", api.ErrPruned, b.Height, err)
 	}
@@ -125,8 +130,9 @@ func (v *view) verifyTableOnce(ctx context.Context, b *types.Block) error {
 	return nil
 }
 
-// verifyTable checks a block's table against its payload commitment. Every namespace proof and every proof of a bad
-// encoding covers the complete table.
+// verifyTable checks a block's namespace table, which lists the namespaces in its payload, against the payload
+// commitment. Any one namespace's proof is enough, and so is a proof of incorrect encoding, because each covers the
+// complete table.
 func (v *view) verifyTable(b *types.Block, data *archive.Data) error {
 	if err := payload.Check(&b.Header, b.Namespaces); err != nil {
 		return err
@@ -169,9 +175,9 @@ func (v *view) anyProof(members *committee.Committee, b *types.Block, data *arch
 	return ns, proof, err
 }
 
-// WithCertificates implements api.LazyVerifier. It adds the block's optional fields that pass verification. A block
-// cannot be encoded without Ready and Alive if its header announces them, so an invalid value of those two is replaced
-// by an empty one.
+// WithCertificates implements api.LazyVerifier. It adds the block's optional fields that pass verification. Two fields
+// must be present if the header announces them: Ready, the certificate for a new protocol version, and Alive, the vote
+// of a suspended operator that is reinstated. An invalid value of those two is therefore replaced by an empty one.
 func (v *view) WithCertificates(ctx context.Context, b *types.Block) (*types.Block, error) {
 	h := &b.Header
 	_, reinstates := h.Reinstated()
@@ -205,8 +211,8 @@ func (v *view) WithCertificates(ctx context.Context, b *types.Block) (*types.Blo
 	return &full, nil
 }
 
-// validBeacon reports whether a block has the beacon output that its header commits to. The header does not cover the
-// input, so the proof has to be verified too.
+// validBeacon reports whether a block has the randomness beacon output that its header commits to. The header does not
+// cover the input of the beacon's delay function, so that function's proof has to be verified too.
 func (v *view) validBeacon(ctx context.Context, b *types.Block) bool {
 	out, err := beacon.DecodeOutput(b.Beacon)
 	if err != nil || out.Result.OutputHash() != b.Header.BeaconOutput ||
@@ -219,8 +225,9 @@ func (v *view) validBeacon(ctx context.Context, b *types.Block) bool {
 	}
 	steps := cmp.Or(v.identity.Params.BeaconSteps, v.verified.beaconSteps.Load())
 	if steps == 0 {
-		// A node that was started from a stake table file does not know the number of VDF steps, so it asks a source.
-		// The source cannot abuse this, because a VDF proof is valid for only one number of steps.
+		// A node that was started from a stake table file does not know how many steps the beacon's verifiable delay
+		// function (VDF) has, so it asks an upstream node. That node cannot lie, because a VDF proof is valid for only
+		// one number of steps.
 		var limits schema.Limits
 		if v.nodes.Get(ctx, "/v0/availability/limits", &limits) != nil {
 			return false
@@ -235,7 +242,8 @@ func (v *view) validBeacon(ctx context.Context, b *types.Block) bool {
 	return true
 }
 
-// verifiedReady returns the certificate for the protocol version that a block proposes, or an empty one.
+// verifiedReady returns the block's certificate that enough stake is ready for the protocol version that the block
+// proposes. It returns an empty certificate if that one is missing or invalid.
 func verifiedReady(domain types.Domain, members *committee.Committee, b *types.Block) *types.ReadyCert {
 	if cert := b.Ready; cert != nil {
 		digest := domain.Digest(types.Ready{Epoch: b.Slot.Epoch, Protocol: b.Header.Protocol()})
@@ -248,7 +256,8 @@ func verifiedReady(domain types.Domain, members *committee.Committee, b *types.B
 	return &types.ReadyCert{}
 }
 
-// verifiedAlive returns the vote of the operator that a block reinstates, or an empty one.
+// verifiedAlive returns the block's evidence that the suspended operator that it reinstates is online again, which is a
+// vote by that operator. It returns an empty vote if that one is missing or invalid.
 func verifiedAlive(domain types.Domain, members *committee.Committee, b *types.Block) *types.Signed[types.Vote] {
 	operator, _ := b.Header.Reinstated()
 	if vote := b.Alive; vote != nil && vote.Signer == operator && vote.Body.Slot.Epoch == b.Slot.Epoch &&

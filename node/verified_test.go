@@ -37,7 +37,7 @@ func (n forgingNode) Block(ctx context.Context, h types.Height) (*types.Block, e
 	return &forged, nil
 }
 
-// forgeTable gives a block a well-formed table that moves its whole payload to namespace 666.
+// forgeTable gives a block a false but well-formed namespace table, which assigns its whole payload to namespace 666.
 func forgeTable(b *types.Block) {
 	b.Namespaces = []types.Namespace{{ID: 666, End: uint32(b.Header.PayloadSize), Count: 1}}
 }

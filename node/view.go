@@ -37,9 +37,9 @@ type view struct {
 	verified *verifiedSet
 	blocks   *lru.Cache[types.Height, *types.Block]
 	identity api.Status // the constant fields of Status
-	// network returns the highest block count that a source reports, and the sources' errors (see follower.network).
+	// network returns the highest block count that an upstream node reports, and the upstream nodes' current errors.
 	network     func() (count uint64, errs string)
-	pruneStall  *atomic.Pointer[string] // points to the follower's field of the same name
+	pruneStall  *atomic.Pointer[string] // why syncing is blocked by pruned payloads; shared with the follower
 	disk        *archive.Disk           // nil if the archive is not on disk
 	progress    *health.Progress        // tracks when the tip last advanced
 	events      func() explorer.News    // nil if the node has no L1 endpoint
@@ -159,8 +159,8 @@ func (v *view) HeightOf(ctx context.Context, block types.Hash) (types.Height, er
 	return h, apiError(err)
 }
 
-// Checkpoint implements api.Node. The certificate for a block's child is in its grandchild. For the newest blocks, it
-// is in the checkpoint that was stored with the tip.
+// Checkpoint implements api.Node. A block's finality proof needs the certificate for its child, which its grandchild
+// carries. For the newest blocks, that certificate is in the finality proof that was stored with the tip.
 func (v *view) Checkpoint(ctx context.Context, h types.Height) (*types.Checkpoint, error) {
 	tip, _, _ := v.state()
 	if f := tip.Final; f != nil && f.Parent.Height == h {
@@ -284,7 +284,8 @@ func (v *view) Status() api.Status {
 	return s
 }
 
-// Resumption implements api.Node. It always fails, because only operators sign resumptions.
+// Resumption implements api.Node. It always fails, because only operators sign the statement that restarts an expired
+// light client.
 func (v *view) Resumption(context.Context) (*api.Resumption, error) {
 	return nil, fmt.Errorf("%w: only operators serve resumptions", api.ErrNotFound)
 }

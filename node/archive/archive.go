@@ -32,10 +32,11 @@ var (
 type Archive interface {
 	// Tip returns the end of the stored chain, or nil if the archive is empty.
 	Tip(ctx context.Context) (*Tip, error)
-	// Append adds entries to the chain atomically. The checkpoint final proves the last entry, or its first descendant
-	// that a single certificate can prove.
+	// Append adds entries to the chain atomically. The argument final is the finality proof of the last entry. If that
+	// block has no proof of its own, it is the proof of the first descendant that has one.
 	Append(ctx context.Context, entries []Entry, final *types.Checkpoint) error
-	// AddSoundness stores soundness certificates that arrived after their blocks.
+	// AddSoundness stores soundness certificates, which show that a payload is correctly erasure-coded, for blocks that
+	// were stored before their certificate was available.
 	AddSoundness(ctx context.Context, certs []*types.AvailabilityCert) error
 	// Prune deletes the payloads and transactions of all heights below keep.
 	Prune(ctx context.Context, keep types.Height) error
@@ -46,7 +47,7 @@ type Archive interface {
 	Path(ctx context.Context, h, anchor types.Height) ([]types.Hash, error)
 	// Data returns the retained parts of a block's payload, or ErrNotKept if there are none.
 	Data(ctx context.Context, b *types.Block) (*Data, error)
-	// Soundness returns a payload's soundness certificate, or nil if there is none.
+	// Soundness returns the certificate that a payload is correctly erasure-coded, or nil if there is none.
 	Soundness(ctx context.Context, e types.Epoch, commitment types.Hash) (*types.AvailabilityCert, error)
 	BadEncoding(ctx context.Context, e types.Epoch, commitment types.Hash) ([]byte, error)
 	Transaction(ctx context.Context, tx types.Hash) (*Location, error)
@@ -66,16 +67,16 @@ type Archive interface {
 type Tip struct {
 	Height       types.Height
 	Hash         types.Hash
-	Tree         types.Tree // frontier of the block tree, including this block
-	Transactions uint64     // counts only payloads that were fetched
-	Bytes        uint64     // counts all payloads
+	Tree         types.Tree // Merkle frontier of the tree of all blocks, including this one
+	Transactions uint64     // number of transactions in the payloads that the node has fetched
+	Bytes        uint64     // total size of all payloads, fetched or not
 	Final        *types.Checkpoint
 }
 
 // Entry is a finalized block and the data to store with it.
 type Entry struct {
 	Block     *types.Block
-	Soundness *types.AvailabilityCert // nil if unknown
+	Soundness *types.AvailabilityCert // shows that the payload is correctly encoded; nil if unknown
 	Data      *Data                   // nil if the payload is empty or not retained
 }
 
@@ -104,7 +105,8 @@ type Transaction struct {
 	Data      []byte
 }
 
-// partStart is the offset of the namespace's bytes in an encoded proof (payload.EncodeProof).
+// partStart is the offset at which a namespace's transaction data begins in that namespace's encoded inclusion proof
+// (payload.EncodeProof).
 const partStart = 1 + 1 + 4
 
 // Transactions lists the transactions in the entry's retained data.

@@ -101,7 +101,7 @@ func (d *Disk) put(e *Entry) error {
 	return d.store.PutTransactions(e.Block.Height, rows)
 }
 
-// putData stores an entry's soundness certificate and retained data.
+// putData stores the retained parts of a block's payload, and the certificate that it is correctly encoded.
 func (d *Disk) putData(e *Entry) error {
 	epoch, commitment := e.Block.Slot.Epoch, e.Block.Header.Payload
 	if e.Soundness != nil {

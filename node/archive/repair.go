@@ -11,7 +11,8 @@ import (
 	"github.com/espresso-avs/espresso/operator/store"
 )
 
-// Problem describes the damage that is not repaired, and what to do about it. It is empty if none is known.
+// Problem describes any unrepaired damage to the archive's files, and what to do about it. It is empty if none is
+// known.
 func (d *Disk) Problem() string { return d.store.Problem() }
 
 // Metrics returns the collectors that describe the archive's integrity.

@@ -71,8 +71,8 @@ func New(ctx context.Context, url string) (*Archive, error) {
 		return nil, errors.New("postgres: invalid connection string: use the form " +
 			"postgres://user:password@host:5432/database")
 	}
-	// The driver's default mode creates named prepared statements. These belong to one server connection, and a pooler
-	// in transaction mode uses a different one for each transaction.
+	// The driver's default mode creates named prepared statements. These belong to one server connection, so they break
+	// behind a pooler such as PgBouncer, which may use a different connection for each transaction.
 	if !strings.Contains(url, "default_query_exec_mode") {
 		cfg.ConnConfig.DefaultQueryExecMode = pgx.QueryExecModeCacheDescribe
 	}

@@ -28,7 +28,7 @@ const (
 type lockTimeouts struct {
 	idle    time.Duration // the server ends a write transaction that is idle for this long
 	lock    time.Duration // a node waits this long for a lock
-	stalled time.Duration // a waiting node ends a write whose statement has not been sent completely for this long
+	stalled time.Duration // how long another node may take to send a statement before it is disconnected
 }
 
 var defaultTimeouts = lockTimeouts{idle: 15 * time.Second, lock: 20 * time.Second, stalled: time.Minute}

@@ -7,7 +7,8 @@ import (
 	"github.com/espresso-avs/espresso/client/schema"
 )
 
-// AccountReader is implemented by a Node that belongs to an operator.
+// AccountReader is implemented by a Node that is run by an operator, and can therefore report on that operator's
+// account.
 type AccountReader interface {
 	// Account returns the cached account data without blocking, and triggers a refresh.
 	Account() schema.Account

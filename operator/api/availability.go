@@ -157,9 +157,9 @@ func (s *Server) leafByHash(r *http.Request) (any, error) {
 	return s.leafOf(r.Context(), b, true)
 }
 
-// leaves serves the blocks from which a full node syncs (package node). If this node is itself a full node, verifying
-// the namespace tables of old blocks reads their payloads. It stops doing so before the client would time out, because
-// the client gets the tables again with the payloads.
+// leaves serves the encoded blocks ("leaves") from which a full node syncs. If this node is itself a full node, it must
+// read the payloads of old blocks to verify their namespace tables. It stops verifying before the client would time
+// out, because the client gets the tables again with the payloads.
 func (s *Server) leaves(r *http.Request) (any, error) {
 	from, until, err := s.span(r, s.limits.Headers)
 	if err != nil {
@@ -171,8 +171,9 @@ func (s *Server) leaves(r *http.Request) (any, error) {
 	}}, nil
 }
 
-// leafOf returns the encoded block, with the certificate that its child carries for it and its soundness certificate
-// if they exist. The encoding omits the fields that the node has not verified.
+// leafOf returns the encoded block with two certificates, if they exist: the quorum certificate that its child carries
+// for it, and the certificate that its payload is correctly encoded. The encoding omits the fields that the node has
+// not verified.
 func (s *Server) leafOf(ctx context.Context, b *types.Block, verifyTable bool) (out schema.Leaf, err error) {
 	if verifyTable {
 		if b, err = s.withTableIfKept(ctx, b); err != nil {

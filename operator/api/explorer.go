@@ -70,8 +70,8 @@ func (s *Server) totals(r *http.Request) (any, error) {
 	return encoded(snapshot.Totals()), nil
 }
 
-// spans are the periods that attendance supports. There are only a few, so that the node can cache each result for a
-// minute.
+// spans are the periods for which clients can ask how often an operator signed and proposed. There are only a few, so
+// that the node can cache each result for a minute.
 var spans = map[string]time.Duration{"1h": time.Hour, "24h": 24 * time.Hour, "168h": 7 * 24 * time.Hour}
 
 // attendance returns how often an operator signed and proposed blocks during the period in the query parameter last.

@@ -50,7 +50,8 @@ type Found struct {
 // StartBytes is the number of leading bytes of a transaction that lists include.
 const StartBytes = startBytes
 
-// FinderOf returns n as a Finder. If n does not implement it, the result retains all payloads and has no index.
+// FinderOf returns n as a Finder. If n does not implement it, the result is a stub that reports all payloads as
+// retained and supports no searches.
 func FinderOf(n Node) Finder {
 	if f, ok := n.(Finder); ok {
 		return f

@@ -14,12 +14,12 @@ import (
 type Route struct {
 	Method, Path string
 	Short        string // a second path that serves the same route, or empty
-	// Word is a literal segment of Path that would conflict with another route's parameter in the mux. It is registered
-	// as a parameter, and the handler compares it.
+	// Word is a literal segment of Path that would conflict with a parameter of another route in http.ServeMux. The
+	// segment is therefore registered as a parameter, and the handler checks that its value equals Word.
 	Word   string
 	Heavy  bool                             // the response contains payloads or proofs
 	Answer func(*http.Request) (any, error) // returns the JSON value for a 200 response
-	// returns the builder of a stream that starts at the path's {height}
+	// Stream returns the function that builds each block's lines, for a stream that starts at the path's {height}.
 	Stream func(*http.Request) (LineBuilder, error)
 	// the path of a built-in route whose handler this route reuses
 	Same    string

@@ -10,8 +10,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// finality returns a block's finality proof, which consists of the first checkpoint at or above it and the headers in
-// between.
+// finality returns a block's finality proof. It consists of the proof for the first block at or above it that was
+// finalized directly, and the headers in between.
 func (s *Server) finality(ctx context.Context, b *types.Block) (*schema.Finality, error) {
 	out := &schema.Finality{Height: uint64(b.Height), Hash: schema.BlockHash(b.Hash()),
 		Header: schema.NewHeader(&b.Words), Path: []schema.Header{}}
@@ -46,8 +46,8 @@ func (s *Server) checkpoint(r *http.Request) (any, error) {
 	return s.finality(r.Context(), b)
 }
 
-// ancestry proves that a block is an ancestor of a later one. LightClient.verifyBlock on L1 needs this for a block that
-// is not itself a checkpoint.
+// ancestry proves that a block is an ancestor of a later one. LightClient.verifyBlock on Ethereum needs this for a
+// block whose own finality proof was not posted there.
 func (s *Server) ancestry(r *http.Request) (any, error) {
 	b, err := s.blockAtHeight(r)
 	if err != nil {

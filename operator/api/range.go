@@ -39,7 +39,7 @@ type rangeWriter struct {
 	server *Server
 	client netip.Prefix
 	next   types.Height // the first height that has not been written
-	unread int64        // the current chunk's share of the budget for unread responses, in bytes
+	unread int64        // bytes of the current chunk that count against the memory limit for unsent responses
 }
 
 // writeRange writes a Range as the response. It returns an error only if it has not written anything.
@@ -66,7 +66,7 @@ func (s *Server) writeRange(w http.ResponseWriter, r *http.Request, list *Range)
 	return nil
 }
 
-// write sends a chunk and releases its share of the budget for unread responses.
+// write sends a chunk, which then no longer counts against the memory limit for responses that clients have not read.
 func (r *rangeWriter) write(w http.ResponseWriter, chunk [][]byte) error {
 	defer r.server.unread.Release(r.client, r.unread)
 	for _, piece := range chunk {

@@ -111,7 +111,7 @@ func TestRangeAboveMemoryLimitIsStreamedBlockByBlock(t *testing.T) {
 		if count := reflect.ValueOf(list).Len(); count != 12 || got.Body.String() != want.Body.String() {
 			t.Errorf("%s: %d elements in %d bytes, want 12 in %d", path, count, got.Body.Len(), want.Body.Len())
 		}
-		if got.most > 2 { // building a leaf reads its block and that block's child
+		if got.most > 2 { // the response for one block needs that block and its child
 			t.Errorf("%s: the server read %d blocks between two writes", path, got.most)
 		}
 	}

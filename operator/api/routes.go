@@ -22,16 +22,18 @@ type route struct {
 	method, path string
 	heavy        bool                             // the response contains payloads or proofs
 	answer       func(*http.Request) (any, error) // returns the JSON value for a 200 response
-	// returns the builder of a stream that starts at the path's {height}
-	stream    func(*http.Request) (LineBuilder, error)
-	raw       http.HandlerFunc
-	word      string                               // see Route.Word
+	// stream returns the function that builds each block's lines, for a stream that starts at the path's {height}.
+	stream func(*http.Request) (LineBuilder, error)
+	raw    http.HandlerFunc
+	// a literal path segment that is registered as a parameter (see Route.Word)
+	word      string
 	httpError func(status int, e schema.Error) any // formats errors, or nil for schema.Error
 }
 
 func (r route) String() string { return r.method + " " + r.path }
 
-// wordSegment is the name of the path parameter that replaces a route's word in its pattern.
+// wordSegment is the name of the path parameter that stands in for a literal segment, if that segment would conflict
+// with another route (see Route.Word).
 const wordSegment = "word"
 
 // pattern returns the route's ServeMux pattern. The root path needs {$}, because a lone slash matches every path.
@@ -163,8 +165,8 @@ func (s *Server) jsonHandler(r route) http.HandlerFunc {
 // unread responses. The limit on connections already bounds the memory of such responses.
 const smallResponse = 64 << 10
 
-// prepare runs a route and returns a *Range or the encoded response. The response counts against the budget for unread
-// responses until the caller calls release.
+// prepare runs a route's handler and returns a *Range or the encoded response. Until the caller calls release, the
+// response counts against the memory limit for responses that clients have not read.
 func (s *Server) prepare(req *http.Request, r route) (v any, release func(), err error) {
 	ctx, cancel := context.WithTimeout(req.Context(), s.limits.Request)
 	defer cancel()
@@ -187,7 +189,8 @@ func (s *Server) prepare(req *http.Request, r route) (v any, release func(), err
 	} else if v, size, err = build(); size <= smallResponse {
 		return v, func() {}, err
 	} else if !s.unread.TryAcquire(client, size) {
-		// Fail instead of waiting for the budget, because nothing would limit the memory of the waiting responses.
+		// The memory limit for unread responses is reached. Fail instead of waiting, because nothing would limit the
+		// memory of the waiting responses.
 		err = ErrUnavailable
 	}
 	if err != nil {

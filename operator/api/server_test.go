@@ -57,8 +57,8 @@ func limits() api.Limits {
 	return l
 }
 
-// start serves a chain of three blocks. The first has two namespaces, the second is empty, and the third needs a later
-// certificate as its proof.
+// start serves a chain of three final blocks. The first has two namespaces, and the second is empty. A fourth block is
+// appended only to make the third one final.
 func start(t *testing.T, l api.Limits, wrap ...func(api.Node) api.Node) *fixture {
 	t.Helper()
 	chain := apitest.NewChain(t, 1, 5, 5, 5, 5)

@@ -135,7 +135,8 @@ func (s *Server) writeHeight(ctx context.Context, out *lineWriter, client netip.
 	}
 }
 
-// linesOf builds the lines of a height, and charges them to the budget for unread responses.
+// linesOf builds the stream's lines for one block, and counts them against the memory limit for responses that clients
+// have not read.
 func (s *Server) linesOf(ctx context.Context, client netip.Prefix, h types.Height, build LineBuilder) (*LazyLines,
 	error) {
 	ctx, cancel := context.WithTimeout(ctx, s.limits.Request)
@@ -161,7 +162,8 @@ func (s *Server) linesOf(ctx context.Context, client netip.Prefix, h types.Heigh
 	return &LazyLines{Bytes: charged, Values: lines.Values}, nil
 }
 
-// lazyLinesOf encodes the values of a LineBuilder, unless they are lazy.
+// lazyLinesOf converts the result of a LineBuilder to LazyLines. It encodes the values at once, unless the result
+// already is a *LazyLines.
 func lazyLinesOf(values []any) (*LazyLines, error) {
 	if len(values) == 1 {
 		if lazy, ok := values[0].(*LazyLines); ok {

@@ -47,8 +47,9 @@ func (n NamespaceNames) sorted() (out []schema.NamespaceName) {
 // NameNamespaces sets the names that the web page shows. Call it before Serve.
 func (s *Server) NameNamespaces(names NamespaceNames) { s.names = names.sorted() }
 
-// scanRoutes are the explorer's routes that read many blocks. They are not marked as heavy, because they wait in the
-// explorer's own queues and must not occupy the slots that rollups need for their proofs.
+// scanRoutes are the explorer's routes that read many blocks. They are exempt from the concurrency limit for large
+// responses (Limits.Heavy), because they wait in the explorer's own queues and must not use up the capacity that
+// rollups need for their proofs.
 func (s *Server) scanRoutes() []route {
 	const get, prefix = http.MethodGet, "/v0/explorer"
 	return []route{

@@ -8,7 +8,8 @@ import (
 )
 
 // LazyVerifier is a Node that gets its blocks from untrusted sources. Its Block method omits the fields that the block
-// hash does not cover, except for the justify certificate, and these methods add them after verifying them.
+// hash does not cover, except for the parent's quorum certificate. These methods add the omitted fields after verifying
+// them.
 type LazyVerifier interface {
 	// WithTable returns the block with its namespace table. It returns ErrPruned if the node does not have the data
 	// that proves the table.
@@ -26,7 +27,8 @@ func WithTable(ctx context.Context, node Node, b *types.Block) (*types.Block, er
 	return b, nil
 }
 
-// withTableIfKept is WithTable for responses that remain useful without the table.
+// withTableIfKept adds a block's namespace table like WithTable, but tolerates a pruned table. It is for responses that
+// remain useful without one.
 func (s *Server) withTableIfKept(ctx context.Context, b *types.Block) (*types.Block, error) {
 	full, err := WithTable(ctx, s.node, b)
 	if errors.Is(err, ErrPruned) || errors.Is(err, ErrUnavailable) {

@@ -5,7 +5,8 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// Certifier aggregates Availability signatures into certificates. It is immutable.
+// Certifier aggregates operators' signatures of a types.Availability statement, which says that a payload matches its
+// commitment, into certificates. It is immutable.
 type Certifier struct {
 	separator types.Hash
 	crypto    verify.Crypto

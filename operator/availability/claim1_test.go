@@ -62,10 +62,11 @@ func pick(rng *rand.Rand, weights []types.Weight, spare map[int]bool) map[int]bo
 	return out
 }
 
-// This checks claims 1 and 3 in docs/tiramisu.md with random committees, payloads and faults. The relay is offline or
-// dishonest, and the DA committee can be faulty. Every honest operator must retrieve exactly the payload that a quorum
-// voted for, while any f of the stake crashes, hangs or lies. After repair, that must still hold if a further f fails.
-// No operator may return wrong data or report an honest operator.
+// This checks with random committees, payloads and faults that final payloads can be recovered and wrong data is never
+// accepted (claims 1 and 3 in docs/tiramisu.md). The relay is offline or dishonest, and the DA committee can be faulty.
+// Every honest operator must retrieve exactly the payload that a quorum voted for, while less than a third of the stake
+// crashes, hangs or lies. Once operators have restored their missing shares, that much stake again may fail. No
+// operator may return wrong data or report an honest operator.
 func TestClaim1EveryDecidedPayloadIsRetrieved(t *testing.T) {
 	for begin := 0; begin < *blocks; begin += 10 {
 		synctest.Test(t, func(t *testing.T) { // each run simulates one epoch

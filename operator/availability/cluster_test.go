@@ -111,7 +111,7 @@ type cluster struct {
 	layers  []*Layer
 	stores  []*memoryStore
 	relays  []Relay
-	relay   *memoryRelay // used by every second operator in the claim 1 test
+	relay   *memoryRelay // used by every second operator in TestClaim1EveryDecidedPayloadIsRetrieved
 	size    int          // size of the last payload
 
 	mu      sync.Mutex
@@ -183,7 +183,7 @@ func (c *cluster) act(b behaviour, operators ...types.OperatorIndex) {
 	}
 }
 
-// propose has operator i disperse a random payload of about size bytes, and returns the block.
+// propose has operator i erasure-code and store a random payload of about size bytes, and returns the block.
 func (c *cluster) propose(i types.OperatorIndex, size int) (*types.Block, *Dispersal, []byte) {
 	c.t.Helper()
 	rng := rand.New(rand.NewPCG(uint64(size), uint64(i)))
@@ -242,8 +242,8 @@ func wantReason(t testing.TB, what string, err error, want Reason) {
 	}
 }
 
-// garbled returns a dispersal whose last parity shard is garbage, with a commitment over that garbage. Every share
-// verifies, but no payload matches. The Merkle proofs are built independently of the code under test.
+// garbled returns an erasure-coded payload whose last parity shard is garbage, with a commitment over that garbage.
+// Every share verifies, but no payload matches. The Merkle proofs are built independently of the code under test.
 func garbled(t testing.TB, w *cluster, d *Dispersal) *Dispersal {
 	t.Helper()
 	params, err := savoiardi.NewParams(w.weights)
@@ -300,7 +300,7 @@ func garbled(t testing.TB, w *cluster, d *Dispersal) *Dispersal {
 	return bad
 }
 
-// handmadeShares is a sharer with precomputed shares.
+// handmadeShares holds precomputed shares of a payload, by operator. It implements sharer.
 type handmadeShares map[types.OperatorIndex][]byte
 
 func (h handmadeShares) AppendShare(dst []byte, i types.OperatorIndex) ([]byte, error) {

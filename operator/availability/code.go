@@ -21,7 +21,7 @@ func acquire(ctx context.Context, tokens chan struct{}) error {
 	}
 }
 
-// withEncoder runs f with an encoder of the epoch, once one of the tokens is free.
+// withEncoder runs f with an erasure encoder for the epoch, once the semaphore tokens has a free slot.
 func withEncoder(ctx context.Context, tokens chan struct{}, e *epoch, f func(*savoiardi.Encoder) error) error {
 	if err := acquire(ctx, tokens); err != nil {
 		return err
@@ -46,8 +46,8 @@ func withEncoder(ctx context.Context, tokens chan struct{}, e *epoch, f func(*sa
 	return f(encoder)
 }
 
-// encode is a parallel version of savoiardi's Encode. If the payload was decoded from shards, from is that recovery,
-// and its shards are not hashed again. Otherwise from is nil.
+// encode erasure-codes a payload on several cores. If the payload was just decoded from shards, from holds those
+// shards, which are then not hashed again. Otherwise from is nil.
 func (l *Layer) encode(ctx context.Context, enc *savoiardi.Encoder, payload []byte, table types.Hash,
 	keep savoiardi.Keep, from *savoiardi.Recovery) (savoiardi.Claim, error) {
 	if err := enc.Start(payload, table, keep); err != nil {

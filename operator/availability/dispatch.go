@@ -14,8 +14,8 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// Pusher sends a push message to an operator of an epoch, and returns the response of that operator's
-// Dispatcher.Receive.
+// Pusher sends a push, which carries payload data ahead of its proposal, to an operator of an epoch. It returns the
+// response of that operator's Dispatcher.Receive.
 type Pusher interface {
 	Push(ctx context.Context, epoch types.Epoch, to types.OperatorIndex, body []byte, limit int) ([]byte, error)
 }
@@ -33,15 +33,16 @@ type DispatcherConfig struct {
 	Crypto     verify.Crypto
 	Signer     Signer
 	Pusher     Pusher
-	// Mascarpone returns the DA committee of an epoch (mascarpone.Draw), or false if there is none.
+	// Mascarpone returns an epoch's DA committee, the small group of operators that stores whole payloads, or false if
+	// there is none.
 	Mascarpone func(types.Epoch) (*mascarpone.Committee, bool)
-	// LeadsSoon reports whether an operator leads the given slot, and the slot is near. Only such an operator can make
-	// this node store and sign whole payloads. It must not block.
+	// LeadsSoon reports whether an operator is the leader of the given view, and that view is near. Only such an
+	// operator can make this node store and sign whole payloads. It must not block.
 	LeadsSoon func(types.Slot, types.OperatorIndex) bool
 	// Sync flushes the layer's store to disk. It is called before every signature.
 	Sync   func() error
 	Budget uint64 // bytes of whole payloads to upload to the DA committee without a relay (default 8 MiB)
-	Pushes int    // concurrent pushes (default 64)
+	Pushes int    // operators that are sent their data concurrently (default 64)
 }
 
 // Dispatcher sends payloads before their blocks are proposed, and acts as a member of the DA committee, which stores
@@ -55,11 +56,11 @@ type Dispatcher struct {
 
 	// guards taken and slots
 	mu    sync.Mutex
-	taken map[types.Slot]types.Hash // the one whole payload that is accepted for each slot
+	taken map[types.Slot]types.Hash // the commitment of the only whole payload that is accepted for each view
 	slots []types.Slot              // the keys of taken, oldest first
 }
 
-// maxTaken is the number of slots that Dispatcher.taken remembers.
+// maxTaken is the number of views for which a Dispatcher remembers the whole payload that it accepted.
 const maxTaken = 256
 
 // NewDispatcher returns a Dispatcher that stores its data in layer.
@@ -75,7 +76,7 @@ type Prepared struct {
 	*Dispersal
 	Slot     types.Slot
 	whole    *Data
-	document []byte // the encoding of whole, set only during Send
+	document []byte // the payload and its namespace table in wire format, set only during Send
 
 	// guards cert
 	mu   sync.Mutex
@@ -84,7 +85,8 @@ type Prepared struct {
 	once sync.Once
 }
 
-// DA returns the DA committee's certificate, or nil if it has not been formed.
+// DA returns the certificate that the data availability committee has stored the payload, or nil if it has not been
+// formed.
 func (p *Prepared) DA() *types.AvailabilityCert {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -197,14 +199,15 @@ type sending struct {
 	self    types.OperatorIndex
 	relayed bool
 	members *mascarpone.Committee
-	whole   pushKind // the kind of push for DA committee members, or 0 for shares only
+	whole   pushKind // how DA committee members get the whole payload, or 0 if they only get shares
 
 	// guards tally
 	mu    sync.Mutex
 	tally *mascarpone.Tally
 }
 
-// begin decides what the DA committee is sent, and adds this node's signature if it is a member.
+// begin decides whether the DA committee, which stores whole payloads, is sent the payload or only shares. It adds this
+// node's signature if it is a member.
 func (s *sending) begin() error {
 	members, ok := s.d.cfg.Mascarpone(s.p.Epoch)
 	if !ok {
@@ -237,7 +240,8 @@ func (s *sending) begin() error {
 	return nil
 }
 
-// order returns the recipients of pushes, with the members of the DA committee first.
+// order returns the operators in the order in which they are sent their data, with the members of the DA committee
+// first.
 func (s *sending) order() []types.OperatorIndex {
 	var first, rest []types.OperatorIndex
 	for i := range types.OperatorIndex(s.com.N()) {
@@ -306,7 +310,7 @@ func (s *sending) signed(i types.OperatorIndex, sig types.Signature) {
 
 var errBadSignature = errors.New("invalid signature")
 
-// attest syncs the store and then signs the Availability statement.
+// attest syncs the store, and then signs that this node has verified the whole payload against its commitment.
 func (d *Dispatcher) attest(a types.Availability) (types.Signature, error) {
 	if err := d.cfg.Sync(); err != nil {
 		return types.Signature{}, fmt.Errorf("sync payload %s: %w", a.Payload.Short(), err)

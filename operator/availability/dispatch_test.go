@@ -164,7 +164,7 @@ func TestSendDeliversPayloadBeforeProposal(t *testing.T) {
 	}
 	b := f.block(p)
 	f.wantCertificate(b)
-	forged := *b // the early share is invalid for a different table
+	forged := *b // a share that was sent ahead must not be accepted for a block with another namespace table
 	forged.Namespaces = []types.Namespace{{ID: 99, End: uint32(len(data)), Count: 1}}
 	for i, l := range f.layers {
 		if !f.members.Has(types.OperatorIndex(i)) && types.OperatorIndex(i) != f.leader {
@@ -194,8 +194,8 @@ func TestSendDeliversPayloadBeforeProposal(t *testing.T) {
 	}
 }
 
-// A proposal that overtakes the push has no share, and the voter waits for the push instead of requesting the share. If
-// the push failed, the proposal includes the share.
+// The leader sends each share ahead of the proposal. If the proposal arrives first, the voter waits for that share
+// instead of requesting it. If sending the share failed, the proposal includes it.
 func TestProposalMayOvertakeThePush(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newDispatchCluster(t, 0, equal(4)...)
@@ -271,7 +271,7 @@ func TestSendSurvivesUnresponsiveCommittee(t *testing.T) {
 	})
 }
 
-// A hanging relay delays the leader by one hedge delay, after which it sends the shares directly. A relay that recently
+// A hanging relay delays the leader only briefly, after which it sends the shares directly. A relay that recently
 // failed is skipped, and used again later.
 func TestSendSkipsHangingRelay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -350,7 +350,8 @@ func TestSendDropsAndReportsInvalidSignatures(t *testing.T) {
 	}
 }
 
-// pushTest holds a push from the leader to one member of the DA committee.
+// pushTest holds a message in which the leader sends a payload to one member of the DA committee, ahead of the
+// proposal.
 type pushTest struct {
 	*dispatchCluster
 	member  types.OperatorIndex
@@ -371,7 +372,7 @@ func newPushTest(t *testing.T) *pushTest {
 		Body: encodePayload(&Data{Payload: data, Namespaces: p.Namespaces})}}
 }
 
-// with returns a modified copy of the valid push.
+// with returns the encoding of the leader's valid message after applying change to a copy of it.
 func (p *pushTest) with(change func(*push)) []byte {
 	m := p.good
 	m.Body = bytes.Clone(m.Body)
@@ -426,7 +427,8 @@ func TestReceiveRejectsInvalidPushes(t *testing.T) {
 	}
 }
 
-// A repeated push is signed again, but a second payload for the same slot is not.
+// A DA committee member signs again if the leader resends a payload, but does not sign a second payload for the same
+// view.
 func TestReceiveSignsOnePayloadPerSlot(t *testing.T) {
 	f := newPushTest(t)
 	for range 2 {

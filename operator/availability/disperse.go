@@ -10,7 +10,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// sharer extracts shares from an encoded payload. *savoiardi.Shards implements it.
+// sharer extracts an operator's share, which is its part of an erasure-coded payload. *savoiardi.Shards implements it.
 type sharer interface {
 	AppendShare(dst []byte, i types.OperatorIndex) ([]byte, error)
 }
@@ -30,12 +30,14 @@ type Dispersal struct {
 	has map[types.OperatorIndex]bool // operators whose share has been sent or is being sent
 	// every is set if no operator needs its share attached to the proposal.
 	every bool
-	// the leader's encoded batch.Note (batch references or transaction tags), which is sent with the proposal
+	// note is the encoded batch.Note that is sent with the proposal. It lists the payload's mempool batches or
+	// transactions.
 	note []byte
 }
 
-// Annotate sets the encoded batch.Note that is sent with every proposal message. If alone is true, the message has no
-// share, because operators rebuild the payload from the batches that the note references.
+// Annotate sets the encoded batch.Note, a description of the payload's contents that is sent with every proposal
+// message. If alone is true, the message has no share, because operators rebuild the payload from the mempool batches
+// that the note lists.
 func (d *Dispersal) Annotate(note []byte, alone bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -141,8 +143,8 @@ func (l *Layer) newDispersal(ep types.Epoch, data []byte, table []types.Namespac
 		Table: payload.HashTable(table)}}, nil
 }
 
-// Dispersed returns the dispersal of a block that this node proposed. If it is not in memory, for example after a
-// restart, Dispersed encodes the stored payload again.
+// Dispersed returns the erasure-coded payload of a block that this node proposed. If it is not in memory, for example
+// after a restart, Dispersed encodes the stored payload again.
 func (l *Layer) Dispersed(ctx context.Context, b *types.Block) (*Dispersal, error) {
 	e, err := l.admit(b)
 	if err != nil {
@@ -178,7 +180,7 @@ func (l *Layer) Dispersed(ctx context.Context, b *types.Block) (*Dispersal, erro
 // final.
 const attachedPayloads = 128 << 10
 
-// encodeShares fills in a dispersal's claim and shares.
+// encodeShares erasure-codes a payload, and fills in the Dispersal's commitment and the operators' shares.
 func (l *Layer) encodeShares(ctx context.Context, e *epoch, d *Dispersal, data []byte) (*Data, error) {
 	kept := &Data{Payload: data, Namespaces: d.Namespaces, Sound: true}
 	return kept, withEncoder(ctx, l.leading, e, func(enc *savoiardi.Encoder) (err error) {
@@ -210,7 +212,8 @@ func (l *Layer) storeData(k key, d *Data, share []byte, member bool) error {
 	return nil
 }
 
-// rememberDispersal caches the most recent dispersals, to resend proposals and to serve shares.
+// rememberDispersal caches the payloads that this node most recently erasure-coded as a leader, to resend proposals and
+// to serve shares.
 func (l *Layer) rememberDispersal(d *Dispersal) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

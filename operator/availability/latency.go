@@ -16,7 +16,7 @@ const (
 	tiers   int = iota
 )
 
-// latency holds the most recent response times of one tier.
+// latency holds the most recent response times of one kind of data source, such as the relay.
 type latency struct {
 	ring [64]time.Duration
 	n    int // total number of samples
@@ -39,8 +39,8 @@ func (l *Layer) sample(from tier, d time.Duration) {
 	recent.n++
 }
 
-// hedge returns how long to wait for a tier before also trying the next one. It is the tier's recent p95 latency
-// (docs/tiramisu.md, "Retrieval").
+// hedge returns how long to wait for one kind of data source before also trying the next kind. It is that kind's recent
+// p95 latency (docs/tiramisu.md, "Retrieval").
 func (l *Layer) hedge(from tier) time.Duration {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -41,17 +41,17 @@ type Config struct {
 	// Encodings is the number of payloads that are verified concurrently, in addition to one being dispersed (default
 	// 2). Each needs about 5 times its size in memory.
 	Encodings int
-	// Requests is the initial number of concurrent share requests per payload (default 8). It doubles whenever the
-	// Hedge delay passes without a result.
+	// Requests is the initial number of concurrent share requests per payload (default 8). It doubles whenever the time
+	// in the Hedge field passes without a result.
 	Requests int
 	// delay before also trying the next source, used until its p95 latency is measured (default 250 ms)
 	Hedge      time.Duration
 	Patience   time.Duration // timeout for one request (default 10 s)
-	Dispersals int           // this node's dispersals that are cached for resending (default 3)
+	Dispersals int           // this node's own encoded payloads that are cached for resending (default 3)
 	Recent     int           // payloads that are cached for namespace proofs and peers (default 4)
 	PerPeer    int           // concurrent requests to one operator (default 8)
-	Relay      Relay         // the Cocoa relay, or nil
-	Report     Report        // may be nil
+	Relay      Relay         // an untrusted server that speeds up payload distribution, or nil
+	Report     Report        // called when a peer sends invalid data; may be nil
 	// Reopen is called to open a past epoch again when a peer requests one of its shares. It may be nil.
 	Reopen func(types.Epoch) bool
 }
@@ -105,7 +105,8 @@ type cachedData struct {
 	data *Data
 }
 
-// Layer is an operator's data availability layer. It disperses, stores, serves and retrieves payloads.
+// Layer is an operator's data availability layer. It erasure-codes payloads into one share per operator, and stores,
+// serves and retrieves them.
 type Layer struct {
 	cfg     Config
 	store   Store
@@ -128,7 +129,7 @@ type Layer struct {
 	latency    [tiers]latency
 
 	unproposed unproposedShares
-	arriving   map[key]chan struct{} // closed when a pushed payload has been stored or rejected
+	arriving   map[key]chan struct{} // closed when a payload sent ahead of its proposal is stored or rejected
 
 	reputations *reputations
 }
@@ -199,9 +200,9 @@ func (l *Layer) Check(b *types.Block) error {
 	return reject(payload.Check(&b.Header, b.Namespaces))
 }
 
-// Accept verifies and stores this node's share of a proposed block. If it returns nil, the node may vote for the block
-// (R3). If share is nil, Accept uses a share that arrived earlier (AcceptUnproposed) or is on disk. The empty payload
-// needs no share. Invalid input results in a *Refusal.
+// Accept verifies and stores this node's erasure-coded share of a proposed block's payload. If it returns nil, the node
+// may vote for the block (rule R3 in docs/protocol.md). If share is nil, Accept uses a share that arrived earlier
+// (AcceptUnproposed) or is on disk. The empty payload needs no share. Invalid input results in a *Refusal.
 func (l *Layer) Accept(ctx context.Context, b *types.Block, share []byte) error {
 	e, err := l.admit(b)
 	if err != nil || b.Header.PayloadSize == 0 {
@@ -249,8 +250,8 @@ func (l *Layer) admit(b *types.Block) (*epoch, error) {
 	return l.epoch(b.Slot.Epoch)
 }
 
-// Serve responds to a peer's request with stored or recently dispersed data. It encodes a payload at most twice to
-// compute shares, so all further requests are cheap.
+// Serve responds to a peer's request for a payload or a share of it, from the store or from this node's recent
+// proposals. It encodes a payload at most twice to compute shares, so all further requests are cheap.
 func (l *Layer) Serve(ctx context.Context, raw []byte) ([]byte, error) {
 	q, err := decodeRequest(raw)
 	if err != nil {
@@ -318,7 +319,7 @@ func (l *Layer) ownShare(ctx context.Context, k key, of types.OperatorIndex) (sh
 		if share, err = l.storedShare(k); err != nil || share != nil {
 			return err
 		}
-		// a copy, because reencode modifies it and d is shared
+		// Copy d, because it is shared and reencode modifies its argument.
 		again := &Data{Payload: d.Payload, Namespaces: d.Namespaces}
 		if share, err = l.reencode(ctx, e, enc, again, k.Commitment, nil); err != nil {
 			return err

@@ -224,8 +224,8 @@ func (c *cluster) asksForShare(i types.OperatorIndex, b *types.Block, d *Dispers
 	}
 }
 
-// An operator that has all of a payload's batches on disk can vote without writing them again. It still serves its
-// share, even after the epoch has ended.
+// An operator that already has a payload's transactions on disk, in mempool batches, can vote without writing them
+// again. It still serves its share, even after the epoch has ended.
 func TestAdoptLinkedDoesNotRewritePayload(t *testing.T) {
 	w := newCluster(t, 1, 1, 1, 1)
 	b, d, data := w.propose(0, 50_000)
@@ -256,7 +256,8 @@ func TestAdoptLinkedDoesNotRewritePayload(t *testing.T) {
 	}
 }
 
-// A leader also avoids the second write, and serves shares to operators that lack a batch, even after a restart.
+// A leader does not write a payload again if its transactions are already on disk in mempool batches. It still serves
+// shares to operators that lack a batch, even after a restart.
 func TestDisperseLinkedComputesSharesOnRequest(t *testing.T) {
 	w := newCluster(t, 1, 1, 1, 1)
 	b, want, data := w.propose(0, 50_000)

@@ -68,8 +68,8 @@ func (c *cluster) fetch(i int, b *types.Block, want []byte) time.Duration {
 	return time.Since(began)
 }
 
-// Only the relay is used while it responds. Operators are tried immediately if it fails or lies, and after the hedge
-// delay if it hangs. The relay is used again later.
+// Retrieval uses only the relay while that responds. Operators are tried immediately if it fails or lies, and after a
+// short delay if it hangs. The relay is used again later.
 func TestRetrievePrefersRelayAndFallsBack(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newCluster(t, 1, 1, 1, 1)
@@ -198,8 +198,8 @@ func TestHedgeFollowsRecentLatency(t *testing.T) {
 	})
 }
 
-// Whenever the hedge delay passes without a result, retrieval sends more requests. If the first sources hang, it
-// therefore takes a few hedge delays, not a request timeout.
+// Retrieval sends more requests whenever a short delay (the hedge delay) passes without a result. If the first sources
+// hang, it therefore takes a few such delays, not a request timeout.
 func TestHedgeIncreasesConcurrency(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		weights := make([]types.Weight, 31)
@@ -209,7 +209,8 @@ func TestHedgeIncreasesConcurrency(t *testing.T) {
 		w := newCluster(t, weights...)
 		b, d, data := w.propose(30, 400_000)
 		w.accept(b, d)
-		// Operators 1 to 10 hang. They are asked first: 8 requests go out at once, and 16 after the hedge delay.
+		// Operators 1 to 10 hang. They are asked first: 8 requests go out at once, and the limit doubles to 16 after a
+		// short delay.
 		for i := range types.OperatorIndex(10) {
 			w.act(hanging, i+1)
 		}

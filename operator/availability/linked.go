@@ -15,8 +15,9 @@ type linker interface {
 	PutLinkedPayload(epoch types.Epoch, commitment types.Hash, head, data []byte, parts []store.Part) error
 }
 
-// DisperseLinked is like Disperse, for a payload whose bytes are already on disk in the given parts of batch files.
-// Voters rebuild it from their own batches, so shares are only computed if one is requested.
+// DisperseLinked prepares a leader's payload like Disperse, when its bytes are already on disk in the given parts of
+// the mempool's batch files. Voters rebuild it from their own copies of the batches, so erasure-coded shares are only
+// computed if one is requested.
 func (l *Layer) DisperseLinked(ctx context.Context, ep types.Epoch, data []byte, table []types.Namespace,
 	parts []store.Part) (*Dispersal, error) {
 	disk, ok := l.store.(linker)

@@ -5,19 +5,20 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// pushHead is the length of a push without its body.
+// pushHead is the length of the fixed fields of a push, the message in which a leader sends payload data ahead of its
+// proposal.
 const pushHead = 1 + 1 + 8 + 8 + 8 + 32 + 8 + 32
 
-// MaxPushAnswer is the maximum size of the response to a push.
+// MaxPushAnswer is the maximum size of an operator's response to payload data that a leader sent ahead of its proposal.
 const MaxPushAnswer = 1 + 64
 
-// MaxPush returns the maximum size of a push if payloads have at most maxPayload bytes. A push contains either a whole
-// payload with its table, or a share.
+// MaxPush returns the maximum size of a push, the message that a leader sends ahead of its proposal, if payloads have
+// at most maxPayload bytes. A push contains either a whole payload with its namespace table, or a share.
 func MaxPush(maxPayload uint64) int {
 	return pushHead + max(payloadResponseLimit(maxPayload), 4*int(maxPayload))
 }
 
-// pushKind identifies the content of a push.
+// pushKind identifies what a leader sends to an operator ahead of its proposal.
 type pushKind uint8
 
 const (
@@ -29,7 +30,7 @@ const (
 // push is the message that the leader of Slot sends before it proposes its block.
 type push struct {
 	Kind  pushKind
-	Slot  types.Slot // always in a steady era, so the lane is 0
+	Slot  types.Slot // the proposal's position; its lane is 0, because only leaderless consensus uses lanes
 	Claim savoiardi.Claim
 	Body  []byte
 }
@@ -68,8 +69,8 @@ func decodePush(b []byte) (push, error) {
 	return p, nil
 }
 
-// The response to a push starts with one byte: 0 means not accepted, 1 means verified and accepted, and 2 means
-// accepted and followed by a DA committee member's Availability signature.
+// The response to a leader's push message starts with one byte: 0 means not accepted, 1 means verified and accepted,
+// and 2 means accepted and followed by a DA committee member's signature for the payload.
 
 func encodePushResponse(taken bool, sig *types.Signature) []byte {
 	switch {

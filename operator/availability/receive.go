@@ -10,8 +10,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Receive handles a push from an authenticated operator and returns the response. Invalid input results in a *Refusal.
-// Other errors are local, usually from the disk.
+// Receive handles a share or payload that an authenticated leader sent ahead of its proposal, and returns the response.
+// Invalid input results in a *Refusal. Other errors are local, usually from the disk.
 func (d *Dispatcher) Receive(ctx context.Context, from types.Address, raw []byte) ([]byte, error) {
 	m, err := decodePush(raw)
 	if err != nil {
@@ -80,8 +80,8 @@ func (d *Dispatcher) storePayload(ctx context.Context, from types.OperatorIndex,
 	return encodePushResponse(true, &sig), nil
 }
 
-// storeDocument verifies and stores the payload of a push. If the push has no body, it fetches the payload from the
-// relay.
+// storeDocument verifies and stores a payload that a leader sent ahead of its proposal. If the message only names the
+// payload, it fetches the payload from the relay.
 func (d *Dispatcher) storeDocument(ctx context.Context, e *epoch, k key, m *push) error {
 	document := m.Body
 	if m.Kind == pushReference {
@@ -122,7 +122,7 @@ func (d *Dispatcher) checkDocument(c savoiardi.Claim, data *Data) error {
 	return payload.CheckTable(data.Namespaces, c.Size)
 }
 
-// reserve records the payload for a slot. It returns false if the slot already has a different one.
+// reserve records which payload this node accepts for a view. It returns false if the view already has a different one.
 func (d *Dispatcher) reserve(s types.Slot, commitment types.Hash) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -9,8 +9,8 @@ import (
 // recordVersion is the version of the storage format. It is independent of wireVersion.
 const recordVersion = 1
 
-// recordHead returns the part of a stored record that precedes the payload: version u8 ‖ sound u8 ‖ count u32 ‖ shard
-// roots ‖ table.
+// recordHead returns the metadata that precedes a payload on disk: version u8 ‖ correctly encoded u8 ‖ shard count u32
+// ‖ shard roots ‖ namespace table.
 func recordHead(d *Data) []byte {
 	w := types.Writer{}
 	w.Grow(16 + len(d.Roots)*len(types.Hash{}) + 16*len(d.Namespaces))

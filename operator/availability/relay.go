@@ -13,9 +13,10 @@ import (
 // A document is an encoded payload with its namespace table: version u8 ‖ rows u32 ‖ (id u64 ‖ end u32 ‖ count u32) ‖
 // payload. Operators use the same format to send each other whole payloads.
 type Relay interface {
-	// Get returns the document for a commitment, which may have at most limit bytes. The error wraps ErrUnavailable if
-	// the relay does not have it.
+	// Get returns the payload and namespace table for a commitment, in an encoding of at most limit bytes. The error
+	// wraps ErrUnavailable if the relay does not have it.
 	Get(ctx context.Context, commitment types.Hash, limit int) ([]byte, error)
-	// Put uploads a document. The relay encodes it for the epoch's committee and sends each operator its share.
+	// Put uploads a payload with its namespace table. The relay erasure-codes it for the epoch's committee and sends
+	// each operator its share.
 	Put(ctx context.Context, epoch types.Epoch, commitment types.Hash, document []byte) error
 }

@@ -64,7 +64,7 @@ func (r *reputations) acquire(ctx context.Context, from source) (leave func(), e
 	return func() { <-tokens }, acquire(ctx, tokens)
 }
 
-// penalize moves a source to the end of the order for a while.
+// penalize makes a source the last choice for downloads, for a while.
 func (r *reputations) penalize(from source, penalty time.Duration) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

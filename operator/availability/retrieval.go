@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	// maxPayloadRequests is the number of operators from which the whole payload is requested, until all share requests
-	// have failed.
+	// maxPayloadRequests is the number of operators that are asked for the whole payload. More are only asked once all
+	// requests for shares have failed.
 	maxPayloadRequests = 3
 	// wholeBudget is the most that a proposer should upload if all operators request the whole payload from it. Larger
 	// payloads come from the relay, the DA committee or shares. The proposer's upload therefore does not grow with the
@@ -134,7 +134,7 @@ func (r *retrieval) appendOther(list []types.OperatorIndex, i int) []types.Opera
 	return list
 }
 
-// addOwn adds this node's stored share to the recovery.
+// addOwn adds this node's stored share to the shards from which the payload will be decoded.
 func (r *retrieval) addOwn(ctx context.Context) error {
 	raw, err := r.l.store.Share(r.key.Epoch, r.key.Commitment)
 	if err != nil || raw == nil || !r.e.self.Member {
@@ -321,7 +321,8 @@ func (r *retrieval) penalize(ctx context.Context, a response) {
 	}
 }
 
-// penalizeSlow penalizes the sources of the current tier that did not respond within the hedge delay.
+// penalizeSlow lowers the priority of the sources that were asked most recently and had not responded when it was time
+// to try the next kind of source.
 func (r *retrieval) penalizeSlow() {
 	for from, at := range r.pending {
 		if at == r.tier {

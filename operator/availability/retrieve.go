@@ -17,8 +17,8 @@ type Data struct {
 	Payload    []byte
 	Namespaces []types.Namespace // the table that the commitment binds
 	Roots      []types.Hash      // the roots of all shards, for namespace proofs
-	// Sound is true if the payload was encoded correctly, so that this node may sign Availability. Otherwise no payload
-	// matches the commitment, and all operators treat it as empty (docs/tiramisu.md, "Recover").
+	// Sound is true if the payload was erasure-coded correctly, so that this node may sign a statement that says so.
+	// Otherwise no payload matches the commitment, and all operators treat it as empty (docs/tiramisu.md, "Recover").
 	Sound bool
 
 	hashes atomic.Pointer[[]types.Hash] // cached transaction hashes
@@ -200,7 +200,8 @@ func (l *Layer) reencode(ctx context.Context, e *epoch, enc *savoiardi.Encoder, 
 	return enc.AppendShare(make([]byte, 0, size), e.self.Index)
 }
 
-// compare is like reencode, but does not return a share.
+// compare erasure-codes a payload and checks the result against the commitment. Unlike reencode, it does not return a
+// share.
 func (l *Layer) compare(ctx context.Context, enc *savoiardi.Encoder, d *Data, commitment types.Hash,
 	keep savoiardi.Keep, from *savoiardi.Recovery) error {
 	claim := savoiardi.Claim{Commitment: commitment, Size: uint64(len(d.Payload)),

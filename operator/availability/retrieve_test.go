@@ -50,7 +50,8 @@ func TestRetrieveToleratesAnyThirdOffline(t *testing.T) {
 	}
 }
 
-// An operator that had no share has one after retrieval, so the payload survives the loss of another f.
+// An operator that had no share of a payload has one after retrieving it, so the payload survives if more operators
+// fail later.
 func TestRetrievalRepairsTheOwnShare(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newCluster(t, 1, 1, 1, 1)
@@ -76,7 +77,7 @@ func TestRetrievalRepairsTheOwnShare(t *testing.T) {
 	})
 }
 
-// This checks claim 3. Dishonest peers can only cause delays, and are reported.
+// Dishonest peers can only cause delays, and are reported (claim 3 in docs/tiramisu.md).
 func TestRetrieveReportsLyingPeers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newCluster(t, 1, 1, 1, 1, 1, 1, 1)
@@ -102,8 +103,8 @@ func TestRetrieveReportsLyingPeers(t *testing.T) {
 	})
 }
 
-// This checks claim 3 with invalid parity shards. Every operator finds the payload empty, whichever shards it uses, and
-// none builds a namespace proof.
+// If a payload has invalid parity shards, every operator finds it empty, whichever shards it uses, and none builds a
+// namespace proof (claim 3 in docs/tiramisu.md).
 func TestRetrieveTreatsBadEncodingAsEmpty(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newCluster(t, 1, 1, 1, 1, 1, 1, 1)

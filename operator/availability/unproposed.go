@@ -88,7 +88,8 @@ func (l *Layer) HasMatchingShare(ctx context.Context, b *types.Block) bool {
 	return err == nil
 }
 
-// unproposedShare returns the cached share for a payload, or nil if there is none with exactly this claim.
+// unproposedShare returns the share of a payload that arrived before its proposal. It returns nil unless the share was
+// verified for the commitment, size and namespace table in claim.
 func (l *Layer) unproposedShare(k key, claim savoiardi.Claim) []byte {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -98,7 +99,8 @@ func (l *Layer) unproposedShare(k key, claim savoiardi.Claim) []byte {
 	return nil
 }
 
-// arrive records that a push for the payload is being processed. Call done when that is finished.
+// arrive records that data which a leader sent ahead of its proposal is being processed. Call done when that is
+// finished.
 func (l *Layer) arrive(k key) (done func()) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -114,8 +116,8 @@ func (l *Layer) arrive(k key) (done func()) {
 	}
 }
 
-// awaitArrival waits until a push for the payload has been processed. It returns false if none is in progress, or if
-// ctx ends.
+// awaitArrival waits until the data that a leader sent ahead of its proposal has been processed. It returns false if
+// none is being processed, or if ctx ends.
 func (l *Layer) awaitArrival(ctx context.Context, k key) bool {
 	l.mu.Lock()
 	ch := l.arriving[k]

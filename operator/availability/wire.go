@@ -63,7 +63,7 @@ func DecodeProposal(b []byte, limit int) (ProposalWithShare, error) {
 type requestKind uint8
 
 const (
-	kindShare   requestKind = 1 // operator Of's share, from that operator or from the proposer
+	kindShare   requestKind = 1 // the share of the operator in the Of field, from that operator or from the proposer
 	kindPayload requestKind = 2 // the whole payload
 
 	kindBadEncoding requestKind = 3 // the bad-encoding proof

@@ -89,8 +89,8 @@ func (ex *Exchange) verifyClaims(claims []verify.Claim, good []bool) {
 	}
 }
 
-// setCertificate records in the pool whether a certificate is valid, and returns its batch if that is pending. The
-// transactions of a certified batch are marked, so that this node does not batch them again.
+// setCertificate records whether a batch's certificate is valid, and returns the batch if it is pending. If the
+// certificate is valid, the mempool is told, so that this node does not put the same transactions into another batch.
 func (ex *Exchange) setCertificate(cert *types.AvailabilityCert, good bool) *batch.Batch {
 	ex.mu.Lock()
 	b, _ := ex.pool.Get(cert.Payload)

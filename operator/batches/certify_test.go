@@ -36,8 +36,8 @@ func numbered(from, n int) (txs []payload.Transaction) {
 	return txs
 }
 
-// A batch that is ordered before this node leads needs no pairing. The batches that it orders itself need one
-// multi-pairing in total.
+// A node only verifies a batch's certificate when it puts the batch into its own proposal, and then verifies all such
+// certificates in one multi-pairing.
 func TestCertificatesAreVerifiedLazily(t *testing.T) {
 	w := newCluster(t, 4)
 	a := w.nodes[3]

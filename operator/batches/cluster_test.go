@@ -23,7 +23,7 @@ import (
 
 const (
 	patience = 60 * time.Second
-	backlog  = 200_000 // pending bytes at which an author stops batching
+	backlog  = 200_000 // bytes of unordered batches at which an operator stops creating more
 )
 
 var domain = types.Domain{ChainID: 31337, AVS: types.Address{1}}

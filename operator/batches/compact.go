@@ -7,9 +7,9 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// compact moves live records out of the emptiest files, while the dead bytes exceed the live bytes by more than
-// spareFiles full files. Otherwise an operator could fill the disk by keeping one small batch pending in every file.
-// The caller holds d.writing, and has an open file.
+// compact moves the records of pending batches (live bytes) out of the emptiest files, while the obsolete bytes exceed
+// the live bytes by more than spareFiles full files. Otherwise an operator could fill the disk by keeping one small
+// batch pending in every file. The caller holds d.writing, and has an open file.
 func (d *disk) compact() error {
 	for {
 		number, ok := d.emptiest()
@@ -25,7 +25,7 @@ func (d *disk) compact() error {
 	}
 }
 
-// emptiest returns the file with the fewest live bytes, or false if compaction is not needed.
+// emptiest returns the file with the fewest bytes of pending batches, or false if compaction is not needed.
 func (d *disk) emptiest() (number uint64, ok bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -39,7 +39,7 @@ func (d *disk) emptiest() (number uint64, ok bool) {
 	return number, ok && dead > live+spareFiles*d.full
 }
 
-// move copies a file's live records to the newest file. Batches that are dropped meanwhile stay dropped.
+// move copies a file's records of pending batches to the newest file. Batches that are dropped meanwhile stay dropped.
 func (d *disk) move(number uint64) error {
 	d.mu.Lock()
 	live := map[int64]types.Hash{}

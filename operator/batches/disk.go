@@ -20,7 +20,7 @@ import (
 const (
 	fileSuffix = ".batches"
 	fullFile   = 16 << 20 // size at which a new file is started
-	spareFiles = 4        // this many files' worth of dead bytes never triggers compaction
+	spareFiles = 4        // this many files' worth of obsolete records never triggers compaction
 )
 
 // disk stores pending batches and their certificates as records in shared append-only files. Records that arrive during
@@ -302,8 +302,8 @@ func (d *disk) release(p position) {
 	}
 }
 
-// transactions returns the location of a batch's transactions, which are the last size bytes of its record. If the
-// store links to a file, the data outlives this package's deletion of it.
+// transactions returns the file range of a batch's transactions, which are the last size bytes of its record. The
+// node's block store can hard-link that file, and the data then outlives this package's deletion of it.
 func (d *disk) transactions(digest types.Hash, size int) (store.Part, bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -55,7 +55,7 @@ type Signer interface {
 // Pool is the node's mempool (core/mempool with a lock). It rejects transactions that are already in the chain.
 type Pool interface {
 	Lend(limit, count int) ([]payload.Transaction, []types.Hash)
-	Fills(limit, count int) bool // reports whether limit bytes or count transactions can be lent
+	Fills(limit, count int) bool // reports whether Lend has enough to reach limit bytes or count transactions
 	MarkBatched(txs []types.Hash)
 	Reclaim(txs []types.Hash)
 	// Restore adds a transaction that another operator accepted earlier. It does nothing if the transaction is already
@@ -81,8 +81,8 @@ type Config struct {
 	Chain      Chain
 	Dir        string // directory for batch files, not shared with other nodes
 	Log        zerolog.Logger
-	// Blame is called for an author whose certificate is invalid. Because verification is lazy, this happens after the
-	// announcement was acknowledged.
+	// Blame is called for an operator that announced an invalid certificate for its own batch. Certificates are only
+	// verified when needed, so this happens after the announcement was acknowledged.
 	Blame func(batch.Author, error)
 
 	// Payload is the payload size that every leader of the chain supports (default batch.MaxBytes). Larger transactions
@@ -122,13 +122,14 @@ func setDefault[T comparable](field *T, value T) {
 
 const (
 	authorCount      = 256     // maximum pending batches per author
-	minAuthorBytes   = 4 << 20 // minimum byte quota per author
+	minAuthorBytes   = 4 << 20 // minimum bytes of pending batches that each operator may have
 	blocks           = 512     // unfinalized blocks whose transactions are tracked
 	wanted           = 1024    // queue size for certified batches that must be fetched
 	announceAttempts = 3       // attempts to announce a certificate to an operator
 )
 
-// Exchange is one operator's part of the reliable mempool. Create it with New, and start it with Run.
+// Exchange is one operator's part of the reliable mempool, in which a quorum stores each batch of pending transactions
+// on disk and certifies that. Create it with New, and start it with Run.
 type Exchange struct {
 	cfg       Config
 	disk      *disk
@@ -158,8 +159,8 @@ var (
 	ErrOffence = errors.New("invalid batch or certificate")
 )
 
-// New loads the pending batches from cfg.Dir. The number of operators determines each author's quota. Call EnterEpoch
-// before Run.
+// New loads the pending batches from cfg.Dir. The number of operators determines how much space each one's batches may
+// use. Call EnterEpoch before Run.
 func New(cfg Config, operators int) (*Exchange, error) {
 	cfg = cfg.withDefaults()
 	x := &Exchange{cfg: cfg, certifier: availability.NewCertifier(cfg.Domain, cfg.Crypto), making: make(chan struct{},
@@ -180,7 +181,8 @@ func New(cfg Config, operators int) (*Exchange, error) {
 	return x, nil
 }
 
-// restoreBatch adds a stored batch to the pool, and marks those of its transactions that have been finalized since.
+// restoreBatch makes a batch from the previous run pending again, and notes which of its transactions have been
+// finalized since.
 func (ex *Exchange) restoreBatch(k storedBatch) error {
 	if _, err := ex.noteDecided(k.batch.Hashes()); err != nil {
 		return err
@@ -197,8 +199,8 @@ func (ex *Exchange) restoreBatch(k storedBatch) error {
 	return nil
 }
 
-// noteDecided looks up transactions in the chain, and marks the finalized ones in the pool. It reports whether there
-// were any.
+// noteDecided looks up transactions in the chain, and records the finalized ones so that they are no longer pending. It
+// reports whether there were any.
 func (ex *Exchange) noteDecided(txs []types.Hash) (any bool, err error) {
 	decided, err := ex.cfg.Chain.Decided(txs)
 	if err != nil {

@@ -121,8 +121,8 @@ func TestDuplicateSubmissionIsOrderedOnce(t *testing.T) {
 	}
 }
 
-// An author stops batching while its batches are not ordered, and its transactions stay in the mempool. Other authors
-// continue.
+// An operator stops creating batches while too many of its batches await inclusion in a block, and its transactions
+// stay in the mempool. Other operators continue.
 func TestAuthorStopsAtBacklogLimit(t *testing.T) {
 	w := newCluster(t, 4)
 	const size = 40_000
@@ -142,7 +142,8 @@ func TestAuthorStopsAtBacklogLimit(t *testing.T) {
 	w.nodes[0].certified(10 - backlog/size)
 }
 
-// If other authors have a large backlog, an author stops earlier, but never while it has no pending batch.
+// An operator stops creating batches sooner if many batches of other operators await inclusion, but never while it has
+// no pending batch itself.
 func TestAuthorStopsEarlierUnderSharedBacklog(t *testing.T) {
 	const size = backlog / 5
 	w := newClusterWith(t, 4, size)
@@ -169,8 +170,8 @@ func TestAuthorSendsOnlyFullBatchesUnderBacklog(t *testing.T) {
 		}
 		w.nodes[0].certified(5)
 		var own []types.Hash
-		// The number of transactions left in the mempool. The first batch is sent at once, and later ones only when
-		// full.
+		// want is the number of transactions left in the mempool. The first batch is sent at once, and later ones only
+		// when full.
 		for k, want := range []int{0, 1, 0, 1} {
 			half := sizedTx(k, size/2)
 			own = append(own, half.Hash())

@@ -50,8 +50,8 @@ func (ex *Exchange) Propose(above []types.Hash, limit int) (r *Resolved, unseen 
 	}
 }
 
-// Ordered reports for each transaction whether it is final, or is in one of the undecided ancestor blocks listed in
-// above. A leader uses it for transactions that it orders outside of batches.
+// Ordered reports for each transaction whether it is final, or is in one of the undecided ancestor blocks listed in the
+// argument above. A leader uses it for transactions that it takes directly from the mempool instead of from batches.
 func (ex *Exchange) Ordered(above, txs []types.Hash) ([]bool, error) {
 	out := make([]bool, len(txs))
 	// Check the pool before the chain's index. The pool forgets a block once the index has it, so the other order could
@@ -75,7 +75,7 @@ func (ex *Exchange) Ordered(above, txs []types.Hash) ([]bool, error) {
 	return out, nil
 }
 
-// UnknownBlocks returns the block hashes in above that have not been passed to NoteBlock.
+// UnknownBlocks returns those of the given blocks whose transactions have not been recorded with NoteBlock.
 func (ex *Exchange) UnknownBlocks(above []types.Hash) []types.Hash {
 	ex.mu.Lock()
 	defer ex.mu.Unlock()
@@ -143,7 +143,7 @@ func (ex *Exchange) Parts(r *Resolved) []store.Part {
 
 // NoteBlock records the transactions of a block that is not final yet, which are none for an empty block. Propose
 // cannot build on a block until this is called. The list can come from this node's own proposal, from the payload, or
-// from the leader's note.
+// from the description that the leader sent with its proposal.
 func (ex *Exchange) NoteBlock(block types.Hash, txs []batch.Tag) {
 	ex.mu.Lock()
 	defer ex.mu.Unlock()
@@ -162,8 +162,8 @@ func (ex *Exchange) NoteDecided(block types.Hash, txs []types.Hash) error {
 	return ex.dropBatches(done)
 }
 
-// Waiting returns up to limit certified transactions that are not final, oldest first. Consensus counts the views for
-// which leaders omit them (R7(c)).
+// Waiting returns up to limit transactions of certified batches that are not final, oldest first. Consensus detects
+// censorship by counting the views in which leaders omit them (rule R7(c) in docs/protocol.md).
 func (ex *Exchange) Waiting(limit int) ([]types.Hash, error) {
 	for {
 		ex.mu.Lock()

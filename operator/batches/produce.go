@@ -96,10 +96,10 @@ func (ex *Exchange) makeBatch(ctx context.Context, group *errgroup.Group) (bool,
 	return true, nil
 }
 
-// hasBacklog reports whether this node has so many pending bytes that another batch would cost every operator a write
-// without being ordered sooner. If other authors also have a large backlog, a third of the limit is enough to use every
-// turn, and waiting makes batches larger. Other authors' batches alone never stop this node, because that would make
-// its users wait the longest.
+// hasBacklog reports whether so many of this node's batches await inclusion that another would cost every operator a
+// write without being included sooner. If other operators also have many waiting, a third of the limit is enough to
+// fill this node's part of each block, and waiting makes batches larger. Their batches alone never stop this node,
+// because that would make its users wait the longest.
 func (ex *Exchange) hasBacklog(a batch.Author) bool {
 	ex.mu.Lock()
 	defer ex.mu.Unlock()
@@ -140,7 +140,7 @@ func (ex *Exchange) compose(p types.Protocol,
 	encoded, digest = b.Encode(), b.Digest()
 	if err := ex.admit(digest, b, encoded); err != nil {
 		var refusal *batch.Refusal
-		if errors.As(err, &refusal) { // this node's quota is full, so the transactions have to wait
+		if errors.As(err, &refusal) { // this node has too many pending batches, so the transactions have to wait
 			ex.cfg.Pool.Reclaim(b.Hashes())
 			return nil, digest, nil, nil
 		}
@@ -182,7 +182,8 @@ func (ex *Exchange) admit(digest types.Hash, b *batch.Batch, encoded []byte) err
 	err := ex.pool.Add(digest, b)
 	ex.mu.Unlock()
 	var refusal *batch.Refusal
-	if errors.As(err, &refusal) && refusal.Reason != batch.Known { // other batches used the quota meanwhile
+	// concurrent batches have used up the space meanwhile
+	if errors.As(err, &refusal) && refusal.Reason != batch.Known {
 		return errors.Join(err, ex.disk.drop(digest))
 	}
 	return err

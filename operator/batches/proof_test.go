@@ -9,8 +9,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// A voter that resolves the references gets the leader's commitment and computes its own share. A rollup verifies its
-// namespace against the header, as for any other block.
+// A voter that rebuilds a payload from the batches that a proposal lists gets the leader's commitment, and computes its
+// own erasure-coded share. A rollup verifies its namespace against the header, as for any other block.
 func TestResolvedPayloadMatchesCommitmentAndProofs(t *testing.T) {
 	w := newCluster(t, 4)
 	must(t, w.nodes[0].submit(tx(7, "seven from 0")))

@@ -44,7 +44,7 @@ func (ex *Exchange) receiveBatch(from types.Address, encoded []byte) ([]byte, er
 		return nil, fmt.Errorf("%w: this node is not in the committee of epoch %d", ErrEpoch, b.Author.Epoch)
 	}
 	for _, tx := range b.Transactions() {
-		if tx.Size() > ex.cfg.Payload { // it could never be ordered
+		if tx.Size() > ex.cfg.Payload { // a transaction that is larger than a payload could never be included
 			return nil, fmt.Errorf("%w: transaction of %d bytes does not fit in a payload of %d bytes", ErrOffence,
 				len(tx.Data),
 				ex.cfg.Payload)
@@ -65,8 +65,9 @@ func (ex *Exchange) receiveBatch(from types.Address, encoded []byte) ([]byte, er
 	return sig[:], nil
 }
 
-// refreshDecided detects a late batch whose transactions are already final and no longer cached. Checking the first
-// transaction is enough, because Propose and Waiting look up all transactions before they use them.
+// refreshDecided detects a batch that arrives so late that its transactions are already final, and have left the cache
+// of recently finalized ones. Checking the first transaction is enough, because Propose and Waiting look up all
+// transactions before they use them.
 func (ex *Exchange) refreshDecided(b *batch.Batch) error {
 	if decided, err := ex.noteDecided(b.Hashes()[:1]); !decided || err != nil {
 		return err

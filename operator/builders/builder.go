@@ -50,16 +50,16 @@ type BuilderConfig struct {
 	Now      func() time.Time
 }
 
-// These errors mean that the leader's signature is invalid, that a claim matches no offer, and that the bundle pool is
-// full.
+// These errors mean that the leader's signature is invalid, that the leader requested a payload that was not offered,
+// and that the bundle pool is full.
 var (
 	ErrProof   = errors.New("not authenticated as the slot's leader")
 	ErrUnknown = errors.New("no such offer")
 	ErrFull    = errors.New("bundle pool is full")
 )
 
-// offeredPayload is the payload that was offered for a slot. Its transactions are reserved until the chain has passed
-// the slot.
+// offeredPayload is the payload that was offered to the leader of a view. Its transactions are reserved until the chain
+// has passed that view.
 type offeredPayload struct {
 	slot    types.Slot
 	parent  types.Hash
@@ -71,8 +71,8 @@ type offeredPayload struct {
 	parents int // number of parents for which a payload was built in this slot
 }
 
-// maxParents limits the payloads that are built for one slot. A leader may request again if its parent changes, but
-// payloads are built one at a time, so unlimited requests would block other leaders.
+// maxParents limits the payloads that are built for one view. A leader may request again if its parent block changes,
+// but payloads are built one at a time, so unlimited requests would block other leaders.
 const maxParents = 4
 
 // Builder builds payloads from submitted transactions and bundles, and offers them to leaders. It is safe for
@@ -89,8 +89,8 @@ type Builder struct {
 	height   types.Height     // height of the last finalized block, or 0 if unknown
 	leaders  committee.Observed
 	offered  map[types.Slot]*offeredPayload
-	unsold   int                  // consecutive payloads that were claimed but not finalized
-	toReview chan *offeredPayload // read by ReviewUnsold
+	unsold   int                  // consecutive payloads that a leader downloaded but that were not finalized
+	toReview chan *offeredPayload // unused payloads that ReviewUnsold must check for finalized transactions
 }
 
 // NewBuilder returns a Builder with an empty pool.
@@ -150,8 +150,8 @@ func (b *Builder) decided(bundle *market.Bundle) bool {
 // maxViewsAhead is how many views after the last finalized block a leader may request a payload for.
 const maxViewsAhead = 32
 
-// isUpcoming reports whether slot s is about to be proposed. Every operator leads some slot in the far future. Without
-// this check, it could use that slot to see all pending transactions and keep them reserved.
+// isUpcoming reports whether the view s is about to start. Every operator leads some view in the far future. Without
+// this check, it could use that view to see all pending transactions and keep them reserved.
 func (b *Builder) isUpcoming(s types.Slot) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -173,8 +173,8 @@ func (b *Builder) leaderIndex(com *committee.Committee, slot types.Slot) types.O
 	return b.leaders.Leader(com, slot)
 }
 
-// authenticate checks that p is a current signature by the leader of an upcoming slot in a steady era. It returns the
-// committee and the leader's address.
+// authenticate checks that p is an unexpired signature by the leader of an upcoming view in the normal, leader-based
+// mode of consensus. It returns the committee and the leader's address.
 func (b *Builder) authenticate(slot types.Slot, p Proof, challenge types.Hash) (*committee.Committee,
 	types.Address, error) {
 	now := uint64(b.cfg.Now().Unix())
@@ -243,8 +243,8 @@ func (b *Builder) find(s types.Slot) *offeredPayload {
 	return b.offered[s]
 }
 
-// choose selects bundles first, and then single transactions. It first releases the previous offer for this slot, and
-// the unclaimed offers for earlier slots.
+// choose selects the contents of a payload: all-or-nothing bundles first, and then single transactions. It first
+// releases the transactions of the previous offer for this view, and of earlier offers that no leader downloaded.
 func (b *Builder) choose(a *Ask) ([]payload.Transaction, []*market.Bundle) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -259,7 +259,8 @@ func (b *Builder) choose(a *Ask) ([]payload.Transaction, []*market.Bundle) {
 	var txs []payload.Transaction
 	for _, o := range taken {
 		txs = append(txs, o.Transactions...)
-		b.pool.MarkProposed(slot, o.Hashes()) // in case they were also submitted individually
+		// reserve the bundled transactions, which may also be in the pool individually
+		b.pool.MarkProposed(slot, o.Hashes())
 	}
 	return b.fill(slot, txs, left), taken
 }

@@ -72,7 +72,7 @@ func TestBuyerTakesHighestFundedOffer(t *testing.T) {
 	}
 }
 
-// passed returns a block whose leader used a different payload for the slot.
+// passed returns a block for the given view whose leader did not use the builder's payload.
 func (f *fixture) passed(slot types.Slot) *types.Words {
 	return &types.Words{Slot: slot, Header: types.Header{Proposer: f.table.Leader(slot)}}
 }
@@ -229,7 +229,8 @@ func TestBuyerBansBuilderThatDoesNotDeliver(t *testing.T) {
 	}
 }
 
-// Fees in other leaders' blocks count against the escrow until L1 shows that they were settled.
+// Fees that a builder owes for other leaders' blocks count against its escrow balance until L1 shows that they were
+// paid.
 func TestBuyerCountsFeesOwedToOtherLeaders(t *testing.T) {
 	w := newFixture(t)
 	url, b := w.builder(1, builders.Price{BaseGwei: 10}, 15)

@@ -94,8 +94,8 @@ func NewBuyer(cfg BuyerConfig) (*Buyer, error) {
 		}}}, nil
 }
 
-// Purchase is a payload and the offer that it was claimed under. The payload is unverified. The caller must encode it
-// and compare the commitment with the offer's.
+// Purchase is a payload that a leader downloaded from a builder, with the builder's offer for it. The payload is
+// unverified. The caller must erasure-code it and compare the commitment with the offer's.
 type Purchase struct {
 	wire.Document
 	Offer Offer
@@ -298,7 +298,7 @@ func (b *Buyer) Audit(ctx context.Context) error {
 	return nil
 }
 
-// claim signs a claim for the offered payload and downloads it.
+// claim signs a request for the offered payload, and downloads the payload.
 func (b *Buyer) claim(ctx context.Context, slot Slot, from receivedOffer) (*Purchase, error) {
 	ctx, cancel := context.WithTimeout(ctx, b.cfg.Patience)
 	defer cancel()

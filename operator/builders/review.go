@@ -9,11 +9,11 @@ import (
 // maxReviews limits the number of payloads that are queued for ReviewUnsold.
 const maxReviews = 16
 
-// queueReview withholds a payload's transactions from offers until ReviewUnsold has checked them. It returns false if
-// the queue is full. The caller must hold mu.
+// queueReview withholds a payload's transactions from offers until ReviewUnsold has checked whether they are already in
+// the chain. It returns false if the queue is full. The caller must hold mu.
 //
-// One claimed but unused payload usually means that the leader's view timed out. Two in a row suggest that the payload
-// contains a transaction that is already in the chain.
+// If a leader downloads a payload and does not use it, its view has usually timed out. Two such payloads in a row
+// suggest that they contain a transaction that is already in the chain.
 func (b *Builder) queueReview(p *offeredPayload) bool {
 	select {
 	case b.toReview <- p:

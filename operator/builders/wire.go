@@ -16,13 +16,14 @@ const (
 	PathHealth       = "/healthz"
 )
 
-// An operator's proof is valid for proofLifetime. The clocks of operator and builder may differ by maxClockSkew.
+// An operator's signature on a request is valid for proofLifetime. The clocks of operator and builder may differ by
+// maxClockSkew.
 const (
 	proofLifetime = 30 * time.Second
 	maxClockSkew  = 10 * time.Second
 )
 
-// Slot is the JSON form of a slot, as in the API's headers.
+// Slot is the JSON form of a position in consensus (types.Slot), as in the API's headers.
 type Slot struct {
 	Epoch types.Epoch `json:"epoch"`
 	Era   types.Era   `json:"era"`
@@ -92,7 +93,7 @@ func (s Slot) slot() types.Slot {
 	return types.Slot{Epoch: s.Epoch, Era: s.Era, View: s.View, Lane: s.Lane}
 }
 
-// challenge returns the hash of the request, which its proof signs.
+// challenge returns the hash of the request, which the leader signs to authenticate it.
 func (a *Ask) challenge() types.Hash {
 	w := types.Writer{}
 	w.U8('a')

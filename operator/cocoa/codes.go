@@ -93,7 +93,7 @@ func (c *codes) encode(ctx context.Context, of *code, payload []byte, table type
 	return f(claim, enc)
 }
 
-// parallel is a version of savoiardi's Encode that uses all cores.
+// parallel erasure-codes a payload on all cores.
 func parallel(ctx context.Context, enc *savoiardi.Encoder, payload []byte, table types.Hash) (savoiardi.Claim, error) {
 	if err := enc.Start(payload, table, enc.Params().KeepAll()); err != nil {
 		return savoiardi.Claim{}, err

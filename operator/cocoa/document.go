@@ -12,7 +12,8 @@ import (
 	"github.com/espresso-avs/espresso/operator/cocoa/wire"
 )
 
-// cachedDocument is an in-memory document with the data that namespace proofs need. It is immutable.
+// cachedDocument is an in-memory payload with its namespace table, and the hashes that namespace proofs need. It is
+// immutable.
 type cachedDocument struct {
 	doc   *wire.Document
 	raw   []byte // the encoded document, which doc aliases
@@ -20,7 +21,8 @@ type cachedDocument struct {
 	roots []types.Hash // the roots of all shards
 }
 
-// head returns the header that precedes a document in the disk cache: k u32 ‖ N u32 ‖ shard roots.
+// head returns the header that precedes a payload in the disk cache: the erasure code's parameters k and N as u32, and
+// then the Merkle roots of the shards.
 func (c *cachedDocument) head() []byte {
 	w := types.Writer{}
 	w.U32(uint32(c.code.K))
@@ -49,7 +51,7 @@ func headOf(item *cache.Item) (savoiardi.Code, int64, error) {
 	return c, n, nil
 }
 
-// body returns a reader for the document in a cached item.
+// body returns a reader for the encoded payload and namespace table in a cached item.
 func body(item *cache.Item) (*io.SectionReader, error) {
 	_, n, err := headOf(item)
 	if err != nil {
@@ -82,7 +84,7 @@ func loadDocument(item *cache.Item, limit uint64) (*cachedDocument, error) {
 	return k, r.Finish()
 }
 
-// documentCache is an in-memory LRU cache of documents, with a limit in bytes.
+// documentCache is an in-memory LRU cache of payloads with their namespace tables. It has a limit in bytes.
 type documentCache struct {
 	limit int64
 

@@ -78,7 +78,7 @@ func (s *Server) removeUnreadable(commitment types.Hash, err error) *httpError {
 }
 
 // namespace handles GET /v1/payloads/{commitment}/namespaces/{id}, which returns one namespace with its proof. The
-// reader also needs a soundness certificate (see package payload).
+// reader also needs the operators' certificate that the payload is correctly encoded (see package payload).
 func (s *Server) namespace(w http.ResponseWriter, r *http.Request) {
 	var commitment types.Hash
 	err := commitment.UnmarshalText([]byte(r.PathValue("commitment")))
@@ -122,7 +122,7 @@ func (s *Server) prove(ctx context.Context, commitment types.Hash, id types.Name
 	return wire.EncodeNamespace(k.doc.Namespaces, proof), nil
 }
 
-// cachedDocument returns a document from memory, loading it from disk if necessary.
+// cachedDocument returns a payload with its namespace table from memory, loading it from disk if necessary.
 func (s *Server) cachedDocument(commitment types.Hash) (*cachedDocument, *httpError) {
 	if k := s.documents.get(commitment); k != nil {
 		return k, nil

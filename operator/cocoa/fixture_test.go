@@ -200,7 +200,7 @@ func (p *pushReceiver) Proposal(ctx context.Context, message []byte) error {
 	}
 }
 
-// memory is a stub store and network for a layer that only accepts early shares.
+// memory is a stub store and network for a data availability layer that only receives shares ahead of their proposals.
 type memory struct{ availability.Store }
 
 func (memory) Fetch(context.Context, types.Epoch, types.OperatorIndex, []byte, int) ([]byte, error) {

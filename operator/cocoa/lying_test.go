@@ -68,7 +68,8 @@ func TestClientNeverReturnsDataFromLyingRelay(t *testing.T) {
 		"other proof":   func([]byte) []byte { return proofOfOther },
 		"empty payload": func([]byte) []byte { return wire.EncodeDocument(&wire.Document{}) },
 		"huge table":    func(b []byte) []byte { binary.BigEndian.PutUint32(b[1:], 1<<31); return b },
-		// The first row's count is covered by the commitment through the table's hash.
+		// This changes the first namespace's transaction count, which the commitment covers through the namespace
+		// table's hash.
 		"another count": func(b []byte) []byte { b[20]++; return b },
 	}
 	size := len(wire.EncodeDocument(p.doc))

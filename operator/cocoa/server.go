@@ -36,17 +36,18 @@ type Deps struct {
 	Now     func() time.Time
 	Log     zerolog.Logger
 	Metrics *prometheus.Registry // served at /metrics, or nil to create a new registry
-	// Health returns the problems of Tables. If there are any, /healthz returns 503. It may be nil.
+	// Health returns the problems of the source of stake tables. If there are any, /healthz returns 503. It may be nil.
 	Health func() []schema.CheckReason
 }
 
 // shutdownGrace is how long requests in progress may continue when the relay stops.
 const shutdownGrace = 2 * time.Second
 
-// maxProofs is the number of namespace proofs that are built concurrently. Each needs its document in memory.
+// maxProofs is the number of namespace proofs that are built concurrently. Each needs its whole payload in memory.
 const maxProofs = 4
 
-// Server is a Cocoa relay. Create one with New.
+// Server is a Cocoa relay, an untrusted server that distributes leaders' payloads to the operators. Create one with
+// New.
 type Server struct {
 	cfg       Config
 	url       string

@@ -10,9 +10,9 @@ import (
 	"github.com/espresso-avs/espresso/operator/api"
 )
 
-// Espresso's batchers can submit to builders instead of nodes. On this chain, leaders can build their own payloads, so
-// every operator serves the submission routes of a builder. The builder routes that Espresso's consensus uses have no
-// equivalent.
+// Rollups' batch submitters that were written for Espresso can submit to block builders instead of nodes. On this
+// chain, leaders can build their own payloads, so every operator serves the submission routes of a builder. The builder
+// routes that Espresso's consensus uses have no equivalent.
 
 // submitBatch submits a list of transactions in order. If one is rejected, the earlier ones remain queued. It is safe
 // to send the whole list again.

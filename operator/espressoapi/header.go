@@ -188,8 +188,8 @@ func (s *server) blockProof(r *http.Request) (any, error) {
 	}{strconv.FormatUint(uint64(b.Height), 10), append([]types.Hash{}, path...)}, nil
 }
 
-// treeAt returns the height of the block whose tree the request refers to. That is either {root}, or the number of
-// leaves in the block_merkle_tree_root {commit}.
+// treeAt returns the height of the block whose Merkle tree of earlier blocks the request refers to. That is either the
+// path parameter {root}, or the number of leaves that is encoded in the parameter {commit}.
 func (s *server) treeAt(r *http.Request) (types.Height, error) {
 	text := r.PathValue("commit")
 	if text == "" {

@@ -68,7 +68,8 @@ func (s *server) nodeRoutes() []api.Route {
 		{Path: "/node/oldest-block", Answer: s.oldestBlock, Heavy: true},
 		{Path: "/node/oldest-leaf", Answer: s.oldestLeaf},
 	}
-	// Both of Espresso's stake tables are the same here, because every operator stores shares.
+	// Espresso has separate stake tables for consensus and for data availability. They are the same here, because every
+	// operator stores a part of each payload.
 	for _, table := range []string{"/node/stake-table", "/node/da-stake-table"} {
 		rows = append(rows, api.Route{Path: table + "/current", Answer: s.currentTable},
 			api.Route{Path: table + "/{epoch}", Answer: s.table})

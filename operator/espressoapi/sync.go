@@ -59,8 +59,8 @@ func (s *server) syncStatus(r *http.Request) (any, error) {
 	return out, nil
 }
 
-// tablePruner is a full node, which only serves the namespace tables of the blocks whose data it retains. Espresso's
-// leaves and VID common data contain the table.
+// tablePruner is a full node, which only serves the namespace tables of the blocks whose payloads it retains.
+// Espresso's "leaf" and "VID common" responses contain that table, so they count as pruned with it.
 type tablePruner interface {
 	TablesFrom() types.Height
 }

@@ -10,7 +10,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// A day can have millions of blocks, so attendance is computed from evenly spaced samples of consecutive blocks.
+// Attendance is how often each operator signed and proposed. A day can have millions of blocks, so it is computed from
+// evenly spaced samples of consecutive blocks.
 const (
 	sampleBlocks  = 64 // consecutive blocks per sample
 	maxSamples    = 64
@@ -85,7 +86,7 @@ func readAttendance(ctx context.Context, chain Chain, since uint64) ([]*epochAtt
 	}
 	all := map[types.Epoch]*epochAttendance{}
 	step := max(sampleBlocks, (tip-min(first, tip)+maxSamples-1)/maxSamples)
-	for from := first; from < tip; from += step { // the tip's certificate is in no block yet
+	for from := first; from < tip; from += step { // the tip's signers are unknown, because only its child carries them
 		var entries []entry
 		for h := from; h <= min(from+sampleBlocks, tip); h++ {
 			e, err := readEntry(ctx, chain, h)

@@ -10,15 +10,16 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// The first byte of the batch formats in rollup/derive. That package is not imported, because it depends on the EVM,
-// and because its decoder allocates for every entry of a batch.
+// These are the first bytes of the formats in which a rollup batches its transactions (rollup/derive). That package is
+// not imported, because it depends on the EVM, and because its decoder allocates for every entry of a batch.
 const (
 	batchPrefix       = 0
 	signedBatchPrefix = 1
 )
 
 const (
-	// decodedEntries is the number of entries that one request decodes. Each needs a signature recovery.
+	// decodedEntries is the number of Ethereum transactions of a rollup batch that one request decodes. Each needs a
+	// signature recovery.
 	decodedEntries = 50
 	// maxDecodedBytes is the size of the largest entry that is decoded.
 	maxDecodedBytes = 1 << 20
@@ -58,8 +59,8 @@ func fieldsOf(data []byte, prefix byte) []byte {
 	return fields
 }
 
-// signedContent returns the batch inside a signed batch, or nil. It does not check the signature, because only the
-// rollup knows its submitters.
+// signedContent returns the rollup batch inside a wrapper that its submitter signed, or nil. It does not check the
+// signature, because only the rollup knows its submitters.
 func signedContent(data []byte) []byte {
 	inner, rest, err := rlp.SplitString(fieldsOf(data, signedBatchPrefix))
 	if err != nil {
@@ -72,7 +73,8 @@ func signedContent(data []byte) []byte {
 }
 
 func batchEntries(data []byte) (list []byte, count uint64, ok bool) {
-	_, rest, err := rlp.SplitUint64(fieldsOf(data, batchPrefix)) // the salt
+	// skip the salt, which precedes the batch's transactions
+	_, rest, err := rlp.SplitUint64(fieldsOf(data, batchPrefix))
 	if err != nil {
 		return nil, 0, false
 	}

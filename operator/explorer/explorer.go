@@ -40,7 +40,7 @@ type News struct {
 // Explorer builds snapshots and reports on demand. It is safe for concurrent use.
 type Explorer struct {
 	cfg    Config
-	token  chan struct{} // a lock for window, held by the goroutine that builds a snapshot
+	token  chan struct{} // a lock for the recent blocks, held while a snapshot is built
 	window window
 	latest atomic.Pointer[Snapshot]
 	times  timeCache
@@ -101,7 +101,7 @@ func (e *Explorer) fresh() *Snapshot {
 	return nil
 }
 
-// buildSnapshot encodes the current window.
+// buildSnapshot encodes the node's status and the recent blocks that are in memory.
 func (e *Explorer) buildSnapshot(ctx context.Context) (*Snapshot, error) {
 	s := &Snapshot{created: e.cfg.Now(), entries: slices.Clip(e.window.entries)}
 	moment := e.cfg.Moment()
@@ -157,7 +157,7 @@ func (s *Snapshot) Live(from uint64) []byte {
 		[]byte(`],"seconds":[`), s.seconds.from(since/1000), []byte("]}"))
 }
 
-// timestampOf returns the timestamp of a block, or of the nearest block in the window.
+// timestampOf returns the timestamp of a block, or of the nearest block that the snapshot contains.
 func (s *Snapshot) timestampOf(height uint64) uint64 {
 	if len(s.entries) == 0 {
 		return 0
@@ -169,7 +169,8 @@ func (s *Snapshot) timestampOf(height uint64) uint64 {
 // Totals returns an encoded schema.Totals.
 func (s *Snapshot) Totals() []byte { return s.totals }
 
-// Namespace returns a namespace's totals in the window, and up to limit of the newest heights that contain it.
+// Namespace returns a namespace's totals in the snapshot's recent blocks, and up to limit of the newest heights that
+// contain it.
 func (s *Snapshot) Namespace(id types.NamespaceID, limit int) (schema.NamespaceTotals, []types.Height) {
 	out := schema.NamespaceTotals{ID: uint64(id)}
 	var heights []types.Height

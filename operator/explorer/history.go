@@ -70,7 +70,7 @@ func readHistory(ctx context.Context, chain Chain, since, until uint64) ([]schem
 	return out, err
 }
 
-// heightAt is like firstSince, but returns the height after the tip if the tip is older than the timestamp.
+// heightAt returns the first stored height at or after a timestamp, or the height after the tip if the tip is older.
 func heightAt(ctx context.Context, chain Chain, timestamp uint64) (types.Height, error) {
 	h, err := firstSince(ctx, chain, timestamp)
 	if err != nil {

@@ -222,7 +222,8 @@ func (s *Scanner) List(ctx context.Context, r Range, limit int) (*schema.Transac
 	return page, nil
 }
 
-// Find searches one step of a range for the newest copy of the Ethereum transaction with a hash.
+// Find looks for the newest copy of the Ethereum transaction with a hash. One call may search only a part of the range,
+// and the result says where to continue.
 func (s *Scanner) Find(ctx context.Context, r Range, hash types.Hash) (*schema.RollupSearch, error) {
 	out := &schema.RollupSearch{}
 	var err error

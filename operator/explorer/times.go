@@ -16,8 +16,8 @@ type timeCache struct {
 	at map[types.Rank]uint64
 }
 
-// TimeOf returns the timestamp, in milliseconds, of the first block decided at or after a rank. It returns 0 if there
-// is no such block yet.
+// TimeOf returns the timestamp, in milliseconds, of the first block decided at or after a position in consensus (epoch,
+// era and view). It returns 0 if there is no such block yet.
 func (e *Explorer) TimeOf(ctx context.Context, r types.Rank) (uint64, error) {
 	e.times.mu.Lock()
 	at, known := e.times.at[r]
@@ -38,7 +38,8 @@ func (e *Explorer) TimeOf(ctx context.Context, r types.Rank) (uint64, error) {
 	return at, nil
 }
 
-// searchRank does a binary search, which works because ranks increase with the height.
+// searchRank finds the first block at or after a position in consensus. It can use binary search, because positions
+// increase with the height.
 func searchRank(ctx context.Context, chain Chain, r types.Rank) (at uint64, err error) {
 	low, high := types.Height(1), chain.Tip()+1
 	for low < high {

@@ -24,7 +24,7 @@ type Chain interface {
 	Committee(ctx context.Context, epoch types.Epoch) (*committee.Committee, error)
 }
 
-// entry is the part of a block that the window retains. It is immutable.
+// entry is the part of a recent block that the explorer keeps in memory. It is immutable.
 type entry struct {
 	schema.BlockSummary              // without the signers, which are in the next block
 	certifies           types.Bitmap // the signers of the previous block
@@ -94,7 +94,8 @@ func (w *window) update(ctx context.Context, chain Chain) error {
 	return w.backfill(ctx, chain)
 }
 
-// backfill reads some blocks below the window. It allocates a new slice, because snapshots share the old one.
+// backfill reads some blocks that are older than those in memory. It allocates a new slice, because snapshots share the
+// old one.
 func (w *window) backfill(ctx context.Context, chain Chain) error {
 	if len(w.entries) == 0 {
 		return nil

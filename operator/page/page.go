@@ -32,7 +32,7 @@ import (
 //go:embed parts
 var parts embed.FS
 
-// scripts lists the JavaScript files in the order in which they are concatenated. They share one scope.
+// scripts lists the explorer page's JavaScript files in the order in which they are concatenated. They share one scope.
 var scripts = []string{"dom", "format", "node", "band", "plot", "table", "payload", "overview", "activity", "blocks",
 	"rollup", "transaction", "transactions", "namespaces", "account", "operators", "evidence", "search", "views"}
 

@@ -42,7 +42,8 @@ func read(t *testing.T, r io.Reader) []byte {
 	return b
 }
 
-// A browser hashes the text between the tags. If a single byte differs from the policy, the page stays blank.
+// A browser compares the hash of an inline script or style with the Content-Security-Policy. If a single byte differs,
+// the page stays blank.
 func TestPolicyAllowsOnlyTheInlineScriptAndStyle(t *testing.T) {
 	response := get(t)
 	html := read(t, response.Body)
@@ -87,7 +88,8 @@ func TestPageHasNoExternalURLs(t *testing.T) {
 	}
 }
 
-// If the policy had a gap, any API that parses text as markup would let a transaction run a script.
+// The page must not use any API that parses text as markup. If its Content-Security-Policy had a gap, a displayed
+// transaction could otherwise run a script.
 func TestPageNeverParsesTextAsMarkup(t *testing.T) {
 	html := string(read(t, get(t).Body))
 	for _, pattern := range []string{

@@ -17,7 +17,7 @@ func (s *Store) PutBlocks(blocks ...*types.Block) error {
 	b := s.db.NewBatch()
 	for _, block := range blocks {
 		hash := block.Hash()
-		defer s.forgetNewest(hash) // This copy may differ in the fields that are not hashed.
+		defer s.forgetNewest(hash) // Drop any cached copy, which may differ in the unhashed fields.
 		if err := putBlock(b, hash, block); err != nil {
 			return fmt.Errorf("store block %s: %w", block.Slot, err)
 		}

@@ -17,7 +17,7 @@ import (
 // The references to payloads are keyed by epoch, so it performs one seek for each epoch that has data.
 func (s *Store) HeightOfPayload(commitment types.Hash) (types.Height, error) {
 	if empty, err := s.carries(0, commitment); empty || err != nil {
-		return 0, err // The empty payload has no references, and first appears in the genesis block.
+		return 0, err // The empty payload is not indexed, and first appears in the genesis block.
 	}
 	from := []byte{kindUser}
 	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: from, UpperBound: after(from)})
@@ -54,8 +54,8 @@ func (s *Store) firstCarrier(it *pebble.Iterator, commitment types.Hash) (types.
 	return 0, false, nil
 }
 
-// carries reports whether the decided block at height h has this payload. A reference alone does not show that, because
-// data also gets a provisional reference before its block is decided.
+// carries reports whether the decided block at height h has this payload. The rows that link payloads to heights do not
+// show that, because a payload is also linked to a provisional height before its block is decided.
 func (s *Store) carries(h types.Height, commitment types.Hash) (bool, error) {
 	b, err := s.BlockAt(h)
 	if errors.Is(err, ErrNotFound) {

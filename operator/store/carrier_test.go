@@ -7,7 +7,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// The lookup must work across epochs, ignore provisional references, and fail after pruning.
+// Finding a payload's height must work across epochs, ignore the provisional height that a payload gets before it is
+// decided, and fail after pruning.
 func TestHeightOfPayloadReturnsFirstHeight(t *testing.T) {
 	s := testStore(t)
 	again, late := types.Hash{0xAA}, types.Hash{0xDA, 17}

@@ -129,7 +129,7 @@ func (d *damageLog) clear(reports int) error {
 	return removeFile(d.fs, d.path())
 }
 
-// Problem describes the damage that is not repaired, and what to do about it. It is empty if none is known.
+// Problem describes any unrepaired damage to the store, and what to do about it. It is empty if none is known.
 func (s *Store) Problem() string {
 	if damage, _ := s.damage.state(); damage != nil {
 		return damage.Error() + ". " + damage.Remedy()

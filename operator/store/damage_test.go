@@ -37,7 +37,8 @@ func filesOf(t *testing.T, dir, pattern string) []string {
 	return files
 }
 
-// writeSegments indexes three blocks that fill one segment each, and returns a sample of their transactions.
+// writeSegments indexes three blocks that each fill one file (segment) of the transaction index, and returns a sample
+// of their transactions.
 func writeSegments(t *testing.T, s *Store) (sample []types.Hash) {
 	random := rand.NewChaCha8([32]byte{})
 	for h := range types.Height(3) {

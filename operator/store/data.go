@@ -13,8 +13,8 @@ import (
 // inline is the size of the largest share or payload that is stored in the database itself.
 const inline = 64 << 10
 
-// positionVersion is the first byte of a row that refers to a bulk file. A row that holds its value starts with
-// recordVersion.
+// positionVersion is the first byte of a database row that only holds the position of a large value in a separate file.
+// A row that holds its value starts with recordVersion.
 const positionVersion = 2
 
 // putData stores a share, payload or proof. Small values go into the database, and large ones into a bulk file.
@@ -48,8 +48,8 @@ func (s *Store) putData(kind byte, e types.Epoch, commitment types.Hash, sync *p
 	return nil
 }
 
-// nextHeight returns the height above the tip. New data gets a provisional reference from that height, so that it is
-// eventually pruned even if it is never decided.
+// nextHeight returns the height above the tip. A new share or payload is provisionally assigned to that height, so that
+// it is eventually pruned even if its block is never decided.
 func (s *Store) nextHeight() types.Height {
 	if t := s.tip.Load(); t != nil {
 		return t.Height + 1
@@ -57,7 +57,8 @@ func (s *Store) nextHeight() types.Height {
 	return 0
 }
 
-// setUser records that height h references the shares and the payload with this commitment.
+// setUser records that height h uses the shares and the payload with this commitment, so that they are kept until h is
+// pruned.
 func setUser(b *pebble.Batch, h types.Height, e types.Epoch, commitment types.Hash) error {
 	return errors.Join(b.Set(useKey(h, e, commitment), nil, nil), b.Set(userKey(e, commitment, h), nil, nil))
 }
@@ -154,9 +155,9 @@ func deleteData(b *pebble.Batch, e types.Epoch, commitment types.Hash) error {
 	return err
 }
 
-// repairBulk verifies the values in the newest file, and drops those that are damaged. After a power loss, a row can be
-// durable although the end of the file is not. Nothing was signed for such a value. The values are also queued for
-// repair, because the cause can be a failing disk instead.
+// repairBulk verifies the newest file of large shares and payloads, and drops the damaged ones. After a power loss, a
+// database row can be durable although the end of the file is not. The node has signed nothing for such a value. The
+// values are also queued for repair, because the cause can be a failing disk instead.
 func (s *Store) repairBulk(files []uint64) error {
 	first := uint64(0)
 	if len(files) > 0 {
@@ -166,7 +167,7 @@ func (s *Store) repairBulk(files []uint64) error {
 	err := s.scan(bulkKey(first, nil), bulkKey(linkedFile, nil), func(key, _ []byte) (bool, error) {
 		file, of := splitBulkKey(key)
 		if s.bulk.last < file {
-			s.bulk.last = file // The file's directory entry was lost.
+			s.bulk.last = file // A row refers to a file that a crash has lost, so do not reuse its number.
 		}
 		row, err := s.get(of)
 		if errors.Is(err, ErrNotFound) || err == nil && !isBulk(row) {

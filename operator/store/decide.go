@@ -9,12 +9,13 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Decided is a final block, with the frontier of the block tree that includes it.
+// Decided is a final block, with the frontier of the Merkle tree of all blocks up to and including it.
 type Decided struct {
 	Block *types.Block
 	Hash  types.Hash
 	Tree  types.Tree
-	// Agenda is the encoded epoch schedule as of this block. It is defined by core/hotshot, and opaque to this package.
+	// Agenda holds the encoded parameters that the chain up to this block has fixed for its epoch and the next two. It
+	// is defined by core/hotshot, and opaque to this package.
 	Agenda []byte
 }
 
@@ -162,10 +163,10 @@ func (s *Store) HeightOf(hash types.Hash) (types.Height, error) {
 	return b.Height, nil
 }
 
-// Checkpoint returns a proof, with a single certificate, that the block at height h is final (Rule R6). It returns
-// ErrNotFound if the block's child is not in the next view of the same steady era. A later checkpoint then proves the
-// block as an ancestor. For the last block of an epoch, the child and its certificate come from the handover (Rule
-// R12).
+// Checkpoint returns a proof, with a single certificate, that the block at height h is final (rule R6 in
+// docs/protocol.md). It returns ErrNotFound unless the block's child is from the next view of the same leader-based
+// period (steady era). A later checkpoint then proves the block as an ancestor. For the last block of an epoch, the
+// child and its certificate come from the proof that ended the epoch (the handover, rule R12).
 func (s *Store) Checkpoint(h types.Height) (*types.Checkpoint, error) {
 	tip := s.tip.Load()
 	if tip == nil || h > tip.Height {
@@ -223,12 +224,14 @@ func (s *Store) blockAfter(tip *Tip, parent *types.Block) (*types.Words, types.Q
 		if err != nil {
 			return nil, types.QC{}, err
 		}
-		cert = m.HandOver.First // This certifies the epoch's last block, unless two closing blocks ended it.
+		// This certifies the epoch's last block, unless two empty blocks followed to finalize it.
+		cert = m.HandOver.First
 	}
 	return &child.Words, cert, nil
 }
 
-// closingBlock returns the closing block that follows the last block of the previous epoch, with its certificate.
+// closingBlock returns the empty block that follows the last block of the previous epoch only to make it final, with
+// its certificate.
 func (s *Store) closingBlock(into types.Epoch) (*types.Words, types.QC, error) {
 	m, err := s.HandOver(into)
 	if err != nil {

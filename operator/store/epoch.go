@@ -34,8 +34,8 @@ func (s *Store) Table(e types.Epoch) ([]byte, error) {
 	return table, nil
 }
 
-// PutHandOver durably stores the handover into an epoch. Handovers are never pruned, because nodes that catch up need
-// them (Rule R12).
+// PutHandOver durably stores a handover, the proof that an epoch's last block is final, which starts the next epoch.
+// Handovers are never pruned, because nodes that catch up need them (rule R12 in docs/protocol.md).
 func (s *Store) PutHandOver(m *types.HandOverMsg) error {
 	if err := s.db.Set(epochKey(kindHandOver, m.Into), encodeData(types.EncodeHandOver(m)), pebble.Sync); err != nil {
 		return fmt.Errorf("store hand-over into epoch %d: %w", m.Into, err)
@@ -43,7 +43,8 @@ func (s *Store) PutHandOver(m *types.HandOverMsg) error {
 	return nil
 }
 
-// HandOver returns the handover into an epoch, or ErrNotFound. It does not verify the certificates again.
+// HandOver returns the proof that the last block before the given epoch is final, or ErrNotFound. It does not verify
+// the certificates again.
 func (s *Store) HandOver(into types.Epoch) (*types.HandOverMsg, error) {
 	key := epochKey(kindHandOver, into)
 	b, err := s.get(key)

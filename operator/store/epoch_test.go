@@ -80,7 +80,7 @@ func TestEpochsReadBack(t *testing.T) {
 	}
 }
 
-// The epoch schedule that is stored with the tip must survive a restart.
+// The parameters of the current and upcoming epochs, which are stored with the tip, must survive a restart.
 func TestTipKeepsEpochSchedule(t *testing.T) {
 	fs := vfs.NewMem()
 	s := openOn(t, fs)
@@ -97,7 +97,8 @@ func TestTipKeepsEpochSchedule(t *testing.T) {
 	}
 }
 
-// The last two blocks of an epoch are proven by the handover's certificates, which no block of the chain carries.
+// The finality of an epoch's last two blocks is proven by the certificates that ended the epoch (the handover), which
+// no block of the chain carries.
 func TestCheckpointsAtTheEndOfAnEpoch(t *testing.T) {
 	s := testStore(t)
 	tree := types.EmptyTree()

@@ -17,9 +17,9 @@ const (
 	kindHeight      = 'h' // height -> hash of the decided block
 	kindAtHeight    = 'g' // height, hash -> empty: lists all blocks, decided or not
 	kindTable       = 'e' // epoch -> stake table
-	kindHandOver    = 'o' // epoch -> handover into that epoch
-	kindSoundness   = 'a' // epoch, commitment -> soundness certificate
-	kindWanted      = 'w' // epoch, commitment -> empty: the soundness certificate is still missing
+	kindHandOver    = 'o' // epoch -> finality proof of the previous epoch's last block
+	kindSoundness   = 'a' // epoch, commitment -> certificate that the payload is correctly encoded
+	kindWanted      = 'w' // epoch, commitment -> empty: the certificate of correct encoding is missing
 	kindBadEncoding = 'z' // epoch, commitment -> proof that the payload is badly encoded
 	kindShare       = 's' // epoch, commitment -> this node's shares
 	kindPayload     = 'p' // epoch, commitment -> payload record
@@ -87,8 +87,8 @@ func splitBulkKey(key []byte) (file uint64, of []byte) {
 
 const txKeyBytes = 1 + 32 + 8 + 8 + 4
 
-// order compares keys bytewise. It also makes the transaction hash the prefix that Bloom filters use, so that they work
-// without knowing the location.
+// order is the database's key comparer, which compares bytewise. It also makes the transaction hash the key prefix that
+// Bloom filters use, so that they work without knowing the transaction's position in the chain.
 var order = func() *pebble.Comparer {
 	c := *pebble.DefaultComparer
 	c.Name = "espresso.transactions"

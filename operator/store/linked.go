@@ -17,11 +17,13 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// linkedVersion is the first byte of a row whose payload is stored in batch files. Version 0.1.0 treats such a row as
-// damaged, so it is only written under protocol versions that this old release does not support.
+// linkedVersion is the first byte of a row whose payload is not copied, but stays in hard-linked files of the mempool's
+// transaction batches. Version 0.1.0 treats such a row as damaged, so it is only written under protocol versions that
+// this old release does not support.
 const linkedVersion = 3
 
-// maxParts limits the size of a linked row. A payload with more parts is copied instead.
+// maxParts limits the number of byte ranges in other files that a payload's row can refer to. A payload with more is
+// copied instead.
 const maxParts = 2048
 
 // Part is a byte range of a file that is durable and immutable.
@@ -110,7 +112,8 @@ func (li *links) add(path string) (uint64, error) {
 	return file, nil
 }
 
-// forget makes add create new links, because an existing one may have been deleted.
+// forget clears the cache of recent hard links, so that add creates new ones, because an existing one may have been
+// deleted.
 func (li *links) forget() {
 	li.mu.Lock()
 	defer li.mu.Unlock()

@@ -26,9 +26,9 @@ type Pruned struct {
 	Transactions int // Index entries.
 }
 
-// Prune deletes the shares, payloads, soundness certificates, index entries and undecided blocks below height keep. It
-// never deletes decided blocks, stake tables or handovers, and it retains data that a later height also references. It
-// can be interrupted and restarted at any point.
+// Prune deletes the shares, payloads, certificates of correct encoding, index entries and undecided blocks below height
+// keep. It never deletes decided blocks, stake tables or the finality proofs that end epochs, and it retains data that
+// a later height also references. It can be interrupted and restarted at any point.
 func (s *Store) Prune(ctx context.Context, keep types.Height) (p Pruned, err error) {
 	for _, step := range []func(context.Context, types.Height, *Pruned) (bool, error){s.pruneData, s.pruneOrphans,
 		s.pruneIndex, s.pruneEarlierIndex} {
@@ -47,10 +47,10 @@ func (s *Store) Prune(ctx context.Context, keep types.Height) (p Pruned, err err
 	return p, nil
 }
 
-// Retention determines how long data is kept. It is measured in L1 blocks, like the slashable window, so that an
-// operator's shares stay available for as long as its signatures are slashable.
+// Retention determines how long data is kept. It is measured in L1 blocks, like the period in which stake can still be
+// slashed, so that an operator's shares of payloads stay available for as long as its signatures are slashable.
 type Retention struct {
-	L1Blocks uint64 // Data is pruned once its block's L1 reference is this far behind the tip's.
+	L1Blocks uint64 // Data is pruned once its header's L1 block is this far behind the tip header's.
 	Archive  bool   // Disables pruning.
 }
 
@@ -121,7 +121,7 @@ func (s *Store) pruneData(_ context.Context, keep types.Height, p *Pruned) (bool
 	if err != nil {
 		return false, err
 	}
-	s.use.Lock() // Prevent new references between the check and the deletion.
+	s.use.Lock() // Keep a new block from using a payload between the check and its deletion.
 	defer s.use.Unlock()
 	b := s.db.NewBatch()
 	for _, key := range keys {

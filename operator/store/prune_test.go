@@ -16,7 +16,7 @@ func TestPruneKeepsReferencedData(t *testing.T) {
 	s := testStore(t)
 	c, fork := chain(20), chain(20, 7)
 	again := types.Hash{0xEE}
-	c[15].Block.Header.Payload = again // This payload is decided again above the horizon.
+	c[15].Block.Header.Payload = again // Block 15, which is not pruned, uses a payload stored much earlier.
 	c = rechain(c, 15)
 	if err := errors.Join(s.PutBlocks(fork[7].Block), s.PutShare(0, again, []byte("used again")),
 		s.PutShare(0, types.Hash{0xDD}, []byte("never decided"))); err != nil {
@@ -84,7 +84,8 @@ func wantKept(t *testing.T, s *Store, c []Decided, from types.Height) {
 	}
 }
 
-// Data whose L1 reference is inside the window must remain, and an archive must keep everything.
+// A block's data must remain while the L1 block in its header is within the retention period, and an archive must keep
+// everything.
 func TestRetentionCountsL1Blocks(t *testing.T) {
 	s := testStore(t)
 	c := chain(20)

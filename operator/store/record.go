@@ -10,7 +10,7 @@ const (
 	recordVersion = 1
 	// maxData is the maximum size of a share or payload record.
 	maxData = 1 << 30
-	// maxAgenda is a generous limit on the size of an encoded epoch schedule.
+	// maxAgenda is a generous limit on the encoded parameters of the current and upcoming epochs (Decided.Agenda).
 	maxAgenda = 64 << 10
 	// maxTable is the maximum size of a stake table, whose rows each have an address, a key, a weight and a socket.
 	maxTable = types.MaxOperators * 1024
@@ -21,7 +21,7 @@ type Tip struct {
 	Height types.Height
 	Hash   types.Hash
 	Tree   types.Tree   // The frontier of the block tree, including the tip.
-	Agenda []byte       // The encoded epoch schedule that was passed to Decide.
+	Agenda []byte       // The encoded parameters of the current and upcoming epochs, as passed to Decide.
 	Child  *types.Block // The block one view later. Cert certifies it, which makes the tip final (Rule R6).
 	Cert   types.QC
 }
@@ -89,7 +89,7 @@ func opaque(b []byte, limit int) ([]byte, error) {
 	return data, err
 }
 
-// decodeContents returns the transaction keys in a kindContents row.
+// decodeContents returns the transaction keys of one block, from a row of the index that version 0.1.0 wrote.
 func decodeContents(b []byte) ([][]byte, error) {
 	r := versioned(b)
 	var keys [][]byte
@@ -102,7 +102,7 @@ func decodeContents(b []byte) ([][]byte, error) {
 	return keys, r.Finish()
 }
 
-// contentsHashes returns the transaction hashes in a kindContents row.
+// contentsHashes returns the transaction hashes of one block, from a row of the index that version 0.1.0 wrote.
 func contentsHashes(b []byte) ([]types.Hash, error) {
 	keys, err := decodeContents(b)
 	out := make([]types.Hash, len(keys))

@@ -22,8 +22,8 @@ var transactionRows = []struct {
 	}},
 }
 
-// openIndex opens the transaction index and adds the blocks after its last segment. If a segment is lost or damaged, it
-// rebuilds the whole index.
+// openIndex opens the transaction index and adds the blocks that its files (segments) do not cover yet. If a file is
+// lost or damaged, it rebuilds the whole index.
 func (s *Store) openIndex(dir string, fs vfs.FS) (err error) {
 	if s.index, err = txindex.Open(fs, dir); err != nil {
 		return err
@@ -89,8 +89,8 @@ func (s *Store) rebuildIndex(cause error) error {
 	return s.fillIndex(0)
 }
 
-// useIndex calls use. If that finds a damaged segment, useIndex rebuilds the index and calls use again. Other callers
-// wait meanwhile, because an incomplete index would report decided transactions as unknown.
+// useIndex calls use. If that finds a damaged file of the transaction index, useIndex rebuilds the index and calls use
+// again. Other callers wait meanwhile, because an incomplete index would report decided transactions as unknown.
 func (s *Store) useIndex(use func() error) error {
 	s.indexMu.RLock()
 	rebuilds, err := s.rebuilds, s.indexErr

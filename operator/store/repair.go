@@ -16,10 +16,11 @@ import (
 // releases ignore these rows.
 var repairPrefix = metaKey("repair/")
 
-// repairKey returns the repair row for the key of a share, payload or proof.
+// repairKey returns the key of the row that queues a payload for repair, given the key of its damaged share, bytes or
+// proof.
 func repairKey(data []byte) []byte { return append(bytes.Clone(repairPrefix), data[1:]...) }
 
-// repairQueue is the in-memory summary of the repair rows.
+// repairQueue is the in-memory summary of the database rows that list damaged payloads.
 type repairQueue struct {
 	waiting atomic.Int64  // the number of rows; changed only while Store.use is held for writing
 	total   atomic.Int64  // payloads and indexes found damaged since Open
@@ -90,7 +91,7 @@ func (s *Store) has(key []byte) (bool, error) {
 	return err == nil, err
 }
 
-// countRepairs counts the repair rows when the store is opened.
+// countRepairs counts the payloads that are queued for repair when the store is opened.
 func (s *Store) countRepairs() error {
 	return s.scan(repairPrefix, after(repairPrefix), func(_, _ []byte) (bool, error) {
 		s.repairs.waiting.Add(1)

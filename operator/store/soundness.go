@@ -9,8 +9,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// WantSoundness records that a payload was found to be sound, and still needs its certificate. The record becomes
-// durable with the next durable write.
+// WantSoundness records that this node found a payload to be correctly erasure-coded, and still needs the certificate
+// that confirms it. The record becomes durable with the next durable write.
 func (s *Store) WantSoundness(a types.Availability) error {
 	if err := s.db.Set(dataKey(kindWanted, a.Epoch, a.Payload), nil, pebble.NoSync); err != nil {
 		return fmt.Errorf("mark payload %s as sound: %w", a.Payload, err)
@@ -18,8 +18,8 @@ func (s *Store) WantSoundness(a types.Availability) error {
 	return nil
 }
 
-// WantedSoundness returns up to limit payloads that still need a certificate, ordered by epoch and commitment. The list
-// starts after last.
+// WantedSoundness returns up to limit payloads that still need a certificate of correct encoding, ordered by epoch and
+// commitment. The list starts after last.
 func (s *Store) WantedSoundness(last types.Availability, limit int) ([]types.Availability, error) {
 	keys, err := s.keys(after(dataKey(kindWanted, last.Epoch, last.Payload)), after([]byte{kindWanted}), limit)
 	if err != nil {
@@ -36,8 +36,8 @@ func (s *Store) WantedSoundness(last types.Availability, limit int) ([]types.Ava
 	return out, nil
 }
 
-// PutSoundness stores the soundness certificate of a payload (docs/tiramisu.md), and removes the payload from the
-// wanted list.
+// PutSoundness stores the certificate that a payload is correctly erasure-coded (docs/tiramisu.md), and removes the
+// payload from the list of those that need one.
 func (s *Store) PutSoundness(c *types.AvailabilityCert) error {
 	b := s.db.NewBatch()
 	err := errors.Join(
@@ -53,7 +53,7 @@ func (s *Store) PutSoundness(c *types.AvailabilityCert) error {
 	return nil
 }
 
-// Soundness returns the soundness certificate of a payload, or nil if there is none yet.
+// Soundness returns the certificate that a payload is correctly erasure-coded, or nil if there is none yet.
 func (s *Store) Soundness(e types.Epoch, commitment types.Hash) (*types.AvailabilityCert, error) {
 	key := dataKey(kindSoundness, e, commitment)
 	b, err := s.get(key)

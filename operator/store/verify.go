@@ -20,8 +20,8 @@ const (
 	verifyInterval = 7 * 24 * time.Hour // The time between the end of one pass and the start of the next.
 	verifyRetry    = time.Hour          // The delay after a pass that failed.
 	verifyStep     = 1 << 20            // bytes that are read without a pause
-	rowCost        = 128                // bytes that each row counts in addition to its size
-	saveEvery      = 64                 // steps between two saves of the position
+	rowCost        = 128                // bytes added to each row's size when limiting the read rate
+	saveEvery      = 64                 // verification steps after which the progress is saved
 	anyEpoch       = types.Epoch(math.MaxUint64)
 )
 

@@ -22,9 +22,11 @@ const (
 // Config holds the settings and dependencies of a Tracer.
 type Config struct {
 	Settings
-	Self        types.Address
-	Version     string
-	Checkpoints func() []schema.L1Checkpoint // Returns recent finalized checkpoints. Only called if one is awaited.
+	Self    types.Address
+	Version string
+	// Checkpoints returns the finality proofs that were recently posted in finalized Ethereum blocks. It is only called
+	// while a traced transaction awaits one.
+	Checkpoints func() []schema.L1Checkpoint
 	Now         func() time.Time
 	Log         zerolog.Logger
 }
@@ -41,7 +43,8 @@ type Tracer struct {
 	entered   time.Time
 	submitted map[types.Hash]time.Time   // When each pending transaction was submitted.
 	decided   map[types.Height]time.Time // When each block that is not indexed yet was decided.
-	ordered   []ordered                  // The decided transactions that await a checkpoint, in order.
+	// The decided transactions whose finality is not proven on Ethereum yet, in order.
+	ordered []ordered
 }
 
 type ordered struct {
@@ -77,7 +80,7 @@ func (t *Tracer) Submitted(tx types.Hash) {
 	t.submitted[tx] = t.cfg.Now()
 }
 
-// Entered records the state machine's new rank, and ends the span of the previous view.
+// Entered records that consensus has entered a new view, and ends the span of the previous one.
 func (t *Tracer) Entered(r types.Rank) {
 	if t == nil {
 		return
@@ -111,7 +114,7 @@ func (t *Tracer) Decided(b *types.Block) {
 }
 
 // Indexed records that a block has been indexed. It emits the spans of the transactions that were submitted to this
-// node, except for their checkpoint spans.
+// node, except for the span that lasts until their finality is proven on Ethereum.
 func (t *Tracer) Indexed(b *types.Block, txs []types.Hash) {
 	if t == nil {
 		return
@@ -142,7 +145,8 @@ func (t *Tracer) Indexed(b *types.Block, txs []types.Hash) {
 	t.ordered = t.ordered[max(0, len(t.ordered)-maxTracked):]
 }
 
-// checkpointed emits the final span of each transaction that one of the checkpoints covers.
+// checkpointed emits the last span of each transaction whose block is covered by one of the given finality proofs on
+// Ethereum.
 func (t *Tracer) checkpointed(known []schema.L1Checkpoint) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

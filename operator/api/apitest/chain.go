@@ -28,12 +28,13 @@ type Chain struct {
 	Tables    map[types.Epoch]*committee.Committee
 	Blocks    []*types.Block
 	Payloads  [][]byte
-	Roots     [][]types.Hash                         // the shard roots, by height
-	Certs     []types.QC                             // Certs[h] certifies Blocks[h]
-	Sound     map[types.Hash]*types.AvailabilityCert // signed by all operators, valid or not
-	Bad       map[types.Hash][]byte                  // bad-encoding proofs, by commitment
-	Keys      []*bls.SecretKey
-	Amend     func(*types.Block) // when set, changes each block before it is certified
+	// the Merkle roots of each payload's erasure-coded shards, by height
+	Roots [][]types.Hash
+	Certs []types.QC                             // Certs[h] certifies Blocks[h]
+	Sound map[types.Hash]*types.AvailabilityCert // certificates of correct encoding, signed even for bad payloads
+	Bad   map[types.Hash][]byte                  // bad-encoding proofs, by commitment
+	Keys  []*bls.SecretKey
+	Amend func(*types.Block) // when set, changes each block before it is certified
 
 	t          testing.TB
 	genesis    *committee.Committee
@@ -102,7 +103,7 @@ func (c *Chain) openEpoch(e types.Epoch) {
 	c.view = 0
 }
 
-// nextEpoch begins the next epoch when the last block closed one.
+// nextEpoch begins the next epoch if the newest block was the last one of its epoch.
 func (c *Chain) nextEpoch() {
 	c.t.Helper()
 	last := c.Blocks[len(c.Blocks)-1]
@@ -122,7 +123,8 @@ func (c *Chain) must(err error) {
 // Wait adds d to the timestamp of the next block.
 func (c *Chain) Wait(d time.Duration) { c.extraDelay += uint64(d.Milliseconds()) }
 
-// SkipView skips a view, so that no single certificate proves the block before the gap.
+// SkipView leaves the next view without a block. The block before the gap then has no finality proof of its own,
+// because that requires a child in the very next view.
 func (c *Chain) SkipView() { c.view++ }
 
 // Append adds a block with these transactions and its certificate.
@@ -243,7 +245,7 @@ func (c *Chain) Sign(s types.Statement, signers types.Bitmap) types.Signature {
 	return sig
 }
 
-// Soundness returns a soundness certificate by the given signers.
+// Soundness returns a certificate in which the given signers state that a payload is correctly encoded.
 func (c *Chain) Soundness(commitment types.Hash, signers types.Bitmap) *types.AvailabilityCert {
 	c.t.Helper()
 	a := types.Availability{Epoch: c.Committee.Epoch(), Payload: commitment}
@@ -258,7 +260,8 @@ func (c *Chain) transactions(h types.Height) iter.Seq[payload.Transaction] {
 	return payload.All(c.Payloads[h], c.Blocks[h].Namespaces)
 }
 
-// Tip returns the height of the last block that is final under rule R6.
+// Tip returns the height of the last final block. A block is final once it and its child are certified in consecutive
+// views (rule R6 in docs/protocol.md).
 func (c *Chain) Tip() types.Height {
 	for h := len(c.Blocks) - 2; h >= 0; h-- {
 		if c.consecutive(h) {
@@ -276,7 +279,8 @@ func (c *Chain) consecutive(h int) bool {
 	return a.Epoch == b.Epoch && b.View == a.View+1
 }
 
-// Checkpoint returns the finality proof for the block at h, or false if no single certificate proves it.
+// Checkpoint returns the finality proof for the block at h, or false if it has none of its own, as when its child is
+// not from the next view.
 func (c *Chain) Checkpoint(h types.Height) (*types.Checkpoint, bool) {
 	if !c.consecutive(int(h)) {
 		return nil, false

@@ -23,13 +23,13 @@ type Node struct {
 	pool    *mempool.Pool
 	changed chan struct{} // closed and replaced when the chain grows
 
-	// Sound reports whether a payload has a soundness certificate. If it is nil, all payloads do.
+	// Sound reports whether a payload has a certificate of correct encoding. If it is nil, all payloads do.
 	Sound func(types.Hash) bool
 	// Fail, if set, is called with the method's name before a read, and can make it return an error.
 	Fail func(method string) error
 	// Keeps is the first height whose payload is kept.
 	Keeps types.Height
-	// Cases is the evidence that the node serves.
+	// Cases is the evidence of slashable offenses that the node serves.
 	Cases []api.Evidence
 	// Known is the result of Peers, and OnL1 is the result of News.
 	Known map[types.Address]explorer.Peer

@@ -52,8 +52,8 @@ type Config struct {
 	Report     availability.Report // called for invalid signatures and certificates, may be nil
 	Log        zerolog.Logger
 
-	// Open is the number of wanted payloads that are tracked in memory (default 1024). A payload is wanted if this node
-	// has verified it and still needs its certificate. The others stay on disk.
+	// Open is the number of payloads that are tracked in memory while this node has verified them but still needs their
+	// certificate (default 1024). Further ones stay on disk.
 	Open int
 	// Unwanted is the number of signatures that are kept per operator for payloads that this node has not verified yet
 	// (default 32).
@@ -91,7 +91,8 @@ func setDefault[T comparable](field *T, value T) {
 // maxClosed is the number of certified payloads that are remembered, so that late signatures do not reopen them.
 const maxClosed = 4096
 
-// Collector collects Availability signatures and forms soundness certificates.
+// Collector collects operators' signatures that a payload is correctly erasure-coded, and aggregates them into
+// soundness certificates.
 type Collector struct {
 	cfg       Config
 	certifier *availability.Certifier
@@ -140,8 +141,8 @@ func (c *Collector) MarkSound(a types.Availability) error {
 	return nil
 }
 
-// Certificate returns the soundness certificate of a payload, or nil if there is none yet. If the certificate is only
-// waiting to be aggregated or verified, Certificate does that immediately.
+// Certificate returns the certificate that a payload is correctly encoded, or nil if there is none yet. If the
+// certificate is only waiting to be aggregated or verified, Certificate does that immediately.
 func (c *Collector) Certificate(e types.Epoch, payload types.Hash) (*types.AvailabilityCert, error) {
 	a := types.Availability{Epoch: e, Payload: payload}
 	if err := c.aggregateRequested(a); err != nil {
@@ -221,7 +222,8 @@ func (c *Collector) evictUnwanted(from types.Address) {
 	c.unwanted[from] = list
 }
 
-// put adds a signature, and queues the tally for aggregation once it has enough weight. The caller holds mu.
+// put adds a signature for a payload, and queues the payload's signatures for aggregation once they have enough weight.
+// The caller holds mu.
 func (c *Collector) put(com verify.Committee, a types.Availability, t *tally, i types.OperatorIndex,
 	sig types.Signature) error {
 	weight, err := com.Weight(types.NewBitmap(i))

@@ -116,9 +116,9 @@ func (c *Collector) due() map[target][]types.Availability {
 	return out
 }
 
-// next returns the next operator to contact for a payload. It tries the collectors first, and then all operators in
-// turn, starting after this node. In the second phase, it skips operators whose signature it already has. The caller
-// holds mu.
+// next returns the next operator to ask for a payload's certificate. It first tries the operators that collect the
+// payload's signatures, and then all operators in turn, starting after this node. In the second phase, it skips
+// operators whose signature it already has. The caller holds mu.
 func (c *Collector) next(com verify.Committee, a types.Availability, t *tally, self types.OperatorIndex,
 	member bool) (types.OperatorIndex, bool) {
 	n, collectors := com.N(), min(c.cfg.Collectors, com.N())

@@ -67,7 +67,8 @@ func TestCollectorRequiresMoreThanOneThird(t *testing.T) {
 	})
 }
 
-// If all collectors are offline, signatures are fetched from one operator after another.
+// If all operators that collect a payload's signatures are offline, a node fetches the signatures from one operator
+// after another.
 func TestCertificateWithoutCollectors(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newCluster(t, ones(10)...)
@@ -196,8 +197,8 @@ func TestPullRejectsInvalidCertificates(t *testing.T) {
 	})
 }
 
-// The list of wanted payloads survives a restart, and a node that was offline fetches the certificates from others. So
-// does a node outside the stake table.
+// A node that was offline remembers which payloads still need a certificate, and fetches those from others. So does a
+// node outside the stake table.
 func TestPullCatchesUpMissedCertificates(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newCluster(t, ones(4)...)
@@ -248,8 +249,8 @@ func TestPullCatchesUpMissedCertificates(t *testing.T) {
 	})
 }
 
-// A syncing node passes through epochs faster than it gets their certificates. Tallies of closed epochs must not crowd
-// out new ones.
+// A syncing node passes through epochs faster than it gets their certificates. Payloads of past epochs must not fill
+// the memory that is needed to collect signatures for new ones.
 func TestPullEvictsTalliesOfClosedEpochs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newCluster(t, ones(4)...)

@@ -57,7 +57,7 @@ func (t *tally) drop(i types.OperatorIndex) {
 func (c *Collector) sign(a types.Availability) (own *types.AvailabilityMsg, heavy bool) {
 	com, ok := c.cfg.Committees.Committee(a.Epoch)
 	if !ok {
-		return nil, false // the epoch is not known yet, and the pull loop retries the payload
+		return nil, false // the epoch is not known yet, so Collector.pull retries the payload later
 	}
 	self, member := com.Index(c.cfg.Self)
 	c.mu.Lock()
@@ -69,7 +69,7 @@ func (c *Collector) sign(a types.Availability) (own *types.AvailabilityMsg, heav
 		return nil, heavy
 	}
 	sig, err := c.cfg.Signer.Sign(a)
-	if err != nil { // a remote signer may be offline, and the pull loop retries the payload
+	if err != nil { // a remote signer may be offline, so Collector.pull retries the payload later
 		c.cfg.Log.Debug().Err(err).Stringer("payload", a.Payload).Msg("failed to sign availability; will retry")
 		return nil, heavy
 	}
@@ -87,7 +87,7 @@ func (c *Collector) sign(a types.Availability) (own *types.AvailabilityMsg, heav
 	return &types.AvailabilityMsg{Signed: types.Signed[types.Availability]{Body: a, Signer: self, Sig: sig}}, heavy
 }
 
-// send sends this node's signature to the payload's collectors.
+// send sends this node's signature to the operators that aggregate the signatures for this payload.
 func (c *Collector) send(m *types.AvailabilityMsg) {
 	com, ok := c.cfg.Committees.Committee(m.Body.Epoch)
 	if !ok {
@@ -193,7 +193,8 @@ func (c *Collector) shares(com verify.Committee, a types.Availability) (out []ty
 	return out
 }
 
-// drop removes and reports invalid signatures. It queues the tally again if the rest still reach the threshold.
+// drop removes and reports invalid signatures. It queues the payload for aggregation again if the remaining ones still
+// have enough weight.
 func (c *Collector) drop(com verify.Committee, a types.Availability, bad []types.Signed[types.Availability]) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -211,7 +212,7 @@ func (c *Collector) drop(com verify.Committee, a types.Availability, bad []types
 	}
 }
 
-// keep stores a certificate and closes its tally.
+// keep stores a payload's certificate, and stops collecting signatures for it.
 func (c *Collector) keep(a types.Availability, cert *types.AvailabilityCert) error {
 	if err := c.cfg.Store.PutSoundness(cert); err != nil {
 		return err

@@ -9,7 +9,7 @@ import (
 	"github.com/espresso-avs/espresso/operator/availability"
 )
 
-// unverifiedCert is a fetched certificate that has not been verified yet. There is at most one per wanted payload.
+// unverifiedCert is a fetched certificate that has not been verified yet. There is at most one per payload.
 type unverifiedCert struct {
 	cert *types.AvailabilityCert
 	by   target

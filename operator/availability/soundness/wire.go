@@ -126,7 +126,7 @@ func (c *Collector) Serve(ctx context.Context, raw []byte) ([]byte, error) {
 	return encodeResponse(out), nil
 }
 
-// ownSignature returns this node's signature for an open payload, or nil.
+// ownSignature returns this node's signature for a payload whose signatures are still being collected, or nil.
 func (c *Collector) ownSignature(a types.Availability) *types.Signature {
 	com, ok := c.cfg.Committees.Committee(a.Epoch)
 	if !ok {

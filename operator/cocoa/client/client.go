@@ -35,7 +35,7 @@ type Config struct {
 	MinSpeed   int64         // minimum transfer rate in bytes per second (default 1 MiB)
 	Rest       time.Duration // initial backoff after a failure (default 250 ms)
 	RestTo     time.Duration // maximum backoff (default 15 s)
-	Silence    time.Duration // a push stream without frames for this long is closed (default 15 s)
+	Silence    time.Duration // a relay's stream is closed if it sends nothing for this long (default 15 s)
 
 	Now func() time.Time
 	Log zerolog.Logger

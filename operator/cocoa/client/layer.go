@@ -16,8 +16,8 @@ import (
 
 var _ availability.Relay = (*Client)(nil)
 
-// Get implements availability.Relay. The layer verifies the result. If there are several relays, the client verifies it
-// too, so that a dishonest relay's response cannot win over an honest one's.
+// Get implements availability.Relay. The caller, the data availability layer, verifies the payload. If there are
+// several relays, the client verifies it too, so that a dishonest relay's response cannot win over an honest one's.
 func (c *Client) Get(ctx context.Context, commitment types.Hash, limit int) ([]byte, error) {
 	document, err := hedged(ctx, c, func(ctx context.Context, r *relay) ([]byte, error) {
 		raw, err := r.fetch(ctx, wire.PathPayloads+commitment.String(), int64(limit))
@@ -32,7 +32,8 @@ func (c *Client) Get(ctx context.Context, commitment types.Hash, limit int) ([]b
 	return document, err
 }
 
-// check verifies a document by re-encoding it for each open epoch, because a commitment does not identify its epoch.
+// check verifies a downloaded payload against its commitment. It tries the erasure code of each open epoch, because a
+// commitment does not identify its epoch.
 func (c *Client) check(ctx context.Context, commitment types.Hash, raw []byte) error {
 	d, err := wire.DecodeDocument(raw, c.cfg.MaxPayload)
 	if err != nil {
@@ -45,7 +46,7 @@ func (c *Client) check(ctx context.Context, commitment types.Hash, raw []byte) e
 	}
 	c.mu.Unlock()
 	table := payload.HashTable(d.Namespaces)
-	tried := map[savoiardi.Code]bool{} // the commitment depends on the code, not on the weights
+	tried := map[savoiardi.Code]bool{} // epochs with the same erasure code give the same commitment
 	for _, e := range open {
 		if tried[e.params.Code] {
 			continue

@@ -16,13 +16,13 @@ import (
 	"github.com/espresso-avs/espresso/operator/cocoa/wire"
 )
 
-// Accept is a function that verifies a document from a relay. It returns nil if re-encoding the payload gives the
-// commitment. A context error is not held against the relay. It may be called concurrently.
+// Accept is a function that verifies a payload and namespace table from a relay. It returns nil if re-encoding the
+// payload gives the commitment. A context error is not held against the relay. It may be called concurrently.
 type Accept func(ctx context.Context, d *wire.Document) error
 
-// Document fetches and verifies the payload for a claim. A caller that re-encodes the payload anyway can pass its own
-// check as accept. If accept is nil, the client re-encodes it. The error is ErrNotFound, ErrNoRelay, or the last
-// relay's failure.
+// Document fetches and verifies the payload that has the commitment and size in claim. A caller that re-encodes the
+// payload anyway can pass its own check as accept. If accept is nil, the client re-encodes it. The error is
+// ErrNotFound, ErrNoRelay, or the last relay's failure.
 func (c *Client) Document(ctx context.Context, e types.Epoch, claim savoiardi.Claim,
 	accept Accept) (*wire.Document, error) {
 	if err := claim.Check(); err != nil {
@@ -60,8 +60,8 @@ func (c *Client) Document(ctx context.Context, e types.Epoch, claim savoiardi.Cl
 	})
 }
 
-// encodesTo returns an Accept that re-encodes a document and compares the commitment. It uses the document's own
-// namespace table, because the commitment covers that.
+// encodesTo returns a function that erasure-codes a downloaded payload and compares the commitment. It uses the
+// namespace table that came with the payload, because the commitment covers that.
 func (e *epoch) encodesTo(claim savoiardi.Claim) Accept {
 	return func(_ context.Context, d *wire.Document) error {
 		got, err := e.encode(d.Payload, payload.HashTable(d.Namespaces))
@@ -88,8 +88,8 @@ type Namespace struct {
 	Proof *payload.Proof
 }
 
-// Namespace fetches one namespace and verifies its proof. The caller still needs a soundness certificate to know that
-// the payload was encoded correctly.
+// Namespace fetches one namespace and verifies its proof. That does not show that the payload as a whole was
+// erasure-coded correctly, for which the caller needs the operators' soundness certificate.
 func (c *Client) Namespace(ctx context.Context, e types.Epoch, claim savoiardi.Claim,
 	id types.NamespaceID) (*Namespace, error) {
 	open, err := c.epoch(e)
@@ -121,8 +121,8 @@ func (c *Client) Namespace(ctx context.Context, e types.Epoch, claim savoiardi.C
 
 var errSlowerRelay = errors.New("a less preferred relay responded first")
 
-// hedged calls request for one relay after another. It starts the next call when one fails or the hedge delay passes.
-// On the first success, it cancels the other calls and waits for them.
+// hedged calls request for one relay after another. It starts the next call when one fails or has not returned within
+// Config.Hedge. On the first success, it cancels the other calls and waits for them.
 func hedged[T any](ctx context.Context, c *Client, request func(context.Context, *relay) (T, error)) (T, error) {
 	type response struct {
 		from  int

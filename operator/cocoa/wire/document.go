@@ -7,10 +7,10 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Version is the first byte of every document, proof and stream.
+// Version is the first byte of every encoded payload, namespace proof and stream that a relay sends.
 const Version = 1
 
-// MediaType is the content type of documents, proofs and streams.
+// MediaType is the content type of a relay's encoded payloads, namespace proofs and streams.
 const MediaType = "application/octet-stream"
 
 // rowBytes is the size of one namespace table row: id u64 ‖ end u32 ‖ count u32.

@@ -7,8 +7,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// filter is a blocked Bloom filter of tags. Each lookup touches one 64-byte cache line. With 12 bits per tag, the false
-// positive rate is about 0.5%.
+// filter is a blocked Bloom filter of tags, the first 8 bytes of transaction hashes. Each lookup touches one 64-byte
+// cache line. With 12 bits per tag, the false positive rate is about 0.5%.
 type filter []filterLine
 
 type filterLine [8]uint64
@@ -21,11 +21,11 @@ const (
 
 func newFilter(tags int) filter { return make(filter, tags*filterBits/512+1) }
 
-// line returns a tag's cache line, and the probe bits, of which each probe uses nine. The lines are ordered by tag, so
-// a sorted list fills them sequentially.
+// line returns the Bloom filter's cache line for a hash prefix t, and a number in which every nine bits select one bit
+// of that line. The lines are ordered by prefix, so a sorted list fills them sequentially.
 func (f filter) line(t tag) (*filterLine, uint64) {
 	at, _ := bits.Mul64(uint64(t), uint64(len(f)))
-	// Mix the bits, because tags in one line share a prefix.
+	// Mix the bits, because the hashes that map to one line have the same leading bits.
 	return &f[at], uint64(t) ^ uint64(t)*0x9e3779b97f4a7c15>>10
 }
 

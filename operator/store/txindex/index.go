@@ -12,7 +12,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// These constants set the sizes of segments.
+// These constants set the sizes of segments, the immutable sorted files that make up the index.
 const (
 	recentLimit  = 1 << 17 // The number of entries in memory at which a segment is written.
 	fanOut       = 8       // The number of segments of one size that are merged.
@@ -64,8 +64,8 @@ func (in *Index) Close() error {
 	return errors.Join(errs...)
 }
 
-// Covered returns the highest height in any segment, and whether there is a segment. Blocks up to that height do not
-// need to be added again.
+// Covered returns the highest height in the index's files, and whether there is any file. Blocks up to that height do
+// not need to be added again.
 func (in *Index) Covered() (h types.Height, any bool) {
 	in.mu.RLock()
 	defer in.mu.RUnlock()
@@ -152,7 +152,7 @@ func (in *Index) Prune(keep types.Height) error {
 // flush writes the entries in memory to a new segment, and then merges segments if necessary. The caller must hold
 // change.
 func (in *Index) flush() error {
-	entries := in.recent.sorted() // Only the holder of change modifies recent.
+	entries := in.recent.sorted() // No read lock is needed, because all writers hold in.change.
 	made, err := in.files.write(len(entries), func(add func(entry) error) error {
 		for _, e := range entries {
 			if err := add(e); err != nil {

@@ -41,7 +41,7 @@ func (r *recent) add(h types.Height, txs []types.Hash) {
 	}
 }
 
-// find appends the heights of the entries with tag t to out.
+// find appends to out the heights of the transactions whose hash starts with t.
 func (r *recent) find(out []types.Height, t tag) []types.Height {
 	if !r.filter.has(t) {
 		return out

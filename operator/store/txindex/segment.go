@@ -75,7 +75,7 @@ type pageBuffer [pageEntries * entryBytes]byte
 
 var pageBuffers = sync.Pool{New: func() any { return new(pageBuffer) }}
 
-// find appends the heights of the entries with tag t to out.
+// find appends to out the heights of the transactions whose hash starts with t.
 func (s *segment) find(out []types.Height, t tag) ([]types.Height, error) {
 	page, _ := slices.BinarySearch(s.pages, t) // The first page whose first tag is at least t.
 	buf := pageBuffers.Get().(*pageBuffer)
@@ -89,7 +89,8 @@ func (s *segment) find(out []types.Height, t tag) ([]types.Height, error) {
 	return out, nil
 }
 
-// findInPage reads and verifies one page, and appends the heights that it has under a tag.
+// findInPage reads and verifies one page of an index file, and appends the heights of the transactions with a given
+// hash prefix.
 func (s *segment) findInPage(out []types.Height, t tag, page int, buf *pageBuffer) ([]types.Height, error) {
 	n := min(s.count-page*pageEntries, pageEntries) * entryBytes
 	if _, err := s.file.ReadAt(buf[:n], int64(page*len(buf))); err != nil {
