@@ -25,7 +25,7 @@ import (
 // checkpointJobs is the replacement key (poster.Job.Lane) that lets a newer checkpoint take the nonce of a pending one.
 const checkpointJobs = "checkpoint"
 
-// Settings are the configuration values that New needs.
+// Settings are the configuration values of an Aggregator.
 type Settings struct {
 	Policy  Policy
 	Peers   []common.Address // Accounts of the other aggregators, which take turns with this one.
@@ -45,10 +45,11 @@ type Poster interface {
 
 // Deps are the components that an aggregator depends on.
 type Deps struct {
-	Domain      types.Domain
-	Genesis     func(types.Epoch) (*committee.Committee, error) // Returns the stake tables of epochs 0 and 1.
-	Tables      []operatorapi.TableSource                       // Provide later tables, which are verified before use.
-	Sources     []Source                                        // Operators that provide checkpoints. One is enough.
+	Domain  types.Domain
+	Genesis func(types.Epoch) (*committee.Committee, error) // Returns the stake tables of epochs 0 and 1.
+	// Tables provide the stake tables of epochs after 1, which are verified before use.
+	Tables      []operatorapi.TableSource
+	Sources     []Source // Operators that provide checkpoints. One is enough.
 	L1          L1
 	LightClient common.Address
 	Poster      Poster
@@ -58,8 +59,9 @@ type Deps struct {
 
 // Stats is a snapshot of the aggregator's progress. It is served at /stats and shown in the devnet's summary.
 type Stats struct {
-	Best      types.Height `json:"best"`       // Highest block with a verified finality proof.
-	RootOf    types.Epoch  `json:"root_of"`    // Epoch whose root the light client expects next.
+	Best types.Height `json:"best"` // Highest block with a verified finality proof.
+	// RootOf is the epoch whose root block, which fixes a future stake table, the light client expects next.
+	RootOf    types.Epoch  `json:"root_of"`
 	OnChain   types.Height `json:"on_chain"`   // Highest block that the light client has finalized.
 	InFlight  types.Height `json:"in_flight"`  // Highest block in a pending transaction, or 0.
 	Accepted  int          `json:"accepted"`   // Checkpoints confirmed since the process started.
@@ -71,7 +73,7 @@ type Stats struct {
 	Error     string       `json:"error,omitempty"` // Why checkpoints cannot be posted at the moment.
 }
 
-// Aggregator posts checkpoints to the light client contract.
+// Aggregator posts checkpoints, which prove that a sequencer block is final, to the light client contract on L1.
 type Aggregator struct {
 	set         Settings
 	d           Deps
@@ -79,8 +81,10 @@ type Aggregator struct {
 	tables      *operatorapi.Tables
 	state       *state
 
-	best    *types.Checkpoint
-	roots   map[types.Epoch]*Proof // Verified epoch roots that were not on L1 at the last poll.
+	best *types.Checkpoint
+	// roots holds the verified proofs of epoch roots (blocks that fix a future stake table) that were not on L1 at the
+	// last poll.
+	roots   map[types.Epoch]*Proof
 	round   round
 	peerTxs map[common.Address]pendingTx
 	seen    *l1State // The result of the last L1 poll.
@@ -186,7 +190,8 @@ func (a *Aggregator) updateStats(failure error, l1 *l1State) (again bool) {
 	return again
 }
 
-// Stats returns a snapshot. Its Error includes any problem with the account that pays.
+// Stats returns a snapshot of the aggregator's progress. Its Error includes any problem with the account that pays for
+// the transactions.
 func (a *Aggregator) Stats() Stats {
 	a.mu.Lock()
 	defer a.mu.Unlock()

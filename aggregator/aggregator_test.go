@@ -41,7 +41,7 @@ func (tc *testChain) growTo(t testing.TB, h types.Height) {
 	tc.grow(t, max(0, int(h)+2-len(tc.blocks)))
 }
 
-// passInterval advances L1 time by one posting interval.
+// passInterval advances L1 time by the configured maximum time between two checkpoints.
 func (p *process) passInterval() { p.w.Mine(p.t, 12) }
 
 func checkpointsReachL1(t *testing.T, w *testChain) {
@@ -107,7 +107,7 @@ func newerCheckpointSupersedesOneThatWaits(t *testing.T, w *testChain) {
 	p.wire.drop = true
 	w.growTo(t, 8)
 	p.step()
-	w.growTo(t, 19) // The chain grows past the root block of epoch 0.
+	w.growTo(t, 19) // The chain grows past the block of epoch 0 that fixes epoch 2's stake table.
 	p.wire.drop = false
 	p.step()
 	p.steps(2)
@@ -198,7 +198,8 @@ func somebodyElsePostedIt(t *testing.T, w *testChain) {
 	}
 }
 
-// An epoch root is posted as soon as it has a proof, and any later block waits for it.
+// An epoch root, the block that fixes a future stake table, is posted as soon as it has a finality proof. Any later
+// block waits for it.
 func noEpochRootIsSkipped(t *testing.T, w *testChain) {
 	p := w.newProcess(t)
 	p.start()
@@ -216,8 +217,8 @@ func noEpochRootIsSkipped(t *testing.T, w *testChain) {
 	}
 }
 
-// After an outage of three epochs, L1 lacks the stake table of the latest certificates. One transaction must bring it
-// up to date.
+// After three epochs without a checkpoint, L1 lacks the stake table that verifies the latest certificates. One
+// transaction must bring the light client up to date.
 func afterAnOutageRootsTravelTogether(t *testing.T, w *testChain) {
 	e := params.EpochOf(w.final(t))
 	w.growTo(t, params.Last(e+3)+4)
@@ -243,7 +244,7 @@ func afterAnOutageRootsTravelTogether(t *testing.T, w *testChain) {
 
 func aRootWhoseChildSkippedAViewIsAnAncestor(t *testing.T, w *testChain) {
 	root := params.Root(params.EpochOf(w.final(t)))
-	w.growTo(t, root-1) // The epoch root block exists, but has no finality proof yet.
+	w.growTo(t, root-1) // The block that fixes the next stake table exists, but has no finality proof yet.
 	w.skip()
 	w.skip()
 	w.grow(t, 2)

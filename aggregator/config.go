@@ -68,7 +68,8 @@ func (c *Config) Settings() Settings {
 	return s
 }
 
-// Endorsers returns the configured operators as sources of signatures for a Recovery.
+// Endorsers returns the configured operators as sources of the signatures that resume a light client whose stake tables
+// have expired (see Recovery).
 func (c *Config) Endorsers() []Endorser {
 	var out []Endorser
 	for _, n := range c.Nodes() {

@@ -39,32 +39,38 @@ func (p Policy) turn() time.Duration {
 	return p.Turn
 }
 
-// Situation is the complete input of Decide. All times are L1 block timestamps, so that every aggregator uses the same
-// clock.
+// Situation is everything that Decide needs to know to determine whether to post a checkpoint. All times are L1 block
+// timestamps, so that every aggregator uses the same clock.
 type Situation struct {
-	Best     *types.Words // The highest block with a finality proof, or nil.
-	Roots    int          // Number of provable epoch roots that are not on L1. They are never skipped.
+	Best *types.Words // The highest block with a finality proof, or nil.
+	// Roots is the number of epoch roots (blocks that fix a future stake table) that have a finality proof but are not
+	// on L1. They are never skipped.
+	Roots    int
 	OnChain  types.Height // The height that the light client has finalized.
 	Last     time.Time    // When that height was posted, or zero if none has been.
 	Due      time.Time    // When the next checkpoint became due, or zero if it is not due yet.
 	InFlight types.Height // The highest height in a pending transaction, or 0.
-	Refused  types.Height // The highest height that reverted within the last interval, or 0.
-	Waiting  bool         // Whether another aggregator has a pending transaction that is not stuck.
-	Place    int          // This aggregator's TurnPosition. The one at position 0 posts first.
-	Cost     *big.Int     // The estimated cost of a checkpoint in wei, or nil if it is unknown.
-	Now      time.Time
+	// Refused is the highest height whose checkpoint reverted within the last posting interval, or 0.
+	Refused types.Height
+	Waiting bool // Whether another aggregator has a pending transaction that is not stuck.
+	// Place is this aggregator's position in the order in which aggregators take turns. The one at position 0 posts
+	// first.
+	Place int
+	Cost  *big.Int // The estimated cost of a checkpoint in wei, or nil if it is unknown.
+	Now   time.Time
 }
 
-// Decision is the result of Decide. Why explains it, for logs.
+// Decision states whether to post a checkpoint now. Its field Why gives the reason, for logs.
 type Decision struct {
 	Post bool
 	Due  bool // Whether a checkpoint is due, even if another aggregator should post it.
 	Why  string
 }
 
-// Decide determines whether this aggregator should post now. Epoch roots are posted first, and then Best. A block is
-// never posted unless it is higher than everything sent before. A closing block, which only serves to finalize the last
-// block of an epoch, is not posted either, because it is not part of the chain (Rule R12).
+// Decide determines whether this aggregator should post a checkpoint now. Epoch roots, the blocks that fix future stake
+// tables, are posted first, and then the highest final block. A block is never posted unless it is higher than
+// everything sent before. A closing block, which only serves to finalize the last block of an epoch, is not posted
+// either, because it is not part of the chain (Rule R12 in docs/protocol.md).
 func Decide(p Policy, s Situation) Decision {
 	due, why := s.due(p)
 	switch {
@@ -117,8 +123,9 @@ func (s *Situation) due(p Policy) (bool, string) {
 	}
 }
 
-// isOverBudget reports whether a checkpoint should wait for cheaper gas. After k intervals, it may cost k times
-// Policy.Value. Epoch roots never wait, and no checkpoint waits for longer than Policy.Longest.
+// isOverBudget reports whether a checkpoint should wait for cheaper gas. After k posting intervals, it may cost k times
+// Policy.Value. Epoch roots, the blocks that fix future stake tables, never wait, and no checkpoint waits for longer
+// than Policy.Longest.
 func (s *Situation) isOverBudget(p Policy) bool {
 	age := s.Now.Sub(s.Last)
 	if p.Value == nil || p.Value.Sign() == 0 || s.Cost == nil || s.Roots > 0 || s.Last.IsZero() || age >= p.longest() {

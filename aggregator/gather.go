@@ -10,11 +10,13 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// maxRoots is the maximum number of epoch roots in one transaction. Each costs about as much gas as a checkpoint.
+// maxRoots is the maximum number of epoch roots (blocks that fix a future stake table) that one transaction proves.
+// Each costs about as much gas as a checkpoint.
 const maxRoots = 8
 
 // pollOperators requests the latest checkpoint from every operator, and keeps the highest valid one. It also collects
-// the epoch roots that are not on L1 yet. It returns an error if every operator fails.
+// the epoch roots (blocks that fix a future stake table) that are not on L1 yet. It returns an error if every operator
+// fails.
 func (a *Aggregator) pollOperators(ctx context.Context, l1 *l1State) error {
 	ctx, cancel := context.WithTimeout(ctx, a.set.Timeout)
 	defer cancel()
@@ -47,9 +49,9 @@ func (a *Aggregator) pollOperators(ctx context.Context, l1 *l1State) error {
 	return nil
 }
 
-// collectRoots fetches proofs of the epoch roots that are missing on L1, up to the height that an operator reports.
-// Each root commits to the stake table of the epoch after the next, so a light client that is several epochs behind can
-// catch up in order.
+// collectRoots fetches proofs of the epoch roots that are missing on L1, up to the height that an operator reports. An
+// epoch root is the block that commits to the stake table of the epoch after the next, so a light client that is
+// several epochs behind can catch up in order.
 func (a *Aggregator) collectRoots(ctx context.Context, l1 *l1State, claimed types.Height) error {
 	for e := range a.roots {
 		if e < l1.nextRootEpoch {
@@ -105,8 +107,8 @@ func (a *Aggregator) fetchProof(ctx context.Context, height types.Height) (*Proo
 	return nil, errors.Join(errs...)
 }
 
-// proveInNextEpoch proves an epoch root as an ancestor of the next epoch's first block. That is needed if the root's
-// own stake table has expired on L1 and the next one has not.
+// proveInNextEpoch proves an epoch root, the block that fixes a future stake table, as an ancestor of the next epoch's
+// first block. That is needed if the stake table of the root's own epoch has expired on L1 and the next one has not.
 func (a *Aggregator) proveInNextEpoch(ctx context.Context, root *Proof, first types.Height) (*Proof, error) {
 	top, err := a.fetchProof(ctx, first)
 	if err != nil {
@@ -133,7 +135,9 @@ func (a *Aggregator) acceptCheckpoint(ctx context.Context, c *types.Checkpoint) 
 	}
 	err := a.verifyCheckpoint(ctx, c)
 	if errors.Is(err, operatorapi.ErrNoTable) && len(a.roots) > 0 {
-		return nil // The checkpoint's stake table becomes available once the earlier epoch roots are posted.
+		// The stake table that verifies this checkpoint becomes available once the earlier blocks that fix stake tables
+		// are posted.
+		return nil
 	}
 	if err == nil {
 		a.best = c
@@ -141,7 +145,7 @@ func (a *Aggregator) acceptCheckpoint(ctx context.Context, c *types.Checkpoint) 
 	return err
 }
 
-// verifyCheckpoint verifies a checkpoint (Rule R6).
+// verifyCheckpoint verifies that a checkpoint proves a block final under the commit rule (R6 in docs/protocol.md).
 func (a *Aggregator) verifyCheckpoint(ctx context.Context, c *types.Checkpoint) error {
 	table, err := a.tables.Committee(ctx, c.Child.Slot.Epoch)
 	if err != nil {

@@ -8,8 +8,8 @@ import (
 	"github.com/espresso-avs/espresso/avs/ethrpc/rpctest"
 )
 
-// Providers charge per request. While there is nothing to post, each L1 block may only cost two requests, for its
-// header and for the finalized height.
+// RPC providers charge per request. While there is no checkpoint to post, each L1 block may only cost two requests, for
+// its header and for the light client's finalized height.
 func aQuietChainCostsTwoRequestsABlock(t *testing.T, w *testChain) {
 	rpc := rpctest.New(t, w.L1.HTTP(), rpctest.Behaviour{})
 	client, err := ethclient.DialContext(t.Context(), rpc.URL)

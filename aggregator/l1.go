@@ -24,11 +24,12 @@ type L1 interface {
 
 // l1State is the state of Ethereum and the light client at one L1 block.
 type l1State struct {
-	height           types.Height // The height that the light client has finalized.
-	block            types.Hash
-	updatedAt        time.Time    // When that height was posted.
-	nextRootEpoch    types.Epoch  // The epoch whose root the light client expects next.
-	nextRoot         types.Height // The height of that root.
+	height    types.Height // The height that the light client has finalized.
+	block     types.Hash
+	updatedAt time.Time // When that height was posted.
+	// nextRootEpoch is the epoch whose root block, which fixes a future stake table, the light client expects next.
+	nextRootEpoch    types.Epoch
+	nextRoot         types.Height // The height of nextRootEpoch's root block.
 	epochBlocks      types.Height // The number of blocks in an epoch.
 	head             uint64       // The number of the L1 head.
 	now              time.Time    // The timestamp of the L1 head.
@@ -162,15 +163,15 @@ func (a *Aggregator) isPeerPending(ctx context.Context, now time.Time) (bool, er
 	return waiting, nil
 }
 
-// tableCommitment returns the commitment to an epoch's stake table. It uses a locally verified epoch root if there is
-// one, and the light client otherwise.
+// tableCommitment returns the commitment to an epoch's stake table. It takes it from the block that fixed that table
+// (the epoch root) if the aggregator has verified that block, and from the light client otherwise.
 func (a *Aggregator) tableCommitment(ctx context.Context, epoch types.Epoch) (types.Hash, error) {
 	if epoch >= 2 {
 		if p := a.roots[epoch-2]; p != nil && !p.Block.Header.NextTable.IsZero() {
 			return p.Block.Header.NextTable, nil
 		} else if p != nil {
-			// The root commits to no new stake table, because no operator had the minimum weight. The previous epoch's
-			// table is reused.
+			// The block that should fix this epoch's stake table commits to none, because no operator had the minimum
+			// weight. The previous epoch's table is reused.
 			return a.tableCommitment(ctx, epoch-1)
 		}
 	}

@@ -20,12 +20,12 @@ import (
 // Policy.Value, and to decide how many checkpoints fit in a transaction. The transaction manager estimates the actual
 // gas.
 const (
-	checkpointGas = 260_000 // Includes storing the stake table of an epoch root.
+	checkpointGas = 260_000 // Includes storing a new stake table commitment.
 	nonSignerGas  = 10_000  // Additional gas for each operator that did not sign.
 )
 
-// rootBudgetFactor multiplies the fee budget of an epoch root. A root must not wait for cheap gas, because the light
-// client accepts no later block until it is posted.
+// rootBudgetFactor multiplies the fee budget for posting an epoch root, the block that fixes a future stake table. A
+// root must not wait for cheap gas, because the light client accepts no later block until it is posted.
 const rootBudgetFactor = 10
 
 // round is the period between two checkpoints on L1.
@@ -86,7 +86,8 @@ func (a *Aggregator) situation(l1 *l1State) Situation {
 	return s
 }
 
-// pendingRoots returns proofs of the consecutive epoch roots that the light client needs next, oldest first.
+// pendingRoots returns proofs of the consecutive epoch roots (blocks that fix a future stake table) that the light
+// client needs next, oldest first.
 func (a *Aggregator) pendingRoots(l1 *l1State) (out []*Proof) {
 	for e := l1.nextRootEpoch; a.roots[e] != nil && len(out) < maxRoots; e++ {
 		out = append(out, a.roots[e])
@@ -94,8 +95,8 @@ func (a *Aggregator) pendingRoots(l1 *l1State) (out []*Proof) {
 	return out
 }
 
-// postDue submits one transaction with the pending epoch roots. It includes the best checkpoint if no earlier root is
-// missing.
+// postDue submits one transaction with the pending epoch roots, which are the blocks that fix future stake tables. It
+// includes the highest checkpoint if no earlier root is missing.
 func (a *Aggregator) postDue(ctx context.Context, l1 *l1State, decision Decision) error {
 	roots := a.pendingRoots(l1)
 	job, top, err := a.buildJob(ctx, l1, roots)
@@ -147,7 +148,8 @@ func (a *Aggregator) buildJob(ctx context.Context, l1 *l1State,
 	return job, &list[len(list)-1].Checkpoint.Parent, nil
 }
 
-// proofsToPost returns the roots, followed by the best checkpoint if it is higher and no root before it is missing.
+// proofsToPost returns the proofs of the epoch roots (blocks that fix a future stake table), followed by the highest
+// checkpoint if it is above them and no root before it is missing.
 func (a *Aggregator) proofsToPost(l1 *l1State, roots []*Proof) []*Proof {
 	list, top := slices.Clone(roots), l1.height
 	if n := len(roots); n > 0 {
@@ -160,8 +162,8 @@ func (a *Aggregator) proofsToPost(l1 *l1State, roots []*Proof) []*Proof {
 	return list
 }
 
-// encodeCalldata returns the calldata and its approximate gas. The first roots elements of list are proofs of epoch
-// roots.
+// encodeCalldata returns the calldata that posts the finality proofs in list, and its approximate gas. The first roots
+// elements of list are for epoch roots, the blocks that fix future stake tables.
 func (a *Aggregator) encodeCalldata(ctx context.Context, list []*Proof, roots int) (data []byte, gas int, err error) {
 	contract, err := bindings.LightClientMetaData.GetAbi()
 	if err != nil {
@@ -192,8 +194,9 @@ func (a *Aggregator) encodeCalldata(ctx context.Context, list []*Proof, roots in
 	return data, gas, err
 }
 
-// ancestor proves that an epoch root is an ancestor of its checkpoint, with either a Merkle path or the intermediate
-// headers. The contract expects those headers in descending order.
+// ancestor proves that an epoch root, the block that fixes a future stake table, is an ancestor of the block that its
+// checkpoint finalizes. It uses either a Merkle path or the intermediate headers, which the contract expects in
+// descending order.
 func ancestor(p *Proof) bindings.LightClientAncestor {
 	if len(p.Path) > 0 {
 		return calldata.RootByTree(&p.Block, p.Path)

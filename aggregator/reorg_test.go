@@ -34,8 +34,8 @@ func (o *orphaningPoster) Outcome(id common.Hash) (poster.Outcome, bool) {
 	return o.Poster.Outcome(id)
 }
 
-// The calldata of an epoch root stays the same until the root is on L1. Without a new job ID, it would never be sent
-// again.
+// The calldata that posts an epoch root (the block that fixes a future stake table) stays the same until the root is on
+// L1. After a reorg, the transaction manager would therefore ignore it as a duplicate, unless the job gets a new ID.
 func anOrphanedCheckpointIsPostedAgain(t *testing.T, w *testChain) {
 	p := w.newProcess(t)
 	p.posts = func(real aggregator.Poster) aggregator.Poster { return &orphaningPoster{Poster: real} }

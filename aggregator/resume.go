@@ -58,7 +58,8 @@ type Endorser interface {
 // ErrNotExpired means that the light client still has a valid stake table, so ordinary checkpoints still work.
 var ErrNotExpired = errors.New("the light client needs no recovery")
 
-// Endorsed is a resume statement and the members of a stake table that signed it.
+// Endorsed is a statement of the chain position at which an expired light client should resume, and the members of a
+// stake table that signed it.
 type Endorsed struct {
 	Statement types.Resume
 	Signers   types.Bitmap
@@ -67,8 +68,8 @@ type Endorsed struct {
 	sigs      []types.Signature
 }
 
-// Look checks that a recovery is needed, and returns the statement that a quorum of the current operators has signed.
-// It sends no transactions.
+// Look checks that the light client's stake tables have expired, and returns the statement of where to resume that a
+// quorum of the current operators has signed. It sends no transactions.
 func (r *Recovery) Look(ctx context.Context) (*Endorsed, error) {
 	if err := r.checkExpired(ctx); err != nil {
 		return nil, err
@@ -80,8 +81,8 @@ func (r *Recovery) Look(ctx context.Context) (*Endorsed, error) {
 	return r.collectSignatures(ctx, now)
 }
 
-// Run takes a snapshot, collects signatures from a quorum of it, and posts them. It calls Look first, so that it spends
-// nothing unless a quorum is signing.
+// Run resumes the light client. It takes a snapshot of the operators' stake on L1, collects signatures from a quorum of
+// that snapshot, and posts them. It calls Look first, so that it spends nothing unless a quorum is signing.
 func (r *Recovery) Run(ctx context.Context) (*Endorsed, error) {
 	if _, err := r.Look(ctx); err != nil {
 		return nil, err
@@ -145,8 +146,8 @@ func (r *Recovery) checkExpired(ctx context.Context) error {
 	return err
 }
 
-// collectSignatures queries every operator, and returns the statement whose signers have the most weight in table. It
-// returns an error if they are not a quorum.
+// collectSignatures asks every operator where the light client should resume, and returns the statement whose signers
+// have the most weight in table. It returns an error if they are not a quorum.
 func (r *Recovery) collectSignatures(ctx context.Context, table *committee.Committee) (*Endorsed, error) {
 	found := map[types.Resume]*Endorsed{}
 	var best *Endorsed
@@ -202,7 +203,8 @@ func (r *Recovery) postCall(ctx context.Context, budgets int, method string, arg
 	if err != nil {
 		return err
 	}
-	// The ID includes the L1 block, because a later snapshot may need the same call again.
+	// The job ID includes the L1 block, because a later stake snapshot may need the same call again, and the
+	// transaction manager ignores an ID that it has confirmed.
 	id := types.Keccak([]byte("espresso/aggregator/recovery/v1"), new(big.Int).SetUint64(head).Bytes(), data)
 	job := poster.Job{ID: common.Hash(id), To: r.Deployment.LightClient, Data: data, Deeds: uint64(budgets)}
 	if err := r.Poster.Submit(ctx, job); err != nil {

@@ -17,7 +17,8 @@ import (
 	"github.com/espresso-avs/espresso/internal/ethlogs"
 )
 
-// Resumption returns the resume statement for the test chain, with the operators' signatures.
+// Resumption returns the statement of where an expired light client should resume on the test chain, with the
+// operators' signatures.
 func (o *honestOperator) Resumption(context.Context) (types.Resume, map[types.Address]types.Signature, error) {
 	epoch := params.EpochOf(o.w.height())
 	first := &o.w.blocks[params.First(epoch)]
@@ -142,8 +143,8 @@ func (tc *testChain) tryRecover(t *testing.T, p *process, r *aggregator.Recovery
 	return e, err
 }
 
-// aRootOutlivesItsTable lets only the older of the light client's two stake tables expire. The next epoch root must
-// then be posted as an ancestor of a block in the following epoch.
+// aRootOutlivesItsTable lets only the older of the light client's two stake tables expire. The next epoch root, the
+// block that fixes a future stake table, must then be posted as an ancestor of a block in the following epoch.
 func aRootOutlivesItsTable(t *testing.T, w *testChain, p *process, old types.Epoch) {
 	w.Mine(t, 40) // Mine L1 blocks, so that the next stake table expires later than the current one.
 	w.growTo(t, params.Root(old-1)+1)
@@ -153,7 +154,8 @@ func aRootOutlivesItsTable(t *testing.T, w *testChain, p *process, old types.Epo
 	paid := p.nonce()
 
 	w.Mine(t, int(w.tableExpiry(t, old)-w.head(t))+1)
-	w.growTo(t, params.Root(old)+1) // The certificates for the epoch root arrive after its stake table has expired.
+	// The block that fixes a future stake table only becomes final after the table of its own epoch has expired.
+	w.growTo(t, params.Root(old)+1)
 	p.step()
 	p.steps(2)
 	if failure := p.aggregator.Stats().Error; p.nonce() != paid || !strings.Contains(failure, "has expired on L1") {

@@ -94,7 +94,7 @@ func postAtOnce(all []*process, order []int, dead *process) {
 	}
 }
 
-// firstInRound returns the aggregator that is first in the current round's order.
+// firstInRound returns the aggregator whose turn it is to post the next checkpoint first.
 func (tc *testChain) firstInRound(t *testing.T, all []*process, accounts []common.Address) *process {
 	t.Helper()
 	seed := tc.blocks[tc.final(t)].Hash()

@@ -22,10 +22,11 @@ import (
 )
 
 const (
-	// snapshotRounds is the number of attempts to complete a snapshot while the operator set keeps changing.
+	// snapshotRounds is the number of attempts to record all operators' stake in the light client while the operator
+	// set keeps changing.
 	snapshotRounds = 8
-	// snapshotReserve is the number of L1 blocks for which a snapshot must remain valid, which leaves time to collect
-	// and post the signatures.
+	// snapshotReserve is the number of L1 blocks for which the light client's stake snapshot must remain valid, which
+	// leaves time to collect and post the signatures that resume it.
 	snapshotReserve = 64
 )
 
@@ -75,7 +76,8 @@ func (r *Recovery) takeSnapshot(ctx context.Context) (*committee.Committee, erro
 	return nil, errors.New("the operator set changed too often to complete a snapshot: try again")
 }
 
-// sealedSnapshot returns the light client's latest complete snapshot, or nil if there is none or it expires too soon.
+// sealedSnapshot returns the light client's latest complete snapshot of the operators' stake, or nil if there is none
+// or it expires too soon.
 func (r *Recovery) sealedSnapshot(ctx context.Context) (*committee.Committee, error) {
 	light, err := r.lightClient()
 	if err != nil {
@@ -111,7 +113,8 @@ func (r *Recovery) sealedSnapshot(ctx context.Context) (*committee.Committee, er
 	return table, err
 }
 
-// snapshotMembers reads a snapshot's members from its events in the L1 blocks since to head.
+// snapshotMembers reads the operators in a stake snapshot from the light client's events, between the L1 blocks since
+// and head.
 func (r *Recovery) snapshotMembers(ctx context.Context, id *big.Int, since, head uint64) ([]committee.Member, error) {
 	contract, err := bindings.LightClientMetaData.GetAbi()
 	if err != nil {

@@ -17,8 +17,8 @@ type Source interface {
 	// Final returns the finality proof of the block at a height, or ErrNotFound if that block is not final or has been
 	// pruned.
 	Final(ctx context.Context, height types.Height) (*Proof, error)
-	// Path returns the Merkle path of the block at height in the block tree of the block at anchor (see
-	// types.VerifyTree).
+	// Path returns the Merkle proof that the block at height is an ancestor of the block at anchor, whose header
+	// commits to a tree of all earlier blocks (see types.VerifyTree).
 	Path(ctx context.Context, height, anchor types.Height) ([]types.Hash, error)
 	String() string
 }
@@ -31,7 +31,7 @@ var ErrNotFound = operatorapi.ErrNothing
 type Proof struct {
 	Block      types.Words
 	Between    []types.Words // The blocks strictly between Block and the checkpoint's parent, in ascending order.
-	Path       []types.Hash  // Alternatively, Block's Merkle path in the parent's block tree.
+	Path       []types.Hash  // Alternatively, a Merkle proof that Block precedes the checkpoint's parent.
 	Checkpoint *types.Checkpoint
 }
 
@@ -65,7 +65,8 @@ func (p *Proof) checkLinks() error {
 // Node implements Source and Endorser with an operator's REST API.
 type Node struct{ *operatorapi.Node }
 
-// Latest requests GET /v0/checkpoint/latest. It only uses the canonical bytes in the response.
+// Latest requests GET /v0/checkpoint/latest. It only uses the checkpoint's binary encoding in the response, and ignores
+// the other JSON fields.
 func (n Node) Latest(ctx context.Context) (*types.Checkpoint, error) {
 	body, err := n.Get(ctx, "/v0/checkpoint/latest", operatorapi.MaxCheckpoint)
 	if err != nil {

@@ -9,8 +9,8 @@ import (
 )
 
 // The aggregator is killed between steps, a third of its transactions are dropped, its endpoint fails, the base fee
-// rises, and operators go offline. It must still catch up with the chain, post every epoch root, and pay for no failed
-// transaction.
+// rises, and operators go offline. It must still catch up with the chain, post every block that fixes a stake table,
+// and pay for no failed transaction.
 func TestAggregatorCatchesUpUnderFaults(t *testing.T) {
 	w := newTestChain(t)
 	p := w.newProcess(t)

@@ -32,7 +32,7 @@ var params = types.Params{EpochBlocks: epochBlocks}
 type testChain struct {
 	*avstest.Fixture
 	blocks []types.Words // Indexed by height, starting at genesis.
-	next   types.Hash    // The stake table that epoch roots commit to.
+	next   types.Hash    // The commitment to the stake table of future epochs.
 	l1     types.L1Ref   // The L1 block that headers refer to.
 }
 
@@ -57,8 +57,8 @@ func newTestChainWith(t *testing.T, window uint32) *testChain {
 // height returns the height of the latest block that has a finality proof.
 func (tc *testChain) height() types.Height { return types.Height(max(0, len(tc.blocks)-2)) }
 
-// grow appends n blocks in consecutive views, so that each block finalizes its parent. The method skip instead leaves
-// out a view, so its block does not.
+// grow appends n blocks in consecutive views, so that each block finalizes its parent. A block that the method skip
+// appends comes after a gap in the views, so it finalizes nothing.
 func (tc *testChain) grow(t testing.TB, n int) {
 	t.Helper()
 	at, err := tc.Chain.Finalized(t.Context())
@@ -87,7 +87,7 @@ func (tc *testChain) child(views types.View) types.Words {
 		tree = tree.Append(h)
 	}
 	b.Header.TreeRoot = tree.Root()
-	if epoch != last.Slot.Epoch { // This is the handover to the next epoch.
+	if epoch != last.Slot.Epoch { // This is the first block of the next epoch.
 		b.Slot.View, b.Justify = 1, types.HandOverSlot(epoch)
 	}
 	if height == params.Root(epoch) {

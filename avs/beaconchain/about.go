@@ -10,12 +10,13 @@ import (
 	"strings"
 )
 
-// provenAtOnce is the number of validators in one multiproof request. Lodestar rejects a descriptor of more than 1,024
-// bytes, and one validator with its balance needs about 23.
+// provenAtOnce is the number of validators in one request for a Merkle multiproof. The Lodestar beacon node rejects a
+// request that describes the proof in more than 1,024 bytes, and one validator with its balance needs about 23.
 const provenAtOnce = 40
 
-// About is like Block, but the result only needs to prove the given validators. If the node serves multiproofs, as
-// Lodestar can, About downloads a few kilobytes. Otherwise, it reports the reason and downloads the whole state.
+// About returns a beacon block and its state like Block, but the result only needs to prove the given validators. If
+// the node serves Merkle multiproofs, as Lodestar can, About downloads a few kilobytes. Otherwise, it reports the
+// reason and downloads the whole state.
 func (n *Node) About(ctx context.Context, root Root, validators ...int) (Header, View, error) {
 	h, err := n.header(ctx, root)
 	if err != nil {

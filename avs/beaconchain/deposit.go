@@ -20,7 +20,7 @@ type Deposit struct {
 var (
 	depositMessage = container(b48, b32, u64)
 	depositData    = container(b48, b32, u64, b96)
-	// The ciphersuite of Ethereum's consensus layer.
+	// ciphersuite is the BLS domain separation tag of Ethereum's consensus layer.
 	ciphersuite = []byte("BLS_SIG_BLS12381G2_XMD:SHA-256_SSWU_RO_POP_")
 )
 

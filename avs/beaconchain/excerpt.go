@@ -44,7 +44,7 @@ func (e *Excerpt) Validator(i int) Indexed {
 		Eligible: number(4), Active: number(5), Exit: number(6), Withdrawable: number(7)}}
 }
 
-// ProveValidators is like State.ProveValidators, for validators in the excerpt.
+// ProveValidators returns Merkle proofs of the fields of validators in the excerpt, like State.ProveValidators.
 func (e *Excerpt) ProveValidators(h Header, indices ...int) ([]ValidatorProof, error) {
 	if e.Root() != h.State {
 		return nil, errOtherBlock
@@ -58,7 +58,7 @@ func (e *Excerpt) ProveValidators(h Header, indices ...int) ([]ValidatorProof, e
 	return out, nil
 }
 
-// ProveBalances is like State.ProveBalances, for validators in the excerpt.
+// ProveBalances returns Merkle proofs of the balances of validators in the excerpt, like State.ProveBalances.
 func (e *Excerpt) ProveBalances(h Header, indices ...int) (BalancesProof, []BalanceProof, error) {
 	if e.Root() != h.State {
 		return BalancesProof{}, nil, errOtherBlock

@@ -12,8 +12,8 @@ import (
 // position is the generalized index of a node. The root is 1, and the children of k are 2k and 2k+1.
 type position uint64
 
-// shapeOf returns the shape of the smallest multiproof that contains the wanted nodes. None of them may be an ancestor
-// of another.
+// shapeOf returns the shape (the tree structure, as bits in depth-first order) of the smallest multiproof that contains
+// the wanted nodes. None of them may be an ancestor of another.
 func shapeOf(wanted []position) (shape []bool) {
 	above := map[position]bool{}
 	for _, at := range wanted {
@@ -33,7 +33,8 @@ func shapeOf(wanted []position) (shape []bool) {
 	return shape
 }
 
-// pack encodes a shape for the beacon node API, starting with the most significant bit of each byte.
+// pack encodes the bits that describe a multiproof's tree structure for the beacon node API, starting with the most
+// significant bit of each byte.
 func pack(shape []bool) []byte {
 	out := make([]byte, (len(shape)+7)/8)
 	for i, given := range shape {
@@ -49,7 +50,8 @@ type partialTree map[position]Root
 
 var errMultiproof = errors.New("the beacon node's proof does not match the request")
 
-// newPartialTree computes the tree up to its root from the given nodes of a shape.
+// newPartialTree computes a Merkle tree up to its root from a multiproof, which consists of the tree's structure
+// (shape) and the values of the given nodes.
 func newPartialTree(shape []bool, given []Root) (partialTree, error) {
 	if len(shape) != 2*len(given)-1 {
 		return nil, fmt.Errorf("%w: %d nodes for %d bits", errMultiproof, len(given), len(shape))
@@ -87,7 +89,7 @@ func validatorAt(i int) position   { return fieldAt(validatorsField)*2<<validato
 func balanceAt(i int) position     { return fieldAt(balancesField)*2<<balanceDepth + position(i/4) }
 func leafAt(i, field int) position { return validatorAt(i)*8 + position(field) }
 
-// positionsOf returns the positions that are needed to prove the validators' fields and balances.
+// positionsOf returns the nodes of a state's Merkle tree that are needed to prove the validators' fields and balances.
 func positionsOf(validators []int) (out []position) {
 	for _, i := range validators {
 		for field := range 8 {

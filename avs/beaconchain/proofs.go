@@ -2,7 +2,7 @@ package beaconchain
 
 import "errors"
 
-// Depths of the trees that EigenPods verify.
+// Depths of the beacon chain's Merkle trees whose proofs EigenPods verify.
 const (
 	validatorDepth = 40
 	balanceDepth   = 38 // Each leaf holds four balances.

@@ -123,7 +123,7 @@ func (s *Snapshot) running(key Pubkey) (*Listed, error) {
 	return v, nil
 }
 
-// controlled returns the validator if it is running and withdraws to the given address.
+// controlled returns the validator if it is active, is not exiting, and withdraws to the given address.
 func (s *Snapshot) controlled(by [20]byte, key Pubkey) (*Listed, error) {
 	v, err := s.running(key)
 	if err == nil && !WithdrawsTo(v.Credentials, by) {

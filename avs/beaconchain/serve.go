@@ -5,7 +5,7 @@ import (
 	"math/bits"
 )
 
-// maxShape is the maximum size of a requested multiproof's shape, in bits.
+// maxShape limits the size of a multiproof request, in bits. Each bit describes one node of the proof's tree.
 const maxShape = 1 << 14
 
 // Multiproof returns the nodes for a request to GET /eth/v0/beacon/proof/state/{id}?format=…. It is for development
@@ -50,7 +50,8 @@ func (s *State) Multiproof(format []byte) ([]Root, error) {
 	return out, nil
 }
 
-// givenIn decodes a packed shape, and returns the positions of its given nodes from left to right.
+// givenIn decodes the tree structure in a multiproof request, and returns the positions of the nodes whose values the
+// proof must contain, from left to right.
 func givenIn(format []byte) (out []position, err error) {
 	bit, wrong := 0, errors.New("format is not a valid multiproof descriptor")
 	var visit func(at position)

@@ -14,7 +14,8 @@ type Spec struct {
 	MinActiveEpochs         uint64 `json:"SHARD_COMMITTEE_PERIOD,string"`
 	WithdrawalQueueLimit    uint64 `json:"PENDING_PARTIAL_WITHDRAWALS_LIMIT,string"`
 	ConsolidationQueueLimit uint64 `json:"PENDING_CONSOLIDATIONS_LIMIT,string"`
-	GloasEpoch              uint64 `json:"GLOAS_FORK_EPOCH,string"` // Never if the fork is not scheduled
+	// GloasEpoch is the epoch of Ethereum's Gloas fork, or the constant Never if that fork is not scheduled.
+	GloasEpoch uint64 `json:"GLOAS_FORK_EPOCH,string"`
 }
 
 // MainnetSpec returns the parameters of Ethereum's public networks, without a date for the Gloas fork.

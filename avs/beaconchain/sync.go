@@ -40,7 +40,8 @@ func (n *Node) SyncedHead(ctx context.Context, parent Root) (slot uint64, err er
 	if err != nil {
 		return 0, fmt.Errorf("read the beacon node's head: %w", err)
 	}
-	// block is the parent of the beacon block that contains the execution block, so the head must be at a later slot.
+	// The variable block is the parent of the beacon block that contains the execution block, so a synced node's head
+	// must be at a later slot.
 	if head.Slot <= block.Slot {
 		return 0, fmt.Errorf("%w: its head is slot %d, and the newest execution block is after slot %d",
 			ErrBehind, head.Slot, block.Slot)

@@ -8,8 +8,9 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// maxWalk is the maximum number of parent links that are followed one by one, which is about three hours on mainnet.
-// After a longer outage, a quorum is asked for the hash of the old block instead.
+// maxWalk is the maximum number of parent hashes that are followed to check that a new finalized block descends from
+// the last known one. It is about three hours on mainnet. For a longer gap, a quorum of endpoints is asked for the hash
+// of the old block instead.
 const maxWalk = 1024
 
 // checkDescent verifies that the new finalized block, at, descends from the previous one, last. It returns ErrConflict
@@ -70,8 +71,8 @@ func (c *Chain) conflictError(was, is types.L1Ref) error {
 		ErrConflict, was.Number, was.Hash, is.Hash, c.removePositionAdvice())
 }
 
-// removePositionAdvice returns advice for the case that the stored position belongs to a chain that no longer exists.
-// It is empty if there is no position file.
+// removePositionAdvice returns advice for the case that the last finalized block, which is stored in the position file,
+// belongs to a chain that no longer exists. It is empty if there is no such file.
 func (c *Chain) removePositionAdvice() string {
 	if path := c.positionPath(); path != "" {
 		return "; only if this is a development chain that was reset, remove " + path

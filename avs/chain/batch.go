@@ -31,12 +31,12 @@ type Call struct {
 // Result is the result of a Call, which is either the contract's return data or a revert.
 type Result struct {
 	Data []byte
-	Err  error // A revert that a quorum agrees on. Use Reverted to get its data.
+	Err  error // A revert that a quorum of endpoints agrees on. Use Reverted to get its data.
 }
 
-// Reverted returns the revert data if err is a revert with data that a quorum has reported. Such a revert is a fact
-// about the chain, which every node sees in the same way. Reverted returns false for all other errors. That includes a
-// revert without data, which a provider's gas limit may have caused.
+// Reverted returns the revert data if err is a revert with data that a quorum of RPC endpoints has reported. Such a
+// revert is a fact about the chain, which every node sees in the same way. Reverted returns false for all other errors.
+// That includes a revert without data, which a provider's gas limit may have caused.
 func Reverted(err error) ([]byte, bool) {
 	var reverted *revertError
 	if !errors.As(err, &reverted) {
@@ -120,7 +120,7 @@ func (v View) callOne(ctx context.Context, c Call) ([]byte, error) {
 type outcome struct {
 	Data   hexutil.Bytes
 	Revert any
-	text   string // Not compared, because honest clients word a revert differently.
+	text   string // The error message. It is not compared, because honest clients word a revert differently.
 }
 
 func (o outcome) result() Result {

@@ -29,15 +29,15 @@ type Chain struct {
 
 	mu   sync.Mutex // Guards last and path.
 	last types.L1Ref
-	path string // Path of the position file, or empty if there is none.
+	path string // The file that stores the last finalized block, or empty if there is none.
 
 	writing sync.Mutex // Guards written.
-	written uint64     // The block number in the position file.
+	written uint64     // The number of the finalized block that was last written to the file.
 
 	seen      headerCache
 	multicall atomic.Int32 // One of multicallUnknown, multicallPresent and multicallAbsent.
 
-	lateResponses sync.WaitGroup // Goroutines that check responses which arrive after the quorum.
+	lateResponses sync.WaitGroup // Goroutines that check responses which arrive after a quorum has agreed.
 	closing       chan struct{}
 	once          sync.Once
 }
@@ -130,7 +130,7 @@ type blockResponse struct {
 	err  error
 }
 
-// finalizedOfEach requests the finalized block from all endpoints that are due, and drops those that fail.
+// finalizedOfEach requests the finalized block from all endpoints that are not in a backoff, and drops those that fail.
 func (c *Chain) finalizedOfEach(ctx context.Context) ([]blockResponse, error) {
 	got := c.queryEach(ctx, c.dueEndpoints(), func(ctx context.Context, e *endpoint) (types.L1Ref, error) {
 		return e.header(ctx, c.cfg.ChainID, rpc.FinalizedBlockNumber)
@@ -179,7 +179,7 @@ func (c *Chain) agreed(ctx context.Context, got []blockResponse, last types.L1Re
 	}
 	now := c.cfg.Now()
 	for _, o := range got {
-		if o.from.isDue(now) { // This is false for an endpoint that was just dropped.
+		if o.from.isDue(now) { // Skip an endpoint that was just dropped, whose backoff has begun.
 			c.restore(o.from, o.ref)
 		}
 	}
@@ -295,7 +295,8 @@ func (c *Chain) restore(e *endpoint, final types.L1Ref) {
 	}
 }
 
-// unavailableBecause is like unavailable, and adds the errors of the endpoints that are rate limited.
+// unavailableBecause returns an ErrUnavailable that lists the dropped endpoints, and the errors of those that are rate
+// limited.
 func (c *Chain) unavailableBecause(got []blockResponse, have int) error {
 	err := c.unavailable(have)
 	for _, o := range got {

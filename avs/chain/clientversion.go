@@ -9,7 +9,8 @@ import (
 const (
 	// unknownClient is reported for an endpoint that does not return a usable web3_clientVersion.
 	unknownClient = "unknown"
-	// identifyTimeout limits how long a connection is delayed by a request that only feeds a metric.
+	// identifyTimeout limits the request for an endpoint's client version, which delays the connection and only feeds a
+	// metric.
 	identifyTimeout = time.Second
 	// maxClientVersions limits the versions reported for one endpoint, because each one creates new time series.
 	maxClientVersions = 16

@@ -24,8 +24,8 @@ func quorum[T any](ctx context.Context, c *Chain, method string, params ...any) 
 	})
 }
 
-// decide sends a request to all endpoints that are due, and returns as soon as a quorum has given the same response.
-// Responses that arrive later are compared with that one in the background.
+// decide sends a request to all endpoints that are not in a backoff, and returns as soon as a quorum has given the same
+// response. Responses that arrive later are compared with that one in the background.
 func decide[T any](ctx context.Context, c *Chain, method string,
 	ask func(context.Context, *endpoint) (T, error)) (T, error) {
 	asking, cancel := context.WithTimeout(context.WithoutCancel(ctx), totalTimeout(c.cfg.Timeout))

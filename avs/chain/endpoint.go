@@ -37,7 +37,7 @@ type endpoint struct {
 	final       types.L1Ref
 
 	client         string // name and version of the endpoint's Ethereum client
-	clientVersions int    // how many values client has had
+	clientVersions int    // how often the reported client version has been set to a new value
 }
 
 func newEndpoint(url string, timeout time.Duration, transport http.RoundTripper, seen *headerCache) (*endpoint, error) {

@@ -25,7 +25,8 @@ func FuzzHeaderReply(f *testing.F) {
 	})
 }
 
-// Parsing a position file must never panic, and any accepted input must encode to the same bytes.
+// Parsing the file that stores the last finalized block must never panic, and any accepted input must encode to the
+// same bytes.
 func FuzzPosition(f *testing.F) {
 	f.Add(encodePosition(31337, types.L1Ref{Number: 7, Hash: types.Hash{1}}))
 	f.Add([]byte(positionMagic))

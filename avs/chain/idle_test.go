@@ -115,13 +115,13 @@ func TestWatchMakesFewRequestsPerDay(t *testing.T) {
 		epochs := 0
 		for ref := range c.Watch(ctx) {
 			if epochs++; epochs == 1 {
-				continue // That epoch started before the watch did.
+				continue // That Ethereum epoch started before Watch was called.
 			}
 			if int(ref.Number) != m.final() || m.age() > 30*time.Second {
 				t.Errorf("block %d became known %v after the epoch began", ref.Number, m.age())
 			}
 			hash := ref.Hash
-			for range 32 { // A node fetches every header.
+			for range 32 { // Like a sequencer node, fetch the header of every finalized block.
 				header, err := c.Header(ctx, hash)
 				if err != nil {
 					t.Fatal(err)

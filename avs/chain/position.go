@@ -23,7 +23,7 @@ const (
 	positionSize    = 8 + 1 + 8 + 8 + 32 + 4
 )
 
-// ErrDamagedPosition means that the position file that Resume reads is corrupt.
+// ErrDamagedPosition means that the position file, which stores the last finalized block across restarts, is corrupt.
 var ErrDamagedPosition = errors.New("the file is damaged")
 
 // Resume loads the last finalized block from the position file at path, and keeps that file up to date. This lets the
@@ -59,8 +59,8 @@ func (c *Chain) positionPath() string {
 	return c.path
 }
 
-// savePosition writes the position file atomically. A failure is only logged, because it affects the check after the
-// next restart and not the running process.
+// savePosition atomically writes the last finalized block to the position file. A failure is only logged, because it
+// only affects the check for a conflicting history after the next restart.
 func (c *Chain) savePosition(ref types.L1Ref) {
 	path := c.positionPath()
 	if path == "" {

@@ -49,7 +49,7 @@ func TestResumeRejectsDifferentFinalizedHistory(t *testing.T) {
 	}
 }
 
-// An RPC that is behind the stored position must not change it.
+// An RPC endpoint that is behind the finalized block stored on disk must not make the Chain store an older one.
 func TestResumeNeverMovesPositionBack(t *testing.T) {
 	l1, _ := ethereum(t, "a")
 	path := filepath.Join(t.TempDir(), "l1.position")

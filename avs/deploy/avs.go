@@ -23,9 +23,11 @@ const (
 	// DefaultNotice is the notice period for withdrawing a builder's deposit, in L1 blocks. It is one day, which is far
 	// longer than a finalized block takes to reach L1.
 	DefaultNotice = 7_200
-	// DefaultAuctionPeriod is the duration of a sequencing right, in L1 blocks. It is one hour.
+	// DefaultAuctionPeriod is how long an auction's winner has the right to order a rollup's transactions, in L1
+	// blocks. It is one hour.
 	DefaultAuctionPeriod = 300
-	// DefaultEjectionDelay is the time to contest an ejection, in L1 blocks. It is one day.
+	// DefaultEjectionDelay is the time in which an operator can contest its removal from the operator set, in L1
+	// blocks. It is one day.
 	DefaultEjectionDelay = 7_200
 	DefaultMetadataURI   = `data:application/json,{"name":"Espresso AVS",` +
 		`"description":"shared sequencer of restaked operators"}`
@@ -45,7 +47,7 @@ var DefaultParameters = bindings.ILightClientChainParameters{
 // AVSConfig describes the AVS to deploy on an EigenLayer core.
 type AVSConfig struct {
 	Core         CoreAddresses
-	Strategies   []common.Address // The strategies of operator set 0.
+	Strategies   []common.Address // The strategies of operator set 0, which every operator joins.
 	Multipliers  []*big.Int       // Weight per share of each strategy. 1e18 is 1 wei, and is the default.
 	Owner        common.Address   // Owner of EspressoAVS and its proxy. Leave it zero, except in tests.
 	Timelock     TimelockConfig   // Configures the timelock that becomes the owner if Owner is zero.
@@ -63,7 +65,8 @@ type AVSConfig struct {
 	// EjectionDelay is the number of L1 blocks in which an operator can contest its ejection. The default is
 	// DefaultEjectionDelay.
 	EjectionDelay uint32
-	// Notice is the number of L1 blocks before a builder's deposit can be withdrawn. The default is DefaultNotice.
+	// Notice is the number of L1 blocks that a block builder must wait before it can withdraw its deposit. The default
+	// is DefaultNotice.
 	Notice        uint64
 	AuctionPeriod uint64                                // In L1 blocks. The default is DefaultAuctionPeriod.
 	Parameters    *bindings.ILightClientChainParameters // The default is DefaultParameters.
@@ -146,8 +149,8 @@ func (c AVSConfig) withDefaults(signer common.Address) AVSConfig {
 	return c
 }
 
-// AVS deploys this project's contracts with a plain signer. See Deployer.AVS. If the node can simulate the plan, AVS
-// does that first, so that it pays for nothing if a later step would fail.
+// AVS deploys this project's contracts like Deployer.AVS, but takes a signer instead of a Deployer. If the node can
+// simulate the deployment, AVS does that first, so that it pays for nothing if a later step would fail.
 func AVS(ctx context.Context, backend Backend, signer *bind.TransactOpts, cfg AVSConfig) (*Deployment, error) {
 	s := DeployerFor(backend, signer)
 	if err := s.Settle(ctx); err != nil {
@@ -181,7 +184,7 @@ func (de *Deployer) AVS(ctx context.Context, cfg AVSConfig) (*Deployment, error)
 	return d, nil
 }
 
-// Plan is PlanAVS followed by Simulate.
+// Plan returns the addresses of the AVS's contracts and the remaining deployment steps, after simulating those steps.
 func Plan(ctx context.Context, backend Backend, from common.Address, cfg AVSConfig) (*Deployment, []Step, error) {
 	d, steps, err := PlanAVS(ctx, backend, from, cfg)
 	if err != nil {

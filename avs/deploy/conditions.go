@@ -25,8 +25,9 @@ type Conditions struct {
 const (
 	// l1Epoch is the number of blocks that Ethereum finalizes at a time.
 	l1Epoch = 32
-	// squaringTime is the assumed time that the fastest attacker needs for one step of the VDF. maxGrindTimeouts is the
-	// number of view timeouts for which an attacker is assumed to be able to compute (see core/beacon/doc.go).
+	// squaringTime is the assumed time that the fastest attacker needs for one step of the verifiable delay function
+	// that yields the seed for leader election. maxGrindTimeouts is the number of view timeouts for which an attacker
+	// is assumed to be able to compute (see core/beacon/doc.go).
 	squaringTime     = 10 * time.Nanosecond
 	maxGrindTimeouts = 20
 )
@@ -56,12 +57,13 @@ func (c *Conditions) timing() ChainTiming {
 	return ChainTiming{Block: c.ViewTimeout, L1Block: c.L1Block, Finality: c.Finality}
 }
 
-// minRootLag returns the number of L1 blocks by which an honest epoch root can be behind a voter's finalized block.
-// That is the leader's L1 delay plus one advance of finality.
+// minRootLag returns how many L1 blocks an honest leader may be behind a voter's finalized L1 block when it proposes an
+// epoch root, the block that fixes a future stake table. That is the leader's consensus.l1_delay plus one advance of
+// Ethereum's finality.
 func (c *Conditions) minRootLag() uint64 { return uint64(c.L1Delay/c.L1Block) + 1 + l1Epoch }
 
-// minBeaconSteps returns the number of VDF steps that prevents a proposer from learning the output while it can still
-// choose the input.
+// minBeaconSteps returns how many steps the verifiable delay function for leader election needs, so that a proposer
+// cannot learn its output while it can still choose the input.
 func (c *Conditions) minBeaconSteps() uint64 {
 	return uint64(maxGrindTimeouts * c.ViewTimeout / squaringTime)
 }
@@ -76,7 +78,8 @@ func (c *Conditions) maxEpochBlocks(p types.Params) uint64 {
 	return min(blocks/2-min(blocks/2, 8), types.MaxEpochBlocks)
 }
 
-// Fill sets the zero values among RootLag, BeaconSteps and EpochBlocks to values that suit the conditions.
+// Fill sets those of the chain parameters RootLag, BeaconSteps and EpochBlocks that are zero to values that suit the
+// slashable window and the timing in c.
 func (c *Conditions) Fill(p *types.Params) {
 	if p.RootLag == 0 {
 		p.RootLag = 2 * c.minRootLag()

@@ -50,7 +50,7 @@ func TestConditionsCheckRejectsUnsuitableParameters(t *testing.T) {
 	}
 }
 
-// For any window, the values from Fill must pass Check, unless no values can.
+// For any slashable window, the parameters that Fill chooses must pass Check, unless no parameters can.
 func TestConditionsFillPassesCheck(t *testing.T) {
 	for window := uint64(300); window < 200_000; window += 331 {
 		c := mainnet

@@ -75,14 +75,15 @@ var NativeETH = common.HexToAddress("0xbeaC0eeEeeeeEEeEeEEEEeeEEeEeeeEeeEEBEaC0"
 // depositContract is the address of Ethereum's staking deposit contract, on mainnet and on devl1's chains.
 var depositContract = common.HexToAddress("0x00000000219ab540356cBB839Cbe05303d7705Fa")
 
-// implementations holds the addresses of the implementation contracts and their upgrade beacons.
+// implementations holds the addresses of EigenLayer's implementation contracts, and of the beacons through which beacon
+// proxies find them.
 type implementations struct {
 	pauser, view, delegation, strategies, allocation, permission, directory, pod, podManager,
 	rewards, keys, factory, base, vault, podBeacon, baseBeacon, vaultBeacon common.Address
 }
 
-// coreCreations returns the core's contracts in nonce order: implementations, beacons, and then the proxies, which are
-// initialized on creation.
+// coreCreations returns EigenLayer's core contracts in the order of their creation: implementations, upgrade beacons,
+// and then the proxies, which are initialized on creation.
 func coreCreations(a *CoreAddresses, owner common.Address, d Delays) []creation {
 	zero, none := common.Address{}, common.Big0
 	i := new(implementations)

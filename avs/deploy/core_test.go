@@ -131,8 +131,8 @@ func TestCoreStopsWhenContextEnds(t *testing.T) {
 	}
 }
 
-// laggingClient serves state from an older block than its receipts, as a load balancer can. It catches up one request
-// for the head later.
+// laggingClient serves state from an older block than its receipts, as a load balancer can. It catches up after the
+// next request for the head.
 type laggingClient struct {
 	*ethclient.Client
 	shown uint64

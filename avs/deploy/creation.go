@@ -38,7 +38,7 @@ type Step struct {
 	// Simulated reports that the step succeeded on the state that the previous step leaves.
 	Simulated bool `json:"simulated,omitempty"`
 
-	nonce *uint64 // The nonce from which At is derived, or nil if any nonce can be used.
+	nonce *uint64 // The nonce that determines the created contract's address, or nil if any nonce can be used.
 	id    string  // The ID under which the transaction manager records the step (see SendOnce).
 }
 

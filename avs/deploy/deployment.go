@@ -28,15 +28,16 @@ type Deployment struct {
 	EspressoAVS common.Address `json:"espresso_avs"` // The AVS, and the EIP-712 verifying contract.
 	LightClient common.Address `json:"light_client"`
 	Slasher     common.Address `json:"slasher"`
-	Treasury    common.Address `json:"treasury"`          // Holds the rewards of reporters.
-	Escrow      common.Address `json:"builder_escrow"`    // Holds the deposits of builders.
-	Market      common.Address `json:"sequencing_market"` // Auctions the right to order a namespace.
+	Treasury    common.Address `json:"treasury"`          // Holds the rewards for reporting slashable offenses.
+	Escrow      common.Address `json:"builder_escrow"`    // Holds the deposits of block builders.
+	Market      common.Address `json:"sequencing_market"` // Auctions the right to order a rollup's transactions.
 	Timelock    common.Address `json:"timelock"`          // The owner of EspressoAVS.
 	CoreAddresses
-	Strategies      []common.Address `json:"strategies"`               // The strategies of operator set 0.
-	Redistributing  []common.Address `json:"redistributing,omitempty"` // The strategies of operator set 1.
-	Token           common.Address   `json:"token"`                    // The test token of a private core.
-	DeployedAtBlock uint64           `json:"deployed_at_block"`        // The contracts have no earlier logs.
+	Strategies     []common.Address `json:"strategies"`               // The strategies of operator set 0.
+	Redistributing []common.Address `json:"redistributing,omitempty"` // The strategies of operator set 1.
+	// Token is the test token, if EigenLayer is a private copy.
+	Token           common.Address `json:"token"`
+	DeployedAtBlock uint64         `json:"deployed_at_block"` // The contracts have no earlier logs.
 
 	unknown map[string]json.RawMessage // Keys from a later release, which Encode preserves.
 }
@@ -46,8 +47,8 @@ func (d *Deployment) Domain() types.Domain {
 	return types.Domain{ChainID: d.ChainID, AVS: types.Address(d.EspressoAVS)}
 }
 
-// Inherit copies what a new AVS does not determine from the deployment file of its core: the test token, and the keys
-// that this release does not know.
+// Inherit copies the values that deploying an AVS does not determine from the deployment file of the EigenLayer core:
+// the test token, and the JSON keys that this release does not know.
 func (d *Deployment) Inherit(core *Deployment) { d.Token, d.unknown = core.Token, core.unknown }
 
 // optional lists the fields that may be empty in a valid deployment.

@@ -47,8 +47,9 @@ func DevWith(ctx context.Context, backend Backend, signer *bind.TransactOpts, cf
 	if err != nil {
 		return nil, err
 	}
-	// Set 1's token is deployed after the AVS, so that the AVS keeps the address that existing keys and files refer
-	// to. The address of its strategy follows from the factory's nonce.
+	// The token of operator set 1 is deployed after the AVS, so that the AVS keeps the address that existing keys and
+	// files refer to. The AVS needs the address of that token's strategy now, so it is predicted from the factory's
+	// nonce.
 	second := crypto.CreateAddress(core.StrategyFactory, secondStrategyNonce)
 	p, strategies := ChainParameters(cfg.Params), []common.Address{strategy}
 	if cfg.Native {
@@ -124,7 +125,7 @@ const postingMargin = 32
 //
 // The genesis table, which is used until the end of epoch 1, needs less than that.
 func TableLife(p types.Params, pace ChainTiming) uint64 {
-	blocks := uint64(p.Last(2) - p.Root(0)) // From an epoch's root to the end of the epoch after the next.
+	blocks := uint64(p.Last(2) - p.Root(0)) // From the block that fixes a stake table to the end of that table's epoch.
 	used := (blocks*uint64(pace.Block) + uint64(pace.L1Block) - 1) / uint64(pace.L1Block)
 	return p.RootLag + pace.Finality + used + postingMargin
 }

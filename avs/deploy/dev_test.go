@@ -54,8 +54,8 @@ func TestDevWithRejectsInvalidParametersBeforeSending(t *testing.T) {
 	}
 }
 
-// A stake table is read at most RootLag plus the finality delay before its root, and is used until the end of the epoch
-// after the next.
+// A stake table is read from an L1 block that is at most RootLag plus the finality delay older than the sequencer block
+// that fixes the table. It is used until the end of the epoch after the next.
 func TestDelaysForCoversTwoEpochs(t *testing.T) {
 	p := types.DefaultParams()
 	pace := deploy.ChainTiming{Block: 250 * time.Millisecond, L1Block: time.Second, Finality: 2}

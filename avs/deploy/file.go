@@ -73,8 +73,8 @@ func Decode(raw []byte) (*Deployment, error) {
 	return d, nil
 }
 
-// resembles reports whether key is probably meant to be known. That is the case if they differ by at most two letters,
-// apart from case and separators, or if key is the first or last word of known.
+// resembles reports whether the JSON key is probably a misspelling of the key known. That is the case if they differ by
+// at most two letters, apart from case and separators, or if key is the first or last word of known.
 func resembles(key, known string) bool {
 	plain := strings.NewReplacer("_", "", "-", "", " ", "")
 	key = strings.ToLower(key)

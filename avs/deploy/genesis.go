@@ -24,7 +24,8 @@ const maxChunk = 64
 
 var errNoMembers = errors.New("operator set 0 has no members yet: register operators first")
 
-// Genesis starts the light client with a plain signer. See Deployer.Start.
+// Genesis starts the light client with the registered operators like Deployer.Start, but takes a signer instead of a
+// Deployer.
 func Genesis(ctx context.Context, backend Backend, signer *bind.TransactOpts, d *Deployment, minTotal uint64) error {
 	return DeployerFor(backend, signer).Start(ctx, d, minTotal)
 }
@@ -85,8 +86,9 @@ func PlanStart(ctx context.Context, backend Backend, d *Deployment, minTotal uin
 // depends on the fork and on the number of strategies, so each chunk is tried on the node and halved until it fits.
 func SnapshotChunks(ctx context.Context, l1 bind.ContractCaller, head *types.Header, light common.Address,
 	members []common.Address) (chunks [][]common.Address, err error) {
-	// Under Amsterdam, execution gas is still capped at 2^24, but eth_call does not enforce that. The remaining 20% are
-	// for sealing the snapshot, and for changes before the transaction is mined.
+	// Under Ethereum's Amsterdam fork, execution gas is still capped at 2^24, but eth_call does not enforce that. A
+	// chunk may use 80% of the cap. The rest is for completing the stake snapshot, and for changes before the
+	// transaction is mined.
 	budget := min(gaslimit.Cap(head), params.MaxTxGas) / 5 * 4
 	for size := maxChunk; len(members) > 0; {
 		size = min(size, len(members))
@@ -108,7 +110,8 @@ func SnapshotChunks(ctx context.Context, l1 bind.ContractCaller, head *types.Hea
 	return chunks, nil
 }
 
-// membersLeft returns the members of operator set 0 that are not in the open snapshot yet, sorted by address.
+// membersLeft returns the members of operator set 0 that the light client's unfinished stake snapshot does not include
+// yet, sorted by address.
 func membersLeft(ctx context.Context, backend Backend, client *bindings.LightClientCaller,
 	d *Deployment) ([]common.Address, error) {
 	opts := &bind.CallOpts{Context: ctx}
@@ -134,8 +137,9 @@ func membersLeft(ctx context.Context, backend Backend, client *bindings.LightCli
 	return Unmarked(ctx, backend, d.LightClient, members)
 }
 
-// Unmarked returns the members that are not in the light client's open snapshot yet. Any account may have added members
-// in any order, and the contract has no getter for them, so Unmarked simulates a call for each member.
+// Unmarked returns the members that the light client's unfinished stake snapshot does not include yet. Any account may
+// have added members in any order, and the contract has no getter for them, so Unmarked simulates a call for each
+// member.
 func Unmarked(ctx context.Context, l1 bind.ContractCaller, light common.Address,
 	members []common.Address) (left []common.Address, err error) {
 	for _, m := range members {

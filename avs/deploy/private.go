@@ -17,12 +17,13 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 )
 
-// Bounds of a private core's slashable window, in blocks.
+// Bounds of the slashable window of a private copy of EigenLayer, in blocks.
 const (
-	// MinWindow is the shortest window that can fit a network. A stake table is valid for half of the window, and the
-	// root lag, Ethereum's finality and posting a checkpoint each take at least 32 blocks (see Conditions).
+	// MinWindow is the shortest slashable window with which a network can run. A stake table is valid for half of the
+	// window. That must cover the allowed lag of the L1 block that it is read from, Ethereum's finality and posting a
+	// checkpoint, which each take at least 32 blocks (see Conditions).
 	MinWindow = 200
-	// MaxWindow is ten times the window on mainnet.
+	// MaxWindow is ten times the slashable window on mainnet.
 	MaxWindow = 1_008_000
 )
 
@@ -37,7 +38,7 @@ type CoreConfig struct {
 	Begun *Unfinished
 }
 
-// Check returns an error if a private core with this configuration must not be deployed on a chain.
+// Check returns an error if a private copy of EigenLayer with this configuration must not be deployed on a chain.
 func (c CoreConfig) Check(chainID uint64) error {
 	if chainID == mainnetID {
 		return errors.New("a private EigenLayer core cannot be deployed on mainnet (chain 1): it is for testing " +
@@ -49,7 +50,7 @@ func (c CoreConfig) Check(chainID uint64) error {
 	return nil
 }
 
-// PrivateCoreNotice is what programs print when they load a deployment with a private core.
+// PrivateCoreNotice is what programs print when they load a deployment that runs on a private copy of EigenLayer.
 const PrivateCoreNotice = "this deployment uses a private EigenLayer core for testing; its stake has no value"
 
 // PrivateCore reports whether the deployment runs on a private copy of the EigenLayer core, whose stake has no value.
@@ -60,8 +61,8 @@ func (d *Deployment) PrivateCore() bool {
 	return d.Token != (common.Address{}) && d.ChainID != mainnetID
 }
 
-// PlanPrivateCore returns the addresses of a private core and the steps that are left to deploy it. It sends nothing
-// and does not simulate the steps.
+// PlanPrivateCore returns the addresses of a private copy of the EigenLayer core, and the steps that are left to deploy
+// it. It sends nothing and does not simulate the steps.
 func PlanPrivateCore(ctx context.Context, backend Backend, from common.Address,
 	cfg CoreConfig) (*Deployment, []Step, error) {
 	id, err := backend.ChainID(ctx)
@@ -77,7 +78,8 @@ func PlanPrivateCore(ctx context.Context, backend Backend, from common.Address,
 		}
 	}
 	d, second, window := &Deployment{ChainID: id.Uint64()}, common.Address{}, uint32(cfg.Window)
-	// As on mainnet, replacing a slasher takes 25% longer than the window.
+	// As on mainnet, the configuration delay, which also applies to replacing an AVS's slasher, is 25% longer than the
+	// slashable window.
 	delays := Delays{Deallocation: window, Configuration: window + window/4, Withdrawal: window}
 	// Each operator set gets a token of its own, because the sets have different strategies on mainnet too.
 	all, err := creations(from, cfg.Begun.Nonce, append(coreCreations(&d.CoreAddresses, from, delays),
@@ -147,15 +149,15 @@ func (de *Deployer) PrivateCore(ctx context.Context, cfg CoreConfig) (*Deploymen
 	return d, err
 }
 
-// TestToken is a token that anyone can mint, and that counts as stake on a private core.
+// TestToken is a token that anyone can mint, and that counts as stake on a private copy of EigenLayer.
 type TestToken struct {
 	Address  common.Address `json:"address"`
 	Strategy common.Address `json:"strategy"`
 	Balance  *big.Int       `json:"-"` // The recipient's balance before minting.
 }
 
-// PlanMint returns the test tokens of a private core, and the steps that raise an account's balance of each token to
-// target. A balance that is already high enough needs no step. Strategies of other tokens are skipped.
+// PlanMint returns the test tokens of a private copy of EigenLayer, and the steps that raise an account's balance of
+// each token to target. A balance that is already high enough needs no step. Strategies of other tokens are skipped.
 func PlanMint(ctx context.Context, backend Backend, d *Deployment, to common.Address,
 	target *big.Int) (tokens []TestToken, steps []Step, err error) {
 	if !d.PrivateCore() {

@@ -18,7 +18,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/devl1/devl1test"
 )
 
-// beginCore records the start of a private core's deployment.
+// beginCore records that the deployment of a private copy of EigenLayer has started.
 func beginCore(t *testing.T, l1 *devl1.L1, signer *bind.TransactOpts) deploy.CoreConfig {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "new", "deployment.json")

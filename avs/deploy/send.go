@@ -88,7 +88,8 @@ func (de *Deployer) Settle(ctx context.Context) error {
 	return de.within(ctx, "wait for the earlier transactions of "+de.from.Hex(), de.sender.Settle)
 }
 
-// resume settles the account and returns begun. If begun is nil, it returns a deployment that begins now.
+// resume waits for the account's pending transactions, and returns begun, the record of an unfinished deployment. If
+// begun is nil, it returns the record of a deployment that begins now.
 func (de *Deployer) resume(ctx context.Context, begun *Unfinished) (*Unfinished, error) {
 	if err := de.Settle(ctx); err != nil || begun != nil {
 		return begun, err
@@ -96,7 +97,8 @@ func (de *Deployer) resume(ctx context.Context, begun *Unfinished) (*Unfinished,
 	return beginNow(ctx, de.backend, de.from)
 }
 
-// run sends the steps in order, and returns the block that includes the first one. The account must be settled.
+// run sends the steps in order, and returns the block that includes the first one. The account must have no pending
+// transactions.
 func (de *Deployer) run(ctx context.Context, steps []Step) (first uint64, err error) {
 	for i, step := range steps {
 		if de.Progress != nil {

@@ -22,8 +22,9 @@ type TimelockConfig struct {
 	Delay    time.Duration  // Must exceed the slashable window. The default is 1.25 times the window.
 }
 
-// creation returns the timelock's creation, without its address. The delay must exceed the slashable window. That lets
-// an operator that objects to a change leave first, and lets existing evidence be executed under the old rules.
+// creation describes the timelock contract to create, without its address. The delay must exceed the slashable window.
+// That lets an operator that objects to a change leave first, and lets existing evidence be executed under the old
+// rules.
 func (t TimelockConfig) creation(ctx context.Context, backend Backend, core CoreAddresses,
 	signer common.Address) (creation, error) {
 	blocks, window, err := SlashableWindow(ctx, backend, core)

@@ -30,7 +30,8 @@ type Unfinished struct {
 	Config  hexutil.Bytes  `json:"config"` // digest of the configuration
 }
 
-// UnfinishedFile returns the path of the record that belongs to a deployment file.
+// UnfinishedFile returns the path of the file that records an unfinished deployment, given the path of the deployment
+// file.
 func UnfinishedFile(deployment string) string { return deployment + ".unfinished" }
 
 // Begin returns the record of the unfinished deployment for a deployment file. If there is none, it writes a new one.
@@ -94,7 +95,7 @@ func FindUnfinished(file string, chainID uint64, from common.Address, config []b
 	return u, nil
 }
 
-// Done deletes the record. Call it after the deployment file has been written.
+// Done deletes the record of the unfinished deployment. Call it after the deployment file has been written.
 func (u *Unfinished) Done(file string) error {
 	if err := os.Remove(UnfinishedFile(file)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("the deployment is complete, but its record cannot be deleted: %w", err)
@@ -102,8 +103,8 @@ func (u *Unfinished) Done(file string) error {
 	return nil
 }
 
-// missing returns the creations that have not been executed yet. Creation i belongs to the nonce u.Nonce+i. It returns
-// ErrCannotResume if a nonce was used by anything other than its creation.
+// missing returns the contract creations that have not been executed yet. Creation i belongs to the nonce u.Nonce+i. It
+// returns ErrCannotResume if a nonce was used by anything other than its creation.
 func (u *Unfinished) missing(ctx context.Context, backend Backend, creations []Step) ([]Step, error) {
 	// All reads refer to one block, so that a transaction that is mined meanwhile cannot look like a failed one.
 	head, err := backend.BlockNumber(ctx)
@@ -120,7 +121,8 @@ func (u *Unfinished) missing(ctx context.Context, backend Backend, creations []S
 		if len(code) == 0 {
 			return creations[i:], u.checkUnused(ctx, backend, block, nonce, step)
 		}
-		// Runtime code ends with the compiler's metadata, which the creation code contains unchanged.
+		// Check that the deployed code is the planned contract's. Runtime code ends with the compiler's metadata, which
+		// the creation code contains unchanged.
 		if !bytes.Contains(step.Data, code[max(0, len(code)-common.HashLength):]) {
 			return nil, fmt.Errorf("%w: nonce %d of account %s was reserved for %q, but created a different contract",
 				ErrCannotResume, nonce, u.From, step.Name)

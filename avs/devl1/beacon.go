@@ -109,7 +109,8 @@ func openBeaconChain(chain *core.BlockChain, dataDir string) (*beaconChain, erro
 	return b, nil
 }
 
-// at returns the validator registry after an execution block. It ignores entries for blocks that were reorged out.
+// at returns the validator registry after an execution block. It ignores registries that were stored for blocks that
+// were reorged out.
 func (b *beaconChain) at(block *types.Header) staking {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -43,7 +43,8 @@ func stake(t *testing.T, l1 *devl1.L1, secret int64, fork [4]byte) beaconchain.P
 	return d.Pubkey
 }
 
-// registry returns an execution block, and the beacon state whose block root it contains.
+// registry returns an execution block, and the state of the beacon block whose root that execution block contains
+// (EIP-4788).
 func registry(t *testing.T, l1 *devl1.L1, number *big.Int) (*types.Header, *beaconchain.State) {
 	t.Helper()
 	head, err := l1.Client().HeaderByNumber(t.Context(), number)

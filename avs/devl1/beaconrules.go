@@ -43,7 +43,8 @@ func (s *staking) find(key beaconchain.Pubkey) int {
 	return slices.IndexFunc(s.Validators, func(v beaconchain.Validator) bool { return v.Pubkey == key })
 }
 
-// snapshot returns what the rules in package beaconchain need to decide on a request.
+// snapshot returns the validators and queues that package beaconchain needs to decide whether a withdrawal or
+// consolidation request is valid.
 func (s *staking) snapshot() *beaconchain.Snapshot {
 	out := &beaconchain.Snapshot{
 		Spec:           beaconSpec(),

@@ -16,7 +16,8 @@ import (
 	"github.com/espresso-avs/espresso/avs/devl1"
 )
 
-// staker sends unchecked deposits and requests from account 0, which is also the withdrawal address.
+// staker sends validator deposits, withdrawal requests and consolidation requests, without first checking that the
+// beacon chain will accept them. It uses account 0, which is also the withdrawal address.
 type staker struct {
 	*testing.T
 	l1 *devl1.L1

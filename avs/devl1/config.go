@@ -30,7 +30,7 @@ const GenesisAge = time.Hour
 type Config struct {
 	ChainID uint64 // The default is DefaultChainID.
 	// BlockTime is the interval between blocks. It must be at least a millisecond, and defaults to DefaultBlockTime. If
-	// it is negative, blocks are only produced by fast mode and Mine.
+	// it is negative, blocks are only produced by L1.Mine, and for pending transactions if Fast is on.
 	BlockTime time.Duration
 	Fast      bool          // Start in fast mode, which mines pending transactions immediately.
 	Finality  uint64        // Blocks from the head to the finalized block. The default is DefaultFinality.

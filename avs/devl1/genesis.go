@@ -39,7 +39,8 @@ const genesisInputsFile = "l1.json"
 const (
 	// versionDeposits adds the deposit contract, which native restaking needs.
 	versionDeposits = 2
-	// versionAmsterdam adds the Amsterdam field. A release that ignored it would run the chain under the wrong rules.
+	// versionAmsterdam adds the field that activates Ethereum's Amsterdam fork. A release that ignored it would run the
+	// chain under the wrong rules.
 	versionAmsterdam = 3
 	// genesisInputsVersion is the highest version that this release reads.
 	genesisInputsVersion = versionAmsterdam

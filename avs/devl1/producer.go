@@ -34,7 +34,8 @@ type blockProducer struct {
 	ended    chan struct{}
 }
 
-// request tells the producer's goroutine to reorg, mine blocks and switch modes, in that order.
+// request tells the block producer's goroutine to reorg, to mine blocks, and to turn immediate mining (fast mode) on or
+// off, in that order.
 type request struct {
 	reorgDepth int
 	blocks     int
@@ -56,7 +57,9 @@ func (b *blockProducer) run(ctx context.Context) {
 	defer close(b.ended)
 	arrived := make(chan struct{}, 1)
 	var listening sync.WaitGroup
-	defer listening.Wait() // The pool is closed afterward, and a closed pool returns a nil subscription.
+	// Wait for the transaction pool's listener, because the pool is closed afterward and would then give it a nil
+	// subscription.
+	defer listening.Wait()
 	listening.Go(func() { b.listen(ctx, arrived) })
 	var tick <-chan time.Time
 	if b.interval > 0 {
@@ -87,8 +90,9 @@ func (b *blockProducer) run(ctx context.Context) {
 	}
 }
 
-// listen merges the pool's events into one pending wake-up. It needs its own goroutine, because the pool waits for its
-// subscribers and seal waits for the pool. The first wake-up covers transactions that arrived before the subscription.
+// listen turns the transaction pool's events into at most one pending signal to the block producer. It needs its own
+// goroutine, because the pool waits for its subscribers and building a block waits for the pool. The first signal
+// covers transactions that arrived before the subscription.
 func (b *blockProducer) listen(ctx context.Context, arrived chan<- struct{}) {
 	events := make(chan core.NewTxsEvent, 64)
 	sub := b.eth.TxPool().SubscribeTransactions(events, false)
@@ -129,8 +133,8 @@ func (b *blockProducer) handle(o request) error {
 	return b.drain()
 }
 
-// tick builds the block for one interval. In fast mode it does not use the wall clock, because that would push the
-// following fast blocks into the future.
+// tick builds the block that is due after each block time. If transactions are mined immediately (fast mode), it does
+// not use the wall clock, because that would push the timestamps of the following blocks into the future.
 func (b *blockProducer) tick(now uint64) error {
 	if b.fast {
 		return b.seal(0)
@@ -138,8 +142,8 @@ func (b *blockProducer) tick(now uint64) error {
 	return b.seal(now)
 }
 
-// drain mines until the pool is empty, if fast mode is on. It also stops if no pending transaction can be included, for
-// example because its fee is too low.
+// drain mines until the transaction pool is empty, if immediate mining (fast mode) is on. It also stops if no pending
+// transaction can be included, for example because its fee is too low.
 func (b *blockProducer) drain() error {
 	for b.fast {
 		waiting, err := b.hasPending()

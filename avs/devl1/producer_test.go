@@ -12,7 +12,7 @@ import (
 	"github.com/ethereum/go-ethereum/params"
 )
 
-// unstarted returns a chain in fast mode whose producer the test must run.
+// unstarted returns a chain that is set to mine transactions immediately, but whose block producer the test must run.
 func unstarted(t *testing.T) *L1 {
 	t.Helper()
 	cfg := Config{BlockTime: -1, Fast: true, Seed: "test", Accounts: 1}.withDefaults()

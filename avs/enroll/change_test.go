@@ -6,7 +6,7 @@ import (
 	"github.com/espresso-avs/espresso/avs/enroll"
 )
 
-// If a member registers again, only the given values may change.
+// If a registered operator runs the registration again, only the values that it configures may change.
 func TestRunChangesOnlyConfiguredValues(t *testing.T) {
 	w := newTestChain(t)
 	w.mint(t, 1, stake)

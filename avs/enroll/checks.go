@@ -44,7 +44,8 @@ func checkAccount(v *chainState, c Config) error {
 	return nil
 }
 
-// checkInSetZero requires membership of operator set 0, because set 1 has no key of its own.
+// checkInSetZero returns an error unless the operator is in operator set 0. Joining set 1 requires that, because set 1
+// uses the BLS key of set 0.
 func checkInSetZero(v *chainState, _ Config) error {
 	if !v.inOtherSet {
 		return refused("%s is not a member of operator set 0, which set 1 requires: register for set 0 first",
@@ -75,7 +76,8 @@ func checkKey(v *chainState, c Config) error {
 	return nil
 }
 
-// replacesKey reports whether a different key must be deregistered before the configured one is registered.
+// replacesKey reports whether the operator has a different BLS key that must be deregistered before the configured one
+// is registered.
 func replacesKey(v *chainState, c Config) bool {
 	return c.ReplaceKey && v.keyHash != (core.Hash{}) && v.keyHash != registrarHash(c.BLS.Public())
 }
@@ -133,7 +135,7 @@ func predictWeight(v *chainState, c Config) uint64 {
 	return weightAt(v, max(plannedMagnitude(v), reachableMagnitude(v, c.Magnitude)))
 }
 
-// weightAt returns the weight in gwei that the operator would have with the given magnitude.
+// weightAt returns the voting weight in gwei that the operator would have if it allocated the given magnitude.
 func weightAt(v *chainState, magnitude uint64) uint64 {
 	shares := new(big.Int).Add(v.shares, v.newShares)
 	if v.maximum == 0 {

@@ -7,9 +7,9 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 )
 
-// Contest cancels a pending ejection of the operator, and does nothing if there is none. An ejection for insufficient
-// stake can only be contested once the stake is above the minimum. If broadcast is false, Contest only simulates the
-// step.
+// Contest cancels the operator's pending ejection from the operator set, and does nothing if there is none. An ejection
+// for insufficient stake can only be contested once the stake is above the minimum. If broadcast is false, Contest only
+// simulates the transaction.
 func (o *Operator) Contest(ctx context.Context, broadcast bool) ([]Step, error) {
 	sender := o.sender(broadcast)
 	if err := sender.Settle(ctx); err != nil {

@@ -10,9 +10,10 @@ import (
 	"github.com/espresso-avs/espresso/avs/poster"
 )
 
-// Do executes an action that is not a target to reach, such as a withdrawal. The plan is made once, on the state that
-// opts names, and each step is sent once, in order. If Config.Sender has the record of an interrupted run, Do completes
-// that run's plan instead of making a new one. With broadcast false, it only simulates the plan.
+// Do executes a one-time action, such as a withdrawal, which would be repeated if it were planned again. It calls plan
+// once, with the call options for one block, and sends each step once, in order. If Config.Sender has the record of an
+// interrupted run, Do completes that run's plan instead of making a new one. With broadcast false, it only simulates
+// the plan.
 func (o *Operator) Do(ctx context.Context, broadcast bool, plan func(opts *bind.CallOpts) ([]Step, error)) ([]Step,
 	error) {
 	sender := o.sender(broadcast)

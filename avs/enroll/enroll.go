@@ -24,7 +24,7 @@ import (
 // FullMagnitude allocates all of an operator's stake in a strategy.
 const FullMagnitude uint64 = 1e18
 
-// MaxSocket is the longest socket that EspressoAVS stores, in bytes.
+// MaxSocket is the maximum length of an operator's host:port address in EspressoAVS, in bytes.
 const MaxSocket = 255
 
 // Chain is the part of an Ethereum client that this package needs. *ethclient.Client implements it.
@@ -87,8 +87,9 @@ type Config struct {
 	MetadataURI     string      // The URI of the operator's metadata, or empty to keep the current one.
 	MaxFee          *big.Int    // The maximum fee per gas, in wei. The default is DefaultMaxFee.
 	Observe         func(Event) // Optionally receives progress events, in order.
-	// Sender sends the wallet's transactions, with its own fee limit. The caller calls its Finish after each Do. If
-	// Sender is nil, each operation uses one that keeps its journal in memory.
+	// Sender sends the wallet's transactions, with its own fee limit. The caller must call Sender.Finish after each
+	// call of Operator.Do. If Sender is nil, each operation uses one whose record of sent transactions is only kept in
+	// memory.
 	Sender *poster.Sender
 }
 
@@ -146,7 +147,8 @@ type Operator struct {
 	cfg              Config
 	chain            Chain
 	lastReceiptBlock uint64 // The block of the last receipt. State from an earlier block is stale.
-	// nonce is the account's nonce in the state that was read last. A step that was planned on that state must use it.
+	// nonce is the account's nonce at the L1 block that was read last. A transaction that was planned on that block's
+	// state must use it.
 	nonce       uint64
 	metadataURI string        // The last metadata URI known to be on chain. Only logs record it.
 	pace        time.Duration // The block time, or 0 if it has not been measured yet.

@@ -27,7 +27,7 @@ import (
 
 var stake = new(big.Int).Mul(big.NewInt(100), big.NewInt(1e18)) // 100 tokens have a weight of 100e9 gwei.
 
-// delays are short enough for a test to mine past them quickly.
+// delays are EigenLayer delays that are short enough for a test to mine past them quickly.
 var delays = deploy.Delays{Deallocation: 100, Configuration: 1, Withdrawal: 100}
 
 // testChain is a chain that mines instantly, with the real EigenLayer core and the AVS's contracts.

@@ -21,7 +21,8 @@ import (
 	core "github.com/espresso-avs/espresso/core/types"
 )
 
-// lyingChain returns a false registration digest, which could be that of a consensus message.
+// lyingChain returns a false digest for the BLS key's registration signature. Such a digest could be that of a
+// consensus message.
 type lyingChain struct{ *ethclient.Client }
 
 func (c lyingChain) CallContract(ctx context.Context, call ethereum.CallMsg, block *big.Int) ([]byte, error) {

@@ -9,8 +9,8 @@ import (
 	"github.com/espresso-avs/espresso/avs/enroll"
 )
 
-// The operator leaves, waits until it is no longer slashable, and joins with the new key. An interrupted run must
-// resume.
+// To replace its BLS key, the operator leaves, waits until it is no longer slashable, and joins with the new key. An
+// interrupted run must resume.
 func TestRotateReplacesKey(t *testing.T) {
 	w := newTestChain(t)
 	w.mint(t, 1, stake)

@@ -23,7 +23,7 @@ func TestRunRejectsMistakesBeforeSending(t *testing.T) {
 	poor := devl1.NewAccount("nobody funded this", 0)
 	for _, c := range []struct {
 		name    string
-		prepare func() // Its changes to the chain persist for later cases.
+		prepare func() // Sets up the mistake. Its changes to the chain persist for later test cases.
 		edit    func(*enroll.Config)
 		want    string
 	}{
@@ -76,7 +76,7 @@ func TestRunExplainsContractRevert(t *testing.T) {
 		"does not verify under its public key") {
 		t.Fatalf("wrong proof of possession: %v", err)
 	}
-	// The stake falls below the minimum between plan and join.
+	// The stake falls below the minimum after the registration is planned, but before the operator joins.
 	cfg = w.config(t, 1)
 	cfg.Observe = func(e enroll.Event) {
 		if e.State == enroll.Sending && e.Step.Kind == enroll.Join {

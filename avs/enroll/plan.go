@@ -17,8 +17,8 @@ import (
 	core "github.com/espresso-avs/espresso/core/types"
 )
 
-// plan returns the steps that lead from the chain's state to the configured one. It is a pure function, so the calldata
-// of RegisterKey is signed later.
+// plan returns the steps that lead from the operator's state on chain to the configured one. It is a pure function, so
+// the BLS signature that the RegisterKey step needs is added later.
 func plan(v *chainState, c Config) ([]Step, error) {
 	if c.Magnitude == 0 {
 		c.Magnitude = cmp.Or(plannedMagnitude(v), FullMagnitude)
@@ -168,7 +168,8 @@ func planKey(b *stepBuilder, v *chainState, c Config) {
 	}
 }
 
-// recheckBlocks is the number of blocks between checks of a delay whose end is unknown because its log is unavailable.
+// recheckBlocks is the number of blocks between checks of whether an EigenLayer delay has ended, if its end is unknown
+// because the RPC no longer has its log.
 const recheckBlocks = 50
 
 func waitForRejoin(b *stepBuilder, v *chainState) {
@@ -205,7 +206,7 @@ func planMembership(b *stepBuilder, v *chainState, c Config) {
 		"join operator set 0 with socket %q", c.Socket)
 }
 
-// planSecondSet joins operator set 1, which uses the key and the socket of set 0.
+// planSecondSet plans to join the optional operator set 1, which uses the BLS key and the network address from set 0.
 func planSecondSet(b *stepBuilder, v *chainState, c Config) {
 	if v.member {
 		return

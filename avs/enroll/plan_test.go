@@ -52,7 +52,8 @@ func leaveSet(v *chainState) {
 	v.member, v.slashable, v.currentKey, v.socket, v.joined = false, false, core.Hash{}, "", 0
 }
 
-// plans lists changes to a complete state or its configuration, and the steps that each one requires.
+// plans lists test cases. Each changes the state or the configuration of a fully registered operator, and gives the
+// steps that must then be planned.
 var plans = map[string]struct {
 	edit func(*chainState, *Config)
 	want string
@@ -198,7 +199,7 @@ func TestPlanRejectsImpossibleConfigurations(t *testing.T) {
 	}
 }
 
-// Like EspressoAVS, the prediction must sum all strategies and round down once.
+// Like EspressoAVS, the prediction of an operator's weight must sum all strategies and round down once.
 func TestPredictedWeightSumsBeforeRounding(t *testing.T) {
 	v, cfg := completeState(t)
 	leaveSet(v)

@@ -6,8 +6,9 @@ import (
 	"github.com/espresso-avs/espresso/contracts/bindings"
 )
 
-// Update sets the operator's metadata URI and socket to the configured values, unless those are empty. It also sets the
-// allocation delay if ChangeDelay is true. If broadcast is false, it only simulates the steps.
+// Update sets the operator's metadata URI and network address (socket) to the configured values, unless those are
+// empty. It also sets the allocation delay if Config.ChangeDelay is true. If broadcast is false, it only simulates the
+// steps.
 func (o *Operator) Update(ctx context.Context, broadcast bool) ([]Step, error) {
 	missing := func(ctx context.Context) ([]Step, error) {
 		v, err := o.readState(ctx)

@@ -38,14 +38,15 @@ func (o *Operator) sender(broadcast bool) *poster.Sender {
 	}})
 }
 
-// planned returns a call that can only be sent with the nonce of the state that was read last. It can therefore never
-// follow a transaction that the plan did not see, and repeat its work.
+// planned returns a call that can only be sent with the account's nonce at the block on which the plan was made. It can
+// therefore never follow a transaction that the plan did not see, and repeat that transaction's work.
 func (o *Operator) planned() poster.Call {
 	nonce := o.nonce
 	return poster.Call{Nonce: &nonce}
 }
 
-// doStep executes a step and completes its record. call supplies the ID and the nonce of the transaction.
+// doStep executes a step of the plan and stores the result in it. call supplies the ID and the nonce of the
+// transaction.
 func (o *Operator) doStep(ctx context.Context, sender *poster.Sender, s *Step, call poster.Call) error {
 	if s.Kind == Wait {
 		return o.waitUntil(ctx, s)

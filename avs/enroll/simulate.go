@@ -11,8 +11,8 @@ import (
 	"github.com/espresso-avs/espresso/avs/simulate"
 )
 
-// simulate runs the steps before the first wait in sequence, and fills in their gas. It returns the first revert. If
-// the node cannot simulate, the steps keep their typical gas.
+// simulate runs a plan's transactions in sequence, up to the first step that waits for a delay, and fills in their gas.
+// It returns the first revert. If the node cannot simulate, the steps keep their typical gas.
 func (o *Operator) simulate(ctx context.Context, steps []Step) error {
 	for i := range steps {
 		if steps[i].Kind == Wait {

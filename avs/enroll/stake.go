@@ -60,7 +60,7 @@ func (o *Operator) missingStake(ctx context.Context, t Target) ([]Step, error) {
 	return planChange(v, c, t.Magnitude)
 }
 
-// planChange is like plan for a change to a member's stake. It is a pure function.
+// planChange returns the steps that change the stake of an operator that has already joined. It is a pure function.
 func planChange(v *chainState, c Config, magnitude uint64) ([]Step, error) {
 	if !v.member {
 		return nil, refused("%s is not a member of operator set %d: register it first", v.operator, c.Set)
@@ -135,7 +135,8 @@ func planShare(v *chainState, c Config, magnitude uint64) ([]Step, error) {
 		return b.steps, b.err
 	}
 	staying := *v
-	staying.member = true // Plan as for a member, so that no wait for the allocation is added.
+	// Pretend that the operator has already joined, so that the plan does not wait for the allocation to take effect.
+	staying.member = true
 	c.Magnitude = magnitude
 	planAllocation(b, &staying, c)
 	return b.steps, b.err

@@ -61,7 +61,7 @@ type chainState struct {
 	slashable   bool
 	rejoinBlock uint64 // The first block in which the operator can join again, or 0 if now or unknown.
 	socket      string
-	currentKey  core.Hash // EspressoAVS's hash of the key's two points.
+	currentKey  core.Hash // EspressoAVS's hash of the G1 and G2 points of the operator's BLS key.
 	joined      uint64    // The L1 block in which the operator joined.
 	joinedEpoch uint64    // The light client's epoch at that block.
 
@@ -335,7 +335,8 @@ func (o *Operator) readWeights(r *reader, c contracts, v *chainState) {
 	}
 }
 
-// readDelays reads the values that only events provide, which are the ends of two delays and the metadata URI.
+// readDelays reads the values that only events provide: when a pending allocation delay takes effect, when an operator
+// that left can rejoin, and the metadata URI.
 func (o *Operator) readDelays(r *reader, c contracts, v *chainState) {
 	if change := o.cfg.ChangeDelay && v.delay != o.cfg.AllocationDelay; v.isOperator && (!v.delaySet || change) {
 		if v.delayFrom, v.nextDelay, v.delayErr = o.pendingDelay(r.opts.Context, c, v); v.delayErr != nil {

@@ -36,13 +36,15 @@ type Status struct {
 	Slashable        bool     `json:"slashable"`
 	SlashableUntil   uint64   `json:"slashable_until_block,omitempty"` // Only set after leaving.
 	JoinedAtBlock    uint64   `json:"joined_at_block,omitempty"`
-	// FirstVote is a member's first epoch in the stake table.
+	// FirstVote is the first epoch whose stake table includes the operator. It is only set for a member of the operator
+	// set.
 	FirstVote *FirstVote `json:"first_vote,omitempty"`
 	// BlockSeconds is the recent block time, or 0 if it is unknown.
 	BlockSeconds float64 `json:"block_seconds,omitempty"`
 	Socket       string  `json:"socket,omitempty"`
 	OtherSet     bool    `json:"member_of_other_set"`
-	// EjectionAfterBlock is set if an ejection is pending. The operator can contest it until that block.
+	// EjectionAfterBlock is set if the operator's removal from the operator set is pending. The operator can contest it
+	// until that block.
 	EjectionAfterBlock uint64 `json:"ejection_after_block,omitempty"`
 	EjectionForStake   bool   `json:"ejection_for_stake,omitempty"` // Whether the reason is insufficient stake.
 	WeightGwei         uint64 `json:"weight_gwei"`                  // The total for both sets.

@@ -9,7 +9,7 @@ import (
 	"github.com/ethereum/go-ethereum/common/hexutil"
 )
 
-// Kind identifies the type of a step.
+// Kind identifies what a step of an operator's plan does, such as depositing or joining.
 type Kind string
 
 // The kinds of steps, in the order of an operator's lifecycle.
@@ -30,7 +30,8 @@ const (
 	Wait           Kind = "wait" // Waits for a block, and sends nothing.
 )
 
-// Step is one transaction or one wait. To and Data can also be sent from a multisig.
+// Step is one part of a plan, which is either a transaction or a wait for a later block. To and Data can also be sent
+// from a multisig.
 type Step struct {
 	Kind Kind           `json:"step"`
 	Text string         `json:"text"`
@@ -39,8 +40,8 @@ type Step struct {
 	// Gas is the required gas limit. It comes from a simulation if Simulated is true, and is a typical value otherwise.
 	Gas       uint64 `json:"gas,omitempty"`
 	Simulated bool   `json:"simulated,omitempty"`
-	// Until is the block that a Wait waits for, and Blocks is the number of blocks until then. If the Wait follows a
-	// step that has not been sent yet, only Blocks is set.
+	// Until is the block that a step of kind Wait waits for, and Blocks is the number of blocks until then. If the wait
+	// follows a transaction that has not been sent yet, only Blocks is set.
 	Until  uint64 `json:"until_block,omitempty"`
 	Blocks uint64 `json:"blocks,omitempty"`
 	// Seconds is the approximate duration of a Wait at the recent block time, or 0 if that is unknown.
@@ -63,14 +64,14 @@ var usualGas = map[Kind]uint64{
 // State is the progress of a step.
 type State string
 
-// States of an Event.
+// The stages of a step that an Event can report.
 const (
 	Sending State = "sending"
 	Waiting State = "waiting"
 	Done    State = "done"
 )
 
-// Event reports progress.
+// Event reports the progress of one step of a plan.
 type Event struct {
 	State     State
 	Step      Step

@@ -13,8 +13,8 @@ import (
 	core "github.com/espresso-avs/espresso/core/types"
 )
 
-// paceBlocks are the numbers of recent blocks over which Pace measures. It uses the fastest result, so that a stall,
-// which is common on a devnet, does not distort it.
+// paceBlocks are the numbers of recent blocks over which Pace measures the block time. It uses the fastest result, so
+// that a stall, which is common on a devnet, does not distort it.
 var paceBlocks = []uint64{1, 16, 1_000}
 
 // Pace returns the chain's recent block time, or 0 if it cannot be measured.
@@ -75,8 +75,8 @@ type FirstVote struct {
 	FromBlock uint64 `json:"from_block,omitempty"`
 }
 
-// newTables is the number of epochs to search after an operator joins. Several may not include it, because the light
-// client lags behind the sequencer.
+// newTables is the number of epochs that are searched for the first stake table with a new operator. Several may not
+// include it, because the light client lags behind the sequencer.
 const newTables = 8
 
 // firstVote finds the first epoch whose stake table was read after the operator joined.
@@ -106,7 +106,7 @@ func readAt(r *reader, c *bindings.LightClientCaller, epoch uint64) uint64 {
 }
 
 // epochStart estimates the L1 block at which an epoch starts. It assumes that the sequencer keeps the speed that it has
-// had since the root of the light client's current stake table. It returns 0 if there is not enough data.
+// had since the block that fixed the light client's current stake table. It returns 0 if there is not enough data.
 func (o *Operator) epochStart(opts *bind.CallOpts, c *bindings.LightClientCaller, epoch core.Epoch) uint64 {
 	r := &reader{opts: opts}
 	blocks := read(r, "LightClient.parameters", func(opts *bind.CallOpts) (uint64, error) {

@@ -31,8 +31,8 @@ func TestBlocksPredictsTheNextBlock(t *testing.T) {
 	}
 }
 
-// A stall must not count as the block interval. Otherwise, aggregators and slashers would sleep for as long as the
-// chain had been stalled.
+// A long gap between two blocks must not count as the block interval. Otherwise, the services that poll Ethereum would
+// sleep for as long as the chain had been stalled.
 func TestBlocksIgnoresStallsWhenEstimatingTheInterval(t *testing.T) {
 	now := time.Unix(1_800_000_000, 0)
 	var b ethrpc.Blocks

@@ -74,7 +74,8 @@ func (r *rpcError) isPruned() bool {
 	return r.Code == codePruned || strings.Contains(strings.ToLower(r.Message), "pruned")
 }
 
-// Error returns the provider's message, so that an rpcError can be passed to Known and Outdated.
+// Error returns the provider's message, so that an rpcError can be passed to the functions that classify errors by
+// their text, such as Known and Outdated.
 func (r *rpcError) Error() string { return r.Message }
 
 // isFinal reports whether the request was rejected for a reason that a smaller batch would not fix.

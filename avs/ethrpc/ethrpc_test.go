@@ -192,7 +192,8 @@ func TestPoolSkipsUnresponsiveWebSocket(t *testing.T) {
 	}
 }
 
-// The test covers the messages of Geth, Reth, Nethermind, Besu and Erigon, as well as a lost response.
+// A transaction that a node already has must count as sent. The test covers the error messages of Geth, Reth,
+// Nethermind, Besu and Erigon, as well as a lost response.
 func TestPoolTreatsKnownTransactionAsSent(t *testing.T) {
 	l1 := ethereum(t, 0)
 	id := new(big.Int).SetUint64(l1.ChainID())

@@ -37,7 +37,7 @@ func (r *RateLimited) Error() string {
 
 // limiter delays requests to comply with a provider's rate limit.
 type limiter struct {
-	single chan struct{} // Semaphore that admits one request at a time during serialPeriod.
+	single chan struct{} // Semaphore that admits one request at a time for a while after a rate limit.
 
 	mu          sync.Mutex // Guards the fields below.
 	until       time.Time  // No request is sent before this time.

@@ -60,12 +60,13 @@ func (p *Pool) answer(ctx context.Context, calls []call, maxWait time.Duration) 
 	return p.query(ctx, calls, maxWait)
 }
 
-// errTryAnother marks a response that another endpoint may improve on.
+// errTryAnother means that an endpoint responded, but that another one may have a better response, such as data that
+// this one has pruned.
 var errTryAnother = errors.New("another endpoint may have a better response")
 
 // query tries each endpoint once without waiting for its rate limit, and then once more with waiting.
 func (p *Pool) query(ctx context.Context, calls []call, maxWait time.Duration) (replies []reply, err error) {
-	var fallback []reply // the first response that another endpoint might have improved on
+	var fallback []reply // the first error or "not found" response, returned if no endpoint has a better one
 	for _, maxWait := range p.rounds(maxWait) {
 		replies, err = failover.First(ctx, p.group, func(ctx context.Context, e *Endpoint) ([]reply, error) {
 			replies, err := e.answer(ctx, calls, maxWait)

@@ -12,8 +12,8 @@ type sizeLimit struct {
 	probeAfter   uint64     // The limit is doubled once fullRequests reaches this number.
 }
 
-// firstProbeAfter is the number of full-size requests after which a larger one is first tried. The number doubles every
-// time that a limit is confirmed.
+// firstProbeAfter is the number of requests at an endpoint's known size limit after which a larger one is first tried.
+// The number doubles every time that a limit is confirmed.
 const firstProbeAfter = 32
 
 // largestOf returns n, capped at the known limit.

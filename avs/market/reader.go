@@ -15,7 +15,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Reader reads the escrow and market contracts at the finalized L1 block. It is safe for concurrent use.
+// Reader reads block builders' deposits and the auctioned rights to order a rollup's transactions, at the finalized L1
+// block. It is safe for concurrent use.
 type Reader struct {
 	chain *chain.Chain
 	d     *deploy.Deployment
@@ -63,7 +64,7 @@ func (r *Reader) Settled(ctx context.Context, block types.Hash) (bool, error) {
 	return settled, nil
 }
 
-// Tenure returns the length of an auction period, in L1 blocks.
+// Tenure returns how long an auction's winner may order a rollup's transactions, in L1 blocks.
 func (r *Reader) Tenure(ctx context.Context) (uint64, error) {
 	at, err := r.chain.Finalized(ctx)
 	if err != nil {
@@ -76,9 +77,10 @@ func (r *Reader) Tenure(ctx context.Context) (uint64, error) {
 	return sale.TENURE(&bind.CallOpts{Context: ctx})
 }
 
-// Holder returns the account that may order a seller's namespace in an auction period (tenure), or zero if there is
-// none. It returns chain.ErrUnavailable until this node's finalized L1 block has reached that period. If a sequencer
-// block refers to the period, that is bound to happen.
+// Holder returns the account that won the right to order the transactions in a seller's namespace (a rollup's part of
+// each block) for one auction period (tenure), or zero if there is none. It returns chain.ErrUnavailable until this
+// node's finalized L1 block has reached that period. If a sequencer block refers to the period, that is bound to
+// happen.
 func (r *Reader) Holder(ctx context.Context, seller types.Address, ns types.NamespaceID,
 	tenure uint64) (types.Address, error) {
 	at, err := r.chain.Finalized(ctx)

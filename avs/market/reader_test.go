@@ -17,7 +17,7 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// A deposit or holder that a reorg could still remove must not count.
+// A builder's deposit or an auction's winner must not count while a reorg could still remove it.
 func TestReaderUsesOnlyFinalizedState(t *testing.T) {
 	l1 := devl1test.Start(t, devl1.Config{BlockTime: -1, Fast: true, Seed: "market", Accounts: 2})
 	owner, err := l1.Signer(0)

@@ -15,9 +15,9 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Settle builds the transaction that pays a finalized block's fee to its proposer. It proves that the block is an
-// ancestor of the light client's latest block, and that the builder signed the offer. The nodes that provide the data
-// do not have to be trusted, because the contracts verify it.
+// Settle builds the transaction that pays the fee that a block builder offered for a finalized block to its proposer.
+// It proves that the block is an ancestor of the light client's latest block, and that the builder signed the offer.
+// The nodes that provide the data do not have to be trusted, because the contracts verify it.
 func Settle(ctx context.Context, opts *bind.TransactOpts, eth bind.ContractBackend, d *deploy.Deployment,
 	nodes *client.Client, h types.Height) (*gethtypes.Transaction, error) {
 	light, err := bindings.NewLightClient(d.LightClient, eth)

@@ -121,7 +121,8 @@ func (n *Node) Table(ctx context.Context, epoch types.Epoch) (*committee.Committ
 	return c, nil
 }
 
-// Path requests the Merkle path of the block at height in the block tree of the block at anchor (see types.VerifyTree).
+// Path requests the Merkle proof that the block at height is an ancestor of the block at anchor, whose header commits
+// to a tree of all earlier blocks (see types.VerifyTree).
 func (n *Node) Path(ctx context.Context, height, anchor types.Height) ([]types.Hash, error) {
 	body, err := n.Get(ctx, fmt.Sprintf("/v0/checkpoint/%d/below/%d", height, anchor), MaxCheckpoint)
 	if err != nil {

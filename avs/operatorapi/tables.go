@@ -19,8 +19,8 @@ type TableSource interface {
 }
 
 // Tables provides the committee of each epoch. Epochs 0 and 1 use the genesis stake table. Later tables are fetched
-// from operators, and verified against the commitment that the light client took from a certified epoch root (Rule
-// R12).
+// from operators, and verified against the commitment that the light client took from the final block that fixed them
+// (Rule R12 in docs/protocol.md).
 type Tables struct {
 	genesis    func(types.Epoch) (*committee.Committee, error)
 	commitment func(context.Context, types.Epoch) (types.Hash, error)
@@ -30,7 +30,7 @@ type Tables struct {
 	known map[types.Epoch]*committee.Committee
 }
 
-// maxTables is the capacity of the cache. A service only uses two or three epochs at a time.
+// maxTables is the number of stake tables that are cached. A service only uses two or three epochs at a time.
 const maxTables = 16
 
 // NewTables returns a Tables without making any requests. commitment must return the light client's commitment for an

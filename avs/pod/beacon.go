@@ -125,7 +125,7 @@ func (p *Pod) depositContract(ctx context.Context) (common.Address, error) {
 	return contract, nil
 }
 
-// describe returns a line of a Result for a validator, which does not have to be in the registry.
+// describe returns a validator's entry for Result.Validators. The beacon chain does not have to know the validator.
 func (v *beaconView) describe(key beaconchain.Pubkey, format string, a ...any) Standing {
 	out := Standing{Pubkey: key[:], Text: fmt.Sprintf(format, a...)}
 	if listed := v.Validator(key); listed != nil {

@@ -23,7 +23,8 @@ func (p *Pod) Checkpoint(ctx context.Context, from Source, send bool) (done []St
 	if err != nil {
 		return nil, err
 	}
-	// The plan is journaled, so that a run that was interrupted after its last proof does not start another checkpoint.
+	// The plan is saved in the transaction journal, so that a run that was interrupted after its last balance proof
+	// does not start another EigenPod checkpoint.
 	start, err := poster.Plan(ctx, sender, "checkpoint", func() ([]Step, error) { return p.planStart(ctx, from.Node) })
 	if err != nil {
 		return start, err
@@ -48,7 +49,8 @@ func (p *Pod) planStart(ctx context.Context, node *beaconchain.Node) ([]Step, er
 		return nil, refused("--beacon is missing: the pod has no open checkpoint, and the proofs for a new one must " +
 			"be generated within hours")
 	}
-	// A checkpoint cannot be canceled, so the node must be able to serve its proofs.
+	// An EigenPod checkpoint cannot be canceled, so first check that the beacon node can serve the proofs that complete
+	// it.
 	if _, _, err := syncedHead(ctx, p.chain, node); err != nil {
 		return nil, err
 	}
@@ -123,7 +125,8 @@ func (p *Pod) finishCheckpoint(ctx context.Context, sender *poster.Sender, from 
 	for batch := range slices.Chunk(missing, balancesAtOnce) {
 		planBalances(b, proofs, batch)
 	}
-	// The ID includes the number of remaining proofs, because each run splits those into new batches.
+	// The ID under which the journal records these transactions includes the number of remaining proofs, because each
+	// run splits those into new batches.
 	steps, err := p.execute(ctx, sender, b, fmt.Sprint("prove balances ", p.Address, begun, open.ProofsRemaining))
 	if err != nil || sender == nil {
 		return steps, err
@@ -145,7 +148,7 @@ func (p *Pod) confirmCheckpoint(ctx context.Context, begun uint64) error {
 	return nil
 }
 
-// unproven returns those of the validators whose proofs the checkpoint still needs.
+// unproven returns the validators whose balance proofs the open EigenPod checkpoint still needs.
 func (p *Pod) unproven(ctx context.Context, all []Provable, begun uint64) (out []Provable, err error) {
 	for _, v := range all {
 		known, err := p.info(ctx, v.hash())

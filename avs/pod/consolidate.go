@@ -32,7 +32,8 @@ func (p *Pod) Consolidate(ctx context.Context, node *beaconchain.Node, sources [
 	return p.request(ctx, node, kind, sources, []beaconchain.Pubkey{target}, send)
 }
 
-// switchRequest is a consolidation request whose source and target are equal.
+// switchRequest asks the beacon chain to switch a validator to compounding credentials. It is a consolidation request
+// whose source and target are equal.
 type switchRequest struct{ pod *Pod }
 
 func (switchRequest) queue() requestQueue { return consolidationQueue }
@@ -68,7 +69,8 @@ type consolidationRequest struct {
 	pod    *Pod
 	node   *beaconchain.Node
 	target beaconchain.Pubkey
-	// total is the target's future balance in gwei, including the sources that passed check. It is 0 before the first.
+	// total is the target validator's future balance in gwei, including the source validators that the method check has
+	// accepted so far. It is 0 before the first.
 	total uint64
 }
 
@@ -137,7 +139,8 @@ func (r *consolidationRequest) effect(view *beaconView, before requested) string
 	if text := r.queued(view, before.Pubkey); text != "" {
 		return text
 	}
-	// If an interrupted command is only completed days later, the consolidation has left the queue.
+	// If an interrupted command is only completed days later, the consolidation has already left the beacon chain's
+	// queue, so look at the source validator instead.
 	if v := view.Validator(before.Pubkey); v != nil && !v.Slashed && v.Withdrawable <= view.Epoch() {
 		return fmt.Sprintf("it exited in epoch %d, and its consolidation is no longer queued", v.Exit)
 	}

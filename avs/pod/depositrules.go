@@ -4,8 +4,9 @@ import (
 	"github.com/espresso-avs/espresso/avs/beaconchain"
 )
 
-// balanceTolerance is how far rewards and penalties may have moved a balance, in gwei, for it to still be explained by
-// one deposit. It is also the excess that a top-up may have, because no deposit can be smaller.
+// balanceTolerance is how far rewards and penalties may have moved a validator's balance, in gwei, for it to still
+// count as the result of one deposit. It is also how far a top-up may exceed the maximum effective balance, because no
+// deposit can be smaller.
 const balanceTolerance = beaconchain.MinDeposit
 
 // CheckDeposit returns an error if the first deposit of a validator would lose ETH, would not activate the validator,
@@ -47,7 +48,7 @@ type funding struct {
 	beaconchain.Validator
 	balance  uint64 // gwei in the registry
 	queued   uint64 // gwei in the queue
-	hasEntry bool   // the queue contains exactly the deposit in question
+	hasEntry bool   // the beacon chain's deposit queue has exactly the deposit that is being checked
 }
 
 func (f *funding) total() uint64 { return f.balance + f.queued }
@@ -78,8 +79,8 @@ func (v *beaconView) funding(e *beaconchain.DepositEntry, fork [4]byte) (f *fund
 	return f
 }
 
-// decideDeposit returns nil if a deposit is due, a description if it was already made, and an error if it must not be
-// sent. view is nil in a dry run without a beacon node.
+// decideDeposit returns nil if a validator deposit still has to be sent, a description if it was already made, and an
+// error if it must not be sent. view is nil in a dry run without a beacon node.
 func (p *Pod) decideDeposit(d *Deposits, e *beaconchain.DepositEntry, h depositHistory,
 	view *beaconView) (*Standing, error) {
 	if view == nil && h.mined != nil {

@@ -18,7 +18,8 @@ type found struct {
 	others     []Standing // keys that are not validators of the pod, with the reason
 }
 
-// find returns the validators that withdraw to the pod. It needs a whole beacon state, unless the source names them.
+// find returns the validators that withdraw to the pod. It downloads a whole beacon state, unless Source.Validators
+// lists their keys.
 func (p *Pod) find(ctx context.Context, from Source, block beaconchain.Root) (*found, error) {
 	if len(from.Validators) > 0 {
 		return p.findNamed(ctx, from, block)
@@ -65,7 +66,7 @@ func (p *Pod) findNamed(ctx context.Context, from Source, block beaconchain.Root
 	return out, nil
 }
 
-// sort separates the validators that can be verified from the others.
+// sort separates the validators whose withdrawal credentials can be proven to the pod from the others.
 func (p *Pod) sort(ctx context.Context, all []beaconchain.Indexed) (ready []beaconchain.Indexed, others []Standing,
 	err error) {
 	for _, v := range all {
@@ -83,9 +84,9 @@ func (p *Pod) sort(ctx context.Context, all []beaconchain.Indexed) (ready []beac
 	return ready, others, nil
 }
 
-// awaitedFromLogs returns the indices of the validators that an open EigenPod checkpoint still needs. The logs only
-// provide candidates. The pod's state confirms each one, and its count of remaining proofs confirms that none is
-// missing. It returns an error if the logs cannot be read or are incomplete.
+// awaitedFromLogs returns the indices of the validators whose balance proofs an open EigenPod checkpoint still needs.
+// The pod's logs only provide candidates. Its state confirms each one, and its count of remaining proofs confirms that
+// none is missing. It returns an error if the logs cannot be read or are incomplete.
 func (p *Pod) awaitedFromLogs(ctx context.Context, begun uint64, remaining int) (indices []int, err error) {
 	events, err := EigenPod.NewEigenPodFilterer(p.Address, p.chain)
 	if err != nil {
@@ -99,7 +100,7 @@ func (p *Pod) awaitedFromLogs(ctx context.Context, begun uint64, remaining int) 
 	seen := map[beaconchain.Root]bool{}
 	for restaked.Next() {
 		hash := restaked.Event.PubkeyHash
-		if seen[hash] { // a repeated log must not make up for a missing one
+		if seen[hash] { // count each validator once, so that a repeated log cannot hide a missing one
 			continue
 		}
 		seen[hash] = true

@@ -84,7 +84,7 @@ func (j *journal) save() error {
 	return nil
 }
 
-// depositHistory is what became of the transactions that a journal has for one deposit.
+// depositHistory is the outcome of the transactions that earlier runs recorded for one validator deposit.
 type depositHistory struct {
 	mined   *common.Hash // a transaction that succeeded
 	unknown *common.Hash // a transaction that was either replaced, or mined and then pruned by the RPC endpoint
@@ -122,8 +122,9 @@ func (p *Pod) history(ctx context.Context, j *journal, e *beaconchain.DepositEnt
 	return h, nil
 }
 
-// checkNotPending returns an error unless a transaction without a receipt is harmless. It is harmless if its nonce is
-// used, which the result reports, or if the account's next transaction will take that nonce.
+// checkNotPending returns an error if an earlier deposit transaction that has no receipt could still be mined in
+// addition to a new one. It cannot be if its nonce is used, which the result reports, or if the account's next
+// transaction will take that nonce.
 func (p *Pod) checkNotPending(ctx context.Context, tx *types.Transaction, file string) (used bool, err error) {
 	from, err := types.Sender(types.LatestSignerForChainID(tx.ChainId()), tx)
 	if err != nil {

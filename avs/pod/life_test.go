@@ -39,7 +39,8 @@ func newWorld(t *testing.T) *world {
 	delays := deploy.Delays{Deallocation: 200, Configuration: 1, Withdrawal: 200}
 	d, err := deploy.DevWith(t.Context(), l1.Client(), signer, deploy.DevConfig{Native: true, Delays: delays})
 	must(t, err)
-	must(t, l1.Mine(int(delays.Withdrawal)+1)) // Slashing only works above that block number.
+	// EigenLayer can only slash once the block number exceeds the withdrawal delay.
+	must(t, l1.Mine(int(delays.Withdrawal)+1))
 	w := &world{T: t, l1: l1, cfg: pod.Config{Deployment: d, Wallet: enroll.FromKey(l1.Account(owner).Key)}}
 	w.node, err = beaconchain.NewNode(l1.Beacon(), func(received, _ int64) { w.received += received })
 	must(t, err)

@@ -41,7 +41,7 @@ func respond(body string) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) { w.Write([]byte(body)) }
 }
 
-// file returns a new deposit file, which has no journal yet.
+// file returns a new file of validator deposits, none of which is recorded as sent.
 func (w *world) file(p *pod.Pod, kind byte, gwei uint64, keys ...int64) pod.Deposits {
 	w.Helper()
 	return pod.Deposits{Entries: w.deposits(p, kind, gwei, keys...), Fork: devl1.GenesisFork, Node: w.node,

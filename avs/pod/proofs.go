@@ -17,9 +17,9 @@ import (
 	"github.com/espresso-avs/espresso/avs/revert"
 )
 
-// Source specifies where proofs come from. If it has both a node and a file, proofs in the file are reused while they
-// are valid, and new ones are generated and saved there. Without a node, the file must already contain the proofs, for
-// example from another machine.
+// Source specifies where the beacon chain proofs for a pod come from. If it has both a beacon node and a file, proofs
+// in the file are reused while they are valid, and new ones are generated and saved there. Without a node, the file
+// must already contain the proofs, for example from another machine.
 type Source struct {
 	Node *beaconchain.Node // may be nil
 	File string            // may be empty
@@ -33,22 +33,24 @@ func (s *Source) wants(key []byte) bool {
 	return len(s.Validators) == 0 || slices.Contains(s.Validators, beaconchain.Pubkey(key))
 }
 
-// proofsVersion must be increased whenever the meaning of the file changes.
+// proofsVersion is the format version of a file of saved proofs. It must be increased whenever the meaning of the file
+// changes.
 const proofsVersion = 1
 
 // Proofs holds proofs about a pod's validators at one beacon block. They need no trust, because the contracts verify
 // them.
 type Proofs struct {
-	Version  int            `json:"version"`
-	Kind     Kind           `json:"for"` // Either Verify or ProveBalances.
-	ChainID  uint64         `json:"chain_id"`
-	Pod      common.Address `json:"pod"`
-	Time     uint64         `json:"execution_time"` // Timestamp of the execution block that contains the root.
-	Block    common.Hash    `json:"beacon_block_root"`
-	Root     common.Hash    `json:"root"` // The root of the state, or of the list of balances.
-	Proof    hexutil.Bytes  `json:"proof"`
-	Provable []Provable     `json:"validators"`
-	Others   []Standing     `json:"others,omitempty"` // Validators of the pod that cannot be proven.
+	Version int            `json:"version"`
+	Kind    Kind           `json:"for"` // Either Verify or ProveBalances.
+	ChainID uint64         `json:"chain_id"`
+	Pod     common.Address `json:"pod"`
+	// Time is the timestamp of the execution block that has the beacon block's root.
+	Time     uint64        `json:"execution_time"`
+	Block    common.Hash   `json:"beacon_block_root"`
+	Root     common.Hash   `json:"root"` // The root of the state, or of the list of balances.
+	Proof    hexutil.Bytes `json:"proof"`
+	Provable []Provable    `json:"validators"`
+	Others   []Standing    `json:"others,omitempty"` // Validators of the pod that cannot be proven.
 }
 
 // Provable is a validator with its proof.
@@ -148,8 +150,8 @@ func (p *Pod) awaitBlockAfterCheckpoint(ctx context.Context) error {
 	})
 }
 
-// newProofs returns empty proofs for the parent beacon block of the newest execution block. It returns an error if the
-// beacon node is not synced.
+// newProofs returns a Proofs without any validators, for the parent beacon block of the newest execution block. It
+// returns an error if the beacon node is not synced.
 func (p *Pod) newProofs(ctx context.Context, node *beaconchain.Node, kind Kind) (*Proofs, error) {
 	head, _, err := syncedHead(ctx, p.chain, node)
 	if err != nil {

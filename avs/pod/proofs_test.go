@@ -26,7 +26,7 @@ func (w *world) withValidators(count int) *pod.Pod {
 	return p
 }
 
-// A machine without the key generates the proofs, so the machine with the key needs no beacon node.
+// A machine without the owner's wallet key generates the proofs, so the machine with the key needs no beacon node.
 func TestVerifyUsesProofsFromAnotherMachine(t *testing.T) {
 	w, ctx := newWorld(t), t.Context()
 	w.withValidators(1)

@@ -19,7 +19,8 @@ import (
 // usually 1 wei, but grows exponentially while many requests are queued.
 const DefaultMaxRequestFee = 100_000_000_000_000 // 0.0001 ETH
 
-// requestsAtOnce is the number of requests in one transaction. Each needs about 120,000 gas.
+// requestsAtOnce is the number of withdrawal or consolidation requests in one transaction. Each needs about 120,000
+// gas.
 const requestsAtOnce = 50
 
 // requestType is one kind of request that a pod sends to the beacon chain through a system contract.
@@ -35,21 +36,23 @@ type requestType interface {
 	effect(view *beaconView, before requested) string
 }
 
-// requested is a validator's state before its request was sent.
+// requested is a validator's state before a withdrawal or consolidation request was sent for it.
 type requested struct {
 	Pubkey      beaconchain.Pubkey
 	Balance     uint64
 	Withdrawals []beaconchain.PartialWithdrawal
 }
 
-// requestPlan is stored in the transaction manager's journal, so that an interrupted run can be completed.
+// requestPlan is a plan for withdrawal or consolidation requests. It is stored in the transaction manager's journal, so
+// that an interrupted run can be completed.
 type requestPlan struct {
 	Steps     []Step
 	Requested []requested
 	Skipped   []Standing
 }
 
-// request checks, sends and confirms one request for each key. extra names other validators that the checks need.
+// request checks, sends and confirms one withdrawal or consolidation request for each validator key. extra names other
+// validators that the checks need.
 func (p *Pod) request(ctx context.Context, node *beaconchain.Node, kind requestType, keys, extra []beaconchain.Pubkey,
 	send bool) (result Result, err error) {
 	if node == nil {
@@ -89,8 +92,8 @@ func (p *Pod) request(ctx context.Context, node *beaconchain.Node, kind requestT
 		return result, err
 	}
 	confirmed, err := confirmRequests(view, kind, plan.Requested)
-	// A request had no effect, and that cannot change. Finish the action, so that the next run makes a new plan instead
-	// of resuming this one.
+	// The beacon chain ignored a request, and that cannot change. Mark the command as finished in the transaction
+	// journal, so that the next run makes a new plan instead of resuming this one.
 	if err != nil {
 		err = errors.Join(err, sender.Finish(ctx))
 	}
@@ -130,8 +133,9 @@ func (p *Pod) planRequests(ctx context.Context, view *beaconView, kind requestTy
 	return plan, err
 }
 
-// requestSteps returns the simulated transactions for the requests. Each one carries the fee limit for every request,
-// and the pod refunds what it does not need. If the fee exceeds the limit before the transaction is mined, it reverts.
+// requestSteps returns the simulated transactions for withdrawal or consolidation requests. Each one carries the
+// highest allowed fee for every request, and the pod refunds what it does not need. If the fee exceeds the limit before
+// the transaction is mined, it reverts.
 func (p *Pod) requestSteps(ctx context.Context, kind requestType, keys []beaconchain.Pubkey) ([]Step, error) {
 	if len(keys) == 0 {
 		return nil, nil
@@ -153,7 +157,8 @@ func (p *Pod) requestSteps(ctx context.Context, kind requestType, keys []beaconc
 	return p.simulate(ctx, b)
 }
 
-// confirmRequests describes the effect of each request. It returns ErrNoEffect if any request has none.
+// confirmRequests describes the effect of each withdrawal or consolidation request on the beacon chain. It returns
+// ErrNoEffect if any request has none.
 func confirmRequests(view *beaconView, kind requestType, all []requested) (out []Standing, err error) {
 	for _, before := range all {
 		if text := kind.effect(view, before); text != "" {

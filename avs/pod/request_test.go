@@ -60,7 +60,8 @@ func TestRequestExitLimitsTheFee(t *testing.T) {
 	p := w.open()
 	keys := w.restake(p, 1, 32e9, 1)
 	w.mineEpochs(2)
-	// Requests in one block raise the fee for the next. 60 of them raise it to about 30 wei.
+	// Many withdrawal requests (EIP-7002) in one block raise the request fee in the next. 60 of them raise it to about
+	// 30 wei.
 	must(t, w.l1.Fast(false))
 	for i := range uint64(60) {
 		w.submit(5, i, params.WithdrawalQueueAddress, big.NewInt(1), make([]byte, 56))
@@ -81,7 +82,8 @@ func TestRequestExitLimitsTheFee(t *testing.T) {
 	}
 }
 
-// mineWhileQueued is a Notify function that builds a block whenever an operation waits for the request queue.
+// mineWhileQueued is a Config.Notify function. It mines a block whenever an operation reports that its requests are
+// waiting to be passed to the beacon chain.
 func (w *world) mineWhileQueued(message string) {
 	if strings.Contains(message, "in the queue") {
 		must(w, w.l1.Mine(1))
@@ -103,7 +105,8 @@ func TestConsolidateMovesBalancesWithoutChangingTheStake(t *testing.T) {
 	w.mineEpochs(2)
 	w.rejects("would have 2076 ETH")(p.Consolidate(ctx, w.node, sources, large, true))
 
-	// A block passes only two requests to the beacon chain, so some are still queued when the run is interrupted.
+	// A block passes only two consolidation requests to the beacon chain, so some are still queued when the run is
+	// interrupted.
 	interrupted, cancel := context.WithCancel(ctx)
 	defer cancel()
 	first := *w

@@ -44,7 +44,8 @@ type storageReader interface {
 	StorageAt(ctx context.Context, account common.Address, key common.Hash, block *big.Int) ([]byte, error)
 }
 
-// awaitQueue waits until the queue holds no request from the pod.
+// awaitQueue waits until the system contract has passed all of the pod's withdrawal or consolidation requests to the
+// beacon chain.
 func (p *Pod) awaitQueue(ctx context.Context, q requestQueue) error {
 	storage, ok := p.chain.(storageReader)
 	if !ok {

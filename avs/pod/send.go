@@ -61,7 +61,8 @@ func (p *Pod) beginWithPod(ctx context.Context, send bool) (*poster.Sender, erro
 	return sender, p.needPod()
 }
 
-// execute simulates the steps, and sends them unless sender is nil. See sendAll for id.
+// execute simulates the steps, and sends them unless sender is nil. If id is not empty, it skips steps that an
+// interrupted run executed under that id.
 func (p *Pod) execute(ctx context.Context, sender *poster.Sender, b *builder, id string) ([]Step, error) {
 	steps, err := p.simulate(ctx, b)
 	if err != nil {
@@ -70,7 +71,7 @@ func (p *Pod) execute(ctx context.Context, sender *poster.Sender, b *builder, id
 	return p.sendAll(ctx, sender, steps, id)
 }
 
-// simulate returns the builder's steps with their gas. It returns an error if one would revert, or if the account
+// simulate returns the steps collected in b, with their gas. It returns an error if one would revert, or if the account
 // cannot pay the ETH that they transfer.
 func (p *Pod) simulate(ctx context.Context, b *builder) ([]Step, error) {
 	if b.err != nil || len(b.steps) == 0 {

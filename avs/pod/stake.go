@@ -37,11 +37,11 @@ func (d *Deposits) keys() []beaconchain.Pubkey {
 type depositPlan struct {
 	due     []*beaconchain.DepositEntry
 	skipped []Standing
-	before  *beaconView // nil without a beacon node
+	before  *beaconView // the beacon chain's state before the deposits, or nil without a beacon node
 	nonce   uint64      // The account's nonce when the plan was made.
 }
 
-// Stake is like Deposit, but only returns the steps.
+// Stake sends validator deposits like Deposit, but only returns the steps.
 func (p *Pod) Stake(ctx context.Context, d Deposits, send bool) ([]Step, error) {
 	result, err := p.Deposit(ctx, d, send)
 	return result.Steps, err
@@ -119,7 +119,8 @@ func (p *Pod) planDeposits(ctx context.Context, d *Deposits, journal *journal) (
 	if plan.nonce, err = p.chain.NonceAt(ctx, p.cfg.Wallet.Address, nil); err != nil {
 		return nil, fmt.Errorf("read the account's nonce: %w", err)
 	}
-	// The journal is checked first, so that the beacon state includes every transaction that counts as mined.
+	// Look up the transactions of earlier runs first, so that the beacon state that is read afterward includes every
+	// one that counts as mined.
 	history := make([]depositHistory, len(d.Entries))
 	for i := range d.Entries {
 		if history[i], err = p.history(ctx, journal, &d.Entries[i]); err != nil {
@@ -152,8 +153,9 @@ func (p *Pod) planDeposits(ctx context.Context, d *Deposits, journal *journal) (
 	return plan, err
 }
 
-// checkNotMined returns an error if the beacon node does not show a deposit although the journal's transaction for it
-// has succeeded. The journal alone is not enough, because it may be from a different network or from before a reorg.
+// checkNotMined returns an error if the beacon node does not show a deposit, although the transaction that an earlier
+// run recorded for it has succeeded. That record alone is not enough, because it may be from a different network or
+// from before a reorg.
 func (p *Pod) checkNotMined(ctx context.Context, e *beaconchain.DepositEntry, tx *common.Hash) error {
 	if tx == nil {
 		return nil
@@ -171,7 +173,8 @@ func (p *Pod) checkNotMined(ctx context.Context, e *beaconchain.DepositEntry, tx
 		"not sent again. Use a different node for --beacon", short(e.Pubkey), tx)
 }
 
-// checkProvable returns an error if the pod could not verify a new balance, because it does not support the fork.
+// checkProvable returns an error if the pod could not verify a new balance, because it does not support the beacon
+// chain's current fork.
 func (p *Pod) checkProvable(ctx context.Context, node *beaconchain.Node, view *beaconView) error {
 	if err := node.Ready(ctx); err != nil {
 		return fmt.Errorf("no deposit was sent, because its ETH could not be restaked: %w", err)

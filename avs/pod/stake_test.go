@@ -69,7 +69,7 @@ func (w *world) stakesElsewhere(key int64) {
 	must(w, w.l1.Mine(1))
 }
 
-// If the journal is lost, the beacon chain still shows which deposits were made.
+// If the local record of sent deposits is lost, the beacon chain still shows which deposits were made.
 func TestStakeDoesNotDepositTwiceWithoutJournal(t *testing.T) {
 	w, ctx := newWorld(t), t.Context()
 	p := w.open()

@@ -23,11 +23,11 @@ type Status struct {
 	Validators  uint64          `json:"restaked_validators"`
 	Shares      *Wei            `json:"restaked_wei"`    // Net of all slashes.
 	Withdrawing []Withdrawal    `json:"withdrawals"`     // Queued withdrawals.
-	InPod       *Wei            `json:"pod_balance_wei"` // Includes ETH that no checkpoint has counted.
+	InPod       *Wei            `json:"pod_balance_wei"` // Includes ETH that no EigenPod checkpoint has counted.
 	Payable     *Wei            `json:"payable_wei"`     // The ETH that can pay withdrawals.
 	Checkpoint  uint64          `json:"open_checkpoint,omitempty"`
 	Remaining   uint64          `json:"proofs_remaining,omitempty"`
-	Last        uint64          `json:"last_checkpoint,omitempty"` // A Unix timestamp, like Checkpoint.
+	Last        uint64          `json:"last_checkpoint,omitempty"` // Unix time of the last EigenPod checkpoint.
 	Block       uint64          `json:"block"`
 	OnBeacon    []Standing      `json:"validators,omitempty"` // Only set if a beacon node was used.
 }

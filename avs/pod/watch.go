@@ -71,8 +71,8 @@ func FindStale(ctx context.Context, chain enroll.Chain, cfg Config, node *beacon
 	return out, failed
 }
 
-// staleIn looks up a slashed validator in the pod that it withdraws to. It returns nil if that address is not a pod, or
-// if the validator is not restaked in it.
+// staleIn looks up a validator that the beacon chain has slashed in the EigenPod that it withdraws to. It returns nil
+// if that address is not a pod, or if the validator is not restaked in it.
 func staleIn(ctx context.Context, chain enroll.Chain, cfg Config, v *beaconchain.Listed) (*Stale, error) {
 	address := common.Address(v.Credentials[12:])
 	owner, err := ownerOf(ctx, chain, address)
@@ -117,7 +117,8 @@ func ownerOf(ctx context.Context, chain enroll.Chain, address common.Address) (o
 	return common.BytesToAddress(output), nil
 }
 
-// podOwnerGas is far more than a pod needs. It makes other code run out of gas before the endpoint's own timeout.
+// podOwnerGas is the gas limit for calling podOwner() on an unknown contract. It is far more than a pod needs, and
+// makes other code run out of gas before the endpoint's own timeout.
 const podOwnerGas = 500_000
 
 // evmFailures are parts of the messages with which execution clients report that the called code failed.

@@ -119,7 +119,8 @@ func (p *Pod) planQueue(ctx context.Context, b *builder, amount *big.Int) error 
 	if have.Sign() == 0 {
 		return refused("%s has no restaked ETH to withdraw", p.cfg.Owner)
 	}
-	if amount.Cmp(have) < 0 { // After a slash, withdrawable shares are worth less than deposit shares.
+	// Scale the amount, because a slash makes the withdrawable ETH less than EigenLayer's deposit shares.
+	if amount.Cmp(have) < 0 {
 		deposited = new(big.Int).Div(new(big.Int).Mul(deposited, amount), have)
 	} else {
 		amount = have

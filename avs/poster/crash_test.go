@@ -108,7 +108,8 @@ func TestPosterExecutesJobsOnceUnderFaults(t *testing.T) {
 				switch {
 				case o.State == Confirmed:
 					confirmed++
-				case o.State == Superseded && i%2 == 0 && i != len(ids)-1: // every second job is a checkpoint
+				// Every second job can be replaced by a later one.
+				case o.State == Superseded && i%2 == 0 && i != len(ids)-1:
 				default:
 					t.Errorf("job %d ended as %q (%s)", i, o.State, o.Reason)
 				}

@@ -156,7 +156,7 @@ func (en *Endpoints) rank(responses []headerReply, best uint64) *types.Header {
 	}
 	slices.SortStableFunc(responses, func(a, b headerReply) int {
 		da, db := distance(a), distance(b)
-		// Keep the order of endpoints that are nearly in sync, so that reads do not alternate.
+		// Keep the order of endpoints that are nearly in sync, so that reads do not switch back and forth between them.
 		if da <= maxLag && db <= maxLag {
 			da, db = 0, 0
 		}

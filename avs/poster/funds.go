@@ -43,7 +43,7 @@ func CheckFunds(ctx context.Context, chain Chain, from common.Address, calls []C
 }
 
 // checkBalance returns ErrInsufficientFunds unless the account can pay cost in addition to its pending transactions.
-// The pending transaction of replaced, which may be nil, does not count.
+// replaced is the nonce whose pending transaction is about to be replaced and therefore does not count, or nil.
 func (p *Poster) checkBalance(ctx context.Context, v *chainState, replaced *nonceEntry, cost *big.Int) error {
 	if v.balance == nil {
 		ctx, cancel := context.WithTimeout(ctx, p.cfg.CallTimeout)

@@ -13,9 +13,11 @@ import (
 )
 
 const (
-	// failuresBeforeUnhealthy is how many steps or balance checks must fail in a row before Health reports the error.
+	// failuresBeforeUnhealthy is how many calls of Step or balance checks must fail in a row before Health reports the
+	// error.
 	failuresBeforeUnhealthy = 3
-	// reserveGas is the gas that an idle account must be able to pay for. It is about that of one checkpoint.
+	// reserveGas is the gas that an idle account must be able to pay for. It is about that of posting one checkpoint to
+	// the light client.
 	reserveGas = 500_000
 
 	// The balance is read more often while there is a problem, so that a refill is noticed quickly.
@@ -91,8 +93,8 @@ func (p *Poster) Balance() *big.Int {
 	return new(big.Int).Set(p.health.balance)
 }
 
-// watchBalance reads the balance if that is due. A slasher may send nothing for months, and must not find out only
-// then that it cannot pay.
+// watchBalance reads the account's balance periodically. A service such as the slasher may send nothing for months, and
+// must not find out only then that it cannot pay.
 func (p *Poster) watchBalance(ctx context.Context) {
 	if !p.health.balanceDue(time.Now()) || p.acquire(ctx) != nil {
 		return
@@ -102,7 +104,7 @@ func (p *Poster) watchBalance(ctx context.Context) {
 	if err == nil {
 		err = p.checkBalance(ctx, v, nil, new(big.Int))
 	}
-	// The read succeeded, and recordBalance has already evaluated the balance.
+	// A low balance is not a failure to read it, and recordBalance has already recorded it.
 	if errors.Is(err, ErrInsufficientFunds) {
 		err = nil
 	}

@@ -11,7 +11,8 @@ import (
 	"github.com/ethereum/go-ethereum/common/hexutil"
 )
 
-// failingBlocks mines n blocks. Before each one, it submits a new checkpoint and runs a step that must fail.
+// failingBlocks mines n blocks. Before each one, it submits a job that replaces the previous one, and calls Step, which
+// must fail.
 func (t *testChain) failingBlocks(n int) (last common.Hash) {
 	t.t.Helper()
 	for i := range n {

@@ -16,7 +16,7 @@ const (
 	// MaxGas is the most execution gas that one transaction may use (EIP-7825). Use it to split work into
 	// transactions. It is not the cap on the gas limit, which depends on the fork and is read from the chain.
 	MaxGas = 1 << 24
-	// maxBudgetFactor is the maximum value of Job.Deeds.
+	// maxBudgetFactor is the maximum value of Job.Deeds, which multiplies a job's fee budget.
 	maxBudgetFactor = 1000
 )
 
@@ -84,7 +84,7 @@ const (
 	Confirmed  State = "confirmed"  // Succeeded, and has the required confirmations.
 	Reverted   State = "reverted"   // Reverted on chain, and has the required confirmations. The gas was paid.
 	Refused    State = "refused"    // Reverted in simulation, so it was not sent and cost nothing.
-	Superseded State = "superseded" // Replaced by a later job with the same Lane.
+	Superseded State = "superseded" // Replaced by a later job with the same replacement key (Job.Lane).
 )
 
 // Final reports whether a job in this state has ended.

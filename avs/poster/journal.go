@@ -28,7 +28,8 @@ var errLocked = errors.New("another process is using this transaction journal")
 // errNewer means that a later version of this package wrote the journal.
 var errNewer = errors.New("it was written by a newer release: run that release again")
 
-// keepAdvice is appended to every error about an unreadable journal.
+// keepAdvice tells the user not to delete the transaction journal. It is appended to every error about an unreadable
+// one.
 const keepAdvice = "never delete it while the account has a pending transaction, because it is the only record of " +
 	"what was sent, and a call could be paid for twice"
 
@@ -45,7 +46,7 @@ const (
 	crcHexLength  = 8
 )
 
-// journal is the state that must survive a restart.
+// journal is the record of an account's jobs and signed transactions, which must survive a restart.
 type journal struct {
 	ChainID  uint64         `json:"chain_id"`
 	Account  common.Address `json:"account"`
@@ -53,7 +54,8 @@ type journal struct {
 	Nonces   []*nonceEntry  `json:"seats"` // Pending transactions, sorted by nonce.
 	Outcomes []Outcome      `json:"outcomes"`
 	Settled  []*nonceEntry  `json:"settled,omitempty"` // Confirmed but not finalized, sorted by nonce (see settled.go).
-	// Actions are the unfinished commands of a Sender. A service's journal has none.
+	// Actions are the records of CLI commands that have sent transactions through a Sender and have not finished. A
+	// service's journal has none.
 	Actions []*action `json:"actions,omitempty"`
 }
 
@@ -65,13 +67,14 @@ type nonceEntry struct {
 	Gas      uint64    `json:"gas"`
 	Attempts []attempt `json:"attempts"`
 	Mined    *mined    `json:"mined,omitempty"`
-	// Abandoned means that a Sender no longer broadcasts the attempts, because no pool accepted them. They are kept in
-	// case one is mined after all, and the next call reuses the nonce, so that at most one of the two is executed.
+	// Abandoned means that a Sender no longer broadcasts the transactions signed with this nonce, because no pool
+	// accepted them. They are kept in case one is mined after all, and the next call reuses the nonce, so that at most
+	// one of the two calls is executed.
 	Abandoned bool `json:"abandoned,omitempty"`
 
-	pooled        *attempt    // the newest attempt that a pool accepted from this process
-	rejection     error       // why the newest attempt was not accepted when it was last broadcast
-	overtaken     bool        // the nonce is used, but no attempt has a receipt; only set for a Sender
+	pooled        *attempt    // the newest signed transaction that a pool accepted from this process
+	rejection     error       // why pools rejected the newest signed transaction at its last broadcast
+	overtaken     bool        // the nonce is used, but none of our transactions has a receipt; only set for a Sender
 	atLimit       bool        // a replacement is due, but would exceed the fee limit
 	resend        bool        // the network may have dropped the transaction, so it must be broadcast again
 	underpriced   bool        // a pool has another transaction with this nonce, and wants a higher fee to replace it

@@ -45,13 +45,13 @@ type Config struct {
 	Confirmations uint64        // Required confirmations, counting the transaction's own block (2).
 	BumpAfter     uint64        // Number of blocks after which a pending transaction's fees are raised (3).
 	MaxInFlight   int           // Maximum number of unconfirmed nonces (4).
-	MaxCost       *big.Int      // Limit on gas times fee cap in wei, multiplied by Job.Deeds (0.05 ETH).
+	MaxCost       *big.Int      // Limit on gas times fee cap in wei, per operation in Job.Deeds (0.05 ETH).
 	Poll          time.Duration // Interval at which Run polls the chain (1 s).
 	CallTimeout   time.Duration // Timeout of one RPC call (10 s).
 	Relay         Relay         // Endpoint for private jobs. If it is nil, they are sent publicly.
 	PublicAfter   uint64        // Number of blocks after which a private job is sent publicly (4).
 	// StopOnFailure makes Run return the error once jobs cannot be sent, instead of retrying. The jobs stay in the
-	// journal. It is for commands that share a service's journal.
+	// journal. It is for CLI commands that use the transaction journal of a long-running service.
 	StopOnFailure bool
 }
 
@@ -89,7 +89,8 @@ type Poster struct {
 	log    zerolog.Logger
 	locks  []io.Closer
 	store  disk // nil keeps the journal in memory
-	// feeLimit is set only by a Sender. It limits the fee per gas, and replaces the budget in Config.MaxCost.
+	// feeLimit limits the fee per gas, and replaces the budget in Config.MaxCost. It is only set if the Poster works
+	// for a CLI command's Sender.
 	feeLimit *big.Int
 	health   health
 
@@ -285,7 +286,8 @@ func (p *Poster) acquire(ctx context.Context) error {
 
 func (p *Poster) release() { p.token <- struct{}{} }
 
-// save writes the journal to disk if it has changed, and then publishes the outcomes.
+// save writes the transaction journal to disk if it has changed, and then makes the jobs' new states visible to
+// callers.
 func (p *Poster) save() error {
 	if p.store == nil {
 		p.publish()

@@ -61,7 +61,7 @@ func TestPosterReplacementIsAcceptedByGeth(t *testing.T) {
 	w := newTestChain(t)
 	id := w.submit(1, "")
 	w.step()
-	w.p.j.Nonces[0].underpriced = true // pretend that it is stuck
+	w.p.j.Nonces[0].underpriced = true // pretend that a pool wants a higher fee for this nonce
 	w.step()
 	if n := len(w.p.j.Nonces[0].Attempts); n != 2 {
 		t.Fatalf("%d attempts, want 2", n)

@@ -32,7 +32,8 @@ type crashRun struct {
 	calm    bool
 }
 
-// budget is 75,000 gas at 53 gwei, in wei. It allows only a few fee increases during the spike to 20 gwei.
+// budget is the fee budget of one job in wei, which is 75,000 gas at 53 gwei. It allows only a few fee increases while
+// the base fee spikes to 20 gwei.
 const budget = 4_000_000_000_000_000
 
 func newCrashRun(t *testing.T, seed uint64, key Signer) *crashRun {
@@ -116,7 +117,7 @@ func (c *crashRun) storm(i int) {
 		}
 		c.submit(job)
 	}
-	blind := c.r.IntN(3) == 0 && i%6 < 3 // Lasts for at most two consecutive polls.
+	blind := c.r.IntN(3) == 0 && i%6 < 3 // Endpoints hide receipts for at most two consecutive polls.
 	for _, e := range c.members {
 		e.blind = blind && i%3 != 0
 	}
@@ -206,8 +207,8 @@ func TestPosterExecutesJobsOnceInSimulation(t *testing.T) {
 	t.Logf("%d seeds, %d kills", seed, kills)
 }
 
-// A reorg that is deeper than the confirmations removes settled transactions that no pool has anymore. Unless they are
-// resent, all later nonces are stuck.
+// A reorg that is deeper than the required confirmations removes confirmed transactions that no pool has anymore.
+// Unless they are resent, all later nonces are stuck.
 func TestPosterResendsSettledTransactionsAfterDeepReorg(t *testing.T) {
 	key, err := crypto.GenerateKey()
 	if err != nil {

@@ -11,10 +11,11 @@ import (
 	"github.com/espresso-avs/espresso/avs/ethrpc"
 )
 
-// maxRejectedAttempts is how many attempts a nonce collects before a rejected one makes room for its successor.
+// maxRejectedAttempts is how many signed transactions are kept for one nonce of a replaceable job. Beyond that, the
+// newest is discarded for the next one if pools rejected it.
 const maxRejectedAttempts = 32
 
-// errOverBudget means that a replacement is due but would cost more than the limit.
+// errOverBudget means that a pending transaction needs a higher fee, which would exceed the limit.
 var errOverBudget = errors.New("the fee is at the limit")
 
 func (p *Poster) sendAll(ctx context.Context, v *chainState) error {
@@ -35,8 +36,8 @@ func (p *Poster) sendAll(ctx context.Context, v *chainState) error {
 	return errs
 }
 
-// send signs a first transaction or a replacement for a pending nonce if one is due. It broadcasts the newest attempt
-// at least once per block, in case a pool dropped it.
+// send signs a first transaction or a replacement for a pending nonce if one is due. It broadcasts the nonce's newest
+// transaction at least once per block, in case a pool dropped it.
 func (p *Poster) send(ctx context.Context, v *chainState, s *nonceEntry) error {
 	head := v.head.Number.Uint64()
 	due := p.needsAttempt(v, s)
@@ -87,7 +88,7 @@ func (p *Poster) addAttempt(ctx context.Context, v *chainState, s *nonceEntry) e
 	return p.sign(ctx, s, f, v.head.Number.Uint64())
 }
 
-// sign adds an attempt and writes it to the journal, before anything is broadcast.
+// sign signs a new transaction for the nonce and writes it to the journal, before anything is broadcast.
 func (p *Poster) sign(ctx context.Context, s *nonceEntry, f fees, head uint64) error {
 	tx, err := p.signer.Sign(ctx, p.chainID, types.NewTx(&types.DynamicFeeTx{
 		ChainID:   p.chainID,
@@ -106,8 +107,9 @@ func (p *Poster) sign(ctx context.Context, s *nonceEntry, f fees, head uint64) e
 	if err != nil {
 		return fmt.Errorf("encode transaction: %w", err)
 	}
-	// A pool that rejects every new checkpoint for days must not fill the journal. Forgetting an attempt is safe here
-	// because no pool ever accepted it, and because a checkpoint that is posted twice reverts in simulation.
+	// A pool that rejects every new checkpoint for days must not fill the journal. Forgetting the last signed
+	// transaction is safe here because no pool ever accepted it, and because a checkpoint that is posted twice reverts
+	// in simulation.
 	if n := len(s.Attempts); s.rejection != nil && !s.accepted() &&
 		(n >= maxRejectedAttempts && s.Job.Lane != "" || n >= maxAttempts) {
 		s.Attempts = s.Attempts[:n-1]
@@ -119,8 +121,8 @@ func (p *Poster) sign(ctx context.Context, s *nonceEntry, f fees, head uint64) e
 	return p.save()
 }
 
-// broadcast sends the newest attempt to the network, or only to the private relay while it may still be hidden. It
-// records whether a pool accepted the attempt. Only a receipt shows whether it was executed.
+// broadcast sends the nonce's newest signed transaction to the network, or only to the private relay while it may still
+// be hidden. It records whether a pool accepted the transaction. Only a receipt shows whether it was executed.
 func (p *Poster) broadcast(ctx context.Context, s *nonceEntry, head uint64) error {
 	ctx, cancel := context.WithTimeout(ctx, p.cfg.CallTimeout)
 	defer cancel()
@@ -136,7 +138,7 @@ func (p *Poster) broadcast(ctx context.Context, s *nonceEntry, head uint64) erro
 	switch {
 	case err == nil, ethrpc.Known(err):
 		s.pooled, s.lastSentBlock, s.lastSentTx = &a, head, a.Tx
-	case ethrpc.Outdated(err): // the next step finds the receipt, or finds that the nonce is taken
+	case ethrpc.Outdated(err): // the nonce is used; the next Step finds out by which transaction
 		s.rejection, s.lastSentBlock, s.lastSentTx = err, head, a.Tx
 	default:
 		s.resend, s.underpriced, s.rejection = true, ethrpc.ReplacementUnderpriced(err), err
@@ -153,13 +155,14 @@ func (p *Poster) broadcast(ctx context.Context, s *nonceEntry, head uint64) erro
 	return nil
 }
 
-// last returns the newest attempt. There must be one.
+// last returns the newest transaction that was signed with the nonce. There must be one.
 func (n *nonceEntry) last() *attempt { return &n.Attempts[len(n.Attempts)-1] }
 
-// accepted reports whether a pool has accepted the newest attempt.
+// accepted reports whether a pool has accepted the newest transaction that was signed with the nonce.
 func (n *nonceEntry) accepted() bool { return n.pooled != nil && n.pooled.Tx == n.last().Tx }
 
-// toOutbid returns the attempt whose fees a replacement must exceed, or nil if no pool is known to hold the nonce.
+// toOutbid returns the signed transaction whose fees a replacement must exceed, or nil if no pool is known to hold the
+// nonce.
 func (n *nonceEntry) toOutbid() *attempt {
 	switch {
 	case n == nil || len(n.Attempts) == 0:

@@ -17,7 +17,8 @@ import (
 var (
 	// ErrFeeLimit means that nothing was sent because gas costs more than SenderConfig.MaxFee.
 	ErrFeeLimit = errors.New("the fee limit is reached")
-	// ErrNonceUsed means that a call was not sent because the account sent a transaction that the plan did not see.
+	// ErrNonceUsed means that a call was not sent because the account sent another transaction after the call was
+	// planned.
 	ErrNonceUsed = errors.New("the account sent another transaction after this step was planned: run the command again")
 	// ErrRejected means that no transaction pool accepted the transaction.
 	ErrRejected = errors.New("the transaction pool rejected the transaction")
@@ -50,7 +51,8 @@ type SenderConfig struct {
 
 // Call is one transaction for a Sender.
 type Call struct {
-	// ID is optional. A call with an ID is executed at most once until Sender.Finish, even across runs.
+	// ID is optional. A call with an ID is executed at most once, even if the command is interrupted and run again,
+	// until Sender.Finish is called.
 	ID string
 	// To is nil to create a contract.
 	To    *common.Address
@@ -85,8 +87,8 @@ type Sender struct {
 	cfg    SenderConfig
 
 	chainID *big.Int
-	memory  journal // the whole journal if there is no directory; otherwise, only its settled transactions
-	plans   plans   // This run's results of Plan, saved with the first call that has an ID.
+	memory  journal // The whole journal if SenderConfig.Dir is empty, or else only its confirmed transactions.
+	plans   plans   // This run's plans (see Plan), saved to the journal with the first call that has an ID.
 	next    *uint64 // the nonce that follows the state on which the caller planned; nil until Settle has run
 }
 
@@ -132,8 +134,8 @@ func (s *Sender) Send(ctx context.Context, calls ...Call) (receipts []*types.Rec
 	return receipts, err
 }
 
-// Finish marks the action as complete. After that, the same command starts a new action instead of resuming this one.
-// Call it once the result has been reported. On a nil Sender, it does nothing.
+// Finish marks the current command as complete in the journal. After that, running the same command starts anew instead
+// of resuming this run. Call it once the result has been reported. On a nil Sender, it does nothing.
 func (s *Sender) Finish(ctx context.Context) error {
 	if s == nil || s.chainID == nil {
 		return nil

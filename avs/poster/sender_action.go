@@ -12,23 +12,25 @@ import (
 	"github.com/ethereum/go-ethereum/crypto"
 )
 
-// action is the journal's record of a command that has signed a call with an ID and has not finished.
+// action is the journal's record of an unfinished CLI command. It is created when the command signs a call that has an
+// ID, so that a rerun does not repeat that call.
 type action struct {
-	// Key is the hash of SenderConfig.Action.
+	// Key identifies the command and its arguments. It is the hash of SenderConfig.Action.
 	Key common.Hash `json:"key"`
-	// Salt makes the job IDs differ from those of a finished action with the same key.
+	// Salt makes the job IDs differ from those of an earlier, finished run of the same command.
 	Salt  common.Hash `json:"salt"`
 	Plans plans       `json:"plans,omitempty"`
-	// Outcomes has an entry for each job of the action. The entry is nil until the job has ended.
+	// Outcomes has an entry for each transaction job of the command. The entry is nil until the job has ended.
 	Outcomes map[common.Hash]*Outcome `json:"outcomes"`
 }
 
-// plans are the results of Plan, by name.
+// plans holds what a command decided to send (see Plan), as JSON, by the plan's name.
 type plans map[string]json.RawMessage
 
-// Plan settles the account and then returns the result of plan. If an interrupted run of the same action has already
-// executed a call with an ID, Plan returns that run's result instead, because a new plan would see the call's effect
-// and either fail or repeat it. T must survive a JSON round trip. With a nil Sender, Plan only calls plan.
+// Plan waits for the account's pending transactions and then returns the result of plan. If an interrupted run of the
+// same command has already executed a call with an ID, Plan returns that run's result instead, because a new plan would
+// see the call's effect and either fail or repeat it. T must survive a JSON round trip. With a nil Sender, Plan only
+// calls plan.
 func Plan[T any](ctx context.Context, s *Sender, name string, plan func() (T, error)) (T, error) {
 	if s == nil {
 		return plan()
@@ -62,7 +64,7 @@ func Plan[T any](ctx context.Context, s *Sender, name string, plan func() (T, er
 	return result, nil
 }
 
-// started reports whether one of the action's calls was executed, or may have been.
+// started reports whether one of the command's calls was executed, or may have been.
 func (a *action) started() bool {
 	for _, o := range a.Outcomes {
 		if o != nil && o.State != Reverted {
@@ -83,7 +85,7 @@ func randomID() (id common.Hash) {
 
 func (s *Sender) actionKey() common.Hash { return crypto.Keccak256Hash([]byte(s.cfg.Action)) }
 
-// action returns the record of this Sender's action, or nil if there is none.
+// action returns the journal's record of this Sender's command, or nil if there is none.
 func (se *session) action() *action {
 	key := se.actionKey()
 	for _, a := range se.p.j.Actions {
@@ -107,7 +109,8 @@ func (se *session) previous(call *Call) *Outcome {
 }
 
 // register returns the job ID for a call that is about to be signed. If the call has an ID, register adds it and the
-// plans to the action's record, which is then written to disk together with the signed transaction.
+// command's plans to the journal's record of the command, which is then written to disk together with the signed
+// transaction.
 func (se *session) register(call *Call) common.Hash {
 	if call.ID == "" {
 		return randomID()
@@ -129,21 +132,22 @@ func (se *session) register(call *Call) common.Hash {
 	return id
 }
 
-// forgetAction removes the record of this Sender's action.
+// forgetAction removes the journal's record of this Sender's command, so that the next run does not resume it.
 func (se *session) forgetAction() {
 	own := se.action()
 	se.p.j.Actions = slices.DeleteFunc(se.p.j.Actions, func(a *action) bool { return a == own })
 	clear(se.plans)
 }
 
-// pruneActions removes the records of actions that have executed nothing and have no signed transaction left.
+// pruneActions removes the records of unfinished commands that have executed nothing and have no signed transaction
+// left.
 func (j *journal) pruneActions() {
 	j.Actions = slices.DeleteFunc(j.Actions, func(a *action) bool {
 		return !a.started() && !slices.ContainsFunc(j.Nonces, a.signed)
 	})
 }
 
-// signed reports whether one of the nonce's transactions is a call of the action.
+// signed reports whether one of the nonce's transactions belongs to this command.
 func (a *action) signed(s *nonceEntry) bool {
 	return slices.ContainsFunc(s.Attempts, func(t attempt) bool {
 		_, ours := a.Outcomes[t.Job]
@@ -151,7 +155,7 @@ func (a *action) signed(s *nonceEntry) bool {
 	})
 }
 
-// hasActionFor reports whether an unfinished action needs to know if one of the nonce's transactions was mined.
+// hasActionFor reports whether an unfinished command needs to know if one of the nonce's transactions was mined.
 func (j *journal) hasActionFor(s *nonceEntry) bool {
 	return slices.ContainsFunc(j.Actions, func(a *action) bool { return a.signed(s) })
 }

@@ -114,8 +114,9 @@ func (se *session) start(ctx context.Context, call *Call) (*nonceEntry, error) {
 	return s, se.announce(s)
 }
 
-// reserveNonce returns a new entry for the nonce that follows the state on which the call was planned. The entry
-// inherits the attempts of an abandoned one, so that their receipts are still recognized.
+// reserveNonce returns a new journal entry for the account's next nonce as of when the call was planned. If
+// transactions with that nonce were abandoned earlier, the entry inherits them, so that their receipts are still
+// recognized.
 func (se *session) reserveNonce(ctx context.Context, call *Call) (*nonceEntry, error) {
 	pending, err := se.chain.PendingNonceAt(ctx, se.signer.Address)
 	if err != nil {
@@ -171,7 +172,7 @@ func (se *session) await(ctx context.Context, s *nonceEntry) (*types.Receipt, er
 	case m == nil:
 		se.forgetAction()
 		return nil, overtakenError(s.last().Tx)
-	case m.Job != s.Job.ID: // an abandoned transaction of another command was mined instead
+	case m.Job != s.Job.ID: // a transaction that another command had given up on was mined instead
 		return nil, ErrNonceUsed
 	case !m.OK:
 		se.forgetAction()

@@ -31,7 +31,7 @@ type session struct {
 	*Sender
 	p        *Poster
 	watches  map[*nonceEntry]*watch
-	failures map[common.Hash]error // why jobs were abandoned
+	failures map[common.Hash]error // why jobs were given up, by job ID
 	lastNote string
 }
 
@@ -107,7 +107,7 @@ func (se *session) close() error {
 	return nil
 }
 
-// settle implements Sender.Settle.
+// settle waits until the account has no pending transactions. It implements Sender.Settle.
 func (se *session) settle(ctx context.Context) error {
 	for _, s := range se.inFlight() {
 		se.notef("completing transaction %s of an interrupted run", s.last().Tx)
@@ -117,8 +117,8 @@ func (se *session) settle(ctx context.Context) error {
 		if err != nil {
 			return fmt.Errorf("read the account's nonce: %w", err)
 		}
-		// Wait for the journal's transactions only after reading the nonce, so that an abandoned transaction that was
-		// mined after all is noticed.
+		// Wait for the journal's transactions only after reading the nonce. That reveals a transaction that was given
+		// up because pools rejected it, but was mined after all.
 		if err := se.drive(ctx, se.resolved); err != nil {
 			return err
 		}

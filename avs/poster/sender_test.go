@@ -97,7 +97,8 @@ func (c *commandChain) mustRun(action string, n int, effects uint64) {
 	}
 }
 
-// The interruption points of a first call are the read of the head, and the moments before and after the broadcast.
+// A test can kill a command at numbered points. For its first call, 1 is the read of the head, and 2 and 3 are the
+// moments before and after the broadcast.
 const beforeBroadcast, afterBroadcast = 2, 3
 
 func TestSenderCompletesAnActionThatWasKilledAtAnyPoint(t *testing.T) {
@@ -128,7 +129,7 @@ func TestSenderRemembersAnInterruptedActionWhileOthersRun(t *testing.T) {
 	c.killedAt(afterBroadcast, "withdraw", 1)
 	c.mustRun("claim", 1, 2)
 	c.mustRun("withdraw", 1, 2)
-	c.mustRun("withdraw", 1, 3) // the action is finished, so this is a new one
+	c.mustRun("withdraw", 1, 3) // the first command has finished, so this run sends new transactions
 }
 
 func TestSenderReplacesATransactionWithALowTip(t *testing.T) {

@@ -25,7 +25,7 @@ const (
 	quietFailures = 12
 )
 
-// watch is what a session has seen of one nonce.
+// watch is what a Sender has observed about one pending nonce while it waits for the transaction.
 type watch struct {
 	onSend     func(*types.Transaction)
 	announced  common.Hash // the last transaction that was passed to onSend
@@ -86,7 +86,8 @@ func (se *session) attempts() (n int) {
 	return n
 }
 
-// review makes the decisions in which a command differs from a service, which would retry forever.
+// review checks the pending nonces for problems at which a CLI command gives up, whereas a long-running service would
+// retry forever.
 func (se *session) review(ctx context.Context) error {
 	for _, s := range slices.Clone(se.p.j.Nonces) {
 		if err := se.announce(s); err != nil {
@@ -157,7 +158,8 @@ func (se *session) abandonRejected(ctx context.Context, s *nonceEntry) error {
 	if err != nil {
 		return fmt.Errorf("read the account's pending nonce: %w", err)
 	}
-	// A pool that has an earlier attempt, or still has an earlier nonce, may yet execute the job.
+	// Do not give up while a pool has an earlier transaction with this nonce, or one with an earlier nonce, because the
+	// job may yet be executed.
 	if waiting := se.inFlight(); pending > s.Nonce || waiting[0] != s {
 		return nil
 	}

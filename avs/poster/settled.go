@@ -9,16 +9,17 @@ import (
 	"github.com/ethereum/go-ethereum/core/types"
 )
 
-// A reorg that is deeper than the required confirmations can remove a settled transaction that no pool has anymore. All
-// later nonces would then be stuck forever. The journal therefore retains each mined transaction until Ethereum has
-// finalized it, which usually takes 64 to 96 blocks.
+// A reorg that is deeper than the required confirmations can remove a confirmed (settled) transaction that no pool has
+// anymore. All later nonces would then be stuck forever. The journal therefore retains each mined transaction until
+// Ethereum has finalized it, which usually takes 64 to 96 blocks.
 const (
-	settledFor = 128 // Number of L1 blocks for which a settled transaction is retained.
+	settledFor = 128 // Number of L1 blocks for which a confirmed transaction stays in the journal.
 	maxSettled = 64  // Maximum number of retained transactions. The oldest are dropped first.
 )
 
-// keepSettled retains a settled nonce. The mined transaction is stored last and in full. The other attempts are stored
-// without their bytes, because a hash is enough to recognize one that is mined after a reorg.
+// keepSettled retains a nonce whose transaction is confirmed, in case of a deep reorg. The mined transaction is stored
+// last and in full. The others with that nonce are stored without their bytes, because a hash is enough to recognize
+// one that is mined after a reorg.
 func (p *Poster) keepSettled(s *nonceEntry) {
 	kept := &nonceEntry{Nonce: s.Nonce, Job: s.Job, Gas: s.Gas, Mined: s.Mined}
 	kept.Job.ID, kept.Job.Data = s.Mined.Job, nil
@@ -36,7 +37,7 @@ func (p *Poster) keepSettled(s *nonceEntry) {
 	p.j.Settled = p.j.Settled[max(0, len(p.j.Settled)-maxSettled):]
 }
 
-// restoreReorged makes settled transactions pending again if a reorg has freed their nonce, and drops those that are
+// restoreReorged makes confirmed transactions pending again if a reorg has freed their nonce, and drops those that are
 // old enough to be final. It waits until the chain has reached the transaction's former block, so that a lagging
 // endpoint is not mistaken for a reorg. The nonce stays the same, so the call cannot be executed twice.
 func (p *Poster) restoreReorged(v *chainState) error {

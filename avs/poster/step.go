@@ -26,7 +26,7 @@ type chainState struct {
 	balance *big.Int
 }
 
-// Step polls the chain once. It settles mined transactions, assigns nonces to queued jobs, and sends or replaces
+// Step polls the chain once. It records mined transactions, assigns nonces to queued jobs, and sends or replaces
 // pending transactions. Any error other than ErrJournal is temporary, and the next Step retries.
 func (p *Poster) Step(ctx context.Context) error {
 	if err := p.acquire(ctx); err != nil {
@@ -66,8 +66,8 @@ func (p *Poster) step(ctx context.Context) error {
 	return err
 }
 
-// settledPollBlocks is the number of blocks between polls if there are only settled transactions. It can be long
-// because only a deep reorg affects them.
+// settledPollBlocks is the number of blocks between polls if all transactions are confirmed and only await finality. It
+// can be long because only a deep reorg affects them.
 const settledPollBlocks = 16
 
 // idleUntil returns the time before which another step would have nothing to do.
@@ -135,8 +135,8 @@ func (p *Poster) settle(ctx context.Context, v *chainState, s *nonceEntry) error
 			return err
 		}
 		if m == nil && p.feeLimit != nil {
-			// The nonce is used, but no attempt has a receipt. For a Sender, session.dropOvertaken decides what happens
-			// to the job.
+			// The nonce is used, but none of the transactions signed with it has a receipt. For a CLI command,
+			// session.dropOvertaken decides what happens to the job.
 			s.overtaken = true
 			return nil
 		}
@@ -157,7 +157,8 @@ func (p *Poster) settle(ctx context.Context, v *chainState, s *nonceEntry) error
 	return nil
 }
 
-// receipt returns the transaction that was mined for the nonce, or nil if the endpoint has no receipt for any attempt.
+// receipt returns the transaction that was mined for the nonce, or nil if the endpoint has no receipt for any
+// transaction signed with it.
 func (p *Poster) receipt(ctx context.Context, s *nonceEntry) (*mined, error) {
 	ctx, cancel := context.WithTimeout(ctx, p.cfg.CallTimeout)
 	defer cancel()
@@ -168,7 +169,8 @@ func (p *Poster) receipt(ctx context.Context, s *nonceEntry) (*mined, error) {
 		if errors.Is(err, ethereum.NotFound) {
 			continue
 		}
-		if err != nil { // A node that is still indexing fails for unknown hashes, so check the other attempts too.
+		// A node that is still indexing fails for unknown hashes, so check the nonce's other transactions too.
+		if err != nil {
 			failure = fmt.Errorf("read receipt: %w", err)
 			continue
 		}
@@ -218,8 +220,8 @@ func (p *Poster) finishJob(s *nonceEntry) {
 	p.removeNonce(s)
 	p.keepSettled(s)
 	p.j.addOutcome(o)
-	// If the mined transaction belongs to a job that was superseded, the job that replaced it still has to be sent, so
-	// it is queued again. A Sender does not do that, because its caller makes a new plan.
+	// If the mined transaction belongs to a job that a later one had replaced, that later job still has to be sent, so
+	// it is queued again. A CLI command's Sender does not do that, because its caller makes a new plan.
 	if m.Job != s.Job.ID && p.feeLimit == nil {
 		p.j.Queue = append([]Job{s.Job}, p.j.Queue...)
 	}
@@ -235,7 +237,7 @@ type tooExpensive struct {
 }
 
 // assignNonces simulates the queued jobs, and assigns a nonce to each one that can be sent. A job takes over the nonce
-// of a pending job in the same lane, or else gets the next free nonce.
+// of a pending job with the same replacement key (Job.Lane), or else gets the next free nonce.
 func (p *Poster) assignNonces(ctx context.Context, v *chainState) error {
 	if head := v.head.Number.Uint64(); p.tooExpensive.block != head || p.tooExpensive.jobs == nil {
 		p.tooExpensive = tooExpensive{head, map[common.Hash]bool{}}
@@ -278,7 +280,7 @@ func (p *Poster) assignNonces(ctx context.Context, v *chainState) error {
 	return errs
 }
 
-// dropSuperseded removes each queued job that is followed by another job in the same lane.
+// dropSuperseded removes each queued job that is followed by another job with the same replacement key (Job.Lane).
 func (p *Poster) dropSuperseded(queue []Job) []Job {
 	var out []Job
 	for i, job := range queue {
@@ -291,7 +293,7 @@ func (p *Poster) dropSuperseded(queue []Job) []Job {
 	return out
 }
 
-// replaceable returns the entry in the given lane that has not been mined yet, or nil if there is none.
+// replaceable returns the unmined nonce whose job has the given replacement key (Job.Lane), or nil if there is none.
 func (p *Poster) replaceable(lane string) *nonceEntry {
 	for _, s := range p.j.Nonces {
 		if lane != "" && s.Job.Lane == lane && s.Mined == nil {
@@ -314,8 +316,9 @@ func (p *Poster) assignJob(v *chainState, s *nonceEntry, job Job, gas uint64) {
 func (p *Poster) simulate(ctx context.Context, v *chainState, job Job) (gas uint64, refusal *Outcome, err error) {
 	gas, err = p.estimate(ctx, v, job)
 	if err == nil {
-		// The margin is larger than usual. The estimate may see a block in which another slash of the same operator
-		// has already written EigenLayer's histories, which makes them cheaper than they will be for the transaction.
+		// The gas margin is larger than usual because of slashing transactions. The estimate may run in a block in
+		// which another slash of the same operator has already written EigenLayer's per-block history entries. That
+		// makes the writes cheaper than they will be for the real transaction.
 		return gaslimit.WithMargin(gas+gas/5, v.head), nil, nil
 	}
 	if !Reverts(err) {

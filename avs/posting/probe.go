@@ -25,8 +25,9 @@ func AccountHealth(manager any) error {
 	return nil
 }
 
-// Probe returns the routes of a service that sends transactions. /healthz returns 503 with the text of check's error,
-// or 200. /metrics adds the result of check and the account's balance to the service's own metrics, which may be nil.
+// Probe returns the health and metrics routes of a service that sends transactions. /healthz returns 503 with the text
+// of check's error, or 200. /metrics adds the result of check and the account's balance to the service's own metrics,
+// which may be nil.
 func Probe(own prometheus.Gatherer, manager any, check func() error) *http.ServeMux {
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(health.Gauge(func() bool { return check() == nil }))

@@ -13,13 +13,15 @@ import (
 	"github.com/espresso-avs/espresso/internal/ethlogs"
 )
 
-// historySize is LightClient.HISTORY: the number of positions in the ring of finalized blocks.
+// historySize is the number of finalized blocks that the light client keeps in its ring buffer (LightClient.HISTORY).
 const historySize = 64
 
 // CheckpointCursor is the position of a reader that follows the light client's checkpoints.
 type CheckpointCursor struct {
-	Next  uint64  // the first L1 block that has not been read
-	Entry *uint64 // the history position of the last checkpoint or resumption before Next; nil if none was seen
+	Next uint64 // the first L1 block that has not been read
+	// Entry is the position in the light client's history of the last Checkpoint or Resumed event before Next, or nil
+	// if none was seen.
+	Entry *uint64
 }
 
 // Checkpoints returns the accepted checkpoints in a range of L1 blocks up to a finalized one, oldest first. It returns
@@ -44,7 +46,8 @@ func CheckpointsAfter(ctx context.Context, c *chain.Chain, d *deploy.Deployment,
 	return found, next, nil
 }
 
-// checkpoints reads from the cursor up to the block of the view, and verifies the events against the contract.
+// checkpoints reads the light client's checkpoint events from the cursor's L1 block up to the block that c reads at,
+// and verifies them against the contract's state.
 func (c *contracts) checkpoints(ctx context.Context, cursor CheckpointCursor) ([]Checkpoint, CheckpointCursor, error) {
 	from, to := max(cursor.Next, c.d.DeployedAtBlock), c.view.Ref().Number
 	if from > to {
@@ -76,7 +79,8 @@ func (c *contracts) checkpoints(ctx context.Context, cursor CheckpointCursor) ([
 	return found, CheckpointCursor{Next: to + 1, Entry: entry}, nil
 }
 
-// newestEvent returns what finalized() reports. It returns zero values if the light client has not been started.
+// newestEvent returns the light client's latest finalized block, as its finalized() function reports it. It returns
+// zero values if the light client has not been started.
 func (c *contracts) newestEvent(ctx context.Context) (Checkpoint, error) {
 	final, err := c.light.Finalized(options(ctx))
 	if err != nil {
@@ -106,7 +110,8 @@ func checkNewest(newest Checkpoint, from uint64, events []historyEvent) error {
 	return nil
 }
 
-// historyEvent is a Checkpoint or a Resumed event. Each takes the next position in the light client's history.
+// historyEvent is a Checkpoint event, or a Resumed event from a recovery after the stake tables expired. Each takes the
+// next position in the light client's history of finalized blocks.
 type historyEvent struct {
 	Checkpoint
 	resumption bool

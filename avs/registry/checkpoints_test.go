@@ -29,7 +29,8 @@ func (t *testChain) certified(s *registry.Start, b *types.Words) types.QC {
 	return types.QC{Slot: b.Slot, Block: vote.Block, Justify: vote.Justify, Signers: signers, Sig: sig}
 }
 
-// The light client must accept checkpoints signed by the rebuilt genesis committee, and this package must report them.
+// The light client must accept checkpoints signed by the genesis committee that this package rebuilds from L1, and this
+// package must report them.
 func TestCheckpointsOfTheRebuiltCommitteeAreAccepted(t *testing.T) {
 	w := newTestChain(t, 100, 200, 300)
 	w.start()

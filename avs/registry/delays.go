@@ -26,7 +26,7 @@ const (
 	DelayWithdrawal    DelayKind = "withdrawal"       // A queued withdrawal can be completed.
 	DelayConfiguration DelayKind = "allocation_delay" // A new allocation delay takes effect.
 	DelayLeaving       DelayKind = "leaving"          // An operator set that the operator left can no longer slash it.
-	DelayEjection      DelayKind = "ejection"         // Anyone can complete the operator's ejection.
+	DelayEjection      DelayKind = "ejection"         // Anyone can complete the operator's removal from the set.
 )
 
 // Delay is a waiting period that applies to an operator.

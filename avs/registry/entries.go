@@ -52,7 +52,8 @@ func Entries(ctx context.Context, c *chain.Chain, contract common.Address, from 
 	return out, nil
 }
 
-// EntriesHash returns the contract's running hash over all entries, as of a finalized block.
+// EntriesHash returns the Rollup contract's running hash over all deposits and forced transactions in its inbox, as of
+// a finalized block.
 func EntriesHash(ctx context.Context, c *chain.Chain, contract common.Address, at types.L1Ref) (common.Hash, error) {
 	caller, err := bindings.NewRollupCaller(contract, c.At(at))
 	if err != nil {
@@ -65,7 +66,7 @@ func EntriesHash(ctx context.Context, c *chain.Chain, contract common.Address, a
 	return hash, nil
 }
 
-// entryWords returns the ABI types with which Inbox.sol encodes an entry for its running hash.
+// entryWords returns the ABI types with which Inbox.sol encodes a deposit or forced transaction for its running hash.
 var entryWords = sync.OnceValues(func() (out abi.Arguments, err error) {
 	for _, name := range [...]string{"bytes32", "uint64", "uint256", "address", "uint64", "bytes32"} {
 		t, err := abi.NewType(name, "", nil)
@@ -77,7 +78,8 @@ var entryWords = sync.OnceValues(func() (out abi.Arguments, err error) {
 	return out, nil
 })
 
-// HashAfter returns the contract's running hash after this entry, given the hash before it.
+// HashAfter returns the running hash of the Rollup contract's inbox after this deposit or forced transaction, given the
+// hash before it.
 func (e *Entry) HashAfter(before common.Hash) (common.Hash, error) {
 	pointBytes, err := entryWords()
 	if err != nil {

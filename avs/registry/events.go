@@ -16,7 +16,7 @@ import (
 type News struct {
 	Checkpoints []Checkpoint
 	Slashes     []Slash
-	Ejection    *Ejection // The operator's pending ejection, or nil if there is none.
+	Ejection    *Ejection // The operator's pending removal from the set, or nil if there is none.
 }
 
 // Slash is the penalty that one operator received in one operator set.
@@ -27,7 +27,7 @@ type Slash struct {
 	Tx   types.Hash
 }
 
-// Ejection is a pending ejection, which the operator can still contest.
+// Ejection is a pending removal of an operator from the operator set, which the operator can still contest.
 type Ejection struct {
 	After    uint64 // The L1 block after which anyone can complete the ejection.
 	ForStake bool   // Whether the reason is stake below the minimum, which only more stake can fix.

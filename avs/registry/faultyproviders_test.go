@@ -154,9 +154,9 @@ type manualClock struct{ ms atomic.Int64 }
 
 func (c *manualClock) now() time.Time { return time.UnixMilli(c.ms.Load()) }
 
-// One provider returns false data, lags, hangs or truncates. With three providers, the correct table must be read, and
-// the faulty one must be used again after it recovers. With two providers, the result must be the correct table or an
-// error. REGISTRY_SEEDS sets the number of chains for each fault.
+// One provider returns false data, lags, hangs or truncates. With three providers, the correct stake table must be
+// read, and the faulty one must be used again after it recovers. With two providers, the result must be the correct
+// table or an error. REGISTRY_SEEDS sets the number of chains for each fault.
 func TestReaderNeverReturnsWrongTableWithFaultyProvider(t *testing.T) {
 	seeds := testsize.Of(t, "REGISTRY_SEEDS", 50, 5) // There are 16 faults, so 50 seeds make 800 reads.
 	d := simDeployment(t)
@@ -203,7 +203,7 @@ type watchedNode struct {
 	clock *manualClock
 }
 
-// outvoted reads until it gets a table, with the faulty provider at the given position among two honest ones.
+// outvoted reads until it gets a stake table, with the faulty RPC provider at the given position among two honest ones.
 func outvoted(t *testing.T, d *deploy.Deployment, truth *simBlock, place int, a, b string, bad *simRPC) *watchedNode {
 	t.Helper()
 	urls := []string{a, b}
@@ -228,8 +228,8 @@ func outvoted(t *testing.T, d *deploy.Deployment, truth *simBlock, place int, a,
 	}
 }
 
-// attempt reads the table at the finalized block, as a node does. It is acceptable for that block to be an ancestor of
-// truth.
+// attempt reads the stake table at the finalized block, as a node does. It returns an error unless that block is truth,
+// the one that is really finalized.
 func (n *watchedNode) attempt(ctx context.Context, truth *simBlock) (string, error) {
 	at, err := n.chain.Finalized(ctx)
 	if err != nil {
@@ -245,7 +245,8 @@ func (n *watchedNode) attempt(ctx context.Context, truth *simBlock) (string, err
 	return tableBytes(table), nil
 }
 
-// twoOfTwo reads the table at a known finalized block once, and reports whether that succeeded.
+// twoOfTwo reads the stake table at a known finalized block once, through two RPC providers that must agree, and
+// reports whether that succeeded.
 func twoOfTwo(t *testing.T, d *deploy.Deployment, truth *simBlock, urls []string) bool {
 	t.Helper()
 	one := newNode(t, d, chain.Config{URLs: urls, Timeout: patience})
@@ -288,7 +289,7 @@ func comesBack(t *testing.T, one *watchedNode, url string) {
 	}
 }
 
-// Two nodes share no provider, and each has one faulty provider. Their tables must be identical.
+// Two nodes share no RPC provider, and each has one faulty provider. Their stake tables must be identical.
 func TestReadersWithDifferentProvidersAgree(t *testing.T) {
 	d, l := simDeployment(t), newSimChain(64, poolSize, 4)
 	rng := rand.New(rand.NewPCG(16, 0))
@@ -315,7 +316,8 @@ func TestReadersWithDifferentProvidersAgree(t *testing.T) {
 	}
 }
 
-// An outage in the middle of a large table must not discard the chunks that were already read.
+// If the RPC fails while a large stake table is being read, the operators that were already read must not be read
+// again.
 func TestReaderResumesAfterOutage(t *testing.T) {
 	d, l := simDeployment(t), newSimChain(64, poolSize, 5)
 	rng := rand.New(rand.NewPCG(17, 0))
@@ -327,7 +329,7 @@ func TestReaderResumesAfterOutage(t *testing.T) {
 	rpc, clock := newSimRPC(t, d, l), new(manualClock)
 	one := newNode(t, d, chain.Config{URLs: []string{rpc.URL}, Now: clock.now})
 	var asked, budget atomic.Int64
-	// The provider fails after this many rows, which is enough for the two chunks of 48 rows that are read
+	// The provider fails after this many operators, which is enough for the two chunks of 48 that are read
 	// concurrently.
 	const enough = 100
 	budget.Store(enough)

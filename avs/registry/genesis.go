@@ -39,7 +39,8 @@ type Start struct {
 func (s *Start) Record() *Record { return s.record }
 
 // Committee returns the committee of epoch 0 or 1, which both use the genesis stake table. It returns an error for any
-// other epoch. The table's validity starts at the L1 block in which its snapshot was opened.
+// other epoch. The table's validity starts at the L1 block in which the light client began to record the operators'
+// stake.
 func (s *Start) Committee(epoch types.Epoch) (*committee.Committee, error) {
 	if epoch > 1 {
 		return nil, fmt.Errorf("the genesis stake table is for epochs 0 and 1, not %d", epoch)
@@ -47,15 +48,15 @@ func (s *Start) Committee(epoch types.Epoch) (*committee.Committee, error) {
 	return s.first.WithEpoch(epoch, s.Genesis.Seed), nil
 }
 
-// Genesis is like LoadStart without any files.
+// Genesis rebuilds the chain's genesis from L1 like LoadStart, but neither reads nor saves a local copy.
 func Genesis(ctx context.Context, c *chain.Chain, d *deploy.Deployment) (*Start, error) {
 	return LoadStart(ctx, c, d)
 }
 
-// LoadStart rebuilds the genesis as of the finalized L1 block. It uses the first of the record files that matches the
-// light client's state. If there is none, it reads the light client's events, which most nodes prune eventually. It
-// then saves the record to the other files, and ignores write errors. It returns ErrNotStarted until the light client's
-// start is finalized.
+// LoadStart rebuilds the genesis as of the finalized L1 block. It uses the first of the files whose saved copy of the
+// genesis (see Record) matches the light client's state. If there is none, it reads the light client's events, which
+// most nodes prune eventually. It then saves the record to the other files, and ignores write errors. It returns
+// ErrNotStarted until the light client's start is finalized.
 func LoadStart(ctx context.Context, c *chain.Chain, d *deploy.Deployment, files ...string) (*Start, error) {
 	at, err := c.Finalized(ctx)
 	if err != nil {
@@ -92,7 +93,7 @@ type startContext struct {
 	*contracts
 	params   types.Params
 	table    types.Hash // Commitment to the stake table of epoch 0.
-	from, to uint64     // The snapshot was opened in L1 block from, and the start is no later than block to.
+	from, to uint64     // The stake snapshot began in L1 block from, and the light client started by block to.
 	expires  uint64
 }
 
@@ -123,7 +124,8 @@ func openStart(ctx context.Context, c *chain.Chain, d *deploy.Deployment, at typ
 	return o, err
 }
 
-// archiveAdvice is the advice for ErrForgotten. A file path follows it.
+// archiveAdvice tells the user what to do if Ethereum nodes have pruned the logs of the light client's start
+// (ErrForgotten). A file path follows it.
 const archiveAdvice = "Ethereum nodes prune old logs. Use an RPC that has them (an archive node) for this first " +
 	"start. Alternatively, run `espresso client table` against such an RPC, or copy the file from any node of this " +
 	"chain, and save it as"
@@ -153,7 +155,8 @@ func (c *startContext) loadStart(ctx context.Context, files []string) (*Start, e
 	return start, nil
 }
 
-// confirm verifies a record against the light client's state and the L1 header, and returns the genesis.
+// confirm verifies a saved copy of the genesis against the light client's state and the L1 header, and returns the
+// genesis.
 func (c *startContext) confirm(ctx context.Context, record *Record) (*Start, error) {
 	if record.Started.Block < c.from || record.Started.Block > c.to {
 		return nil, fmt.Errorf("%w: the record has the start in L1 block %d, but it was in blocks %d to %d",
@@ -185,8 +188,8 @@ func (c *startContext) confirm(ctx context.Context, record *Record) (*Start, err
 	return s, nil
 }
 
-// Snapshot rebuilds the stake table of the snapshot with the given ID from the light client's MemberRead events. The
-// events must be in order.
+// Snapshot rebuilds a stake table that the light client recorded, given its ID and the light client's MemberRead
+// events. The events must be in order.
 func Snapshot(rows []*bindings.LightClientMemberRead, id *big.Int) ([]committee.Member, error) {
 	var members []committee.Member
 	for _, row := range rows {

@@ -21,7 +21,8 @@ import (
 )
 
 const (
-	// historyBlocks is 30 days on mainnet, which is longer than any of EigenLayer's delays.
+	// historyBlocks is how far back an operator's events are read. It is 30 days on mainnet, which is longer than any
+	// of EigenLayer's delays.
 	historyBlocks = 216_000
 	keptRewards   = 64
 	symbolBytes   = 20
@@ -56,8 +57,8 @@ func NewHistory(c *chain.Chain, d *deploy.Deployment, operator types.Address) *H
 	return &History{chain: c, d: d, operator: common.Address(operator)}
 }
 
-// Advance extends the range to a newer block, with at most one log request. If the gap is too large for one request, it
-// discards the history and starts again at that block.
+// Advance adds the operator's events up to a newer block, with at most one log request. If the gap is too large for one
+// request, it discards the history and starts again at that block.
 func (h *History) Advance(ctx context.Context, head types.L1Ref) error {
 	if head.Number <= h.head.Number {
 		return nil
@@ -75,14 +76,14 @@ func (h *History) Advance(ctx context.Context, head types.L1Ref) error {
 	return nil
 }
 
-// Complete reports whether the range reaches back far enough, which is 30 days or to the deployment.
+// Complete reports whether the history reaches back far enough, which is 30 days or to the deployment.
 func (h *History) Complete() bool { return h.From <= h.oldest() }
 
 func (h *History) oldest() uint64 {
 	return max(h.d.DeployedAtBlock, h.head.Number-min(h.head.Number, historyBlocks))
 }
 
-// Extend grows the range toward older blocks, with at most one log request.
+// Extend adds the operator's events from older blocks, with at most one log request.
 func (h *History) Extend(ctx context.Context) error {
 	if h.Complete() {
 		return nil

@@ -23,7 +23,7 @@ const FullMagnitude uint64 = 1e18
 // epoch's stake table, which is fixed.
 type Operator struct {
 	Address     types.Address
-	Weight      types.Weight // The weight in gwei that a snapshot at this block would record.
+	Weight      types.Weight // The voting weight in gwei that a stake table read at this block would have.
 	Socket      string
 	KeyHash     types.Hash // The value of EspressoAVS.currentKey.
 	JoinedBlock uint64

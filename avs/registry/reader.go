@@ -22,8 +22,8 @@ const (
 	// one call, even with eight strategies.
 	chunkMembers = 48
 	chunksAtOnce = 2
-	// tablesKept is the number of cached stake tables. It covers the two tables that are needed to vote on an epoch
-	// root, and those of reorged or competing roots.
+	// tablesKept is the number of cached stake tables. It covers the two that are needed to vote on an epoch root (the
+	// block that fixes a future stake table), and those of reorged or competing roots.
 	tablesKept    = 6
 	maxKeysCached = 2 * types.MaxOperators
 )

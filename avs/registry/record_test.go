@@ -13,7 +13,8 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Ethereum nodes prune the logs of the start, some without returning an error.
+// Ethereum nodes prune the logs of the light client's start, some without returning an error. The genesis must then
+// come from a saved file.
 func TestLoadStartUsesRecordIfLogsArePruned(t *testing.T) {
 	w := newTestChain(t, 100, 200)
 	w.start()

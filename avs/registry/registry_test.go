@@ -143,7 +143,8 @@ func testGenesisTwiceIsGenesisOnce(t *testing.T, w *testChain) {
 	}
 }
 
-// Anyone can add members to a snapshot, in any order, and deploy.Genesis must continue from there.
+// Anyone can add operators to the light client's stake snapshot, in any order, and deploy.Genesis must continue from
+// there.
 func TestGenesisContinuesPartialSnapshot(t *testing.T) {
 	w := newTestChain(t, 100, 200, 300)
 	members := []common.Address{w.Account(1).Address, w.Account(2).Address, w.Account(3).Address}
@@ -158,7 +159,8 @@ func TestGenesisContinuesPartialSnapshot(t *testing.T) {
 	}
 }
 
-// The Started event identifies its snapshot, so earlier and later snapshots have no effect.
+// The light client's Started event identifies the stake snapshot that it used, so earlier and later snapshots have no
+// effect on the genesis.
 func TestGenesisIgnoresOtherSnapshots(t *testing.T) {
 	w := newTestChain(t, 100, 200)
 	light, err := bindings.NewLightClient(w.d.LightClient, w.Client())

@@ -14,7 +14,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/testsize"
 )
 
-// node is a process that reads stake tables, with its own providers, cache and position file.
+// node is a process that reads stake tables, with its own RPC providers, cache and stored finalized block.
 type node struct {
 	chain *chain.Chain
 	*registry.Reader

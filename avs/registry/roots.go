@@ -14,9 +14,10 @@ import (
 
 // StateRoot is the state root of a rollup block that the rollup's contract has accepted.
 type StateRoot struct {
-	Block     uint64      `json:"block"`
-	Root      common.Hash `json:"root"`       // Zero if the contract has accepted no root.
-	ExitsFrom uint64      `json:"exits_from"` // the L1 block from which the attesters cannot retract it
+	Block uint64      `json:"block"`
+	Root  common.Hash `json:"root"` // Zero if the contract has accepted no root.
+	// ExitsFrom is the L1 block from which the operators that reported the root can no longer retract it.
+	ExitsFrom uint64 `json:"exits_from"`
 }
 
 // StateRootOf returns the accepted state root of a rollup block, as of a finalized L1 block. It works with the

@@ -66,7 +66,7 @@ func callAll(ctx context.Context, v chain.View, calls []contractCall) ([][]any, 
 	return values, reverts, nil
 }
 
-// rows reads the weight, key and socket of each of the given members.
+// rows reads the weight, BLS key and network address of each of the given operators.
 func (r *Reader) rows(ctx context.Context, v chain.View, members []common.Address) ([]row, error) {
 	weights, err := r.weights(ctx, v, members)
 	if err != nil {
@@ -95,9 +95,9 @@ func (r *Reader) rows(ctx context.Context, v chain.View, members []common.Addres
 	return out, nil
 }
 
-// completeRow fills in a row's key and socket, or sets the reason to leave it out. An operator needs stake and a valid
-// key. That key must be the current one in EspressoAVS, because the operator could not be slashed otherwise. All nodes
-// reach the same result, because these rules only depend on one block.
+// completeRow fills in an operator's BLS key and network address, or sets the reason to leave it out of the stake
+// table. An operator needs stake and a valid key. That key must be the current one in EspressoAVS, because the operator
+// could not be slashed otherwise. All nodes reach the same result, because these rules only depend on one block.
 func (r *Reader) completeRow(o *row, values [][]any, reverts []error) error {
 	for _, revert := range reverts {
 		if revert != nil && o.leftOutBecause == "" {

@@ -38,7 +38,8 @@ func (c *startContext) searchLogs(ctx context.Context) (start *Start, err error)
 	return start, nil
 }
 
-// recordOf builds an unverified record from one endpoint's logs and receipts.
+// recordOf builds the genesis stake table and the proof of the light client's start from one endpoint's logs and
+// receipts. The result is not verified yet.
 func (c *startContext) recordOf(ctx context.Context, client *ethclient.Client) (*Record, error) {
 	started, read, err := c.events(ctx, client)
 	if err != nil {
@@ -69,7 +70,8 @@ func (c *startContext) recordOf(ctx context.Context, client *ethclient.Client) (
 	return &Record{Version: recordVersion, StakeTable: rows, Started: *receipt}, nil
 }
 
-// events returns the Started event, and the MemberRead events of all snapshots in the same range of blocks.
+// events returns the light client's Started event, and the MemberRead events of all stake snapshots in the same range
+// of blocks.
 func (c *startContext) events(ctx context.Context, client *ethclient.Client) (
 	started *bindings.LightClientStarted, rows []*bindings.LightClientMemberRead, err error,
 ) {

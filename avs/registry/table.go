@@ -22,7 +22,7 @@ type Table struct {
 	L1 types.L1Ref
 	// Members is sorted by operator address. If it is empty, committee.Successor reuses the previous epoch's table.
 	Members []committee.Member
-	Sockets []string  // One per member. Each is up to 255 bytes, chosen by the operator.
+	Sockets []string  // Each member's network address, of up to 255 bytes, chosen by the operator.
 	Window  uint64    // Slashable window in L1 blocks. The table is valid until L1.Number + Window/2.
 	LeftOut []LeftOut // Members of the operator set that are not in the table, sorted by address.
 }

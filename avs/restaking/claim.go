@@ -22,7 +22,8 @@ type ClaimOptions struct {
 	Tokens []common.Address
 }
 
-// Claim plans a claim of the account's unclaimed earnings in the distribution. See ClaimProof.
+// Claim plans a transaction that claims the account's unclaimed rewards, given EigenLayer's list of all earnings. See
+// ClaimProof.
 func (a *Account) Claim(d *Distribution, sender, recipient common.Address) ([]enroll.Step, error) {
 	proof, err := a.ProofFromDistribution(d)
 	if err != nil {

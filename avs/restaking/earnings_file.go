@@ -19,7 +19,7 @@ const maxEarningsFile = 1<<31 - 1
 type earningsEntry struct {
 	Earner *common.Address `json:"earner"`
 	Token  *common.Address `json:"token"`
-	Amount decimal         `json:"amount"`            // The amount's key in the sidecar's response.
+	Amount decimal         `json:"amount"`            // The JSON key that EigenLayer's rewards sidecar uses.
 	Legacy decimal         `json:"cumulative_amount"` // The amount's key in claim-amounts.json.
 }
 

@@ -25,7 +25,8 @@ type Proof struct {
 	pending  []Pending
 }
 
-// Pending is an amount that has been earned under a root that is not active yet. It cannot be verified until then.
+// Pending is a reward that is only in a distribution whose Merkle root is not active on chain yet. It cannot be
+// verified until then.
 type Pending struct {
 	Token  common.Address `json:"token"`
 	Amount Amount         `json:"amount"`
@@ -34,10 +35,11 @@ type Pending struct {
 // Earnings returns the verified earnings in each token.
 func (p *Proof) Earnings() []Earnings { return p.earnings }
 
-// Pending returns the amounts that the sidecar reported as earned but not yet claimable.
+// Pending returns the amounts that EigenLayer's rewards service (the sidecar) reported as earned but not yet claimable.
 func (p *Proof) Pending() []Pending { return p.pending }
 
-// ProofFromSidecar fetches the account's earnings under the newest claimable root, and verifies them on the chain.
+// ProofFromSidecar fetches the account's earnings in the newest claimable distribution from EigenLayer's rewards
+// service (the sidecar), and verifies them on the chain.
 func (a *Account) ProofFromSidecar(sidecar *Sidecar) (*Proof, error) {
 	newest, err := a.NewestRoot()
 	if err != nil {

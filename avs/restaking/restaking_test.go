@@ -22,7 +22,7 @@ import (
 	"github.com/espresso-avs/espresso/core/bls"
 )
 
-// delays are short enough for a test to mine past them quickly.
+// delays are EigenLayer delays that are short enough for a test to mine past them quickly.
 var delays = deploy.Delays{Deallocation: 50, Configuration: 1, Withdrawal: 50}
 
 var stake = new(big.Int).Mul(big.NewInt(100), big.NewInt(1e18))

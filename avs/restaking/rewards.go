@@ -62,8 +62,9 @@ func (a *Account) NewestRoot() (Root, error) {
 	return newest, err
 }
 
-// indexOf returns the index of the root whose period ends at the timestamp. getRootIndexFromHash cannot be used: if
-// nobody has earned anything since, a newer root that is not active yet has the same hash.
+// indexOf returns the index of the rewards distribution root whose period ends at the timestamp. The contract's
+// getRootIndexFromHash cannot be used: if nobody has earned anything since, a newer root that is not active yet has the
+// same hash.
 func (a *Account) indexOf(until uint32) (uint32, error) {
 	c, err := RewardsCoordinator.NewRewardsCoordinatorCaller(a.Deployment.RewardsCoordinator, a.Chain)
 	if err != nil {

@@ -19,12 +19,14 @@ import (
 )
 
 const (
-	// sidecarTimeout is long because the sidecar builds a root's Merkle tree on the first request for a proof.
+	// sidecarTimeout is long because EigenLayer's rewards service (the sidecar) builds a distribution's Merkle tree on
+	// the first request for a proof.
 	sidecarTimeout     = 5 * time.Minute
 	maxSidecarResponse = 8 << 20
 )
 
-// ErrSidecarUnavailable means that the sidecar could not be reached or failed. A later attempt may succeed.
+// ErrSidecarUnavailable means that EigenLayer's rewards service (the sidecar) could not be reached or failed. A later
+// attempt may succeed.
 var ErrSidecarUnavailable = errors.New("the sidecar is unavailable")
 
 // Sidecar is a client for the HTTP API of EigenLayer's sidecar, the service that calculates rewards. Its responses are
@@ -47,7 +49,7 @@ func NewSidecar(baseURL string) (*Sidecar, error) {
 // tokenSummary is the sidecar's summary of an earner's rewards in one token. Both amounts are cumulative.
 type tokenSummary struct {
 	Token  common.Address `json:"token"`
-	Earned decimal        `json:"earned"` // includes roots that are not active yet
+	Earned decimal        `json:"earned"` // includes rewards that cannot be claimed yet
 	Active decimal        `json:"active"`
 }
 
@@ -56,7 +58,8 @@ func (s *Sidecar) summary(ctx context.Context, earner common.Address) ([]tokenSu
 		Rewards []tokenSummary `json:"rewards"`
 	}
 	err := s.request(ctx, "earners/"+strings.ToLower(earner.Hex())+"/summarized-rewards", nil, &response)
-	// A missing key is an error, because the sidecar sends an empty list if there are no rewards.
+	// A response without the rewards field is an error, because the sidecar sends an empty list if there are no
+	// rewards.
 	if err == nil && response.Rewards == nil {
 		err = errors.New(`invalid response from the sidecar: the key "rewards" is missing; check the URL`)
 	}

@@ -16,7 +16,7 @@ import (
 	"github.com/espresso-avs/espresso/internal/ethlogs"
 )
 
-// MaxSplit is a split of 100%, in basis points.
+// MaxSplit is the largest part of the rewards that an operator can keep, which is 100%, in basis points.
 const MaxSplit = 10_000
 
 // splitLogRange is the number of blocks in one request for logs.
@@ -29,7 +29,8 @@ type Split struct {
 	Pending *PendingSplit `json:"pending,omitempty"`
 }
 
-// PendingSplit is a change of a split that is waiting for EigenLayer's activation delay.
+// PendingSplit is a change to the part of the rewards that an operator keeps, which is waiting for EigenLayer's
+// activation delay.
 type PendingSplit struct {
 	Bips uint16    `json:"basis_points"`
 	From time.Time `json:"from"`
@@ -52,8 +53,8 @@ func (a *Account) DelegatedTo() (common.Address, error) {
 	return operator, nil
 }
 
-// Splits returns the operator's splits in operator sets 0 and 1. If it cannot read the logs that contain pending
-// changes, it returns the current splits together with the error.
+// Splits returns the part of the rewards that the operator keeps in operator sets 0 and 1. If it cannot read the logs
+// that contain pending changes, it returns the current splits together with the error.
 func (a *Account) Splits() ([]Split, error) {
 	if a.Deployment.RewardsCoordinator == (common.Address{}) {
 		return nil, errNoContract("rewards_coordinator")
@@ -78,8 +79,9 @@ func (a *Account) rewardsSet(id uint32) RewardsCoordinator.OperatorSet {
 	return RewardsCoordinator.OperatorSet{Avs: a.Deployment.EspressoAVS, Id: id}
 }
 
-// findPendingSplits searches the logs of the last activation delay, because the contract has no getter for a pending
-// split. It returns an error if the provider has pruned those logs.
+// findPendingSplits searches recent logs for changes to the operator's part of the rewards that are still in their
+// activation delay, because the contract has no getter for them. It returns an error if the provider has pruned those
+// logs.
 func (a *Account) findPendingSplits(c *RewardsCoordinator.RewardsCoordinator, splits []Split) error {
 	delay, err := c.ActivationDelay(a.At)
 	if err != nil {
@@ -119,8 +121,8 @@ func (a *Account) findPendingSplits(c *RewardsCoordinator.RewardsCoordinator, sp
 	return nil
 }
 
-// SetSplit plans to change the operator's split in the given operator sets. It skips a set that already has this
-// split or is about to, and returns an error if a different change is pending.
+// SetSplit plans to change the part of the rewards that the operator keeps in the given operator sets. It skips a set
+// that already has this split or is about to, and returns an error if a different change is pending.
 func (a *Account) SetSplit(sets []uint32, bips uint16) ([]enroll.Step, error) {
 	if bips > MaxSplit {
 		return nil, refused("a split cannot be more than 100%%")

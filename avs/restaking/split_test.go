@@ -13,8 +13,8 @@ import (
 	"github.com/espresso-avs/espresso/internal/ethlogs"
 )
 
-// Only an event shows that a change of the split is pending. Without it, a request to keep the current split would be
-// reported as done although the split is about to change.
+// Only an event shows that a change to the operator's part of the rewards (its split) is pending. Without the event, a
+// request to keep the current split would be reported as done although the split is about to change.
 func TestSplitsReportsAProviderThatHasPrunedAPendingChange(t *testing.T) {
 	w := newWorld(t)
 	coordinator, err := RewardsCoordinator.NewRewardsCoordinator(w.d.RewardsCoordinator, w.l1.Client())

@@ -62,7 +62,7 @@ var espressoMessages = map[string]string{
 		"latest period that can be used now is {1}",
 	"BidTooLow(uint256,uint256)": "the bid of {0:eth} is too low: bid at least {1:eth}",
 
-	// LightClient: snapshot and start
+	// Errors of LightClient while it records the operators' stake and starts
 	"NoOperators()":          "the list of operators is empty: provide the members of operator set 0",
 	"AlreadyMarked(address)": "{0} is already in this snapshot: send each operator only once",
 	"NotMember(address)":     "{0} is not a member of operator set 0: leave it out of the snapshot",

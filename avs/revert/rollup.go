@@ -28,7 +28,7 @@ var rollupMessages = map[string]string{
 	"Settled(uint64)":   "the state root of rollup block {0} has passed its exit delay and can no longer change",
 	"NotProven(uint64)": "the validity proof for rollup block {0} is invalid, or the contract has no verifier",
 
-	// Deployment and attesters
+	// Errors of the deployment, and of changes to the operators that report state roots (attesters)
 	"InvalidChainId(uint64)": "{0} cannot be the rollup's chain id: it must not be 0 or Ethereum's",
 	"InvalidDelays()": "the exit delay must be at least 1 block, and the stall and replacement delays must each be " +
 		"at least twice as long",
@@ -47,7 +47,7 @@ var rollupMessages = map[string]string{
 	"ProposalNotReady(uint256)":      "the proposal cannot be activated before L1 block {0}",
 	"NotGuardianOfRecovery(address)": "{0} is not the guardian, or the pending proposal is not a recovery",
 
-	// Namespaces
+	// Errors of the Namespaces library, which proves a rollup's part of a sequencer block
 	"NotUnderCommitment(bytes32)": "the proof does not match the payload commitment {0}",
 	"WrongRow(uint64)":            "the proof points to a row of the namespace table that is not namespace {0}",
 	"WrongLength()":               "the namespace proof has too many or too few hashes or bytes",

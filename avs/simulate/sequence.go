@@ -54,7 +54,8 @@ func Sequence(ctx context.Context, chain any, calls []Call) ([]uint64, error) {
 	return gas, nil
 }
 
-// simulateAfter sends one request. known holds the results of the first calls, and the other results are appended.
+// simulateAfter simulates the calls in one request to the node. known holds the results of the first calls from earlier
+// requests, and the other results are appended.
 func simulateAfter(ctx context.Context, node simulator, calls []Call,
 	known []ethclient.SimulateCallResult) ([]ethclient.SimulateCallResult, error) {
 	request := make([]ethclient.SimulateBlock, len(calls))

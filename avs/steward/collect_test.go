@@ -14,7 +14,8 @@ import (
 	"github.com/espresso-avs/espresso/avs/steward"
 )
 
-// core is a fake StrategyManager with two slashes. Before version 1.13, it has no delay for them and no getter for it.
+// core is a fake StrategyManager with two slashes. Before version 1.13, EigenLayer releases slashed stake without a
+// delay, and has no getter for that delay.
 type core struct {
 	deploy.Backend // No other method is called.
 	old            bool

@@ -11,8 +11,9 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Divide splits an amount between operators in proportion to the weight that they signed with, rounding down. The
-// result is sorted by address, as EigenLayer requires, and omits operators whose amount is zero.
+// Divide splits a reward between operators in proportion to the stake weight with which they signed during the reward
+// period, rounding down. The result is sorted by address, as EigenLayer requires, and omits operators whose amount is
+// zero.
 func Divide(amount *big.Int, signed map[types.Address]uint64) (out []bindings.IRewardsCoordinatorOperatorReward) {
 	total := new(big.Int)
 	for _, weight := range signed {

@@ -106,8 +106,9 @@ func (r Rewards) Payout(ctx context.Context, backend deploy.Backend, d *deploy.D
 
 func (r Rewards) end() uint64 { return uint64(r.Start) + uint64(r.Duration) }
 
-// unpaidSets returns the sets that still have to be submitted, in order. Set 0 comes last, so that its paidUntil marks
-// a complete payment. That also holds for periods of earlier releases, which submitted the entire amount for set 0.
+// unpaidSets returns the operator sets whose rewards still have to be submitted, in order. Set 0 comes last, so that
+// the contract's paidUntil value for it marks a complete payment. That also holds for periods of earlier releases,
+// which submitted the entire amount for set 0.
 func (r Rewards) unpaidSets(ctx context.Context, avs *bindings.EspressoAVSCaller, p *Payout) ([]uint32, error) {
 	var paid [operatorSets]uint64
 	for id := range paid {
@@ -138,7 +139,7 @@ func (r Rewards) alreadyPaid(until uint64) error {
 
 func date(seconds uint64) string { return time.Unix(int64(seconds), 0).UTC().Format(time.DateOnly) }
 
-// CurrentStakes reads the stake of the operators in Signed at the newest block.
+// CurrentStakes reads the stake of the operators that are to be paid, at the newest block.
 func (r Rewards) CurrentStakes(ctx context.Context, backend deploy.Backend, d *deploy.Deployment) (*Stakes, error) {
 	head, err := backend.BlockNumber(ctx)
 	if err != nil {

@@ -145,9 +145,9 @@ func (c *rewardsChain) passMidnight() {
 	c.must(c.l1.Mine(int(uint64(c.midnight)-head.Time) + 1))
 }
 
-// calculateEarnings applies the sidecar's rules for operator-directed rewards to the submissions on the chain. An
-// operator gets its split. Its stakers share the rest by shares times multiplier in the submitted strategies, and that
-// part is lost if there are none. The AVS is refunded for an operator that is not in the set.
+// calculateEarnings applies EigenLayer's off-chain rules for operator-directed rewards to the submissions on the chain.
+// An operator gets its percentage. Its stakers share the rest by shares times multiplier in the submitted strategies,
+// and that part is lost if there are none. The AVS is refunded for an operator that is not in the set.
 func (c *rewardsChain) calculateEarnings(stakers []int) sidecartest.Earnings {
 	c.Helper()
 	manager, err := AllocationManager.NewAllocationManagerCaller(c.d.AllocationManager, c.l1.Client())

@@ -75,7 +75,8 @@ func TestPayoutPaysEachStakerByWeightInBothSets(t *testing.T) {
 	w.delegate(8, operatorC, 1, 500) // operator C is not in set 1, so this stake has no weight
 	w.passMidnight()
 
-	// The weights are 3,000, 2,000 and 1,000, so each unit of weight earns 10 tokens. The operator keeps 1 of them.
+	// The operators' weights are 3,000, 2,000 and 1,000, so each unit of weight earns 10 of the 60,000 tokens. The
+	// operator keeps 1 of those 10, and the staker gets 9.
 	want := map[int]int64{operatorA: 3000 + 9*(40+2*5), operatorB: 2000 + 9*(100+2*50), operatorC: 1000 + 9*50,
 		4: 9 * 60, 5: 9 * 2 * 1445, 6: 9 * 2 * 900, 7: 9 * 950, 8: 0}
 	r := w.lastDay(tokens(60_000), w.address(operatorA), w.address(operatorB), w.address(operatorC))
@@ -170,7 +171,7 @@ func TestPayoutSubmitsForAThousandOperators(t *testing.T) {
 	}
 	w.wantRejected(w.madeUp(2100, 2, 7), "a transaction can carry only")
 
-	// Earlier releases submitted the entire amount for set 0. Set 1 must not be paid on top of that.
+	// Earlier releases submitted the entire reward for operator set 0. Operator set 1 must not be paid on top of that.
 	w.send(w.payout(w.madeUp(3, 1, 6)).Steps)
 	w.wantRejected(w.madeUp(3, 2, 6), "day is paid once")
 }

@@ -41,8 +41,8 @@ func Release(d *deploy.Deployment, version string, digest types.Hash, deadline u
 	return []deploy.Step{s}, err
 }
 
-// Eject plans to start an operator's ejection, or to complete it if the time to contest has passed. It returns no steps
-// while the ejection can still be contested.
+// Eject plans to start an operator's removal from the operator set, or to complete it if the operator's time to contest
+// it has passed. It returns no steps while it can still be contested.
 func Eject(ctx context.Context, backend deploy.Backend, d *deploy.Deployment, operator common.Address,
 	reason string) ([]deploy.Step, error) {
 	avs, err := bindings.NewEspressoAVSCaller(d.EspressoAVS, backend)
@@ -72,9 +72,9 @@ func Eject(ctx context.Context, backend deploy.Backend, d *deploy.Deployment, op
 	return []deploy.Step{s}, err
 }
 
-// Collect plans the transfer of stake that was slashed in operator set 1 to the treasury, which pays the reporters.
-// Anyone can send the steps. EigenLayer holds slashed stake for a delay. waiting is the number of slashes that are
-// still held, and until is the block at which the next one is released.
+// Collect plans the transfer of stake that was slashed in operator set 1 to the treasury, which pays those who report
+// offenses. Anyone can send the steps. EigenLayer holds slashed stake for a delay. waiting is the number of slashes
+// that are still held, and until is the block at which the next one is released.
 func Collect(ctx context.Context, backend deploy.Backend,
 	d *deploy.Deployment) (steps []deploy.Step, waiting int, until uint64, err error) {
 	manager, err := StrategyManager.NewStrategyManagerCaller(d.StrategyManager, backend)

@@ -65,7 +65,7 @@ func TestStoreLimitsMultiOperatorCases(t *testing.T) {
 			t.Fatalf("case %d: fresh %v, %v", view, fresh, err)
 		}
 	}
-	add(t, d, 1) // Single-operator cases have their own limit.
+	add(t, d, 1) // Evidence against a single operator counts toward a separate limit.
 	if _, err := d.Add(types.Hash{3}, types.Address{}, joint(1)[:20]); err == nil {
 		t.Error("half a case was taken")
 	}

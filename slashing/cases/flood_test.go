@@ -18,7 +18,7 @@ func offence(epoch types.Epoch, view types.View) []byte {
 }
 
 // An operator that left long ago can create offenses for all of its past epochs without being slashed. Those must not
-// fill the store and displace new cases.
+// fill the store and displace evidence of new offenses.
 func TestStoreEvictsOldestEpoch(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "docket")
 	d, err := openWith(path, 8)

@@ -25,8 +25,8 @@ const recordVersion = 1
 const (
 	recordCase   = 1
 	recordMark   = 2
-	recordUpdate = 3 // Replaces the evidence of a known case with a provable form.
-	recordSalt   = 4 // Stores the salt of the reporter's commitment.
+	recordUpdate = 3 // Replaces an offense's evidence with a form that the contract can verify.
+	recordSalt   = 4 // Stores the salt of the hash commitment that reserves the reporter's reward.
 	lastRecord   = recordSalt
 )
 
@@ -39,9 +39,10 @@ var (
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// record is one entry in the file. It adds a case, or changes the evidence, salt or state of an existing case.
+// record is one entry in the evidence store's file. It adds a case (a stored offense), or changes the evidence, the
+// commitment salt or the state of an existing one.
 type record struct {
-	add         *Case // A new case. Its Mark is not stored.
+	add         *Case // A newly found offense. Its state (Mark) is not stored in this record.
 	replacement []byte
 	salt        *types.Hash
 	id          types.Hash

@@ -26,17 +26,17 @@ import (
 const (
 	MaxCases       = 65_536
 	MaxPerOffender = 4
-	MaxJoint       = 64 // Multi-operator cases per epoch and kind. It covers a few timeout certificates.
+	MaxJoint       = 64 // Limit on multi-operator evidence per epoch and kind. It covers a few timeout certificates.
 )
 
-// offenceKey identifies a group of cases that count toward the same limit. The contract punishes only one case in each
-// group.
+// offenceKey identifies the stored offenses that have the same operator, epoch and kind, and so count toward the same
+// limit. The contract punishes only one of them.
 type offenceKey struct {
 	operator types.Address
 	epoch    types.Epoch
 	kind     evidence.Kind
 	provable bool // Whether the contract can verify the evidence.
-	limit    int  // The maximum number of cases in the group.
+	limit    int  // The maximum number of stored offenses with this key.
 }
 
 // readOffence decodes single-operator or multi-operator evidence, and returns its offenceKey.
@@ -55,14 +55,14 @@ func readOffence(operator types.Address, canonical []byte) (offenceKey, error) {
 	return offenceKey{operator, e.Epoch(), e.Kind, e.Provable(), MaxPerOffender}, nil
 }
 
-// State is the stage of a case's lifecycle.
+// State is how far a stored offense has progressed toward being slashed.
 type State uint8
 
 // The states of a case, in lifecycle order. The numbers are stored on disk, and Committed has the highest because it
 // was added last. Final and Refused are terminal.
 const (
 	Found     State = 0 // The evidence is verified and stored.
-	Committed State = 5 // The reporter's commitment was sent, and the signatures are still private.
+	Committed State = 5 // A hash of the evidence was sent to reserve the reward. The evidence is still private.
 	Revealed  State = 1 // The slashing transaction was signed and may be public.
 	Included  State = 2 // The transaction is in an L1 block.
 	Final     State = 3 // The transaction is finalized. Detail describes what was slashed.
@@ -87,7 +87,7 @@ func (s State) MarshalText() ([]byte, error) { return []byte(s.String()), nil }
 // Ended reports whether the state is terminal.
 func (s State) Ended() bool { return s == Final || s == Refused }
 
-// Mark is the latest state of a case.
+// Mark is the latest progress in slashing an offense.
 type Mark struct {
 	State  State      `json:"state"`
 	Tx     types.Hash `json:"tx"`     // The L1 transaction.
@@ -100,7 +100,8 @@ type Case struct {
 	ID       types.Hash    `json:"id"`
 	Operator types.Address `json:"operator"`
 	Epoch    types.Epoch   `json:"-"` // The epoch of the offense.
-	// Salt hides the evidence in the reporter's commitment to it. It is zero if there is no commitment.
+	// Salt hides the evidence in the hash that the reporter sends first to reserve its reward. It is zero if there is
+	// no such commitment.
 	Salt     types.Hash `json:"-"`
 	Evidence []byte     `json:"-"` // Canonical bytes, for evidence.Decode or evidence.DecodeJoint.
 	Mark
@@ -126,7 +127,7 @@ type Store struct {
 	order    []types.Hash
 	maxCases int
 	counts   map[offenceKey]int
-	updates  []types.Hash  // IDs of cases in the order in which they were added or became provable.
+	updates  []types.Hash  // IDs of offenses in the order in which they were added or became provable on L1.
 	more     chan struct{} // Closed and replaced whenever updates grows.
 }
 
@@ -266,7 +267,7 @@ func (s *Store) apply(rec *record) error {
 	return nil
 }
 
-// oldestCase returns the first case of the oldest epoch.
+// oldestCase returns the ID of the first stored offense of the oldest epoch.
 func (s *Store) oldestCase() (id types.Hash) {
 	for i, other := range s.order {
 		if i == 0 || s.byID[other].Epoch < s.byID[id].Epoch {
@@ -276,7 +277,7 @@ func (s *Store) oldestCase() (id types.Hash) {
 	return id
 }
 
-// dropCase evicts a case. The case still counts toward the limit of its offenceKey.
+// dropCase evicts a stored offense. It still counts toward the limit for its operator, epoch and kind.
 func (s *Store) dropCase(id types.Hash) {
 	delete(s.byID, id)
 	s.order = slices.DeleteFunc(s.order, func(other types.Hash) bool { return other == id })
@@ -339,7 +340,7 @@ func (s *Store) replaceUnprovable(known *Case, key offenceKey, canonical []byte)
 	return true, s.write(&record{id: known.ID, replacement: append([]byte(nil), canonical...)})
 }
 
-// Mark durably records a new state for a case. It writes nothing if m equals the current state.
+// Mark durably records the progress in slashing an offense. It writes nothing if m equals the current state.
 func (s *Store) Mark(id types.Hash, m Mark) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -358,8 +359,8 @@ func (s *Store) Mark(id types.Hash, m Mark) error {
 	return s.write(&record{id: id, mark: m})
 }
 
-// Pledge durably stores the salt of the reporter's commitment. Call it before sending the commitment. A case has only
-// one salt, so Pledge returns the first one that was stored.
+// Pledge durably stores the salt of the hash commitment with which the reporter of an offense reserves its reward. Call
+// it before sending the commitment. An offense has only one salt, so Pledge returns the first one that was stored.
 func (s *Store) Pledge(id, salt types.Hash) (types.Hash, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -411,8 +412,8 @@ func (s *Store) Cases() []Case {
 	return out
 }
 
-// News returns the current state of the cases in all updates after the first n. An update occurs when a case is added
-// or becomes provable. more is closed at the next update.
+// News returns the current state of the offenses in all of the store's updates after the first n. An update occurs when
+// an offense is added, or gets evidence that the contract can verify. more is closed at the next update.
 func (s *Store) News(n int) (cases []Case, more <-chan struct{}) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -4,19 +4,20 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Branch proves that one block is final. The block is either the checkpoint's parent or an ancestor in that parent's
-// block tree. This allows proof of a fork whose two branches have their checkpoints at different heights.
+// Branch proves that one block is final. The block is either the one that the checkpoint finalizes (its parent), or an
+// ancestor of that block with a Merkle proof. This allows proof of a fork whose two branches have their checkpoints at
+// different heights.
 type Branch struct {
 	types.Checkpoint
 	Height types.Height
 	Block  types.Hash
-	Path   []types.Hash // Merkle path from the leaf up (see types.VerifyTree). Empty for the checkpoint's parent.
+	Path   []types.Hash // Merkle proof of ancestry (see types.VerifyTree). Empty for the checkpoint's parent.
 }
 
-// maxPath is the depth of a block tree that covers every possible height.
+// maxPath is the depth of a Merkle tree of blocks that covers every possible height.
 const maxPath = 64
 
-// DirectBranch returns the Branch for the checkpoint's parent.
+// DirectBranch returns the finality proof for the block that the checkpoint finalizes directly, which is its parent.
 func DirectBranch(c types.Checkpoint) Branch {
 	return Branch{Checkpoint: c, Height: c.Parent.Height, Block: c.Parent.Hash()}
 }

@@ -9,9 +9,9 @@ import (
 	"github.com/espresso-avs/espresso/core/types"
 )
 
-// Cases returns evidence for every offense that the transcript proves in an epoch, one per evidence ID. It prefers
-// individual signatures to certificates, because the contract can verify those directly. The result is sorted, so it
-// does not depend on the order in which messages were added.
+// Cases returns evidence for every offense that the collected signatures prove in an epoch, one per evidence ID. It
+// prefers individual signatures to certificates, because the contract can verify those directly. The result is sorted,
+// so it does not depend on the order in which messages were added.
 func (t *Transcript) Cases(epoch types.Epoch) ([]*Evidence, error) {
 	table, err := t.tables(epoch)
 	if err != nil {
@@ -90,8 +90,8 @@ func (t *Transcript) digests(signed []SignedStatement) map[types.OperatorIndex][
 	return out
 }
 
-// votesByRank holds one operator's votes, sorted by rank. best[i] is the vote with the highest justify among those up
-// to ranks[i].
+// votesByRank holds one operator's votes, sorted by rank (epoch, era and view). Among the votes up to ranks[i], best[i]
+// is the one whose block carries the highest parent certificate (justify).
 type votesByRank struct {
 	ranks []types.Rank
 	best  []digestedStatement
@@ -105,8 +105,8 @@ func (v *votesByRank) bestUpTo(r types.Rank) (digestedStatement, bool) {
 	return v.best[n-1], true
 }
 
-// findUnderReports returns evidence against each operator whose timeout reports a lower high QC than the justify of one
-// of its earlier votes (offense E3).
+// findUnderReports returns evidence against each operator whose timeout reports a highest QC that is lower than the
+// parent QC of a block that it voted for earlier (offense E3).
 func (t *Transcript) findUnderReports(epoch types.Epoch) (out []*Evidence) {
 	single, all := t.votesOfOperators(epoch, true), t.votesOfOperators(epoch, false)
 	for _, o := range t.timeouts[epoch] {
@@ -132,8 +132,8 @@ func (t *Transcript) findUnderReports(epoch types.Epoch) (out []*Evidence) {
 	return out
 }
 
-// votesOfOperators returns each operator's votes that are relevant to offense E3. If single is true, it ignores
-// certificates.
+// votesOfOperators returns each operator's votes that could show that one of its timeouts under-reported its highest QC
+// (offense E3). If single is true, it ignores certificates.
 func (t *Transcript) votesOfOperators(epoch types.Epoch, single bool) map[types.OperatorIndex]*votesByRank {
 	var votes []digestedStatement
 	for p, signed := range t.bySlot {

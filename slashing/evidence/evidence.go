@@ -14,8 +14,8 @@ type Kind uint8
 const (
 	TwoVotes     Kind = 1 // E1: two different votes for the same slot.
 	TwoProposals Kind = 2 // E2: two different proposals for the same slot.
-	LyingTimeout Kind = 3 // E3: a timeout whose high QC is below the justify of an earlier vote.
-	Fork         Kind = 4 // E1 or E3 by many operators, with two final blocks at one height (see Joint).
+	LyingTimeout Kind = 3 // E3: a timeout that reports a lower QC than the signer has already voted on top of.
+	Fork         Kind = 4 // Many operators commit E1 or E3, and two blocks at one height are final (see Joint).
 )
 
 // String returns the offense's number and name, as it appears in logs and API responses.
@@ -42,8 +42,8 @@ type SignedStatement struct {
 	Sig       types.Signature
 }
 
-// Evidence accuses one operator of an offense. For E1 and E2, the digest of A is lower than that of B. For E3, A is the
-// vote and B is the timeout.
+// Evidence accuses one operator of an offense. For two conflicting votes or proposals, the digest of A is lower than
+// that of B. For a timeout that under-reports the operator's highest QC, A is the vote and B is the timeout.
 type Evidence struct {
 	Kind     Kind
 	Operator types.OperatorIndex // The index in the committee of the offense's epoch.
@@ -69,7 +69,8 @@ func New(d types.Domain, k Kind, operator types.OperatorIndex, a, b SignedStatem
 // Epoch returns the epoch of the offense, whose stake table is needed to verify it.
 func (e *Evidence) Epoch() types.Epoch { return e.Slot().Epoch }
 
-// Slot returns the slot of the offense. For E3, that is the slot of the timeout.
+// Slot returns the consensus position of the offense, including its epoch and view. For a timeout that contradicts a
+// vote, it is that of the timeout.
 func (e *Evidence) Slot() types.Slot {
 	switch s := e.B.Statement.(type) {
 	case types.Vote:

@@ -204,8 +204,8 @@ func TestVerifyRejectsHonestPairs(t *testing.T) {
 	}
 }
 
-// honestSignatures returns everything that an honest key may sign around slot 7, on two chains, for two AVSs and in
-// adjacent epochs. In other domains, it also signs statements that would be an offense in this one.
+// honestSignatures returns everything that an honest key may sign around view 7, on two chains, for two AVSs and in
+// adjacent epochs. For the other chain and AVS, it also signs statements that would be an offense for this one.
 func honestSignatures(k *bls.SecretKey) (out []types.Signature) {
 	for _, d := range []types.Domain{domain, {ChainID: 1, AVS: domain.AVS},
 		{ChainID: domain.ChainID, AVS: types.Address{1}}} {

@@ -18,7 +18,7 @@ import (
 // entire allocation is slashed. Two certificates at the same height but for different slots are not an offense, because
 // an honest view change can produce them.
 type Joint struct {
-	A, B     SignedStatement // For E1, in ascending order of digest. For E3, the votes and then the timeouts.
+	A, B     SignedStatement // Two QCs in ascending order of digest, or a QC and then the timeouts that contradict it.
 	Branches *[2]Branch
 }
 
@@ -44,7 +44,8 @@ func (j *Joint) WithBranches(a, b Branch) *Joint {
 	return &Joint{A: j.A, B: j.B, Branches: &[2]Branch{a, b}}
 }
 
-// Offence returns the offense that the certificates prove without the branches, which is TwoVotes or LyingTimeout.
+// Offence returns the offense that the two certificates prove on their own, ignoring any proof of a fork. It is
+// TwoVotes or LyingTimeout.
 func (j *Joint) Offence() Kind {
 	if _, timeout := j.B.Statement.(types.Timeout); timeout {
 		return LyingTimeout
@@ -52,7 +53,8 @@ func (j *Joint) Offence() Kind {
 	return TwoVotes
 }
 
-// Kind returns the offense for which the operators are slashed, which is Fork if there are branches.
+// Kind returns the offense for which the operators are slashed, which is Fork if the evidence includes two conflicting
+// final blocks.
 func (j *Joint) Kind() Kind {
 	if j.Branches != nil {
 		return Fork
@@ -63,8 +65,8 @@ func (j *Joint) Kind() Kind {
 // Epoch returns the epoch of the offense, whose stake table is needed to verify it.
 func (j *Joint) Epoch() types.Epoch { return j.slot().Epoch }
 
-// Slot returns the slot that identifies the offense. For a fork only the epoch is set, because an epoch has at most one
-// fork case.
+// Slot returns the consensus position that identifies the offense. For a fork only the epoch is set, because the
+// contract treats all forks in an epoch as one offense.
 func (j *Joint) Slot() types.Slot {
 	if j.Branches != nil {
 		return types.Slot{Epoch: j.Epoch()}
@@ -92,7 +94,8 @@ func (j *Joint) ID(d types.Domain) types.Hash {
 	return types.Keccak([]byte("espresso/evidence/joint/v1"), place, a[:], b[:], j.Guilty())
 }
 
-// Pot returns the ID under which the contract accumulates the reporter's reward for all cases of this kind and slot.
+// Pot returns the ID under which the contract accumulates the reporter's reward for all offenses of this kind at this
+// consensus position.
 func (j *Joint) Pot() types.Hash { return idOf(j.Kind(), types.Address{}, j.Slot()) }
 
 // Conflict returns nil if the two statements constitute an offense. It does not verify the signatures.
@@ -125,7 +128,8 @@ func (j *Joint) Conflict(d types.Domain) error {
 	return j.checkBranches()
 }
 
-// checkBranches verifies that the two branches conflict. It does not verify their signatures.
+// checkBranches verifies that the two finality proofs are for different blocks at the same height. It does not verify
+// their signatures.
 func (j *Joint) checkBranches() error {
 	if j.Branches == nil {
 		return nil
@@ -166,8 +170,8 @@ func (j *Joint) Verify(d types.Domain, tables func(types.Epoch) (*committee.Comm
 		return err
 	}
 	if j.Offence() == LyingTimeout {
-		// The second certificate is one group of signers from a timeout certificate, so it does not have to be a
-		// quorum.
+		// The second certificate only has those signers of a timeout certificate that reported the same highest QC, so
+		// it does not have to be a quorum.
 		least = 1
 	}
 	if err := checkWeight(d, c, j.B, least); err != nil || j.Branches == nil {

@@ -49,16 +49,17 @@ func final(t testing.TB, keys []*bls.SecretKey, parent, child types.Words,
 type branch struct {
 	block *types.Block
 	final evidence.Branch
-	cases int // The number of cases that it forms with the first side.
+	cases int // The number of pieces of multi-operator evidence that the fork yields.
 }
 
-// certified returns a block with a certificate from operators 1 to 3 for its parent, whose justify is view 6.
+// certified returns a block that carries a certificate from operators 1 to 3 for its parent. That parent extends the
+// block of view 6.
 func certified(t testing.TB, keys []*bls.SecretKey, b, parent types.Words) *types.Block {
 	return &types.Block{Words: b, Cert: certificate(t, keys, types.Vote{Slot: parent.Slot, Block: parent.Hash(),
 		Justify: types.Rank{Epoch: epoch, View: 6}}, 1, 2, 3).QC}
 }
 
-// siblingBranch returns a branch that has a certificate for slot 7, like the first side.
+// siblingBranch returns the second side of a fork, which has a certificate for view 7 just like the first side.
 func siblingBranch(t testing.TB, keys []*bls.SecretKey) branch {
 	sibling := types.Words{Slot: slot(7), Height: 5, Justify: slot(6), Header: types.Header{TimestampMs: 1}}
 	nephew := types.Words{Slot: slot(8), Height: 6, Parent: sibling.Hash(), Justify: slot(7)}

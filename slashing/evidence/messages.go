@@ -57,7 +57,8 @@ func accuseCommonSigners(d types.Domain, a, b SignedStatement) ([]*Evidence, err
 }
 
 // signedStatements returns the statements that a message's own signers signed. A timeout certificate has one statement
-// per group. Certificates that are embedded in a message are not included, but Transcript handles those.
+// for each highest QC that its signers reported. Certificates that are embedded in a message are not included, but
+// Transcript handles those.
 func signedStatements(m types.Message) ([]SignedStatement, error) {
 	switch m := m.(type) {
 	case *types.VoteMsg:
@@ -75,8 +76,8 @@ func signedStatements(m types.Message) ([]SignedStatement, error) {
 	}
 }
 
-// certificate returns the statement that the signers of a QC signed. The QC of a handover has no signers and yields
-// nothing (Rule R12).
+// certificate returns the statement that the signers of a QC signed. The placeholder QC that starts a new epoch has no
+// signers and yields nothing (Rule R12 in docs/protocol.md).
 func certificate(q *types.QC) []SignedStatement {
 	if q.Signers.Count() == 0 {
 		return nil

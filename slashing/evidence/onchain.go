@@ -10,8 +10,8 @@ import (
 var ErrOffChain = errors.New("the contract cannot verify this evidence: it requires two individual signatures or two " +
 	"certificates, and a steady era for a timeout offense")
 
-// Votes returns the two votes to pass to EquivocationSlasher.proveVotes. It returns ErrOffChain unless the offense is
-// E1 and both signatures are individual.
+// Votes returns the two votes to pass to EquivocationSlasher.proveVotes. It returns ErrOffChain unless the offense is a
+// double vote and both signatures are individual.
 func (e *Evidence) Votes() (a, b types.Vote, err error) {
 	va, okA := e.A.Statement.(types.Vote)
 	vb, okB := e.B.Statement.(types.Vote)
@@ -22,7 +22,7 @@ func (e *Evidence) Votes() (a, b types.Vote, err error) {
 }
 
 // Proposals returns the two proposals to pass to EquivocationSlasher.proveProposals. It returns ErrOffChain unless the
-// offense is E2.
+// offense is a double proposal.
 func (e *Evidence) Proposals() (a, b types.Proposal, err error) {
 	pa, okA := e.A.Statement.(types.Proposal)
 	pb, okB := e.B.Statement.(types.Proposal)
@@ -33,7 +33,7 @@ func (e *Evidence) Proposals() (a, b types.Proposal, err error) {
 }
 
 // Lie returns the vote and the timeout to pass to EquivocationSlasher.proveLie. It returns ErrOffChain unless the
-// offense is E3 in a form that the contract can verify.
+// offense is a timeout that under-reports the signer's highest QC, in a form that the contract can verify.
 func (e *Evidence) Lie() (v types.Vote, t types.Timeout, err error) {
 	v, okA := e.A.Statement.(types.Vote)
 	t, okB := e.B.Statement.(types.Timeout)
@@ -43,8 +43,9 @@ func (e *Evidence) Lie() (v types.Vote, t types.Timeout, err error) {
 	return v, t, nil
 }
 
-// isSteadyVote reports whether a vote and its justify are both from steady eras, as opposed to the asynchronous
-// fallback. The contract requires that to verify a false timeout (offense E3).
+// isSteadyVote reports whether a vote and its block's parent certificate are both from the normal, leader-based mode of
+// consensus, as opposed to the asynchronous fallback. The contract requires that to verify a false timeout (offense
+// E3).
 func isSteadyVote(v types.Vote) bool {
 	return v.Slot.Lane == 0 && v.Slot.Era.Steady() && v.Justify.Era.Steady()
 }

@@ -9,7 +9,8 @@ import (
 	"github.com/espresso-avs/espresso/core/verify"
 )
 
-// MaxStatements is the capacity of a transcript. Proving a fork only takes a few dozen statements.
+// MaxStatements is the number of signed votes, proposals and timeouts that a Transcript can hold. Proving a fork only
+// takes a few dozen.
 const MaxStatements = 1 << 16
 
 // ErrTranscriptFull means that a transcript already has MaxStatements statements.
@@ -29,7 +30,8 @@ type Transcript struct {
 	finals   map[types.Epoch][]Branch
 }
 
-// signingSlot is a kind of statement and a slot, for which a key may sign only one digest.
+// signingSlot is a kind of statement (vote or proposal) and a consensus position, for which a key may sign only one
+// digest.
 type signingSlot struct {
 	kind Kind // TwoVotes or TwoProposals
 	slot types.Slot
@@ -113,7 +115,8 @@ func (t *Transcript) handOver(h *types.HandOver) error {
 }
 
 func (t *Transcript) qc(q *types.QC) error {
-	if q == nil || q.Signers.Count() == 0 { // A handover's QC has no signers, because a pair of other QCs proves it.
+	// The placeholder QC that starts an epoch has no signers, because a pair of other QCs proves it.
+	if q == nil || q.Signers.Count() == 0 {
 		return nil
 	}
 	fresh, err := t.verifyStatement(certificate(q)[0])

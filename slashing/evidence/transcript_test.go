@@ -152,8 +152,8 @@ func oracle(c *committee.Committee, all []types.Message) map[types.Hash]bool {
 	return out
 }
 
-// In random histories of two honest and two dishonest operators, the transcript must find exactly what the oracle
-// finds, in any message order. It must never accuse an honest operator.
+// In random histories of two honest and two dishonest operators, Transcript must find exactly the offenses that a check
+// of every pair of messages finds, in any message order. It must never accuse an honest operator.
 func TestTranscriptMatchesOracle(t *testing.T) {
 	c, keys := table(t, 4)
 	found := map[evidence.Kind]int{}

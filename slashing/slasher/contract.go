@@ -69,7 +69,8 @@ func Calldata(d etypes.Domain, c *committee.Committee, e *evidence.Evidence) ([]
 	return callOf(d, c, e, "prove", nil)
 }
 
-// callOf encodes a prove or claim call, depending on verb. Both start with the same arguments.
+// callOf encodes the contract call that proves the evidence or the one that claims its reward, depending on verb. Both
+// start with the same arguments.
 func callOf(d etypes.Domain, c *committee.Committee, e *evidence.Evidence, verb string, more []any) ([]byte, error) {
 	contract, err := bindings.EquivocationSlasherMetaData.GetAbi()
 	if err != nil {
@@ -115,8 +116,8 @@ func SimulateCall(ctx context.Context, l1 L1, at Contracts, data []byte) error {
 // KindName returns the name of an offense, given its number in the contract.
 func KindName(kind uint8) string { return evidence.Kind(kind).String() }
 
-// MaxInFlight is the maximum number of pending transactions of a slasher. It is high because each case needs a
-// commitment, a proof and a claim, and many cases can arrive at once.
+// MaxInFlight is the maximum number of pending transactions of a slasher. It is high because many offenses can arrive
+// at once, and each needs three: a commitment that reserves the reward, the proof, and the claim of the reward.
 const MaxInFlight = 16
 
 // simulate executes a call on the state after a block, or after the latest block if block is nil.
@@ -232,14 +233,15 @@ func (c *slasherContract) isPunished(ctx context.Context, j *evidence.Joint, ope
 		return false, err
 	}
 	if calldata.EvidenceID(uint8(j.Kind()), operator, j.Slot()) != mark {
-		// The operator was slashed for a different slot, and that case covers any remaining operator sets.
+		// The operator was slashed for the same kind of offense elsewhere in the epoch, and that conviction covers any
+		// remaining operator sets.
 		return true, nil
 	}
 	sets, err := c.call.Remaining(opts, mark)
 	return err == nil && sets.Sign() == 0, err
 }
 
-// punished returns the number of operators that the contract has slashed for exactly this case, as of a block.
+// punished returns the number of operators that the contract has slashed for exactly this evidence, as of a block.
 func (c *slasherContract) punished(ctx context.Context, j *evidence.Joint, table *committee.Committee,
 	at *big.Int) (n int, err error) {
 	opts := &bind.CallOpts{Context: ctx, BlockNumber: at}
@@ -256,8 +258,8 @@ func (c *slasherContract) punished(ctx context.Context, j *evidence.Joint, table
 	return n, nil
 }
 
-// logBlocks is the number of recent blocks whose logs are searched. It is enough because a case is executed within a
-// few blocks of its proof.
+// logBlocks is the number of recent blocks whose logs are searched for slashes. It is enough because an offense is
+// slashed within a few blocks of its proof.
 const logBlocks = 5000
 
 // Convictions returns the contract's recent Convicted events, oldest first, for the given operators or for all if none

@@ -15,9 +15,9 @@ import (
 	"github.com/espresso-avs/espresso/slashing/cases"
 )
 
-// A case is only closed on the basis of finalized L1 state, because a reorg can remove recent blocks. An offender could
-// report its own offense in a block that it expects to be orphaned, and then reuse the nonce for something else. If the
-// slasher closed the case on seeing that block, the offender would never be slashed.
+// The slasher only stops working on an offense (a case) on the basis of finalized L1 state, because a reorg can remove
+// recent blocks. An offender could report its own offense in a block that it expects to be orphaned, and then reuse the
+// nonce for something else. If the slasher closed the case on seeing that block, the offender would never be slashed.
 
 // finalizedL1 returns the number of the finalized L1 block. It is cached for one pass over the evidence store.
 func (s *Slasher) finalizedL1(ctx context.Context) (uint64, error) {
@@ -34,8 +34,8 @@ func (s *Slasher) finalizedL1(ctx context.Context) (uint64, error) {
 	return s.finalized, nil
 }
 
-// awaitsFinality reports whether a case appears to be resolved in an L1 block that is not finalized yet. Such a case
-// needs no requests until then.
+// awaitsFinality reports whether an offense appears to be slashed or unslashable as of an L1 block that is not
+// finalized yet. It needs no requests until then.
 func (s *Slasher) awaitsFinality(ctx context.Context, id types.Hash) bool {
 	if s.resolvedSince[id] == 0 {
 		return false
@@ -44,8 +44,8 @@ func (s *Slasher) awaitsFinality(ctx context.Context, id types.Hash) bool {
 	return err == nil && final < s.resolvedSince[id]
 }
 
-// finalSinceResolved returns the finalized block once it includes the head at which the case first appeared to be
-// resolved. The caller should then repeat its check at that block. Until then, it returns nil.
+// finalSinceResolved returns the finalized L1 block once it has reached the block at which the offense first appeared
+// to be slashed or unslashable. The caller should then repeat its check at that block. Until then, it returns nil.
 func (s *Slasher) finalSinceResolved(ctx context.Context, id types.Hash) (at *big.Int, err error) {
 	if s.resolvedSince[id] == 0 {
 		if s.resolvedSince[id], err = s.l1Head(ctx); err != nil {
@@ -59,7 +59,8 @@ func (s *Slasher) finalSinceResolved(ctx context.Context, id types.Hash) (at *bi
 	return new(big.Int).SetUint64(final), nil
 }
 
-// abandon marks a case as refused after a permanent revert, but only once the call also reverts at a finalized block.
+// abandon gives up on an offense whose proof reverts for a permanent reason, but only once the call also reverts at a
+// finalized block.
 func (s *Slasher) abandon(ctx context.Context, c cases.Case, why error, again func(at *big.Int) error) error {
 	at, err := s.finalSinceResolved(ctx, c.ID)
 	if err != nil {
@@ -76,9 +77,9 @@ func (s *Slasher) abandon(ctx context.Context, c cases.Case, why error, again fu
 	return s.mark(c.ID, cases.Mark{State: cases.Refused, Detail: why.Error()}, nil)
 }
 
-// currentJob returns the ID and outcome of the job first, or of the job that replaces it. A job is replaced if its
-// transaction was confirmed but has no receipt after its block height is finalized, which means that a deep reorg
-// removed it.
+// currentJob returns the ID and outcome of the transaction job with the ID first, or of the job that replaces it. A job
+// is replaced if its transaction was confirmed but has no receipt after its block height is finalized, which means that
+// a deep reorg removed it.
 func (s *Slasher) currentJob(ctx context.Context,
 	first common.Hash) (job common.Hash, o poster.Outcome, known bool, err error) {
 	for job = first; ; job = jobID("again", types.Keccak(job[:], o.Tx[:])) {

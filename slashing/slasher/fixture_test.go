@@ -37,7 +37,7 @@ type slasherFixture struct {
 	mostOperators atomic.Uint64  // The largest number of operators in one job.
 }
 
-// countingPoster wraps the transaction manager and records the largest budget multiplier.
+// countingPoster wraps the transaction manager and records the largest number of operators that one job covers.
 type countingPoster struct {
 	*poster.Poster
 	mostOperators *atomic.Uint64

@@ -88,8 +88,8 @@ func (f *slasherFixture) extend(b *branchSource, view types.View, mark uint64, s
 	b.tip = f.certificate(types.Vote{Slot: x.Slot, Block: x.Hash(), Justify: parent.Slot.Rank()}, signers...)
 }
 
-// pruned is an Ethereum node that has pruned its logs and returns empty lists, so a case must be closed from the
-// contract's state.
+// pruned is an Ethereum node that has pruned its logs and returns empty lists, so the slasher must learn the outcome of
+// a slash from the contract's state.
 type pruned struct{ *ethclient.Client }
 
 func (pruned) FilterLogs(context.Context, ethereum.FilterQuery) ([]gethtypes.Log, error) {

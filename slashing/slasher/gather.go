@@ -20,11 +20,11 @@ const (
 	blocksAboveFork = 24
 )
 
-// freeRejections is how many invalid cases an operator can send in one connection or response before it is throttled.
-// Each one costs the slasher a pairing check, or an Ethereum request if its epoch is unknown.
+// freeRejections is how many invalid pieces of evidence an operator can send in one connection or response before it is
+// throttled. Each one costs the slasher a pairing check, or an Ethereum request if its epoch is unknown.
 const freeRejections = 16
 
-// rejectionDelay returns how long to stop reading from an operator after this many invalid cases.
+// rejectionDelay returns how long to stop reading from an operator after this many invalid pieces of evidence.
 func rejectionDelay(rejected int) time.Duration {
 	return time.Duration(min(max(0, rejected-freeRejections), 20)) * 50 * time.Millisecond
 }
@@ -55,8 +55,8 @@ func (s *Slasher) followOperator(ctx context.Context, from Source) error {
 	}
 }
 
-// receiveEvidence offers evidence from an operator, and reports whether it was valid. Only the first few rejections are
-// logged. It only returns an error if the evidence store cannot be written.
+// receiveEvidence verifies and stores evidence from an operator, and reports whether it was valid. Only the first few
+// rejections are logged. It only returns an error if the evidence store cannot be written.
 func (s *Slasher) receiveEvidence(ctx context.Context, from Source, e *evidence.Evidence,
 	rejected int) (good bool, err error) {
 	_, err = s.Offer(ctx, e)
@@ -173,7 +173,8 @@ func (s *Slasher) compareOperators(ctx context.Context, a, b finalTip) error {
 	return nil
 }
 
-// forkKey identifies a range of a fork that has already been processed.
+// forkKey identifies a fork between two operators whose evidence has already been collected, with the range of heights
+// that was compared.
 type forkKey struct {
 	part, top  types.Height
 	one, other string

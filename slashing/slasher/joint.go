@@ -19,16 +19,18 @@ import (
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
-// jointCase holds what is needed to submit multi-operator evidence. The contract first verifies the certificates, then
-// the two branches if the case is a fork, and finally slashes the offenders in batches.
+// jointCase holds what is needed to submit evidence against several operators. The contract first verifies the two
+// conflicting certificates, then the two final blocks if the offense is a fork, and finally slashes the offenders in
+// batches.
 type jointCase struct {
 	j     *evidence.Joint
 	table *committee.Committee
 	abi   *abi.ABI
-	proof bindings.CasesCase // The case that the contract stores once the certificates are proven.
+	proof bindings.CasesCase // The record of the offense that the contract stores once the certificates are proven.
 }
 
-// executedCase returns the case to slash for, which is the fork if the evidence has branches.
+// executedCase returns the contract's record of the offense to slash for. That is the fork if the evidence includes two
+// conflicting final blocks.
 func (j *jointCase) executedCase() bindings.CasesCase {
 	c := j.proof
 	if j.j.Branches != nil {
@@ -37,7 +39,7 @@ func (j *jointCase) executedCase() bindings.CasesCase {
 	return c
 }
 
-// caseID returns the key under which the contract stores a case, which is keccak256(abi.encode(case)).
+// caseID returns the key under which the contract stores its record of an offense, which is keccak256(abi.encode(c)).
 func (j *jointCase) caseID(c bindings.CasesCase) (types.Hash, error) {
 	packed, err := j.abi.Methods["claimCase"].Inputs[:1].Pack(c)
 	if err != nil {
@@ -70,8 +72,8 @@ func (s *Slasher) newJointCase(ctx context.Context, j *evidence.Joint) (*jointCa
 	}}, nil
 }
 
-// advanceJoint performs the next step of a multi-operator case. It sends one transaction at a time, after simulating it
-// at the head.
+// advanceJoint performs the next step in slashing an offense of several operators. It sends one transaction at a time,
+// after simulating it at the head.
 func (s *Slasher) advanceJoint(ctx context.Context, c cases.Case) error {
 	j, err := evidence.DecodeJoint(c.Evidence)
 	if err != nil {
@@ -106,14 +108,15 @@ func (s *Slasher) advanceJoint(ctx context.Context, c cases.Case) error {
 	return s.postStep(ctx, c, next)
 }
 
-// caseStep is one transaction of a case.
+// caseStep is one of the transactions that prove and slash an offense of several operators.
 type caseStep struct {
 	name      string
 	data      []byte
 	operators int // The number of operators that it covers, which multiplies its fee budget.
 }
 
-// postStep submits one step of a case, or records the progress of a step that is already submitted.
+// postStep submits one transaction for an offense of several operators, or records its progress if it is already
+// submitted.
 func (s *Slasher) postStep(ctx context.Context, c cases.Case, next *caseStep) error {
 	job, o, known, err := s.currentJob(ctx, jobID(next.name, types.Keccak(c.ID[:], next.data)))
 	switch {
@@ -132,8 +135,8 @@ func (s *Slasher) postStep(ctx context.Context, c cases.Case, next *caseStep) er
 	}
 }
 
-// nextStep returns the case's next transaction as of an L1 block (nil for the latest), together with the result of
-// simulating it. It returns nil if no step remains.
+// nextStep returns the next transaction for an offense of several operators, as of an L1 block (nil for the latest),
+// together with the result of simulating it. It returns nil if none remains.
 func (s *Slasher) nextStep(ctx context.Context, t *jointCase, at *big.Int) (*caseStep, error) {
 	next, err := s.dueStep(ctx, t, at)
 	if err != nil || next == nil {
@@ -166,7 +169,8 @@ func (s *Slasher) dueStep(ctx context.Context, t *jointCase, at *big.Int) (*case
 	if err != nil || len(left) == 0 {
 		return nil, err
 	}
-	// With many strategies, the contract slashes as many as its gas allows and leaves the rest for the next step.
+	// With many strategies, the contract slashes as many operators as its gas allows and leaves the rest for the next
+	// transaction.
 	left = left[:min(len(left), calldata.MaxSlashed)]
 	call := calldata.Execute(final, t.table, left)
 	data, err := t.abi.Pack("execute", call.Case, call.Table, call.Rows, call.Proof, call.Keys)
@@ -228,7 +232,7 @@ func (s *Slasher) forkCall(ctx context.Context, t *jointCase) ([]byte, error) {
 	return t.abi.Pack("proveFork", t.proof, sides[0], sides[1])
 }
 
-// unpunished returns the offenders that still have stake that this case can slash.
+// unpunished returns the offenders that still have stake that can be slashed for this offense.
 func (s *Slasher) unpunished(ctx context.Context, t *jointCase, at *big.Int) (left []types.OperatorIndex, err error) {
 	ctx, cancel := context.WithTimeout(ctx, s.set.Timeout)
 	defer cancel()
@@ -256,8 +260,8 @@ func (s *Slasher) unpunished(ctx context.Context, t *jointCase, at *big.Int) (le
 	return left, nil
 }
 
-// closeJoint closes a case once a finalized block shows that no offender remains to be slashed. Other slashers may have
-// executed some of the batches.
+// closeJoint marks an offense of several operators as done once a finalized block shows that no offender remains to be
+// slashed. Other slashers may have slashed some of them.
 func (s *Slasher) closeJoint(ctx context.Context, c cases.Case, t *jointCase) error {
 	at, err := s.finalSinceResolved(ctx, c.ID)
 	if err != nil || at == nil {

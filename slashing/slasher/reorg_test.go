@@ -36,8 +36,8 @@ func (r *reorgingEthereum) CallContract(ctx context.Context, call ethereum.CallM
 	return r.Client.CallContract(ctx, call, block)
 }
 
-// An offender can report its own offense in a block that will be orphaned. The slasher must not close the case because
-// of that block.
+// An offender can report its own offense in a block that will be orphaned. The slasher must not treat the offense as
+// slashed because of that block.
 func orphanedSlashDoesNotCloseCase(t *testing.T, w *slasherFixture) {
 	l1 := &reorgingEthereum{Client: w.L1.Client()}
 	w.l1 = l1
@@ -55,7 +55,8 @@ func orphanedSlashDoesNotCloseCase(t *testing.T, w *slasherFixture) {
 	}
 }
 
-// forgetfulPoster is a transaction manager that confirmed a case's first transaction before a deep reorg removed it.
+// forgetfulPoster is a transaction manager that confirmed the first transaction for an offense before a deep reorg
+// removed it.
 type forgetfulPoster struct {
 	countingPoster
 	lost common.Hash

@@ -21,21 +21,23 @@ import (
 )
 
 const (
-	// commitmentBlocks is the maximum number of L1 blocks for which a slash waits for the reporter's commitment. Losing
-	// the reward is preferable to delaying the slash.
+	// commitmentBlocks is the maximum number of L1 blocks for which a slash waits for the transaction that reserves the
+	// reporter's reward. Losing the reward is preferable to delaying the slash.
 	commitmentBlocks = 2
-	// rewardEvery is the interval between checks of a reward, in L1 blocks.
+	// rewardEvery is the interval between checks of whether the reward for reporting an offense can be claimed or paid,
+	// in L1 blocks.
 	rewardEvery = 4
-	// claimGas and claimGasAmsterdam are the cost of claiming and settling a reward under each fork, with a margin.
-	// They only decide whether a reward is worth claiming. The transactions themselves are estimated.
+	// claimGas and claimGasAmsterdam are the cost of claiming and settling a reporter's reward before and after
+	// Ethereum's Amsterdam fork, with a margin. They only decide whether a reward is worth claiming. The transactions
+	// themselves are estimated.
 	claimGas          = 450_000
 	claimGasAmsterdam = 850_000
-	// neverAgain is the next check of a reward that has been paid or lost.
+	// neverAgain stands for the L1 block of the next check if a reward has been paid or lost.
 	neverAgain = math.MaxUint64
 )
 
-// ensureCommitment sends the commitment that entitles this account to the reward, before the signatures become public.
-// It returns true once the evidence may be revealed.
+// ensureCommitment sends a salted hash of the evidence, which entitles this account to the reporter's reward, before
+// the evidence becomes public. It returns true once the evidence may be revealed.
 func (s *Slasher) ensureCommitment(ctx context.Context, c cases.Case, pot, signatures types.Hash) (bool, error) {
 	if !s.set.Reward {
 		return true, nil
@@ -60,7 +62,7 @@ func (s *Slasher) ensureCommitment(ctx context.Context, c cases.Case, pot, signa
 	}
 	switch {
 	case o.State == poster.Mined, o.State.Final():
-		return true, nil // The slash proceeds even if the commitment failed.
+		return true, nil // The slash proceeds even if the transaction that reserves the reward failed.
 	case o.State == poster.Sent:
 		if err := s.mark(c.ID, cases.Mark{State: cases.Committed, Tx: types.Hash(o.Tx)}, nil); err != nil {
 			return false, err
@@ -76,7 +78,8 @@ func (s *Slasher) ensureCommitment(ctx context.Context, c cases.Case, pot, signa
 	return head >= s.commitmentSince[c.ID]+commitmentBlocks, nil
 }
 
-// commitmentSalt returns the case's salt. A new salt is written to disk before it is returned.
+// commitmentSalt returns the salt that hides an offense's evidence in the hash that reserves the reward. A new salt is
+// written to disk before it is returned.
 func (s *Slasher) commitmentSalt(c cases.Case) (types.Hash, error) {
 	if !c.Salt.IsZero() {
 		return c.Salt, nil
@@ -119,8 +122,8 @@ func (s *Slasher) postCall(ctx context.Context, job common.Hash, method string, 
 	return s.d.Poster.Submit(ctx, poster.Job{ID: job, To: s.d.Contracts.Slasher, Data: data})
 }
 
-// claimRewards claims the reward of every case that this slasher committed to, even if another account executed the
-// slash. It settles each reward after the claim period.
+// claimRewards claims every reward that this slasher reserved by committing to the evidence, even if another account
+// executed the slash. It settles each reward once the period in which reporters can claim it has ended.
 func (s *Slasher) claimRewards(ctx context.Context) error {
 	if !s.set.Reward || !s.set.Broadcast {
 		return nil
@@ -172,9 +175,9 @@ func (s *Slasher) claimReward(ctx context.Context, c cases.Case, head uint64) er
 	me, open := s.d.Poster.Address(), head <= closes
 	switch {
 	case pot.SlashedAt == 0 && !c.State.Ended():
-		return nil // Keep checking, because the claim period may end before the case does.
+		return nil // Keep checking, because the time to claim the reward may end before the slashing is final.
 	case pot.SlashedAt == 0 || order.Sign() == 0 || new(big.Int).Rsh(order, 64).Uint64() >= pot.SlashedAt:
-		s.rewardCheckAt[c.ID] = neverAgain // Nothing was slashed, or the commitment was too late.
+		s.rewardCheckAt[c.ID] = neverAgain // Nothing was slashed, or the reward was reserved too late.
 		return nil
 	case open && pot.Reporter == me:
 		s.rewardCheckAt[c.ID] = closes + 1

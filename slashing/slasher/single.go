@@ -15,7 +15,7 @@ import (
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
-// advanceCase performs the next step of a single-operator case.
+// advanceCase performs the next step in slashing an offense of one operator.
 func (s *Slasher) advanceCase(ctx context.Context, c cases.Case) error {
 	job, o, known, err := s.currentJob(ctx, common.Hash(c.ID))
 	if err != nil {
@@ -38,7 +38,8 @@ func (s *Slasher) advanceCase(ctx context.Context, c cases.Case) error {
 	}
 }
 
-// closeCase records what the case's transaction slashed, and closes the case once that transaction is finalized.
+// closeCase records what the transaction for an offense slashed, and marks the offense as done once that transaction is
+// finalized.
 func (s *Slasher) closeCase(ctx context.Context, id types.Hash, tx common.Hash) error {
 	ctx, cancel := context.WithTimeout(ctx, s.set.Timeout)
 	defer cancel()
@@ -57,7 +58,8 @@ func (s *Slasher) closeCase(ctx context.Context, id types.Hash, tx common.Hash) 
 		slash)
 }
 
-// postProof simulates the proof. If it succeeds, postProof submits it as soon as the commitment is in place.
+// postProof simulates the proof of an offense. If it succeeds, postProof submits it as soon as the commitment that
+// reserves the reward is in place.
 func (s *Slasher) postProof(ctx context.Context, c cases.Case, job common.Hash) error {
 	e, err := evidence.Decode(c.Evidence)
 	if err != nil {
@@ -68,7 +70,8 @@ func (s *Slasher) postProof(ctx context.Context, c cases.Case, job common.Hash) 
 	case isPermanentRevert(err) && !c.Tx.IsZero() && c.State != cases.Committed &&
 		s.closeCase(ctx, c.ID, common.Hash(c.Tx)) == nil:
 		return nil // This slasher's own transaction succeeded, but is no longer in the journal.
-	case isPermanentRevert(err): // ErrOffChain is not permanent, because individual signatures may still arrive.
+	// evidence.ErrOffChain is not permanent, because signatures that the contract can verify may still arrive.
+	case isPermanentRevert(err):
 		return s.abandon(ctx, c, err, func(at *big.Int) error {
 			return simulate(ctx, s.d.L1, s.d.Contracts, s.d.Poster.Address(), data, at)
 		})

@@ -36,41 +36,42 @@ type Poster interface {
 // Settings are the configuration values that New needs.
 type Settings struct {
 	Broadcast bool          // Whether to send transactions. If false, they are only simulated.
-	Reward    bool          // Whether to commit to evidence before revealing it, and claim the reward.
+	Reward    bool          // Whether to reserve the reporter's reward before revealing evidence, and claim it.
 	Poll      time.Duration // Interval at which operators and L1 are polled.
 	Timeout   time.Duration // Timeout of one request.
 }
 
 // Deps are the components that a slasher depends on.
 type Deps struct {
-	Domain    types.Domain
-	Genesis   func(types.Epoch) (*committee.Committee, error) // Returns the stake tables of epochs 0 and 1.
-	Tables    []operatorapi.TableSource                       // Provide later tables, which are verified against L1.
+	Domain  types.Domain
+	Genesis func(types.Epoch) (*committee.Committee, error) // Returns the stake tables of epochs 0 and 1.
+	// Tables provide the stake tables of epochs after 1, which are verified against L1.
+	Tables    []operatorapi.TableSource
 	Contracts Contracts
 	L1        L1
 	Docket    *cases.Store
 	Poster    Poster
 	Sources   []Source // Operators whose evidence is streamed and polled.
 	Log       zerolog.Logger
-	// Notify is optional. It is called whenever a case is added or changes state, and slash is set when the case
-	// becomes final. It is called from several goroutines and must not block.
+	// Notify is optional. It is called whenever an offense is stored or changes state, and slash is set when its
+	// slashing becomes final. It is called from several goroutines and must not block.
 	Notify func(c cases.Case, slash *Slash)
 }
 
-// Slasher collects evidence and submits the cases in its evidence store to Ethereum.
+// Slasher collects evidence of offenses, stores it, and submits it to Ethereum.
 type Slasher struct {
 	set             Settings
 	d               Deps
 	contract        *slasherContract
 	tables          *operatorapi.Tables
-	woken           chan struct{}         // Signals that there is a new case.
-	waitReasons     map[types.Hash]string // The last logged reason why each case is waiting.
-	commitmentSince map[types.Hash]uint64 // The L1 block at which each commitment was first pending.
+	woken           chan struct{}         // Signals that new evidence was stored.
+	waitReasons     map[types.Hash]string // The last logged reason why each offense is not slashed yet.
+	commitmentSince map[types.Hash]uint64 // The L1 block since which each reward reservation is pending.
 	rewardCheckAt   map[types.Hash]uint64 // The L1 block at which each reward is next checked.
 	forks           map[forkKey]bool
 	nextComparison  int                   // Rotates the operator that findForks compares with the others.
-	resolvedSince   map[types.Hash]uint64 // The L1 head at which each case first appeared to be resolved.
-	finalized       uint64                // The finalized L1 block, or 0 if not read in this pass yet.
+	resolvedSince   map[types.Hash]uint64 // The L1 head at which each offense first seemed slashed or unslashable.
+	finalized       uint64                // The finalized L1 block, cached for one pass over the offenses, or 0.
 	unreachable     atomic.Pointer[error] // Set while no operator responds.
 }
 
@@ -201,8 +202,8 @@ func (s *Slasher) Offer(ctx context.Context, e *evidence.Evidence) (bool, error)
 	return fresh, nil
 }
 
-// isKnown reports whether the store already has exactly this provable evidence. It avoids verifying signatures again,
-// because operators report the same cases repeatedly.
+// isKnown reports whether the store already has exactly this evidence, in a form that the contract can verify. It
+// avoids verifying signatures again, because operators report the same offenses repeatedly.
 func (s *Slasher) isKnown(ctx context.Context, e *evidence.Evidence) bool {
 	table, err := s.tables.Committee(ctx, e.Epoch())
 	if err != nil || !table.Has(e.Operator) || !e.Provable() {
@@ -219,7 +220,7 @@ func (s *Slasher) wake() {
 	}
 }
 
-// OfferJoint is like Offer for multi-operator evidence.
+// OfferJoint verifies and stores evidence against several operators, as Offer does for one.
 func (s *Slasher) OfferJoint(ctx context.Context, j *evidence.Joint) (bool, error) {
 	if err := j.Verify(s.d.Domain, s.tables.At(ctx)); err != nil {
 		return false, err
@@ -244,15 +245,16 @@ func (s *Slasher) add(id types.Hash, operator types.Address, canonical []byte) (
 	return fresh, err
 }
 
-// Step advances every open case and checks the rewards once. It is for callers that do not use Run. It only returns an
-// error if the evidence store or the transaction journal fails.
+// Step takes the next step in slashing every unfinished offense, and checks the rewards once. It is for callers that do
+// not use Run. It only returns an error if the evidence store or the transaction journal fails.
 func (s *Slasher) Step(ctx context.Context) error {
 	return errors.Join(s.advanceCases(ctx), s.checkRewards(ctx))
 }
 
-// advanceCases advances every open case, starting with the newest epoch. That order matters because an operator can
-// create thousands of expired offenses, and each costs an Ethereum request. It returns early if a new case arrives, so
-// that the caller starts over. Disk errors are returned, and other errors are logged once.
+// advanceCases takes the next step in slashing every unfinished offense, starting with the newest epoch. That order
+// matters because an operator can create thousands of expired offenses, and each costs an Ethereum request. It returns
+// early if new evidence arrives, so that the caller starts over. Disk errors are returned, and other errors are logged
+// once.
 func (s *Slasher) advanceCases(ctx context.Context) error {
 	select {
 	case <-s.woken:
@@ -303,7 +305,7 @@ func (s *Slasher) mark(id types.Hash, m cases.Mark, slash *Slash) error {
 		return nil
 	}
 	if err := s.d.Docket.Mark(id, m); errors.Is(err, cases.ErrUnknown) {
-		return nil // The case was evicted for a newer one.
+		return nil // The offense was evicted from the full store for a newer one.
 	} else if err != nil {
 		return fmt.Errorf("%w: %w", ErrDisk, err)
 	}
@@ -318,7 +320,7 @@ func (s *Slasher) mark(id types.Hash, m cases.Mark, slash *Slash) error {
 	return nil
 }
 
-// logWaiting logs why a case is waiting, unless the reason is the same as last time.
+// logWaiting logs why an offense cannot be slashed yet, unless the reason is the same as last time.
 func (s *Slasher) logWaiting(id types.Hash, why error) {
 	if s.waitReasons[id] != why.Error() {
 		s.waitReasons[id] = why.Error()

@@ -124,8 +124,8 @@ func secondSubmissionIsRefused(t *testing.T, w *slasherFixture) {
 	}
 }
 
-// Two slashers send the same case in one block. One succeeds. The other's transaction reverts, and its case is closed
-// with the reason.
+// Two slashers submit the same evidence in one block. One succeeds. The other's transaction reverts, and it records the
+// reason and stops.
 func ofTwoSlashersOneWins(t *testing.T, w *slasherFixture) {
 	other := newSlasherFixture(t, w.Fixture)
 	before := w.magnitude(3)
@@ -155,7 +155,8 @@ func ofTwoSlashersOneWins(t *testing.T, w *slasherFixture) {
 	}
 }
 
-// With a commitment, a slash takes exactly two transactions, regardless of when the process is killed.
+// A slash takes exactly two transactions, the commitment that reserves the reward and the proof, regardless of when the
+// process is killed.
 func killedAtEveryStepSlashesOnce(t *testing.T, w *slasherFixture) {
 	w.open(withReward)
 	before := w.magnitude(0)
@@ -250,8 +251,8 @@ func runTakesEvidenceFromAnOperator(t *testing.T, w *slasherFixture) {
 	}
 }
 
-// The reporter commits, slashes and claims. After the claim period, the treasury owes it a part of the slashed stake.
-// An account that copies the evidence without its own commitment gets nothing.
+// The reporter commits to a hash of the evidence, slashes, and claims the reward. After the claim period, the treasury
+// owes it a part of the slashed stake. An account that copies the evidence without its own commitment gets nothing.
 func firstCommitterIsPaid(t *testing.T, w *slasherFixture) {
 	w.open(withReward)
 	defer w.kill()
@@ -293,7 +294,8 @@ func firstCommitterIsPaid(t *testing.T, w *slasherFixture) {
 	}
 }
 
-// Two certificates for one slot form one case, which slashes every operator that signed both in one batch.
+// Two conflicting certificates for one view count as one offense, for which every operator that signed both is slashed
+// in one batch.
 func certificatesSlashAllCommonSigners(t *testing.T, w *slasherFixture) {
 	w.open(withReward)
 	defer w.kill()

@@ -26,8 +26,8 @@ type Source interface {
 	Block(ctx context.Context, height types.Height) (*types.Block, error)
 	// Final returns a checkpoint that finalizes the block at a height, or a later block.
 	Final(ctx context.Context, height types.Height) (*types.Checkpoint, error)
-	// Path returns the Merkle path of the block at height in the block tree of the block at anchor (see
-	// types.VerifyTree).
+	// Path returns the Merkle proof that the block at height is an ancestor of the block at anchor, whose header
+	// commits to a tree of all earlier blocks (see types.VerifyTree).
 	Path(ctx context.Context, height, anchor types.Height) ([]types.Hash, error)
 	String() string
 }
@@ -36,13 +36,14 @@ type Source interface {
 const (
 	maxResponseBytes = 8 << 20
 	maxCases         = 1024
-	maxLine          = 16 << 10 // One line of the stream, which holds one case in hex.
+	maxLine          = 16 << 10 // One line of the evidence stream, which holds one piece of evidence in hex.
 )
 
 // Node implements Source with an operator's REST API.
 type Node struct{ *operatorapi.Node }
 
-// Evidence requests GET /v0/evidence. It only uses the canonical bytes in the response.
+// Evidence requests GET /v0/evidence. It only uses the binary encoding of each piece of evidence in the response, and
+// ignores the other JSON fields.
 func (n Node) Evidence(ctx context.Context) ([]*evidence.Evidence, error) {
 	body, err := n.Get(ctx, "/v0/evidence", maxResponseBytes)
 	if err != nil {
@@ -113,8 +114,8 @@ func (n Node) Block(ctx context.Context, height types.Height) (*types.Block, err
 	return b, nil
 }
 
-// decodeCases decodes the last maxCases cases in a response, which are the newest. It skips malformed cases, so that
-// one of them cannot hide the others. It returns an error if all are malformed.
+// decodeCases decodes the last maxCases pieces of evidence in a response, which are the newest. It skips malformed
+// ones, so that they cannot hide the others. It returns an error if all are malformed.
 func decodeCases(body []byte) ([]*evidence.Evidence, error) {
 	var response []struct {
 		Bytes string `json:"bytes"`

@@ -9,7 +9,7 @@ import (
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
-// A node lists its cases oldest first. If there are too many, the slasher must read the newest ones.
+// A node lists its evidence oldest first. If there is too much, the slasher must read the newest.
 func TestDecodeCasesKeepsTheNewest(t *testing.T) {
 	type row struct {
 		Bytes string `json:"bytes"`

@@ -9,8 +9,8 @@ import (
 	"github.com/espresso-avs/espresso/slashing/evidence"
 )
 
-// Simultaneous cases must all be slashed within three L1 blocks, including the reporter's commitment. The test covers
-// three kinds of offense and two epochs, with six cases at a time.
+// Simultaneous offenses must all be slashed within three L1 blocks, including the transaction that reserves the
+// reporter's reward. The test covers three kinds of offense and two epochs, with six offenses at a time.
 func TestSlasherSlashesManyCasesWithinThreeBlocks(t *testing.T) {
 	const operators, together = 6, 6
 	w := newSlasherFixture(t, avstest.New(t, avstest.Options{Operators: operators, Window: 250}))

@@ -31,8 +31,8 @@ func Start(t testing.TB, cfg devl1.Config) *devl1.L1 {
 	return l1
 }
 
-// Mined waits until a chain in fast mode has mined a transaction, and returns its receipt. If fast mode is off, the
-// transaction must already be in a block.
+// Mined waits until a transaction is mined, and returns its receipt. The chain must either mine pending transactions
+// immediately (fast mode), or already have the transaction in a block.
 func Mined(t testing.TB, l1 *devl1.L1, tx *types.Transaction) *types.Receipt {
 	t.Helper()
 	if err := l1.Mine(0); err != nil { // This returns once the pool is empty.
